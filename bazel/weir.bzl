@@ -13,26 +13,38 @@ _WARNINGS = [
     "-Werror",
 ]
 
+# One kind of code in every mode, so that one set of precompiled headers fits: nothing of ours is a
+# shared library.
+CODE = ["-fPIE"]
+
 # A test's own sources are compiled for each change, and run for a moment.
-_UNOPTIMISED = select({
+TEST_CODE = CODE + select({
     "//bazel:fastbuild": ["-O0"],
     "//conditions:default": [],
 })
 
-def weir_library(copts = [], **kwargs):
-    """A cc_library of ours. Readers are named by `visibility`; the default is the package itself."""
-    cc_library(copts = _WARNINGS + copts, **kwargs)
+_COPTS = CODE + ["-include-pch", "$(BINDIR)/bazel/headers.pch"]
+_TEST_COPTS = TEST_CODE + ["-include-pch", "$(BINDIR)/bazel/test_headers.pch"]
 
-def weir_binary(copts = [], **kwargs):
-    cc_binary(copts = _WARNINGS + copts, **kwargs)
+def weir_library(copts = [], deps = [], **kwargs):
+    """A cc_library of ours. Readers are named by `visibility`; the default is the package itself."""
+    cc_library(
+        copts = _WARNINGS + _COPTS + copts,
+        deps = deps + ["//bazel:headers"],
+        linkstatic = True,
+        **kwargs
+    )
+
+def weir_binary(copts = [], deps = [], **kwargs):
+    cc_binary(copts = _WARNINGS + _COPTS + copts, deps = deps + ["//bazel:headers"], **kwargs)
 
 def weir_test(name, deps = [], copts = [], size = "small", **kwargs):
     """A GoogleTest; it comes with main()."""
     cc_test(
         name = name,
         size = size,
-        copts = _WARNINGS + _UNOPTIMISED + copts,
-        deps = deps + ["//bazel/libraries:gtest_main"],
+        copts = _WARNINGS + _TEST_COPTS + copts,
+        deps = deps + ["//bazel:test_headers", "//bazel/libraries:gtest_main"],
         **kwargs
     )
 
@@ -52,8 +64,8 @@ def weir_fuzz_test(name, srcs, deps = [], copts = [], size = "small", **kwargs):
             "//tests/fuzz:libfuzzer": ["-max_total_time=20", "-rss_limit_mb=1024"],
             "//conditions:default": [],
         }),
-        copts = _WARNINGS + copts,
-        deps = deps + ["//tests/fuzz:target"] + select({
+        copts = _WARNINGS + _COPTS + copts,
+        deps = deps + ["//bazel:headers", "//tests/fuzz:target"] + select({
             "//tests/fuzz:libfuzzer": ["//tests/fuzz:libfuzzer_main"],
             "//conditions:default": ["//tests/fuzz:driver_main"],
         }),
@@ -97,7 +109,8 @@ def weir_proto(name, srcs, deps = [], visibility = None):
         name = name,
         srcs = sources,
         hdrs = headers,
-        copts = ["-w"],
+        copts = _COPTS + ["-w"],
+        linkstatic = True,
         visibility = visibility,
-        deps = deps + ["//bazel/libraries:protobuf"],
+        deps = deps + ["//bazel:headers", "//bazel/libraries:protobuf"],
     )
