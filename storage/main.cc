@@ -66,9 +66,6 @@ DEFINE_int64(
 DEFINE_int64(kafka_memory_mib, 128,
              "Memory for requests of Kafka's clients while they are read and answered; clients are "
              "held back beyond it.");
-DEFINE_int32(kafka_connections, 100'000,
-             "How many connections of Kafka's clients there may be; more are turned away.");
-DEFINE_int32(kafka_connections_per_address, 100'000, "And how many from one address.");
 DEFINE_int64(scrub_mib_per_s, 4,
              "How fast each data folder is read, round after round, and compared with its "
              "checksums, in MiB a second; what is damaged is mended from other nodes. 0: not at "
@@ -138,17 +135,6 @@ weir::Result<void> ReadKafkaFlags(weir::storage::StorageNodeConfig* config) {
   config->listen.kafka = std::move(*listen);
   config->advertised.kafka = std::move(*told);
   config->may_lack_kafka = gflags::GetCommandLineFlagInfoOrDie("kafka_listen").is_default;
-  for (const auto& [flag, count] :
-       {std::pair("--kafka_connections", FLAGS_kafka_connections),
-        std::pair("--kafka_connections_per_address", FLAGS_kafka_connections_per_address)}) {
-    if (count >= 1) continue;
-    return weir::Fail(weir::Error::Kind::kInvalid,
-                      std::string(flag) + " is 1 or more, not " + std::to_string(count));
-  }
-  weir::kafka::ClientBounds& bounds = config->keeping.clients;
-  bounds.memory_bytes = FLAGS_kafka_memory_mib << 20;
-  bounds.connections_max = FLAGS_kafka_connections;
-  bounds.per_address_max = FLAGS_kafka_connections_per_address;
   return {};
 }
 
@@ -196,6 +182,7 @@ weir::Result<weir::storage::StorageNodeConfig> ConfigFromFlags() {
     return invalid(std::string(flag) + "=" + std::to_string(mib) + " is not 0 to " +
                    std::to_string(kRateMibMost));
   }
+  keeping.request_bytes = FLAGS_kafka_memory_mib << 20;
   keeping.scrub.bytes_per_second = FLAGS_scrub_mib_per_s << 20;
   keeping.cleaning.bytes_per_second = static_cast<uint64_t>(FLAGS_compact_mib_per_s) << 20;
   keeping.cleaning.run.map_bytes = static_cast<size_t>(FLAGS_compact_memory_mib) << 20;

@@ -141,7 +141,8 @@ void Shard::Meet(std::vector<Shard*> shards, std::map<DirectoryId, size_t> keepe
         return broker::Keeper{&keeper.strand(), keeper.kept_records_.get()};
       },
       config_.bounds.append_bytes, count_);
-  clients_ = std::make_shared<kafka::Clients>(BrokerForClients(), config_.clients, count_);
+  clients_ = std::make_shared<kafka::Clients>(BrokerForClients(),
+                                              config_.request_bytes / static_cast<int64_t>(count_));
 }
 
 kafka::Broker Shard::BrokerForClients() {
@@ -239,6 +240,7 @@ void Shard::Publish(const metadata::Image& before, const metadata::Image& after)
   // From here on the image stands still: a log that is being closed takes no new role.
   if (is_closing_) return;
   cluster_ = after.cluster_id;
+  clients_->SetBounds(metadata::ClientBoundsOf(after, node_.id));
   catalog_.Publish(after);
   SetThrottles();
   partitions_->Publish(before, after);

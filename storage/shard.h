@@ -51,7 +51,8 @@ struct KeepingConfig {
   // Of each data folder.
   journal::JournalOptions journal;
   compaction::CleanerOptions cleaning;
-  kafka::ClientBounds clients;
+  // For requests of Kafka's clients that are being read or answered, on the whole node.
+  int64_t request_bytes = 128 << 20;
 };
 
 // Where a node serves clients, and other nodes.

@@ -8,6 +8,7 @@
 
 #include "common/host/homebound.h"
 #include "common/host/relay.h"
+#include "common/metadata/cluster_config.h"
 #include "storage/grpc/admin_forward.h"
 #include "storage/grpc/log_service.h"
 
@@ -246,7 +247,8 @@ Result<void> StorageNode::ListenForKafka(Listening* listening) {
                         there.Welcome(std::move(arrived));
                       }});
   }
-  door_ = std::make_unique<kafka::Door>(host_, std::move(shards), config_.keeping.clients);
+  door_ = std::make_unique<kafka::Door>(host_, std::move(shards),
+                                        metadata::ClientBoundsOf(image(), config_.id));
   for (const KafkaListener& listener : config_.listen.kafka) {
     auto at = door_->Listen(listener.name, listener.endpoint);
     if (!at && config_.may_lack_kafka && at.error().kind == Error::Kind::kInUse) {
@@ -307,6 +309,7 @@ void StorageNode::OnImage(const metadata::Image& before, const metadata::Image& 
       granted.node_epoch == session_->epoch()) {
     producer_ids_.Granted(granted.first, granted.next);
   }
+  door_->SetBounds(metadata::ClientBoundsOf(after, config_.id));
   TellAll([before, after](Shard& shard) { shard.Publish(before, after); });
   LetIn();
 }

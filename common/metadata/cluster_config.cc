@@ -54,6 +54,13 @@ ReplicationRates ReplicationRatesOf(const Image& image, NodeId node) {
           .as_follower = NumberOf(image, node, "follower.replication.throttled.rate")};
 }
 
+ClientBounds ClientBoundsOf(const Image& image, NodeId node) {
+  return {.request_bytes_max = NumberOf(image, node, "socket.request.max.bytes"),
+          .idle_max = std::chrono::milliseconds(NumberOf(image, node, "connections.max.idle.ms")),
+          .connections_max = NumberOf(image, node, "max.connections"),
+          .per_address_max = NumberOf(image, node, "max.connections.per.ip")};
+}
+
 std::optional<Duration> FailedDirectoryGraceOf(const Image& image) {
   const int64_t ms = NumberOf(image, "weir.failed.directory.grace.ms");
   return ms < 0 ? std::nullopt : std::optional<Duration>(std::chrono::milliseconds(ms));

@@ -33,6 +33,15 @@ struct ReplicationRates {
 };
 ReplicationRates ReplicationRatesOf(const Image& image, NodeId node);
 
+// How much Kafka's clients may take of a node.
+struct ClientBounds {
+  int64_t request_bytes_max = 0;
+  Duration idle_max{};
+  int64_t connections_max = 0;
+  int64_t per_address_max = 0;
+};
+ClientBounds ClientBoundsOf(const Image& image, NodeId node);
+
 // How long a data folder that has failed is waited for; nothing: for ever.
 std::optional<Duration> FailedDirectoryGraceOf(const Image& image);
 

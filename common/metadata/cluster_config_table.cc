@@ -14,6 +14,7 @@ namespace {
 using Definition = ConfigDefinition;
 using Kind = Definition::Kind;
 
+constexpr int64_t kMaxInt = std::numeric_limits<int32_t>::max();
 constexpr int64_t kMaxLong = std::numeric_limits<int64_t>::max();
 
 constexpr std::string_view kRackAware = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
@@ -63,8 +64,9 @@ const std::vector<Definition>& Table() {
       Ignored("background.threads", "10", 1, kThreads),
       Fixed("broker.rack", "", Kind::kOneOf,
             "Where the node stands, as it said when it started: replicas are spread over racks."),
-      Fixed("connections.max.idle.ms", "600000", Kind::kNumber,
-            "After how many milliseconds without a request a Kafka client's connection ends."),
+      OfNodes(Number("connections.max.idle.ms", "600000", 1000, 31'536'000'000,
+                     "After how many milliseconds without a request or an answer a Kafka client's "
+                     "connection ends. From a second to a year.")),
       Number("default.replication.factor", "3", 1, 32,
              "How many replicas a topic has whose creator does not say it, or as many as there are "
              "nodes, if fewer. 1 to 32."),
@@ -86,10 +88,10 @@ const std::vector<Definition>& Table() {
       Ignored("log.cleaner.threads", "1", 0,
               "Means nothing here: each data folder is cleaned by the thread that keeps it. 0 or "
               "more."),
-      Fixed("max.connections", "100000", Kind::kNumber,
-            "How many connections of Kafka's clients a node takes."),
-      Fixed("max.connections.per.ip", "100000", Kind::kNumber,
-            "How many of them may come from one address."),
+      OfNodes(Number("max.connections", "100000", 0, kMaxInt,
+                     "How many connections of Kafka's clients a node takes. 0 or more.")),
+      OfNodes(Number("max.connections.per.ip", "100000", 0, kMaxInt,
+                     "How many of them may come from one address. 0 or more.")),
       Fixed("node.id", "", Kind::kNumber, "The node's number, as it said when it started."),
       Ignored("num.io.threads", "8", 1, kThreads),
       Ignored("num.network.threads", "3", 1, kThreads),
@@ -108,8 +110,8 @@ const std::vector<Definition>& Table() {
        .choices = {kRackAware},
        .description = "Consumers that say their rack read from the replica there, if it is in "
                       "sync; there is no other way to choose."},
-      Fixed("socket.request.max.bytes", "104857600", Kind::kNumber,
-            "The largest request of a Kafka client, in bytes."),
+      OfNodes(Number("socket.request.max.bytes", "104857600", 1024, kMaxInt,
+                     "The largest request of a Kafka client, in bytes. 1024 or more.")),
   };
   return table;
 }

@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "storage/kafka/connection/bounds.h"
 #include "storage/kafka/schema/alter_configs.h"
 #include "storage/kafka/schema/describe_configs.h"
 #include "storage/kafka/schema/incremental_alter_configs.h"
@@ -19,6 +18,8 @@
 
 namespace weir::kafka {
 namespace {
+
+using std::chrono::seconds;
 
 constexpr int8_t kTopic = 2;
 constexpr int8_t kBroker = 4;
@@ -133,15 +134,39 @@ TEST_F(ConfigsTest, HaveTheNamesAndUnitsOfKafkasBrokers) {
   EXPECT_EQ(Value(kBroker, "3", "log.retention.hours"), "null from 3");
 }
 
-TEST_F(ConfigsTest, ShowTheBoundsThatHold) {
-  const ClientBounds bounds;
-  for (const auto& [key, value] : std::map<std::string_view, int64_t>{
-           {"socket.request.max.bytes", bounds.request_bytes_max},
-           {"connections.max.idle.ms",
-            std::chrono::duration_cast<std::chrono::milliseconds>(bounds.idle_max).count()},
-           {"max.connections", bounds.connections_max},
-           {"max.connections.per.ip", bounds.per_address_max}}) {
-    EXPECT_EQ(Value(kBroker, "1", key), std::to_string(value) + " from 5") << key;
+TEST_F(ConfigsTest, BoundTheConnectionsOfANode) {
+  for (std::string_view key : {"max.connections", "max.connections.per.ip"}) {
+    ASSERT_EQ(Alter(kBroker, "1", {{key, kSet, "2"}}).code, ErrorCode::kNone);
+    EXPECT_EQ(Value(kBroker, "1", key), "2 from 2");
+    EXPECT_EQ(Value(kBroker, "2", key), "100000 from 5");
+    // The first is the one that has asked.
+    auto second = Connect("node-1");
+    EXPECT_FALSE(EndsWithin(*second, seconds(1))) << key;
+    EXPECT_TRUE(EndsWithin(*Connect("node-1"), seconds(1))) << key;
+    second = nullptr;
+    cluster_.world().RunFor(seconds(1));
+    EXPECT_FALSE(EndsWithin(*Connect("node-1"), seconds(1))) << key;
+    ASSERT_EQ(Alter(kBroker, "1", {{key, kDelete}}).code, ErrorCode::kNone);
+  }
+}
+
+TEST_F(ConfigsTest, SayWhenAConnectionIsIdle) {
+  ASSERT_EQ(Alter(kBroker, "", {{"connections.max.idle.ms", kSet, "5000"}}).code, ErrorCode::kNone);
+  auto client = Connect("node-1");
+  EXPECT_FALSE(EndsWithin(*client, seconds(4)));
+  EXPECT_TRUE(EndsWithin(*client, seconds(2)));
+}
+
+TEST_F(ConfigsTest, BoundARequest) {
+  ASSERT_EQ(Alter(kBroker, "", {{"socket.request.max.bytes", kSet, "2000"}}).code,
+            ErrorCode::kNone);
+  auto client = Connect("node-1");
+  for (size_t bytes : {1900, 2000}) {
+    const std::string name(bytes, 'a');
+    MetadataRequest request;
+    request.topics->push_back({.name = name});
+    client->Send<MetadataApi>(request, 12, [](auto) {});
+    EXPECT_EQ(EndsWithin(*client, seconds(1)), bytes == 2000);
   }
 }
 

@@ -45,8 +45,7 @@ TEST_F(ConnectionTest, EndsForWhoeverSpeaksSomethingElse) {
         "\0\0\0\x14\0\x03\0\x01\0\0\0\x01\0\0\0\0\0\x01\x7f\xff\0\0\0\0"s}) {
     auto client = Connect("node-1");
     client->SendBytes(bytes);
-    EXPECT_TRUE(cluster_.world().RunUntil([&] { return client->ended(); }, seconds(5)))
-        << testing::PrintToString(bytes);
+    EXPECT_TRUE(EndsWithin(*client, seconds(5))) << testing::PrintToString(bytes);
     EXPECT_EQ(client->received_bytes(), 0u);
   }
 }
@@ -56,15 +55,15 @@ TEST_F(ConnectionTest, AnswersWhatCameBeforeNonsense) {
   bool answered = false;
   client->Send<MetadataApi>({}, 12, [&](auto) { answered = true; });
   client->SendBytes("\xff\xff\xff\xff nonsense");
-  ASSERT_TRUE(cluster_.world().RunUntil([&] { return client->ended(); }, seconds(5)));
+  ASSERT_TRUE(EndsWithin(*client, seconds(5)));
   EXPECT_TRUE(answered);
 }
 
 TEST_F(ConnectionTest, EndsWhereARequestStopsHalfWay) {
   auto client = Connect("node-1");
   client->SendBytes("\0\0\0\x20\0\x03\0\x01\0\0"s);
-  EXPECT_FALSE(cluster_.world().RunUntil([&] { return client->ended(); }, seconds(25)));
-  EXPECT_TRUE(cluster_.world().RunUntil([&] { return client->ended(); }, seconds(10)));
+  EXPECT_FALSE(EndsWithin(*client, seconds(25)));
+  EXPECT_TRUE(EndsWithin(*client, seconds(10)));
 }
 
 TEST_F(ConnectionTest, EndsAfterTenIdleMinutes) {
@@ -88,7 +87,7 @@ TEST_F(ConnectionTest, SaysNothingToAProducerThatWantsNoAnswer) {
   // Refused, it ends the connection: that is how its client learns of it.
   request.topic_data[0].partition_data[0].index = 99;
   client->SendForNoAnswer(PartOf(request, 13));
-  EXPECT_TRUE(cluster_.world().RunUntil([&] { return client->ended(); }, seconds(5)));
+  EXPECT_TRUE(EndsWithin(*client, seconds(5)));
 }
 
 }  // namespace

@@ -54,6 +54,9 @@ class KafkaTest : public testing::Test {
   std::unique_ptr<Client> Connect(const std::string& node) {
     return std::make_unique<Client>(cluster_.client_process().host(), node + ":9092");
   }
+  bool EndsWithin(const Client& client, Duration time) {
+    return cluster_.world().RunUntil([&] { return client.ended(); }, time);
+  }
 
   // Of the metadata, as the active controller has it.
   const metadata::Image& image() { return cluster_.metadata(); }

@@ -8,10 +8,10 @@
 namespace weir::kafka {
 
 // One connection may take all that is free: whoever comes next waits for its turn.
-Clients::Clients(Broker broker, ClientBounds bounds, size_t shards)
+Clients::Clients(Broker broker, int64_t memory_bytes)
     : broker_(std::move(broker)),
-      bounds_(bounds),
-      room_(broker_.host.strand, bounds.memory_bytes / static_cast<int64_t>(shards), 1) {}
+      bounds_(metadata::ClientBoundsOf(broker_.catalog->image(), broker_.self)),
+      room_(broker_.host.strand, memory_bytes, 1) {}
 
 void Clients::Welcome(Arrived arrived) {
   host::Caller caller{.address = arrived.connection->peer(),

@@ -7,8 +7,8 @@
 #include <memory>
 #include <span>
 
+#include "common/metadata/cluster_config.h"
 #include "storage/broker/waiting_room.h"
-#include "storage/kafka/connection/bounds.h"
 #include "storage/kafka/connection/door.h"
 #include "storage/kafka/requests/broker.h"
 
@@ -17,22 +17,23 @@ namespace weir::kafka {
 // Shared by the connections, of which some end after the shard.
 class Clients : public std::enable_shared_from_this<Clients> {
  public:
-  // All of `broker` outlives what is heard. This shard is one of `shards`.
-  Clients(Broker broker, ClientBounds bounds, size_t shards);
+  // All of `broker` outlives what is heard. `memory_bytes`: for requests, until they are answered.
+  Clients(Broker broker, int64_t memory_bytes);
 
   // Hears it. Its place is let go when it has ended.
   void Welcome(Arrived arrived);
+  void SetBounds(const metadata::ClientBounds& bounds) { bounds_ = bounds; }
 
   // For the connections.
   Broker& broker() { return broker_; }
-  const ClientBounds& bounds() const { return bounds_; }
+  const metadata::ClientBounds& bounds() const { return bounds_; }
   broker::WaitingRoom& room() { return room_; }
   // Where each of them reads what is small, one at a time.
   std::span<char> desk() { return desk_; }
 
  private:
   Broker broker_;
-  const ClientBounds bounds_;
+  metadata::ClientBounds bounds_;
   broker::WaitingRoom room_;
   std::array<char, 64 << 10> desk_;
 };

@@ -25,7 +25,7 @@ constexpr size_t kReadPerTurn = 1 << 20;
 // A frame that has begun to come goes on within this time.
 constexpr Duration kStalledMax = std::chrono::seconds(30);
 // No request without records is larger than this.
-constexpr int32_t kPlainBytesMax = 16 << 20;
+constexpr int64_t kPlainBytesMax = 16 << 20;
 // All connections take their memory from one line.
 constexpr PartitionId kEverybody{};
 
@@ -136,11 +136,13 @@ std::optional<Refusal> Connection::Judge(const codec::FrameReader::Preface& pref
   const int16_t key = KeyOf(preface);
   const Api* api = ApiWithKey(key);
   const bool has_records = api != nullptr && api->request == &ProduceRequest::kMessage;
-  const int32_t most = has_records ? clients_->bounds().request_bytes_max : kPlainBytesMax;
+  const int64_t setting = clients_->bounds().request_bytes_max;
+  const int64_t most = has_records ? setting : std::min(setting, kPlainBytesMax);
   if (preface.bytes < 8 || preface.bytes > most) {
-    return Refusal{ErrorCode::kInvalidRequest, "a request of " + std::to_string(preface.bytes) +
-                                                   " bytes is none: from 8 to " +
-                                                   std::to_string(most) + " can be"};
+    return Refusal{ErrorCode::kInvalidRequest,
+                   "a request of " + std::to_string(preface.bytes) + " bytes is none: from 8 to " +
+                       std::to_string(most) + " can be" +
+                       (most == setting ? " (socket.request.max.bytes)" : "")};
   }
   if (api == nullptr) {
     return Refusal{ErrorCode::kUnsupportedVersion,
@@ -214,6 +216,8 @@ void Connection::SendAnswers() {
     Outcome outcome = std::move(*line_.front());
     line_.pop_front();
     ++first_;
+    // Who has waited for an answer was not idle.
+    heard_at_ = host().clock.Now();
     if (!outcome.answer.empty()) socket_->Send(std::move(outcome.answer));
     if (outcome.hang_up) return HangUp(*outcome.hang_up);
   }

@@ -10,7 +10,7 @@
 
 namespace weir::kafka {
 
-Door::Door(host::Host host, std::vector<Shard> shards, ClientBounds bounds)
+Door::Door(host::Host host, std::vector<Shard> shards, metadata::ClientBounds bounds)
     : host_(host), shards_(std::move(shards)), bounds_(bounds), of_shard_(shards_.size()) {
   CHECK(!shards_.empty());
 }

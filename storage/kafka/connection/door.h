@@ -12,7 +12,7 @@
 
 #include "common/host/host.h"
 #include "common/host/sockets.h"
-#include "storage/kafka/connection/bounds.h"
+#include "common/metadata/cluster_config.h"
 
 namespace weir::kafka {
 
@@ -32,12 +32,14 @@ class Door {
   };
 
   // There is one shard at least; their strands outlive this.
-  Door(host::Host host, std::vector<Shard> shards, ClientBounds bounds);
+  Door(host::Host host, std::vector<Shard> shards, metadata::ClientBounds bounds);
   Door(const Door&) = delete;
   Door& operator=(const Door&) = delete;
 
   // Listens under this name. Returns where.
   Result<host::Endpoint> Listen(const std::string& listener, const host::Endpoint& at);
+  // For those who come from here on.
+  void SetBounds(const metadata::ClientBounds& bounds) { bounds_ = bounds; }
 
  private:
   void LetIn(std::unique_ptr<host::Arrival> connection, const std::string& listener);
@@ -45,7 +47,7 @@ class Door {
 
   host::Host host_;
   const std::vector<Shard> shards_;
-  const ClientBounds bounds_;
+  metadata::ClientBounds bounds_;
   // How many connections each shard has, and each address.
   std::vector<int> of_shard_;
   std::map<std::string, int> of_address_;
