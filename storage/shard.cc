@@ -241,6 +241,7 @@ void Shard::Publish(const metadata::Image& before, const metadata::Image& after)
   if (is_closing_) return;
   cluster_ = after.cluster_id;
   clients_->SetBounds(metadata::ClientBoundsOf(after, node_.id));
+  kept_records_->SendReadersToTheirRack(metadata::SendsReadersToTheirRack(after));
   catalog_.Publish(after);
   SetThrottles();
   partitions_->Publish(before, after);

@@ -49,6 +49,10 @@ bool CreatesTopicsOnFirstUse(const Image& image) {
   return ParseBool(EffectiveClusterConfig(image, "auto.create.topics.enable").value) == true;
 }
 
+bool SendsReadersToTheirRack(const Image& image) {
+  return !Trimmed(EffectiveClusterConfig(image, "replica.selector.class").value).empty();
+}
+
 ReplicationRates ReplicationRatesOf(const Image& image, NodeId node) {
   return {.as_leader = NumberOf(image, node, "leader.replication.throttled.rate"),
           .as_follower = NumberOf(image, node, "follower.replication.throttled.rate")};

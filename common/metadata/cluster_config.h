@@ -26,6 +26,9 @@ NewTopicConfig NewTopicConfigOf(const Image& image);
 // Whether a topic that is not there is made when a client first asks for it.
 bool CreatesTopicsOnFirstUse(const Image& image);
 
+// Whether consumers that say their rack are sent to the replica there.
+bool SendsReadersToTheirRack(const Image& image);
+
 // What a node may send to, and take in for, throttled replicas; bytes a second.
 struct ReplicationRates {
   int64_t as_leader = 0;

@@ -107,9 +107,9 @@ const std::vector<Definition>& Table() {
       {.key = "replica.selector.class",
        .default_value = kRackAware,
        .kind = Kind::kOneOf,
-       .choices = {kRackAware},
+       .choices = {kRackAware, ""},
        .description = "Consumers that say their rack read from the replica there, if it is in "
-                      "sync; there is no other way to choose."},
+                      "sync. Empty: all read from the leader."},
       OfNodes(Number("socket.request.max.bytes", "104857600", 1024, kMaxInt,
                      "The largest request of a Kafka client, in bytes. 1024 or more.")),
   };

@@ -46,7 +46,8 @@ std::string RangeOf(const Definition& definition) {
     case Kind::kFalse:
       return "false, for there is no such thing here";
     case Kind::kOneOf:
-      return (definition.choices.size() > 1 ? "one of " : "") + Joined(definition.choices, ", ");
+      return "one of " + Joined(definition.choices, ", ") +
+             (definition.choices.back().empty() ? "or empty" : "");
     case Kind::kListOf:
       return "a list, with commas and each at most once, of " + Joined(definition.choices, ", ") +
              "; or empty";

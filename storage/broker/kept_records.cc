@@ -125,7 +125,7 @@ KeptRecords::WaitId KeptRecords::Read(partition::Partition& partition, const Fet
 
 std::optional<partition::FetchOutcome> KeptRecords::SentElsewhere(
     const FetchCommand& command, const partition::Partition& partition) const {
-  if (command.rack.empty() || !partition.leads()) return std::nullopt;
+  if (!sends_to_racks_ || command.rack.empty() || !partition.leads()) return std::nullopt;
   auto nearest = NearestReplica(command.rack, partition.state().assignment.leader,
                                 partition.InSyncWith(command.offset),
                                 [this](NodeId node) { return partitions_->RackOf(node); });

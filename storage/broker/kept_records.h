@@ -70,6 +70,9 @@ class KeptRecords {
   WaitId Fetch(const FetchCommand& command, FetchDone done, Callback<void()> let_go);
   void CancelFetch(const PartitionId& partition, WaitId id);
 
+  // False: a leader serves whoever asks it, from whatever rack.
+  void SendReadersToTheirRack(bool sends) { sends_to_racks_ = sends; }
+
   // For whoever judges by itself what it reads: where it is sent instead, if so, and the read.
   std::optional<partition::FetchOutcome> SentElsewhere(const FetchCommand& command,
                                                        const partition::Partition& partition) const;
@@ -104,6 +107,7 @@ class KeptRecords {
   PackingLine packing_;
   // Shared with what was fetched, which may outlive this.
   std::shared_ptr<ReadRoom> read_room_;
+  bool sends_to_racks_ = true;
   Lifetime lifetime_;
 };
 

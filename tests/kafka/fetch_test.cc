@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 
+#include "storage/kafka/schema/incremental_alter_configs.h"
 #include "tests/kafka/reading_fixture.h"
 
 namespace weir::kafka {
@@ -279,6 +280,19 @@ TEST_F(NearestTest, SendsAClientToTheReplicaInItsRack) {
 
   const std::string node = "node-" + std::to_string(follower);
   EXPECT_THAT(RecordsIn(Ask<FetchApi>(node, request)), ElementsAre(Pair(0, HasSubstr("one"))));
+}
+
+TEST_F(NearestTest, ServesFromTheLeaderWithoutASelector) {
+  Append("orders", 0, "one");
+  const std::string leader = LeaderOf("orders", 0);
+  IncrementalAlterConfigsRequest change{.resources = {{.resource_type = 4, .resource_name = ""}}};
+  change.resources.front().configs.push_back({.name = "replica.selector.class", .value = ""});
+  ASSERT_EQ(Ask<IncrementalAlterConfigsApi>(leader, change).response.responses.at(0).error_code, 0);
+  FetchRequest request = FetchOf("orders", {0});
+  request.rack_id = leader == "node-1" ? "rack-2" : "rack-1";
+  auto received = Ask<FetchApi>(leader, request);
+  EXPECT_EQ(First(received).preferred_read_replica, -1);
+  EXPECT_THAT(RecordsIn(received), ElementsAre(Pair(0, HasSubstr("one"))));
 }
 
 // Nodes of two shards.
