@@ -41,10 +41,11 @@ DEFINE_string(
     data, "",
     "The folders that hold the records, one for each disk: /a,/b,/c. Made where they do not "
     "exist.");
-DEFINE_int32(threads, 0,
-             "How many threads keep records, each with some of the data folders; 0: one for each "
-             "folder, as far as there are processors, but for one that is left to the network. To "
-             "use more than one processor for one disk, give it as many folders.");
+DEFINE_int32(
+    threads, 0,
+    "How many threads serve clients, and share the data folders among them; 0: one for each "
+    "folder, as far as there are processors, but for one that is left to the network. To keep the "
+    "records of one disk by several threads, give it as many folders.");
 DEFINE_int64(min_free_mib, -1,
              "Producers are refused while less is free on the disk of a partition, in MiB, and "
              "followers held back while half of it is; -1: a twentieth of the disk, and 1024 at "
@@ -99,11 +100,9 @@ bool IsReachable(const std::string& endpoint) {
 
 constexpr int kThreadsMost = 256;
 
-// More threads than folders would have nothing to keep.
 size_t ThreadsFor(size_t folders) {
-  const auto wanted = static_cast<size_t>(FLAGS_threads);
-  const size_t spare = std::max<size_t>(1, weir::host::MachineProcessors() - 1);
-  return std::min(wanted > 0 ? wanted : spare, folders);
+  if (FLAGS_threads > 0) return static_cast<size_t>(FLAGS_threads);
+  return std::clamp<size_t>(weir::host::MachineProcessors() - 1, 1, folders);
 }
 
 std::vector<std::string> FoldersIn(const std::string& flag) {

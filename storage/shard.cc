@@ -49,14 +49,13 @@ int64_t PartOf(int64_t bytes_per_second, size_t count) {
 
 }  // namespace
 
-Shard::Shard(host::Host host, size_t number, size_t count, Node node, KeepingConfig config)
+Shard::Shard(host::Host host, size_t number, Node node, KeepingConfig config)
     : clock_(host.clock),
       host_{clock_, host.strand, host.disk, host.network, host.random, host.work, host.sockets},
       number_(number),
-      count_(count),
       node_(node),
       config_(std::move(config)),
-      recent_(config_.recent_bytes / count),
+      recent_(config_.recent_bytes / node.keeping_shards),
       catalog_(host) {}
 
 Shard::~Shard() = default;
@@ -112,8 +111,8 @@ void Shard::MakeReplication() {
     return listener->host + ":" + std::to_string(listener->port);
   };
   auto find = [this](const PartitionId& id) { return partitions_->Find(id); };
-  streams_ =
-      std::make_unique<partition::FollowerStreams>(host_, cluster, node_.id, endpoint_of, count_);
+  streams_ = std::make_unique<partition::FollowerStreams>(host_, cluster, node_.id, endpoint_of,
+                                                          node_.keeping_shards);
   std::vector<broker::Directory*> directories;
   for (const auto& directory : directories_) directories.push_back(directory.get());
   partitions_ = std::make_unique<broker::Partitions>(
@@ -123,12 +122,13 @@ void Shard::MakeReplication() {
       });
   scrubber_ = std::make_unique<broker::Scrubber>(host_, partitions_.get(), std::move(directories),
                                                  config_.scrub);
-  feeds_ = std::make_unique<partition::LeaderFeeds>(host_, cluster, find, count_);
+  feeds_ = std::make_unique<partition::LeaderFeeds>(host_, cluster, find, node_.keeping_shards);
   follow_ = feeds_->Method();
   healer_ = std::make_unique<partition::Healer>(host_, cluster, find, endpoint_of);
   copy_ = healer_->Method();
   kept_records_ = std::make_unique<broker::KeptRecords>(
-      host_, partitions_.get(), config_.bounds.read_bytes / static_cast<int64_t>(count_));
+      host_, partitions_.get(),
+      config_.bounds.read_bytes / static_cast<int64_t>(node_.keeping_shards));
 }
 
 void Shard::Meet(std::vector<Shard*> shards, std::map<DirectoryId, size_t> keepers) {
@@ -140,9 +140,9 @@ void Shard::Meet(std::vector<Shard*> shards, std::map<DirectoryId, size_t> keepe
         const Shard& keeper = *shards_[KeeperOf(id)];
         return broker::Keeper{&keeper.strand(), keeper.kept_records_.get()};
       },
-      config_.bounds.append_bytes, count_);
-  clients_ = std::make_shared<kafka::Clients>(BrokerForClients(),
-                                              config_.request_bytes / static_cast<int64_t>(count_));
+      config_.bounds.append_bytes, node_.shards);
+  clients_ = std::make_shared<kafka::Clients>(
+      BrokerForClients(), config_.request_bytes / static_cast<int64_t>(node_.shards));
 }
 
 kafka::Broker Shard::BrokerForClients() {

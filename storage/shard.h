@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One shard of a node: some of its data folders, kept by one strand, with the replicas that lie
-// there, whom they follow and who follows them, and the clients whose connections came to it.
+// One shard of a node: some of its data folders or none, kept by one strand, with the replicas that
+// lie there, whom they follow and who follows them, and the clients whose connections came to it.
 // Shards share nothing but the image, which is a value: what is for another one is posted there.
 //
 // All calls on its strand, which nothing blocks. A shard is made before its strand runs, and
@@ -95,10 +95,14 @@ class Shard final : public partition::PartitionHooks {
     ShardEvents* events;
     broker::ProducerIds* producer_ids;
     broker::ControllerCalls* controllers;
+    // All of its shards have clients, and share the memory for what those send. The memory for
+    // logs, followers and reads goes to those that keep a data folder.
+    size_t shards;
+    size_t keeping_shards;
   };
 
-  // Number `number` of `count`. All that is named outlives it.
-  Shard(host::Host host, size_t number, size_t count, Node node, KeepingConfig config);
+  // All that is named outlives it.
+  Shard(host::Host host, size_t number, Node node, KeepingConfig config);
   ~Shard() override;
 
   // From any strand.
@@ -172,7 +176,6 @@ class Shard final : public partition::PartitionHooks {
   // With that clock.
   host::Host host_;
   const size_t number_;
-  const size_t count_;
   const Node node_;
   const KeepingConfig config_;
   ClusterId cluster_;

@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "common/host/homebound.h"
@@ -68,13 +69,16 @@ StorageNode::StorageNode(std::vector<host::Host> shards, std::vector<NodeFolder>
       pulses_(host_, shards.size(), [this](size_t shard) {
         Tell(*shards_[shard], [](Shard& there) { there.TellApplied(); });
       }) {
+  std::set<size_t> keeping;
+  for (const NodeFolder& folder : data_) keeping.insert(folder.shard);
   for (const host::Host& world : shards) {
     const size_t number = shards_.size();
     opening_.insert(number);
-    shards_.push_back(std::make_unique<Shard>(
-        world, number, shards.size(),
-        Shard::Node{config_.id, host_.strand, this, &producer_ids_, &controller_calls_},
-        config_.keeping));
+    shards_.push_back(
+        std::make_unique<Shard>(world, number,
+                                Shard::Node{config_.id, host_.strand, this, &producer_ids_,
+                                            &controller_calls_, shards.size(), keeping.size()},
+                                config_.keeping));
   }
 }
 

@@ -53,14 +53,14 @@ void FullCluster::StartController(size_t machine) {
 void FullCluster::StartNode(size_t machine) {
   const std::string id = std::to_string(machine + 1);
   nodes_[machine].reset();
-  // Two folders, and a thread for each.
+  // Two folders, a thread for each, and one that only serves clients.
   const std::string data = folder_ + "/node-" + id;
   nodes_[machine] = std::make_unique<Child>(
       In(machines_[machine].place,
          {PathOf("storage"), "--id=" + id, "--client_listen=" + machines_[machine].client_at,
           "--internal_listen=" + machines_[machine].internal_at,
           "--kafka_listen=" + machines_[machine].kafka_at, "--data=" + data + "," + data + "-more",
-          "--threads=2", "--controllers=" + Controllers()}));
+          "--threads=3", "--controllers=" + Controllers()}));
 }
 
 bool FullCluster::Found(const std::vector<std::string>& settings) {

@@ -138,6 +138,7 @@ void Cluster::StartNode(int number) {
       host::Disk* seen = &process.host_disk(disk);
       data.push_back({{"/disk-" + std::to_string(disk), seen}, disk, seen});
     }
+    while (shards.size() < shape_.threads) shards.push_back(process.AddStrand());
     keeping.bounds = shape_.bounds;
     if (shape_.racks) config.rack = "rack-" + std::to_string(number);
     auto program =

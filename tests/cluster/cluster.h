@@ -43,6 +43,8 @@ struct ClusterShape {
   quorum::Compaction compaction = {.after_entries = 100, .kept_entries = 30};
   // Disks of each storage node.
   int disks = 1;
+  // Its shards: one for each disk, and more up to so many.
+  size_t threads = 1;
   // When such a disk counts as full.
   broker::RoomConfig room;
   // How fast the storage nodes read what lies on their disks; not at all.

@@ -94,6 +94,7 @@ void Scenario::MakeCluster(const Words& words) {
   shape.spares = NumberOr(settings, "spares", 0);
   shape.racks = NumberOr(settings, "racks", 0) == 1;
   shape.disks = NumberOr(settings, "disks", 1);
+  shape.threads = static_cast<size_t>(NumberOr(settings, "threads", 1));
   voters_ = shape.controllers;
   if (settings.contains("sync")) shape.sync_max = ParseDuration(settings["sync"]);
   cluster_ = std::make_unique<cluster::Cluster>(seed_, shape);

@@ -19,7 +19,8 @@
 // with faults that the seed draws (tests/scenario/swarm.h). A line that begins with # is a comment.
 // What a setting is may be drawn too: nodes=3..5, acks=1|all. Who produces or consumes with
 // protocol=kafka does it as Kafka's own clients do. A node has disks=2 where the cluster
-// says so, and disks fail one by one: the first of each.
+// says so, and disks fail one by one: the first of each. With more threads=3 than disks, the others
+// only serve clients.
 #pragma once
 
 #include <functional>
