@@ -54,8 +54,13 @@ TEST_F(PipelineTest, AnswersInOrderAndKeepsSequencesWhateverWaits) {
   auto client = Connect("node-1");
   std::vector<std::string> answers;
   FetchRequest fetch{.max_wait_ms = 500, .min_bytes = 1};
-  fetch.topics.push_back({.topic_id = TopicNamed("orders"), .partitions = {{.partition = 0}}});
-  client->Send<FetchApi>(fetch, 13, [&](auto) { answers.push_back("fetch"); });
+  fetch.topics.push_back({.topic_id = TopicNamed("orders"),
+                          .partitions = {{.partition = LedBy("node-1", "orders").at(0)}}});
+  const host::Clock& clock = cluster_.client_process().host().clock;
+  client->Send<FetchApi>(fetch, 13, [&, sent = clock.Now()](auto) {
+    EXPECT_GE(clock.Now() - sent, std::chrono::milliseconds(490));
+    answers.push_back("fetch");
+  });
   client->Send<MetadataApi>({}, 12, [&](auto) { answers.push_back("metadata"); });
   for (int32_t sequence = 0; sequence < 5; ++sequence) {
     std::vector<std::pair<int32_t, Bytes>> batches;
