@@ -64,7 +64,7 @@ DEFINE_int64(
     read_memory_mib, 128,
     "Memory for records on their way to consumers, who get fewer at a time as it fills, and "
     "wait for their turn when it is full.");
-DEFINE_int64(kafka_memory_mib, 128,
+DEFINE_int64(kafka_memory_mib, 192,
              "Memory for requests of Kafka's clients while they are read and answered; clients are "
              "held back beyond it.");
 DEFINE_int64(scrub_mib_per_s, 4,

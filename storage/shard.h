@@ -52,7 +52,7 @@ struct KeepingConfig {
   journal::JournalOptions journal;
   compaction::CleanerOptions cleaning;
   // For requests of Kafka's clients that are being read or answered, on the whole node.
-  int64_t request_bytes = 128 << 20;
+  int64_t request_bytes = 192 << 20;
 };
 
 // Where a node serves clients, and other nodes.

@@ -32,6 +32,7 @@ struct Client::Wire : host::SocketEvents {
     }
   }
   void Hear(const Bytes& frame) {
+    if (waiting.empty() && has_sent_bytes) return;
     CHECK(!waiting.empty()) << "an answer that nobody waits for";
     Waiting next = std::move(waiting.front());
     waiting.pop_front();
@@ -50,6 +51,7 @@ struct Client::Wire : host::SocketEvents {
   std::string bytes;
   size_t received = 0;
   std::deque<Waiting> waiting;
+  bool has_sent_bytes = false;
   bool ended = false;
   std::function<void()> lost;
 };
@@ -80,6 +82,7 @@ void Client::SendRequest(const Part& request, Answered done) {
 void Client::SendForNoAnswer(const Part& request) { SendRequest(request, nullptr); }
 
 void Client::SendBytes(std::string bytes) {
+  wire_->has_sent_bytes = true;
   wire_->socket->Send({Bytes::FromString(std::move(bytes))});
 }
 

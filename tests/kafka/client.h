@@ -43,7 +43,7 @@ class Client {
   }
   // The same for a request that is not answered.
   void SendForNoAnswer(const Part& request);
-  // Whatever it is.
+  // Whatever it is. An answer to it is only counted.
   void SendBytes(std::string bytes);
 
   bool ended() const;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a connection does with whatever comes over it.
+#include <array>
 #include <memory>
 
 #include "storage/kafka/schema/api_versions.h"
@@ -64,6 +65,59 @@ TEST_F(ConnectionTest, EndsWhereARequestStopsHalfWay) {
   client->SendBytes("\0\0\0\x20\0\x03\0\x01\0\0"s);
   EXPECT_FALSE(EndsWithin(*client, seconds(25)));
   EXPECT_TRUE(EndsWithin(*client, seconds(10)));
+}
+
+TEST_F(ConnectionTest, AnswersARequestThatComesByteByByte) {
+  auto client = Connect("node-1");
+  auto request = EncodeRequest(1, "slow", PartOf(ApiVersionsRequest(), 0));
+  ASSERT_TRUE(request);
+  for (char byte : Join(*request).ToString()) {
+    EXPECT_FALSE(EndsWithin(*client, seconds(4)));
+    EXPECT_EQ(client->received_bytes(), 0u);
+    client->SendBytes({byte});
+  }
+  EXPECT_TRUE(cluster_.world().RunUntil([&] { return client->received_bytes() > 0; }));
+}
+
+// Two clients that each announce a Produce of 96 MiB, and then send a byte a second.
+class DawdlersTest : public KafkaTest {
+ protected:
+  void SetUp() override {
+    KafkaTest::SetUp();
+    for (auto& dawdler : dawdlers_) {
+      dawdler = Connect(LeaderOf("orders", 0));
+      dawdler->SendBytes("\x06\0\0\0\0\0\0\x09"s);
+      cluster_.world().RunFor(std::chrono::milliseconds(100));
+    }
+  }
+
+  template <class Api>
+  bool IsAnsweredWithin(seconds time, const typename Api::Request& request) {
+    auto client = Connect(LeaderOf("orders", 0));
+    bool answered = false;
+    client->template Send<Api>(request, 12, [&](auto) { answered = true; });
+    for (; time > seconds(0) && !answered; --time) {
+      for (auto& dawdler : dawdlers_) dawdler->SendBytes("x");
+      cluster_.world().RunFor(seconds(1));
+    }
+    return answered;
+  }
+
+  std::array<std::unique_ptr<Client>, 2> dawdlers_;
+};
+
+TEST_F(DawdlersTest, HoldUpNoSmallQuestion) {
+  EXPECT_TRUE(IsAnsweredWithin<MetadataApi>(seconds(1), {}));
+}
+
+TEST_F(DawdlersTest, LoseTheirMemoryToWhoeverWaitsForIt) {
+  ProduceRequest request{.acks = -1, .timeout_ms = 1000};
+  request.topic_data.push_back(
+      {.name = "orders", .partition_data = {{.index = 0, .records = Pieces{BatchOf({"a"})}}}});
+  EXPECT_TRUE(IsAnsweredWithin<ProduceApi>(seconds(7), request));
+  EXPECT_TRUE(dawdlers_[0]->ended());
+  // Nobody waits for what the other one has.
+  EXPECT_FALSE(EndsWithin(*dawdlers_[1], seconds(20)));
 }
 
 TEST_F(ConnectionTest, EndsAfterTenIdleMinutes) {

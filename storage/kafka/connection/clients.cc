@@ -6,19 +6,29 @@
 #include "storage/kafka/connection/connection.h"
 
 namespace weir::kafka {
+namespace {
 
-// One connection may take all that is free: whoever comes next waits for its turn.
+constexpr int32_t kLightBytesMax = 128 << 10;
+
+}  // namespace
+
+// Beyond its first request, a connection may hold as much as it leaves to the others.
 Clients::Clients(Broker broker, int64_t memory_bytes)
     : broker_(std::move(broker)),
       bounds_(metadata::ClientBoundsOf(broker_.catalog->image(), broker_.self)),
-      room_(broker_.host.strand, memory_bytes, 1) {}
+      light_room_(broker_.host.strand, memory_bytes / 3, 1),
+      heavy_room_(broker_.host.strand, memory_bytes - memory_bytes / 3, 1) {}
+
+broker::WaitingRoom& Clients::RoomFor(int32_t bytes, bool has_records) {
+  return has_records || bytes > kLightBytesMax ? heavy_room_ : light_room_;
+}
 
 void Clients::Welcome(Arrived arrived) {
   host::Caller caller{.address = arrived.connection->peer(),
                       .client_id = {},
                       .listener = std::move(arrived.listener)};
-  auto connection =
-      std::make_shared<Connection>(shared_from_this(), std::move(caller), std::move(arrived.place));
+  auto connection = std::make_shared<Connection>(shared_from_this(), ++welcomed_, std::move(caller),
+                                                 std::move(arrived.place));
   connection->Begin(broker_.host.sockets->Take(std::move(arrived.connection), connection));
 }
 

@@ -27,14 +27,18 @@ class Clients : public std::enable_shared_from_this<Clients> {
   // For the connections.
   Broker& broker() { return broker_; }
   const metadata::ClientBounds& bounds() const { return bounds_; }
-  broker::WaitingRoom& room() { return room_; }
+  // Where a request of so many bytes takes its memory. Small ones without records have a room of
+  // their own: clients find their leaders, and read, however full the other one is.
+  broker::WaitingRoom& RoomFor(int32_t bytes, bool has_records);
   // Where each of them reads what is small, one at a time.
   std::span<char> desk() { return desk_; }
 
  private:
   Broker broker_;
   metadata::ClientBounds bounds_;
-  broker::WaitingRoom room_;
+  broker::WaitingRoom light_room_;
+  broker::WaitingRoom heavy_room_;
+  uint32_t welcomed_ = 0;
   std::array<char, 64 << 10> desk_;
 };
 

@@ -26,8 +26,11 @@ constexpr size_t kReadPerTurn = 1 << 20;
 constexpr Duration kStalledMax = std::chrono::seconds(30);
 // No request without records is larger than this.
 constexpr int64_t kPlainBytesMax = 16 << 20;
-// All connections take their memory from one line.
-constexpr PartitionId kEverybody{};
+// While others wait for its memory, a frame has this time to come, and more for each byte of it
+// that does: a megabyte a second.
+constexpr Duration kFrameGrace = std::chrono::seconds(5);
+constexpr Duration kFrameLookedAtEvery = std::chrono::seconds(1);
+constexpr Duration kTimePerByte = std::chrono::microseconds(1);
 
 // A request begins with its API.
 int16_t KeyOf(const codec::FrameReader::Preface& preface) {
@@ -36,9 +39,10 @@ int16_t KeyOf(const codec::FrameReader::Preface& preface) {
 
 }  // namespace
 
-Connection::Connection(std::shared_ptr<Clients> clients, host::Caller caller,
+Connection::Connection(std::shared_ptr<Clients> clients, uint32_t number, host::Caller caller,
                        std::shared_ptr<const void> place)
     : clients_(std::move(clients)),
+      share_{TopicId(), PartitionIndex(static_cast<int32_t>(number))},
       caller_(std::move(caller)),
       place_(std::move(place)),
       heard_at_(host().clock.Now()),
@@ -97,13 +101,14 @@ void Connection::OnReadable() {
     if (got == 0) return;
     read += got;
     heard_at_ = host().clock.Now();
+    frame_due_ = frame_due_ + kTimePerByte * static_cast<int64_t>(got);
     if (is_large) {
       reader_.Took(got);
       if (reader_.is_whole()) ServeFrame();
     } else {
       Take({into.data(), got});
     }
-    if (reader_.is_within_frame()) WatchUntil(heard_at_ + kStalledMax);
+    WatchFrame();
   }
 }
 
@@ -125,6 +130,7 @@ void Connection::GoOn() {
   if (reader_.preface() && !Admit()) return;
   const std::string ahead = std::exchange(ahead_, {});
   if (!ahead.empty()) Take(ahead);
+  WatchFrame();
   if (MayGoOn()) socket_->ResumeReading();
 }
 
@@ -161,7 +167,8 @@ bool Connection::Admit() {
   const bool has_records = KeyOf(preface) == ProduceRequest::kMessage.api_key;
   // Records stay as they came; all else grows when it is decoded.
   const int64_t bytes = preface.bytes * (has_records ? 1 : 1 + int64_t{kMemoryPerByteMax});
-  if (clients_->room().Take(kEverybody, bytes)) {
+  room_ = &clients_->RoomFor(preface.bytes, has_records);
+  if (room_->Take(share_, bytes)) {
     BeginFrame(bytes);
     return true;
   }
@@ -171,17 +178,19 @@ bool Connection::Admit() {
     self->waits_for_room_.reset();
     self->heard_at_ = self->host().clock.Now();
     self->BeginFrame(bytes);
+    self->WatchFrame();
     self->GoOn();
   };
-  waits_for_room_ = clients_->room().Wait(kEverybody, bytes, Instant::Never(), std::move(called));
+  waits_for_room_ = room_->Wait(share_, bytes, Instant::Never(), std::move(called));
   return false;
 }
 
 void Connection::BeginFrame(int64_t bytes) {
-  frame_room_ = std::shared_ptr<const void>(nullptr, [clients = clients_, bytes](const void*) {
-    clients->room().GiveBack(kEverybody, bytes);
-  });
+  frame_room_ =
+      std::shared_ptr<const void>(room_, [clients = clients_, room = room_, share = share_,
+                                          bytes](const void*) { room->GiveBack(share, bytes); });
   reader_.Begin();
+  frame_due_ = host().clock.Now() + kFrameGrace;
 }
 
 void Connection::Refuse(Refusal why) {
@@ -240,9 +249,18 @@ void Connection::WatchUntil(Instant at) {
   silence_.Set(at);
 }
 
+void Connection::WatchFrame() {
+  if (reader_.is_within_frame()) WatchUntil(host().clock.Now() + kFrameLookedAtEvery);
+}
+
 void Connection::JudgeSilence() {
   watched_until_ = Instant::Never();
   const Instant now = host().clock.Now();
+  if (frame_room_ && now >= frame_due_ && room_->has_line()) {
+    return Drop({ErrorCode::kRequestTimedOut,
+                 "its request comes too slowly, and others wait for the memory that it holds"});
+  }
+  WatchFrame();
   const bool waits_for_us = !line_.empty() || waits_for_room_ || !held_.expired();
   const bool is_within = reader_.is_within_frame();
   const Duration patience = is_within ? kStalledMax : clients_->bounds().idle_max;
@@ -260,7 +278,7 @@ void Connection::JudgeSilence() {
 void Connection::LetGo() {
   if (std::exchange(is_over_, true)) return;
   silence_.Set(Instant::Never());
-  if (waits_for_room_) clients_->room().Leave(*waits_for_room_);
+  if (waits_for_room_) room_->Leave(*waits_for_room_);
   frame_room_ = nullptr;
   line_.clear();
   place_ = nullptr;

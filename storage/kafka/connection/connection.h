@@ -29,7 +29,8 @@ class Connection final : public host::SocketEvents,
                          public Peer,
                          public std::enable_shared_from_this<Connection> {
  public:
-  Connection(std::shared_ptr<Clients> clients, host::Caller caller,
+  // `number` tells it from the others of its shard.
+  Connection(std::shared_ptr<Clients> clients, uint32_t number, host::Caller caller,
              std::shared_ptr<const void> place);
   ~Connection() override;
   void Begin(std::shared_ptr<host::Socket> socket);
@@ -64,9 +65,12 @@ class Connection final : public host::SocketEvents,
   // Nothing of it is under way any more.
   void LetGo();
   void WatchUntil(Instant at);
+  void WatchFrame();
   void JudgeSilence();
 
   const std::shared_ptr<Clients> clients_;
+  // Rooms are shared out by partitions: this stands for the connection there.
+  const PartitionId share_;
   host::Caller caller_;
   // Kept for as long as this is one of the connections that are counted.
   std::shared_ptr<const void> place_;
@@ -78,6 +82,10 @@ class Connection final : public host::SocketEvents,
   // Of the frame that is being read. It has its part of the room for requests until nobody works on
   // it any more, also where the connection has ended.
   std::shared_ptr<const void> frame_room_;
+  // Where that is taken, or waited for.
+  broker::WaitingRoom* room_ = nullptr;
+  // From then on it is dropped if others wait for its memory. Each byte that comes puts it off.
+  Instant frame_due_;
   std::optional<broker::WaitingRoom::Ticket> waits_for_room_;
   // Expired when nobody holds back what comes next.
   std::weak_ptr<const void> held_;
