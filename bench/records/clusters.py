@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Clusters of real processes on this machine: Weir's and Kafka's, started, asked and stopped alike."""
 
+import abc
 import json
 import os
 import pathlib
@@ -11,12 +12,14 @@ import socket
 import subprocess
 import sys
 import time
+from collections.abc import Callable, Sequence
+from typing import Any
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 HERE = pathlib.Path(__file__).resolve().parent
 
 
-def free_ports(count):
+def free_ports(count: int) -> list[int]:
     sockets = [socket.socket() for _ in range(count)]
     for one in sockets:
         one.bind(("127.0.0.1", 0))
@@ -26,7 +29,7 @@ def free_ports(count):
     return ports
 
 
-def cpu_seconds(pids):
+def cpu_seconds(pids: list[int]) -> float:
     ticks = 0
     for pid in pids:
         fields = pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
@@ -34,9 +37,9 @@ def cpu_seconds(pids):
     return ticks / os.sysconf("SC_CLK_TCK")
 
 
-def memory_mb(pids):
+def memory_mb(pids: list[int]) -> float:
     """What they take of this machine: a page that several share is counted once."""
-    total = 0
+    total = 0.0
     for pid in pids:
         for line in pathlib.Path(f"/proc/{pid}/smaps_rollup").read_text().splitlines():
             if line.startswith("Pss:"):
@@ -44,7 +47,7 @@ def memory_mb(pids):
     return total
 
 
-def wait_for(what, seconds, check):
+def wait_for(what: str, seconds: float, check: Callable[[], bool]) -> None:
     end = time.monotonic() + seconds
     while time.monotonic() < end:
         if check():
@@ -53,24 +56,45 @@ def wait_for(what, seconds, check):
     raise SystemExit(f"{what}: not within {seconds} s")
 
 
-class Cluster:
+class Cluster(abc.ABC):
     """What can be done with any."""
 
-    def freeze(self):
+    bootstrap: str
+    kafka_bootstrap: str
+
+    @abc.abstractmethod
+    def pids(self) -> list[int]: ...
+
+    @abc.abstractmethod
+    def create(self, topic: str, partitions: int, replicas: int, flushes: bool) -> None: ...
+
+    @abc.abstractmethod
+    def delete(self, topic: str) -> None: ...
+
+    @abc.abstractmethod
+    def kill_busiest(self) -> None: ...
+
+    @abc.abstractmethod
+    def restart_killed(self) -> None: ...
+
+    @abc.abstractmethod
+    def healthy(self) -> None: ...
+
+    @abc.abstractmethod
+    def stop(self) -> None: ...
+
+    def freeze(self) -> None:
         self.frozen = self.pids()
         for pid in self.frozen:
             os.kill(pid, signal.SIGSTOP)
 
-    def thaw(self):
+    def thaw(self) -> None:
         for pid in self.frozen:
             os.kill(pid, signal.SIGCONT)
-        self.healthy()
 
 
 class Weir(Cluster):
-    name = "weir"
-
-    def __init__(self, folder, nodes, bin_folder):
+    def __init__(self, folder: pathlib.Path, nodes: int, bin_folder: pathlib.Path) -> None:
         self.dir = folder / "weir"
         self.bin = bin_folder
         self.nodes = nodes
@@ -78,19 +102,19 @@ class Weir(Cluster):
                  "--controllers", 3 if nodes > 1 else 1)
         nodes_running = [p for p in self.processes() if p["role"] == "node"]
         self.bootstrap = ",".join(p["endpoint"] for p in nodes_running)
-        self.kafka_bootstrap = ",".join(p["kafka"] for p in nodes_running)
+        self.kafka_bootstrap = ",".join(p.get("kafka", "") for p in nodes_running)
 
-    def run(self, *words, check=True):
+    def run(self, *words: object, check: bool = True) -> str:
         line = [str(self.bin / "cli" / "weir"), *map(str, words)]
-        done = subprocess.run(line, capture_output=True, text=True)
+        done = subprocess.run(line, capture_output=True, text=True, check=False)
         if check and done.returncode != 0:
             raise SystemExit(f"{' '.join(line)}: {done.stderr}")
         return done.stdout
 
-    def ask(self, *words, check=True):
+    def ask(self, *words: object, check: bool = True) -> str:
         return self.run("--bootstrap", self.bootstrap, *words, check=check)
 
-    def processes(self):
+    def processes(self) -> list[dict[str, Any]]:
         """Each with its name, role, pid and endpoint."""
         listed = json.loads(self.run("dev", "status", "--dir", self.dir, "--format", "json"))
         rows = listed if isinstance(listed, list) else listed["processes"]
@@ -100,35 +124,34 @@ class Weir(Cluster):
             found.append({**row, "role": role})
         return found
 
-    def pids(self):
+    def pids(self) -> list[int]:
         return [p["pid"] for p in self.processes() if p["pid"]]
 
-    def create(self, topic, partitions, replicas, durability="cache"):
+    def create(self, topic: str, partitions: int, replicas: int, flushes: bool) -> None:
         self.ask("topic", "create", topic, "--partitions", partitions, "--replicas", replicas,
-                 "-c", f"weir.durability={durability}",
+                 "-c", f"weir.durability={'flush' if flushes else 'cache'}",
                  "-c", f"min.insync.replicas={min(2, replicas)}")
 
-    def delete(self, topic):
-        self.ask("topic", "delete", topic, "--yes", check=False)
+    def delete(self, topic: str) -> None:
+        self.ask("topic", "delete", topic, "--yes")
 
-    def kill_busiest(self):
+    def kill_busiest(self) -> None:
         self.run("dev", "kill", "--dir", self.dir, "busiest-node")
 
-    def restart_killed(self):
+    def restart_killed(self) -> None:
         self.run("dev", "restart", "--dir", self.dir, "--killed")
 
-    def healthy(self):
+    def healthy(self) -> None:
         self.ask("cluster", "health", "--wait", "60")
 
-    def stop(self):
+    def stop(self) -> None:
         self.run("dev", "stop", "--dir", self.dir, check=False)
         shutil.rmtree(self.dir, ignore_errors=True)
 
 
 class Kafka(Cluster):
-    name = "kafka"
-
-    def __init__(self, folder, nodes, jars, settings=()):
+    def __init__(self, folder: pathlib.Path, nodes: int, jars: pathlib.Path,
+                 settings: Sequence[str] = ()) -> None:
         self.dir = folder / "kafka"
         self.nodes = nodes
         self.jars = jars
@@ -142,8 +165,8 @@ class Kafka(Cluster):
                 "process.roles=broker,controller",
                 f"node.id={i}",
                 f"controller.quorum.voters={voters}",
-                f"listeners=PLAINTEXT://127.0.0.1:{ports[i]},"
-                f"CONTROLLER://127.0.0.1:{ports[nodes + i]}",
+                (f"listeners=PLAINTEXT://127.0.0.1:{ports[i]},"
+                 f"CONTROLLER://127.0.0.1:{ports[nodes + i]}"),
                 "controller.listener.names=CONTROLLER",
                 "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
                 f"log.dirs={home}/data",
@@ -155,37 +178,38 @@ class Kafka(Cluster):
             ]))
             self.java("kafka.tools.StorageTool", "format", "-t", "AAAAAAAAQACAAAAAAAAAAA",
                       "-c", home / "server.properties")
-        self.children = [None] * nodes
-        for i in range(nodes):
-            self.start(i)
+        self.children = [self.start(i) for i in range(nodes)]
         self.healthy()
 
-    def command(self, main, *words):
+    def command(self, main: str, *words: object) -> list[str]:
         return ["java", "-cp", f"{self.jars}/*", "-Dlog4j2.level=WARN", main, *map(str, words)]
 
-    def java(self, main, *words, check=True):
-        done = subprocess.run(self.command(main, *words), capture_output=True, text=True)
+    def java(self, main: str, *words: object, check: bool = True) -> str:
+        line = self.command(main, *words)
+        # A tool is over before the second compiler pays.
+        line[1:1] = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
+        done = subprocess.run(line, capture_output=True, text=True, check=False)
         if check and done.returncode != 0:
             raise SystemExit(f"{main} {words}: {done.stdout}{done.stderr}")
         return done.stdout
 
-    def start(self, i):
+    def start(self, i: int) -> subprocess.Popen[bytes]:
         home = self.dir / str(i)
         line = self.command("kafka.Kafka", home / "server.properties")
         line[1:1] = ["-Xms1g", "-Xmx1g", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20",
                      "-XX:InitiatingHeapOccupancyPercent=35"]
         with open(home / "out.log", "a", encoding="utf-8") as out:
-            self.children[i] = subprocess.Popen(line, stdout=out, stderr=out)
+            return subprocess.Popen(line, stdout=out, stderr=out)
 
-    def pids(self):
+    def pids(self) -> list[int]:
         return [child.pid for child in self.children if child.poll() is None]
 
-    def topics(self, *words, check=True):
+    def topics(self, *words: object, check: bool = True) -> str:
         return self.java("org.apache.kafka.tools.TopicCommand", "--bootstrap-server",
                          self.bootstrap, *words, check=check)
 
-    def create(self, topic, partitions, replicas, durability="cache"):
-        extra = ["--config", "flush.messages=1"] if durability == "flush" else []
+    def create(self, topic: str, partitions: int, replicas: int, flushes: bool) -> None:
+        extra = ["--config", "flush.messages=1"] if flushes else []
         # It refuses more than that at once.
         steps = [*range(5000, partitions, 5000), partitions]
         self.topics("--create", "--topic", topic, "--partitions", steps[0],
@@ -193,43 +217,44 @@ class Kafka(Cluster):
         for step in steps[1:]:
             self.topics("--alter", "--topic", topic, "--partitions", step)
 
-    def delete(self, topic):
+    def delete(self, topic: str) -> None:
         self.topics("--delete", "--topic", topic, check=False)
 
-    def kill_busiest(self):
+    def kill_busiest(self) -> None:
         # All lead alike; the last one is no worse than another.
         self.children[-1].send_signal(signal.SIGKILL)
         self.children[-1].wait()
 
-    def restart_killed(self):
+    def restart_killed(self) -> None:
         for i, child in enumerate(self.children):
             if child.poll() is not None:
-                self.start(i)
+                self.children[i] = self.start(i)
 
-    def healthy(self):
-        wait_for("Kafka", 90, lambda: all(self.listens(p) for p in self.bootstrap.split(",")))
-        wait_for("Kafka's topics", 90, lambda: "unhealthy" not in self.topics(
-            "--list", check=False) and not self.topics(
-                "--describe", "--under-replicated-partitions", check=False).strip())
+    def healthy(self) -> None:
+        wait_for("Kafka", 90, lambda: all(map(self.sees_all, self.bootstrap.split(","))))
 
-    @staticmethod
-    def listens(endpoint):
-        host, port = endpoint.split(":")
-        with socket.socket() as probe:
-            probe.settimeout(1)
-            return probe.connect_ex((host, int(port))) == 0
+    def sees_all(self, endpoint: str) -> bool:
+        """Whether that broker knows of all others, and of no replica that is out of sync."""
+        done = subprocess.run(["kcat", "-L", "-J", "-m", "2", "-b", endpoint],
+                              capture_output=True, text=True, check=False)
+        if done.returncode != 0:
+            return False
+        seen = json.loads(done.stdout)
+        return len(seen["brokers"]) == self.nodes and all(
+            len(partition["isrs"]) == len(partition["replicas"])
+            for topic in seen["topics"] for partition in topic["partitions"])
 
-    def stop(self):
+    def stop(self) -> None:
         for child in self.children:
-            if child and child.poll() is None:
+            if child.poll() is None:
                 child.kill()
                 child.wait()
         shutil.rmtree(self.dir, ignore_errors=True)
 
 
-def jars():
+def jars() -> pathlib.Path:
     """Kafka's, from Maven's registry, kept beside other caches of this user."""
-    version = re.search("<kafka.version>(.+?)<", (HERE / "kafka-pom.xml").read_text())[1]
+    version = re.findall("<kafka.version>(.+?)<", (HERE / "kafka-pom.xml").read_text())[0]
     place = pathlib.Path.home() / ".cache" / "weir-bench" / "kafka"
     if not (place / f"kafka_2.13-{version}.jar").exists():
         shutil.rmtree(place, ignore_errors=True)

@@ -4,9 +4,7 @@
 #include <librdkafka/rdkafka.h>
 
 #include <atomic>
-#include <set>
 #include <thread>
-#include <vector>
 
 #include "bench/records/peer.h"
 
@@ -14,6 +12,7 @@ namespace weir::bench {
 namespace {
 
 constexpr int kWaitMs = 10'000;
+constexpr int16_t kProduceKey = 0;
 
 void Set(rd_kafka_conf_t* conf, const std::string& key, const std::string& value) {
   char why[256];
@@ -28,12 +27,84 @@ rd_kafka_t* Make(rd_kafka_type_t type, rd_kafka_conf_t* conf) {
   return made;
 }
 
+rd_kafka_conf_t* ConfOf(const PeerConfig& config) {
+  rd_kafka_conf_t* conf = rd_kafka_conf_new();
+  Set(conf, "bootstrap.servers", config.bootstrap);
+  // As Java's client has it.
+  Set(conf, "socket.nagle.disable", "true");
+  return conf;
+}
+
+// Of all partitions of a topic, from their start, and in no group.
+class Consumer {
+ public:
+  // `tells_ends`: a message without a record says that a partition's end is reached.
+  Consumer(const PeerConfig& config, bool tells_ends) {
+    rd_kafka_conf_t* conf = ConfOf(config);
+    Set(conf, "enable.partition.eof", tells_ends ? "true" : "false");
+    // With a full queue it would rest for a second, and that would be measured.
+    Set(conf, "queued.min.messages", "10000000");
+    Set(conf, "queued.max.messages.kbytes", "2097151");
+    client_ = Make(RD_KAFKA_CONSUMER, conf);
+    topic_ = rd_kafka_topic_new(client_, config.topic.c_str(), nullptr);
+    queue_ = rd_kafka_queue_new(client_);
+    const struct rd_kafka_metadata* metadata = nullptr;
+    auto failed = rd_kafka_metadata(client_, 0, topic_, &metadata, kWaitMs);
+    CHECK_EQ(failed, 0) << rd_kafka_err2str(failed);
+    partitions_ = metadata->topics[0].partition_cnt;
+    rd_kafka_metadata_destroy(metadata);
+    for (int i = 0; i < partitions_; ++i) {
+      CHECK_EQ(rd_kafka_consume_start_queue(topic_, i, 0, queue_), 0);
+    }
+  }
+  ~Consumer() {
+    for (int i = 0; i < partitions_; ++i) rd_kafka_consume_stop(topic_, i);
+    rd_kafka_queue_destroy(queue_);
+    rd_kafka_topic_destroy(topic_);
+    rd_kafka_destroy(client_);
+  }
+  Consumer(const Consumer&) = delete;
+  Consumer& operator=(const Consumer&) = delete;
+
+  int partitions() const { return partitions_; }
+
+  // Waits for one message, and takes all that are there with it.
+  template <class Take>
+  void Poll(Take take) {
+    auto each = [](rd_kafka_message_t* message, void* taker) {
+      CHECK(message->err == 0 || message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF)
+          << rd_kafka_message_errstr(message);
+      (*static_cast<Take*>(taker))(*message);
+    };
+    CHECK_GT(rd_kafka_consume_callback_queue(queue_, kWaitMs, each, &take), 0)
+        << "nothing came for " << kWaitMs << " ms";
+  }
+
+ private:
+  rd_kafka_t* client_ = nullptr;
+  rd_kafka_topic_t* topic_ = nullptr;
+  rd_kafka_queue_t* queue_ = nullptr;
+  int partitions_ = 0;
+};
+
+void CountProduceRequests(rd_kafka_conf_t* conf, std::atomic<uint64_t>* count) {
+  auto made = [](rd_kafka_t* client, const rd_kafka_conf_t*, void* counter, char*, size_t) {
+    auto sent = [](rd_kafka_t*, int, const char*, int32_t, int16_t api, int16_t, int32_t, size_t,
+                   void* requests) {
+      if (api == kProduceKey) ++*static_cast<std::atomic<uint64_t>*>(requests);
+      return RD_KAFKA_RESP_ERR_NO_ERROR;
+    };
+    return rd_kafka_interceptor_add_on_request_sent(client, "count", sent, counter);
+  };
+  CHECK_EQ(rd_kafka_conf_interceptor_add_on_new(conf, "count", made, count), 0);
+}
+
 class KafkaPeer : public Peer {
  public:
   KafkaPeer(const PeerConfig& config, Settled settled)
       : config_(config), settled_(std::move(settled)) {
-    rd_kafka_conf_t* conf = rd_kafka_conf_new();
-    Set(conf, "bootstrap.servers", config_.bootstrap);
+    rd_kafka_conf_t* conf = ConfOf(config_);
+    CountProduceRequests(conf, &requests_);
     Set(conf, "acks", "all");
     Set(conf, "enable.idempotence", "true");
     Set(conf, "linger.ms", std::to_string(config_.linger_ms));
@@ -72,62 +143,30 @@ class KafkaPeer : public Peer {
   void Drain() override { CHECK_EQ(rd_kafka_flush(producer_, 120'000), 0); }
 
   void Read(const Arrived& arrived) override {
-    rd_kafka_conf_t* conf = rd_kafka_conf_new();
-    Set(conf, "bootstrap.servers", config_.bootstrap);
-    Set(conf, "group.id", "bench");
-    Set(conf, "enable.auto.commit", "false");
-    Set(conf, "enable.partition.eof", "true");
-    rd_kafka_t* consumer = Make(RD_KAFKA_CONSUMER, conf);
-    std::set<int32_t> open = AssignAll(consumer);
-    rd_kafka_queue_t* queue = rd_kafka_queue_get_consumer(consumer);
-    std::vector<rd_kafka_message_t*> messages(10'000);
-    while (!open.empty()) {
-      ssize_t count =
-          rd_kafka_consume_batch_queue(queue, kWaitMs, messages.data(), messages.size());
-      CHECK_GT(count, 0) << "nothing came for " << kWaitMs << " ms";
+    Consumer consumer(config_, true);
+    for (int open = consumer.partitions(); open > 0;) {
       uint64_t records = 0;
       uint64_t bytes = 0;
-      for (ssize_t i = 0; i < count; ++i) {
-        rd_kafka_message_t* message = messages[static_cast<size_t>(i)];
-        if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
-          open.erase(message->partition);
+      consumer.Poll([&](const rd_kafka_message_t& message) {
+        if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
+          --open;
         } else {
-          CHECK_EQ(message->err, 0) << rd_kafka_message_errstr(message);
           ++records;
-          bytes += message->len;
+          bytes += message.len;
         }
-        rd_kafka_message_destroy(message);
-      }
-      arrived(records, bytes);
+      });
+      if (records > 0) arrived(records, bytes);
     }
-    rd_kafka_queue_destroy(queue);
-    rd_kafka_consumer_close(consumer);
-    rd_kafka_destroy(consumer);
   }
+
+  uint64_t requests() const override { return requests_; }
 
  private:
-  std::set<int32_t> AssignAll(rd_kafka_t* consumer) {
-    const struct rd_kafka_metadata* metadata = nullptr;
-    auto failed = rd_kafka_metadata(producer_, 0, topic_, &metadata, kWaitMs);
-    CHECK_EQ(failed, 0) << rd_kafka_err2str(failed);
-    std::set<int32_t> all;
-    auto* list = rd_kafka_topic_partition_list_new(1);
-    for (int i = 0; i < metadata->topics[0].partition_cnt; ++i) {
-      int32_t id = metadata->topics[0].partitions[i].id;
-      all.insert(id);
-      rd_kafka_topic_partition_list_add(list, config_.topic.c_str(), id)->offset =
-          RD_KAFKA_OFFSET_BEGINNING;
-    }
-    CHECK_EQ(rd_kafka_assign(consumer, list), 0);
-    rd_kafka_topic_partition_list_destroy(list);
-    rd_kafka_metadata_destroy(metadata);
-    return all;
-  }
-
   const PeerConfig config_;
   const Settled settled_;
   rd_kafka_t* producer_ = nullptr;
   rd_kafka_topic_t* topic_ = nullptr;
+  std::atomic<uint64_t> requests_ = 0;
   std::atomic<bool> ended_ = false;
   std::thread poller_;
 };
@@ -136,6 +175,15 @@ class KafkaPeer : public Peer {
 
 std::unique_ptr<Peer> MakeKafka(const PeerConfig& config, Peer::Settled settled) {
   return std::make_unique<KafkaPeer>(config, std::move(settled));
+}
+
+void FollowByKafka(const PeerConfig& config, const std::function<bool(std::string_view)>& seen) {
+  Consumer consumer(config, false);
+  for (bool wants_more = true; wants_more;) {
+    consumer.Poll([&](const rd_kafka_message_t& message) {
+      wants_more = seen({static_cast<const char*>(message.payload), message.len});
+    });
+  }
 }
 
 }  // namespace weir::bench

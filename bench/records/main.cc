@@ -5,10 +5,13 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cstdio>
-#include <functional>
+#include <cstring>
+#include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <random>
 #include <thread>
 #include <vector>
@@ -27,6 +30,7 @@ DEFINE_double(linger_ms, 5, "How long a batch waits for company.");
 DEFINE_int64(batch_bytes, 256 << 10, "How large a batch grows.");
 DEFINE_int32(producers, 1, "So many producers send in turns.");
 DEFINE_int32(keys, 0, "So many keys take turns, and choose the partitions; 0: records have none.");
+DEFINE_bool(end_to_end, false, "With pace and kafka: time records until a consumer has them.");
 DEFINE_double(warm_seconds, 2, "With pace: what is sent before this is not counted.");
 
 namespace weir::bench {
@@ -109,11 +113,15 @@ std::string MakeValue() {
   return value;
 }
 
+std::unique_ptr<Peer> MakePeer(const PeerConfig& config, const Peer::Settled& settled) {
+  return FLAGS_peer == "weir" ? MakeWeir(config, settled) : MakeKafka(config, settled);
+}
+
 // All that send, as one.
 class Producers {
  public:
-  explicit Producers(const std::function<std::unique_ptr<Peer>()>& make) {
-    for (int i = 0; i < FLAGS_producers; ++i) peers_.push_back(make());
+  Producers(const PeerConfig& config, const Peer::Settled& settled) {
+    for (int i = 0; i < FLAGS_producers; ++i) peers_.push_back(MakePeer(config, settled));
   }
   void Send(uint64_t tag, std::string_view value) {
     std::string key;
@@ -123,101 +131,132 @@ class Producers {
   void Drain() {
     for (const auto& peer : peers_) peer->Drain();
   }
-  Peer& first() { return *peers_.front(); }
+  uint64_t requests() const {
+    uint64_t all = 0;
+    for (const auto& peer : peers_) all += peer->requests();
+    return all;
+  }
 
  private:
   std::vector<std::unique_ptr<Peer>> peers_;
 };
 
-uint64_t Fill(Producers& peer, Clock::time_point start) {
+void Print(const char* name, double value, const char* end = ", ") {
+  std::printf("\"%s\": %.3f%s", name, value, end);
+}
+
+void PrintTotals(uint64_t records, uint64_t bytes, double seconds) {
+  CHECK_GT(records, 0u);
+  Print("records", static_cast<double>(records));
+  Print("seconds", seconds);
+  Print("mb_per_s", static_cast<double>(bytes) / 1e6 / seconds);
+}
+
+void Fill(const PeerConfig& config) {
+  Producers peers(config, [](uint64_t tag, bool acknowledged) {
+    CHECK(acknowledged) << "record " << tag << " was given up";
+  });
   const std::string value = MakeValue();
+  // A client takes up to a second to find its leaders and get its id.
+  peers.Send(0, value);
+  peers.Drain();
+  const auto start = Clock::now();
   uint64_t sent = 0;
   while (FLAGS_bytes > 0 ? static_cast<int64_t>(sent) * FLAGS_record_bytes < FLAGS_bytes
                          : SecondsSince(start) < FLAGS_seconds) {
-    for (int i = 0; i < 64; ++i) peer.Send(sent++, value);
+    for (int i = 0; i < 64; ++i) peers.Send(++sent, value);
   }
-  peer.Drain();
-  return sent;
+  peers.Drain();
+  PrintTotals(sent, sent * value.size(), SecondsSince(start));
 }
 
-uint64_t Pace(Producers& peer, Latencies& latencies, Clock::time_point start) {
-  const std::string value = MakeValue();
+// From the first records to the last: to learn that there are no more takes a long poll.
+void Read(const PeerConfig& config) {
+  std::optional<Clock::time_point> start;
+  double seconds = 0;
+  uint64_t records = 0;
+  uint64_t bytes = 0;
+  MakePeer(config, nullptr)->Read([&](uint64_t more, uint64_t more_bytes) {
+    if (!start) {
+      start = Clock::now();
+      return;
+    }
+    records += more;
+    bytes += more_bytes;
+    seconds = SecondsSince(*start);
+  });
+  PrintTotals(records, bytes, seconds);
+}
+
+void PrintLatencies(Latencies& latencies) {
+  const uint64_t records = latencies.acknowledged();
+  const auto first = static_cast<uint64_t>(FLAGS_warm_seconds * static_cast<double>(FLAGS_rate));
+  const auto third = (records - first) / 3;
+  Print("failed", static_cast<double>(latencies.failed()));
+  Print("p50_ms", latencies.Quantile(0.5, first, records));
+  Print("p99_ms", latencies.Quantile(0.99, first, records));
+  Print("p999_ms", latencies.Quantile(0.999, first, records));
+  Print("max_ms", latencies.Quantile(1, first, records));
+  // Whether it grows: a soak compares them.
+  Print("p999_first_third_ms", latencies.Quantile(0.999, first, first + third));
+  Print("p999_last_third_ms", latencies.Quantile(0.999, records - third, records));
+  Print("longest_gap_ms", latencies.longest_gap_ms());
+}
+
+// Each value begins with its record's tag.
+void Follow(const PeerConfig& config, Latencies& latencies, uint64_t total) {
+  FollowByKafka(config, [&](std::string_view value) {
+    uint64_t tag = 0;
+    std::memcpy(&tag, value.data(), sizeof(tag));
+    latencies.Settled(tag, true);
+    return latencies.acknowledged() < total;
+  });
+}
+
+void Pace(const PeerConfig& config) {
   const auto total = static_cast<uint64_t>(FLAGS_seconds * static_cast<double>(FLAGS_rate));
+  Latencies latencies;
+  Producers peers(config, [&](uint64_t tag, bool acknowledged) {
+    if (!FLAGS_end_to_end) latencies.Settled(tag, acknowledged);
+  });
+  std::string value = MakeValue();
+  const auto start = Clock::now();
+  latencies.Start();
+  std::thread consumer([&] {
+    if (FLAGS_end_to_end) Follow(config, latencies, total);
+  });
   const std::chrono::nanoseconds step(1'000'000'000 / FLAGS_rate);
   for (uint64_t tag = 0; tag < total; ++tag) {
     auto due = start + step * static_cast<int64_t>(tag);
     if (due > Clock::now()) std::this_thread::sleep_until(due);
     latencies.Due(due);
-    peer.Send(tag, value);
+    if (FLAGS_end_to_end) std::memcpy(value.data(), &tag, sizeof(tag));
+    peers.Send(tag, value);
   }
-  peer.Drain();
-  return total;
+  peers.Drain();
+  consumer.join();
+  const uint64_t records = latencies.acknowledged();
+  CHECK_EQ(total, records + latencies.failed());
+  PrintTotals(records, records * value.size(), SecondsSince(start));
+  Print("requests", static_cast<double>(peers.requests()));
+  PrintLatencies(latencies);
 }
 
-void Print(const char* name, double value, const char* end = ", ") {
-  std::printf("\"%s\": %.3f%s", name, value, end);
-}
-
-int Run() {
-  const bool paced = FLAGS_mode == "pace";
-  CHECK(paced || FLAGS_mode == "fill" || FLAGS_mode == "read") << "--mode=" << FLAGS_mode;
+void Run() {
+  const std::map<std::string, void (*)(const PeerConfig&)> modes = {
+      {"fill", Fill}, {"pace", Pace}, {"read", Read}};
+  CHECK(modes.contains(FLAGS_mode)) << "--mode=" << FLAGS_mode;
   CHECK(FLAGS_peer == "weir" || FLAGS_peer == "kafka") << "--peer=" << FLAGS_peer;
   CHECK(!FLAGS_bootstrap.empty() && !FLAGS_topic.empty()) << "--bootstrap and --topic are needed";
-  PeerConfig config{.bootstrap = FLAGS_bootstrap,
-                    .topic = FLAGS_topic,
-                    .linger_ms = FLAGS_linger_ms,
-                    .batch_bytes = static_cast<size_t>(FLAGS_batch_bytes)};
-  Latencies latencies;
-  std::atomic<uint64_t> filled = 0;
-  std::atomic<uint64_t> failed = 0;
-  auto settled = [&](uint64_t tag, bool acknowledged) {
-    if (paced) {
-      latencies.Settled(tag, acknowledged);
-    } else {
-      acknowledged ? ++filled : ++failed;
-    }
-  };
+  CHECK(!FLAGS_end_to_end || (FLAGS_peer == "kafka" && FLAGS_record_bytes >= 8))
+      << "--end_to_end needs --peer=kafka, and records of 8 bytes or more";
   CHECK_GE(FLAGS_producers, 1);
-  Producers peers([&] {
-    return FLAGS_peer == "weir" ? MakeWeir(config, settled) : MakeKafka(config, settled);
-  });
-  double cpu = CpuSeconds();
-  auto start = Clock::now();
-  latencies.Start();
-  uint64_t records = 0;
-  uint64_t bytes = 0;
-  if (FLAGS_mode == "read") {
-    peers.first().Read([&](uint64_t more, uint64_t more_bytes) {
-      records += more;
-      bytes += more_bytes;
-    });
-  } else {
-    uint64_t sent = paced ? Pace(peers, latencies, start) : Fill(peers, start);
-    records = paced ? latencies.acknowledged() : filled.load();
-    bytes = records * static_cast<uint64_t>(FLAGS_record_bytes);
-    CHECK_EQ(sent, records + (paced ? latencies.failed() : failed.load()));
-  }
-  double seconds = SecondsSince(start);
-  cpu = CpuSeconds() - cpu;
   std::printf("{");
-  Print("records", static_cast<double>(records));
-  Print("failed", static_cast<double>(paced ? latencies.failed() : failed.load()));
-  Print("seconds", seconds);
-  Print("mb_per_s", static_cast<double>(bytes) / 1e6 / seconds);
-  if (paced) {
-    auto first = static_cast<uint64_t>(FLAGS_warm_seconds * static_cast<double>(FLAGS_rate));
-    auto third = (records - first) / 3;
-    Print("p50_ms", latencies.Quantile(0.5, first, records));
-    Print("p99_ms", latencies.Quantile(0.99, first, records));
-    Print("p999_ms", latencies.Quantile(0.999, first, records));
-    Print("max_ms", latencies.Quantile(1, first, records));
-    // Whether it grows: a soak compares them.
-    Print("p999_first_third_ms", latencies.Quantile(0.999, first, first + third));
-    Print("p999_last_third_ms", latencies.Quantile(0.999, records - third, records));
-    Print("longest_gap_ms", latencies.longest_gap_ms());
-  }
-  Print("client_cpu_s", cpu, "}\n");
-  return records > 0 ? 0 : 1;
+  modes.at(FLAGS_mode)({.bootstrap = FLAGS_bootstrap,
+                        .topic = FLAGS_topic,
+                        .linger_ms = FLAGS_linger_ms,
+                        .batch_bytes = static_cast<size_t>(FLAGS_batch_bytes)});
+  Print("client_cpu_s", CpuSeconds(), "}\n");
 }
 
 }  // namespace
@@ -228,5 +267,5 @@ int main(int argc, char** argv) {
   gflags::ParseCommandLineFlags(&argc, &argv, true);
   FLAGS_logtostderr = true;
   google::InitGoogleLogging(argv[0]);
-  return weir::bench::Run();
+  weir::bench::Run();
 }

@@ -35,9 +35,14 @@ class Peer {
   virtual void Drain() = 0;
   // All partitions from their start to the end that they have now.
   virtual void Read(const Arrived& arrived) = 0;
+  // How many requests have carried records.
+  virtual uint64_t requests() const = 0;
 };
 
 std::unique_ptr<Peer> MakeWeir(const PeerConfig& config, Peer::Settled settled);
 std::unique_ptr<Peer> MakeKafka(const PeerConfig& config, Peer::Settled settled);
+
+// Reads the topic by Kafka's protocol as it is written, until `seen` wants no more.
+void FollowByKafka(const PeerConfig& config, const std::function<bool(std::string_view)>& seen);
 
 }  // namespace weir::bench

@@ -2,252 +2,140 @@
 # SPDX-License-Identifier: Apache-2.0
 """Records in and out of Weir and of Kafka, in turns on this machine, as one table with ratios.
 
-Needs Python 3, Java 17, Maven and its registry (for Kafka), and an optimised build:
+Needs Python 3, kcat, Java 17, Maven and its registry (for Kafka), and an optimised build:
   bazel build --config=opt //cli:weir //controller //storage //bench/records:load
 
   bench/records/records.py                     all rows, 5 rounds of 20 s each
   bench/records/records.py --rows latency      those whose name has this in it (a regex)
   bench/records/records.py --only weir         without Kafka
   bench/records/records.py --client weir       Weir's rows by its own client, over gRPC
+  bench/records/records.py --beside OTHER-BIN  another build of Weir in Kafka's place
 """
 
 import argparse
-import json
+import contextlib
+import dataclasses
+import itertools
+import os
 import pathlib
 import re
-import shutil
-import socket
+import resource
 import statistics
-import subprocess
 import tempfile
-import time
+from collections.abc import Callable, Iterator
 
 import clusters
+from rounds import Figures, Rounds
+
+
+@dataclasses.dataclass(frozen=True)
+class Row:
+    name: str
+    nodes: int
+    one_round: Callable[[Rounds], Figures]
+    # Other rows go on with the clusters of the row before, whose Java is warm.
+    needs_fresh_clusters: bool = False
+    # A second round would find what the first has left.
+    is_run_once: bool = False
+    needs_kafka_client: bool = False
+
+
+ROWS = [
+    Row("one node, 1 KB, acks=all, cache", 1, lambda on: on.fill(1, 1)),
+    Row("one node, 100 bytes, acks=all, cache", 1, lambda on: on.fill(1, 1, record_bytes=100)),
+    Row("read from the start, 1 KB, one node", 1, Rounds.read),
+    Row("three nodes, 6 partitions, 1 KB, acks=all, cache", 3, lambda on: on.fill(6, 3)),
+    Row("three nodes, Weir flushing, Kafka not", 3, lambda on: on.fill(6, 3, flushes=on.is_weir)),
+    Row("latency at 2,000/s, three nodes, cache", 3, lambda on: on.pace(6)),
+    Row("latency at 2,000/s, three nodes, Weir flushing, Kafka not", 3,
+        lambda on: on.pace(6, flushes=on.is_weir)),
+    Row("latency at 2,000/s, three nodes, both flushing", 3, lambda on: on.pace(6, flushes=True)),
+    Row("latency from producer to consumer at 2,000/s, three nodes, cache", 3,
+        lambda on: on.pace(6, end_to_end=True), needs_kafka_client=True),
+    Row("kill -9 of a leader", 3, Rounds.kill),
+    # Weir makes a partition's folder with its first record: they are busy once all have one.
+    Row("latency at 10,000/s, 1,000 partitions, Weir flushing, Kafka not", 3,
+        lambda on: on.pace(1000, flushes=on.is_weir, rate=10_000, warm_seconds=8)),
+    Row("memory of three nodes after 1 GB", 3, Rounds.memory, needs_fresh_clusters=True,
+        is_run_once=True),
+    Row("idle connections, one node", 1, Rounds.idle, needs_fresh_clusters=True, is_run_once=True,
+        needs_kafka_client=True),
+    Row("kill -9 and restart with 10,000 partitions", 1, Rounds.restart, needs_fresh_clusters=True),
+]
+SOAK = Row("soak", 3, Rounds.soak, is_run_once=True)
 
 
 class Bench:
-    def __init__(self, options):
+    def __init__(self, options: argparse.Namespace) -> None:
         self.options = options
-        self.bin = pathlib.Path(options.bin).resolve()
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="weir-records-"))
-        self.jars = clusters.jars() if "kafka" in self.peers() else None
-        self.count = 0
-        self.rows = []
+        self.peers = [options.only] if options.only else ["weir", "kafka"]
 
-    def peers(self):
-        return [self.options.only] if self.options.only else ["weir", "kafka"]
-
-    def cluster(self, peer, nodes):
-        if peer == "weir":
-            return clusters.Weir(self.folder, nodes, self.bin)
-        return clusters.Kafka(self.folder, nodes, self.jars)
-
-    def load_line(self, cluster, topic, mode):
-        """Both are spoken to by the same client, librdkafka, unless Weir's own is asked for."""
-        is_own = cluster.name == "weir" and self.options.client == "weir"
-        bootstrap = cluster.bootstrap if is_own else cluster.kafka_bootstrap
-        return [str(self.bin / "bench" / "records" / "load"),
-                f"--peer={'weir' if is_own else 'kafka'}", f"--bootstrap={bootstrap}",
-                f"--topic={topic}", f"--mode={mode}"]
-
-    def load(self, cluster, topic, mode, **flags):
-        line = self.load_line(cluster, topic, mode)
-        line += [f"--{key}={value}" for key, value in flags.items()]
-        done = subprocess.run(line, capture_output=True, text=True)
-        if done.returncode != 0:
-            raise SystemExit(f"{' '.join(line)}:\n{done.stderr}")
-        return json.loads(done.stdout)
-
-    def fresh(self):
-        self.count += 1
-        return f"records-{self.count}"
-
-    def fill(self, cluster, partitions, replicas, durability):
-        """One round: MB/s, and CPU-seconds of the brokers for each GB."""
-        topic = self.fresh()
-        cluster.create(topic, partitions, replicas, durability)
-        before = clusters.cpu_seconds(cluster.pids())
-        got = self.load(cluster, topic, "fill", seconds=self.options.seconds)
-        cpu = clusters.cpu_seconds(cluster.pids()) - before
-        cluster.delete(topic)
-        gigabytes = got["mb_per_s"] * got["seconds"] / 1000
-        return {"MB/s": got["mb_per_s"], "broker CPU-s/GB": cpu / gigabytes,
-                "client CPU-s/GB": got["client_cpu_s"] / gigabytes}
-
-    def pace(self, cluster, partitions, replicas, durability, rate=2000, warm_seconds=2):
-        topic = self.fresh()
-        cluster.create(topic, partitions, replicas, durability)
-        before = clusters.cpu_seconds(cluster.pids())
-        got = self.load(cluster, topic, "pace", seconds=self.options.seconds + warm_seconds,
-                        rate=rate, linger_ms=self.options.linger_ms, warm_seconds=warm_seconds)
-        cpu = clusters.cpu_seconds(cluster.pids()) - before
-        cluster.delete(topic)
-        records = rate * (self.options.seconds + warm_seconds)
-        return {"p50 ms": got["p50_ms"], "p99 ms": got["p99_ms"], "p99.9 ms": got["p999_ms"],
-                "broker CPU-us/record": cpu * 1e6 / records}
-
-    def read(self, cluster):
-        topic = self.fresh()
-        cluster.create(topic, 1, 1)
-        self.load(cluster, topic, "fill", bytes=2_000_000_000)
-        before = clusters.cpu_seconds(cluster.pids())
-        got = self.load(cluster, topic, "read")
-        cpu = clusters.cpu_seconds(cluster.pids()) - before
-        cluster.delete(topic)
-        gigabytes = got["mb_per_s"] * got["seconds"] / 1000
-        return {"MB/s": got["mb_per_s"], "broker CPU-s/GB": cpu / gigabytes,
-                "client CPU-s/GB": got["client_cpu_s"] / gigabytes}
-
-    def memory(self, cluster):
-        topic = self.fresh()
-        cluster.create(topic, 6, 3)
-        self.load(cluster, topic, "fill", bytes=1_000_000_000)
-        used = clusters.memory_mb(cluster.pids())
-        cluster.delete(topic)
-        return {"MB of all processes": used}
-
-    def idle(self, cluster, count=10_000):
-        """Connections that have asked for the versions, and say nothing more."""
-        hosts = [end.rsplit(":", 1) for end in cluster.kafka_bootstrap.split(",")]
-        before = clusters.memory_mb(cluster.pids())
-        open_ones = []
-        try:
-            for i in range(count):
-                host, port = hosts[i % len(hosts)]
-                one = socket.create_connection((host, int(port)))
-                open_ones.append(one)
-                # Length, API 18, version 0, correlation 1, no client id.
-                one.sendall(b"\0\0\0\x0a\0\x12\0\0\0\0\0\x01\xff\xff")
-            for one in open_ones:
-                one.recv(4096)
-            used = clusters.memory_mb(cluster.pids()) - before
-        finally:
-            for one in open_ones:
-                one.close()
-        return {f"MB for {count}": used, "KB for each": used * 1024 / count}
-
-    def kill(self, cluster):
-        topic = self.fresh()
-        cluster.create(topic, 6, 3)
-        line = self.load_line(cluster, topic, "pace")
-        line += ["--rate=600", f"--seconds={max(20, self.options.seconds)}", "--linger_ms=0"]
-        with subprocess.Popen(line, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-                              text=True) as loading:
-            time.sleep(5)
-            cluster.kill_busiest()
-            out, trouble = loading.communicate()
-        if loading.returncode != 0:
-            raise SystemExit(trouble)
-        cluster.restart_killed()
-        cluster.healthy()
-        cluster.delete(topic)
-        return {"longest wait ms": json.loads(out)["max_ms"]}
-
-    def restart(self, cluster):
-        """kill -9 of a node with 10,000 partitions: until it acknowledges again."""
-        if not hasattr(cluster, "filled"):
-            cluster.filled = "many"
-            cluster.create("many", 10_000, 1)
-            time.sleep(20)
-            self.load(cluster, "many", "pace", rate=2000, seconds=10, linger_ms=0)
-        cluster.kill_busiest()
-        start = time.monotonic()
-        cluster.restart_killed()
-        cluster_first = self.load(cluster, "many", "pace", rate=10, seconds=0.1, linger_ms=0,
-                                  warm_seconds=0)
-        assert cluster_first["records"] >= 1
-        return {"s to the first ack": time.monotonic() - start}
-
-    def alone(self, cluster, standing, one_round):
-        """The others stand still meanwhile: even idle, they would take a part of the machine."""
-        others = [other for other in standing if other is not cluster]
-        for other in others:
-            other.freeze()
-        try:
-            return one_round()
-        finally:
-            for other in others:
-                other.thaw()
-
-    def run_row(self, name, nodes, one_round):
-        if not re.search(self.options.rows, name):
-            return
-        results = {}
-        standing = {peer: self.cluster(peer, nodes) for peer in self.peers()}
-        try:
-            for number in range(self.options.rounds + 1):
-                for peer, cluster in standing.items():
-                    got = self.alone(cluster, standing.values(), lambda: one_round(cluster, peer))
-                    # The first round warms the machine's memory, and is not counted.
-                    if number > 0:
-                        for key, value in got.items():
-                            results.setdefault(key, {}).setdefault(peer, []).append(value)
-        finally:
-            for cluster in standing.values():
-                cluster.stop()
-        for key, by_peer in results.items():
-            self.show(name, key, by_peer)
-
-    def show(self, name, key, by_peer):
-        middle = {peer: statistics.median(values) for peer, values in by_peer.items()}
-        spread = {peer: f"{middle[peer]:.4g} [{min(v):.4g}..{max(v):.4g}]"
-                  for peer, v in by_peer.items()}
-        ratio = ""
-        if len(middle) == 2 and middle["kafka"]:
-            ratio = f"{middle['weir'] / middle['kafka']:.3f}"
-        print(f"| {name} | {key} | {spread.get('weir', '')} | {spread.get('kafka', '')} "
-              f"| {ratio} |", flush=True)
-
-    def run(self):
-        print("| what | | Weir | Kafka 4.4.0 | Weir / Kafka |\n|---|---|--:|--:|--:|", flush=True)
-        flush_beside_cache = lambda c, p: "flush" if p == "weir" else "cache"
-        self.run_row("one node, 1 KB, acks=all, cache", 1,
-                     lambda c, p: self.fill(c, 1, 1, "cache"))
-        self.run_row("three nodes, 6 partitions, 1 KB, acks=all, cache", 3,
-                     lambda c, p: self.fill(c, 6, 3, "cache"))
-        self.run_row("three nodes, Weir flushing, Kafka not", 3,
-                     lambda c, p: self.fill(c, 6, 3, flush_beside_cache(c, p)))
-        self.run_row("latency at 2,000/s, three nodes, cache", 3,
-                     lambda c, p: self.pace(c, 6, 3, "cache"))
-        self.run_row("latency at 2,000/s, three nodes, Weir flushing, Kafka not", 3,
-                     lambda c, p: self.pace(c, 6, 3, flush_beside_cache(c, p)))
-        self.run_row("latency at 2,000/s, three nodes, both flushing", 3,
-                     lambda c, p: self.pace(c, 6, 3, "flush"))
-        # Weir makes a partition's folder with its first record: they are busy once all have one.
-        self.run_row("latency at 10,000/s, 1,000 partitions, Weir flushing, Kafka not", 3,
-                     lambda c, p: self.pace(c, 1000, 3, flush_beside_cache(c, p), rate=10_000,
-                                            warm_seconds=8))
-        self.run_row("read from the start, 1 KB, one node", 1, lambda c, p: self.read(c))
-        self.run_row("memory of three nodes after 1 GB", 3, lambda c, p: self.memory(c))
-        self.run_row("idle connections, one node", 1, lambda c, p: self.idle(c))
-        self.run_row("kill -9 of a leader", 3, lambda c, p: self.kill(c))
-        self.run_row("kill -9 and restart with 10,000 partitions", 1,
-                     lambda c, p: self.restart(c))
-
-    def soak(self, seconds):
-        """50 producers, with keys, for long: does the tail grow?"""
-        for peer in self.peers():
-            cluster = self.cluster(peer, 3)
+    @contextlib.contextmanager
+    def frozen(self, peer: str, nodes: int) -> Iterator[Rounds]:
+        """A cluster stands still but for its turns: even idle, it takes a part of the machine."""
+        build = self.options.bin if peer == "weir" else self.options.beside
+        with tempfile.TemporaryDirectory(prefix="weir-records-") as name:
+            folder = pathlib.Path(name)
+            cluster = (clusters.Weir(folder, nodes, build.resolve()) if build
+                       else clusters.Kafka(folder, nodes, clusters.jars()))
+            cluster.freeze()
             try:
-                topic = self.fresh()
-                cluster.create(topic, 100, 3, "flush" if peer == "weir" else "cache")
-                got = self.load(cluster, topic, "pace", rate=1000, seconds=seconds, producers=50,
-                                keys=10_000, warm_seconds=30)
-                growth = got["p999_last_third_ms"] / got["p999_first_third_ms"]
-                print(f"{peer}: {json.dumps(got)}\np99.9 of the last third / of the first: "
-                      f"{growth:.2f}", flush=True)
+                yield Rounds(cluster, self.options)
             finally:
+                cluster.thaw()
                 cluster.stop()
 
+    @staticmethod
+    def take_turn(row: Row, on: Rounds) -> Figures:
+        on.cluster.thaw()
+        try:
+            on.cluster.healthy()
+            return row.one_round(on)
+        finally:
+            on.cluster.freeze()
+            # What one has left in the page cache is not written at the other's cost.
+            os.sync()
 
-def pattern(text):
+    def run_row(self, row: Row, standing: dict[str, Rounds]) -> None:
+        count = 1 if row.is_run_once else self.options.rounds + 1
+        rounds = [{peer: self.take_turn(row, on) for peer, on in standing.items()}
+                  for _ in range(count)]
+        # The first round warms the machine's memory, and is not counted.
+        counted = rounds[1:] or rounds
+        for key in counted[0][self.peers[0]]:
+            show(row.name, key, {peer: [each[peer][key] for each in counted] for peer in standing})
+
+    def run(self, rows: list[Row]) -> None:
+        other = "the other build" if self.options.beside else "Kafka 4.4.0"
+        print(f"| what | | Weir | {other} | ratio |\n|---|---|--:|--:|--:|", flush=True)
+        for (nodes, _), together in itertools.groupby(
+                rows, lambda row: (row.nodes, row.needs_fresh_clusters and row.name)):
+            with contextlib.ExitStack() as stack:
+                standing = {peer: stack.enter_context(self.frozen(peer, nodes))
+                            for peer in self.peers}
+                for row in together:
+                    self.run_row(row, standing)
+
+
+def show(name: str, key: str, by_peer: dict[str, list[float]]) -> None:
+    middle = {peer: statistics.median(values) for peer, values in by_peer.items()}
+    spread = {peer: f"{middle[peer]:.4g} [{min(values):.4g}..{max(values):.4g}]"
+              for peer, values in by_peer.items()}
+    ratio = ""
+    if len(middle) == 2 and middle["kafka"]:
+        ratio = f"{middle['weir'] / middle['kafka']:.3f}"
+    print(f"| {name} | {key} | {spread.get('weir', '')} | {spread.get('kafka', '')} | {ratio} |",
+          flush=True)
+
+
+def pattern(text: str) -> re.Pattern[str]:
     try:
         return re.compile(text)
     except re.error as wrong:
         raise argparse.ArgumentTypeError(f"{text} is no regular expression: {wrong}") from wrong
 
 
-def main():
+def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rounds", type=int, default=5)
@@ -257,20 +145,21 @@ def main():
     parser.add_argument("--only", choices=["weir", "kafka"])
     parser.add_argument("--client", choices=["kafka", "weir"], default="kafka",
                         help="who loads Weir; kafka: librdkafka, as it loads Kafka")
-    parser.add_argument("--bin", default=clusters.ROOT / "bazel-bin")
-    parser.add_argument("--linger-ms", type=float, default=5,
-                        help="with a pace: how long a batch waits for company at most; 5 is what "
-                        "both clients do unless they are told otherwise")
+    parser.add_argument("--bin", type=pathlib.Path, default=clusters.ROOT / "bazel-bin")
+    parser.add_argument("--beside", type=pathlib.Path,
+                        help="the bazel-bin of another build of Weir, to run in Kafka's place")
+    parser.add_argument("--linger-ms", type=float, default=0,
+                        help="with a pace: how long a batch waits for company at most; the clients' "
+                        "own 5 would be most of what is measured")
     parser.add_argument("--soak", type=float, default=0, help="instead: one load for so many seconds")
     options = parser.parse_args()
-    bench = Bench(options)
-    try:
-        if options.soak:
-            bench.soak(options.soak)
-        else:
-            bench.run()
-    finally:
-        shutil.rmtree(bench.folder, ignore_errors=True)
+    rows = [row for row in ROWS if options.rows.search(row.name)
+            and (options.client == "kafka" or not row.needs_kafka_client)]
+    if not rows:
+        parser.error("--rows finds none of:\n  " + "\n  ".join(row.name for row in ROWS))
+    _, files_max = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
+    Bench(options).run([SOAK] if options.soak else rows)
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 // Weir's own client over gRPC, on a thread of its own.
 #include <glog/logging.h>
 
+#include <atomic>
 #include <condition_variable>
 #include <mutex>
 #include <sstream>
@@ -83,6 +84,8 @@ class WeirPeer : public Peer {
     changed_.wait(lock, [&] { return ended; });
   }
 
+  uint64_t requests() const override { return batches_; }
+
  private:
   void Run() {
     host::PosixHost world({.root = ".", .client_id = "bench"});
@@ -117,6 +120,7 @@ class WeirPeer : public Peer {
   }
 
   void OnSettled(const client::effect::Settled& settled) {
+    ++batches_;
     size_t bytes = 0;
     for (const client::Record& record : settled.batch->records) {
       settled_(record.tag, settled.answer.has_value());
@@ -131,6 +135,7 @@ class WeirPeer : public Peer {
   const PeerConfig config_;
   const Settled settled_;
   host::SystemClock clock_;
+  std::atomic<uint64_t> batches_ = 0;
 
   // Of the client's thread alone.
   std::unique_ptr<client::Routing> routing_;
