@@ -99,6 +99,18 @@ TEST(Varint, RefusesWhatIsCutShortOrTooLong) {
   EXPECT_FALSE(TakeVarlong(&in));
 }
 
+TEST(Varint, IsTakenTheShortWayAsItIsTheLongWay) {
+  for (int both = 0; both < 1 << 16; ++both) {
+    const char bytes[] = {static_cast<char>(both >> 8), static_cast<char>(both)};
+    for (size_t size : {0, 1, 2}) {
+      std::string_view one(bytes, size);
+      std::string_view other = one;
+      ASSERT_EQ(TakeShortVarint(&one), TakeVarint(&other)) << both;
+      ASSERT_EQ(one, other) << both;
+    }
+  }
+}
+
 TEST(Reader, ReadsWhatTheWriterWrote) {
   std::string out;
   Writer writer(&out);

@@ -23,14 +23,8 @@ class Reader {
     rest_.remove_prefix(sizeof(T));
     return value;
   }
-  int32_t Varint() {
-    auto value = failed_ ? std::nullopt : TakeVarint(&rest_);
-    return value ? *value : Failed<int32_t>();
-  }
-  int64_t Varlong() {
-    auto value = failed_ ? std::nullopt : TakeVarlong(&rest_);
-    return value ? *value : Failed<int64_t>();
-  }
+  int32_t Varint() { return Variable(TakeVarint); }
+  int64_t Varlong() { return Variable(TakeVarlong); }
   // Empty after a failure.
   std::string_view Run(size_t size) {
     if (failed_ || rest_.size() < size) return Failed<std::string_view>();
@@ -39,7 +33,7 @@ class Reader {
     return run;
   }
   // A varint length and that many bytes; the length -1 is null, any other below zero a failure.
-  std::optional<std::string_view> NullableRun() {
+  [[gnu::always_inline]] std::optional<std::string_view> NullableRun() {
     int32_t length = Varint();
     if (failed_ || length == -1) return std::nullopt;
     if (length < 0) return Failed<std::optional<std::string_view>>();
@@ -50,6 +44,17 @@ class Reader {
   std::string_view rest() const { return rest_; }
 
  private:
+  // Each record that is appended has six of them. `take` gets a copy of what is left, so that the
+  // reader itself can stay in registers.
+  template <class T>
+  [[gnu::always_inline]] T Variable(std::optional<T> (*take)(std::string_view*)) {
+    if (failed_) return 0;
+    if (auto value = TakeShortVarint(&rest_)) return *value;
+    std::string_view rest = rest_;
+    const std::optional<T> value = take(&rest);
+    rest_ = rest;
+    return value ? *value : Failed<T>();
+  }
   template <class T>
   T Failed() {
     failed_ = true;

@@ -22,4 +22,17 @@ size_t VarlongSize(int64_t value);
 std::optional<int32_t> TakeVarint(std::string_view* in);
 std::optional<int64_t> TakeVarlong(std::string_view* in);
 
+// The same for a number of one or two bytes, as nearly all in a record are; nothing for any other.
+inline std::optional<int32_t> TakeShortVarint(std::string_view* in) {
+  uint32_t groups = 0;
+  for (size_t i = 0; i < 2 && i < in->size(); ++i) {
+    const auto byte = static_cast<uint8_t>((*in)[i]);
+    groups |= (byte & 0x7fu) << (7 * i);
+    if (byte >= 0x80) continue;
+    in->remove_prefix(i + 1);
+    return static_cast<int32_t>(groups >> 1) ^ -static_cast<int32_t>(groups & 1);
+  }
+  return std::nullopt;
+}
+
 }  // namespace weir::codec

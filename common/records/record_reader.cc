@@ -16,7 +16,7 @@ std::optional<std::vector<Header>> ReadHeaders(codec::Reader& in) {
     return std::nullopt;
   }
   std::vector<Header> headers;
-  headers.reserve(static_cast<size_t>(count));
+  if (count > 0) headers.reserve(static_cast<size_t>(count));
   for (int32_t i = 0; i < count; ++i) {
     auto key = in.NullableRun();
     auto value = in.NullableRun();
@@ -72,9 +72,8 @@ Answer<std::optional<Record>> RecordReader::Next() {
   in.Fixed<int8_t>();  // Attributes: none has a meaning.
   int64_t timestamp_delta = in.Varlong();
   int32_t offset_delta = in.Varint();
-  Record record;
-  record.key = in.NullableRun();
-  record.value = in.NullableRun();
+  const auto key = in.NullableRun();
+  const auto value = in.NullableRun();
   auto headers = ReadHeaders(in);
   if (!headers || in.failed()) return Invalid("is shorter than its fields say");
   if (!in.rest().empty()) return Invalid("is longer than its fields say");
@@ -85,15 +84,16 @@ Answer<std::optional<Record>> RecordReader::Next() {
   if (offset_delta <= last_delta_ || offset_delta > header_.last_offset_delta) {
     return Invalid("has offset delta " + std::to_string(offset_delta) + ", which is out of order");
   }
-  record.headers = std::move(*headers);
-  record.offset = header_.base_offset + offset_delta;
   // Wraps where a producer lies, as any sum of its numbers may.
-  record.timestamp.ms = static_cast<int64_t>(static_cast<uint64_t>(header_.base_timestamp.ms) +
-                                             static_cast<uint64_t>(timestamp_delta));
-  if (header_.has_append_time()) record.timestamp = header_.max_timestamp;
+  const WallTime own{static_cast<int64_t>(static_cast<uint64_t>(header_.base_timestamp.ms) +
+                                          static_cast<uint64_t>(timestamp_delta))};
   last_delta_ = offset_delta;
   ++read_;
-  return record;
+  return Record{.offset = header_.base_offset + offset_delta,
+                .timestamp = header_.has_append_time() ? header_.max_timestamp : own,
+                .key = key,
+                .value = value,
+                .headers = std::move(*headers)};
 }
 
 }  // namespace weir::records
