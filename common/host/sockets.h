@@ -22,7 +22,8 @@ class Socket {
  public:
   virtual ~Socket() = default;
 
-  // Takes what has arrived, as far as `into` has room for it. 0: there is nothing, for now.
+  // Takes what has arrived, as far as `into` has room for it. Who gets less need not ask again:
+  // OnReadable tells of more.
   virtual size_t Read(std::span<char> into) = 0;
 
   // Never blocks; pieces are gathered, not joined. After the connection's end it does nothing.

@@ -115,7 +115,8 @@ class DirectStream final : public MessageStream, public SocketEvents {
     for (size_t read = 0; read < kReadPerTurn && !is_held_back_ && !is_closed_;) {
       const std::span<char> rest = reader_.Rest();
       const bool is_large = rest.size() >= desk.size();
-      const size_t got = socket_->Read(is_large ? rest : std::span<char>(desk));
+      const std::span<char> into = is_large ? rest : std::span<char>(desk);
+      const size_t got = socket_->Read(into);
       if (got == 0) return;
       read += got;
       if (is_large) {
@@ -124,6 +125,7 @@ class DirectStream final : public MessageStream, public SocketEvents {
       } else {
         Hear({desk.data(), got});
       }
+      if (got < into.size()) return;
     }
   }
   void OnDrained() override {

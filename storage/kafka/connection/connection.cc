@@ -109,6 +109,7 @@ void Connection::OnReadable() {
       Take({into.data(), got});
     }
     WatchFrame();
+    if (got < into.size()) return;
   }
 }
 
