@@ -87,7 +87,7 @@ bool FeedPump::HasRoom() const {
 
 void FeedPump::Pump(Feed& feed, Partition& partition) {
   if (feed.is_reading || feed.is_waiting_for_room || feed.is_held_back) return;
-  if (!partition.HasFrom(feed.next)) {
+  if (!partition.feeds().HasFrom(feed.next)) {
     if (feed.told.IsOlderThan(NewsOf(partition))) TellNewsSoon(feed);
     return;
   }
@@ -109,7 +109,7 @@ void FeedPump::ServeLine() {
     if (feed->share.bytes() == 0 && !has_credit) return;
     line_.TakeFirst();
     Partition* partition = LeadingOf(*feed);
-    if (!partition || !has_credit || !partition->HasFrom(feed->next)) continue;
+    if (!partition || !has_credit || !partition->feeds().HasFrom(feed->next)) continue;
     if (!HoldBack(*feed, *partition)) Serve(*feed, *partition);
   }
 }
@@ -120,7 +120,7 @@ void FeedPump::ServeLineSoon() {
 
 void FeedPump::Serve(Feed& feed, Partition& partition) {
   const size_t bytes = std::clamp(credit_.PartOfLeft(), kReadLeast, kReadBytes);
-  auto tail = partition.InMemory(feed.next, bytes);
+  auto tail = partition.feeds().InMemory(feed.next, bytes);
   if (!tail) return Read(feed, partition, bytes);
   if (IsThrottled(feed, partition)) {
     throttle_->Take(static_cast<int64_t>(SizeOf(tail->records)), host_.clock.Now());
@@ -140,7 +140,7 @@ void FeedPump::Read(Feed& feed, Partition& partition, size_t bytes) {
     credit_.EndRead(kReadBytes);
     ServeLineSoon();
   }));
-  partition.ReadForFeed(
+  partition.feeds().Read(
       feed.next, bytes,
       lifetime_.Bind([this, held = feed.shared_from_this(), room = std::move(room)](
                          Result<Bytes> read) { HasRead(*held, std::move(read)); }));

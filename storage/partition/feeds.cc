@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/partition/feeds.h"
 
+#include <glog/logging.h>
+
 #include <utility>
 #include <variant>
 #include <vector>
@@ -44,6 +46,20 @@ void Feeds::Stop() {
   for (auto& [node, feed] : std::exchange(feeds_, {})) {
     if (auto held = feed.lock()) held->OnStopped();
   }
+}
+
+bool Feeds::HasFrom(Offset offset) const {
+  return offset < replica_.log->written() || replica_.unwritten.Has(offset);
+}
+
+std::optional<log::Batches> Feeds::InMemory(Offset offset, size_t max_bytes) const {
+  if (auto unwritten = replica_.unwritten.From(offset, max_bytes)) return unwritten;
+  return replica_.log->ReadRecent(offset, replica_.log->written(), max_bytes);
+}
+
+void Feeds::Read(Offset offset, size_t max_bytes, Callback<void(Result<Bytes>)> done) {
+  CHECK(replica_.log);
+  replica_.log->Read(offset, replica_.log->written(), max_bytes, std::move(done));
 }
 
 void Feeds::Tell() {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// The followers of a partition that leads: whom it tells of what moves, and what each has.
+// The followers of a partition that leads: whom it tells of what moves, what each has, and what
+// there is to send.
 #pragma once
 
 #include <map>
 #include <memory>
+#include <optional>
 
 #include "common/host/once_per_turn.h"
 #include "storage/partition/local_replica.h"
@@ -32,6 +34,13 @@ class Feeds {
   void Acked(NodeId node, const FeedEvents* feed, Offset appended, Offset flushed, Offset start,
              Offset clean_end);
   void Unfollow(NodeId node, const FeedEvents* feed);
+
+  // A follower that has all before `offset` lacks something.
+  bool HasFrom(Offset offset) const;
+  // Whole batches from `offset` that need no disk: just appended here as leader, or not long ago.
+  std::optional<log::Batches> InMemory(Offset offset, size_t max_bytes) const;
+  // Whole batches from `offset` up to what is written, whatever the role.
+  void Read(Offset offset, size_t max_bytes, Callback<void(Result<Bytes>)> done);
 
   void Tell();
   // Once for all that is appended in this turn.

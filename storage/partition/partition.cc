@@ -355,14 +355,4 @@ void Partition::ReadCommitted(Offset offset, size_t max_bytes, Callback<void(Res
   replica_.log->Read(offset, limit, max_bytes, std::move(done));
 }
 
-std::optional<log::Batches> Partition::InMemory(Offset offset, size_t max_bytes) const {
-  if (auto unwritten = replica_.unwritten.From(offset, max_bytes)) return unwritten;
-  return log()->ReadRecent(offset, log()->written(), max_bytes);
-}
-
-void Partition::ReadForFeed(Offset offset, size_t max_bytes, Callback<void(Result<Bytes>)> done) {
-  CHECK(is_open());
-  replica_.log->Read(offset, log()->written(), max_bytes, std::move(done));
-}
-
 }  // namespace weir::partition

@@ -146,14 +146,6 @@ class Partition : private log::LogEvents {
 
   // For LeaderFeeds.
   Feeds& feeds() { return feeds_; }
-  // A follower that has all before `offset` lacks something.
-  bool HasFrom(Offset offset) const {
-    return offset < log()->written() || replica_.unwritten.Has(offset);
-  }
-  // Whole batches from `offset` that need no disk: just appended here as leader, or not long ago.
-  std::optional<log::Batches> InMemory(Offset offset, size_t max_bytes) const;
-  // Whole batches from `offset` up to what is written, whatever the role.
-  void ReadForFeed(Offset offset, size_t max_bytes, Callback<void(Result<Bytes>)> done);
 
   // For Healer.
   SharedLog& shared_log() { return shared_log_; }

@@ -53,7 +53,7 @@ std::optional<Kept> ReadAll(cluster::Cluster& cluster, partition::Partition& par
   int patience = 20;
   while (from < to) {
     std::optional<Result<Bytes>> read;
-    partition.ReadForFeed(from, kReadBytes, [&](Result<Bytes> bytes) { read = std::move(bytes); });
+    partition.feeds().Read(from, kReadBytes, [&](Result<Bytes> bytes) { read = std::move(bytes); });
     cluster.world().RunUntil([&] { return read.has_value(); }, std::chrono::seconds(10));
     if (!read || !*read || (*read)->empty()) {
       // Files are put in the place of others while they are read.
