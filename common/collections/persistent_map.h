@@ -247,8 +247,8 @@ class PersistentMap {
     // The root that stands higher parts both trees.
     const Tree& root = Above(*after, *before) ? after : before;
     const K& key = root->entry->first;
-    Parts old_parts = &root == &before ? Parts{before->left, before->right, before->entry}
-                                       : Split(before, key);
+    Parts old_parts =
+        &root == &before ? Parts{before->left, before->right, before->entry} : Split(before, key);
     Parts new_parts = !(key < after->entry->first) && !(after->entry->first < key)
                           ? Parts{after->left, after->right, after->entry}
                           : Split(after, key);

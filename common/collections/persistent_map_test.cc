@@ -24,8 +24,10 @@ std::string DiffOf(const Model& before, const Model& after) {
   std::map<int, std::string> lines;
   for (const auto& [key, value] : before) {
     auto found = after.find(key);
-    if (found == after.end()) lines[key] = "-" + value;
-    else if (found->second != value) lines[key] = value + ">" + found->second;
+    if (found == after.end())
+      lines[key] = "-" + value;
+    else if (found->second != value)
+      lines[key] = value + ">" + found->second;
   }
   for (const auto& [key, value] : after) {
     if (!before.contains(key)) lines[key] = "+" + value;
@@ -39,9 +41,12 @@ std::string DiffOf(const Map& before, const Map& after) {
   std::string text;
   Map::Diff(before, after, [&](int key, const std::string* old_value, const std::string* value) {
     text += std::to_string(key);
-    if (old_value && value) text += *old_value + ">" + *value;
-    else if (value) text += "+" + *value;
-    else text += "-" + *old_value;
+    if (old_value && value)
+      text += *old_value + ">" + *value;
+    else if (value)
+      text += "+" + *value;
+    else
+      text += "-" + *old_value;
     text += " ";
   });
   return text;
@@ -76,8 +81,10 @@ TEST(PersistentMap, BehavesAsAStdMapWhoseOldCopiesStay) {
       map.Set(key, value);
       model[key] = value;
     }
-    if (history.size() < 50) history.emplace_back(map, model);
-    else history[chance() % history.size()] = {map, model};
+    if (history.size() < 50)
+      history.emplace_back(map, model);
+    else
+      history[chance() % history.size()] = {map, model};
     const auto& other = history[chance() % history.size()];
     ASSERT_EQ(DiffOf(other.first, map), DiffOf(other.second, model));
     ASSERT_EQ(other.first == map, other.second == model);

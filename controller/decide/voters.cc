@@ -47,8 +47,9 @@ Decision Decide(const metadata::Image& tip, const AddLearner& command, Now) {
     if (voter.id == added.id && voter.directory != added.directory) {
       return RefuseDecision(
           ErrorCode::kDuplicateVoter,
-          NameOf(voter) + " is a member already: a wiped disk is another member; remove that one "
-                          "first, then add this one");
+          NameOf(voter) +
+              " is a member already: a wiped disk is another member; remove that one "
+              "first, then add this one");
     }
     if (voter.endpoint == added.endpoint && voter.id != added.id) {
       return RefuseDecision(ErrorCode::kDuplicateVoter, NameOf(voter) + " has this endpoint");
@@ -95,8 +96,8 @@ Decision Decide(const metadata::Image& tip, const RemoveVoter& command, Now) {
   }
   if (command.directory && leaving->directory != *command.directory) {
     return RefuseDecision(ErrorCode::kVoterNotFound,
-                          "controller " + id.str() + " has another directory: " +
-                              NameOf(*leaving) + " is the member");
+                          "controller " + id.str() + " has another directory: " + NameOf(*leaving) +
+                              " is the member");
   }
   voters.erase(leaving);
   bool is_empty = std::ranges::all_of(voters, &metadata::Voter::is_learner);

@@ -47,43 +47,43 @@ void Birth::Loaded(Result<Remembered> remembered, Callback<void(Result<void>)> d
     return;
   }
   remembered_ = std::move(*remembered);
-  log_.ReadSnapshot(lifetime_.Bind([this, done = std::move(done)](
-                                       Result<std::optional<StoredSnapshot>> snapshot) mutable {
-    if (!snapshot) {
-      done(std::unexpected(snapshot.error()));
-      return;
-    }
-    if (*snapshot) {
-      auto founding = ParseFounding((*snapshot)->state.view());
-      if (!founding) {
-        done(std::unexpected(founding.error().While("reading this controller's snapshot")));
-        return;
-      }
-      for (const Voter& voter : founding->voters) {
-        if (voter.id.directory != self_.id.directory || voter.id == self_.id) continue;
-        done(Fail(Error::Kind::kInvalid,
-                  "this folder is that of " + Text(voter.id) + ", not of " + Text(self_.id) +
-                      ": start each controller on its own"));
-        return;
-      }
-      // One that joined, or was removed, may have a snapshot of a time when it was no member.
-      if (!IsVoter(*founding, self_.id)) {
-        LOG(WARNING) << Text(self_.id) << " is not a member of cluster " << founding->cluster
-                     << " by its last snapshot: it follows, and votes only if it is added";
-      }
-      snapshot_ = std::move(**snapshot);
-      founding_ = std::move(*founding);
-    }
-    loaded_ = true;
-    done({});
-    if (founding_) TellFound();
-  }));
+  log_.ReadSnapshot(lifetime_.Bind(
+      [this, done = std::move(done)](Result<std::optional<StoredSnapshot>> snapshot) mutable {
+        if (!snapshot) {
+          done(std::unexpected(snapshot.error()));
+          return;
+        }
+        if (*snapshot) {
+          auto founding = ParseFounding((*snapshot)->state.view());
+          if (!founding) {
+            done(std::unexpected(founding.error().While("reading this controller's snapshot")));
+            return;
+          }
+          for (const Voter& voter : founding->voters) {
+            if (voter.id.directory != self_.id.directory || voter.id == self_.id) continue;
+            done(Fail(Error::Kind::kInvalid, "this folder is that of " + Text(voter.id) +
+                                                 ", not of " + Text(self_.id) +
+                                                 ": start each controller on its own"));
+            return;
+          }
+          // One that joined, or was removed, may have a snapshot of a time when it was no member.
+          if (!IsVoter(*founding, self_.id)) {
+            LOG(WARNING) << Text(self_.id) << " is not a member of cluster " << founding->cluster
+                         << " by its last snapshot: it follows, and votes only if it is added";
+          }
+          snapshot_ = std::move(**snapshot);
+          founding_ = std::move(*founding);
+        }
+        loaded_ = true;
+        done({});
+        if (founding_) TellFound();
+      }));
 }
 
 void Birth::TellFound() {
   if (!found_) return;
-  std::exchange(found_, {})(
-      Found{founding_->cluster, remembered_, snapshot_.value_or(StoredSnapshot{})});
+  std::exchange(found_,
+                {})(Found{founding_->cluster, remembered_, snapshot_.value_or(StoredSnapshot{})});
 }
 
 bool Birth::Join(ClusterId cluster) {
@@ -170,27 +170,25 @@ void Birth::TakeFound(Bytes bytes, host::Reply reply) {
 
 void Birth::Write(StoredSnapshot snapshot, Founding founding, host::Reply reply) {
   saving_ = true;
-  log_.Save(
-      LogWrite{.install = snapshot},
-      lifetime_.Bind([this, snapshot, founding = std::move(founding),
-                      reply = std::move(reply)](Result<void> saved) mutable {
-        saving_ = false;
-        if (!saved) {
-          Refuse(reply, host::StatusCode::kInternal,
-                 saved.error().While("writing the founding snapshot").message);
-          return;
-        }
-        LOG(INFO) << "controller " << self_.id.controller << " is a voter of cluster "
-                  << founding.cluster;
-        remembered_ = {.snapshot = snapshot.last,
-                       .begin = snapshot.last,
-                       .last = snapshot.last.index};
-        remembered_.terms.Assign(snapshot.last.term, snapshot.last.index);
-        snapshot_ = std::move(snapshot);
-        founding_ = std::move(founding);
-        Answer(reply, weir::raft::v1::FoundResponse());
-        TellFound();
-      }));
+  log_.Save(LogWrite{.install = snapshot},
+            lifetime_.Bind([this, snapshot, founding = std::move(founding),
+                            reply = std::move(reply)](Result<void> saved) mutable {
+              saving_ = false;
+              if (!saved) {
+                Refuse(reply, host::StatusCode::kInternal,
+                       saved.error().While("writing the founding snapshot").message);
+                return;
+              }
+              LOG(INFO) << "controller " << self_.id.controller << " is a voter of cluster "
+                        << founding.cluster;
+              remembered_ = {
+                  .snapshot = snapshot.last, .begin = snapshot.last, .last = snapshot.last.index};
+              remembered_.terms.Assign(snapshot.last.term, snapshot.last.index);
+              snapshot_ = std::move(snapshot);
+              founding_ = std::move(founding);
+              Answer(reply, weir::raft::v1::FoundResponse());
+              TellFound();
+            }));
 }
 
 }  // namespace weir::quorum

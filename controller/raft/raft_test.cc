@@ -203,9 +203,7 @@ class Scenario {
     int64_t behind = c.Has("behind") ? c.NumberOf("behind") : 0;
     return world_->Compact(Voter(c), behind) ? "" : "nothing to compact";
   }
-  std::string Fetch(const Command& c) {
-    return Lines(Voter(c), world_->FinishFetch(Voter(c)));
-  }
+  std::string Fetch(const Command& c) { return Lines(Voter(c), world_->FinishFetch(Voter(c))); }
   std::string Read(const Command& c) {
     if (!world_->Read(Voter(c))) return "refused";
     return Lines(Voter(c), world_->Take(Voter(c)));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "controller/controller.h"
 #include "tests/scenario/swarm.h"
+#include "controller/controller.h"
 
 #include <glog/logging.h>
 

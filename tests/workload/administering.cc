@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/driver/admin.h"
 #include "tests/workload/administering.h"
+#include "client/driver/admin.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "controller/controller.h"
 #include "tests/workload/readmitting.h"
+#include "controller/controller.h"
 
 #include <utility>
 
