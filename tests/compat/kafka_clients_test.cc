@@ -104,6 +104,16 @@ TEST_F(KafkaClients, ReadBackWhatTheyWroteInEveryCodec) {
   }
 }
 
+// A client that does not trust a broker with a codec leaves it out, and says nothing.
+TEST_F(KafkaClients, DoCompress) {
+  ASSERT_EQ(admin_.CreateTopic("narrow", 1, kReplicas, {{"max.message.bytes", "20000"}}), "");
+  const std::vector<KafkaRecord> records = {{.value = std::string(100'000, 'a')}};
+  for (const char* codec : {"gzip", "snappy", "lz4", "zstd"}) {
+    EXPECT_EQ(Write("narrow", records, {{"compression.type", codec}}), "") << codec;
+  }
+  EXPECT_THAT(Write("narrow", records), HasSubstr("too large"));
+}
+
 TEST_F(KafkaClients, WriteWithAnyAcks) {
   ASSERT_EQ(admin_.CreateTopic("acks", 1, kReplicas), "");
   const std::vector<KafkaRecord> records(100, KafkaRecord{.value = "one"});
