@@ -186,6 +186,16 @@ TEST(Codec, LeavesRecordsAndNamesWhereTheyAre) {
   EXPECT_EQ(borrowed.data(), frame.data() + frame.view().find("records"));
 }
 
+TEST(Codec, BoundsTheElementsOfARequest) {
+  ProduceRequest request;
+  request.topic_data.resize(2);
+  for (auto& topic : request.topic_data) topic.partition_data.resize(124'999);
+  auto why_not = [&] { return WhyNot<ProduceRequest>(Join(*Encode(request, 9)).ToString(), 9); };
+  EXPECT_EQ(why_not(), "it was read");
+  request.topic_data.back().partition_data.emplace_back();
+  EXPECT_NE(why_not().find("more than 250000 elements"), std::string::npos);
+}
+
 // The most memory for a byte that an element of any array below `layout` takes.
 size_t MemoryPerByte(const Layout& layout, int version, bool is_flexible) {
   size_t most = 0;

@@ -67,6 +67,13 @@ TEST_F(MetadataTest, TellsAllTopicsNoneOrWhichAreUnknown) {
   EXPECT_EQ(answer.response.topics[3].name, "orders");
 }
 
+TEST_F(MetadataTest, DescribesATopicOnceHoweverOftenItIsNamed) {
+  MetadataRequest request;
+  request.topics->assign(1000, {.name = "orders"});
+  request.topics->push_back({.topic_id = TopicNamed("orders"), .name = std::nullopt});
+  EXPECT_EQ(Ask<MetadataApi>("node-1", request).response.topics.size(), 1u);
+}
+
 TEST_F(MetadataTest, LeavesOutANodeThatIsGone) {
   cluster_.Kill("node-3");
   ASSERT_TRUE(cluster_.world().RunUntil([&] { return !image().nodes.Find(NodeId(3))->is_active(); },

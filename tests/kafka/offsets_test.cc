@@ -80,6 +80,12 @@ TEST_F(OffsetsTest, AnswersEveryVersionWithWhatItKnows) {
   }
 }
 
+TEST_F(OffsetsTest, RefusesAPartitionThatIsNamedTwice) {
+  ListOffsetsRequest request = ListOf(began_);
+  request.topics.push_back(request.topics.front());
+  EXPECT_EQ(List(request).error_code, static_cast<int16_t>(ErrorCode::kInvalidRequest));
+}
+
 TEST_F(OffsetsTest, RefusesAsFetchDoes) {
   ListOffsetsRequest request = ListOf(-1);
   auto& topic = request.topics[0];

@@ -197,6 +197,10 @@ TEST_F(PartitionsTest, TellWhoWritesToThem) {
   EXPECT_EQ(partition.active_producers[0].producer_epoch, 2);
   EXPECT_EQ(partition.active_producers[0].last_sequence, 1);
   EXPECT_EQ(partition.active_producers[0].last_timestamp, now.ms);
+  auto twice = Ask<DescribeProducersApi>(
+      LeaderOf("orders", 0), {.topics = {{.name = "orders", .partition_indexes = {0, 0}}}});
+  EXPECT_EQ(twice.response.topics.at(0).partitions.at(1).error_code,
+            static_cast<int16_t>(ErrorCode::kInvalidRequest));
   auto elsewhere = Ask<DescribeProducersApi>(Follower(), request);
   EXPECT_EQ(elsewhere.response.topics.at(0).partitions.at(0).error_code,
             static_cast<int16_t>(ErrorCode::kNotLeaderOrFollower));

@@ -38,6 +38,14 @@ TEST_F(ProduceTest, TellsWhereRecordsWereWritten) {
   EXPECT_EQ(OnlyOne(Produce(LeaderOf("orders", 1), 1, BatchOf({"c"}))).base_offset, 2);
 }
 
+TEST_F(ProduceTest, HangsUpOnManyPartitionsWithoutABatch) {
+  ProduceRequest request = RequestOf(TopicNamed("orders"), 0, BatchOf({"a"}));
+  request.topic_data[0].partition_data.resize(1000);
+  auto client = Connect(LeaderOf("orders", 0));
+  client->Send<ProduceApi>(request, 13, [](auto) { ADD_FAILURE() << "it was answered"; });
+  EXPECT_TRUE(EndsWithin(*client, std::chrono::seconds(1)));
+}
+
 TEST_F(ProduceTest, TakesATopicByItsNameInOlderVersions) {
   for (int version = 3; version <= 12; ++version) {
     ProduceRequest request = RequestOf({}, 0, BatchOf({"a"}));

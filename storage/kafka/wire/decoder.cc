@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <cstdint>
+#include <string_view>
 
 #include "common/base/uuid.h"
 #include "storage/kafka/wire/codec.h"
@@ -12,11 +14,20 @@ namespace weir::kafka {
 namespace {
 
 constexpr int64_t kNull = -1;
+// In all arrays of a request together: each is looked up and answered, however few bytes name it.
+constexpr size_t kAskedMax = 250'000;
+
+size_t ElementsMaxOf(const Message& message) {
+  return std::string_view(message.name).ends_with("Request") ? kAskedMax : SIZE_MAX;
+}
 
 class Decoder {
  public:
   Decoder(const Message& message, int version, const Bytes& bytes)
-      : in_(bytes), version_(version), is_flexible_(message.flexible.Has(version)) {}
+      : in_(bytes),
+        version_(version),
+        is_flexible_(message.flexible.Has(version)),
+        elements_left_(ElementsMaxOf(message)) {}
 
   bool Struct(const Layout& layout, std::byte* into) {
     for (const Field& field : layout.fields) {
@@ -138,6 +149,11 @@ class Decoder {
       return true;
     }
     auto count = static_cast<size_t>(length);
+    if (count > elements_left_) {
+      return complaint_.Fail("the request has more than " + std::to_string(kAskedMax) +
+                             " elements in its arrays; ask in several");
+    }
+    elements_left_ -= count;
     std::byte* element = field.holder->fill(into, count);
     for (size_t i = 0; i < count; ++i, element += field.holder->element_bytes) {
       if (!Element(field, element)) return false;
@@ -189,6 +205,7 @@ class Decoder {
   Input in_;
   int version_;
   bool is_flexible_;
+  size_t elements_left_;
   Complaint complaint_;
 };
 

@@ -42,8 +42,12 @@ void Respond(Call<DescribeProducersApi>& call, const std::vector<Answer<Active>>
 void DescribeProducersApi::Serve(Broker& broker, std::shared_ptr<Call<DescribeProducersApi>> call) {
   const auto all =
       PartitionsIn(call->request().topics, &DescribeProducersRequest::Topic::partition_indexes);
-  auto ask = [&broker, call, all](size_t place, Callback<void(Answer<Active>)> done) {
+  auto twice =
+      NamedTwice(all, [](const auto& each) { return std::pair(each.topic.name, each.partition); });
+  auto ask = [&broker, call, all, twice = std::move(twice)](size_t place,
+                                                            Callback<void(Answer<Active>)> done) {
     const auto& [asked, partition] = all[place];
+    if (twice.contains({asked.name, partition})) return done(RefuseTwice());
     auto id = FindPartition(broker.catalog->image(), asked.name, partition, -1);
     if (!id) return done(std::unexpected(id.error()));
     broker.records->Producers(call->caller(), *id, std::move(done));

@@ -10,6 +10,7 @@
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/gathering.h"
+#include "storage/kafka/requests/items.h"
 #include "storage/kafka/requests/leaders.h"
 
 namespace weir::kafka {
@@ -93,12 +94,16 @@ Answer<PartitionId> Judge(const metadata::Image& image, const Call<ListOffsetsAp
 
 void Serve(Broker& broker, const std::shared_ptr<Gathering<ListOffsetsApi>>& all) {
   const Call<ListOffsetsApi>& call = all->call();
+  const auto twice = NamedTwice(
+      PartitionsIn(call.request().topics, &ListOffsetsRequest::Topic::partitions),
+      [](const auto& each) { return std::pair(each.topic.name, each.partition.partition_index); });
   all->ForEachPartition([&](std::string_view topic, const auto& asked, Out* out) {
     out->partition_index = asked.partition_index;
     auto found = [all, out](const Found& answer) {
       Put(answer, all->call().version(), out);
       all->Came();
     };
+    if (twice.contains({topic, asked.partition_index})) return found(RefuseTwice());
     auto id = Judge(broker.catalog->image(), call, topic, asked);
     if (!id) return found(std::unexpected(id.error()));
     Find(broker, call.caller(), *id, asked.timestamp, std::move(found));

@@ -40,6 +40,20 @@ Answer<void> Judge(const Bytes& batch, int version) {
   return {};
 }
 
+// A request has taken memory for its bytes, which are meant to be records. What has none takes a
+// few bytes there, and hundreds while it is answered.
+bool IsHollow(const ProduceRequest& request) {
+  constexpr size_t kEmptyMax = 100;
+  size_t empty = 0;
+  for (const AskedTopic& topic : request.topic_data) {
+    if (topic.partition_data.empty()) ++empty;
+    for (const auto& partition : topic.partition_data) {
+      if (!partition.records || weir::SizeOf(*partition.records) < records::kHeaderBytes) ++empty;
+    }
+  }
+  return empty > kEmptyMax;
+}
+
 // One request's way through the node.
 class Producing {
  public:
@@ -141,6 +155,10 @@ class Producing {
 }  // namespace
 
 void ProduceApi::Serve(Broker& broker, std::shared_ptr<Call<ProduceApi>> call) {
+  if (IsHollow(call->request())) {
+    return call->HangUp({ErrorCode::kInvalidRequest,
+                         "a Produce names many partitions without a batch; each needs one"});
+  }
   auto producing = std::make_shared<Producing>(broker, std::move(call));
   producing->Begin(producing);
 }

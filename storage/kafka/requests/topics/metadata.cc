@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/metadata.h"
 
+#include <set>
+
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/cluster_view.h"
@@ -64,9 +66,12 @@ void Answer(Broker& broker, Call<MetadataApi>& call, const NotMade& not_made) {
     }
     return call.Answer(response);
   }
+  // However long the request is, the answer has no more partitions than there are.
+  std::set<TopicId> told;
   for (const MetadataRequest::Topic& asked : *request.topics) {
     auto topic = FindTopic(image, asked.name, asked.topic_id);
     if (topic) {
+      if (!told.insert((*topic)->id).second) continue;
       response.topics.push_back(Describe(view, **topic, with_operations));
     } else {
       const ErrorCode code = WhyMissing(not_made, asked.name.value_or(""), topic.error().code);
