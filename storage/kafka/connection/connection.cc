@@ -210,7 +210,7 @@ void Connection::ServeFrame() {
   };
   auto request = ReadRequest(frame);
   if (!request) return done({{}, request.error()});
-  caller_.client_id = request->client_id.value_or("");
+  caller_.client_id = NameOfClient(request->client_id.value_or(""));
   Serve(clients_->broker(), {std::move(*request), shared_from_this(), std::move(done)});
 }
 

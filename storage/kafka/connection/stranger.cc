@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/connection/stranger.h"
 
+#include <algorithm>
+
+#include "common/base/excerpt.h"
+
 namespace weir::kafka {
 
 std::string WordsForStranger(std::string_view beginnings) {
@@ -18,6 +22,13 @@ std::string WordsForStranger(std::string_view beginnings) {
     return "it speaks HTTP, and this port speaks Kafka's protocol alone";
   }
   return "";
+}
+
+std::string NameOfClient(std::string_view client_id) {
+  constexpr size_t kBytesMax = 255;
+  std::string name = Excerpt(client_id, kBytesMax);
+  std::ranges::replace_if(name, [](unsigned char c) { return c < ' ' || c == 0x7f; }, '?');
+  return name;
 }
 
 }  // namespace weir::kafka

@@ -12,4 +12,7 @@ namespace weir::kafka {
 // be right; "" where they look like nothing that is known.
 std::string WordsForStranger(std::string_view beginnings);
 
+// What a client calls itself, fit for one line of a log.
+std::string NameOfClient(std::string_view client_id);
+
 }  // namespace weir::kafka

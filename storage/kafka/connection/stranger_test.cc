@@ -18,5 +18,11 @@ TEST(Stranger, IsToldByItsFirstBytes) {
   EXPECT_EQ(WordsForStranger("\0\0\0\x20\0\x12\0\x03"s), "");
 }
 
+TEST(Stranger, IsNamedInOneShortLine) {
+  EXPECT_EQ(NameOfClient("zähler-1"), "zähler-1");
+  EXPECT_EQ(NameOfClient("a\nE1225 b\x1b"), "a?E1225 b?");
+  EXPECT_EQ(NameOfClient(std::string(30'000, 'a')), std::string(255, 'a') + "...");
+}
+
 }  // namespace
 }  // namespace weir::kafka
