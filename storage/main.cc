@@ -17,6 +17,7 @@
 #include "common/telemetry/log.h"
 #include "storage/kafka/connection/probe.h"
 #include "storage/kafka_listener.h"
+#include "storage/log/open_files.h"
 #include "storage/storage_node.h"
 
 DEFINE_string(id, "",
@@ -250,6 +251,10 @@ int Run() {
   weir::host::Service& process = **service;
   // The other half is for connections.
   config->keeping.files_max = process.files_max() / 2;
+  const size_t of_logs =
+      std::min(config->keeping.files_max, folders.size() * weir::log::OpenFiles::kFilesMax);
+  // However many clients come, logs open their files and peers connect.
+  config->client_descriptors = (process.files_max() - of_logs) / 4 * 3;
 
   std::vector<weir::storage::NodeFolder> data;
   for (const auto& folder : process.folders()) {

@@ -252,7 +252,8 @@ Result<void> StorageNode::ListenForKafka(Listening* listening) {
                       }});
   }
   door_ = std::make_unique<kafka::Door>(host_, std::move(shards),
-                                        metadata::ClientBoundsOf(image(), config_.id));
+                                        metadata::ClientBoundsOf(image(), config_.id),
+                                        config_.client_descriptors);
   for (const KafkaListener& listener : config_.listen.kafka) {
     auto at = door_->Listen(listener.name, listener.endpoint);
     if (!at && config_.may_lack_kafka && at.error().kind == Error::Kind::kInUse) {

@@ -36,6 +36,8 @@ struct StorageNodeConfig {
   Listening advertised;
   // Nobody has asked for Kafka's listeners: where their ports are taken, the node does without.
   bool may_lack_kafka = false;
+  // So many of the process's descriptors may go to Kafka's clients.
+  size_t client_descriptors = SIZE_MAX;
   std::vector<host::Endpoint> controllers;
   std::string rack;
   std::string version;

@@ -72,7 +72,7 @@ class ManyConnections : public testing::Test {
     ASSERT_EQ(getrlimit(RLIMIT_NOFILE, &limit), 0);
     limit.rlim_cur = limit.rlim_max;
     ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &limit), 0);
-    most_ = static_cast<int>(std::min<rlim_t>(10'000, limit.rlim_max - 200));
+    most_ = limit.rlim_max >= 18'000 ? 10'000 : static_cast<int>(limit.rlim_max / 3);
   }
 
   // As Linux lists them.
@@ -91,7 +91,7 @@ class ManyConnections : public testing::Test {
 
   const int port_ = FreePort();
   SmallCluster cluster_{"", {"--kafka_listen=" + At(port_)}};
-  // As many as this machine lets one process have, and no more than ten thousand.
+  // As many as this machine lets a node take, and no more than ten thousand.
   int most_ = 0;
 };
 
@@ -109,6 +109,20 @@ TEST_F(ManyConnections, AreServedAtOnceAndLeaveNothingBehind) {
   EXPECT_EQ(cluster_.Weir({"produce", "orders"}, "still here\n").code, 0);
   clients.clear();
   EXPECT_TRUE(DescriptorsFallTo(before + 10)) << Descriptors() << ", and it were " << before;
+}
+
+TEST_F(ManyConnections, LeaveDescriptorsToLogsAndPeers) {
+  std::vector<std::string> limited = {"/bin/sh", "-c", "ulimit -n 400 && exec \"$0\" \"$@\""};
+  limited.insert(limited.end(), cluster_.node_command.begin(), cluster_.node_command.end());
+  cluster_.node = nullptr;
+  cluster_.node = std::make_unique<Child>(limited);
+  ASSERT_TRUE(cluster_.node->Says("clients at"));
+  std::vector<Client> clients;
+  for (int i = 0; i < 500; ++i) clients.emplace_back(port_);
+  EXPECT_TRUE(cluster_.node->Says("turned away by the limit on open files"));
+  // The partition's first record makes its files.
+  const Ended produced = cluster_.Weir({"produce", "orders"}, "still here\n");
+  EXPECT_EQ(produced.code, 0) << produced.output;
 }
 
 TEST_F(ManyConnections, WaitWhereTheNodeHasNoDescriptorLeft) {

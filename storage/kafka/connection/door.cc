@@ -10,8 +10,13 @@
 
 namespace weir::kafka {
 
-Door::Door(host::Host host, std::vector<Shard> shards, metadata::ClientBounds bounds)
-    : host_(host), shards_(std::move(shards)), bounds_(bounds), of_shard_(shards_.size()) {
+Door::Door(host::Host host, std::vector<Shard> shards, metadata::ClientBounds bounds,
+           size_t descriptors)
+    : host_(host),
+      shards_(std::move(shards)),
+      bounds_(bounds),
+      descriptors_(descriptors),
+      of_shard_(shards_.size()) {
   CHECK(!shards_.empty());
 }
 
@@ -25,19 +30,13 @@ Result<host::Endpoint> Door::Listen(const std::string& listener, const host::End
 // One that is not let in is closed where it is dropped.
 void Door::LetIn(std::unique_ptr<host::Arrival> connection, const std::string& listener) {
   const std::string address = connection->peer().substr(0, connection->peer().rfind(':'));
-  int& of_address = of_address_[address];
-  if (connections_ >= bounds_.connections_max || of_address >= bounds_.per_address_max) {
-    const bool is_full = connections_ >= bounds_.connections_max;
-    LOG_EVERY_T(WARNING, 10) << "a connection from " << address
-                             << " is turned away: " << (is_full ? "this node has " : "it has ")
-                             << (is_full ? connections_ : of_address)
-                             << " connections of Kafka's clients, and may have no more ("
-                             << (is_full ? "max.connections" : "max.connections.per.ip") << ")";
-    if (of_address == 0) of_address_.erase(address);
+  if (const std::string_view bound = WhyNot(address); !bound.empty()) {
+    LOG_EVERY_T(WARNING, 10) << "a connection from " << address << " is turned away by " << bound
+                             << "; this node has " << connections_ << " of Kafka's clients";
     return;
   }
   ++connections_;
-  ++of_address;
+  ++of_address_[address];
   const auto emptiest = std::ranges::min_element(of_shard_);
   ++*emptiest;
   const auto shard = static_cast<size_t>(emptiest - of_shard_.begin());
@@ -52,6 +51,16 @@ void Door::LetIn(std::unique_ptr<host::Arrival> connection, const std::string& l
       [&welcome = shards_[shard].welcome, arrived = std::move(arrived)]() mutable {
         welcome(std::move(arrived));
       });
+}
+
+std::string_view Door::WhyNot(const std::string& address) const {
+  if (connections_ >= bounds_.connections_max) return "max.connections";
+  if (std::cmp_greater_equal(connections_, descriptors_)) {
+    return "the limit on open files (ulimit -Hn, or LimitNOFILE of the unit)";
+  }
+  const auto known = of_address_.find(address);
+  const int has = known == of_address_.end() ? 0 : known->second;
+  return has >= bounds_.per_address_max ? "max.connections.per.ip" : "";
 }
 
 void Door::Left(size_t shard, const std::string& address) {

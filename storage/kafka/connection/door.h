@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "common/host/host.h"
@@ -31,8 +32,10 @@ class Door {
     std::function<void(Arrived arrived)> welcome;
   };
 
-  // There is one shard at least; their strands outlive this.
-  Door(host::Host host, std::vector<Shard> shards, metadata::ClientBounds bounds);
+  // There is one shard at least; their strands outlive this. Whatever the bounds say, there are no
+  // more connections than `descriptors`.
+  Door(host::Host host, std::vector<Shard> shards, metadata::ClientBounds bounds,
+       size_t descriptors);
   Door(const Door&) = delete;
   Door& operator=(const Door&) = delete;
 
@@ -43,11 +46,14 @@ class Door {
 
  private:
   void LetIn(std::unique_ptr<host::Arrival> connection, const std::string& listener);
+  // Which bound keeps one more from that address out; empty if none does.
+  std::string_view WhyNot(const std::string& address) const;
   void Left(size_t shard, const std::string& address);
 
   host::Host host_;
   const std::vector<Shard> shards_;
   metadata::ClientBounds bounds_;
+  const size_t descriptors_;
   // How many connections each shard has, and each address.
   std::vector<int> of_shard_;
   std::map<std::string, int> of_address_;
