@@ -226,10 +226,11 @@ void Connection::SendAnswers() {
     Outcome outcome = std::move(*line_.front());
     line_.pop_front();
     ++first_;
+    if (!outcome.answer.empty()) socket_->Send(std::move(outcome.answer));
+    // Calls that are dropped with their shard end here: its clock is gone by then.
+    if (outcome.hang_up) return HangUp(*outcome.hang_up);
     // Who has waited for an answer was not idle.
     heard_at_ = host().clock.Now();
-    if (!outcome.answer.empty()) socket_->Send(std::move(outcome.answer));
-    if (outcome.hang_up) return HangUp(*outcome.hang_up);
   }
   if (!was_held_back || is_over_) return;
   host().strand.Post([self = shared_from_this()] { self->GoOn(); });
