@@ -79,6 +79,15 @@ def write_and_read(records: list[Record], **settings: Any) -> Callable[[Client, 
     return step
 
 
+def compressed(codec: str) -> Callable[[Client, str, Harm], None]:
+    def step(client: Client, topic: str, harm: Harm) -> None:
+        write_and_read(KEYED, codec=codec)(client, topic, harm)
+        # A client that does not trust a broker with a codec leaves it out, and says nothing.
+        create(client, f"{topic}-narrow", settings={"max.message.bytes": "20000"})
+        write(client, f"{topic}-narrow", [record("a" * 100_000)], codec=codec)
+    return step
+
+
 def offsets(client: Client, topic: str, _: Harm) -> None:
     create(client, topic)
     now = int(time.time() * 1000)
@@ -161,10 +170,10 @@ LARGE = "".join(random.Random(1).choices(string.printable, k=900_000))
 
 STEPS: dict[str, Callable[[Client, str, Harm], None]] = {
     "uncompressed": write_and_read(KEYED),
-    "gzip": write_and_read(KEYED, codec="gzip"),
-    "snappy": write_and_read(KEYED, codec="snappy"),
-    "lz4": write_and_read(KEYED, codec="lz4"),
-    "zstd": write_and_read(KEYED, codec="zstd"),
+    "gzip": compressed("gzip"),
+    "snappy": compressed("snappy"),
+    "lz4": compressed("lz4"),
+    "zstd": compressed("zstd"),
     "headers": write_and_read([record(headers=[["a", "1"], ["a", "2"], ["b", ""]])]),
     "empty and null keys and values": write_and_read(
         [record("value", None), record("value", ""), record("", "key"), record(None, "key")]),
