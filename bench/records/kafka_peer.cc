@@ -106,7 +106,7 @@ class KafkaPeer : public Peer {
     rd_kafka_conf_t* conf = ConfOf(config_);
     CountProduceRequests(conf, &requests_);
     Set(conf, "acks", "all");
-    Set(conf, "enable.idempotence", "true");
+    Set(conf, "enable.idempotence", config_.is_idempotent ? "true" : "false");
     Set(conf, "linger.ms", std::to_string(config_.linger_ms));
     Set(conf, "batch.size", std::to_string(config_.batch_bytes));
     Set(conf, "batch.num.messages", "1000000");

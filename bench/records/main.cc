@@ -30,6 +30,7 @@ DEFINE_double(linger_ms, 5, "How long a batch waits for company.");
 DEFINE_int64(batch_bytes, 256 << 10, "How large a batch grows.");
 DEFINE_int32(producers, 1, "So many producers send in turns.");
 DEFINE_int32(keys, 0, "So many keys take turns, and choose the partitions; 0: records have none.");
+DEFINE_bool(idempotent, true, "With kafka: enable.idempotence.");
 DEFINE_bool(end_to_end, false, "With pace and kafka: time records until a consumer has them.");
 DEFINE_double(warm_seconds, 2, "With pace: what is sent before this is not counted.");
 
@@ -255,7 +256,8 @@ void Run() {
   modes.at(FLAGS_mode)({.bootstrap = FLAGS_bootstrap,
                         .topic = FLAGS_topic,
                         .linger_ms = FLAGS_linger_ms,
-                        .batch_bytes = static_cast<size_t>(FLAGS_batch_bytes)});
+                        .batch_bytes = static_cast<size_t>(FLAGS_batch_bytes),
+                        .is_idempotent = FLAGS_idempotent});
   Print("client_cpu_s", CpuSeconds(), "}\n");
 }
 

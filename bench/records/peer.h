@@ -18,6 +18,8 @@ struct PeerConfig {
   double linger_ms = 5;
   size_t batch_bytes = 256 << 10;
   size_t buffer_bytes = 32 << 20;
+  // Of librdkafka; Weir's own client always is.
+  bool is_idempotent = true;
 };
 
 class Peer {
