@@ -250,6 +250,8 @@ void Process::End(bool power_lost) {
       if (power_lost) disk->PowerLost();
     }
     network_.LifeEnded(*ended->life, power_lost);
+    ended->sockets.DropHearers();
+    for (const auto& sockets : ended->more_sockets) sockets->DropHearers();
     // Last, for what was waiting may have spoken to it.
     timeline_.Discard([program = std::move(ended->program)] {});
     ended->cleared = true;

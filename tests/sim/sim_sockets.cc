@@ -24,6 +24,8 @@ Result<void> HowItEnded(const CallStatus& status) {
   return Fail(Error::Kind::kUnavailable, "the connection broke: " + status.message);
 }
 
+}  // namespace
+
 // One end of a connection, as the network hears it.
 class SocketEnd final : public host::StreamEvents, public std::enable_shared_from_this<SocketEnd> {
  public:
@@ -35,6 +37,7 @@ class SocketEnd final : public host::StreamEvents, public std::enable_shared_fro
     events_ = std::move(events);
     LookSoon();
   }
+  void DropHearer() { events_ = nullptr; }
 
   size_t Read(std::span<char> into) {
     if (is_closing_) return 0;
@@ -143,6 +146,8 @@ class SocketEnd final : public host::StreamEvents, public std::enable_shared_fro
   std::optional<Result<void>> outcome_;
 };
 
+namespace {
+
 class SimSocket final : public host::Socket {
  public:
   explicit SimSocket(std::shared_ptr<SocketEnd> end) : end_(std::move(end)) {}
@@ -200,7 +205,7 @@ std::shared_ptr<host::Socket> SimSockets::Take(std::unique_ptr<host::Arrival> ar
                                                std::shared_ptr<host::SocketEvents> events) {
   auto end = static_cast<SimArrival&>(*arrival).Release();
   end->Hear(strand_, std::move(events));
-  return std::make_shared<SimSocket>(std::move(end));
+  return SocketOf(std::move(end));
 }
 
 std::shared_ptr<host::Socket> SimSockets::Connect(const host::Endpoint& to,
@@ -208,7 +213,19 @@ std::shared_ptr<host::Socket> SimSockets::Connect(const host::Endpoint& to,
   auto end = std::make_shared<SocketEnd>(chance_);
   end->Hear(strand_, std::move(events));
   end->Begin(network_.Open(to, kMethod, end));
+  return SocketOf(std::move(end));
+}
+
+std::shared_ptr<host::Socket> SimSockets::SocketOf(std::shared_ptr<SocketEnd> end) {
+  std::erase_if(ends_, [](const auto& each) { return each.expired(); });
+  ends_.push_back(end);
   return std::make_shared<SimSocket>(std::move(end));
+}
+
+void SimSockets::DropHearers() {
+  for (const auto& each : std::exchange(ends_, {})) {
+    if (auto end = each.lock()) end->DropHearer();
+  }
 }
 
 }  // namespace weir::sim

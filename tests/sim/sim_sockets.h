@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <memory>
+#include <vector>
 
 #include "common/host/network.h"
 #include "common/host/sockets.h"
@@ -12,6 +13,8 @@
 #include "tests/sim/chance.h"
 
 namespace weir::sim {
+
+class SocketEnd;
 
 class SimSockets final : public host::Sockets {
  public:
@@ -27,11 +30,17 @@ class SimSockets final : public host::Sockets {
   std::shared_ptr<host::Socket> Connect(const host::Endpoint& to,
                                         std::shared_ptr<host::SocketEvents> events) override;
 
+  // The process has ended. Whoever hears a connection holds it, and is held by it until then.
+  void DropHearers();
+
  private:
+  std::shared_ptr<host::Socket> SocketOf(std::shared_ptr<SocketEnd> end);
+
   host::Network& network_;
   host::Strand& strand_;
   // Shared with the connections, which may outlive this.
   const std::shared_ptr<Chance> chance_;
+  std::vector<std::weak_ptr<SocketEnd>> ends_;
 };
 
 }  // namespace weir::sim
