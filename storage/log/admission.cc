@@ -40,13 +40,14 @@ Answer<void> JudgeProducer(const BatchHeader& header) {
   return {};
 }
 
-Answer<void> JudgeClient(const BatchHeader& header) {
+Answer<void> JudgeClient(const BatchHeader& header, Origin origin) {
   if (header.is_control()) {
     return Invalid("the batch is a control batch; only a transaction's coordinator writes those");
   }
-  if (header.is_transactional()) {
-    return Invalid("the batch is transactional, and transactions are not supported; send it " +
-                   std::string("without a transactional id"));
+  if (header.is_transactional() && (origin == Origin::kClient || !header.is_idempotent())) {
+    return Invalid(
+        "the batch is transactional, which takes Kafka's protocol and a producer id; or send it "
+        "without a transactional id");
   }
   if (header.base_offset != Offset(0)) {
     return Invalid("the batch has base offset " + Number(header.base_offset.value()) +
@@ -183,8 +184,8 @@ Pieces Admitted::Stamped(Offset base_offset, LeaderEpoch epoch) const {
 
 Answer<Admitted> AdmitFromProducer(Bytes batch, Origin origin, const AdmissionRules& rules,
                                    int32_t max_batch_bytes, WallTime now) {
-  // Before the checksum: it is cheap, and the better answer.
-  if (batch.size() > static_cast<size_t>(max_batch_bytes)) {
+  // Before the checksum: it is cheap, and the better answer. A marker is never too large.
+  if (batch.size() > static_cast<size_t>(max_batch_bytes) && origin != Origin::kCoordinator) {
     return TooLarge("", batch.size(), max_batch_bytes);
   }
   auto before = records::ParseBatch(batch.view());
@@ -195,7 +196,9 @@ Answer<Admitted> AdmitFromProducer(Bytes batch, Origin origin, const AdmissionRu
                    " more follow; send one batch at a time");
   }
   if (origin != Origin::kCoordinator) {
-    if (auto judged = JudgeClient(*before); !judged) return std::unexpected(judged.error());
+    if (auto judged = JudgeClient(*before, origin); !judged) {
+      return std::unexpected(judged.error());
+    }
   }
   if (auto judged = JudgeProducer(*before); !judged) return std::unexpected(judged.error());
   if (auto judged = records::CheckCounts(*before); !judged) return std::unexpected(judged.error());

@@ -255,8 +255,8 @@ TEST(ProducerSnapshot, KeepsMoreThanKafkaAndReadsWhatKafkaWrote) {
   Producers producers;
   for (int i = 0; i < 14; ++i) producers.Apply(From(i % 2, 3, i / 2 * 2, 2, 10 * i));
   producers.Apply(From(9, 1, kLargest, 3, 200));
-  std::string bytes = EncodeProducerSnapshot(producers);
-  EXPECT_EQ(DecodeProducerSnapshot(bytes, Offset(203)), producers);
+  std::string bytes = EncodeProducerSnapshot(producers, {});
+  EXPECT_EQ(DecodeProducerSnapshot(bytes, Offset(203)).value().producers, producers);
   EXPECT_FALSE(DecodeProducerSnapshot(bytes, Offset(200))) << "it tells of later offsets";
   for (size_t i = 0; i < bytes.size(); ++i) {
     std::string spoiled = bytes;
@@ -269,10 +269,10 @@ TEST(ProducerSnapshot, KeepsMoreThanKafkaAndReadsWhatKafkaWrote) {
   codec::Writer(&sealed).Fixed(codec::Crc32c(entries));
   auto kafkas = DecodeProducerSnapshot(sealed + entries, Offset(203));
   ASSERT_TRUE(kafkas);
-  EXPECT_EQ(kafkas->size(), 3u);
-  EXPECT_TRUE((*kafkas->Judge(From(9, 1, kLargest, 3, 0))).has_value());
-  EXPECT_TRUE((*kafkas->Judge(From(1, 3, 12, 2, 0))).has_value());
-  EXPECT_FALSE(kafkas->Judge(From(1, 3, 10, 2, 0)));
+  EXPECT_EQ(kafkas->producers.size(), 3u);
+  EXPECT_TRUE((*kafkas->producers.Judge(From(9, 1, kLargest, 3, 0))).has_value());
+  EXPECT_TRUE((*kafkas->producers.Judge(From(1, 3, 12, 2, 0))).has_value());
+  EXPECT_FALSE(kafkas->producers.Judge(From(1, 3, 10, 2, 0)));
 }
 
 }  // namespace

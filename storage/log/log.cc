@@ -55,6 +55,7 @@ class FileLog final : public Log {
   }
   uint64_t bytes() const override { return store_->bytes(); }
   std::vector<ClosedSegment> ClosedSegments() const override { return store_->ClosedSegments(); }
+  const Transactions& transactions() const override { return store_->transactions(); }
   const Producers& producers() const override { return store_->producers(); }
   std::map<ProducerId, std::vector<Offset>> ProducerBatches() const override {
     return store_->ProducerBatches();

@@ -27,6 +27,7 @@
 #include "storage/log/recent_batches.h"
 #include "storage/log/recovery_turns.h"
 #include "storage/log/retention.h"
+#include "storage/log/transactions.h"
 
 namespace weir::log {
 
@@ -61,7 +62,8 @@ enum class Origin {
   // Weir's own client: where the log does not know its producer, that begins with sequence 0.
   kClient,
   // One that speaks Kafka's protocol. It goes on with whatever sequence it is at, for Kafka's logs
-  // forget producers; some of its kind give up for good where that is refused.
+  // forget producers; some of its kind give up for good where that is refused. Its
+  // transactional batches were admitted by their coordinator.
   kKafkaClient,
   // May write what a client may not.
   kCoordinator,
@@ -196,6 +198,7 @@ class Log {
 
   // What it remembers of those who write to it.
   virtual const Producers& producers() const = 0;
+  virtual const Transactions& transactions() const = 0;
   // The last offsets of the batches that it remembers of its producers.
   virtual std::map<ProducerId, std::vector<Offset>> ProducerBatches() const = 0;
 

@@ -21,7 +21,9 @@ Answer<Bytes> Packed(Bytes batch, AdmissionRules rules, int32_t max_batch_bytes,
     rules.timestamp_before_max_ms = std::numeric_limits<int64_t>::max();
     rules.timestamp_after_max_ms = std::numeric_limits<int64_t>::max();
   }
-  auto admitted = AdmitFromProducer(std::move(batch), Origin::kClient, rules, max_batch_bytes, now);
+  // What its origin may not bring is refused when it is appended.
+  auto admitted =
+      AdmitFromProducer(std::move(batch), Origin::kKafkaClient, rules, max_batch_bytes, now);
   if (!admitted) return std::unexpected(admitted.error());
   return Join({std::move(admitted->front), std::move(admitted->rest)});
 }

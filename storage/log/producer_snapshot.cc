@@ -22,7 +22,8 @@ int32_t SequenceBefore(int32_t sequence, int32_t n) {
 
 // Kafka's entry: id, epoch, last sequence, last offset, offset delta, timestamp, coordinator's
 // epoch, first offset of its transaction.
-void WriteEntry(codec::Writer& out, ProducerId id, const Producers::Producer& producer) {
+void WriteEntry(codec::Writer& out, ProducerId id, const Producers::Producer& producer,
+                const Transactions::Open* open) {
   Producers::Batch last{-1, -1, Offset(-1), Offset(-1), {}};
   if (!producer.batches.empty()) last = producer.batches.back();
   out.Fixed(id.value());
@@ -32,7 +33,7 @@ void WriteEntry(codec::Writer& out, ProducerId id, const Producers::Producer& pr
   out.Fixed(static_cast<int32_t>(last.last - last.first));
   out.Fixed(producer.timestamp.ms);
   out.Fixed(int32_t{-1});
-  out.Fixed(int64_t{-1});
+  out.Fixed(open ? open->first.value() : int64_t{-1});
 }
 
 std::pair<ProducerId, Producers::Producer> ReadEntry(codec::Reader& in) {
@@ -86,16 +87,50 @@ bool ReadOlder(codec::Reader& in, Producers::Producer& producer) {
   return !in.failed();
 }
 
+void WriteTransactions(codec::Writer& out, const Transactions::Facts& facts) {
+  out.Fixed(facts.changed_end.value());
+  out.Fixed(facts.unsure_from.value());
+  out.Fixed(static_cast<uint32_t>(facts.open.size()));
+  for (const auto& [producer, open] : facts.open) {
+    out.Fixed(producer.value());
+    out.Fixed(open.first.value());
+    out.Fixed(open.epoch.value());
+  }
+  out.Fixed(static_cast<uint32_t>(facts.aborted.size()));
+  for (const Transactions::Aborted& aborted : facts.aborted) {
+    out.Fixed(aborted.producer.value());
+    for (Offset at : {aborted.first, aborted.marker, aborted.stable_end}) out.Fixed(at.value());
+  }
+}
+
+bool ReadTransactions(codec::Reader& in, Transactions::Facts& facts) {
+  auto offset = [&in] { return Offset(in.Fixed<int64_t>()); };
+  facts.changed_end = offset();
+  facts.unsure_from = offset();
+  for (auto left = in.Fixed<uint32_t>(); left > 0 && !in.failed(); --left) {
+    const ProducerId producer(in.Fixed<int64_t>());
+    facts.open[producer] = {offset(), ProducerEpoch(in.Fixed<int16_t>())};
+  }
+  for (auto left = in.Fixed<uint32_t>(); left > 0 && !in.failed(); --left) {
+    facts.aborted.push_back({ProducerId(in.Fixed<int64_t>()), offset(), offset(), offset()});
+  }
+  return facts.changed_end > Offset(0) &&
+         std::ranges::is_sorted(facts.aborted, {}, &Transactions::Aborted::marker);
+}
+
 }  // namespace
 
-std::string EncodeProducerSnapshot(const Producers& producers) {
+std::string EncodeProducerSnapshot(const Producers& producers, const Transactions& transactions) {
   std::string body;
   codec::Writer out(&body);
   out.Fixed(static_cast<int32_t>(producers.by_id().size()));
-  for (const auto& [id, producer] : producers.by_id()) WriteEntry(out, id, producer);
+  for (const auto& [id, producer] : producers.by_id()) {
+    WriteEntry(out, id, producer, transactions.OpenOf(id));
+  }
   out.Run(kMark);
   out.Fixed(producers.changed_end().value());
   for (const auto& [id, producer] : producers.by_id()) WriteOlder(out, producer);
+  if (transactions.has_any()) WriteTransactions(out, transactions.facts());
   std::string bytes;
   codec::Writer front(&bytes);
   front.Fixed(kVersion);
@@ -103,7 +138,7 @@ std::string EncodeProducerSnapshot(const Producers& producers) {
   return bytes + body;
 }
 
-std::optional<Producers> DecodeProducerSnapshot(std::string_view bytes, Offset end) {
+std::optional<ProducerSnapshot> DecodeProducerSnapshot(std::string_view bytes, Offset end) {
   codec::Reader in(bytes);
   auto version = in.Fixed<int16_t>();
   auto checksum = in.Fixed<uint32_t>();
@@ -117,12 +152,14 @@ std::optional<Producers> DecodeProducerSnapshot(std::string_view bytes, Offset e
   }
   if (in.failed() || count < 0) return std::nullopt;
   Offset changed_end = end;
+  Transactions::Facts facts;
   if (in.rest().starts_with(kMark)) {
     in.Run(kMark.size());
     changed_end = Offset(in.Fixed<int64_t>());
     for (auto& [id, producer] : by_id) {
       if (!ReadOlder(in, producer)) return std::nullopt;
     }
+    if (!in.rest().empty() && !ReadTransactions(in, facts)) return std::nullopt;
     if (in.failed() || !in.rest().empty()) return std::nullopt;
   } else {
     // Kafka knows of no offset where it wrote a marker alone.
@@ -130,8 +167,10 @@ std::optional<Producers> DecodeProducerSnapshot(std::string_view bytes, Offset e
   }
   const bool is_below =
       std::ranges::all_of(by_id, [&](const auto& entry) { return entry.second.last < end; });
-  if (!is_below || changed_end > end) return std::nullopt;
-  return Producers::Restored(std::move(by_id), changed_end);
+  if (!is_below || changed_end > end || facts.changed_end > end) return std::nullopt;
+  auto producers = Producers::Restored(std::move(by_id), changed_end);
+  if (!producers) return std::nullopt;
+  return ProducerSnapshot{std::move(*producers), Transactions(std::move(facts))};
 }
 
 }  // namespace weir::log

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A log's producers as Kafka's file "<offset>.snapshot" (version 1). Kafka keeps of each producer
 // its last batch alone; those before it, by which older retries are known, stand behind what Kafka
-// reads, where its tools pass over them. Pure.
+// reads, where its tools pass over them, and so do the log's transactions. Pure.
 #pragma once
 
 #include <optional>
@@ -9,13 +9,26 @@
 #include <string_view>
 
 #include "storage/log/producers.h"
+#include "storage/log/transactions.h"
 
 namespace weir::log {
 
-std::string EncodeProducerSnapshot(const Producers& producers);
+struct ProducerSnapshot {
+  Producers producers;
+  Transactions transactions;
+
+  // `batch` is the header's, whole.
+  void Apply(const records::BatchHeader& header, std::string_view batch) {
+    producers.Apply(header);
+    transactions.Apply(header, batch.substr(records::kHeaderBytes));
+  }
+  bool operator==(const ProducerSnapshot&) const = default;
+};
+
+std::string EncodeProducerSnapshot(const Producers& producers, const Transactions& transactions);
 
 // The producers as all below `end` left them. Reads what Kafka wrote as well; nothing where the
 // bytes are no such file.
-std::optional<Producers> DecodeProducerSnapshot(std::string_view bytes, Offset end);
+std::optional<ProducerSnapshot> DecodeProducerSnapshot(std::string_view bytes, Offset end);
 
 }  // namespace weir::log

@@ -30,12 +30,15 @@ void Feed(std::string_view bytes) {
     codec::StoreBigEndian<uint32_t>(codec::Crc32c(std::string_view(sealed).substr(kCoversFrom)),
                                     sealed.data() + 2);
   }
-  auto producers = log::DecodeProducerSnapshot(sealed, kEnd);
-  if (!producers) return;
-  CHECK(log::DecodeProducerSnapshot(log::EncodeProducerSnapshot(*producers), kEnd) == producers);
+  auto snapshot = log::DecodeProducerSnapshot(sealed, kEnd);
+  if (!snapshot) return;
+  auto& [producers, transactions] = *snapshot;
+  const std::string again = log::EncodeProducerSnapshot(producers, transactions);
+  CHECK(log::DecodeProducerSnapshot(again, kEnd) == snapshot);
+  CHECK_LE(transactions.StableEnd(kEnd), kEnd);
   for (int64_t id : {1, 2, 77}) {
-    auto judged = producers->Judge(From(id, 5, 0));
-    if (judged && !*judged) producers->Apply(From(id, 5, kEnd.value() + id));
+    auto judged = producers.Judge(From(id, 5, 0));
+    if (judged && !*judged) producers.Apply(From(id, 5, kEnd.value() + id));
   }
 }
 
@@ -44,8 +47,12 @@ void Feed(std::string_view bytes) {
 Target MakeTarget() {
   log::Producers producers;
   for (int i = 0; i < 20; ++i) producers.Apply(From(1 + i % 3, i / 3, i * 10));
-  std::string ours = log::EncodeProducerSnapshot(producers);
-  return {.seeds = {ours, ours.substr(0, 6 + 4 + 3 * 46), log::EncodeProducerSnapshot({})},
+  const log::Transactions transactions(
+      {.open = {{ProducerId(1), {Offset(90), ProducerEpoch(1)}}},
+       .aborted = {{ProducerId(2), Offset(10), Offset(40), Offset(41)}},
+       .changed_end = Offset(91)});
+  std::string ours = log::EncodeProducerSnapshot(producers, transactions);
+  return {.seeds = {ours, ours.substr(0, 6 + 4 + 3 * 46), log::EncodeProducerSnapshot({}, {})},
           .feed = Feed};
 }
 

@@ -68,6 +68,8 @@ class Recovery {
   host::Task<Result<void>> TakeMissing(Checkpoint::File file);
   Result<void> TakeGap(Offset base);
   host::Task<Result<ScanEnd>> ScanGrown(FilePointer records, uint64_t size, SegmentPointer segment);
+  // From where the segment is known to end.
+  host::Task<Result<ScanEnd>> ScanOn(FilePointer records, uint64_t size, SegmentPointer segment);
   // Passes over what is damaged, for as long as whole batches follow upon it.
   host::Task<Result<ScanEnd>> PassRot(FilePointer records, uint64_t size, SegmentPointer segment,
                                       ScanEnd end, bool is_last);
@@ -184,7 +186,7 @@ host::Task<Result<void>> Recovery::LoadProducers() {
       LOG(WARNING) << folder_.Path(SnapshotName(end)) << " is damaged; taking an older one";
       continue;
     }
-    found_.producers = std::move(*producers);
+    found_.writers = std::move(*producers);
     producers_from_ = end;
     co_return Result<void>();
   }
@@ -259,28 +261,29 @@ host::Task<Result<void>> Recovery::Refold(SegmentPointer segment) {
   auto records = co_await OpenFile(disk_, path, host::OpenMode::kRead);
   if (!records) co_return std::unexpected(records.error());
   Offset next = fold.base;
-  auto end = co_await Scan(*records, path, 0, fold.bytes, BatchRun::Check::kHeaders,
-                           [&](const BatchHeader& header, uint64_t) -> std::string {
-                             std::string fault = OutOfPlace(header, fold.base, next);
-                             if (!fault.empty()) return fault;
-                             if (header.end_offset() > fold.end)
-                               return "it belongs to another file";
-                             const auto latest = found_.epochs.latest();
-                             if (refolds_epochs_ && latest && header.leader_epoch < *latest) {
-                               return "its leader epoch is below that of the batch before it";
-                             }
-                             if (refolds_epochs_ && header.leader_epoch >= LeaderEpoch(0)) {
-                               found_.epochs.Assign(header.leader_epoch, header.base_offset);
-                             }
-                             if (header.base_offset >= producers_from_) {
-                               found_.producers.Apply(header);
-                             }
-                             next = header.end_offset();
-                             return "";
-                           });
+  auto end = co_await Scan(
+      *records, path, 0, fold.bytes, BatchRun::Check::kHeaders,
+      [&](const BatchHeader& header, uint64_t) -> std::string {
+        std::string fault = OutOfPlace(header, fold.base, next);
+        if (!fault.empty()) return fault;
+        if (header.end_offset() > fold.end) return "it belongs to another file";
+        const auto latest = found_.epochs.latest();
+        if (refolds_epochs_ && latest && header.leader_epoch < *latest) {
+          return "its leader epoch is below that of the batch before it";
+        }
+        if (refolds_epochs_ && header.leader_epoch >= LeaderEpoch(0)) {
+          found_.epochs.Assign(header.leader_epoch, header.base_offset);
+        }
+        next = header.end_offset();
+        return "";
+      },
+      [&](const BatchHeader& header, std::string_view batch) {
+        if (header.base_offset >= producers_from_) found_.writers.Apply(header, batch);
+      });
   if (!end) co_return std::unexpected(end.error());
   if (!end->fault.empty()) {
     AddDamage(DamageAt(path, end->position, next, fold.end, end->fault));
+    if (fold.end > producers_from_) found_.writers.transactions.Miss(next);
   }
   co_return Result<void>();
 }
@@ -298,6 +301,7 @@ Result<void> Recovery::TakeGap(Offset base) {
   if (base > found_.end && folder_.checkpoint && !options_.compacted) {
     AddDamage(
         DamageAt(RecordsPath(base), 0, found_.end, base, "the records before it are missing"));
+    found_.writers.transactions.Miss(found_.end);
   }
   found_.end = base;
   return {};
@@ -340,6 +344,7 @@ host::Task<Result<void>> Recovery::TakeGrown(Offset base, Offset next) {
     // A file is synced before its successor is made: this is no torn tail.
     if (!end->fault.empty()) {
       AddDamage(DamageAt(path, end->position, found_.end, next, end->fault));
+      found_.writers.transactions.Miss(found_.end);
       segment->file.fold.bytes = *size;
       segment->file.fold.end = found_.end = std::max(found_.end, next);
     }
@@ -372,9 +377,17 @@ host::Task<Result<ScanEnd>> Recovery::ScanGrown(FilePointer records, uint64_t si
   auto loaded = co_await LoadIndexes(disk_, folder_.path, segment, options_.index_interval_bytes);
   if (!loaded) co_return std::unexpected(loaded.error());
   if (*loaded) AddDamage(std::move(**loaded));
+  co_return co_await ScanOn(std::move(records), size, std::move(segment));
+}
+
+host::Task<Result<ScanEnd>> Recovery::ScanOn(FilePointer records, uint64_t size,
+                                             SegmentPointer segment) {
   co_return co_await Scan(
       records, RecordsPath(segment->base()), segment->bytes(), size, BatchRun::Check::kChecksums,
-      [&](const BatchHeader& header, uint64_t) { return Take(header, *segment); });
+      [&](const BatchHeader& header, uint64_t) { return Take(header, *segment); },
+      [&](const BatchHeader& header, std::string_view batch) {
+        if (!PLANTED_BUG("log: recovery forgets producers")) found_.writers.Apply(header, batch);
+      });
 }
 
 host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size,
@@ -392,9 +405,8 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
     const Offset end_before = found_.end;
     fold.bytes = (*behind)->position;
     fold.end = found_.end = (*behind)->offset;
-    auto scanned =
-        co_await Scan(records, path, fold.bytes, size, BatchRun::Check::kChecksums,
-                      [&](const BatchHeader& header, uint64_t) { return Take(header, *segment); });
+    found_.writers.transactions.Miss(end_before);
+    auto scanned = co_await ScanOn(records, size, segment);
     if (!scanned) co_return scanned;
     if (scanned->position == (*behind)->position) {
       // It is whole, and no batch of this log.
@@ -426,7 +438,6 @@ std::string Recovery::Take(const BatchHeader& header, Segment& segment) {
   }
   segment.file.fold.Add(header, options_.index_interval_bytes, segment.indexes.get());
   found_.epochs.Assign(header.leader_epoch, header.base_offset);
-  if (!PLANTED_BUG("log: recovery forgets producers")) found_.producers.Apply(header);
   found_.end = header.end_offset();
   return "";
 }

@@ -13,7 +13,7 @@
 #include "common/host/task.h"
 #include "storage/log/checkpoint.h"
 #include "storage/log/log.h"
-#include "storage/log/producers.h"
+#include "storage/log/producer_snapshot.h"
 #include "storage/log/recovery_turns.h"
 #include "storage/log/segment.h"
 
@@ -25,7 +25,7 @@ struct Recovered {
   Offset end;
   std::vector<SegmentPointer> segments;
   LeaderEpochs epochs;
-  Producers producers;
+  ProducerSnapshot writers;
   std::vector<Damage> damages;
   // As they are in the folder.
   std::optional<Checkpoint> checkpoint;

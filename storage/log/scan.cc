@@ -21,7 +21,7 @@ std::string OutOfPlace(const records::BatchHeader& header, Offset base, Offset n
 }
 
 host::Task<Result<ScanEnd>> Scan(FilePointer file, std::string path, uint64_t from, uint64_t end,
-                                 BatchRun::Check check, EachBatch each) {
+                                 BatchRun::Check check, EachBatch each, TakenBatch taken) {
   constexpr uint64_t kChunkBytes = 1 << 20;
   Bytes chunk;
   uint64_t chunk_at = from;
@@ -55,10 +55,14 @@ host::Task<Result<ScanEnd>> Scan(FilePointer file, std::string path, uint64_t fr
       need = header->size();
       continue;
     }
-    if (header && check == BatchRun::Check::kChecksums) header = records::ParseBatch(bytes);
+    // What a marker says is folded, like a header.
+    const bool is_checked =
+        check == BatchRun::Check::kChecksums || (taken && header && header->is_control());
+    if (header && is_checked) header = records::ParseBatch(bytes);
     if (!header) co_return ScanEnd{position, header.error().message};
     std::string fault = each(*header, position);
     if (!fault.empty()) co_return ScanEnd{position, std::move(fault)};
+    if (taken) taken(*header, bytes.substr(0, header->size()));
     position += header->size();
     need = kHeaderBytes;
   }

@@ -23,9 +23,12 @@ std::string OutOfPlace(const records::BatchHeader& header, Offset base, Offset n
 
 // Says why the batch at `position` cannot be there; empty where it can.
 using EachBatch = std::function<std::string(const records::BatchHeader&, uint64_t position)>;
+// Hears of each batch that can be there, with its bytes.
+using TakenBatch = std::function<void(const records::BatchHeader&, std::string_view batch)>;
 
 // The batches in [from, end) of `file`, `path` for errors. Only a disk that fails is an error.
 host::Task<Result<ScanEnd>> Scan(FilePointer file, std::string path, uint64_t from, uint64_t end,
-                                 records::BatchRun::Check check, EachBatch each);
+                                 records::BatchRun::Check check, EachBatch each,
+                                 TakenBatch taken = nullptr);
 
 }  // namespace weir::log

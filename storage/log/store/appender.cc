@@ -41,6 +41,9 @@ void Appender::Add(const BatchHeader& header, Pieces pieces, WallTime now) {
   planned_.Add(header, log_.options.index_interval_bytes, nullptr);
   log_.folds.epochs.Assign(header.leader_epoch, header.base_offset);
   log_.folds.producers.Apply(header);
+  const Bytes marker =
+      header.is_control() ? Join(pending.pieces).Slice(records::kHeaderBytes) : Bytes();
+  log_.folds.transactions.Apply(header, marker.view());
   ends.end = header.end_offset();
   unmarked_bytes_ += header.size();
   if (wants_mark_ || unmarked_bytes_ >= log_.options.recovery_bytes) {

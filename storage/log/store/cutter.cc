@@ -31,17 +31,18 @@ host::Task<Result<void>> Cutter::Cut(Offset end) {
   }
   // Of a batch that the start divides, nothing is left.
   cut = std::max(cut, log_.ends.start);
-  Producers producers = log_.folds.producers;
-  if (producers.changed_end() > cut) {
+  ProducerSnapshot writers{log_.folds.producers, log_.folds.transactions};
+  if (writers.producers.changed_end() > cut) {
     auto folded = co_await FoldProducers(cut, index, part->bytes());
     if (!folded) co_return std::unexpected(folded.error());
-    producers = std::move(*folded);
+    writers = std::move(*folded);
   }
   if (!PLANTED_BUG("log: epochs outlive a cut")) log_.folds.epochs.TruncateTo(cut);
   log_.damages.CutTo(cut);
   if (auto less = co_await ClaimLess(part, cut); !less) co_return less;
   if (auto files = co_await CutFiles(index, part); !files) co_return files;
-  log_.folds.producers = std::move(producers);
+  log_.folds.producers = std::move(writers.producers);
+  log_.folds.transactions = std::move(writers.transactions);
   EndAt(cut);
   co_return Result<void>();
 }
@@ -155,10 +156,11 @@ host::Task<Result<void>> Cutter::RemoveLastSegment() {
 }
 
 // The producers of all that is below `cut`, which lies at `position` of the segment.
-host::Task<Result<Producers>> Cutter::FoldProducers(Offset cut, size_t segment, uint64_t position) {
+host::Task<Result<ProducerSnapshot>> Cutter::FoldProducers(Offset cut, size_t segment,
+                                                           uint64_t position) {
   auto snapshot = co_await recovery_point_.SnapshotBefore(cut);
   if (!snapshot) co_return std::unexpected(snapshot.error());
-  auto& [producers, from] = *snapshot;
+  auto& [writers, from] = *snapshot;
   const std::vector<SegmentPointer>& all = log_.segments.all();
   for (size_t i = 0; i <= segment && i < all.size(); ++i) {
     SegmentPointer at = all[i];
@@ -169,19 +171,22 @@ host::Task<Result<Producers>> Cutter::FoldProducers(Offset cut, size_t segment, 
     const uint64_t begin = at->base() < from ? at->indexes->offsets.Floor(from) : 0;
     const uint64_t to = i == segment ? position : at->bytes();
     Offset next = at->base();
-    auto end = co_await Scan(*reader, log_.RecordsPath(at->base()), std::min(begin, to), to,
-                             BatchRun::Check::kHeaders,
-                             [&](const BatchHeader& header, uint64_t) -> std::string {
-                               std::string fault = OutOfPlace(header, at->base(), next);
-                               if (!fault.empty()) return fault;
-                               next = header.end_offset();
-                               if (header.base_offset >= from) producers.Apply(header);
-                               return "";
-                             });
+    auto end = co_await Scan(
+        *reader, log_.RecordsPath(at->base()), std::min(begin, to), to, BatchRun::Check::kHeaders,
+        [&](const BatchHeader& header, uint64_t) -> std::string {
+          std::string fault = OutOfPlace(header, at->base(), next);
+          if (!fault.empty()) return fault;
+          next = header.end_offset();
+          return "";
+        },
+        [&](const BatchHeader& header, std::string_view batch) {
+          if (header.base_offset >= from) writers.Apply(header, batch);
+        });
     if (!end) co_return std::unexpected(end.error());
     // What is damaged is no longer known; what follows it is.
+    if (!end->fault.empty()) writers.transactions.Miss(next);
   }
-  co_return std::move(producers);
+  co_return std::move(writers);
 }
 
 host::Task<Result<void>> Cutter::Empty(Offset start) {

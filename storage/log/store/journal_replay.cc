@@ -110,6 +110,7 @@ host::Task<Result<void>> JournalReplay::SkipTo(Offset next) {
   const uint64_t position = segments.empty() ? 0 : segments.back()->bytes();
   log_.Report(DamageAt(path, position, lost, next,
                        "what the journal goes on behind had been synced there, and is gone"));
+  log_.folds.transactions.Miss(lost);
   log_.ends.EndAt(next);
   appender_.PlanFromFiles();
   if (auto made = co_await recovery_point_.EnsureFolder(); !made) co_return made;

@@ -27,7 +27,7 @@ LogState::LogState(host::Host its_host, std::string its_folder, LogOptions its_o
       events(its_events),
       segments(recovered.segments, HasActive(recovered)),
       damages(recovered.damages),
-      folds{recovered.epochs, recovered.producers} {
+      folds{recovered.epochs, recovered.writers.producers, recovered.writers.transactions} {
   ends.start = recovered.start;
   ends.EndAt(recovered.end);
   for (const SegmentPointer& segment : segments.all()) {

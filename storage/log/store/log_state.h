@@ -38,6 +38,7 @@ struct Ends {
 struct Folds {
   LeaderEpochs epochs;
   Producers producers;
+  Transactions transactions;
 };
 using FoldsPointer = std::shared_ptr<const Folds>;
 

@@ -112,8 +112,9 @@ host::Task<Result<void>> RecoveryPoint::WriteFolds(Offset end, const Folds& fold
     if (auto wrote = co_await WriteEpochs(folds.epochs); !wrote) co_return wrote;
   }
   const std::string path = log_.Path(SnapshotName(end));
-  auto wrote = co_await WriteWholeFile(
-      log_.host.disk, path, EncodeProducerSnapshot(folds.producers), Durability::kCached);
+  auto wrote = co_await WriteWholeFile(log_.host.disk, path,
+                                       EncodeProducerSnapshot(folds.producers, folds.transactions),
+                                       Durability::kCached);
   if (!wrote && !snapshots_.contains(end)) {
     // Nobody would find what is there of it, and it takes room.
     auto removed = co_await RemovePath(log_.host.disk, path);
@@ -194,7 +195,7 @@ host::Task<Result<void>> RecoveryPoint::DropSnapshotsBefore(Offset first) {
   co_return co_await DropSnapshots(Offset(0), *needed);
 }
 
-host::Task<Result<std::pair<Producers, Offset>>> RecoveryPoint::SnapshotBefore(Offset cut) {
+host::Task<Result<std::pair<ProducerSnapshot, Offset>>> RecoveryPoint::SnapshotBefore(Offset cut) {
   for (auto at = snapshots_.upper_bound(cut); at != snapshots_.begin();) {
     const Offset snapshot = *--at;
     auto bytes = co_await ReadWholeFile(log_.host.disk, log_.Path(SnapshotName(snapshot)));
@@ -204,7 +205,7 @@ host::Task<Result<std::pair<Producers, Offset>>> RecoveryPoint::SnapshotBefore(O
     auto decoded = bytes ? DecodeProducerSnapshot(bytes->view(), snapshot) : std::nullopt;
     if (decoded) co_return std::pair(std::move(*decoded), snapshot);
   }
-  co_return std::pair(Producers(), Offset());
+  co_return std::pair(ProducerSnapshot(), Offset());
 }
 
 }  // namespace weir::log

@@ -56,7 +56,7 @@ class RecoveryPoint {
   // Those that no segment needs any more.
   host::Task<Result<void>> DropSnapshotsBefore(Offset first);
   // The producers as a snapshot has them, and its offset: the last one up to `cut` that is whole.
-  host::Task<Result<std::pair<Producers, Offset>>> SnapshotBefore(Offset cut);
+  host::Task<Result<std::pair<ProducerSnapshot, Offset>>> SnapshotBefore(Offset cut);
   bool has_folder() const { return has_folder_; }
 
  private:

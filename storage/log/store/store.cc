@@ -64,11 +64,8 @@ Answer<Appended> Store::AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin or
                       " bytes; one of the topic's segments holds at most " + std::to_string(most) +
                       " (segment.bytes)");
   }
-  Producers& producers = log_.folds.producers;
-  producers.Forget(log_.host.clock.Now(), rules.forgets_producers_after);
-  auto judged = producers.Judge(header, origin == Origin::kKafkaClient
-                                            ? Producers::Strangers::kBeginAnywhere
-                                            : Producers::Strangers::kBeginWithZero);
+  log_.folds.producers.Forget(log_.host.clock.Now(), rules.forgets_producers_after);
+  auto judged = Judge(header, origin);
   if (!judged) return std::unexpected(judged.error());
   auto append_time = [&](WallTime timestamp) {
     return rules.stamps_append_time ? timestamp : WallTime{-1};
@@ -87,9 +84,24 @@ Answer<Appended> Store::AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin or
                   append_time(header.max_timestamp), std::move(pieces)};
 }
 
+Answer<std::optional<Producers::Batch>> Store::Judge(const BatchHeader& header,
+                                                     Origin origin) const {
+  // A coordinator never writes anything twice, and so has no sequences.
+  if (origin == Origin::kCoordinator) return std::nullopt;
+  if (!header.is_transactional() && log_.folds.transactions.OpenOf(header.producer_id)) {
+    return Refuse(
+        ErrorCode::kInvalidTxnState,
+        "producer " + std::to_string(header.producer_id.value()) +
+            " has an open transaction here; until that ends, its batches are transactional");
+  }
+  return log_.folds.producers.Judge(header, origin == Origin::kKafkaClient
+                                                ? Producers::Strangers::kBeginAnywhere
+                                                : Producers::Strangers::kBeginWithZero);
+}
+
 Answer<void> Store::AppendAsFollower(Bytes batches, LeaderEpoch epoch) {
   if (auto may = MayAppend(epoch); !may) return may;
-  auto& [epochs, producers] = log_.folds;
+  auto& [epochs, producers, transactions] = log_.folds;
   LeaderEpoch least = epochs.latest().value_or(LeaderEpoch(0));
   const Gaps gaps = log_.options.compacted ? Gaps::kAllowed : Gaps::kRefused;
   const Offset next = NextFromLeader(batches);
@@ -204,8 +216,9 @@ std::map<ProducerId, std::vector<Offset>> Store::ProducerBatches() const {
   std::map<ProducerId, std::vector<Offset>> batches;
   for (const auto& [id, producer] : log_.folds.producers.by_id()) {
     for (const Producers::Batch& batch : producer.batches) batches[id].push_back(batch.last);
-    // A producer of which only a marker is known.
-    if (producer.batches.empty()) batches[id].push_back(producer.last);
+    const bool ends_with_marker =
+        producer.batches.empty() || producer.batches.back().last != producer.last;
+    if (ends_with_marker) batches[id].push_back(producer.last);
   }
   return batches;
 }

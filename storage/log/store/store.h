@@ -32,6 +32,7 @@ class Store {
 
   const Ends& ends() const { return log_.ends; }
   const LeaderEpochs& epochs() const { return log_.folds.epochs; }
+  const Transactions& transactions() const { return log_.folds.transactions; }
   const Producers& producers() const { return log_.folds.producers; }
   const std::vector<Damage>& damages() const { return log_.damages.all(); }
   const std::string& folder() const { return log_.folder; }
@@ -72,6 +73,9 @@ class Store {
   Store(host::Host host, std::string folder, LogOptions options, LogEvents* events,
         Recovered recovered);
 
+  // As in Producers.
+  Answer<std::optional<Producers::Batch>> Judge(const records::BatchHeader& header,
+                                                Origin origin) const;
   Answer<void> MayAppend(LeaderEpoch epoch) const;
   Offset NextFromLeader(const Bytes& batches) const;
   enum class Then { kGoOn, kLeaveJournal };

@@ -6,6 +6,7 @@
 namespace weir::log {
 
 void Upkeep::Start(Offset limit, std::optional<WallTime> now) {
+  log_.folds.transactions.Forget(log_.ends.start, limit);
   if (log_.turns.MayKeep()) log_.Spawn(Run(limit, now));
 }
 
@@ -17,6 +18,7 @@ host::Task<void> Upkeep::Run(Offset limit, std::optional<WallTime> now) {
     Turns::Busy busy(log_.turns, Work::kArrange);
     auto kept = co_await Retain(limit, now);
     if (kept) kept = co_await retired_.RemoveDue();
+    if (kept) kept = co_await ClearDoubt();
     if (!kept) deleter_.Failed(kept.error());
     busy.End();
     if (!recovery_point_.has_mark() && !recovery_point_.IsYoung()) appender_.Mark();
@@ -50,6 +52,17 @@ host::Task<Result<void>> Upkeep::Retain(Offset limit, std::optional<WallTime> no
   }
   if (plan.segments == 0) co_return Result<void>();
   co_return co_await deleter_.CarryOut(plan);
+}
+
+// Only recovery folds a log. So the log ends as a crash would end it, and is opened anew.
+host::Task<Result<void>> Upkeep::ClearDoubt() {
+  const Transactions& transactions = log_.folds.transactions;
+  if (!transactions.is_unsure() || !log_.damages.empty()) co_return Result<void>();
+  auto dropped =
+      co_await recovery_point_.DropSnapshots(transactions.facts().unsure_from, Offset::Max());
+  if (!dropped) co_return dropped;
+  co_return weir::Fail(Error::Kind::kUnavailable,
+                       log_.folder + " is whole again, and is read once more for its transactions");
 }
 
 // What is all in its files need not be held in memory.

@@ -30,6 +30,7 @@ class Upkeep {
  private:
   host::Task<void> Run(Offset limit, std::optional<WallTime> now);
   host::Task<Result<void>> Retain(Offset limit, std::optional<WallTime> now);
+  host::Task<Result<void>> ClearDoubt();
   void ForgetIdle();
 
   LogState& log_;

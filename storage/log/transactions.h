@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+// The transactions of a log: which are open, and which were aborted. A pure fold over its batches,
+// beside that of the producers, which forgets whom it has not seen for long. A value.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "common/base/ids.h"
+#include "common/records/batch.h"
+
+namespace weir::log {
+
+class Transactions {
+ public:
+  struct Open {
+    Offset first;
+    ProducerEpoch epoch;
+    bool operator==(const Open&) const = default;
+  };
+  struct Aborted {
+    ProducerId producer;
+    Offset first;
+    Offset marker;
+    // No transaction that ends later began below it.
+    Offset stable_end;
+    bool operator==(const Aborted&) const = default;
+  };
+  // What outlives a process.
+  struct Facts {
+    std::map<ProducerId, Open> open;
+    // Invariant: in the order of their markers.
+    std::vector<Aborted> aborted;
+    // One past the last batch of a transaction; 0: the log has never had one.
+    Offset changed_end;
+    // Batches could not be read when they were folded: from here on, anything may be aborted.
+    Offset unsure_from = Offset::Max();
+    bool operator==(const Facts&) const = default;
+  };
+
+  Transactions() = default;
+  explicit Transactions(Facts facts) : facts_(std::move(facts)) {}
+
+  // The batch was written, with its offsets. `records` follow its header; a marker's are read.
+  void Apply(const records::BatchHeader& header, std::string_view records);
+  // Batches from `from` on are passed over.
+  void Miss(Offset from);
+  // Nothing is asked any more of what is below `start`, nor with a lower high watermark.
+  void Forget(Offset start, Offset high_watermark);
+
+  // The last stable offset: each transaction below it has a marker below the high watermark.
+  Offset StableEnd(Offset high_watermark) const;
+  // Those with anything in [from, to).
+  std::vector<Aborted> AbortedIn(Offset from, Offset to) const;
+  // Null where it has none.
+  const Open* OpenOf(ProducerId producer) const;
+
+  bool has_any() const { return facts_.changed_end > Offset(0); }
+  bool is_unsure() const { return has_any() && facts_.unsure_from != Offset::Max(); }
+  const Facts& facts() const { return facts_; }
+  bool operator==(const Transactions& other) const { return facts_ == other.facts_; }
+
+ private:
+  struct Ended {
+    Offset first;
+    Offset marker;
+  };
+
+  Offset FirstOpenOr(Offset end) const;
+
+  Facts facts_;
+  // Whose markers may not be committed yet, in their order. A restart loses them, and nothing by
+  // it: a leader tells no end until all that it has found in its log is committed.
+  std::vector<Ended> ended_;
+};
+
+}  // namespace weir::log

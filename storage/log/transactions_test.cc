@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <gtest/gtest.h>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+#include "common/records/marker.h"
+#include "storage/log/format/names.h"
+#include "storage/log/log_fixture.h"
+
+namespace weir::log {
+namespace {
+
+using Firsts = std::vector<int64_t>;
+
+class TransactionalLog : public testing::Test, public LogFixture {
+ protected:
+  // 0: of producer 1; 1: of 2; 2: 2 aborts; 3: 1 aborts; 4: of 1; 5: 1 commits; 6: of 3.
+  void SetUp() override {
+    Open();
+    Write(1, 0);
+    Write(2, 0);
+    End(2, false);
+    End(1, false);
+    Write(1, 1);
+    End(1, true);
+    Write(3, 0);
+    world.RunAll();
+  }
+  void Write(int64_t producer, int32_t sequence, Origin origin = Origin::kKafkaClient) {
+    records::BatchBuilder batch;
+    batch.SetAttributes(records::kTransactionalBit);
+    batch.SetProducer(ProducerId(producer), ProducerEpoch(0), sequence);
+    batch.Add({0}, "key", "value");
+    ASSERT_TRUE(log->AppendAsLeader(batch.Build(), LeaderEpoch(1), origin, {0}));
+  }
+  void End(int64_t producer, bool commits) {
+    const Bytes marker = records::BatchOf({{ProducerId(producer), ProducerEpoch(0)}, commits}, {0});
+    ASSERT_TRUE(log->AppendAsLeader(marker, LeaderEpoch(1), Origin::kCoordinator, {0}));
+  }
+  int64_t StableAt(int64_t high_watermark) {
+    return log->transactions().StableEnd(Offset(high_watermark)).value();
+  }
+  Firsts AbortedIn(int64_t from, int64_t to) {
+    Firsts firsts;
+    for (const auto& each : log->transactions().AbortedIn(Offset(from), Offset(to))) {
+      firsts.push_back(each.first.value());
+    }
+    return firsts;
+  }
+};
+
+TEST_F(TransactionalLog, IsStableUpToTheFirstThatHasNoCommittedMarker) {
+  EXPECT_EQ(StableAt(3), 0);
+  EXPECT_EQ(StableAt(4), 4);
+  EXPECT_EQ(StableAt(5), 4);
+  EXPECT_EQ(StableAt(7), 6);
+  EXPECT_EQ(AbortedIn(0, 1), Firsts{0});
+  EXPECT_EQ(AbortedIn(1, 6), (Firsts{1, 0}));
+  EXPECT_EQ(AbortedIn(4, 6), Firsts{});
+}
+
+TEST_F(TransactionalLog, KnowsTheSameAfterACrashAndAfterAStop) {
+  const Transactions before = log->transactions();
+  Crash();
+  Open();
+  EXPECT_EQ(log->transactions(), before);
+  Close();
+  Open();
+  EXPECT_EQ(log->transactions(), before);
+}
+
+TEST_F(TransactionalLog, ACutOpensWhatItTakesTheMarkerOf) {
+  ASSERT_TRUE(Truncate(3));
+  EXPECT_EQ(StableAt(3), 0);
+  EXPECT_EQ(AbortedIn(0, 3), Firsts{1});
+}
+
+TEST_F(TransactionalLog, ForgetsWhatWasAbortedWithItsRecords) {
+  ASSERT_TRUE(DeleteBefore(3));
+  Upkeep(7);
+  EXPECT_EQ(AbortedIn(0, 7), Firsts{0});
+}
+
+TEST_F(TransactionalLog, TakesNoPlainBatchWithinOneAndAllOfACoordinator) {
+  EXPECT_EQ(Append(BatchFrom(3, 0, 1)).error().code, ErrorCode::kInvalidTxnState);
+  Write(4, 0, Origin::kCoordinator);
+  Write(4, 0, Origin::kCoordinator);
+  EXPECT_EQ(log->end(), Offset(9));
+}
+
+TEST_F(TransactionalLog, ShowsNothingAsCommittedWhoseMarkerItCouldNotRead) {
+  const Transactions before = log->transactions();
+  const Bytes marker = Read(3, 4).value();
+  Crash();
+  std::string& file = *world.Find(std::string(kFolder) + "/" + RecordsName(Offset(0)));
+  file[file.find(marker.view()) + marker.size() - 2] ^= 1;
+  Open();
+  ASSERT_EQ(log->end(), Offset(7));
+  EXPECT_EQ(StableAt(7), 0);
+  Close();
+  Open();
+  EXPECT_EQ(StableAt(7), 0);
+  ASSERT_TRUE(
+      Wait<Result<std::optional<Damage>>>([&](auto done) { log->Diagnose(std::move(done)); }));
+  ASSERT_TRUE(Wait<Result<void>>([&](auto done) { log->Mend(marker, std::move(done)); }));
+  Upkeep(7);
+  ASSERT_EQ(events.failed.size(), 1u);
+  log.reset();
+  Open();
+  EXPECT_EQ(log->transactions(), before);
+}
+
+}  // namespace
+}  // namespace weir::log
