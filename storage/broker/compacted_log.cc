@@ -28,7 +28,8 @@ Offset CompactedLog::end() const {
 
 Offset CompactedLog::stable_end() const {
   const log::Log* log = partition_->settled_log();
-  return log ? std::min(partition_->high_watermark(), log->written()) : Offset(0);
+  if (!log) return Offset(0);
+  return log->transactions().StableEnd(std::min(partition_->high_watermark(), log->written()));
 }
 
 std::vector<compaction::ClosedSegment> CompactedLog::Closed() const {
@@ -40,6 +41,12 @@ std::vector<compaction::ClosedSegment> CompactedLog::Closed() const {
 compaction::ProducerBatches CompactedLog::Producers() const {
   const log::Log* log = partition_->settled_log();
   return log ? log->ProducerBatches() : compaction::ProducerBatches();
+}
+
+compaction::AbortedRanges CompactedLog::Aborted() const {
+  log::Log* log = partition_->settled_log();
+  if (!log) return {};
+  return compaction::LogView(log, nullptr, nullptr).Aborted();
 }
 
 void CompactedLog::Read(Offset from, Offset limit, size_t max_bytes,

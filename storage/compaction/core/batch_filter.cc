@@ -75,19 +75,47 @@ BatchFilter::Verdict BatchFilter::Judge(const BatchHeader& header, const Bytes& 
   bool begins_epoch = header.leader_epoch != std::exchange(epoch_, header.leader_epoch);
   ++tally_.batches;
   tally_.records += header.count;
-  // Nothing is known of what was not mapped. What transactions wrote is never mapped, and whoever
-  // reads it needs their markers.
-  bool is_judged =
-      header.base_offset < scope_.mapped_end && !header.is_control() && !header.is_transactional();
-  if (!is_judged) return Keep(header, batch);
+  // Nothing is known of what was not mapped.
+  if (header.base_offset >= scope_.mapped_end) return Keep(header, batch);
+  const bool is_needed = StaysEmpty(header, closes_segment, begins_epoch);
+  if (header.is_control()) return JudgeMarker(header, batch, is_needed, room);
+  const int64_t kept_before = tally_.records_kept;
+  Verdict verdict = JudgeRecords(header, batch, is_needed, room);
+  if (header.is_transactional() && tally_.records_kept > kept_before) {
+    unspent_.insert(header.producer_id);
+  }
+  return verdict;
+}
+
+BatchFilter::Verdict BatchFilter::JudgeMarker(const BatchHeader& header, const Bytes& batch,
+                                              bool is_needed, uint64_t room) {
+  const bool has_records = unspent_.erase(header.producer_id) > 0;
+  // A reader that is told of an aborted transaction drops its producer's records up to the marker.
+  const bool may_go = header.is_transactional() && !has_records && !scope_.aborted.Has(header);
+  if (!may_go || !scope_.now) return Keep(header, batch);
+  if (header.has_delete_horizon()) {
+    const bool is_over =
+        scope_.now >= header.base_timestamp && header.base_offset < scope_.clean_everywhere;
+    return is_over && !is_needed ? Verdict{Fate::kDropped, {}} : Keep(header, batch);
+  }
+  if (!ReadRecords(header, batch.view(), &room_, &runs_)) return Keep(header, batch);
+  Bytes stamped = RebuiltWithHorizon(header, runs_, After(*scope_.now, scope_.delete_retention_ms));
+  if (stamped.size() > batch.size() + room) return Keep(header, batch);
+  tally_.records_kept += header.count;
+  return Verdict{Fate::kChanged, std::move(stamped)};
+}
+
+BatchFilter::Verdict BatchFilter::JudgeRecords(const BatchHeader& header, const Bytes& batch,
+                                               bool is_needed, uint64_t room) {
   if (!ReadRecords(header, batch.view(), &room_, &runs_)) {
     ++tally_.unreadable;
     return Keep(header, batch);
   }
+  if (scope_.aborted.Has(header)) runs_.clear();
   std::erase_if(runs_, [&](const RecordRun& record) { return !Stays(header, record); });
   auto count = static_cast<int32_t>(runs_.size());
   if (count == 0) {
-    if (!StaysEmpty(header, closes_segment, begins_epoch)) return Verdict{Fate::kDropped, {}};
+    if (!is_needed) return Verdict{Fate::kDropped, {}};
     if (header.count == 0) return Keep(header, batch);
     return Verdict{Fate::kEmptied, Emptied(header)};
   }

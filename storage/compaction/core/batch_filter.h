@@ -6,6 +6,9 @@
 // saw it; that run writes the time into the batch, where its base timestamp was (KIP-534). And it
 // stays for as long as another replica may hold what it deletes. In Kafka, a replica that was away
 // for longer than that keeps the old value for good, and may come to lead with it.
+//
+// What was aborted goes at once. The marker of a commit goes like a tombstone, once nothing is left
+// of its transaction.
 #pragma once
 
 #include <map>
@@ -15,8 +18,10 @@
 #include <utility>
 #include <vector>
 
+#include <set>
 #include "common/base/bytes.h"
 #include "common/records/batch.h"
+#include "storage/compaction/core/aborted_ranges.h"
 #include "storage/compaction/core/offset_map.h"
 #include "storage/compaction/core/record_runs.h"
 
@@ -37,6 +42,7 @@ struct FilterScope {
   ProducerBatches producers;
   // Of what is dirty: see DirtyScan.
   std::map<ProducerId, Offset> last_of_producers;
+  AbortedRanges aborted;
 };
 
 class BatchFilter {
@@ -70,6 +76,11 @@ class BatchFilter {
   const Tally& tally() const { return tally_; }
 
  private:
+  // Of what is mapped. `is_needed`: its header stays in any case.
+  Verdict JudgeRecords(const records::BatchHeader& header, const Bytes& batch, bool is_needed,
+                       uint64_t room);
+  Verdict JudgeMarker(const records::BatchHeader& header, const Bytes& batch, bool is_needed,
+                      uint64_t room);
   Verdict Keep(const records::BatchHeader& header, const Bytes& batch);
   // There are tombstones among runs_, and all of them have done their work: what they delete goes
   // with this run at the latest.
@@ -81,6 +92,8 @@ class BatchFilter {
   const FilterScope scope_;
   // Of the batch before.
   LeaderEpoch epoch_ = kNoLeaderEpoch;
+  // Whose present transaction has records that stay.
+  std::set<ProducerId> unspent_;
   Tally tally_;
   std::string room_;
   // The records of the batch that stay.

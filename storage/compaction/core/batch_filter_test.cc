@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/compaction/core/batch_filter.h"
 
+#include "common/records/marker.h"
 #include "storage/compaction/core/core_fixture.h"
 
 namespace weir::compaction {
@@ -238,24 +239,53 @@ TEST(BatchFilter, KeepsTheLastBatchOfWhatIsWritten) {
   EXPECT_EQ(log.HeaderOf(2).count, 0);
 }
 
-TEST(BatchFilter, KeepsControlBatchesAndStopsAtTransactions) {
-  BatchLog log;
-  log.Append({{"a", "1"}});
-  for (int16_t attributes : {0x20, 0x10}) {
-    records::BatchBuilder builder;
-    builder.SetAttributes(attributes);
-    builder.SetProducer(ProducerId(7), ProducerEpoch(0), attributes == 0x20 ? -1 : 0);
-    records::Header header{"header", "of it"};
-    builder.Add({0}, "a", "2", {&header, 1});
-    std::string bytes = builder.Build().ToString();
-    records::Stamp(bytes.data(), log.end, LeaderEpoch(1));
+// Two batches of producer 7: a record, and the marker.
+void Transact(BatchLog& log, std::string_view key, bool commits) {
+  const records::ProducerLife producer{ProducerId(7), ProducerEpoch(0)};
+  records::BatchBuilder builder;
+  builder.SetAttributes(records::kTransactionalBit);
+  builder.SetProducer(producer.id, producer.epoch, 0);
+  builder.Add({0}, key, "of a transaction");
+  for (const Bytes& batch : {builder.Build(), records::BatchOf({producer, commits}, {0})}) {
+    std::string bytes = batch.ToString();
+    records::Stamp(bytes.data(), log.end, log.HeaderOf(0).leader_epoch);
     log.batches.push_back(Bytes::FromString(bytes));
     log.end = log.end + 1;
   }
-  log.Append({{"a", "3"}});
-  auto before = log.batches;
-  EXPECT_EQ(Clean(log, Offset(0), Offset(4), {}), Offset(2));
-  EXPECT_EQ(log.batches, before);
+}
+
+std::vector<int64_t> BasesAfter(BatchLog& log, const CleanOptions& options) {
+  EXPECT_EQ(Clean(log, Offset(0), log.end, options), log.end);
+  std::vector<int64_t> bases;
+  for (size_t i = 0; i < log.batches.size(); ++i) {
+    if (log.HeaderOf(i).count > 0) bases.push_back(log.HeaderOf(i).base_offset.value());
+  }
+  return bases;
+}
+
+TEST(BatchFilter, WhatWasAbortedGoesAndSupersedesNothing) {
+  BatchLog log;
+  log.Append({{"a", "1"}});
+  Transact(log, "a", false);
+  log.Append({{"b", "1"}});
+  AbortedRanges aborted;
+  aborted.Add(ProducerId(7), Offset(1), Offset(2));
+  for (int64_t now : {0, 1000}) {
+    EXPECT_EQ(BasesAfter(log, {.now = now, .aborted = aborted}), (std::vector<int64_t>{0, 2, 3}));
+  }
+}
+
+TEST(BatchFilter, AMarkerGoesLikeATombstoneWhenItsRecordsHaveGone) {
+  BatchLog log;
+  log.Append({{"a", "1"}});
+  Transact(log, "a", true);
+  Transact(log, "a", true);
+  log.Append({{"b", "1"}});
+  const std::vector<int64_t> with_marker{2, 3, 4, 5};
+  EXPECT_EQ(BasesAfter(log, {.now = 0}), with_marker);
+  EXPECT_EQ(BasesAfter(log, {.now = 99}), with_marker);
+  EXPECT_EQ(BasesAfter(log, {.now = 100, .clean_everywhere = Offset(2)}), with_marker);
+  EXPECT_EQ(BasesAfter(log, {.now = 100}), (std::vector<int64_t>{3, 4, 5}));
 }
 
 // Compressed batches are taken unread where a topic is not compacted, which it may become.

@@ -145,12 +145,13 @@ struct CleanOptions {
   uint64_t room = 1 << 30;
   Offset clean_everywhere = Offset::Max();
   ProducerBatches producers;
+  AbortedRanges aborted;
 };
 
 // Cleans all of `log` below `end`, a batch's end, as one segment; returns where it got to.
 inline Offset Clean(BatchLog& log, Offset first_dirty, Offset end, const CleanOptions& options) {
   OffsetMap map(options.map_bytes, KeyHasher(3, 5));
-  DirtyScan scan(first_dirty, &map);
+  DirtyScan scan(first_dirty, &map, options.aborted);
   bool goes_on = true;
   for (size_t i = 0; goes_on && i < log.batches.size(); ++i) {
     records::BatchHeader header = log.HeaderOf(i);
@@ -164,7 +165,8 @@ inline Offset Clean(BatchLog& log, Offset first_dirty, Offset end, const CleanOp
                       .delete_retention_ms = options.delete_retention_ms,
                       .clean_everywhere = options.clean_everywhere,
                       .producers = options.producers,
-                      .last_of_producers = scan.last_of_producers()});
+                      .last_of_producers = scan.last_of_producers(),
+                      .aborted = options.aborted});
   std::vector<Bytes> cleaned;
   for (size_t i = 0; i < log.batches.size(); ++i) {
     records::BatchHeader header = log.HeaderOf(i);

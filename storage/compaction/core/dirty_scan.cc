@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include "common/base/planted_bug.h"
 
 namespace weir::compaction {
 
@@ -11,14 +12,12 @@ using records::BatchHeader;
 
 bool DirtyScan::Take(const BatchHeader& header, std::string_view batch) {
   if (header.end_offset() <= first_dirty_) return true;
-  // Whether its transaction was aborted is not known here, and the keys of what was aborted must
-  // not supersede anything. A marker has no key of the topic's.
-  if (header.is_transactional() && !header.is_control()) {
-    mapped_end_ = std::max(mapped_end_, header.base_offset);
-    return false;
-  }
+  const bool is_aborted =
+      aborted_.Has(header) && !PLANTED_BUG("compaction: aborted records supersede");
+  // A marker has no key of the topic's.
+  const bool has_keys = !is_aborted && !header.is_control();
   runs_.clear();
-  if (!header.is_control() && !ReadRecords(header, batch, &room_, &runs_)) ++unreadable_;
+  if (has_keys && !ReadRecords(header, batch, &room_, &runs_)) ++unreadable_;
   for (const RecordRun& record : runs_) {
     if (record.offset < first_dirty_) continue;
     if (record.key && !map_->Put(*record.key, record.offset)) {

@@ -7,7 +7,9 @@
 #include <string_view>
 #include <vector>
 
+#include <utility>
 #include "common/records/batch.h"
+#include "storage/compaction/core/aborted_ranges.h"
 #include "storage/compaction/core/offset_map.h"
 #include "storage/compaction/core/record_runs.h"
 
@@ -16,11 +18,14 @@ namespace weir::compaction {
 class DirtyScan {
  public:
   // Records below `first_dirty` were looked at by earlier runs. `map` is empty, and outlives this.
-  DirtyScan(Offset first_dirty, OffsetMap* map)
-      : first_dirty_(first_dirty), mapped_end_(first_dirty), map_(map) {}
+  DirtyScan(Offset first_dirty, OffsetMap* map, AbortedRanges aborted = {})
+      : first_dirty_(first_dirty),
+        mapped_end_(first_dirty),
+        map_(map),
+        aborted_(std::move(aborted)) {}
 
   // Takes the next batch, whole and with a checksum that is right. False when the scan has ended
-  // before its last record: the map is full, or the batch is of a transaction.
+  // before its last record: the map is full.
   bool Take(const records::BatchHeader& header, std::string_view batch);
 
   // All that was to be taken was, up to `end`.
@@ -40,6 +45,7 @@ class DirtyScan {
   const Offset first_dirty_;
   Offset mapped_end_;
   OffsetMap* const map_;
+  const AbortedRanges aborted_;
   int64_t records_ = 0;
   int64_t unreadable_ = 0;
   std::map<ProducerId, Offset> last_of_producers_;

@@ -45,7 +45,7 @@ class Run {
         throttle_(std::move(throttle)),
         stop_(std::move(stop)),
         map_(MapBytes(cleanable, options), KeyHasher{host.random.Next(), host.random.Next()}),
-        scan_(cleanable.first_dirty, &map_) {}
+        scan_(cleanable.first_dirty, &map_, log->Aborted()) {}
 
   host::Task<Result<RunReport>> Go();
 
@@ -111,7 +111,8 @@ host::Task<Result<RunReport>> Run::Go() {
                     .now = log_.now(),
                     .delete_retention_ms = config_.delete_retention_ms,
                     .clean_everywhere = log_.clean_everywhere(),
-                    .producers = log_.Producers()};
+                    .producers = log_.Producers(),
+                    .aborted = log_.Aborted()};
   if (auto mapped = co_await MapDirty(); !mapped) co_return std::unexpected(mapped.error());
   report_.clean_end = scope.mapped_end = scan_.mapped_end();
   report_.records_mapped = scan_.records();

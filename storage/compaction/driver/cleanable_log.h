@@ -25,7 +25,7 @@ class CleanableLog {
 
   virtual Offset start() const = 0;
   virtual Offset end() const = 0;
-  // Nothing below it is ever cut: the high watermark, as far as this replica knows.
+  // Nothing below it is ever cut, nor of an open transaction, as far as this replica knows.
   virtual Offset stable_end() const = 0;
   // Each replica's log is clean up to there: see FilterScope.
   virtual Offset clean_everywhere() const = 0;
@@ -34,6 +34,7 @@ class CleanableLog {
   // Oldest first, without the one that is written.
   virtual std::vector<ClosedSegment> Closed() const = 0;
   virtual ProducerBatches Producers() const = 0;
+  virtual AbortedRanges Aborted() const = 0;
 
   // Whole batches from the one that holds `from`, or the first above it, none that begins at or
   // after `limit`; up to `max_bytes`, but at least one. Empty where there are none.

@@ -26,4 +26,12 @@ std::vector<ClosedSegment> LogView::Closed() const {
   return closed;
 }
 
+AbortedRanges LogView::Aborted() const {
+  AbortedRanges ranges;
+  for (const auto& each : log_.transactions().facts().aborted) {
+    ranges.Add(each.producer, each.first, each.marker);
+  }
+  return ranges;
+}
+
 }  // namespace weir::compaction

@@ -23,12 +23,13 @@ class LogView final : public CleanableLog {
 
   Offset start() const override { return log_.start(); }
   Offset end() const override { return log_.end(); }
-  Offset stable_end() const override { return stable_end_(); }
+  Offset stable_end() const override { return log_.transactions().StableEnd(stable_end_()); }
   // It has no other replicas that it knows of.
   Offset clean_everywhere() const override { return Offset::Max(); }
   std::optional<WallTime> now() const override { return now_(); }
   std::vector<ClosedSegment> Closed() const override;
   ProducerBatches Producers() const override { return log_.ProducerBatches(); }
+  AbortedRanges Aborted() const override;
   void Read(Offset from, Offset limit, size_t max_bytes,
             Callback<void(Result<Bytes>)> done) override {
     log_.Read(from, limit, max_bytes, std::move(done));
