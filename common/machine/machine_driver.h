@@ -26,15 +26,15 @@ namespace weir::machine {
 template <class M>
 concept Machine = requires(const M& m, typename M::State state, const typename M::State& at,
                            const typename M::Entry& entry, const typename M::Command& command,
-                           const Bytes& bytes, Position position, Now now, int64_t epoch) {
+                           const Bytes& bytes, Position position, Now now) {
   typename M::Outcome;
   { m.Decide(at, command, now) } -> std::same_as<Decision<typename M::Entry, typename M::Outcome>>;
   { m.Apply(std::move(state), entry, position) } -> std::same_as<typename M::State>;
-  // The first entry of an epoch: what was decided before it no longer surprises.
-  { m.Open(epoch) } -> std::same_as<typename M::Entry>;
   { m.Encode(entry) } -> std::same_as<Bytes>;
   { m.Decode(bytes) } -> std::same_as<typename M::Entry>;
   { m.Restore(bytes, position) } -> std::same_as<typename M::State>;
+  // May also have Open(epoch) -> Entry, the first entry of an epoch, after which what was decided
+  // before no longer surprises: where its log says that it leads before it has told all of that.
   // May also have TakeSnapshot(state) -> std::unique_ptr<SnapshotSource>, where its log forgets.
   // What a caller is told that asked a process that does not lead, for example NOT_CONTROLLER.
   { M::kNotLeading } -> std::convertible_to<ErrorCode>;
@@ -125,6 +125,7 @@ class MachineDriver final : public LogEvents {
   Position position() const { return position_; }
   // What is decided, committed or not. Equal to committed() on a process that does not lead.
   const State& tip() const { return tip_; }
+  int64_t tip_index() const { return written_.empty() ? position_.index : written_.back().index; }
   const M& machine() const { return machine_; }
 
   void OnLeading(int64_t epoch) override {
@@ -205,7 +206,7 @@ class MachineDriver final : public LogEvents {
   bool Write(const Entry& entry) {
     auto index = log_.Append(epoch_, machine_.Encode(entry));
     if (!index) return false;
-    CHECK_GT(*index, written_.empty() ? position_.index : written_.back().index);
+    CHECK_GT(*index, tip_index());
     tip_ = machine_.Apply(std::move(tip_), entry, Position{*index, epoch_});
     written_.push_back({*index, tip_});
     return true;
@@ -213,13 +214,21 @@ class MachineDriver final : public LogEvents {
 
   // Entries of earlier epochs may still come: this one's state is not known before they have.
   void TryOpen() {
-    if (!opening_) opening_ = log_.Append(epoch_, machine_.Encode(machine_.Open(epoch_)));
+    if constexpr (requires { machine_.Open(epoch_); }) {
+      if (!opening_) opening_ = log_.Append(epoch_, machine_.Encode(machine_.Open(epoch_)));
+    } else {
+      Activate();
+    }
   }
 
   void Advance() {
     TryOpen();
     if (!opening_ || position_.index < *opening_) return;
     CHECK_EQ(position_.index, *opening_);
+    Activate();
+  }
+
+  void Activate() {
     active_ = true;
     observer_.OnActive(epoch_);
   }

@@ -4,117 +4,114 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
+#include "common/base/planted_bug.h"
 #include "common/records/batch.h"
-#include "common/records/batch_builder.h"
-#include "common/records/contents.h"
-#include "common/records/record_reader.h"
 
 namespace weir::partition {
 namespace {
 
-constexpr size_t kReadBytes = 1 << 20;
-// What may wait to be committed.
+// Folded in one turn of the strand.
+constexpr size_t kReadBytes = 128 << 10;
+// What may wait to be committed, and for how long (offsets.commit.timeout.ms).
 constexpr size_t kUncommittedBytes = 8 << 20;
+constexpr Duration kCommitPatience = std::chrono::seconds(5);
+constexpr Duration kReadAgainAfter = std::chrono::seconds(1);
 
 }  // namespace
 
-void PartitionMachineLog::Start(machine::LogEvents* events, machine::Position position) {
+PartitionMachineLog::PartitionMachineLog(host::Host host, Partition* partition)
+    : host_(host), partition_(partition), review_(host.strand, [this] { Review(); }) {}
+
+void PartitionMachineLog::Start(machine::LogEvents* events) {
   CHECK(!events_);
   events_ = events;
-  next_ = Offset(position.index);
-  host_.strand.Post(lifetime_.Bind([this] {
-    LeadershipChanged(partition_->leading());
-    ReadOn();
-  }));
+  review_.Set(host_.clock.Now());
 }
 
-void PartitionMachineLog::LeadershipChanged(std::optional<LeaderEpoch> leads) {
-  if (!events_ || leads == leads_) return;
-  const bool has_led = std::exchange(leads_, leads).has_value();
-  uncommitted_.clear();
-  uncommitted_bytes_ = 0;
-  if (has_led) events_->OnFollowing();
-  if (leads) events_->OnLeading(leads->value());
+void PartitionMachineLog::Review() {
+  if (!events_) return;
+  if (const log::Log* log = partition_->settled_log()) next_ = std::max(next_, log->start());
+  ReviewLeadership();
+  ReadOn();
+  if (!uncommitted_.empty()) review_.Set(uncommitted_.front().due);
+}
+
+// The partition may have lost the lead, or lead anew, before its hooks tell.
+bool PartitionMachineLog::StillLeads() const {
+  return leads_ && partition_->leading() == leads_ && partition_->log()->end() == own_end();
+}
+
+void PartitionMachineLog::ReviewLeadership() {
+  const bool is_stalled = !uncommitted_.empty() && uncommitted_.front().due <= host_.clock.Now();
+  if (leads_ && (is_stalled || !StillLeads())) {
+    leads_.reset();
+    uncommitted_.clear();
+    uncommitted_bytes_ = 0;
+    events_->OnFollowing();
+  }
+  if (leads_ || !partition_->leads()) return;
+  if (PLANTED_BUG("coordinator: leads before its log is folded")) next_ = partition_->log()->end();
+  if (next_ != partition_->log()->end()) return;
+  leads_ = partition_->leading();
+  events_->OnLeading(leads_->value());
 }
 
 std::optional<int64_t> PartitionMachineLog::Append(int64_t epoch, Bytes entry) {
-  // The partition may have lost the lead already, or lead anew, before its hooks tell.
-  const auto leading = partition_->leading();
-  if (!leads_ || leads_->value() != epoch || leading != leads_) return std::nullopt;
-  Forget(partition_->high_watermark());
-  if (uncommitted_bytes_ > 0 && uncommitted_bytes_ + entry.size() > kUncommittedBytes) {
-    return std::nullopt;
-  }
-  records::BatchBuilder batch;
-  batch.Add(host_.clock.WallNow(), std::nullopt, entry.view());
-  auto appended = partition_->AppendNow(batch.Build(), log::Origin::kCoordinator);
+  if (!StillLeads() || leads_->value() != epoch) return std::nullopt;
+  const size_t bytes = entry.size();
+  if (uncommitted_bytes_ + bytes > kUncommittedBytes) return std::nullopt;
+  auto appended = partition_->AppendNow(std::move(entry), log::Origin::kCoordinator);
   if (!appended) {
-    LOG(WARNING) << partition_->id() << " took no entry: " << appended.error();
+    LOG_EVERY_T(WARNING, 10) << partition_->id() << " took no entry: " << appended.error();
     return std::nullopt;
   }
-  const Offset end = appended->last + 1;
-  uncommitted_.push_back({end, entry.size()});
-  uncommitted_bytes_ += entry.size();
-  return end.value();
-}
-
-void PartitionMachineLog::Forget(Offset committed) {
-  while (!uncommitted_.empty() && uncommitted_.front().end <= committed) {
-    uncommitted_bytes_ -= uncommitted_.front().bytes;
-    uncommitted_.pop_front();
-  }
+  uncommitted_.push_back({appended->last + 1, bytes, host_.clock.Now() + kCommitPatience});
+  uncommitted_bytes_ += bytes;
+  review_.Set(uncommitted_.front().due);
+  return own_end().value();
 }
 
 void PartitionMachineLog::ReadOn() {
-  if (!events_ || is_reading_ || !partition_->is_open()) return;
-  next_ = std::max(next_, partition_->log()->start());
-  if (next_ >= partition_->high_watermark()) return;
+  const Offset limit = partition_->high_watermark();
+  if (is_reading_ || !partition_->settled_log() || next_ >= limit) return;
   is_reading_ = true;
-  partition_->ReadCommitted(
-      next_, kReadBytes, lifetime_.Bind([this](Result<Bytes> read) { HasRead(std::move(read)); }));
+  partition_->ReadCommitted(next_, kReadBytes, lifetime_.Bind([this, limit](Result<Bytes> read) {
+    HasRead(std::move(read), limit);
+  }));
 }
 
-void PartitionMachineLog::HasRead(Result<Bytes> read) {
+void PartitionMachineLog::HasRead(Result<Bytes> read, Offset limit) {
   is_reading_ = false;
+  ReviewLeadership();
   if (!read) {
-    // Read again when more is committed: a disk that fails for good ends the partition itself.
-    LOG(WARNING) << "reading " << partition_->id() << " at " << next_ << ": " << read.error();
-    return;
+    // What is damaged is mended; a disk that fails for good ends the partition itself.
+    LOG_EVERY_T(WARNING, 10) << "reading " << partition_->id() << " at " << next_ << ": "
+                             << read.error();
+    return review_.Set(host_.clock.Now() + kReadAgainAfter);
   }
-  const Offset before = next_;
+  // Compaction has left nothing there.
+  if (read->empty()) next_ = std::max(next_, limit);
   Tell(*read);
-  if (next_ > before) ReadOn();
+  Review();
 }
 
 void PartitionMachineLog::Tell(const Bytes& batches) {
-  records::BatchRun run(batches);
+  records::BatchRun run(batches, records::BatchRun::Check::kHeaders);
   while (true) {
     auto batch = run.Next();
-    if (!batch) {
-      LOG(ERROR) << partition_->id() << " holds what is no batch at " << next_ << ": "
-                 << batch.error();
-      return;
-    }
+    CHECK(batch) << partition_->id() << " has served what is no batch: " << batch.error();
     if (!*batch) return;
     const auto& [header, bytes] = **batch;
-    auto contents = records::Contents::Of(header, bytes);
-    CHECK(contents) << partition_->id() << ": " << contents.error();
-    records::RecordReader reader = contents->Records();
-    while (!header.is_control()) {
-      auto record = reader.Next();
-      CHECK(record) << partition_->id() << ": " << record.error();
-      if (!*record) break;
-      if ((*record)->offset < next_) continue;
-      const std::string_view value = (*record)->value.value_or(std::string_view());
-      const size_t at =
-          value.empty() ? 0 : static_cast<size_t>(value.data() - contents->bytes().data());
-      next_ = (*record)->offset + 1;
-      events_->OnCommitted({next_.value(), header.leader_epoch.value()},
-                           contents->bytes().Slice(at, value.size()));
+    if (header.end_offset() <= next_) continue;
+    next_ = header.end_offset();
+    if (!uncommitted_.empty()) {
+      uncommitted_bytes_ -= uncommitted_.front().bytes;
+      uncommitted_.pop_front();
     }
-    next_ = std::max(next_, header.end_offset());
+    events_->OnCommitted({next_.value(), header.leader_epoch.value()}, bytes);
   }
 }
 

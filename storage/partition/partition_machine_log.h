@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// A partition as the log behind a machine: each entry is a batch of one record, committed when the
-// high watermark has passed it. The machine follows the log on every replica, leader or not, so
-// that whoever is elected lacks little. An entry's index is its offset + 1.
+// A partition as the log behind a machine: each entry is a whole batch, committed when the high
+// watermark has passed it, and its index is where it ends. The machine follows the log on every
+// replica, so that whoever is elected lacks little. It is told that it leads when it has been told
+// all that the log has; and that it does not, while what it writes is not committed in time.
 //
-// One strand. The partition outlives it, and nobody else writes there. Its owner passes on what the
-// partition's hooks hear.
+// One strand. The partition outlives it, and is never cut below what was told.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +12,7 @@
 #include <optional>
 
 #include "common/base/callback.h"
+#include "common/host/deadline_timer.h"
 #include "common/host/host.h"
 #include "common/machine/machine_log.h"
 #include "storage/partition/partition.h"
@@ -20,15 +21,14 @@ namespace weir::partition {
 
 class PartitionMachineLog final : public machine::MachineLog {
  public:
-  PartitionMachineLog(host::Host host, Partition* partition) : host_(host), partition_(partition) {}
+  PartitionMachineLog(host::Host host, Partition* partition);
 
-  // From here on `events`, which outlives this, is told of what is committed after `position`, and
-  // of leadership. Never within the call.
-  void Start(machine::LogEvents* events, machine::Position position = {});
+  // From here on `events`, which outlives this, is told of what is committed, and of leadership.
+  // Never within the call.
+  void Start(machine::LogEvents* events);
 
-  // Of PartitionHooks.
-  void LeadershipChanged(std::optional<LeaderEpoch> leads);
-  void HighWatermarkRaised() { ReadOn(); }
+  // The partition's leadership or its high watermark may have changed.
+  void Review();
 
   std::optional<int64_t> Append(int64_t epoch, Bytes entry) override;
 
@@ -36,12 +36,16 @@ class PartitionMachineLog final : public machine::MachineLog {
   struct Uncommitted {
     Offset end;
     size_t bytes;
+    Instant due;
   };
 
+  // Where the log ends, if nobody else has written there.
+  Offset own_end() const { return uncommitted_.empty() ? next_ : uncommitted_.back().end; }
+  bool StillLeads() const;
+  void ReviewLeadership();
   void ReadOn();
-  void HasRead(Result<Bytes> read);
+  void HasRead(Result<Bytes> read, Offset limit);
   void Tell(const Bytes& batches);
-  void Forget(Offset committed);
 
   host::Host host_;
   Partition* const partition_;
@@ -51,9 +55,10 @@ class PartitionMachineLog final : public machine::MachineLog {
   // Invariant: all below was told.
   Offset next_;
   bool is_reading_ = false;
-  // Appended here in this epoch.
+  // Appended since it was told that it leads, and not yet told as committed.
   std::deque<Uncommitted> uncommitted_;
   size_t uncommitted_bytes_ = 0;
+  host::DeadlineTimer review_;
   Lifetime lifetime_;
 };
 

@@ -10,6 +10,8 @@
 #include <vector>
 
 #include "common/machine/machine_driver.h"
+#include "common/records/batch_builder.h"
+#include "common/records/record_reader.h"
 #include "storage/partition/cluster_fixture.h"
 
 namespace weir::partition {
@@ -35,12 +37,18 @@ struct Words {
     return {word, at.size()};
   }
   State Apply(State state, const Entry& entry, Position) const {
-    if (!entry.empty()) state.push_back(entry);
+    state.push_back(entry);
     return state;
   }
-  Entry Open(int64_t) const { return ""; }
-  Bytes Encode(const Entry& entry) const { return Bytes::FromString(entry); }
-  Entry Decode(const Bytes& bytes) const { return bytes.ToString(); }
+  Bytes Encode(const Entry& entry) const {
+    records::BatchBuilder batch;
+    batch.Add({0}, entry, "");
+    return batch.Build();
+  }
+  Entry Decode(const Bytes& batch) const {
+    records::RecordReader reader(*records::ParseHeader(batch.view()), batch.view());
+    return std::string(*reader.Next().value()->key);
+  }
   State Restore(const Bytes&, Position) const { return {}; }
 };
 
@@ -56,10 +64,8 @@ class Speaker : public PartitionHooks, private machine::MachineObserver<Words::S
 
   void AskIsr(const node::v1::ChangeIsr&) override {}
   void Failed(const PartitionId&, const Error&) override {}
-  void HighWatermarkRaised(const PartitionId&, Offset) override { log.HighWatermarkRaised(); }
-  void LeadershipChanged(const PartitionId&, std::optional<LeaderEpoch> leads) override {
-    log.LeadershipChanged(leads);
-  }
+  void HighWatermarkRaised(const PartitionId&, Offset) override { log.Review(); }
+  void LeadershipChanged(const PartitionId&, std::optional<LeaderEpoch>) override { log.Review(); }
 
   host::Host host;
   PartitionMachineLog log;
@@ -176,6 +182,24 @@ TEST_F(MachineOverPartition, ALeaderThatLeadsAgainInALaterEpochOpensAnew) {
       seconds(5)));
   EXPECT_TRUE(Said(1, "b"));
   EXPECT_TRUE(AllKnow({"a", "b"}));
+}
+
+TEST_F(MachineOverPartition, WhatSomebodyElseWritesThereIsFoldedLikeTheRest) {
+  ASSERT_TRUE(BecomesActive(1));
+  speaker(1).host.strand.Post([&] {
+    EXPECT_TRUE(cluster.node(1).partition.AppendNow(Words().Encode("a"), log::Origin::kClient));
+  });
+  ASSERT_TRUE(AllKnow({"a"}));
+  EXPECT_EQ(Said(1, "b").value_or(0), 1u);
+}
+
+TEST_F(MachineOverPartition, NobodyWaitsLongForWhatIsNotCommitted) {
+  ASSERT_TRUE(BecomesActive(1));
+  CutOffLeader();
+  EXPECT_EQ(CodeOf(Said(1, "late")), ErrorCode::kNotCoordinator);
+  cluster.world().network().HealAll();
+  EXPECT_TRUE(AllKnow({"late"}));
+  EXPECT_TRUE(BecomesActive(1));
 }
 
 TEST_F(MachineOverPartition, TooMuchThatWaitsIsRefusedNotQueued) {
