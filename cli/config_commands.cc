@@ -196,7 +196,7 @@ void AddFeatureCommands(CLI::App& app, Invocation& invocation) {
       ->required()
       ->check(CLI::PositiveNumber);
   upgrade->add_flag("--dry-run", options->dry_run, "Only say whether it can be done");
-  upgrade->footer("There is no way back.\nExamples:\n  weir feature upgrade metadata 2 --dry-run");
+  upgrade->footer("There is no way back.\nExamples:\n  weir feature upgrade metadata 3 --dry-run");
   AddFormat(upgrade, invocation);
   OnCluster(upgrade, invocation, [options](Cluster& cluster, Common common) {
     return Upgrade(cluster, common, *options);

@@ -6,7 +6,10 @@
 #include <chrono>
 #include <string>
 
+#include <algorithm>
 #include "common/metadata/cluster_config_table.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
 
 namespace weir::metadata {
 namespace {
@@ -63,6 +66,39 @@ ClientBounds ClientBoundsOf(const Image& image, NodeId node) {
           .idle_max = std::chrono::milliseconds(NumberOf(image, node, "connections.max.idle.ms")),
           .connections_max = NumberOf(image, node, "max.connections"),
           .per_address_max = NumberOf(image, node, "max.connections.per.ip")};
+}
+
+CoordinatorConfig CoordinatorConfigOf(const Image& image) {
+  auto time = [&](std::string_view key) -> Duration {
+    return std::chrono::milliseconds(NumberOf(image, key));
+  };
+  auto count = [&](std::string_view key) { return static_cast<size_t>(NumberOf(image, key)); };
+  const Duration session = time("group.consumer.session.timeout.ms");
+  return {.session_min = time("group.min.session.timeout.ms"),
+          .session_max = time("group.max.session.timeout.ms"),
+          .initial_delay = time("group.initial.rebalance.delay.ms"),
+          .classic_members_max = count("group.max.size"),
+          .consumer_session = session,
+          .consumer_heartbeat = std::min(time("group.consumer.heartbeat.interval.ms"), session / 3),
+          .consumer_members_max = count("group.consumer.max.size"),
+          .offset_metadata_max = count("offset.metadata.max.bytes"),
+          .offsets_retention_ms = NumberOf(image, "offsets.retention.minutes") * 60'000,
+          .offsets_checked_every = time("offsets.retention.check.interval.ms"),
+          .transaction_timeout_max = time("transaction.max.timeout.ms"),
+          .transactional_id_expiry = time("transactional.id.expiration.ms")};
+}
+
+InternalTopicConfig InternalTopicConfigOf(const Image& image, std::string_view topic) {
+  const std::string prefix = topic == kOffsetsTopic ? "offsets.topic." : "transaction.state.log.";
+  auto number = [&](const char* key) {
+    return static_cast<int32_t>(NumberOf(image, prefix + key));
+  };
+  return {{number("num.partitions"), number("replication.factor")}, number("segment.bytes")};
+}
+
+bool HasTransactions(const Image& image) {
+  const int32_t* level = image.features.Find(kMetadataFeature);
+  return level != nullptr && *level >= kTransactionsLevel;
 }
 
 std::optional<Duration> FailedDirectoryGraceOf(const Image& image) {

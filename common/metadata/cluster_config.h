@@ -45,6 +45,32 @@ struct ClientBounds {
 };
 ClientBounds ClientBoundsOf(const Image& image, NodeId node);
 
+// What groups and transactions are held to.
+struct CoordinatorConfig {
+  Duration session_min{};
+  Duration session_max{};
+  Duration initial_delay{};
+  size_t classic_members_max = 0;
+  Duration consumer_session{};
+  Duration consumer_heartbeat{};
+  size_t consumer_members_max = 0;
+  size_t offset_metadata_max = 0;
+  int64_t offsets_retention_ms = 0;
+  Duration offsets_checked_every{};
+  Duration transaction_timeout_max{};
+  Duration transactional_id_expiry{};
+};
+CoordinatorConfig CoordinatorConfigOf(const Image& image);
+
+// How one of internal_topics.h is made.
+struct InternalTopicConfig : NewTopicConfig {
+  int64_t segment_bytes = 0;
+};
+InternalTopicConfig InternalTopicConfigOf(const Image& image, std::string_view topic);
+
+// Whether all nodes are known to be ready for them.
+bool HasTransactions(const Image& image);
+
 // How long a data folder that has failed is waited for; nothing: for ever.
 std::optional<Duration> FailedDirectoryGraceOf(const Image& image);
 

@@ -6,6 +6,7 @@
 #include <limits>
 #include <vector>
 
+#include <iterator>
 #include "common/metadata/topic_config_table.h"
 
 namespace weir::metadata {
@@ -50,8 +51,53 @@ Definition OfNodes(Definition definition) {
   return definition;
 }
 
-const std::vector<Definition>& Table() {
-  static const std::vector<Definition> table = {
+std::vector<Definition> OfCoordinators() {
+  return {
+      Number("group.consumer.heartbeat.interval.ms", "5000", 1, kMaxInt,
+             "How often members of the consumer protocol (KIP-848) call their coordinator, in "
+             "milliseconds; three times in a session at least. 1 or more."),
+      Number("group.consumer.max.size", "2147483647", 1, kMaxInt,
+             "How many members a group of the consumer protocol may have. 1 or more."),
+      Number("group.consumer.session.timeout.ms", "45000", 1, kMaxInt,
+             "After how many milliseconds of silence such a member is removed. 1 or more."),
+      Number(
+          "group.initial.rebalance.delay.ms", "0", 0, kMaxInt,
+          "How many milliseconds the first member of a classic group waits for others. 0 or more."),
+      Number("group.max.session.timeout.ms", "1800000", 1, kMaxInt,
+             "The longest session.timeout.ms that a classic member may ask for. 1 or more."),
+      Number("group.max.size", "2147483647", 1, kMaxInt,
+             "How many members a classic group may have. 1 or more."),
+      Number("group.min.session.timeout.ms", "6000", 1, kMaxInt,
+             "The shortest session.timeout.ms that a classic member may ask for. 1 or more."),
+      Number("offset.metadata.max.bytes", "4096", 0, 32767,
+             "How many bytes a consumer may store with an offset. 0 to 32767."),
+      Number("offsets.retention.check.interval.ms", "600000", 1, kMaxInt,
+             "How often offsets are looked at for their age, in milliseconds. 1 or more."),
+      Number("offsets.retention.minutes", "10080", 1, kMaxInt,
+             "How many minutes offsets are kept that no member of their group subscribes to. 1 or "
+             "more."),
+      Number("offsets.topic.num.partitions", "50", 1, 10000,
+             "With how many partitions __consumer_offsets is made. 1 to 10000."),
+      Number("offsets.topic.replication.factor", "3", 1, 32,
+             "With how many replicas, or as many as there are nodes, if fewer. 1 to 32."),
+      Number("offsets.topic.segment.bytes", "16777216", 1048576, kMaxInt,
+             "With which segment.bytes __consumer_offsets is made. 1048576 or more."),
+      Number("transaction.max.timeout.ms", "900000", 1, kMaxInt,
+             "The longest transaction.timeout.ms that a producer may ask for. 1 or more."),
+      Number("transaction.state.log.num.partitions", "50", 1, 10000,
+             "With how many partitions __transaction_state is made. 1 to 10000."),
+      Number("transaction.state.log.replication.factor", "3", 1, 32,
+             "With how many replicas, or as many as there are nodes, if fewer. 1 to 32."),
+      Number("transaction.state.log.segment.bytes", "16777216", 1048576, kMaxInt,
+             "With which segment.bytes __transaction_state is made. 1048576 or more."),
+      Number("transactional.id.expiration.ms", "604800000", 1, kMaxInt,
+             "After how many milliseconds without a transaction a transactional id is forgotten. 1 "
+             "or more."),
+  };
+}
+
+std::vector<Definition> OfBrokers() {
+  return {
       Fixed("advertised.listeners", "", Kind::kListOf,
             "Where Kafka's clients reach the node, as it said when it started."),
       {.key = "auto.create.topics.enable",
@@ -113,6 +159,15 @@ const std::vector<Definition>& Table() {
       OfNodes(Number("socket.request.max.bytes", "104857600", 1024, kMaxInt,
                      "The largest request of a Kafka client, in bytes. 1024 or more.")),
   };
+}
+
+const std::vector<Definition>& Table() {
+  static const std::vector<Definition> table = [] {
+    std::vector<Definition> all = OfBrokers();
+    std::ranges::move(OfCoordinators(), std::back_inserter(all));
+    std::ranges::sort(all, {}, &Definition::key);
+    return all;
+  }();
   return table;
 }
 

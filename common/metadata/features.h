@@ -12,9 +12,12 @@ namespace weir::metadata {
 // are outdated.
 inline constexpr char kMetadataFeature[] = "metadata";
 inline constexpr int32_t kOutdatedLevel = 2;
+// From this one on there are transactions. A node from before it would keep their records, and not
+// remember which were aborted.
+inline constexpr int32_t kTransactionsLevel = 3;
 
 inline const std::vector<FeatureRange>& SupportedFeatures() {
-  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, 2}};
+  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, 3}};
   return supported;
 }
 

@@ -10,6 +10,7 @@
 
 #include "common/base/excerpt.h"
 #include "common/metadata/cluster_config_table.h"
+#include "common/metadata/internal_topics.h"
 #include "common/metadata/topic_config_table.h"
 
 namespace weir::metadata {
@@ -155,6 +156,12 @@ bool IsJudgedTogether(std::string_view key) { return std::ranges::count(kJudgedT
 
 Answer<void> ValidateTogether(const Image& image, const TopicId& topic) {
   Reading reading(image, topic);
+  const Topic* named = image.topics.Find(topic);
+  if (named && IsInternalTopic(named->name) && reading.ListHas("cleanup.policy", "delete")) {
+    return Refuse(ErrorCode::kInvalidConfig,
+                  "coordinators keep their state there, and would lose it by age: its "
+                  "cleanup.policy is compact");
+  }
   const int64_t lag_min = reading.Number("min.compaction.lag.ms");
   const int64_t lag_max = reading.Number("max.compaction.lag.ms");
   if (lag_min > lag_max) {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "common/metadata/internal_topics.h"
 #include "common/metadata/placement.h"
 #include "controller/decide/decisions.h"
 #include "controller/decide/draft.h"
@@ -63,6 +64,12 @@ Decision Decide(const metadata::Image& tip, const AddPartitions& command, Now) {
   if (!topic) {
     return RefuseDecision(ErrorCode::kUnknownTopicOrPartition,
                           "there is no topic '" + command.topic + "'");
+  }
+  if (metadata::IsInternalTopic(topic->name)) {
+    return RefuseDecision(ErrorCode::kInvalidPartitions,
+                          "'" + topic->name +
+                              "' keeps its number of partitions: by that, groups and transactions "
+                              "find what they have stored");
   }
   TopicId id = topic->id;
   int32_t held = tip.PartitionCount(id);

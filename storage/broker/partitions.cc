@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "common/metadata/internal_topics.h"
 #include "storage/broker/partition_state.h"
 
 namespace weir::broker {
@@ -201,6 +202,11 @@ void Partitions::DirectoryFailed(const Directory& directory, const Error& error)
 }
 
 Answer<void> Partitions::AdmitAppend(const PartitionId& id, uint64_t bytes) const {
+  const metadata::Topic* topic = kept_.image().topics.Find(id.topic);
+  if (topic && metadata::IsInternalTopic(topic->name)) {
+    return Refuse(ErrorCode::kInvalidTopicException,
+                  "only coordinators write to " + topic->name + ": choose another topic");
+  }
   Directory* directory = DirectoryOf(id);
   return directory ? directory->AdmitAppend(bytes) : Answer<void>();
 }

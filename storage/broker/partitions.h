@@ -75,7 +75,7 @@ class Partitions {
   // somebody else has it. Until then it refuses.
   void OpenAgain(const PartitionId& id) { failed_.Add(id); }
 
-  // Whether a producer may append so much to it, by the room that is left.
+  // Whether a producer may append so much to it, by whose it is and the room that is left.
   Answer<void> AdmitAppend(const PartitionId& id, uint64_t bytes) const;
 
   // Whether its records may be deleted from the front: not where they are kept by key alone.

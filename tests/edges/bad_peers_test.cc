@@ -34,7 +34,7 @@ class BadPeers : public CallerTest {
     auto* feature = hello->add_features();
     feature->set_name("metadata");
     feature->set_min_level(1);
-    feature->set_max_level(2);
+    feature->set_max_level(3);
     return message;
   }
 };

@@ -133,7 +133,7 @@ std::string Hello(const std::string& cluster) {
   auto* feature = hello->add_features();
   feature->set_name("metadata");
   feature->set_min_level(1);
-  feature->set_max_level(2);
+  feature->set_max_level(3);
   auto* listener = hello->add_listeners();
   listener->set_name("client");
   listener->set_host("nowhere");

@@ -52,11 +52,6 @@ std::vector<int32_t> OfflineReplicasOf(const metadata::Image& image,
   return offline;
 }
 
-bool IsInternalTopic(std::string_view name) {
-  return name == "__consumer_offsets" || name == "__transaction_state" ||
-         name == "__share_group_state";
-}
-
 Answer<const metadata::Topic*> FindTopic(const metadata::Image& image,
                                          std::optional<std::string_view> name, const Uuid& id) {
   if (!id.is_nil()) {

@@ -15,6 +15,7 @@ namespace weir::kafka {
 
 // Bits of what a client may do, as long as everybody may do everything.
 inline constexpr int32_t kMayDoAllWithTopic = 0xdf8;
+inline constexpr int32_t kMayDoAllWithGroup = 0xd48;
 inline constexpr int32_t kMayDoAllWithCluster = 0x1fa0;
 
 class ClusterView {
@@ -65,9 +66,6 @@ std::vector<int32_t> NumbersOf(const std::vector<NodeId>& nodes);
 // Replicas on nodes that are fenced or gone, or in data folders that do not work.
 std::vector<int32_t> OfflineReplicasOf(const metadata::Image& image,
                                        const metadata::Partition& partition);
-
-// One that coordinators keep for themselves.
-bool IsInternalTopic(std::string_view name);
 
 // By its name or its id, whichever the client has given: UNKNOWN_TOPIC_OR_PARTITION,
 // UNKNOWN_TOPIC_ID, or INVALID_TOPIC_EXCEPTION.

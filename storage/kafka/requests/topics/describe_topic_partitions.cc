@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "common/metadata/internal_topics.h"
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/cluster_view.h"
@@ -64,7 +65,7 @@ class Page {
     const auto& partitions = view_.image().partitions;
     Response::Topic topic{.name = known.name,
                           .topic_id = known.id,
-                          .is_internal = IsInternalTopic(known.name),
+                          .is_internal = metadata::IsInternalTopic(known.name),
                           .topic_authorized_operations = kMayDoAllWithTopic};
     auto at = partitions.LowerBound({known.id, first});
     for (; room_ > 0 && at != partitions.end() && at->first.topic == known.id; ++at, --room_) {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/metadata/cluster_config.h"
+#include "common/metadata/internal_topics.h"
 #include "proto/admin/admin.pb.h"
 #include "storage/kafka/requests/asking.h"
 #include "storage/kafka/requests/cluster_view.h"
@@ -27,7 +28,7 @@ std::set<std::string_view> MissingIn(const metadata::Image& image, const Metadat
   for (const MetadataRequest::Topic& asked : *request.topics) {
     const auto topic = FindTopic(image, asked.name, asked.topic_id);
     if (!topic && topic.error().code == ErrorCode::kUnknownTopicOrPartition &&
-        !IsInternalTopic(*asked.name)) {
+        !metadata::IsInternalTopic(*asked.name)) {
       missing.insert(*asked.name);
     }
   }

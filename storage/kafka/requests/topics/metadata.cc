@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "common/metadata/internal_topics.h"
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/cluster_view.h"
@@ -26,7 +27,9 @@ std::optional<std::string_view> NameOf(const MetadataRequest::Topic& asked, int 
 }
 
 Topic Describe(const ClusterView& view, const metadata::Topic& topic, bool with_operations) {
-  Topic out{.name = topic.name, .topic_id = topic.id, .is_internal = IsInternalTopic(topic.name)};
+  Topic out{.name = topic.name,
+            .topic_id = topic.id,
+            .is_internal = metadata::IsInternalTopic(topic.name)};
   if (with_operations) out.topic_authorized_operations = kMayDoAllWithTopic;
   view.image().ForEachPartition(
       topic.id, [&](const PartitionId& id, const metadata::Partition& partition) {
