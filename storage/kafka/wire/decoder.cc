@@ -113,6 +113,11 @@ class Decoder {
   bool Run(const Field& field, std::byte* into) {
     int64_t length = 0;
     if (!Length(field, false, 1, &length)) return false;
+    // As in Kafka: what a flexible version has said is stored, and told, in others too.
+    if (field.type == Type::kString && length > INT16_MAX) {
+      return complaint_.Fail("it has " + std::to_string(length) +
+                             " bytes; a string has 32767 at most");
+    }
     std::optional<std::string_view> run;
     if (length != kNull) {
       auto size = static_cast<size_t>(length);
