@@ -71,10 +71,21 @@ Findings Down(const Tree& tree) {
 
 const std::vector<std::string>& PureFolders() {
   static const std::vector<std::string> kPure = {
-      "client/core",        "common/codec",    "common/collections",
-      "common/machine",     "common/metadata", "common/records",
-      "controller/decide",  "controller/raft", "storage/compaction/core",
-      "storage/kafka/wire", "storage/replica",
+      "client/core",
+      "common/codec",
+      "common/collections",
+      "common/machine",
+      "common/metadata",
+      "common/records",
+      "controller/decide",
+      "controller/raft",
+      "storage/compaction/core",
+      "storage/kafka/wire",
+      "storage/replica",
+      "storage/kafka/schema",
+      "storage/coordinator/core",
+      "storage/coordinator/group",
+      "storage/coordinator/txn",
   };
   return kPure;
 }

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+// What may be asked of a group, each with the outcome that answers it. Values.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+#include "storage/coordinator/core/turn.h"
+#include "storage/coordinator/group/state.h"
+
+namespace weir::coordinator::group {
+
+// Who somebody says that it is.
+struct Claim {
+  MemberId member;
+  std::optional<std::string> instance;
+  // The generation, or the member epoch.
+  int32_t epoch = -1;
+
+  bool is_anonymous() const { return epoch < 0 && member.empty() && !instance; }
+};
+
+// One for each item of a command, in their order.
+using Verdicts = std::vector<ErrorCode>;
+
+struct Joined {
+  struct Member {
+    MemberId id;
+    std::optional<std::string> instance;
+    std::string metadata;
+  };
+  MemberId member;
+  // It was given its id, and is to ask again with that.
+  bool is_only_named = false;
+  int32_t generation = -1;
+  std::string protocol_type;
+  std::string protocol;
+  MemberId leader;
+  // For the leader.
+  std::vector<Member> members;
+  bool skips_assignment = false;
+};
+struct Join {
+  using Outcome = Joined;
+  // Empty: it has none yet.
+  MemberId id;
+  std::string protocol_type;
+  ClassicMember member;
+  // What its client knows of.
+  bool can_be_named_first = true;
+  bool can_skip_assignment = true;
+};
+
+struct Synced {
+  std::string protocol_type;
+  std::string protocol;
+  std::string assignment;
+};
+struct Sync {
+  using Outcome = Synced;
+  Claim claim;
+  std::optional<std::string> protocol_type;
+  std::optional<std::string> protocol;
+  // From the leader.
+  std::map<MemberId, std::string> assignments;
+};
+
+struct Heartbeat {
+  using Outcome = Done;
+  Claim claim;
+};
+
+struct Leave {
+  using Outcome = Verdicts;
+  // A static one may be named by its instance alone.
+  std::vector<Claim> members;
+};
+
+struct Reconciled {
+  MemberId member;
+  int32_t epoch = 0;
+  Duration next_heartbeat{};
+  // Nothing: as it was.
+  std::optional<Partitions> assignment;
+};
+// Of KIP-848: the epoch 0 joins, -1 leaves. What it does not say is as it was.
+struct ConsumerHeartbeat {
+  using Outcome = Reconciled;
+  Claim claim;
+  Client client;
+  std::optional<std::string> rack;
+  std::optional<Duration> rebalance_timeout;
+  std::optional<std::set<std::string>> topics;
+  std::optional<std::string> regex;
+  std::optional<std::string> assignor;
+  std::optional<Partitions> owned;
+};
+
+struct Commit {
+  using Outcome = Verdicts;
+  Claim claim;
+  std::vector<std::pair<TopicPartition, Committed>> offsets;
+  // Whose open transaction they are a part of.
+  std::optional<records::ProducerLife> producer;
+};
+
+struct FetchedOffset {
+  TopicPartition partition;
+  Committed committed;
+  // An open transaction may change it, and it is not told.
+  bool is_unstable = false;
+};
+struct FetchOffsets {
+  using Outcome = std::vector<FetchedOffset>;
+  Claim claim;
+  // Answered in their order. Nothing: all that it has.
+  std::optional<std::vector<TopicPartition>> partitions;
+  bool wants_stable = false;
+};
+
+struct DeleteOffsets {
+  using Outcome = Verdicts;
+  std::vector<TopicPartition> partitions;
+};
+
+struct EndTransaction {
+  using Outcome = Done;
+  records::Marker marker;
+};
+
+struct Delete {
+  using Outcome = Done;
+};
+
+struct Summary {
+  std::string id;
+  bool is_classic = true;
+  // In Kafka's words: "Empty", "Stable", ...
+  std::string state;
+  std::string protocol_type;
+  size_t member_count = 0;
+};
+// All groups of the partition.
+struct List {
+  using Outcome = std::vector<Summary>;
+};
+
+struct Description : Summary {
+  struct Member {
+    MemberId id;
+    Subscription subscription;
+    int32_t epoch = 0;
+    Partitions assigned;
+    Partitions target;
+    // In the classic protocol's bytes.
+    std::string metadata;
+    std::string assignment;
+  };
+  // The protocol, or the assignor.
+  std::string protocol;
+  int32_t epoch = 0;
+  int32_t target_epoch = 0;
+  std::vector<Member> members;
+};
+struct Describe {
+  using Outcome = Description;
+};
+
+using Command = std::variant<Join, Sync, Heartbeat, Leave, ConsumerHeartbeat, Commit, FetchOffsets,
+                             DeleteOffsets, EndTransaction, Delete, List, Describe>;
+using Outcome = std::variant<Done, Verdicts, Joined, Synced, Reconciled, FetchOffsets::Outcome,
+                             List::Outcome, Description>;
+using Turn = coordinator::Turn<State, Outcome>;
+
+}  // namespace weir::coordinator::group

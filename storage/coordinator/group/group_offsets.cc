@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/coordinator/group/group_offsets.h"
+
+#include <algorithm>
+#include "common/base/planted_bug.h"
+#include "storage/coordinator/group/records.h"
+
+namespace weir::coordinator::group {
+
+Verdicts GroupOffsets::Write(const Commit& commit) {
+  if (commit.producer) turn_.WriteFor(*commit.producer);
+  Verdicts verdicts;
+  for (auto [partition, offset] : commit.offsets) {
+    const auto id = partition.IdIn(turn_.image);
+    if (!id) {
+      verdicts.push_back(ErrorCode::kUnknownTopicOrPartition);
+    } else if (offset.metadata.size() > turn_.config.offset_metadata_max) {
+      verdicts.push_back(ErrorCode::kOffsetMetadataTooLarge);
+    } else {
+      offset.at = turn_.wall;
+      if (offset.topic.is_nil()) offset.topic = id->topic;
+      turn_.Write(OffsetRecord(group_, partition, &offset));
+      verdicts.push_back(ErrorCode::kNone);
+    }
+  }
+  return verdicts;
+}
+
+std::vector<FetchedOffset> GroupOffsets::Read(const FetchOffsets& fetch) {
+  std::set<TopicPartition> unstable;
+  if (fetch.wants_stable && !PLANTED_BUG("group: unstable offsets are told")) unstable = Pending();
+  std::vector<FetchedOffset> all;
+  std::set<TopicPartition> told;
+  auto tell = [&](const TopicPartition& partition, const Committed& offset) {
+    const bool is_unstable = unstable.contains(partition);
+    const bool counts = !is_unstable && IsOfLivingTopic(partition, offset);
+    all.push_back({partition, counts ? offset : Committed{.topic = offset.topic}, is_unstable});
+    // A few bytes that name it again and again must not get kilobytes each.
+    if (!offset.metadata.empty() && !told.insert(partition).second) {
+      std::string().swap(all.back().committed.metadata);
+    }
+  };
+  if (fetch.partitions) {
+    for (const TopicPartition& each : *fetch.partitions) tell(each, At(committed(), each));
+  } else {
+    for (const auto& [partition, offset] : committed()) {
+      if (IsOfLivingTopic(partition, offset)) tell(partition, offset);
+    }
+  }
+  // A coordinator that was deposed and has not heard of it commits nothing, not even the tombstone
+  // of what never was: so nobody begins to read at an offset that is out of date.
+  if (fetch.wants_stable) turn_.Write(OffsetRecord(group_, {}, nullptr));
+  return all;
+}
+
+Verdicts GroupOffsets::Erase(const std::vector<TopicPartition>& partitions,
+                             const std::set<std::string>& subscribed) {
+  std::set<TopicPartition> left = All();
+  Verdicts verdicts;
+  for (const TopicPartition& partition : partitions) {
+    if (!partition.IdIn(turn_.image)) {
+      verdicts.push_back(ErrorCode::kUnknownTopicOrPartition);
+    } else if (subscribed.contains(partition.topic)) {
+      verdicts.push_back(ErrorCode::kGroupSubscribedToTopic);
+    } else {
+      if (left.erase(partition) > 0) turn_.Write(OffsetRecord(group_, partition, nullptr));
+      verdicts.push_back(ErrorCode::kNone);
+    }
+  }
+  return verdicts;
+}
+
+std::set<TopicPartition> GroupOffsets::All() {
+  std::set<TopicPartition> all = Pending();
+  for (const auto& [partition, offset] : committed()) all.insert(partition);
+  return all;
+}
+
+void GroupOffsets::EraseAll() {
+  for (const TopicPartition& each : All()) turn_.Write(OffsetRecord(group_, each, nullptr));
+}
+
+void GroupOffsets::Expire(const std::set<std::string>& subscribed, WallTime group_changed_at) {
+  // The others go the next time.
+  int left = 10'000;
+  const std::set<TopicPartition> pending = Pending();
+  for (const auto& [partition, offset] : committed()) {
+    const int64_t unused_ms = turn_.wall.ms - std::max(offset.at, group_changed_at).ms;
+    const bool is_old = turn_.is_wall_agreed && unused_ms >= turn_.config.offsets_retention_ms &&
+                        !subscribed.contains(partition.topic);
+    if (pending.contains(partition) || (!is_old && IsOfLivingTopic(partition, offset))) continue;
+    turn_.Write(OffsetRecord(group_, partition, nullptr));
+    if (--left == 0) return;
+  }
+}
+
+std::set<TopicPartition> GroupOffsets::Pending() {
+  std::set<TopicPartition> all;
+  for (const auto& [producer, groups] : turn_.state().pending) {
+    for (const auto& [partition, offset] : At(groups, group_)) all.insert(partition);
+  }
+  return all;
+}
+
+bool GroupOffsets::IsOfLivingTopic(const TopicPartition& partition, const Committed& offset) const {
+  const TopicId* id = turn_.image.topic_ids.Find(partition.topic);
+  return id != nullptr && (offset.topic.is_nil() || offset.topic == *id);
+}
+
+}  // namespace weir::coordinator::group

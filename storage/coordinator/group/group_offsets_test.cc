@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <chrono>
+#include <string>
+#include "storage/coordinator/group/groups_fixture.h"
+
+namespace weir::coordinator::group {
+namespace {
+
+class OffsetsTest : public GroupsTest {
+ protected:
+  static constexpr records::ProducerLife kProducer{ProducerId(7), ProducerEpoch(0)};
+
+  void CommitWithin(int64_t offset) {
+    Commit commit = CommitOf({}, offset);
+    commit.producer = kProducer;
+    Ask(commit);
+  }
+  void End(bool commits) { Ask(EndTransaction{{kProducer, commits}}); }
+};
+
+TEST_F(OffsetsTest, OnlyMembersChangeThoseOfAGroupThatHasAny) {
+  Ask(CommitOf({}, 3));
+  const Claim member = Found();
+  EXPECT_EQ(Try(CommitOf({}, 4)), "UNKNOWN_MEMBER_ID");
+  EXPECT_EQ(Try(Delete{}), "NON_EMPTY_GROUP");
+  EXPECT_EQ(Ask(DeleteOffsets{{{"orders", 0}}}), Verdicts{ErrorCode::kGroupSubscribedToTopic});
+  EXPECT_EQ(Stored(), 3);
+  Ask(Leave{{member}});
+  Ask(DeleteOffsets{{{"orders", 0}}});
+  EXPECT_EQ(Stored(), -1);
+  CommitWithin(9);
+  Ask(Delete{});
+  EXPECT_TRUE(state_ == State());
+  EXPECT_EQ(Try(Delete{}), "GROUP_ID_NOT_FOUND");
+}
+
+TEST_F(OffsetsTest, EachIsJudgedForItself) {
+  Commit commit{{},
+                {{{"orders", 0}, {Offset(1), LeaderEpoch(2), "words"}},
+                 {{"orders", 4}, {}},
+                 {{"orders", 1}, {.metadata = std::string(4097, 'x')}}}};
+  EXPECT_EQ(Ask(commit), (Verdicts{ErrorCode::kNone, ErrorCode::kUnknownTopicOrPartition,
+                                   ErrorCode::kOffsetMetadataTooLarge}));
+  EXPECT_EQ(Ask(FetchOffsets{}).size(), 1u);
+  EXPECT_EQ(Fetched().committed.metadata, "words");
+  EXPECT_EQ(Fetched().committed.leader_epoch, LeaderEpoch(2));
+}
+
+TEST_F(OffsetsTest, OfATransactionCountWhenItCommitsUnlessALaterOneCame) {
+  CommitWithin(5);
+  EXPECT_TRUE(Fetched(true).is_unstable);
+  EXPECT_EQ(Stored(), -1);
+  End(true);
+  CommitWithin(6);
+  End(false);
+  EXPECT_EQ(Fetched(true).committed.offset, Offset(5));
+  CommitWithin(7);
+  Ask(CommitOf({}, 2));
+  End(true);
+  EXPECT_EQ(Stored(), 2);
+}
+
+TEST_F(OffsetsTest, DoNotCountForALaterTopicOfTheSameName) {
+  Ask(CommitOf({}, 3));
+  AddTopic("orders", 4);
+  EXPECT_EQ(Stored(), -1);
+  Pass(config_.offsets_checked_every);
+  EXPECT_TRUE(state_ == State());
+}
+
+TEST_F(OffsetsTest, ExpireAWeekAfterTheLastMemberByAClockThatIsAgreedOn) {
+  using std::chrono::days;
+  config_.consumer_session = days(10);
+  Ask(CommitOf(Beat(Ask(Arrival("a"))).claim, 3));
+  Pass(days(16));
+  EXPECT_EQ(Stored(), 3);
+  is_wall_agreed_ = false;
+  Pass(days(2));
+  EXPECT_EQ(Stored(), 3);
+  is_wall_agreed_ = true;
+  Pass(days(1));
+  EXPECT_TRUE(state_ == State());
+}
+
+}  // namespace
+}  // namespace weir::coordinator::group

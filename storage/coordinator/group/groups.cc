@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/coordinator/group/groups.h"
+
+#include <set>
+#include <utility>
+#include <vector>
+#include "common/base/planted_bug.h"
+#include "storage/coordinator/group/group_offsets.h"
+#include "storage/coordinator/group/membership.h"
+#include "storage/coordinator/group/migration.h"
+
+namespace weir::coordinator::group {
+namespace {
+
+template <class Group>
+bool IsIdle(const Group& group) {
+  return std::visit([](const auto& kind) { return kind.is_idle(); }, group);
+}
+
+template <class Group>
+Summary SummaryOf(Turn& turn, const Group& group) {
+  return std::visit([&](const auto& kind) { return kind.Summarize(turn); }, group);
+}
+
+template <class Group>
+auto SubscribedTopics(Turn& turn, Group& group) {
+  return std::visit([&](auto& kind) { return kind.SubscribedTopics(turn); }, group);
+}
+
+std::set<std::string> IdsIn(const State& state) {
+  std::set<std::string> ids;
+  for (const auto& [id, generation] : state.classic) ids.insert(id);
+  for (const auto& [id, consumers] : state.consumers) ids.insert(id);
+  for (const auto& [id, offsets] : state.offsets) ids.insert(id);
+  for (const auto& [producer, groups] : state.pending) {
+    for (const auto& [id, offsets] : groups) ids.insert(id);
+  }
+  return ids;
+}
+
+std::unexpected<Refusal> RefuseId() {
+  return Refuse(ErrorCode::kInvalidGroupId, "a group.id has 1 to 32767 bytes");
+}
+
+std::unexpected<Refusal> RefuseInUse() {
+  return Refuse(ErrorCode::kNonEmptyGroup, "the group has members: stop them first");
+}
+
+}  // namespace
+
+Groups::Groups(const State& state, const Surroundings& around) {
+  for (const std::string& id : IdsIn(state)) Load(state, around, id);
+}
+
+void Groups::Load(const State& state, const Surroundings& around, const std::string& id) {
+  awake_.insert_or_assign(id, Restored(state, around, id));
+  sweeps_.Set(id, around.now + around.config.offsets_checked_every);
+  Rest(id);
+}
+
+Groups::Group Groups::Restored(const State& state, const Surroundings& around,
+                               const std::string& id) {
+  if (const auto* consumers = state.consumers.Find(id)) {
+    return ConsumerGroup(id, *consumers, around);
+  }
+  return ClassicGroup(id, At(state.classic, id), around.now);
+}
+
+Groups::Group& Groups::Wake(Turn& turn, const std::string& id) {
+  if (const auto found = awake_.find(id); found != awake_.end()) return found->second;
+  return awake_.emplace(id, Restored(turn.state(), turn, id)).first->second;
+}
+
+void Groups::Rest(const std::string& id) {
+  const auto group = awake_.find(id);
+  ticks_.Set(id, std::visit([](const auto& kind) { return kind.NextDeadline(); }, group->second));
+  if (IsIdle(group->second)) awake_.erase(group);
+}
+
+void Groups::Decide(Turn& turn, const std::string& id, Ticket ticket, const Command& command) {
+  if (id.size() > kStringBytesMax) return turn.Reply(ticket, RefuseId());
+  const Case at{turn, id, ticket, Wake(turn, id)};
+  auto taken = std::visit([&](const auto& what) { return this->Run(at, what); }, command);
+  if (!taken) turn.Reply(ticket, std::unexpected(std::move(taken.error())));
+  if (!IsIdle(at.group) || (taken && std::holds_alternative<Commit>(command))) {
+    sweeps_.SetIfNone(id, turn.now + turn.config.offsets_checked_every);
+  }
+  Rest(id);
+}
+
+std::optional<std::string> Groups::Tick(Turn& turn) {
+  const bool is_sweep = sweeps_.next() < ticks_.next();
+  auto id = (is_sweep ? sweeps_ : ticks_).TakeDue(turn.now);
+  if (!id) return id;
+  Group& group = Wake(turn, *id);
+  if (is_sweep) {
+    Sweep({turn, *id, 0, group});
+  } else {
+    std::visit([&](auto& kind) { kind.Tick(turn); }, group);
+  }
+  Rest(*id);
+  return id;
+}
+
+void Groups::Sweep(const Case& at) {
+  Turn& turn = at.turn;
+  const WallTime changed_at = std::max(At(turn.state().classic, at.id).since,
+                                       At(turn.state().consumers, at.id).targeted_at);
+  GroupOffsets offsets(turn, at.id);
+  if (const auto topics = SubscribedTopics(turn, at.group)) offsets.Expire(*topics, changed_at);
+  if (IsIdle(at.group) && offsets.empty()) return EraseGroup(turn, at.id);
+  sweeps_.Set(at.id, turn.now + turn.config.offsets_checked_every);
+}
+
+Answer<void> Groups::CheckExists(const Case& at) {
+  const State& state = at.turn.state();
+  const bool is_written = state.classic.Contains(at.id) || state.consumers.Contains(at.id);
+  if (is_written || !IsIdle(at.group) || !GroupOffsets(at.turn, at.id).empty()) return {};
+  return Refuse(ErrorCode::kGroupIdNotFound, "there is no such group");
+}
+
+// None of its members knows that it leads, and watches the topics, until they have joined again.
+void Groups::DowngradeIfDue(const Case& at) {
+  if (!TryDowngrade(at.turn, at.id)) return;
+  at.group = Restored(at.turn.state(), at.turn, at.id);
+  if (!IsIdle(at.group)) std::get<ClassicGroup>(at.group).Rebalance(at.turn);
+}
+
+Answer<void> Groups::Reply(const Case& at, Outcome outcome) {
+  at.turn.Reply(at.ticket, std::move(outcome));
+  return {};
+}
+
+Answer<void> Groups::Run(const Case& at, const Join& join) {
+  if (at.id.empty()) return RefuseId();
+  if (join.protocol_type.empty() || join.member.protocols.empty()) return RefuseProtocol();
+  const metadata::CoordinatorConfig& config = at.turn.config;
+  const Duration session = join.member.session_timeout;
+  if (session < config.session_min || session > config.session_max) {
+    return Refuse(ErrorCode::kInvalidSessionTimeout,
+                  "session.timeout.ms is from " +
+                      std::to_string(MillisecondsOf(config.session_min)) + " to " +
+                      std::to_string(MillisecondsOf(config.session_max)) +
+                      " (group.min.session.timeout.ms, group.max.session.timeout.ms)");
+  }
+  if (IsIdle(at.group)) DowngradeIfDue(at);
+  return std::visit([&](auto& kind) { return kind.Admit(at.turn, at.ticket, join); }, at.group);
+}
+
+Answer<void> Groups::Run(const Case& at, const Sync& sync) {
+  return std::visit([&](auto& kind) { return kind.Admit(at.turn, at.ticket, sync); }, at.group);
+}
+
+Answer<void> Groups::Run(const Case& at, const Heartbeat& heartbeat) {
+  if (!IsIdle(at.group)) DowngradeIfDue(at);
+  auto heard =
+      std::visit([&](auto& kind) { return kind.Hear(at.turn, heartbeat.claim); }, at.group);
+  return heard ? Reply(at, Done{}) : heard;
+}
+
+Answer<void> Groups::Run(const Case& at, const Leave& leave) {
+  return Reply(at, std::visit([&](auto& kind) { return kind.Dismiss(at.turn, leave); }, at.group));
+}
+
+Answer<void> Groups::Run(const Case& at, const ConsumerHeartbeat& heartbeat) {
+  if (at.id.empty()) return RefuseId();
+  if (auto valid = Validate(heartbeat); !valid) return valid;
+  if (auto* classic = std::get_if<ClassicGroup>(&at.group)) {
+    if (heartbeat.claim.epoch != 0) return RefuseStranger();
+    if (auto done = Upgrade(at.turn, at.id, classic->generation()); !done) return done;
+    classic->Dissolve(at.turn);
+    at.group = ConsumerGroup(at.id, At(at.turn.state().consumers, at.id), at.turn);
+  }
+  auto heard = std::get<ConsumerGroup>(at.group).Hear(at.turn, heartbeat);
+  if (!heard) return std::unexpected(std::move(heard.error()));
+  return Reply(at, std::move(*heard));
+}
+
+Answer<void> Groups::Run(const Case& at, const Commit& commit) {
+  // Producers from before KIP-447 do not say for which member they commit.
+  const bool is_unchecked = commit.producer && commit.claim.is_anonymous();
+  if (!is_unchecked && !PLANTED_BUG("group: any generation may commit")) {
+    auto may = std::visit([&](auto& kind) { return kind.MayCommit(at.turn, commit); }, at.group);
+    if (!may) return may;
+  }
+  // Each record has the group's id.
+  constexpr size_t kIdBytesMax = 4 << 20;
+  if (commit.offsets.size() * at.id.size() > kIdBytesMax) {
+    return Refuse(ErrorCode::kInvalidCommitOffsetSize, "commit fewer offsets at a time");
+  }
+  return Reply(at, GroupOffsets(at.turn, at.id).Write(commit));
+}
+
+Answer<void> Groups::Run(const Case& at, const FetchOffsets& fetch) {
+  if (const auto* consumers = std::get_if<ConsumerGroup>(&at.group)) {
+    if (auto may = consumers->MayFetch(at.turn, fetch.claim); !may) return may;
+  }
+  return Reply(at, GroupOffsets(at.turn, at.id).Read(fetch));
+}
+
+Answer<void> Groups::Run(const Case& at, const DeleteOffsets& erase) {
+  if (auto exists = CheckExists(at); !exists) return exists;
+  const auto subscribed = SubscribedTopics(at.turn, at.group);
+  if (!subscribed) return RefuseInUse();
+  return Reply(at, GroupOffsets(at.turn, at.id).Erase(erase.partitions, *subscribed));
+}
+
+Answer<void> Groups::Run(const Case& at, const EndTransaction& end) {
+  at.turn.Write(end.marker);
+  return Reply(at, Done{});
+}
+
+Answer<void> Groups::Run(const Case& at, const Delete&) {
+  if (auto exists = CheckExists(at); !exists) return exists;
+  if (SummaryOf(at.turn, at.group).member_count > 0) return RefuseInUse();
+  GroupOffsets(at.turn, at.id).EraseAll();
+  EraseGroup(at.turn, at.id);
+  at.group = ClassicGroup(at.id, {}, at.turn.now);
+  return Reply(at, Done{});
+}
+
+Answer<void> Groups::Run(const Case& at, const Describe&) {
+  if (auto exists = CheckExists(at); !exists) return exists;
+  return Reply(at, std::visit([&](const auto& kind) { return kind.Describe(at.turn); }, at.group));
+}
+
+Answer<void> Groups::Run(const Case& at, const List&) const {
+  std::set<std::string> idle = IdsIn(at.turn.state());
+  std::vector<Summary> all;
+  for (const auto& [id, group] : awake_) {
+    if (IsIdle(group)) continue;
+    idle.erase(id);
+    all.push_back(SummaryOf(at.turn, group));
+  }
+  for (const std::string& id : idle) {
+    all.push_back(SummaryOf(at.turn, Restored(at.turn.state(), at.turn, id)));
+  }
+  return Reply(at, std::move(all));
+}
+
+}  // namespace weir::coordinator::group
