@@ -6,8 +6,11 @@
 #include <algorithm>
 #include <utility>
 
+#include <functional>
 #include "common/host/homebound.h"
 #include "common/metadata/cluster_config.h"
+#include "storage/coordinator/coordinators.h"
+#include "storage/grpc/coordination_service.h"
 #include "storage/grpc/log_service.h"
 #include "storage/partition/replication_service.h"
 
@@ -56,7 +59,8 @@ Shard::Shard(host::Host host, size_t number, Node node, KeepingConfig config)
       node_(node),
       config_(std::move(config)),
       recent_(config_.recent_bytes / node.keeping_shards),
-      catalog_(host) {}
+      catalog_(host),
+      internal_topics_(catalog_, std::bind_front(&Shard::AskControllers, this)) {}
 
 Shard::~Shard() = default;
 
@@ -126,9 +130,13 @@ void Shard::MakeReplication() {
   follow_ = feeds_->Method();
   healer_ = std::make_unique<partition::Healer>(host_, cluster, find, endpoint_of);
   copy_ = healer_->Method();
+  coordinators_ = std::make_unique<coordinator::Coordinators>(
+      host_, clock_, node_.id, catalog_, *partitions_,
+      [this](const PartitionId& id) -> auto& { return *shards_[KeeperOf(id)]->coordinators_; });
   kept_records_ = std::make_unique<broker::KeptRecords>(
       host_, partitions_.get(),
-      config_.bounds.read_bytes / static_cast<int64_t>(node_.keeping_shards));
+      config_.bounds.read_bytes / static_cast<int64_t>(node_.keeping_shards),
+      [this](auto... asked) { coordinators_->gate().Admit(std::move(asked)...); });
 }
 
 void Shard::Meet(std::vector<Shard*> shards, std::map<DirectoryId, size_t> keepers) {
@@ -150,9 +158,11 @@ kafka::Broker Shard::BrokerForClients() {
                        .self = node_.id,
                        .records = records_.get(),
                        .catalog = &catalog_,
+                       .coordinators = coordinators_.get(),
+                       .internal_topics = &internal_topics_,
                        .next_producer_id = {},
                        .look_into_folders = {},
-                       .ask_controllers = {}};
+                       .ask_controllers = std::bind_front(&Shard::AskControllers, this)};
   broker.next_producer_id = [this](Callback<void(Answer<ProducerId>)> done) {
     host::CallOn(node_.strand, host_.strand, *node_.producer_ids,
                  [done = host::Homebound(host_.strand, std::move(done))](
@@ -161,15 +171,16 @@ kafka::Broker Shard::BrokerForClients() {
   broker.look_into_folders = [this](Callback<void(std::vector<broker::FolderContents>)> done) {
     host::Spawn(FoldersOfNode(), std::move(done));
   };
-  broker.ask_controllers = [this](std::string method, Bytes request, host::Reply reply) {
-    host::CallOn(node_.strand, host_.strand, *node_.controllers,
-                 [method = std::move(method), request = std::move(request),
-                  reply = host::Homebound(host_.strand, std::move(reply))](
-                     broker::ControllerCalls& controllers) mutable {
-                   controllers.Call(std::move(method), std::move(request), std::move(reply));
-                 });
-  };
   return broker;
+}
+
+void Shard::AskControllers(std::string method, Bytes request, host::Reply reply) {
+  host::CallOn(node_.strand, host_.strand, *node_.controllers,
+               [method = std::move(method), request = std::move(request),
+                reply = host::Homebound(host_.strand, std::move(reply))](
+                   broker::ControllerCalls& controllers) mutable {
+                 controllers.Call(std::move(method), std::move(request), std::move(reply));
+               });
 }
 
 host::Task<std::vector<broker::FolderContents>> Shard::FoldersOfNode() {
@@ -207,6 +218,7 @@ size_t Shard::KeeperOf(const PartitionId& id) const {
 
 host::Methods Shard::ClientMethods(host::Methods of_node) {
   host::Methods methods = grpc_edge::LogMethods({records_.get(), &catalog_});
+  methods.merge(grpc_edge::CoordinatorForwardMethods(&coordinators_->peers(), &internal_topics_));
   methods.merge(of_node);
   return methods;
 }
@@ -216,10 +228,14 @@ host::Methods Shard::InternalMethods() {
   for (const Shard* shard : shards_) {
     all.push_back({&shard->strand(), &shard->follow_, &shard->copy_});
   }
-  return partition::ReplicationMethods(
+  host::Methods methods = grpc_edge::CoordinationMethods(
+      {coordinators_.get(), &coordinators_->peers(), records_.get()});
+  coordinators_->peers().Serve(methods);
+  methods.merge(partition::ReplicationMethods(
       host_.strand, std::move(all),
       {.of_directory = [this](const DirectoryId& id) { return KeeperOf(id); },
-       .of_partition = [this](const PartitionId& id) { return KeeperOf(id); }});
+       .of_partition = [this](const PartitionId& id) { return KeeperOf(id); }}));
+  return methods;
 }
 
 Result<Listening> Shard::Listen(const Listening& at, host::Methods of_node) {
@@ -242,6 +258,7 @@ void Shard::Publish(const metadata::Image& before, const metadata::Image& after)
   cluster_ = after.cluster_id;
   clients_->SetBounds(metadata::ClientBoundsOf(after, node_.id));
   kept_records_->SendReadersToTheirRack(metadata::SendsReadersToTheirRack(after));
+  coordinators_->ImageChanged();
   catalog_.Publish(after);
   SetThrottles();
   partitions_->Publish(before, after);
@@ -312,17 +329,26 @@ void Shard::AskIsr(const node::v1::ChangeIsr& ask) {
   TellNode([session = session_, ask](ShardEvents& node) { node.AskIsr(session, ask); });
 }
 
-void Shard::Opened(const PartitionId&) { WatchOpening(); }
+void Shard::Opened(const PartitionId& partition) {
+  coordinators_->Opened(partition);
+  WatchOpening();
+}
 
-void Shard::HighWatermarkRaised(const PartitionId&, Offset) {}
+void Shard::HighWatermarkRaised(const PartitionId& partition, Offset) {
+  coordinators_->HighWatermarkRaised(partition);
+}
+
+void Shard::Closing(const PartitionId& partition) { coordinators_->Closing(partition); }
 
 void Shard::HighWatermarkFell(const PartitionId& partition) {
   partitions_->WasCut(partition);
+  coordinators_->HighWatermarkFell(partition);
   broker::Directory* directory = partitions_->DirectoryOf(partition);
   if (directory && directory->works()) directory->high_watermarks().Write([] {});
 }
 
 void Shard::LeadershipChanged(const PartitionId& partition, std::optional<LeaderEpoch> leads) {
+  coordinators_->LeadershipChanged(partition);
   if (leads) {
     VLOG(1) << "leads " << partition << " in epoch " << *leads;
   } else {

@@ -27,12 +27,18 @@
 #include "storage/broker/records.h"
 #include "storage/broker/records_bounds.h"
 #include "storage/broker/scrubber.h"
+#include "storage/coordinator/internal_topics.h"
 #include "storage/journal/journal.h"
 #include "storage/kafka/connection/clients.h"
 #include "storage/kafka_listener.h"
 #include "storage/partition/follower_streams.h"
 #include "storage/partition/healer.h"
 #include "storage/partition/leader_feeds.h"
+
+// Named alone: few of those who use a shard look into them.
+namespace weir::coordinator {
+class Coordinators;
+}  // namespace weir::coordinator
 
 namespace weir::storage {
 
@@ -145,11 +151,13 @@ class Shard final : public partition::PartitionHooks {
   const broker::Scrubber* scrubber() const { return scrubber_.get(); }
   const broker::Records* records() const { return records_.get(); }
   const broker::KeptRecords* kept_records() const { return kept_records_.get(); }
+  const coordinator::Coordinators* coordinators() const { return coordinators_.get(); }
 
  private:
   host::Task<void> OpenFolders();
   host::Task<void> CloseFolders();
   void MakeReplication();
+  void AskControllers(std::string method, Bytes request, host::Reply reply);
   kafka::Broker BrokerForClients();
   host::Task<std::vector<broker::FolderContents>> FoldersOfNode();
   host::Methods ClientMethods(host::Methods of_node);
@@ -170,6 +178,7 @@ class Shard final : public partition::PartitionHooks {
   void HighWatermarkFell(const PartitionId& partition) override;
   void LeadershipChanged(const PartitionId& partition, std::optional<LeaderEpoch> leads) override;
   void Damaged(const PartitionId& partition) override;
+  void Closing(const PartitionId& partition) override;
   void Failed(const PartitionId& partition, const Error& error) override;
 
   host::AgreedClock clock_;
@@ -189,6 +198,7 @@ class Shard final : public partition::PartitionHooks {
   // Before all that may still answer one of them.
   std::shared_ptr<kafka::Clients> clients_;
   broker::Catalog catalog_;
+  coordinator::InternalTopics internal_topics_;
   std::unique_ptr<partition::FollowerStreams> streams_;
   std::unique_ptr<partition::LeaderFeeds> feeds_;
   std::unique_ptr<partition::Healer> healer_;
@@ -196,6 +206,7 @@ class Shard final : public partition::PartitionHooks {
   host::StreamMethod follow_;
   host::UnaryMethod copy_;
   std::unique_ptr<broker::Partitions> partitions_;
+  std::unique_ptr<coordinator::Coordinators> coordinators_;
   std::unique_ptr<broker::KeptRecords> kept_records_;
   std::unique_ptr<broker::Records> records_;
   std::unique_ptr<broker::Scrubber> scrubber_;

@@ -102,6 +102,13 @@ partition::Partition* StorageNode::Find(const PartitionId& id) const {
   return nullptr;
 }
 
+const coordinator::Coordinators* StorageNode::CoordinatorsOf(const PartitionId& id) const {
+  for (const auto& shard : shards_) {
+    if (shard->partitions() && shard->partitions()->Find(id)) return shard->coordinators();
+  }
+  return nullptr;
+}
+
 void StorageNode::Start(Callback<void(Result<Listening>)> started) {
   host::Spawn<Result<Listening>>(
       Open(), lifetime_.Bind([this, started = std::move(started)](Result<Listening> up) mutable {

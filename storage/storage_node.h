@@ -77,6 +77,8 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   // For tests, which look at all strands at once.
   const std::vector<std::unique_ptr<Shard>>& shards() const { return shards_; }
   partition::Partition* Find(const PartitionId& partition) const;
+  // Of the shard that keeps it, on the same terms.
+  const coordinator::Coordinators* CoordinatorsOf(const PartitionId& partition) const;
 
  private:
   host::Task<Result<Listening>> Open();

@@ -22,6 +22,8 @@ StatusCode StatusCodeOf(ErrorCode code) {
     case ErrorCode::kBrokerIdNotRegistered:
     case ErrorCode::kLogDirNotFound:
     case ErrorCode::kSnapshotNotFound:
+    case ErrorCode::kGroupIdNotFound:
+    case ErrorCode::kTransactionalIdNotFound:
       return StatusCode::kNotFound;
     case ErrorCode::kTopicAlreadyExists:
     case ErrorCode::kDuplicateBrokerRegistration:
@@ -45,6 +47,7 @@ StatusCode StatusCodeOf(ErrorCode code) {
     case ErrorCode::kInvalidRequest:
     case ErrorCode::kInvalidRecord:
     case ErrorCode::kInvalidRegistration:
+    case ErrorCode::kInvalidGroupId:
     case ErrorCode::kUnsupportedCompressionType:
       return StatusCode::kInvalidArgument;
     case ErrorCode::kNotLeaderOrFollower:
@@ -60,6 +63,8 @@ StatusCode StatusCodeOf(ErrorCode code) {
     case ErrorCode::kNoReassignmentInProgress:
     case ErrorCode::kOperationNotAttempted:
     case ErrorCode::kFeatureUpdateFailed:
+    case ErrorCode::kNonEmptyGroup:
+    case ErrorCode::kInvalidTxnState:
       return StatusCode::kFailedPrecondition;
     case ErrorCode::kLeaderNotAvailable:
     case ErrorCode::kBrokerNotAvailable:
@@ -70,6 +75,8 @@ StatusCode StatusCodeOf(ErrorCode code) {
     case ErrorCode::kNetworkException:
     case ErrorCode::kKafkaStorageError:
     case ErrorCode::kCoordinatorLoadInProgress:
+    case ErrorCode::kCoordinatorNotAvailable:
+    case ErrorCode::kNotCoordinator:
       return StatusCode::kUnavailable;
     case ErrorCode::kThrottlingQuotaExceeded:
     case ErrorCode::kPolicyViolation:

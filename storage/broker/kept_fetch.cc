@@ -13,6 +13,7 @@ namespace {
 
 using log::LeaderEpochs;
 using partition::FetchOutcome;
+using partition::Isolation;
 using partition::Partition;
 
 // So long it stands in line for memory, whatever time its client gives it: who gets nothing comes
@@ -28,7 +29,8 @@ FetchOutcome NothingFrom(const Partition& here, Offset offset,
           .high_watermark = here.high_watermark(),
           .log_start = here.log()->start(),
           .nearest = std::nullopt,
-          .parted = parted};
+          .parted = parted,
+          .stable_end = here.readable().end(Isolation::kCommitted)};
 }
 
 // Where the leader's log parts from what the client has read; nothing where it does not.
@@ -60,7 +62,11 @@ KeptFetch::KeptFetch(KeptRecords& records, Parts parts, Terms terms,
       let_go_(std::move(let_go)) {}
 
 FetchCommand KeptFetch::CommandOf(const FetchPart& part) const {
-  return {.partition = part.partition, .offset = part.offset, .max_wait = {}, .rack = terms_.rack};
+  return {.partition = part.partition,
+          .offset = part.offset,
+          .max_wait = {},
+          .rack = terms_.rack,
+          .isolation = terms_.isolation};
 }
 
 Partition* KeptFetch::Find(const FetchPart& part) const {
@@ -89,9 +95,9 @@ std::optional<Answer<FetchOutcome>> KeptFetch::Known(const FetchPart& part) cons
   if (*parted) return NothingFrom(here, part.offset, *parted);
   const bool any = !terms_.rack.empty();
   const auto from = any ? partition::ReadFrom::kAnyInSync : partition::ReadFrom::kLeader;
-  if (auto why = here.WhyNotFetch(part.offset, from)) return refused(std::move(*why));
+  if (auto why = here.readable().WhyNot(from, part.offset)) return refused(std::move(*why));
   if (auto elsewhere = records_.SentElsewhere(CommandOf(part), here)) return *elsewhere;
-  if (part.offset >= here.high_watermark()) return NothingFrom(here, part.offset);
+  if (part.offset >= here.readable().end(terms_.isolation)) return NothingFrom(here, part.offset);
   return std::nullopt;
 }
 
@@ -120,7 +126,7 @@ bool KeptFetch::HasEnough() {
 // Each batch is counted once.
 size_t KeptFetch::Count(const FetchPart& part, Seen& seen) const {
   const Partition& here = *Find(part);
-  const Offset end = here.high_watermark();
+  const Offset end = here.readable().end(terms_.isolation);
   seen.to = std::max(seen.to, part.offset);
   while (seen.to < end && seen.bytes < terms_.min_bytes) {
     const auto recent = here.log()->ReadRecent(seen.to, end, terms_.min_bytes);
@@ -180,7 +186,9 @@ void KeptFetch::Put(size_t place, Answer<FetchOutcome> answer) {
   } else {
     const size_t bytes = SizeOf(answer->records);
     report_.bytes += bytes;
-    report_.has_more |= bytes == 0 && answer->next < answer->high_watermark;
+    const bool is_committed = terms_.isolation == Isolation::kCommitted;
+    const Offset end = is_committed ? answer->stable_end : answer->high_watermark;
+    report_.has_more |= bytes == 0 && answer->next < end;
   }
   report_.answers[place] = std::move(answer);
 }
@@ -212,10 +220,11 @@ void KeptFetch::Watch() {
       return records_.host().strand.Post([self = shared_from_this()] { self->Wake(); });
     }
     const Offset from = seen_.empty() ? part.offset : std::max(part.offset, seen_[place].to);
-    watches_[place] = here->watches().Watch(from, [self = shared_from_this(), place] {
+    auto changed = [self = shared_from_this(), place] {
       self->watches_[place] = 0;
       self->Wake();
-    });
+    };
+    watches_[place] = here->watches().Watch(from, std::move(changed), terms_.isolation);
   }
 }
 

@@ -38,6 +38,7 @@ class KeptFetch : public std::enable_shared_from_this<KeptFetch> {
   struct Terms {
     // As in FetchCommand.
     std::string rack = {};
+    partition::Isolation isolation = partition::Isolation::kUncommitted;
     // Less than that is worth a wait.
     size_t min_bytes = 1;
     size_t max_bytes = 0;

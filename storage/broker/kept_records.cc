@@ -21,9 +21,11 @@ Duration TimeoutWithinBounds(Duration timeout) {
   return std::min(timeout, kTimeoutMost);
 }
 
-KeptRecords::KeptRecords(host::Host host, Partitions* partitions, int64_t read_bytes)
+KeptRecords::KeptRecords(host::Host host, Partitions* partitions, int64_t read_bytes,
+                         AdmitTransactional admit_transactional)
     : host_(host),
       partitions_(partitions),
+      admit_transactional_(std::move(admit_transactional)),
       packing_(host),
       read_room_(std::make_shared<ReadRoom>(host, read_bytes)) {}
 
@@ -79,15 +81,34 @@ void KeptRecords::AppendPacked(AppendCommand command, Instant deadline, AppendDo
                                std::shared_ptr<const void> hold) {
   auto partition = LedForAppend(command);
   if (!partition) return done(std::unexpected(partition.error()));
+  if (command.transaction) {
+    return AppendWhenAdmitted(std::move(command), deadline, std::move(done), std::move(hold));
+  }
   const Duration left = deadline - host_.clock.Now();
   if (left <= Duration::zero()) {
     return done(Refuse(ErrorCode::kRequestTimedOut,
                        "it was not appended in time: this node has too many batches to bring into "
-                       "the compression that the topic asks for (compression.type)"));
+                       "the compression that the topic asks for (compression.type), or its "
+                       "transaction's coordinator was slow"));
   }
   (*partition)
       ->Append(std::move(command.batch), command.acks, left, std::move(done), command.origin,
                std::move(hold));
+}
+
+void KeptRecords::AppendWhenAdmitted(AppendCommand command, Instant deadline, AppendDone done,
+                                     std::shared_ptr<const void> hold) {
+  const PartitionId id = command.partition;
+  TransactionalWrite wish = *std::exchange(command.transaction, std::nullopt);
+  auto write = [this, command = std::move(command), deadline, done = std::move(done),
+                hold = std::move(hold)](Answer<void> may) mutable {
+    if (may) return AppendPacked(std::move(command), deadline, std::move(done), std::move(hold));
+    // With this one every producer tries again, and knows that nothing was written.
+    ErrorCode& code = may.error().code;
+    if (code == ErrorCode::kCoordinatorNotAvailable) code = ErrorCode::kNotEnoughReplicas;
+    done(std::unexpected(std::move(may.error())));
+  };
+  admit_transactional_(id, std::move(wish), lifetime_.Bind(std::move(write)));
 }
 
 KeptRecords::WaitId KeptRecords::Fetch(const FetchCommand& command, FetchDone done,
@@ -118,9 +139,9 @@ KeptRecords::WaitId KeptRecords::Read(partition::Partition& partition, const Fet
     done(std::move(fetched));
   };
   const bool any = !command.rack.empty();
-  return partition.Fetch(command.offset, command.max_bytes, command.max_wait, std::move(answer),
-                         std::move(part),
-                         any ? partition::ReadFrom::kAnyInSync : partition::ReadFrom::kLeader);
+  return partition.Fetch(
+      command.offset, command.max_bytes, command.max_wait, std::move(answer), std::move(part),
+      any ? partition::ReadFrom::kAnyInSync : partition::ReadFrom::kLeader, command.isolation);
 }
 
 std::optional<partition::FetchOutcome> KeptRecords::SentElsewhere(
@@ -130,11 +151,13 @@ std::optional<partition::FetchOutcome> KeptRecords::SentElsewhere(
                                 partition.InSyncWith(command.offset),
                                 [this](NodeId node) { return partitions_->RackOf(node); });
   if (!nearest) return std::nullopt;
-  return partition::FetchOutcome{.records = {},
-                                 .next = command.offset,
-                                 .high_watermark = partition.high_watermark(),
-                                 .log_start = partition.log()->start(),
-                                 .nearest = nearest};
+  return partition::FetchOutcome{
+      .records = {},
+      .next = command.offset,
+      .high_watermark = partition.high_watermark(),
+      .log_start = partition.log()->start(),
+      .nearest = nearest,
+      .stable_end = partition.readable().end(partition::Isolation::kCommitted)};
 }
 
 void KeptRecords::CancelFetch(const PartitionId& partition, WaitId id) {
@@ -176,9 +199,17 @@ Answer<std::vector<partition::ActiveProducer>> KeptRecords::Producers(const Part
   auto partition = Led(id);
   if (!partition) return std::unexpected(partition.error());
   std::vector<partition::ActiveProducer> active;
-  for (const auto& [producer, known] : (*partition)->log()->producers().by_id()) {
+  const log::Log& log = *(*partition)->log();
+  for (const auto& [producer, known] : log.producers().by_id()) {
     const int32_t last = known.batches.empty() ? -1 : known.batches.back().last_sequence;
-    active.push_back({producer, known.epoch, last, known.timestamp});
+    const auto* open = log.transactions().OpenOf(producer);
+    active.push_back(
+        {producer, known.epoch, last, known.timestamp, open ? open->first : Offset(-1)});
+  }
+  // Whose transaction hangs has not written for long.
+  for (const auto& [producer, open] : log.transactions().facts().open) {
+    if (log.producers().by_id().contains(producer)) continue;
+    active.push_back({.id = producer, .epoch = open.epoch, .transaction_first = open.first});
   }
   return active;
 }

@@ -17,6 +17,7 @@
 #include "common/host/host.h"
 #include "storage/broker/packing_line.h"
 #include "storage/broker/read_room.h"
+#include "storage/broker/transactional_write.h"
 #include "storage/partition/partition.h"
 
 namespace weir::broker {
@@ -32,6 +33,8 @@ struct AppendCommand {
   std::optional<LeaderEpoch> leader_epoch;
   Bytes batch;
   log::Origin origin = log::Origin::kClient;
+  // Of a Kafka client's batch that is transactional.
+  std::optional<TransactionalWrite> transaction = {};
 };
 
 struct FetchCommand {
@@ -45,6 +48,7 @@ struct FetchCommand {
   // Nothing, rather than a wait for memory or a batch that is larger than max_bytes. It has no
   // max_wait.
   bool only_what_fits = false;
+  partition::Isolation isolation = partition::Isolation::kUncommitted;
 };
 
 // As it holds for what a client asks for.
@@ -57,7 +61,8 @@ class KeptRecords {
   using WaitId = partition::Partition::WaitId;
 
   // `partitions` outlives it. `read_bytes` as in RecordsBounds.
-  KeptRecords(host::Host host, Partitions* partitions, int64_t read_bytes);
+  KeptRecords(host::Host host, Partitions* partitions, int64_t read_bytes,
+              AdmitTransactional admit_transactional);
 
   // Whether an append may come in, as things stand.
   Answer<void> MayAppend(const AppendCommand& command) const;
@@ -101,9 +106,12 @@ class KeptRecords {
   // In the compression that its topic asks for. Its time is over at `deadline`.
   void AppendPacked(AppendCommand command, Instant deadline, AppendDone done,
                     std::shared_ptr<const void> hold);
+  void AppendWhenAdmitted(AppendCommand command, Instant deadline, AppendDone done,
+                          std::shared_ptr<const void> hold);
 
   host::Host host_;
   Partitions* const partitions_;
+  const AdmitTransactional admit_transactional_;
   PackingLine packing_;
   // Shared with what was fetched, which may outlive this.
   std::shared_ptr<ReadRoom> read_room_;

@@ -68,6 +68,7 @@ void Gathering::Begin(const Records& records, const WideFetch& fetch) {
   for (Share& share : shares_) {
     // One of them has its part of min_bytes as soon as all together have the whole.
     share.terms = {.rack = fetch.rack,
+                   .isolation = fetch.isolation,
                    .min_bytes = fetch.min_bytes / shares_.size(),
                    .max_bytes = fetch.max_bytes * share.places.size() / parts_,
                    .goes_first = all.empty(),

@@ -27,6 +27,7 @@ struct WideFetch {
   Duration max_wait{};
   // As in FetchCommand.
   std::string rack = {};
+  partition::Isolation isolation = partition::Isolation::kUncommitted;
 };
 
 using FetchAnswers = std::vector<Answer<partition::FetchOutcome>>;

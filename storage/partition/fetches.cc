@@ -12,22 +12,26 @@ namespace weir::partition {
 
 Fetches::WaitId Fetches::Fetch(Offset offset, size_t max_bytes, Duration max_wait,
                                Callback<void(Answer<FetchOutcome>)> done,
-                               std::shared_ptr<FetchRoom> room, ReadFrom from) {
+                               std::shared_ptr<FetchRoom> room, ReadFrom from,
+                               Isolation isolation) {
   const WaitId id = ++last_;
   auto answer = [&](Answer<FetchOutcome> a) {
     AnswerLater<Answer<FetchOutcome>>(replica_.host.strand, std::move(done), std::move(a));
     return id;
   };
   if (auto refusal = readable_.WhyNot(from, offset)) return answer(std::unexpected(*refusal));
-  const bool is_readable = offset < readable_.end();
+  const bool is_readable = offset < readable_.end(isolation);
   if (!is_readable && max_wait <= Duration::zero()) return answer(OutcomeOf({{}, offset}));
   const Instant deadline = replica_.Now() + max_wait;
-  auto wait =
-      waits_.emplace(id, Wait{offset, max_bytes, std::move(done), std::move(room), deadline}).first;
+  auto wait = waits_
+                  .emplace(id, Wait{offset, max_bytes, std::move(done), std::move(room), deadline,
+                                    isolation})
+                  .first;
   if (is_readable) {
     ReadFor(id);
   } else {
-    wait->second.watch = watches_.Watch(offset, lifetime_.Bind([this, id] { ReadFor(id); }));
+    wait->second.watch =
+        watches_.Watch(offset, lifetime_.Bind([this, id] { ReadFor(id); }), isolation);
     replica_.look_at(deadline);
   }
   return id;
@@ -43,7 +47,8 @@ FetchOutcome Fetches::OutcomeOf(log::Batches read) const {
           .next = read.end,
           .high_watermark = replica_.rules->high_watermark(),
           .log_start = replica_.log->start(),
-          .nearest = std::nullopt};
+          .nearest = std::nullopt,
+          .stable_end = readable_.end(Isolation::kCommitted)};
 }
 
 void Fetches::Review() {
@@ -64,7 +69,8 @@ void Fetches::ReadFor(WaitId id, size_t least) {
 void Fetches::ReadNow(WaitId id, size_t max_bytes) {
   Wait& wait = waits_.at(id);
   wait.is_reading = true;
-  if (auto recent = replica_.log->ReadRecent(wait.offset, readable_.end(), max_bytes)) {
+  const Offset end = std::max(wait.offset, readable_.end(wait.isolation));
+  if (auto recent = replica_.log->ReadRecent(wait.offset, end, max_bytes)) {
     const size_t size = SizeOf(recent->records);
     if (wait.room && size > max_bytes) return ReadFor(id, size);
     return replica_.host.strand.Post(lifetime_.Bind(
@@ -72,9 +78,9 @@ void Fetches::ReadNow(WaitId id, size_t max_bytes) {
   }
   auto done = lifetime_.Bind([this, id](Result<Bytes> read) { HasRead(id, std::move(read)); });
   if (wait.room) {
-    replica_.log->ReadWithin(wait.offset, readable_.end(), max_bytes, std::move(done));
+    replica_.log->ReadWithin(wait.offset, end, max_bytes, std::move(done));
   } else {
-    replica_.log->Read(wait.offset, readable_.end(), max_bytes, std::move(done));
+    replica_.log->Read(wait.offset, end, max_bytes, std::move(done));
   }
 }
 
@@ -105,7 +111,15 @@ void Fetches::Finish(WaitId id, Answer<log::Batches> read) {
   auto wait = waits_.extract(id);
   if (wait.empty()) return;
   if (!read) return wait.mapped().done(std::unexpected(std::move(read.error())));
-  wait.mapped().done(OutcomeOf(std::move(*read)));
+  FetchOutcome outcome = OutcomeOf(std::move(*read));
+  if (wait.mapped().isolation == Isolation::kCommitted) {
+    // With records that were deleted while they were read, it is forgotten which were aborted.
+    if (auto gone = readable_.WhyNot(ReadFrom::kAnyInSync, wait.mapped().offset)) {
+      return wait.mapped().done(std::unexpected(std::move(*gone)));
+    }
+    outcome.aborted = replica_.log->transactions().AbortedIn(wait.mapped().offset, outcome.next);
+  }
+  wait.mapped().done(std::move(outcome));
 }
 
 void Fetches::RefuseAll(const Refusal& refusal) {

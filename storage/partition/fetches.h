@@ -24,7 +24,7 @@ class Fetches {
   // As in Partition.
   WaitId Fetch(Offset offset, size_t max_bytes, Duration max_wait,
                Callback<void(Answer<FetchOutcome>)> done, std::shared_ptr<FetchRoom> room,
-               ReadFrom from);
+               ReadFrom from, Isolation isolation = Isolation::kUncommitted);
   void Cancel(WaitId id);
 
   // Nothing may be shown any more, perhaps.
@@ -40,6 +40,7 @@ class Fetches {
     Callback<void(Answer<FetchOutcome>)> done;
     std::shared_ptr<FetchRoom> room;
     Instant deadline;
+    Isolation isolation;
     Watches::Id watch = 0;
     // There is no deadline then.
     bool is_reading = false;

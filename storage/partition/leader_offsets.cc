@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "storage/partition/readable.h"
 #include "storage/partition/words.h"
 
 namespace weir::partition {
@@ -15,8 +16,9 @@ Answer<OffsetsOutcome> LeaderOffsets::All() const {
                        "not all in sync have told it what they have"));
   }
   const log::Log& log = *replica_.log;
-  return OffsetsOutcome{log.start(), replica_.rules->high_watermark(), log.end(), *replica_.leading,
-                        log.damages()};
+  return OffsetsOutcome{log.start(),   replica_.rules->high_watermark(),
+                        log.end(),     *replica_.leading,
+                        log.damages(), Readable(replica_).end(Isolation::kCommitted)};
 }
 
 Answer<std::optional<log::LeaderEpochs::EpochEnd>> LeaderOffsets::EndOf(LeaderEpoch epoch) const {

@@ -50,6 +50,8 @@ class PartitionHooks {
                                  std::optional<LeaderEpoch> leads) = 0;
   // Something of its log is damaged: as it was opened, or as it was found since.
   virtual void Damaged(const PartitionId&) {}
+  // Told within Close: whoever points to it lets go.
+  virtual void Closing(const PartitionId&) {}
   // The disk failed. The partition neither leads nor follows from here on.
   virtual void Failed(const PartitionId& partition, const Error& error) = 0;
 };

@@ -15,6 +15,7 @@
 #include "common/base/time.h"
 #include "storage/log/damage.h"
 #include "storage/log/format/epoch_checkpoint.h"
+#include "storage/log/transactions.h"
 
 namespace weir::partition {
 
@@ -50,6 +51,10 @@ struct FetchOutcome {
   std::optional<NodeId> nearest;
   // What the caller has read before was cut since, from there on: nothing was read here.
   std::optional<log::LeaderEpochs::EpochEnd> parted = {};
+  // The last stable offset.
+  Offset stable_end = {};
+  // For a reader of what is committed: the transactions among `records` that it is to pass over.
+  std::vector<log::Transactions::Aborted> aborted = {};
 };
 
 struct OffsetsOutcome {
@@ -58,6 +63,8 @@ struct OffsetsOutcome {
   Offset log_end;
   LeaderEpoch leader_epoch = kNoLeaderEpoch;
   std::vector<log::Damage> damages;
+  // The last stable offset.
+  Offset stable_end = {};
   // Why the log could not be compacted when that was tried last; empty where it could.
   std::string uncompacted = {};
 };
@@ -69,7 +76,12 @@ struct ActiveProducer {
   // Of its last batch; -1: none is remembered.
   int32_t last_sequence = -1;
   WallTime last_timestamp{-1};
+  // Where its open transaction begins; -1: it has none.
+  Offset transaction_first{-1};
 };
+
+// How far a reader is shown a log: to the high watermark, or to the last stable offset.
+enum class Isolation { kUncommitted, kCommitted };
 
 // Whom a fetch may be answered by.
 enum class ReadFrom {

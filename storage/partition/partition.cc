@@ -269,6 +269,7 @@ void Partition::Close(Callback<void(Result<void>)> done) {
   CHECK(!replica_.is_closing);
   replica_.is_closing = true;
   close_done_ = std::move(done);
+  hooks_->Closing(id());
   StepDown({ErrorCode::kNotLeaderOrFollower, "this replica is being closed"});
   // What failed is not waited for, but a cut goes on in its files.
   const bool has_failed = replica_.failure && !replica_.is_cut_under_way;

@@ -3,8 +3,9 @@
 // replica decides. It has no rules of its own. What clients, followers and other replicas ask of it
 // is its parts' work.
 //
-// One strand. Callbacks and hooks never come within the call that started them. Answers that a
-// caller waits for come exactly once, unless the Partition is destroyed without Close.
+// One strand. Callbacks and hooks, but for Closing, never come within the call that started them.
+// Answers that a caller waits for come exactly once, unless the Partition is destroyed without
+// Close.
 #pragma once
 
 #include <map>
@@ -80,17 +81,16 @@ class Partition : private log::LogEvents {
   // than `max_wait` either. A follower refuses with OFFSET_NOT_AVAILABLE what it cannot show (yet).
   WaitId Fetch(Offset offset, size_t max_bytes, Duration max_wait,
                Callback<void(Answer<FetchOutcome>)> done, std::shared_ptr<FetchRoom> room = nullptr,
-               ReadFrom from = ReadFrom::kLeader) {
-    return fetches_.Fetch(offset, max_bytes, max_wait, std::move(done), std::move(room), from);
+               ReadFrom from = ReadFrom::kLeader, Isolation isolation = Isolation::kUncommitted) {
+    return fetches_.Fetch(offset, max_bytes, max_wait, std::move(done), std::move(room), from,
+                          isolation);
   }
   // Forgets a Fetch that waits, without an answer. One that does not wait is ignored.
   void CancelFetch(WaitId id) { fetches_.Cancel(id); }
   // For whoever waits by itself, over many partitions, and then fetches without a wait.
   Watches& watches() { return watches_; }
-  // Why such a fetch from `offset` is refused; nothing where it is answered, now or later.
-  std::optional<Refusal> WhyNotFetch(Offset offset, ReadFrom from) const {
-    return Readable(replica_).WhyNot(from, offset);
-  }
+  // Whether such a fetch is answered, and how far.
+  Readable readable() const { return Readable(replica_); }
 
   // Of the leader: who else is in sync and holds `offset`, and how far its log goes.
   std::map<NodeId, Offset> InSyncWith(Offset offset) const;

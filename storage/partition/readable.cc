@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/partition/readable.h"
 
+#include <algorithm>
 #include "common/base/planted_bug.h"
 #include "storage/partition/words.h"
 
@@ -12,9 +13,16 @@ bool Readable::MayShow() const {
   return r.rules && !r.failure && !r.is_closing && !r.is_busy() && r.rules->MayShow();
 }
 
-Offset Readable::end() const {
+Offset Readable::end(Isolation isolation) const {
   if (PLANTED_BUG("partition: fetches above the high watermark")) return replica_.log->written();
-  return replica_.rules->high_watermark();
+  const Offset high_watermark = replica_.rules->high_watermark();
+  if (isolation == Isolation::kUncommitted ||
+      PLANTED_BUG("partition: committed reads pass open transactions")) {
+    return high_watermark;
+  }
+  // The front of an open transaction may have been deleted.
+  const Offset start = std::min(replica_.log->start(), high_watermark);
+  return std::max(start, replica_.log->transactions().StableEnd(high_watermark));
 }
 
 std::optional<Refusal> Readable::WhyNot(ReadFrom from) const {

@@ -17,7 +17,7 @@ class Readable {
   // It leads, or it follows and may show what it has.
   bool MayShow() const;
   // What may be shown ends there.
-  Offset end() const;
+  Offset end(Isolation isolation) const;
   // Why a read from `offset` is not answered here.
   std::optional<Refusal> WhyNot(ReadFrom from, Offset offset) const;
   // The same, wherever it begins.

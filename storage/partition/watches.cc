@@ -6,15 +6,15 @@
 
 namespace weir::partition {
 
-Watches::Id Watches::Watch(Offset offset, Callback<void()> changed) {
+Watches::Id Watches::Watch(Offset offset, Callback<void()> changed, Isolation isolation) {
   const Id id = ++last_;
-  auto at = watches_.emplace(id, Watcher{offset, std::move(changed)}).first;
+  auto at = watches_.emplace(id, Watcher{offset, std::move(changed), isolation}).first;
   if (IsDue(at->second)) replica_.host.strand.Post(lifetime_.Bind([this, id] { Wake(id); }));
   return id;
 }
 
 bool Watches::IsDue(const Watcher& watcher) const {
-  return !readable_.MayShow() || watcher.offset < readable_.end();
+  return !readable_.MayShow() || watcher.offset < readable_.end(watcher.isolation);
 }
 
 void Watches::Wake(Id id) {
@@ -25,7 +25,8 @@ void Watches::Wake(Id id) {
 void Watches::Review() {
   if (!readable_.MayShow()) return WakeAll();
   // Also where nobody watches: it may fall, and come back.
-  if (std::exchange(told_to_, readable_.end()) == readable_.end()) return;
+  const Offset end = readable_.end(Isolation::kUncommitted);
+  if (std::exchange(told_to_, end) == end) return;
   WakeThose([this](const Watcher& watcher) { return IsDue(watcher); });
 }
 

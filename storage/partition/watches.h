@@ -21,7 +21,7 @@ class Watches {
 
   // `changed` is called once, never within this call: there is something to read from `offset`, or
   // a read is refused by now.
-  Id Watch(Offset offset, Callback<void()> changed);
+  Id Watch(Offset offset, Callback<void()> changed, Isolation isolation = Isolation::kUncommitted);
   size_t count() const { return watches_.size(); }
   // Nobody is told any more. One that was told is ignored.
   void Unwatch(Id id) { watches_.erase(id); }
@@ -35,6 +35,7 @@ class Watches {
   struct Watcher {
     Offset offset;
     Callback<void()> changed;
+    Isolation isolation;
   };
   bool IsDue(const Watcher& watcher) const;
   void Wake(Id id);
@@ -45,7 +46,7 @@ class Watches {
   const Readable readable_;
   std::map<Id, Watcher> watches_;
   Id last_ = 0;
-  // What could be read ended there at the last review.
+  // The high watermark at the last review; the last stable offset moves with it alone.
   Offset told_to_;
   Lifetime lifetime_;
 };

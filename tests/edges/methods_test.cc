@@ -14,11 +14,13 @@
 #include "controller/service/admin.h"
 #include "controller/service/sessions.h"
 #include "proto/admin/admin.pb.h"
+#include "proto/admin/coordinators.pb.h"
 #include "proto/log/log.pb.h"
 #include "proto/node/replication.pb.h"
 #include "proto/node/session.pb.h"
 #include "proto/raft/raft.pb.h"
 #include "storage/grpc/admin_forward.h"
+#include "storage/grpc/coordination_service.h"
 #include "storage/grpc/log_service.h"
 #include "storage/partition/healer.h"
 #include "storage/partition/leader_feeds.h"
@@ -34,9 +36,10 @@ using google::protobuf::MethodDescriptor;
 std::map<std::string, const MethodDescriptor*> Declared() {
   std::map<std::string, const MethodDescriptor*> declared;
   for (const FileDescriptor* file :
-       {admin::v1::GetClusterRequest::descriptor()->file(),
-        log::v1::LocateRequest::descriptor()->file(), node::v1::FromNode::descriptor()->file(),
-        node::v1::FromFollower::descriptor()->file(), raft::v1::Message::descriptor()->file()}) {
+       {admin::v1::GetClusterRequest::descriptor()->file(), admin::v1::Group::descriptor()->file(),
+        node::v1::Sight::descriptor()->file(), log::v1::LocateRequest::descriptor()->file(),
+        node::v1::FromNode::descriptor()->file(), node::v1::FromFollower::descriptor()->file(),
+        raft::v1::Message::descriptor()->file()}) {
     for (int s = 0; s < file->service_count(); ++s) {
       for (int m = 0; m < file->service(s)->method_count(); ++m) {
         const MethodDescriptor* method = file->service(s)->method(m);
@@ -62,12 +65,15 @@ class Methods : public testing::Test {
     host::Methods methods = grpc_edge::LogMethods({nullptr, nullptr});
     methods.merge(grpc_edge::ProducerMethods(nullptr));
     methods.merge(grpc_edge::AdminForwardMethods(nullptr));
+    methods.merge(grpc_edge::CoordinatorForwardMethods(nullptr, nullptr));
     return methods;
   }
 
   host::Methods OfNodeForNodes() {
-    return {{partition::kFollowMethod, feeds_.Method()},
-            {partition::kCopyMethod, healer_.Method()}};
+    host::Methods methods = grpc_edge::CoordinationMethods({});
+    methods[partition::kFollowMethod] = feeds_.Method();
+    methods[partition::kCopyMethod] = healer_.Method();
+    return methods;
   }
 
   sim::World world_{1};

@@ -204,14 +204,15 @@ void Connection::ServeFrame() {
   const Bytes frame = reader_.TakeFrame();
   line_.emplace_back();
   const uint64_t number = first_ + line_.size() - 1;
-  auto done = [weak = weak_from_this(), number,
-               room = std::exchange(frame_room_, nullptr)](Outcome outcome) {
+  auto room = std::exchange(frame_room_, nullptr);
+  auto done = [weak = weak_from_this(), number](Outcome outcome) {
     if (auto self = weak.lock()) self->Done(number, std::move(outcome));
   };
   auto request = ReadRequest(frame);
   if (!request) return done({{}, request.error()});
   caller_.client_id = NameOfClient(request->client_id.value_or(""));
-  Serve(clients_->broker(), {std::move(*request), shared_from_this(), std::move(done)});
+  Serve(clients_->broker(),
+        {std::move(*request), shared_from_this(), std::move(done), std::move(room)});
 }
 
 void Connection::Done(uint64_t number, Outcome outcome) {

@@ -18,6 +18,12 @@
 #include "storage/broker/records.h"
 #include "storage/kafka/requests/records/fetch_sessions.h"
 
+// Named alone: most requests need no coordinator.
+namespace weir::coordinator {
+class Desk;
+class InternalTopics;
+}  // namespace weir::coordinator
+
 namespace weir::kafka {
 
 // All that is named outlives it.
@@ -26,6 +32,8 @@ struct Broker {
   NodeId self;
   broker::Records* records = nullptr;
   broker::Catalog* catalog = nullptr;
+  coordinator::Desk* coordinators = nullptr;
+  coordinator::InternalTopics* internal_topics = nullptr;
   // An identity for an idempotent producer.
   std::function<void(Callback<void(Answer<ProducerId>)>)> next_producer_id;
   // All data folders of the node, whichever shard keeps them.

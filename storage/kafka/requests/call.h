@@ -40,6 +40,8 @@ struct Incoming {
   RequestFrame frame;
   std::shared_ptr<Peer> peer;
   Callback<void(Outcome)> done;
+  // What it has of its shard's memory for requests.
+  std::shared_ptr<const void> room = {};
 };
 
 // Shared by all who work on the answer. One that nobody answers ends its connection.
@@ -69,6 +71,13 @@ class Call {
   const host::Caller& caller() const { return incoming_.peer->caller(); }
   const std::shared_ptr<Peer>& peer() const { return incoming_.peer; }
 
+  // For one that waits for other clients, whose requests need the room.
+  void ForgetRequest() {
+    request_ = {};
+    incoming_.frame.body = {};
+    incoming_.room = nullptr;
+  }
+
   // Written at once: what it points to need not live longer.
   void Answer(const Response& response) {
     auto frame = EncodeResponse(incoming_.frame.correlation_id, PartOf(response, version()));
@@ -84,6 +93,7 @@ class Call {
   void End(Outcome outcome) {
     CHECK(incoming_.done) << "answered twice";
     std::exchange(incoming_.done, nullptr)(std::move(outcome));
+    incoming_.room = nullptr;
   }
 
   Incoming incoming_;

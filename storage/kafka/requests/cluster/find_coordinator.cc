@@ -1,44 +1,57 @@
 // SPDX-License-Identifier: Apache-2.0
-// No node coordinates groups or transactions. The API is offered all the same: librdkafka takes a
-// broker without it for one that is older than lz4, and sends such batches uncompressed.
 #include "storage/kafka/schema/find_coordinator.h"
-
-#include <glog/logging.h>
-
+#include <memory>
 #include <string_view>
-
-#include "storage/kafka/requests/broker.h"
-#include "storage/kafka/requests/call.h"
+#include <utility>
+#include "storage/coordinator/internal_topics.h"
+#include "storage/kafka/requests/cluster_view.h"
+#include "storage/kafka/requests/coordinating.h"
 
 namespace weir::kafka {
 namespace {
 
-constexpr std::string_view kWords = "Weir has no consumer groups and no transactions";
+constexpr int8_t kGroup = 0;
+constexpr int8_t kTransaction = 1;
 
-// With any other code librdkafka fails consumers that name their partitions, and need none.
 template <class Item>
-void TellNobody(Item& item) {
-  item.error_code = static_cast<int16_t>(ErrorCode::kCoordinatorNotAvailable);
-  item.error_message = kWords;
+void Name(const ClusterView& view, const char* topic, const Answer<void>& has_topic,
+          std::string_view key, Item& item) {
+  static const Answer<void> kNobody =
+      Refuse(ErrorCode::kCoordinatorNotAvailable, "nobody leads its partition; try again");
   item.node_id = -1;
   item.port = -1;
+  Tell(has_topic, item);
+  if (!has_topic) return;
+  const metadata::Image& image = view.image();
+  const NodeId leader = image.partitions.Find(metadata::HomeOf(image, topic, key).value())->leader;
+  const metadata::Listener* listener = view.Reach(leader);
+  if (listener == nullptr) return Tell(kNobody, item);
+  item.node_id = leader.value();
+  item.host = listener->host;
+  item.port = listener->port;
 }
 
 }  // namespace
 
-void FindCoordinatorApi::Serve(Broker&, std::shared_ptr<Call<FindCoordinatorApi>> call) {
-  LOG_EVERY_T(WARNING, 600) << "a client at " << call->caller().address << " ("
-                            << call->caller().client_id << ") looks for a coordinator, and "
-                            << kWords
-                            << ": consumers name their partitions (assign) and commit no offsets, "
-                            << "producers have no transactional.id";
-  FindCoordinatorResponse response;
-  TellNobody(response);
-  for (std::string_view key : call->request().coordinator_keys) {
-    response.coordinators.push_back({.key = key});
-    TellNobody(response.coordinators.back());
+void FindCoordinatorApi::Serve(Broker& broker, std::shared_ptr<Call<FindCoordinatorApi>> call) {
+  const FindCoordinatorRequest& request = call->request();
+  const char* topic =
+      request.key_type == kGroup ? metadata::kOffsetsTopic : metadata::kTransactionsTopic;
+  auto respond = [&broker, call, topic](const Answer<void>& has_topic) {
+    const ClusterView view(broker.catalog->image(), call->caller().listener);
+    FindCoordinatorResponse response;
+    Name(view, topic, has_topic, call->request().key, response);
+    for (std::string_view key : call->request().coordinator_keys) {
+      response.coordinators.push_back({.key = key});
+      Name(view, topic, has_topic, key, response.coordinators.back());
+    }
+    call->Answer(response);
+  };
+  if (request.key_type != kGroup && request.key_type != kTransaction) {
+    return respond(
+        Refuse(ErrorCode::kInvalidRequest, "groups (0) and transactions (1) have coordinators"));
   }
-  call->Answer(response);
+  broker.internal_topics->Ensure(topic, std::move(respond));
 }
 
 }  // namespace weir::kafka

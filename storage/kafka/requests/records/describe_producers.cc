@@ -25,12 +25,14 @@ void Respond(Call<DescribeProducersApi>& call, const std::vector<Answer<Active>>
       Tell(active, partition);
       if (!active) continue;
       for (const partition::ActiveProducer& each : *active) {
-        partition.active_producers.push_back({.producer_id = each.id.value(),
-                                              .producer_epoch = each.epoch.value(),
-                                              .last_sequence = each.last_sequence,
-                                              .last_timestamp = each.last_timestamp.ms,
-                                              // Nobody has transactions.
-                                              .coordinator_epoch = -1});
+        partition.active_producers.push_back(
+            {.producer_id = each.id.value(),
+             .producer_epoch = each.epoch.value(),
+             .last_sequence = each.last_sequence,
+             .last_timestamp = each.last_timestamp.ms,
+             // Coordinators are fenced by other means.
+             .coordinator_epoch = -1,
+             .current_txn_start_offset = each.transaction_first.value()});
       }
     }
   }

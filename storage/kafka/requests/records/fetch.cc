@@ -74,7 +74,9 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
         .min_bytes = NotBelowZero(std::min(request.min_bytes, max_bytes)),
         .max_bytes = NotBelowZero(max_bytes),
         .max_wait = std::min<Duration>(std::chrono::milliseconds(request.max_wait_ms), kWaitMost),
-        .rack = std::string(request.rack_id)};
+        .rack = std::string(request.rack_id),
+        .isolation = reads_committed() ? partition::Isolation::kCommitted
+                                       : partition::Isolation::kUncommitted};
     for (const Wanted& wanted : round_.wanted) {
       ids_.push_back(IdOf(wanted));
       if (ids_.back()) fetch.parts.push_back(PartOf(*ids_.back(), wanted.partition));
@@ -95,6 +97,8 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
   }
 
  private:
+  bool reads_committed() const { return call_->request().isolation_level != 0; }
+
   // Nothing where there is no topic of that name.
   std::optional<PartitionId> IdOf(const Wanted& wanted) {
     const PartitionIndex index(wanted.partition.partition);
@@ -146,11 +150,14 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
     }
     Read read{.partition_index = index,
               .high_watermark = outcome->high_watermark.value(),
-              // No transaction is ever open.
-              .last_stable_offset = outcome->high_watermark.value(),
+              .last_stable_offset = outcome->stable_end.value(),
               .log_start_offset = outcome->log_start.value(),
               .aborted_transactions = std::nullopt,
               .records = std::move(outcome->records)};
+    if (reads_committed()) read.aborted_transactions.emplace();
+    for (const auto& aborted : outcome->aborted) {
+      read.aborted_transactions->push_back({aborted.producer.value(), aborted.first.value()});
+    }
     if (outcome->nearest) read.preferred_read_replica = outcome->nearest->value();
     if (outcome->parted) {
       read.diverging_epoch = {.epoch = outcome->parted->epoch.value(),

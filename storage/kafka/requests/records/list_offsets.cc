@@ -76,6 +76,25 @@ void Find(Broker& broker, const host::Caller& caller, const PartitionId& id, int
   broker.records->OffsetForTime(caller, id, at, std::move(done));
 }
 
+// The same for a reader of what is committed, whose log ends at the last stable offset.
+void FindStable(Broker& broker, const host::Caller& caller, const PartitionId& id,
+                int64_t timestamp, Callback<void(Found)> done) {
+  if (timestamp < kLatest && timestamp != log::kLargestTime.ms) {
+    return Find(broker, caller, id, timestamp, std::move(done));
+  }
+  auto search = [&broker, caller, id, timestamp,
+                 done = std::move(done)](Answer<partition::OffsetsOutcome> offsets) mutable {
+    if (!offsets) return done(std::unexpected(offsets.error()));
+    const Offset end = offsets->stable_end;
+    if (timestamp == kLatest) return done(TimedOffset{end, WallTime{-1}, offsets->leader_epoch});
+    Find(broker, caller, id, timestamp, [end, done = std::move(done)](Found found) mutable {
+      if (found && *found && (*found)->offset >= end) found->reset();
+      done(std::move(found));
+    });
+  };
+  broker.records->Offsets(caller, id, std::move(search));
+}
+
 // What can be known before the log is asked.
 Answer<PartitionId> Judge(const metadata::Image& image, const Call<ListOffsetsApi>& call,
                           std::string_view topic, const ListOffsetsRequest::Partition& asked) {
@@ -106,7 +125,8 @@ void Serve(Broker& broker, const std::shared_ptr<Gathering<ListOffsetsApi>>& all
     if (twice.contains({topic, asked.partition_index})) return found(RefuseTwice());
     auto id = Judge(broker.catalog->image(), call, topic, asked);
     if (!id) return found(std::unexpected(id.error()));
-    Find(broker, call.caller(), *id, asked.timestamp, std::move(found));
+    const auto find = call.request().isolation_level == 0 ? Find : FindStable;
+    find(broker, call.caller(), *id, asked.timestamp, std::move(found));
   });
 }
 

@@ -21,9 +21,11 @@ using Outcomes = std::vector<AppendAnswer>;
 
 // Older clients cannot say that they know it.
 constexpr int kKnowsZstd = 7;
+// From this version on, to write to a partition makes it a part of the transaction.
+constexpr int kEnlists = 12;
 
 // Why the log need not be asked.
-Answer<void> Judge(const Bytes& batch, int version) {
+Answer<records::BatchHeader> Judge(const Bytes& batch, const Call<ProduceApi>& call) {
   if (batch.empty()) {
     return Refuse(ErrorCode::kInvalidRecord, "a batch of records is needed, and none came");
   }
@@ -33,11 +35,15 @@ Answer<void> Judge(const Bytes& batch, int version) {
     return Refuse(ErrorCode::kInvalidRecord,
                   "each partition of a request takes one batch, and nothing behind it");
   }
-  if (header->compression() == records::Compression::kZstd && version < kKnowsZstd) {
+  if (header->compression() == records::Compression::kZstd && call.version() < kKnowsZstd) {
     return Refuse(ErrorCode::kUnsupportedCompressionType,
                   "zstd needs version 7 of Produce: let the client be of Kafka 2.1 or newer");
   }
-  return {};
+  if (header->is_transactional() && !call.request().transactional_id) {
+    return Refuse(ErrorCode::kInvalidRecord,
+                  "a transactional batch comes with its transactional.id");
+  }
+  return header;
 }
 
 // A request has taken memory for its bytes, which are meant to be records. What has none takes a
@@ -54,6 +60,14 @@ bool IsHollow(const ProduceRequest& request) {
   return empty > kEmptyMax;
 }
 
+// Each batch takes a copy of its transactional id with it.
+bool HasTooLongAnId(const ProduceRequest& request) {
+  constexpr size_t kCopiedMax = 16 << 20;
+  size_t batches = 0;
+  for (const AskedTopic& topic : request.topic_data) batches += topic.partition_data.size();
+  return batches * request.transactional_id.value_or("").size() > kCopiedMax;
+}
+
 // One request's way through the node.
 class Producing {
  public:
@@ -67,7 +81,7 @@ class Producing {
       auto known = FindTopic(broker_.catalog->image(), topic.name, topic.topic_id);
       for (const auto& partition : topic.partition_data) {
         const Bytes batch = partition.records ? Join(*partition.records) : Bytes();
-        auto may = known ? Judge(batch, call_->version()) : std::unexpected(known.error());
+        auto may = known ? Judge(batch, *call_) : std::unexpected(known.error());
         outcomes_.emplace_back();
         if (!may) {
           outcomes_.back() = std::unexpected(may.error());
@@ -80,6 +94,7 @@ class Producing {
                             .leader_epoch = {},
                             .batch = batch,
                             .origin = log::Origin::kKafkaClient});
+        if (may->is_transactional()) commands.back().transaction = TransactionOf(*may);
       }
     }
     if (commands.empty()) return Answer();
@@ -97,6 +112,12 @@ class Producing {
 
  private:
   using Topic = ProduceResponse::Topic;
+
+  broker::TransactionalWrite TransactionOf(const records::BatchHeader& header) const {
+    return {std::string(call_->request().transactional_id.value()),
+            {header.producer_id, header.producer_epoch},
+            call_->version() >= kEnlists};
+  }
 
   void Answer() {
     if (call_->request().acks == 0) return AnswerNobody();
@@ -158,6 +179,11 @@ void ProduceApi::Serve(Broker& broker, std::shared_ptr<Call<ProduceApi>> call) {
   if (IsHollow(call->request())) {
     return call->HangUp({ErrorCode::kInvalidRequest,
                          "a Produce names many partitions without a batch; each needs one"});
+  }
+  if (HasTooLongAnId(call->request())) {
+    return call->HangUp(
+        {ErrorCode::kInvalidRequest,
+         "for so many partitions in one Produce, choose a shorter transactional.id"});
   }
   auto producing = std::make_shared<Producing>(broker, std::move(call));
   producing->Begin(producing);

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+// The coordinators of one shard: one for each replica of an internal topic that it keeps, loaded
+// and stopped as its partitions say. One strand.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include "common/host/agreed_clock.h"
+#include "storage/coordinator/coordinator.h"
+#include "storage/coordinator/desk.h"
+#include "storage/coordinator/group/groups.h"
+#include "storage/coordinator/marker_delivery.h"
+#include "storage/coordinator/transaction_gate.h"
+
+namespace weir::coordinator {
+
+class Coordinators final : public Desk {
+ public:
+  // Of the shard that keeps a partition; of any, where none does.
+  using KeeperOf = std::function<Coordinators&(const PartitionId&)>;
+
+  // All that is named outlives it.
+  Coordinators(host::Host host, const host::AgreedClock& clock, NodeId self,
+               const broker::Catalog& catalog, const broker::Partitions& partitions,
+               KeeperOf keeper_of);
+  ~Coordinators() override;
+
+  void ImageChanged() { config_.reset(); }
+  // As in PartitionHooks.
+  void Opened(const PartitionId& id);
+  void HighWatermarkRaised(const PartitionId& id);
+  void HighWatermarkFell(const PartitionId& id);
+  void LeadershipChanged(const PartitionId& id);
+  void Closing(const PartitionId& id);
+
+  // Desk.
+  const metadata::Image& image() const override { return peers_.image(); }
+  void Submit(const PartitionId& home, std::string key, group::Command command,
+              Told<group::Outcome> told) override;
+  void Submit(const PartitionId& home, std::string key, txn::Command command,
+              Told<txn::Outcome> told) override;
+  void CommitWithin(broker::TransactionalWrite transaction, std::string group, group::Commit commit,
+                    Callback<void(Answer<group::Verdicts>)> done) override;
+  void WriteMarker(MarkerWrite wish, Callback<void(Answer<void>)> done) override;
+
+  Peers& peers() { return peers_; }
+  TransactionGate& gate() { return gate_; }
+  // Null where it keeps no such replica.
+  const Coordinator<group::Groups>* FindGroups(const PartitionId& id) const;
+  const Coordinator<txn::Transactions>* FindTransactions(const PartitionId& id) const;
+
+ private:
+  template <class Core>
+  using ByHome = std::map<PartitionId, Coordinator<Core>>;
+
+  // Runs `call(keeper, done)` there: at once, if that is here. `done` comes here, and later.
+  template <class Done, class Call>
+  void AtKeeper(const PartitionId& id, Done done, Call call);
+  template <class Core>
+  void SubmitHere(ByHome<Core>& all, const PartitionId& home, const std::string& key,
+                  const typename Core::Command& command, Told<typename Core::Outcome> told);
+  void WriteMarkerHere(partition::Partition& partition, const records::Marker& marker,
+                       Callback<void(Answer<void>)> done);
+  Refusal WhyNotActive(const PartitionId& home) const;
+  Surroundings Around();
+
+  host::Host host_;
+  const host::AgreedClock& clock_;
+  const broker::Partitions& partitions_;
+  const KeeperOf keeper_of_;
+  Peers peers_;
+  TransactionGate gate_;
+  // Of the image, once it was needed.
+  std::optional<metadata::CoordinatorConfig> config_;
+  ByHome<group::Groups> groups_;
+  ByHome<txn::Transactions> transactions_;
+  std::map<PartitionId, MarkerDelivery> deliveries_;
+};
+
+}  // namespace weir::coordinator

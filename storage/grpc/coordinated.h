@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+// Groups and transactions as resources of the admin API: their names, their pages, and methods that
+// ask their coordinators.
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <utility>
+#include "common/host/task.h"
+#include "proto/admin/coordinators.pb.h"
+#include "storage/grpc/coordination_service.h"
+
+namespace weir::grpc_edge {
+
+struct Collection {
+  std::string_view prefix;
+  std::string_view service;
+  const char* topic;
+
+  std::string Method(std::string_view name) const {
+    return "/weir.admin.v1." + std::string(service) + "/" + std::string(name);
+  }
+  std::string IdIn(std::string_view name) const {
+    return std::string(name.starts_with(prefix) ? name.substr(prefix.size()) : name);
+  }
+  PartitionId PartitionIn(const metadata::Image& image, int32_t index) const {
+    return coordinator::TopicPartition{topic, index}.IdIn(image).value_or(PartitionId());
+  }
+};
+inline constexpr Collection kGroups{"groups/", "Groups", metadata::kOffsetsTopic};
+inline constexpr Collection kTransactions{"transactions/", "Transactions",
+                                          metadata::kTransactionsTopic};
+
+// What a client has called itself need not be UTF-8, and a string of Protobuf must.
+inline std::string AsText(std::string bytes) {
+  if (google::protobuf::internal::IsStructurallyValidUTF8(bytes)) return bytes;
+  std::ranges::replace_if(bytes, [](unsigned char c) { return c > 127; }, '?');
+  return bytes;
+}
+
+// Leaves the page that is asked for. Returns the token of the next one, if this one is full.
+template <class Request, class Item>
+std::string CutToPage(const Request& request, google::protobuf::RepeatedPtrField<Item>* items) {
+  const int size = request.page_size() <= 0 ? 100 : std::min(request.page_size(), 1000);
+  std::sort(items->pointer_begin(), items->pointer_end(),
+            [](const Item* a, const Item* b) { return a->name() < b->name(); });
+  auto was_told = [&](const Item& item) { return item.name() <= request.page_token(); };
+  items->erase(items->begin(), std::partition_point(items->begin(), items->end(), was_told));
+  if (items->size() < size) return "";
+  items->DeleteSubrange(size, items->size() - size);
+  return items->rbegin()->name();
+}
+
+template <class Command>
+auto AskAt(Coordination with, PartitionId home, std::string id, Command command) {
+  return host::Await<Answer<typename Command::Outcome>>(
+      [=](auto done) { with.desk->AskAt(home, id, command, std::move(done)); });
+}
+template <class Command>
+auto Ask(Coordination with, const std::string& id, Command command) {
+  return AskAt(with, with.desk->HomeOf<Command>(id), id, std::move(command));
+}
+
+template <class Response, class Request>
+host::Task<Answer<Response>> AskNode(coordinator::Peers* peers, NodeId node, std::string method,
+                                     Request request) {
+  co_return co_await host::Await<Answer<Response>>(
+      [&](auto done) { peers->Ask<Response>(node, method, request, std::move(done)); });
+}
+
+template <class With, class Request, class Response>
+host::UnaryMethod Served(With with, host::Task<Answer<Response>> (*run)(With, Request)) {
+  return edge::Unary<Request, Response>([with, run](const host::Caller&, Request request,
+                                                    edge::Respond<Response> respond) {
+    host::Spawn<Answer<Response>>(run(with, std::move(request)),
+                                  [respond = std::move(respond)](Answer<Response> answer) mutable {
+                                    edge::RespondWith(respond, std::move(answer));
+                                  });
+  });
+}
+
+}  // namespace weir::grpc_edge

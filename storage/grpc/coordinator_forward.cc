@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+// Admin calls about groups and transactions go on to their coordinators, so that a client needs one
+// address.
+#include <functional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+#include "storage/grpc/coordinated.h"
+
+namespace weir::grpc_edge {
+namespace {
+
+namespace v1 = admin::v1;
+using coordinator::Peers;
+
+// The coordinator may have to wait for leaders in its turn.
+constexpr Duration kPatience = 3 * Peers::kPatience;
+
+std::vector<NodeId> LeadersOf(const metadata::Image& image, const Collection& collection) {
+  std::vector<NodeId> leaders;
+  if (const TopicId* id = image.topic_ids.Find(collection.topic)) {
+    image.ForEachPartition(*id,
+                           [&](const auto&, const auto& each) { leaders.push_back(each.leader); });
+  }
+  return leaders;
+}
+
+// Before its first image a node knows nothing, not even that there are no groups.
+Answer<void> CheckInformed(const Peers& peers) {
+  if (peers.image().index > LogIndex(0)) return {};
+  return Refuse(ErrorCode::kCoordinatorNotAvailable, "this node has not heard of its cluster yet");
+}
+
+host::Task<Answer<v1::ListCoordinatorsResponse>> ListCoordinators(Peers* peers,
+                                                                  v1::ListCoordinatorsRequest) {
+  if (auto known = CheckInformed(*peers); !known) co_return std::unexpected(known.error());
+  v1::ListCoordinatorsResponse response;
+  for (NodeId node : LeadersOf(peers->image(), kGroups)) response.add_of_groups(node.value());
+  for (NodeId node : LeadersOf(peers->image(), kTransactions)) {
+    response.add_of_transactions(node.value());
+  }
+  co_return response;
+}
+
+auto* ItemsOf(v1::ListGroupsResponse& response) { return response.mutable_groups(); }
+auto* ItemsOf(v1::ListTransactionsResponse& response) { return response.mutable_transactions(); }
+
+// Partition by partition, so that one that moves meanwhile is neither missed nor counted twice.
+template <const Collection& kOf, class Request, class Response>
+host::Task<Answer<Response>> List(Peers* peers, Request request) {
+  if (auto known = CheckInformed(*peers); !known) co_return std::unexpected(known.error());
+  const std::string method = kOf.Method("List" + std::string(kOf.service));
+  std::vector<host::Task<Answer<Response>>> parts;
+  Request part = request;
+  int32_t next = 0;
+  for (NodeId leader : LeadersOf(peers->image(), kOf)) {
+    part.set_partition(next++);
+    if (request.has_partition() && request.partition() != part.partition()) continue;
+    parts.push_back(AskNode<Response>(peers, leader, method, part));
+  }
+  Response all;
+  const auto answers = co_await host::All(std::move(parts));
+  for (const Answer<Response>& answer : answers) {
+    if (!answer) co_return answer;
+    all.MergeFrom(*answer);
+  }
+  all.set_next_page_token(CutToPage(request, ItemsOf(all)));
+  co_return all;
+}
+
+// `without_topic` says what to answer while nobody coordinates anything.
+void AddForwarded(host::Methods& methods, Peers* peers, const Collection& collection,
+                  std::string_view verb, const std::function<Refusal()>& without_topic) {
+  const std::string method = collection.Method(verb);
+  methods[method] = host::UnaryMethod([=](const host::Caller&, Bytes bytes, host::Reply reply) {
+    auto refuse = [&](const Refusal& why) { reply(edge::ToStatus(why), {}); };
+    // Each of the requests begins with the name.
+    v1::GetGroupRequest named;
+    if (!edge::Decode(bytes, &named) || !named.name().starts_with(collection.prefix)) {
+      return refuse({ErrorCode::kInvalidRequest, "the request needs a name that begins with " +
+                                                     std::string(collection.prefix)});
+    }
+    if (auto known = CheckInformed(*peers); !known) return refuse(known.error());
+    const auto home =
+        metadata::HomeOf(peers->image(), collection.topic, collection.IdIn(named.name()));
+    if (!home) return refuse(without_topic());
+    peers->Call(peers->LeaderOf(*home), method, {std::move(bytes)}, kPatience, std::move(reply));
+  });
+}
+
+}  // namespace
+
+host::Methods CoordinatorForwardMethods(Peers* peers, coordinator::InternalTopics* topics) {
+  host::Methods methods = {
+      {"/weir.admin.v1.Coordinators/ListCoordinators", Served(peers, ListCoordinators)},
+      {kGroups.Method("ListGroups"),
+       Served(peers, List<kGroups, v1::ListGroupsRequest, v1::ListGroupsResponse>)},
+      {kTransactions.Method("ListTransactions"),
+       Served(peers,
+              List<kTransactions, v1::ListTransactionsRequest, v1::ListTransactionsResponse>)}};
+  for (const char* verb : {"GetGroup", "DeleteGroup"}) {
+    AddForwarded(methods, peers, kGroups, verb,
+                 [] { return Refusal{ErrorCode::kGroupIdNotFound, "the cluster has no groups"}; });
+  }
+  AddForwarded(methods, peers, kGroups, "SeekGroup", [topics] {
+    topics->Ensure(kGroups.topic, [](const Answer<void>&) {});
+    return Refusal{ErrorCode::kCoordinatorNotAvailable, "__consumer_offsets is being made"};
+  });
+  for (const char* verb : {"GetTransaction", "AbortTransaction"}) {
+    AddForwarded(methods, peers, kTransactions, verb, [] {
+      return Refusal{ErrorCode::kTransactionalIdNotFound, "the cluster has no transactions"};
+    });
+  }
+  return methods;
+}
+
+}  // namespace weir::grpc_edge

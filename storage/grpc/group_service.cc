@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: Apache-2.0
+// weir.admin.v1.Groups, for the groups that this node coordinates.
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+#include "storage/coordinator/group/consumer_protocol.h"
+#include "storage/grpc/coordinated.h"
+
+namespace weir::grpc_edge {
+namespace {
+
+namespace v1 = admin::v1;
+namespace group = coordinator::group;
+using coordinator::TopicPartition;
+using OffsetsOf = std::map<TopicPartition, int64_t>;
+
+constexpr int64_t kUnknown = -1;
+constexpr int64_t kEnd = -1;
+
+// For the partitions among `wanted`; kUnknown where no leader tells.
+host::Task<OffsetsOf> FindOffsets(Coordination with, OffsetsOf wanted, int64_t timestamp_ms) {
+  using Response = node::v1::FindOffsetsResponse;
+  std::map<NodeId, std::pair<node::v1::FindOffsetsRequest, std::vector<int64_t*>>> by_leader;
+  for (auto& [name, offset] : wanted) {
+    offset = kUnknown;
+    const PartitionId id = name.IdIn(with.desk->image()).value_or(PartitionId());
+    auto& [request, places] = by_leader[with.peers->LeaderOf(id)];
+    request.set_timestamp_ms(timestamp_ms);
+    partition::PutId(id, request.add_partitions());
+    places.push_back(&offset);
+  }
+  for (const auto& [leader, share] : by_leader) {
+    const auto& [request, places] = share;
+    const auto found =
+        co_await AskNode<Response>(with.peers, leader, coordinator::kFindOffsetsMethod, request);
+    if (!found || found->offsets_size() != std::ssize(places)) continue;
+    auto place = places.begin();
+    for (int64_t offset : found->offsets()) **place++ = offset;
+  }
+  co_return wanted;
+}
+
+OffsetsOf OffsetsIn(const std::vector<group::FetchedOffset>& fetched) {
+  OffsetsOf all;
+  for (const auto& each : fetched) all[each.partition] = each.committed.offset.value();
+  return all;
+}
+
+v1::Group GroupOf(const group::Summary& summary, NodeId coordinator) {
+  v1::Group out;
+  out.set_name(std::string(kGroups.prefix) + AsText(summary.id));
+  out.set_protocol(summary.is_classic ? "classic" : "consumer");
+  out.set_state(summary.state);
+  out.set_coordinator(coordinator.value());
+  out.set_member_count(static_cast<int32_t>(summary.member_count));
+  return out;
+}
+
+void Put(const group::Description::Member& member, v1::Group::Member* out) {
+  out->set_id(AsText(member.id));
+  out->set_instance_id(AsText(member.subscription.instance.value_or("")));
+  out->set_client_id(AsText(member.subscription.client.id));
+  out->set_host(AsText(member.subscription.client.host));
+  out->set_partition_count(static_cast<int32_t>(member.assigned.size()));
+}
+
+host::Task<Answer<v1::ListGroupsResponse>> List(Coordination with, v1::ListGroupsRequest request) {
+  const PartitionId home = kGroups.PartitionIn(with.desk->image(), request.partition());
+  const auto all = co_await AskAt(with, home, "", group::List{});
+  if (!all) co_return std::unexpected(all.error());
+  v1::ListGroupsResponse response;
+  for (const auto& each : *all) *response.add_groups() = GroupOf(each, with.peers->self());
+  CutToPage(request, response.mutable_groups());
+  co_return response;
+}
+
+host::Task<Answer<v1::Group>> Get(Coordination with, v1::GetGroupRequest request) {
+  const std::string id = kGroups.IdIn(request.name());
+  const auto described = co_await Ask(with, id, group::Describe{});
+  if (!described) co_return std::unexpected(described.error());
+  const auto fetched = co_await Ask(with, id, group::FetchOffsets{});
+  if (!fetched) co_return std::unexpected(fetched.error());
+  v1::Group out = GroupOf(*described, with.peers->self());
+  out.set_epoch(described->epoch);
+  out.set_assignor(AsText(described->protocol));
+  OffsetsOf committed = OffsetsIn(*fetched);
+  std::map<TopicPartition, std::string> readers;
+  for (const auto& member : described->members) {
+    Put(member, out.add_members());
+    for (const TopicPartition& each : group::NamesOf(with.desk->image(), member.assigned)) {
+      committed.try_emplace(each, kUnknown);
+      readers[each] = AsText(member.id);
+    }
+  }
+  const OffsetsOf ends = co_await FindOffsets(with, committed, kEnd);
+  for (const auto& [partition, offset] : committed) {
+    const int64_t end = ends.at(partition);
+    v1::Group::Position* position = out.add_positions();
+    position->set_topic(partition.topic);
+    position->set_partition(partition.index);
+    position->set_committed(offset);
+    position->set_high_watermark(end);
+    position->set_lag(offset < 0 || end < 0 ? kUnknown : std::max<int64_t>(0, end - offset));
+    position->set_member_id(readers[partition]);
+  }
+  co_return out;
+}
+
+// The partitions that are to be moved, and where the group stands there.
+Answer<OffsetsOf> Chosen(const metadata::Image& image, const v1::SeekGroupRequest& request,
+                         const OffsetsOf& committed) {
+  std::set<std::string> topics(request.topics().begin(), request.topics().end());
+  for (const auto& [partition, offset] : committed) {
+    if (request.topics().empty()) topics.insert(partition.topic);
+  }
+  if (topics.empty()) return Refuse(ErrorCode::kInvalidRequest, "it has no offsets: name a topic");
+  const std::set<int32_t> only(request.partitions().begin(), request.partitions().end());
+  OffsetsOf chosen;
+  for (const std::string& topic : topics) {
+    const TopicId* id = image.topic_ids.Find(topic);
+    if (id == nullptr) {
+      return Refuse(ErrorCode::kUnknownTopicOrPartition, "there is no topic '" + topic + "'");
+    }
+    const int32_t count = image.PartitionCount(*id);
+    if (!only.empty() && (*only.begin() < 0 || *only.rbegin() >= count)) {
+      return Refuse(ErrorCode::kUnknownTopicOrPartition,
+                    "topic '" + topic + "' has the partitions 0 to " + std::to_string(count - 1));
+    }
+    for (int32_t index = 0; index < count; ++index) {
+      if (!only.empty() && !only.contains(index)) continue;
+      const auto known = committed.find({topic, index});
+      chosen[{topic, index}] = known == committed.end() ? kUnknown : known->second;
+    }
+  }
+  return chosen;
+}
+
+host::Task<Answer<OffsetsOf>> Destinations(Coordination with, v1::SeekGroupRequest request,
+                                           OffsetsOf chosen) {
+  const OffsetsOf starts = co_await FindOffsets(with, chosen, log::kEarliest.ms);
+  OffsetsOf found =
+      co_await FindOffsets(with, chosen, request.has_offset() ? kEnd : request.timestamp_ms());
+  for (auto& [partition, offset] : found) {
+    const std::string name = partition.topic + "/" + std::to_string(partition.index);
+    const int64_t start = starts.at(partition);
+    if (offset == kUnknown || start == kUnknown) {
+      co_return Refuse(ErrorCode::kLeaderNotAvailable, "no leader of " + name + " answers");
+    }
+    if (!request.has_offset()) continue;
+    if (request.offset() < start || request.offset() > offset) {
+      co_return Refuse(ErrorCode::kOffsetOutOfRange, "in " + name + " a group can stand at " +
+                                                         std::to_string(start) + " to " +
+                                                         std::to_string(offset));
+    }
+    offset = request.offset();
+  }
+  co_return found;
+}
+
+host::Task<Answer<v1::SeekGroupResponse>> Seek(Coordination with, v1::SeekGroupRequest request) {
+  if (request.to_case() == v1::SeekGroupRequest::TO_NOT_SET ||
+      request.timestamp_ms() < log::kEarliest.ms) {
+    co_return Refuse(ErrorCode::kInvalidRequest, "give an offset, or a timestamp_ms of -2 or more");
+  }
+  const std::string id = kGroups.IdIn(request.name());
+  const auto fetched = co_await Ask(with, id, group::FetchOffsets{});
+  if (!fetched) co_return std::unexpected(fetched.error());
+  const auto before = Chosen(with.desk->image(), request, OffsetsIn(*fetched));
+  if (!before) co_return std::unexpected(before.error());
+  const auto after = co_await Destinations(with, request, *before);
+  if (!after) co_return std::unexpected(after.error());
+  v1::SeekGroupResponse response;
+  group::Commit commit;
+  for (const auto& [partition, offset] : *after) {
+    if (!request.validate_only()) commit.offsets.push_back({partition, {Offset(offset)}});
+    v1::SeekGroupResponse::Move* move = response.add_moves();
+    move->set_topic(partition.topic);
+    move->set_partition(partition.index);
+    move->set_before(before->at(partition));
+    move->set_after(offset);
+  }
+  const auto moved = co_await Ask(with, id, commit);
+  if (moved) co_return response;
+  if (moved.error().code != ErrorCode::kUnknownMemberId) co_return std::unexpected(moved.error());
+  co_return Refuse(ErrorCode::kNonEmptyGroup, "the group has members: stop them first");
+}
+
+host::Task<Answer<v1::DeleteGroupResponse>> Delete(Coordination with,
+                                                   v1::DeleteGroupRequest request) {
+  const auto deleted = co_await Ask(with, kGroups.IdIn(request.name()), group::Delete{});
+  if (!deleted) co_return std::unexpected(deleted.error());
+  co_return v1::DeleteGroupResponse();
+}
+
+}  // namespace
+
+host::Methods GroupMethods(Coordination with) {
+  return {{kGroups.Method("ListGroups"), Served(with, List)},
+          {kGroups.Method("GetGroup"), Served(with, Get)},
+          {kGroups.Method("SeekGroup"), Served(with, Seek)},
+          {kGroups.Method("DeleteGroup"), Served(with, Delete)}};
+}
+
+}  // namespace weir::grpc_edge

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// weir.admin.v1.Transactions, for the transactional ids that this node coordinates.
+#include <string>
+#include "storage/grpc/coordinated.h"
+
+namespace weir::grpc_edge {
+namespace {
+
+namespace v1 = admin::v1;
+namespace txn = coordinator::txn;
+
+v1::Transaction TransactionOf(const std::string& id, const txn::Transaction& its, NodeId node) {
+  v1::Transaction out;
+  out.set_name(std::string(kTransactions.prefix) + AsText(id));
+  out.set_state(std::string(NameOf(its.status)));
+  out.set_coordinator(node.value());
+  out.set_producer_id(its.producer.id.value());
+  out.set_producer_epoch(its.producer.epoch.value());
+  out.set_timeout_ms(coordinator::MillisecondsOf(its.timeout));
+  out.set_began_at_ms(its.began_at.ms);
+  for (const auto& [topic, index] : its.partitions) {
+    out.add_partitions("topics/" + topic + "/partitions/" + std::to_string(index));
+  }
+  return out;
+}
+
+host::Task<Answer<v1::ListTransactionsResponse>> List(Coordination with,
+                                                      v1::ListTransactionsRequest request) {
+  const PartitionId home = kTransactions.PartitionIn(with.desk->image(), request.partition());
+  const auto all = co_await AskAt(with, home, "", txn::List{});
+  if (!all) co_return std::unexpected(all.error());
+  v1::ListTransactionsResponse response;
+  for (const auto& [id, its] : *all) {
+    *response.add_transactions() = TransactionOf(id, its, with.peers->self());
+  }
+  CutToPage(request, response.mutable_transactions());
+  co_return response;
+}
+
+host::Task<Answer<v1::Transaction>> Get(Coordination with, v1::GetTransactionRequest request) {
+  const std::string id = kTransactions.IdIn(request.name());
+  const auto its = co_await Ask(with, id, txn::Describe{});
+  if (!its) co_return std::unexpected(its.error());
+  co_return TransactionOf(id, *its, with.peers->self());
+}
+
+host::Task<Answer<v1::AbortTransactionResponse>> Abort(Coordination with,
+                                                       v1::AbortTransactionRequest request) {
+  const auto aborted = co_await Ask(with, kTransactions.IdIn(request.name()), txn::Abort{});
+  if (!aborted) co_return std::unexpected(aborted.error());
+  co_return v1::AbortTransactionResponse();
+}
+
+}  // namespace
+
+host::Methods TransactionMethods(Coordination with) {
+  return {{kTransactions.Method("ListTransactions"), Served(with, List)},
+          {kTransactions.Method("GetTransaction"), Served(with, Get)},
+          {kTransactions.Method("AbortTransaction"), Served(with, Abort)}};
+}
+
+}  // namespace weir::grpc_edge

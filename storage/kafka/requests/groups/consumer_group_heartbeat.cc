@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/kafka/schema/consumer_group_heartbeat.h"
+#include <chrono>
+#include <memory>
+#include <string>
+#include "storage/coordinator/group/records.h"
+#include "storage/kafka/requests/coordinating.h"
+
+namespace weir::kafka {
+namespace {
+
+using Response = ConsumerGroupHeartbeatResponse;
+
+group::ConsumerHeartbeat HeartbeatOf(const Call<ConsumerGroupHeartbeatApi>& call) {
+  const ConsumerGroupHeartbeatRequest& request = call.request();
+  group::ConsumerHeartbeat heartbeat{
+      .claim = {std::string(request.member_id), Owned(request.instance_id), request.member_epoch},
+      .client = ClientOf(call.caller()),
+      .rack = Owned(request.rack_id),
+      .regex = Owned(request.subscribed_topic_regex),
+      .assignor = Owned(request.server_assignor)};
+  if (request.rebalance_timeout_ms >= 0) {
+    heartbeat.rebalance_timeout = std::chrono::milliseconds(request.rebalance_timeout_ms);
+  }
+  if (const auto& names = request.subscribed_topic_names) {
+    heartbeat.topics.emplace(names->begin(), names->end());
+  }
+  if (request.topic_partitions) heartbeat.owned = group::OfTopicIds(*request.topic_partitions);
+  return heartbeat;
+}
+
+Response ResponseOf(const Answer<group::Reconciled>& reconciled) {
+  Response response;
+  Tell(reconciled, response);
+  if (!reconciled) return response;
+  response.member_id = reconciled->member;
+  response.member_epoch = reconciled->epoch;
+  response.heartbeat_interval_ms = coordinator::MillisecondsOf(reconciled->next_heartbeat);
+  if (reconciled->assignment) {
+    response.assignment = {group::ByTopicId<Response::Topic>(*reconciled->assignment)};
+  }
+  return response;
+}
+
+}  // namespace
+
+void ConsumerGroupHeartbeatApi::Serve(Broker& broker,
+                                      std::shared_ptr<Call<ConsumerGroupHeartbeatApi>> call) {
+  broker.coordinators->Ask(call->request().group_id, HeartbeatOf(*call),
+                           [call](const auto& heard) { call->Answer(ResponseOf(heard)); });
+}
+
+}  // namespace weir::kafka

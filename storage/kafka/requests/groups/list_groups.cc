@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/kafka/schema/list_groups.h"
+#include <algorithm>
+#include <cctype>
+#include <memory>
+#include <string_view>
+#include <vector>
+#include "storage/kafka/requests/coordinating.h"
+
+namespace weir::kafka {
+namespace {
+
+bool Passes(const std::vector<std::string_view>& filter, std::string_view word) {
+  auto lower = [](unsigned char c) { return std::tolower(c); };
+  auto is_it = [&](std::string_view each) {
+    return std::ranges::equal(each, word, {}, lower, lower);
+  };
+  return filter.empty() || std::ranges::any_of(filter, is_it);
+}
+
+}  // namespace
+
+void ListGroupsApi::Serve(Broker& broker, std::shared_ptr<Call<ListGroupsApi>> call) {
+  AskAll<group::List>(broker, [call](const auto& answers) {
+    Response response;
+    for (const auto& groups : answers) {
+      if (!groups) {
+        return call->Answer(
+            {.error_code = static_cast<int16_t>(ErrorCode::kCoordinatorLoadInProgress)});
+      }
+      for (const group::Summary& each : *groups) {
+        const std::string_view type = each.is_classic ? "classic" : "consumer";
+        if (!Passes(call->request().states_filter, each.state)) continue;
+        if (!Passes(call->request().types_filter, type)) continue;
+        response.groups.push_back({each.id, each.protocol_type, each.state, type});
+      }
+    }
+    call->Answer(response);
+  });
+}
+
+}  // namespace weir::kafka

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// Partitions as the requests about offsets list them, topic by topic: by name, or by id.
+#pragma once
+
+#include <string>
+#include <vector>
+#include "storage/kafka/requests/coordinating.h"
+
+namespace weir::kafka {
+
+// Nil where it is named.
+template <class Topic>
+TopicId IdOf(const Topic& topic) {
+  if constexpr (requires { topic.topic_id; }) return TopicId(topic.topic_id);
+  return {};
+}
+
+// Empty where no topic can have that name, or has that id.
+template <class Topic>
+std::string NameIn(const metadata::Image& image, const Topic& topic) {
+  if (!IdOf(topic).is_nil()) return group::At(image.topics, IdOf(topic)).name;
+  return std::string(topic.name.size() > metadata::kTopicNameMax ? "" : topic.name);
+}
+
+template <class Topic, class Answered>
+Answered& AddTopic(const Topic& topic, std::vector<Answered>& all) {
+  Answered& added = all.emplace_back(Answered{topic.name});
+  if constexpr (requires { added.topic_id; }) added.topic_id = topic.topic_id;
+  return added;
+}
+
+template <class Request>
+group::Commit CommitOf(const metadata::Image& image, const Request& request) {
+  group::Commit commit{ClaimOf(request, request.generation_id_or_member_epoch)};
+  for (const auto& topic : request.topics) {
+    const std::string name = NameIn(image, topic);
+    for (const auto& each : topic.partitions) {
+      commit.offsets.push_back({{name, each.partition_index},
+                                {.offset = Offset(each.committed_offset),
+                                 .leader_epoch = LeaderEpoch(each.committed_leader_epoch),
+                                 .metadata = std::string(each.committed_metadata.value_or("")),
+                                 .topic = IdOf(topic)}});
+    }
+  }
+  return commit;
+}
+
+template <class Api>
+void AnswerEachPartition(Call<Api>& call, const Answer<group::Verdicts>& verdicts) {
+  typename Api::Response response;
+  size_t place = 0;
+  for (const auto& topic : call.request().topics) {
+    auto& out = AddTopic(topic, response.topics);
+    for (const auto& each : topic.partitions) {
+      auto code = static_cast<ErrorCode>(CodeOf(verdicts, place++));
+      if (code == ErrorCode::kUnknownTopicOrPartition && !IdOf(topic).is_nil()) {
+        code = ErrorCode::kUnknownTopicId;
+      }
+      out.partitions.push_back({each.partition_index, static_cast<int16_t>(code)});
+    }
+  }
+  call.Answer(response);
+}
+
+}  // namespace weir::kafka

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/kafka/schema/sync_group.h"
+#include <memory>
+#include <utility>
+#include "storage/kafka/requests/coordinating.h"
+
+namespace weir::kafka {
+
+void SyncGroupApi::Serve(Broker& broker, std::shared_ptr<Call<SyncGroupApi>> call) {
+  const SyncGroupRequest& request = call->request();
+  group::Sync sync{ClaimOf(request, request.generation_id), Owned(request.protocol_type),
+                   Owned(request.protocol_name)};
+  for (const auto& [member, its] : request.assignments) sync.assignments.emplace(member, its);
+  broker.coordinators->Ask(request.group_id, std::move(sync), [call](const auto& synced) {
+    if (!synced) return call->Answer({.error_code = CodeOf(synced)});
+    call->Answer({.protocol_type = synced->protocol_type,
+                  .protocol_name = synced->protocol,
+                  .assignment = synced->assignment});
+  });
+  call->ForgetRequest();
+}
+
+}  // namespace weir::kafka

@@ -1,0 +1,326 @@
+// SPDX-License-Identifier: Apache-2.0
+// Groups and transactions request by request: what only a whole cluster can show.
+#include "storage/coordinator/coordinators.h"
+#include <glog/logging.h>
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include "client/driver/admin.h"
+#include "common/metadata/internal_topics.h"
+#include "proto/admin/coordinators.pb.h"
+#include "storage/kafka/schema/every_api.h"
+#include "tests/kafka/reading_fixture.h"
+
+namespace weir::kafka {
+namespace {
+
+namespace v1 = admin::v1;
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+
+constexpr int8_t kGroup = 0;
+constexpr int8_t kTransaction = 1;
+
+std::string_view Word(int16_t code) { return weir::NameOf(static_cast<ErrorCode>(code)); }
+
+// One group, "g", and one producer, "t", of protocol 1 unless a version says otherwise.
+class CoordinatorsTest : public ReadingTest {
+ protected:
+  CoordinatorsTest() : ReadingTest({.disks = 2, .threads = 3}) {}
+
+  void SetUp() override {
+    ReadingTest::SetUp();
+    v1::UpdateConfigsRequest few;
+    few.set_name("configs/cluster");
+    for (const char* topic : {"offsets.topic", "transaction.state.log"}) {
+      v1::Config* config = few.add_set();
+      config->set_key(std::string(topic) + ".num.partitions");
+      config->set_value("3");
+    }
+    ASSERT_TRUE(Admin<v1::UpdateConfigsResponse>("Configs/UpdateConfigs", few));
+    Settle();
+    for (int8_t type : {kGroup, kTransaction}) Find(type);
+    Settle();
+    Init();
+  }
+  void Settle() { cluster_.world().RunFor(seconds(1)); }
+
+  template <class Response>
+  client::Outcome<Response> Admin(const std::string& method,
+                                  const google::protobuf::MessageLite& request) {
+    std::optional<client::Outcome<Response>> answer;
+    cluster_.admin().Call<Response>(method, request, [&](auto got) { answer = std::move(got); });
+    CHECK(cluster_.world().RunUntil([&] { return answer.has_value(); }, seconds(100)));
+    return *answer;
+  }
+  std::string Find(int8_t type) {
+    const std::string alive = cluster_.node("node-1") ? "node-1" : "node-2";
+    const auto found = Ask<FindCoordinatorApi>(alive, {type == kGroup ? "g" : "t", type}, 3);
+    EXPECT_EQ(Word(found.response.error_code), "NONE");
+    return "node-" + std::to_string(found.response.node_id);
+  }
+  void KillAndStart(const std::string& node) {
+    cluster_.Kill(node);
+    Settle();
+    cluster_.Restart(node);
+    ASSERT_TRUE(cluster_.RunUntilHealthy(seconds(30)));
+    Settle();
+  }
+
+  void Init() {
+    const auto answer = Ask<InitProducerIdApi>(Find(kTransaction), {"t", 60'000}).response;
+    ASSERT_EQ(Word(answer.error_code), "NONE");
+    id_ = answer.producer_id;
+    epoch_ = answer.producer_epoch;
+  }
+  void Enlist() {
+    const auto answer =
+        Ask<AddPartitionsToTxnApi>(Find(kTransaction), {{}, "t", id_, epoch_, {{"orders", {0}}}});
+    const auto& topic = answer.response.results_by_topic_v3_and_below.at(0);
+    EXPECT_EQ(Word(topic.results_by_partition.at(0).partition_error_code), "NONE");
+  }
+  std::string_view Produce(int32_t sequence, int version = 11,
+                           const std::string& topic = "orders") {
+    records::BatchBuilder batch;
+    batch.SetAttributes(records::kTransactionalBit);
+    batch.SetProducer(ProducerId(id_), ProducerEpoch(epoch_), sequence);
+    batch.Add(cluster_.client_process().host().clock.WallNow(), "key", "value");
+    const ProduceRequest request{"t", -1, 10'000, {{topic, {}, {{0, Pieces{batch.Build()}}}}}};
+    const auto answer = Ask<ProduceApi>(LeaderOf(topic, 0), request, version);
+    return Word(answer.response.responses.at(0).partition_responses.at(0).error_code);
+  }
+  std::string_view End(bool commits, int version = 4) {
+    const auto answer = Ask<EndTxnApi>(Find(kTransaction), {"t", id_, epoch_, commits}, version);
+    return Word(answer.response.error_code);
+  }
+  Received<FetchApi> ReadCommitted() {
+    FetchRequest request = FetchOf("orders", {0});
+    request.isolation_level = 1;
+    request.max_wait_ms = 3000;
+    return Ask<FetchApi>(LeaderOf("orders", 0), request);
+  }
+  int64_t StableEnd() {
+    Settle();
+    const ListOffsetsRequest request{
+        .replica_id = -1, .isolation_level = 1, .topics = {{"orders", {{.timestamp = -1}}}}};
+    return Ask<ListOffsetsApi>(LeaderOf("orders", 0), request)
+        .response.topics.at(0)
+        .partitions.at(0)
+        .offset;
+  }
+
+  std::string_view Commit(const std::string& node, int64_t offset, int version = 9) {
+    const OffsetCommitRequest request{.group_id = "g",
+                                      .topics = {{"orders", TopicNamed("orders"), {{0, offset}}}}};
+    return Word(Ask<OffsetCommitApi>(node, request, version)
+                    .response.topics.at(0)
+                    .partitions.at(0)
+                    .error_code);
+  }
+  // The stable offset, or why there is none.
+  std::string OffsetAt(const std::string& node, int32_t partition = 0) {
+    OffsetFetchRequest request{.group_id = "g", .require_stable = true};
+    request.topics->push_back({"orders", {partition}});
+    const auto answer = Ask<OffsetFetchApi>(node, request, 7).response;
+    if (answer.error_code != 0) return std::string(Word(answer.error_code));
+    const auto& its = answer.topics.at(0).partitions.at(0);
+    if (its.error_code != 0) return std::string(Word(its.error_code));
+    return std::to_string(its.committed_offset);
+  }
+
+  int64_t id_ = -1;
+  int16_t epoch_ = -1;
+};
+
+TEST_F(CoordinatorsTest, OffsetsOfEveryVersionAreThereWithinASecondOfAKill) {
+  const std::string first = Find(kGroup);
+  for (int version = 2; version <= 10; ++version) {
+    EXPECT_EQ(Commit(first, version, version), "NONE");
+    EXPECT_EQ(OffsetAt(first), std::to_string(version));
+  }
+  EXPECT_EQ(Commit(first == "node-1" ? "node-2" : "node-1", 99), "NOT_COORDINATOR");
+  cluster_.Kill(first);
+  Settle();
+  EXPECT_EQ(OffsetAt(Find(kGroup)), "10");
+  cluster_.Restart(first);
+  Settle();
+}
+
+TEST_F(CoordinatorsTest, OneThatWasDeposedUnawaresTellsNoStableOffset) {
+  const std::string deposed = Find(kGroup);
+  EXPECT_EQ(Commit(deposed, 1), "NONE");
+  for (const auto& names : {cluster_.controller_names(), cluster_.node_names()}) {
+    for (const std::string& other : names) {
+      if (other != deposed) cluster_.world().network().Cut(deposed, other, sim::CutKind::kStalls);
+    }
+  }
+  cluster_.world().RunFor(seconds(15));
+  const PartitionId home = *metadata::HomeOf(image(), metadata::kOffsetsTopic, "g");
+  EXPECT_EQ(Commit(LeaderOf(metadata::kOffsetsTopic, home.index.value()), 2), "NONE");
+  EXPECT_EQ(OffsetAt(deposed), "NOT_COORDINATOR");
+  EXPECT_EQ(OffsetAt(deposed), "COORDINATOR_LOAD_IN_PROGRESS");
+}
+
+TEST_F(CoordinatorsTest, TwoCommitsOfOneTransactionOutliveAKill) {
+  auto commit = [&](int32_t partition) {
+    const TxnOffsetCommitRequest request{.transactional_id = "t",
+                                         .group_id = "g",
+                                         .producer_id = id_,
+                                         .producer_epoch = epoch_,
+                                         .topics = {{"orders", {}, {{partition, 10 + partition}}}}};
+    return Word(Ask<TxnOffsetCommitApi>(Find(kGroup), request, 3)
+                    .response.topics.at(0)
+                    .partitions.at(0)
+                    .error_code);
+  };
+  EXPECT_EQ(commit(0), "INVALID_TXN_STATE");
+  Ask<AddOffsetsToTxnApi>(Find(kTransaction), {"t", id_, epoch_, "g"});
+  EXPECT_EQ(commit(0), "NONE");
+  EXPECT_EQ(commit(1), "NONE");
+  KillAndStart(Find(kGroup));
+  EXPECT_EQ(OffsetAt(Find(kGroup)), "UNSTABLE_OFFSET_COMMIT");
+  EXPECT_EQ(End(true), "NONE");
+  KillAndStart(Find(kTransaction));
+  EXPECT_EQ(OffsetAt(Find(kGroup), 0), "10");
+  EXPECT_EQ(OffsetAt(Find(kGroup), 1), "11");
+}
+
+TEST_F(CoordinatorsTest, AReaderOfCommittedRecordsWaitsForTheMarkerAndIsToldOfAborts) {
+  EXPECT_EQ(Produce(0), "INVALID_TXN_STATE");
+  Enlist();
+  EXPECT_EQ(Produce(0), "NONE");
+  Append("orders", 0, "behind it");
+  EXPECT_EQ(RecordsIn(ReadCommitted())[0], "");
+  EXPECT_EQ(StableEnd(), 0);
+  EXPECT_EQ(End(false), "NONE");
+  EXPECT_NE(RecordsIn(ReadCommitted())[0], "");
+  EXPECT_EQ(Produce(1), "INVALID_TXN_STATE") << "it would hang for ever";
+  KillAndStart(LeaderOf("orders", 0));
+  const auto read = ReadCommitted();
+  EXPECT_EQ(First(read).last_stable_offset, 3);
+  ASSERT_EQ(First(read).aborted_transactions.value().size(), 1u);
+  EXPECT_EQ(First(read).aborted_transactions->front().producer_id, id_);
+}
+
+TEST_F(CoordinatorsTest, InProtocolTwoAWriteEnlistsAndOneOfAnEndedEpochIsRefused) {
+  EXPECT_EQ(Produce(0, 12), "NONE");
+  EXPECT_EQ(End(true, 5), "NONE");
+  ++epoch_;
+  EXPECT_EQ(Produce(0, 12), "NONE");
+  --epoch_;
+  EXPECT_EQ(Produce(1, 12), "INVALID_PRODUCER_EPOCH");
+  EXPECT_EQ(StableEnd(), 2);
+  cluster_.world().RunFor(seconds(60));
+  EXPECT_EQ(StableEnd(), 4);
+}
+
+TEST_F(CoordinatorsTest, AMarkerThatComesLateDoesNotEndTheNextTransaction) {
+  Enlist();
+  EXPECT_EQ(Produce(0), "NONE");
+  EXPECT_EQ(End(false), "NONE");
+  const PartitionId home = *metadata::HomeOf(image(), metadata::kTransactionsTopic, "t");
+  const auto* coordinators = cluster_.node(Find(kTransaction))->CoordinatorsOf(home);
+  node::v1::WriteMarkersRequest late;
+  late.set_producer_id(id_);
+  late.set_producer_epoch(epoch_);
+  coordinator::PutSight({home, coordinators->FindTransactions(home)->position()},
+                        late.mutable_sight());
+  partition::PutId({TopicNamed("orders"), PartitionIndex(0)}, late.add_partitions());
+  late.mutable_partitions(0)->set_leader_epoch(EpochOf("orders", 0));
+  Enlist();
+  EXPECT_EQ(Produce(1), "NONE");
+  const NodeId leader(LeaderOf("orders", 0).back() - '0');
+  const metadata::Listener& at = *image().nodes.Find(leader)->ListenerNamed("internal");
+  node::v1::WriteMarkersResponse response;
+  cluster_.client_process().host().network.Call(
+      at.host + ":" + std::to_string(at.port), coordinator::kWriteMarkersMethod, edge::Encode(late),
+      seconds(1), [&](const auto&, const Bytes& bytes) { edge::Decode(bytes, &response); });
+  EXPECT_EQ(StableEnd(), 2);
+  ASSERT_EQ(response.error_codes_size(), 1);
+  EXPECT_EQ(response.error_codes(0), 0);
+}
+
+TEST_F(CoordinatorsTest, ATransactionEndsThoughItsTopicIsDeleted) {
+  Enlist();
+  v1::DeleteTopicRequest erase;
+  erase.set_name("topics/orders");
+  ASSERT_TRUE(Admin<v1::DeleteTopicResponse>("Topics/DeleteTopic", erase));
+  Init();
+  EXPECT_EQ(epoch_, 2);
+}
+
+TEST_F(CoordinatorsTest, NobodyElseWritesToTheirTopicsOrReshapesThem) {
+  EXPECT_EQ(Produce(0, 12, metadata::kOffsetsTopic), "INVALID_TOPIC_EXCEPTION");
+  const auto widened =
+      Ask<CreatePartitionsApi>("node-1", {{{metadata::kOffsetsTopic, 9, std::nullopt}}, 5000});
+  EXPECT_EQ(Word(widened.response.results.at(0).error_code), "INVALID_PARTITIONS");
+  v1::UpdateConfigsRequest forgetting;
+  forgetting.set_name("configs/topics/__consumer_offsets");
+  forgetting.add_reset("cleanup.policy");
+  EXPECT_EQ(Admin<v1::UpdateConfigsResponse>("Configs/UpdateConfigs", forgetting).error().reason,
+            "INVALID_CONFIG");
+}
+
+TEST_F(CoordinatorsTest, AStringThatNoRecordCouldHoldEndsItsConnection) {
+  const std::string id(40'000, 'x');
+  const auto client = Connect(Find(kGroup));
+  const ConsumerGroupHeartbeatRequest request{.group_id = "g", .member_id = id};
+  client->SendForNoAnswer(PartOf(request, 1));
+  EXPECT_TRUE(EndsWithin(*client, milliseconds(500)));
+}
+
+TEST_F(CoordinatorsTest, AnOperatorMovesListsAndDeletesGroups) {
+  for (const char* value : {"a", "b", "c"}) Append("orders", 0, value);
+  v1::SeekGroupRequest seek;
+  seek.add_topics("orders");
+  seek.add_partitions(0);
+  seek.set_offset(1);
+  for (const char* name : {"groups/h", "groups/f", "groups/g"}) {
+    seek.set_name(name);
+    ASSERT_TRUE(Admin<v1::SeekGroupResponse>("Groups/SeekGroup", seek));
+  }
+  seek.set_offset(4);
+  EXPECT_EQ(Admin<v1::SeekGroupResponse>("Groups/SeekGroup", seek).error().reason,
+            "OFFSET_OUT_OF_RANGE");
+  seek.set_timestamp_ms(-1);
+  seek.set_validate_only(true);
+  EXPECT_EQ(Admin<v1::SeekGroupResponse>("Groups/SeekGroup", seek).value().moves(0).after(), 3);
+  v1::GetGroupRequest named;
+  named.set_name("groups/g");
+  EXPECT_EQ(Admin<v1::Group>("Groups/GetGroup", named).value().positions(0).lag(), 2);
+
+  v1::ListGroupsRequest list;
+  list.set_page_size(2);
+  std::string names;
+  do {
+    const auto page = Admin<v1::ListGroupsResponse>("Groups/ListGroups", list).value();
+    for (const v1::Group& each : page.groups()) names += each.name().back();
+    names += '.';
+    list.set_page_token(page.next_page_token());
+  } while (!list.page_token().empty());
+  EXPECT_EQ(names, "fg.h.");
+  ASSERT_TRUE(Admin<v1::DeleteGroupResponse>("Groups/DeleteGroup", named));
+  EXPECT_EQ(Admin<v1::Group>("Groups/GetGroup", named).error().reason, "GROUP_ID_NOT_FOUND");
+}
+
+TEST_F(CoordinatorsTest, AnOperatorAbortsWhatHangs) {
+  EXPECT_EQ(Produce(0, 12), "NONE");
+  v1::GetTransactionRequest named;
+  named.set_name("transactions/t");
+  EXPECT_EQ(Admin<v1::Transaction>("Transactions/GetTransaction", named).value().partitions(0),
+            "topics/orders/partitions/0");
+  ASSERT_TRUE(Admin<v1::AbortTransactionResponse>("Transactions/AbortTransaction", named));
+  EXPECT_EQ(StableEnd(), 2);
+  EXPECT_EQ(End(true), "PRODUCER_FENCED");
+  Init();
+  EXPECT_EQ(Produce(0, 12), "NONE");
+  for (bool commits : {true, false}) {
+    Ask<WriteTxnMarkersApi>(LeaderOf("orders", 0), {{{id_, epoch_, commits, {{"orders", {0}}}}}});
+    EXPECT_EQ(StableEnd(), commits ? 2 : 4);
+  }
+}
+
+}  // namespace
+}  // namespace weir::kafka
