@@ -2,10 +2,12 @@
 #include <algorithm>
 #include <iostream>
 
+#include <map>
 #include "cli/commands.h"
 #include "cli/founding_call.h"
 #include "cli/health.h"
 #include "cli/quantity.h"
+#include "proto/admin/coordinators.pb.h"
 
 namespace weir::cli {
 namespace {
@@ -86,12 +88,34 @@ host::Task<int> Health(Cluster& cluster, Common common, int wait_seconds) {
   }
 }
 
+// For programs the node of each partition; for people how many each node has.
+template <class Nodes>
+Json Coordinators(const Common& common, const Nodes& leaders) {
+  if (common.json) return ListOf(leaders);
+  std::map<int32_t, int> shares;
+  for (int32_t node : leaders) ++shares[node];
+  std::string words;
+  for (const auto& [node, share] : shares) {
+    words += words.empty() ? "" : ", ";
+    words += node < 0 ? "nobody" : "node " + std::to_string(node);
+    words += " (" + std::to_string(share) + "/" + std::to_string(leaders.size()) + ")";
+  }
+  return words.empty() ? "none needed yet" : words;
+}
+
 host::Task<int> Info(Cluster& cluster, Common common) {
   auto answer = co_await Ask<admin::GetClusterResponse>(cluster, "Cluster/GetCluster",
                                                         admin::GetClusterRequest());
   if (!answer) co_return Complain(answer.error());
   Json info = Overview(*answer);
   info["created_at_ms"] = answer->created_at_ms();
+  // Only storage nodes tell, and no older ones.
+  const auto coordinators = co_await Ask<admin::ListCoordinatorsResponse>(
+      cluster, "Coordinators/ListCoordinators", admin::ListCoordinatorsRequest());
+  if (coordinators) {
+    info["group_coordinators"] = Coordinators(common, coordinators->of_groups());
+    info["transaction_coordinators"] = Coordinators(common, coordinators->of_transactions());
+  }
   PrintObject(common, info);
   co_return kOk;
 }

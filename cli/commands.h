@@ -21,6 +21,8 @@ void AddTopicCommands(CLI::App& app, Invocation& invocation);
 void AddOffsetsCommand(CLI::App* topic_noun, Invocation& invocation);
 void AddRecordsCommands(CLI::App& app, Invocation& invocation);
 void AddPartitionCommands(CLI::App& app, Invocation& invocation);
+void AddGroupCommands(CLI::App& app, Invocation& invocation);
+void AddTransactionCommands(CLI::App& app, Invocation& invocation);
 void AddConfigCommands(CLI::App& app, Invocation& invocation);
 void AddFeatureCommands(CLI::App& app, Invocation& invocation);
 void AddProduceCommand(CLI::App& app, Invocation& invocation);

@@ -81,6 +81,8 @@ int Main(int argc, char** argv) {
   AddTopicCommands(app, invocation);
   AddPartitionCommands(app, invocation);
   AddRecordsCommands(app, invocation);
+  AddGroupCommands(app, invocation);
+  AddTransactionCommands(app, invocation);
   AddConfigCommands(app, invocation);
   AddFeatureCommands(app, invocation);
   AddProduceCommand(app, invocation);
