@@ -2,6 +2,7 @@
 #include <iostream>
 
 #include "cli/commands.h"
+#include "cli/pages.h"
 #include "common/base/ids.h"
 #include "storage/kafka/connection/probe.h"
 
@@ -37,15 +38,11 @@ std::vector<Door> DoorsOf(const admin::Node& node) {
 host::Task<client::Outcome<std::vector<Door>>> FindDoors(Cluster& cluster) {
   std::vector<Door> doors;
   admin::ListNodesRequest request;
-  request.set_page_size(1000);
-  do {
-    auto answer = co_await Ask<admin::ListNodesResponse>(cluster, "Nodes/ListNodes", request);
-    if (!answer) co_return std::unexpected(answer.error());
-    for (const auto& node : answer->nodes()) {
-      for (Door& door : DoorsOf(node)) doors.push_back(std::move(door));
-    }
-    request.set_page_token(answer->next_page_token());
-  } while (!request.page_token().empty());
+  auto answer = co_await AskAllPages<admin::ListNodesResponse>(cluster, "Nodes/ListNodes", request);
+  if (!answer) co_return std::unexpected(answer.error());
+  for (const auto& node : answer->nodes()) {
+    for (Door& door : DoorsOf(node)) doors.push_back(std::move(door));
+  }
   co_return doors;
 }
 

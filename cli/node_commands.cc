@@ -2,6 +2,7 @@
 #include <iostream>
 
 #include "cli/commands.h"
+#include "cli/pages.h"
 #include "cli/quantity.h"
 #include "common/base/ids.h"
 
@@ -16,24 +17,20 @@ host::Task<int> ListNodes(Cluster& cluster, Common common) {
   Listing listing({"node", "state", "duty", "client_endpoint", "internal_endpoint", "rack",
                    "replicas", "leaders", "version", "clock_ahead_ms"});
   admin::ListNodesRequest request;
-  request.set_page_size(1000);
-  do {
-    auto answer = co_await Ask<admin::ListNodesResponse>(cluster, "Nodes/ListNodes", request);
-    if (!answer) co_return Complain(answer.error());
-    for (const auto& node : answer->nodes()) {
-      std::string client_at;
-      std::string internal_at;
-      for (const auto& listener : node.listeners()) {
-        std::string at = listener.host() + ":" + std::to_string(listener.port());
-        if (listener.name() == "client") client_at = at;
-        if (listener.name() == "internal") internal_at = at;
-      }
-      const Json ahead = node.has_clock_ahead_ms() ? Json(node.clock_ahead_ms()) : Json();
-      listing.Add({node.node_id(), node.state(), node.duty(), client_at, internal_at, node.rack(),
-                   node.replica_count(), node.leader_count(), node.version(), ahead});
+  auto answer = co_await AskAllPages<admin::ListNodesResponse>(cluster, "Nodes/ListNodes", request);
+  if (!answer) co_return Complain(answer.error());
+  for (const auto& node : answer->nodes()) {
+    std::string client_at;
+    std::string internal_at;
+    for (const auto& listener : node.listeners()) {
+      std::string at = listener.host() + ":" + std::to_string(listener.port());
+      if (listener.name() == "client") client_at = at;
+      if (listener.name() == "internal") internal_at = at;
     }
-    request.set_page_token(answer->next_page_token());
-  } while (!request.page_token().empty());
+    const Json ahead = node.has_clock_ahead_ms() ? Json(node.clock_ahead_ms()) : Json();
+    listing.Add({node.node_id(), node.state(), node.duty(), client_at, internal_at, node.rack(),
+                 node.replica_count(), node.leader_count(), node.version(), ahead});
+  }
   Print(common, listing);
   co_return kOk;
 }

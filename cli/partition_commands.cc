@@ -3,6 +3,7 @@
 #include <iostream>
 
 #include "cli/commands.h"
+#include "cli/pages.h"
 #include "cli/partition_words.h"
 #include "cli/quantity.h"
 #include "cli/throttle.h"
@@ -26,19 +27,15 @@ host::Task<int> List(Cluster& cluster, Common common, ListOptions options) {
                    "why_leaderless"});
   admin::ListPartitionsRequest request;
   request.set_parent("topics/" + (options.topic.empty() ? "-" : options.topic));
-  request.set_page_size(1000);
-  do {
-    auto answer =
-        co_await Ask<admin::ListPartitionsResponse>(cluster, "Partitions/ListPartitions", request);
-    if (!answer) co_return co_await ComplainOfTopic(cluster, options.topic, answer.error());
-    for (const auto& each : answer->partitions()) {
-      if (options.moving && each.adding().empty() && each.removing().empty()) continue;
-      listing.Add({ShortName(each.name()), each.leader(), each.leader_epoch(),
-                   ListOf(each.replicas()), ListOf(each.isr()), ListOf(each.adding()),
-                   ListOf(each.removing()), each.why_leaderless()});
-    }
-    request.set_page_token(answer->next_page_token());
-  } while (!request.page_token().empty());
+  auto answer = co_await AskAllPages<admin::ListPartitionsResponse>(
+      cluster, "Partitions/ListPartitions", request);
+  if (!answer) co_return co_await ComplainOfTopic(cluster, options.topic, answer.error());
+  for (const auto& each : answer->partitions()) {
+    if (options.moving && each.adding().empty() && each.removing().empty()) continue;
+    listing.Add({ShortName(each.name()), each.leader(), each.leader_epoch(),
+                 ListOf(each.replicas()), ListOf(each.isr()), ListOf(each.adding()),
+                 ListOf(each.removing()), each.why_leaderless()});
+  }
   Print(common, listing);
   co_return kOk;
 }

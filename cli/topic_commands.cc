@@ -4,6 +4,7 @@
 #include <set>
 
 #include "cli/commands.h"
+#include "cli/pages.h"
 #include "cli/quantity.h"
 
 namespace weir::cli {
@@ -70,16 +71,13 @@ host::Task<int> Create(Cluster& cluster, Common common, CreateOptions options) {
 host::Task<int> List(Cluster& cluster, Common common) {
   Listing listing({"topic", "partitions", "replicas", "topic_id"});
   admin::ListTopicsRequest request;
-  request.set_page_size(1000);
-  do {
-    auto answer = co_await Ask<admin::ListTopicsResponse>(cluster, "Topics/ListTopics", request);
-    if (!answer) co_return Complain(answer.error());
-    for (const auto& topic : answer->topics()) {
-      listing.Add({topic.name().substr(std::string("topics/").size()), topic.partition_count(),
-                   topic.replication_factor(), IdText(topic.topic_id())});
-    }
-    request.set_page_token(answer->next_page_token());
-  } while (!request.page_token().empty());
+  auto answer =
+      co_await AskAllPages<admin::ListTopicsResponse>(cluster, "Topics/ListTopics", request);
+  if (!answer) co_return Complain(answer.error());
+  for (const auto& topic : answer->topics()) {
+    listing.Add({topic.name().substr(std::string("topics/").size()), topic.partition_count(),
+                 topic.replication_factor(), IdText(topic.topic_id())});
+  }
   Print(common, listing);
   co_return kOk;
 }
