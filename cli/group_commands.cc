@@ -108,7 +108,10 @@ Result<void> SetDestination(const std::string& to, WallTime now, admin::SeekGrou
   } else if (const auto moment = ParseMoment(to, now)) {
     request.set_timestamp_ms(std::max<int64_t>(moment->ms, 0));
   } else {
-    return std::unexpected(moment.error().While("--to takes start, end, an offset or a time"));
+    return Fail(
+        Error::Kind::kInvalid,
+        "--to takes start, end, an offset, or a time as in 2026-05-01T13:45:00Z or -90m; not '" +
+            to + "'");
   }
   return {};
 }
