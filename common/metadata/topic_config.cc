@@ -22,9 +22,9 @@ constexpr int64_t kMaxLong = std::numeric_limits<int64_t>::max();
 // What a refusal quotes of a key.
 constexpr size_t kQuotedMax = 100;
 
-constexpr std::string_view kJudgedTogether[] = {"flush.messages", "flush.ms",
-                                                "max.compaction.lag.ms", "min.compaction.lag.ms",
-                                                "weir.durability"};
+constexpr std::string_view kJudgedTogether[] = {
+    "cleanup.policy",        "flush.messages",        "flush.ms",
+    "max.compaction.lag.ms", "min.compaction.lag.ms", "weir.durability"};
 
 // How many letters must be put in, left out or changed to make `b` of `a`.
 size_t EditDistance(std::string_view a, std::string_view b) {

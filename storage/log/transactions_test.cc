@@ -83,7 +83,9 @@ TEST_F(TransactionalLog, ForgetsWhatWasAbortedWithItsRecords) {
 }
 
 TEST_F(TransactionalLog, TakesNoPlainBatchWithinOneAndAllOfACoordinator) {
-  EXPECT_EQ(Append(BatchFrom(3, 0, 1)).error().code, ErrorCode::kInvalidTxnState);
+  const auto plain = Append(BatchFrom(3, 0, 1));
+  ASSERT_FALSE(plain);
+  EXPECT_EQ(plain.error().code, ErrorCode::kInvalidTxnState);
   Write(4, 0, Origin::kCoordinator);
   Write(4, 0, Origin::kCoordinator);
   EXPECT_EQ(log->end(), Offset(9));

@@ -310,7 +310,7 @@ std::vector<Case> OperatingCases() {
           },
           "INVALID_REQUEST", "not 1001"),
       upgrade("metadata", 0, "cannot go back"),
-      upgrade("metadata", 3, "start a newer version"),
+      upgrade("metadata", 99, "start a newer version"),
       upgrade("colours", 1, "'metadata'"),
   };
 }

@@ -55,6 +55,11 @@ class CoordinatorsTest : public ReadingTest {
     CHECK(cluster_.world().RunUntil([&] { return answer.has_value(); }, seconds(100)));
     return *answer;
   }
+  std::string WhyNot(const std::string& method, const google::protobuf::MessageLite& request) {
+    // An empty message reads any answer.
+    const auto answer = Admin<v1::DeleteGroupResponse>(method, request);
+    return answer ? "it was done" : answer.error().reason;
+  }
   std::string Find(int8_t type) {
     const std::string alive = cluster_.node("node-1") ? "node-1" : "node-2";
     const auto found = Ask<FindCoordinatorApi>(alive, {type == kGroup ? "g" : "t", type}, 3);
@@ -259,8 +264,7 @@ TEST_F(CoordinatorsTest, NobodyElseWritesToTheirTopicsOrReshapesThem) {
   v1::UpdateConfigsRequest forgetting;
   forgetting.set_name("configs/topics/__consumer_offsets");
   forgetting.add_reset("cleanup.policy");
-  EXPECT_EQ(Admin<v1::UpdateConfigsResponse>("Configs/UpdateConfigs", forgetting).error().reason,
-            "INVALID_CONFIG");
+  EXPECT_EQ(WhyNot("Configs/UpdateConfigs", forgetting), "INVALID_CONFIG");
 }
 
 TEST_F(CoordinatorsTest, AStringThatNoRecordCouldHoldEndsItsConnection) {
@@ -282,8 +286,7 @@ TEST_F(CoordinatorsTest, AnOperatorMovesListsAndDeletesGroups) {
     ASSERT_TRUE(Admin<v1::SeekGroupResponse>("Groups/SeekGroup", seek));
   }
   seek.set_offset(4);
-  EXPECT_EQ(Admin<v1::SeekGroupResponse>("Groups/SeekGroup", seek).error().reason,
-            "OFFSET_OUT_OF_RANGE");
+  EXPECT_EQ(WhyNot("Groups/SeekGroup", seek), "OFFSET_OUT_OF_RANGE");
   seek.set_timestamp_ms(-1);
   seek.set_validate_only(true);
   EXPECT_EQ(Admin<v1::SeekGroupResponse>("Groups/SeekGroup", seek).value().moves(0).after(), 3);
@@ -302,7 +305,7 @@ TEST_F(CoordinatorsTest, AnOperatorMovesListsAndDeletesGroups) {
   } while (!list.page_token().empty());
   EXPECT_EQ(names, "fg.h.");
   ASSERT_TRUE(Admin<v1::DeleteGroupResponse>("Groups/DeleteGroup", named));
-  EXPECT_EQ(Admin<v1::Group>("Groups/GetGroup", named).error().reason, "GROUP_ID_NOT_FOUND");
+  EXPECT_EQ(WhyNot("Groups/GetGroup", named), "GROUP_ID_NOT_FOUND");
 }
 
 TEST_F(CoordinatorsTest, AnOperatorAbortsWhatHangs) {
