@@ -56,7 +56,7 @@ DescribeQuorumResponse::Node NodeOf(const DescribeQuorumResponse_Voter& voter) {
           .listeners = {{.name = "CONTROLLER", .host = endpoint.substr(0, colon), .port = port}}};
 }
 
-host::Task<void> Answer(Broker& broker, std::shared_ptr<Call<DescribeQuorumApi>> call) {
+host::Task<void> Respond(Broker& broker, std::shared_ptr<Call<DescribeQuorumApi>> call) {
   const auto quorum = co_await AskFor<Described>(broker, "/weir.admin.v1.Cluster/DescribeQuorum",
                                                  admin::v1::DescribeQuorumRequest());
   DescribeQuorumResponse response{.error_message = std::nullopt};
@@ -89,7 +89,7 @@ host::Task<void> Answer(Broker& broker, std::shared_ptr<Call<DescribeQuorumApi>>
 }  // namespace
 
 void DescribeQuorumApi::Serve(Broker& broker, std::shared_ptr<Call<DescribeQuorumApi>> call) {
-  host::Spawn(Answer(broker, std::move(call)));
+  host::Spawn(Respond(broker, std::move(call)));
 }
 
 }  // namespace weir::kafka

@@ -53,7 +53,7 @@ host::Task<weir::Answer<void>> Update(Broker& broker, const UpdateFeaturesReques
   co_return co_await Upgrade(broker, *upgrades, false);
 }
 
-host::Task<void> Answer(Broker& broker, std::shared_ptr<Call<UpdateFeaturesApi>> call) {
+host::Task<void> Respond(Broker& broker, std::shared_ptr<Call<UpdateFeaturesApi>> call) {
   const weir::Answer<void> updated = co_await Update(broker, call->request());
   UpdateFeaturesResponse response{.error_message = std::nullopt};
   if (!updated) {
@@ -71,7 +71,7 @@ host::Task<void> Answer(Broker& broker, std::shared_ptr<Call<UpdateFeaturesApi>>
 }  // namespace
 
 void UpdateFeaturesApi::Serve(Broker& broker, std::shared_ptr<Call<UpdateFeaturesApi>> call) {
-  host::Spawn(Answer(broker, std::move(call)));
+  host::Spawn(Respond(broker, std::move(call)));
 }
 
 }  // namespace weir::kafka

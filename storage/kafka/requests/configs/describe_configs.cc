@@ -17,7 +17,7 @@ namespace {
 
 using Resource = DescribeConfigsResponse::Resource;
 
-void Answer(Broker& broker, Call<DescribeConfigsApi>& call) {
+void Respond(Broker& broker, Call<DescribeConfigsApi>& call) {
   ConfigListing listing(broker.catalog->image(), call.request());
   std::set<ConfigResource> named;
   // An answer points to the words of each refusal.
@@ -47,7 +47,7 @@ void Answer(Broker& broker, Call<DescribeConfigsApi>& call) {
 void DescribeConfigsApi::Serve(Broker& broker, std::shared_ptr<Call<DescribeConfigsApi>> call) {
   broker.catalog->Await(LogIndex(1), [&broker, call = std::move(call)](weir::Answer<void> known) {
     if (!known) return call->HangUp(known.error());
-    Answer(broker, *call);
+    Respond(broker, *call);
   });
 }
 

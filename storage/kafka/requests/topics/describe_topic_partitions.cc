@@ -99,7 +99,7 @@ void AddAll(const metadata::Image& image, std::string_view first, Page& page) {
   while (at != image.topic_ids.end() && page.Add(at->first)) ++at;
 }
 
-void Answer(Broker& broker, Call<DescribeTopicPartitionsApi>& call) {
+void Respond(Broker& broker, Call<DescribeTopicPartitionsApi>& call) {
   const Request& request = call.request();
   const ClusterView view(broker.catalog->image(), call.caller().listener);
   const std::string_view first = request.cursor ? request.cursor->topic_name : "";
@@ -118,7 +118,7 @@ void DescribeTopicPartitionsApi::Serve(Broker& broker,
                                        std::shared_ptr<Call<DescribeTopicPartitionsApi>> call) {
   broker.catalog->Await(LogIndex(1), [&broker, call = std::move(call)](weir::Answer<void> known) {
     if (!known) return call->HangUp(known.error());
-    Answer(broker, *call);
+    Respond(broker, *call);
   });
 }
 

@@ -44,7 +44,7 @@ Topic Describe(const ClusterView& view, const metadata::Topic& topic, bool with_
   return out;
 }
 
-void Answer(Broker& broker, Call<MetadataApi>& call, const NotMade& not_made) {
+void Respond(Broker& broker, Call<MetadataApi>& call, const NotMade& not_made) {
   const metadata::Image& image = broker.catalog->image();
   const ClusterView view(image, call.caller().listener);
   const MetadataRequest& request = call.request();
@@ -93,7 +93,7 @@ void MetadataApi::Serve(Broker& broker, std::shared_ptr<Call<MetadataApi>> call)
   broker.catalog->Await(LogIndex(1), [&broker, call = std::move(call)](weir::Answer<void> known) {
     if (!known) return call->HangUp(known.error());
     MakeMissingTopics(broker, call, [&broker, call](const NotMade& not_made) {
-      Answer(broker, *call, not_made);
+      Respond(broker, *call, not_made);
     });
   });
 }
