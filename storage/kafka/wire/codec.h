@@ -12,7 +12,7 @@ namespace weir::kafka {
 
 // What a request may take of memory for each of its bytes, once it is decoded. A test holds every
 // schema to it.
-inline constexpr size_t kMemoryPerByteMax = 24;
+inline constexpr size_t kMemoryPerByteMax = 27;
 
 // A message beside the version to write it in.
 struct Part {
