@@ -76,7 +76,7 @@ host::Task<client::Outcome<Response>> AskToChange(Cluster& cluster, std::string 
 template <class Numbers>
 Json ListOf(const Numbers& numbers) {
   Json list = Json::array();
-  for (auto number : numbers) list.push_back(number);
+  for (const auto& number : numbers) list.push_back(number);
   return list;
 }
 
