@@ -175,7 +175,7 @@ void ClassicGroup::EndJoiningIfDue(Turn& turn) {
 }
 
 void ClassicGroup::BeginGeneration(Turn& turn) {
-  ++generation_.number;
+  generation_.number = EpochAfter(generation_.number);
   generation_.protocol = Elect().value_or("");
   joining_until_ = Instant::Never();
   gathering_until_.reset();

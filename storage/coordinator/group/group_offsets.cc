@@ -85,7 +85,7 @@ void GroupOffsets::Expire(const std::set<std::string>& subscribed, WallTime grou
   int left = 10'000;
   const std::set<TopicPartition> pending = Pending();
   for (const auto& [partition, offset] : committed()) {
-    const int64_t unused_ms = turn_.wall.ms - std::max(offset.at, group_changed_at).ms;
+    const int64_t unused_ms = turn_.wall.ms - std::max({offset.at, group_changed_at, {}}).ms;
     const bool is_old = turn_.is_wall_agreed && unused_ms >= turn_.config.offsets_retention_ms &&
                         !subscribed.contains(partition.topic);
     if (pending.contains(partition) || (!is_old && IsOfLivingTopic(partition, offset))) continue;

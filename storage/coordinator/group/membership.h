@@ -31,6 +31,9 @@ inline std::unexpected<Refusal> RefuseCrowd(size_t members_max) {
                                                      " members, the most that it may have");
 }
 
+// Of a generation too. 0 and less mean something else.
+inline int32_t EpochAfter(int32_t epoch) { return epoch == INT32_MAX ? 1 : epoch + 1; }
+
 inline MemberId NewMemberId(const Turn& turn, const ClassicMember& member) {
   constexpr size_t kNameBytesMax = 255;
   const std::string name = member.instance.value_or(member.client.id);

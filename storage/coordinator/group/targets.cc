@@ -5,6 +5,7 @@
 #include "common/codec/crc32c.h"
 #include "common/metadata/internal_topics.h"
 #include "storage/coordinator/core/pattern.h"
+#include "storage/coordinator/group/membership.h"
 #include "storage/coordinator/group/records.h"
 
 namespace weir::coordinator::group {
@@ -61,7 +62,7 @@ void Targets::Refresh(Turn& turn) {
   const Layout layout = LayoutOf(turn.image, subscribers);
   const int64_t hash = HashOf(layout);
   const bool has_changed = std::exchange(is_outdated_, false) || hash != group.topics_hash;
-  if (has_changed) turn.Write(EpochRecord(group_, group.epoch + 1, hash));
+  if (has_changed) turn.Write(EpochRecord(group_, EpochAfter(group.epoch), hash));
   if ((has_changed || is_behind) && !rests) Assign(turn, layout, std::move(subscribers));
 }
 
