@@ -81,8 +81,9 @@ Producers Folded(const std::vector<BatchHeader>& log, size_t from = 0, Producers
 }
 
 Producers Reread(const Producers& producers) {
-  auto read = DecodeProducerSnapshot(EncodeProducerSnapshot(producers), producers.changed_end());
-  return read ? *read : Producers();
+  auto read =
+      DecodeProducerSnapshot(EncodeProducerSnapshot(producers, {}), producers.changed_end());
+  return read ? read->producers : Producers();
 }
 
 class Trial {
