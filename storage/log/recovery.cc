@@ -405,7 +405,7 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
     const Offset end_before = found_.end;
     fold.bytes = (*behind)->position;
     fold.end = found_.end = (*behind)->offset;
-    found_.writers.transactions.Miss(end_before);
+    if (damage.to > found_.start) found_.writers.transactions.Miss(end_before);
     auto scanned = co_await ScanOn(records, size, segment);
     if (!scanned) co_return scanned;
     if (scanned->position == (*behind)->position) {

@@ -38,6 +38,15 @@ class TransactionalLog : public testing::Test, public LogFixture {
     const Bytes marker = records::BatchOf({{ProducerId(producer), ProducerEpoch(0)}, commits}, {0});
     ASSERT_TRUE(log->AppendAsLeader(marker, LeaderEpoch(1), Origin::kCoordinator, {0}));
   }
+  // That of producer 1's abort rots, and is found so by recovery.
+  Bytes LoseAMarker() {
+    const Bytes marker = Read(3, 4).value();
+    Crash();
+    std::string& file = *world.Find(std::string(kFolder) + "/" + RecordsName(Offset(0)));
+    file[file.find(marker.view()) + marker.size() - 2] ^= 1;
+    Open();
+    return marker;
+  }
   int64_t StableAt(int64_t high_watermark) {
     return log->transactions().StableEnd(Offset(high_watermark)).value();
   }
@@ -93,11 +102,7 @@ TEST_F(TransactionalLog, TakesNoPlainBatchWithinOneAndAllOfACoordinator) {
 
 TEST_F(TransactionalLog, ShowsNothingAsCommittedWhoseMarkerItCouldNotRead) {
   const Transactions before = log->transactions();
-  const Bytes marker = Read(3, 4).value();
-  Crash();
-  std::string& file = *world.Find(std::string(kFolder) + "/" + RecordsName(Offset(0)));
-  file[file.find(marker.view()) + marker.size() - 2] ^= 1;
-  Open();
+  const Bytes marker = LoseAMarker();
   ASSERT_EQ(log->end(), Offset(7));
   EXPECT_EQ(StableAt(7), 0);
   Close();
@@ -111,6 +116,17 @@ TEST_F(TransactionalLog, ShowsNothingAsCommittedWhoseMarkerItCouldNotRead) {
   log.reset();
   Open();
   EXPECT_EQ(log->transactions(), before);
+}
+
+TEST_F(TransactionalLog, HasNoDoubtsAboutWhatIsDeleted) {
+  LoseAMarker();
+  ASSERT_TRUE(DeleteBefore(4));
+  EXPECT_EQ(StableAt(7), 6);
+  Crash();
+  Open();
+  Upkeep(7);
+  EXPECT_EQ(StableAt(7), 6);
+  EXPECT_TRUE(events.failed.empty());
 }
 
 }  // namespace

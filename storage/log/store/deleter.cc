@@ -7,6 +7,17 @@
 #include <utility>
 
 namespace weir::log {
+namespace {
+
+// What could not be read is deleted, and no marker there was of a record that is left.
+void EndDoubt(Transactions& transactions) {
+  if (!transactions.is_unsure()) return;
+  Transactions::Facts facts = transactions.facts();
+  facts.unsure_from = Offset::Max();
+  transactions = Transactions(std::move(facts));
+}
+
+}  // namespace
 
 host::Task<Result<void>> Deleter::DeleteBefore(Offset start) {
   co_await Turn(log_.host.strand);
@@ -59,7 +70,9 @@ host::Task<Result<void>> Deleter::CarryOut(RetentionPlan plan) {
   // What is deleted need not be synced: after a crash the log begins there, whatever is left.
   ends.durable = std::max(ends.durable, ends.start);
   log_.folds.epochs.DropBefore(ends.start);
+  const bool was_damaged = !log_.damages.empty();
   log_.damages.DropBefore(ends.start);
+  if (was_damaged && log_.damages.empty()) EndDoubt(log_.folds.transactions);
   for (const SegmentPointer& segment : gone) {
     LOG(INFO) << "deleting " << log_.RecordsPath(segment->base()) << ", " << segment->bytes()
               << " bytes: the log begins at offset " << ends.start;
