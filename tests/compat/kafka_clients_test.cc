@@ -210,6 +210,30 @@ class Numbers {
   KafkaProducer producer_;
 };
 
+TEST_F(KafkaClients, OfAGroupReadOnceWhatWasCommittedAndNothingThatWasAborted) {
+  ASSERT_EQ(admin_.CreateTopic("ledger", 1, kReplicas), "");
+  auto commit = [&](const std::string& line) {
+    return Kcat({"-P", "-t", "ledger", "-X", "transactional.id=teller"}, line).code == 0 &&
+           cluster_->AskUntil({"transaction", "describe", "teller"}, "CompleteCommit").empty();
+  };
+  auto read_on = [&] {
+    return Kcat({"-q", "-e", "-X", "auto.offset.reset=earliest", "-G", "auditors", "ledger"})
+        .output;
+  };
+  ASSERT_TRUE(commit("first\n"));
+  KafkaProducer hanging(kafka_, {{"transactional.id", "sleeper"}});
+  ASSERT_EQ(hanging.BeginTransaction(), "");
+  hanging.Send("ledger", {.value = "never"});
+  ASSERT_EQ(hanging.Flush(), "");
+  ASSERT_TRUE(commit("second\n"));
+  EXPECT_EQ(read_on(), "first\n");
+  EXPECT_EQ(cluster_->Weir({"transaction", "abort", "sleeper"}).code, 0);
+  EXPECT_EQ(cluster_->AskUntil({"transaction", "list"}, "CompleteAbort"), "");
+  EXPECT_EQ(read_on(), "second\n");
+  EXPECT_EQ(cluster_->AskUntil({"group", "seek", "auditors", "--to", "start"}, "OK"), "");
+  EXPECT_EQ(read_on(), "first\nsecond\n");
+}
+
 // The machine whose node leads most of what `leaders` names.
 size_t BusiestOf(const std::vector<int32_t>& leaders) {
   std::map<int32_t, int> led;

@@ -87,6 +87,15 @@ void KafkaProducer::Settle(rd_kafka_t*, const rd_kafka_message_t* record, void* 
   }
 }
 
+std::string KafkaProducer::BeginTransaction() {
+  rd_kafka_error_t* error = rd_kafka_init_transactions(kafka_.get(), 60'000);
+  if (error == nullptr) error = rd_kafka_begin_transaction(kafka_.get());
+  if (error == nullptr) return "";
+  std::string words = rd_kafka_error_string(error);
+  rd_kafka_error_destroy(error);
+  return words;
+}
+
 void KafkaProducer::Send(const std::string& topic, const KafkaRecord& record) {
   rd_kafka_headers_t* headers = rd_kafka_headers_new(record.headers.size());
   for (const auto& [name, value] : record.headers) {

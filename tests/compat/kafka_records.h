@@ -39,6 +39,8 @@ class KafkaProducer {
   KafkaProducer(const KafkaProducer&) = delete;
   KafkaProducer& operator=(const KafkaProducer&) = delete;
 
+  // Its first; why not, or nothing.
+  std::string BeginTransaction();
   void Send(const std::string& topic, const KafkaRecord& record);
   // How many records of each partition have been acknowledged.
   const std::map<int32_t, int>& Acknowledged();
