@@ -6,6 +6,7 @@
 #include <fstream>
 #include <map>
 
+#include <algorithm>
 #include "client/driver/record_bytes.h"
 #include "common/records/batch_builder.h"
 #include "tests/chaos/child.h"
@@ -18,7 +19,7 @@ namespace {
 
 // Each format version that a main has written has a folder.
 const std::vector<std::string>& Versions() {
-  static const std::vector<std::string> versions = {"v1"};
+  static const std::vector<std::string> versions = {"v1", "v2"};
   return versions;
 }
 
@@ -91,7 +92,10 @@ class Stored : public testing::TestWithParam<std::string> {
     for (const auto& [partition, records] : listing) topics.insert(partition.first);
     log::v1::LocateResponse all;
     ASSERT_EQ(client.Ask("weir.log.v1.Log/Locate", log::v1::LocateRequest(), &all), "");
-    ASSERT_EQ(all.topics_size(), static_cast<int>(topics.size())) << all.ShortDebugString();
+    // What coordinators have stored, the session asks them.
+    auto is_listed = [](const auto& topic) { return !topic.name().starts_with("__"); };
+    ASSERT_EQ(std::ranges::count_if(all.topics(), is_listed), std::ssize(topics))
+        << all.ShortDebugString();
     for (const std::string& name : topics) {
       const auto topic = client.Locate(name);
       ASSERT_EQ(client.trouble(), "");

@@ -42,7 +42,9 @@ start() {
   WEIR_BOOTSTRAP=$(sed -n 's/^Bootstrap: *//p' "$work/started")
   export WEIR_FOLDER WEIR_BOOTSTRAP
   # Whatever the time is when the fixture is opened: nothing is too old to stay, nor too new to come.
-  weir config set retention.ms=-1 message.timestamp.after.max.ms=9223372036854775807 > /dev/null
+  weir config set retention.ms=-1 message.timestamp.after.max.ms=9223372036854775807 \
+    offsets.retention.minutes=2147483647 offsets.topic.num.partitions=2 \
+    transaction.state.log.num.partitions=2 > /dev/null
 }
 create() {
   local topic=$1
@@ -54,7 +56,7 @@ write() {
 }
 read_all() {
   # shellcheck disable=SC2046
-  "$fixture" "$WEIR_BOOTSTRAP" read $(weir topic list --format json | sed -n 's/.*"topic": "\(.*\)".*/\1/p')
+  "$fixture" "$WEIR_BOOTSTRAP" read $(weir topic list --format json | sed -n 's/.*"topic": "\([^_].*\)".*/\1/p')
 }
 # A log on a disk is mostly room for what comes. The programs' own logs and the sockets' are left out.
 pack() {
@@ -69,7 +71,24 @@ begin_of() {
 small=(-c internal.segment.bytes=2048)
 forever=3153600000000
 
+# A transaction that commits, one that is aborted, and a group that has read what there is.
+transact() {
+  local kcat=(kcat -q -b "$(sed -n 's/.*bootstrap.servers=//p' "$work/started")") producer
+  create transacted
+  echo committed | "${kcat[@]}" -P -t transacted -k key -X transactional.id=teller
+  # kcat reads its input by the kilobyte, and commits at its end.
+  "${kcat[@]}" -P -t transacted -k key -X transactional.id=teller \
+    < <(printf 'aborted%300s\n' 1 2 3 4 5 6 7 8; sleep 30) &
+  producer=$!
+  until [ "$("$fixture" "$WEIR_BOOTSTRAP" read transacted | wc -l)" -gt 1 ]; do sleep 0.1; done
+  kill -9 "$producer"
+  echo committed | "${kcat[@]}" -P -t transacted -k key -X transactional.id=teller
+  until weir transaction list | grep -q CompleteCommit; do sleep 0.1; done
+  write transacted 10 none
+  "${kcat[@]}" -G readers -X auto.offset.reset=earliest -e transacted
+}
 fill() {
+  transact
   create plain -p 2 -c min.insync.replicas=2
   create cached -c weir.durability=cache -c min.insync.replicas=2
   create compacted "${small[@]}" -c cleanup.policy=compact -c min.cleanable.dirty.ratio=0.01 \

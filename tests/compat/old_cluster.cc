@@ -49,7 +49,8 @@ OldCluster::OldCluster(const std::string& archive) : folder_(chaos::NewFolder())
     const std::string name = process["name"];
     const bool is_controller = name.starts_with("controller");
     std::string log = process["log"];
-    const std::string old = log.substr(0, log.find("/logs/"));
+    // From version 2 on, a folder does not name its own place.
+    const std::string old = log.starts_with('/') ? log.substr(0, log.find("/logs/")) : folder_;
     Replace(log, old, folder_);
     process["log"] = log;
     process["pid"] = 0;

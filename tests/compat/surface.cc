@@ -8,8 +8,10 @@
 #include <sstream>
 
 #include "proto/admin/admin.pb.h"
+#include "proto/admin/coordinators.pb.h"
 #include "proto/metadata/answers.pb.h"
 #include "proto/metadata/records.pb.h"
+#include "proto/node/coordination.pb.h"
 #include "proto/node/replication.pb.h"
 #include "proto/node/session.pb.h"
 #include "proto/raft/raft.pb.h"
@@ -26,6 +28,8 @@ using google::protobuf::MethodDescriptor;
 
 std::vector<const FileDescriptor*> Files() {
   return {admin::v1::GetClusterRequest::descriptor()->file(),
+          admin::v1::Group::descriptor()->file(),
+          node::v1::Sight::descriptor()->file(),
           log::v1::LocateRequest::descriptor()->file(),
           metadata::v1::RequestAnswer::descriptor()->file(),
           metadata::v1::Record::descriptor()->file(),
