@@ -2,6 +2,7 @@
 """Clusters of real processes on this machine: Weir's and Kafka's, started, asked and stopped alike."""
 
 import abc
+import enum
 import json
 import os
 import pathlib
@@ -9,6 +10,7 @@ import re
 import shutil
 import signal
 import socket
+import struct
 import subprocess
 import sys
 import time
@@ -56,9 +58,26 @@ def wait_for(what: str, seconds: float, check: Callable[[], bool]) -> None:
     raise SystemExit(f"{what}: not within {seconds} s")
 
 
+class Coordinator(enum.IntEnum):
+    GROUP = 0
+    TRANSACTION = 1
+
+
+def find_coordinator(endpoint: str, kind: Coordinator, key: str) -> str | None:
+    """Where the node at `endpoint` says that it is, by FindCoordinator, version 1."""
+    host, port = endpoint.rsplit(":", 1)
+    request = struct.pack(f">hhihh{len(key)}sb", 10, 1, 0, -1, len(key), key.encode(), kind)
+    with socket.create_connection((host, int(port)), 30) as node, node.makefile("rb") as answers:
+        node.sendall(struct.pack(">i", len(request)) + request)
+        answer = answers.read(*struct.unpack(">i", answers.read(4)))
+    _, _, error = struct.unpack_from(">iih", answer)
+    return None if error else f"{host}:{int.from_bytes(answer[-4:], 'big')}"
+
+
 class Cluster(abc.ABC):
     """What can be done with any."""
 
+    dir: pathlib.Path
     bootstrap: str
     kafka_bootstrap: str
 
@@ -72,6 +91,9 @@ class Cluster(abc.ABC):
     def delete(self, topic: str) -> None: ...
 
     @abc.abstractmethod
+    def kill(self, kafka_endpoint: str) -> None: ...
+
+    @abc.abstractmethod
     def kill_busiest(self) -> None: ...
 
     @abc.abstractmethod
@@ -82,6 +104,17 @@ class Cluster(abc.ABC):
 
     @abc.abstractmethod
     def stop(self) -> None: ...
+
+    def coordinator(self, kind: Coordinator, key: str) -> str:
+        """Its Kafka endpoint, once all nodes name the same."""
+        named: set[str | None] = set()
+
+        def all_agree() -> bool:
+            nonlocal named
+            named = {find_coordinator(each, kind, key) for each in self.kafka_bootstrap.split(",")}
+            return len(named) == 1 and None not in named
+        wait_for(f"a coordinator of {key}", 60, all_agree)
+        return str(named.pop())
 
     def freeze(self) -> None:
         self.frozen = self.pids()
@@ -134,6 +167,10 @@ class Weir(Cluster):
 
     def delete(self, topic: str) -> None:
         self.ask("topic", "delete", topic, "--yes")
+
+    def kill(self, kafka_endpoint: str) -> None:
+        names = [p["name"] for p in self.processes() if p.get("kafka") == kafka_endpoint]
+        self.run("dev", "kill", "--dir", self.dir, *names)
 
     def kill_busiest(self) -> None:
         self.run("dev", "kill", "--dir", self.dir, "busiest-node")
@@ -220,10 +257,14 @@ class Kafka(Cluster):
     def delete(self, topic: str) -> None:
         self.topics("--delete", "--topic", topic, check=False)
 
+    def kill(self, kafka_endpoint: str) -> None:
+        child = self.children[self.bootstrap.split(",").index(kafka_endpoint)]
+        child.kill()
+        child.wait()
+
     def kill_busiest(self) -> None:
         # All lead alike; the last one is no worse than another.
-        self.children[-1].send_signal(signal.SIGKILL)
-        self.children[-1].wait()
+        self.kill(self.bootstrap.split(",")[-1])
 
     def restart_killed(self) -> None:
         for i, child in enumerate(self.children):
