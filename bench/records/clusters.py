@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import re
+import select
 import shutil
 import signal
 import socket
@@ -169,8 +170,10 @@ class Weir(Cluster):
         self.ask("topic", "delete", topic, "--yes")
 
     def kill(self, kafka_endpoint: str) -> None:
-        names = [p["name"] for p in self.processes() if p.get("kafka") == kafka_endpoint]
-        self.run("dev", "kill", "--dir", self.dir, *names)
+        node = next(p for p in self.processes() if p.get("kafka") == kafka_endpoint)
+        with open(os.pidfd_open(node["pid"]), "rb") as ended:
+            self.run("dev", "kill", "--dir", self.dir, node["name"])
+            select.select([ended], [], [])
 
     def kill_busiest(self) -> None:
         self.run("dev", "kill", "--dir", self.dir, "busiest-node")
