@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The calls of README.md by Kafka's own client for Java. Run as a source file.
+// The calls of README.md by Kafka's own client for Java.
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
@@ -21,6 +21,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -56,6 +57,19 @@ public final class ByJava {
         return send(topic, call.get("records"));
       case "flush":
         return flush();
+      case "open_transactional":
+        return openTransactional(call.get("name").asText());
+      case "begin":
+        producer.beginTransaction();
+        return null;
+      case "consumed":
+        return consumed(call.get("name").asText(), topic, call.get("before").asLong());
+      case "commit":
+        producer.commitTransaction();
+        return null;
+      case "abort":
+        producer.abortTransaction();
+        return null;
       case "open_reader":
         return openReader(topic, call.get("offsets"));
       case "poll":
@@ -123,6 +137,25 @@ public final class ByJava {
     List<Future<RecordMetadata>> settled = List.copyOf(sent);
     sent.clear();
     for (Future<RecordMetadata> each : settled) each.get();
+    return null;
+  }
+
+  private Object openTransactional(String name) {
+    Map<String, Object> settings = new HashMap<>(servers);
+    settings.put("transactional.id", name);
+    producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+    producer.initTransactions();
+    return null;
+  }
+
+  private Object consumed(String group, String topic, long before) {
+    Map<String, Object> settings = new HashMap<>(servers);
+    settings.put("group.id", group);
+    var offsets = Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(before));
+    var text = new StringDeserializer();
+    try (var ofGroup = new KafkaConsumer<>(settings, text, text)) {
+      producer.sendOffsetsToTransaction(offsets, ofGroup.groupMetadata());
+    }
     return null;
   }
 

@@ -29,8 +29,8 @@ class Client:
         self.servers = servers
         self.loop = asyncio.new_event_loop()
         self.admin = self.run(self.started(AIOKafkaAdminClient, bootstrap_servers=servers))
-        self.producer: AIOKafkaProducer | None = None
-        self.consumer: AIOKafkaConsumer | None = None
+        self.producer: Any = None
+        self.consumer: Any = None
         self.sent: list[asyncio.Future[Any]] = []
 
     def run(self, work: Coroutine[Any, Any, Any]) -> Any:
@@ -68,6 +68,23 @@ class Client:
         async def settle() -> None:
             await asyncio.gather(*sent)
         self.run(settle())
+
+    def open_transactional(self, name: str) -> None:
+        self.producer = self.run(self.started(
+            AIOKafkaProducer, bootstrap_servers=self.servers, transactional_id=name))
+
+    def begin(self) -> None:
+        self.run(self.producer.begin_transaction())
+
+    def consumed(self, name: str, topic: str, before: int) -> None:
+        offsets = {TopicPartition(topic, 0): before}
+        self.run(self.producer.send_offsets_to_transaction(offsets, name))
+
+    def commit(self) -> None:
+        self.run(self.producer.commit_transaction())
+
+    def abort(self) -> None:
+        self.run(self.producer.abort_transaction())
 
     def open_reader(self, topic: str, offsets: dict[str, int]) -> None:
         if self.consumer:

@@ -26,8 +26,9 @@ class Client:
     def __init__(self, servers: str) -> None:
         self.servers = {"bootstrap.servers": servers}
         self.admin = AdminClient(self.servers)
-        self.producer: Producer | None = None
-        self.consumer: Consumer | None = None
+        self.producer: Any = None
+        self.consumer: Any = None
+        self.outsiders: dict[str, Consumer] = {}
         self.trouble: list[str] = []
 
     def version(self) -> str:
@@ -54,11 +55,29 @@ class Client:
         if left or trouble:
             raise RuntimeError(f"{left} records are not settled; {trouble[:1]}")
 
+    def open_transactional(self, name: str) -> None:
+        self.producer = Producer({**self.servers, "transactional.id": name})
+        self.producer.init_transactions(60)
+
+    def begin(self) -> None:
+        self.producer.begin_transaction()
+
+    def consumed(self, name: str, topic: str, before: int) -> None:
+        self.producer.send_offsets_to_transaction(
+            [TopicPartition(topic, 0, before)], self.outsider(name).consumer_group_metadata(), 60)
+
+    def commit(self) -> None:
+        self.producer.commit_transaction(60)
+
+    def abort(self) -> None:
+        self.producer.abort_transaction(60)
+
     def open_reader(self, topic: str, offsets: dict[str, int]) -> None:
         if self.consumer:
             self.consumer.close()
         self.consumer = Consumer({**self.servers, "group.id": "none", "enable.auto.commit": False,
-                                  "auto.offset.reset": "error"})
+                                  "auto.offset.reset": "error",
+                                  "isolation.level": "read_committed"})
         self.consumer.assign([TopicPartition(topic, int(each), offset)
                               for each, offset in offsets.items()])
 
@@ -109,6 +128,26 @@ class Client:
 
     def nodes(self) -> int:
         return len(self.admin.describe_cluster().result(60).nodes)
+
+    def group(self, group: str) -> dict[str, Any]:
+        told = result(self.admin.describe_consumer_groups([group]))
+        return {"type": told.type.name, "members": len(told.members)}
+
+    def outsider(self, group: str) -> Consumer:
+        """No member. The admin client would do, but it aborts when a coordinator is dead."""
+        if group not in self.outsiders:
+            self.outsiders[group] = Consumer(
+                {**self.servers, "group.id": group, "isolation.level": "read_uncommitted"})
+        return self.outsiders[group]
+
+    def committed(self, group: str, topic: str) -> list[int]:
+        partitions = self.admin.list_topics(topic, timeout=10).topics[topic].partitions
+        asked = [TopicPartition(topic, each) for each in sorted(partitions)]
+        told = self.outsider(group).committed(asked, 10)
+        return [each.offset for each in told if each.offset >= 0]
+
+    def seek_group(self, group: str, topic: str, offset: int) -> None:
+        self.outsider(group).commit(offsets=[TopicPartition(topic, 0, offset)], asynchronous=False)
 
 
 serve(Client(sys.argv[1]))

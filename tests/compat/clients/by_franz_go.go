@@ -5,6 +5,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"os"
 	"strings"
 	"time"
@@ -27,6 +28,7 @@ type franz struct {
 	servers kgo.Opt
 	admin   *kadm.Client
 	writer  *kgo.Client
+	session *kgo.GroupTransactSession
 	reader  *kgo.Client
 	trouble trouble
 }
@@ -77,6 +79,48 @@ func (c *franz) flush(call) (any, error) {
 		return nil, err
 	}
 	return nil, c.trouble.take()
+}
+
+func (c *franz) openTransactional(asked call) (any, error) {
+	var err error
+	c.session, err = kgo.NewGroupTransactSession(c.servers, kgo.TransactionalID(asked.Name),
+		kgo.ConsumerGroup(asked.Name), kgo.RecordPartitioner(kgo.ManualPartitioner()),
+		kgo.MetadataMinAge(250*time.Millisecond))
+	if err == nil {
+		c.writer = c.session.Client()
+	}
+	return nil, err
+}
+
+func (c *franz) begin(call) (any, error) {
+	return nil, c.session.Begin()
+}
+
+// It takes no offsets but those that it has read as a member, and sends them with the commit.
+func (c *franz) consumed(asked call) (any, error) {
+	until, cancel := within()
+	defer cancel()
+	c.writer.AddConsumeTopics(asked.Topic)
+	for {
+		fetched := c.session.PollRecords(until, 1)
+		read := fetched.Records()
+		if fetched.Err() != nil || len(read) > 0 && read[0].Offset+1 >= asked.Before {
+			return nil, fetched.Err()
+		}
+	}
+}
+
+func (c *franz) commit(call) (any, error) {
+	isCommitted, err := c.session.End(context.Background(), kgo.TryCommit)
+	if err == nil && !isCommitted {
+		err = errors.New("aborted instead")
+	}
+	return nil, err
+}
+
+func (c *franz) abort(call) (any, error) {
+	_, err := c.session.End(context.Background(), kgo.TryAbort)
+	return nil, err
 }
 
 func (c *franz) openReader(asked call) (any, error) {

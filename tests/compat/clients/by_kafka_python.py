@@ -8,6 +8,7 @@ import kafka
 from calls import bytes_of, serve, text_of
 from kafka import KafkaAdminClient, KafkaConsumer, KafkaProducer, TopicPartition
 from kafka.admin import ConfigResource
+from kafka.structs import OffsetAndMetadata
 
 CODECS = {"none": None}
 
@@ -16,8 +17,8 @@ class Client:
     def __init__(self, servers: str) -> None:
         self.servers = servers.split(",")
         self.admin = KafkaAdminClient(bootstrap_servers=self.servers)
-        self.producer: KafkaProducer | None = None
-        self.consumer: KafkaConsumer | None = None
+        self.producer: Any = None
+        self.consumer: Any = None
         self.sent: list[Any] = []
 
     def version(self) -> str:
@@ -43,6 +44,23 @@ class Client:
         sent, self.sent = self.sent, []
         for one in sent:
             one.get(timeout=0)
+
+    def open_transactional(self, name: str) -> None:
+        self.producer = KafkaProducer(bootstrap_servers=self.servers, transactional_id=name)
+        self.producer.init_transactions()
+
+    def begin(self) -> None:
+        self.producer.begin_transaction()
+
+    def consumed(self, name: str, topic: str, before: int) -> None:
+        self.producer.send_offsets_to_transaction(
+            {TopicPartition(topic, 0): OffsetAndMetadata(before, "", -1)}, name)
+
+    def commit(self) -> None:
+        self.producer.commit_transaction()
+
+    def abort(self) -> None:
+        self.producer.abort_transaction()
 
     def open_reader(self, topic: str, offsets: dict[str, int]) -> None:
         if self.consumer:

@@ -129,6 +129,28 @@ class Client {
     await sent
   }
 
+  async open_transactional({ name }) {
+    this.transactional = this.kafka.producer({ transactionalId: name, idempotent: true })
+    await this.transactional.connect()
+  }
+
+  async begin() {
+    this.producer = await this.transactional.transaction()
+  }
+
+  async consumed({ name, topic, before }) {
+    const partitions = [{ partition: 0, offset: String(before) }]
+    await this.producer.sendOffsets({ consumerGroupId: name, topics: [{ topic, partitions }] })
+  }
+
+  async commit() {
+    await this.producer.commit()
+  }
+
+  async abort() {
+    await this.producer.abort()
+  }
+
   async open_reader({ topic, offsets }) {
     if (this.reader) await this.reader.cluster.disconnect()
     this.reader = new Reader(this.kafka, topic, offsets)

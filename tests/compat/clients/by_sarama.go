@@ -61,6 +61,7 @@ func (c *saramaClient) openWriter(asked call) (any, error) {
 		config.Producer.Idempotent = true
 		config.Net.MaxOpenRequests = 1
 	}
+	config.Producer.Transaction.ID = asked.Name
 	var err error
 	c.writer, err = sarama.NewAsyncProducer(c.servers, config)
 	if err != nil {
@@ -107,6 +108,27 @@ func (c *saramaClient) send(asked call) (any, error) {
 func (c *saramaClient) flush(call) (any, error) {
 	c.unsettled.Wait()
 	return nil, c.trouble.take()
+}
+
+func (c *saramaClient) openTransactional(asked call) (any, error) {
+	return c.openWriter(call{Name: asked.Name, Codec: "none", Acks: "all", Idempotent: true})
+}
+
+func (c *saramaClient) begin(call) (any, error) {
+	return nil, c.writer.BeginTxn()
+}
+
+func (c *saramaClient) consumed(asked call) (any, error) {
+	last := &sarama.ConsumerMessage{Topic: asked.Topic, Offset: asked.Before - 1}
+	return nil, c.writer.AddMessageToTxn(last, asked.Name, nil)
+}
+
+func (c *saramaClient) commit(call) (any, error) {
+	return nil, c.writer.CommitTxn()
+}
+
+func (c *saramaClient) abort(call) (any, error) {
+	return nil, c.writer.AbortTxn()
 }
 
 func (c *saramaClient) openReader(asked call) (any, error) {

@@ -48,6 +48,11 @@ type client interface {
 	openWriter(call) (any, error)
 	send(call) (any, error)
 	flush(call) (any, error)
+	openTransactional(call) (any, error)
+	begin(call) (any, error)
+	consumed(call) (any, error)
+	commit(call) (any, error)
+	abort(call) (any, error)
 	openReader(call) (any, error)
 	poll(call) (any, error)
 	ends(call) (any, error)
@@ -123,6 +128,8 @@ func partitionsOf(offsets map[int32]int64) []int32 {
 func serve(c client) {
 	methods := map[string]func(call) (any, error){
 		"version": c.version, "open_writer": c.openWriter, "send": c.send, "flush": c.flush,
+		"open_transactional": c.openTransactional, "begin": c.begin, "consumed": c.consumed,
+		"commit": c.commit, "abort": c.abort,
 		"open_reader": c.openReader, "poll": c.poll, "ends": c.ends, "offset_at": c.offsetAt,
 		"create_topic": c.createTopic, "delete_topic": c.deleteTopic, "partitions": c.partitions,
 		"add_partitions": c.addPartitions, "settings": c.settings, "set": c.set,

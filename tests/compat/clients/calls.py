@@ -3,6 +3,7 @@
 out."""
 
 import json
+import logging
 import os
 import sys
 from typing import Any
@@ -21,6 +22,7 @@ def serve(client: Any) -> None:
     answers = os.fdopen(os.dup(1), "w")
     # What a library prints is no answer.
     os.dup2(2, 1)
+    logging.basicConfig(format="%(asctime)s %(message)s")
     for line in sys.stdin:
         call = json.loads(line)
         method = getattr(client, call.pop("do"))
