@@ -4,16 +4,18 @@
 three controllers of Weir on this machine. Prints the page that stands in docs/KAFKA_CLIENTS.md.
 
 On demand only; ./test has librdkafka and kcat. Needs Python 3, Java 17, Maven, Go 1.26 and Node 20
-with their registries, and some ten minutes.
+with their registries, and some twelve minutes.
 
   tests/compat/clients.py > docs/KAFKA_CLIENTS.md     all of them, on what is built now
-  tests/compat/clients.py --only sarama,tools         some
+  tests/compat/clients.py --only sarama,tools         some; there are also the applications
   tests/compat/clients.py --steps 'kill|gzip'         steps whose name has this in it (a regex)
+  tests/compat/clients.py --logs FOLDER               keeps what every process has logged
   tests/compat/clients.py --against kafka             Kafka in Weir's place: are the steps right?
 """
 
 import argparse
 import datetime
+import functools
 import pathlib
 import re
 import shutil
@@ -22,7 +24,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Callable
-from typing import Any
+from concurrent.futures import ThreadPoolExecutor
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
@@ -31,21 +33,37 @@ sys.path[:0] = [str(HERE / "clients"), str(ROOT / "bench" / "records")]
 sys.dont_write_bytecode = True
 
 # pylint: disable=wrong-import-position
+import application_steps
 import clusters
+import coordinator_tools
+import group
+import group_steps
 import programs
 import steps
 import tools
+import transaction_steps
+from stage import Stage
 
 from client import Client, Failed
 
 # How long what was killed stays away.
 AWAY_S = 5
+# Steps with groups mostly wait.
+STEPS_AT_ONCE = 4
+KAFKA_SETTINGS = [
+    "auto.create.topics.enable=false", *group.SETTINGS,
+    "group.consumer.min.heartbeat.interval.ms=1", "group.consumer.min.session.timeout.ms=1",
+    # It is sooner over a kill.
+    "broker.session.timeout.ms=3000", "broker.heartbeat.interval.ms=500",
+    "offsets.topic.num.partitions=6", "transaction.state.log.num.partitions=6",
+]
 
 PAGE = """# Kafka's clients
 
 Unmodified clients, and Kafka's own tools, against three nodes and three controllers of {cluster}
 on one machine, on {day}. Only what was run is here. `tests/compat/clients.py` runs it again and
 prints this page; [what each step does](../tests/compat/clients/README.md).
+"lacks": the client cannot do it, with Apache Kafka either; the step was not run.
 """
 
 # Of a column: what was run, and how each step ended.
@@ -60,84 +78,116 @@ class Trial:
         self.cluster = self.start()
         self.troubles: list[str] = []
 
-    def start(self) -> Any:
+    def start(self) -> clusters.Cluster:
         if self.options.against == "kafka":
-            return clusters.Kafka(self.folder, 3, self.jars, ["auto.create.topics.enable=false"])
+            return clusters.Kafka(self.folder, 3, self.jars, KAFKA_SETTINGS)
         return clusters.Weir(self.folder, 3, pathlib.Path(self.options.bin).resolve())
 
-    def servers(self) -> str:
-        if self.options.against == "kafka":
-            return str(self.cluster.bootstrap)
-        return ",".join(each["kafka"] for each in self.cluster.processes()
-                        if each["role"] == "node")
+    def prepare(self) -> None:
+        programs.WITNESS.client()
+        if isinstance(self.cluster, clusters.Weir):
+            self.cluster.ask("config", "set", *group.SETTINGS)
 
     def harm(self) -> None:
-        if self.options.against == "kafka":
-            self.cluster.kill_busiest()
-        else:
+        if isinstance(self.cluster, clusters.Weir):
             self.cluster.run("dev", "kill", "--dir", self.cluster.dir, "busiest-node",
                              "active-controller")
+        else:
+            self.cluster.kill_busiest()
         time.sleep(AWAY_S)
         self.cluster.restart_killed()
         self.cluster.healthy()
 
-    def judge(self, who: str, names: list[str], do: Callable[[str], None]) -> dict[str, str]:
-        """How each step ended, in a word; what failed goes to `troubles` too."""
-        ended = {}
-        for name in names:
-            if not re.search(self.options.steps, name):
-                continue
-            began = time.monotonic()
-            try:
-                do(name)
-                ended[name] = "yes"
-            except (Failed, subprocess.TimeoutExpired) as failure:
-                ended[name] = "**no**"
-                self.troubles.append(f"{who}, {name}: {' '.join(str(failure).split())}")
-            print(f"{who}: {name}: {ended[name]} {time.monotonic() - began:.1f} s", file=sys.stderr)
+    def judge_one(self, who: str, do: Callable[[str], None], name: str) -> str:
+        """How the step ended, in a word; what failed goes to `troubles` too."""
+        began = time.monotonic()
+        ended, why = "yes", ""
+        try:
+            do(name)
+        except NotImplementedError:
+            return "lacks"
+        except (Failed, subprocess.TimeoutExpired) as failure:
+            ended, why = "**no**", " ".join(str(failure).split())
+            self.troubles.append(f"{who}, {name}: {why}")
+        sys.stderr.write(f"{who}: {name}: {ended} {time.monotonic() - began:.1f} s {why}\n")
         return ended
 
-    def try_client(self, name: str, command: list[str]) -> Results:
+    def judge(self, who: str, names: list[str], do: Callable[[str], None],
+              at_once: int = 1) -> dict[str, str]:
+        """A step in which something is killed comes after the others, and alone."""
+        judge_one = functools.partial(self.judge_one, who, do)
+        wanted = [name for name in names if re.search(self.options.steps, name)]
+        harmless = [name for name in wanted if "killed" not in name]
+        with ThreadPoolExecutor(at_once) as pool:
+            ended = dict(zip(harmless, pool.map(judge_one, harmless)))
+        return {name: ended.get(name) or judge_one(name) for name in wanted}
+
+    def try_staged(self, who: str, staged: dict[str, Callable[[Stage], None]], at_once: int,
+                   library: programs.Library = programs.WITNESS) -> dict[str, str]:
+        def do(step: str) -> None:
+            if any(word in step for word in library.lacks):
+                raise NotImplementedError
+            with Stage(self.cluster, self.folder, f"{who} {step}", library) as on:
+                staged[step](on)
+        # It is brought before several steps want it at once.
+        library.member()
+        return self.judge(who, list(staged), do, at_once)
+
+    def try_client(self, name: str, library: programs.Library) -> Results:
+        command = [*library.client(), self.cluster.kafka_bootstrap]
         log = self.folder / f"{name}.log"
-        client = Client([*command, self.servers()], log)
+        client = Client(command, log)
 
         def do(step: str) -> None:
             nonlocal client
             if not client.is_running():
                 client.stop()
-                client = Client([*command, self.servers()], log)
+                client = Client(command, log)
             topic = re.sub("[^a-z0-9]+", "-", f"{name} {step}".lower())
             steps.STEPS[step](client, topic, self.harm)
         try:
             version = client.ask("version")
-            return {version: self.judge(version, list(steps.STEPS), do)}
+            ended = self.judge(name, list(steps.STEPS), do)
         finally:
             client.stop()
+        staged = group_steps.STEPS | transaction_steps.STEPS
+        return {version: ended | self.try_staged(name, staged, STEPS_AT_ONCE, library)}
 
     def try_tools(self) -> dict[str, str]:
-        on = tools.Tools(self.jars, self.servers(), "tools", self.folder)
-        return self.judge("tools", list(tools.STEPS), lambda step: tools.STEPS[step](on))
+        on = tools.Tools(self.jars, self.cluster.kafka_bootstrap, "tools", self.folder)
+        ended = self.judge("tools", list(tools.STEPS), lambda step: tools.STEPS[step](on))
+        return ended | self.try_staged("tools", coordinator_tools.STEPS, at_once=2)
+
+    def try_applications(self) -> dict[str, str]:
+        programs.of_maven("connect")
+        return self.try_staged("applications", application_steps.STEPS, at_once=2)
 
     def stop(self) -> None:
-        self.cluster.stop()
-        shutil.rmtree(self.folder, ignore_errors=True)
+        try:
+            if self.options.logs:
+                shutil.copytree(self.folder, self.options.logs, dirs_exist_ok=True,
+                                ignore=shutil.ignore_patterns("data", "partitions", "journal"))
+        finally:
+            self.cluster.stop()
+            shutil.rmtree(self.folder, ignore_errors=True)
 
 
 def table(head: list[str], rows: list[list[str]]) -> str:
     lines = [head, ["---"] * len(head), *rows]
-    return "\n" + "".join(f"| {' | '.join(line)} |\n" for line in lines)
+    return "\n" + "".join(f"| {' | '.join(line)} |\n" for line in lines) if rows else ""
 
 
-def page(trial: Trial, of_clients: Results, of_tools: dict[str, str]) -> str:
+def page(trial: Trial, of_clients: Results, of_others: Results) -> str:
     version = "Kafka 4.4.0" if trial.options.against == "kafka" else "Weir"
     text = PAGE.format(cluster=version, day=datetime.date.today().isoformat())
-    if of_clients:
-        done = [step for step in steps.STEPS if any(step in each for each in of_clients.values())]
-        text += table(["", *of_clients],
-                      [[step, *(each.get(step, "") for each in of_clients.values())]
-                       for step in done])
-    if of_tools:
-        text += table(["Kafka's tools, 4.4.0", ""], [list(each) for each in of_tools.items()])
+    for title, names in (("records and topics", list(steps.STEPS)),
+                         ("groups", list(group_steps.STEPS)),
+                         ("transactions", list(transaction_steps.STEPS))):
+        done = [step for step in names if any(step in each for each in of_clients.values())]
+        text += table([title, *of_clients],
+                      [[step, *(each[step] for each in of_clients.values())] for step in done])
+    for title, ended in of_others.items():
+        text += table([title, ""], [list(each) for each in ended.items()])
     if trial.troubles:
         text += "\n## What failed\n\n" + "".join(f"- {each}\n" for each in trial.troubles)
     return text
@@ -146,23 +196,27 @@ def page(trial: Trial, of_clients: Results, of_tools: dict[str, str]) -> str:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--only", default="", help="names of clients, and tools, with commas")
+    parser.add_argument("--only", default="", help="clients, applications, tools; with commas")
     parser.add_argument("--steps", default="", help="a regex")
     parser.add_argument("--against", choices=["weir", "kafka"], default="weir")
     parser.add_argument("--bin", default=ROOT / "bazel-bin", help="where Weir's programs are built")
+    parser.add_argument("--logs", help="a folder to keep the logs in")
     trial = Trial(options := parser.parse_args())
     wanted = options.only.split(",") if options.only else []
     of_clients: Results = {}
-    of_tools: dict[str, str] = {}
+    of_others: Results = {}
     try:
-        for name, bring in programs.all_of(trial.jars).items():
+        trial.prepare()
+        for name, library in programs.LIBRARIES.items():
             if not wanted or name in wanted:
-                of_clients |= trial.try_client(name, bring())
+                of_clients |= trial.try_client(name, library)
+        if not wanted or "applications" in wanted:
+            of_others["applications"] = trial.try_applications()
         if not wanted or "tools" in wanted:
-            of_tools = trial.try_tools()
+            of_others["Kafka's tools, 4.4.0"] = trial.try_tools()
     finally:
         trial.stop()
-    print(page(trial, of_clients, of_tools), end="")
+    print(page(trial, of_clients, of_others), end="")
     return 1 if trial.troubles else 0
 
 

@@ -2,6 +2,8 @@
 """Brings each client from its registry, at the versions that the files here name, and says how its
 program is started. What is brought lies beside other caches of this user, not in the tree."""
 
+import dataclasses
+import functools
 import os
 import pathlib
 import shutil
@@ -10,8 +12,13 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
+import clusters
+
 HERE = pathlib.Path(__file__).resolve().parent
 CACHE = pathlib.Path.home() / ".cache" / "weir-compat"
+
+# None of them runs long enough for the second compiler to pay.
+JAVA = ["java", "-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
 
 Command = list[str]
 
@@ -55,24 +62,60 @@ def of_node(program: str) -> Command:
     return ["env", f"NODE_PATH={folder / 'node_modules'}", "node", str(HERE / program)]
 
 
-def of_go(program: str) -> Command:
+@functools.cache
+def of_go(program: str, shared: str) -> Command:
     made = CACHE / "go" / program.removesuffix(".go")
-    run("go", "build", "-o", made, program, "calls.go", cwd=HERE)
+    run("go", "build", "-o", made, program, shared, cwd=HERE)
     return [str(made)]
 
 
-def of_java(jars: pathlib.Path) -> Command:
-    return ["java", "-Xmx512m", "-cp", f"{jars}/*", str(HERE / "ByJava.java")]
+def of_maven(name: str) -> pathlib.Path:
+    folder, wanted = CACHE / "maven" / name, HERE / "applications" / f"{name}-pom.xml"
+    bring(folder, wanted,
+          lambda: run("mvn", "-q", "-B", "-f", folder / wanted.name,
+                      "dependency:copy-dependencies", f"-DoutputDirectory={folder}"))
+    return folder
 
 
-def all_of(jars: pathlib.Path) -> dict[str, Callable[[], Command]]:
-    """By the client's name, what brings it and returns the command; it wants the servers yet."""
-    return {
-        "kafka-clients": lambda: of_java(jars),
-        "confluent-kafka": lambda: of_python("by_confluent_kafka.py"),
-        "kafka-python": lambda: of_python("by_kafka_python.py"),
-        "aiokafka": lambda: of_python("by_aiokafka.py"),
-        "franz-go": lambda: of_go("by_franz_go.go"),
-        "sarama": lambda: of_go("by_sarama.go"),
-        "kafkajs": lambda: of_node("by_kafkajs.js"),
-    }
+def of_java(program: str, jars: pathlib.Path, package: str = "") -> Command:
+    source = HERE / program
+    folder = CACHE / "java" / source.stem
+    bring(folder, source,
+          lambda: run("javac", "-proc:none", "-cp", f"{jars}/*", "-d", folder, source))
+    return [*JAVA, "-cp", f"{folder}:{jars}/*", package + source.stem]
+
+
+@dataclasses.dataclass(frozen=True)
+class Library:
+    # Each brings a program, and returns its command. The client's wants the servers yet.
+    client: Callable[[], Command]
+    member: Callable[[], Command]
+    # Words of the steps that it has nothing for.
+    lacks: tuple[str, ...] = ()
+    # It begins a rebalance by itself when its coordinator is gone, with Kafka too.
+    rejoins_new_coordinator: bool = False
+
+
+LIBRARIES = {
+    "kafka-clients": Library(lambda: of_java("ByJava.java", clusters.jars()),
+                             lambda: of_java("members/OfJava.java", of_maven("streams"))),
+    "confluent-kafka": Library(lambda: of_python("by_confluent_kafka.py"),
+                               lambda: of_python("members/of_confluent_kafka.py")),
+    "kafka-python": Library(lambda: of_python("by_kafka_python.py"),
+                            lambda: of_python("members/of_kafka_python.py"),
+                            lacks=("KIP-848", "transactions: the coordinator killed")),
+    "aiokafka": Library(lambda: of_python("by_aiokafka.py"),
+                        lambda: of_python("members/of_aiokafka.py"),
+                        lacks=("KIP-848", "cooperative")),
+    "franz-go": Library(lambda: of_go("by_franz_go.go", "calls.go"),
+                        lambda: of_go("members/of_franz_go.go", "members/events.go")),
+    "sarama": Library(lambda: of_go("by_sarama.go", "calls.go"),
+                      lambda: of_go("members/of_sarama.go", "members/events.go"),
+                      lacks=("KIP-848", "reset=none"),
+                      rejoins_new_coordinator=True),
+    "kafkajs": Library(lambda: of_node("by_kafkajs.js"),
+                       lambda: of_node("members/of_kafkajs.js"),
+                       lacks=("KIP-848", "cooperative", "static", "reset=none"),
+                       rejoins_new_coordinator=True),
+}
+WITNESS = LIBRARIES["confluent-kafka"]

@@ -28,14 +28,15 @@ def expect(wanted: Any, got: Any, what: str) -> None:
         raise Failed(f"{what}: {str(got)[:200]}, not {str(wanted)[:200]}")
 
 
-def await_that(wanted: Any, what: str, ask: Callable[[], Any]) -> None:
+def await_that(wanted: Any, what: str, ask: Callable[[], Any],
+               within_s: float = COMES_TRUE_WITHIN_S) -> None:
     """Each node learns of a change in its own time, and a client asks any of them."""
     def said() -> Any:
         try:
             return ask()
         except Failed as failure:
             return failure
-    until = time.monotonic() + COMES_TRUE_WITHIN_S
+    until = time.monotonic() + within_s
     while (got := said()) != wanted and time.monotonic() < until:
         time.sleep(0.05)
     expect(wanted, got, what)

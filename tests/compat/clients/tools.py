@@ -7,6 +7,8 @@ import re
 import subprocess
 from collections.abc import Callable
 
+from programs import JAVA
+
 from client import Failed
 
 ENDS_WITHIN_S = 90
@@ -18,7 +20,9 @@ MAINS = {
     "kafka-configs": "ConfigCommand",
     "kafka-console-consumer": "consumer.ConsoleConsumer",
     "kafka-console-producer": "ConsoleProducer",
+    "kafka-consumer-groups": "consumer.group.ConsumerGroupCommand",
     "kafka-delete-records": "DeleteRecordsCommand",
+    "kafka-dump-log": "DumpLogSegments",
     "kafka-features": "FeatureCommand",
     "kafka-get-offsets": "GetOffsetShell",
     "kafka-leader-election": "LeaderElectionCommand",
@@ -45,10 +49,10 @@ class Tools:
         tool, *words = command.split()
         # One of them wants it behind its subcommand.
         at = len(words) if tool == "kafka-cluster" else 0
-        words[at:at] = ["--bootstrap-server", self.servers]
+        if tool != "kafka-dump-log":
+            words[at:at] = ["--bootstrap-server", self.servers]
         done = subprocess.run(
-            ["java", "-Xmx256m", "-cp", f"{self.jars}/*", f"org.apache.kafka.tools.{MAINS[tool]}",
-             *words],
+            [*JAVA, "-cp", f"{self.jars}/*", f"org.apache.kafka.tools.{MAINS[tool]}", *words],
             input=stdin, capture_output=True, text=True, timeout=ENDS_WITHIN_S, check=False)
         printed = done.stdout + done.stderr
         if done.returncode != 0 or not re.search(says, printed):
