@@ -4,7 +4,7 @@
 three controllers of Weir on this machine. Prints the page that stands in docs/KAFKA_CLIENTS.md.
 
 On demand only; ./test has librdkafka and kcat. Needs Python 3, Java 17, Maven, Go 1.26 and Node 20
-with their registries, and some twelve minutes.
+with their registries, and some ten minutes.
 
   tests/compat/clients.py > docs/KAFKA_CLIENTS.md     all of them, on what is built now
   tests/compat/clients.py --only sarama,tools         some; there are also the applications
