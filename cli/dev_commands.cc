@@ -107,6 +107,7 @@ int Kill(const Common& common, const DevOptions& options) {
   for (const std::string& name : names) {
     if (!state->Find(name)) return NoSuchProcess(*state, name);
   }
+  std::vector<DevProcess> killed;
   // One after the other without a pause: those named die at once.
   for (size_t i = 0; i < names.size(); ++i) {
     DevProcess* process = state->Find(names[i]);
@@ -114,7 +115,10 @@ int Kill(const Common& common, const DevOptions& options) {
     std::cerr << "Killed " << process->name << " (pid " << process->pid << ")";
     if (names[i] != options.processes[i]) std::cerr << ", the " << options.processes[i];
     std::cerr << ".\n";
+    killed.push_back(*process);
   }
+  // The next command, as `restart --killed`, finds them gone.
+  EndProcesses(killed, /*seconds=*/10);
   return kOk;
 }
 
