@@ -14,27 +14,33 @@ namespace weir::checker {
 
 // Who finds something. Each has to find one of the planted bugs at least (tests/planted).
 enum class Checker {
-  kTerms,      // One leader in a term of the quorum.
-  kPromises,   // Terms and votes hold for ever.
-  kLogs,       // Voters' logs match, and are what was written.
-  kCommitted,  // What is committed is on a majority, and stays.
-  kImages,     // Images of one index are equal, and none goes back.
-  kChanges,    // What commits follows lawfully upon what was.
-  kRules,      // metadata::Violations.
-  kEpochs,     // One leader in an epoch of a partition.
-  kOffsets,    // What lies below a high watermark is kept.
-  kRecords,    // What producers and consumers were told of records.
-  kReplicas,   // Replicas are equal in the end.
-  kAdmins,     // What admins were told is linearizable.
-  kTopics,     // What was acknowledged as created is there.
-  kMoves,      // Replicas lie where they were to lie.
-  kProgress,   // What should go on goes on, and in time.
-  kProcesses,  // No process ends by itself, or by a CHECK.
+  kTerms,         // One leader in a term of the quorum.
+  kPromises,      // Terms and votes hold for ever.
+  kLogs,          // Voters' logs match, and are what was written.
+  kCommitted,     // What is committed is on a majority, and stays.
+  kImages,        // Images of one index are equal, and none goes back.
+  kChanges,       // What commits follows lawfully upon what was.
+  kRules,         // metadata::Violations.
+  kEpochs,        // One leader in an epoch of a partition.
+  kOffsets,       // What lies below a high watermark is kept.
+  kRecords,       // What producers and consumers were told of records.
+  kReplicas,      // Replicas are equal in the end.
+  kAdmins,        // What admins were told is linearizable.
+  kTopics,        // What was acknowledged as created is there.
+  kMoves,         // Replicas lie where they were to lie.
+  kOwners,        // A partition has one owner in a group.
+  kCommits,       // Committed offsets are not lost, and do not go back.
+  kTransactions,  // A transaction is read whole or not at all, as its producer was told.
+  kCopies,        // What is read, processed and written is so exactly once.
+  kFolds,         // A coordinator's state is what its log says.
+  kProgress,      // What should go on goes on, and in time.
+  kProcesses,     // No process ends by itself, or by a CHECK.
 };
 
-inline constexpr std::array<std::string_view, 16> kCheckerNames = {
-    "terms",   "promises", "logs",     "committed", "images", "changes", "rules",    "epochs",
-    "offsets", "records",  "replicas", "admins",    "topics", "moves",   "progress", "processes",
+inline constexpr std::array<std::string_view, 21> kCheckerNames = {
+    "terms",  "promises", "logs",         "committed", "images", "changes",  "rules",
+    "epochs", "offsets",  "records",      "replicas",  "admins", "topics",   "moves",
+    "owners", "commits",  "transactions", "copies",    "folds",  "progress", "processes",
 };
 
 static_assert(kCheckerNames.size() == static_cast<size_t>(Checker::kProcesses) + 1);

@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "client/driver/producer.h"
+#include "common/metadata/internal_topics.h"
 #include "controller/controller.h"
 
 namespace weir::checker {
@@ -107,7 +108,8 @@ std::vector<std::string> RecoverWithin(cluster::Cluster& cluster, Duration time,
   const metadata::Image image = cluster.active()->machine().committed();
   for (const auto& [id, partition] : image.partitions) {
     const std::string& topic = image.topics.Find(id.topic)->name;
-    if (!judged_elsewhere.contains(topic)) probe.Write(topic, id);
+    if (!metadata::IsInternalTopic(topic) && !judged_elsewhere.contains(topic))
+      probe.Write(topic, id);
   }
   cluster.world().RunUntil([&] { return probe.idle(); }, left);
   controller::Controller* active = cluster.active();

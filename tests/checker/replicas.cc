@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/records/batch.h"
+#include "common/records/marker.h"
 #include "common/records/record_reader.h"
 #include "controller/controller.h"
 #include "storage/storage_node.h"
@@ -27,23 +28,40 @@ class Kept {
       bytes_.append(batch.bytes.view());
       return;
     }
+    if (batch.header.is_control()) return End(batch);
+    Latest& into = batch.header.is_transactional() ? open_[batch.header.producer_id] : last_;
     records::RecordReader reader(batch.header, batch.bytes.view());
     for (auto record = reader.Next(); record && *record; record = reader.Next()) {
-      std::string key((*record)->key.value_or(""));
-      if ((*record)->value) {
-        last_[std::move(key)] = {(*record)->offset, std::string(*(*record)->value)};
-      } else {
-        // One replica may have forgotten by now that there was such a key.
-        last_.erase(key);
-      }
+      into[std::string((*record)->key.value_or(""))] = {(*record)->offset, Value((*record)->value)};
     }
   }
-  bool operator==(const Kept&) const = default;
+  bool operator==(const Kept& other) const {
+    return bytes_ == other.bytes_ && Live() == other.Live();
+  }
 
  private:
+  using Value = std::optional<std::string>;
+  // By key.
+  using Latest = std::map<std::string, std::pair<Offset, Value>>;
+
+  void End(const records::BatchRun::Batch& batch) {
+    const auto marker = MarkerIn(batch.header, batch.bytes.view().substr(records::kHeaderBytes));
+    const Latest ended = std::exchange(open_[batch.header.producer_id], {});
+    if (!marker || !marker->commits) return;
+    for (const auto& [key, record] : ended) last_[key] = std::max(last_[key], record);
+  }
+
+  // One replica may have forgotten by now that there was a key that is deleted.
+  Latest Live() const {
+    Latest live = last_;
+    std::erase_if(live, [](const auto& each) { return !each.second.second; });
+    return live;
+  }
+
   bool is_compacted_;
   std::string bytes_;
-  std::map<std::string, std::pair<Offset, std::string>> last_;
+  Latest last_;
+  std::map<ProducerId, Latest> open_;
 };
 
 // Of one replica's batches in [from, to).
