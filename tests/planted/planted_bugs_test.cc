@@ -68,6 +68,17 @@ constexpr Planted kPlanted[] = {
     {"isr: who came back counts as who followed", "nobody_hears_of_it", 200},
     {"decide: what has moved stays where it was", "replicas_move", 20},
     {"clock: one decides alone", "a_clock_is_wrong", 5},
+    {"group: a partition is given before it is released", "members_come_and_go", 20},
+    {"group: any generation may commit", "members_come_and_go", 20},
+    {"group: unstable offsets are told", "a_chain_is_exactly_once", 20},
+    {"group: aborted offsets count", "a_chain_is_exactly_once", 20},
+    {"coordinator: leads before its log is folded", "members_come_and_go", 20},
+    {"transaction: an old epoch goes on", "a_chain_is_exactly_once", 20},
+    {"transaction: complete before all markers", "a_chain_is_exactly_once", 50},
+    {"transaction: appends are not verified", "a_chain_is_exactly_once", 20},
+    {"log: aborted transactions are forgotten", "transactions_are_compacted", 20},
+    {"partition: committed reads pass open transactions", "a_chain_is_exactly_once", 20},
+    {"compaction: aborted records supersede", "transactions_are_compacted", 20},
 };
 
 std::string TextOf(const std::string& scenario) {
@@ -93,7 +104,7 @@ class Tally : public testing::Environment {
     std::cout << table_.str() << "\nPlanted bugs that each checker found:\n";
     for (size_t i = 0; i < checker::kCheckerNames.size(); ++i) {
       auto finder = static_cast<checker::Checker>(i);
-      std::cout << std::setw(12) << NameOf(finder) << found_[finder] << '\n';
+      std::cout << std::setw(14) << NameOf(finder) << found_[finder] << '\n';
     }
   }
 

@@ -22,6 +22,20 @@ bool SpeaksKafka(const Settings& settings) {
   return protocol != settings.end() && protocol->second == "kafka";
 }
 
+workload::CrewShape CrewOf(const Settings& settings) {
+  workload::CrewShape crew;
+  crew.seats = NumberOr(settings, "clients", crew.seats);
+  if (settings.contains("turnover")) crew.turnover = ParseDuration(settings.at("turnover"));
+  return crew;
+}
+
+std::optional<kafka::coordinated::GroupProtocol> GroupProtocolNamed(const std::string& name) {
+  if (name == "classic") return kafka::coordinated::GroupProtocol::kClassic;
+  if (name == "consumer") return kafka::coordinated::GroupProtocol::kConsumer;
+  CHECK_EQ(name, "mixed") << "a group's protocol is classic, consumer or mixed";
+  return std::nullopt;
+}
+
 }  // namespace
 
 Verdict Scenario::Run() {
@@ -32,10 +46,9 @@ Verdict Scenario::Run() {
     Words words;
     for (std::string word; split >> word;) words.push_back(word);
     Do(words);
-    if (everything_) {
-      const auto& found = everything_->findings().all();
-      verdict_.wrong.insert(verdict_.wrong.end(), found.begin(), found.end());
-    }
+    if (everything_) Wrong(everything_->findings());
+    if (pipeline_) Wrong(pipeline_->stage().findings);
+    if (folds_) Wrong(folds_->findings());
     if (!verdict_.wrong.empty()) verdict_.wrong.back().words += "   (at: " + line + ")";
   }
   if (cluster_) {
@@ -46,6 +59,12 @@ Verdict Scenario::Run() {
     verdict_.sent += history.sent();
     verdict_.acknowledged += history.acknowledged();
   }
+  if (pipeline_) {
+    verdict_.sent += pipeline_->stage().transactions.sent();
+    verdict_.acknowledged += pipeline_->stage().transactions.acknowledged();
+  }
+  pipeline_.reset();
+  folds_.reset();
   producing_.clear();
   consuming_.clear();
   creating_.reset();
@@ -66,6 +85,11 @@ void Scenario::Do(const Words& words) {
   if (verb == "topic") return MakeTopic(words);
   if (verb == "produce") return Produce(words);
   if (verb == "consume") return Consume(words);
+  if (verb == "configure") {
+    return workload::Configure(*cluster_, words.at(1), DrawSettings(words, shape_));
+  }
+  if (verb == "transact") return Transact(words);
+  if (verb == "group") return AddGroup(words);
   if (verb == "administer") return Administer();
   if (verb == "replace" && words.at(1) == "voters") return ReplaceVoters(words);
   if (verb == "recreate") return Recreate(words);
@@ -240,6 +264,32 @@ void Scenario::Consume(const Words& words) {
   consuming->Begin();
 }
 
+void Scenario::Transact(const Words& words) {
+  if (!pipeline_) {
+    pipeline_ = std::make_unique<workload::Pipeline>(*cluster_);
+    folds_ = std::make_unique<checker::Folds>(*cluster_);
+  }
+  GiveToPipeline(words.at(1));
+  pipeline_->AddWriters(words.at(1), CrewOf(DrawSettings(words, shape_)));
+}
+
+void Scenario::AddGroup(const Words& words) {
+  CHECK(pipeline_) << "a group reads what is written first: transact " << words.at(3);
+  Settings settings = DrawSettings(words, shape_);
+  settings.try_emplace("protocol", "mixed");
+  workload::GroupShape shape{.name = words.at(1),
+                             .topic = words.at(3),
+                             .protocol = GroupProtocolNamed(settings["protocol"]),
+                             .crew = CrewOf(settings)};
+  if (words.at(2) == "copies") GiveToPipeline(shape.into.emplace(words.at(5)));
+  pipeline_->AddGroup(std::move(shape));
+}
+
+void Scenario::GiveToPipeline(const std::string& topic) {
+  judged_elsewhere_.insert(topic);
+  if (topics_[topic]["cleanup.policy"] == "compact") pipeline_->AllowCompaction(topic);
+}
+
 void Scenario::Administer() {
   workload::AdministeringShape shape;
   // They may be gone, or others, when a record comes.
@@ -281,6 +331,7 @@ void Scenario::EndProducing() {
   for (auto& replacing : replacing_) replacing->End();
   if (recreating_) recreating_->End();
   if (moving_) moving_->End();
+  if (pipeline_) pipeline_->End();
   for (auto& [topic, producing] : producing_) producing->End();
   if (creating_) creating_->End();
   if (administering_) administering_->End();
@@ -353,10 +404,12 @@ void Scenario::ExpectAll() {
   // What followers know of the high watermark may lag a moment.
   cluster_->world().RunFor(std::chrono::seconds(2));
   Wrong(Checker::kReplicas, checker::CompareReplicas(*cluster_));
+  if (folds_) folds_->LookInFull();
   everything_->LookInFull();
 }
 
 void Scenario::ExpectOfWorkloads() {
+  if (pipeline_) pipeline_->Drain(std::chrono::seconds(20));
   if (!replacing_.empty() &&
       std::ranges::all_of(replacing_, [](const auto& each) { return each->changed() == 0; })) {
     Wrong(Checker::kProgress, "no voter came or went");

@@ -21,6 +21,13 @@
 // protocol=kafka does it as Kafka's own clients do. A node has disks=2 where the cluster
 // says so, and disks fail one by one: the first of each. With more threads=3 than disks, the others
 // only serve clients.
+//
+// Groups and transactions (tests/workload/coordinated/pipeline.h), after configs of the cluster:
+//
+//   configure cluster offsets.topic.num.partitions=2
+//   transact orders clients=3 turnover=2s
+//   group audit reads orders clients=4 protocol=classic|consumer|mixed
+//   group billing copies orders to invoices
 #pragma once
 
 #include <functional>
@@ -34,6 +41,7 @@
 
 #include "client/driver/consumer.h"
 #include "common/base/error_code.h"
+#include "tests/checker/coordinated/folds.h"
 #include "tests/checker/everything.h"
 #include "tests/checker/findings.h"
 #include "tests/checker/history.h"
@@ -43,6 +51,7 @@
 #include "tests/scenario/swarm.h"
 #include "tests/workload/administering.h"
 #include "tests/workload/consuming.h"
+#include "tests/workload/coordinated/pipeline.h"
 #include "tests/workload/creating.h"
 #include "tests/workload/moving.h"
 #include "tests/workload/producing.h"
@@ -92,6 +101,9 @@ class Scenario {
   void RunFaults(const Words& words);
   void Produce(const Words& words);
   void Consume(const Words& words);
+  void Transact(const Words& words);
+  void AddGroup(const Words& words);
+  void GiveToPipeline(const std::string& topic);
   void Administer();
   void ReplaceVoters(const Words& words);
   void Recreate(const Words& words);
@@ -113,6 +125,9 @@ class Scenario {
   void Wrong(checker::Checker by, const std::vector<std::string>& all) {
     for (const std::string& words : all) Wrong(by, words);
   }
+  void Wrong(const checker::Findings& found) {
+    verdict_.wrong.insert(verdict_.wrong.end(), found.all().begin(), found.all().end());
+  }
 
   const std::string text_;
   const uint64_t seed_;
@@ -125,6 +140,8 @@ class Scenario {
   std::vector<std::unique_ptr<workload::ReplacingVoters>> replacing_;
   std::unique_ptr<workload::Recreating> recreating_;
   std::unique_ptr<workload::Moving> moving_;
+  std::unique_ptr<workload::Pipeline> pipeline_;
+  std::unique_ptr<checker::Folds> folds_;
   int voters_ = 3;
   std::map<std::string, checker::History> histories_;
   std::map<std::string, std::unique_ptr<workload::Producing>> producing_;
