@@ -217,7 +217,10 @@ std::shared_ptr<host::Socket> SimSockets::Connect(const host::Endpoint& to,
 }
 
 std::shared_ptr<host::Socket> SimSockets::SocketOf(std::shared_ptr<SocketEnd> end) {
-  std::erase_if(ends_, [](const auto& each) { return each.expired(); });
+  if (ends_.size() == ends_.capacity()) {
+    std::erase_if(ends_, [](const auto& each) { return each.expired(); });
+    ends_.reserve(2 * ends_.size());
+  }
   ends_.push_back(end);
   return std::make_shared<SimSocket>(std::move(end));
 }
