@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <iostream>
-
 #include <map>
+
 #include "cli/commands.h"
 #include "cli/founding_call.h"
 #include "cli/health.h"

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 #include <vector>
+
 #include "cli/commands.h"
 #include "cli/moment.h"
 #include "cli/pages.h"

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+
 #include "cli/cluster.h"
 
 namespace weir::cli {

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+
 #include "cli/commands.h"
 #include "cli/moment.h"
 #include "cli/pages.h"

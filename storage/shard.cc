@@ -4,9 +4,9 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
-#include <functional>
 #include "common/host/homebound.h"
 #include "common/metadata/cluster_config.h"
 #include "storage/coordinator/coordinators.h"

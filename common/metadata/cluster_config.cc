@@ -3,10 +3,10 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <chrono>
 #include <string>
 
-#include <algorithm>
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/features.h"
 #include "common/metadata/internal_topics.h"

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 #include <charconv>
+#include <iterator>
 #include <limits>
 #include <vector>
 
-#include <iterator>
 #include "common/metadata/topic_config_table.h"
 
 namespace weir::metadata {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/metadata/internal_topics.h"
+
 #include <gtest/gtest.h>
 
 namespace weir::metadata {

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <string>
+
 #include "common/base/callback.h"
 #include "common/base/error_code.h"
 #include "common/records/marker.h"

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <glog/logging.h>
+
 #include <algorithm>
 #include <chrono>
 #include <functional>
@@ -14,6 +15,7 @@
 #include <string_view>
 #include <utility>
 #include <vector>
+
 #include "common/base/excerpt.h"
 #include "common/host/deadline_timer.h"
 #include "common/machine/machine_driver.h"

@@ -2,6 +2,7 @@
 #include "storage/coordinator/coordinators.h"
 
 #include <utility>
+
 #include "common/host/homebound.h"
 
 namespace weir::coordinator {

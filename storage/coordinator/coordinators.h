@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <string>
+
 #include "common/host/agreed_clock.h"
 #include "storage/coordinator/coordinator.h"
 #include "storage/coordinator/desk.h"

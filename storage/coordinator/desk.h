@@ -8,6 +8,7 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
+
 #include "common/metadata/internal_topics.h"
 #include "storage/broker/transactional_write.h"
 #include "storage/coordinator/group/commands.h"

@@ -2,7 +2,9 @@
 #include "storage/coordinator/internal_topics.h"
 
 #include <glog/logging.h>
+
 #include <algorithm>
+
 #include "common/edge/methods.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/features.h"

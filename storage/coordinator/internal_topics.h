@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 #include <vector>
+
 #include "storage/broker/catalog.h"
 
 namespace weir::coordinator {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <utility>
+
 #include "common/base/planted_bug.h"
 
 namespace weir::coordinator {

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <vector>
+
 #include "storage/coordinator/coordinator.h"
 #include "storage/coordinator/peers.h"
 #include "storage/coordinator/sight.h"

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <string>
 #include <utility>
+
 #include "common/edge/methods.h"
 #include "common/host/host.h"
 #include "proto/node/coordination.pb.h"

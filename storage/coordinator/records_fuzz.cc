@@ -3,6 +3,7 @@
 #include <string>
 #include <string_view>
 #include <vector>
+
 #include "storage/coordinator/group/groups.h"
 #include "storage/coordinator/group/records.h"
 #include "storage/coordinator/txn/transactions.h"

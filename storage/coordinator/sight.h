@@ -5,6 +5,7 @@
 
 #include <optional>
 #include <utility>
+
 #include "common/base/ids.h"
 #include "common/machine/machine_log.h"
 #include "common/records/marker.h"

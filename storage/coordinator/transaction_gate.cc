@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+
 #include "common/base/planted_bug.h"
 #include "common/metadata/internal_topics.h"
 #include "storage/broker/epoch_check.h"

@@ -9,6 +9,7 @@
 #include <optional>
 #include <utility>
 #include <vector>
+
 #include "storage/broker/partitions.h"
 #include "storage/broker/transactional_write.h"
 #include "storage/coordinator/peers.h"

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+
 #include "common/host/task.h"
 #include "proto/admin/coordinators.pb.h"
 #include "storage/grpc/coordination_service.h"

@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 #include <vector>
+
 #include "common/base/gathered.h"
 
 namespace weir::grpc_edge {

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 #include <vector>
+
 #include "storage/grpc/coordinated.h"
 
 namespace weir::grpc_edge {

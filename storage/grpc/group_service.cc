@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 #include <vector>
+
 #include "storage/coordinator/group/consumer_protocol.h"
 #include "storage/grpc/coordinated.h"
 

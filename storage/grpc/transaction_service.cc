@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // weir.admin.v1.Transactions, for the transactional ids that this node coordinates.
 #include <string>
+
 #include "storage/grpc/coordinated.h"
 
 namespace weir::grpc_edge {

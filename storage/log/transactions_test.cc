@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <gtest/gtest.h>
+
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
+
 #include "common/records/marker.h"
 #include "storage/log/format/names.h"
 #include "storage/log/log_fixture.h"

@@ -2,6 +2,7 @@
 #include "storage/partition/readable.h"
 
 #include <algorithm>
+
 #include "common/base/planted_bug.h"
 #include "storage/partition/words.h"
 

@@ -2,11 +2,11 @@
 // The promise of docs/COMPATIBILITY.md: what was offered works, and what was stored opens whole.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <fstream>
 #include <map>
 
-#include <algorithm>
 #include "client/driver/record_bytes.h"
 #include "common/records/batch_builder.h"
 #include "tests/chaos/child.h"

@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Groups and transactions request by request: what only a whole cluster can show.
-#include "storage/coordinator/coordinators.h"
 #include <glog/logging.h>
+
 #include <chrono>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+
 #include "client/driver/admin.h"
 #include "common/metadata/internal_topics.h"
 #include "proto/admin/coordinators.pb.h"
+#include "storage/coordinator/coordinators.h"
 #include "storage/kafka/schema/every_api.h"
 #include "tests/kafka/reading_fixture.h"
 

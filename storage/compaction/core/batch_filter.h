@@ -13,12 +13,12 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include <set>
 #include "common/base/bytes.h"
 #include "common/records/batch.h"
 #include "storage/compaction/core/aborted_ranges.h"

@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+
 #include "common/base/planted_bug.h"
 
 namespace weir::compaction {

@@ -5,9 +5,9 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
-#include <utility>
 #include "common/records/batch.h"
 #include "storage/compaction/core/aborted_ranges.h"
 #include "storage/compaction/core/offset_map.h"

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <utility>
+
 #include "common/base/time.h"
 
 namespace weir::coordinator {

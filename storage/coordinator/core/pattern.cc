@@ -2,6 +2,7 @@
 #include "storage/coordinator/core/pattern.h"
 
 #include <re2/re2.h>
+
 #include <memory>
 
 namespace weir::coordinator {

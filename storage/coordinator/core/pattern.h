@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <string>
+
 #include "common/base/error_code.h"
 
 namespace weir::coordinator {

@@ -2,6 +2,7 @@
 #include "storage/coordinator/core/record.h"
 
 #include <glog/logging.h>
+
 #include "common/codec/reader.h"
 #include "common/codec/writer.h"
 #include "common/records/contents.h"

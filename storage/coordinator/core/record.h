@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+
 #include "common/base/time.h"
 #include "common/records/batch.h"
 #include "storage/kafka/wire/codec.h"

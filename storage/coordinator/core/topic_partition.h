@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <vector>
+
 #include "common/metadata/image.h"
 #include "common/metadata/topic_name.h"
 

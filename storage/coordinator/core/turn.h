@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 #include <vector>
+
 #include "common/base/error_code.h"
 #include "common/metadata/cluster_config.h"
 #include "common/records/batch_builder.h"

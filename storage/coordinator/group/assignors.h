@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <vector>
+
 #include "storage/coordinator/group/state.h"
 
 namespace weir::coordinator::group {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/coordinator/group/assignors.h"
+
 #include <gtest/gtest.h>
+
 #include <random>
 #include <set>
 #include <string>

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <utility>
 #include <vector>
+
 #include "storage/coordinator/group/consumer_protocol.h"
 #include "storage/coordinator/group/membership.h"
 #include "storage/coordinator/group/records.h"

@@ -9,6 +9,7 @@
 #include <utility>
 #include <variant>
 #include <vector>
+
 #include "storage/coordinator/core/turn.h"
 #include "storage/coordinator/group/state.h"
 

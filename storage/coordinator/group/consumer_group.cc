@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <utility>
+
 #include "storage/coordinator/core/pattern.h"
 #include "storage/coordinator/group/consumer_protocol.h"
 #include "storage/coordinator/group/membership.h"

@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 #include <string>
+
 #include "storage/coordinator/core/deadlines.h"
 #include "storage/coordinator/group/commands.h"
 #include "storage/coordinator/group/targets.h"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <string>
+
 #include "storage/coordinator/group/groups_fixture.h"
 
 namespace weir::coordinator::group {

@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+
 #include "storage/coordinator/group/state.h"
 
 namespace weir::coordinator::group {

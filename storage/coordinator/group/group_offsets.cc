@@ -2,6 +2,7 @@
 #include "storage/coordinator/group/group_offsets.h"
 
 #include <algorithm>
+
 #include "common/base/planted_bug.h"
 #include "storage/coordinator/group/records.h"
 

@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 #include <vector>
+
 #include "storage/coordinator/group/commands.h"
 
 namespace weir::coordinator::group {

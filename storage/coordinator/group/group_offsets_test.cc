@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <chrono>
 #include <string>
+
 #include "storage/coordinator/group/groups_fixture.h"
 
 namespace weir::coordinator::group {

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 #include <vector>
+
 #include "common/base/planted_bug.h"
 #include "storage/coordinator/group/group_offsets.h"
 #include "storage/coordinator/group/membership.h"

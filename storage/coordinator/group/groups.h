@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <variant>
+
 #include "storage/coordinator/core/deadlines.h"
 #include "storage/coordinator/group/classic_group.h"
 #include "storage/coordinator/group/commands.h"

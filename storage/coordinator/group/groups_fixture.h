@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 #include <vector>
+
 #include "storage/coordinator/core/core_fixture.h"
 #include "storage/coordinator/group/consumer_protocol.h"
 #include "storage/coordinator/group/groups.h"

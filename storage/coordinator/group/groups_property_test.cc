@@ -3,6 +3,7 @@
 #include <random>
 #include <string>
 #include <vector>
+
 #include "storage/coordinator/group/groups_fixture.h"
 
 namespace weir::coordinator::group {

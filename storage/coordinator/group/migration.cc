@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <utility>
+
 #include "storage/coordinator/group/consumer_protocol.h"
 #include "storage/coordinator/group/membership.h"
 #include "storage/coordinator/group/reconciliation.h"

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 #include <vector>
+
 #include "storage/coordinator/group/commands.h"
 
 namespace weir::coordinator::group {

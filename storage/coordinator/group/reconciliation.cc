@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <utility>
+
 #include "common/base/planted_bug.h"
 
 namespace weir::coordinator::group {

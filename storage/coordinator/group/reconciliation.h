@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+
 #include "storage/coordinator/group/state.h"
 
 namespace weir::coordinator::group {

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <string>
+
 #include "storage/kafka/schema/group_records.h"
 
 namespace weir::coordinator::group {

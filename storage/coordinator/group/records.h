@@ -5,6 +5,7 @@
 #include <optional>
 #include <string_view>
 #include <vector>
+
 #include "storage/coordinator/core/record.h"
 #include "storage/coordinator/group/state.h"
 

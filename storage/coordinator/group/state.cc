@@ -2,6 +2,7 @@
 #include "storage/coordinator/group/state.h"
 
 #include <utility>
+
 #include "common/base/planted_bug.h"
 #include "common/records/marker.h"
 #include "storage/coordinator/group/records.h"

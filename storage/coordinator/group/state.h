@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <vector>
+
 #include "common/base/bytes.h"
 #include "common/collections/persistent_map.h"
 #include "common/records/batch.h"

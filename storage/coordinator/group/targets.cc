@@ -2,6 +2,7 @@
 #include "storage/coordinator/group/targets.h"
 
 #include <chrono>
+
 #include "common/codec/crc32c.h"
 #include "common/metadata/internal_topics.h"
 #include "storage/coordinator/core/pattern.h"

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 #include <vector>
+
 #include "storage/coordinator/group/assignors.h"
 #include "storage/coordinator/group/commands.h"
 

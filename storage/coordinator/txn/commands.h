@@ -5,6 +5,7 @@
 #include <optional>
 #include <variant>
 #include <vector>
+
 #include "storage/coordinator/core/turn.h"
 #include "storage/coordinator/txn/state.h"
 

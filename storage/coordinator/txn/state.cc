@@ -4,6 +4,7 @@
 #include <chrono>
 #include <iterator>
 #include <utility>
+
 #include "storage/kafka/schema/transaction_records.h"
 
 namespace weir::coordinator::txn {

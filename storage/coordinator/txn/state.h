@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+
 #include "common/collections/persistent_map.h"
 #include "common/records/marker.h"
 #include "storage/coordinator/core/record.h"

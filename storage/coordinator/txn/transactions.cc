@@ -2,9 +2,11 @@
 #include "storage/coordinator/txn/transactions.h"
 
 #include <glog/logging.h>
+
 #include <chrono>
 #include <type_traits>
 #include <variant>
+
 #include "storage/coordinator/txn/transitions.h"
 
 namespace weir::coordinator::txn {

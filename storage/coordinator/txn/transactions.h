@@ -10,6 +10,7 @@
 #include <string>
 #include <utility>
 #include <vector>
+
 #include "storage/coordinator/core/deadlines.h"
 #include "storage/coordinator/txn/commands.h"
 

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/coordinator/txn/transactions.h"
+
 #include <chrono>
 #include <optional>
 #include <set>
 #include <string_view>
+
 #include "storage/coordinator/core/core_fixture.h"
 
 namespace weir::coordinator::txn {

@@ -4,6 +4,7 @@
 #include <set>
 #include <string>
 #include <utility>
+
 #include "common/base/planted_bug.h"
 
 namespace weir::coordinator::txn {

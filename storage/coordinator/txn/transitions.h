@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+
 #include "storage/coordinator/txn/commands.h"
 
 namespace weir::coordinator::txn {

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 #include <vector>
+
 #include "storage/coordinator/desk.h"
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/consumer_group_describe.h"
+
 #include <memory>
 #include <string_view>
 #include <utility>
+
 #include "storage/coordinator/group/records.h"
 #include "storage/kafka/requests/cluster_view.h"
 #include "storage/kafka/requests/coordinating.h"

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/consumer_group_heartbeat.h"
+
 #include <chrono>
 #include <memory>
 #include <string>
+
 #include "storage/coordinator/group/records.h"
 #include "storage/kafka/requests/coordinating.h"
 

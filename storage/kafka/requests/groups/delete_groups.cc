@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/delete_groups.h"
+
 #include <memory>
 #include <string_view>
+
 #include "storage/kafka/requests/coordinating.h"
 
 namespace weir::kafka {

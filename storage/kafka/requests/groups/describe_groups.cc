@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Groups of the consumer protocol are described too, which Kafka calls dead: older tools see them.
 #include "storage/kafka/schema/describe_groups.h"
+
 #include <memory>
 #include <string_view>
+
 #include "storage/kafka/requests/cluster_view.h"
 #include "storage/kafka/requests/coordinating.h"
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/heartbeat.h"
+
 #include <memory>
+
 #include "storage/kafka/requests/coordinating.h"
 
 namespace weir::kafka {

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/join_group.h"
+
 #include <glog/logging.h>
+
 #include <chrono>
 #include <memory>
 #include <string>
 #include <utility>
+
 #include "storage/kafka/requests/coordinating.h"
 
 namespace weir::kafka {

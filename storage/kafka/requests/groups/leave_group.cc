@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/leave_group.h"
+
 #include <memory>
 #include <string>
 #include <utility>
+
 #include "storage/kafka/requests/coordinating.h"
 
 namespace weir::kafka {

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/list_groups.h"
+
 #include <algorithm>
 #include <cctype>
 #include <memory>
 #include <string_view>
 #include <vector>
+
 #include "storage/kafka/requests/coordinating.h"
 
 namespace weir::kafka {

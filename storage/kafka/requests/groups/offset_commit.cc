@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/offset_commit.h"
+
 #include <memory>
+
 #include "storage/kafka/requests/coordinating.h"
 #include "storage/kafka/requests/groups/offset_lists.h"
 

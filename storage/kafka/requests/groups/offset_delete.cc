@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/offset_delete.h"
+
 #include <memory>
 #include <string>
 #include <utility>
+
 #include "storage/kafka/requests/coordinating.h"
 #include "storage/kafka/requests/groups/offset_lists.h"
 

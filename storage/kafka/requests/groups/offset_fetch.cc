@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/offset_fetch.h"
+
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
+
 #include "storage/kafka/requests/coordinating.h"
 #include "storage/kafka/requests/groups/offset_lists.h"
 

@@ -4,6 +4,7 @@
 
 #include <string>
 #include <vector>
+
 #include "storage/kafka/requests/coordinating.h"
 
 namespace weir::kafka {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/add_offsets_to_txn.h"
+
 #include <memory>
 #include <utility>
+
 #include "storage/coordinator/internal_topics.h"
 #include "storage/kafka/requests/coordinating.h"
 

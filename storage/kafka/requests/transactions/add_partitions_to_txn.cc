@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Later versions than 3 are for Kafka's brokers among themselves.
 #include "storage/kafka/schema/add_partitions_to_txn.h"
+
 #include <algorithm>
 #include <memory>
 #include <utility>
 #include <vector>
+
 #include "storage/kafka/requests/coordinating.h"
 #include "storage/kafka/requests/leaders.h"
 

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/end_txn.h"
+
 #include <memory>
 #include <utility>
+
 #include "storage/kafka/requests/coordinating.h"
 
 namespace weir::kafka {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/init_producer_id.h"
+
 #include <chrono>
 #include <memory>
+
 #include "storage/kafka/requests/coordinating.h"
 
 namespace weir::kafka {

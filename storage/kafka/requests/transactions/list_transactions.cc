@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/list_transactions.h"
+
 #include <algorithm>
 #include <memory>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
+
 #include "storage/coordinator/core/pattern.h"
 #include "storage/kafka/requests/coordinating.h"
 

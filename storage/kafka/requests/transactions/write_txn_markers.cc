@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // For `kafka-transactions abort`. Only a coordinator commits, and that has a way of its own.
 #include "storage/kafka/schema/write_txn_markers.h"
+
 #include <memory>
 #include <string_view>
 #include <utility>
 #include <vector>
+
 #include "storage/kafka/requests/coordinating.h"
 #include "storage/kafka/requests/leaders.h"
 
