@@ -126,6 +126,9 @@ TEST_F(ManyConnections, LeaveDescriptorsToLogsAndPeers) {
 }
 
 TEST_F(ManyConnections, WaitWhereTheNodeHasNoDescriptorLeft) {
+#if __has_feature(undefined_behavior_sanitizer)
+  GTEST_SKIP() << "UBSan reads objects through a pipe, and without one takes each for invalid";
+#endif
   constexpr int kLeft = 20;
   const pid_t node = cluster_.node->pid();
   rlimit limit{};
