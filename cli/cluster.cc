@@ -6,10 +6,10 @@
 #include <iostream>
 
 #include "cli/dev_process.h"
-#include "cli/nearest.h"
 #include "cli/quantity.h"
 #include "common/base/uuid.h"
 #include "common/host/posix/process.h"
+#include "common/text/nearest.h"
 
 namespace weir::cli {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "cli/commands.h"
 #include "cli/dev_start.h"
-#include "cli/nearest.h"
+#include "common/text/nearest.h"
 
 namespace weir::cli {
 namespace {

@@ -8,10 +8,10 @@
 #include <iostream>
 
 #include "cli/commands.h"
-#include "cli/nearest.h"
 #include "cli/standard_output.h"
 #include "cli/usage.h"
 #include "common/telemetry/build_version.h"
+#include "common/text/nearest.h"
 
 namespace weir::cli {
 namespace {

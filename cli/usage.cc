@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "cli/nearest.h"
+#include "common/text/nearest.h"
 
 namespace weir::cli {
 namespace {

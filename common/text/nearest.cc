@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/nearest.h"
+#include "common/text/nearest.h"
 
 #include <algorithm>
 #include <numeric>
 
-namespace weir::cli {
+namespace weir {
 
 size_t EditDistance(std::string_view a, std::string_view b) {
   std::vector<size_t> row(b.size() + 1);
@@ -34,4 +34,4 @@ std::optional<std::string> Nearest(std::string_view typed, const std::vector<std
   return nearest;
 }
 
-}  // namespace weir::cli
+}  // namespace weir
