@@ -7,9 +7,9 @@
 #include <cstring>
 #include <iostream>
 
-#include "cli/commands.h"
-#include "cli/standard_output.h"
-#include "cli/usage.h"
+#include "cli/command/commands.h"
+#include "cli/command/usage.h"
+#include "cli/output/standard_output.h"
 #include "common/telemetry/build_version.h"
 #include "common/text/nearest.h"
 

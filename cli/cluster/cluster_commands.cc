@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <iostream>
+#include <map>
+
+#include "cli/cluster/founding_call.h"
+#include "cli/cluster/health.h"
+#include "cli/command/commands.h"
+#include "cli/words/quantity.h"
+#include "proto/admin/coordinators.pb.h"
+
+namespace weir::cli {
+namespace {
+
+namespace admin = weir::admin::v1;
+
+Json Overview(const admin::GetClusterResponse& cluster) {
+  return {{"cluster_id", IdText(cluster.cluster_id())},
+          {"active_controller", cluster.active_controller()},
+          {"nodes", cluster.node_count()},
+          {"active_nodes", cluster.active_node_count()},
+          {"topics", cluster.topic_count()},
+          {"partitions", cluster.partition_count()},
+          {"leaderless_partitions", cluster.leaderless_partition_count()},
+          {"under_replicated_partitions", cluster.under_replicated_partition_count()},
+          {"partitions_awaiting_consent", cluster.consent_partition_count()}};
+}
+
+bool IsWarning(const admin::Finding& finding) {
+  return finding.severity() == admin::Finding::SEVERITY_WARNING;
+}
+
+// Each once, in the order of the findings.
+Json UnhealthyReasons(const admin::GetHealthResponse& health) {
+  std::vector<std::string> reasons;
+  for (const admin::Finding& finding : health.findings()) {
+    const bool is_known = std::ranges::count(reasons, finding.reason()) > 0;
+    if (!IsWarning(finding) && !is_known) reasons.push_back(finding.reason());
+  }
+  return reasons;
+}
+
+Json FindingsOf(const admin::GetHealthResponse& health) {
+  Json findings = Json::array();
+  for (const admin::Finding& finding : health.findings()) {
+    findings.push_back({{"severity", IsWarning(finding) ? "warning" : "unhealthy"},
+                        {"reason", finding.reason()},
+                        {"subject", finding.subject()},
+                        {"message", finding.message()}});
+  }
+  return findings;
+}
+
+void PrintHealth(const Common& common, const admin::GetHealthResponse& health) {
+  Json sheet = {{"healthy", health.healthy()}, {"unhealthy_reasons", UnhealthyReasons(health)}};
+  sheet.update(Overview(health.cluster()));
+  if (common.json) {
+    sheet["findings"] = FindingsOf(health);
+    return PrintObject(common, sheet);
+  }
+  std::cout << "CLUSTER HEALTH OVERVIEW\n=======================\n";
+  PrintObject(common, sheet);
+  if (!health.findings().empty()) std::cout << '\n';
+  for (const admin::Finding& finding : health.findings()) {
+    std::cout << (IsWarning(finding) ? "Warning:    " : "Unhealthy:  ") << finding.message()
+              << '\n';
+  }
+}
+
+// Asks until all is well, or `wait_seconds` have passed; then shows what it found.
+host::Task<int> Health(Cluster& cluster, Common common, int wait_seconds) {
+  Instant deadline = cluster.host.clock.Now() + std::chrono::seconds(wait_seconds);
+  while (true) {
+    auto health = co_await AskHealth(cluster);
+    const bool is_healthy = health && health->healthy();
+    Instant next = cluster.host.clock.Now() + std::chrono::milliseconds(100);
+    if (!is_healthy && next < deadline) {
+      co_await host::AwaitDone(
+          [&](auto done) { cluster.host.strand.RunAt(next, std::move(done)); });
+      continue;
+    }
+    if (!health) {
+      Complain(health.error());
+      co_return kUnhealthy;
+    }
+    PrintHealth(common, *health);
+    co_return is_healthy ? kOk : kUnhealthy;
+  }
+}
+
+// For programs the node of each partition; for people how many each node has.
+template <class Nodes>
+Json Coordinators(const Common& common, const Nodes& leaders) {
+  if (common.json) return ListOf(leaders);
+  std::map<int32_t, int> shares;
+  for (int32_t node : leaders) ++shares[node];
+  std::string words;
+  for (const auto& [node, share] : shares) {
+    words += words.empty() ? "" : ", ";
+    words += node < 0 ? "nobody" : "node " + std::to_string(node);
+    words += " (" + std::to_string(share) + "/" + std::to_string(leaders.size()) + ")";
+  }
+  return words.empty() ? "none needed yet" : words;
+}
+
+host::Task<int> Info(Cluster& cluster, Common common) {
+  auto answer = co_await Ask<admin::GetClusterResponse>(cluster, "Cluster/GetCluster",
+                                                        admin::GetClusterRequest());
+  if (!answer) co_return Complain(answer.error());
+  Json info = Overview(*answer);
+  info["created_at_ms"] = answer->created_at_ms();
+  // Only storage nodes tell, and no older ones.
+  const auto coordinators = co_await Ask<admin::ListCoordinatorsResponse>(
+      cluster, "Coordinators/ListCoordinators", admin::ListCoordinatorsRequest());
+  if (coordinators) {
+    info["group_coordinators"] = Coordinators(common, coordinators->of_groups());
+    info["transaction_coordinators"] = Coordinators(common, coordinators->of_transactions());
+  }
+  PrintObject(common, info);
+  co_return kOk;
+}
+
+CLI::App* AddPlain(CLI::App* noun, const char* name, const char* help, const char* footer,
+                   Invocation& invocation, ClusterCommand command) {
+  CLI::App* added = noun->add_subcommand(name, help);
+  added->footer(footer);
+  AddFormat(added, invocation);
+  OnCluster(added, invocation, std::move(command));
+  return added;
+}
+
+void AddHealth(CLI::App* noun, Invocation& invocation) {
+  auto wait = std::make_shared<int>(0);
+  CLI::App* health =
+      noun->add_subcommand("health", "Whether all is well; exit code 3 if it is not");
+  health->add_option("--wait", *wait, "Ask again until all is well, for so many seconds")
+      ->check(CLI::Range(0, 3600));
+  health->footer(
+      "Says what needs a hand, and what to do. Unhealthy is what is refused, or is missing for "
+      "the\n"
+      "case that something fails; a warning alone leaves the cluster healthy.\n"
+      "Examples:\n  weir cluster health\n  weir cluster health --wait 30 --format json");
+  AddFormat(health, invocation);
+  health->callback([&invocation, wait] {
+    invocation.run = [&invocation, wait] {
+      const int code = RunOnCluster(invocation.common, [&](Cluster& cluster) {
+        return Health(cluster, invocation.common, *wait);
+      });
+      return code == kFailed ? kUnhealthy : code;
+    };
+  });
+}
+
+}  // namespace
+
+void AddClusterCommands(CLI::App& app, Invocation& invocation) {
+  CLI::App* noun = app.add_subcommand("cluster", "Found a cluster, and see how it is");
+  noun->require_subcommand(1);
+  AddHealth(noun, invocation);
+  AddPlain(noun, "info", "What the cluster is",
+           "Examples:\n  weir cluster info\n  weir --bootstrap node-1:9292 cluster info",
+           invocation, Info);
+  AddListenersCommand(noun, invocation);
+
+  auto controllers = std::make_shared<std::string>();
+  CLI::App* init = noun->add_subcommand("init", "Make a cluster of empty controllers");
+  init->add_option("--controllers", *controllers, "All of them, host:port,host:port,...")
+      ->required();
+  auto wait = std::make_shared<int>(0);
+  init->add_option("--wait", *wait, "Ask again until all of them answer, for so many seconds")
+      ->check(CLI::Range(0, 3600));
+  init->footer(
+      "Safe to repeat: a half-done founding is completed, a finished one is left alone.\n"
+      "Examples:\n"
+      "  weir cluster init --controllers c1:9090,c2:9090,c3:9090\n"
+      "  weir cluster init --controllers c1:9090,c2:9090,c3:9090 --wait 120");
+  AddFormat(init, invocation);
+  init->callback([&invocation, controllers, wait] {
+    invocation.run = [&invocation, controllers, wait] {
+      auto endpoints = ParseEndpoints(*controllers);
+      if (!endpoints) return Complain(endpoints.error().message, kUsage);
+      return RunOnHost(
+          [&](host::Host at) { return InitCluster(at, *endpoints, invocation.common, *wait); });
+    };
+  });
+}
+
+}  // namespace weir::cli

@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <csignal>
+#include <iostream>
+#include <map>
+
+#include "cli/command/commands.h"
+#include "cli/dev/dev_start.h"
+#include "common/text/nearest.h"
+
+namespace weir::cli {
+namespace {
+
+namespace admin = weir::admin::v1;
+
+// A controlled stop moves the leaders first.
+constexpr int kStopSeconds = 15;
+
+Result<DevState> Load(const DevOptions& options) {
+  auto state = LoadDevState(options.absolute_folder());
+  if (state || state.error().kind != Error::Kind::kNotFound) return state;
+  return Fail(Error::Kind::kNotFound, state.error().message + ": no cluster was started there");
+}
+
+int Stop(const DevOptions& options) {
+  auto state = Load(options);
+  if (!state) return Complain(state.error().message);
+  EndAll(*state);
+  std::cerr << "Stopped. The data stays in " << options.absolute_folder() << "; "
+            << options.place().Dev("start") << " goes on with it, "
+            << options.place().Dev("start --force") << " begins anew.\n";
+  return kOk;
+}
+
+int Status(const Common& common, const DevOptions& options) {
+  auto state = Load(options);
+  if (!state) return Complain(state.error().message);
+  Listing listing({"name", "state", "pid", "endpoint", "kafka", "log"});
+  bool all = true;
+  for (const DevProcess& process : state->processes) {
+    bool running = IsRunning(process);
+    all = all && running;
+    listing.Add({process.name, running ? "running" : "stopped",
+                 running ? Json(process.pid) : Json(), process.endpoint,
+                 process.kafka().empty() ? Json() : Json(process.kafka()), process.log_path()});
+  }
+  Print(common, listing);
+  return all ? kOk : kUnhealthy;
+}
+
+// Names for what a person means when trying out a failure.
+constexpr char kBusiestNode[] = "busiest-node";
+constexpr char kActiveController[] = "active-controller";
+
+host::Task<int> FindRoles(Cluster& cluster, std::map<std::string, std::string>& roles) {
+  admin::ListNodesRequest request;
+  request.set_page_size(1000);
+  auto nodes = co_await Ask<admin::ListNodesResponse>(cluster, "Nodes/ListNodes", request);
+  if (!nodes) co_return Complain(nodes.error());
+  int32_t most = -1;
+  for (const auto& node : nodes->nodes()) {
+    if (node.leader_count() <= most) continue;
+    most = node.leader_count();
+    roles[kBusiestNode] = "node-" + std::to_string(node.node_id());
+  }
+  auto quorum = co_await Ask<admin::DescribeQuorumResponse>(cluster, "Cluster/DescribeQuorum",
+                                                            admin::DescribeQuorumRequest());
+  if (!quorum) co_return Complain(quorum.error());
+  roles[kActiveController] = "controller-" + std::to_string(quorum->leader());
+  co_return kOk;
+}
+
+// Replaces busiest-node and active-controller by who that is now.
+int ResolveRoles(const Common& common, const DevState& state, std::vector<std::string>& names) {
+  auto is_role = [](const std::string& name) {
+    return name == kBusiestNode || name == kActiveController;
+  };
+  if (std::ranges::none_of(names, is_role)) return kOk;
+  if (Running(state, /*of_controllers=*/false).empty()) {
+    return Complain("no node of this cluster runs: name the processes that are meant");
+  }
+  Common inner = common;
+  inner.bootstrap = Joined(state.Endpoints(/*of_controllers=*/false));
+  std::map<std::string, std::string> roles;
+  int code = RunOnCluster(inner, [&](Cluster& cluster) { return FindRoles(cluster, roles); });
+  if (code != kOk) return code;
+  for (std::string& name : names) {
+    if (is_role(name)) name = roles[name];
+  }
+  return kOk;
+}
+
+int NoSuchProcess(const DevState& state, const std::string& name) {
+  std::vector<std::string> names;
+  for (const DevProcess& process : state.processes) names.push_back(process.name);
+  auto nearest = Nearest(name, names);
+  return Complain("there is no process " + name + "; " +
+                      (nearest ? "did you mean " + *nearest + "?" : "there are " + Joined(names)),
+                  kUsage);
+}
+
+int Kill(const Common& common, const DevOptions& options) {
+  auto state = Load(options);
+  if (!state) return Complain(state.error().message);
+  std::vector<std::string> names = options.processes;
+  if (int code = ResolveRoles(common, *state, names); code != kOk) return code;
+  for (const std::string& name : names) {
+    if (!state->Find(name)) return NoSuchProcess(*state, name);
+  }
+  std::vector<DevProcess> killed;
+  // One after the other without a pause: those named die at once.
+  for (size_t i = 0; i < names.size(); ++i) {
+    DevProcess* process = state->Find(names[i]);
+    if (!SignalProcess(*process, SIGKILL)) return Complain(process->name + " does not run");
+    std::cerr << "Killed " << process->name << " (pid " << process->pid << ")";
+    if (names[i] != options.processes[i]) std::cerr << ", the " << options.processes[i];
+    std::cerr << ".\n";
+    killed.push_back(*process);
+  }
+  // The next command, as `restart --killed`, finds them gone.
+  EndProcesses(killed, /*seconds=*/10);
+  return kOk;
+}
+
+int Restart(const Common& common, const DevOptions& options) {
+  auto state = Load(options);
+  if (!state) return Complain(state.error().message);
+  std::vector<std::string> names = options.processes;
+  if (int code = ResolveRoles(common, *state, names); code != kOk) return code;
+  if (options.killed) {
+    for (const DevProcess& process : state->processes) {
+      if (!IsRunning(process)) names.push_back(process.name);
+    }
+  } else if (names.empty()) {
+    return Complain("say which process, or --killed for all that do not run", kUsage);
+  }
+  // What a copy starts at the ports of the original would join the original's cluster.
+  if (const auto taken = TakenFrom(*state); !taken.empty()) {
+    return Complain("another process listens at " + taken.front() + ", which is a port of this " +
+                    "cluster: it gets others with " + options.place().Dev("start"));
+  }
+  for (const std::string& name : names) {
+    DevProcess* process = state->Find(name);
+    if (!process) return NoSuchProcess(*state, name);
+    EndProcesses({*process}, kStopSeconds);
+    auto started = StartProcess(*process);
+    if (!started) return Complain(started.error().message);
+    auto saved = SaveDevState(options.absolute_folder(), *state);
+    if (!saved) return Complain(saved.error().message);
+    std::cerr << "Started " << process->name << " (pid " << process->pid << ").\n";
+  }
+  return kOk;
+}
+
+CLI::App* AddDev(CLI::App* noun, const char* name, const char* help, const char* footer,
+                 DevOptions& options) {
+  CLI::App* added = noun->add_subcommand(name, help);
+  added->add_option("--dir", options.folder, "The folder that the cluster lives in")
+      ->capture_default_str();
+  added->footer(footer);
+  return added;
+}
+
+void AddStart(CLI::App* noun, Invocation& invocation, std::shared_ptr<DevOptions> options) {
+  CLI::App* start = AddDev(noun, "start", "Start a cluster on this machine",
+                           "Examples:\n"
+                           "  weir dev start\n"
+                           "  weir dev start --dir /tmp/weir --controllers 1 --nodes 1\n"
+                           "  weir dev start --kafka-port 9092\n"
+                           "  weir dev start --force",
+                           *options);
+  start->add_option("--controllers", options->controllers, "How many controllers")
+      ->check(CLI::Range(1, 9))
+      ->default_str("3");
+  start->add_option("-n,--nodes", options->nodes, "How many storage nodes")
+      ->check(CLI::Range(1, 20))
+      ->default_str("3");
+  start
+      ->add_option("--kafka-port", options->kafka_port,
+                   "Where the first node serves Kafka's clients; the others at the next ports. "
+                   "Without it, free ones are found")
+      ->check(CLI::Range(1024, 65500));
+  start->add_flag("--force", options->force,
+                  "End what runs there, and begin anew without its data");
+  start->add_option("--bin", options->binaries, "Where the programs controller and storage are");
+  start->callback([&invocation, options] {
+    invocation.run = [&invocation, options] { return StartDev(invocation.common, *options); };
+  });
+}
+
+}  // namespace
+
+void AddDevCommands(CLI::App& app, Invocation& invocation) {
+  auto options = std::make_shared<DevOptions>();
+  CLI::App* noun = app.add_subcommand("dev", "A whole cluster on this machine");
+  noun->require_subcommand(1);
+  AddStart(noun, invocation, options);
+  AddDev(noun, "stop", "Stop the cluster; its data stays",
+         "Examples:\n  weir dev stop\n  weir dev stop --dir /tmp/weir", *options)
+      ->callback([&invocation, options] { invocation.run = [options] { return Stop(*options); }; });
+  CLI::App* status =
+      AddDev(noun, "status", "The cluster's processes; exit code 3 if one does not run",
+             "Examples:\n  weir dev status\n  weir dev status --format json", *options);
+  AddFormat(status, invocation);
+  status->callback([&invocation, options] {
+    invocation.run = [&invocation, options] { return Status(invocation.common, *options); };
+  });
+  CLI::App* kill = AddDev(noun, "kill", "Kill processes at once (SIGKILL)",
+                          "Examples:\n"
+                          "  weir dev kill node-2\n"
+                          "  weir dev kill busiest-node active-controller",
+                          *options);
+  kill->add_option("NAME", options->processes,
+                   "As weir dev status lists them; or busiest-node, active-controller")
+      ->required();
+  kill->callback([&invocation, options] {
+    invocation.run = [&invocation, options] { return Kill(invocation.common, *options); };
+  });
+  CLI::App* restart =
+      AddDev(noun, "restart", "Start processes again, ending them in order if they run",
+             "Examples:\n  weir dev restart node-2\n  weir dev restart --killed", *options);
+  restart->add_option("NAME", options->processes,
+                      "As weir dev status lists them; or busiest-node, active-controller");
+  restart->add_flag("--killed", options->killed, "All that do not run");
+  restart->callback([&invocation, options] {
+    invocation.run = [&invocation, options] { return Restart(invocation.common, *options); };
+  });
+}
+
+}  // namespace weir::cli

@@ -1,0 +1,301 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/dev/dev_start.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <filesystem>
+#include <iostream>
+#include <map>
+#include <set>
+
+#include "cli/cluster/founding_call.h"
+#include "cli/cluster/health.h"
+#include "cli/dev/processes/dev_ports.h"
+
+namespace weir::cli {
+namespace {
+
+namespace admin = weir::admin::v1;
+namespace fs = std::filesystem;
+
+// A controlled stop moves the leaders first.
+constexpr int kStopSeconds = 15;
+constexpr int kUsualCount = 3;
+
+Result<std::string> FindBinary(const DevOptions& options, const std::string& name) {
+  std::error_code ignored;
+  std::vector<fs::path> places;
+  if (!options.binaries.empty()) {
+    places = {fs::path(options.binaries) / name, fs::path(options.binaries) / name / name};
+  } else {
+    fs::path here = fs::read_symlink("/proc/self/exe", ignored).parent_path();
+    places = {here / name, here.parent_path() / name / name};
+  }
+  for (const fs::path& place : places) {
+    if (fs::is_regular_file(place, ignored) && access(place.c_str(), X_OK) == 0) {
+      return fs::absolute(place).lexically_normal().string();
+    }
+  }
+  return Fail(Error::Kind::kNotFound, "there is no program '" + name + "' at " +
+                                          places[0].string() + " or " + places[1].string() +
+                                          "; say where with --bin FOLDER");
+}
+
+Result<DevState> PlanNew(const DevOptions& options) {
+  DevPlan plan{.controllers = options.controllers.value_or(kUsualCount),
+               .nodes = options.nodes.value_or(kUsualCount),
+               .folder = options.absolute_folder(),
+               .controller_binary = {},
+               .storage_binary = {}};
+  auto controller = FindBinary(options, "controller");
+  if (!controller) return std::unexpected(controller.error());
+  auto storage = FindBinary(options, "storage");
+  if (!storage) return std::unexpected(storage.error());
+  plan.controller_binary = *controller;
+  plan.storage_binary = *storage;
+  return PlanAtFreePorts(plan, options.ports());
+}
+
+// The names of processes that have data in the folder, whatever dev.json says.
+std::set<std::string> DataIn(const std::string& folder) {
+  std::set<std::string> names;
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator(folder, ignored)) {
+    const std::string name = entry.path().filename().string();
+    const bool is_named_so = name.starts_with("controller-") || name.starts_with("node-");
+    if (is_named_so && fs::exists(entry.path() / "identity", ignored)) names.insert(name);
+  }
+  return names;
+}
+
+void BeginAnew(const Result<DevState>& state, const std::string& folder) {
+  std::set<std::string> names = DataIn(folder);
+  if (state) {
+    EndAll(*state);
+    for (const DevProcess& process : state->processes) names.insert(process.name);
+  }
+  std::error_code ignored;
+  for (const std::string& name : names) {
+    fs::remove_all(fs::path(folder) / name, ignored);
+    fs::remove(fs::path(folder) / "logs" / (name + ".log"), ignored);
+  }
+}
+
+// That the cluster is what the options ask for.
+Result<void> CheckCounts(const DevOptions& options, const DevState& state) {
+  const auto controllers = static_cast<int>(state.Endpoints(/*of_controllers=*/true).size());
+  const auto nodes = static_cast<int>(state.Endpoints(/*of_controllers=*/false).size());
+  const std::string rest = "; start it without that, or begin anew, without its data, with --force";
+  auto differs = [&](const std::optional<int>& asked, int there, const char* what) {
+    return Fail(Error::Kind::kInvalid, "the cluster in " + options.absolute_folder() + " has " +
+                                           std::to_string(there) + " " + what + ", not " +
+                                           std::to_string(*asked) + rest);
+  };
+  if (options.controllers.value_or(controllers) != controllers) {
+    return differs(options.controllers, controllers, "controllers");
+  }
+  if (options.nodes.value_or(nodes) != nodes) return differs(options.nodes, nodes, "nodes");
+  return {};
+}
+
+// Those that are named now, or were last time; where they are gone, those beside this program.
+Result<void> RenewPrograms(const DevOptions& options, DevState& state) {
+  for (DevProcess& process : state.processes) {
+    const bool is_there = access(process.command.front().c_str(), X_OK) == 0;
+    if (options.binaries.empty() && is_there) continue;
+    auto found = FindBinary(options, process.is_controller() ? "controller" : "storage");
+    if (!found) return std::unexpected(found.error());
+    process.command.front() = *found;
+  }
+  return {};
+}
+
+enum class Who { kControllers, kAll };
+
+Result<void> StartAll(DevState& state, const std::string& folder, Who who) {
+  std::error_code error;
+  fs::create_directories(folder + "/logs", error);
+  if (error) return Fail(Error::Kind::kIo, "cannot make " + folder + ": " + error.message());
+  for (DevProcess& process : state.processes) {
+    if (IsRunning(process) || (who == Who::kControllers && !process.is_controller())) continue;
+    auto started = StartProcess(process);
+    // Written after each, so that `stop` ends them all whatever happens next.
+    auto saved = SaveDevState(folder, state);
+    if (!started) return started;
+    if (!saved) return saved;
+  }
+  return {};
+}
+
+// Until all nodes are active, or `seconds` have passed.
+host::Task<int> WaitForNodes(Cluster& cluster, int nodes, int seconds) {
+  Instant deadline = cluster.host.clock.Now() + std::chrono::seconds(seconds);
+  std::string last = "no answer";
+  while (true) {
+    auto health = co_await AskHealth(cluster);
+    if (health) {
+      auto is_of_nodes = [](const admin::Finding& finding) {
+        return finding.reason() == kNodesDown || finding.reason() == kNoNodes;
+      };
+      auto missing = std::ranges::find_if(health->findings(), is_of_nodes);
+      const bool is_missing = missing != health->findings().end();
+      if (health->cluster().active_node_count() >= nodes && !is_missing) co_return kOk;
+      last = is_missing ? missing->message()
+                        : std::to_string(health->cluster().active_node_count()) + " of " +
+                              std::to_string(nodes) + " nodes are active";
+    } else {
+      last = health.error().message;
+    }
+    Instant next = cluster.host.clock.Now() + std::chrono::milliseconds(100);
+    if (next >= deadline) break;
+    co_await host::AwaitDone([&](auto done) { cluster.host.strand.RunAt(next, std::move(done)); });
+  }
+  co_return Complain("the cluster is not healthy after " + std::to_string(seconds) + " s: " + last);
+}
+
+// The quorum writes down where its members are now; nodes and clients learn it from there.
+host::Task<int> TellMoves(Cluster& cluster, std::vector<std::string> controllers) {
+  for (const std::string& endpoint : controllers) {
+    auto described = co_await DescribeController(
+        cluster.host, endpoint, cluster.host.clock.Now() + cluster.patience.overall);
+    if (!described) co_return Complain(described.error());
+    admin::AddControllerRequest request;
+    request.set_controller_id(described->controller_id());
+    request.set_directory_id(described->directory_id());
+    request.set_endpoint(endpoint);
+    auto told = co_await AskToChange<admin::AddControllerResponse>(cluster, "Cluster/AddController",
+                                                                   request);
+    if (!told) co_return Complain(told.error());
+  }
+  co_return kOk;
+}
+
+// Why a process that should run does not.
+void ShowDead(const DevState& state) {
+  for (const DevProcess& process : state.processes) {
+    if (IsRunning(process) || process.pid == 0) continue;
+    std::cerr << process.name << " has ended; the last lines of " << process.log_path() << ":\n"
+              << Tail(process.log_path(), 8);
+  }
+}
+
+int Found(const Common& common, DevState& state, const std::string& folder) {
+  const bool have_moved = state.has_moved_controllers();
+  auto started = StartAll(state, folder, have_moved ? Who::kControllers : Who::kAll);
+  if (!started) return Complain(started.error().message);
+  if (have_moved) {
+    std::cerr << "Others listen at its ports; its controllers agree on new ones...\n";
+  } else {
+    std::cerr << "Started " << state.processes.size() << " processes; founding the cluster...\n";
+  }
+  const auto controllers = state.Endpoints(/*of_controllers=*/true);
+  const int code = RunOnHost([&](host::Host at) { return InitCluster(at, controllers, common); });
+  if (code != kOk || !have_moved) return code;
+  Common direct = common;
+  direct.bootstrap = Joined(controllers);
+  const int told =
+      RunOnCluster(direct, [&](Cluster& cluster) { return TellMoves(cluster, controllers); });
+  if (told != kOk) return told;
+  state.ForgetMoves();
+  started = StartAll(state, folder, Who::kAll);
+  return started ? kOk : Complain(started.error().message);
+}
+
+int BringUp(const Common& common, const DevOptions& options, DevState& state) {
+  const std::string folder = options.absolute_folder();
+  Common inner = common;
+  inner.bootstrap = Joined(state.Endpoints(/*of_controllers=*/false));
+  inner.json = false;
+  const auto nodes = static_cast<int>(state.Endpoints(/*of_controllers=*/false).size());
+  int code = Found(inner, state, folder);
+  if (code == kOk) {
+    code = RunOnCluster(inner, [&](Cluster& cluster) {
+      return WaitForNodes(cluster, nodes, inner.timeout_seconds);
+    });
+  }
+  if (code != kOk) {
+    ShowDead(state);
+    return code;
+  }
+  const std::string kafka = Joined(state.KafkaEndpoints());
+  std::cout << "Bootstrap:  " << inner.bootstrap << "\nFolder:     " << folder << std::endl;
+  if (!kafka.empty()) std::cout << "Kafka:      bootstrap.servers=" << kafka << std::endl;
+  std::cerr << NextSteps(options.place(), inner.bootstrap, kafka, nodes);
+  return kOk;
+}
+
+int StartAgain(const Common& common, const DevOptions& options, DevState& state) {
+  if (auto fits = CheckCounts(options, state); !fits) return Complain(fits.error().message, kUsage);
+  const std::string folder = options.absolute_folder();
+  const size_t running = Running(state, true).size() + Running(state, false).size();
+  if (running == state.processes.size()) {
+    return Complain("a cluster is running in " + folder + " already: see " +
+                    options.place().Dev("status"));
+  }
+  std::cerr << "Starting again the cluster that is in " << folder << ".\n";
+  auto ready = RenewPrograms(options, state);
+  if (ready) ready = RenewPorts(options.ports(), state);
+  if (!ready) return Complain(ready.error().message);
+  return BringUp(common, options, state);
+}
+
+}  // namespace
+
+std::string DevOptions::absolute_folder() const {
+  const fs::path whole = fs::absolute(folder).lexically_normal();
+  // Without what a slash at the end leaves.
+  return (whole.has_filename() ? whole : whole.parent_path()).string();
+}
+
+DevPlace DevOptions::place() const {
+  const char* bootstrap = std::getenv("WEIR_BOOTSTRAP");
+  return {.program = program_invocation_name,
+          .folder = folder,
+          .bootstrap = bootstrap == nullptr ? "" : bootstrap};
+}
+
+std::vector<DevProcess> Running(const DevState& state, bool of_controllers) {
+  std::vector<DevProcess> running;
+  for (const DevProcess& process : state.processes) {
+    if (process.is_controller() == of_controllers && IsRunning(process)) running.push_back(process);
+  }
+  return running;
+}
+
+void EndAll(const DevState& state) {
+  for (bool controllers : {false, true}) {
+    for (const std::string& name : EndProcesses(Running(state, controllers), kStopSeconds)) {
+      std::cerr << "weir: " << name << " did not end in time, and was killed\n";
+    }
+  }
+}
+
+std::string Joined(const std::vector<std::string>& words) {
+  std::string text;
+  for (const std::string& word : words) text += (text.empty() ? "" : ",") + word;
+  return text;
+}
+
+int StartDev(const Common& common, const DevOptions& options) {
+  const std::string folder = options.absolute_folder();
+  auto state = LoadDevState(folder);
+  const bool is_new = !state && state.error().kind == Error::Kind::kNotFound;
+  if (options.force) {
+    BeginAnew(state, folder);
+  } else if (state) {
+    return StartAgain(common, options, *state);
+  } else if (!is_new) {
+    return Complain(state.error().message + "; --force begins anew");
+  } else if (!DataIn(folder).empty()) {
+    return Complain("there is data of a cluster in " + folder + ", and no dev.json that says how " +
+                    "it ran; --force begins anew, without that data");
+  }
+  auto fresh = PlanNew(options);
+  if (!fresh) return Complain(fresh.error().message);
+  return BringUp(common, options, *fresh);
+}
+
+}  // namespace weir::cli

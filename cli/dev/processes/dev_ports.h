@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// At which ports of this machine the processes of a cluster of `weir dev` listen. They keep those
+// that they have, unless others have taken them meanwhile.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/dev/processes/dev_plan.h"
+#include "cli/dev/processes/dev_state.h"
+#include "cli/dev/processes/dev_words.h"
+#include "common/base/error.h"
+
+namespace weir::cli {
+
+// What somebody asks for.
+struct PortsAsked {
+  // Where the first node serves Kafka's clients; the others do at the next ones.
+  std::optional<int> kafka;
+  DevPlace place;
+};
+
+// The processes of a new cluster, at free ports.
+Result<DevState> PlanAtFreePorts(const DevPlan& plan, const PortsAsked& asked);
+
+// Makes a stopped cluster, or what does not run of one, ready to listen: at other ports where it
+// needs them. Nodes that an older `weir` has planned are opened to Kafka's clients.
+Result<void> RenewPorts(const PortsAsked& asked, DevState& state);
+
+// What somebody listens at who is none of the cluster's processes: another one has found these
+// ports free meanwhile, or the cluster that this one was copied from runs.
+std::vector<std::string> TakenFrom(const DevState& state);
+
+}  // namespace weir::cli

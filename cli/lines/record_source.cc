@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/lines/record_source.h"
+
+#include <cerrno>
+#include <cstring>
+#include <utility>
+
+namespace weir::cli {
+
+Result<std::optional<InputRecord>> RecordSource::Next() {
+  return shape_.stanza_field.empty() ? NextLine() : NextStanza();
+}
+
+Result<bool> RecordSource::TakeLine() {
+  errno = 0;
+  if (!std::getline(in_, text_)) {
+    over_ = true;
+    if (!in_.bad()) return false;
+    const std::string where = lines_ == 0 ? "" : " beyond line " + std::to_string(lines_);
+    const std::string why = errno == 0 ? "" : std::string(": ") + std::strerror(errno);
+    return Fail(Error::Kind::kIo, "the input cannot be read" + where + why);
+  }
+  ++lines_;
+  if (shape_.binary) return true;
+  if (lines_ == 1) {
+    if (auto dropped = DropByteOrderMark(); !dropped) return std::unexpected(dropped.error());
+  }
+  // What ends without a \n is not the end of a line.
+  if (!in_.eof() && text_.ends_with('\r')) text_.pop_back();
+  return true;
+}
+
+Result<void> RecordSource::DropByteOrderMark() {
+  if (text_.starts_with("\xff\xfe") || text_.starts_with("\xfe\xff")) {
+    over_ = true;
+    return Fail(Error::Kind::kCorrupt,
+                "the input is UTF-16, as Windows saves it; make it UTF-8 first (iconv -f UTF-16 -t "
+                "UTF-8), or take its bytes as they are with --binary");
+  }
+  if (text_.starts_with("\xef\xbb\xbf")) text_.erase(0, 3);
+  return {};
+}
+
+InputRecord RecordSource::Made(std::optional<std::string> key, std::string value) const {
+  InputRecord record{std::move(key), std::move(value), first_line_};
+  if (shape_.empty_is_null) {
+    if (record.key && record.key->empty()) record.key.reset();
+    if (record.value->empty()) record.value.reset();
+  }
+  return record;
+}
+
+Result<std::optional<InputRecord>> RecordSource::NextLine() {
+  auto taken = TakeLine();
+  if (!taken) return std::unexpected(taken.error());
+  if (!*taken) return std::nullopt;
+  first_line_ = lines_;
+  if (shape_.key_separator.empty()) return Made(std::nullopt, std::exchange(text_, {}));
+  if (text_.empty()) return std::nullopt;
+  size_t at = text_.find(shape_.key_separator);
+  if (at == std::string::npos) {
+    return Fail(Error::Kind::kInvalid, "line " + std::to_string(lines_) +
+                                           " has no key: there is no '" + shape_.key_separator +
+                                           "' in it");
+  }
+  return Made(text_.substr(0, at), text_.substr(at + shape_.key_separator.size()));
+}
+
+Result<std::optional<InputRecord>> RecordSource::NextStanza() {
+  std::string stanza;
+  while (true) {
+    auto taken = TakeLine();
+    if (!taken) return std::unexpected(taken.error());
+    if (!*taken || text_.empty()) break;
+    if (stanza.empty()) {
+      first_line_ = lines_;
+    } else {
+      stanza += '\n';
+    }
+    stanza += text_;
+  }
+  if (stanza.empty()) return std::nullopt;
+  auto key = FieldOf(stanza, shape_.stanza_field);
+  if (!key) {
+    return Fail(Error::Kind::kInvalid, "the stanza that begins in line " +
+                                           std::to_string(first_line_) + " has no field " +
+                                           shape_.stanza_field);
+  }
+  return Made(std::move(*key), std::move(stanza));
+}
+
+std::optional<std::string> FieldOf(std::string_view stanza, std::string_view field) {
+  while (!stanza.empty()) {
+    size_t end = stanza.find('\n');
+    std::string_view line = stanza.substr(0, end);
+    stanza = end == std::string_view::npos ? "" : stanza.substr(end + 1);
+    if (!line.starts_with(field) || line.size() <= field.size() || line[field.size()] != ':') {
+      continue;
+    }
+    std::string_view value = line.substr(field.size() + 1);
+    size_t from = value.find_first_not_of(" \t");
+    if (from == std::string_view::npos) return "";
+    return std::string(value.substr(from, value.find_last_not_of(" \t") - from + 1));
+  }
+  return std::nullopt;
+}
+
+}  // namespace weir::cli

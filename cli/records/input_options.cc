@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/records/input_options.h"
+
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <iostream>
+
+namespace weir::cli {
+
+void AddInputOptions(CLI::App* command, InputShape& shape) {
+  auto* separator = command->add_option("-K,--key-separator", shape.key_separator,
+                                        "What stands between key and value of a line");
+  command
+      ->add_option("--stanzas", shape.stanza_field,
+                   "The input is control stanzas between empty lines; this field is the key")
+      ->excludes(separator);
+  command->add_flag("-Z,--empty-is-null", shape.empty_is_null,
+                    "Where key or value is empty there is none; no value deletes the key");
+  command->add_flag("--binary", shape.binary,
+                    "Take every byte as it is. Otherwise \\r\\n ends a line as \\n does, and a "
+                    "byte-order mark is left out");
+}
+
+Result<std::istream*> OpenInput(const std::string& file, std::ifstream& opened) {
+  if (file.empty() || file == "-") return &std::cin;
+  std::error_code ignored;
+  if (std::filesystem::is_directory(file, ignored)) {
+    return Fail(Error::Kind::kInvalid, "cannot read " + file + ": it is a folder; give a file");
+  }
+  errno = 0;
+  opened.open(file);
+  if (opened) return &opened;
+  return Fail(Error::Kind::kNotFound, "cannot read " + file + ": " + std::strerror(errno));
+}
+
+}  // namespace weir::cli

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// The input of `weir produce` and `weir verify`: one file, split in one way by both.
+#pragma once
+
+#include <CLI/CLI.hpp>
+
+#include <fstream>
+#include <istream>
+#include <string>
+
+#include "cli/lines/record_source.h"
+#include "common/base/error.h"
+
+namespace weir::cli {
+
+// --key-separator, --stanzas, --empty-is-null, --binary.
+void AddInputOptions(CLI::App* command, InputShape& shape);
+
+// `file` through `opened`, or standard input where it is empty or "-".
+Result<std::istream*> OpenInput(const std::string& file, std::ifstream& opened);
+
+}  // namespace weir::cli

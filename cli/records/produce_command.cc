@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <unistd.h>
+
+#include <fstream>
+#include <iostream>
+
+#include "cli/command/commands.h"
+#include "cli/records/input_options.h"
+#include "cli/records/leader_call.h"
+#include "cli/records/producing.h"
+#include "cli/words/moment.h"
+#include "cli/words/quantity.h"
+
+namespace weir::cli {
+namespace {
+
+struct ProduceOptions {
+  std::string topic;
+  std::string file;
+  InputShape shape;
+  std::string acks = "all";
+  int partition = -1;
+  std::vector<std::string> headers;
+  std::string timestamp;
+  std::string compression = "none";
+  std::string rate;
+  std::string report;
+  bool progress = false;
+};
+
+// What holds for every record, as typed. Refused with words for whoever typed it.
+Result<Producing::Config> ConfigOf(const ProduceOptions& options, WallTime now) {
+  Producing::Config config{.topic = options.topic,
+                           .acks = options.acks == "all" ? -1 : std::stoi(options.acks),
+                           .progress = options.progress || !options.report.empty()};
+  if (options.partition >= 0) config.partition = PartitionIndex(options.partition);
+  for (codec::Compression each : codec::kCompressions) {
+    if (codec::NameOf(each) == options.compression) config.compression = each;
+  }
+  if (!options.rate.empty()) {
+    auto rate = ParseBytes(options.rate);
+    if (!rate) return std::unexpected(rate.error());
+    config.rate = *rate;
+  }
+  if (!options.timestamp.empty()) {
+    auto timestamp = ParseMoment(options.timestamp, now);
+    if (!timestamp) return std::unexpected(timestamp.error());
+    config.timestamp = *timestamp;
+  }
+  for (const std::string& text : options.headers) {
+    auto header = ParseSetting(text);
+    if (!header) {
+      return Fail(Error::Kind::kInvalid, "'" + text + "' is no header: write name=value");
+    }
+    config.headers.push_back({header->first, Bytes::FromString(std::move(header->second))});
+  }
+  return config;
+}
+
+host::Task<int> Produce(Cluster& cluster, ProduceOptions options, std::istream& in) {
+  auto config = ConfigOf(options, cluster.host.clock.WallNow());
+  if (!config) co_return Complain(config.error().message, kUsage);
+  // A topic that is not there is worth more than a refusal of each record.
+  auto topic = co_await LocateTopic(cluster, options.topic);
+  if (!topic) co_return co_await ComplainOfTopic(cluster, options.topic, topic.error());
+  if (config->partition && config->partition->value() >= topic->partitions_size()) {
+    co_return Complain(client::NoPartition(client::RouteOf(*topic), *config->partition).message);
+  }
+  auto* input = new InputThread(cluster.host.strand, in, options.shape);
+  Producing run(cluster.host, cluster.routing, *config, *input);
+  co_await host::AwaitDone([&](auto done) { run.Run(std::move(done)); });
+  if (!options.report.empty()) {
+    std::ofstream out(options.report, std::ios::trunc);
+    out << Dumped(run.Report()) << '\n';
+    out.close();
+    if (!out) co_return Complain("cannot write " + options.report);
+  }
+  if (run.failed()) co_return Complain(run.Trouble());
+  if (!config->progress) std::cerr << run.Summary() << std::endl;
+  co_return kOk;
+}
+
+int RunProduce(const Common& common, const ProduceOptions& options) {
+  static std::ifstream file;
+  auto in = OpenInput(options.file, file);
+  if (!in) return Complain(in.error().message, kUsage);
+  if (*in == &std::cin && isatty(STDIN_FILENO) != 0) {
+    std::cerr << "Type one record a line; end with Ctrl-D.\n";
+  }
+  return RunOnCluster(common, [&](Cluster& cluster) { return Produce(cluster, options, **in); });
+}
+
+void AddRecordOptions(CLI::App* produce, ProduceOptions& options) {
+  produce
+      ->add_option("-p,--partition", options.partition,
+                   "All to this partition; else to that of the key, or spread where there is none")
+      ->check(CLI::NonNegativeNumber);
+  produce
+      ->add_option("-H,--header", options.headers,
+                   "A header of every record, name=value; may be repeated")
+      ->allow_extra_args(false);
+  produce->add_option("--timestamp", options.timestamp,
+                      "Of every record, instead of the time when it is read: 2026-05-01T13:45:00Z, "
+                      "-90m, @ and seconds since 1970, or milliseconds");
+  std::vector<std::string> compressions;
+  for (codec::Compression each : codec::kCompressions) {
+    compressions.emplace_back(codec::NameOf(each));
+  }
+  produce->add_option("-z,--compression", options.compression, "Of whole batches")
+      ->check(CLI::IsMember(compressions))
+      ->capture_default_str();
+}
+
+}  // namespace
+
+void AddProduceCommand(CLI::App& app, Invocation& invocation) {
+  auto options = std::make_shared<ProduceOptions>();
+  CLI::App* produce = app.add_subcommand("produce", "Write records to a topic");
+  produce->add_option("TOPIC", options->topic, "The topic")->required();
+  produce->add_option("FILE", options->file, "The input; - or none: stdin");
+  AddInputOptions(produce, options->shape);
+  AddRecordOptions(produce, *options);
+  produce
+      ->add_option("--acks", options->acks,
+                   "all: every in-sync replica has it; 1: the leader has it; 0: nobody says")
+      ->check(CLI::IsMember({"all", "0", "1"}))
+      ->capture_default_str();
+  produce->add_option("--rate", options->rate,
+                      "At most so many bytes a second, as 3MB; 0: as fast as it goes");
+  produce->add_flag("--progress", options->progress, "Say every second how it goes, on stderr");
+  produce->add_option("--report", options->report, "Write what was measured to this file, as JSON");
+  produce->footer(
+      "Each line is a record; an empty one too, unless lines have keys. A line that cannot be "
+      "written\n"
+      "is named, and the others are; where none can be any more, it says from which line to go "
+      "on.\n"
+      "Examples:\n"
+      "  echo hello | weir produce orders\n"
+      "  weir produce orders orders.txt --key-separator : --acks all --progress\n"
+      "  echo 17: | weir produce orders --key-separator : --empty-is-null     # deletes key 17\n"
+      "  apt-cache dumpavail | weir produce packages --stanzas Package --rate 3MB --progress");
+  produce->callback([&invocation, options] {
+    invocation.run = [&invocation, options] { return RunProduce(invocation.common, *options); };
+  });
+}
+
+}  // namespace weir::cli

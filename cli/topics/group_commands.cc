@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+// Consumer groups: their members, where they stand, and how far behind.
+#include <algorithm>
+#include <charconv>
+#include <iostream>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "cli/command/commands.h"
+#include "cli/command/pages.h"
+#include "cli/words/moment.h"
+#include "proto/admin/coordinators.pb.h"
+
+namespace weir::cli {
+namespace {
+
+namespace admin = weir::admin::v1;
+
+constexpr std::string_view kPrefix = "groups/";
+
+struct GroupOptions {
+  std::string group;
+  std::string to;
+  std::vector<std::string> topics;
+  std::vector<int32_t> partitions;
+  bool dry_run = false;
+
+  template <class Request>
+  Request Named() const {
+    Request request;
+    request.set_name(std::string(kPrefix) + group);
+    return request;
+  }
+};
+
+Json Known(int64_t number) { return number < 0 ? Json() : Json(number); }
+Json Known(const std::string& text) { return text.empty() ? Json() : Json(text); }
+
+int ComplainOf(const GroupOptions& options, const client::Failure& failure) {
+  if (failure.reason != "GROUP_ID_NOT_FOUND") return Complain(failure);
+  return Complain("there is no group " + options.group + "; see which there are: weir group list");
+}
+
+host::Task<int> List(Cluster& cluster, Common common) {
+  const auto all = co_await AskAllPages<admin::ListGroupsResponse>(cluster, "Groups/ListGroups",
+                                                                   admin::ListGroupsRequest());
+  if (!all) co_return Complain(all.error());
+  Listing listing({"group", "state", "protocol", "member_count", "coordinator"});
+  for (const admin::Group& each : all->groups()) {
+    listing.Add({each.name().substr(kPrefix.size()), each.state(), each.protocol(),
+                 each.member_count(), each.coordinator()});
+  }
+  Print(common, listing);
+  co_return kOk;
+}
+
+void Show(const Common& common, const admin::Group& group) {
+  Listing members({"member", "instance", "client", "host", "partition_count"});
+  for (const auto& each : group.members()) {
+    members.Add({each.id(), Known(each.instance_id()), each.client_id(), each.host(),
+                 each.partition_count()});
+  }
+  Listing positions({"topic", "partition", "committed", "high_watermark", "lag", "member"});
+  int64_t lag = 0;
+  bool is_lag_known = true;
+  for (const auto& each : group.positions()) {
+    positions.Add({each.topic(), each.partition(), Known(each.committed()),
+                   Known(each.high_watermark()), Known(each.lag()), Known(each.member_id())});
+    lag += std::max<int64_t>(each.lag(), 0);
+    is_lag_known &= each.high_watermark() >= 0;
+  }
+  Json sheet = {{"group", group.name().substr(kPrefix.size())},
+                {"state", group.state()},
+                {"protocol", group.protocol()},
+                {"assignor", Known(group.assignor())},
+                {"epoch", group.epoch()},
+                {"coordinator", group.coordinator()},
+                {"lag", is_lag_known ? Json(lag) : Json()}};
+  if (common.json) {
+    sheet["members"] = members.ToJson();
+    sheet["partitions"] = positions.ToJson();
+  }
+  PrintObject(common, sheet);
+  for (const Listing* each : {&members, &positions}) {
+    if (!common.json && each->size() > 0) each->PrintText(std::cout << '\n');
+  }
+}
+
+host::Task<int> Describe(Cluster& cluster, Common common, GroupOptions options) {
+  const auto group = co_await Ask<admin::Group>(cluster, "Groups/GetGroup",
+                                                options.Named<admin::GetGroupRequest>());
+  if (!group) co_return ComplainOf(options, group.error());
+  Show(common, *group);
+  co_return kOk;
+}
+
+Result<void> SetDestination(const std::string& to, WallTime now, admin::SeekGroupRequest& request) {
+  int64_t offset = -1;
+  const char* end = to.data() + to.size();
+  if (to == "start" || to == "earliest") {
+    request.set_timestamp_ms(-2);
+  } else if (to == "end" || to == "latest") {
+    request.set_timestamp_ms(-1);
+  } else if (std::from_chars(to.data(), end, offset).ptr == end && offset >= 0) {
+    request.set_offset(offset);
+  } else if (const auto moment = ParseMoment(to, now)) {
+    request.set_timestamp_ms(std::max<int64_t>(moment->ms, 0));
+  } else {
+    return Fail(
+        Error::Kind::kInvalid,
+        "--to takes start, end, an offset, or a time as in 2026-05-01T13:45:00Z or -90m; not '" +
+            to + "'");
+  }
+  return {};
+}
+
+host::Task<int> Seek(Cluster& cluster, Common common, GroupOptions options) {
+  auto request = options.Named<admin::SeekGroupRequest>();
+  if (auto set = SetDestination(options.to, cluster.host.clock.WallNow(), request); !set) {
+    co_return Complain(set.error().message, kUsage);
+  }
+  request.mutable_topics()->Add(options.topics.begin(), options.topics.end());
+  request.mutable_partitions()->Add(options.partitions.begin(), options.partitions.end());
+  request.set_validate_only(options.dry_run);
+  const auto moved = co_await Ask<admin::SeekGroupResponse>(cluster, "Groups/SeekGroup", request);
+  if (!moved) co_return ComplainOf(options, moved.error());
+  Listing listing({"topic", "partition", "status", "before", "after"});
+  for (const auto& each : moved->moves()) {
+    listing.Add({each.topic(), each.partition(), options.dry_run ? "POSSIBLE" : "OK",
+                 Known(each.before()), each.after()});
+  }
+  Print(common, listing);
+  co_return kOk;
+}
+
+host::Task<int> Delete(Cluster& cluster, Common common, GroupOptions options) {
+  const auto deleted = co_await Ask<admin::DeleteGroupResponse>(
+      cluster, "Groups/DeleteGroup", options.Named<admin::DeleteGroupRequest>());
+  if (!deleted) co_return ComplainOf(options, deleted.error());
+  Listing listing({"group", "status"});
+  listing.Add({options.group, "OK"});
+  Print(common, listing);
+  co_return kOk;
+}
+
+}  // namespace
+
+void AddGroupCommands(CLI::App& app, Invocation& invocation) {
+  CLI::App* noun =
+      app.add_subcommand("group", "Consumer groups: who reads what, and how far behind");
+  noun->require_subcommand(1);
+  CLI::App* list = noun->add_subcommand("list", "All groups");
+  list->footer("Examples:\n  weir group list\n  weir group list --format json");
+  AddFormat(list, invocation);
+  OnCluster(list, invocation, List);
+
+  auto options = std::make_shared<GroupOptions>();
+  auto add = [&](const char* name, const char* help, const char* footer, auto run) {
+    CLI::App* verb = noun->add_subcommand(name, help)->footer(footer);
+    verb->add_option("GROUP", options->group, "Its group.id")->required();
+    AddFormat(verb, invocation);
+    OnCluster(verb, invocation, [options, run](Cluster& cluster, Common common) {
+      return run(cluster, std::move(common), *options);
+    });
+    return verb;
+  };
+  add("describe", "Its state, members, offsets and lag",
+      "LAG is in offsets, of the partitions in which the group has committed one.\n"
+      "Examples:\n  weir group describe billing",
+      Describe);
+  CLI::App* seek = add("seek", "Set where a group without members goes on",
+                       "Examples:\n  weir group seek billing --to start\n"
+                       "  weir group seek billing --to=-2h --topic orders --dry-run\n"
+                       "  weir group seek billing --to 4711 --topic orders --partition 3",
+                       Seek);
+  seek->add_option("--to", options->to,
+                   "start, end, an offset, or a time: 2026-05-01T13:45:00Z, -2h")
+      ->required();
+  seek->add_option("-t,--topic", options->topics, "Only these; else all in which it has offsets")
+      ->delimiter(',');
+  seek->add_option("-p,--partition", options->partitions, "Only these of each")->delimiter(',');
+  seek->add_flag("--dry-run", options->dry_run, "Only say where it would stand");
+  add("delete", "Forget a group without members, and its offsets",
+      "Examples:\n  weir group delete billing", Delete);
+}
+
+}  // namespace weir::cli
