@@ -53,6 +53,14 @@ class Application {
       case v1::Record::kVoters:
         image_.voters = FromRecord(record_.voters());
         return;
+      case v1::Record::kOperation:
+        return Apply(record_.operation());
+      case v1::Record::kRemoveOperation:
+        return Apply(record_.remove_operation());
+      case v1::Record::kMove:
+        return Apply(record_.move());
+      case v1::Record::kRemoveMove:
+        return Apply(record_.remove_move());
       case v1::Record::RECORD_NOT_SET:
         CHECK(false) << "a record of no kind is not well-formed";
     }
@@ -193,6 +201,38 @@ class Application {
     if (!Fits(Term(record.term()) > image_.opened_term, "terms grow")) return;
     image_.opened_term = Term(record.term());
     image_.opened_by = ControllerId(record.controller_id());
+  }
+
+  void Apply(const v1::OperationRecord& record) {
+    const Operation operation = FromRecord(record);
+    if (!Fits(operation.id > kNoOperation, "operations are numbered from 1")) return;
+    const Operation* known = image_.operations.Find(operation.id);
+    if (!Fits(!known || !known->has_ended(), "an operation that has ended stays so")) return;
+    if (image_.rebalance == operation.id) image_.rebalance = kNoOperation;
+    if (operation.kind == OperationKind::kRebalance && !operation.has_ended()) {
+      if (!Fits(image_.rebalance == kNoOperation, "one rebalance runs at a time")) return;
+      if (!Fits(operation.pace.bytes_per_second > 0, "a rebalance has a pace")) return;
+      image_.rebalance = operation.id;
+    }
+    image_.operations.Set(operation.id, operation);
+  }
+
+  void Apply(const v1::RemoveOperationRecord& record) {
+    const OperationId id(record.operation_id());
+    const Operation* known = image_.operations.Find(id);
+    if (!Fits(known && known->has_ended(), "the operation is there, and has ended")) return;
+    image_.operations.Erase(id);
+  }
+
+  void Apply(const v1::MoveRecord& record) {
+    Move move = FromRecord(record);
+    if (!Fits(!move.origin.empty() && !move.target.empty(), "a move has nodes at both ends"))
+      return;
+    image_.moves.Set(IdOf(record), std::move(move));
+  }
+
+  void Apply(const v1::RemoveMoveRecord& record) {
+    Fits(image_.moves.Erase(IdOf(record)), "the move is there");
   }
 
   Image& image_;

@@ -57,8 +57,20 @@ bool SendsReadersToTheirRack(const Image& image) {
 }
 
 ReplicationRates ReplicationRatesOf(const Image& image, NodeId node) {
-  return {.as_leader = NumberOf(image, node, "leader.replication.throttled.rate"),
-          .as_follower = NumberOf(image, node, "follower.replication.throttled.rate")};
+  const Operation* rebalance = image.operations.Find(image.rebalance);
+  auto rate = [&](std::string_view key) {
+    const int64_t set = NumberOf(image, node, key);
+    return rebalance ? std::min(set, rebalance->pace.bytes_per_second) : set;
+  };
+  return {.as_leader = rate("leader.replication.throttled.rate"),
+          .as_follower = rate("follower.replication.throttled.rate")};
+}
+
+bool IsRebalancing(const Image& image, const PartitionId& id) {
+  const Move* move = image.moves.Find(id);
+  if (!move || !move->has_begun || move->operation != image.rebalance) return false;
+  const Partition* partition = image.partitions.Find(id);
+  return partition && partition->is_moving();
 }
 
 ClientBounds ClientBoundsOf(const Image& image, NodeId node) {
@@ -99,6 +111,11 @@ InternalTopicConfig InternalTopicConfigOf(const Image& image, std::string_view t
 bool HasTransactions(const Image& image) {
   const int32_t* level = image.features.Find(kMetadataFeature);
   return level != nullptr && *level >= kTransactionsLevel;
+}
+
+bool HasOperations(const Image& image) {
+  const int32_t* level = image.features.Find(kMetadataFeature);
+  return level != nullptr && *level >= kOperationsLevel;
 }
 
 std::optional<Duration> FailedDirectoryGraceOf(const Image& image) {

@@ -29,12 +29,16 @@ bool CreatesTopicsOnFirstUse(const Image& image);
 // Whether consumers that say their rack are sent to the replica there.
 bool SendsReadersToTheirRack(const Image& image);
 
-// What a node may send to, and take in for, throttled replicas; bytes a second.
+// What a node may send to, and take in for, throttled replicas; bytes a second. During a rebalance,
+// no more than its pace.
 struct ReplicationRates {
   int64_t as_leader = 0;
   int64_t as_follower = 0;
 };
 ReplicationRates ReplicationRatesOf(const Image& image, NodeId node);
+
+// Whether a rebalance is copying it: then all its replicas are throttled ones.
+bool IsRebalancing(const Image& image, const PartitionId& id);
 
 // How much Kafka's clients may take of a node.
 struct ClientBounds {
@@ -70,6 +74,7 @@ InternalTopicConfig InternalTopicConfigOf(const Image& image, std::string_view t
 
 // Whether all nodes are known to be ready for them.
 bool HasTransactions(const Image& image);
+bool HasOperations(const Image& image);
 
 // How long a data folder that has failed is waited for; nothing: for ever.
 std::optional<Duration> FailedDirectoryGraceOf(const Image& image);

@@ -15,9 +15,11 @@ inline constexpr int32_t kOutdatedLevel = 2;
 // From this one on there are transactions. A node from before it would keep their records, and not
 // remember which were aborted.
 inline constexpr int32_t kTransactionsLevel = 3;
+// From this one on operations and their moves are records.
+inline constexpr int32_t kOperationsLevel = 4;
 
 inline const std::vector<FeatureRange>& SupportedFeatures() {
-  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, 3}};
+  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kOperationsLevel}};
   return supported;
 }
 

@@ -12,6 +12,7 @@
 #include "common/base/time.h"
 #include "common/collections/persistent_map.h"
 #include "common/metadata/node.h"
+#include "common/metadata/operation.h"
 #include "common/metadata/recent_requests.h"
 #include "common/metadata/topic.h"
 
@@ -78,6 +79,11 @@ struct Image {
   size_t config_bytes = 0;
   ProducerIds producer_ids;
   RecentRequests requests;
+  PersistentMap<OperationId, Operation> operations;
+  // Invariant: of operations that are there, and have not ended.
+  PersistentMap<PartitionId, Move> moves;
+  // Invariant: the one rebalance that has not ended, or kNoOperation.
+  OperationId rebalance = kNoOperation;
 
   bool operator==(const Image&) const = default;
 

@@ -115,6 +115,29 @@ void Add(std::ostream& out, const v1::VotersRecord& record) {
   });
 }
 
+void Add(std::ostream& out, const v1::OperationRecord& record) {
+  const Operation operation = FromRecord(record);
+  out << "operation " << operation.id << ' ' << NameOf(operation.state) << " at " << operation.done
+      << " of " << operation.total << ": " << operation.description;
+  if (!operation.note.empty()) out << "; " << operation.note;
+}
+
+void Add(std::ostream& out, const v1::RemoveOperationRecord& record) {
+  out << "remove operation " << record.operation_id();
+}
+
+void Add(std::ostream& out, const v1::MoveRecord& record) {
+  const Move move = FromRecord(record);
+  out << "move " << IdOf(record);
+  AddNodes(out, "from", move.origin);
+  AddNodes(out, "to", move.target);
+  out << (move.has_begun ? " begun" : " planned") << " by operation " << move.operation;
+}
+
+void Add(std::ostream& out, const v1::RemoveMoveRecord& record) {
+  out << "remove move " << IdOf(record);
+}
+
 }  // namespace
 
 std::string TextOf(const Partition& partition) {
@@ -175,6 +198,18 @@ std::string TextOf(const v1::Record& record) {
       break;
     case v1::Record::kVoters:
       Add(out, record.voters());
+      break;
+    case v1::Record::kOperation:
+      Add(out, record.operation());
+      break;
+    case v1::Record::kRemoveOperation:
+      Add(out, record.remove_operation());
+      break;
+    case v1::Record::kMove:
+      Add(out, record.move());
+      break;
+    case v1::Record::kRemoveMove:
+      Add(out, record.remove_move());
       break;
     case v1::Record::RECORD_NOT_SET:
       break;

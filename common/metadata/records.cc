@@ -56,6 +56,13 @@ bool IsNode(const v1::NodeRecord& record) {
          AllOf(record.directories(), IsUuid) && AllOf(record.failed_directories(), IsUuid);
 }
 
+bool IsOperation(const v1::OperationRecord& record) {
+  return IsKnown(record) && v1::OperationRecord::Kind_IsValid(record.kind()) &&
+         record.kind() != v1::OperationRecord::KIND_UNSPECIFIED &&
+         v1::OperationRecord::State_IsValid(record.state()) &&
+         record.state() != v1::OperationRecord::STATE_UNSPECIFIED;
+}
+
 NodeState StateOf(const v1::NodeRecord& record) {
   switch (record.state()) {
     case v1::NodeRecord::STATE_FENCED:
@@ -140,6 +147,14 @@ bool IsWellFormed(const v1::Record& record) {
              AllOf(record.voters().voters(), [](const v1::Voter& voter) {
                return IsKnown(voter) && IsUuid(voter.directory_id());
              });
+    case v1::Record::kOperation:
+      return IsOperation(record.operation());
+    case v1::Record::kRemoveOperation:
+      return IsKnown(record.remove_operation());
+    case v1::Record::kMove:
+      return IsKnown(record.move()) && IsUuid(record.move().topic_id());
+    case v1::Record::kRemoveMove:
+      return IsKnown(record.remove_move()) && IsUuid(record.remove_move().topic_id());
     case v1::Record::RECORD_NOT_SET:
       return false;
   }
@@ -398,6 +413,91 @@ v1::Record ToRemoveTopicRecord(const TopicId& topic) {
   v1::Record record;
   record.mutable_remove_topic()->set_topic_id(topic.ToBytes());
   return record;
+}
+
+v1::Record ToRecord(const Operation& operation) {
+  v1::Record record;
+  v1::OperationRecord& out = *record.mutable_operation();
+  out.set_operation_id(operation.id.value());
+  out.set_kind(static_cast<v1::OperationRecord::Kind>(operation.kind));
+  out.set_state(static_cast<v1::OperationRecord::State>(operation.state));
+  out.set_node_id(operation.node.value());
+  out.set_started_at_ms(operation.started_at.ms);
+  out.set_ended_at_ms(operation.ended_at.ms);
+  out.set_description(operation.description);
+  out.set_note(operation.note);
+  out.set_total(operation.total);
+  out.set_done(operation.done);
+  out.set_skipped(operation.skipped);
+  out.set_failed(operation.failed);
+  out.set_total_bytes(operation.total_bytes);
+  out.set_done_bytes(operation.done_bytes);
+  out.set_bytes_per_second(operation.pace.bytes_per_second);
+  out.set_moves_per_node(operation.pace.moves_per_node);
+  out.set_unrecorded(operation.unrecorded);
+  out.set_planned_in(operation.planned_in.value());
+  return record;
+}
+
+Operation FromRecord(const v1::OperationRecord& record) {
+  Known(record);
+  return {.id = OperationId(record.operation_id()),
+          .kind = static_cast<OperationKind>(record.kind()),
+          .state = static_cast<OperationState>(record.state()),
+          .node = NodeId(record.node_id()),
+          .started_at = {record.started_at_ms()},
+          .ended_at = {record.ended_at_ms()},
+          .description = record.description(),
+          .note = record.note(),
+          .total = record.total(),
+          .done = record.done(),
+          .skipped = record.skipped(),
+          .failed = record.failed(),
+          .total_bytes = record.total_bytes(),
+          .done_bytes = record.done_bytes(),
+          .pace = {record.bytes_per_second(), record.moves_per_node()},
+          .unrecorded = record.unrecorded(),
+          .planned_in = Term(record.planned_in())};
+}
+
+v1::Record ToRemoveOperationRecord(OperationId operation) {
+  v1::Record record;
+  record.mutable_remove_operation()->set_operation_id(operation.value());
+  return record;
+}
+
+v1::Record ToRecord(const PartitionId& id, const Move& move) {
+  v1::Record record;
+  v1::MoveRecord& out = *record.mutable_move();
+  out.set_topic_id(id.topic.ToBytes());
+  out.set_partition(id.index.value());
+  out.set_operation_id(move.operation.value());
+  for (NodeId node : move.origin) out.add_origin(node.value());
+  for (NodeId node : move.target) out.add_target(node.value());
+  out.set_bytes(move.bytes);
+  out.set_begun(move.has_begun);
+  return record;
+}
+
+Move FromRecord(const v1::MoveRecord& record) {
+  Known(record);
+  return {OperationId(record.operation_id()), NodesOf(record.origin()), NodesOf(record.target()),
+          record.bytes(), record.begun()};
+}
+
+PartitionId IdOf(const v1::MoveRecord& record) {
+  return {TopicId(UuidOf(record.topic_id())), PartitionIndex(record.partition())};
+}
+
+v1::Record ToRemoveMoveRecord(const PartitionId& id) {
+  v1::Record record;
+  record.mutable_remove_move()->set_topic_id(id.topic.ToBytes());
+  record.mutable_remove_move()->set_partition(id.index.value());
+  return record;
+}
+
+PartitionId IdOf(const v1::RemoveMoveRecord& record) {
+  return {TopicId(UuidOf(record.topic_id())), PartitionIndex(record.partition())};
 }
 
 }  // namespace weir::metadata

@@ -15,6 +15,8 @@ v1::Record ToRecord(const Node& node);
 v1::Record ToRecord(const std::vector<Voter>& voters);
 v1::Record ToRecord(const ProducerIds& producer_ids);
 v1::Record ToRecord(const RecentRequests::Request& request);
+v1::Record ToRecord(const Operation& operation);
+v1::Record ToRecord(const PartitionId& id, const Move& move);
 // Null `value`: removed.
 v1::Record ToRecord(const ConfigKey& key, const std::string* value);
 v1::Record ToFeatureRecord(const std::string& name, int32_t level);
@@ -22,6 +24,8 @@ v1::Record ToClusterRecord(const ClusterId& id, WallTime created_at);
 v1::Record ToTermRecord(Term term, ControllerId controller);
 v1::Record ToRemoveNodeRecord(NodeId node);
 v1::Record ToRemoveTopicRecord(const TopicId& topic);
+v1::Record ToRemoveOperationRecord(OperationId operation);
+v1::Record ToRemoveMoveRecord(const PartitionId& id);
 
 Topic FromRecord(const v1::TopicRecord& record);
 Partition FromRecord(const v1::PartitionRecord& record);
@@ -29,6 +33,10 @@ PartitionId IdOf(const v1::PartitionRecord& record);
 Node FromRecord(const v1::NodeRecord& record);
 std::vector<Voter> FromRecord(const v1::VotersRecord& record);
 ProducerIds FromRecord(const v1::ProducerIdsRecord& record);
+Operation FromRecord(const v1::OperationRecord& record);
+Move FromRecord(const v1::MoveRecord& record);
+PartitionId IdOf(const v1::MoveRecord& record);
+PartitionId IdOf(const v1::RemoveMoveRecord& record);
 ConfigKey KeyOf(const v1::ConfigRecord& record);
 
 v1::Listener ToProto(const Listener& listener);

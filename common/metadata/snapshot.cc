@@ -108,6 +108,11 @@ SnapshotWriter::SnapshotWriter(Image image) : image_(std::move(image)) {
   to.push_back(RecordsOf(image_.configs, [](const ConfigKey& key, const std::string& value) {
     return ToRecord(key, &value);
   }));
+  to.push_back(RecordsOf(image_.operations, [](OperationId, const Operation& operation) {
+    return ToRecord(operation);
+  }));
+  to.push_back(RecordsOf(
+      image_.moves, [](const PartitionId& id, const Move& move) { return ToRecord(id, move); }));
   if (image_.producer_ids != ProducerIds{}) to.push_back(Once(ToRecord(image_.producer_ids)));
   to.push_back(RecordsOf(image_.requests.in_order(),
                          [](int64_t, const RecentRequests::Request& r) { return ToRecord(r); }));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <map>
 #include <set>
 #include <sstream>
 
@@ -29,6 +30,7 @@ class Inspection {
     for (const auto& [id, node] : image_.nodes) Inspect(id, node);
     InspectNames();
     InspectConfigs();
+    InspectOperations();
     PartitionIndex next(0);
     TopicId topic;
     for (const auto& [id, partition] : image_.partitions) {
@@ -155,6 +157,21 @@ class Inspection {
     // Whoever dies leaves the ISR, the last one too: it is an eligible leader from then on, and so
     // it stays known who has all that was committed.
     for (NodeId node : partition.isr) InspectInSync(where, partition, node);
+  }
+
+  void InspectOperations() {
+    std::map<OperationId, int32_t> moves;
+    for (const auto& [id, move] : image_.moves) {
+      const Operation* operation = image_.operations.Find(move.operation);
+      Expect(operation && !operation->has_ended(), "the move of ", id, " has outlived operation ",
+             move.operation);
+      ++moves[move.operation];
+    }
+    for (const auto& [id, operation] : image_.operations) {
+      if (operation.has_ended() || operation.node != kNoNode) continue;
+      Expect(operation.left() == moves[id] + operation.unrecorded, "operation ", id, " waits for ",
+             operation.left(), " moves, and has ", moves[id]);
+    }
   }
 
   void InspectInSync(const std::string& where, const Partition& partition, NodeId id) {
