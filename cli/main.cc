@@ -7,9 +7,14 @@
 #include <cstring>
 #include <iostream>
 
-#include "cli/command/commands.h"
+#include "cli/cluster/commands.h"
 #include "cli/command/usage.h"
+#include "cli/dev/commands.h"
 #include "cli/output/standard_output.h"
+#include "cli/placement/commands.h"
+#include "cli/quorum/commands.h"
+#include "cli/records/commands.h"
+#include "cli/topics/commands.h"
 #include "common/telemetry/build_version.h"
 #include "common/text/nearest.h"
 
@@ -76,10 +81,9 @@ int Main(int argc, char** argv) {
       "  weir topic create orders --partitions 6\n"
       "  echo hello | weir produce orders && weir consume orders");
   AddClusterCommands(app, invocation);
-  AddNodeCommands(app, invocation);
+  AddPlacementCommands(app, invocation);
   AddQuorumCommands(app, invocation);
   AddTopicCommands(app, invocation);
-  AddPartitionCommands(app, invocation);
   AddRecordsCommands(app, invocation);
   AddGroupCommands(app, invocation);
   AddTransactionCommands(app, invocation);
@@ -103,16 +107,6 @@ int Main(int argc, char** argv) {
 }
 
 }  // namespace
-
-void AddFormat(CLI::App* command, Invocation& invocation) {
-  command
-      ->add_option_function<std::string>(
-          "--format",
-          [&invocation](const std::string& format) { invocation.common.json = format == "json"; },
-          "text or json")
-      ->check(CLI::IsMember({"text", "json"}))
-      ->default_str("text");
-}
 
 }  // namespace weir::cli
 

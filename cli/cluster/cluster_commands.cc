@@ -3,9 +3,9 @@
 #include <iostream>
 #include <map>
 
+#include "cli/cluster/commands.h"
 #include "cli/cluster/founding_call.h"
 #include "cli/cluster/health.h"
-#include "cli/command/commands.h"
 #include "cli/words/quantity.h"
 #include "proto/admin/coordinators.pb.h"
 
@@ -54,7 +54,7 @@ Json FindingsOf(const admin::GetHealthResponse& health) {
 void PrintHealth(const Common& common, const admin::GetHealthResponse& health) {
   Json sheet = {{"healthy", health.healthy()}, {"unhealthy_reasons", UnhealthyReasons(health)}};
   sheet.update(Overview(health.cluster()));
-  if (common.json) {
+  if (common.for_programs()) {
     sheet["findings"] = FindingsOf(health);
     return PrintObject(common, sheet);
   }
@@ -91,7 +91,7 @@ host::Task<int> Health(Cluster& cluster, Common common, int wait_seconds) {
 // For programs the node of each partition; for people how many each node has.
 template <class Nodes>
 Json Coordinators(const Common& common, const Nodes& leaders) {
-  if (common.json) return ListOf(leaders);
+  if (common.for_programs()) return ListOf(leaders);
   std::map<int32_t, int> shares;
   for (int32_t node : leaders) ++shares[node];
   std::string words;

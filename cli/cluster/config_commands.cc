@@ -3,7 +3,7 @@
 #include <iostream>
 #include <optional>
 
-#include "cli/command/commands.h"
+#include "cli/cluster/commands.h"
 #include "cli/words/quantity.h"
 
 namespace weir::cli {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <iostream>
 
-#include "cli/command/commands.h"
+#include "cli/cluster/commands.h"
 #include "cli/command/pages.h"
 #include "common/base/ids.h"
 #include "storage/kafka/connection/probe.h"

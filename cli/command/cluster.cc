@@ -5,7 +5,9 @@
 #include <cstdlib>
 #include <iostream>
 
+#include "cli/command/watch.h"
 #include "cli/dev/processes/dev_process.h"
+#include "cli/output/yaml.h"
 #include "cli/words/quantity.h"
 #include "common/base/uuid.h"
 #include "common/host/posix/process.h"
@@ -70,12 +72,18 @@ int RunOnCluster(const Common& common, const std::function<host::Task<int>(Clust
   }
   return RunOnHost([&](host::Host at) {
     auto* cluster = new Cluster(at, *endpoints, common);
-    return command(*cluster);
+    if (!common.watch) return command(*cluster);
+    return Watch(at, common, [&command, cluster] { return command(*cluster); });
   });
 }
 
+host::Task<void> Pause(host::Host at, Duration duration) {
+  co_await host::AwaitDone(
+      [&](auto done) { at.strand.RunAt(at.clock.Now() + duration, std::move(done)); });
+}
+
 int Complain(const std::string& what, int code) {
-  std::cerr << "weir: " << what << std::endl;
+  std::cerr << Terminal::Errors().Painted(Colour::kRed, "weir:") << ' ' << what << std::endl;
   return code;
 }
 
@@ -105,19 +113,18 @@ host::Task<int> ComplainOfTopic(Cluster& cluster, std::string topic, client::Fai
 }
 
 void Print(const Common& common, const Listing& listing) {
-  if (common.json) {
-    std::cout << Dumped(listing.ToJson()) << std::endl;
-  } else {
-    listing.PrintText(std::cout);
-  }
+  if (common.for_programs()) return PrintObject(common, listing.ToJson());
+  listing.PrintText(std::cout, Terminal::Output(), common.format == Format::kWide);
 }
 
 void PrintObject(const Common& common, const Json& object) {
-  if (common.json) {
-    std::cout << Dumped(object) << std::endl;
-  } else {
-    PrintSheet(std::cout, object);
-  }
+  if (!common.for_programs()) return PrintSheet(std::cout, object, Terminal::Output());
+  std::cout << (common.format == Format::kYaml ? YamlOf(object) : Dumped(object)) << std::endl;
+}
+
+void PrintHeading(const std::string& heading) {
+  std::cout << Terminal::Output().Painted(Colour::kBold, heading) << '\n'
+            << std::string(heading.size(), '=') << '\n';
 }
 
 std::string IdText(const std::string& bytes) {

@@ -22,12 +22,24 @@ inline constexpr int kFailed = 1;
 inline constexpr int kUsage = 2;
 inline constexpr int kUnhealthy = 3;
 
-// Options that every command takes.
+enum class Format { kText, kWide, kJson, kYaml };
+
+// Options that mean the same to every command that takes them.
 struct Common {
   std::string bootstrap;
+  std::string profile;
+  Format format = Format::kText;
   bool json = false;
   // How long calls are tried again before the command fails.
   int timeout_seconds = 30;
+  bool is_timeout_given = false;
+  bool watch = false;
+  int interval_seconds = 2;
+  bool dry_run = false;
+  bool yes = false;
+
+  // Then standard output gets one value, and nothing else.
+  bool for_programs() const { return format == Format::kJson || format == Format::kYaml; }
 };
 
 // What the command line asks for: set by the subcommand that was named, run by main.
@@ -48,8 +60,10 @@ struct Cluster {
 
 // Runs `command` on a host of its own, and returns what it returns.
 int RunOnHost(const std::function<host::Task<int>(host::Host)>& command);
-// The same with a cluster: --bootstrap, else $WEIR_BOOTSTRAP, else the one of .weir/dev.json.
+// The same with the cluster that is meant; again and again under --watch.
 int RunOnCluster(const Common& common, const std::function<host::Task<int>(Cluster&)>& command);
+
+host::Task<void> Pause(host::Host at, Duration duration);
 
 // Says "weir: ..." on stderr.
 int Complain(const std::string& what, int code = kFailed);
@@ -83,6 +97,8 @@ Json ListOf(const Numbers& numbers) {
 // Prints a listing or an object as the common options say.
 void Print(const Common& common, const Listing& listing);
 void PrintObject(const Common& common, const Json& object);
+// Underlined, above a part of what people are shown.
+void PrintHeading(const std::string& heading);
 
 std::string IdText(const std::string& bytes);
 

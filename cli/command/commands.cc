@@ -4,29 +4,82 @@
 #include <unistd.h>
 
 #include <iostream>
+#include <map>
 #include <utility>
 
 namespace weir::cli {
 
+namespace {
+
+int AskPerson(const std::string& question) {
+  std::cout.flush();
+  std::cerr << Terminal::Errors().Painted(Colour::kYellow, question) << " [y/N] " << std::flush;
+  std::string line;
+  if (!std::getline(std::cin, line)) std::cerr << '\n';
+  for (const char* yes : {"y", "Y", "yes", "Yes", "YES"}) {
+    if (line == yes) return kOk;
+  }
+  return Complain("nothing was changed");
+}
+
+}  // namespace
+
+void AddFormat(CLI::App* command, Invocation& invocation) {
+  static const std::map<std::string, Format> kFormats = {{"text", Format::kText},
+                                                         {"wide", Format::kWide},
+                                                         {"json", Format::kJson},
+                                                         {"yaml", Format::kYaml}};
+  auto take = [&common = invocation.common](const std::string& name) {
+    common.format = kFormats.at(name);
+    common.json = common.for_programs();
+  };
+  command
+      ->add_option_function<std::string>("--format", take,
+                                         "For people, wide with all columns; or for programs")
+      ->check(CLI::IsMember({"text", "wide", "json", "yaml"}))
+      ->default_str("text");
+}
+
+void AddWatch(CLI::App* command, Invocation& invocation) {
+  auto* watch =
+      command->add_flag("-w,--watch", invocation.common.watch, "Ask again and again, until Ctrl-C");
+  command->add_option("--interval", invocation.common.interval_seconds, "Seconds between two looks")
+      ->check(CLI::PositiveNumber)
+      ->needs(watch)
+      ->capture_default_str();
+}
+
+void AddDryRun(CLI::App* command, Invocation& invocation, const std::string& help) {
+  command->add_flag("--dry-run", invocation.common.dry_run, help);
+}
+
+void AddYes(CLI::App* command, Invocation& invocation) {
+  command->add_flag("-y,--yes", invocation.common.yes, "Do not ask");
+}
+
+void OnNamed(CLI::App* command, Invocation& invocation, std::function<int(const Common&)> run) {
+  command->callback([&invocation, run = std::move(run)] {
+    invocation.run = [&] { return run(invocation.common); };
+  });
+}
+
 void OnCluster(CLI::App* command, Invocation& invocation, ClusterCommand run) {
-  auto held = std::make_shared<ClusterCommand>(std::move(run));
-  command->callback([&invocation, held] {
-    invocation.run = [&invocation, held] {
-      return RunOnCluster(invocation.common,
-                          [&](Cluster& cluster) { return (*held)(cluster, invocation.common); });
-    };
+  OnNamed(command, invocation, [run = std::move(run)](const Common& common) {
+    return RunOnCluster(common, [&](Cluster& cluster) { return run(cluster, common); });
   });
 }
 
 int Confirmed(const std::string& danger, const std::string& question) {
-  if (isatty(STDIN_FILENO) == 0) {
-    return Complain(danger + "; nobody is here to be asked, so give --yes", kUsage);
-  }
-  std::cerr << question << " [y/N] " << std::flush;
-  std::string line;
-  std::getline(std::cin, line);
-  if (line == "y" || line == "Y" || line == "yes") return kOk;
-  return Complain("nothing was changed");
+  if (isatty(STDIN_FILENO) != 0) return AskPerson(question);
+  return Complain(danger + "; nobody is here to be asked, so give --yes", kUsage);
+}
+
+int Confirmed(const Common& common, const std::string& danger, const std::string& question) {
+  return common.yes || common.dry_run ? kOk : Confirmed(danger, question);
+}
+
+int ConfirmedIfAttended(const Common& common, const std::string& question) {
+  return common.yes || common.dry_run || !IsAttended() ? kOk : AskPerson(question);
 }
 
 }  // namespace weir::cli

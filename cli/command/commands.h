@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The subcommands of `weir`: each function adds one noun's to the command line.
+// What subcommands of `weir` are put together from.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -11,34 +11,27 @@
 
 namespace weir::cli {
 
-void AddClusterCommands(CLI::App& app, Invocation& invocation);
-// `cluster_noun` is the noun of AddClusterCommands.
-void AddListenersCommand(CLI::App* cluster_noun, Invocation& invocation);
-void AddNodeCommands(CLI::App& app, Invocation& invocation);
-void AddQuorumCommands(CLI::App& app, Invocation& invocation);
-void AddTopicCommands(CLI::App& app, Invocation& invocation);
-// `topic_noun` is the noun of AddTopicCommands.
-void AddOffsetsCommand(CLI::App* topic_noun, Invocation& invocation);
-void AddRecordsCommands(CLI::App& app, Invocation& invocation);
-void AddPartitionCommands(CLI::App& app, Invocation& invocation);
-void AddGroupCommands(CLI::App& app, Invocation& invocation);
-void AddTransactionCommands(CLI::App& app, Invocation& invocation);
-void AddConfigCommands(CLI::App& app, Invocation& invocation);
-void AddFeatureCommands(CLI::App& app, Invocation& invocation);
-void AddProduceCommand(CLI::App& app, Invocation& invocation);
-void AddConsumeCommand(CLI::App& app, Invocation& invocation);
-void AddVerifyCommand(CLI::App& app, Invocation& invocation);
-void AddInspectCommands(CLI::App& app, Invocation& invocation);
-void AddDevCommands(CLI::App& app, Invocation& invocation);
-
-// --format text|json for a command that lists something.
+// --format text|wide|json|yaml.
 void AddFormat(CLI::App* command, Invocation& invocation);
+// --watch and --interval, for a command that changes nothing. RunOnCluster does the rest.
+void AddWatch(CLI::App* command, Invocation& invocation);
+// --dry-run, which the command finds in Common.
+void AddDryRun(CLI::App* command, Invocation& invocation,
+               const std::string& help = "Only say whether it can be done");
+// --yes, for one of the questions below.
+void AddYes(CLI::App* command, Invocation& invocation);
 
-// What `command` does once it is named: `run` with the cluster that the options name.
+// What `command` does once it is named.
+void OnNamed(CLI::App* command, Invocation& invocation, std::function<int(const Common&)> run);
+// The same, with the cluster that the options name.
 using ClusterCommand = std::function<host::Task<int>(Cluster&, Common)>;
 void OnCluster(CLI::App* command, Invocation& invocation, ClusterCommand run);
 
 // kOk if a person at the terminal agrees to what --yes would agree to; else what to exit with.
 int Confirmed(const std::string& danger, const std::string& question);
+// The same, unless --yes or --dry-run was given.
+int Confirmed(const Common& common, const std::string& danger, const std::string& question);
+// The same, but kOk where nobody can be asked: for what scripts run without --yes.
+int ConfirmedIfAttended(const Common& common, const std::string& question);
 
 }  // namespace weir::cli

@@ -4,7 +4,7 @@
 #include <iostream>
 #include <map>
 
-#include "cli/command/commands.h"
+#include "cli/dev/commands.h"
 #include "cli/dev/dev_start.h"
 #include "common/text/nearest.h"
 

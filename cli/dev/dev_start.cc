@@ -208,7 +208,6 @@ int BringUp(const Common& common, const DevOptions& options, DevState& state) {
   const std::string folder = options.absolute_folder();
   Common inner = common;
   inner.bootstrap = Joined(state.Endpoints(/*of_controllers=*/false));
-  inner.json = false;
   const auto nodes = static_cast<int>(state.Endpoints(/*of_controllers=*/false).size());
   int code = Found(inner, state, folder);
   if (code == kOk) {

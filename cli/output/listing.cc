@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 #include <ostream>
 
 namespace weir::cli {
@@ -21,14 +22,30 @@ std::string Label(const std::string& member) {
   return label + ":";
 }
 
-// The last cell of a line is not padded: no line ends in blanks.
-void PrintLine(std::ostream& out, const std::vector<std::string>& cells,
-               const std::vector<size_t>& widths) {
-  for (size_t i = 0; i < cells.size(); ++i) {
-    out << cells[i];
-    if (i + 1 < cells.size()) out << std::string(widths[i] - cells[i].size() + 2, ' ');
-  }
-  out << '\n';
+// Clients choose the names of groups and members: none may steer the terminal, or break a row.
+std::string CellOf(const Json& value) {
+  std::string text = TextOf(value);
+  std::ranges::replace_if(text, [](unsigned char c) { return std::iscntrl(c) != 0; }, '?');
+  return text.empty() ? "-" : text;
+}
+
+// In code points of UTF-8.
+size_t WidthOf(const std::string& text) {
+  return static_cast<size_t>(
+      std::ranges::count_if(text, [](char c) { return (c & 0xC0) != 0x80; }));
+}
+
+// States that are good or bad news have a colour.
+std::string Painted(const Terminal& terminal, const std::string& name, const std::string& cell) {
+  using enum Colour;
+  static const std::map<std::string, Colour> kColours = {
+      {"OK", kGreen},        {"TRUE", kGreen},       {"ACTIVE", kGreen},   {"RUNNING", kGreen},
+      {"STABLE", kGreen},    {"ONLINE", kGreen},     {"DONE", kGreen},     {"WARNING", kYellow},
+      {"POSSIBLE", kYellow}, {"CANCELLED", kYellow}, {"FALSE", kRed},      {"FAILED", kRed},
+      {"FENCED", kRed},      {"STOPPED", kRed},      {"UNREACHABLE", kRed}};
+  if (name != "state" && name != "status" && name != "healthy") return cell;
+  const auto colour = kColours.find(Title(cell));
+  return colour == kColours.end() ? cell : terminal.Painted(colour->second, cell);
 }
 
 }  // namespace
@@ -54,21 +71,22 @@ void Listing::Add(std::vector<Json> row) {
   rows_.push_back(std::move(row));
 }
 
-void Listing::PrintText(std::ostream& out) const {
-  std::vector<std::vector<std::string>> lines(1);
-  for (const std::string& column : columns_) lines[0].push_back(Title(column));
-  for (const auto& row : rows_) {
-    auto& line = lines.emplace_back();
-    for (const Json& value : row) {
-      std::string text = TextOf(value);
-      line.push_back(text.empty() ? "-" : text);
+void Listing::PrintText(std::ostream& out, const Terminal& terminal, bool is_wide) const {
+  std::vector<std::string> lines(rows_.size() + 1);
+  for (size_t column = 0; column < columns_.size(); ++column) {
+    const std::string& name = columns_[column];
+    if (!is_wide && std::ranges::count(wide_columns_, name) > 0) continue;
+    std::vector<std::string> cells = {Title(name)};
+    for (const auto& row : rows_) cells.push_back(CellOf(row[column]));
+    const size_t width = WidthOf(std::ranges::max(cells, {}, WidthOf));
+    for (size_t i = 0; i < cells.size(); ++i) {
+      lines[i] +=
+          i == 0 ? terminal.Painted(Colour::kBold, cells[i]) : Painted(terminal, name, cells[i]);
+      lines[i].append(width - WidthOf(cells[i]) + 2, ' ');
     }
   }
-  std::vector<size_t> widths(columns_.size());
-  for (const auto& line : lines) {
-    for (size_t i = 0; i < line.size(); ++i) widths[i] = std::max(widths[i], line[i].size());
-  }
-  for (const auto& line : lines) PrintLine(out, line, widths);
+  for (const std::string& line : lines)
+    out << line.substr(0, line.find_last_not_of(' ') + 1) << '\n';
 }
 
 Json Listing::ToJson() const {
@@ -81,7 +99,7 @@ Json Listing::ToJson() const {
   return list;
 }
 
-void PrintSheet(std::ostream& out, const Json& object) {
+void PrintSheet(std::ostream& out, const Json& object, const Terminal& terminal) {
   auto is_list_of_objects = [](const Json& value) {
     return value.is_array() && !value.empty() && value[0].is_object();
   };
@@ -92,7 +110,8 @@ void PrintSheet(std::ostream& out, const Json& object) {
   for (const auto& [member, value] : object.items()) {
     if (is_list_of_objects(value)) continue;
     std::string label = Label(member);
-    out << label << std::string(width - label.size() + 2, ' ') << TextOf(value) << '\n';
+    out << label << std::string(width - label.size() + 2, ' ')
+        << Painted(terminal, member, CellOf(value)) << '\n';
   }
 }
 

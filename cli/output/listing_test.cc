@@ -10,6 +10,26 @@
 namespace weir::cli {
 namespace {
 
+TEST(Listing, KeepsWideColumnsFromNarrowTextAlone) {
+  Listing listing({"topic", "id"});
+  listing.OnlyIfWide({"id"});
+  listing.Add({"zwölf\n", 7});
+  std::ostringstream out;
+  listing.PrintText(out);
+  listing.PrintText(out, {}, /*is_wide=*/true);
+  EXPECT_EQ(out.str(), "TOPIC\nzwölf?\nTOPIC   ID\nzwölf?  7\n");
+  EXPECT_EQ(listing.ToJson()[0]["id"], 7);
+}
+
+TEST(Listing, PaintsStatesAndStaysAligned) {
+  Listing listing({"status", "topic"});
+  listing.Add({"OK", "failed"});
+  std::ostringstream out;
+  listing.PrintText(out, {.has_colour = true});
+  EXPECT_EQ(out.str(),
+            "\033[1mSTATUS\033[0m  \033[1mTOPIC\033[0m\n\033[32mOK\033[0m      failed\n");
+}
+
 TEST(Listing, AlignsItsColumnsUnderTitles) {
   Listing listing({"topic", "leader_epoch", "isr"});
   listing.Add({"orders", 12, Json::array({1, 2, 3})});

@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <iostream>
 
-#include "cli/command/commands.h"
 #include "cli/lines/record_format.h"
+#include "cli/records/commands.h"
 #include "cli/records/leader_call.h"
 #include "cli/words/moment.h"
 #include "cli/words/start_word.h"

@@ -4,7 +4,7 @@
 #include <fstream>
 #include <iostream>
 
-#include "cli/command/commands.h"
+#include "cli/records/commands.h"
 #include "cli/records/input_options.h"
 #include "cli/records/leader_call.h"
 #include "cli/records/producing.h"

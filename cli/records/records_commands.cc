@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <optional>
 
-#include "cli/command/commands.h"
+#include "cli/records/commands.h"
 #include "cli/records/leader_call.h"
 #include "cli/words/moment.h"
 

@@ -2,8 +2,8 @@
 #include <fstream>
 #include <iostream>
 
-#include "cli/command/commands.h"
 #include "cli/lines/comparison.h"
+#include "cli/records/commands.h"
 #include "cli/records/input_options.h"
 #include "client/driver/consumer.h"
 

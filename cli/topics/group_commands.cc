@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "cli/command/commands.h"
 #include "cli/command/pages.h"
+#include "cli/topics/commands.h"
 #include "cli/words/moment.h"
 #include "proto/admin/coordinators.pb.h"
 
@@ -79,13 +79,13 @@ void Show(const Common& common, const admin::Group& group) {
                 {"epoch", group.epoch()},
                 {"coordinator", group.coordinator()},
                 {"lag", is_lag_known ? Json(lag) : Json()}};
-  if (common.json) {
+  if (common.for_programs()) {
     sheet["members"] = members.ToJson();
     sheet["partitions"] = positions.ToJson();
   }
   PrintObject(common, sheet);
   for (const Listing* each : {&members, &positions}) {
-    if (!common.json && each->size() > 0) each->PrintText(std::cout << '\n');
+    if (!common.for_programs() && each->size() > 0) each->PrintText(std::cout << '\n');
   }
 }
 

@@ -3,8 +3,9 @@
 #include <iostream>
 #include <set>
 
-#include "cli/command/commands.h"
 #include "cli/command/pages.h"
+#include "cli/records/commands.h"
+#include "cli/topics/commands.h"
 #include "cli/words/quantity.h"
 
 namespace weir::cli {
@@ -105,7 +106,7 @@ host::Task<int> Describe(Cluster& cluster, Common common, std::string topic) {
                  {"topic_id", IdText(answer->topic().topic_id())},
                  {"partition_count", answer->topic().partition_count()},
                  {"replication_factor", answer->topic().replication_factor()}};
-  if (common.json) {
+  if (common.for_programs()) {
     object["partitions"] = partitions.ToJson();
     object["configs"] = settings.ToJson();
     PrintObject(common, object);

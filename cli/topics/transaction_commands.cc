@@ -5,8 +5,8 @@
 #include <string_view>
 #include <utility>
 
-#include "cli/command/commands.h"
 #include "cli/command/pages.h"
+#include "cli/topics/commands.h"
 #include "cli/words/moment.h"
 #include "proto/admin/coordinators.pb.h"
 

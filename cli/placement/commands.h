@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+// The commands about where replicas and leaders are.
+#pragma once
+
+#include "cli/command/commands.h"
+
+namespace weir::cli {
+
+void AddNodeCommands(CLI::App& app, Invocation& invocation);
+void AddPartitionCommands(CLI::App& app, Invocation& invocation);
+
+// All of them; `app` has the noun "cluster" already.
+inline void AddPlacementCommands(CLI::App& app, Invocation& invocation) {
+  AddNodeCommands(app, invocation);
+  AddPartitionCommands(app, invocation);
+}
+
+}  // namespace weir::cli
