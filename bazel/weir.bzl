@@ -35,6 +35,15 @@ def weir_library(copts = [], deps = [], **kwargs):
         **kwargs
     )
 
+def weir_commands(deps = [], **kwargs):
+    """A library of subcommands: each source compiles the whole parser, which runs for a moment."""
+    cc_library(
+        copts = _WARNINGS + TEST_CODE + ["-include-pch", "$(BINDIR)/bazel/command_headers.pch"],
+        deps = deps + ["//bazel:command_headers"],
+        linkstatic = True,
+        **kwargs
+    )
+
 def weir_binary(copts = [], deps = [], **kwargs):
     cc_binary(copts = _WARNINGS + _COPTS + copts, deps = deps + ["//bazel:headers"], **kwargs)
 
