@@ -1,10 +1,16 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
 # Makes sure that this is Debian 12 on amd64 and that all of debian-packages.txt is installed.
+# With --servers, also that the servers which tests start are there.
 # Says nothing where nothing is missing. Exits 2 where this machine cannot do, 1 where apt fails.
 set -euo pipefail
 
 list=$(dirname "${BASH_SOURCE[0]}")/debian-packages.txt
+# Debian starts a server when it installs it, and at each boot. So these are only unpacked, into a
+# folder where tests/stage/stage.py looks for them.
+servers=(prometheus)
+unpacked=/var/cache/weir-tests
+[ "${1:-}" = --servers ] || servers=()
 
 die() {
   echo "error: $2" >&2
@@ -31,15 +37,23 @@ missing_packages() {
   done
 }
 
+missing_servers() {
+  local server
+  for server in "${servers[@]}"; do
+    [ -x "/usr/bin/$server" ] || [ -x "$unpacked/usr/bin/$server" ] || echo "$server"
+  done
+}
+
 check_system
+mapfile -t to_unpack < <(missing_servers)
 mapfile -t missing < <(missing_packages)
-[ ${#missing[@]} -gt 0 ] || exit 0
+[ ${#missing[@]} -gt 0 ] || [ ${#to_unpack[@]} -gt 0 ] || exit 0
 
 as_root=()
 if [ "$(id -u)" -ne 0 ]; then
   command -v sudo >/dev/null ||
     die 2 "these packages are missing, and installing them needs root or sudo:
-  apt-get install --no-install-recommends ${missing[*]}"
+  apt-get install --no-install-recommends ${missing[*]} ${to_unpack[*]}"
   as_root=(sudo)
 fi
 
@@ -55,9 +69,18 @@ quiet() {
   rm -f "$log"
 }
 
-echo "Installing ${#missing[@]} Debian packages: ${missing[*]}" >&2
+[ ${#missing[@]} -eq 0 ] || echo "Installing ${#missing[@]} Debian packages: ${missing[*]}" >&2
+[ ${#to_unpack[@]} -eq 0 ] || echo "Unpacking into $unpacked: ${to_unpack[*]}" >&2
 # Asked for here, where a password can still be typed.
 [ ${#as_root[@]} -eq 0 ] || sudo true || die 2 "installing packages needs sudo"
 apt=("${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300)
 quiet "${apt[@]}" update
-quiet "${apt[@]}" install --yes --no-install-recommends "${missing[@]}"
+[ ${#missing[@]} -eq 0 ] || quiet "${apt[@]}" install --yes --no-install-recommends "${missing[@]}"
+
+downloads=$(mktemp -d)
+trap 'rm -rf "$downloads"' EXIT
+cd "$downloads"
+for server in "${to_unpack[@]}"; do
+  quiet "${apt[@]}" download "$server"
+  quiet "${as_root[@]}" dpkg-deb --extract "$server"_*.deb "$unpacked"
+done
