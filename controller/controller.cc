@@ -71,6 +71,7 @@ host::Task<Result<host::Endpoint>> Controller::Open() {
   host::Methods methods = birth_->Methods();
   methods.merge(peers_.Methods());
   methods.merge(admin_->Methods());
+  methods.insert(config_.methods.begin(), config_.methods.end());
   methods[service::kSessionMethod] = sessions_->Method();
   auto bound = host_.network.Listen(config_.listen, std::move(methods));
   if (!bound) co_return std::unexpected(bound.error());
@@ -134,6 +135,11 @@ bool Controller::TakesPart() const {
   return std::ranges::any_of(known.voters, [this](const metadata::Voter& voter) {
     return voter.id == config_.id && voter.directory == folder_.directory && !voter.is_learner;
   });
+}
+
+void Controller::FindHealth(Callback<void(service::Findings)> found) const {
+  if (machine_->is_active()) return health_->Find(image(), *quorum_, std::move(found));
+  host_.strand.Post([found = std::move(found)]() mutable { found({}); });
 }
 
 // A learner that has the whole log is made a voter. If that is refused now, it is asked again.

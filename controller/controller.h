@@ -7,6 +7,7 @@
 
 #include <memory>
 #include <optional>
+#include <vector>
 
 #include "common/host/host.h"
 #include "common/identity/data_folder.h"
@@ -34,6 +35,14 @@ struct ControllerConfig {
   bool trusts_older_copy = false;
   // Controllers that are elsewhere than the quorum's log says, this one too.
   quorum::MovedEndpoints moved;
+  // Where it is reached without DNS, in this life; empty: by its name alone.
+  host::Endpoint advertised_direct;
+  // Addresses that stay, and lead to any of the controllers.
+  std::vector<host::Endpoint> seeds;
+  // How long a stop waits while the quorum would have no majority without this controller.
+  Duration stop_wait{};
+  // Served at its port, beside its own.
+  host::Methods methods;
 };
 
 class Controller {
@@ -57,6 +66,11 @@ class Controller {
   const quorum::Quorum* quorum() const { return quorum_.get(); }
   const service::MetadataDriver& machine() const { return *machine_; }
   service::MetadataDriver& machine() { return *machine_; }
+  // What is committed, as far as it is applied here.
+  const metadata::Image& image() const { return machine_->committed(); }
+  size_t session_count() const { return sessions_->size(); }
+  // What GetHealth would answer; nothing where this controller is not the active one.
+  void FindHealth(Callback<void(service::Findings)> found) const;
 
  private:
   // The quorum exists only once there is a cluster, and the machine before it.

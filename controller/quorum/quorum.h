@@ -81,6 +81,9 @@ class Quorum final : public machine::MachineLog, private PeerEvents, private Inc
   // Who leads, as far as this voter knows; this process itself too.
   std::optional<Leader> leader() const;
   bool is_leader() const { return voter_.is_leader(); }
+  raft::RoleName role() const {
+    return voter_.raft ? voter_.raft->role() : raft::RoleName::kFollower;
+  }
   LogIndex commit() const { return delivery_.delivered(); }
   Description Describe() const;
   // Of an entry that this voter has, saved or not; nothing for one that it lacks or has compacted.
