@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Makes sure that this is Debian 12 on amd64 and that all of debian-packages.txt is installed.
+# Makes sure that this is Debian 12 and that all of debian-packages.txt is installed.
 # With --servers, also that the servers which tests start are there.
 # Says nothing where nothing is missing. Exits 2 where this machine cannot do, 1 where apt fails.
 set -euo pipefail
@@ -22,7 +22,9 @@ check_system() {
   # shellcheck source=/dev/null
   if [ -r /etc/os-release ]; then . /etc/os-release; fi
   machine=$(dpkg --print-architecture 2>/dev/null || uname -m)
-  if [ "$ID $VERSION_ID $machine" != "debian 12 amd64" ]; then
+  if [ "$ID $VERSION_ID $machine" = "debian 12 arm64" ]; then
+    echo "warning: Weir is tested on amd64, and has not been tried on arm64" >&2
+  elif [ "$ID $VERSION_ID $machine" != "debian 12 amd64" ]; then
     die 2 "Weir is built on Debian 12 (bookworm) on amd64, and this is ${PRETTY_NAME:-$ID} on $machine.
 A container or virtual machine of Debian 12 will do; it needs 2 cores, 4 GB of memory, 6 GB of disk."
   fi
