@@ -77,6 +77,7 @@ const std::vector<std::string>& PureFolders() {
       "common/machine",
       "common/metadata",
       "common/records",
+      "controller/balance",
       "controller/decide",
       "controller/raft",
       "storage/compaction/core",

@@ -9,6 +9,11 @@
 namespace weir::tidy {
 namespace {
 
+bool PollsProcesses(const std::string& path) {
+  return IsWithinAny(
+      path, {"tests/chaos", "tests/cli", "tests/compat", "tests/install", "tests/kubernetes"});
+}
+
 bool Contains(const std::vector<std::string>& words, const std::string& word) {
   return std::ranges::find(words, word) != words.end();
 }
@@ -60,7 +65,7 @@ Findings WorldHasAPlace(const Tree& tree) {
                                                   "std::recursive_mutex"};
   Findings findings;
   for (const auto& [path, text] : tree) {
-    bool polls_processes = IsWithinAny(path, {"tests/chaos", "tests/compat"});
+    bool polls_processes = PollsProcesses(path);
     if (!IsCpp(path) || IsWithinAny(path, kPlaces) || polls_processes) continue;
     ForEachLine(path, CodeOnly(text), &findings, [&](const std::string& line) {
       std::string word = FirstWord(line, kWords);
@@ -75,7 +80,7 @@ Findings WorldHasAPlace(const Tree& tree) {
 Findings TestsNeverSleep(const Tree& tree) {
   Findings findings;
   for (const auto& [path, text] : tree) {
-    if (!IsTestCode(path) || IsWithinAny(path, {"tests/chaos", "tests/compat"})) continue;
+    if (!IsTestCode(path) || PollsProcesses(path)) continue;
     if (IsCpp(path)) {
       ForEachLine(path, CodeOnly(text), &findings, [](const std::string& line) {
         std::string word = FirstWord(line, SleepingWords());
@@ -300,7 +305,7 @@ std::vector<Rule> SourceRules() {
        WorldHasAPlace},
       {"TestsNeverSleep",
        "a test that sleeps is slow when it passes and wrong when the machine is busy; wait for the "
-       "event, or move the virtual clock. (tests/chaos and tests/compat poll real processes.)",
+       "event, or move the virtual clock. (Only tests of real processes poll.)",
        TestsNeverSleep},
       {"FlagsOnlyInMain",
        "a flag is a global; main.cc copies flags into a plain Config, and two nodes can live in "
