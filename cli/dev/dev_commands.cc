@@ -4,6 +4,7 @@
 #include <iostream>
 #include <map>
 
+#include "cli/command/watch.h"
 #include "cli/dev/commands.h"
 #include "cli/dev/dev_start.h"
 #include "common/text/nearest.h"
@@ -35,17 +36,28 @@ int Stop(const DevOptions& options) {
 int Status(const Common& common, const DevOptions& options) {
   auto state = Load(options);
   if (!state) return Complain(state.error().message);
-  Listing listing({"name", "state", "pid", "endpoint", "kafka", "log"});
+  Listing listing({"name", "state", "pid", "endpoint", "kafka", "metrics", "log"});
+  auto known = [](const std::string& at) { return at.empty() ? Json() : Json(at); };
   bool all = true;
   for (const DevProcess& process : state->processes) {
     bool running = IsRunning(process);
     all = all && running;
     listing.Add({process.name, running ? "running" : "stopped",
-                 running ? Json(process.pid) : Json(), process.endpoint,
-                 process.kafka().empty() ? Json() : Json(process.kafka()), process.log_path()});
+                 running ? Json(process.pid) : Json(), process.endpoint, known(process.kafka()),
+                 known(process.http()), process.log_path()});
   }
   Print(common, listing);
   return all ? kOk : kUnhealthy;
+}
+
+host::Task<int> StatusAsTask(Common common, DevOptions options) {
+  co_return Status(common, options);
+}
+
+int WatchStatus(const Common& common, const DevOptions& options) {
+  return RunOnHost([&](host::Host at) {
+    return Watch(at, common, [&] { return StatusAsTask(common, options); });
+  });
 }
 
 // Names for what a person means when trying out a failure.
@@ -143,7 +155,8 @@ int Restart(const Common& common, const DevOptions& options) {
     DevProcess* process = state->Find(name);
     if (!process) return NoSuchProcess(*state, name);
     EndProcesses({*process}, kStopSeconds);
-    auto started = StartProcess(*process);
+    auto started = RenewHttpPorts(*state);
+    if (started) started = StartProcess(*process);
     if (!started) return Complain(started.error().message);
     auto saved = SaveDevState(options.absolute_folder(), *state);
     if (!saved) return Complain(saved.error().message);
@@ -182,7 +195,8 @@ void AddStart(CLI::App* noun, Invocation& invocation, std::shared_ptr<DevOptions
       ->check(CLI::Range(1024, 65500));
   start->add_flag("--force", options->force,
                   "End what runs there, and begin anew without its data");
-  start->add_option("--bin", options->binaries, "Where the programs controller and storage are");
+  start->add_option("--bin", options->binaries,
+                    "Where the programs weir-controller and weir-storage are");
   start->callback([&invocation, options] {
     invocation.run = [&invocation, options] { return StartDev(invocation.common, *options); };
   });
@@ -202,8 +216,9 @@ void AddDevCommands(CLI::App& app, Invocation& invocation) {
       AddDev(noun, "status", "The cluster's processes; exit code 3 if one does not run",
              "Examples:\n  weir dev status\n  weir dev status --format json", *options);
   AddFormat(status, invocation);
-  status->callback([&invocation, options] {
-    invocation.run = [&invocation, options] { return Status(invocation.common, *options); };
+  AddWatch(status, invocation);
+  OnNamed(status, invocation, [options](const Common& common) {
+    return common.watch ? WatchStatus(common, *options) : Status(common, *options);
   });
   CLI::App* kill = AddDev(noun, "kill", "Kill processes at once (SIGKILL)",
                           "Examples:\n"

@@ -14,6 +14,7 @@
 #include "cli/cluster/founding_call.h"
 #include "cli/cluster/health.h"
 #include "cli/dev/processes/dev_ports.h"
+#include "cli/dev/processes/dev_programs.h"
 
 namespace weir::cli {
 namespace {
@@ -25,34 +26,15 @@ namespace fs = std::filesystem;
 constexpr int kStopSeconds = 15;
 constexpr int kUsualCount = 3;
 
-Result<std::string> FindBinary(const DevOptions& options, const std::string& name) {
-  std::error_code ignored;
-  std::vector<fs::path> places;
-  if (!options.binaries.empty()) {
-    places = {fs::path(options.binaries) / name, fs::path(options.binaries) / name / name};
-  } else {
-    fs::path here = fs::read_symlink("/proc/self/exe", ignored).parent_path();
-    places = {here / name, here.parent_path() / name / name};
-  }
-  for (const fs::path& place : places) {
-    if (fs::is_regular_file(place, ignored) && access(place.c_str(), X_OK) == 0) {
-      return fs::absolute(place).lexically_normal().string();
-    }
-  }
-  return Fail(Error::Kind::kNotFound, "there is no program '" + name + "' at " +
-                                          places[0].string() + " or " + places[1].string() +
-                                          "; say where with --bin FOLDER");
-}
-
 Result<DevState> PlanNew(const DevOptions& options) {
   DevPlan plan{.controllers = options.controllers.value_or(kUsualCount),
                .nodes = options.nodes.value_or(kUsualCount),
                .folder = options.absolute_folder(),
                .controller_binary = {},
                .storage_binary = {}};
-  auto controller = FindBinary(options, "controller");
+  auto controller = FindService("controller", options.binaries);
   if (!controller) return std::unexpected(controller.error());
-  auto storage = FindBinary(options, "storage");
+  auto storage = FindService("storage", options.binaries);
   if (!storage) return std::unexpected(storage.error());
   plan.controller_binary = *controller;
   plan.storage_binary = *storage;
@@ -106,7 +88,7 @@ Result<void> RenewPrograms(const DevOptions& options, DevState& state) {
   for (DevProcess& process : state.processes) {
     const bool is_there = access(process.command.front().c_str(), X_OK) == 0;
     if (options.binaries.empty() && is_there) continue;
-    auto found = FindBinary(options, process.is_controller() ? "controller" : "storage");
+    auto found = FindService(process.is_controller() ? "controller" : "storage", options.binaries);
     if (!found) return std::unexpected(found.error());
     process.command.front() = *found;
   }
@@ -206,6 +188,7 @@ int Found(const Common& common, DevState& state, const std::string& folder) {
 
 int BringUp(const Common& common, const DevOptions& options, DevState& state) {
   const std::string folder = options.absolute_folder();
+  if (auto ports = RenewHttpPorts(state); !ports) return Complain(ports.error().message);
   Common inner = common;
   inner.bootstrap = Joined(state.Endpoints(/*of_controllers=*/false));
   const auto nodes = static_cast<int>(state.Endpoints(/*of_controllers=*/false).size());
@@ -251,6 +234,7 @@ std::string DevOptions::absolute_folder() const {
 
 DevPlace DevOptions::place() const {
   const char* bootstrap = std::getenv("WEIR_BOOTSTRAP");
+  if (bootstrap == nullptr || *bootstrap == '\0') bootstrap = std::getenv("WEIR_PROFILE");
   return {.program = program_invocation_name,
           .folder = folder,
           .bootstrap = bootstrap == nullptr ? "" : bootstrap};

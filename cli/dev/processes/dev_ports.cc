@@ -8,6 +8,7 @@
 #include <set>
 
 #include "cli/dev/processes/dev_process.h"
+#include "cli/dev/processes/dev_programs.h"
 
 namespace weir::cli {
 namespace {
@@ -33,6 +34,12 @@ std::vector<std::string> ListensOf(const DevState& state) {
     for (const std::string& endpoint : process.Listens()) all.push_back(endpoint);
   }
   return all;
+}
+
+std::set<int> PortsOf(const DevState& state) {
+  std::set<int> ports;
+  for (const std::string& endpoint : ListensOf(state)) ports.insert(PortOf(endpoint));
+  return ports;
 }
 
 std::set<int> KafkaPortsAsked(const PortsAsked& asked, size_t nodes) {
@@ -61,8 +68,7 @@ Result<void> LeaveKafkaPorts(const PortsAsked& asked, DevState& state) {
 
 // Gives each node that lacks one a port for Kafka's clients.
 Result<void> FindKafkaPorts(const PortsAsked& asked, DevState& state) {
-  std::set<int> own;
-  for (const std::string& endpoint : ListensOf(state)) own.insert(PortOf(endpoint));
+  const std::set<int> own = PortsOf(state);
   const std::vector<DevProcess*> nodes = NodesOf(state);
   auto free = FreePorts(asked.kafka ? 0 : static_cast<int>(nodes.size()), own);
   if (!free) return std::unexpected(free.error());
@@ -122,6 +128,23 @@ Result<void> RenewPorts(const PortsAsked& asked, DevState& state) {
   auto renewed = LeaveKafkaPorts(asked, state);
   if (renewed) renewed = LeaveTakenPorts(asked, state);
   return renewed ? FindKafkaPorts(asked, state) : renewed;
+}
+
+Result<void> RenewHttpPorts(DevState& state) {
+  std::map<std::string, bool> serves;
+  for (DevProcess& process : state.processes) {
+    if (IsRunning(process)) continue;
+    const std::string& program = process.command.front();
+    if (!serves.contains(program)) serves[program] = TakesFlag(program, "http_listen");
+    if (!serves[program]) {
+      process.SetHttp("");
+    } else if (process.http().empty()) {
+      auto free = FreePorts(1, PortsOf(state));
+      if (!free) return std::unexpected(free.error());
+      process.SetHttp(AtPort(free->front()));
+    }
+  }
+  return {};
 }
 
 std::vector<std::string> TakenFrom(const DevState& state) {

@@ -28,6 +28,9 @@ Result<DevState> PlanAtFreePorts(const DevPlan& plan, const PortsAsked& asked);
 // needs them. Nodes that an older `weir` has planned are opened to Kafka's clients.
 Result<void> RenewPorts(const PortsAsked& asked, DevState& state);
 
+// Gives those that do not run an HTTP port if their program has one, and takes it away if not.
+Result<void> RenewHttpPorts(DevState& state);
+
 // What somebody listens at who is none of the cluster's processes: another one has found these
 // ports free meanwhile, or the cluster that this one was copied from runs.
 std::vector<std::string> TakenFrom(const DevState& state);

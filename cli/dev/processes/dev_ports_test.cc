@@ -7,6 +7,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <filesystem>
+#include <fstream>
+
 #include "cli/dev/processes/dev_process.h"
 
 namespace weir::cli {
@@ -85,6 +88,23 @@ TEST(DevPorts, OpenNodesOfAnOlderFolderToo) {
   ASSERT_TRUE(RenewPorts({}, state));
   EXPECT_EQ(state.KafkaEndpoints().size(), 2u);
   EXPECT_EQ(state.Endpoints(false), before.Endpoints(false));
+}
+
+TEST(DevPorts, ServeHttpWhereTheProgramCan) {
+  DevPlan plan = Plan();
+  plan.storage_binary = testing::TempDir() + "/storage";
+  std::ofstream(plan.storage_binary) << "#!/bin/sh\necho ' -http_listen (where)'\n";
+  std::filesystem::permissions(plan.storage_binary, std::filesystem::perms::owner_all);
+  DevState state = *PlanAtFreePorts(plan, {});
+  const DevState without = state;
+  ASSERT_TRUE(RenewHttpPorts(state));
+  EXPECT_EQ(state.processes[0].http(), "");
+  EXPECT_NE(state.processes[1].http(), state.processes[2].http());
+  EXPECT_EQ(state.processes[1].Listens().back(), state.processes[1].http());
+
+  std::ofstream(plan.storage_binary) << "#!/bin/sh\necho ' -kafka_listen (where)'\n";
+  ASSERT_TRUE(RenewHttpPorts(state));
+  EXPECT_EQ(state, without);
 }
 
 TEST(DevPorts, AreLeftToWhoHasTakenThem) {

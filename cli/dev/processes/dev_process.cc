@@ -21,7 +21,7 @@
 #include <sstream>
 #include <thread>
 
-extern char** environ;
+#include "cli/dev/processes/dev_programs.h"
 
 namespace weir::cli {
 namespace {
@@ -84,7 +84,8 @@ Result<void> StartProcess(DevProcess& process) {
   for (const std::string& word : process.command) words.push_back(const_cast<char*>(word.c_str()));
   words.push_back(nullptr);
   pid_t pid = 0;
-  int error = posix_spawn(&pid, words[0], &files, &attributes, words.data(), environ);
+  int error =
+      posix_spawn(&pid, words[0], &files, &attributes, words.data(), ServiceEnvironment().data());
   posix_spawn_file_actions_destroy(&files);
   posix_spawnattr_destroy(&attributes);
   if (error != 0) {

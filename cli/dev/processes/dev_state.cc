@@ -32,6 +32,19 @@ using Successors = std::map<std::string, std::string>;
 
 const std::string kMovedFlag = "--moved=";
 constexpr std::string_view kKafkaFlag = "--kafka_listen=";
+constexpr std::string_view kHttpFlag = "--http_listen=";
+
+std::string ValueOf(const std::vector<std::string>& command, std::string_view flag) {
+  for (const std::string& word : command) {
+    if (word.starts_with(flag)) return word.substr(flag.size());
+  }
+  return "";
+}
+
+void SetValue(std::vector<std::string>& command, std::string_view flag, const std::string& value) {
+  std::erase_if(command, [flag](const auto& word) { return word.starts_with(flag); });
+  if (!value.empty()) command.push_back(std::string(flag) + value);
+}
 
 std::vector<std::string> SplitAtCommas(const std::string& text) {
   std::vector<std::string> parts;
@@ -74,8 +87,8 @@ Successors MovesOf(const DevState& state) {
 }  // namespace
 
 std::vector<std::string> DevProcess::Listens() const {
-  constexpr std::array<std::string_view, 4> kFlags = {
-      "--listen=", "--client_listen=", "--internal_listen=", kKafkaFlag};
+  constexpr std::array<std::string_view, 5> kFlags = {
+      "--listen=", "--client_listen=", "--internal_listen=", kKafkaFlag, kHttpFlag};
   std::vector<std::string> endpoints;
   for (const std::string& word : command) {
     for (const std::string_view flag : kFlags) {
@@ -85,17 +98,10 @@ std::vector<std::string> DevProcess::Listens() const {
   return endpoints;
 }
 
-std::string DevProcess::kafka() const {
-  for (const std::string& word : command) {
-    if (word.starts_with(kKafkaFlag)) return word.substr(kKafkaFlag.size());
-  }
-  return "";
-}
-
-void DevProcess::SetKafka(const std::string& at) {
-  std::erase_if(command, [](const auto& word) { return word.starts_with(kKafkaFlag); });
-  if (!at.empty()) command.push_back(std::string(kKafkaFlag) + at);
-}
+std::string DevProcess::kafka() const { return ValueOf(command, kKafkaFlag); }
+void DevProcess::SetKafka(const std::string& at) { SetValue(command, kKafkaFlag, at); }
+std::string DevProcess::http() const { return ValueOf(command, kHttpFlag); }
+void DevProcess::SetHttp(const std::string& at) { SetValue(command, kHttpFlag, at); }
 
 std::vector<std::string> DevState::Endpoints(bool of_controllers) const {
   std::vector<std::string> endpoints;

@@ -37,6 +37,9 @@ struct DevProcess {
   std::string kafka() const;
   // Empty: nowhere that we know of.
   void SetKafka(const std::string& at);
+  // The same for /metrics, /livez and /readyz.
+  std::string http() const;
+  void SetHttp(const std::string& at);
   bool operator==(const DevProcess&) const = default;
 };
 

@@ -15,7 +15,7 @@ struct DevPlace {
   std::string program = "weir";
   // As --dir was given.
   std::string folder = ".weir";
-  // $WEIR_BOOTSTRAP, which goes before the cluster of .weir.
+  // $WEIR_BOOTSTRAP or $WEIR_PROFILE, which go before the cluster of .weir.
   std::string bootstrap = "";
 
   // "weir dev VERB", with --dir where it is needed.

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// The programs that `weir dev` starts: where they are, and what their version knows.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "common/base/error.h"
+
+namespace weir::cli {
+
+// "controller" or "storage", as installed (weir-storage) or as built. Without `folder`: beside this
+// program, else on the PATH.
+Result<std::string> FindService(const std::string& name, const std::string& folder);
+
+// Whether its --help names the flag: an older version refuses to start with it.
+bool TakesFlag(const std::string& program, const std::string& flag);
+
+// Ours without WEIR_*, which are flags to a service, and meant for another one. Ends with null.
+std::vector<char*> ServiceEnvironment();
+
+}  // namespace weir::cli
