@@ -67,9 +67,10 @@ int Main(int argc, char** argv) {
                "weir");
   app.require_subcommand(1);
   app.fallthrough();
-  app.add_option(
-      "-b,--bootstrap", invocation.common.bootstrap,
-      "Storage nodes, host:port,...; else $WEIR_BOOTSTRAP, else the cluster of weir dev");
+  app.add_option("-b,--bootstrap", invocation.common.bootstrap,
+                 "Storage nodes, host:port,...; see weir profile current --help");
+  app.add_option("--profile", invocation.common.profile, "The cluster of this name")
+      ->check([](const std::string& name) { return name.empty() ? "the name is empty" : ""; });
   app.add_option("--timeout", invocation.common.timeout_seconds,
                  "Give up after so many seconds without the cluster")
       ->check(CLI::PositiveNumber)
@@ -93,6 +94,7 @@ int Main(int argc, char** argv) {
   AddConsumeCommand(app, invocation);
   AddVerifyCommand(app, invocation);
   AddInspectCommands(app, invocation);
+  AddProfileCommands(app, invocation);
   AddDevCommands(app, invocation);
   AddVersion(app, invocation);
   TakeDecimalNumbers(app);

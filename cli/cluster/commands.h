@@ -9,6 +9,7 @@ namespace weir::cli {
 void AddClusterCommands(CLI::App& app, Invocation& invocation);
 void AddConfigCommands(CLI::App& app, Invocation& invocation);
 void AddFeatureCommands(CLI::App& app, Invocation& invocation);
+void AddProfileCommands(CLI::App& app, Invocation& invocation);
 void AddListenersCommand(CLI::App* cluster_noun, Invocation& invocation);
 
 }  // namespace weir::cli

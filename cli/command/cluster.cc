@@ -2,46 +2,16 @@
 #include "cli/command/cluster.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <iostream>
 
 #include "cli/command/watch.h"
-#include "cli/dev/processes/dev_process.h"
 #include "cli/output/yaml.h"
-#include "cli/words/quantity.h"
+#include "cli/profile/destination.h"
 #include "common/base/uuid.h"
 #include "common/host/posix/process.h"
 #include "common/text/nearest.h"
 
 namespace weir::cli {
-namespace {
-
-Result<std::vector<std::string>> Bootstrap(const Common& common) {
-  if (!common.bootstrap.empty()) return ParseEndpoints(common.bootstrap);
-  if (const char* variable = std::getenv("WEIR_BOOTSTRAP"); variable != nullptr && *variable) {
-    auto endpoints = ParseEndpoints(variable);
-    if (!endpoints) return std::unexpected(endpoints.error().While("reading WEIR_BOOTSTRAP"));
-    return endpoints;
-  }
-  auto state = LoadDevState(".weir");
-  // Where a copied folder's cluster does not run, the original's may answer in its place.
-  if (state && std::ranges::none_of(state->processes, IsRunning)) {
-    return Fail(Error::Kind::kUnavailable,
-                "the cluster in .weir does not run: start it with weir dev start, or name another "
-                "one with --bootstrap");
-  }
-  if (state && !state->Endpoints(/*of_controllers=*/false).empty()) {
-    return state->Endpoints(/*of_controllers=*/false);
-  }
-  if (!state && state.error().kind != Error::Kind::kNotFound) {
-    return std::unexpected(state.error());
-  }
-  return Fail(Error::Kind::kInvalid,
-              "which cluster? Give --bootstrap host:port, set WEIR_BOOTSTRAP, or start one here "
-              "with: weir dev start");
-}
-
-}  // namespace
 
 Cluster::Cluster(host::Host at, std::vector<std::string> endpoints, const Common& common)
     : host(at),
@@ -65,13 +35,15 @@ int RunOnHost(const std::function<host::Task<int>(host::Host)>& command) {
 }
 
 int RunOnCluster(const Common& common, const std::function<host::Task<int>(Cluster&)>& command) {
-  auto endpoints = Bootstrap(common);
-  if (!endpoints) {
-    const bool is_down = endpoints.error().kind == Error::Kind::kUnavailable;
-    return Complain(endpoints.error().message, is_down ? kFailed : kUsage);
+  const auto meant = FindDestination(common.bootstrap, common.profile);
+  if (!meant) return Complain(meant.error().message, kUsage);
+  if (meant->is_stopped) {
+    return Complain(
+        "the cluster in .weir does not run: start it with weir dev start, or name another one with "
+        "--bootstrap or --profile");
   }
   return RunOnHost([&](host::Host at) {
-    auto* cluster = new Cluster(at, *endpoints, common);
+    auto* cluster = new Cluster(at, meant->endpoints, common);
     if (!common.watch) return command(*cluster);
     return Watch(at, common, [&command, cluster] { return command(*cluster); });
   });
@@ -90,7 +62,13 @@ int Complain(const std::string& what, int code) {
 int Complain(const client::Failure& failure) {
   std::string reason = failure.reason.empty() ? "" : " (" + failure.reason + ")";
   if (failure.code == host::StatusCode::kUnavailable && failure.reason.empty()) {
-    return Complain("the cluster cannot be reached: " + failure.message);
+    return Complain("the cluster cannot be reached: " + failure.message +
+                    "\nDoes it run, and is that its gRPC port (not Kafka's)? Which cluster is "
+                    "meant: weir profile current");
+  }
+  if (failure.code == host::StatusCode::kUnimplemented && failure.reason.empty()) {
+    return Complain("that is not served there: " + failure.message +
+                    "\nIs it a storage node, and as new as this program? See: weir version");
   }
   return Complain(failure.message + reason);
 }

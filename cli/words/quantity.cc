@@ -50,6 +50,8 @@ Result<std::vector<std::string>> ParseEndpoints(std::string_view text) {
     size_t comma = text.find(',');
     std::string_view one = text.substr(0, comma);
     text = comma == std::string_view::npos ? "" : text.substr(comma + 1);
+    while (one.starts_with(' ')) one.remove_prefix(1);
+    while (one.ends_with(' ')) one.remove_suffix(1);
     if (one.empty()) continue;
     size_t colon = one.rfind(':');
     int port = 0;

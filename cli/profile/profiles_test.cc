@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/profile/profiles.h"
+
+#include <gtest/gtest.h>
+
+namespace weir::cli {
+namespace {
+
+TEST(Profiles, AreReadAsTheyWereWritten) {
+  const Profiles profiles{{{"null", {"[::1]:1,b:2", "Zürich: #1"}}, {"007", {"c:3", ""}}}, "null"};
+  EXPECT_EQ(ParseProfiles(ToText(profiles)), profiles);
+  EXPECT_EQ(ParseProfiles(ToText(Profiles())), Profiles());
+  EXPECT_EQ(ParseProfiles(""), Profiles());
+}
+
+TEST(Profiles, AreReadAsEditorsSaveThem) {
+  EXPECT_EQ(ParseProfiles("\xEF\xBB\xBF"
+                          "current: a\r\n# Ours.\r\nprofiles:\r\n  a:\r\n    bootstrap: a:1\r\n"),
+            (Profiles{{{"a", {"a:1", ""}}}, "a"}));
+}
+
+TEST(Profiles, NameTheLineThatIsWrong) {
+  for (auto [text, words] :
+       {std::pair("profiles:\n  a:\n    botstrap: a:1\n", "line 3: write 'bootstrap:'"),
+        std::pair("profiles:\n  a:\n    bootstrap: a\n", "line 2: 'a' is no endpoint"),
+        std::pair("profiles:\n  a: {bootstrap: a:1}\n  a: {bootstrap: b:1}", "line 3: a is there"),
+        std::pair("profiles: [a]", "line 1: write 'NAME:'"),
+        std::pair("current: [", "line 1: that is no YAML")}) {
+    const auto profiles = ParseProfiles(text);
+    ASSERT_FALSE(profiles) << text;
+    EXPECT_TRUE(profiles.error().message.starts_with(words)) << profiles.error();
+  }
+}
+
+}  // namespace
+}  // namespace weir::cli
