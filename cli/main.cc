@@ -10,6 +10,7 @@
 #include "cli/cluster/commands.h"
 #include "cli/command/usage.h"
 #include "cli/dev/commands.h"
+#include "cli/generate/commands.h"
 #include "cli/output/standard_output.h"
 #include "cli/placement/commands.h"
 #include "cli/quorum/commands.h"
@@ -95,6 +96,7 @@ int Main(int argc, char** argv) {
   AddVerifyCommand(app, invocation);
   AddInspectCommands(app, invocation);
   AddProfileCommands(app, invocation);
+  AddGenerateCommands(app, invocation);
   AddDevCommands(app, invocation);
   AddVersion(app, invocation);
   TakeDecimalNumbers(app);

@@ -7,6 +7,7 @@
 #include "cli/command/watch.h"
 #include "cli/dev/commands.h"
 #include "cli/dev/dev_start.h"
+#include "cli/words/joined.h"
 #include "common/text/nearest.h"
 
 namespace weir::cli {

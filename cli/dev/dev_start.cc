@@ -15,6 +15,7 @@
 #include "cli/cluster/health.h"
 #include "cli/dev/processes/dev_ports.h"
 #include "cli/dev/processes/dev_programs.h"
+#include "cli/words/joined.h"
 
 namespace weir::cli {
 namespace {
@@ -254,12 +255,6 @@ void EndAll(const DevState& state) {
       std::cerr << "weir: " << name << " did not end in time, and was killed\n";
     }
   }
-}
-
-std::string Joined(const std::vector<std::string>& words) {
-  std::string text;
-  for (const std::string& word : words) text += (text.empty() ? "" : ",") + word;
-  return text;
 }
 
 int StartDev(const Common& common, const DevOptions& options) {

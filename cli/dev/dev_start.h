@@ -39,7 +39,4 @@ std::vector<DevProcess> Running(const DevState& state, bool of_controllers);
 // Nodes first: they hand their partitions over, for which they need the controllers.
 void EndAll(const DevState& state);
 
-// "A,B,C"
-std::string Joined(const std::vector<std::string>& words);
-
 }  // namespace weir::cli
