@@ -9,6 +9,7 @@
 
 #include "cli/cluster/commands.h"
 #include "cli/command/usage.h"
+#include "cli/debug/commands.h"
 #include "cli/dev/commands.h"
 #include "cli/generate/commands.h"
 #include "cli/output/standard_output.h"
@@ -53,15 +54,6 @@ int ComplainOfUsage(CLI::App& app, const CLI::ParseError& error, int argc, char*
   return kUsage;
 }
 
-void AddVersion(CLI::App& app, Invocation& invocation) {
-  app.add_subcommand("version", "This program's version")->callback([&invocation] {
-    invocation.run = [] {
-      std::cout << DescribeBuild() << std::endl;
-      return kOk;
-    };
-  });
-}
-
 int Main(int argc, char** argv) {
   Invocation invocation;
   CLI::App app("Weir: event streaming. Clusters, topics and records from the command line.",
@@ -98,7 +90,9 @@ int Main(int argc, char** argv) {
   AddProfileCommands(app, invocation);
   AddGenerateCommands(app, invocation);
   AddDevCommands(app, invocation);
-  AddVersion(app, invocation);
+  AddDebugCommands(app, invocation);
+  AddLevelCommand(app.get_subcommand("log"), invocation);
+  AddVersionCommand(app, invocation);
   TakeDecimalNumbers(app);
   try {
     app.parse(argc, argv);
@@ -107,6 +101,7 @@ int Main(int argc, char** argv) {
   } catch (const CLI::ParseError& error) {
     return ComplainOfUsage(app, error, argc, argv);
   }
+  invocation.common.is_timeout_given = app.count("--timeout") > 0;
   return invocation.run();
 }
 

@@ -37,11 +37,7 @@ int RunOnHost(const std::function<host::Task<int>(host::Host)>& command) {
 int RunOnCluster(const Common& common, const std::function<host::Task<int>(Cluster&)>& command) {
   const auto meant = FindDestination(common.bootstrap, common.profile);
   if (!meant) return Complain(meant.error().message, kUsage);
-  if (meant->is_stopped) {
-    return Complain(
-        "the cluster in .weir does not run: start it with weir dev start, or name another one with "
-        "--bootstrap or --profile");
-  }
+  if (meant->is_stopped) return Complain(kDevIsStopped);
   return RunOnHost([&](host::Host at) {
     auto* cluster = new Cluster(at, meant->endpoints, common);
     if (!common.watch) return command(*cluster);

@@ -12,6 +12,9 @@
 namespace weir::cli {
 
 inline constexpr char kDevFolder[] = ".weir";
+inline constexpr char kDevIsStopped[] =
+    "the cluster in .weir does not run: start it with weir dev start, or name another one with "
+    "--bootstrap or --profile";
 
 struct Destination {
   std::vector<std::string> endpoints;

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/command/commands.h"
+#include "cli/quorum/commands.h"
 
 namespace weir::cli {
 namespace {
@@ -120,11 +120,11 @@ CLI::App* AddInspect(CLI::App* noun, const std::string& what, const std::string&
 }  // namespace
 
 void AddInspectCommands(CLI::App& app, Invocation& invocation) {
-  CLI::App* log = app.add_subcommand("log", "The quorum's log: what was decided, entry by entry");
+  CLI::App* log = app.add_subcommand("log", "The quorum's log, and how much processes log");
   log->require_subcommand(1);
   auto of_log = std::make_shared<InspectOptions>();
   CLI::App* command =
-      AddInspect(log, "log", "Print its entries, a record a line", invocation, of_log);
+      AddInspect(log, "log", "Print the quorum's entries, a record a line", invocation, of_log);
   command->add_option("--from", of_log->from, "The first entry to print")
       ->check(CLI::NonNegativeNumber);
   command->add_option("--to", of_log->to, "The last entry to print")->check(CLI::PositiveNumber);

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/debug/redaction.h"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <sstream>
+#include <string_view>
+
+namespace weir::cli {
+namespace {
+
+constexpr char kRedacted[] = "[redacted]";
+constexpr size_t kNone = std::string::npos;
+
+bool IsOfName(unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '.' || c == '-'; }
+
+bool IsSecret(std::string name) {
+  constexpr std::array<std::string_view, 10> kWords = {
+      "passw", "passphrase",    "secret", "token",     "credential",
+      "jaas",  "authorization", "apikey", "accesskey", "privatekey"};
+  std::erase_if(name, [](unsigned char c) { return std::isalnum(c) == 0; });
+  for (char& c : name) c = static_cast<char>(std::tolower(c));
+  return std::ranges::any_of(kWords, [&](std::string_view word) { return name.contains(word); });
+}
+
+void RedactLogins(std::string& line) {
+  for (size_t at = line.find("://"); at != kNone; at = line.find("://", at)) {
+    at += 3;
+    const size_t login = line.substr(at, line.find_first_of(" \"", at) - at).rfind('@');
+    if (login != kNone) line.replace(at, login, kRedacted);
+  }
+}
+
+// Where a value ends cannot be known: it may have blanks and quotes.
+void RedactAssignment(std::string& line) {
+  for (size_t at = line.find_first_of("=:", 1); at != kNone;
+       at = line.find_first_of("=:", at + 1)) {
+    const size_t end = line.find_last_not_of(" \"'\\", at - 1) + 1;
+    size_t begin = end;
+    while (begin > 0 && IsOfName(static_cast<unsigned char>(line[begin - 1]))) --begin;
+    if (IsSecret(line.substr(begin, end - begin))) line.replace(at + 1, kNone, kRedacted);
+  }
+}
+
+}  // namespace
+
+std::string RedactedText(const std::string& text) {
+  std::string redacted;
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    RedactLogins(line);
+    RedactAssignment(line);
+    redacted += line + (lines.eof() ? "" : "\n");
+  }
+  return redacted;
+}
+
+Json Redacted(Json value) {
+  if (value.is_string()) return RedactedText(value.get<std::string>());
+  if (!value.is_structured()) return value;
+  for (const auto& each : value.items()) {
+    const bool is_secret = each.value().is_string() && IsSecret(each.key());
+    each.value() = is_secret ? Json(kRedacted) : Redacted(std::move(each.value()));
+  }
+  for (const char* name : {"key", "name"}) {
+    if (value.contains(name) && value.contains("value") && IsSecret(TextOf(value[name])))
+      value["value"] = kRedacted;
+  }
+  return value;
+}
+
+}  // namespace weir::cli

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <iostream>
+#include <set>
+
+#include "cli/debug/commands.h"
+#include "cli/debug/survey.h"
+#include "cli/words/joined.h"
+#include "cli/words/moment.h"
+#include "common/telemetry/build_version.h"
+
+namespace weir::cli {
+namespace {
+
+int Show(const Common& common, const std::vector<Surveyed>& processes) {
+  Listing listing({"name", "state", "version", "endpoint", "started"});
+  listing.OnlyIfWide({"started"});
+  std::set<std::string> versions;
+  for (const Surveyed& each : processes) {
+    if (!each.version.empty()) versions.insert(each.version);
+    listing.Add({each.name, each.answers() ? "running" : "unreachable",
+                 each.version.empty() ? Json() : Json(each.version), each.endpoint,
+                 each.process ? Json(FormatMoment({each.process->start_time_ms()})) : Json()});
+  }
+  if (common.for_programs()) {
+    PrintObject(common, {{"version", BuildVersion()},
+                         {"build", DescribeBuild()},
+                         {"mixed", versions.size() > 1},
+                         {"processes", listing.ToJson()}});
+    return kOk;
+  }
+  std::cout << DescribeBuild() << (processes.empty() ? "\n" : "\n\n");
+  if (!processes.empty()) Print(common, listing);
+  if (versions.size() > 1) {
+    std::cout << "\nThe cluster runs mixed versions: "
+              << Joined({versions.begin(), versions.end()}, ", ")
+              << ". Bring each process to the newest, then: weir cluster upgrade\n";
+  }
+  return kOk;
+}
+
+host::Task<int> ShowSurvey(Common common, Survey survey) {
+  co_return Show(common, survey.processes);
+}
+
+int Version(const Common& common) {
+  const auto meant = FindDestination(common.bootstrap, common.profile);
+  if (meant) return RunOnSurvey(common, *meant, std::bind_front(ShowSurvey, common));
+  if (meant.error().kind != Error::Kind::kNotFound) Complain(meant.error().message);
+  return Show(common, {});
+}
+
+}  // namespace
+
+void AddVersionCommand(CLI::App& app, Invocation& invocation) {
+  auto alone = std::make_shared<bool>(false);
+  CLI::App* version =
+      app.add_subcommand("version", "Of this program, and of the cluster's processes");
+  version->add_flag("--client", *alone, "Ask no cluster");
+  version->footer(
+      "It succeeds whether a cluster answers or not.\nExamples:\n  weir version\n  weir version "
+      "--client");
+  AddFormat(version, invocation);
+  OnNamed(version, invocation,
+          [alone](const Common& common) { return *alone ? Show(common, {}) : Version(common); });
+}
+
+}  // namespace weir::cli
