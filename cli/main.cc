@@ -7,6 +7,7 @@
 #include <cstring>
 #include <iostream>
 
+#include "cli/bench/commands.h"
 #include "cli/cluster/commands.h"
 #include "cli/command/usage.h"
 #include "cli/debug/commands.h"
@@ -86,6 +87,7 @@ int Main(int argc, char** argv) {
   AddProduceCommand(app, invocation);
   AddConsumeCommand(app, invocation);
   AddVerifyCommand(app, invocation);
+  AddBenchCommands(app, invocation);
   AddInspectCommands(app, invocation);
   AddProfileCommands(app, invocation);
   AddGenerateCommands(app, invocation);

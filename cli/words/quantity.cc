@@ -44,6 +44,31 @@ std::string FormatBytes(int64_t bytes) {
   return text;
 }
 
+Result<Duration> ParseDuration(std::string_view text) {
+  constexpr std::array<std::pair<std::string_view, double>, 6> kUnits = {
+      {{"ms", 1e-3}, {"", 1}, {"s", 1}, {"m", 60}, {"h", 3600}, {"d", 86400}}};
+  double number = 0;
+  const char* end = std::from_chars(text.data(), text.data() + text.size(), number).ptr;
+  for (const auto& [unit, factor] : kUnits) {
+    const double seconds = number * factor;
+    const bool fits = seconds >= 1e-3 && seconds <= 30 * 86400;
+    if (fits && text.substr(static_cast<size_t>(end - text.data())) == unit)
+      return Duration(std::llround(seconds * 1e9));
+  }
+  return Fail(Error::Kind::kInvalid,
+              "'" + std::string(text) + "' is no duration from 1ms to 30d: write 500ms, 30s or 5m");
+}
+
+std::string FormatDuration(Duration duration) {
+  constexpr std::array<const char*, 3> kUnits = {"us", "ms", "s"};
+  double amount = static_cast<double>(duration.count()) / 1000;
+  size_t unit = 0;
+  for (; amount >= 999.5 && unit + 1 < kUnits.size(); ++unit) amount /= 1000;
+  char text[40];
+  std::snprintf(text, sizeof text, amount < 100 ? "%.3g %s" : "%.0f %s", amount, kUnits[unit]);
+  return text;
+}
+
 Result<std::vector<std::string>> ParseEndpoints(std::string_view text) {
   std::vector<std::string> endpoints;
   while (!text.empty()) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/base/error.h"
+#include "common/base/time.h"
 
 namespace weir::cli {
 
@@ -16,6 +17,12 @@ Result<int64_t> ParseBytes(std::string_view text);
 
 // 1234567 as "1.2 MB".
 std::string FormatBytes(int64_t bytes);
+
+// "500ms", "30s", "1.5m", "2h"; a bare number is seconds. From a millisecond to 30 days.
+Result<Duration> ParseDuration(std::string_view text);
+
+// In three digits: "850 us", "1.25 ms", "12 s".
+std::string FormatDuration(Duration duration);
 
 // "host:port,host:port". Refused where one is not that.
 Result<std::vector<std::string>> ParseEndpoints(std::string_view text);

@@ -6,6 +6,14 @@
 namespace weir::cli {
 namespace {
 
+TEST(Quantity, ReadsAndWritesDurations) {
+  EXPECT_EQ(FormatDuration(*ParseDuration("1.254ms")), "1.25 ms");
+  EXPECT_EQ(FormatDuration(*ParseDuration("0.9999")), "1 s");
+  EXPECT_EQ(FormatDuration(*ParseDuration("2h")), "7200 s");
+  for (const char* text : {"", "s", "0", "-1s", "nan", "1e99", "5 parsecs"})
+    EXPECT_FALSE(ParseDuration(text)) << text;
+}
+
 TEST(ParseBytes, TakesWhatPeopleWrite) {
   EXPECT_EQ(ParseBytes("1000").value_or(-1), 1000);
   EXPECT_EQ(ParseBytes("3MB").value_or(-1), 3000000);
