@@ -58,12 +58,14 @@ void PrintHealth(const Common& common, const admin::GetHealthResponse& health) {
     sheet["findings"] = FindingsOf(health);
     return PrintObject(common, sheet);
   }
-  std::cout << "CLUSTER HEALTH OVERVIEW\n=======================\n";
+  PrintHeading("CLUSTER HEALTH OVERVIEW");
   PrintObject(common, sheet);
+  const Terminal terminal = Terminal::Output();
   if (!health.findings().empty()) std::cout << '\n';
   for (const admin::Finding& finding : health.findings()) {
-    std::cout << (IsWarning(finding) ? "Warning:    " : "Unhealthy:  ") << finding.message()
-              << '\n';
+    std::cout << (IsWarning(finding) ? terminal.Painted(Colour::kYellow, "Warning:    ")
+                                     : terminal.Painted(Colour::kRed, "Unhealthy:  "))
+              << finding.message() << '\n';
   }
 }
 
@@ -125,6 +127,7 @@ CLI::App* AddPlain(CLI::App* noun, const char* name, const char* help, const cha
   CLI::App* added = noun->add_subcommand(name, help);
   added->footer(footer);
   AddFormat(added, invocation);
+  AddWatch(added, invocation);
   OnCluster(added, invocation, std::move(command));
   return added;
 }
@@ -141,6 +144,7 @@ void AddHealth(CLI::App* noun, Invocation& invocation) {
       "case that something fails; a warning alone leaves the cluster healthy.\n"
       "Examples:\n  weir cluster health\n  weir cluster health --wait 30 --format json");
   AddFormat(health, invocation);
+  AddWatch(health, invocation);
   health->callback([&invocation, wait] {
     invocation.run = [&invocation, wait] {
       const int code = RunOnCluster(invocation.common, [&](Cluster& cluster) {
@@ -161,6 +165,8 @@ void AddClusterCommands(CLI::App& app, Invocation& invocation) {
            "Examples:\n  weir cluster info\n  weir --bootstrap node-1:9292 cluster info",
            invocation, Info);
   AddListenersCommand(noun, invocation);
+  AddConfigCommands(*noun, invocation);
+  AddUpgradeCommand(noun, invocation);
 
   auto controllers = std::make_shared<std::string>();
   CLI::App* init = noun->add_subcommand("init", "Make a cluster of empty controllers");

@@ -4,7 +4,9 @@
 #include <optional>
 
 #include "cli/cluster/commands.h"
+#include "cli/command/dry_run.h"
 #include "cli/words/quantity.h"
+#include "common/text/nearest.h"
 
 namespace weir::cli {
 namespace {
@@ -16,7 +18,8 @@ struct ConfigOptions {
   std::string topic;
   std::optional<int> node;
   std::vector<std::string> words;
-  bool dry_run = false;
+  // Beside words that are set.
+  std::vector<std::string> resets;
   std::string name() const {
     if (node) return "configs/nodes/" + std::to_string(*node);
     return topic.empty() ? "configs/cluster" : "configs/topics/" + topic;
@@ -28,11 +31,23 @@ host::Task<int> ComplainOf(Cluster& cluster, ConfigOptions options, client::Fail
   co_return co_await ComplainOfTopic(cluster, options.topic, std::move(failure));
 }
 
+void NameUnknownKeys(const ConfigOptions& options, const admin::GetConfigsResponse& answer) {
+  std::vector<std::string> keys;
+  for (const auto& config : answer.configs()) keys.push_back(config.key());
+  for (const std::string& word : options.words) {
+    if (std::ranges::count(keys, word) > 0) continue;
+    const auto nearest = Nearest(word, keys);
+    Complain("there is no setting " + word + " here; " +
+             (nearest ? "did you mean " + *nearest + "?" : "without a key, all are listed"));
+  }
+}
+
 host::Task<int> Get(Cluster& cluster, Common common, ConfigOptions options) {
   admin::GetConfigsRequest request;
   request.set_name(options.name());
   auto answer = co_await Ask<admin::GetConfigsResponse>(cluster, "Configs/GetConfigs", request);
   if (!answer) co_return co_await ComplainOf(cluster, options, answer.error());
+  NameUnknownKeys(options, *answer);
   Listing listing({"key", "value", "is_default", "is_ignored", "description"});
   for (const auto& config : answer->configs()) {
     bool is_wanted = options.words.empty() || std::ranges::count(options.words, config.key()) > 0;
@@ -47,11 +62,11 @@ host::Task<int> Get(Cluster& cluster, Common common, ConfigOptions options) {
 host::Task<int> Update(Cluster& cluster, Common common, ConfigOptions options,
                        admin::UpdateConfigsRequest request) {
   request.set_name(options.name());
-  request.set_validate_only(options.dry_run);
+  request.set_validate_only(common.dry_run);
   auto answer =
       co_await AskToChange<admin::UpdateConfigsResponse>(cluster, "Configs/UpdateConfigs", request);
   if (!answer) co_return co_await ComplainOf(cluster, options, answer.error());
-  std::string status = options.dry_run ? "POSSIBLE" : "OK";
+  std::string status = StatusOf(common);
   Listing listing({"key", "status", "value"});
   for (const auto& config : request.set()) listing.Add({config.key(), status, config.value()});
   for (const std::string& key : request.reset()) listing.Add({key, status, Json()});
@@ -68,6 +83,7 @@ host::Task<int> Set(Cluster& cluster, Common common, ConfigOptions options) {
     config->set_key(setting->first);
     config->set_value(setting->second);
   }
+  for (const std::string& key : options.resets) request.add_reset(key);
   co_return co_await Update(cluster, common, options, std::move(request));
 }
 
@@ -75,6 +91,12 @@ host::Task<int> Reset(Cluster& cluster, Common common, ConfigOptions options) {
   admin::UpdateConfigsRequest request;
   for (const std::string& word : options.words) request.add_reset(word);
   co_return co_await Update(cluster, common, options, std::move(request));
+}
+
+host::Task<int> Configure(Cluster& cluster, Common common, ConfigOptions options) {
+  if (options.topic.empty()) co_return Complain("the topic's name is empty", kUsage);
+  const bool changes = !options.words.empty() || !options.resets.empty();
+  co_return co_await (changes ? Set : Get)(cluster, common, options);
 }
 
 using ConfigCommand = host::Task<int> (*)(Cluster&, Common, ConfigOptions);
@@ -98,7 +120,7 @@ void AddVerb(CLI::App* noun, const Verb& verb, Invocation& invocation, ConfigCom
       ->excludes(topic);
   if (verb.changes) {
     words->required();
-    added->add_flag("--dry-run", options->dry_run, "Only say whether it can be done");
+    AddDryRun(added, invocation);
   }
   added->footer(verb.footer);
   AddFormat(added, invocation);
@@ -130,24 +152,86 @@ host::Task<int> ListFeatures(Cluster& cluster, Common common) {
 struct UpgradeOptions {
   std::string feature;
   int level = 0;
-  bool dry_run = false;
 };
 
-host::Task<int> Upgrade(Cluster& cluster, Common common, UpgradeOptions options) {
+host::Task<int> Raise(Cluster& cluster, Common common, UpgradeOptions options, Listing& listing) {
+  const int code =
+      ConfirmedIfAttended(common, "Raise " + options.feature + " to level " +
+                                      std::to_string(options.level) + "? There is no way back.");
+  if (code != kOk) co_return code;
   admin::UpgradeFeatureRequest request;
   request.set_name("features/" + options.feature);
   request.set_level(options.level);
-  request.set_validate_only(options.dry_run);
+  request.set_validate_only(common.dry_run);
   auto answer = co_await AskToChange<admin::UpgradeFeatureResponse>(
       cluster, "Features/UpgradeFeature", request);
   if (!answer) co_return Complain(answer.error());
-  Listing listing({"feature", "status", "level"});
-  listing.Add({options.feature, options.dry_run ? "POSSIBLE" : "OK", options.level});
-  Print(common, listing);
+  listing.Add({options.feature, StatusOf(common), options.level});
   co_return kOk;
 }
 
+host::Task<int> Upgrade(Cluster& cluster, Common common, UpgradeOptions options) {
+  Listing listing({"feature", "status", "level"});
+  const int code = co_await Raise(cluster, common, options, listing);
+  if (code == kOk) Print(common, listing);
+  co_return code;
+}
+
+host::Task<int> UpgradeAll(Cluster& cluster, Common common) {
+  auto answer = co_await Ask<admin::ListFeaturesResponse>(cluster, "Features/ListFeatures",
+                                                          admin::ListFeaturesRequest());
+  if (!answer) co_return Complain(answer.error());
+  for (const auto& feature : answer->features()) {
+    if (feature.behind().empty()) continue;
+    co_return Complain(
+        "these run an older version, or do not answer: " + TextOf(ListOf(feature.behind())) +
+        "; start them with the newest first, and see: weir version");
+  }
+  Listing listing({"feature", "status", "level"});
+  int code = kOk;
+  for (const auto& feature : answer->features()) {
+    const std::string name = FeatureName(feature.name());
+    if (feature.level() >= feature.max_level()) {
+      listing.Add({name, "UNCHANGED", feature.level()});
+    } else if (code == kOk) {
+      code = co_await Raise(cluster, common, {name, feature.max_level()}, listing);
+    }
+  }
+  if (listing.size() > 0) Print(common, listing);
+  co_return code;
+}
+
 }  // namespace
+
+void AddConfigureCommand(CLI::App* topic_noun, Invocation& invocation) {
+  auto options = std::make_shared<ConfigOptions>();
+  CLI::App* verb =
+      topic_noun->add_subcommand("configure", "Change a topic's settings, or show them");
+  verb->add_option("NAME", options->topic, "The topic")->required();
+  verb->add_option("KEY=VALUE", options->words, "What is set, and to what");
+  verb->add_option("--reset", options->resets, "Have its default hold again; may be repeated")
+      ->allow_extra_args(false);
+  verb->footer(
+      "Examples:\n  weir topic configure orders retention.ms=86400000\n"
+      "  weir topic configure orders --reset retention.ms");
+  AddDryRun(verb, invocation);
+  AddFormat(verb, invocation);
+  OnCluster(verb, invocation, [options](Cluster& cluster, Common common) {
+    return Configure(cluster, std::move(common), *options);
+  });
+}
+
+void AddUpgradeCommand(CLI::App* cluster_noun, Invocation& invocation) {
+  CLI::App* verb = cluster_noun->add_subcommand(
+      "upgrade", "Raise all features, once all processes run the new version");
+  verb->footer(
+      "There is no way back.\n"
+      "Examples:\n  weir cluster upgrade --dry-run\n  weir cluster upgrade");
+  AddDryRun(verb, invocation);
+  AddYes(verb, invocation);
+  AddFormat(verb, invocation);
+  OnCluster(verb, invocation, UpgradeAll);
+}
 
 void AddConfigCommands(CLI::App& app, Invocation& invocation) {
   CLI::App* noun =
@@ -186,6 +270,7 @@ void AddFeatureCommands(CLI::App& app, Invocation& invocation) {
       "being higher: they run an older version, or do not answer.\n"
       "Examples:\n  weir feature list\n  weir feature list --format json");
   AddFormat(list, invocation);
+  AddWatch(list, invocation);
   OnCluster(list, invocation, ListFeatures);
 
   auto options = std::make_shared<UpgradeOptions>();
@@ -195,7 +280,8 @@ void AddFeatureCommands(CLI::App& app, Invocation& invocation) {
   upgrade->add_option("LEVEL", options->level, "The new level")
       ->required()
       ->check(CLI::PositiveNumber);
-  upgrade->add_flag("--dry-run", options->dry_run, "Only say whether it can be done");
+  AddDryRun(upgrade, invocation);
+  AddYes(upgrade, invocation);
   upgrade->footer("There is no way back.\nExamples:\n  weir feature upgrade metadata 3 --dry-run");
   AddFormat(upgrade, invocation);
   OnCluster(upgrade, invocation, [options](Cluster& cluster, Common common) {

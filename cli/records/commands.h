@@ -10,6 +10,7 @@ void AddProduceCommand(CLI::App& app, Invocation& invocation);
 void AddConsumeCommand(CLI::App& app, Invocation& invocation);
 void AddVerifyCommand(CLI::App& app, Invocation& invocation);
 void AddRecordsCommands(CLI::App& app, Invocation& invocation);
+void AddTrimCommand(CLI::App* topic_noun, Invocation& invocation);
 void AddOffsetsCommand(CLI::App* topic_noun, Invocation& invocation);
 
 }  // namespace weir::cli

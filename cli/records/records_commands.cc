@@ -4,8 +4,10 @@
 #include <cstdlib>
 #include <optional>
 
+#include "cli/command/dry_run.h"
 #include "cli/records/commands.h"
 #include "cli/records/leader_call.h"
+#include "cli/words/joined.h"
 #include "cli/words/moment.h"
 
 namespace weir::cli {
@@ -77,22 +79,56 @@ host::Task<int> Offsets(Cluster& cluster, Common common, OffsetsOptions options)
 
 struct DeleteOptions {
   std::string topic;
-  int partition = -1;
+  // Empty: all.
+  std::vector<int32_t> partitions;
   std::string before;
-  bool yes = false;
 };
 
-host::Task<int> Delete(Cluster& cluster, Common common, DeleteOptions options, int64_t before) {
+// Where the log would begin.
+host::Task<client::Outcome<int64_t>> Foresee(Cluster& cluster, std::string topic, int32_t partition,
+                                             int64_t before) {
+  const auto bounds = co_await AskLeader<logs::OffsetsResponse>(cluster, topic, partition,
+                                                                "Offsets", logs::OffsetsRequest());
+  if (!bounds) co_return std::unexpected(bounds.error());
+  const int64_t end = bounds->high_watermark();
+  if (before <= end) co_return before < 0 ? end : std::max(before, bounds->log_start());
+  co_return std::unexpected(client::Failure{.message = "partition " + std::to_string(partition) +
+                                                       " ends at " + std::to_string(end) +
+                                                       ": name no later offset, or write end"});
+}
+
+// Where it begins afterwards.
+host::Task<client::Outcome<int64_t>> Trim(Cluster& cluster, std::string topic, int32_t partition,
+                                          int64_t before) {
   logs::DeleteRecordsRequest request;
   request.set_before(before);
-  request.set_timeout_ms(static_cast<int32_t>(common.timeout_seconds) * 1000);
-  auto deleted = co_await AskLeader<logs::DeleteRecordsResponse>(
-      cluster, options.topic, options.partition, "DeleteRecords", request);
-  if (!deleted) co_return co_await ComplainOfTopic(cluster, options.topic, deleted.error());
+  request.set_timeout_ms(
+      static_cast<int32_t>(cluster.patience.overall / std::chrono::milliseconds(1)));
+  const auto deleted = co_await AskLeader<logs::DeleteRecordsResponse>(cluster, topic, partition,
+                                                                       "DeleteRecords", request);
+  if (!deleted) co_return std::unexpected(deleted.error());
+  co_return deleted->log_start();
+}
+
+host::Task<int> Delete(Cluster& cluster, Common common, DeleteOptions options, int64_t before) {
+  if (options.partitions.empty()) {
+    const auto topic = co_await LocateTopic(cluster, options.topic);
+    if (!topic) co_return co_await ComplainOfTopic(cluster, options.topic, topic.error());
+    for (const auto& each : topic->partitions()) options.partitions.push_back(each.partition());
+  }
   Listing listing({"topic", "partition", "status", "log_start"});
-  listing.Add({options.topic, options.partition, "OK", deleted->log_start()});
-  Print(common, listing);
-  co_return kOk;
+  int code = kOk;
+  for (int32_t partition : options.partitions) {
+    const auto start =
+        co_await (common.dry_run ? Foresee : Trim)(cluster, options.topic, partition, before);
+    if (start) {
+      listing.Add({options.topic, partition, StatusOf(common), *start});
+    } else {
+      code = co_await ComplainOfTopic(cluster, options.topic, start.error());
+    }
+  }
+  if (listing.size() > 0) Print(common, listing);
+  co_return code;
 }
 
 // "end": all that is committed.
@@ -105,20 +141,42 @@ std::optional<int64_t> ParseBefore(const std::string& text) {
   return is_number ? std::optional(offset) : std::nullopt;
 }
 
-int RunDelete(const Invocation& invocation, const DeleteOptions& options) {
+int RunDelete(const Common& common, const DeleteOptions& options) {
   auto before = ParseBefore(options.before);
   if (!before) {
     return Complain("'" + options.before + "' is no offset; write a number, or end", kUsage);
   }
-  if (!options.yes) {
-    const std::string where = options.topic + "/" + std::to_string(options.partition);
-    int code = Confirmed("deleted records do not come back",
-                         "Delete the records of " + where + " before " + options.before + "?");
-    if (code != kOk) return code;
-  }
-  return RunOnCluster(invocation.common, [&](Cluster& cluster) {
-    return Delete(cluster, invocation.common, options, *before);
-  });
+  std::vector<std::string> names;
+  for (int32_t each : options.partitions)
+    names.push_back(options.topic + "/" + std::to_string(each));
+  const std::string where =
+      names.empty() ? "all partitions of " + options.topic : Joined(names, ", ");
+  const int code = Confirmed(common, "deleted records do not come back",
+                             "Delete the records of " + where + " before " + options.before + "?");
+  if (code != kOk) return code;
+  return RunOnCluster(common,
+                      [&](Cluster& cluster) { return Delete(cluster, common, options, *before); });
+}
+
+void AddDeleting(CLI::App* verb, Invocation& invocation, const std::string& examples) {
+  auto options = std::make_shared<DeleteOptions>();
+  verb->add_option("TOPIC", options->topic, "The topic")->required();
+  verb->add_option("-p,--partition", options->partitions, "Only of these, as 0 or 0,3")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->check(CLI::NonNegativeNumber);
+  verb->add_option("--before", options->before,
+                   "The first offset that stays; end: all that is committed goes")
+      ->required();
+  verb->footer(
+      "It is done when all replicas in sync have done it; nothing brings the records "
+      "back.\nExamples:\n" +
+      examples);
+  AddYes(verb, invocation);
+  AddDryRun(verb, invocation, "Only say where the logs would begin");
+  AddFormat(verb, invocation);
+  OnNamed(verb, invocation,
+          [options](const Common& common) { return RunDelete(common, *options); });
 }
 
 }  // namespace
@@ -138,6 +196,7 @@ void AddOffsetsCommand(CLI::App* topic_noun, Invocation& invocation) {
       "record is as late.\n"
       "Examples:\n  weir topic offsets orders\n  weir topic offsets orders --at -1h");
   AddFormat(offsets, invocation);
+  AddWatch(offsets, invocation);
   OnCluster(offsets, invocation, [options](Cluster& cluster, Common common) {
     return Offsets(cluster, common, *options);
   });
@@ -146,27 +205,20 @@ void AddOffsetsCommand(CLI::App* topic_noun, Invocation& invocation) {
 void AddRecordsCommands(CLI::App& app, Invocation& invocation) {
   CLI::App* noun = app.add_subcommand("records", "Delete records from the front of a log");
   noun->require_subcommand(1);
-  auto options = std::make_shared<DeleteOptions>();
   CLI::App* remove =
       noun->add_subcommand("delete", "Delete the records of a partition before an offset");
-  remove->add_option("TOPIC", options->topic, "The topic")->required();
-  remove->add_option("--partition", options->partition, "The partition")
-      ->required()
-      ->check(CLI::NonNegativeNumber);
-  remove
-      ->add_option("--before", options->before,
-                   "The first offset that stays; end: all that is committed goes")
-      ->required();
-  remove->add_flag("-y,--yes", options->yes, "Do not ask");
-  remove->footer(
-      "It is done when all replicas in sync have done it; nothing brings the records back.\n"
-      "Examples:\n"
-      "  weir records delete orders --partition 0 --before 1000\n"
-      "  weir records delete orders --partition 0 --before end --yes");
-  AddFormat(remove, invocation);
-  remove->callback([&invocation, options] {
-    invocation.run = [&invocation, options] { return RunDelete(invocation, *options); };
-  });
+  AddDeleting(remove, invocation,
+              "  weir records delete orders --partition 0 --before 1000\n"
+              "  weir records delete orders --partition 0 --before end --yes");
+  remove->get_option("--partition")->required();
+}
+
+void AddTrimCommand(CLI::App* topic_noun, Invocation& invocation) {
+  AddDeleting(topic_noun->add_subcommand(
+                  "trim", "Delete the records before an offset, in all partitions or some"),
+              invocation,
+              "  weir topic trim orders --before end --dry-run\n"
+              "  weir topic trim orders --partition 0 --before 1000");
 }
 
 }  // namespace weir::cli

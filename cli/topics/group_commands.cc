@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
 #include "cli/topics/commands.h"
 #include "cli/words/moment.h"
@@ -26,7 +27,6 @@ struct GroupOptions {
   std::string to;
   std::vector<std::string> topics;
   std::vector<int32_t> partitions;
-  bool dry_run = false;
 
   template <class Request>
   Request Named() const {
@@ -85,7 +85,9 @@ void Show(const Common& common, const admin::Group& group) {
   }
   PrintObject(common, sheet);
   for (const Listing* each : {&members, &positions}) {
-    if (!common.for_programs() && each->size() > 0) each->PrintText(std::cout << '\n');
+    if (common.for_programs() || each->size() == 0) continue;
+    std::cout << '\n';
+    Print(common, *each);
   }
 }
 
@@ -124,24 +126,33 @@ host::Task<int> Seek(Cluster& cluster, Common common, GroupOptions options) {
   }
   request.mutable_topics()->Add(options.topics.begin(), options.topics.end());
   request.mutable_partitions()->Add(options.partitions.begin(), options.partitions.end());
-  request.set_validate_only(options.dry_run);
+  request.set_validate_only(common.dry_run);
+  if (int code = ConfirmedIfAttended(common, "Replace the offsets of " + options.group + "?");
+      code != kOk)
+    co_return code;
   const auto moved = co_await Ask<admin::SeekGroupResponse>(cluster, "Groups/SeekGroup", request);
   if (!moved) co_return ComplainOf(options, moved.error());
   Listing listing({"topic", "partition", "status", "before", "after"});
   for (const auto& each : moved->moves()) {
-    listing.Add({each.topic(), each.partition(), options.dry_run ? "POSSIBLE" : "OK",
-                 Known(each.before()), each.after()});
+    listing.Add(
+        {each.topic(), each.partition(), StatusOf(common), Known(each.before()), each.after()});
   }
   Print(common, listing);
   co_return kOk;
 }
 
 host::Task<int> Delete(Cluster& cluster, Common common, GroupOptions options) {
-  const auto deleted = co_await Ask<admin::DeleteGroupResponse>(
-      cluster, "Groups/DeleteGroup", options.Named<admin::DeleteGroupRequest>());
+  int code = co_await CheckDryRun(cluster, common);
+  if (code == kOk)
+    code = ConfirmedIfAttended(common, "Delete " + options.group + " with its offsets?");
+  if (code != kOk) co_return code;
+  auto request = options.Named<admin::DeleteGroupRequest>();
+  request.set_validate_only(common.dry_run);
+  const auto deleted =
+      co_await Ask<admin::DeleteGroupResponse>(cluster, "Groups/DeleteGroup", request);
   if (!deleted) co_return ComplainOf(options, deleted.error());
   Listing listing({"group", "status"});
-  listing.Add({options.group, "OK"});
+  listing.Add({options.group, StatusOf(common)});
   Print(common, listing);
   co_return kOk;
 }
@@ -155,6 +166,7 @@ void AddGroupCommands(CLI::App& app, Invocation& invocation) {
   CLI::App* list = noun->add_subcommand("list", "All groups");
   list->footer("Examples:\n  weir group list\n  weir group list --format json");
   AddFormat(list, invocation);
+  AddWatch(list, invocation);
   OnCluster(list, invocation, List);
 
   auto options = std::make_shared<GroupOptions>();
@@ -167,10 +179,12 @@ void AddGroupCommands(CLI::App& app, Invocation& invocation) {
     });
     return verb;
   };
-  add("describe", "Its state, members, offsets and lag",
-      "LAG is in offsets, of the partitions in which the group has committed one.\n"
-      "Examples:\n  weir group describe billing",
-      Describe);
+  CLI::App* describe =
+      add("describe", "Its state, members, offsets and lag",
+          "LAG is in offsets, of the partitions in which the group has committed one.\n"
+          "Examples:\n  weir group describe billing\n  weir group describe billing --watch",
+          Describe);
+  AddWatch(describe, invocation);
   CLI::App* seek = add("seek", "Set where a group without members goes on",
                        "Examples:\n  weir group seek billing --to start\n"
                        "  weir group seek billing --to=-2h --topic orders --dry-run\n"
@@ -182,9 +196,12 @@ void AddGroupCommands(CLI::App& app, Invocation& invocation) {
   seek->add_option("-t,--topic", options->topics, "Only these; else all in which it has offsets")
       ->delimiter(',');
   seek->add_option("-p,--partition", options->partitions, "Only these of each")->delimiter(',');
-  seek->add_flag("--dry-run", options->dry_run, "Only say where it would stand");
-  add("delete", "Forget a group without members, and its offsets",
-      "Examples:\n  weir group delete billing", Delete);
+  AddDryRun(seek, invocation, "Only say where it would stand");
+  AddYes(seek, invocation);
+  CLI::App* remove = add("delete", "Forget a group without members, and its offsets",
+                         "Examples:\n  weir group delete billing", Delete);
+  AddDryRun(remove, invocation);
+  AddYes(remove, invocation);
 }
 
 }  // namespace weir::cli

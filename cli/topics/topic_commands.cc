@@ -3,9 +3,13 @@
 #include <iostream>
 #include <set>
 
+#include "cli/cluster/commands.h"
+#include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
 #include "cli/records/commands.h"
 #include "cli/topics/commands.h"
+#include "cli/words/joined.h"
+#include "cli/words/moment.h"
 #include "cli/words/quantity.h"
 
 namespace weir::cli {
@@ -39,11 +43,22 @@ host::Task<void> TellWhoIsAway(Cluster& cluster, std::string topic) {
   std::cerr << '\n';
 }
 
+// The next command must find it, whichever node it asks.
+host::Task<void> AwaitTopic(Cluster& cluster, std::string topic, int64_t metadata_index) {
+  auto located =
+      co_await host::Await<client::Outcome<weir::log::v1::LocateResponse>>([&](auto done) {
+        cluster.routing.Locate({topic}, metadata_index, cluster.patience, std::move(done));
+      });
+  if (!located) std::cerr << "weir: created, but no node has heard of it yet\n";
+  co_await TellWhoIsAway(cluster, topic);
+}
+
 host::Task<int> Create(Cluster& cluster, Common common, CreateOptions options) {
   admin::CreateTopicRequest request;
   request.set_topic(options.topic);
   request.set_partition_count(options.partitions);
   request.set_replication_factor(options.replicas);
+  request.set_validate_only(common.dry_run);
   for (const std::string& text : options.configs) {
     auto setting = ParseSetting(text);
     if (!setting) co_return Complain(setting.error().message, kUsage);
@@ -54,30 +69,26 @@ host::Task<int> Create(Cluster& cluster, Common common, CreateOptions options) {
   auto answer = co_await host::Await<client::Outcome<admin::CreateTopicResponse>>(
       [&](auto done) { cluster.admin.CreateTopic(request, std::move(done)); });
   if (!answer) co_return Complain(answer.error());
-  // The next command must find it, whichever node it asks.
-  auto located =
-      co_await host::Await<client::Outcome<weir::log::v1::LocateResponse>>([&](auto done) {
-        cluster.routing.Locate({options.topic}, answer->metadata_index(), cluster.patience,
-                               std::move(done));
-      });
-  if (!located) std::cerr << "weir: created, but no node has heard of it yet\n";
-  co_await TellWhoIsAway(cluster, options.topic);
+  if (!common.dry_run) co_await AwaitTopic(cluster, options.topic, answer->metadata_index());
   Listing listing({"topic", "status", "partitions", "replicas", "topic_id"});
-  listing.Add({options.topic, "OK", answer->topic().partition_count(),
-               answer->topic().replication_factor(), IdText(answer->topic().topic_id())});
+  listing.Add({options.topic, StatusOf(common), answer->topic().partition_count(),
+               answer->topic().replication_factor(),
+               common.dry_run ? Json() : Json(IdText(answer->topic().topic_id()))});
   Print(common, listing);
   co_return kOk;
 }
 
 host::Task<int> List(Cluster& cluster, Common common) {
-  Listing listing({"topic", "partitions", "replicas", "topic_id"});
+  Listing listing({"topic", "partitions", "replicas", "topic_id", "created"});
+  listing.OnlyIfWide({"created"});
   admin::ListTopicsRequest request;
   auto answer =
       co_await AskAllPages<admin::ListTopicsResponse>(cluster, "Topics/ListTopics", request);
   if (!answer) co_return Complain(answer.error());
   for (const auto& topic : answer->topics()) {
     listing.Add({topic.name().substr(std::string("topics/").size()), topic.partition_count(),
-                 topic.replication_factor(), IdText(topic.topic_id())});
+                 topic.replication_factor(), IdText(topic.topic_id()),
+                 FormatMoment({topic.created_at_ms()})});
   }
   Print(common, listing);
   co_return kOk;
@@ -93,10 +104,13 @@ host::Task<int> Describe(Cluster& cluster, Common common, std::string topic) {
   auto configs = co_await Ask<admin::GetConfigsResponse>(cluster, "Configs/GetConfigs", ask);
   if (!configs) co_return Complain(configs.error());
 
-  Listing partitions({"partition", "leader", "leader_epoch", "replicas", "isr", "why_leaderless"});
+  Listing partitions({"partition", "leader", "leader_epoch", "replicas", "isr", "why_leaderless",
+                      "eligible_leaders", "adding", "removing"});
+  partitions.OnlyIfWide({"eligible_leaders", "adding", "removing"});
   for (const auto& each : answer->partitions()) {
     partitions.Add({each.partition(), each.leader(), each.leader_epoch(), ListOf(each.replicas()),
-                    ListOf(each.isr()), each.why_leaderless()});
+                    ListOf(each.isr()), each.why_leaderless(), ListOf(each.eligible_leaders()),
+                    ListOf(each.adding()), ListOf(each.removing())});
   }
   Listing settings({"key", "value", "is_default"});
   for (const auto& each : configs->configs()) {
@@ -113,10 +127,12 @@ host::Task<int> Describe(Cluster& cluster, Common common, std::string topic) {
     co_return kOk;
   }
   PrintObject(common, object);
-  std::cout << "\nPARTITIONS\n==========\n";
-  partitions.PrintText(std::cout);
-  std::cout << "\nCONFIGS\n=======\n";
-  settings.PrintText(std::cout);
+  for (const auto& [heading, listing] :
+       {std::pair("PARTITIONS", &partitions), std::pair("CONFIGS", &settings)}) {
+    std::cout << '\n';
+    PrintHeading(heading);
+    Print(common, *listing);
+  }
   co_return kOk;
 }
 
@@ -124,26 +140,29 @@ host::Task<int> AddPartitions(Cluster& cluster, Common common, std::string topic
   admin::AddPartitionsRequest request;
   request.set_name("topics/" + topic);
   request.set_partition_count(count);
+  request.set_validate_only(common.dry_run);
   auto answer =
       co_await AskToChange<admin::AddPartitionsResponse>(cluster, "Topics/AddPartitions", request);
   if (!answer) co_return co_await ComplainOfTopic(cluster, topic, answer.error());
   co_await TellWhoIsAway(cluster, topic);
   Listing listing({"topic", "status", "partitions"});
-  listing.Add({topic, "OK", answer->partition_count()});
+  listing.Add({topic, StatusOf(common), answer->partition_count()});
   Print(common, listing);
   co_return kOk;
 }
 
 host::Task<int> Delete(Cluster& cluster, Common common, std::vector<std::string> topics) {
+  if (int code = co_await CheckDryRun(cluster, common); code != kOk) co_return code;
   Listing listing({"topic", "status"});
   int code = kOk;
   for (const std::string& topic : topics) {
     admin::DeleteTopicRequest request;
     request.set_name("topics/" + topic);
+    request.set_validate_only(common.dry_run);
     auto answer = co_await host::Await<client::Outcome<admin::DeleteTopicResponse>>(
         [&](auto done) { cluster.admin.DeleteTopic(request, std::move(done)); });
     if (!answer) code = co_await ComplainOfTopic(cluster, topic, answer.error());
-    listing.Add({topic, answer ? std::string("OK") : answer.error().reason});
+    listing.Add({topic, answer ? StatusOf(common) : answer.error().reason});
   }
   Print(common, listing);
   co_return code;
@@ -166,12 +185,9 @@ void AddCreate(CLI::App* noun, Invocation& invocation) {
       "  weir topic create orders --partitions 6 --replicas 3 -c min.insync.replicas=2\n"
       "  weir topic create logs -c weir.durability=cache -c retention.ms=86400000");
   AddFormat(create, invocation);
-  create->callback([&invocation, options] {
-    invocation.run = [&invocation, options] {
-      return RunOnCluster(invocation.common, [&](Cluster& cluster) {
-        return Create(cluster, invocation.common, *options);
-      });
-    };
+  AddDryRun(create, invocation);
+  OnCluster(create, invocation, [options](Cluster& cluster, Common common) {
+    return Create(cluster, std::move(common), *options);
   });
 }
 
@@ -187,6 +203,7 @@ void AddAddPartitions(CLI::App* noun, Invocation& invocation) {
       "There is no way back, and records of a key that come later may go to another partition.\n"
       "Examples:\n  weir topic add-partitions orders 12");
   AddFormat(add, invocation);
+  AddDryRun(add, invocation);
   OnCluster(add, invocation, [topic, count](Cluster& cluster, Common common) {
     return AddPartitions(cluster, common, *topic, *count);
   });
@@ -194,24 +211,17 @@ void AddAddPartitions(CLI::App* noun, Invocation& invocation) {
 
 void AddDelete(CLI::App* noun, Invocation& invocation) {
   auto topics = std::make_shared<std::vector<std::string>>();
-  auto yes = std::make_shared<bool>(false);
   CLI::App* remove = noun->add_subcommand("delete", "Delete topics, with all that is in them");
   remove->add_option("NAME", *topics, "Topics")->required();
-  remove->add_flag("-y,--yes", *yes, "Do not ask");
+  AddYes(remove, invocation);
+  AddDryRun(remove, invocation);
   remove->footer("Examples:\n  weir topic delete orders\n  weir topic delete orders logs --yes");
   AddFormat(remove, invocation);
-  remove->callback([&invocation, topics, yes] {
-    invocation.run = [&invocation, topics, yes] {
-      if (!*yes) {
-        std::string names;
-        for (const std::string& topic : *topics) names += " " + topic;
-        int code = Confirmed("deleting loses all records", "Delete" + names + " with all records?");
-        if (code != kOk) return code;
-      }
-      return RunOnCluster(invocation.common, [&](Cluster& cluster) {
-        return Delete(cluster, invocation.common, *topics);
-      });
-    };
+  OnNamed(remove, invocation, [topics](const Common& common) {
+    const int code = Confirmed(common, "deleting loses all records",
+                               "Delete " + Joined(*topics, " ") + " with all records?");
+    if (code != kOk) return code;
+    return RunOnCluster(common, [&](Cluster& cluster) { return Delete(cluster, common, *topics); });
   });
 }
 
@@ -227,12 +237,8 @@ void AddTopicCommands(CLI::App& app, Invocation& invocation) {
   CLI::App* list = noun->add_subcommand("list", "List the topics");
   list->footer("Examples:\n  weir topic list\n  weir topic list --format json");
   AddFormat(list, invocation);
-  list->callback([&invocation] {
-    invocation.run = [&invocation] {
-      return RunOnCluster(invocation.common,
-                          [&](Cluster& cluster) { return List(cluster, invocation.common); });
-    };
-  });
+  AddWatch(list, invocation);
+  OnCluster(list, invocation, List);
 
   auto topic = std::make_shared<std::string>();
   CLI::App* describe = noun->add_subcommand("describe", "A topic's partitions and settings");
@@ -240,16 +246,17 @@ void AddTopicCommands(CLI::App& app, Invocation& invocation) {
   describe->footer(
       "Examples:\n  weir topic describe orders\n  weir topic describe orders --format json");
   AddFormat(describe, invocation);
-  describe->callback([&invocation, topic] {
-    invocation.run = [&invocation, topic] {
-      return RunOnCluster(invocation.common, [&](Cluster& cluster) {
-        return Describe(cluster, invocation.common, *topic);
-      });
-    };
+  AddWatch(describe, invocation);
+  OnCluster(describe, invocation, [topic](Cluster& cluster, Common common) {
+    return Describe(cluster, std::move(common), *topic);
   });
 
   AddAddPartitions(noun, invocation);
+  AddConfigureCommand(noun, invocation);
   AddDelete(noun, invocation);
+  AddTrimCommand(noun, invocation);
+  AddProduceCommand(*noun, invocation);
+  AddConsumeCommand(*noun, invocation);
 }
 
 }  // namespace weir::cli

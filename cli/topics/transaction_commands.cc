@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
 #include "cli/topics/commands.h"
 #include "cli/words/moment.h"
@@ -28,6 +29,12 @@ Json BeginningOf(const admin::Transaction& its) {
   return its.began_at_ms() < 0 ? Json() : Json(FormatMoment({its.began_at_ms()}));
 }
 
+int ComplainOf(const std::string& id, const client::Failure& failure) {
+  if (failure.reason != "TRANSACTIONAL_ID_NOT_FOUND") return Complain(failure);
+  return Complain("there is no transactional id " + id +
+                  "; see which there are: weir transaction list");
+}
+
 host::Task<int> List(Cluster& cluster, Common common) {
   const auto all = co_await AskAllPages<admin::ListTransactionsResponse>(
       cluster, "Transactions/ListTransactions", admin::ListTransactionsRequest());
@@ -44,7 +51,7 @@ host::Task<int> List(Cluster& cluster, Common common) {
 host::Task<int> Describe(Cluster& cluster, Common common, std::string id) {
   const auto its = co_await Ask<admin::Transaction>(cluster, "Transactions/GetTransaction",
                                                     Named<admin::GetTransactionRequest>(id));
-  if (!its) co_return Complain(its.error());
+  if (!its) co_return ComplainOf(id, its.error());
   PrintObject(common, {{"transactional_id", id},
                        {"state", its->state()},
                        {"began", BeginningOf(*its)},
@@ -57,11 +64,17 @@ host::Task<int> Describe(Cluster& cluster, Common common, std::string id) {
 }
 
 host::Task<int> Abort(Cluster& cluster, Common common, std::string id) {
+  int code = co_await CheckDryRun(cluster, common);
+  if (code == kOk)
+    code = ConfirmedIfAttended(common, "Abort " + id + ", and give up what it has written?");
+  if (code != kOk) co_return code;
+  auto request = Named<admin::AbortTransactionRequest>(id);
+  request.set_validate_only(common.dry_run);
   const auto aborted = co_await Ask<admin::AbortTransactionResponse>(
-      cluster, "Transactions/AbortTransaction", Named<admin::AbortTransactionRequest>(id));
-  if (!aborted) co_return Complain(aborted.error());
+      cluster, "Transactions/AbortTransaction", request);
+  if (!aborted) co_return ComplainOf(id, aborted.error());
   Listing listing({"transactional_id", "status"});
-  listing.Add({id, "OK"});
+  listing.Add({id, StatusOf(common)});
   Print(common, listing);
   co_return kOk;
 }
@@ -70,12 +83,13 @@ host::Task<int> Abort(Cluster& cluster, Common common, std::string id) {
 
 void AddTransactionCommands(CLI::App& app, Invocation& invocation) {
   CLI::App* noun = app.add_subcommand("transaction", "Transactions, and an end to one that hangs");
-  noun->require_subcommand(1);
+  noun->alias("txn")->require_subcommand(1);
   CLI::App* list = noun->add_subcommand("list", "The last one of each transactional id");
   list->footer(
       "One that is Ongoing holds up all who read its partitions with read_committed.\n"
       "Examples:\n  weir transaction list");
   AddFormat(list, invocation);
+  AddWatch(list, invocation);
   OnCluster(list, invocation, List);
 
   auto id = std::make_shared<std::string>();
@@ -86,13 +100,17 @@ void AddTransactionCommands(CLI::App& app, Invocation& invocation) {
     OnCluster(verb, invocation, [id, run](Cluster& cluster, Common common) {
       return run(cluster, std::move(common), *id);
     });
+    return verb;
   };
-  add("describe", "Its producer and its partitions",
-      "Examples:\n  weir transaction describe billing-1", Describe);
-  add("abort", "Abort it, as if its time were over",
-      "Its producer, if there still is one, cannot commit it.\n"
-      "Examples:\n  weir transaction abort billing-1",
-      Abort);
+  CLI::App* describe = add("describe", "Its producer and its partitions",
+                           "Examples:\n  weir transaction describe billing-1", Describe);
+  AddWatch(describe, invocation);
+  CLI::App* abort = add("abort", "Abort it, as if its time were over",
+                        "Its producer, if there still is one, cannot commit it.\n"
+                        "Examples:\n  weir transaction abort billing-1",
+                        Abort);
+  AddDryRun(abort, invocation);
+  AddYes(abort, invocation);
 }
 
 }  // namespace weir::cli
