@@ -19,46 +19,11 @@
 #include "cli/records/commands.h"
 #include "cli/topics/commands.h"
 #include "common/telemetry/build_version.h"
-#include "common/text/nearest.h"
 
 namespace weir::cli {
 namespace {
 
-// The subcommand that was understood last: what follows it was not.
-CLI::App* Deepest(CLI::App* app) {
-  while (!app->get_subcommands().empty()) app = app->get_subcommands().front();
-  return app;
-}
-
-int ComplainOfUsage(CLI::App& app, const CLI::ParseError& error, int argc, char** argv) {
-  CLI::App* at = Deepest(&app);
-  std::vector<std::string> names;
-  for (CLI::App* each : at->get_subcommands([](CLI::App*) { return true; })) {
-    names.push_back(each->get_name());
-  }
-  std::string words = WordsOf(error, at);
-  // The word that should have been a subcommand of `at` is the one that comes after its own name.
-  for (int i = 1; !names.empty() && i < argc; ++i) {
-    std::string word = argv[i];
-    bool after = at == &app || std::string(argv[i - 1]) == at->get_name();
-    if (!after || word.starts_with("-") || word == at->get_name()) continue;
-    words = "there is no command '" + word + "'";
-    if (auto nearest = Nearest(word, names)) words += "; did you mean " + *nearest + "?";
-    break;
-  }
-  std::string path = at->get_name();
-  for (CLI::App* up = at->get_parent(); up != nullptr; up = up->get_parent()) {
-    path = up->get_name() + " " + path;
-  }
-  Complain(words, kUsage);
-  std::cerr << "See: " << path << " --help" << std::endl;
-  return kUsage;
-}
-
-int Main(int argc, char** argv) {
-  Invocation invocation;
-  CLI::App app("Weir: event streaming. Clusters, topics and records from the command line.",
-               "weir");
+void AddCommonOptions(CLI::App& app, Invocation& invocation) {
   app.require_subcommand(1);
   app.fallthrough();
   app.add_option("-b,--bootstrap", invocation.common.bootstrap,
@@ -69,12 +34,16 @@ int Main(int argc, char** argv) {
                  "Give up after so many seconds without the cluster")
       ->check(CLI::PositiveNumber)
       ->capture_default_str();
+  app.set_version_flag("--version", DescribeBuild(), "Print this program's version and exit");
   app.footer(
       "Exit codes: 0 done, 1 failed, 2 not understood, 3 unhealthy.\n"
       "Examples:\n"
       "  weir dev start\n"
       "  weir topic create orders --partitions 6\n"
       "  echo hello | weir produce orders && weir consume orders");
+}
+
+void AddCommands(CLI::App& app, Invocation& invocation) {
   AddClusterCommands(app, invocation);
   AddPlacementCommands(app, invocation);
   AddQuorumCommands(app, invocation);
@@ -95,13 +64,22 @@ int Main(int argc, char** argv) {
   AddDebugCommands(app, invocation);
   AddLevelCommand(app.get_subcommand("log"), invocation);
   AddVersionCommand(app, invocation);
+}
+
+int Main(int argc, char** argv) {
+  Invocation invocation;
+  CLI::App app("Weir: event streaming. Clusters, topics and records from the command line.",
+               "weir");
+  AddCommonOptions(app, invocation);
+  AddCommands(app, invocation);
   TakeDecimalNumbers(app);
+  GatherExamples(app);
   try {
-    app.parse(argc, argv);
-  } catch (const CLI::CallForHelp& help) {
-    return app.exit(help) == 0 ? kOk : kUsage;
+    app.parse(WordsToParse({argv + 1, argv + argc}));
+  } catch (const CLI::Success& help) {
+    return app.exit(help);
   } catch (const CLI::ParseError& error) {
-    return ComplainOfUsage(app, error, argc, argv);
+    return Complain(MistakeOf(error, app), kUsage);
   }
   invocation.common.is_timeout_given = app.count("--timeout") > 0;
   return invocation.run();

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/command/usage.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cstdint>
 #include <vector>
 
+#include "cli/words/joined.h"
 #include "common/text/nearest.h"
 
 namespace weir::cli {
@@ -47,6 +49,46 @@ std::vector<std::string> FlagsOf(const CLI::App* app) {
   return flags;
 }
 
+std::string PathOf(const CLI::App* app) {
+  return (app->get_parent() == nullptr ? "" : PathOf(app->get_parent()) + " ") + app->get_name();
+}
+
+std::vector<std::string> CommandsOf(const CLI::App* app) {
+  std::vector<std::string> names;
+  for (const CLI::App* each : app->get_subcommands({})) names.push_back(each->get_name());
+  return names;
+}
+
+// `left` was not understood, where one of the commands of `at` should have come.
+std::string NoSuchCommand(const CLI::App* at, const std::vector<std::string>& left) {
+  const std::vector<std::string> names = CommandsOf(at);
+  const std::string all = "there are " + Joined(names, ", ");
+  if (left.empty()) return "which command? Here " + all;
+  const std::string& word = left.front();
+  if (word.starts_with('-')) {
+    const std::string flag = word.substr(0, word.find('='));
+    const auto nearest = Nearest(flag, FlagsOf(at));
+    return "there is no " + flag + " here; " +
+           (nearest ? "did you mean " + *nearest + "?" : "name a command first");
+  }
+  // As a verb without its noun.
+  std::vector<std::string> meant;
+  for (const CLI::App* noun : at->get_subcommands({})) {
+    if (std::ranges::count(CommandsOf(noun), word) > 0) meant.push_back(PathOf(noun) + " " + word);
+  }
+  if (const auto nearest = Nearest(word, names); nearest && meant.empty()) meant = {*nearest};
+  return "there is no command '" + word + "'; " +
+         (meant.empty() ? all : "did you mean " + Joined(meant, ", or ") + "?");
+}
+
+// With the end of the line before it.
+std::string FirstExampleOf(const CLI::App* command) {
+  const std::string footer = command->get_footer();
+  const size_t begin = footer.find('\n', footer.find("Examples:"));
+  return begin == std::string::npos ? ""
+                                    : footer.substr(begin, footer.find('\n', begin + 1) - begin);
+}
+
 }  // namespace
 
 void TakeDecimalNumbers(CLI::App& app) {
@@ -67,6 +109,11 @@ std::string WordsOf(const CLI::ParseError& error, CLI::App* at) {
   if (words.starts_with(unconverted)) {
     return words.substr(unconverted.size()) + " is out of range";
   }
+  if (const size_t choices = words.rfind(" not in {"); choices != std::string::npos) {
+    const size_t first = words.find('{', choices) + 1;
+    return words.substr(0, choices) + " is none of " +
+           Joined(CLI::detail::split(words.substr(first, words.size() - first - 1), ','), ", ");
+  }
   if (words.starts_with("--") && words.ends_with(" missing")) {
     return words.substr(0, words.find(':')) + " needs a value";
   }
@@ -75,7 +122,37 @@ std::string WordsOf(const CLI::ParseError& error, CLI::App* at) {
   if (!is_unknown || flag == std::string::npos) return words;
   const std::string typed = words.substr(flag + 1, words.find_first_of(" =", flag + 1) - flag - 1);
   auto nearest = Nearest(typed, FlagsOf(at));
+  if (nearest == typed) return typed + " belongs after the command: " + PathOf(at) + " " + typed;
   return "there is no " + typed + " here" + (nearest ? "; did you mean " + *nearest + "?" : "");
+}
+
+std::string MistakeOf(const CLI::ParseError& error, CLI::App& app) {
+  CLI::App* at = &app;
+  while (!at->get_subcommands().empty()) at = at->get_subcommands().front();
+  const bool lacks_command = !CommandsOf(at).empty() && error.get_name() == "RequiredError";
+  return (lacks_command ? NoSuchCommand(at, app.remaining(/*recurse=*/true)) : WordsOf(error, at)) +
+         "\nSee: " + PathOf(at) + " --help";
+}
+
+std::vector<std::string> WordsToParse(std::vector<std::string> typed) {
+  if (!typed.empty() && typed.front() == "help") {
+    typed.erase(typed.begin());
+    typed.emplace_back("--help");
+  }
+  std::ranges::reverse(typed);
+  return typed;
+}
+
+void GatherExamples(CLI::App& app) {
+  for (CLI::App* noun : app.get_subcommands({})) {
+    if (CommandsOf(noun).empty()) continue;
+    GatherExamples(*noun);
+    // The parser hands a footer down to who has none.
+    if (noun->get_footer() != app.get_footer()) continue;
+    std::string examples = "Examples:";
+    for (const CLI::App* verb : noun->get_subcommands({})) examples += FirstExampleOf(verb);
+    noun->footer(examples);
+  }
 }
 
 }  // namespace weir::cli

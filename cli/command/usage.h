@@ -5,6 +5,7 @@
 #include <CLI/CLI.hpp>
 
 #include <string>
+#include <vector>
 
 namespace weir::cli {
 
@@ -14,5 +15,13 @@ void TakeDecimalNumbers(CLI::App& app);
 
 // What was wrong, for a mistake that was found in the arguments of `at`.
 std::string WordsOf(const CLI::ParseError& error, CLI::App* at);
+// The same for the whole line, also where a command is missing or unknown; and where help is.
+std::string MistakeOf(const CLI::ParseError& error, CLI::App& app);
+
+// The last first, as the parser takes them. `weir help topic` is `weir topic --help`.
+std::vector<std::string> WordsToParse(std::vector<std::string> typed);
+
+// Gives each noun that has no examples of its own the first one of each of its verbs.
+void GatherExamples(CLI::App& app);
 
 }  // namespace weir::cli
