@@ -14,6 +14,9 @@ constexpr size_t kNoiseBytes = 1 << 20;
 // Answers are timed when they are heard, so sending must leave the strand to them.
 constexpr int kRecordsATurn = 256;
 constexpr Duration kGrace = std::chrono::seconds(10);
+// Timers are late by up to so much, which is not the cluster's latency: a record may go that early,
+// and then counts from when it went.
+constexpr Duration kEarly = std::chrono::milliseconds(1);
 
 Bytes Noise(size_t size, uint64_t seed) {
   std::mt19937_64 chance(seed);
@@ -74,11 +77,12 @@ void Trial::Pump() {
       is_behind_ = config_.schedule.rate > 0 && sent_ < config_.schedule.Total();
       return Stop();
     }
-    if (*due > now || turn == kRecordsATurn) return PumpAt(*due);
+    if (*due - kEarly > now || turn == kRecordsATurn) return PumpAt(*due - kEarly);
+    const Duration since = std::min(*due, now);
     if (sent_++ == measured_.records) waiting_since_ = now;
-    producer_->Send(config_.topic, {.value = ValueDueAt(*due),
+    producer_->Send(config_.topic, {.value = ValueDueAt(since),
                                     .timestamp = timestamp,
-                                    .tag = static_cast<uint64_t>(due->count())});
+                                    .tag = static_cast<uint64_t>(since.count())});
   }
 }
 
