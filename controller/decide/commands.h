@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <ostream>
+#include <set>
 #include <string>
 #include <utility>
 #include <variant>
@@ -57,6 +58,17 @@ struct FenceNode {
 struct StopNode {
   NodeId node;
   NodeEpoch epoch;
+};
+
+// Of a node that waits to stop.
+struct HandOver {
+  NodeId node;
+  // All who wait, and are given nothing.
+  std::set<NodeId> waiting;
+};
+
+struct ElectLongest {
+  std::vector<std::pair<PartitionId, NodeId>> leaders;
 };
 
 struct CreateTopic {
@@ -239,11 +251,12 @@ struct RemoveVoter {
   std::optional<RequestId> request_id;
 };
 
-using Command = std::variant<RegisterNode, UnfenceNode, FenceNode, StopNode, CreateTopic,
-                             DeleteTopic, ChangeIsr, UpdateConfigs, AllocateProducerIds,
-                             AddPartitions, ElectLeaders, Reassign, CancelReassign, DrainNode,
-                             UndrainNode, RemoveNode, FailDirectory, FailReplica, UpgradeFeature,
-                             BalanceLeaders, DrainStep, AddLearner, PromoteLearner, RemoveVoter>;
+using Command =
+    std::variant<RegisterNode, UnfenceNode, FenceNode, StopNode, HandOver, ElectLongest,
+                 CreateTopic, DeleteTopic, ChangeIsr, UpdateConfigs, AllocateProducerIds,
+                 AddPartitions, ElectLeaders, Reassign, CancelReassign, DrainNode, UndrainNode,
+                 RemoveNode, FailDirectory, FailReplica, UpgradeFeature, BalanceLeaders, DrainStep,
+                 AddLearner, PromoteLearner, RemoveVoter>;
 
 using Decision = machine::Decision<metadata::v1::Entry, Outcome>;
 

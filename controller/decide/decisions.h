@@ -24,6 +24,10 @@ std::set<NodeId> HalfUnfenced(const metadata::Image& image);
 Decision Decide(const metadata::Image& tip, const FenceNode& command, Now now);
 // A node stops in order: others lead what it led, where another one is in sync.
 Decision Decide(const metadata::Image& tip, const StopNode& command, Now now);
+// The same for a node that cannot be spared yet: it stays active, and in sync.
+Decision Decide(const metadata::Image& tip, const HandOver& command, Now now);
+// After a recovery of the quorum, the replicas lead whose logs were found to be the longest.
+Decision Decide(const metadata::Image& tip, const ElectLongest& command, Now now);
 Decision Decide(const metadata::Image& tip, const CreateTopic& command, Now now);
 Decision Decide(const metadata::Image& tip, const DeleteTopic& command, Now now);
 // A leader asks for another ISR (Kafka's AlterPartition).

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Elections that somebody asked for: of preferred replicas, or of whoever is there.
+#include "common/era/era.h"
 #include "controller/decide/decisions.h"
 #include "controller/decide/draft.h"
 #include "controller/decide/move.h"
@@ -95,6 +96,20 @@ Decision Decide(const metadata::Image& tip, const BalanceLeaders& command, Now) 
     if (!known || known->leader == kNoNode) continue;
     if (draft.is_full()) return std::move(draft).Finish(DecidedInPart{});
     draft.Change(id, ElectPreferred(*known, draft.RulesFor(id, *known)));
+  }
+  return std::move(draft).Finish(Decided{});
+}
+
+Decision Decide(const metadata::Image& tip, const ElectLongest& command, Now) {
+  Draft draft(tip);
+  for (const auto& [id, leader] : command.leaders) {
+    const Partition* known = draft.image().partitions.Find(id);
+    if (!known || !era::AwaitsLongestLog(tip, *known) || !known->ReplicaOn(leader)) continue;
+    if (draft.is_full()) return std::move(draft).Finish(DecidedInPart{});
+    Partition elected = *known;
+    elected.eligible_leaders = {leader};
+    elected = Elect(std::move(elected), draft.RulesFor(id, *known));
+    draft.Change(id, Rehomed(draft.image(), id, std::move(elected)));
   }
   return std::move(draft).Finish(Decided{});
 }

@@ -3,9 +3,25 @@
 
 #include <vector>
 
+#include "common/era/era.h"
 #include "controller/decide/move.h"
 
 namespace weir::decide {
+namespace {
+
+std::string WhyNobodyCounts(const metadata::Image& image, const metadata::Partition& partition) {
+  if (era::AwaitsLongestLog(image, partition)) {
+    return "the quorum was recovered, and the longest log leads once enough of the nodes " +
+           ListOf(partition.replicas) + " are there";
+  }
+  const std::string why =
+      partition.outdated.empty()
+          ? "the last log that had everything was lost, or came back as an older copy"
+          : "the data folders of the nodes " + ListOf(partition.outdated) + " are older copies";
+  return why + ", and nobody else has all that was acknowledged";
+}
+
+}  // namespace
 
 bool WaitsForConsent(const metadata::Partition& partition) {
   return partition.leader == kNoNode && partition.isr.empty() &&
@@ -23,13 +39,7 @@ std::string WhyLeaderless(const metadata::Image& image, const PartitionId& id,
     return "it waits for one of the nodes " + ListOf(awaited) + ", with the data folder it had";
   }
   const metadata::Topic* topic = image.topics.Find(id.topic);
-  const std::string why =
-      partition.outdated.empty()
-          ? "the last log that had everything was lost, or came back as an older copy"
-          : "the data folders of the nodes " + ListOf(partition.outdated) + " are older copies";
-  return why +
-         ", and nobody else has all that was acknowledged; to go on without: weir partition "
-         "elect " +
+  return WhyNobodyCounts(image, partition) + "; to go on without: weir partition elect " +
          (topic ? topic->name : id.topic.ToString()) + "/" + std::to_string(id.index.value()) +
          " --unclean";
 }

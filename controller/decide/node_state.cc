@@ -101,4 +101,18 @@ Decision Decide(const metadata::Image& tip, const StopNode& command, Now) {
   return std::move(draft).Finish(Decided{});
 }
 
+Decision Decide(const metadata::Image& tip, const HandOver& command, Now) {
+  Draft draft(tip);
+  for (const auto& [id, known] : tip.partitions) {
+    if (known.leader != command.node) continue;
+    if (draft.is_full()) return std::move(draft).Finish(DecidedInPart{});
+    ElectionRules rules = draft.RulesFor(id, known);
+    rules.is_draining = [&command, drains = rules.is_draining](NodeId node) {
+      return command.waiting.contains(node) || drains(node);
+    };
+    draft.Change(id, Elect(known, rules));
+  }
+  return std::move(draft).Finish(Decided{});
+}
+
 }  // namespace weir::decide

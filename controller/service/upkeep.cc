@@ -91,6 +91,10 @@ void Upkeep::TimeReached() {
 
 void Upkeep::Balance() {
   std::vector<PartitionId> due = imbalance_.Due(host_.clock.Now());
+  std::erase_if(due, [this](const PartitionId& id) {
+    const metadata::Partition* partition = machine_->committed().partitions.Find(id);
+    return partition && wants_to_stop_(partition->replicas.front().node);
+  });
   if (due.empty()) return;
   LOG(INFO) << "leadership of " << due.size() << " partitions goes back to preferred replicas";
   SubmitWhole(machine_, host_, decide::BalanceLeaders{std::move(due)},

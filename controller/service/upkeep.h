@@ -5,7 +5,9 @@
 // active. One strand.
 #pragma once
 
+#include <functional>
 #include <string>
+#include <utility>
 
 #include "common/host/deadline_timer.h"
 #include "common/host/host.h"
@@ -22,6 +24,11 @@ class Upkeep : public machine::MachineObserver<metadata::Image> {
 
   // Before the machine runs; it outlives this.
   void Serve(MetadataDriver* machine) { machine_ = machine; }
+
+  // No leadership goes back to a node of which this holds.
+  void Spare(std::function<bool(NodeId)> wants_to_stop) {
+    wants_to_stop_ = std::move(wants_to_stop);
+  }
 
   void OnPublished(const metadata::Image& before, const metadata::Image& after,
                    machine::Position position, const Bytes& entry) override;
@@ -46,6 +53,7 @@ class Upkeep : public machine::MachineObserver<metadata::Image> {
   host::Host host_;
   MetadataDriver* machine_ = nullptr;
   bool active_ = false;
+  std::function<bool(NodeId)> wants_to_stop_ = [](NodeId) { return false; };
   decide::Imbalance imbalance_;
   decide::FailedDirectories failed_directories_;
   // The next step of draining; never while one is being decided, or there is nothing to empty.
