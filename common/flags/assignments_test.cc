@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "common/flags/assignments.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace weir::flags {
+namespace {
+
+Names Known() { return {"id", "data", "rack", "kafka_listen", "controllers"}; }
+
+std::string Read(std::string_view text) {
+  const auto all = ParseFile("f", text, Known());
+  if (!all) return all.error().message;
+  std::string said;
+  for (const Assignment& each : *all) said += each.flag + "[" + each.value.value_or("on") + "]";
+  return said;
+}
+
+TEST(FlagFile, IsReadAsPeopleWriteIt) {
+  for (const char* text :
+       {"kafka_listen=:9092", "--kafka_listen=:9092\n", " kafka-listen = :9092 # all\r\n",
+        "---\nkafka_listen: ':9092'", "kafka_listen :9092\r", "WEIR_KAFKA_LISTEN=\":9092\" # all",
+        "\xEF\xBB\xBF# ports\n\nkafka.listen=:9092\t\n"}) {
+    EXPECT_EQ(Read(text), "kafka_listen[:9092]") << text;
+  }
+  EXPECT_EQ(Read("rack=\ndata=/a#1\nid\nrack= # none\nrack='a # b'"),
+            "rack[]data[/a#1]id[on]rack[]rack[a # b]");
+}
+
+TEST(FlagFile, NamesTheLineAndWhatWasMeant) {
+  EXPECT_EQ(Read("id=1\r\n\r\ncontrolers=a:1"),
+            "f, line 3: 'controlers' is no flag; did you mean controllers?");
+  EXPECT_EQ(Read("zookeeper.connect=a"),
+            "f, line 1: 'zookeeper.connect' is no flag; --help lists them");
+  EXPECT_THAT(Read("data=\"/a\",\"/b\""), testing::HasSubstr("around the whole value"));
+  EXPECT_THAT(Read({"i\0d\0", 4}), testing::HasSubstr("save it as UTF-8"));
+}
+
+TEST(Environment, RefusesWhatIsNearlyAFlag) {
+  for (const auto& [typed, meant] : {std::pair("WEIR_RAKC", "WEIR_RACK?"),
+                                     {"WEIR_CONTROLLER", "WEIR_CONTROLLERS?"},
+                                     {"WEIR_KAFKA_LISTENERS", "WEIR_KAFKA_LISTEN?"}}) {
+    const auto read = ParseEnvironment({std::string(typed) + "=a"}, Known());
+    ASSERT_FALSE(read) << typed;
+    EXPECT_THAT(read.error().message, testing::EndsWith(meant));
+  }
+}
+
+TEST(Environment, LeavesOthersTheirVariables) {
+  const auto read =
+      ParseEnvironment({"RACK=b", "WEIR_RACK=a=b", "WEIR_BOOTSTRAP=a:1", "WEIR_BIN=/x",
+                        "WEIR_PORT=tcp://10.0.0.1:9092", "WEIR_CONTROLLERS_SERVICE_HOST=10.0.0.1",
+                        "WEIR_PORT_9092_TCP_PORT=9092"},
+                       Known());
+  ASSERT_TRUE(read);
+  ASSERT_EQ(read->assignments.size(), 1u);
+  EXPECT_EQ(read->assignments[0].value, "a=b");
+  EXPECT_EQ(read->ignored, Names{"WEIR_BIN"});
+}
+
+}  // namespace
+}  // namespace weir::flags
