@@ -9,12 +9,16 @@ namespace weir {
 
 void StartLog(const char* program, const LogConfig& config) {
   CHECK(!google::IsGoogleLoggingInitialized());
-  FLAGS_logtostderr = config.folder.empty();
+  FLAGS_logtostderr = config.writes_text && config.folder.empty();
   FLAGS_log_dir = config.folder;
   FLAGS_minloglevel = config.severity_min;
   // A line is seen when it was logged, not when a buffer is full.
   FLAGS_logbufsecs = 0;
   google::InitGoogleLogging(program);
+  if (!config.writes_text) {
+    FLAGS_stderrthreshold = google::NUM_SEVERITIES;
+    for (int each = 0; each < google::NUM_SEVERITIES; ++each) google::SetLogDestination(each, "");
+  }
   google::InstallFailureSignalHandler();
   LOG(INFO) << DescribeBuild();
 }

@@ -12,6 +12,8 @@ struct LogConfig {
   std::string folder;
   // Messages below it are not written: 0 info, 1 warning, 2 error.
   int severity_min = 0;
+  // False: lines go to glog's sinks alone.
+  bool writes_text = true;
 };
 
 // The first thing that main does, once. `program` (argv[0]) lives as long as the process. Crashes
