@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/edge/refusal_status.h"
+#include "common/edge/request_id.h"
 
 namespace weir::broker {
 namespace {
@@ -17,6 +18,8 @@ using host::StatusCode;
 
 // Less than clients wait for one node: or they would hear of their own impatience, and not of this.
 constexpr Duration kPatience = std::chrono::seconds(4);
+// A plan for a very large cluster takes longer.
+constexpr Duration kPlanning = std::chrono::seconds(60);
 constexpr Duration kPause = std::chrono::milliseconds(25);
 
 }  // namespace
@@ -35,7 +38,8 @@ struct ControllerCalls::Forwarded : std::enable_shared_from_this<Forwarded> {
     Endpoint to = named.empty() ? active() : named;
     named.clear();
     if (to.empty()) return TryLater({});
-    host.network.Call(to, method, {request}, std::max(deadline - host.clock.Now(), kPause),
+    const Duration left = std::max(deadline - host.clock.Now(), kPause);
+    host.network.Call(to, method, {request}, method.ends_with("/Rebalance") ? kPlanning : left,
                       [self = shared_from_this()](CallStatus status, Bytes response) {
                         self->Answered(std::move(status), std::move(response));
                       });
@@ -77,6 +81,8 @@ struct ControllerCalls::Forwarded : std::enable_shared_from_this<Forwarded> {
 };
 
 void ControllerCalls::Call(std::string method, Bytes request, host::Reply reply) {
+  request = edge::Identified(method, std::move(request), host_.random);
+  reply = edge::Logged(method, request, host_.clock, std::move(reply));
   std::make_shared<Forwarded>(*this, std::move(method), std::move(request), std::move(reply))
       ->Try();
 }

@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "storage/broker/partition_state.h"
 
@@ -143,8 +144,11 @@ void Partitions::Reconcile(const PartitionId& id, Offset known_high_watermark) {
   const metadata::TopicConfig& config = kept_.ConfigOf(id.topic);
   partition::PartitionState state =
       StateOf(kept_.image(), *kept_.image().partitions.Find(id), config);
-  state.throttled_as_leader = config.throttled_leaders.Has(id.index, kept_.self());
-  state.throttled_as_follower = config.throttled_followers.Has(id.index, kept_.self());
+  const bool is_rebalancing = metadata::IsRebalancing(kept_.image(), id);
+  state.throttled_as_leader =
+      is_rebalancing || config.throttled_leaders.Has(id.index, kept_.self());
+  state.throttled_as_follower =
+      is_rebalancing || config.throttled_followers.Has(id.index, kept_.self());
   if (state.throttled_as_leader || state.throttled_as_follower) {
     throttled_.insert(id);
   } else {

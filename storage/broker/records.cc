@@ -57,7 +57,27 @@ Answer<void> Records::MayAppend(const AppendCommand& command) const {
   return IsHere(keeper) ? keeper.records->MayAppend(command) : Answer<void>();
 }
 
+Records::AppendDone Records::Counted(const AppendCommand& command, AppendDone done) {
+  return lifetime_.Bind([this, id = command.partition, bytes = command.batch.size(),
+                         arrived = host_.clock.Now(),
+                         done = std::move(done)](partition::AppendAnswer answer) mutable {
+    const auto passage = traffic_.Appended(id, bytes, arrived, answer);
+    done(std::move(answer));
+    if (passage) traffic_.produce.Observe(*passage, host_.clock.Now());
+  });
+}
+
+Records::FetchDone Records::Counted(const FetchCommand& command, FetchDone done) {
+  return lifetime_.Bind([this, id = command.partition, from = command.offset,
+                         done = std::move(done)](Answer<partition::FetchOutcome> answer) mutable {
+    const auto passage = traffic_.Fetched(id, from, answer);
+    done(std::move(answer));
+    if (passage) traffic_.fetch.Observe(*passage, host_.clock.Now());
+  });
+}
+
 void Records::Append(const Caller&, AppendCommand command, AppendDone done) {
+  done = Counted(command, std::move(done));
   if (auto may = MayAppend(command); !may) return done(std::unexpected(may.error()));
   if (!append_room_.Take(command.partition, RoomOf(command))) {
     return done(std::unexpected(NoRoom()));
@@ -67,6 +87,12 @@ void Records::Append(const Caller&, AppendCommand command, AppendDone done) {
 
 std::optional<MemoryRoom::Ticket> Records::AppendInTurn(const Caller&, AppendCommand command,
                                                         AppendDone done, Callback<void()> taken) {
+  done = Counted(command, std::move(done));
+  return WaitInTurn(std::move(command), std::move(done), std::move(taken));
+}
+
+std::optional<MemoryRoom::Ticket> Records::WaitInTurn(AppendCommand command, AppendDone done,
+                                                      Callback<void()> taken) {
   if (auto may = MayAppend(command); !may) {
     done(std::unexpected(may.error()));
     return std::nullopt;
@@ -92,7 +118,7 @@ std::optional<MemoryRoom::Ticket> Records::AppendInTurn(const Caller&, AppendCom
 
 void Records::Withdraw(MemoryRoom::Ticket ticket) { append_room_.Leave(ticket); }
 
-bool Records::AppendTogether(const Caller& caller, std::vector<AppendCommand> commands,
+bool Records::AppendTogether(const Caller&, std::vector<AppendCommand> commands,
                              Callback<void(std::vector<partition::AppendAnswer>)> done,
                              Callback<void()> taken) {
   auto all = std::make_shared<GatheredAppends>(commands.size(), std::move(done));
@@ -108,7 +134,7 @@ bool Records::AppendTogether(const Caller& caller, std::vector<AppendCommand> co
     }
     auto put = [all, i](partition::AppendAnswer answer) { all->Put(i, std::move(answer)); };
     if (!append_room_.Take(command.partition, RoomOf(command))) {
-      AppendInTurn(caller, std::move(command), std::move(put), [waits] {});
+      WaitInTurn(std::move(command), std::move(put), [waits] {});
       continue;
     }
     const Keeper keeper = keeper_of_(command.partition);
@@ -166,7 +192,7 @@ Records::FetchTicket Records::Fetch(const Caller&, const FetchCommand& command, 
                                     Callback<void()> let_go) {
   const Keeper keeper = keeper_of_(command.partition);
   auto ticket = std::make_shared<FetchWait>(keeper, command.partition);
-  At(keeper, [ticket, command, done = Back(keeper, std::move(done)),
+  At(keeper, [ticket, command, done = Back(keeper, Counted(command, std::move(done))),
               let_go = Back(keeper, std::move(let_go))](KeptRecords& records) mutable {
     ticket->id = records.Fetch(command, std::move(done), std::move(let_go));
   });

@@ -18,6 +18,7 @@
 #include "storage/broker/memory_room.h"
 #include "storage/broker/records_bounds.h"
 #include "storage/broker/waiting_room.h"
+#include "storage/traffic/traffic.h"
 
 namespace weir::broker {
 
@@ -83,6 +84,10 @@ class Records {
 
   Keeper KeeperFor(const PartitionId& partition) const { return keeper_of_(partition); }
   int64_t append_bytes() const { return append_room_.taken(); }
+  // Appends and fetches of one partition are counted here; whoever asks of several together does
+  // it.
+  traffic::Traffic& traffic() { return traffic_; }
+  const traffic::Traffic& traffic() const { return traffic_; }
 
  private:
   bool IsHere(const Keeper& keeper) const { return keeper.strand == &host_.strand; }
@@ -102,6 +107,10 @@ class Records {
 
   // What can be known here: another shard says it when the append comes there.
   Answer<void> MayAppend(const AppendCommand& command) const;
+  AppendDone Counted(const AppendCommand& command, AppendDone done);
+  FetchDone Counted(const FetchCommand& command, FetchDone done);
+  std::optional<MemoryRoom::Ticket> WaitInTurn(AppendCommand command, AppendDone done,
+                                               Callback<void()> taken);
   // Their room is taken.
   void Admit(Bundle bundle);
   void Admit(AppendCommand command, AppendDone done);
@@ -109,6 +118,7 @@ class Records {
   host::Host host_;
   const KeeperOf keeper_of_;
   WaitingRoom append_room_;
+  traffic::Traffic traffic_;
   Lifetime lifetime_;
 };
 

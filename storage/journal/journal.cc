@@ -78,6 +78,8 @@ const std::optional<Error>& Journal::failure() const { return writer_->failure()
 
 uint64_t Journal::frames() const { return writer_->frames(); }
 
+Usage Journal::usage() const { return writer_->usage(); }
+
 void OpenJournal(host::Host host, std::string path, JournalOptions options,
                  Callback<void(Result<std::unique_ptr<Journal>>)> done) {
   CHECK_GE(options.bytes, kBytesMin);

@@ -22,6 +22,7 @@
 #include "common/base/error.h"
 #include "common/base/ids.h"
 #include "common/host/host.h"
+#include "common/telemetry/histogram.h"
 #include "storage/journal/ring.h"
 #include "storage/journal/tail.h"
 
@@ -41,6 +42,15 @@ struct JournalOptions {
   // So many partitions sync their segments at once to make room: not so many that writes of others
   // wait for a thread.
   size_t syncs_max = 4;
+};
+
+struct Usage {
+  // Of its synced writes.
+  telemetry::Histogram writes;
+  uint64_t written_bytes = 0;
+  // What may not be written over yet, and what that may come to.
+  uint64_t held_bytes = 0;
+  uint64_t bytes_max = 0;
 };
 
 class StreamEvents {
@@ -111,6 +121,7 @@ class Journal {
   const std::optional<Error>& failure() const;
   // Frames that were written since it was opened.
   uint64_t frames() const;
+  Usage usage() const;
 
  private:
   std::shared_ptr<Writer> writer_;

@@ -169,6 +169,8 @@ host::Task<void> Writer::CommitLoop(std::shared_ptr<Writer> self) {
     if (!frame) break;
     uint64_t at = (1 + frame->position) * kBlockBytes;
     Pieces pieces = std::exchange(frame->pieces, {});
+    self->written_bytes_ += SizeOf(pieces);
+    const Instant began = self->host_.clock.Now();
     Result<void> wrote;
     if (PLANTED_BUG("journal: committed before the sync")) {
       wrote = co_await log::WriteFile(self->file_, at, std::move(pieces));
@@ -176,6 +178,7 @@ host::Task<void> Writer::CommitLoop(std::shared_ptr<Writer> self) {
       wrote = co_await log::WriteFileSynced(self->file_, at, std::move(pieces));
     }
     if (self->abandoned_) break;
+    self->writes_.Observe(self->host_.clock.Now() - began);
     if (wrote) {
       self->Committed(std::move(*frame));
     } else {

@@ -55,6 +55,10 @@ class Writer : public std::enable_shared_from_this<Writer> {
   Ticket newest() const { return newest_; }
   const std::optional<Error>& failure() const { return failed_; }
   uint64_t frames() const { return frames_; }
+  Usage usage() const {
+    return {writes_, written_bytes_, ring_.frame_blocks() * kBlockBytes,
+            blocks_max() * kBlockBytes};
+  }
 
  private:
   // One partition of which the journal holds records, or that is attached.
@@ -142,6 +146,8 @@ class Writer : public std::enable_shared_from_this<Writer> {
   // What the newest frame on stable storage says is needed.
   uint64_t needed_ = 0;
   uint64_t frames_ = 0;
+  telemetry::Histogram writes_;
+  uint64_t written_bytes_ = 0;
   // Partitions that were asked for a sync.
   size_t asked_ = 0;
 

@@ -52,17 +52,23 @@ Answer<AppendOutcome> Appends::AppendNow(Bytes batch, log::Origin origin,
   }
   replica_.LocalMoved();
   if (replica_.rules->has_effects()) replica_.settle();
-  return AppendOutcome{appended->first, appended->last, replica_.log->start(), appended->duplicate,
-                       appended->append_time};
+  return AppendOutcome{appended->first,     appended->last,        replica_.log->start(),
+                       appended->duplicate, appended->append_time, Passage::At(replica_.Now())};
 }
 
 // The marks may move with each answer.
 void Appends::AnswerSafe() {
   if (!replica_.leading) return;
-  while (auto wait = for_all_.TakeFirst(replica_.rules->high_watermark())) {
-    wait->done(wait->outcome);
-  }
-  while (auto wait = for_local_.TakeFirst(replica_.rules->counted())) wait->done(wait->outcome);
+  const Offset before = std::exchange(stored_, replica_.rules->counted());
+  auto stamp = [this](Wait& wait) { wait.outcome.passage.stored = replica_.Now(); };
+  for_all_.ForEachBetween(before, stored_, stamp);
+  for_local_.ForEachBetween(before, stored_, stamp);
+  auto answer = [this](Wait& wait) {
+    wait.outcome.passage.done = replica_.Now();
+    wait.done(wait.outcome);
+  };
+  while (auto wait = for_all_.TakeFirst(replica_.rules->high_watermark())) answer(*wait);
+  while (auto wait = for_local_.TakeFirst(replica_.rules->counted())) answer(*wait);
 }
 
 void Appends::RefuseAll(const Refusal& refusal) {

@@ -43,6 +43,8 @@ class Appends {
   // Until the high watermark is there, or until it is safe here.
   OffsetWaits<Wait> for_all_;
   OffsetWaits<Wait> for_local_;
+  // Up to there, those who wait know since when they are safe here.
+  Offset stored_;
   Lifetime lifetime_;
 };
 

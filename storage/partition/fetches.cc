@@ -58,6 +58,7 @@ void Fetches::Review() {
 
 void Fetches::ReadFor(WaitId id, size_t least) {
   Wait& wait = waits_.at(id);
+  if (least == 0) wait.passage.ready = replica_.Now();
   if (!wait.room) return ReadNow(id, wait.max_bytes);
   auto granted = wait.room->Ask(
       least, lifetime_.Bind([this, id](size_t max_bytes) { ReadNow(id, max_bytes); }));
@@ -69,6 +70,7 @@ void Fetches::ReadFor(WaitId id, size_t least) {
 void Fetches::ReadNow(WaitId id, size_t max_bytes) {
   Wait& wait = waits_.at(id);
   wait.is_reading = true;
+  wait.passage.begun = replica_.Now();
   const Offset end = std::max(wait.offset, readable_.end(wait.isolation));
   if (auto recent = replica_.log->ReadRecent(wait.offset, end, max_bytes)) {
     const size_t size = SizeOf(recent->records);
@@ -112,6 +114,8 @@ void Fetches::Finish(WaitId id, Answer<log::Batches> read) {
   if (wait.empty()) return;
   if (!read) return wait.mapped().done(std::unexpected(std::move(read.error())));
   FetchOutcome outcome = OutcomeOf(std::move(*read));
+  outcome.passage = wait.mapped().passage;
+  outcome.passage.stored = outcome.passage.done = replica_.Now();
   if (wait.mapped().isolation == Isolation::kCommitted) {
     // With records that were deleted while they were read, it is forgotten which were aborted.
     if (auto gone = readable_.WhyNot(ReadFrom::kAnyInSync, wait.mapped().offset)) {

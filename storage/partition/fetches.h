@@ -44,6 +44,7 @@ class Fetches {
     Watches::Id watch = 0;
     // There is no deadline then.
     bool is_reading = false;
+    Passage passage = {};
   };
 
   FetchOutcome OutcomeOf(log::Batches read) const;

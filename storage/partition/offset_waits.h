@@ -26,6 +26,14 @@ class OffsetWaits {
     if (waits_.empty() || waits_.begin()->first > reached) return std::nullopt;
     return std::move(waits_.extract(waits_.begin()).mapped().who);
   }
+  // visit(Who&) for those who wait for more than `after`, and no more than `reached`.
+  template <class Visit>
+  void ForEachBetween(Offset after, Offset reached, Visit visit) {
+    for (auto at = waits_.upper_bound(after); at != waits_.end() && at->first <= reached; ++at) {
+      visit(at->second.who);
+    }
+  }
+
   std::vector<Who> TakeAll() {
     std::vector<Who> all;
     for (auto& [until, wait] : std::exchange(waits_, {})) all.push_back(std::move(wait.who));

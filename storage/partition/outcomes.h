@@ -19,6 +19,18 @@
 
 namespace weir::partition {
 
+// When records came to each point of their way. Invariant: in this order.
+struct Passage {
+  // They were there to be appended, or to be read.
+  Instant ready;
+  // The log was asked; this node's disk had done its part; so had the followers.
+  Instant begun;
+  Instant stored;
+  Instant done;
+
+  static Passage At(Instant now) { return {now, now, now, now}; }
+};
+
 struct AppendOutcome {
   Offset first;
   Offset last;
@@ -27,6 +39,7 @@ struct AppendOutcome {
   bool duplicate = false;
   // When the leader appended it, where the topic's records are stamped with that; -1 elsewhere.
   WallTime append_time{-1};
+  Passage passage = {};
 };
 
 struct AppendRefusal : Refusal {
@@ -55,6 +68,8 @@ struct FetchOutcome {
   Offset stable_end = {};
   // For a reader of what is committed: the transactions among `records` that it is to pass over.
   std::vector<log::Transactions::Aborted> aborted = {};
+  // Where there are records.
+  Passage passage = {};
 };
 
 struct OffsetsOutcome {

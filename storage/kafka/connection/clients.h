@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <span>
 
@@ -24,7 +25,12 @@ class Clients : public std::enable_shared_from_this<Clients> {
   void Welcome(Arrived arrived);
   void SetBounds(const metadata::ClientBounds& bounds) { bounds_ = bounds; }
 
+  // How many have come, by the names of their APIs.
+  const std::map<const char*, int64_t>& requests() const { return requests_; }
+  int64_t request_bytes() const { return light_room_.taken() + heavy_room_.taken(); }
+
   // For the connections.
+  void Count(const char* api) { ++requests_[api]; }
   Broker& broker() { return broker_; }
   const metadata::ClientBounds& bounds() const { return bounds_; }
   // Where a request of so many bytes takes its memory. Small ones without records have a room of
@@ -38,6 +44,7 @@ class Clients : public std::enable_shared_from_this<Clients> {
   metadata::ClientBounds bounds_;
   broker::WaitingRoom light_room_;
   broker::WaitingRoom heavy_room_;
+  std::map<const char*, int64_t> requests_;
   uint32_t welcomed_ = 0;
   std::array<char, 64 << 10> desk_;
 };

@@ -173,11 +173,12 @@ bool Connection::Admit() {
     BeginFrame(bytes);
     return true;
   }
-  auto called = [weak = weak_from_this(), bytes](bool) {
+  auto called = [weak = weak_from_this(), bytes, since = host().clock.Now()](bool) {
     auto self = weak.lock();
     if (!self) return;
     self->waits_for_room_.reset();
     self->heard_at_ = self->host().clock.Now();
+    self->waited_for_room_ = self->heard_at_ - since;
     self->BeginFrame(bytes);
     self->WatchFrame();
     self->GoOn();
@@ -211,8 +212,10 @@ void Connection::ServeFrame() {
   auto request = ReadRequest(frame);
   if (!request) return done({{}, request.error()});
   caller_.client_id = NameOfClient(request->client_id.value_or(""));
+  clients_->Count(request->api->name);
+  const Instant arrived = host().clock.Now() - std::exchange(waited_for_room_, {});
   Serve(clients_->broker(),
-        {std::move(*request), shared_from_this(), std::move(done), std::move(room)});
+        {std::move(*request), shared_from_this(), std::move(done), std::move(room), arrived});
 }
 
 void Connection::Done(uint64_t number, Outcome outcome) {
@@ -232,6 +235,7 @@ void Connection::SendAnswers() {
     if (outcome.hang_up) return HangUp(*outcome.hang_up);
     // Who has waited for an answer was not idle.
     heard_at_ = host().clock.Now();
+    if (outcome.sent) outcome.sent(heard_at_);
   }
   if (!was_held_back || is_over_) return;
   host().strand.Post([self = shared_from_this()] { self->GoOn(); });

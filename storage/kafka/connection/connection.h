@@ -86,6 +86,7 @@ class Connection final : public host::SocketEvents,
   broker::WaitingRoom* room_ = nullptr;
   // From then on it is dropped if others wait for its memory. Each byte that comes puts it off.
   Instant frame_due_;
+  Duration waited_for_room_{};
   std::optional<broker::WaitingRoom::Ticket> waits_for_room_;
   // Expired when nobody holds back what comes next.
   std::weak_ptr<const void> held_;

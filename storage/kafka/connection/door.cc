@@ -33,6 +33,7 @@ void Door::LetIn(std::unique_ptr<host::Arrival> connection, const std::string& l
   if (const std::string_view bound = WhyNot(address); !bound.empty()) {
     LOG_EVERY_T(WARNING, 10) << "a connection from " << address << " is turned away by " << bound
                              << "; this node has " << connections_ << " of Kafka's clients";
+    ++turned_away_;
     return;
   }
   ++connections_;

@@ -44,6 +44,9 @@ class Door {
   // For those who come from here on.
   void SetBounds(const metadata::ClientBounds& bounds) { bounds_ = bounds; }
 
+  int connections() const { return connections_; }
+  int64_t turned_away() const { return turned_away_; }
+
  private:
   void LetIn(std::unique_ptr<host::Arrival> connection, const std::string& listener);
   // Which bound keeps one more from that address out; empty if none does.
@@ -58,6 +61,7 @@ class Door {
   std::vector<int> of_shard_;
   std::map<std::string, int> of_address_;
   int connections_ = 0;
+  int64_t turned_away_ = 0;
   Lifetime lifetime_;
 };
 

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "common/base/callback.h"
+#include "common/base/time.h"
 #include "common/host/network.h"
 #include "storage/kafka/frame.h"
 
@@ -20,6 +21,8 @@ struct Outcome {
   Pieces answer;
   // The connection ends after it, for this reason.
   std::optional<Refusal> hang_up;
+  // Hears when the answer has gone to the network.
+  Callback<void(Instant)> sent = {};
 };
 
 // Who has sent a request, and is at the other end of its connection.
@@ -42,6 +45,8 @@ struct Incoming {
   Callback<void(Outcome)> done;
   // What it has of its shard's memory for requests.
   std::shared_ptr<const void> room = {};
+  // When it was there, or would have been had it not waited for that memory.
+  Instant arrived = {};
 };
 
 // Shared by all who work on the answer. One that nobody answers ends its connection.
@@ -70,6 +75,8 @@ class Call {
   int version() const { return incoming_.frame.version; }
   const host::Caller& caller() const { return incoming_.peer->caller(); }
   const std::shared_ptr<Peer>& peer() const { return incoming_.peer; }
+  Instant arrived() const { return incoming_.arrived; }
+  void WhenSent(Callback<void(Instant)> sent) { sent_ = std::move(sent); }
 
   // For one that waits for other clients, whose requests need the room.
   void ForgetRequest() {
@@ -92,12 +99,14 @@ class Call {
  private:
   void End(Outcome outcome) {
     CHECK(incoming_.done) << "answered twice";
+    outcome.sent = std::move(sent_);
     std::exchange(incoming_.done, nullptr)(std::move(outcome));
     incoming_.room = nullptr;
   }
 
   Incoming incoming_;
   Request request_;
+  Callback<void(Instant)> sent_;
 };
 
 }  // namespace weir::kafka

@@ -118,7 +118,24 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
             .last_epoch = EpochOf(wanted.last_fetched_epoch)};
   }
 
+  void Count(const broker::FetchAnswers& answers) {
+    traffic::Traffic& counted = broker_.records->traffic();
+    std::optional<partition::Passage> slowest;
+    auto answer = answers.begin();
+    for (size_t i = 0; i < ids_.size(); ++i) {
+      const Offset from(round_.wanted[i].partition.fetch_offset);
+      if (!ids_[i]) {
+        ++counted.refused_fetches[ErrorCode::kUnknownTopicOrPartition];
+      } else if (auto passage = counted.Fetched(*ids_[i], from, *answer++)) {
+        traffic::KeepSlower(slowest, *passage);
+      }
+    }
+    if (slowest)
+      call_->WhenSent([&counted, slowest](Instant at) { counted.fetch.Observe(*slowest, at); });
+  }
+
   void Answer(broker::FetchAnswers answers) {
+    Count(answers);
     const ClusterView view(broker_.catalog->image(), call_->caller().listener);
     std::vector<FetchResponse::NodeEndpoint> endpoints;
     std::vector<Read> read;

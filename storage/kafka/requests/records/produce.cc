@@ -85,10 +85,12 @@ class Producing {
         outcomes_.emplace_back();
         if (!may) {
           outcomes_.back() = std::unexpected(may.error());
+          ++broker_.records->traffic().refused_appends[may.error().code];
           continue;
         }
-        places_.push_back(outcomes_.size() - 1);
-        commands.push_back({.partition = {(*known)->id, PartitionIndex(partition.index)},
+        const PartitionId id{(*known)->id, PartitionIndex(partition.index)};
+        asked_.push_back({outcomes_.size() - 1, id, batch.size()});
+        commands.push_back({.partition = id,
                             .acks = request.acks,
                             .timeout = std::chrono::milliseconds(request.timeout_ms),
                             .leader_epoch = {},
@@ -98,12 +100,7 @@ class Producing {
       }
     }
     if (commands.empty()) return Answer();
-    auto done = [self](Outcomes appended) {
-      for (size_t i = 0; i < appended.size(); ++i) {
-        self->outcomes_[self->places_[i]] = std::move(appended[i]);
-      }
-      self->Answer();
-    };
+    auto done = [self](Outcomes appended) { self->Appended(std::move(appended)); };
     auto held = std::make_shared<std::shared_ptr<const void>>();
     const bool waits = broker_.records->AppendTogether(call_->caller(), std::move(commands),
                                                        std::move(done), [held] { held->reset(); });
@@ -112,11 +109,32 @@ class Producing {
 
  private:
   using Topic = ProduceResponse::Topic;
+  // A batch that a log was given.
+  struct Asked {
+    // Among the outcomes.
+    size_t place;
+    PartitionId partition;
+    size_t bytes;
+  };
 
   broker::TransactionalWrite TransactionOf(const records::BatchHeader& header) const {
     return {std::string(call_->request().transactional_id.value()),
             {header.producer_id, header.producer_epoch},
             call_->version() >= kEnlists};
+  }
+
+  void Appended(Outcomes appended) {
+    traffic::Traffic& counted = broker_.records->traffic();
+    std::optional<partition::Passage> slowest;
+    for (size_t i = 0; i < appended.size(); ++i) {
+      const Asked& asked = asked_[i];
+      auto passage = counted.Appended(asked.partition, asked.bytes, call_->arrived(), appended[i]);
+      if (passage) traffic::KeepSlower(slowest, *passage);
+      outcomes_[asked.place] = std::move(appended[i]);
+    }
+    if (slowest)
+      call_->WhenSent([&counted, slowest](Instant at) { counted.produce.Observe(*slowest, at); });
+    Answer();
   }
 
   void Answer() {
@@ -169,8 +187,7 @@ class Producing {
   const std::shared_ptr<Call<ProduceApi>> call_;
   // Of each partition, in the order of the request.
   Outcomes outcomes_;
-  // Where those belong that the log was asked.
-  std::vector<size_t> places_;
+  std::vector<Asked> asked_;
 };
 
 }  // namespace

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/traffic/traffic.h"
+
+#include <chrono>
+#include <cmath>
+
+namespace weir::traffic {
+namespace {
+
+using partition::Passage;
+
+constexpr std::chrono::duration<double> kMemory = std::chrono::minutes(1);
+
+}  // namespace
+
+void Flow::Add(int64_t records, size_t bytes, Instant now) {
+  records_ += records;
+  bytes_ += static_cast<int64_t>(bytes);
+  rate_ = BytesPerSecond(now) + static_cast<double>(bytes) / kMemory.count();
+  rate_at_ = now;
+}
+
+double Flow::BytesPerSecond(Instant now) const {
+  return rate_ * std::exp((rate_at_ - now) / kMemory);
+}
+
+void Latencies::Observe(const Passage& passage, Instant answered) {
+  whole.Observe(answered - passage.ready);
+  queue.Observe(passage.begun - passage.ready);
+  disk.Observe(passage.stored - passage.begun);
+  replication.Observe(passage.done - passage.stored);
+  answer.Observe(answered - passage.done);
+}
+
+void KeepSlower(std::optional<Passage>& slowest, const Passage& passage) {
+  if (!slowest || passage.done - passage.ready > slowest->done - slowest->ready) slowest = passage;
+}
+
+std::optional<Passage> Traffic::Appended(const PartitionId& id, size_t bytes, Instant arrived,
+                                         const partition::AppendAnswer& answer) {
+  if (!answer) {
+    ++refused_appends[answer.error().code];
+    return std::nullopt;
+  }
+  const int64_t records = answer->last.value() - answer->first.value() + 1;
+  OfPartition& counted = partitions[id];
+  counted.produced.Add(records, bytes, answer->passage.done);
+  if (answer->duplicate) counted.repeated += records;
+  Passage passage = answer->passage;
+  passage.ready = arrived;
+  return passage;
+}
+
+std::optional<Passage> Traffic::Fetched(const PartitionId& id, Offset from,
+                                        const Answer<partition::FetchOutcome>& answer) {
+  if (!answer) ++refused_fetches[answer.error().code];
+  if (!answer || answer->records.empty()) return std::nullopt;
+  partitions[id].fetched.Add(answer->next.value() - from.value(), SizeOf(answer->records),
+                             answer->passage.done);
+  return answer->passage;
+}
+
+void Traffic::Forget(const TopicId& topic) {
+  partitions.erase(partitions.lower_bound({topic, PartitionIndex(0)}),
+                   partitions.upper_bound({topic, PartitionIndex::Max()}));
+}
+
+}  // namespace weir::traffic

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// What one shard has told its clients of their records, whichever shard keeps them and however
+// often a log is opened. Plain values, on the shard's strand; a scrape takes a copy.
+#pragma once
+
+#include <map>
+#include <optional>
+
+#include "common/telemetry/histogram.h"
+#include "storage/partition/outcomes.h"
+
+namespace weir::traffic {
+
+// Records in one direction.
+class Flow {
+ public:
+  void Add(int64_t records, size_t bytes, Instant now);
+
+  int64_t records() const { return records_; }
+  int64_t bytes() const { return bytes_; }
+  // Of late: what is a minute old counts 1/e as much.
+  double BytesPerSecond(Instant now) const;
+
+ private:
+  int64_t records_ = 0;
+  int64_t bytes_ = 0;
+  double rate_ = 0;
+  Instant rate_at_;
+};
+
+// Of requests, until their answers go to the network. The stages add up to the whole.
+struct Latencies {
+  telemetry::Histogram whole;
+  telemetry::Histogram queue;
+  telemetry::Histogram disk;
+  telemetry::Histogram replication;
+  telemetry::Histogram answer;
+
+  void Observe(const partition::Passage& passage, Instant answered);
+};
+
+// A request is timed by the partition that has taken longest.
+void KeepSlower(std::optional<partition::Passage>& slowest, const partition::Passage& passage);
+
+struct Traffic {
+  struct OfPartition {
+    Flow produced;
+    Flow fetched;
+    // Of the records produced, those that the log had already.
+    int64_t repeated = 0;
+  };
+
+  // Each returns the way of the records, if there were any.
+  std::optional<partition::Passage> Appended(const PartitionId& id, size_t bytes, Instant arrived,
+                                             const partition::AppendAnswer& answer);
+  std::optional<partition::Passage> Fetched(const PartitionId& id, Offset from,
+                                            const Answer<partition::FetchOutcome>& answer);
+  // It was deleted.
+  void Forget(const TopicId& topic);
+
+  std::map<PartitionId, OfPartition> partitions;
+  Latencies produce;
+  Latencies fetch;
+  std::map<ErrorCode, int64_t> refused_appends;
+  std::map<ErrorCode, int64_t> refused_fetches;
+};
+
+}  // namespace weir::traffic
