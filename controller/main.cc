@@ -6,11 +6,15 @@
 #include <sstream>
 #include <string>
 
+#include "common/flags/flags.h"
 #include "common/host/posix/service.h"
 #include "common/identity/process_id.h"
 #include "common/telemetry/build_version.h"
-#include "common/telemetry/log.h"
+#include "common/telemetry/introspection.h"
+#include "common/telemetry/memory_limit.h"
+#include "common/telemetry/service_log.h"
 #include "controller/controller.h"
+#include "controller/metrics/scrape.h"
 #include "controller/quorum/rocksdb/rocksdb_quorum_log.h"
 
 DEFINE_string(id, "",
@@ -26,6 +30,18 @@ DEFINE_string(moved, "",
               "Controllers that have all moved at once, FROM=TO,...: with each host:port by which "
               "the quorum knows one, where it is instead. Until `weir quorum add` has told it.");
 DEFINE_string(log_folder, "", "Where log files go; empty: the standard error.");
+DEFINE_string(log_format, "text", "text, or json: one object a line.");
+DEFINE_string(log_level, "info",
+              "debug, info, warning or error; `weir log level` changes it while the process runs.");
+DEFINE_string(
+    http_listen, "",
+    "Where /metrics, /livez and /readyz are served, host:port, as in :9194; empty: nowhere.");
+DEFINE_bool(metrics_partitions, false,
+            "/metrics has series for each partition, where the scraper does not say ?partitions=.");
+DEFINE_string(config, "",
+              "A file with a name=value on each line. The command line goes before the environment "
+              "(WEIR_NAME), and that before the file.");
+DEFINE_string(print_flags, "", "Prints these flags as markdown, man or names, and ends.");
 
 namespace {
 
@@ -46,7 +62,7 @@ weir::Result<weir::quorum::MovedEndpoints> MovedFlag() {
   return moved;
 }
 
-int Run() {
+int Run(const weir::flags::Loaded& loaded) {
   auto id = weir::identity::ProcessId(FLAGS_id, weir::host::MachineName());
   if (!id) return weir::host::Complain(kProgram, id.error());
   auto moved = MovedFlag();
@@ -64,8 +80,20 @@ int Run() {
   config.version = weir::BuildVersion();
   config.trusts_older_copy = FLAGS_trust_older_copy;
   config.moved = *std::move(moved);
+  weir::telemetry::Introspection introspection(process.hosts(),
+                                               {.program = kProgram,
+                                                .id = *id,
+                                                .flags = loaded.flags,
+                                                .listen = FLAGS_http_listen,
+                                                .advertised = config.advertised,
+                                                .memory_limit = weir::telemetry::MemoryLimit(),
+                                                .shows_partitions = FLAGS_metrics_partitions});
+  config.methods = introspection.Methods();
   weir::quorum::RocksdbQuorumLog log(FLAGS_data + "/quorum", process.loop());
   weir::controller::Controller controller(process.host(), log, config, process.Failure());
+  auto served = introspection.Start({.read = [&] { return Scrape(controller); },
+                                     .is_ready = [&] { return controller.TakesPart(); }});
+  if (!served) return weir::host::Complain(kProgram, served.error());
   controller.Start([&](weir::Result<weir::host::Endpoint> started) {
     if (!started) return process.Fail(started.error());
     LOG(INFO) << "listening at " << *started;
@@ -81,12 +109,10 @@ int main(int argc, char** argv) {
       "a Weir controller: one voter of the metadata quorum\n"
       "  controller --id=1 --listen=127.0.0.1:9190 --data=/var/lib/weir");
   gflags::SetVersionString(std::string(weir::BuildVersion()));
-  gflags::ParseCommandLineFlags(&argc, &argv, true);
-  if (argc > 1) {
-    return weir::host::Complain(
-        kProgram,
-        {weir::Error::Kind::kInvalid, std::string("'") + argv[1] + "' is no flag; see --help"});
-  }
-  weir::StartLog(argv[0], {.folder = FLAGS_log_folder});
-  return Run();
+  const weir::flags::Loaded loaded = weir::flags::Load(kProgram, argc, argv);
+  auto log = weir::telemetry::StartServiceLog(
+      argv[0], {FLAGS_log_folder, FLAGS_log_format, FLAGS_log_level});
+  if (!log) return weir::host::Complain(kProgram, log.error());
+  for (const std::string& warning : loaded.warnings) LOG(WARNING) << warning;
+  return Run(loaded);
 }

@@ -10,14 +10,18 @@
 #include <utility>
 #include <vector>
 
+#include "common/flags/flags.h"
 #include "common/host/posix/service.h"
 #include "common/identity/data_folders.h"
 #include "common/identity/process_id.h"
 #include "common/telemetry/build_version.h"
-#include "common/telemetry/log.h"
+#include "common/telemetry/introspection.h"
+#include "common/telemetry/memory_limit.h"
+#include "common/telemetry/service_log.h"
 #include "storage/kafka/connection/probe.h"
 #include "storage/kafka_listener.h"
 #include "storage/log/open_files.h"
+#include "storage/memory_plan.h"
 #include "storage/storage_node.h"
 
 DEFINE_string(id, "",
@@ -57,6 +61,9 @@ DEFINE_int64(
     "not yet synced in the files of their partitions.");
 DEFINE_string(controllers, "", "The controllers, host:port,host:port,...");
 DEFINE_string(rack, "", "Where this node stands: replicas are spread over racks.");
+DEFINE_int64(memory_mib, 0,
+             "The memory that this process may take, in MiB: the --..._memory_mib that are not set "
+             "shrink to fit it. 0: the limit of its container or unit, if it has one.");
 DEFINE_int64(
     append_memory_mib, 256,
     "Memory for appends that are not yet written and acknowledged; producers are held back "
@@ -81,6 +88,18 @@ DEFINE_int64(
     "Memory for the keys that are looked at while a data folder is cleaned, some 40000 a MiB; "
     "where there are more, it takes several runs.");
 DEFINE_string(log_folder, "", "Where log files go; empty: the standard error.");
+DEFINE_string(log_format, "text", "text, or json: one object a line.");
+DEFINE_string(log_level, "info",
+              "debug, info, warning or error; `weir log level` changes it while the process runs.");
+DEFINE_string(
+    http_listen, "",
+    "Where /metrics, /livez and /readyz are served, host:port, as in :9294; empty: nowhere.");
+DEFINE_bool(metrics_partitions, false,
+            "/metrics has series for each partition, where the scraper does not say ?partitions=.");
+DEFINE_string(config, "",
+              "A file with a name=value on each line. The command line goes before the environment "
+              "(WEIR_NAME), and that before the file.");
+DEFINE_string(print_flags, "", "Prints these flags as markdown, man or names, and ends.");
 
 namespace {
 
@@ -134,7 +153,42 @@ weir::Result<void> ReadKafkaFlags(weir::storage::StorageNodeConfig* config) {
   }
   config->listen.kafka = std::move(*listen);
   config->advertised.kafka = std::move(*told);
-  config->may_lack_kafka = gflags::GetCommandLineFlagInfoOrDie("kafka_listen").is_default;
+  config->may_lack_kafka = !weir::flags::IsSet("kafka_listen");
+  return {};
+}
+
+std::optional<int64_t> MemoryLimit() {
+  return FLAGS_memory_mib > 0 ? FLAGS_memory_mib << 20 : weir::telemetry::MemoryLimit();
+}
+
+weir::Result<void> ReadMemoryFlags(weir::storage::KeepingConfig* keeping) {
+  using weir::flags::IsSet;
+  using weir::storage::MemoryPlan;
+  if (FLAGS_memory_mib < 0 || FLAGS_memory_mib > kMinFreeMibMost) {
+    return weir::Fail(weir::Error::Kind::kInvalid,
+                      "--memory_mib is from 0 to " + std::to_string(kMinFreeMibMost));
+  }
+  const int64_t folders = std::ssize(FoldersIn(FLAGS_data));
+  MemoryPlan plan{.append = {FLAGS_append_memory_mib, IsSet("append_memory_mib")},
+                  .read = {FLAGS_read_memory_mib, IsSet("read_memory_mib")},
+                  .kafka = {FLAGS_kafka_memory_mib, IsSet("kafka_memory_mib")},
+                  .compaction = {FLAGS_compact_memory_mib * folders, IsSet("compact_memory_mib")},
+                  .recent = {static_cast<int64_t>(keeping->recent_bytes >> 20)}};
+  if (const auto limit = MemoryLimit()) {
+    const auto fitted = FitInto(*limit >> 20, plan);
+    if (!fitted && FLAGS_memory_mib > 0)
+      return std::unexpected(fitted.error().While("--memory_mib"));
+    LOG_IF(WARNING, !fitted) << "under load this process may be killed, for " << fitted.error();
+    plan = fitted.value_or(plan);
+    LOG(INFO) << "of " << (*limit >> 20) << " MiB of memory, appends have " << plan.append.mib
+              << ", reads " << plan.read.mib << ", Kafka's requests " << plan.kafka.mib;
+  }
+  keeping->bounds = {.append_bytes = plan.append.mib << 20, .read_bytes = plan.read.mib << 20};
+  keeping->request_bytes = plan.kafka.mib << 20;
+  keeping->cleaning.run.map_bytes = static_cast<size_t>((plan.compaction.mib << 20) / folders);
+  keeping->recent_bytes = static_cast<size_t>(plan.recent.mib) << 20;
+  keeping->replication_divisor =
+      static_cast<size_t>((MemoryPlan::kReplicationMib - 1) / plan.replication.mib + 1);
   return {};
 }
 
@@ -174,18 +228,15 @@ weir::Result<weir::storage::StorageNodeConfig> ConfigFromFlags() {
                    ", not " + std::to_string(mib));
   }
   weir::storage::KeepingConfig& keeping = config.keeping;
-  keeping.bounds = {.append_bytes = FLAGS_append_memory_mib << 20,
-                    .read_bytes = FLAGS_read_memory_mib << 20};
+  if (auto memory = ReadMemoryFlags(&keeping); !memory) return std::unexpected(memory.error());
   for (const auto& [flag, mib] : {std::pair("--scrub_mib_per_s", FLAGS_scrub_mib_per_s),
                                   std::pair("--compact_mib_per_s", FLAGS_compact_mib_per_s)}) {
     if (mib >= 0 && mib <= kRateMibMost) continue;
     return invalid(std::string(flag) + "=" + std::to_string(mib) + " is not 0 to " +
                    std::to_string(kRateMibMost));
   }
-  keeping.request_bytes = FLAGS_kafka_memory_mib << 20;
   keeping.scrub.bytes_per_second = FLAGS_scrub_mib_per_s << 20;
   keeping.cleaning.bytes_per_second = static_cast<uint64_t>(FLAGS_compact_mib_per_s) << 20;
-  keeping.cleaning.run.map_bytes = static_cast<size_t>(FLAGS_compact_memory_mib) << 20;
   keeping.journal.bytes = static_cast<uint64_t>(FLAGS_journal_mib) << 20;
   config.version = weir::BuildVersion();
   if (FLAGS_min_free_mib >= 0) {
@@ -238,7 +289,7 @@ weir::host::Task<void> TellWhetherFound(weir::host::Host host,
   }
 }
 
-int Run() {
+int Run(const weir::flags::Loaded& loaded) {
   auto config = ConfigFromFlags();
   if (!config) return weir::host::Complain(kProgram, config.error());
   const std::vector<std::string> folders = FoldersIn(FLAGS_data);
@@ -260,7 +311,21 @@ int Run() {
   for (const auto& folder : process.folders()) {
     data.push_back({{folder.path, folder.disk}, folder.thread, folder.dealt});
   }
+  weir::telemetry::Introspection introspection(
+      process.hosts(),
+      {.program = kProgram,
+       .id = config->id.value(),
+       .flags = loaded.flags,
+       .listen = FLAGS_http_listen,
+       .advertised = FLAGS_advertise_client.empty() ? FLAGS_client_listen : FLAGS_advertise_client,
+       .memory_limit = MemoryLimit(),
+       .shows_partitions = FLAGS_metrics_partitions});
+  config->methods = introspection.Methods();
   weir::storage::StorageNode node(process.hosts(), std::move(data), *config, process.Failure());
+  auto served = introspection.Start({.read = [&] { return node.ReadMetrics(); },
+                                     .is_ready = [&] { return node.TakesPart(); },
+                                     .is_alive = [&] { return node.is_alive(); }});
+  if (!served) return weir::host::Complain(kProgram, served.error());
   node.Start([&](weir::Result<weir::storage::Listening> started) {
     if (!started) return process.Fail(started.error());
     LOG(INFO) << "clients at " << started->client << ", nodes at " << started->internal;
@@ -282,12 +347,10 @@ int main(int argc, char** argv) {
       "a Weir storage node: holds and serves partitions\n"
       "  storage --id=1 --controllers=127.0.0.1:9190 --data=/var/lib/weir");
   gflags::SetVersionString(std::string(weir::BuildVersion()));
-  gflags::ParseCommandLineFlags(&argc, &argv, true);
-  if (argc > 1) {
-    return weir::host::Complain(
-        kProgram,
-        {weir::Error::Kind::kInvalid, std::string("'") + argv[1] + "' is no flag; see --help"});
-  }
-  weir::StartLog(argv[0], {.folder = FLAGS_log_folder});
-  return Run();
+  const weir::flags::Loaded loaded = weir::flags::Load(kProgram, argc, argv);
+  auto log = weir::telemetry::StartServiceLog(
+      argv[0], {FLAGS_log_folder, FLAGS_log_format, FLAGS_log_level});
+  if (!log) return weir::host::Complain(kProgram, log.error());
+  for (const std::string& warning : loaded.warnings) LOG(WARNING) << warning;
+  return Run(loaded);
 }

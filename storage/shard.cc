@@ -13,6 +13,7 @@
 #include "storage/grpc/coordination_service.h"
 #include "storage/grpc/log_service.h"
 #include "storage/partition/replication_service.h"
+#include "storage/scrape.h"
 
 namespace weir::storage {
 namespace {
@@ -115,8 +116,9 @@ void Shard::MakeReplication() {
     return listener->host + ":" + std::to_string(listener->port);
   };
   auto find = [this](const PartitionId& id) { return partitions_->Find(id); };
-  streams_ = std::make_unique<partition::FollowerStreams>(host_, cluster, node_.id, endpoint_of,
-                                                          node_.keeping_shards);
+  const size_t sharing = node_.keeping_shards * config_.replication_divisor;
+  streams_ =
+      std::make_unique<partition::FollowerStreams>(host_, cluster, node_.id, endpoint_of, sharing);
   std::vector<broker::Directory*> directories;
   for (const auto& directory : directories_) directories.push_back(directory.get());
   partitions_ = std::make_unique<broker::Partitions>(
@@ -126,7 +128,7 @@ void Shard::MakeReplication() {
       });
   scrubber_ = std::make_unique<broker::Scrubber>(host_, partitions_.get(), std::move(directories),
                                                  config_.scrub);
-  feeds_ = std::make_unique<partition::LeaderFeeds>(host_, cluster, find, node_.keeping_shards);
+  feeds_ = std::make_unique<partition::LeaderFeeds>(host_, cluster, find, sharing);
   follow_ = feeds_->Method();
   healer_ = std::make_unique<partition::Healer>(host_, cluster, find, endpoint_of);
   copy_ = healer_->Method();
@@ -219,6 +221,7 @@ size_t Shard::KeeperOf(const PartitionId& id) const {
 host::Methods Shard::ClientMethods(host::Methods of_node) {
   host::Methods methods = grpc_edge::LogMethods({records_.get(), &catalog_});
   methods.merge(grpc_edge::CoordinatorForwardMethods(&coordinators_->peers(), &internal_topics_));
+  methods.merge(LoadMethods(host_, node_.id, shards_));
   methods.merge(of_node);
   return methods;
 }
@@ -231,6 +234,7 @@ host::Methods Shard::InternalMethods() {
   host::Methods methods = grpc_edge::CoordinationMethods(
       {coordinators_.get(), &coordinators_->peers(), records_.get()});
   coordinators_->peers().Serve(methods);
+  methods.merge(LoadMethods(host_, node_.id, shards_));
   methods.merge(partition::ReplicationMethods(
       host_.strand, std::move(all),
       {.of_directory = [this](const DirectoryId& id) { return KeeperOf(id); },
@@ -262,6 +266,11 @@ void Shard::Publish(const metadata::Image& before, const metadata::Image& after)
   catalog_.Publish(after);
   SetThrottles();
   partitions_->Publish(before, after);
+  decltype(after.topics)::Diff(
+      before.topics, after.topics,
+      [this](const TopicId& id, const metadata::Topic*, const metadata::Topic* left) {
+        if (left == nullptr) records_->traffic().Forget(id);
+      });
   TellApplied();
   WatchOpening();
 }

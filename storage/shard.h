@@ -59,6 +59,8 @@ struct KeepingConfig {
   compaction::CleanerOptions cleaning;
   // For requests of Kafka's clients that are being read or answered, on the whole node.
   int64_t request_bytes = 192 << 20;
+  // Replication has the memory that it would have if so many nodes shared that of one.
+  size_t replication_divisor = 1;
 };
 
 // Where a node serves clients, and other nodes.
@@ -151,7 +153,9 @@ class Shard final : public partition::PartitionHooks {
   const broker::Scrubber* scrubber() const { return scrubber_.get(); }
   const broker::Records* records() const { return records_.get(); }
   const broker::KeptRecords* kept_records() const { return kept_records_.get(); }
-  const coordinator::Coordinators* coordinators() const { return coordinators_.get(); }
+  coordinator::Coordinators* coordinators() const { return coordinators_.get(); }
+  const kafka::Clients* clients() const { return clients_.get(); }
+  const auto& directories() const { return directories_; }
 
  private:
   host::Task<void> OpenFolders();

@@ -12,6 +12,7 @@
 #include "common/metadata/cluster_config.h"
 #include "storage/grpc/admin_forward.h"
 #include "storage/grpc/log_service.h"
+#include "storage/scrape.h"
 
 namespace weir::storage {
 namespace {
@@ -50,6 +51,12 @@ host::Task<Result<NodeEpoch>> TakeWords(identity::FolderMarks& marks,
   auto read = co_await marks.Read(folder);
   if (!read) co_return std::unexpected(read.error());
   co_return co_await TakeCleanStop(*folder.disk);
+}
+
+std::vector<Shard*> Each(const std::vector<std::unique_ptr<Shard>>& shards) {
+  std::vector<Shard*> all;
+  for (const auto& shard : shards) all.push_back(shard.get());
+  return all;
 }
 
 }  // namespace
@@ -167,9 +174,7 @@ host::Task<Result<void>> StorageNode::OpenShards() {
   }
   co_await host::All(std::move(openings));
   if (!disks_.has_any()) co_return std::unexpected(disks_.failed().begin()->second);
-  std::vector<Shard*> all;
-  for (const auto& shard : shards_) all.push_back(shard.get());
-  TellAll([all, keepers = keepers_](Shard& shard) { shard.Meet(all, keepers); });
+  TellAll([all = Each(shards_), keepers = keepers_](Shard& shard) { shard.Meet(all, keepers); });
   co_return Result<void>();
 }
 
@@ -236,6 +241,7 @@ void StorageNode::MakeSession() {
 host::Task<Result<Listening>> StorageNode::Listen() {
   own_methods_ = grpc_edge::ProducerMethods(&producer_ids_);
   own_methods_.merge(grpc_edge::AdminForwardMethods(&controller_calls_));
+  own_methods_.insert(config_.methods.begin(), config_.methods.end());
   auto listening = shards_.front()->Listen(config_.listen, own_methods_);
   if (!listening) co_return std::unexpected(listening.error());
   for (size_t i = 1; i < shards_.size(); ++i) {
@@ -321,6 +327,7 @@ void StorageNode::OnImage(const metadata::Image& before, const metadata::Image& 
       granted.node_epoch == session_->epoch()) {
     producer_ids_.Granted(granted.first, granted.next);
   }
+  if (is_serving_) tally_.ImageChanged(config_.id, before, after);
   door_->SetBounds(metadata::ClientBoundsOf(after, config_.id));
   TellAll([before, after](Shard& shard) { shard.Publish(before, after); });
   LetIn();
@@ -416,12 +423,27 @@ bool StorageNode::TakesPart() {
   return is_serving_ && !stopping_ && participation_.Holds(image(), config_.id, session_->epoch());
 }
 
+host::Task<telemetry::Reading> StorageNode::ReadMetrics() const {
+  const KeepingConfig& keeping = config_.keeping;
+  metrics::Standing standing{
+      .image = image(),
+      .tally = tally_,
+      .has_session = session_ && !session_->active_controller().empty(),
+      .sessions = sessions_,
+      .connections = door_ ? door_->connections() : 0,
+      .turned_away = door_ ? door_->turned_away() : 0,
+      .rooms = {keeping.bounds.append_bytes, keeping.bounds.read_bytes, keeping.request_bytes}};
+  for (const auto& [path, error] : disks_.folders().unusable) standing.unusable.push_back(path);
+  return Scrape(host_, Each(shards_), std::move(standing));
+}
+
 void StorageNode::OnIsrRefused(PartitionId id, PartitionEpoch epoch, const Refusal& refusal) {
   VLOG(1) << "the controller refuses the ISR of " << id << ": " << refusal;
   TellAll([id, epoch, code = refusal.code](Shard& shard) { shard.IsrRefused(id, epoch, code); });
 }
 
 void StorageNode::OnClusterTime(const host::ClusterTime& time) {
+  tally_.ClocksCompared(time, host_.clock);
   TellAll([time](Shard& shard) { shard.LearnTime(time); });
 }
 

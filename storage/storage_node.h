@@ -17,9 +17,11 @@
 #include "common/host/host.h"
 #include "common/identity/data_folders.h"
 #include "common/identity/folder_marks.h"
+#include "common/telemetry/sheet.h"
 #include "storage/broker/controller_calls.h"
 #include "storage/broker/producer_ids.h"
 #include "storage/kafka/connection/door.h"
+#include "storage/metrics/tally.h"
 #include "storage/node_disks.h"
 #include "storage/participation.h"
 #include "storage/session/session.h"
@@ -44,6 +46,8 @@ struct StorageNodeConfig {
   // How long a stop in order may wait for the leaderships to move.
   Duration stop_patience = std::chrono::seconds(20);
   KeepingConfig keeping;
+  // Unary, and served to clients beside its own.
+  host::Methods methods;
 };
 
 // One place for records.
@@ -71,6 +75,9 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
 
   // Whether the cluster would do without another node, as this one knows it.
   bool TakesPart();
+  // All of its threads answer.
+  bool is_alive() const { return pulses_.applied().has_value(); }
+  host::Task<telemetry::Reading> ReadMetrics() const;
 
   NodeId id() const { return config_.id; }
   const metadata::Image& image() const { return session_ ? session_->image() : no_image_; }
@@ -163,6 +170,7 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   std::set<size_t> opening_;
   std::set<size_t> throttling_;
   Participation participation_;
+  metrics::Tally tally_;
   Callback<void()> stopped_;
   bool is_serving_ = false;
   bool stopping_ = false;

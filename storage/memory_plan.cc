@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/memory_plan.h"
+
+#include <algorithm>
+#include <array>
+#include <string>
+
+namespace weir::storage {
+namespace {
+
+constexpr int64_t kIdleMib = 64;
+// For all that are not fixed together.
+constexpr int64_t kLeastMib = 32;
+
+}  // namespace
+
+Result<MemoryPlan> FitInto(int64_t limit_mib, MemoryPlan plan) {
+  const std::array all = {&plan.append,     &plan.read,   &plan.kafka,
+                          &plan.compaction, &plan.recent, &plan.replication};
+  int64_t fixed = 0;
+  int64_t wished = 0;
+  for (const Budget* budget : all) (budget->is_fixed ? fixed : wished) += budget->mib;
+  const int64_t left = (limit_mib - kIdleMib) / 2 - fixed;
+  if (left < kLeastMib) {
+    return Fail(Error::Kind::kInvalid,
+                std::to_string(limit_mib) + " MiB of memory are too few: give it " +
+                    std::to_string(kIdleMib + 2 * (fixed + kLeastMib)) + " or more" +
+                    (fixed > 0 ? ", or lower the --..._memory_mib that are set" : ""));
+  }
+  for (Budget* budget : all) {
+    if (!budget->is_fixed)
+      budget->mib = std::clamp<int64_t>(budget->mib * left / wished, 1, budget->mib);
+  }
+  return plan;
+}
+
+}  // namespace weir::storage

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// A node's budgets, fitted into the memory that its process may have. Pure; all in MiB.
+#pragma once
+
+#include <cstdint>
+
+#include "common/base/error.h"
+
+namespace weir::storage {
+
+struct Budget {
+  int64_t mib = 0;
+  // Somebody has asked for just so much.
+  bool is_fixed = false;
+};
+
+struct MemoryPlan {
+  // What leaders and followers may have under way where nothing is short.
+  static constexpr int64_t kReplicationMib = 192;
+
+  Budget append;
+  Budget read;
+  Budget kafka;
+  // Of all data folders together.
+  Budget compaction;
+  Budget recent;
+  Budget replication = {kReplicationMib};
+};
+
+// Budgets take half of what is above 64 MiB: the rest is for partitions, connections, the allocator
+// and the page cache. Those that are not fixed shrink by one factor, and none grows.
+Result<MemoryPlan> FitInto(int64_t limit_mib, MemoryPlan plan);
+
+}  // namespace weir::storage

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/memory_plan.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace weir::storage {
+namespace {
+
+constexpr MemoryPlan kUsual{{256}, {128}, {192}, {32}, {16}};
+
+int64_t SumOf(const MemoryPlan& plan) {
+  return plan.append.mib + plan.read.mib + plan.kafka.mib + plan.compaction.mib + plan.recent.mib +
+         plan.replication.mib;
+}
+
+TEST(MemoryPlan, LeavesHalfOfAnyLimitAndNeverGrows) {
+  for (int64_t limit = 128; limit < 2000; ++limit)
+    EXPECT_LT(SumOf(FitInto(limit, kUsual).value()), limit / 2);
+  EXPECT_EQ(SumOf(FitInto(1 << 20, kUsual).value()), SumOf(kUsual));
+}
+
+TEST(MemoryPlan, KeepsWhatWasAskedForOrSaysWhatThatNeeds) {
+  MemoryPlan plan = kUsual;
+  plan.append.is_fixed = true;
+  EXPECT_EQ(FitInto(640, plan).value().append.mib, 256);
+  ASSERT_FALSE(FitInto(639, plan));
+  EXPECT_THAT(FitInto(639, plan).error().message,
+              testing::HasSubstr("give it 640 or more, or lower"));
+}
+
+}  // namespace
+}  // namespace weir::storage

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "storage/metrics/series.h"
+
+namespace weir::metrics {
+namespace {
+
+void PutLatencies(Sheet& sheet, const traffic::Traffic& traffic) {
+  using traffic::Latencies;
+  sheet.Latency("weir_produce_seconds",
+                "From a produce request's arrival until its acknowledgement goes to the network.",
+                traffic.produce.whole);
+  sheet.Latency("weir_fetch_seconds",
+                "From when there are records for a fetch until they go to the network.",
+                traffic.fetch.whole);
+  for (const auto& [name, stage] : {std::pair("queue", &Latencies::queue),
+                                    {"disk", &Latencies::disk},
+                                    {"replication", &Latencies::replication},
+                                    {"answer", &Latencies::answer}}) {
+    sheet.Latency("weir_produce_stage_seconds",
+                  "Parts of weir_produce_seconds: queue, disk, replication, answer.",
+                  traffic.produce.*stage, {{"stage", name}});
+    if (stage == &Latencies::replication) continue;
+    sheet.Latency("weir_fetch_stage_seconds", "Parts of weir_fetch_seconds: queue, disk, answer.",
+                  traffic.fetch.*stage, {{"stage", name}});
+  }
+}
+
+// Those that somebody alerts on are there from the start: no rate shows a series' first value.
+std::map<ErrorCode, int64_t> WithUsual(std::map<ErrorCode, int64_t> refusals,
+                                       std::initializer_list<ErrorCode> usual) {
+  for (ErrorCode code : usual) refusals.try_emplace(code, 0);
+  return refusals;
+}
+
+void PutRefusals(Sheet& sheet, const traffic::Traffic& traffic) {
+  using enum ErrorCode;
+  for (const auto& [code, count] : WithUsual(
+           traffic.refused_appends, {kKafkaStorageError, kNotEnoughReplicas, kRequestTimedOut})) {
+    sheet.Counter("weir_produce_errors_total",
+                  "Batches that were refused, by Kafka's name of the error.", count,
+                  {{"error", std::string(NameOf(code))}});
+  }
+  for (const auto& [code, count] :
+       WithUsual(traffic.refused_fetches, {kKafkaStorageError, kOffsetOutOfRange})) {
+    sheet.Counter("weir_fetch_errors_total",
+                  "Reads of a partition that were refused, by Kafka's name of the error.", count,
+                  {{"error", std::string(NameOf(code))}});
+  }
+}
+
+void PutFolder(Sheet& sheet, const FolderReading& folder) {
+  const Labels labels = {{"folder", folder.path}};
+  sheet.Gauge("weir_disk_failed", "1: the data folder is given up until the node starts again.",
+              !folder.works, labels);
+  sheet.Counter("weir_compactions_total", "Runs of compaction.", folder.cleaning.runs);
+  sheet.Counter("weir_compaction_failures_total", "Runs of compaction that failed.",
+                folder.cleaning.failed);
+  if (!folder.works || folder.room.total == 0) return;
+  sheet.Gauge("weir_disk_size_bytes", "Of the file system under the data folder.",
+              folder.room.total, labels);
+  sheet.Gauge("weir_disk_free_bytes", "Free on that file system.", folder.room.free, labels);
+  sheet.Gauge("weir_disk_reserved_bytes", "Producers are refused while less is free.",
+              folder.room.kept, labels);
+  sheet.Gauge("weir_disk_full", "1: producers are refused for want of room.", folder.room.is_full,
+              labels);
+  sheet.Latency("weir_journal_sync_seconds", "One synced write of the journal.",
+                folder.journal.writes, labels);
+  sheet.Counter("weir_journal_written_bytes_total", "Written to the journal.",
+                folder.journal.written_bytes, labels);
+  sheet.Gauge("weir_journal_used_bytes", "Of the journal, what may not be written over yet.",
+              folder.journal.held_bytes, labels);
+  sheet.Gauge("weir_journal_size_bytes",
+              "What the journal may hold; when all is used, producers wait.",
+              folder.journal.bytes_max, labels);
+}
+
+void PutMemory(Sheet& sheet, const NodeReading& node) {
+  for (const auto& [name, room] :
+       {std::pair("append", &Rooms::append), {"read", &Rooms::read}, {"kafka", &Rooms::kafka}}) {
+    sheet.Gauge("weir_memory_budget_bytes",
+                "Memory for append, read or kafka; beyond it clients wait.",
+                node.standing.rooms.*room, {{"budget", name}});
+    for (const ShardReading& shard : node.shards) {
+      sheet.Gauge("weir_memory_used_bytes", "What is taken of that budget.", shard.taken.*room,
+                  {{"budget", name}});
+    }
+  }
+}
+
+void PutStanding(Sheet& sheet, const Standing& standing) {
+  const Tally& tally = standing.tally;
+  sheet.Gauge("weir_metadata_index",
+              "The last entry of the cluster's metadata that it has applied.",
+              standing.image.index.value());
+  sheet.Gauge("weir_session_open", "1 while it has a session with the active controller.",
+              standing.has_session);
+  sheet.Counter("weir_sessions_total", "Sessions that it has opened with a controller.",
+                standing.sessions);
+  sheet.Gauge("weir_kafka_connections", "Open connections of Kafka's clients.",
+              standing.connections);
+  sheet.Counter("weir_kafka_connections_refused_total", "Connections that a bound has kept out.",
+                standing.turned_away);
+  sheet.Counter("weir_leader_changes_total", "Leaderships of partitions that it has taken over.",
+                tally.leaderships);
+  sheet.Counter("weir_isr_shrinks_total",
+                "Replicas that have left the ISR of a partition that it leads.", tally.isr_shrinks);
+  sheet.Counter("weir_isr_expands_total",
+                "Replicas that have joined the ISR of a partition that it leads.",
+                tally.isr_expands);
+  if (tally.clock_ahead_ms) {
+    sheet.Gauge(
+        "weir_clock_offset_seconds",
+        "By how much its clock is ahead of what most clocks show; absent while too few agree.",
+        std::chrono::milliseconds(*tally.clock_ahead_ms));
+  }
+  for (const std::string& path : standing.unusable) PutFolder(sheet, {.path = path});
+}
+
+}  // namespace
+
+void PutNode(Sheet& sheet, const NodeReading& node) {
+  PutStanding(sheet, node.standing);
+  PutMemory(sheet, node);
+  for (const ShardReading& shard : node.shards) {
+    PutLatencies(sheet, shard.traffic);
+    PutRefusals(sheet, shard.traffic);
+    for (const FolderReading& folder : shard.folders) PutFolder(sheet, folder);
+    for (const auto& [api, count] : shard.requests) {
+      sheet.Counter("weir_kafka_requests_total",
+                    "Requests of Kafka's clients: Produce, Fetch and so on.", count,
+                    {{"api", api}});
+    }
+    sheet.Gauge("weir_replicas", "Replicas whose logs are open here.", shard.replicas.size());
+    sheet.Gauge("weir_leaders", "Partitions that it leads.",
+                std::ranges::count_if(shard.replicas, &ReplicaReading::leads));
+    sheet.Gauge("weir_damaged_replicas", "Replicas with damage that is not mended yet.",
+                std::ranges::count_if(shard.replicas, &ReplicaReading::is_damaged));
+    sheet.Counter("weir_scrubbed_bytes_total", "Read to be compared with their checksums.",
+                  shard.scrubbed_bytes);
+    sheet.Counter("weir_mended_bytes_total", "Taken from other replicas in place of damaged ones.",
+                  shard.mended_bytes);
+  }
+}
+
+}  // namespace weir::metrics

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a scrape copies of a storage node, to be added up elsewhere. Values.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "common/metadata/image.h"
+#include "storage/broker/directory.h"
+#include "storage/coordinator/group/state.h"
+#include "storage/coordinator/txn/state.h"
+#include "storage/metrics/tally.h"
+#include "storage/traffic/traffic.h"
+
+namespace weir::metrics {
+
+// Of one whose log is open.
+struct ReplicaReading {
+  PartitionId id;
+  bool leads = false;
+  uint64_t bytes = 0;
+  Offset start;
+  Offset stable_end;
+  Offset high_watermark;
+  bool is_damaged = false;
+};
+
+struct FolderReading {
+  std::string path;
+  bool works = false;
+  broker::RoomLeft room = {};
+  journal::Usage journal = {};
+  compaction::Cleaner::Totals cleaning = {};
+};
+
+struct ShardReading {
+  traffic::Traffic traffic;
+  std::map<const char*, int64_t> requests;
+  std::vector<ReplicaReading> replicas;
+  std::vector<FolderReading> folders;
+  // What is committed, of the coordinators that are active.
+  std::vector<coordinator::group::State> groups;
+  std::vector<coordinator::txn::State> transactions;
+  Rooms taken;
+  uint64_t scrubbed_bytes = 0;
+  uint64_t mended_bytes = 0;
+};
+
+// As their leaders tell them; none where none does.
+using HighWatermarks = std::map<PartitionId, Offset>;
+
+struct NodeReading {
+  Standing standing;
+  WallTime at;
+  std::vector<ShardReading> shards = {};
+  HighWatermarks ends = {};
+};
+
+}  // namespace weir::metrics

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// A storage node's series, out of a reading. On any thread.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "common/telemetry/sheet.h"
+#include "storage/metrics/readings.h"
+
+namespace weir::metrics {
+
+using telemetry::Detail;
+using telemetry::Labels;
+using telemetry::Sheet;
+
+void PutNode(Sheet& sheet, const NodeReading& node);
+void PutTopics(Sheet& sheet, const NodeReading& node, Detail detail);
+void PutCoordinators(Sheet& sheet, const NodeReading& node, Detail detail);
+
+// Whose high watermarks the last of them needs, by who leads them.
+std::map<NodeId, std::set<PartitionId>> ReadByGroups(const NodeReading& node);
+
+// Without it, the partitions of a topic add up.
+inline Labels WithPartition(Labels labels, PartitionIndex index, Detail detail) {
+  if (detail == Detail::kPartitions)
+    labels.emplace_back("partition", std::to_string(index.value()));
+  return labels;
+}
+
+}  // namespace weir::metrics

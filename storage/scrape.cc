@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/scrape.h"
+
+#include <chrono>
+#include <cmath>
+#include <map>
+#include <memory>
+#include <set>
+#include <utility>
+
+#include "common/edge/methods.h"
+#include "common/host/homebound.h"
+#include "proto/node/load.pb.h"
+#include "storage/coordinator/coordinators.h"
+#include "storage/metrics/series.h"
+#include "storage/partition/proto_ids.h"
+
+namespace weir::storage {
+namespace {
+
+using metrics::ShardReading;
+
+// For the leaders of what groups read: well below what scrapers wait.
+constexpr Duration kPatience = std::chrono::milliseconds(500);
+
+void ReadReplica(const partition::Partition& partition,
+                 const coordinator::Coordinators& coordinators, ShardReading* out) {
+  if (!partition.is_open()) return;
+  const log::Log& log = *partition.log();
+  out->replicas.push_back(
+      {.id = partition.id(),
+       .leads = partition.leads(),
+       .bytes = log.bytes(),
+       .start = log.start(),
+       .stable_end = partition.leads() ? partition.readable().end(partition::Isolation::kCommitted)
+                                       : Offset(),
+       .high_watermark = partition.high_watermark(),
+       .is_damaged = !log.damages().empty()});
+  if (const auto* groups = coordinators.FindGroups(partition.id()); groups && groups->is_active()) {
+    out->groups.push_back(groups->committed());
+  }
+  if (const auto* ids = coordinators.FindTransactions(partition.id()); ids && ids->is_active()) {
+    out->transactions.push_back(ids->committed());
+  }
+}
+
+ShardReading Read(const Shard& shard) {
+  ShardReading out;
+  if (shard.records() == nullptr) return out;
+  out.traffic = shard.records()->traffic();
+  out.requests = shard.clients()->requests();
+  out.taken = {shard.records()->append_bytes(), shard.kept_records()->read_bytes(),
+               shard.clients()->request_bytes()};
+  out.scrubbed_bytes = shard.scrubber()->bytes();
+  out.mended_bytes = shard.healer()->mended_bytes();
+  for (const auto& directory : shard.directories()) {
+    const journal::Journal* journal = directory->journal();
+    out.folders.push_back({directory->path(), directory->works(), directory->room(),
+                           journal ? journal->usage() : journal::Usage(),
+                           directory->cleaner().totals()});
+    if (!directory->works()) continue;
+    shard.partitions()->ForEachIn(*directory, [&](const partition::Partition& partition) {
+      ReadReplica(partition, *shard.coordinators(), &out);
+    });
+  }
+  return out;
+}
+
+host::Task<std::vector<ShardReading>> ReadAll(host::Strand& here, std::vector<Shard*> shards) {
+  std::vector<ShardReading> all;
+  for (Shard* shard : shards) {
+    ShardReading one = co_await host::Await<ShardReading>([&](auto done) {
+      shard->strand().Post([shard, done = host::Homebound(here, Callback<void(ShardReading)>(
+                                                                    std::move(done)))]() mutable {
+        done(Read(*shard));
+      });
+    });
+    all.push_back(std::move(one));
+  }
+  co_return all;
+}
+
+host::Task<metrics::HighWatermarks> AskLeader(coordinator::Peers& peers, NodeId leader,
+                                              std::set<PartitionId> partitions) {
+  node::v1::FindOffsetsRequest request;
+  request.set_timestamp_ms(-1);
+  for (const PartitionId& id : partitions) partition::PutId(id, request.add_partitions());
+  const Bytes said = co_await host::Await<Bytes>([&](auto done) {
+    peers.Call(leader, coordinator::kFindOffsetsMethod, edge::Encode(request), kPatience,
+               [done = std::move(done)](const host::CallStatus&, const Pieces& bytes) mutable {
+                 done(Join(bytes));
+               });
+  });
+  metrics::HighWatermarks ends;
+  node::v1::FindOffsetsResponse response;
+  if (!edge::Decode(said, &response) || response.offsets_size() != std::ssize(partitions))
+    co_return ends;
+  auto offset = response.offsets().begin();
+  for (const PartitionId& id : partitions) {
+    if (const int64_t end = *offset++; end >= 0) ends.emplace(id, Offset(end));
+  }
+  co_return ends;
+}
+
+node::v1::GetLoadResponse LoadIn(const std::vector<ShardReading>& shards, Instant now) {
+  std::map<PartitionId, std::pair<double, double>> rates;
+  for (const ShardReading& shard : shards) {
+    for (const auto& [id, counted] : shard.traffic.partitions) {
+      rates[id].first += counted.produced.BytesPerSecond(now);
+      rates[id].second += counted.fetched.BytesPerSecond(now);
+    }
+  }
+  node::v1::GetLoadResponse response;
+  for (const ShardReading& shard : shards) {
+    for (const metrics::ReplicaReading& replica : shard.replicas) {
+      node::v1::ReplicaLoad* load = response.add_replicas();
+      partition::PutId(replica.id, load);
+      load->set_size_bytes(static_cast<int64_t>(replica.bytes));
+      load->set_in_bytes_per_second(std::llround(rates[replica.id].first));
+      load->set_out_bytes_per_second(std::llround(rates[replica.id].second));
+    }
+  }
+  return response;
+}
+
+host::Task<void> TellLoad(host::Host host, NodeId self, std::vector<Shard*> shards,
+                          edge::Respond<node::v1::GetLoadResponse> respond) {
+  const std::vector<ShardReading> read = co_await ReadAll(host.strand, std::move(shards));
+  node::v1::GetLoadResponse response = LoadIn(read, host.clock.Now());
+  response.set_node_id(self.value());
+  respond(host::CallStatus::Ok(), std::move(response));
+}
+
+}  // namespace
+
+host::Task<telemetry::Reading> Scrape(host::Host host, std::vector<Shard*> shards,
+                                      metrics::Standing standing) {
+  // Coordinators stamp with the time that the cluster agrees on.
+  const WallTime now{host.clock.WallNow().ms - standing.tally.clock_ahead_ms.value_or(0)};
+  auto node = std::make_shared<metrics::NodeReading>(std::move(standing), now);
+  node->shards = co_await ReadAll(host.strand, shards);
+  auto wanted = co_await host::Computed(host.work, [node] { return metrics::ReadByGroups(*node); });
+  std::vector<host::Task<metrics::HighWatermarks>> asks;
+  for (auto& [leader, partitions] : wanted) {
+    asks.push_back(
+        AskLeader(shards.front()->coordinators()->peers(), leader, std::move(partitions)));
+  }
+  for (metrics::HighWatermarks& ends : co_await host::All(std::move(asks))) node->ends.merge(ends);
+  co_return [node](telemetry::Sheet& sheet, telemetry::Detail detail) {
+    metrics::PutNode(sheet, *node);
+    metrics::PutTopics(sheet, *node, detail);
+    metrics::PutCoordinators(sheet, *node, detail);
+  };
+}
+
+host::Methods LoadMethods(host::Host host, NodeId self, std::vector<Shard*> shards) {
+  auto get = [host, self, shards = std::move(shards)](const host::Caller&, const auto&,
+                                                      auto respond) {
+    host::Spawn(TellLoad(host, self, shards, std::move(respond)));
+  };
+  return {{"/weir.node.v1.Load/GetLoad",
+           edge::Unary<node::v1::GetLoadRequest, node::v1::GetLoadResponse>(get)}};
+}
+
+}  // namespace weir::storage
