@@ -17,7 +17,7 @@ std::string_view BuildKind() {
 
 }  // namespace
 
-std::string_view BuildVersion() { return "0.1.0"; }
+std::string_view BuildVersion() { return "0.2.0"; }
 
 std::string DescribeBuild() {
   return "weir " + std::string(BuildVersion()) + " (" + std::string(BuildKind()) + ")";
