@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// weir log inspect, weir snapshot inspect. The active controller prints what it has. A folder is
-// printed by a program of the controllers', for this one links neither a service nor RocksDB.
-#include <unistd.h>
-
-#include <cerrno>
-#include <cstring>
-#include <filesystem>
+// weir log inspect, weir snapshot inspect. The active controller prints what it has.
 #include <iostream>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "cli/quorum/commands.h"
+#include "cli/quorum/folder_program.h"
 
 namespace weir::cli {
 namespace {
@@ -29,32 +24,11 @@ struct InspectOptions {
   std::string format = "text";
 };
 
-// Beside this program, or where the build puts it.
-Result<std::string> FindProgram() {
-  std::error_code ignored;
-  std::filesystem::path here =
-      std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path();
-  std::filesystem::path beside = here / "weir-inspect";
-  std::filesystem::path built = here.parent_path() / "controller" / "inspect" / "inspect";
-  for (const auto& place : {beside, built}) {
-    if (access(place.c_str(), X_OK) == 0) return place.string();
-  }
-  return Fail(Error::Kind::kNotFound,
-              "there is no program " + beside.string() + "; it comes with the controller");
-}
-
-// This process becomes the other: its output and its code are ours.
 int InspectPath(const std::string& what, const InspectOptions& options) {
-  auto program = FindProgram();
-  if (!program) return Complain(program.error().message, kFailed);
-  std::vector<std::string> words = {*program, what, options.path, "--format=" + options.format};
+  std::vector<std::string> words = {what, options.path, "--format=" + options.format};
   if (options.from > 0) words.push_back("--from=" + std::to_string(options.from));
   if (options.to > 0) words.push_back("--to=" + std::to_string(options.to));
-  std::vector<char*> arguments;
-  for (std::string& word : words) arguments.push_back(word.data());
-  arguments.push_back(nullptr);
-  execv(program->c_str(), arguments.data());
-  return Complain("cannot run " + *program + ": " + std::strerror(errno), kFailed);
+  return BecomeFolderProgram(std::move(words));
 }
 
 // What helps when no cluster answers, which is when one looks into logs.

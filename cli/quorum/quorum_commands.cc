@@ -3,7 +3,8 @@
 #include <iostream>
 
 #include "cli/cluster/founding_call.h"
-#include "cli/command/commands.h"
+#include "cli/quorum/commands.h"
+#include "cli/quorum/folder_program.h"
 
 namespace weir::cli {
 namespace {
@@ -35,13 +36,13 @@ host::Task<int> QuorumStatus(Cluster& cluster, Common common) {
                  {"last_index", answer->last_index()},
                  {"snapshot_index", answer->snapshot_index()},
                  {"log_begin_index", answer->log_begin_index()}};
-  if (common.json) {
+  if (common.for_programs()) {
     status["voters"] = voters.ToJson();
     PrintObject(common, status);
   } else {
     PrintObject(common, status);
     std::cout << '\n';
-    voters.PrintText(std::cout);
+    Print(common, voters);
   }
   co_return kOk;
 }
@@ -111,6 +112,9 @@ host::Task<int> Add(Cluster& cluster, Common common, std::string endpoint, int w
 }
 
 host::Task<int> Remove(Cluster& cluster, Common common, int32_t id, bool force) {
+  const int consent =
+      ConfirmedIfAttended(common, "Remove controller " + std::to_string(id) + " from the quorum?");
+  if (consent != kOk) co_return consent;
   admin::RemoveControllerRequest request;
   request.set_controller_id(id);
   request.set_force(force);
@@ -119,7 +123,7 @@ host::Task<int> Remove(Cluster& cluster, Common common, int32_t id, bool force) 
   if (!answer) co_return Complain(answer.error());
   Json done = {{"controller", id}, {"role", "removed"}};
   PrintObject(common, done);
-  if (!common.json) {
+  if (!common.for_programs()) {
     std::cout << "Its process may be stopped, and its data folder deleted.\n";
   }
   co_return kOk;
@@ -163,6 +167,7 @@ void AddRemove(CLI::App* noun, Invocation& invocation) {
                    "Even if too few of those that stay answer to decide anything");
   remove->footer("Examples:\n  weir quorum remove 2");
   AddFormat(remove, invocation);
+  AddYes(remove, invocation);
   OnCluster(remove, invocation, [id, force](Cluster& cluster, Common common) {
     return Remove(cluster, common, *id, *force);
   });
@@ -179,19 +184,47 @@ void AddTransfer(CLI::App* noun, Invocation& invocation) {
             [id](Cluster& cluster, Common common) { return Transfer(cluster, common, *id); });
 }
 
+void AddRecover(CLI::App* noun, Invocation& invocation) {
+  auto folder = std::make_shared<std::string>();
+  auto nodes = std::make_shared<std::string>();
+  CLI::App* recover =
+      noun->add_subcommand("recover", "Bring back a lost quorum from one controller's folder");
+  recover->add_option("FOLDER", *folder, "The data folder of the survivor, which is stopped")
+      ->required();
+  recover->add_option("--nodes", *nodes,
+                      "Storage nodes to ask beside those that the folder names, host:port,...");
+  recover->footer(
+      "Only where a majority of the controllers is lost for good. Leave the storage nodes "
+      "running:\n"
+      "they know what the folder lacks. Says what may be lost, asks, and keeps a copy.\n"
+      "Examples:\n  weir quorum recover /var/lib/weir/controller --dry-run\n"
+      "  weir quorum recover /var/lib/weir/controller --nodes n1:9292");
+  AddDryRun(recover, invocation, "Only say what it holds, and what may be lost");
+  AddYes(recover, invocation);
+  OnNamed(recover, invocation, [folder, nodes](const Common& common) {
+    std::vector<std::string> words = {"recover", *folder, "--nodes=" + *nodes};
+    if (common.dry_run) words.emplace_back("--dry_run");
+    if (common.yes) words.emplace_back("--yes");
+    return BecomeFolderProgram(std::move(words));
+  });
+}
+
 }  // namespace
 
 void AddQuorumCommands(CLI::App& app, Invocation& invocation) {
-  CLI::App* noun = app.add_subcommand("quorum", "The controllers: see, add, remove, hand over");
+  CLI::App* noun =
+      app.add_subcommand("quorum", "The controllers: see, add, remove, hand over, recover");
   noun->require_subcommand(1);
   CLI::App* status =
       noun->add_subcommand("status", "Who leads the quorum, and how far the others are");
   status->footer("Examples:\n  weir quorum status\n  weir quorum status --format json");
   AddFormat(status, invocation);
+  AddWatch(status, invocation);
   OnCluster(status, invocation, QuorumStatus);
   AddAdd(noun, invocation);
   AddRemove(noun, invocation);
   AddTransfer(noun, invocation);
+  AddRecover(noun, invocation);
 }
 
 }  // namespace weir::cli

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What `weir log inspect` and `weir snapshot inspect` run where a folder is named: prints what lies
-// there.
+// there. `weir quorum recover` runs it too.
 // A program of its own, since RocksDB is read in one place and the `weir` command links no service.
 #include <gflags/gflags.h>
 #include <glog/logging.h>
@@ -9,15 +9,20 @@
 #include <fstream>
 #include <iostream>
 #include <iterator>
+#include <sstream>
 
 #include "controller/inspect/account_listing.h"
 #include "controller/inspect/listing.h"
+#include "controller/inspect/recover_folder.h"
 #include "controller/quorum/rocksdb/inspection.h"
 #include "proto/metadata/records.pb.h"
 
 DEFINE_int64(from, 0, "The first entry to print.");
 DEFINE_int64(to, INT64_MAX, "The last entry to print.");
 DEFINE_string(format, "text", "text or json");
+DEFINE_string(nodes, "", "recover: more storage nodes to ask, host:port,...");
+DEFINE_bool(dry_run, false, "recover: say what would be done, and change nothing.");
+DEFINE_bool(yes, false, "recover: do not ask.");
 
 namespace weir::inspect {
 namespace {
@@ -84,6 +89,19 @@ int InspectSnapshot(const std::string& path) {
   return is_known ? 0 : Complain("the snapshot cannot be understood", kFailed);
 }
 
+int Recover(const std::string& path) {
+  RecoverOptions options{.folder = path, .is_dry_run = FLAGS_dry_run, .has_consent = FLAGS_yes};
+  std::istringstream nodes(FLAGS_nodes);
+  for (std::string node; std::getline(nodes, node, ',');) {
+    if (!node.contains(':')) return Complain("--nodes: '" + node + "' is not host:port", kUsage);
+    options.nodes.push_back(node);
+  }
+  const Result<void> done = RecoverFolder(options);
+  if (done) return 0;
+  return Complain(done.error().message,
+                  done.error().kind == Error::Kind::kInvalid ? kUsage : kFailed);
+}
+
 int Run(const std::string& what, const std::string& path) {
   bool is_format = FLAGS_format == "text" || FLAGS_format == "json";
   if (!is_format) return Complain("--format is text or json, not " + FLAGS_format, kUsage);
@@ -92,6 +110,7 @@ int Run(const std::string& what, const std::string& path) {
         "--from " + std::to_string(FLAGS_from) + " lies after --to " + std::to_string(FLAGS_to),
         kUsage);
   }
+  if (what == "recover") return Recover(path);
   if (what == "log") return InspectLog(path);
   if (what == "snapshot") return InspectSnapshot(path);
   return Complain("'" + what + "' cannot be inspected; log and snapshot can", kUsage);
@@ -101,8 +120,11 @@ int Run(const std::string& what, const std::string& path) {
 }  // namespace weir::inspect
 
 int main(int argc, char** argv) {
-  gflags::SetUsageMessage("prints a quorum's log\n  inspect log|snapshot FOLDER");
+  gflags::SetUsageMessage(
+      "prints a quorum's log, or recovers it\n  inspect log|snapshot|recover FOLDER");
   gflags::ParseCommandLineFlags(&argc, &argv, true);
+  FLAGS_logtostderr = true;
+  FLAGS_minloglevel = google::GLOG_ERROR;
   google::InitGoogleLogging(argv[0]);
   if (argc != 3) {
     return weir::inspect::Complain("name what to inspect (log or snapshot), and where",

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// `weir quorum recover`, on a real folder and with a person to ask. Blocks.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "common/base/error.h"
+
+namespace weir::inspect {
+
+struct RecoverOptions {
+  std::string folder;
+  // Storage nodes to ask beside those that the folder names.
+  std::vector<std::string> nodes;
+  bool is_dry_run = false;
+  bool has_consent = false;
+};
+
+Result<void> RecoverFolder(const RecoverOptions& options);
+
+}  // namespace weir::inspect

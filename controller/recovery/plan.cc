@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "controller/recovery/plan.h"
+
+#include <algorithm>
+#include <sstream>
+#include <utility>
+
+#include "common/era/era.h"
+#include "controller/decide/leaderless.h"
+
+namespace weir::recovery {
+namespace {
+
+using era::Era;
+using metadata::Image;
+using metadata::Partition;
+
+Result<void> CheckLost(const Evidence& evidence) {
+  for (const auto& [id, witness] : evidence.witnesses) {
+    if (witness.active_controller.empty()) continue;
+    return Fail(
+        Error::Kind::kInUse,
+        "the quorum is not lost: node " + std::to_string(id.value()) +
+            " has a session with the controller at " + witness.active_controller +
+            ". Replace a single controller with 'weir quorum remove' and 'weir quorum add'");
+  }
+  if (evidence.running.empty()) return {};
+  const metadata::Voter& other = evidence.running.front();
+  return Fail(Error::Kind::kInUse, "controller " + std::to_string(other.id.value()) + " runs at " +
+                                       other.endpoint +
+                                       " with the folder that it had. If a majority has its "
+                                       "folders, start them, and nothing needs "
+                                       "to be recovered; otherwise stop all controllers first");
+}
+
+// What a node has applied is committed. A longer log that lacks it ends with what never was.
+bool Covers(const Survivor& survivor, const Image& image) {
+  const auto term = survivor.terms.find(image.index);
+  return image.index <= survivor.snapshot ||
+         (term != survivor.terms.end() && term->second == image.term);
+}
+
+bool Remembers(const Evidence& evidence, NodeId node) {
+  const auto witness = evidence.witnesses.find(node);
+  return witness != evidence.witnesses.end() && witness->second.applied > LogIndex(0);
+}
+
+Era NextEra(const Evidence& evidence, const Image& known) {
+  int64_t epoch = std::max(evidence.survivor.term, known.term).value();
+  for (const auto& [id, partition] : known.partitions) {
+    epoch = std::max<int64_t>(
+        {epoch, partition.leader_epoch.value(), partition.partition_epoch.value()});
+  }
+  LogIndex index = std::max(known.index, evidence.survivor.image.index);
+  for (const auto& [id, witness] : evidence.witnesses) index = std::max(index, witness.mark);
+  return std::max(era::Of(index), Era(epoch / era::kEpochs)) + 1;
+}
+
+// Its record holds if none of its replicas can have acted upon a later one.
+bool IsInDoubt(const Evidence& evidence, const Image& known, const Partition& partition) {
+  if (decide::WaitsForConsent(partition)) return era::AwaitsLongestLog(known, partition);
+  return !std::ranges::all_of(partition.replicas, [&](const metadata::Replica& replica) {
+    return Remembers(evidence, replica.node);
+  });
+}
+
+Partition Renewed(Partition partition, Era era, bool is_in_doubt) {
+  partition.partition_epoch = PartitionEpoch(era::FirstEpoch(era));
+  partition.leader_epoch = LeaderEpoch(era::FirstEpoch(era) + (is_in_doubt ? 0 : 1));
+  if (!is_in_doubt) return partition;
+  partition.leader = partition.last_known_leader = kNoNode;
+  partition.isr.clear();
+  partition.eligible_leaders.clear();
+  partition.recovering = false;
+  return partition;
+}
+
+std::optional<metadata::Voter> VoterIn(const Image& image, ControllerId id) {
+  const auto voter = std::ranges::find(image.voters, id, &metadata::Voter::id);
+  return voter == image.voters.end() ? std::nullopt : std::optional(*voter);
+}
+
+std::string Contents(const Image& image) {
+  std::ostringstream out;
+  out << "up to entry " << image.index << " of term " << image.term
+      << " (nodes: " << image.nodes.size() << ", topics: " << image.topics.size()
+      << ", partitions: " << image.partitions.size() << ")";
+  return out.str();
+}
+
+std::string Standing(const Evidence& evidence, NodeId node) {
+  const auto witness = evidence.witnesses.find(node);
+  if (witness == evidence.witnesses.end())
+    return "does not answer; if it runs elsewhere, name it with --nodes";
+  if (!Remembers(evidence, node)) return "has started since, and knows no metadata";
+  return "knows the metadata up to entry " + std::to_string(witness->second.applied.value());
+}
+
+}  // namespace
+
+Result<Plan> PlanRecovery(const Evidence& evidence, DirectoryId directory) {
+  if (auto lost = CheckLost(evidence); !lost) return std::unexpected(lost.error());
+  const Survivor& survivor = evidence.survivor;
+  Plan plan;
+  plan.is_from_nodes = evidence.nodes_image && !Covers(survivor, *evidence.nodes_image);
+  plan.known = plan.is_from_nodes ? *evidence.nodes_image : survivor.image;
+  auto self = VoterIn(plan.known, survivor.id);
+  if (!self) self = VoterIn(survivor.image, survivor.id);
+  if (!self) {
+    return Fail(Error::Kind::kInvalid,
+                "controller " + std::to_string(survivor.id.value()) +
+                    " was no member of the quorum: name the folder of one that was");
+  }
+  const Era era = NextEra(evidence, plan.known);
+  if (era > era::kLast)
+    return Fail(Error::Kind::kInvalid,
+                "this cluster has no leader epochs left for another recovery");
+
+  Image& image = plan.recovered = plan.known;
+  image.index = era::FirstIndex(era);
+  image.term = Term(era::FirstEpoch(era));
+  image.voters = {{survivor.id, directory, self->endpoint}};
+  image.producer_ids = {.first = ProducerId(image.index.value() - 1),
+                        .next = ProducerId(image.index.value())};
+  for (const auto& [id, partition] : plan.known.partitions) {
+    const bool is_in_doubt = IsInDoubt(evidence, plan.known, partition);
+    if (is_in_doubt) ++plan.doubted;
+    image.partitions.Set(id, Renewed(partition, era, is_in_doubt));
+  }
+  return plan;
+}
+
+std::string Explain(const Evidence& evidence, const Plan& plan) {
+  std::ostringstream out;
+  out << "Controller " << evidence.survivor.id << " of cluster " << plan.known.cluster_id
+      << "\n  holds the metadata " << Contents(evidence.survivor.image) << ".\n";
+  bool all_remember = !plan.known.nodes.empty();
+  for (const auto& [id, node] : plan.known.nodes) {
+    out << "Node " << id << ' ' << Standing(evidence, id) << ".\n";
+    all_remember = all_remember && Remembers(evidence, id);
+  }
+  out << "\nIt becomes the only voter, at " << plan.recovered.voters.front().endpoint << ", with "
+      << (plan.is_from_nodes ? "the nodes'" : "its own") << " metadata\n  " << Contents(plan.known)
+      << ".\n\n";
+  if (all_remember) {
+    out << "No record is lost. A change after entry " << plan.known.index
+        << " that had reached no node is.\n";
+    return out.str();
+  }
+  out << "MAY BE LOST: whatever was decided after entry " << plan.known.index << ".\n"
+      << "  - Topics and partitions made since are unknown, and so are moves. Their records are "
+         "not\n"
+         "    served: each node keeps them in set-aside/ of its data folder, and says so.\n"
+         "  - Settings are as they were then, and so is retention. Topics deleted since are back.\n"
+      << "  - Of " << plan.doubted
+      << " partitions it is not known who was in sync. The longest log of each will\n"
+         "    lead, once enough of its replicas are there; the others are made equal to it.\n";
+  return out.str();
+}
+
+}  // namespace weir::recovery

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "controller/recovery/recovery.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "common/edge/methods.h"
+#include "common/identity/data_folder.h"
+#include "common/metadata/apply.h"
+#include "common/metadata/snapshot.h"
+#include "proto/node/witness.pb.h"
+#include "proto/raft/raft.pb.h"
+
+namespace weir::recovery {
+namespace {
+
+using host::Await;
+using host::Endpoint;
+using metadata::Image;
+using node::v1::Testimony;
+
+constexpr char kTestify[] = "/weir.node.v1.Witness/Testify";
+constexpr char kDescribe[] = "/weir.raft.v1.Birth/Describe";
+constexpr char kRole[] = "controller";
+constexpr Duration kPatience = std::chrono::seconds(3);
+constexpr Duration kSnapshotPatience = std::chrono::seconds(60);
+constexpr size_t kReadBytes = size_t{4} << 20;
+
+// An empty response where none came.
+template <class Response>
+host::Task<Response> Ask(host::Host host, Endpoint at, const char* method, Pieces request = {},
+                         Duration patience = kPatience) {
+  co_return co_await Await<Response>([&](auto done) {
+    host.network.Call(
+        at, method, std::move(request), patience,
+        [done = std::move(done)](const host::CallStatus& status, const Bytes& bytes) mutable {
+          Response response;
+          if (!status.ok() || !edge::Decode(bytes, &response)) response.Clear();
+          done(std::move(response));
+        });
+  });
+}
+
+Result<void> Fold(Survivor& survivor, const quorum::LogEntry& stored) {
+  metadata::v1::Entry entry;
+  if (!edge::Decode(stored.payload, &entry)) {
+    return Fail(Error::Kind::kCorrupt,
+                "entry " + std::to_string(stored.index.value()) + " cannot be read");
+  }
+  auto image = metadata::Judge(survivor.image, entry, stored.index, stored.term);
+  if (!image) return std::unexpected(image.error());
+  survivor.image = *std::move(image);
+  survivor.terms[stored.index] = stored.term;
+  return {};
+}
+
+host::Task<Result<Survivor>> ReadSurvivor(ControllerId id, quorum::QuorumLog& log) {
+  auto remembered =
+      co_await Await<Result<quorum::Remembered>>([&](auto done) { log.Load(std::move(done)); });
+  if (!remembered) co_return std::unexpected(remembered.error());
+  auto snapshot = co_await Await<Result<std::optional<quorum::StoredSnapshot>>>(
+      [&](auto done) { log.ReadSnapshot(std::move(done)); });
+  if (!snapshot) co_return std::unexpected(snapshot.error());
+  if (!*snapshot)
+    co_return Fail(Error::Kind::kInvalid,
+                   "this controller never had a cluster: name the folder of one that had");
+  auto image = metadata::JudgeSnapshot((*snapshot)->state.view());
+  if (!image) co_return std::unexpected(image.error());
+  image->index = (*snapshot)->last.index;
+  image->term = (*snapshot)->last.term;
+  Survivor survivor{
+      .id = id, .image = *image, .snapshot = image->index, .term = remembered->hard_state.term};
+  while (survivor.image.index < remembered->last) {
+    auto entries = co_await Await<Result<std::vector<quorum::LogEntry>>>([&](auto done) {
+      log.ReadEntries(survivor.image.index + 1, remembered->last, kReadBytes, std::move(done));
+    });
+    if (!entries) co_return std::unexpected(entries.error());
+    for (const quorum::LogEntry& entry : *entries) {
+      if (auto folded = Fold(survivor, entry); !folded) co_return std::unexpected(folded.error());
+    }
+  }
+  co_return survivor;
+}
+
+void AddNodes(const Image& image, std::vector<Endpoint>& endpoints) {
+  for (const auto& [id, node] : image.nodes) {
+    const metadata::Listener* listener = node.ListenerNamed("client");
+    if (listener) endpoints.push_back(listener->host + ":" + std::to_string(listener->port));
+  }
+}
+
+host::Task<void> HearNodes(host::Host host, std::vector<Endpoint> nodes, Evidence& evidence) {
+  std::vector<host::Task<Testimony>> questions;
+  for (const Endpoint& at : nodes) questions.push_back(Ask<Testimony>(host, at, kTestify));
+  const std::vector<Testimony> answers = co_await host::All(std::move(questions));
+  for (size_t i = 0; i < nodes.size(); ++i) {
+    const Testimony& said = answers[i];
+    if (said.cluster_id() != evidence.survivor.image.cluster_id.ToBytes()) continue;
+    evidence.witnesses[NodeId(said.node_id())] = {nodes[i], LogIndex(said.applied_index()),
+                                                  LogIndex(said.mark()), said.active_controller()};
+  }
+}
+
+host::Task<Result<void>> FetchNewestImage(host::Host host, Evidence& evidence) {
+  const auto newest = std::ranges::max_element(
+      evidence.witnesses, {}, [](const auto& each) { return each.second.applied; });
+  const LogIndex held = evidence.nodes_image ? evidence.nodes_image->index : LogIndex(0);
+  if (newest == evidence.witnesses.end() || newest->second.applied <= held)
+    co_return Result<void>();
+  const Witness& witness = newest->second;
+  node::v1::TestifyRequest request;
+  request.set_with_snapshot(true);
+  const Testimony said = co_await Ask<Testimony>(host, witness.endpoint, kTestify,
+                                                 edge::Encode(request), kSnapshotPatience);
+  auto image = metadata::JudgeSnapshot(said.snapshot());
+  if (!image || image->index < witness.applied ||
+      image->cluster_id != evidence.survivor.image.cluster_id) {
+    co_return Fail(Error::Kind::kUnavailable, "the node at " + witness.endpoint +
+                                                  " knows the newest metadata, and has not sent "
+                                                  "it: try again, with a tool of its version");
+  }
+  evidence.nodes_image = *std::move(image);
+  co_return Result<void>();
+}
+
+host::Task<void> HearControllers(host::Host host, Evidence& evidence) {
+  using Described = raft::v1::DescribeResponse;
+  std::vector<metadata::Voter> voters = evidence.survivor.image.voters;
+  if (evidence.nodes_image)
+    std::ranges::copy(evidence.nodes_image->voters, std::back_inserter(voters));
+  std::vector<host::Task<Described>> questions;
+  for (const metadata::Voter& voter : voters)
+    questions.push_back(Ask<Described>(host, voter.endpoint, kDescribe));
+  const std::vector<Described> answers = co_await host::All(std::move(questions));
+  for (size_t i = 0; i < voters.size(); ++i) {
+    if (answers[i].cluster_id() == evidence.survivor.image.cluster_id.ToBytes())
+      evidence.running.push_back(voters[i]);
+  }
+}
+
+}  // namespace
+
+host::Task<Result<Evidence>> GatherEvidence(host::Host host, quorum::QuorumLog& log,
+                                            std::vector<Endpoint> nodes) {
+  auto folder = co_await identity::ReadIdentity(host.disk);
+  if (!folder) co_return std::unexpected(folder.error());
+  if (!*folder || (*folder)->role != kRole) {
+    co_return Fail(Error::Kind::kInvalid,
+                   "this is no controller's data folder: name the --data of one");
+  }
+  auto survivor = co_await ReadSurvivor(ControllerId((*folder)->id), log);
+  if (!survivor) co_return std::unexpected(survivor.error());
+  Evidence evidence{.survivor = *std::move(survivor)};
+  AddNodes(evidence.survivor.image, nodes);
+  // A newer image may know of other nodes, or of other addresses.
+  for (std::set<Endpoint> asked; !nodes.empty();) {
+    asked.insert(nodes.begin(), nodes.end());
+    co_await HearNodes(host, std::exchange(nodes, {}), evidence);
+    auto fetched = co_await FetchNewestImage(host, evidence);
+    if (!fetched) co_return std::unexpected(fetched.error());
+    if (evidence.nodes_image) AddNodes(*evidence.nodes_image, nodes);
+    std::erase_if(nodes, [&](const Endpoint& at) { return asked.contains(at); });
+  }
+  co_await HearControllers(host, evidence);
+  co_return evidence;
+}
+
+host::Task<Result<void>> CarryOut(host::Host host, quorum::QuorumLog& log, Plan plan) {
+  const Image& image = plan.recovered;
+  quorum::StoredSnapshot snapshot{{image.index, image.term},
+                                  Bytes::FromString(metadata::WriteSnapshot(image))};
+  if (auto read = metadata::JudgeSnapshot(snapshot.state.view()); !read) {
+    co_return std::unexpected(read.error().While("checking the recovered metadata"));
+  }
+  // The identity first: as the voter that it was, it would bring its term to the lost ones.
+  const metadata::Voter& self = image.voters.front();
+  const identity::DataFolder folder{
+      .role = kRole, .id = self.id.value(), .directory = self.directory};
+  auto renamed = co_await identity::WriteIdentity(host.disk, folder);
+  if (!renamed) co_return renamed;
+  quorum::LogWrite write{.hard_state = raft::HardState{.term = image.term},
+                         .install = std::move(snapshot)};
+  co_return co_await Await<Result<void>>(
+      [&](auto done) { log.Save(std::move(write), std::move(done)); });
+}
+
+}  // namespace weir::recovery

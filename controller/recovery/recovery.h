@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// The two steps of a recovery that touch the world; between them stands the plan, and consent.
+// `host` has the survivor's data folder as its disk, and `log` is the one that lies there.
+#pragma once
+
+#include <vector>
+
+#include "common/host/host.h"
+#include "common/host/task.h"
+#include "controller/quorum/quorum_log.h"
+#include "controller/recovery/plan.h"
+
+namespace weir::recovery {
+
+// Loads the log, and asks `nodes` and all processes that the metadata names. Changes nothing.
+host::Task<Result<Evidence>> GatherEvidence(host::Host host, quorum::QuorumLog& log,
+                                            std::vector<host::Endpoint> nodes);
+
+// Broken off, it leaves a folder that votes nowhere, and can be recovered again.
+host::Task<Result<void>> CarryOut(host::Host host, quorum::QuorumLog& log, Plan plan);
+
+}  // namespace weir::recovery
