@@ -19,28 +19,38 @@ constexpr int64_t kMoreThanAnybodyKnows = int64_t{1} << 40;
 
 Controller::Controller(host::Host host, quorum::QuorumLog& log, ControllerConfig config,
                        Callback<void(Error)> failed)
-    : host_(host),
+    : beacon_(host, {.name = config.advertised,
+                     .address = config.advertised_direct,
+                     .seeds = config.seeds,
+                     .members = [this] { return MemberNames(); }}),
+      host_(beacon_.routed_host()),
       log_(log, host.clock, host.strand,
            [this](bool waits) {
              if (waits) StepBack();
            }),
       config_(std::move(config)),
-      failed_(std::move(failed)) {
+      failed_(std::move(failed)),
+      stop_calls_(host_) {
   active_.known = [this]() -> std::optional<service::ActiveController::Known> {
     if (!quorum_) return std::nullopt;
     auto leader = quorum_->leader();
     if (!leader) return std::nullopt;
-    return service::ActiveController::Known{leader->id, leader->endpoint};
+    return service::ActiveController::Known{leader->id, beacon_.WayTo(leader->endpoint)};
   };
   sessions_ = std::make_unique<service::Sessions>(host_, &active_);
   upkeep_ = std::make_unique<service::Upkeep>(host_);
   health_ = std::make_unique<service::Health>(host_, sessions_.get(), upkeep_.get());
   observers_.list = {sessions_.get(), upkeep_.get(), health_.get()};
+  observers_.active_in = [this](Term term) {
+    beacon_.SetActiveTerm(term);
+    stop_calls_.SetActive(term > Term(0));
+  };
   machine_ = std::make_unique<service::MetadataDriver>(
       decide::MetadataMachine(config_.id), late_log_, observers_,
       [strand = &host_.strand](Task0 task) { strand->Post(std::move(task)); });
   sessions_->Serve(machine_.get());
   upkeep_->Serve(machine_.get());
+  upkeep_->Spare([this](NodeId node) { return sessions_->WantsToStop(node); });
   admin_ = std::make_unique<service::Admin>(
       host_, machine_.get(), &active_, [this]() -> quorum::Quorum* { return quorum_.get(); },
       health_.get());
@@ -71,6 +81,8 @@ host::Task<Result<host::Endpoint>> Controller::Open() {
   host::Methods methods = birth_->Methods();
   methods.merge(peers_.Methods());
   methods.merge(admin_->Methods());
+  methods.merge(stop_calls_.Methods());
+  methods[whereabouts::kWatchMethod] = beacon_.Method();
   methods.insert(config_.methods.begin(), config_.methods.end());
   methods[service::kSessionMethod] = sessions_->Method();
   auto bound = host_.network.Listen(config_.listen, std::move(methods));
@@ -106,6 +118,8 @@ void Controller::Begin(quorum::Birth::Found found) {
       lifetime_.Bind([this](Error error) { Fail(std::move(error)); }));
   late_log_.quorum = quorum_.get();
   peers_.Serve(quorum_.get());
+  stop_calls_.Serve(quorum_.get(), folder_.directory);
+  beacon_.Begin(found.cluster);
   quorum_->Start(std::move(found.remembered), std::move(found.snapshot));
   host_.network.SetServing(true);
   CompareAddress();
@@ -126,15 +140,22 @@ void Controller::CompareAddress() const {
   }
 }
 
+std::vector<host::Endpoint> Controller::MemberNames() const {
+  std::vector<host::Endpoint> names;
+  for (const auto& known : quorum_->Describe().voters) names.push_back(known.voter.endpoint);
+  return names;
+}
+
 bool Controller::TakesPart() const {
   if (!quorum_ || stopping_) return false;
   const auto leader = quorum_->leader();
   const metadata::Image& known = machine_->committed();
   // Its first entry says who leads.
-  if (!leader || known.opened_term != leader->term) return false;
-  return std::ranges::any_of(known.voters, [this](const metadata::Voter& voter) {
-    return voter.id == config_.id && voter.directory == folder_.directory && !voter.is_learner;
-  });
+  if (leader && known.opened_term == leader->term) has_caught_up_ = true;
+  return has_caught_up_ && std::ranges::any_of(known.voters, [this](const metadata::Voter& voter) {
+           return voter.id == config_.id && voter.directory == folder_.directory &&
+                  !voter.is_learner;
+         });
 }
 
 void Controller::FindHealth(Callback<void(service::Findings)> found) const {
@@ -161,6 +182,13 @@ void Controller::Stop(Callback<void()> stopped) {
     host_.strand.Post(std::move(stopped));
     return;
   }
+  if (config_.stop_wait == Duration(0)) return HandOver(std::move(stopped));
+  stop_calls_.AwaitLeave(config_.stop_wait, [this, stopped = std::move(stopped)]() mutable {
+    HandOver(std::move(stopped));
+  });
+}
+
+void Controller::HandOver(Callback<void()> stopped) {
   quorum_->TransferLeadership(
       lifetime_.Bind([stopped = std::move(stopped)](bool) mutable { stopped(); }));
 }

@@ -5,12 +5,14 @@
 // One strand. Destroying it at any moment is a crash; Stop hands leadership over first.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <vector>
 
 #include "common/host/host.h"
 #include "common/identity/data_folder.h"
+#include "common/whereabouts/beacon.h"
 #include "controller/quorum/birth.h"
 #include "controller/quorum/patient_log.h"
 #include "controller/quorum/peer_service.h"
@@ -21,6 +23,7 @@
 #include "controller/service/metadata_driver.h"
 #include "controller/service/sessions.h"
 #include "controller/service/upkeep.h"
+#include "controller/stops/stop_calls.h"
 
 namespace weir::controller {
 
@@ -57,8 +60,9 @@ class Controller {
   void Start(Callback<void(Result<host::Endpoint>)> started);
   void Stop(Callback<void()> stopped);
 
-  // Whether it votes in a quorum that has a leader, and knows all that was committed before that
-  // one led: then another controller may stop.
+  // Whether it votes, and at some time since its start knew a leader and all that was committed
+  // before that one led. What becomes of the others then changes nothing. To be asked again and
+  // again.
   bool TakesPart() const;
 
   ControllerId id() const { return config_.id; }
@@ -96,11 +100,15 @@ class Controller {
     }
     void OnActive(int64_t epoch) override {
       for (auto* each : list) each->OnActive(epoch);
+      active_in(Term(epoch));
     }
     void OnInactive() override {
       for (auto* each : list) each->OnInactive();
+      active_in(Term(0));
     }
     std::vector<service::MetadataDriver::Observer*> list;
+    // 0: in none.
+    std::function<void(Term)> active_in;
   };
 
   host::Task<Result<host::Endpoint>> Open();
@@ -110,7 +118,11 @@ class Controller {
   void Promote(const quorum::Voter& learner);
   void Fail(Error error);
   void StepBack();
+  void HandOver(Callback<void()> stopped);
+  std::vector<host::Endpoint> MemberNames() const;
 
+  whereabouts::Beacon beacon_;
+  // Its network is the beacon's.
   host::Host host_;
   quorum::PatientLog log_;
   const ControllerConfig config_;
@@ -128,6 +140,8 @@ class Controller {
   quorum::PeerService peers_;
   std::unique_ptr<quorum::Birth> birth_;
   std::unique_ptr<quorum::Quorum> quorum_;
+  stops::StopCalls stop_calls_;
+  mutable bool has_caught_up_ = false;
   bool stopping_ = false;
   Lifetime lifetime_;
 };

@@ -6,6 +6,7 @@
 #include <sstream>
 #include <string>
 
+#include "common/flags/addresses.h"
 #include "common/flags/flags.h"
 #include "common/host/posix/service.h"
 #include "common/identity/process_id.h"
@@ -22,6 +23,15 @@ DEFINE_string(id, "",
               "host's name.");
 DEFINE_string(listen, "127.0.0.1:9190", "Where to listen, host:port.");
 DEFINE_string(advertise, "", "Where other processes reach this one, host:port; empty: --listen.");
+DEFINE_string(advertise_direct, "",
+              "Where this start of it is reached without DNS, host:port, as a pod's address. "
+              "Others prefer it to --advertise while it answers.");
+DEFINE_string(controller_seeds, "",
+              "Addresses that stay and lead to any controller, host:port,...: asked for the "
+              "controllers' --advertise_direct. Empty: their names are asked.");
+DEFINE_uint32(stop_wait_s, 0,
+              "After SIGTERM it stays for up to so many seconds while the quorum would have no "
+              "majority without it.");
 DEFINE_string(data, "", "The folder that holds the metadata log; made where it does not exist.");
 DEFINE_bool(trust_older_copy, false,
             "Once, and only where no leader can be elected otherwise: vote though the others know "
@@ -62,17 +72,20 @@ weir::Result<weir::quorum::MovedEndpoints> MovedFlag() {
   return moved;
 }
 
-int Run(const weir::flags::Loaded& loaded) {
+weir::Result<weir::controller::ControllerConfig> ConfigFromFlags() {
   auto id = weir::identity::ProcessId(FLAGS_id, weir::host::MachineName());
-  if (!id) return weir::host::Complain(kProgram, id.error());
+  if (!id) return std::unexpected(id.error());
   auto moved = MovedFlag();
-  if (!moved) return weir::host::Complain(kProgram, moved.error());
-  auto service = weir::host::Service::Open({.program = kProgram,
-                                            .data = {FLAGS_data},
-                                            .client_id = "controller-" + std::to_string(*id)});
-  if (!service) return weir::host::Complain(kProgram, service.error());
-  weir::host::Service& process = **service;
-
+  if (!moved) return std::unexpected(moved.error());
+  auto seeds = weir::flags::AddressesIn("--controller_seeds", FLAGS_controller_seeds);
+  if (!seeds) return std::unexpected(seeds.error());
+  if (!FLAGS_advertise_direct.empty() && !weir::flags::IsReachable(FLAGS_advertise_direct)) {
+    return weir::Fail(weir::Error::Kind::kInvalid, "--advertise_direct=" + FLAGS_advertise_direct +
+                                                       " is not host:port, as in 10.0.0.1:9190");
+  }
+  if (FLAGS_advertise_direct.empty() && !seeds->empty()) {
+    LOG(WARNING) << "--controller_seeds is not used without --advertise_direct";
+  }
   weir::controller::ControllerConfig config;
   config.id = weir::ControllerId(*id);
   config.listen = FLAGS_listen;
@@ -80,9 +93,25 @@ int Run(const weir::flags::Loaded& loaded) {
   config.version = weir::BuildVersion();
   config.trusts_older_copy = FLAGS_trust_older_copy;
   config.moved = *std::move(moved);
+  config.advertised_direct = FLAGS_advertise_direct;
+  config.seeds = *std::move(seeds);
+  config.stop_wait = std::chrono::seconds(FLAGS_stop_wait_s);
+  return config;
+}
+
+int Run(const weir::flags::Loaded& loaded) {
+  auto read = ConfigFromFlags();
+  if (!read) return weir::host::Complain(kProgram, read.error());
+  weir::controller::ControllerConfig& config = *read;
+  const int32_t id = config.id.value();
+  auto service = weir::host::Service::Open(
+      {.program = kProgram, .data = {FLAGS_data}, .client_id = "controller-" + std::to_string(id)});
+  if (!service) return weir::host::Complain(kProgram, service.error());
+  weir::host::Service& process = **service;
+
   weir::telemetry::Introspection introspection(process.hosts(),
                                                {.program = kProgram,
-                                                .id = *id,
+                                                .id = id,
                                                 .flags = loaded.flags,
                                                 .listen = FLAGS_http_listen,
                                                 .advertised = config.advertised,

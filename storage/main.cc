@@ -4,12 +4,11 @@
 #include <glog/logging.h>
 
 #include <algorithm>
-#include <charconv>
-#include <sstream>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "common/flags/addresses.h"
 #include "common/flags/flags.h"
 #include "common/host/posix/service.h"
 #include "common/identity/data_folders.h"
@@ -60,6 +59,12 @@ DEFINE_int64(
     "What the journal of a data folder may take, in MiB: records that are acknowledged and "
     "not yet synced in the files of their partitions.");
 DEFINE_string(controllers, "", "The controllers, host:port,host:port,...");
+DEFINE_string(controller_seeds, "",
+              "Addresses that stay and lead to any controller, host:port,...: asked for the "
+              "controllers' --advertise_direct. Empty: their names must do.");
+DEFINE_uint32(stop_wait_s, 0,
+              "After SIGTERM it stays for up to so many seconds while a partition would be below "
+              "min.insync.replicas without it.");
 DEFINE_string(rack, "", "Where this node stands: replicas are spread over racks.");
 DEFINE_int64(memory_mib, 0,
              "The memory that this process may take, in MiB: the --..._memory_mib that are not set "
@@ -107,16 +112,6 @@ constexpr char kProgram[] = "storage";
 constexpr int64_t kMinFreeMibMost = 1 << 30;
 constexpr int64_t kMemoryMibMost = 1 << 20;
 constexpr int64_t kRateMibMost = 1 << 20;
-
-// What others are told to connect to: host:port, with a port that can be.
-bool IsReachable(const std::string& endpoint) {
-  size_t colon = endpoint.rfind(':');
-  if (colon == std::string::npos || colon == 0) return false;
-  int port = 0;
-  const char* end = endpoint.data() + endpoint.size();
-  auto parsed = std::from_chars(endpoint.data() + colon + 1, end, port);
-  return parsed.ec == std::errc() && parsed.ptr == end && port > 0 && port <= 65535;
-}
 
 constexpr int kThreadsMost = 256;
 
@@ -192,6 +187,21 @@ weir::Result<void> ReadMemoryFlags(weir::storage::KeepingConfig* keeping) {
   return {};
 }
 
+weir::Result<void> ReadControllerFlags(weir::storage::StorageNodeConfig* config) {
+  auto controllers = weir::flags::AddressesIn("--controllers", FLAGS_controllers);
+  if (!controllers) return std::unexpected(controllers.error());
+  if (controllers->empty()) {
+    return weir::Fail(weir::Error::Kind::kInvalid,
+                      "--controllers is missing: name them as host:port,host:port,...");
+  }
+  auto seeds = weir::flags::AddressesIn("--controller_seeds", FLAGS_controller_seeds);
+  if (!seeds) return std::unexpected(seeds.error());
+  config->controllers = *std::move(controllers);
+  config->controller_seeds = *std::move(seeds);
+  config->stop_wait = std::chrono::seconds(FLAGS_stop_wait_s);
+  return {};
+}
+
 weir::Result<weir::storage::StorageNodeConfig> ConfigFromFlags() {
   auto invalid = [](std::string why) {
     return weir::Fail(weir::Error::Kind::kInvalid, std::move(why));
@@ -209,7 +219,7 @@ weir::Result<weir::storage::StorageNodeConfig> ConfigFromFlags() {
   for (const auto& [flag, endpoint] :
        {std::pair("--advertise_client", FLAGS_advertise_client),
         std::pair("--advertise_internal", FLAGS_advertise_internal)}) {
-    if (endpoint.empty() || IsReachable(endpoint)) continue;
+    if (endpoint.empty() || weir::flags::IsReachable(endpoint)) continue;
     return invalid(std::string(flag) + "=" + endpoint + " is not host:port, as in 10.0.0.1:9292");
   }
   weir::storage::StorageNodeConfig config;
@@ -242,16 +252,7 @@ weir::Result<weir::storage::StorageNodeConfig> ConfigFromFlags() {
   if (FLAGS_min_free_mib >= 0) {
     keeping.room.min_free = static_cast<uint64_t>(FLAGS_min_free_mib) << 20;
   }
-  std::istringstream list(FLAGS_controllers);
-  for (std::string endpoint; std::getline(list, endpoint, ',');) {
-    if (!IsReachable(endpoint)) {
-      return invalid("--controllers: '" + endpoint + "' is not host:port");
-    }
-    config.controllers.push_back(endpoint);
-  }
-  if (config.controllers.empty()) {
-    return invalid("--controllers is missing: name them as host:port,host:port,...");
-  }
+  if (auto read = ReadControllerFlags(&config); !read) return std::unexpected(read.error());
   return config;
 }
 

@@ -16,11 +16,12 @@ bool IsMissed(const metadata::Partition& partition, NodeId self) {
 
 bool Participation::Holds(const metadata::Image& image, NodeId self, NodeEpoch epoch) {
   const metadata::Node* node = image.nodes.Find(self);
-  if (node == nullptr || node->epoch != epoch || !node->is_active()) {
+  if (node == nullptr || node->epoch != epoch) {
     has_caught_up_ = false;
     return false;
   }
-  if (has_caught_up_ || std::exchange(looked_at_, image.index) == image.index) {
+  if (has_caught_up_ || !node->is_active() ||
+      std::exchange(looked_at_, image.index) == image.index) {
     return has_caught_up_;
   }
   has_caught_up_ = std::ranges::none_of(

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whether a node takes part in its cluster, as the image knows it: it is active, and all that lies
-// there was in sync at some time since it became so. Whoever stops nodes one by one waits for that.
-// A replica that comes later, or falls behind where much is written, changes nothing; one that
-// nobody leads has nobody to catch up with. A value.
+// Whether a node has taken part in its cluster: at some time since it registered it was active, and
+// all that lies there was in sync. Whoever stops nodes one by one waits for that. Nothing later
+// changes it, for to be let in again and to catch up it needs others; a replica that nobody leads
+// has nobody to catch up with. A value.
 #pragma once
 
 #include "common/metadata/image.h"

@@ -44,13 +44,14 @@ class ParticipationTest : public testing::Test {
 };
 
 TEST_F(ParticipationTest, NeedsAnActiveNodeOfThisSession) {
-  EXPECT_TRUE(Holds());
   SetNode(metadata::NodeState::kFenced, kEpoch);
   EXPECT_FALSE(Holds());
   SetNode(metadata::NodeState::kActive, NodeEpoch(6));
   EXPECT_FALSE(Holds()) << "that was the life before";
   SetNode(metadata::NodeState::kStopping, kEpoch);
   EXPECT_FALSE(Holds());
+  SetNode(metadata::NodeState::kActive, kEpoch);
+  EXPECT_TRUE(Holds());
   image_.nodes.Erase(kSelf);
   EXPECT_FALSE(Holds());
 }
@@ -64,11 +65,9 @@ TEST_F(ParticipationTest, BeginsWhenAllThatLiesThereIsInSync) {
   // Under load a replica may fall behind.
   SetPartition(0, {NodeId(1)});
   EXPECT_TRUE(Holds());
-  // Whoever was fenced catches up anew.
+  // Only a controller lets it in again, and there may be none.
   SetNode(metadata::NodeState::kFenced, kEpoch);
-  EXPECT_FALSE(Holds());
-  SetNode(metadata::NodeState::kActive, kEpoch);
-  EXPECT_FALSE(Holds());
+  EXPECT_TRUE(Holds());
 }
 
 TEST_F(ParticipationTest, WaitsForNothingThatMayNeverCome) {

@@ -132,6 +132,7 @@ host::Task<Result<Listening>> StorageNode::Open() {
   auto read = co_await ReadWords();
   if (!read) co_return std::unexpected(read.error());
   MakeSession();
+  MakeWitness();
   co_return co_await Listen();
 }
 
@@ -225,6 +226,7 @@ void StorageNode::MakeSession() {
   config.incarnation = Incarnation(host_.random.NextUuid());
   config.previous_epoch = previous_epoch_;
   config.controllers = config_.controllers;
+  config.seeds = config_.controller_seeds;
   config.rack = config_.rack;
   for (const auto& folder : disks_.folders().open) {
     config.directories.push_back(folder.identity.directory);
@@ -238,9 +240,28 @@ void StorageNode::MakeSession() {
   for (const auto& [failed, error] : disks_.failed()) session_->FailDirectory(failed);
 }
 
+void StorageNode::MakeWitness() {
+  Witness::Config config{.folders = disks_.folders().open,
+                         .tell_log_ends = [this](const auto& ids) { TellLogEnds(ids); },
+                         .fail = [this](Error error) { Fail(std::move(error)); }};
+  std::erase_if(config.folders, [this](const auto& folder) { return !disks_.Works(folder); });
+  witness_ = std::make_unique<Witness>(host_, *session_, std::move(config));
+}
+
+void StorageNode::TellLogEnds(const std::vector<PartitionId>& ids) {
+  TellAll([this, ids, era = era::Of(image().index)](Shard& shard) {
+    if (!shard.partitions()) return;
+    host::CallOn(host_.strand, shard.strand(), *session_,
+                 [ends = LogEndsOf(*shard.partitions(), ids, era)](auto& session) {
+                   session.TellLogEnds(ends);
+                 });
+  });
+}
+
 host::Task<Result<Listening>> StorageNode::Listen() {
   own_methods_ = grpc_edge::ProducerMethods(&producer_ids_);
   own_methods_.merge(grpc_edge::AdminForwardMethods(&controller_calls_));
+  own_methods_.merge(witness_->Methods());
   own_methods_.insert(config_.methods.begin(), config_.methods.end());
   auto listening = shards_.front()->Listen(config_.listen, own_methods_);
   if (!listening) co_return std::unexpected(listening.error());
@@ -330,6 +351,8 @@ void StorageNode::OnImage(const metadata::Image& before, const metadata::Image& 
   if (is_serving_) tally_.ImageChanged(config_.id, before, after);
   door_->SetBounds(metadata::ClientBoundsOf(after, config_.id));
   TellAll([before, after](Shard& shard) { shard.Publish(before, after); });
+  // By its marks the next life of this node knows the lost quorum from the recovered one.
+  if (era::Of(after.index) > era::Of(before.index)) Mark();
   LetIn();
 }
 
@@ -447,11 +470,6 @@ void StorageNode::OnClusterTime(const host::ClusterTime& time) {
   TellAll([time](Shard& shard) { shard.LearnTime(time); });
 }
 
-void StorageNode::OnMayStop() {
-  LOG(INFO) << "leaderships have moved";
-  CloseLogs();
-}
-
 void StorageNode::OnRefused(const Refusal& refusal) {
   Fail(Error{Error::Kind::kInvalid, "the controller refuses this node: " + refusal.message});
 }
@@ -490,12 +508,7 @@ void StorageNode::Stop(Callback<void()> stopped) {
   stopped_ = std::move(stopped);
   TellAll([](Shard& shard) { shard.SetServing(false); });
   if (!session_ || session_->epoch() == kNoNodeEpoch) return CloseLogs();
-  session_->Stop();
-  host_.strand.RunAt(host_.clock.Now() + config_.stop_patience, lifetime_.Bind([this] {
-    if (closing_logs_) return;
-    LOG(WARNING) << "the controller has not relieved this node in time: it stops all the same";
-    CloseLogs();
-  }));
+  session_->Stop(config_.stop_wait, config_.stop_patience);
 }
 
 void StorageNode::CloseLogs() {

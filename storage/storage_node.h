@@ -24,6 +24,7 @@
 #include "storage/metrics/tally.h"
 #include "storage/node_disks.h"
 #include "storage/participation.h"
+#include "storage/recovery/witness.h"
 #include "storage/session/session.h"
 #include "storage/shard.h"
 #include "storage/shard_pulses.h"
@@ -41,10 +42,14 @@ struct StorageNodeConfig {
   // So many of the process's descriptors may go to Kafka's clients.
   size_t client_descriptors = SIZE_MAX;
   std::vector<host::Endpoint> controllers;
+  // Addresses that stay, and lead to any of them.
+  std::vector<host::Endpoint> controller_seeds;
   std::string rack;
   std::string version;
   // How long a stop in order may wait for the leaderships to move.
   Duration stop_patience = std::chrono::seconds(20);
+  // And before that, while a partition would have too few in sync without this node.
+  Duration stop_wait{};
   KeepingConfig keeping;
   // Unary, and served to clients beside its own.
   host::Methods methods;
@@ -99,6 +104,8 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   host::Task<bool> CloseShard(Shard& shard);
   host::Task<void> WriteCleanStop(NodeEpoch epoch);
   void MakeSession();
+  void MakeWitness();
+  void TellLogEnds(const std::vector<PartitionId>& ids);
   void BeginSession(const Listening& listening);
   void CloseLogs();
   // What is to be done on a shard's strand: at once, where that is this one.
@@ -115,7 +122,8 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   void OnImage(const metadata::Image& before, const metadata::Image& after) override;
   void OnIsrRefused(PartitionId partition, PartitionEpoch epoch, const Refusal& refusal) override;
   void OnClusterTime(const host::ClusterTime& time) override;
-  void OnMayStop() override;
+  bool Admits(const metadata::Image& snapshot) override { return witness_->Admits(snapshot); }
+  void OnMayStop() override { CloseLogs(); }
   void OnRefused(const Refusal& refusal) override;
   std::optional<LogIndex> AppliedIndex(const metadata::Image& image) const override;
   void AddTo(node::v1::Heartbeat& heartbeat) override { disks_.AddTo(heartbeat); }
@@ -161,6 +169,7 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   host::Methods own_methods_;
   std::unique_ptr<kafka::Door> door_;
   std::unique_ptr<session::Session> session_;
+  std::unique_ptr<Witness> witness_;
   const metadata::Image no_image_;
 
   ShardPulses pulses_;

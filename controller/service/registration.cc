@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "controller/service/registration.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <string>
 
 #include "common/edge/refusal_status.h"
+#include "common/era/era.h"
 #include "common/metadata/records.h"
 
 namespace weir::service {
@@ -18,10 +21,27 @@ std::unexpected<host::CallStatus> Invalid(const std::string& why) {
       edge::StatusOf(host::StatusCode::kInvalidArgument, "INVALID_REGISTRATION", why));
 }
 
+bool HasSeenLaterEra(const node::v1::Register& hello, const metadata::Image& image) {
+  int64_t seen = hello.applied_index();
+  for (int64_t mark : hello.marks()) seen = std::max(seen, mark);
+  return era::Of(LogIndex(seen)) > era::Of(image.index);
+}
+
+std::unexpected<host::CallStatus> Superseded(const node::v1::Register& hello) {
+  const std::string why =
+      "node " + std::to_string(hello.node_id()) +
+      " follows a quorum that was recovered without this controller: stop this controller, "
+      "empty its data folder, and 'weir quorum add' it";
+  LOG_EVERY_N(ERROR, 100) << why;
+  return std::unexpected(
+      edge::StatusOf(host::StatusCode::kFailedPrecondition, "QUORUM_SUPERSEDED", why));
+}
+
 }  // namespace
 
 std::expected<decide::RegisterNode, host::CallStatus> RegistrationOf(
-    const node::v1::Register& hello, const ClusterId& cluster) {
+    const node::v1::Register& hello, const metadata::Image& image) {
+  const ClusterId& cluster = image.cluster_id;
   if (hello.ByteSizeLong() > kRegisterBytesMost) {
     return Invalid("a registration of " + std::to_string(hello.ByteSizeLong()) +
                    " bytes; it has at most " + std::to_string(kRegisterBytesMost) +
@@ -35,6 +55,7 @@ std::expected<decide::RegisterNode, host::CallStatus> RegistrationOf(
              (named ? named->ToString() : "no cluster at all") +
              ": start the node with its own cluster's controllers, or with an empty folder"}));
   }
+  if (HasSeenLaterEra(hello, image)) return Superseded(hello);
   auto incarnation = Incarnation::FromBytes(hello.incarnation());
   bool has_directories = !hello.directories().empty() &&
                          std::ranges::all_of(hello.directories(), [](const std::string& bytes) {

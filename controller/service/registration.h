@@ -6,6 +6,7 @@
 
 #include "common/base/ids.h"
 #include "common/host/network.h"
+#include "common/metadata/image.h"
 #include "controller/decide/commands.h"
 #include "proto/node/session.pb.h"
 
@@ -14,6 +15,6 @@ namespace weir::service {
 // As a command for the metadata machine of this cluster; or what the node is told where it cannot
 // be one. Whether its session is alive is the caller's to say.
 std::expected<decide::RegisterNode, host::CallStatus> RegistrationOf(
-    const node::v1::Register& hello, const ClusterId& cluster);
+    const node::v1::Register& hello, const metadata::Image& image);
 
 }  // namespace weir::service

@@ -11,6 +11,7 @@
 #include "controller/decide/decisions.h"
 #include "controller/service/pushed.h"
 #include "controller/service/registration.h"
+#include "controller/stops/node_stops.h"
 
 namespace weir::service {
 namespace {
@@ -88,7 +89,8 @@ class Sessions::Session : public host::StreamEvents,
   LogIndex mark;
   Instant marked_at;
   bool unfencing = false;
-  // The node wants to stop: it may when all active nodes have applied this.
+  bool wants_to_stop = false;
+  // It may when all active nodes have applied this.
   std::optional<LogIndex> stop_after;
   bool may_stop_sent = false;
 
@@ -116,7 +118,8 @@ void Sessions::Session::OnMessage(Bytes bytes) {
   if (message.has_heartbeat()) sessions_->Heard(*this, message.heartbeat());
   if (message.has_change_isr()) sessions_->ChangeIsr(self, message.change_isr());
   if (message.has_allocate_producer_ids()) sessions_->AllocateProducerIds(*this);
-  if (message.has_stop()) sessions_->StopNode(self);
+  if (message.has_stop()) sessions_->AskedToStop(self, message.stop());
+  if (message.has_log_ends()) sessions_->CompareLogs(*this, message.log_ends());
   if (message.has_fail_directory()) sessions_->FailDirectory(*this, message.fail_directory());
   if (message.has_fail_replica()) sessions_->FailReplica(*this, message.fail_replica());
 }
@@ -170,6 +173,7 @@ void Sessions::OnInactive() {
   term_.reset();
   fencing_.Stop();
   marks_.clear();
+  longest_logs_ = {};
   snapshot_.Forget();
   auto sessions = std::exchange(sessions_, {});
   for (auto& [node, session] : sessions) session->Finish(active_->Redirect());
@@ -186,7 +190,7 @@ void Sessions::Registered(const std::shared_ptr<Session>& session,
                           const node::v1::Register& hello) {
   strangers_.erase(session->number());
   if (!term_) return session->Finish(active_->Redirect());
-  auto command = RegistrationOf(hello, machine_->committed().cluster_id);
+  auto command = RegistrationOf(hello, machine_->committed());
   if (!command) return session->Finish(command.error());
   const NodeId node = command->node;
   auto held = sessions_.find(node);
@@ -431,6 +435,49 @@ void Sessions::FailReplica(Session& session, const node::v1::FailReplica& failed
                              {*topic, PartitionIndex(failed.partition())},
                              LeaderEpoch(failed.leader_epoch()),
                              failed.lost()});
+}
+
+void Sessions::CompareLogs(const Session& session, const node::v1::LogEnds& ends) {
+  decide::ElectLongest command;
+  for (const auto& said : ends.ends()) {
+    const PartitionId id{TopicId::FromBytes(said.topic_id()).value_or(TopicId()),
+                         PartitionIndex(said.partition())};
+    const recovery::LogEnd end{LeaderEpoch(said.last_epoch()), Offset(said.end_offset())};
+    auto leader = longest_logs_.Heard(machine_->tip(), id, session.node, end, host_.clock.Now());
+    if (leader) command.leaders.emplace_back(id, *leader);
+  }
+  if (command.leaders.empty()) return;
+  LOG(WARNING) << "after the recovery, the longest logs of " << command.leaders.size()
+               << " partitions lead";
+  Submit(command);
+}
+
+bool Sessions::WantsToStop(NodeId node) const {
+  auto session = sessions_.find(node);
+  return session != sessions_.end() && session->second->wants_to_stop;
+}
+
+// Then the whole cluster is being stopped, and nobody will come back.
+bool Sessions::AllWantToStop() const {
+  return std::ranges::all_of(machine_->tip().nodes, [this](const auto& each) {
+    const bool runs = each.second.is_active() || sessions_.contains(each.first);
+    return !runs || WantsToStop(each.first);
+  });
+}
+
+void Sessions::AskedToStop(const std::shared_ptr<Session>& session, const node::v1::Stop& stop) {
+  session->wants_to_stop = true;
+  if (!stop.can_wait() || AllWantToStop()) return StopNode(session);
+  auto why = stops::WhyNodeStays(machine_->tip(), session->node);
+  if (!why) return StopNode(session);
+  decide::HandOver command{.node = session->node};
+  for (const auto& [node, each] : sessions_) {
+    if (each->wants_to_stop) command.waiting.insert(node);
+  }
+  Submit(command);
+  node::v1::FromController message;
+  message.mutable_stop_held()->set_why(*std::move(why));
+  session->Send(message);
 }
 
 void Sessions::StopNode(const std::shared_ptr<Session>& session) {

@@ -14,6 +14,7 @@
 #include "common/host/host.h"
 #include "controller/decide/liveness.h"
 #include "controller/decide/metadata_machine.h"
+#include "controller/recovery/longest_logs.h"
 #include "controller/service/active.h"
 #include "controller/service/clock_watch.h"
 #include "controller/service/fencing.h"
@@ -55,6 +56,7 @@ class Sessions : public machine::MachineObserver<metadata::Image> {
 
   // What a node that has a session says of its disks; null: it has none.
   const std::vector<node::v1::Disk>* DisksOf(NodeId node) const;
+  bool WantsToStop(NodeId node) const;
 
  private:
   class Session;
@@ -79,6 +81,9 @@ class Sessions : public machine::MachineObserver<metadata::Image> {
   void AllocateProducerIds(Session& session);
   void FailDirectory(Session& session, const node::v1::FailDirectory& failed);
   void FailReplica(Session& session, const node::v1::FailReplica& failed);
+  void CompareLogs(const Session& session, const node::v1::LogEnds& ends);
+  void AskedToStop(const std::shared_ptr<Session>& session, const node::v1::Stop& stop);
+  bool AllWantToStop() const;
   void StopNode(const std::shared_ptr<Session>& session);
   void EndRemoved(const metadata::Image& image);
   void Ended(Session& session);
@@ -97,6 +102,7 @@ class Sessions : public machine::MachineObserver<metadata::Image> {
   decide::Liveness liveness_;
   Fencing fencing_;
   ClockWatch clocks_;
+  recovery::LongestLogs longest_logs_;
   // Active, and yet to be given the rest of what nobody leads.
   std::set<NodeId> half_unfenced_;
   // The newest session of each node.

@@ -8,12 +8,15 @@
 
 #include "common/edge/methods.h"
 #include "common/edge/refusal_status.h"
+#include "common/era/era.h"
 #include "common/host/absence.h"
 #include "common/metadata/apply.h"
 #include "common/metadata/features.h"
 #include "common/metadata/records.h"
 #include "common/metadata/snapshot.h"
+#include "common/whereabouts/finder.h"
 #include "storage/session/clock_comparison.h"
+#include "storage/session/departure.h"
 
 namespace weir::session {
 namespace {
@@ -53,7 +56,7 @@ class Session::State : public std::enable_shared_from_this<Session::State> {
   void Close();
   void Send(const node::v1::FromNode& message);
   void SendHeartbeat();
-  void SendStop();
+  void SendStop(bool can_wait);
   void SendFailures();
 
   // What the stream says, unless it is not the current one any more.
@@ -69,7 +72,7 @@ class Session::State : public std::enable_shared_from_this<Session::State> {
   bool registered_ = false;
   bool ready_ = false;
   LogIndex mark_;
-  bool stopping_ = false;
+  std::optional<Departure> departure_;
   // Of config_.directories.
   std::set<DirectoryId> failed_;
   ClockComparison clocks_;
@@ -77,6 +80,9 @@ class Session::State : public std::enable_shared_from_this<Session::State> {
  private:
   friend class Session;
 
+  void BeginFinding();
+  Endpoint FoundActive() const;
+  void FollowFound();
   void Register();
   void Registered(const node::v1::Registered& registered);
   void TakeSnapshot(const std::string& snapshot);
@@ -89,6 +95,7 @@ class Session::State : public std::enable_shared_from_this<Session::State> {
   void ArmSilence(Duration allowed);
   void ArmHeartbeat();
 
+  std::optional<whereabouts::Finder> finder_;
   std::shared_ptr<Stream> stream_;
   Endpoint endpoint_;
   // Each stream is an attempt; what an older one still says is ignored.
@@ -96,7 +103,7 @@ class Session::State : public std::enable_shared_from_this<Session::State> {
   size_t next_controller_ = 0;
   Duration back_off_ = kBackOffFirst;
   Duration lease_ = kDefaultLease;
-  // Did not answer in time, and is left out until another one has.
+  // Did not answer in time, or is of a lost quorum, and is left out until another one has.
   Endpoint silent_;
   // Of all controllers.
   host::Absence absence_;
@@ -139,10 +146,33 @@ std::vector<Endpoint> Session::State::Controllers() const {
   return controllers;
 }
 
+void Session::State::BeginFinding() {
+  if (config_.seeds.empty()) return;
+  auto seeds = [this] {
+    return registered_ && finder_->active() ? std::vector<Endpoint>() : config_.seeds;
+  };
+  finder_.emplace(
+      host_, whereabouts::Finder::Config{
+                 .cluster = config_.cluster, .seeds = seeds, .changed = [this] { FollowFound(); }});
+}
+
+Endpoint Session::State::FoundActive() const {
+  const whereabouts::Found* active = finder_ ? finder_->active() : nullptr;
+  const bool counts = active && active->active_term >= term_ && active->address != silent_;
+  return counts ? active->address : Endpoint();
+}
+
+// The attempt that is under way may wait for a machine that is gone.
+void Session::State::FollowFound() {
+  const Endpoint active = FoundActive();
+  if (!registered_ && !active.empty() && active != endpoint_) Reconnect(active);
+}
+
 void Session::State::Connect() {
   if (closed_) return;
   connect_timer_ = 0;
   ++attempt_;
+  if (Endpoint active = FoundActive(); !active.empty()) endpoint_ = std::move(active);
   if (endpoint_.empty()) {
     std::vector<Endpoint> controllers = Controllers();
     // One that stands still takes a connection, and never answers.
@@ -209,10 +239,10 @@ void Session::State::SendFailures() {
   }
 }
 
-void Session::State::SendStop() {
+void Session::State::SendStop(bool can_wait) {
   if (!registered_) return;
   node::v1::FromNode message;
-  message.mutable_stop();
+  message.mutable_stop()->set_can_wait(can_wait);
   Send(message);
 }
 
@@ -263,7 +293,10 @@ void Session::State::OnMessage(uint64_t attempt, const Bytes& bytes) {
       break;
     }
     case node::v1::FromController::kMayStop:
-      events_->OnMayStop();
+      if (departure_) departure_->Relieved();
+      break;
+    case node::v1::FromController::kStopHeld:
+      if (departure_) departure_->Held(message.stop_held().why());
       break;
     case node::v1::FromController::BODY_NOT_SET:
       LOG(ERROR) << "controller " << endpoint_ << " sent a message that this version does not know";
@@ -315,7 +348,7 @@ void Session::State::Registered(const node::v1::Registered& registered) {
   events_->OnRegistered(epoch_);
   events_->OnClusterTime(clocks_.Begin(registered.compares_clocks()));
   SendHeartbeat();
-  if (stopping_) SendStop();
+  if (departure_) departure_->Ask();
 }
 
 void Session::State::TakeSnapshot(const std::string& snapshot) {
@@ -337,6 +370,12 @@ void Session::State::TakeSnapshot(const std::string& snapshot) {
     Reconnect("");
     return;
   }
+  auto is_later = [&](LogIndex mark) { return era::Of(mark) > era::Of(image.index); };
+  if (std::ranges::any_of(config_.marks, is_later)) {
+    silent_ = endpoint_;
+    return Distrust("the quorum was recovered without it: stop it, and empty its data folder");
+  }
+  if (!events_->Admits(image)) return Reconnect("");
   Publish(std::move(image));
 }
 
@@ -374,6 +413,9 @@ void Session::State::Publish(Image after) {
 void Session::State::OnEnd(uint64_t attempt, const CallStatus& status) {
   if (closed_ || attempt != attempt_) return;
   edge::Reason reason = edge::ReasonOf(status);
+  if (reason.reason == "QUORUM_SUPERSEDED") silent_ = endpoint_;
+  // Who has met its own cluster has only come to an address that is another's by now.
+  const bool has_met_own = epoch_ != kNoNodeEpoch || (finder_ && !finder_->found().empty());
   if (reason.reason == "DUPLICATE_BROKER_REGISTRATION") {
     Instant now = host_.clock.Now();
     if (!duplicate_since_) duplicate_since_ = now;
@@ -382,7 +424,7 @@ void Session::State::OnEnd(uint64_t attempt, const CallStatus& status) {
       events_->OnRefused(edge::ToRefusal(status));
       return;
     }
-  } else if (reason.reason == "INCONSISTENT_CLUSTER_ID" ||
+  } else if ((reason.reason == "INCONSISTENT_CLUSTER_ID" && !has_met_own) ||
              reason.reason == "INVALID_REGISTRATION") {
     closed_ = true;
     events_->OnRefused(edge::ToRefusal(status));
@@ -426,22 +468,29 @@ void Session::State::Reconnect(const Endpoint& hint) {
 
 void Session::State::Close() {
   closed_ = true;
+  finder_.reset();
   Disconnect();
 }
 
 Session::Session(host::Host host, SessionConfig config, SessionEvents* events)
     : state_(std::make_shared<State>(host, std::move(config), events)) {}
 
-Session::~Session() { state_->Close(); }
+Session::~Session() {
+  state_->Close();
+  state_->departure_.reset();
+}
 
 void Session::TellApplied() { state_->SendHeartbeat(); }
 
 void Session::Start(std::vector<metadata::v1::Listener> listeners) {
   state_->listeners_ = std::move(listeners);
+  state_->BeginFinding();
   state_->host_.strand.Post(state_->lifetime_.Bind([state = state_.get()] { state->Connect(); }));
 }
 
 void Session::Close() { state_->Close(); }
+
+const SessionConfig& Session::config() const { return state_->config_; }
 
 const Image& Session::image() const { return state_->image_; }
 
@@ -478,6 +527,13 @@ void Session::AllocateProducerIds() {
   state_->Send(message);
 }
 
+void Session::TellLogEnds(node::v1::LogEnds ends) {
+  if (!state_->registered_) return;
+  node::v1::FromNode message;
+  *message.mutable_log_ends() = std::move(ends);
+  state_->Send(message);
+}
+
 void Session::FailReplica(const PartitionId& partition, LeaderEpoch leader_epoch, bool is_lost) {
   if (!state_->registered_) return;
   node::v1::FromNode message;
@@ -494,9 +550,12 @@ void Session::FailDirectory(const DirectoryId& directory) {
   if (state_->registered_) state_->SendFailures();
 }
 
-void Session::Stop() {
-  state_->stopping_ = true;
-  state_->SendStop();
+void Session::Stop(Duration wait, Duration patience) {
+  Departure::Config config{.wait = wait,
+                           .patience = patience,
+                           .ask = [this](bool can_wait) { state_->SendStop(can_wait); },
+                           .go = [this] { state_->events_->OnMayStop(); }};
+  state_->departure_.emplace(state_->host_, std::move(config)).Ask();
 }
 
 }  // namespace weir::session

@@ -28,6 +28,8 @@ struct SessionConfig {
   // The epoch that a clean stop left behind; 0 otherwise.
   NodeEpoch previous_epoch;
   std::vector<host::Endpoint> controllers;
+  // Where to ask for their direct addresses; none: their names must do.
+  std::vector<host::Endpoint> seeds;
   std::string rack;
   std::vector<DirectoryId> directories;
   // Of each of them, in their order, what it can show (identity::FolderMarks).
@@ -43,6 +45,8 @@ class SessionEvents {
   // This directory is an older copy of what it was, and nothing in it counts until it has caught
   // up.
   virtual void OnOutdated(const DirectoryId& directory) = 0;
+  // Whether a snapshot may become the image. If not, the session begins anew.
+  virtual bool Admits(const metadata::Image&) { return true; }
   // The image moved, by one entry or by a snapshot.
   virtual void OnImage(const metadata::Image& before, const metadata::Image& after) = 0;
   virtual void OnIsrRefused(PartitionId partition, PartitionEpoch epoch,
@@ -56,7 +60,7 @@ class SessionEvents {
   virtual void AddTo(node::v1::Heartbeat&) {}
   // What is known of the time that the cluster's clocks show.
   virtual void OnClusterTime(const host::ClusterTime&) {}
-  // A stop in order is complete.
+  // A stop in order is complete, or was waited for in vain.
   virtual void OnMayStop() = 0;
   // This node cannot be part of the cluster: another one has its id, or the cluster is another.
   virtual void OnRefused(const Refusal& refusal) = 0;
@@ -72,6 +76,7 @@ class Session {
   // Ends the session for good; no events come after.
   void Close();
 
+  const SessionConfig& config() const;
   const metadata::Image& image() const;
   // kNoNodeEpoch until registered.
   NodeEpoch epoch() const;
@@ -89,13 +94,15 @@ class Session {
   // Sent if a session is open, otherwise dropped: whoever asks asks again after OnRegistered.
   void ChangeIsr(node::v1::ChangeIsr change);
   void AllocateProducerIds();
+  void TellLogEnds(node::v1::LogEnds ends);
   // The record of this leader epoch counts on a replica here whose log has failed; `is_lost`: for
   // good. Dropped as well where no session is open: it is said again by and by.
   void FailReplica(const PartitionId& partition, LeaderEpoch leader_epoch, bool is_lost);
   // Said again, on this session and later ones, until the image has it.
   void FailDirectory(const DirectoryId& directory);
-  // Asks to be relieved of its leaderships; repeated on a new session until OnMayStop.
-  void Stop();
+  // Asks to be relieved of its leaderships; repeated on a new session until OnMayStop. It lets
+  // itself be held for `wait`, and does without an answer after `patience`.
+  void Stop(Duration wait, Duration patience);
 
  private:
   class State;

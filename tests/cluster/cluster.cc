@@ -48,7 +48,7 @@ struct Cluster::NodeProgram {
   storage::StorageNode node;
 };
 
-Cluster::Cluster(uint64_t seed, ClusterShape shape) : world_(seed), shape_(shape) {
+Cluster::Cluster(uint64_t seed, ClusterShape shape) : world_(seed), shape_(std::move(shape)) {
   for (const std::string& name : controller_names()) world_.AddProcess(name);
   for (int i = 1; i <= shape_.nodes; ++i) {
     sim::Process& node = world_.AddProcess(NodeName(i), static_cast<size_t>(shape_.disks));
@@ -101,8 +101,10 @@ void Cluster::StartController(int number) {
     config.listen = config.advertised = name + kQuorumPort;
     config.version = "simulated";
     config.compaction = shape_.compaction;
+    host::Host placed =
+        shape_.place_controller ? shape_.place_controller(name, host, config) : host;
     auto program = std::make_shared<ControllerProgram>(
-        host, quorum_disks_[name], config, [this, name](Error error) { Failed(name, error); });
+        placed, quorum_disks_[name], config, [this, name](Error error) { Failed(name, error); });
     controllers_[name] = program;
     program->controller.Start([this, name](Result<host::Endpoint> started) {
       if (!started) Failed(name, started.error());
@@ -131,7 +133,8 @@ void Cluster::StartNode(int number) {
     keeping.journal = {.bytes = 256 << 10, .step_bytes = 64 << 10};
     sim::Process& process = world_.process(name);
     // A shard for each disk, as main() has them.
-    std::vector<host::Host> shards = {host};
+    std::vector<host::Host> shards = {shape_.place_node ? shape_.place_node(name, host, config)
+                                                        : host};
     std::vector<storage::NodeFolder> data;
     for (size_t disk = 0; disk < process.disk_count(); ++disk) {
       if (disk > 0) shards.push_back(process.AddStrand());

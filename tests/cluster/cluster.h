@@ -24,12 +24,14 @@ class Routing;
 }  // namespace weir::client
 namespace weir::controller {
 class Controller;
+struct ControllerConfig;
 }  // namespace weir::controller
 namespace weir::metadata {
 struct Image;
 }  // namespace weir::metadata
 namespace weir::storage {
 class StorageNode;
+struct StorageNodeConfig;
 }  // namespace weir::storage
 
 namespace weir::cluster {
@@ -55,6 +57,12 @@ struct ClusterShape {
   bool racks = false;
   // Small, so that appends wait for room in a short run too.
   broker::RecordsBounds bounds = {.append_bytes = 256 << 10, .read_bytes = 256 << 10};
+  // Asked at each start of a process: they may change its configuration, and the world that it
+  // sees.
+  std::function<host::Host(const std::string& name, host::Host, controller::ControllerConfig&)>
+      place_controller;
+  std::function<host::Host(const std::string& name, host::Host, storage::StorageNodeConfig&)>
+      place_node;
 };
 
 class Cluster {

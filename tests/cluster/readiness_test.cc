@@ -46,13 +46,16 @@ class Readiness : public testing::Test {
   Cluster cluster_;
 };
 
-TEST_F(Readiness, OfControllersNeedsAQuorum) {
+TEST_F(Readiness, OfControllersNeedsAQuorumOnce) {
   const auto names = cluster_.controller_names();
   ASSERT_TRUE(RunUntilReady(names));
   cluster_.Kill(names[0]);
   ASSERT_TRUE(RunUntilReady({names[1], names[2]}));
   cluster_.Kill(names[1]);
-  EXPECT_TRUE(cluster_.world().RunUntil([&] { return !IsReady(names[2]); }, seconds(5)));
+  EXPECT_FALSE(cluster_.world().RunUntil([&] { return !IsReady(names[2]); }, seconds(5)));
+  cluster_.Kill(names[2]);
+  cluster_.Restart(names[2]);
+  EXPECT_FALSE(cluster_.world().RunUntil([&] { return IsReady(names[2]); }, seconds(5)));
   cluster_.Restart(names[0]);
   EXPECT_FALSE(IsReady(names[0]));
   EXPECT_TRUE(RunUntilReady({names[0], names[2]}));

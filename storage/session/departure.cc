@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/session/departure.h"
+
+#include <glog/logging.h>
+
+#include <utility>
+
+namespace weir::session {
+namespace {
+
+constexpr Duration kAskedEvery = std::chrono::milliseconds(500);
+constexpr Duration kToldEvery = std::chrono::seconds(10);
+
+}  // namespace
+
+Departure::Departure(host::Host host, Config config)
+    : clock_(host.clock),
+      config_(std::move(config)),
+      waits_until_(clock_.Now() + config_.wait),
+      ask_timer_(host.strand, [this] { Ask(); }),
+      patience_timer_(host.strand, [this] {
+        LOG(WARNING) << "the controller has not relieved this node in time: it stops all the same";
+        Go();
+      }) {
+  patience_timer_.Set(clock_.Now() + config_.patience);
+}
+
+void Departure::Ask() {
+  const bool can_wait = clock_.Now() < waits_until_;
+  if (!can_wait && !told_.empty()) {
+    LOG(WARNING) << "--stop_wait_s is over: this node stops, though " << std::exchange(told_, {});
+  }
+  config_.ask(can_wait);
+}
+
+void Departure::Held(const std::string& why) {
+  const Instant now = clock_.Now();
+  if (std::exchange(told_, why) != why || now >= told_at_ + kToldEvery) {
+    told_at_ = now;
+    LOG(WARNING) << "this node waits to stop, for up to "
+                 << (waits_until_ - now) / std::chrono::seconds(1) << " s: " << why;
+  }
+  ask_timer_.Set(now + kAskedEvery);
+  patience_timer_.Set(now + config_.patience);
+}
+
+void Departure::Relieved() {
+  LOG(INFO) << "leaderships have moved";
+  Go();
+}
+
+void Departure::Go() {
+  ask_timer_.Set(Instant::Never());
+  patience_timer_.Set(Instant::Never());
+  config_.go();
+}
+
+}  // namespace weir::session
