@@ -8,6 +8,7 @@
 #include <iostream>
 
 #include "cli/bench/commands.h"
+#include "cli/check/commands.h"
 #include "cli/cluster/commands.h"
 #include "cli/command/usage.h"
 #include "cli/debug/commands.h"
@@ -61,6 +62,7 @@ void AddCommands(CLI::App& app, Invocation& invocation) {
   AddProfileCommands(app, invocation);
   AddGenerateCommands(app, invocation);
   AddDevCommands(app, invocation);
+  AddCheckCommand(app, invocation);
   AddDebugCommands(app, invocation);
   AddLevelCommand(app.get_subcommand("log"), invocation);
   AddVersionCommand(app, invocation);

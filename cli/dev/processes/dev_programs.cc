@@ -9,6 +9,7 @@
 #include <array>
 #include <cstdlib>
 #include <filesystem>
+#include <iterator>
 #include <sstream>
 
 namespace weir::cli {
@@ -29,28 +30,27 @@ std::vector<fs::path> PlacesOf(const std::string& name, const fs::path& folder) 
   return places;
 }
 
-std::string HelpOf(std::string program) {
+std::string OutputOf(std::string program, std::string flag) {
   std::array<int, 2> ends{};
   if (pipe2(ends.data(), O_CLOEXEC) != 0) return "";
   posix_spawn_file_actions_t files;
   posix_spawn_file_actions_init(&files);
   for (int fd : {STDOUT_FILENO, STDERR_FILENO})
     posix_spawn_file_actions_adddup2(&files, ends[1], fd);
-  std::string flag = "--help";
   const std::array<char*, 3> words = {program.data(), flag.data(), nullptr};
   pid_t pid = 0;
   const int error =
       posix_spawn(&pid, words[0], &files, nullptr, words.data(), ServiceEnvironment().data());
   posix_spawn_file_actions_destroy(&files);
   close(ends[1]);
-  std::string help;
+  std::string output;
   std::array<char, 4096> buffer{};
   for (ssize_t size = 0; (size = read(ends[0], buffer.data(), buffer.size())) > 0;) {
-    help.append(buffer.data(), static_cast<size_t>(size));
+    output.append(buffer.data(), static_cast<size_t>(size));
   }
   close(ends[0]);
   if (error == 0) waitpid(pid, nullptr, 0);
-  return help;
+  return output;
 }
 
 }  // namespace
@@ -70,7 +70,12 @@ Result<std::string> FindService(const std::string& name, const std::string& fold
 }
 
 bool TakesFlag(const std::string& program, const std::string& flag) {
-  return HelpOf(program).contains("-" + flag);
+  return OutputOf(program, "--help").contains("-" + flag);
+}
+
+std::vector<std::string> FlagsOf(const std::string& program) {
+  std::istringstream names(OutputOf(program, "--print_flags=names"));
+  return {std::istream_iterator<std::string>(names), {}};
 }
 
 std::vector<char*> ServiceEnvironment() {

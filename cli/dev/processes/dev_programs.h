@@ -15,6 +15,8 @@ Result<std::string> FindService(const std::string& name, const std::string& fold
 
 // Whether its --help names the flag: an older version refuses to start with it.
 bool TakesFlag(const std::string& program, const std::string& flag);
+// The names of all, of one that takes --print_flags.
+std::vector<std::string> FlagsOf(const std::string& program);
 
 // Ours without WEIR_*, which are flags to a service, and meant for another one. Ends with null.
 std::vector<char*> ServiceEnvironment();

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <array>
+#include <charconv>
+#include <iostream>
+#include <map>
+
+#include "cli/check/commands.h"
+#include "cli/check/verdicts.h"
+#include "cli/dev/processes/dev_programs.h"
+#include "cli/output/whole_file.h"
+#include "cli/words/quantity.h"
+#include "common/flags/assignments.h"
+
+namespace weir::cli {
+namespace {
+
+struct CheckOptions {
+  std::string service = "storage";
+  std::string config;
+  std::vector<std::string> folders;
+  std::vector<std::string> endpoints;
+};
+
+using Values = std::map<std::string, std::string>;
+
+Values DefaultsOf(const std::string& service) {
+  if (service == "controller") return {{"data", "."}, {"listen", "127.0.0.1:9190"}};
+  return {{"data", "."},
+          {"client_listen", "127.0.0.1:9292"},
+          {"internal_listen", "127.0.0.1:9293"},
+          {"kafka_listen", "127.0.0.1:9092"}};
+}
+
+Result<Values> ValuesOf(const CheckOptions& options) {
+  Values values = DefaultsOf(options.service);
+  if (options.config.empty()) return values;
+  const auto text = ReadWholeFile(options.config);
+  if (!text) return std::unexpected(text.error());
+  const auto program = FindService(options.service, "");
+  if (!program || !TakesFlag(*program, "print_flags")) {
+    return Fail(Error::Kind::kNotFound, "only weir-" + options.service +
+                                            " knows what may stand in that file: install it in "
+                                            "this version, or give --data and --listen");
+  }
+  const auto assignments = flags::ParseFile(options.config, *text, FlagsOf(*program));
+  if (!assignments)
+    return std::unexpected(assignments.error().While("for weir-" + options.service));
+  for (const auto& each : *assignments) values[each.flag] = each.value.value_or("");
+  return values;
+}
+
+// Without the names that Kafka's listeners may have: "inside=host:port", "PLAINTEXT://:9092".
+void AddEndpoints(const std::string& listeners, std::vector<std::string>& endpoints) {
+  for (const std::string& each : CLI::detail::split(listeners, ',')) {
+    if (!each.empty()) endpoints.push_back(each.substr(each.find_last_of("=/ ") + 1));
+  }
+}
+
+Result<Needs> NeedsOf(const CheckOptions& options) {
+  const auto values = ValuesOf(options);
+  if (!values) return std::unexpected(values.error());
+  Needs needs{options.service == "storage", options.folders, options.endpoints};
+  for (const auto& [flag, value] : *values) {
+    if (flag == "data" && options.folders.empty()) needs.folders = CLI::detail::split(value, ',');
+    if (flag.ends_with("listen") && options.endpoints.empty()) AddEndpoints(value, needs.endpoints);
+    if (flag != "memory_mib" && flag != "min_free_mib") continue;
+    int32_t mib = 0;
+    const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), mib);
+    if (error != std::errc() || *end != '\0')
+      return Fail(Error::Kind::kInvalid, flag + " takes a number of MiB, not '" + value + "'");
+    (flag == "memory_mib" ? needs.memory_mib : needs.min_free_mib) = mib;
+  }
+  if (std::ranges::count(needs.folders, "") > 0)
+    return Fail(Error::Kind::kInvalid, "a data folder has no name: write /a or /a,/b");
+  for (const std::string& each : needs.endpoints) {
+    const auto parsed = ParseEndpoints(each.starts_with(':') ? "0.0.0.0" + each : each);
+    if (!parsed) return std::unexpected(parsed.error());
+  }
+  return needs;
+}
+
+int Check(const Common& common, const CheckOptions& options) {
+  const auto needs = NeedsOf(options);
+  if (!needs) return Complain(needs.error().message, kUsage);
+  constexpr std::array kStatuses = {"OK", "WARNING", "FAILED"};
+  Listing listing({"check", "subject", "status", "found", "advice"});
+  listing.OnlyIfWide({"advice"});
+  std::string advice;
+  int code = kOk;
+  for (const Verdict& each : Judge(ExamineMachine(needs->folders, needs->endpoints), *needs)) {
+    listing.Add({each.check, each.subject, kStatuses[static_cast<size_t>(each.status)], each.found,
+                 each.advice});
+    if (each.status == Verdict::Status::kOk) continue;
+    advice += each.check + (each.subject.empty() ? "" : " (" + each.subject + ")") + ": " +
+              each.advice + "\n";
+    if (each.status == Verdict::Status::kFailed) code = kUnhealthy;
+  }
+  Print(common, listing);
+  if (common.format == Format::kText && !advice.empty()) std::cout << '\n' << advice;
+  return code;
+}
+
+}  // namespace
+
+void AddCheckCommand(CLI::App& app, Invocation& invocation) {
+  auto options = std::make_shared<CheckOptions>();
+  CLI::App* check =
+      app.add_subcommand("check", "Whether this machine is fit; exit code 3 if it is not");
+  check->add_option("SERVICE", options->service, "What is to run here")
+      ->check(CLI::IsMember({"storage", "controller"}))
+      ->capture_default_str();
+  check->add_option("--config", options->config, "Its file, for folders, ports and memory");
+  check
+      ->add_option("--data", options->folders,
+                   "Its folders, /a,/b; else those of --config, else this one")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  check
+      ->add_option("--listen", options->endpoints,
+                   "Its addresses, host:port,...; else those of --config, else the usual ones")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  check->footer(
+      "Limits, memory, clock, disks and ports. Run it before the start, as the service's user: "
+      "the\n"
+      "limits are those of this command. A warning alone leaves the exit code 0.\n"
+      "Examples:\n  weir check --data /mnt/a,/mnt/b\n  weir check controller --config "
+      "/etc/weir/controller.conf");
+  AddFormat(check, invocation);
+  OnNamed(check, invocation, [options](const Common& common) { return Check(common, *options); });
+}
+
+}  // namespace weir::cli
