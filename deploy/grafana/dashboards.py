@@ -1,0 +1,302 @@
+#!/usr/bin/python3 -B
+# SPDX-License-Identifier: Apache-2.0
+"""What the dashboards show, row by row. Run it to write the JSON files beside it."""
+
+import json
+import sys
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+
+from deploy.grafana.panels import Json, dashboard, graph, stat
+
+YES_IS_WELL = ("red", "green")
+NONE_IS_WELL = ("green", "red")
+CONTROLLERS = '{job=~".*weir-controller.*"}'
+ALL = '{job=~".*weir-(controller|storage).*"}'
+
+
+def rate(counter: str) -> str:
+    return f"rate({counter}[$__rate_interval])"
+
+
+def by(label: str, query: str, how: str = "sum") -> dict[str, str]:
+    return {f"{{{{{label}}}}}": f"{how} by ({label}) ({query})"}
+
+
+def rates(**counters: str) -> dict[str, str]:
+    return {legend: f"sum({rate(counter)})" for legend, counter in counters.items()}
+
+
+def largest(label: str, query: str) -> dict[str, str]:
+    return {legend: f"topk(10, {each})" for legend, each in by(label, query).items()}
+
+
+def percentiles(histogram: str) -> dict[str, str]:
+    buckets = f"sum by (le) ({rate(histogram + '_bucket')})"
+    return {f"p{p}": f"histogram_quantile({p / 100}, {buckets})" for p in (50, 95, 99)}
+
+
+def p99_by(label: str, histogram: str) -> dict[str, str]:
+    buckets = f"sum by (le, {label}) ({rate(histogram + '_bucket')})"
+    return {f"{{{{{label}}}}}": f"histogram_quantile(0.99, {buckets})"}
+
+
+def yes_or_no(title: str, query: str) -> Json:
+    return stat(title, query, "bool_yes_no", YES_IS_WELL)
+
+
+def trouble(title: str, query: str) -> Json:
+    return stat(title, query, colours=NONE_IS_WELL)
+
+
+TRAFFIC = [
+    graph(
+        "Bytes",
+        "Bps",
+        rates(produced="weir_produced_bytes_total", fetched="weir_fetched_bytes_total"),
+        "Of clients; replication does not count.",
+    ),
+    graph(
+        "Records a second",
+        "short",
+        rates(produced="weir_produced_records_total", fetched="weir_fetched_records_total"),
+    ),
+]
+LATENCY = [
+    graph("Produce latency", "s", percentiles("weir_produce_seconds")),
+    graph("Fetch latency", "s", percentiles("weir_fetch_seconds"), "Without the wait for records."),
+]
+REFUSALS = [
+    graph("Refused batches", "ops", by("error", rate("weir_produce_errors_total"))),
+    graph("Refused reads", "ops", by("error", rate("weir_fetch_errors_total"))),
+]
+DISK_USED = "1 - weir_disk_free_bytes / weir_disk_size_bytes"
+
+OVERVIEW = [
+    [
+        yes_or_no("Healthy", f"min(weir_cluster_healthy) or 0 * count(up{ALL})"),
+        trouble("Processes down", f"sum(1 - up{ALL})"),
+        stat("Active nodes", 'max(weir_cluster_nodes{state="active"})'),
+        stat("Topics", "max(weir_cluster_topics)"),
+        stat("Partitions", "max(weir_cluster_partitions)"),
+        trouble("Leaderless", "max(weir_cluster_leaderless_partitions)"),
+        trouble("Below minimum ISR", "max(weir_cluster_under_min_isr_partitions)"),
+        trouble("Under-replicated", "max(weir_cluster_under_replicated_partitions)"),
+    ],
+    TRAFFIC,
+    LATENCY,
+    [
+        *REFUSALS,
+        graph(
+            "Findings",
+            "short",
+            by("reason", "weir_cluster_findings", "max"),
+            "Empty while all is well. `weir cluster health` says what to do.",
+        ),
+    ],
+    [
+        graph("Busiest topics", "Bps", largest("topic", rate("weir_produced_bytes_total"))),
+        graph("Groups furthest behind", "short", largest("group", "weir_group_lag_records")),
+        graph("Oldest open transaction", "s", {"age": "max(weir_transaction_oldest_seconds)"}),
+    ],
+    [
+        graph("Fullest disk", "percentunit", by("instance", DISK_USED, "max")),
+        graph(
+            "Busiest thread",
+            "percentunit",
+            by("instance", rate("weir_thread_cpu_seconds_total"), "max"),
+        ),
+        graph("Leaders", "short", by("instance", "weir_leaders")),
+    ],
+    [
+        graph(
+            "Changes of leaders and ISRs",
+            "ops",
+            rates(
+                leaders="weir_leader_changes_total",
+                shrinks="weir_isr_shrinks_total",
+                expands="weir_isr_expands_total",
+            ),
+        ),
+        graph(
+            "Partitions on the move",
+            "short",
+            {
+                "moving": "max(weir_cluster_moving_partitions)",
+                "left to move": "max(weir_cluster_operation_partitions_left)",
+            },
+        ),
+        graph("Processes by version", "short", by("version", "weir_build_info")),
+    ],
+]
+
+NODE = [
+    [
+        yes_or_no("Ready", f"min(weir_ready or up{ALL})"),
+        yes_or_no("Session", "weir_session_open"),
+        stat("Uptime", "weir_uptime_seconds", "s"),
+        stat("Clock ahead", "weir_clock_offset_seconds", "s"),
+        stat("Replicas", "weir_replicas"),
+        stat("Leaders", "weir_leaders"),
+        trouble("Failed disks", "sum(weir_disk_failed)"),
+        trouble("Damaged replicas", "weir_damaged_replicas"),
+    ],
+    TRAFFIC,
+    LATENCY,
+    [
+        graph("Produce by stage, p99", "s", p99_by("stage", "weir_produce_stage_seconds")),
+        graph("Fetch by stage, p99", "s", p99_by("stage", "weir_fetch_stage_seconds")),
+    ],
+    [*REFUSALS, graph("Kafka requests", "reqps", by("api", rate("weir_kafka_requests_total")))],
+    [
+        graph("Disks used", "percentunit", by("folder", DISK_USED)),
+        graph("Journal sync, p99", "s", p99_by("folder", "weir_journal_sync_seconds")),
+        graph(
+            "Journal used",
+            "percentunit",
+            by("folder", "weir_journal_used_bytes / weir_journal_size_bytes"),
+            "When all is used, producers wait.",
+        ),
+    ],
+    [
+        graph("Threads busy", "percentunit", by("thread", rate("weir_thread_cpu_seconds_total"))),
+        graph(
+            "Memory",
+            "bytes",
+            {
+                "resident": "process_resident_memory_bytes",
+                "limit (0: none)": "weir_memory_limit_bytes",
+            },
+        ),
+        graph(
+            "Memory budgets used",
+            "percentunit",
+            by("budget", "weir_memory_used_bytes / weir_memory_budget_bytes"),
+            "Beyond a budget clients wait.",
+        ),
+    ],
+    [
+        graph("Kafka connections", "short", {"open": "weir_kafka_connections"}),
+        graph("Descriptors used", "percentunit", {"used": "process_open_fds / process_max_fds"}),
+        graph("Lines logged", "ops", by("level", rate("weir_logged_lines_total"))),
+    ],
+]
+
+TOPIC = [
+    [
+        stat("Partitions", "max(kafka_topic_partitions)"),
+        trouble("Under-replicated", "sum(kafka_topic_partition_under_replicated_partition)"),
+        stat(
+            "Offsets kept",
+            "sum(kafka_topic_partition_current_offset - kafka_topic_partition_oldest_offset)",
+        ),
+        stat("Size of all replicas", "sum(weir_log_size_bytes)", "bytes"),
+    ],
+    TRAFFIC,
+    [
+        graph("Produced, by node", "Bps", by("instance", rate("weir_produced_bytes_total"))),
+        graph("Size, by node", "bytes", by("instance", "weir_log_size_bytes")),
+        graph(
+            "Replicas",
+            "short",
+            {
+                "all": "sum(kafka_topic_partition_replicas)",
+                "in sync": "sum(kafka_topic_partition_in_sync_replica)",
+            },
+        ),
+    ],
+    [
+        graph("Lag, by group", "short", by("group", "weir_group_lag_records")),
+        graph("Held back by transactions", "short", {"offsets": "sum(weir_unstable_records)"}),
+        graph("Records sent again", "ops", rates(repeated="weir_repeated_records_total")),
+    ],
+]
+
+GROUP = [
+    [
+        stat("Members", "max(weir_group_members)"),
+        stat("Lag", "sum(weir_group_lag_records)"),
+        trouble("Partitions of unknown lag", "sum(weir_group_lag_unknown_partitions)"),
+    ],
+    [
+        graph("Lag, by topic", "short", by("topic", "weir_group_lag_records")),
+        graph(
+            "Growth of lag a second",
+            "short",
+            by("topic", "deriv(weir_group_lag_records[$__rate_interval])"),
+            "Below 0 the group catches up.",
+        ),
+    ],
+    [
+        graph("Members", "short", {"members": "max(weir_group_members)"}),
+        graph("Epoch", "none", {"epoch": "max(weir_group_epoch)"}, "Each step is a rebalance."),
+        graph("Coordinator", "none", by("instance", "weir_group_members", "count")),
+    ],
+]
+
+QUORUM = [
+    [
+        stat(
+            "Active controllers",
+            f"sum(weir_controller_active or 0 * up{CONTROLLERS})",
+            colours=("red", "green", "red"),
+        ),
+        stat("Voters", "max(weir_quorum_voters)"),
+        trouble("Controllers down", f"sum(1 - up{CONTROLLERS})"),
+        stat("Sessions of nodes", "max(weir_controller_sessions)"),
+    ],
+    [
+        graph("Active", "none", by("instance", "weir_controller_active")),
+        graph("Term", "none", by("instance", "weir_quorum_term"), "Each step is an election."),
+        graph(
+            "Commits", "ops", {"entries": "max(deriv(weir_quorum_commit_index[$__rate_interval]))"}
+        ),
+    ],
+    [
+        graph(
+            "Entries behind the leader",
+            "short",
+            by("controller", "weir_quorum_member_lag_entries", "max"),
+        ),
+        graph("Silence", "s", by("controller", "weir_quorum_member_silence_seconds", "max")),
+        graph(
+            "Entries not yet applied",
+            "short",
+            by("instance", "scalar(max(weir_metadata_index)) - weir_metadata_index"),
+            "Processes are scraped at different moments: only what lasts is a lag.",
+        ),
+    ],
+    [
+        graph(
+            "Entries since the snapshot",
+            "short",
+            by("instance", "weir_quorum_last_index - weir_quorum_snapshot_index"),
+        ),
+        graph(
+            "Processor",
+            "percentunit",
+            by("instance", rate("process_cpu_seconds_total" + CONTROLLERS)),
+        ),
+        graph("Memory", "bytes", by("instance", "process_resident_memory_bytes" + CONTROLLERS)),
+    ],
+]
+
+
+def files() -> dict[str, str]:
+    dashboards = [
+        dashboard("overview", OVERVIEW),
+        dashboard("node", NODE, instance='weir_build_info{program="storage"}'),
+        dashboard("topic", TOPIC, topic="weir_log_size_bytes"),
+        dashboard("group", GROUP, group="weir_group_members"),
+        dashboard("quorum", QUORUM),
+    ]
+    return {
+        each["uid"].removeprefix("weir-") + ".json": json.dumps(each, indent=2) + "\n"
+        for each in dashboards
+    }
+
+
+if __name__ == "__main__":
+    for name, text in files().items():
+        Path(__file__).with_name(name).write_text(text)

@@ -1,0 +1,228 @@
+# critical: clients are refused, or records are in danger. warning: it can wait for the morning.
+# The label `namespace`, where there is one, tells clusters apart.
+groups:
+  - name: weir-cluster
+    rules:
+      - alert: WeirNoActiveController
+        expr: max by (namespace) (weir_controller_active or 0 * up{job=~".*weir-(controller|storage).*"}) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No controller is active, so no leader that fails is replaced."
+          runbook: docs/operations/alerts.md#weirnoactivecontroller
+
+      - alert: WeirPartitionsLeaderless
+        expr: max by (namespace) (weir_cluster_leaderless_partitions) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} partitions can be neither written nor read."
+          runbook: docs/operations/alerts.md#weirpartitionsleaderless
+
+      - alert: WeirPartitionsBelowMinIsr
+        expr: max by (namespace) (weir_cluster_under_min_isr_partitions) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} partitions refuse producers that wait for all replicas."
+          runbook: docs/operations/alerts.md#weirpartitionsbelowminisr
+
+      - alert: WeirPartitionsUnderReplicated
+        expr: max by (namespace) (weir_cluster_under_replicated_partitions) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} partitions have a replica that is not in sync."
+          runbook: docs/operations/alerts.md#weirpartitionsunderreplicated
+
+      - alert: WeirNodeFenced
+        expr: max by (namespace) (weir_cluster_nodes{state="fenced"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} storage nodes are registered and do not serve."
+          runbook: docs/operations/alerts.md#weirnodefenced
+
+      - alert: WeirControllerAway
+        expr: max by (namespace, controller) (weir_quorum_member_silence_seconds) > 10
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Controller {{ $labels.controller }} does not answer the active one."
+          runbook: docs/operations/alerts.md#weircontrolleraway
+
+      - alert: WeirQuorumUnstable
+        expr: max by (namespace) (changes(weir_quorum_term[15m])) > 5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The controllers elect again and again."
+          runbook: docs/operations/alerts.md#weirquorumunstable
+
+      - alert: WeirNeedsAttention
+        expr: max by (namespace, reason) (weir_cluster_findings) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "weir cluster health has found {{ $labels.reason }} for half an hour."
+          runbook: docs/operations/alerts.md#weirneedsattention
+
+  - name: weir-processes
+    rules:
+      - alert: WeirProcessDown
+        expr: up{job=~".*weir-(controller|storage).*"} == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot be scraped."
+          runbook: docs/operations/alerts.md#weirprocessdown
+
+      - alert: WeirProcessNotReady
+        expr: weir_ready == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} runs and is not ready."
+          runbook: docs/operations/alerts.md#weirprocessnotready
+
+      - alert: WeirProcessRestarting
+        expr: resets(weir_uptime_seconds[30m]) > 2
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has started {{ $value }} times in half an hour."
+          runbook: docs/operations/alerts.md#weirprocessrestarting
+
+      - alert: WeirMemoryNearLimit
+        expr: process_resident_memory_bytes / (weir_memory_limit_bytes > 0) > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} holds {{ $value | humanizePercentage }} of its memory."
+          runbook: docs/operations/alerts.md#weirmemorynearlimit
+
+      - alert: WeirDescriptorsNearLimit
+        expr: process_open_fds{job=~".*weir-(controller|storage).*"} / process_max_fds > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its descriptors."
+          runbook: docs/operations/alerts.md#weirdescriptorsnearlimit
+
+      - alert: WeirThreadSaturated
+        expr: max by (namespace, instance) (rate(weir_thread_cpu_seconds_total[5m])) > 0.9
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A thread of {{ $labels.instance }} can do no more."
+          runbook: docs/operations/alerts.md#weirthreadsaturated
+
+      - alert: WeirClockOff
+        expr: abs(weir_clock_offset_seconds) > 30
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} off."
+          runbook: docs/operations/alerts.md#weirclockoff
+
+  - name: weir-disks
+    rules:
+      - alert: WeirDiskFailed
+        expr: weir_disk_failed == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.folder }} of {{ $labels.instance }} is given up."
+          runbook: docs/operations/alerts.md#weirdiskfailed
+
+      - alert: WeirDiskFull
+        expr: weir_disk_full == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.folder }} of {{ $labels.instance }} is full, and producers are refused."
+          runbook: docs/operations/alerts.md#weirdiskfull
+
+      - alert: WeirDiskLow
+        expr: (weir_disk_free_bytes - weir_disk_reserved_bytes) / weir_disk_size_bytes < 0.15
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.folder }} of {{ $labels.instance }} has {{ $value | humanizePercentage }} left."
+          runbook: docs/operations/alerts.md#weirdisklow
+
+      - alert: WeirDiskFilling
+        expr: |-
+          predict_linear(weir_disk_free_bytes[1h], 6 * 3600) < 0
+          and weir_disk_free_bytes / weir_disk_size_bytes < 0.4
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.folder }} of {{ $labels.instance }} will be full within six hours."
+          runbook: docs/operations/alerts.md#weirdiskfilling
+
+      - alert: WeirReplicaDamaged
+        expr: weir_damaged_replicas > 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} replicas of {{ $labels.instance }} have damage that nobody has mended."
+          runbook: docs/operations/alerts.md#weirreplicadamaged
+
+      - alert: WeirCompactionFailing
+        expr: increase(weir_compaction_failures_total[15m]) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Compaction keeps failing on {{ $labels.instance }}."
+          runbook: docs/operations/alerts.md#weircompactionfailing
+
+  - name: weir-clients
+    rules:
+      - alert: WeirProducersRefused
+        expr: sum by (namespace, error) (rate(weir_produce_errors_total{error!="NOT_LEADER_OR_FOLLOWER"}[5m])) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Producers keep being refused with {{ $labels.error }}."
+          runbook: docs/operations/alerts.md#weirproducersrefused
+
+      - alert: WeirProduceSlow
+        expr: histogram_quantile(0.99, rate(weir_produce_seconds_bucket[5m])) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The p99 of producing to {{ $labels.instance }} is {{ $value | humanizeDuration }}."
+          runbook: docs/operations/alerts.md#weirproduceslow
+
+      - alert: WeirConnectionsRefused
+        expr: increase(weir_kafka_connections_refused_total[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} turns clients away."
+          runbook: docs/operations/alerts.md#weirconnectionsrefused
+
+      - alert: WeirGroupFallingBehind
+        expr: |-
+          sum by (namespace, group, topic) (weir_group_lag_records) > 10000
+          and sum by (namespace, group, topic) (weir_group_lag_records)
+            - sum by (namespace, group, topic) (weir_group_lag_records offset 10m) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} is {{ $value | humanize }} records behind in {{ $labels.topic }}, and losing ground."
+          runbook: docs/operations/alerts.md#weirgroupfallingbehind
+
+      - alert: WeirGroupRebalancing
+        expr: sum by (namespace, group) (changes(weir_group_epoch[10m])) > 5
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} rebalances again and again."
+          runbook: docs/operations/alerts.md#weirgrouprebalancing
+
+      - alert: WeirTransactionStuck
+        expr: max by (namespace) (weir_transaction_oldest_seconds) > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A transaction has been open for {{ $value | humanizeDuration }}."
+          runbook: docs/operations/alerts.md#weirtransactionstuck
