@@ -22,27 +22,44 @@ Answer<Node> Registered(const Image& tip, NodeId id) {
   return Refuse(ErrorCode::kBrokerIdNotRegistered, Named(id) + " is not registered");
 }
 
+// Those of its nodes that drain, and have not found another place for it yet.
+std::vector<NodeId> DrainingOf(const Image& tip, const metadata::Partition& partition) {
+  std::vector<NodeId> nodes = NodesOf(TargetOf(partition));
+  std::erase_if(nodes, [&](NodeId id) {
+    const Node* node = tip.nodes.Find(id);
+    return !node || !node->is_draining();
+  });
+  return nodes;
+}
+
 // Each of its partitions has a place to go to, as things are now.
 Answer<void> CheckPlaces(const Image& tip, NodeId node) {
   std::vector<NodeId> places = metadata::PlaceableNodes(tip);
   std::erase(places, node);
   for (const auto& [id, partition] : tip.partitions) {
     if (!partition.ReplicaOn(node) || partition.IsLeaving(node)) continue;
-    bool has_place = std::ranges::any_of(
-        places, [&](NodeId other) { return partition.ReplicaOn(other) == nullptr; });
-    if (has_place) continue;
+    const std::vector<NodeId> others = DrainingOf(tip, partition);
+    const auto taken =
+        std::ranges::count_if(partition.replicas, [&](const metadata::Replica& replica) {
+          return std::ranges::binary_search(places, replica.node);
+        });
+    if (std::ssize(places) - taken > std::ssize(others)) continue;
+    const std::string why = std::ssize(places) == taken
+                                ? "no other node is active and not draining"
+                                : "the other nodes are needed for the replicas of " +
+                                      ListOf(others) + ", which drain already";
     return Refuse(ErrorCode::kInvalidReplicaAssignment,
                   "partition " + std::to_string(id.index.value()) + " of topic '" +
                       tip.topics.Find(id.topic)->name + "' lies on the nodes " +
-                      ListOf(partition.replicas) +
-                      ", and no other node is active and not draining: start one more node, or "
+                      ListOf(partition.replicas) + ", and " + why +
+                      ": start one more node, or "
                       "reassign the partition to fewer replicas");
   }
   return {};
 }
 
 // Others lead what it leads, where others are in sync; false if some are left for the next part.
-bool HandOver(Draft& draft, NodeId node) {
+bool PassLeaders(Draft& draft, NodeId node) {
   const Image before = draft.image();
   for (const auto& [id, known] : before.partitions) {
     if (known.leader != node) continue;
@@ -76,7 +93,7 @@ Decision Decide(const Image& tip, const DrainNode& command, Now) {
     node->duty = duty;
     draft.Add(metadata::ToRecord(*node));
   }
-  if (!HandOver(draft, command.node)) return std::move(draft).Finish(DecidedInPart{});
+  if (!PassLeaders(draft, command.node)) return std::move(draft).Finish(DecidedInPart{});
   return std::move(draft).Finish(Decided{});
 }
 

@@ -139,11 +139,13 @@ Partition Rehomed(const Image& image, const PartitionId& id, Partition partition
   return partition;
 }
 
-std::string ListOf(const std::vector<Replica>& replicas) {
+std::vector<NodeId> NodesOf(const std::vector<Replica>& replicas) {
   std::vector<NodeId> nodes;
   for (const Replica& replica : replicas) nodes.push_back(replica.node);
-  return ListOf(nodes);
+  return nodes;
 }
+
+std::string ListOf(const std::vector<Replica>& replicas) { return ListOf(NodesOf(replicas)); }
 
 std::string ListOf(const std::vector<NodeId>& nodes) {
   std::string list;

@@ -34,6 +34,8 @@ metadata::Partition Settled(const metadata::Image& image, const PartitionId& id,
 metadata::Partition Rehomed(const metadata::Image& image, const PartitionId& id,
                             metadata::Partition partition);
 
+std::vector<NodeId> NodesOf(const std::vector<metadata::Replica>& replicas);
+
 // "(1 2 3)".
 std::string ListOf(const std::vector<metadata::Replica>& replicas);
 std::string ListOf(const std::vector<NodeId>& nodes);
