@@ -17,6 +17,7 @@
 #include "common/machine/decision.h"
 #include "common/metadata/image.h"
 #include "controller/decide/limits.h"
+#include "controller/decide/operation_commands.h"
 #include "controller/decide/outcomes.h"
 #include "proto/metadata/records.pb.h"
 
@@ -93,6 +94,7 @@ struct DeleteTopic {
   std::optional<RequestId> request_id;
   // Instead of the name.
   std::optional<TopicId> id = {};
+  bool validate_only = false;
 };
 
 struct ChangeIsr {
@@ -146,6 +148,7 @@ struct ElectLeaders {
   // losing something.
   bool unclean = false;
   std::optional<RequestId> request_id;
+  bool validate_only = false;
 };
 
 struct Reassign {
@@ -164,6 +167,7 @@ struct Reassign {
 struct CancelReassign {
   std::vector<PartitionName> partitions;
   std::optional<RequestId> request_id;
+  bool validate_only = false;
 };
 
 struct DrainNode {
@@ -171,16 +175,19 @@ struct DrainNode {
   // It is not coming back.
   bool decommission = false;
   std::optional<RequestId> request_id;
+  bool validate_only = false;
 };
 
 struct UndrainNode {
   NodeId node;
   std::optional<RequestId> request_id;
+  bool validate_only = false;
 };
 
 struct RemoveNode {
   NodeId node;
   std::optional<RequestId> request_id;
+  bool validate_only = false;
 };
 
 // A node says that one of its data folders does not work any more.
@@ -236,6 +243,7 @@ struct AddLearner {
   std::optional<RequestId> request_id;
   // What it says that it supports; nothing: it did not answer.
   std::optional<std::vector<metadata::FeatureRange>> supported = {};
+  bool validate_only = false;
 };
 
 // It has caught up.
@@ -249,6 +257,7 @@ struct RemoveVoter {
   // Only if this is its directory.
   std::optional<DirectoryId> directory;
   std::optional<RequestId> request_id;
+  bool validate_only = false;
 };
 
 using Command =
@@ -256,7 +265,17 @@ using Command =
                  CreateTopic, DeleteTopic, ChangeIsr, UpdateConfigs, AllocateProducerIds,
                  AddPartitions, ElectLeaders, Reassign, CancelReassign, DrainNode, UndrainNode,
                  RemoveNode, FailDirectory, FailReplica, UpgradeFeature, BalanceLeaders, DrainStep,
-                 AddLearner, PromoteLearner, RemoveVoter>;
+                 AddLearner, PromoteLearner, RemoveVoter, StartRebalance, ExtendRebalance,
+                 PaceRebalance, CancelOperation, OperationStep>;
+
+// From then on it is judged, and nothing is written.
+inline void SetValidateOnly(Command& command) {
+  std::visit(
+      [](auto& each) {
+        if constexpr (requires { each.validate_only; }) each.validate_only = true;
+      },
+      command);
+}
 
 using Decision = machine::Decision<metadata::v1::Entry, Outcome>;
 

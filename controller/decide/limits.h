@@ -28,6 +28,11 @@ inline constexpr size_t kNamedPartitionsMax = 1'000;
 // Configs that one request sets or resets.
 inline constexpr size_t kConfigsMax = 100;
 
+// Moves of a plan in one entry.
+inline constexpr size_t kPlannedMovesMax = 2'000;
+// Operations that are kept after their end.
+inline constexpr size_t kEndedOperationsMax = 200;
+
 // Of what a node says of itself when it registers.
 inline constexpr size_t kListenersMax = 16;
 inline constexpr size_t kDirectoriesMax = 64;

@@ -10,6 +10,7 @@
 #include "common/metadata/records.h"
 #include "common/metadata/snapshot.h"
 #include "controller/decide/decisions.h"
+#include "controller/decide/operations/decisions.h"
 #include "controller/decide/request_answers.h"
 
 namespace weir::decide {
@@ -28,14 +29,10 @@ class Written final : public machine::SnapshotSource {
   metadata::SnapshotWriter writer_;
 };
 
-// The command's idempotence key, if it is of a kind that has one and one was given. What only asks
-// whether it would be decided has none.
+// The command's idempotence key, if it is of a kind that has one and one was given.
 std::optional<RequestId> RequestIdOf(const Command& command) {
   return std::visit(
       [](const auto& c) -> std::optional<RequestId> {
-        if constexpr (requires { c.validate_only; }) {
-          if (c.validate_only) return std::nullopt;
-        }
         if constexpr (requires { c.request_id; }) {
           return c.request_id;
         } else {
@@ -45,17 +42,38 @@ std::optional<RequestId> RequestIdOf(const Command& command) {
       command);
 }
 
+bool IsValidateOnly(const Command& command) {
+  return std::visit(
+      [](const auto& c) {
+        if constexpr (requires { c.validate_only; }) return c.validate_only;
+        return false;
+      },
+      command);
+}
+
+Decision DecideAny(const metadata::Image& tip, const Command& command, Now now) {
+  return std::visit([&](const auto& c) { return Decide(tip, c, now); }, command);
+}
+
+// The answer alone: no further part follows, and no operation.
+Decision Unwritten(Answer<Outcome> answer) {
+  const bool says_nothing = answer && (std::holds_alternative<Decided>(*answer) ||
+                                       std::holds_alternative<DecidedInPart>(*answer));
+  if (says_nothing) return {std::nullopt, Decided{}};
+  return {std::nullopt, std::move(answer)};
+}
+
 }  // namespace
 
 Decision MetadataMachine::Decide(const State& tip, const Command& command, machine::Now now) const {
+  if (IsValidateOnly(command)) return Unwritten(DecideAny(tip, command, now).answer);
   auto request_id = RequestIdOf(command);
   if (request_id && !PLANTED_BUG("decide: requests are forgotten")) {
     if (const std::string* told = tip.requests.Find(*request_id)) {
       return {std::nullopt, DecodeAnswer(*told, command)};
     }
   }
-  Decision decision =
-      std::visit([&](const auto& c) { return decide::Decide(tip, c, now); }, command);
+  Decision decision = WithOperation(tip, command, DecideAny(tip, command, now), now);
   // What is decided in part is asked for again, and is remembered once the last part is.
   bool is_whole = !decision.answer || !std::holds_alternative<DecidedInPart>(*decision.answer);
   if (request_id && is_whole) {

@@ -10,6 +10,7 @@
 
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
+#include "common/metadata/operation.h"
 #include "common/metadata/topic.h"
 
 namespace weir::decide {
@@ -81,6 +82,8 @@ struct DrainStepped {
 };
 // Decided as asked, or it was so already.
 struct Decided {
+  // What carries it out, where that takes a while.
+  metadata::OperationId operation = metadata::kNoOperation;
   bool operator==(const Decided&) const = default;
 };
 // Too much for one entry: a first part is decided. Submit the same command again.
@@ -91,5 +94,10 @@ struct DecidedInPart {
 using Outcome =
     std::variant<Decided, DecidedInPart, NodeRegistered, TopicCreated, TopicDeleted, IsrChanged,
                  ProducerIdsAllocated, PartitionsAdded, LeadersElected, DrainStepped>;
+
+inline metadata::OperationId OperationOf(const Outcome& outcome) {
+  const auto* decided = std::get_if<Decided>(&outcome);
+  return decided ? decided->operation : metadata::kNoOperation;
+}
 
 }  // namespace weir::decide

@@ -50,6 +50,7 @@ std::string EncodeAnswer(const Answer<Outcome>& told) {
     return answer.SerializeAsString();
   }
   const Outcome& outcome = *told;
+  answer.set_operation_id(OperationOf(outcome).value());
   if (const auto* created = std::get_if<TopicCreated>(&outcome)) {
     *answer.mutable_topic_created()->mutable_topic() = metadata::ToRecord(created->topic).topic();
     answer.mutable_topic_created()->set_partition_count(created->partition_count);
@@ -83,7 +84,7 @@ Answer<Outcome> DecodeAnswer(const std::string& bytes, const Command& command) {
     case RequestAnswer::ANSWER_NOT_SET:
       break;
   }
-  return Decided{};
+  return Decided{metadata::OperationId(answer.operation_id())};
 }
 
 }  // namespace weir::decide
