@@ -28,6 +28,13 @@ std::vector<metadata::Voter> Answering(const metadata::Image& image,
   return answering;
 }
 
+// Beside the strand, for it goes through all partitions, and every scrape asks.
+host::Task<Findings> Examined(host::Host host, HealthFacts facts) {
+  facts.others = co_await AskFeatures(host, Answering(facts.image, facts.quorum));
+  co_return co_await host::Computed(host.work,
+                                    [facts = std::move(facts)] { return Examine(facts); });
+}
+
 }  // namespace
 
 void SettledIndex::Committed(LogIndex index, Instant now) {
@@ -65,14 +72,7 @@ void Health::Find(const metadata::Image& image, const quorum::Quorum& quorum,
   for (const auto& [id, node] : image.nodes) {
     if (const auto* disks = sessions_->DisksOf(id)) facts.disks.emplace(id, *disks);
   }
-  using Said = std::vector<decide::ControllerFeatures>;
-  std::vector<metadata::Voter> asked = Answering(image, facts.quorum);
-  host::Spawn<Said>(
-      AskFeatures(host_, std::move(asked)),
-      lifetime_.Bind([facts = std::move(facts), found = std::move(found)](Said others) mutable {
-        facts.others = std::move(others);
-        found(Examine(facts));
-      }));
+  host::Spawn<Findings>(Examined(host_, std::move(facts)), lifetime_.Bind(std::move(found)));
 }
 
 const node::v1::Disk* Health::DiskOf(NodeId node, const DirectoryId& directory) const {
