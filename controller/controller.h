@@ -21,6 +21,7 @@
 #include "controller/service/admin.h"
 #include "controller/service/health.h"
 #include "controller/service/metadata_driver.h"
+#include "controller/service/operations/stepper.h"
 #include "controller/service/sessions.h"
 #include "controller/service/upkeep.h"
 #include "controller/stops/stop_calls.h"
@@ -135,6 +136,7 @@ class Controller {
   std::unique_ptr<service::MetadataDriver> machine_;
   std::unique_ptr<service::Sessions> sessions_;
   std::unique_ptr<service::Upkeep> upkeep_;
+  std::unique_ptr<service::Stepper> stepper_;
   std::unique_ptr<service::Health> health_;
   std::unique_ptr<service::Admin> admin_;
   quorum::PeerService peers_;

@@ -3,7 +3,10 @@
 
 #include <utility>
 
+#include "common/api/selection.h"
+#include "common/edge/request_id.h"
 #include "controller/service/admin_methods.h"
+#include "controller/service/operations/methods.h"
 
 namespace weir::service {
 
@@ -23,7 +26,9 @@ host::Methods Admin::Methods() {
   methods.merge(PartitionMethods(&calls_));
   methods.merge(ConfigMethods(&calls_));
   methods.merge(FeatureMethods(&calls_));
-  return methods;
+  methods.merge(OperationMethods(&calls_));
+  methods.merge(RebalanceMethods(&calls_, host_, std::bind_front(&Health::DiskOf, health_)));
+  return edge::Logged(api::WithSelection(std::move(methods)), host_.clock);
 }
 
 }  // namespace weir::service

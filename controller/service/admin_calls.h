@@ -12,6 +12,7 @@
 #include "common/host/host.h"
 #include "controller/service/active.h"
 #include "controller/service/metadata_driver.h"
+#include "controller/service/names.h"
 
 namespace weir::service {
 
@@ -75,6 +76,14 @@ class AdminCalls {
   // What only other controllers know: what each of `asked` says that it supports, in their order.
   void Inquire(std::vector<metadata::Voter> asked, Callback<void(Said)> then) const;
 
+  // For a call that has several steps. What it waits for is bound to lifetime().
+  void Submit(const decide::Command& command, MetadataDriver::Done done) const {
+    SubmitWhole(machine_, host_, command, lifetime_.Bind(std::move(done)));
+  }
+  host::CallStatus WhyNot(const Refusal& refusal) const;
+  const Lifetime& lifetime() const { return lifetime_; }
+
+  bool is_active() const { return machine_->is_active(); }
   const ActiveController& active() const { return *active_; }
   const metadata::Image& image() const { return machine_->committed(); }
 
@@ -99,24 +108,28 @@ class AdminCalls {
   template <class Request, class Response>
   host::UnaryMethod ChangeWith(std::function<void(const Request&, Commanded)> command,
                                std::function<Response(const decide::Outcome&)> response) const {
-    return AtOnce<Request, Response>(
-        [this, command, response](const Request& request, edge::Respond<Response> respond) {
-          auto tell = [this, response,
-                       respond = std::move(respond)](MetadataDriver::Told told) mutable {
-            if (!told.answer) return respond(WhyNot(told.answer.error()), {});
-            Response out = response(*told.answer);
-            out.set_metadata_index(told.index);
-            respond(host::CallStatus::Ok(), std::move(out));
-          };
-          const bool has_id = !request.request_id().empty();
-          command(request, [this, has_id, tell = std::move(tell)](auto commanded) mutable {
-            if (!commanded) return tell({std::unexpected(commanded.error()), 0});
-            Decide(*std::move(commanded), has_id, std::move(tell));
-          });
-        });
+    return AtOnce<Request, Response>([this, command, response](const Request& request,
+                                                               edge::Respond<Response> respond) {
+      auto tell = [this, response,
+                   respond = std::move(respond)](MetadataDriver::Told told) mutable {
+        if (!told.answer) return respond(WhyNot(told.answer.error()), {});
+        Response out = response(*told.answer);
+        out.set_metadata_index(told.index);
+        if constexpr (requires { out.operation(); }) {
+          out.set_operation(OperationName(decide::OperationOf(*told.answer)));
+        }
+        respond(host::CallStatus::Ok(), std::move(out));
+      };
+      const bool only_judges = request.validate_only();
+      const bool has_id = !request.request_id().empty() && !only_judges;
+      command(request, [this, has_id, only_judges, tell = std::move(tell)](auto commanded) mutable {
+        if (!commanded) return tell({std::unexpected(commanded.error()), 0});
+        if (only_judges) decide::SetValidateOnly(*commanded);
+        Decide(*std::move(commanded), has_id, std::move(tell));
+      });
+    });
   }
 
-  host::CallStatus WhyNot(const Refusal& refusal) const;
   void Decide(decide::Command command, bool has_id, MetadataDriver::Done done) const;
 
   host::Host host_;

@@ -94,9 +94,10 @@ void TransferLeadership(const ActiveController& active, quorum::Quorum& quorum,
                                        " is no voter of the quorum"}),
                    {});
   }
-  if (successor && described.leader && described.leader->id == successor->controller) {
+  const ControllerId leader = described.leader ? described.leader->id : kNoController;
+  if (request.validate_only() || (successor && successor->controller == leader)) {
     Response leads;
-    leads.set_leader(successor->controller.value());
+    leads.set_leader(leader.value());
     return respond(host::CallStatus::Ok(), leads);
   }
   quorum.TransferLeadership(

@@ -33,8 +33,9 @@ std::unexpected<Refusal> Misnamed(const std::string& name, const std::string& wh
   return Refuse(ErrorCode::kInvalidRequest, std::move(words));
 }
 
-std::optional<int32_t> ParseNumber(std::string_view text) {
-  int32_t number = 0;
+template <class Number = int32_t>
+std::optional<Number> ParseNumber(std::string_view text) {
+  Number number = 0;
   auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc() || end != text.data() + text.size() || number < 0) return std::nullopt;
   return number;
@@ -74,6 +75,16 @@ Answer<PartitionOf> PartitionIn(const std::string& name) {
 Answer<std::string> FeatureIn(const std::string& name) {
   if (auto feature = After("features/", name)) return *feature;
   return Misnamed(name, "is no feature's name; it should be features/{name}");
+}
+
+Answer<metadata::OperationId> OperationIn(const std::string& name) {
+  const auto number = ParseNumber<int64_t>(After("operations/", name).value_or(""));
+  if (number && *number > 0) return metadata::OperationId(*number);
+  return Misnamed(name, "is no operation's name; it should be operations/{id}, as in operations/3");
+}
+
+std::string OperationName(metadata::OperationId id) {
+  return id == metadata::kNoOperation ? "" : "operations/" + std::to_string(id.value());
 }
 
 Answer<std::optional<RequestId>> RequestIdIn(const std::string& bytes) {

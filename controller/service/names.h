@@ -9,6 +9,7 @@
 
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
+#include "common/metadata/operation.h"
 
 namespace weir::service {
 
@@ -23,6 +24,9 @@ struct PartitionOf {
 };
 Answer<PartitionOf> PartitionIn(const std::string& name);
 Answer<std::string> FeatureIn(const std::string& name);
+Answer<metadata::OperationId> OperationIn(const std::string& name);
+// Empty for kNoOperation.
+std::string OperationName(metadata::OperationId id);
 
 // A request's idempotence key; nothing where it gave none.
 Answer<std::optional<RequestId>> RequestIdIn(const std::string& bytes);

@@ -4,13 +4,15 @@
 #include <utility>
 
 #include "proto/admin/admin.pb.h"
+#include "proto/admin/operations.pb.h"
 
 namespace weir::grpc_edge {
+namespace {
 
-host::Methods AdminForwardMethods(broker::ControllerCalls* controllers) {
+// All that the file declares: what is added there is forwarded too.
+host::Methods Forwarded(const google::protobuf::FileDescriptor* file,
+                        broker::ControllerCalls* controllers) {
   host::Methods methods;
-  // All that the admin API's file declares: what is added there is forwarded too.
-  const auto* file = admin::v1::GetClusterRequest::descriptor()->file();
   for (int s = 0; s < file->service_count(); ++s) {
     for (int m = 0; m < file->service(s)->method_count(); ++m) {
       std::string method =
@@ -21,6 +23,14 @@ host::Methods AdminForwardMethods(broker::ControllerCalls* controllers) {
           });
     }
   }
+  return methods;
+}
+
+}  // namespace
+
+host::Methods AdminForwardMethods(broker::ControllerCalls* controllers) {
+  host::Methods methods = Forwarded(admin::v1::Node::descriptor()->file(), controllers);
+  methods.merge(Forwarded(admin::v1::Operation::descriptor()->file(), controllers));
   return methods;
 }
 

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/api/selection.h"
 #include "storage/grpc/coordinated.h"
 
 namespace weir::grpc_edge {
@@ -76,8 +77,8 @@ void AddForwarded(host::Methods& methods, Peers* peers, const Collection& collec
   const std::string method = collection.Method(verb);
   methods[method] = host::UnaryMethod([=](const host::Caller&, Bytes bytes, host::Reply reply) {
     auto refuse = [&](const Refusal& why) { reply(edge::ToStatus(why), {}); };
-    // Each of the requests begins with the name.
-    v1::GetGroupRequest named;
+    // Each of the requests begins with the name, and this one reads nothing else as a message.
+    v1::DeleteGroupRequest named;
     if (!edge::Decode(bytes, &named) || !named.name().starts_with(collection.prefix)) {
       return refuse({ErrorCode::kInvalidRequest, "the request needs a name that begins with " +
                                                      std::string(collection.prefix)});
@@ -113,7 +114,7 @@ host::Methods CoordinatorForwardMethods(Peers* peers, coordinator::InternalTopic
       return Refusal{ErrorCode::kTransactionalIdNotFound, "the cluster has no transactions"};
     });
   }
-  return methods;
+  return api::WithSelection(std::move(methods));
 }
 
 }  // namespace weir::grpc_edge

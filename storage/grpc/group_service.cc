@@ -191,7 +191,14 @@ host::Task<Answer<v1::SeekGroupResponse>> Seek(Coordination with, v1::SeekGroupR
 
 host::Task<Answer<v1::DeleteGroupResponse>> Delete(Coordination with,
                                                    v1::DeleteGroupRequest request) {
-  const auto deleted = co_await Ask(with, kGroups.IdIn(request.name()), group::Delete{});
+  const std::string id = kGroups.IdIn(request.name());
+  if (request.validate_only()) {
+    const auto described = co_await Ask(with, id, group::Describe{});
+    if (!described) co_return std::unexpected(described.error());
+    if (described->members.empty()) co_return v1::DeleteGroupResponse();
+    co_return Refuse(ErrorCode::kNonEmptyGroup, "the group has members: stop them first");
+  }
+  const auto deleted = co_await Ask(with, id, group::Delete{});
   if (!deleted) co_return std::unexpected(deleted.error());
   co_return v1::DeleteGroupResponse();
 }

@@ -47,7 +47,15 @@ host::Task<Answer<v1::Transaction>> Get(Coordination with, v1::GetTransactionReq
 
 host::Task<Answer<v1::AbortTransactionResponse>> Abort(Coordination with,
                                                        v1::AbortTransactionRequest request) {
-  const auto aborted = co_await Ask(with, kTransactions.IdIn(request.name()), txn::Abort{});
+  const std::string id = kTransactions.IdIn(request.name());
+  if (request.validate_only()) {
+    const auto its = co_await Ask(with, id, txn::Describe{});
+    if (!its) co_return std::unexpected(its.error());
+    if (its->status == txn::Status::kOngoing) co_return v1::AbortTransactionResponse();
+    co_return Refuse(ErrorCode::kInvalidTxnState,
+                     "none is open: the last one is " + std::string(NameOf(its->status)));
+  }
+  const auto aborted = co_await Ask(with, id, txn::Abort{});
   if (!aborted) co_return std::unexpected(aborted.error());
   co_return v1::AbortTransactionResponse();
 }

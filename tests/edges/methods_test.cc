@@ -15,6 +15,7 @@
 #include "controller/service/sessions.h"
 #include "proto/admin/admin.pb.h"
 #include "proto/admin/coordinators.pb.h"
+#include "proto/admin/operations.pb.h"
 #include "proto/log/log.pb.h"
 #include "proto/node/replication.pb.h"
 #include "proto/node/session.pb.h"
@@ -37,9 +38,9 @@ std::map<std::string, const MethodDescriptor*> Declared() {
   std::map<std::string, const MethodDescriptor*> declared;
   for (const FileDescriptor* file :
        {admin::v1::GetClusterRequest::descriptor()->file(), admin::v1::Group::descriptor()->file(),
-        node::v1::Sight::descriptor()->file(), log::v1::LocateRequest::descriptor()->file(),
-        node::v1::FromNode::descriptor()->file(), node::v1::FromFollower::descriptor()->file(),
-        raft::v1::Message::descriptor()->file()}) {
+        admin::v1::Operation::descriptor()->file(), node::v1::Sight::descriptor()->file(),
+        log::v1::LocateRequest::descriptor()->file(), node::v1::FromNode::descriptor()->file(),
+        node::v1::FromFollower::descriptor()->file(), raft::v1::Message::descriptor()->file()}) {
     for (int s = 0; s < file->service_count(); ++s) {
       for (int m = 0; m < file->service(s)->method_count(); ++m) {
         const MethodDescriptor* method = file->service(s)->method(m);
@@ -117,7 +118,9 @@ TEST_F(Methods, OfAdministrationAreServedByTheControllerAndForwardedByEveryNode)
   host::Methods controller = OfController();
   host::Methods node = OfNodeForClients();
   for (const auto& [name, rpc] : Declared()) {
-    if (rpc->file() != admin::v1::GetClusterRequest::descriptor()->file()) continue;
+    if (rpc->file() != admin::v1::Node::descriptor()->file() &&
+        rpc->file() != admin::v1::Operation::descriptor()->file())
+      continue;
     EXPECT_TRUE(controller.contains(name)) << name;
     EXPECT_TRUE(node.contains(name)) << name;
   }
