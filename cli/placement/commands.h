@@ -8,11 +8,15 @@ namespace weir::cli {
 
 void AddNodeCommands(CLI::App& app, Invocation& invocation);
 void AddPartitionCommands(CLI::App& app, Invocation& invocation);
+void AddOperationCommands(CLI::App& app, Invocation& invocation);
+void AddRebalanceCommand(CLI::App& noun, Invocation& invocation);
 
 // All of them; `app` has the noun "cluster" already.
 inline void AddPlacementCommands(CLI::App& app, Invocation& invocation) {
   AddNodeCommands(app, invocation);
   AddPartitionCommands(app, invocation);
+  AddOperationCommands(app, invocation);
+  AddRebalanceCommand(*app.get_subcommand("cluster"), invocation);
 }
 
 }  // namespace weir::cli

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <iostream>
 
-#include "cli/command/commands.h"
+#include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
-#include "cli/words/quantity.h"
+#include "cli/output/progress_bar.h"
+#include "cli/placement/commands.h"
+#include "cli/placement/operations.h"
 #include "common/base/ids.h"
 
 namespace weir::cli {
@@ -49,107 +51,155 @@ Json Describe(const admin::Node& node) {
           {"leaders", node.leader_count()}};
 }
 
+host::Task<client::Outcome<admin::GetNodeResponse>> AskNode(Cluster& cluster,
+                                                            const NodeOptions& options) {
+  admin::GetNodeRequest request;
+  request.set_name(options.name());
+  return Ask<admin::GetNodeResponse>(cluster, "Nodes/GetNode", request);
+}
+
 // Shows the node, once it is empty if that is waited for.
-host::Task<int> ShowEmptying(Cluster& cluster, Common common, NodeOptions options) {
+host::Task<int> ShowEmptying(Cluster& cluster, Common common, NodeOptions options,
+                             std::string operation) {
   Instant deadline = cluster.host.clock.Now() + std::chrono::seconds(options.wait_seconds);
-  int left = -1;
+  ProgressBar bar("Emptying node " + std::to_string(options.node));
+  int32_t total = 0;
   while (true) {
-    admin::GetNodeRequest request;
-    request.set_name(options.name());
-    auto answer = co_await Ask<admin::GetNodeResponse>(cluster, "Nodes/GetNode", request);
+    auto answer = co_await AskNode(cluster, options);
     if (!answer) co_return Complain(answer.error());
     const admin::Node& node = answer->node();
     bool is_empty = node.replica_count() == 0;
     Instant next = cluster.host.clock.Now() + kLookAgain;
-    if (is_empty || next >= deadline) {
-      PrintObject(common, Describe(node));
+    const bool is_undrained = node.duty() == "serving";
+    if (is_empty || is_undrained || next >= deadline) {
+      bar.End();
+      Json object = Describe(node);
+      if (!operation.empty()) object["operation"] = NumberOf(operation);
+      PrintObject(common, object);
       if (is_empty || options.wait_seconds == 0) co_return kOk;
+      if (is_undrained) co_return Complain("it was called off: the node serves again");
       co_return Complain("node " + std::to_string(options.node) + " still holds " +
                          std::to_string(node.replica_count()) +
                          " replicas, and goes on giving them away; see: weir partition list "
                          "--moving");
     }
-    if (node.replica_count() != left) {
-      left = node.replica_count();
-      std::cerr << "node " << options.node << ": " << left << " replicas left, "
-                << node.leader_count() << " of them leaders" << std::endl;
-    }
-    co_await host::AwaitDone([&](auto done) { cluster.host.strand.RunAt(next, std::move(done)); });
+    total = std::max(total, node.replica_count());
+    bar.Show(cluster.host.clock.Now(), total - node.replica_count(), total,
+             std::to_string(node.replica_count()) + " replicas left");
+    co_await Pause(cluster.host, kLookAgain);
   }
 }
 
-host::Task<int> Drain(Cluster& cluster, Common common, NodeOptions options) {
-  admin::DrainNodeRequest request;
+int ShowStatus(const Common& common, const NodeOptions& options) {
+  Listing listing({"node", "status"});
+  listing.Add({options.node, StatusOf(common)});
+  Print(common, listing);
+  return kOk;
+}
+
+template <class Request, class Response>
+host::Task<int> ChangeDuty(Cluster& cluster, Common common, NodeOptions options,
+                           std::string method) {
+  Request request;
   request.set_name(options.name());
-  auto answer = co_await AskToChange<admin::DrainNodeResponse>(cluster, "Nodes/DrainNode", request);
+  if (const int may = co_await CheckDryRun(cluster, common); may != kOk) co_return may;
+  request.set_validate_only(common.dry_run);
+  auto answer = co_await AskToChange<Response>(cluster, method, request);
   if (!answer) co_return Complain(answer.error());
-  co_return co_await ShowEmptying(cluster, common, options);
+  if (common.dry_run) co_return ShowStatus(common, options);
+  std::string operation;
+  if constexpr (requires { answer->operation(); }) operation = answer->operation();
+  co_return co_await ShowEmptying(cluster, common, options, operation);
+}
+
+host::Task<int> Drain(Cluster& cluster, Common common, NodeOptions options) {
+  return ChangeDuty<admin::DrainNodeRequest, admin::DrainNodeResponse>(cluster, common, options,
+                                                                       "Nodes/DrainNode");
+}
+
+host::Task<int> Undrain(Cluster& cluster, Common common, NodeOptions options) {
+  return ChangeDuty<admin::UndrainNodeRequest, admin::UndrainNodeResponse>(cluster, common, options,
+                                                                           "Nodes/UndrainNode");
 }
 
 host::Task<int> Decommission(Cluster& cluster, Common common, NodeOptions options) {
-  admin::DecommissionNodeRequest request;
-  request.set_name(options.name());
-  auto answer = co_await AskToChange<admin::DecommissionNodeResponse>(
-      cluster, "Nodes/DecommissionNode", request);
-  if (!answer) co_return Complain(answer.error());
-  int code = co_await ShowEmptying(cluster, common, options);
-  if (code == kOk) {
+  const std::string number = std::to_string(options.node);
+  int code = ConfirmedIfAttended(common, "Move all replicas off node " + number + ", for good?");
+  if (code != kOk) co_return code;
+  code = co_await ChangeDuty<admin::DecommissionNodeRequest, admin::DecommissionNodeResponse>(
+      cluster, common, options, "Nodes/DecommissionNode");
+  if (code == kOk && !common.dry_run) {
     std::cerr << "Once it is empty, stop its process, and forget it with: weir node remove "
-              << options.node << std::endl;
+              << number << std::endl;
   }
   co_return code;
 }
 
-host::Task<int> Undrain(Cluster& cluster, Common common, NodeOptions options) {
-  admin::UndrainNodeRequest request;
-  request.set_name(options.name());
-  auto answer =
-      co_await AskToChange<admin::UndrainNodeResponse>(cluster, "Nodes/UndrainNode", request);
-  if (!answer) co_return Complain(answer.error());
-  co_return co_await ShowEmptying(cluster, common, options);
-}
-
-host::Task<int> ShowDisks(Cluster& cluster, Common common, NodeOptions options) {
-  admin::GetNodeRequest request;
-  request.set_name(options.name());
-  auto answer = co_await Ask<admin::GetNodeResponse>(cluster, "Nodes/GetNode", request);
-  if (!answer) co_return Complain(answer.error());
+Listing DisksOf(const Common& common, const admin::Node& node) {
   Listing listing({"directory", "state", "replicas", "path", "free_bytes", "reserved_bytes",
                    "total_bytes", "full", "failure"});
-  for (const auto& directory : answer->node().directories()) {
+  for (const auto& directory : node.directories()) {
     auto id = DirectoryId::FromBytes(directory.directory_id());
     // A node that is away, or is older than the question, says nothing of its room.
     const bool is_said = directory.total_bytes() > 0;
-    auto said = [&](int64_t bytes) {
-      if (!is_said) return Json();
-      return common.json ? Json(bytes) : Json(FormatBytes(bytes));
-    };
+    auto said = [&](int64_t bytes) { return is_said ? BytesFor(common, bytes) : Json(); };
     listing.Add({id ? id->ToString() : "", directory.state(), directory.replica_count(),
                  directory.path(), said(directory.free_bytes()), said(directory.reserved_bytes()),
                  said(directory.total_bytes()), is_said ? Json(directory.full()) : Json(),
                  directory.failure()});
   }
-  Print(common, listing);
+  return listing;
+}
+
+host::Task<int> ShowDisks(Cluster& cluster, Common common, NodeOptions options) {
+  auto answer = co_await AskNode(cluster, options);
+  if (!answer) co_return Complain(answer.error());
+  Print(common, DisksOf(common, answer->node()));
+  co_return kOk;
+}
+
+host::Task<int> ShowNode(Cluster& cluster, Common common, NodeOptions options) {
+  auto answer = co_await AskNode(cluster, options);
+  if (!answer) co_return Complain(answer.error());
+  const admin::Node& node = answer->node();
+  Listing listeners({"listener", "host", "port"});
+  for (const auto& each : node.listeners()) listeners.Add({each.name(), each.host(), each.port()});
+  const Listing disks = DisksOf(common, node);
+  Json object = Describe(node);
+  object.update(
+      {{"rack", node.rack()},
+       {"version", node.version()},
+       {"epoch", node.node_epoch()},
+       {"clock_ahead_ms", node.has_clock_ahead_ms() ? Json(node.clock_ahead_ms()) : Json()},
+       {"listeners", listeners.ToJson()},
+       {"disks", disks.ToJson()}});
+  PrintObject(common, object);
+  if (common.for_programs()) co_return kOk;
+  for (const Listing& listing : {listeners, disks}) {
+    std::cout << '\n';
+    Print(common, listing);
+  }
   co_return kOk;
 }
 
 host::Task<int> Remove(Cluster& cluster, Common common, NodeOptions options) {
+  const int code = ConfirmedIfAttended(
+      common, "Forget node " + std::to_string(options.node) + " and its settings?");
+  if (code != kOk) co_return code;
   admin::RemoveNodeRequest request;
   request.set_name(options.name());
+  if (const int may = co_await CheckDryRun(cluster, common); may != kOk) co_return may;
+  request.set_validate_only(common.dry_run);
   auto answer =
       co_await AskToChange<admin::RemoveNodeResponse>(cluster, "Nodes/RemoveNode", request);
-  if (!answer) co_return Complain(answer.error());
-  Listing listing({"node", "status"});
-  listing.Add({options.node, "OK"});
-  Print(common, listing);
-  co_return kOk;
+  co_return answer ? ShowStatus(common, options) : Complain(answer.error());
 }
 
 using NodeCommand = host::Task<int> (*)(Cluster&, Common, NodeOptions);
 
 // A command about one node; `waits` if it may wait until the node is empty.
-void AddForNode(CLI::App* noun, const char* verb, const char* help, const char* footer, bool waits,
-                Invocation& invocation, NodeCommand command) {
+CLI::App* AddForNode(CLI::App* noun, const char* verb, const char* help, const char* footer,
+                     bool waits, Invocation& invocation, NodeCommand command) {
   auto options = std::make_shared<NodeOptions>();
   CLI::App* added = noun->add_subcommand(verb, help);
   added->add_option("NODE", options->node, "The node's number")
@@ -166,6 +216,7 @@ void AddForNode(CLI::App* noun, const char* verb, const char* help, const char* 
   OnCluster(added, invocation, [options, command](Cluster& cluster, Common common) {
     return command(cluster, common, *options);
   });
+  return added;
 }
 
 }  // namespace
@@ -179,27 +230,39 @@ void AddNodeCommands(CLI::App& app, Invocation& invocation) {
       "more than a minute, either way, the node deletes no record for its age.\n"
       "Examples:\n  weir node list\n  weir node list --format json");
   AddFormat(list, invocation);
+  AddWatch(list, invocation);
   OnCluster(list, invocation, ListNodes);
 
-  AddForNode(noun, "disks", "Show the data folders of a node",
-             "A failed one comes back when its node is started with it again.\n"
-             "Examples:\n  weir node disks 3",
-             false, invocation, ShowDisks);
-  AddForNode(noun, "drain", "Empty a node: its leaders move at once, its replicas one by one",
-             "It stays so, whatever becomes of its process, until: weir node undrain NODE\n"
-             "Examples:\n  weir node drain 3\n  weir node drain 3 --wait 600",
-             true, invocation, Drain);
-  AddForNode(noun, "undrain", "Give a node replicas and leaders again",
-             "Moves that are under way go on; see: weir partition list --moving\n"
-             "Examples:\n  weir node undrain 3",
-             false, invocation, Undrain);
-  AddForNode(noun, "decommission", "Empty a node that is not coming back",
-             "Then stop its process, and forget it with: weir node remove NODE\n"
-             "A node that is dead already is emptied from its partners.\n"
-             "Examples:\n  weir node decommission 3\n  weir node decommission 3 --wait 3600",
-             true, invocation, Decommission);
-  AddForNode(noun, "remove", "Forget a node that is gone and holds nothing any more",
-             "Examples:\n  weir node remove 3", false, invocation, Remove);
+  CLI::App* describe =
+      AddForNode(noun, "describe", "Show a node: its state, listeners and data folders",
+                 "Examples:\n  weir node describe 3", false, invocation, ShowNode)
+          ->alias("status");
+  CLI::App* disks = AddForNode(noun, "disks", "Show the data folders of a node",
+                               "A failed one comes back when its node is started with it again.\n"
+                               "Examples:\n  weir node disks 3",
+                               false, invocation, ShowDisks);
+  CLI::App* drain =
+      AddForNode(noun, "drain", "Empty a node: its leaders move at once, its replicas one by one",
+                 "It stays so, whatever becomes of its process, until: weir node undrain NODE\n"
+                 "Examples:\n  weir node drain 3\n  weir node drain 3 --wait 600",
+                 true, invocation, Drain);
+  CLI::App* undrain =
+      AddForNode(noun, "undrain", "Give a node replicas and leaders again",
+                 "Moves that are under way go on; see: weir partition list --moving\n"
+                 "Examples:\n  weir node undrain 3",
+                 false, invocation, Undrain);
+  CLI::App* decommission =
+      AddForNode(noun, "decommission", "Empty a node that is not coming back",
+                 "Then stop its process, and forget it with: weir node remove NODE\n"
+                 "A node that is dead already is emptied from its partners.\n"
+                 "Examples:\n  weir node decommission 3\n  weir node decommission 3 --wait 3600",
+                 true, invocation, Decommission);
+  CLI::App* remove =
+      AddForNode(noun, "remove", "Forget a node that is gone and holds nothing any more",
+                 "Examples:\n  weir node remove 3", false, invocation, Remove);
+  for (CLI::App* each : {describe, disks}) AddWatch(each, invocation);
+  for (CLI::App* each : {drain, undrain, decommission, remove}) AddDryRun(each, invocation);
+  for (CLI::App* each : {decommission, remove}) AddYes(each, invocation);
 }
 
 }  // namespace weir::cli

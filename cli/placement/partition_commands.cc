@@ -2,8 +2,11 @@
 #include <algorithm>
 #include <iostream>
 
-#include "cli/command/commands.h"
+#include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
+#include "cli/output/progress_bar.h"
+#include "cli/placement/commands.h"
+#include "cli/placement/operations.h"
 #include "cli/placement/partition_words.h"
 #include "cli/placement/throttle.h"
 #include "cli/words/quantity.h"
@@ -64,7 +67,6 @@ host::Task<client::Outcome<int>> CountMoving(Cluster& cluster, std::vector<MoveW
 
 struct ReassignOptions {
   std::vector<std::string> moves;
-  bool dry_run = false;
   int wait_seconds = 0;
   // Empty: none.
   std::string throttle;
@@ -72,39 +74,37 @@ struct ReassignOptions {
 
 host::Task<int> WaitForMoves(Cluster& cluster, std::vector<MoveWord> moves, int wait_seconds) {
   Instant deadline = cluster.host.clock.Now() + std::chrono::seconds(wait_seconds);
-  int told = -1;
+  ProgressBar bar("Moving");
   while (true) {
     auto moving = co_await CountMoving(cluster, moves);
+    const bool is_late = cluster.host.clock.Now() + kLookAgain >= deadline;
+    if (!moving || is_late) bar.End();
     if (!moving) co_return Complain(moving.error());
     if (*moving == 0) co_return kOk;
-    Instant next = cluster.host.clock.Now() + kLookAgain;
-    if (next >= deadline) {
+    if (is_late) {
       co_return Complain(std::to_string(*moving) +
                          " partitions are still moving, and go on; see: weir partition list "
                          "--moving");
     }
-    if (*moving != told) std::cerr << *moving << " partitions are moving" << std::endl;
-    told = *moving;
-    co_await host::AwaitDone([&](auto done) { cluster.host.strand.RunAt(next, std::move(done)); });
+    bar.Show(cluster.host.clock.Now(), std::ssize(moves) - *moving, std::ssize(moves),
+             std::to_string(*moving) + " partitions are moving");
+    co_await Pause(cluster.host, kLookAgain);
   }
 }
 
 host::Task<int> Reassign(Cluster& cluster, Common common, ReassignOptions options) {
   admin::ReassignPartitionsRequest request;
-  request.set_validate_only(options.dry_run);
+  request.set_validate_only(common.dry_run);
   std::vector<MoveWord> moves;
-  Listing listing({"partition", "status", "replicas"});
   for (const std::string& word : options.moves) {
     auto move = ParseMove(word);
     if (!move) co_return Complain(move.error().message, kUsage);
     auto* added = request.add_moves();
     added->set_name(move->partition.name());
     for (int32_t node : move->nodes) added->add_replicas(node);
-    listing.Add({ShortName(move->partition.name()), options.dry_run ? "POSSIBLE" : "OK",
-                 ListOf(move->nodes)});
     moves.push_back(*std::move(move));
   }
-  const bool is_throttled = !options.throttle.empty() && !options.dry_run;
+  const bool is_throttled = !options.throttle.empty() && !common.dry_run;
   if (is_throttled) {
     auto rate = ParseBytes(options.throttle);
     if (!rate) co_return Complain(rate.error().message, kUsage);
@@ -114,8 +114,13 @@ host::Task<int> Reassign(Cluster& cluster, Common common, ReassignOptions option
   auto answer = co_await AskToChange<admin::ReassignPartitionsResponse>(
       cluster, "Partitions/ReassignPartitions", request);
   if (!answer) co_return Complain(answer.error());
+  Listing listing({"partition", "status", "replicas", "operation"});
+  for (const auto& move : request.moves()) {
+    listing.Add({ShortName(move.name()), StatusOf(common), ListOf(move.replicas()),
+                 NumberOf(answer->operation())});
+  }
   int code = kOk;
-  if (!options.dry_run && options.wait_seconds > 0) {
+  if (!common.dry_run && options.wait_seconds > 0) {
     code = co_await WaitForMoves(cluster, moves, options.wait_seconds);
   }
   if (is_throttled && options.wait_seconds > 0 && code == kOk) {
@@ -133,8 +138,10 @@ host::Task<int> Cancel(Cluster& cluster, Common common, std::vector<std::string>
     auto partition = ParsePartition(word);
     if (!partition) co_return Complain(partition.error().message, kUsage);
     request.add_names(partition->name());
-    listing.Add({word, "OK"});
+    listing.Add({word, StatusOf(common)});
   }
+  if (const int may = co_await CheckDryRun(cluster, common); may != kOk) co_return may;
+  request.set_validate_only(common.dry_run);
   auto answer = co_await AskToChange<admin::CancelReassignmentsResponse>(
       cluster, "Partitions/CancelReassignments", request);
   if (!answer) co_return Complain(answer.error());
@@ -145,7 +152,6 @@ host::Task<int> Cancel(Cluster& cluster, Common common, std::vector<std::string>
 struct ElectOptions {
   std::vector<std::string> words;
   bool unclean = false;
-  bool yes = false;
 };
 
 // The partitions that the words name: "orders/0", or all of "orders".
@@ -178,18 +184,72 @@ host::Task<int> Elect(Cluster& cluster, Common common, ElectOptions options) {
     for (size_t i = from; i < std::min(from + kNamesMost, names->size()); ++i) {
       request.add_names((*names)[i]);
     }
+    if (const int may = co_await CheckDryRun(cluster, common); may != kOk) co_return may;
+    request.set_validate_only(common.dry_run);
     auto answer = co_await AskToChange<admin::ElectLeadersResponse>(
         cluster, "Partitions/ElectLeaders", request);
     if (!answer) co_return Complain(answer.error());
     for (const auto& result : answer->results()) {
       bool is_done = result.reason().empty();
       std::string status = !is_done ? result.reason() : result.unclean() ? "UNCLEAN" : "OK";
+      if (is_done && common.dry_run) status = "POSSIBLE";
       listing.Add({ShortName(result.name()), status, result.leader(), result.message()});
       if (!is_done && result.reason() != "ELECTION_NOT_NEEDED") code = kFailed;
     }
   }
   Print(common, listing);
   co_return code;
+}
+
+struct TransferOptions {
+  std::string partition;
+  int32_t node = 0;
+};
+
+// The node becomes the preferred replica too: else leadership would go back in a minute.
+host::Task<int> TransferLeader(Cluster& cluster, Common common, TransferOptions options) {
+  const auto word = ParsePartition(options.partition);
+  if (!word) co_return Complain(word.error().message, kUsage);
+  admin::GetTopicRequest asked;
+  asked.set_name("topics/" + word->topic);
+  auto topic = co_await Ask<admin::GetTopicResponse>(cluster, "Topics/GetTopic", asked);
+  if (!topic) co_return co_await ComplainOfTopic(cluster, word->topic, topic.error());
+  if (word->partition >= topic->partitions_size()) {
+    co_return Complain(word->topic + " has the partitions 0 to " +
+                       std::to_string(topic->partitions_size() - 1));
+  }
+  const admin::Partition& partition = topic->partitions(word->partition);
+  if (!partition.adding().empty() || !partition.removing().empty()) {
+    co_return Complain(options.partition + " is moving: wait for that, or cancel it");
+  }
+  if (std::ranges::count(partition.isr(), options.node) == 0) {
+    co_return Complain("only a replica in sync can lead " + options.partition + ": name one of " +
+                       TextOf(ListOf(partition.isr())));
+  }
+  admin::ReassignPartitionsRequest request;
+  auto* move = request.add_moves();
+  move->set_name(partition.name());
+  move->add_replicas(options.node);
+  for (int32_t node : partition.replicas()) {
+    if (node != options.node) move->add_replicas(node);
+  }
+  auto moved = co_await AskToChange<admin::ReassignPartitionsResponse>(
+      cluster, "Partitions/ReassignPartitions", request);
+  if (!moved) co_return Complain(moved.error());
+  co_return co_await Elect(cluster, common, {.words = {options.partition}});
+}
+
+void AddTransferLeader(CLI::App* noun, Invocation& invocation) {
+  auto options = std::make_shared<TransferOptions>();
+  CLI::App* transfer = noun->add_subcommand("transfer-leader",
+                                            "Have another replica lead, and be the preferred one");
+  transfer->add_option("PARTITION", options->partition, "TOPIC/NUMBER")->required();
+  transfer->add_option("NODE", options->node, "One whose replica is in sync")->required();
+  transfer->footer("Examples:\n  weir partition transfer-leader orders/0 2");
+  AddFormat(transfer, invocation);
+  OnCluster(transfer, invocation, [options](Cluster& cluster, Common common) {
+    return TransferLeader(cluster, common, *options);
+  });
 }
 
 void AddReassign(CLI::App* noun, Invocation& invocation) {
@@ -200,7 +260,8 @@ void AddReassign(CLI::App* noun, Invocation& invocation) {
                    "TOPIC/NUMBER=NODE,NODE,...: where the partition is to lie; the first should "
                    "lead")
       ->required();
-  reassign->add_flag("--dry-run", options->dry_run, "Only say whether it can be done");
+  reassign->alias("move");
+  AddDryRun(reassign, invocation);
   reassign
       ->add_option("--wait", options->wait_seconds,
                    "Look on until all of them have moved, for so many seconds")
@@ -227,7 +288,8 @@ void AddElect(CLI::App* noun, Invocation& invocation) {
   elect->add_flag("--unclean", options->unclean,
                   "For partitions that nobody leads: any replica that is there. What it lacks is "
                   "LOST");
-  elect->add_flag("-y,--yes", options->yes, "Do not ask");
+  AddYes(elect, invocation);
+  AddDryRun(elect, invocation);
   elect->footer(
       "Without it, leadership goes back a minute after a preferred replica is in sync again.\n"
       "Examples:\n"
@@ -237,9 +299,9 @@ void AddElect(CLI::App* noun, Invocation& invocation) {
   AddFormat(elect, invocation);
   elect->callback([&invocation, options] {
     invocation.run = [&invocation, options] {
-      if (options->unclean && !options->yes) {
+      if (options->unclean) {
         int code = Confirmed(
-            "an unclean leader loses what it lacks",
+            invocation.common, "an unclean leader loses what it lacks",
             "Elect whoever is there, and lose for good what they lack of what was acknowledged?");
         if (code != kOk) return code;
       }
@@ -258,11 +320,12 @@ void AddPartitionCommands(CLI::App& app, Invocation& invocation) {
   noun->require_subcommand(1);
 
   auto options = std::make_shared<ListOptions>();
-  CLI::App* list = noun->add_subcommand("list", "List partitions");
+  CLI::App* list = noun->add_subcommand("list", "List partitions")->alias("status");
   list->add_option("TOPIC", options->topic, "Of this topic; else of all");
   list->add_flag("--moving", options->moving, "Only those on their way to other nodes");
   list->footer("Examples:\n  weir partition list orders\n  weir partition list --moving");
   AddFormat(list, invocation);
+  AddWatch(list, invocation);
   OnCluster(list, invocation,
             [options](Cluster& cluster, Common common) { return List(cluster, common, *options); });
 
@@ -274,10 +337,12 @@ void AddPartitionCommands(CLI::App& app, Invocation& invocation) {
   cancel->footer(
       "Examples:\n  weir partition cancel orders/0\n  weir partition cancel orders/0 logs/2");
   AddFormat(cancel, invocation);
+  AddDryRun(cancel, invocation);
   OnCluster(cancel, invocation,
             [words](Cluster& cluster, Common common) { return Cancel(cluster, common, *words); });
 
   AddElect(noun, invocation);
+  AddTransferLeader(noun, invocation);
 }
 
 }  // namespace weir::cli

@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <iostream>
+
+#include "cli/placement/commands.h"
+#include "cli/placement/operations.h"
+#include "cli/words/quantity.h"
+
+namespace weir::cli {
+namespace {
+
+namespace v1 = weir::admin::v1;
+using Load = v1::RebalancePlan::Load;
+
+// The plan of a large cluster takes longer than other calls may.
+constexpr Duration kPlanPatience = std::chrono::seconds(65);
+
+struct Options {
+  std::string throttle = "50MiB";
+  int moves_per_node = 4;
+  int tolerance_percent = 10;
+  bool leaders_only = false;
+  int wait_seconds = 0;
+};
+
+Listing NodesOf(const Common& common, const v1::RebalancePlan& plan) {
+  auto change = [&](const Json& before, const Json& after) -> Json {
+    if (common.for_programs()) return {{"before", before}, {"after", after}};
+    return before == after ? TextOf(before) : TextOf(before) + " -> " + TextOf(after);
+  };
+  Listing listing({"node", "rack", "replicas", "leaders", "size", "in_per_s", "out_per_s"});
+  for (const auto& node : plan.nodes()) {
+    auto bytes = [&](int64_t (Load::*of)() const) {
+      return change(BytesFor(common, (node.before().*of)()),
+                    BytesFor(common, (node.after().*of)()));
+    };
+    listing.Add({node.node_id(), node.rack(),
+                 change(node.before().replica_count(), node.after().replica_count()),
+                 change(node.before().leader_count(), node.after().leader_count()),
+                 bytes(&Load::size_bytes), bytes(&Load::in_bytes_per_second),
+                 bytes(&Load::out_bytes_per_second)});
+  }
+  return listing;
+}
+
+std::string Roughly(int64_t ms) {
+  const int64_t seconds = ms / 1000 + 1;
+  if (seconds < 120) return std::to_string(seconds) + " s";
+  return seconds < 7200 ? std::to_string(seconds / 60) + " min"
+                        : std::to_string(seconds / 3600) + " h";
+}
+
+std::string SummaryOf(const v1::RebalancePlan& plan) {
+  if (plan.move_count() == 0) return "Nothing is worth moving.";
+  std::string words = "Partitions to copy: " + std::to_string(plan.copy_count());
+  if (plan.copy_count() > 0) {
+    words += " (" + FormatBytes(plan.copy_bytes()) + ", about " + Roughly(plan.duration_ms()) +
+             " at " + FormatBytes(plan.pace().bytes_per_second()) + "/s a node)";
+  }
+  if (plan.rack_repair_count() > 0)
+    words += ", " + std::to_string(plan.rack_repair_count()) + " of them for their racks";
+  return words +
+         ". Only the leader changes: " + std::to_string(plan.move_count() - plan.copy_count()) +
+         ".";
+}
+
+void ShowPlan(const Common& common, const v1::RebalancePlan& plan) {
+  if (common.format == Format::kWide && plan.move_count() > 0) {
+    Print(common, ListingOf(common, plan.moves()));
+    std::cout << '\n';
+  }
+  Print(common, NodesOf(common, plan));
+  std::cout << '\n' << SummaryOf(plan) << std::endl;
+  for (const std::string& warning : plan.warnings())
+    std::cerr << "Warning: " << warning << std::endl;
+}
+
+Json ResultOf(const Common& common, const v1::RebalanceResponse& response) {
+  const v1::RebalancePlan& plan = response.plan();
+  return {{"operation", NumberOf(response.operation())},
+          {"move_count", plan.move_count()},
+          {"copy_count", plan.copy_count()},
+          {"copy_bytes", plan.copy_bytes()},
+          {"rack_repair_count", plan.rack_repair_count()},
+          {"duration_ms", plan.duration_ms()},
+          {"warnings", ListOf(plan.warnings())},
+          {"nodes", NodesOf(common, plan).ToJson()},
+          {"moves", ListingOf(common, plan.moves()).ToJson()}};
+}
+
+host::Task<client::Outcome<v1::RebalanceResponse>> AskPatiently(Cluster& cluster,
+                                                                v1::RebalanceRequest request) {
+  client::Admin patient(cluster.host, cluster.routing,
+                        {.overall = cluster.patience.overall, .attempt = kPlanPatience});
+  request.set_request_id(cluster.host.random.NextUuid().ToBytes());
+  co_return co_await host::Await<client::Outcome<v1::RebalanceResponse>>([&](auto done) {
+    patient.Call<v1::RebalanceResponse>("Operations/Rebalance", request, std::move(done));
+  });
+}
+
+host::Task<int> Accompany(Cluster& cluster, std::string name, int wait_seconds) {
+  if (name.empty()) {
+    std::cerr << "Nothing is worth moving any more." << std::endl;
+    co_return kOk;
+  }
+  const std::string number = TextOf(NumberOf(name));
+  std::cerr << "Operation " << number << " has begun; see: weir operation describe|wait|cancel "
+            << number << std::endl;
+  if (wait_seconds == 0) co_return kOk;
+  auto operation =
+      co_await Follow(cluster, name, cluster.host.clock.Now() + std::chrono::seconds(wait_seconds));
+  if (!operation) co_return Complain(operation.error());
+  std::cerr << "Moved " << ProgressOf(*operation) << '.' << std::endl;
+  co_return ExitCodeOf(*operation);
+}
+
+host::Task<int> Rebalance(Cluster& cluster, Common common, Options options) {
+  const auto rate = ParseThrottle(options.throttle);
+  if (!rate) co_return Complain(rate.error().message, kUsage);
+  v1::RebalanceRequest request;
+  request.mutable_pace()->set_bytes_per_second(*rate);
+  request.mutable_pace()->set_moves_per_node(options.moves_per_node);
+  request.set_tolerance_percent(options.tolerance_percent);
+  request.set_leaders_only(options.leaders_only);
+  request.set_validate_only(true);
+  auto planned = co_await AskPatiently(cluster, request);
+  if (!planned) co_return Complain(planned.error());
+  const v1::RebalancePlan& plan = planned->plan();
+  if (!common.for_programs()) ShowPlan(common, plan);
+  if (common.dry_run || plan.move_count() == 0) {
+    if (common.for_programs()) PrintObject(common, ResultOf(common, *planned));
+    co_return kOk;
+  }
+  const std::string question = "Rebalance, and copy " + FormatBytes(plan.copy_bytes()) + "?";
+  if (const int code = ConfirmedIfAttended(common, question); code != kOk) co_return code;
+  request.set_validate_only(false);
+  // Partitions have grown since, and the plan may be a little different.
+  request.set_max_copy_bytes(plan.copy_bytes() + plan.copy_bytes() / 4 + (int64_t{1} << 30));
+  auto begun = co_await AskPatiently(cluster, request);
+  if (!begun) co_return Complain(begun.error());
+  if (!begun->has_plan()) *begun->mutable_plan() = plan;
+  if (common.for_programs()) PrintObject(common, ResultOf(common, *begun));
+  co_return co_await Accompany(cluster, begun->operation(), options.wait_seconds);
+}
+
+}  // namespace
+
+void AddRebalanceCommand(CLI::App& noun, Invocation& invocation) {
+  auto options = std::make_shared<Options>();
+  CLI::App* command = noun.add_subcommand(
+      "rebalance", "Even out replicas, leaders, bytes and traffic; spread over racks");
+  command
+      ->add_option("--throttle", options->throttle,
+                   "What each node may send and take in for it, a second")
+      ->capture_default_str();
+  command
+      ->add_option("--moves-per-node", options->moves_per_node,
+                   "Partitions that a node sends, and takes in, at a time")
+      ->check(CLI::Range(1, 100))
+      ->capture_default_str();
+  command
+      ->add_option("--tolerance", options->tolerance_percent,
+                   "How far a node may stay from its share, in percent")
+      ->check(CLI::Range(1, 100))
+      ->capture_default_str();
+  command->add_flag("--leaders-only", options->leaders_only, "Change who leads, and copy nothing");
+  command
+      ->add_option("--wait", options->wait_seconds,
+                   "Look on until it has ended, for so many seconds")
+      ->check(CLI::NonNegativeNumber);
+  AddDryRun(command, invocation, "Only show the plan; with --format wide, each move");
+  AddYes(command, invocation);
+  AddFormat(command, invocation);
+  command->footer(
+      "Shows its plan first, and asks at a terminal. The cluster carries it out: weir operation "
+      "list\n"
+      "Examples:\n  weir cluster rebalance --dry-run\n  weir cluster rebalance --throttle 100MB "
+      "--yes --wait 3600");
+  OnCluster(command, invocation, [options](Cluster& cluster, Common common) {
+    return Rebalance(cluster, common, *options);
+  });
+}
+
+}  // namespace weir::cli
