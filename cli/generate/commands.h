@@ -7,5 +7,6 @@
 namespace weir::cli {
 
 void AddGenerateCommands(CLI::App& app, Invocation& invocation);
+void AddMonitoringCommands(CLI::App* generate_noun, Invocation& invocation);
 
 }  // namespace weir::cli

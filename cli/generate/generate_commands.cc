@@ -67,6 +67,7 @@ void AddCompletion(const CLI::App& app, CLI::App* noun, Invocation& invocation) 
 void AddGenerateCommands(CLI::App& app, Invocation& invocation) {
   CLI::App* noun = app.add_subcommand("generate", "Files for Grafana, Prometheus, shells and man");
   noun->require_subcommand(1);
+  AddMonitoringCommands(noun, invocation);
   AddCompletion(app, noun, invocation);
   CLI::App* man = noun->add_subcommand("man", "The manual page, with all commands");
   man->footer("Examples:\n  weir generate man | man -l -\n  weir generate man > weir.1");
