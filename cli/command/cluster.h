@@ -29,7 +29,6 @@ struct Common {
   std::string bootstrap;
   std::string profile;
   Format format = Format::kText;
-  bool json = false;
   // How long calls are tried again before the command fails.
   int timeout_seconds = 30;
   bool is_timeout_given = false;

@@ -31,7 +31,6 @@ void AddFormat(CLI::App* command, Invocation& invocation) {
                                                          {"yaml", Format::kYaml}};
   auto take = [&common = invocation.common](const std::string& name) {
     common.format = kFormats.at(name);
-    common.json = common.for_programs();
   };
   command
       ->add_option_function<std::string>("--format", take,
@@ -69,13 +68,10 @@ void OnCluster(CLI::App* command, Invocation& invocation, ClusterCommand run) {
   });
 }
 
-int Confirmed(const std::string& danger, const std::string& question) {
+int Confirmed(const Common& common, const std::string& danger, const std::string& question) {
+  if (common.yes || common.dry_run) return kOk;
   if (isatty(STDIN_FILENO) != 0) return AskPerson(question);
   return Complain(danger + "; nobody is here to be asked, so give --yes", kUsage);
-}
-
-int Confirmed(const Common& common, const std::string& danger, const std::string& question) {
-  return common.yes || common.dry_run ? kOk : Confirmed(danger, question);
 }
 
 int ConfirmedIfAttended(const Common& common, const std::string& question) {

@@ -27,9 +27,7 @@ void OnNamed(CLI::App* command, Invocation& invocation, std::function<int(const 
 using ClusterCommand = std::function<host::Task<int>(Cluster&, Common)>;
 void OnCluster(CLI::App* command, Invocation& invocation, ClusterCommand run);
 
-// kOk if a person at the terminal agrees to what --yes would agree to; else what to exit with.
-int Confirmed(const std::string& danger, const std::string& question);
-// The same, unless --yes or --dry-run was given.
+// kOk with --yes or --dry-run, or if a person at the terminal agrees; else what to exit with.
 int Confirmed(const Common& common, const std::string& danger, const std::string& question);
 // The same, but kOk where nobody can be asked: for what scripts run without --yes.
 int ConfirmedIfAttended(const Common& common, const std::string& question);
