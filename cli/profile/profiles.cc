@@ -88,6 +88,10 @@ Result<void> CheckProfile(const std::string& name, const Profile& profile) {
     return Fail(Error::Kind::kInvalid,
                 "'" + name + "' is no name for a profile: write letters, digits, '.', '_' and '-'");
   }
+  if (profile.bootstrap.contains("://")) {
+    return Fail(Error::Kind::kInvalid,
+                "'" + profile.bootstrap + "' is a URL: write host:port alone");
+  }
   if (auto endpoints = ParseEndpoints(profile.bootstrap); !endpoints)
     return std::unexpected(endpoints.error());
   return {};

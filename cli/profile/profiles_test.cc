@@ -24,6 +24,7 @@ TEST(Profiles, NameTheLineThatIsWrong) {
        {std::pair("profiles:\n  a:\n    botstrap: a:1\n", "line 3: write 'bootstrap:'"),
         std::pair("profiles:\n  a:\n    bootstrap: a\n", "line 2: 'a' is no endpoint"),
         std::pair("profiles:\n  a: {bootstrap: a:1}\n  a: {bootstrap: b:1}", "line 3: a is there"),
+        std::pair("profiles:\n  a:\n    bootstrap: x://a:1", "line 2: 'x://a:1' is a URL"),
         std::pair("profiles: [a]", "line 1: write 'NAME:'"),
         std::pair("current: [", "line 1: that is no YAML")}) {
     const auto profiles = ParseProfiles(text);
