@@ -57,11 +57,11 @@ std::string RedactedLine(const std::string& line) {
 host::Task<void> RunAll(host::Host at, std::string label, std::vector<host::Task<bool>> errands) {
   ProgressBar bar(std::move(label));
   for (size_t done = 0; done < errands.size();) {
-    bar.Show(at.clock.Now(), static_cast<int64_t>(done), std::ssize(errands), "");
     std::vector<host::Task<bool>> some;
     while (done < errands.size() && some.size() < kErrandsAtOnce)
       some.push_back(std::move(errands[done++]));
     co_await host::All(std::move(some));
+    bar.Show(at.clock.Now(), static_cast<int64_t>(done), std::ssize(errands), "");
   }
 }
 

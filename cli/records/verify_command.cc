@@ -3,6 +3,7 @@
 #include <iostream>
 
 #include "cli/lines/comparison.h"
+#include "cli/output/progress_bar.h"
 #include "cli/records/commands.h"
 #include "cli/records/input_options.h"
 #include "client/driver/consumer.h"
@@ -41,12 +42,15 @@ void Compare(Comparison& comparison, PartitionIndex partition,
 host::Task<int> Verify(Cluster& cluster, Common common, VerifyOptions options,
                        Comparison& comparison) {
   Instant started = cluster.host.clock.Now();
+  std::optional<ProgressBar> bar;
+  if (Terminal::Errors().can_redraw) bar.emplace("Comparing");
   std::unique_ptr<client::Consumer> consumer;
   Answer<void> end = co_await host::Await<Answer<void>>([&](auto done) {
     auto once = std::make_shared<Callback<void(Answer<void>)>>(std::move(done));
     client::Consumer::Events events;
     events.records = [&](PartitionIndex partition, std::vector<client::ReadRecord> records) {
       Compare(comparison, partition, records);
+      if (bar) bar->Show(cluster.host.clock.Now(), comparison.found(), comparison.expected(), "");
     };
     events.end = [once](Answer<void> how) {
       if (auto call = std::exchange(*once, nullptr)) call(std::move(how));
@@ -57,6 +61,7 @@ host::Task<int> Verify(Cluster& cluster, Common common, VerifyOptions options,
     consumer->Start();
   });
   consumer.reset();
+  bar.reset();
   if (!end) {
     std::string reason(NameOf(end.error().code));
     co_return co_await ComplainOfTopic(cluster, options.topic,
