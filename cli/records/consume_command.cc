@@ -116,10 +116,11 @@ host::Task<Answer<void>> Read(Cluster& cluster, client::ConsumerConfig config, P
   co_return end;
 }
 
-host::Task<int> Consume(Cluster& cluster, ConsumeOptions options, StartWord start,
+host::Task<int> Consume(Cluster& cluster, Common common, ConsumeOptions options, StartWord start,
                         RecordFormat format) {
   if (options.count == 0) co_return kOk;
   client::ConsumerConfig config = ConfigOf(options, start);
+  if (common.is_timeout_given) config.give_up_after = cluster.patience.overall;
   std::optional<WallTime> at;
   if (!options.from_time.empty()) {
     auto parsed = ParseMoment(options.from_time, cluster.host.clock.WallNow());
@@ -154,8 +155,8 @@ int RunConsume(const Common& common, const ConsumeOptions& options) {
     // Only who follows may want nothing of what is there already.
     start.from = client::ConsumerConfig::Start::kLatest;
   }
-  return RunOnCluster(common,
-                      [&](Cluster& cluster) { return Consume(cluster, options, start, *format); });
+  return RunOnCluster(
+      common, [&](Cluster& cluster) { return Consume(cluster, common, options, start, *format); });
 }
 
 }  // namespace
