@@ -7,6 +7,32 @@ from typing import Any
 Json = dict[str, Any]
 
 SOURCE = {"type": "prometheus", "uid": "${datasource}"}
+STAT_OPTIONS = {
+    "reduceOptions": {"calcs": ["last"]},
+    "colorMode": "value",
+    "graphMode": "none",
+    "justifyMode": "auto",
+    "orientation": "auto",
+    "textMode": "value",
+    "wideLayout": True,
+    "showPercentChange": False,
+    "percentChangeColorMode": "standard",
+}
+GRAPH_OPTIONS = {
+    "legend": {"showLegend": True, "displayMode": "list", "placement": "bottom", "calcs": []},
+    "tooltip": {"mode": "multi", "sort": "desc"},
+}
+LINK_TO_THE_OTHERS = {
+    "type": "dashboards",
+    "tags": ["weir"],
+    "title": "Weir",
+    "icon": "dashboard",
+    "tooltip": "",
+    "asDropdown": False,
+    "targetBlank": False,
+    "includeVars": True,
+    "keepTime": True,
+}
 COLUMNS = 24
 SELECTOR = re.compile(r"\b((?:weir|kafka|process)_\w+|up\b)(?:\{(.*?)\})?")
 
@@ -35,7 +61,7 @@ def stat(title: str, query: str, unit: str = "short", colours: tuple[str, ...] =
         "type": "stat",
         "title": title,
         "fieldConfig": {"defaults": defaults, "overrides": []},
-        "options": {"graphMode": "none", "reduceOptions": {"calcs": ["last"]}},
+        "options": STAT_OPTIONS,
         "targets": [{"expr": query, "instant": True, "range": False}],
     }
 
@@ -48,7 +74,7 @@ def graph(title: str, unit: str, lines: dict[str, str], about: str = "") -> Json
         "title": title,
         "description": about,
         "fieldConfig": {"defaults": {"unit": unit, "custom": drawn}, "overrides": []},
-        "options": {"tooltip": {"mode": "multi", "sort": "desc"}},
+        "options": GRAPH_OPTIONS,
         "targets": [{"expr": query, "legendFormat": legend} for legend, query in lines.items()],
     }
 
@@ -96,7 +122,8 @@ def dashboard(name: str, rows: list[list[Json]], **choices: str) -> Json:
         "graphTooltip": 1,
         "refresh": "30s",
         "time": {"from": "now-1h", "to": "now"},
-        "links": [{"type": "dashboards", "tags": ["weir"], "includeVars": True, "keepTime": True}],
+        "links": [LINK_TO_THE_OTHERS],
+        "annotations": {"list": []},
         "templating": {"list": variables},
         "panels": laid_out(rows, matchers),
     }
