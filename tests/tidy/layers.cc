@@ -74,6 +74,7 @@ const std::vector<std::string>& PureFolders() {
       "client/core",
       "common/codec",
       "common/collections",
+      "common/era",
       "common/machine",
       "common/metadata",
       "common/records",
