@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
+# mypy: disable-error-code="attr-defined, import-untyped"
 """Manages a topic through the admin API: admin.py HOST:PORT. See docs/ADMIN_API.md."""
 
 import sys
 import uuid
+from typing import cast
 
 import grpc
-from grpc_status import rpc_status
 from google.rpc.error_details_pb2 import ErrorInfo
+from grpc_status import rpc_status
 
 from proto.admin import admin_pb2 as admin
 from proto.admin import admin_pb2_grpc as services
@@ -15,7 +17,7 @@ TIMEOUT_S = 30
 
 
 def reason_of(error: grpc.RpcError) -> str:
-    status = rpc_status.from_call(error)
+    status = rpc_status.from_call(cast(grpc.Call, error))
     info = ErrorInfo()
     is_told = status is not None and any(detail.Unpack(info) for detail in status.details)
     return str(info.reason) if is_told else ""
