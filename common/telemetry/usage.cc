@@ -38,8 +38,8 @@ void PutDescriptors(Sheet& sheet) {
   sheet.Gauge("process_max_fds", "Files and connections that it may have open.", limit.rlim_cur);
   std::error_code failed;
   rlim_t open = 0;
-  for (std::filesystem::directory_iterator at("/proc/self/fd", failed);
-       !failed && at != std::default_sentinel; at.increment(failed)) {
+  for (std::filesystem::directory_iterator at("/proc/self/fd", failed), end; !failed && at != end;
+       at.increment(failed)) {
     ++open;
   }
   if (failed && failed != std::errc::too_many_files_open) return;
