@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/api/comparison.h"
 
+#include <google/protobuf/reflection.h>
+
 #include <charconv>
 #include <span>
 #include <utility>
