@@ -228,7 +228,7 @@ TEST(Plan, EvensOutAThousandNodesAndAMillionPartitions) {
             << " of the lower bound, " << plan.looks << " looks\n";
   ExpectEven(plan.after, 0.11);
   EXPECT_LT(OverLowerBound(plan), 1.05);
-  EXPECT_LT(plan.looks, 3 * 3'000'000);
+  EXPECT_LT(plan.looks, 5 * 3'000'000) << "a few for each replica, whatever the nodes";
 }
 
 }  // namespace

@@ -47,7 +47,7 @@ class BeforeOperations : public testing::Test {
   }
 
   void Write(const metadata::v1::Entry& entry) {
-    image_ = machine_.Apply(image_, entry, {image_.index.value() + 1, 1});
+    image_ = machine_.Apply(image_, entry, {image_.index.value() + 1, 2});
     EXPECT_EQ(metadata::Violations(image_), std::vector<std::string>());
     EXPECT_TRUE(metadata::ReadSnapshot(metadata::WriteSnapshot(image_)) == image_);
   }
