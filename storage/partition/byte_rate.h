@@ -15,8 +15,9 @@ class ByteRate {
  public:
   static constexpr int64_t kUnlimited = std::numeric_limits<int64_t>::max();
 
-  // What is owed from before is owed for a second at most. A rate of 0 lets nothing through.
+  // What is owed under another rate is owed for a second at most. A rate of 0 lets nothing through.
   void Set(int64_t bytes_per_second, Instant now) {
+    if (bytes_per_second == bytes_per_second_) return;
     bytes_per_second_ = bytes_per_second;
     paid_at_ = std::min(paid_at_, now + kRest);
   }

@@ -59,6 +59,14 @@ TEST(ByteRate, AnotherRateForgivesAllButASecond) {
   EXPECT_TRUE(rate.IsReady(At(seconds(1))));
 }
 
+TEST(ByteRate, TheSameRateForgivesNothing) {
+  ByteRate rate;
+  rate.Set(1000, At({}));
+  rate.Take(10'000, At({}));
+  rate.Set(1000, At({}));
+  EXPECT_FALSE(rate.IsReady(At(seconds(5))));
+}
+
 TEST(ByteRate, ARateOfNothingStopsEverythingUntilItIsSetAnew) {
   ByteRate rate;
   rate.Set(0, At({}));
