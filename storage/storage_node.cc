@@ -242,6 +242,7 @@ void StorageNode::MakeSession() {
 
 void StorageNode::MakeWitness() {
   Witness::Config config{.folders = disks_.folders().open,
+                         .mark = marks_.LowestFound(),
                          .tell_log_ends = [this](const auto& ids) { TellLogEnds(ids); },
                          .fail = [this](Error error) { Fail(std::move(error)); }};
   std::erase_if(config.folders, [this](const auto& folder) { return !disks_.Works(folder); });

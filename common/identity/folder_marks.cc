@@ -67,6 +67,14 @@ host::Task<Result<void>> FolderMarks::Read(Folder folder) {
   co_return Result<void>();
 }
 
+LogIndex FolderMarks::LowestFound() const {
+  LogIndex lowest = found_.empty() ? LogIndex(0) : LogIndex::Max();
+  for (const auto& [folder, marks] : found_) {
+    lowest = std::min(lowest, MarkOf(marks, folder));
+  }
+  return lowest;
+}
+
 LogIndex FolderMarks::ShownBy(const DirectoryId& folder) const {
   auto found = found_.find(folder);
   const LogIndex own = found == found_.end() ? LogIndex(0) : MarkOf(found->second, folder);

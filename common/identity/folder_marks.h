@@ -40,6 +40,8 @@ class FolderMarks {
 
   // The highest mark that the folder can show, with what its siblings say for it; 0: it has none.
   LogIndex ShownBy(const DirectoryId& folder) const;
+  // The lowest that a folder which was read had of its own, whatever its siblings say.
+  LogIndex LowestFound() const;
 
   // Gives all of `folders` one mark, higher than `above` and than any before; in their order, how
   // that went. One at a time.

@@ -53,7 +53,7 @@ Witness::Witness(host::Host host, const session::Session& session, Config config
     : clock_(host.clock),
       session_(session),
       config_(std::move(config)),
-      era_(era::Of(std::ranges::min(session.config().marks))),
+      era_(era::Of(config_.mark)),
       timer_(host.strand, [this] { TellLogEnds(); }) {}
 
 host::Methods Witness::Methods() const {

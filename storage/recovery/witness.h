@@ -24,6 +24,8 @@ class Witness {
   struct Config {
     // Those that work.
     std::vector<identity::OpenFolder> folders;
+    // Of the one that was used longest ago: it may have been away when the others met a recovery.
+    LogIndex mark;
     // Has LogEndsOf every shard told to the session.
     std::function<void(const std::vector<PartitionId>&)> tell_log_ends;
     // The process should end with these words.
