@@ -92,13 +92,14 @@ TEST_F(HttpServer, LetsNobodyKeepAProbeOut) {
 }
 
 TEST_F(HttpServer, LetsGoOfAnAnswerThatIsNeverRead) {
-  Visit("GET /late HTTP/1.1\r\n\r\n")->socket->PauseReading();
-  const auto body = std::make_shared<const std::string>(16 << 20, 'x');
-  late_({.body = Bytes(body, *body)});
-  world_.RunFor(seconds(1));
-  const auto held = body.use_count();
+  constexpr size_t kBytes = 16 << 20;
+  const auto visitor = Visit("GET /late HTTP/1.1\r\n\r\n");
+  visitor->socket->PauseReading();
+  late_(Words(200, std::string(kBytes, 'x')));
   world_.RunFor(Server::kPatience);
-  EXPECT_LT(body.use_count(), held);
+  visitor->socket->ResumeReading();
+  ASSERT_TRUE(world_.RunUntil([&] { return visitor->has_ended; }));
+  EXPECT_LT(visitor->heard.size(), kBytes);
 }
 
 TEST_F(HttpServer, DropsAnAnswerThatComesTooLate) {
