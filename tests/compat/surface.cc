@@ -15,16 +15,13 @@
 #include "proto/node/replication.pb.h"
 #include "proto/node/session.pb.h"
 #include "proto/raft/raft.pb.h"
+#include "tests/api/wire.h"
 #include "tests/chaos/child.h"
 
 namespace weir::compat {
 namespace {
 
-using google::protobuf::Descriptor;
-using google::protobuf::EnumDescriptor;
-using google::protobuf::FieldDescriptor;
 using google::protobuf::FileDescriptor;
-using google::protobuf::MethodDescriptor;
 
 std::vector<const FileDescriptor*> Files() {
   return {admin::v1::GetClusterRequest::descriptor()->file(),
@@ -36,40 +33,6 @@ std::vector<const FileDescriptor*> Files() {
           node::v1::FromFollower::descriptor()->file(),
           node::v1::FromNode::descriptor()->file(),
           raft::v1::Message::descriptor()->file()};
-}
-
-void Add(const MethodDescriptor& method, Lines& lines) {
-  auto type = [](const Descriptor* message, bool streams) {
-    return (streams ? "stream " : "") + message->full_name();
-  };
-  lines.insert("method " + method.service()->full_name() + "/" + method.name() + " (" +
-               type(method.input_type(), method.client_streaming()) + ") returns (" +
-               type(method.output_type(), method.server_streaming()) + ")");
-}
-
-void Add(const FieldDescriptor& field, Lines& lines) {
-  std::string type = field.type_name();
-  if (field.message_type() != nullptr) type = field.message_type()->full_name();
-  if (field.enum_type() != nullptr) type = field.enum_type()->full_name();
-  if (field.is_repeated()) type = "repeated " + type;
-  if (field.has_optional_keyword()) type = "optional " + type;
-  const auto* choice = field.real_containing_oneof();
-  lines.insert("field " + field.containing_type()->full_name() + " " +
-               std::to_string(field.number()) + " " + field.name() + " " + type +
-               (choice != nullptr ? " of " + choice->name() : ""));
-}
-
-void Add(const EnumDescriptor& values, Lines& lines) {
-  for (int i = 0; i < values.value_count(); ++i) {
-    lines.insert("value " + values.full_name() + " " + std::to_string(values.value(i)->number()) +
-                 " " + values.value(i)->name());
-  }
-}
-
-void Add(const Descriptor& message, Lines& lines) {
-  for (int i = 0; i < message.field_count(); ++i) Add(*message.field(i), lines);
-  for (int i = 0; i < message.enum_type_count(); ++i) Add(*message.enum_type(i), lines);
-  for (int i = 0; i < message.nested_type_count(); ++i) Add(*message.nested_type(i), lines);
 }
 
 // The first word of what a line of --help describes, and its other name; nothing where it goes on
@@ -140,15 +103,7 @@ void AddShape(const std::string& name, const Json& value, Lines& lines) {
 
 Lines OfferedMessages() {
   Lines lines;
-  for (const FileDescriptor* file : Files()) {
-    for (int i = 0; i < file->message_type_count(); ++i) Add(*file->message_type(i), lines);
-    for (int i = 0; i < file->enum_type_count(); ++i) Add(*file->enum_type(i), lines);
-    for (int i = 0; i < file->service_count(); ++i) {
-      for (int j = 0; j < file->service(i)->method_count(); ++j) {
-        Add(*file->service(i)->method(j), lines);
-      }
-    }
-  }
+  for (const FileDescriptor* file : Files()) lines.merge(wire::LinesOf(*file));
   return lines;
 }
 
