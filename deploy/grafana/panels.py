@@ -97,7 +97,12 @@ def laid_out(rows: list[list[Json]], matchers: list[str]) -> list[Json]:
         width, height = COLUMNS // len(row), 4 if row[0]["type"] == "stat" else 8
         for column, panel in enumerate(row):
             targets = [
-                target | {"refId": chr(ord("A") + i), "expr": narrowed(target["expr"], matchers)}
+                target
+                | {
+                    "datasource": SOURCE,
+                    "refId": chr(ord("A") + i),
+                    "expr": narrowed(target["expr"], matchers),
+                }
                 for i, target in enumerate(panel["targets"])
             ]
             place = {"x": column * width, "y": top, "w": width, "h": height}
