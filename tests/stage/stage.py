@@ -100,6 +100,13 @@ class Stage(contextlib.ExitStack):
     def weir(self, *words: str) -> Any:
         return json.loads(self.run("weir", *words, "--format", "json"))
 
+    def metrics_addresses(self, prefix: str = "") -> list[str]:
+        """Of the processes of `weir dev` whose names begin so."""
+        named = [each for each in self.weir("dev", "status") if each["name"].startswith(prefix)]
+        found = [str(each.get("metrics")) for each in named]
+        assert all(each.startswith("127.0.0.1:") for each in found), f"no metrics here: {named}"
+        return found
+
     def start(self, *command: str | Path, log: str) -> subprocess.Popen[bytes]:
         with (self.folder / log).open("w") as output:
             child = subprocess.Popen(
