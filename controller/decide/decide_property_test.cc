@@ -174,6 +174,7 @@ class World {
       case 7:
         return FenceNode{node, EpochOf(node), LogIndex(Chance(50) ? ++marks_ : 0)};
       case 8:
+        if (Chance(50)) return HandOver{node, {node, AnyNode()}};
         return StopNode{node, EpochOf(node)};
       case 9:
         return AllocateProducerIds{node, EpochOf(node)};
@@ -552,9 +553,11 @@ TEST(Decisions, OfAnyOrderLeaveLawfulImagesAndLeadersThatHaveEverything) {
     world.Run(400);
     for (const auto& [kind, count] : world.kinds()) kinds[kind] += count;
   }
-  // Those that follow change who votes: nothing of that is drawn here.
+  // Those that follow change who votes, or operations: nothing of that is drawn here.
   const size_t last = Command(DrainStep()).index();
   for (size_t kind = 0; kind <= last; ++kind) {
+    // It goes by the logs themselves, of which nothing is known here.
+    if (kind == Command(ElectLongest()).index()) continue;
     EXPECT_GT(kinds[kind], 0) << "no command of kind " << kind << " was ever decided";
   }
 }
