@@ -71,7 +71,7 @@ std::vector<Example> Sources() {
       {"WorldHasAPlace", "common/machine/a.cc", "  usleep(3);\n", "  strand.RunAt(t, f);\n"},
       {"TestsNeverSleep", "common/host/posix/a_test.cc", "  std::this_thread::sleep_for(1ms);\n",
        "  Log(\"sleep_for\");\n"},
-      {"TestsNeverSleep", "tests/kubernetes/try.sh", "sleep 3\n", "# No sleep.\nkubectl wait\n"},
+      {"TestsNeverSleep", "tests/scenario/try.sh", "sleep 3\n", "# No sleep.\nkubectl wait\n"},
       {"FlagsOnlyInMain", "storage/log/a.cc", "DEFINE_int32(a, 1, \"\");\n",
        "#define DEFINE_NOTHING\n"},
       {"TodosAreFiled", "storage/log/a.cc", kTodo + ": later\n", kTodo + "(#12): Later.\n"},
