@@ -31,6 +31,8 @@ constexpr Duration kBackOffFirst = std::chrono::milliseconds(20);
 constexpr Duration kBackOffMost = std::chrono::milliseconds(250);
 // A controller that does not answer a registration is given up for the next one.
 constexpr Duration kRegisterTimeout = std::chrono::milliseconds(1000);
+// Longer than an election; not for ever, since it may be the only one that comes back.
+constexpr Duration kLeftOutFor = std::chrono::seconds(3);
 // Until Registered tells the lease.
 constexpr Duration kDefaultLease = std::chrono::milliseconds(3000);
 constexpr int kHeartbeatsPerLease = 8;
@@ -83,6 +85,7 @@ class Session::State : public std::enable_shared_from_this<Session::State> {
   void BeginFinding();
   Endpoint FoundActive() const;
   void FollowFound();
+  void LeaveOut();
   void Register();
   void Registered(const node::v1::Registered& registered);
   void TakeSnapshot(const std::string& snapshot);
@@ -103,8 +106,9 @@ class Session::State : public std::enable_shared_from_this<Session::State> {
   size_t next_controller_ = 0;
   Duration back_off_ = kBackOffFirst;
   Duration lease_ = kDefaultLease;
-  // Did not answer in time, or is of a lost quorum, and is left out until another one has.
+  // Did not answer in time, or is of a lost quorum, and is left out for a while.
   Endpoint silent_;
+  Instant silent_until_;
   // Of all controllers.
   host::Absence absence_;
   Term term_;
@@ -168,10 +172,16 @@ void Session::State::FollowFound() {
   if (!registered_ && !active.empty() && active != endpoint_) Reconnect(active);
 }
 
+void Session::State::LeaveOut() {
+  silent_ = endpoint_;
+  silent_until_ = host_.clock.Now() + kLeftOutFor;
+}
+
 void Session::State::Connect() {
   if (closed_) return;
   connect_timer_ = 0;
   ++attempt_;
+  if (host_.clock.Now() >= silent_until_) silent_.clear();
   if (Endpoint active = FoundActive(); !active.empty()) endpoint_ = std::move(active);
   if (endpoint_.empty()) {
     std::vector<Endpoint> controllers = Controllers();
@@ -257,7 +267,7 @@ void Session::State::ArmSilence(Duration allowed) {
   silence_timer_ = host_.strand.RunAt(host_.clock.Now() + allowed, lifetime_.Bind([this] {
     silence_timer_ = 0;
     LOG(WARNING) << "controller " << endpoint_ << " is silent";
-    silent_ = endpoint_;
+    LeaveOut();
     Reconnect("");
   }));
 }
@@ -372,7 +382,7 @@ void Session::State::TakeSnapshot(const std::string& snapshot) {
   }
   auto is_later = [&](LogIndex mark) { return era::Of(mark) > era::Of(image.index); };
   if (std::ranges::any_of(config_.marks, is_later)) {
-    silent_ = endpoint_;
+    LeaveOut();
     return Distrust("the quorum was recovered without it: stop it, and empty its data folder");
   }
   if (!events_->Admits(image)) return Reconnect("");
@@ -413,7 +423,7 @@ void Session::State::Publish(Image after) {
 void Session::State::OnEnd(uint64_t attempt, const CallStatus& status) {
   if (closed_ || attempt != attempt_) return;
   edge::Reason reason = edge::ReasonOf(status);
-  if (reason.reason == "QUORUM_SUPERSEDED") silent_ = endpoint_;
+  if (reason.reason == "QUORUM_SUPERSEDED") LeaveOut();
   // Who has met its own cluster has only come to an address that is another's by now.
   const bool has_met_own = epoch_ != kNoNodeEpoch || (finder_ && !finder_->found().empty());
   if (reason.reason == "DUPLICATE_BROKER_REGISTRATION") {
