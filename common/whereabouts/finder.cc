@@ -16,9 +16,10 @@ namespace {
 
 // No question waits for the one before: a seed may lead to a pod that is gone, where nothing
 // answers, not even to refuse.
-constexpr Duration kEagerPause = std::chrono::milliseconds(100);
-constexpr Duration kEagerFor = std::chrono::seconds(10);
-constexpr Duration kCalmPause = std::chrono::seconds(1);
+constexpr Duration kPauseLeast = std::chrono::milliseconds(25);
+constexpr Duration kPauseMost = std::chrono::seconds(1);
+constexpr Duration kContentPause = std::chrono::milliseconds(250);
+constexpr Duration kQuietFor = std::chrono::seconds(10);
 constexpr Duration kAnswerPatience = std::chrono::seconds(1);
 constexpr Duration kComplaintPause = std::chrono::minutes(1);
 // Whatever others say, no more streams are open.
@@ -64,19 +65,19 @@ void Finder::Search() {
   const std::vector<host::Endpoint> seeds = config_.seeds();
   for (const host::Endpoint& seed : seeds) Ask(seed);
   if (seeds.empty()) content_at_ = now;
-  const bool is_eager = now < content_at_ + kEagerFor;
   if (found_.empty() && unreached_.empty() && MayComplain()) {
     LOG(WARNING) << "no controller was found at a direct address by way of " << seeds.front()
                  << ", so their names are used; if they run, look at --controller_seeds "
                     "here and at --advertise_direct there";
   }
-  timer_.Set(now + (is_eager ? kEagerPause : kCalmPause));
+  const Duration pause = std::clamp((now - content_at_) / 10, kPauseLeast, kPauseMost);
+  timer_.Set(now + (seeds.empty() ? kContentPause : pause));
 }
 
 // Of a search that has lasted, and not often.
 bool Finder::MayComplain() {
   const Instant now = host_.clock.Now();
-  if (now < content_at_ + kEagerFor || now < complained_at_ + kComplaintPause) return false;
+  if (now < content_at_ + kQuietFor || now < complained_at_ + kComplaintPause) return false;
   complained_at_ = now;
   return true;
 }

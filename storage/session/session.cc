@@ -152,8 +152,9 @@ std::vector<Endpoint> Session::State::Controllers() const {
 
 void Session::State::BeginFinding() {
   if (config_.seeds.empty()) return;
+  // One that answers tells of the others: an election brings no fleet of nodes to the seeds.
   auto seeds = [this] {
-    return registered_ && finder_->active() ? std::vector<Endpoint>() : config_.seeds;
+    return finder_->found().empty() || !silent_.empty() ? config_.seeds : std::vector<Endpoint>();
   };
   finder_.emplace(
       host_, whereabouts::Finder::Config{
