@@ -71,6 +71,14 @@ TEST_F(FolderMarksTest, GiveAnOlderCopyAway) {
   EXPECT_LT(ShownBy(1), last);
 }
 
+TEST_F(FolderMarksTest, TellSinceWhenOneWasAway) {
+  const LogIndex left = Mark({0, 1});
+  Mark({0}, 100);
+  Open({0, 1});
+  EXPECT_GT(ShownBy(1), left);
+  EXPECT_EQ(marks_->LowestFound(), left);
+}
+
 TEST_F(FolderMarksTest, OfOneThatWasAwayAreVouchedForByItsSiblings) {
   Mark({0, 1, 2});
   const std::string copy = Copy(1);

@@ -118,6 +118,18 @@ TEST_P(Clocks, OneThatIsAheadDeletesNothingThatIsYoung) {
   EXPECT_FALSE(Differ());
 }
 
+TEST_P(Clocks, AnHourOffIsFoundAndCostsNoLeadership) {
+  Create({{"retention.ms", "1800000"}});
+  ASSERT_NO_FATAL_FAILURE(Write(300));
+  const LogIndex before = cluster_.metadata().index;
+  cluster_.world().process("node-2").JumpWallClock(hours(1));
+  cluster_.world().process(*cluster_.Resolve("active controller")).JumpWallClock(-hours(1));
+  cluster_.world().RunFor(seconds(30));
+  EXPECT_TRUE(Differ());
+  EXPECT_TRUE(KeepsAll("node-2"));
+  EXPECT_EQ(cluster_.metadata().index, before);
+}
+
 TEST_P(Clocks, TheOthersGoOnDeletingWhatIsOld) {
   Create({{"retention.ms", "20000"}});
   cluster_.world().process("node-2").JumpWallClock(-kTenDays);
