@@ -7,7 +7,8 @@ namespace weir::metrics {
 namespace {
 
 void PutTraffic(Sheet& sheet, const traffic::Traffic::OfPartition& counted, const Labels& labels) {
-  sheet.Counter("weir_produced_records_total", "Records that it has acknowledged to producers.",
+  sheet.Counter("weir_produced_records_total",
+                "Records that it has acknowledged to producers, each once.",
                 counted.produced.records(), labels);
   sheet.Counter("weir_produced_bytes_total", "Of their batches, as they were sent.",
                 counted.produced.bytes(), labels);
@@ -16,10 +17,9 @@ void PutTraffic(Sheet& sheet, const traffic::Traffic::OfPartition& counted, cons
                 counted.fetched.records(), labels);
   sheet.Counter("weir_fetched_bytes_total", "Of the batches that it has served to consumers.",
                 counted.fetched.bytes(), labels);
-  sheet.Counter(
-      "weir_repeated_records_total",
-      "Of the records acknowledged, those that were sent again and that the log had already.",
-      counted.repeated, labels);
+  sheet.Counter("weir_repeated_records_total",
+                "Records that were sent again and that the log had already.", counted.repeated,
+                labels);
 }
 
 void PutLed(Sheet& sheet, const ReplicaReading& replica, const Labels& labels) {

@@ -63,15 +63,27 @@ void Appends::AnswerSafe() {
   auto stamp = [this](Wait& wait) { wait.outcome.passage.stored = replica_.Now(); };
   for_all_.ForEachBetween(before, stored_, stamp);
   for_local_.ForEachBetween(before, stored_, stamp);
-  auto answer = [this](Wait& wait) {
-    wait.outcome.passage.done = replica_.Now();
-    wait.done(wait.outcome);
-  };
-  while (auto wait = for_all_.TakeFirst(replica_.rules->high_watermark())) answer(*wait);
-  while (auto wait = for_local_.TakeFirst(replica_.rules->counted())) answer(*wait);
+  while (auto wait = for_all_.TakeFirst(replica_.rules->high_watermark())) Acknowledge(*wait);
+  while (auto wait = for_local_.TakeFirst(replica_.rules->counted())) Acknowledge(*wait);
+}
+
+void Appends::Acknowledge(Wait& wait) {
+  AppendOutcome& outcome = wait.outcome;
+  outcome.passage.done = replica_.Now();
+  outcome.was_acknowledged = outcome.duplicate && timed_out_.erase(outcome.first) == 0 &&
+                             replica_.log->epochs().EpochAt(outcome.first) == replica_.leading;
+  wait.done(outcome);
+}
+
+void Appends::TimeOut(Wait& wait, const Refusal& refusal) {
+  constexpr size_t kRemembered = 256;
+  if (!wait.outcome.duplicate) timed_out_.insert(wait.outcome.first);
+  if (timed_out_.size() > kRemembered) timed_out_.erase(timed_out_.begin());
+  wait.Refuse(refusal);
 }
 
 void Appends::RefuseAll(const Refusal& refusal) {
+  timed_out_.clear();
   auto all = for_all_.TakeAll();
   auto local = for_local_.TakeAll();
   for (Wait& wait : all) {
@@ -95,8 +107,8 @@ Instant Appends::Expire(Instant now) {
                     "the batch is in the leader's log, but fewer replicas are in sync than "
                     "min.insync.replicas asks for"};
   const bool is_under_min = replica_.rules && replica_.rules->IsUnderMinIsr();
-  for (Wait& wait : all) wait.Refuse(is_under_min ? few : late);
-  for (Wait& wait : local) wait.Refuse(late);
+  for (Wait& wait : all) TimeOut(wait, is_under_min ? few : late);
+  for (Wait& wait : local) TimeOut(wait, late);
   return next;
 }
 

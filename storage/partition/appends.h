@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 
 #include "storage/partition/feeds.h"
 #include "storage/partition/local_replica.h"
@@ -38,6 +39,9 @@ class Appends {
     }
   };
 
+  void Acknowledge(Wait& wait);
+  void TimeOut(Wait& wait, const Refusal& refusal);
+
   LocalReplica& replica_;
   Feeds& feeds_;
   // Until the high watermark is there, or until it is safe here.
@@ -45,6 +49,8 @@ class Appends {
   OffsetWaits<Wait> for_local_;
   // Up to there, those who wait know since when they are safe here.
   Offset stored_;
+  // Where the last batches begin that are in the log, and were not safe in time.
+  std::set<Offset> timed_out_;
   Lifetime lifetime_;
 };
 

@@ -40,6 +40,8 @@ struct AppendOutcome {
   // When the leader appended it, where the topic's records are stamped with that; -1 elsewhere.
   WallTime append_time{-1};
   Passage passage = {};
+  // A duplicate of a batch that this leader has acknowledged itself.
+  bool was_acknowledged = false;
 };
 
 struct AppendRefusal : Refusal {

@@ -44,7 +44,7 @@ std::optional<Passage> Traffic::Appended(const PartitionId& id, size_t bytes, In
   }
   const int64_t records = answer->last.value() - answer->first.value() + 1;
   OfPartition& counted = partitions[id];
-  counted.produced.Add(records, bytes, answer->passage.done);
+  if (!answer->was_acknowledged) counted.produced.Add(records, bytes, answer->passage.done);
   if (answer->duplicate) counted.repeated += records;
   Passage passage = answer->passage;
   passage.ready = arrived;

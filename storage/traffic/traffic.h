@@ -46,7 +46,7 @@ struct Traffic {
   struct OfPartition {
     Flow produced;
     Flow fetched;
-    // Of the records produced, those that the log had already.
+    // Records that were sent again, and that the log had already.
     int64_t repeated = 0;
   };
 

@@ -63,8 +63,15 @@ class Totals : public ReadingTest {
   Series Nodes(Detail detail = Detail::kTopics) { return Scrape(cluster_.node_names(), detail); }
   Series Controllers() { return Scrape(cluster_.controller_names()); }
 
-  int16_t Produce(int partition, const Bytes& batch) {
-    const ProduceRequest request{{}, -1, 10'000, {{"orders", {}, {{partition, Pieces{batch}}}}}};
+  Bytes IdempotentBatch() {
+    records::BatchBuilder builder;
+    builder.SetProducer(ProducerId(7), ProducerEpoch(0), 0);
+    builder.Add(cluster_.client_process().host().clock.WallNow(), "key", "value");
+    return builder.Build();
+  }
+  int16_t Produce(int partition, const Bytes& batch, int32_t timeout_ms = 10'000) {
+    const ProduceRequest request{
+        {}, -1, timeout_ms, {{"orders", {}, {{partition, Pieces{batch}}}}}};
     return Ask<ProduceApi>(LeaderOf("orders", partition), request, 11)
         .response.responses.at(0)
         .partition_responses.at(0)
@@ -181,19 +188,25 @@ TEST_F(Totals, BlameTheDiskOfTheLeaderOrItsFollowers) {
 }
 
 TEST_F(Totals, TellRefusedAndRepeatedBatchesApart) {
-  records::BatchBuilder builder;
-  builder.SetProducer(ProducerId(7), ProducerEpoch(0), 0);
-  builder.Add(cluster_.client_process().host().clock.WallNow(), "key", "value");
-  const Bytes batch = builder.Build();
+  const Bytes batch = IdempotentBatch();
   ASSERT_EQ(Produce(0, batch), 0);
   ASSERT_EQ(Produce(0, batch), 0);
   ASSERT_NE(Produce(0, {}), 0);
   const Series all = Nodes();
-  EXPECT_EQ(all.at(OfOrders("weir_produced_bytes_total")), 2 * batch.size());
+  EXPECT_EQ(all.at(OfOrders("weir_produced_bytes_total")), batch.size());
   EXPECT_EQ(all.at(OfOrders("weir_repeated_records_total")), 1);
   EXPECT_EQ(all.at("weir_produce_errors_total{error=\"INVALID_RECORD\"}"), 1);
   EXPECT_EQ(all.at("weir_produce_seconds_count"), 2);
   EXPECT_EQ(all.at("weir_kafka_requests_total{api=\"Produce\"}"), 3);
+}
+
+TEST_F(Totals, CountABatchOnceThatWasSafeTooLate) {
+  SlowDown(LeaderOf("orders", 0));
+  const Bytes batch = IdempotentBatch();
+  ASSERT_EQ(Produce(0, batch, 1), Number(ErrorCode::kRequestTimedOut));
+  ASSERT_EQ(Produce(0, batch), 0);
+  ASSERT_EQ(Produce(0, batch), 0);
+  EXPECT_EQ(Nodes().at(OfOrders("weir_produced_records_total")), 1);
 }
 
 TEST_F(Totals, GoOnWhenALogIsOpenedAgain) {
