@@ -1,0 +1,87 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""What scrapes cost: their size and time, and producers' latency with one a second against none."""
+
+import argparse
+import concurrent.futures
+import http.client
+import pathlib
+import statistics
+import tempfile
+import time
+
+import clusters
+from rounds import Figures, Rounds
+
+PAGES = ("/metrics", "/metrics?partitions=true")
+
+
+def scrape(endpoint: str, page: str) -> bytes:
+    connection = http.client.HTTPConnection(endpoint, timeout=30)
+    connection.request("GET", page)
+    with connection.getresponse() as response:
+        if response.status != 200:
+            raise SystemExit(f"{endpoint}{page}: {response.read()!r}")
+        return response.read()
+
+
+def show_cost(cluster: clusters.Weir, what: str, page: str, count: int = 200) -> None:
+    node = next(each for each in cluster.processes() if each["role"] == "node")
+    cpu, began = clusters.cpu_seconds([node["pid"]]), time.monotonic()
+    for _ in range(count):
+        text = scrape(node["metrics"], page)
+    took, cpu = time.monotonic() - began, clusters.cpu_seconds([node["pid"]]) - cpu
+    series = sum(not line.startswith(b"#") for line in text.splitlines())
+    print(f"| {what} | `{page}` | {series} | {len(text) / 1000:.0f} | {took / count * 1000:.1f} | "
+          f"{cpu / count * 1000:.1f} |", flush=True)
+
+
+def pace(rounds: Rounds, endpoints: list[str], page: str | None) -> Figures:
+    """Each process is scraped once a second, one after the other, as Prometheus spreads them."""
+    with concurrent.futures.ThreadPoolExecutor(1) as beside:
+        paced = beside.submit(rounds.pace, 6)
+        turn = 1 / len(endpoints)
+        while page and not paced.done():
+            for endpoint in endpoints:
+                scrape(endpoint, page)
+                time.sleep(turn - time.monotonic() % turn)
+        return paced.result()
+
+
+def measure(cluster: clusters.Weir, options: argparse.Namespace) -> None:
+    print("| a node | page | series | KB | ms | CPU-ms |\n|---|---|--:|--:|--:|--:|")
+    show_cost(cluster, "idle", PAGES[0])
+    cluster.create("wide", 1000, 3, flushes=False)
+    cluster.healthy()
+    for each in PAGES:
+        show_cost(cluster, "with 1,000 partitions", each)
+    endpoints = [each["metrics"] for each in cluster.processes()]
+    rounds = Rounds(cluster, options)
+    taken = [{page: pace(rounds, endpoints, page)["p99 ms"] for page in (None, *PAGES)}
+             for _ in range(options.rounds)]
+    print("\n| scraped each second | producers' p99, ms | ratio |\n|---|--:|--:|")
+    unscraped = statistics.median(each[None] for each in taken)
+    for page in (None, *PAGES):
+        p99 = [each[page] for each in taken]
+        middle = statistics.median(p99)
+        print(f"| {page or 'nothing'} | {middle:.2f} [{min(p99):.2f}..{max(p99):.2f}] | "
+              f"{middle / unscraped:.2f} |")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--bin", type=pathlib.Path, default="bazel-bin", help="an optimized build")
+    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--seconds", type=int, default=8, help="of one round")
+    parser.set_defaults(client="kafka", linger_ms=0)
+    options = parser.parse_args()
+    with tempfile.TemporaryDirectory(prefix="weir-scrape-") as folder:
+        cluster = clusters.Weir(pathlib.Path(folder), 3, options.bin.resolve())
+        try:
+            measure(cluster, options)
+        finally:
+            cluster.stop()
+
+
+if __name__ == "__main__":
+    main()
