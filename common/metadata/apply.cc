@@ -96,7 +96,7 @@ class Application {
                 "one node epoch is one incarnation"))
         return;
     }
-    image_.nodes.Set(node.id, std::move(node));
+    image_.nodes.Set(node.id, node);
   }
 
   void Apply(const v1::RemoveNodeRecord& record) {
@@ -108,7 +108,7 @@ class Application {
     if (!Fits(!image_.topics.Contains(topic.id), "the topic's id is new")) return;
     if (!Fits(!image_.topic_ids.Contains(topic.name), "the topic's name is free")) return;
     image_.topic_ids.Set(topic.name, topic.id);
-    image_.topics.Set(topic.id, std::move(topic));
+    image_.topics.Set(topic.id, topic);
   }
 
   void Apply(const v1::RemoveTopicRecord& record) {
