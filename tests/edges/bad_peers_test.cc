@@ -6,6 +6,7 @@
 #include <functional>
 
 #include "common/base/uuid.h"
+#include "common/metadata/features.h"
 #include "controller/controller.h"
 #include "proto/node/replication.pb.h"
 #include "proto/node/session.pb.h"
@@ -34,7 +35,7 @@ class BadPeers : public CallerTest {
     auto* feature = hello->add_features();
     feature->set_name("metadata");
     feature->set_min_level(1);
-    feature->set_max_level(3);
+    feature->set_max_level(metadata::SupportedFeatures().front().max_level);
     return message;
   }
 };

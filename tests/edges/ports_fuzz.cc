@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "common/codec/message.h"
+#include "common/metadata/features.h"
 #include "common/records/batch_builder.h"
 #include "controller/controller.h"
 #include "proto/admin/admin.pb.h"
@@ -133,7 +134,7 @@ std::string Hello(const std::string& cluster) {
   auto* feature = hello->add_features();
   feature->set_name("metadata");
   feature->set_min_level(1);
-  feature->set_max_level(3);
+  feature->set_max_level(metadata::SupportedFeatures().front().max_level);
   auto* listener = hello->add_listeners();
   listener->set_name("client");
   listener->set_host("nowhere");
