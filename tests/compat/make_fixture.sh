@@ -5,7 +5,8 @@
 #
 #   tests/compat/make_fixture.sh PROGRAMS VERSION     as in: make_fixture.sh /tmp/built v2
 #
-# PROGRAMS has that version's weir, controller and storage. A minute or two; ends what it started.
+# PROGRAMS has that version's weir, controller and storage, and may have //tests/compat:fixture.
+# A minute or two; ends what it started.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 programs=${1:?where are the programs?}
@@ -23,8 +24,11 @@ done
 mkdir -p "$work/tests" "$out"
 export PATH TEST_SRCDIR=$work/bin TEST_TMPDIR=$work/tests
 
-(cd "$here/../.." && "${BAZEL:-bazel}" build //tests/compat:fixture)
-fixture=$here/../../bazel-bin/tests/compat/fixture
+fixture=$programs/fixture
+if [ ! -x "$fixture" ]; then
+  (cd "$here/../.." && "${BAZEL:-bazel}" build //tests/compat:fixture)
+  fixture=$here/../../bazel-bin/tests/compat/fixture
+fi
 
 # Ends the processes of the cluster in $1 at once.
 kill_all() {
@@ -99,6 +103,19 @@ fill() {
   create codecs
   for codec in gzip snappy lz4 zstd none; do write codecs 30 "$codec"; done
 }
+# Held up, so that it is under way when the cluster ends.
+begin_rebalance() {
+  weir topic create lopsided --replicas 1 -p 13 > /dev/null
+  weir partition reassign lopsided/{0..12}=1 --wait 60 > /dev/null
+  # A batch to each: an empty one would move at once.
+  write lopsided 117 none > /dev/null
+  weir config set leader.replication.throttled.rate=0 > /dev/null
+  weir cluster rebalance --throttle 1KiB --moves-per-node 1 --tolerance 1 --yes > /dev/null
+}
+expect_rebalance() {
+  [[ $(weir operation list --filter 'kind = rebalance') == *running* ]] ||
+    { echo "the rebalance has ended too soon" >&2; exit 1; }
+}
 
 start stopped
 # While there is nothing to move.
@@ -122,6 +139,8 @@ read -r first second <<< "$replicas"
 weir partition reassign "moved/0=$((6 - first - second)),$second" --wait 60 > /dev/null
 weir topic add-partitions widened 2 > /dev/null
 write widened 50 lz4 > /dev/null
+# Before the snapshot that the changes bring about.
+begin_rebalance
 "$fixture" "$WEIR_BOOTSTRAP" change 10100
 for topic in compacted bounded; do
   for ((tries = 0; tries < 120; ++tries)); do
@@ -134,6 +153,7 @@ for topic in compacted bounded; do
   [ "$tries" -lt 120 ] || { echo "nothing was cleaned in $topic" >&2; exit 1; }
 done
 read_all > "$out/stopped.jsonl"
+expect_rebalance
 weir dev stop --dir "$WEIR_FOLDER" 2> /dev/null
 pack stopped
 
@@ -152,7 +172,9 @@ start killed
 fill > /dev/null
 create killed -p 2
 create killed-packed -c compression.type=gzip
+begin_rebalance
 read_all > "$out/killed.jsonl"
+expect_rebalance
 "$fixture" "$WEIR_BOOTSTRAP" write killed 100000 none > "$work/one" 2> /dev/null &
 writers=$!
 "$fixture" "$WEIR_BOOTSTRAP" write killed-packed 100000 lz4 > "$work/other" 2> /dev/null &

@@ -9,6 +9,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "proto/admin/operations.pb.h"
 #include "tests/chaos/child.h"
 
 namespace weir::compat {
@@ -40,6 +41,8 @@ std::vector<Json> ParseOutput(const std::string& output) {
 
 // Null if there is none.
 const MethodDescriptor* MethodNamed(std::string name) {
+  // The linker leaves out a file of which no message is named.
+  google::protobuf::LinkMessageReflection<admin::v1::Operation>();
   std::ranges::replace(name, '/', '.');
   return DescriptorPool::generated_pool()->FindMethodByName(name);
 }
