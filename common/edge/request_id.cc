@@ -4,14 +4,12 @@
 #include <glog/logging.h>
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/io/coded_stream.h>
-#include <google/protobuf/unknown_field_set.h>
 #include <google/protobuf/wire_format_lite.h>
 
 #include <algorithm>
 #include <cctype>
 #include <chrono>
 #include <iomanip>
-#include <optional>
 #include <sstream>
 #include <utility>
 #include <variant>
@@ -34,16 +32,15 @@ const protobuf::FieldDescriptor* IdFieldOf(std::string method) {
   return declared ? declared->input_type()->FindFieldByName("request_id") : nullptr;
 }
 
-// Nothing where the request is no message.
-std::optional<std::string> IdIn(const Bytes& request, const protobuf::FieldDescriptor& field) {
+std::string IdIn(const Bytes& request, const protobuf::FieldDescriptor& field) {
   protobuf::io::CodedInputStream in(reinterpret_cast<const uint8_t*>(request.data()),
                                     static_cast<int>(request.size()));
   std::string id;
   while (const uint32_t tag = in.ReadTag()) {
     const bool is_id = tag == Wire::MakeTag(field.number(), Wire::WIRETYPE_LENGTH_DELIMITED);
-    if (!(is_id ? Wire::ReadBytes(&in, &id) : Wire::SkipField(&in, tag))) return std::nullopt;
+    if (!(is_id ? Wire::ReadBytes(&in, &id) : Wire::SkipField(&in, tag))) return "";
   }
-  return in.ConsumedEntireMessage() ? std::optional(id) : std::nullopt;
+  return id;
 }
 
 // As it is where that is one word, else in hexadecimal.
@@ -56,23 +53,12 @@ std::string Shown(const std::string& id) {
 
 }  // namespace
 
-Bytes Identified(const std::string& method, Bytes request, host::Random& random) {
-  const auto* field = IdFieldOf(method);
-  if (field == nullptr || IdIn(request, *field) != "") return request;
-  protobuf::UnknownFieldSet id;
-  id.AddLengthDelimited(field->number(), random.NextUuid().ToBytes());
-  std::string more;
-  id.SerializeToString(&more);
-  return Join({request, Bytes::FromString(std::move(more))});
-}
-
 host::Reply Logged(const std::string& method, const Bytes& request, const host::Clock& clock,
                    host::Reply reply) {
   const auto* field = IdFieldOf(method);
   if (field == nullptr) return reply;
   return [name = method.substr(method.rfind('/') + 1),
-          id = Shown(IdIn(request, *field).value_or("").substr(0, kShownBytesMax)), &clock,
-          began = clock.Now(),
+          id = Shown(IdIn(request, *field).substr(0, kShownBytesMax)), &clock, began = clock.Now(),
           reply = std::move(reply)](host::CallStatus status, Pieces response) mutable {
     const std::string reason = status.ok() ? "OK" : ReasonOf(status).reason;
     // Whoever is sent on asks many times a second while there is an election.

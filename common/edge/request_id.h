@@ -7,12 +7,8 @@
 
 #include "common/host/clock.h"
 #include "common/host/network.h"
-#include "common/host/random.h"
 
 namespace weir::edge {
-
-// `request`, with an id if its caller has given none.
-Bytes Identified(const std::string& method, Bytes request, host::Random& random);
 
 // `reply`, after a line in the log. The clock outlives it.
 host::Reply Logged(const std::string& method, const Bytes& request, const host::Clock& clock,

@@ -81,7 +81,6 @@ struct ControllerCalls::Forwarded : std::enable_shared_from_this<Forwarded> {
 };
 
 void ControllerCalls::Call(std::string method, Bytes request, host::Reply reply) {
-  request = edge::Identified(method, std::move(request), host_.random);
   reply = edge::Logged(method, request, host_.clock, std::move(reply));
   std::make_shared<Forwarded>(*this, std::move(method), std::move(request), std::move(reply))
       ->Try();
