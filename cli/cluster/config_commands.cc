@@ -282,7 +282,7 @@ void AddFeatureCommands(CLI::App& app, Invocation& invocation) {
       ->check(CLI::PositiveNumber);
   AddDryRun(upgrade, invocation);
   AddYes(upgrade, invocation);
-  upgrade->footer("There is no way back.\nExamples:\n  weir feature upgrade metadata 3 --dry-run");
+  upgrade->footer("There is no way back.\nExamples:\n  weir feature upgrade metadata 4 --dry-run");
   AddFormat(upgrade, invocation);
   OnCluster(upgrade, invocation, [options](Cluster& cluster, Common common) {
     return Upgrade(cluster, common, *options);
