@@ -1,136 +1,103 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Builds the images localhost/weir-controller, localhost/weir-storage and localhost/weir from what
-# Bazel builds:
+# Builds the images localhost/weir-controller, localhost/weir-storage and localhost/weir.
 #
-#   deploy/docker/build.sh                    with buildah and mmdebstrap, as root: no daemon needed
+#   deploy/docker/build.sh                    with buildah: no daemon needed
 #   deploy/docker/build.sh --docker           with a Docker (or Podman) daemon
-#   deploy/docker/build.sh --stage FOLDER     only puts Dockerfiles and programs into FOLDER
+#   deploy/docker/build.sh --stage FOLDER     only puts Dockerfiles and their files into FOLDER
 #
-# --tag TAG names the images' tag (dev); --save FOLDER also writes each as FOLDER/NAME.tar, which
-# `docker load` and `ctr images import` take. WEIR_BAZEL_FLAGS (--config=opt) goes to bazel;
-# WEIR_DEBIAN_MIRROR is where mmdebstrap gets Debian, if not from its default.
+#   --tag TAG       the images' tag (dev)
+#   --save FOLDER   also writes each as FOLDER/NAME.tar, for `docker load` or `ctr images import`
+#   --push PREFIX   also pushes each as PREFIX/NAME:TAG
+#   --bin FOLDER    takes programs that are built already, laid out as in bazel-bin
+#
+# WEIR_BAZEL_FLAGS (--config=opt) goes to bazel.
 set -euo pipefail
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-root=$(cd "$here/../.." && pwd)
+shopt -s inherit_errexit
+# shellcheck source=deploy/staging.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../staging.sh"
 
-# Bazel targets, and the images' Dockerfiles.
-programs=(//controller:controller //controller/inspect:inspect //storage:storage //cli:weir)
-images=(controller storage weir)
-
-say() { echo "build.sh: $*" >&2; }
-die() {
-  say "error: $*"
-  exit 2
-}
-usage() { sed -n '3,12s/^# \{0,1\}//p' "$here/build.sh"; }
-
-way=buildah
-tag=dev
-save=
-stage=
+way=buildah tag=dev save='' push='' stage='' bin=''
 while [ $# -gt 0 ]; do
   case $1 in
   --docker) way=docker ;;
-  --tag | --save | --stage)
-    [ $# -ge 2 ] || die "$1 needs a value"
-    case $1 in --tag) tag=$2 ;; --save) save=$2 ;; --stage) way=none stage=$2 ;; esac
+  --tag | --save | --push | --stage | --bin)
+    [ -n "${2:-}" ] || die "$1 needs a value"
+    printf -v "${1#--}" %s "$2"
     shift
     ;;
-  -h | --help)
-    usage
-    exit 0
-    ;;
+  -h | --help) usage && exit ;;
   *) die "unknown argument \"$1\"; --help shows what there is" ;;
   esac
   shift
 done
+[[ $tag =~ ^[[:alnum:]_][[:alnum:]_.-]{0,127}$ ]] || die "--tag \"$tag\": a tag has letters, digits and _.-"
 
-need() { # PROGRAM PACKAGE
-  command -v "$1" >/dev/null || die "$1 is missing: apt-get install --no-install-recommends $2"
-}
-case $way in
-buildah)
-  need buildah buildah
-  need mmdebstrap mmdebstrap
-  [ "$(id -u)" -eq 0 ] || die "without a daemon this needs root; with one, say --docker"
-  ;;
-docker) need docker docker.io ;;
-esac
-need bazel bazel-bootstrap
-
-packages() { grep -v '^#' "$here/runtime-packages.txt"; }
-
-stage_files() { # FOLDER
-  mkdir -p "$1"
-  cp "$here"/*.Dockerfile "$here/runtime-packages.txt" "$1/"
-  local flags target file
-  read -r -a flags <<<"${WEIR_BAZEL_FLAGS:---config=opt}"
-  (cd "$root" && bazel build "${flags[@]}" --strip=always "${programs[@]}")
-  local bin
-  bin=$(cd "$root" && bazel info "${flags[@]}" bazel-bin 2>/dev/null)
-  for target in "${programs[@]}"; do
-    file=${target#//}
-    # Beside other programs of a machine, a program says whose it is.
-    install -m 755 "$bin/${file/://}" "$1/weir-${file##*:}"
+# Scanners of vulnerabilities read these where there is no dpkg.
+record_packages() { # ROOT PACKAGE...
+  local package
+  install -D -m 644 /etc/os-release /etc/debian_version -t "$1/etc"
+  mkdir -p "$1/var/lib/dpkg/status.d"
+  for package in "${@:2}"; do
+    dpkg-query --status "$package:$(dpkg --print-architecture)" >"$1/var/lib/dpkg/status.d/$package"
   done
-  mv "$1/weir-weir" "$1/weir"
 }
 
-bud() { BUILDAH_ISOLATION=chroot STORAGE_DRIVER=vfs buildah "$@"; }
-
-make_base() { # FOLDER
-  local base=localhost/weir-base:$tag
-  if [ "$way" = docker ]; then
-    docker build -q -t "$base" -f "$1/base.Dockerfile" "$1" >/dev/null
-    return
-  fi
-  # The packages' list makes the base's name, so that it is made again only when that changes.
-  local made
-  made=localhost/weir-base:$(packages | sha256sum | cut -c1-12)
-  if ! bud inspect --type image "$made" >/dev/null 2>&1; then
-    say "making the base image"
-    mmdebstrap --quiet --variant=minbase --include="$(packages | paste -sd,)" \
-      --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/man/*' \
-      --dpkgopt='path-exclude=/usr/share/locale/*' \
-      --customize-hook='rm -rf "$1"/var/lib/apt/lists/* "$1"/var/cache/apt/*' \
-      bookworm "$1/base.tar" ${WEIR_DEBIAN_MIRROR:+"$WEIR_DEBIAN_MIRROR"}
-    printf 'FROM scratch\nADD base.tar /\nENV PATH=/usr/sbin:/usr/bin:/sbin:/bin\n' >"$1/rootfs.Dockerfile"
-    bud bud -q -t "$made" -f "$1/rootfs.Dockerfile" "$1" >/dev/null
-    rm -f "$1/base.tar"
-  fi
-  bud tag "$made" "$base"
+stage_root() { # IMAGE PROGRAM...
+  local to=$work/context/$1.root program listing libraries packages
+  mkdir -p "$to"/{etc,usr/bin,var/lib}
+  mkdir -m 1777 "$to/tmp"
+  # Names of functions stay, for the stack that a crash prints.
+  for program in "${@:2}"; do strip --strip-debug -o "$to/usr/bin/$program" "$work/bin/$program"; done
+  listing=$(libraries_of "$to"/usr/bin/*)
+  mapfile -t libraries <<<"$listing"
+  cp --dereference --parents "${libraries[@]}" "$to"
+  listing=$(packages_of "${libraries[@]}")
+  mapfile -t packages <<<"$listing"
+  copy_licences "$to/usr/share" "${packages[@]}"
+  record_packages "$to" "${packages[@]}"
+  printf '%s\n' root:x:0:0::/:/sbin/nologin weir:x:10001:10001::/nonexistent:/sbin/nologin >"$to/etc/passwd"
+  printf '%s\n' root:x:0: weir:x:10001: >"$to/etc/group"
+  echo 'hosts: files dns' >"$to/etc/nsswitch.conf"
 }
 
-make_image() { # FOLDER NAME
-  local name=localhost/weir-$2:$tag base=localhost/weir-base:$tag
-  [ "$2" != weir ] || name=localhost/weir:$tag
-  local file=$1/$2.Dockerfile
-  if [ "$way" = docker ]; then
-    docker build -q -t "$name" --build-arg BASE="$base" -f "$file" "$1" >/dev/null
-  else
-    bud bud -q --pull-never --build-arg BASE="$base" -t "$name" -f "$file" "$1" >/dev/null
-  fi
-  echo "$name"
-  [ -n "$save" ] || return 0
-  local tar=${name##*/}
-  tar=$save/${tar%:*}.tar
-  rm -f "$tar"
-  if [ "$way" = docker ]; then
-    docker save -o "$tar" "$name"
-  else
-    bud push -q "$name" "docker-archive:$tar:$name"
-  fi
+stage_context() {
+  stage_programs "$bin" "$work/bin" "${!built_as[@]}"
+  stage_root controller weir weir-controller weir-inspect
+  stage_root storage weir weir-storage weir-locate
+  stage_root weir weir
+  mkdir -p "$work/context/volume/weir"
+  cp "$root"/deploy/docker/*.Dockerfile "$work/context"
 }
 
-if [ "$way" = none ]; then
-  stage_files "$stage"
-  exit 0
-fi
+with_docker() { # NAME BUILD-ARGUMENT...
+  local image=localhost/$1:$tag
+  docker build -q -t "$image" "${@:2}" >/dev/null
+  [ -z "$save" ] || docker save -o "$save/$1.tar" "$image"
+  [ -z "$push" ] || { docker tag "$image" "$push/$1:$tag" && docker push -q "$push/$1:$tag"; }
+}
 
+with_buildah() { # NAME BUILD-ARGUMENT...
+  local image=localhost/$1:$tag
+  buildah bud -q --isolation chroot -t "$image" "${@:2}" >/dev/null
+  [ -z "$save" ] || buildah push -q "$image" "docker-archive:$save/$1.tar:$image"
+  [ -z "$push" ] || buildah push -q "$image" "docker://$push/$1:$tag"
+}
+
+need strip:binutils
+[ -n "$stage" ] || need "$way:${way/docker/docker.io}"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-if [ -n "$save" ]; then mkdir -p "$save"; fi
-stage_files "$work"
-make_base "$work"
-for image in "${images[@]}"; do make_image "$work" "$image"; done
+stage_context
+if [ -n "$stage" ]; then
+  mkdir -p "$stage"
+  rm -rf "$stage"/{controller,storage,weir}.root
+  cp -a "$work"/context/* "$stage"
+  exit
+fi
+for name in weir-controller weir-storage weir; do
+  [ -z "$save" ] || { mkdir -p "$save" && rm -f "$save/$name.tar"; }
+  "with_$way" "$name" --label "org.opencontainers.image.version=$(version_of "$work/bin")" \
+    -f "$work/context/${name#weir-}.Dockerfile" "$work/context"
+  echo "localhost/$name:$tag"
+done
