@@ -1,3 +1,4 @@
+# Written by deploy/kubernetes/render.sh from deploy/helm/templates/init.yaml: change that.
 # Founds the cluster on empty controllers. Repeated, it completes a half-done founding, and changes
 # nothing in a cluster that stands.
 apiVersion: batch/v1
@@ -5,7 +6,9 @@ kind: Job
 metadata:
   name: weir-init
   labels:
+    app.kubernetes.io/name: weir
     app.kubernetes.io/component: init
+    app.kubernetes.io/part-of: weir
 spec:
   backoffLimit: 20
   # A Job refuses every change, that of its image too. Once it is gone, the next apply makes it anew.
@@ -13,11 +16,13 @@ spec:
   template:
     metadata:
       labels:
+        app.kubernetes.io/name: weir
         app.kubernetes.io/component: init
+        app.kubernetes.io/part-of: weir
     spec:
+      restartPolicy: OnFailure
       automountServiceAccountToken: false
       enableServiceLinks: false
-      restartPolicy: OnFailure
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -26,24 +31,20 @@ spec:
           type: RuntimeDefault
       containers:
         - name: init
-          image: weir
+          image: localhost/weir:dev
           imagePullPolicy: IfNotPresent
-          args:
-            - cluster
-            - init
-            - --controllers
-            - >-
-              weir-controllers-0.weir-controllers:9190,weir-controllers-1.weir-controllers:9190,weir-controllers-2.weir-controllers:9190
-            - --wait
-            - "60"
-          resources:
-            requests:
-              cpu: 10m
-              memory: 32Mi
-            limits:
-              memory: 128Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
+          args:
+            - cluster
+            - init
+            - --controllers
+            - weir-controllers-0.weir-controllers:9190,weir-controllers-1.weir-controllers:9190,weir-controllers-2.weir-controllers:9190
+            - --wait
+            - "60"
+          resources:
+            requests: {cpu: 10m, memory: 32Mi}
+            limits: {memory: 128Mi}

@@ -1,0 +1,116 @@
+{{- $outside := ne .Values.outside.type "None" }}
+{{- $locates := or $outside .Values.racks.enabled -}}
+# Each storage node has a name of its own, ready or not.
+apiVersion: v1
+kind: Service
+metadata:
+  name: weir-nodes
+  labels: {{- include "weir.labels" "storage" | nindent 4 }}
+    weir/job: weir-storage
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{- include "weir.selector" "storage" | nindent 4 }}
+  ports:
+    - {name: kafka, port: 9092, targetPort: kafka}
+    - {name: client, port: 9292, targetPort: client}
+    - {name: internal, port: 9293, targetPort: internal}
+    - {name: http, port: 9294, targetPort: http}
+---
+{{ include "weir.budget" (list "weir-nodes" "storage") }}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: weir-nodes
+  labels: {{- include "weir.labels" "storage" | nindent 4 }}
+automountServiceAccountToken: false
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: weir-nodes
+  labels: {{- include "weir.labels" "storage" | nindent 4 }}
+  {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace "weir-nodes" }}
+  {{- if gt (int .spec.replicas) (int $.Values.nodes.replicas) }}
+  annotations:
+    # For the guard: the hook weir-decommission has run.
+    weir/emptied-at-generation: {{ quote .metadata.generation }}
+  {{- end }}
+  {{- end }}
+spec:
+  serviceName: weir-nodes
+  {{- include "weir.set" (list $ "storage" .Values.nodes) | nindent 2 }}
+      containers:
+        - name: storage
+          {{- include "weir.container" (list $ "weir-storage") | nindent 10 }}
+          env:
+            {{- include "weir.variables" (list $ 9294) | nindent 12 }}
+            {{- if $locates }}
+            - {name: WEIR_CONFIG, value: /run/weir/location.conf}
+            {{- end }}
+          args:
+            # The number behind the last dash of the host name: weir-nodes-2 is node 2.
+            - --id=auto
+            - --kafka_listen={{ ternary "kafka=0.0.0.0:9092,outside=0.0.0.0:9094" "0.0.0.0:9092" $outside }}
+            - --client_listen=0.0.0.0:9292
+            - --internal_listen=0.0.0.0:9293
+            # The cluster tells all who ask where a node is, at once. Of a name they would learn from
+            # cluster DNS, which may tell the address of the pod before it for half a minute.
+            {{- if not $outside }}
+            - --advertise_kafka=$(POD_IP):9092
+            {{- end }}
+            - --advertise_client=$(POD_IP):9292
+            - --advertise_internal=$(POD_IP):9293
+            - --data=/var/lib/weir/data
+            - --controllers={{ include "weir.controllers" . }}
+            {{- with .Values.nodes.flags }}{{ include "weir.flags" . | trim | nindent 12 }}{{ end }}
+          ports:
+            - {name: kafka, containerPort: 9092}
+            - {name: client, containerPort: 9292}
+            - {name: internal, containerPort: 9293}
+            - {name: http, containerPort: 9294}
+            {{- if $outside }}
+            - {name: outside, containerPort: 9094}
+            {{- end }}
+          # Ready says: active, and in sync with all that lies here since it started, so that another
+          # may be replaced. Nodes that are down make no other unready, nor does a lost quorum.
+          {{- include "weir.probes" . | nindent 10 }}
+          resources: {{- toYaml .Values.nodes.resources | nindent 12 }}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/weir}
+      {{- if $locates }}
+            - {name: location, mountPath: /run/weir, readOnly: true}
+      serviceAccountName: weir-nodes
+      initContainers:
+        - name: locate
+          {{- include "weir.container" (list $ "weir-storage") | nindent 10 }}
+          command: [weir-locate, --out=/run/weir/location.conf]
+          env:
+            {{- include "weir.podVariables" . | nindent 12 }}
+            - name: POD_NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            - name: NODE_NAME
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            {{- if .Values.racks.enabled }}
+            - {name: RACK_LABEL, value: {{ quote .Values.racks.label }}}
+            {{- end }}
+            {{- if $outside }}
+            - {name: OUTSIDE_SERVICE, value: $(POD_NAME)-outside}
+            {{- end }}
+            {{- with .Values.outside.host }}
+            - {name: OUTSIDE_HOST, value: {{ quote . }}}
+            {{- end }}
+          terminationMessagePolicy: FallbackToLogsOnError
+          {{- include "weir.smallResources" . | nindent 10 }}
+          volumeMounts:
+            - {name: location, mountPath: /run/weir}
+            - {name: account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
+      volumes:
+        - {name: location, emptyDir: {}}
+        - name: account
+          projected:
+            sources:
+              - serviceAccountToken: {path: token}
+              - configMap: {name: kube-root-ca.crt}
+      {{- end }}

@@ -1,0 +1,3 @@
+{{- if .Values.racks.enabled -}}
+{{ include "weir.machineReader" (list $ "racks") }}
+{{- end }}

@@ -1,0 +1,273 @@
+# Written by deploy/kubernetes/render.sh from deploy/helm/templates/monitoring.yaml: change that.
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: weir
+  labels:
+    app.kubernetes.io/component: monitoring
+    app.kubernetes.io/name: weir
+    app.kubernetes.io/part-of: weir
+spec:
+  groups:
+  - name: weir-cluster
+    rules:
+    - alert: WeirNoActiveController
+      annotations:
+        runbook: docs/operations/alerts.md#weirnoactivecontroller
+        summary: No controller is active, so no leader that fails is replaced.
+      expr: max by (namespace) (weir_controller_active or 0 * up{job=~".*weir-(controller|storage).*"})
+        == 0
+      for: 1m
+      labels:
+        severity: critical
+    - alert: WeirPartitionsLeaderless
+      annotations:
+        runbook: docs/operations/alerts.md#weirpartitionsleaderless
+        summary: '{{ $value }} partitions can be neither written nor read.'
+      expr: max by (namespace) (weir_cluster_leaderless_partitions) > 0
+      for: 1m
+      labels:
+        severity: critical
+    - alert: WeirPartitionsBelowMinIsr
+      annotations:
+        runbook: docs/operations/alerts.md#weirpartitionsbelowminisr
+        summary: '{{ $value }} partitions refuse producers that wait for all replicas.'
+      expr: max by (namespace) (weir_cluster_under_min_isr_partitions) > 0
+      for: 1m
+      labels:
+        severity: critical
+    - alert: WeirPartitionsUnderReplicated
+      annotations:
+        runbook: docs/operations/alerts.md#weirpartitionsunderreplicated
+        summary: '{{ $value }} partitions have a replica that is not in sync.'
+      expr: max by (namespace) (weir_cluster_under_replicated_partitions) > 0
+      for: 10m
+      labels:
+        severity: warning
+    - alert: WeirNodeFenced
+      annotations:
+        runbook: docs/operations/alerts.md#weirnodefenced
+        summary: '{{ $value }} storage nodes are registered and do not serve.'
+      expr: max by (namespace) (weir_cluster_nodes{state="fenced"}) > 0
+      for: 5m
+      labels:
+        severity: warning
+    - alert: WeirControllerAway
+      annotations:
+        runbook: docs/operations/alerts.md#weircontrolleraway
+        summary: Controller {{ $labels.controller }} does not answer the active one.
+      expr: max by (namespace, controller) (weir_quorum_member_silence_seconds) > 10
+      for: 5m
+      labels:
+        severity: warning
+    - alert: WeirQuorumUnstable
+      annotations:
+        runbook: docs/operations/alerts.md#weirquorumunstable
+        summary: The controllers elect again and again.
+      expr: max by (namespace) (changes(weir_quorum_term[15m])) > 5
+      for: 5m
+      labels:
+        severity: warning
+    - alert: WeirNeedsAttention
+      annotations:
+        runbook: docs/operations/alerts.md#weirneedsattention
+        summary: weir cluster health has found {{ $labels.reason }} for half an hour.
+      expr: max by (namespace, reason) (weir_cluster_findings) > 0
+      for: 30m
+      labels:
+        severity: warning
+  - name: weir-processes
+    rules:
+    - alert: WeirProcessDown
+      annotations:
+        runbook: docs/operations/alerts.md#weirprocessdown
+        summary: '{{ $labels.instance }} cannot be scraped.'
+      expr: up{job=~".*weir-(controller|storage).*"} == 0
+      for: 2m
+      labels:
+        severity: warning
+    - alert: WeirProcessNotReady
+      annotations:
+        runbook: docs/operations/alerts.md#weirprocessnotready
+        summary: '{{ $labels.instance }} runs and is not ready.'
+      expr: weir_ready == 0
+      for: 10m
+      labels:
+        severity: warning
+    - alert: WeirProcessRestarting
+      annotations:
+        runbook: docs/operations/alerts.md#weirprocessrestarting
+        summary: '{{ $labels.instance }} has started {{ $value }} times in half an hour.'
+      expr: resets(weir_uptime_seconds[30m]) > 2
+      labels:
+        severity: warning
+    - alert: WeirMemoryNearLimit
+      annotations:
+        runbook: docs/operations/alerts.md#weirmemorynearlimit
+        summary: '{{ $labels.instance }} holds {{ $value | humanizePercentage }} of
+          its memory.'
+      expr: process_resident_memory_bytes / (weir_memory_limit_bytes > 0) > 0.9
+      for: 5m
+      labels:
+        severity: warning
+    - alert: WeirDescriptorsNearLimit
+      annotations:
+        runbook: docs/operations/alerts.md#weirdescriptorsnearlimit
+        summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its
+          descriptors.'
+      expr: process_open_fds{job=~".*weir-(controller|storage).*"} / process_max_fds
+        > 0.8
+      for: 5m
+      labels:
+        severity: warning
+    - alert: WeirThreadSaturated
+      annotations:
+        runbook: docs/operations/alerts.md#weirthreadsaturated
+        summary: A thread of {{ $labels.instance }} can do no more.
+      expr: max by (namespace, instance) (rate(weir_thread_cpu_seconds_total[5m])) >
+        0.9
+      for: 15m
+      labels:
+        severity: warning
+    - alert: WeirClockOff
+      annotations:
+        runbook: docs/operations/alerts.md#weirclockoff
+        summary: The clock of {{ $labels.instance }} is {{ $value | humanizeDuration
+          }} off.
+      expr: abs(weir_clock_offset_seconds) > 30
+      for: 5m
+      labels:
+        severity: warning
+  - name: weir-disks
+    rules:
+    - alert: WeirDiskFailed
+      annotations:
+        runbook: docs/operations/alerts.md#weirdiskfailed
+        summary: '{{ $labels.folder }} of {{ $labels.instance }} is given up.'
+      expr: weir_disk_failed == 1
+      labels:
+        severity: critical
+    - alert: WeirDiskFull
+      annotations:
+        runbook: docs/operations/alerts.md#weirdiskfull
+        summary: '{{ $labels.folder }} of {{ $labels.instance }} is full, and producers
+          are refused.'
+      expr: weir_disk_full == 1
+      for: 1m
+      labels:
+        severity: critical
+    - alert: WeirDiskLow
+      annotations:
+        runbook: docs/operations/alerts.md#weirdisklow
+        summary: '{{ $labels.folder }} of {{ $labels.instance }} has {{ $value | humanizePercentage
+          }} left.'
+      expr: (weir_disk_free_bytes - weir_disk_reserved_bytes) / weir_disk_size_bytes
+        < 0.15
+      for: 10m
+      labels:
+        severity: warning
+    - alert: WeirDiskFilling
+      annotations:
+        runbook: docs/operations/alerts.md#weirdiskfilling
+        summary: '{{ $labels.folder }} of {{ $labels.instance }} will be full within
+          six hours.'
+      expr: |-
+        predict_linear(weir_disk_free_bytes[1h], 6 * 3600) < 0
+        and weir_disk_free_bytes / weir_disk_size_bytes < 0.4
+      for: 30m
+      labels:
+        severity: warning
+    - alert: WeirReplicaDamaged
+      annotations:
+        runbook: docs/operations/alerts.md#weirreplicadamaged
+        summary: '{{ $value }} replicas of {{ $labels.instance }} have damage that nobody
+          has mended.'
+      expr: weir_damaged_replicas > 0
+      for: 15m
+      labels:
+        severity: critical
+    - alert: WeirCompactionFailing
+      annotations:
+        runbook: docs/operations/alerts.md#weircompactionfailing
+        summary: Compaction keeps failing on {{ $labels.instance }}.
+      expr: increase(weir_compaction_failures_total[15m]) > 0
+      for: 30m
+      labels:
+        severity: warning
+  - name: weir-clients
+    rules:
+    - alert: WeirProducersRefused
+      annotations:
+        runbook: docs/operations/alerts.md#weirproducersrefused
+        summary: Producers keep being refused with {{ $labels.error }}.
+      expr: sum by (namespace, error) (rate(weir_produce_errors_total{error!="NOT_LEADER_OR_FOLLOWER"}[5m]))
+        > 0
+      for: 10m
+      labels:
+        severity: warning
+    - alert: WeirProduceSlow
+      annotations:
+        runbook: docs/operations/alerts.md#weirproduceslow
+        summary: The p99 of producing to {{ $labels.instance }} is {{ $value | humanizeDuration
+          }}.
+      expr: histogram_quantile(0.99, rate(weir_produce_seconds_bucket[5m])) > 0.5
+      for: 10m
+      labels:
+        severity: warning
+    - alert: WeirConnectionsRefused
+      annotations:
+        runbook: docs/operations/alerts.md#weirconnectionsrefused
+        summary: '{{ $labels.instance }} turns clients away.'
+      expr: increase(weir_kafka_connections_refused_total[5m]) > 0
+      labels:
+        severity: warning
+    - alert: WeirGroupFallingBehind
+      annotations:
+        runbook: docs/operations/alerts.md#weirgroupfallingbehind
+        summary: Group {{ $labels.group }} is {{ $value | humanize }} records behind
+          in {{ $labels.topic }}, and losing ground.
+      expr: |-
+        sum by (namespace, group, topic) (weir_group_lag_records) > 10000
+        and sum by (namespace, group, topic) (weir_group_lag_records)
+          - sum by (namespace, group, topic) (weir_group_lag_records offset 10m) > 0
+      for: 15m
+      labels:
+        severity: warning
+    - alert: WeirGroupRebalancing
+      annotations:
+        runbook: docs/operations/alerts.md#weirgrouprebalancing
+        summary: Group {{ $labels.group }} rebalances again and again.
+      expr: sum by (namespace, group) (changes(weir_group_epoch[10m])) > 5
+      for: 15m
+      labels:
+        severity: warning
+    - alert: WeirTransactionStuck
+      annotations:
+        runbook: docs/operations/alerts.md#weirtransactionstuck
+        summary: A transaction has been open for {{ $value | humanizeDuration }}.
+      expr: max by (namespace) (weir_transaction_oldest_seconds) > 900
+      for: 5m
+      labels:
+        severity: warning
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: weir
+  labels:
+    app.kubernetes.io/component: monitoring
+    app.kubernetes.io/name: weir
+    app.kubernetes.io/part-of: weir
+spec:
+  selector:
+    matchLabels: {app.kubernetes.io/name: weir}
+    # The headless ones: each pod once, ready or not.
+    matchExpressions:
+      - {key: weir/job, operator: Exists}
+  jobLabel: weir/job
+  endpoints:
+    - port: http
+      interval: 15s
+      relabelings:
+        # A pod's address changes with each start, and its series should not.
+        - {action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
