@@ -1,0 +1,50 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: Apache-2.0
+# Looks into the images, and runs deploy/compose by the words of its README.
+#
+#   tests/install/compose.sh [--without-grafana]
+#
+# Needs `docker compose`, an engine that has the images, and the README's ports.
+set -euo pipefail
+# shellcheck source=deploy/staging.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../../deploy/staging.sh"
+# shellcheck source=tests/docs/prelude.sh
+. "$root/tests/docs/prelude.sh"
+
+[[ $* =~ ^(--without-grafana)?$ ]] || { usage >&2 && exit 2; }
+need docker:docker.io kcat:kcat jq:jq curl:curl
+work=$(mktemp -d)
+# The volumes of somebody's own project `weir` stay out of this.
+export COMPOSE_PROJECT_NAME=weir-try-$$ COMPOSE_FILE=$root/deploy/compose/compose.yaml
+trap 'docker compose down --volumes; rm -rf "$work"' EXIT
+if [ $# -eq 1 ]; then
+  echo 'services: {grafana: {profiles: [never]}}' >"$work/without.yaml"
+  COMPOSE_FILE+=:$work/without.yaml
+fi
+cd "$root"
+
+follow() { bash -euo pipefail -c "$(tests/install/section.py deploy/compose/README.md "$1" || echo false)" </dev/null; }
+answers() { curl --silent --fail "$1" | jq --exit-status --null-input "input | $2" &>/dev/null; }
+
+check_image() { # NAME
+  local image=${WEIR_IMAGES:-localhost}/$1:${WEIR_TAG:-dev} container megabytes
+  container=$(docker create "$image")
+  docker export --output "$work/root.tar" "$container"
+  docker rm "$container" >/dev/null
+  megabytes=$(($(stat -c %s "$work/root.tar") / 1000000))
+  echo "$image: $megabytes MB"
+  [ "$megabytes" -lt 80 ] || die "$image is not below 80 MB"
+  [ "$(docker image inspect --format '{{.Config.User}}' "$image")" = 10001:10001 ]
+  tar -tf "$work/root.tar" usr/share/doc/libc6/copyright var/lib/dpkg/status.d/libc6 >/dev/null
+  if tar -tf "$work/root.tar" | grep 'bin/.' | grep -v bin/weir; then die "$image has others' programs"; fi
+}
+
+for name in weir-controller weir-storage weir; do check_image "$name"; done
+prints '^hello$' follow Start
+eventually answers 'localhost:9090/api/v1/query?query=sum(up)' '.data.result[0].value[1] == "6"'
+answers localhost:9090/api/v1/rules '.data.groups | length > 0'
+[ $# -eq 1 ] || eventually answers 'localhost:3000/api/search?type=dash-db' 'length == 5'
+follow Stop
+docker compose up --detach --wait
+prints '^hello$' timeout 60 kcat -C -e -b localhost:9092 -t greetings
+echo "passed: compose, in $SECONDS s"
