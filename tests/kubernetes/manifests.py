@@ -1,0 +1,109 @@
+#!/usr/bin/python3 -B
+# SPDX-License-Identifier: Apache-2.0
+"""The chart and kustomize make the same objects. Needs helm and kubectl, and no cluster."""
+
+import json
+import os
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+DEPLOY = Path(__file__).resolve().parents[2] / "deploy"
+HELM = ["helm", "template", "weir", str(DEPLOY / "helm"), "--namespace", "there"]
+BARE = "--set=guard.enabled=false,networkPolicy.enabled=false"
+COMPONENTS = {
+    "guard": "guard.enabled=true",
+    "network-policy": "networkPolicy.enabled=true",
+    "racks": "racks.enabled=true",
+    "node-port": "outside.type=NodePort",
+    "load-balancer": "outside.type=LoadBalancer",
+    "monitoring": "monitoring.serviceMonitor=true,monitoring.prometheusRule=true,"
+    "monitoring.dashboards=true",
+}
+
+
+def essence(value: Any, key: str = "") -> Any:
+    """Without what differs by design: the tool's labels, and how it keeps namespaces apart."""
+    if isinstance(value, dict):
+        unsaid = {
+            "metadata": ["namespace"],
+            "labels": [f"app.kubernetes.io/{label}" for label in ("managed-by", "part-of")],
+            "spec": ["matchResources"],
+        }.get(key, [])
+        if key == "volumeClaimTemplates":
+            value["metadata"].pop("labels", None)
+        return {name: essence(each, name) for name, each in value.items() if name not in unsaid}
+    if isinstance(value, list):
+        items = [essence(each, key) for each in value]
+        is_merged = key in ("env", "volumeMounts", "volumes")
+        return sorted(items, key=lambda each: each["name"]) if is_merged else items
+    return value.removesuffix(".there") if isinstance(value, str) else value
+
+
+def objects(*command: str) -> dict[str, Any]:
+    ended = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert ended.returncode == 0, ended.stderr
+    found = [essence(each) for each in yaml.safe_load_all(ended.stdout) if each]
+    return {f"{each['kind']}/{each['metadata']['name']}": each for each in found}
+
+
+def kustomized(base: str, *components: str) -> dict[str, Any]:
+    with tempfile.TemporaryDirectory() as folder:
+        top = os.path.relpath(DEPLOY / "kubernetes", folder)
+        overlay = {
+            "namespace": "there",
+            "resources": [f"{top}/{base}"],
+            "components": [f"{top}/components/{name}" for name in components],
+        }
+        Path(folder, "kustomization.yaml").write_text(json.dumps(overlay))
+        return objects("kubectl", "kustomize", folder)
+
+
+class Manifests(unittest.TestCase):
+    maxDiff = None
+
+    def expect_same(self, ours: dict[str, Any], *values: str) -> None:
+        charts = objects(*HELM, *values)
+        self.assertEqual(set(ours), set(charts))
+        for name, each in ours.items():
+            self.assertEqual(each, charts[name], f"{name}: was deploy/kubernetes/render.sh run?")
+
+    def test_the_base_is_the_bare_chart(self) -> None:
+        self.expect_same(kustomized("base"), BARE)
+
+    def test_each_component_is_a_value(self) -> None:
+        for name, values in COMPONENTS.items():
+            with self.subTest(name):
+                self.expect_same(kustomized("base", name), BARE, "--set", values)
+
+    def test_three_zones_take_further_components(self) -> None:
+        self.expect_same(
+            kustomized("overlays/three-zones", "load-balancer"),
+            f"--values={DEPLOY}/helm/three-zones.yaml",
+            f"--set={COMPONENTS['load-balancer']}",
+        )
+
+    def test_values_reach_the_pod(self) -> None:
+        nodes = {"flags": {"min_free_mib": 2000000}, "nodeSelector": {"disk": "fast"}}
+        made = objects(*HELM, "--set-json", f"nodes={json.dumps(nodes)}")
+        pod = made["StatefulSet/weir-nodes"]["spec"]["template"]["spec"]
+        self.assertEqual(pod["containers"][0]["args"][-1], "--min_free_mib=2000000")
+        self.assertEqual(pod["nodeSelector"], {"disk": "fast"})
+
+    def test_bad_values_are_refused(self) -> None:
+        for value, words in {
+            "controllers.replicas=2": "1, 3, 5, 7",
+            "nodes.replica=4": "replica.* not allowed",
+            "outside.type=Ingress": "NodePort",
+            "nodes.volume.size=10GB": "pattern",
+        }.items():
+            with self.subTest(value), self.assertRaisesRegex(AssertionError, words):
+                objects(*HELM, "--set", value)
+
+
+if __name__ == "__main__":
+    unittest.main()
