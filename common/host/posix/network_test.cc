@@ -511,6 +511,27 @@ TEST_F(GrpcNetworkTest, GoesAwayWithCallsUnderWay) {
   for (int i = 0; i < 100; ++i) heard->stream->Send({Bytes::FromString(std::string(1 << 20, 'x'))});
 }
 
+TEST_F(GrpcNetworkTest, ServesNoCallWhileItGoesAway) {
+  for (int round = 0; round < 20; ++round) {
+    auto going = std::make_unique<GrpcNetwork>(loop_, "going");
+    int served = 0;
+    Methods methods;
+    methods["/test.Test/Count"] = StreamMethod([&](const Caller&, std::shared_ptr<Stream> stream) {
+      ++served;
+      Check();
+      return std::make_shared<Echo>(std::move(stream));
+    });
+    const Endpoint at = *going->Listen("127.0.0.1:0", std::move(methods));
+    std::vector<std::shared_ptr<Heard>> streams(100);
+    for (auto& stream : streams) stream = Open(client_, at, "/test.Test/Count");
+    RunUntil([&] { return served > 0; });
+    const int before = served;
+    going.reset();
+    EXPECT_EQ(served, before);
+    for (const auto& stream : streams) RunUntil([&] { return stream->end.has_value(); });
+  }
+}
+
 // A process of its own, to be killed.
 class Peer {
  public:

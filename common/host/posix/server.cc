@@ -189,7 +189,10 @@ void Server::StartCall(Arrival& arrival) {
   grpc_call* call = std::exchange(arrival.call, nullptr);
   Caller caller = CallerOf(call, arrival.metadata, *calls_);
   auto method = methods_.find(TextOf(arrival.details.method));
-  if (method == methods_.end()) {
+  if (is_shutting_down_) {
+    // It had arrived before; whose method it asks for may be gone by now.
+    RefuseCall(calls_, call, {StatusCode::kUnavailable, "this process is stopping", ""});
+  } else if (method == methods_.end()) {
     RefuseCall(calls_, call, {StatusCode::kUnimplemented, "there is no such method", ""});
   } else if (const auto* unary = std::get_if<UnaryMethod>(&method->second)) {
     StartUnary(*unary, calls_, call, std::move(caller));
