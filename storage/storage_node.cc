@@ -24,9 +24,6 @@ constexpr char kCleanStopFile[] = "clean-stop";
 // With fewer, logs spend their time opening and closing them.
 constexpr size_t kFilesLeast = 256;
 
-// A copy of a data folder that is taken between two marks cannot be told from what a crash leaves.
-constexpr Duration kMarkedEvery = std::chrono::minutes(1);
-
 metadata::v1::Listener ListenerOf(const std::string& name, const host::Endpoint& endpoint) {
   metadata::v1::Listener listener;
   size_t colon = endpoint.rfind(':');
@@ -67,7 +64,6 @@ StorageNode::StorageNode(std::vector<host::Host> shards, std::vector<NodeFolder>
       config_(std::move(config)),
       failed_(std::move(failed)),
       data_(std::move(data)),
-      mark_timer_(host_.strand, [this] { Mark(); }),
       producer_ids_([this] {
         if (session_) session_->AllocateProducerIds();
       }),
@@ -132,6 +128,9 @@ host::Task<Result<Listening>> StorageNode::Open() {
   auto read = co_await ReadWords();
   if (!read) co_return std::unexpected(read.error());
   MakeSession();
+  marking_.emplace(
+      host_, marks_, disks_, *session_,
+      Marking::Hooks{std::bind_front(&StorageNode::GiveUp, this), [this] { LetIn(); }});
   MakeWitness();
   co_return co_await Listen();
 }
@@ -328,7 +327,7 @@ void StorageNode::BeginSession(const Listening& bound) {
 void StorageNode::OnRegistered(NodeEpoch epoch) {
   disks_.SessionRenewed();
   // Removed from the cluster, it is another one now.
-  if (marked_ != epoch) session_->SetReady(false);
+  if (marking_->epoch() != epoch) session_->SetReady(false);
   producer_ids_.AskAgain();
   TellAll([session = ++sessions_](Shard& shard) { shard.SessionRenewed(session); });
 }
@@ -353,7 +352,7 @@ void StorageNode::OnImage(const metadata::Image& before, const metadata::Image& 
   door_->SetBounds(metadata::ClientBoundsOf(after, config_.id));
   TellAll([before, after](Shard& shard) { shard.Publish(before, after); });
   // By its marks the next life of this node knows the lost quorum from the recovered one.
-  if (era::Of(after.index) > era::Of(before.index)) Mark();
+  if (era::Of(after.index) > era::Of(before.index)) marking_->Mark();
   LetIn();
 }
 
@@ -402,45 +401,9 @@ void StorageNode::OpeningChanged(size_t shard, bool all_open) {
 void StorageNode::LetIn() {
   const metadata::Node* self = image().nodes.Find(config_.id);
   if (stopping_ || !opening_.empty() || !self || !disks_.FailuresAreKnownIn(*self)) return;
-  if (marked_ != session_->epoch()) return Mark();
+  if (marking_->epoch() != session_->epoch()) return marking_->Mark();
   session_->SetReady(true);
   if (!std::exchange(is_serving_, true)) TellAll([](Shard& shard) { shard.SetServing(true); });
-}
-
-void StorageNode::Mark() {
-  const metadata::Node* self = image().nodes.Find(config_.id);
-  if (closing_logs_ || is_marking_ || !self) return;
-  is_marking_ = true;
-  std::vector<identity::FolderMarks::Folder> folders;
-  for (const identity::OpenFolder& folder : disks_.folders().open) {
-    if (disks_.Works(folder)) folders.push_back({folder.identity.directory, folder.disk});
-  }
-  // Higher than that of what an older copy has taken the place of, which may come back as well.
-  const LogIndex above = std::max(image().index, self->mark);
-  host::Spawn<std::vector<Result<void>>>(
-      marks_.Write(folders, above),
-      lifetime_.Bind([this, folders, epoch = session_->epoch()](std::vector<Result<void>> written) {
-        Marked(epoch, folders, written);
-      }));
-}
-
-void StorageNode::Marked(NodeEpoch epoch, const std::vector<identity::FolderMarks::Folder>& folders,
-                         const std::vector<Result<void>>& written) {
-  is_marking_ = false;
-  for (size_t i = 0; i < written.size(); ++i) {
-    if (written[i]) continue;
-    const Error error = written[i].error().While("marking the data folder");
-    if (error.kind == Error::Kind::kIo || error.kind == Error::Kind::kReadOnly) {
-      GiveUp(folders[i].id, error);
-    } else {
-      // A full disk is read all the same, and shows the mark that it had.
-      LOG(WARNING) << error << "; until that goes well, a copy of it may be taken for the original";
-    }
-  }
-  marked_ = epoch;
-  mark_timer_.Set(host_.clock.Now() + kMarkedEvery);
-  session_->SetMark(marks_.lowest());
-  LetIn();
 }
 
 bool StorageNode::TakesPart() {
@@ -515,6 +478,7 @@ void StorageNode::Stop(Callback<void()> stopped) {
 void StorageNode::CloseLogs() {
   if (std::exchange(closing_logs_, true)) return;
   NodeEpoch epoch = session_ ? session_->epoch() : kNoNodeEpoch;
+  if (marking_) marking_->End();
   if (session_) session_->Close();
   host::Spawn(CloseShards(epoch), lifetime_.Bind([this] {
     if (stopped_) std::exchange(stopped_, {})();

@@ -13,7 +13,6 @@
 #include <string>
 #include <vector>
 
-#include "common/host/deadline_timer.h"
 #include "common/host/host.h"
 #include "common/identity/data_folders.h"
 #include "common/identity/folder_marks.h"
@@ -21,6 +20,7 @@
 #include "storage/broker/controller_calls.h"
 #include "storage/broker/producer_ids.h"
 #include "storage/kafka/connection/door.h"
+#include "storage/marking.h"
 #include "storage/metrics/tally.h"
 #include "storage/node_disks.h"
 #include "storage/participation.h"
@@ -142,10 +142,6 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   // Serves, once all that lies here is open and marked, and the controller knows what does not
   // work.
   void LetIn();
-  // Gives the folders another mark, by which older copies of them are known from then on.
-  void Mark();
-  void Marked(NodeEpoch epoch, const std::vector<identity::FolderMarks::Folder>& folders,
-              const std::vector<Result<void>>& written);
   void GiveUp(const DirectoryId& id, const Error& error);
   void Fail(Error error);
 
@@ -159,16 +155,13 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   std::map<DirectoryId, size_t> keepers_;
   NodeEpoch previous_epoch_;
   identity::FolderMarks marks_;
-  // As what the node was registered when they were written last.
-  NodeEpoch marked_ = kNoNodeEpoch;
-  bool is_marking_ = false;
-  host::DeadlineTimer mark_timer_;
 
   broker::ProducerIds producer_ids_;
   broker::ControllerCalls controller_calls_;
   host::Methods own_methods_;
   std::unique_ptr<kafka::Door> door_;
   std::unique_ptr<session::Session> session_;
+  std::optional<Marking> marking_;
   std::unique_ptr<Witness> witness_;
   const metadata::Image no_image_;
 
