@@ -15,7 +15,7 @@ namespace fs = std::filesystem;
 bool IsNoSource(const std::string& name, bool at_root) {
   if (name == ".git" || name == ".weir" || name == "__pycache__" || name.ends_with(".swp"))
     return true;
-  return at_root && (name.starts_with("bazel-") || name == "user.bazelrc");
+  return at_root && (name.starts_with("bazel-") || name == "dist" || name == "user.bazelrc");
 }
 
 void ReadFolder(const fs::path& folder, const std::string& prefix, Tree* tree) {
