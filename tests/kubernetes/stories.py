@@ -119,6 +119,10 @@ def helm(space: Namespace) -> None:
     with space.phase("5 to 3 nodes"):
         space.follow("Fewer nodes", CHART)
         assert set(space.of_nodes("state")) == {0, 1, 2}
+    with space.phase("both again, on the old claims"):
+        space.follow("More nodes", CHART)
+        assert space.of_nodes("replicas")[4] > 0
+        space.follow("Fewer nodes", CHART)
     with space.phase("fewer nodes than replicas"):
         space.refuses(f"{upgrade} --set nodes.replicas=2", "pre-upgrade hooks failed")
         assert space.of_nodes("duty") == dict.fromkeys(range(3), "serving")
