@@ -3,6 +3,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace weir::session {
@@ -10,6 +11,9 @@ namespace {
 
 constexpr Duration kAskedEvery = std::chrono::milliseconds(500);
 constexpr Duration kToldEvery = std::chrono::seconds(10);
+// Kafka's clients learn of another leader from the old one's refusal. Where they find it gone
+// instead, they dial it with a growing backoff, for seconds if its address has gone with it.
+constexpr Duration kLingers = std::chrono::seconds(2);
 
 }  // namespace
 
@@ -19,13 +23,15 @@ Departure::Departure(host::Host host, Config config)
       waits_until_(clock_.Now() + config_.wait),
       ask_timer_(host.strand, [this] { Ask(); }),
       patience_timer_(host.strand, [this] {
-        LOG(WARNING) << "the controller has not relieved this node in time: it stops all the same";
+        LOG_IF(WARNING, !is_relieved_)
+            << "the controller has not relieved this node in time: it stops all the same";
         Go();
       }) {
   patience_timer_.Set(clock_.Now() + config_.patience);
 }
 
 void Departure::Ask() {
+  if (is_relieved_) return;
   const bool can_wait = clock_.Now() < waits_until_;
   if (!can_wait && !told_.empty()) {
     LOG(WARNING) << "--stop_wait_s is over: this node stops, though " << std::exchange(told_, {});
@@ -34,6 +40,7 @@ void Departure::Ask() {
 }
 
 void Departure::Held(const std::string& why) {
+  if (is_relieved_) return;
   const Instant now = clock_.Now();
   if (std::exchange(told_, why) != why || now >= told_at_ + kToldEvery) {
     told_at_ = now;
@@ -45,8 +52,10 @@ void Departure::Held(const std::string& why) {
 }
 
 void Departure::Relieved() {
+  if (std::exchange(is_relieved_, true)) return;
   LOG(INFO) << "leaderships have moved";
-  Go();
+  if (clock_.Now() >= waits_until_) return Go();
+  patience_timer_.Set(std::min(clock_.Now() + kLingers, waits_until_));
 }
 
 void Departure::Go() {

@@ -39,6 +39,7 @@ class Departure {
   Instant told_at_;
   host::DeadlineTimer ask_timer_;
   host::DeadlineTimer patience_timer_;
+  bool is_relieved_ = false;
 };
 
 }  // namespace weir::session

@@ -38,7 +38,7 @@ class HeldStops : public WrittenCluster {
     ASSERT_NE(Runs(first), Runs(second));
     if (Runs(first)) std::swap(first, second);
     cluster_.Restart(first);
-    ASSERT_TRUE(Ends(second, seconds(3)));
+    ASSERT_TRUE(Ends(second, seconds(5)));
     cluster_.Restart(second);
     ExpectNothingLost();
     EXPECT_LT(writing_["orders"].producing->longest_pause(), milliseconds(300));
@@ -60,10 +60,21 @@ TEST_P(HeldStops, ANodeHandsOverAndStaysUntilTheOtherIsBack) {
   // For longer than leadership takes to go back to a preferred replica.
   EXPECT_FALSE(Within(seconds(70), [&] { return !Runs("node-2") || Leads(NodeId(2)); }));
   cluster_.Restart("node-1");
-  ASSERT_TRUE(Ends("node-2", seconds(3)));
+  ASSERT_TRUE(Ends("node-2", seconds(5)));
   EXPECT_TRUE(IsReady("node-1"));
   cluster_.Restart("node-2");
   ExpectNothingLost();
+}
+
+TEST_P(HeldStops, ANodeThatHasHandedOverStaysForItsClientsToLearnOfIt) {
+  Boot();
+  ASSERT_TRUE(Leads(NodeId(2)));
+  Terminate("node-2");
+  ASSERT_TRUE(Within(seconds(1), [&] { return !Leads(NodeId(2)); }));
+  EXPECT_FALSE(Ends("node-2", milliseconds(500)));
+  cluster_.Kill(*cluster_.Resolve("active controller"));
+  EXPECT_FALSE(Ends("node-2", seconds(1)));
+  EXPECT_TRUE(Ends("node-2", seconds(1)));
 }
 
 TEST_P(HeldStops, OfTwoNodesOneGoes) {
@@ -115,7 +126,7 @@ TEST_P(HeldStops, AreNoneForPartitionsThatAllowNoAbsence) {
   ASSERT_TRUE(cluster_.CreateTopic("lone", 3, 1, {}));
   ASSERT_TRUE(cluster_.CreateTopic("strict", 3, 3, {{"min.insync.replicas", "3"}}));
   Terminate("node-2");
-  EXPECT_TRUE(Ends("node-2", seconds(1)));
+  EXPECT_TRUE(Ends("node-2", seconds(3)));
 }
 
 TEST_P(HeldStops, AreNoneWhereAllStop) {
