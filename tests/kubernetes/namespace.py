@@ -44,7 +44,7 @@ class Namespace(contextlib.ExitStack):
         self.run(f"kubectl delete {kinds},clusterrole -l app.kubernetes.io/name=weir")
         self.run(f"kubectl label nodes --all {ZONE}-; kubectl uncordon -l kubernetes.io/os")
         # A namespace that finds pods in it looks again only after half of their grace.
-        self.run("k delete statefulsets,jobs --all; k delete pods --all --now")
+        self.run("k delete statefulsets,jobs --all --cascade=orphan; k delete pods --all --now")
         self.run("kubectl delete namespace weir --ignore-not-found")
 
     def attempt(self, script: str) -> subprocess.CompletedProcess[str]:
