@@ -7,7 +7,8 @@
 #   tests/install/try.sh clone [URL]        without one, this repository's HEAD by a file:// URL
 #
 # Needs root. WEIR_DEBIAN_TAR is a root file system with systemd, to save making one. A clone's
-# build takes WEIR_BAZEL_FLAGS, and reads the disk cache WEIR_BAZEL_CACHE.
+# build takes WEIR_BAZEL_FLAGS, and reads the disk cache WEIR_BAZEL_CACHE, which helps only if it
+# was filled among the same system headers.
 set -euo pipefail
 # shellcheck source=deploy/staging.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../../deploy/staging.sh"
