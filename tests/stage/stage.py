@@ -80,7 +80,16 @@ class Stage(contextlib.ExitStack):
     def free_ports(self) -> int:
         """The first of ten, below those that `weir dev` and the kernel hand out."""
         firsts = (11000 + block % 900 * 10 for block in itertools.islice(self._blocks, 900))
-        return next(first for first in firsts if all(map(is_free, range(first, first + 10))))
+        claimed = filter(self._claim, firsts)
+        return next(first for first in claimed if all(map(is_free, range(first, first + 10))))
+
+    def _claim(self, first: int) -> bool:
+        """Stages that run side by side tell each other by the UDP port of that number."""
+        try:
+            self.enter_context(socket.socket(type=socket.SOCK_DGRAM)).bind(("127.0.0.1", first))
+        except OSError:
+            return False
+        return True
 
     def run(self, *command: str | Path, given: str = "") -> str:
         """What the command prints; it must succeed."""
