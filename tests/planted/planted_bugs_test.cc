@@ -50,6 +50,7 @@ constexpr Planted kPlanted[] = {
     {"elect: once eligible, always eligible", "two_sides_of_a_cut", 200},
     {"machine: answers before the commit", "controllers_come_and_go", 50},
     {"sessions: the suffix lacks its first entry", "controllers_come_and_go", 20},
+    {"socket reader: new bytes overtake buffered ones", "thousands_in_flight", 50},
     {"client: a retry is a new batch", "leaders_are_killed", 50},
     {"partition: fetches above the high watermark", "deposed_leaders", 50},
     {"raft: a vote is told before it is saved", "controllers_come_and_go", 50},

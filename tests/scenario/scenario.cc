@@ -66,6 +66,7 @@ Verdict Scenario::Run() {
   pipeline_.reset();
   folds_.reset();
   producing_.clear();
+  bursting_.reset();
   consuming_.clear();
   creating_.reset();
   administering_.reset();
@@ -84,6 +85,7 @@ void Scenario::Do(const Words& words) {
   CHECK(cluster_) << "a scenario begins with: cluster controllers=3 nodes=3";
   if (verb == "topic") return MakeTopic(words);
   if (verb == "produce") return Produce(words);
+  if (verb == "burst") return Burst(words);
   if (verb == "consume") return Consume(words);
   if (verb == "configure") {
     return workload::Configure(*cluster_, words.at(1), DrawSettings(words, shape_));
@@ -168,6 +170,15 @@ void Scenario::Produce(const Words& words) {
   auto& producing = producing_[shape.topic + (shape.speaks_kafka ? " over Kafka" : "")];
   producing = std::make_unique<workload::Producing>(*cluster_, cluster_->routing(), shape, history);
   producing->Begin();
+}
+
+void Scenario::Burst(const Words& words) {
+  const Settings settings = DrawSettings(words, shape_);
+  workload::BurstShape shape{.topic = words.at(1)};
+  shape.requests = NumberOr(settings, "requests", shape.requests);
+  if (settings.contains("pause")) shape.pause = ParseDuration(settings.at("pause"));
+  bursting_ = std::make_unique<workload::Bursting>(*cluster_, shape, histories_[shape.topic]);
+  bursting_->Begin();
 }
 
 void Scenario::RunFaults(const Words& words) {
@@ -333,6 +344,7 @@ void Scenario::EndProducing() {
   if (moving_) moving_->End();
   if (pipeline_) pipeline_->End();
   for (auto& [topic, producing] : producing_) producing->End();
+  if (bursting_) bursting_->End();
   if (creating_) creating_->End();
   if (administering_) administering_->End();
 }
@@ -341,7 +353,7 @@ bool Scenario::IsSettled() const {
   auto is_idle = [](const auto& entry) { return entry.second->idle(); };
   return std::ranges::all_of(producing_, is_idle) && (!creating_ || creating_->idle()) &&
          (!administering_ || administering_->idle()) && (!recreating_ || recreating_->idle()) &&
-         (!moving_ || moving_->idle()) &&
+         (!moving_ || moving_->idle()) && (!bursting_ || bursting_->idle()) &&
          std::ranges::all_of(replacing_, [](const auto& replacing) { return replacing->idle(); });
 }
 

@@ -22,6 +22,10 @@
 // says so, and disks fail one by one: the first of each. With more threads=3 than disks, the others
 // only serve clients.
 //
+// A Kafka producer without idempotence, with all requests of a burst in flight:
+//
+//   burst orders requests=2000 pause=1s
+//
 // Groups and transactions (tests/workload/coordinated/pipeline.h), after configs of the cluster:
 //
 //   configure cluster offsets.topic.num.partitions=2
@@ -50,6 +54,7 @@
 #include "tests/scenario/settings.h"
 #include "tests/scenario/swarm.h"
 #include "tests/workload/administering.h"
+#include "tests/workload/bursting.h"
 #include "tests/workload/consuming.h"
 #include "tests/workload/coordinated/pipeline.h"
 #include "tests/workload/creating.h"
@@ -100,6 +105,7 @@ class Scenario {
   void MakeTopic(const Words& words);
   void RunFaults(const Words& words);
   void Produce(const Words& words);
+  void Burst(const Words& words);
   void Consume(const Words& words);
   void Transact(const Words& words);
   void AddGroup(const Words& words);
@@ -146,6 +152,7 @@ class Scenario {
   std::map<std::string, checker::History> histories_;
   std::map<std::string, std::unique_ptr<workload::Producing>> producing_;
   std::map<std::string, std::unique_ptr<workload::Consuming>> consuming_;
+  std::unique_ptr<workload::Bursting> bursting_;
   std::unique_ptr<workload::Creating> creating_;
   checker::AdminHistory admin_history_;
   std::unique_ptr<workload::Administering> administering_;

@@ -156,7 +156,7 @@ struct Process::Incarnation {
         strand(process.timeline_, life.get(), clock, world_time),
         network(process.network_.Attach(life)),
         random(process.timeline_.chance().Next()),
-        sockets(*network, strand, random.Next()),
+        sockets(*network, strand, clock, random.Next()),
         work(process.timeline_, life.get()) {
     for (const auto& disk : process.disks_) disks.push_back(disk->Attach(life.get()));
   }
@@ -206,7 +206,8 @@ host::Host Process::AddStrand() {
       std::make_unique<SimStrand>(timeline_, now.life.get(), now.clock, now.world_time, kWakeMax));
   host::Host seen = host();
   host::Strand& strand = *now.more_strands.back();
-  now.more_sockets.push_back(std::make_unique<SimSockets>(seen.network, strand, now.random.Next()));
+  now.more_sockets.push_back(
+      std::make_unique<SimSockets>(seen.network, strand, now.clock, now.random.Next()));
   return {seen.clock,
           strand,
           seen.disk,

@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cstring>
 #include <deque>
 #include <optional>
@@ -18,6 +19,7 @@ using host::StatusCode;
 
 constexpr char kMethod[] = "/socket/bytes";
 constexpr int64_t kRunMax = 16 << 10;
+constexpr Duration kPollDelayMax = std::chrono::microseconds(400);
 
 Result<void> HowItEnded(const CallStatus& status) {
   if (status.ok()) return {};
@@ -32,8 +34,10 @@ class SocketEnd final : public host::StreamEvents, public std::enable_shared_fro
   explicit SocketEnd(std::shared_ptr<Chance> chance) : chance_(std::move(chance)) {}
 
   void Begin(std::shared_ptr<host::Stream> stream) { stream_ = std::move(stream); }
-  void Hear(host::Strand& strand, std::shared_ptr<host::SocketEvents> events) {
+  void Hear(host::Strand& strand, const host::Clock& clock,
+            std::shared_ptr<host::SocketEvents> events) {
     strand_ = &strand;
+    clock_ = &clock;
     events_ = std::move(events);
     LookSoon();
   }
@@ -41,11 +45,15 @@ class SocketEnd final : public host::StreamEvents, public std::enable_shared_fro
 
   size_t Read(std::span<char> into) {
     if (is_closing_) return 0;
-    const size_t taken = std::min({into.size(), visible_, inbox_.empty() ? 0 : inbox_[0].size()});
-    if (taken == 0) return 0;
-    std::memcpy(into.data(), inbox_.front().data(), taken);
-    inbox_.front() = inbox_.front().Slice(taken);
-    if (inbox_.front().empty()) inbox_.pop_front();
+    // As from a kernel's buffer: one read takes what many sends have brought.
+    const size_t taken = std::min(into.size(), visible_);
+    for (size_t at = 0; at < taken;) {
+      const size_t count = std::min(taken - at, inbox_.front().size());
+      std::memcpy(into.data() + at, inbox_.front().data(), count);
+      inbox_.front() = inbox_.front().Slice(count);
+      if (inbox_.front().empty()) inbox_.pop_front();
+      at += count;
+    }
     visible_ -= taken;
     unread_ -= taken;
     return taken;
@@ -53,6 +61,8 @@ class SocketEnd final : public host::StreamEvents, public std::enable_shared_fro
   // In runs, as a network has them: the stream's window counts whole messages.
   void Send(Pieces bytes) {
     if (is_closing_ || is_over_) return;
+    // The loop is awake, and polls its sockets before it runs what is posted from now on.
+    if (is_polled_late_ && !inbox_.empty()) LookSoon();
     for (const Bytes& piece : bytes) {
       for (size_t at = 0; at < piece.size();) {
         const auto run = static_cast<size_t>(chance_->Between(1, kRunMax));
@@ -86,7 +96,10 @@ class SocketEnd final : public host::StreamEvents, public std::enable_shared_fro
     if (is_closing_) return;
     unread_ += message.size();
     inbox_.push_back(std::move(message));
-    LookSoon();
+    if (!is_polled_late_ || strand_ == nullptr) return LookSoon();
+    if (inbox_.size() > 1) return;
+    strand_->RunAt(clock_->Now() + chance_->Between({}, kPollDelayMax),
+                   [self = shared_from_this()] { self->LookSoon(); });
   }
   void OnDrained() override {
     if (events_ && !is_closing_) events_->OnDrained();
@@ -131,8 +144,11 @@ class SocketEnd final : public host::StreamEvents, public std::enable_shared_fro
   }
 
   const std::shared_ptr<Chance> chance_;
+  // As by a busy event loop, which finds new input and other events in one turn.
+  const bool is_polled_late_ = chance_->Coin();
   // Null until somebody hears it.
   host::Strand* strand_ = nullptr;
+  const host::Clock* clock_ = nullptr;
   std::shared_ptr<host::Stream> stream_;
   std::shared_ptr<host::SocketEvents> events_;
   std::deque<Bytes> inbox_;
@@ -204,14 +220,14 @@ Result<host::Endpoint> SimSockets::Listen(
 std::shared_ptr<host::Socket> SimSockets::Take(std::unique_ptr<host::Arrival> arrival,
                                                std::shared_ptr<host::SocketEvents> events) {
   auto end = static_cast<SimArrival&>(*arrival).Release();
-  end->Hear(strand_, std::move(events));
+  end->Hear(strand_, clock_, std::move(events));
   return SocketOf(std::move(end));
 }
 
 std::shared_ptr<host::Socket> SimSockets::Connect(const host::Endpoint& to,
                                                   std::shared_ptr<host::SocketEvents> events) {
   auto end = std::make_shared<SocketEnd>(chance_);
-  end->Hear(strand_, std::move(events));
+  end->Hear(strand_, clock_, std::move(events));
   end->Begin(network_.Open(to, kMethod, end));
   return SocketOf(std::move(end));
 }

@@ -7,6 +7,7 @@
 #include <memory>
 #include <vector>
 
+#include "common/host/clock.h"
 #include "common/host/network.h"
 #include "common/host/sockets.h"
 #include "common/host/strand.h"
@@ -19,8 +20,11 @@ class SocketEnd;
 class SimSockets final : public host::Sockets {
  public:
   // All belongs to one life of one process.
-  SimSockets(host::Network& network, host::Strand& strand, uint64_t seed)
-      : network_(network), strand_(strand), chance_(std::make_shared<Chance>(seed)) {}
+  SimSockets(host::Network& network, host::Strand& strand, const host::Clock& clock, uint64_t seed)
+      : network_(network),
+        strand_(strand),
+        clock_(clock),
+        chance_(std::make_shared<Chance>(seed)) {}
 
   Result<host::Endpoint> Listen(
       const host::Endpoint& at,
@@ -38,6 +42,7 @@ class SimSockets final : public host::Sockets {
 
   host::Network& network_;
   host::Strand& strand_;
+  const host::Clock& clock_;
   // Shared with the connections, which may outlive this.
   const std::shared_ptr<Chance> chance_;
   std::vector<std::weak_ptr<SocketEnd>> ends_;

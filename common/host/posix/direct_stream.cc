@@ -12,11 +12,11 @@
 #include <vector>
 
 #include "common/codec/big_endian.h"
-#include "common/codec/frame_reader.h"
 #include "common/host/deadline_timer.h"
 #include "common/host/once_per_turn.h"
 #include "common/host/posix/grpc_message.h"
 #include "common/host/posix/message_stream.h"
+#include "common/host/socket_reader.h"
 
 namespace weir::host {
 namespace {
@@ -34,8 +34,6 @@ constexpr size_t kKindBytes = 4;
 // Handed to the kernel at a time: what is beyond it can still be dropped.
 constexpr size_t kWrittenAtOnce = 256 << 10;
 constexpr size_t kReadAtOnce = 64 << 10;
-// In one turn of the loop, so that others have theirs.
-constexpr size_t kReadPerTurn = 1 << 20;
 // Then it may be another process there, of a newer version.
 constexpr Duration kForeignFor = std::chrono::minutes(1);
 
@@ -73,7 +71,9 @@ std::string TextOf(const CallStatus& status) {
 
 }  // namespace
 
-class DirectStream final : public MessageStream, public SocketEvents {
+class DirectStream final : public MessageStream,
+                           public SocketEvents,
+                           private SocketReader::Receiver {
  public:
   // Without methods it is a client's.
   DirectStream(std::shared_ptr<DirectStreams::Common> common, const Methods* methods, Endpoint peer)
@@ -112,21 +112,7 @@ class DirectStream final : public MessageStream, public SocketEvents {
     static thread_local std::array<char, kReadAtOnce> desk;
     heard_at_ = SystemClock().Now();
     auto self = shared_from_this();
-    for (size_t read = 0; read < kReadPerTurn && !is_held_back_ && !is_closed_;) {
-      const std::span<char> rest = reader_.Rest();
-      const bool is_large = rest.size() >= desk.size();
-      const std::span<char> into = is_large ? rest : std::span<char>(desk);
-      const size_t got = socket_->Read(into);
-      if (got == 0) return;
-      read += got;
-      if (is_large) {
-        reader_.Took(got);
-        HearFrame();
-      } else {
-        Hear({desk.data(), got});
-      }
-      if (got < into.size()) return;
-    }
+    if (HearGreeting()) reader_.Read(*socket_, desk);
   }
   void OnDrained() override {
     if (!std::exchange(is_writing_, false)) return;
@@ -147,8 +133,7 @@ class DirectStream final : public MessageStream, public SocketEvents {
   bool StartRead() override {
     if (is_closed_) return false;
     wants_message_ = true;
-    if (is_held_back_ || has_peer_finished_) go_on_soon_.Ask();
-    is_held_back_ = false;
+    if (unwanted_ || has_peer_finished_) go_on_soon_.Ask();
     return true;
   }
   size_t StartWrite(const std::deque<Pieces>& unsent) override {
@@ -210,52 +195,31 @@ class DirectStream final : public MessageStream, public SocketEvents {
     CallEnded(status);
   }
 
-  void Hear(std::string_view bytes) {
-    if (!HearGreeting(&bytes)) return;
-    while (!bytes.empty() && !is_closed_ && !is_held_back_) {
-      bytes.remove_prefix(reader_.Take(bytes));
-      if (!Admit()) return;
-      HearFrame();
-    }
-    if (!is_closed_) ahead_.append(bytes);
-  }
   void GoOn() {
     auto self = shared_from_this();
     if (has_peer_finished_ && std::exchange(wants_message_, false)) return ReadDone(std::nullopt);
-    HearFrame();
-    if (!is_held_back_) Hear(std::exchange(ahead_, {}));
-    if (!is_held_back_ && socket_) socket_->ResumeReading();
+    if (unwanted_ && !is_closed_) HearMessage(*std::exchange(unwanted_, std::nullopt));
+    if (socket_) reader_.Resume(*socket_);
   }
 
   // False: it is not whole, or no greeting.
-  bool HearGreeting(std::string_view* bytes) {
-    const std::string_view greeting = DirectStreams::kGreeting;
-    if (greeted_ == greeting.size()) return true;
-    const size_t size = std::min(bytes->size(), greeting.size() - greeted_);
-    if (bytes->substr(0, size) != greeting.substr(greeted_, size)) {
+  bool HearGreeting() {
+    const std::string_view lacking = std::string_view(DirectStreams::kGreeting).substr(greeted_);
+    if (lacking.empty()) return true;
+    std::array<char, sizeof(DirectStreams::kGreeting)> bytes;
+    const size_t size = socket_->Read({bytes.data(), lacking.size()});
+    if (!lacking.starts_with(std::string_view(bytes.data(), size))) {
       SuspectForeign();
       Break("it speaks something else");
       return false;
     }
     greeted_ += size;
-    bytes->remove_prefix(size);
-    return greeted_ == greeting.size();
+    return size == lacking.size();
   }
   void SuspectForeign() {
     if (methods_ != nullptr || greeted_ == std::string_view(DirectStreams::kGreeting).size())
       return;
     common_->foreign[caller_.address] = SystemClock().Now() + kForeignFor;
-  }
-  bool Admit() {
-    const auto preface = reader_.preface();
-    if (!preface) return true;
-    if (preface->bytes < static_cast<int32_t>(kKindBytes) || preface->bytes > kMessageBytesMax) {
-      Break("a frame of " + std::to_string(preface->bytes) + " bytes came");
-      return false;
-    }
-    kind_ = static_cast<Kind>(codec::LoadBigEndian<uint32_t>(preface->first.data()));
-    reader_.Begin();
-    return true;
   }
   void Break(const std::string& why) {
     LOG(WARNING) << "a stream with " << caller_.address << " is ended: " << why;
@@ -263,22 +227,25 @@ class DirectStream final : public MessageStream, public SocketEvents {
     EndWith({methods_ ? StatusCode::kCancelled : StatusCode::kUnavailable, why, ""});
   }
 
-  void HearFrame() {
-    if (!reader_.is_whole() || is_closed_) return;
-    const bool needs_opening = kind_ == Kind::kMessage || kind_ == Kind::kFinished;
-    if (methods_ != nullptr && !is_open_ && needs_opening) return Break("it was not opened");
-    if (kind_ == Kind::kMessage && !wants_message_) {
-      is_held_back_ = true;
-      if (socket_) socket_->PauseReading();
-      return;
+  // SocketReader::Receiver.
+  bool IsReady() const override { return !is_closed_ && !unwanted_; }
+  bool Admit(const codec::FrameReader::Preface& preface) override {
+    if (preface.bytes >= static_cast<int32_t>(kKindBytes) && preface.bytes <= kMessageBytesMax) {
+      return true;
     }
-    const Bytes body = reader_.TakeFrame().Slice(kKindBytes);
-    switch (kind_) {
+    Break("a frame of " + std::to_string(preface.bytes) + " bytes came");
+    return false;
+  }
+  void OnFrame(Bytes frame) override {
+    const auto kind = static_cast<Kind>(codec::LoadBigEndian<uint32_t>(frame.data()));
+    const bool needs_opening = kind == Kind::kMessage || kind == Kind::kFinished;
+    if (methods_ != nullptr && !is_open_ && needs_opening) return Break("it was not opened");
+    const Bytes body = frame.Slice(kKindBytes);
+    switch (kind) {
       case Kind::kOpen:
         return Opened(body.view());
       case Kind::kMessage:
-        wants_message_ = false;
-        return ReadDone(body);
+        return HearMessage(body);
       case Kind::kFinished:
         has_peer_finished_ = true;
         if (std::exchange(wants_message_, false)) ReadDone(std::nullopt);
@@ -290,6 +257,11 @@ class DirectStream final : public MessageStream, public SocketEvents {
         return;
     }
     Break("a frame came of which nothing is known");
+  }
+
+  void HearMessage(Bytes message) {
+    if (std::exchange(wants_message_, false)) return ReadDone(std::move(message));
+    unwanted_ = std::move(message);
   }
 
   void Opened(std::string_view text) {
@@ -314,7 +286,7 @@ class DirectStream final : public MessageStream, public SocketEvents {
   void Pulse() {
     const Instant now = SystemClock().Now();
     const Duration patience = std::chrono::milliseconds(common_->keepalive.patience_ms);
-    if (is_held_back_) heard_at_ = now;
+    if (unwanted_) heard_at_ = now;
     if (now - heard_at_ >= Silence() + patience) {
       return Break("nothing was heard for " +
                    std::to_string((now - heard_at_) / std::chrono::seconds(1)) + " s");
@@ -327,16 +299,13 @@ class DirectStream final : public MessageStream, public SocketEvents {
   const Methods* const methods_;
   Caller caller_;
   std::shared_ptr<Socket> socket_;
-  codec::FrameReader reader_;
-  // Of the frame that is being read.
-  Kind kind_ = Kind::kAlive;
-  std::string ahead_;
+  SocketReader reader_{*this};
   // So much of the greeting has come.
   size_t greeted_ = 0;
   bool is_open_ = false;
   bool wants_message_ = false;
   // A message has come that nobody wants yet.
-  bool is_held_back_ = false;
+  std::optional<Bytes> unwanted_;
   bool is_writing_ = false;
   bool has_peer_finished_ = false;
   bool is_closed_ = false;

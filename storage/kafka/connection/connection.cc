@@ -20,8 +20,6 @@ namespace {
 constexpr size_t kLineMax = 64;
 // Answers that the network has not taken: while there are more, no further request is begun.
 constexpr size_t kUntakenMax = 1 << 20;
-// Read in one turn, so that others have theirs.
-constexpr size_t kReadPerTurn = 1 << 20;
 // A frame that has begun to come goes on within this time.
 constexpr Duration kStalledMax = std::chrono::seconds(30);
 // No request without records is larger than this.
@@ -85,59 +83,27 @@ void Connection::Drop(const Refusal& why) {
   socket_->Abort();
 }
 
-bool Connection::MayGoOn() const {
+bool Connection::IsReady() const {
   return !is_over_ && !is_deaf_ && !waits_for_room_ && held_.expired() && line_.size() < kLineMax &&
          socket_->queued_bytes() < kUntakenMax;
 }
 
 void Connection::OnReadable() {
-  for (size_t read = 0; read < kReadPerTurn && !is_over_;) {
-    if (!MayGoOn()) return socket_->PauseReading();
-    // What is large is read to where it belongs.
-    const std::span<char> rest = reader_.Rest();
-    const bool is_large = rest.size() >= clients_->desk().size();
-    const std::span<char> into = is_large ? rest : clients_->desk();
-    const size_t got = socket_->Read(into);
-    if (got == 0) return;
-    read += got;
-    heard_at_ = host().clock.Now();
-    frame_due_ = frame_due_ + kTimePerByte * static_cast<int64_t>(got);
-    if (is_large) {
-      reader_.Took(got);
-      if (reader_.is_whole()) ServeFrame();
-    } else {
-      Take({into.data(), got});
-    }
-    WatchFrame();
-    if (got < into.size()) return;
-  }
-}
-
-void Connection::Take(std::string_view bytes) {
-  while (!is_over_ && MayGoOn()) {
-    bytes.remove_prefix(reader_.Take(bytes));
-    if (reader_.preface() && !Admit()) break;
-    if (reader_.is_whole()) {
-      ServeFrame();
-    } else if (bytes.empty()) {
-      break;
-    }
-  }
-  if (!is_over_ && !bytes.empty()) ahead_.append(bytes);
+  const auto count = static_cast<int64_t>(reader_.Read(*socket_, clients_->desk()));
+  if (count > 0) heard_at_ = host().clock.Now();
+  frame_due_ = frame_due_ + kTimePerByte * count;
+  WatchFrame();
 }
 
 void Connection::GoOn() {
-  if (!MayGoOn()) return;
-  if (reader_.preface() && !Admit()) return;
-  const std::string ahead = std::exchange(ahead_, {});
-  if (!ahead.empty()) Take(ahead);
+  if (!IsReady()) return;
+  reader_.Resume(*socket_);
   WatchFrame();
-  if (MayGoOn()) socket_->ResumeReading();
 }
 
 std::optional<Refusal> Connection::Judge(const codec::FrameReader::Preface& preface) const {
   if (!has_spoken_) {
-    std::string stranger = WordsForStranger(reader_.beginnings());
+    std::string stranger = WordsForStranger(reader_.frames().beginnings());
     if (!stranger.empty()) return Refusal{ErrorCode::kInvalidRequest, std::move(stranger)};
   }
   const int16_t key = KeyOf(preface);
@@ -158,8 +124,9 @@ std::optional<Refusal> Connection::Judge(const codec::FrameReader::Preface& pref
   return std::nullopt;
 }
 
-bool Connection::Admit() {
-  const codec::FrameReader::Preface preface = *reader_.preface();
+bool Connection::Admit(const codec::FrameReader::Preface& preface) {
+  // It has waited for its memory.
+  if (frame_room_) return true;
   if (auto refusal = Judge(preface)) {
     Refuse(*refusal);
     return false;
@@ -191,7 +158,6 @@ void Connection::BeginFrame(int64_t bytes) {
   frame_room_ =
       std::shared_ptr<const void>(room_, [clients = clients_, room = room_, share = share_,
                                           bytes](const void*) { room->GiveBack(share, bytes); });
-  reader_.Begin();
   frame_due_ = host().clock.Now() + kFrameGrace;
 }
 
@@ -201,8 +167,7 @@ void Connection::Refuse(Refusal why) {
   SendAnswers();
 }
 
-void Connection::ServeFrame() {
-  const Bytes frame = reader_.TakeFrame();
+void Connection::OnFrame(Bytes frame) {
   line_.emplace_back();
   const uint64_t number = first_ + line_.size() - 1;
   auto room = std::exchange(frame_room_, nullptr);
@@ -225,7 +190,7 @@ void Connection::Done(uint64_t number, Outcome outcome) {
 }
 
 void Connection::SendAnswers() {
-  const bool was_held_back = !MayGoOn();
+  const bool was_held_back = !IsReady();
   while (!is_over_ && !line_.empty() && line_.front()) {
     Outcome outcome = std::move(*line_.front());
     line_.pop_front();
@@ -257,7 +222,7 @@ void Connection::WatchUntil(Instant at) {
 }
 
 void Connection::WatchFrame() {
-  if (reader_.is_within_frame()) WatchUntil(host().clock.Now() + kFrameLookedAtEvery);
+  if (reader_.frames().is_within_frame()) WatchUntil(host().clock.Now() + kFrameLookedAtEvery);
 }
 
 void Connection::JudgeSilence() {
@@ -269,7 +234,7 @@ void Connection::JudgeSilence() {
   }
   WatchFrame();
   const bool waits_for_us = !line_.empty() || waits_for_room_ || !held_.expired();
-  const bool is_within = reader_.is_within_frame();
+  const bool is_within = reader_.frames().is_within_frame();
   const Duration patience = is_within ? kStalledMax : clients_->bounds().idle_max;
   if (waits_for_us) return WatchUntil(now + patience);
   if (now < heard_at_ + patience) return WatchUntil(heard_at_ + patience);

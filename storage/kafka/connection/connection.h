@@ -14,9 +14,9 @@
 #include <string_view>
 #include <vector>
 
-#include "common/codec/frame_reader.h"
 #include "common/host/deadline_timer.h"
 #include "common/host/host.h"
+#include "common/host/socket_reader.h"
 #include "common/host/sockets.h"
 #include "storage/broker/waiting_room.h"
 #include "storage/kafka/requests/call.h"
@@ -26,6 +26,7 @@ namespace weir::kafka {
 class Clients;
 
 class Connection final : public host::SocketEvents,
+                         private host::SocketReader::Receiver,
                          public Peer,
                          public std::enable_shared_from_this<Connection> {
  public:
@@ -47,18 +48,18 @@ class Connection final : public host::SocketEvents,
   void OnDrained() override { GoOn(); }
   void OnEnd(const Result<void>&) override { LetGo(); }
 
+  // SocketReader::Receiver.
+  bool IsReady() const override;
+  bool Admit(const codec::FrameReader::Preface& preface) override;
+  void OnFrame(Bytes frame) override;
+
   host::Host& host() const;
-  bool MayGoOn() const;
   // Serves what was held back, if it may.
   void GoOn();
-  void Take(std::string_view bytes);
-  // Whether the frame whose preface has come has its memory.
-  bool Admit();
   void BeginFrame(int64_t bytes);
   std::optional<Refusal> Judge(const codec::FrameReader::Preface& preface) const;
   // Hears nothing more, and hangs up when all that came before is answered.
   void Refuse(Refusal why);
-  void ServeFrame();
   void Done(uint64_t number, Outcome outcome);
   void SendAnswers();
   void HangUp(const Refusal& why);
@@ -76,9 +77,7 @@ class Connection final : public host::SocketEvents,
   std::shared_ptr<const void> place_;
   std::shared_ptr<host::Socket> socket_;
 
-  codec::FrameReader reader_;
-  // Read, and not looked at while it may not go on.
-  std::string ahead_;
+  host::SocketReader reader_{*this};
   // Of the frame that is being read. It has its part of the room for requests until nobody works on
   // it any more, also where the connection has ended.
   std::shared_ptr<const void> frame_room_;
