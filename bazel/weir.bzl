@@ -1,6 +1,7 @@
 """The rules that every BUILD file of Weir loads: ours say warnings are errors, once."""
 
 load("@rules_cc//cc:defs.bzl", "cc_binary", "cc_library", "cc_test")
+load(":unity.bzl", "unity_srcs")
 
 _WARNINGS = [
     "-Wall",
@@ -26,32 +27,43 @@ TEST_CODE = CODE + select({
 _COPTS = CODE + ["-include-pch", "$(BINDIR)/bazel/headers.pch"]
 _TEST_COPTS = TEST_CODE + ["-include-pch", "$(BINDIR)/bazel/test_headers.pch"]
 
-def weir_library(copts = [], deps = [], **kwargs):
+def weir_library(name, srcs = [], copts = [], deps = [], **kwargs):
     """A cc_library of ours. Readers are named by `visibility`; the default is the package itself."""
     cc_library(
+        name = name,
+        srcs = unity_srcs(name, srcs),
         copts = _WARNINGS + _COPTS + copts,
         deps = deps + ["//bazel:headers"],
         linkstatic = True,
         **kwargs
     )
 
-def weir_commands(deps = [], **kwargs):
-    """A library of subcommands: each source compiles the whole parser, which runs for a moment."""
+def weir_commands(name, srcs, deps = [], **kwargs):
+    """A library of the `weir` command that runs for a moment, so it is not optimized by default."""
     cc_library(
+        name = name,
+        srcs = unity_srcs(name, srcs),
         copts = _WARNINGS + TEST_CODE + ["-include-pch", "$(BINDIR)/bazel/command_headers.pch"],
         deps = deps + ["//bazel:command_headers"],
         linkstatic = True,
         **kwargs
     )
 
-def weir_binary(copts = [], deps = [], **kwargs):
-    cc_binary(copts = _WARNINGS + _COPTS + copts, deps = deps + ["//bazel:headers"], **kwargs)
+def weir_binary(name, srcs = [], copts = [], deps = [], **kwargs):
+    cc_binary(
+        name = name,
+        srcs = unity_srcs(name, srcs),
+        copts = _WARNINGS + _COPTS + copts,
+        deps = deps + ["//bazel:headers"],
+        **kwargs
+    )
 
-def weir_test(name, deps = [], copts = [], size = "small", **kwargs):
+def weir_test(name, srcs = [], deps = [], copts = [], size = "small", **kwargs):
     """A GoogleTest; it comes with main()."""
     cc_test(
         name = name,
         size = size,
+        srcs = unity_srcs(name, srcs),
         copts = _WARNINGS + _TEST_COPTS + copts,
         deps = deps + ["//bazel:test_headers", "//bazel/libraries:gtest_main"],
         **kwargs
@@ -87,7 +99,7 @@ def _files_of(label):
         label = label + ":" + label.split("/")[-1]
     return label + "_files"
 
-def weir_proto(name, srcs, deps = [], visibility = None):
+def weir_proto(name, srcs, deps = [], is_hot = True, visibility = None):
     """Protobuf messages as a C++ library.
 
     Services are written in the same files, for every gRPC client and for reflection. Weir's own
@@ -97,6 +109,7 @@ def weir_proto(name, srcs, deps = [], visibility = None):
       name: the library.
       srcs: .proto files of this package.
       deps: weir_proto targets whose files these import.
+      is_hot: whether the default build optimizes it, which takes twice as long.
       visibility: who may read it.
     """
     stems = [src[:-len(".proto")] for src in srcs]
@@ -118,8 +131,11 @@ def weir_proto(name, srcs, deps = [], visibility = None):
         name = name,
         srcs = sources,
         hdrs = headers,
-        copts = _COPTS + ["-w"],
+        copts = (_COPTS if is_hot else _TEST_COPTS) + ["-w"],
         linkstatic = True,
         visibility = visibility,
-        deps = deps + ["//bazel:headers", "//bazel/libraries:protobuf"],
+        deps = deps + [
+            "//bazel:headers" if is_hot else "//bazel:test_headers",
+            "//bazel/libraries:protobuf",
+        ],
     )
