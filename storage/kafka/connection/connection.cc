@@ -11,6 +11,7 @@
 #include "storage/kafka/connection/clients.h"
 #include "storage/kafka/connection/stranger.h"
 #include "storage/kafka/requests/serve.h"
+#include "storage/kafka/schema/offset_commit.h"
 #include "storage/kafka/schema/produce.h"
 
 namespace weir::kafka {
@@ -33,6 +34,13 @@ constexpr Duration kTimePerByte = std::chrono::microseconds(1);
 // A request begins with its API.
 int16_t KeyOf(const codec::FrameReader::Preface& preface) {
   return codec::LoadBigEndian<int16_t>(preface.first.data());
+}
+
+// Requests of these APIs reach their logs in order and read nothing that an earlier one changes, so
+// a run of them can share flushes and round trips to followers.
+bool CanBePipelined(int16_t api_key) {
+  return api_key == ProduceRequest::kMessage.api_key ||
+         api_key == OffsetCommitRequest::kMessage.api_key;
 }
 
 }  // namespace
@@ -85,7 +93,13 @@ void Connection::Drop(const Refusal& why) {
 
 bool Connection::IsReady() const {
   return !is_over_ && !is_deaf_ && !waits_for_room_ && held_.expired() && line_.size() < kLineMax &&
-         socket_->queued_bytes() < kUntakenMax;
+         socket_->queued_bytes() < kUntakenMax && !WaitsForEarlierRequests();
+}
+
+bool Connection::WaitsForEarlierRequests() const {
+  const auto next = reader_.frames().preface();
+  if (!next || line_.empty()) return false;
+  return KeyOf(*next) != api_key_in_line_ || !CanBePipelined(api_key_in_line_);
 }
 
 void Connection::OnReadable() {
@@ -127,11 +141,13 @@ std::optional<Refusal> Connection::Judge(const codec::FrameReader::Preface& pref
 bool Connection::Admit(const codec::FrameReader::Preface& preface) {
   // It has waited for its memory.
   if (frame_room_) return true;
+  if (WaitsForEarlierRequests()) return false;
   if (auto refusal = Judge(preface)) {
     Refuse(*refusal);
     return false;
   }
   has_spoken_ = true;
+  api_key_in_line_ = KeyOf(preface);
   const bool has_records = KeyOf(preface) == ProduceRequest::kMessage.api_key;
   // Records stay as they came; all else grows when it is decoded.
   const int64_t bytes = preface.bytes * (has_records ? 1 : 1 + int64_t{kMemoryPerByteMax});

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One connection of a Kafka client. Requests begin in the order in which they came, and several may
-// be under way; their answers leave in that order too, whatever waits for what.
+// One connection of a Kafka client. Requests take effect, and are answered, in the order in which
+// they came: each begins when the earlier ones are answered, unless its API can be pipelined.
 //
 // One strand.
 #pragma once
@@ -56,6 +56,8 @@ class Connection final : public host::SocketEvents,
   host::Host& host() const;
   // Serves what was held back, if it may.
   void GoOn();
+  // Whether the next request, whose preface has come, must wait for earlier ones to be answered.
+  bool WaitsForEarlierRequests() const;
   void BeginFrame(int64_t bytes);
   std::optional<Refusal> Judge(const codec::FrameReader::Preface& preface) const;
   // Hears nothing more, and hangs up when all that came before is answered.
@@ -96,6 +98,8 @@ class Connection final : public host::SocketEvents,
   std::deque<std::optional<Outcome>> line_;
   // Of the first in line.
   uint64_t first_ = 0;
+  // The API of the requests in line.
+  int16_t api_key_in_line_ = 0;
   bool has_spoken_ = false;
   bool is_deaf_ = false;
   bool is_over_ = false;
