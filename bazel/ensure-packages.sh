@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
 # Makes sure that this is Debian 12 and that all of debian-packages.txt is installed.
-# With --servers, also that the servers which tests start are there.
+# With --servers, also that the servers which tests start are there; with --linters, the linters.
 # Says nothing where nothing is missing. Exits 2 where this machine cannot do, 1 where apt fails.
 set -euo pipefail
 
@@ -11,6 +11,8 @@ list=$(dirname "${BASH_SOURCE[0]}")/debian-packages.txt
 servers=(prometheus)
 unpacked=/var/cache/weir-tests
 [ "${1:-}" = --servers ] || servers=()
+linters=(clang-format-19 clang-tidy-19 git python3-venv shellcheck)
+[ "${1:-}" = --linters ] || linters=()
 
 die() {
   echo "error: $2" >&2
@@ -32,7 +34,7 @@ A container or virtual machine of Debian 12 will do; it needs 2 cores, 4 GB of m
 
 missing_packages() {
   local package
-  grep -v -e '^#' -e '^$' "$list" | while read -r package; do
+  printf '%s\n' "${linters[@]}" | grep -hv -e '^#' -e '^$' "$list" - | while read -r package; do
     if [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" != installed ]; then
       echo "$package"
     fi
