@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
-#include "common/codec/varint.h"
 #include "common/records/batch_builder.h"
 
 namespace weir::compaction {
@@ -26,32 +25,11 @@ WallTime After(WallTime now, int64_t ms) {
   return {from + std::clamp<int64_t>(ms, 0, kMax - from)};
 }
 
-// The record with the distance of its timestamp from another base.
-void AppendMoved(const RecordRun& record, WallTime base, std::string* out) {
-  auto delta = static_cast<int64_t>(static_cast<uint64_t>(record.timestamp.ms) -
-                                    static_cast<uint64_t>(base.ms));
-  size_t length =
-      record.attributes.size() + codec::VarlongSize(delta) + record.after_timestamp.size();
-  codec::AppendVarint(static_cast<int32_t>(length), out);
-  out->append(record.attributes);
-  codec::AppendVarlong(delta, out);
-  out->append(record.after_timestamp);
-}
-
-Bytes Rebuilt(BatchHeader header, const std::vector<RecordRun>& runs) {
-  std::string records;
-  for (const RecordRun& record : runs) records.append(record.whole);
-  header.count = static_cast<int32_t>(runs.size());
-  return records::AssembleBatch(header, SealRecords(header.compression(), std::move(records)));
-}
-
-Bytes RebuiltWithHorizon(BatchHeader header, const std::vector<RecordRun>& runs, WallTime horizon) {
+Bytes RebuiltWithHorizon(BatchHeader header, const Bytes& batch, const std::vector<RecordRun>& runs,
+                         WallTime horizon) {
   header.attributes = static_cast<int16_t>(header.attributes | kDeleteHorizonBit);
   header.base_timestamp = horizon;
-  std::string records;
-  for (const RecordRun& record : runs) AppendMoved(record, horizon, &records);
-  header.count = static_cast<int32_t>(runs.size());
-  return records::AssembleBatch(header, SealRecords(header.compression(), std::move(records)));
+  return Rebuilt(header, batch, runs);
 }
 
 Bytes Emptied(BatchHeader header) {
@@ -99,7 +77,8 @@ BatchFilter::Verdict BatchFilter::JudgeMarker(const BatchHeader& header, const B
     return is_over && !is_needed ? Verdict{Fate::kDropped, {}} : Keep(header, batch);
   }
   if (!ReadRecords(header, batch.view(), &room_, &runs_)) return Keep(header, batch);
-  Bytes stamped = RebuiltWithHorizon(header, runs_, After(*scope_.now, scope_.delete_retention_ms));
+  Bytes stamped =
+      RebuiltWithHorizon(header, batch, runs_, After(*scope_.now, scope_.delete_retention_ms));
   if (stamped.size() > batch.size() + room) return Keep(header, batch);
   tally_.records_kept += header.count;
   return Verdict{Fate::kChanged, std::move(stamped)};
@@ -123,7 +102,7 @@ BatchFilter::Verdict BatchFilter::JudgeRecords(const BatchHeader& header, const 
   changed.max_timestamp = MaxTimestamp(header, runs_);
   if (scope_.now && !header.has_delete_horizon() && HasTombstonesThatAreMapped()) {
     WallTime horizon = After(*scope_.now, scope_.delete_retention_ms);
-    Bytes stamped = RebuiltWithHorizon(changed, runs_, horizon);
+    Bytes stamped = RebuiltWithHorizon(changed, batch, runs_, horizon);
     // Timestamps lie further from their base than before. Where a segment has no room for that, the
     // tombstones wait for a later run.
     if (stamped.size() <= batch.size() + room) {
@@ -133,7 +112,7 @@ BatchFilter::Verdict BatchFilter::JudgeRecords(const BatchHeader& header, const 
   }
   if (count == header.count) return Keep(header, batch);
   tally_.records_kept += count;
-  return Verdict{Fate::kChanged, Rebuilt(changed, runs_)};
+  return Verdict{Fate::kChanged, Rebuilt(changed, batch, runs_)};
 }
 
 BatchFilter::Verdict BatchFilter::Keep(const BatchHeader& header, const Bytes& batch) {

@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "common/codec/compression.h"
+#include "common/codec/varint.h"
+#include "common/records/batch_builder.h"
 #include "common/records/contents.h"
 
 namespace weir::compaction {
@@ -83,6 +85,22 @@ bool ReadRecords(const BatchHeader& header, std::string_view batch, std::string*
   for (; record && *record; record = reader.Next()) runs->push_back(**record);
   if (!record) runs->clear();
   return record.has_value();
+}
+
+Bytes Rebuilt(BatchHeader header, const Bytes& /*batch*/, const std::vector<RecordRun>& runs) {
+  std::string records;
+  for (const RecordRun& record : runs) {
+    auto delta = static_cast<int64_t>(static_cast<uint64_t>(record.timestamp.ms) -
+                                      static_cast<uint64_t>(header.base_timestamp.ms));
+    size_t length =
+        record.attributes.size() + codec::VarlongSize(delta) + record.after_timestamp.size();
+    codec::AppendVarint(static_cast<int32_t>(length), &records);
+    records.append(record.attributes);
+    codec::AppendVarlong(delta, &records);
+    records.append(record.after_timestamp);
+  }
+  header.count = static_cast<int32_t>(runs.size());
+  return records::AssembleBatch(header, SealRecords(header.compression(), std::move(records)));
 }
 
 }  // namespace weir::compaction

@@ -59,4 +59,8 @@ class RecordRuns {
 bool ReadRecords(const records::BatchHeader& header, std::string_view batch, std::string* room,
                  std::vector<RecordRun>* runs);
 
+// A batch with `header` that has only `runs` of the records of `batch`. They keep their offsets and
+// timestamps, whatever the base timestamp of `header` is.
+Bytes Rebuilt(records::BatchHeader header, const Bytes& batch, const std::vector<RecordRun>& runs);
+
 }  // namespace weir::compaction
