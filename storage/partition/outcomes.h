@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <expected>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -51,6 +52,8 @@ struct AppendRefusal : Refusal {
   // Where the log begins: a producer that it does not know learns from it whether its records were
   // deleted. -1: no log was asked, and so nothing was written.
   Offset log_start;
+  // The records that the batch was rejected for, by their index in it, and what is wrong with each.
+  std::map<int32_t, std::string> record_errors;
 };
 
 using AppendAnswer = std::expected<AppendOutcome, AppendRefusal>;
