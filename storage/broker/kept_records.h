@@ -15,9 +15,9 @@
 #include "common/base/ids.h"
 #include "common/base/time.h"
 #include "common/host/host.h"
-#include "storage/broker/packing_line.h"
 #include "storage/broker/read_room.h"
 #include "storage/broker/transactional_write.h"
+#include "storage/broker/validation_queue.h"
 #include "storage/partition/partition.h"
 
 namespace weir::broker {
@@ -112,7 +112,7 @@ class KeptRecords {
   host::Host host_;
   Partitions* const partitions_;
   const AdmitTransactional admit_transactional_;
-  PackingLine packing_;
+  ValidationQueue packing_;
   // Shared with what was fetched, which may outlive this.
   std::shared_ptr<ReadRoom> read_room_;
   bool sends_to_racks_ = true;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/packing_line.h"
+#include "storage/broker/validation_queue.h"
 
 #include <gtest/gtest.h>
 
@@ -42,7 +42,7 @@ class Packing : public testing::Test {
 
   sim::World world_{1};
   sim::Process& process_ = world_.AddProcess("node");
-  PackingLine line_{process_.host()};
+  ValidationQueue line_{process_.host()};
   log::LogOptions options_;
 };
 

@@ -18,11 +18,11 @@
 
 namespace weir::broker {
 
-class PackingLine {
+class ValidationQueue {
  public:
   using Done = Callback<void(Answer<Bytes>)>;
 
-  explicit PackingLine(host::Host host) : host_(host) {}
+  explicit ValidationQueue(host::Host host) : host_(host) {}
 
   // Whether a batch for that partition passes here: it is to be packed, or behind one that is.
   bool Concerns(const PartitionId& partition, const Bytes& batch,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/packing_line.h"
+#include "storage/broker/validation_queue.h"
 
 #include <utility>
 
@@ -7,13 +7,13 @@
 
 namespace weir::broker {
 
-bool PackingLine::Concerns(const PartitionId& partition, const Bytes& batch,
-                           const log::LogOptions& options) const {
+bool ValidationQueue::Concerns(const PartitionId& partition, const Bytes& batch,
+                               const log::LogOptions& options) const {
   return lines_.contains(partition) || log::IsToBePacked(batch, options.admission);
 }
 
-void PackingLine::Pass(const PartitionId& partition, Bytes batch, const log::LogOptions& options,
-                       Done done) {
+void ValidationQueue::Pass(const PartitionId& partition, Bytes batch,
+                           const log::LogOptions& options, Done done) {
   auto [at, is_new] = lines_.try_emplace(partition, std::make_shared<Line>());
   at->second->push_back(
       {std::move(batch), options.admission, options.max_batch_bytes, std::move(done)});
@@ -22,7 +22,7 @@ void PackingLine::Pass(const PartitionId& partition, Bytes batch, const log::Log
               lifetime_.Bind([this, partition] { lines_.erase(partition); }));
 }
 
-host::Task<void> PackingLine::Serve(host::Host host, std::shared_ptr<Line> line) {
+host::Task<void> ValidationQueue::Serve(host::Host host, std::shared_ptr<Line> line) {
   while (!line->empty()) {
     Waiting& first = line->front();
     Answer<Bytes> packed = first.batch;
