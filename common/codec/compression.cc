@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/codec/compression_formats.h"
+#include "common/codec/compression_stream.h"
 
 namespace weir::codec {
 
@@ -46,29 +47,33 @@ bool IsLevel(Compression compression, int level) {
   return level == levels->usual || (levels->least <= level && level <= levels->most);
 }
 
-void AppendCompressed(Compression compression, int level, std::string_view bytes,
-                      std::string* out) {
+std::unique_ptr<Encoder> MakeEncoder(Compression compression, int level) {
   auto levels = LevelsOf(compression);
   if (levels && level == kUsualLevel) level = levels->usual;
   if (levels) CHECK(IsLevel(compression, level)) << NameOf(compression) << " level " << level;
   switch (compression) {
     case Compression::kNone:
-      out->append(bytes);
-      return;
+      return nullptr;
     case Compression::kGzip:
-      AppendGzip(level, bytes, out);
-      return;
+      return MakeGzipEncoder(level);
     case Compression::kSnappy:
-      AppendSnappy(bytes, out);
-      return;
+      return MakeSnappyEncoder();
     case Compression::kLz4:
-      AppendLz4(level, bytes, out);
-      return;
+      return MakeLz4Encoder(level);
     case Compression::kZstd:
-      AppendZstd(level, bytes, out);
-      return;
+      return MakeZstdEncoder(level);
   }
   CHECK(false) << "no compression " << static_cast<int>(compression);
+  std::unreachable();
+}
+
+void AppendCompressed(Compression compression, int level, std::string_view bytes,
+                      std::string* out) {
+  if (auto encoder = MakeEncoder(compression, level)) {
+    encoder->Append(bytes, /*is_last=*/true, out);
+  } else {
+    out->append(bytes);
+  }
 }
 
 std::string Compress(Compression compression, std::string_view bytes, int level) {
@@ -78,22 +83,14 @@ std::string Compress(Compression compression, std::string_view bytes, int level)
 }
 
 Answer<std::string> Decompress(Compression compression, std::string_view bytes, size_t limit) {
-  CHECK_LT(limit, std::numeric_limits<size_t>::max() / 4);
-  switch (compression) {
-    case Compression::kNone:
-      if (bytes.size() > limit) return BeyondLimit(NameOf(compression), limit);
-      return std::string(bytes);
-    case Compression::kGzip:
-      return ReadGzip(bytes, limit);
-    case Compression::kSnappy:
-      return ReadSnappy(bytes, limit);
-    case Compression::kLz4:
-      return ReadLz4(bytes, limit);
-    case Compression::kZstd:
-      return ReadZstd(bytes, limit);
+  Decompressor decompressor(compression, bytes, limit);
+  std::string out;
+  while (true) {
+    auto piece = decompressor.Next();
+    if (!piece) return std::unexpected(piece.error());
+    if (piece->empty()) return out;
+    out.append(*piece);
   }
-  CHECK(false) << "no compression " << static_cast<int>(compression);
-  std::unreachable();
 }
 
 std::unexpected<Refusal> NotLawful(std::string_view format, std::string_view what) {

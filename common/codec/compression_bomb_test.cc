@@ -6,6 +6,7 @@
 #include <string>
 
 #include "common/codec/compression.h"
+#include "common/codec/compression_stream.h"
 
 namespace weir::codec {
 namespace {
@@ -21,6 +22,26 @@ std::string Repeated(const std::string& stream, int times) {
   std::string all;
   for (int i = 0; i < times; ++i) all += stream;
   return all;
+}
+
+// It comes first, while the peak is still low.
+TEST(CompressionBomb, IsStreamedBothWaysInLittleMemory) {
+  constexpr size_t kMebibytes = 96;
+  const std::string zeroes(size_t{1} << 20, '\0');
+  const size_t before = PeakBytes();
+  for (Compression compression : {Compression::kGzip, Compression::kLz4, Compression::kZstd}) {
+    std::string bomb;
+    Compressor compressor(compression, 1, &bomb);
+    for (size_t i = 0; i < kMebibytes; ++i) compressor.Write(zeroes);
+    compressor.Finish();
+    Decompressor decompressor(compression, bomb, kMebibytes << 20);
+    auto piece = decompressor.Next();
+    while (piece && !piece->empty()) piece = decompressor.Next();
+    ASSERT_TRUE(piece) << piece.error();
+    EXPECT_EQ(decompressor.produced(), kMebibytes << 20);
+    EXPECT_TRUE(decompressor.is_portable());
+  }
+  EXPECT_LT(PeakBytes() - before, (kMebibytes << 20) * 2 / 3);
 }
 
 TEST(CompressionBomb, CostsWhatItsReaderAllows) {

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "common/codec/big_endian.h"
+#include "common/codec/compression_stream.h"
 
 namespace weir::codec {
 namespace {
@@ -225,9 +226,10 @@ TEST(Compression, RefusesEveryShorterStream) {
     std::string bytes = FromHex(answered.hex);
     for (size_t size = 0; size < bytes.size(); ++size) {
       auto read = Decompress(answered.compression, bytes.substr(0, size), kPlenty);
-      // A chunked snappy stream may end behind its header, and is a whole and empty one then.
+      // A chunked snappy stream may end behind its header, or within the length that follows, and
+      // is a whole and empty one then.
       if (answered.compression == Compression::kSnappy && read) {
-        EXPECT_EQ(size, 16u) << answered.by;
+        EXPECT_TRUE(size >= 16 && size < 20) << answered.by << ' ' << size;
         EXPECT_EQ(*read, "");
         continue;
       }
@@ -270,18 +272,109 @@ TEST(Compression, ReadsJoinedStreamsWhereTheFormatJoins) {
     auto read = Decompress(compression, once + once, kPlenty);
     ASSERT_TRUE(read) << NameOf(compression) << ": " << read.error();
     EXPECT_EQ(*read, lines + lines) << NameOf(compression);
-    EXPECT_EQ(CodeOf(Decompress(compression, once + "!", kPlenty)), ErrorCode::kCorruptMessage);
   }
-  std::string frame = Compress(Compression::kLz4, lines);
-  EXPECT_EQ(CodeOf(Decompress(Compression::kLz4, frame + frame, kPlenty)),
-            ErrorCode::kCorruptMessage);
+}
+
+enum class Framing { kPortable, kReadable, kMalformed };
+
+Framing FramingOf(Compression compression, std::string_view bytes) {
+  Decompressor decompressor(compression, bytes, kPlenty);
+  std::string read;
+  auto piece = decompressor.Next();
+  for (; piece && !piece->empty(); piece = decompressor.Next()) read += *piece;
+  if (!piece) return Framing::kMalformed;
+  EXPECT_EQ(read, Lines());
+  return decompressor.is_portable() ? Framing::kPortable : Framing::kReadable;
+}
+
+// Kafka 4.4.0 reads each of these that is not malformed, but for the last two of LZ4.
+TEST(Compression, ReadsTheFramingsThatKafkaReadsAndTellsWhichAllClientsDo) {
+  using enum Compression;
+  using enum Framing;
+  const std::string lines = Lines();
+  const std::string junk(40, '!');
+  auto halves = [&](Compression compression) {
+    return Compress(compression, lines.substr(0, 100)) + Compress(compression, lines.substr(100));
+  };
+  const std::string gzip = Compress(kGzip, lines);
+  const std::string snappy = Compress(kSnappy, lines);
+  auto versions = [&](const char* hex) {
+    return snappy.substr(0, 8) + FromHex(hex) + snappy.substr(16);
+  };
+  const std::string lz4 = Compress(kLz4, lines);
+  const std::string zstd = Compress(kZstd, lines);
+  const std::string skippable = FromHex("502a4d180100000078");
+  const struct {
+    const char* what;
+    Compression compression;
+    std::string bytes;
+    Framing framing;
+  } table[] = {
+      {"as written", kGzip, gzip, kPortable},
+      {"a file name", kGzip,
+       gzip.substr(0, 3) + FromHex("08") + gzip.substr(4, 6) + FromHex("7800") + gzip.substr(10),
+       kPortable},
+      {"two members", kGzip, halves(kGzip), kReadable},
+      {"a trailing byte", kGzip, gzip + "!", kReadable},
+      {"trailing bytes", kGzip, gzip + junk, kReadable},
+      {"a trailing header", kGzip, gzip + gzip.substr(0, 10), kReadable},
+      {"a reserved flag", kGzip, gzip.substr(0, 3) + FromHex("80") + gzip.substr(4), kReadable},
+      {"no trailer", kGzip, gzip.substr(0, gzip.size() - 8), kMalformed},
+      {"half a second member", kGzip, gzip + gzip.substr(0, 60), kMalformed},
+      {"as written", kSnappy, snappy, kPortable},
+      {"a bare block", kSnappy, snappy.substr(20), kPortable},
+      {"little-endian versions", kSnappy, versions("0100000001000000"), kReadable},
+      {"version 2", kSnappy, versions("0000000200000002"), kReadable},
+      {"version 0", kSnappy, versions("0000000000000000"), kReadable},
+      {"two streams", kSnappy, halves(kSnappy), kReadable},
+      {"an empty block", kSnappy, snappy + FromHex("0000000100"), kReadable},
+      {"three trailing bytes", kSnappy, snappy + "!!!", kReadable},
+      {"an empty chunk", kSnappy, snappy + FromHex("00000000"), kMalformed},
+      {"half a second header", kSnappy, snappy + snappy.substr(0, 9), kMalformed},
+      {"a byte behind a bare block", kSnappy, snappy.substr(20) + "!", kMalformed},
+      {"as written", kZstd, zstd, kPortable},
+      {"two frames", kZstd, halves(kZstd), kReadable},
+      {"a skippable frame first", kZstd, skippable + zstd, kReadable},
+      {"a skippable frame last", kZstd, zstd + skippable, kReadable},
+      {"a trailing magic", kZstd, zstd + zstd.substr(0, 4), kReadable},
+      {"trailing bytes", kZstd, zstd + junk, kMalformed},
+      {"as written", kLz4, lz4, kPortable},
+      {"trailing bytes", kLz4, lz4 + junk, kReadable},
+      {"a second frame", kLz4, lz4 + lz4, kReadable},
+      {"no end mark", kLz4, lz4.substr(0, lz4.size() - 4), kMalformed},
+      {"linked blocks", kLz4, FromHex("04224d184040c0") + lz4.substr(7), kReadable},
+      {"an empty block", kLz4, lz4.substr(0, 7) + FromHex("00000080") + lz4.substr(7), kReadable},
+  };
+  for (const auto& row : table) {
+    EXPECT_EQ(FramingOf(row.compression, row.bytes), row.framing)
+        << NameOf(row.compression) << ": " << row.what;
+  }
+}
+
+TEST(Compression, StreamsWhatIsWrittenInPieces) {
+  std::mt19937_64 random(3);
+  const std::string piece = SomeBytes(random, 5000);
+  for (Compression compression : kCompressions) {
+    for (int pieces : {0, 3, 1800}) {
+      std::string whole;
+      std::string compressed;
+      Compressor compressor(compression, kUsualLevel, &compressed);
+      for (int i = 0; i < pieces; ++i) {
+        whole += piece;
+        compressor.Write(piece);
+      }
+      compressor.Finish();
+      const auto read = Decompress(compression, compressed, kPlenty);
+      ASSERT_TRUE(read) << NameOf(compression) << ": " << read.error();
+      EXPECT_TRUE(*read == whole) << NameOf(compression) << ' ' << pieces;
+      if (pieces <= 3) EXPECT_EQ(compressed, Compress(compression, whole));
+    }
+  }
 }
 
 TEST(Compression, SaysWhatIsWrong) {
   std::string chunk_beyond = Compress(Compression::kSnappy, Lines());
   StoreBigEndian<int32_t>(1 << 20, chunk_beyond.data() + 16);
-  std::string newer = Compress(Compression::kSnappy, Lines());
-  StoreBigEndian<int32_t>(2, newer.data() + 12);
   // 2^32 - 1 bytes, it says.
   std::string promises("\xff\xff\xff\xff\x0f\x00z", 7);
   struct {
@@ -293,7 +386,6 @@ TEST(Compression, SaysWhatIsWrong) {
       {Compression::kGzip, "plain text", "incorrect header check"},
       {Compression::kSnappy, "", "is empty"},
       {Compression::kSnappy, chunk_beyond, "ends within a chunk"},
-      {Compression::kSnappy, newer, "readable from version 2"},
       {Compression::kSnappy, promises, "promises 4294967295"},
       {Compression::kLz4, "plain text", "does not begin with a frame's magic"},
       {Compression::kLz4, FromHex("04224d18"), "ends early"},
