@@ -2,16 +2,24 @@
 // Any bytes as record batches: from a producer, from a leader, from a disk.
 #include <glog/logging.h>
 
+#include <optional>
+#include <string>
+#include <vector>
+
 #include "common/codec/big_endian.h"
 #include "common/codec/crc32c.h"
 #include "common/records/batch.h"
 #include "common/records/batch_builder.h"
+#include "common/records/batch_rewriter.h"
 #include "common/records/contents.h"
 #include "common/records/record_reader.h"
+#include "common/records/record_scanner.h"
 #include "tests/fuzz/target.h"
 
 namespace weir::fuzz {
 namespace {
+
+constexpr size_t kContentsMax = size_t{64} << 10;
 
 std::string Batch(int records, bool idempotent) {
   records::BatchBuilder builder;
@@ -35,7 +43,6 @@ std::string Packed(records::Compression compression) {
 
 // What could be read, compressed or not, can be packed otherwise and reads the same.
 void Repack(const records::BatchHeader& header, std::string_view batch) {
-  constexpr size_t kContentsMax = size_t{64} << 10;
   auto contents =
       records::Contents::Of(header, Bytes::FromString(std::string(batch)), kContentsMax);
   if (!contents) return;
@@ -53,11 +60,53 @@ void Repack(const records::BatchHeader& header, std::string_view batch) {
   CHECK(same->bytes() == contents->bytes());
 }
 
+std::optional<std::vector<records::Record>> RecordsIn(const Answer<records::Contents>& contents) {
+  if (!contents) return std::nullopt;
+  std::vector<records::Record> all;
+  records::RecordReader reader = contents->Records();
+  auto record = reader.Next();
+  for (; record && *record; record = reader.Next()) all.push_back(std::move(**record));
+  return record ? std::optional(std::move(all)) : std::nullopt;
+}
+
+// The scanner accepts exactly what the reader does, and the rewriter keeps every record.
+void Stream(records::BatchHeader header, std::string_view batch) {
+  if (header.count == 0) return;
+  const auto contents =
+      records::Contents::Of(header, Bytes::FromString(std::string(batch)), kContentsMax);
+  const auto expected = RecordsIn(contents);
+  constexpr auto kIncreasing = records::RecordScanner::OffsetDeltas::kIncreasing;
+  records::RecordScanner scanner(header, batch, kIncreasing, kContentsMax);
+  std::string keys;
+  while (scanner.Next()) scanner.ScanBody(&keys);
+  CHECK_EQ(!scanner.error(), expected.has_value());
+  if (!expected) return;
+  std::string expected_keys;
+  for (const records::Record& record : *expected) expected_keys += record.key.value_or("");
+  CHECK(keys == expected_keys);
+
+  records::RecordScanner source(header, batch);
+  header.base_timestamp = {12'345};
+  records::BatchRewriter rewriter(header, codec::kUsualLevel, records::kBatchBytesMax);
+  while (const auto record = source.Next()) CHECK(rewriter.Add(*record, source));
+  const Bytes rewritten = rewriter.Finish().value();
+  const auto again =
+      records::Contents::Of(records::ParseBatch(rewritten.view()).value(), rewritten);
+  CHECK(RecordsIn(again) == expected);
+}
+
 void ReadAll(std::string_view bytes) {
   auto header = records::ParseHeader(bytes);
   if (!header || header->size() > bytes.size()) return;
   std::string_view batch = bytes.substr(0, header->size());
   Repack(*header, batch);
+  Stream(*header, batch);
+  // Few mutations of a compressed stream get as far as its records.
+  if (header->compression() == records::Compression::kNone) {
+    const Bytes packed = records::Repacked(*header, batch.substr(records::kHeaderBytes),
+                                           records::Compression::kSnappy, codec::kUsualLevel);
+    Stream(records::ParseHeader(packed.view()).value(), packed.view());
+  }
   bool is_right = records::CheckRecords(*header, batch).has_value();
   records::RecordReader reader(*header, batch);
   int count = 0;

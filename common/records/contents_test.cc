@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "common/records/batch_builder.h"
+#include "common/records/batch_rewriter.h"
+#include "common/records/record_scanner.h"
 
 namespace weir::records {
 namespace {
@@ -115,6 +117,52 @@ TEST(Contents, OfFewerRecordsThanTheHeaderSaysAreRefusedToReaders) {
   auto contents = Contents::Of(*ParseBatch(lying.view()), lying);
   ASSERT_TRUE(contents);
   EXPECT_TRUE(Told(contents->Records()).contains("! record 3 of the batch has no lawful length"));
+}
+
+// Every byte of the records is a snappy chunk of its own.
+TEST(RecordScanner, ReadsFieldsThatSpanPieces) {
+  const Bytes plain = Plain(40);
+  BatchHeader header = *ParseBatch(plain.view());
+  std::string stream;
+  for (char byte : plain.view().substr(kHeaderBytes)) {
+    stream += codec::Compress(Compression::kSnappy, {&byte, 1});
+  }
+  RecordReader reader(header, plain.view());
+  header.attributes = static_cast<int16_t>(Compression::kSnappy);
+  const Bytes batch = AssembleBatch(header, stream);
+  RecordScanner scanner(*ParseBatch(batch.view()), batch.view());
+  int count = 0;
+  for (; const auto record = scanner.Next(); ++count) {
+    const Record expected = **reader.Next();
+    std::string key;
+    const auto body = scanner.ScanBody(&key);
+    ASSERT_TRUE(body) << *scanner.error();
+    EXPECT_EQ(header.base_offset + record->offset_delta, expected.offset);
+    EXPECT_EQ(record->timestamp, expected.timestamp);
+    EXPECT_EQ(body->key_bytes ? std::optional(key) : std::nullopt, expected.key);
+    EXPECT_EQ(body->has_value, expected.value.has_value());
+  }
+  EXPECT_EQ(count, 40);
+  EXPECT_EQ(scanner.error(), std::nullopt);
+}
+
+TEST(BatchRewriter, CopiesRecordsIntoAnyCompressionUpToItsLimit) {
+  const Bytes plain = Plain(40);
+  const BatchHeader source = *ParseBatch(plain.view());
+  for (Compression compression : codec::kCompressions) {
+    auto rewrite = [&](size_t bytes_max) {
+      BatchHeader target = source;
+      target.attributes = static_cast<int16_t>(compression);
+      BatchRewriter rewriter(target, codec::kUsualLevel, bytes_max);
+      RecordScanner scanner(source, plain.view());
+      while (const auto record = scanner.Next()) rewriter.Add(*record, scanner);
+      return rewriter.Finish();
+    };
+    const Bytes expected =
+        Repacked(source, plain.view().substr(kHeaderBytes), compression, codec::kUsualLevel);
+    EXPECT_EQ(rewrite(expected.size()), expected) << codec::NameOf(compression);
+    EXPECT_EQ(rewrite(expected.size() - 1), std::nullopt) << codec::NameOf(compression);
+  }
 }
 
 TEST(Batch, RestampsItsFrontUnderANewChecksum) {

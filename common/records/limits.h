@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+// The limits of a record batch that no setting raises (decision 17).
+#pragma once
+
+#include <cstddef>
+
+namespace weir::records {
+
+// As it is stored. A batch travels between nodes in one message, which has at most 128 MiB with its
+// envelope. The keys of a batch in a compacted topic have at most as much when decompressed.
+inline constexpr size_t kBatchBytesMax = size_t{127} << 20;
+
+// Its records when they are decompressed. librdkafka's largest batch, 10^9 bytes, fits.
+inline constexpr size_t kDecompressedBytesMax = size_t{1} << 30;
+
+}  // namespace weir::records

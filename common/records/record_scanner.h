@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+// Walks the records of a batch, compressed or not, without ever holding a whole record. Pure.
+//
+//   while (auto record = scanner.Next()) { ... scanner.ScanBody() ... }
+//   if (scanner.error()) ...
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "common/base/error_code.h"
+#include "common/base/time.h"
+#include "common/codec/compression_stream.h"
+#include "common/records/batch.h"
+#include "common/records/limits.h"
+
+namespace weir::records {
+
+// The fields of a record before its key.
+struct RecordPrefix {
+  // Counts the records of the batch from 0.
+  int32_t index = 0;
+  int32_t offset_delta = 0;
+  // The producer's, even if the batch has a log append time.
+  WallTime timestamp;
+  int8_t attributes = 0;
+  // The size of the key, the value and the headers as they are encoded.
+  size_t body_bytes = 0;
+};
+
+struct RecordBody {
+  // Nothing for a null key.
+  std::optional<size_t> key_bytes;
+  bool has_value = false;
+};
+
+class RecordScanner {
+ public:
+  enum class OffsetDeltas {
+    kIncreasing,  // Within the batch's range, as in a log.
+    kUnchecked,
+  };
+
+  // `batch` is exactly the header's, and outlives the scanner.
+  RecordScanner(const BatchHeader& header, std::string_view batch,
+                OffsetDeltas offset_deltas = OffsetDeltas::kIncreasing,
+                size_t decompressed_bytes_max = kDecompressedBytesMax);
+
+  // Moves to the next record, past what was not read of the current one. Nothing after an error,
+  // and after the last record, where it also checks that the batch ends there.
+  std::optional<RecordPrefix> Next();
+
+  // Checks the body of the current record, and appends its key to `keys` unless that is null.
+  // Nothing after an error, which it is if `keys` would exceed kBatchBytesMax.
+  std::optional<RecordBody> ScanBody(std::string* keys = nullptr);
+
+  // Instead: the next piece of that body, unchecked. Empty at its end, and after an error.
+  std::string_view NextBodyPiece();
+
+  // The first thing that was wrong: INVALID_RECORD, or MESSAGE_TOO_LARGE for a limit.
+  const std::optional<Refusal>& error() const { return error_; }
+
+  // As in codec::Decompressor.
+  bool is_portable() const { return decompressor_.is_portable(); }
+
+ private:
+  size_t position() const { return decompressor_.produced() - piece_.size(); }
+  // False at the end of the records, and after an error.
+  bool Refill();
+  std::string_view Take(size_t bytes_max);
+  // Nothing if the number is cut short or out of range.
+  std::optional<int32_t> Varint();
+  std::optional<int64_t> Varlong();
+  std::string CollectVarint();
+  // Passes a length and that many bytes. Nothing for null, and after an error.
+  std::optional<size_t> SkipField(std::string* copy);
+  void SkipHeaders();
+  std::nullopt_t Fail(std::string_view what);
+
+  const BatchHeader header_;
+  const OffsetDeltas offset_deltas_;
+  codec::Decompressor decompressor_;
+  std::string_view piece_;
+  // Of the current record.
+  int32_t index_ = -1;
+  int32_t offset_delta_ = -1;
+  size_t record_end_ = 0;
+  std::optional<Refusal> error_;
+};
+
+}  // namespace weir::records
