@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "common/records/batch_builder.h"
+#include "common/records/contents.h"
 #include "common/records/record_reader.h"
 #include "storage/compaction/core/batch_filter.h"
 #include "storage/compaction/core/dirty_scan.h"
@@ -72,12 +73,11 @@ inline std::vector<SeenRecord> RecordsOf(const Bytes& batch) {
   EXPECT_TRUE(header) << header.error().message;
   if (!header) return seen;
   EXPECT_EQ(header->size(), batch.size());
-  std::string room;
-  auto contents = OpenRecords(*header, batch.view(), &room);
+  auto contents = records::Contents::Of(*header, batch);
   EXPECT_TRUE(contents) << contents.error().message;
   if (!contents) return seen;
   header->attributes = static_cast<int16_t>(header->attributes & ~0x07);
-  Bytes plain = records::AssembleBatch(*header, *contents);
+  Bytes plain = records::AssembleBatch(*header, contents->bytes().view());
   records::RecordReader reader(*records::ParseBatch(plain.view()), plain.view());
   auto record = reader.Next();
   for (; record && *record; record = reader.Next()) {
