@@ -10,10 +10,12 @@ namespace {
 
 // More would only take from the disk's threads and the network's.
 constexpr size_t kThreadsMost = 4;
+// One long job must not hold up all the short ones.
+constexpr size_t kThreadsLeast = 2;
 
 size_t ThreadsMax() {
   const size_t processors = std::thread::hardware_concurrency();
-  return std::clamp<size_t>(processors, 2, kThreadsMost + 1) - 1;
+  return std::clamp<size_t>(processors, kThreadsLeast + 1, kThreadsMost + 1) - 1;
 }
 
 }  // namespace
