@@ -5,6 +5,7 @@
 
 #include "common/base/error_code.h"
 #include "common/metadata/topic_config.h"
+#include "common/records/limits.h"
 
 namespace weir::grpc_edge {
 namespace {
@@ -13,8 +14,8 @@ void DescribeTopic(const metadata::Image& image, const metadata::Topic& topic,
                    log::v1::LocateResponse::Topic* out) {
   out->set_topic_id(topic.id.ToBytes());
   const metadata::TopicConfig config = metadata::TopicConfigOf(image, topic.id);
-  out->set_max_batch_bytes(
-      static_cast<int32_t>(std::min(config.max_message_bytes, config.segment_bytes)));
+  out->set_max_batch_bytes(static_cast<int32_t>(std::min(
+      {config.max_message_bytes, config.segment_bytes, int64_t{records::kBatchBytesMax}})));
   image.ForEachPartition(topic.id, [&](const PartitionId& id, const metadata::Partition& record) {
     auto* partition = out->add_partitions();
     partition->set_partition(id.index.value());
