@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a batch holds, decompressed where it is compressed, and batches made anew of it: with
-// another compression, of the same records. Bounded; pure.
+// another compression, of the same records. Bounded; pure. It holds all records at once, which
+// record_scanner.h does not.
 #pragma once
 
 #include <string_view>
@@ -10,12 +11,10 @@
 #include "common/base/error_code.h"
 #include "common/codec/compression.h"
 #include "common/records/batch.h"
+#include "common/records/limits.h"
 #include "common/records/record_reader.h"
 
 namespace weir::records {
-
-// As many bytes are held at most where a batch is read, whoever packed it.
-inline constexpr size_t kContentsBytesMax = size_t{128} << 20;
 
 class Contents {
  public:
@@ -23,7 +22,7 @@ class Contents {
   // where what is compressed is spoiled (whoever sends it again sends the same), MESSAGE_TOO_LARGE
   // where it holds more than `bytes_max`.
   static Answer<Contents> Of(const BatchHeader& header, const Bytes& batch,
-                             size_t bytes_max = kContentsBytesMax);
+                             size_t bytes_max = kDecompressedBytesMax);
 
   // The records one behind the other.
   const Bytes& bytes() const { return bytes_; }

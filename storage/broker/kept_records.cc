@@ -26,7 +26,7 @@ KeptRecords::KeptRecords(host::Host host, Partitions* partitions, int64_t read_b
     : host_(host),
       partitions_(partitions),
       admit_transactional_(std::move(admit_transactional)),
-      packing_(host),
+      validation_(host),
       read_room_(std::make_shared<ReadRoom>(host, read_bytes)) {}
 
 Answer<partition::Partition*> KeptRecords::Led(const PartitionId& id) const {
@@ -62,23 +62,39 @@ void KeptRecords::Append(AppendCommand command, AppendDone done, std::shared_ptr
   if (!admitted) return done(std::unexpected(admitted.error()));
   const Instant deadline = host_.clock.Now() + TimeoutWithinBounds(command.timeout);
   const log::LogOptions& options = (*partition)->state().log;
-  if (!packing_.Concerns(command.partition, command.batch, options)) {
-    return AppendPacked(std::move(command), deadline, std::move(done), std::move(hold));
+  if (!validation_.Concerns(command.partition, command.batch, options.admission)) {
+    return AppendValidated(std::move(command), deadline, std::move(done), std::move(hold));
   }
   const PartitionId id = command.partition;
-  Bytes batch = std::exchange(command.batch, {});
-  packing_.Pass(
-      id, std::move(batch), options,
-      lifetime_.Bind([this, command = std::move(command), deadline, done = std::move(done),
-                      hold = std::move(hold)](Answer<Bytes> packed) mutable {
-        if (!packed) return done(std::unexpected(packed.error()));
-        command.batch = std::move(*packed);
-        AppendPacked(std::move(command), deadline, std::move(done), std::move(hold));
-      }));
+  ValidationQueue::Request request{std::exchange(command.batch, {}), command.origin,
+                                   options.admission, options.max_batch_bytes, deadline};
+  auto append = [this, command = std::move(command), deadline, done = std::move(done),
+                 hold = std::move(hold)](ValidationQueue::Outcome validated) mutable {
+    if (!validated) {
+      return done(std::unexpected(Rejected(command.partition, std::move(validated.error()))));
+    }
+    command.batch = std::move(validated->batch);
+    if (validated->growth) {
+      using Holds = std::pair<std::shared_ptr<const void>, std::shared_ptr<const void>>;
+      hold = std::make_shared<Holds>(std::move(hold), std::move(validated->growth));
+    }
+    AppendValidated(std::move(command), deadline, std::move(done), std::move(hold));
+  };
+  validation_.Submit(id, std::move(request), lifetime_.Bind(std::move(append)));
 }
 
-void KeptRecords::AppendPacked(AppendCommand command, Instant deadline, AppendDone done,
-                               std::shared_ptr<const void> hold) {
+partition::AppendRefusal KeptRecords::Rejected(const PartitionId& id,
+                                               log::BatchRejection rejection) const {
+  partition::AppendRefusal refusal({rejection.code, std::move(rejection.message)});
+  refusal.record_errors = std::move(rejection.record_errors);
+  const auto led = Led(id);
+  if (led && refusal.code != ErrorCode::kRequestTimedOut)
+    refusal.log_start = (*led)->log()->start();
+  return refusal;
+}
+
+void KeptRecords::AppendValidated(AppendCommand command, Instant deadline, AppendDone done,
+                                  std::shared_ptr<const void> hold) {
   auto partition = LedForAppend(command);
   if (!partition) return done(std::unexpected(partition.error()));
   if (command.transaction) {
@@ -87,9 +103,8 @@ void KeptRecords::AppendPacked(AppendCommand command, Instant deadline, AppendDo
   const Duration left = deadline - host_.clock.Now();
   if (left <= Duration::zero()) {
     return done(Refuse(ErrorCode::kRequestTimedOut,
-                       "it was not appended in time: this node has too many batches to bring into "
-                       "the compression that the topic asks for (compression.type), or its "
-                       "transaction's coordinator was slow"));
+                       "it was not appended in time: this node has too many batches to decompress "
+                       "or recompress, or its transaction's coordinator was slow"));
   }
   (*partition)
       ->Append(std::move(command.batch), command.acks, left, std::move(done), command.origin,
@@ -102,7 +117,7 @@ void KeptRecords::AppendWhenAdmitted(AppendCommand command, Instant deadline, Ap
   TransactionalWrite wish = *std::exchange(command.transaction, std::nullopt);
   auto write = [this, command = std::move(command), deadline, done = std::move(done),
                 hold = std::move(hold)](Answer<void> may) mutable {
-    if (may) return AppendPacked(std::move(command), deadline, std::move(done), std::move(hold));
+    if (may) return AppendValidated(std::move(command), deadline, std::move(done), std::move(hold));
     // With this one every producer tries again, and knows that nothing was written.
     ErrorCode& code = may.error().code;
     if (code == ErrorCode::kCoordinatorNotAvailable) code = ErrorCode::kNotEnoughReplicas;

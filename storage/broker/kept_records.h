@@ -103,16 +103,17 @@ class KeptRecords {
  private:
   Answer<partition::Partition*> Led(const PartitionId& id) const;
   Answer<partition::Partition*> LedForAppend(const AppendCommand& command) const;
-  // In the compression that its topic asks for. Its time is over at `deadline`.
-  void AppendPacked(AppendCommand command, Instant deadline, AppendDone done,
-                    std::shared_ptr<const void> hold);
+  partition::AppendRefusal Rejected(const PartitionId& id, log::BatchRejection rejection) const;
+  // It has passed the validation queue, or need not. Its time is over at `deadline`.
+  void AppendValidated(AppendCommand command, Instant deadline, AppendDone done,
+                       std::shared_ptr<const void> hold);
   void AppendWhenAdmitted(AppendCommand command, Instant deadline, AppendDone done,
                           std::shared_ptr<const void> hold);
 
   host::Host host_;
   Partitions* const partitions_;
   const AdmitTransactional admit_transactional_;
-  ValidationQueue packing_;
+  ValidationQueue validation_;
   // Shared with what was fetched, which may outlive this.
   std::shared_ptr<ReadRoom> read_room_;
   bool sends_to_racks_ = true;

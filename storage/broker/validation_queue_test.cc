@@ -19,9 +19,9 @@ using codec::Compression;
 const PartitionId kOne{TopicId(Uuid::FromRandom(3, 4)), PartitionIndex(0)};
 const PartitionId kTwo{TopicId(Uuid::FromRandom(3, 4)), PartitionIndex(1)};
 
-Bytes BatchOf(int number, Compression compression) {
+Bytes BatchOf(int number, Compression compression, size_t padding = 0) {
   records::BatchBuilder builder;
-  builder.Add({1000}, std::nullopt, std::to_string(number));
+  builder.Add({1000}, std::nullopt, std::to_string(number) + std::string(padding, ' '));
   Bytes batch = builder.Build();
   return records::Repacked(*records::ParseBatch(batch.view()),
                            batch.view().substr(records::kHeaderBytes), compression,
@@ -33,63 +33,145 @@ int NumberIn(const Bytes& batch) {
   return std::stoi(std::string(*(**contents->Records().Next()).value));
 }
 
-class Packing : public testing::Test {
+// Runs jobs when the test says so.
+class ManualWork final : public host::Work {
+ public:
+  void Run(Callback<void()> job, Callback<void()> done) override {
+    jobs_.emplace_back(std::move(job), std::move(done));
+  }
+
+  size_t running() const { return jobs_.size(); }
+  void Finish(size_t index) {
+    auto [job, done] = std::move(jobs_.at(index));
+    jobs_.erase(jobs_.begin() + static_cast<ptrdiff_t>(index));
+    job();
+    done();
+  }
+  void FinishAll() {
+    while (!jobs_.empty()) Finish(jobs_.size() - 1);
+  }
+
+ private:
+  std::vector<std::pair<Callback<void()>, Callback<void()>>> jobs_;
+};
+
+class Validation : public testing::Test {
  protected:
-  Packing() {
-    options_.admission.compression = Compression::kZstd;
-    options_.admission.timestamp_after_max_ms = INT64_MAX;
+  Validation() { rules_.timestamp_after_max_ms = INT64_MAX; }
+
+  host::Host Host() {
+    const host::Host host = process_.host();
+    return {host.clock, host.strand, host.disk, host.network, host.random, work_};
+  }
+
+  void Submit(const PartitionId& partition, Bytes batch, Instant deadline = Instant::Never()) {
+    queue_.Submit(partition, {std::move(batch), log::Origin::kClient, rules_, 2 << 20, deadline},
+                  [this, partition](ValidationQueue::Outcome outcome) {
+                    codes_.push_back(outcome ? ErrorCode::kNone : outcome.error().code);
+                    if (!outcome) return;
+                    numbers_[partition].push_back(NumberIn(outcome->batch));
+                    unwritten_[partition].push_back(std::move(*outcome));
+                  });
   }
 
   sim::World world_{1};
   sim::Process& process_ = world_.AddProcess("node");
-  ValidationQueue line_{process_.host()};
-  log::LogOptions options_;
+  ManualWork work_;
+  log::AdmissionRules rules_;
+  std::vector<ErrorCode> codes_;
+  std::map<PartitionId, std::vector<int>> numbers_;
+  std::map<PartitionId, std::vector<ValidationQueue::Validated>> unwritten_;
+  ValidationQueue queue_{Host()};
 };
 
-TEST_F(Packing, KeepsThemInTheOrderInWhichTheyCame) {
-  constexpr int kBatches = 50;
-  std::map<PartitionId, std::vector<int>> came;
-  for (int i = 0; i < kBatches; ++i) {
+constexpr size_t kForShortJob = 100 << 10;
+constexpr size_t kForLongJob = 9 << 20;
+
+TEST_F(Validation, RecompressesBesideTheStrandAndInOrder) {
+  rules_.compression = Compression::kZstd;
+  std::vector<int> expected;
+  for (int i = 0; i < 50; ++i) {
+    expected.push_back(i);
     for (const PartitionId& partition : {kOne, kTwo}) {
       Bytes batch = BatchOf(i, codec::kCompressions[i * 7 % 5]);
-      ASSERT_TRUE(line_.Concerns(partition, batch, options_));
-      line_.Pass(partition, batch, options_, [&, partition](Answer<Bytes> packed) {
-        ASSERT_TRUE(packed) << packed.error();
-        EXPECT_EQ(records::ParseBatch(packed->view())->compression(), Compression::kZstd);
-        came[partition].push_back(NumberIn(*packed));
-      });
+      ASSERT_TRUE(queue_.Concerns(partition, batch, rules_));
+      Submit(partition, batch);
     }
   }
-  EXPECT_TRUE(came.empty()) << "packed on the strand";
-  ASSERT_TRUE(world_.RunUntil(
-      [&] { return came[kOne].size() == kBatches && came[kTwo].size() == kBatches; }));
-  for (const auto& [partition, numbers] : came) {
-    for (int i = 0; i < kBatches; ++i) EXPECT_EQ(numbers[static_cast<size_t>(i)], i);
+  EXPECT_TRUE(codes_.empty()) << "recompressed on the strand";
+  work_.FinishAll();
+  for (const PartitionId& partition : {kOne, kTwo}) {
+    EXPECT_EQ(numbers_[partition], expected);
+    for (const auto& validated : unwritten_[partition]) {
+      EXPECT_EQ(records::ParseBatch(validated.batch.view())->compression(), Compression::kZstd);
+    }
   }
 }
 
-TEST_F(Packing, ConcernsWhatFollowsABatchThatIsPacked) {
-  const Bytes packed = BatchOf(1, Compression::kZstd);
-  EXPECT_FALSE(line_.Concerns(kOne, packed, options_));
-  bool is_done = false;
-  line_.Pass(kOne, BatchOf(0, Compression::kNone), options_, [&](auto&&) { is_done = true; });
-  EXPECT_TRUE(line_.Concerns(kOne, packed, options_));
-  EXPECT_FALSE(line_.Concerns(kTwo, packed, options_));
-  ASSERT_TRUE(world_.RunUntil([&] { return is_done; }));
-  EXPECT_FALSE(line_.Concerns(kOne, packed, options_));
+TEST_F(Validation, TakesASmallBatchAtOnce) {
+  Submit(kOne, BatchOf(1, Compression::kGzip));
+  EXPECT_EQ(numbers_[kOne], std::vector{1});
+  EXPECT_EQ(work_.running(), 0u);
 }
 
-TEST_F(Packing, HoldsNobodyUpForWhatIsRefused) {
-  std::vector<ErrorCode> codes;
-  auto note = [&](const Answer<Bytes>& packed) {
-    codes.push_back(packed ? ErrorCode::kNone : packed.error().code);
-  };
-  std::string spoiled = BatchOf(0, Compression::kGzip).ToString();
+TEST_F(Validation, LetsNothingOvertakeABatchOfItsPartition) {
+  const Bytes plain = BatchOf(3, Compression::kNone);
+  EXPECT_FALSE(queue_.Concerns(kOne, plain, rules_));
+  Submit(kOne, BatchOf(0, Compression::kZstd, kForLongJob));
+  Submit(kOne, BatchOf(1, Compression::kLz4, kForShortJob));
+  Submit(kOne, BatchOf(2, Compression::kGzip));
+  ASSERT_TRUE(queue_.Concerns(kOne, plain, rules_));
+  EXPECT_FALSE(queue_.Concerns(kTwo, plain, rules_));
+  Submit(kOne, plain);
+  EXPECT_TRUE(codes_.empty());
+  work_.FinishAll();
+  EXPECT_EQ(numbers_[kOne], (std::vector{0, 1, 2, 3}));
+  EXPECT_FALSE(queue_.Concerns(kOne, plain, rules_));
+}
+
+TEST_F(Validation, RunsOneLongJobAtATimeAndShortOnesBesideIt) {
+  constexpr size_t kFlooding = 6;
+  const Bytes large = BatchOf(0, Compression::kZstd, kForLongJob);
+  for (size_t i = 0; i < kFlooding; ++i) {
+    Submit({kOne.topic, PartitionIndex(static_cast<int32_t>(10 + i))}, large);
+  }
+  // Each finds out in a short job that it needs a long one.
+  for (size_t i = 0; i < kFlooding; ++i) work_.Finish(0);
+  ASSERT_TRUE(codes_.empty());
+  ASSERT_EQ(work_.running(), 1u);
+  Submit(kOne, BatchOf(7, Compression::kZstd, kForShortJob));
+  work_.Finish(1);
+  EXPECT_EQ(numbers_[kOne], std::vector{7});
+  work_.FinishAll();
+  EXPECT_EQ(codes_, std::vector(kFlooding + 1, ErrorCode::kNone));
+}
+
+TEST_F(Validation, BoundsWhatAStalledPartitionGrowsByAndServesTheOthers) {
+  rules_.compression = Compression::kNone;
+  const Bytes batch = BatchOf(0, Compression::kZstd, 1 << 20);
+  for (int i = 0; i < 10; ++i) Submit(kOne, batch);
+  work_.FinishAll();
+  EXPECT_EQ(numbers_[kOne].size(), 2u);
+  Submit(kTwo, batch);
+  work_.FinishAll();
+  EXPECT_EQ(numbers_[kTwo].size(), 1u);
+  for (int round = 0; round < 10; ++round) {
+    unwritten_.erase(kOne);
+    work_.FinishAll();
+  }
+  EXPECT_EQ(numbers_[kOne].size(), 10u);
+}
+
+TEST_F(Validation, HoldsNobodyUpForWhatIsRejectedOrOverdue) {
+  std::string spoiled = BatchOf(1, Compression::kGzip).ToString();
   spoiled.back() = static_cast<char>(spoiled.back() ^ 1);
-  line_.Pass(kOne, Bytes::FromString(spoiled), options_, note);
-  line_.Pass(kOne, BatchOf(1, Compression::kGzip), options_, note);
-  ASSERT_TRUE(world_.RunUntil([&] { return codes.size() == 2; }));
-  EXPECT_EQ(codes, (std::vector{ErrorCode::kCorruptMessage, ErrorCode::kNone}));
+  Submit(kOne, BatchOf(0, Compression::kGzip, kForShortJob));
+  Submit(kOne, Bytes::FromString(spoiled));
+  Submit(kOne, BatchOf(2, Compression::kGzip), Host().clock.Now());
+  Submit(kOne, BatchOf(3, Compression::kGzip));
+  work_.FinishAll();
+  EXPECT_EQ(codes_, (std::vector{ErrorCode::kNone, ErrorCode::kCorruptMessage,
+                                 ErrorCode::kRequestTimedOut, ErrorCode::kNone}));
 }
 
 }  // namespace

@@ -2,22 +2,18 @@
 #include "storage/log/admission.h"
 
 #include <algorithm>
-#include <limits>
 #include <optional>
 #include <string>
 #include <utility>
 
 #include "common/base/planted_bug.h"
 #include "common/codec/big_endian.h"
-#include "common/records/contents.h"
-#include "common/records/record_reader.h"
+#include "common/records/limits.h"
 
 namespace weir::log {
 namespace {
 
 using records::BatchHeader;
-
-constexpr WallTime kNoTimestamp{-1};
 
 std::string Number(int64_t value) { return std::to_string(value); }
 
@@ -59,99 +55,60 @@ Answer<void> JudgeClient(const BatchHeader& header, Origin origin) {
   return {};
 }
 
-int64_t Difference(int64_t a, int64_t b) {
-  int64_t difference = 0;
-  if (!__builtin_sub_overflow(a, b, &difference)) return difference;
-  return a > b ? std::numeric_limits<int64_t>::max() : std::numeric_limits<int64_t>::min();
+size_t BatchBytesMax(int32_t max_batch_bytes) {
+  return std::min(static_cast<size_t>(max_batch_bytes), records::kBatchBytesMax);
 }
 
-// What is judged: one record of the batch, or all of it.
-constexpr int32_t kWholeBatch = -1;
-
-std::string NameOf(int32_t index) {
-  return index == kWholeBatch ? "the batch" : "record " + Number(index) + " of the batch";
-}
-
-std::unexpected<Refusal> BadTimestamp(int32_t index, WallTime timestamp, WallTime now,
-                                      int64_t bound_ms, std::string_view side) {
-  std::string at = side == "after" ? " ms after" : " ms before";
-  return Refuse(ErrorCode::kInvalidTimestamp,
-                NameOf(index) + " has timestamp " + Number(timestamp.ms) + "; it must be at most " +
-                    Number(bound_ms) + at + " the node's clock, which says " + Number(now.ms) +
-                    " (message.timestamp." + std::string(side) + ".max.ms)");
-}
-
-// A single timestamp far ahead would keep its segment from ever being old enough to go.
-Answer<void> JudgeTimestamp(int32_t index, WallTime timestamp, const AdmissionRules& rules,
-                            WallTime now) {
-  if (rules.stamps_append_time || timestamp == kNoTimestamp) return {};
-  if (Difference(timestamp.ms, now.ms) > rules.timestamp_after_max_ms) {
-    return BadTimestamp(index, timestamp, now, rules.timestamp_after_max_ms, "after");
+// Checks all but the records.
+Answer<BatchHeader> CheckBatch(const Bytes& batch, Origin origin, int32_t max_batch_bytes) {
+  // Before the checksum: it is cheap, and the better answer. A marker is never too large.
+  const size_t bytes_max =
+      origin == Origin::kCoordinator ? records::kBatchBytesMax : BatchBytesMax(max_batch_bytes);
+  if (batch.size() > bytes_max) {
+    return std::unexpected(BatchTooLarge(std::to_string(batch.size()) + " bytes", bytes_max));
   }
-  if (Difference(now.ms, timestamp.ms) > rules.timestamp_before_max_ms) {
-    return BadTimestamp(index, timestamp, now, rules.timestamp_before_max_ms, "before");
+  auto header = records::ParseBatch(batch.view());
+  if (!header) return header;
+  if (header->size() != batch.size()) {
+    return Invalid("the batch has " + std::to_string(header->size()) + " bytes, and " +
+                   std::to_string(batch.size() - header->size()) +
+                   " more follow; send one batch at a time");
   }
-  return {};
-}
-
-Answer<void> JudgeRecord(int32_t index, const records::Record& record, const AdmissionRules& rules,
-                         WallTime now) {
-  if (rules.needs_keys && !record.key && !PLANTED_BUG("log: no key is needed")) {
-    return Invalid(NameOf(index) + " has no key; the topic is compacted (cleanup.policy), and " +
-                   "each of its records must have one");
+  if (origin != Origin::kCoordinator) {
+    if (auto judged = JudgeClient(*header, origin); !judged) return std::unexpected(judged.error());
   }
-  return JudgeTimestamp(index, record.timestamp, rules, now);
+  if (auto judged = JudgeProducer(*header); !judged) return std::unexpected(judged.error());
+  if (auto judged = records::CheckCounts(*header); !judged) return std::unexpected(judged.error());
+  return header;
 }
 
-// Whether the header has the largest timestamp of its records. Old clients leave it out, and an
-// append time is that of the log which the batch was read from.
-bool TellsTheirTime(const BatchHeader& header) {
-  return header.max_timestamp != kNoTimestamp && !header.has_append_time();
-}
+// A batch, and the largest timestamp of its records, which its header may not have yet.
+struct Checked {
+  BatchHeader header;
+  Bytes batch;
+  WallTime max_timestamp;
+};
 
-// Whether every one of the records is to be known.
-bool MustBeRead(const BatchHeader& header, const AdmissionRules& rules) {
-  if (header.compression() == records::Compression::kNone || rules.needs_keys) return true;
-  if (rules.stamps_append_time) return false;
-  return !TellsTheirTime(header) ||
-         rules.timestamp_before_max_ms != std::numeric_limits<int64_t>::max();
-}
-
-// The largest timestamp of the records, each of which is right.
-Answer<WallTime> JudgeRecords(records::RecordReader reader, bool is_control,
-                              const AdmissionRules& rules, WallTime now) {
-  WallTime largest = kNoTimestamp;
-  for (int32_t index = 0;; ++index) {
-    auto record = reader.Next();
-    if (!record) return std::unexpected(record.error());
-    if (!*record) return largest;
-    largest = std::max(largest, (*record)->timestamp);
-    if (is_control) continue;
-    if (auto judged = JudgeRecord(index, **record, rules, now); !judged) {
-      return std::unexpected(judged.error());
-    }
+std::expected<Checked, BatchRejection> CheckRecords(const BatchHeader& header, const Bytes& batch,
+                                                    const AdmissionRules& rules,
+                                                    int32_t max_batch_bytes, WallTime now,
+                                                    ValidationBudget budget = {}) {
+  auto valid = ValidateRecords(header, batch, rules, BatchBytesMax(max_batch_bytes), now, budget);
+  if (!valid) return std::unexpected(std::move(valid.error()));
+  if (PLANTED_BUG("log: a header's timestamp is believed")) {
+    valid->max_timestamp = header.max_timestamp;
   }
+  if (!valid->rewritten) return Checked{header, batch, valid->max_timestamp};
+  return Checked{*records::ParseHeader(valid->rewritten->view()), *valid->rewritten,
+                 valid->max_timestamp};
 }
 
-std::unexpected<Refusal> TooLarge(std::string_view when, size_t bytes, int32_t bytes_max) {
-  return Refuse(ErrorCode::kMessageTooLarge, "the batch has " + std::to_string(bytes) + " bytes" +
-                                                 std::string(when) + "; the topic takes at most " +
-                                                 Number(bytes_max) + " (max.message.bytes)");
-}
-
-// To unpack a batch takes memory and time, and an honest one is far below that.
-Answer<records::Contents> Unpacked(const BatchHeader& header, const Bytes& batch,
-                                   int32_t max_batch_bytes) {
-  constexpr size_t kTimesPacked = 16;
-  constexpr size_t kAlways = 1 << 20;
-  const size_t bytes_max = std::clamp(kTimesPacked * static_cast<size_t>(max_batch_bytes), kAlways,
-                                      records::kContentsBytesMax);
-  auto contents = records::Contents::Of(header, batch, bytes_max);
-  if (contents || contents.error().code != ErrorCode::kMessageTooLarge) return contents;
-  return Refuse(ErrorCode::kMessageTooLarge,
-                "the records of the batch have more than " + std::to_string(bytes_max) +
-                    " bytes when they are unpacked, which is the most that the topic takes (it "
-                    "grows with max.message.bytes); send fewer in one batch");
+// Whose times they are is the topic's to say, not the producer's.
+BatchHeader WithCreateTime(const Checked& checked) {
+  BatchHeader header = checked.header;
+  header.attributes &= ~records::kAppendTimeBit;
+  header.max_timestamp = checked.max_timestamp;
+  return header;
 }
 
 // The batch under `header`, which differs from that of `batch` in its attributes and its largest
@@ -171,66 +128,55 @@ Admitted Restamped(const BatchHeader& header, const BatchHeader& before, const B
 
 }  // namespace
 
-// A coordinator's markers stay as they are.
-bool MustBeRepacked(const BatchHeader& header, const AdmissionRules& rules) {
-  return rules.compression && *rules.compression != header.compression() && !header.is_control();
-}
-
 Pieces Admitted::Stamped(Offset base_offset, LeaderEpoch epoch) const {
   std::string stamped = front.ToString();
   records::Stamp(stamped.data(), base_offset, epoch);
   return {Bytes::FromString(std::move(stamped)), rest};
 }
 
+bool NeedsPrevalidation(const Bytes& batch, const AdmissionRules& rules) {
+  const auto header = records::ParseHeader(batch.view());
+  // AdmitFromProducer says what is wrong with a header.
+  return header && (header->compression() != records::Compression::kNone ||
+                    NeedsRecompression(*header, rules));
+}
+
+std::expected<Bytes, BatchRejection> Prevalidate(const Bytes& batch, Origin origin,
+                                                 const AdmissionRules& rules,
+                                                 int32_t max_batch_bytes, WallTime now,
+                                                 ValidationBudget budget) {
+  const auto before = CheckBatch(batch, origin, max_batch_bytes);
+  if (!before) return std::unexpected(BatchRejection{before.error()});
+  auto checked = CheckRecords(*before, batch, rules, max_batch_bytes, now, budget);
+  if (!checked) return std::unexpected(std::move(checked.error()));
+  const BatchHeader header = WithCreateTime(*checked);
+  if (header == checked->header) return std::move(checked->batch);
+  Admitted restamped = Restamped(header, checked->header, checked->batch);
+  return Join({std::move(restamped.front), std::move(restamped.rest)});
+}
+
+RecordErrors RecordErrorsOf(const Bytes& batch, Origin origin, const LogOptions& options,
+                            WallTime now) {
+  const auto header = CheckBatch(batch, origin, options.max_batch_bytes);
+  if (!header || header->compression() != records::Compression::kNone) return {};
+  auto checked = CheckRecords(*header, batch, options.admission, options.max_batch_bytes, now);
+  return checked ? RecordErrors() : std::move(checked.error().record_errors);
+}
+
 Answer<Admitted> AdmitFromProducer(Bytes batch, Origin origin, const AdmissionRules& rules,
                                    int32_t max_batch_bytes, WallTime now) {
-  // Before the checksum: it is cheap, and the better answer. A marker is never too large.
-  if (batch.size() > static_cast<size_t>(max_batch_bytes) && origin != Origin::kCoordinator) {
-    return TooLarge("", batch.size(), max_batch_bytes);
-  }
-  auto before = records::ParseBatch(batch.view());
+  const auto before = CheckBatch(batch, origin, max_batch_bytes);
   if (!before) return std::unexpected(before.error());
-  if (before->size() != batch.size()) {
-    return Invalid("the batch has " + std::to_string(before->size()) + " bytes, and " +
-                   std::to_string(batch.size() - before->size()) +
-                   " more follow; send one batch at a time");
-  }
-  if (origin != Origin::kCoordinator) {
-    if (auto judged = JudgeClient(*before, origin); !judged) {
-      return std::unexpected(judged.error());
-    }
-  }
-  if (auto judged = JudgeProducer(*before); !judged) return std::unexpected(judged.error());
-  if (auto judged = records::CheckCounts(*before); !judged) return std::unexpected(judged.error());
-  BatchHeader header = *before;
-  // Whose times they are is the topic's to say.
-  header.attributes &= ~records::kAppendTimeBit;
-  bool is_repacked = MustBeRepacked(header, rules);
-  std::optional<records::Contents> contents;
-  if (is_repacked || MustBeRead(*before, rules)) {
-    auto read = Unpacked(header, batch, max_batch_bytes);
-    if (!read) return std::unexpected(read.error());
-    contents = std::move(*read);
-    auto largest = JudgeRecords(contents->Records(records::RecordReader::Offsets::kAll),
-                                header.is_control(), rules, now);
-    if (!largest) return std::unexpected(largest.error());
-    if (!PLANTED_BUG("log: a header's timestamp is believed")) header.max_timestamp = *largest;
-  } else if (auto judged = JudgeTimestamp(kWholeBatch, header.max_timestamp, rules, now); !judged) {
-    return std::unexpected(judged.error());
-  }
+  const auto checked = before->compression() == records::Compression::kNone
+                           ? CheckRecords(*before, batch, rules, max_batch_bytes, now)
+                           : Checked{*before, std::move(batch), before->max_timestamp};
+  if (!checked) return Refuse(checked.error().code, checked.error().message);
+  BatchHeader header = WithCreateTime(*checked);
   if (rules.stamps_append_time) {
     header.max_timestamp = now;
     header.attributes |= records::kAppendTimeBit;
   }
-  if (!is_repacked) return Restamped(header, *before, batch);
-  Bytes repacked = records::Repacked(header, contents->bytes().view(), *rules.compression,
-                                     rules.compression_level);
-  if (repacked.size() > static_cast<size_t>(max_batch_bytes)) {
-    return TooLarge(" in the topic's compression", repacked.size(), max_batch_bytes);
-  }
-  header = *records::ParseHeader(repacked.view());
-  return Admitted{header, repacked.Slice(0, records::kHeaderBytes),
-                  repacked.Slice(records::kHeaderBytes)};
+  return Restamped(header, checked->header, checked->batch);
 }
 
 Answer<std::vector<records::BatchRun::Batch>> AdmitFromLeader(Bytes batches, Offset end,

@@ -2,13 +2,11 @@
 // Whether a batch may enter a log, and in which form: what a producer may write, and what a leader
 // may send. Pure.
 //
-// Compressed records are taken unread wherever nothing has to be known of them: where the topic
-// asks for no keys, no other compression and no oldest timestamp, and the header says what the
-// largest one is. Kafka reads them always, skipping keys and values, to count them and to find that
-// timestamp. Here the producer's header is believed for both. Neither can harm the log: retention
-// goes by the header alone, which is held to the bound, and a reader finds a wrong count by itself.
+// A client's batch passes Prevalidate if it needs to, and then AdmitFromProducer. The first reads
+// compressed records, which may take long; the second runs on the log's strand, and does not.
 #pragma once
 
+#include <expected>
 #include <vector>
 
 #include "common/base/bytes.h"
@@ -16,6 +14,7 @@
 #include "common/base/time.h"
 #include "common/records/batch.h"
 #include "storage/log/log.h"
+#include "storage/log/record_validation.h"
 
 namespace weir::log {
 
@@ -30,11 +29,22 @@ struct Admitted {
   Pieces Stamped(Offset base_offset, LeaderEpoch epoch) const;
 };
 
-// Whether it is written in another compression than it comes in.
-bool MustBeRepacked(const records::BatchHeader& header, const AdmissionRules& rules);
+// Whether the batch is compressed, or is to be.
+bool NeedsPrevalidation(const Bytes& batch, const AdmissionRules& rules);
 
-// `max_batch_bytes` holds for the batch as it comes, and for what becomes of it. Where its records
-// are read, they may have some times as much unpacked, and no more.
+// The batch as AdmitFromProducer is to get it: with valid records, their largest timestamp in its
+// header, and in the topic's compression.
+std::expected<Bytes, BatchRejection> Prevalidate(const Bytes& batch, Origin origin,
+                                                 const AdmissionRules& rules,
+                                                 int32_t max_batch_bytes, WallTime now,
+                                                 ValidationBudget budget = {});
+
+// The records that AdmitFromProducer rejects `batch` for; none if it does so for another reason.
+RecordErrors RecordErrorsOf(const Bytes& batch, Origin origin, const LogOptions& options,
+                            WallTime now);
+
+// `max_batch_bytes` holds for the batch as it comes, and for what becomes of it; it counts as
+// records::kBatchBytesMax at most.
 Answer<Admitted> AdmitFromProducer(Bytes batch, Origin origin, const AdmissionRules& rules,
                                    int32_t max_batch_bytes, WallTime now);
 

@@ -38,7 +38,7 @@ class Trial {
     Bytes batch = DrawBatch();
     before_ = *records::ParseBatch(batch.view());
     std::set<ErrorCode> expected = Expected(batch.size());
-    auto admitted = AdmitFromProducer(batch, Origin::kClient, rules_, max_bytes_, kNow);
+    auto admitted = AdmitAsANodeDoes(batch, rules_, max_bytes_, kNow);
     if (!admitted) {
       if (!expected.contains(admitted.error().code)) fault_ << "refused: " << admitted.error();
     } else if (!expected.empty()) {
@@ -95,17 +95,6 @@ class Trial {
 
   Compression Target() const { return rules_.compression.value_or(before_.compression()); }
 
-  bool IsRead() const {
-    if (before_.compression() == Compression::kNone || rules_.needs_keys ||
-        Target() != before_.compression()) {
-      return true;
-    }
-    // For the times of its records, where they count.
-    return !rules_.stamps_append_time &&
-           (rules_.timestamp_before_max_ms != kForEver || before_.has_append_time() ||
-            before_.max_timestamp.ms == -1);
-  }
-
   bool IsOutOfBounds(int64_t timestamp) const {
     if (rules_.stamps_append_time || timestamp == -1) return false;
     __int128 ahead = static_cast<__int128>(timestamp) - kNow.ms;
@@ -116,10 +105,6 @@ class Trial {
   std::set<ErrorCode> Expected(size_t bytes) const {
     std::set<ErrorCode> expected;
     if (bytes > static_cast<size_t>(max_bytes_)) expected.insert(ErrorCode::kMessageTooLarge);
-    if (!IsRead()) {
-      if (IsOutOfBounds(before_.max_timestamp.ms)) expected.insert(ErrorCode::kInvalidTimestamp);
-      return expected;
-    }
     for (const Drawn& drawn : records_) {
       if (rules_.needs_keys && !drawn.key) expected.insert(ErrorCode::kInvalidRecord);
       if (IsOutOfBounds(drawn.timestamp)) expected.insert(ErrorCode::kInvalidTimestamp);
@@ -141,7 +126,6 @@ class Trial {
 
   int64_t LargestTimestamp() const {
     if (rules_.stamps_append_time) return kNow.ms;
-    if (!IsRead()) return before_.max_timestamp.ms;
     int64_t largest = -1;
     for (const Drawn& drawn : records_) largest = std::max(largest, drawn.timestamp);
     return largest;
@@ -195,6 +179,16 @@ class Trial {
 };
 
 }  // namespace
+
+Answer<Admitted> AdmitAsANodeDoes(Bytes batch, const AdmissionRules& rules, int32_t max_batch_bytes,
+                                  WallTime now) {
+  if (NeedsPrevalidation(batch, rules)) {
+    auto validated = Prevalidate(batch, Origin::kClient, rules, max_batch_bytes, now);
+    if (!validated) return Refuse(validated.error().code, validated.error().message);
+    batch = std::move(*validated);
+  }
+  return AdmitFromProducer(std::move(batch), Origin::kClient, rules, max_batch_bytes, now);
+}
 
 std::string FaultOfAdmission(uint64_t seed) { return Trial(seed).Run(); }
 

@@ -5,7 +5,13 @@
 #include <cstdint>
 #include <string>
 
+#include "storage/log/admission.h"
+
 namespace weir::log {
+
+// Both steps of a client's batch, one after the other.
+Answer<Admitted> AdmitAsANodeDoes(Bytes batch, const AdmissionRules& rules, int32_t max_batch_bytes,
+                                  WallTime now);
 
 // Draws a topic's rules and batches of all kinds, right and wrong. What is wrong with what becomes
 // of them; empty where nothing is.

@@ -4,13 +4,15 @@
 #include <gtest/gtest.h>
 
 #include <functional>
+#include <limits>
 #include <string>
 
+#include "common/codec/compression_stream.h"
+#include "common/codec/varint.h"
 #include "common/records/batch_builder.h"
 #include "common/records/contents.h"
 #include "storage/log/admission_model.h"
 #include "storage/log/log_fixture.h"
-#include "storage/log/packing.h"
 
 namespace weir::log {
 namespace {
@@ -35,7 +37,36 @@ Bytes Three(Compression compression = Compression::kNone, int16_t attributes = 0
 }
 
 Answer<Admitted> Admit(Bytes batch, const AdmissionRules& rules, int32_t max_bytes = kPlenty) {
-  return AdmitFromProducer(std::move(batch), Origin::kClient, rules, max_bytes, kNow);
+  return AdmitAsANodeDoes(std::move(batch), rules, max_bytes, kNow);
+}
+
+// A batch that claims `count` records, and has `stream` where they belong.
+Bytes Claiming(int32_t count, Compression compression, std::string_view stream) {
+  BatchHeader header = *records::ParseBatch(Three(compression).view());
+  header.count = count;
+  header.last_offset_delta = count - 1;
+  return records::AssembleBatch(header, stream);
+}
+
+std::string RecordsOfThree() { return Three().Slice(records::kHeaderBytes).ToString(); }
+
+// One record whose value, or else its key, is so many MiB of zeroes. It is never held whole.
+Bytes Zeroes(size_t mebibytes, bool is_key = false) {
+  std::string front(3, '\0');
+  if (!is_key) codec::AppendVarint(0, &front);
+  codec::AppendVarint(static_cast<int32_t>(mebibytes << 20), &front);
+  const std::string back(is_key ? 2 : 1, '\0');
+  std::string length;
+  codec::AppendVarint(static_cast<int32_t>(front.size() + (mebibytes << 20) + back.size()),
+                      &length);
+  std::string stream;
+  codec::Compressor compressor(Compression::kZstd, 1, &stream);
+  compressor.Write(length + front);
+  const std::string mebibyte(size_t{1} << 20, '\0');
+  for (size_t i = 0; i < mebibytes; ++i) compressor.Write(mebibyte);
+  compressor.Write(back);
+  compressor.Finish();
+  return Claiming(1, Compression::kZstd, stream);
 }
 
 TEST(Admission, IsWhatItsRulesSay) {
@@ -66,29 +97,84 @@ TEST(Admission, StampsTheAppendTimeWithoutCopyingRecords) {
   EXPECT_EQ(header->max_timestamp, kNow);
 }
 
-// What nobody asks to know is not read: a consumer will say that it is spoiled.
-TEST(Admission, ReadsCompressedRecordsWhereTheTopicAsksForItAndNowhereElse) {
-  BatchHeader header = *records::ParseBatch(Three().view());
-  header.attributes = static_cast<int16_t>(Compression::kGzip);
-  Bytes spoiled = records::AssembleBatch(header, "no gzip stream at all");
-  struct {
-    AdmissionRules rules;
-    bool reads;
-  } const cases[] = {
-      {{}, false},
-      {{.stamps_append_time = true}, false},
-      {{.compression = Compression::kGzip}, false},
-      {{.stamps_append_time = true, .timestamp_before_max_ms = 5000}, false},
-      {{.timestamp_before_max_ms = 5000}, true},
-      {{.compression = Compression::kLz4}, true},
-      {{.compression = Compression::kNone}, true},
-      {{.needs_keys = true}, true},
-  };
-  for (const auto& one : cases) {
-    auto admitted = Admit(spoiled, one.rules);
-    EXPECT_EQ(admitted.has_value(), !one.reads);
-    if (!admitted) EXPECT_EQ(admitted.error().code, ErrorCode::kInvalidRecord);
+TEST(Admission, RejectsMalformedCompressedRecordsInEveryTopic) {
+  const AdmissionRules topics[] = {{},
+                                   {.stamps_append_time = true},
+                                   {.compression = Compression::kGzip},
+                                   {.compression = Compression::kNone}};
+  const std::string records = RecordsOfThree();
+  for (Compression compression : codec::kCompressions) {
+    const std::string stream = codec::Compress(compression, records);
+    const std::pair<const char*, Bytes> batches[] = {
+        {"too few claimed", Claiming(1, compression, stream)},
+        {"too many claimed", Claiming(4, compression, stream)},
+        {"truncated", Claiming(3, compression, stream.substr(0, stream.size() - 1))},
+        {"no stream", Claiming(3, compression, "no stream at all")},
+        {"half a record",
+         Claiming(3, compression, codec::Compress(compression, records.substr(0, 22)))}};
+    for (const auto& [what, batch] : batches) {
+      for (const AdmissionRules& rules : topics) {
+        const auto admitted = Admit(batch, rules);
+        ASSERT_FALSE(admitted) << codec::NameOf(compression) << ": " << what;
+        EXPECT_EQ(admitted.error().code, ErrorCode::kInvalidRecord) << admitted.error();
+      }
+    }
   }
+}
+
+TEST(Admission, RenumbersCompressedRecordsAsKafkaDoes) {
+  std::string records = RecordsOfThree();
+  constexpr size_t kFirstOffsetDeltaAt = 3;
+  records[kFirstOffsetDeltaAt] = 14;
+  for (Compression compression : codec::kCompressions) {
+    auto admitted = Admit(Claiming(3, compression, codec::Compress(compression, records)), {});
+    if (compression == Compression::kNone) {
+      ASSERT_FALSE(admitted);
+      EXPECT_TRUE(admitted.error().message.contains("has offset delta 7; it must be 0"));
+      continue;
+    }
+    ASSERT_TRUE(admitted) << admitted.error();
+    EXPECT_EQ(Join({admitted->front, admitted->rest}), Three(compression));
+  }
+}
+
+TEST(Admission, RewritesAFramingThatSomeClientsCannotRead) {
+  const std::string records = RecordsOfThree();
+  for (Compression compression : {Compression::kGzip, Compression::kSnappy, Compression::kZstd}) {
+    const std::string joined = codec::Compress(compression, records.substr(0, 10)) +
+                               codec::Compress(compression, records.substr(10));
+    auto admitted = Admit(Claiming(3, compression, joined), {});
+    ASSERT_TRUE(admitted) << admitted.error();
+    EXPECT_EQ(Join({admitted->front, admitted->rest}), Three(compression));
+  }
+}
+
+TEST(Admission, NamesEveryBadRecordAndLetsATimestampDecideTheCode) {
+  auto rejection = [](const AdmissionRules& rules) {
+    return Prevalidate(Three(Compression::kLz4), Origin::kClient, rules, kPlenty, kNow).error();
+  };
+  const BatchRejection key = rejection({.needs_keys = true});
+  EXPECT_EQ(key.code, ErrorCode::kInvalidRecord);
+  ASSERT_EQ(key.record_errors.size(), 1u);
+  EXPECT_TRUE(key.record_errors.at(1).contains("has no key"));
+  LogOptions options;
+  options.admission = {.timestamp_before_max_ms = 999, .needs_keys = true};
+  const BatchRejection both = rejection(options.admission);
+  EXPECT_EQ(both.code, ErrorCode::kInvalidTimestamp);
+  ASSERT_EQ(both.record_errors.size(), 2u);
+  EXPECT_TRUE(both.record_errors.at(2).contains("has timestamp"));
+  EXPECT_EQ(RecordErrorsOf(Three(), Origin::kClient, options, kNow), both.record_errors);
+}
+
+TEST(Admission, NamesABoundedNumberOfBadRecords) {
+  records::BatchBuilder builder;
+  for (int i = 0; i < 10'050; ++i) builder.Add(kNow, std::nullopt, "");
+  const BatchRejection rejection =
+      Prevalidate(builder.Build(), Origin::kClient, {.needs_keys = true}, kPlenty, kNow).error();
+  EXPECT_EQ(rejection.record_errors.size(), 10'000u);
+  EXPECT_NE(rejection.record_errors.at(99), "");
+  EXPECT_EQ(rejection.record_errors.at(100), "");
+  EXPECT_TRUE(rejection.message.contains("10050 of its records")) << rejection;
 }
 
 // Some clients send zeros there.
@@ -157,10 +243,7 @@ TEST(Admission, SaysWhatIsWrongAndWhatWouldBeRight) {
        {.timestamp_before_max_ms = 999},
        ErrorCode::kInvalidTimestamp,
        "message.timestamp.before.max.ms"},
-      {with([](BatchHeader& header) {
-         header.attributes = static_cast<int16_t>(Compression::kGzip);
-         header.max_timestamp.ms = kNow.ms + 3'600'001;
-       }),
+      {with([](BatchHeader& header) { header.base_timestamp.ms = kNow.ms + 3'600'001; }),
        {},
        ErrorCode::kInvalidTimestamp,
        "the batch has timestamp 1700003600001; it must be at most 3600000 ms after"},
@@ -250,35 +333,34 @@ TEST(Admission, LeavesACoordinatorsMarkersAsTheyAre) {
   EXPECT_EQ(Join({admitted->front, admitted->rest}), marker);
 }
 
-TEST(Admission, RefusesABombBeforeItHoldsIt) {
-  BatchHeader header = *records::ParseBatch(Three().view());
-  header.attributes = static_cast<int16_t>(Compression::kZstd);
-  std::string frame = codec::Compress(Compression::kZstd, std::string(size_t{8} << 20, '\0'));
-  std::string frames;
-  for (int i = 0; i < 200; ++i) frames += frame;
-  Bytes bomb = records::AssembleBatch(header, frames);
-  ASSERT_LT(bomb.size(), static_cast<size_t>(kPlenty));
-  auto refused = Admit(bomb, {.needs_keys = true});
+TEST(Admission, TakesRecordsThatCompressVeryWellUpToAGibibyte) {
+  EXPECT_TRUE(Admit(Zeroes(1023), {.needs_keys = true}));
+  EXPECT_TRUE(Admit(Zeroes(17), {.compression = Compression::kSnappy}));
+  const auto refused = Admit(Zeroes(1024), {});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::kMessageTooLarge);
+  EXPECT_TRUE(refused.error().message.contains("1073741824 bytes when they are decompressed"))
+      << refused.error();
 }
 
-TEST(Admission, TakesSomeTimesAsMuchUnpackedAndNoMore) {
-  for (auto [mebibytes, is_taken] : {std::pair(15, true), std::pair(17, false)}) {
-    records::BatchBuilder builder;
-    builder.Add(kNow, "key", std::string(static_cast<size_t>(mebibytes) << 20, '\0'));
-    Bytes plain = builder.Build();
-    Bytes packed = records::Repacked(*records::ParseBatch(plain.view()),
-                                     plain.view().substr(records::kHeaderBytes), Compression::kZstd,
-                                     codec::kUsualLevel);
-    auto admitted = Admit(packed, {.compression = Compression::kSnappy});
-    EXPECT_EQ(admitted.has_value(), is_taken);
-    if (admitted) continue;
-    EXPECT_EQ(admitted.error().code, ErrorCode::kMessageTooLarge);
-    EXPECT_TRUE(admitted.error().message.contains("16777216 bytes when they are unpacked"))
-        << admitted.error();
-    // Nobody reads it here, and it is small.
-    EXPECT_TRUE(Admit(packed, {}));
+TEST(Admission, TakesNoMoreKeysThanCompactionHolds) {
+  const Bytes batch = Zeroes(128, /*is_key=*/true);
+  EXPECT_TRUE(Admit(batch, {}));
+  const auto refused = Admit(batch, {.needs_keys = true});
+  ASSERT_FALSE(refused);
+  EXPECT_TRUE(refused.error().message.contains("the keys of the batch")) << refused.error();
+}
+
+TEST(Admission, TakesNoBatchThatReplicationCannotCarry) {
+  constexpr int32_t kUnlimited = std::numeric_limits<int32_t>::max();
+  const Bytes large = Bytes::FromString(std::string(records::kBatchBytesMax + 1, '\0'));
+  for (const auto& refused : {Admit(large, {}, kUnlimited),
+                              Admit(Zeroes(127), {.compression = Compression::kNone}, kUnlimited),
+                              AdmitFromProducer(large, Origin::kCoordinator, {}, kPlenty, kNow)}) {
+    ASSERT_FALSE(refused);
+    EXPECT_EQ(refused.error().code, ErrorCode::kMessageTooLarge);
+    EXPECT_TRUE(refused.error().message.contains("replication carries at most 133169152"))
+        << refused.error();
   }
 }
 
@@ -289,19 +371,19 @@ TEST(Admission, OfWhatWasPackedBeforeChangesNothingButStamps) {
                                .timestamp_before_max_ms = 5000,
                                .compression = Compression::kZstd};
     Bytes batch = Three(Compression::kGzip);
-    ASSERT_TRUE(IsToBePacked(batch, rules));
-    EXPECT_FALSE(IsToBePacked(batch, {}));
-    auto packed = Packed(batch, rules, kPlenty, kNow);
+    ASSERT_TRUE(NeedsPrevalidation(Three(), rules));
+    EXPECT_FALSE(NeedsPrevalidation(Three(), {}));
+    auto packed = Prevalidate(batch, Origin::kClient, rules, kPlenty, kNow);
     ASSERT_TRUE(packed) << packed.error();
-    EXPECT_FALSE(IsToBePacked(*packed, rules));
-    auto one = Admit(*packed, rules);
-    auto other = Admit(batch, rules);
+    auto one = AdmitFromProducer(*packed, Origin::kClient, rules, kPlenty, kNow);
+    auto other = AdmitFromProducer(Three(), Origin::kClient, rules, kPlenty, kNow);
     ASSERT_TRUE(one && other);
     EXPECT_EQ(Join({one->front, one->rest}), Join({other->front, other->rest}));
     EXPECT_EQ(one->rest.data(), packed->data() + records::kHeaderBytes) << "packed twice";
   }
   const AdmissionRules keys{.compression = Compression::kZstd, .needs_keys = true};
-  EXPECT_EQ(Packed(Three(), keys, kPlenty, kNow).error().code, ErrorCode::kInvalidRecord);
+  EXPECT_EQ(Prevalidate(Three(), Origin::kClient, keys, kPlenty, kNow).error().code,
+            ErrorCode::kInvalidRecord);
 }
 
 TEST(Admission, OfARetryTellsWhenItsOriginalWasAppended) {

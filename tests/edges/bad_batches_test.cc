@@ -6,6 +6,7 @@
 #include <functional>
 
 #include "common/codec/crc32c.h"
+#include "common/records/contents.h"
 #include "tests/edges/caller.h"
 
 namespace weir::edges {
@@ -108,6 +109,22 @@ std::vector<BatchCase> BatchCases() {
          return WithChecksum(batch);
        },
        "INVALID_RECORD", ""},
+      {"a count that lies, compressed",
+       [](auto& b) {
+         const auto batch = Plain(b);
+         const auto record = batch.substr(records::kHeaderBytes);
+         return records::Repacked(*records::ParseBatch(batch), record + record,
+                                  codec::Compression::kGzip, codec::kUsualLevel)
+             .ToString();
+       },
+       "INVALID_RECORD", "one more than its header counts"},
+      {"no gzip stream",
+       [](auto& b) {
+         auto batch = Plain(b);
+         batch[records::kChecksumCoversFrom + 1] = static_cast<char>(codec::Compression::kGzip);
+         return WithChecksum(batch);
+       },
+       "INVALID_RECORD", "the gzip stream"},
       {"transactional",
        [](auto& b) {
          b.SetProducer(ProducerId(1), ProducerEpoch(0), 0);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/produce.h"
 
+#include "common/records/contents.h"
 #include "storage/kafka/schema/init_producer_id.h"
 #include "tests/kafka/kafka_fixture.h"
 
@@ -30,6 +31,14 @@ class ProduceTest : public KafkaTest {
         << OnlyOne(answer).error_message.value_or("");
     EXPECT_FALSE(OnlyOne(answer).error_message.value_or("").empty());
     EXPECT_EQ(OnlyOne(answer).base_offset, -1);
+  }
+  // `count` is what its header claims.
+  static Bytes Compressed(const Bytes& batch, codec::Compression compression, int32_t count) {
+    records::BatchHeader header = *records::ParseBatch(batch.view());
+    header.count = count;
+    header.last_offset_delta = count - 1;
+    return records::Repacked(header, batch.view().substr(records::kHeaderBytes), compression,
+                             codec::kUsualLevel);
   }
 };
 
@@ -91,6 +100,59 @@ TEST_F(ProduceTest, WritesABatchOfAnIdempotentProducerOnce) {
   EXPECT_EQ(OnlyOne(Produce(leader, 0, batch(1))).base_offset, 1);
   EXPECT_EQ(OnlyOne(Produce(leader, 0, batch(1))).base_offset, 1) << "sent again";
   ExpectRefused(Produce(leader, 0, batch(7)), ErrorCode::kOutOfOrderSequenceNumber);
+}
+
+TEST_F(ProduceTest, RejectsACompressedBatchWithAWrongCount) {
+  const std::string leader = LeaderOf("orders", 0);
+  for (codec::Compression compression : codec::kCompressions) {
+    for (size_t bytes : {1, 20'000}) {
+      const Bytes batch = BatchOf({"a", std::string(bytes, 'b')});
+      ExpectRefused(Produce(leader, 0, Compressed(batch, compression, 1)),
+                    ErrorCode::kInvalidRecord);
+    }
+  }
+  EXPECT_EQ(OnlyOne(Produce(leader, 0, BatchOf({"a"}))).base_offset, 0);
+}
+
+TEST_F(ProduceTest, KeepsTheOrderOfBatchesThatTakeDifferentTimesToValidate) {
+  auto client = Connect(LeaderOf("orders", 0));
+  std::vector<int64_t> offsets;
+  std::vector<int64_t> expected;
+  for (int i = 0; i < 30; ++i) {
+    const Bytes plain = BatchOf({std::string(i % 3 == 0 ? 20'000 : 1, 'v')});
+    const Bytes batch = Compressed(plain, codec::kCompressions[(i + 1) % 5], 1);
+    client->Send<ProduceApi>(RequestOf(TopicNamed("orders"), 0, batch), 13,
+                             [&](const Received<ProduceApi>& answer) {
+                               offsets.push_back(OnlyOne(answer).base_offset);
+                             });
+    expected.push_back(i);
+  }
+  ASSERT_TRUE(cluster_.world().RunUntil([&] { return offsets.size() == expected.size(); },
+                                        std::chrono::seconds(10)));
+  EXPECT_EQ(offsets, expected);
+}
+
+TEST_F(ProduceTest, NamesTheBadRecordsOfARejectedBatch) {
+  ASSERT_TRUE(cluster_.CreateTopic("keyed", 1, 3, {{"cleanup.policy", "compact"}}));
+  ASSERT_TRUE(cluster_.RunUntilHealthy(std::chrono::seconds(10)));
+  const WallTime now = cluster_.client_process().host().clock.WallNow();
+  records::BatchBuilder builder;
+  builder.Add(now, "key", "good");
+  builder.Add(now, std::nullopt, "no key");
+  builder.Add(now, "key", "good");
+  builder.Add({now.ms + 86'400'000}, "key", "of tomorrow");
+  const Bytes batch = builder.Build();
+  for (auto compression : {codec::Compression::kNone, codec::Compression::kZstd}) {
+    const auto answer = Ask<ProduceApi>(
+        LeaderOf("keyed", 0), RequestOf(TopicNamed("keyed"), 0, Compressed(batch, compression, 4)));
+    ExpectRefused(answer, ErrorCode::kInvalidTimestamp);
+    EXPECT_EQ(OnlyOne(answer).log_start_offset, 0);
+    const auto& errors = OnlyOne(answer).record_errors;
+    ASSERT_EQ(errors.size(), 2u) << codec::NameOf(compression);
+    EXPECT_EQ(errors[0].batch_index, 1);
+    EXPECT_TRUE(errors[0].batch_index_error_message.value_or("").contains("has no key"));
+    EXPECT_EQ(errors[1].batch_index, 3);
+  }
 }
 
 TEST_F(ProduceTest, RefusesWhatMakesNoSenseForEachPartitionApart) {

@@ -176,6 +176,11 @@ class Producing {
     out.error_code = static_cast<int16_t>(outcome.error().code);
     out.error_message = outcome.error().message;
     out.log_start_offset = outcome.error().log_start.value();
+    for (const auto& [record, message] : outcome.error().record_errors) {
+      auto& error = out.record_errors.emplace_back();
+      error.batch_index = record;
+      if (!message.empty()) error.batch_index_error_message = message;
+    }
     auto known = FindTopic(view.image(), topic.name, topic.topic_id);
     if (known && IsLedElsewhere(outcome.error().code)) {
       NameLeader(view, {(*known)->id, PartitionIndex(index)}, &out, &response->node_endpoints);
