@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "storage/log/admission.h"
 #include "storage/partition/words.h"
 
 namespace weir::partition {
@@ -25,8 +26,15 @@ void Appends::Append(Bytes batch, int acks, Duration timeout, Callback<void(Appe
                                " replicas; min.insync.replicas asks for ", now.min_isr)});
   }
 
-  Answer<AppendOutcome> appended = AppendNow(std::move(batch), origin, hold);
-  if (!appended) return refuse({std::move(appended.error()), replica_.log->start()});
+  Answer<AppendOutcome> appended = AppendNow(batch, origin, hold);
+  if (!appended) {
+    AppendRefusal refusal(std::move(appended.error()), replica_.log->start());
+    if (refusal.code == ErrorCode::kInvalidRecord || refusal.code == ErrorCode::kInvalidTimestamp) {
+      refusal.record_errors =
+          log::RecordErrorsOf(batch, origin, replica_.wanted.log, replica_.host.clock.WallNow());
+    }
+    return refuse(std::move(refusal));
+  }
   if (acks == 0) return AnswerLater<AppendAnswer>(strand, std::move(done), *appended);
   const Instant deadline = replica_.Now() + timeout;
   auto& waits = acks == -1 ? for_all_ : for_local_;
