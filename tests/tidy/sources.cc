@@ -11,7 +11,7 @@ namespace {
 
 bool PollsProcesses(const std::string& path) {
   return IsWithinAny(path, {"tests/chaos", "tests/cli", "tests/compat", "tests/docs", "tests/stage",
-                            "tests/install", "tests/kubernetes"});
+                            "tests/install", "tests/kubernetes", "tests/blackbox"});
 }
 
 bool Contains(const std::vector<std::string>& words, const std::string& word) {
