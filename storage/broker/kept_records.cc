@@ -58,6 +58,10 @@ Answer<void> KeptRecords::MayAppend(const AppendCommand& command) const {
 void KeptRecords::Append(AppendCommand command, AppendDone done, std::shared_ptr<const void> hold) {
   auto partition = LedForAppend(command);
   if (!partition) return done(std::unexpected(partition.error()));
+  if (log::Log* log = (*partition)->settled_log(); log && command.transaction) {
+    using enum log::TransactionProtocol;
+    log->ObserveTransactional(command.batch, command.transaction->enlists ? kV2 : kV1);
+  }
   auto admitted = partitions_->AdmitAppend(command.partition, command.batch.size());
   if (!admitted) return done(std::unexpected(admitted.error()));
   const Instant deadline = host_.clock.Now() + TimeoutWithinBounds(command.timeout);

@@ -24,6 +24,9 @@ class FileLog final : public Log {
                                   WallTime now) override {
     return store_->AppendAsLeader(std::move(batch), epoch, origin, now);
   }
+  void ObserveTransactional(const Bytes& batch, TransactionProtocol protocol) override {
+    store_->ObserveTransactional(batch, protocol);
+  }
   Answer<void> AppendAsFollower(Bytes batches, LeaderEpoch epoch) override {
     return store_->AppendAsFollower(std::move(batches), epoch);
   }

@@ -22,6 +22,7 @@
 #include "storage/journal/journal.h"
 #include "storage/log/admission_rules.h"
 #include "storage/log/damage.h"
+#include "storage/log/first_sequences.h"
 #include "storage/log/format/epoch_checkpoint.h"
 #include "storage/log/producers.h"
 #include "storage/log/recent_batches.h"
@@ -144,6 +145,10 @@ class Log {
   // OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH, ...
   virtual Answer<Appended> AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin origin,
                                           WallTime now) = 0;
+
+  // To be called for each transactional batch as it arrives at the leader, before anything can
+  // reject it. AppendAsLeader then does not let a later batch of a new producer overtake it.
+  virtual void ObserveTransactional(const Bytes& batch, TransactionProtocol protocol) = 0;
 
   // Appends whole batches as the leader stamped them; the first must begin at end(). Batches of an
   // epoch above `epoch` are refused (KAFKA-18723), as are bad checksums and gaps.

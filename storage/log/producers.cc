@@ -113,12 +113,20 @@ void Producers::ForgetOldest() {
   by_last_.erase(by_last_.begin());
 }
 
-void Producers::Forget(Instant now, Duration after) {
+void Producers::Forget(Instant now, Duration after,
+                       const std::function<bool(ProducerId)>& is_kept) {
   auto is_old = [&](const Sight& sight) { return now - sight.at >= after; };
   auto young = std::ranges::find_if_not(sights_, is_old);
   if (young != sights_.begin()) {
     Offset end = std::prev(young)->end;
-    while (!by_last_.empty() && by_last_.begin()->first < end) ForgetOldest();
+    for (auto at = by_last_.begin(); at != by_last_.end() && at->first < end;) {
+      if (is_kept && is_kept(at->second)) {
+        ++at;
+        continue;
+      }
+      by_id_.erase(at->second);
+      at = by_last_.erase(at);
+    }
     sights_.erase(sights_.begin(), young);
   }
   // So many are kept at most.

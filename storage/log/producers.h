@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <vector>
@@ -64,8 +65,9 @@ class Producers {
   // It is `now`: forgets whoever wrote nothing since a call that is `after` ago, or longer. What
   // counts is when a batch was seen here, not its timestamps: old records that are copied into a
   // log have old ones, and their producers are none the less at work. To be told now and then; a
-  // fold that was never told forgets nobody by time.
-  void Forget(Instant now, Duration after);
+  // fold that was never told forgets nobody by time. Producers for which `is_kept` holds stay.
+  void Forget(Instant now, Duration after,
+              const std::function<bool(ProducerId)>& is_kept = nullptr);
 
   // One past the last batch that changed this fold: what is cut at or above it leaves it as it is.
   Offset changed_end() const { return changed_end_; }

@@ -36,6 +36,19 @@ class TransactionalLog : public testing::Test, public LogFixture {
     batch.Add({0}, "key", "value");
     ASSERT_TRUE(log->AppendAsLeader(batch.Build(), LeaderEpoch(1), origin, {0}));
   }
+  // As a batch arrives from a Kafka client.
+  ErrorCode Produce(int64_t producer, int16_t epoch, int32_t sequence, TransactionProtocol protocol,
+                    size_t value_bytes = 1) {
+    records::BatchBuilder builder;
+    builder.SetAttributes(records::kTransactionalBit);
+    builder.SetProducer(ProducerId(producer), ProducerEpoch(epoch), sequence);
+    builder.Add({0}, "key", std::string(value_bytes, 'v'));
+    const Bytes batch = builder.Build();
+    log->ObserveTransactional(batch, protocol);
+    const auto appended = log->AppendAsLeader(batch, LeaderEpoch(1), Origin::kKafkaClient, {0});
+    world.RunAll();
+    return appended ? ErrorCode::kNone : appended.error().code;
+  }
   void End(int64_t producer, bool commits) {
     const Bytes marker = records::BatchOf({{ProducerId(producer), ProducerEpoch(0)}, commits}, {0});
     ASSERT_TRUE(log->AppendAsLeader(marker, LeaderEpoch(1), Origin::kCoordinator, {0}));
@@ -100,6 +113,36 @@ TEST_F(TransactionalLog, TakesNoPlainBatchWithinOneAndAllOfACoordinator) {
   Write(4, 0, Origin::kCoordinator);
   Write(4, 0, Origin::kCoordinator);
   EXPECT_EQ(log->end(), Offset(9));
+}
+
+TEST_F(TransactionalLog, AcceptsNoBatchOfANewProducerBeforeOneThatItRejected) {
+  using enum TransactionProtocol;
+  options.max_batch_bytes = 1000;
+  log->SetOptions(options);
+  EXPECT_EQ(Produce(8, 0, 40, kV1, 2000), ErrorCode::kMessageTooLarge);
+  EXPECT_EQ(Produce(8, 0, 41, kV1), ErrorCode::kOutOfOrderSequenceNumber);
+  EXPECT_EQ(Produce(8, 0, 40, kV1), ErrorCode::kNone);
+  EXPECT_EQ(Produce(8, 0, 41, kV1), ErrorCode::kNone);
+  EXPECT_EQ(Produce(9, 0, 3, kV1, 2000), ErrorCode::kMessageTooLarge);
+  EXPECT_EQ(Produce(9, 1, 7, kV1), ErrorCode::kNone) << "a new epoch starts over";
+}
+
+TEST_F(TransactionalLog, RequiresSequenceZeroOfANewProducerInProtocolTwo) {
+  using enum TransactionProtocol;
+  EXPECT_EQ(Produce(8, 5, 1, kV2), ErrorCode::kOutOfOrderSequenceNumber);
+  EXPECT_EQ(Produce(8, 5, 0, kV2), ErrorCode::kNone);
+  EXPECT_EQ(Produce(8, 5, 1, kV2), ErrorCode::kNone);
+  EXPECT_EQ(Produce(9, 5, 1, kV1), ErrorCode::kNone) << "the log may have expired it";
+}
+
+TEST_F(TransactionalLog, ExpiresNoProducerWithAnOpenTransaction) {
+  for (int day = 0; day < 3; ++day) {
+    ASSERT_TRUE(Append(BatchOf("plain")));
+    world.Pass(std::chrono::hours(25));
+  }
+  EXPECT_FALSE(log->producers().by_id().contains(ProducerId(1)));
+  EXPECT_EQ(Produce(3, 0, 2, TransactionProtocol::kV1), ErrorCode::kOutOfOrderSequenceNumber);
+  EXPECT_EQ(Produce(3, 0, 1, TransactionProtocol::kV1), ErrorCode::kNone);
 }
 
 TEST_F(TransactionalLog, ShowsNothingAsCommittedWhoseMarkerItCouldNotRead) {

@@ -64,7 +64,7 @@ Answer<Appended> Store::AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin or
                       " bytes; one of the topic's segments holds at most " + std::to_string(most) +
                       " (segment.bytes)");
   }
-  log_.folds.producers.Forget(log_.host.clock.Now(), rules.forgets_producers_after);
+  ExpireProducers();
   auto judged = Judge(header, origin);
   if (!judged) return std::unexpected(judged.error());
   auto append_time = [&](WallTime timestamp) {
@@ -78,6 +78,7 @@ Answer<Appended> Store::AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin or
   header.leader_epoch = epoch;
   Pieces pieces = admitted->Stamped(header.base_offset, epoch);
   appender_.Add(header, pieces, now);
+  first_sequences_.Erase(header.producer_id);
   log_.recent.Add(header.base_offset, header.end_offset(), pieces, SizeOf(pieces));
   appender_.Start();
   return Appended{header.base_offset, header.last_offset(), false,
@@ -94,9 +95,25 @@ Answer<std::optional<Producers::Batch>> Store::Judge(const BatchHeader& header,
         "producer " + std::to_string(header.producer_id.value()) +
             " has an open transaction here; until that ends, its batches are transactional");
   }
+  if (auto first = first_sequences_.Check(header); !first) return std::unexpected(first.error());
   return log_.folds.producers.Judge(header, origin == Origin::kKafkaClient
                                                 ? Producers::Strangers::kBeginAnywhere
                                                 : Producers::Strangers::kBeginWithZero);
+}
+
+void Store::ObserveTransactional(const Bytes& batch, TransactionProtocol protocol) {
+  const auto header = records::ParseHeader(batch.view());
+  if (!header) return;
+  ExpireProducers();
+  const ProducerId producer = header->producer_id;
+  if (producers().by_id().contains(producer) || transactions().OpenOf(producer)) return;
+  first_sequences_.Observe(*header, protocol);
+}
+
+void Store::ExpireProducers() {
+  log_.folds.producers.Forget(
+      log_.host.clock.Now(), log_.options.admission.forgets_producers_after,
+      [this](ProducerId producer) { return transactions().OpenOf(producer) != nullptr; });
 }
 
 Answer<void> Store::AppendAsFollower(Bytes batches, LeaderEpoch epoch) {
@@ -111,10 +128,11 @@ Answer<void> Store::AppendAsFollower(Bytes batches, LeaderEpoch epoch) {
   const Producers before =
       PLANTED_BUG("log: a follower forgets producers") ? producers : Producers();
   const WallTime now = log_.host.clock.WallNow();
-  producers.Forget(log_.host.clock.Now(), log_.options.admission.forgets_producers_after);
+  ExpireProducers();
   if (next < log_.ends.end) appender_.BeginBelowStart(next);
   for (auto& [header, bytes] : *admitted) {
     appender_.Add(header, {bytes}, now);
+    first_sequences_.Erase(header.producer_id);
     log_.recent.Add(header.base_offset, header.end_offset(), {bytes}, came_in);
   }
   if (PLANTED_BUG("log: a follower forgets producers")) producers = before;

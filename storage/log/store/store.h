@@ -48,6 +48,7 @@ class Store {
 
   // As in Log.
   Answer<Appended> AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin origin, WallTime now);
+  void ObserveTransactional(const Bytes& batch, TransactionProtocol protocol);
   Answer<void> AppendAsFollower(Bytes batches, LeaderEpoch epoch);
   void Truncate(Offset end, Callback<void(Result<void>)> done);
   void Restart(Offset start, Callback<void(Result<void>)> done);
@@ -76,6 +77,7 @@ class Store {
   // As in Producers.
   Answer<std::optional<Producers::Batch>> Judge(const records::BatchHeader& header,
                                                 Origin origin) const;
+  void ExpireProducers();
   Answer<void> MayAppend(LeaderEpoch epoch) const;
   Offset NextFromLeader(const Bytes& batches) const;
   enum class Then { kGoOn, kLeaveJournal };
@@ -96,6 +98,7 @@ class Store {
   Replacer replacer_;
   Mender mender_;
   Cutter cutter_;
+  FirstSequences first_sequences_;
 };
 
 }  // namespace weir::log
