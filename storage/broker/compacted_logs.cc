@@ -50,7 +50,8 @@ void CompactedLogs::WasDamaged(const PartitionId& id) {
   if (!held || !held->directory->works()) return;
   partition::Partition& partition = *held->partition;
   const log::Log* log = partition.log();
-  if (!log || !partition.state().log.compacted || log->damages().empty()) return;
+  // Whatever the policy is now: it may become `compact` again.
+  if (!log || log->damages().empty()) return;
   compaction::Cleaner& cleaner = held->directory->cleaner();
   cleaner.Cut(id, std::ranges::min(log->damages(), {}, &log::Damage::from).from);
   // The others know it before they are asked for what is lost.

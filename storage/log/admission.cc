@@ -180,8 +180,7 @@ Answer<Admitted> AdmitFromProducer(Bytes batch, Origin origin, const AdmissionRu
 }
 
 Answer<std::vector<records::BatchRun::Batch>> AdmitFromLeader(Bytes batches, Offset end,
-                                                              LeaderEpoch least, LeaderEpoch most,
-                                                              Gaps gaps) {
+                                                              LeaderEpoch least, LeaderEpoch most) {
   std::vector<records::BatchRun::Batch> admitted;
   records::BatchRun run(std::move(batches));
   while (true) {
@@ -189,10 +188,9 @@ Answer<std::vector<records::BatchRun::Batch>> AdmitFromLeader(Bytes batches, Off
     if (!next) return std::unexpected(next.error());
     if (!*next) return admitted;
     const BatchHeader& header = (*next)->header;
-    const bool is_gap = header.base_offset > end;
-    if (header.base_offset < end || (is_gap && gaps == Gaps::kRefused)) {
+    if (header.base_offset < end) {
       return Invalid("the leader's batch begins at offset " + Number(header.base_offset.value()) +
-                     "; the next one here must begin at " + Number(end.value()));
+                     "; the next one here must begin at " + Number(end.value()) + " or later");
     }
     if (header.leader_epoch > most || header.leader_epoch < least) {
       return Invalid("the leader's batch at offset " + Number(end.value()) + " has leader epoch " +

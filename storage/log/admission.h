@@ -48,13 +48,9 @@ RecordErrors RecordErrorsOf(const Bytes& batch, Origin origin, const LogOptions&
 Answer<Admitted> AdmitFromProducer(Bytes batch, Origin origin, const AdmissionRules& rules,
                                    int32_t max_batch_bytes, WallTime now);
 
-// Whether offsets may be missing between a leader's batches, as compaction leaves them.
-enum class Gaps { kRefused, kAllowed };
-
 // The batches that a leader sent, which must follow `end`, with epochs from `least` to `most` that
-// never fall.
+// never fall. Offsets may be missing: the topic may have been compacted at any time in the past.
 Answer<std::vector<records::BatchRun::Batch>> AdmitFromLeader(Bytes batches, Offset end,
-                                                              LeaderEpoch least, LeaderEpoch most,
-                                                              Gaps gaps);
+                                                              LeaderEpoch least, LeaderEpoch most);
 
 }  // namespace weir::log

@@ -10,6 +10,7 @@
 #include "storage/log/files.h"
 #include "storage/log/format/epoch_checkpoint.h"
 #include "storage/log/format/partition_metadata.h"
+#include "storage/log/offset_gaps.h"
 #include "storage/log/scan.h"
 
 namespace weir::log {
@@ -59,6 +60,7 @@ void Tidying::Sort(const std::vector<std::string>& names) {
     found_.has_checkpoint_file |= name == kCheckpointName;
     found_.has_epochs |= name == kEpochCheckpointName;
     found_.has_metadata |= name == kPartitionMetadataName;
+    found_.has_gaps_marker |= name == kOffsetGapsName;
     auto parsed = FileName::Parse(name);
     if (!parsed) continue;
     names_.push_back(*parsed);

@@ -23,6 +23,7 @@ struct Folder {
   bool has_checkpoint_file = false;
   bool has_epochs = false;
   bool has_metadata = false;
+  bool has_gaps_marker = false;
   // Files of records, by base.
   std::set<Offset> bases;
   // Of producers, by end.

@@ -47,7 +47,8 @@ struct LogOptions {
   AdmissionRules admission;
   // Whether what is written is also synced, group by group, and told by OnDurable.
   bool flush = true;
-  // Offsets may be missing: where records are compacted away, a follower's log has gaps.
+  // The topic is compacted now. Whether offsets are missing is a property of the log: see
+  // offset_gaps.h.
   bool compacted = false;
   // So much is written above the recovery point, or it stays so long, until it moves: no more need
   // be scanned after a crash.
@@ -150,8 +151,8 @@ class Log {
   // reject it. AppendAsLeader then does not let a later batch of a new producer overtake it.
   virtual void ObserveTransactional(const Bytes& batch, TransactionProtocol protocol) = 0;
 
-  // Appends whole batches as the leader stamped them; the first must begin at end(). Batches of an
-  // epoch above `epoch` are refused (KAFKA-18723), as are bad checksums and gaps.
+  // Appends whole batches as the leader stamped them; none may begin below end(). Batches of an
+  // epoch above `epoch` are refused (KAFKA-18723), as are bad checksums.
   virtual Answer<void> AppendAsFollower(Bytes batches, LeaderEpoch epoch) = 0;
 
   // Cuts the log to end at `end` (at a batch's boundary at or below it: see end() after). No append

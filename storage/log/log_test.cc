@@ -373,8 +373,7 @@ TEST(Log, TakesAllOfALeadersBatchesOrNone) {
   const Bad table[] = {
       {"future epoch", batches, 4, ErrorCode::kInvalidRecord},
       {"bad checksum in the last", spoiled, 5, ErrorCode::kCorruptMessage},
-      {"does not begin at the end", batches.substr(size), 5, ErrorCode::kInvalidRecord},
-      {"a gap within", batches.substr(0, size) + batches.substr(2 * size), 5,
+      {"an offset goes back", batches.substr(0, 2 * size) + batches.substr(size), 5,
        ErrorCode::kInvalidRecord},
       {"cut short", batches.substr(0, batches.size() - 1), 5, ErrorCode::kCorruptMessage},
   };

@@ -10,6 +10,7 @@
 #include "storage/log/files.h"
 #include "storage/log/folder.h"
 #include "storage/log/format/partition_metadata.h"
+#include "storage/log/offset_gaps.h"
 #include "storage/log/producer_snapshot.h"
 #include "storage/log/rot.h"
 #include "storage/log/scan.h"
@@ -77,6 +78,11 @@ class Recovery {
   host::Task<Result<void>> CutTail(SegmentPointer segment, uint64_t clean_bytes);
   host::Task<Result<void>> DropAll();
   host::Task<Result<void>> DropSnapshotsAbove(Offset end);
+  host::Task<Result<void>> MarkGaps();
+  // A folder without a checkpoint may be Kafka's, which has no marker.
+  bool may_have_gaps() const {
+    return folder_.has_gaps_marker || options_.compacted || !folder_.checkpoint;
+  }
   Offset recovery_point() const {
     return folder_.checkpoint ? folder_.checkpoint->end : found_.start;
   }
@@ -122,11 +128,23 @@ host::Task<Result<Recovered>> Recovery::Run(std::string path) {
   // What is cut off at the end, or never was below the recovery point, must not be found again.
   if (done) done = co_await DropSnapshotsAbove(recovery_point());
   if (done && found_.end < found_.start) done = co_await DropAll();
+  if (done) done = co_await MarkGaps();
   if (!done) co_return std::unexpected(done.error());
   found_.epochs.DropBefore(found_.start);
   found_.checkpoint = folder_.checkpoint;
   found_.snapshots = folder_.snapshots;
   co_return std::move(found_);
+}
+
+// Kafka and earlier versions compact without the marker.
+host::Task<Result<void>> Recovery::MarkGaps() {
+  found_.has_gaps_marker = folder_.has_gaps_marker;
+  if (folder_.has_gaps_marker || !options_.compacted) co_return Result<void>();
+  auto marked = co_await WriteOffsetGapsMarker(disk_, folder_.path);
+  found_.has_gaps_marker = marked.has_value();
+  // A log on a full disk must open.
+  if (!marked && marked.error().kind == Error::Kind::kFull) co_return Result<void>();
+  co_return marked;
 }
 
 host::Task<void> Recovery::TakeTurn() {
@@ -298,7 +316,7 @@ Result<void> Recovery::TakeGap(Offset base) {
     return Corrupt(RecordsPath(base) + " begins at offset " + Number(base.value()) +
                    ", and the file before it ends at " + Number(found_.end.value()));
   }
-  if (base > found_.end && folder_.checkpoint && !options_.compacted) {
+  if (base > found_.end && !may_have_gaps()) {
     AddDamage(
         DamageAt(RecordsPath(base), 0, found_.end, base, "the records before it are missing"));
     found_.writers.transactions.Miss(found_.end);
@@ -421,8 +439,7 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
 }
 
 std::string Recovery::Take(const BatchHeader& header, Segment& segment) {
-  const bool may_have_gap = options_.compacted || !folder_.checkpoint;
-  if (header.base_offset < found_.end || (header.base_offset > found_.end && !may_have_gap)) {
+  if (header.base_offset < found_.end || (header.base_offset > found_.end && !may_have_gaps())) {
     return "a batch begins at offset " + Number(header.base_offset.value()) + ", and the next is " +
            Number(found_.end.value());
   }

@@ -26,6 +26,7 @@ void Appender::Add(const BatchHeader& header, Pieces pieces, WallTime now) {
   Ends& ends = log_.ends;
   CHECK_GE(header.base_offset, ends.end);
   CHECK_EQ(SizeOf(pieces), header.size());
+  has_gap_ = has_gap_ || header.base_offset > ends.end;
   Pending pending{header, std::move(pieces), false, nullptr, nullptr};
   if (planned_.bytes == 0) {
     pending.begins = true;
@@ -123,6 +124,9 @@ host::Task<Result<void>> Appender::WriteGroup(std::vector<Pending> group) {
     auto started = co_await StartSegment(group.front().header.base_offset, group.front().rolls);
     if (!started) co_return started;
   }
+  if (LacksGapsMarker()) {
+    if (auto marked = co_await recovery_point_.EnsureGapsMarker(); !marked) co_return marked;
+  }
   auto file = co_await files_.Active();
   if (!file) co_return std::unexpected(file.error());
   Pieces pieces;
@@ -148,6 +152,10 @@ host::Task<Result<void>> Appender::WriteGroup(std::vector<Pending> group) {
   co_return Result<void>();
 }
 
+bool Appender::LacksGapsMarker() const {
+  return (has_gap_ || log_.options.compacted) && !recovery_point_.has_gaps_marker();
+}
+
 host::Task<Result<void>> Appender::StartSegment(Offset base, FoldsPointer rolls) {
   co_await log_.turns.BeforeRoll();
   if (log_.turns.failed()) co_return std::unexpected(*log_.turns.failed());
@@ -165,6 +173,7 @@ host::Task<Result<void>> Appender::MakeSegment(Offset base, FoldsPointer rolls) 
   Result<void> done;
   if (rolls) done = co_await recovery_point_.Seal(*rolls, false);
   if (done) done = co_await recovery_point_.EnsureFolder();
+  if (done && LacksGapsMarker()) done = co_await recovery_point_.EnsureGapsMarker();
   const std::optional<Checkpoint>& checkpoint = recovery_point_.checkpoint();
   if (done && checkpoint && checkpoint->end > base) {
     done = co_await recovery_point_.Write(recovery_point_.CheckpointOf(base),

@@ -59,6 +59,7 @@ class Appender {
   host::Task<void> Loop();
   std::vector<Pending> TakeGroup();
   host::Task<Result<void>> WriteGroup(std::vector<Pending> group);
+  bool LacksGapsMarker() const;
   host::Task<Result<void>> StartSegment(Offset base, FoldsPointer rolls);
   host::Task<Result<void>> MakeSegment(Offset base, FoldsPointer rolls);
 
@@ -75,6 +76,8 @@ class Appender {
   // The next batch carries a mark.
   bool wants_mark_ = false;
   uint64_t unmarked_bytes_;
+  // Offsets are missing before a batch that was added.
+  bool has_gap_ = false;
 };
 
 }  // namespace weir::log

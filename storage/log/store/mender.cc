@@ -19,6 +19,17 @@ std::unexpected<Error> NotIt(const std::string& why) {
   return Fail(Error::Kind::kInvalid, "not what was damaged: " + why);
 }
 
+// Of batches that were checked.
+bool HasEveryOffset(const Bytes& batches, Offset next) {
+  BatchRun run(batches, BatchRun::Check::kHeaders);
+  while (auto batch = *run.Next()) {
+    const records::BatchHeader& header = batch->header;
+    if (header.base_offset != next || header.count != header.end_offset() - next) return false;
+    next = header.end_offset();
+  }
+  return true;
+}
+
 // [from, to) of one file to the end of another, which `*end` says.
 host::Task<Result<void>> CopyTo(FilePointer target, uint64_t* end, FilePointer source,
                                 uint64_t from, uint64_t to) {
@@ -53,12 +64,14 @@ host::Task<Result<void>> Mender::Mend(Bytes batches) {
   auto end = EndOfMending(batches);
   if (!end) co_return std::unexpected(end.error());
   const Damage& damage = log_.damages.first();
-  const bool is_compacted = log_.options.compacted;
-  if (is_compacted && ClosedWith(damage)) co_return co_await Gather(std::move(batches), *end);
-  const bool is_all = batches.size() == damage.bytes;
-  // Where a log is compacted, only all of it may be the very bytes that were there.
-  const bool fits = !batches.empty() && batches.size() <= damage.bytes &&
-                    is_all == (*end == damage.to) && (is_all || !is_compacted);
+  const bool fits = FitsInPlace(batches, *end);
+  // Whatever the policy is now, either replica may have been compacted. An empty response is no
+  // evidence of that by itself.
+  const bool differs = !fits && (!batches.empty() || recovery_point_.has_gaps_marker());
+  const bool is_gathering = gathered_ && gathered_->damage == damage;
+  if ((log_.options.compacted || differs || is_gathering) && ClosedWith(damage)) {
+    co_return co_await Gather(std::move(batches), *end);
+  }
   if (!fits) {
     co_return NotIt(std::to_string(batches.size()) + " bytes up to offset " +
                     std::to_string(end->value()) + " do not fit into " +
@@ -70,6 +83,14 @@ host::Task<Result<void>> Mender::Mend(Bytes batches) {
   busy.End();
   recovery_point_.Start();
   co_return mended;
+}
+
+bool Mender::FitsInPlace(const Bytes& batches, Offset end) const {
+  const Damage& damage = log_.damages.first();
+  if (batches.empty() || batches.size() > damage.bytes) return false;
+  if (batches.size() == damage.bytes) return end == damage.to;
+  // After compaction, only all of it may be the very bytes that were there.
+  return end != damage.to && !log_.options.compacted && HasEveryOffset(batches, damage.from);
 }
 
 Damage Mender::Lacking(Damage damage) const {
@@ -92,8 +113,7 @@ Result<Offset> Mender::EndOfMending(const Bytes& batches) const {
     if (!batch) return NotIt(batch.error().message);
     if (!*batch) return next;
     const records::BatchHeader& header = (*batch)->header;
-    const bool is_gap = header.base_offset > next && !log_.options.compacted;
-    if (is_gap || header.base_offset < next || header.end_offset() > damage.to) {
+    if (header.base_offset < next || header.end_offset() > damage.to) {
       return NotIt("a batch begins at offset " + std::to_string(header.base_offset.value()) +
                    ", where " + std::to_string(next.value()) + " is the next");
     }

@@ -3,9 +3,9 @@
 // written over what is damaged, in its place: the log neither ends nor begins elsewhere meanwhile,
 // and a crash leaves it damaged as it was, or less.
 //
-// Where a log is compacted, each replica has kept other records. What another has of the offsets
-// that were lost is right here too, but has another size: it is gathered until all is there, and
-// then the segment is written anew with it.
+// Where a log is or was compacted, each replica has kept other records. What another has of the
+// offsets that were lost is right here too, but has another size: it is gathered until all is
+// there, and then the segment is written anew with it.
 #pragma once
 
 #include <optional>
@@ -45,6 +45,7 @@ class Mender {
   Damage Lacking(Damage damage) const;
   // Where the batches end, if they belong to the front of what the first damage lacks.
   Result<Offset> EndOfMending(const Bytes& batches) const;
+  bool FitsInPlace(const Bytes& batches, Offset end) const;
   // Null where it is still written.
   SegmentPointer ClosedWith(const Damage& damage) const;
   host::Task<Result<void>> WriteMended(Bytes batches, Offset end);

@@ -8,6 +8,7 @@
 
 #include "common/base/planted_bug.h"
 #include "storage/log/format/partition_metadata.h"
+#include "storage/log/offset_gaps.h"
 #include "storage/log/producer_snapshot.h"
 
 namespace weir::log {
@@ -18,6 +19,7 @@ RecoveryPoint::RecoveryPoint(LogState& log, SegmentFiles& files, Syncer& syncer,
       files_(files),
       syncer_(syncer),
       has_folder_(recovered.has_folder),
+      has_gaps_marker_(recovered.has_gaps_marker),
       checkpoint_(recovered.checkpoint),
       checkpointed_at_(log.host.clock.Now()),
       saved_epochs_(recovered.saved_epochs),
@@ -105,6 +107,13 @@ host::Task<Result<void>> RecoveryPoint::EnsureFolder() {
   auto made = co_await AllOf(std::move(synced));
   if (made) has_folder_ = true;
   co_return made;
+}
+
+host::Task<Result<void>> RecoveryPoint::EnsureGapsMarker() {
+  if (has_gaps_marker_) co_return Result<void>();
+  auto marked = co_await WriteOffsetGapsMarker(log_.host.disk, log_.folder);
+  if (marked) has_gaps_marker_ = true;
+  co_return marked;
 }
 
 host::Task<Result<void>> RecoveryPoint::WriteFolds(Offset end, const Folds& folds) {

@@ -49,6 +49,8 @@ class RecoveryPoint {
   host::Task<Result<void>> Write(Checkpoint checkpoint, Names names);
   // The folder's first file says whose it is.
   host::Task<Result<void>> EnsureFolder();
+  // Before offsets may be missing in a file: see offset_gaps.h.
+  host::Task<Result<void>> EnsureGapsMarker();
   host::Task<Result<void>> WriteEpochs(LeaderEpochs epochs);
   // Those that the file has, and there is no need to cut.
   host::Task<Result<void>> CutEpochs(Offset cut);
@@ -58,6 +60,7 @@ class RecoveryPoint {
   // The producers as a snapshot has them, and its offset: the last one up to `cut` that is whole.
   host::Task<Result<std::pair<ProducerSnapshot, Offset>>> SnapshotBefore(Offset cut);
   bool has_folder() const { return has_folder_; }
+  bool has_gaps_marker() const { return has_gaps_marker_; }
 
  private:
   host::Task<void> Loop();
@@ -69,6 +72,7 @@ class RecoveryPoint {
   Syncer& syncer_;
   std::optional<Mark> mark_;
   bool has_folder_;
+  bool has_gaps_marker_;
   std::optional<Checkpoint> checkpoint_;
   Instant checkpointed_at_;
   LeaderEpochs saved_epochs_;

@@ -120,10 +120,9 @@ Answer<void> Store::AppendAsFollower(Bytes batches, LeaderEpoch epoch) {
   if (auto may = MayAppend(epoch); !may) return may;
   auto& [epochs, producers, transactions] = log_.folds;
   LeaderEpoch least = epochs.latest().value_or(LeaderEpoch(0));
-  const Gaps gaps = log_.options.compacted ? Gaps::kAllowed : Gaps::kRefused;
   const Offset next = NextFromLeader(batches);
   const size_t came_in = batches.size();
-  auto admitted = AdmitFromLeader(std::move(batches), next, least, epoch, gaps);
+  auto admitted = AdmitFromLeader(std::move(batches), next, least, epoch);
   if (!admitted) return std::unexpected(admitted.error());
   const Producers before =
       PLANTED_BUG("log: a follower forgets producers") ? producers : Producers();
@@ -171,7 +170,7 @@ Answer<void> Store::MayAppend(LeaderEpoch epoch) const {
 
 void Store::SetOptions(const LogOptions& options) {
   CHECK_EQ(options.flush, log_.options.flush) << "what is durable is not changed under way";
-  CHECK_EQ(options.compacted, log_.options.compacted) << "recovery would not know of the gaps";
+  CHECK_EQ(options.compacted, log_.options.compacted) << "compaction begins with a log opened anew";
   log_.options = options;
 }
 
