@@ -223,6 +223,20 @@ TEST_F(CoordinatorsTest, InProtocolTwoAWriteEnlistsAndOneOfAnEndedEpochIsRefused
   EXPECT_EQ(StableEnd(), 4);
 }
 
+TEST_F(CoordinatorsTest, ASecondBatchDoesNotOvertakeAFirstThatWasRefused) {
+  EXPECT_NE(Produce(0), "NONE") << "the partition is not in the transaction yet";
+  Enlist();
+  EXPECT_EQ(Produce(1), "OUT_OF_ORDER_SEQUENCE_NUMBER");
+  EXPECT_EQ(Produce(0), "NONE");
+  EXPECT_EQ(Produce(1), "NONE");
+}
+
+TEST_F(CoordinatorsTest, InProtocolTwoTheFirstBatchHasSequenceZero) {
+  EXPECT_EQ(Produce(1, 12), "OUT_OF_ORDER_SEQUENCE_NUMBER");
+  EXPECT_EQ(Produce(0, 12), "NONE");
+  EXPECT_EQ(Produce(1, 12), "NONE");
+}
+
 TEST_F(CoordinatorsTest, AMarkerThatComesLateDoesNotEndTheNextTransaction) {
   Enlist();
   EXPECT_EQ(Produce(0), "NONE");
