@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "client/driver/admin.h"
 #include "client/driver/consumer.h"
 #include "client/driver/producer.h"
 #include "storage/storage_node.h"
@@ -188,6 +189,31 @@ TEST_P(Compaction, IsNoHindranceToMending) {
   Read(&state);
   EXPECT_EQ(state, last_);
   for (const std::string& words : checker::CompareReplicas(cluster_)) ADD_FAILURE() << words;
+}
+
+TEST_P(Compaction, LeavesALogThatANewReplicaCopiesAfterThePolicyBecameDelete) {
+  ASSERT_NO_FATAL_FAILURE(Write(400));
+  world().RunFor(seconds(40));
+  ASSERT_NO_FATAL_FAILURE(Write(400));
+  world().RunFor(seconds(40));
+  admin::v1::UpdateConfigsRequest request;
+  request.set_name("configs/topics/states");
+  request.add_set()->set_key("cleanup.policy");
+  request.mutable_set(0)->set_value("delete");
+  bool is_set = false;
+  cluster_.admin().UpdateConfigs(request, [&](const auto& answer) { is_set = answer.has_value(); });
+  ASSERT_TRUE(world().RunUntil([&] { return is_set; }, seconds(30)));
+  // In the end, every replica is a copy that was made under the new policy.
+  for (const std::string& name : cluster_.node_names()) {
+    cluster_.Kill(name);
+    world().RunFor(seconds(2));
+    world().process(name).disk().Wipe();
+    cluster_.Restart(name);
+    ASSERT_TRUE(cluster_.RunUntilHealthy(seconds(60))) << cluster_.Ailments();
+  }
+  std::map<std::string, std::string> state;
+  EXPECT_LT(Read(&state), static_cast<size_t>(written_)) << "nothing was compacted";
+  EXPECT_EQ(state, last_);
 }
 
 // Its topic rests, and the segment is far from full.
