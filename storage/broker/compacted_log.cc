@@ -43,10 +43,12 @@ compaction::ProducerBatches CompactedLog::Producers() const {
   return log ? log->ProducerBatches() : compaction::ProducerBatches();
 }
 
-compaction::AbortedRanges CompactedLog::Aborted() const {
-  log::Log* log = partition_->settled_log();
-  if (!log) return {};
-  return compaction::LogView(log, nullptr, nullptr).Aborted();
+void CompactedLog::FindAborted(Offset from, Offset to,
+                               Callback<void(Result<compaction::AbortedRanges>)> done) {
+  if (log::Log* log = partition_->settled_log()) {
+    return compaction::LogView(log, nullptr, nullptr).FindAborted(from, to, std::move(done));
+  }
+  strand_.Post([done = std::move(done)]() mutable { done(NotOpen()); });
 }
 
 void CompactedLog::Read(Offset from, Offset limit, size_t max_bytes,

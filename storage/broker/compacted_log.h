@@ -27,7 +27,8 @@ class CompactedLog final : public compaction::CleanableLog {
   std::optional<WallTime> now() const override { return clock_.AgreedNow(); }
   std::vector<compaction::ClosedSegment> Closed() const override;
   compaction::ProducerBatches Producers() const override;
-  compaction::AbortedRanges Aborted() const override;
+  void FindAborted(Offset from, Offset to,
+                   Callback<void(Result<compaction::AbortedRanges>)> done) override;
   void Read(Offset from, Offset limit, size_t max_bytes,
             Callback<void(Result<Bytes>)> done) override;
   std::string CleanedPath(Offset base) const override;

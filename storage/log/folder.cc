@@ -179,7 +179,7 @@ host::Task<Result<void>> Tidying::DropDeleted() {
 
 host::Task<Result<void>> Tidying::DropLeftovers() {
   for (const FileName& name : names_) {
-    const bool is_index = name.kind == FileKind::kOffsetIndex || name.kind == FileKind::kTimeIndex;
+    const bool is_index = name.kind != FileKind::kRecords && name.kind != FileKind::kProducers;
     const bool is_orphan = is_index && !found_.bases.contains(name.offset);
     if (name.stage == FileStage::kPlain && !is_orphan) continue;
     if (auto removed = co_await RemovePath(disk_, Path(name)); !removed) co_return removed;

@@ -59,6 +59,10 @@ class FileLog final : public Log {
   uint64_t bytes() const override { return store_->bytes(); }
   std::vector<ClosedSegment> ClosedSegments() const override { return store_->ClosedSegments(); }
   const Transactions& transactions() const override { return store_->transactions(); }
+  void FindAborted(Offset from, Offset to,
+                   Callback<void(Result<std::vector<AbortedTransaction>>)> done) override {
+    store_->FindAborted(from, to, std::move(done));
+  }
   const Producers& producers() const override { return store_->producers(); }
   std::map<ProducerId, std::vector<Offset>> ProducerBatches() const override {
     return store_->ProducerBatches();

@@ -205,6 +205,11 @@ class Log {
   // What it remembers of those who write to it.
   virtual const Producers& producers() const = 0;
   virtual const Transactions& transactions() const = 0;
+  // The aborted transactions with anything in [from, to), which is below the last stable offset,
+  // in the order of their markers. It may include some that compaction has removed. kUnavailable:
+  // segments were replaced or deleted meanwhile, so records that were read before may be stale.
+  virtual void FindAborted(Offset from, Offset to,
+                           Callback<void(Result<std::vector<AbortedTransaction>>)> done) = 0;
   // The last offsets of the batches that it remembers of its producers.
   virtual std::map<ProducerId, std::vector<Offset>> ProducerBatches() const = 0;
 

@@ -120,7 +120,8 @@ bool ReadTransactions(codec::Reader& in, Transactions::Facts& facts) {
 
 }  // namespace
 
-std::string EncodeProducerSnapshot(const Producers& producers, const Transactions& transactions) {
+std::string EncodeProducerSnapshot(const Producers& producers, const Transactions& transactions,
+                                   Offset indexed_from) {
   std::string body;
   codec::Writer out(&body);
   out.Fixed(static_cast<int32_t>(producers.by_id().size()));
@@ -131,6 +132,8 @@ std::string EncodeProducerSnapshot(const Producers& producers, const Transaction
   out.Fixed(producers.changed_end().value());
   for (const auto& [id, producer] : producers.by_id()) WriteOlder(out, producer);
   if (transactions.has_any()) WriteTransactions(out, transactions.facts());
+  // A version that knows no transaction index rejects these extra bytes, and folds the records.
+  if (transactions.has_any() && indexed_from != Offset::Max()) out.Fixed(indexed_from.value());
   std::string bytes;
   codec::Writer front(&bytes);
   front.Fixed(kVersion);
@@ -153,6 +156,7 @@ std::optional<ProducerSnapshot> DecodeProducerSnapshot(std::string_view bytes, O
   if (in.failed() || count < 0) return std::nullopt;
   Offset changed_end = end;
   Transactions::Facts facts;
+  Offset indexed_from = Offset::Max();
   if (in.rest().starts_with(kMark)) {
     in.Run(kMark.size());
     changed_end = Offset(in.Fixed<int64_t>());
@@ -160,6 +164,7 @@ std::optional<ProducerSnapshot> DecodeProducerSnapshot(std::string_view bytes, O
       if (!ReadOlder(in, producer)) return std::nullopt;
     }
     if (!in.rest().empty() && !ReadTransactions(in, facts)) return std::nullopt;
+    if (!in.rest().empty()) indexed_from = Offset(in.Fixed<int64_t>());
     if (in.failed() || !in.rest().empty()) return std::nullopt;
   } else {
     // Kafka knows of no offset where it wrote a marker alone.
@@ -170,7 +175,7 @@ std::optional<ProducerSnapshot> DecodeProducerSnapshot(std::string_view bytes, O
   if (!is_below || changed_end > end || facts.changed_end > end) return std::nullopt;
   auto producers = Producers::Restored(std::move(by_id), changed_end);
   if (!producers) return std::nullopt;
-  return ProducerSnapshot{std::move(*producers), Transactions(std::move(facts))};
+  return ProducerSnapshot{std::move(*producers), Transactions(std::move(facts)), indexed_from};
 }
 
 }  // namespace weir::log

@@ -16,6 +16,9 @@ namespace weir::log {
 struct ProducerSnapshot {
   Producers producers;
   Transactions transactions;
+  // Aborted transactions with markers from here on are in the transaction indexes. Snapshots of
+  // earlier versions list all of them in `transactions`.
+  Offset indexed_from = Offset::Max();
 
   // `batch` is the header's, whole.
   void Apply(const records::BatchHeader& header, std::string_view batch) {
@@ -25,7 +28,8 @@ struct ProducerSnapshot {
   bool operator==(const ProducerSnapshot&) const = default;
 };
 
-std::string EncodeProducerSnapshot(const Producers& producers, const Transactions& transactions);
+std::string EncodeProducerSnapshot(const Producers& producers, const Transactions& transactions,
+                                   Offset indexed_from = Offset::Max());
 
 // The producers as all below `end` left them. Reads what Kafka wrote as well; nothing where the
 // bytes are no such file.

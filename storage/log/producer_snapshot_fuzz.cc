@@ -32,8 +32,8 @@ void Feed(std::string_view bytes) {
   }
   auto snapshot = log::DecodeProducerSnapshot(sealed, kEnd);
   if (!snapshot) return;
-  auto& [producers, transactions] = *snapshot;
-  const std::string again = log::EncodeProducerSnapshot(producers, transactions);
+  auto& [producers, transactions, indexed_from] = *snapshot;
+  const std::string again = log::EncodeProducerSnapshot(producers, transactions, indexed_from);
   CHECK(log::DecodeProducerSnapshot(again, kEnd) == snapshot);
   CHECK_LE(transactions.StableEnd(kEnd), kEnd);
   for (int64_t id : {1, 2, 77}) {
@@ -52,7 +52,8 @@ Target MakeTarget() {
        .aborted = {{ProducerId(2), Offset(10), Offset(40), Offset(41)}},
        .changed_end = Offset(91)});
   std::string ours = log::EncodeProducerSnapshot(producers, transactions);
-  return {.seeds = {ours, ours.substr(0, 6 + 4 + 3 * 46), log::EncodeProducerSnapshot({}, {})},
+  return {.seeds = {ours, ours.substr(0, 6 + 4 + 3 * 46), log::EncodeProducerSnapshot({}, {}),
+                    log::EncodeProducerSnapshot(producers, transactions, Offset(5))},
           .feed = Feed};
 }
 

@@ -60,6 +60,7 @@ class Recovery {
   host::Task<Result<void>> CheckTopic();
   host::Task<Result<void>> LoadEpochs();
   host::Task<Result<void>> LoadProducers();
+  std::vector<SegmentPointer> ListedSegments() const;
   host::Task<Result<void>> TakeSegments();
   host::Task<Result<void>> TakeClean(Checkpoint::File file);
   host::Task<Result<void>> TakeGrown(Offset base, Offset next);
@@ -101,6 +102,7 @@ class Recovery {
 };
 
 host::Task<Result<Recovered>> Recovery::Run(std::string path) {
+  found_.transaction_indexes = TransactionIndexes(disk_, path);
   auto folder = co_await TidyFolder(disk_, std::move(path));
   if (!folder) co_return std::unexpected(folder.error());
   folder_ = std::move(*folder);
@@ -192,11 +194,13 @@ host::Task<Result<void>> Recovery::LoadEpochs() {
   co_return Result<void>();
 }
 
-// From the last snapshot that tells of no more than is below the recovery point.
+// From the last snapshot that tells of no more than is below the recovery point, and whose
+// transaction indexes are intact. Folding the records behind it rebuilds the others.
 host::Task<Result<void>> Recovery::LoadProducers() {
   Offset most = recovery_point();
   for (auto at = folder_.snapshots.upper_bound(most); at != folder_.snapshots.begin();) {
     const Offset end = *--at;
+    if (end > most) continue;
     auto bytes = co_await ReadWholeFile(disk_, folder_.Path(SnapshotName(end)));
     if (!bytes) co_return std::unexpected(bytes.error());
     auto producers = DecodeProducerSnapshot(bytes->view(), end);
@@ -204,11 +208,33 @@ host::Task<Result<void>> Recovery::LoadProducers() {
       LOG(WARNING) << folder_.Path(SnapshotName(end)) << " is damaged; taking an older one";
       continue;
     }
+    auto lost =
+        co_await found_.transaction_indexes.Load(ListedSegments(), producers->indexed_from, end);
+    if (!lost) co_return std::unexpected(lost.error());
+    if (*lost) {
+      LOG(WARNING) << folder_.Path(TransactionIndexName(**lost))
+                   << " is missing or corrupt; rebuilding it from the records";
+      most = **lost;
+      continue;
+    }
     found_.writers = std::move(*producers);
     producers_from_ = end;
-    co_return Result<void>();
+    break;
   }
-  co_return Result<void>();
+  if (most == recovery_point()) co_return Result<void>();
+  // They would vouch for an index that may be rebuilt from corrupt records.
+  auto dropped = co_await DropSnapshotsAbove(most);
+  if (dropped) dropped = co_await SyncFolderNames(disk_, folder_.path);
+  co_return dropped;
+}
+
+std::vector<SegmentPointer> Recovery::ListedSegments() const {
+  std::vector<SegmentPointer> listed;
+  if (!folder_.checkpoint) return listed;
+  for (const Checkpoint::File& file : folder_.checkpoint->files) {
+    listed.push_back(std::make_shared<Segment>(file));
+  }
+  return listed;
 }
 
 host::Task<Result<void>> Recovery::TakeSegments() {

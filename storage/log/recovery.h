@@ -16,6 +16,7 @@
 #include "storage/log/producer_snapshot.h"
 #include "storage/log/recovery_turns.h"
 #include "storage/log/segment.h"
+#include "storage/log/transaction_indexes.h"
 
 namespace weir::log {
 
@@ -26,6 +27,7 @@ struct Recovered {
   std::vector<SegmentPointer> segments;
   LeaderEpochs epochs;
   ProducerSnapshot writers;
+  TransactionIndexes transaction_indexes;
   std::vector<Damage> damages;
   // As they are in the folder.
   std::optional<Checkpoint> checkpoint;

@@ -31,9 +31,15 @@ void Transactions::Miss(Offset from) {
   facts_.unsure_from = std::min(facts_.unsure_from, FirstOpenOr(from));
 }
 
-void Transactions::Forget(Offset start, Offset high_watermark) {
+void Transactions::DropAbortedBefore(Offset end) {
   auto& aborted = facts_.aborted;
-  aborted.erase(aborted.begin(), std::ranges::lower_bound(aborted, start, {}, &Aborted::marker));
+  const auto kept = std::ranges::lower_bound(aborted, end, {}, &Aborted::marker);
+  // A new vector gives the memory back.
+  if (kept != aborted.begin()) aborted = std::vector(kept, aborted.end());
+}
+
+void Transactions::Forget(Offset start, Offset high_watermark) {
+  DropAbortedBefore(start);
   ended_.erase(ended_.begin(),
                std::ranges::lower_bound(ended_, high_watermark, {}, &Ended::marker));
 }

@@ -11,6 +11,7 @@
 
 #include "common/base/ids.h"
 #include "common/records/batch.h"
+#include "storage/log/format/transaction_index.h"
 
 namespace weir::log {
 
@@ -21,18 +22,11 @@ class Transactions {
     ProducerEpoch epoch;
     bool operator==(const Open&) const = default;
   };
-  struct Aborted {
-    ProducerId producer;
-    Offset first;
-    Offset marker;
-    // No transaction that ends later began below it.
-    Offset stable_end;
-    bool operator==(const Aborted&) const = default;
-  };
+  using Aborted = AbortedTransaction;
   // What outlives a process.
   struct Facts {
     std::map<ProducerId, Open> open;
-    // Invariant: in the order of their markers.
+    // Those that are in no transaction index yet. Invariant: in the order of their markers.
     std::vector<Aborted> aborted;
     // One past the last batch of a transaction; 0: the log has never had one.
     Offset changed_end;
@@ -50,10 +44,12 @@ class Transactions {
   void Miss(Offset from);
   // Nothing is asked any more of what is below `start`, nor with a lower high watermark.
   void Forget(Offset start, Offset high_watermark);
+  // Aborted transactions with markers below `end` are indexed, or deleted.
+  void DropAbortedBefore(Offset end);
 
   // The last stable offset: each transaction below it has a marker below the high watermark.
   Offset StableEnd(Offset high_watermark) const;
-  // Those with anything in [from, to).
+  // Those that are not indexed, with anything in [from, to).
   std::vector<Aborted> AbortedIn(Offset from, Offset to) const;
   // Null where it has none.
   const Open* OpenOf(ProducerId producer) const;

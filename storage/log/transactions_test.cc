@@ -9,11 +9,13 @@
 #include "common/records/marker.h"
 #include "storage/log/format/names.h"
 #include "storage/log/log_fixture.h"
+#include "storage/log/producer_snapshot.h"
 
 namespace weir::log {
 namespace {
 
 using Firsts = std::vector<int64_t>;
+using Entries = std::vector<AbortedTransaction>;
 
 class TransactionalLog : public testing::Test, public LogFixture {
  protected:
@@ -67,11 +69,24 @@ class TransactionalLog : public testing::Test, public LogFixture {
   }
   Firsts AbortedIn(int64_t from, int64_t to) {
     Firsts firsts;
-    for (const auto& each : log->transactions().AbortedIn(Offset(from), Offset(to))) {
-      firsts.push_back(each.first.value());
-    }
+    const auto found = FindAborted(from, to);
+    EXPECT_TRUE(found) << found.error();
+    for (const auto& each : found.value_or(Entries())) firsts.push_back(each.first.value());
     return firsts;
   }
+  Result<Entries> FindAborted(int64_t from, int64_t to) {
+    return Wait<Result<Entries>>(
+        [&](auto done) { log->FindAborted(Offset(from), Offset(to), std::move(done)); });
+  }
+  // With the aborted transactions, wherever they are kept.
+  Transactions AllTransactions() {
+    Transactions::Facts facts = log->transactions().facts();
+    facts.aborted = FindAborted(0, log->end().value()).value();
+    return Transactions(std::move(facts));
+  }
+  size_t AbortedInMemory() const { return log->transactions().facts().aborted.size(); }
+  static std::string PathOf(const std::string& name) { return std::string(kFolder) + "/" + name; }
+  std::string* IndexFile() { return world.Find(PathOf(TransactionIndexName(Offset(0)))); }
 };
 
 TEST_F(TransactionalLog, IsStableUpToTheFirstThatHasNoCommittedMarker) {
@@ -91,7 +106,118 @@ TEST_F(TransactionalLog, KnowsTheSameAfterACrashAndAfterAStop) {
   EXPECT_EQ(log->transactions(), before);
   Close();
   Open();
-  EXPECT_EQ(log->transactions(), before);
+  EXPECT_EQ(AllTransactions(), before);
+}
+
+TEST_F(TransactionalLog, MovesAbortedTransactionsFromMemoryIntoTheIndex) {
+  options.roll.bytes = 50'000;
+  log->SetOptions(options);
+  Firsts firsts = {1, 0};
+  for (int32_t i = 0; i < 1000; ++i) {
+    firsts.push_back(log->end().value());
+    Write(5, i);
+    End(5, false);
+  }
+  End(3, false);
+  firsts.push_back(6);
+  world.RunAll();
+  EXPECT_LT(AbortedInMemory(), 400u);
+  EXPECT_EQ(AbortedIn(0, 2008), firsts);
+  world.Pass(options.recovery_age);
+  Upkeep(2008);
+  EXPECT_EQ(AbortedInMemory(), 0u);
+  for (int start = 0; start < 2; ++start) {
+    EXPECT_EQ(AbortedIn(0, 2008), firsts);
+    EXPECT_EQ(AbortedIn(1008, 1010), (Firsts{1007, 1009, 6}));
+    Close();
+    Open();
+    EXPECT_EQ(AbortedInMemory(), 0u);
+  }
+  ASSERT_TRUE(DeleteBefore(1008));
+  EXPECT_EQ(IndexFile(), nullptr);
+  EXPECT_EQ(AbortedIn(1008, 1010), (Firsts{1007, 1009, 6}));
+}
+
+TEST_F(TransactionalLog, RebuildsAnIndexThatIsMissingOrCorrupt) {
+  Close();
+  const std::string intact = *IndexFile();
+  for (size_t at = 0; at <= intact.size(); ++at) {
+    SCOPED_TRACE(at);
+    if (at < intact.size()) {
+      (*IndexFile())[at] ^= 1;
+    } else {
+      world.Remove(PathOf(TransactionIndexName(Offset(0))), [](auto) {});
+    }
+    Open();
+    EXPECT_EQ(AbortedIn(0, 7), (Firsts{1, 0}));
+    Upkeep(7);
+    EXPECT_EQ(AbortedInMemory(), 0u);
+    ASSERT_EQ(*IndexFile(), intact);
+    Close();
+  }
+}
+
+TEST_F(TransactionalLog, AnswersNothingFromAnIndexThatRotsWhileItIsOpen) {
+  Close();
+  Open();
+  (*IndexFile())[9] ^= 1;
+  EXPECT_FALSE(FindAborted(0, 7));
+  ASSERT_EQ(events.failed.size(), 1u);
+  Open();
+  EXPECT_EQ(AbortedIn(0, 7), (Firsts{1, 0}));
+}
+
+TEST_F(TransactionalLog, IndexesWhatTheSnapshotOfAnEarlierVersionLists) {
+  const std::string snapshot = EncodeProducerSnapshot(log->producers(), log->transactions());
+  Close();
+  const std::string intact = *IndexFile();
+  Put(PathOf(SnapshotName(Offset(7))), snapshot);
+  Put(PathOf(TransactionIndexName(Offset(0))), "stale");
+  Open();
+  EXPECT_EQ(AbortedIn(0, 7), (Firsts{1, 0}));
+  Upkeep(7);
+  EXPECT_EQ(*IndexFile(), intact);
+  Close();
+  Open();
+  EXPECT_EQ(AbortedInMemory(), 0u);
+  EXPECT_EQ(AbortedIn(0, 7), (Firsts{1, 0}));
+}
+
+TEST_F(TransactionalLog, ForgetsAnIndexedAbortThatIsTruncated) {
+  Close();
+  Open();
+  ASSERT_TRUE(Truncate(3));
+  End(1, true);
+  world.RunAll();
+  EXPECT_EQ(AbortedIn(0, 4), Firsts{1});
+  Close();
+  Open();
+  EXPECT_EQ(AbortedIn(0, 4), Firsts{1});
+}
+
+// This replica was copied from one that had compacted the aborted record away.
+TEST_F(TransactionalLog, FindsAnAbortWhoseRecordsARepairBringsBack) {
+  const Bytes lost = Read(0, 2).value();
+  const Bytes copied = weir::Join({*Read(0, 1), *Read(2, 7)});
+  const size_t first_bytes = Read(0, 1)->size();
+  ASSERT_TRUE(Truncate(0));
+  options.roll.bytes = copied.size();
+  log->SetOptions(options);
+  ASSERT_TRUE(log->AppendAsFollower(copied, LeaderEpoch(1)));
+  End(3, true);
+  world.RunAll();
+  EXPECT_EQ(AbortedIn(0, 8), Firsts{0});
+  (*world.Find(PathOf(RecordsName(Offset(0)))))[first_bytes - 2] ^= 1;
+  ASSERT_TRUE(
+      Wait<Result<Scrubbed>>([&](auto done) { log->Scrub(Offset(0), 1 << 20, std::move(done)); }));
+  ASSERT_TRUE(
+      Wait<Result<std::optional<Damage>>>([&](auto done) { log->Diagnose(std::move(done)); }));
+  ASSERT_TRUE(Wait<Result<void>>([&](auto done) { log->Mend(lost, std::move(done)); }));
+  EXPECT_EQ(StableAt(8), 0);
+  Upkeep(8);
+  Open();
+  EXPECT_EQ(StableAt(8), 8);
+  EXPECT_EQ(AbortedIn(0, 8), (Firsts{1, 0}));
 }
 
 TEST_F(TransactionalLog, ACutOpensWhatItTakesTheMarkerOf) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "storage/partition/batch_end.h"
+#include "storage/partition/client_batches.h"
 #include "storage/partition/words.h"
 
 namespace weir::partition {
@@ -70,13 +71,14 @@ void Fetches::ReadFor(WaitId id, size_t least) {
 void Fetches::ReadNow(WaitId id, size_t max_bytes) {
   Wait& wait = waits_.at(id);
   wait.is_reading = true;
+  wait.granted_bytes = max_bytes;
   wait.passage.begun = replica_.Now();
   const Offset end = std::max(wait.offset, readable_.end(wait.isolation));
   if (auto recent = replica_.log->ReadRecent(wait.offset, end, max_bytes)) {
     const size_t size = SizeOf(recent->records);
     if (wait.room && size > max_bytes) return ReadFor(id, size);
     return replica_.host.strand.Post(lifetime_.Bind(
-        [this, id, read = std::move(*recent)]() mutable { Finish(id, std::move(read)); }));
+        [this, id, read = std::move(*recent)]() mutable { Prepare(id, std::move(read)); }));
   }
   auto done = lifetime_.Bind([this, id](Result<Bytes> read) { HasRead(id, std::move(read)); });
   if (wait.room) {
@@ -106,10 +108,42 @@ void Fetches::HasRead(WaitId id, Result<Bytes> read) {
   const size_t first = SizeOfFirst(read->view());
   if (first > read->size()) return ReadFor(id, first);
   const Offset end = EndOfBatches(read->view()).value_or(from);
-  Finish(id, log::Batches{{std::move(*read)}, std::max(end, from)});
+  Prepare(id, log::Batches{{std::move(*read)}, std::max(end, from)});
 }
 
-void Fetches::Finish(WaitId id, Answer<log::Batches> read) {
+void Fetches::Prepare(WaitId id, log::Batches read) {
+  if (!waits_.contains(id)) return;
+  Wait& wait = waits_.at(id);
+  auto [batches, has_records, has_transactions] = WithoutEmptyBatches(std::move(read));
+  const Offset end = batches.end;
+  if (!has_records && end > wait.offset && end < readable_.end(wait.isolation)) {
+    wait.offset = end;
+    return ReadNow(id, wait.granted_bytes);
+  }
+  if (!has_transactions || wait.isolation != Isolation::kCommitted) {
+    return Finish(id, std::move(batches));
+  }
+  replica_.log->FindAborted(
+      wait.offset, end,
+      lifetime_.Bind([this, id, read = std::move(batches)](
+                         Result<std::vector<log::AbortedTransaction>> aborted) mutable {
+        FoundAborted(id, std::move(read), std::move(aborted));
+      }));
+}
+
+void Fetches::FoundAborted(WaitId id, log::Batches read,
+                           Result<std::vector<log::AbortedTransaction>> aborted) {
+  if (!waits_.contains(id)) return;
+  if (!aborted && aborted.error().kind == Error::Kind::kUnavailable) {
+    return ReadNow(id, waits_.at(id).granted_bytes);
+  }
+  if (!aborted) return HasRead(id, std::unexpected(aborted.error()));
+  KeepThosePresent(read.records, *aborted);
+  Finish(id, std::move(read), std::move(*aborted));
+}
+
+void Fetches::Finish(WaitId id, Answer<log::Batches> read,
+                     std::vector<log::AbortedTransaction> aborted) {
   auto wait = waits_.extract(id);
   if (wait.empty()) return;
   if (!read) return wait.mapped().done(std::unexpected(std::move(read.error())));
@@ -121,7 +155,7 @@ void Fetches::Finish(WaitId id, Answer<log::Batches> read) {
     if (auto gone = readable_.WhyNot(ReadFrom::kAnyInSync, wait.mapped().offset)) {
       return wait.mapped().done(std::unexpected(std::move(*gone)));
     }
-    outcome.aborted = replica_.log->transactions().AbortedIn(wait.mapped().offset, outcome.next);
+    outcome.aborted = std::move(aborted);
   }
   wait.mapped().done(std::move(outcome));
 }

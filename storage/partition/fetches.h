@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <vector>
 
 #include "storage/partition/fetch_room.h"
 #include "storage/partition/outcomes.h"
@@ -45,6 +46,8 @@ class Fetches {
     // There is no deadline then.
     bool is_reading = false;
     Passage passage = {};
+    // What the last read was allowed.
+    size_t granted_bytes = 0;
   };
 
   FetchOutcome OutcomeOf(log::Batches read) const;
@@ -52,7 +55,12 @@ class Fetches {
   void ReadFor(WaitId id, size_t least = 0);
   void ReadNow(WaitId id, size_t max_bytes);
   void HasRead(WaitId id, Result<Bytes> read);
-  void Finish(WaitId id, Answer<log::Batches> read);
+  // Leaves out empty batches, and looks up the aborted transactions among the others.
+  void Prepare(WaitId id, log::Batches read);
+  void FoundAborted(WaitId id, log::Batches read,
+                    Result<std::vector<log::AbortedTransaction>> aborted);
+  void Finish(WaitId id, Answer<log::Batches> read,
+              std::vector<log::AbortedTransaction> aborted = {});
 
   LocalReplica& replica_;
   Watches& watches_;

@@ -44,8 +44,7 @@ class Run {
         options_(options),
         throttle_(std::move(throttle)),
         stop_(std::move(stop)),
-        map_(MapBytes(cleanable, options), KeyHasher{host.random.Next(), host.random.Next()}),
-        scan_(cleanable.first_dirty, &map_, log->Aborted()) {}
+        map_(MapBytes(cleanable, options), KeyHasher{host.random.Next(), host.random.Next()}) {}
 
   host::Task<Result<RunReport>> Go();
 
@@ -99,7 +98,7 @@ class Run {
   const std::shared_ptr<RunStop> stop_;
   std::vector<ClosedSegment> closed_;
   OffsetMap map_;
-  DirtyScan scan_;
+  std::optional<DirtyScan> scan_;
   RunReport report_;
 };
 
@@ -111,15 +110,20 @@ host::Task<Result<RunReport>> Run::Go() {
                     .now = log_.now(),
                     .delete_retention_ms = config_.delete_retention_ms,
                     .clean_everywhere = log_.clean_everywhere(),
-                    .producers = log_.Producers(),
-                    .aborted = log_.Aborted()};
+                    .producers = log_.Producers()};
+  auto aborted = co_await host::Await<Result<AbortedRanges>>(
+      [&](auto done) { log_.FindAborted(log_.start(), cleanable_.end, std::move(done)); });
+  if (stop_->is_asked) co_return RunStop::Stopped();
+  if (!aborted) co_return std::unexpected(aborted.error());
+  scan_.emplace(cleanable_.first_dirty, &map_, *aborted);
+  scope.aborted = std::move(*aborted);
   if (auto mapped = co_await MapDirty(); !mapped) co_return std::unexpected(mapped.error());
-  report_.clean_end = scope.mapped_end = scan_.mapped_end();
-  report_.records_mapped = scan_.records();
+  report_.clean_end = scope.mapped_end = scan_->mapped_end();
+  report_.records_mapped = scan_->records();
   report_.keys = map_.size();
   report_.map_bytes = map_.bytes();
   if (report_.clean_end == cleanable_.first_dirty) co_return report_;
-  scope.last_of_producers = scan_.last_of_producers();
+  scope.last_of_producers = scan_->last_of_producers();
   BatchFilter filter(std::move(scope));
   for (Group group : GroupSegments(closed_, report_.clean_end, config_)) {
     auto cleaned = co_await CleanGroup(group, filter);
@@ -138,7 +142,7 @@ host::Task<Result<void>> Run::MapDirty() {
     if (!goes_on) co_return std::unexpected(goes_on.error());
     if (!*goes_on) co_return Result<void>();
   }
-  scan_.ReachedEnd(cleanable_.end);
+  scan_->ReachedEnd(cleanable_.end);
   co_return Result<void>();
 }
 
@@ -158,7 +162,7 @@ host::Task<Result<bool>> Run::MapSegment(ClosedSegment segment) {
 
 bool Run::Map(const Batches& batches) {
   return std::ranges::all_of(batches, [this](const BatchRun::Batch& batch) {
-    return scan_.Take(batch.header, batch.bytes.view());
+    return scan_->Take(batch.header, batch.bytes.view());
   });
 }
 

@@ -34,7 +34,8 @@ class CleanableLog {
   // Oldest first, without the one that is written.
   virtual std::vector<ClosedSegment> Closed() const = 0;
   virtual ProducerBatches Producers() const = 0;
-  virtual AbortedRanges Aborted() const = 0;
+  // The aborted transactions with anything in [from, to).
+  virtual void FindAborted(Offset from, Offset to, Callback<void(Result<AbortedRanges>)> done) = 0;
 
   // Whole batches from the one that holds `from`, or the first above it, none that begins at or
   // after `limit`; up to `max_bytes`, but at least one. Empty where there are none.

@@ -101,7 +101,9 @@ class FakeLog : public CleanableLog {
     for (size_t i = 0; i + 1 < segments.size(); ++i) closed.push_back(ClosedAt(i));
     return closed;
   }
-  AbortedRanges Aborted() const override { return {}; }
+  void FindAborted(Offset, Offset, Callback<void(Result<AbortedRanges>)> done) override {
+    world_.Post([done = std::move(done)]() mutable { done(AbortedRanges()); });
+  }
   ProducerBatches Producers() const override { return producers; }
 
   void Read(Offset from, Offset limit, size_t max_bytes,

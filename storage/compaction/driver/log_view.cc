@@ -26,12 +26,13 @@ std::vector<ClosedSegment> LogView::Closed() const {
   return closed;
 }
 
-AbortedRanges LogView::Aborted() const {
-  AbortedRanges ranges;
-  for (const auto& each : log_.transactions().facts().aborted) {
-    ranges.Add(each.producer, each.first, each.marker);
-  }
-  return ranges;
+void LogView::FindAborted(Offset from, Offset to, Callback<void(Result<AbortedRanges>)> done) {
+  log_.FindAborted(from, to, [done = std::move(done)](auto found) mutable {
+    if (!found) return done(std::unexpected(found.error()));
+    AbortedRanges ranges;
+    for (const auto& each : *found) ranges.Add(each.producer, each.first, each.marker);
+    done(std::move(ranges));
+  });
 }
 
 }  // namespace weir::compaction

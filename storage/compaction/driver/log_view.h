@@ -29,7 +29,7 @@ class LogView final : public CleanableLog {
   std::optional<WallTime> now() const override { return now_(); }
   std::vector<ClosedSegment> Closed() const override;
   ProducerBatches Producers() const override { return log_.ProducerBatches(); }
-  AbortedRanges Aborted() const override;
+  void FindAborted(Offset from, Offset to, Callback<void(Result<AbortedRanges>)> done) override;
   void Read(Offset from, Offset limit, size_t max_bytes,
             Callback<void(Result<Bytes>)> done) override {
     log_.Read(from, limit, max_bytes, std::move(done));

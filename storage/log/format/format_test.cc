@@ -11,6 +11,7 @@
 #include "storage/log/format/partition_metadata.h"
 #include "storage/log/format/segment.h"
 #include "storage/log/format/time_index.h"
+#include "storage/log/format/transaction_index.h"
 
 namespace weir::log {
 namespace {
@@ -28,6 +29,7 @@ BatchHeader Batch(int64_t offset, int32_t count, int64_t timestamp_ms, int32_t s
 }
 
 TEST(Names, AreKafkas) {
+  EXPECT_EQ(TransactionIndexName(Offset(42)), "00000000000000000042.txnindex");
   EXPECT_EQ(RecordsName(Offset(42)), "00000000000000000042.log");
   EXPECT_EQ(TimeIndexName(Offset(42)), "00000000000000000042.timeindex");
   EXPECT_EQ((FileName{Offset(7), FileKind::kOffsetIndex, FileStage::kDeleted}.ToString()),
@@ -43,7 +45,7 @@ TEST(Names, AreKafkas) {
   for (std::string other :
        {"", "checkpoint", "00000000000000000042", "0000000000000000004.log",
         "000000000000000000421.log", "-0000000000000000001.log", "00000000000000000042.logs",
-        "00000000000000000042.txnindex", "99999999999999999999.log", "partition.metadata"}) {
+        "00000000000000000042.checkpoint", "99999999999999999999.log", "partition.metadata"}) {
     EXPECT_FALSE(FileName::Parse(other)) << other;
   }
 }
@@ -180,6 +182,24 @@ TEST(PartitionMetadata, IsKafkasText) {
        {"", "version: 0", "version: 1\ntopic_id: AAAAAAAAAAAAAAAAAAAAAQ",
         "version: 0\ntopic_id: AAA", "version: 0\nid: AAAAAAAAAAAAAAAAAAAAAQ"}) {
     EXPECT_FALSE(DecodePartitionMetadata(other)) << other;
+  }
+}
+
+TEST(TransactionIndex, HasKafkasEntriesAndAFooterShorterThanOne) {
+  const std::vector<AbortedTransaction> entries = {
+      {ProducerId(7), Offset(1), Offset(2), Offset(3)},
+      {ProducerId(8), Offset(4), Offset(5), Offset(6)}};
+  const std::string file = TransactionIndex().Extend(entries, Offset(9));
+  std::string first(2, '\0');
+  for (char low : {7, 1, 2, 3}) first += std::string(7, '\0') + low;
+  EXPECT_EQ(file.substr(0, 34), first);
+  EXPECT_EQ(file.size() / 34, 2u);
+  const auto front = TransactionIndex::Decode(file, Offset(5), Offset(5));
+  ASSERT_TRUE(front);
+  EXPECT_EQ(front->blocks().at(0).Decode(first), std::vector{entries[0]});
+  EXPECT_FALSE(TransactionIndex::Decode(file, Offset(10), Offset(10))) << "it is not complete";
+  for (size_t size = 0; size < file.size(); ++size) {
+    EXPECT_FALSE(TransactionIndex::Decode(file.substr(0, size), Offset(0), Offset(9))) << size;
   }
 }
 

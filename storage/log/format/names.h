@@ -11,7 +11,7 @@
 
 namespace weir::log {
 
-enum class FileKind { kRecords, kOffsetIndex, kTimeIndex, kProducers };
+enum class FileKind { kRecords, kOffsetIndex, kTimeIndex, kProducers, kTransactionIndex };
 
 // Steps of a file's life beside the plain one: written by compaction to replace others, or to
 // replace one that is damaged; about to replace them; to be removed soon.
@@ -35,6 +35,9 @@ inline std::string IndexName(Offset base) {
 }
 inline std::string TimeIndexName(Offset base) {
   return FileName{base, FileKind::kTimeIndex}.ToString();
+}
+inline std::string TransactionIndexName(Offset base) {
+  return FileName{base, FileKind::kTransactionIndex}.ToString();
 }
 // Of what is to replace segments, the first of which begins at `base`.
 inline std::string CleanedName(Offset base) {

@@ -32,7 +32,7 @@ host::Task<Result<void>> Cutter::Cut(Offset end) {
   // Of a batch that the start divides, nothing is left.
   cut = std::max(cut, log_.ends.start);
   ProducerSnapshot writers{log_.folds.producers, log_.folds.transactions};
-  if (writers.producers.changed_end() > cut) {
+  if (writers.producers.changed_end() > cut || log_.transaction_indexes.Reaches(cut)) {
     auto folded = co_await FoldProducers(cut, index, part->bytes());
     if (!folded) co_return std::unexpected(folded.error());
     writers = std::move(*folded);
@@ -150,9 +150,22 @@ host::Task<Result<void>> Cutter::RemoveLastSegment() {
   auto removed = co_await RemovePath(disk, log_.RecordsPath(base));
   if (removed) removed = co_await RemovePath(disk, log_.Path(IndexName(base)));
   if (removed) removed = co_await RemovePath(disk, log_.Path(TimeIndexName(base)));
+  if (removed && log_.folds.transactions.has_any()) {
+    removed = co_await RemovePath(disk, log_.Path(TransactionIndexName(base)));
+  }
   if (removed) removed = co_await SyncFolderNames(disk, log_.folder);
   if (removed) log_.segments.DropLast();
   co_return removed;
+}
+
+// To the range of a snapshot. Aborted transactions behind it are folded again.
+host::Task<Result<void>> Cutter::RewindTransactionIndexes(Offset from, Offset end) {
+  auto lost = co_await log_.transaction_indexes.Load(log_.segments.all(), from, end);
+  if (!lost) co_return std::unexpected(lost.error());
+  if (!*lost) co_return Result<void>();
+  co_return Fail(Error::Kind::kUnavailable,
+                 log_.Path(TransactionIndexName(**lost)) +
+                     " is missing or corrupt; the log is opened again to rebuild it");
 }
 
 // The producers of all that is below `cut`, which lies at `position` of the segment.
@@ -161,6 +174,8 @@ host::Task<Result<ProducerSnapshot>> Cutter::FoldProducers(Offset cut, size_t se
   auto snapshot = co_await recovery_point_.SnapshotBefore(cut);
   if (!snapshot) co_return std::unexpected(snapshot.error());
   auto& [writers, from] = *snapshot;
+  auto rewound = co_await RewindTransactionIndexes(writers.indexed_from, from);
+  if (!rewound) co_return std::unexpected(rewound.error());
   const std::vector<SegmentPointer>& all = log_.segments.all();
   for (size_t i = 0; i <= segment && i < all.size(); ++i) {
     SegmentPointer at = all[i];
@@ -209,6 +224,7 @@ host::Task<Result<void>> Cutter::Empty(Offset start) {
   auto dropped = co_await recovery_point_.DropSnapshots(Offset(0), Offset::Max());
   if (!dropped) co_return dropped;
   log_.folds = {};
+  log_.transaction_indexes.Clear();
   log_.recent.CutTo(Offset(0));
   log_.ends.start = start;
   EndAt(start);

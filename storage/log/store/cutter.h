@@ -33,6 +33,7 @@ class Cutter {
   host::Task<Result<void>> ClaimLess(SegmentPointer part, Offset cut);
   host::Task<Result<void>> CutFiles(size_t segment, SegmentPointer part);
   host::Task<Result<ProducerSnapshot>> FoldProducers(Offset cut, size_t segment, uint64_t position);
+  host::Task<Result<void>> RewindTransactionIndexes(Offset from, Offset end);
   host::Task<Result<void>> RemoveLastSegment();
 
   LogState& log_;

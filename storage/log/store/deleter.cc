@@ -65,6 +65,7 @@ host::Task<Result<void>> Deleter::CarryOut(RetentionPlan plan) {
   if (auto less = co_await ClaimLess(plan, gone); !less) co_return less;
   // Nothing else takes segments away meanwhile.
   segments.DropFront(plan.segments);
+  if (!gone.empty()) log_.transaction_indexes.DropBefore(gone.back()->base() + 1);
   Ends& ends = log_.ends;
   ends.start = plan.start;
   // What is deleted need not be synced: after a crash the log begins there, whatever is left.

@@ -27,7 +27,8 @@ LogState::LogState(host::Host its_host, std::string its_folder, LogOptions its_o
       events(its_events),
       segments(recovered.segments, HasActive(recovered)),
       damages(recovered.damages),
-      folds{recovered.epochs, recovered.writers.producers, recovered.writers.transactions} {
+      folds{recovered.epochs, recovered.writers.producers, recovered.writers.transactions},
+      transaction_indexes(recovered.transaction_indexes) {
   ends.start = recovered.start;
   ends.EndAt(recovered.end);
   for (const SegmentPointer& segment : segments.all()) {

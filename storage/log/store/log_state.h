@@ -59,6 +59,7 @@ struct LogState {
   Ends ends;
   // Of all that has offsets.
   Folds folds;
+  TransactionIndexes transaction_indexes;
   RecentBatches recent;
 
   // What is spawned holds its parts.

@@ -30,6 +30,15 @@ bool HasEveryOffset(const Bytes& batches, Offset next) {
   return true;
 }
 
+bool HasTransactionalRecords(const Bytes& batches) {
+  BatchRun run(batches, BatchRun::Check::kHeaders);
+  while (auto batch = *run.Next()) {
+    const records::BatchHeader& header = batch->header;
+    if (header.is_transactional() && !header.is_control() && header.count > 0) return true;
+  }
+  return false;
+}
+
 // [from, to) of one file to the end of another, which `*end` says.
 host::Task<Result<void>> CopyTo(FilePointer target, uint64_t* end, FilePointer source,
                                 uint64_t from, uint64_t to) {
@@ -182,6 +191,8 @@ host::Task<Result<void>> Mender::Splice(Gathered all) {
                     .damages = {},
                     .mended = weir::Join(all.batches),
                     .layout = log_.segments.seen().layout};
+  fresh.has_new_transactions =
+      fresh.mended.size() != damage.bytes && HasTransactionalRecords(fresh.mended);
   for (Damage other : log_.damages.all()) {
     if (other == damage || other.file != damage.file) continue;
     if (other.position > damage.position) {

@@ -116,14 +116,34 @@ host::Task<Result<void>> RecoveryPoint::EnsureGapsMarker() {
   co_return marked;
 }
 
-host::Task<Result<void>> RecoveryPoint::WriteFolds(Offset end, const Folds& folds) {
+host::Task<Result<void>> RecoveryPoint::CompleteFolds() {
+  const Transactions& transactions = log_.folds.transactions;
+  const Offset end = log_.ends.end;
+  if (!transactions.has_any() || !checkpoint_ || checkpoint_->end != end) co_return Result<void>();
+  if (transactions.facts().aborted.empty() && snapshots_.contains(end)) co_return Result<void>();
+  co_return co_await WriteFolds(end, log_.folds);
+}
+
+// Moves them from `transactions`, and from the log's own fold, into the indexes.
+host::Task<Result<void>> RecoveryPoint::IndexAborted(Offset end, Transactions& transactions) {
+  auto indexed = co_await log_.transaction_indexes.Extend(log_.segments.all(),
+                                                          transactions.facts().aborted, end);
+  if (!indexed) co_return indexed;
+  transactions.DropAbortedBefore(end);
+  log_.folds.transactions.DropAbortedBefore(end);
+  co_return indexed;
+}
+
+host::Task<Result<void>> RecoveryPoint::WriteFolds(Offset end, Folds folds) {
+  if (auto indexed = co_await IndexAborted(end, folds.transactions); !indexed) co_return indexed;
   if (folds.epochs != saved_epochs_) {
     if (auto wrote = co_await WriteEpochs(folds.epochs); !wrote) co_return wrote;
   }
   const std::string path = log_.Path(SnapshotName(end));
-  auto wrote = co_await WriteWholeFile(log_.host.disk, path,
-                                       EncodeProducerSnapshot(folds.producers, folds.transactions),
-                                       Durability::kCached);
+  std::string snapshot =
+      EncodeProducerSnapshot(folds.producers, folds.transactions, log_.transaction_indexes.from());
+  auto wrote =
+      co_await WriteWholeFile(log_.host.disk, path, std::move(snapshot), Durability::kCached);
   if (!wrote && !snapshots_.contains(end)) {
     // Nobody would find what is there of it, and it takes room.
     auto removed = co_await RemovePath(log_.host.disk, path);

@@ -44,6 +44,10 @@ class RecoveryPoint {
   // unless it `stays_active`.
   host::Task<Result<void>> Seal(Folds folds, bool stays_active);
 
+  // Writes the snapshot and the transaction indexes that recovery had to do without, in a log that
+  // has not grown since: its recovery point would never move.
+  host::Task<Result<void>> CompleteFolds();
+
   // All segments as they are, and the recovery point at `end`.
   Checkpoint CheckpointOf(Offset end) const;
   host::Task<Result<void>> Write(Checkpoint checkpoint, Names names);
@@ -65,7 +69,8 @@ class RecoveryPoint {
  private:
   host::Task<void> Loop();
   host::Task<Result<void>> Advance(Mark mark);
-  host::Task<Result<void>> WriteFolds(Offset end, const Folds& folds);
+  host::Task<Result<void>> WriteFolds(Offset end, Folds folds);
+  host::Task<Result<void>> IndexAborted(Offset end, Transactions& transactions);
 
   LogState& log_;
   SegmentFiles& files_;

@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/records/marker.h"
 #include "storage/log/scan.h"
+#include "storage/log/store/aborted_search.h"
 
 namespace weir::log {
 
@@ -59,10 +61,11 @@ host::Task<Result<void>> Replacer::Swap(std::vector<Offset> bases, Replacement f
   if (!found) co_return std::unexpected(found.error());
   const Offset base = bases.front();
   const Offset end = log_.segments.all()[*found + bases.size() - 1]->end();
-  auto segment = co_await ReadFresh(fresh, base, end);
+  std::vector<Offset> aborts;
+  auto segment = co_await ReadFresh(fresh, base, end, &aborts);
   if (!segment) co_return std::unexpected(segment.error());
   const size_t count = bases.size();
-  auto done = co_await TakePlace(std::move(bases), *segment, fresh.path);
+  auto done = co_await TakePlaceAndReindex(std::move(bases), *segment, fresh, std::move(aborts));
   if (!done) co_return done;
   log_.damages.Replaced(base, end, fresh.damages);
   (*segment)->file.is_swap = false;
@@ -75,6 +78,35 @@ host::Task<Result<void>> Replacer::Swap(std::vector<Offset> bases, Replacement f
   files_.Forget();
   if (fresh.mended.empty()) co_return Result<void>();
   co_return co_await TakeEpochsOf(std::move(fresh.mended));
+}
+
+host::Task<Result<void>> Replacer::TakePlaceAndReindex(std::vector<Offset> bases,
+                                                       SegmentPointer segment, Replacement fresh,
+                                                       std::vector<Offset> aborts) {
+  if (!log_.folds.transactions.has_any()) {
+    co_return co_await TakePlace(std::move(bases), segment, fresh.path);
+  }
+  TransactionIndexes& indexes = log_.transaction_indexes;
+  auto entries = co_await indexes.BeginReplace(segment->base(), segment->end());
+  if (!entries && IsIndexLost(entries.error())) ReopenToRebuildIndex(log_, entries.error());
+  if (!entries) co_return std::unexpected(entries.error());
+  // A marker may lie in what is still corrupt.
+  std::erase_if(*entries, [&](const AbortedTransaction& entry) {
+    return fresh.damages.empty() && !std::ranges::binary_search(aborts, entry.marker);
+  });
+  // A transaction that is open in one of these snapshots may lose its marker here. Folding from
+  // such a snapshot would leave it open for ever.
+  Offset stale_end = segment->end();
+  if (fresh.has_new_transactions) {
+    // Upkeep has the log folded again.
+    log_.folds.transactions.Miss(segment->base());
+    recovery_point_.DropMark();
+    stale_end = Offset::Max();
+  }
+  auto done = co_await recovery_point_.DropSnapshots(Offset(0), stale_end);
+  if (done) done = co_await TakePlace(std::move(bases), segment, fresh.path);
+  if (!done) co_return done;
+  co_return co_await indexes.FinishReplace(segment->base(), segment->end(), std::move(*entries));
 }
 
 // Step by step, on the disk alone.
@@ -108,7 +140,8 @@ host::Task<Result<void>> Replacer::TakePlace(std::vector<Offset> bases, SegmentP
   co_return done;
 }
 
-host::Task<Result<SegmentPointer>> Replacer::ReadFresh(Replacement fresh, Offset base, Offset end) {
+host::Task<Result<SegmentPointer>> Replacer::ReadFresh(Replacement fresh, Offset base, Offset end,
+                                                       std::vector<Offset>* aborts) {
   const std::string& path = fresh.path;
   auto file = co_await OpenFile(log_.host.disk, path, host::OpenMode::kRead);
   if (!file && file.error().kind == Error::Kind::kNotFound) {
@@ -127,8 +160,13 @@ host::Task<Result<SegmentPointer>> Replacer::ReadFresh(Replacement fresh, Offset
     fold.Add(header, log_.options.index_interval_bytes, segment->indexes.get());
     return "";
   };
+  const auto note_abort = [aborts](const BatchHeader& header, std::string_view batch) {
+    const auto marker = records::MarkerIn(header, batch.substr(records::kHeaderBytes));
+    if (marker && !marker->commits) aborts->push_back(header.base_offset);
+  };
   while (true) {
-    auto scanned = co_await Scan(*file, path, fold.bytes, *size, BatchRun::Check::kChecksums, add);
+    auto scanned =
+        co_await Scan(*file, path, fold.bytes, *size, BatchRun::Check::kChecksums, add, note_abort);
     if (!scanned) co_return std::unexpected(scanned.error());
     if (scanned->fault.empty()) break;
     // What is known to be damaged is passed over.

@@ -23,6 +23,8 @@ struct Replacement {
   Bytes mended = {};
   // Since then nothing has come in the place of what it was made of.
   std::optional<uint64_t> layout = std::nullopt;
+  // It may have transactional records that this log has never folded.
+  bool has_new_transactions = false;
 };
 
 class Replacer {
@@ -40,7 +42,12 @@ class Replacer {
   Result<size_t> FindReplaceable(const std::vector<Offset>& bases, const Replacement& fresh) const;
   host::Task<Result<void>> TakePlace(std::vector<Offset> bases, SegmentPointer segment,
                                      std::string path);
-  host::Task<Result<SegmentPointer>> ReadFresh(Replacement fresh, Offset base, Offset end);
+  // Adds the offsets of its abort markers to `aborts`.
+  host::Task<Result<SegmentPointer>> ReadFresh(Replacement fresh, Offset base, Offset end,
+                                               std::vector<Offset>* aborts);
+  // As TakePlace, with the transaction index.
+  host::Task<Result<void>> TakePlaceAndReindex(std::vector<Offset> bases, SegmentPointer segment,
+                                               Replacement fresh, std::vector<Offset> aborts);
   LeaderEpochs WithEpochsOf(const Bytes& batches) const;
 
   LogState& log_;

@@ -8,6 +8,7 @@
 
 #include "common/base/planted_bug.h"
 #include "storage/log/admission.h"
+#include "storage/log/store/aborted_search.h"
 #include "storage/log/store/journal_replay.h"
 
 namespace weir::log {
@@ -227,6 +228,11 @@ std::optional<Batches> Store::ReadRecent(Offset from, Offset limit, size_t max_b
 void Store::OffsetForTime(WallTime at, Offset limit,
                           Callback<void(Result<std::optional<TimedOffset>>)> done) {
   log_.Spawn(times_.Find(at, limit), std::move(done));
+}
+
+void Store::FindAborted(Offset from, Offset to,
+                        Callback<void(Result<std::vector<AbortedTransaction>>)> done) {
+  log_.Spawn(log::FindAborted(log_, from, to), std::move(done));
 }
 
 std::map<ProducerId, std::vector<Offset>> Store::ProducerBatches() const {

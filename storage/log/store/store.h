@@ -59,6 +59,8 @@ class Store {
   std::optional<Batches> ReadRecent(Offset from, Offset limit, size_t max_bytes) const;
   void OffsetForTime(WallTime at, Offset limit,
                      Callback<void(Result<std::optional<TimedOffset>>)> done);
+  void FindAborted(Offset from, Offset to,
+                   Callback<void(Result<std::vector<AbortedTransaction>>)> done);
   std::map<ProducerId, std::vector<Offset>> ProducerBatches() const;
   std::string CleanedPath(Offset base) const { return log_.Path(CleanedName(base)); }
   void Replace(std::vector<Offset> bases, Callback<void(Result<void>)> done);

@@ -19,6 +19,7 @@ host::Task<void> Upkeep::Run(Offset limit, std::optional<WallTime> now) {
     auto kept = co_await Retain(limit, now);
     if (kept) kept = co_await retired_.RemoveDue();
     if (kept) kept = co_await ClearDoubt();
+    if (kept) kept = co_await recovery_point_.CompleteFolds();
     if (!kept) deleter_.Failed(kept.error());
     busy.End();
     if (!recovery_point_.has_mark() && !recovery_point_.IsYoung()) appender_.Mark();
