@@ -68,8 +68,7 @@ BatchFilter::Verdict BatchFilter::Judge(const BatchHeader& header, const Bytes& 
 BatchFilter::Verdict BatchFilter::JudgeMarker(const BatchHeader& header, const Bytes& batch,
                                               bool is_needed, uint64_t room) {
   const bool has_records = unspent_.erase(header.producer_id) > 0;
-  // A reader that is told of an aborted transaction drops its producer's records up to the marker.
-  const bool may_go = header.is_transactional() && !has_records && !scope_.aborted.Has(header);
+  const bool may_go = header.is_transactional() && !has_records;
   if (!may_go || !scope_.now) return Keep(header, batch);
   if (header.has_delete_horizon()) {
     const bool is_over =
@@ -86,11 +85,12 @@ BatchFilter::Verdict BatchFilter::JudgeMarker(const BatchHeader& header, const B
 
 BatchFilter::Verdict BatchFilter::JudgeRecords(const BatchHeader& header, const Bytes& batch,
                                                bool is_needed, uint64_t room) {
-  if (!ReadRecords(header, batch.view(), &room_, &runs_)) {
+  if (scope_.aborted.Has(header)) {
+    runs_.clear();
+  } else if (!ReadRecords(header, batch.view(), &room_, &runs_)) {
     ++tally_.unreadable;
     return Keep(header, batch);
   }
-  if (scope_.aborted.Has(header)) runs_.clear();
   std::erase_if(runs_, [&](const RecordRun& record) { return !Stays(header, record); });
   auto count = static_cast<int32_t>(runs_.size());
   if (count == 0) {

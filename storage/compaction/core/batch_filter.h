@@ -7,8 +7,8 @@
 // stays for as long as another replica may hold what it deletes. In Kafka, a replica that was away
 // for longer than that keeps the old value for good, and may come to lead with it.
 //
-// What was aborted goes at once. The marker of a commit goes like a tombstone, once nothing is left
-// of its transaction.
+// What was aborted goes at once. A marker goes like a tombstone, once nothing is left of its
+// transaction: by then no replica has a record that a reader could need it for.
 #pragma once
 
 #include <map>

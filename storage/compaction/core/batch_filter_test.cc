@@ -270,9 +270,14 @@ TEST(BatchFilter, WhatWasAbortedGoesAndSupersedesNothing) {
   log.Append({{"b", "1"}});
   AbortedRanges aborted;
   aborted.Add(ProducerId(7), Offset(1), Offset(2));
-  for (int64_t now : {0, 1000}) {
-    EXPECT_EQ(BasesAfter(log, {.now = now, .aborted = aborted}), (std::vector<int64_t>{0, 2, 3}));
+  const std::vector<int64_t> with_marker{0, 2, 3};
+  for (int64_t now : {0, 99}) {
+    EXPECT_EQ(BasesAfter(log, {.now = now, .aborted = aborted}), with_marker);
   }
+  // Another replica may still have the aborted record.
+  EXPECT_EQ(BasesAfter(log, {.now = 100, .clean_everywhere = Offset(2), .aborted = aborted}),
+            with_marker);
+  EXPECT_EQ(BasesAfter(log, {.now = 100, .aborted = aborted}), (std::vector<int64_t>{0, 3}));
 }
 
 TEST(BatchFilter, AMarkerGoesLikeATombstoneWhenItsRecordsHaveGone) {
