@@ -21,6 +21,7 @@ using Outcomes = std::vector<AppendAnswer>;
 
 // Older clients cannot say that they know it.
 constexpr int kKnowsZstd = 7;
+constexpr int kKnowsAbortable = 11;
 // From this version on, to write to a partition makes it a part of the transaction.
 constexpr int kEnlists = 12;
 
@@ -130,6 +131,10 @@ class Producing {
       const Asked& asked = asked_[i];
       auto passage = counted.Appended(asked.partition, asked.bytes, call_->arrived(), appended[i]);
       if (passage) traffic::KeepSlower(slowest, *passage);
+      if (!appended[i] && appended[i].error().code == ErrorCode::kTransactionAbortable &&
+          call_->version() < kKnowsAbortable) {
+        appended[i].error().code = ErrorCode::kInvalidTxnState;
+      }
       outcomes_[asked.place] = std::move(appended[i]);
     }
     if (slowest)
