@@ -82,6 +82,9 @@ std::vector<Definition> OfCoordinators() {
              "With how many replicas, or as many as there are nodes, if fewer. 1 to 32."),
       Number("offsets.topic.segment.bytes", "16777216", 1048576, kMaxInt,
              "With which segment.bytes __consumer_offsets is made. 1048576 or more."),
+      Number("producer.id.expiration.ms", "86400000", 1, kMaxInt,
+             "After how many milliseconds without a write a partition forgets a producer's "
+             "sequence numbers, and can no longer detect its duplicates. 1 or more."),
       Number("transaction.max.timeout.ms", "900000", 1, kMaxInt,
              "The longest transaction.timeout.ms that a producer may ask for. 1 or more."),
       Number("transaction.state.log.num.partitions", "50", 1, 10000,

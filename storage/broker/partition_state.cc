@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "common/codec/compression.h"
+#include "common/metadata/cluster_config.h"
 
 namespace weir::broker {
 namespace {
@@ -58,6 +59,11 @@ log::LogOptions LogOptionsOf(const metadata::TopicConfig& config) {
   return options;
 }
 
+Duration ProducerIdExpirationOf(const metadata::Image& image) {
+  const auto setting = metadata::EffectiveClusterConfig(image, "producer.id.expiration.ms");
+  return std::chrono::milliseconds(metadata::ParseNumber(setting.value).value());
+}
+
 }  // namespace
 
 compaction::CompactionConfig CompactionOf(const metadata::TopicConfig& config) {
@@ -87,6 +93,7 @@ partition::PartitionState StateOf(const metadata::Image& image, const metadata::
   assignment.min_isr = metadata::EffectiveMinInsync(config, record);
   assignment.flush = config.durability == metadata::Durability::kFlush;
   state.log = LogOptionsOf(config);
+  state.log.admission.forgets_producers_after = ProducerIdExpirationOf(image);
   const metadata::Replica* leading = record.ReplicaOn(record.leader);
   if (leading) state.leader_directory = leading->directory;
   return state;
