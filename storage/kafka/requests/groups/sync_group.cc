@@ -7,6 +7,16 @@
 #include "storage/kafka/requests/coordinating.h"
 
 namespace weir::kafka {
+namespace {
+
+// Some clients treat COORDINATOR_LOAD_IN_PROGRESS here as fatal. All of them retry a JoinGroup, and
+// an unfinished rebalance must begin again at a new coordinator anyway.
+int16_t SyncCode(const Refusal& refusal) {
+  const bool is_loading = refusal.code == ErrorCode::kCoordinatorLoadInProgress;
+  return static_cast<int16_t>(is_loading ? ErrorCode::kRebalanceInProgress : refusal.code);
+}
+
+}  // namespace
 
 void SyncGroupApi::Serve(Broker& broker, std::shared_ptr<Call<SyncGroupApi>> call) {
   const SyncGroupRequest& request = call->request();
@@ -14,7 +24,7 @@ void SyncGroupApi::Serve(Broker& broker, std::shared_ptr<Call<SyncGroupApi>> cal
                    Owned(request.protocol_name)};
   for (const auto& [member, its] : request.assignments) sync.assignments.emplace(member, its);
   broker.coordinators->Ask(request.group_id, std::move(sync), [call](const auto& synced) {
-    if (!synced) return call->Answer({.error_code = CodeOf(synced)});
+    if (!synced) return call->Answer({.error_code = SyncCode(synced.error())});
     call->Answer({.protocol_type = synced->protocol_type,
                   .protocol_name = synced->protocol,
                   .assignment = synced->assignment});
