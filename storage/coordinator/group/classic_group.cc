@@ -122,9 +122,27 @@ void ClassicGroup::Enter(Turn& turn, Ticket ticket, const MemberId& id, const Jo
   named_.Clear(id);
   ClassicMember& member = members[id];
   member.assignment = std::exchange(member, join.member).assignment;
+  SaveStaticId(turn, id, member.instance);
   Rebalance(turn);
   Park(turn, ticket, id);
   EndJoiningIfDue(turn);
+}
+
+// The member learns its new id before the next generation is written. A coordinator that took over
+// in between would find the old id under its group.instance.id, and fence it. The old subscription
+// is kept, so that such a coordinator sees the change and rebalances.
+void ClassicGroup::SaveStaticId(Turn& turn, const MemberId& id,
+                                const std::optional<std::string>& instance) {
+  if (!instance) return;
+  const Generation& stored = At(turn.state().classic, id_);
+  const auto old_id = MemberWith(stored.members, instance);
+  if (!old_id || *old_id == id) return;
+  Generation renamed = stored;
+  auto member = renamed.members.extract(*old_id);
+  member.key() = id;
+  renamed.members.insert(std::move(member));
+  if (renamed.leader == *old_id) renamed.leader = id;
+  turn.Write(GenerationRecord(id_, &renamed));
 }
 
 void ClassicGroup::Park(Turn& turn, Ticket ticket, const MemberId& id) {

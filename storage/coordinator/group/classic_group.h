@@ -52,6 +52,7 @@ class ClassicGroup {
   Answer<void> Welcome(Turn& turn, Ticket ticket, const Join& join);
   void Replace(Turn& turn, Ticket ticket, const MemberId& before, const Join& join);
   void Enter(Turn& turn, Ticket ticket, const MemberId& id, const Join& join);
+  void SaveStaticId(Turn& turn, const MemberId& id, const std::optional<std::string>& instance);
   void Remove(Turn& turn, const MemberId& id, const std::unexpected<Refusal>& why);
 
   void Park(Turn& turn, Ticket ticket, const MemberId& id);

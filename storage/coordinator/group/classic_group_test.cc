@@ -105,6 +105,33 @@ TEST_F(Classic, AStaticMemberStartsAgainUnnoticedAndFencesItsFormerSelf) {
   EXPECT_EQ(Ask(Leave{{{.instance = "one"}}}), Verdicts{ErrorCode::kNone});
 }
 
+TEST_F(Classic, AStaticMemberWithOtherTopicsSurvivesAFailoverBeforeItsSync) {
+  Claim before = Found("one");
+  before.instance = "one";
+  const Joined restarted = Ask(JoinOf({}, "one", "others"));
+  FailOver();
+  EXPECT_EQ(Try(Sync{{restarted.member, "one", restarted.generation}}), "ILLEGAL_GENERATION");
+  EXPECT_EQ(Try(Heartbeat{before}), "FENCED_INSTANCE_ID");
+  const Joined again = Ask(JoinOf(restarted.member, "one", "others"));
+  EXPECT_EQ(again.generation, before.epoch + 1);
+  ASSERT_EQ(again.members.size(), 1U);
+  EXPECT_EQ(again.members[0].metadata, WriteSubscription({"others"}));
+}
+
+TEST_F(Classic, AStaticMemberThatRestartsDuringARebalanceSurvivesAFailover) {
+  for (const bool was_removed : {false, true}) {
+    Found("one");
+    const Ticket newcomer = Send(JoinOf());
+    if (was_removed) Ask(Leave{{{.instance = "one"}}});
+    const Ticket joining = Send(JoinOf({}, "one"));
+    if (was_removed) Ask(JoinOf(Got<Joined>(newcomer).member));
+    const auto restarted = Got<Joined>(joining);
+    FailOver();
+    EXPECT_EQ(Try(JoinOf(restarted.member, "one")), "NONE") << was_removed;
+    Pass(seconds(60));
+  }
+}
+
 TEST_F(Classic, RefusesWhoDoesNotFit) {
   Found();
   auto with = [&](auto change) {
