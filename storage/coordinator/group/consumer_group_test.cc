@@ -72,6 +72,14 @@ TEST_F(Consumer, ARegularExpressionFindsTopicsThatComeLater) {
   EXPECT_EQ(Try(arrival), "UNSUPPORTED_ASSIGNOR");
 }
 
+TEST_F(Consumer, ARegularExpressionMatchesInternalTopics) {
+  AddTopic("__consumer_offsets", 2);
+  ConsumerHeartbeat arrival = Arrival("a");
+  arrival.topics.reset();
+  arrival.regex = "__consumer.*";
+  EXPECT_EQ(CountOf(Ask(arrival)), 2U);
+}
+
 TEST_F(Consumer, ACrowdIsAssignedTogether) {
   Reconciled last;
   for (int i = 0; i < 150; ++i) last = Ask(Arrival(std::to_string(i)));

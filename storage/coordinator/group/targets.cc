@@ -4,7 +4,6 @@
 #include <chrono>
 
 #include "common/codec/crc32c.h"
-#include "common/metadata/internal_topics.h"
 #include "storage/coordinator/core/pattern.h"
 #include "storage/coordinator/group/membership.h"
 #include "storage/coordinator/group/records.h"
@@ -106,7 +105,7 @@ const std::set<TopicId>& Targets::Matching(const metadata::Image& image, const s
   if (!is_new) return found->second;
   if (const auto pattern = PatternOf(regex)) {
     for (const auto& [name, id] : image.topic_ids) {
-      if (!metadata::IsInternalTopic(name) && (*pattern)(name)) found->second.insert(id);
+      if ((*pattern)(name)) found->second.insert(id);
     }
   }
   return found->second;
