@@ -107,6 +107,8 @@ struct Commit {
   std::vector<std::pair<TopicPartition, Committed>> offsets;
   // Whose open transaction they are a part of.
   std::optional<records::ProducerLife> producer;
+  // Overrides offsets.retention.minutes for these offsets.
+  std::optional<int64_t> retention_ms;
 };
 
 struct FetchedOffset {

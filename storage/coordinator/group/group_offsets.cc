@@ -7,6 +7,14 @@
 #include "storage/coordinator/group/records.h"
 
 namespace weir::coordinator::group {
+namespace {
+
+WallTime ExpiryOf(WallTime committed_at, int64_t retention_ms) {
+  const int64_t from_ms = std::max<int64_t>(committed_at.ms, 0);
+  return {from_ms + std::clamp<int64_t>(retention_ms, 0, INT64_MAX - from_ms)};
+}
+
+}  // namespace
 
 Verdicts GroupOffsets::Write(const Commit& commit) {
   if (commit.producer) turn_.WriteFor(*commit.producer);
@@ -19,6 +27,7 @@ Verdicts GroupOffsets::Write(const Commit& commit) {
       verdicts.push_back(ErrorCode::kOffsetMetadataTooLarge);
     } else {
       offset.at = turn_.wall;
+      if (commit.retention_ms) offset.expires_at = ExpiryOf(turn_.wall, *commit.retention_ms);
       if (offset.topic.is_nil()) offset.topic = id->topic;
       turn_.Write(OffsetRecord(group_, partition, &offset));
       verdicts.push_back(ErrorCode::kNone);
@@ -86,9 +95,10 @@ void GroupOffsets::Expire(const std::set<std::string>& subscribed, WallTime grou
   int left = 10'000;
   const std::set<TopicPartition> pending = Pending();
   for (const auto& [partition, offset] : committed()) {
-    const int64_t unused_ms = turn_.wall.ms - std::max({offset.at, group_changed_at, {}}).ms;
-    const bool is_old = turn_.is_wall_agreed && unused_ms >= turn_.config.offsets_retention_ms &&
-                        !subscribed.contains(partition.topic);
+    const WallTime expires_at = offset.expires_at.value_or(
+        ExpiryOf(std::max(offset.at, group_changed_at), turn_.config.offsets_retention_ms));
+    const bool is_old =
+        turn_.is_wall_agreed && turn_.wall >= expires_at && !subscribed.contains(partition.topic);
     if (pending.contains(partition) || (!is_old && IsOfLivingTopic(partition, offset))) continue;
     turn_.Write(OffsetRecord(group_, partition, nullptr));
     if (--left == 0) return;

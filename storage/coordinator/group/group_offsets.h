@@ -20,7 +20,7 @@ class GroupOffsets {
   Verdicts Erase(const std::vector<TopicPartition>& partitions,
                  const std::set<std::string>& subscribed);
   void EraseAll();
-  // Those of topics that are gone, and those that nobody has used for offsets.retention.minutes.
+  // Those of topics that are gone, and those that nobody has used for their retention time.
   void Expire(const std::set<std::string>& subscribed, WallTime group_changed_at);
 
   bool empty() { return committed().empty() && Pending().empty(); }

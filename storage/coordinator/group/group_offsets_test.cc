@@ -69,6 +69,33 @@ TEST_F(OffsetsTest, DoNotCountForALaterTopicOfTheSameName) {
   EXPECT_TRUE(state_ == State());
 }
 
+TEST_F(OffsetsTest, ExpireAfterTheRetentionTimeOfTheirCommit) {
+  using std::chrono::days;
+  auto commit = [&](int32_t partition, std::optional<int64_t> retention_ms) {
+    Commit one = CommitOf({}, 1, partition);
+    one.retention_ms = retention_ms;
+    Ask(one);
+  };
+  auto left = [&] {
+    std::string partitions;
+    for (const auto& each : Ask(FetchOffsets{})) partitions += std::to_string(each.partition.index);
+    return partitions;
+  };
+  commit(0, MillisecondsOf(days(1)));
+  commit(1, std::nullopt);
+  commit(2, MillisecondsOf(days(20)));
+  commit(3, INT64_MAX);
+  FailOver();
+  Pass(days(2));
+  EXPECT_EQ(left(), "123");
+  Pass(days(6));
+  EXPECT_EQ(left(), "23");
+  Pass(days(13));
+  EXPECT_EQ(left(), "3");
+  AddTopic("orders", 4);
+  EXPECT_EQ(left(), "") << "they still belong to the topic that was deleted";
+}
+
 TEST_F(OffsetsTest, ExpireAWeekAfterTheLastMemberByAClockThatIsAgreedOn) {
   using std::chrono::days;
   config_.consumer_session = days(10);

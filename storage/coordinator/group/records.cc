@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/coordinator/group/records.h"
 
+#include <algorithm>
 #include <chrono>
 #include <string>
 
@@ -62,11 +63,12 @@ Record OffsetRecord(std::string_view group, const TopicPartition& partition,
   Record record{
       KeyBytes(kOffsetRecord, kafka::OffsetCommitKey{group, partition.topic, partition.index})};
   if (committed == nullptr) return record;
-  const kafka::OffsetCommitValue value{.offset = committed->offset.value(),
-                                       .leader_epoch = committed->leader_epoch.value(),
-                                       .metadata = committed->metadata,
-                                       .commit_timestamp = committed->at.ms,
-                                       .topic_id = committed->topic};
+  kafka::OffsetCommitValue value{.offset = committed->offset.value(),
+                                 .leader_epoch = committed->leader_epoch.value(),
+                                 .metadata = committed->metadata,
+                                 .commit_timestamp = committed->at.ms,
+                                 .topic_id = committed->topic};
+  if (committed->expires_at) value.weir_expire_timestamp = committed->expires_at->ms;
   record.value = ValueBytes(kOffsetVersion, value);
   return record;
 }
@@ -74,11 +76,13 @@ Record OffsetRecord(std::string_view group, const TopicPartition& partition,
 std::optional<Committed> CommittedIn(std::string_view value) {
   const auto read = ValueIn<kafka::OffsetCommitValue>(value);
   if (!read) return std::nullopt;
+  const int64_t expiry_ms = std::max(read->expire_timestamp, read->weir_expire_timestamp);
   return Committed{.offset = Offset(read->offset),
                    .leader_epoch = LeaderEpoch(read->leader_epoch),
                    .metadata = std::string(read->metadata),
                    .at = {read->commit_timestamp},
-                   .topic = TopicId(read->topic_id)};
+                   .topic = TopicId(read->topic_id),
+                   .expires_at = expiry_ms < 0 ? std::nullopt : std::optional(WallTime{expiry_ms})};
 }
 
 Record GenerationRecord(std::string_view group, const Generation* generation) {

@@ -127,6 +127,8 @@ struct Committed {
   TopicId topic;
   // Where its batch ends. The later of two holds, whenever their transactions end.
   Offset written;
+  // Set where the commit named a retention time, which overrides offsets.retention.minutes.
+  std::optional<WallTime> expires_at;
   bool operator==(const Committed&) const = default;
 };
 using Offsets = PersistentMap<TopicPartition, Committed>;

@@ -2,6 +2,7 @@
 #include "storage/kafka/schema/offset_commit.h"
 
 #include <memory>
+#include <utility>
 
 #include "storage/kafka/requests/coordinating.h"
 #include "storage/kafka/requests/groups/offset_lists.h"
@@ -10,7 +11,9 @@ namespace weir::kafka {
 
 void OffsetCommitApi::Serve(Broker& broker, std::shared_ptr<Call<OffsetCommitApi>> call) {
   const OffsetCommitRequest& request = call->request();
-  broker.coordinators->Ask(request.group_id, CommitOf(broker.catalog->image(), request),
+  group::Commit commit = CommitOf(broker.catalog->image(), request);
+  if (request.retention_time_ms != -1) commit.retention_ms = request.retention_time_ms;
+  broker.coordinators->Ask(request.group_id, std::move(commit),
                            [call](const auto& verdicts) { AnswerEachPartition(*call, verdicts); });
 }
 
