@@ -101,7 +101,9 @@ void TransactionGate::Hear(const Key& key, LeaderEpoch asked_in,
     Pass(key, {});
   } else if (code == ErrorCode::kProducerFenced) {
     Pass(key, RefuseEpoch());
-  } else if (code == ErrorCode::kInvalidTxnState || code == ErrorCode::kInvalidProducerIdMapping) {
+  } else if (code == ErrorCode::kInvalidTxnState) {
+    Pass(key, Refuse(ErrorCode::kTransactionAbortable, answer.error().message));
+  } else if (code == ErrorCode::kInvalidProducerIdMapping) {
     Pass(key, std::unexpected(answer.error()));
   } else if (host.clock.Now() < lane.line.front().deadline) {
     host.strand.RunAt(host.clock.Now() + kPause, lifetime_.Bind([this, key] { Serve(key); }));

@@ -62,6 +62,15 @@ class CoordinatorsTest : public ReadingTest {
     const auto answer = Admin<v1::DeleteGroupResponse>(method, request);
     return answer ? "it was done" : answer.error().reason;
   }
+  void Configure(const std::string& resource, const std::string& key, const std::string& value) {
+    v1::UpdateConfigsRequest update;
+    update.set_name("configs/" + resource);
+    v1::Config* config = update.add_set();
+    config->set_key(key);
+    config->set_value(value);
+    EXPECT_EQ(WhyNot("Configs/UpdateConfigs", update), "it was done");
+    Settle();
+  }
   std::string Find(int8_t type) {
     const std::string alive = cluster_.node("node-1") ? "node-1" : "node-2";
     const auto found = Ask<FindCoordinatorApi>(alive, {type == kGroup ? "g" : "t", type}, 3);
@@ -126,6 +135,16 @@ class CoordinatorsTest : public ReadingTest {
                     .partitions.at(0)
                     .error_code);
   }
+  // As member "m" of the consumer protocol. Returns the heartbeat interval in milliseconds.
+  int32_t JoinAsConsumer() {
+    ConsumerGroupHeartbeatRequest request{
+        .group_id = "g", .member_id = "m", .rebalance_timeout_ms = 60'000};
+    request.subscribed_topic_names.emplace().emplace_back("orders");
+    request.topic_partitions.emplace();
+    const auto answer = Ask<ConsumerGroupHeartbeatApi>(Find(kGroup), request);
+    EXPECT_EQ(Word(answer.response.error_code), "NONE");
+    return answer.response.heartbeat_interval_ms;
+  }
   // The stable offset, or why there is none.
   std::string OffsetAt(const std::string& node, int32_t partition = 0) {
     OffsetFetchRequest request{.group_id = "g", .require_stable = true};
@@ -170,6 +189,48 @@ TEST_F(CoordinatorsTest, OneThatWasDeposedUnawaresTellsNoStableOffset) {
   EXPECT_EQ(OffsetAt(deposed), "COORDINATOR_LOAD_IN_PROGRESS");
 }
 
+TEST_F(CoordinatorsTest, ARefusedCommitGetsTheCodeThatItsVersionKnows) {
+  auto commit = [&](int version) {
+    const OffsetCommitRequest request{.group_id = "g",
+                                      .generation_id_or_member_epoch = 1,
+                                      .member_id = "m",
+                                      .topics = {{"orders", TopicNamed("orders"), {{0, 5}}}}};
+    const auto answer = Ask<OffsetCommitApi>(Find(kGroup), request, version);
+    return Word(answer.response.topics.at(0).partitions.at(0).error_code);
+  };
+  auto commit_in_transaction = [&](int version) {
+    const TxnOffsetCommitRequest request{.transactional_id = "t",
+                                         .group_id = "g",
+                                         .producer_id = id_,
+                                         .producer_epoch = epoch_,
+                                         .generation_id_or_member_epoch = 99,
+                                         .member_id = "m",
+                                         .topics = {{"orders", TopicNamed("orders"), {{0, 5}}}}};
+    const auto answer = Ask<TxnOffsetCommitApi>(Find(kGroup), request, version);
+    return Word(answer.response.topics.at(0).partitions.at(0).error_code);
+  };
+  EXPECT_EQ(commit(8), "ILLEGAL_GENERATION");
+  EXPECT_EQ(commit(9), "GROUP_ID_NOT_FOUND");
+  EXPECT_EQ(commit_in_transaction(3), "INVALID_TXN_STATE");
+  EXPECT_EQ(commit_in_transaction(4), "TRANSACTION_ABORTABLE");
+  EXPECT_EQ(commit_in_transaction(5), "ILLEGAL_GENERATION");
+  EXPECT_EQ(commit_in_transaction(6), "GROUP_ID_NOT_FOUND");
+  JoinAsConsumer();
+  EXPECT_EQ(commit_in_transaction(5), "ILLEGAL_GENERATION");
+  EXPECT_EQ(commit_in_transaction(6), "STALE_MEMBER_EPOCH");
+}
+
+TEST_F(CoordinatorsTest, AnOffsetExpiresAfterTheRetentionTimeOfItsCommit) {
+  Configure("cluster", "offsets.retention.check.interval.ms", "1000");
+  const OffsetCommitRequest request{
+      .group_id = "g", .retention_time_ms = 3000, .topics = {{"orders", {}, {{0, 5}}}}};
+  Ask<OffsetCommitApi>(Find(kGroup), request, 4);
+  Settle();
+  EXPECT_EQ(OffsetAt(Find(kGroup)), "5");
+  cluster_.world().RunFor(seconds(10));
+  EXPECT_EQ(OffsetAt(Find(kGroup)), "-1");
+}
+
 TEST_F(CoordinatorsTest, TwoCommitsOfOneTransactionOutliveAKill) {
   auto commit = [&](int32_t partition) {
     const TxnOffsetCommitRequest request{.transactional_id = "t",
@@ -195,7 +256,8 @@ TEST_F(CoordinatorsTest, TwoCommitsOfOneTransactionOutliveAKill) {
 }
 
 TEST_F(CoordinatorsTest, AReaderOfCommittedRecordsWaitsForTheMarkerAndIsToldOfAborts) {
-  EXPECT_EQ(Produce(0), "INVALID_TXN_STATE");
+  EXPECT_EQ(Produce(0, 10), "INVALID_TXN_STATE");
+  EXPECT_EQ(Produce(0), "TRANSACTION_ABORTABLE");
   Enlist();
   EXPECT_EQ(Produce(0), "NONE");
   Append("orders", 0, "behind it");
@@ -203,7 +265,7 @@ TEST_F(CoordinatorsTest, AReaderOfCommittedRecordsWaitsForTheMarkerAndIsToldOfAb
   EXPECT_EQ(StableEnd(), 0);
   EXPECT_EQ(End(false), "NONE");
   EXPECT_NE(RecordsIn(ReadCommitted())[0], "");
-  EXPECT_EQ(Produce(1), "INVALID_TXN_STATE") << "it would hang for ever";
+  EXPECT_EQ(Produce(1), "TRANSACTION_ABORTABLE") << "it would hang for ever";
   KillAndStart(LeaderOf("orders", 0));
   const auto read = ReadCommitted();
   EXPECT_EQ(First(read).last_stable_offset, 3);

@@ -272,8 +272,7 @@ Answer<void> ConsumerGroup::MayCommit(Turn& turn, const Commit& commit) const {
     return partition && HasHeldSince(its, *partition, claim.epoch);
   };
   if (claim.epoch == its.epoch || std::ranges::all_of(commit.offsets, is_still_its)) return {};
-  const bool knows_epochs = !commit.producer && !At(group.members, claim.member).is_classic();
-  return knows_epochs ? RefuseStale() : RefuseGeneration();
+  return At(group.members, claim.member).is_classic() ? RefuseGeneration() : RefuseStale();
 }
 
 Answer<void> ConsumerGroup::MayFetch(Turn& turn, const Claim& claim) const {

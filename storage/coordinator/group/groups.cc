@@ -178,6 +178,9 @@ Answer<void> Groups::Run(const Case& at, const ConsumerHeartbeat& heartbeat) {
 }
 
 Answer<void> Groups::Run(const Case& at, const Commit& commit) {
+  if (commit.claim.epoch >= 0) {
+    if (auto exists = CheckExists(at); !exists) return exists;
+  }
   // Producers from before KIP-447 do not say for which member they commit.
   const bool is_unchecked = commit.producer && commit.claim.is_anonymous();
   if (!is_unchecked && !PLANTED_BUG("group: any generation may commit")) {

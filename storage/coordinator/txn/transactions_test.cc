@@ -100,7 +100,7 @@ TEST_F(TransactionsTest, OneThatTakesTooLongIsAbortedAndItsProducerMayBeginAnew)
   Ask(Complete{});
   EXPECT_EQ(StatusNow(), "CompleteAbort");
   EXPECT_EQ(Try(End{slow, true}), "PRODUCER_FENCED");
-  EXPECT_EQ(Try(End{slow, true, true}), "PRODUCER_FENCED");
+  EXPECT_EQ(Try(End{slow, true, true}), "INVALID_TXN_STATE");
   const ProducerLife anew = Ask(InitOf(slow));
   const ProducerLife again = Ask(InitOf(anew));
   FailOver();

@@ -54,10 +54,8 @@ Transaction Aborted(Transaction its, bool hands_epoch_on) {
 
 Answer<Transition> RepeatEnd(const Transaction& now, const End& end) {
   if (now.commits() && !end.commits) return RefuseStatus(now, "it cannot be aborted");
-  if (now.commits() != end.commits && !end.raises_epoch) {
-    return RefuseStatus(now, "it cannot be committed");
-  }
-  if (now.commits() != end.commits || Successor(now).epoch > kLastEpoch) return RefuseFenced();
+  if (!now.commits() && end.commits) return RefuseStatus(now, "it cannot be committed");
+  if (Successor(now).epoch > kLastEpoch) return RefuseFenced();
   return Transition{.outcome = Successor(now)};
 }
 

@@ -8,13 +8,25 @@
 #include "storage/kafka/requests/groups/offset_lists.h"
 
 namespace weir::kafka {
+namespace {
+
+constexpr int kKnowsGroupNotFound = 9;
+
+void Respond(Call<OffsetCommitApi>& call, Answer<group::Verdicts> verdicts) {
+  if (call.version() < kKnowsGroupNotFound) {
+    Downgrade(verdicts, ErrorCode::kGroupIdNotFound, ErrorCode::kIllegalGeneration);
+  }
+  AnswerEachPartition(call, verdicts);
+}
+
+}  // namespace
 
 void OffsetCommitApi::Serve(Broker& broker, std::shared_ptr<Call<OffsetCommitApi>> call) {
   const OffsetCommitRequest& request = call->request();
   group::Commit commit = CommitOf(broker.catalog->image(), request);
   if (request.retention_time_ms != -1) commit.retention_ms = request.retention_time_ms;
   broker.coordinators->Ask(request.group_id, std::move(commit),
-                           [call](const auto& verdicts) { AnswerEachPartition(*call, verdicts); });
+                           [call](auto verdicts) { Respond(*call, std::move(verdicts)); });
 }
 
 }  // namespace weir::kafka

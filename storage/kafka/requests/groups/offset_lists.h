@@ -46,6 +46,11 @@ group::Commit CommitOf(const metadata::Image& image, const Request& request) {
   return commit;
 }
 
+// For a version that does not know `code`.
+inline void Downgrade(Answer<group::Verdicts>& verdicts, ErrorCode code, ErrorCode older_code) {
+  if (!verdicts && verdicts.error().code == code) verdicts.error().code = older_code;
+}
+
 template <class Api>
 void AnswerEachPartition(Call<Api>& call, const Answer<group::Verdicts>& verdicts) {
   typename Api::Response response;

@@ -3,11 +3,29 @@
 
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "storage/kafka/requests/coordinating.h"
 #include "storage/kafka/requests/groups/offset_lists.h"
 
 namespace weir::kafka {
+namespace {
+
+constexpr int kKnowsAbortable = 4;
+constexpr int kKnowsConsumerGroupErrors = 6;
+
+void Respond(Call<TxnOffsetCommitApi>& call, Answer<group::Verdicts> verdicts) {
+  if (call.version() < kKnowsAbortable) {
+    Downgrade(verdicts, ErrorCode::kTransactionAbortable, ErrorCode::kInvalidTxnState);
+  }
+  if (call.version() < kKnowsConsumerGroupErrors) {
+    Downgrade(verdicts, ErrorCode::kGroupIdNotFound, ErrorCode::kIllegalGeneration);
+    Downgrade(verdicts, ErrorCode::kStaleMemberEpoch, ErrorCode::kIllegalGeneration);
+  }
+  AnswerEachPartition(call, verdicts);
+}
+
+}  // namespace
 
 void TxnOffsetCommitApi::Serve(Broker& broker, std::shared_ptr<Call<TxnOffsetCommitApi>> call) {
   const TxnOffsetCommitRequest& request = call->request();
@@ -15,7 +33,7 @@ void TxnOffsetCommitApi::Serve(Broker& broker, std::shared_ptr<Call<TxnOffsetCom
   broker.coordinators->CommitWithin(
       {std::string(request.transactional_id), ProducerOf(request), call->version() >= kEnlists},
       std::string(request.group_id), CommitOf(broker.catalog->image(), request),
-      [call](const auto& verdicts) { AnswerEachPartition(*call, verdicts); });
+      [call](auto verdicts) { Respond(*call, std::move(verdicts)); });
 }
 
 }  // namespace weir::kafka
