@@ -231,6 +231,24 @@ TEST_F(CoordinatorsTest, AnOffsetExpiresAfterTheRetentionTimeOfItsCommit) {
   EXPECT_EQ(OffsetAt(Find(kGroup)), "-1");
 }
 
+TEST_F(CoordinatorsTest, AGroupMayBeNamedTwiceButNotWithoutLimit) {
+  const std::string node = Find(kGroup);
+  EXPECT_EQ(Commit(node, 5), "NONE");
+  const auto described = Ask<DescribeGroupsApi>(node, {{"g", "g", "g", "g", "g"}});
+  EXPECT_EQ(described.response.groups.at(0).group_state, "Empty");
+  EXPECT_EQ(described.response.groups.at(1).group_state, "Empty");
+  EXPECT_EQ(Word(described.response.groups.at(4).error_code), "INVALID_REQUEST");
+  const OffsetFetchRequest::Group all{.group_id = "g", .topics = std::nullopt};
+  const auto fetched = Ask<OffsetFetchApi>(node, {.groups = {all, all}}, 8);
+  ASSERT_EQ(fetched.response.groups.size(), 2U);
+  for (const auto& group : fetched.response.groups) {
+    EXPECT_EQ(group.topics.at(0).partitions.at(0).committed_offset, 5);
+  }
+  const auto deleted = Ask<DeleteGroupsApi>(node, {.groups_names = {"g", "g"}});
+  ASSERT_EQ(deleted.response.results.size(), 1U);
+  EXPECT_EQ(Word(deleted.response.results[0].error_code), "NONE");
+}
+
 TEST_F(CoordinatorsTest, TwoCommitsOfOneTransactionOutliveAKill) {
   auto commit = [&](int32_t partition) {
     const TxnOffsetCommitRequest request{.transactional_id = "t",

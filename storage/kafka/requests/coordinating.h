@@ -60,8 +60,9 @@ inline group::Client ClientOf(const host::Caller& caller) {
 template <class Command>
 void AskEach(Broker& broker, const std::vector<std::string_view>& keys,
              Callback<void(std::vector<Answer<typename Command::Outcome>>)> done) {
-  auto ask = [&broker, &keys, twice = NamedTwice(keys, std::identity())](size_t place, auto told) {
-    if (twice.contains(keys[place])) return told(RefuseTwice());
+  auto ask = [&broker, &keys, repeats = RepeatLimit<std::string_view>()](size_t place,
+                                                                         auto told) mutable {
+    if (auto may = repeats.Count(keys[place]); !may) return told(std::unexpected(may.error()));
     broker.coordinators->Ask(keys[place], Command{}, std::move(told));
   };
   constexpr size_t kAtOnce = 100;

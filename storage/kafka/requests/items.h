@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string_view>
@@ -48,6 +49,21 @@ auto NamedTwice(const Items& items, Name name) {
 inline std::unexpected<Refusal> RefuseTwice() {
   return Refuse(ErrorCode::kInvalidRequest, "it is named twice in the request: name it once");
 }
+
+// Kafka answers a read as often as the request names its subject. The limit keeps a small request
+// from multiplying a large response.
+template <class Key>
+class RepeatLimit {
+ public:
+  Answer<void> Count(const Key& key) {
+    if (++counts_[key] <= kRepeatsMax) return {};
+    return Refuse(ErrorCode::kInvalidRequest, "it is named too often in the request: name it once");
+  }
+
+ private:
+  static constexpr size_t kRepeatsMax = 4;
+  std::map<Key, size_t> counts_;
+};
 
 // Says in an item of an answer what became of it. The words live as long as `answer`.
 template <class T, class Item>

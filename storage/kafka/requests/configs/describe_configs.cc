@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <deque>
-#include <set>
 #include <vector>
 
 #include "storage/kafka/requests/broker.h"
@@ -19,7 +18,7 @@ using Resource = DescribeConfigsResponse::Resource;
 
 void Respond(Broker& broker, Call<DescribeConfigsApi>& call) {
   ConfigListing listing(broker.catalog->image(), call.request());
-  std::set<ConfigResource> named;
+  RepeatLimit<ConfigResource> repeats;
   // An answer points to the words of each refusal.
   std::deque<weir::Answer<std::vector<ConfigListing::Config>>> answers;
   DescribeConfigsResponse response;
@@ -27,10 +26,9 @@ void Respond(Broker& broker, Call<DescribeConfigsApi>& call) {
     Resource& resource = response.results.emplace_back();
     resource.resource_type = asked.resource_type;
     resource.resource_name = asked.resource_name;
-    // However long the request is, the answer is no longer than there are configs.
-    const bool is_new =
-        named.insert({static_cast<ResourceType>(asked.resource_type), asked.resource_name}).second;
-    auto& configs = answers.emplace_back(is_new ? listing.Of(asked) : RefuseTwice());
+    const auto may =
+        repeats.Count({static_cast<ResourceType>(asked.resource_type), asked.resource_name});
+    auto& configs = answers.emplace_back(may ? listing.Of(asked) : std::unexpected(may.error()));
     Tell(configs, resource);
     if (!configs) continue;
     resource.configs = std::move(*configs);

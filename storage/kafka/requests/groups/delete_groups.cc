@@ -2,17 +2,25 @@
 #include "storage/kafka/schema/delete_groups.h"
 
 #include <memory>
+#include <set>
 #include <string_view>
+#include <vector>
 
 #include "storage/kafka/requests/coordinating.h"
 
 namespace weir::kafka {
 
 void DeleteGroupsApi::Serve(Broker& broker, std::shared_ptr<Call<DeleteGroupsApi>> call) {
-  AskEach<group::Delete>(broker, call->request().groups_names, [call](const auto& answers) {
+  // A group that is named twice is deleted and reported once.
+  auto ids = std::make_shared<std::vector<std::string_view>>();
+  std::set<std::string_view> seen;
+  for (const std::string_view id : call->request().groups_names) {
+    if (seen.insert(id).second) ids->push_back(id);
+  }
+  AskEach<group::Delete>(broker, *ids, [call, ids](const auto& answers) {
     Response response;
     auto answer = answers.begin();
-    for (std::string_view id : call->request().groups_names) {
+    for (std::string_view id : *ids) {
       response.results.push_back({.group_id = id});
       Tell(*answer++, response.results.back());
     }

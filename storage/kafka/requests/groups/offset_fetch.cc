@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -98,10 +99,10 @@ void OffsetFetchApi::Serve(Broker& broker, std::shared_ptr<Call<OffsetFetchApi>>
     return Fetch(broker, request, {.wants_stable = request.require_stable},
                  [call](const Fetched& fetched) { AnswerOne(*call, fetched); });
   }
-  auto ask = [&broker, &request, twice = NamedTwice(request.groups, &Request::Group::group_id)](
-                 size_t place, Callback<void(Fetched)> done) {
+  auto ask = [&broker, &request, repeats = RepeatLimit<std::string_view>()](
+                 size_t place, Callback<void(Fetched)> done) mutable {
     const Request::Group& asked = request.groups[place];
-    if (twice.contains(asked.group_id)) return done(RefuseTwice());
+    if (auto may = repeats.Count(asked.group_id); !may) return done(std::unexpected(may.error()));
     const group::Claim claim{.member = std::string(asked.member_id.value_or("")),
                              .epoch = asked.member_epoch};
     Fetch(broker, asked, {.claim = claim, .wants_stable = request.require_stable}, std::move(done));
