@@ -117,10 +117,11 @@ class CoordinatorsTest : public ReadingTest {
     request.max_wait_ms = 3000;
     return Ask<FetchApi>(LeaderOf("orders", 0), request);
   }
-  int64_t StableEnd() {
+  int64_t StableEnd(int32_t replica_id = -1) {
     Settle();
-    const ListOffsetsRequest request{
-        .replica_id = -1, .isolation_level = 1, .topics = {{"orders", {{.timestamp = -1}}}}};
+    const ListOffsetsRequest request{.replica_id = replica_id,
+                                     .isolation_level = 1,
+                                     .topics = {{"orders", {{.timestamp = -1}}}}};
     return Ask<ListOffsetsApi>(LeaderOf("orders", 0), request)
         .response.topics.at(0)
         .partitions.at(0)
@@ -281,6 +282,7 @@ TEST_F(CoordinatorsTest, AReaderOfCommittedRecordsWaitsForTheMarkerAndIsToldOfAb
   Append("orders", 0, "behind it");
   EXPECT_EQ(RecordsIn(ReadCommitted())[0], "");
   EXPECT_EQ(StableEnd(), 0);
+  EXPECT_EQ(StableEnd(0), 2) << "a replica id overrides the isolation level";
   EXPECT_EQ(End(false), "NONE");
   EXPECT_NE(RecordsIn(ReadCommitted())[0], "");
   EXPECT_EQ(Produce(1), "TRANSACTION_ABORTABLE") << "it would hang for ever";

@@ -86,6 +86,18 @@ TEST_F(OffsetsTest, RefusesAPartitionThatIsNamedTwice) {
   EXPECT_EQ(List(request).error_code, static_cast<int16_t>(ErrorCode::kInvalidRequest));
 }
 
+TEST_F(OffsetsTest, AnswersAnyReplicaId) {
+  for (const int64_t timestamp : {int64_t{-1}, int64_t{-2}, began_}) {
+    ListOffsetsRequest request = ListOf(timestamp);
+    const int64_t for_clients = List(request).offset;
+    for (const int32_t replica_id : {-2, 0, 2}) {
+      request.replica_id = replica_id;
+      EXPECT_EQ(List(request).error_code, 0);
+      EXPECT_EQ(List(request).offset, for_clients);
+    }
+  }
+}
+
 TEST_F(OffsetsTest, RefusesAsFetchDoes) {
   ListOffsetsRequest request = ListOf(-1);
   auto& topic = request.topics[0];
@@ -94,9 +106,6 @@ TEST_F(OffsetsTest, RefusesAsFetchDoes) {
   topic.partitions[0].current_leader_epoch = -1;
   topic.partitions[0].partition_index = 99;
   EXPECT_EQ(List(request).error_code, Number(ErrorCode::kUnknownTopicOrPartition));
-  request = ListOf(-1);
-  request.replica_id = 2;
-  EXPECT_EQ(List(request).error_code, Number(ErrorCode::kInvalidRequest));
   const std::string other = LeaderOf("orders", 0) == "node-1" ? "node-2" : "node-1";
   const auto elsewhere = Ask<ListOffsetsApi>(other, ListOf(-1));
   EXPECT_EQ(elsewhere.response.topics.at(0).partitions.at(0).error_code,

@@ -95,14 +95,23 @@ void FindStable(Broker& broker, const host::Caller& caller, const PartitionId& i
   broker.records->Offsets(caller, id, std::move(search));
 }
 
+// The same for a request with a replica id, whose log ends at the log end offset. Debugging tools
+// send -2, and some clients leave the field at 0.
+void FindAsReplica(Broker& broker, const host::Caller& caller, const PartitionId& id,
+                   int64_t timestamp, Callback<void(Found)> done) {
+  if (timestamp != kLatest) return Find(broker, caller, id, timestamp, std::move(done));
+  broker.records->Offsets(
+      caller, id, [done = std::move(done)](Answer<partition::OffsetsOutcome> offsets) mutable {
+        if (!offsets) return done(std::unexpected(offsets.error()));
+        done(TimedOffset{offsets->log_end, WallTime{-1}, offsets->leader_epoch});
+      });
+}
+
 // What can be known before the log is asked.
 Answer<PartitionId> Judge(const metadata::Image& image, const Call<ListOffsetsApi>& call,
                           std::string_view topic, const ListOffsetsRequest::Partition& asked) {
   auto id = FindPartition(image, topic, asked.partition_index, asked.current_leader_epoch);
   if (!id) return id;
-  if (call.request().replica_id != kClient) {
-    return Refuse(ErrorCode::kInvalidRequest, "Weir's replicas do not ask by Kafka's protocol");
-  }
   if (call.version() < FirstVersionWith(asked.timestamp)) {
     return Refuse(ErrorCode::kUnsupportedVersion,
                   "this version of ListOffsets does not know the timestamp " +
@@ -125,7 +134,8 @@ void Serve(Broker& broker, const std::shared_ptr<Gathering<ListOffsetsApi>>& all
     if (twice.contains({topic, asked.partition_index})) return found(RefuseTwice());
     auto id = Judge(broker.catalog->image(), call, topic, asked);
     if (!id) return found(std::unexpected(id.error()));
-    const auto find = call.request().isolation_level == 0 ? Find : FindStable;
+    auto find = call.request().isolation_level == 0 ? Find : FindStable;
+    if (call.request().replica_id != kClient) find = FindAsReplica;
     find(broker, call.caller(), *id, asked.timestamp, std::move(found));
   });
 }
