@@ -95,7 +95,7 @@ class PartitionsTest : public KafkaTest {
 };
 
 TEST_F(PartitionsTest, AreAdded) {
-  auto answer = Ask<CreatePartitionsApi>("node-1", {.topics = {{.name = "orders", .count = 5}}}, 0);
+  auto answer = Ask<CreatePartitionsApi>("node-1", {.topics = {{"orders", 5, std::nullopt}}}, 0);
   EXPECT_EQ(answer.response.results.at(0).error_code, 0);
   EXPECT_EQ(image().PartitionCount(TopicNamed("orders")), 5);
   Create("small", {1});
@@ -109,6 +109,9 @@ TEST_F(PartitionsTest, AreAdded) {
   EXPECT_EQ(Add(small), ErrorCode::kInvalidPartitions);
   small.count = 4;
   EXPECT_EQ(Add(small), ErrorCode::kInvalidReplicaAssignment);
+  small.assignments->clear();
+  EXPECT_EQ(Add(small), ErrorCode::kInvalidReplicaAssignment);
+  EXPECT_EQ(image().PartitionCount(TopicNamed("small")), 2);
   auto twice = Ask<CreatePartitionsApi>(
       "node-1", {.topics = {{.name = "orders", .count = 6}, {.name = "orders", .count = 7}}});
   EXPECT_EQ(twice.response.results.at(1).error_code,

@@ -13,6 +13,8 @@ namespace {
 using Asked = CreatePartitionsRequest::Topic;
 using Added = admin::v1::AddPartitionsResponse;
 
+constexpr char kMethod[] = "/weir.admin.v1.Topics/AddPartitions";
+
 admin::v1::AddPartitionsRequest ToAdmin(const Asked& asked, bool validate_only) {
   admin::v1::AddPartitionsRequest request;
   request.set_name("topics/" + std::string(asked.name));
@@ -24,6 +26,18 @@ admin::v1::AddPartitionsRequest ToAdmin(const Asked& asked, bool validate_only) 
     for (int32_t node : nodes.broker_ids) assignment->add_replicas(node);
   }
   return request;
+}
+
+// The admin API cannot tell an empty list from none, so it only validates the rest: its errors
+// come first, as in Kafka.
+void RefuseEmptyAssignments(Broker& broker, const Asked& asked,
+                            Callback<void(Answer<Added>)> done) {
+  auto validated = [done = std::move(done)](Answer<Added> answer) mutable {
+    if (!answer) return done(std::move(answer));
+    done(Refuse(ErrorCode::kInvalidReplicaAssignment,
+                "the list of assignments is empty: give one for each new partition, or null"));
+  };
+  Ask<Added>(broker, kMethod, ToAdmin(asked, true), std::move(validated));
 }
 
 void Respond(Call<CreatePartitionsApi>& call, const std::vector<Answer<Added>>& answers) {
@@ -44,8 +58,10 @@ void CreatePartitionsApi::Serve(Broker& broker, std::shared_ptr<Call<CreateParti
                  size_t place, Callback<void(Answer<Added>)> done) {
     const Asked& asked = call->request().topics[place];
     if (twice.contains(asked.name)) return done(RefuseTwice());
-    Ask<Added>(broker, "/weir.admin.v1.Topics/AddPartitions",
-               ToAdmin(asked, call->request().validate_only), std::move(done));
+    if (asked.assignments && asked.assignments->empty()) {
+      return RefuseEmptyAssignments(broker, asked, std::move(done));
+    }
+    Ask<Added>(broker, kMethod, ToAdmin(asked, call->request().validate_only), std::move(done));
   };
   ChangeEach<Added>(broker, request.topics.size(), request.timeout_ms, std::move(add),
                     [call](const std::vector<Answer<Added>>& answers) { Respond(*call, answers); });
