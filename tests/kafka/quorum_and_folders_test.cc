@@ -11,6 +11,7 @@
 
 #include "storage/kafka/schema/add_raft_voter.h"
 #include "storage/kafka/schema/alter_replica_log_dirs.h"
+#include "storage/kafka/schema/api_versions.h"
 #include "storage/kafka/schema/describe_log_dirs.h"
 #include "storage/kafka/schema/describe_quorum.h"
 #include "storage/kafka/schema/produce.h"
@@ -113,6 +114,19 @@ TEST_F(QuorumTest, RaisesFeaturesAllOrNone) {
   EXPECT_EQ(update({{.feature = "metadata", .max_version_level = level},
                     {.feature = "metadata.version", .max_version_level = 25}}),
             failed);
+}
+
+TEST_F(QuorumTest, ShowsKafkasMetadataVersionAndAcceptsAnUpgradeToIt) {
+  const auto versions = Ask<ApiVersionsApi>(
+      "node-1", {.client_software_name = "test", .client_software_version = "1"});
+  const auto& features = versions.response.finalized_features;
+  const auto shown = std::ranges::find_if(
+      features, [](const auto& feature) { return feature.name == "metadata.version"; });
+  ASSERT_NE(shown, features.end());
+  EXPECT_EQ(shown->max_version_level, 33);
+  const UpdateFeaturesRequest same{
+      .feature_updates = {{.feature = "metadata.version", .max_version_level = 33}}};
+  EXPECT_EQ(Ask<UpdateFeaturesApi>("node-1", same).response.error_code, 0);
 }
 
 // Nodes of two data folders, each kept by a shard of its own.

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/api_versions.h"
 
-#include "common/metadata/cluster_config.h"
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
+#include "storage/kafka/requests/cluster/kafka_features.h"
 
 namespace weir::kafka {
 namespace {
@@ -19,12 +19,6 @@ bool IsMeantForOther(const Broker& broker, const ApiVersionsRequest& request) {
   if (here.is_nil()) return false;
   return *request.cluster_id != here.ToString() ||
          (request.node_id >= 0 && request.node_id != broker.self.value());
-}
-
-// One of Kafka's, by which its clients choose their protocols.
-void AddFeature(std::string_view name, int16_t level, ApiVersionsResponse& response) {
-  response.supported_features.push_back({name, level, level});
-  response.finalized_features.push_back({name, level, level});
 }
 
 }  // namespace
@@ -50,8 +44,10 @@ void ApiVersionsApi::Serve(Broker& broker, std::shared_ptr<Call<ApiVersionsApi>>
                                              .max_version = static_cast<int16_t>(range.max_level)});
     }
   }
-  AddFeature("group.version", 1, response);
-  if (metadata::HasTransactions(image)) AddFeature("transaction.version", 2, response);
+  for (const auto& [name, level] : KafkaFeatureLevels(image)) {
+    response.supported_features.push_back({name, level, level});
+    response.finalized_features.push_back({name, level, level});
+  }
   call->Answer(response);
 }
 

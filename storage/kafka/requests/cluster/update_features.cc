@@ -6,6 +6,7 @@
 #include "proto/admin/admin.pb.h"
 #include "storage/kafka/requests/asking.h"
 #include "storage/kafka/requests/call.h"
+#include "storage/kafka/requests/cluster/kafka_features.h"
 
 namespace weir::kafka {
 namespace {
@@ -15,7 +16,9 @@ using Upgrades = std::vector<admin::v1::UpgradeFeatureRequest>;
 // In which direction a level is to go, in Kafka's numbers: the others go down.
 constexpr int8_t kUpgrade = 1;
 
-weir::Answer<Upgrades> UpgradesIn(const UpdateFeaturesRequest& request) {
+weir::Answer<Upgrades> UpgradesIn(const metadata::Image& image,
+                                  const UpdateFeaturesRequest& request) {
+  const auto fixed_levels = KafkaFeatureLevels(image);
   std::set<std::string_view> named;
   Upgrades upgrades;
   for (const auto& update : request.feature_updates) {
@@ -26,6 +29,12 @@ weir::Answer<Upgrades> UpgradesIn(const UpdateFeaturesRequest& request) {
     if (update.upgrade_type != kUpgrade) {
       return Refuse(ErrorCode::kFeatureUpdateFailed,
                     "feature '" + feature + "' cannot go down: levels only rise");
+    }
+    if (const auto fixed = fixed_levels.find(update.feature); fixed != fixed_levels.end()) {
+      if (update.max_version_level == fixed->second) continue;
+      return Refuse(ErrorCode::kFeatureUpdateFailed,
+                    "feature '" + feature + "' is at level " + std::to_string(fixed->second) +
+                        " and cannot be set: it follows from the version of Weir");
     }
     auto& upgrade = upgrades.emplace_back();
     upgrade.set_name("features/" + feature);
@@ -46,7 +55,7 @@ host::Task<weir::Answer<void>> Upgrade(Broker& broker, Upgrades upgrades, bool v
 
 // All of them, or none.
 host::Task<weir::Answer<void>> Update(Broker& broker, const UpdateFeaturesRequest& request) {
-  auto upgrades = UpgradesIn(request);
+  auto upgrades = UpgradesIn(broker.catalog->image(), request);
   if (!upgrades) co_return std::unexpected(upgrades.error());
   auto possible = co_await Upgrade(broker, *upgrades, true);
   if (!possible || request.validate_only) co_return possible;
