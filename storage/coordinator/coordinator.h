@@ -19,6 +19,7 @@
 #include "common/base/excerpt.h"
 #include "common/host/deadline_timer.h"
 #include "common/machine/machine_driver.h"
+#include "storage/coordinator/core/stall.h"
 #include "storage/coordinator/core/turn.h"
 #include "storage/coordinator/desk.h"
 #include "storage/partition/partition_machine_log.h"
@@ -63,6 +64,7 @@ class Coordinator final : private machine::MachineObserver<typename Core::State>
   Coordinator(host::Host host, partition::Partition* partition, BatchMachine<State> machine,
               std::function<Surroundings()> surroundings)
       : strand_(host.strand),
+        partition_(*partition),
         surroundings_(std::move(surroundings)),
         log_(host, partition),
         driver_(machine, log_, *this, [this](Task0 task) { strand_.Post(std::move(task)); }),
@@ -86,6 +88,18 @@ class Coordinator final : private machine::MachineObserver<typename Core::State>
     CarryOut(turn, key);
   }
 
+  // While it is not active. Nothing: it does not lead, or is still loading.
+  std::optional<Answer<Outcome>> AnswerIfStalled(const std::string& key,
+                                                 const typename Core::Command& command) const {
+    if (!log_.awaits_commit()) return std::nullopt;
+    const Stall stall{.is_under_min_isr = log_.is_under_min_isr(),
+                      .knows_high_watermark = partition_.offsets().All().has_value()};
+    // A new leader with enough replicas learns its high watermark in a moment.
+    if (!stall.is_under_min_isr && !stall.knows_high_watermark) return std::nullopt;
+    Turn<State, Outcome> turn(surroundings_(), committed());
+    return Core::AnswerStalled(turn, key, command, stall).value_or(std::unexpected(CannotCommit()));
+  }
+
   const State& committed() const { return driver_.committed(); }
   // Where what is committed ends, and in which epoch it has led last.
   machine::Position position() const { return {driver_.position().index, driver_.epoch()}; }
@@ -103,9 +117,6 @@ class Coordinator final : private machine::MachineObserver<typename Core::State>
   }
 
   void CarryOut(Turn<State, Outcome>& turn, const std::string& key) {
-    for (const std::string& remark : turn.remarks()) {
-      LOG(INFO) << Core::kNoun << " " << Printable(key) << ": " << Printable(remark);
-    }
     std::vector<std::pair<Told<Outcome>, Answer<Outcome>>> replies;
     for (auto& [ticket, answer] : turn.TakeReplies()) {
       auto parked = parked_.extract(ticket);
@@ -121,7 +132,13 @@ class Coordinator final : private machine::MachineObserver<typename Core::State>
     const std::optional<Bytes> batch = turn.Batch();
     const int64_t before = driver_.tip_index();
     driver_.Submit(batch, {turn.now, turn.wall}, std::move(tell));
-    if (batch && driver_.tip_index() == before) TakeBack(turn, key);
+    if (batch && driver_.tip_index() == before) {
+      TakeBack(turn, key);
+    } else {
+      for (const std::string& remark : turn.remarks()) {
+        LOG(INFO) << Core::kNoun << " " << Printable(key) << ": " << Printable(remark);
+      }
+    }
     timer_.Set(std::max(core_->NextDeadline(), rests_until_));
   }
 
@@ -143,9 +160,14 @@ class Coordinator final : private machine::MachineObserver<typename Core::State>
     }
   }
 
+  static Refusal CannotCommit() {
+    return {ErrorCode::kCoordinatorNotAvailable,
+            "the coordinator cannot write to its log: fewer replicas than min.insync.replicas are "
+            "in sync, or they are slow; try again"};
+  }
   static Answer<Outcome> Refused(Refusal why) {
-    if (why.code != ErrorCode::kNotCoordinator) why.code = ErrorCode::kCoordinatorNotAvailable;
-    return std::unexpected(std::move(why));
+    return std::unexpected(why.code == ErrorCode::kNotCoordinator ? std::move(why)
+                                                                  : CannotCommit());
   }
   // Clients have chosen these words.
   static std::string Printable(std::string_view words) {
@@ -171,6 +193,7 @@ class Coordinator final : private machine::MachineObserver<typename Core::State>
   void OnRestored(const State&, const State&, machine::Position) override {}
 
   host::Strand& strand_;
+  partition::Partition& partition_;
   const std::function<Surroundings()> surroundings_;
   partition::PartitionMachineLog log_;
   Driver driver_;

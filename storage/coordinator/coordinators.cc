@@ -104,8 +104,9 @@ void Coordinators::SubmitHere(ByHome<Core>& all, const PartitionId& home, const 
                               const typename Core::Command& command,
                               Told<typename Core::Outcome> told) {
   Coordinator<Core>* found = Find(all, home);
-  if (!found || !found->is_active()) return told(std::unexpected(WhyNotActive(home)), {});
-  found->Submit(key, command, std::move(told));
+  if (found && found->is_active()) return found->Submit(key, command, std::move(told));
+  auto answer = found ? found->AnswerIfStalled(key, command) : std::nullopt;
+  told(std::move(answer).value_or(std::unexpected(WhyNotActive(home))), {});
 }
 
 void Coordinators::Submit(const PartitionId& home, std::string key, group::Command command,

@@ -60,7 +60,7 @@ void PartitionMachineLog::ReviewLeadership() {
 }
 
 std::optional<int64_t> PartitionMachineLog::Append(int64_t epoch, Bytes entry) {
-  if (!StillLeads() || leads_->value() != epoch) return std::nullopt;
+  if (!StillLeads() || leads_->value() != epoch || is_under_min_isr()) return std::nullopt;
   const size_t bytes = entry.size();
   if (uncommitted_bytes_ + bytes > kUncommittedBytes) return std::nullopt;
   auto appended = partition_->AppendNow(std::move(entry), log::Origin::kCoordinator);

@@ -30,6 +30,14 @@ class PartitionMachineLog final : public machine::MachineLog {
   // The partition's leadership or its high watermark may have changed.
   void Review();
 
+  // The partition is led here, and all that the machine has not been told is uncommitted.
+  bool awaits_commit() const {
+    return partition_->leads() && next_ >= partition_->high_watermark() &&
+           next_ < partition_->log()->end();
+  }
+  bool is_under_min_isr() const { return partition_->state().assignment.IsUnderMinIsr(); }
+
+  // Takes nothing below the minimum ISR, where it could not be committed.
   std::optional<int64_t> Append(int64_t epoch, Bytes entry) override;
 
  private:

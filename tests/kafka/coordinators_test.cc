@@ -3,6 +3,7 @@
 #include <glog/logging.h>
 
 #include <chrono>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -187,8 +188,112 @@ TEST_F(CoordinatorsTest, OneThatWasDeposedUnawaresTellsNoStableOffset) {
   const PartitionId home = *metadata::HomeOf(image(), metadata::kOffsetsTopic, "g");
   EXPECT_EQ(Commit(LeaderOf(metadata::kOffsetsTopic, home.index.value()), 2), "NONE");
   EXPECT_EQ(OffsetAt(deposed), "NOT_COORDINATOR");
-  EXPECT_EQ(OffsetAt(deposed), "COORDINATOR_LOAD_IN_PROGRESS");
+  EXPECT_EQ(OffsetAt(deposed), "COORDINATOR_NOT_AVAILABLE");
+  EXPECT_EQ(Word(Ask<HeartbeatApi>(deposed, {"g", 1, "m"}).response.error_code),
+            "COORDINATOR_NOT_AVAILABLE")
+      << "its members must look for the next one";
 }
+
+TEST_F(CoordinatorsTest, MembersDoNotSeeThatACoordinatorIsLoading) {
+  const std::string first = Find(kGroup);
+  const PartitionId home = *metadata::HomeOf(image(), metadata::kOffsetsTopic, "g");
+  const auto& replicas = image().partitions.Find(home)->replicas;
+  const std::string next = "node-" + std::to_string(replicas.at(1).node.value());
+  const std::string last = "node-" + std::to_string(replicas.at(2).node.value());
+  // The next leader gets a record that it cannot commit until the last replica answers.
+  for (const std::string& node : {first, next}) {
+    cluster_.world().network().Cut(node, last, sim::CutKind::kStalls);
+  }
+  const auto client = Connect(first);
+  const OffsetCommitRequest commit{.group_id = "g", .topics = {{"orders", {}, {{0, 1}}}}};
+  client->SendForNoAnswer(PartOf(commit, 9));
+  cluster_.world().RunFor(milliseconds(200));
+  cluster_.Kill(first);
+  Settle();
+  ASSERT_EQ(OffsetAt(next), "COORDINATOR_LOAD_IN_PROGRESS");
+  EXPECT_EQ(Word(Ask<HeartbeatApi>(next, {"g", 1, "m"}).response.error_code), "NONE");
+  EXPECT_EQ(Word(Ask<SyncGroupApi>(next, {"g", 1, "m"}).response.error_code),
+            "REBALANCE_IN_PROGRESS");
+  cluster_.world().network().HealAll();
+  cluster_.Restart(first);
+  Settle();
+}
+
+// The parameter: whether a write arrives before the ISR shrinks, and stays in the log uncommitted.
+class BelowMinIsrTest : public CoordinatorsTest, public testing::WithParamInterface<bool> {
+ protected:
+  void KillAllBut(const std::string& survivor, const std::function<void()>& write) {
+    Configure("cluster", "min.insync.replicas", "2");
+    for (const std::string& node : cluster_.node_names()) {
+      if (node != survivor) cluster_.Kill(node);
+    }
+    if (GetParam()) write();
+    cluster_.world().RunFor(seconds(2));
+  }
+  void RestartAllBut(const std::string& survivor) {
+    for (const std::string& node : cluster_.node_names()) {
+      if (node != survivor) cluster_.Restart(node);
+    }
+    ASSERT_TRUE(cluster_.RunUntilHealthy(seconds(30)));
+    Settle();
+  }
+};
+
+TEST_P(BelowMinIsrTest, GroupsAreListedAndDescribedAndMembersGoOn) {
+  const std::string node = Find(kGroup);
+  EXPECT_EQ(Commit(node, 1), "NONE");
+  const auto joined = Ask<JoinGroupApi>(node,
+                                        {.group_id = "g",
+                                         .session_timeout_ms = 60'000,
+                                         .protocol_type = "any",
+                                         .protocols = {{"any", ""}}},
+                                        3);
+  const std::string_view member = joined.response.member_id;
+  Ask<SyncGroupApi>(node, {"g", 1, member});
+  auto commit = [&] {
+    const OffsetCommitRequest request{.group_id = "g",
+                                      .generation_id_or_member_epoch = 1,
+                                      .member_id = member,
+                                      .topics = {{"orders", {}, {{0, 2}}}}};
+    const auto answer = Ask<OffsetCommitApi>(node, request, 9);
+    return Word(answer.response.topics.at(0).partitions.at(0).error_code);
+  };
+  KillAllBut(node, [&] { EXPECT_EQ(commit(), "NOT_COORDINATOR"); });
+
+  EXPECT_EQ(commit(), "COORDINATOR_NOT_AVAILABLE");
+  EXPECT_EQ(Word(Ask<HeartbeatApi>(node, {"g", 1, member}).response.error_code), "NONE");
+  EXPECT_EQ(Ask<ListGroupsApi>(node, {}).response.groups.size(), 1U);
+  const auto described = Ask<DescribeGroupsApi>(node, {.groups = {"g"}});
+  EXPECT_EQ(described.response.groups.at(0).group_state, "Stable");
+  OffsetFetchRequest fetch{.group_id = "g"};
+  fetch.topics->push_back({"orders", {0}});
+  const auto fetched = Ask<OffsetFetchApi>(node, fetch, 7);
+  ASSERT_EQ(Word(fetched.response.error_code), "NONE");
+  EXPECT_EQ(fetched.response.topics.at(0).partitions.at(0).committed_offset, 1);
+  EXPECT_EQ(OffsetAt(node), "COORDINATOR_NOT_AVAILABLE");
+
+  RestartAllBut(node);
+  EXPECT_EQ(commit(), "NONE");
+}
+
+TEST_P(BelowMinIsrTest, TransactionsAreListedAndDescribed) {
+  const std::string node = Find(kTransaction);
+  Enlist();
+  auto end = [&] {
+    return Word(Ask<EndTxnApi>(node, {"t", id_, epoch_, true}, 4).response.error_code);
+  };
+  KillAllBut(node, [&] { EXPECT_EQ(end(), "NOT_COORDINATOR"); });
+
+  EXPECT_EQ(end(), "COORDINATOR_NOT_AVAILABLE");
+  EXPECT_EQ(Ask<ListTransactionsApi>(node, {}).response.transaction_states.size(), 1U);
+  const auto described = Ask<DescribeTransactionsApi>(node, {.transactional_ids = {"t"}});
+  EXPECT_EQ(described.response.transaction_states.at(0).transaction_state, "Ongoing");
+
+  RestartAllBut(node);
+  EXPECT_EQ(end(), "NONE");
+}
+
+INSTANTIATE_TEST_SUITE_P(WithAWriteInFlight, BelowMinIsrTest, testing::Bool());
 
 TEST_F(CoordinatorsTest, ARefusedCommitGetsTheCodeThatItsVersionKnows) {
   auto commit = [&](int version) {

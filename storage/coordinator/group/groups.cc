@@ -47,6 +47,14 @@ std::unexpected<Refusal> RefuseInUse() {
   return Refuse(ErrorCode::kNonEmptyGroup, "the group has members: stop them first");
 }
 
+bool CanReadWhileStalled(const Command& command, const Stall& stall) {
+  if (const auto* fetch = std::get_if<FetchOffsets>(&command)) {
+    // Tools list all offsets. A consumer names its partitions, and must not resume from stale ones.
+    return !fetch->wants_stable && (!fetch->partitions || stall.knows_high_watermark);
+  }
+  return std::holds_alternative<List>(command) || std::holds_alternative<Describe>(command);
+}
+
 }  // namespace
 
 Groups::Groups(const State& state, const Surroundings& around) {
@@ -87,6 +95,16 @@ void Groups::Decide(Turn& turn, const std::string& id, Ticket ticket, const Comm
     sweeps_.SetIfNone(id, turn.now + turn.config.offsets_checked_every);
   }
   Rest(id);
+}
+
+std::optional<Answer<Outcome>> Groups::AnswerStalled(Turn& turn, const std::string& id,
+                                                     const Command& command, const Stall& stall) {
+  // No generation can be written, so members keep their partitions and go on reading.
+  if (std::holds_alternative<Heartbeat>(command) && stall.is_under_min_isr) return Done{};
+  if (!CanReadWhileStalled(command, stall)) return std::nullopt;
+  // A group that is not awake is restored from the turn's state.
+  Groups({}, turn).Decide(turn, id, Ticket{1}, command);
+  return std::move(turn.TakeReplies().at(0).second);
 }
 
 std::optional<std::string> Groups::Tick(Turn& turn) {

@@ -10,6 +10,7 @@
 #include <variant>
 
 #include "storage/coordinator/core/deadlines.h"
+#include "storage/coordinator/core/stall.h"
 #include "storage/coordinator/group/classic_group.h"
 #include "storage/coordinator/group/commands.h"
 #include "storage/coordinator/group/consumer_group.h"
@@ -26,6 +27,9 @@ class Groups {
   Groups(const State& state, const Surroundings& around);
 
   void Decide(Turn& turn, const std::string& id, Ticket ticket, const Command& command);
+  // From the committed state, which `turn` has. Nothing: the command needs a log that commits.
+  static std::optional<Answer<Outcome>> AnswerStalled(Turn& turn, const std::string& id,
+                                                      const Command& command, const Stall& stall);
   // Does what is due for one group, and says which.
   std::optional<std::string> Tick(Turn& turn);
   Instant NextDeadline() const { return std::min(ticks_.next(), sweeps_.next()); }

@@ -77,6 +77,15 @@ void Transactions::Decide(Turn& turn, const std::string& id, Ticket ticket,
   for (const auto& [waiting, parked] : TakeParked(id)) Run(turn, id, waiting, parked);
 }
 
+std::optional<Answer<Outcome>> Transactions::AnswerStalled(Turn& turn, const std::string& id,
+                                                           const Command& command, const Stall&) {
+  if (!std::holds_alternative<List>(command) && !std::holds_alternative<Describe>(command)) {
+    return std::nullopt;
+  }
+  Transactions({}, turn).Decide(turn, id, Ticket{1}, command);
+  return std::move(turn.TakeReplies().at(0).second);
+}
+
 void Transactions::Run(Turn& turn, const std::string& id, Ticket ticket, const Command& command) {
   auto step = std::visit([&](const auto& what) { return Judge(turn, id, what); }, command);
   if (!step) return turn.Reply(ticket, std::unexpected(std::move(step.error())));

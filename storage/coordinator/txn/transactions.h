@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "storage/coordinator/core/deadlines.h"
+#include "storage/coordinator/core/stall.h"
 #include "storage/coordinator/txn/commands.h"
 
 namespace weir::coordinator::txn {
@@ -27,6 +28,8 @@ class Transactions {
 
   // As in group::Groups.
   void Decide(Turn& turn, const std::string& id, Ticket ticket, const Command& command);
+  static std::optional<Answer<Outcome>> AnswerStalled(Turn& turn, const std::string& id,
+                                                      const Command& command, const Stall&);
   std::optional<std::string> Tick(Turn& turn);
   Instant NextDeadline() const { return std::min(ends_.next(), patience_.next()); }
   void Load(const State& state, const Surroundings& around, const std::string& id);
