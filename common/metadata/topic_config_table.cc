@@ -188,7 +188,8 @@ const std::vector<Definition>& Table() {
        0,
        kMaxInt,
        {},
-       "The largest record batch that is accepted, after compression. Bytes, 0 to 2147483647."},
+       "The largest record batch that is accepted, after compression. Bytes, 0 to 2147483647; a "
+       "value above 133169152 (127 MiB), the most that replication carries, counts as that."},
       {"message.timestamp.after.max.ms",
        "3600000",
        Kind::kNumber,
