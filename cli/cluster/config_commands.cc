@@ -14,14 +14,16 @@ namespace {
 namespace admin = weir::admin::v1;
 
 struct ConfigOptions {
-  // Without either: the cluster.
+  // Without any of them: the cluster.
   std::string topic;
   std::optional<int> node;
+  std::optional<std::string> group;
   std::vector<std::string> words;
   // Beside words that are set.
   std::vector<std::string> resets;
   std::string name() const {
     if (node) return "configs/nodes/" + std::to_string(*node);
+    if (group) return "configs/groups/" + *group;
     return topic.empty() ? "configs/cluster" : "configs/topics/" + topic;
   }
 };
@@ -116,8 +118,9 @@ void AddVerb(CLI::App* noun, const Verb& verb, Invocation& invocation, ConfigCom
   auto* words = added->add_option(verb.word, options->words, verb.word_help);
   auto* topic =
       added->add_option("-t,--topic", options->topic, "Of this topic; else of the whole cluster");
-  added->add_option("--node", options->node, "Of this node, which has few of its own")
-      ->excludes(topic);
+  auto* node = added->add_option("--node", options->node, "Of this node, which has few of its own")
+                   ->excludes(topic);
+  added->add_option("--group", options->group, "Of this consumer group")->excludes(topic, node);
   if (verb.changes) {
     words->required();
     AddDryRun(added, invocation);

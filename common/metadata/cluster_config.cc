@@ -85,13 +85,13 @@ CoordinatorConfig CoordinatorConfigOf(const Image& image) {
     return std::chrono::milliseconds(NumberOf(image, key));
   };
   auto count = [&](std::string_view key) { return static_cast<size_t>(NumberOf(image, key)); };
-  const Duration session = time("group.consumer.session.timeout.ms");
   return {.session_min = time("group.min.session.timeout.ms"),
           .session_max = time("group.max.session.timeout.ms"),
           .initial_delay = time("group.initial.rebalance.delay.ms"),
           .classic_members_max = count("group.max.size"),
-          .consumer_session = session,
-          .consumer_heartbeat = std::min(time("group.consumer.heartbeat.interval.ms"), session / 3),
+          .consumer_session = time("group.consumer.session.timeout.ms"),
+          .consumer_heartbeat = time("group.consumer.heartbeat.interval.ms"),
+          .consumer_assignment_interval = time("group.consumer.assignment.interval.ms"),
           .consumer_members_max = count("group.consumer.max.size"),
           .offset_metadata_max = count("offset.metadata.max.bytes"),
           .offsets_retention_ms = NumberOf(image, "offsets.retention.minutes") * 60'000,

@@ -57,6 +57,7 @@ struct CoordinatorConfig {
   size_t classic_members_max = 0;
   Duration consumer_session{};
   Duration consumer_heartbeat{};
+  Duration consumer_assignment_interval{};
   size_t consumer_members_max = 0;
   size_t offset_metadata_max = 0;
   int64_t offsets_retention_ms = 0;

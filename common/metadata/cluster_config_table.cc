@@ -53,13 +53,17 @@ Definition OfNodes(Definition definition) {
 
 std::vector<Definition> OfCoordinators() {
   return {
+      Number("group.consumer.assignment.interval.ms", "1000", 0, kMaxInt,
+             "The least time between two assignments of a consumer group with more than 100 "
+             "members, in milliseconds. 0 or more."),
       Number("group.consumer.heartbeat.interval.ms", "5000", 1, kMaxInt,
              "How often members of the consumer protocol (KIP-848) call their coordinator, in "
              "milliseconds; three times in a session at least. 1 or more."),
       Number("group.consumer.max.size", "2147483647", 1, kMaxInt,
              "How many members a group of the consumer protocol may have. 1 or more."),
       Number("group.consumer.session.timeout.ms", "45000", 1, kMaxInt,
-             "After how many milliseconds of silence such a member is removed. 1 or more."),
+             "After how many milliseconds of silence a member of the consumer protocol is removed. "
+             "1 or more."),
       Number(
           "group.initial.rebalance.delay.ms", "0", 0, kMaxInt,
           "How many milliseconds the first member of a classic group waits for others. 0 or more."),
@@ -96,6 +100,24 @@ std::vector<Definition> OfCoordinators() {
       Number("transactional.id.expiration.ms", "604800000", 1, kMaxInt,
              "After how many milliseconds without a transaction a transactional id is forgotten. 1 "
              "or more."),
+  };
+}
+
+// For group_config.h.
+std::vector<Definition> OfGroupOverrides() {
+  return {
+      Number("group.consumer.max.assignment.interval.ms", "15000", 0, kMaxInt,
+             "The highest consumer.assignment.interval.ms that a group may set. 0 or more."),
+      Number("group.consumer.max.heartbeat.interval.ms", "15000", 1, kMaxInt,
+             "The highest consumer.heartbeat.interval.ms that a group may set. 1 or more."),
+      Number("group.consumer.max.session.timeout.ms", "60000", 1, kMaxInt,
+             "The highest consumer.session.timeout.ms that a group may set. 1 or more."),
+      Number("group.consumer.min.assignment.interval.ms", "0", 0, kMaxInt,
+             "The lowest consumer.assignment.interval.ms that a group may set. 0 or more."),
+      Number("group.consumer.min.heartbeat.interval.ms", "5000", 1, kMaxInt,
+             "The lowest consumer.heartbeat.interval.ms that a group may set. 1 or more."),
+      Number("group.consumer.min.session.timeout.ms", "45000", 1, kMaxInt,
+             "The lowest consumer.session.timeout.ms that a group may set. 1 or more."),
   };
 }
 
@@ -168,6 +190,7 @@ const std::vector<Definition>& Table() {
   static const std::vector<Definition> table = [] {
     std::vector<Definition> all = OfBrokers();
     std::ranges::move(OfCoordinators(), std::back_inserter(all));
+    std::ranges::move(OfGroupOverrides(), std::back_inserter(all));
     std::ranges::sort(all, {}, &Definition::key);
     return all;
   }();

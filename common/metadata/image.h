@@ -18,11 +18,11 @@
 
 namespace weir::metadata {
 
-enum class ConfigScope { kCluster, kNode, kTopic };
+enum class ConfigScope { kCluster, kNode, kTopic, kGroup };
 
 struct ConfigKey {
   ConfigScope scope = ConfigScope::kCluster;
-  // "" for the cluster, the node id in decimal, or the topic's id as text.
+  // "" for the cluster, the node id in decimal, the topic's id as text, or the group.id.
   std::string resource;
   std::string key;
   auto operator<=>(const ConfigKey&) const = default;

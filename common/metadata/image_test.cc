@@ -441,6 +441,15 @@ TEST(ClusterConfig, HoldsOnANodeThatHasNoOther) {
   EXPECT_EQ(ReplicationRatesOf(image, NodeId(2)).as_leader, 5);
 }
 
+TEST(GroupConfig, IsStoredInAScopeThatEveryVersionReads) {
+  const ConfigKey key{ConfigScope::kGroup, "billing", "consumer.session.timeout.ms"};
+  const std::string value = "50000";
+  const v1::Record record = ToRecord(key, &value);
+  EXPECT_EQ(record.config().scope(), v1::ConfigRecord::SCOPE_CLUSTER);
+  EXPECT_EQ(record.config().resource(), "groups/billing");
+  EXPECT_EQ(KeyOf(record.config()), key);
+}
+
 TEST(ConfigList, GainsAndLosesItems) {
   EXPECT_EQ(WithItems("compact", "delete, compact"), "compact,delete");
   EXPECT_EQ(WithItems("", "0:1"), "0:1");

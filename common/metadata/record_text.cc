@@ -86,6 +86,7 @@ void Add(std::ostream& out, const v1::ConfigRecord& record) {
   if (key.scope == ConfigScope::kCluster) out << "of the cluster ";
   if (key.scope == ConfigScope::kNode) out << "of node " << key.resource << ' ';
   if (key.scope == ConfigScope::kTopic) out << "of topic " << key.resource << ' ';
+  if (key.scope == ConfigScope::kGroup) out << "of group " << key.resource << ' ';
   out << key.key;
   if (record.has_value()) {
     out << '=' << record.value();

@@ -347,9 +347,14 @@ v1::Record ToRecord(const RecentRequests::Request& request) {
   return record;
 }
 
+// A group's settings are stored in the cluster's scope, under a resource with this prefix. Versions
+// that do not know them keep and ignore such records, so they need no feature level.
+constexpr std::string_view kGroupResource = "groups/";
+
 v1::Record ToRecord(const ConfigKey& key, const std::string* value) {
   v1::Record record;
   v1::ConfigRecord& out = *record.mutable_config();
+  out.set_resource(key.resource);
   switch (key.scope) {
     case ConfigScope::kCluster:
       out.set_scope(v1::ConfigRecord::SCOPE_CLUSTER);
@@ -360,8 +365,11 @@ v1::Record ToRecord(const ConfigKey& key, const std::string* value) {
     case ConfigScope::kTopic:
       out.set_scope(v1::ConfigRecord::SCOPE_TOPIC);
       break;
+    case ConfigScope::kGroup:
+      out.set_scope(v1::ConfigRecord::SCOPE_CLUSTER);
+      out.set_resource(std::string(kGroupResource) + key.resource);
+      break;
   }
-  out.set_resource(key.resource);
   out.set_key(key.key);
   if (value != nullptr) out.set_value(*value);
   return record;
@@ -371,6 +379,9 @@ ConfigKey KeyOf(const v1::ConfigRecord& record) {
   Known(record);
   switch (record.scope()) {
     case v1::ConfigRecord::SCOPE_CLUSTER:
+      if (record.resource().starts_with(kGroupResource)) {
+        return {ConfigScope::kGroup, record.resource().substr(kGroupResource.size()), record.key()};
+      }
       return {ConfigScope::kCluster, record.resource(), record.key()};
     case v1::ConfigRecord::SCOPE_NODE:
       return {ConfigScope::kNode, record.resource(), record.key()};

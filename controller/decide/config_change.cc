@@ -6,6 +6,7 @@
 
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/cluster_config_table.h"
+#include "common/metadata/group_config.h"
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_config_table.h"
 #include "controller/decide/limits.h"
@@ -47,7 +48,10 @@ Answer<void> CheckKeys(const UpdateConfigs& command) {
     return Refuse(ErrorCode::kInvalidConfig, "a config is named twice: set it or reset it, once");
   }
   for (const std::string& key : keys) {
-    if (auto known = metadata::ValidateTopicConfigKey(key, command.scope); !known) return known;
+    auto known = command.scope == ConfigScope::kGroup
+                     ? metadata::ValidateGroupConfigKey(key)
+                     : metadata::ValidateTopicConfigKey(key, command.scope);
+    if (!known) return known;
   }
   return {};
 }
@@ -120,9 +124,10 @@ Answer<ConfigChange> ChangeIn(const metadata::Image& tip, const UpdateConfigs& a
     return std::unexpected(fewer.error());
   }
   for (const auto& [key, value] : change->set) {
-    if (auto valid = metadata::ValidateTopicConfig(key, value, command.scope); !valid) {
-      return std::unexpected(valid.error());
-    }
+    auto valid = command.scope == ConfigScope::kGroup
+                     ? metadata::ValidateGroupConfig(tip, key, value)
+                     : metadata::ValidateTopicConfig(key, value, command.scope);
+    if (!valid) return std::unexpected(valid.error());
   }
   if (command.resets_others) ResetOthers(tip, &*change);
   return change;

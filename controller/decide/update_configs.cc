@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "common/metadata/apply.h"
+#include "common/metadata/group_config.h"
 #include "common/metadata/topic_config.h"
 #include "controller/decide/config_change.h"
 #include "controller/decide/configs.h"
@@ -75,6 +76,14 @@ bool IsJudgedTogether(const ConfigChange& change) {
          std::ranges::any_of(change.reset, metadata::IsJudgedTogether);
 }
 
+Answer<void> CheckGroupConfigs(const metadata::Image& wanted, const ConfigChange& change) {
+  if (change.scope == metadata::ConfigScope::kGroup) {
+    return metadata::ValidateGroupConfigsTogether(wanted, change.resource);
+  }
+  if (change.scope != metadata::ConfigScope::kCluster) return {};
+  return metadata::ValidateGroupConfigBounds(wanted);
+}
+
 // What differs from what is set already.
 std::vector<metadata::v1::Record> RecordsOf(const metadata::Image& tip,
                                             const ConfigChange& change) {
@@ -109,6 +118,9 @@ Decision Decide(const metadata::Image& tip, const UpdateConfigs& command, Now) {
   metadata::Image wanted = tip;
   for (const auto& record : records) wanted = metadata::Apply(std::move(wanted), record);
   if (auto fits = CheckConfigBytes(tip, wanted); !fits) {
+    return {std::nullopt, std::unexpected(fits.error())};
+  }
+  if (auto fits = CheckGroupConfigs(wanted, *change); !fits) {
     return {std::nullopt, std::unexpected(fits.error())};
   }
   if (IsJudgedTogether(*change)) {

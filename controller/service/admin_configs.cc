@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Configs of the cluster, of nodes and of topics.
+// Configs of the cluster, of nodes, of topics and of groups.
 #include <utility>
 
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/cluster_config_table.h"
+#include "common/metadata/group_config.h"
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_config_table.h"
 #include "controller/service/admin_methods.h"
@@ -35,6 +36,16 @@ void AddSet(const Image& image, metadata::ConfigScope scope, const std::string& 
   });
 }
 
+void AddOfGroup(const Image& image, const std::string& group,
+                admin::v1::GetConfigsResponse* response) {
+  for (const auto& definition : metadata::GroupConfigDefinitions()) {
+    Add(std::string(definition.key), metadata::EffectiveGroupConfig(image, group, definition),
+        response);
+    response->mutable_configs()->rbegin()->set_description(
+        std::string(metadata::FindClusterConfig(definition.default_key)->description));
+  }
+}
+
 Answer<admin::v1::GetConfigsResponse> GetConfigs(const Image& image,
                                                  const admin::v1::GetConfigsRequest& request) {
   auto target = ConfigTargetIn(request.name());
@@ -52,6 +63,10 @@ Answer<admin::v1::GetConfigsResponse> GetConfigs(const Image& image,
   }
   if (const auto* node = std::get_if<NodeConfigs>(&*target)) {
     AddSet(image, metadata::ConfigScope::kNode, std::to_string(node->node.value()), &response);
+    return response;
+  }
+  if (const auto* of = std::get_if<GroupConfigs>(&*target)) {
+    AddOfGroup(image, of->group, &response);
     return response;
   }
   AddSet(image, metadata::ConfigScope::kCluster, "", &response);
@@ -77,6 +92,9 @@ Answer<decide::Command> UpdateConfigs(const admin::v1::UpdateConfigsRequest& req
   } else if (const auto* node = std::get_if<NodeConfigs>(&*target)) {
     command.scope = metadata::ConfigScope::kNode;
     command.resource = std::to_string(node->node.value());
+  } else if (const auto* group = std::get_if<GroupConfigs>(&*target)) {
+    command.scope = metadata::ConfigScope::kGroup;
+    command.resource = group->group;
   } else {
     command.scope = metadata::ConfigScope::kCluster;
   }

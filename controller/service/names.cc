@@ -100,12 +100,13 @@ Answer<std::optional<RequestId>> RequestIdIn(const std::string& bytes) {
 Answer<ConfigTarget> ConfigTargetIn(const std::string& name) {
   if (name == "configs/cluster") return ClusterConfigs{};
   if (auto topic = After("configs/topics/", name)) return TopicConfigs{*topic};
+  if (auto group = After("configs/groups/", name)) return GroupConfigs{*group};
   if (auto text = After("configs/nodes/", name)) {
     if (auto node = ParseNode(*text)) return NodeConfigs{*node};
   }
   return Misnamed(name,
-                  "names no configs; it should be configs/cluster, configs/topics/{topic} or "
-                  "configs/nodes/{id}");
+                  "names no configs; it should be configs/cluster, configs/topics/{topic}, "
+                  "configs/groups/{group} or configs/nodes/{id}");
 }
 
 Answer<Page> PageOf(int32_t page_size, const std::string& page_token) {

@@ -38,7 +38,10 @@ struct TopicConfigs {
 struct NodeConfigs {
   NodeId node;
 };
-using ConfigTarget = std::variant<ClusterConfigs, TopicConfigs, NodeConfigs>;
+struct GroupConfigs {
+  std::string group;
+};
+using ConfigTarget = std::variant<ClusterConfigs, TopicConfigs, NodeConfigs, GroupConfigs>;
 Answer<ConfigTarget> ConfigTargetIn(const std::string& name);
 
 struct Page {

@@ -32,6 +32,9 @@ constexpr int8_t kDelete = 1;
 constexpr int8_t kAppend = 2;
 constexpr int8_t kSubtract = 3;
 
+constexpr std::string_view kSession = "consumer.session.timeout.ms";
+constexpr std::string_view kSessionMin = "group.consumer.min.session.timeout.ms";
+
 struct Change {
   std::string_view name;
   int8_t operation = kSet;
@@ -216,6 +219,14 @@ TEST_F(ConfigsTest, RefuseInWordsThatHelp) {
         Case{kLogger, "1", {"root", kSet, "DEBUG"}, kInvalidConfig, "logger"},
         Case{kMetrics, "m", {"interval.ms", kSet, "5"}, kInvalidRequest, "metrics"},
         Case{kGroup, "g", {"share.auto.offset.reset", kSet, "x"}, kInvalidConfig, "groups"},
+        Case{kGroup, "g", {"retention.ms", kDelete}, kInvalidConfig, "groups have consumer."},
+        Case{kGroup, "g", {kSession, kSet, "44999"}, kInvalidConfig, "min.session.timeout.ms"},
+        Case{kGroup, "g", {kSession, kSet, "60001"}, kInvalidConfig, "(60000)"},
+        Case{kGroup, "g", {kSession, kSet, "1m"}, kInvalidConfig, "\"1m\""},
+        Case{kGroup, "g", {kSession, kAppend, "50000"}, kInvalidConfig, "no list"},
+        Case{kGroup, "", {kSession, kSet, "50000"}, kInvalidRequest, "name a group"},
+        Case{kGroup, "\xff", {kSession, kSet, "50000"}, kInvalidRequest, ""},
+        Case{kBroker, "", {kSessionMin, kSet, "60001"}, kInvalidConfig, "must not be above"},
         Case{77, "x", {"x", kSet, "x"}, kInvalidRequest, "type 77"}}) {
     const Refusal refusal = Alter(c.type, c.resource, {c.change});
     EXPECT_EQ(refusal.code, c.code) << refusal;
@@ -229,6 +240,26 @@ TEST_F(ConfigsTest, RefuseInWordsThatHelp) {
     auto answer = Describe(type, name);
     EXPECT_EQ(answer.response.results.at(0).error_code, static_cast<int16_t>(code)) << name;
   }
+}
+
+TEST_F(ConfigsTest, OfOneGroupOverrideTheClustersWithinItsBounds) {
+  using enum ErrorCode;
+  EXPECT_EQ(Value(kGroup, "a/b", kSession), "45000 from 5");
+  EXPECT_EQ(Alter(kGroup, "a/b", {{kSession, kSet, "50000"}}).code, kNone);
+  EXPECT_EQ(Alter(kBroker, "", {{"group.consumer.session.timeout.ms", kSet, "9000"}}).code, kNone);
+  EXPECT_EQ(Value(kGroup, "a/b", kSession), "50000 from 8");
+  EXPECT_EQ(Value(kGroup, "other", kSession), "9000 from 3");
+  const auto listed = Ask<ListConfigResourcesApi>("node-1", {.resource_types = {kGroup}});
+  ASSERT_EQ(listed.response.config_resources.size(), 1U);
+  EXPECT_EQ(listed.response.config_resources[0].resource_name, "a/b");
+
+  EXPECT_EQ(Alter(kBroker, "", {{kSessionMin, kSet, "55000"}}).code, kNone);
+  EXPECT_EQ(Value(kGroup, "a/b", kSession), "55000 from 8");
+  EXPECT_EQ(Alter(kBroker, "", {{kSessionMin, kSet, "1000"}}).code, kNone);
+  const Refusal too_short = Alter(kGroup, "a/b", {{kSession, kSet, "5000"}});
+  EXPECT_TRUE(too_short.message.contains("interval.ms (5000) must be below")) << too_short;
+  EXPECT_EQ(Alter(kGroup, "a/b", {{kSession, kDelete}}).code, kNone);
+  EXPECT_EQ(Value(kGroup, "a/b", kSession), "9000 from 3");
 }
 
 // As kafka-reassign-partitions does it, before and after.

@@ -355,6 +355,31 @@ TEST_F(CoordinatorsTest, AGroupMayBeNamedTwiceButNotWithoutLimit) {
   EXPECT_EQ(Word(deleted.response.results[0].error_code), "NONE");
 }
 
+TEST_F(CoordinatorsTest, AGroupsOwnSettingReachesItsMembers) {
+  EXPECT_EQ(JoinAsConsumer(), 5000);
+  Configure("groups/g", "consumer.heartbeat.interval.ms", "7000");
+  KillAndStart(Find(kGroup));
+  EXPECT_EQ(JoinAsConsumer(), 7000);
+}
+
+TEST_F(CoordinatorsTest, AnIdleProducerIsForgottenAfterItsExpiration) {
+  auto produce = [&] {
+    records::BatchBuilder batch;
+    batch.SetProducer(ProducerId(id_), ProducerEpoch(0), 0);
+    batch.Add(cluster_.client_process().host().clock.WallNow(), "key", "value");
+    const ProduceRequest request{
+        std::nullopt, -1, 10'000, {{"orders", {}, {{0, Pieces{batch.Build()}}}}}};
+    const auto answer = Ask<ProduceApi>(LeaderOf("orders", 0), request, 11);
+    return answer.response.responses.at(0).partition_responses.at(0).base_offset;
+  };
+  Configure("cluster", "producer.id.expiration.ms", "10000");
+  EXPECT_EQ(produce(), 0);
+  Settle();
+  EXPECT_EQ(produce(), 0) << "a duplicate";
+  cluster_.world().RunFor(seconds(11));
+  EXPECT_EQ(produce(), 1);
+}
+
 TEST_F(CoordinatorsTest, TwoCommitsOfOneTransactionOutliveAKill) {
   auto commit = [&](int32_t partition) {
     const TxnOffsetCommitRequest request{.transactional_id = "t",

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "common/metadata/group_config.h"
 #include "storage/coordinator/core/pattern.h"
 #include "storage/coordinator/group/consumer_protocol.h"
 #include "storage/coordinator/group/membership.h"
@@ -117,7 +118,8 @@ Answer<Reconciled> ConsumerGroup::Hear(Turn& turn, const ConsumerHeartbeat& hear
   if (!after.revoking.empty()) {
     duties_.SetIfNone(claim.member, turn.now + subscription.rebalance_timeout);
   }
-  Reconciled reconciled{claim.member, after.epoch, turn.config.consumer_heartbeat};
+  Reconciled reconciled{claim.member, after.epoch,
+                        metadata::GroupConfigOf(turn.image, turn.config, id_).heartbeat_interval};
   if (after.progress == Assignment::Progress::kUnreleased) {
     reconciled.next_heartbeat = std::min(reconciled.next_heartbeat, kEagerHeartbeat);
   }
@@ -194,7 +196,9 @@ void ConsumerGroup::Erase(Turn& turn, const MemberId& member) {
 void ConsumerGroup::Renew(const Surroundings& around, const MemberId& member,
                           const Subscription& subscription) {
   const Duration session =
-      subscription.is_classic() ? subscription.classic_session : around.config.consumer_session;
+      subscription.is_classic()
+          ? subscription.classic_session
+          : metadata::GroupConfigOf(around.image, around.config, id_).session_timeout;
   sessions_.Set(member, around.now + session);
 }
 

@@ -47,6 +47,30 @@ TEST_F(Consumer, WhoDoesNotGiveUpOrIsSilentIsRemoved) {
   EXPECT_EQ(StateNow(), "Empty");
 }
 
+TEST_F(Consumer, AGroupsOwnSettingsApplyWithinTheClustersBounds) {
+  using enum metadata::ConfigScope;
+  image_.configs.Set({kGroup, "another", "consumer.heartbeat.interval.ms"}, "9000");
+  const Reconciled member = Ask(Arrival("a"));
+  EXPECT_EQ(member.next_heartbeat, seconds(5));
+  image_.configs.Set({kGroup, "key", "consumer.heartbeat.interval.ms"}, "12000");
+  image_.configs.Set({kGroup, "key", "consumer.session.timeout.ms"}, "60000");
+  EXPECT_EQ(Ask(Beat(member)).next_heartbeat, seconds(12));
+  image_.configs.Set({kCluster, "", "group.consumer.max.heartbeat.interval.ms"}, "7000");
+  EXPECT_EQ(Ask(Beat(member)).next_heartbeat, seconds(7));
+  FailOver();
+  Pass(seconds(59));
+  EXPECT_EQ(StateNow(), "Stable");
+  Pass(seconds(1));
+  EXPECT_EQ(StateNow(), "Empty");
+}
+
+TEST_F(Consumer, ACrowdWithoutAnAssignmentIntervalIsAssignedAtOnce) {
+  image_.configs.Set({metadata::ConfigScope::kGroup, "key", "consumer.assignment.interval.ms"},
+                     "0");
+  for (int i = 0; i < 105; ++i) Ask(Arrival(std::to_string(i)));
+  EXPECT_EQ(StateNow(), "Reconciling");
+}
+
 TEST_F(Consumer, AStaticMemberTakesOverWhatItHasLeft) {
   const Reconciled before = Ask(Arrival("a", "one"));
   EXPECT_EQ(Try(Arrival("b", "one")), "UNRELEASED_INSTANCE_ID");

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/coordinator/group/targets.h"
 
-#include <chrono>
-
 #include "common/codec/crc32c.h"
+#include "common/metadata/group_config.h"
 #include "storage/coordinator/core/pattern.h"
 #include "storage/coordinator/group/membership.h"
 #include "storage/coordinator/group/records.h"
@@ -12,7 +11,6 @@ namespace weir::coordinator::group {
 namespace {
 
 constexpr size_t kLargeGroup = 100;
-constexpr Duration kRest = std::chrono::seconds(1);
 constexpr size_t kMatchesKeptMax = 100;
 
 Layout LayoutOf(const metadata::Image& image, const std::vector<Subscriber>& subscribers) {
@@ -77,7 +75,8 @@ void Targets::Assign(Turn& turn, const Layout& layout, std::vector<Subscriber> s
   turn.Write(TargetEpochRecord(group_, group.epoch, turn.wall));
   turn.Remark("epoch " + std::to_string(group.epoch) +
               " is assigned; members: " + std::to_string(group.members.size()));
-  rests_until_ = turn.now + kRest;
+  rests_until_ =
+      turn.now + metadata::GroupConfigOf(turn.image, turn.config, group_).assignment_interval;
 }
 
 std::string Targets::AssignorOf(const Consumers& consumers) {

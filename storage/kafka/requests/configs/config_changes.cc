@@ -36,7 +36,9 @@ Answer<std::string> ConfigsOf(const ConfigResource& resource) {
     case ResourceType::kClientMetrics:
       return Refuse(ErrorCode::kInvalidRequest, "this cluster takes no metrics from clients");
     case ResourceType::kGroup:
-      return Refuse(ErrorCode::kInvalidConfig, "groups have no configs in this cluster");
+      if (name.empty())
+        return Refuse(ErrorCode::kInvalidRequest, "name a group: the name is empty");
+      return "configs/groups/" + name;
   }
   return Refuse(ErrorCode::kInvalidRequest,
                 "there are no configs of type " + std::to_string(static_cast<int>(resource.type)));

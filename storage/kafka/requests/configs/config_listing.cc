@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/metadata/cluster_config_table.h"
+#include "common/metadata/group_config.h"
 #include "common/metadata/topic_config_table.h"
 #include "storage/kafka/requests/cluster_view.h"
 #include "storage/kafka/requests/configs/config_resource.h"
@@ -81,7 +82,7 @@ ConfigListing::Values ConfigListing::ValuesOf(ConfigScope scope,
 
 Answer<std::vector<ConfigListing::Config>> ConfigListing::Of(
     const DescribeConfigsRequest::Resource& resource) {
-  switch (static_cast<ResourceType>(resource.resource_type)) {
+  switch (const auto type = static_cast<ResourceType>(resource.resource_type)) {
     case ResourceType::kTopic: {
       auto topic = FindTopic(image_, resource.resource_name, Uuid());
       if (!topic) return std::unexpected(topic.error());
@@ -96,6 +97,7 @@ Answer<std::vector<ConfigListing::Config>> ConfigListing::Of(
       if (resource.resource_name.empty()) {
         return Refuse(ErrorCode::kInvalidRequest, "say whose configs are meant: the name is empty");
       }
+      if (type == ResourceType::kGroup) return OfGroup(std::string(resource.resource_name));
       return std::vector<Config>();
   }
   return Refuse(ErrorCode::kInvalidRequest,
@@ -107,6 +109,19 @@ std::vector<ConfigListing::Config> ConfigListing::OfTopic(const metadata::Topic&
   std::vector<Config> configs;
   for (const ConfigDefinition& definition : metadata::TopicConfigDefinitions()) {
     if (!definition.is_of_cluster) configs.push_back(Describe(definition, definition.key, own));
+  }
+  return configs;
+}
+
+std::vector<ConfigListing::Config> ConfigListing::OfGroup(const std::string& group) {
+  std::vector<Config> configs;
+  for (const auto& definition : metadata::GroupConfigDefinitions()) {
+    Own own{{}, Source::kGroup};
+    auto effective = metadata::EffectiveGroupConfig(image_, group, definition);
+    if (!effective.is_default)
+      own.values[definition.default_key] = Keep(std::move(effective.value));
+    configs.push_back(
+        Describe(*metadata::FindClusterConfig(definition.default_key), definition.key, own));
   }
   return configs;
 }
@@ -172,8 +187,9 @@ ConfigListing::Config ConfigListing::Describe(const ConfigDefinition& definition
                                               std::string_view name, const Own& own) {
   // A topic's configs have no other unit.
   const bool is_topics = own.source == Source::kTopic;
+  const bool inherits = is_topics || own.source == Source::kGroup;
   const std::string_view among_brokers =
-      is_topics && request_.include_synonyms ? metadata::NameAmongBrokers(definition.key) : name;
+      inherits && request_.include_synonyms ? metadata::NameAmongBrokers(definition.key) : name;
   // From the nearest to the default: the first of them holds.
   std::vector<DescribeConfigsResponse::Synonym> values;
   auto add = [&](std::string_view known_as, std::string_view value, Source source) {

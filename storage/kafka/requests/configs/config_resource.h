@@ -12,8 +12,8 @@ enum class ResourceType : int8_t {
   kTopic = 2,
   // A node, by its number; without one, the cluster.
   kBroker = 4,
-  // The last three have none here: no client sets how a node logs, and there are no metrics of
-  // clients and no groups.
+  // The next two have none here: no client sets how a node logs, and there are no metrics of
+  // clients.
   kBrokerLogger = 8,
   kClientMetrics = 16,
   kGroup = 32,
@@ -27,6 +27,7 @@ enum class ConfigSource : int8_t {
   // What a node was started with.
   kStart = 4,
   kDefault = 5,
+  kGroup = 8,
 };
 
 struct ConfigResource {

@@ -6,6 +6,7 @@
 #include <deque>
 #include <set>
 #include <string>
+#include <string_view>
 
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
@@ -21,6 +22,15 @@ std::set<ResourceType> Usual(int version) {
   using enum ResourceType;
   if (version == 0) return {kClientMetrics};
   return {kTopic, kBroker, kBrokerLogger, kClientMetrics, kGroup};
+}
+
+std::set<std::string_view> GroupsWithConfigs(const metadata::Image& image) {
+  std::set<std::string_view> groups;
+  auto at = image.configs.LowerBound({metadata::ConfigScope::kGroup, "", ""});
+  for (; at != image.configs.end() && at->first.scope == metadata::ConfigScope::kGroup; ++at) {
+    groups.insert(at->first.resource);
+  }
+  return groups;
 }
 
 }  // namespace
@@ -47,6 +57,8 @@ void ListConfigResourcesApi::Serve(Broker& broker,
     };
     if (type == ResourceType::kTopic) {
       for (const auto& [id, topic] : image.topics) add(topic.name);
+    } else if (type == ResourceType::kGroup) {
+      for (const std::string_view group : GroupsWithConfigs(image)) add(group);
     } else if (type == ResourceType::kBroker || type == ResourceType::kBrokerLogger) {
       const ClusterView view(image, call->caller().listener);
       view.ForEachNode([&](const metadata::Node& node, const metadata::Listener&) {
