@@ -65,7 +65,7 @@ std::vector<Definition> OfCoordinators() {
              "After how many milliseconds of silence a member of the consumer protocol is removed. "
              "1 or more."),
       Number(
-          "group.initial.rebalance.delay.ms", "0", 0, kMaxInt,
+          "group.initial.rebalance.delay.ms", "500", 0, kMaxInt,
           "How many milliseconds the first member of a classic group waits for others. 0 or more."),
       Number("group.max.session.timeout.ms", "1800000", 1, kMaxInt,
              "The longest session.timeout.ms that a classic member may ask for. 1 or more."),

@@ -76,6 +76,17 @@ TEST_F(Classic, WhoWaitsForALeaderThatLeavesJoinsAgain) {
   EXPECT_EQ(CodeOf(syncing), "REBALANCE_IN_PROGRESS");
 }
 
+TEST_F(Classic, ByDefaultMembersThatStartTogetherShareTheFirstGeneration) {
+  config_ = metadata::CoordinatorConfigOf(image_);
+  std::vector<Ticket> joins;
+  for (int i = 0; i < 4; ++i) {
+    joins.push_back(Send(JoinOf()));
+    Pass(std::chrono::milliseconds(300));
+  }
+  Pass(seconds(1));
+  for (const Ticket join : joins) EXPECT_EQ(Got<Joined>(join).generation, 1);
+}
+
 TEST_F(Classic, EachNewcomerProlongsTheFirstWait) {
   config_.initial_delay = seconds(3);
   const Ticket first = Send(JoinOf());

@@ -20,6 +20,8 @@ using std::chrono::seconds;
 
 class GroupsTest : public CoreTest<Groups, Apply> {
  protected:
+  GroupsTest() { config_.initial_delay = {}; }
+
   // Whatever a test did: the last record of each key says as much of its groups as all of them.
   void TearDown() override {
     std::vector<Record> last;
