@@ -103,7 +103,7 @@ void TransactionGate::Hear(const Key& key, LeaderEpoch asked_in,
     Pass(key, RefuseEpoch());
   } else if (code == ErrorCode::kInvalidTxnState) {
     Pass(key, Refuse(ErrorCode::kTransactionAbortable, answer.error().message));
-  } else if (code == ErrorCode::kInvalidProducerIdMapping) {
+  } else if (code == ErrorCode::kInvalidProducerIdMapping || code == ErrorCode::kInvalidRequest) {
     Pass(key, std::unexpected(answer.error()));
   } else if (host.clock.Now() < lane.line.front().deadline) {
     host.strand.RunAt(host.clock.Now() + kPause, lifetime_.Bind([this, key] { Serve(key); }));

@@ -212,7 +212,7 @@ TEST_F(CoordinatorsTest, MembersDoNotSeeThatACoordinatorIsLoading) {
   Settle();
   ASSERT_EQ(OffsetAt(next), "COORDINATOR_LOAD_IN_PROGRESS");
   EXPECT_EQ(Word(Ask<HeartbeatApi>(next, {"g", 1, "m"}).response.error_code), "NONE");
-  EXPECT_EQ(Word(Ask<SyncGroupApi>(next, {"g", 1, "m"}).response.error_code),
+  EXPECT_EQ(Word(Ask<SyncGroupApi>(next, {"g", 1, "m"}, 4).response.error_code),
             "REBALANCE_IN_PROGRESS");
   cluster_.world().network().HealAll();
   cluster_.Restart(first);
@@ -249,7 +249,7 @@ TEST_P(BelowMinIsrTest, GroupsAreListedAndDescribedAndMembersGoOn) {
                                          .protocols = {{"any", ""}}},
                                         3);
   const std::string_view member = joined.response.member_id;
-  Ask<SyncGroupApi>(node, {"g", 1, member});
+  Ask<SyncGroupApi>(node, {"g", 1, member}, 4);
   auto commit = [&] {
     const OffsetCommitRequest request{.group_id = "g",
                                       .generation_id_or_member_epoch = 1,
@@ -324,6 +324,41 @@ TEST_F(CoordinatorsTest, ARefusedCommitGetsTheCodeThatItsVersionKnows) {
   JoinAsConsumer();
   EXPECT_EQ(commit_in_transaction(5), "ILLEGAL_GENERATION");
   EXPECT_EQ(commit_in_transaction(6), "STALE_MEMBER_EPOCH");
+}
+
+TEST_F(CoordinatorsTest, ACommitNamesWhatIsUnknownEvenWhereItIsRefused) {
+  for (const int32_t generation : {-1, 1}) {
+    const OffsetCommitRequest request{
+        .group_id = "g",
+        .generation_id_or_member_epoch = generation,
+        .topics = {{"", TopicNamed("orders"), {{99, 5}}}, {"", Uuid::FromRandom(7, 7), {{0, 5}}}}};
+    const auto topics = Ask<OffsetCommitApi>(Find(kGroup), request, 10).response.topics;
+    EXPECT_EQ(Word(topics.at(0).partitions.at(0).error_code), "UNKNOWN_TOPIC_OR_PARTITION");
+    EXPECT_EQ(Word(topics.at(1).partitions.at(0).error_code), "UNKNOWN_TOPIC_ID");
+  }
+}
+
+TEST_F(CoordinatorsTest, MalformedRequestsGetKafkasCodes) {
+  const PartitionId home = *metadata::HomeOf(image(), metadata::kOffsetsTopic, "");
+  const std::string of_empty_id = LeaderOf(metadata::kOffsetsTopic, home.index.value());
+  const std::string node = Find(kGroup);
+  auto code = [](const auto& answer) { return Word(answer.response.error_code); };
+  EXPECT_EQ(code(Ask<HeartbeatApi>(of_empty_id, {"", 1, "m"})), "INVALID_GROUP_ID");
+  EXPECT_EQ(code(Ask<SyncGroupApi>(of_empty_id, {"", 1, "m"}, 4)), "INVALID_GROUP_ID");
+  EXPECT_EQ(code(Ask<LeaveGroupApi>(of_empty_id, {"", "m"}, 2)), "INVALID_GROUP_ID");
+  EXPECT_EQ(code(Ask<OffsetDeleteApi>(of_empty_id, {""})), "INVALID_GROUP_ID");
+  EXPECT_EQ(code(Ask<ConsumerGroupHeartbeatApi>(of_empty_id, {"", "m", 1})), "INVALID_REQUEST");
+  EXPECT_EQ(code(Ask<ConsumerGroupHeartbeatApi>(node, {"g", "", 1})), "INVALID_REQUEST");
+  EXPECT_EQ(code(Ask<ConsumerGroupHeartbeatApi>(node, {"g", "m", 1})), "GROUP_ID_NOT_FOUND");
+  EXPECT_EQ(code(Ask<SyncGroupApi>(node, {"g", 1, "m"}, 5)), "INCONSISTENT_GROUP_PROTOCOL");
+  EXPECT_FALSE(Ask<JoinGroupApi>(node, {"g"}, 7).response.protocol_name);
+  EXPECT_EQ(code(Ask<InitProducerIdApi>(Find(kTransaction), {"t", 60'000, id_, -1})),
+            "INVALID_REQUEST");
+  JoinAsConsumer();
+  const OffsetCommitRequest commit{
+      .group_id = "g", .member_id = "m", .topics = {{"orders", {}, {{0, 5}}}}};
+  const auto too_old = Ask<OffsetCommitApi>(node, commit, 8);
+  EXPECT_EQ(Word(too_old.response.topics.at(0).partitions.at(0).error_code), "UNSUPPORTED_VERSION");
 }
 
 TEST_F(CoordinatorsTest, AnOffsetExpiresAfterTheRetentionTimeOfItsCommit) {

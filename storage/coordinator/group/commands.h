@@ -109,6 +109,8 @@ struct Commit {
   std::optional<records::ProducerLife> producer;
   // Overrides offsets.retention.minutes for these offsets.
   std::optional<int64_t> retention_ms;
+  // Its version can carry the errors of the consumer protocol.
+  bool knows_member_epochs = true;
 };
 
 struct FetchedOffset {

@@ -60,6 +60,7 @@ bool HasHeldSince(const Assignment& assignment, const PartitionId& partition, in
 Answer<void> Validate(const ConsumerHeartbeat& heartbeat) {
   const Claim& claim = heartbeat.claim;
   if (claim.instance == "") return Invalid("a group.instance.id is not empty");
+  if (heartbeat.rack == "") return Invalid("a client.rack is not empty");
   if (claim.epoch < (claim.instance ? kAwayEpoch : -1)) {
     return Invalid("a member epoch is -1 or more, or -2 for a static member that will be back");
   }
@@ -270,17 +271,22 @@ Answer<void> ConsumerGroup::MayCommit(Turn& turn, const Commit& commit) const {
   const Consumers& group = In(turn);
   if (claim.epoch < 0 && group.members.empty()) return {};
   if (auto known = CheckKnown(turn, claim); !known) return known;
+  const bool is_classic = At(group.members, claim.member).is_classic();
+  if (!is_classic && !commit.knows_member_epochs) {
+    return Refuse(ErrorCode::kUnsupportedVersion,
+                  "a member of the consumer protocol commits with OffsetCommit 9 or later");
+  }
   const Assignment& its = At(group.assignments, claim.member);
   auto is_still_its = [&](const auto& offset) {
     const auto partition = offset.first.IdIn(turn.image);
     return partition && HasHeldSince(its, *partition, claim.epoch);
   };
   if (claim.epoch == its.epoch || std::ranges::all_of(commit.offsets, is_still_its)) return {};
-  return At(group.members, claim.member).is_classic() ? RefuseGeneration() : RefuseStale();
+  return is_classic ? RefuseGeneration() : RefuseStale();
 }
 
 Answer<void> ConsumerGroup::MayFetch(Turn& turn, const Claim& claim) const {
-  if (claim.epoch < 0) return {};
+  if (claim.epoch < 0 && claim.member.empty()) return {};
   if (auto known = CheckKnown(turn, claim); !known) return known;
   if (At(In(turn).assignments, claim.member).epoch != claim.epoch) return RefuseStale();
   return {};

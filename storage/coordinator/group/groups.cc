@@ -167,10 +167,12 @@ Answer<void> Groups::Run(const Case& at, const Join& join) {
 }
 
 Answer<void> Groups::Run(const Case& at, const Sync& sync) {
+  if (at.id.empty()) return RefuseId();
   return std::visit([&](auto& kind) { return kind.Admit(at.turn, at.ticket, sync); }, at.group);
 }
 
 Answer<void> Groups::Run(const Case& at, const Heartbeat& heartbeat) {
+  if (at.id.empty()) return RefuseId();
   if (!IsIdle(at.group)) DowngradeIfDue(at);
   auto heard =
       std::visit([&](auto& kind) { return kind.Hear(at.turn, heartbeat.claim); }, at.group);
@@ -178,14 +180,17 @@ Answer<void> Groups::Run(const Case& at, const Heartbeat& heartbeat) {
 }
 
 Answer<void> Groups::Run(const Case& at, const Leave& leave) {
+  if (at.id.empty()) return RefuseId();
   return Reply(at, std::visit([&](auto& kind) { return kind.Dismiss(at.turn, leave); }, at.group));
 }
 
 Answer<void> Groups::Run(const Case& at, const ConsumerHeartbeat& heartbeat) {
-  if (at.id.empty()) return RefuseId();
+  if (at.id.empty()) return Refuse(ErrorCode::kInvalidRequest, "a group.id is not empty");
   if (auto valid = Validate(heartbeat); !valid) return valid;
   if (auto* classic = std::get_if<ClassicGroup>(&at.group)) {
-    if (heartbeat.claim.epoch != 0) return RefuseStranger();
+    if (heartbeat.claim.epoch != 0) {
+      return Refuse(ErrorCode::kGroupIdNotFound, "there is no such group of the consumer protocol");
+    }
     if (auto done = Upgrade(at.turn, at.id, classic->generation()); !done) return done;
     classic->Dissolve(at.turn);
     at.group = ConsumerGroup(at.id, At(at.turn.state().consumers, at.id), at.turn);
@@ -221,6 +226,7 @@ Answer<void> Groups::Run(const Case& at, const FetchOffsets& fetch) {
 }
 
 Answer<void> Groups::Run(const Case& at, const DeleteOffsets& erase) {
+  if (at.id.empty()) return RefuseId();
   if (auto exists = CheckExists(at); !exists) return exists;
   const auto subscribed = SubscribedTopics(at.turn, at.group);
   if (!subscribed) return RefuseInUse();

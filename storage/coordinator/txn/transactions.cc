@@ -26,15 +26,16 @@ Answer<void> Validate(const Turn& turn, const std::string& id, const Init& init)
                                                            " (transaction.max.timeout.ms)");
 }
 
-std::unexpected<Refusal> RefuseUnknown(ErrorCode code) {
+std::unexpected<Refusal> RefuseUnknown(const std::string& id, ErrorCode code) {
+  if (id.empty()) return Refuse(ErrorCode::kInvalidRequest, "the transactional.id is empty");
   return Refuse(code, "there is no such transactional.id, or it has expired");
 }
 
 template <class What>
 Answer<Transition> Judge(Turn& turn, const std::string& id, const What& what) {
   if (const Transaction* now = turn.state().Find(id)) return Step(*now, what, turn);
-  return RefuseUnknown(std::is_same_v<What, Abort> ? ErrorCode::kTransactionalIdNotFound
-                                                   : ErrorCode::kInvalidProducerIdMapping);
+  return RefuseUnknown(id, std::is_same_v<What, Abort> ? ErrorCode::kTransactionalIdNotFound
+                                                       : ErrorCode::kInvalidProducerIdMapping);
 }
 
 Answer<Transition> Judge(Turn& turn, const std::string& id, const Init& init) {
@@ -45,7 +46,7 @@ Answer<Transition> Judge(Turn& turn, const std::string& id, const Init& init) {
 
 Answer<Transition> Judge(Turn& turn, const std::string& id, const Describe&) {
   if (const Transaction* now = turn.state().Find(id)) return Transition{.outcome = *now};
-  return RefuseUnknown(ErrorCode::kTransactionalIdNotFound);
+  return RefuseUnknown(id, ErrorCode::kTransactionalIdNotFound);
 }
 
 Answer<Transition> Judge(Turn& turn, const std::string&, const List&) {

@@ -50,7 +50,9 @@ void ConsumerGroupDescribeApi::Serve(Broker& broker,
     Response response;
     for (std::string_view id : call->request().group_ids) {
       Answer<group::Description>& described = answers[response.groups.size()];
-      if (described && described->is_classic) {
+      if (id.empty()) {
+        described = Refuse(ErrorCode::kInvalidGroupId, "the group.id is empty");
+      } else if (described && described->is_classic) {
         described =
             Refuse(ErrorCode::kGroupIdNotFound, "it is a classic group: ask DescribeGroups");
       }

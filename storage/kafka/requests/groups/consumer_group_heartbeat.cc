@@ -48,6 +48,11 @@ Response ResponseOf(const Answer<group::Reconciled>& reconciled) {
 
 void ConsumerGroupHeartbeatApi::Serve(Broker& broker,
                                       std::shared_ptr<Call<ConsumerGroupHeartbeatApi>> call) {
+  // Version 0 gets its member id from the coordinator when it joins.
+  if (call->request().member_id.empty() &&
+      (call->version() > 0 || call->request().member_epoch != 0)) {
+    return call->Answer(ResponseOf(Refuse(ErrorCode::kInvalidRequest, "the member id is empty")));
+  }
   broker.coordinators->Ask(call->request().group_id, HeartbeatOf(*call),
                            [call](const auto& heard) { call->Answer(ResponseOf(heard)); });
 }

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "storage/kafka/requests/coordinating.h"
@@ -33,11 +34,16 @@ group::Join JoinOf(const Call<JoinGroupApi>& call) {
   return join;
 }
 
-JoinGroupResponse ResponseOf(const group::Joined& joined) {
-  if (joined.is_only_named) {
-    return {.error_code = static_cast<int16_t>(ErrorCode::kMemberIdRequired),
-            .member_id = joined.member};
-  }
+JoinGroupResponse ErrorResponse(ErrorCode code, std::string_view member, int version) {
+  constexpr int kHasNullProtocol = 7;
+  JoinGroupResponse response{.error_code = static_cast<int16_t>(code), .member_id = member};
+  if (version >= kHasNullProtocol) response.protocol_name = std::nullopt;
+  return response;
+}
+
+JoinGroupResponse ResponseOf(const group::Joined& joined, int version) {
+  if (joined.is_only_named)
+    return ErrorResponse(ErrorCode::kMemberIdRequired, joined.member, version);
   JoinGroupResponse response{.generation_id = joined.generation,
                              .protocol_type = joined.protocol_type,
                              .protocol_name = joined.protocol,
@@ -56,13 +62,13 @@ void JoinGroupApi::Serve(Broker& broker, std::shared_ptr<Call<JoinGroupApi>> cal
   const JoinGroupRequest& request = call->request();
   auto respond = [call,
                   member = std::string(request.member_id)](const Answer<group::Joined>& joined) {
-    if (joined) return call->Answer(ResponseOf(*joined));
+    if (joined) return call->Answer(ResponseOf(*joined, call->version()));
     // The answer has no place for words.
     if (joined.error().code == ErrorCode::kInvalidSessionTimeout) {
       LOG_EVERY_T(WARNING, 10) << call->caller().address << " (" << call->caller().client_id
                                << ") cannot join its group: " << joined.error();
     }
-    call->Answer({.error_code = CodeOf(joined), .member_id = member});
+    call->Answer(ErrorResponse(joined.error().code, member, call->version()));
   };
   broker.coordinators->Ask(request.group_id, JoinOf(*call), std::move(respond));
   call->ForgetRequest();

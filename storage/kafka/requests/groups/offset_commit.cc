@@ -10,13 +10,13 @@
 namespace weir::kafka {
 namespace {
 
-constexpr int kKnowsGroupNotFound = 9;
+constexpr int kKnowsConsumerProtocol = 9;
 
-void Respond(Call<OffsetCommitApi>& call, Answer<group::Verdicts> verdicts) {
-  if (call.version() < kKnowsGroupNotFound) {
+void Respond(Broker& broker, Call<OffsetCommitApi>& call, Answer<group::Verdicts> verdicts) {
+  if (call.version() < kKnowsConsumerProtocol) {
     Downgrade(verdicts, ErrorCode::kGroupIdNotFound, ErrorCode::kIllegalGeneration);
   }
-  AnswerEachPartition(call, verdicts);
+  AnswerEachPartition(broker.catalog->image(), call, verdicts);
 }
 
 }  // namespace
@@ -24,9 +24,11 @@ void Respond(Call<OffsetCommitApi>& call, Answer<group::Verdicts> verdicts) {
 void OffsetCommitApi::Serve(Broker& broker, std::shared_ptr<Call<OffsetCommitApi>> call) {
   const OffsetCommitRequest& request = call->request();
   group::Commit commit = CommitOf(broker.catalog->image(), request);
+  commit.knows_member_epochs = call->version() >= kKnowsConsumerProtocol;
   if (request.retention_time_ms != -1) commit.retention_ms = request.retention_time_ms;
-  broker.coordinators->Ask(request.group_id, std::move(commit),
-                           [call](auto verdicts) { Respond(*call, std::move(verdicts)); });
+  broker.coordinators->Ask(request.group_id, std::move(commit), [&broker, call](auto verdicts) {
+    Respond(broker, *call, std::move(verdicts));
+  });
 }
 
 }  // namespace weir::kafka

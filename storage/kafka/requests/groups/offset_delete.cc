@@ -17,10 +17,11 @@ void OffsetDeleteApi::Serve(Broker& broker, std::shared_ptr<Call<OffsetDeleteApi
     const std::string name = NameIn(broker.catalog->image(), topic);
     for (const auto& [index] : topic.partitions) erase.partitions.push_back({name, index});
   }
-  broker.coordinators->Ask(request.group_id, std::move(erase), [call](const auto& verdicts) {
-    if (!verdicts) return call->Answer({.error_code = CodeOf(verdicts)});
-    AnswerEachPartition(*call, verdicts);
-  });
+  broker.coordinators->Ask(request.group_id, std::move(erase),
+                           [&broker, call](const auto& verdicts) {
+                             if (!verdicts) return call->Answer({.error_code = CodeOf(verdicts)});
+                             AnswerEachPartition(broker.catalog->image(), *call, verdicts);
+                           });
 }
 
 }  // namespace weir::kafka

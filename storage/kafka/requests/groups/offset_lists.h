@@ -52,14 +52,21 @@ inline void Downgrade(Answer<group::Verdicts>& verdicts, ErrorCode code, ErrorCo
 }
 
 template <class Api>
-void AnswerEachPartition(Call<Api>& call, const Answer<group::Verdicts>& verdicts) {
+void AnswerEachPartition(const metadata::Image& image, Call<Api>& call,
+                         const Answer<group::Verdicts>& verdicts) {
   typename Api::Response response;
   size_t place = 0;
   for (const auto& topic : call.request().topics) {
     auto& out = AddTopic(topic, response.topics);
     for (const auto& each : topic.partitions) {
       auto code = static_cast<ErrorCode>(CodeOf(verdicts, place++));
-      if (code == ErrorCode::kUnknownTopicOrPartition && !IdOf(topic).is_nil()) {
+      // That is reported even where the whole request is refused.
+      if (!verdicts &&
+          !coordinator::TopicPartition{NameIn(image, topic), each.partition_index}.IdIn(image)) {
+        code = ErrorCode::kUnknownTopicOrPartition;
+      }
+      if (code == ErrorCode::kUnknownTopicOrPartition && !IdOf(topic).is_nil() &&
+          !image.topics.Contains(IdOf(topic))) {
         code = ErrorCode::kUnknownTopicId;
       }
       out.partitions.push_back({each.partition_index, static_cast<int16_t>(code)});

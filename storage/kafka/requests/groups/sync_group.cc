@@ -20,6 +20,11 @@ int16_t SyncCode(const Refusal& refusal) {
 
 void SyncGroupApi::Serve(Broker& broker, std::shared_ptr<Call<SyncGroupApi>> call) {
   const SyncGroupRequest& request = call->request();
+  constexpr int kNamesProtocol = 5;
+  if (call->version() >= kNamesProtocol && (!request.protocol_type || !request.protocol_name)) {
+    return call->Answer(
+        {.error_code = static_cast<int16_t>(ErrorCode::kInconsistentGroupProtocol)});
+  }
   group::Sync sync{ClaimOf(request, request.generation_id), Owned(request.protocol_type),
                    Owned(request.protocol_name)};
   for (const auto& [member, its] : request.assignments) sync.assignments.emplace(member, its);

@@ -22,6 +22,9 @@ void Respond(Call<InitProducerIdApi>& call, const Answer<records::ProducerLife>&
 
 void InitProducerIdApi::Serve(Broker& broker, std::shared_ptr<Call<InitProducerIdApi>> call) {
   const InitProducerIdRequest& request = call->request();
+  if ((request.producer_id == -1) != (request.producer_epoch == -1)) {
+    return Respond(*call, Refuse(ErrorCode::kInvalidRequest, "a producer id comes with its epoch"));
+  }
   broker.next_producer_id([&broker, &request, call](const Answer<ProducerId>& id) {
     if (!id) return Respond(*call, std::unexpected(id.error()));
     // A producer that lost track of its sequences asks for another epoch: another identity does.

@@ -14,7 +14,7 @@ namespace {
 constexpr int kKnowsAbortable = 4;
 constexpr int kKnowsConsumerGroupErrors = 6;
 
-void Respond(Call<TxnOffsetCommitApi>& call, Answer<group::Verdicts> verdicts) {
+void Respond(Broker& broker, Call<TxnOffsetCommitApi>& call, Answer<group::Verdicts> verdicts) {
   if (call.version() < kKnowsAbortable) {
     Downgrade(verdicts, ErrorCode::kTransactionAbortable, ErrorCode::kInvalidTxnState);
   }
@@ -22,7 +22,7 @@ void Respond(Call<TxnOffsetCommitApi>& call, Answer<group::Verdicts> verdicts) {
     Downgrade(verdicts, ErrorCode::kGroupIdNotFound, ErrorCode::kIllegalGeneration);
     Downgrade(verdicts, ErrorCode::kStaleMemberEpoch, ErrorCode::kIllegalGeneration);
   }
-  AnswerEachPartition(call, verdicts);
+  AnswerEachPartition(broker.catalog->image(), call, verdicts);
 }
 
 }  // namespace
@@ -33,7 +33,7 @@ void TxnOffsetCommitApi::Serve(Broker& broker, std::shared_ptr<Call<TxnOffsetCom
   broker.coordinators->CommitWithin(
       {std::string(request.transactional_id), ProducerOf(request), call->version() >= kEnlists},
       std::string(request.group_id), CommitOf(broker.catalog->image(), request),
-      [call](auto verdicts) { Respond(*call, std::move(verdicts)); });
+      [&broker, call](auto verdicts) { Respond(broker, *call, std::move(verdicts)); });
 }
 
 }  // namespace weir::kafka
