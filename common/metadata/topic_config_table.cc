@@ -182,6 +182,14 @@ const std::vector<Definition>& Table() {
        {},
        "How long a record may wait in a compacted topic until compaction looks at it. "
        "Milliseconds, 1 or more."},
+      Ignored({"max.decompressed.message.bytes",
+               "2147483639",
+               Kind::kNumber,
+               1,
+               kMaxInt,
+               {},
+               "Means nothing here: records are validated as a stream, in bounded memory, up to 1 "
+               "GiB a batch. 1 or more."}),
       {"max.message.bytes",
        "1048588",
        Kind::kNumber,
