@@ -143,6 +143,32 @@ TEST_F(Classic, AStaticMemberThatRestartsDuringARebalanceSurvivesAFailover) {
   }
 }
 
+TEST_F(Classic, AStalledCoordinatorServesOnlyWhatIsSafeToRead) {
+  const Claim member = Found();
+  Ask(CommitOf(member, 3));
+  auto is_served = [&](const Command& command, const Stall& stall) {
+    Turn turn({.image = image_, .config = config_}, state_);
+    const auto answer = Groups::AnswerStalled(turn, "key", command, stall);
+    EXPECT_FALSE(turn.Batch());
+    return answer && *answer;
+  };
+  const Stall new_leader{.is_under_min_isr = true};
+  const Stall cut_off{.knows_high_watermark = true};
+  for (const Stall& stall : {new_leader, cut_off}) {
+    EXPECT_TRUE(is_served(List{}, stall));
+    EXPECT_TRUE(is_served(Describe{}, stall));
+    EXPECT_TRUE(is_served(FetchOffsets{}, stall));
+    EXPECT_FALSE(is_served(FetchOffsets{.wants_stable = true}, stall));
+    EXPECT_FALSE(is_served(CommitOf(member, 4), stall));
+    EXPECT_FALSE(is_served(JoinOf(), stall));
+  }
+  const FetchOffsets to_resume{.partitions = std::vector<TopicPartition>{{"orders", 0}}};
+  EXPECT_FALSE(is_served(to_resume, new_leader)) << "it may lack the last commit";
+  EXPECT_TRUE(is_served(to_resume, cut_off));
+  EXPECT_TRUE(is_served(Heartbeat{member}, new_leader));
+  EXPECT_FALSE(is_served(Heartbeat{member}, cut_off)) << "another node may coordinate by now";
+}
+
 TEST_F(Classic, RefusesWhoDoesNotFit) {
   Found();
   auto with = [&](auto change) {
