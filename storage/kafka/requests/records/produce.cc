@@ -2,6 +2,7 @@
 #include "storage/kafka/schema/produce.h"
 
 #include <chrono>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -69,11 +70,30 @@ bool HasTooLongAnId(const ProduceRequest& request) {
   return batches * request.transactional_id.value_or("").size() > kCopiedMax;
 }
 
+// What the response repeats of a topic. It does not point into the request's frame.
+struct TopicToAnswer {
+  std::string name;
+  Uuid topic_id;
+  std::vector<int32_t> partitions = {};
+};
+
+std::vector<TopicToAnswer> TopicsToAnswer(const ProduceRequest& request) {
+  std::vector<TopicToAnswer> topics;
+  for (const AskedTopic& topic : request.topic_data) {
+    auto& partitions = topics.emplace_back(std::string(topic.name), topic.topic_id).partitions;
+    for (const auto& partition : topic.partition_data) partitions.push_back(partition.index);
+  }
+  return topics;
+}
+
 // One request's way through the node.
 class Producing {
  public:
   Producing(Broker& broker, std::shared_ptr<Call<ProduceApi>> call)
-      : broker_(broker), call_(std::move(call)) {}
+      : broker_(broker),
+        call_(std::move(call)),
+        acks_(call_->request().acks),
+        topics_(TopicsToAnswer(call_->request())) {}
 
   void Begin(std::shared_ptr<Producing> self) {
     const ProduceRequest& request = call_->request();
@@ -103,8 +123,13 @@ class Producing {
     if (commands.empty()) return Answer();
     auto done = [self](Outcomes appended) { self->Appended(std::move(appended)); };
     auto held = std::make_shared<std::shared_ptr<const void>>();
+    // From then on the batches count against the append budget, until they are stored.
+    auto taken = [held, call = call_] {
+      call->ForgetRequest();
+      held->reset();
+    };
     const bool waits = broker_.records->AppendTogether(call_->caller(), std::move(commands),
-                                                       std::move(done), [held] { held->reset(); });
+                                                       std::move(done), std::move(taken));
     if (waits) *held = call_->peer()->HoldNext();
   }
 
@@ -143,16 +168,15 @@ class Producing {
   }
 
   void Answer() {
-    if (call_->request().acks == 0) return AnswerNobody();
+    if (acks_ == 0) return AnswerNobody();
     ProduceResponse response;
     const ClusterView view(broker_.catalog->image(), call_->caller().listener);
     size_t next = 0;
-    for (const AskedTopic& topic : call_->request().topic_data) {
+    for (const TopicToAnswer& topic : topics_) {
       Topic& out = response.responses.emplace_back(
           Topic{.name = topic.name, .topic_id = topic.topic_id, .partition_responses = {}});
-      for (const auto& partition : topic.partition_data) {
-        out.partition_responses.push_back(
-            Describe(partition.index, outcomes_[next], view, topic, &response));
+      for (int32_t index : topic.partitions) {
+        out.partition_responses.push_back(Describe(index, outcomes_[next], view, topic, &response));
         ++next;
       }
     }
@@ -169,7 +193,7 @@ class Producing {
   }
 
   static ProduceResponse::Partition Describe(int32_t index, const AppendAnswer& outcome,
-                                             const ClusterView& view, const AskedTopic& topic,
+                                             const ClusterView& view, const TopicToAnswer& topic,
                                              ProduceResponse* response) {
     ProduceResponse::Partition out{.index = index, .base_offset = -1};
     if (outcome) {
@@ -195,6 +219,8 @@ class Producing {
 
   Broker& broker_;
   const std::shared_ptr<Call<ProduceApi>> call_;
+  const int16_t acks_;
+  const std::vector<TopicToAnswer> topics_;
   // Of each partition, in the order of the request.
   Outcomes outcomes_;
   std::vector<Asked> asked_;
