@@ -144,6 +144,7 @@ void Partitions::Reconcile(const PartitionId& id, Offset known_high_watermark) {
   const metadata::TopicConfig& config = kept_.ConfigOf(id.topic);
   partition::PartitionState state =
       StateOf(kept_.image(), *kept_.image().partitions.Find(id), config);
+  state.local_directory = home->id();
   const bool is_rebalancing = metadata::IsRebalancing(kept_.image(), id);
   state.throttled_as_leader =
       is_rebalancing || config.throttled_leaders.Has(id.index, kept_.self());

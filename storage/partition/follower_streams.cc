@@ -44,7 +44,7 @@ std::optional<PartitionId> AddresseeOf(const node::v1::FromLeader& message) {
 }  // namespace
 
 struct FollowerStreams::Connection {
-  LeaderPlace leader;
+  StreamKey key;
   // Each stream that is opened has one of its own; 0: none is open.
   uint64_t generation = 0;
   std::shared_ptr<host::Stream> stream;
@@ -81,34 +81,33 @@ FollowerStreams::FollowerStreams(host::Host host, std::function<ClusterId()> clu
       credit_of_all_(kCreditOfAll / static_cast<int64_t>(shards)) {}
 
 FollowerStreams::~FollowerStreams() {
-  for (auto& [leader, connection] : connections_) host_.strand.Cancel(connection->timer);
+  for (auto& [key, connection] : connections_) host_.strand.Cancel(connection->timer);
 }
 
-void FollowerStreams::Subscribe(LeaderPlace leader, const PartitionId& partition,
-                                Follower* follower) {
-  std::unique_ptr<Connection>& connection = connections_[leader];
+void FollowerStreams::Subscribe(StreamKey key, const PartitionId& partition, Follower* follower) {
+  std::unique_ptr<Connection>& connection = connections_[key];
   if (!connection) {
     connection = std::make_unique<Connection>();
-    connection->leader = leader;
+    connection->key = key;
     TellCredit();
   }
   CHECK(connection->followers.emplace(partition, follower).second) << partition;
   if (connection->generation != 0) {
-    Tell(leader, connection->generation, {partition});
+    Tell(key, connection->generation, {partition});
   } else if (connection->timer == 0) {
     Open(*connection);
   }
 }
 
-void FollowerStreams::Unsubscribe(LeaderPlace leader, const PartitionId& partition) {
-  auto found = connections_.find(leader);
+void FollowerStreams::Unsubscribe(StreamKey key, const PartitionId& partition) {
+  auto found = connections_.find(key);
   CHECK(found != connections_.end());
   Connection& connection = *found->second;
   CHECK_EQ(connection.followers.erase(partition), 1u);
   if (!connection.followers.empty()) {
     node::v1::FromFollower message;
     PutId(partition, message.mutable_unfollow());
-    Send(leader, std::move(message));
+    Send(key, std::move(message));
     return;
   }
   host_.strand.Cancel(connection.timer);
@@ -126,18 +125,18 @@ int64_t FollowerStreams::Credit() const {
 
 // Who is already on a stream hears what it is since another came or went.
 void FollowerStreams::TellCredit() {
-  for (auto& [leader, connection] : connections_) {
+  for (auto& [key, connection] : connections_) {
     if (connection && connection->has_introduced && connection->told_credit != Credit()) {
-      Send(leader, node::v1::FromFollower());
+      Send(key, node::v1::FromFollower());
     }
   }
 }
 
 void FollowerStreams::Open(Connection& connection) {
   connection.timer = 0;
-  auto endpoint = endpoint_of_(connection.leader.node);
+  auto endpoint = endpoint_of_(connection.key.node);
   if (!endpoint || cluster_() == ClusterId()) return OpenLater(connection);
-  const LeaderPlace leader = connection.leader;
+  const StreamKey key = connection.key;
   const uint64_t generation = connection.generation = ++last_generation_;
   connection.has_introduced = false;
   connection.told_credit = 0;
@@ -145,24 +144,24 @@ void FollowerStreams::Open(Connection& connection) {
   connection.stream = host_.network.OpenDirect(
       *endpoint, kFollowMethod,
       std::make_shared<Events>(
-          lifetime_.Bind([this, leader, generation](Bytes message) {
-            Received(leader, generation, std::move(message));
+          lifetime_.Bind([this, key, generation](Bytes message) {
+            Received(key, generation, std::move(message));
           }),
-          lifetime_.Bind([this, leader, generation](const host::CallStatus& status) {
-            Ended(leader, generation, status);
+          lifetime_.Bind([this, key, generation](const host::CallStatus& status) {
+            Ended(key, generation, status);
           })));
-  Hold(leader, 0);
+  Hold(key, 0);
   std::vector<PartitionId> all;
   for (const auto& [id, follower] : connection.followers) all.push_back(id);
-  Tell(leader, generation, std::move(all));
+  Tell(key, generation, std::move(all));
 }
 
 // A stream takes messages from its beginning, but followers are told of it only after the call.
-void FollowerStreams::Tell(LeaderPlace leader, uint64_t generation,
+void FollowerStreams::Tell(StreamKey key, uint64_t generation,
                            std::vector<PartitionId> partitions) {
-  host_.strand.Post(lifetime_.Bind([this, leader, generation, partitions = std::move(partitions)] {
+  host_.strand.Post(lifetime_.Bind([this, key, generation, partitions = std::move(partitions)] {
     for (const PartitionId& id : partitions) {
-      Follower* follower = Find(leader, generation, id);
+      Follower* follower = Find(key, generation, id);
       if (follower) follower->OnStreamOpened();
     }
   }));
@@ -171,51 +170,49 @@ void FollowerStreams::Tell(LeaderPlace leader, uint64_t generation,
 void FollowerStreams::OpenLater(Connection& connection) {
   const Instant at = host_.clock.Now() + connection.backoff;
   connection.backoff = std::min(connection.backoff * 2, kBackoffMax);
-  connection.timer = host_.strand.RunAt(at, lifetime_.Bind([this, leader = connection.leader] {
-    auto found = connections_.find(leader);
+  connection.timer = host_.strand.RunAt(at, lifetime_.Bind([this, key = connection.key] {
+    auto found = connections_.find(key);
     if (found != connections_.end()) Open(*found->second);
   }));
 }
 
-FollowerStreams::Connection* FollowerStreams::Find(LeaderPlace leader, uint64_t generation) {
-  auto found = connections_.find(leader);
+FollowerStreams::Connection* FollowerStreams::Find(StreamKey key, uint64_t generation) {
+  auto found = connections_.find(key);
   if (found == connections_.end() || found->second->generation != generation) return nullptr;
   return found->second.get();
 }
 
-Follower* FollowerStreams::Find(LeaderPlace leader, uint64_t generation,
-                                const PartitionId& partition) {
-  Connection* connection = Find(leader, generation);
+Follower* FollowerStreams::Find(StreamKey key, uint64_t generation, const PartitionId& partition) {
+  Connection* connection = Find(key, generation);
   if (!connection) return nullptr;
   auto follower = connection->followers.find(partition);
   return follower == connection->followers.end() ? nullptr : follower->second;
 }
 
-void FollowerStreams::Received(LeaderPlace leader, uint64_t generation, Bytes message) {
-  Connection* connection = Find(leader, generation);
+void FollowerStreams::Received(StreamKey key, uint64_t generation, Bytes message) {
+  Connection* connection = Find(key, generation);
   if (!connection) return;
   node::v1::FromLeader header;
   auto records = codec::SplitPayload(message, node::v1::FromLeader::kRecordsFieldNumber, &header);
   auto id = AddresseeOf(header);
   if (!records || !id) {
-    LOG(WARNING) << "node " << leader.node << " sent what is no message of a leader";
+    LOG(WARNING) << "node " << key.node << " sent what is no message of a leader";
     connection->stream->Finish({host::StatusCode::kInvalidArgument, "not a FromLeader", ""});
     return;
   }
   connection->backoff = kBackoff;
   connection->absence.End();
-  Follower* follower = Find(leader, generation, *id);
+  Follower* follower = Find(key, generation, *id);
   if (follower) follower->OnLeaderMessage(header, std::move(*records));
 }
 
-void FollowerStreams::Ended(LeaderPlace leader, uint64_t generation,
-                            const host::CallStatus& status) {
-  Connection* connection = Find(leader, generation);
+void FollowerStreams::Ended(StreamKey key, uint64_t generation, const host::CallStatus& status) {
+  Connection* connection = Find(key, generation);
   if (!connection) return;
-  VLOG(1) << "the stream to node " << leader.node << " ended: " << status;
+  VLOG(1) << "the stream to node " << key.node << " ended: " << status;
   if (auto lasting = connection->absence.Failed(host_.clock.Now())) {
-    LOG(WARNING) << "node " << leader.node << ", which leads what is followed here, has not been "
-                 << "reached at " << endpoint_of_(leader.node).value_or("its address") << " for "
+    LOG(WARNING) << "node " << key.node << ", which leads what is followed here, has not been "
+                 << "reached at " << endpoint_of_(key.node).value_or("its address") << " for "
                  << lasting->count() << " s: " << status;
   }
   connection->generation = 0;
@@ -224,19 +221,19 @@ void FollowerStreams::Ended(LeaderPlace leader, uint64_t generation,
   std::vector<PartitionId> all;
   for (const auto& [id, follower] : connection->followers) all.push_back(id);
   for (const PartitionId& id : all) {
-    Follower* follower = Find(leader, 0, id);
+    Follower* follower = Find(key, 0, id);
     if (follower) follower->OnStreamEnded();
   }
 }
 
-void FollowerStreams::Send(LeaderPlace leader, node::v1::FromFollower message) {
-  auto found = connections_.find(leader);
+void FollowerStreams::Send(StreamKey key, node::v1::FromFollower message) {
+  auto found = connections_.find(key);
   if (found == connections_.end() || !found->second->stream) return;
   Connection& connection = *found->second;
   if (!std::exchange(connection.has_introduced, true)) {
     message.set_cluster_id(cluster_().ToBytes());
     message.set_node_id(self_.value());
-    message.set_directory_id(leader.directory.ToBytes());
+    message.set_directory_id(key.directory.ToBytes());
   }
   if (std::exchange(connection.told_credit, Credit()) != Credit()) {
     message.set_credit_bytes(Credit());
@@ -244,8 +241,8 @@ void FollowerStreams::Send(LeaderPlace leader, node::v1::FromFollower message) {
   connection.stream->Send({Bytes::FromString(message.SerializeAsString())});
 }
 
-void FollowerStreams::Hold(LeaderPlace leader, int64_t bytes) {
-  auto found = connections_.find(leader);
+void FollowerStreams::Hold(StreamKey key, int64_t bytes) {
+  auto found = connections_.find(key);
   if (found == connections_.end()) return;
   Connection& connection = *found->second;
   connection.held_bytes += bytes;

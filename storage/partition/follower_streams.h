@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The streams by which a shard follows: one to each data directory in which something is led that
-// it replicates, shared by all partitions led there. A broken one is opened again, after 20 to
-// 250 ms.
+// it replicates, shared by the partitions with the same StreamKey. A broken one is opened again,
+// after 20 to 250 ms.
 //
 // One strand. Outlives the partitions that are subscribed.
 #pragma once
@@ -19,11 +19,17 @@
 
 namespace weir::partition {
 
-// Where a leader's replica lies.
-struct LeaderPlace {
+// Selects the stream on which a partition follows. The partitions of a stream share its credit, and
+// a follower that withholds acknowledgements uses that up. So each cause for withholding them, a
+// full or slow disk and the throttle, has streams of its own.
+struct StreamKey {
+  // Where the leader's replica is stored.
   NodeId node = kNoNode;
   DirectoryId directory;
-  auto operator<=>(const LeaderPlace&) const = default;
+  // Where this node's replica is stored.
+  DirectoryId local_directory;
+  bool is_throttled = false;
+  auto operator<=>(const StreamKey&) const = default;
 };
 
 class FollowerStreams {
@@ -38,21 +44,21 @@ class FollowerStreams {
   FollowerStreams(const FollowerStreams&) = delete;
   FollowerStreams& operator=(const FollowerStreams&) = delete;
 
-  // `follower` hears the stream to `leader` until Unsubscribe. The stream is opened for the first
+  // `follower` hears the stream of `key` until Unsubscribe. The stream is opened for the first
   // partition and closed after the last.
-  void Subscribe(LeaderPlace leader, const PartitionId& partition, Follower* follower);
-  void Unsubscribe(LeaderPlace leader, const PartitionId& partition);
+  void Subscribe(StreamKey key, const PartitionId& partition, Follower* follower);
+  void Unsubscribe(StreamKey key, const PartitionId& partition);
 
   // Does nothing while the stream is down.
-  void Send(LeaderPlace leader, node::v1::FromFollower message);
+  void Send(StreamKey key, node::v1::FromFollower message);
 
   // What throttled partitions may take in, over all streams.
   ByteRate& throttle() { return throttle_; }
   void SetThrottle(int64_t bytes_per_second) { throttle_.Set(bytes_per_second, host_.clock.Now()); }
 
-  // Bytes that the partitions led by `leader` have taken and not yet written. Its credit bounds
+  // Bytes that the partitions of that stream have taken and not yet written. Its credit bounds
   // them; far above that the stream is not read.
-  void Hold(LeaderPlace leader, int64_t bytes);
+  void Hold(StreamKey key, int64_t bytes);
 
  private:
   struct Connection;
@@ -62,12 +68,12 @@ class FollowerStreams {
   void TellCredit();
   void Open(Connection& connection);
   void OpenLater(Connection& connection);
-  void Tell(LeaderPlace leader, uint64_t generation, std::vector<PartitionId> partitions);
-  void Received(LeaderPlace leader, uint64_t generation, Bytes message);
-  void Ended(LeaderPlace leader, uint64_t generation, const host::CallStatus& status);
+  void Tell(StreamKey key, uint64_t generation, std::vector<PartitionId> partitions);
+  void Received(StreamKey key, uint64_t generation, Bytes message);
+  void Ended(StreamKey key, uint64_t generation, const host::CallStatus& status);
   // Null for what has been closed or opened anew meanwhile.
-  Connection* Find(LeaderPlace leader, uint64_t generation);
-  Follower* Find(LeaderPlace leader, uint64_t generation, const PartitionId& partition);
+  Connection* Find(StreamKey key, uint64_t generation);
+  Follower* Find(StreamKey key, uint64_t generation, const PartitionId& partition);
 
   class Events;
 
@@ -76,7 +82,7 @@ class FollowerStreams {
   const NodeId self_;
   const std::function<std::optional<host::Endpoint>(NodeId)> endpoint_of_;
   const int64_t credit_of_all_;
-  std::map<LeaderPlace, std::unique_ptr<Connection>> connections_;
+  std::map<StreamKey, std::unique_ptr<Connection>> connections_;
   uint64_t last_generation_ = 0;
   ByteRate throttle_;
   Lifetime lifetime_;

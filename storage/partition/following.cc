@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/planted_bug.h"
 #include "proto/node/replication.pb.h"
 #include "storage/partition/proto_ids.h"
 
@@ -17,8 +18,15 @@ constexpr Duration kLookAgain = std::chrono::milliseconds(500);
 
 }  // namespace
 
+StreamKey Following::KeyFor(NodeId leader) const {
+  return {.node = leader,
+          .directory = replica_.wanted.leader_directory,
+          .local_directory = replica_.wanted.local_directory,
+          .is_throttled = IsThrottled() && !PLANTED_BUG("isolation: throttled on a shared stream")};
+}
+
 void Following::CarryOut(const replica::Connect& effect) {
-  connected_ = LeaderPlace{effect.leader, replica_.wanted.leader_directory};
+  connected_ = KeyFor(effect.leader);
   streams_->Subscribe(*connected_, replica_.id, this);
 }
 
@@ -48,7 +56,7 @@ void Following::Leave() {
 }
 
 void Following::FollowPlace() {
-  if (!connected_ || connected_->directory == replica_.wanted.leader_directory) return;
+  if (!connected_ || *connected_ == KeyFor(connected_->node)) return;
   const NodeId leader = connected_->node;
   Leave();
   replica_.rules->StreamEnded(replica_.Now());

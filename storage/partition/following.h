@@ -28,7 +28,8 @@ class Following final : private Follower {
 
   // Leaves the stream.
   void Leave();
-  // The leader's replica may have been made anew in another directory of its node.
+  // Changes streams if the leader's replica is in another directory now, or if the throttle has
+  // begun or ceased to apply.
   void FollowPlace();
   // So much is written: the stream is charged with it no more.
   void Release(Offset written);
@@ -50,6 +51,7 @@ class Following final : private Follower {
   template <class News>
   void HearNews(const News& news);
 
+  StreamKey KeyFor(NodeId leader) const;
   void SendAck();
   void SendFollow();
   // In sync or not: who has no room leaves the ISR, and then producers wait for it no longer.
@@ -62,7 +64,7 @@ class Following final : private Follower {
   LocalReplica& replica_;
   FollowerStreams* const streams_;
   // Whose stream is subscribed.
-  std::optional<LeaderPlace> connected_;
+  std::optional<StreamKey> connected_;
   // Without it the leader sends no more than the credit.
   std::optional<replica::Acknowledge> held_ack_;
   // Without it the leader sends nothing.

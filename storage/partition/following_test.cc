@@ -21,6 +21,7 @@ class FollowingTest : public LoneReplica, private host::StreamEvents {
     methods[kFollowMethod] =
         host::StreamMethod([this](const host::Caller&, std::shared_ptr<host::Stream> stream) {
           leaders_end = std::move(stream);
+          opened.push_back(leaders_end);
           // The test outlives the world's events.
           return std::shared_ptr<host::StreamEvents>(static_cast<host::StreamEvents*>(this),
                                                      [](host::StreamEvents*) {});
@@ -46,6 +47,8 @@ class FollowingTest : public LoneReplica, private host::StreamEvents {
   static constexpr NodeId kLeader{2};
   sim::Process& leader = world.AddProcess("leader");
   std::shared_ptr<host::Stream> leaders_end;
+  // Kept, for a stream that is dropped is opened again.
+  std::vector<std::shared_ptr<host::Stream>> opened;
   std::vector<node::v1::FromFollower> heard;
   FollowerStreams streams{process.host(), [] { return ClusterId(Uuid::FromRandom(3, 4)); }, kSelf,
                           [](NodeId) { return std::optional<host::Endpoint>("leader:9000"); }};
@@ -78,6 +81,32 @@ TEST_F(FollowingTest, HoldsAnAcknowledgementBackWhileThrottled) {
   following.SendHeld();
   Rest();
   EXPECT_EQ(acknowledged(), std::vector<int64_t>{4});
+}
+
+TEST_F(FollowingTest, SharesNoStreamWithAnotherDiskOrWithThrottledReplicas) {
+  LocalReplica other{.host = process.host(),
+                     .id = {replica.id.topic, PartitionIndex(1)},
+                     .self = kSelf,
+                     .home = {}};
+  other.rules.emplace(kSelf, replica::ReplicaConfig{}, replica::Positions{}, other.Now(),
+                      Offset(0));
+  Following neighbour{other, &streams};
+  const auto opens_a_stream = [&] {
+    const size_t before = opened.size();
+    neighbour.FollowPlace();
+    Rest();
+    return opened.size() > before;
+  };
+  neighbour.CarryOut(replica::Connect{kLeader});
+  EXPECT_FALSE(opens_a_stream());
+
+  other.wanted.throttled_as_follower = true;
+  EXPECT_TRUE(opens_a_stream());
+  other.wanted.assignment.isr = {kLeader, kSelf};
+  EXPECT_FALSE(opens_a_stream()) << "in sync, it is back on the first stream";
+
+  other.wanted.local_directory = DirectoryId(Uuid::FromRandom(5, 6));
+  EXPECT_TRUE(opens_a_stream());
 }
 
 TEST_F(FollowingTest, SaysNothingMoreOnceItHasLeft) {

@@ -30,6 +30,8 @@ struct PartitionState {
   bool throttled_as_follower = false;
   // Where the leader's replica lies on its node.
   DirectoryId leader_directory;
+  // Where this node's replica is stored.
+  DirectoryId local_directory;
   bool operator==(const PartitionState&) const = default;
 };
 
