@@ -5,7 +5,20 @@
 
 #include <algorithm>
 
+#include "common/base/planted_bug.h"
+
 namespace weir::broker {
+namespace {
+
+// A large request does not wait for the last sixteenth of the budget. A stalled partition may hold
+// that for long, and nobody passes a request that waits for the budget.
+constexpr int64_t kNegligiblePart = 16;
+
+}  // namespace
+
+bool MemoryRoom::FitsNode(int64_t bytes) const {
+  return taken_ <= bytes_ / kNegligiblePart || taken_ + bytes <= bytes_;
+}
 
 bool MemoryRoom::FitsShare(const Share& share, int64_t bytes) const {
   return share.taken == 0 || share.taken + bytes <= (bytes_ - taken_) / part_of_free_;
@@ -40,7 +53,9 @@ MemoryRoom::Ticket MemoryRoom::Wait(const PartitionId& partition, int64_t bytes)
   if (share.line.empty()) turns_.push_back(partition);
   share.line.push_back({++last_ticket_, bytes});
   partition_of_.emplace(last_ticket_, partition);
-  if (FitsShare(share, bytes)) is_full_ = true;
+  // One that queues behind its own partition does not wait for the node's budget.
+  const bool is_next = share.line.size() == 1 || PLANTED_BUG("isolation: any queue stops all");
+  if (is_next && FitsShare(share, bytes)) is_full_ = true;
   return last_ticket_;
 }
 

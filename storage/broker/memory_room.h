@@ -47,9 +47,9 @@ class MemoryRoom {
   };
 
   // One of a partition that holds nothing may take more than its part, or a large one never came
-  // in; and one of a node that holds nothing more than all.
+  // in; and one of a node that holds next to nothing more than all.
   bool FitsShare(const Share& share, int64_t bytes) const;
-  bool FitsNode(int64_t bytes) const { return taken_ == 0 || taken_ + bytes <= bytes_; }
+  bool FitsNode(int64_t bytes) const;
   void TakeFor(Share& share, int64_t bytes);
   void ForgetIfIdle(const PartitionId& partition);
 

@@ -100,6 +100,21 @@ TEST(MemoryRoom, WhoIsOverItsShareIsPassed) {
   EXPECT_FALSE(room.has_line());
 }
 
+TEST(MemoryRoom, ASmallRequestBehindItsOwnPartitionStopsNoOther) {
+  MemoryRoom room(1'700, kPartOfFree);
+  ASSERT_TRUE(room.Take(Of(1), 60));
+  room.Wait(Of(1), 60);
+  room.Wait(Of(1), 1);
+  EXPECT_TRUE(room.Take(Of(2), 10));
+}
+
+TEST(MemoryRoom, ALargeRequestDoesNotWaitForTheLastFewBytes) {
+  MemoryRoom room(1'600, kPartOfFree);
+  ASSERT_TRUE(room.Take(Of(1), 100));
+  EXPECT_TRUE(room.Take(Of(2), 5'000));
+  EXPECT_FALSE(room.Take(Of(3), 1));
+}
+
 TEST(MemoryRoom, WhoLeavesIsForgotten) {
   MemoryRoom room(100, kPartOfFree);
   ASSERT_TRUE(room.Take(Of(1), 100));
