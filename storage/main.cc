@@ -71,7 +71,7 @@ DEFINE_int64(memory_mib, 0,
              "shrink to fit it. 0: the limit of its container or unit, if it has one.");
 DEFINE_int64(
     append_memory_mib, 256,
-    "Memory for appends that are not yet written and acknowledged; producers are held back "
+    "Memory for appends that are not yet stored on this node's disk; producers are held back "
     "beyond it.");
 DEFINE_int64(
     read_memory_mib, 128,

@@ -168,14 +168,25 @@ void Records::Admit(AppendCommand command, AppendDone done) {
 
 void Records::Admit(Bundle bundle) {
   const Keeper keeper = bundle.keeper;
-  std::vector<std::pair<PartitionId, int64_t>> taken;
+  auto batches = std::make_shared<std::vector<std::pair<PartitionId, int64_t>>>();
   for (const AppendCommand& each : bundle.commands) {
-    taken.emplace_back(each.partition, RoomOf(each));
+    batches->emplace_back(each.partition, RoomOf(each) - kAppendOverhead);
   }
-  Callback<void()> give_back = lifetime_.Bind([this, taken = std::move(taken)] {
-    for (const auto& [partition, bytes] : taken) append_room_.GiveBack(partition, bytes);
+  Callback<void()> give_back = lifetime_.Bind([this, batches] {
+    for (const auto& [partition, bytes] : *batches) {
+      if (bytes > 0) append_room_.GiveBack(partition, bytes);
+    }
   });
-  // Gone when the records are written and the answers are told, whichever is last.
+  // An append that waits for its followers keeps its overhead alone.
+  std::shared_ptr<const void> overhead(nullptr, lifetime_.Bind([this, batches](const void*) {
+    for (const auto& batch : *batches) append_room_.GiveBack(batch.first, kAppendOverhead);
+  }));
+  bundle.done = [done = std::move(bundle.done), overhead = std::move(overhead)](
+                    std::vector<partition::AppendAnswer> answers) mutable {
+    overhead = nullptr;
+    done(std::move(answers));
+  };
+  // Gone when all of these records are stored here, or refused.
   std::shared_ptr<const void> hold(
       nullptr, [call = Back(keeper, std::move(give_back))](const void*) mutable { call(); });
   At(keeper, [commands = std::move(bundle.commands), done = Back(keeper, std::move(bundle.done)),

@@ -8,7 +8,8 @@ namespace weir::broker {
 
 // Bytes of memory, on the whole node.
 struct RecordsBounds {
-  // Of appends that are not yet both written here and answered.
+  // Of appends that are not yet safe on this node's disk, and a little for each until it is
+  // answered.
   int64_t append_bytes = 256 << 20;
   // Of records that are being read for clients, or wait until the network has taken them: fetches
   // that find no room wait for their turn.

@@ -38,6 +38,7 @@ void Appends::Append(Bytes batch, int acks, Duration timeout, Callback<void(Appe
   if (acks == 0) return AnswerLater<AppendAnswer>(strand, std::move(done), *appended);
   const Instant deadline = replica_.Now() + timeout;
   auto& waits = acks == -1 ? for_all_ : for_local_;
+  if (appended->duplicate) hold = nullptr;
   waits.Add(appended->last + 1, deadline, Wait{*appended, std::move(done), std::move(hold)});
   replica_.look_at(deadline);
   // What had been written before may be answered already.
@@ -68,7 +69,11 @@ Answer<AppendOutcome> Appends::AppendNow(Bytes batch, log::Origin origin,
 void Appends::AnswerSafe() {
   if (!replica_.leading) return;
   const Offset before = std::exchange(stored_, replica_.rules->counted());
-  auto stamp = [this](Wait& wait) { wait.outcome.passage.stored = replica_.Now(); };
+  auto stamp = [this](Wait& wait) {
+    wait.outcome.passage.stored = replica_.Now();
+    // Followers are served from the log from here on, however long they take.
+    if (!PLANTED_BUG("isolation: memory is held until replicated")) wait.hold = nullptr;
+  };
   for_all_.ForEachBetween(before, stored_, stamp);
   for_local_.ForEachBetween(before, stored_, stamp);
   while (auto wait = for_all_.TakeFirst(replica_.rules->high_watermark())) Acknowledge(*wait);

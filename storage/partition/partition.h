@@ -63,7 +63,7 @@ class Partition : private log::LogEvents {
   // NOT_ENOUGH_REPLICAS before anything is appended; NOT_ENOUGH_REPLICAS_AFTER_APPEND or
   // REQUEST_TIMED_OUT when `timeout` is over; NOT_LEADER_OR_FOLLOWER when leadership is lost: in
   // all three the batch may be in the log, and may yet be committed. `hold` is kept until the batch
-  // is written and answered.
+  // is safe on this node's disk, or written and answered.
   void Append(Bytes batch, int acks, Duration timeout, Callback<void(AppendAnswer)> done,
               log::Origin origin = log::Origin::kClient, std::shared_ptr<const void> hold = {}) {
     appends_.Append(std::move(batch), acks, timeout, std::move(done), origin, std::move(hold));
