@@ -169,6 +169,41 @@ TEST_F(WatchesTest, AreToldWhenNothingIsShownAnyMore) {
   EXPECT_EQ(told, 1);
 }
 
+TEST_F(WatchesTest, TellASetWhichOfItsEntriesIsDue) {
+  std::vector<size_t> due;
+  WatchSet set(3, Isolation::kUncommitted, [&](size_t place) { due.push_back(place); });
+  ASSERT_TRUE(watches.Watch(Offset(1), set, 0));
+  ASSERT_TRUE(watches.Watch(Offset(0), set, 2));
+  Write("a");
+  watches.Review();
+  EXPECT_EQ(due, std::vector<size_t>{2});
+  EXPECT_EQ(watches.count(), 1u);
+  EXPECT_FALSE(watches.Watch(Offset(0), set, 1)) << "there is something to read already";
+  watches.WakeAll();
+  EXPECT_EQ(due, (std::vector<size_t>{2, 0}));
+}
+
+TEST_F(WatchesTest, ForgetASetThatIsClearedWhileOthersAreTold) {
+  WatchSet second(1, Isolation::kUncommitted, [&](size_t) { ++told; });
+  WatchSet first(1, Isolation::kUncommitted, [&](size_t) { second.Clear(); });
+  ASSERT_TRUE(watches.Watch(Offset(0), first, 0));
+  ASSERT_TRUE(watches.Watch(Offset(0), second, 0));
+  watches.WakeAll();
+  EXPECT_EQ(told, 0);
+  EXPECT_EQ(watches.count(), 0u);
+}
+
+TEST_F(WatchesTest, MayGoBeforeOrAfterASet) {
+  std::optional<WatchSet> set(std::in_place, 2, Isolation::kUncommitted, [&](size_t) { ++told; });
+  std::optional<Watches> gone(std::in_place, replica);
+  ASSERT_TRUE(gone->Watch(Offset(0), *set, 0));
+  ASSERT_TRUE(watches.Watch(Offset(0), *set, 1));
+  gone.reset();
+  set.reset();
+  EXPECT_EQ(watches.count(), 0u);
+  EXPECT_EQ(told, 0);
+}
+
 class FetchesTest : public LoneReplica {
  protected:
   void Fetch(int64_t offset, Duration max_wait) {

@@ -8,13 +8,19 @@ namespace weir::partition {
 
 Watches::Id Watches::Watch(Offset offset, Callback<void()> changed, Isolation isolation) {
   const Id id = ++last_;
-  auto at = watches_.emplace(id, Watcher{offset, std::move(changed), isolation}).first;
-  if (IsDue(at->second)) replica_.host.strand.Post(lifetime_.Bind([this, id] { Wake(id); }));
+  watches_.emplace(id, Watcher{offset, std::move(changed), isolation});
+  if (IsDue(offset, isolation)) replica_.host.strand.Post(lifetime_.Bind([this, id] { Wake(id); }));
   return id;
 }
 
-bool Watches::IsDue(const Watcher& watcher) const {
-  return !readable_.MayShow() || watcher.offset < readable_.end(watcher.isolation);
+bool Watches::Watch(Offset offset, WatchSet& set, size_t place) {
+  if (IsDue(offset, set.isolation())) return false;
+  of_sets_.Add(set, place, offset);
+  return true;
+}
+
+bool Watches::IsDue(Offset offset, Isolation isolation) const {
+  return !readable_.MayShow() || offset < readable_.end(isolation);
 }
 
 void Watches::Wake(Id id) {
@@ -27,11 +33,11 @@ void Watches::Review() {
   // Also where nobody watches: it may fall, and come back.
   const Offset end = readable_.end(Isolation::kUncommitted);
   if (std::exchange(told_to_, end) == end) return;
-  WakeThose([this](const Watcher& watcher) { return IsDue(watcher); });
+  WakeThose([this](Offset offset, Isolation isolation) { return IsDue(offset, isolation); });
 }
 
 void Watches::WakeAll() {
-  WakeThose([](const Watcher&) { return true; });
+  WakeThose([](Offset, Isolation) { return true; });
 }
 
 // One that is told may end the watches of others.
@@ -39,9 +45,10 @@ template <class Which>
 void Watches::WakeThose(Which which) {
   std::vector<Id> due;
   for (const auto& [id, watcher] : watches_) {
-    if (which(watcher)) due.push_back(id);
+    if (which(watcher.offset, watcher.isolation)) due.push_back(id);
   }
   for (Id id : due) Wake(id);
+  of_sets_.Wake(which);
 }
 
 }  // namespace weir::partition

@@ -10,6 +10,7 @@
 
 #include "common/base/callback.h"
 #include "storage/partition/readable.h"
+#include "storage/partition/watch_set.h"
 
 namespace weir::partition {
 
@@ -22,7 +23,9 @@ class Watches {
   // `changed` is called once, never within this call: there is something to read from `offset`, or
   // a read is refused by now.
   Id Watch(Offset offset, Callback<void()> changed, Isolation isolation = Isolation::kUncommitted);
-  size_t count() const { return watches_.size(); }
+  // The same for entry `place` of a set. False: it is due already, and is not watched.
+  bool Watch(Offset offset, WatchSet& set, size_t place);
+  size_t count() const { return watches_.size() + of_sets_.size(); }
   // Nobody is told any more. One that was told is ignored.
   void Unwatch(Id id) { watches_.erase(id); }
 
@@ -37,7 +40,7 @@ class Watches {
     Callback<void()> changed;
     Isolation isolation;
   };
-  bool IsDue(const Watcher& watcher) const;
+  bool IsDue(Offset offset, Isolation isolation) const;
   void Wake(Id id);
   template <class Which>
   void WakeThose(Which which);
@@ -45,6 +48,7 @@ class Watches {
   LocalReplica& replica_;
   const Readable readable_;
   std::map<Id, Watcher> watches_;
+  WatchList of_sets_;
   Id last_ = 0;
   // The high watermark at the last review; the last stable offset moves with it alone.
   Offset told_to_;
