@@ -14,6 +14,7 @@
 #include "common/edge/refusal_status.h"
 #include "common/host/homebound.h"
 #include "common/host/host.h"
+#include "storage/broker/fetch_pacer.h"
 #include "storage/broker/kept_records.h"
 #include "storage/broker/memory_room.h"
 #include "storage/broker/records_bounds.h"
@@ -83,6 +84,7 @@ class Records {
                  Callback<void(Answer<std::vector<partition::ActiveProducer>>)> done);
 
   Keeper KeeperFor(const PartitionId& partition) const { return keeper_of_(partition); }
+  FetchPacer& fetch_pacer() { return fetch_pacer_; }
   int64_t append_bytes() const { return append_room_.taken(); }
   // Appends and fetches of one partition are counted here; whoever asks of several together does
   // it.
@@ -118,6 +120,7 @@ class Records {
   host::Host host_;
   const KeeperOf keeper_of_;
   WaitingRoom append_room_;
+  FetchPacer fetch_pacer_{host_.strand};
   traffic::Traffic traffic_;
   Lifetime lifetime_;
 };
