@@ -79,14 +79,14 @@ TEST_F(ConnectionTest, AnswersARequestThatComesByteByByte) {
   EXPECT_TRUE(cluster_.world().RunUntil([&] { return client->received_bytes() > 0; }));
 }
 
-// Two clients that each announce a Produce of 96 MiB, and then send a byte a second.
+// Two clients that each announce a Produce of 48 MiB, and then send a byte a second.
 class DawdlersTest : public KafkaTest {
  protected:
   void SetUp() override {
     KafkaTest::SetUp();
     for (auto& dawdler : dawdlers_) {
       dawdler = Connect(LeaderOf("orders", 0));
-      dawdler->SendBytes("\x06\0\0\0\0\0\0\x09"s);
+      dawdler->SendBytes("\x03\0\0\0\0\0\0\x09"s);
       cluster_.world().RunFor(std::chrono::milliseconds(100));
     }
   }

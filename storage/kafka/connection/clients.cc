@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/connection/clients.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "storage/kafka/connection/connection.h"
@@ -9,6 +10,8 @@ namespace weir::kafka {
 namespace {
 
 constexpr int32_t kLightBytesMax = 128 << 10;
+// What a connection may have in flight, however much the others have.
+constexpr int64_t kProduceWindowMin = 1 << 20;
 
 }  // namespace
 
@@ -16,8 +19,14 @@ constexpr int32_t kLightBytesMax = 128 << 10;
 Clients::Clients(Broker broker, int64_t memory_bytes)
     : broker_(std::move(broker)),
       bounds_(metadata::ClientBoundsOf(broker_.catalog->image(), broker_.self)),
-      light_room_(broker_.host.strand, memory_bytes / 3, 1),
-      heavy_room_(broker_.host.strand, memory_bytes - memory_bytes / 3, 1) {}
+      light_room_(broker_.host.strand, memory_bytes / 6, 1),
+      heavy_room_(broker_.host.strand, memory_bytes / 3, 1),
+      parked_budget_(broker_.host.strand, memory_bytes / 2, 1),
+      produce_window_(memory_bytes / 2) {}
+
+bool Clients::MayPipelineBehind(int64_t produce_bytes) const {
+  return produce_bytes < std::max(kProduceWindowMin, produce_window_ - produce_in_flight_);
+}
 
 broker::WaitingRoom& Clients::RoomFor(int32_t bytes, bool has_records) {
   return has_records || bytes > kLightBytesMax ? heavy_room_ : light_room_;

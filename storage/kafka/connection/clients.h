@@ -27,7 +27,9 @@ class Clients : public std::enable_shared_from_this<Clients> {
 
   // How many have come, by the names of their APIs.
   const std::map<const char*, int64_t>& requests() const { return requests_; }
-  int64_t request_bytes() const { return light_room_.taken() + heavy_room_.taken(); }
+  int64_t request_bytes() const {
+    return light_room_.taken() + heavy_room_.taken() + parked_budget_.taken();
+  }
 
   // For the connections.
   void Count(const char* api) { ++requests_[api]; }
@@ -36,6 +38,13 @@ class Clients : public std::enable_shared_from_this<Clients> {
   // Where a request of so many bytes takes its memory. Small ones without records have a room of
   // their own: clients find their leaders, and read, however full the other one is.
   broker::WaitingRoom& RoomFor(int32_t bytes, bool has_records);
+  // For requests that wait. Nobody queues for it.
+  broker::WaitingRoom& parked_budget() { return parked_budget_; }
+  // Counts the bytes of Produce requests that are begun and not answered.
+  void AddProduceInFlight(int64_t bytes) { produce_in_flight_ += bytes; }
+  // Whether a connection with so many of them may begin another request. This takes no memory; it
+  // keeps the leader from running far ahead of its followers, and never stops an idle connection.
+  bool MayPipelineBehind(int64_t produce_bytes) const;
   // Where each of them reads what is small, one at a time.
   std::span<char> desk() { return desk_; }
 
@@ -44,6 +53,9 @@ class Clients : public std::enable_shared_from_this<Clients> {
   metadata::ClientBounds bounds_;
   broker::WaitingRoom light_room_;
   broker::WaitingRoom heavy_room_;
+  broker::WaitingRoom parked_budget_;
+  const int64_t produce_window_;
+  int64_t produce_in_flight_ = 0;
   std::map<const char*, int64_t> requests_;
   uint32_t welcomed_ = 0;
   std::array<char, 64 << 10> desk_;

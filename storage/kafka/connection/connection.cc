@@ -9,6 +9,7 @@
 
 #include "common/codec/big_endian.h"
 #include "storage/kafka/connection/clients.h"
+#include "storage/kafka/connection/reservation.h"
 #include "storage/kafka/connection/stranger.h"
 #include "storage/kafka/requests/serve.h"
 #include "storage/kafka/schema/offset_commit.h"
@@ -171,9 +172,7 @@ bool Connection::Admit(const codec::FrameReader::Preface& preface) {
 }
 
 void Connection::BeginFrame(int64_t bytes) {
-  frame_room_ =
-      std::shared_ptr<const void>(room_, [clients = clients_, room = room_, share = share_,
-                                          bytes](const void*) { room->GiveBack(share, bytes); });
+  frame_room_ = std::make_shared<Reservation>(clients_, *room_, share_, bytes);
   frame_due_ = host().clock.Now() + kFrameGrace;
 }
 
@@ -187,8 +186,14 @@ void Connection::OnFrame(Bytes frame) {
   line_.emplace_back();
   const uint64_t number = first_ + line_.size() - 1;
   auto room = std::exchange(frame_room_, nullptr);
-  auto done = [weak = weak_from_this(), number](Outcome outcome) {
-    if (auto self = weak.lock()) self->Done(number, std::move(outcome));
+  const bool is_produce = api_key_in_line_ == ProduceRequest::kMessage.api_key;
+  const int64_t produced = is_produce ? std::ssize(frame) : 0;
+  AddProduceInFlight(produced);
+  auto done = [weak = weak_from_this(), number, produced](Outcome outcome) {
+    auto self = weak.lock();
+    if (!self || self->is_over_) return;
+    self->AddProduceInFlight(-produced);
+    self->Done(number, std::move(outcome));
   };
   auto request = ReadRequest(frame);
   if (!request) return done({{}, request.error()});
@@ -199,8 +204,13 @@ void Connection::OnFrame(Bytes frame) {
         {std::move(*request), shared_from_this(), std::move(done), std::move(room), arrived});
 }
 
+void Connection::AddProduceInFlight(int64_t bytes) {
+  produce_in_flight_ += bytes;
+  clients_->AddProduceInFlight(bytes);
+  produce_window_hold_ = clients_->MayPipelineBehind(produce_in_flight_) ? nullptr : HoldNext();
+}
+
 void Connection::Done(uint64_t number, Outcome outcome) {
-  if (is_over_) return;
   line_.at(number - first_) = std::move(outcome);
   if (number == first_) SendAnswers();
 }
@@ -268,6 +278,7 @@ void Connection::LetGo() {
   silence_.Set(Instant::Never());
   if (waits_for_room_) room_->Leave(*waits_for_room_);
   frame_room_ = nullptr;
+  AddProduceInFlight(-produce_in_flight_);
   line_.clear();
   place_ = nullptr;
   for (const auto& each : std::exchange(workers_, {})) {

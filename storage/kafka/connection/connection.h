@@ -62,6 +62,8 @@ class Connection final : public host::SocketEvents,
   std::optional<Refusal> Judge(const codec::FrameReader::Preface& preface) const;
   // Hears nothing more, and hangs up when all that came before is answered.
   void Refuse(Refusal why);
+  // Holds the next request back while too many bytes of Produce requests are unanswered.
+  void AddProduceInFlight(int64_t bytes);
   void Done(uint64_t number, Outcome outcome);
   void SendAnswers();
   void HangUp(const Refusal& why);
@@ -82,7 +84,7 @@ class Connection final : public host::SocketEvents,
   host::SocketReader reader_{*this};
   // Of the frame that is being read. It has its part of the room for requests until nobody works on
   // it any more, also where the connection has ended.
-  std::shared_ptr<const void> frame_room_;
+  std::shared_ptr<RequestMemory> frame_room_;
   // Where that is taken, or waited for.
   broker::WaitingRoom* room_ = nullptr;
   // From then on it is dropped if others wait for its memory. Each byte that comes puts it off.
@@ -91,6 +93,8 @@ class Connection final : public host::SocketEvents,
   std::optional<broker::WaitingRoom::Ticket> waits_for_room_;
   // Expired when nobody holds back what comes next.
   std::weak_ptr<const void> held_;
+  int64_t produce_in_flight_ = 0;
+  std::shared_ptr<const void> produce_window_hold_;
   // Who works for it, and need not once it has ended. Expired when done.
   std::vector<std::weak_ptr<Callback<void()>>> workers_;
 

@@ -12,6 +12,7 @@
 #include "common/base/time.h"
 #include "common/host/network.h"
 #include "storage/kafka/frame.h"
+#include "storage/kafka/requests/request_memory.h"
 
 namespace weir::kafka {
 
@@ -44,7 +45,7 @@ struct Incoming {
   std::shared_ptr<Peer> peer;
   Callback<void(Outcome)> done;
   // What it has of its shard's memory for requests.
-  std::shared_ptr<const void> room = {};
+  std::shared_ptr<RequestMemory> room = {};
   // When it was there, or would have been had it not waited for that memory.
   Instant arrived = {};
 };
@@ -83,6 +84,21 @@ class Call {
     request_ = {};
     incoming_.frame.body = {};
     incoming_.room = nullptr;
+  }
+  // The same for one that keeps `bytes` of its own while it waits. False: the budget for waiting
+  // requests is used up.
+  [[nodiscard]] bool ParkWithoutRequest(size_t bytes) {
+    auto room = std::move(incoming_.room);
+    ForgetRequest();
+    incoming_.room = std::move(room);
+    return !incoming_.room || incoming_.room->Park(bytes);
+  }
+  // Unless it is answered or has forgotten its request, it reserves only what that takes from here
+  // on, and as much again for the response that is being gathered.
+  void Park() {
+    if (!incoming_.room || incoming_.frame.body.empty()) return;
+    const size_t decoded = sizeof(*this) + HeapBytesOf(*Request::kMessage.layout, &request_);
+    incoming_.room->Park(2 * (incoming_.frame.body.size() + decoded));
   }
 
   // Written at once: what it points to need not live longer.

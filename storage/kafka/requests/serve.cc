@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <type_traits>
 
 #include "storage/kafka/schema/every_api.h"
 
@@ -12,7 +13,11 @@ namespace {
 template <class Api>
 void Begin(Broker& broker, Incoming incoming) {
   auto call = std::make_shared<Call<Api>>(std::move(incoming));
-  if (call->Read()) Api::Serve(broker, std::move(call));
+  if (!call->Read()) return;
+  Api::Serve(broker, call);
+  // Records that wait for the append budget stay where they are: that is the producers'
+  // backpressure.
+  if constexpr (!std::is_same_v<Api, ProduceApi>) call->Park();
 }
 
 struct Entry {
