@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// What one request reads of the partitions that one shard keeps, in their order, as long as there
-// is room for it. Where there is too little to read, it waits for more, and tells again.
+// One shard's part in a Fetch request: it inspects, reads and watches the partitions that the shard
+// owns. It decides nothing about limits or waiting, which apply to the request as a whole.
 //
-// On that shard's strand, but for the constructor. Held by what it waits for.
+// On that shard's strand, but for the constructor and places(). After Stop, it may be destroyed on
+// any strand.
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -16,106 +18,91 @@
 #include "common/base/ids.h"
 #include "storage/broker/kept_records.h"
 #include "storage/partition/outcomes.h"
+#include "storage/partition/watch_set.h"
 
 namespace weir::broker {
 
-// What a request reads of one partition.
+// What a request reads of one partition. Small, for a waiting request keeps hundreds.
 struct FetchPart {
   PartitionId partition;
+  uint32_t max_bytes = 0;
   Offset offset;
-  size_t max_bytes = 0;
   // Of the leader, as the client knows it: another one is refused with FENCED_LEADER_EPOCH or
   // UNKNOWN_LEADER_EPOCH.
-  std::optional<LeaderEpoch> leader_epoch = {};
+  LeaderEpoch leader_epoch = kNoLeaderEpoch;
   // Of the record before `offset`, as the client has read it: if that was cut, it is told where.
-  std::optional<LeaderEpoch> last_epoch = {};
+  LeaderEpoch last_epoch = kNoLeaderEpoch;
 };
 
-class KeptFetch : public std::enable_shared_from_this<KeptFetch> {
+struct WideFetch {
+  // The first of them that has something to read gives one batch at least, however large; for the
+  // others there is what is left of max_bytes, and of the node's memory.
+  std::vector<FetchPart> parts = {};
+  // It waits for so many bytes; not longer than max_wait, nor where a part is refused, sent to
+  // another replica, or told what was cut.
+  size_t min_bytes = 1;
+  size_t max_bytes = 0;
+  Duration max_wait{};
+  // As in FetchCommand.
+  std::string rack = {};
+  partition::Isolation isolation = partition::Isolation::kUncommitted;
+};
+
+using FetchAnswers = std::vector<Answer<partition::FetchOutcome>>;
+
+// The client is to hear this at once, though it has no records.
+bool IsUrgent(const Answer<partition::FetchOutcome>& answer);
+
+class KeptFetch {
  public:
-  using Parts = std::shared_ptr<const std::vector<FetchPart>>;
-
-  struct Terms {
-    // As in FetchCommand.
-    std::string rack = {};
-    partition::Isolation isolation = partition::Isolation::kUncommitted;
-    // Less than that is worth a wait.
-    size_t min_bytes = 1;
+  struct ReadOrder {
+    // The partition's position in the request.
+    size_t place = 0;
     size_t max_bytes = 0;
-    // Who goes first waits for memory if need be, and gets a batch that is larger than all bounds;
-    // the others have what is left, or nothing.
-    bool goes_first = false;
-    // It tells what there is, and waits for nothing.
-    bool is_last = false;
+    // Set for the read that returns one batch however large: how long it may wait for memory.
+    std::optional<Duration> memory_wait = {};
   };
-
-  struct Report {
-    // One for each part, in their order. None: there is less than min_bytes, and it was not read.
-    std::vector<Answer<partition::FetchOutcome>> answers = {};
+  // How much of a partition counts towards min_bytes already.
+  struct Counted {
+    Offset end;
     size_t bytes = 0;
-    // There was more, and no room for it.
-    bool has_more = false;
-    // Nothing is worth an answer yet: it waits, and will tell again.
-    bool waits = false;
   };
 
-  // `records` outlives it. `let_go` as in Records::Fetch, but it may come for each of the parts.
-  // Both that and `tell` are called on this strand.
-  KeptFetch(KeptRecords& records, Parts parts, Terms terms, std::function<void(Report)> tell,
-            std::function<void()> let_go);
+  // `records` outlives its use. `places`: the positions of this shard's partitions in the request.
+  KeptFetch(KeptRecords& records, std::shared_ptr<const WideFetch> fetch,
+            std::vector<uint32_t> places);
 
-  void Begin() { Look(); }
-  // Nobody listens any more.
+  const std::vector<uint32_t>& places() const { return places_; }
+
+  // An answer without records for each of places().
+  FetchAnswers Inspect() const;
+  // `done` has an answer for each order. `let_go` as in Records::Fetch, for each of them.
+  void Read(const std::vector<ReadOrder>& orders, Callback<void(FetchAnswers)> done,
+            const std::function<void()>& let_go);
+  // Until Stop, `arrived` hears by how many bytes the readable records have grown, or min_bytes if
+  // the request must be inspected again. It must not call Stop. `counted` has an entry for each of
+  // places(), or none if any record is enough.
+  void Watch(std::vector<Counted> counted, std::function<void(size_t bytes)> arrived);
   void Stop();
 
  private:
-  // What was counted of a part that is not worth reading yet.
-  struct Seen {
-    size_t bytes = 0;
-    Offset to;
-  };
-  enum class Phase { kReads, kWaits, kOver };
-
+  const FetchPart& PartAt(size_t index) const { return fetch_->parts[places_[index]]; }
   FetchCommand CommandOf(const FetchPart& part) const;
-  partition::Partition* Find(const FetchPart& part) const;
   Answer<partition::Partition*> Serving(const FetchPart& part) const;
-  std::optional<Answer<partition::FetchOutcome>> Known(const FetchPart& part) const;
+  Answer<partition::FetchOutcome> Inspect(const FetchPart& part) const;
 
-  void Look();
-  bool HasEnough();
-  size_t Count(const FetchPart& part, Seen& seen) const;
-
-  void ReadOn();
-  void Read(size_t place, bool is_first);
-  size_t Left() const;
-  void Put(size_t place, Answer<partition::FetchOutcome> answer);
-  void Tell();
-
-  void Wait();
-  void Watch();
-  void Unwatch();
-  void Wake();
+  bool WatchAt(size_t index);
+  void Changed(size_t index);
+  std::optional<size_t> CountNewBytes(size_t index);
 
   KeptRecords& records_;
-  const Parts parts_;
-  const Terms terms_;
-  const std::function<void(Report)> tell_;
-  const std::function<void()> let_go_;
+  const std::shared_ptr<const WideFetch> fetch_;
+  const std::vector<uint32_t> places_;
 
-  Phase phase_ = Phase::kReads;
-  Report report_;
-  // Some part's answer is to be told at once, though it brings no records.
-  bool is_urgent_ = false;
-  // The part that is looked at next; how many are being read, and into how much.
-  size_t next_ = 0;
-  size_t reading_ = 0;
-  size_t reserved_ = 0;
-
-  // Of each part, where a few bytes are not enough.
-  std::vector<Seen> seen_;
-  // Of each part while it waits; 0 once it was told.
-  std::vector<partition::Watches::Id> watches_;
-  bool was_woken_ = false;
+  // While it watches.
+  std::optional<partition::WatchSet> watches_;
+  std::vector<Counted> counted_;
+  std::function<void(size_t)> arrived_;
 };
 
 }  // namespace weir::broker

@@ -2,191 +2,301 @@
 #include "storage/broker/wide_fetch.h"
 
 #include <algorithm>
-#include <memory>
+#include <chrono>
+#include <optional>
 #include <utility>
+#include <vector>
 
-#include "common/host/deadline_timer.h"
+#include "common/base/planted_bug.h"
+#include "storage/broker/fetch_pacer.h"
+#include "storage/broker/fetch_plan.h"
 
 namespace weir::broker {
 namespace {
 
-// What one shard has to do with it.
-struct Share {
-  Keeper keeper;
-  std::shared_ptr<std::vector<FetchPart>> parts = std::make_shared<std::vector<FetchPart>>();
-  // Where these parts stand among all.
-  std::vector<size_t> places = {};
-  KeptFetch::Terms terms = {};
-  // Touched on the keeper's strand alone.
-  std::weak_ptr<KeptFetch> fetch = {};
-  // What it told last.
-  KeptFetch::Report report = {};
-  bool is_asked = false;
-};
+// How long the first read of a response waits for memory: briefly while other partitions have
+// records to return instead. The long wait may exceed max_wait, for a client that gets nothing
+// comes back and queues again.
+constexpr Duration kMemoryWaitBrief = std::chrono::milliseconds(5);
+constexpr Duration kMemoryWaitLong = std::chrono::seconds(1);
 
-// Held by whoever is to tell it something.
-class Gathering : public std::enable_shared_from_this<Gathering> {
+// Inspects all partitions, reads those that have records, and answers if that is enough. Otherwise
+// it drops what it has read, waits until enough has arrived or its time is over, and starts again.
+// Held by its timer, the pacer, or the replies that it waits for; always released on its strand.
+class DelayedFetch : public std::enable_shared_from_this<DelayedFetch> {
  public:
-  Gathering(host::Host host, Callback<void(FetchAnswers)> done, std::function<void()> let_go)
-      : host_(host), done_(std::move(done)), let_go_(std::move(let_go)), time_(host.strand, [this] {
-          is_over_ = true;
-          Decide();
-        }) {}
+  DelayedFetch(host::Host host, Records& records, std::shared_ptr<const WideFetch> fetch,
+               Callback<void(FetchAnswers)> done, std::function<void()> let_go);
+  ~DelayedFetch() { StopWatching(); }
 
-  void Begin(const Records& records, const WideFetch& fetch);
+  void Inspect(FetchPacer::Slot slot = nullptr);
   void Abandon();
 
  private:
-  Share& ShareOf(const Keeper& keeper);
-  void Ask(const std::vector<size_t>& whom);
-  void Send(size_t number);
-  void Heard(size_t number, KeptFetch::Report report);
-  void Decide();
-  std::vector<size_t> WhoIsToRead();
-  void Answer();
-  void Stop(const Share& share);
+  struct Share {
+    host::Strand* strand;
+    std::shared_ptr<KeptFetch> kept;
+  };
+  // One attempt to fill the response.
+  struct Attempt {
+    FetchPlan plan;
+    FetchAnswers answers;
+    // For each partition, its index in shares_.
+    std::vector<size_t> share_of;
+    size_t replies_missing = 0;
+    // The first read that got no memory.
+    std::optional<FetchPlan::Read> starved = {};
+    bool has_waited_long = false;
+  };
+  using Reply = Callback<void(FetchAnswers)>;
+
+  // Runs call(KeptFetch&) on the share's strand.
+  template <class Call>
+  void At(const Share& share, Call call) {
+    host::CallOn(*share.strand, host_.strand, *share.kept,
+                 [kept = share.kept, call = std::move(call)](KeptFetch& it) mutable { call(it); });
+  }
+  Reply Back(const Share& share, Reply reply) const {
+    if (share.strand == &host_.strand) return reply;
+    return host::Homebound(host_.strand, std::move(reply));
+  }
+
+  void Inspected(size_t share, FetchAnswers answers);
+  void ReadOn();
+  void Read(const std::vector<FetchPlan::Read>& reads, Duration memory_wait);
+  void HasRead(const std::vector<FetchPlan::Read>& reads, FetchAnswers answers);
+  bool HasMore(size_t place) const;
+  KeptFetch::Counted CountedOf(size_t place) const;
+  void AnswerOrWait();
+
+  void Wait();
+  void Arrived(uint64_t wait, size_t bytes);
+  void Wake(FetchPacer::Cause cause);
+  void StopWatching();
 
   host::Host host_;
+  FetchPacer& pacer_;
+  const std::shared_ptr<const WideFetch> fetch_;
+  const Instant deadline_;
   Callback<void(FetchAnswers)> done_;
   const std::function<void()> let_go_;
   std::vector<Share> shares_;
-  size_t parts_ = 0;
-  bool is_over_ = false;
-  host::DeadlineTimer time_;
+  // Nothing while it waits.
+  std::optional<Attempt> attempt_;
+
+  bool is_watching_ = false;
+  // Counts the waits, so that news for an earlier one is ignored.
+  uint64_t wait_ = 0;
+  // Towards min_bytes.
+  size_t available_ = 0;
+  host::Strand::TimerId timer_ = 0;
 };
 
-void Gathering::Begin(const Records& records, const WideFetch& fetch) {
-  parts_ = fetch.parts.size();
-  for (size_t place = 0; place < parts_; ++place) {
-    Share& share = ShareOf(records.KeeperFor(fetch.parts[place].partition));
-    share.parts->push_back(fetch.parts[place]);
-    share.places.push_back(place);
+DelayedFetch::DelayedFetch(host::Host host, Records& records,
+                           std::shared_ptr<const WideFetch> fetch,
+                           Callback<void(FetchAnswers)> done, std::function<void()> let_go)
+    : host_(host),
+      pacer_(records.fetch_pacer()),
+      fetch_(std::move(fetch)),
+      deadline_(host.clock.Now() + fetch_->max_wait),
+      done_(std::move(done)),
+      let_go_([home = &host.strand, let_go = std::move(let_go)] { home->Post(let_go); }) {
+  std::vector<std::pair<Keeper, std::vector<uint32_t>>> owned;
+  for (uint32_t place = 0; place < fetch_->parts.size(); ++place) {
+    const Keeper keeper = records.KeeperFor(fetch_->parts[place].partition);
+    auto share = std::ranges::find(owned, keeper.records,
+                                   [](const auto& each) { return each.first.records; });
+    if (share == owned.end()) share = owned.insert(share, {keeper, {}});
+    share->second.push_back(place);
   }
-  is_over_ = fetch.max_wait <= Duration::zero();
-  if (!is_over_) time_.Set(host_.clock.Now() + fetch.max_wait);
-  std::vector<size_t> all;
-  for (Share& share : shares_) {
-    // One of them has its part of min_bytes as soon as all together have the whole.
-    share.terms = {.rack = fetch.rack,
-                   .isolation = fetch.isolation,
-                   .min_bytes = fetch.min_bytes / shares_.size(),
-                   .max_bytes = fetch.max_bytes * share.places.size() / parts_,
-                   .goes_first = all.empty(),
-                   .is_last = is_over_};
-    all.push_back(all.size());
+  for (const auto& [keeper, places] : owned) {
+    shares_.push_back(
+        {keeper.strand, std::make_shared<KeptFetch>(*keeper.records, fetch_, places)});
   }
-  Ask(all);
 }
 
-Share& Gathering::ShareOf(const Keeper& keeper) {
-  auto share = std::ranges::find(shares_, keeper.records,
-                                 [](const Share& each) { return each.keeper.records; });
-  return share == shares_.end() ? shares_.emplace_back(Share{.keeper = keeper}) : *share;
-}
-
-// Those who are here tell at once, and the last of them may bring the answer.
-void Gathering::Ask(const std::vector<size_t>& whom) {
-  for (size_t number : whom) shares_[number].is_asked = true;
-  for (size_t number : whom) Send(number);
-}
-
-void Gathering::Send(size_t number) {
-  Share& share = shares_[number];
-  auto tell = [self = shared_from_this(), number,
-               there = share.keeper.strand](KeptFetch::Report report) {
-    host::CallOn(self->host_.strand, *there, *self,
-                 [self, number, report = std::move(report)](Gathering& all) mutable {
-                   all.Heard(number, std::move(report));
-                 });
-  };
-  auto let_go = [home = &host_.strand, let_go = let_go_] { home->Post(let_go); };
-  auto fetch = std::make_shared<KeptFetch>(*share.keeper.records, share.parts, share.terms,
-                                           std::move(tell), std::move(let_go));
-  auto before = std::exchange(share.fetch, fetch);
-  host::CallOn(*share.keeper.strand, host_.strand, *share.keeper.records,
-               [before = std::move(before), fetch = std::move(fetch)](KeptRecords&) {
-                 if (auto waiting = before.lock()) waiting->Stop();
-                 fetch->Begin();
-               });
-}
-
-void Gathering::Heard(size_t number, KeptFetch::Report report) {
-  Share& share = shares_[number];
-  // It had yet to hear that it is to wait no more.
-  if (!done_ || (report.waits && share.terms.is_last)) return;
-  share.report = std::move(report);
-  share.is_asked = false;
-  Decide();
-}
-
-void Gathering::Decide() {
-  if (!done_ || std::ranges::any_of(shares_, &Share::is_asked)) return;
-  const bool all_wait =
-      std::ranges::all_of(shares_, [](const Share& each) { return each.report.waits; });
-  if (all_wait && !is_over_) return;
-  const std::vector<size_t> more = WhoIsToRead();
-  if (more.empty()) return Answer();
-  for (size_t number : more) shares_[number].terms.is_last = true;
-  Ask(more);
-}
-
-std::vector<size_t> Gathering::WhoIsToRead() {
-  std::vector<size_t> unread;
-  size_t bytes = 0;
-  for (size_t number = 0; number < shares_.size(); ++number) {
-    bytes += shares_[number].report.bytes;
-    if (shares_[number].report.answers.empty()) unread.push_back(number);
+// The slot ends with the inspection, so that a slow disk holds up no other fetch.
+void DelayedFetch::Inspect(FetchPacer::Slot slot) {
+  is_watching_ = false;
+  host_.strand.Cancel(std::exchange(timer_, 0));
+  attempt_.emplace(Attempt{.plan = FetchPlan(fetch_->max_bytes),
+                           .answers = FetchAnswers(fetch_->parts.size()),
+                           .share_of = std::vector<size_t>(fetch_->parts.size()),
+                           .replies_missing = shares_.size()});
+  for (size_t share = 0; share < shares_.size(); ++share) {
+    auto inspected = [self = shared_from_this(), share, slot](FetchAnswers answers) {
+      self->Inspected(share, std::move(answers));
+    };
+    At(shares_[share], [reply = Back(shares_[share], inspected)](KeptFetch& kept) mutable {
+      kept.Stop();
+      reply(kept.Inspect());
+    });
   }
-  if (!unread.empty() || bytes > 0) return unread;
-  // What there is came to nothing only because others went first, who had nothing.
-  auto next = std::ranges::find_if(
-      shares_, [](const Share& each) { return each.report.has_more && !each.terms.goes_first; });
-  if (next == shares_.end()) return {};
-  next->terms.goes_first = true;
-  return {static_cast<size_t>(next - shares_.begin())};
 }
 
-void Gathering::Answer() {
-  time_.Set(Instant::Never());
-  FetchAnswers answers(parts_);
-  for (Share& share : shares_) {
-    for (size_t i = 0; i < share.places.size(); ++i) {
-      answers[share.places[i]] = std::move(share.report.answers[i]);
+void DelayedFetch::Inspected(size_t share, FetchAnswers answers) {
+  const std::vector<uint32_t>& places = shares_[share].kept->places();
+  for (size_t i = 0; i < places.size(); ++i) {
+    attempt_->answers[places[i]] = std::move(answers[i]);
+    attempt_->share_of[places[i]] = share;
+  }
+  if (--attempt_->replies_missing > 0) return;
+  for (size_t place = 0; place < fetch_->parts.size(); ++place) {
+    if (HasMore(place)) attempt_->plan.Add(place, fetch_->parts[place].max_bytes);
+  }
+  ReadOn();
+}
+
+void DelayedFetch::ReadOn() {
+  if (!done_) return;
+  Attempt& attempt = *attempt_;
+  if (const auto reads = attempt.plan.NextReads(); !reads.empty()) {
+    if (PLANTED_BUG("isolation: a fetch waits for its first partition")) {
+      return Read(reads, kMemoryWaitLong);
     }
-    if (share.report.waits) Stop(share);
+    return Read(reads, attempt.starved ? Duration::zero() : kMemoryWaitBrief);
   }
-  std::exchange(done_, nullptr)(std::move(answers));
+  if (attempt.starved && attempt.plan.bytes() == 0 && !attempt.has_waited_long) {
+    attempt.has_waited_long = true;
+    return Read({*attempt.starved}, kMemoryWaitLong);
+  }
+  AnswerOrWait();
 }
 
-void Gathering::Abandon() {
-  if (!std::exchange(done_, nullptr)) return;
-  time_.Set(Instant::Never());
-  for (const Share& share : shares_) Stop(share);
+void DelayedFetch::Read(const std::vector<FetchPlan::Read>& reads, Duration memory_wait) {
+  std::vector<std::vector<FetchPlan::Read>> by_share(shares_.size());
+  for (const FetchPlan::Read& read : reads) {
+    std::vector<FetchPlan::Read>& its = by_share[attempt_->share_of[read.place]];
+    if (its.empty()) ++attempt_->replies_missing;
+    its.push_back(read);
+  }
+  for (size_t share = 0; share < shares_.size(); ++share) {
+    if (by_share[share].empty()) continue;
+    std::vector<KeptFetch::ReadOrder> orders;
+    for (const FetchPlan::Read& read : by_share[share]) {
+      orders.push_back({read.place, read.max_bytes});
+      if (read.is_first) orders.back().memory_wait = memory_wait;
+    }
+    // Always posted: reads that fail at once would nest as deep as the request is long.
+    Reply reply = host::Homebound(
+        host_.strand, Reply([self = shared_from_this(), its = std::move(by_share[share])](
+                                FetchAnswers answers) { self->HasRead(its, std::move(answers)); }));
+    At(shares_[share],
+       [orders = std::move(orders), reply = std::move(reply), let_go = let_go_](
+           KeptFetch& kept) mutable { kept.Read(orders, std::move(reply), let_go); });
+  }
 }
 
-void Gathering::Stop(const Share& share) {
-  host::CallOn(*share.keeper.strand, host_.strand, *share.keeper.records,
-               [fetch = share.fetch](KeptRecords&) {
-                 if (auto waiting = fetch.lock()) waiting->Stop();
-               });
+void DelayedFetch::HasRead(const std::vector<FetchPlan::Read>& reads, FetchAnswers answers) {
+  for (size_t i = 0; i < reads.size(); ++i) {
+    const FetchPlan::Read& read = reads[i];
+    const size_t bytes = answers[i] ? SizeOf(answers[i]->records) : 0;
+    attempt_->answers[read.place] = std::move(answers[i]);
+    attempt_->plan.Finished(read, bytes, HasMore(read.place));
+    const bool is_starved = read.is_first && bytes == 0 && HasMore(read.place);
+    if (is_starved && !attempt_->starved) attempt_->starved = read;
+  }
+  if (--attempt_->replies_missing == 0) ReadOn();
+}
+
+// Whether the partition has records that are not in its answer.
+bool DelayedFetch::HasMore(size_t place) const {
+  const Answer<partition::FetchOutcome>& answer = attempt_->answers[place];
+  if (IsUrgent(answer)) return false;
+  const bool is_committed = fetch_->isolation == partition::Isolation::kCommitted;
+  return answer->next < (is_committed ? answer->stable_end : answer->high_watermark);
+}
+
+// As in Kafka, a partition with more than the response can take counts with its whole limit.
+KeptFetch::Counted DelayedFetch::CountedOf(size_t place) const {
+  const partition::FetchOutcome& outcome = *attempt_->answers[place];
+  const FetchPart& part = fetch_->parts[place];
+  const size_t bytes = SizeOf(outcome.records);
+  if (HasMore(place)) return {Offset::Max(), std::max<size_t>({bytes, part.max_bytes, 1})};
+  // Offsets without records count too: a watch on them would be due at once, again and again.
+  return {outcome.next, std::max<size_t>(bytes, outcome.next > part.offset ? 1 : 0)};
+}
+
+void DelayedFetch::AnswerOrWait() {
+  if (host_.clock.Now() < deadline_ && std::ranges::none_of(attempt_->answers, IsUrgent)) {
+    available_ = 0;
+    for (size_t place = 0; place < fetch_->parts.size(); ++place) {
+      available_ += CountedOf(place).bytes;
+    }
+    if (available_ < fetch_->min_bytes) return Wait();
+  }
+  std::exchange(done_, nullptr)(std::move(attempt_->answers));
+}
+
+void DelayedFetch::Wait() {
+  is_watching_ = true;
+  auto arrived = [home = &host_.strand, weak = weak_from_this(), wait = ++wait_](size_t bytes) {
+    home->Post([weak, wait, bytes] {
+      if (auto self = weak.lock()) self->Arrived(wait, bytes);
+    });
+  };
+  for (const Share& share : shares_) {
+    std::vector<KeptFetch::Counted> counted;
+    if (fetch_->min_bytes > 1) {
+      counted.reserve(share.kept->places().size());
+      for (uint32_t place : share.kept->places()) counted.push_back(CountedOf(place));
+    }
+    At(share, [counted = std::move(counted), arrived](KeptFetch& kept) mutable {
+      kept.Watch(std::move(counted), arrived);
+    });
+  }
+  attempt_.reset();
+  timer_ = host_.strand.RunAt(
+      deadline_, [self = shared_from_this()] { self->Wake(FetchPacer::Cause::kTimeout); });
+}
+
+void DelayedFetch::Arrived(uint64_t wait, size_t bytes) {
+  if (!is_watching_ || wait != wait_ || available_ >= fetch_->min_bytes) return;
+  available_ += bytes;
+  if (available_ >= fetch_->min_bytes) Wake(FetchPacer::Cause::kRecords);
+}
+
+// It goes on watching until its turn, so records that arrive after a timeout still speed it up.
+void DelayedFetch::Wake(FetchPacer::Cause cause) {
+  pacer_.Run(cause, fetch_->parts.size(),
+             [self = shared_from_this(), wait = wait_](FetchPacer::Slot slot) {
+               if (self->is_watching_ && wait == self->wait_) self->Inspect(std::move(slot));
+             });
+}
+
+void DelayedFetch::StopWatching() {
+  if (!std::exchange(is_watching_, false)) return;
+  for (const Share& share : shares_) At(share, [](KeptFetch& kept) { kept.Stop(); });
+}
+
+void DelayedFetch::Abandon() {
+  done_ = nullptr;
+  StopWatching();
+  host_.strand.Cancel(std::exchange(timer_, 0));
 }
 
 }  // namespace
 
-std::function<void()> FetchTogether(host::Host host, const Records& records, const Caller&,
-                                    WideFetch fetch, Callback<void(FetchAnswers)> done,
+size_t WaitingBytesOf(const WideFetch& fetch) {
+  // The objects of the request and of a few shards, with their callbacks.
+  constexpr size_t kOverheadBytes = 2 << 10;
+  const size_t per_part = sizeof(FetchPart) + sizeof(uint32_t) + sizeof(partition::WatchLink) +
+                          (fetch.min_bytes > 1 ? sizeof(KeptFetch::Counted) : 0);
+  return kOverheadBytes + fetch.rack.size() + fetch.parts.size() * per_part;
+}
+
+std::function<void()> FetchTogether(host::Host host, Records& records, const Caller&,
+                                    std::shared_ptr<const WideFetch> fetch,
+                                    Callback<void(FetchAnswers)> done,
                                     std::function<void()> let_go) {
-  if (fetch.parts.empty()) {
+  if (fetch->parts.empty()) {
     done({});
     return [] {};
   }
-  // The last to hold it may be another shard.
-  auto leave = [&strand = host.strand](Gathering* gone) {
-    strand.Post([gone = std::unique_ptr<Gathering>(gone)] {});
-  };
-  std::shared_ptr<Gathering> all(new Gathering(host, std::move(done), std::move(let_go)), leave);
-  all->Begin(records, fetch);
-  return [weak = std::weak_ptr(all)] {
+  auto delayed = std::make_shared<DelayedFetch>(host, records, std::move(fetch), std::move(done),
+                                                std::move(let_go));
+  delayed->Inspect();
+  return [weak = std::weak_ptr(delayed)] {
     if (auto waiting = weak.lock()) waiting->Abandon();
   };
 }

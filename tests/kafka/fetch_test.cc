@@ -2,8 +2,10 @@
 // Records out of a node, by Kafka's protocol.
 #include <gmock/gmock.h>
 
+#include <algorithm>
 #include <memory>
 #include <optional>
+#include <vector>
 
 #include "storage/kafka/schema/incremental_alter_configs.h"
 #include "tests/kafka/reading_fixture.h"
@@ -237,16 +239,15 @@ TEST_F(FetchTest, TellsASessionOnlyWhatIsNew) {
   }
 }
 
-// Somebody's answer stands behind a long poll of its own connection.
+// The network takes nothing of somebody's answer.
 TEST_F(FetchTest, DropsWhoeverHoldsMemoryThatOthersWaitFor) {
   const std::string leader = LeaderOf("orders", 0);
   Append("orders", 0, std::string(200'000, 'v'));
   FetchRequest request = FetchOf("orders", {0});
-  FetchRequest poll = request;
-  poll.max_wait_ms = 60'000;
-  poll.topics[0].partitions[0].fetch_offset = 1;
-  auto holder = Connect(leader);
-  holder->Send<FetchApi>(poll, 18, [](auto) {});
+  sim::World& world = cluster_.world();
+  auto holder = std::make_unique<Client>(world.AddProcess("holder").host(), leader + ":9092");
+  world.RunFor(seconds(1));
+  world.network().CutOneWay(leader, "holder", sim::CutKind::kStalls);
   holder->Send<FetchApi>(request, 18, [](auto) {});
   cluster_.world().RunFor(seconds(1));
   ASSERT_FALSE(holder->ended());
@@ -256,7 +257,8 @@ TEST_F(FetchTest, DropsWhoeverHoldsMemoryThatOthersWaitFor) {
     bytes = RecordsIn(Ask<FetchApi>(leader, request))[0].size();
   }
   EXPECT_GT(bytes, 200'000u);
-  EXPECT_TRUE(holder->ended());
+  world.network().HealAll();
+  EXPECT_TRUE(EndsWithin(*holder, seconds(1)));
 }
 
 class NearestTest : public FetchTest {
@@ -293,6 +295,128 @@ TEST_F(NearestTest, ServesFromTheLeaderWithoutASelector) {
   auto received = Ask<FetchApi>(leader, request);
   EXPECT_EQ(First(received).preferred_read_replica, -1);
   EXPECT_THAT(RecordsIn(received), ElementsAre(Pair(0, HasSubstr("one"))));
+}
+
+// What a client sees is the same with one shard a node, and with several.
+class LimitsTest : public FetchTest, public testing::WithParamInterface<int> {
+ protected:
+  LimitsTest()
+      : FetchTest({.controllers = 1, .disks = GetParam(), .bounds = broker::RecordsBounds()}) {}
+
+  void SetUp() override {
+    FetchTest::SetUp();
+    ASSERT_TRUE(cluster_.CreateTopic("wide", 36, 1, {}));
+    ASSERT_TRUE(cluster_.RunUntilHealthy(seconds(20)));
+    led_ = Leaderships("wide")["node-1"];
+    ASSERT_GE(led_.size(), 10u);
+  }
+  // Of the batches that came of each partition, in the order of the request: thousands of bytes.
+  std::vector<size_t> KilobytesOf(const FetchRequest& request) {
+    auto records = RecordsIn(Ask<FetchApi>("node-1", request));
+    std::vector<size_t> sizes;
+    for (const auto& each : request.topics[0].partitions) {
+      sizes.push_back(records[each.partition].size() / 1000);
+    }
+    return sizes;
+  }
+  void AppendKilobytes(size_t place, size_t kilobytes) {
+    Append("wide", led_[place], std::string(kilobytes * 1000, 'v'));
+  }
+  FetchRequest FetchOfFirst(int count) {
+    return FetchOf("wide", {led_.begin(), led_.begin() + count});
+  }
+
+  std::vector<int32_t> led_;
+};
+
+TEST_P(LimitsTest, ChargesTheResponseWithWhatWasRead) {
+  for (size_t place = 0; place < 10; ++place) AppendKilobytes(place, 1);
+  FetchRequest request = FetchOfFirst(10);
+  request.max_bytes = 2 << 20;
+  EXPECT_EQ(KilobytesOf(request), std::vector<size_t>(10, 1));
+}
+
+TEST_P(LimitsTest, FillsTheResponseInTheOrderOfTheRequest) {
+  for (size_t place : {0, 1, 1, 2, 3}) AppendKilobytes(place, 5);
+  AppendKilobytes(4, 1);
+  FetchRequest request = FetchOfFirst(5);
+  request.max_bytes = 17'000;
+  EXPECT_THAT(KilobytesOf(request), ElementsAre(5, 10, 0, 0, 1));
+}
+
+TEST_P(LimitsTest, GivesTheFirstPartitionWithRecordsABatchAboveItsLimit) {
+  for (size_t place : {1, 2}) AppendKilobytes(place, 9);
+  for (size_t place : {3, 4, 5}) AppendKilobytes(place, 1);
+  FetchRequest request = FetchOfFirst(6);
+  for (auto& partition : request.topics[0].partitions) partition.partition_max_bytes = 2000;
+  EXPECT_THAT(KilobytesOf(request), ElementsAre(0, 9, 0, 1, 1, 1));
+}
+
+TEST_P(LimitsTest, CountsMinBytesOverTheWholeRequest) {
+  FetchRequest request = FetchOfFirst(6);
+  request.max_wait_ms = 30'000;
+  request.min_bytes = 9000;
+  AppendKilobytes(0, 2);
+  const Reader reader = Wait("node-1", request);
+  AppendKilobytes(1, 6);
+  EXPECT_FALSE(HasCome(reader, seconds(1)));
+  AppendKilobytes(2, 1);
+  EXPECT_TRUE(HasCome(reader, milliseconds(100)));
+}
+
+TEST_P(LimitsTest, CountsMinBytesAlsoOfRecordsThatAreOnlyOnDisk) {
+  FetchRequest request = FetchOfFirst(2);
+  request.max_wait_ms = 30'000;
+  request.min_bytes = 250'000;
+  // Each is larger than the simulated nodes' cache of recent batches.
+  AppendKilobytes(0, 100);
+  const Reader reader = Wait("node-1", request);
+  AppendKilobytes(1, 100);
+  EXPECT_FALSE(HasCome(reader, seconds(1)));
+  AppendKilobytes(0, 100);
+  ASSERT_TRUE(HasCome(reader, milliseconds(100)));
+  EXPECT_GT(RecordsIn(**reader.answer)[led_[0]].size(), 200'000u);
+}
+
+TEST_P(LimitsTest, CountsAPartitionTowardsMinBytesOnlyUpToItsLimit) {
+  FetchRequest request = FetchOfFirst(2);
+  request.max_wait_ms = 30'000;
+  request.min_bytes = 5000;
+  for (auto& partition : request.topics[0].partitions) partition.partition_max_bytes = 3000;
+  const Reader reader = Wait("node-1", request);
+  for (int i = 0; i < 6; ++i) AppendKilobytes(0, 1);
+  EXPECT_FALSE(HasCome(reader, seconds(1)));
+  AppendKilobytes(1, 2);
+  EXPECT_TRUE(HasCome(reader, milliseconds(100)));
+}
+
+INSTANTIATE_TEST_SUITE_P(Shards, LimitsTest, testing::Values(1, 3));
+
+// Nodes with memory for about ten waiting fetches.
+class CrowdedTest : public FetchTest {
+ protected:
+  CrowdedTest()
+      : FetchTest({.place_node = [](const std::string&, host::Host host, auto& config) {
+          config.keeping.request_bytes = 48 << 10;
+          return host;
+        }}) {}
+};
+
+TEST_F(CrowdedTest, LetsConsumersPollForWhomThereIsNoMemoryToWait) {
+  const std::string leader = LeaderOf("orders", 0);
+  FetchRequest request = FetchOf("orders", {0});
+  request.max_wait_ms = 30'000;
+  std::vector<Reader> crowd;
+  for (int i = 0; i < 20; ++i) crowd.push_back(Wait(leader, request));
+  cluster_.world().RunFor(seconds(1));
+  EXPECT_TRUE(std::ranges::any_of(crowd, [](const Reader& each) { return !*each.answer; }));
+
+  const Instant before = cluster_.world().now();
+  EXPECT_THAT(RecordsIn(Ask<FetchApi>(leader, request)), ElementsAre(Pair(0, IsEmpty())));
+  Append("orders", 0, "late");
+  EXPECT_THAT(RecordsIn(Ask<FetchApi>(leader, request)), ElementsAre(Pair(0, HasSubstr("late"))));
+  EXPECT_GE(cluster_.world().now() - before, milliseconds(490)) << "it does not spin";
+  EXPECT_LT(cluster_.world().now() - before, seconds(1));
 }
 
 // Nodes of two shards.

@@ -5,8 +5,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -30,6 +32,8 @@ constexpr int kHasError = 7;
 // From this version on it can say who leads, and where that is.
 constexpr int kNamesLeaders = 16;
 constexpr Duration kWaitMost = std::chrono::seconds(60);
+// The longest pause for a client whose fetch could not wait.
+constexpr Duration kBackoffMax = std::chrono::milliseconds(500);
 // fetch.max.bytes
 constexpr int32_t kBytesMost = 55 << 20;
 
@@ -75,20 +79,25 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
         .max_bytes = NotBelowZero(max_bytes),
         .max_wait = std::min<Duration>(std::chrono::milliseconds(request.max_wait_ms), kWaitMost),
         .rack = std::string(request.rack_id),
-        .isolation = reads_committed() ? partition::Isolation::kCommitted
-                                       : partition::Isolation::kUncommitted};
+        .isolation = request.isolation_level != 0 ? partition::Isolation::kCommitted
+                                                  : partition::Isolation::kUncommitted};
+    fetch.parts.reserve(round_.wanted.size());
     for (const Wanted& wanted : round_.wanted) {
-      ids_.push_back(IdOf(wanted));
-      if (ids_.back()) fetch.parts.push_back(PartOf(*ids_.back(), wanted.partition));
+      const std::optional<PartitionId> id = IdOf(wanted);
+      is_known_.push_back(id.has_value());
+      if (id) fetch.parts.push_back(PartOf(*id, wanted.partition));
     }
     // Whoever names a topic that is not there is told so at once.
-    const bool all_known = fetch.parts.size() == ids_.size();
+    const bool all_known = fetch.parts.size() == is_known_.size();
     if (!all_known || request.min_bytes <= 0) fetch.max_wait = {};
+    if (all_known && !Park(fetch))
+      backoff_ = std::min(std::exchange(fetch.max_wait, {}), kBackoffMax);
+    fetch_ = std::make_shared<const broker::WideFetch>(std::move(fetch));
     auto let_go = [peer = std::weak_ptr<Peer>(call_->peer())] {
       if (auto there = peer.lock()) there->Drop(TakesNothing());
     };
     auto stop = broker::FetchTogether(
-        broker_.host, *broker_.records, call_->caller(), std::move(fetch),
+        broker_.host, *broker_.records, call_->caller(), fetch_,
         [self = shared_from_this()](broker::FetchAnswers answers) {
           self->Answer(std::move(answers));
         },
@@ -97,7 +106,34 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
   }
 
  private:
-  bool reads_committed() const { return call_->request().isolation_level != 0; }
+  bool reads_committed() const { return fetch_->isolation == partition::Isolation::kCommitted; }
+
+  // Drops all that `fetch` and the topics' names can restore. False: there is no memory to wait in.
+  bool Park(const broker::WideFetch& fetch) {
+    constexpr size_t kMapEntryBytes = 96;
+    size_t bytes = sizeof(*this) + broker::WaitingBytesOf(fetch);
+    for (const auto& [id, name] : names_) bytes += kMapEntryBytes + name.size();
+    round_.wanted = std::vector<Wanted>();
+    last_topic_.reset();
+    return call_->ParkWithoutRequest(bytes);
+  }
+
+  void RestoreWanted() {
+    round_.wanted.reserve(fetch_->parts.size());
+    for (const broker::FetchPart& part : fetch_->parts) {
+      Wanted& wanted = round_.wanted.emplace_back();
+      if (round_.by_id) {
+        wanted.topic_id = part.partition.topic;
+      } else {
+        wanted.topic = Bytes(nullptr, names_.at(part.partition.topic));
+      }
+      wanted.partition = {.partition = part.partition.index.value(),
+                          .current_leader_epoch = part.leader_epoch.value(),
+                          .fetch_offset = part.offset.value(),
+                          .last_fetched_epoch = part.last_epoch.value(),
+                          .partition_max_bytes = static_cast<int32_t>(part.max_bytes)};
+    }
+  }
 
   // Nothing where there is no topic of that name.
   std::optional<PartitionId> IdOf(const Wanted& wanted) {
@@ -105,6 +141,7 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
     if (round_.by_id) return PartitionId{TopicId(wanted.topic_id), index};
     if (!last_topic_ || last_topic_->first != wanted.topic) {
       last_topic_.emplace(wanted.topic, TopicNamed(broker_.catalog->image(), wanted.topic.view()));
+      if (last_topic_->second) names_.try_emplace(*last_topic_->second, wanted.topic.view());
     }
     if (!last_topic_->second) return std::nullopt;
     return PartitionId{*last_topic_->second, index};
@@ -112,46 +149,59 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
 
   static broker::FetchPart PartOf(const PartitionId& id, const FetchRequest::Partition& wanted) {
     return {.partition = id,
+            .max_bytes = static_cast<uint32_t>(NotBelowZero(wanted.partition_max_bytes)),
             .offset = Offset(wanted.fetch_offset),
-            .max_bytes = NotBelowZero(wanted.partition_max_bytes),
-            .leader_epoch = EpochOf(wanted.current_leader_epoch),
-            .last_epoch = EpochOf(wanted.last_fetched_epoch)};
+            .leader_epoch = EpochOf(wanted.current_leader_epoch).value_or(kNoLeaderEpoch),
+            .last_epoch = EpochOf(wanted.last_fetched_epoch).value_or(kNoLeaderEpoch)};
   }
 
-  void Count(const broker::FetchAnswers& answers) {
+  // False: no partition returned records.
+  bool Count(const broker::FetchAnswers& answers) {
     traffic::Traffic& counted = broker_.records->traffic();
+    if (const size_t unknown = is_known_.size() - answers.size(); unknown > 0) {
+      counted.refused_fetches[ErrorCode::kUnknownTopicOrPartition] += static_cast<int64_t>(unknown);
+    }
     std::optional<partition::Passage> slowest;
-    auto answer = answers.begin();
-    for (size_t i = 0; i < ids_.size(); ++i) {
-      const Offset from(round_.wanted[i].partition.fetch_offset);
-      if (!ids_[i]) {
-        ++counted.refused_fetches[ErrorCode::kUnknownTopicOrPartition];
-      } else if (auto passage = counted.Fetched(*ids_[i], from, *answer++)) {
+    for (size_t i = 0; i < answers.size(); ++i) {
+      const broker::FetchPart& part = fetch_->parts[i];
+      if (auto passage = counted.Fetched(part.partition, part.offset, answers[i])) {
         traffic::KeepSlower(slowest, *passage);
       }
     }
     if (slowest)
       call_->WhenSent([&counted, slowest](Instant at) { counted.fetch.Observe(*slowest, at); });
+    return slowest.has_value();
+  }
+
+  // The client would ask again at once. While its next request is not read, it costs nothing.
+  void BackOff() {
+    LOG_EVERY_T(WARNING, 60) << "the memory for waiting requests is used up, so idle consumers "
+                                "poll and see new records late: raise --kafka_memory_mib";
+    broker_.host.strand.RunAt(broker_.host.clock.Now() + backoff_,
+                              [hold = call_->peer()->HoldNext()] {});
   }
 
   void Answer(broker::FetchAnswers answers) {
-    Count(answers);
+    if (!Count(answers) && backoff_ > Duration::zero()) BackOff();
+    if (round_.wanted.empty()) RestoreWanted();
     const ClusterView view(broker_.catalog->image(), call_->caller().listener);
     std::vector<FetchResponse::NodeEndpoint> endpoints;
     std::vector<Read> read;
-    auto answer = answers.begin();
-    for (size_t i = 0; i < ids_.size(); ++i) {
+    read.reserve(is_known_.size());
+    size_t next = 0;
+    for (size_t i = 0; i < is_known_.size(); ++i) {
       const int32_t index = round_.wanted[i].partition.partition;
-      if (!ids_[i]) {
+      if (!is_known_[i]) {
         read.push_back(Failed(index, ErrorCode::kUnknownTopicOrPartition));
         continue;
       }
-      read.push_back(Describe(index, std::move(*answer)));
-      const bool is_elsewhere = !*answer && IsLedElsewhere(answer->error().code);
+      Outcome& answer = answers[next];
+      const bool is_elsewhere = !answer && IsLedElsewhere(answer.error().code);
+      read.push_back(Describe(index, std::move(answer)));
       if (is_elsewhere && call_->version() >= kNamesLeaders) {
-        NameLeader(view, *ids_[i], &read.back(), &endpoints);
+        NameLeader(view, fetch_->parts[next].partition, &read.back(), &endpoints);
       }
-      ++answer;
+      ++next;
     }
     FetchResponse response =
         broker_.fetch_sessions->Respond(round_, std::move(read), broker_.host.clock.Now());
@@ -185,9 +235,13 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
 
   Broker& broker_;
   const std::shared_ptr<Call<FetchApi>> call_;
-  const FetchSessions::Round round_;
-  // Of all that is wanted, in that order.
-  std::vector<std::optional<PartitionId>> ids_;
+  // Its `wanted` is empty while the request is parked.
+  FetchSessions::Round round_;
+  // For all that is wanted, in that order: whether its topic exists, and so is a part of `fetch_`.
+  std::vector<bool> is_known_;
+  std::shared_ptr<const broker::WideFetch> fetch_;
+  std::map<TopicId, std::string> names_;
+  Duration backoff_{};
   std::optional<std::pair<Bytes, std::optional<TopicId>>> last_topic_;
   std::shared_ptr<const void> while_heard_;
 };
