@@ -99,8 +99,21 @@ void MemoryRoom::GiveBack(const PartitionId& partition, int64_t bytes) {
   CHECK(share != shares_.end()) << partition;
   CHECK_GE(share->second.taken, bytes);
   share->second.taken -= bytes;
+  share->second.stalled_since.reset();
   taken_ -= bytes;
   ForgetIfIdle(partition);
+}
+
+std::vector<MemoryRoom::Ticket> MemoryRoom::Stalled(Instant now, Duration patience) {
+  std::vector<Ticket> stalled;
+  for (const PartitionId& partition : turns_) {
+    Share& share = shares_.at(partition);
+    if (share.taken == 0) continue;
+    if (!share.stalled_since) share.stalled_since = now;
+    if (now - *share.stalled_since < patience) continue;
+    for (const Waiter& waiter : share.line) stalled.push_back(waiter.ticket);
+  }
+  return stalled;
 }
 
 void MemoryRoom::ForgetIfIdle(const PartitionId& partition) {

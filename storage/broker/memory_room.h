@@ -8,8 +8,10 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <vector>
 
 #include "common/base/ids.h"
+#include "common/base/time.h"
 
 namespace weir::broker {
 
@@ -32,6 +34,9 @@ class MemoryRoom {
   // Whose turn it is: its bytes are taken. Ask until there is none.
   std::optional<Ticket> Next();
   void GiveBack(const PartitionId& partition, int64_t bytes);
+  // Those who wait behind a partition that has given nothing back for `patience`, counted from the
+  // first call that found it waiting.
+  std::vector<Ticket> Stalled(Instant now, Duration patience);
 
   int64_t taken() const { return taken_; }
   bool has_line() const { return !partition_of_.empty(); }
@@ -44,6 +49,7 @@ class MemoryRoom {
   struct Share {
     int64_t taken = 0;
     std::deque<Waiter> line;
+    std::optional<Instant> stalled_since;
   };
 
   // One of a partition that holds nothing may take more than its part, or a large one never came

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <chrono>
 #include <map>
 #include <random>
 #include <vector>
@@ -113,6 +114,19 @@ TEST(MemoryRoom, ALargeRequestDoesNotWaitForTheLastFewBytes) {
   ASSERT_TRUE(room.Take(Of(1), 100));
   EXPECT_TRUE(room.Take(Of(2), 5'000));
   EXPECT_FALSE(room.Take(Of(3), 1));
+}
+
+TEST(MemoryRoom, APartitionIsStalledOnlyWhileItGivesNothingBack) {
+  constexpr Duration kPatience = std::chrono::seconds(1);
+  const Instant start;
+  MemoryRoom room(1'700, kPartOfFree);
+  ASSERT_TRUE(room.Take(Of(1), 100));
+  ASSERT_TRUE(room.Take(Of(2), 100));
+  const auto stalled = room.Wait(Of(1), 100);
+  room.Wait(Of(2), 100);
+  EXPECT_TRUE(room.Stalled(start, kPatience).empty());
+  room.GiveBack(Of(2), 1);
+  EXPECT_EQ(room.Stalled(start + kPatience, kPatience), std::vector{stalled});
 }
 
 TEST(MemoryRoom, WhoLeavesIsForgotten) {

@@ -2,6 +2,7 @@
 #include "storage/broker/records.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "common/base/gathered.h"
@@ -13,6 +14,8 @@ namespace {
 constexpr int64_t kAppendPartOfFree = 16;
 // What remembers an append, beside its records.
 constexpr int64_t kAppendOverhead = 512;
+// Much longer than a healthy disk takes for a write.
+constexpr Duration kStalledAfter = std::chrono::milliseconds(500);
 
 // What one partition may take is the same on a node of few shards and of many.
 int64_t PartOfFree(size_t shards) {
@@ -117,6 +120,10 @@ std::optional<MemoryRoom::Ticket> Records::WaitInTurn(AppendCommand command, App
 }
 
 void Records::Withdraw(MemoryRoom::Ticket ticket) { append_room_.Leave(ticket); }
+
+void Records::RefuseStalledAppends() {
+  append_room_.ExpireStalled(host_.clock.Now(), kStalledAfter);
+}
 
 bool Records::AppendTogether(const Caller&, std::vector<AppendCommand> commands,
                              Callback<void(std::vector<partition::AppendAnswer>)> done,

@@ -61,6 +61,9 @@ class Records {
                       Callback<void()> taken);
   // Nobody waits for its answer any more: an append whose turn has not come is forgotten.
   void Withdraw(MemoryRoom::Ticket ticket);
+  // Refuses the appends that wait behind a partition whose disk has stored nothing for a while. To
+  // be called again and again while others need the memory that their requests hold.
+  void RefuseStalledAppends();
 
   // `let_go` is called where the caller has not taken the records of the answer in time, and others
   // wait for their room: it is to drop them.

@@ -41,6 +41,16 @@ void WaitingRoom::Leave(Ticket ticket) {
   ServeLineSoon();
 }
 
+void WaitingRoom::ExpireStalled(Instant now, Duration patience) {
+  for (Ticket ticket : room_.Stalled(now, patience)) {
+    // One that is called may make others leave.
+    auto waiter = waiting_.find(ticket);
+    if (waiter == waiting_.end()) continue;
+    strand_.Cancel(waiter->second.timer);
+    Expire(ticket);
+  }
+}
+
 void WaitingRoom::Expire(Ticket ticket) {
   auto waiter = waiting_.extract(ticket);
   CHECK(!waiter.empty()) << "its timer is cancelled when it waits no more";

@@ -42,6 +42,8 @@ class WaitingRoom {
   Ticket Wait(const PartitionId& partition, int64_t bytes, Instant until, Called called);
   // Is not called any more. A ticket that waits no more is ignored.
   void Leave(Ticket ticket);
+  // The time is over for those that MemoryRoom::Stalled names. They are called within this call.
+  void ExpireStalled(Instant now, Duration patience);
 
  private:
   struct Waiter {

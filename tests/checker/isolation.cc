@@ -41,9 +41,10 @@ constexpr std::string_view kHealthy = "healthy";
 constexpr std::string_view kNeighbour = "neighbour";
 
 cluster::ClusterShape ShapeFor(Trouble trouble) {
+  const bool stalls = trouble == Trouble::kStalledDisk || trouble == Trouble::kCrowdedStalledDisk;
   return {
       .controllers = 1,
-      .disks = trouble == Trouble::kStalledDisk ? 2 : 1,
+      .disks = stalls ? 2 : 1,
       .threads = kShards,
       .bounds = {.append_bytes = 4 << 20, .read_bytes = 1 << 20},
       .place_node = [](const std::string&, host::Host host, storage::StorageNodeConfig& config) {
@@ -131,10 +132,12 @@ class Neighbourhood {
     return pending;
   }
 
-  // Again and again, each time that it is answered.
+  // Again and again, each time `pause` after it is answered.
   template <class Api>
-  static void Repeat(Client& client, const typename Api::Request& request) {
-    client.Send<Api>(request, kVersion, [&client, request](auto) { Repeat<Api>(client, request); });
+  void Repeat(Client& client, const typename Api::Request& request, Duration pause = {}) {
+    client.Send<Api>(request, kVersion, [=, this, &client](auto) {
+      world().After(pause, [=, this, &client] { Repeat<Api>(client, request, pause); });
+    });
   }
 
   // For the setup. Strings of the response are no longer valid.
@@ -187,7 +190,9 @@ class Neighbourhood {
       case Trouble::kStalledFollower:
         return StallFollower();
       case Trouble::kStalledDisk:
-        return StallDisk();
+        return QueueBehindStalledDisk();
+      case Trouble::kCrowdedStalledDisk:
+        return CrowdStalledDisk();
       case Trouble::kThrottledReassignment:
         return ThrottleReassignment();
       case Trouble::kFlood:
@@ -217,6 +222,18 @@ class Neighbourhood {
     const bool is_on_first = std::ranges::any_of(
         leader.disk(0).Files(), [](const std::string& path) { return path.contains(kNeighbour); });
     leader.disk(is_on_first ? 0 : 1).Stall();
+  }
+
+  void CrowdStalledDisk() {
+    StallDisk();
+    const ProduceRequest request = ProduceOf(kNeighbour, 0, 50'000);
+    for (int producers = 0; producers < 64; ++producers) {
+      Repeat<ProduceApi>(Connect(), request, /*pause=*/milliseconds(300));
+    }
+  }
+
+  void QueueBehindStalledDisk() {
+    StallDisk();
     // On each shard, large batches use up the partition's share, and small ones queue behind them.
     for (size_t bytes : {100'000, 100}) {
       for (size_t shard = 0; shard < kShards; ++shard) {

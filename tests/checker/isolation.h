@@ -15,6 +15,8 @@ enum class Trouble {
   kStalledFollower,
   // One of the leader's two disks hangs.
   kStalledDisk,
+  // The same, and its producers send more than there is memory for requests.
+  kCrowdedStalledDisk,
   // A reassignment to the healthy partition's follower has more to copy than a stream has credit.
   kThrottledReassignment,
   // Producers send as fast as they can to a partition with one slow follower.

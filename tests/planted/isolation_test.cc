@@ -23,6 +23,7 @@ void ExpectIsolatedFrom(Trouble trouble) {
 
 TEST(Isolation, HoldsBesideAStalledFollower) { ExpectIsolatedFrom(kStalledFollower); }
 TEST(Isolation, HoldsBesideAStalledDisk) { ExpectIsolatedFrom(kStalledDisk); }
+TEST(Isolation, HoldsBesideACrowdedStalledDisk) { ExpectIsolatedFrom(kCrowdedStalledDisk); }
 TEST(Isolation, HoldsBesideAThrottledReassignment) { ExpectIsolatedFrom(kThrottledReassignment); }
 TEST(Isolation, HoldsBesideAFlood) { ExpectIsolatedFrom(kFlood); }
 TEST(Isolation, HoldsBesideIdleConsumers) { ExpectIsolatedFrom(kIdleConsumers); }
@@ -37,6 +38,7 @@ const Planted kPlanted[] = {
     {"isolation: memory is held until replicated", kStalledFollower},
     {"isolation: memory is held until replicated", kFlood},
     {"isolation: any queue stops all", kStalledDisk},
+    {"isolation: stalled appends keep their memory", kCrowdedStalledDisk},
     {"isolation: throttled on a shared stream", kThrottledReassignment},
     {"isolation: a waiting request keeps its reservation", kIdleConsumers},
     {"isolation: a fetch waits for its first partition", kStuckConsumers},

@@ -2,8 +2,10 @@
 #include "storage/kafka/connection/clients.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
+#include "common/base/planted_bug.h"
 #include "storage/kafka/connection/connection.h"
 
 namespace weir::kafka {
@@ -12,6 +14,7 @@ namespace {
 constexpr int32_t kLightBytesMax = 128 << 10;
 // What a connection may have in flight, however much the others have.
 constexpr int64_t kProduceWindowMin = 1 << 20;
+constexpr Duration kStalledAppendsCheckedEvery = std::chrono::milliseconds(10);
 
 }  // namespace
 
@@ -26,6 +29,22 @@ Clients::Clients(Broker broker, int64_t memory_bytes)
 
 bool Clients::MayPipelineBehind(int64_t produce_bytes) const {
   return produce_bytes < std::max(kProduceWindowMin, produce_window_ - produce_in_flight_);
+}
+
+void Clients::WatchForStalledAppends() {
+  if (!heavy_room_.has_line() || std::exchange(is_watching_appends_, true)) return;
+  broker_.host.strand.RunAt(broker_.host.clock.Now() + kStalledAppendsCheckedEvery,
+                            [weak = weak_from_this()] {
+                              if (auto self = weak.lock()) self->RefuseStalledAppends();
+                            });
+}
+
+void Clients::RefuseStalledAppends() {
+  is_watching_appends_ = false;
+  if (!heavy_room_.has_line() || PLANTED_BUG("isolation: stalled appends keep their memory"))
+    return;
+  broker_.records->RefuseStalledAppends();
+  WatchForStalledAppends();
 }
 
 broker::WaitingRoom& Clients::RoomFor(int32_t bytes, bool has_records) {

@@ -38,6 +38,9 @@ class Clients : public std::enable_shared_from_this<Clients> {
   // Where a request of so many bytes takes its memory. Small ones without records have a room of
   // their own: clients find their leaders, and read, however full the other one is.
   broker::WaitingRoom& RoomFor(int32_t bytes, bool has_records);
+  // A connection has begun to wait for memory. While any waits for that of Produce requests, those
+  // of stalled partitions must give theirs up.
+  void WatchForStalledAppends();
   // For requests that wait. Nobody queues for it.
   broker::WaitingRoom& parked_budget() { return parked_budget_; }
   // Counts the bytes of Produce requests that are begun and not answered.
@@ -49,6 +52,8 @@ class Clients : public std::enable_shared_from_this<Clients> {
   std::span<char> desk() { return desk_; }
 
  private:
+  void RefuseStalledAppends();
+
   Broker broker_;
   metadata::ClientBounds bounds_;
   broker::WaitingRoom light_room_;
@@ -56,6 +61,7 @@ class Clients : public std::enable_shared_from_this<Clients> {
   broker::WaitingRoom parked_budget_;
   const int64_t produce_window_;
   int64_t produce_in_flight_ = 0;
+  bool is_watching_appends_ = false;
   std::map<const char*, int64_t> requests_;
   uint32_t welcomed_ = 0;
   std::array<char, 64 << 10> desk_;

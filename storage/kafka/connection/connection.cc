@@ -168,6 +168,7 @@ bool Connection::Admit(const codec::FrameReader::Preface& preface) {
     self->GoOn();
   };
   waits_for_room_ = room_->Wait(share_, bytes, Instant::Never(), std::move(called));
+  clients_->WatchForStalledAppends();
   return false;
 }
 
