@@ -2,10 +2,14 @@
 // What a connection does with whatever comes over it.
 #include <array>
 #include <memory>
+#include <string>
+#include <vector>
 
 #include "storage/kafka/schema/api_versions.h"
+#include "storage/kafka/schema/create_topics.h"
 #include "storage/kafka/schema/metadata.h"
 #include "storage/kafka/schema/produce.h"
+#include "storage/storage_node.h"
 #include "tests/kafka/kafka_fixture.h"
 
 namespace weir::kafka {
@@ -118,6 +122,72 @@ TEST_F(DawdlersTest, LoseTheirMemoryToWhoeverWaitsForIt) {
   EXPECT_TRUE(dawdlers_[0]->ended());
   // Nobody waits for what the other one has.
   EXPECT_FALSE(EndsWithin(*dawdlers_[1], seconds(20)));
+}
+
+// Nodes with 4 MiB for requests.
+class WaitingRequestsTest : public KafkaTest {
+ protected:
+  WaitingRequestsTest()
+      : KafkaTest({.bounds = broker::RecordsBounds(),
+                   .place_node = [](const std::string&, host::Host host, auto& config) {
+                     config.keeping.request_bytes = 4 << 20;
+                     return host;
+                   }}) {}
+
+  int64_t RequestBytesOf(const std::string& node) {
+    return cluster_.node(node)->shards().front()->clients()->request_bytes();
+  }
+};
+
+TEST_F(WaitingRequestsTest, AreChargedWhatTheyKeep) {
+  constexpr int kTopics = 100;
+  constexpr int kNameBytes = 100;
+  std::vector<std::string> names;
+  for (int i = 0; i < kTopics; ++i)
+    names.push_back(std::string(kNameBytes, 'x') + std::to_string(i));
+  CreateTopicsRequest request{.validate_only = true};
+  for (const std::string& name : names) {
+    request.topics.push_back({.name = name, .num_partitions = 1, .replication_factor = 1});
+  }
+  const auto controllers = cluster_.controller_names();
+  for (const std::string& name : controllers) cluster_.world().process(name).Pause();
+  auto client = Connect("node-1");
+  bool answered = false;
+  client->Send<CreateTopicsApi>(request, 7, [&](auto) { answered = true; });
+  cluster_.world().RunFor(std::chrono::milliseconds(100));
+  ASSERT_FALSE(answered);
+  EXPECT_GT(RequestBytesOf("node-1"), kTopics * kNameBytes);
+  EXPECT_LT(RequestBytesOf("node-1"), 5 * kTopics * kNameBytes);
+
+  for (const std::string& name : controllers) cluster_.world().process(name).Resume();
+  ASSERT_TRUE(cluster_.world().RunUntil([&] { return answered; }));
+  EXPECT_EQ(RequestBytesOf("node-1"), 0);
+}
+
+TEST_F(WaitingRequestsTest, OfAProducerHoldNoRecordsAndRunOnlySoFarAheadOfFollowers) {
+  const std::string leader = LeaderOf("orders", 0);
+  const std::string follower = leader == "node-1" ? "node-2" : "node-1";
+  cluster_.world().process(follower).disk().Stall();
+  ProduceRequest request{.acks = -1, .timeout_ms = 30'000};
+  const Bytes batch = BatchOf({std::string(100'000, 'v')});
+  request.topic_data.push_back(
+      {.name = "orders", .partition_data = {{.index = 0, .records = Pieces{batch}}}});
+  auto client = Connect(leader);
+  int64_t answered = 0;
+  for (int i = 0; i < 30; ++i) {
+    client->Send<ProduceApi>(request, 12, [&](auto received) {
+      EXPECT_EQ(received.response.responses.at(0).partition_responses.at(0).base_offset, answered);
+      ++answered;
+    });
+  }
+  cluster_.world().RunFor(seconds(1));
+  EXPECT_EQ(answered, 0);
+  EXPECT_EQ(RequestBytesOf(leader), 0);
+  const auto* partition = cluster_.node(leader)->Find({TopicNamed("orders"), PartitionIndex(0)});
+  EXPECT_EQ(partition->log()->end(), Offset(11)) << "the batch that crosses 1 MiB is the last";
+
+  cluster_.world().process(follower).disk().Unstall();
+  EXPECT_TRUE(cluster_.world().RunUntil([&] { return answered == 30; }));
 }
 
 TEST_F(ConnectionTest, EndsAfterTenIdleMinutes) {
