@@ -23,6 +23,18 @@
 
 namespace weir::decide {
 
+// The mark in a node's latest heartbeat, which may be ahead of the one in its record.
+struct ReportedMark {
+  NodeEpoch epoch = {};
+  LogIndex mark = {};
+
+  // What the node's present directories have reached. A report from another start of the node
+  // does not count: that one may have had other directories.
+  LogIndex ReachedBy(const metadata::Node& node) const {
+    return epoch == node.epoch && mark > node.mark ? mark : node.mark;
+  }
+};
+
 // A new incarnation leaves every ISR, and gets an epoch. It starts fenced.
 struct RegisterNode {
   NodeId node;
@@ -38,6 +50,7 @@ struct RegisterNode {
   // Of each directory, in their order, the highest mark that it can show, by which an older copy of
   // it is known; 0, or none at all: nothing is known of it.
   std::vector<LogIndex> marks = {};
+  ReportedMark last_reported = {};
 };
 
 // `applied` is what the node says it has applied: its own registration at least. `mark`: what all

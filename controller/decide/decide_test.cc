@@ -3,6 +3,7 @@
 //
 //   register node=N [incarnation=WORD] [directories=(WORD ...)] [previous=EPOCH] [alive]
 //            [marks=(N ...)]                what the directories can show
+//            [reported=N [epoch=E]]         the mark in the last heartbeat of that epoch
 //   unfence N... [applied=INDEX] [mark=N]   each with its present epoch, if no epoch=E is given
 //   fence N... [epoch=E] [mark=N], stop N... [epoch=E]
 //   nodes N [racks=(RACK ...)] [level=N] [mark=N]
@@ -231,6 +232,7 @@ class Scenario {
     for (const std::string& mark : WordsOf(c.Value("marks", ""))) {
       command.marks.push_back(LogIndex(std::stoll(mark)));
     }
+    command.last_reported = {EpochIn(c, command.node), LogIndex(c.NumberOf("reported", 0))};
     command.is_session_alive = Says(c, "alive");
     return Run(command);
   }

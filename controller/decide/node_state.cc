@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "controller/decide/decisions.h"
+#include "controller/decide/directory_marks.h"
 #include "controller/decide/draft.h"
 #include "controller/decide/move.h"
 
@@ -60,9 +61,12 @@ Decision Decide(const metadata::Image& tip, const UnfenceNode& command, Now) {
   }
   Draft draft(tip);
   // What the directories show by now they must show when they come back.
-  node->mark = command.mark;
+  node->mark = MarkToRecord(tip, *node, command.mark);
   SetState(draft, *node, NodeState::kActive);
   if (!TakeUp(draft, command.node)) return std::move(draft).Finish(DecidedInPart{});
+  // That may have reassigned the last replica of an absent directory.
+  node->mark = MarkToRecord(draft.image(), *node, command.mark);
+  SetState(draft, *node, NodeState::kActive);
   return std::move(draft).Finish(Decided{});
 }
 
@@ -85,7 +89,7 @@ Decision Decide(const metadata::Image& tip, const FenceNode& command, Now) {
   if (!node) return {std::nullopt, std::unexpected(node.error())};
   Draft draft(tip);
   if (!Leave(draft, {.node = command.node})) return std::move(draft).Finish(DecidedInPart{});
-  node->mark = std::max(node->mark, command.mark);
+  node->mark = MarkToRecord(tip, *node, std::max(node->mark, command.mark));
   SetState(draft, *node, NodeState::kFenced);
   return std::move(draft).Finish(Decided{});
 }

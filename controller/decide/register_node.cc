@@ -3,6 +3,7 @@
 
 #include "common/base/planted_bug.h"
 #include "controller/decide/decisions.h"
+#include "controller/decide/directory_marks.h"
 #include "controller/decide/draft.h"
 #include "controller/decide/levels.h"
 
@@ -68,18 +69,6 @@ Answer<void> CheckDuty(const metadata::Image& tip, const metadata::Node& known) 
                     "undrain it first to take it back");
 }
 
-// Those of its directories that had a later mark than they can show. Without the mark of an older
-// copy it would look as after any crash, and what it lacks would be cut off everywhere else.
-std::vector<DirectoryId> OutdatedOf(const metadata::Node* known, const RegisterNode& command) {
-  std::vector<DirectoryId> outdated;
-  if (!known || PLANTED_BUG("decide: a copy counts as the original")) return outdated;
-  for (size_t i = 0; i < command.marks.size(); ++i) {
-    const LogIndex mark = command.marks[i];
-    if (mark > LogIndex(0) && mark < known->mark) outdated.push_back(command.directories[i]);
-  }
-  return outdated;
-}
-
 }  // namespace
 
 Decision Decide(const metadata::Image& tip, const RegisterNode& command, Now) {
@@ -105,7 +94,7 @@ Decision Decide(const metadata::Image& tip, const RegisterNode& command, Now) {
   // Whatever it was before this start, it must be let in again. Without the word of a clean stop,
   // what was not flushed may be gone.
   bool clean = known && known->epoch == command.previous_epoch;
-  std::vector<DirectoryId> outdated = OutdatedOf(known, command);
+  std::vector<DirectoryId> outdated = OutdatedDirectories(tip, command);
   if (!Leave(draft, {.node = command.node,
                      .loses_cache = !clean && !PLANTED_BUG("decide: every stop was clean"),
                      .outdated = outdated})) {
@@ -115,7 +104,7 @@ Decision Decide(const metadata::Image& tip, const RegisterNode& command, Now) {
   node.id = command.node;
   node.epoch = NodeEpoch(metadata::NextIndex(tip).value());
   node.incarnation = command.incarnation;
-  if (known) node.mark = known->mark;
+  if (known) node.mark = MarkToRecord(tip, *known, command.last_reported.ReachedBy(*known));
   node.listeners = command.listeners;
   node.rack = command.rack;
   node.directories = command.directories;

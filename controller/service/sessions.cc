@@ -203,6 +203,7 @@ void Sessions::Registered(const std::shared_ptr<Session>& session,
   }
   session->node = node;
   session->incarnation = command->incarnation;
+  if (marks_.contains(node)) command->last_reported = marks_.at(node);
   // A newer session supersedes the older one, whose end then means nothing.
   auto older = std::exchange(sessions_[node], session);
   if (older) {
@@ -236,7 +237,6 @@ void Sessions::Admitted(const std::shared_ptr<Session>& session, LogIndex applie
   session->epoch = as.epoch;
   session->applied = applied;
   session->marked_at = host_.clock.Now();
-  marks_.erase(session->node);
   liveness_.Opened(session->node, session->number(), host_.clock.Now());
   fencing_.CameBack(session->node);
   node::v1::FromController registered;
@@ -336,7 +336,8 @@ void Sessions::Heard(Session& session, const node::v1::Heartbeat& heartbeat) {
   if (!heartbeat.disks().empty() && heartbeat.ByteSizeLong() <= kDisksBytesMost) {
     session.disks = {heartbeat.disks().begin(), heartbeat.disks().end()};
   }
-  session.mark = marks_[session.node] = LogIndex(heartbeat.mark());
+  session.mark = LogIndex(heartbeat.mark());
+  marks_[session.node] = {session.epoch, session.mark};
   if (heartbeat.ready() && (WaitsForUnfencing(session) || WaitsForMarking(session))) {
     Unfence(session.shared_from_this());
   }
@@ -537,7 +538,9 @@ void Sessions::TimeReached() {
       silent.mapped()->Finish(
           CallStatus{StatusCode::kDeadlineExceeded, "the node was silent for a lease", ""});
     }
-    fencing_.Gone(node, marks_[node]);
+    if (const metadata::Node* known = machine_->committed().nodes.Find(node)) {
+      fencing_.Gone(node, marks_[node].ReachedBy(*known));
+    }
     clocks_.Gone(node);
   }
   SetTimer();

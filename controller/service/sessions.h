@@ -108,7 +108,7 @@ class Sessions : public machine::MachineObserver<metadata::Image> {
   // The newest session of each node.
   std::map<NodeId, std::shared_ptr<Session>> sessions_;
   // The last mark that each node told in its last session, which may be over.
-  std::map<NodeId, LogIndex> marks_;
+  std::map<NodeId, decide::ReportedMark> marks_;
   // By number: those that have not registered yet.
   std::map<uint64_t, std::weak_ptr<Session>> strangers_;
   uint64_t last_session_ = 0;
