@@ -3,8 +3,11 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <memory>
 #include <vector>
+
+#include "common/host/task.h"
 
 namespace weir::broker {
 namespace {
@@ -12,11 +15,28 @@ namespace {
 constexpr char kFolder[] = "partitions";
 // Of folders that are being removed.
 constexpr char kRemovedSuffix[] = ".removed";
+constexpr char kSetAsideFolder[] = "set-aside";
 
 void RemoveAside(Directory& directory, const std::string& path) {
   directory.host().disk.Remove(path, [path](Result<void> removed) {
     if (!removed) LOG(ERROR) << "cannot remove " << path << ": " << removed.error();
   });
+}
+
+host::Task<Result<void>> MoveReplica(host::Disk* disk, std::string name, std::string to) {
+  auto made =
+      co_await host::Await<Result<void>>([&](auto done) { disk->MakeFolder(to, std::move(done)); });
+  if (!made) co_return made;
+  auto moved = co_await host::Await<Result<void>>(
+      [&](auto done) { disk->Rename(kFolder + ("/" + name), to + "/" + name, std::move(done)); });
+  if (!moved) co_return moved;
+  const std::vector<std::string> changed = {"", kSetAsideFolder, to, kFolder};
+  for (const std::string& folder : changed) {
+    auto synced = co_await host::Await<Result<void>>(
+        [&](auto done) { disk->SyncFolder(folder, std::move(done)); });
+    if (!synced) co_return synced;
+  }
+  co_return Result<void>();
 }
 
 }  // namespace
@@ -80,11 +100,17 @@ void ReplicaFolders::RemoveStrayFolders(Directory& directory,
                                         const std::set<std::string>& forgotten) {
   auto listed = [this, &directory, forgotten](Result<std::vector<std::string>> names) {
     const std::set<std::string> expected = ExpectedIn(directory);
+    const std::set<std::string> last_copies = PossiblyLastCopies();
     std::set<std::string> settled = forgotten;
     // Without a folder there has never been a record.
     for (const std::string& name : names.value_or(std::vector<std::string>())) {
       std::string path = std::string(kFolder) + "/" + name;
       if (expected.contains(path)) continue;
+      if (last_copies.contains(path)) {
+        settled.erase(path);
+        SetAside(directory, name);
+        continue;
+      }
       LOG(INFO) << "the cluster keeps " << name << " in " << directory.path()
                 << " no more: removing it";
       if (name.ends_with(kRemovedSuffix)) {
@@ -111,6 +137,36 @@ std::set<std::string> ReplicaFolders::ExpectedIn(const Directory& directory) con
     }
   }
   return expected;
+}
+
+// This node's replica is assigned to a directory that it was started without, and no active leader
+// has the partition. That directory may never return: it may have been an unmounted mount point.
+std::set<std::string> ReplicaFolders::PossiblyLastCopies() const {
+  std::set<std::string> paths;
+  const metadata::Image& image = kept_.image();
+  const metadata::Node* self = image.nodes.Find(kept_.self());
+  if (self == nullptr) return paths;
+  for (const auto& [id, record] : image.partitions) {
+    const metadata::Replica* mine = record.ReplicaOn(self->id);
+    if (mine == nullptr || std::ranges::count(self->directories, mine->directory) > 0) continue;
+    const metadata::Node* leader = image.nodes.Find(record.leader);
+    if (leader == nullptr || !leader->is_active()) paths.insert(PathOf(id));
+  }
+  return paths;
+}
+
+void ReplicaFolders::SetAside(Directory& directory, const std::string& name) {
+  const std::string path = kFolder + ("/" + name);
+  const std::string to = kSetAsideFolder + ("/at-" + std::to_string(kept_.image().index.value()));
+  LOG(ERROR) << "SET ASIDE: the replica " << name << " is assigned to a data directory that this "
+             << "node was started without, and has no leader; the older files of it in "
+             << directory.path() << " are not served, and are moved to " << to;
+  strays_.insert({&directory, path});
+  auto moved = [this, &directory, path](const Result<void>& how) {
+    if (!how) LOG(ERROR) << "cannot set aside " << path << ": " << how.error();
+    StrayGone(directory, path);
+  };
+  host::Spawn<Result<void>>(MoveReplica(&directory.host().disk, name, to), lifetime_.Bind(moved));
 }
 
 void ReplicaFolders::StrayGone(const Directory& directory, const std::string& path) {

@@ -32,6 +32,7 @@ class ReplicaFolders {
   void Remove(const PartitionId& id, Directory& directory, Callback<void()> gone);
 
   // What the image wants no more where this process began. Called once, before any replica is here.
+  // A replica that may be the last copy of its partition is moved to set-aside/ instead.
   void RemoveStrays(Directory& directory);
   // Whether the replica must wait until a stray is gone that lies where it is to lie.
   bool MustWait(const PartitionId& id, const Directory& directory);
@@ -40,6 +41,8 @@ class ReplicaFolders {
  private:
   void RemoveStrayFolders(Directory& directory, const std::set<std::string>& forgotten);
   std::set<std::string> ExpectedIn(const Directory& directory) const;
+  std::set<std::string> PossiblyLastCopies() const;
+  void SetAside(Directory& directory, const std::string& name);
   void StrayGone(const Directory& directory, const std::string& path);
   void RemoveFolder(Directory& directory, const std::string& folder, Callback<void()> gone);
 
