@@ -4,10 +4,13 @@
 // the truth unless somebody agrees.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "client/driver/admin.h"
@@ -119,6 +122,35 @@ class OlderCopies : public testing::TestWithParam<uint64_t> {
                                  seconds(60)));
   }
 
+  using Disks = std::map<std::pair<std::string, size_t>, sim::FileTree>;
+
+  // Stops all nodes, starts them on `disks`, and returns what they had. A disk that is not named
+  // is empty.
+  Disks RestartAllOn(const Disks& disks, size_t disks_per_node = 1) {
+    EXPECT_TRUE(cluster_->Stop(cluster_->node_names()));
+    world().RunFor(seconds(5));
+    Disks before;
+    for (const std::string& name : cluster_->node_names()) {
+      for (size_t i = 0; i < disks_per_node; ++i) {
+        sim::SimDisk& disk = world().process(name).disk(i);
+        before.emplace(std::pair(name, i), disk.Copy());
+        disk.Wipe();
+        if (disks.contains({name, i})) disk.PutBack(disks.at({name, i}));
+      }
+      cluster_->Restart(name);
+    }
+    EXPECT_TRUE(world().RunUntil([this] { return IsActive(1) && IsActive(2) && IsActive(3); },
+                                 seconds(60)));
+    return before;
+  }
+
+  void FailOver() {
+    const std::string name = *cluster_->Resolve("active controller");
+    cluster_->Kill(name);
+    world().RunFor(seconds(10));
+    cluster_->Restart(name);
+  }
+
   void ExpectWhole() {
     EXPECT_TRUE(cluster_->RunUntilHealthy(seconds(60))) << cluster_->Ailments();
     EXPECT_EQ(Read(), written_);
@@ -222,6 +254,78 @@ TEST_P(OlderCopies, OfOneDiskOfTwoAreKnownAsWell) {
   cluster_->Restart(name);
   world().RunFor(seconds(20));
   EXPECT_TRUE(decide::WaitsForConsent(Record()));
+}
+
+TEST_P(OlderCopies, AreNotWhatStartsOnEmptyDirectoriesLeaveBehind) {
+  for (const int disks : {1, 2}) {
+    ASSERT_NO_FATAL_FAILURE(Begin("2", 3, disks));
+    written_ = 0;
+    ASSERT_NO_FATAL_FAILURE(Write());
+    const auto count = static_cast<size_t>(disks);
+    const Disks originals = RestartAllOn({}, count);
+    RestartAllOn({}, count);
+    FailOver();
+    RestartAllOn(originals, count);
+    EXPECT_TRUE(Record().outdated.empty());
+    ExpectWhole();
+  }
+}
+
+TEST_P(OlderCopies, AreDetectedAfterAStartOnEmptyDirectories) {
+  ASSERT_NO_FATAL_FAILURE(Begin("1", 1));
+  const std::string name = "node-" + std::to_string(Record().leader.value());
+  ASSERT_NO_FATAL_FAILURE(Write());
+  sim::FileTree copy = world().process(name).disk().Copy();
+  world().RunFor(std::chrono::minutes(3));
+  ASSERT_NO_FATAL_FAILURE(Write());
+  Disks disks = RestartAllOn({});
+  FailOver();
+  disks.at({name, 0}) = std::move(copy);
+  RestartAllOn(disks);
+  EXPECT_TRUE(decide::WaitsForConsent(Record()));
+}
+
+// The partition waits for the lost directory throughout, so the recorded mark is that one's.
+TEST_P(OlderCopies, OfAReplacementAreDetectedWhileTheLostDirectoryIsAwaited) {
+  ASSERT_NO_FATAL_FAILURE(Begin("1"));
+  RestartAllOn({});
+  ASSERT_TRUE(cluster_->CreateTopic("later", 1, 3, {}));
+  const sim::FileTree copy = world().process("node-2").disk().Copy();
+  world().RunFor(std::chrono::minutes(3));
+  ASSERT_TRUE(cluster_->Stop(cluster_->node_names()));
+  world().process("node-2").disk().PutBack(copy);
+  cluster_->Restart("node-2");
+  ASSERT_TRUE(world().RunUntil([this] { return cluster_->active() != nullptr; }, seconds(30)));
+  world().RunFor(seconds(20));
+  const metadata::Image& image = cluster_->metadata();
+  const PartitionId later{image.TopicNamed("later")->id, PartitionIndex(0)};
+  EXPECT_EQ(image.partitions.Find(later)->outdated, std::vector{NodeId(2)});
+}
+
+// A rolling restart moves every replica to a wrong directory. The originals are out of date from
+// then on, but may be all that is left.
+TEST_P(OlderCopies, AreKeptWhileThePartitionWaitsForAnotherDirectory) {
+  ASSERT_NO_FATAL_FAILURE(Begin("2"));
+  ASSERT_NO_FATAL_FAILURE(Write());
+  Disks originals;
+  for (const std::string& name : cluster_->node_names()) {
+    ASSERT_TRUE(cluster_->Stop({name}));
+    originals.emplace(std::pair(name, 0), world().process(name).disk().Copy());
+    world().process(name).disk().Wipe();
+    cluster_->Restart(name);
+    world().RunFor(seconds(5));
+    ExpectWhole();
+  }
+  const Disks replacements = RestartAllOn(originals);
+  world().RunFor(seconds(5));
+  EXPECT_EQ(Record().leader, kNoNode);
+  for (const std::string& name : cluster_->node_names()) {
+    EXPECT_TRUE(std::ranges::any_of(world().process(name).disk().Files(), [](const auto& file) {
+      return file.starts_with("set-aside/") && file.ends_with(".log");
+    })) << name;
+  }
+  RestartAllOn(replacements);
+  ExpectWhole();
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, OlderCopies, testing::Range<uint64_t>(1, 5));
