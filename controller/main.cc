@@ -3,11 +3,13 @@
 #include <gflags/gflags.h>
 #include <glog/logging.h>
 
-#include <sstream>
 #include <string>
+#include <utility>
 
 #include "common/flags/addresses.h"
 #include "common/flags/flags.h"
+#include "common/flags/paths.h"
+#include "common/flags/values.h"
 #include "common/host/posix/service.h"
 #include "common/identity/process_id.h"
 #include "common/telemetry/build_version.h"
@@ -59,15 +61,17 @@ constexpr char kProgram[] = "controller";
 
 weir::Result<weir::quorum::MovedEndpoints> MovedFlag() {
   weir::quorum::MovedEndpoints moved;
-  std::istringstream pairs(FLAGS_moved);
-  for (std::string pair; std::getline(pairs, pair, ',');) {
+  for (const std::string& pair : weir::flags::ItemsOf(FLAGS_moved)) {
+    if (pair.empty()) continue;
     const size_t equals = pair.find('=');
-    const std::string to = equals == std::string::npos ? "" : pair.substr(equals + 1);
-    if (!pair.substr(0, equals).contains(':') || !to.contains(':')) {
+    const std::string from = weir::flags::Unquoted(pair.substr(0, equals));
+    const std::string to =
+        equals == std::string::npos ? "" : weir::flags::Unquoted(pair.substr(equals + 1));
+    if (!from.contains(':') || !weir::flags::IsReachable(to)) {
       return weir::Fail(weir::Error::Kind::kInvalid,
                         "--moved: '" + pair + "' is not host:port=host:port");
     }
-    moved[pair.substr(0, equals)] = to;
+    moved[from] = to;
   }
   return moved;
 }
@@ -79,9 +83,11 @@ weir::Result<weir::controller::ControllerConfig> ConfigFromFlags() {
   if (!moved) return std::unexpected(moved.error());
   auto seeds = weir::flags::AddressesIn("--controller_seeds", FLAGS_controller_seeds);
   if (!seeds) return std::unexpected(seeds.error());
-  if (!FLAGS_advertise_direct.empty() && !weir::flags::IsReachable(FLAGS_advertise_direct)) {
-    return weir::Fail(weir::Error::Kind::kInvalid, "--advertise_direct=" + FLAGS_advertise_direct +
-                                                       " is not host:port, as in 10.0.0.1:9190");
+  for (const auto& [flag, endpoint] : {std::pair("--advertise=", FLAGS_advertise),
+                                       std::pair("--advertise_direct=", FLAGS_advertise_direct)}) {
+    if (endpoint.empty() || weir::flags::IsReachable(endpoint)) continue;
+    return weir::Fail(weir::Error::Kind::kInvalid,
+                      flag + endpoint + " is not host:port, as in 10.0.0.1:9190");
   }
   if (FLAGS_advertise_direct.empty() && !seeds->empty()) {
     LOG(WARNING) << "--controller_seeds is not used without --advertise_direct";
@@ -104,8 +110,12 @@ int Run(const weir::flags::Loaded& loaded) {
   if (!read) return weir::host::Complain(kProgram, read.error());
   weir::controller::ControllerConfig& config = *read;
   const int32_t id = config.id.value();
+  const auto directories = weir::flags::SingleDataDirectoryIn(loaded.as_written.at("data"));
+  if (!directories) return weir::host::Complain(kProgram, directories.error());
+  for (const std::string& warning : directories->warnings) LOG(WARNING) << warning;
+  const std::string& data = directories->paths.front();
   auto service = weir::host::Service::Open(
-      {.program = kProgram, .data = {FLAGS_data}, .client_id = "controller-" + std::to_string(id)});
+      {.program = kProgram, .data = {data}, .client_id = "controller-" + std::to_string(id)});
   if (!service) return weir::host::Complain(kProgram, service.error());
   weir::host::Service& process = **service;
 
@@ -118,7 +128,7 @@ int Run(const weir::flags::Loaded& loaded) {
                                                 .memory_limit = weir::telemetry::MemoryLimit(),
                                                 .shows_partitions = FLAGS_metrics_partitions});
   config.methods = introspection.Methods();
-  weir::quorum::RocksdbQuorumLog log(FLAGS_data + "/quorum", process.loop());
+  weir::quorum::RocksdbQuorumLog log(data + "/quorum", process.loop());
   weir::controller::Controller controller(process.host(), log, config, process.Failure());
   auto served = introspection.Start({.read = [&] { return Scrape(controller); },
                                      .is_ready = [&] { return controller.TakesPart(); }});
@@ -139,8 +149,10 @@ int main(int argc, char** argv) {
       "  controller --id=1 --listen=127.0.0.1:9190 --data=/var/lib/weir");
   gflags::SetVersionString(std::string(weir::BuildVersion()));
   const weir::flags::Loaded loaded = weir::flags::Load(kProgram, argc, argv);
-  auto log = weir::telemetry::StartServiceLog(
-      argv[0], {FLAGS_log_folder, FLAGS_log_format, FLAGS_log_level});
+  const auto log_folder = weir::flags::PathIn(loaded.as_written.at("log_folder"));
+  if (!log_folder) return weir::host::Complain(kProgram, log_folder.error().While("--log_folder"));
+  auto log =
+      weir::telemetry::StartServiceLog(argv[0], {*log_folder, FLAGS_log_format, FLAGS_log_level});
   if (!log) return weir::host::Complain(kProgram, log.error());
   for (const std::string& warning : loaded.warnings) LOG(WARNING) << warning;
   return Run(loaded);

@@ -10,6 +10,8 @@
 
 #include "common/flags/addresses.h"
 #include "common/flags/flags.h"
+#include "common/flags/paths.h"
+#include "common/flags/values.h"
 #include "common/host/posix/service.h"
 #include "common/identity/data_folders.h"
 #include "common/identity/process_id.h"
@@ -120,23 +122,19 @@ size_t ThreadsFor(size_t folders) {
   return std::clamp<size_t>(weir::host::MachineProcessors() - 1, 1, folders);
 }
 
-std::vector<std::string> FoldersIn(const std::string& flag) {
-  std::vector<std::string> folders(1);
-  for (char c : flag) {
-    if (c == ',') {
-      folders.emplace_back();
-    } else {
-      folders.back() += c;
-    }
-  }
-  return folders;
+// Without blanks and quotes around its items.
+std::string PlainList(const std::string& flag) {
+  std::string list;
+  for (const std::string& item : weir::flags::ItemsOf(flag))
+    list += (list.empty() ? "" : ",") + item;
+  return list;
 }
 
 weir::Result<void> ReadKafkaFlags(weir::storage::StorageNodeConfig* config) {
   using weir::storage::ParseKafkaListeners;
-  auto listen = ParseKafkaListeners("--kafka_listen", FLAGS_kafka_listen);
+  auto listen = ParseKafkaListeners("--kafka_listen", PlainList(FLAGS_kafka_listen));
   if (!listen) return std::unexpected(listen.error());
-  auto told = ParseKafkaListeners("--advertise_kafka", FLAGS_advertise_kafka);
+  auto told = ParseKafkaListeners("--advertise_kafka", PlainList(FLAGS_advertise_kafka));
   if (!told) return std::unexpected(told.error());
   const size_t said = told->size();
   told = weir::storage::CompleteAdvertised(*listen, std::move(*told), weir::host::MachineName());
@@ -163,7 +161,7 @@ weir::Result<void> ReadMemoryFlags(weir::storage::KeepingConfig* keeping) {
     return weir::Fail(weir::Error::Kind::kInvalid,
                       "--memory_mib is from 0 to " + std::to_string(kMinFreeMibMost));
   }
-  const int64_t folders = std::ssize(FoldersIn(FLAGS_data));
+  const int64_t folders = std::ssize(weir::flags::ItemsOf(FLAGS_data));
   MemoryPlan plan{.append = {FLAGS_append_memory_mib, IsSet("append_memory_mib")},
                   .read = {FLAGS_read_memory_mib, IsSet("read_memory_mib")},
                   .kafka = {FLAGS_kafka_memory_mib, IsSet("kafka_memory_mib")},
@@ -293,7 +291,10 @@ weir::host::Task<void> TellWhetherFound(weir::host::Host host,
 int Run(const weir::flags::Loaded& loaded) {
   auto config = ConfigFromFlags();
   if (!config) return weir::host::Complain(kProgram, config.error());
-  const std::vector<std::string> folders = FoldersIn(FLAGS_data);
+  const auto directories = weir::flags::DataDirectoriesIn(loaded.as_written.at("data"));
+  if (!directories) return weir::host::Complain(kProgram, directories.error());
+  for (const std::string& warning : directories->warnings) LOG(WARNING) << warning;
+  const std::vector<std::string>& folders = directories->paths;
   auto service =
       weir::host::Service::Open({.program = kProgram,
                                  .data = folders,
@@ -349,8 +350,10 @@ int main(int argc, char** argv) {
       "  storage --id=1 --controllers=127.0.0.1:9190 --data=/var/lib/weir");
   gflags::SetVersionString(std::string(weir::BuildVersion()));
   const weir::flags::Loaded loaded = weir::flags::Load(kProgram, argc, argv);
-  auto log = weir::telemetry::StartServiceLog(
-      argv[0], {FLAGS_log_folder, FLAGS_log_format, FLAGS_log_level});
+  const auto log_folder = weir::flags::PathIn(loaded.as_written.at("log_folder"));
+  if (!log_folder) return weir::host::Complain(kProgram, log_folder.error().While("--log_folder"));
+  auto log =
+      weir::telemetry::StartServiceLog(argv[0], {*log_folder, FLAGS_log_format, FLAGS_log_level});
   if (!log) return weir::host::Complain(kProgram, log.error());
   for (const std::string& warning : loaded.warnings) LOG(WARNING) << warning;
   return Run(loaded);

@@ -5,6 +5,7 @@
 #include <cctype>
 #include <utility>
 
+#include "common/flags/kafka_properties.h"
 #include "common/text/nearest.h"
 
 namespace weir::flags {
@@ -72,19 +73,44 @@ bool Misspells(const std::string& typed, const std::string& flag) {
          std::ranges::is_permutation(typed, flag);
 }
 
-// Of the `weir` command, and what Kubernetes sets for Services of our names.
+// What Kubernetes sets for each Service: NAME_SERVICE_HOST, NAME_PORT=tcp://..., NAME_PORT_80_TCP.
+bool IsServiceLink(std::string_view name, std::string_view value) {
+  if (name.contains("_SERVICE_HOST") || name.contains("_SERVICE_PORT")) return true;
+  if (name.ends_with("_PORT") && value.contains("://")) return true;
+  return name.contains("_PORT_") &&
+         (name.contains("_TCP") || name.contains("_UDP") || name.contains("_SCTP"));
+}
+
 bool IsOfOthers(std::string_view name, std::string_view value) {
-  return name == "WEIR_BOOTSTRAP" || name == "WEIR_PROFILE" || name.contains("_SERVICE_") ||
-         name.contains("_TCP") || value.starts_with("tcp://");
+  return name == "WEIR_BOOTSTRAP" || name == "WEIR_PROFILE" || IsServiceLink(name, value);
+}
+
+// `flag`, written the way that `typed` was.
+std::string SpeltLike(std::string_view typed, const std::string& flag) {
+  if (typed.starts_with(kPrefix)) return VariableOf(flag);
+  return typed.starts_with('-') ? "--" + flag : flag;
 }
 
 }  // namespace
+
+std::optional<std::string> KafkaHint(std::string_view typed, const Names& known) {
+  const std::string property = FlagOf(typed);
+  if (const auto flag = FlagForKafkaProperty(property, known)) {
+    return "that is Kafka's name, and here it is " + SpeltLike(typed, *flag);
+  }
+  if (property == "process_roles")
+    return "the program is the role: weir-storage or weir-controller";
+  if (IsClusterSetting(property))
+    return "settings of the cluster are changed with: weir config set";
+  return std::nullopt;
+}
 
 std::string NoSuchFlag(std::string_view typed, const Names& known) {
   const auto meant = Nearest(FlagOf(typed), known);
   const std::string dashes = typed.starts_with('-') ? "--" : "";
   return "'" + std::string(typed.substr(0, 60)) + "' is no flag; " +
-         (meant ? "did you mean " + dashes + *meant + "?" : "--help lists them");
+         KafkaHint(typed, known)
+             .value_or(meant ? "did you mean " + dashes + *meant + "?" : "--help lists them");
 }
 
 std::string VariableOf(std::string_view flag) {
@@ -121,10 +147,13 @@ Result<FromEnvironment> ParseEnvironment(const Names& variables, const Names& kn
         known, {}, [&](const std::string& each) { return EditDistance(flag, each); });
     if (flag == nearest) {
       found.assignments.push_back({flag, value, name});
+    } else if (IsOfOthers(name, value)) {
+      continue;
     } else if (Misspells(flag, nearest)) {
-      return Fail(Error::Kind::kInvalid, name + " in the environment is no flag; did you mean " +
-                                             VariableOf(nearest) + "?");
-    } else if (!IsOfOthers(name, value)) {
+      return Fail(Error::Kind::kInvalid,
+                  name + " in the environment is no flag; " +
+                      KafkaHint(name, known).value_or("did you mean " + VariableOf(nearest) + "?"));
+    } else {
       found.ignored.push_back(name);
     }
   }

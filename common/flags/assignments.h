@@ -22,6 +22,9 @@ struct Assignment {
 
 using Names = std::vector<std::string>;
 
+// What to write instead, if `typed` is a name of Kafka's.
+std::optional<std::string> KafkaHint(std::string_view typed, const Names& known);
+
 // That `typed` is no flag, and which may be meant.
 std::string NoSuchFlag(std::string_view typed, const Names& known);
 

@@ -8,6 +8,8 @@
 #include <string_view>
 #include <utility>
 
+#include "common/flags/addresses.h"
+
 namespace weir::flags {
 namespace {
 
@@ -61,6 +63,45 @@ TEST(Environment, LeavesOthersTheirVariables) {
   ASSERT_EQ(read->assignments.size(), 1u);
   EXPECT_EQ(read->assignments[0].value, "a=b");
   EXPECT_EQ(read->ignored, Names{"WEIR_BIN"});
+}
+
+TEST(Environment, IgnoresServiceLinksThatAreNearlyAFlag) {
+  const auto read = ParseEnvironment(
+      {"WEIR_CONTROLLER_PORT=tcp://10.0.0.1:9190", "WEIR_CONTROLLERS_PORT=udp://10.0.0.1:9190",
+       "WEIR_CONTROLLER_PORT_9190_UDP_ADDR=10.0.0.1", "WEIR_CONTROLLER_SERVICE_PORT_GRPC=9190"},
+      Known());
+  ASSERT_TRUE(read) << read.error().message;
+  EXPECT_THAT(read->assignments, testing::IsEmpty());
+  EXPECT_THAT(read->ignored, testing::IsEmpty());
+  EXPECT_FALSE(ParseEnvironment({"WEIR_CONTROLLER=tcp://a:1"}, Known()));
+}
+
+TEST(KafkaProperties, PointToOurNames) {
+  EXPECT_EQ(Read("log.dirs=/a"),
+            "f, line 1: 'log.dirs' is no flag; that is Kafka's name, and here it is data");
+  EXPECT_THAT(NoSuchFlag("--broker.id", Known()), testing::EndsWith("here it is --id"));
+  EXPECT_THAT(NoSuchFlag("WEIR_LISTENERS", Known()), testing::EndsWith("WEIR_KAFKA_LISTEN"));
+  EXPECT_THAT(NoSuchFlag("listeners", {"listen"}), testing::EndsWith("here it is listen"));
+  EXPECT_THAT(Read("log.retention.hours=24"), testing::EndsWith("weir config set"));
+}
+
+TEST(Addresses, AreReadAsMeant) {
+  for (const char* text :
+       {"a:1,[::1]:2", "a:1, [::1]:2,", "\"a:1 ,[::1]:2\"\r", "['a:1', '[::1]:2']"}) {
+    EXPECT_EQ(AddressesIn("--c", text).value_or(Names()), (Names{"a:1", "[::1]:2"})) << text;
+  }
+}
+
+TEST(Addresses, AreRefusedWithTheCause) {
+  for (const auto& [text, cause] : {std::pair("a:1 b:2", "need commas between them"),
+                                    {"a:1;b:2", "need commas between them"},
+                                    {"1@a:1", "leave out 1@"},
+                                    {"PLAINTEXT://a:1", "leave out PLAINTEXT://"},
+                                    {"$(HOST):1", "expanded its variable"}}) {
+    const auto read = AddressesIn("--c", text);
+    ASSERT_FALSE(read) << text;
+    EXPECT_THAT(read.error().message, testing::EndsWith(cause));
+  }
 }
 
 }  // namespace

@@ -14,6 +14,8 @@
 
 #include "common/flags/assignments.h"
 #include "common/flags/page.h"
+#include "common/flags/paths.h"
+#include "common/flags/values.h"
 
 namespace weir::flags {
 namespace {
@@ -33,8 +35,8 @@ Definitions OwnFlags() {
   return all;
 }
 
-// The first one that gflags would refuse, without a hint.
-std::optional<std::string> UnknownAmong(const Names& words) {
+// What is wrong with the first one that gflags would refuse without a hint.
+std::optional<std::string> MistakeAmong(const Names& words, const Names& known) {
   if (std::ranges::any_of(words, [](const auto& word) { return word.contains("-undefok"); }))
     return std::nullopt;
   for (size_t i = 0; i < words.size() && words[i] != "--"; ++i) {
@@ -45,14 +47,22 @@ std::optional<std::string> UnknownAmong(const Names& words) {
     const bool is_known =
         gflags::GetCommandLineFlagInfo(name.c_str(), &flag) ||
         (name.starts_with("no") && gflags::GetCommandLineFlagInfo(name.c_str() + 2, &flag));
-    if (!is_known) return typed;
     // The next word is its value.
-    if (flag.type != "bool" && typed == words[i]) ++i;
+    if (is_known && flag.type != "bool" && typed == words[i] && i + 1 < words.size()) ++i;
+    if (flag.type != "string" && words[i].ends_with('\r')) {
+      return Printable(words[i]) +
+             " ends in a carriage return: save the script with Unix line ends";
+    }
+    if (!is_known) return NoSuchFlag(typed, known);
   }
   return std::nullopt;
 }
 
-Result<std::vector<Assignment>> ReadFile(const std::string& path, const Names& known) {
+Result<std::vector<Assignment>> ReadFile(const std::string& written, const Names& known) {
+  const auto meant = PathIn(written);
+  if (!meant) return Fail(Error::Kind::kInvalid, "--config: " + meant.error().message);
+  if (meant->empty()) return std::vector<Assignment>();
+  const std::string& path = *meant;
   std::ifstream file(path);
   std::string text(kFileBytesMax, '\0');
   file.read(text.data(), kFileBytesMax);
@@ -70,11 +80,13 @@ Result<void> Assign(const Assignment& said) {
     return Fail(Error::Kind::kInvalid,
                 said.place + ": the value is missing: " + said.flag + "=...");
   }
-  const std::string value = said.value.value_or("true");
+  std::string value = said.value.value_or("true");
+  // Text is unquoted later, together with that of the command line.
+  if (type != "string") value = Unquoted(value);
   if (!gflags::SetCommandLineOption(said.flag.c_str(), value.c_str()).empty()) return {};
   return Fail(Error::Kind::kInvalid, said.place + ": " + said.flag + " is " +
                                          (type == "bool" ? "true or false" : "a whole number") +
-                                         ", not '" + value + "'");
+                                         ", not " + Printable(value));
 }
 
 // Who has given each flag its value. The first source to speak holds, with its last word.
@@ -89,7 +101,8 @@ class Sources {
   Result<void> Hear(const std::string& source, const std::vector<Assignment>& assignments) {
     for (const Assignment& said : assignments) {
       // As a template leaves it that had nothing to put there.
-      if (said.value == "" && Defined(said.flag).type != "string") continue;
+      if (said.value && Unquoted(*said.value).empty() && Defined(said.flag).type != "string")
+        continue;
       if (of_flag_.try_emplace(said.flag, source).first->second != source) continue;
       if (auto assigned = Assign(said); !assigned) return assigned;
     }
@@ -104,6 +117,18 @@ class Sources {
   std::map<std::string, std::string> of_flag_;
 };
 
+// Returns the values as they were.
+std::map<std::string, std::string> UnquoteTextFlags() {
+  std::map<std::string, std::string> as_written;
+  for (const auto& flag : OwnFlags()) {
+    if (flag.type != "string") continue;
+    as_written[flag.name] = flag.current_value;
+    const std::string value = Unquoted(flag.current_value);
+    if (value != flag.current_value) gflags::SetCommandLineOption(flag.name.c_str(), value.c_str());
+  }
+  return as_written;
+}
+
 Result<Loaded> Complete(const Names& known) {
   Sources sources;
   Names variables;
@@ -111,18 +136,18 @@ Result<Loaded> Complete(const Names& known) {
   const auto environment = ParseEnvironment(variables, known);
   if (!environment) return std::unexpected(environment.error());
   Result<void> heard = sources.Hear("environment", environment->assignments);
-  if (const std::string path = Defined("config").current_value; heard && !path.empty()) {
-    const auto file = ReadFile(path, known);
+  if (heard) {
+    const auto file = ReadFile(Defined("config").current_value, known);
     heard = file ? sources.Hear("file", *file) : std::unexpected(file.error());
   }
   if (!heard) return std::unexpected(heard.error());
-  Loaded loaded;
+  Loaded loaded{.as_written = UnquoteTextFlags()};
   for (const auto& flag : OwnFlags())
     loaded.flags.push_back({flag.name, flag.current_value, sources.Of(flag.name)});
   for (const std::string& name : environment->ignored) {
     loaded.warnings.push_back(
-        name +
-        " in the environment is no flag of this program, and changes nothing; --help lists them");
+        name + " in the environment is no flag of this program, and changes nothing; " +
+        KafkaHint(name, known).value_or("--help lists them"));
   }
   return loaded;
 }
@@ -138,10 +163,12 @@ Loaded Load(const std::string& program, int argc, char** argv) {
   Names known;
   for (const auto& flag : OwnFlags()) known.push_back(flag.name);
   // With the exit code that gflags has for it.
-  if (auto typed = UnknownAmong({argv + 1, argv + argc}))
-    End(program, NoSuchFlag(*typed, known), 1);
+  if (auto mistake = MistakeAmong({argv + 1, argv + argc}, known)) End(program, *mistake, 1);
   gflags::ParseCommandLineFlags(&argc, &argv, true);
-  if (argc > 1) End(program, std::string("'") + argv[1] + "' is no flag; see --help");
+  if (argc > 1) {
+    End(program, Printable(argv[1]) + " is no flag; a file is named with --config, and a list " +
+                     "with blanks in it needs quotes; see --help");
+  }
   if (IsSet("print_flags")) {
     const auto page =
         PageOf(program, gflags::ProgramUsage(), OwnFlags(), Defined("print_flags").current_value);

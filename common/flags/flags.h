@@ -3,6 +3,7 @@
 // environment, else from the file that the flag `config` names.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,8 @@ struct Flag {
 struct Loaded {
   // By name.
   std::vector<Flag> flags;
+  // The value of each text flag before blanks and quotes around it were removed, for paths.h.
+  std::map<std::string, std::string> as_written;
   // To be logged, once there is a log.
   std::vector<std::string> warnings;
 };

@@ -99,6 +99,20 @@ class Processes(unittest.TestCase):
         for budget, mib in {"append": 256, "read": 2, "kafka": 9}.items():
             self.assertEqual(series[f'weir_memory_budget_bytes{{budget="{budget}"}}'], mib << 20)
 
+    def test_values_are_read_as_people_write_them(self) -> None:
+        with (self.stage.folder / "node.conf").open("a") as conf:
+            conf.write(f"controllers = 127.0.0.1:{self.stage.free_ports()}, {self.quorum}\n")
+        self.stage.environment |= {
+            "WEIR_DATA": '"~/a, b"\r',
+            "WEIR_KAFKA_LISTEN": f"one={self.kafka}, two=127.0.0.1:0",
+            "WEIR_READ_MEMORY_MIB": "'2'\r",
+            "WEIR_CONTROLLER_PORT": f"tcp://{self.quorum}",
+        }
+        self.start_cluster()
+        folders = {each.name for each in self.stage.folder.iterdir() if each.is_dir()}
+        self.assertEqual(folders, {"bin", "a", "b", "c"})
+        self.assertEqual(series_of(self.node)['weir_memory_budget_bytes{budget="read"}'], 2 << 20)
+
     def test_what_is_wrong_is_refused_with_what_is_right(self) -> None:
         (self.stage.folder / "bad.conf").write_text("id=1\nthreads=four\n")
         taken = self.enterContext(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
@@ -109,6 +123,9 @@ class Processes(unittest.TestCase):
             ("A=1", "--config=bad.conf", "bad.conf, line 2: threads is a whole number"),
             ("A=1", "--config=none.conf", "cannot read none.conf: No such file"),
             ("A=1", "--config=bin", "cannot read bin: Is a directory"),
+            ("A=1", "--log.dirs=a", "Kafka's name, and here it is --data"),
+            ("A=1", "--data=a;b", "need commas"),
+            ("A=1", "--threads=2\r", "ends in a carriage return"),
             ("A=1", "--log_level=loud", "debug, info, warning or error"),
             ("A=1", "--log_format=xml", "text or json"),
             ("A=1", "--memory_mib=100", "give it 150 or more"),
