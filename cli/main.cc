@@ -75,6 +75,7 @@ int Main(int argc, char** argv) {
   AddCommonOptions(app, invocation);
   AddCommands(app, invocation);
   TakeDecimalNumbers(app);
+  TakePaths(app);
   GatherExamples(app);
   try {
     app.parse(WordsToParse({argv + 1, argv + argc}));

@@ -8,8 +8,11 @@
 #include "cli/check/verdicts.h"
 #include "cli/dev/processes/dev_programs.h"
 #include "cli/output/whole_file.h"
+#include "cli/words/joined.h"
 #include "cli/words/quantity.h"
 #include "common/flags/assignments.h"
+#include "common/flags/paths.h"
+#include "common/flags/values.h"
 
 namespace weir::cli {
 namespace {
@@ -34,7 +37,9 @@ Values DefaultsOf(const std::string& service) {
 Result<Values> ValuesOf(const CheckOptions& options) {
   Values values = DefaultsOf(options.service);
   if (options.config.empty()) return values;
-  const auto text = ReadWholeFile(options.config);
+  const auto path = flags::PathIn(options.config);
+  if (!path) return std::unexpected(path.error());
+  const auto text = ReadWholeFile(*path);
   if (!text) return std::unexpected(text.error());
   const auto program = FindService(options.service, "");
   if (!program || !TakesFlag(*program, "print_flags")) {
@@ -51,7 +56,7 @@ Result<Values> ValuesOf(const CheckOptions& options) {
 
 // Without the names that Kafka's listeners may have: "inside=host:port", "PLAINTEXT://:9092".
 void AddEndpoints(const std::string& listeners, std::vector<std::string>& endpoints) {
-  for (const std::string& each : CLI::detail::split(listeners, ',')) {
+  for (const std::string& each : flags::ItemsOf(listeners)) {
     if (!each.empty()) endpoints.push_back(each.substr(each.find_last_of("=/ ") + 1));
   }
 }
@@ -59,9 +64,13 @@ void AddEndpoints(const std::string& listeners, std::vector<std::string>& endpoi
 Result<Needs> NeedsOf(const CheckOptions& options) {
   const auto values = ValuesOf(options);
   if (!values) return std::unexpected(values.error());
-  Needs needs{options.service == "storage", options.folders, options.endpoints};
+  const bool is_storage = options.service == "storage";
+  const std::string data = options.folders.empty() ? values->at("data") : Joined(options.folders);
+  const auto read =
+      is_storage ? flags::DataDirectoriesIn(data) : flags::SingleDataDirectoryIn(data);
+  if (!read) return std::unexpected(read.error());
+  Needs needs{is_storage, read->paths, options.endpoints};
   for (const auto& [flag, value] : *values) {
-    if (flag == "data" && options.folders.empty()) needs.folders = CLI::detail::split(value, ',');
     if (flag.ends_with("listen") && options.endpoints.empty()) AddEndpoints(value, needs.endpoints);
     if (flag != "memory_mib" && flag != "min_free_mib") continue;
     int32_t mib = 0;

@@ -6,7 +6,9 @@
 #include <cstdint>
 #include <vector>
 
+#include "cli/command/kafka_names.h"
 #include "cli/words/joined.h"
+#include "common/flags/paths.h"
 #include "common/text/nearest.h"
 
 namespace weir::cli {
@@ -36,6 +38,14 @@ std::string MakeDecimal(std::string& text, int64_t least) {
 int64_t LeastOf(const std::string& type) {
   if (type.find(":POSITIVE") != std::string::npos) return 1;
   return type.find(":NONNEGATIVE") != std::string::npos || type.starts_with("UINT") ? 0 : INT64_MIN;
+}
+
+// Empty if it is one.
+std::string MakePath(std::string& text) {
+  auto path = flags::PathIn(text);
+  if (!path) return path.error().message;
+  text = *std::move(path);
+  return "";
 }
 
 // Those of `app`, and those that stand for every command.
@@ -103,6 +113,14 @@ void TakeDecimalNumbers(CLI::App& app) {
   }
 }
 
+void TakePaths(CLI::App& app) {
+  for (const char* name : {"--dir", "--output"}) {
+    CLI::Option* option = app.get_option_no_throw(name);
+    if (option != nullptr) option->transform(CLI::Validator(MakePath, ""));
+  }
+  for (CLI::App* each : app.get_subcommands([](CLI::App*) { return true; })) TakePaths(*each);
+}
+
 std::string WordsOf(const CLI::ParseError& error, CLI::App* at) {
   const std::string words = error.what();
   const std::string unconverted = "Could not convert: ";
@@ -130,8 +148,18 @@ std::string MistakeOf(const CLI::ParseError& error, CLI::App& app) {
   CLI::App* at = &app;
   while (!at->get_subcommands().empty()) at = at->get_subcommands().front();
   const bool lacks_command = !CommandsOf(at).empty() && error.get_name() == "RequiredError";
-  return (lacks_command ? NoSuchCommand(at, app.remaining(/*recurse=*/true)) : WordsOf(error, at)) +
-         "\nSee: " + PathOf(at) + " --help";
+  const std::vector<std::string> left = app.remaining(/*recurse=*/true);
+  // An option of ours in the wrong place is not Kafka's, though it may have the same name.
+  std::vector<std::string> unknown = left;
+  std::erase_if(unknown, [ours = FlagsOf(at)](const std::string& word) {
+    return std::ranges::count(ours, word.substr(0, word.find('='))) > 0;
+  });
+  std::vector<std::string> lines = HintsForKafkaNames(PathOf(at), unknown);
+  if (lacks_command && (lines.empty() || HintsForKafkaNames(PathOf(at), {left.front()}).empty())) {
+    lines.insert(lines.begin(), NoSuchCommand(at, left));
+  }
+  if (lines.empty()) lines.push_back(WordsOf(error, at));
+  return Joined(lines, "\n") + "\nSee: " + PathOf(at) + " --help";
 }
 
 std::vector<std::string> WordsToParse(std::vector<std::string> typed) {

@@ -13,6 +13,10 @@ namespace weir::cli {
 // decimal one, also with a zero in front; anything else is refused by name.
 void TakeDecimalNumbers(CLI::App& app);
 
+// From now on options that may create a directory are read as common/flags/paths.h says, because
+// a shell leaves the ~ in --dir=~/x.
+void TakePaths(CLI::App& app);
+
 // What was wrong, for a mistake that was found in the arguments of `at`.
 std::string WordsOf(const CLI::ParseError& error, CLI::App* at);
 // The same for the whole line, also where a command is missing or unknown; and where help is.

@@ -7,13 +7,14 @@
 #include "cli/dev/processes/dev_process.h"
 #include "cli/profile/profiles.h"
 #include "cli/words/quantity.h"
+#include "common/flags/values.h"
 
 namespace weir::cli {
 namespace {
 
 std::string Variable(const char* name) {
   const char* value = std::getenv(name);
-  return value == nullptr ? "" : value;
+  return value == nullptr ? "" : flags::Unquoted(value);
 }
 
 Result<Destination> At(const std::string& bootstrap, const std::string& chosen_by,

@@ -12,6 +12,7 @@
 #include "cli/output/whole_file.h"
 #include "cli/output/yaml.h"
 #include "cli/words/quantity.h"
+#include "common/flags/paths.h"
 #include "common/text/nearest.h"
 
 namespace weir::cli {
@@ -23,7 +24,8 @@ fs::path ProfilesPath() {
   for (auto [variable, within] :
        {std::pair("XDG_CONFIG_HOME", "weir"), std::pair("HOME", ".config/weir")}) {
     const char* folder = std::getenv(variable);
-    if (folder != nullptr && *folder != '\0') return fs::path(folder) / within / "profiles.yaml";
+    const std::string path = folder == nullptr ? "" : flags::PathIn(folder).value_or("");
+    if (!path.empty()) return fs::path(path) / within / "profiles.yaml";
   }
   return {};
 }

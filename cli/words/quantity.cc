@@ -6,6 +6,9 @@
 #include <cmath>
 #include <cstdio>
 
+#include "common/flags/addresses.h"
+#include "common/flags/values.h"
+
 namespace weir::cli {
 
 Result<int64_t> ParseBytes(std::string_view text) {
@@ -71,23 +74,13 @@ std::string FormatDuration(Duration duration) {
 
 Result<std::vector<std::string>> ParseEndpoints(std::string_view text) {
   std::vector<std::string> endpoints;
-  while (!text.empty()) {
-    size_t comma = text.find(',');
-    std::string_view one = text.substr(0, comma);
-    text = comma == std::string_view::npos ? "" : text.substr(comma + 1);
-    while (one.starts_with(' ')) one.remove_prefix(1);
-    while (one.ends_with(' ')) one.remove_suffix(1);
+  for (const std::string& one : flags::ItemsOf(text)) {
     if (one.empty()) continue;
-    size_t colon = one.rfind(':');
-    int port = 0;
-    bool good = colon != std::string_view::npos && colon > 0;
-    if (good) {
-      auto [end, error] = std::from_chars(one.data() + colon + 1, one.data() + one.size(), port);
-      good = error == std::errc{} && end == one.data() + one.size() && port > 0 && port < 65536;
-    }
-    if (!good) {
+    if (!flags::IsReachable(one)) {
+      const std::string hint = flags::AddressHint(one);
       return Fail(Error::Kind::kInvalid,
-                  "'" + std::string(one) + "' is no endpoint: write host:port, as 127.0.0.1:9292");
+                  flags::Printable(one) + " is no endpoint" +
+                      (hint.empty() ? ": write host:port, as 127.0.0.1:9292" : hint));
     }
     endpoints.emplace_back(one);
   }

@@ -42,6 +42,11 @@ TEST(ParseEndpoints, SplitsAtCommas) {
   EXPECT_EQ(*endpoints, (std::vector<std::string>{"a:1", "[::1]:9092"}));
 }
 
+TEST(ParseEndpoints, TakesAValueFromAnEnvFile) {
+  EXPECT_EQ(ParseEndpoints("\"a:1, b:2\"\r").value(), (std::vector<std::string>{"a:1", "b:2"}));
+  EXPECT_FALSE(ParseEndpoints("a:1 b:2"));
+}
+
 TEST(ParseEndpoints, RefusesWhatHasNoPort) {
   for (const char* text : {"", ",", "host", "host:", ":1", "host:0", "host:65536", "host:1x"}) {
     EXPECT_FALSE(ParseEndpoints(text)) << text;

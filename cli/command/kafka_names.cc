@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/command/kafka_names.h"
+
+#include <algorithm>
+#include <array>
+
+namespace weir::cli {
+namespace {
+
+struct KafkaName {
+  // The command after which it is typed; empty: any. An option may also follow its subcommands.
+  std::string_view at;
+  std::string_view theirs;
+  std::string_view ours;
+};
+
+constexpr std::string_view kBootstrap =
+    "--bootstrap, with a storage node's gRPC port (9292, not Kafka's 9092)";
+constexpr std::string_view kTopic = "the topic's name as an argument, without an option";
+constexpr std::string_view kSeek = "weir group seek GROUP --to start|end|OFFSET|TIME";
+
+// The first row that fits is used.
+constexpr auto kKafkaNames = std::to_array<KafkaName>({
+    {"", "--bootstrap-server", kBootstrap},
+    {"", "--bootstrap-servers", kBootstrap},
+    {"", "--broker-list", kBootstrap},
+    {"", "--brokers", kBootstrap},
+    {"", "--zookeeper", kBootstrap},
+    {"", "--command-config", "--profile NAME; see weir profile --help"},
+    {"", "--replication-factor", "--replicas"},
+    {"", "--replica-assignment", "weir partition reassign, once the topic exists"},
+    {"", "--compression-codec", "--compression"},
+    {"", "--request-required-acks", "--acks"},
+    {"", "--max-messages", "--count"},
+    {"", "--add-config", "weir config set KEY=VALUE"},
+    {"", "--delete-config", "weir config reset KEY"},
+    {"", "--entity-type", "--topic NAME or --node ID, and neither for the cluster"},
+    {"", "--entity-name", "--topic NAME or --node ID"},
+    {"", "--broker", "--node, or the node's id as an argument"},
+    {"", "--reset-offsets", kSeek},
+    {"", "--to-earliest", "--to start"},
+    {"", "--to-latest", "--to end"},
+    {"", "--to-offset", "--to OFFSET"},
+    {"", "--to-datetime", "--to TIME"},
+    {"", "--by-duration", "--to with a time before now, as in -2h"},
+    {"", "--execute", "no option: a change is made unless --dry-run is given"},
+    {"", "--all-topics", "no option: all topics are meant unless --topic is given"},
+    {"", "--under-replicated-partitions", "weir cluster health"},
+    {"", "--unavailable-partitions", "weir cluster health"},
+    {"produce", "--property", "--key-separator, for keys"},
+    {"consume", "--property", "--print"},
+    {"consume", "--group", "a Kafka client such as kcat: this command joins no group"},
+    {"group", "--group", "the group's name as an argument, without an option"},
+    {"topic", "--topic", kTopic},
+    {"produce", "--topic", kTopic},
+    {"consume", "--topic", kTopic},
+    {"config", "--describe", "weir config get"},
+    {"config", "describe", "weir config get"},
+    {"config", "--alter", "weir config set"},
+    {"config", "alter", "weir config set"},
+    {"topic", "--alter", "weir topic configure, or weir topic add-partitions"},
+    {"topic", "alter", "weir topic configure, or weir topic add-partitions"},
+    {"topic", "--create", "weir topic create"},
+    {"topic", "--delete", "weir topic delete"},
+    {"topic", "--describe", "weir topic describe"},
+    {"topic", "--list", "weir topic list"},
+    {"group", "--delete", "weir group delete"},
+    {"group", "--describe", "weir group describe"},
+    {"group", "--list", "weir group list"},
+    {"group", "reset-offsets", kSeek},
+    {"weir", "reset-offsets", kSeek},
+    {"weir", "broker", "weir node"},
+    {"weir", "brokers", "weir node"},
+    {"weir", "consumer-group", "weir group"},
+    {"weir", "consumer-groups", "weir group"},
+    {"weir", "console-consumer", "weir consume"},
+    {"weir", "console-producer", "weir produce"},
+    {"weir", "delete-records", "weir records delete"},
+    {"weir", "get-offsets", "weir topic offsets"},
+    {"weir", "leader-election", "weir partition elect"},
+    {"weir", "log-dirs", "weir node disks"},
+    {"weir", "metadata-quorum", "weir quorum"},
+    {"weir", "reassign-partitions", "weir partition reassign"},
+});
+
+}  // namespace
+
+std::vector<std::string> HintsForKafkaNames(std::string_view command,
+                                            const std::vector<std::string>& unknown) {
+  std::vector<std::string> hints;
+  for (const std::string& word : unknown) {
+    const std::string name = word.substr(0, word.find('='));
+    const auto* found = std::ranges::find_if(kKafkaNames, [&](const KafkaName& each) {
+      if (each.theirs != name) return false;
+      return name.starts_with('-') ? command.contains(each.at) : command.ends_with(each.at);
+    });
+    if (found == kKafkaNames.end()) continue;
+    hints.push_back("'" + name + "' is Kafka's name; here use " + std::string(found->ours));
+  }
+  return hints;
+}
+
+}  // namespace weir::cli
