@@ -11,9 +11,35 @@ Result<std::optional<InputRecord>> RecordSource::Next() {
   return shape_.stanza_field.empty() ? NextLine() : NextStanza();
 }
 
+bool RecordSource::ReadLine() {
+  if (shape_.binary || (lines_ > 0 && !cr_ends_lines_)) return !std::getline(in_, text_).fail();
+  if (!ReadUpToCrOrLf()) return false;
+  if (lines_ == 0 && is_after_cr_) {
+    is_after_cr_ = false;
+    cr_ends_lines_ = in_.peek() != '\n';
+    if (!cr_ends_lines_) in_.get();
+  }
+  return true;
+}
+
+// It reads nothing beyond the line end, for the next line may not be written yet.
+bool RecordSource::ReadUpToCrOrLf() {
+  text_.clear();
+  if (std::exchange(is_after_cr_, false) && in_.peek() == '\n') in_.get();
+  for (char c = 0; in_.get(c); text_ += c) {
+    is_after_cr_ = c == '\r';
+    if (c == '\r' || c == '\n') return true;
+  }
+  return !in_.bad() && !text_.empty();
+}
+
+bool RecordSource::IsBlank() const {
+  return shape_.binary ? text_.empty() : text_.find_first_not_of(" \t") == std::string::npos;
+}
+
 Result<bool> RecordSource::TakeLine() {
   errno = 0;
-  if (!std::getline(in_, text_)) {
+  if (!ReadLine()) {
     over_ = true;
     if (!in_.bad()) return false;
     const std::string where = lines_ == 0 ? "" : " beyond line " + std::to_string(lines_);
@@ -56,8 +82,8 @@ Result<std::optional<InputRecord>> RecordSource::NextLine() {
   if (!*taken) return std::nullopt;
   first_line_ = lines_;
   if (shape_.key_separator.empty()) return Made(std::nullopt, std::exchange(text_, {}));
-  if (text_.empty()) return std::nullopt;
   size_t at = text_.find(shape_.key_separator);
+  if (at == std::string::npos && IsBlank()) return std::nullopt;
   if (at == std::string::npos) {
     return Fail(Error::Kind::kInvalid, "line " + std::to_string(lines_) +
                                            " has no key: there is no '" + shape_.key_separator +
@@ -71,7 +97,7 @@ Result<std::optional<InputRecord>> RecordSource::NextStanza() {
   while (true) {
     auto taken = TakeLine();
     if (!taken) return std::unexpected(taken.error());
-    if (!*taken || text_.empty()) break;
+    if (!*taken || IsBlank()) break;
     if (stanza.empty()) {
       first_line_ = lines_;
     } else {

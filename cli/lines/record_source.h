@@ -26,8 +26,8 @@ struct InputShape {
   std::string stanza_field;
   // An empty key or value is none.
   bool empty_is_null = false;
-  // Every byte but the \n belongs to a record. Otherwise \r\n ends a line too, and a byte-order
-  // mark is left out.
+  // Every byte but the \n belongs to a record. Otherwise \r\n ends a line too, as does \r alone if
+  // the first line ends so, and a byte-order mark is left out.
   bool binary = false;
 };
 
@@ -35,7 +35,7 @@ class RecordSource {
  public:
   RecordSource(std::istream& in, InputShape shape) : in_(in), shape_(std::move(shape)) {}
 
-  // The next record; nothing for an empty line between records, and at the end. Refused as
+  // The next record; nothing for a blank line between records, and at the end. Refused as
   // kInvalid: a line without the separator, a stanza without the field; what follows may be a
   // record. Any other error: the input cannot be read, or no further.
   Result<std::optional<InputRecord>> Next();
@@ -49,6 +49,9 @@ class RecordSource {
   Result<std::optional<InputRecord>> NextStanza();
   // Into text_. False: there is none.
   Result<bool> TakeLine();
+  bool ReadLine();
+  bool ReadUpToCrOrLf();
+  bool IsBlank() const;
   Result<void> DropByteOrderMark();
   InputRecord Made(std::optional<std::string> key, std::string value) const;
 
@@ -58,6 +61,10 @@ class RecordSource {
   int64_t lines_ = 0;
   int64_t first_line_ = 0;
   bool over_ = false;
+  // The first line ended with \r alone. In other input that is a character of a record.
+  bool cr_ends_lines_ = false;
+  // The last line ended with \r, so a \n that comes next belongs to it.
+  bool is_after_cr_ = false;
 };
 
 // The value of a field in a stanza, "Package: vim" gives "vim".

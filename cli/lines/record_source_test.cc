@@ -68,6 +68,30 @@ TEST(RecordSource, ReadsTextAsWindowsSavesIt) {
             (Records{{"a", "Package: a\nX: 1", 1}, {"b", "Package: b", 4}}));
 }
 
+TEST(RecordSource, ReadsLinesThatEndWithACarriageReturnAlone) {
+  const Records three = {{"k", "v", 1}, {"l", "w", 2}, {"m", "x", 4}};
+  for (const char* text : {"k:v\rl:w\r\rm:x\r", "k:v\rl:w\r\rm:x", "k:v\rl:w\r\n\nm:x\n"}) {
+    EXPECT_EQ(All(text, {.key_separator = ":"}), three) << text;
+  }
+  EXPECT_EQ(All("a\r", {}), (Records{{std::nullopt, "a", 1}}));
+  EXPECT_EQ(All("Package: a\rX: 1\r\rPackage: b\r", {.stanza_field = "Package"}),
+            (Records{{"a", "Package: a\nX: 1", 1}, {"b", "Package: b", 4}}));
+}
+
+TEST(RecordSource, KeepsACarriageReturnWithinOtherLines) {
+  EXPECT_EQ(All("a\r\nb\rc\n", {}), (Records{{std::nullopt, "a", 1}, {std::nullopt, "b\rc", 2}}));
+}
+
+TEST(RecordSource, TakesALineOfBlanksAsAnEmptyOne) {
+  std::vector<Error> troubles;
+  EXPECT_EQ(All("k:v\n \t\nl:w\n  ", {.key_separator = ":"}, &troubles),
+            (Records{{"k", "v", 1}, {"l", "w", 3}}));
+  EXPECT_EQ(All("Package: a\n \nPackage: b\n\n\t\n", {.stanza_field = "Package"}, &troubles),
+            (Records{{"a", "Package: a", 1}, {"b", "Package: b", 3}}));
+  EXPECT_TRUE(troubles.empty());
+  EXPECT_EQ(All(" \n", {}), (Records{{std::nullopt, " ", 1}})) << "without keys it is a value";
+}
+
 TEST(RecordSource, LeavesEachByteOfBinaryInput) {
   const std::string text("\xef\xbb\xbfk\r\n\xff\xfe\0\r\n\r", 12);
   EXPECT_EQ(All(text, {.binary = true}), (Records{{std::nullopt, "\xef\xbb\xbfk\r", 1},

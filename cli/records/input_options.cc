@@ -18,8 +18,8 @@ void AddInputOptions(CLI::App* command, InputShape& shape) {
   command->add_flag("-Z,--empty-is-null", shape.empty_is_null,
                     "Where key or value is empty there is none; no value deletes the key");
   command->add_flag("--binary", shape.binary,
-                    "Take every byte as it is. Otherwise \\r\\n ends a line as \\n does, and a "
-                    "byte-order mark is left out");
+                    "Take every byte as it is. Otherwise \\r\\n ends a line as \\n does, so does "
+                    "\\r if the first line ends with it, and a byte-order mark is left out");
 }
 
 Result<std::istream*> OpenInput(const std::string& file, std::ifstream& opened) {
