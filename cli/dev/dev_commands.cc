@@ -30,7 +30,7 @@ int Stop(const DevOptions& options) {
   EndAll(*state);
   std::cerr << "Stopped. The data stays in " << options.absolute_folder() << "; "
             << options.place().Dev("start") << " goes on with it, "
-            << options.place().Dev("start --force") << " begins anew.\n";
+            << options.place().Dev("start --force") << " deletes it.\n";
   return kOk;
 }
 
@@ -180,7 +180,7 @@ void AddStart(CLI::App* noun, Invocation& invocation, std::shared_ptr<DevOptions
                            "Examples:\n"
                            "  weir dev start\n"
                            "  weir dev start --dir /tmp/weir --controllers 1 --nodes 1\n"
-                           "  weir dev start --kafka-port 9092\n"
+                           "  weir dev start --kafka-port 9092 --auto-create-topics\n"
                            "  weir dev start --force",
                            *options);
   start->add_option("--controllers", options->controllers, "How many controllers")
@@ -194,8 +194,12 @@ void AddStart(CLI::App* noun, Invocation& invocation, std::shared_ptr<DevOptions
                    "Where the first node serves Kafka's clients; the others at the next ports. "
                    "Without it, free ones are found")
       ->check(CLI::Range(1024, 65500));
-  start->add_flag("--force", options->force,
-                  "End what runs there, and begin anew without its data");
+  start->add_flag(
+      "--force", options->force,
+      "Delete the cluster in --dir, with all its topics and records, and start a new one");
+  start->add_flag("--auto-create-topics", options->auto_create_topics,
+                  "Create a topic when a Kafka client first uses it: sets "
+                  "auto.create.topics.enable=true, which stays set");
   start->add_option("--bin", options->binaries,
                     "Where the programs weir-controller and weir-storage are");
   start->callback([&invocation, options] {

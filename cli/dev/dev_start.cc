@@ -26,6 +26,7 @@ namespace fs = std::filesystem;
 // A controlled stop moves the leaders first.
 constexpr int kStopSeconds = 15;
 constexpr int kUsualCount = 3;
+constexpr char kAutoCreateTopics[] = "auto.create.topics.enable";
 
 Result<DevState> PlanNew(const DevOptions& options) {
   DevPlan plan{.controllers = options.controllers.value_or(kUsualCount),
@@ -56,6 +57,9 @@ std::set<std::string> DataIn(const std::string& folder) {
 
 void BeginAnew(const Result<DevState>& state, const std::string& folder) {
   std::set<std::string> names = DataIn(folder);
+  if (!names.empty()) {
+    std::cerr << "Deleting the cluster in " << folder << ", with all its topics and records.\n";
+  }
   if (state) {
     EndAll(*state);
     for (const DevProcess& process : state->processes) names.insert(process.name);
@@ -71,7 +75,7 @@ void BeginAnew(const Result<DevState>& state, const std::string& folder) {
 Result<void> CheckCounts(const DevOptions& options, const DevState& state) {
   const auto controllers = static_cast<int>(state.Endpoints(/*of_controllers=*/true).size());
   const auto nodes = static_cast<int>(state.Endpoints(/*of_controllers=*/false).size());
-  const std::string rest = "; start it without that, or begin anew, without its data, with --force";
+  const std::string rest = "; start it without that, or delete it and its data with --force";
   auto differs = [&](const std::optional<int>& asked, int there, const char* what) {
     return Fail(Error::Kind::kInvalid, "the cluster in " + options.absolute_folder() + " has " +
                                            std::to_string(there) + " " + what + ", not " +
@@ -139,6 +143,18 @@ host::Task<int> WaitForNodes(Cluster& cluster, int nodes, int seconds) {
   co_return Complain("the cluster is not healthy after " + std::to_string(seconds) + " s: " + last);
 }
 
+host::Task<int> EnableAutoCreation(Cluster& cluster) {
+  admin::UpdateConfigsRequest request;
+  request.set_name("configs/cluster");
+  auto* setting = request.add_set();
+  setting->set_key(kAutoCreateTopics);
+  setting->set_value("true");
+  auto updated =
+      co_await AskToChange<admin::UpdateConfigsResponse>(cluster, "Configs/UpdateConfigs", request);
+  if (!updated) co_return Complain(updated.error());
+  co_return kOk;
+}
+
 // The quorum writes down where its members are now; nodes and clients learn it from there.
 host::Task<int> TellMoves(Cluster& cluster, std::vector<std::string> controllers) {
   for (const std::string& endpoint : controllers) {
@@ -199,6 +215,7 @@ int BringUp(const Common& common, const DevOptions& options, DevState& state) {
       return WaitForNodes(cluster, nodes, inner.timeout_seconds);
     });
   }
+  if (code == kOk && options.auto_create_topics) code = RunOnCluster(inner, EnableAutoCreation);
   if (code != kOk) {
     ShowDead(state);
     return code;
@@ -215,8 +232,10 @@ int StartAgain(const Common& common, const DevOptions& options, DevState& state)
   const std::string folder = options.absolute_folder();
   const size_t running = Running(state, true).size() + Running(state, false).size();
   if (running == state.processes.size()) {
-    return Complain("a cluster is running in " + folder + " already: see " +
-                    options.place().Dev("status"));
+    const std::string setting = "weir config set " + std::string(kAutoCreateTopics) + "=true";
+    return Complain("a cluster is running in " + folder + " already: " +
+                    (options.auto_create_topics ? "change it with " + setting
+                                                : "see " + options.place().Dev("status")));
   }
   std::cerr << "Starting again the cluster that is in " << folder << ".\n";
   auto ready = RenewPrograms(options, state);
@@ -266,10 +285,10 @@ int StartDev(const Common& common, const DevOptions& options) {
   } else if (state) {
     return StartAgain(common, options, *state);
   } else if (!is_new) {
-    return Complain(state.error().message + "; --force begins anew");
+    return Complain(state.error().message + "; --force deletes that cluster and its data");
   } else if (!DataIn(folder).empty()) {
     return Complain("there is data of a cluster in " + folder + ", and no dev.json that says how " +
-                    "it ran; --force begins anew, without that data");
+                    "it ran; --force deletes that data");
   }
   auto fresh = PlanNew(options);
   if (!fresh) return Complain(fresh.error().message);
