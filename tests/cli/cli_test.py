@@ -65,6 +65,35 @@ class Alone(Case):
         }.items():
             self.refused(f"weir {line}", 2, words)
 
+    def test_kafkas_names_point_to_ours(self) -> None:
+        for line, words in {
+            "topic list --bootstrap-server localhost:9092": "--bootstrap, with a storage node's",
+            "--bootstrap-server=localhost:9092 topic list": "--bootstrap, with a storage node's",
+            "topic create a --replication-factor 3": "here use --replicas",
+            "topic create --topic=a": "the topic's name as an argument",
+            "topic --list": "here use weir topic list",
+            "broker list": "here use weir node",
+            "group reset-offsets g --to-earliest": "here use weir group seek",
+            "group seek g --to-earliest": "here use --to start",
+            "topik list --bootstrap-server a:1": "did you mean topic?",
+            "--topic a config get": "belongs after the command",
+        }.items():
+            self.refused(f"weir {line}", 2, words)
+
+    def test_paths_make_no_stray_directory(self) -> None:
+        self.sh("HOME=$PWD/home weir generate dashboards --dir=~/d; test -s home/d/overview.json")
+        self.refused("weir generate dashboards '--dir=$OUT/d'", 2, "nothing has expanded")
+        self.assertEqual(self.sh("ls -A").split(), ["bin", "home"])
+
+    def test_dev_start_says_what_force_deletes_and_can_create_topics(self) -> None:
+        start = "weir dev start --controllers 1 --nodes 1 --force"
+        setting = "weir config get auto.create.topics.enable"
+        self.assertNotIn("Deleting", self.sh(f"{start} 2>&1"))
+        self.assertEqual(self.column(setting, "value"), ["false"])
+        self.refused("weir dev start --auto-create-topics", 1, "weir config set auto.create")
+        self.assertIn("Deleting the cluster in", self.sh(f"{start} --auto-create-topics 2>&1"))
+        self.assertEqual(self.column(setting, "value"), ["true"])
+
     def test_the_manual_has_an_example_of_each_command(self) -> None:
         page = self.sh("env -u HOME weir generate man").replace("\\-", "-")
         sections = dict(re.findall(r"(?ms)^\.SS (weir(?: [a-z][\w-]*)+)(.*?)(?=^\.S)", page))
