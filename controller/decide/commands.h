@@ -19,6 +19,7 @@
 #include "controller/decide/limits.h"
 #include "controller/decide/operation_commands.h"
 #include "controller/decide/outcomes.h"
+#include "controller/decide/request_key.h"
 #include "proto/metadata/records.pb.h"
 
 namespace weir::decide {
@@ -94,7 +95,7 @@ struct CreateTopic {
   int32_t replication_factor = 0;
   std::vector<std::pair<std::string, std::string>> configs;
   bool validate_only = false;
-  std::optional<RequestId> request_id;
+  std::optional<RequestKey> request_id;
   // By chance.
   TopicId new_id;
   uint64_t seed = 0;
@@ -104,7 +105,7 @@ struct CreateTopic {
 
 struct DeleteTopic {
   std::string name;
-  std::optional<RequestId> request_id;
+  std::optional<RequestKey> request_id;
   // Instead of the name.
   std::optional<TopicId> id = {};
   bool validate_only = false;
@@ -135,7 +136,7 @@ struct UpdateConfigs {
   // Whatever is not named goes back to its default.
   bool resets_others = false;
   bool validate_only = false;
-  std::optional<RequestId> request_id;
+  std::optional<RequestKey> request_id;
 };
 
 struct AllocateProducerIds {
@@ -148,7 +149,7 @@ struct AddPartitions {
   // In all, those that are there included.
   int32_t partition_count = 0;
   bool validate_only = false;
-  std::optional<RequestId> request_id;
+  std::optional<RequestKey> request_id;
   // By chance.
   uint64_t seed = 0;
   // The nodes of each new partition, where that is not left to us.
@@ -160,7 +161,7 @@ struct ElectLeaders {
   // Not the preferred replica, but any that is there, for partitions that nobody can lead without
   // losing something.
   bool unclean = false;
-  std::optional<RequestId> request_id;
+  std::optional<RequestKey> request_id;
   bool validate_only = false;
 };
 
@@ -172,14 +173,14 @@ struct Reassign {
   };
   std::vector<Move> moves;
   bool validate_only = false;
-  std::optional<RequestId> request_id;
+  std::optional<RequestKey> request_id;
   // Each partition keeps its number of replicas.
   bool keeps_replication = false;
 };
 
 struct CancelReassign {
   std::vector<PartitionName> partitions;
-  std::optional<RequestId> request_id;
+  std::optional<RequestKey> request_id;
   bool validate_only = false;
 };
 
@@ -187,19 +188,19 @@ struct DrainNode {
   NodeId node;
   // It is not coming back.
   bool decommission = false;
-  std::optional<RequestId> request_id;
+  std::optional<RequestKey> request_id;
   bool validate_only = false;
 };
 
 struct UndrainNode {
   NodeId node;
-  std::optional<RequestId> request_id;
+  std::optional<RequestKey> request_id;
   bool validate_only = false;
 };
 
 struct RemoveNode {
   NodeId node;
-  std::optional<RequestId> request_id;
+  std::optional<RequestKey> request_id;
   bool validate_only = false;
 };
 
@@ -232,7 +233,7 @@ struct UpgradeFeature {
   // What this controller supports, which decides it; and the others of the quorum.
   std::vector<metadata::FeatureRange> supported;
   bool validate_only = false;
-  std::optional<RequestId> request_id;
+  std::optional<RequestKey> request_id;
   std::vector<ControllerFeatures> others = {};
 };
 
@@ -253,7 +254,7 @@ struct DrainStep {
 // Another controller is to take part in the quorum: a learner at first.
 struct AddLearner {
   metadata::Voter voter;
-  std::optional<RequestId> request_id;
+  std::optional<RequestKey> request_id;
   // What it says that it supports; nothing: it did not answer.
   std::optional<std::vector<metadata::FeatureRange>> supported = {};
   bool validate_only = false;
@@ -269,7 +270,7 @@ struct RemoveVoter {
   ControllerId id;
   // Only if this is its directory.
   std::optional<DirectoryId> directory;
-  std::optional<RequestId> request_id;
+  std::optional<RequestKey> request_id;
   bool validate_only = false;
 };
 

@@ -30,9 +30,9 @@ class Written final : public machine::SnapshotSource {
 };
 
 // The command's idempotence key, if it is of a kind that has one and one was given.
-std::optional<RequestId> RequestIdOf(const Command& command) {
+std::optional<RequestKey> RequestKeyOf(const Command& command) {
   return std::visit(
-      [](const auto& c) -> std::optional<RequestId> {
+      [](const auto& c) -> std::optional<RequestKey> {
         if constexpr (requires { c.request_id; }) {
           return c.request_id;
         } else {
@@ -67,22 +67,22 @@ Decision Unwritten(Answer<Outcome> answer) {
 
 Decision MetadataMachine::Decide(const State& tip, const Command& command, machine::Now now) const {
   if (IsValidateOnly(command)) return Unwritten(DecideAny(tip, command, now).answer);
-  auto request_id = RequestIdOf(command);
-  if (request_id && !PLANTED_BUG("decide: requests are forgotten")) {
-    if (const std::string* told = tip.requests.Find(*request_id)) {
-      return {std::nullopt, DecodeAnswer(*told, command)};
+  const auto key = RequestKeyOf(command);
+  if (key && !PLANTED_BUG("decide: requests are forgotten")) {
+    if (const std::string* told = tip.requests.Find(key->id)) {
+      return {std::nullopt, DecodeAnswer(*told, command, *key)};
     }
   }
   Decision decision = WithOperation(tip, command, DecideAny(tip, command, now), now);
   // What is decided in part is asked for again, and is remembered once the last part is.
   bool is_whole = !decision.answer || !std::holds_alternative<DecidedInPart>(*decision.answer);
-  if (request_id && is_whole) {
+  if (key && is_whole) {
     // A refusal is remembered as well, and that there was nothing to do: another attempt of this
     // request may still be under way, and must not be decided after the caller was told.
     if (!decision.entry) decision.entry.emplace();
-    decision.entry->set_request_id(request_id->ToBytes());
+    decision.entry->set_request_id(key->id.ToBytes());
     *decision.entry->add_records() =
-        metadata::ToRecord({*request_id, EncodeAnswer(decision.answer)});
+        metadata::ToRecord({key->id, EncodeAnswer(decision.answer, *key)});
   }
   return decision;
 }

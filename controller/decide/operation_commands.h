@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/metadata/operation.h"
+#include "controller/decide/request_key.h"
 
 namespace weir::decide {
 
@@ -22,7 +23,7 @@ struct StartRebalance {
   int32_t total = 0;
   int64_t total_bytes = 0;
   PlannedMoves moves;
-  std::optional<RequestId> request_id;
+  std::optional<RequestKey> request_id;
   bool validate_only = false;
 };
 
@@ -38,13 +39,13 @@ struct PaceRebalance {
   metadata::OperationId operation;
   // What is 0 stays as it is.
   metadata::Pace pace;
-  std::optional<RequestId> request_id;
+  std::optional<RequestKey> request_id;
   bool validate_only = false;
 };
 
 struct CancelOperation {
   metadata::OperationId operation;
-  std::optional<RequestId> request_id;
+  std::optional<RequestKey> request_id;
   bool validate_only = false;
 };
 

@@ -23,12 +23,16 @@ void Encode(const LeadersElected& outcome, RequestAnswer::LeadersElected* electe
   }
 }
 
+std::unexpected<Refusal> RefuseReusedId() {
+  return Refuse(ErrorCode::kInvalidRequest,
+                "another request was sent with this request_id already: draw a new one");
+}
+
 // The words are not kept: a repeated answer says what was decided, and that it was earlier.
 Answer<Outcome> Decode(const RequestAnswer::LeadersElected& elected, const Command& command) {
   const auto* asked = std::get_if<ElectLeaders>(&command);
   if (!asked || asked->partitions.size() != static_cast<size_t>(elected.codes_size())) {
-    return Refuse(ErrorCode::kInvalidRequest,
-                  "another request was sent with this request_id already: draw a new one");
+    return RefuseReusedId();
   }
   LeadersElected outcome;
   for (int i = 0; i < elected.codes_size(); ++i) {
@@ -42,8 +46,9 @@ Answer<Outcome> Decode(const RequestAnswer::LeadersElected& elected, const Comma
 
 }  // namespace
 
-std::string EncodeAnswer(const Answer<Outcome>& told) {
+std::string EncodeAnswer(const Answer<Outcome>& told, const RequestKey& key) {
   RequestAnswer answer;
+  if (key.fingerprint) answer.set_request_fingerprint(*key.fingerprint);
   if (!told) {
     answer.mutable_refused()->set_code(static_cast<int32_t>(told.error().code));
     answer.mutable_refused()->set_message(Excerpt(told.error().message, kRememberedWordsMax));
@@ -65,9 +70,13 @@ std::string EncodeAnswer(const Answer<Outcome>& told) {
   return answer.SerializeAsString();
 }
 
-Answer<Outcome> DecodeAnswer(const std::string& bytes, const Command& command) {
+Answer<Outcome> DecodeAnswer(const std::string& bytes, const Command& command,
+                             const RequestKey& key) {
   RequestAnswer answer;
   CHECK(answer.ParseFromString(bytes)) << "the answer of a recorded request cannot be read";
+  if (answer.has_request_fingerprint() && key.fingerprint != answer.request_fingerprint()) {
+    return RefuseReusedId();
+  }
   switch (answer.answer_case()) {
     case RequestAnswer::kTopicCreated:
       return TopicCreated{metadata::FromRecord(answer.topic_created().topic()),

@@ -9,10 +9,11 @@
 
 namespace weir::decide {
 
-std::string EncodeAnswer(const Answer<Outcome>& answer);
+std::string EncodeAnswer(const Answer<Outcome>& answer, const RequestKey& key);
 
 // `command` is the one that is repeated. Refused as it was before, or if it cannot be the one that
 // was answered so: two different requests came with one id.
-Answer<Outcome> DecodeAnswer(const std::string& bytes, const Command& command);
+Answer<Outcome> DecodeAnswer(const std::string& bytes, const Command& command,
+                             const RequestKey& key);
 
 }  // namespace weir::decide

@@ -11,6 +11,7 @@
 #include "common/edge/methods.h"
 #include "common/host/host.h"
 #include "controller/service/active.h"
+#include "controller/service/fingerprint.h"
 #include "controller/service/metadata_driver.h"
 #include "controller/service/names.h"
 
@@ -122,9 +123,12 @@ class AdminCalls {
       };
       const bool only_judges = request.validate_only();
       const bool has_id = !request.request_id().empty() && !only_judges;
-      command(request, [this, has_id, only_judges, tell = std::move(tell)](auto commanded) mutable {
+      const uint32_t fingerprint = FingerprintOf(request);
+      command(request, [this, has_id, only_judges, fingerprint,
+                        tell = std::move(tell)](auto commanded) mutable {
         if (!commanded) return tell({std::unexpected(commanded.error()), 0});
         if (only_judges) decide::SetValidateOnly(*commanded);
+        SetFingerprint(*commanded, fingerprint);
         Decide(*std::move(commanded), has_id, std::move(tell));
       });
     });

@@ -9,6 +9,7 @@
 
 #include "common/metadata/placement.h"
 #include "controller/decide/operations/decisions.h"
+#include "controller/service/fingerprint.h"
 #include "controller/service/names.h"
 #include "controller/service/operations/methods.h"
 #include "controller/service/operations/proposal.h"
@@ -48,11 +49,13 @@ Answer<decide::StartRebalance> StartIn(const RebalanceRequest& request) {
   if (!request_id) return std::unexpected(request_id.error());
   const auto pace = PaceIn(request.pace());
   if (!pace) return std::unexpected(pace.error());
-  return decide::StartRebalance{
+  decide::StartRebalance start{
       .description = request.leaders_only() ? "rebalance the leaders" : "rebalance the cluster",
       .pace = *pace,
       .request_id = *request_id,
       .validate_only = request.validate_only()};
+  if (start.request_id) start.request_id->fingerprint = FingerprintOf(request);
+  return start;
 }
 
 decide::PlannedMoves TakePart(decide::PlannedMoves& moves) {
@@ -71,7 +74,7 @@ class Rebalances {
     auto start = StartIn(request);
     if (!start) co_return std::unexpected(start.error());
     if (!start->validate_only && start->request_id &&
-        calls_->image().requests.Find(*start->request_id)) {
+        calls_->image().requests.Find(start->request_id->id)) {
       co_return co_await Start(*std::move(start), {});
     }
     auto proposal = co_await Plan(request, start->pace);

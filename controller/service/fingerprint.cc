@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "controller/service/fingerprint.h"
+
+#include <variant>
+
+#include "common/codec/crc32c.h"
+#include "common/metadata/snapshot.h"
+
+namespace weir::service {
+
+uint32_t FingerprintOf(const google::protobuf::Message& request) {
+  // The type counts: DrainNode and RemoveNode of one node are the same bytes.
+  return codec::Crc32c(metadata::SerializeDeterministically(request),
+                       codec::Crc32c(request.GetTypeName()));
+}
+
+void SetFingerprint(decide::Command& command, uint32_t fingerprint) {
+  std::visit(
+      [fingerprint](auto& each) {
+        if constexpr (requires { each.request_id; }) {
+          if (each.request_id) each.request_id->fingerprint = fingerprint;
+        }
+      },
+      command);
+}
+
+}  // namespace weir::service
