@@ -54,6 +54,10 @@ host::Task<void> AwaitTopic(Cluster& cluster, std::string topic, int64_t metadat
 }
 
 host::Task<int> Create(Cluster& cluster, Common common, CreateOptions options) {
+  // The API would take it for a field that is left out.
+  if (options.partitions == 0) {
+    co_return Complain("a topic cannot have 0 partitions: give 1 or more (INVALID_PARTITIONS)");
+  }
   admin::CreateTopicRequest request;
   request.set_topic(options.topic);
   request.set_partition_count(options.partitions);

@@ -88,14 +88,20 @@ std::vector<std::vector<NodeId>> NodesIn(
   return nodes;
 }
 
+// 0 is what a field holds that was left out; -1 is Kafka's way to say the same.
+bool MeansDefault(int32_t count) { return count == 0 || count == -1; }
+
 Answer<decide::Command> CreateTopic(const admin::v1::CreateTopicRequest& request,
                                     host::Random& random) {
   auto request_id = RequestIdIn(request.request_id());
   if (!request_id) return std::unexpected(request_id.error());
   decide::CreateTopic command;
   command.name = request.topic();
-  command.partition_count = request.partition_count();
-  command.replication_factor = request.replication_factor();
+  const int32_t default_count = request.assignments().empty() ? -1 : 0;
+  command.partition_count =
+      MeansDefault(request.partition_count()) ? default_count : request.partition_count();
+  command.replication_factor =
+      MeansDefault(request.replication_factor()) ? 0 : request.replication_factor();
   command.configs = PairsOf(request.configs());
   command.validate_only = request.validate_only();
   command.request_id = *request_id;

@@ -240,6 +240,7 @@ class WithCluster(Case):
         self.assertIn("POSSIBLE", Person(self.stage, "weir group delete g --dry-run").ends())
         self.sh("weir group describe g; weir group delete g")
         self.refused("weir group describe g", 1, "weir group list")
+        self.refused("weir topic create none -p 0", 1, "1 or more")
         self.refused("weir topic delete dear", 2, "give --yes")
         Person(self.stage, "weir topic delete dear").sees("[y/N]").types("y\n").ends()
         self.assertNotIn("dear", self.topics())

@@ -78,9 +78,6 @@ std::vector<Case> CreateCases() {
           "there already", [](auto& r) { r.set_topic("orders"); }, "TOPIC_ALREADY_EXISTS",
           "exists already"),
       Create(
-          "no partitions", [](auto& r) { r.set_partition_count(0); }, "INVALID_PARTITIONS",
-          "not 0"),
-      Create(
           "fewer than none", [](auto& r) { r.set_partition_count(-3); }, "INVALID_PARTITIONS",
           "not -3"),
       Create(
@@ -90,7 +87,7 @@ std::vector<Case> CreateCases() {
           "more replicas than nodes", [](auto& r) { r.set_replication_factor(4); },
           "INVALID_REPLICATION_FACTOR", "use 1 to 3"),
       Create(
-          "fewer replicas than none", [](auto& r) { r.set_replication_factor(-1); },
+          "fewer replicas than none", [](auto& r) { r.set_replication_factor(-2); },
           "INVALID_REPLICATION_FACTOR", "use 1 to 3"),
       Create(
           "an unknown config", [](auto& r) { AddConfig(r, "retention.mss", "1"); },

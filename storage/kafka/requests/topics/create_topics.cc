@@ -50,6 +50,12 @@ Answer<admin::v1::CreateTopicRequest> ToAdmin(const Asked& asked, bool validate_
   }
   const bool is_assigned = !asked.assignments.empty();
   const bool is_usual = asked.num_partitions == kAsUsual;
+  // The admin API would take 0 for the default.
+  if (asked.num_partitions == 0 && !is_assigned) {
+    return Refuse(ErrorCode::kInvalidPartitions,
+                  "a topic cannot have 0 partitions: ask for 1 or more, or for -1, which is what "
+                  "the cluster has for new topics");
+  }
   request.set_partition_count(is_assigned && is_usual ? 0 : asked.num_partitions);
   request.set_replication_factor(asked.replication_factor == kAsUsual ? 0
                                                                       : asked.replication_factor);
