@@ -40,8 +40,10 @@ Controller::Controller(host::Host host, quorum::QuorumLog& log, ControllerConfig
   sessions_ = std::make_unique<service::Sessions>(host_, &active_);
   upkeep_ = std::make_unique<service::Upkeep>(host_);
   stepper_ = std::make_unique<service::Stepper>(host_);
+  internal_replication_ = std::make_unique<service::InternalReplication>(host_);
   health_ = std::make_unique<service::Health>(host_, sessions_.get(), upkeep_.get());
-  observers_.list = {sessions_.get(), upkeep_.get(), stepper_.get(), health_.get()};
+  observers_.list = {sessions_.get(), upkeep_.get(), stepper_.get(), internal_replication_.get(),
+                     health_.get()};
   observers_.active_in = [this](Term term) {
     beacon_.SetActiveTerm(term);
     stop_calls_.SetActive(term > Term(0));
@@ -53,6 +55,7 @@ Controller::Controller(host::Host host, quorum::QuorumLog& log, ControllerConfig
   upkeep_->Serve(machine_.get());
   upkeep_->Spare([this](NodeId node) { return sessions_->WantsToStop(node); });
   stepper_->Serve(machine_.get());
+  internal_replication_->Serve(machine_.get());
   admin_ = std::make_unique<service::Admin>(
       host_, machine_.get(), &active_, [this]() -> quorum::Quorum* { return quorum_.get(); },
       health_.get());

@@ -20,6 +20,7 @@
 #include "controller/service/active.h"
 #include "controller/service/admin.h"
 #include "controller/service/health.h"
+#include "controller/service/internal_replication.h"
 #include "controller/service/metadata_driver.h"
 #include "controller/service/operations/stepper.h"
 #include "controller/service/sessions.h"
@@ -137,6 +138,7 @@ class Controller {
   std::unique_ptr<service::Sessions> sessions_;
   std::unique_ptr<service::Upkeep> upkeep_;
   std::unique_ptr<service::Stepper> stepper_;
+  std::unique_ptr<service::InternalReplication> internal_replication_;
   std::unique_ptr<service::Health> health_;
   std::unique_ptr<service::Admin> admin_;
   quorum::PeerService peers_;
