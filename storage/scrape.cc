@@ -80,8 +80,8 @@ host::Task<std::vector<ShardReading>> ReadAll(host::Strand& here, std::vector<Sh
   co_return all;
 }
 
-host::Task<metrics::HighWatermarks> AskLeader(coordinator::Peers& peers, NodeId leader,
-                                              std::set<PartitionId> partitions) {
+host::Task<metrics::LogRanges> AskLeader(coordinator::Peers& peers, NodeId leader,
+                                         std::set<PartitionId> partitions) {
   node::v1::FindOffsetsRequest request;
   request.set_timestamp_ms(-1);
   for (const PartitionId& id : partitions) partition::PutId(id, request.add_partitions());
@@ -91,15 +91,15 @@ host::Task<metrics::HighWatermarks> AskLeader(coordinator::Peers& peers, NodeId 
                  done(Join(bytes));
                });
   });
-  metrics::HighWatermarks ends;
+  metrics::LogRanges ranges;
   node::v1::FindOffsetsResponse response;
   if (!edge::Decode(said, &response) || response.offsets_size() != std::ssize(partitions))
-    co_return ends;
-  auto offset = response.offsets().begin();
+    co_return ranges;
+  int index = 0;
   for (const PartitionId& id : partitions) {
-    if (const int64_t end = *offset++; end >= 0) ends.emplace(id, Offset(end));
+    if (const auto range = metrics::RangeIn(response, index++)) ranges.emplace(id, *range);
   }
-  co_return ends;
+  co_return ranges;
 }
 
 node::v1::GetLoadResponse LoadIn(const std::vector<ShardReading>& shards, Instant now) {
@@ -140,12 +140,12 @@ host::Task<telemetry::Reading> Scrape(host::Host host, std::vector<Shard*> shard
   auto node = std::make_shared<metrics::NodeReading>(std::move(standing), now);
   node->shards = co_await ReadAll(host.strand, shards);
   auto wanted = co_await host::Computed(host.work, [node] { return metrics::ReadByGroups(*node); });
-  std::vector<host::Task<metrics::HighWatermarks>> asks;
+  std::vector<host::Task<metrics::LogRanges>> asks;
   for (auto& [leader, partitions] : wanted) {
     asks.push_back(
         AskLeader(shards.front()->coordinators()->peers(), leader, std::move(partitions)));
   }
-  for (metrics::HighWatermarks& ends : co_await host::All(std::move(asks))) node->ends.merge(ends);
+  for (metrics::LogRanges& some : co_await host::All(std::move(asks))) node->ranges.merge(some);
   co_return [node](telemetry::Sheet& sheet, telemetry::Detail detail) {
     metrics::PutNode(sheet, *node);
     metrics::PutTopics(sheet, *node, detail);

@@ -63,11 +63,12 @@ void Show(const Common& common, const admin::Group& group) {
     members.Add({each.id(), Known(each.instance_id()), each.client_id(), each.host(),
                  each.partition_count()});
   }
-  Listing positions({"topic", "partition", "committed", "high_watermark", "lag", "member"});
+  Listing positions(
+      {"topic", "partition", "committed", "log_start", "high_watermark", "lag", "member"});
   int64_t lag = 0;
   bool is_lag_known = true;
   for (const auto& each : group.positions()) {
-    positions.Add({each.topic(), each.partition(), Known(each.committed()),
+    positions.Add({each.topic(), each.partition(), Known(each.committed()), Known(each.log_start()),
                    Known(each.high_watermark()), Known(each.lag()), Known(each.member_id())});
     lag += std::max<int64_t>(each.lag(), 0);
     is_lag_known &= each.high_watermark() >= 0;
@@ -181,7 +182,8 @@ void AddGroupCommands(CLI::App& app, Invocation& invocation) {
   };
   CLI::App* describe =
       add("describe", "Its state, members, offsets and lag",
-          "LAG is in offsets, of the partitions in which the group has committed one.\n"
+          "LAG is in offsets, of the partitions that are assigned or have a committed offset.\n"
+          "It counts from LOG_START where that is higher, or nothing is committed.\n"
           "Examples:\n  weir group describe billing\n  weir group describe billing --watch",
           Describe);
   AddWatch(describe, invocation);

@@ -23,20 +23,19 @@ records::ProducerLife ProducerOf(const Request& request) {
           ProducerEpoch(static_cast<int16_t>(request.producer_epoch()))};
 }
 
-// `ask(partition, done)` for each; their numbers are added to the response.
-template <class Request, class Response, class Number, class Ask>
-void ForEachPartition(const Request& request, edge::Respond<Response> respond,
-                      void (Response::*add)(Number), Ask ask) {
+// `ask(partition, done)` for each; then `add(response, result)` for each, in their order.
+template <class Found, class Request, class Response, class Add, class Ask>
+void ForEachPartition(const Request& request, edge::Respond<Response> respond, Add add, Ask ask) {
   if (request.partitions().empty()) return respond(host::CallStatus::Ok(), {});
-  auto done = [add, respond = std::move(respond)](const std::vector<Number>& numbers) mutable {
+  auto done = [add, respond = std::move(respond)](const std::vector<Found>& results) mutable {
     Response response;
-    for (Number number : numbers) (response.*add)(number);
+    for (const Found& result : results) std::invoke(add, response, result);
     respond(host::CallStatus::Ok(), std::move(response));
   };
-  auto all = std::make_shared<Gathered<Number>>(request.partitions().size(), std::move(done));
+  auto all = std::make_shared<Gathered<Found>>(request.partitions().size(), std::move(done));
   size_t next = 0;
   for (const v1::LedPartition& each : request.partitions()) {
-    ask(each, [all, place = next++](Number number) { all->Put(place, number); });
+    ask(each, [all, place = next++](Found result) { all->Put(place, result); });
   }
 }
 
@@ -67,25 +66,35 @@ void WriteMarkers(Coordination with, const host::Caller&, const v1::WriteMarkers
                              done(how ? 0 : static_cast<int32_t>(how.error().code));
                            });
   };
-  ForEachPartition(request, std::move(respond), &v1::WriteMarkersResponse::add_error_codes, write);
+  ForEachPartition<int32_t>(request, std::move(respond), &v1::WriteMarkersResponse::add_error_codes,
+                            write);
 }
 
 void FindOffsets(Coordination with, const host::Caller& caller,
                  const v1::FindOffsetsRequest& request,
                  edge::Respond<v1::FindOffsetsResponse> respond) {
+  struct Found {
+    int64_t offset = -1;
+    int64_t log_start = -1;
+  };
   const WallTime at{request.timestamp_ms()};
   auto find = [&](const v1::LedPartition& each, auto done) {
     const PartitionId id = IdOf(each);
     with.records->Offsets(caller, id, [=](const Answer<partition::OffsetsOutcome>& ends) {
-      if (!ends) return done(-1);
+      if (!ends) return done(Found{});
+      const int64_t start = ends->log_start.value();
       const Offset end = ends->high_watermark;
-      if (at.ms < 0) return done((at == log::kEarliest ? ends->log_start : end).value());
-      with.records->OffsetForTime(caller, id, at, [done, end](const auto& found) {
-        done(found ? found->value_or(log::TimedOffset{end}).offset.value() : -1);
+      if (at.ms < 0) return done(Found{at == log::kEarliest ? start : end.value(), start});
+      with.records->OffsetForTime(caller, id, at, [done, start, end](const auto& found) {
+        done(Found{found ? found->value_or(log::TimedOffset{end}).offset.value() : -1, start});
       });
     });
   };
-  ForEachPartition(request, std::move(respond), &v1::FindOffsetsResponse::add_offsets, find);
+  auto add = [](v1::FindOffsetsResponse& response, const Found& found) {
+    response.add_offsets(found.offset);
+    response.add_log_starts(found.log_start);
+  };
+  ForEachPartition<Found>(request, std::move(respond), add, find);
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 
 #include "storage/coordinator/group/consumer_protocol.h"
 #include "storage/grpc/coordinated.h"
+#include "storage/metrics/lag.h"
 
 namespace weir::grpc_edge {
 namespace {
@@ -17,29 +18,43 @@ namespace v1 = admin::v1;
 namespace group = coordinator::group;
 using coordinator::TopicPartition;
 using OffsetsOf = std::map<TopicPartition, int64_t>;
+using Ranges = std::map<TopicPartition, metrics::LogRange>;
 
 constexpr int64_t kUnknown = -1;
 constexpr int64_t kEnd = -1;
 
-// For the partitions among `wanted`; kUnknown where no leader tells.
-host::Task<OffsetsOf> FindOffsets(Coordination with, OffsetsOf wanted, int64_t timestamp_ms) {
+// For those partitions among `wanted` whose leader tells. In place of the high watermark stands the
+// offset of `timestamp_ms`.
+host::Task<Ranges> FindRanges(Coordination with, OffsetsOf wanted, int64_t timestamp_ms) {
   using Response = node::v1::FindOffsetsResponse;
-  std::map<NodeId, std::pair<node::v1::FindOffsetsRequest, std::vector<int64_t*>>> by_leader;
-  for (auto& [name, offset] : wanted) {
-    offset = kUnknown;
+  std::map<NodeId, std::pair<node::v1::FindOffsetsRequest, std::vector<TopicPartition>>> by_leader;
+  for (const auto& [name, offset] : wanted) {
     const PartitionId id = name.IdIn(with.desk->image()).value_or(PartitionId());
-    auto& [request, places] = by_leader[with.peers->LeaderOf(id)];
+    auto& [request, names] = by_leader[with.peers->LeaderOf(id)];
     request.set_timestamp_ms(timestamp_ms);
     partition::PutId(id, request.add_partitions());
-    places.push_back(&offset);
+    names.push_back(name);
   }
+  Ranges ranges;
   for (const auto& [leader, share] : by_leader) {
-    const auto& [request, places] = share;
+    const auto& [request, names] = share;
     const auto found =
         co_await AskNode<Response>(with.peers, leader, coordinator::kFindOffsetsMethod, request);
-    if (!found || found->offsets_size() != std::ssize(places)) continue;
-    auto place = places.begin();
-    for (int64_t offset : found->offsets()) **place++ = offset;
+    if (!found || found->offsets_size() != std::ssize(names)) continue;
+    int index = 0;
+    for (const TopicPartition& name : names) {
+      if (const auto range = metrics::RangeIn(*found, index++)) ranges.emplace(name, *range);
+    }
+  }
+  co_return ranges;
+}
+
+// For the partitions among `wanted`; kUnknown where no leader tells.
+host::Task<OffsetsOf> FindOffsets(Coordination with, OffsetsOf wanted, int64_t timestamp_ms) {
+  const Ranges ranges = co_await FindRanges(with, wanted, timestamp_ms);
+  for (auto& [name, offset] : wanted) {
+    const auto range = ranges.find(name);
+    offset = range == ranges.end() ? kUnknown : range->second.high_watermark.value();
   }
   co_return wanted;
 }
@@ -96,15 +111,17 @@ host::Task<Answer<v1::Group>> Get(Coordination with, v1::GetGroupRequest request
       readers[each] = AsText(member.id);
     }
   }
-  const OffsetsOf ends = co_await FindOffsets(with, committed, kEnd);
+  const Ranges ranges = co_await FindRanges(with, committed, kEnd);
   for (const auto& [partition, offset] : committed) {
-    const int64_t end = ends.at(partition);
+    const auto range = ranges.find(partition);
+    const bool is_known = range != ranges.end();
     v1::Group::Position* position = out.add_positions();
     position->set_topic(partition.topic);
     position->set_partition(partition.index);
     position->set_committed(offset);
-    position->set_high_watermark(end);
-    position->set_lag(offset < 0 || end < 0 ? kUnknown : std::max<int64_t>(0, end - offset));
+    position->set_log_start(is_known ? range->second.log_start.value() : kUnknown);
+    position->set_high_watermark(is_known ? range->second.high_watermark.value() : kUnknown);
+    position->set_lag(is_known ? metrics::LagOf(Offset(offset), range->second) : kUnknown);
     position->set_member_id(readers[partition]);
   }
   co_return out;

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "storage/coordinator/group/consumer_protocol.h"
 #include "storage/metrics/series.h"
 
 namespace weir::metrics {
@@ -15,42 +16,79 @@ namespace {
 namespace group = coordinator::group;
 namespace txn = coordinator::txn;
 
-using Positions = std::vector<std::pair<PartitionId, Offset>>;
+// The committed offset of each partition that a group reads.
+using Positions = std::map<PartitionId, Offset>;
+constexpr Offset kNotCommitted{-1};
 
-// By topic, of the partitions that are still there.
-std::map<std::string, Positions> PositionsIn(const group::Offsets& offsets,
-                                             const metadata::Image& image) {
-  std::map<std::string, Positions> all;
+void AddAssigned(const group::Generation& generation, const metadata::Image& image,
+                 Positions& positions) {
+  if (generation.protocol_type != group::kConsumerType) return;
+  for (const auto& [id, member] : generation.members) {
+    const auto assignment = group::ReadAssignment(member.assignment);
+    if (!assignment) continue;
+    for (const PartitionId& partition : group::IdsOf(image, assignment->partitions)) {
+      positions.emplace(partition, kNotCommitted);
+    }
+  }
+}
+
+void AddAssigned(const group::Consumers& consumers, const metadata::Image& image,
+                 Positions& positions) {
+  for (const auto& [partition, holders] : consumers.holders) {
+    if (image.partitions.Contains(partition)) positions.emplace(partition, kNotCommitted);
+  }
+}
+
+void AddCommitted(const group::Offsets& offsets, const metadata::Image& image,
+                  Positions& positions) {
   for (const auto& [name, committed] : offsets) {
     const auto id = name.IdIn(image);
     if (!id || committed.offset < Offset(0)) continue;
-    if (committed.topic.is_nil() || committed.topic == id->topic)
-      all[name.topic].emplace_back(*id, committed.offset);
+    if (committed.topic.is_nil() || committed.topic == id->topic) positions[*id] = committed.offset;
+  }
+}
+
+// By group, of the partitions that are still there, and are assigned or have an offset.
+std::map<std::string, Positions> PositionsIn(const group::State& state,
+                                             const metadata::Image& image) {
+  std::map<std::string, Positions> all;
+  for (const auto& [id, each] : state.classic) AddAssigned(each, image, all[id]);
+  for (const auto& [id, each] : state.consumers) AddAssigned(each, image, all[id]);
+  for (const auto& [id, each] : state.offsets) AddCommitted(each, image, all[id]);
+  return all;
+}
+
+std::map<std::string, Positions> ByTopic(const Positions& positions, const metadata::Image& image) {
+  std::map<std::string, Positions> all;
+  for (const auto& position : positions) {
+    all[image.topics.Find(position.first.topic)->name].insert(position);
   }
   return all;
 }
 
 void PutLag(Sheet& sheet, const std::string& id, const std::string& topic,
-            const Positions& positions, const HighWatermarks& ends, Detail detail) {
+            const Positions& positions, const LogRanges& ranges, Detail detail) {
   const Labels ours = {{"group", id}, {"topic", topic}};
   const Labels theirs = {{"consumergroup", id}, {"topic", topic}};
   const auto unknown = std::ranges::count_if(
-      positions, [&](const auto& each) { return !ends.contains(each.first); });
+      positions, [&](const auto& each) { return !ranges.contains(each.first); });
   sheet.Gauge(
       "weir_group_lag_unknown_partitions",
       "Partitions of which no leader has told the end; meanwhile the topic has no sum of lag.",
       unknown, ours);
   for (const auto& [partition, committed] : positions) {
     const Labels labels = WithPartition(theirs, partition.index, detail);
-    sheet.Gauge("kafka_consumergroup_current_offset", "What the group has committed.",
-                committed.value(), labels);
-    sheet.Gauge("kafka_consumergroup_current_offset_sum",
-                "What the group has committed, over all partitions.", committed.value(), theirs);
+    if (committed != kNotCommitted) {
+      sheet.Gauge("kafka_consumergroup_current_offset", "What the group has committed.",
+                  committed.value(), labels);
+      sheet.Gauge("kafka_consumergroup_current_offset_sum",
+                  "What the group has committed, over all partitions.", committed.value(), theirs);
+    }
     // A sum that lacks a part would tell an autoscaler that the group has caught up.
-    if (detail == Detail::kTopics ? unknown > 0 : !ends.contains(partition)) continue;
-    const int64_t lag = std::max<int64_t>(0, ends.at(partition).value() - committed.value());
+    if (detail == Detail::kTopics ? unknown > 0 : !ranges.contains(partition)) continue;
+    const int64_t lag = LagOf(committed, ranges.at(partition));
     sheet.Gauge("weir_group_lag_records",
-                "Offsets between what the group has committed and the high watermark.", lag,
+                "Offsets below the high watermark that are neither committed nor deleted.", lag,
                 WithPartition(ours, partition.index, detail));
     sheet.Gauge("kafka_consumergroup_lag", "As weir_group_lag_records.", lag, labels);
     if (unknown == 0)
@@ -74,11 +112,11 @@ void PutGroups(Sheet& sheet, const group::State& state, const NodeReading& node,
     PutMembers(sheet, id, each.members.size(), each.number);
   for (const auto& [id, each] : state.consumers)
     PutMembers(sheet, id, each.members.size(), each.epoch);
-  for (const auto& [id, offsets] : state.offsets) {
+  for (const auto& [id, all] : PositionsIn(state, node.standing.image)) {
     // Some have offsets, and never had a member.
     PutMembers(sheet, id, 0, 0);
-    for (const auto& [topic, positions] : PositionsIn(offsets, node.standing.image)) {
-      PutLag(sheet, id, topic, positions, node.ends, detail);
+    for (const auto& [topic, positions] : ByTopic(all, node.standing.image)) {
+      PutLag(sheet, id, topic, positions, node.ranges, detail);
     }
   }
 }
@@ -106,15 +144,14 @@ void PutTransactions(Sheet& sheet, const NodeReading& node) {
 std::map<NodeId, std::set<PartitionId>> ReadByGroups(const NodeReading& node) {
   const metadata::Image& image = node.standing.image;
   std::map<NodeId, std::set<PartitionId>> by_leader;
-  auto add = [&](const group::Offsets& offsets) {
-    for (const auto& [name, committed] : offsets) {
-      if (const auto id = name.IdIn(image))
-        by_leader[image.partitions.Find(*id)->leader].insert(*id);
+  auto add = [&](const Positions& positions) {
+    for (const auto& [id, committed] : positions) {
+      by_leader[image.partitions.Find(id)->leader].insert(id);
     }
   };
   for (const ShardReading& shard : node.shards) {
     for (const group::State& state : shard.groups) {
-      for (const auto& [id, offsets] : state.offsets) add(offsets);
+      for (const auto& [id, positions] : PositionsIn(state, image)) add(positions);
     }
   }
   by_leader.erase(kNoNode);

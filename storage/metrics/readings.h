@@ -10,6 +10,7 @@
 #include "storage/broker/directory.h"
 #include "storage/coordinator/group/state.h"
 #include "storage/coordinator/txn/state.h"
+#include "storage/metrics/lag.h"
 #include "storage/metrics/tally.h"
 #include "storage/traffic/traffic.h"
 
@@ -48,13 +49,13 @@ struct ShardReading {
 };
 
 // As their leaders tell them; none where none does.
-using HighWatermarks = std::map<PartitionId, Offset>;
+using LogRanges = std::map<PartitionId, LogRange>;
 
 struct NodeReading {
   Standing standing;
   WallTime at;
   std::vector<ShardReading> shards = {};
-  HighWatermarks ends = {};
+  LogRanges ranges = {};
 };
 
 }  // namespace weir::metrics

@@ -19,7 +19,7 @@ void PutNode(Sheet& sheet, const NodeReading& node);
 void PutTopics(Sheet& sheet, const NodeReading& node, Detail detail);
 void PutCoordinators(Sheet& sheet, const NodeReading& node, Detail detail);
 
-// Whose high watermarks the last of them needs, by who leads them.
+// Whose log ranges the last of them needs, by who leads them.
 std::map<NodeId, std::set<PartitionId>> ReadByGroups(const NodeReading& node);
 
 // Without it, the partitions of a topic add up.
