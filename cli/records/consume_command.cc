@@ -19,6 +19,7 @@ struct ConsumeOptions {
   std::string from_time;
   int partition = -1;
   bool follow = false;
+  bool read_committed = false;
   int64_t count = -1;
   std::string rack;
   std::string print = "%v\\n";
@@ -50,7 +51,8 @@ client::ConsumerConfig ConfigOf(const ConsumeOptions& options, const StartWord& 
                                 .start = start.from,
                                 .offset = start.offset,
                                 .rack = options.rack,
-                                .until_end = !options.follow};
+                                .until_end = !options.follow,
+                                .read_committed = options.read_committed};
   if (options.partition >= 0) config.partitions.insert(PartitionIndex(options.partition));
   return config;
 }
@@ -62,7 +64,8 @@ using Offsets = std::map<PartitionIndex, Offset>;
 // Where the partition has its first record of `at` or later, or will have it; without `at`, `last`
 // offsets before the end, or the beginning.
 host::Task<client::Outcome<Offset>> OffsetOf(Cluster& cluster, std::string topic, int32_t partition,
-                                             std::optional<WallTime> at, int64_t last) {
+                                             std::optional<WallTime> at, int64_t last,
+                                             bool read_committed) {
   if (at) {
     logs::OffsetForTimeRequest request;
     request.set_timestamp_ms(at->ms);
@@ -74,7 +77,7 @@ host::Task<client::Outcome<Offset>> OffsetOf(Cluster& cluster, std::string topic
   auto bounds = co_await AskLeader<logs::OffsetsResponse>(cluster, topic, partition, "Offsets",
                                                           logs::OffsetsRequest());
   if (!bounds) co_return std::unexpected(bounds.error());
-  const int64_t end = bounds->high_watermark();
+  const int64_t end = read_committed ? bounds->last_stable_offset() : bounds->high_watermark();
   co_return Offset(at ? end : std::max(bounds->log_start(), end - last));
 }
 
@@ -87,7 +90,8 @@ host::Task<client::Outcome<Offsets>> OffsetsOf(Cluster& cluster, ConsumeOptions 
   for (const auto& partition : topic->partitions()) {
     const int32_t index = partition.partition();
     if (options.partition >= 0 && options.partition != index) continue;
-    auto offset = co_await OffsetOf(cluster, options.topic, index, at, last);
+    auto offset =
+        co_await OffsetOf(cluster, options.topic, index, at, last, options.read_committed);
     if (!offset) co_return std::unexpected(offset.error());
     offsets[PartitionIndex(index)] = *offset;
   }
@@ -182,6 +186,18 @@ void AddConsumeCommand(CLI::App& app, Invocation& invocation) {
   consume->add_option("-p,--partition", options->partition, "Only this partition")
       ->check(CLI::NonNegativeNumber);
   consume->add_flag("--follow", options->follow, "Do not end at the end; wait for what comes");
+  auto* committed =
+      consume->add_flag("--read-committed", options->read_committed,
+                        "Leave out aborted transactions, and stop before the first open one");
+  consume
+      ->add_option_function<std::string>(
+          "--isolation-level",
+          [options](const std::string& level) {
+            options->read_committed = level == "read_committed";
+          },
+          "The same, as Kafka's tools say it")
+      ->check(CLI::IsMember({"read_committed", "read_uncommitted"}))
+      ->excludes(committed);
   consume->add_option("-n,--count", options->count, "End after so many records")
       ->check(CLI::NonNegativeNumber);
   consume->add_option("--rack", options->rack,
@@ -201,6 +217,7 @@ void AddConsumeCommand(CLI::App& app, Invocation& invocation) {
       "  weir consume orders --partition 2 --offset 100 -n 10 -f '%p/%o %k %v\\n'\n"
       "  weir consume orders --from-time -1h\n"
       "  weir consume orders --offset -10\n"
+      "  weir consume orders --read-committed\n"
       "  weir consume orders --follow");
   consume->callback([&invocation, options] {
     invocation.run = [&invocation, options] { return RunConsume(invocation.common, *options); };

@@ -35,6 +35,9 @@ struct ConsumerConfig {
   std::string rack;
   // Finish at the high watermark that each partition had when it was first asked.
   bool until_end = false;
+  // Leave out aborted transactions, and wait at open ones. The last stable offset then takes the
+  // place of the high watermark, for until_end and for kLatest.
+  bool read_committed = false;
   // A stream that is silent for this long makes us ask whether the leader is still the leader.
   Duration doubt_after = std::chrono::seconds(2);
   Duration unknown_topic_patience = std::chrono::seconds(5);

@@ -14,6 +14,15 @@ constexpr Routing::Patience kPatience{.overall = std::chrono::seconds(3),
 constexpr Duration kBoundsTimeout = std::chrono::seconds(3);
 constexpr int32_t kFetchBytes = 1 << 20;
 
+// Where a consumer's view of the log ends, by an OffsetsResponse or a FetchResponse.
+template <class Response>
+Answer<Offset> ReadableEnd(const Response& response, bool read_committed) {
+  if (!read_committed) return Offset(response.high_watermark());
+  if (response.has_last_stable_offset()) return Offset(response.last_stable_offset());
+  return Refuse(ErrorCode::kUnsupportedVersion,
+                "a storage node runs a version without read_committed over gRPC: upgrade it");
+}
+
 }  // namespace
 
 // One FetchStream. Dropped, it hears nothing more.
@@ -30,6 +39,7 @@ class Consumer::FollowLine : public host::StreamEvents,
     request.set_offset(follow.offset.value());
     request.set_max_bytes(kFetchBytes);
     request.set_rack(follow.rack);
+    request.set_read_committed(consumer_->read_committed_);
     stream_ = consumer_->host_.network.Open(to, "/weir.log.v1.Log/FetchStream", shared_from_this());
     stream_->Send({Bytes::FromString(request.SerializeAsString())});
     stream_->Finish(host::CallStatus::Ok());
@@ -65,6 +75,7 @@ class Consumer::FollowLine : public host::StreamEvents,
 Consumer::Consumer(host::Host host, Routing& routing, ConsumerConfig config, Events events)
     : host_(host),
       routing_(routing),
+      read_committed_(config.read_committed),
       core_(std::move(config), host.random.Next()),
       events_(std::move(events)) {}
 
@@ -130,11 +141,12 @@ void Consumer::CarryOut(effect::AskBounds& ask) {
       core_.BoundsAnswered(request,
                            Refuse(ErrorCode::kUnknownServerError, "the answer is no Protobuf"),
                            host_.clock.Now());
+    } else if (const auto end = ReadableEnd(response, read_committed_); !end) {
+      core_.BoundsAnswered(request, std::unexpected(end.error()), host_.clock.Now());
     } else {
-      core_.BoundsAnswered(request,
-                           LogBounds{Offset(response.log_start()),
-                                     Offset(response.high_watermark()), Offset(response.log_end())},
-                           host_.clock.Now());
+      core_.BoundsAnswered(
+          request, LogBounds{Offset(response.log_start()), *end, Offset(response.log_end())},
+          host_.clock.Now());
     }
     Carry();
   });
@@ -199,6 +211,8 @@ void Consumer::Received(uint64_t request, PartitionIndex partition, const Bytes&
   Answer<std::vector<ReadRecord>> records =
       payload ? DecodeBatches(*payload)
               : Refuse(ErrorCode::kCorruptMessage, "the leader's answer is no Protobuf");
+  const auto end = ReadableEnd(header, read_committed_);
+  if (records && !end) records = std::unexpected(end.error());
   if (!records) {
     if (auto it = lines_.find(request); it != lines_.end()) {
       it->second->Drop();
@@ -208,11 +222,9 @@ void Consumer::Received(uint64_t request, PartitionIndex partition, const Bytes&
   } else if (header.has_preferred_replica()) {
     core_.Redirected(request, NodeId(header.preferred_replica()), host_.clock.Now());
   } else {
-    if (events_.high_watermark) {
-      events_.high_watermark(partition, Offset(header.high_watermark()));
-    }
+    if (events_.high_watermark) events_.high_watermark(partition, *end);
     core_.Fetched(request,
-                  FetchedRun{.high_watermark = Offset(header.high_watermark()),
+                  FetchedRun{.high_watermark = *end,
                              .next_offset = Offset(header.next_offset()),
                              .records = std::move(*records)},
                   host_.clock.Now());

@@ -54,6 +54,7 @@ class Consumer {
 
   host::Host host_;
   Routing& routing_;
+  const bool read_committed_;
   ConsumerCore core_;
   Events events_;
   std::map<uint64_t, std::shared_ptr<FollowLine>> lines_;

@@ -10,6 +10,7 @@
 #include "common/edge/methods.h"
 #include "common/edge/refusal_status.h"
 #include "proto/log/log.pb.h"
+#include "storage/grpc/committed_batches.h"
 #include "storage/grpc/locate.h"
 
 namespace weir::grpc_edge {
@@ -86,19 +87,25 @@ Answer<FetchCommand> FetchOf(const Bytes& message) {
   }
   size_t max_bytes =
       request.max_bytes() == 0 ? kFetchDefault : static_cast<size_t>(request.max_bytes());
-  return FetchCommand{
+  FetchCommand command{
       *partition, Offset(request.offset()), std::min(max_bytes, kFetchMost),
       std::min<Duration>(std::chrono::milliseconds(request.max_wait_ms()), kWaitMost),
       request.rack()};
+  if (request.read_committed()) command.isolation = partition::Isolation::kCommitted;
+  return command;
 }
 
-Pieces PiecesOf(const partition::FetchOutcome& fetched) {
+Pieces PiecesOf(const partition::FetchOutcome& fetched, partition::Isolation isolation) {
   log::v1::FetchResponse response;
   response.set_high_watermark(fetched.high_watermark.value());
   response.set_log_start(fetched.log_start.value());
   response.set_next_offset(fetched.next.value());
   if (fetched.nearest) response.set_preferred_replica(fetched.nearest->value());
-  return codec::WithPayload(response, kRecordsField, fetched.records);
+  if (isolation == partition::Isolation::kCommitted) {
+    response.set_last_stable_offset(fetched.stable_end.value());
+  }
+  return codec::WithPayload(response, kRecordsField,
+                            WithoutAborted(fetched.records, fetched.aborted));
 }
 
 // Appends of one stream. They are answered in the order in which they came, whatever the order in
@@ -245,7 +252,7 @@ class FetchStream : public host::StreamEvents, public std::enable_shared_from_th
     if (news) {
       told_high_watermark_ = true;
       untaken_ = fetched->records;
-      stream_->Send(PiecesOf(*fetched));
+      stream_->Send(PiecesOf(*fetched, command_->isolation));
     }
     if (fetched->nearest) return stream_->Finish(CallStatus::Ok());
     FetchNext();
@@ -278,9 +285,10 @@ void Fetch(broker::Records* records, const Caller& caller, const Bytes& message,
   auto command = FetchOf(message);
   if (!command) return reply(edge::ToStatus(command.error()), {});
   records->Fetch(caller, *command,
-                 [reply = std::move(reply)](Answer<partition::FetchOutcome> fetched) mutable {
+                 [isolation = command->isolation,
+                  reply = std::move(reply)](Answer<partition::FetchOutcome> fetched) mutable {
                    if (!fetched) return reply(edge::ToStatus(fetched.error()), {});
-                   reply(CallStatus::Ok(), PiecesOf(*fetched));
+                   reply(CallStatus::Ok(), PiecesOf(*fetched, isolation));
                  });
 }
 
@@ -308,6 +316,7 @@ log::v1::OffsetsResponse ResponseOf(const partition::OffsetsOutcome& offsets) {
   log::v1::OffsetsResponse response;
   response.set_log_start(offsets.log_start.value());
   response.set_high_watermark(offsets.high_watermark.value());
+  response.set_last_stable_offset(offsets.stable_end.value());
   response.set_log_end(offsets.log_end.value());
   response.set_leader_epoch(offsets.leader_epoch.value());
   for (const weir::log::Damage& each : offsets.damages) {
