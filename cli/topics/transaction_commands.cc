@@ -7,6 +7,7 @@
 
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
+#include "cli/placement/partition_words.h"
 #include "cli/topics/commands.h"
 #include "cli/words/moment.h"
 #include "proto/admin/coordinators.pb.h"
@@ -63,7 +64,40 @@ host::Task<int> Describe(Cluster& cluster, Common common, std::string id) {
   co_return kOk;
 }
 
+Listing HangingListing(
+    const Common& common,
+    const google::protobuf::RepeatedPtrField<admin::HangingTransaction>& hanging) {
+  Listing listing({"partition", "status", "first_offset", "producer_id", "transactional_id"});
+  for (const admin::HangingTransaction& each : hanging) {
+    listing.Add({ShortName(each.partition()), StatusOf(common), each.first_offset(),
+                 each.producer_id(),
+                 each.transactional_id().empty() ? Json() : Json(each.transactional_id())});
+  }
+  return listing;
+}
+
+host::Task<int> AbortHanging(Cluster& cluster, Common common, std::string partition) {
+  const auto parsed = ParsePartition(partition);
+  if (!parsed) co_return Complain(parsed.error().message, kUsage);
+  const int code = ConfirmedIfAttended(
+      common, "Abort the hanging transactions of " + partition + ", and give up their records?");
+  if (code != kOk) co_return code;
+  admin::AbortHangingTransactionsRequest request;
+  request.set_partition(parsed->name());
+  request.set_validate_only(common.dry_run);
+  const auto aborted = co_await Ask<admin::AbortHangingTransactionsResponse>(
+      cluster, "Transactions/AbortHangingTransactions", request);
+  if (!aborted) co_return Complain(aborted.error());
+  if (aborted->hanging().empty()) {
+    co_return Complain("no transaction hangs in " + partition +
+                       "; see those in progress: weir transaction list");
+  }
+  Print(common, HangingListing(common, aborted->hanging()));
+  co_return kOk;
+}
+
 host::Task<int> Abort(Cluster& cluster, Common common, std::string id) {
+  if (id.empty()) co_return Complain("name a transactional ID, or a --partition", kUsage);
   int code = co_await CheckDryRun(cluster, common);
   if (code == kOk)
     code = ConfirmedIfAttended(common, "Abort " + id + ", and give up what it has written?");
@@ -73,10 +107,35 @@ host::Task<int> Abort(Cluster& cluster, Common common, std::string id) {
   const auto aborted = co_await Ask<admin::AbortTransactionResponse>(
       cluster, "Transactions/AbortTransaction", request);
   if (!aborted) co_return ComplainOf(id, aborted.error());
-  Listing listing({"transactional_id", "status"});
-  listing.Add({id, StatusOf(common)});
+  Json hanging = Json::array();
+  for (const auto& each : aborted->hanging()) hanging.push_back(ShortName(each.partition()));
+  Listing listing({"transactional_id", "status", "hanging_partitions"});
+  listing.Add({id, StatusOf(common), hanging});
   Print(common, listing);
   co_return kOk;
+}
+
+void AddAbort(CLI::App* noun, Invocation& invocation) {
+  auto id = std::make_shared<std::string>();
+  auto partition = std::make_shared<std::string>();
+  CLI::App* abort = noun->add_subcommand("abort", "Abort a transaction that is open, or hangs");
+  abort->footer(
+      "With an ID, its producer, if there still is one, cannot commit its open transaction.\n"
+      "A transaction hangs when a partition has lost its marker; weir cluster health finds those.\n"
+      "Examples:\n  weir transaction abort billing-1\n"
+      "  weir transaction abort --partition orders/3 --dry-run");
+  CLI::Option* by_id = abort->add_option("ID", *id, "Its transactional.id");
+  abort
+      ->add_option("--partition", *partition,
+                   "Instead of an ID: the hanging transactions of this partition, as in orders/3")
+      ->excludes(by_id);
+  AddFormat(abort, invocation);
+  AddDryRun(abort, invocation);
+  AddYes(abort, invocation);
+  OnCluster(abort, invocation, [id, partition](Cluster& cluster, Common common) {
+    return partition->empty() ? Abort(cluster, std::move(common), *id)
+                              : AbortHanging(cluster, std::move(common), *partition);
+  });
 }
 
 }  // namespace
@@ -93,24 +152,15 @@ void AddTransactionCommands(CLI::App& app, Invocation& invocation) {
   OnCluster(list, invocation, List);
 
   auto id = std::make_shared<std::string>();
-  auto add = [&](const char* name, const char* help, const char* footer, auto run) {
-    CLI::App* verb = noun->add_subcommand(name, help)->footer(footer);
-    verb->add_option("ID", *id, "Its transactional.id")->required();
-    AddFormat(verb, invocation);
-    OnCluster(verb, invocation, [id, run](Cluster& cluster, Common common) {
-      return run(cluster, std::move(common), *id);
-    });
-    return verb;
-  };
-  CLI::App* describe = add("describe", "Its producer and its partitions",
-                           "Examples:\n  weir transaction describe billing-1", Describe);
+  CLI::App* describe = noun->add_subcommand("describe", "Its producer and its partitions");
+  describe->footer("Examples:\n  weir transaction describe billing-1");
+  describe->add_option("ID", *id, "Its transactional.id")->required();
+  AddFormat(describe, invocation);
   AddWatch(describe, invocation);
-  CLI::App* abort = add("abort", "Abort it, as if its time were over",
-                        "Its producer, if there still is one, cannot commit it.\n"
-                        "Examples:\n  weir transaction abort billing-1",
-                        Abort);
-  AddDryRun(abort, invocation);
-  AddYes(abort, invocation);
+  OnCluster(describe, invocation, [id](Cluster& cluster, Common common) {
+    return Describe(cluster, std::move(common), *id);
+  });
+  AddAbort(noun, invocation);
 }
 
 }  // namespace weir::cli

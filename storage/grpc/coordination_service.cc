@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "common/base/gathered.h"
+#include "storage/coordinator/hanging_transactions.h"
+#include "storage/grpc/coordinated.h"
 
 namespace weir::grpc_edge {
 namespace {
@@ -110,6 +112,7 @@ host::Methods CoordinationMethods(Coordination with) {
   methods[coordinator::kFindOffsetsMethod] =
       edge::Unary<v1::FindOffsetsRequest, v1::FindOffsetsResponse>(
           std::bind_front(FindOffsets, with));
+  methods[coordinator::kFindProducersMethod] = Served(with.desk, coordinator::FindProducers);
   return methods;
 }
 

@@ -9,6 +9,7 @@
 
 #include "common/api/selection.h"
 #include "storage/grpc/coordinated.h"
+#include "storage/grpc/hanging_transaction_service.h"
 
 namespace weir::grpc_edge {
 namespace {
@@ -96,6 +97,7 @@ void AddForwarded(host::Methods& methods, Peers* peers, const Collection& collec
 host::Methods CoordinatorForwardMethods(Peers* peers, coordinator::InternalTopics* topics) {
   host::Methods methods = {
       {"/weir.admin.v1.Coordinators/ListCoordinators", Served(peers, ListCoordinators)},
+      {kAbortHangingMethod, Served(peers, RouteAbortHanging)},
       {kGroups.Method("ListGroups"),
        Served(peers, List<kGroups, v1::ListGroupsRequest, v1::ListGroupsResponse>)},
       {kTransactions.Method("ListTransactions"),

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "storage/grpc/coordinated.h"
+#include "storage/grpc/hanging_transaction_service.h"
 
 namespace weir::grpc_edge {
 namespace {
@@ -45,19 +46,41 @@ host::Task<Answer<v1::Transaction>> Get(Coordination with, v1::GetTransactionReq
   co_return TransactionOf(id, *its, with.peers->self());
 }
 
+v1::AbortHangingTransactionsRequest OfProducer(const txn::Transaction& its,
+                                               const v1::AbortTransactionRequest& request) {
+  v1::AbortHangingTransactionsRequest out;
+  out.add_producer_ids(its.producer.id.value());
+  if (its.previous_id != kNoProducer) out.add_producer_ids(its.previous_id.value());
+  out.set_validate_only(request.validate_only());
+  return out;
+}
+
+host::Task<Answer<coordinator::Done>> AbortOngoing(Coordination with, std::string id,
+                                                   bool validate_only) {
+  if (!validate_only) co_return co_await Ask(with, id, txn::Abort{});
+  const auto its = co_await Ask(with, id, txn::Describe{});
+  if (!its) co_return std::unexpected(its.error());
+  if (its->status == txn::Status::kOngoing) co_return coordinator::Done{};
+  co_return Refuse(ErrorCode::kInvalidTxnState,
+                   "none is open: the last one is " + std::string(NameOf(its->status)));
+}
+
 host::Task<Answer<v1::AbortTransactionResponse>> Abort(Coordination with,
                                                        v1::AbortTransactionRequest request) {
   const std::string id = kTransactions.IdIn(request.name());
-  if (request.validate_only()) {
-    const auto its = co_await Ask(with, id, txn::Describe{});
-    if (!its) co_return std::unexpected(its.error());
-    if (its->status == txn::Status::kOngoing) co_return v1::AbortTransactionResponse();
-    co_return Refuse(ErrorCode::kInvalidTxnState,
-                     "none is open: the last one is " + std::string(NameOf(its->status)));
-  }
-  const auto aborted = co_await Ask(with, id, txn::Abort{});
-  if (!aborted) co_return std::unexpected(aborted.error());
-  co_return v1::AbortTransactionResponse();
+  const auto its = co_await Ask(with, id, txn::Describe{});
+  if (!its) co_return std::unexpected(its.error());
+  // First, because it may be slow and is safe to repeat: a caller that retried after the abort
+  // below would hit the producer's next transaction.
+  const auto swept = co_await RouteAbortHanging(with.peers, OfProducer(*its, request));
+  v1::AbortTransactionResponse response;
+  if (swept) *response.mutable_hanging() = swept->hanging();
+  const auto aborted = co_await AbortOngoing(with, id, request.validate_only());
+  if (aborted) co_return response;
+  if (aborted.error().code != ErrorCode::kInvalidTxnState)
+    co_return std::unexpected(aborted.error());
+  if (!response.hanging().empty()) co_return response;
+  co_return std::unexpected(swept ? aborted.error() : swept.error());
 }
 
 }  // namespace
