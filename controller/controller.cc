@@ -86,6 +86,7 @@ host::Task<Result<host::Endpoint>> Controller::Open() {
   host::Methods methods = birth_->Methods();
   methods.merge(peers_.Methods());
   methods.merge(admin_->Methods());
+  methods.merge(health_->Methods());
   methods.merge(stop_calls_.Methods());
   methods[whereabouts::kWatchMethod] = beacon_.Method();
   methods.insert(config_.methods.begin(), config_.methods.end());

@@ -11,7 +11,9 @@
 #include "common/metadata/cluster_config.h"
 #include "storage/coordinator/coordinators.h"
 #include "storage/grpc/coordination_service.h"
+#include "storage/grpc/hanging_transaction_service.h"
 #include "storage/grpc/log_service.h"
+#include "storage/health_reporter.h"
 #include "storage/partition/replication_service.h"
 #include "storage/scrape.h"
 
@@ -81,6 +83,7 @@ void Shard::Open(std::vector<Folder> folders, size_t files_max, ClusterId cluste
   }
   host::Spawn(OpenFolders(), lifetime_.Bind([this, opened = std::move(opened)]() mutable {
     MakeReplication();
+    MakeHealthChecks();
     opened();
   }));
 }
@@ -141,6 +144,15 @@ void Shard::MakeReplication() {
       [this](auto... asked) { coordinators_->gate().Admit(std::move(asked)...); });
 }
 
+void Shard::MakeHealthChecks() {
+  stable_offsets_ = std::make_unique<coordinator::StableOffsetMonitor>(
+      coordinators_->peers(), *coordinators_, *partitions_, directories_);
+  health_reporter_ = std::make_unique<HealthReporter>(
+      host_,
+      HealthReporter::Sources{node_.id, number_, catalog_, *stable_offsets_, missing_topics_},
+      std::bind_front(&Shard::AskControllers, this));
+}
+
 void Shard::Meet(std::vector<Shard*> shards, std::map<DirectoryId, size_t> keepers) {
   shards_ = std::move(shards);
   keepers_ = std::move(keepers);
@@ -162,6 +174,7 @@ kafka::Broker Shard::BrokerForClients() {
                        .catalog = &catalog_,
                        .coordinators = coordinators_.get(),
                        .internal_topics = &internal_topics_,
+                       .missing_topics = &missing_topics_,
                        .next_producer_id = {},
                        .look_into_folders = {},
                        .ask_controllers = std::bind_front(&Shard::AskControllers, this)};
@@ -228,11 +241,14 @@ host::Methods Shard::ClientMethods(host::Methods of_node) {
 
 host::Methods Shard::InternalMethods() {
   std::vector<partition::ReplicationShard> all;
+  std::vector<grpc_edge::ShardMonitor> monitors;
   for (const Shard* shard : shards_) {
     all.push_back({&shard->strand(), &shard->follow_, &shard->copy_});
+    monitors.push_back({&shard->strand(), shard->stable_offsets_.get()});
   }
-  host::Methods methods = grpc_edge::CoordinationMethods(
-      {coordinators_.get(), &coordinators_->peers(), records_.get()});
+  const grpc_edge::Coordination with{coordinators_.get(), &coordinators_->peers(), records_.get()};
+  host::Methods methods = grpc_edge::CoordinationMethods(with);
+  methods.merge(grpc_edge::HangingTransactionMethods(with, std::move(monitors)));
   coordinators_->peers().Serve(methods);
   methods.merge(LoadMethods(host_, node_.id, shards_));
   methods.merge(partition::ReplicationMethods(
@@ -328,6 +344,7 @@ std::vector<broker::Directory*> Shard::Working() const {
 void Shard::SessionRenewed(uint64_t session) {
   session_ = session;
   partitions_->SessionRenewed();
+  health_reporter_->SessionRenewed();
 }
 
 void Shard::IsrRefused(const PartitionId& id, PartitionEpoch epoch, ErrorCode code) {

@@ -30,6 +30,7 @@
 #include "storage/coordinator/internal_topics.h"
 #include "storage/journal/journal.h"
 #include "storage/kafka/connection/clients.h"
+#include "storage/kafka/requests/topics/missing_topics.h"
 #include "storage/kafka_listener.h"
 #include "storage/partition/follower_streams.h"
 #include "storage/partition/healer.h"
@@ -38,9 +39,12 @@
 // Named alone: few of those who use a shard look into them.
 namespace weir::coordinator {
 class Coordinators;
+class StableOffsetMonitor;
 }  // namespace weir::coordinator
 
 namespace weir::storage {
+
+class HealthReporter;
 
 // How a node keeps its records.
 struct KeepingConfig {
@@ -161,6 +165,7 @@ class Shard final : public partition::PartitionHooks {
   host::Task<void> OpenFolders();
   host::Task<void> CloseFolders();
   void MakeReplication();
+  void MakeHealthChecks();
   void AskControllers(std::string method, Bytes request, host::Reply reply);
   kafka::Broker BrokerForClients();
   host::Task<std::vector<broker::FolderContents>> FoldersOfNode();
@@ -199,6 +204,7 @@ class Shard final : public partition::PartitionHooks {
   std::vector<Shard*> shards_;
   std::map<DirectoryId, size_t> keepers_;
 
+  kafka::MissingTopics missing_topics_;
   // Before all that may still answer one of them.
   std::shared_ptr<kafka::Clients> clients_;
   broker::Catalog catalog_;
@@ -214,6 +220,8 @@ class Shard final : public partition::PartitionHooks {
   std::unique_ptr<broker::KeptRecords> kept_records_;
   std::unique_ptr<broker::Records> records_;
   std::unique_ptr<broker::Scrubber> scrubber_;
+  std::unique_ptr<coordinator::StableOffsetMonitor> stable_offsets_;
+  std::unique_ptr<HealthReporter> health_reporter_;
 
   uint64_t session_ = 0;
   bool is_throttling_ = false;

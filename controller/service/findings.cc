@@ -10,6 +10,7 @@
 #include "common/metadata/topic_config.h"
 #include "controller/decide/leaderless.h"
 #include "controller/decide/levels.h"
+#include "controller/service/report_findings.h"
 
 namespace weir::service {
 namespace {
@@ -324,8 +325,8 @@ std::string Legible(const std::string& bytes) {
 
 Findings Examine(const HealthFacts& facts) {
   Findings found;
-  for (auto* find :
-       {FindControllers, FindNodes, FindDisks, FindClocks, FindPartitions, FindFeatures}) {
+  for (auto* find : {FindControllers, FindNodes, FindDisks, FindClocks, FindPartitions,
+                     FindStuckStableOffsets, FindFeatures, FindMissingTopics}) {
     find(facts, found);
   }
   Findings findings;

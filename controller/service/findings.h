@@ -16,6 +16,7 @@
 #include "controller/decide/outcomes.h"
 #include "controller/quorum/quorum.h"
 #include "proto/admin/admin.pb.h"
+#include "proto/node/health.pb.h"
 #include "proto/node/session.pb.h"
 
 namespace weir::service {
@@ -33,6 +34,7 @@ struct HealthFacts {
   // What this controller supports, and the others that answer.
   std::vector<metadata::FeatureRange> features;
   std::vector<decide::ControllerFeatures> others;
+  std::vector<node::v1::HealthReport> reports = {};
 };
 
 using Findings = std::vector<admin::v1::Finding>;

@@ -59,6 +59,29 @@ void Health::OnPublished(const metadata::Image&, const metadata::Image& after, m
   settled_.Committed(after.index, host_.clock.Now());
 }
 
+void Health::OnInactive() {
+  settled_.Forget();
+  reports_ = {};
+}
+
+host::Methods Health::Methods() {
+  auto report = [this](const host::Caller&, node::v1::HealthReport request, auto respond) {
+    edge::RespondWith(respond, Receive(std::move(request)));
+  };
+  return {{"/weir.node.v1.HealthReports/Report",
+           edge::Unary<node::v1::HealthReport, node::v1::ReportResponse>(report)}};
+}
+
+Answer<node::v1::ReportResponse> Health::Receive(node::v1::HealthReport report) {
+  if (sessions_->DisksOf(NodeId(report.node_id())) == nullptr) {
+    return Refuse(ErrorCode::kBrokerIdNotRegistered,
+                  "a node reports to the controller with which it has a session");
+  }
+  const auto kept = reports_.Put(std::move(report), host_.clock.Now());
+  if (!kept) return std::unexpected(kept.error());
+  return node::v1::ReportResponse();
+}
+
 void Health::Find(const metadata::Image& image, const quorum::Quorum& quorum,
                   Callback<void(Findings)> found) {
   HealthFacts facts{.image = image,
@@ -68,7 +91,8 @@ void Health::Find(const metadata::Image& image, const quorum::Quorum& quorum,
                     .draining = upkeep_->last_step(),
                     .clocks = CompareClocks(),
                     .features = metadata::SupportedFeatures(),
-                    .others = {}};
+                    .others = {},
+                    .reports = reports_.Current(host_.clock.Now())};
   for (const auto& [id, node] : image.nodes) {
     if (const auto* disks = sessions_->DisksOf(id)) facts.disks.emplace(id, *disks);
   }

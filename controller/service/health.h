@@ -10,6 +10,7 @@
 #include "common/host/host.h"
 #include "controller/quorum/quorum.h"
 #include "controller/service/findings.h"
+#include "controller/service/node_reports.h"
 #include "controller/service/sessions.h"
 #include "controller/service/upkeep.h"
 
@@ -33,6 +34,9 @@ class Health : public machine::MachineObserver<metadata::Image> {
   Health(host::Host host, const Sessions* sessions, const Upkeep* upkeep)
       : host_(host), sessions_(sessions), upkeep_(upkeep) {}
 
+  // weir.node.v1.HealthReports. This outlives them.
+  host::Methods Methods();
+
   // Of a cluster that is now as `image` says; this controller leads `quorum`.
   void Find(const metadata::Image& image, const quorum::Quorum& quorum,
             Callback<void(Findings)> found);
@@ -44,13 +48,16 @@ class Health : public machine::MachineObserver<metadata::Image> {
                    machine::Position position, const Bytes& entry) override;
   void OnRestored(const metadata::Image&, const metadata::Image&, machine::Position) override {}
   void OnActive(int64_t) override {}
-  void OnInactive() override { settled_.Forget(); }
+  void OnInactive() override;
 
  private:
+  Answer<node::v1::ReportResponse> Receive(node::v1::HealthReport report);
+
   host::Host host_;
   const Sessions* const sessions_;
   const Upkeep* const upkeep_;
   SettledIndex settled_;
+  NodeReports reports_;
   Lifetime lifetime_;
 };
 

@@ -17,6 +17,7 @@
 #include "storage/broker/folder_contents.h"
 #include "storage/broker/records.h"
 #include "storage/kafka/requests/records/fetch_sessions.h"
+#include "storage/kafka/requests/topics/missing_topics.h"
 
 // Named alone: most requests need no coordinator.
 namespace weir::coordinator {
@@ -34,6 +35,7 @@ struct Broker {
   broker::Catalog* catalog = nullptr;
   coordinator::Desk* coordinators = nullptr;
   coordinator::InternalTopics* internal_topics = nullptr;
+  MissingTopics* missing_topics = nullptr;
   // An identity for an idempotent producer.
   std::function<void(Callback<void(Answer<ProducerId>)>)> next_producer_id;
   // All data folders of the node, whichever shard keeps them.

@@ -3,6 +3,7 @@
 
 #include <glog/logging.h>
 
+#include <ranges>
 #include <set>
 #include <string>
 #include <utility>
@@ -18,6 +19,8 @@ namespace {
 
 // Those beyond are made when the client asks again.
 constexpr size_t kMadeAtOnce = 100;
+// One request does not push all other clients out of the health warning.
+constexpr size_t kRecordedAtOnce = MissingTopics::kRequestsMax / 4;
 // Of partitions, in the admin API; the same of replicas is 0.
 constexpr int32_t kAsTheClusterSays = -1;
 
@@ -78,6 +81,10 @@ void MakeMissingTopics(Broker& broker, std::shared_ptr<Call<MetadataApi>> call,
   std::set<std::string_view> missing = MissingIn(image, call->request());
   if (missing.empty()) return then({});
   if (!metadata::CreatesTopicsOnFirstUse(image)) {
+    for (const std::string_view topic : missing | std::views::take(kRecordedAtOnce)) {
+      broker.missing_topics->Record(topic, call->caller().client_id, call->caller().address,
+                                    broker.host.clock.Now());
+    }
     LOG_EVERY_T(WARNING, 60) << "a client at " << call->caller().address << " ("
                              << call->caller().client_id << ") asks for topic '" << *missing.begin()
                              << "', which does not exist: create it (weir topic create "

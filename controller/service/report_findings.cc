@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "controller/service/report_findings.h"
+
+#include <iomanip>
+#include <map>
+#include <optional>
+#include <ranges>
+#include <set>
+#include <sstream>
+#include <string>
+#include <utility>
+
+#include "common/metadata/cluster_config.h"
+#include "common/metadata/topic_name.h"
+
+namespace weir::service {
+namespace {
+
+using admin::v1::Finding;
+using node::v1::HealthReport;
+
+constexpr size_t kMissingTopicsMax = 20;
+constexpr size_t kClientsNamedMax = 3;
+
+void Add(Findings& findings, Finding::Severity severity, const char* reason,
+         const std::string& subject, const std::ostringstream& message) {
+  Finding& finding = findings.emplace_back();
+  finding.set_severity(severity);
+  finding.set_reason(reason);
+  finding.set_subject(subject);
+  finding.set_message(message.str());
+}
+
+// For text that a client chose: it can neither end its quotes nor control a terminal.
+std::string Quoted(const std::string& text) {
+  std::ostringstream out;
+  out << std::quoted(Legible(text));
+  return out.str();
+}
+
+std::string ResourceName(const decide::PartitionName& partition) {
+  return "topics/" + partition.topic + "/partitions/" + std::to_string(partition.index.value());
+}
+
+// Nothing where the partition is gone, or has another leader than the node that reported it.
+template <class Entry>
+std::optional<decide::PartitionName> LedPartition(const metadata::Image& image,
+                                                  const HealthReport& report, const Entry& entry) {
+  const auto topic = TopicId::FromBytes(entry.topic_id());
+  if (!topic) return std::nullopt;
+  const PartitionIndex index(entry.partition());
+  const metadata::Partition* partition = image.partitions.Find({*topic, index});
+  if (partition == nullptr || partition->leader != NodeId(report.node_id())) return std::nullopt;
+  return decide::PartitionName{image.topics.Find(*topic)->name, index};
+}
+
+void AddHanging(const decide::PartitionName& partition,
+                const HealthReport::HangingTransaction& hanging, Findings& findings) {
+  std::ostringstream message;
+  message << "read_committed consumers of " << partition << " cannot read past offset "
+          << hanging.first_offset() << ": a transaction of producer " << hanging.producer_id();
+  if (!hanging.transactional_id().empty()) {
+    message << " (transactional.id " << Quoted(hanging.transactional_id()) << ")";
+  }
+  message << " is open there, and no coordinator will end it. Give up its records in this "
+          << "partition with weir transaction abort --partition " << partition;
+  Add(findings, Finding::SEVERITY_UNHEALTHY, "hanging_transaction", ResourceName(partition),
+      message);
+}
+
+void AddStuck(const decide::PartitionName& partition, const HealthReport::StuckPartition& stuck,
+              Findings& findings) {
+  std::ostringstream message;
+  message << "read_committed consumers of " << partition << " cannot read past offset "
+          << stuck.last_stable_offset() << ": the last stable offset has not moved for longer than "
+          << "transaction.max.timeout.ms. Look for a transaction that cannot complete with weir "
+          << "transaction list, and for corrupt batches in the log of the partition's leader";
+  Add(findings, Finding::SEVERITY_UNHEALTHY, "last_stable_offset_stuck", ResourceName(partition),
+      message);
+}
+
+void AddMissing(const std::string& topic, const std::set<std::string>& clients,
+                Findings& findings) {
+  std::ostringstream message;
+  message << "topic " << topic << " does not exist, and automatic creation is off; it was "
+          << "requested by";
+  const char* separator = " ";
+  for (const std::string& client : clients | std::views::take(kClientsNamedMax)) {
+    message << std::exchange(separator, ", ") << client;
+  }
+  if (clients.size() > kClientsNamedMax) message << " and others";
+  message << ". Create it with weir topic create " << topic
+          << ", or let clients create topics with weir config set auto.create.topics.enable=true";
+  Add(findings, Finding::SEVERITY_WARNING, "missing_topic", "topics/" + topic, message);
+}
+
+}  // namespace
+
+void FindStuckStableOffsets(const HealthFacts& facts, Findings& findings) {
+  for (const HealthReport& report : facts.reports) {
+    for (const auto& hanging : report.hanging_transactions()) {
+      if (const auto partition = LedPartition(facts.image, report, hanging)) {
+        AddHanging(*partition, hanging, findings);
+      }
+    }
+    for (const auto& stuck : report.stuck_partitions()) {
+      if (const auto partition = LedPartition(facts.image, report, stuck)) {
+        AddStuck(*partition, stuck, findings);
+      }
+    }
+  }
+}
+
+void FindMissingTopics(const HealthFacts& facts, Findings& findings) {
+  if (metadata::CreatesTopicsOnFirstUse(facts.image)) return;
+  std::map<std::string, std::set<std::string>> clients_by_topic;
+  for (const HealthReport& report : facts.reports) {
+    for (const auto& missing : report.missing_topics()) {
+      const std::string& topic = missing.topic();
+      // The name becomes part of a command that somebody may paste into a shell.
+      if (!metadata::ValidateTopicName(topic) || facts.image.topic_ids.Contains(topic)) continue;
+      clients_by_topic[topic].insert("client " + Quoted(missing.client_id()) + " at " +
+                                     Legible(missing.client_host()));
+    }
+  }
+  for (const auto& [topic, clients] : clients_by_topic | std::views::take(kMissingTopicsMax)) {
+    AddMissing(topic, clients, findings);
+  }
+  if (clients_by_topic.size() <= kMissingTopicsMax) return;
+  std::ostringstream message;
+  message << "clients have requested more topics that do not exist; only the first "
+          << kMissingTopicsMax << " are listed";
+  Add(findings, Finding::SEVERITY_WARNING, "missing_topic", "", message);
+}
+
+}  // namespace weir::service

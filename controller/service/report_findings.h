@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+// The findings that come from the storage nodes' health reports. A report may be some seconds old,
+// so each entry is checked against the current metadata. Pure.
+#pragma once
+
+#include "controller/service/findings.h"
+
+namespace weir::service {
+
+// "hanging_transaction" and "last_stable_offset_stuck".
+void FindStuckStableOffsets(const HealthFacts& facts, Findings& findings);
+// "missing_topic".
+void FindMissingTopics(const HealthFacts& facts, Findings& findings);
+
+}  // namespace weir::service

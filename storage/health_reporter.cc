@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/health_reporter.h"
+
+#include <chrono>
+#include <map>
+#include <ranges>
+#include <utility>
+
+#include "common/edge/methods.h"
+#include "storage/partition/proto_ids.h"
+
+namespace weir::storage {
+namespace {
+
+using node::v1::HealthReport;
+
+constexpr char kReportMethod[] = "/weir.node.v1.HealthReports/Report";
+constexpr Duration kTickInterval = std::chrono::seconds(1);
+// A third of the time for which the controller keeps a report.
+constexpr Duration kRepeatInterval = std::chrono::seconds(10);
+// Of each kind. The others are reported when these are dealt with.
+constexpr size_t kPartitionsMax = 20;
+
+void AddStableOffsets(const coordinator::StableOffsetMonitor& monitor, HealthReport& report) {
+  const auto hanging = monitor.Hanging();
+  for (const auto& [open, transactional_id] : hanging | std::views::take(kPartitionsMax)) {
+    HealthReport::HangingTransaction* out = report.add_hanging_transactions();
+    partition::PutId(open.partition, out);
+    out->set_producer_id(open.producer.id.value());
+    out->set_first_offset(open.first.value());
+    out->set_transactional_id(transactional_id);
+  }
+  std::map<PartitionId, Offset> unexplained = monitor.Stuck();
+  for (const auto& each : hanging) unexplained.erase(each.open.partition);
+  for (const auto& [id, offset] : unexplained | std::views::take(kPartitionsMax)) {
+    HealthReport::StuckPartition* out = report.add_stuck_partitions();
+    partition::PutId(id, out);
+    out->set_last_stable_offset(offset.value());
+  }
+}
+
+}  // namespace
+
+HealthReporter::HealthReporter(host::Host host, Sources sources, AskControllers ask)
+    : host_(host),
+      sources_(sources),
+      ask_(std::move(ask)),
+      timer_(host.strand, [this] { Tick(); }) {
+  TickLater();
+}
+
+void HealthReporter::TickLater() { timer_.Set(host_.clock.Now() + kTickInterval); }
+
+void HealthReporter::Tick() {
+  HealthReport report = Collect();
+  std::string entries = report.SerializeAsString();
+  const Instant now = host_.clock.Now();
+  if (entries == sent_ && (entries.empty() || now < repeat_at_)) return TickLater();
+  sent_ = std::move(entries);
+  repeat_at_ = now + kRepeatInterval;
+  report.set_node_id(sources_.node.value());
+  report.set_shard(static_cast<uint32_t>(sources_.shard));
+  // A failure needs no handling: a lost report is repeated, and one that is not withdrawn expires.
+  ask_(kReportMethod, Join(edge::Encode(report)),
+       lifetime_.Bind([this](const host::CallStatus&, const Pieces&) { TickLater(); }));
+}
+
+HealthReport HealthReporter::Collect() {
+  HealthReport report;
+  AddStableOffsets(sources_.stable_offsets, report);
+  auto exists = [this](const std::string& topic) {
+    return sources_.catalog.image().topic_ids.Contains(topic);
+  };
+  for (const auto& request : sources_.missing_topics.Current(host_.clock.Now(), exists)) {
+    HealthReport::MissingTopic* out = report.add_missing_topics();
+    out->set_topic(request.topic);
+    out->set_client_id(request.client_id);
+    out->set_client_host(request.client_host);
+  }
+  return report;
+}
+
+}  // namespace weir::storage

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tells the active controller what only this shard can see of the cluster's health. It sends
+// nothing while there is nothing to report. One strand.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "common/host/deadline_timer.h"
+#include "common/host/host.h"
+#include "proto/node/health.pb.h"
+#include "storage/broker/catalog.h"
+#include "storage/coordinator/stable_offset_monitor.h"
+#include "storage/kafka/requests/topics/missing_topics.h"
+
+namespace weir::storage {
+
+class HealthReporter {
+ public:
+  // All that is named outlives the reporter.
+  struct Sources {
+    NodeId node;
+    size_t shard;
+    const broker::Catalog& catalog;
+    const coordinator::StableOffsetMonitor& stable_offsets;
+    kafka::MissingTopics& missing_topics;
+  };
+  using AskControllers = std::function<void(std::string method, Bytes request, host::Reply reply)>;
+
+  HealthReporter(host::Host host, Sources sources, AskControllers ask);
+
+  // The controller may be another one, which has no report yet.
+  void SessionRenewed() { repeat_at_ = host_.clock.Now(); }
+
+ private:
+  void Tick();
+  void TickLater();
+  // The entries, without who reports them.
+  node::v1::HealthReport Collect();
+
+  host::Host host_;
+  const Sources sources_;
+  const AskControllers ask_;
+  // The entries of the last report, serialized.
+  std::string sent_;
+  Instant repeat_at_;
+  host::DeadlineTimer timer_;
+  Lifetime lifetime_;
+};
+
+}  // namespace weir::storage
