@@ -332,6 +332,13 @@ class WithCluster(Case):
         for offset, read in {0: "0a2b", 1: "2b", 3: "", 4: "", -2: "2b"}.items():
             self.assertEqual(self.sh(f"weir consume marked --offset {offset} -f %o%v"), read)
         self.assertEqual(self.column("weir txn list", "transactional_id"), ["t"])
+        for option in ("--read-committed", "--isolation-level read_committed"):
+            self.assertEqual(self.sh(f"weir consume marked {option} --offset -2 -f %o%v"), "2b")
+        self.refused("weir consume marked --isolation-level serial", 2, "read_uncommitted")
+        self.refused("weir txn abort", 2, "name a transactional ID, or a --partition")
+        self.refused("weir txn abort t", 1, "none is open")
+        self.refused("weir txn abort --partition marked/0", 1, "no transaction hangs in marked/0")
+        self.refused("weir txn abort --partition marked/1", 1, "there is no partition marked/1")
 
 
 if __name__ == "__main__":

@@ -12,11 +12,13 @@
 #include "controller/quorum/memory/memory_quorum_log.h"
 #include "controller/quorum/peer_service.h"
 #include "controller/service/admin.h"
+#include "controller/service/health.h"
 #include "controller/service/sessions.h"
 #include "proto/admin/admin.pb.h"
 #include "proto/admin/coordinators.pb.h"
 #include "proto/admin/operations.pb.h"
 #include "proto/log/log.pb.h"
+#include "proto/node/health.pb.h"
 #include "proto/node/replication.pb.h"
 #include "proto/node/session.pb.h"
 #include "proto/raft/raft.pb.h"
@@ -40,7 +42,8 @@ std::map<std::string, const MethodDescriptor*> Declared() {
        {admin::v1::GetClusterRequest::descriptor()->file(), admin::v1::Group::descriptor()->file(),
         admin::v1::Operation::descriptor()->file(), node::v1::Sight::descriptor()->file(),
         log::v1::LocateRequest::descriptor()->file(), node::v1::FromNode::descriptor()->file(),
-        node::v1::FromFollower::descriptor()->file(), raft::v1::Message::descriptor()->file()}) {
+        node::v1::FromFollower::descriptor()->file(), raft::v1::Message::descriptor()->file(),
+        node::v1::HealthReport::descriptor()->file()}) {
     for (int s = 0; s < file->service_count(); ++s) {
       for (int m = 0; m < file->service(s)->method_count(); ++m) {
         const MethodDescriptor* method = file->service(s)->method(m);
@@ -58,6 +61,7 @@ class Methods : public testing::Test {
     host::Methods methods = birth_.Methods();
     methods.merge(peers_.Methods());
     methods.merge(admin_.Methods());
+    methods.merge(health_.Methods());
     methods[service::kSessionMethod] = sessions_.Method();
     return methods;
   }
@@ -85,6 +89,7 @@ class Methods : public testing::Test {
   quorum::PeerService peers_;
   service::ActiveController active_;
   service::Sessions sessions_{host_, &active_};
+  service::Health health_{host_, &sessions_, nullptr};
   service::Admin admin_{host_, nullptr, &active_, [] { return nullptr; }};
   partition::LeaderFeeds feeds_{host_, [] { return ClusterId(); },
                                 [](const PartitionId&) { return nullptr; }};

@@ -291,6 +291,63 @@ TEST_P(Operations, WhatIsRefusedOrOnlyJudgedChangesNothing) {
   EXPECT_EQ(image().index, before);
 }
 
+TEST_P(Operations, EveryMethodRefusesTheRequestIdOfADifferentRequest) {
+  const std::string id = " request_id: '0123456789abcdef'";
+  const std::string first = "name: 'nodes/4'" + id;
+  ASSERT_EQ(Try("Nodes/UndrainNode", first), "");
+  const std::map<std::string, std::string> others = {
+      {"Cluster/AddController",
+       "controller_id: 9 directory_id: '0123456789abcdef' endpoint: 'c:1'"},
+      {"Cluster/RemoveController", "controller_id: 9"},
+      {"Configs/UpdateConfigs", "name: 'configs/topics/t' reset: 'retention.ms'"},
+      {"Features/UpgradeFeature", "name: 'features/metadata' level: 4"},
+      {"Nodes/DecommissionNode", "name: 'nodes/4'"},
+      {"Nodes/DrainNode", "name: 'nodes/4'"},
+      {"Nodes/RemoveNode", "name: 'nodes/4'"},
+      {"Nodes/UndrainNode", "name: 'nodes/3'"},
+      {"Operations/CancelOperation", "name: 'operations/1'"},
+      {"Operations/Rebalance", ""},
+      {"Operations/UpdateOperation",
+       "operation { name: 'operations/1' pace { moves_per_node: 1 } }"},
+      {"Partitions/CancelReassignments", "names: 'topics/t/partitions/0'"},
+      {"Partitions/ElectLeaders", "names: 'topics/t/partitions/0' election: ELECTION_PREFERRED"},
+      {"Partitions/ReassignPartitions", "moves { name: 'topics/t/partitions/0' replicas: 4 }"},
+      {"Topics/AddPartitions", "name: 'topics/t' partition_count: 9"},
+      {"Topics/CreateTopic", "topic: 'u'"},
+      {"Topics/DeleteTopic", "name: 'topics/t'"}};
+  for (const auto* file : {v1::Node::descriptor()->file(), v1::Operation::descriptor()->file()}) {
+    for (int s = 0; s < file->service_count(); ++s) {
+      for (int m = 0; m < file->service(s)->method_count(); ++m) {
+        const auto* rpc = file->service(s)->method(m);
+        if (!rpc->input_type()->FindFieldByName("request_id")) continue;
+        const std::string method = rpc->service()->name() + "/" + rpc->name();
+        ASSERT_TRUE(others.contains(method)) << method;
+        const std::string refusal = Try(method, others.at(method) + id);
+        EXPECT_TRUE(refusal.contains("with this request_id already")) << method << ": " << refusal;
+      }
+    }
+  }
+  cluster_.Kill(*cluster_.Resolve("active controller"));
+  EXPECT_EQ(Try("Nodes/UndrainNode", first), "");
+  EXPECT_NE(Try("Nodes/DrainNode", first), "");
+}
+
+TEST_P(Operations, CreateTopicTakesZeroAndMinusOneForTheDefault) {
+  ASSERT_EQ(Try("Configs/UpdateConfigs",
+                "name: 'configs/cluster' set { key: 'num.partitions' value: '2' }"),
+            "");
+  for (const char* partitions : {"0", "-1"}) {
+    for (const char* replicas : {"0", "-1"}) {
+      const std::string text = std::string("topic: 'u' validate_only: true partition_count: ") +
+                               partitions + " replication_factor: " + replicas;
+      const v1::Topic topic = Ask<v1::CreateTopicResponse>("Topics/CreateTopic", text).topic();
+      EXPECT_EQ(topic.partition_count(), 2) << text;
+      EXPECT_EQ(topic.replication_factor(), 3) << text;
+      EXPECT_EQ(Try("Topics/CreateTopic", text + " assignments { replicas: 1 }"), "");
+    }
+  }
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, Operations, testing::Range<uint64_t>(1, 4));
 
 using LargeOperations = Operations;

@@ -11,7 +11,10 @@
 #include <string>
 #include <vector>
 
+#include "client/driver/admin.h"
 #include "controller/metrics/scrape.h"
+#include "proto/admin/coordinators.pb.h"
+#include "storage/coordinator/group/consumer_protocol.h"
 #include "storage/kafka/schema/every_api.h"
 #include "tests/kafka/reading_fixture.h"
 #include "tests/workload/consuming.h"
@@ -91,6 +94,26 @@ class Totals : public ReadingTest {
                   .partitions.at(0)
                   .error_code,
               0);
+  }
+  // Of group g, which the metrics and the admin API must agree on.
+  int64_t Lag() {
+    admin::v1::GetGroupRequest request;
+    request.set_name("groups/g");
+    std::optional<client::Outcome<admin::v1::Group>> group;
+    cluster_.admin().Call<admin::v1::Group>("Groups/GetGroup", request,
+                                            [&](auto got) { group = std::move(got); });
+    CHECK(cluster_.world().RunUntil([&] { return group.has_value(); }, seconds(100)));
+    int64_t lag = 0;
+    for (const auto& position : group->value().positions()) lag += position.lag();
+    Series all = Nodes();
+    EXPECT_EQ(all[R"(weir_group_lag_records{group="g",topic="orders"})"], lag);
+    EXPECT_EQ(all[R"(kafka_consumergroup_lag_sum{consumergroup="g",topic="orders"})"], lag);
+    return lag;
+  }
+  void DeleteRecords(int partition, int64_t before) {
+    const DeleteRecordsRequest request{{{"orders", {{partition, before}}}}, 10'000};
+    const auto answer = Ask<DeleteRecordsApi>(LeaderOf("orders", partition), request);
+    EXPECT_EQ(answer.response.topics.at(0).partitions.at(0).error_code, 0);
   }
   void Restart(const std::string& node) {
     cluster_.Restart(node);
@@ -248,6 +271,55 @@ TEST_F(Totals, ShowLagOnceWhoeverCoordinates) {
   EXPECT_EQ(Nodes().at(lag + "}"), 3);
   Restart(coordinator);
   EXPECT_EQ(Nodes().at(lag + "}"), 3);
+}
+
+TEST_F(Totals, CountNoDeletedRecordsAsLag) {
+  Append("orders", 0, BatchOf({"a", "b", "c", "d", "e"}));
+  Commit("orders", 0, 1);
+  EXPECT_EQ(Lag(), 4);
+  DeleteRecords(0, 3);
+  EXPECT_EQ(Lag(), 2);
+  DeleteRecords(0, 5);
+  EXPECT_EQ(Lag(), 0);
+}
+
+TEST_F(Totals, ShowTheLagOfAClassicGroupThatNeverCommitted) {
+  Append("orders", 0, BatchOf({"a", "b", "c"}));
+  Append("orders", 1, BatchOf({"not assigned"}));
+  DeleteRecords(0, 1);
+  const std::string node = Coordinator();
+  Run(seconds(1));
+  const std::string subscription = coordinator::group::WriteSubscription({"orders"});
+  const std::string assignment = coordinator::group::WriteAssignment({{"orders", 0}});
+  const auto joined = Ask<JoinGroupApi>(node,
+                                        {.group_id = "g",
+                                         .session_timeout_ms = 60'000,
+                                         .rebalance_timeout_ms = 60'000,
+                                         .protocol_type = "consumer",
+                                         .protocols = {{"range", subscription}}},
+                                        3);
+  const std::string_view member = joined.response.member_id;
+  const SyncGroupRequest sync{.group_id = "g",
+                              .generation_id = joined.response.generation_id,
+                              .member_id = member,
+                              .assignments = {{member, assignment}}};
+  ASSERT_EQ(Ask<SyncGroupApi>(node, sync, 3).response.error_code, 0);
+  EXPECT_EQ(Lag(), 2);
+  EXPECT_FALSE(
+      Nodes().contains(R"(kafka_consumergroup_current_offset{consumergroup="g",topic="orders"})"));
+}
+
+TEST_F(Totals, ShowTheLagOfAConsumerGroupThatNeverCommitted) {
+  Append("orders", 0, BatchOf({"a", "b", "c"}));
+  Append("orders", 1, BatchOf({"d"}));
+  const std::string node = Coordinator();
+  Run(seconds(1));
+  ConsumerGroupHeartbeatRequest join{
+      .group_id = "g", .member_id = "m", .rebalance_timeout_ms = 60'000};
+  join.subscribed_topic_names = {{"orders"}};
+  join.topic_partitions.emplace();
+  ASSERT_EQ(Ask<ConsumerGroupHeartbeatApi>(node, join).response.error_code, 0);
+  EXPECT_EQ(Lag(), 4);
 }
 
 TEST_F(Totals, ShowNoLagRatherThanAPartOfIt) {
