@@ -226,3 +226,11 @@ groups:
         annotations:
           summary: "A transaction has been open for {{ $value | humanizeDuration }}."
           runbook: docs/operations/alerts.md#weirtransactionstuck
+
+      - alert: WeirLastStableOffsetStuck
+        expr: max by (namespace, reason) (weir_cluster_findings{reason=~"hanging_transaction|last_stable_offset_stuck"}) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "read_committed consumers cannot advance: weir cluster health has found {{ $labels.reason }}."
+          runbook: docs/operations/alerts.md#weirlaststableoffsetstuck

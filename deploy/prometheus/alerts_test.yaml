@@ -304,6 +304,18 @@ tests:
         eval_time: 45m
         exp_samples: [{labels: '{group="g", severity="warning"}', value: 1}]
 
+  - name: WeirLastStableOffsetStuck
+    interval: 1m
+    input_series:
+      - {series: 'weir_cluster_findings{reason="hanging_transaction"}', values: 1 stale _x8 1x60}
+      - {series: 'weir_cluster_findings{reason="missing_topic"}', values: 1x70}
+    alert_rule_test:
+      - {alertname: WeirLastStableOffsetStuck, eval_time: 11m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirLastStableOffsetStuck", alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{labels: '{reason="hanging_transaction", severity="critical"}', value: 1}]
+
   - name: WeirTransactionStuck
     interval: 1m
     input_series:
