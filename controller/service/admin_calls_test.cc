@@ -116,5 +116,26 @@ TEST_F(AdminCall, WithARequestIdIsDecidedAtOnce) {
   EXPECT_TRUE(asked_.empty());
 }
 
+// Fingerprints are in the metadata log: with another one, a retry after an upgrade is refused.
+TEST(Fingerprint, IsTheSameInEveryVersion) {
+  DeleteTopicRequest request;
+  request.set_name("topics/orders");
+  EXPECT_EQ(FingerprintOf(request), 0xf5098ecdu);
+}
+
+TEST_F(AdminCall, IsRepeatedFromAnAnswerThatHasNoFingerprint) {
+  Lead();
+  const std::string id(16, 'r');
+  const decide::DeleteTopic command{"orders", RequestId::FromBytes(id)};
+  machine_.Submit(command, {}, [](const auto&) {});
+  log_.CommitAll();
+  DeleteTopicRequest request;
+  request.set_request_id(id);
+  Call(calls_.Change<DeleteTopicResponse>(
+           [&](const DeleteTopicRequest&) { return Answer<decide::Command>(command); }),
+       request);
+  EXPECT_EQ(reason_, "UNKNOWN_TOPIC_OR_PARTITION");
+}
+
 }  // namespace
 }  // namespace weir::service

@@ -234,6 +234,57 @@ TEST(SettledIndex, IsWhatCommittedTenSecondsAgo) {
   EXPECT_EQ(settled.At(begin + seconds(60)), LogIndex(9));
 }
 
+TEST_F(HealthOf, AStuckStableOffsetCountsOnlyAsItsLeaderReportsIt) {
+  node::v1::HealthReport& report = facts_.reports.emplace_back();
+  auto* stuck = report.add_stuck_partitions();
+  stuck->set_topic_id(kOrders.ToBytes());
+  stuck->set_last_stable_offset(7);
+  report.set_node_id(2);
+  EXPECT_EQ(Told(), "");
+  report.set_node_id(1);
+  EXPECT_TRUE(
+      Told().starts_with("! last_stable_offset_stuck topics/orders/partitions/0: "
+                         "read_committed consumers of orders/0 cannot read past offset 7"))
+      << Told();
+  stuck->set_partition(1);
+  EXPECT_EQ(Told(), "");
+}
+
+TEST_F(HealthOf, MissingTopicsAreBoundedAndTheirClientsQuoted) {
+  node::v1::HealthReport& report = facts_.reports.emplace_back();
+  auto add = [&](const std::string& topic, const std::string& client) {
+    auto* missing = report.add_missing_topics();
+    missing->set_topic(topic);
+    missing->set_client_id(client);
+    missing->set_client_host("h");
+  };
+  add("a; reboot", "c");
+  EXPECT_EQ(Told(), "");
+  for (const char* client : {"a\"\x1b[2J\xff", "b", "b", "c", "d"}) add("events", client);
+  EXPECT_EQ(
+      Told(),
+      "? missing_topic topics/events: topic events does not exist, and automatic creation is "
+      "off; it was requested by client \"a\\\"?[2J?\" at h, client \"b\" at h, client \"c\" at "
+      "h and others. Create it with weir topic create events, or let clients create topics "
+      "with weir config set auto.create.topics.enable=true\n");
+  for (int i = 0; i < 100; ++i) add("t" + std::to_string(i), "c");
+  EXPECT_EQ(Examine(facts_).size(), 21u);
+}
+
+TEST(NodeReports, KeepsTheLatestOfEachShardUntilItExpires) {
+  NodeReports reports;
+  node::v1::HealthReport report;
+  const Instant start;
+  ASSERT_TRUE(reports.Put(report, start));
+  report.set_shard(1);
+  ASSERT_TRUE(reports.Put(report, start));
+  ASSERT_TRUE(reports.Put(report, start + seconds(10)));
+  report.add_missing_topics()->set_client_id(std::string(kMebibyte, 'x'));
+  EXPECT_FALSE(reports.Put(report, start));
+  EXPECT_EQ(reports.Current(start + seconds(10)).size(), 2u);
+  EXPECT_EQ(reports.Current(start + NodeReports::kLifetime).size(), 1u);
+}
+
 TEST(Legible, KeepsUtf8AndNothingElse) {
   EXPECT_EQ(Legible("/data/gr\xc3\xbc\xc3\x9f"
                     "e"),
