@@ -69,7 +69,7 @@ def declared_name(declaration: list[str]) -> str | None:
             continue
         if before in INTRODUCES_NAME or after in FOLLOWS_NAME:
             # What a macro such as TEST declares is unique by its arguments.
-            is_macro_call = token.isupper() and after == "("
+            is_macro_call = not before and after == "("
             is_member = before == "::" and declaration[0] != "using"
             return None if is_macro_call or is_member else token
     return None
