@@ -114,8 +114,8 @@ TEST_F(PartitionsTest, AreAdded) {
   EXPECT_EQ(image().PartitionCount(TopicNamed("small")), 2);
   auto twice = Ask<CreatePartitionsApi>(
       "node-1", {.topics = {{.name = "orders", .count = 6}, {.name = "orders", .count = 7}}});
-  EXPECT_EQ(twice.response.results.at(1).error_code,
-            static_cast<int16_t>(ErrorCode::kInvalidRequest));
+  ASSERT_EQ(twice.response.results.size(), 1u);
+  EXPECT_EQ(twice.response.results[0].error_code, static_cast<int16_t>(ErrorCode::kInvalidRequest));
 }
 
 TEST_F(PartitionsTest, MoveAndAreCalledBack) {

@@ -101,11 +101,10 @@ TEST_F(TopicsTest, AreRefusedOneByOne) {
   auto answer = Ask<CreateTopicsApi>(
       "node-1", {.topics = {like("twice", 1, 1), like("good", 1, 1), like("twice", 2, 1)}});
   const auto& topics = answer.response.topics;
-  ASSERT_EQ(topics.size(), 3u);
+  ASSERT_EQ(topics.size(), 2u) << "each name is reported once";
   EXPECT_EQ(topics[0].error_code, static_cast<int16_t>(ErrorCode::kInvalidRequest));
   EXPECT_EQ(topics[1].name, "good");
   EXPECT_EQ(topics[1].error_code, 0);
-  EXPECT_EQ(topics[2].error_code, static_cast<int16_t>(ErrorCode::kInvalidRequest));
   EXPECT_EQ(image().TopicNamed("twice"), nullptr);
 }
 
@@ -143,6 +142,10 @@ TEST_F(TopicsTest, AreDeletedByNameOrById) {
   EXPECT_EQ(Delete({.topic_id = old}), ErrorCode::kUnknownTopicId);
   EXPECT_EQ(Delete({.name = "orders", .topic_id = old}), ErrorCode::kInvalidRequest);
   EXPECT_EQ(Delete({}), ErrorCode::kInvalidRequest);
+  auto twice = Ask<DeleteTopicsApi>("node-1", {.topic_names = {"orders", "orders"}}, 1);
+  ASSERT_EQ(twice.response.responses.size(), 1u);
+  EXPECT_EQ(twice.response.responses[0].error_code,
+            static_cast<int16_t>(ErrorCode::kInvalidRequest));
 }
 
 TEST_F(TopicsTest, AreDescribedPageByPage) {
@@ -164,6 +167,18 @@ TEST_F(TopicsTest, AreDescribedPageByPage) {
     request.cursor = {.topic_name = cursor_topic, .partition_index = next->partition_index};
   }
   EXPECT_EQ(seen, "orders/0 orders/1 orders/2 | orders/3 payments/0 payments/1 | ");
+}
+
+TEST_F(TopicsTest, AreNotDescribedFromAnInvalidCursor) {
+  using Cursor = DescribeTopicPartitionsRequest::Cursor;
+  for (const Cursor& cursor : {Cursor{.topic_name = "orders", .partition_index = -1},
+                               Cursor{.topic_name = "other", .partition_index = 0}}) {
+    auto answer = Ask<DescribeTopicPartitionsApi>(
+        "node-1", {.topics = {{.name = "orders"}}, .cursor = cursor});
+    ASSERT_EQ(answer.response.topics.size(), 1u);
+    EXPECT_EQ(answer.response.topics[0].error_code,
+              static_cast<int16_t>(ErrorCode::kInvalidRequest));
+  }
 }
 
 TEST_F(TopicsTest, TellWhoMayLeadThemWhenNobodyDoes) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/create_partitions.h"
 
+#include <set>
+
 #include "proto/admin/admin.pb.h"
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
@@ -42,7 +44,9 @@ void RefuseEmptyAssignments(Broker& broker, const Asked& asked,
 
 void Respond(Call<CreatePartitionsApi>& call, const std::vector<Answer<Added>>& answers) {
   CreatePartitionsResponse response;
+  std::set<std::string_view> reported;
   for (size_t i = 0; i < answers.size(); ++i) {
+    if (!reported.insert(call.request().topics[i].name).second) continue;
     auto& topic = response.results.emplace_back();
     topic.name = call.request().topics[i].name;
     Tell(answers[i], topic);

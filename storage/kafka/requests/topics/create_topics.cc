@@ -2,6 +2,7 @@
 #include "storage/kafka/schema/create_topics.h"
 
 #include <algorithm>
+#include <set>
 
 #include "common/metadata/topic_config_table.h"
 #include "proto/admin/admin.pb.h"
@@ -104,7 +105,9 @@ void Respond(const metadata::Image& image, Call<CreateTopicsApi>& call,
              const std::vector<Answer<Created>>& answers) {
   const CreateTopicsRequest& request = call.request();
   CreateTopicsResponse response;
+  std::set<std::string_view> reported;
   for (size_t i = 0; i < answers.size(); ++i) {
+    if (!reported.insert(request.topics[i].name).second) continue;
     auto& topic = response.topics.emplace_back();
     topic.name = request.topics[i].name;
     Tell(answers[i], topic);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/delete_topics.h"
 
+#include <set>
+
 #include "proto/admin/admin.pb.h"
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
@@ -53,7 +55,9 @@ void FillNames(const metadata::Image& image, std::vector<Asked>& asked) {
 void Respond(Call<DeleteTopicsApi>& call, const std::vector<Asked>& asked,
              const std::vector<Answer<Deleted>>& answers) {
   DeleteTopicsResponse response;
+  std::set<Asked> reported;
   for (size_t i = 0; i < answers.size(); ++i) {
+    if (!reported.insert(asked[i]).second) continue;
     auto& topic = response.responses.emplace_back();
     topic.name = asked[i].name;
     topic.topic_id = asked[i].id;

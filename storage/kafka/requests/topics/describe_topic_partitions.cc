@@ -51,7 +51,8 @@ class Page {
     auto known = FindTopic(view_.image(), name, Uuid());
     if (!known) {
       const auto code = static_cast<int16_t>(known.error().code);
-      response_.topics.push_back({.error_code = code, .name = name});
+      response_.topics.push_back(
+          {.error_code = code, .name = name, .topic_authorized_operations = kMayDoAllWithTopic});
       return true;
     }
     const bool is_begun = cursor_ && cursor_->topic_name == name;
@@ -99,8 +100,27 @@ void AddAll(const metadata::Image& image, std::string_view first, Page& page) {
   while (at != image.topic_ids.end() && page.Add(at->first)) ++at;
 }
 
+bool HasValidCursor(const Request& request) {
+  if (!request.cursor) return true;
+  const auto is_at_cursor = [&](const auto& topic) {
+    return topic.name == request.cursor->topic_name;
+  };
+  return request.cursor->partition_index >= 0 &&
+         (request.topics.empty() || std::ranges::any_of(request.topics, is_at_cursor));
+}
+
+Response InvalidRequest(const Request& request) {
+  Response response;
+  for (const auto& topic : request.topics) {
+    response.topics.push_back(
+        {.error_code = static_cast<int16_t>(ErrorCode::kInvalidRequest), .name = topic.name});
+  }
+  return response;
+}
+
 void Respond(Broker& broker, Call<DescribeTopicPartitionsApi>& call) {
   const Request& request = call.request();
+  if (!HasValidCursor(request)) return call.Answer(InvalidRequest(request));
   const ClusterView view(broker.catalog->image(), call.caller().listener);
   const std::string_view first = request.cursor ? request.cursor->topic_name : "";
   Page page(view, request);

@@ -72,6 +72,22 @@ void Respond(Call<ElectLeadersApi>& call, const std::vector<Election>& elections
   call.Answer(response);
 }
 
+// Kafka gives the error for the request, and again for each partition.
+void RefuseElectionType(Call<ElectLeadersApi>& call) {
+  ElectLeadersResponse response{.error_code = static_cast<int16_t>(ErrorCode::kInvalidRequest)};
+  if (const auto& named = call.request().topic_partitions) {
+    for (const auto& [topic, partitions] : *named) {
+      auto& result = response.replica_election_results.emplace_back();
+      result.topic = topic;
+      for (const int32_t partition : partitions) {
+        result.partition_result.push_back(
+            {.partition_id = partition, .error_code = response.error_code});
+      }
+    }
+  }
+  call.Answer(response);
+}
+
 void Elect(Broker& broker, const std::string& name, int8_t type,
            Callback<void(Answer<void>)> done) {
   using Request = admin::v1::ElectLeadersRequest;
@@ -88,7 +104,7 @@ void Elect(Broker& broker, const std::string& name, int8_t type,
 void ElectLeadersApi::Serve(Broker& broker, std::shared_ptr<Call<ElectLeadersApi>> call) {
   const ElectLeadersRequest& request = call->request();
   if (request.election_type != kPreferred && request.election_type != kUnclean) {
-    return call->Answer({.error_code = static_cast<int16_t>(ErrorCode::kInvalidRequest)});
+    return RefuseElectionType(*call);
   }
   const std::vector<Election> elections = ElectionsIn(request, broker.catalog->image());
   auto elect = [&broker, elections, type = request.election_type,
