@@ -252,7 +252,7 @@ const std::vector<Definition>& Table() {
                {},
                "Means nothing here: files grow as they are written."}),
       Ignored({"remote.copy.lag.bytes",
-               "0",
+               "-1",
                Kind::kNumber,
                -1,
                kMaxLong,

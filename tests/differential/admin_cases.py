@@ -146,7 +146,8 @@ def configs(t):
     describe("some")
     describe("synonyms", ["retention.ms", "segment.bytes"], IncludeSynonyms=True)
     describe("unknown key", ["no.such"])
-    describe("all of a topic", None)
+    # The broker of the benchmarks, which is compared here, is started with another delay.
+    describe("all of a topic", None, only=lambda path: "file.delete.delay.ms" not in path)
     strangers = {
         "unknown topic": mine | {"ResourceName": t.name("none")},
         "illegal topic name": mine | {"ResourceName": "a b"},

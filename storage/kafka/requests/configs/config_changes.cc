@@ -4,6 +4,7 @@
 #include <charconv>
 #include <map>
 
+#include "common/metadata/topic_name.h"
 #include "storage/kafka/requests/asking.h"
 
 namespace weir::kafka {
@@ -17,6 +18,9 @@ Answer<std::string> ConfigsOf(const ConfigResource& resource) {
   const std::string name(resource.name);
   switch (resource.type) {
     case ResourceType::kTopic:
+      if (auto valid = metadata::ValidateTopicName(name); !valid) {
+        return std::unexpected(valid.error());
+      }
       return "configs/topics/" + name;
     case ResourceType::kBroker: {
       if (name.empty()) return "configs/cluster";
@@ -47,7 +51,10 @@ Answer<std::string> ConfigsOf(const ConfigResource& resource) {
 host::Task<Refusal> Change(Broker& broker, admin::v1::UpdateConfigsRequest request) {
   auto changed = co_await AskFor<admin::v1::UpdateConfigsResponse>(
       broker, "/weir.admin.v1.Configs/UpdateConfigs", std::move(request));
-  co_return changed ? Refusal{ErrorCode::kNone, ""} : changed.error();
+  if (changed) co_return Refusal{ErrorCode::kNone, ""};
+  Refusal refusal = changed.error();
+  if (refusal.code == ErrorCode::kBrokerIdNotRegistered) refusal.code = ErrorCode::kInvalidRequest;
+  co_return refusal;
 }
 
 }  // namespace
