@@ -12,6 +12,7 @@
 #include "storage/kafka/schema/add_raft_voter.h"
 #include "storage/kafka/schema/alter_replica_log_dirs.h"
 #include "storage/kafka/schema/api_versions.h"
+#include "storage/kafka/schema/describe_cluster.h"
 #include "storage/kafka/schema/describe_log_dirs.h"
 #include "storage/kafka/schema/describe_quorum.h"
 #include "storage/kafka/schema/produce.h"
@@ -78,6 +79,7 @@ TEST_F(QuorumTest, LosesAVoterWhoIsNamedWithItsFolder) {
         .response.error_code;
   };
   EXPECT_EQ(remove(Uuid::FromRandom(1, 2)), Number(ErrorCode::kVoterNotFound));
+  EXPECT_EQ(remove(Uuid()), Number(ErrorCode::kInvalidRequest));
   EXPECT_EQ(remove(leaving.replica_directory_id), 0);
   EXPECT_EQ(Quorum().current_voters.size(), 2u);
 }
@@ -98,6 +100,14 @@ TEST_F(QuorumTest, RefusesWhoCannotJoin) {
   EXPECT_EQ(add(std::nullopt, dead), Number(ErrorCode::kInvalidRequest)) << "it does not answer";
 }
 
+TEST_F(QuorumTest, IsNoEndpointOfTheCluster) {
+  auto describe = [&](int8_t type) {
+    return Ask<DescribeClusterApi>("node-1", {.endpoint_type = type}).response.error_code;
+  };
+  EXPECT_EQ(describe(2), Number(ErrorCode::kMismatchedEndpointType));
+  EXPECT_EQ(describe(9), Number(ErrorCode::kUnsupportedEndpointType));
+}
+
 TEST_F(QuorumTest, RaisesFeaturesAllOrNone) {
   const int16_t level = static_cast<int16_t>(*image().features.Find("metadata"));
   auto update = [&](std::vector<UpdateFeaturesRequest::FeatureUpdate> updates, int version = 2) {
@@ -107,7 +117,7 @@ TEST_F(QuorumTest, RaisesFeaturesAllOrNone) {
   };
   EXPECT_EQ(update({{.feature = "metadata", .max_version_level = level}}), 0);
   EXPECT_EQ(update({{.feature = "metadata", .max_version_level = level}}, 1), 0);
-  const int16_t failed = Number(ErrorCode::kFeatureUpdateFailed);
+  const int16_t failed = Number(ErrorCode::kInvalidUpdateVersion);
   EXPECT_EQ(update({{.feature = "metadata", .max_version_level = 99}}), failed);
   EXPECT_EQ(update({{.feature = "metadata", .max_version_level = level, .upgrade_type = 2}}),
             failed);

@@ -10,6 +10,7 @@ namespace {
 
 // Of what clients may ask for: nodes, or controllers.
 constexpr int8_t kNodes = 1;
+constexpr int8_t kControllers = 2;
 
 void Refuse(Call<DescribeClusterApi>& call, const Refusal& why) {
   call.Answer({.error_code = static_cast<int16_t>(why.code), .error_message = why.message});
@@ -20,9 +21,11 @@ void Refuse(Call<DescribeClusterApi>& call, const Refusal& why) {
 void DescribeClusterApi::Serve(Broker& broker, std::shared_ptr<Call<DescribeClusterApi>> call) {
   const DescribeClusterRequest& request = call->request();
   if (request.endpoint_type != kNodes) {
-    return Refuse(*call, {ErrorCode::kUnsupportedEndpointType,
-                          "Weir's controllers speak gRPC: ask for the nodes (endpoint type 1), "
-                          "which pass on what controllers decide"});
+    return Refuse(*call,
+                  {request.endpoint_type == kControllers ? ErrorCode::kMismatchedEndpointType
+                                                         : ErrorCode::kUnsupportedEndpointType,
+                   "Weir's controllers speak gRPC: ask for the nodes (endpoint type 1), "
+                   "which pass on what controllers decide"});
   }
   const metadata::Image& image = broker.catalog->image();
   const std::string cluster_id = image.cluster_id.ToString();

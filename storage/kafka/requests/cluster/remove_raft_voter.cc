@@ -10,6 +10,11 @@ void RemoveRaftVoterApi::Serve(Broker& broker, std::shared_ptr<Call<RemoveRaftVo
   if (auto cluster = CheckCluster(broker, request.cluster_id); !cluster) {
     return AnswerOutcome(*call, cluster);
   }
+  if (request.voter_directory_id.is_nil()) {
+    return AnswerOutcome(*call,
+                         Refuse(ErrorCode::kInvalidRequest,
+                                "give the voter's directory id, as DescribeQuorum shows it"));
+  }
   admin::v1::RemoveControllerRequest remove;
   remove.set_controller_id(request.voter_id);
   remove.set_directory_id(request.voter_directory_id.ToBytes());

@@ -27,12 +27,12 @@ weir::Answer<Upgrades> UpgradesIn(const metadata::Image& image,
       return Refuse(ErrorCode::kInvalidRequest, "feature '" + feature + "' is named twice");
     }
     if (update.upgrade_type != kUpgrade) {
-      return Refuse(ErrorCode::kFeatureUpdateFailed,
+      return Refuse(ErrorCode::kInvalidUpdateVersion,
                     "feature '" + feature + "' cannot go down: levels only rise");
     }
     if (const auto fixed = fixed_levels.find(update.feature); fixed != fixed_levels.end()) {
       if (update.max_version_level == fixed->second) continue;
-      return Refuse(ErrorCode::kFeatureUpdateFailed,
+      return Refuse(ErrorCode::kInvalidUpdateVersion,
                     "feature '" + feature + "' is at level " + std::to_string(fixed->second) +
                         " and cannot be set: it follows from the version of Weir");
     }
@@ -66,13 +66,15 @@ host::Task<void> Respond(Broker& broker, std::shared_ptr<Call<UpdateFeaturesApi>
   const weir::Answer<void> updated = co_await Update(broker, call->request());
   UpdateFeaturesResponse response{.error_message = std::nullopt};
   if (!updated) {
-    response.error_code = static_cast<int16_t>(updated.error().code);
+    // The admin API's code for a level that cannot be set is not the one that Kafka uses here.
+    const ErrorCode code = updated.error().code;
+    response.error_code = static_cast<int16_t>(
+        code == ErrorCode::kFeatureUpdateFailed ? ErrorCode::kInvalidUpdateVersion : code);
     response.error_message = updated.error().message;
+    co_return call->Answer(response);
   }
   for (const auto& update : call->request().feature_updates) {
-    response.results.push_back({.feature = update.feature,
-                                .error_code = response.error_code,
-                                .error_message = response.error_message});
+    response.results.push_back({.feature = update.feature, .error_message = std::nullopt});
   }
   call->Answer(response);
 }
