@@ -13,6 +13,7 @@ size_t CountOf(const Reconciled& member) { return member.assignment.value().size
 TEST_F(Consumer, APartitionIsGivenWhenItsHolderHasGivenItUp) {
   const Reconciled alone = Ask(Arrival("a"));
   EXPECT_EQ(CountOf(alone), 4u);
+  EXPECT_EQ(alone.epoch, 2);
   const Reconciled waiting = Ask(Arrival("b"));
   EXPECT_EQ(CountOf(waiting), 0u);
   EXPECT_LT(waiting.next_heartbeat, alone.next_heartbeat);

@@ -37,7 +37,8 @@ std::optional<std::string> SharedProtocol(const Consumers& group,
 }
 
 Answer<void> Upgrade(Turn& turn, const std::string& id, const Generation& generation) {
-  const int32_t epoch = generation.number;
+  // As in Kafka, a new group begins at 1, and its first member gets 2.
+  const int32_t epoch = std::max(generation.number, generation.members.empty() ? 1 : 0);
   std::vector<Record> records = {EpochRecord(id, epoch, 0),
                                  TargetEpochRecord(id, epoch, turn.wall)};
   for (const auto& [member, classic] : generation.members) {
