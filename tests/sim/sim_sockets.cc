@@ -41,7 +41,10 @@ class SocketEnd final : public host::StreamEvents, public std::enable_shared_fro
     events_ = std::move(events);
     LookSoon();
   }
-  void DropHearer() { events_ = nullptr; }
+  void DropHearer() {
+    events_ = nullptr;
+    unsent_.clear();
+  }
 
   size_t Read(std::span<char> into) {
     if (is_closing_) return 0;
@@ -70,6 +73,7 @@ class SocketEnd final : public host::StreamEvents, public std::enable_shared_fro
         at += run;
       }
     }
+    if (events_ && stream_->queued_bytes() > 0) unsent_.push_back(std::move(bytes));
   }
   size_t queued_bytes() const { return is_over_ ? 0 : stream_->queued_bytes(); }
   void PauseReading() {
@@ -102,6 +106,7 @@ class SocketEnd final : public host::StreamEvents, public std::enable_shared_fro
                    [self = shared_from_this()] { self->LookSoon(); });
   }
   void OnDrained() override {
+    unsent_.clear();
     if (events_ && !is_closing_) events_->OnDrained();
   }
   // The other one has closed it, and wants no answer.
@@ -111,6 +116,7 @@ class SocketEnd final : public host::StreamEvents, public std::enable_shared_fro
   }
   void OnEnd(CallStatus status) override {
     is_over_ = true;
+    unsent_.clear();
     if (!outcome_) outcome_ = is_closing_ ? Result<void>() : HowItEnded(status);
     LookSoon();
   }
@@ -151,6 +157,8 @@ class SocketEnd final : public host::StreamEvents, public std::enable_shared_fro
   const host::Clock* clock_ = nullptr;
   std::shared_ptr<host::Stream> stream_;
   std::shared_ptr<host::SocketEvents> events_;
+  // The stream has copies. A real socket keeps what it has not sent, and so its memory budget.
+  std::deque<Pieces> unsent_;
   std::deque<Bytes> inbox_;
   size_t unread_ = 0;
   // Of the inbox: what has arrived as far as anybody can see.
