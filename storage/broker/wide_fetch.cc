@@ -19,6 +19,8 @@ namespace {
 // comes back and queues again.
 constexpr Duration kMemoryWaitBrief = std::chrono::milliseconds(5);
 constexpr Duration kMemoryWaitLong = std::chrono::seconds(1);
+// A shard that is slow to reply keeps the pacer from other fetches for no longer than this.
+constexpr Duration kSlotHeldMax = std::chrono::milliseconds(5);
 
 // Inspects all partitions, reads those that have records, and answers if that is enough. Otherwise
 // it drops what it has read, waits until enough has arrived or its time is over, and starts again.
@@ -44,6 +46,7 @@ class DelayedFetch : public std::enable_shared_from_this<DelayedFetch> {
     // For each partition, its index in shares_.
     std::vector<size_t> share_of;
     size_t replies_missing = 0;
+    FetchPacer::Slot slot = nullptr;
     // The first read that got no memory.
     std::optional<FetchPlan::Read> starved = {};
     bool has_waited_long = false;
@@ -62,6 +65,7 @@ class DelayedFetch : public std::enable_shared_from_this<DelayedFetch> {
   }
 
   void Inspected(size_t share, FetchAnswers answers);
+  void ReleaseSlot();
   void ReadOn();
   void Read(const std::vector<FetchPlan::Read>& reads, Duration memory_wait);
   void HasRead(const std::vector<FetchPlan::Read>& reads, FetchAnswers answers);
@@ -122,9 +126,14 @@ void DelayedFetch::Inspect(FetchPacer::Slot slot) {
   attempt_.emplace(Attempt{.plan = FetchPlan(fetch_->max_bytes),
                            .answers = FetchAnswers(fetch_->parts.size()),
                            .share_of = std::vector<size_t>(fetch_->parts.size()),
-                           .replies_missing = shares_.size()});
+                           .replies_missing = shares_.size(),
+                           .slot = std::move(slot)});
+  if (attempt_->slot) {
+    timer_ = host_.strand.RunAt(host_.clock.Now() + kSlotHeldMax,
+                                [self = shared_from_this()] { self->ReleaseSlot(); });
+  }
   for (size_t share = 0; share < shares_.size(); ++share) {
-    auto inspected = [self = shared_from_this(), share, slot](FetchAnswers answers) {
+    auto inspected = [self = shared_from_this(), share](FetchAnswers answers) {
       self->Inspected(share, std::move(answers));
     };
     At(shares_[share], [reply = Back(shares_[share], inspected)](KeptFetch& kept) mutable {
@@ -141,10 +150,16 @@ void DelayedFetch::Inspected(size_t share, FetchAnswers answers) {
     attempt_->share_of[places[i]] = share;
   }
   if (--attempt_->replies_missing > 0) return;
+  ReleaseSlot();
   for (size_t place = 0; place < fetch_->parts.size(); ++place) {
     if (HasMore(place)) attempt_->plan.Add(place, fetch_->parts[place].max_bytes);
   }
   ReadOn();
+}
+
+void DelayedFetch::ReleaseSlot() {
+  attempt_->slot = nullptr;
+  host_.strand.Cancel(std::exchange(timer_, 0));
 }
 
 void DelayedFetch::ReadOn() {
@@ -271,6 +286,7 @@ void DelayedFetch::StopWatching() {
 
 void DelayedFetch::Abandon() {
   done_ = nullptr;
+  if (attempt_) ReleaseSlot();
   StopWatching();
   host_.strand.Cancel(std::exchange(timer_, 0));
 }
