@@ -154,6 +154,19 @@ TEST_F(FetchTest, SaysWhyAPartitionIsNotRead) {
             Number(ErrorCode::kUnknownLeaderEpoch));
 }
 
+TEST_F(FetchTest, ReadsAPartitionThatIsNamedTwiceOnceFromItsLastOffset) {
+  Append("orders", 0, "first");
+  Append("orders", 0, "second");
+  FetchRequest request = FetchOf("orders", {0, 99, 0});
+  request.topics[0].partitions[2].fetch_offset = 1;
+  const auto received = Ask<FetchApi>(LeaderOf("orders", 0), request);
+  const auto& partitions = received.response.responses.at(0).partitions;
+  ASSERT_EQ(partitions.size(), 2u);
+  EXPECT_THAT(RecordsIn(received)[0], AllOf(HasSubstr("second"), Not(HasSubstr("first"))));
+  EXPECT_EQ(partitions[1].partition_index, 99);
+  EXPECT_TRUE(partitions[1].aborted_transactions) << "empty rather than null, as from Kafka";
+}
+
 TEST_F(FetchTest, SaysWhoLeadsToWhoeverAsksAnotherNode) {
   const std::string leader = LeaderOf("orders", 0);
   const std::string other = leader == "node-1" ? "node-2" : "node-1";

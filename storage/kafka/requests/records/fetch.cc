@@ -38,10 +38,15 @@ constexpr Duration kBackoffMax = std::chrono::milliseconds(500);
 constexpr int32_t kBytesMost = 55 << 20;
 
 Read Failed(int32_t partition, ErrorCode code) {
-  return {.partition_index = partition,
-          .error_code = static_cast<int16_t>(code),
-          .high_watermark = -1,
-          .aborted_transactions = std::nullopt};
+  Read read{.partition_index = partition,
+            .error_code = static_cast<int16_t>(code),
+            .high_watermark = -1,
+            .aborted_transactions = std::nullopt};
+  // Kafka sends an empty list for a partition that does not exist, and null for other errors.
+  if (code == ErrorCode::kUnknownTopicOrPartition || code == ErrorCode::kUnknownTopicId) {
+    read.aborted_transactions.emplace();
+  }
+  return read;
 }
 
 // The first versions can say it of each partition alone.

@@ -8,6 +8,7 @@
 #include <iterator>
 #include <limits>
 #include <list>
+#include <numeric>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -41,6 +42,32 @@ void ForEachWanted(const FetchRequest& request, Visit visit) {
       visit(Wanted{Bytes(nullptr, topic.topic), topic.topic_id, partition});
     }
   }
+}
+
+// As in Kafka, a partition that is named twice is read once: at its first position in the request,
+// and with the values of its last.
+std::vector<Wanted> DistinctWanted(const FetchRequest& request) {
+  std::vector<Wanted> all;
+  ForEachWanted(request, [&](const Wanted& wanted) { all.push_back(wanted); });
+  const auto key = [&all](size_t place) {
+    const Wanted& wanted = all[place];
+    return std::tuple(wanted.partition.partition, wanted.topic_id, wanted.topic.view());
+  };
+  std::vector<size_t> sorted(all.size());
+  std::iota(sorted.begin(), sorted.end(), 0);
+  std::ranges::sort(sorted, {}, [&key](size_t place) { return std::pair(key(place), place); });
+  std::vector<bool> is_repeat(all.size());
+  for (size_t i = sorted.size(); i-- > 1;) {
+    if (key(sorted[i]) != key(sorted[i - 1])) continue;
+    all[sorted[i - 1]].partition = all[sorted[i]].partition;
+    is_repeat[sorted[i]] = true;
+  }
+  size_t kept = 0;
+  for (size_t place = 0; place < all.size(); ++place) {
+    if (!is_repeat[place]) all[kept++] = all[place];
+  }
+  all.resize(kept);
+  return all;
 }
 
 // A partition of a session, and what its client was told of it last.
@@ -142,9 +169,9 @@ Answer<FetchSessions::Round> FetchSessions::Begin(const FetchRequest& request, i
   if (request.session_epoch == kOpens || request.session_epoch == kHasNone) {
     // Whoever names one has no use for it any more.
     Close(request.session_id);
-    Round round{.by_id = by_id, .opens = request.session_epoch == kOpens};
-    ForEachWanted(request, [&](const Wanted& wanted) { round.wanted.push_back(wanted); });
-    return round;
+    return Round{.wanted = DistinctWanted(request),
+                 .by_id = by_id,
+                 .opens = request.session_epoch == kOpens};
   }
   auto known = sessions_.find(request.session_id);
   if (known == sessions_.end()) {
