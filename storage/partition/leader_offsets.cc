@@ -42,6 +42,11 @@ void LeaderOffsets::ForTime(WallTime at,
       at, replica_.rules->high_watermark(),
       lifetime_.Bind([this, done = std::move(done)](Result<Found> found) mutable {
         if (!replica_.leading) return done(std::unexpected(replica_.NotLeader()));
+        // The first record of an empty log will have this leader's epoch.
+        if (found && *found && (*found)->epoch == kNoLeaderEpoch &&
+            (*found)->offset == replica_.log->end()) {
+          (*found)->epoch = *replica_.leading;
+        }
         if (found) return done(*found);
         done(Refuse(ErrorCode::kKafkaStorageError,
                     Text("looking for a time in ", replica_.id, ": ", found.error())));

@@ -66,6 +66,15 @@ TEST_F(OffsetsTest, FindsTimesAndWhatStandsForThem) {
   EXPECT_EQ(List(ListOf(-6)), ListOffsetsResponse::Partition());
 }
 
+TEST_F(OffsetsTest, GivesTheStartOfAnEmptyLogTheLeadersEpoch) {
+  ListOffsetsRequest request = ListOf(-2);
+  request.topics[0].partitions[0].partition_index = 1;
+  const auto answer = Ask<ListOffsetsApi>(LeaderOf("orders", 1), request);
+  const auto& earliest = answer.response.topics.at(0).partitions.at(0);
+  EXPECT_EQ(earliest.offset, 0);
+  EXPECT_EQ(earliest.leader_epoch, EpochOf("orders", 1));
+}
+
 TEST_F(OffsetsTest, RefusesWhatItsVersionDoesNotKnow) {
   EXPECT_EQ(List(ListOf(-3), 6).error_code, Number(ErrorCode::kUnsupportedVersion));
   EXPECT_EQ(List(ListOf(-3), 7).error_code, 0);
