@@ -155,6 +155,25 @@ TEST_F(ProduceTest, NamesTheBadRecordsOfARejectedBatch) {
   }
 }
 
+TEST_F(ProduceTest, RejectsABadHeaderOrTopicNameWithKafkasErrorCode) {
+  const std::string leader = LeaderOf("orders", 0);
+  const Bytes good = BatchOf({"a"});
+  auto produce_with = [&](auto change) {
+    records::BatchHeader header = *records::ParseBatch(good.view());
+    change(header);
+    return Produce(leader, 0,
+                   records::AssembleBatch(header, good.view().substr(records::kHeaderBytes)));
+  };
+  ExpectRefused(produce_with([](auto& header) { header.magic = 1; }), ErrorCode::kInvalidRecord);
+  ExpectRefused(produce_with([](auto& header) { header.last_offset_delta = -1; }),
+                ErrorCode::kInvalidRecord);
+  ExpectRefused(produce_with([](auto& header) { header.attributes = 0x10; }),
+                ErrorCode::kTransactionalIdAuthorizationFailed);
+  ProduceRequest request = RequestOf({}, 0, good);
+  request.topic_data[0].name = "a b";
+  ExpectRefused(Ask<ProduceApi>(leader, request, 12), ErrorCode::kUnknownTopicOrPartition);
+}
+
 TEST_F(ProduceTest, RefusesWhatMakesNoSenseForEachPartitionApart) {
   const std::string leader = LeaderOf("orders", 0);
   ExpectRefused(Produce(leader, 99, BatchOf({"a"})), ErrorCode::kUnknownTopicOrPartition);

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/codec/big_endian.h"
 #include "common/records/batch.h"
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
@@ -26,12 +27,26 @@ constexpr int kKnowsAbortable = 11;
 // From this version on, to write to a partition makes it a part of the transaction.
 constexpr int kEnlists = 12;
 
+// With the error codes that Kafka has in Produce. A client would retry CORRUPT_MESSAGE.
+Answer<records::BatchHeader> HeaderOf(const Bytes& batch) {
+  constexpr size_t kLastOffsetDeltaAt = 23;
+  auto header = records::ParseHeader(batch.view());
+  if (header) return header;
+  const bool has_no_offsets = batch.size() >= records::kHeaderBytes &&
+                              codec::LoadBigEndian<int32_t>(batch.data() + kLastOffsetDeltaAt) < 0;
+  ErrorCode& code = header.error().code;
+  if (has_no_offsets || code == ErrorCode::kUnsupportedForMessageFormat) {
+    code = ErrorCode::kInvalidRecord;
+  }
+  return header;
+}
+
 // Why the log need not be asked.
 Answer<records::BatchHeader> Judge(const Bytes& batch, const Call<ProduceApi>& call) {
   if (batch.empty()) {
     return Refuse(ErrorCode::kInvalidRecord, "a batch of records is needed, and none came");
   }
-  auto header = records::ParseHeader(batch.view());
+  auto header = HeaderOf(batch);
   if (!header) return std::unexpected(header.error());
   if (header->size() != batch.size()) {
     return Refuse(ErrorCode::kInvalidRecord,
@@ -42,7 +57,7 @@ Answer<records::BatchHeader> Judge(const Bytes& batch, const Call<ProduceApi>& c
                   "zstd needs version 7 of Produce: let the client be of Kafka 2.1 or newer");
   }
   if (header->is_transactional() && !call.request().transactional_id) {
-    return Refuse(ErrorCode::kInvalidRecord,
+    return Refuse(ErrorCode::kTransactionalIdAuthorizationFailed,
                   "a transactional batch comes with its transactional.id");
   }
   return header;
@@ -100,6 +115,9 @@ class Producing {
     std::vector<AppendCommand> commands;
     for (const AskedTopic& topic : request.topic_data) {
       auto known = FindTopic(broker_.catalog->image(), topic.name, topic.topic_id);
+      if (!known && known.error().code == ErrorCode::kInvalidTopicException) {
+        known.error().code = ErrorCode::kUnknownTopicOrPartition;
+      }
       for (const auto& partition : topic.partition_data) {
         const Bytes batch = partition.records ? Join(*partition.records) : Bytes();
         auto may = known ? Judge(batch, *call_) : std::unexpected(known.error());
