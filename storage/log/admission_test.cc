@@ -122,19 +122,20 @@ TEST(Admission, RejectsMalformedCompressedRecordsInEveryTopic) {
   }
 }
 
-TEST(Admission, RenumbersCompressedRecordsAsKafkaDoes) {
+TEST(Admission, RejectsWrongOffsetDeltasUnlessItRecompresses) {
   std::string records = RecordsOfThree();
   constexpr size_t kFirstOffsetDeltaAt = 3;
   records[kFirstOffsetDeltaAt] = 14;
   for (Compression compression : codec::kCompressions) {
-    auto admitted = Admit(Claiming(3, compression, codec::Compress(compression, records)), {});
-    if (compression == Compression::kNone) {
-      ASSERT_FALSE(admitted);
-      EXPECT_TRUE(admitted.error().message.contains("has offset delta 7; it must be 0"));
-      continue;
-    }
+    const Bytes batch = Claiming(3, compression, codec::Compress(compression, records));
+    const auto refused = Admit(batch, {});
+    ASSERT_FALSE(refused) << codec::NameOf(compression);
+    EXPECT_EQ(refused.error().code, ErrorCode::kInvalidRecord);
+    EXPECT_TRUE(refused.error().message.contains("has offset delta 7; it must be 0"));
+    const auto other = compression == Compression::kLz4 ? Compression::kZstd : Compression::kLz4;
+    const auto admitted = Admit(batch, {.compression = other});
     ASSERT_TRUE(admitted) << admitted.error();
-    EXPECT_EQ(Join({admitted->front, admitted->rest}), Three(compression));
+    EXPECT_EQ(Join({admitted->front, admitted->rest}), Three(other));
   }
 }
 

@@ -94,8 +94,7 @@ class RuleCheck {
 
 struct Scanned {
   WallTime max_timestamp = kNoTimestamp;
-  // Every consumer can read the batch as it is.
-  bool is_readable = true;
+  bool is_portable = true;
 };
 
 std::unexpected<BatchRejection> Unreadable(const Refusal& error, ValidationBudget budget) {
@@ -117,15 +116,12 @@ std::expected<Scanned, BatchRejection> Scan(const BatchHeader& header, const Byt
   while (const auto record = scanner.Next()) {
     const auto body = scanner.ScanBody();
     if (!body) break;
-    if (record->offset_delta != record->index) {
-      // Old clients number compressed records wrongly, and Kafka renumbers those.
-      if (header.compression() == Compression::kNone) {
-        const std::string index = std::to_string(record->index);
-        return Reject(ErrorCode::kInvalidRecord,
-                      "record " + index + " of the batch has offset delta " +
-                          std::to_string(record->offset_delta) + "; it must be " + index);
-      }
-      scanned.is_readable = false;
+    // As in Kafka, a batch that is recompressed anyway is renumbered.
+    if (record->offset_delta != record->index && !NeedsRecompression(header, rules)) {
+      const std::string index = std::to_string(record->index);
+      return Reject(ErrorCode::kInvalidRecord,
+                    "record " + index + " of the batch has offset delta " +
+                        std::to_string(record->offset_delta) + "; it must be " + index);
     }
     scanned.max_timestamp = std::max(scanned.max_timestamp, record->timestamp);
     key_bytes += body->key_bytes.value_or(0);
@@ -141,7 +137,7 @@ std::expected<Scanned, BatchRejection> Scan(const BatchHeader& header, const Byt
                       " bytes; a compacted topic takes at most " +
                       std::to_string(records::kBatchBytesMax) + " in one batch");
   }
-  if (!scanner.is_portable()) scanned.is_readable = false;
+  scanned.is_portable = scanner.is_portable();
   return scanned;
 }
 
@@ -178,7 +174,7 @@ std::expected<ValidRecords, BatchRejection> ValidateRecords(const BatchHeader& h
   if (is_recompressed && !budget.may_rewrite) return OverBudget();
   auto scanned = Scan(header, batch, rules, now, budget);
   if (!scanned) return std::unexpected(std::move(scanned.error()));
-  if (scanned->is_readable && !is_recompressed) return ValidRecords{scanned->max_timestamp, {}};
+  if (scanned->is_portable && !is_recompressed) return ValidRecords{scanned->max_timestamp, {}};
   if (!budget.may_rewrite) return OverBudget();
   auto rewritten = Rewrite(header, batch, rules, batch_bytes_max);
   if (rewritten) return ValidRecords{scanned->max_timestamp, std::move(rewritten)};
