@@ -10,7 +10,7 @@ from wire import varint
 # The same for both brokers, and young enough for the default retention.
 EPOCH_MS = int(time.time()) // 3600 * 3600 * 1000
 HEADER = struct.Struct(">qiibIhiqqqhii")
-GZIP, TRANSACTIONAL, CONTROL = 1, 0x10, 0x20
+GZIP, SNAPPY, TRANSACTIONAL, CONTROL = 1, 2, 0x10, 0x20
 
 
 def crc32c(data):
@@ -30,15 +30,25 @@ def sized(data):
     return zigzag(-1) if data is None else zigzag(len(data)) + data
 
 
+def snappy(data, versions=(1, 1)):
+    """snappy-java's framing around one literal of at most 60 bytes."""
+    block = bytes([len(data), len(data) - 1 << 2]) + data
+    return b"\x82SNAPPY\0" + struct.pack(">iii", *versions, len(block)) + block
+
+
 def batch(keys=(b"k",), *, producer=(-1, -1), sequence=-1, attributes=0, at=0, **wrong):
     """A record for each key, a millisecond apart from EPOCH_MS + `at`. `wrong` may override
-    `value`, `count`, `last_delta`, `max_timestamp`, `base_offset`, `magic` and `crc`."""
+    `value`, `count`, `last_delta`, `max_timestamp`, `base_offset`, `magic` and `crc`; the `deltas`
+    of the offsets; and `compress`, which turns the records into a stream."""
     value = wrong.get("value", b"value")
+    deltas = wrong.get("deltas", range(len(keys)))
     records = b"".join(
-        sized(b"\0" + zigzag(i) + zigzag(i) + sized(key) + sized(value) + b"\0")
+        sized(b"\0" + zigzag(i) + zigzag(deltas[i]) + sized(key) + sized(value) + b"\0")
         for i, key in enumerate(keys)
     )
-    if attributes & 7 == GZIP:
+    if "compress" in wrong:
+        records = wrong["compress"](records)
+    elif attributes & 7 == GZIP:
         records = gzip.compress(records, mtime=0)
     first = EPOCH_MS + at
     fields = [attributes, wrong.get("last_delta", len(keys) - 1), first]

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Produce, Fetch, and the requests about offsets."""
 
-from batches import CONTROL, EPOCH_MS, GZIP, TRANSACTIONAL, batch
+import gzip
+
+from batches import CONTROL, EPOCH_MS, GZIP, SNAPPY, TRANSACTIONAL, batch, snappy
 from transcript import case
 
 THREE = (b"a", b"b", b"c")
@@ -84,6 +86,39 @@ def produce_batches(t):
     recompressed = t.create_topic("r", compression_type="zstd")
     produce(t, "recompressed", recompressed, batch(THREE))
     fetch(t, "recompressed", recompressed)
+
+
+@case
+def produce_compressed(t):
+    def gzipped(compress):
+        return batch(THREE, attributes=GZIP, compress=compress)
+
+    def snappied(compress):
+        return batch(THREE, attributes=SNAPPY, compress=compress)
+
+    batches = {
+        "two gzip members": gzipped(lambda r: gzip.compress(r[:20]) + gzip.compress(r[20:])),
+        "bytes behind gzip": gzipped(lambda r: gzip.compress(r) + bytes(40)),
+        "truncated gzip": gzipped(lambda r: gzip.compress(r)[:-12]),
+        "snappy": snappied(snappy),
+        "snappy version 2": snappied(lambda r: snappy(r, (2, 2))),
+        "two snappy streams": snappied(lambda r: snappy(r[:20]) + snappy(r[20:])),
+        "bytes behind snappy": snappied(lambda r: snappy(r) + b"!!!"),
+        "truncated snappy": snappied(lambda r: snappy(r)[:-1]),
+        "equal offset deltas, gzip": batch(THREE, attributes=GZIP, deltas=(0, 0, 0)),
+        "equal offset deltas, uncompressed": batch(THREE, deltas=(0, 0, 0)),
+        "40 MB in gzip": batch(attributes=GZIP, value=bytes(40_000_000)),
+    }
+    topic = t.create_topic("t", len(batches))
+    for partition, (label, records) in enumerate(batches.items()):
+        produce(t, label, topic, records, partition)
+        fetch(t, label, topic, [{"Partition": partition}])
+    recompressed = t.create_topic("r", compression_type="zstd")
+    produce(t, "renumbered", recompressed, batches["equal offset deltas, gzip"])
+    fetch(t, "renumbered", recompressed)
+    compacted = t.create_topic("c", cleanup_policy="compact")
+    late = batch((b"a", None, b"c"), attributes=GZIP, at=3 * 86_400_000)
+    produce(t, "a null key and timestamps far ahead", compacted, late, since=8)
 
 
 @case
