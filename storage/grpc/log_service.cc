@@ -10,8 +10,8 @@
 #include "common/edge/methods.h"
 #include "common/edge/refusal_status.h"
 #include "proto/log/log.pb.h"
-#include "storage/grpc/committed_batches.h"
 #include "storage/grpc/locate.h"
+#include "storage/partition/client_batches.h"
 
 namespace weir::grpc_edge {
 namespace {
@@ -105,7 +105,7 @@ Pieces PiecesOf(const partition::FetchOutcome& fetched, partition::Isolation iso
     response.set_last_stable_offset(fetched.stable_end.value());
   }
   return codec::WithPayload(response, kRecordsField,
-                            WithoutAborted(fetched.records, fetched.aborted));
+                            partition::WithoutAborted(fetched.records, fetched.aborted));
 }
 
 // Appends of one stream. They are answered in the order in which they came, whatever the order in

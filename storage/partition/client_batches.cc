@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "common/records/batch.h"
@@ -28,23 +29,41 @@ void ForEachHeader(const Pieces& batches, Visit visit) {
   }
 }
 
-// As slices of one buffer, with adjacent batches in one slice.
-template <class IsKept>
-log::Batches Filtered(const Pieces& batches, IsKept is_kept) {
-  const Bytes all = Join(batches);
-  log::Batches kept;
+// Bytes [begin, end) of pieces that are read as one run.
+struct Span {
   size_t begin = 0;
   size_t end = 0;
-  ForEachHeader(batches, [&](const BatchHeader& header) {
-    if (is_kept(header)) {
-      end += header.size();
-      kept.end = header.end_offset();
-      return;
+};
+
+// `spans` are in order. Nothing is copied, so what is sent still holds the memory reserved for it.
+Pieces Slices(const Pieces& pieces, const std::vector<Span>& spans) {
+  Pieces slices;
+  auto piece = pieces.begin();
+  size_t piece_begin = 0;
+  for (auto [begin, end] : spans) {
+    while (begin < end) {
+      while (begin >= piece_begin + piece->size()) piece_begin += piece++->size();
+      slices.push_back(piece->Slice(begin - piece_begin, end - begin));
+      begin += slices.back().size();
     }
-    if (begin < end) kept.records.push_back(all.Slice(begin, end - begin));
-    begin = end = end + header.size();
+  }
+  return slices;
+}
+
+// Adjacent batches stay in one slice.
+template <class IsKept>
+log::Batches Filtered(const Pieces& batches, IsKept is_kept) {
+  log::Batches kept;
+  std::vector<Span> spans;
+  size_t position = 0;
+  ForEachHeader(batches, [&](const BatchHeader& header) {
+    const size_t begin = std::exchange(position, position + header.size());
+    if (!is_kept(header)) return;
+    if (spans.empty() || spans.back().end != begin) spans.push_back({begin});
+    spans.back().end = position;
+    kept.end = header.end_offset();
   });
-  if (begin < end) kept.records.push_back(all.Slice(begin, end - begin));
+  kept.records = Slices(batches, spans);
   return kept;
 }
 
@@ -76,6 +95,20 @@ void KeepThosePresent(const Pieces& batches, std::vector<log::AbortedTransaction
     const auto next = std::ranges::lower_bound(present, std::pair(each.producer, each.first));
     return next == present.end() || *next > std::pair(each.producer, each.marker);
   });
+}
+
+Pieces WithoutAborted(const Pieces& batches, const std::vector<log::AbortedTransaction>& aborted) {
+  if (aborted.empty()) return batches;
+  // The first offset of each, by its producer and the offset of its marker.
+  std::map<std::pair<ProducerId, Offset>, Offset> firsts;
+  for (const auto& each : aborted) firsts[{each.producer, each.marker}] = each.first;
+  const auto is_kept = [&](const BatchHeader& header) {
+    if (!header.is_transactional() || header.is_control()) return true;
+    const auto next = firsts.lower_bound({header.producer_id, header.base_offset});
+    return next == firsts.end() || next->first.first != header.producer_id ||
+           next->second > header.base_offset;
+  };
+  return Filtered(batches, is_kept).records;
 }
 
 }  // namespace weir::partition

@@ -25,4 +25,8 @@ ClientBatches WithoutEmptyBatches(log::Batches read);
 // producer's records until it sees the abort marker, and compaction may have removed that.
 void KeepThosePresent(const Pieces& batches, std::vector<log::AbortedTransaction>& aborted);
 
+// Removes the records of aborted transactions, and keeps all markers. Kafka's clients do this
+// themselves; those of the gRPC API need not.
+Pieces WithoutAborted(const Pieces& batches, const std::vector<log::AbortedTransaction>& aborted);
+
 }  // namespace weir::partition

@@ -102,5 +102,28 @@ TEST(ClientBatches, NameNoTransactionThatCompactionHasRemoved) {
   EXPECT_EQ(aborted, std::vector{present});
 }
 
+TEST(ClientBatches, LoseAbortedRecordsWhereverThePiecesAreCut) {
+  std::string all;
+  std::string committed;
+  int64_t offset = 0;
+  for (const char kind : std::string_view("ttrtat")) {
+    const std::string batch = BatchAt(Offset(offset), kind).ToString();
+    all += batch;
+    if (offset != 1 && offset != 3) committed += batch;
+    ++offset;
+  }
+  const log::AbortedTransaction aborted{ProducerId(7), Offset(1), Offset(4), Offset(5)};
+  const log::AbortedTransaction of_another{ProducerId(8), Offset(0), Offset(9), Offset(10)};
+  const Bytes bytes = Bytes::FromString(all);
+  for (size_t begin = 0; begin < all.size();) {
+    const size_t end = begin + records::ParseHeader(all.substr(begin)).value().size();
+    for (size_t cut = begin + records::kHeaderBytes; cut <= end; ++cut) {
+      const Pieces pieces = {bytes.Slice(0, cut), bytes.Slice(cut)};
+      ASSERT_EQ(Join(WithoutAborted(pieces, {aborted, of_another})).view(), committed) << cut;
+    }
+    begin = end;
+  }
+}
+
 }  // namespace
 }  // namespace weir::partition

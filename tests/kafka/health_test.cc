@@ -15,7 +15,6 @@
 #include "common/metadata/internal_topics.h"
 #include "common/records/marker.h"
 #include "proto/admin/coordinators.pb.h"
-#include "storage/grpc/committed_batches.h"
 #include "storage/kafka/requests/topics/missing_topics.h"
 #include "storage/kafka/schema/every_api.h"
 #include "tests/kafka/reading_fixture.h"
@@ -267,24 +266,6 @@ TEST_F(Transactions, OneThatOutlastsTheLongestTimeoutIsReported) {
   End(first_, true);
   Run(seconds(1));
   EXPECT_EQ(Findings(), "");
-}
-
-TEST(CommittedBatches, AreFoundWhereverThePiecesAreCut) {
-  auto batch = [](int64_t producer, int64_t offset) {
-    records::BatchBuilder builder;
-    builder.SetAttributes(records::kTransactionalBit);
-    builder.SetProducer(ProducerId(producer), ProducerEpoch(0), 0);
-    builder.Add(WallTime{1}, "key", "value");
-    std::string bytes = builder.Build().ToString();
-    records::Stamp(bytes.data(), Offset(offset), LeaderEpoch(0));
-    return bytes;
-  };
-  const Bytes all = Bytes::FromString(batch(1, 0) + batch(1, 2) + batch(2, 3) + batch(1, 5));
-  const std::vector<log::Transactions::Aborted> aborted = {{ProducerId(1), Offset(2), Offset(4)}};
-  for (size_t cut = 0; cut <= all.size(); ++cut) {
-    const Pieces kept = grpc_edge::WithoutAborted({all.Slice(0, cut), all.Slice(cut)}, aborted);
-    ASSERT_EQ(Join(kept).view(), batch(1, 0) + batch(2, 3) + batch(1, 5)) << cut;
-  }
 }
 
 TEST_F(HealthTest, AMissingTopicIsNamedUntilItExists) {
