@@ -2,6 +2,7 @@
 #include "controller/metrics/scrape.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -51,6 +52,19 @@ void PutFindings(Sheet& sheet, const service::Findings& findings) {
         "What weir cluster health finds, while it does; the level is unhealthy or warning.", 1,
         {{"reason", finding.reason()}, {"level", is_unhealthy(finding) ? "unhealthy" : "warning"}});
   }
+}
+
+void PutStuckPartitions(Sheet& sheet, const service::Findings& findings) {
+  std::set<std::string> partitions;
+  for (const auto& finding : findings) {
+    const std::string& reason = finding.reason();
+    if (reason == "hanging_transaction" || reason == "last_stable_offset_stuck") {
+      partitions.insert(finding.subject());
+    }
+  }
+  sheet.Gauge("weir_cluster_stuck_lso_partitions",
+              "Their last stable offset does not move, and holds up read_committed consumers.",
+              partitions.size());
 }
 
 void PutNodes(Sheet& sheet, const Image& image) {
@@ -169,6 +183,7 @@ host::Task<telemetry::Reading> Scrape(const Controller& controller) {
     if (!is_active) return;
     PutMembers(sheet, quorum);
     PutFindings(sheet, findings);
+    PutStuckPartitions(sheet, findings);
     PutNodes(sheet, image);
     PutTopics(sheet, image, detail);
     PutOperations(sheet, image);

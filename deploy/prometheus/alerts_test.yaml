@@ -307,14 +307,13 @@ tests:
   - name: WeirLastStableOffsetStuck
     interval: 1m
     input_series:
-      - {series: 'weir_cluster_findings{reason="hanging_transaction"}', values: 1 stale _x8 1x60}
-      - {series: 'weir_cluster_findings{reason="missing_topic"}', values: 1x70}
+      - {series: weir_cluster_stuck_lso_partitions, values: 1 0x8 1x60}
     alert_rule_test:
       - {alertname: WeirLastStableOffsetStuck, eval_time: 11m, exp_alerts: []}
     promql_expr_test:
       - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirLastStableOffsetStuck", alertstate="firing"})
         eval_time: 12m
-        exp_samples: [{labels: '{reason="hanging_transaction", severity="critical"}', value: 1}]
+        exp_samples: [{labels: '{severity="critical"}', value: 1}]
 
   - name: WeirTransactionStuck
     interval: 1m

@@ -334,6 +334,26 @@ TEST_F(Totals, ShowNoLagRatherThanAPartOfIt) {
   EXPECT_EQ(all.at("weir_group_lag_unknown_partitions" + labels), 1);
 }
 
+TEST_F(Totals, CountAPartitionWhoseTransactionHasNoCoordinatorAnyMore) {
+  const int32_t node = Ask<FindCoordinatorApi>("node-1", {"t", 1}, 3).response.node_id;
+  Run(seconds(1));
+  const auto init = Ask<InitProducerIdApi>("node-" + std::to_string(node), {"t", 600'000}).response;
+  records::BatchBuilder batch;
+  batch.SetAttributes(records::kTransactionalBit);
+  batch.SetProducer(ProducerId(init.producer_id), ProducerEpoch(init.producer_epoch), 0);
+  batch.Add(cluster_.client_process().host().clock.WallNow(), "key", "value");
+  const ProduceRequest produce{"t", -1, 10'000, {{"orders", {}, {{0, Pieces{batch.Build()}}}}}};
+  Ask<ProduceApi>(LeaderOf("orders", 0), produce, 12);
+  Run(seconds(15));
+  EXPECT_EQ(Controllers().at("weir_cluster_stuck_lso_partitions"), 0);
+  admin::v1::DeleteTopicRequest erase;
+  erase.set_name("topics/__transaction_state");
+  cluster_.admin().Call<admin::v1::DeleteTopicResponse>("Topics/DeleteTopic", erase,
+                                                        [](const auto& how) { EXPECT_TRUE(how); });
+  Run(seconds(15));
+  EXPECT_EQ(Controllers().at("weir_cluster_stuck_lso_partitions"), 1);
+}
+
 TEST_F(Totals, OfTheClusterComeFromOneController) {
   EXPECT_EQ(Controllers().at("weir_cluster_healthy"), 1);
   cluster_.Kill("node-1");

@@ -245,11 +245,11 @@ spec:
       annotations:
         runbook: docs/operations/alerts.md#weirtransactionstuck
     - alert: WeirLastStableOffsetStuck
-      expr: max by (namespace, reason) (weir_cluster_findings{reason=~"hanging_transaction|last_stable_offset_stuck"}) > 0
+      expr: max by (namespace) (weir_cluster_stuck_lso_partitions) > 0
       for: 2m
       labels: {severity: critical}
       annotations:
-        summary: "read_committed consumers cannot advance: weir cluster health has found {{ $labels.reason }}."
+        summary: "read_committed consumers cannot advance in {{ $value }} partitions."
         runbook: docs/operations/alerts.md#weirlaststableoffsetstuck
         summary: A transaction has been open for {{ $value | humanizeDuration }}.
       expr: max by (namespace) (weir_transaction_oldest_seconds) > 900
