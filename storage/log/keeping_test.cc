@@ -447,6 +447,26 @@ TEST(Replacing, ReadsMeanwhileSeeTheOldOrTheNew) {
   }
 }
 
+// The log keeps open the file that it has read last. Any other is opened by a name that may be
+// gone, or be the new file's while the index is still the old one's.
+TEST(Replacing, ReadsOfFilesThatAreNotOpenFindNoDamageMeanwhile) {
+  for (int steps = 0; steps < 60; ++steps) {
+    for (const int64_t from : {8, 11}) {
+      Filled t(Small(400), 16);
+      t.Put(t.log->CleanedPath(Offset(5)), t.Read(6, 7)->ToString() + t.Read(12, 13)->ToString());
+      ASSERT_TRUE(t.Read(0, 1));
+      t.log->Replace({Offset(5), Offset(10)}, [](Result<void>) {});
+      for (int i = 0; i < steps; ++i) t.world.RunOne();
+      t.log->Scrub(Offset(from), 1 << 20, [](const Result<Scrubbed>& done) { EXPECT_TRUE(done); });
+      t.log->OffsetForTime(WallTime{1'000'075}, Offset(16),
+                           [](const auto& found) { EXPECT_TRUE(found); });
+      const auto read = t.Read(from, 16, 10);
+      ASSERT_TRUE(read) << steps << ": " << read.error();
+      ASSERT_TRUE(t.log->damages().empty()) << steps;
+    }
+  }
+}
+
 TEST(Damage, IsNeverServedAndItsPlaceIsSaid) {
   Filled t(Small(400), 16);
   std::string* file = t.File("00000000000000000005.log");

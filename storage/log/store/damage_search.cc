@@ -54,6 +54,7 @@ host::Task<Result<Scrubbed>> DamageSearch::Scrub(Offset from, size_t max_bytes) 
     if (log_.turns.is_abandoned() || !log_.turns.MayRead()) co_return log_.Over();
     const Segments::Seen before = log_.segments.seen();
     auto scrubbed = co_await ScrubOnce(std::max(from, log_.ends.start), max_bytes);
+    if (!scrubbed) co_await log_.turns.BeforeArranging();
     // What was cut, replaced or mended meanwhile is looked at again.
     if (log_.segments.seen() == before) co_return scrubbed;
   }
@@ -87,6 +88,8 @@ host::Task<Result<Scrubbed>> DamageSearch::ScrubOnce(Offset from, size_t max_byt
   if (!file) co_return std::unexpected(file.error());
   const Span span{position, std::max(position, sealed.bytes)};
   auto scanned = co_await ScanOrdered(segment, *file, order, span, from, max_bytes);
+  // A replacement that is under way may have put another file under the same name.
+  if (scanned && !scanned->fault.empty()) co_await log_.turns.BeforeArranging();
   // Not to be judged.
   if (segments.seen() != before) co_return Scrubbed{from, std::nullopt};
   if (!scanned) co_return std::unexpected(scanned.error());

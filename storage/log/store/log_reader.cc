@@ -104,6 +104,8 @@ host::Task<Result<Bytes>> LogReader::Read(Offset from, Offset limit, ReadSize si
     }
     const Segments::Seen before = segments.seen();
     auto read = co_await ReadOnce(from, limit, size);
+    // Files may be in the middle of being replaced, which shows only when that is done.
+    if (!read) co_await log_.turns.BeforeArranging();
     if (segments.seen().cuts != cuts) {
       co_return weir::Fail(Error::Kind::kUnavailable,
                            "the log in " + log_.folder + " was cut while it was read");
@@ -185,6 +187,8 @@ host::Task<Result<Bytes>> LogReader::ReadSegment(SegmentPointer segment, Offset 
     want = std::max(want, found->need);
   }
   if (position == end) co_return Bytes();
+  // A replacement that is under way may have put another file under the same name.
+  co_await log_.turns.BeforeArranging();
   if (log_.segments.seen() == before) {
     log_.Report(DamageAt(path, position, std::max(from, segment->base()), segment->end(), damage));
   }

@@ -92,6 +92,8 @@ host::Task<Result<std::optional<TimedOffset>>> TimeSearch::FindFirst(WallTime at
     const Segments::Seen before = segments.seen();
     if (segment->file.fold.largest >= at && segment->end() > log_.ends.start) {
       auto in_segment = co_await FindIn(segment, at);
+      // Its file may be in the middle of being replaced.
+      if (!in_segment) co_await log_.turns.BeforeArranging();
       if (segments.seen() != before) continue;
       if (!in_segment) co_return std::unexpected(in_segment.error());
       found = *in_segment;
