@@ -90,6 +90,7 @@ transact() {
   until weir transaction list | grep -q CompleteCommit; do sleep 0.1; done
   write transacted 10 none
   "${kcat[@]}" -G readers -X auto.offset.reset=earliest -e transacted
+  weir config set --group billing consumer.session.timeout.ms=55000
 }
 fill() {
   transact
@@ -155,6 +156,9 @@ done
 read_all > "$out/stopped.jsonl"
 expect_rebalance
 weir dev stop --dir "$WEIR_FOLDER" 2> /dev/null
+for name in '*.txnindex' weir-offset-gaps; do
+  [ -n "$(find "$WEIR_FOLDER" -name "$name")" ] || { echo "no log has $name" >&2; exit 1; }
+done
 pack stopped
 
 # What the same programs answer of that folder, and in it.
