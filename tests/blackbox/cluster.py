@@ -61,6 +61,8 @@ class Cluster:
         def healthy() -> None:
             self.expect_running()
             self._weir("cluster", "health")
+            # A node that has never registered is not missed by health.
+            assert len(self._weir("node", "list")) == len(NODES)
 
         eventually(healthy)
 

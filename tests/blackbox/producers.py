@@ -7,6 +7,7 @@ Each sets only what makes it its kind. Acks, retries, timeouts and batching are 
 import abc
 import itertools
 import logging
+import re
 import threading
 import zlib
 from collections.abc import Callable
@@ -23,6 +24,9 @@ BURST_INTERVAL_S = 0.05
 # Enough records for several batches of each partition to be in flight.
 LARGE_BURST, LARGE_BURST_SHARE = 300, 0.02
 ABORTED_SHARE = 0.25
+# Debian's librdkafka (2.0.2) counts a batch that was lost with its connection as written. It then
+# takes a correct refusal of the following batch for a fatal gap (its pull request 4438).
+SEQUENCE_BUG = re.compile("sequence desynchronization|rewound sequence number")
 
 
 def record_of(value: bytes) -> str:
@@ -114,6 +118,17 @@ class RdkafkaProducer(Producer):
         self._settings = settings
         self._client = self._connect()
 
+    def run(self, stopping: threading.Event) -> None:
+        try:
+            super().run(stopping)
+        except confluent_kafka.KafkaException as exception:
+            if not SEQUENCE_BUG.search(str(exception)):
+                raise
+            # If records were really lost, the checker finds them missing.
+            print(f"  {self.history.name} stops early: {exception}", flush=True)
+            # A new client aborts the transaction that the old one has left open.
+            self._client = self._connect()
+
     def flush(self) -> None:
         if left := self._client.flush(PATIENCE_S):
             raise RuntimeError(f"{left} records of {self.history.name} are not acknowledged")
@@ -129,7 +144,12 @@ class RdkafkaProducer(Producer):
             self._delivered(send, error, message)
 
         topic, number = send.partition
-        self._client.produce(topic, value, partition=number, on_delivery=report)
+        try:
+            self._client.produce(topic, value, partition=number, on_delivery=report)
+        except confluent_kafka.KafkaException:
+            # Only polling raises the cause of a fatal error.
+            self._client.poll(1)
+            raise
         self._client.poll(0)
 
     def _delivered(self, send: Send, error: Any, message: Any) -> None:
@@ -180,9 +200,10 @@ class TransactionalProducer(RdkafkaProducer):
                 raise
             logging.getLogger(self.history.name).warning("aborts: %s", exception)
             _retry(self._client.abort_transaction)
-        number = next(self._numbers)
-        for send in self.history.sends[first:]:
-            send.outcome, send.transaction = outcome, number
+        finally:
+            number = next(self._numbers)
+            for send in self.history.sends[first:]:
+                send.outcome, send.transaction = outcome, number
 
     def _delivered(self, send: Send, error: Any, message: Any) -> None:
         if not error:
