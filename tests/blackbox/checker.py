@@ -63,7 +63,7 @@ def _check_send(send: Send, guarantee: Guarantee, offsets: list[int]) -> Iterato
         guarantee = Guarantee.EXACTLY_ONCE
     if send.outcome is Outcome.ABORTED and offsets:
         yield violation("aborted but visible")
-    if len(offsets) > 1 and guarantee is not Guarantee.AT_LEAST_ONCE:
+    if len(offsets) > 1 + send.spans_epochs and guarantee is not Guarantee.AT_LEAST_ONCE:
         yield violation("duplicated")
     if send.outcome is Outcome.ACKNOWLEDGED:
         if not offsets and guarantee is not Guarantee.AT_MOST_ONCE:

@@ -70,6 +70,10 @@ class ProducersTest(unittest.TestCase):
             self.assertEqual(kinds(sends("ab", Outcome.UNKNOWN), entries(log)), set())
         self.assertEqual(kinds(sends("a", Outcome.UNKNOWN), entries("aa")), {"duplicated"})
 
+    def test_lets_a_new_producer_epoch_repeat_a_record_once(self) -> None:
+        self.assertEqual(kinds(sends("ab", spans_epochs=True), entries("abab")), set())
+        self.assertEqual(kinds(sends("a", spans_epochs=True), entries("aaa")), {"duplicated"})
+
     def test_finds_a_wrong_acknowledged_offset(self) -> None:
         self.assertEqual(kinds(sends("a", offset=1), entries(".a")), set())
         found = kinds(sends("a", offset=0), entries(".a"))

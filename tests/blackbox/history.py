@@ -49,6 +49,8 @@ class Send:
     # Sent and acknowledged while nothing failed, so that there was no reason to retry or lose it.
     is_undisturbed: bool = False
     transaction: int | None = None
+    # Its producer bumped its own epoch meanwhile. No broker can recognize a retry in a new epoch.
+    spans_epochs: bool = False
 
 
 @dataclass

@@ -106,6 +106,20 @@ class PythonProducer(Producer):
         self._client.send(topic, value, partition=number).add_callback(acknowledged)
 
 
+class EpochBumps(logging.Logger):
+    """Counts how often librdkafka bumps its producer epoch, and passes on its other messages."""
+
+    def __init__(self, name: str) -> None:
+        super().__init__(name, logging.DEBUG)
+        self.count = 0
+
+    def handle(self, record: logging.LogRecord) -> None:
+        is_bump = "bumped epoch to" in record.getMessage()
+        self.count += is_bump
+        if is_bump or record.levelno > logging.DEBUG:
+            logging.getLogger().handle(record)
+
+
 class RdkafkaProducer(Producer):
     """librdkafka, whose defaults are acks=all, and retries for five minutes."""
 
@@ -115,7 +129,8 @@ class RdkafkaProducer(Producer):
         is_idempotent = settings.keys() & {"enable.idempotence", "transactional.id"}
         guarantee = Guarantee.EXACTLY_ONCE if is_idempotent else Guarantee.AT_LEAST_ONCE
         super().__init__(name, guarantee, partitions, seed)
-        self._settings = settings
+        self._settings = settings | {"debug": "eos"}
+        self._bumps = EpochBumps(name)
         self._client = self._connect()
 
     def run(self, stopping: threading.Event) -> None:
@@ -126,6 +141,8 @@ class RdkafkaProducer(Producer):
                 raise
             # If records were really lost, the checker finds them missing.
             print(f"  {self.history.name} stops early: {exception}", flush=True)
+            for send in self.history.sends:
+                send.spans_epochs |= send.outcome is Outcome.UNKNOWN and self._bumps.count > 0
             # A new client aborts the transaction that the old one has left open.
             self._client = self._connect()
 
@@ -137,10 +154,13 @@ class RdkafkaProducer(Producer):
         self._client = None
 
     def _connect(self) -> Any:
-        return confluent_kafka.Producer(self._settings, logger=logging.getLogger(self.history.name))
+        return confluent_kafka.Producer(self._settings, logger=self._bumps)
 
     def _produce(self, send: Send, value: bytes) -> None:
+        bumps = self._bumps.count
+
         def report(error: Any, message: Any) -> None:
+            send.spans_epochs = self._bumps.count > bumps
             self._delivered(send, error, message)
 
         topic, number = send.partition
