@@ -109,7 +109,14 @@ def run_python_member(group: Group, stopping: threading.Event) -> None:
     )
     client.subscribe(group.history.topics, listener=Listener())
     while not stopping.is_set():
-        for partition, records in client.poll(int(POLL_S * 1000)).items():
+        try:
+            polled = client.poll(int(POLL_S * 1000))
+        except ValueError as error:
+            # kafka-python 2.0 trips over a connection that closed while it had a request to send.
+            if "Invalid file object: None" not in str(error):
+                raise
+            continue
+        for partition, records in polled.items():
             for record in records:
                 group.deliver(assignments[Partition(*partition)], record.offset, record.value)
     client.close()
