@@ -10,6 +10,7 @@
 #include <optional>
 #include <vector>
 
+#include "common/access/security_config.h"
 #include "common/host/host.h"
 #include "common/identity/data_folder.h"
 #include "common/whereabouts/beacon.h"
@@ -48,6 +49,7 @@ struct ControllerConfig {
   Duration stop_wait{};
   // Served at its port, beside its own.
   host::Methods methods;
+  access::SecurityConfig security;
 };
 
 class Controller {

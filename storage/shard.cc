@@ -7,6 +7,7 @@
 #include <functional>
 #include <utility>
 
+#include "common/access/security_services.h"
 #include "common/host/homebound.h"
 #include "common/metadata/cluster_config.h"
 #include "storage/coordinator/coordinators.h"
@@ -57,11 +58,13 @@ int64_t PartOf(int64_t bytes_per_second, size_t count) {
 
 Shard::Shard(host::Host host, size_t number, Node node, KeepingConfig config)
     : clock_(host.clock),
-      host_{clock_, host.strand, host.disk, host.network, host.random, host.work, host.sockets},
+      host_{clock_,      host.strand, host.disk,    host.network,
+            host.random, host.work,   host.sockets, host.tls},
       number_(number),
       node_(node),
       config_(std::move(config)),
       recent_(config_.recent_bytes / node.keeping_shards),
+      security_(std::make_unique<access::SecurityServices>(host, node.security)),
       catalog_(host),
       internal_topics_(catalog_, std::bind_front(&Shard::AskControllers, this)) {}
 
@@ -156,6 +159,9 @@ void Shard::MakeHealthChecks() {
 void Shard::Meet(std::vector<Shard*> shards, std::map<DirectoryId, size_t> keepers) {
   shards_ = std::move(shards);
   keepers_ = std::move(keepers);
+  std::vector<access::ClientQuotas*> quotas;
+  for (const Shard* shard : shards_) quotas.push_back(&shard->security_->quotas);
+  security_->quotas.Meet(std::move(quotas));
   records_ = std::make_unique<broker::Records>(
       host_,
       [this](const PartitionId& id) {
@@ -175,6 +181,11 @@ kafka::Broker Shard::BrokerForClients() {
                        .coordinators = coordinators_.get(),
                        .internal_topics = &internal_topics_,
                        .missing_topics = &missing_topics_,
+                       .security = &security_->settings,
+                       .authenticator = &security_->authenticator,
+                       .access = &security_->access,
+                       .quotas = &security_->quotas,
+                       .audit = &security_->audit,
                        .next_producer_id = {},
                        .look_into_folders = {},
                        .ask_controllers = std::bind_front(&Shard::AskControllers, this)};
@@ -276,6 +287,7 @@ void Shard::Publish(const metadata::Image& before, const metadata::Image& after)
   // From here on the image stands still: a log that is being closed takes no new role.
   if (is_closing_) return;
   cluster_ = after.cluster_id;
+  security_->Publish(after);
   clients_->SetBounds(metadata::ClientBoundsOf(after, node_.id));
   kept_records_->SendReadersToTheirRack(metadata::SendsReadersToTheirRack(after));
   coordinators_->ImageChanged();

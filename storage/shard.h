@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "common/access/security_config.h"
 #include "common/host/agreed_clock.h"
 #include "common/host/host.h"
 #include "storage/broker/catalog.h"
@@ -41,6 +42,10 @@ namespace weir::coordinator {
 class Coordinators;
 class StableOffsetMonitor;
 }  // namespace weir::coordinator
+
+namespace weir::access {
+struct SecurityServices;
+}  // namespace weir::access
 
 namespace weir::storage {
 
@@ -111,6 +116,7 @@ class Shard final : public partition::PartitionHooks {
     // logs, followers and reads goes to those that keep a data folder.
     size_t shards;
     size_t keeping_shards;
+    const access::SecurityConfig& security;
   };
 
   // All that is named outlives it.
@@ -159,6 +165,7 @@ class Shard final : public partition::PartitionHooks {
   const broker::KeptRecords* kept_records() const { return kept_records_.get(); }
   coordinator::Coordinators* coordinators() const { return coordinators_.get(); }
   const kafka::Clients* clients() const { return clients_.get(); }
+  access::SecurityServices& security() const { return *security_; }
   const auto& directories() const { return directories_; }
 
  private:
@@ -204,6 +211,8 @@ class Shard final : public partition::PartitionHooks {
   std::vector<Shard*> shards_;
   std::map<DirectoryId, size_t> keepers_;
 
+  // Before all that serves a caller.
+  const std::unique_ptr<access::SecurityServices> security_;
   kafka::MissingTopics missing_topics_;
   // Before all that may still answer one of them.
   std::shared_ptr<kafka::Clients> clients_;

@@ -77,11 +77,11 @@ StorageNode::StorageNode(std::vector<host::Host> shards, std::vector<NodeFolder>
   for (const host::Host& world : shards) {
     const size_t number = shards_.size();
     opening_.insert(number);
-    shards_.push_back(
-        std::make_unique<Shard>(world, number,
-                                Shard::Node{config_.id, host_.strand, this, &producer_ids_,
-                                            &controller_calls_, shards.size(), keeping.size()},
-                                config_.keeping));
+    shards_.push_back(std::make_unique<Shard>(
+        world, number,
+        Shard::Node{config_.id, host_.strand, this, &producer_ids_, &controller_calls_,
+                    shards.size(), keeping.size(), config_.security},
+        config_.keeping));
   }
 }
 

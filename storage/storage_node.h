@@ -51,6 +51,7 @@ struct StorageNodeConfig {
   // And before that, while a partition would have too few in sync without this node.
   Duration stop_wait{};
   KeepingConfig keeping;
+  access::SecurityConfig security;
   // Unary, and served to clients beside its own.
   host::Methods methods;
 };

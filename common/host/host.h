@@ -13,6 +13,8 @@
 
 namespace weir::host {
 
+class Tls;
+
 // References to what the process owns; all outlive whoever is handed a Host.
 struct Host {
   Clock& clock;
@@ -23,6 +25,8 @@ struct Host {
   Work& work;
   // Null where nobody speaks a protocol of its own.
   Sockets* sockets = nullptr;
+  // Null in a process without certificates.
+  Tls* tls = nullptr;
 };
 
 }  // namespace weir::host

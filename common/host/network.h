@@ -21,7 +21,13 @@
 #include "common/host/call_status.h"
 #include "common/host/endpoint.h"
 
+namespace weir::security {
+struct Identity;
+}  // namespace weir::security
+
 namespace weir::host {
+
+struct PeerCertificate;
 
 // One end of a stream of messages. Messages arrive whole, in order, once, or not at all: after a
 // loss the stream ends. Both ends hold theirs by shared_ptr; a stream that nobody holds is
@@ -71,6 +77,13 @@ struct Caller {
   std::string client_id;
   // The name of the listener that it came by, where a process has several.
   std::string listener;
+  bool is_encrypted = false;
+  // Null unless the peer presented one.
+  std::shared_ptr<const PeerCertificate> certificate = {};
+  // The header "authorization". A secret: the edge clears it when it has set `identity`.
+  std::string authorization = {};
+  // Set by an edge, never by the network. Null: anonymous.
+  std::shared_ptr<const security::Identity> identity = {};
 };
 
 // Answers a unary call, once. Dropped without being called, it answers kUnavailable.
@@ -82,6 +95,9 @@ using StreamMethod =
 
 // What a process serves: full method name to what runs.
 using Methods = std::map<std::string, std::variant<UnaryMethod, StreamMethod>>;
+
+// Puts checks in front of the methods of one port.
+using Interceptor = std::function<Methods(Methods methods, bool is_client_port)>;
 
 class Network {
  public:
@@ -116,6 +132,10 @@ class Network {
   virtual Result<void> ListenForClientsBeside(const Endpoint& at, Methods methods) {
     return ListenBeside(at, std::move(methods));
   }
+
+  // For the methods that a network adds to each later port itself, if it adds any: health,
+  // reflection and channelz.
+  virtual void InterceptBuiltInMethods(Interceptor) {}
 
   // What the health service answers for this process (grpc.health.v1): ready to serve or not.
   virtual void SetServing(bool serving) = 0;

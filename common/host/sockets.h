@@ -17,6 +17,8 @@
 
 namespace weir::host {
 
+struct PeerCertificate;
+
 // One end of a connection. Dropped, it is aborted.
 class Socket {
  public:
@@ -41,6 +43,9 @@ class Socket {
   virtual void Close() = 0;
   // Ends it at once: what the network has not taken is dropped.
   virtual void Abort() = 0;
+
+  // Null without TLS, before its handshake is complete, and if the peer presented none.
+  virtual std::shared_ptr<const PeerCertificate> peer_certificate() const { return nullptr; }
 };
 
 // Hears one connection. Held until OnEnd has returned.

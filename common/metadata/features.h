@@ -17,9 +17,11 @@ inline constexpr int32_t kOutdatedLevel = 2;
 inline constexpr int32_t kTransactionsLevel = 3;
 // From this one on operations and their moves are records.
 inline constexpr int32_t kOperationsLevel = 4;
+// From this one on users, ACLs, roles, quotas and delegation tokens are records.
+inline constexpr int32_t kSecurityLevel = 5;
 
 inline const std::vector<FeatureRange>& SupportedFeatures() {
-  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kOperationsLevel}};
+  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kSecurityLevel}};
   return supported;
 }
 

@@ -15,6 +15,7 @@
 #include "common/metadata/operation.h"
 #include "common/metadata/recent_requests.h"
 #include "common/metadata/topic.h"
+#include "common/security/state.h"
 
 namespace weir::metadata {
 
@@ -84,6 +85,7 @@ struct Image {
   PersistentMap<PartitionId, Move> moves;
   // Invariant: the one rebalance that has not ended, or kNoOperation.
   OperationId rebalance = kNoOperation;
+  security::State security;
 
   bool operator==(const Image&) const = default;
 

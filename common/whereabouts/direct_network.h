@@ -41,6 +41,9 @@ class DirectNetwork final : public host::Network {
   Result<void> ListenBeside(const host::Endpoint& at, host::Methods methods) override {
     return network_.ListenBeside(at, std::move(methods));
   }
+  void InterceptBuiltInMethods(host::Interceptor interceptor) override {
+    network_.InterceptBuiltInMethods(std::move(interceptor));
+  }
   void SetServing(bool serving) override { network_.SetServing(serving); }
 
  private:

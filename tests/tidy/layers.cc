@@ -78,6 +78,7 @@ const std::vector<std::string>& PureFolders() {
       "common/machine",
       "common/metadata",
       "common/records",
+      "common/security",
       "controller/balance",
       "controller/decide",
       "controller/raft",

@@ -20,6 +20,7 @@
 #include "common/host/posix/sockets.h"
 #include "common/host/posix/stop_signals.h"
 #include "common/host/posix/system_clock.h"
+#include "common/host/posix/transport_security.h"
 #include "common/host/posix/work_threads.h"
 
 namespace weir::host {
@@ -33,6 +34,7 @@ class PosixHost {
     std::string client_id;
     // Where the process has several strands, their networks share its ports.
     Ports ports = Ports::kOwn;
+    TransportSecurity security = {};
   };
 
   explicit PosixHost(const Config& config) {

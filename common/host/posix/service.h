@@ -37,6 +37,7 @@ class Service {
     std::string client_id;
     // Each with a strand of its own, among which the folders are dealt out.
     size_t threads = 1;
+    TransportSecurity security = {};
   };
 
   // One of them: a disk, or why there is none.

@@ -12,9 +12,10 @@ namespace weir::kafka {
 
 // As Ask (broker.h).
 template <class Response, class Request>
-host::Task<Answer<Response>> AskFor(Broker& broker, std::string method, Request request) {
+host::Task<Answer<Response>> AskFor(Broker& broker, host::Caller on_behalf_of, std::string method,
+                                    Request request) {
   co_return co_await host::Await<Answer<Response>>([&](auto done) {
-    Ask<Response>(broker, std::move(method), std::move(request), std::move(done));
+    Ask<Response>(broker, on_behalf_of, std::move(method), std::move(request), std::move(done));
   });
 }
 

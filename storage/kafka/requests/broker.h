@@ -25,6 +25,17 @@ class Desk;
 class InternalTopics;
 }  // namespace weir::coordinator
 
+namespace weir::access {
+class AccessControl;
+class AuditLog;
+class Authenticator;
+class ClientQuotas;
+}  // namespace weir::access
+
+namespace weir::security {
+struct Settings;
+}  // namespace weir::security
+
 namespace weir::kafka {
 
 // All that is named outlives it.
@@ -36,12 +47,19 @@ struct Broker {
   coordinator::Desk* coordinators = nullptr;
   coordinator::InternalTopics* internal_topics = nullptr;
   MissingTopics* missing_topics = nullptr;
+  const security::Settings* security = nullptr;
+  access::Authenticator* authenticator = nullptr;
+  access::AccessControl* access = nullptr;
+  access::ClientQuotas* quotas = nullptr;
+  access::AuditLog* audit = nullptr;
   // An identity for an idempotent producer.
   std::function<void(Callback<void(Answer<ProducerId>)>)> next_producer_id;
   // All data folders of the node, whichever shard keeps them.
   std::function<void(Callback<void(std::vector<broker::FolderContents>)>)> look_into_folders;
   // A call of the admin API, answered by the active controller, whoever that is.
-  std::function<void(std::string method, Bytes request, host::Reply reply)> ask_controllers;
+  std::function<void(const host::Caller& on_behalf_of, std::string method, Bytes request,
+                     host::Reply reply)>
+      ask_controllers;
   // Made by the first Fetch.
   std::shared_ptr<FetchSessions> fetch_sessions = {};
 };
@@ -49,7 +67,7 @@ struct Broker {
 // Asks the controllers, with a message of the admin API. Where the answer tells of which metadata
 // it is, it comes when this node has applied that.
 template <class Response, class Request>
-void Ask(Broker& broker, std::string method, Request request,
+void Ask(Broker& broker, const host::Caller& on_behalf_of, std::string method, Request request,
          Callback<void(Answer<Response>)> done) {
   // It may be sent again after a lost answer, and changes nothing twice.
   if constexpr (requires { request.set_request_id(std::string()); }) {
@@ -76,7 +94,8 @@ void Ask(Broker& broker, std::string method, Request request,
       done(std::move(response));
     }
   };
-  broker.ask_controllers(std::move(method), Join(edge::Encode(request)), std::move(answered));
+  broker.ask_controllers(on_behalf_of, std::move(method), Join(edge::Encode(request)),
+                         std::move(answered));
 }
 
 }  // namespace weir::kafka

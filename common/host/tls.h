@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// TLS 1.2 and 1.3 over the host's sockets. A socket from here carries plaintext for its user:
+// nothing is readable before the handshake is complete, what is sent earlier waits for it, and a
+// handshake that fails or takes too long ends the connection with the cause in OnEnd.
+//
+// One strand: that of the Host.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/base/time.h"
+#include "common/host/sockets.h"
+#include "common/security/identity.h"
+#include "common/security/settings.h"
+
+namespace weir::host {
+
+// A certificate that was verified.
+struct PeerCertificate {
+  // In the form of RFC 2253.
+  std::string subject;
+  WallTime not_after;
+  // Only if the internal authority signed it, and it names a process of this cluster.
+  std::optional<security::ProcessIdentity> process;
+};
+
+// A certificate that this process presents or trusts.
+struct CertificateStatus {
+  // "internal", "internal-authority", "client" or "client-authority".
+  std::string use;
+  std::string path;
+  WallTime not_after;
+  // Why the files on disk are not the ones in use; empty if they are.
+  std::string reload_error;
+};
+
+class Tls {
+ public:
+  virtual ~Tls() = default;
+
+  // As Sockets::Take, with the certificate for clients.
+  virtual std::shared_ptr<Socket> Accept(std::unique_ptr<Arrival> arrival,
+                                         security::ClientAuth client_auth,
+                                         std::shared_ptr<SocketEvents> events) = 0;
+
+  // As Sockets::Connect, to a listener for clients. The server's certificate must name the host.
+  virtual std::shared_ptr<Socket> Connect(const Endpoint& to,
+                                          std::shared_ptr<SocketEvents> events) = 0;
+
+  virtual std::vector<CertificateStatus> Certificates() const = 0;
+};
+
+}  // namespace weir::host
