@@ -194,8 +194,9 @@ bool Process::serving() const { return alive() && network_.serving(*lives_.back(
 
 host::Host Process::host() {
   Incarnation& now = *lives_.back();
+  host::Tls* tls = network_.CredentialsOf(name_).certificate ? &now.sockets : nullptr;
   return {now.clock,  now.strand, *now.disks.front(), *now.network,
-          now.random, now.work,   &now.sockets};
+          now.random, now.work,   &now.sockets,       tls};
 }
 
 host::Disk& Process::host_disk(size_t number) { return *lives_.back()->disks.at(number); }
@@ -208,13 +209,9 @@ host::Host Process::AddStrand() {
   host::Strand& strand = *now.more_strands.back();
   now.more_sockets.push_back(
       std::make_unique<SimSockets>(seen.network, strand, now.clock, now.random.Next()));
-  return {seen.clock,
-          strand,
-          seen.disk,
-          seen.network,
-          seen.random,
-          seen.work,
-          now.more_sockets.back().get()};
+  SimSockets* sockets = now.more_sockets.back().get();
+  return {seen.clock,  strand,    seen.disk, seen.network,
+          seen.random, seen.work, sockets,   seen.tls ? sockets : nullptr};
 }
 
 host::Host Process::Restart() {

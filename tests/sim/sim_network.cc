@@ -126,7 +126,11 @@ class NetworkPort final : public host::Network {
 
  private:
   host::Caller AsCaller() const {
-    return {life_->process + ':' + std::to_string(32768 + life_->number % 10000), ""};
+    const Credentials& credentials = network_.CredentialsOf(life_->process);
+    return {.address = life_->process + ':' + std::to_string(32768 + life_->number % 10000),
+            .is_encrypted = credentials.is_encrypted,
+            .certificate = credentials.certificate,
+            .authorization = credentials.authorization};
   }
 
   // As a retry does of which nobody waits for the answer any more.

@@ -37,6 +37,15 @@ struct NetworkSpeed {
   size_t window_bytes = 64 * 1024;
 };
 
+// What the peers of a process learn of it. No TLS runs: a certificate counts as verified, and
+// nobody is refused at a handshake.
+struct Credentials {
+  bool is_encrypted = false;
+  std::shared_ptr<const host::PeerCertificate> certificate = {};
+  // The header "authorization".
+  std::string authorization = {};
+};
+
 class Connection;
 
 class SimNetwork {
@@ -64,6 +73,12 @@ class SimNetwork {
   void SetDuplicates(const std::string& from, const std::string& to, double probability);
   // Breaks the streams between two processes, once.
   void BreakStreams(const std::string& a, const std::string& b);
+
+  // For the calls, streams and sockets that the process begins from now on, in all its lives.
+  void SetCredentials(const std::string& process, Credentials credentials) {
+    credentials_[process] = std::move(credentials);
+  }
+  const Credentials& CredentialsOf(const std::string& process) { return credentials_[process]; }
 
   // Hears each message as a process gives it to a stream: who, on which method, and what.
   using Overhear =
@@ -151,6 +166,7 @@ class SimNetwork {
   Overhear overhear_;
   std::map<std::pair<std::string, std::string>, Link> links_;
   std::map<host::Endpoint, Listener> listeners_;
+  std::map<std::string, Credentials> credentials_;
   std::map<uint64_t, bool> serving_;
   std::map<uint64_t, PendingCall> calls_;
   std::map<uint64_t, std::weak_ptr<Connection>> connections_;

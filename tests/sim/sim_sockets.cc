@@ -172,6 +172,8 @@ class SocketEnd final : public host::StreamEvents, public std::enable_shared_fro
 
 namespace {
 
+using Certificate = std::shared_ptr<const host::PeerCertificate>;
+
 class SimSocket final : public host::Socket {
  public:
   explicit SimSocket(std::shared_ptr<SocketEnd> end) : end_(std::move(end)) {}
@@ -186,15 +188,18 @@ class SimSocket final : public host::Socket {
   void ResumeReading() override { end_->ResumeReading(); }
   void Close() override { end_->Close(); }
   void Abort() override { end_->Abort(); }
+  Certificate peer_certificate() const override { return certificate_; }
+  void ShowCertificate(Certificate certificate) { certificate_ = std::move(certificate); }
 
  private:
   const std::shared_ptr<SocketEnd> end_;
+  Certificate certificate_;
 };
 
 class SimArrival final : public host::Arrival {
  public:
-  SimArrival(std::shared_ptr<SocketEnd> end, host::Endpoint peer)
-      : end_(std::move(end)), peer_(std::move(peer)) {}
+  SimArrival(std::shared_ptr<SocketEnd> end, const host::Caller& peer)
+      : end_(std::move(end)), peer_(peer.address), certificate_(peer.certificate) {}
   ~SimArrival() override {
     if (end_) end_->Abort();
   }
@@ -202,11 +207,13 @@ class SimArrival final : public host::Arrival {
   SimArrival& operator=(const SimArrival&) = delete;
 
   const host::Endpoint& peer() const override { return peer_; }
+  const Certificate& certificate() const { return certificate_; }
   std::shared_ptr<SocketEnd> Release() { return std::exchange(end_, nullptr); }
 
  private:
   std::shared_ptr<SocketEnd> end_;
   const host::Endpoint peer_;
+  const Certificate certificate_;
 };
 
 }  // namespace
@@ -219,7 +226,7 @@ Result<host::Endpoint> SimSockets::Listen(
                              const host::Caller& caller, std::shared_ptr<host::Stream> stream) {
         auto end = std::make_shared<SocketEnd>(chance);
         end->Begin(std::move(stream));
-        arrived(std::make_unique<SimArrival>(end, caller.address));
+        arrived(std::make_unique<SimArrival>(end, caller));
         return end;
       });
   return network_.Listen(at, std::move(methods));
@@ -230,6 +237,18 @@ std::shared_ptr<host::Socket> SimSockets::Take(std::unique_ptr<host::Arrival> ar
   auto end = static_cast<SimArrival&>(*arrival).Release();
   end->Hear(strand_, clock_, std::move(events));
   return SocketOf(std::move(end));
+}
+
+std::shared_ptr<host::Socket> SimSockets::Accept(std::unique_ptr<host::Arrival> arrival,
+                                                 security::ClientAuth client_auth,
+                                                 std::shared_ptr<host::SocketEvents> events) {
+  Certificate certificate = static_cast<SimArrival&>(*arrival).certificate();
+  auto socket = Take(std::move(arrival), std::move(events));
+  if (client_auth == security::ClientAuth::kRequired && !certificate) socket->Abort();
+  if (client_auth != security::ClientAuth::kNone) {
+    static_cast<SimSocket&>(*socket).ShowCertificate(std::move(certificate));
+  }
+  return socket;
 }
 
 std::shared_ptr<host::Socket> SimSockets::Connect(const host::Endpoint& to,

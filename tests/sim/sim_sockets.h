@@ -11,13 +11,15 @@
 #include "common/host/network.h"
 #include "common/host/sockets.h"
 #include "common/host/strand.h"
+#include "common/host/tls.h"
 #include "tests/sim/chance.h"
 
 namespace weir::sim {
 
 class SocketEnd;
 
-class SimSockets final : public host::Sockets {
+// Its TLS encrypts nothing; it only shows the certificate of the process that connects.
+class SimSockets final : public host::Sockets, public host::Tls {
  public:
   // All belongs to one life of one process.
   SimSockets(host::Network& network, host::Strand& strand, const host::Clock& clock, uint64_t seed)
@@ -33,6 +35,10 @@ class SimSockets final : public host::Sockets {
                                      std::shared_ptr<host::SocketEvents> events) override;
   std::shared_ptr<host::Socket> Connect(const host::Endpoint& to,
                                         std::shared_ptr<host::SocketEvents> events) override;
+  std::shared_ptr<host::Socket> Accept(std::unique_ptr<host::Arrival> arrival,
+                                       security::ClientAuth client_auth,
+                                       std::shared_ptr<host::SocketEvents> events) override;
+  std::vector<host::CertificateStatus> Certificates() const override { return {}; }
 
   // The process has ended. Whoever hears a connection holds it, and is held by it until then.
   void DropHearers();
