@@ -8,6 +8,7 @@
 
 #include "client/driver/admin.h"
 #include "common/edge/methods.h"
+#include "common/host/tls.h"
 #include "controller/controller.h"
 #include "controller/quorum/founding.h"
 #include "storage/storage_node.h"
@@ -30,7 +31,25 @@ int NumberOf(const std::string& name) { return std::stoi(name.substr(name.rfind(
 
 bool IsController(const std::string& name) { return name.starts_with("controller-"); }
 
+sim::Credentials CertificateOf(const std::string& name,
+                               std::optional<security::ProcessIdentity> process) {
+  // The year 2100.
+  constexpr WallTime kNotAfter{4'102'444'800'000};
+  return {.is_encrypted = true,
+          .certificate = std::make_shared<host::PeerCertificate>(host::PeerCertificate{
+              .subject = "CN=" + name, .not_after = kNotAfter, .process = std::move(process)})};
+}
+
 }  // namespace
+
+sim::Credentials UserCertificate(const std::string& name) {
+  return CertificateOf(name, std::nullopt);
+}
+
+sim::Credentials ProcessCertificate(security::ProcessRole role, std::optional<int32_t> id) {
+  return CertificateOf(std::string(NameOf(role)) + "-" + (id ? std::to_string(*id) : "any"),
+                       security::ProcessIdentity{"simulated", role, id});
+}
 
 struct Cluster::ControllerProgram {
   ControllerProgram(host::Host host, quorum::MemoryQuorumDisk& disk,
@@ -49,6 +68,7 @@ struct Cluster::NodeProgram {
 };
 
 Cluster::Cluster(uint64_t seed, ClusterShape shape) : world_(seed), shape_(std::move(shape)) {
+  if (shape_.security.tls.internal_mode != security::InternalTls::kOff) IssueCertificates();
   for (const std::string& name : controller_names()) world_.AddProcess(name);
   for (int i = 1; i <= shape_.nodes; ++i) {
     sim::Process& node = world_.AddProcess(NodeName(i), static_cast<size_t>(shape_.disks));
@@ -67,6 +87,23 @@ Cluster::~Cluster() {
       if (world_.process(name).alive()) Kill(name);
     }
   }
+}
+
+void Cluster::IssueCertificates() {
+  sim::SimNetwork& network = world_.network();
+  for (const std::string& name : controller_names()) {
+    network.SetCredentials(name,
+                           ProcessCertificate(security::ProcessRole::kController, NumberOf(name)));
+  }
+  for (const std::string& name : node_names()) {
+    network.SetCredentials(name, ProcessCertificate(security::ProcessRole::kNode, NumberOf(name)));
+  }
+  network.SetCredentials("client", UserCertificate("admin"));
+}
+
+sim::Process& Cluster::AddClient(const std::string& name, sim::Credentials credentials) {
+  world_.network().SetCredentials(name, std::move(credentials));
+  return world_.AddProcess(name);
 }
 
 std::vector<std::string> Cluster::controller_names() const {
@@ -101,6 +138,7 @@ void Cluster::StartController(int number) {
     config.listen = config.advertised = name + kQuorumPort;
     config.version = "simulated";
     config.compaction = shape_.compaction;
+    config.security.settings = shape_.security;
     host::Host placed =
         shape_.place_controller ? shape_.place_controller(name, host, config) : host;
     auto program = std::make_shared<ControllerProgram>(
@@ -124,6 +162,7 @@ void Cluster::StartNode(int number) {
       config.controllers.push_back(controller + kQuorumPort);
     }
     config.version = "simulated";
+    config.security.settings = shape_.security;
     storage::KeepingConfig& keeping = config.keeping;
     keeping.room = shape_.room;
     keeping.scrub = shape_.scrub;

@@ -10,6 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "common/security/identity.h"
+#include "common/security/settings.h"
 #include "controller/quorum/compaction.h"
 #include "controller/quorum/memory/memory_quorum_log.h"
 #include "storage/broker/directory.h"
@@ -57,6 +59,9 @@ struct ClusterShape {
   bool racks = false;
   // Small, so that appends wait for room in a short run too.
   broker::RecordsBounds bounds = {.append_bytes = 256 << 10, .read_bytes = 256 << 10};
+  // Of every controller and node. Unless its internal TLS is off, each has its own certificate, and
+  // the client's process has that of the user CN=admin.
+  security::Settings security = {};
   // Asked at each start of a process: they may change its configuration, and the world that it
   // sees.
   std::function<host::Host(const std::string& name, host::Host, controller::ControllerConfig&)>
@@ -64,6 +69,10 @@ struct ClusterShape {
   std::function<host::Host(const std::string& name, host::Host, storage::StorageNodeConfig&)>
       place_node;
 };
+
+// Certificates of the cluster's authority: CN=`name`, and weir://simulated/`role`/`id`.
+sim::Credentials UserCertificate(const std::string& name);
+sim::Credentials ProcessCertificate(security::ProcessRole role, std::optional<int32_t> id);
 
 class Cluster {
  public:
@@ -76,6 +85,8 @@ class Cluster {
   sim::World& world() { return world_; }
   // The client's process: workloads live there, and it is never killed.
   sim::Process& client_process() { return *client_; }
+  // One more process for clients, with credentials of its own; its name is its address.
+  sim::Process& AddClient(const std::string& name, sim::Credentials credentials = {});
   client::Routing& routing() { return *routing_; }
   client::Admin& admin() { return *admin_; }
   std::vector<host::Endpoint> bootstrap() const;
@@ -125,6 +136,7 @@ class Cluster {
 
   void StartController(int number);
   void StartNode(int number);
+  void IssueCertificates();
   bool Found();
   void Failed(const std::string& name, const Error& error);
 
