@@ -6,6 +6,8 @@
 #include <array>
 
 #include "common/codec/big_endian.h"
+#include "storage/kafka/schema/sasl_authenticate.h"
+#include "storage/kafka/schema/sasl_handshake.h"
 
 namespace weir::kafka {
 
@@ -16,6 +18,52 @@ struct Client::Wire : host::SocketEvents {
     int version = 0;
     Answered done;
   };
+
+  struct Unsent {
+    Pieces frame;
+    // Without `done` if no answer is expected.
+    Waiting waiting;
+  };
+
+  Unsent Frame(const Part& request, Answered done) {
+    const int32_t correlation = ++last_correlation;
+    auto frame = EncodeRequest(correlation, options.client_id, request);
+    CHECK(frame) << frame.error();
+    return {std::move(*frame),
+            {correlation, ApiWithKey(request.message->api_key), request.version, std::move(done)}};
+  }
+  void Transmit(Unsent unsent) {
+    if (unsent.waiting.done) waiting.push_back(std::move(unsent.waiting));
+    socket->Send(std::move(unsent.frame));
+  }
+  void SendAfterLogin(Unsent unsent) {
+    if (options.login && !is_logged_in) return behind_login.push_back(std::move(unsent));
+    Transmit(std::move(unsent));
+  }
+
+  // `next` hears a response without an error.
+  template <class Api, class Next>
+  void LoginStep(const typename Api::Request& request, Next next) {
+    constexpr int kVersion = 1;
+    Transmit(Frame(PartOf(request, kVersion), [this, next](Bytes body) mutable {
+      auto response = Decode<typename Api::Response>(body, kVersion);
+      CHECK(response) << response.error();
+      login_error = response->error_code;
+      if (login_error == 0) next(*response);
+    }));
+  }
+  void LogIn() {
+    LoginStep<SaslHandshakeApi>({.mechanism = options.login->mechanism},
+                                [this](const auto&) { LogInWithPlain(); });
+  }
+  void LogInWithPlain() {
+    const std::string token = '\0' + options.login->user + '\0' + options.login->password;
+    LoginStep<SaslAuthenticateApi>({.auth_bytes = token}, [this](const auto&) { LoggedIn(); });
+  }
+  void LoggedIn() {
+    is_logged_in = true;
+    for (Unsent& unsent : std::exchange(behind_login, {})) Transmit(std::move(unsent));
+  }
 
   void OnReadable() override {
     std::array<char, 4096> room;
@@ -44,10 +92,16 @@ struct Client::Wire : host::SocketEvents {
   void OnEnd(const Result<void>&) override {
     ended = true;
     waiting.clear();
+    behind_login.clear();
     if (lost) std::exchange(lost, nullptr)();
   }
 
   std::shared_ptr<host::Socket> socket;
+  ClientOptions options;
+  int32_t last_correlation = 0;
+  std::deque<Unsent> behind_login;
+  bool is_logged_in = false;
+  int16_t login_error = 0;
   std::string bytes;
   size_t received = 0;
   std::deque<Waiting> waiting;
@@ -56,37 +110,36 @@ struct Client::Wire : host::SocketEvents {
   std::function<void()> lost;
 };
 
-Client::Client(host::Host host, const host::Endpoint& to, std::function<void()> lost)
+Client::Client(host::Host host, const host::Endpoint& to, std::function<void()> lost,
+               ClientOptions options)
     : wire_(std::make_shared<Wire>()) {
   wire_->lost = std::move(lost);
+  wire_->options = std::move(options);
   wire_->socket = host.sockets->Connect(to, wire_);
+  if (wire_->options.login) wire_->LogIn();
 }
 
 Client::~Client() {
   wire_->lost = nullptr;
   wire_->waiting.clear();
+  wire_->behind_login.clear();
   wire_->socket->Abort();
 }
 
 void Client::SendRequest(const Part& request, Answered done) {
-  const int32_t correlation = ++last_correlation_;
-  auto frame = EncodeRequest(correlation, "simulated", request);
-  CHECK(frame) << frame.error();
-  if (done) {
-    wire_->waiting.push_back(
-        {correlation, ApiWithKey(request.message->api_key), request.version, std::move(done)});
-  }
-  wire_->socket->Send(std::move(*frame));
+  wire_->SendAfterLogin(wire_->Frame(request, std::move(done)));
 }
 
 void Client::SendForNoAnswer(const Part& request) { SendRequest(request, nullptr); }
 
 void Client::SendBytes(std::string bytes) {
   wire_->has_sent_bytes = true;
-  wire_->socket->Send({Bytes::FromString(std::move(bytes))});
+  wire_->SendAfterLogin({.frame = {Bytes::FromString(std::move(bytes))}});
 }
 
 bool Client::ended() const { return wire_->ended; }
+bool Client::is_logged_in() const { return wire_->is_logged_in; }
+int16_t Client::login_error() const { return wire_->login_error; }
 size_t Client::received_bytes() const { return wire_->received; }
 
 }  // namespace weir::kafka

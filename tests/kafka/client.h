@@ -9,6 +9,7 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -24,10 +25,24 @@ struct Received {
   typename Api::Response response;
 };
 
+struct Login {
+  // Or SCRAM-SHA-256 or SCRAM-SHA-512, for which each login costs milliseconds of real time.
+  std::string mechanism = "PLAIN";
+  std::string user;
+  std::string password;
+};
+
+struct ClientOptions {
+  // With one, the client logs in first, and its requests wait for that.
+  std::optional<Login> login = {};
+  std::string client_id = "simulated";
+};
+
 class Client {
  public:
   // `lost`: the connection has ended, and nobody is answered any more.
-  Client(host::Host host, const host::Endpoint& to, std::function<void()> lost = nullptr);
+  Client(host::Host host, const host::Endpoint& to, std::function<void()> lost = nullptr,
+         ClientOptions options = {});
   ~Client();
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
@@ -47,6 +62,9 @@ class Client {
   void SendBytes(std::string bytes);
 
   bool ended() const;
+  bool is_logged_in() const;
+  // The error code with which its login was refused, or 0.
+  int16_t login_error() const;
   // All that the other end has sent.
   size_t received_bytes() const;
 
@@ -57,7 +75,6 @@ class Client {
   void SendRequest(const Part& request, Answered done);
 
   const std::shared_ptr<Wire> wire_;
-  int32_t last_correlation_ = 0;
 };
 
 }  // namespace weir::kafka

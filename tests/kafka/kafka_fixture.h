@@ -52,7 +52,13 @@ class KafkaTest : public testing::Test {
   }
 
   std::unique_ptr<Client> Connect(const std::string& node) {
-    return std::make_unique<Client>(cluster_.client_process().host(), node + ":9092");
+    return std::make_unique<Client>(cluster_.client_process().host(), node + ":9092", nullptr,
+                                    options_);
+  }
+  // For later connections; those that Ask has opened are closed.
+  void ConnectWith(ClientOptions options) {
+    options_ = std::move(options);
+    clients_.clear();
   }
   bool EndsWithin(const Client& client, Duration time) {
     return cluster_.world().RunUntil([&] { return client.ended(); }, time);
@@ -84,6 +90,7 @@ class KafkaTest : public testing::Test {
     return *client;
   }
 
+  ClientOptions options_;
   std::map<std::string, std::unique_ptr<Client>> clients_;
 };
 

@@ -16,8 +16,9 @@ namespace weir::kafka {
 
 class Line {
  public:
-  Line(host::Host host, host::Endpoint to, Duration patience = std::chrono::seconds(5))
-      : host_(host), to_(std::move(to)), patience_(patience) {}
+  Line(host::Host host, host::Endpoint to, Duration patience = std::chrono::seconds(5),
+       ClientOptions options = {})
+      : host_(host), to_(std::move(to)), patience_(patience), options_(std::move(options)) {}
 
   // `done` hears null where the answer is lost.
   template <class Api>
@@ -32,7 +33,7 @@ class Line {
   template <class Api>
   void AskToKeep(const typename Api::Request& request, int version,
                  Callback<void(std::optional<Received<Api>>)> done) {
-    if (!client_) client_ = std::make_unique<Client>(host_, to_, [this] { GiveUp(); });
+    if (!client_) client_ = std::make_unique<Client>(host_, to_, [this] { GiveUp(); }, options_);
     const uint64_t number = ++last_;
     auto waits = std::make_shared<decltype(done)>(std::move(done));
     unanswered_[number] = [waits] { (*waits)(std::nullopt); };
@@ -56,6 +57,7 @@ class Line {
   host::Host host_;
   const host::Endpoint to_;
   const Duration patience_;
+  const ClientOptions options_;
   std::unique_ptr<Client> client_;
   uint64_t last_ = 0;
   std::map<uint64_t, Callback<void()>> unanswered_;
