@@ -49,6 +49,7 @@ StatusCode StatusCodeOf(ErrorCode code) {
     case ErrorCode::kInvalidRegistration:
     case ErrorCode::kInvalidGroupId:
     case ErrorCode::kUnsupportedCompressionType:
+    case ErrorCode::kUnacceptableCredential:
       return StatusCode::kInvalidArgument;
     case ErrorCode::kNotLeaderOrFollower:
     case ErrorCode::kNotController:
@@ -65,6 +66,7 @@ StatusCode StatusCodeOf(ErrorCode code) {
     case ErrorCode::kFeatureUpdateFailed:
     case ErrorCode::kNonEmptyGroup:
     case ErrorCode::kInvalidTxnState:
+    case ErrorCode::kSecurityDisabled:
       return StatusCode::kFailedPrecondition;
     case ErrorCode::kLeaderNotAvailable:
     case ErrorCode::kBrokerNotAvailable:
@@ -81,6 +83,14 @@ StatusCode StatusCodeOf(ErrorCode code) {
     case ErrorCode::kThrottlingQuotaExceeded:
     case ErrorCode::kPolicyViolation:
       return StatusCode::kResourceExhausted;
+    case ErrorCode::kSaslAuthenticationFailed:
+      return StatusCode::kUnauthenticated;
+    case ErrorCode::kTopicAuthorizationFailed:
+    case ErrorCode::kGroupAuthorizationFailed:
+    case ErrorCode::kClusterAuthorizationFailed:
+    case ErrorCode::kTransactionalIdAuthorizationFailed:
+    case ErrorCode::kDelegationTokenAuthorizationFailed:
+      return StatusCode::kPermissionDenied;
     case ErrorCode::kUnsupportedVersion:
       return StatusCode::kUnimplemented;
     default:
