@@ -11,12 +11,14 @@
 namespace weir::service {
 
 Admin::Admin(host::Host host, MetadataDriver* machine, const ActiveController* active,
-             std::function<quorum::Quorum*()> quorum, Health* health)
+             std::function<quorum::Quorum*()> quorum, Health* health,
+             access::SecurityServices* security)
     : host_(host),
       quorum_(std::move(quorum)),
       health_(health),
-      calls_(host, machine, active,
-             [this](auto done) { quorum_()->AwaitReadable(std::move(done)); }),
+      calls_(
+          host, machine, active, [this](auto done) { quorum_()->AwaitReadable(std::move(done)); },
+          security),
       pages_(host) {}
 
 host::Methods Admin::Methods() {

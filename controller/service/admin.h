@@ -19,7 +19,8 @@ class Admin {
  public:
   // All outlive the methods. `quorum` may answer null until there is a cluster.
   Admin(host::Host host, MetadataDriver* machine, const ActiveController* active,
-        std::function<quorum::Quorum*()> quorum, Health* health = nullptr);
+        std::function<quorum::Quorum*()> quorum, Health* health = nullptr,
+        access::SecurityServices* security = nullptr);
 
   host::Methods Methods();
 

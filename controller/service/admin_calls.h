@@ -15,6 +15,10 @@
 #include "controller/service/metadata_driver.h"
 #include "controller/service/names.h"
 
+namespace weir::access {
+struct SecurityServices;
+}  // namespace weir::access
+
 namespace weir::service {
 
 class AdminCalls {
@@ -24,13 +28,14 @@ class AdminCalls {
   using Commanded = Callback<void(Answer<decide::Command>)>;
   using Said = std::vector<decide::ControllerFeatures>;
 
-  // `machine` and `active` outlive this.
+  // `machine`, `active` and `security` outlive this.
   AdminCalls(host::Host host, MetadataDriver* machine, const ActiveController* active,
-             AwaitReadable await_readable)
+             AwaitReadable await_readable, access::SecurityServices* security = nullptr)
       : host_(host),
         machine_(machine),
         active_(active),
-        await_readable_(std::move(await_readable)) {}
+        await_readable_(std::move(await_readable)),
+        security_(security) {}
 
   // `run(request, respond)`, at once.
   template <class Request, class Response, class Run>
@@ -62,6 +67,17 @@ class AdminCalls {
     return ReadWith(std::function(std::move(answer)));
   }
 
+  // One whose answer depends on who asks: `Answer<Response> answer(image, request, caller)`.
+  template <class Request, class Response, class Answering>
+  host::UnaryMethod ReadForCaller(Answering answer) const {
+    return [this, answer](const host::Caller& caller, Bytes bytes, host::Reply reply) {
+      auto read = [answer, caller](const metadata::Image& image, const Request& request) {
+        return answer(image, request, caller);
+      };
+      ReadWith<Request, Response>(read)(caller, std::move(bytes), std::move(reply));
+    };
+  }
+
   // `Answer<decide::Command> command(request)`, or `void command(request, commanded)` where others
   // are asked first; then `Response response(outcome)`.
   template <class Commanding, class Telling>
@@ -87,6 +103,7 @@ class AdminCalls {
   bool is_active() const { return machine_->is_active(); }
   const ActiveController& active() const { return *active_; }
   const metadata::Image& image() const { return machine_->committed(); }
+  access::SecurityServices& security() const { return *security_; }
 
  private:
   template <class Request, class Response>
@@ -140,6 +157,7 @@ class AdminCalls {
   MetadataDriver* const machine_;
   const ActiveController* const active_;
   const AwaitReadable await_readable_;
+  access::SecurityServices* const security_;
   Lifetime lifetime_;
 };
 
