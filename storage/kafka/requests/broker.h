@@ -60,15 +60,16 @@ struct Broker {
   std::function<void(const host::Caller& on_behalf_of, std::string method, Bytes request,
                      host::Reply reply)>
       ask_controllers;
+  // An internal method of the active controller, which this node calls as itself.
+  std::function<void(std::string method, Bytes request, host::Reply reply)> ask_controllers_as_node;
   // Made by the first Fetch.
   std::shared_ptr<FetchSessions> fetch_sessions = {};
 };
 
-// Asks the controllers, with a message of the admin API. Where the answer tells of which metadata
-// it is, it comes when this node has applied that.
-template <class Response, class Request>
-void Ask(Broker& broker, const host::Caller& on_behalf_of, std::string method, Request request,
-         Callback<void(Answer<Response>)> done) {
+// Asks the controllers through `send(request, reply)`. Where the answer tells of which metadata it
+// is, it comes when this node has applied that.
+template <class Response, class Request, class Send>
+void AskThrough(Broker& broker, Send send, Request request, Callback<void(Answer<Response>)> done) {
   // It may be sent again after a lost answer, and changes nothing twice.
   if constexpr (requires { request.set_request_id(std::string()); }) {
     if (request.request_id().empty()) {
@@ -94,8 +95,27 @@ void Ask(Broker& broker, const host::Caller& on_behalf_of, std::string method, R
       done(std::move(response));
     }
   };
-  broker.ask_controllers(on_behalf_of, std::move(method), Join(edge::Encode(request)),
-                         std::move(answered));
+  send(Join(edge::Encode(request)), std::move(answered));
+}
+
+// A call of the admin API. The controller authorizes `on_behalf_of`.
+template <class Response, class Request>
+void Ask(Broker& broker, const host::Caller& on_behalf_of, std::string method, Request request,
+         Callback<void(Answer<Response>)> done) {
+  auto send = [&](Bytes bytes, host::Reply reply) {
+    broker.ask_controllers(on_behalf_of, std::move(method), std::move(bytes), std::move(reply));
+  };
+  AskThrough<Response>(broker, send, std::move(request), std::move(done));
+}
+
+// A call of an internal method. The controller trusts the node to have authorized its client.
+template <class Response, class Request>
+void AskAsNode(Broker& broker, std::string method, Request request,
+               Callback<void(Answer<Response>)> done) {
+  auto send = [&](Bytes bytes, host::Reply reply) {
+    broker.ask_controllers_as_node(std::move(method), std::move(bytes), std::move(reply));
+  };
+  AskThrough<Response>(broker, send, std::move(request), std::move(done));
 }
 
 }  // namespace weir::kafka
