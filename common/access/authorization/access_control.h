@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <string>
 #include <string_view>
 
 #include "common/base/error_code.h"
@@ -42,13 +44,22 @@ class AccessControl {
   bool is_enabled() const { return mode_ != security::AuthorizationMode::kOff; }
   bool is_enforcing() const { return mode_ == security::AuthorizationMode::kEnforce; }
 
-  // Recorded in the audit log under `action`. The refusal has the resource type's error code.
+  // Recorded in the audit log under `action`. The refusal has the resource type's error code, or
+  // BROKER_NOT_AVAILABLE while the ACLs are not loaded.
   Answer<void> Authorize(const host::Caller& caller, std::string_view action,
                          security::Operation operation, security::Resource resource);
-  // Not recorded: for filtering a list, and for a check that has a fallback.
+  // For a check that has a fallback: `TryAuthorize(...) || Authorize(...)`. Only a grant is
+  // recorded. In mode kLog it is false where kEnforce would deny, so that the fallback is recorded.
+  bool TryAuthorize(const host::Caller& caller, std::string_view action,
+                    security::Operation operation, security::Resource resource);
+  // For a producer id: WRITE on any topic, or IDEMPOTENT_WRITE on the cluster.
+  Answer<void> AuthorizeIdempotentWrite(const host::Caller& caller, std::string_view action);
+
+  // The next three are not recorded, and allow everything unless the mode is kEnforce. They are for
+  // optional parts of a response; a list needs a ListingFilter.
   bool Allows(const host::Caller& caller, security::Operation operation,
               security::Resource resource) const;
-  // Whether `operation` is allowed on some resource of that type. Not recorded.
+  // Whether `operation` is allowed on some resource of that type.
   bool AllowsOnAny(const host::Caller& caller, security::Operation operation,
                    security::ResourceType type) const;
   // One bit for each operation's number, as Kafka's responses have it.
@@ -62,9 +73,36 @@ class AccessControl {
   const security::Authorizer& authorizer() const;
 
  private:
+  friend class ListingFilter;
   struct Parts;
   const security::AuthorizationMode mode_;
   const std::unique_ptr<Parts> parts_;
+};
+
+// Picks the items of one listing that a caller may see. Hidden items are no denials. But in mode
+// kLog a listing that kEnforce would leave empty is recorded, once, when the filter is destroyed:
+// that caller has probably been forgotten. All that it is given outlives it.
+class ListingFilter {
+ public:
+  ListingFilter(AccessControl& control, const host::Caller& caller, std::string_view action,
+                security::Operation operation, security::ResourceType type)
+      : control_(control), caller_(caller), action_(action), operation_(operation), type_(type) {}
+  ~ListingFilter();
+  ListingFilter(const ListingFilter&) = delete;
+  ListingFilter& operator=(const ListingFilter&) = delete;
+
+  bool Shows(std::string_view name) { return !control_.is_enabled() || Check(name); }
+
+ private:
+  bool Check(std::string_view name);
+
+  AccessControl& control_;
+  const host::Caller& caller_;
+  const std::string_view action_;
+  const security::Operation operation_;
+  const security::ResourceType type_;
+  bool has_allowed_item_ = false;
+  std::optional<std::string> first_denied_;
 };
 
 }  // namespace weir::access
