@@ -89,6 +89,8 @@ struct DelegationToken {
   WallTime issued_at;
   WallTime expires_at;
   WallTime renewable_until;
+  // The owner's groups when it created the token. Without them it would evade their DENY rules.
+  std::vector<std::string> groups = {};
   bool operator==(const DelegationToken&) const = default;
 };
 

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the stored ACLs that match a filter. Pure.
+#pragma once
+
+#include <vector>
+
+#include "common/security/acl.h"
+#include "common/security/state.h"
+
+namespace weir::security {
+
+// In the order of State::acls, into which they point. A filter that names one resource reads only
+// that resource's ACLs.
+std::vector<const Acl*> FindAcls(const State& state, const AclFilter& filter);
+
+}  // namespace weir::security
