@@ -4,9 +4,12 @@
 #include <glog/logging.h>
 #include <http_parser.h>
 
+#include <strings.h>
+
 #include <array>
 
 #include "common/host/deadline_timer.h"
+#include "common/host/tls.h"
 
 namespace weir::http {
 namespace {
@@ -14,10 +17,12 @@ namespace {
 constexpr size_t kRequestBytesMax = 16 << 10;
 
 std::string HeadOf(const Response& response) {
+  std::string headers;
+  for (const auto& [name, value] : response.headers) headers += "\r\n" + name + ": " + value;
   return "HTTP/1.1 " + std::to_string(response.status) + " " +
          http_status_str(static_cast<http_status>(response.status)) +
          "\r\nContent-Type: " + response.type +
-         "\r\nContent-Length: " + std::to_string(response.body.size()) +
+         "\r\nContent-Length: " + std::to_string(response.body.size()) + headers +
          "\r\nAllow: GET, HEAD\r\nConnection: close\r\n\r\n";
 }
 
@@ -33,14 +38,23 @@ class Server::Exchange final : public host::SocketEvents,
   }
 
   void Begin(std::unique_ptr<host::Arrival> arrival) {
-    peer_ = arrival->peer();
-    socket_ = server_.host_.sockets->Take(std::move(arrival), shared_from_this());
+    caller_.address = arrival->peer();
+    caller_.listener = security::kHttpListener;
     deadline_.Set(server_.host_.clock.Now() + kPatience);
+    const Transport& transport = server_.transport_;
+    if (!transport.accepts_tls || !transport.accepts_plaintext) {
+      return Take(std::move(arrival), transport.accepts_tls);
+    }
+    detection_ = server_.host_.tls->Detect(
+        std::move(arrival), [this](std::unique_ptr<host::Arrival> detected, bool is_tls) {
+          if (!detected) return End();
+          Take(std::move(detected), is_tls);
+        });
   }
 
   void Drop(std::string_view why) {
-    LOG_EVERY_T(WARNING, 10) << "the HTTP connection of " << peer_ << " is dropped, for " << why
-                             << ": it has not "
+    LOG_EVERY_T(WARNING, 10) << "the HTTP connection of " << caller_.address << " is dropped, for "
+                             << why << ": it has not "
                              << (is_answered_ ? "taken its answer"
                                  : is_whole_  ? "been answered"
                                               : "sent a whole request");
@@ -50,11 +64,26 @@ class Server::Exchange final : public host::SocketEvents,
   void End() {
     deadline_.Set(Instant::Never());
     socket_ = nullptr;
+    detection_ = nullptr;
   }
-  bool is_over() const { return socket_ == nullptr; }
+  bool is_over() const { return socket_ == nullptr && detection_ == nullptr; }
 
  private:
-  void OnEnd(const Result<void>&) override { End(); }
+  void Take(std::unique_ptr<host::Arrival> arrival, bool is_tls) {
+    const host::Host& host = server_.host_;
+    caller_.is_encrypted = is_tls;
+    socket_ = is_tls ? host.tls->Accept(std::move(arrival), server_.transport_.client_auth,
+                                        shared_from_this())
+                     : host.sockets->Take(std::move(arrival), shared_from_this());
+  }
+
+  void OnEnd(const Result<void>& how) override {
+    if (!how && caller_.is_encrypted && how.error().kind != Error::Kind::kIo) {
+      LOG_EVERY_T(WARNING, 10) << "refused the HTTP connection of " << caller_.address << ": "
+                               << how.error();
+    }
+    End();
+  }
 
   void OnReadable() override {
     if (is_over()) return;
@@ -77,12 +106,32 @@ class Server::Exchange final : public host::SocketEvents,
       static_cast<Exchange*>(parser->data)->target_.append(at, size);
       return 0;
     };
+    hear.on_header_field = [](http_parser* parser, const char* at, size_t size) {
+      static_cast<Exchange*>(parser->data)->OnHeaderName({at, size});
+      return 0;
+    };
+    hear.on_header_value = [](http_parser* parser, const char* at, size_t size) {
+      static_cast<Exchange*>(parser->data)->OnHeaderValue({at, size});
+      return 0;
+    };
     hear.on_message_complete = [](http_parser* parser) {
       static_cast<Exchange*>(parser->data)->is_whole_ = true;
       http_parser_pause(parser, 1);
       return 0;
     };
     http_parser_execute(&parser_, &hear, bytes.data(), bytes.size());
+  }
+
+  // Names and values arrive in pieces.
+  void OnHeaderName(std::string_view piece) {
+    if (std::exchange(is_in_header_value_, false)) header_name_.clear();
+    header_name_ += piece;
+  }
+  void OnHeaderValue(std::string_view piece) {
+    const bool is_first = !std::exchange(is_in_header_value_, true);
+    if (strcasecmp(header_name_.c_str(), "authorization") != 0) return;
+    if (is_first) caller_.authorization.clear();
+    caller_.authorization += piece;
   }
 
   std::string_view PartOfTarget(http_parser_url_fields part) const {
@@ -102,9 +151,12 @@ class Server::Exchange final : public host::SocketEvents,
       for (const auto& [path, known] : server_.pages_) words += " " + path;
       return Answer(Words(404, words));
     }
-    page->second(PartOfTarget(UF_QUERY), [weak = weak_from_this()](const Response& response) {
-      if (auto self = weak.lock()) self->Answer(response);
-    });
+    caller_.certificate = socket_->peer_certificate();
+    caller_.authorization.erase(caller_.authorization.find_last_not_of(" \t") + 1);
+    page->second(caller_, PartOfTarget(UF_QUERY),
+                 [weak = weak_from_this()](const Response& response) {
+                   if (auto self = weak.lock()) self->Answer(response);
+                 });
   }
 
   void Answer(const Response& response) {
@@ -119,20 +171,38 @@ class Server::Exchange final : public host::SocketEvents,
   // Not looked at once it is over.
   const Server& server_;
   host::DeadlineTimer deadline_;
-  host::Endpoint peer_;
+  host::Caller caller_;
+  std::shared_ptr<void> detection_;
   std::shared_ptr<host::Socket> socket_;
   http_parser parser_{};
   std::string target_;
+  std::string header_name_;
+  bool is_in_header_value_ = false;
   size_t read_ = 0;
   bool is_whole_ = false;
   bool is_answered_ = false;
 };
 
+Transport Transport::Of(const security::Settings& settings) {
+  const bool uses_tls = security::UsesTls(settings.ProtocolOf(security::kHttpListener));
+  // Probes have no certificate, so with SASL_SSL each page decides whom it refuses.
+  const bool is_required = settings.tls.client_auth == security::ClientAuth::kRequired;
+  const bool uses_sasl = security::UsesSasl(settings.ProtocolOf(security::kHttpListener));
+  return {.accepts_plaintext = !uses_tls || settings.migrating.contains(security::kHttpListener),
+          .accepts_tls = uses_tls,
+          .client_auth = is_required && uses_sasl ? security::ClientAuth::kRequested
+                                                  : settings.tls.client_auth};
+}
+
 Server::~Server() {
   for (const auto& exchange : open_) exchange->End();
 }
 
-Result<host::Endpoint> Server::Listen(const host::Endpoint& at) {
+Result<host::Endpoint> Server::Listen(const host::Endpoint& at, Transport transport) {
+  if (transport.accepts_tls && host_.tls == nullptr) {
+    return Fail(Error::Kind::kInvalid, "TLS needs a certificate: set --tls_cert and --tls_key");
+  }
+  transport_ = transport;
   return host_.sockets->Listen(at, lifetime_.Bind([this](std::unique_ptr<host::Arrival> arrival) {
     Welcome(std::move(arrival));
   }));

@@ -11,12 +11,14 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "common/base/bytes.h"
 #include "common/base/callback.h"
 #include "common/base/error.h"
 #include "common/host/host.h"
 #include "common/host/sockets.h"
+#include "common/security/settings.h"
 
 namespace weir::http {
 
@@ -24,16 +26,29 @@ struct Response {
   int status = 200;
   Bytes body;
   std::string type = "text/plain; charset=utf-8";
+  // Further headers, as names and values. A name may repeat.
+  std::vector<std::pair<std::string, std::string>> headers = {};
 };
 
 inline Response Words(int status, const std::string& line) {
   return {status, Bytes::FromString(line + "\n")};
 }
 
-// `query`: what stands behind the question mark. The answer may come within the call.
-using Page = std::function<void(std::string_view query, Callback<void(Response)> answer)>;
+// `query`: what stands behind the question mark. The answer may come within the call. The
+// caller has an address, and may have a certificate and the header Authorization.
+using Page = std::function<void(const host::Caller& caller, std::string_view query,
+                                Callback<void(Response)> answer)>;
 // By their paths.
 using Pages = std::map<std::string, Page, std::less<>>;
+
+struct Transport {
+  bool accepts_plaintext = true;
+  bool accepts_tls = false;
+  security::ClientAuth client_auth = security::ClientAuth::kRequested;
+
+  // What the settings say of the HTTP port.
+  static Transport Of(const security::Settings& settings);
+};
 
 class Server {
  public:
@@ -45,7 +60,8 @@ class Server {
   Server(host::Host host, Pages pages) : host_(host), pages_(std::move(pages)) {}
   ~Server();
 
-  Result<host::Endpoint> Listen(const host::Endpoint& at);
+  // kInvalid if TLS is asked of a host without certificates.
+  Result<host::Endpoint> Listen(const host::Endpoint& at, Transport transport = {});
 
  private:
   class Exchange;
@@ -54,6 +70,7 @@ class Server {
 
   host::Host host_;
   const Pages pages_;
+  Transport transport_;
   // The oldest first.
   std::deque<std::shared_ptr<Exchange>> open_;
   Lifetime lifetime_;

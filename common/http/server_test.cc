@@ -37,9 +37,19 @@ struct Visitor : host::SocketEvents {
 class HttpServer : public testing::Test {
  protected:
   void SetUp() override {
-    auto echo = [](std::string_view query, auto answer) { answer(Words(200, std::string(query))); };
-    auto late = [this](std::string_view, auto answer) { late_ = std::move(answer); };
-    server_.emplace(world_.AddProcess("server").host(), Pages{{"/echo", echo}, {"/late", late}});
+    auto echo = [](const host::Caller&, std::string_view query, auto answer) {
+      answer(Words(200, std::string(query)));
+    };
+    auto late = [this](const host::Caller&, std::string_view, auto answer) {
+      late_ = std::move(answer);
+    };
+    auto who = [](const host::Caller& caller, std::string_view, auto answer) {
+      Response response = Words(401, "<" + caller.authorization + ">");
+      response.headers = {{"WWW-Authenticate", "Basic"}, {"WWW-Authenticate", "Bearer"}};
+      answer(std::move(response));
+    };
+    server_.emplace(world_.AddProcess("server").host(),
+                    Pages{{"/echo", echo}, {"/late", late}, {"/who", who}});
     ASSERT_TRUE(server_->Listen("server:80"));
     world_.AddProcess("client");
   }
@@ -74,11 +84,23 @@ TEST_F(HttpServer, AnswersOneRequestHoweverItIsCut) {
 }
 
 TEST_F(HttpServer, SaysWhatWouldBeRight) {
-  EXPECT_THAT(Visit("GET / HTTP/1.1\r\n\r\n")->heard, EndsWith("there are /echo /late\n"));
+  EXPECT_THAT(Visit("GET / HTTP/1.1\r\n\r\n")->heard, EndsWith("there are /echo /late /who\n"));
   EXPECT_THAT(Visit("POST /echo HTTP/1.1\r\n\r\n")->heard, StartsWith("HTTP/1.1 405"));
   EXPECT_THAT(Visit("\x16\x03\x01")->heard, StartsWith("HTTP/1.1 400"));
   EXPECT_THAT(Visit("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")->heard, StartsWith("HTTP/1.1 400"));
   EXPECT_THAT(Visit("GET /" + std::string(17'000, 'a'))->heard, StartsWith("HTTP/1.1 431"));
+}
+
+TEST_F(HttpServer, PassesTheAuthorizationHeaderHoweverItIsCut) {
+  const auto visitor = Visit("GET /who HTTP/1.1\r\nEmpty:\r\nauthOR");
+  for (const char* piece : {"ization: Basic ", "YTpi \r\nX-Authorization: no\r\n\r\n"}) {
+    visitor->socket->Send({Bytes::FromString(piece)});
+    world_.RunFor(std::chrono::milliseconds(100));
+  }
+  EXPECT_THAT(visitor->heard, EndsWith("<Basic YTpi>\n"));
+  EXPECT_THAT(visitor->heard,
+              testing::HasSubstr("\r\nWWW-Authenticate: Basic\r\nWWW-Authenticate: Bearer\r\n"));
+  EXPECT_THAT(Visit("GET /who HTTP/1.1\r\n\r\n")->heard, EndsWith("<>\n"));
 }
 
 TEST_F(HttpServer, LetsNobodyKeepAProbeOut) {

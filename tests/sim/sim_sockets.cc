@@ -251,6 +251,15 @@ std::shared_ptr<host::Socket> SimSockets::Accept(std::unique_ptr<host::Arrival> 
   return socket;
 }
 
+std::shared_ptr<void> SimSockets::Detect(std::unique_ptr<host::Arrival> arrival, Detected done) {
+  auto lifetime = std::make_shared<Lifetime>();
+  strand_.Post(lifetime->Bind([arrival = std::move(arrival), done = std::move(done)]() mutable {
+    const bool is_tls = static_cast<SimArrival&>(*arrival).certificate() != nullptr;
+    done(std::move(arrival), is_tls);
+  }));
+  return lifetime;
+}
+
 std::shared_ptr<host::Socket> SimSockets::Connect(const host::Endpoint& to,
                                                   std::shared_ptr<host::SocketEvents> events) {
   auto end = std::make_shared<SocketEnd>(chance_);

@@ -38,6 +38,8 @@ class SimSockets final : public host::Sockets, public host::Tls {
   std::shared_ptr<host::Socket> Accept(std::unique_ptr<host::Arrival> arrival,
                                        security::ClientAuth client_auth,
                                        std::shared_ptr<host::SocketEvents> events) override;
+  // Whoever has a certificate speaks TLS.
+  std::shared_ptr<void> Detect(std::unique_ptr<host::Arrival> arrival, Detected done) override;
   std::vector<host::CertificateStatus> Certificates() const override { return {}; }
 
   // The process has ended. Whoever hears a connection holds it, and is held by it until then.
