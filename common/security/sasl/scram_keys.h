@@ -17,6 +17,12 @@ inline constexpr int32_t kScramIterationsMax = 16384;
 // "SCRAM-SHA-256" or "SCRAM-SHA-512".
 std::string_view NameOf(ScramMechanism mechanism);
 
+// With the mechanism's hash function.
+std::string Hash(ScramMechanism mechanism, std::string_view text);
+std::string Hmac(ScramMechanism mechanism, std::string_view key, std::string_view text);
+// Combines a client key and a signature into a proof, and back. Both have the same length.
+std::string Xor(std::string_view a, std::string_view b);
+
 // Takes milliseconds: call it on a work thread.
 std::string SaltPassword(ScramMechanism mechanism, std::string_view password, std::string_view salt,
                          int32_t iterations);
