@@ -63,6 +63,9 @@ struct AuditCounts {
   int64_t would_deny = 0;
   // Events that found a buffer full.
   int64_t dropped = 0;
+
+  AuditCounts& operator+=(const AuditCounts& other);
+  bool operator==(const AuditCounts&) const = default;
 };
 
 class AuditLog {
