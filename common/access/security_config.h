@@ -2,6 +2,8 @@
 // What a service is given to secure its edges.
 #pragma once
 
+#include <string>
+
 #include "common/security/settings.h"
 
 namespace weir::access {
@@ -14,6 +16,8 @@ struct SecurityConfig {
   // Either may be null. They outlive the service.
   AuditSink* audit_sink = nullptr;
   IdentityProviders* identity_providers = nullptr;
+  // Empty: none.
+  std::string audit_topic;
 };
 
 }  // namespace weir::access
