@@ -11,6 +11,7 @@
 #include "controller/decide/leaderless.h"
 #include "controller/decide/levels.h"
 #include "controller/service/report_findings.h"
+#include "controller/service/security_findings.h"
 
 namespace weir::service {
 namespace {
@@ -325,8 +326,9 @@ std::string Legible(const std::string& bytes) {
 
 Findings Examine(const HealthFacts& facts) {
   Findings found;
-  for (auto* find : {FindControllers, FindNodes, FindDisks, FindClocks, FindPartitions,
-                     FindStuckStableOffsets, FindFeatures, FindMissingTopics}) {
+  for (auto* find :
+       {FindControllers, FindNodes, FindDisks, FindClocks, FindPartitions, FindStuckStableOffsets,
+        FindFeatures, FindMissingTopics, FindSecurityProblems}) {
     find(facts, found);
   }
   Findings findings;

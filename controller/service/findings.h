@@ -35,6 +35,8 @@ struct HealthFacts {
   std::vector<metadata::FeatureRange> features;
   std::vector<decide::ControllerFeatures> others;
   std::vector<node::v1::HealthReport> reports = {};
+  std::vector<node::v1::SecurityReport> security = {};
+  WallTime now = {};
 };
 
 using Findings = std::vector<admin::v1::Finding>;

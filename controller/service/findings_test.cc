@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "controller/service/findings.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "controller/service/health.h"
@@ -89,6 +90,51 @@ class HealthOf : public testing::Test {
 };
 
 TEST_F(HealthOf, AClusterThatIsWellSaysNothing) { EXPECT_EQ(Told(), ""); }
+
+TEST_F(HealthOf, ACertificateIsDueInItsLastFortnightOrItsLastFifth) {
+  constexpr int64_t kHour = 3'600'000;
+  auto* certificate = facts_.security.emplace_back().add_certificates();
+  certificate->set_path("node.crt");
+  auto told_with = [&](int64_t life_hours, int64_t left_hours) {
+    certificate->set_not_after_ms(life_hours * kHour);
+    facts_.now = {(life_hours - left_hours) * kHour};
+    return Told();
+  };
+  EXPECT_EQ(told_with(365 * 24, 15 * 24), "");
+  EXPECT_THAT(told_with(365 * 24, 13 * 24),
+              testing::StartsWith("? certificate_expiring nodes/0: the certificate node.crt of "
+                                  "node 0 expires in 13 days"));
+  EXPECT_EQ(told_with(24, 6), "");
+  EXPECT_THAT(told_with(24, 4), testing::HasSubstr("expires in 4 hours"));
+  EXPECT_THAT(told_with(24, 0), testing::StartsWith("! certificate_expired nodes/0"));
+  certificate->set_reload_error("the key does not match");
+  EXPECT_THAT(told_with(24, 23), testing::StartsWith("? certificate_not_reloaded nodes/0"));
+}
+
+TEST_F(HealthOf, OpenListenersOfManyProcessesAreOneWarning) {
+  for (int id = 1; id <= 5; ++id) {
+    facts_.security.emplace_back().set_id(id);
+    facts_.security.back().add_exposed_listeners(id == 1 ? "client" : "kafka");
+  }
+  EXPECT_EQ(Told(),
+            "? unauthenticated_listener : other machines can connect without authentication to "
+            "node 1, node 2, node 3 and 2 more (listeners client, kafka). See "
+            "docs/operations/security.md\n");
+}
+
+TEST_F(HealthOf, AclsThatDoNotHoldEverywhereAreAWarning) {
+  using node::v1::SecurityReport;
+  facts_.image.security.acls.Set({.resource_name = "orders", .principal = "User:alice"}, {});
+  facts_.security.resize(2);
+  for (auto& report : facts_.security) report.set_authorization(SecurityReport::AUTHORIZATION_LOG);
+  EXPECT_THAT(Told(), testing::StartsWith("? authorization_not_enforced"));
+  facts_.security[0].set_authorization(SecurityReport::AUTHORIZATION_ENFORCE);
+  EXPECT_THAT(Told(), testing::StartsWith("? authorization_differs"));
+  facts_.security[1].set_authorization(SecurityReport::AUTHORIZATION_ENFORCE);
+  EXPECT_EQ(Told(), "");
+  facts_.security[1].add_super_users("User:bob");
+  EXPECT_THAT(Told(), testing::StartsWith("? authorization_differs"));
+}
 
 TEST_F(HealthOf, ADeadControllerIsNamed) {
   facts_.quorum.voters[2].silence = seconds(12);

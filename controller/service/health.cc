@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "common/metadata/features.h"
+#include "common/security/identity.h"
 #include "controller/service/controller_features.h"
 
 namespace weir::service {
@@ -35,6 +36,11 @@ host::Task<Findings> Examined(host::Host host, HealthFacts facts) {
                                     [facts = std::move(facts)] { return Examine(facts); });
 }
 
+bool MayReportAs(const host::Caller& caller, security::ProcessRole role, int32_t id) {
+  return !caller.identity || !caller.identity->process ||
+         caller.identity->process->MayActAs(role, id);
+}
+
 }  // namespace
 
 void SettledIndex::Committed(LogIndex index, Instant now) {
@@ -57,6 +63,7 @@ LogIndex SettledIndex::At(Instant now) const {
 void Health::OnPublished(const metadata::Image&, const metadata::Image& after, machine::Position,
                          const Bytes&) {
   settled_.Committed(after.index, host_.clock.Now());
+  if (voters_ != after.voters) voters_ = after.voters;
 }
 
 void Health::OnInactive() {
@@ -65,15 +72,36 @@ void Health::OnInactive() {
 }
 
 host::Methods Health::Methods() {
-  auto report = [this](const host::Caller&, node::v1::HealthReport request, auto respond) {
-    edge::RespondWith(respond, Receive(std::move(request)));
+  auto report = [this](const host::Caller& caller, auto request, auto respond) {
+    edge::RespondWith(respond, Receive(caller, std::move(request)));
   };
   return {{"/weir.node.v1.HealthReports/Report",
-           edge::Unary<node::v1::HealthReport, node::v1::ReportResponse>(report)}};
+           edge::Unary<node::v1::HealthReport, node::v1::ReportResponse>(report)},
+          {"/weir.node.v1.HealthReports/ReportSecurity",
+           edge::Unary<node::v1::SecurityReport, node::v1::ReportResponse>(report)}};
 }
 
-Answer<node::v1::ReportResponse> Health::Receive(node::v1::HealthReport report) {
-  if (sessions_->DisksOf(NodeId(report.node_id())) == nullptr) {
+Answer<node::v1::ReportResponse> Health::Receive(const host::Caller& from,
+                                                 node::v1::SecurityReport report) {
+  using security::ProcessRole;
+  const ProcessRole role = report.is_controller() ? ProcessRole::kController : ProcessRole::kNode;
+  const bool is_member =
+      report.is_controller()
+          ? std::ranges::count(voters_, ControllerId(report.id()), &metadata::Voter::id) > 0
+          : sessions_->DisksOf(NodeId(report.id())) != nullptr;
+  if (!is_member || !MayReportAs(from, role, report.id())) {
+    return Refuse(ErrorCode::kBrokerIdNotRegistered,
+                  "a member of the cluster reports to the active controller, under its own id");
+  }
+  const auto kept = reports_.Put(std::move(report), host_.clock.Now());
+  if (!kept) return std::unexpected(kept.error());
+  return node::v1::ReportResponse();
+}
+
+Answer<node::v1::ReportResponse> Health::Receive(const host::Caller& from,
+                                                 node::v1::HealthReport report) {
+  if (sessions_->DisksOf(NodeId(report.node_id())) == nullptr ||
+      !MayReportAs(from, security::ProcessRole::kNode, report.node_id())) {
     return Refuse(ErrorCode::kBrokerIdNotRegistered,
                   "a node reports to the controller with which it has a session");
   }
@@ -92,7 +120,9 @@ void Health::Find(const metadata::Image& image, const quorum::Quorum& quorum,
                     .clocks = CompareClocks(),
                     .features = metadata::SupportedFeatures(),
                     .others = {},
-                    .reports = reports_.Current(host_.clock.Now())};
+                    .reports = reports_.Current(host_.clock.Now()),
+                    .security = reports_.CurrentSecurity(host_.clock.Now()),
+                    .now = host_.clock.WallNow()};
   for (const auto& [id, node] : image.nodes) {
     if (const auto* disks = sessions_->DisksOf(id)) facts.disks.emplace(id, *disks);
   }

@@ -51,13 +51,16 @@ class Health : public machine::MachineObserver<metadata::Image> {
   void OnInactive() override;
 
  private:
-  Answer<node::v1::ReportResponse> Receive(node::v1::HealthReport report);
+  Answer<node::v1::ReportResponse> Receive(const host::Caller& from, node::v1::HealthReport report);
+  Answer<node::v1::ReportResponse> Receive(const host::Caller& from,
+                                           node::v1::SecurityReport report);
 
   host::Host host_;
   const Sessions* const sessions_;
   const Upkeep* const upkeep_;
   SettledIndex settled_;
   NodeReports reports_;
+  std::vector<metadata::Voter> voters_;
   Lifetime lifetime_;
 };
 
