@@ -60,7 +60,7 @@ groups:
           runbook: docs/operations/alerts.md#weirquorumunstable
 
       - alert: WeirNeedsAttention
-        expr: max by (namespace, reason) (weir_cluster_findings) > 0
+        expr: max by (namespace, reason) (weir_cluster_findings{reason!="unauthenticated_listener"}) > 0
         for: 30m
         labels: {severity: warning}
         annotations:
@@ -234,3 +234,21 @@ groups:
         annotations:
           summary: "read_committed consumers cannot advance in {{ $value }} partitions."
           runbook: docs/operations/alerts.md#weirlaststableoffsetstuck
+
+      - alert: WeirCertificateExpiring
+        expr: |-
+          weir_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+          and weir_tls_certificate_expiry_timestamp_seconds - time()
+            < (weir_tls_certificate_expiry_timestamp_seconds - weir_tls_certificate_start_timestamp_seconds) / 5
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The {{ $labels.use }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
+          runbook: docs/operations/alerts.md#weircertificateexpiring
+
+      - alert: WeirAuditEventsDropped
+        expr: increase(weir_audit_events_dropped_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} drops audit events."
+          runbook: docs/operations/alerts.md#weirauditeventsdropped

@@ -87,6 +87,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'weir_cluster_findings{reason="drain_stuck"}', values: 1x9 stale _x9 1x60}
+      - {series: 'weir_cluster_findings{reason="unauthenticated_listener"}', values: 1x80}
     alert_rule_test:
       - {alertname: WeirNeedsAttention, eval_time: 49m, exp_alerts: []}
     promql_expr_test:
@@ -325,3 +326,29 @@ tests:
       - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirTransactionStuck", alertstate="firing"})
         eval_time: 25m
         exp_samples: [{labels: '{severity="warning"}', value: 1}]
+
+  # It lives for 100 minutes, and its last fifth begins after 80. The other one lives for a year.
+  - name: WeirCertificateExpiring
+    interval: 1m
+    input_series:
+      - {series: 'weir_tls_certificate_start_timestamp_seconds{use="internal"}', values: 0x100}
+      - {series: 'weir_tls_certificate_expiry_timestamp_seconds{use="internal"}', values: 6000x100}
+      - {series: 'weir_tls_certificate_start_timestamp_seconds{use="client"}', values: -30000000x100}
+      - {series: 'weir_tls_certificate_expiry_timestamp_seconds{use="client"}', values: 1536000x100}
+    alert_rule_test:
+      - {alertname: WeirCertificateExpiring, eval_time: 84m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirCertificateExpiring", alertstate="firing"})
+        eval_time: 87m
+        exp_samples: [{labels: '{severity="critical", use="internal"}', value: 1}]
+
+  - name: WeirAuditEventsDropped
+    interval: 1m
+    input_series:
+      - {series: 'weir_audit_events_dropped_total{instance="n1"}', values: 0x20 7x60}
+    alert_rule_test:
+      - {alertname: WeirAuditEventsDropped, eval_time: 20m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirAuditEventsDropped", alertstate="firing"})
+        eval_time: 22m
+        exp_samples: [{labels: '{instance="n1", severity="warning"}', value: 1}]

@@ -59,6 +59,9 @@ def expect_panels(prometheus: Prometheus, dashboard: Any, chosen: dict[str, str]
 
 
 def expect_rule_has_data(prometheus: Prometheus, rule: Any) -> None:
+    # This cluster has no certificates; tests/security looks at their series.
+    if "weir_tls_" in rule["expr"]:
+        return
     # Without its thresholds, and its look into a past that this cluster lacks.
     query = re.sub(r" (==|<|>) [\d.]+| offset \w+", "", rule["expr"])
     assert prometheus.series(query), f"{rule['alert']}: {query} yields nothing"
