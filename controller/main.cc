@@ -6,6 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "common/access/process/process_security.h"
+#include "common/access/process/security_flags.h"
 #include "common/flags/addresses.h"
 #include "common/flags/flags.h"
 #include "common/flags/paths.h"
@@ -113,11 +115,25 @@ int Run(const weir::flags::Loaded& loaded) {
   const auto directories = weir::flags::SingleDataDirectoryIn(loaded.as_written.at("data"));
   if (!directories) return weir::host::Complain(kProgram, directories.error());
   for (const std::string& warning : directories->warnings) LOG(WARNING) << warning;
+  const auto settings =
+      weir::access::ReadSecurityFlags({weir::security::ProcessRole::kController,
+                                       id,
+                                       {{"internal", config.listen}, {"http", FLAGS_http_listen}}},
+                                      loaded);
+  if (!settings) return weir::host::Complain(kProgram, settings.error());
+  const auto transport = LoadTransportSecurity(*settings);
+  if (!transport) return weir::host::Complain(kProgram, transport.error());
   const std::string& data = directories->paths.front();
-  auto service = weir::host::Service::Open(
-      {.program = kProgram, .data = {data}, .client_id = "controller-" + std::to_string(id)});
+  auto service = weir::host::Service::Open({.program = kProgram,
+                                            .data = {data},
+                                            .client_id = "controller-" + std::to_string(id),
+                                            .security = *transport});
   if (!service) return weir::host::Complain(kProgram, service.error());
   weir::host::Service& process = **service;
+  const auto opened = weir::access::ProcessSecurity::Open(process.host(), *settings);
+  if (!opened) return weir::host::Complain(kProgram, opened.error());
+  weir::access::ProcessSecurity& security = **opened;
+  config.security = security.config();
 
   weir::telemetry::Introspection introspection(process.hosts(),
                                                {.program = kProgram,
@@ -130,8 +146,11 @@ int Run(const weir::flags::Loaded& loaded) {
   config.methods = introspection.Methods();
   weir::quorum::RocksdbQuorumLog log(data + "/quorum", process.loop());
   weir::controller::Controller controller(process.host(), log, config, process.Failure());
-  auto served = introspection.Start({.read = [&] { return Scrape(controller); },
-                                     .is_ready = [&] { return controller.TakesPart(); }});
+  security.Start({.image = [&]() -> auto& { return controller.image(); },
+                  .active_controller = [&] { return controller.active_controller(); }});
+  auto served =
+      introspection.Start({.read = [&] { return security.WithMetrics(Scrape(controller)); },
+                           .is_ready = [&] { return controller.TakesPart(); }});
   if (!served) return weir::host::Complain(kProgram, served.error());
   controller.Start([&](weir::Result<weir::host::Endpoint> started) {
     if (!started) return process.Fail(started.error());

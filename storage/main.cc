@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "common/access/process/process_security.h"
+#include "common/access/process/security_flags.h"
 #include "common/flags/addresses.h"
 #include "common/flags/flags.h"
 #include "common/flags/paths.h"
@@ -94,6 +96,21 @@ DEFINE_int64(
     compact_memory_mib, 32,
     "Memory for the keys that are looked at while a data folder is cleaned, some 40000 a MiB; "
     "where there are more, it takes several runs.");
+DEFINE_int64(sasl_session_max_s, 0,
+             "A Kafka client must authenticate again after so many seconds. 0: only when its token "
+             "expires.");
+DEFINE_string(kerberos_keytab, "", "The keytab of this node's Kerberos service. Empty: no GSSAPI.");
+DEFINE_string(kerberos_service_name, "kafka", "The first part of that service's principal.");
+DEFINE_string(kerberos_principal_rules, "DEFAULT",
+              "How a Kerberos principal becomes a user name, as Kafka's "
+              "sasl.kerberos.principal.to.local.rules.");
+DEFINE_string(delegation_token_secret_file, "",
+              "A file with the secret from which delegation tokens are derived, the same on every "
+              "node. Empty: there are none.");
+DEFINE_int64(delegation_token_renewal_s, 86400,
+             "A delegation token expires after so many seconds, unless it is renewed.");
+DEFINE_int64(delegation_token_lifetime_s, 604800,
+             "For so many seconds a delegation token can be renewed.");
 DEFINE_string(log_folder, "", "Where log files go; empty: the standard error.");
 DEFINE_string(log_format, "text", "text, or json: one object a line.");
 DEFINE_string(log_level, "info",
@@ -254,6 +271,22 @@ weir::Result<weir::storage::StorageNodeConfig> ConfigFromFlags() {
   return config;
 }
 
+weir::access::ProcessDescription Describe(const weir::storage::StorageNodeConfig& config) {
+  const weir::storage::Listening& bound = config.listen;
+  const weir::storage::Listening& told = config.advertised;
+  weir::access::ProcessDescription node{weir::security::ProcessRole::kNode, config.id.value(), {}};
+  for (const weir::storage::KafkaListener& each : bound.kafka) {
+    node.listeners.push_back(
+        {each.name, each.endpoint, ToldToClients(each, told.kafka), "--advertise_kafka"});
+  }
+  node.listeners.push_back({"client", bound.client,
+                            told.client.empty() ? bound.client : told.client,
+                            "--advertise_client"});
+  node.listeners.push_back({"internal", bound.internal});
+  node.listeners.push_back({"http", FLAGS_http_listen});
+  return node;
+}
+
 // Where names are new, others may know them sooner than this machine.
 constexpr weir::Duration kPatience = std::chrono::seconds(15);
 constexpr weir::Duration kAnswersWithin = std::chrono::seconds(5);
@@ -294,14 +327,23 @@ int Run(const weir::flags::Loaded& loaded) {
   const auto directories = weir::flags::DataDirectoriesIn(loaded.as_written.at("data"));
   if (!directories) return weir::host::Complain(kProgram, directories.error());
   for (const std::string& warning : directories->warnings) LOG(WARNING) << warning;
+  const auto settings = weir::access::ReadSecurityFlags(Describe(*config), loaded);
+  if (!settings) return weir::host::Complain(kProgram, settings.error());
+  const auto transport = LoadTransportSecurity(*settings);
+  if (!transport) return weir::host::Complain(kProgram, transport.error());
   const std::vector<std::string>& folders = directories->paths;
   auto service =
       weir::host::Service::Open({.program = kProgram,
                                  .data = folders,
                                  .client_id = "node-" + std::to_string(config->id.value()),
-                                 .threads = ThreadsFor(folders.size())});
+                                 .threads = ThreadsFor(folders.size()),
+                                 .security = *transport});
   if (!service) return weir::host::Complain(kProgram, service.error());
   weir::host::Service& process = **service;
+  const auto opened = weir::access::ProcessSecurity::Open(process.host(), *settings);
+  if (!opened) return weir::host::Complain(kProgram, opened.error());
+  weir::access::ProcessSecurity& security = **opened;
+  config->security = security.config();
   // The other half is for connections.
   config->keeping.files_max = process.files_max() / 2;
   const size_t of_logs =
@@ -324,9 +366,12 @@ int Run(const weir::flags::Loaded& loaded) {
        .shows_partitions = FLAGS_metrics_partitions});
   config->methods = introspection.Methods();
   weir::storage::StorageNode node(process.hosts(), std::move(data), *config, process.Failure());
-  auto served = introspection.Start({.read = [&] { return node.ReadMetrics(); },
-                                     .is_ready = [&] { return node.TakesPart(); },
-                                     .is_alive = [&] { return node.is_alive(); }});
+  security.Start({.image = [&]() -> auto& { return node.image(); },
+                  .active_controller = [&] { return node.active_controller(); }});
+  auto served =
+      introspection.Start({.read = [&] { return security.WithMetrics(node.ReadMetrics()); },
+                           .is_ready = [&] { return node.TakesPart(); },
+                           .is_alive = [&] { return node.is_alive(); }});
   if (!served) return weir::host::Complain(kProgram, served.error());
   node.Start([&](weir::Result<weir::storage::Listening> started) {
     if (!started) return process.Fail(started.error());

@@ -26,12 +26,13 @@ gflags::CommandLineFlagInfo Defined(const std::string& flag) {
   return gflags::GetCommandLineFlagInfoOrDie(flag.c_str());
 }
 
-// Not those of the libraries.
+// Those of main.cc and of the files that both services share, not those of the libraries.
 Definitions OwnFlags() {
   Definitions all;
   gflags::GetAllFlags(&all);
-  std::erase_if(
-      all, [main = Defined("config").filename](const auto& flag) { return flag.filename != main; });
+  std::erase_if(all, [main = Defined("config").filename](const auto& flag) {
+    return flag.filename != main && !flag.filename.ends_with("_flags.cc");
+  });
   return all;
 }
 
