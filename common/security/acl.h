@@ -113,6 +113,8 @@ ErrorCode DenialCodeOf(ResourceType type);
 Answer<void> Validate(const Acl& acl);
 // "ALLOW User:alice READ on TOPIC prefixed orders- from *".
 std::string TextOf(const Acl& acl);
+// "User:alice READ on TOPIC orders". Both texts cut long names short.
+std::string TextOf(std::string_view principal, Operation operation, Resource resource);
 
 }  // namespace weir::security
 
