@@ -191,7 +191,7 @@ class Weir(Cluster):
 
 class Kafka(Cluster):
     def __init__(self, folder: pathlib.Path, nodes: int, jars: pathlib.Path,
-                 settings: Sequence[str] = ()) -> None:
+                 settings: Sequence[str] = (), more_listeners: Sequence[str] = ()) -> None:
         self.dir = folder / "kafka"
         self.nodes = nodes
         self.jars = jars
@@ -206,7 +206,8 @@ class Kafka(Cluster):
                 f"node.id={i}",
                 f"controller.quorum.voters={voters}",
                 (f"listeners=PLAINTEXT://127.0.0.1:{ports[i]},"
-                 f"CONTROLLER://127.0.0.1:{ports[nodes + i]}"),
+                 f"CONTROLLER://127.0.0.1:{ports[nodes + i]}"
+                 + "".join(f",{listener}" for listener in more_listeners)),
                 "controller.listener.names=CONTROLLER",
                 "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
                 f"log.dirs={home}/data",

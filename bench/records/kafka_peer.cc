@@ -4,6 +4,7 @@
 #include <librdkafka/rdkafka.h>
 
 #include <atomic>
+#include <sstream>
 #include <thread>
 
 #include "bench/records/peer.h"
@@ -32,6 +33,10 @@ rd_kafka_conf_t* ConfOf(const PeerConfig& config) {
   Set(conf, "bootstrap.servers", config.bootstrap);
   // As Java's client has it.
   Set(conf, "socket.nagle.disable", "true");
+  std::istringstream settings(config.settings);
+  for (std::string key, value; getline(settings, key, '=') && getline(settings, value, ',');) {
+    Set(conf, key, value);
+  }
   return conf;
 }
 

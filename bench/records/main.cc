@@ -31,6 +31,7 @@ DEFINE_int64(batch_bytes, 256 << 10, "How large a batch grows.");
 DEFINE_int32(producers, 1, "So many producers send in turns.");
 DEFINE_int32(keys, 0, "So many keys take turns, and choose the partitions; 0: records have none.");
 DEFINE_bool(idempotent, true, "With kafka: enable.idempotence.");
+DEFINE_string(settings, "", "With kafka: more settings of librdkafka, key=value,key=value.");
 DEFINE_bool(end_to_end, false, "With pace and kafka: time records until a consumer has them.");
 DEFINE_double(warm_seconds, 2, "With pace: what is sent before this is not counted.");
 
@@ -257,7 +258,8 @@ void Run() {
                         .topic = FLAGS_topic,
                         .linger_ms = FLAGS_linger_ms,
                         .batch_bytes = static_cast<size_t>(FLAGS_batch_bytes),
-                        .is_idempotent = FLAGS_idempotent});
+                        .is_idempotent = FLAGS_idempotent,
+                        .settings = FLAGS_settings});
   Print("client_cpu_s", CpuSeconds(), "}\n");
 }
 

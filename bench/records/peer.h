@@ -20,6 +20,8 @@ struct PeerConfig {
   size_t buffer_bytes = 32 << 20;
   // Of librdkafka; Weir's own client always is.
   bool is_idempotent = true;
+  // More of librdkafka's settings: key=value,key=value.
+  std::string settings;
 };
 
 class Peer {

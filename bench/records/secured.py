@@ -1,0 +1,203 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Weir and Kafka over SASL_SSL with ACLs enforced, in turns on this machine, as one table.
+
+Needs what records.py needs:
+  bazel build --config=opt //cli:weir //controller //storage //bench/records:load
+"""
+
+import argparse
+import base64
+import contextlib
+import hashlib
+import hmac
+import multiprocessing
+import pathlib
+import resource
+import secrets
+import socket
+import ssl
+import struct
+import subprocess
+import tempfile
+import time
+from collections.abc import Callable
+from typing import Any
+
+import clusters
+import records
+from rounds import Figures, Rounds
+from secured_clusters import MECHANISM, SecuredKafka, SecuredWeir, issue_certificates
+
+USER = "bench"
+PASSWORD = secrets.token_hex()
+LOGINS_PER_SECOND = 100
+
+
+class ScramLogin:
+    """Opens connections as a client that has cached its salted password."""
+
+    def __init__(self, endpoint: str, authority: pathlib.Path) -> None:
+        self.host, port = endpoint.rsplit(":", 1)
+        self.port = int(port)
+        self.tls = ssl.create_default_context(cafile=authority)
+        self.salted_password = b""
+
+    def connect(self) -> ssl.SSLSocket:
+        plain = socket.create_connection((self.host, self.port))
+        plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        connection = self.tls.wrap_socket(plain, server_hostname=self.host)
+        self._call(connection, 17, struct.pack(">h", len(MECHANISM)) + MECHANISM.encode())
+        first = f"n={USER},r={secrets.token_hex()}"
+        challenge = self._authenticate(connection, f"n,,{first}")
+        fields = dict(field.split("=", 1) for field in challenge.split(","))
+        self.salted_password = self.salted_password or hashlib.pbkdf2_hmac(
+            "sha256", PASSWORD.encode(), base64.b64decode(fields["s"]), int(fields["i"])
+        )
+        final = f"c=biws,r={fields['r']}"
+        key = hmac.digest(self.salted_password, b"Client Key", "sha256")
+        signed = f"{first},{challenge},{final}".encode()
+        signature = hmac.digest(hashlib.sha256(key).digest(), signed, "sha256")
+        proof = bytes(a ^ b for a, b in zip(key, signature, strict=True))
+        self._authenticate(connection, f"{final},p={base64.b64encode(proof).decode()}")
+        return connection
+
+    def _authenticate(self, connection: ssl.SSLSocket, message: str) -> str:
+        body = self._call(connection, 36, struct.pack(">i", len(message)) + message.encode())
+        # Between the error message's length and the session's lifetime.
+        return body[2 + max(0, *struct.unpack_from(">h", body)) + 4 : -8].decode()
+
+    @staticmethod
+    def _call(connection: ssl.SSLSocket, api: int, body: bytes) -> bytes:
+        """Version 1 of SaslHandshake or SaslAuthenticate. Returns what follows the error code."""
+        connection.sendall(struct.pack(">ihhih", 10 + len(body), api, 1, 0, -1) + body)
+        with connection.makefile("rb") as incoming:
+            response = incoming.read(*struct.unpack(">i", incoming.read(4)))
+        if response[4:6] != b"\0\0":
+            raise SystemExit(f"a login failed: {response!r}")
+        return response[6:]
+
+
+def log_in_repeatedly(endpoint: str, authority: pathlib.Path) -> None:
+    login = ScramLogin(endpoint, authority)
+    due = time.monotonic()
+    while True:
+        login.connect().close()
+        due += 1 / LOGINS_PER_SECOND
+        time.sleep(max(0, due - time.monotonic()))
+
+
+class SecuredRounds(Rounds):
+    def __init__(
+        self, cluster: SecuredWeir | SecuredKafka, options: argparse.Namespace, certs: pathlib.Path
+    ) -> None:
+        super().__init__(cluster, options)
+        self.endpoint = cluster.endpoints["SASL_SSL"]
+        self.authority = certs / "ca.crt"
+
+    def begin_load(self, topic: str, mode: str, **flags: Any) -> subprocess.Popen[str]:
+        settings = {
+            "bootstrap.servers": self.endpoint,
+            "security.protocol": "SASL_SSL",
+            "ssl.ca.location": self.authority,
+            "sasl.mechanism": MECHANISM,
+            "sasl.username": USER,
+            "sasl.password": PASSWORD,
+        }
+        flags["settings"] = ",".join(f"{key}={value}" for key, value in settings.items())
+        return super().begin_load(topic, mode, **flags)
+
+    def p99(self) -> float:
+        with self.topic(1, 1) as topic:
+            seconds = self.options.seconds + 2
+            return self.load(topic, "pace", seconds=seconds, rate=2000, linger_ms=0)["p99_ms"]
+
+    def logins(self) -> Figures:
+        quiet = self.p99()
+        logins = multiprocessing.Process(
+            target=log_in_repeatedly, args=(self.endpoint, self.authority), daemon=True
+        )
+        logins.start()
+        busy = self.p99()
+        if not logins.is_alive():
+            raise SystemExit("the logins have ended early")
+        logins.kill()
+        logins.join()
+        return {"p99 ms without": quiet, "p99 ms with": busy, "with / without": busy / quiet}
+
+    def idle(self, count: int = 3000) -> Figures:
+        login = ScramLogin(self.endpoint, self.authority)
+        before = clusters.memory_mb(self.cluster.pids())
+        with contextlib.ExitStack() as connections:
+            for _ in range(count):
+                connections.enter_context(login.connect())
+            used = clusters.memory_mb(self.cluster.pids()) - before
+        return {"KB for each": used * 1024 / count}
+
+
+def secured(one_round: Callable[[SecuredRounds], Figures]) -> Callable[[Rounds], Figures]:
+    def run(on: Rounds) -> Figures:
+        assert isinstance(on, SecuredRounds)
+        return one_round(on)
+
+    return run
+
+
+# Memory comes first, before freed buffers of other rows can be reused.
+ROWS = [
+    records.Row("idle connections, logged in", 1, secured(SecuredRounds.idle), is_run_once=True),
+    records.Row("produce, 1 KB, acks=all, cache", 1, lambda on: on.fill(1, 1)),
+    records.Row("read from the start, 1 KB", 1, Rounds.read),
+    records.Row("2,000 records/s beside 100 logins/s", 1, secured(SecuredRounds.logins)),
+]
+
+
+def admit_user(tools: clusters.Kafka, cluster: clusters.Cluster) -> None:
+    """With Kafka's own tools, for both."""
+    server = ["--bootstrap-server", cluster.kafka_bootstrap]
+    credential = ["--add-config", f"{MECHANISM}=[password={PASSWORD}]"]
+    tools.java("kafka.admin.ConfigCommand", *server, "--alter", "--user", USER, *credential)
+    rule = ["--allow-principal", f"User:{USER}", "--operation", "Read", "--operation", "Write"]
+    rule += ["--topic", "records-", "--resource-pattern-type", "prefixed"]
+    tools.java("org.apache.kafka.tools.AclCommand", *server, "--add", *rule)
+
+
+def run(options: argparse.Namespace, stack: contextlib.ExitStack) -> None:
+    folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="weir-secured-")))
+    certs = issue_certificates(folder, options.bin.resolve())
+    weir = SecuredWeir(folder, options.bin.resolve(), certs)
+    stack.callback(weir.stop)
+    kafka = SecuredKafka(folder, certs)
+    stack.callback(kafka.stop)
+    peers: dict[str, SecuredWeir | SecuredKafka] = {"weir": weir, "kafka": kafka}
+    standing: dict[str, Rounds] = {}
+    for name, cluster in peers.items():
+        admit_user(kafka, cluster)
+        cluster.freeze()
+        if options.only in (None, name):
+            standing[name] = SecuredRounds(cluster, options, certs)
+    print("| what | | Weir | Kafka 4.4.0 | ratio |\n|---|---|--:|--:|--:|", flush=True)
+    for row in ROWS:
+        if options.rows.search(row.name):
+            records.Bench(options).run_row(row, standing)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--seconds", type=float, default=20)
+    parser.add_argument("--rows", type=records.pattern, default="", help="a regular expression")
+    parser.add_argument("--only", choices=["weir", "kafka"])
+    parser.add_argument("--bin", type=pathlib.Path, default=clusters.ROOT / "bazel-bin")
+    parser.set_defaults(client="kafka")
+    options = parser.parse_args()
+    _, files_max = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
+    with contextlib.ExitStack() as stack:
+        run(options, stack)
+
+
+if __name__ == "__main__":
+    main()
