@@ -12,6 +12,7 @@ import concurrent.futures
 import contextlib
 import fnmatch
 import importlib
+import itertools
 import os
 import re
 import socket
@@ -20,6 +21,7 @@ import tempfile
 import time
 from pathlib import Path
 
+import security_cases
 import wire
 from transcript import CASES, Transcript
 
@@ -27,6 +29,7 @@ ROOT = Path(__file__).resolve().parents[2]
 TABLE = ROOT / "docs" / "KAFKA_DIFFERENCES.md"
 sys.path.append(str(ROOT / "bench" / "records"))
 clusters = importlib.import_module("clusters")
+secured_clusters = importlib.import_module("secured_clusters")
 
 # Where the defaults differ on purpose (docs/SETTINGS.md), both get the same value.
 SETTINGS = [
@@ -43,15 +46,15 @@ KAFKA_SETTINGS = [
 
 
 class Broker:
-    def __init__(self, endpoint, definitions):
-        host, port = endpoint.rsplit(":", 1)
-        self.address = (host, int(port))
+    def __init__(self, cluster, definitions, is_secured):
+        self.cluster = cluster
         self.definitions = definitions
         names = {
             each.get("apiKey"): name for name, each in definitions.items() if "listeners" in each
         }
         self.versions = {}
-        with socket.create_connection(self.address, timeout=30) as connection:
+        with self.connect(None) as connection:
+            connection.settimeout(30)
 
             def call(api, version, **fields):
                 return wire.exchange(connection, definitions, api, version, fields)
@@ -68,6 +71,17 @@ class Broker:
                     60,
                     lambda k=kind: not call("FindCoordinator", 3, Key="k", KeyType=k)["ErrorCode"],
                 )
+            if is_secured:
+                security_cases.create_users(call)
+
+    def connect(self, user):
+        endpoint = (
+            self.cluster.endpoints["SASL_PLAINTEXT"] if user else self.cluster.kafka_bootstrap
+        )
+        connection = socket.create_connection(tuple(endpoint.rsplit(":", 1)), timeout=12)
+        if user:
+            security_cases.log_in(connection, self.definitions, user)
+        return connection
 
 
 def intended_differences():
@@ -76,12 +90,12 @@ def intended_differences():
     return [pattern for row in rows for pattern in re.findall("`(.+?)`", row.split("|")[-2])]
 
 
-def compare(case, seed, brokers, settle_s):
+def compare(case, seed, user, brokers, settle_s):
     """The APIs that were asked, and {"case/API/label/field": what each answered}."""
     kafka, weir = brokers
     versions = {api: sorted(own & kafka.versions[api]) for api, own in weir.versions.items()}
     prefix = f"d{time.time_ns():x}-"
-    left, right = (Transcript(broker, versions, prefix, seed, settle_s) for broker in brokers)
+    left, right = (Transcript(broker, versions, prefix, seed, settle_s, user) for broker in brokers)
     with concurrent.futures.ThreadPoolExecutor() as pool:
         list(pool.map(case, (left, right)))
     differences = {}
@@ -96,13 +110,20 @@ def compare(case, seed, brokers, settle_s):
 def start(stack, options):
     folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="weir-differential-")))
     jars = clusters.jars()
-    kafka = clusters.Kafka(folder, 1, jars, SETTINGS + KAFKA_SETTINGS)
-    stack.callback(kafka.stop)
-    weir = clusters.Weir(folder, 1, options.bin.resolve())
+    programs = options.bin.resolve()
+    if options.secured:
+        certs = secured_clusters.issue_certificates(folder, programs)
+        kafka = secured_clusters.SecuredKafka(folder, certs, SETTINGS + KAFKA_SETTINGS)
+        stack.callback(kafka.stop)
+        weir = secured_clusters.SecuredWeir(folder, programs, certs)
+    else:
+        kafka = clusters.Kafka(folder, 1, jars, SETTINGS + KAFKA_SETTINGS)
+        stack.callback(kafka.stop)
+        weir = clusters.Weir(folder, 1, programs)
     stack.callback(weir.stop)
     weir.ask("config", "set", *SETTINGS)
     definitions = wire.load_definitions(next(jars.glob("kafka-clients-*.jar")))
-    return [Broker(cluster.kafka_bootstrap, definitions) for cluster in (kafka, weir)]
+    return [Broker(cluster, definitions, options.secured) for cluster in (kafka, weir)]
 
 
 def run(options, brokers):
@@ -116,17 +137,20 @@ def run(options, brokers):
         return bool(matching)
 
     cases = [case for case in CASES if re.search(options.cases, case.__name__)]
+    users = security_cases.USERS if options.secured else [None]
     for seed in range(options.first_seed, options.first_seed + options.seeds):
-        for case in cases:
-            apis, count, differences = compare(case, seed, brokers, settle_s=0.1)
+        for user, case in itertools.product(users, cases):
+            apis, count, differences = compare(case, seed, user, brokers, settle_s=0.1)
             unasked -= apis
             requests += count
             if [name for name in differences if not is_intended(name) and name not in unexplained]:
                 # A difference that only timing made is gone when both have more time.
-                for name, told in compare(case, seed, brokers, settle_s=0.6)[2].items():
+                for name, told in compare(case, seed, user, brokers, settle_s=0.6)[2].items():
                     if name in differences and not is_intended(name) and name not in unexplained:
                         unexplained[name] = told
-                        print(f"seed {seed}: {name} {told}", flush=True)
+                        print(
+                            f"seed {seed}{f', {user}' if user else ''}: {name} {told}", flush=True
+                        )
     if cases != CASES:
         unused, unasked = set(), set()
     for pattern in sorted(unused):
@@ -144,6 +168,9 @@ def main():
         "--first-seed", type=int, default=1, help="1 asks the newest versions, 2 the oldest"
     )
     parser.add_argument("--cases", default="", help="only cases whose name matches this regex")
+    parser.add_argument(
+        "--secured", action="store_true", help="with ACLs, as each of several restricted users"
+    )
     default_bin = Path(os.environ.get("WEIR_BIN", ROOT / "bazel-bin"))
     parser.add_argument("--bin", type=Path, default=default_bin, help="Weir's programs")
     options = parser.parse_args()

@@ -127,7 +127,7 @@ def timeout(p):
     p.init("short timeout", timeout_ms=300)
     p.begin("to time out")
     p.write("to time out", 0)
-    for _ in range(100):
+    for _ in range(100 if p.id >= 0 else 0):
         described = p.t.call("DescribeTransactions", 0, TransactionalIds=[p.name])
         if described["TransactionStates"][0]["TransactionState"] == "CompleteAbort":
             break

@@ -3,7 +3,6 @@
 
 import collections
 import random
-import socket
 import time
 
 import batches
@@ -24,6 +23,7 @@ NODE_IDS = {"NodeId", "BrokerId", "LeaderId", "ControllerId", "ReplicaNodes", "I
 KEYS = (
     *("Name", "Topic", "TopicName", "TopicId", "ResourceName", "ResourceType", "Feature", "Key"),
     *("GroupId", "TransactionalId", "Index", "Partition", "PartitionIndex", "ApiKey"),
+    *("User", "Mechanism", "EntityType"),
 )
 CASES = []
 
@@ -45,7 +45,8 @@ def error_codes(value):
 
 
 class Transcript:
-    def __init__(self, broker, versions, prefix, seed, settle_s):
+    def __init__(self, broker, versions, prefix, seed, settle_s, user=None):
+        self.user = user
         self.broker = broker
         self.node = broker.node
         self.versions = versions
@@ -72,11 +73,11 @@ class Transcript:
         fixed = {1: served[-1], 2: served[0]}
         return fixed.get(self.seed, random.Random(f"{self.seed} {api} {label}").choice(served))
 
-    def call(self, api, version, **fields):
-        """A request whose response is not compared."""
+    def call(self, api, version, user=None, **fields):
+        """A request whose response is not compared. Without `user` it may do everything."""
         deadline = time.monotonic() + 3
         while True:
-            with socket.create_connection(self.broker.address, timeout=12) as connection:
+            with self.broker.connect(user) as connection:
                 try:
                     got = wire.exchange(connection, self.broker.definitions, api, version, fields)
                 except ConnectionResetError:
@@ -91,7 +92,7 @@ class Transcript:
         """Sends a request and records its response, or the fields of it that `only` accepts."""
         assert (api, label) not in self.versions_used, f"{api} {label} is asked twice"
         version = self.versions_used[api, label] = self.version(api, label, since, until)
-        response = self.call(api, version, **fields)
+        response = self.call(api, version, self.user, **fields)
         for path, value in self._flatten("", "", response or {"connection": "closed"}):
             if only is None or only(path):
                 self.values[api, label, path] = value

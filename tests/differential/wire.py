@@ -9,6 +9,7 @@ import struct
 import zipfile
 
 NUMBERS = {"bool": "?", "int8": "b", "int16": "h", "uint16": "H", "int32": "i", "int64": "q"}
+NUMBERS["float64"] = "d"
 NO_UUID = bytes(16)
 
 
