@@ -12,6 +12,7 @@
 #include "common/base/time.h"
 #include "common/host/network.h"
 #include "storage/kafka/frame.h"
+#include "storage/kafka/requests/quotas/request_throttle.h"
 #include "storage/kafka/requests/request_memory.h"
 
 namespace weir::kafka {
@@ -48,6 +49,8 @@ struct Incoming {
   std::shared_ptr<RequestMemory> room = {};
   // When it was there, or would have been had it not waited for that memory.
   Instant arrived = {};
+  // Null if no quota applies to it.
+  std::shared_ptr<RequestThrottle> throttle = {};
 };
 
 // Shared by all who work on the answer. One that nobody answers ends its connection.
@@ -77,6 +80,7 @@ class Call {
   const host::Caller& caller() const { return incoming_.peer->caller(); }
   const std::shared_ptr<Peer>& peer() const { return incoming_.peer; }
   Instant arrived() const { return incoming_.arrived; }
+  const std::shared_ptr<RequestThrottle>& throttle() const { return incoming_.throttle; }
   void WhenSent(Callback<void(Instant)> sent) { sent_ = std::move(sent); }
 
   // For one that waits for other clients, whose requests need the room.
@@ -103,16 +107,32 @@ class Call {
 
   // Written at once: what it points to need not live longer.
   void Answer(const Response& response) {
+    [[maybe_unused]] const int32_t throttle_time_ms = throttle() ? throttle()->Finish() : 0;
+    if constexpr (requires { response.throttle_time_ms; }) {
+      if (throttle_time_ms > 0) {
+        Response throttled = response;
+        throttled.throttle_time_ms = throttle_time_ms;
+        return Write(throttled);
+      }
+    }
+    Write(response);
+  }
+  // Where the client waits for none.
+  void AnswerNothing() {
+    if (throttle()) throttle()->Finish();
+    End({});
+  }
+  void HangUp(Refusal why) { End({{}, std::move(why)}); }
+
+ private:
+  void Write(const Response& response) {
+    if (throttle()) throttle()->StartTiming();
     auto frame = EncodeResponse(incoming_.frame.correlation_id, PartOf(response, version()));
+    if (throttle()) throttle()->StopTiming();
     if (frame) return End({std::move(*frame), std::nullopt});
     LOG(ERROR) << "an answer cannot be written: " << frame.error();
     HangUp(frame.error());
   }
-  // Where the client waits for none.
-  void AnswerNothing() { End({}); }
-  void HangUp(Refusal why) { End({{}, std::move(why)}); }
-
- private:
   void End(Outcome outcome) {
     CHECK(incoming_.done) << "answered twice";
     outcome.sent = std::move(sent_);

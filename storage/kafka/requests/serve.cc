@@ -5,6 +5,7 @@
 #include <array>
 #include <type_traits>
 
+#include "storage/kafka/requests/broker.h"
 #include "storage/kafka/schema/every_api.h"
 
 namespace weir::kafka {
@@ -43,7 +44,12 @@ void Serve(Broker& broker, Incoming incoming) {
   const auto& entries = EveryApi<Entries>::kAll;
   auto entry = std::ranges::find(entries, incoming.frame.api->request, &Entry::request);
   CHECK(entry != entries.end());
+  const auto throttle =
+      RequestThrottle::For(broker.host, *broker.quotas, incoming.frame, incoming.peer);
+  incoming.throttle = throttle;
+  if (throttle) throttle->StartTiming();
   entry->begin(broker, std::move(incoming));
+  if (throttle) throttle->StopTiming();
 }
 
 }  // namespace weir::kafka
