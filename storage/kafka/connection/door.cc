@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/access/quota/client_quotas.h"
 #include "common/host/homebound.h"
 
 namespace weir::kafka {
@@ -36,6 +37,10 @@ void Door::LetIn(std::unique_ptr<host::Arrival> connection, const std::string& l
     ++turned_away_;
     return;
   }
+  if (const Duration delay = quotas_ ? quotas_->AdmitConnection(connection->peer()) : Duration();
+      delay > Duration::zero()) {
+    return CloseAfter(delay, std::move(connection));
+  }
   ++connections_;
   ++of_address_[address];
   const auto emptiest = std::ranges::min_element(of_shard_);
@@ -52,6 +57,17 @@ void Door::LetIn(std::unique_ptr<host::Arrival> connection, const std::string& l
       [&welcome = shards_[shard].welcome, arrived = std::move(arrived)]() mutable {
         welcome(std::move(arrived));
       });
+}
+
+// Holding it unread slows its client down. Each takes a descriptor, so a flood is closed at once.
+void Door::CloseAfter(Duration delay, std::unique_ptr<host::Arrival> connection) {
+  constexpr int kThrottledMax = 64;
+  LOG_EVERY_T(WARNING, 10) << "a connection from " << connection->peer()
+                           << " is closed: its address exceeds its connection_creation_rate";
+  if (throttled_ == kThrottledMax) return;
+  ++throttled_;
+  host_.strand.RunAt(host_.clock.Now() + delay,
+                     lifetime_.Bind([this, held = std::move(connection)] { --throttled_; }));
 }
 
 std::string_view Door::WhyNot(const std::string& address) const {

@@ -15,6 +15,10 @@
 #include "common/host/sockets.h"
 #include "common/metadata/cluster_config.h"
 
+namespace weir::access {
+class ClientQuotas;
+}  // namespace weir::access
+
 namespace weir::kafka {
 
 // A connection, the listener that it came by, and its place among those that are counted.
@@ -43,12 +47,15 @@ class Door {
   Result<host::Endpoint> Listen(const std::string& listener, const host::Endpoint& at);
   // For those who come from here on.
   void SetBounds(const metadata::ClientBounds& bounds) { bounds_ = bounds; }
+  // For connection_creation_rate. They live on this strand, and outlive this.
+  void SetQuotas(access::ClientQuotas& quotas) { quotas_ = &quotas; }
 
   int connections() const { return connections_; }
   int64_t turned_away() const { return turned_away_; }
 
  private:
   void LetIn(std::unique_ptr<host::Arrival> connection, const std::string& listener);
+  void CloseAfter(Duration delay, std::unique_ptr<host::Arrival> connection);
   // Which bound keeps one more from that address out; empty if none does.
   std::string_view WhyNot(const std::string& address) const;
   void Left(size_t shard, const std::string& address);
@@ -62,6 +69,9 @@ class Door {
   std::map<std::string, int> of_address_;
   int connections_ = 0;
   int64_t turned_away_ = 0;
+  access::ClientQuotas* quotas_ = nullptr;
+  // Connections beyond their quota that are not closed yet.
+  int throttled_ = 0;
   Lifetime lifetime_;
 };
 
