@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "common/access/security_services.h"
 #include "common/edge/methods.h"
 #include "common/host/homebound.h"
 #include "proto/node/load.pb.h"
@@ -49,6 +50,7 @@ ShardReading Read(const Shard& shard) {
   if (shard.records() == nullptr) return out;
   out.traffic = shard.records()->traffic();
   out.requests = shard.clients()->requests();
+  out.throttled = shard.security().quotas.counts();
   out.taken = {shard.records()->append_bytes(), shard.kept_records()->read_bytes(),
                shard.clients()->request_bytes()};
   out.scrubbed_bytes = shard.scrubber()->bytes();

@@ -122,6 +122,33 @@ void PutStanding(Sheet& sheet, const Standing& standing) {
   for (const std::string& path : standing.unusable) PutFolder(sheet, {.path = path});
 }
 
+const char* LabelOf(security::QuotaType type) {
+  switch (type) {
+    case security::QuotaType::kProduce:
+      return "produce";
+    case security::QuotaType::kFetch:
+      return "fetch";
+    case security::QuotaType::kRequestTime:
+      return "request";
+    case security::QuotaType::kMutation:
+      return "mutation";
+    case security::QuotaType::kConnectionRate:
+      return "connection";
+  }
+  return "";
+}
+
+void PutThrottling(Sheet& sheet, const access::ThrottleCounts& counts) {
+  for (const auto& [type, count] : counts) {
+    sheet.Counter("weir_quota_throttled_total",
+                  "Requests and connections that a client quota has delayed or refused.",
+                  count.requests, {{"quota", LabelOf(type)}});
+    sheet.Counter("weir_quota_throttled_seconds_total",
+                  "The delays, by quota: produce, fetch, request, mutation or connection.",
+                  count.time, {{"quota", LabelOf(type)}});
+  }
+}
+
 }  // namespace
 
 void PutNode(Sheet& sheet, const NodeReading& node) {
@@ -130,6 +157,7 @@ void PutNode(Sheet& sheet, const NodeReading& node) {
   for (const ShardReading& shard : node.shards) {
     PutLatencies(sheet, shard.traffic);
     PutRefusals(sheet, shard.traffic);
+    PutThrottling(sheet, shard.throttled);
     for (const FolderReading& folder : shard.folders) PutFolder(sheet, folder);
     for (const auto& [api, count] : shard.requests) {
       sheet.Counter("weir_kafka_requests_total",

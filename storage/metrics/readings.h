@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "common/access/quota/client_quotas.h"
 #include "common/metadata/image.h"
 #include "storage/broker/directory.h"
 #include "storage/coordinator/group/state.h"
@@ -38,6 +39,7 @@ struct FolderReading {
 struct ShardReading {
   traffic::Traffic traffic;
   std::map<const char*, int64_t> requests;
+  access::ThrottleCounts throttled;
   std::vector<ReplicaReading> replicas;
   std::vector<FolderReading> folders;
   // What is committed, of the coordinators that are active.
