@@ -6,6 +6,7 @@
 #include <array>
 
 #include "common/codec/big_endian.h"
+#include "common/security/sasl/testing/scram_client.h"
 #include "storage/kafka/schema/sasl_authenticate.h"
 #include "storage/kafka/schema/sasl_handshake.h"
 
@@ -52,9 +53,27 @@ struct Client::Wire : host::SocketEvents {
       if (login_error == 0) next(*response);
     }));
   }
-  void LogIn() {
-    LoginStep<SaslHandshakeApi>({.mechanism = options.login->mechanism},
-                                [this](const auto&) { LogInWithPlain(); });
+  void LogIn(host::Random& random) {
+    const std::string& mechanism = options.login->mechanism;
+    LoginStep<SaslHandshakeApi>({.mechanism = mechanism}, [&, this](const auto&) {
+      if (mechanism == "PLAIN") return LogInWithPlain();
+      LogInWithScram(mechanism == "SCRAM-SHA-512" ? security::ScramMechanism::kSha512
+                                                  : security::ScramMechanism::kSha256,
+                     std::to_string(random.Next()));
+    });
+  }
+  void LogInWithScram(security::ScramMechanism mechanism, std::string nonce) {
+    auto scram = std::make_shared<security::ScramClient>(mechanism, options.login->user,
+                                                         options.login->password, std::move(nonce));
+    LoginStep<SaslAuthenticateApi>(
+        {.auth_bytes = scram->First()}, [this, scram](const auto& first) {
+          const std::optional<std::string> proof = scram->Final(first.auth_bytes);
+          CHECK(proof) << "the server's first SCRAM message is malformed";
+          LoginStep<SaslAuthenticateApi>({.auth_bytes = *proof}, [this, scram](const auto& last) {
+            CHECK(scram->Accepts(last.auth_bytes)) << "the server's SCRAM signature is wrong";
+            LoggedIn();
+          });
+        });
   }
   void LogInWithPlain() {
     const std::string token = '\0' + options.login->user + '\0' + options.login->password;
@@ -116,7 +135,7 @@ Client::Client(host::Host host, const host::Endpoint& to, std::function<void()> 
   wire_->lost = std::move(lost);
   wire_->options = std::move(options);
   wire_->socket = host.sockets->Connect(to, wire_);
-  if (wire_->options.login) wire_->LogIn();
+  if (wire_->options.login) wire_->LogIn(host.random);
 }
 
 Client::~Client() {

@@ -26,7 +26,7 @@ struct Received {
 };
 
 struct Login {
-  // Or SCRAM-SHA-256 or SCRAM-SHA-512, for which each login costs milliseconds of real time.
+  // Or SCRAM-SHA-256 or SCRAM-SHA-512.
   std::string mechanism = "PLAIN";
   std::string user;
   std::string password;
