@@ -50,6 +50,8 @@ StatusCode StatusCodeOf(ErrorCode code) {
     case ErrorCode::kInvalidGroupId:
     case ErrorCode::kUnsupportedCompressionType:
     case ErrorCode::kUnacceptableCredential:
+    case ErrorCode::kUnsupportedSaslMechanism:
+    case ErrorCode::kInvalidPrincipalType:
       return StatusCode::kInvalidArgument;
     case ErrorCode::kNotLeaderOrFollower:
     case ErrorCode::kNotController:

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// Records the gRPC calls that change something in the audit log, with their outcome. One strand.
+#pragma once
+
+#include <google/protobuf/message.h>
+
+#include <string>
+
+#include "common/access/audit/audit_log.h"
+#include "common/host/network.h"
+
+namespace weir::access {
+
+// Changes are the admin methods whose request has the field request_id or validate_only, and a few
+// others that change_audit.cc names. Dry runs, and calls that are redirected to the active
+// controller, are not recorded. To be placed behind a Guard. `audit` outlives the methods.
+host::Methods WithChangeAudit(host::Methods methods, AuditLog& audit);
+
+// One line of bounded length, without secrets and without fields that this version does not know.
+std::string AuditTextOf(const google::protobuf::Message& request);
+
+}  // namespace weir::access
