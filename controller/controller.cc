@@ -5,7 +5,12 @@
 
 #include <algorithm>
 #include <utility>
+#include <variant>
 
+#include "common/access/grpc/change_audit.h"
+#include "common/access/grpc/envelope.h"
+#include "common/access/grpc/guard.h"
+#include "common/access/security_services.h"
 #include "common/metadata/features.h"
 #include "common/metadata/records.h"
 
@@ -30,6 +35,9 @@ Controller::Controller(host::Host host, quorum::QuorumLog& log, ControllerConfig
            }),
       config_(std::move(config)),
       failed_(std::move(failed)),
+      security_(std::make_unique<access::SecurityServices>(host, config_.security)),
+      guard_(std::make_unique<access::Guard>(
+          host, *security_, [this]() -> const metadata::Image& { return image(); })),
       stop_calls_(host_) {
   active_.known = [this]() -> std::optional<service::ActiveController::Known> {
     if (!quorum_) return std::nullopt;
@@ -44,6 +52,7 @@ Controller::Controller(host::Host host, quorum::QuorumLog& log, ControllerConfig
   health_ = std::make_unique<service::Health>(host_, sessions_.get(), upkeep_.get());
   observers_.list = {sessions_.get(), upkeep_.get(), stepper_.get(), internal_replication_.get(),
                      health_.get()};
+  observers_.image_changed = [this](const metadata::Image& image) { security_->Publish(image); };
   observers_.active_in = [this](Term term) {
     beacon_.SetActiveTerm(term);
     stop_calls_.SetActive(term > Term(0));
@@ -58,7 +67,7 @@ Controller::Controller(host::Host host, quorum::QuorumLog& log, ControllerConfig
   internal_replication_->Serve(machine_.get());
   admin_ = std::make_unique<service::Admin>(
       host_, machine_.get(), &active_, [this]() -> quorum::Quorum* { return quorum_.get(); },
-      health_.get());
+      health_.get(), security_.get());
 }
 
 Controller::~Controller() { peers_.Serve(nullptr); }
@@ -83,20 +92,54 @@ host::Task<Result<host::Endpoint>> Controller::Open() {
 
   peers_.AwaitInvitation(
       self, [this](ClusterId cluster) { return birth_->Join(cluster) ? quorum_.get() : nullptr; });
-  host::Methods methods = birth_->Methods();
-  methods.merge(peers_.Methods());
-  methods.merge(admin_->Methods());
-  methods.merge(health_->Methods());
-  methods.merge(stop_calls_.Methods());
-  methods[whereabouts::kWatchMethod] = beacon_.Method();
-  methods.insert(config_.methods.begin(), config_.methods.end());
-  methods[service::kSessionMethod] = sessions_->Method();
-  auto bound = host_.network.Listen(config_.listen, std::move(methods));
+  host_.network.InterceptBuiltInMethods(guard_->BuiltInMethods());
+  auto bound = host_.network.Listen(config_.listen, GuardedMethods());
   if (!bound) co_return std::unexpected(bound.error());
   auto loaded =
       co_await host::Await<Result<void>>([&](auto done) { birth_->Start(std::move(done)); });
   if (!loaded) co_return std::unexpected(loaded.error());
   co_return *bound;
+}
+
+host::Methods Controller::GuardedMethods() {
+  host::Methods methods = birth_->Methods();
+  methods.merge(peers_.Methods());
+  methods.merge(health_->Methods());
+  methods.merge(stop_calls_.Methods());
+  methods[whereabouts::kWatchMethod] = beacon_.Method();
+  methods.insert(config_.methods.begin(), config_.methods.end());
+  methods[service::kSessionMethod] = sessions_->Method();
+  host::Methods guarded = GuardedAdminMethods();
+  guarded.merge(guard_->Protect(Audited(std::move(methods)), access::Port::kController));
+  return guarded;
+}
+
+host::Methods Controller::GuardedAdminMethods() {
+  host::Methods methods = Audited(admin_->Methods());
+  host::UnaryMethod envelopes = guard_->ServeEnvelopes(methods);
+  methods[access::kForwardMethod] = std::move(envelopes);
+  methods = guard_->Protect(std::move(methods), access::Port::kController);
+  if (!guard_->is_secured()) return methods;
+  // A standby's users and ACLs may be out of date, so it redirects before it checks them.
+  for (auto& [name, method] : methods) {
+    auto& unary = std::get<host::UnaryMethod>(method);
+    unary = [this, guarded = std::move(unary)](const host::Caller& caller, Bytes request,
+                                               host::Reply reply) {
+      if (!machine_->is_active()) return reply(active_.Redirect(), {});
+      guarded(caller, std::move(request), std::move(reply));
+    };
+  }
+  return methods;
+}
+
+host::Methods Controller::Audited(host::Methods methods) {
+  if (config_.security.audit_sink == nullptr) return methods;
+  return access::WithChangeAudit(std::move(methods), security_->audit);
+}
+
+host::Endpoint Controller::active_controller() const {
+  const auto known = active_.known();
+  return known ? known->endpoint : host::Endpoint();
 }
 
 void Controller::Founded(quorum::Birth::Found found) {
@@ -183,6 +226,10 @@ void Controller::Promote(const quorum::Voter& learner) {
 
 void Controller::Stop(Callback<void()> stopped) {
   stopping_ = true;
+  stopped = [this, stopped = std::move(stopped)]() mutable {
+    security_->audit.Flush();
+    stopped();
+  };
   host_.network.SetServing(false);
   if (!quorum_) {
     host_.strand.Post(std::move(stopped));

@@ -28,6 +28,11 @@
 #include "controller/service/upkeep.h"
 #include "controller/stops/stop_calls.h"
 
+namespace weir::access {
+class Guard;
+struct SecurityServices;
+}  // namespace weir::access
+
 namespace weir::controller {
 
 struct ControllerConfig {
@@ -76,6 +81,9 @@ class Controller {
   service::MetadataDriver& machine() { return *machine_; }
   // What is committed, as far as it is applied here.
   const metadata::Image& image() const { return machine_->committed(); }
+  // Empty while it knows of none.
+  host::Endpoint active_controller() const;
+  access::SecurityServices& security() const { return *security_; }
   size_t session_count() const { return sessions_->size(); }
   // What GetHealth would answer; nothing where this controller is not the active one.
   void FindHealth(Callback<void(service::Findings)> found) const;
@@ -96,10 +104,12 @@ class Controller {
    public:
     void OnPublished(const metadata::Image& before, const metadata::Image& after,
                      machine::Position position, const Bytes& entry) override {
+      image_changed(after);
       for (auto* each : list) each->OnPublished(before, after, position, entry);
     }
     void OnRestored(const metadata::Image& before, const metadata::Image& after,
                     machine::Position position) override {
+      image_changed(after);
       for (auto* each : list) each->OnRestored(before, after, position);
     }
     void OnActive(int64_t epoch) override {
@@ -110,12 +120,16 @@ class Controller {
       for (auto* each : list) each->OnInactive();
       active_in(Term(0));
     }
+    std::function<void(const metadata::Image&)> image_changed;
     std::vector<service::MetadataDriver::Observer*> list;
     // 0: in none.
     std::function<void(Term)> active_in;
   };
 
   host::Task<Result<host::Endpoint>> Open();
+  host::Methods GuardedMethods();
+  host::Methods GuardedAdminMethods();
+  host::Methods Audited(host::Methods methods);
   void Founded(quorum::Birth::Found found);
   void Begin(quorum::Birth::Found found);
   void CompareAddress() const;
@@ -133,6 +147,8 @@ class Controller {
   Callback<void(Error)> failed_;
   identity::DataFolder folder_;
 
+  const std::unique_ptr<access::SecurityServices> security_;
+  const std::unique_ptr<access::Guard> guard_;
   LateLog late_log_;
   service::ActiveController active_;
   Observers observers_;

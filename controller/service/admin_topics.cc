@@ -3,6 +3,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/access/security_services.h"
 #include "controller/decide/leaderless.h"
 #include "controller/service/admin_methods.h"
 #include "controller/service/admin_words.h"
@@ -12,6 +13,24 @@ namespace weir::service {
 namespace {
 
 using metadata::Image;
+
+constexpr char kListTopicsMethod[] = "/weir.admin.v1.Topics/ListTopics";
+constexpr char kListPartitionsMethod[] = "/weir.admin.v1.Partitions/ListPartitions";
+
+// A listing of the topics that its caller may describe: `list(image, request, filter)`. Hidden
+// topics are skipped before a page is cut, so that no page token names one.
+template <class Request, class Response>
+host::UnaryMethod FilteredListing(const AdminCalls* calls, const char* method,
+                                  Answer<Response> (*list)(const Image&, const Request&,
+                                                           access::ListingFilter&)) {
+  return calls->ReadForCaller<Request, Response>([calls, method, list](const Image& image,
+                                                                       const Request& request,
+                                                                       const host::Caller& caller) {
+    access::ListingFilter filter(calls->security().access, caller, method,
+                                 security::Operation::kDescribe, security::ResourceType::kTopic);
+    return list(image, request, filter);
+  });
+}
 
 admin::v1::Topic Describe(const Image& image, const metadata::Topic& topic) {
   admin::v1::Topic out;
@@ -59,7 +78,8 @@ Answer<admin::v1::GetTopicResponse> GetTopic(const Image& image,
 }
 
 Answer<admin::v1::ListTopicsResponse> ListTopics(const Image& image,
-                                                 const admin::v1::ListTopicsRequest& request) {
+                                                 const admin::v1::ListTopicsRequest& request,
+                                                 access::ListingFilter& filter) {
   auto page = PageOf(request.page_size(), request.page_token());
   if (!page) return std::unexpected(page.error());
   admin::v1::ListTopicsResponse response;
@@ -67,6 +87,7 @@ Answer<admin::v1::ListTopicsResponse> ListTopics(const Image& image,
   if (at != image.topic_ids.end() && at->first == page->after) ++at;
   std::string last;
   for (; at != image.topic_ids.end(); ++at) {
+    if (!filter.Shows(at->first)) continue;
     if (response.topics_size() == static_cast<int>(page->size)) {
       response.set_next_page_token(TokenAfter(last));
       break;
@@ -171,7 +192,8 @@ admin::v1::AddPartitionsResponse PartitionsAdded(const decide::Outcome& outcome)
 }
 
 Answer<admin::v1::ListPartitionsResponse> ListPartitions(
-    const Image& image, const admin::v1::ListPartitionsRequest& request) {
+    const Image& image, const admin::v1::ListPartitionsRequest& request,
+    access::ListingFilter& filter) {
   auto page = PageOf(request.page_size(), request.page_token());
   if (!page) return std::unexpected(page.error());
   auto name = TopicIn(request.parent());
@@ -195,12 +217,13 @@ Answer<admin::v1::ListPartitionsResponse> ListPartitions(
   if (!page->after.empty() && at != image.partitions.end() && at->first == from) ++at;
   for (; at != image.partitions.end(); ++at) {
     if (only && at->first.topic != only->id) break;
+    const metadata::Topic* topic = image.topics.Find(at->first.topic);
+    if (!only && !filter.Shows(topic->name)) continue;
     if (response.partitions_size() == static_cast<int>(page->size)) {
       response.set_next_page_token(TokenAfter(last));
       break;
     }
     last = at->first.topic.ToString() + "/" + std::to_string(at->first.index.value());
-    const metadata::Topic* topic = image.topics.Find(at->first.topic);
     *response.add_partitions() = Describe(image, topic->name, at->first, at->second);
   }
   response.set_metadata_index(image.index.value());
@@ -283,7 +306,7 @@ Answer<decide::Command> CancelReassignments(const admin::v1::CancelReassignments
 host::Methods TopicMethods(const AdminCalls* calls, host::Random* random) {
   host::Methods methods;
   methods["/weir.admin.v1.Topics/GetTopic"] = calls->Read(GetTopic);
-  methods["/weir.admin.v1.Topics/ListTopics"] = calls->Read(ListTopics);
+  methods[kListTopicsMethod] = FilteredListing(calls, kListTopicsMethod, ListTopics);
   methods["/weir.admin.v1.Topics/CreateTopic"] = calls->Change(
       [random](const admin::v1::CreateTopicRequest& request) {
         return CreateTopic(request, *random);
@@ -300,7 +323,7 @@ host::Methods TopicMethods(const AdminCalls* calls, host::Random* random) {
 
 host::Methods PartitionMethods(const AdminCalls* calls) {
   host::Methods methods;
-  methods["/weir.admin.v1.Partitions/ListPartitions"] = calls->Read(ListPartitions);
+  methods[kListPartitionsMethod] = FilteredListing(calls, kListPartitionsMethod, ListPartitions);
   methods["/weir.admin.v1.Partitions/ElectLeaders"] = calls->Change(ElectLeaders, LeadersElected);
   methods["/weir.admin.v1.Partitions/ReassignPartitions"] =
       calls->Change<admin::v1::ReassignPartitionsResponse>(ReassignPartitions);
