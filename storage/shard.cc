@@ -7,13 +7,17 @@
 #include <functional>
 #include <utility>
 
+#include "common/access/grpc/change_audit.h"
+#include "common/access/grpc/guard.h"
 #include "common/access/security_services.h"
 #include "common/host/homebound.h"
 #include "common/metadata/cluster_config.h"
 #include "storage/coordinator/coordinators.h"
+#include "storage/grpc/audit_service.h"
 #include "storage/grpc/coordination_service.h"
 #include "storage/grpc/hanging_transaction_service.h"
 #include "storage/grpc/log_service.h"
+#include "storage/grpc/throttling.h"
 #include "storage/health_reporter.h"
 #include "storage/partition/replication_service.h"
 #include "storage/scrape.h"
@@ -65,6 +69,8 @@ Shard::Shard(host::Host host, size_t number, Node node, KeepingConfig config)
       config_(std::move(config)),
       recent_(config_.recent_bytes / node.keeping_shards),
       security_(std::make_unique<access::SecurityServices>(host, node.security)),
+      guard_(std::make_unique<access::Guard>(
+          host, *security_, [this]() -> const metadata::Image& { return catalog_.image(); })),
       catalog_(host),
       internal_topics_(catalog_, std::bind_front(&Shard::AskControllers, this)) {}
 
@@ -188,7 +194,8 @@ kafka::Broker Shard::BrokerForClients() {
                        .audit = &security_->audit,
                        .next_producer_id = {},
                        .look_into_folders = {},
-                       .ask_controllers = std::bind_front(&Shard::AskControllers, this)};
+                       .ask_controllers = std::bind_front(&Shard::ForwardToControllers, this),
+                       .ask_controllers_as_node = std::bind_front(&Shard::AskControllers, this)};
   broker.next_producer_id = [this](Callback<void(Answer<ProducerId>)> done) {
     host::CallOn(node_.strand, host_.strand, *node_.producer_ids,
                  [done = host::Homebound(host_.strand, std::move(done))](
@@ -206,6 +213,17 @@ void Shard::AskControllers(std::string method, Bytes request, host::Reply reply)
                 reply = host::Homebound(host_.strand, std::move(reply))](
                    broker::ControllerCalls& controllers) mutable {
                  controllers.Call(std::move(method), std::move(request), std::move(reply));
+               });
+}
+
+void Shard::ForwardToControllers(const host::Caller& client, std::string method, Bytes request,
+                                 host::Reply reply) {
+  host::CallOn(node_.strand, host_.strand, *node_.controllers,
+               [client, method = std::move(method), request = std::move(request),
+                reply = host::Homebound(host_.strand, std::move(reply))](
+                   broker::ControllerCalls& controllers) mutable {
+                 controllers.Forward(client, std::move(method), std::move(request),
+                                     std::move(reply));
                });
 }
 
@@ -243,11 +261,16 @@ size_t Shard::KeeperOf(const PartitionId& id) const {
 }
 
 host::Methods Shard::ClientMethods(host::Methods of_node) {
-  host::Methods methods = grpc_edge::LogMethods({records_.get(), &catalog_});
-  methods.merge(grpc_edge::CoordinatorForwardMethods(&coordinators_->peers(), &internal_topics_));
+  host::Methods methods = grpc_edge::LogMethods({records_.get(), &catalog_, &security_->access});
+  methods.merge(grpc_edge::CoordinatorForwardMethods(&coordinators_->peers(), &internal_topics_,
+                                                     &security_->access));
   methods.merge(LoadMethods(host_, node_.id, shards_));
+  if (node_.security.audit_sink != nullptr) {
+    methods = access::WithChangeAudit(std::move(methods), security_->audit);
+  }
   methods.merge(of_node);
-  return methods;
+  methods = grpc_edge::WithQuotas(std::move(methods), host_, security_->quotas, catalog_);
+  return guard_->Protect(std::move(methods), access::Port::kClient);
 }
 
 host::Methods Shard::InternalMethods() {
@@ -266,10 +289,12 @@ host::Methods Shard::InternalMethods() {
       host_.strand, std::move(all),
       {.of_directory = [this](const DirectoryId& id) { return KeeperOf(id); },
        .of_partition = [this](const PartitionId& id) { return KeeperOf(id); }}));
-  return methods;
+  methods.merge(grpc_edge::AuditMethods(records_.get(), &catalog_, node_.security.audit_topic));
+  return guard_->Protect(std::move(methods), access::Port::kInternal);
 }
 
 Result<Listening> Shard::Listen(const Listening& at, host::Methods of_node) {
+  host_.network.InterceptBuiltInMethods(guard_->BuiltInMethods());
   auto client = host_.network.ListenForClients(at.client, ClientMethods(std::move(of_node)));
   if (!client) return std::unexpected(client.error());
   auto internal = host_.network.Listen(at.internal, InternalMethods());
@@ -278,6 +303,7 @@ Result<Listening> Shard::Listen(const Listening& at, host::Methods of_node) {
 }
 
 Result<void> Shard::ListenBeside(const Listening& at, host::Methods of_node) {
+  host_.network.InterceptBuiltInMethods(guard_->BuiltInMethods());
   auto client = host_.network.ListenForClientsBeside(at.client, ClientMethods(std::move(of_node)));
   if (!client) return client;
   return host_.network.ListenBeside(at.internal, InternalMethods());
@@ -434,6 +460,7 @@ void Shard::Close(Callback<void(bool clean)> closed) {
       for (const auto& directory : directories_) {
         if (!directory->works()) FailDirectory(directory->id(), *directory->failure());
       }
+      security_->audit.Flush();
       closed(clean);
     }));
   });

@@ -44,6 +44,7 @@ class StableOffsetMonitor;
 }  // namespace weir::coordinator
 
 namespace weir::access {
+class Guard;
 struct SecurityServices;
 }  // namespace weir::access
 
@@ -174,6 +175,8 @@ class Shard final : public partition::PartitionHooks {
   void MakeReplication();
   void MakeHealthChecks();
   void AskControllers(std::string method, Bytes request, host::Reply reply);
+  void ForwardToControllers(const host::Caller& client, std::string method, Bytes request,
+                            host::Reply reply);
   kafka::Broker BrokerForClients();
   host::Task<std::vector<broker::FolderContents>> FoldersOfNode();
   host::Methods ClientMethods(host::Methods of_node);
@@ -213,6 +216,7 @@ class Shard final : public partition::PartitionHooks {
 
   // Before all that serves a caller.
   const std::unique_ptr<access::SecurityServices> security_;
+  const std::unique_ptr<access::Guard> guard_;
   kafka::MissingTopics missing_topics_;
   // Before all that may still answer one of them.
   std::shared_ptr<kafka::Clients> clients_;

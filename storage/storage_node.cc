@@ -7,6 +7,8 @@
 #include <set>
 #include <utility>
 
+#include "common/access/grpc/change_audit.h"
+#include "common/access/security_services.h"
 #include "common/host/homebound.h"
 #include "common/host/relay.h"
 #include "common/metadata/cluster_config.h"
@@ -67,8 +69,7 @@ StorageNode::StorageNode(std::vector<host::Host> shards, std::vector<NodeFolder>
       producer_ids_([this] {
         if (session_) session_->AllocateProducerIds();
       }),
-      controller_calls_(
-          host_, [this] { return session_ ? session_->active_controller() : host::Endpoint(); }),
+      controller_calls_(host_, [this] { return active_controller(); }),
       pulses_(host_, shards.size(), [this](size_t shard) {
         Tell(*shards_[shard], [](Shard& there) { there.TellApplied(); });
       }) {
@@ -262,7 +263,7 @@ host::Task<Result<Listening>> StorageNode::Listen() {
   own_methods_ = grpc_edge::ProducerMethods(&producer_ids_);
   own_methods_.merge(grpc_edge::AdminForwardMethods(&controller_calls_));
   own_methods_.merge(witness_->Methods());
-  own_methods_.insert(config_.methods.begin(), config_.methods.end());
+  own_methods_.merge(access::WithChangeAudit(config_.methods, security().audit));
   auto listening = shards_.front()->Listen(config_.listen, own_methods_);
   if (!listening) co_return std::unexpected(listening.error());
   for (size_t i = 1; i < shards_.size(); ++i) {
@@ -288,6 +289,7 @@ Result<void> StorageNode::ListenForKafka(Listening* listening) {
   door_ = std::make_unique<kafka::Door>(host_, std::move(shards),
                                         metadata::ClientBoundsOf(image(), config_.id),
                                         config_.client_descriptors);
+  door_->SetQuotas(security().quotas);
   for (const KafkaListener& listener : config_.listen.kafka) {
     auto at = door_->Listen(listener.name, listener.endpoint);
     if (!at && config_.may_lack_kafka && at.error().kind == Error::Kind::kInUse) {

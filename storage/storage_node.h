@@ -87,6 +87,12 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
 
   NodeId id() const { return config_.id; }
   const metadata::Image& image() const { return session_ ? session_->image() : no_image_; }
+  // Empty while it knows of none.
+  host::Endpoint active_controller() const {
+    return session_ ? session_->active_controller() : host::Endpoint();
+  }
+  // Those of the node's own strand.
+  access::SecurityServices& security() const { return shards_.front()->security(); }
   // For tests, which look at all strands at once.
   const std::vector<std::unique_ptr<Shard>>& shards() const { return shards_; }
   partition::Partition* Find(const PartitionId& partition) const;

@@ -6,6 +6,7 @@
 #include <memory>
 #include <utility>
 
+#include "common/access/grpc/envelope.h"
 #include "common/edge/refusal_status.h"
 #include "common/edge/request_id.h"
 
@@ -38,11 +39,36 @@ struct ControllerCalls::Forwarded : std::enable_shared_from_this<Forwarded> {
     Endpoint to = named.empty() ? active() : named;
     named.clear();
     if (to.empty()) return TryLater({});
-    const Duration left = std::max(deadline - host.clock.Now(), kPause);
-    host.network.Call(to, method, {request}, method.ends_with("/Rebalance") ? kPlanning : left,
+    if (envelope.empty()) return SendPlain(to);
+    host.network.Call(to, access::kForwardMethod, envelope, Timeout(),
+                      [self = shared_from_this(), to](CallStatus status, const Bytes& response) {
+                        self->EnvelopeAnswered(to, std::move(status), response);
+                      });
+  }
+
+  Duration Timeout() const {
+    return method.ends_with("/Rebalance") ? kPlanning
+                                          : std::max(deadline - host.clock.Now(), kPause);
+  }
+
+  void SendPlain(const Endpoint& to) {
+    host.network.Call(to, method, {request}, Timeout(),
                       [self = shared_from_this()](CallStatus status, Bytes response) {
                         self->Answered(std::move(status), std::move(response));
                       });
+  }
+
+  void EnvelopeAnswered(const Endpoint& from, CallStatus status, const Bytes& bytes) {
+    // An older controller knows neither envelopes nor ACLs. A newer one gives a reason where it
+    // lacks the enclosed method.
+    if (status.code == StatusCode::kUnimplemented && edge::ReasonOf(status).reason.empty()) {
+      return SendPlain(from);
+    }
+    if (!status.ok()) return Answered(std::move(status), {});
+    auto response = access::DecodeForwardResponse(bytes);
+    if (response) return Answered(std::move(status), *std::move(response));
+    reply(edge::ToStatus({ErrorCode::kUnknownServerError, "the controller's response is invalid"}),
+          {});
   }
 
   void Answered(CallStatus status, Bytes response) {
@@ -75,6 +101,8 @@ struct ControllerCalls::Forwarded : std::enable_shared_from_this<Forwarded> {
   const std::function<Endpoint()> active;
   const std::string method;
   const Bytes request;
+  // Empty for a call that the node makes as itself.
+  Pieces envelope;
   host::Reply reply;
   const Instant deadline;
   Endpoint named;
@@ -84,6 +112,14 @@ void ControllerCalls::Call(std::string method, Bytes request, host::Reply reply)
   reply = edge::Logged(method, request, host_.clock, std::move(reply));
   std::make_shared<Forwarded>(*this, std::move(method), std::move(request), std::move(reply))
       ->Try();
+}
+
+void ControllerCalls::Forward(const host::Caller& client, std::string method, Bytes request,
+                              host::Reply reply) {
+  reply = edge::Logged(method, request, host_.clock, std::move(reply));
+  const auto call = std::make_shared<Forwarded>(*this, method, request, std::move(reply));
+  call->envelope = access::EncodeEnvelope({client, std::move(method), std::move(request)});
+  call->Try();
 }
 
 }  // namespace weir::broker

@@ -20,6 +20,8 @@ class ControllerCalls {
   // Tried again while the quorum has no active controller, which is safe for every admin call:
   // those that change something carry a request id.
   void Call(std::string method, Bytes request, host::Reply reply);
+  // The same in an envelope that names `client`, whom the controller authorizes.
+  void Forward(const host::Caller& client, std::string method, Bytes request, host::Reply reply);
 
  private:
   struct Forwarded;

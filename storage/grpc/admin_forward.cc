@@ -5,6 +5,7 @@
 
 #include "proto/admin/admin.pb.h"
 #include "proto/admin/operations.pb.h"
+#include "proto/admin/security.pb.h"
 
 namespace weir::grpc_edge {
 namespace {
@@ -18,8 +19,8 @@ host::Methods Forwarded(const google::protobuf::FileDescriptor* file,
       std::string method =
           "/" + file->service(s)->full_name() + "/" + file->service(s)->method(m)->name();
       methods[method] = host::UnaryMethod(
-          [controllers, method](const host::Caller&, Bytes request, host::Reply reply) {
-            controllers->Call(method, std::move(request), std::move(reply));
+          [controllers, method](const host::Caller& caller, Bytes request, host::Reply reply) {
+            controllers->Forward(caller, method, std::move(request), std::move(reply));
           });
     }
   }
@@ -31,6 +32,7 @@ host::Methods Forwarded(const google::protobuf::FileDescriptor* file,
 host::Methods AdminForwardMethods(broker::ControllerCalls* controllers) {
   host::Methods methods = Forwarded(admin::v1::Node::descriptor()->file(), controllers);
   methods.merge(Forwarded(admin::v1::Operation::descriptor()->file(), controllers));
+  methods.merge(Forwarded(admin::v1::Acl::descriptor()->file(), controllers));
   return methods;
 }
 

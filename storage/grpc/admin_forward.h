@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Admin calls that reach a storage node go on to the active controller, as they are, so that a
-// client needs one address.
+// Admin calls that reach a storage node go on to the active controller, in the client's name, so
+// that a client needs one address.
 #pragma once
 
 #include "common/host/network.h"

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "common/host/task.h"
+#include "common/security/acl.h"
 #include "proto/admin/coordinators.pb.h"
 #include "storage/grpc/coordination_service.h"
 
@@ -18,6 +19,7 @@ struct Collection {
   std::string_view prefix;
   std::string_view service;
   const char* topic;
+  security::ResourceType resource_type;
 
   std::string Method(std::string_view name) const {
     return "/weir.admin.v1." + std::string(service) + "/" + std::string(name);
@@ -29,9 +31,11 @@ struct Collection {
     return coordinator::TopicPartition{topic, index}.IdIn(image).value_or(PartitionId());
   }
 };
-inline constexpr Collection kGroups{"groups/", "Groups", metadata::kOffsetsTopic};
+inline constexpr Collection kGroups{"groups/", "Groups", metadata::kOffsetsTopic,
+                                    security::ResourceType::kGroup};
 inline constexpr Collection kTransactions{"transactions/", "Transactions",
-                                          metadata::kTransactionsTopic};
+                                          metadata::kTransactionsTopic,
+                                          security::ResourceType::kTransactionalId};
 
 // What a client has called itself need not be UTF-8, and a string of Protobuf must.
 inline std::string AsText(std::string bytes) {
@@ -40,10 +44,17 @@ inline std::string AsText(std::string bytes) {
   return bytes;
 }
 
+inline constexpr int kPageSizeMax = 1000;
+
+template <class Request>
+int PageSizeOf(const Request& request) {
+  return request.page_size() <= 0 ? 100 : std::min(request.page_size(), kPageSizeMax);
+}
+
 // Leaves the page that is asked for. Returns the token of the next one, if this one is full.
 template <class Request, class Item>
 std::string CutToPage(const Request& request, google::protobuf::RepeatedPtrField<Item>* items) {
-  const int size = request.page_size() <= 0 ? 100 : std::min(request.page_size(), 1000);
+  const int size = PageSizeOf(request);
   std::sort(items->pointer_begin(), items->pointer_end(),
             [](const Item* a, const Item* b) { return a->name() < b->name(); });
   auto was_told = [&](const Item& item) { return item.name() <= request.page_token(); };

@@ -3,6 +3,7 @@
 // proto/admin/coordinators.proto.
 #pragma once
 
+#include "common/access/authorization/access_control.h"
 #include "storage/broker/records.h"
 #include "storage/coordinator/desk.h"
 #include "storage/coordinator/internal_topics.h"
@@ -25,6 +26,7 @@ host::Methods TransactionMethods(Coordination with);
 
 // At the clients' port: the admin API, passed on to whoever coordinates.
 host::Methods CoordinatorForwardMethods(coordinator::Peers* peers,
-                                        coordinator::InternalTopics* topics);
+                                        coordinator::InternalTopics* topics,
+                                        access::AccessControl* access);
 
 }  // namespace weir::grpc_edge

@@ -7,9 +7,11 @@
 #include <utility>
 #include <vector>
 
+#include "common/access/grpc/rules/requirement.h"
 #include "common/api/selection.h"
 #include "storage/grpc/coordinated.h"
 #include "storage/grpc/hanging_transaction_service.h"
+#include "storage/grpc/topic_acls.h"
 
 namespace weir::grpc_edge {
 namespace {
@@ -49,18 +51,58 @@ host::Task<Answer<v1::ListCoordinatorsResponse>> ListCoordinators(Peers* peers,
 auto* ItemsOf(v1::ListGroupsResponse& response) { return response.mutable_groups(); }
 auto* ItemsOf(v1::ListTransactionsResponse& response) { return response.mutable_transactions(); }
 
+// Shows an item of a listing, by its name.
+using Shows = std::function<bool(const std::string& name)>;
+
+// A page of one coordinator partition. It reads on past hidden items, whose names must not reach
+// the client as a page token.
+template <class Response, class Request>
+host::Task<Answer<Response>> ListShown(Peers* peers, NodeId leader, std::string method,
+                                       Request request, Shows shows) {
+  const int wanted = PageSizeOf(request);
+  Response shown;
+  while (true) {
+    auto page = co_await AskNode<Response>(peers, leader, method, request);
+    if (!page) co_return page;
+    auto& items = *ItemsOf(*page);
+    const bool is_last = items.size() < PageSizeOf(request);
+    if (!is_last) request.set_page_token(items.rbegin()->name());
+    for (auto& item : items) {
+      if (shows(item.name())) *ItemsOf(shown)->Add() = std::move(item);
+    }
+    if (is_last || ItemsOf(shown)->size() >= wanted) co_return shown;
+    request.set_page_size(kPageSizeMax);
+  }
+}
+
+struct Listing {
+  Peers* peers;
+  access::AccessControl* access;
+  host::Caller caller;
+};
+
 // Partition by partition, so that one that moves meanwhile is neither missed nor counted twice.
 template <const Collection& kOf, class Request, class Response>
-host::Task<Answer<Response>> List(Peers* peers, Request request) {
+host::Task<Answer<Response>> List(Listing listing, Request request) {
+  constexpr auto kDescribe = security::Operation::kDescribe;
+  Peers* peers = listing.peers;
   if (auto known = CheckInformed(*peers); !known) co_return std::unexpected(known.error());
   const std::string method = kOf.Method("List" + std::string(kOf.service));
+  // As in Kafka, DESCRIBE on the cluster shows all groups, but not all transactions.
+  const bool shows_all = kOf.resource_type == security::ResourceType::kGroup &&
+                         listing.access->TryAuthorize(listing.caller, method, kDescribe,
+                                                      security::Resource::Cluster());
+  const Shows shows = [&](const std::string& name) {
+    return shows_all || access::MayDescribe(*listing.access, listing.caller,
+                                            {kOf.resource_type, kOf.IdIn(name)});
+  };
   std::vector<host::Task<Answer<Response>>> parts;
   Request part = request;
   int32_t next = 0;
   for (NodeId leader : LeadersOf(peers->image(), kOf)) {
     part.set_partition(next++);
     if (request.has_partition() && request.partition() != part.partition()) continue;
-    parts.push_back(AskNode<Response>(peers, leader, method, part));
+    parts.push_back(ListShown<Response>(peers, leader, method, part, shows));
   }
   Response all;
   const auto answers = co_await host::All(std::move(parts));
@@ -68,8 +110,22 @@ host::Task<Answer<Response>> List(Peers* peers, Request request) {
     if (!answer) co_return answer;
     all.MergeFrom(*answer);
   }
+  if (!shows_all) {
+    // In the mode that only logs, this records a caller who would see nothing.
+    access::ListingFilter filter(*listing.access, listing.caller, method, kDescribe,
+                                 kOf.resource_type);
+    for (const auto& item : *ItemsOf(all)) filter.Shows(kOf.IdIn(item.name()));
+  }
   all.set_next_page_token(CutToPage(request, ItemsOf(all)));
   co_return all;
+}
+
+template <const Collection& kOf, class Request, class Response>
+host::UnaryMethod ListMethod(Peers* peers, access::AccessControl* access) {
+  return [peers, access](const host::Caller& caller, Bytes request, host::Reply reply) {
+    Served(Listing{peers, access, caller}, List<kOf, Request, Response>)(caller, std::move(request),
+                                                                         std::move(reply));
+  };
 }
 
 // `without_topic` says what to answer while nobody coordinates anything.
@@ -94,15 +150,16 @@ void AddForwarded(host::Methods& methods, Peers* peers, const Collection& collec
 
 }  // namespace
 
-host::Methods CoordinatorForwardMethods(Peers* peers, coordinator::InternalTopics* topics) {
+host::Methods CoordinatorForwardMethods(Peers* peers, coordinator::InternalTopics* topics,
+                                        access::AccessControl* access) {
   host::Methods methods = {
       {"/weir.admin.v1.Coordinators/ListCoordinators", Served(peers, ListCoordinators)},
       {kAbortHangingMethod, Served(peers, RouteAbortHanging)},
       {kGroups.Method("ListGroups"),
-       Served(peers, List<kGroups, v1::ListGroupsRequest, v1::ListGroupsResponse>)},
+       ListMethod<kGroups, v1::ListGroupsRequest, v1::ListGroupsResponse>(peers, access)},
       {kTransactions.Method("ListTransactions"),
-       Served(peers,
-              List<kTransactions, v1::ListTransactionsRequest, v1::ListTransactionsResponse>)}};
+       ListMethod<kTransactions, v1::ListTransactionsRequest, v1::ListTransactionsResponse>(
+           peers, access)}};
   for (const char* verb : {"GetGroup", "DeleteGroup"}) {
     AddForwarded(methods, peers, kGroups, verb,
                  [] { return Refusal{ErrorCode::kGroupIdNotFound, "the cluster has no groups"}; });
@@ -116,7 +173,7 @@ host::Methods CoordinatorForwardMethods(Peers* peers, coordinator::InternalTopic
       return Refusal{ErrorCode::kTransactionalIdNotFound, "the cluster has no transactions"};
     });
   }
-  return api::WithSelection(std::move(methods));
+  return api::WithSelection(WithTopicAcls(std::move(methods), access));
 }
 
 }  // namespace weir::grpc_edge

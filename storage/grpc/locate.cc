@@ -3,12 +3,15 @@
 
 #include <algorithm>
 
+#include "common/access/grpc/rules/requirement.h"
 #include "common/base/error_code.h"
 #include "common/metadata/topic_config.h"
 #include "common/records/limits.h"
 
 namespace weir::grpc_edge {
 namespace {
+
+constexpr char kLocateAction[] = "/weir.log.v1.Log/Locate";
 
 void DescribeTopic(const metadata::Image& image, const metadata::Topic& topic,
                    log::v1::LocateResponse::Topic* out) {
@@ -29,7 +32,9 @@ void DescribeTopic(const metadata::Image& image, const metadata::Topic& topic,
 }  // namespace
 
 log::v1::LocateResponse DescribeCluster(const metadata::Image& image,
-                                        const std::vector<std::string>& topics) {
+                                        const std::vector<std::string>& topics,
+                                        access::AccessControl& access, const host::Caller& caller) {
+  constexpr auto kDescribe = security::Operation::kDescribe;
   log::v1::LocateResponse response;
   response.set_cluster_id(image.cluster_id.ToBytes());
   response.set_metadata_index(image.index.value());
@@ -42,7 +47,10 @@ log::v1::LocateResponse DescribeCluster(const metadata::Image& image,
     node->set_rack(known.rack);
   }
   if (topics.empty()) {
+    access::ListingFilter filter(access, caller, kLocateAction, kDescribe,
+                                 security::ResourceType::kTopic);
     for (const auto& [id, topic] : image.topics) {
+      if (!filter.Shows(topic.name)) continue;
       auto* out = response.add_topics();
       out->set_name(topic.name);
       DescribeTopic(image, topic, out);
@@ -51,7 +59,10 @@ log::v1::LocateResponse DescribeCluster(const metadata::Image& image,
   for (const std::string& name : topics) {
     auto* out = response.add_topics();
     out->set_name(name);
-    if (const metadata::Topic* topic = image.TopicNamed(name)) {
+    const auto needed = access::Requirement::On(security::Resource::Topic(name), kDescribe);
+    if (!access::Authorize(access, image, caller, kLocateAction, needed).ok()) {
+      out->set_error_code(static_cast<int32_t>(ErrorCode::kTopicAuthorizationFailed));
+    } else if (const metadata::Topic* topic = image.TopicNamed(name)) {
       DescribeTopic(image, *topic, out);
     } else {
       out->set_error_code(static_cast<int32_t>(ErrorCode::kUnknownTopicOrPartition));

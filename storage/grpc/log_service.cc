@@ -6,6 +6,7 @@
 #include <memory>
 #include <utility>
 
+#include "common/access/grpc/rules/requirement.h"
 #include "common/codec/payload.h"
 #include "common/edge/methods.h"
 #include "common/edge/refusal_status.h"
@@ -22,6 +23,7 @@ using host::Caller;
 using host::CallStatus;
 using host::Stream;
 
+constexpr char kAppendStreamMethod[] = "/weir.log.v1.Log/AppendStream";
 // The field that carries record batches, in every message of weir.log.v1.
 constexpr int kRecordsField = 15;
 constexpr size_t kFetchDefault = 1 << 20;
@@ -112,8 +114,12 @@ Pieces PiecesOf(const partition::FetchOutcome& fetched, partition::Isolation iso
 // which they are acknowledged.
 class AppendStream : public host::StreamEvents, public std::enable_shared_from_this<AppendStream> {
  public:
-  AppendStream(broker::Records* records, Caller caller, std::shared_ptr<Stream> stream)
-      : records_(records), caller_(std::move(caller)), stream_(std::move(stream)) {}
+  AppendStream(LogService service, Caller caller, std::shared_ptr<Stream> stream)
+      : records_(service.records),
+        catalog_(service.catalog),
+        access_(service.access),
+        caller_(std::move(caller)),
+        stream_(std::move(stream)) {}
 
   void OnMessage(Bytes message) override {
     if (refused_) return;
@@ -126,6 +132,10 @@ class AppendStream : public host::StreamEvents, public std::enable_shared_from_t
     }
     auto slot = std::make_shared<Slot>();
     waiting_.push_back(slot);
+    if (const CallStatus status = AuthorizeWrite(command->partition.topic); !status.ok()) {
+      *slot = {true, ResponseOf(std::unexpected(edge::ToRefusal(status)))};
+      return SendDone();
+    }
     in_line_ = records_->AppendInTurn(
         caller_, std::move(*command),
         [self = shared_from_this(), slot](partition::AppendAnswer outcome) {
@@ -156,6 +166,11 @@ class AppendStream : public host::StreamEvents, public std::enable_shared_from_t
     log::v1::AppendResponse response;
   };
 
+  CallStatus AuthorizeWrite(const TopicId& topic) {
+    return access::Authorize(*access_, catalog_->image(), caller_, kAppendStreamMethod,
+                             access::Requirement::OnTopic(topic, security::Operation::kWrite));
+  }
+
   void SendDone() {
     if (!stream_) return;
     while (!waiting_.empty() && waiting_.front()->done) {
@@ -178,6 +193,8 @@ class AppendStream : public host::StreamEvents, public std::enable_shared_from_t
   }
 
   broker::Records* records_;
+  const broker::Catalog* catalog_;
+  access::AccessControl* access_;
   Caller caller_;
   std::shared_ptr<Stream> stream_;
   std::deque<std::shared_ptr<Slot>> waiting_;
@@ -292,14 +309,15 @@ void Fetch(broker::Records* records, const Caller& caller, const Bytes& message,
                  });
 }
 
-void Locate(broker::Catalog* catalog, log::v1::LocateRequest request,
+void Locate(LogService service, const Caller& caller, log::v1::LocateRequest request,
             edge::Respond<log::v1::LocateResponse> respond) {
   const LogIndex min_index(request.min_metadata_index());
-  catalog->Await(min_index, [catalog, request = std::move(request),
-                             respond = std::move(respond)](Answer<void> known) mutable {
+  service.catalog->Await(min_index, [service, caller, request = std::move(request),
+                                     respond = std::move(respond)](Answer<void> known) mutable {
     if (!known) return respond(edge::ToStatus(known.error()), {});
-    respond(CallStatus::Ok(),
-            DescribeCluster(catalog->image(), {request.topics().begin(), request.topics().end()}));
+    respond(CallStatus::Ok(), DescribeCluster(service.catalog->image(),
+                                              {request.topics().begin(), request.topics().end()},
+                                              *service.access, caller));
   });
 }
 
@@ -394,8 +412,8 @@ void DeleteRecords(broker::Records* records, const Caller& caller,
 host::Methods LogMethods(LogService service) {
   host::Methods methods;
   methods["/weir.log.v1.Log/Locate"] = edge::Unary<log::v1::LocateRequest, log::v1::LocateResponse>(
-      [catalog = service.catalog](const Caller&, auto request, auto respond) {
-        Locate(catalog, std::move(request), std::move(respond));
+      [service](const Caller& caller, auto request, auto respond) {
+        Locate(service, caller, std::move(request), std::move(respond));
       });
   methods["/weir.log.v1.Log/Offsets"] =
       edge::Unary<log::v1::OffsetsRequest, log::v1::OffsetsResponse>(
@@ -420,9 +438,9 @@ host::Methods LogMethods(LogService service) {
       [records = service.records](const Caller& caller, Bytes message, host::Reply reply) {
         Fetch(records, caller, message, std::move(reply));
       });
-  methods["/weir.log.v1.Log/AppendStream"] = host::StreamMethod(
-      [records = service.records](const Caller& caller, std::shared_ptr<Stream> stream) {
-        return std::make_shared<AppendStream>(records, caller, std::move(stream));
+  methods[kAppendStreamMethod] =
+      host::StreamMethod([service](const Caller& caller, std::shared_ptr<Stream> stream) {
+        return std::make_shared<AppendStream>(service, caller, std::move(stream));
       });
   methods["/weir.log.v1.Log/FetchStream"] = host::StreamMethod(
       [records = service.records](const Caller& caller, std::shared_ptr<Stream> stream) {

@@ -2,6 +2,7 @@
 // The gRPC edge of records: weir.log.v1.Log in domain words. It translates, and never decides.
 #pragma once
 
+#include "common/access/authorization/access_control.h"
 #include "common/host/network.h"
 #include "storage/broker/catalog.h"
 #include "storage/broker/producer_ids.h"
@@ -9,10 +10,12 @@
 
 namespace weir::grpc_edge {
 
-// Both outlive the methods. One strand.
+// All outlive the methods. One strand. An access::Guard authorizes their calls, except for the
+// topics of Locate and the messages of AppendStream, which have an error code each.
 struct LogService {
   broker::Records* records;
   broker::Catalog* catalog;
+  access::AccessControl* access = nullptr;
 };
 
 // All but what the node as a whole answers.

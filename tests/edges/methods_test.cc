@@ -70,7 +70,7 @@ class Methods : public testing::Test {
     host::Methods methods = grpc_edge::LogMethods({nullptr, nullptr});
     methods.merge(grpc_edge::ProducerMethods(nullptr));
     methods.merge(grpc_edge::AdminForwardMethods(nullptr));
-    methods.merge(grpc_edge::CoordinatorForwardMethods(nullptr, nullptr));
+    methods.merge(grpc_edge::CoordinatorForwardMethods(nullptr, nullptr, nullptr));
     return methods;
   }
 
