@@ -150,7 +150,8 @@ int Run(const weir::flags::Loaded& loaded) {
                   .active_controller = [&] { return controller.active_controller(); }});
   auto served =
       introspection.Start({.read = [&] { return security.WithMetrics(Scrape(controller)); },
-                           .is_ready = [&] { return controller.TakesPart(); }});
+                           .is_ready = [&] { return controller.TakesPart(); }},
+                          controller.security());
   if (!served) return weir::host::Complain(kProgram, served.error());
   controller.Start([&](weir::Result<weir::host::Endpoint> started) {
     if (!started) return process.Fail(started.error());

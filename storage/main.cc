@@ -371,7 +371,8 @@ int Run(const weir::flags::Loaded& loaded) {
   auto served =
       introspection.Start({.read = [&] { return security.WithMetrics(node.ReadMetrics()); },
                            .is_ready = [&] { return node.TakesPart(); },
-                           .is_alive = [&] { return node.is_alive(); }});
+                           .is_alive = [&] { return node.is_alive(); }},
+                          node.security());
   if (!served) return weir::host::Complain(kProgram, served.error());
   node.Start([&](weir::Result<weir::storage::Listening> started) {
     if (!started) return process.Fail(started.error());

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <utility>
 
+#include "common/access/grpc/page_guard.h"
 #include "common/edge/methods.h"
 #include "common/telemetry/build_version.h"
 #include "common/telemetry/service_log.h"
@@ -30,7 +31,8 @@ host::Endpoint Reachable(const host::Endpoint& bound, const host::Endpoint& adve
 }
 
 http::Page Probe(const std::function<bool()>& holds, const std::string& otherwise) {
-  return [&holds, otherwise](std::string_view, Callback<void(http::Response)> answer) {
+  return [&holds, otherwise](const host::Caller&, std::string_view,
+                             Callback<void(http::Response)> answer) {
     answer(holds() ? http::Words(200, "ok") : http::Words(503, otherwise));
   };
 }
@@ -71,10 +73,12 @@ Introspection::Introspection(const std::vector<host::Host>& threads, Config conf
   for (size_t i = 0; i < threads.size(); ++i) threads[i].strand.Post([i] { WatchThread(i); });
 }
 
-Result<void> Introspection::Start(Subject subject) {
+Result<void> Introspection::Start(Subject subject, access::SecurityServices& security) {
+  security_ = &security;
   subject_ = std::move(subject);
   if (config_.listen.empty()) return {};
-  auto bound = server_.Listen((config_.listen.starts_with(':') ? "0.0.0.0" : "") + config_.listen);
+  auto bound = server_.Listen((config_.listen.starts_with(':') ? "0.0.0.0" : "") + config_.listen,
+                              http::Transport::Of(security.settings));
   if (!bound) return std::unexpected(bound.error().While("--http_listen"));
   endpoint_ = Reachable(*bound, config_.advertised);
   LOG(INFO) << "/metrics, /livez and /readyz are served at " << *bound;
@@ -82,14 +86,23 @@ Result<void> Introspection::Start(Subject subject) {
 }
 
 http::Pages Introspection::Pages() {
-  return {
-      {"/metrics", std::bind_front(&Introspection::ServeMetrics, this)},
-      {"/livez", Probe(subject_.is_alive, "one of its threads stands still")},
-      {"/readyz", Probe(subject_.is_ready,
-                        "it takes no part in a cluster yet, or is stopping: its log says why")}};
+  http::Pages pages = {{"/metrics", std::bind_front(&Introspection::ServeMetrics, this)}};
+  for (auto& [path, page] : pages) {
+    page = [this, path, guarded = std::move(page)](const host::Caller& caller,
+                                                   std::string_view query,
+                                                   Callback<void(http::Response)> answer) {
+      access::GuardPage(*security_, path, guarded, caller, query, std::move(answer));
+    };
+  }
+  // Open to all: an orchestrator has no credentials, and probes a process that has no ACLs yet.
+  pages["/livez"] = Probe(subject_.is_alive, "one of its threads stands still");
+  pages["/readyz"] = Probe(subject_.is_ready,
+                           "it takes no part in a cluster yet, or is stopping: its log says why");
+  return pages;
 }
 
-void Introspection::ServeMetrics(std::string_view query, Callback<void(http::Response)> answer) {
+void Introspection::ServeMetrics(const host::Caller&, std::string_view query,
+                                 Callback<void(http::Response)> answer) {
   const auto detail =
       DetailIn(query, config_.shows_partitions ? Detail::kPartitions : Detail::kTopics);
   if (!detail) return answer(http::Words(400, "ask for ?partitions=true or ?partitions=false"));

@@ -17,6 +17,10 @@
 #include "common/http/server.h"
 #include "common/telemetry/sheet.h"
 
+namespace weir::access {
+struct SecurityServices;
+}  // namespace weir::access
+
 namespace weir::telemetry {
 
 class Introspection {
@@ -43,14 +47,16 @@ class Introspection {
   Introspection(const std::vector<host::Host>& threads, Config config);
 
   host::Methods Methods();
-  // Before the strand runs.
-  Result<void> Start(Subject subject);
+  // The routes of the HTTP port. All but the probes are behind access::GuardPage.
+  http::Pages Pages();
+  // Before the strand runs. `security` is of that strand, and outlives the last request.
+  Result<void> Start(Subject subject, access::SecurityServices& security);
 
  private:
   using Scraped = Callback<void(Answer<Bytes>)>;
 
-  http::Pages Pages();
-  void ServeMetrics(std::string_view query, Callback<void(http::Response)> answer);
+  void ServeMetrics(const host::Caller& caller, std::string_view query,
+                    Callback<void(http::Response)> answer);
   void Scrape(Detail detail, Scraped done);
   host::Task<void> ScrapeForAll(Detail detail);
   Reading ReadProcess() const;
@@ -60,6 +66,7 @@ class Introspection {
   const Instant started_;
   const WallTime started_at_;
   Subject subject_;
+  access::SecurityServices* security_ = nullptr;
   http::Server server_;
   host::Endpoint endpoint_;
   // There while a scrape is under way: those who came since it began share the next one.
