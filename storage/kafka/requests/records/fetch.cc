@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -12,11 +13,14 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/planted_bug.h"
+#include "common/security/identity.h"
 #include "storage/broker/wide_fetch.h"
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/cluster_view.h"
 #include "storage/kafka/requests/leaders.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -42,24 +46,30 @@ Read Failed(int32_t partition, ErrorCode code) {
             .error_code = static_cast<int16_t>(code),
             .high_watermark = -1,
             .aborted_transactions = std::nullopt};
-  // Kafka sends an empty list for a partition that does not exist, and null for other errors.
-  if (code == ErrorCode::kUnknownTopicOrPartition || code == ErrorCode::kUnknownTopicId) {
+  // Kafka sends an empty list for a partition that does not exist or is denied, and null for other
+  // errors.
+  if (code == ErrorCode::kUnknownTopicOrPartition || code == ErrorCode::kUnknownTopicId ||
+      code == ErrorCode::kTopicAuthorizationFailed) {
     read.aborted_transactions.emplace();
   }
   return read;
 }
 
-// The first versions can say it of each partition alone.
-void RefuseAll(Call<FetchApi>& call, ErrorCode code) {
-  FetchResponse response{.error_code = static_cast<int16_t>(code)};
-  if (call.version() >= kHasError) return call.Answer(response);
+void RefuseEachPartition(Call<FetchApi>& call, ErrorCode code) {
+  FetchResponse response;
   for (const FetchRequest::Topic& topic : call.request().topics) {
-    response.responses.push_back({.topic = topic.topic});
+    response.responses.push_back({.topic = topic.topic, .topic_id = topic.topic_id});
     for (const FetchRequest::Partition& partition : topic.partitions) {
       response.responses.back().partitions.push_back(Failed(partition.partition, code));
     }
   }
   call.Answer(response);
+}
+
+// The first versions can say it of each partition alone.
+void RefuseAll(Call<FetchApi>& call, ErrorCode code) {
+  if (call.version() < kHasError) return RefuseEachPartition(call, code);
+  call.Answer({.error_code = static_cast<int16_t>(code)});
 }
 
 size_t NotBelowZero(int32_t bytes) { return static_cast<size_t>(std::max(bytes, 0)); }
@@ -86,17 +96,24 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
         .rack = std::string(request.rack_id),
         .isolation = request.isolation_level != 0 ? partition::Isolation::kCommitted
                                                   : partition::Isolation::kUncommitted};
-    fetch.parts.reserve(round_.wanted.size());
-    for (const Wanted& wanted : round_.wanted) {
-      const std::optional<PartitionId> id = IdOf(wanted);
-      is_known_.push_back(id.has_value());
-      if (id) fetch.parts.push_back(PartOf(*id, wanted.partition));
-    }
-    // Whoever names a topic that is not there is told so at once.
-    const bool all_known = fetch.parts.size() == is_known_.size();
+    fetch.parts = AdmitWanted();
+    // Whoever names a topic that is not there, or is denied, is told so at once.
+    const bool all_known = refused_.empty();
     if (!all_known || request.min_bytes <= 0) fetch.max_wait = {};
     if (all_known && !Park(fetch))
       backoff_ = std::min(std::exchange(fetch.max_wait, {}), kBackoffMax);
+    if (broker_.access->is_enforcing()) WatchAcls();
+    Start(std::move(fetch));
+  }
+
+ private:
+  // A wanted partition that is no part of `fetch_`.
+  struct Refused {
+    size_t place;
+    ErrorCode code;
+  };
+
+  void Start(broker::WideFetch fetch) {
     fetch_ = std::make_shared<const broker::WideFetch>(std::move(fetch));
     auto let_go = [peer = std::weak_ptr<Peer>(call_->peer())] {
       if (auto there = peer.lock()) there->Drop(TakesNothing());
@@ -107,10 +124,73 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
           self->Answer(std::move(answers));
         },
         std::move(let_go));
+    if (while_watching_acls_) stop_ = stop;
     while_heard_ = call_->peer()->WhenGone(std::move(stop));
   }
 
- private:
+  // Authorizes all that is wanted, a session's partitions included, and fills `refused_`.
+  std::vector<broker::FetchPart> AdmitWanted() {
+    std::vector<broker::FetchPart> parts;
+    parts.reserve(round_.wanted.size());
+    refused_.clear();
+    weir::Answer<void> allowed;
+    for (size_t place = 0; place < round_.wanted.size(); ++place) {
+      const Wanted& wanted = round_.wanted[place];
+      if (broker_.access->is_enabled() && StartsTopic(place)) allowed = Authorize(wanted);
+      if (!allowed) {
+        refused_.push_back({place, allowed.error().code});
+      } else if (const std::optional<PartitionId> id = IdOf(wanted)) {
+        parts.push_back(PartOf(*id, wanted.partition));
+      } else {
+        refused_.push_back({place, ErrorCode::kUnknownTopicOrPartition});
+      }
+    }
+    return parts;
+  }
+
+  bool StartsTopic(size_t place) const {
+    const std::vector<Wanted>& all = round_.wanted;
+    return place == 0 || all[place].topic_id != all[place - 1].topic_id ||
+           all[place].topic != all[place - 1].topic;
+  }
+
+  weir::Answer<void> Authorize(const Wanted& wanted) const {
+    if (round_.by_id && wanted.topic_id.is_nil()) return Refuse(ErrorCode::kUnknownTopicId, "");
+    return RequestAccess(broker_, *call_)
+        .Topic(AclOperation::kRead, wanted.topic.view(), wanted.topic_id);
+  }
+
+  void WatchAcls() {
+    if (PLANTED_BUG("acl: a waiting fetch ignores a revocation")) return;
+    while_watching_acls_ = broker_.access->WhenChanged([weak = weak_from_this()] {
+      const std::shared_ptr<Fetching> self = weak.lock();
+      if (self && self->HasDeniedPart()) self->StartOver();
+    });
+  }
+
+  bool HasDeniedPart() const {
+    const RequestAccess access(broker_, *call_);
+    return std::ranges::any_of(fetch_->parts, [&](const broker::FetchPart& part) {
+      const metadata::Topic* topic = broker_.catalog->image().topics.Find(part.partition.topic);
+      return topic && !access.Allows(AclOperation::kRead, AclResource::Topic(topic->name));
+    });
+  }
+
+  // Drops what has been read, and answers without waiting. The new fetch is posted, because the
+  // rest of this thread has yet to apply the image that changed the ACLs.
+  void StartOver() {
+    while_watching_acls_.reset();
+    stop_();
+    broker_.host.strand.Post([self = shared_from_this()] {
+      if (self->round_.wanted.empty()) self->RestoreWanted();
+      broker::WideFetch fetch = *self->fetch_;
+      fetch.max_wait = {};
+      fetch.parts = self->AdmitWanted();
+      self->WatchAcls();
+      self->Start(std::move(fetch));
+    });
+  }
+
   bool reads_committed() const { return fetch_->isolation == partition::Isolation::kCommitted; }
 
   // Drops all that `fetch` and the topics' names can restore. False: there is no memory to wait in.
@@ -163,9 +243,7 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
   // False: no partition returned records.
   bool Count(const broker::FetchAnswers& answers) {
     traffic::Traffic& counted = broker_.records->traffic();
-    if (const size_t unknown = is_known_.size() - answers.size(); unknown > 0) {
-      counted.refused_fetches[ErrorCode::kUnknownTopicOrPartition] += static_cast<int64_t>(unknown);
-    }
+    for (const Refused& each : refused_) ++counted.refused_fetches[each.code];
     std::optional<partition::Passage> slowest;
     for (size_t i = 0; i < answers.size(); ++i) {
       const broker::FetchPart& part = fetch_->parts[i];
@@ -187,17 +265,19 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
   }
 
   void Answer(broker::FetchAnswers answers) {
+    while_watching_acls_.reset();
     if (!Count(answers) && backoff_ > Duration::zero()) BackOff();
     if (round_.wanted.empty()) RestoreWanted();
     const ClusterView view(broker_.catalog->image(), call_->caller().listener);
     std::vector<FetchResponse::NodeEndpoint> endpoints;
     std::vector<Read> read;
-    read.reserve(is_known_.size());
+    read.reserve(round_.wanted.size());
     size_t next = 0;
-    for (size_t i = 0; i < is_known_.size(); ++i) {
+    auto refused = refused_.begin();
+    for (size_t i = 0; i < round_.wanted.size(); ++i) {
       const int32_t index = round_.wanted[i].partition.partition;
-      if (!is_known_[i]) {
-        read.push_back(Failed(index, ErrorCode::kUnknownTopicOrPartition));
+      if (refused != refused_.end() && refused->place == i) {
+        read.push_back(Failed(index, (refused++)->code));
         continue;
       }
       Outcome& answer = answers[next];
@@ -242,18 +322,24 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
   const std::shared_ptr<Call<FetchApi>> call_;
   // Its `wanted` is empty while the request is parked.
   FetchSessions::Round round_;
-  // For all that is wanted, in that order: whether its topic exists, and so is a part of `fetch_`.
-  std::vector<bool> is_known_;
+  // In the order of what is wanted.
+  std::vector<Refused> refused_;
   std::shared_ptr<const broker::WideFetch> fetch_;
   std::map<TopicId, std::string> names_;
   Duration backoff_{};
   std::optional<std::pair<Bytes, std::optional<TopicId>>> last_topic_;
   std::shared_ptr<const void> while_heard_;
+  // Both only while ACLs are enforced.
+  std::shared_ptr<const void> while_watching_acls_;
+  std::function<void()> stop_;
 };
 
 void Serve(Broker& broker, std::shared_ptr<Call<FetchApi>> call) {
   const FetchRequest& request = call->request();
   if (request.replica_id != kClient || request.replica_state.replica_id != kClient) {
+    if (!RequestAccess(broker, *call).Cluster(AclOperation::kClusterAction)) {
+      return RefuseEachPartition(*call, ErrorCode::kTopicAuthorizationFailed);
+    }
     LOG_EVERY_T(WARNING, 10) << call->caller().address
                              << " wants to replicate from here by Kafka's "
                              << "protocol; Weir's nodes have their own, and nobody else is one";
@@ -262,7 +348,8 @@ void Serve(Broker& broker, std::shared_ptr<Call<FetchApi>> call) {
   if (!broker.fetch_sessions) {
     broker.fetch_sessions = std::make_shared<FetchSessions>(broker.host.random.Next());
   }
-  auto round = broker.fetch_sessions->Begin(request, call->version(), broker.host.clock.Now());
+  auto round = broker.fetch_sessions->Begin(request, call->version(), broker.host.clock.Now(),
+                                            access::IdentityOf(call->caller()).principal);
   if (!round) return RefuseAll(*call, round.error().code);
   std::make_shared<Fetching>(broker, std::move(call), std::move(*round))->Begin();
 }

@@ -152,6 +152,7 @@ struct FetchSessions::Session {
   }
 
   int32_t id = 0;
+  std::string owner;
   // Of the next request.
   int32_t epoch = EpochAfter(kOpens);
   bool by_id = false;
@@ -164,17 +165,20 @@ struct FetchSessions::Session {
 };
 
 Answer<FetchSessions::Round> FetchSessions::Begin(const FetchRequest& request, int version,
-                                                  Instant now) {
+                                                  Instant now, std::string_view principal) {
   const bool by_id = version >= kByTopicId;
+  const auto known = sessions_.find(request.session_id);
+  const bool is_own = known != sessions_.end() && known->second->owner == principal;
   if (request.session_epoch == kOpens || request.session_epoch == kHasNone) {
     // Whoever names one has no use for it any more.
-    Close(request.session_id);
-    return Round{.wanted = DistinctWanted(request),
-                 .by_id = by_id,
-                 .opens = request.session_epoch == kOpens};
+    if (is_own) Close(request.session_id);
+    Round round{.wanted = DistinctWanted(request),
+                .by_id = by_id,
+                .opens = request.session_epoch == kOpens};
+    if (round.opens) round.owner = principal;
+    return round;
   }
-  auto known = sessions_.find(request.session_id);
-  if (known == sessions_.end()) {
+  if (!is_own) {
     return Refuse(ErrorCode::kFetchSessionIdNotFound, "there is no such session: open another");
   }
   Session& session = *known->second;
@@ -238,6 +242,7 @@ FetchResponse FetchSessions::Respond(const Round& round, std::vector<Read> read,
 int32_t FetchSessions::Open(const Round& round, const std::vector<Read>& read, Instant now) {
   if (round.wanted.empty()) return 0;
   auto session = std::make_shared<Session>();
+  session->owner = round.owner;
   session->by_id = round.by_id;
   session->opened_at = session->used_at = now;
   for (size_t i = 0; i < read.size(); ++i) session->Put(round.wanted[i]).Learn(read[i]);

@@ -8,6 +8,8 @@
 #include <map>
 #include <memory>
 #include <random>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "common/base/bytes.h"
@@ -47,13 +49,17 @@ class FetchSessions {
     // Null: it has none.
     std::shared_ptr<Session> session = nullptr;
     int32_t epoch = 0;
+    // Of the session that it opens.
+    std::string owner = {};
   };
 
   explicit FetchSessions(uint64_t seed, FetchSessionBounds bounds = {})
       : random_(seed), bounds_(bounds) {}
 
-  // FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH or FETCH_SESSION_TOPIC_ID_ERROR.
-  Answer<Round> Begin(const FetchRequest& request, int version, Instant now);
+  // FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH or FETCH_SESSION_TOPIC_ID_ERROR. A
+  // session does not exist for other principals than the one that opened it.
+  Answer<Round> Begin(const FetchRequest& request, int version, Instant now,
+                      std::string_view principal = {});
 
   // `read` has one for each that was wanted. In a session, what the client knows is left out. Names
   // point into `round`.

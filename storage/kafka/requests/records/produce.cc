@@ -6,12 +6,14 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/planted_bug.h"
 #include "common/codec/big_endian.h"
 #include "common/records/batch.h"
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/cluster_view.h"
 #include "storage/kafka/requests/leaders.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -85,6 +87,34 @@ bool HasTooLongAnId(const ProduceRequest& request) {
   return batches * request.transactional_id.value_or("").size() > kCopiedMax;
 }
 
+bool HasTransactionalBatch(const ProduceRequest& request) {
+  for (const AskedTopic& topic : request.topic_data) {
+    for (const auto& partition : topic.partition_data) {
+      if (!partition.records) continue;
+      const auto header = records::ParseHeader(Join(*partition.records).view());
+      if (header && header->is_transactional()) return true;
+    }
+  }
+  return false;
+}
+
+// A denial fails the whole request. Without an id, Judge refuses the transactional batches.
+Answer<void> AuthorizeTransaction(const Broker& broker, const Call<ProduceApi>& call) {
+  const auto& id = call.request().transactional_id;
+  if (!id || !broker.access->is_enabled() || !HasTransactionalBatch(call.request())) return {};
+  return RequestAccess(broker, call).TransactionalId(AclOperation::kWrite, *id);
+}
+
+Answer<const metadata::Topic*> FindWritable(const Broker& broker, const Call<ProduceApi>& call,
+                                            const AskedTopic& topic) {
+  const auto allowed =
+      RequestAccess(broker, call).Topic(AclOperation::kWrite, topic.name, topic.topic_id);
+  if (!allowed && !PLANTED_BUG("acl: Produce is not authorized")) {
+    return std::unexpected(allowed.error());
+  }
+  return FindTopic(broker.catalog->image(), topic.name, topic.topic_id);
+}
+
 // What the response repeats of a topic. It does not point into the request's frame.
 struct TopicToAnswer {
   std::string name;
@@ -113,8 +143,10 @@ class Producing {
   void Begin(std::shared_ptr<Producing> self) {
     const ProduceRequest& request = call_->request();
     std::vector<AppendCommand> commands;
+    const auto transaction = AuthorizeTransaction(broker_, *call_);
     for (const AskedTopic& topic : request.topic_data) {
-      auto known = FindTopic(broker_.catalog->image(), topic.name, topic.topic_id);
+      auto known =
+          transaction ? FindWritable(broker_, *call_, topic) : std::unexpected(transaction.error());
       if (!known && known.error().code == ErrorCode::kInvalidTopicException) {
         known.error().code = ErrorCode::kUnknownTopicOrPartition;
       }
