@@ -8,6 +8,7 @@
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/changes.h"
 #include "storage/kafka/requests/items.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -32,14 +33,14 @@ admin::v1::AddPartitionsRequest ToAdmin(const Asked& asked, bool validate_only) 
 
 // The admin API cannot tell an empty list from none, so it only validates the rest: its errors
 // come first, as in Kafka.
-void RefuseEmptyAssignments(Broker& broker, const Asked& asked,
+void RefuseEmptyAssignments(Broker& broker, const host::Caller& caller, const Asked& asked,
                             Callback<void(Answer<Added>)> done) {
   auto validated = [done = std::move(done)](Answer<Added> answer) mutable {
     if (!answer) return done(std::move(answer));
     done(Refuse(ErrorCode::kInvalidReplicaAssignment,
                 "the list of assignments is empty: give one for each new partition, or null"));
   };
-  Ask<Added>(broker, kMethod, ToAdmin(asked, true), std::move(validated));
+  Ask<Added>(broker, caller, kMethod, ToAdmin(asked, true), std::move(validated));
 }
 
 void Respond(Call<CreatePartitionsApi>& call, const std::vector<Answer<Added>>& answers) {
@@ -62,10 +63,13 @@ void CreatePartitionsApi::Serve(Broker& broker, std::shared_ptr<Call<CreateParti
                  size_t place, Callback<void(Answer<Added>)> done) {
     const Asked& asked = call->request().topics[place];
     if (twice.contains(asked.name)) return done(RefuseTwice());
+    const auto allowed = RequestAccess(broker, *call).Topic(AclOperation::kAlter, asked.name);
+    if (!allowed) return done(std::unexpected(allowed.error()));
     if (asked.assignments && asked.assignments->empty()) {
-      return RefuseEmptyAssignments(broker, asked, std::move(done));
+      return RefuseEmptyAssignments(broker, call->caller(), asked, std::move(done));
     }
-    Ask<Added>(broker, kMethod, ToAdmin(asked, call->request().validate_only), std::move(done));
+    Ask<Added>(broker, call->caller(), kMethod, ToAdmin(asked, call->request().validate_only),
+               std::move(done));
   };
   ChangeEach<Added>(broker, request.topics.size(), request.timeout_ms, std::move(add),
                     [call](const std::vector<Answer<Added>>& answers) { Respond(*call, answers); });

@@ -11,6 +11,7 @@
 #include "storage/kafka/requests/changes.h"
 #include "storage/kafka/requests/configs/config_resource.h"
 #include "storage/kafka/requests/items.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -101,9 +102,10 @@ std::vector<CreateTopicsResponse::Config> ConfigsOf(const metadata::Image& image
   return configs;
 }
 
-void Respond(const metadata::Image& image, Call<CreateTopicsApi>& call,
+void Respond(const Broker& broker, Call<CreateTopicsApi>& call,
              const std::vector<Answer<Created>>& answers) {
   const CreateTopicsRequest& request = call.request();
+  const RequestAccess access(broker, call);
   CreateTopicsResponse response;
   std::set<std::string_view> reported;
   for (size_t i = 0; i < answers.size(); ++i) {
@@ -116,9 +118,13 @@ void Respond(const metadata::Image& image, Call<CreateTopicsApi>& call,
     const auto id = Uuid::FromBytes(created.topic_id());
     // What was only judged has none.
     if (id && !request.validate_only) topic.topic_id = *id;
+    if (!access.Allows(AclOperation::kDescribeConfigs, AclResource::Topic(topic.name))) {
+      topic.topic_config_error_code = static_cast<int16_t>(ErrorCode::kTopicAuthorizationFailed);
+      continue;
+    }
     topic.num_partitions = created.partition_count();
     topic.replication_factor = static_cast<int16_t>(created.replication_factor());
-    topic.configs = ConfigsOf(image, request.topics[i]);
+    topic.configs = ConfigsOf(broker.catalog->image(), request.topics[i]);
   }
   call.Answer(response);
 }
@@ -131,13 +137,16 @@ void CreateTopicsApi::Serve(Broker& broker, std::shared_ptr<Call<CreateTopicsApi
                     size_t place, Callback<void(Answer<Created>)> done) {
     const Asked& asked = call->request().topics[place];
     if (twice.contains(asked.name)) return done(RefuseTwice());
+    const auto allowed = RequestAccess(broker, *call).CreateTopic(asked.name);
+    if (!allowed) return done(std::unexpected(allowed.error()));
     auto wanted = ToAdmin(asked, call->request().validate_only);
     if (!wanted) return done(std::unexpected(wanted.error()));
-    Ask<Created>(broker, "/weir.admin.v1.Topics/CreateTopic", *std::move(wanted), std::move(done));
+    Ask<Created>(broker, call->caller(), "/weir.admin.v1.Topics/CreateTopic", *std::move(wanted),
+                 std::move(done));
   };
   ChangeEach<Created>(broker, request.topics.size(), request.timeout_ms, std::move(create),
                       [&broker, call](const std::vector<Answer<Created>>& answers) {
-                        Respond(broker.catalog->image(), *call, answers);
+                        Respond(broker, *call, answers);
                       });
 }
 

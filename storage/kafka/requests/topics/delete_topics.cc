@@ -8,6 +8,7 @@
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/changes.h"
 #include "storage/kafka/requests/items.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -44,11 +45,32 @@ Answer<admin::v1::DeleteTopicRequest> ToAdmin(const Asked& asked) {
   return request;
 }
 
-// Names of those that were asked for by id are told too, as long as this node knows them.
-void FillNames(const metadata::Image& image, std::vector<Asked>& asked) {
+// DELETE on the cluster stands for all topics. By name, DESCRIBE is needed too, and is enough to
+// learn that the topic does not exist.
+Answer<void> AuthorizeDeletion(const RequestAccess& access, const metadata::Image& image,
+                               const Asked& asked) {
+  if (access.TryCluster(AclOperation::kDelete)) return {};
+  if (!asked.name) return access.Topic(AclOperation::kDelete, "", asked.id);
+  auto allowed = access.Topic(AclOperation::kDelete, *asked.name);
+  if (allowed) return access.Topic(AclOperation::kDescribe, *asked.name);
+  if (access.Allows(AclOperation::kDescribe, AclResource::Topic(*asked.name)) &&
+      !image.topic_ids.Contains(*asked.name)) {
+    return Refuse(ErrorCode::kUnknownTopicOrPartition, "there is no such topic");
+  }
+  return allowed;
+}
+
+// Names of those that were asked for by id are told too, as long as this node knows them and the
+// caller may.
+void FillNames(const RequestAccess& access, const metadata::Image& image,
+               std::vector<Asked>& asked) {
+  const bool may_delete_all = access.Allows(AclOperation::kDelete, AclResource::Cluster());
   for (Asked& each : asked) {
     const metadata::Topic* topic = each.name ? nullptr : image.topics.Find(TopicId(each.id));
-    if (topic != nullptr) each.name = topic->name;
+    if (topic == nullptr) continue;
+    if (may_delete_all || access.Allows(AclOperation::kDescribe, AclResource::Topic(topic->name))) {
+      each.name = topic->name;
+    }
   }
 }
 
@@ -71,14 +93,18 @@ void Respond(Call<DeleteTopicsApi>& call, const std::vector<Asked>& asked,
 
 void DeleteTopicsApi::Serve(Broker& broker, std::shared_ptr<Call<DeleteTopicsApi>> call) {
   std::vector<Asked> asked = AskedIn(call->request());
-  auto remove = [&broker, asked, twice = NamedTwice(asked, std::identity())](
+  auto remove = [&broker, call, asked, twice = NamedTwice(asked, std::identity())](
                     size_t place, Callback<void(Answer<Deleted>)> done) {
     if (twice.contains(asked[place])) return done(RefuseTwice());
     auto wanted = ToAdmin(asked[place]);
     if (!wanted) return done(std::unexpected(wanted.error()));
-    Ask<Deleted>(broker, "/weir.admin.v1.Topics/DeleteTopic", *std::move(wanted), std::move(done));
+    const auto allowed =
+        AuthorizeDeletion(RequestAccess(broker, *call), broker.catalog->image(), asked[place]);
+    if (!allowed) return done(std::unexpected(allowed.error()));
+    Ask<Deleted>(broker, call->caller(), "/weir.admin.v1.Topics/DeleteTopic", *std::move(wanted),
+                 std::move(done));
   };
-  FillNames(broker.catalog->image(), asked);
+  FillNames(RequestAccess(broker, *call), broker.catalog->image(), asked);
   ChangeEach<Deleted>(broker, asked.size(), call->request().timeout_ms, std::move(remove),
                       [call, asked](const std::vector<Answer<Deleted>>& answers) {
                         Respond(*call, asked, answers);
