@@ -244,18 +244,19 @@ spec:
     - alert: WeirTransactionStuck
       annotations:
         runbook: docs/operations/alerts.md#weirtransactionstuck
-    - alert: WeirLastStableOffsetStuck
-      expr: max by (namespace) (weir_cluster_stuck_lso_partitions) > 0
-      for: 2m
-      labels: {severity: critical}
-      annotations:
-        summary: "read_committed consumers cannot advance in {{ $value }} partitions."
-        runbook: docs/operations/alerts.md#weirlaststableoffsetstuck
         summary: A transaction has been open for {{ $value | humanizeDuration }}.
       expr: max by (namespace) (weir_transaction_oldest_seconds) > 900
       for: 5m
       labels:
         severity: warning
+    - alert: WeirLastStableOffsetStuck
+      annotations:
+        runbook: docs/operations/alerts.md#weirlaststableoffsetstuck
+        summary: read_committed consumers cannot advance in {{ $value }} partitions.
+      expr: max by (namespace) (weir_cluster_stuck_lso_partitions) > 0
+      for: 2m
+      labels:
+        severity: critical
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
