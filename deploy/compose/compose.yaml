@@ -1,5 +1,5 @@
 # Three controllers, three storage nodes, Prometheus and Grafana. Nobody is asked for a password,
-# so every port is published to this machine alone.
+# so every port is published to this machine alone. compose.secure.yaml adds security.
 name: weir
 
 x-process: &process
