@@ -56,9 +56,20 @@ stage_root() { # IMAGE PROGRAM...
   mapfile -t packages <<<"$listing"
   copy_licences "$to/usr/share" "${packages[@]}"
   record_packages "$to" "${packages[@]}"
+  stage_authorities "$to"
   printf '%s\n' root:x:0:0::/:/sbin/nologin weir:x:10001:10001::/nonexistent:/sbin/nologin >"$to/etc/passwd"
   printf '%s\n' root:x:0: weir:x:10001: >"$to/etc/group"
   echo 'hosts: files dns' >"$to/etc/nsswitch.conf"
+}
+
+# For an OAuth issuer's keys and for `weir --tls`. Debian's own set, without this machine's additions.
+stage_authorities() { # ROOT
+  local authorities=(/usr/share/ca-certificates/mozilla/*.crt)
+  [ -e "${authorities[0]}" ] || die "first: apt-get install --no-install-recommends ca-certificates"
+  awk 1 "${authorities[@]}" | install -D -m 644 /dev/stdin "$1/etc/ssl/certs/ca-certificates.crt"
+  mkdir -p "$1/usr/lib/ssl"
+  ln -s /etc/ssl/certs/ca-certificates.crt "$1/usr/lib/ssl/cert.pem"
+  copy_licences "$1/usr/share" ca-certificates
 }
 
 stage_context() {
