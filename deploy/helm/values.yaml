@@ -46,7 +46,22 @@ racks:
   enabled: false
   label: topology.kubernetes.io/zone
 
-# A listener for Kafka's clients outside of Kubernetes. Nobody is asked for a password there.
+# TLS on every port, authentication and ACLs. Kafka's clients use SASL_SSL on port 9093.
+security:
+  enabled: false
+  # To secure a running cluster, upgrade with accept, then with connect, then with done.
+  migration: done
+  # Without cert-manager, deploy/kubernetes/certificates.sh creates the certificates' Secrets.
+  certManager:
+    enabled: false
+    # An issuer that signs for this cluster only: {name: NAME, kind: Issuer}. Empty: the chart
+    # creates a certificate authority.
+    issuerRef: {}
+    # The names and IP addresses at which outside clients reach the nodes.
+    dnsNames: []
+    ipAddresses: []
+
+# A listener for Kafka's clients outside of Kubernetes. Without security, it is open to anyone.
 outside:
   # None, NodePort or LoadBalancer.
   type: None

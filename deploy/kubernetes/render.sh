@@ -21,3 +21,5 @@ render components/network-policy network-policy
 render components/racks racks --set racks.enabled=true
 render components/node-port outside --set outside.type=NodePort
 render components/monitoring monitoring --set monitoring.serviceMonitor=true,monitoring.prometheusRule=true
+render components/security init --set security.enabled=true
+render components/cert-manager certificates --namespace weir --set security.enabled=true,security.certManager.enabled=true

@@ -21,13 +21,17 @@ def value_of(number: int) -> bytes:
 
 
 class Load:
-    def __init__(self, bootstrap: str) -> None:
+    def __init__(
+        self, bootstrap: str, login: dict[str, str] | None = None, topic: str = TOPIC
+    ) -> None:
+        self._topic = topic
         self._settings: dict[str, Any] = {
             "bootstrap.servers": bootstrap,
             "logger": logging.getLogger("kafka"),
+            **(login or {}),
         }
         self._producer = Producer(self._settings | {"enable.idempotence": True})
-        self._producer.list_topics(TOPIC, timeout=PATIENCE_S)
+        self._producer.list_topics(topic, timeout=PATIENCE_S)
         self._sent = 0
         self._judged = 0
         self._waits: dict[int, float] = {}
@@ -43,7 +47,7 @@ class Load:
             now, number = time.monotonic(), self._sent
             told = functools.partial(self._on_answer, number, now)
             self._producer.produce(
-                TOPIC, value_of(number), partition=number % PARTITIONS, on_delivery=told
+                self._topic, value_of(number), partition=number % PARTITIONS, on_delivery=told
             )
             self._sent += 1
             while (left := now + EVERY_S - time.monotonic()) > 0:
@@ -90,7 +94,7 @@ class Load:
         settings = {"bootstrap.servers": bootstrap, "group.id": "try", "enable.partition.eof": True}
         consumer = Consumer(self._settings | settings)
         unread = set(range(PARTITIONS))
-        consumer.assign([TopicPartition(TOPIC, index, OFFSET_BEGINNING) for index in unread])
+        consumer.assign([TopicPartition(self._topic, index, OFFSET_BEGINNING) for index in unread])
         read: list[list[bytes | None]] = [[] for _ in unread]
         while unread:
             message: Any = consumer.poll(PATIENCE_S)

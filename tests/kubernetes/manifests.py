@@ -4,6 +4,7 @@
 
 import json
 import os
+import re
 import subprocess
 import tempfile
 import unittest
@@ -23,6 +24,11 @@ COMPONENTS = {
     "load-balancer": "outside.type=LoadBalancer",
     "monitoring": "monitoring.serviceMonitor=true,monitoring.prometheusRule=true,"
     "monitoring.dashboards=true",
+}
+SECURITY = {
+    "security-accept": "security.enabled=true,security.migration=accept",
+    "security-connect": "security.enabled=true,security.migration=connect",
+    "security": "security.enabled=true",
 }
 
 
@@ -51,11 +57,11 @@ def objects(*command: str) -> dict[str, Any]:
     return {f"{each['kind']}/{each['metadata']['name']}": each for each in found}
 
 
-def kustomized(base: str, *components: str) -> dict[str, Any]:
+def kustomized(base: str, *components: str, namespace: str = "there") -> dict[str, Any]:
     with tempfile.TemporaryDirectory() as folder:
         top = os.path.relpath(DEPLOY / "kubernetes", folder)
         overlay = {
-            "namespace": "there",
+            "namespace": namespace,
             "resources": [f"{top}/{base}"],
             "components": [f"{top}/components/{name}" for name in components],
         }
@@ -87,6 +93,34 @@ class Manifests(unittest.TestCase):
             f"--set={COMPONENTS['load-balancer']}",
         )
 
+    def test_each_security_step_is_a_value_beside_other_components(self) -> None:
+        for others in ([], ["racks"], ["network-policy", "monitoring", "racks", "load-balancer"]):
+            for name, values in SECURITY.items():
+                with self.subTest(name, others=others):
+                    self.expect_same(
+                        kustomized("base", *others, name),
+                        BARE,
+                        *(f"--set={COMPONENTS[other]}" for other in others),
+                        f"--set={values}",
+                    )
+
+    def test_outside_access_listed_after_security_is_refused(self) -> None:
+        with self.assertRaisesRegex(AssertionError, "test.* failed"):
+            kustomized("base", "security", "node-port")
+
+    def test_cert_manager_fills_every_certificate_that_a_pod_mounts(self) -> None:
+        made = kustomized("base", "monitoring", "cert-manager", "security", namespace="weir")
+        values = f"--set={COMPONENTS['monitoring']},{SECURITY['security']}"
+        self.expect_same(made, BARE, values, "--set=security.certManager.enabled=true", "-nweir")
+        issued = {name: made.pop(name) for name in list(made) if name.startswith("Certificate/")}
+        used = set(re.findall(r"weir-tls-\w+", json.dumps(made)))
+        self.assertEqual(
+            used | {"weir-ca"}, {each["spec"]["secretName"] for each in issued.values()}
+        )
+        self.assertNotIn(
+            "weir-ca", json.dumps([made[name] for name in made if "Issuer" not in name])
+        )
+
     def test_values_reach_the_pod(self) -> None:
         nodes = {"flags": {"min_free_mib": 2000000}, "nodeSelector": {"disk": "fast"}}
         made = objects(*HELM, "--set-json", f"nodes={json.dumps(nodes)}")
@@ -98,6 +132,8 @@ class Manifests(unittest.TestCase):
         for value, words in {
             "controllers.replicas=2": "1, 3, 5, 7",
             "nodes.replica=4": "replica.* not allowed",
+            "security.migration=require": "accept.*connect.*done",
+            "security.enable=true": "enable.* not allowed",
             "outside.type=Ingress": "NodePort",
             "nodes.volume.size=10GB": "pattern",
         }.items():

@@ -29,6 +29,9 @@ class Namespace(contextlib.ExitStack):
         super().__init__()
         self.work = work
         self.tag = "dev"
+        # The outside addresses that certificates name.
+        self.hosts = ""
+        self.is_secured = False
         self.folder = Path(self.enter_context(tempfile.TemporaryDirectory()))
         shutil.copytree(ROOT / "deploy", self.folder / "deploy", symlinks=True)
         self._prelude = re.findall(r"(?m)^weir\(\).*", script_of(README, "Start"))[0]
@@ -53,7 +56,9 @@ class Namespace(contextlib.ExitStack):
         return subprocess.run(
             ["timeout", str(COMMAND_S), "bash", "-euo", "pipefail", "-c", script],
             cwd=self.folder,
-            env=os.environ | {"IMAGES": "localhost", "TAG": self.tag},
+            env=os.environ
+            | {"IMAGES": "localhost", "TAG": self.tag, "HOSTS": self.hosts}
+            | {"PATH": f"{self.work}:{os.environ['PATH']}"},
             stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,
@@ -87,7 +92,9 @@ class Namespace(contextlib.ExitStack):
         return f"{self.get('service weir')['spec']['clusterIP']}:{port}"
 
     def weir(self, words: str) -> Any:
-        """From this machine, so that it needs no certain pod."""
+        """From this machine, so that it needs no certain pod; with TLS, names must resolve."""
+        if self.is_secured:
+            return json.loads(self.run(f"weir {words} --format json"))
         command = f"{self.work}/weir --bootstrap {self.address(9292)} {words} --format json"
         return json.loads(self.run(command))
 
@@ -102,15 +109,20 @@ class Namespace(contextlib.ExitStack):
         self.run("k rollout status statefulset")
         self.weir("cluster health --wait 120")
 
-    def produce(self, bootstrap: str = "") -> None:
+    def produce(self, bootstrap: str = "", login: dict[str, str] | None = None) -> None:
         shape = f"--partitions {PARTITIONS} --replicas 3 --config min.insync.replicas=2"
         self.weir(f"topic create {TOPIC} {shape}")
-        self._load = self.enter_context(contextlib.closing(Load(bootstrap or self.address(9092))))
+        load = Load(bootstrap or self.address(9092), login)
+        self._load = self.enter_context(contextlib.closing(load))
 
     def compare(self, bootstrap: str = "") -> None:
         assert self._load
         count = self._load.compare(bootstrap or self.address(9092))
         print(f"  all {count} records were read as they were written", flush=True)
+
+    def forget_load(self) -> None:
+        """After `compare`, so that later phases do not wait for a producer that has ended."""
+        self._load = None
 
     def takes_records(self) -> None:
         assert self._load

@@ -21,7 +21,7 @@ released=299dfdf
 [[ " $* " != *" --help "* ]] || { usage && exit; }
 tools=${WEIR_KUBE_TOOLS:-}
 [[ -x $tools/up && -x $tools/image ]] || die "set WEIR_KUBE_TOOLS to the folder that holds \`up\` and \`image\`"
-for program in kubectl helm; do command -v $program >/dev/null || die "put $program on the PATH"; done
+for program in kubectl helm kcat curl unshare; do command -v $program >/dev/null || die "put $program on the PATH"; done
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 

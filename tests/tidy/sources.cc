@@ -183,6 +183,8 @@ Findings NamesAreNouns(const Tree& tree) {
     if (folder == "common" || folder == "common/base") continue;
     // Kustomize's own word for what overlays stand on.
     if (NameOf(folder) == "base" && tree.contains(folder + "/kustomization.yaml")) continue;
+    // The name of a product.
+    if (NameOf(folder) == "cert-manager") continue;
     std::string word = VagueWord(NameOf(folder));
     if (!word.empty()) findings.push_back({folder, 0, "\"" + word + "\" names nothing"});
   }

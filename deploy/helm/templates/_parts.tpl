@@ -140,15 +140,16 @@ topologySpreadConstraints:
 {{- end }}
 
 {{- define "weir.probes" -}}
+{{- $scheme := ternary ", scheme: HTTPS" "" (not (empty (include "weir.isSecured" .))) -}}
 readinessProbe:
-  httpGet: {path: /readyz, port: http}
+  httpGet: {path: /readyz, port: http{{ $scheme }}}
   periodSeconds: 1
   timeoutSeconds: 2
   successThreshold: 1
   failureThreshold: 3
 # Alive is a process whose loop turns: a long recovery or a lost quorum restarts nobody.
 livenessProbe:
-  httpGet: {path: /livez, port: http}
+  httpGet: {path: /livez, port: http{{ $scheme }}}
   initialDelaySeconds: 10
   periodSeconds: 10
   timeoutSeconds: 5

@@ -1,3 +1,4 @@
+{{- include "weir.checkSecurityStep" (list $ "weir-controllers") -}}
 # The controllers find each other by name before they are ready: publishNotReadyAddresses.
 apiVersion: v1
 kind: Service
@@ -42,6 +43,9 @@ spec:
           env:
             {{- include "weir.variables" (list $ 9194) | nindent 12 }}
             - {name: WEIR_ADVERTISE_DIRECT, value: "$(POD_IP):9190"}
+            {{- if include "weir.hasTls" . }}
+            {{- include "weir.securityVariables" (list $ "http=SASL_SSL" "http") | nindent 12 }}
+            {{- end }}
           args:
             # The number behind the last dash of the host name: weir-controllers-2 is controller 2.
             - --id=auto
@@ -58,3 +62,8 @@ spec:
           resources: {{- toYaml .Values.controllers.resources | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/weir}
+      {{- if include "weir.hasTls" . }}
+            {{- include "weir.secretMount" "tls" | nindent 12 }}
+      volumes:
+        {{- include "weir.secretVolume" (list "tls" "weir-tls-controller") | nindent 8 }}
+      {{- end }}

@@ -1,3 +1,18 @@
+{{- /* (list $ NAME ARGUMENTS): a container that runs one `weir` command as the user admin. */}}
+{{- define "weir.adminCommand" -}}
+- name: {{ index . 1 }}
+  {{- include "weir.container" (list (first .) "weir") | nindent 2 }}
+  args: {{ last . | splitList " " | toJson }}
+  env:
+    - {name: WEIR_BOOTSTRAP, value: "weir:9292"}
+    {{- include "weir.adminVariables" . | nindent 4 }}
+  terminationMessagePolicy: FallbackToLogsOnError
+  {{- include "weir.smallResources" . | nindent 2 }}
+  volumeMounts:
+    {{- include "weir.secretMount" "admin" | nindent 4 }}
+    {{- include "weir.secretMount" "password" | nindent 4 }}
+{{- end }}
+
 {{- /* No hook: `helm install --wait` would run it only once the pods are ready, which wait for it. */ -}}
 {{- $ready := dig "status" "readyReplicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace "weir-controllers") }}
 {{- if not $ready -}}
@@ -18,6 +33,17 @@ spec:
     spec:
       restartPolicy: OnFailure
       {{- include "weir.pod" (list $ .Values.controllers) | nindent 6 }}
+      {{- if include "weir.isSecured" . }}
+        fsGroup: 10001
+      volumes:
+        {{- include "weir.secretVolume" (list "admin" "weir-tls-admin") | nindent 8 }}
+        {{- include "weir.secretVolume" (list "password" "weir-admin") | nindent 8 }}
+      initContainers:
+        {{- include "weir.adminCommand" (list $ "init" (printf "cluster init --controllers %s --wait 60" (include "weir.controllers" .))) | nindent 8 }}
+        {{- include "weir.adminCommand" (list $ "admin" "user create admin --if-not-exists --new-password-file /etc/weir/password/password") | nindent 8 }}
+      containers:
+        {{- include "weir.adminCommand" (list $ "prometheus" "acl allow prometheus describe cluster") | nindent 8 }}
+      {{- else }}
       containers:
         - name: init
           {{- include "weir.container" (list $ "weir") | nindent 10 }}
@@ -29,4 +55,5 @@ spec:
             - --wait
             - "60"
           {{- include "weir.smallResources" . | nindent 10 }}
+      {{- end }}
 {{- end }}

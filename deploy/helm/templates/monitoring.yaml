@@ -16,6 +16,15 @@ spec:
   endpoints:
     - port: http
       interval: 15s
+      {{- if include "weir.isSecured" . }}
+      scheme: https
+      tlsConfig:
+        # Targets are IP addresses; the certificates of both roles have this name.
+        serverName: weir-metrics
+        ca: {secret: {name: weir-tls-prometheus, key: ca.crt}}
+        cert: {secret: {name: weir-tls-prometheus, key: tls.crt}}
+        keySecret: {name: weir-tls-prometheus, key: tls.key}
+      {{- end }}
       relabelings:
         # A pod's address changes with each start, and its series should not.
         - {action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}

@@ -1,5 +1,10 @@
 {{- $outside := ne .Values.outside.type "None" }}
-{{- $locates := or $outside .Values.racks.enabled -}}
+{{- $locates := or $outside .Values.racks.enabled }}
+{{- $tls := include "weir.hasTls" . }}
+{{- $secured := include "weir.isSecured" . }}
+{{- $name := include "weir.nodeName" . }}
+{{- $inside := include "weir.insideListeners" (list $ "$(POD_IP)" $name) }}
+{{- include "weir.checkSecurityStep" (list $ "weir-nodes") -}}
 # Each storage node has a name of its own, ready or not.
 apiVersion: v1
 kind: Service
@@ -12,7 +17,7 @@ spec:
   publishNotReadyAddresses: true
   selector: {{- include "weir.selector" "storage" | nindent 4 }}
   ports:
-    - {name: kafka, port: 9092, targetPort: kafka}
+    {{- include "weir.kafkaPorts" . | trim | nindent 4 }}
     - {name: client, port: 9292, targetPort: client}
     - {name: internal, port: 9293, targetPort: internal}
     - {name: http, port: 9294, targetPort: http}
@@ -31,6 +36,9 @@ kind: StatefulSet
 metadata:
   name: weir-nodes
   labels: {{- include "weir.labels" "storage" | nindent 4 }}
+    {{- if $outside }}
+    weir/outside: "true"
+    {{- end }}
   {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace "weir-nodes" }}
   {{- if gt (int .spec.replicas) (int $.Values.nodes.replicas) }}
   annotations:
@@ -49,24 +57,41 @@ spec:
             {{- if $locates }}
             - {name: WEIR_CONFIG, value: /run/weir/location.conf}
             {{- end }}
+            {{- if $tls }}
+            - name: POD_NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            {{- $protocols := "secure=SASL_SSL,client=SASL_SSL,http=SASL_SSL" }}
+            {{- if and $outside $secured }}{{ $protocols = print $protocols ",outside=SASL_SSL" }}{{ end }}
+            {{- include "weir.securityVariables" (list $ $protocols "client,http") | nindent 12 }}
+            {{- include "weir.adminVariables" . | nindent 12 }}
+            {{- end }}
           args:
             # The number behind the last dash of the host name: weir-nodes-2 is node 2.
             - --id=auto
+            {{- if $tls }}
+            - --kafka_listen={{ include "weir.insideListeners" (list $ "0.0.0.0" "0.0.0.0") }}{{ if $outside }},outside=0.0.0.0:9094{{ end }}
+            {{- else }}
             - --kafka_listen={{ ternary "kafka=0.0.0.0:9092,outside=0.0.0.0:9094" "0.0.0.0:9092" $outside }}
+            {{- end }}
             - --client_listen=0.0.0.0:9292
             - --internal_listen=0.0.0.0:9293
             # The cluster tells all who ask where a node is, at once. Of a name they would learn from
             # cluster DNS, which may tell the address of the pod before it for half a minute.
             {{- if not $outside }}
-            - --advertise_kafka=$(POD_IP):9092
+            - --advertise_kafka={{ if $tls }}{{ $inside }}{{ else }}$(POD_IP):9092{{ end }}
             {{- end }}
-            - --advertise_client=$(POD_IP):9292
+            - --advertise_client={{ if $tls }}{{ $name }}{{ else }}$(POD_IP){{ end }}:9292
             - --advertise_internal=$(POD_IP):9293
             - --data=/var/lib/weir/data
             - --controllers={{ include "weir.controllers" . }}
             {{- with .Values.nodes.flags }}{{ include "weir.flags" . | trim | nindent 12 }}{{ end }}
           ports:
+            {{- if $tls }}
+            - {name: secure, containerPort: 9093}
+            {{- end }}
+            {{- if not $secured }}
             - {name: kafka, containerPort: 9092}
+            {{- end }}
             - {name: client, containerPort: 9292}
             - {name: internal, containerPort: 9293}
             - {name: http, containerPort: 9294}
@@ -79,6 +104,10 @@ spec:
           resources: {{- toYaml .Values.nodes.resources | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/weir}
+            {{- if $tls }}
+            {{- include "weir.secretMount" "tls" | nindent 12 }}
+            {{- include "weir.secretMount" "admin" | nindent 12 }}
+            {{- end }}
       {{- if $locates }}
             - {name: location, mountPath: /run/weir, readOnly: true}
       serviceAccountName: weir-nodes
@@ -98,6 +127,9 @@ spec:
             {{- if $outside }}
             - {name: OUTSIDE_SERVICE, value: $(POD_NAME)-outside}
             {{- end }}
+            {{- if and $outside $tls }}
+            - {name: INSIDE_LISTENERS, value: {{ quote $inside }}}
+            {{- end }}
             {{- with .Values.outside.host }}
             - {name: OUTSIDE_HOST, value: {{ quote . }}}
             {{- end }}
@@ -106,7 +138,15 @@ spec:
           volumeMounts:
             - {name: location, mountPath: /run/weir}
             - {name: account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
+      {{- end }}
+      {{- if or $locates $tls }}
       volumes:
+      {{- end }}
+      {{- if $tls }}
+        {{- include "weir.secretVolume" (list "tls" "weir-tls-node") | nindent 8 }}
+        {{- include "weir.secretVolume" (list "admin" "weir-tls-admin") | nindent 8 }}
+      {{- end }}
+      {{- if $locates }}
         - {name: location, emptyDir: {}}
         - name: account
           projected:

@@ -20,6 +20,11 @@ spec:
     spec:
       restartPolicy: {{ if index . 3 }}OnFailure{{ else }}Never{{ end }}
       {{- include "weir.pod" (list $top $top.Values.controllers) | nindent 6 }}
+      {{- if include "weir.hasTls" $top }}
+        fsGroup: 10001
+      volumes:
+        {{- include "weir.secretVolume" (list "admin" "weir-tls-admin") | nindent 8 }}
+      {{- end }}
       {{- range $kind, $some := dict "initContainers" (initial $commands) "containers" (list (last $commands)) }}
       {{- if $some }}
       {{ $kind }}:
@@ -29,6 +34,10 @@ spec:
           terminationMessagePolicy: FallbackToLogsOnError
           {{- include "weir.container" (list $top "weir") | nindent 10 }}
           {{- include "weir.smallResources" . | nindent 10 }}
+          {{- if include "weir.hasTls" $top }}
+          env: {{- include "weir.adminVariables" . | nindent 12 }}
+          volumeMounts: {{- include "weir.secretMount" "admin" | nindent 12 }}
+          {{- end }}
         {{- end }}
       {{- end }}
       {{- end }}

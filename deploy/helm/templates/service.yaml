@@ -7,5 +7,5 @@ metadata:
 spec:
   selector: {{- include "weir.selector" "storage" | nindent 4 }}
   ports:
-    - {name: kafka, port: 9092, targetPort: kafka}
+    {{- include "weir.kafkaPorts" . | trim | nindent 4 }}
     - {name: client, port: 9292, targetPort: client}

@@ -6,6 +6,8 @@ resources: [outside.yaml]
 patches:
   - target: {kind: StatefulSet, name: weir-nodes}
     patch: |-
+      # The security components select their patches by it.
+      - {op: add, path: /metadata/labels/weir~1outside, value: "true"}
       - op: add
         path: /spec/template/spec/initContainers/0/env/-
         value: {name: OUTSIDE_SERVICE, value: $(POD_NAME)-outside}

@@ -1,0 +1,64 @@
+# TLS on every port, authentication and ACLs. List it after all other components.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+components: [../tls]
+patches:
+  - path: init.yaml
+  - target: {kind: Job, name: weir-init}
+    patch: |-
+      - {op: test, path: /spec/template/spec/containers/1/name, value: init}
+      - {op: remove, path: /spec/template/spec/containers/1}
+  - target: {kind: StatefulSet, name: weir-controllers|weir-nodes}
+    patch: |-
+      - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: WEIR_INTERNAL_TLS, value: require}}
+      - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: WEIR_AUTHORIZATION, value: enforce}}
+      - {op: add, path: /spec/template/spec/containers/0/readinessProbe/httpGet/scheme, value: HTTPS}
+      - {op: add, path: /spec/template/spec/containers/0/livenessProbe/httpGet/scheme, value: HTTPS}
+  - target: {kind: StatefulSet, name: weir-nodes}
+    patch: |-
+      - {op: test, path: /spec/template/spec/containers/0/ports/1/name, value: kafka}
+      - {op: remove, path: /spec/template/spec/containers/0/ports/1}
+  - target: {kind: Service, name: weir|weir-nodes}
+    patch: |-
+      - {op: test, path: /spec/ports/1/name, value: kafka}
+      - {op: remove, path: /spec/ports/1}
+  - target: {kind: StatefulSet, name: weir-nodes, labelSelector: "!weir/outside"}
+    patch: |-
+      - op: replace
+        path: /spec/template/spec/containers/0/args/1
+        value: --kafka_listen=secure=0.0.0.0:9093
+      - op: replace
+        path: /spec/template/spec/containers/0/args/4
+        value: --advertise_kafka=secure=$(POD_NAME).weir-nodes.$(POD_NAMESPACE).svc:9093
+  - target: {kind: StatefulSet, name: weir-nodes, labelSelector: weir/outside}
+    patch: |-
+      - op: replace
+        path: /spec/template/spec/containers/0/args/1
+        value: --kafka_listen=secure=0.0.0.0:9093,outside=0.0.0.0:9094
+      - op: add
+        path: /spec/template/spec/initContainers/0/env/-
+        value:
+          name: INSIDE_LISTENERS
+          value: secure=$(POD_NAME).weir-nodes.$(POD_NAMESPACE).svc:9093
+  - target: {kind: StatefulSet, name: weir-nodes, labelSelector: weir/outside}
+    patch: |-
+      apiVersion: apps/v1
+      kind: StatefulSet
+      metadata: {name: weir-nodes}
+      spec:
+        template:
+          spec:
+            containers:
+              - name: storage
+                env:
+                  - {name: WEIR_LISTENER_SECURITY, value: "secure=SASL_SSL,client=SASL_SSL,http=SASL_SSL,outside=SASL_SSL"}
+  - target: {kind: ServiceMonitor, name: weir}
+    patch: |-
+      - {op: add, path: /spec/endpoints/0/scheme, value: https}
+      - op: add
+        path: /spec/endpoints/0/tlsConfig
+        value:
+          serverName: weir-metrics
+          ca: {secret: {name: weir-tls-prometheus, key: ca.crt}}
+          cert: {secret: {name: weir-tls-prometheus, key: tls.crt}}
+          keySecret: {name: weir-tls-prometheus, key: tls.key}
