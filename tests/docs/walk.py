@@ -2,6 +2,7 @@
 """Takes a page's steps in one shell, and compares what they print with what the page shows."""
 
 import functools
+import os
 import re
 import subprocess
 
@@ -35,7 +36,8 @@ class Walk:
         for folder in ("printed", "tmp", "etc/weir", "var/lib/weir"):
             (stage.folder / folder).mkdir(parents=True)
         (stage.folder / "bazel-bin").symlink_to(built())
-        for folder in ("deploy", "docs", "proto"):
+        (stage.folder / "old-bin").symlink_to(os.path.abspath(os.getenv("WEIR_OLD_BIN") or built()))
+        for folder in ("deploy", "docs", "proto", "tests"):
             (stage.folder / folder).symlink_to(ROOT / folder)
 
     def take(self, steps: list[Step], patience_s: int = 2 * PATIENCE_S) -> None:
