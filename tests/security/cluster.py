@@ -19,7 +19,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from tests.stage.stage import PATIENCE_S, Stage
+from tests.stage.stage import PATIENCE_S, Stage, eventually
 
 CLUSTER = "test"
 HOST = "127.0.0.1"
@@ -47,6 +47,7 @@ class SecureCluster:
         self.ca = self.certs / "ca.crt"
         self.running: dict[str, subprocess.Popen[bytes]] = {}
         self.passwords: dict[str, str] = {}
+        self._barriers = 0
         self._flags = flags
         self._node_flags = node_flags
         self._ports = {name: stage.free_ports() for name in self.controllers + self.nodes}
@@ -160,6 +161,21 @@ class SecureCluster:
 
     def weir_json(self, words: str) -> Any:
         return json.loads(self.weir(f"{words} --format json"))
+
+    def await_metadata(self) -> None:
+        """Until every node has applied all changes that the controller has acknowledged."""
+        self._barriers += 1
+        topic = f"barrier-{self._barriers}"
+        self.weir(f"topic create {topic} --partitions 1 --replicas 1")
+        for name in self.nodes:
+            own = self.certificate_settings("admin") | {
+                "bootstrap.servers": self.address(name, "SSL")
+            }
+
+            def knows_topic(own: Settings = own) -> None:
+                assert f'"{topic}" with 1 partitions' in self.kcat(own, f"-L -t {topic}").stdout
+
+            eventually(knows_topic)
 
     def create_user(self, name: str) -> str:
         """Returns its password, which is random, so that a test can search output for it."""
