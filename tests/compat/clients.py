@@ -10,12 +10,14 @@ with their registries, and some ten minutes.
   tests/compat/clients.py --only sarama,tools         some; there are also the applications
   tests/compat/clients.py --steps 'kill|gzip'         steps whose name has this in it (a regex)
   tests/compat/clients.py --logs FOLDER               keeps what every process has logged
+  tests/compat/clients.py --secure                    over SASL_SSL with ACLs, and the security tools
   tests/compat/clients.py --against kafka             Kafka in Weir's place: are the steps right?
 """
 
 import argparse
 import datetime
 import functools
+import os
 import pathlib
 import re
 import shutil
@@ -28,7 +30,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
-sys.path[:0] = [str(HERE / "clients"), str(ROOT / "bench" / "records")]
+sys.path[:0] = [str(HERE / "clients"), str(ROOT / "bench" / "records"), str(ROOT)]
 
 sys.dont_write_bytecode = True
 
@@ -39,9 +41,11 @@ import coordinator_tools
 import group
 import group_steps
 import programs
+import security_tools
 import steps
 import tools
 import transaction_steps
+from secured import SecuredWeir
 from stage import Stage
 
 from client import Client, Failed
@@ -81,12 +85,17 @@ class Trial:
     def start(self) -> clusters.Cluster:
         if self.options.against == "kafka":
             return clusters.Kafka(self.folder, 3, self.jars, KAFKA_SETTINGS)
+        if self.options.secure:
+            return SecuredWeir(3, pathlib.Path(self.options.bin).resolve())
         return clusters.Weir(self.folder, 3, pathlib.Path(self.options.bin).resolve())
 
     def prepare(self) -> None:
         programs.WITNESS.client()
         if isinstance(self.cluster, clusters.Weir):
             self.cluster.ask("config", "set", *group.SETTINGS)
+        if isinstance(self.cluster, SecuredWeir):
+            self.cluster.weir.weir(f"config set {' '.join(group.SETTINGS)}")
+            os.environ |= self.cluster.login_variables()
 
     def harm(self) -> None:
         if isinstance(self.cluster, clusters.Weir):
@@ -156,7 +165,8 @@ class Trial:
     def try_tools(self) -> dict[str, str]:
         on = tools.Tools(self.jars, self.cluster.kafka_bootstrap, "tools", self.folder)
         ended = self.judge("tools", list(tools.STEPS), lambda step: tools.STEPS[step](on))
-        return ended | self.try_staged("tools", coordinator_tools.STEPS, at_once=2)
+        staged = coordinator_tools.STEPS | (security_tools.STEPS if self.options.secure else {})
+        return ended | self.try_staged("tools", staged, at_once=2)
 
     def try_applications(self) -> dict[str, str]:
         programs.of_maven("connect")
@@ -167,6 +177,8 @@ class Trial:
             if self.options.logs:
                 shutil.copytree(self.folder, self.options.logs, dirs_exist_ok=True,
                                 ignore=shutil.ignore_patterns("data", "partitions", "journal"))
+                for log in self.cluster.dir.glob("*.log"):
+                    shutil.copy(log, self.options.logs)
         finally:
             self.cluster.stop()
             shutil.rmtree(self.folder, ignore_errors=True)
@@ -179,6 +191,7 @@ def table(head: list[str], rows: list[list[str]]) -> str:
 
 def page(trial: Trial, of_clients: Results, of_others: Results) -> str:
     version = "Kafka 4.4.0" if trial.options.against == "kafka" else "Weir"
+    version += " (SASL_SSL, with ACLs)" if trial.options.secure else ""
     text = PAGE.format(cluster=version, day=datetime.date.today().isoformat())
     for title, names in (("records and topics", list(steps.STEPS)),
                          ("groups", list(group_steps.STEPS)),
@@ -201,7 +214,11 @@ def main() -> int:
     parser.add_argument("--against", choices=["weir", "kafka"], default="weir")
     parser.add_argument("--bin", default=ROOT / "bazel-bin", help="where Weir's programs are built")
     parser.add_argument("--logs", help="a folder to keep the logs in")
-    trial = Trial(options := parser.parse_args())
+    parser.add_argument("--secure", action="store_true", help="SASL_SSL, with ACLs enforced")
+    options = parser.parse_args()
+    if options.secure and options.against == "kafka":
+        parser.error("--secure works only against Weir")
+    trial = Trial(options)
     wanted = options.only.split(",") if options.only else []
     of_clients: Results = {}
     of_others: Results = {}

@@ -3,6 +3,8 @@
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
+import java.io.FileReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -40,8 +42,13 @@ public final class ByJava {
   private KafkaConsumer<String, String> consumer;
   private final List<Future<RecordMetadata>> sent = new ArrayList<>();
 
-  private ByJava(String bootstrap) {
-    servers = Map.of("bootstrap.servers", bootstrap);
+  private ByJava(String bootstrap) throws IOException {
+    servers = new HashMap<>(Map.of("bootstrap.servers", bootstrap));
+    if (System.getenv("LOGIN_PROPERTIES") != null) {
+      var login = new Properties();
+      login.load(new FileReader(System.getenv("LOGIN_PROPERTIES")));
+      login.forEach((key, value) -> servers.put((String) key, value));
+    }
     admin = Admin.create(servers);
   }
 

@@ -9,7 +9,9 @@ from collections.abc import Callable
 from typing import Any
 
 import clusters
+import login
 import programs
+from secured import SecuredWeir
 from stage import Stage
 from steps import Record, await_that, expect, read, record, write
 
@@ -84,6 +86,7 @@ def connect_files(on: Stage) -> None:
         source.write_text("".join(f"{line}\n" for line in LINES[:lines]))
         worker = start_connect(on, "cli.ConnectDistributed", {
             "bootstrap.servers": on.servers, "group.id": on.name,
+            **login.for_java("", "producer.", "consumer.", "admin."),
             "listeners": f"http://127.0.0.1:{port}", "exactly.once.source.support": "enabled",
             **{f"{part}.converter": "org.apache.kafka.connect.storage.StringConverter"
                for part in ("key", "value")},
@@ -122,6 +125,7 @@ def mirror(on: Stage, source: clusters.Cluster) -> None:
     start_connect(on, "mirror.MirrorMaker", {
         "clusters": f"{far},near", f"{far}->near.enabled": "true",
         f"{far}.bootstrap.servers": source.kafka_bootstrap, "near.bootstrap.servers": on.servers,
+        **login.for_java("near."),
         "near.plugin.discovery": "service_load", "near.offset.flush.interval.ms": 500,
         "offset-syncs.topic.replication.factor": 1, "replication.factor": 3, "offset.lag.max": 0,
         "sync.topic.acls.enabled": "false", "sync.group.offsets.enabled": "true",
@@ -140,7 +144,7 @@ def mirror_kafka(on: Stage) -> None:
 
 
 def mirror_weir(on: Stage) -> None:
-    if not isinstance(on.cluster, clusters.Weir):
+    if not isinstance(on.cluster, clusters.Weir | SecuredWeir):
         raise NotImplementedError
     mirror(on, clusters.Weir(on.folder, 1, on.cluster.bin))
 
@@ -151,6 +155,7 @@ def shout(on: Stage) -> None:
     on.start("spring", [
         *programs.of_java("applications/Shouter.java", programs.of_maven("spring"), "shouter."),
         f"--topic={topic}", f"--spring.kafka.bootstrap-servers={on.servers}",
+        *map("=".join, login.for_java("--spring.kafka.properties.").items()),
         "--spring.kafka.consumer.auto-offset-reset=earliest",
         f"--spring.kafka.producer.transaction-id-prefix={topic}-"])
     await_that([len(LINES)], "the listener's offset", on.committed, STARTS_WITHIN_S)

@@ -7,6 +7,7 @@ from collections.abc import Coroutine
 from typing import Any
 
 import aiokafka
+import login
 from aiokafka import AIOKafkaConsumer, AIOKafkaProducer, TopicPartition
 from aiokafka.admin import AIOKafkaAdminClient, NewPartitions, NewTopic, RecordsToDelete
 from aiokafka.admin.config_resource import ConfigResource, ConfigResourceType
@@ -38,7 +39,7 @@ class Client:
 
     @staticmethod
     async def started(kind: Any, **settings: Any) -> Any:
-        made = kind(**settings)
+        made = kind(**settings, **login.for_python())
         await made.start()
         return made
 

@@ -5,6 +5,7 @@ import sys
 from typing import Any
 
 import confluent_kafka
+import login
 from calls import bytes_of, serve, text_of
 from confluent_kafka import Consumer, Producer, TopicPartition
 from confluent_kafka.admin import (
@@ -24,7 +25,7 @@ def result(futures: dict[Any, Any]) -> Any:
 
 class Client:
     def __init__(self, servers: str) -> None:
-        self.servers = {"bootstrap.servers": servers}
+        self.servers = {"bootstrap.servers": servers, **login.for_librdkafka()}
         self.admin = AdminClient(self.servers)
         self.producer: Any = None
         self.consumer: Any = None

@@ -12,6 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/sasl/scram"
 )
 
 var codecs = map[string]kgo.CompressionCodec{
@@ -51,7 +52,7 @@ func (c *franz) openWriter(asked call) (any, error) {
 		options = append(options, kgo.DisableIdempotentWrite())
 	}
 	var err error
-	c.writer, err = kgo.NewClient(options...)
+	c.writer, err = kgo.NewClient(withLogin(options...)...)
 	return nil, err
 }
 
@@ -83,9 +84,9 @@ func (c *franz) flush(call) (any, error) {
 
 func (c *franz) openTransactional(asked call) (any, error) {
 	var err error
-	c.session, err = kgo.NewGroupTransactSession(c.servers, kgo.TransactionalID(asked.Name),
+	c.session, err = kgo.NewGroupTransactSession(withLogin(c.servers, kgo.TransactionalID(asked.Name),
 		kgo.ConsumerGroup(asked.Name), kgo.RecordPartitioner(kgo.ManualPartitioner()),
-		kgo.MetadataMinAge(250*time.Millisecond))
+		kgo.MetadataMinAge(250*time.Millisecond))...)
 	if err == nil {
 		c.writer = c.session.Client()
 	}
@@ -132,8 +133,8 @@ func (c *franz) openReader(asked call) (any, error) {
 		from[each] = kgo.NewOffset().At(offset)
 	}
 	var err error
-	c.reader, err = kgo.NewClient(c.servers, kgo.ConsumeResetOffset(kgo.NoResetOffset()),
-		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{asked.Topic: from}))
+	c.reader, err = kgo.NewClient(withLogin(c.servers, kgo.ConsumeResetOffset(kgo.NoResetOffset()),
+		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{asked.Topic: from}))...)
 	return nil, err
 }
 
@@ -266,9 +267,18 @@ func (c *franz) nodes(call) (any, error) {
 	return len(nodes), err
 }
 
+// Adds SASL_SSL to the options if the cluster is secured.
+func withLogin(options ...kgo.Opt) []kgo.Opt {
+	login := scram.Auth{User: os.Getenv("LOGIN_USER"), Pass: os.Getenv("LOGIN_PASSWORD")}
+	if login.User == "" {
+		return options
+	}
+	return append(options, kgo.DialTLS(), kgo.SASL(login.AsSha256Mechanism()))
+}
+
 func main() {
 	servers := kgo.SeedBrokers(strings.Split(os.Args[1], ",")...)
-	asker, err := kgo.NewClient(servers)
+	asker, err := kgo.NewClient(withLogin(servers)...)
 	if err != nil {
 		panic(err)
 	}

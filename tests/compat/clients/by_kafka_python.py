@@ -5,6 +5,7 @@ import sys
 from typing import Any
 
 import kafka
+import login
 from calls import bytes_of, serve, text_of
 from kafka import KafkaAdminClient, KafkaConsumer, KafkaProducer, TopicPartition
 from kafka.admin import ConfigResource
@@ -15,8 +16,8 @@ CODECS = {"none": None}
 
 class Client:
     def __init__(self, servers: str) -> None:
-        self.servers = servers.split(",")
-        self.admin = KafkaAdminClient(bootstrap_servers=self.servers)
+        self.servers = {"bootstrap_servers": servers.split(","), **login.for_python()}
+        self.admin = KafkaAdminClient(**self.servers)
         self.producer: Any = None
         self.consumer: Any = None
         self.sent: list[Any] = []
@@ -28,7 +29,7 @@ class Client:
         if self.producer:
             self.producer.close()
         self.producer = KafkaProducer(
-            bootstrap_servers=self.servers, compression_type=CODECS.get(codec, codec),
+            **self.servers, compression_type=CODECS.get(codec, codec),
             acks="all" if acks == "all" else int(acks), enable_idempotence=idempotent)
 
     def send(self, topic: str, records: list[dict[str, Any]]) -> None:
@@ -46,7 +47,7 @@ class Client:
             one.get(timeout=0)
 
     def open_transactional(self, name: str) -> None:
-        self.producer = KafkaProducer(bootstrap_servers=self.servers, transactional_id=name)
+        self.producer = KafkaProducer(**self.servers, transactional_id=name)
         self.producer.init_transactions()
 
     def begin(self) -> None:
@@ -65,7 +66,7 @@ class Client:
     def open_reader(self, topic: str, offsets: dict[str, int]) -> None:
         if self.consumer:
             self.consumer.close()
-        self.consumer = KafkaConsumer(bootstrap_servers=self.servers, auto_offset_reset="none")
+        self.consumer = KafkaConsumer(**self.servers, auto_offset_reset="none")
         self.consumer.assign([TopicPartition(topic, int(each)) for each in offsets])
         for each, offset in offsets.items():
             self.consumer.seek(TopicPartition(topic, int(each)), offset)

@@ -89,6 +89,7 @@ class Client {
   constructor(servers) {
     this.kafka = new kafkajs.Kafka({
       brokers: servers.split(','),
+      ...require('./login'),
       logLevel: kafkajs.logLevel.NOTHING,
     })
     this.admin = this.kafka.admin()

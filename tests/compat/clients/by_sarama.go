@@ -39,6 +39,11 @@ type saramaClient struct {
 func settings() *sarama.Config {
 	config := sarama.NewConfig()
 	config.Version = sarama.MaxVersion
+	// By PLAIN: its SCRAM needs another library.
+	if user := os.Getenv("LOGIN_USER"); user != "" {
+		config.Net.TLS.Enable, config.Net.SASL.Enable = true, true
+		config.Net.SASL.User, config.Net.SASL.Password = user, os.Getenv("LOGIN_PASSWORD")
+	}
 	return config
 }
 

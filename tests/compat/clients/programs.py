@@ -40,6 +40,11 @@ def bring(folder: pathlib.Path, wanted: pathlib.Path, install: Callable[[], None
     shutil.copy(wanted, note)
 
 
+def trusting(variable: str) -> Command:
+    """For `env`: makes a runtime trust a secured cluster's authority."""
+    return [f"{variable}={os.environ['LOGIN_CA']}"] if "LOGIN_CA" in os.environ else []
+
+
 def of_python(program: str) -> Command:
     folder, wanted = CACHE / "python", HERE / "requirements.txt"
 
@@ -47,7 +52,7 @@ def of_python(program: str) -> Command:
         run(sys.executable, "-m", "venv", folder)
         run(folder / "bin" / "pip", "install", "--quiet", "--requirement", wanted)
     bring(folder, wanted, install)
-    return [str(folder / "bin" / "python"), "-B", str(HERE / program)]
+    return ["env", f"PYTHONPATH={HERE}", str(folder / "bin" / "python"), "-B", str(HERE / program)]
 
 
 def of_node(program: str) -> Command:
@@ -59,14 +64,15 @@ def of_node(program: str) -> Command:
         run("npm", "install", "--silent", cwd=folder,
             env={**os.environ, "npm_config_nodedir": str(node)})
     bring(folder, HERE / "package.json", install)
-    return ["env", f"NODE_PATH={folder / 'node_modules'}", "node", str(HERE / program)]
+    return ["env", f"NODE_PATH={folder / 'node_modules'}", *trusting("NODE_EXTRA_CA_CERTS"),
+            "node", str(HERE / program)]
 
 
 @functools.cache
 def of_go(program: str, shared: str) -> Command:
     made = CACHE / "go" / program.removesuffix(".go")
     run("go", "build", "-o", made, program, shared, cwd=HERE)
-    return [str(made)]
+    return ["env", *trusting("SSL_CERT_FILE"), str(made)]
 
 
 def of_maven(name: str) -> pathlib.Path:

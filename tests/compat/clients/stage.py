@@ -36,7 +36,9 @@ class Stage(contextlib.ExitStack):
         return process
 
     def client(self, name: str, library: programs.Library, servers: str) -> Client:
-        client = Client([*library.client(), servers], self.folder / f"{name}.log")
+        # Only the step's own cluster can be a secured one.
+        login = [] if servers == self.servers else ["env", "LOGIN_USER="]
+        client = Client([*login, *library.client(), servers], self.folder / f"{name}.log")
         self.callback(client.stop)
         return client
 

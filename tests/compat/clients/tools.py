@@ -2,6 +2,7 @@
 """What Kafka's own command-line tools do with a cluster, one command after the other."""
 
 import json
+import os
 import pathlib
 import re
 import subprocess
@@ -15,12 +16,14 @@ ENDS_WITHIN_S = 90
 
 # What Kafka's shell scripts of these names start.
 MAINS = {
+    "kafka-acls": "AclCommand",
     "kafka-broker-api-versions": "BrokerApiVersionsCommand",
     "kafka-cluster": "ClusterTool",
     "kafka-configs": "ConfigCommand",
     "kafka-console-consumer": "consumer.ConsoleConsumer",
     "kafka-console-producer": "ConsoleProducer",
     "kafka-consumer-groups": "consumer.group.ConsumerGroupCommand",
+    "kafka-delegation-tokens": "DelegationTokenCommand",
     "kafka-delete-records": "DeleteRecordsCommand",
     "kafka-dump-log": "DumpLogSegments",
     "kafka-features": "FeatureCommand",
@@ -38,24 +41,27 @@ MAINS = {
 class Tools:
     """One topic, and the tools that are used on it."""
 
-    def __init__(self, jars: pathlib.Path, servers: str, topic: str, folder: pathlib.Path) -> None:
+    def __init__(self, jars: pathlib.Path, servers: str, topic: str, folder: pathlib.Path,
+                 login: pathlib.Path | None = None) -> None:
+        self.login = login or os.environ.get("LOGIN_PROPERTIES")
         self.jars = jars
         self.servers = servers
         self.topic = topic
         self.folder = folder
 
-    def run(self, command: str, says: str, stdin: str = "") -> str:
+    def run(self, command: str, says: str, stdin: str = "", exit_code: int = 0) -> str:
         """What it printed, where a part of that matches `says`."""
         tool, *words = command.split()
         # One of them wants it behind its subcommand.
         at = len(words) if tool == "kafka-cluster" else 0
         if tool != "kafka-dump-log":
             words[at:at] = ["--bootstrap-server", self.servers]
+            words[at:at] = ["--command-config", str(self.login)] if self.login else []
         done = subprocess.run(
             [*JAVA, "-cp", f"{self.jars}/*", f"org.apache.kafka.tools.{MAINS[tool]}", *words],
             input=stdin, capture_output=True, text=True, timeout=ENDS_WITHIN_S, check=False)
         printed = done.stdout + done.stderr
-        if done.returncode != 0 or not re.search(says, printed):
+        if done.returncode != exit_code or not re.search(says, printed):
             raise Failed(f"{command} ended with {done.returncode}: {printed.strip()[-400:]}")
         return printed
 

@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Kafka Streams counts the words of topic NAME into NAME-counts, exactly once.
 // Arguments: servers, NAME, a folder for its state.
+import java.io.FileReader;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
-import org.apache.kafka.streams.StreamsConfig;
 
 public final class WordCount {
-  public static void main(String[] arguments) {
+  public static void main(String[] arguments) throws IOException {
     String name = arguments[1];
     var builder = new StreamsBuilder();
     builder.<String, String>stream(name)
@@ -19,7 +21,8 @@ public final class WordCount {
         .toStream()
         .mapValues(count -> count.toString())
         .to(name + "-counts");
-    var settings = new StreamsConfig(Map.of(
+    var settings = new Properties();
+    settings.putAll(Map.of(
         "bootstrap.servers", arguments[0],
         "application.id", name,
         "state.dir", arguments[2],
@@ -31,6 +34,9 @@ public final class WordCount {
         "heartbeat.interval.ms", 300,
         "default.key.serde", Serdes.StringSerde.class,
         "default.value.serde", Serdes.StringSerde.class));
+    if (System.getenv("LOGIN_PROPERTIES") != null) {
+      settings.load(new FileReader(System.getenv("LOGIN_PROPERTIES")));
+    }
     new KafkaStreams(builder.build(), settings).start();
   }
 }

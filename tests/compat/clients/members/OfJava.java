@@ -2,11 +2,14 @@
 // A member of a group by Kafka's own client for Java.
 import static java.lang.System.getenv;
 
+import java.io.FileReader;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
@@ -38,7 +41,7 @@ public final class OfJava implements ConsumerRebalanceListener {
         "session.timeout.ms", getenv("SESSION_MS"), "heartbeat.interval.ms", 300);
   }
 
-  private static Map<String, Object> settings() {
+  private static Map<String, Object> settings() throws IOException {
     Map<String, Object> settings = new HashMap<>(switch (getenv("PROTOCOL")) {
       case "eager" -> classic(RangeAssignor.class);
       case "cooperative" -> classic(CooperativeStickyAssignor.class);
@@ -50,10 +53,15 @@ public final class OfJava implements ConsumerRebalanceListener {
     settings.put("auto.commit.interval.ms", 200);
     settings.put("isolation.level", "read_committed");
     if (!getenv("INSTANCE").isEmpty()) settings.put("group.instance.id", getenv("INSTANCE"));
+    if (getenv("LOGIN_PROPERTIES") != null) {
+      var login = new Properties();
+      login.load(new FileReader(getenv("LOGIN_PROPERTIES")));
+      login.forEach((key, value) -> settings.put((String) key, value));
+    }
     return settings;
   }
 
-  public static void main(String[] arguments) {
+  public static void main(String[] arguments) throws IOException {
     var dismissed = CompletableFuture.runAsync(() -> new Scanner(System.in).hasNext());
     var text = new StringDeserializer();
     try (var consumer = new KafkaConsumer<>(settings(), text, text)) {

@@ -5,6 +5,7 @@ import asyncio
 from itertools import chain
 from os import environ
 
+import login
 from aiokafka import AIOKafkaConsumer, ConsumerRebalanceListener, TopicPartition
 from aiokafka.errors import KafkaError
 from events import stays, tell, tell_each
@@ -23,7 +24,7 @@ async def main() -> None:
         bootstrap_servers=environ["SERVERS"], group_id=environ["GROUP"],
         group_instance_id=environ["INSTANCE"] or None, auto_offset_reset=environ["RESET"],
         session_timeout_ms=int(environ["SESSION_MS"]), heartbeat_interval_ms=300,
-        auto_commit_interval_ms=200, isolation_level="read_committed")
+        auto_commit_interval_ms=200, isolation_level="read_committed", **login.for_python())
     consumer.subscribe([environ["TOPIC"]], listener=Listener())
     async with consumer:
         while stays():

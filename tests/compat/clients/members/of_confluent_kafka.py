@@ -4,6 +4,7 @@
 from os import environ
 from typing import Any
 
+import login
 from confluent_kafka import Consumer
 from events import stays, tell, tell_each
 
@@ -19,7 +20,7 @@ consumer = Consumer({
     "group.instance.id": environ["INSTANCE"] or None,
     "auto.offset.reset": environ["RESET"].replace("none", "error"),
     "auto.commit.interval.ms": 200, "isolation.level": "read_committed",
-    **PROTOCOLS[environ["PROTOCOL"]]})
+    **PROTOCOLS[environ["PROTOCOL"]], **login.for_librdkafka()})
 consumer.subscribe([environ["TOPIC"]], on_assign=lambda _, some: tell_each("assigned", some),
                    on_revoke=lambda _, some: tell_each("revoked", some))
 while stays():

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/sasl/scram"
 )
 
 var protocols = map[string]kgo.Opt{
@@ -53,8 +54,17 @@ func options() []kgo.Opt {
 	return all
 }
 
+// Adds SASL_SSL to the options if the cluster is secured.
+func withLogin(options ...kgo.Opt) []kgo.Opt {
+	login := scram.Auth{User: os.Getenv("LOGIN_USER"), Pass: os.Getenv("LOGIN_PASSWORD")}
+	if login.User == "" {
+		return options
+	}
+	return append(options, kgo.DialTLS(), kgo.SASL(login.AsSha256Mechanism()))
+}
+
 func main() {
-	member, err := kgo.NewClient(options()...)
+	member, err := kgo.NewClient(withLogin(options()...)...)
 	if err != nil {
 		panic(err)
 	}

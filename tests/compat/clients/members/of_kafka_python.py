@@ -4,6 +4,7 @@
 from itertools import chain
 from os import environ
 
+import login
 from events import stays, tell, tell_each
 from kafka import ConsumerRebalanceListener, KafkaConsumer, TopicPartition
 from kafka.coordinator.assignors.cooperative_sticky import CooperativeStickyAssignor
@@ -26,7 +27,8 @@ with KafkaConsumer(
         group_instance_id=environ["INSTANCE"] or None, auto_offset_reset=environ["RESET"],
         partition_assignment_strategy=[ASSIGNORS[environ["PROTOCOL"]]],
         session_timeout_ms=int(environ["SESSION_MS"]), heartbeat_interval_ms=300,
-        auto_commit_interval_ms=200, isolation_level="read_committed") as consumer:
+        auto_commit_interval_ms=200, isolation_level="read_committed",
+        **login.for_python()) as consumer:
     consumer.subscribe([environ["TOPIC"]], listener=Listener())
     # Else it joins again once it learns of them, and forgets to finish if a poll ends meanwhile.
     consumer.partitions_for_topic(environ["TOPIC"])

@@ -17,7 +17,11 @@ function own(partitions) {
 }
 
 async function main() {
-  const kafka = new Kafka({ brokers: SERVERS.split(','), logCreator: () => console.error })
+  const kafka = new Kafka({
+    brokers: SERVERS.split(','),
+    ...require('../login'),
+    logCreator: () => console.error,
+  })
   const consumer = kafka.consumer({
     groupId: GROUP,
     sessionTimeout: Number(SESSION_MS),

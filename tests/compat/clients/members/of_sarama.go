@@ -36,6 +36,11 @@ func (reader) ConsumeClaim(in sarama.ConsumerGroupSession, claim sarama.Consumer
 func settings() *sarama.Config {
 	config := sarama.NewConfig()
 	config.Version = sarama.MaxVersion
+	// By PLAIN: its SCRAM needs another library.
+	if user := os.Getenv("LOGIN_USER"); user != "" {
+		config.Net.TLS.Enable, config.Net.SASL.Enable = true, true
+		config.Net.SASL.User, config.Net.SASL.Password = user, os.Getenv("LOGIN_PASSWORD")
+	}
 	config.Consumer.Group.InstanceId = os.Getenv("INSTANCE")
 	config.Consumer.Group.Rebalance.GroupStrategies = strategies[os.Getenv("PROTOCOL")]
 	config.Consumer.Group.Session.Timeout = session
