@@ -33,6 +33,10 @@ PosixSockets::PosixSockets(EventLoop& loop)
 PosixSockets::~PosixSockets() {
   names_.End();
   acceptors_.clear();
+  DropAll();
+}
+
+void PosixSockets::DropAll() {
   // One may hold who drops another.
   while (!connections_.empty()) {
     auto connection = *connections_.begin();
@@ -63,6 +67,12 @@ std::shared_ptr<Socket> PosixSockets::Take(std::unique_ptr<Arrival> arrival,
                                            std::shared_ptr<SocketEvents> events) {
   auto connection = Make(std::move(events));
   connection->Take(static_cast<TcpArrival&>(*arrival).Release());
+  return std::make_shared<TcpSocket>(std::move(connection));
+}
+
+std::shared_ptr<Socket> PosixSockets::TakeLocal(int fd, std::shared_ptr<SocketEvents> events) {
+  auto connection = Make(std::move(events));
+  connection->TakeLocal(fd);
   return std::make_shared<TcpSocket>(std::move(connection));
 }
 

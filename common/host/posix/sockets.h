@@ -31,6 +31,11 @@ class PosixSockets final : public Sockets {
   std::shared_ptr<Socket> Connect(const Endpoint& to,
                                   std::shared_ptr<SocketEvents> events) override;
 
+  // As Take, for one end of a socket pair that does not block.
+  std::shared_ptr<Socket> TakeLocal(int fd, std::shared_ptr<SocketEvents> events);
+  // Ends all connections; nobody hears of it.
+  void DropAll();
+
  private:
   std::shared_ptr<TcpConnection> Make(std::shared_ptr<SocketEvents> events);
 

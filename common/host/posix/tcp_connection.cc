@@ -69,8 +69,12 @@ TcpConnection::TcpConnection(EventLoop& loop, TcpConnections& all,
 TcpConnection::~TcpConnection() { CHECK_EQ(fd_, -1) << "not ended"; }
 
 void TcpConnection::Take(int fd) {
-  fd_ = fd;
   SetUp(fd);
+  TakeLocal(fd);
+}
+
+void TcpConnection::TakeLocal(int fd) {
+  fd_ = fd;
   interest_ = EPOLLIN;
   loop_.poller().Watch(fd_, interest_, this);
 }

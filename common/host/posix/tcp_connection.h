@@ -35,6 +35,8 @@ class TcpConnection final : public std::enable_shared_from_this<TcpConnection>,
 
   // Begins with what was accepted.
   void Take(int fd);
+  // Begins with one end of a socket pair, which has no options of TCP.
+  void TakeLocal(int fd);
   // Begins with the first of `addresses` that answers; they are those of `to`.
   void Connect(const Endpoint& to, Result<std::vector<SocketAddress>> addresses);
 
