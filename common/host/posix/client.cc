@@ -6,9 +6,11 @@
 #include <grpcpp/channel.h>
 #include <grpcpp/client_context.h>
 #include <grpcpp/create_channel.h>
+#include <grpcpp/create_channel_posix.h>
 #include <grpcpp/generic/generic_stub.h>
 #include <grpcpp/security/credentials.h>
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -16,6 +18,8 @@
 #include "common/host/posix/grpc_message.h"
 #include "common/host/posix/message_stream.h"
 #include "common/host/posix/system_clock.h"
+#include "common/host/posix/tls/failure_log.h"
+#include "common/host/posix/tls/tunnel.h"
 
 namespace weir::host {
 
@@ -27,6 +31,8 @@ constexpr int kBackoffMostMs = 250;
 constexpr int kConnectTimeoutMs = 1000;
 // A call that finds its channel in back-off connects anew, at most this often.
 constexpr Duration kFreshChannelEvery = std::chrono::milliseconds(20);
+// A handshake costs both sides, and one that failed will fail again.
+constexpr Duration kHandshakeRetryEvery = std::chrono::milliseconds(250);
 constexpr Duration kForgetChannelAfter = std::chrono::minutes(10);
 constexpr size_t kChannelsKept = 64;
 
@@ -40,7 +46,7 @@ std::string TargetOf(const Endpoint& to) {
   return "dns:///" + to;
 }
 
-std::shared_ptr<grpc::Channel> Connect(const Endpoint& to, Keepalive keepalive) {
+grpc::ChannelArguments ArgumentsFor(Keepalive keepalive) {
   grpc::ChannelArguments arguments;
   arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, kBackoffFirstMs);
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, kBackoffMostMs);
@@ -58,7 +64,29 @@ std::shared_ptr<grpc::Channel> Connect(const Endpoint& to, Keepalive keepalive) 
   arguments.SetInt(GRPC_ARG_SERVICE_CONFIG_DISABLE_RESOLUTION, 1);
   // A fresh channel must not inherit the back-off of the one it replaces.
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
-  return grpc::CreateCustomChannel(TargetOf(to), grpc::InsecureChannelCredentials(), arguments);
+  return arguments;
+}
+
+// gRPC knows only that its socket was closed. `tunnel` is null in plaintext.
+CallStatus WithCause(CallStatus status, const Tunnel* tunnel) {
+  const bool is_of_transport = status.details.empty() && (status.code == StatusCode::kUnavailable ||
+                                                          status.code == StatusCode::kUnknown ||
+                                                          status.code == StatusCode::kInternal);
+  if (!is_of_transport) return status;
+  if (tunnel != nullptr && tunnel->failure()) {
+    return {StatusCode::kUnavailable, tunnel->failure()->message, ""};
+  }
+  if (tunnel == nullptr && status.message.contains("Trying to connect an http1.x server")) {
+    return {StatusCode::kUnavailable,
+            "the server answered in HTTP/1: that port requires TLS, or it is not a gRPC port", ""};
+  }
+  return status;
+}
+
+// gRPC aborts the process for a header that is not printable. This way the server refuses it.
+std::string PrintableHeader(std::string value) {
+  std::ranges::replace_if(value, [](char c) { return c < 0x20 || c > 0x7e; }, '?');
+  return value;
 }
 
 gpr_timespec DeadlineIn(Duration timeout) {
@@ -69,7 +97,19 @@ gpr_timespec DeadlineIn(Duration timeout) {
 }  // namespace
 
 struct Client::CachedChannel {
+  // A channel in back-off refuses calls although the peer may be back: ask the peer, not the past.
+  // One over a tunnel never connects again by itself.
+  bool NeedsReplacing(Instant now) const {
+    if (!channel) return true;
+    if (now - connected <= kFreshChannelEvery) return false;
+    if (!tunnel) return channel->GetState(false) == GRPC_CHANNEL_TRANSIENT_FAILURE;
+    const bool was_refused = tunnel->failure() && IsTlsFailure(*tunnel->failure());
+    return !tunnel->is_open() && (!was_refused || now - connected > kHandshakeRetryEvery);
+  }
+
   std::shared_ptr<grpc::Channel> channel;
+  // Null in plaintext.
+  std::shared_ptr<Tunnel> tunnel;
   Instant connected;
   Instant used;
 };
@@ -82,11 +122,12 @@ class UnaryCall {
     client_.calls_.insert(this);
   }
 
-  void Start(std::shared_ptr<grpc::ChannelInterface> channel, const std::string& method,
-             const Pieces& request, Duration timeout) {
+  void Start(const Client::CachedChannel& way, const std::string& method, const Pieces& request,
+             Duration timeout) {
     context_.set_deadline(DeadlineIn(timeout));
-    if (!client_.client_id_.empty()) context_.AddMetadata(kClientIdKey, client_.client_id_);
-    grpc::GenericStub stub(std::move(channel));
+    client_.AddHeaders(context_);
+    tunnel_ = way.tunnel;
+    grpc::GenericStub stub(way.channel);
     reader_ = stub.PrepareUnaryCall(&context_, method, ToByteBuffer(request), client_.queue());
     reader_->StartCall();
     reader_->Finish(&response_, &status_, &tag_);
@@ -101,12 +142,13 @@ class UnaryCall {
   void Arrived() {
     client_.calls_.erase(this);
     auto self = std::unique_ptr<UnaryCall>(this);
-    if (done_) done_(FromGrpcStatus(status_), FromByteBuffer(response_));
+    if (done_) done_(WithCause(FromGrpcStatus(status_), tunnel_.get()), FromByteBuffer(response_));
   }
 
   Client& client_;
   Callback<void(CallStatus, Bytes)> done_;
   CallTag tag_;
+  std::shared_ptr<const Tunnel> tunnel_;
   grpc::ClientContext context_;
   std::unique_ptr<grpc::ClientAsyncResponseReader<grpc::ByteBuffer>> reader_;
   grpc::ByteBuffer response_;
@@ -124,13 +166,16 @@ class ClientStream : public MessageStream {
         read_([this](bool ok) { Done([&] { Read(ok); }); }),
         written_([this](bool ok) { Done([&] { WriteDone(ok); }); }),
         half_closed_([this](bool) { Done([] {}); }),
-        finished_([this](bool) { Done([&] { CallEnded(FromGrpcStatus(status_)); }); }) {}
+        finished_([this](bool) {
+          Done([&] { CallEnded(WithCause(FromGrpcStatus(status_), tunnel_.get())); });
+        }) {}
 
-  void Start(std::shared_ptr<grpc::ChannelInterface> channel, const std::string& method,
+  void Start(const Client::CachedChannel& way, const std::string& method,
              std::shared_ptr<StreamEvents> events) {
     client_.streams_.insert(Self());
-    if (!client_.client_id_.empty()) context_.AddMetadata(kClientIdKey, client_.client_id_);
-    grpc::GenericStub stub(std::move(channel));
+    client_.AddHeaders(context_);
+    tunnel_ = way.tunnel;
+    grpc::GenericStub stub(way.channel);
     call_ = stub.PrepareCall(&context_, method, client_.queue());
     under_way_ = 3;
     call_->StartCall(&started_);
@@ -189,6 +234,7 @@ class ClientStream : public MessageStream {
   Client& client_;
   int under_way_ = 0;
   CallTag started_, greeted_, read_, written_, half_closed_, finished_;
+  std::shared_ptr<const Tunnel> tunnel_;
   grpc::ClientContext context_;
   std::unique_ptr<grpc::GenericClientAsyncReaderWriter> call_;
   grpc::ByteBuffer message_;
@@ -196,11 +242,12 @@ class ClientStream : public MessageStream {
 };
 
 Client::Client(std::shared_ptr<CallQueue> events, std::shared_ptr<Mailbox> mailbox,
-               std::string client_id, Keepalive keepalive)
+               std::string client_id, Keepalive keepalive, CallSecurity security)
     : events_(std::move(events)),
       mailbox_(std::move(mailbox)),
       client_id_(std::move(client_id)),
-      keepalive_(keepalive) {}
+      keepalive_(keepalive),
+      security_(std::move(security)) {}
 
 Client::~Client() { CHECK(streams_.empty() && calls_.empty()) << "not ended"; }
 
@@ -208,34 +255,58 @@ grpc::CompletionQueue* Client::queue() { return events_->queue(); }
 
 void Client::Call(const Endpoint& to, const std::string& method, Pieces request, Duration timeout,
                   Callback<void(CallStatus, Bytes)> done) {
-  auto channel = ChannelTo(to);
+  const CachedChannel& way = ChannelTo(to, method);
   auto call = std::make_unique<UnaryCall>(*this, std::move(done));
-  call.release()->Start(std::move(channel), method, request, timeout);
+  call.release()->Start(way, method, request, timeout);
 }
 
 std::shared_ptr<Stream> Client::Open(const Endpoint& to, const std::string& method,
                                      std::shared_ptr<StreamEvents> events) {
-  auto channel = ChannelTo(to);
+  const CachedChannel& way = ChannelTo(to, method);
   auto stream = std::make_shared<ClientStream>(*this);
   auto handle = stream->MakeHandle();
-  stream->Start(std::move(channel), method, std::move(events));
+  stream->Start(way, method, std::move(events));
   return handle;
 }
 
-std::shared_ptr<grpc::ChannelInterface> Client::ChannelTo(const Endpoint& to) {
+void Client::AddHeaders(grpc::ClientContext& call) const {
+  if (!client_id_.empty()) call.AddMetadata(kClientIdKey, client_id_);
+  if (!security_.authorization.empty()) {
+    call.AddMetadata(kAuthorizationKey, PrintableHeader(security_.authorization));
+  }
+}
+
+const Client::CachedChannel& Client::ChannelTo(const Endpoint& to, const std::string& method) {
   Instant now = SystemClock().Now();
   ForgetIdleChannels(now);
-  CachedChannel& cached = channels_[to];
-  // A channel in back-off refuses calls although the peer may be back: ask the peer, not the past.
-  bool fresh =
-      !cached.channel || (now - cached.connected > kFreshChannelEvery &&
-                          cached.channel->GetState(false) == GRPC_CHANNEL_TRANSIENT_FAILURE);
-  if (fresh) {
-    cached.channel = Connect(to, keepalive_);
+  PosixTls* tls = security_.tls;
+  CachedChannel& cached = channels_[{to, tls != nullptr ? tls->SharingKeyOf(method) : ""}];
+  if (cached.NeedsReplacing(now)) {
+    if (tls != nullptr) {
+      ConnectWithTls(to, method, cached);
+    } else {
+      cached.channel = grpc::CreateCustomChannel(TargetOf(to), grpc::InsecureChannelCredentials(),
+                                                 ArgumentsFor(keepalive_));
+    }
     cached.connected = now;
   }
   cached.used = now;
-  return cached.channel;
+  return cached;
+}
+
+// What gRPC writes waits in the socket until the server is verified.
+void Client::ConnectWithTls(const Endpoint& to, const std::string& method, CachedChannel& cached) {
+  auto log = [to, is_service = security_.tls->is_service()](const Error& error) {
+    if (is_service && IsTlsFailure(error)) LogConnectionFailure("to " + to, error.message);
+  };
+  auto socket = security_.tls->ConnectForCalls(to, method, PosixTls::Use::kGrpc, nullptr);
+  int fd = -1;
+  cached.tunnel = Tunnel::Open(*security_.sockets, std::move(socket), log, &fd);
+  grpc::ChannelArguments arguments = ArgumentsFor(keepalive_);
+  arguments.SetString(GRPC_ARG_DEFAULT_AUTHORITY, to);
+  // Without a descriptor, a channel to nowhere fails each call, and the tunnel says why.
+  cached.channel = fd >= 0 ? grpc::CreateCustomInsecureChannelFromFd(to, fd, arguments)
+                           : grpc::CreateChannel("ipv4:", grpc::InsecureChannelCredentials());
 }
 
 void Client::ForgetIdleChannels(Instant now) {

@@ -8,14 +8,19 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <unordered_set>
+#include <utility>
 
 #include "common/host/network.h"
 #include "common/host/posix/keepalive.h"
 #include "common/host/posix/mailbox.h"
+#include "common/host/posix/sockets.h"
+#include "common/host/posix/tls/posix_tls.h"
 
 namespace grpc {
 class ChannelInterface;
+class ClientContext;
 class CompletionQueue;
 }  // namespace grpc
 
@@ -25,11 +30,19 @@ class CallQueue;
 class ClientStream;
 class UnaryCall;
 
+struct CallSecurity {
+  // Null: calls are in plaintext. Both outlive the client.
+  PosixTls* tls = nullptr;
+  PosixSockets* sockets = nullptr;
+  // The header of every call, unless it is empty.
+  std::string authorization;
+};
+
 class Client {
  public:
   // `client_id` goes with every call, unless it is empty.
   Client(std::shared_ptr<CallQueue> events, std::shared_ptr<Mailbox> mailbox, std::string client_id,
-         Keepalive keepalive);
+         Keepalive keepalive, CallSecurity security);
   // After End.
   ~Client();
   Client(const Client&) = delete;
@@ -49,7 +62,9 @@ class Client {
 
   struct CachedChannel;
 
-  std::shared_ptr<grpc::ChannelInterface> ChannelTo(const Endpoint& to);
+  const CachedChannel& ChannelTo(const Endpoint& to, const std::string& method);
+  void ConnectWithTls(const Endpoint& to, const std::string& method, CachedChannel& cached);
+  void AddHeaders(grpc::ClientContext& call) const;
   void ForgetIdleChannels(Instant now);
   grpc::CompletionQueue* queue();
 
@@ -57,7 +72,9 @@ class Client {
   const std::shared_ptr<Mailbox> mailbox_;
   const std::string client_id_;
   const Keepalive keepalive_;
-  std::map<Endpoint, CachedChannel> channels_;
+  const CallSecurity security_;
+  // By the endpoint, and what is demanded of its certificate.
+  std::map<std::pair<Endpoint, std::string_view>, CachedChannel> channels_;
   std::unordered_set<std::shared_ptr<ClientStream>> streams_;
   std::unordered_set<UnaryCall*> calls_;
 };

@@ -16,6 +16,8 @@
 #include "common/host/once_per_turn.h"
 #include "common/host/posix/grpc_message.h"
 #include "common/host/posix/message_stream.h"
+#include "common/host/posix/tls/failure_log.h"
+#include "common/host/posix/tls/tls_socket.h"
 #include "common/host/socket_reader.h"
 
 namespace weir::host {
@@ -31,6 +33,8 @@ enum class Kind : uint32_t {
 };
 
 constexpr size_t kKindBytes = 4;
+// Of a frame before the stream is open, when nobody has checked who calls.
+constexpr int32_t kOpeningBytesMax = 16 << 10;
 // Handed to the kernel at a time: what is beyond it can still be dropped.
 constexpr size_t kWrittenAtOnce = 256 << 10;
 constexpr size_t kReadAtOnce = 64 << 10;
@@ -76,11 +80,11 @@ class DirectStream final : public MessageStream,
                            private SocketReader::Receiver {
  public:
   // Without methods it is a client's.
-  DirectStream(std::shared_ptr<DirectStreams::Common> common, const Methods* methods, Endpoint peer)
+  DirectStream(std::shared_ptr<DirectStreams::Common> common, const Methods* methods, Caller caller)
       : MessageStream(common->mailbox),
         common_(std::move(common)),
         methods_(methods),
-        caller_{.address = std::move(peer), .client_id = {}, .listener = {}},
+        caller_(std::move(caller)),
         go_on_soon_(common_->loop, [this] { GoOn(); }) {
     common_->streams.insert(this);
   }
@@ -122,6 +126,9 @@ class DirectStream final : public MessageStream,
   void OnEnd(const Result<void>& how) override {
     auto self = shared_from_this();
     const std::string why = how ? "the connection was closed" : how.error().message;
+    if (!how && caller_.is_encrypted && IsTlsFailure(how.error())) {
+      LogConnectionFailure((methods_ ? "from " : "to ") + caller_.address, why);
+    }
     // An older server hangs up on what it does not know.
     if (how || how.error().kind == Error::Kind::kIo) SuspectForeign();
     EndWith({methods_ ? StatusCode::kCancelled : StatusCode::kUnavailable, why, ""});
@@ -230,7 +237,9 @@ class DirectStream final : public MessageStream,
   // SocketReader::Receiver.
   bool IsReady() const override { return !is_closed_ && !unwanted_; }
   bool Admit(const codec::FrameReader::Preface& preface) override {
-    if (preface.bytes >= static_cast<int32_t>(kKindBytes) && preface.bytes <= kMessageBytesMax) {
+    const int32_t bytes_max =
+        methods_ != nullptr && !is_open_ ? kOpeningBytesMax : kMessageBytesMax;
+    if (preface.bytes >= static_cast<int32_t>(kKindBytes) && preface.bytes <= bytes_max) {
       return true;
     }
     Break("a frame of " + std::to_string(preface.bytes) + " bytes came");
@@ -315,10 +324,11 @@ class DirectStream final : public MessageStream,
   std::optional<DeadlineTimer> pulse_;
 };
 
-DirectStreams::DirectStreams(EventLoop& loop, PosixSockets& sockets,
+DirectStreams::DirectStreams(EventLoop& loop, PosixSockets& sockets, PosixTls* tls,
                              std::shared_ptr<Mailbox> mailbox, std::string client_id,
                              Keepalive keepalive)
     : sockets_(sockets),
+      tls_(tls),
       common_(std::make_shared<Common>(
           Common{loop, std::move(mailbox), std::move(client_id), keepalive})) {}
 
@@ -331,16 +341,26 @@ bool DirectStreams::IsForeign(const Endpoint& to) const {
 
 std::shared_ptr<Stream> DirectStreams::Open(const Endpoint& to, const std::string& method,
                                             std::shared_ptr<StreamEvents> events) {
-  auto stream = std::make_shared<DirectStream>(common_, nullptr, to);
+  auto stream = std::make_shared<DirectStream>(
+      common_, nullptr, Caller{.address = to, .is_encrypted = tls_ != nullptr});
   auto handle = stream->MakeHandle();
-  stream->Begin(sockets_.Connect(to, stream));
+  stream->Begin(tls_ != nullptr ? tls_->ConnectForCalls(to, method, PosixTls::Use::kDirect, stream)
+                                : sockets_.Connect(to, stream));
   stream->Open(method, std::move(events));
   return handle;
 }
 
 void DirectStreams::Serve(std::unique_ptr<Arrival> arrival, const Methods& methods) {
-  auto stream = std::make_shared<DirectStream>(common_, &methods, arrival->peer());
+  auto stream =
+      std::make_shared<DirectStream>(common_, &methods, Caller{.address = arrival->peer()});
   stream->Begin(sockets_.Take(std::move(arrival), stream));
+}
+
+void DirectStreams::Serve(std::shared_ptr<TlsSocket> socket, Caller caller,
+                          const Methods& methods) {
+  auto stream = std::make_shared<DirectStream>(common_, &methods, std::move(caller));
+  socket->SetEvents(stream);
+  stream->Begin(std::move(socket));
 }
 
 void DirectStreams::End() {

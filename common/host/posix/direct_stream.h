@@ -16,6 +16,7 @@
 #include "common/host/posix/keepalive.h"
 #include "common/host/posix/mailbox.h"
 #include "common/host/posix/sockets.h"
+#include "common/host/posix/tls/posix_tls.h"
 
 namespace weir::host {
 
@@ -26,8 +27,9 @@ class DirectStreams {
   // What both say first; nothing else that comes to these ports begins with its first byte.
   static constexpr char kGreeting[] = "WEIR/1\r\n";
 
-  DirectStreams(EventLoop& loop, PosixSockets& sockets, std::shared_ptr<Mailbox> mailbox,
-                std::string client_id, Keepalive keepalive);
+  // With `tls`, the streams that it opens use TLS.
+  DirectStreams(EventLoop& loop, PosixSockets& sockets, PosixTls* tls,
+                std::shared_ptr<Mailbox> mailbox, std::string client_id, Keepalive keepalive);
   ~DirectStreams();
   DirectStreams(const DirectStreams&) = delete;
   DirectStreams& operator=(const DirectStreams&) = delete;
@@ -39,6 +41,8 @@ class DirectStreams {
                                std::shared_ptr<StreamEvents> events);
   // `methods` outlive it.
   void Serve(std::unique_ptr<Arrival> arrival, const Methods& methods);
+  // The same after a TLS handshake.
+  void Serve(std::shared_ptr<TlsSocket> socket, Caller caller, const Methods& methods);
 
   // Ends all; nobody hears of it. Before the sockets end.
   void End();
@@ -56,6 +60,7 @@ class DirectStreams {
 
  private:
   PosixSockets& sockets_;
+  PosixTls* const tls_;
   const std::shared_ptr<Common> common_;
 };
 

@@ -27,6 +27,7 @@ CallStatus FromGrpcStatus(const grpc::Status& status);
 
 // The metadata key in which a client says what it calls itself.
 inline constexpr char kClientIdKey[] = "weir-client-id";
+inline constexpr char kAuthorizationKey[] = "authorization";
 inline constexpr int kMessageBytesMax = 128 << 20;
 
 }  // namespace weir::host

@@ -35,16 +35,21 @@ void SetGrpcUp() {
 }  // namespace
 
 GrpcNetwork::GrpcNetwork(EventLoop& loop, std::string client_id, Keepalive keepalive, Ports ports,
-                         Keepalive of_clients)
+                         Keepalive of_clients, const TransportSecurity& security)
     : loop_(loop),
       ports_(ports),
       events_(std::make_shared<CallQueue>(loop)),
       mailbox_(std::make_shared<Mailbox>(loop)),
       keepalive_(keepalive),
       of_clients_(of_clients),
-      client_(events_, mailbox_, client_id, keepalive),
+      client_port_requires_tls_(security.client_port_requires_tls),
+      sends_authorization_(!security.authorization.empty()),
       sockets_(loop),
-      direct_(loop, sockets_, mailbox_, std::move(client_id), keepalive) {
+      tls_(security.credentials ? std::make_unique<PosixTls>(loop, sockets_, security.credentials)
+                                : nullptr),
+      client_(events_, mailbox_, client_id, keepalive,
+              {TlsOfCalls(), &sockets_, security.authorization}),
+      direct_(loop, sockets_, TlsOfCalls(), mailbox_, std::move(client_id), keepalive) {
   SetGrpcUp();
 }
 
@@ -55,8 +60,10 @@ GrpcNetwork::~GrpcNetwork() {
     if (!server->is_shutting_down()) server->Shutdown(Duration(0), [] {});
     server->Drop();
   }
-  client_.End();
   direct_.End();
+  // Nobody reads the tunnels any more, and gRPC would wait for ever for a write to one.
+  sockets_.DropAll();
+  client_.End();
   events_->DeliverUntil([this] {
     return std::ranges::all_of(servers_, [](const auto& server) { return server->is_over(); });
   });
@@ -77,43 +84,66 @@ std::shared_ptr<Stream> GrpcNetwork::Open(const Endpoint& to, const std::string&
 
 std::shared_ptr<Stream> GrpcNetwork::OpenDirect(const Endpoint& to, const std::string& method,
                                                 std::shared_ptr<StreamEvents> events) {
-  if (direct_.IsForeign(to)) return Open(to, method, std::move(events));
+  // A direct stream has no headers.
+  if (sends_authorization_ || direct_.IsForeign(to)) return Open(to, method, std::move(events));
   return direct_.Open(to, method, std::move(events));
 }
 
 Result<Endpoint> GrpcNetwork::Listen(const Endpoint& at, Methods methods) {
-  return Serve(at, std::move(methods), Server::Place::kFree, keepalive_);
+  return Serve(at, std::move(methods), Server::Place::kFree, PosixTls::Port::kInternal);
 }
 
 Result<Endpoint> GrpcNetwork::ListenForClients(const Endpoint& at, Methods methods) {
-  return Serve(at, std::move(methods), Server::Place::kFree, of_clients_);
+  return Serve(at, std::move(methods), Server::Place::kFree, PosixTls::Port::kClient);
 }
 
 Result<void> GrpcNetwork::ListenBeside(const Endpoint& at, Methods methods) {
-  return ServeBeside(at, std::move(methods), keepalive_);
+  return ServeBeside(at, std::move(methods), PosixTls::Port::kInternal);
 }
 
 Result<void> GrpcNetwork::ListenForClientsBeside(const Endpoint& at, Methods methods) {
-  return ServeBeside(at, std::move(methods), of_clients_);
+  return ServeBeside(at, std::move(methods), PosixTls::Port::kClient);
 }
 
-Result<void> GrpcNetwork::ServeBeside(const Endpoint& at, Methods methods, Keepalive keepalive) {
+Result<void> GrpcNetwork::ServeBeside(const Endpoint& at, Methods methods, PosixTls::Port port) {
   CHECK(ports_ == Ports::kShared);
-  auto listening = Serve(at, std::move(methods), Server::Place::kShared, keepalive);
+  auto listening = Serve(at, std::move(methods), Server::Place::kShared, port);
   if (!listening) return std::unexpected(listening.error());
   return {};
 }
 
 Result<Endpoint> GrpcNetwork::Serve(const Endpoint& at, Methods methods, Server::Place place,
-                                    Keepalive keepalive) {
+                                    PosixTls::Port port) {
   CHECK(!shutting_down_);
-  auto server = Server::Start({loop_, events_, mailbox_, &direct_, keepalive, ports_}, at,
-                              std::move(methods), place);
+  const PortSecurity security = SecurityOf(port);
+  if (security.requires_tls && security.tls == nullptr) {
+    return Fail(Error::Kind::kInvalid,
+                "cannot listen on " + at + " with TLS: set --tls_cert or --client_tls_cert");
+  }
+  const Keepalive keepalive = port == PosixTls::Port::kClient ? of_clients_ : keepalive_;
+  auto server = Server::Start({loop_, events_, mailbox_, &direct_, keepalive, ports_, security,
+                               &sockets_, of_built_in_methods_},
+                              at, std::move(methods), place);
   if (!server) return std::unexpected(server.error());
   servers_.push_back(std::move(*server));
   servers_.back()->SetServing(serving_);
   servers_.back()->SetReady(ready_);
   return servers_.back()->address();
+}
+
+PortSecurity GrpcNetwork::SecurityOf(PosixTls::Port port) const {
+  return {.tls = tls_ && tls_->AcceptsTlsAt(port) ? tls_.get() : nullptr,
+          .port = port,
+          .requires_tls = port == PosixTls::Port::kClient ? client_port_requires_tls_
+                                                          : tls_ && tls_->requires_internal_tls()};
+}
+
+PosixTls* GrpcNetwork::TlsOfCalls() const {
+  return tls_ && tls_->calls_with_tls() ? tls_.get() : nullptr;
+}
+
+void GrpcNetwork::InterceptBuiltInMethods(Interceptor interceptor) {
+  of_built_in_methods_ = std::move(interceptor);
 }
 
 void GrpcNetwork::SetServing(bool serving) {

@@ -15,6 +15,8 @@
 #include "common/host/posix/keepalive.h"
 #include "common/host/posix/mailbox.h"
 #include "common/host/posix/server.h"
+#include "common/host/posix/tls/posix_tls.h"
+#include "common/host/posix/transport_security.h"
 
 namespace weir::host {
 
@@ -25,7 +27,8 @@ class GrpcNetwork : public Network {
   // `client_id` is what this process calls itself to those that it calls. Where a process has
   // several networks, they share their ports. `of_clients` is for those who call at their port.
   explicit GrpcNetwork(EventLoop& loop, std::string client_id = {}, Keepalive keepalive = {},
-                       Ports ports = Ports::kOwn, Keepalive of_clients = kKeepaliveOfClients);
+                       Ports ports = Ports::kOwn, Keepalive of_clients = kKeepaliveOfClients,
+                       const TransportSecurity& security = {});
   // Ends every call; nobody hears of it.
   ~GrpcNetwork() override;
   GrpcNetwork(const GrpcNetwork&) = delete;
@@ -41,6 +44,7 @@ class GrpcNetwork : public Network {
   Result<void> ListenBeside(const Endpoint& at, Methods methods) override;
   Result<Endpoint> ListenForClients(const Endpoint& at, Methods methods) override;
   Result<void> ListenForClientsBeside(const Endpoint& at, Methods methods) override;
+  void InterceptBuiltInMethods(Interceptor interceptor) override;
   void SetServing(bool serving) override;
   // Whether this process takes part in its cluster: what the health service answers for "ready".
   void SetReady(bool ready);
@@ -51,8 +55,11 @@ class GrpcNetwork : public Network {
 
  private:
   Result<Endpoint> Serve(const Endpoint& at, Methods methods, Server::Place place,
-                         Keepalive keepalive);
-  Result<void> ServeBeside(const Endpoint& at, Methods methods, Keepalive keepalive);
+                         PosixTls::Port port);
+  Result<void> ServeBeside(const Endpoint& at, Methods methods, PosixTls::Port port);
+  PortSecurity SecurityOf(PosixTls::Port port) const;
+  // Null if calls are in plaintext.
+  PosixTls* TlsOfCalls() const;
   bool AllShutDown() const;
 
   EventLoop& loop_;
@@ -61,10 +68,15 @@ class GrpcNetwork : public Network {
   const std::shared_ptr<Mailbox> mailbox_;
   const Keepalive keepalive_;
   const Keepalive of_clients_;
-  Client client_;
+  const bool client_port_requires_tls_;
+  const bool sends_authorization_;
   PosixSockets sockets_;
+  // Null without credentials.
+  const std::unique_ptr<PosixTls> tls_;
+  Client client_;
   DirectStreams direct_;
   std::vector<std::unique_ptr<Server>> servers_;
+  Interceptor of_built_in_methods_;
   bool serving_ = false;
   bool ready_ = false;
   bool shutting_down_ = false;

@@ -20,6 +20,7 @@
 #include "common/host/posix/sockets.h"
 #include "common/host/posix/stop_signals.h"
 #include "common/host/posix/system_clock.h"
+#include "common/host/posix/tls/posix_tls.h"
 #include "common/host/posix/transport_security.h"
 #include "common/host/posix/work_threads.h"
 
@@ -40,12 +41,17 @@ class PosixHost {
   explicit PosixHost(const Config& config) {
     work_.emplace(loop_);
     disk_.emplace(loop_, config.root);
-    network_.emplace(loop_, config.client_id, Keepalive(), config.ports);
+    network_.emplace(loop_, config.client_id, Keepalive(), config.ports, kKeepaliveOfClients,
+                     config.security);
     sockets_.emplace(loop_);
+    if (config.security.credentials) tls_.emplace(loop_, *sockets_, config.security.credentials);
   }
   ~PosixHost() { End(); }
 
-  Host host() { return Host{clock_, loop_, *disk_, *network_, random_, *work_, &*sockets_}; }
+  Host host() {
+    return Host{clock_,  loop_,  *disk_,     *network_,
+                random_, *work_, &*sockets_, tls_ ? &*tls_ : nullptr};
+  }
   EventLoop& loop() { return loop_; }
   GrpcNetwork& network() { return *network_; }
 
@@ -53,6 +59,7 @@ class PosixHost {
   // way.
   void End() {
     sockets_.reset();
+    tls_.reset();
     network_.reset();
     disk_.reset();
     work_.reset();
@@ -67,6 +74,7 @@ class PosixHost {
   std::optional<PosixDisk> disk_;
   std::optional<GrpcNetwork> network_;
   std::optional<PosixSockets> sockets_;
+  std::optional<PosixTls> tls_;
 };
 
 }  // namespace weir::host

@@ -7,6 +7,7 @@
 #include <grpc/grpc_security.h>
 #include <grpc/slice.h>
 #include <grpc/support/alloc.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <charconv>
@@ -18,6 +19,9 @@
 #include "common/host/posix/grpc_message.h"
 #include "common/host/posix/listen_address.h"
 #include "common/host/posix/server_call.h"
+#include "common/host/posix/tls/failure_log.h"
+#include "common/host/posix/tls/tls_socket.h"
+#include "common/host/posix/tls/tunnel.h"
 
 namespace weir::host {
 
@@ -57,7 +61,7 @@ std::string TextOf(const grpc_slice& slice) {
 }
 
 // gRPC writes "fd:17".
-Endpoint AddressOf(grpc_call* call, const ServerCalls& calls) {
+Caller PeerOf(grpc_call* call, const ServerCalls& calls) {
   char* text = grpc_call_get_peer(call);
   const std::string_view peer = text;
   int fd = -1;
@@ -65,14 +69,17 @@ Endpoint AddressOf(grpc_call* call, const ServerCalls& calls) {
   std::from_chars(peer.data() + colon, peer.data() + peer.size(), fd);
   gpr_free(text);
   auto known = calls.peers.find(fd);
-  return known == calls.peers.end() ? "" : known->second;
+  return known == calls.peers.end() ? Caller() : known->second;
 }
 
 Caller CallerOf(grpc_call* call, const grpc_metadata_array& metadata, const ServerCalls& calls) {
-  Caller caller{.address = AddressOf(call, calls), .client_id = {}, .listener = {}};
+  Caller caller = PeerOf(call, calls);
   for (size_t i = 0; i < metadata.count; ++i) {
-    if (grpc_slice_str_cmp(metadata.metadata[i].key, kClientIdKey) != 0) continue;
-    caller.client_id = TextOf(metadata.metadata[i].value);
+    const grpc_metadata& header = metadata.metadata[i];
+    if (grpc_slice_str_cmp(header.key, kClientIdKey) == 0) caller.client_id = TextOf(header.value);
+    if (grpc_slice_str_cmp(header.key, kAuthorizationKey) == 0) {
+      caller.authorization = TextOf(header.value);
+    }
   }
   return caller;
 }
@@ -108,6 +115,17 @@ Server::Server(ServerWiring wiring, Methods methods)
         if (auto done = std::exchange(done_, nullptr)) done();
       })) {
   health_ = AddStandardMethods(&methods_);
+  if (calls_->wiring.of_built_in_methods) InterceptBuiltInMethods();
+}
+
+void Server::InterceptBuiltInMethods() {
+  Methods built_in;
+  for (auto method = methods_.lower_bound("/grpc.");
+       method != methods_.end() && method->first.starts_with("/grpc.");) {
+    built_in.insert(methods_.extract(method++));
+  }
+  const bool is_client_port = calls_->wiring.security.port == PosixTls::Port::kClient;
+  methods_.merge(calls_->wiring.of_built_in_methods(std::move(built_in), is_client_port));
 }
 
 Server::~Server() {
@@ -143,11 +161,14 @@ Result<void> Server::Listen(const Endpoint& at, Place place) {
   grpc_server_register_completion_queue(server_, calls_->wiring.events->queue()->cq(), nullptr);
   grpc_server_start(server_);
   port_ = std::make_unique<SharedPort>(
-      calls_->wiring.loop, listeners->sockets,
+      calls_->wiring.loop, listeners->sockets, calls_->wiring.security,
       [this](std::unique_ptr<TcpArrival> connection) {
         calls_->wiring.direct->Serve(std::move(connection), methods_);
       },
-      [this](std::unique_ptr<TcpArrival> connection) { Take(std::move(connection)); });
+      [this](std::unique_ptr<TcpArrival> connection) {
+        Take(connection->Release(), {.address = connection->peer()});
+      },
+      std::bind_front(&Server::TakeSecured, this));
   for (int i = 0; i < kArrivals; ++i) {
     arrivals_.push_back(std::make_unique<Arrival>(
         [this, i](bool ok) { Arrived(*arrivals_[static_cast<size_t>(i)], ok); }));
@@ -156,10 +177,27 @@ Result<void> Server::Listen(const Endpoint& at, Place place) {
   return {};
 }
 
-void Server::Take(std::unique_ptr<TcpArrival> connection) {
-  const Endpoint peer = connection->peer();
-  const int fd = connection->Release();
-  calls_->peers[fd] = peer;
+void Server::TakeSecured(std::shared_ptr<TlsSocket> socket, const Endpoint& peer) {
+  Caller caller{.address = peer, .is_encrypted = true, .certificate = socket->peer_certificate()};
+  if (socket->protocol() == kDirectProtocol) {
+    return calls_->wiring.direct->Serve(std::move(socket), std::move(caller), methods_);
+  }
+  auto log = [peer](const Error& error) {
+    if (error.kind != Error::Kind::kIo) LogConnectionFailure("from " + peer, error.message);
+  };
+  int fd = -1;
+  const auto tunnel = Tunnel::Open(*calls_->wiring.sockets, std::move(socket), log, &fd);
+  if (fd < 0) return;
+  if (caller.certificate || tunnel->CountAsAnonymous()) return Take(fd, std::move(caller));
+  log({Error::Kind::kFull,
+       "gRPC clients without a certificate hold a quarter of this process's file descriptors; "
+       "raise its limit of open files"});
+  tunnel->Abort();
+  close(fd);
+}
+
+void Server::Take(int fd, Caller peer) {
+  calls_->peers[fd] = std::move(peer);
   grpc_server_credentials* open = grpc_insecure_server_credentials_create();
   grpc_server_add_channel_from_fd(server_, fd, open);
   grpc_server_credentials_release(open);

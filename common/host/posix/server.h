@@ -25,6 +25,7 @@ namespace weir::host {
 class CallQueue;
 class CallTag;
 class DirectStreams;
+class PosixSockets;
 class ServerCall;
 
 // Whether other networks of the process may listen where one does.
@@ -39,6 +40,11 @@ struct ServerWiring {
   DirectStreams* direct = nullptr;
   Keepalive keepalive = {};
   Ports ports = Ports::kOwn;
+  PortSecurity security = {};
+  // For the socket pairs through which gRPC serves TLS connections.
+  PosixSockets* sockets = nullptr;
+  // May be empty.
+  Interceptor of_built_in_methods = {};
 };
 
 // The calls that are under way, so that they can be ended. Shared with each of them.
@@ -49,7 +55,9 @@ struct ServerCalls {
   // Until gRPC has handed every operation of theirs back.
   std::set<std::shared_ptr<ServerCall>> under_way;
   // Who is at the other end of a descriptor that gRPC was given; it knows no more than its number.
-  std::unordered_map<int, Endpoint> peers;
+  // An entry is replaced when its number is reused. That cannot mislead a call: gRPC 1.51 closes a
+  // descriptor only when it frees the transport, of which every call holds a reference.
+  std::unordered_map<int, Caller> peers;
 };
 
 class Server {
@@ -85,7 +93,9 @@ class Server {
   Server(ServerWiring wiring, Methods methods);
 
   Result<void> Listen(const Endpoint& at, Place place);
-  void Take(std::unique_ptr<TcpArrival> connection);
+  void InterceptBuiltInMethods();
+  void TakeSecured(std::shared_ptr<TlsSocket> socket, const Endpoint& peer);
+  void Take(int fd, Caller peer);
   void Accept(Arrival& arrival);
   void Arrived(Arrival& arrival, bool ok);
   void StartCall(Arrival& arrival);

@@ -85,8 +85,10 @@ Service::Service(Config config, std::vector<Result<FolderLock>> locks, const std
   CHECK_GE(config_.threads, 1u);
   const Ports ports = config_.threads > 1 ? Ports::kShared : Ports::kOwn;
   for (size_t i = 0; i < config_.threads; ++i) {
-    worlds_.push_back(std::make_unique<PosixHost>(
-        PosixHost::Config{.root = root, .client_id = config_.client_id, .ports = ports}));
+    worlds_.push_back(std::make_unique<PosixHost>(PosixHost::Config{.root = root,
+                                                                    .client_id = config_.client_id,
+                                                                    .ports = ports,
+                                                                    .security = config_.security}));
   }
   for (size_t i = 0; i < config_.data.size(); ++i) {
     const std::string& path = config_.data[i];

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/host/posix/shared_port.h"
 
-#include <sys/socket.h>
-
-#include <cerrno>
+#include <algorithm>
 #include <chrono>
+#include <string_view>
+#include <unordered_map>
 #include <utility>
 
 #include "common/host/deadline_timer.h"
 #include "common/host/posix/direct_stream.h"
+#include "common/host/posix/first_byte.h"
+#include "common/host/posix/tls/failure_log.h"
+#include "common/host/posix/tls/tls_socket.h"
 
 namespace weir::host {
 namespace {
@@ -16,42 +19,87 @@ namespace {
 // For whoever connects and says nothing.
 constexpr Duration kSilenceMax = std::chrono::minutes(1);
 
-}  // namespace
-
-class SharedPort::Newcomer final : private Poller::Watcher {
+// Hears a connection during its handshake, when nothing is readable.
+class HandshakeEvents final : public SocketEvents {
  public:
-  Newcomer(SharedPort& port, std::unique_ptr<TcpArrival> arrival)
-      : port_(port), arrival_(std::move(arrival)), silence_(port.loop_, [this] { Leave(); }) {
-    port_.loop_.poller().Watch(arrival_->fd(), EPOLLIN, this);
-    silence_.Set(SystemClock().Now() + kSilenceMax);
-  }
-  ~Newcomer() override {
-    if (arrival_) port_.loop_.poller().Forget(arrival_->fd(), this);
-  }
+  explicit HandshakeEvents(Callback<void(const Result<void>&)> ended) : ended_(std::move(ended)) {}
+  void OnReadable() override {}
+  void OnEnd(const Result<void>& how) override { ended_(how); }
 
  private:
-  void OnReady(uint32_t) override {
-    char first = 0;
-    const ssize_t got = recv(arrival_->fd(), &first, 1, MSG_PEEK);
-    if (got < 0 && (errno == EAGAIN || errno == EINTR)) return;
-    if (got <= 0) return Leave();
-    port_.loop_.poller().Forget(arrival_->fd(), this);
-    auto arrival = std::move(arrival_);
+  Callback<void(const Result<void>&)> ended_;
+};
+
+}  // namespace
+
+class SharedPort::Newcomer {
+ public:
+  Newcomer(SharedPort& port, uint64_t number, std::unique_ptr<Arrival> arrival)
+      : port_(port),
+        number_(number),
+        peer_(arrival->peer()),
+        silence_(port.loop_, [this] { Leave(); }) {
+    if (port_.security_.requires_tls) {
+      BeginHandshake(std::move(arrival));
+      return;
+    }
+    silence_.Set(SystemClock().Now() + kSilenceMax);
+    first_byte_ = std::make_unique<FirstByte>(port_.loop_, std::move(arrival),
+                                              std::bind_front(&Newcomer::OnFirstByte, this));
+  }
+
+  const Endpoint& peer() const { return peer_; }
+  std::string_view host() const { return std::string_view(peer_).substr(0, peer_.rfind(':')); }
+
+ private:
+  void OnFirstByte(std::unique_ptr<TcpArrival> arrival, char first) {
+    if (!arrival) return Leave();
+    if (first == kTlsHandshakeByte) {
+      if (port_.security_.tls != nullptr) return BeginHandshake(std::move(arrival));
+      LogConnectionFailure("from " + peer_, "the client uses TLS, and this port has none");
+      return Leave();
+    }
     SharedPort& port = port_;
     Leave();
     const bool is_direct = first == DirectStreams::kGreeting[0];
     (is_direct ? port.direct_ : port.grpc_)(std::move(arrival));
   }
+
+  void BeginHandshake(std::unique_ptr<Arrival> arrival) {
+    silence_.Set(Instant::Never());
+    auto ended = lifetime_.Bind([this](const Result<void>& how) {
+      if (!how && IsTlsFailure(how.error())) {
+        LogConnectionFailure("from " + peer_, how.error().message);
+      }
+      Leave();
+    });
+    socket_ = port_.security_.tls->AcceptCalls(port_.security_.port, std::move(arrival),
+                                               std::make_shared<HandshakeEvents>(std::move(ended)));
+    socket_->WhenEstablished([this] {
+      port_.secured_(std::move(socket_), peer_);
+      Leave();
+    });
+  }
+
   // This is gone then.
-  void Leave() { port_.newcomers_.erase(this); }
+  void Leave() { port_.newcomers_.erase(uint64_t{number_}); }
 
   SharedPort& port_;
-  std::unique_ptr<TcpArrival> arrival_;
+  const uint64_t number_;
+  const Endpoint peer_;
   DeadlineTimer silence_;
+  std::unique_ptr<FirstByte> first_byte_;
+  std::shared_ptr<TlsSocket> socket_;
+  Lifetime lifetime_;
 };
 
-SharedPort::SharedPort(EventLoop& loop, const std::vector<int>& sockets, Serve direct, Serve grpc)
-    : loop_(loop), direct_(std::move(direct)), grpc_(std::move(grpc)) {
+SharedPort::SharedPort(EventLoop& loop, const std::vector<int>& sockets, PortSecurity security,
+                       Serve direct, Serve grpc, ServeSecured secured)
+    : loop_(loop),
+      security_(security),
+      direct_(std::move(direct)),
+      grpc_(std::move(grpc)),
+      secured_(std::move(secured)) {
   for (int socket : sockets) {
     acceptors_.push_back(std::make_unique<Acceptor>(
         loop_, socket, [this](std::unique_ptr<Arrival> arrival) { Arrived(std::move(arrival)); }));
@@ -61,10 +109,20 @@ SharedPort::SharedPort(EventLoop& loop, const std::vector<int>& sockets, Serve d
 SharedPort::~SharedPort() = default;
 
 void SharedPort::Arrived(std::unique_ptr<Arrival> arrival) {
-  std::unique_ptr<TcpArrival> tcp(static_cast<TcpArrival*>(arrival.release()));
-  auto newcomer = std::make_unique<Newcomer>(*this, std::move(tcp));
-  Newcomer* key = newcomer.get();
-  newcomers_.emplace(key, std::move(newcomer));
+  if (security_.tls != nullptr && newcomers_.size() >= kNewcomersMax) EvictNewcomer();
+  const uint64_t number = ++arrivals_;
+  newcomers_.emplace(number, std::make_unique<Newcomer>(*this, number, std::move(arrival)));
+}
+
+void SharedPort::EvictNewcomer() {
+  std::unordered_map<std::string_view, size_t> counts;
+  for (const auto& [number, newcomer] : newcomers_) ++counts[newcomer->host()];
+  // Of equals, this is the first, and so the oldest.
+  const auto evicted = std::ranges::max_element(
+      newcomers_, {}, [&](const auto& each) { return counts[each.second->host()]; });
+  LogConnectionFailure("from " + evicted->second->peer(),
+                       "too many connections have not completed their TLS handshake");
+  newcomers_.erase(evicted);
 }
 
 }  // namespace weir::host
