@@ -301,10 +301,10 @@ weir::host::Task<void> Pause(weir::host::Host host) {
 // nothing else of what they meet with says why.
 weir::host::Task<void> TellWhetherFound(weir::host::Host host,
                                         const weir::storage::StorageNode& node,
-                                        weir::storage::KafkaListener told) {
+                                        weir::storage::KafkaListener told, bool uses_tls) {
   // Before, it cannot be told from others.
   while (node.image().cluster_id.is_nil()) co_await Pause(host);
-  const weir::kafka::Sought self{node.image().cluster_id, node.id()};
+  const weir::kafka::Sought self{node.image().cluster_id, node.id(), uses_tls};
   const weir::Instant until = host.clock.Now() + kPatience;
   while (true) {
     auto found = co_await weir::kafka::Probe(host, told.endpoint, self, kAnswersWithin);
@@ -381,7 +381,8 @@ int Run(const weir::flags::Loaded& loaded) {
       told.endpoint = ToldToClients(told, config->advertised.kafka);
       LOG(INFO) << "Kafka's clients that come by the listener " << told.name
                 << " are told to find this node at " << told.endpoint;
-      weir::host::Spawn(TellWhetherFound(process.host(), node, told));
+      const bool uses_tls = UsesTls(settings->security.ProtocolOf(told.name));
+      weir::host::Spawn(TellWhetherFound(process.host(), node, told, uses_tls));
     }
   });
   process.TellWhetherReady([&] { return node.TakesPart(); });

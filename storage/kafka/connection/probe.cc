@@ -6,10 +6,12 @@
 #include <array>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "common/base/error_code.h"
 #include "common/codec/big_endian.h"
+#include "common/host/tls.h"
 #include "storage/kafka/frame.h"
 
 namespace weir::kafka {
@@ -17,6 +19,10 @@ namespace {
 
 // Nothing that speaks another protocol sends it back by chance.
 constexpr int32_t kCorrelation = 0x57656972;
+
+// A TLS record with an empty ClientHello. A TLS server answers it with an alert.
+constexpr std::string_view kEmptyHello("\x16\x03\x01\x00\x04\x01\x00\x00\x00", 9);
+constexpr std::string_view kAlertStart = "\x15\x03";
 
 class Visit final : public host::SocketEvents {
  public:
@@ -41,10 +47,13 @@ class Visit final : public host::SocketEvents {
   void OnReadable() override {
     const size_t got = socket_->Read(std::span(answer_).subspan(size_));
     size_ += got;
+    if (std::string_view(answer_.data(), size_).starts_with(kAlertStart)) {
+      return End(Fail(Error::Kind::kReadOnly, "a TLS listener answers at " + at_));
+    }
     if (size_ == answer_.size()) End(Judge());
   }
   void OnEnd(const Result<void>& how) override {
-    End(how ? Wrong("the connection is closed without an answer") : how);
+    End(how ? Fail(Error::Kind::kIo, "the connection is closed without an answer at " + at_) : how);
   }
 
   // Length, correlation id and error code come first in every version.
@@ -79,18 +88,34 @@ Pieces Question(const Sought& who) {
   return std::move(*frame);
 }
 
-}  // namespace
-
-host::Task<Result<void>> Probe(host::Host host, host::Endpoint at, Sought who, Duration patience) {
+// kIo: the peer hung up. kReadOnly: it is a TLS listener, and did not let us in.
+host::Task<Result<void>> Exchange(host::Host host, host::Endpoint at, bool uses_tls, Pieces request,
+                                  Duration patience) {
   host::Strand::TimerId timer = 0;
   Result<void> found = co_await host::Await<Result<void>>([&](Visit::Told told) {
     auto visit = std::make_shared<Visit>(at, std::move(told));
-    visit->Begin(host.sockets->Connect(at, visit), Question(who));
+    visit->Begin(uses_tls ? host.tls->Connect(at, visit) : host.sockets->Connect(at, visit),
+                 std::move(request));
     timer = host.strand.RunAt(host.clock.Now() + patience,
                               [visit] { visit->End(visit->Wrong("nobody answers")); });
   });
   host.strand.Cancel(timer);
   co_return found;
+}
+
+}  // namespace
+
+host::Task<Result<void>> Probe(host::Host host, host::Endpoint at, Sought who, Duration patience) {
+  if (!who.uses_tls) {
+    const Result<void> found = co_await Exchange(host, at, false, Question(who), patience);
+    if (found || found.error().kind != Error::Kind::kIo) co_return found;
+  }
+  const bool has_tls = host.tls != nullptr;
+  Pieces request = has_tls ? Question(who) : Pieces{Bytes(nullptr, kEmptyHello)};
+  const Result<void> found = co_await Exchange(host, at, has_tls, std::move(request), patience);
+  if (found || found.error().kind == Error::Kind::kReadOnly) co_return Result<void>();
+  if (found.error().kind != Error::Kind::kInvalid) co_return found;
+  co_return std::unexpected(found.error().While(at));
 }
 
 }  // namespace weir::kafka

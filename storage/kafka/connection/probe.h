@@ -15,9 +15,12 @@ namespace weir::kafka {
 struct Sought {
   ClusterId cluster;
   NodeId node;
+  // False also if it is not known: TLS is then tried when plaintext gets no answer.
+  bool uses_tls = false;
 };
 
-// An error is what clients would meet with, in words that name the address.
+// An error is what clients would meet with, in words that name the address. A TLS listener that
+// the host lacks the certificates for counts as found, though nobody has said which node it is.
 host::Task<Result<void>> Probe(host::Host host, host::Endpoint at, Sought who, Duration patience);
 
 }  // namespace weir::kafka
