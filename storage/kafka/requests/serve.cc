@@ -5,6 +5,7 @@
 #include <array>
 #include <type_traits>
 
+#include "common/access/authorization/access_control.h"
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/schema/every_api.h"
 
@@ -15,6 +16,11 @@ template <class Api>
 void Begin(Broker& broker, Incoming incoming) {
   auto call = std::make_shared<Call<Api>>(std::move(incoming));
   if (!call->Read()) return;
+  // An authorization error would be final for the client, and an empty listing would be wrong.
+  if (!std::is_same_v<Api, ApiVersionsApi> && broker.access->is_enforcing() &&
+      !broker.access->is_loaded()) {
+    return call->HangUp({ErrorCode::kBrokerNotAvailable, "the ACLs are not loaded yet"});
+  }
   Api::Serve(broker, call);
   // Records that wait for the append budget stay where they are: that is the producers'
   // backpressure.
