@@ -88,7 +88,9 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
 
   void Begin() {
     const FetchRequest& request = call_->request();
-    const int32_t max_bytes = std::min(request.max_bytes, kBytesMost);
+    int32_t max_bytes = std::min(request.max_bytes, kBytesMost);
+    if (call_->throttle()) max_bytes = call_->throttle()->CapFetchBytes(max_bytes);
+    if (round_.session) session_id_ = request.session_id;
     broker::WideFetch fetch{
         .min_bytes = NotBelowZero(std::min(request.min_bytes, max_bytes)),
         .max_bytes = NotBelowZero(max_bytes),
@@ -264,8 +266,17 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
                               [hold = call_->peer()->HoldNext()] {});
   }
 
+  bool FitsQuota(const broker::FetchAnswers& answers) const {
+    if (!call_->throttle()) return true;
+    size_t bytes = 0;
+    for (const Outcome& answer : answers) bytes += answer ? SizeOf(answer->records) : 0;
+    return call_->throttle()->AdmitFetch(bytes);
+  }
+
   void Answer(broker::FetchAnswers answers) {
     while_watching_acls_.reset();
+    // The session learns nothing of what is withheld, so all of it is news the next time.
+    if (!FitsQuota(answers)) return call_->Answer({.session_id = session_id_});
     if (!Count(answers) && backoff_ > Duration::zero()) BackOff();
     if (round_.wanted.empty()) RestoreWanted();
     const ClusterView view(broker_.catalog->image(), call_->caller().listener);
@@ -322,6 +333,7 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
   const std::shared_ptr<Call<FetchApi>> call_;
   // Its `wanted` is empty while the request is parked.
   FetchSessions::Round round_;
+  int32_t session_id_ = 0;
   // In the order of what is wanted.
   std::vector<Refused> refused_;
   std::shared_ptr<const broker::WideFetch> fetch_;

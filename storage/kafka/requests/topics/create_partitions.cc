@@ -8,6 +8,7 @@
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/changes.h"
 #include "storage/kafka/requests/items.h"
+#include "storage/kafka/requests/quotas/mutation_quota.h"
 #include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
@@ -15,6 +16,9 @@ namespace {
 
 using Asked = CreatePartitionsRequest::Topic;
 using Added = admin::v1::AddPartitionsResponse;
+
+// From this version on a client knows THROTTLING_QUOTA_EXCEEDED.
+constexpr int kAddKnowsQuota = 3;
 
 constexpr char kMethod[] = "/weir.admin.v1.Topics/AddPartitions";
 
@@ -68,8 +72,8 @@ void CreatePartitionsApi::Serve(Broker& broker, std::shared_ptr<Call<CreateParti
     if (asked.assignments && asked.assignments->empty()) {
       return RefuseEmptyAssignments(broker, call->caller(), asked, std::move(done));
     }
-    Ask<Added>(broker, call->caller(), kMethod, ToAdmin(asked, call->request().validate_only),
-               std::move(done));
+    AskWithinQuota<Added>(broker, *call, call->version() >= kAddKnowsQuota, kMethod,
+                          ToAdmin(asked, call->request().validate_only), std::move(done));
   };
   ChangeEach<Added>(broker, request.topics.size(), request.timeout_ms, std::move(add),
                     [call](const std::vector<Answer<Added>>& answers) { Respond(*call, answers); });

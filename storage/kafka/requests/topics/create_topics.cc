@@ -11,6 +11,7 @@
 #include "storage/kafka/requests/changes.h"
 #include "storage/kafka/requests/configs/config_resource.h"
 #include "storage/kafka/requests/items.h"
+#include "storage/kafka/requests/quotas/mutation_quota.h"
 #include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
@@ -18,6 +19,9 @@ namespace {
 
 using Asked = CreateTopicsRequest::Topic;
 using Created = admin::v1::CreateTopicResponse;
+
+// From this version on a client knows THROTTLING_QUOTA_EXCEEDED.
+constexpr int kCreateKnowsQuota = 6;
 
 // What clients send for "as the cluster has it".
 constexpr int kAsUsual = -1;
@@ -141,8 +145,9 @@ void CreateTopicsApi::Serve(Broker& broker, std::shared_ptr<Call<CreateTopicsApi
     if (!allowed) return done(std::unexpected(allowed.error()));
     auto wanted = ToAdmin(asked, call->request().validate_only);
     if (!wanted) return done(std::unexpected(wanted.error()));
-    Ask<Created>(broker, call->caller(), "/weir.admin.v1.Topics/CreateTopic", *std::move(wanted),
-                 std::move(done));
+    AskWithinQuota<Created>(broker, *call, call->version() >= kCreateKnowsQuota,
+                            "/weir.admin.v1.Topics/CreateTopic", *std::move(wanted),
+                            std::move(done));
   };
   ChangeEach<Created>(broker, request.topics.size(), request.timeout_ms, std::move(create),
                       [&broker, call](const std::vector<Answer<Created>>& answers) {

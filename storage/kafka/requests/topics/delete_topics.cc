@@ -8,12 +8,16 @@
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/changes.h"
 #include "storage/kafka/requests/items.h"
+#include "storage/kafka/requests/quotas/mutation_quota.h"
 #include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
 
 using Deleted = admin::v1::DeleteTopicResponse;
+
+// From this version on a client knows THROTTLING_QUOTA_EXCEEDED.
+constexpr int kDeleteKnowsQuota = 5;
 
 // By its name, or by its id.
 struct Asked {
@@ -101,8 +105,9 @@ void DeleteTopicsApi::Serve(Broker& broker, std::shared_ptr<Call<DeleteTopicsApi
     const auto allowed =
         AuthorizeDeletion(RequestAccess(broker, *call), broker.catalog->image(), asked[place]);
     if (!allowed) return done(std::unexpected(allowed.error()));
-    Ask<Deleted>(broker, call->caller(), "/weir.admin.v1.Topics/DeleteTopic", *std::move(wanted),
-                 std::move(done));
+    AskWithinQuota<Deleted>(broker, *call, call->version() >= kDeleteKnowsQuota,
+                            "/weir.admin.v1.Topics/DeleteTopic", *std::move(wanted),
+                            std::move(done));
   };
   FillNames(RequestAccess(broker, *call), broker.catalog->image(), asked);
   ChangeEach<Deleted>(broker, asked.size(), call->request().timeout_ms, std::move(remove),
