@@ -33,14 +33,16 @@ enum class Checker {
   kTransactions,  // A transaction is read whole or not at all, as its producer was told.
   kCopies,        // What is read, processed and written is so exactly once.
   kFolds,         // A coordinator's state is what its log says.
+  kAccess,        // Users get what their ACLs allow, and nothing else.
   kProgress,      // What should go on goes on, and in time.
   kProcesses,     // No process ends by itself, or by a CHECK.
 };
 
-inline constexpr std::array<std::string_view, 21> kCheckerNames = {
-    "terms",  "promises", "logs",         "committed", "images", "changes",  "rules",
-    "epochs", "offsets",  "records",      "replicas",  "admins", "topics",   "moves",
-    "owners", "commits",  "transactions", "copies",    "folds",  "progress", "processes",
+inline constexpr std::array<std::string_view, 22> kCheckerNames = {
+    "terms",  "promises", "logs",     "committed", "images",       "changes",
+    "rules",  "epochs",   "offsets",  "records",   "replicas",     "admins",
+    "topics", "moves",    "owners",   "commits",   "transactions", "copies",
+    "folds",  "access",   "progress", "processes",
 };
 
 static_assert(kCheckerNames.size() == static_cast<size_t>(Checker::kProcesses) + 1);

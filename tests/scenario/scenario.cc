@@ -5,10 +5,12 @@
 
 #include <algorithm>
 #include <iostream>
+#include <iterator>
 #include <sstream>
 
 #include "controller/controller.h"
 #include "tests/checker/liveness.h"
+#include "tests/cluster/security_admin.h"
 
 namespace weir::scenario {
 
@@ -36,6 +38,14 @@ std::optional<kafka::coordinated::GroupProtocol> GroupProtocolNamed(const std::s
   return std::nullopt;
 }
 
+security::Settings SecurityNamed(const std::string& name) {
+  security::Settings settings = cluster::SecuredSettings();
+  if (name == "sasl") return settings;
+  CHECK_EQ(name, "certificates") << "a cluster's security is sasl or certificates";
+  settings.protocols["kafka"] = security::Protocol::kSsl;
+  return settings;
+}
+
 }  // namespace
 
 Verdict Scenario::Run() {
@@ -49,6 +59,7 @@ Verdict Scenario::Run() {
     if (everything_) Wrong(everything_->findings());
     if (pipeline_) Wrong(pipeline_->stage().findings);
     if (folds_) Wrong(folds_->findings());
+    if (tenancy_) std::ranges::copy(tenancy_->findings(), std::back_inserter(verdict_.wrong));
     if (!verdict_.wrong.empty()) verdict_.wrong.back().words += "   (at: " + line + ")";
   }
   if (cluster_) {
@@ -63,6 +74,7 @@ Verdict Scenario::Run() {
     verdict_.sent += pipeline_->stage().transactions.sent();
     verdict_.acknowledged += pipeline_->stage().transactions.acknowledged();
   }
+  tenancy_.reset();
   pipeline_.reset();
   folds_.reset();
   producing_.clear();
@@ -92,6 +104,7 @@ void Scenario::Do(const Words& words) {
   }
   if (verb == "transact") return Transact(words);
   if (verb == "group") return AddGroup(words);
+  if (verb == "tenants") return AddTenants(words);
   if (verb == "administer") return Administer();
   if (verb == "replace" && words.at(1) == "voters") return ReplaceVoters(words);
   if (verb == "recreate") return Recreate(words);
@@ -123,13 +136,17 @@ void Scenario::MakeCluster(const Words& words) {
   shape.threads = static_cast<size_t>(NumberOr(settings, "threads", 1));
   voters_ = shape.controllers;
   if (settings.contains("sync")) shape.sync_max = ParseDuration(settings["sync"]);
+  if (settings.contains("security")) shape.security = SecurityNamed(settings["security"]);
   cluster_ = std::make_unique<cluster::Cluster>(seed_, shape);
   if (options_.trace) {
     cluster_->world().ListenToTrace(
         [](Instant when, std::string_view line) { std::cerr << when << "  " << line << '\n'; });
   }
   everything_ = std::make_unique<checker::Everything>(*cluster_);
-  cluster_->world().Observe([this] { everything_->Look(); });
+  cluster_->world().Observe([this] {
+    everything_->Look();
+    if (tenancy_) tenancy_->Look();
+  });
   if (!cluster_->Boot()) {
     Wrong(Checker::kProgress, "the cluster did not come up in 30 s");
     Wrong(Checker::kProcesses, cluster_->failures());
@@ -301,6 +318,25 @@ void Scenario::GiveToPipeline(const std::string& topic) {
   if (topics_[topic]["cleanup.policy"] == "compact") pipeline_->AllowCompaction(topic);
 }
 
+void Scenario::AddTenants(const Words& words) {
+  Settings settings = DrawSettings(words, shape_);
+  settings.try_emplace("every", "200ms");
+  judged_elsewhere_.insert(words.at(1));
+  tenancy_ =
+      std::make_unique<workload::Tenancy>(*cluster_, words.at(1), ParseDuration(settings["every"]));
+  tenancy_->Begin();
+}
+
+void Scenario::JudgeTenants() {
+  std::vector<std::pair<PartitionIndex, client::ReadRecord>> found;
+  if (auto read = ReadAll(tenancy_->topic(), &found); !read) {
+    return Wrong(Checker::kProgress, "reading the tenants' records: " + read.error().message);
+  }
+  std::vector<std::string> values;
+  for (const auto& [partition, record] : found) values.push_back(record.value->ToString());
+  tenancy_->Judge(values);
+}
+
 void Scenario::Administer() {
   workload::AdministeringShape shape;
   // They may be gone, or others, when a record comes.
@@ -343,6 +379,7 @@ void Scenario::EndProducing() {
   if (recreating_) recreating_->End();
   if (moving_) moving_->End();
   if (pipeline_) pipeline_->End();
+  if (tenancy_) tenancy_->End();
   for (auto& [topic, producing] : producing_) producing->End();
   if (bursting_) bursting_->End();
   if (creating_) creating_->End();
@@ -354,6 +391,7 @@ bool Scenario::IsSettled() const {
   return std::ranges::all_of(producing_, is_idle) && (!creating_ || creating_->idle()) &&
          (!administering_ || administering_->idle()) && (!recreating_ || recreating_->idle()) &&
          (!moving_ || moving_->idle()) && (!bursting_ || bursting_->idle()) &&
+         (!tenancy_ || tenancy_->idle()) &&
          std::ranges::all_of(replacing_, [](const auto& replacing) { return replacing->idle(); });
 }
 
@@ -422,6 +460,7 @@ void Scenario::ExpectAll() {
 
 void Scenario::ExpectOfWorkloads() {
   if (pipeline_) pipeline_->Drain(std::chrono::seconds(20));
+  if (tenancy_) JudgeTenants();
   if (!replacing_.empty() &&
       std::ranges::all_of(replacing_, [](const auto& each) { return each->changed() == 0; })) {
     Wrong(Checker::kProgress, "no voter came or went");

@@ -32,6 +32,12 @@
 //   transact orders clients=3 turnover=2s
 //   group audit reads orders clients=4 protocol=classic|consumer|mixed
 //   group billing copies orders to invoices
+//
+// A cluster with security=certificates or security=sasl enforces ACLs, and its processes know each
+// other by certificates. With the first, all clients are a super user by their certificate. With
+// the second, Kafka's port takes passwords, which only tenants have (tests/workload/tenants):
+//
+//   tenants secrets every=200ms
 #pragma once
 
 #include <functional>
@@ -62,6 +68,7 @@
 #include "tests/workload/producing.h"
 #include "tests/workload/recreating.h"
 #include "tests/workload/replacing_voters.h"
+#include "tests/workload/tenants/tenancy.h"
 
 namespace weir::scenario {
 
@@ -110,6 +117,8 @@ class Scenario {
   void Transact(const Words& words);
   void AddGroup(const Words& words);
   void GiveToPipeline(const std::string& topic);
+  void AddTenants(const Words& words);
+  void JudgeTenants();
   void Administer();
   void ReplaceVoters(const Words& words);
   void Recreate(const Words& words);
@@ -148,6 +157,7 @@ class Scenario {
   std::unique_ptr<workload::Moving> moving_;
   std::unique_ptr<workload::Pipeline> pipeline_;
   std::unique_ptr<checker::Folds> folds_;
+  std::unique_ptr<workload::Tenancy> tenancy_;
   int voters_ = 3;
   std::map<std::string, checker::History> histories_;
   std::map<std::string, std::unique_ptr<workload::Producing>> producing_;
