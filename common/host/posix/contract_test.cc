@@ -13,6 +13,7 @@
 #include "common/host/contract/strand_contract.h"
 #include "common/host/contract/work_contract.h"
 #include "common/host/posix/process.h"
+#include "common/host/posix/tls/test_authority.h"
 
 namespace weir::host {
 namespace {
@@ -54,15 +55,45 @@ class DirectNetwork final : public Network {
   Network& network_;
 };
 
+// Sockets whose connections all use TLS.
+class SecuredSockets final : public Sockets {
+ public:
+  SecuredSockets(Sockets& sockets, Tls& tls) : sockets_(sockets), tls_(tls) {}
+
+  Result<Endpoint> Listen(const Endpoint& at,
+                          std::function<void(std::unique_ptr<Arrival>)> arrived) override {
+    return sockets_.Listen(at, std::move(arrived));
+  }
+  std::shared_ptr<Socket> Take(std::unique_ptr<Arrival> arrival,
+                               std::shared_ptr<SocketEvents> events) override {
+    return tls_.Accept(std::move(arrival), security::ClientAuth::kRequired, std::move(events));
+  }
+  std::shared_ptr<Socket> Connect(const Endpoint& to,
+                                  std::shared_ptr<SocketEvents> events) override {
+    return tls_.Connect(to, std::move(events));
+  }
+
+ private:
+  Sockets& sockets_;
+  Tls& tls_;
+};
+
+TransportSecurity SecurityOfNode(bool uses_tls, int32_t id) {
+  static TestAuthority authority;
+  return {.credentials = uses_tls ? authority.NodeCredentials(id) : nullptr};
+}
+
 // Two processes that share a strand, each with its disk and its network.
 class RealWorld : public ContractWorld {
  public:
-  explicit RealWorld(bool is_direct = false) : is_direct_(is_direct) {}
+  explicit RealWorld(bool is_direct = false, bool uses_tls = false)
+      : is_direct_(is_direct), uses_tls_(uses_tls) {}
 
   Host host(int process) override {
     Process& one = process == 0 ? first_ : second_;
     Network& network = is_direct_ ? static_cast<Network&>(one.direct) : one.network;
-    return Host{clock_, loop_, one.disk, network, random_, work_, &one.sockets};
+    Sockets* sockets = uses_tls_ ? static_cast<Sockets*>(&*one.secured) : &one.sockets;
+    return Host{clock_, loop_, one.disk, network, random_, work_, sockets};
   }
 
   void OnStrand(int, std::function<void()> work) override { work(); }
@@ -89,20 +120,29 @@ class RealWorld : public ContractWorld {
 
  private:
   struct Process {
-    explicit Process(EventLoop& loop) : disk(loop, FreshFolder()), network(loop), sockets(loop) {}
+    Process(EventLoop& loop, const TransportSecurity& security)
+        : disk(loop, FreshFolder()),
+          network(loop, "", {}, Ports::kOwn, kKeepaliveOfClients, security),
+          sockets(loop) {
+      if (security.credentials)
+        secured.emplace(sockets, tls.emplace(loop, sockets, security.credentials));
+    }
     PosixDisk disk;
     GrpcNetwork network;
     DirectNetwork direct{network};
+    std::optional<PosixTls> tls;
     PosixSockets sockets;
+    std::optional<SecuredSockets> secured;
   };
 
   const bool is_direct_;
+  const bool uses_tls_;
   SystemClock clock_;
   KernelRandom random_;
   EventLoop loop_;
   WorkThreads work_{loop_};
-  Process first_{loop_};
-  Process second_{loop_};
+  Process first_{loop_, SecurityOfNode(uses_tls_, 0)};
+  Process second_{loop_, SecurityOfNode(uses_tls_, 1)};
 };
 
 // Else a client that reads nothing would keep its connection, and what was to be sent, for ever.
@@ -142,12 +182,21 @@ const auto kReal =
 const auto kDirect =
     testing::Values(WorldMaker{"PosixDirect", [] { return std::make_unique<RealWorld>(true); }});
 
+const auto kTls = testing::Values(
+    WorldMaker{"PosixTls", [] { return std::make_unique<RealWorld>(false, true); }});
+
+const auto kDirectTls = testing::Values(
+    WorldMaker{"PosixDirectTls", [] { return std::make_unique<RealWorld>(true, true); }});
+
 INSTANTIATE_TEST_SUITE_P(Real, ClockContract, kReal, NameOf);
 INSTANTIATE_TEST_SUITE_P(Real, StrandContract, kReal, NameOf);
 INSTANTIATE_TEST_SUITE_P(Real, DiskContract, kReal, NameOf);
 INSTANTIATE_TEST_SUITE_P(Real, NetworkContract, kReal, NameOf);
 INSTANTIATE_TEST_SUITE_P(RealDirect, NetworkContract, kDirect, NameOf);
 INSTANTIATE_TEST_SUITE_P(Real, SocketsContract, kReal, NameOf);
+INSTANTIATE_TEST_SUITE_P(RealTls, NetworkContract, kTls, NameOf);
+INSTANTIATE_TEST_SUITE_P(RealDirectTls, NetworkContract, kDirectTls, NameOf);
+INSTANTIATE_TEST_SUITE_P(RealTls, SocketsContract, kTls, NameOf);
 INSTANTIATE_TEST_SUITE_P(Real, WorkContract, kReal, NameOf);
 
 }  // namespace
