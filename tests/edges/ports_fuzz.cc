@@ -5,6 +5,7 @@
 
 #include <memory>
 
+#include "common/access/grpc/envelope.h"
 #include "common/codec/message.h"
 #include "common/metadata/features.h"
 #include "common/records/batch_builder.h"
@@ -48,6 +49,7 @@ constexpr Port kPorts[] = {
     {"node-1:9292", "/weir.admin.v1.Topics/DeleteTopic", false},
     {"node-1:9292", "/weir.admin.v1.Topics/ListTopics", false},
     {"node-1:9293", "/weir.node.v1.Replication/Copy", false},
+    {"controller-1:9190", access::kForwardMethod, false},
 };
 
 struct Deaf : host::StreamEvents {
@@ -228,6 +230,10 @@ void AddAdmin(Target& target) {
   remove.set_name("fresh");
   AddSeed(target, "DeleteTopic", {remove.SerializeAsString()});
   AddSeed(target, "ListTopics", {""});
+  const access::Envelope envelope{{.address = "10.0.0.1:40000"},
+                                  "/weir.admin.v1.Topics/DeleteTopic",
+                                  Bytes::FromString(remove.SerializeAsString())};
+  AddSeed(target, "Forward", {Join(access::EncodeEnvelope(envelope)).ToString()});
 }
 
 }  // namespace
