@@ -82,7 +82,8 @@ bool IsServiceLink(std::string_view name, std::string_view value) {
 }
 
 bool IsOfOthers(std::string_view name, std::string_view value) {
-  return name == "WEIR_BOOTSTRAP" || name == "WEIR_PROFILE" || IsServiceLink(name, value);
+  return name == "WEIR_BOOTSTRAP" || name == "WEIR_PROFILE" || name.starts_with("WEIR_CLI_") ||
+         IsServiceLink(name, value);
 }
 
 // `flag`, written the way that `typed` was.

@@ -57,7 +57,7 @@ TEST(Environment, LeavesOthersTheirVariables) {
   const auto read =
       ParseEnvironment({"RACK=b", "WEIR_RACK=a=b", "WEIR_BOOTSTRAP=a:1", "WEIR_BIN=/x",
                         "WEIR_PORT=tcp://10.0.0.1:9092", "WEIR_CONTROLLERS_SERVICE_HOST=10.0.0.1",
-                        "WEIR_PORT_9092_TCP_PORT=9092"},
+                        "WEIR_PORT_9092_TCP_PORT=9092", "WEIR_CLI_TLS_CA=ca.crt"},
                        Known());
   ASSERT_TRUE(read);
   ASSERT_EQ(read->assignments.size(), 1u);
