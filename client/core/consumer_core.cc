@@ -17,7 +17,9 @@ void ConsumerCore::Start(Instant now) {
 void ConsumerCore::Located(const TopicRoute& route, Instant now) {
   if (over_) return;
   locating_ = false;
-  if (route.error != ErrorCode::kNone || route.partitions.empty()) {
+  if (route.error == ErrorCode::kTopicAuthorizationFailed) {
+    Fail(TopicDenied(config_.topic));
+  } else if (route.error != ErrorCode::kNone || route.partitions.empty()) {
     TopicUnknown(now);
   } else {
     Adopt(route, now);

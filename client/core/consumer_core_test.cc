@@ -275,5 +275,14 @@ TEST(ConsumerCore, ANewLeaderIsAskedBeforeAnyNearerReplica) {
   EXPECT_EQ(script.follows.back().node, NodeId(2));
 }
 
+TEST(ConsumerCore, FailsAtOnceForADeniedTopic) {
+  Script script({});
+  script.core.Located({.name = "orders", .error = ErrorCode::kTopicAuthorizationFailed},
+                      script.now);
+  script.Collect();
+  ASSERT_TRUE(script.failure);
+  EXPECT_EQ(script.failure->code, ErrorCode::kTopicAuthorizationFailed);
+}
+
 }  // namespace
 }  // namespace weir::client

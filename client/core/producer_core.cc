@@ -131,7 +131,10 @@ void ProducerCore::Located(const std::vector<TopicRoute>& topics, Instant now) {
   for (const TopicRoute& route : topics) {
     auto it = topics_.find(route.name);
     if (it == topics_.end()) continue;
-    if (route.error != ErrorCode::kNone || route.partitions.empty()) {
+    if (route.error == ErrorCode::kTopicAuthorizationFailed) {
+      FailTopic(it->first, it->second, TopicDenied(route.name));
+      it->second.known = false;
+    } else if (route.error != ErrorCode::kNone || route.partitions.empty()) {
       TopicUnknown(it->first, it->second, now);
     } else {
       TopicKnown(it->first, it->second, route, now);
@@ -181,6 +184,10 @@ void ProducerCore::LocateFailed(const Refusal& refusal, Instant now) {
   locate_failure_ = CauseOf(kNoNode, refusal);
   locate_not_before_ = now + locate_backoff_.Next();
   for (auto& [name, topic] : topics_) {
+    if (IsAccessError(refusal.code)) {
+      FailTopic(name, topic, refusal);
+      topic.known = false;
+    }
     for (auto& [index, queue] : topic.queues) queue->RouteFailed(refusal, locate_asked_, now);
   }
   AdvanceAll(now);

@@ -550,5 +550,25 @@ TEST(ProducerCore, WritesEveryRecordOnceAndInOrderInAHostileWorld) {
   }
 }
 
+TEST(ProducerCore, FailsAtOnceForADeniedTopic) {
+  Script script;
+  script.Send("a", 1);
+  script.core.Located({{.name = "orders", .error = ErrorCode::kTopicAuthorizationFailed}},
+                      script.now);
+  script.Collect();
+  ASSERT_EQ(script.settles.size(), 1u);
+  EXPECT_EQ(script.settles[0].answer.error().code, ErrorCode::kTopicAuthorizationFailed);
+  EXPECT_TRUE(script.core.idle());
+}
+
+TEST(ProducerCore, FailsAtOnceWhenItIsNotAuthenticated) {
+  Script script;
+  script.Send("a", 1);
+  script.core.LocateFailed({ErrorCode::kSaslAuthenticationFailed, "no"}, script.now);
+  script.Collect();
+  ASSERT_EQ(script.settles.size(), 1u);
+  EXPECT_EQ(script.settles[0].answer.error().code, ErrorCode::kSaslAuthenticationFailed);
+}
+
 }  // namespace
 }  // namespace weir::client

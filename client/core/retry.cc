@@ -33,6 +33,19 @@ bool IsRetriable(ErrorCode code) {
   }
 }
 
+bool IsAccessError(ErrorCode code) {
+  switch (code) {
+    case ErrorCode::kSaslAuthenticationFailed:
+    case ErrorCode::kTopicAuthorizationFailed:
+    case ErrorCode::kGroupAuthorizationFailed:
+    case ErrorCode::kClusterAuthorizationFailed:
+    case ErrorCode::kTransactionalIdAuthorizationFailed:
+      return true;
+    default:
+      return false;
+  }
+}
+
 bool LeavesFateOpen(ErrorCode code) {
   switch (code) {
     case ErrorCode::kNotLeaderOrFollower:

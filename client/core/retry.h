@@ -15,6 +15,9 @@ namespace weir::client {
 // Another attempt may succeed: a leader moves, a node restarts, a disk is slow.
 bool IsRetriable(ErrorCode code);
 
+// The client is not authenticated, or not authorized. No node will respond differently.
+bool IsAccessError(ErrorCode code);
+
 // The refusal leaves open whether the records were written: the connection broke, or the wait for
 // the acknowledgement ended.
 bool LeavesFateOpen(ErrorCode code);

@@ -25,7 +25,7 @@ struct TopicRoute {
   std::vector<PartitionRoute> partitions;
   // The largest batch that the topic takes; 0: not told.
   int32_t max_batch_bytes = 0;
-  // kNone, or kUnknownTopicOrPartition.
+  // kNone, kUnknownTopicOrPartition or kTopicAuthorizationFailed.
   ErrorCode error = ErrorCode::kNone;
 
   bool IsLed(PartitionIndex index) const {
@@ -35,6 +35,10 @@ struct TopicRoute {
 
   bool operator==(const TopicRoute&) const = default;
 };
+
+inline Refusal TopicDenied(const std::string& topic) {
+  return {ErrorCode::kTopicAuthorizationFailed, "not authorized to access topic " + topic};
+}
 
 // Why there is nothing to do with that one.
 inline Refusal NoPartition(const TopicRoute& route, PartitionIndex index) {

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "client/core/retry.h"
 #include "common/edge/refusal_status.h"
 
 namespace weir::client {
@@ -17,7 +18,18 @@ Failure Decode(const host::CallStatus& status) {
           .metadata = std::move(reason.hints)};
 }
 
+Failure FailureOf(const Refusal& refusal) {
+  StatusCode code = StatusCode::kUnknown;
+  if (IsAccessError(refusal.code)) code = StatusCode::kPermissionDenied;
+  if (refusal.code == ErrorCode::kSaslAuthenticationFailed) code = StatusCode::kUnauthenticated;
+  return {.code = code, .reason = std::string(NameOf(refusal.code)), .message = refusal.message};
+}
+
 Refusal Failure::AsRefusal() const {
+  if (code == StatusCode::kUnauthenticated) return {ErrorCode::kSaslAuthenticationFailed, message};
+  if (code == StatusCode::kPermissionDenied && !IsAccessError(ErrorCodeNamed(reason))) {
+    return {ErrorCode::kClusterAuthorizationFailed, message};
+  }
   if (reason == "NOT_ACTIVE_CONTROLLER") return {ErrorCode::kNotController, message};
   if (!reason.empty()) return {ErrorCodeNamed(reason), message};
   switch (code) {

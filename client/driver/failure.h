@@ -22,6 +22,15 @@ struct Failure {
   Refusal AsRefusal() const;
   // Nobody took the call, or nobody answered in time, or who answered could not decide.
   bool is_transient() const;
+  // The caller is not authenticated, or not authorized.
+  bool is_access_error() const {
+    return code == host::StatusCode::kUnauthenticated ||
+           code == host::StatusCode::kPermissionDenied;
+  }
+  // The two ends do not agree on TLS, or one does not trust the other's certificate.
+  bool is_tls_error() const {
+    return code == host::StatusCode::kUnavailable && reason.empty() && message.contains("TLS");
+  }
   // The wait ended: it says less than whatever was said before.
   bool is_silence() const { return code == host::StatusCode::kDeadlineExceeded && reason.empty(); }
 
@@ -30,6 +39,9 @@ struct Failure {
 
 // A failed call's status; not for one that is ok.
 Failure Decode(const host::CallStatus& status);
+
+// The reverse of AsRefusal, for reporting what a producer or a consumer ended with.
+Failure FailureOf(const Refusal& refusal);
 
 template <class T>
 using Outcome = std::expected<T, Failure>;

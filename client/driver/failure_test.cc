@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "client/core/retry.h"
 #include "proto/rpc/status.pb.h"
 
 namespace weir::client {
@@ -41,6 +42,16 @@ TEST(Failure, WithoutAReasonIsJudgedByItsCode) {
   EXPECT_EQ(Decode({.code = host::StatusCode::kDeadlineExceeded}).AsRefusal().code,
             ErrorCode::kRequestTimedOut);
   EXPECT_EQ(Decode({.code = host::StatusCode::kUnavailable, .details = "rubbish"}).reason, "");
+}
+
+TEST(Failure, OfAuthenticationOrAuthorizationIsFinal) {
+  for (auto code : {host::StatusCode::kUnauthenticated, host::StatusCode::kPermissionDenied}) {
+    const Failure failure = Decode({.code = code});
+    EXPECT_FALSE(failure.is_transient());
+    EXPECT_FALSE(IsRetriable(failure.AsRefusal().code));
+    EXPECT_FALSE(LeavesFateOpen(failure.AsRefusal().code));
+    EXPECT_EQ(FailureOf(failure.AsRefusal()).code, code);
+  }
 }
 
 }  // namespace

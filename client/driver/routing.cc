@@ -54,6 +54,7 @@ void Routing::Answered(std::shared_ptr<Errand> errand, const host::Endpoint& ask
                        host::CallStatus status, Bytes response) {
   if (status.ok()) {
     favourite_ = asked;
+    has_connected_ = true;
     errand->done(std::move(response));
     return;
   }
@@ -64,12 +65,16 @@ void Routing::Answered(std::shared_ptr<Errand> errand, const host::Endpoint& ask
   }
   if (favourite_ == asked) favourite_.clear();
   ++errand->tried;
+  errand->tls_errors_in_a_row = failure.is_tls_error() ? errand->tls_errors_in_a_row + 1 : 0;
+  // Twice each, since a node that stops during a handshake looks the same once.
+  const bool is_misconfigured =
+      !has_connected_ && errand->tls_errors_in_a_row >= 2 * Endpoints().size();
   // One round over all endpoints goes without a pause: most failures are one node's.
   failure.message = asked + ": " + failure.message;
   if (!failure.is_silence() || !errand->heard) errand->heard = std::move(failure);
   bool pause = errand->tried % Endpoints().size() == 0;
   Instant next = host_.clock.Now() + (pause ? errand->backoff.Next() : Duration(0));
-  if (next >= errand->deadline) {
+  if (next >= errand->deadline || is_misconfigured) {
     errand->done(std::unexpected(*std::move(errand->heard)));
     return;
   }

@@ -32,7 +32,8 @@ class Routing {
   // `bootstrap` is not empty; any nodes of the cluster.
   Routing(host::Host host, std::vector<host::Endpoint> bootstrap);
 
-  // The request may reach several nodes: it must be safe to repeat.
+  // The request may reach several nodes: it must be safe to repeat. If no node has ever responded
+  // and TLS fails with all of them, the call fails without waiting for `patience`.
   void Call(std::string method, Pieces request, Patience patience,
             Callback<void(Outcome<Bytes>)> done);
 
@@ -56,6 +57,7 @@ class Routing {
     Instant deadline;
     BackOff backoff{0};
     size_t tried = 0;
+    size_t tls_errors_in_a_row = 0;
     // The last that was no mere silence.
     std::optional<Failure> heard = {};
     Callback<void(Outcome<Bytes>)> done;
@@ -73,6 +75,7 @@ class Routing {
   int64_t newest_index_ = 0;
   // Who answered last.
   host::Endpoint favourite_;
+  bool has_connected_ = false;
   Lifetime lifetime_;
 };
 
