@@ -106,8 +106,10 @@ Result<std::string> Locate(const Question& question, const ReadObject& read) {
   if (!question.outside_service.empty()) {
     auto outside = OutsideEndpoint(question, read);
     if (!outside) return outside;
-    settings += "advertise_kafka=kafka=" + EndpointOf(question.pod.ip, kInsidePort) +
-                ",outside=" + *outside + "\n";
+    const std::string inside = question.inside_listeners.empty()
+                                   ? "kafka=" + EndpointOf(question.pod.ip, kInsidePort)
+                                   : question.inside_listeners;
+    settings += "advertise_kafka=" + inside + ",outside=" + *outside + "\n";
   }
   return settings;
 }

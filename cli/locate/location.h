@@ -25,6 +25,8 @@ struct Question {
   std::string outside_service;
   // Empty: the address that Kubernetes knows.
   std::string outside_host;
+  // The other listeners, as --advertise_kafka names them. Empty: "kafka" at the pod's address.
+  std::string inside_listeners = {};
 };
 
 // The JSON of the object at a path of the API server.

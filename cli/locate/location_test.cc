@@ -76,5 +76,11 @@ TEST_F(Location, SaysWhatIsMissing) {
   EXPECT_EQ(Said(), "error: /api/v1/nodes/m is no JSON object");
 }
 
+TEST_F(Location, AdvertisesTheInsideListenersThatItIsGiven) {
+  question_.inside_listeners = "secure=weir-nodes-3.weir:9093";
+  EXPECT_THAT(Said(),
+              EndsWith("advertise_kafka=secure=weir-nodes-3.weir:9093,outside=192.0.2.1:30001\n"));
+}
+
 }  // namespace
 }  // namespace weir::locate

@@ -83,7 +83,8 @@ int Run() {
                                                  .machine = Variable("NODE_NAME")},
                                          .rack_label = Variable("RACK_LABEL"),
                                          .outside_service = Variable("OUTSIDE_SERVICE"),
-                                         .outside_host = Variable("OUTSIDE_HOST")});
+                                         .outside_host = Variable("OUTSIDE_HOST"),
+                                         .inside_listeners = Variable("INSIDE_LISTENERS")});
   if (!settings) return Complain(settings.error().message, kFailed);
   if (!(std::ofstream(FLAGS_out) << *settings << std::flush)) {
     return Complain(FLAGS_out + " cannot be written: put it on a volume", kFailed);
