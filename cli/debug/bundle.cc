@@ -208,6 +208,9 @@ Result<void> Bundle::AddLogFile(const std::string& path) {
     return Fail(Error::Kind::kInvalid,
                 path + " is no text, and may hold records: name the log of a process");
   }
+  if (text.contains("PRIVATE KEY-----")) {
+    return Fail(Error::Kind::kInvalid, path + " holds a private key: name the log of a process");
+  }
   std::string name = "logs/" + FileNameOf(std::filesystem::path(path).stem());
   if (files_.contains(name + ".log")) name += "." + std::to_string(files_.size());
   files_[name + ".log"] = std::move(text);

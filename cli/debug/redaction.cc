@@ -32,6 +32,29 @@ void RedactLogins(std::string& line) {
   }
 }
 
+// A signed URL carries its secret there, under any name.
+void RedactQueries(std::string& line) {
+  for (size_t at = line.find("://"); at != kNone; at = line.find("://", at + 1)) {
+    const size_t end = std::min(line.find_first_of(" \"", at), line.size());
+    const size_t query = line.find('?', at);
+    if (query < end) line.replace(query + 1, end - query - 1, kRedacted);
+  }
+}
+
+// Each begins with the Base64 of {" and has three parts.
+void RedactWebTokens(std::string& line) {
+  for (size_t at = line.find("eyJ"); at != kNone; at = line.find("eyJ", at + 1)) {
+    const auto begin = line.begin() + static_cast<ptrdiff_t>(at);
+    const auto end = std::find_if_not(begin, line.end(), IsOfName);
+    if (std::count(begin, end, '.') >= 2) line.replace(begin, end, kRedacted);
+  }
+}
+
+// The mode of --authorization, which support needs to know, and not the header of that name.
+bool IsAuthorizationMode(const std::string& name, const Json& value) {
+  return name == "authorization" && (value == "off" || value == "log" || value == "enforce");
+}
+
 // Where a value ends cannot be known: it may have blanks and quotes.
 void RedactAssignment(std::string& line) {
   for (size_t at = line.find_first_of("=:", 1); at != kNone;
@@ -50,6 +73,8 @@ std::string RedactedText(const std::string& text) {
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
     RedactLogins(line);
+    RedactQueries(line);
+    RedactWebTokens(line);
     RedactAssignment(line);
     redacted += line + (lines.eof() ? "" : "\n");
   }
@@ -64,8 +89,9 @@ Json Redacted(Json value) {
     each.value() = is_secret ? Json(kRedacted) : Redacted(std::move(each.value()));
   }
   for (const char* name : {"key", "name"}) {
-    if (value.contains(name) && value.contains("value") && IsSecret(TextOf(value[name])))
-      value["value"] = kRedacted;
+    if (!value.contains(name) || !value.contains("value")) continue;
+    const std::string named = TextOf(value[name]);
+    if (IsSecret(named) && !IsAuthorizationMode(named, value["value"])) value["value"] = kRedacted;
   }
   return value;
 }

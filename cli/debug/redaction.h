@@ -8,7 +8,8 @@
 
 namespace weir::cli {
 
-// The rest of the line after "password=" or "password:", and who logs in within a URL.
+// The rest of the line after "password=" or "password:", the login and the query of a URL, and
+// JSON Web Tokens.
 std::string RedactedText(const std::string& text);
 
 // The same in each string; and the value of a setting or a flag that has such a name.

@@ -24,5 +24,16 @@ TEST(Redaction, TakesSecretsOutOfSettingsAndFlags) {
             R"({"name":"rack","value":"c"},["secret=[redacted]",1]])");
 }
 
+TEST(Redaction, TakesTokensAndQueriesOutOfText) {
+  EXPECT_EQ(RedactedText("from https://idp/keys?sig=abc failed for eyJhbGc.eyJzdWI.c2ln, eyJ"),
+            "from https://idp/keys?[redacted] failed for [redacted], eyJ");
+}
+
+TEST(Redaction, KeepsTheAuthorizationModeButNotTheHeader) {
+  const Json mode = {{"name", "authorization"}, {"value", "enforce"}};
+  EXPECT_EQ(Redacted(mode), mode);
+  EXPECT_EQ(Redacted({{"name", "authorization"}, {"value", "Basic YTpi"}})["value"], "[redacted]");
+}
+
 }  // namespace
 }  // namespace weir::cli
