@@ -5,6 +5,7 @@
 #include <gflags/gflags.h>
 #include <glog/logging.h>
 
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
@@ -23,6 +24,10 @@ DEFINE_string(format, "text", "text or json");
 DEFINE_string(nodes, "", "recover: more storage nodes to ask, host:port,...");
 DEFINE_bool(dry_run, false, "recover: say what would be done, and change nothing.");
 DEFINE_bool(yes, false, "recover: do not ask.");
+DEFINE_bool(tls, false, "recover: connect with TLS.");
+DEFINE_string(tls_ca, "", "recover: the authorities to trust; empty: the system's.");
+DEFINE_string(tls_cert, "", "recover: the certificate to authenticate with.");
+DEFINE_string(tls_key, "", "recover: its private key.");
 
 namespace weir::inspect {
 namespace {
@@ -95,6 +100,15 @@ int Recover(const std::string& path) {
   for (std::string node; std::getline(nodes, node, ',');) {
     if (!node.contains(':')) return Complain("--nodes: '" + node + "' is not host:port", kUsage);
     options.nodes.push_back(node);
+  }
+  if (FLAGS_tls) {
+    auto loaded = host::LoadClientCredentials({FLAGS_tls_cert, FLAGS_tls_key, FLAGS_tls_ca});
+    if (!loaded) return Complain(loaded.error().message, kUsage);
+    options.security.credentials = *std::move(loaded);
+  }
+  // Set by `weir quorum recover` for a password or a token.
+  if (const char* header = std::getenv("WEIR_CLI_AUTHORIZATION")) {
+    options.security.authorization = header;
   }
   const Result<void> done = RecoverFolder(options);
   if (done) return 0;

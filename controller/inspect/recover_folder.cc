@@ -58,12 +58,16 @@ Result<fs::path> KeepCopy(const fs::path& folder) {
 
 // The log is open for one step alone: what is copied in between stands still.
 template <class T, class Step>
-Result<T> RunOn(const std::string& folder, Step step) {
-  host::PosixHost world({.root = folder, .client_id = "weir"});
+Result<T> RunOn(const RecoverOptions& options, Step step) {
+  const std::string& folder = options.folder;
+  host::PosixHost world({.root = folder, .client_id = "weir", .security = options.security});
+  // Controllers are sent no password or token.
+  host::GrpcNetwork to_controllers(world.loop(), "weir", {}, host::Ports::kOwn, {},
+                                   {.credentials = options.security.credentials});
   quorum::RocksdbQuorumLog log(folder + "/quorum", world.loop());
   Result<T> result;
   world.loop().Post([&] {
-    host::Spawn<Result<T>>(step(world.host(), log), [&](Result<T> done) {
+    host::Spawn<Result<T>>(step(world.host(), log, to_controllers), [&](Result<T> done) {
       result = std::move(done);
       world.loop().Stop();
     });
@@ -90,9 +94,10 @@ Result<void> RecoverFolder(const RecoverOptions& options) {
   }
   const auto lock = host::LockFolder(folder);
   if (!lock) return std::unexpected(lock.error());
-  const auto evidence = RunOn<recovery::Evidence>(folder, [&](host::Host host, auto& log) {
-    return recovery::GatherEvidence(host, log, options.nodes);
-  });
+  const auto evidence =
+      RunOn<recovery::Evidence>(options, [&](host::Host host, auto& log, auto& to_controllers) {
+        return recovery::GatherEvidence(host, log, options.nodes, &to_controllers);
+      });
   if (!evidence) return std::unexpected(evidence.error());
   const auto plan = recovery::PlanRecovery(*evidence, DirectoryId(host::KernelRandom().NextUuid()));
   if (!plan) return std::unexpected(plan.error());
@@ -104,8 +109,8 @@ Result<void> RecoverFolder(const RecoverOptions& options) {
   if (auto consent = options.has_consent ? Result<void>() : AskConsent(); !consent) return consent;
   const auto copy = KeepCopy(folder);
   if (!copy) return std::unexpected(copy.error());
-  auto done =
-      RunOn<void>(folder, [&](host::Host host, auto& log) { return Rewrite(host, log, *plan); });
+  auto done = RunOn<void>(
+      options, [&](host::Host host, auto& log, auto&) { return Rewrite(host, log, *plan); });
   if (!done) return done;
   std::cout << "\nRecovered. The folder as it was is kept in " << copy->string()
             << ".\nStart this controller. Then start the others with EMPTY folders, and 'weir "

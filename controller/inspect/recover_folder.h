@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "common/base/error.h"
+#include "common/host/posix/transport_security.h"
 
 namespace weir::inspect {
 
@@ -15,6 +16,7 @@ struct RecoverOptions {
   std::vector<std::string> nodes;
   bool is_dry_run = false;
   bool has_consent = false;
+  host::TransportSecurity security = {};
 };
 
 Result<void> RecoverFolder(const RecoverOptions& options);

@@ -27,14 +27,25 @@ constexpr Duration kPatience = std::chrono::seconds(3);
 constexpr Duration kSnapshotPatience = std::chrono::seconds(60);
 constexpr size_t kReadBytes = size_t{4} << 20;
 
+bool IsRejection(const host::CallStatus& status) {
+  return status.code == host::StatusCode::kUnauthenticated ||
+         status.code == host::StatusCode::kPermissionDenied ||
+         (status.code == host::StatusCode::kUnavailable && status.message.contains("TLS"));
+}
+
 // An empty response where none came.
 template <class Response>
-host::Task<Response> Ask(host::Host host, Endpoint at, const char* method, Pieces request = {},
-                         Duration patience = kPatience) {
-  co_return co_await Await<Response>([&](auto done) {
-    host.network.Call(
+host::Task<Result<Response>> Ask(host::Network& network, Endpoint at, const char* method,
+                                 Pieces request = {}, Duration patience = kPatience) {
+  co_return co_await Await<Result<Response>>([&](auto done) {
+    network.Call(
         at, method, std::move(request), patience,
-        [done = std::move(done)](const host::CallStatus& status, const Bytes& bytes) mutable {
+        [at, done = std::move(done)](const host::CallStatus& status, const Bytes& bytes) mutable {
+          if (IsRejection(status)) {
+            return done(Fail(Error::Kind::kReadOnly,
+                             "nothing was changed: " + at + " cannot be asked: " + status.message +
+                                 "\nGive --tls-ca, and --tls-cert and --tls-key of a super user."));
+          }
           Response response;
           if (!status.ok() || !edge::Decode(bytes, &response)) response.Clear();
           done(std::move(response));
@@ -90,16 +101,19 @@ void AddNodes(const Image& image, std::vector<Endpoint>& endpoints) {
   }
 }
 
-host::Task<void> HearNodes(host::Host host, std::vector<Endpoint> nodes, Evidence& evidence) {
-  std::vector<host::Task<Testimony>> questions;
-  for (const Endpoint& at : nodes) questions.push_back(Ask<Testimony>(host, at, kTestify));
-  const std::vector<Testimony> answers = co_await host::All(std::move(questions));
+host::Task<Result<void>> HearNodes(host::Host host, std::vector<Endpoint> nodes,
+                                   Evidence& evidence) {
+  std::vector<host::Task<Result<Testimony>>> questions;
+  for (const Endpoint& at : nodes) questions.push_back(Ask<Testimony>(host.network, at, kTestify));
+  const auto answers = co_await host::All(std::move(questions));
   for (size_t i = 0; i < nodes.size(); ++i) {
-    const Testimony& said = answers[i];
+    if (!answers[i]) co_return std::unexpected(answers[i].error());
+    const Testimony& said = *answers[i];
     if (said.cluster_id() != evidence.survivor.image.cluster_id.ToBytes()) continue;
     evidence.witnesses[NodeId(said.node_id())] = {nodes[i], LogIndex(said.applied_index()),
                                                   LogIndex(said.mark()), said.active_controller()};
   }
+  co_return Result<void>();
 }
 
 host::Task<Result<void>> FetchNewestImage(host::Host host, Evidence& evidence) {
@@ -111,9 +125,10 @@ host::Task<Result<void>> FetchNewestImage(host::Host host, Evidence& evidence) {
   const Witness& witness = newest->second;
   node::v1::TestifyRequest request;
   request.set_with_snapshot(true);
-  const Testimony said = co_await Ask<Testimony>(host, witness.endpoint, kTestify,
-                                                 edge::Encode(request), kSnapshotPatience);
-  auto image = metadata::JudgeSnapshot(said.snapshot());
+  const auto said = co_await Ask<Testimony>(host.network, witness.endpoint, kTestify,
+                                            edge::Encode(request), kSnapshotPatience);
+  if (!said) co_return std::unexpected(said.error());
+  auto image = metadata::JudgeSnapshot(said->snapshot());
   if (!image || image->index < witness.applied ||
       image->cluster_id != evidence.survivor.image.cluster_id) {
     co_return Fail(Error::Kind::kUnavailable, "the node at " + witness.endpoint +
@@ -124,25 +139,28 @@ host::Task<Result<void>> FetchNewestImage(host::Host host, Evidence& evidence) {
   co_return Result<void>();
 }
 
-host::Task<void> HearControllers(host::Host host, Evidence& evidence) {
+host::Task<Result<void>> HearControllers(host::Network& network, Evidence& evidence) {
   using Described = raft::v1::DescribeResponse;
   std::vector<metadata::Voter> voters = evidence.survivor.image.voters;
   if (evidence.nodes_image)
     std::ranges::copy(evidence.nodes_image->voters, std::back_inserter(voters));
-  std::vector<host::Task<Described>> questions;
+  std::vector<host::Task<Result<Described>>> questions;
   for (const metadata::Voter& voter : voters)
-    questions.push_back(Ask<Described>(host, voter.endpoint, kDescribe));
-  const std::vector<Described> answers = co_await host::All(std::move(questions));
+    questions.push_back(Ask<Described>(network, voter.endpoint, kDescribe));
+  const auto answers = co_await host::All(std::move(questions));
   for (size_t i = 0; i < voters.size(); ++i) {
-    if (answers[i].cluster_id() == evidence.survivor.image.cluster_id.ToBytes())
+    if (!answers[i]) co_return std::unexpected(answers[i].error());
+    if (answers[i]->cluster_id() == evidence.survivor.image.cluster_id.ToBytes())
       evidence.running.push_back(voters[i]);
   }
+  co_return Result<void>();
 }
 
 }  // namespace
 
 host::Task<Result<Evidence>> GatherEvidence(host::Host host, quorum::QuorumLog& log,
-                                            std::vector<Endpoint> nodes) {
+                                            std::vector<Endpoint> nodes,
+                                            host::Network* to_controllers) {
   auto folder = co_await identity::ReadIdentity(host.disk);
   if (!folder) co_return std::unexpected(folder.error());
   if (!*folder || (*folder)->role != kRole) {
@@ -156,13 +174,16 @@ host::Task<Result<Evidence>> GatherEvidence(host::Host host, quorum::QuorumLog& 
   // A newer image may know of other nodes, or of other addresses.
   for (std::set<Endpoint> asked; !nodes.empty();) {
     asked.insert(nodes.begin(), nodes.end());
-    co_await HearNodes(host, std::exchange(nodes, {}), evidence);
+    const auto heard = co_await HearNodes(host, std::exchange(nodes, {}), evidence);
+    if (!heard) co_return std::unexpected(heard.error());
     auto fetched = co_await FetchNewestImage(host, evidence);
     if (!fetched) co_return std::unexpected(fetched.error());
     if (evidence.nodes_image) AddNodes(*evidence.nodes_image, nodes);
     std::erase_if(nodes, [&](const Endpoint& at) { return asked.contains(at); });
   }
-  co_await HearControllers(host, evidence);
+  const auto heard =
+      co_await HearControllers(to_controllers ? *to_controllers : host.network, evidence);
+  if (!heard) co_return std::unexpected(heard.error());
   co_return evidence;
 }
 

@@ -13,8 +13,11 @@
 namespace weir::recovery {
 
 // Loads the log, and asks `nodes` and all processes that the metadata names. Changes nothing.
+// Fails if a process rejects the credentials: it may know more, or be a controller that still runs.
+// Controllers are called over `to_controllers`, if that is given.
 host::Task<Result<Evidence>> GatherEvidence(host::Host host, quorum::QuorumLog& log,
-                                            std::vector<host::Endpoint> nodes);
+                                            std::vector<host::Endpoint> nodes,
+                                            host::Network* to_controllers = nullptr);
 
 // Broken off, it leaves a folder that votes nowhere, and can be recovered again.
 host::Task<Result<void>> CarryOut(host::Host host, quorum::QuorumLog& log, Plan plan);
