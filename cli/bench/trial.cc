@@ -4,6 +4,7 @@
 #include <cstring>
 #include <random>
 
+#include "cli/command/access_errors.h"
 #include "cli/words/quantity.h"
 
 namespace weir::cli {
@@ -50,7 +51,7 @@ Trial::Trial(Cluster& cluster, Config config, const std::map<PartitionIndex, Off
   events.records = [this, writes](PartitionIndex, const std::vector<client::ReadRecord>& records) {
     writes ? CameBack(records) : Consumed(records);
   };
-  events.end = [this](const Answer<void>& end) { end ? Stop() : Fail(end.error().message); };
+  events.end = [this](const Answer<void>& end) { end ? Stop() : Fail(end.error(), "read"); };
   consumer_.emplace(cluster.host, cluster.routing,
                     client::ConsumerConfig{.topic = config_.topic,
                                            .start = writes ? Start::kOffset : Start::kEarliest,
@@ -97,7 +98,7 @@ Bytes Trial::ValueDueAt(Duration due) const {
 }
 
 void Trial::Settled(const client::effect::Settled& settled) {
-  if (!settled.answer) return Fail(settled.answer.error().message);
+  if (!settled.answer) return Fail(settled.answer.error(), "write");
   PumpAt({});
   if (config_.kind != Kind::kProduce) return;
   const Duration now = waiting_since_ = elapsed();
@@ -129,8 +130,15 @@ void Trial::Consumed(const std::vector<client::ReadRecord>& records) {
   if (!config_.schedule.DueAt(measured_.records, now, {})) Stop();
 }
 
-void Trial::Fail(const std::string& why) {
-  if (failure_.empty()) failure_ = "the run was broken off: " + why;
+void Trial::Fail(const Refusal& refusal, const char* operation) {
+  client::Failure failure = client::FailureOf(refusal);
+  failure.metadata = {{"principal", cluster_.login.user},
+                      {"operation", operation},
+                      {"resource_type", "topic"},
+                      {"resource", config_.topic}};
+  if (failure_.empty()) {
+    failure_ = "the run was broken off: " + refusal.message + AccessAdvice(failure);
+  }
   Stop();
 }
 

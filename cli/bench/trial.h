@@ -50,7 +50,7 @@ class Trial {
   void Consumed(const std::vector<client::ReadRecord>& records);
   void CameBack(const std::vector<client::ReadRecord>& records);
   bool IsStuck() const;
-  void Fail(const std::string& why);
+  void Fail(const Refusal& refusal, const char* operation);
 
   Cluster& cluster_;
   const Config config_;

@@ -76,7 +76,8 @@ host::Task<int> Health(Cluster& cluster, Common common, int wait_seconds) {
     auto health = co_await AskHealth(cluster);
     const bool is_healthy = health && health->healthy();
     Instant next = cluster.host.clock.Now() + std::chrono::milliseconds(100);
-    if (!is_healthy && next < deadline) {
+    const bool is_final = !health && health.error().is_access_error();
+    if (!is_healthy && !is_final && next < deadline) {
       co_await host::AwaitDone(
           [&](auto done) { cluster.host.strand.RunAt(next, std::move(done)); });
       continue;
@@ -177,6 +178,7 @@ void AddClusterCommands(CLI::App& app, Invocation& invocation) {
       ->check(CLI::Range(0, 3600));
   init->footer(
       "Safe to repeat: a half-done founding is completed, a finished one is left alone.\n"
+      "Controllers with TLS need --tls-ca, and --tls-cert and --tls-key of a super user.\n"
       "Examples:\n"
       "  weir cluster init --controllers c1:9090,c2:9090,c3:9090\n"
       "  weir cluster init --controllers c1:9090,c2:9090,c3:9090 --wait 120");
@@ -185,8 +187,11 @@ void AddClusterCommands(CLI::App& app, Invocation& invocation) {
     invocation.run = [&invocation, controllers, wait] {
       auto endpoints = ParseEndpoints(*controllers);
       if (!endpoints) return Complain(endpoints.error().message, kUsage);
-      return RunOnHost(
-          [&](host::Host at) { return InitCluster(at, *endpoints, invocation.common, *wait); });
+      const Common& common = invocation.common;
+      const auto credentials = ExplicitCredentials(common.profile, common.credentials);
+      if (!credentials) return Complain(credentials.error().message, kUsage);
+      return RunOnControllers(
+          *credentials, [&](host::Host at) { return InitCluster(at, *endpoints, common, *wait); });
     };
   });
 }

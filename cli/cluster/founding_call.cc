@@ -17,6 +17,9 @@ template <class Response>
 host::Task<client::Outcome<Response>> CallController(host::Host host, std::string endpoint,
                                                      std::string method, std::string request,
                                                      Instant deadline) {
+  // About a second's worth: a controller that starts or stops may break one handshake.
+  constexpr int kTlsErrorsMax = 8;
+  int tls_errors = 0;
   client::BackOff backoff(host.random.Next());
   while (true) {
     struct Heard {
@@ -40,7 +43,8 @@ host::Task<client::Outcome<Response>> CallController(host::Host host, std::strin
     }
     client::Failure failure = client::Decode(heard.status);
     Instant next = host.clock.Now() + backoff.Next();
-    if (!failure.is_transient() || next >= deadline) {
+    tls_errors = failure.is_tls_error() ? tls_errors + 1 : 0;
+    if (!failure.is_transient() || next >= deadline || tls_errors == kTlsErrorsMax) {
       failure.message = "controller at " + endpoint + ": " + failure.message;
       co_return std::unexpected(std::move(failure));
     }

@@ -47,11 +47,12 @@ host::Task<client::Outcome<std::vector<Door>>> FindDoors(Cluster& cluster) {
 }
 
 // Nothing, or why whoever is here does not find the node there.
-host::Task<std::string> Try(host::Host host, Door door, ClusterId cluster) {
+host::Task<std::string> Try(host::Host host, Door door, ClusterId cluster, bool sends_secret) {
   if (door.is_for_kafka()) {
     auto found = co_await kafka::Probe(host, door.endpoint, {cluster, door.node}, kAnswersWithin);
     co_return found ? "" : found.error().message;
   }
+  if (door.is_for_nodes() && sends_secret) co_return "not tried with a password or a token";
   auto status = co_await host::Await<host::CallStatus>([&](auto done) {
     host.network.Call(door.endpoint, "/grpc.health.v1.Health/Check", {}, kAnswersWithin,
                       [done = std::move(done)](host::CallStatus heard, const Bytes&) mutable {
@@ -69,7 +70,9 @@ host::Task<int> TryListeners(Cluster& cluster, Common common) {
   if (!doors) co_return Complain(doors.error());
   const auto id = ClusterId::FromBytes(known->cluster_id()).value_or(ClusterId());
   std::vector<host::Task<std::string>> tries;
-  for (const Door& door : *doors) tries.push_back(Try(cluster.host, door, id));
+  for (const Door& door : *doors) {
+    tries.push_back(Try(cluster.host, door, id, cluster.login.sends_secret()));
+  }
   const std::vector<std::string> problems = co_await host::All(std::move(tries));
   Listing listing({"node", "listener", "endpoint", "answers", "problem"});
   bool all_answer = true;

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <unistd.h>
+
+#include <filesystem>
 #include <iostream>
 
 #include "cli/cluster/commands.h"
@@ -10,7 +13,7 @@ namespace {
 
 struct ProfileOptions {
   std::string name;
-  std::string description;
+  std::optional<std::string> description;
   bool replace = false;
 };
 
@@ -27,10 +30,24 @@ int Save(const Common& common, const Profiles& profiles, const std::string& name
   return kOk;
 }
 
+// Those of the options, in a form that works from any directory.
+Credentials CredentialsToStore(const Common& common) {
+  std::error_code ignored;
+  const Credentials credentials =
+      WithAbsolutePaths(common.credentials, std::filesystem::current_path(ignored));
+  for (const CredentialField& field : kCredentialFields) {
+    const std::string& path = credentials.*field.member;
+    if (!field.is_path || path.empty() || access(path.c_str(), R_OK) == 0) continue;
+    std::cerr << "weir: warning: " << field.option << ": " << path << " cannot be read now\n";
+  }
+  return credentials;
+}
+
 int Create(const Common& common, const ProfileOptions& options, Profiles profiles) {
   if (common.bootstrap.empty())
     return Complain("where is the cluster? Give --bootstrap host:port,...", kUsage);
-  const Profile profile{common.bootstrap, options.description};
+  const Profile profile{common.bootstrap, options.description.value_or(""),
+                        CredentialsToStore(common)};
   if (auto checked = CheckProfile(options.name, profile); !checked)
     return Complain(checked.error().message, kUsage);
   if (profiles.by_name.contains(options.name) && !options.replace) {
@@ -38,6 +55,22 @@ int Create(const Common& common, const ProfileOptions& options, Profiles profile
   }
   if (profiles.by_name.empty()) profiles.current = options.name;
   profiles.by_name[options.name] = profile;
+  return Save(common, profiles, options.name);
+}
+
+int Set(const Common& common, const ProfileOptions& options, Profiles profiles) {
+  auto profile = profiles.Find(options.name);
+  if (!profile) return Complain(profile.error().message);
+  if (common.bootstrap.empty() && !options.description && common.credentials == Credentials()) {
+    return Complain("give what to change, such as --bootstrap, --tls-ca or --user", kUsage);
+  }
+  if (!common.bootstrap.empty()) profile->bootstrap = common.bootstrap;
+  profile->description = options.description.value_or(profile->description);
+  profile->credentials = Merged(CredentialsToStore(common), profile->credentials);
+  if (auto checked = CheckProfile(options.name, *profile); !checked) {
+    return Complain(checked.error().message, kUsage);
+  }
+  profiles.by_name[options.name] = *profile;
   return Save(common, profiles, options.name);
 }
 
@@ -60,20 +93,25 @@ int Delete(const Common& common, const ProfileOptions& options, Profiles profile
 int List(const Common& common) {
   const auto profiles = LoadProfiles();
   if (!profiles) return Complain(profiles.error().message);
-  Listing listing({"profile", "current", "bootstrap", "description"});
+  Listing listing({"profile", "current", "bootstrap", "description", "credentials"});
+  listing.OnlyIfWide({"credentials"});
   for (const auto& [name, profile] : profiles->by_name) {
-    listing.Add({name, name == profiles->current, profile.bootstrap, profile.description});
+    listing.Add({name, name == profiles->current, profile.bootstrap, profile.description,
+                 JsonOf(profile.credentials)});
   }
   Print(common, listing);
   return kOk;
 }
 
 int Current(const Common& common) {
-  const auto meant = FindDestination(common.bootstrap, common.profile);
+  const auto meant = FindDestination(common);
   if (!meant) return Complain(meant.error().message, kUsage);
-  PrintObject(common, {{"profile", meant->profile.empty() ? Json() : Json(meant->profile)},
-                       {"bootstrap", meant->endpoints},
-                       {"chosen_by", meant->chosen_by}});
+  Json current = {{"profile", meant->profile.empty() ? Json() : Json(meant->profile)},
+                  {"bootstrap", meant->endpoints},
+                  {"chosen_by", meant->chosen_by}};
+  current.update(JsonOf(meant->credentials));
+  if (!meant->credentials.password.empty()) current["password_from"] = "WEIR_CLI_PASSWORD";
+  PrintObject(common, current);
   return kOk;
 }
 
@@ -98,9 +136,22 @@ void AddProfileCommands(CLI::App& app, Invocation& invocation) {
   CLI::App* create =
       add("create", "Give a cluster a name; the first is in use at once",
           "They are kept in ~/.config/weir/profiles.yaml, or under $XDG_CONFIG_HOME.\n"
-          "Examples:\n  weir profile create prod --bootstrap node-1:9292,node-2:9292");
-  create->add_option("-b,--bootstrap", invocation.common.bootstrap, "Storage nodes, host:port,...");
-  create->add_option("-d,--description", options->description, "What it is for");
+          "A profile also keeps --tls, --tls-ca, --tls-cert, --tls-key, --user, --password-file\n"
+          "and --token-file: the paths, never a secret.\n"
+          "Examples:\n  weir profile create prod --bootstrap node-1:9292,node-2:9292\n"
+          "  weir profile create prod --bootstrap node-1:9292 --tls-ca ca.crt --user alice");
+  CLI::App* set =
+      add("set", "Change a profile's address or credentials",
+          "What is not given stays, but a new user, certificate or token replaces the old one.\n"
+          "Examples:\n  weir profile set prod --user alice --password-file alice.password\n"
+          "  weir profile set prod --tls-ca ca.crt --tls-cert admin.crt --tls-key admin.key");
+  for (CLI::App* verb : {create, set}) {
+    verb->add_option("-b,--bootstrap", invocation.common.bootstrap, "Storage nodes, host:port,...");
+    verb->add_option_function<std::string>(
+        "-d,--description", [options](const std::string& text) { options->description = text; },
+        "What it is for");
+  }
+  changes(set, Set);
   create->add_flag("--replace", options->replace, "In place of one that has this name");
   changes(create, Create);
   changes(
@@ -110,7 +161,8 @@ void AddProfileCommands(CLI::App& app, Invocation& invocation) {
   OnNamed(
       add("current", "Which cluster is meant here, and why",
           "The first of: --bootstrap, --profile, $WEIR_BOOTSTRAP, $WEIR_PROFILE, the cluster of\n"
-          "weir dev in ./.weir, the profile in use.\n"
+          "weir dev in ./.weir, the profile in use. Credentials come from the options, from the\n"
+          "variables WEIR_CLI_*, and from the profile or the dev cluster that was chosen.\n"
           "Examples:\n  weir profile current"),
       invocation, Current);
   CLI::App* remove = add("delete", "Forget a profile; its cluster is not touched",

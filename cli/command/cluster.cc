@@ -4,25 +4,67 @@
 #include <algorithm>
 #include <iostream>
 
+#include "cli/command/access_errors.h"
 #include "cli/command/watch.h"
 #include "cli/output/yaml.h"
-#include "cli/profile/destination.h"
 #include "common/base/uuid.h"
 #include "common/host/posix/process.h"
 #include "common/text/nearest.h"
+#include "proto/admin/security.pb.h"
 
 namespace weir::cli {
+namespace {
 
-Cluster::Cluster(host::Host at, std::vector<std::string> endpoints, const Common& common)
+// Only the cluster knows which principal a certificate or a token stands for. Empty if it does not
+// say.
+host::Task<std::string> OwnPrincipal(Cluster& cluster) {
+  if (!cluster.login.user.empty()) co_return cluster.login.user;
+  weir::admin::v1::ExplainAccessRequest request;
+  request.set_operation(weir::admin::v1::Acl::OPERATION_DESCRIBE);
+  request.set_resource_type(weir::admin::v1::Acl::RESOURCE_TYPE_CLUSTER);
+  const auto explained =
+      co_await Ask<weir::admin::v1::ExplainAccessResponse>(cluster, "Acls/ExplainAccess", request);
+  if (explained) co_return explained->principal();
+  const auto named = explained.error().metadata.find("principal");
+  co_return named == explained.error().metadata.end() ? "" : named->second;
+}
+
+std::string MessageOf(const client::Failure& failure) {
+  return failure.message + (failure.reason.empty() ? "" : " (" + failure.reason + ")");
+}
+
+}  // namespace
+
+Cluster::Cluster(host::Host at, std::vector<std::string> endpoints, const Common& common, Login as)
     : host(at),
+      login(std::move(as)),
+      bootstrap(endpoints),
       patience{.overall = std::chrono::seconds(common.timeout_seconds),
                .attempt = std::chrono::seconds(5)},
       routing(at, std::move(endpoints)),
       admin(at, routing, patience) {}
 
-int RunOnHost(const std::function<host::Task<int>(host::Host)>& command) {
+Result<Destination> FindDestination(const Common& common) {
+  return FindDestination(common.bootstrap, common.profile, common.credentials);
+}
+
+Result<Login> LoginAt(const Destination& destination) {
+  const Credentials& credentials = destination.credentials;
+  if (destination.ignores_environment_login && !credentials.has_password() &&
+      credentials.token_file.empty()) {
+    std::cerr << "weir: the login in the environment is not used, because WEIR_BOOTSTRAP or "
+              << "WEIR_PROFILE names another cluster than " << destination.chosen_by << '\n';
+  }
+  if (credentials.has_login() && !credentials.uses_tls()) {
+    WarnOfPlaintext(credentials.user.empty() ? "the token" : "the password", destination.endpoints);
+  }
+  return LoadLogin(credentials);
+}
+
+int RunOnHost(const Login& login, const std::function<host::Task<int>(host::Host)>& command) {
   // Never destroyed: the process ends with calls under way, and nobody hears of them.
-  auto* world = new host::PosixHost({.root = ".", .client_id = "weir"});
+  auto* world =
+      new host::PosixHost({.root = ".", .client_id = "weir", .security = login.transport});
   int code = kFailed;
   world->loop().Post([&] {
     host::Spawn<int>(command(world->host()), [&, world](int returned) {
@@ -34,12 +76,25 @@ int RunOnHost(const std::function<host::Task<int>(host::Host)>& command) {
   return code;
 }
 
+int RunOnControllers(const Credentials& credentials,
+                     const std::function<host::Task<int>(host::Host)>& command) {
+  const auto login = LoadLogin(WithoutLogin(credentials));
+  return login ? RunOnHost(*login, command) : Complain(login.error().message, kUsage);
+}
+
 int RunOnCluster(const Common& common, const std::function<host::Task<int>(Cluster&)>& command) {
-  const auto meant = FindDestination(common.bootstrap, common.profile);
+  const auto meant = FindDestination(common);
   if (!meant) return Complain(meant.error().message, kUsage);
   if (meant->is_stopped) return Complain(kDevIsStopped);
-  return RunOnHost([&](host::Host at) {
-    auto* cluster = new Cluster(at, meant->endpoints, common);
+  return RunOnCluster(common, *meant, command);
+}
+
+int RunOnCluster(const Common& common, const Destination& destination,
+                 const std::function<host::Task<int>(Cluster&)>& command) {
+  const auto login = LoginAt(destination);
+  if (!login) return Complain(login.error().message, kUsage);
+  return RunOnHost(*login, [&](host::Host at) {
+    auto* cluster = new Cluster(at, destination.endpoints, common, *login);
     if (!common.watch) return command(*cluster);
     return Watch(at, common, [&command, cluster] { return command(*cluster); });
   });
@@ -56,7 +111,9 @@ int Complain(const std::string& what, int code) {
 }
 
 int Complain(const client::Failure& failure) {
-  std::string reason = failure.reason.empty() ? "" : " (" + failure.reason + ")";
+  if (const std::string advice = AccessAdvice(failure); !advice.empty()) {
+    return Complain(MessageOf(failure) + advice);
+  }
   if (failure.code == host::StatusCode::kUnavailable && failure.reason.empty()) {
     return Complain("the cluster cannot be reached: " + failure.message +
                     "\nDoes it run, and is that its gRPC port (not Kafka's)? Which cluster is "
@@ -66,10 +123,26 @@ int Complain(const client::Failure& failure) {
     return Complain("that is not served there: " + failure.message +
                     "\nIs it a storage node, and as new as this program? See: weir version");
   }
-  return Complain(failure.message + reason);
+  return Complain(MessageOf(failure));
 }
 
-host::Task<int> ComplainOfTopic(Cluster& cluster, std::string topic, client::Failure failure) {
+host::Task<std::string> AccessAdviceOnTopic(Cluster& cluster, std::string topic,
+                                            client::Failure failure, std::string operation) {
+  if (failure.code == host::StatusCode::kPermissionDenied) {
+    auto& hints = failure.metadata;
+    if (!hints.contains("principal")) hints["principal"] = co_await OwnPrincipal(cluster);
+    // Only what is missing.
+    hints.insert({{"operation", operation}, {"resource_type", "topic"}, {"resource", topic}});
+  }
+  co_return AccessAdvice(failure);
+}
+
+host::Task<int> ComplainOfTopic(Cluster& cluster, std::string topic, client::Failure failure,
+                                std::string operation) {
+  if (failure.is_access_error()) {
+    const std::string advice = co_await AccessAdviceOnTopic(cluster, topic, failure, operation);
+    co_return Complain(MessageOf(failure) + advice);
+  }
   if (failure.reason != "UNKNOWN_TOPIC_OR_PARTITION") co_return Complain(failure);
   auto all = co_await host::Await<client::Outcome<weir::log::v1::LocateResponse>>(
       [&](auto done) { cluster.routing.Locate({}, 0, cluster.patience, std::move(done)); });

@@ -7,7 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "cli/connection/login.h"
 #include "cli/output/listing.h"
+#include "cli/profile/destination.h"
 #include "client/driver/admin.h"
 #include "client/driver/failure.h"
 #include "client/driver/routing.h"
@@ -28,6 +30,8 @@ enum class Format { kText, kWide, kJson, kYaml };
 struct Common {
   std::string bootstrap;
   std::string profile;
+  // Those of the options alone.
+  Credentials credentials;
   Format format = Format::kText;
   // How long calls are tried again before the command fails.
   int timeout_seconds = 30;
@@ -49,26 +53,43 @@ struct Invocation {
 
 // A cluster within reach. Lives as long as the command.
 struct Cluster {
-  Cluster(host::Host at, std::vector<std::string> endpoints, const Common& common);
+  Cluster(host::Host at, std::vector<std::string> endpoints, const Common& common, Login as);
 
   host::Host host;
+  const Login login;
+  const std::vector<std::string> bootstrap;
   client::Routing::Patience patience;
   client::Routing routing;
   client::Admin admin;
 };
 
-// Runs `command` on a host of its own, and returns what it returns.
-int RunOnHost(const std::function<host::Task<int>(host::Host)>& command);
+// The cluster that the options, the environment and the profiles choose.
+Result<Destination> FindDestination(const Common& common);
+// Reads its credentials, and warns of a secret that would be sent unencrypted.
+Result<Login> LoginAt(const Destination& destination);
+
+// Runs `command` on a host of its own, whose calls use `login`, and returns what it returns.
+int RunOnHost(const Login& login, const std::function<host::Task<int>(host::Host)>& command);
+// The same for calls to controllers, with the TLS settings of `credentials` and no secret.
+int RunOnControllers(const Credentials& credentials,
+                     const std::function<host::Task<int>(host::Host)>& command);
 // The same with the cluster that is meant; again and again under --watch.
 int RunOnCluster(const Common& common, const std::function<host::Task<int>(Cluster&)>& command);
+int RunOnCluster(const Common& common, const Destination& destination,
+                 const std::function<host::Task<int>(Cluster&)>& command);
 
 host::Task<void> Pause(host::Host at, Duration duration);
 
 // Says "weir: ..." on stderr.
 int Complain(const std::string& what, int code = kFailed);
 int Complain(const client::Failure& failure);
-// The same, with the nearest topic's name where the topic is unknown.
-host::Task<int> ComplainOfTopic(Cluster& cluster, std::string topic, client::Failure failure);
+// The same, with the nearest topic's name where the topic is unknown. `operation` is what the
+// command does to the topic, for a denial that does not name one.
+host::Task<int> ComplainOfTopic(Cluster& cluster, std::string topic, client::Failure failure,
+                                std::string operation = "describe");
+// AccessAdvice, also for a denial that does not say who was denied what.
+host::Task<std::string> AccessAdviceOnTopic(Cluster& cluster, std::string topic,
+                                            client::Failure failure, std::string operation);
 
 // One admin call.
 template <class Response, class Request>

@@ -24,6 +24,18 @@ int AskPerson(const std::string& question) {
 
 }  // namespace
 
+void AddCredentialOptions(CLI::App& app, Invocation& invocation) {
+  Credentials& credentials = invocation.common.credentials;
+  app.add_flag("--tls", credentials.tls, "Use TLS, and trust the system's authorities");
+  for (const CredentialField& field : kCredentialFields) {
+    app.add_option(field.option, credentials.*field.member, field.help)->check(NotEmpty());
+  }
+}
+
+CLI::Validator NotEmpty() {
+  return {[](const std::string& value) { return value.empty() ? "the value is empty" : ""; }, ""};
+}
+
 void AddFormat(CLI::App* command, Invocation& invocation) {
   static const std::map<std::string, Format> kFormats = {{"text", Format::kText},
                                                          {"wide", Format::kWide},

@@ -11,6 +11,11 @@
 
 namespace weir::cli {
 
+// --tls, --user and the like, which every command takes.
+void AddCredentialOptions(CLI::App& app, Invocation& invocation);
+// Refuses an empty value, which an unset shell variable leaves.
+CLI::Validator NotEmpty();
+
 // --format text|wide|json|yaml.
 void AddFormat(CLI::App* command, Invocation& invocation);
 // --watch and --interval, for a command that changes nothing. RunOnCluster does the rest.

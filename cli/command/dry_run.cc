@@ -10,6 +10,8 @@ host::Task<int> CheckDryRun(Cluster& cluster, Common common) {
   if (!common.dry_run) co_return kOk;
   const auto answer = co_await Ask<admin::ListFeaturesResponse>(cluster, "Features/ListFeatures",
                                                                 admin::ListFeaturesRequest());
+  // A cluster that denies anything has a version that knows dry runs.
+  if (!answer && answer.error().code == host::StatusCode::kPermissionDenied) co_return kOk;
   if (!answer) co_return Complain(answer.error());
   for (const auto& feature : answer->features()) {
     if (feature.name() == "features/metadata" && feature.level() >= kLevelNeeded) co_return kOk;

@@ -18,6 +18,10 @@ constexpr std::string_view kBootstrap =
     "--bootstrap, with a storage node's gRPC port (9292, not Kafka's 9092)";
 constexpr std::string_view kTopic = "the topic's name as an argument, without an option";
 constexpr std::string_view kSeek = "weir group seek GROUP --to start|end|OFFSET|TIME";
+constexpr std::string_view kLogin =
+    "--tls-ca FILE and --user NAME, or --profile NAME; see weir profile --help";
+constexpr std::string_view kAllow = "weir acl allow PRINCIPAL OPERATION RESOURCE";
+constexpr std::string_view kDeny = "weir acl deny PRINCIPAL OPERATION RESOURCE";
 
 // The first row that fits is used.
 constexpr auto kKafkaNames = std::to_array<KafkaName>({
@@ -27,6 +31,29 @@ constexpr auto kKafkaNames = std::to_array<KafkaName>({
     {"", "--brokers", kBootstrap},
     {"", "--zookeeper", kBootstrap},
     {"", "--command-config", "--profile NAME; see weir profile --help"},
+    {"", "--producer.config", kLogin},
+    {"", "--consumer.config", kLogin},
+    {"acl", "--add", "weir acl allow, or weir acl deny"},
+    {"acl", "add", "weir acl allow, or weir acl deny"},
+    {"acl", "--remove", "weir acl delete"},
+    {"acl", "remove", "weir acl delete"},
+    {"acl", "--list", "weir acl list"},
+    {"acl", "--allow-principal", kAllow},
+    {"acl", "--deny-principal", kDeny},
+    {"acl", "--allow-host", "--host"},
+    {"acl", "--deny-host", "--host"},
+    {"acl", "--operation", "the operation as an argument, as in read,describe"},
+    {"acl", "--topic", "the argument topic:NAME"},
+    {"acl", "--group", "the argument group:NAME"},
+    {"acl", "--transactional-id", "the argument transactional-id:NAME"},
+    {"acl", "--cluster", "the argument cluster"},
+    {"acl", "--resource-pattern-type", "a star for a prefix, as in 'topic:orders-*'"},
+    {"acl", "--producer", "weir acl allow PRINCIPAL write topic:NAME"},
+    {"acl", "--consumer", "weir acl allow PRINCIPAL read topic:NAME group:NAME"},
+    {"quota", "--add-config", "weir quota set ENTITY KEY=VALUE"},
+    {"quota", "--delete-config", "weir quota delete ENTITY KEY"},
+    {"quota", "--entity-type", "an argument such as user:alice, client:app or ip:10.0.0.1"},
+    {"quota", "--entity-default", "a star for the name, as in 'user:*'"},
     {"", "--replication-factor", "--replicas"},
     {"", "--replica-assignment", "weir partition reassign, once the topic exists"},
     {"", "--compression-codec", "--compression"},
@@ -34,7 +61,9 @@ constexpr auto kKafkaNames = std::to_array<KafkaName>({
     {"", "--max-messages", "--count"},
     {"", "--add-config", "weir config set KEY=VALUE"},
     {"", "--delete-config", "weir config reset KEY"},
-    {"", "--entity-type", "--topic NAME or --node ID, and neither for the cluster"},
+    {"", "--entity-type",
+     "--topic NAME or --node ID, and neither for the cluster; for users, clients and addresses, "
+     "weir user and weir quota"},
     {"", "--entity-name", "--topic NAME or --node ID"},
     {"", "--broker", "--node, or the node's id as an argument"},
     {"", "--reset-offsets", kSeek},
@@ -69,6 +98,10 @@ constexpr auto kKafkaNames = std::to_array<KafkaName>({
     {"group", "--list", "weir group list"},
     {"group", "reset-offsets", kSeek},
     {"weir", "reset-offsets", kSeek},
+    {"weir", "acls", "weir acl"},
+    {"weir", "client-quotas", "weir quota"},
+    {"weir", "scram", "weir user"},
+    {"weir", "delegation-tokens", "kafka-delegation-tokens.sh, on a Kafka listener"},
     {"weir", "broker", "weir node"},
     {"weir", "brokers", "weir node"},
     {"weir", "consumer-group", "weir group"},

@@ -99,6 +99,11 @@ std::string FirstExampleOf(const CLI::App* command) {
                                     : footer.substr(begin, footer.find('\n', begin + 1) - begin);
 }
 
+bool IsSecretOption(const std::string& word) {
+  const std::string name = word.substr(0, word.find('='));
+  return name == "--password" || name == "--new-password" || name == "--token";
+}
+
 }  // namespace
 
 void TakeDecimalNumbers(CLI::App& app) {
@@ -114,7 +119,8 @@ void TakeDecimalNumbers(CLI::App& app) {
 }
 
 void TakePaths(CLI::App& app) {
-  for (const char* name : {"--dir", "--output"}) {
+  for (const char* name : {"--dir", "--output", "--tls-ca", "--tls-cert", "--tls-key",
+                           "--password-file", "--token-file", "--new-password-file"}) {
     CLI::Option* option = app.get_option_no_throw(name);
     if (option != nullptr) option->transform(CLI::Validator(MakePath, ""));
   }
@@ -149,6 +155,10 @@ std::string MistakeOf(const CLI::ParseError& error, CLI::App& app) {
   while (!at->get_subcommands().empty()) at = at->get_subcommands().front();
   const bool lacks_command = !CommandsOf(at).empty() && error.get_name() == "RequiredError";
   const std::vector<std::string> left = app.remaining(/*recurse=*/true);
+  if (const auto secret = std::ranges::find_if(left, IsSecretOption); secret != left.end()) {
+    return "a secret is never an argument, where other users of the machine could see it: use " +
+           secret->substr(0, secret->find('=')) + "-file FILE\nSee: " + PathOf(at) + " --help";
+  }
   // An option of ours in the wrong place is not Kafka's, though it may have the same name.
   std::vector<std::string> unknown = left;
   std::erase_if(unknown, [ours = FlagsOf(at)](const std::string& word) {

@@ -63,7 +63,7 @@ int RunBundle(const Common& common, const BundleOptions& options) {
   if (options.output == "-" && isatty(STDOUT_FILENO) != 0) {
     return Complain("an archive is nothing for a terminal: add > bundle.tar.gz", kUsage);
   }
-  auto meant = FindDestination(common.bootstrap, common.profile);
+  auto meant = FindDestination(common);
   if (!meant) return Complain(meant.error().message, kUsage);
   Bundle bundle;
   for (const std::string& path : options.logs) {

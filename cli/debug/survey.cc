@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "cli/command/access_errors.h"
 #include "cli/command/pages.h"
 #include "cli/words/quantity.h"
 #include "proto/raft/raft.pb.h"
@@ -16,6 +17,7 @@ namespace admin = weir::admin::v1;
 using Processes = std::vector<Surveyed>;
 
 constexpr int kTimeoutSeconds = 5;
+constexpr char kNeedsCertificate[] = "NEEDS_CERTIFICATE";
 
 std::string FlagOf(const Surveyed& each, const std::string& name) {
   if (!each.process) return "";
@@ -26,6 +28,14 @@ std::string FlagOf(const Surveyed& each, const std::string& name) {
 }
 
 host::Task<Surveyed> Visit(const Survey& survey, Surveyed each) {
+  if (each.is_controller && survey.login.sends_secret()) {
+    if (each.name.empty()) each.name = each.endpoint;
+    each.process = std::unexpected(client::Failure{
+        .code = host::StatusCode::kUnauthenticated,
+        .reason = kNeedsCertificate,
+        .message = "a controller takes no password or token; use --tls-cert and --tls-key"});
+    co_return each;
+  }
   each.process = co_await AskProcess<admin::Process>(survey, each.endpoint,
                                                      "weir.admin.v1.Processes/GetProcess");
   if (each.process) each.version = each.process->version();
@@ -58,7 +68,9 @@ host::Task<Processes> Registered(Cluster& cluster) {
   if (!nodes) co_return Processes();
   Processes all;
   for (const auto& voter : quorum->voters()) {
-    all.push_back({"controller-" + std::to_string(voter.controller_id()), voter.endpoint()});
+    all.push_back({.name = "controller-" + std::to_string(voter.controller_id()),
+                   .endpoint = voter.endpoint(),
+                   .is_controller = true});
   }
   for (const auto& node : nodes->nodes()) {
     for (const auto& at : node.listeners()) {
@@ -81,22 +93,30 @@ host::Task<Processes> Remembered(Cluster& cluster, Processes named) {
     const auto controllers = ParseEndpoints(FlagOf(each, "controllers"));
     for (const std::string& at : controllers.value_or(std::vector<std::string>())) add("", at);
   }
+  for (Surveyed& each : all) each.is_controller = true;
   const auto located = co_await host::Await<client::Outcome<weir::log::v1::LocateResponse>>(
       [&](auto done) { cluster.routing.Locate({}, 0, cluster.patience, std::move(done)); });
   if (located) {
     for (const auto& node : located->nodes())
       add("node-" + std::to_string(node.node_id()), node.endpoint());
   }
-  for (const Surveyed& each : named) add("", each.endpoint);
+  for (const Surveyed& each : named) {
+    if (!known.insert(each.endpoint).second) continue;
+    all.push_back({.endpoint = each.endpoint, .is_controller = each.is_controller});
+  }
   co_return all;
 }
 
-host::Task<int> TakeSurvey(host::Host at, Common common, Destination meant,
+host::Task<int> TakeSurvey(host::Host at, Common common, Destination meant, Login login,
                            std::function<host::Task<int>(Survey)> command) {
   if (!common.is_timeout_given) common.timeout_seconds = kTimeoutSeconds;
-  Survey survey{.host = at, .timeout = std::chrono::seconds(common.timeout_seconds)};
+  Survey survey{
+      .host = at, .timeout = std::chrono::seconds(common.timeout_seconds), .login = login};
   if (meant.is_stopped) co_return co_await command(survey);
-  for (const std::string& endpoint : meant.endpoints) survey.processes.push_back({"", endpoint});
+  for (const std::string& endpoint : meant.endpoints) {
+    const bool is_controller = std::ranges::count(meant.controllers, endpoint) > 0;
+    survey.processes.push_back({.endpoint = endpoint, .is_controller = is_controller});
+  }
   survey.processes = co_await VisitAll(survey, survey.processes);
   std::vector<std::string> answering;
   for (const Surveyed& each : survey.processes) {
@@ -105,7 +125,7 @@ host::Task<int> TakeSurvey(host::Host at, Common common, Destination meant,
   if (answering.empty()) co_return co_await command(survey);
 
   // As that of RunOnCluster, it outlives the calls that are under way at the end.
-  auto* cluster = new Cluster(at, answering, common);
+  auto* cluster = new Cluster(at, answering, common, login);
   Processes all = co_await Registered(*cluster);
   if (all.empty()) {
     all = co_await Remembered(*cluster, survey.processes);
@@ -120,6 +140,11 @@ host::Task<int> TakeSurvey(host::Host at, Common common, Destination meant,
 
 std::string Surveyed::Trouble() const {
   if (is_older()) return name + " runs a version that cannot be asked this: upgrade it";
+  if (is_inaccessible()) {
+    const client::Failure& failure = process.error();
+    return name + " cannot be asked: " + failure.message +
+           (failure.reason == kNeedsCertificate ? "" : AccessAdvice(failure));
+  }
   return name + " does not answer" + (name == endpoint ? "" : " at " + endpoint) + ": " +
          process.error().message;
 }
@@ -138,11 +163,14 @@ host::Task<client::Outcome<Bytes>> CallProcess(const Survey& survey, std::string
 
 int RunOnSurvey(const Common& common, const Destination& meant,
                 const std::function<host::Task<int>(Survey)>& command) {
-  return RunOnHost([&](host::Host at) { return TakeSurvey(at, common, meant, command); });
+  const auto login = LoginAt(meant);
+  if (!login) return Complain(login.error().message, kUsage);
+  return RunOnHost(*login,
+                   [&](host::Host at) { return TakeSurvey(at, common, meant, *login, command); });
 }
 
 int RunOnSurvey(const Common& common, const std::function<host::Task<int>(Survey)>& command) {
-  const auto meant = FindDestination(common.bootstrap, common.profile);
+  const auto meant = FindDestination(common);
   if (!meant) return Complain(meant.error().message, kUsage);
   if (meant->is_stopped) return Complain(kDevIsStopped);
   return RunOnSurvey(common, *meant, command);

@@ -20,12 +20,18 @@ struct Surveyed {
   // Of one that does not answer, the last that the cluster heard of; may be empty.
   std::string version;
   client::Outcome<weir::admin::v1::Process> process;
+  // Known to be one before it is asked.
+  bool is_controller = false;
 
   // It runs, and its version has no such service.
   bool is_older() const {
     return !process && process.error().code == host::StatusCode::kUnimplemented;
   }
   bool answers() const { return process || is_older(); }
+  // It may well run, but these credentials do not let the command ask it.
+  bool is_inaccessible() const {
+    return !process && (process.error().is_access_error() || process.error().is_tls_error());
+  }
   // Why there is no `process`.
   std::string Trouble() const;
 };
@@ -37,6 +43,7 @@ struct Survey {
   Cluster* cluster = nullptr;
   host::Host host;
   Duration timeout;
+  Login login;
 };
 
 // Waits five seconds for each answer, unless --timeout is given.

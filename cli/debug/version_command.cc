@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <iostream>
 #include <set>
 
@@ -11,14 +12,19 @@
 namespace weir::cli {
 namespace {
 
+const char* StateOf(const Surveyed& each) {
+  if (each.answers()) return "running";
+  return each.is_inaccessible() ? "unknown" : "unreachable";
+}
+
 int Show(const Common& common, const std::vector<Surveyed>& processes) {
   Listing listing({"name", "state", "version", "endpoint", "started"});
   listing.OnlyIfWide({"started"});
   std::set<std::string> versions;
   for (const Surveyed& each : processes) {
     if (!each.version.empty()) versions.insert(each.version);
-    listing.Add({each.name, each.answers() ? "running" : "unreachable",
-                 each.version.empty() ? Json() : Json(each.version), each.endpoint,
+    listing.Add({each.name, StateOf(each), each.version.empty() ? Json() : Json(each.version),
+                 each.endpoint,
                  each.process ? Json(FormatMoment({each.process->start_time_ms()})) : Json()});
   }
   if (common.for_programs()) {
@@ -39,13 +45,16 @@ int Show(const Common& common, const std::vector<Surveyed>& processes) {
 }
 
 host::Task<int> ShowSurvey(Common common, Survey survey) {
+  const auto first = std::ranges::find_if(survey.processes, &Surveyed::is_inaccessible);
+  if (first != survey.processes.end()) Complain(first->Trouble());
   co_return Show(common, survey.processes);
 }
 
 int Version(const Common& common) {
-  const auto meant = FindDestination(common.bootstrap, common.profile);
-  if (meant) return RunOnSurvey(common, *meant, std::bind_front(ShowSurvey, common));
-  if (meant.error().kind != Error::Kind::kNotFound) Complain(meant.error().message);
+  const auto meant = FindDestination(common);
+  // The survey fails only if the credentials cannot be read.
+  if (meant && RunOnSurvey(common, *meant, std::bind_front(ShowSurvey, common)) == kOk) return kOk;
+  if (!meant && meant.error().kind != Error::Kind::kNotFound) Complain(meant.error().message);
   return Show(common, {});
 }
 

@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "cli/dev/processes/dev_state.h"
+#include "cli/profile/credentials.h"
 #include "common/base/error.h"
 
 namespace weir::cli {
@@ -25,10 +27,25 @@ struct Destination {
   // Of `weir dev`. Where a copied folder's cluster does not run, the original's may answer in its
   // place.
   bool is_stopped = false;
+  Credentials credentials = {};
+  // The environment has a password or a token, but for another cluster that it names.
+  bool ignores_environment_login = false;
+  // Of `weir dev`; those of other clusters are not known before the cluster is asked.
+  std::vector<std::string> controllers = {};
 };
 
-// kNotFound: nothing names a cluster.
+// kNotFound: nothing names a cluster. Its credentials are `options`, completed from the environment
+// and from the profile or the dev cluster that chose it, never from one that did not.
 Result<Destination> FindDestination(const std::string& bootstrap_flag,
-                                    const std::string& profile_flag);
+                                    const std::string& profile_flag,
+                                    const Credentials& options = {});
+
+// The nodes of a dev cluster, as its admin.
+Destination DestinationOf(const DevState& state);
+
+// For a command whose arguments name the processes: `options`, completed from --profile and from
+// the environment. The profile in use and the dev cluster may belong to other processes.
+Result<Credentials> ExplicitCredentials(const std::string& profile_flag,
+                                        const Credentials& options);
 
 }  // namespace weir::cli

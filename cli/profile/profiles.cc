@@ -48,6 +48,36 @@ Result<void> CheckKeys(const YAML::Node& node, const std::string& one, const std
 
 std::string TextIn(const YAML::Node& node) { return node ? node.Scalar() : ""; }
 
+Result<void> ReadCredential(const YAML::Node& key, const YAML::Node& value, Credentials& into) {
+  const std::string& name = key.Scalar();
+  if (name == "tls") {
+    if (YAML::convert<bool>::decode(value, into.tls)) return {};
+    return WrongAt(key.Mark(), "write 'tls: true' or 'tls: false'");
+  }
+  if (name == "password" || name == "token") {
+    return WrongAt(key.Mark(), "a profile holds no secret: write '" + name + "_file:' and a path");
+  }
+  std::string known = "write 'bootstrap:', 'description:', 'tls:'";
+  for (const CredentialField& field : kCredentialFields) {
+    known += std::string(", '") + field.key + ":'";
+    if (name != field.key) continue;
+    into.*field.member = value.Scalar();
+    return {};
+  }
+  return WrongAt(key.Mark(), known + " here, not '" + name + ":'");
+}
+
+Result<Profile> ReadProfile(const YAML::Node& node) {
+  if (!node.IsMap()) return WrongAt(node.Mark(), "write 'bootstrap:' or 'description:' here");
+  Profile profile{TextIn(node["bootstrap"]), TextIn(node["description"])};
+  for (const auto& member : node) {
+    if (member.first.Scalar() == "bootstrap" || member.first.Scalar() == "description") continue;
+    auto read = ReadCredential(member.first, member.second, profile.credentials);
+    if (!read) return std::unexpected(read.error());
+  }
+  return profile;
+}
+
 Result<Profiles> Read(const YAML::Node& root) {
   if (root.IsNull()) return Profiles();
   if (auto keys = CheckKeys(root, "current", "profiles"); !keys)
@@ -57,13 +87,12 @@ Result<Profiles> Read(const YAML::Node& root) {
   if (all && !all.IsNull() && !all.IsMap())
     return WrongAt(all.Mark(), "write 'NAME:' for each profile");
   for (const auto& each : all) {
-    auto checked = CheckKeys(each.second, "bootstrap", "description");
-    if (!checked) return std::unexpected(checked.error());
+    const auto profile = ReadProfile(each.second);
+    if (!profile) return std::unexpected(profile.error());
     const std::string name = each.first.Scalar();
-    const Profile profile{TextIn(each.second["bootstrap"]), TextIn(each.second["description"])};
-    checked = CheckProfile(name, profile);
+    const auto checked = CheckProfile(name, *profile);
     if (!checked) return WrongAt(each.first.Mark(), checked.error().message);
-    if (!profiles.by_name.emplace(name, profile).second) {
+    if (!profiles.by_name.emplace(name, *profile).second) {
       return WrongAt(each.first.Mark(), name + " is there twice; give one another name");
     }
   }
@@ -96,13 +125,23 @@ Result<void> CheckProfile(const std::string& name, const Profile& profile) {
   }
   if (auto endpoints = ParseEndpoints(profile.bootstrap); !endpoints)
     return std::unexpected(endpoints.error());
-  return {};
+  return CheckCredentials(profile.credentials);
+}
+
+Json JsonOf(const Credentials& credentials) {
+  Json fields = Json::object();
+  if (credentials.tls) fields["tls"] = true;
+  for (const CredentialField& field : kCredentialFields) {
+    if (!(credentials.*field.member).empty()) fields[field.key] = credentials.*field.member;
+  }
+  return fields;
 }
 
 std::string ToText(const Profiles& profiles) {
   Json all = Json::object();
   for (const auto& [name, profile] : profiles.by_name) {
     all[name] = {{"bootstrap", profile.bootstrap}, {"description", profile.description}};
+    all[name].update(JsonOf(profile.credentials));
   }
   return YamlOf({{"current", profiles.current}, {"profiles", all}}) + "\n";
 }
@@ -124,6 +163,8 @@ Result<Profiles> LoadProfiles() {
   if (!profiles) return std::unexpected(profiles.error().While(path.string()));
   return profiles;
 }
+
+std::string ProfilesDirectory() { return ProfilesPath().parent_path().string(); }
 
 Result<void> SaveProfiles(const Profiles& profiles) {
   const fs::path path = ProfilesPath();

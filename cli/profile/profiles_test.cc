@@ -13,6 +13,15 @@ TEST(Profiles, AreReadAsTheyWereWritten) {
   EXPECT_EQ(ParseProfiles(""), Profiles());
 }
 
+TEST(Profiles, KeepPathsAndNeverAPassword) {
+  Profiles profiles{
+      {{"a", {"a:1", "", {.tls = true, .tls_ca = "/ca", .user = "007", .password_file = "/p"}}}}};
+  const std::string text = ToText(profiles);
+  EXPECT_EQ(ParseProfiles(text), profiles);
+  profiles.by_name["a"].credentials.password = "hidden";
+  EXPECT_EQ(ToText(profiles), text);
+}
+
 TEST(Profiles, AreReadAsEditorsSaveThem) {
   EXPECT_EQ(ParseProfiles("\xEF\xBB\xBF"
                           "current: a\r\n# Ours.\r\nprofiles:\r\n  a:\r\n    bootstrap: a:1\r\n"),
@@ -25,6 +34,8 @@ TEST(Profiles, NameTheLineThatIsWrong) {
         std::pair("profiles:\n  a:\n    bootstrap: a\n", "line 2: 'a' is no endpoint"),
         std::pair("profiles:\n  a: {bootstrap: a:1}\n  a: {bootstrap: b:1}", "line 3: a is there"),
         std::pair("profiles:\n  a:\n    bootstrap: x://a:1", "line 2: 'x://a:1' is a URL"),
+        std::pair("profiles:\n  a:\n    password: x\n", "line 3: a profile holds no secret"),
+        std::pair("profiles:\n  a:\n    tls: ca.crt\n", "line 3: write 'tls: true'"),
         std::pair("profiles: [a]", "line 1: write 'NAME:'"),
         std::pair("current: [", "line 1: that is no YAML")}) {
     const auto profiles = ParseProfiles(text);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `weir quorum`: the controllers, and who of them takes part.
+#include <cstdlib>
 #include <iostream>
 
 #include "cli/cluster/founding_call.h"
@@ -76,11 +77,17 @@ host::Task<std::string> AwaitVoter(Cluster& cluster, int32_t id, Instant deadlin
   }
 }
 
-host::Task<int> Add(Cluster& cluster, Common common, std::string endpoint, int wait_seconds) {
-  Instant now = cluster.host.clock.Now();
-  auto described = co_await DescribeController(cluster.host, endpoint,
-                                               now + std::chrono::seconds(common.timeout_seconds));
-  if (!described) co_return Complain(described.error());
+host::Task<int> Describe(host::Host at, Common common, std::string endpoint,
+                         raft::v1::DescribeResponse* described) {
+  const Instant deadline = at.clock.Now() + std::chrono::seconds(common.timeout_seconds);
+  auto answer = co_await DescribeController(at, endpoint, deadline);
+  if (!answer) co_return Complain(answer.error());
+  *described = *std::move(answer);
+  co_return kOk;
+}
+
+host::Task<int> Add(Cluster& cluster, Common common, std::string endpoint,
+                    const raft::v1::DescribeResponse* described, int wait_seconds) {
   auto mine = co_await Ask<admin::GetClusterResponse>(cluster, "Cluster/GetCluster",
                                                       admin::GetClusterRequest());
   if (!mine) co_return Complain(mine.error());
@@ -109,6 +116,21 @@ host::Task<int> Add(Cluster& cluster, Common common, std::string endpoint, int w
   co_return Complain("controller " + std::to_string(described->controller_id()) +
                      " does not vote yet (" + lacking +
                      "); it does as soon as it has caught up: see weir quorum status");
+}
+
+// The new controller is asked over a connection of its own, which carries no password.
+int RunAdd(const Common& common, const std::string& endpoint, int wait_seconds) {
+  const auto meant = FindDestination(common);
+  if (!meant) return Complain(meant.error().message, kUsage);
+  if (meant->is_stopped) return Complain(kDevIsStopped);
+  raft::v1::DescribeResponse described;
+  const int code = RunOnControllers(meant->credentials, [&](host::Host at) {
+    return Describe(at, common, endpoint, &described);
+  });
+  if (code != kOk) return code;
+  return RunOnCluster(common, *meant, [&](Cluster& cluster) {
+    return Add(cluster, common, endpoint, &described, wait_seconds);
+  });
 }
 
 host::Task<int> Remove(Cluster& cluster, Common common, int32_t id, bool force) {
@@ -151,9 +173,8 @@ void AddAdd(CLI::App* noun, Invocation& invocation) {
       "first, and votes as soon as it has it. To replace a dead one: remove that one, then add.\n"
       "Examples:\n  weir quorum add c4:9190\n  weir quorum add c4:9190 --wait 600");
   AddFormat(add, invocation);
-  OnCluster(add, invocation, [endpoint, wait](Cluster& cluster, Common common) {
-    return Add(cluster, common, *endpoint, *wait);
-  });
+  OnNamed(add, invocation,
+          [endpoint, wait](const Common& common) { return RunAdd(common, *endpoint, *wait); });
 }
 
 void AddRemove(CLI::App* noun, Invocation& invocation) {
@@ -184,6 +205,30 @@ void AddTransfer(CLI::App* noun, Invocation& invocation) {
             [id](Cluster& cluster, Common common) { return Transfer(cluster, common, *id); });
 }
 
+int RunRecover(const Common& common, const std::string& folder, const std::string& nodes) {
+  auto credentials = ExplicitCredentials(common.profile, common.credentials);
+  if (!credentials) return Complain(credentials.error().message, kUsage);
+  if (const auto dev = LoadDevState(folder + "/..")) {
+    *credentials = Merged(*credentials, DestinationOf(*dev).credentials);
+  }
+  const auto login = LoadLogin(*credentials);
+  if (!login) return Complain(login.error().message, kUsage);
+  if (login->sends_secret() && !login->uses_tls()) {
+    WarnOfPlaintext("the password or token", {"the nodes"});
+  }
+  std::vector<std::string> words = {"recover", folder, "--nodes=" + nodes};
+  if (common.dry_run) words.emplace_back("--dry_run");
+  if (common.yes) words.emplace_back("--yes");
+  if (login->uses_tls()) {
+    words.insert(words.end(),
+                 {"--tls", "--tls_ca=" + credentials->tls_ca, "--tls_cert=" + credentials->tls_cert,
+                  "--tls_key=" + credentials->tls_key});
+  }
+  // Not an argument, which every user of the machine could read.
+  setenv("WEIR_CLI_AUTHORIZATION", login->transport.authorization.c_str(), /*overwrite=*/1);
+  return BecomeFolderProgram(std::move(words));
+}
+
 void AddRecover(CLI::App* noun, Invocation& invocation) {
   auto folder = std::make_shared<std::string>();
   auto nodes = std::make_shared<std::string>();
@@ -197,16 +242,13 @@ void AddRecover(CLI::App* noun, Invocation& invocation) {
       "Only where a majority of the controllers is lost for good. Leave the storage nodes "
       "running:\n"
       "they know what the folder lacks. Says what may be lost, asks, and keeps a copy.\n"
+      "On a secured cluster, give --tls-ca, and --tls-cert and --tls-key of a super user.\n"
       "Examples:\n  weir quorum recover /var/lib/weir/controller --dry-run\n"
       "  weir quorum recover /var/lib/weir/controller --nodes n1:9292");
   AddDryRun(recover, invocation, "Only say what it holds, and what may be lost");
   AddYes(recover, invocation);
-  OnNamed(recover, invocation, [folder, nodes](const Common& common) {
-    std::vector<std::string> words = {"recover", *folder, "--nodes=" + *nodes};
-    if (common.dry_run) words.emplace_back("--dry_run");
-    if (common.yes) words.emplace_back("--yes");
-    return BecomeFolderProgram(std::move(words));
-  });
+  OnNamed(recover, invocation,
+          [folder, nodes](const Common& common) { return RunRecover(common, *folder, *nodes); });
 }
 
 }  // namespace

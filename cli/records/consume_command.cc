@@ -133,18 +133,16 @@ host::Task<int> Consume(Cluster& cluster, Common common, ConsumeOptions options,
   }
   if (at || start.last > 0) {
     auto offsets = co_await OffsetsOf(cluster, options, at, start.last);
-    if (!offsets) co_return co_await ComplainOfTopic(cluster, options.topic, offsets.error());
+    if (!offsets)
+      co_return co_await ComplainOfTopic(cluster, options.topic, offsets.error(), "read");
     config.start = client::ConsumerConfig::Start::kOffset;
     config.offsets = std::move(*offsets);
   }
   Printing printing{std::move(format), options.topic, options.count, {}};
   Answer<void> end = co_await Read(cluster, std::move(config), printing);
   if (end) co_return kOk;
-  std::string reason(NameOf(end.error().code));
-  co_return co_await ComplainOfTopic(cluster, options.topic,
-                                     client::Failure{.code = host::StatusCode::kUnknown,
-                                                     .reason = std::move(reason),
-                                                     .message = end.error().message});
+  co_return co_await ComplainOfTopic(cluster, options.topic, client::FailureOf(end.error()),
+                                     "read");
 }
 
 int RunConsume(const Common& common, const ConsumeOptions& options) {

@@ -39,6 +39,10 @@ host::Task<client::Outcome<LocateResponse::Topic>> LocateTopic(Cluster& cluster,
   auto located = co_await host::Await<client::Outcome<LocateResponse>>(
       [&](auto done) { cluster.routing.Locate({topic}, 0, cluster.patience, std::move(done)); });
   if (!located) co_return std::unexpected(located.error());
+  constexpr auto kDenied = static_cast<int32_t>(ErrorCode::kTopicAuthorizationFailed);
+  if (located->topics_size() == 1 && located->topics(0).error_code() == kDenied) {
+    co_return std::unexpected(client::FailureOf(client::TopicDenied(topic)));
+  }
   if (located->topics_size() != 1 || located->topics(0).error_code() != 0) {
     co_return std::unexpected(client::Failure{.code = host::StatusCode::kNotFound,
                                               .reason = "UNKNOWN_TOPIC_OR_PARTITION",

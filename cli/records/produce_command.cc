@@ -62,7 +62,7 @@ host::Task<int> Produce(Cluster& cluster, ProduceOptions options, std::istream& 
   if (!config) co_return Complain(config.error().message, kUsage);
   // A topic that is not there is worth more than a refusal of each record.
   auto topic = co_await LocateTopic(cluster, options.topic);
-  if (!topic) co_return co_await ComplainOfTopic(cluster, options.topic, topic.error());
+  if (!topic) co_return co_await ComplainOfTopic(cluster, options.topic, topic.error(), "write");
   if (config->partition && config->partition->value() >= topic->partitions_size()) {
     co_return Complain(client::NoPartition(client::RouteOf(*topic), *config->partition).message);
   }
@@ -75,7 +75,11 @@ host::Task<int> Produce(Cluster& cluster, ProduceOptions options, std::istream& 
     out.close();
     if (!out) co_return Complain("cannot write " + options.report);
   }
-  if (run.failed()) co_return Complain(run.Trouble());
+  if (run.failed()) {
+    const std::string advice =
+        co_await AccessAdviceOnTopic(cluster, options.topic, run.last_failure(), "write");
+    co_return Complain(run.Trouble() + advice);
+  }
   if (!config->progress) std::cerr << run.Summary() << std::endl;
   co_return kOk;
 }
@@ -84,10 +88,13 @@ int RunProduce(const Common& common, const ProduceOptions& options) {
   static std::ifstream file;
   auto in = OpenInput(options.file, file);
   if (!in) return Complain(in.error().message, kUsage);
-  if (*in == &std::cin && isatty(STDIN_FILENO) != 0) {
-    std::cerr << "Type one record a line; end with Ctrl-D.\n";
-  }
-  return RunOnCluster(common, [&](Cluster& cluster) { return Produce(cluster, options, **in); });
+  return RunOnCluster(common, [&](Cluster& cluster) {
+    // After the prompt for a password, if there is one.
+    if (*in == &std::cin && isatty(STDIN_FILENO) != 0) {
+      std::cerr << "Type one record a line; end with Ctrl-D.\n";
+    }
+    return Produce(cluster, options, **in);
+  });
 }
 
 void AddRecordOptions(CLI::App* produce, ProduceOptions& options) {

@@ -133,6 +133,7 @@ void Producing::Settled(const client::effect::Settled& settled) {
     pauses_.Acknowledged(settled.partition, settled.batch->opened, host_.clock.Now(),
                          host_.clock.WallNow());
   } else {
+    last_failure_ = client::FailureOf(settled.answer.error());
     for (const client::Record& record : settled.batch->records) {
       delivery_.Failed(record.tag, settled.answer.error());
     }

@@ -41,6 +41,8 @@ class Producing {
   bool failed() const { return delivery_.failed() > 0 || input_error_.has_value(); }
   // Why, in words; empty if all went well.
   std::string Trouble() const;
+  // Of the last batch that was not written.
+  const client::Failure& last_failure() const { return last_failure_; }
   // {records, bytes, seconds, longest_pause_ms, pauses, retries, failed, failures}.
   Json Report() const;
   std::string Summary() const;
@@ -75,6 +77,7 @@ class Producing {
   bool fetching_ = false;
   bool input_over_ = false;
   std::optional<Error> input_error_;
+  client::Failure last_failure_;
   bool pacing_ = false;
   bool pumping_ = false;
 

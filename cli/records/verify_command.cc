@@ -63,11 +63,8 @@ host::Task<int> Verify(Cluster& cluster, Common common, VerifyOptions options,
   consumer.reset();
   bar.reset();
   if (!end) {
-    std::string reason(NameOf(end.error().code));
-    co_return co_await ComplainOfTopic(cluster, options.topic,
-                                       client::Failure{.code = host::StatusCode::kUnknown,
-                                                       .reason = std::move(reason),
-                                                       .message = end.error().message});
+    co_return co_await ComplainOfTopic(cluster, options.topic, client::FailureOf(end.error()),
+                                       "read");
   }
   comparison.Finish();
   Json verdict = Verdict(comparison,

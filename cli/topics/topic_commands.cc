@@ -49,7 +49,9 @@ host::Task<void> AwaitTopic(Cluster& cluster, std::string topic, int64_t metadat
       co_await host::Await<client::Outcome<weir::log::v1::LocateResponse>>([&](auto done) {
         cluster.routing.Locate({topic}, metadata_index, cluster.patience, std::move(done));
       });
-  if (!located) std::cerr << "weir: created, but no node has heard of it yet\n";
+  if (!located && !located.error().is_access_error()) {
+    std::cerr << "weir: created, but no node has heard of it yet\n";
+  }
   co_await TellWhoIsAway(cluster, topic);
 }
 
@@ -106,6 +108,10 @@ host::Task<int> Describe(Cluster& cluster, Common common, std::string topic) {
   admin::GetConfigsRequest ask;
   ask.set_name("configs/topics/" + topic);
   auto configs = co_await Ask<admin::GetConfigsResponse>(cluster, "Configs/GetConfigs", ask);
+  if (!configs && configs.error().code == host::StatusCode::kPermissionDenied) {
+    std::cerr << "weir: the settings are left out: " << configs.error().message << '\n';
+    configs = admin::GetConfigsResponse();
+  }
   if (!configs) co_return Complain(configs.error());
 
   Listing partitions({"partition", "leader", "leader_epoch", "replicas", "isr", "why_leaderless",

@@ -164,7 +164,9 @@ std::string ToText(const DevState& state) {
                     {"log", process.log},
                     {"command", process.command}});
   }
-  return Json({{"version", 1}, {"processes", list}}).dump(2) + "\n";
+  Json json = {{"version", 1}, {"processes", list}};
+  if (state.is_secure) json["secure"] = true;
+  return json.dump(2) + "\n";
 }
 
 Result<DevState> ParseDevState(const std::string& text, const std::string& folder) {
@@ -175,7 +177,7 @@ Result<DevState> ParseDevState(const std::string& text, const std::string& folde
   if (!json.is_object()) return corrupt("no JSON object");
   auto list = json.find("processes");
   if (list == json.end() || !list->is_array()) return corrupt("no list of processes");
-  DevState state;
+  DevState state{.is_secure = json.contains("secure") && json["secure"] == true};
   for (const Json& each : *list) {
     auto has = [&](const char* member, auto is) {
       return each.is_object() && each.contains(member) && is(each[member]);

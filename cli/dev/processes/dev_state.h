@@ -12,6 +12,9 @@
 
 namespace weir::cli {
 
+// Within the folder of a secure cluster, as `weir cert` lays it out.
+inline constexpr char kDevCertificates[] = "certs";
+
 struct DevProcess {
   // "controller-1", "node-2".
   std::string name;
@@ -45,6 +48,8 @@ struct DevProcess {
 
 struct DevState {
   std::vector<DevProcess> processes;
+  // It was created with --secure.
+  bool is_secure = false;
 
   std::vector<std::string> Endpoints(bool of_controllers) const;
   // What Kafka's clients take for bootstrap.servers.

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/connection/login.h"
+
+#include <gtest/gtest.h>
+
+#include "cli/connection/secret_input.h"
+
+namespace weir::cli {
+namespace {
+
+TEST(Login, SendsAPasswordAsRfc7617Shows) {
+  const auto login = LoadLogin({.user = "Aladdin", .password = "open sesame"});
+  ASSERT_TRUE(login) << login.error();
+  EXPECT_EQ(login->transport.authorization, "Basic QWxhZGRpbjpvcGVuIHNlc2FtZQ==");
+  EXPECT_FALSE(login->uses_tls());
+  EXPECT_FALSE(LoadLogin({})->sends_secret());
+}
+
+TEST(Login, KnowsLoopbackOnlyByItsLiteralNames) {
+  for (const char* local : {"127.0.0.1:1", "127.8.9.1:1", "localhost:1", "[::1]:1"}) {
+    EXPECT_TRUE(IsLoopback(local)) << local;
+  }
+  for (const char* remote : {"10.0.0.127:1", "127.example.com:1", "localhost.example.com:1"}) {
+    EXPECT_FALSE(IsLoopback(remote)) << remote;
+  }
+}
+
+TEST(SecretInput, ReadsFilesAsEditorsSaveThem) {
+  for (const char* content : {" a b ", " a b \n", " a b \r\n", "\xEF\xBB\xBF a b \n\n"}) {
+    EXPECT_EQ(SecretIn(content), " a b ");
+  }
+}
+
+TEST(SecretInput, RefusesWhatIsNotOneLineOfText) {
+  EXPECT_FALSE(SecretIn("\n"));
+  EXPECT_FALSE(SecretIn("alice\nsecret\n"));
+  EXPECT_FALSE(SecretIn(std::string_view("a\0b\0", 4)));
+}
+
+TEST(SecretInput, GeneratesAnotherSecretEachTime) { EXPECT_NE(GenerateSecret(), GenerateSecret()); }
+
+}  // namespace
+}  // namespace weir::cli
