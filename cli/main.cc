@@ -8,6 +8,7 @@
 #include <iostream>
 
 #include "cli/bench/commands.h"
+#include "cli/certs/commands.h"
 #include "cli/check/commands.h"
 #include "cli/cluster/commands.h"
 #include "cli/command/usage.h"
@@ -18,6 +19,7 @@
 #include "cli/placement/commands.h"
 #include "cli/quorum/commands.h"
 #include "cli/records/commands.h"
+#include "cli/security/commands.h"
 #include "cli/topics/commands.h"
 #include "common/telemetry/build_version.h"
 
@@ -35,6 +37,7 @@ void AddCommonOptions(CLI::App& app, Invocation& invocation) {
                  "Give up after so many seconds without the cluster")
       ->check(CLI::PositiveNumber)
       ->capture_default_str();
+  AddCredentialOptions(app, invocation);
   app.set_version_flag("--version", DescribeBuild(), "Print this program's version and exit");
   app.footer(
       "Exit codes: 0 done, 1 failed, 2 not understood, 3 unhealthy.\n"
@@ -54,6 +57,11 @@ void AddCommands(CLI::App& app, Invocation& invocation) {
   AddTransactionCommands(app, invocation);
   AddConfigCommands(app, invocation);
   AddFeatureCommands(app, invocation);
+  AddUserCommands(app, invocation);
+  AddAclCommands(app, invocation);
+  AddRoleCommands(app, invocation);
+  AddQuotaCommands(app, invocation);
+  AddCertCommands(app, invocation);
   AddProduceCommand(app, invocation);
   AddConsumeCommand(app, invocation);
   AddVerifyCommand(app, invocation);
