@@ -56,7 +56,7 @@ host::Task<int> StatusAsTask(Common common, DevOptions options) {
 }
 
 int WatchStatus(const Common& common, const DevOptions& options) {
-  return RunOnHost([&](host::Host at) {
+  return RunOnHost(Login(), [&](host::Host at) {
     return Watch(at, common, [&] { return StatusAsTask(common, options); });
   });
 }
@@ -92,10 +92,9 @@ int ResolveRoles(const Common& common, const DevState& state, std::vector<std::s
   if (Running(state, /*of_controllers=*/false).empty()) {
     return Complain("no node of this cluster runs: name the processes that are meant");
   }
-  Common inner = common;
-  inner.bootstrap = Joined(state.Endpoints(/*of_controllers=*/false));
   std::map<std::string, std::string> roles;
-  int code = RunOnCluster(inner, [&](Cluster& cluster) { return FindRoles(cluster, roles); });
+  int code = RunOnCluster(common, DestinationOf(state),
+                          [&](Cluster& cluster) { return FindRoles(cluster, roles); });
   if (code != kOk) return code;
   for (std::string& name : names) {
     if (is_role(name)) name = roles[name];
@@ -181,6 +180,7 @@ void AddStart(CLI::App* noun, Invocation& invocation, std::shared_ptr<DevOptions
                            "  weir dev start\n"
                            "  weir dev start --dir /tmp/weir --controllers 1 --nodes 1\n"
                            "  weir dev start --kafka-port 9092 --auto-create-topics\n"
+                           "  weir dev start --secure\n"
                            "  weir dev start --force",
                            *options);
   start->add_option("--controllers", options->controllers, "How many controllers")
@@ -197,6 +197,9 @@ void AddStart(CLI::App* noun, Invocation& invocation, std::shared_ptr<DevOptions
   start->add_flag(
       "--force", options->force,
       "Delete the cluster in --dir, with all its topics and records, and start a new one");
+  start->add_flag("--secure", options->secure,
+                  "With TLS, SASL, ACLs and an audit log; commands in this folder act as the "
+                  "super user admin");
   start->add_flag("--auto-create-topics", options->auto_create_topics,
                   "Create a topic when a Kafka client first uses it: sets "
                   "auto.create.topics.enable=true, which stays set");

@@ -13,6 +13,7 @@
 
 #include "cli/cluster/founding_call.h"
 #include "cli/cluster/health.h"
+#include "cli/dev/dev_security.h"
 #include "cli/dev/processes/dev_ports.h"
 #include "cli/dev/processes/dev_programs.h"
 #include "cli/words/joined.h"
@@ -40,7 +41,9 @@ Result<DevState> PlanNew(const DevOptions& options) {
   if (!storage) return std::unexpected(storage.error());
   plan.controller_binary = *controller;
   plan.storage_binary = *storage;
-  return PlanAtFreePorts(plan, options.ports());
+  auto state = PlanAtFreePorts(plan, options.ports());
+  if (state && options.secure) MakeSecure(*state);
+  return state;
 }
 
 // The names of processes that have data in the folder, whatever dev.json says.
@@ -62,6 +65,7 @@ void BeginAnew(const Result<DevState>& state, const std::string& folder) {
   }
   if (state) {
     EndAll(*state);
+    if (state->is_secure) DeleteSecurityFiles(*state, folder);
     for (const DevProcess& process : state->processes) names.insert(process.name);
   }
   std::error_code ignored;
@@ -191,12 +195,13 @@ int Found(const Common& common, DevState& state, const std::string& folder) {
     std::cerr << "Started " << state.processes.size() << " processes; founding the cluster...\n";
   }
   const auto controllers = state.Endpoints(/*of_controllers=*/true);
-  const int code = RunOnHost([&](host::Host at) { return InitCluster(at, controllers, common); });
+  Destination direct = DestinationOf(state);
+  direct.endpoints = controllers;
+  const int code = RunOnControllers(
+      direct.credentials, [&](host::Host at) { return InitCluster(at, controllers, common); });
   if (code != kOk || !have_moved) return code;
-  Common direct = common;
-  direct.bootstrap = Joined(controllers);
-  const int told =
-      RunOnCluster(direct, [&](Cluster& cluster) { return TellMoves(cluster, controllers); });
+  const int told = RunOnCluster(common, direct,
+                                [&](Cluster& cluster) { return TellMoves(cluster, controllers); });
   if (told != kOk) return told;
   state.ForgetMoves();
   started = StartAll(state, folder, Who::kAll);
@@ -206,30 +211,48 @@ int Found(const Common& common, DevState& state, const std::string& folder) {
 int BringUp(const Common& common, const DevOptions& options, DevState& state) {
   const std::string folder = options.absolute_folder();
   if (auto ports = RenewHttpPorts(state); !ports) return Complain(ports.error().message);
-  Common inner = common;
-  inner.bootstrap = Joined(state.Endpoints(/*of_controllers=*/false));
-  const auto nodes = static_cast<int>(state.Endpoints(/*of_controllers=*/false).size());
-  int code = Found(inner, state, folder);
+  if (state.is_secure) {
+    if (auto files = WriteSecurityFiles(state, folder); !files)
+      return Complain(files.error().message);
+  }
+  const Destination as_admin = DestinationOf(state);
+  const std::string bootstrap = Joined(as_admin.endpoints);
+  const auto nodes = static_cast<int>(as_admin.endpoints.size());
+  int code = Found(common, state, folder);
   if (code == kOk) {
-    code = RunOnCluster(inner, [&](Cluster& cluster) {
-      return WaitForNodes(cluster, nodes, inner.timeout_seconds);
+    code = RunOnCluster(common, as_admin, [&](Cluster& cluster) {
+      return WaitForNodes(cluster, nodes, common.timeout_seconds);
     });
   }
-  if (code == kOk && options.auto_create_topics) code = RunOnCluster(inner, EnableAutoCreation);
+  if (code == kOk && state.is_secure) {
+    code = RunOnCluster(common, as_admin,
+                        [&](Cluster& cluster) { return CreateAdminUser(cluster, folder); });
+  }
+  if (code == kOk && options.auto_create_topics) {
+    code = RunOnCluster(common, as_admin, EnableAutoCreation);
+  }
   if (code != kOk) {
     ShowDead(state);
     return code;
   }
   const std::string kafka = Joined(state.KafkaEndpoints());
-  std::cout << "Bootstrap:  " << inner.bootstrap << "\nFolder:     " << folder << std::endl;
+  std::cout << "Bootstrap:  " << bootstrap << "\nFolder:     " << folder << std::endl;
   if (!kafka.empty()) std::cout << "Kafka:      bootstrap.servers=" << kafka << std::endl;
-  std::cerr << NextSteps(options.place(), inner.bootstrap, kafka, nodes);
+  if (state.is_secure) std::cout << SecuritySummary(options.folder) << std::flush;
+  std::cerr << (state.is_secure ? SecureNextSteps(options.place(), bootstrap)
+                                : NextSteps(options.place(), bootstrap, kafka, nodes));
   return kOk;
 }
 
 int StartAgain(const Common& common, const DevOptions& options, DevState& state) {
   if (auto fits = CheckCounts(options, state); !fits) return Complain(fits.error().message, kUsage);
   const std::string folder = options.absolute_folder();
+  if (options.secure && !state.is_secure) {
+    return Complain("the cluster in " + folder + " was created without --secure: delete it and " +
+                        "its data with " + options.place().Dev("start --secure --force") +
+                        ", or start a second one with another --dir",
+                    kUsage);
+  }
   const size_t running = Running(state, true).size() + Running(state, false).size();
   if (running == state.processes.size()) {
     const std::string setting = "weir config set " + std::string(kAutoCreateTopics) + "=true";
@@ -277,6 +300,9 @@ void EndAll(const DevState& state) {
 }
 
 int StartDev(const Common& common, const DevOptions& options) {
+  if (common.credentials != Credentials()) {
+    return Complain("a dev cluster makes its own certificates and users: give --secure", kUsage);
+  }
   const std::string folder = options.absolute_folder();
   auto state = LoadDevState(folder);
   const bool is_new = !state && state.error().kind == Error::Kind::kNotFound;

@@ -22,6 +22,7 @@ struct DevOptions {
   // Of the first node's listener for Kafka's clients; the others have the next ones.
   std::optional<int> kafka_port;
   bool force = false;
+  bool secure = false;
   bool auto_create_topics = false;
   std::string binaries;
   std::vector<std::string> processes;

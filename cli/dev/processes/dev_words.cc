@@ -50,4 +50,20 @@ std::string NextSteps(const DevPlace& place, const std::string& bootstrap, const
   return steps + "Stop it with: " + place.Dev("stop") + "\n";
 }
 
+std::string SecureNextSteps(const DevPlace& place, const std::string& bootstrap) {
+  const std::string weir = ShellWord(place.program);
+  const auto path = [&](const char* name) { return ShellWord(place.folder + "/" + name); };
+  std::string steps = "\nNext:\n";
+  if (place.folder != kUsualFolder || !place.bootstrap.empty()) {
+    steps += "  export WEIR_BOOTSTRAP=" + ShellWord(bootstrap) +
+             " WEIR_CLI_TLS_CA=" + path("certs/ca.crt") +
+             "\n  export WEIR_CLI_TLS_CERT=" + path("certs/admin.crt") +
+             " WEIR_CLI_TLS_KEY=" + path("certs/admin.key") + "\n";
+  }
+  return steps + "  " + weir + " topic create orders\n  " + weir + " user create alice\n  " + weir +
+         " acl allow alice write topic:orders\n  echo hello | " + weir +
+         " produce orders --user alice\n  kcat -F " + path("kcat.conf") +
+         " -C -e -t orders\nStop it with: " + place.Dev("stop") + "\n";
+}
+
 }  // namespace weir::cli

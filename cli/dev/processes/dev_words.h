@@ -26,5 +26,7 @@ struct DevPlace {
 // it; may be empty.
 std::string NextSteps(const DevPlace& place, const std::string& bootstrap, const std::string& kafka,
                       int nodes);
+// The same for a cluster that was started with --secure.
+std::string SecureNextSteps(const DevPlace& place, const std::string& bootstrap);
 
 }  // namespace weir::cli
