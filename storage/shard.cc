@@ -147,6 +147,7 @@ void Shard::MakeReplication() {
   coordinators_ = std::make_unique<coordinator::Coordinators>(
       host_, clock_, node_.id, catalog_, *partitions_,
       [this](const PartitionId& id) -> auto& { return *shards_[KeeperOf(id)]->coordinators_; });
+  if (security_->access.is_enforcing()) coordinators_->EnforceAcls(security_->access.authorizer());
   kept_records_ = std::make_unique<broker::KeptRecords>(
       host_, partitions_.get(),
       config_.bounds.read_bytes / static_cast<int64_t>(node_.keeping_shards),

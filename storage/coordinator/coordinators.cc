@@ -80,7 +80,8 @@ Surroundings Coordinators::Around() {
           .now = clock_.Now(),
           .wall = clock_.WallNow(),
           .is_wall_agreed = clock_.AgreedNow().has_value(),
-          .chance = host_.random.NextUuid()};
+          .chance = host_.random.NextUuid(),
+          .authorizer = authorizer_};
 }
 
 Refusal Coordinators::WhyNotActive(const PartitionId& home) const {

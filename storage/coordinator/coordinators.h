@@ -28,6 +28,10 @@ class Coordinators final : public Desk {
                KeeperOf keeper_of);
   ~Coordinators() override;
 
+  // From now on a regular expression matches only topics that its member may describe.
+  // `authorizer` belongs to this strand, and outlives this.
+  void EnforceAcls(const security::Authorizer& authorizer) { authorizer_ = &authorizer; }
+
   void ImageChanged() { config_.reset(); }
   // As in PartitionHooks.
   void Opened(const PartitionId& id);
@@ -73,6 +77,7 @@ class Coordinators final : public Desk {
   const KeeperOf keeper_of_;
   Peers peers_;
   TransactionGate gate_;
+  const security::Authorizer* authorizer_ = nullptr;
   // Of the image, once it was needed.
   std::optional<metadata::CoordinatorConfig> config_;
   ByHome<group::Groups> groups_;

@@ -74,6 +74,7 @@ class CoreTest : public testing::Test {
   metadata::Image image_;
   metadata::CoordinatorConfig config_ = metadata::CoordinatorConfigOf(image_);
   bool is_wall_agreed_ = true;
+  const security::Authorizer* authorizer_ = nullptr;
   State state_;
   std::vector<records::BatchRun::Batch> log_;
 
@@ -84,7 +85,8 @@ class CoreTest : public testing::Test {
             now_,
             {1'700'000'000'000 + now_.ns / 1'000'000},
             is_wall_agreed_,
-            Uuid::FromRandom(2, last_)};
+            Uuid::FromRandom(2, last_),
+            authorizer_};
   }
   template <class Step>
   void Take(Step step) {

@@ -14,6 +14,10 @@
 #include "common/records/marker.h"
 #include "storage/coordinator/core/record.h"
 
+namespace weir::security {
+class Authorizer;
+}  // namespace weir::security
+
 namespace weir::coordinator {
 
 // Stands for somebody who waits for an answer; 0: nobody.
@@ -32,6 +36,8 @@ struct Surroundings {
   bool is_wall_agreed = true;
   // For an identity, if one is needed.
   Uuid chance = {};
+  // Null unless ACLs are enforced.
+  const security::Authorizer* authorizer = nullptr;
 };
 
 // Beside `State` stands ApplyRecord(State&, key, value).

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -10,6 +11,7 @@
 #include <variant>
 #include <vector>
 
+#include "common/security/identity.h"
 #include "storage/coordinator/core/turn.h"
 #include "storage/coordinator/group/state.h"
 
@@ -88,6 +90,12 @@ struct Reconciled {
   // Nothing: as it was.
   std::optional<Partitions> assignment;
 };
+// Who sent a heartbeat, for ACLs. Not stored.
+struct Requester {
+  // Null: anonymous.
+  std::shared_ptr<const security::Identity> identity;
+  std::string host;
+};
 // Of KIP-848: the epoch 0 joins, -1 leaves. What it does not say is as it was.
 struct ConsumerHeartbeat {
   using Outcome = Reconciled;
@@ -99,6 +107,7 @@ struct ConsumerHeartbeat {
   std::optional<std::string> regex;
   std::optional<std::string> assignor;
   std::optional<Partitions> owned;
+  Requester requester;
 };
 
 struct Commit {

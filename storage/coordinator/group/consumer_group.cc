@@ -113,6 +113,9 @@ Answer<Reconciled> ConsumerGroup::Hear(Turn& turn, const ConsumerHeartbeat& hear
   if (!may) return std::unexpected(may.error());
   const Consumers& before = In(turn);
   const Subscription subscription = Updated(At(before.members, claim.member), heartbeat);
+  if (turn.authorizer && !subscription.regex.empty()) {
+    targets_.Identify(claim.member, heartbeat.requester);
+  }
   const Assignment after = Advance(turn, claim.member, subscription, heartbeat.owned);
   const bool has_changed = after.assigned != At(before.assignments, claim.member).assigned;
   if (after.revoking.empty() || has_changed) duties_.Clear(claim.member);
@@ -190,6 +193,7 @@ void ConsumerGroup::Remove(Turn& turn, const MemberId& member) {
 
 void ConsumerGroup::Erase(Turn& turn, const MemberId& member) {
   EraseMember(turn, id_, member);
+  targets_.Forget(member);
   sessions_.Clear(member);
   duties_.Clear(member);
 }

@@ -3,6 +3,7 @@
 
 #include "common/codec/crc32c.h"
 #include "common/metadata/group_config.h"
+#include "common/security/authorizer.h"
 #include "storage/coordinator/core/pattern.h"
 #include "storage/coordinator/group/membership.h"
 #include "storage/coordinator/group/records.h"
@@ -33,8 +34,9 @@ Layout LayoutOf(const metadata::Image& image, const std::vector<Subscriber>& sub
   return layout;
 }
 
-int64_t HashOf(const Layout& layout) {
-  std::string all;
+// `hidden` says which topics ACLs keep from which member, and is empty without any.
+int64_t HashOf(const Layout& layout, std::string hidden) {
+  std::string all = std::move(hidden);
   for (const auto& [topic, partitions] : layout) {
     all += topic.ToBytes();
     for (const auto& racks : partitions) {
@@ -45,7 +47,55 @@ int64_t HashOf(const Layout& layout) {
   return static_cast<int64_t>(all.size() << 32 | codec::Crc32c(all));
 }
 
+std::set<TopicId> TargetedTopics(const Consumers& group) {
+  std::set<TopicId> topics;
+  for (const auto& [member, target] : group.targets) {
+    for (const PartitionId& partition : target) topics.insert(partition.topic);
+  }
+  return topics;
+}
+
+const security::Identity& IdentityOf(const Requester& requester) {
+  static const security::Identity kAnonymous;
+  return requester.identity ? *requester.identity : kAnonymous;
+}
+
+bool MayDescribe(const security::Authorizer& authorizer, const Requester& requester,
+                 std::string_view topic) {
+  const security::AccessRequest request{IdentityOf(requester), requester.host,
+                                        security::Operation::kDescribe,
+                                        security::Resource::Topic(topic)};
+  return authorizer.Decide(request).is_allowed();
+}
+
 }  // namespace
+
+void Targets::Identify(const MemberId& member, const Requester& requester) {
+  const auto [known, is_new] = requesters_.try_emplace(member, requester);
+  const bool is_same =
+      known->second.host == requester.host && IdentityOf(known->second) == IdentityOf(requester);
+  if (is_same && !is_new) return;
+  known->second = requester;
+  seen_ = LogIndex(-1);
+}
+
+// A new coordinator does not know who a member is until its next heartbeat. Meanwhile the group
+// keeps the topics that it has, so that a failover causes no rebalance.
+std::set<TopicId> Targets::HiddenFrom(Turn& turn, const MemberId& member,
+                                      const Subscription& subscription,
+                                      const std::set<TopicId>& targeted) {
+  if (!turn.authorizer || subscription.regex.empty()) return {};
+  const auto known = requesters_.find(member);
+  std::set<TopicId> hidden;
+  for (const TopicId& id : Matching(turn.image, subscription.regex)) {
+    const std::string& name = At(turn.image.topics, id).name;
+    const bool is_visible = known == requesters_.end()
+                                ? targeted.contains(id)
+                                : MayDescribe(*turn.authorizer, known->second, name);
+    if (!is_visible && !subscription.topics.contains(name)) hidden.insert(id);
+  }
+  return hidden;
+}
 
 void Targets::Refresh(Turn& turn) {
   const Consumers& group = At(turn.state().consumers, group_);
@@ -54,11 +104,19 @@ void Targets::Refresh(Turn& turn) {
   if (is_behind ? rests : !is_outdated_ && seen_ == turn.image.index) return;
   seen_ = turn.image.index;
   std::vector<Subscriber> subscribers;
+  const std::set<TopicId> targeted = turn.authorizer ? TargetedTopics(group) : std::set<TopicId>();
+  std::string hidden;
   for (const auto& [id, member] : group.members) {
     subscribers.push_back({TopicsOf(turn.image, member), member.rack, At(group.targets, id)});
+    std::string ids;
+    for (const TopicId& topic : HiddenFrom(turn, id, member, targeted)) {
+      subscribers.back().topics.erase(topic);
+      ids += topic.ToBytes();
+    }
+    if (!ids.empty()) hidden += id + std::to_string(codec::Crc32c(ids));
   }
   const Layout layout = LayoutOf(turn.image, subscribers);
-  const int64_t hash = HashOf(layout);
+  const int64_t hash = HashOf(layout, std::move(hidden));
   const bool has_changed = std::exchange(is_outdated_, false) || hash != group.topics_hash;
   if (has_changed) turn.Write(EpochRecord(group_, EpochAfter(group.epoch), hash));
   if ((has_changed || is_behind) && !rests) Assign(turn, layout, std::move(subscribers));

@@ -22,12 +22,19 @@ class Targets {
   // Writes the next epoch where members or topics have changed, and the targets for it.
   void Refresh(Turn& turn);
 
-  // Of those that exist.
+  // By whose ACLs the member's regular expression is resolved.
+  void Identify(const MemberId& member, const Requester& requester);
+  void Forget(const MemberId& member) { requesters_.erase(member); }
+
+  // Of those that exist, whatever the ACLs say.
   std::set<TopicId> TopicsOf(const metadata::Image& image, const Subscription& subscription);
   // The one that most ask for.
   static std::string AssignorOf(const Consumers& consumers);
 
  private:
+  // What only the member's regular expression matches, and the member may not describe.
+  std::set<TopicId> HiddenFrom(Turn& turn, const MemberId& member, const Subscription& subscription,
+                               const std::set<TopicId>& targeted);
   const std::set<TopicId>& Matching(const metadata::Image& image, const std::string& regex);
   void Assign(Turn& turn, const Layout& layout, std::vector<Subscriber> subscribers);
 
@@ -39,6 +46,7 @@ class Targets {
   Instant rests_until_;
   PersistentMap<std::string, TopicId> matched_in_;
   std::map<std::string, std::set<TopicId>> matches_;
+  std::map<MemberId, Requester> requesters_;
 };
 
 }  // namespace weir::coordinator::group
