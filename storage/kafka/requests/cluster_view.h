@@ -13,11 +13,6 @@
 
 namespace weir::kafka {
 
-// Bits of what a client may do, as long as everybody may do everything.
-inline constexpr int32_t kMayDoAllWithTopic = 0xdf8;
-inline constexpr int32_t kMayDoAllWithGroup = 0xd48;
-inline constexpr int32_t kMayDoAllWithCluster = 0x1fa0;
-
 class ClusterView {
  public:
   // Both outlive it.

@@ -13,6 +13,7 @@
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/each_asked.h"
 #include "storage/kafka/requests/items.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 
@@ -56,14 +57,34 @@ inline group::Client ClientOf(const host::Caller& caller) {
   return {caller.client_id, "/" + caller.address.substr(0, caller.address.rfind(':'))};
 }
 
-// The same command for each of `keys`, which live until `done`.
+// Asks the coordinator of a group or a transactional id, if the caller may perform `operation` on
+// it. A denial comes within the call.
 template <class Command>
-void AskEach(Broker& broker, const std::vector<std::string_view>& keys,
+void AskIfAllowed(Broker& broker, const RequestAccess& access, AclOperation operation,
+                  std::string_view key, Command command, coordinator::Hearer<Command> done) {
+  const Answer<void> allowed = coordinator::OfGroups<Command>
+                                   ? access.Group(operation, key)
+                                   : access.TransactionalId(operation, key);
+  if (!allowed) return done(std::unexpected(allowed.error()));
+  broker.coordinators->Ask(key, std::move(command), std::move(done));
+}
+
+// WRITE on the transactional id, and READ on the group whose offsets the transaction commits.
+template <class Request>
+Answer<void> AuthorizeOffsetsInTransaction(const RequestAccess& access, const Request& request) {
+  auto allowed = access.TransactionalId(AclOperation::kWrite, request.transactional_id);
+  return allowed ? access.Group(AclOperation::kRead, request.group_id) : allowed;
+}
+
+// The same command for each of `keys`, which live until `done`, as the request does.
+template <class Command>
+void AskEach(Broker& broker, const RequestAccess& access, AclOperation operation,
+             const std::vector<std::string_view>& keys,
              Callback<void(std::vector<Answer<typename Command::Outcome>>)> done) {
-  auto ask = [&broker, &keys, repeats = RepeatLimit<std::string_view>()](size_t place,
-                                                                         auto told) mutable {
+  auto ask = [&broker, access, operation, &keys, repeats = RepeatLimit<std::string_view>()](
+                 size_t place, auto told) mutable {
     if (auto may = repeats.Count(keys[place]); !may) return told(std::unexpected(may.error()));
-    broker.coordinators->Ask(keys[place], Command{}, std::move(told));
+    AskIfAllowed(broker, access, operation, keys[place], Command{}, std::move(told));
   };
   constexpr size_t kAtOnce = 100;
   Gather<Answer<typename Command::Outcome>>(keys.size(), std::move(ask), std::move(done), kAtOnce);

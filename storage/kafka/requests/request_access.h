@@ -5,10 +5,12 @@
 
 #include <cstdint>
 #include <string_view>
+#include <utility>
 
 #include "common/access/authorization/access_control.h"
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
+#include "storage/kafka/requests/items.h"
 
 namespace weir::kafka {
 
@@ -76,6 +78,17 @@ class RequestAccess {
   const host::Caller& caller_;
   const Message& message_;
 };
+
+// For a request that needs `operation` on the cluster, and whose response has one error code.
+template <class Api>
+[[nodiscard]] bool AnswerIfDenied(const Broker& broker, Call<Api>& call, AclOperation operation) {
+  const Answer<void> allowed = RequestAccess(broker, call).Cluster(operation);
+  if (allowed) return false;
+  typename Api::Response response;
+  Tell(allowed, response);
+  call.Answer(std::move(response));
+  return true;
+}
 
 // Whether the ACLs caused this error.
 bool IsDenial(ErrorCode code);

@@ -2,6 +2,7 @@
 #include "storage/kafka/schema/add_raft_voter.h"
 
 #include "storage/kafka/requests/cluster/quorum_change.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -16,6 +17,7 @@ std::string EndpointOf(const AddRaftVoterRequest::Listener& listener) {
 }  // namespace
 
 void AddRaftVoterApi::Serve(Broker& broker, std::shared_ptr<Call<AddRaftVoterApi>> call) {
+  if (AnswerIfDenied(broker, *call, AclOperation::kAlter)) return;
   const AddRaftVoterRequest& request = call->request();
   if (auto cluster = CheckCluster(broker, request.cluster_id); !cluster) {
     return AnswerOutcome(*call, cluster);

@@ -9,6 +9,7 @@
 
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -38,25 +39,33 @@ ErrorCode Judge(const Broker& broker, const Folders& folders, std::string_view p
   return ErrorCode::kInvalidRequest;
 }
 
+void Respond(const Broker& broker, Call<AlterReplicaLogDirsApi>& call,
+             const Answer<Folders>& folders) {
+  AlterReplicaLogDirsResponse response;
+  for (const auto& dir : call.request().dirs) {
+    for (const auto& topic : dir.topics) {
+      auto& result = response.results.emplace_back();
+      result.topic_name = topic.name;
+      for (int32_t index : topic.partitions) {
+        const ErrorCode code =
+            folders ? Judge(broker, *folders, dir.path, topic.name, PartitionIndex(index))
+                    : folders.error().code;
+        result.partitions.push_back(
+            {.partition_index = index, .error_code = static_cast<int16_t>(code)});
+      }
+    }
+  }
+  call.Answer(response);
+}
+
 }  // namespace
 
 void AlterReplicaLogDirsApi::Serve(Broker& broker,
                                    std::shared_ptr<Call<AlterReplicaLogDirsApi>> call) {
-  broker.look_into_folders([&broker, call = std::move(call)](const Folders& folders) {
-    AlterReplicaLogDirsResponse response;
-    for (const auto& dir : call->request().dirs) {
-      for (const auto& topic : dir.topics) {
-        auto& result = response.results.emplace_back();
-        result.topic_name = topic.name;
-        for (int32_t index : topic.partitions) {
-          const ErrorCode code =
-              Judge(broker, folders, dir.path, topic.name, PartitionIndex(index));
-          result.partitions.push_back(
-              {.partition_index = index, .error_code = static_cast<int16_t>(code)});
-        }
-      }
-    }
-    call->Answer(response);
+  const auto allowed = RequestAccess(broker, *call).Cluster(AclOperation::kAlter);
+  if (!allowed) return Respond(broker, *call, std::unexpected(allowed.error()));
+  broker.look_into_folders([&broker, call = std::move(call)](Folders folders) {
+    Respond(broker, *call, std::move(folders));
   });
 }
 

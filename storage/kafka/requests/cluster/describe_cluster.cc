@@ -3,7 +3,7 @@
 
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
-#include "storage/kafka/requests/cluster_view.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -31,7 +31,7 @@ void DescribeClusterApi::Serve(Broker& broker, std::shared_ptr<Call<DescribeClus
   const std::string cluster_id = image.cluster_id.ToString();
   DescribeClusterResponse response{.cluster_id = cluster_id, .controller_id = broker.self.value()};
   if (request.include_cluster_authorized_operations) {
-    response.cluster_authorized_operations = kMayDoAllWithCluster;
+    response.cluster_authorized_operations = RequestAccess(broker, *call).OperationsOnCluster();
   }
   for (const auto& [id, node] : image.nodes) {
     const bool is_fenced = node.state == metadata::NodeState::kFenced;

@@ -6,6 +6,7 @@
 
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -57,6 +58,7 @@ DescribeLogDirsResponse::LogDir Describe(const broker::FolderContents& folder,
 }  // namespace
 
 void DescribeLogDirsApi::Serve(Broker& broker, std::shared_ptr<Call<DescribeLogDirsApi>> call) {
+  if (AnswerIfDenied(broker, *call, AclOperation::kDescribe)) return;
   broker.look_into_folders(
       [&broker, call = std::move(call)](const std::vector<broker::FolderContents>& folders) {
         const Wanted wanted(call->request());

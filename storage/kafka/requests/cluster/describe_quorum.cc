@@ -8,6 +8,7 @@
 #include "proto/admin/admin.pb.h"
 #include "storage/kafka/requests/asking.h"
 #include "storage/kafka/requests/call.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -57,8 +58,9 @@ DescribeQuorumResponse::Node NodeOf(const DescribeQuorumResponse_Voter& voter) {
 }
 
 host::Task<void> Respond(Broker& broker, std::shared_ptr<Call<DescribeQuorumApi>> call) {
-  const auto quorum = co_await AskFor<Described>(broker, "/weir.admin.v1.Cluster/DescribeQuorum",
-                                                 admin::v1::DescribeQuorumRequest());
+  const auto quorum =
+      co_await AskFor<Described>(broker, call->caller(), "/weir.admin.v1.Cluster/DescribeQuorum",
+                                 admin::v1::DescribeQuorumRequest());
   DescribeQuorumResponse response{.error_message = std::nullopt};
   if (!quorum) {
     response.error_code = static_cast<int16_t>(quorum.error().code);
@@ -89,6 +91,7 @@ host::Task<void> Respond(Broker& broker, std::shared_ptr<Call<DescribeQuorumApi>
 }  // namespace
 
 void DescribeQuorumApi::Serve(Broker& broker, std::shared_ptr<Call<DescribeQuorumApi>> call) {
+  if (AnswerIfDenied(broker, *call, AclOperation::kDescribe)) return;
   host::Spawn(Respond(broker, std::move(call)));
 }
 

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/find_coordinator.h"
 
+#include <algorithm>
 #include <memory>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "storage/coordinator/internal_topics.h"
 #include "storage/kafka/requests/cluster_view.h"
@@ -14,14 +16,41 @@ namespace {
 
 constexpr int8_t kGroup = 0;
 constexpr int8_t kTransaction = 1;
+constexpr int8_t kShare = 2;
+constexpr int kNamesSeveralKeys = 4;
+
+Answer<void> AuthorizeKey(const RequestAccess& access, int8_t type, std::string_view key) {
+  if (type == kGroup) return access.Group(AclOperation::kDescribe, key);
+  if (type == kTransaction) return access.TransactionalId(AclOperation::kDescribe, key);
+  if (type == kShare) return access.Cluster(AclOperation::kClusterAction);
+  return {};
+}
+
+// One for each key of the request: NONE, or its denial.
+std::vector<ErrorCode> AuthorizeKeys(const Broker& broker, const Call<FindCoordinatorApi>& call) {
+  const FindCoordinatorRequest& request = call.request();
+  std::vector<ErrorCode> codes;
+  const auto add = [&](std::string_view key) {
+    const auto allowed = AuthorizeKey(RequestAccess(broker, call), request.key_type, key);
+    codes.push_back(allowed ? ErrorCode::kNone : allowed.error().code);
+  };
+  if (call.version() < kNamesSeveralKeys) add(request.key);
+  std::ranges::for_each(request.coordinator_keys, add);
+  return codes;
+}
 
 template <class Item>
 void Name(const ClusterView& view, const char* topic, const Answer<void>& has_topic,
-          std::string_view key, Item& item) {
+          std::string_view key, ErrorCode denial, Item& item) {
   static const Answer<void> kNobody =
       Refuse(ErrorCode::kCoordinatorNotAvailable, "nobody leads its partition; try again");
   item.node_id = -1;
   item.port = -1;
+  if (denial != ErrorCode::kNone) {
+    item.error_code = static_cast<int16_t>(denial);
+    item.error_message = "not authorized";
+    return;
+  }
   Tell(has_topic, item);
   if (!has_topic) return;
   const metadata::Image& image = view.image();
@@ -39,13 +68,17 @@ void FindCoordinatorApi::Serve(Broker& broker, std::shared_ptr<Call<FindCoordina
   const FindCoordinatorRequest& request = call->request();
   const char* topic =
       request.key_type == kGroup ? metadata::kOffsetsTopic : metadata::kTransactionsTopic;
-  auto respond = [&broker, call, topic](const Answer<void>& has_topic) {
+  const std::vector<ErrorCode> denials = AuthorizeKeys(broker, *call);
+  auto respond = [&broker, call, topic, denials](const Answer<void>& has_topic) {
     const ClusterView view(broker.catalog->image(), call->caller().listener);
     FindCoordinatorResponse response;
-    Name(view, topic, has_topic, call->request().key, response);
+    auto denial = denials.begin();
+    if (call->version() < kNamesSeveralKeys) {
+      Name(view, topic, has_topic, call->request().key, *denial++, response);
+    }
     for (std::string_view key : call->request().coordinator_keys) {
       response.coordinators.push_back({.key = key});
-      Name(view, topic, has_topic, key, response.coordinators.back());
+      Name(view, topic, has_topic, key, *denial++, response.coordinators.back());
     }
     call->Answer(response);
   };
@@ -53,6 +86,8 @@ void FindCoordinatorApi::Serve(Broker& broker, std::shared_ptr<Call<FindCoordina
     return respond(
         Refuse(ErrorCode::kInvalidRequest, "groups (0) and transactions (1) have coordinators"));
   }
+  // A caller who is denied everything does not get the internal topic created.
+  if (!denials.empty() && std::ranges::all_of(denials, IsDenial)) return respond({});
   broker.internal_topics->Ensure(topic, std::move(respond));
 }
 

@@ -34,7 +34,8 @@ void AnswerOutcome(Call<Api>& call, const Answer<void>& outcome) {
 template <class Response, class Api, class Request>
 host::Task<void> ChangeQuorum(Broker& broker, std::shared_ptr<Call<Api>> call, std::string method,
                               Request request) {
-  auto changed = co_await AskFor<Response>(broker, std::move(method), std::move(request));
+  auto changed =
+      co_await AskFor<Response>(broker, call->caller(), std::move(method), std::move(request));
   if (!changed) {
     AnswerOutcome(*call, std::unexpected(changed.error()));
   } else {

@@ -2,10 +2,12 @@
 #include "storage/kafka/schema/remove_raft_voter.h"
 
 #include "storage/kafka/requests/cluster/quorum_change.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 
 void RemoveRaftVoterApi::Serve(Broker& broker, std::shared_ptr<Call<RemoveRaftVoterApi>> call) {
+  if (AnswerIfDenied(broker, *call, AclOperation::kAlter)) return;
   const RemoveRaftVoterRequest& request = call->request();
   if (auto cluster = CheckCluster(broker, request.cluster_id); !cluster) {
     return AnswerOutcome(*call, cluster);

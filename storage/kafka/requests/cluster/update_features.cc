@@ -7,6 +7,7 @@
 #include "storage/kafka/requests/asking.h"
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/cluster/kafka_features.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -43,27 +44,29 @@ weir::Answer<Upgrades> UpgradesIn(const metadata::Image& image,
   return upgrades;
 }
 
-host::Task<weir::Answer<void>> Upgrade(Broker& broker, Upgrades upgrades, bool validate_only) {
+host::Task<weir::Answer<void>> Upgrade(Broker& broker, host::Caller caller, Upgrades upgrades,
+                                       bool validate_only) {
   for (admin::v1::UpgradeFeatureRequest& upgrade : upgrades) {
     upgrade.set_validate_only(validate_only);
     auto done = co_await AskFor<admin::v1::UpgradeFeatureResponse>(
-        broker, "/weir.admin.v1.Features/UpgradeFeature", upgrade);
+        broker, caller, "/weir.admin.v1.Features/UpgradeFeature", upgrade);
     if (!done) co_return std::unexpected(done.error());
   }
   co_return weir::Answer<void>();
 }
 
 // All of them, or none.
-host::Task<weir::Answer<void>> Update(Broker& broker, const UpdateFeaturesRequest& request) {
+host::Task<weir::Answer<void>> Update(Broker& broker, host::Caller caller,
+                                      const UpdateFeaturesRequest& request) {
   auto upgrades = UpgradesIn(broker.catalog->image(), request);
   if (!upgrades) co_return std::unexpected(upgrades.error());
-  auto possible = co_await Upgrade(broker, *upgrades, true);
+  auto possible = co_await Upgrade(broker, caller, *upgrades, true);
   if (!possible || request.validate_only) co_return possible;
-  co_return co_await Upgrade(broker, *upgrades, false);
+  co_return co_await Upgrade(broker, caller, *upgrades, false);
 }
 
 host::Task<void> Respond(Broker& broker, std::shared_ptr<Call<UpdateFeaturesApi>> call) {
-  const weir::Answer<void> updated = co_await Update(broker, call->request());
+  const weir::Answer<void> updated = co_await Update(broker, call->caller(), call->request());
   UpdateFeaturesResponse response{.error_message = std::nullopt};
   if (!updated) {
     // The admin API's code for a level that cannot be set is not the one that Kafka uses here.
@@ -82,6 +85,7 @@ host::Task<void> Respond(Broker& broker, std::shared_ptr<Call<UpdateFeaturesApi>
 }  // namespace
 
 void UpdateFeaturesApi::Serve(Broker& broker, std::shared_ptr<Call<UpdateFeaturesApi>> call) {
+  if (AnswerIfDenied(broker, *call, AclOperation::kAlter)) return;
   host::Spawn(Respond(broker, std::move(call)));
 }
 

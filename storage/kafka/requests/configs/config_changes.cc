@@ -6,6 +6,7 @@
 
 #include "common/metadata/topic_name.h"
 #include "storage/kafka/requests/asking.h"
+#include "storage/kafka/requests/configs/config_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -48,9 +49,10 @@ Answer<std::string> ConfigsOf(const ConfigResource& resource) {
                 "there are no configs of type " + std::to_string(static_cast<int>(resource.type)));
 }
 
-host::Task<Refusal> Change(Broker& broker, admin::v1::UpdateConfigsRequest request) {
+host::Task<Refusal> Change(Broker& broker, host::Caller caller,
+                           admin::v1::UpdateConfigsRequest request) {
   auto changed = co_await AskFor<admin::v1::UpdateConfigsResponse>(
-      broker, "/weir.admin.v1.Configs/UpdateConfigs", std::move(request));
+      broker, std::move(caller), "/weir.admin.v1.Configs/UpdateConfigs", std::move(request));
   if (changed) co_return Refusal{ErrorCode::kNone, ""};
   Refusal refusal = changed.error();
   if (refusal.code == ErrorCode::kBrokerIdNotRegistered) refusal.code = ErrorCode::kInvalidRequest;
@@ -59,7 +61,9 @@ host::Task<Refusal> Change(Broker& broker, admin::v1::UpdateConfigsRequest reque
 
 }  // namespace
 
-host::Task<std::vector<Refusal>> ChangeConfigs(Broker& broker, std::vector<ConfigChange> changes,
+host::Task<std::vector<Refusal>> ChangeConfigs(Broker& broker, host::Caller caller,
+                                               RequestAccess access,
+                                               std::vector<ConfigChange> changes,
                                                bool validate_only) {
   std::map<ConfigResource, int> named;
   for (const ConfigChange& change : changes) ++named[change.resource];
@@ -70,7 +74,10 @@ host::Task<std::vector<Refusal>> ChangeConfigs(Broker& broker, std::vector<Confi
     for (; at < changes.size() && asked.size() < kAtOnce; ++at) {
       auto& [resource, update] = changes[at];
       auto configs = ConfigsOf(resource);
-      if (named[resource] > 1) {
+      const auto allowed = AuthorizeConfigs(access, AclOperation::kAlterConfigs, resource);
+      if (!allowed) {
+        refusals[at] = allowed.error();
+      } else if (named[resource] > 1) {
         refusals[at] = {ErrorCode::kInvalidRequest,
                         "it is named twice: put all that changes there into one"};
       } else if (!configs) {
@@ -81,7 +88,7 @@ host::Task<std::vector<Refusal>> ChangeConfigs(Broker& broker, std::vector<Confi
         update->set_name(*configs);
         update->set_validate_only(validate_only);
         asked.push_back(at);
-        answers.push_back(Change(broker, std::move(*update)));
+        answers.push_back(Change(broker, caller, std::move(*update)));
       }
     }
     std::vector<Refusal> answered = co_await host::All(std::move(answers));

@@ -15,6 +15,7 @@
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/configs/config_resource.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 
@@ -25,7 +26,9 @@ struct ConfigChange {
 };
 
 // A refusal for each, in their order; its code is NONE for what is done, or could be.
-host::Task<std::vector<Refusal>> ChangeConfigs(Broker& broker, std::vector<ConfigChange> changes,
+host::Task<std::vector<Refusal>> ChangeConfigs(Broker& broker, host::Caller caller,
+                                               RequestAccess access,
+                                               std::vector<ConfigChange> changes,
                                                bool validate_only);
 
 // INVALID_REQUEST for a config that is named twice, or lacks the value that `needs_value` wants.
@@ -59,7 +62,8 @@ host::Task<void> AnswerChanges(Broker& broker, std::shared_ptr<Call<Api>> call,
   std::vector<ConfigResource> resources;
   for (const ConfigChange& change : changes) resources.push_back(change.resource);
   const std::vector<Refusal> refusals =
-      co_await ChangeConfigs(broker, std::move(changes), call->request().validate_only);
+      co_await ChangeConfigs(broker, call->caller(), RequestAccess(broker, *call),
+                             std::move(changes), call->request().validate_only);
   typename Api::Response response;
   for (size_t i = 0; i < resources.size(); ++i) {
     auto& answer = response.responses.emplace_back();

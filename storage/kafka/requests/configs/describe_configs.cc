@@ -7,6 +7,7 @@
 
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
+#include "storage/kafka/requests/configs/config_access.h"
 #include "storage/kafka/requests/configs/config_listing.h"
 #include "storage/kafka/requests/configs/config_resource.h"
 #include "storage/kafka/requests/items.h"
@@ -26,8 +27,9 @@ void Respond(Broker& broker, Call<DescribeConfigsApi>& call) {
     Resource& resource = response.results.emplace_back();
     resource.resource_type = asked.resource_type;
     resource.resource_name = asked.resource_name;
-    const auto may =
-        repeats.Count({static_cast<ResourceType>(asked.resource_type), asked.resource_name});
+    const ConfigResource named{static_cast<ResourceType>(asked.resource_type), asked.resource_name};
+    auto may = AuthorizeConfigs(RequestAccess(broker, call), AclOperation::kDescribeConfigs, named);
+    if (may) may = repeats.Count(named);
     auto& configs = answers.emplace_back(may ? listing.Of(asked) : std::unexpected(may.error()));
     Tell(configs, resource);
     if (!configs) continue;

@@ -12,6 +12,7 @@
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/cluster_view.h"
 #include "storage/kafka/requests/configs/config_resource.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -37,6 +38,7 @@ std::set<std::string_view> GroupsWithConfigs(const metadata::Image& image) {
 
 void ListConfigResourcesApi::Serve(Broker& broker,
                                    std::shared_ptr<Call<ListConfigResourcesApi>> call) {
+  if (AnswerIfDenied(broker, *call, AclOperation::kDescribeConfigs)) return;
   const std::set<ResourceType> known = Usual(1);
   std::set<ResourceType> wanted;
   for (int8_t type : call->request().resource_types) {

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "storage/coordinator/group/records.h"
-#include "storage/kafka/requests/cluster_view.h"
 #include "storage/kafka/requests/coordinating.h"
+#include "storage/kafka/requests/groups/assigned_topics.h"
 
 namespace weir::kafka {
 namespace {
@@ -46,11 +46,14 @@ void Put(const metadata::Image& image, const group::Description& described, Resp
 
 void ConsumerGroupDescribeApi::Serve(Broker& broker,
                                      std::shared_ptr<Call<ConsumerGroupDescribeApi>> call) {
-  AskEach<group::Describe>(broker, call->request().group_ids, [&broker, call](auto answers) {
+  const RequestAccess access(broker, *call);
+  auto respond = [&broker, call, access](auto answers) {
     Response response;
     for (std::string_view id : call->request().group_ids) {
       Answer<group::Description>& described = answers[response.groups.size()];
-      if (id.empty()) {
+      AuthorizeAssignedTopics(access, broker.catalog->image(), described);
+      const bool is_denied = !described && IsDenial(described.error().code);
+      if (id.empty() && !is_denied) {
         described = Refuse(ErrorCode::kInvalidGroupId, "the group.id is empty");
       } else if (described && described->is_classic) {
         described =
@@ -59,12 +62,14 @@ void ConsumerGroupDescribeApi::Serve(Broker& broker,
       auto& out = response.groups.emplace_back(Response::Group{.group_id = id});
       Tell(described, out);
       if (described) Put(broker.catalog->image(), *described, out);
-      if (call->request().include_authorized_operations) {
-        out.authorized_operations = kMayDoAllWithGroup;
+      if (call->request().include_authorized_operations && !is_denied) {
+        out.authorized_operations = access.OperationsOn(AclResource::Group(id));
       }
     }
     call->Answer(response);
-  });
+  };
+  AskEach<group::Describe>(broker, access, AclOperation::kDescribe, call->request().group_ids,
+                           std::move(respond));
 }
 
 }  // namespace weir::kafka

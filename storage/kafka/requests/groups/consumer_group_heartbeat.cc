@@ -20,7 +20,8 @@ group::ConsumerHeartbeat HeartbeatOf(const Call<ConsumerGroupHeartbeatApi>& call
       .client = ClientOf(call.caller()),
       .rack = Owned(request.rack_id),
       .regex = Owned(request.subscribed_topic_regex),
-      .assignor = Owned(request.server_assignor)};
+      .assignor = Owned(request.server_assignor),
+      .requester = {call.caller().identity, std::string(access::HostOf(call.caller()))}};
   if (request.rebalance_timeout_ms >= 0) {
     heartbeat.rebalance_timeout = std::chrono::milliseconds(request.rebalance_timeout_ms);
   }
@@ -29,6 +30,17 @@ group::ConsumerHeartbeat HeartbeatOf(const Call<ConsumerGroupHeartbeatApi>& call
   }
   if (request.topic_partitions) heartbeat.owned = group::OfTopicIds(*request.topic_partitions);
   return heartbeat;
+}
+
+// What a regular expression matches is filtered by the coordinator.
+Answer<void> AuthorizeMember(const RequestAccess& access,
+                             const ConsumerGroupHeartbeatRequest& request) {
+  auto allowed = access.Group(AclOperation::kRead, request.group_id);
+  if (!request.subscribed_topic_names) return allowed;
+  for (const std::string_view topic : *request.subscribed_topic_names) {
+    if (allowed) allowed = access.Topic(AclOperation::kDescribe, topic);
+  }
+  return allowed;
 }
 
 Response ResponseOf(const Answer<group::Reconciled>& reconciled) {
@@ -48,6 +60,8 @@ Response ResponseOf(const Answer<group::Reconciled>& reconciled) {
 
 void ConsumerGroupHeartbeatApi::Serve(Broker& broker,
                                       std::shared_ptr<Call<ConsumerGroupHeartbeatApi>> call) {
+  const auto allowed = AuthorizeMember(RequestAccess(broker, *call), call->request());
+  if (!allowed) return call->Answer(ResponseOf(std::unexpected(allowed.error())));
   // Version 0 gets its member id from the coordinator when it joins.
   if (call->request().member_id.empty() &&
       (call->version() > 0 || call->request().member_epoch != 0)) {

@@ -17,15 +17,17 @@ void DeleteGroupsApi::Serve(Broker& broker, std::shared_ptr<Call<DeleteGroupsApi
   for (const std::string_view id : call->request().groups_names) {
     if (seen.insert(id).second) ids->push_back(id);
   }
-  AskEach<group::Delete>(broker, *ids, [call, ids](const auto& answers) {
-    Response response;
-    auto answer = answers.begin();
-    for (std::string_view id : *ids) {
-      response.results.push_back({.group_id = id});
-      Tell(*answer++, response.results.back());
-    }
-    call->Answer(response);
-  });
+  const RequestAccess access(broker, *call);
+  AskEach<group::Delete>(broker, access, AclOperation::kDelete, *ids,
+                         [call, ids](const auto& answers) {
+                           Response response;
+                           auto answer = answers.begin();
+                           for (std::string_view id : *ids) {
+                             response.results.push_back({.group_id = id});
+                             Tell(*answer++, response.results.back());
+                           }
+                           call->Answer(response);
+                         });
 }
 
 }  // namespace weir::kafka

@@ -4,9 +4,10 @@
 
 #include <memory>
 #include <string_view>
+#include <utility>
 
-#include "storage/kafka/requests/cluster_view.h"
 #include "storage/kafka/requests/coordinating.h"
+#include "storage/kafka/requests/groups/assigned_topics.h"
 
 namespace weir::kafka {
 namespace {
@@ -38,16 +39,22 @@ Group GroupOf(std::string_view id, const Answer<group::Description>& described, 
 }  // namespace
 
 void DescribeGroupsApi::Serve(Broker& broker, std::shared_ptr<Call<DescribeGroupsApi>> call) {
-  AskEach<group::Describe>(broker, call->request().groups, [call](const auto& answers) {
+  const RequestAccess access(broker, *call);
+  auto respond = [&broker, call, access](auto answers) {
     Response response;
     for (std::string_view id : call->request().groups) {
-      response.groups.push_back(GroupOf(id, answers[response.groups.size()], call->version()));
-      if (call->request().include_authorized_operations) {
-        response.groups.back().authorized_operations = kMayDoAllWithGroup;
+      Answer<group::Description>& described = answers[response.groups.size()];
+      AuthorizeAssignedTopics(access, broker.catalog->image(), described);
+      response.groups.push_back(GroupOf(id, described, call->version()));
+      const bool is_denied = !described && IsDenial(described.error().code);
+      if (call->request().include_authorized_operations && !is_denied) {
+        response.groups.back().authorized_operations = access.OperationsOn(AclResource::Group(id));
       }
     }
     call->Answer(response);
-  });
+  };
+  AskEach<group::Describe>(broker, access, AclOperation::kDescribe, call->request().groups,
+                           std::move(respond));
 }
 
 }  // namespace weir::kafka

@@ -19,9 +19,9 @@ int16_t HeartbeatCode(const Answer<coordinator::Done>& heard) {
 
 void HeartbeatApi::Serve(Broker& broker, std::shared_ptr<Call<HeartbeatApi>> call) {
   const HeartbeatRequest& request = call->request();
-  broker.coordinators->Ask(
-      request.group_id, group::Heartbeat{ClaimOf(request, request.generation_id)},
-      [call](const auto& heard) { call->Answer({.error_code = HeartbeatCode(heard)}); });
+  AskIfAllowed(broker, RequestAccess(broker, *call), AclOperation::kRead, request.group_id,
+               group::Heartbeat{ClaimOf(request, request.generation_id)},
+               [call](const auto& heard) { call->Answer({.error_code = HeartbeatCode(heard)}); });
 }
 
 }  // namespace weir::kafka

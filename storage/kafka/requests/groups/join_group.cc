@@ -70,7 +70,8 @@ void JoinGroupApi::Serve(Broker& broker, std::shared_ptr<Call<JoinGroupApi>> cal
     }
     call->Answer(ErrorResponse(joined.error().code, member, call->version()));
   };
-  broker.coordinators->Ask(request.group_id, JoinOf(*call), std::move(respond));
+  AskIfAllowed(broker, RequestAccess(broker, *call), AclOperation::kRead, request.group_id,
+               JoinOf(*call), std::move(respond));
   call->ForgetRequest();
 }
 

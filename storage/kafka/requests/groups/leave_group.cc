@@ -29,8 +29,8 @@ void LeaveGroupApi::Serve(Broker& broker, std::shared_ptr<Call<LeaveGroupApi>> c
   group::Leave leave;
   if (call->version() < kNamesSeveral) leave.members.push_back({std::string(request.member_id)});
   for (const auto& member : request.members) leave.members.push_back(ClaimOf(member, -1));
-  broker.coordinators->Ask(request.group_id, std::move(leave),
-                           [call](const auto& left) { Respond(*call, left); });
+  AskIfAllowed(broker, RequestAccess(broker, *call), AclOperation::kRead, request.group_id,
+               std::move(leave), [call](const auto& left) { Respond(*call, left); });
 }
 
 }  // namespace weir::kafka

@@ -23,7 +23,10 @@ bool Passes(const std::vector<std::string_view>& filter, std::string_view word) 
 }  // namespace
 
 void ListGroupsApi::Serve(Broker& broker, std::shared_ptr<Call<ListGroupsApi>> call) {
-  AskAll<group::List>(broker, [call](const auto& answers) {
+  AskAll<group::List>(broker, [&broker, call](const auto& answers) {
+    const RequestAccess access(broker, *call);
+    const bool may_see_all = access.TryCluster(AclOperation::kDescribe);
+    auto filter = access.FilterOf(security::ResourceType::kGroup);
     Response response;
     for (const auto& groups : answers) {
       if (!groups) {
@@ -34,6 +37,7 @@ void ListGroupsApi::Serve(Broker& broker, std::shared_ptr<Call<ListGroupsApi>> c
         const std::string_view type = each.is_classic ? "classic" : "consumer";
         if (!Passes(call->request().states_filter, each.state)) continue;
         if (!Passes(call->request().types_filter, type)) continue;
+        if (!may_see_all && !filter.Shows(each.id)) continue;
         response.groups.push_back({each.id, each.protocol_type, each.state, type});
       }
     }

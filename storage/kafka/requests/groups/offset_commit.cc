@@ -12,23 +12,32 @@ namespace {
 
 constexpr int kKnowsConsumerProtocol = 9;
 
-void Respond(Broker& broker, Call<OffsetCommitApi>& call, Answer<group::Verdicts> verdicts) {
+void Respond(Broker& broker, Call<OffsetCommitApi>& call, const AuthorizedTopics& topics,
+             Answer<group::Verdicts> verdicts) {
   if (call.version() < kKnowsConsumerProtocol) {
     Downgrade(verdicts, ErrorCode::kGroupIdNotFound, ErrorCode::kIllegalGeneration);
   }
-  AnswerEachPartition(broker.catalog->image(), call, verdicts);
+  AnswerEachPartition(broker.catalog->image(), call, topics, verdicts);
 }
 
 }  // namespace
 
 void OffsetCommitApi::Serve(Broker& broker, std::shared_ptr<Call<OffsetCommitApi>> call) {
   const OffsetCommitRequest& request = call->request();
-  group::Commit commit = CommitOf(broker.catalog->image(), request);
+  const RequestAccess access(broker, *call);
+  if (const auto allowed = access.Group(AclOperation::kRead, request.group_id); !allowed) {
+    return Respond(broker, *call, DenyTopics(request, allowed.error()),
+                   std::unexpected(allowed.error()));
+  }
+  auto topics =
+      AuthorizeTopics(access, AclOperation::kRead, broker.catalog->image(), request.topics);
+  group::Commit commit = CommitOf(topics, request);
   commit.knows_member_epochs = call->version() >= kKnowsConsumerProtocol;
   if (request.retention_time_ms != -1) commit.retention_ms = request.retention_time_ms;
-  broker.coordinators->Ask(request.group_id, std::move(commit), [&broker, call](auto verdicts) {
-    Respond(broker, *call, std::move(verdicts));
-  });
+  broker.coordinators->Ask(request.group_id, std::move(commit),
+                           [&broker, call, topics = std::move(topics)](auto verdicts) {
+                             Respond(broker, *call, topics, std::move(verdicts));
+                           });
 }
 
 }  // namespace weir::kafka

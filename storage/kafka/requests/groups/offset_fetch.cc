@@ -13,22 +13,44 @@
 namespace weir::kafka {
 namespace {
 
-using Fetched = Answer<group::FetchOffsets::Outcome>;
+struct GroupOffsets {
+  group::FetchOffsets::Outcome offsets;
+  // Empty where all offsets were asked for.
+  AuthorizedTopics topics;
+};
+using Fetched = Answer<GroupOffsets>;
 
 constexpr int kNamesSeveral = 8;
 
-// `asked` is the request, or one of its groups.
+void HideDeniedTopics(const RequestAccess& access, group::FetchOffsets::Outcome& offsets) {
+  auto filter = access.FilterOf(security::ResourceType::kTopic);
+  std::erase_if(offsets, [&](const auto& each) { return !filter.Shows(each.partition.topic); });
+}
+
+// `asked` is the request, or one of its groups. `done` keeps the request alive.
 template <class Asked>
-void Fetch(Broker& broker, const Asked& asked, group::FetchOffsets fetch,
-           Callback<void(Fetched)> done) {
+void Fetch(Broker& broker, const RequestAccess& access, const Asked& asked,
+           group::FetchOffsets fetch, Callback<void(Fetched)> done) {
+  const auto allowed = access.Group(AclOperation::kDescribe, asked.group_id);
+  if (!allowed) return done(std::unexpected(allowed.error()));
+  AuthorizedTopics topics;
   if (asked.topics) {
+    topics =
+        AuthorizeTopics(access, AclOperation::kDescribe, broker.catalog->image(), *asked.topics);
     auto& partitions = fetch.partitions.emplace();
+    auto authorized = topics.begin();
     for (const auto& topic : *asked.topics) {
-      const std::string name = NameIn(broker.catalog->image(), topic);
+      const std::string& name = (authorized++)->name;
       for (int32_t index : topic.partition_indexes) partitions.push_back({name, index});
     }
   }
-  broker.coordinators->Ask(asked.group_id, std::move(fetch), std::move(done));
+  auto read = [access, is_listing = !asked.topics, topics = std::move(topics),
+               done = std::move(done)](Answer<group::FetchOffsets::Outcome> offsets) mutable {
+    if (!offsets) return done(std::unexpected(offsets.error()));
+    if (is_listing) HideDeniedTopics(access, *offsets);
+    done(GroupOffsets{std::move(*offsets), std::move(topics)});
+  };
+  broker.coordinators->Ask(asked.group_id, std::move(fetch), std::move(read));
 }
 
 template <class Topic>
@@ -54,13 +76,15 @@ template <class Asked, class Out>
 void Put(const Asked& asked, const Fetched& fetched, Out& out) {
   out.error_code = CodeOf(fetched);
   if (!fetched) return;
-  if (!asked.topics) return AddAll(*fetched, out.topics);
-  auto next = fetched->begin();
+  if (!asked.topics) return AddAll(fetched->offsets, out.topics);
+  auto next = fetched->offsets.begin();
   for (const auto& topic : *asked.topics) {
+    const ErrorCode denial = fetched->topics[out.topics.size()].denial;
     auto& added = AddTopic(topic, out.topics);
     for (size_t left = topic.partition_indexes.size(); left > 0; --left, ++next) {
-      const bool is_unknown = next->partition.topic.empty() && !IdOf(topic).is_nil();
-      Add(*next, is_unknown ? ErrorCode::kUnknownTopicId : ErrorCode::kNone, added);
+      const bool is_unknown =
+          denial == ErrorCode::kNone && next->partition.topic.empty() && !IdOf(topic).is_nil();
+      Add(*next, is_unknown ? ErrorCode::kUnknownTopicId : denial, added);
     }
   }
 }
@@ -95,17 +119,19 @@ void AnswerSeveral(Call<OffsetFetchApi>& call, const std::vector<Fetched>& all) 
 
 void OffsetFetchApi::Serve(Broker& broker, std::shared_ptr<Call<OffsetFetchApi>> call) {
   const OffsetFetchRequest& request = call->request();
+  const RequestAccess access(broker, *call);
   if (call->version() < kNamesSeveral) {
-    return Fetch(broker, request, {.wants_stable = request.require_stable},
+    return Fetch(broker, access, request, {.wants_stable = request.require_stable},
                  [call](const Fetched& fetched) { AnswerOne(*call, fetched); });
   }
-  auto ask = [&broker, &request, repeats = RepeatLimit<std::string_view>()](
+  auto ask = [&broker, access, &request, repeats = RepeatLimit<std::string_view>()](
                  size_t place, Callback<void(Fetched)> done) mutable {
     const Request::Group& asked = request.groups[place];
     if (auto may = repeats.Count(asked.group_id); !may) return done(std::unexpected(may.error()));
     const group::Claim claim{.member = std::string(asked.member_id.value_or("")),
                              .epoch = asked.member_epoch};
-    Fetch(broker, asked, {.claim = claim, .wants_stable = request.require_stable}, std::move(done));
+    Fetch(broker, access, asked, {.claim = claim, .wants_stable = request.require_stable},
+          std::move(done));
   };
   constexpr size_t kAtOnce = 100;
   Gather<Fetched>(

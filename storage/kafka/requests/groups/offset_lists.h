@@ -23,6 +23,33 @@ std::string NameIn(const metadata::Image& image, const Topic& topic) {
   return std::string(topic.name.size() > metadata::kTopicNameMax ? "" : topic.name);
 }
 
+// A topic of a request, after its authorization.
+struct AuthorizedTopic {
+  // Empty if it is denied: the coordinator then treats it as unknown, and touches nothing.
+  std::string name;
+  ErrorCode denial = ErrorCode::kNone;
+};
+// In the order of the request.
+using AuthorizedTopics = std::vector<AuthorizedTopic>;
+
+template <class Topic>
+AuthorizedTopics AuthorizeTopics(const RequestAccess& access, AclOperation operation,
+                                 const metadata::Image& image, const std::vector<Topic>& topics) {
+  AuthorizedTopics all;
+  for (const Topic& topic : topics) {
+    const auto allowed = access.Topic(operation, topic.name, IdOf(topic));
+    all.push_back(allowed ? AuthorizedTopic{NameIn(image, topic)}
+                          : AuthorizedTopic{"", allowed.error().code});
+  }
+  return all;
+}
+
+// Where the whole request is denied.
+template <class Request>
+AuthorizedTopics DenyTopics(const Request& request, const Refusal& denial) {
+  return AuthorizedTopics(request.topics.size(), {"", denial.code});
+}
+
 template <class Topic, class Answered>
 Answered& AddTopic(const Topic& topic, std::vector<Answered>& all) {
   Answered& added = all.emplace_back(Answered{topic.name});
@@ -31,10 +58,11 @@ Answered& AddTopic(const Topic& topic, std::vector<Answered>& all) {
 }
 
 template <class Request>
-group::Commit CommitOf(const metadata::Image& image, const Request& request) {
+group::Commit CommitOf(const AuthorizedTopics& topics, const Request& request) {
   group::Commit commit{ClaimOf(request, request.generation_id_or_member_epoch)};
+  auto authorized = topics.begin();
   for (const auto& topic : request.topics) {
-    const std::string name = NameIn(image, topic);
+    const std::string& name = (authorized++)->name;
     for (const auto& each : topic.partitions) {
       commit.offsets.push_back({{name, each.partition_index},
                                 {.offset = Offset(each.committed_offset),
@@ -53,10 +81,11 @@ inline void Downgrade(Answer<group::Verdicts>& verdicts, ErrorCode code, ErrorCo
 
 template <class Api>
 void AnswerEachPartition(const metadata::Image& image, Call<Api>& call,
-                         const Answer<group::Verdicts>& verdicts) {
+                         const AuthorizedTopics& topics, const Answer<group::Verdicts>& verdicts) {
   typename Api::Response response;
   size_t place = 0;
   for (const auto& topic : call.request().topics) {
+    const ErrorCode denial = topics[response.topics.size()].denial;
     auto& out = AddTopic(topic, response.topics);
     for (const auto& each : topic.partitions) {
       auto code = static_cast<ErrorCode>(CodeOf(verdicts, place++));
@@ -69,6 +98,7 @@ void AnswerEachPartition(const metadata::Image& image, Call<Api>& call,
           !image.topics.Contains(IdOf(topic))) {
         code = ErrorCode::kUnknownTopicId;
       }
+      if (denial != ErrorCode::kNone) code = denial;
       out.partitions.push_back({each.partition_index, static_cast<int16_t>(code)});
     }
   }

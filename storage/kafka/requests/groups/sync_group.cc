@@ -28,12 +28,14 @@ void SyncGroupApi::Serve(Broker& broker, std::shared_ptr<Call<SyncGroupApi>> cal
   group::Sync sync{ClaimOf(request, request.generation_id), Owned(request.protocol_type),
                    Owned(request.protocol_name)};
   for (const auto& [member, its] : request.assignments) sync.assignments.emplace(member, its);
-  broker.coordinators->Ask(request.group_id, std::move(sync), [call](const auto& synced) {
+  auto respond = [call](const auto& synced) {
     if (!synced) return call->Answer({.error_code = SyncCode(synced.error())});
     call->Answer({.protocol_type = synced->protocol_type,
                   .protocol_name = synced->protocol,
                   .assignment = synced->assignment});
-  });
+  };
+  AskIfAllowed(broker, RequestAccess(broker, *call), AclOperation::kRead, request.group_id,
+               std::move(sync), std::move(respond));
   call->ForgetRequest();
 }
 

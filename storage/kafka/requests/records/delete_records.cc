@@ -9,6 +9,7 @@
 #include "storage/kafka/requests/gathering.h"
 #include "storage/kafka/requests/items.h"
 #include "storage/kafka/requests/leaders.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -22,6 +23,7 @@ constexpr int64_t kNowhere = -1;
 void DeleteRecordsApi::Serve(Broker& broker, std::shared_ptr<Call<DeleteRecordsApi>> call) {
   const host::Caller& caller = call->caller();
   const std::chrono::milliseconds timeout(call->request().timeout_ms);
+  const RequestAccess access(broker, *call);
   auto all = std::make_shared<Gathering<DeleteRecordsApi>>(std::move(call));
   all->ForEachPartition([&](std::string_view topic, const auto& asked, auto* answer) {
     answer->partition_index = asked.partition_index;
@@ -30,6 +32,8 @@ void DeleteRecordsApi::Serve(Broker& broker, std::shared_ptr<Call<DeleteRecordsA
       answer->low_watermark = start.value_or(Offset(kNowhere)).value();
       all->Came();
     };
+    const auto allowed = access.Topic(AclOperation::kDelete, topic);
+    if (!allowed) return deleted(std::unexpected(allowed.error()));
     auto id = FindPartition(broker.catalog->image(), topic, asked.partition_index, -1);
     if (!id) return deleted(std::unexpected(id.error()));
     std::optional<Offset> before;

@@ -6,6 +6,7 @@
 #include "storage/kafka/requests/each_asked.h"
 #include "storage/kafka/requests/items.h"
 #include "storage/kafka/requests/leaders.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -49,6 +50,8 @@ void DescribeProducersApi::Serve(Broker& broker, std::shared_ptr<Call<DescribePr
   auto ask = [&broker, call, all, twice = std::move(twice)](size_t place,
                                                             Callback<void(Answer<Active>)> done) {
     const auto& [asked, partition] = all[place];
+    const auto allowed = RequestAccess(broker, *call).Topic(AclOperation::kRead, asked.name);
+    if (!allowed) return done(std::unexpected(allowed.error()));
     if (twice.contains({asked.name, partition})) return done(RefuseTwice());
     auto id = FindPartition(broker.catalog->image(), asked.name, partition, -1);
     if (!id) return done(std::unexpected(id.error()));

@@ -12,6 +12,7 @@
 #include "storage/kafka/requests/gathering.h"
 #include "storage/kafka/requests/items.h"
 #include "storage/kafka/requests/leaders.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -131,6 +132,8 @@ void Serve(Broker& broker, const std::shared_ptr<Gathering<ListOffsetsApi>>& all
       Put(answer, all->call().version(), out);
       all->Came();
     };
+    const auto allowed = RequestAccess(broker, call).Topic(AclOperation::kDescribe, topic);
+    if (!allowed) return found(std::unexpected(allowed.error()));
     if (twice.contains({topic, asked.partition_index})) return found(RefuseTwice());
     auto id = Judge(broker.catalog->image(), call, topic, asked);
     if (!id) return found(std::unexpected(id.error()));

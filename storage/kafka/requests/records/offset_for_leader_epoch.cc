@@ -7,6 +7,7 @@
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/gathering.h"
 #include "storage/kafka/requests/leaders.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -34,12 +35,17 @@ Answer<PartitionId> Judge(const metadata::Image& image, const OffsetForLeaderEpo
 
 void Serve(Broker& broker, const std::shared_ptr<Gathering<OffsetForLeaderEpochApi>>& all) {
   const Call<OffsetForLeaderEpochApi>& call = all->call();
+  const RequestAccess access(broker, call);
+  const bool may_see_all = access.TryCluster(AclOperation::kClusterAction);
   all->ForEachPartition([&](std::string_view topic, const auto& asked, Out* out) {
     out->partition = asked.partition;
     auto found = [all, out](const Answer<End>& end) {
       Put(end, out);
       all->Came();
     };
+    const auto allowed =
+        may_see_all ? Answer<void>() : access.Topic(AclOperation::kDescribe, topic);
+    if (!allowed) return found(std::unexpected(allowed.error()));
     auto id = Judge(broker.catalog->image(), call.request(), topic, asked);
     if (!id) return found(std::unexpected(id.error()));
     broker.records->EndOf(call.caller(), *id, LeaderEpoch(asked.leader_epoch), std::move(found));

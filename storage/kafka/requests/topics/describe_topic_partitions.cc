@@ -8,6 +8,7 @@
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/cluster_view.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -39,9 +40,10 @@ Response::Partition Describe(const ClusterView& view, PartitionIndex index,
 // One answer in the making: topics in the order of their names, until it is full.
 class Page {
  public:
-  // Both outlive it.
-  Page(const ClusterView& view, const Request& request)
+  // All three outlive it.
+  Page(const ClusterView& view, const RequestAccess& access, const Request& request)
       : view_(view),
+        access_(access),
         cursor_(request.cursor),
         // Whoever asks for none gets one, or would never come to an end.
         room_(std::clamp(request.response_partition_limit, 1, kPartitionsMax)) {}
@@ -52,22 +54,30 @@ class Page {
     if (!known) {
       const auto code = static_cast<int16_t>(known.error().code);
       response_.topics.push_back(
-          {.error_code = code, .name = name, .topic_authorized_operations = kMayDoAllWithTopic});
+          {.error_code = code, .name = name, .topic_authorized_operations = OperationsOn(name)});
       return true;
     }
     const bool is_begun = cursor_ && cursor_->topic_name == name;
     return Add(**known, PartitionIndex(is_begun ? cursor_->partition_index : 0));
   }
 
+  void AddDenied(std::string_view name, ErrorCode code) {
+    response_.topics.push_back({.error_code = static_cast<int16_t>(code), .name = name});
+  }
+
   const Response& response() const { return response_; }
 
  private:
+  int32_t OperationsOn(std::string_view topic) const {
+    return access_.OperationsOn(AclResource::Topic(topic));
+  }
+
   bool Add(const metadata::Topic& known, PartitionIndex first) {
     const auto& partitions = view_.image().partitions;
     Response::Topic topic{.name = known.name,
                           .topic_id = known.id,
                           .is_internal = metadata::IsInternalTopic(known.name),
-                          .topic_authorized_operations = kMayDoAllWithTopic};
+                          .topic_authorized_operations = OperationsOn(known.name)};
     auto at = partitions.LowerBound({known.id, first});
     for (; room_ > 0 && at != partitions.end() && at->first.topic == known.id; ++at, --room_) {
       topic.partitions.push_back(Describe(view_, at->first.index, at->second));
@@ -82,22 +92,31 @@ class Page {
   }
 
   const ClusterView& view_;
+  const RequestAccess& access_;
   const std::optional<Request::Cursor>& cursor_;
   int32_t room_;
   Response response_;
 };
 
 // Those that are asked for, from the cursor on.
-void AddNamed(const Request& request, std::string_view first, Page& page) {
+void AddNamed(const RequestAccess& access, const Request& request, std::string_view first,
+              Page& page) {
   std::set<std::string_view> names;
   for (const auto& topic : request.topics) names.insert(topic.name);
-  for (auto at = names.lower_bound(first); at != names.end() && page.Add(*at); ++at) {
+  for (auto at = names.lower_bound(first); at != names.end(); ++at) {
+    if (const auto allowed = access.Topic(AclOperation::kDescribe, *at); !allowed) {
+      page.AddDenied(*at, allowed.error().code);
+    } else if (!page.Add(*at)) {
+      return;
+    }
   }
 }
 
-void AddAll(const metadata::Image& image, std::string_view first, Page& page) {
+void AddAll(const RequestAccess& access, const metadata::Image& image, std::string_view first,
+            Page& page) {
+  auto filter = access.FilterOf(security::ResourceType::kTopic);
   auto at = image.topic_ids.LowerBound(std::string(first));
-  while (at != image.topic_ids.end() && page.Add(at->first)) ++at;
+  while (at != image.topic_ids.end() && (!filter.Shows(at->first) || page.Add(at->first))) ++at;
 }
 
 bool HasValidCursor(const Request& request) {
@@ -123,11 +142,12 @@ void Respond(Broker& broker, Call<DescribeTopicPartitionsApi>& call) {
   if (!HasValidCursor(request)) return call.Answer(InvalidRequest(request));
   const ClusterView view(broker.catalog->image(), call.caller().listener);
   const std::string_view first = request.cursor ? request.cursor->topic_name : "";
-  Page page(view, request);
+  const RequestAccess access(broker, call);
+  Page page(view, access, request);
   if (request.topics.empty()) {
-    AddAll(view.image(), first, page);
+    AddAll(access, view.image(), first, page);
   } else {
-    AddNamed(request, first, page);
+    AddNamed(access, request, first, page);
   }
   call.Answer(page.response());
 }

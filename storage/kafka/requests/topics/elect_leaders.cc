@@ -6,6 +6,7 @@
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/changes.h"
 #include "storage/kafka/requests/items.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -73,8 +74,8 @@ void Respond(Call<ElectLeadersApi>& call, const std::vector<Election>& elections
 }
 
 // Kafka gives the error for the request, and again for each partition.
-void RefuseElectionType(Call<ElectLeadersApi>& call) {
-  ElectLeadersResponse response{.error_code = static_cast<int16_t>(ErrorCode::kInvalidRequest)};
+void RefuseElections(Call<ElectLeadersApi>& call, ErrorCode code) {
+  ElectLeadersResponse response{.error_code = static_cast<int16_t>(code)};
   if (const auto& named = call.request().topic_partitions) {
     for (const auto& [topic, partitions] : *named) {
       auto& result = response.replica_election_results.emplace_back();
@@ -88,14 +89,14 @@ void RefuseElectionType(Call<ElectLeadersApi>& call) {
   call.Answer(response);
 }
 
-void Elect(Broker& broker, const std::string& name, int8_t type,
+void Elect(Broker& broker, const host::Caller& caller, const std::string& name, int8_t type,
            Callback<void(Answer<void>)> done) {
   using Request = admin::v1::ElectLeadersRequest;
   Request request;
   request.add_names(name);
   request.set_election(type == kUnclean ? Request::ELECTION_UNCLEAN : Request::ELECTION_PREFERRED);
   Ask<Elected>(
-      broker, "/weir.admin.v1.Partitions/ElectLeaders", request,
+      broker, caller, "/weir.admin.v1.Partitions/ElectLeaders", request,
       [done = std::move(done)](const Answer<Elected>& answer) mutable { done(OutcomeOf(answer)); });
 }
 
@@ -103,17 +104,19 @@ void Elect(Broker& broker, const std::string& name, int8_t type,
 
 void ElectLeadersApi::Serve(Broker& broker, std::shared_ptr<Call<ElectLeadersApi>> call) {
   const ElectLeadersRequest& request = call->request();
+  const auto allowed = RequestAccess(broker, *call).Cluster(AclOperation::kAlter);
+  if (!allowed) return RefuseElections(*call, allowed.error().code);
   if (request.election_type != kPreferred && request.election_type != kUnclean) {
-    return RefuseElectionType(*call);
+    return RefuseElections(*call, ErrorCode::kInvalidRequest);
   }
   const std::vector<Election> elections = ElectionsIn(request, broker.catalog->image());
-  auto elect = [&broker, elections, type = request.election_type,
+  auto elect = [&broker, call, elections, type = request.election_type,
                 twice = NamedTwice(elections, std::identity())](size_t place,
                                                                 Callback<void(Answer<void>)> done) {
     if (twice.contains(elections[place])) return done(RefuseTwice());
     const auto name = NameOfPartition(elections[place].topic, elections[place].partition);
     if (!name) return done(std::unexpected(name.error()));
-    Elect(broker, *name, type, std::move(done));
+    Elect(broker, call->caller(), *name, type, std::move(done));
   };
   ChangeEach<void>(broker, elections.size(), request.timeout_ms, std::move(elect),
                    [call, elections](const std::vector<Answer<void>>& outcomes) {

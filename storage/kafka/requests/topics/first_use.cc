@@ -13,6 +13,7 @@
 #include "proto/admin/admin.pb.h"
 #include "storage/kafka/requests/asking.h"
 #include "storage/kafka/requests/cluster_view.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -24,14 +25,17 @@ constexpr size_t kRecordedAtOnce = MissingTopics::kRequestsMax / 4;
 // Of partitions, in the admin API; the same of replicas is 0.
 constexpr int32_t kAsTheClusterSays = -1;
 
-// What the first use of could make: no ids, no misshapen names, nothing that coordinators keep.
-std::set<std::string_view> MissingIn(const metadata::Image& image, const MetadataRequest& request) {
+// What the first use of could make: no ids, no misshapen names, nothing that coordinators keep,
+// and nothing that the caller may not describe.
+std::set<std::string_view> MissingIn(const RequestAccess& access, const metadata::Image& image,
+                                     const MetadataRequest& request) {
   std::set<std::string_view> missing;
   if (!request.allow_auto_topic_creation || !request.topics) return missing;
   for (const MetadataRequest::Topic& asked : *request.topics) {
     const auto topic = FindTopic(image, asked.name, asked.topic_id);
     if (!topic && topic.error().code == ErrorCode::kUnknownTopicOrPartition &&
-        !metadata::IsInternalTopic(*asked.name)) {
+        !metadata::IsInternalTopic(*asked.name) &&
+        access.Allows(AclOperation::kDescribe, AclResource::Topic(*asked.name))) {
       missing.insert(*asked.name);
     }
   }
@@ -44,16 +48,22 @@ ErrorCode ForClients(const Refusal& refusal) {
     case ErrorCode::kInvalidTopicException:
     case ErrorCode::kInvalidReplicationFactor:
     case ErrorCode::kPolicyViolation:
+    case ErrorCode::kTopicAuthorizationFailed:
       return refusal.code;
     default:
       return ErrorCode::kLeaderNotAvailable;
   }
 }
 
-host::Task<NotMade> Make(Broker& broker, std::set<std::string_view> names) {
+host::Task<NotMade> Make(Broker& broker, std::shared_ptr<Call<MetadataApi>> call,
+                         std::set<std::string_view> names) {
   NotMade not_made;
   size_t asked = 0;
   for (std::string_view name : names) {
+    if (const auto allowed = RequestAccess(broker, *call).CreateTopic(name); !allowed) {
+      not_made.emplace(name, ForClients(allowed.error()));
+      continue;
+    }
     if (++asked > kMadeAtOnce) {
       not_made.emplace(name, ErrorCode::kLeaderNotAvailable);
       continue;
@@ -62,7 +72,7 @@ host::Task<NotMade> Make(Broker& broker, std::set<std::string_view> names) {
     create.set_topic(std::string(name));
     create.set_partition_count(kAsTheClusterSays);
     auto created = co_await AskFor<admin::v1::CreateTopicResponse>(
-        broker, "/weir.admin.v1.Topics/CreateTopic", std::move(create));
+        broker, call->caller(), "/weir.admin.v1.Topics/CreateTopic", std::move(create));
     if (created) continue;
     not_made.emplace(name, ForClients(created.error()));
     // Somebody else was faster.
@@ -78,7 +88,8 @@ host::Task<NotMade> Make(Broker& broker, std::set<std::string_view> names) {
 void MakeMissingTopics(Broker& broker, std::shared_ptr<Call<MetadataApi>> call,
                        Callback<void(NotMade)> then) {
   const metadata::Image& image = broker.catalog->image();
-  std::set<std::string_view> missing = MissingIn(image, call->request());
+  std::set<std::string_view> missing =
+      MissingIn(RequestAccess(broker, *call), image, call->request());
   if (missing.empty()) return then({});
   if (!metadata::CreatesTopicsOnFirstUse(image)) {
     for (const std::string_view topic : missing | std::views::take(kRecordedAtOnce)) {
@@ -92,10 +103,9 @@ void MakeMissingTopics(Broker& broker, std::shared_ptr<Call<MetadataApi>> call,
                              << "(weir config set auto.create.topics.enable=true)";
     return then({});
   }
-  host::Spawn<NotMade>(Make(broker, std::move(missing)),
-                       [call = std::move(call), then = std::move(then)](NotMade not_made) mutable {
-                         then(std::move(not_made));
-                       });
+  host::Spawn<NotMade>(
+      Make(broker, call, std::move(missing)),
+      [call, then = std::move(then)](NotMade not_made) mutable { then(std::move(not_made)); });
 }
 
 }  // namespace weir::kafka

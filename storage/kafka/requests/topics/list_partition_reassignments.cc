@@ -4,6 +4,7 @@
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/cluster_view.h"
+#include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
 namespace {
@@ -53,6 +54,7 @@ void ListPartitionReassignmentsApi::Serve(
     Broker& broker, std::shared_ptr<Call<ListPartitionReassignmentsApi>> call) {
   broker.catalog->Await(LogIndex(1), [&broker, call = std::move(call)](Answer<void> known) {
     if (!known) return call->HangUp(known.error());
+    if (AnswerIfDenied(broker, *call, AclOperation::kDescribe)) return;
     const metadata::Image& image = broker.catalog->image();
     const auto& asked = call->request().topics;
     ListPartitionReassignmentsResponse response{.error_message = std::nullopt};

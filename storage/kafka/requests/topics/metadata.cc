@@ -7,6 +7,7 @@
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/cluster_view.h"
+#include "storage/kafka/requests/request_access.h"
 #include "storage/kafka/requests/topics/first_use.h"
 
 namespace weir::kafka {
@@ -26,11 +27,10 @@ std::optional<std::string_view> NameOf(const MetadataRequest::Topic& asked, int 
   return version < kKnowsNone ? asked.name.value_or("") : asked.name;
 }
 
-Topic Describe(const ClusterView& view, const metadata::Topic& topic, bool with_operations) {
+Topic Describe(const ClusterView& view, const metadata::Topic& topic) {
   Topic out{.name = topic.name,
             .topic_id = topic.id,
             .is_internal = metadata::IsInternalTopic(topic.name)};
-  if (with_operations) out.topic_authorized_operations = kMayDoAllWithTopic;
   view.image().ForEachPartition(
       topic.id, [&](const PartitionId& id, const metadata::Partition& partition) {
         out.partitions.push_back({.error_code = static_cast<int16_t>(view.HealthOf(partition)),
@@ -48,12 +48,13 @@ void Respond(Broker& broker, Call<MetadataApi>& call, const NotMade& not_made) {
   const metadata::Image& image = broker.catalog->image();
   const ClusterView view(image, call.caller().listener);
   const MetadataRequest& request = call.request();
+  const RequestAccess access(broker, call);
   const std::string cluster_id = image.cluster_id.ToString();
   MetadataResponse response{.cluster_id = cluster_id};
   // Whoever asks for the controller gets a node that passes on what controllers decide.
   response.controller_id = broker.self.value();
   if (request.include_cluster_authorized_operations) {
-    response.cluster_authorized_operations = kMayDoAllWithCluster;
+    response.cluster_authorized_operations = access.OperationsOnCluster();
   }
   view.ForEachNode([&](const metadata::Node& node, const metadata::Listener& listener) {
     response.brokers.push_back(
@@ -62,20 +63,27 @@ void Respond(Broker& broker, Call<MetadataApi>& call, const NotMade& not_made) {
          .port = listener.port,
          .rack = node.rack.empty() ? std::nullopt : std::optional<std::string_view>(node.rack)});
   });
-  const bool with_operations = request.include_topic_authorized_operations;
+  const auto add = [&](const metadata::Topic& topic) {
+    Topic& out = response.topics.emplace_back(Describe(view, topic));
+    if (!request.include_topic_authorized_operations) return;
+    out.topic_authorized_operations = access.OperationsOn(AclResource::Topic(topic.name));
+  };
   if (AsksForAll(call)) {
+    auto filter = access.FilterOf(security::ResourceType::kTopic);
     for (const auto& [id, topic] : image.topics) {
-      response.topics.push_back(Describe(view, topic, with_operations));
+      if (filter.Shows(topic.name)) add(topic);
     }
     return call.Answer(response);
   }
   // However long the request is, the answer has no more partitions than there are.
   std::set<TopicId> told;
   for (const MetadataRequest::Topic& asked : *request.topics) {
-    auto topic = FindTopic(image, asked.name, asked.topic_id);
+    const auto allowed =
+        access.Topic(AclOperation::kDescribe, asked.name.value_or(""), asked.topic_id);
+    auto topic =
+        allowed ? FindTopic(image, asked.name, asked.topic_id) : std::unexpected(allowed.error());
     if (topic) {
-      if (!told.insert((*topic)->id).second) continue;
-      response.topics.push_back(Describe(view, **topic, with_operations));
+      if (told.insert((*topic)->id).second) add(**topic);
     } else {
       const ErrorCode code = WhyMissing(not_made, asked.name.value_or(""), topic.error().code);
       response.topics.push_back({.error_code = static_cast<int16_t>(code),

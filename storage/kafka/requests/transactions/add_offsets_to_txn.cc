@@ -11,6 +11,8 @@ namespace weir::kafka {
 
 void AddOffsetsToTxnApi::Serve(Broker& broker, std::shared_ptr<Call<AddOffsetsToTxnApi>> call) {
   const AddOffsetsToTxnRequest& request = call->request();
+  const auto allowed = AuthorizeOffsetsInTransaction(RequestAccess(broker, *call), request);
+  if (!allowed) return call->Answer({.error_code = CodeOf(allowed)});
   constexpr int kKnowsFenced = 2;
   auto enlist = [&broker, &request, call](const Answer<void>& has_topic) {
     if (!has_topic) return call->Answer({.error_code = CodeOf(has_topic)});

@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <string_view>
+#include <utility>
 
 #include "storage/kafka/requests/coordinating.h"
 
@@ -26,14 +27,20 @@ Response::Transaction Described(std::string_view id, const Answer<txn::Transacti
 
 void DescribeTransactionsApi::Serve(Broker& broker,
                                     std::shared_ptr<Call<DescribeTransactionsApi>> call) {
-  AskEach<txn::Describe>(broker, call->request().transactional_ids, [call](const auto& answers) {
+  const RequestAccess access(broker, *call);
+  auto respond = [call, access](const auto& answers) {
+    auto filter = access.FilterOf(security::ResourceType::kTopic);
     Response response;
     auto answer = answers.begin();
     for (std::string_view id : call->request().transactional_ids) {
       response.transaction_states.push_back(Described(id, *answer++));
+      std::erase_if(response.transaction_states.back().topics,
+                    [&](const Response::Topic& each) { return !filter.Shows(each.topic); });
     }
     call->Answer(response);
-  });
+  };
+  AskEach<txn::Describe>(broker, access, AclOperation::kDescribe, call->request().transactional_ids,
+                         std::move(respond));
 }
 
 }  // namespace weir::kafka

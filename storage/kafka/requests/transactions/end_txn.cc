@@ -23,6 +23,9 @@ void Respond(Call<EndTxnApi>& call, const Answer<records::ProducerLife>& answer)
 
 void EndTxnApi::Serve(Broker& broker, std::shared_ptr<Call<EndTxnApi>> call) {
   const EndTxnRequest& request = call->request();
+  const auto allowed =
+      RequestAccess(broker, *call).TransactionalId(AclOperation::kWrite, request.transactional_id);
+  if (!allowed) return Respond(*call, std::unexpected(allowed.error()));
   const bool raises_epoch = call->version() >= kRaisesEpoch;
   auto end = [&broker, &request, call, raises_epoch](const Answer<ProducerId>& spare) {
     if (!spare) return Respond(*call, std::unexpected(spare.error()));

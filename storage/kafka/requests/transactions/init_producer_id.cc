@@ -22,6 +22,11 @@ void Respond(Call<InitProducerIdApi>& call, const Answer<records::ProducerLife>&
 
 void InitProducerIdApi::Serve(Broker& broker, std::shared_ptr<Call<InitProducerIdApi>> call) {
   const InitProducerIdRequest& request = call->request();
+  const RequestAccess access(broker, *call);
+  const auto allowed = request.transactional_id
+                           ? access.TransactionalId(AclOperation::kWrite, *request.transactional_id)
+                           : access.IdempotentWrite();
+  if (!allowed) return Respond(*call, std::unexpected(allowed.error()));
   if ((request.producer_id == -1) != (request.producer_epoch == -1)) {
     return Respond(*call, Refuse(ErrorCode::kInvalidRequest, "a producer id comes with its epoch"));
   }

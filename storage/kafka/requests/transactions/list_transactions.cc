@@ -14,7 +14,7 @@
 namespace weir::kafka {
 namespace {
 
-ListTransactionsResponse Listed(const ListTransactionsRequest& request,
+ListTransactionsResponse Listed(const RequestAccess& access, const ListTransactionsRequest& request,
                                 const std::vector<Answer<txn::State>>& answers, WallTime now) {
   const std::string expression(request.transactional_id_pattern.value_or(""));
   const auto pattern = coordinator::PatternOf(expression);
@@ -27,6 +27,7 @@ ListTransactionsResponse Listed(const ListTransactionsRequest& request,
       response.unknown_state_filters.push_back(state);
     }
   }
+  auto filter = access.FilterOf(security::ResourceType::kTransactionalId);
   for (const Answer<txn::State>& all : answers) {
     if (!all) return {.error_code = static_cast<int16_t>(ErrorCode::kCoordinatorLoadInProgress)};
     for (const auto& [id, its] : *all) {
@@ -35,6 +36,7 @@ ListTransactionsResponse Listed(const ListTransactionsRequest& request,
       const int64_t age_ms = now.ms - its.began_at.ms;
       if (request.duration_filter >= 0 && age_ms <= request.duration_filter) continue;
       if (!expression.empty() && !(*pattern)(id)) continue;
+      if (!filter.Shows(id)) continue;
       response.transaction_states.push_back({id, its.producer.id.value(), NameOf(its.status)});
     }
   }
@@ -45,7 +47,8 @@ ListTransactionsResponse Listed(const ListTransactionsRequest& request,
 
 void ListTransactionsApi::Serve(Broker& broker, std::shared_ptr<Call<ListTransactionsApi>> call) {
   AskAll<txn::List>(broker, [&broker, call](const auto& answers) {
-    call->Answer(Listed(call->request(), answers, broker.host.clock.WallNow()));
+    call->Answer(Listed(RequestAccess(broker, *call), call->request(), answers,
+                        broker.host.clock.WallNow()));
   });
 }
 

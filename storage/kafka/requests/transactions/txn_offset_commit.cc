@@ -14,7 +14,8 @@ namespace {
 constexpr int kKnowsAbortable = 4;
 constexpr int kKnowsConsumerGroupErrors = 6;
 
-void Respond(Broker& broker, Call<TxnOffsetCommitApi>& call, Answer<group::Verdicts> verdicts) {
+void Respond(Broker& broker, Call<TxnOffsetCommitApi>& call, const AuthorizedTopics& topics,
+             Answer<group::Verdicts> verdicts) {
   if (call.version() < kKnowsAbortable) {
     Downgrade(verdicts, ErrorCode::kTransactionAbortable, ErrorCode::kInvalidTxnState);
   }
@@ -22,18 +23,27 @@ void Respond(Broker& broker, Call<TxnOffsetCommitApi>& call, Answer<group::Verdi
     Downgrade(verdicts, ErrorCode::kGroupIdNotFound, ErrorCode::kIllegalGeneration);
     Downgrade(verdicts, ErrorCode::kStaleMemberEpoch, ErrorCode::kIllegalGeneration);
   }
-  AnswerEachPartition(broker.catalog->image(), call, verdicts);
+  AnswerEachPartition(broker.catalog->image(), call, topics, verdicts);
 }
 
 }  // namespace
 
 void TxnOffsetCommitApi::Serve(Broker& broker, std::shared_ptr<Call<TxnOffsetCommitApi>> call) {
   const TxnOffsetCommitRequest& request = call->request();
+  const RequestAccess access(broker, *call);
+  if (const auto allowed = AuthorizeOffsetsInTransaction(access, request); !allowed) {
+    return Respond(broker, *call, DenyTopics(request, allowed.error()),
+                   std::unexpected(allowed.error()));
+  }
+  const auto topics =
+      AuthorizeTopics(access, AclOperation::kRead, broker.catalog->image(), request.topics);
   constexpr int kEnlists = 5;
   broker.coordinators->CommitWithin(
       {std::string(request.transactional_id), ProducerOf(request), call->version() >= kEnlists},
-      std::string(request.group_id), CommitOf(broker.catalog->image(), request),
-      [&broker, call](auto verdicts) { Respond(broker, *call, std::move(verdicts)); });
+      std::string(request.group_id), CommitOf(topics, request),
+      [&broker, call, topics](auto verdicts) {
+        Respond(broker, *call, topics, std::move(verdicts));
+      });
 }
 
 }  // namespace weir::kafka

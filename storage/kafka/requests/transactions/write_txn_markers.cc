@@ -55,6 +55,11 @@ void WriteTxnMarkersApi::Serve(Broker& broker, std::shared_ptr<Call<WriteTxnMark
       for (int32_t index : indexes) all.push_back({marker, name, index});
     }
   }
+  const RequestAccess access(broker, *call);
+  if (!access.TryCluster(AclOperation::kClusterAction)) {
+    const auto allowed = access.Cluster(AclOperation::kAlter);
+    if (!allowed) return Respond(*call, std::vector(all.size(), CodeOf(allowed)));
+  }
   auto write = [&broker, all](size_t place, auto done) {
     Write(broker, all[place], std::move(done));
   };
