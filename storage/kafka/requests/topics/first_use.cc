@@ -8,11 +8,12 @@
 #include <string>
 #include <utility>
 
+#include "common/host/task.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "proto/admin/admin.pb.h"
-#include "storage/kafka/requests/asking.h"
 #include "storage/kafka/requests/cluster_view.h"
+#include "storage/kafka/requests/quotas/mutation_quota.h"
 #include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
@@ -71,8 +72,12 @@ host::Task<NotMade> Make(Broker& broker, std::shared_ptr<Call<MetadataApi>> call
     admin::v1::CreateTopicRequest create;
     create.set_topic(std::string(name));
     create.set_partition_count(kAsTheClusterSays);
-    auto created = co_await AskFor<admin::v1::CreateTopicResponse>(
-        broker, call->caller(), "/weir.admin.v1.Topics/CreateTopic", std::move(create));
+    using Created = admin::v1::CreateTopicResponse;
+    auto created = co_await host::Await<Answer<Created>>([&](auto done) {
+      AskWithinQuota<Created>(broker, *call, /*can_be_refused=*/false,
+                              "/weir.admin.v1.Topics/CreateTopic", std::move(create),
+                              std::move(done));
+    });
     if (created) continue;
     not_made.emplace(name, ForClients(created.error()));
     // Somebody else was faster.
