@@ -262,7 +262,8 @@ size_t Shard::KeeperOf(const PartitionId& id) const {
 }
 
 host::Methods Shard::ClientMethods(host::Methods of_node) {
-  host::Methods methods = grpc_edge::LogMethods({records_.get(), &catalog_, &security_->access});
+  host::Methods methods = grpc_edge::LogMethods(
+      {records_.get(), &catalog_, &security_->access, &security_->quotas, &host_});
   methods.merge(grpc_edge::CoordinatorForwardMethods(&coordinators_->peers(), &internal_topics_,
                                                      &security_->access));
   methods.merge(LoadMethods(host_, node_.id, shards_));

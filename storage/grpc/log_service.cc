@@ -12,6 +12,7 @@
 #include "common/edge/refusal_status.h"
 #include "proto/log/log.pb.h"
 #include "storage/grpc/locate.h"
+#include "storage/grpc/throttling.h"
 #include "storage/partition/client_batches.h"
 
 namespace weir::grpc_edge {
@@ -119,7 +120,8 @@ class AppendStream : public host::StreamEvents, public std::enable_shared_from_t
         catalog_(service.catalog),
         access_(service.access),
         caller_(std::move(caller)),
-        stream_(std::move(stream)) {}
+        stream_(std::move(stream)),
+        throttle_(*service.host, *service.quotas, caller_, [this] { ReadIfAllowed(); }) {}
 
   void OnMessage(Bytes message) override {
     if (refused_) return;
@@ -130,6 +132,7 @@ class AppendStream : public host::StreamEvents, public std::enable_shared_from_t
       stream_->Finish(edge::ToStatus(command.error()));
       return;
     }
+    throttle_.Appended(message.size());
     auto slot = std::make_shared<Slot>();
     waiting_.push_back(slot);
     if (const CallStatus status = AuthorizeWrite(command->partition.topic); !status.ok()) {
@@ -184,7 +187,7 @@ class AppendStream : public host::StreamEvents, public std::enable_shared_from_t
   // What is not read fills the client's window: it is held back, and nothing grows here.
   void ReadIfAllowed() {
     if (!stream_) return;
-    if (in_line_ || waiting_.size() >= kAppendsWaitingMost ||
+    if (in_line_ || throttle_.is_paused() || waiting_.size() >= kAppendsWaitingMost ||
         stream_->queued_bytes() >= kAnswersWaitingMost) {
       stream_->PauseReading();
     } else {
@@ -197,6 +200,7 @@ class AppendStream : public host::StreamEvents, public std::enable_shared_from_t
   access::AccessControl* access_;
   Caller caller_;
   std::shared_ptr<Stream> stream_;
+  StreamThrottle throttle_;
   std::deque<std::shared_ptr<Slot>> waiting_;
   // The append that came last waits for room.
   std::optional<broker::MemoryRoom::Ticket> in_line_;
@@ -209,8 +213,11 @@ class AppendStream : public host::StreamEvents, public std::enable_shared_from_t
 // where others wait for the memory too long.
 class FetchStream : public host::StreamEvents, public std::enable_shared_from_this<FetchStream> {
  public:
-  FetchStream(broker::Records* records, Caller caller, std::shared_ptr<Stream> stream)
-      : records_(records), caller_(std::move(caller)), stream_(std::move(stream)) {}
+  FetchStream(LogService service, Caller caller, std::shared_ptr<Stream> stream)
+      : records_(service.records),
+        caller_(std::move(caller)),
+        stream_(std::move(stream)),
+        throttle_(*service.host, *service.quotas, caller_, [this] { FetchNext(); }) {}
 
   void OnMessage(Bytes message) override {
     if (command_) {
@@ -237,10 +244,13 @@ class FetchStream : public host::StreamEvents, public std::enable_shared_from_th
  private:
   void FetchNext() {
     if (!stream_ || !command_ || fetching_ || stream_->queued_bytes() > 0) return;
-    fetching_ = true;
     untaken_ = {};
+    if (!throttle_.MayFetch()) return;
+    fetching_ = true;
+    FetchCommand command = *command_;
+    command.max_bytes = throttle_.CapFetchBytes(command.max_bytes);
     wait_ = records_->Fetch(
-        caller_, *command_,
+        caller_, command,
         [self = shared_from_this()](Answer<partition::FetchOutcome> fetched) {
           self->Fetched(std::move(fetched));
         },
@@ -266,6 +276,7 @@ class FetchStream : public host::StreamEvents, public std::enable_shared_from_th
     }
     bool news = !fetched->records.empty() || !told_high_watermark_ || fetched->nearest;
     command_->offset = fetched->next;
+    throttle_.Fetched(SizeOf(fetched->records));
     if (news) {
       told_high_watermark_ = true;
       untaken_ = fetched->records;
@@ -278,6 +289,7 @@ class FetchStream : public host::StreamEvents, public std::enable_shared_from_th
   broker::Records* records_;
   Caller caller_;
   std::shared_ptr<Stream> stream_;
+  StreamThrottle throttle_;
   std::optional<FetchCommand> command_;
   bool fetching_ = false;
   broker::Records::FetchTicket wait_;
@@ -442,9 +454,9 @@ host::Methods LogMethods(LogService service) {
       host::StreamMethod([service](const Caller& caller, std::shared_ptr<Stream> stream) {
         return std::make_shared<AppendStream>(service, caller, std::move(stream));
       });
-  methods["/weir.log.v1.Log/FetchStream"] = host::StreamMethod(
-      [records = service.records](const Caller& caller, std::shared_ptr<Stream> stream) {
-        return std::make_shared<FetchStream>(records, caller, std::move(stream));
+  methods["/weir.log.v1.Log/FetchStream"] =
+      host::StreamMethod([service](const Caller& caller, std::shared_ptr<Stream> stream) {
+        return std::make_shared<FetchStream>(service, caller, std::move(stream));
       });
   return methods;
 }

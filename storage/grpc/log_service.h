@@ -3,6 +3,8 @@
 #pragma once
 
 #include "common/access/authorization/access_control.h"
+#include "common/access/quota/client_quotas.h"
+#include "common/host/host.h"
 #include "common/host/network.h"
 #include "storage/broker/catalog.h"
 #include "storage/broker/producer_ids.h"
@@ -16,6 +18,9 @@ struct LogService {
   broker::Records* records;
   broker::Catalog* catalog;
   access::AccessControl* access = nullptr;
+  // For the streams; WithQuotas throttles the unary methods.
+  access::ClientQuotas* quotas = nullptr;
+  const host::Host* host = nullptr;
 };
 
 // All but what the node as a whole answers.
