@@ -34,6 +34,8 @@ constexpr Duration kFreshChannelEvery = std::chrono::milliseconds(20);
 // A handshake costs both sides, and one that failed will fail again.
 constexpr Duration kHandshakeRetryEvery = std::chrono::milliseconds(250);
 constexpr Duration kForgetChannelAfter = std::chrono::minutes(10);
+// HTTP/2 has 2^30 stream ids for a connection, and gRPC fails every call after the last.
+constexpr size_t kCallsPerTunnelMax = 1 << 29;
 constexpr size_t kChannelsKept = 64;
 
 // A numeric address needs no resolver, and no pause between two resolutions.
@@ -100,7 +102,7 @@ struct Client::CachedChannel {
   // A channel in back-off refuses calls although the peer may be back: ask the peer, not the past.
   // One over a tunnel never connects again by itself.
   bool NeedsReplacing(Instant now) const {
-    if (!channel) return true;
+    if (!channel || (tunnel && calls >= kCallsPerTunnelMax)) return true;
     if (now - connected <= kFreshChannelEvery) return false;
     if (!tunnel) return channel->GetState(false) == GRPC_CHANNEL_TRANSIENT_FAILURE;
     const bool was_refused = tunnel->failure() && IsTlsFailure(*tunnel->failure());
@@ -112,6 +114,7 @@ struct Client::CachedChannel {
   std::shared_ptr<Tunnel> tunnel;
   Instant connected;
   Instant used;
+  size_t calls = 0;
 };
 
 // Owns itself from its start until its answer was delivered.
@@ -289,7 +292,9 @@ const Client::CachedChannel& Client::ChannelTo(const Endpoint& to, const std::st
                                                  ArgumentsFor(keepalive_));
     }
     cached.connected = now;
+    cached.calls = 0;
   }
+  ++cached.calls;
   cached.used = now;
   return cached;
 }

@@ -180,6 +180,8 @@ Result<void> Server::Listen(const Endpoint& at, Place place) {
 void Server::TakeSecured(std::shared_ptr<TlsSocket> socket, const Endpoint& peer) {
   Caller caller{.address = peer, .is_encrypted = true, .certificate = socket->peer_certificate()};
   if (socket->protocol() == kDirectProtocol) {
+    // Nothing would limit such connections. The client falls back to gRPC.
+    if (!caller.certificate && calls_->wiring.security.port == PosixTls::Port::kClient) return;
     return calls_->wiring.direct->Serve(std::move(socket), std::move(caller), methods_);
   }
   auto log = [peer](const Error& error) {

@@ -49,6 +49,8 @@ Result<std::string> ReadPemFile(const PemFile& file) {
 }
 
 Owned<SSL_CTX, SSL_CTX_free> MakeOpenSslConfig() {
+  // A client may exit while a handshake runs on another thread.
+  OPENSSL_init_ssl(OPENSSL_INIT_NO_ATEXIT, nullptr);
   Owned<SSL_CTX, SSL_CTX_free> owned(SSL_CTX_new(TLS_method()));
   SSL_CTX* ssl = owned.get();
   CHECK(ssl != nullptr) << TakeOpenSslError();

@@ -172,7 +172,7 @@ void TlsSession::PrepareClient() {
 }
 
 size_t TlsSession::ReadFrom(Socket& transport) {
-  CHECK(input_.empty());
+  if (!input_.empty()) return input_.size();
   const size_t size = is_established_ ? kReadAheadBytes : kRecordBytes;
   auto buffer = std::make_unique_for_overwrite<char[]>(size);
   const size_t got = transport.Read({buffer.get(), size});

@@ -30,7 +30,7 @@ class TlsSession {
   TlsSession(const TlsSession&) = delete;
   TlsSession& operator=(const TlsSession&) = delete;
 
-  // Reads ciphertext once, and returns how much. Only when earlier input is used up.
+  // Reads ciphertext once, unless earlier input is left. Returns how much input there is.
   size_t ReadFrom(Socket& transport);
   // What is to be sent to the peer. After a failure, the alert.
   Bytes TakeOutput();
