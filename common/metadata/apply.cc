@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "common/metadata/records.h"
+#include "common/metadata/security_records.h"
 
 namespace weir::metadata {
 namespace {
@@ -61,6 +62,8 @@ class Application {
         return Apply(record_.move());
       case v1::Record::kRemoveMove:
         return Apply(record_.remove_move());
+      case v1::Record::kSecurity:
+        return Apply(record_.security());
       case v1::Record::RECORD_NOT_SET:
         CHECK(false) << "a record of no kind is not well-formed";
     }
@@ -71,7 +74,7 @@ class Application {
     if (!holds && !fault_) {
       fault_ = "a metadata record does not fit the image at index " +
                std::to_string(image_.index.value()) + ": expected that " + claim +
-               "; the record: " + record_.ShortDebugString();
+               "; the record: " + WithoutSecrets(record_).ShortDebugString();
     }
     return holds;
   }
@@ -233,6 +236,11 @@ class Application {
 
   void Apply(const v1::RemoveMoveRecord& record) {
     Fits(image_.moves.Erase(IdOf(record)), "the move is there");
+  }
+
+  void Apply(const v1::SecurityRecord& record) {
+    const auto applied = ApplyTo(image_.security, record);
+    if (!applied) Fits(false, applied.error().message.c_str());
   }
 
   Image& image_;

@@ -5,6 +5,7 @@
 #include "common/metadata/apply.h"
 #include "common/metadata/diff.h"
 #include "common/metadata/records.h"
+#include "common/metadata/security_records.h"
 #include "common/metadata/snapshot.h"
 #include "tests/fuzz/target.h"
 
@@ -70,6 +71,22 @@ std::string Entry(std::vector<v1::Record> records) {
   return entry.SerializeAsString();
 }
 
+std::string SecurityEntry() {
+  const security::ScramKeys keys{std::string(32, 'a'), std::string(32, 'b')};
+  const security::User user{{{security::ScramMechanism::kSha256, {4096, "salt", keys, keys}}},
+                            LogIndex(6)};
+  const security::Acl acl{.resource_name = "topic", .principal = "Role:readers"};
+  const security::QuotaEntity entity{.user = {security::QuotaName::Kind::kExact, "alice"},
+                                     .client_id = {security::QuotaName::Kind::kDefault, ""}};
+  const security::DelegationToken token{"User:alice", "User:alice", {"User:bob"}, {1}, {2}, {3}};
+  return Entry({metadata::ToDecoySeedRecord("seed"), metadata::ToRecord("alice", user),
+                metadata::ToRecord("bob", user), metadata::ToRemoveUserRecord("bob"),
+                metadata::ToRecord(acl), metadata::ToRemoveAclRecord(acl), metadata::ToRecord(acl),
+                metadata::ToRecord("readers", security::Role{{"Group:a", "User:alice"}}),
+                metadata::ToRecord(entity, {{security::QuotaType::kProduce, 1024}}),
+                metadata::ToRecord("id", token)});
+}
+
 // What passed every check is an image like any other: it can be compared, written and read.
 void Use(const Image& before, const Image& after) {
   metadata::Diff(before, after);
@@ -105,7 +122,7 @@ Target MakeTarget() {
                            metadata::ToRecord({Made<TopicId>(50), PartitionIndex(1)},
                                               MadePartition())}),
                     Entry({metadata::ToRecord(again), metadata::ToRecord(kConfig, nullptr)}),
-                    Entry({metadata::ToRemoveTopicRecord(Made<TopicId>(50))}),
+                    Entry({metadata::ToRemoveTopicRecord(Made<TopicId>(50))}), SecurityEntry(),
                     Entry({metadata::ToTermRecord(Term(3), ControllerId(1)),
                            metadata::ToRecord(metadata::ProducerIds{
                                NodeId(1), NodeEpoch(1), ProducerId(0), ProducerId(1000)}),

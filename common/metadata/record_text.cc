@@ -5,6 +5,8 @@
 #include <vector>
 
 #include "common/metadata/records.h"
+#include "common/metadata/security_records.h"
+#include "common/metadata/security_text.h"
 
 namespace weir::metadata {
 namespace {
@@ -161,7 +163,9 @@ std::string TextOf(const Partition& partition) {
 }
 
 std::string TextOf(const v1::Record& record) {
-  if (!IsWellFormed(record)) return "not known to this version: " + record.ShortDebugString();
+  if (!IsWellFormed(record)) {
+    return "not known to this version: " + WithoutSecrets(record).ShortDebugString();
+  }
   std::ostringstream out;
   switch (record.record_case()) {
     case v1::Record::kCluster:
@@ -212,6 +216,8 @@ std::string TextOf(const v1::Record& record) {
     case v1::Record::kRemoveMove:
       Add(out, record.remove_move());
       break;
+    case v1::Record::kSecurity:
+      return TextOf(record.security());
     case v1::Record::RECORD_NOT_SET:
       break;
   }

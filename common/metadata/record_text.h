@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Records of the metadata log as a person reads them, one line each: for inspection and for tests.
 // Pure, and takes whatever was read from a disk: what this version does not know is shown as it is.
+// Salts, keys and the decoy seed are never shown.
 #pragma once
 
 #include <string>

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/metadata/security_records.h"
+
 namespace weir::metadata {
 namespace {
 
@@ -155,6 +157,8 @@ bool IsWellFormed(const v1::Record& record) {
       return IsKnown(record.move()) && IsUuid(record.move().topic_id());
     case v1::Record::kRemoveMove:
       return IsKnown(record.remove_move()) && IsUuid(record.remove_move().topic_id());
+    case v1::Record::kSecurity:
+      return IsWellFormed(record.security());
     case v1::Record::RECORD_NOT_SET:
       return false;
   }

@@ -11,6 +11,7 @@
 
 #include "common/metadata/apply.h"
 #include "common/metadata/records.h"
+#include "common/metadata/security_records.h"
 
 namespace weir::metadata {
 
@@ -113,6 +114,14 @@ SnapshotWriter::SnapshotWriter(Image image) : image_(std::move(image)) {
   }));
   to.push_back(RecordsOf(
       image_.moves, [](const PartitionId& id, const Move& move) { return ToRecord(id, move); }));
+  const security::State& security = image_.security;
+  const auto by_key = [](const auto& key, const auto& value) { return ToRecord(key, value); };
+  if (!security.decoy_seed.empty()) to.push_back(Once(ToDecoySeedRecord(security.decoy_seed)));
+  to.push_back(RecordsOf(security.users, by_key));
+  to.push_back(RecordsOf(security.acls, [](const auto& acl, auto) { return ToRecord(acl); }));
+  to.push_back(RecordsOf(security.roles, by_key));
+  to.push_back(RecordsOf(security.quotas, by_key));
+  to.push_back(RecordsOf(security.tokens, by_key));
   if (image_.producer_ids != ProducerIds{}) to.push_back(Once(ToRecord(image_.producer_ids)));
   to.push_back(RecordsOf(image_.requests.in_order(),
                          [](int64_t, const RecentRequests::Request& r) { return ToRecord(r); }));

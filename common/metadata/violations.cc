@@ -4,6 +4,7 @@
 #include <set>
 #include <sstream>
 
+#include "common/metadata/features.h"
 #include "common/metadata/image.h"
 
 namespace weir::metadata {
@@ -31,6 +32,7 @@ class Inspection {
     InspectNames();
     InspectConfigs();
     InspectOperations();
+    InspectSecurity();
     PartitionIndex next(0);
     TopicId topic;
     for (const auto& [id, partition] : image_.partitions) {
@@ -171,6 +173,18 @@ class Inspection {
       if (operation.has_ended() || operation.node != kNoNode) continue;
       Expect(operation.left() == moves[id] + operation.unrecorded, "operation ", id, " waits for ",
              operation.left(), " moves, and has ", moves[id]);
+    }
+  }
+
+  void InspectSecurity() {
+    const security::State& state = image_.security;
+    const int32_t* level = image_.features.Find(kMetadataFeature);
+    Expect(state == security::State() || (level != nullptr && *level >= kSecurityLevel),
+           "there are security records below level ", kSecurityLevel);
+    Expect(state.users.empty() || !state.decoy_seed.empty(), "there are users, but no decoy seed");
+    for (const auto& [id, token] : state.tokens) {
+      Expect(token.expires_at <= token.renewable_until, "delegation token ", id,
+             " expires after the end of its lifetime");
     }
   }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/metadata/record_text.h"
+#include "common/metadata/security_records.h"
 #include "common/metadata/snapshot.h"
 #include "proto/metadata/records.pb.h"
 
@@ -28,7 +29,8 @@ std::string JsonOf(const v1::Record& record) {
   options.preserve_proto_field_names = true;
   options.always_print_primitive_fields = true;
   std::string text;
-  if (!google::protobuf::util::MessageToJsonString(record, &text, options).ok()) return "null";
+  const v1::Record shown = metadata::WithoutSecrets(record);
+  if (!google::protobuf::util::MessageToJsonString(shown, &text, options).ok()) return "null";
   return text;
 }
 
