@@ -125,6 +125,8 @@ std::string Show(const Outcome& outcome) {
       }
       return out.str();
     }
+    std::string operator()(const AclsDeleted&) const { return "ACLs deleted"; }
+    std::string operator()(const TokenChanged&) const { return "token changed"; }
     std::string operator()(const DrainStepped& o) const {
       std::ostringstream out;
       out << o.replicas_left << " replicas left, " << o.moving << " moving, " << o.stuck

@@ -12,6 +12,7 @@
 #include "common/base/ids.h"
 #include "common/metadata/operation.h"
 #include "common/metadata/topic.h"
+#include "common/security/acl.h"
 
 namespace weir::decide {
 
@@ -80,6 +81,18 @@ struct DrainStepped {
   std::string why_stuck;
   bool operator==(const DrainStepped&) const = default;
 };
+struct AclsDeleted {
+  // All of them, or only the first few in the answer to a repeated request.
+  std::vector<security::Acl> acls;
+  int32_t count = 0;
+  bool operator==(const AclsDeleted&) const = default;
+};
+struct TokenChanged {
+  WallTime issued_at;
+  WallTime expires_at;
+  WallTime renewable_until;
+  bool operator==(const TokenChanged&) const = default;
+};
 // Decided as asked, or it was so already.
 struct Decided {
   // What carries it out, where that takes a while.
@@ -91,9 +104,9 @@ struct DecidedInPart {
   bool operator==(const DecidedInPart&) const = default;
 };
 
-using Outcome =
-    std::variant<Decided, DecidedInPart, NodeRegistered, TopicCreated, TopicDeleted, IsrChanged,
-                 ProducerIdsAllocated, PartitionsAdded, LeadersElected, DrainStepped>;
+using Outcome = std::variant<Decided, DecidedInPart, NodeRegistered, TopicCreated, TopicDeleted,
+                             IsrChanged, ProducerIdsAllocated, PartitionsAdded, LeadersElected,
+                             DrainStepped, AclsDeleted, TokenChanged>;
 
 inline metadata::OperationId OperationOf(const Outcome& outcome) {
   const auto* decided = std::get_if<Decided>(&outcome);

@@ -5,6 +5,7 @@
 
 #include "common/base/excerpt.h"
 #include "common/metadata/records.h"
+#include "common/metadata/security_records.h"
 #include "proto/metadata/answers.pb.h"
 
 namespace weir::decide {
@@ -21,6 +22,20 @@ void Encode(const LeadersElected& outcome, RequestAnswer::LeadersElected* electe
     elected->add_leaders(election.leader.value());
     elected->add_is_unclean(election.is_unclean);
   }
+}
+
+void Encode(const AclsDeleted& outcome, RequestAnswer::AclsDeleted* deleted) {
+  deleted->set_count(outcome.count);
+  for (const security::Acl& acl : outcome.acls) {
+    *deleted->add_acls() = metadata::ToRecord(acl).security().acl();
+    if (deleted->ByteSizeLong() > kRememberedWordsMax) return deleted->mutable_acls()->RemoveLast();
+  }
+}
+
+AclsDeleted Decode(const RequestAnswer::AclsDeleted& deleted) {
+  AclsDeleted outcome{.count = deleted.count()};
+  for (const auto& acl : deleted.acls()) outcome.acls.push_back(metadata::FromRecord(acl));
+  return outcome;
 }
 
 std::unexpected<Refusal> RefuseReusedId() {
@@ -66,6 +81,12 @@ std::string EncodeAnswer(const Answer<Outcome>& told, const RequestKey& key) {
     answer.mutable_partitions_added()->set_partition_count(added->partition_count);
   } else if (const auto* elected = std::get_if<LeadersElected>(&outcome)) {
     Encode(*elected, answer.mutable_leaders_elected());
+  } else if (const auto* acls = std::get_if<AclsDeleted>(&outcome)) {
+    Encode(*acls, answer.mutable_acls_deleted());
+  } else if (const auto* token = std::get_if<TokenChanged>(&outcome)) {
+    answer.mutable_token_changed()->set_issued_at_ms(token->issued_at.ms);
+    answer.mutable_token_changed()->set_expires_at_ms(token->expires_at.ms);
+    answer.mutable_token_changed()->set_renewable_until_ms(token->renewable_until.ms);
   }
   return answer.SerializeAsString();
 }
@@ -88,6 +109,12 @@ Answer<Outcome> DecodeAnswer(const std::string& bytes, const Command& command,
       return PartitionsAdded{answer.partitions_added().partition_count()};
     case RequestAnswer::kLeadersElected:
       return Decode(answer.leaders_elected(), command);
+    case RequestAnswer::kAclsDeleted:
+      return Decode(answer.acls_deleted());
+    case RequestAnswer::kTokenChanged:
+      return TokenChanged{{answer.token_changed().issued_at_ms()},
+                          {answer.token_changed().expires_at_ms()},
+                          {answer.token_changed().renewable_until_ms()}};
     case RequestAnswer::kRefused:
       return Refuse(static_cast<ErrorCode>(answer.refused().code()), answer.refused().message());
     case RequestAnswer::ANSWER_NOT_SET:

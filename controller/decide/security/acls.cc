@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <string>
+
+#include "common/metadata/security_records.h"
+#include "common/security/admin/acl_search.h"
+#include "common/security/admin/names.h"
+#include "controller/decide/security/changes.h"
+#include "controller/decide/security/limits.h"
+
+namespace weir::decide {
+namespace {
+
+Answer<void> CheckNamedCount(size_t count, const std::string& things) {
+  if (count >= 1 && count <= kNamedAclsMax) return {};
+  return Refuse(ErrorCode::kInvalidRequest, "a request must have 1 to " +
+                                                std::to_string(kNamedAclsMax) + " " + things +
+                                                ", not " + std::to_string(count));
+}
+
+}  // namespace
+
+Answer<Outcome> AddChange(Draft& draft, const CreateAcls& change) {
+  if (auto fits = CheckNamedCount(change.acls.size(), "ACLs"); !fits) {
+    return std::unexpected(fits.error());
+  }
+  for (const security::Acl& acl : change.acls) {
+    if (auto valid = security::ValidateForStorage(acl); !valid) {
+      return std::unexpected(valid.error());
+    }
+    const auto& stored = draft.image().security.acls;
+    if (stored.Contains(acl)) continue;
+    if (stored.size() >= kClusterAclsMax)
+      return RefuseOverLimit("a cluster", kClusterAclsMax, "ACLs");
+    draft.Add(metadata::ToRecord(acl));
+  }
+  return Decided{};
+}
+
+Answer<Outcome> AddChange(Draft& draft, const DeleteAcls& change) {
+  if (auto fits = CheckNamedCount(change.filters.size(), "filters"); !fits) {
+    return std::unexpected(fits.error());
+  }
+  AclsDeleted deleted;
+  for (const security::AclFilter& filter : change.filters) {
+    // A copy, because the matches point into it while the draft changes.
+    const security::State state = draft.image().security;
+    for (const security::Acl* acl : security::FindAcls(state, filter)) {
+      draft.Add(metadata::ToRemoveAclRecord(*acl));
+      deleted.acls.push_back(*acl);
+      // Never in parts: an ALLOW could outlive the DENY that limits it.
+      if (deleted.acls.size() > kDeletedAclsMax || draft.exceeds_bytes()) {
+        return Refuse(ErrorCode::kInvalidRequest,
+                      "one request can remove at most " + std::to_string(kDeletedAclsMax) +
+                          " ACLs, or about 2 MiB of them: use narrower filters");
+      }
+    }
+  }
+  deleted.count = static_cast<int32_t>(deleted.acls.size());
+  return deleted;
+}
+
+}  // namespace weir::decide

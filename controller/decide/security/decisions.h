@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+// The decision about users, ACLs, roles, quotas and delegation tokens. Pure.
+#pragma once
+
+#include "controller/decide/decisions.h"
+
+namespace weir::decide {
+
+// UNSUPPORTED_VERSION below kSecurityLevel. A change is made whole, or not at all.
+Decision Decide(const metadata::Image& tip, const ChangeSecurity& command, Now now);
+
+}  // namespace weir::decide
