@@ -7,6 +7,7 @@
 #include "common/edge/request_id.h"
 #include "controller/service/admin_methods.h"
 #include "controller/service/operations/methods.h"
+#include "controller/service/security/methods.h"
 
 namespace weir::service {
 
@@ -30,6 +31,11 @@ host::Methods Admin::Methods() {
   methods.merge(FeatureMethods(&calls_));
   methods.merge(OperationMethods(&calls_));
   methods.merge(RebalanceMethods(&calls_, host_, std::bind_front(&Health::DiskOf, health_)));
+  methods.merge(UserMethods(&calls_, host_));
+  methods.merge(AclMethods(&calls_));
+  methods.merge(RoleMethods(&calls_));
+  methods.merge(QuotaMethods(&calls_));
+  methods.merge(DelegationTokenMethods(&calls_));
   return edge::Logged(api::WithSelection(std::move(methods)), host_.clock);
 }
 

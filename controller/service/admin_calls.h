@@ -138,7 +138,8 @@ class AdminCalls {
         }
         respond(host::CallStatus::Ok(), std::move(out));
       };
-      const bool only_judges = request.validate_only();
+      bool only_judges = false;
+      if constexpr (requires { request.validate_only(); }) only_judges = request.validate_only();
       const bool has_id = !request.request_id().empty() && !only_judges;
       const uint32_t fingerprint = FingerprintOf(request);
       command(request, [this, has_id, only_judges, fingerprint,

@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "controller/service/fingerprint.h"
 
+#include <memory>
 #include <variant>
 
 #include "common/codec/crc32c.h"
 #include "common/metadata/snapshot.h"
+#include "common/security/admin/redaction.h"
 
 namespace weir::service {
 
 uint32_t FingerprintOf(const google::protobuf::Message& request) {
+  const std::unique_ptr<google::protobuf::Message> redacted(request.New());
+  redacted->CopyFrom(request);
+  security::Redact(*redacted);
   // The type counts: DrainNode and RemoveNode of one node are the same bytes.
-  return codec::Crc32c(metadata::SerializeDeterministically(request),
+  return codec::Crc32c(metadata::SerializeDeterministically(*redacted),
                        codec::Crc32c(request.GetTypeName()));
 }
 

@@ -11,8 +11,8 @@
 
 namespace weir::service {
 
-// Of the request's type and all its fields. Fingerprints are stored in the metadata log, so every
-// version must compute the same one.
+// Of the request's type and all its fields but secrets. Fingerprints are stored in the metadata
+// log, so every version must compute the same one, and none may help to guess a password.
 uint32_t FingerprintOf(const google::protobuf::Message& request);
 
 // Does nothing to a command without a request id.

@@ -16,6 +16,8 @@ namespace {
 // those that have arrived.
 constexpr int32_t kMovingMost = 64;
 constexpr Duration kDrainPause = std::chrono::seconds(1);
+// An expired token is refused at once. Until the next sweep its owner is told that it has expired.
+constexpr Duration kTokenSweepPeriod = std::chrono::minutes(10);
 
 bool AnyDrains(const metadata::Image& image) {
   return std::ranges::any_of(image.nodes,
@@ -51,6 +53,7 @@ void Upkeep::OnActive(int64_t) {
   failed_directories_.Activate(image, host_.clock.Now());
   drain_at_ = AnyDrains(image) ? host_.clock.Now() : Instant::Never();
   last_step_ = {};
+  ScheduleTokenSweep(image);
   SetTimer();
 }
 
@@ -73,12 +76,14 @@ void Upkeep::OnPublished(const metadata::Image& before, const metadata::Image& a
     failed_directories_.Changed(change.key, change.after ? &*change.after : nullptr, now);
     if (change.after && change.after->is_draining()) DrainMore();
   }
+  ScheduleTokenSweep(after);
   SetTimer();
 }
 
 void Upkeep::SetTimer() {
-  timer_.Set(active_ ? std::min({imbalance_.NextDeadline(), GraceEnds(), drain_at_})
-                     : Instant::Never());
+  timer_.Set(active_
+                 ? std::min({imbalance_.NextDeadline(), GraceEnds(), drain_at_, token_sweep_at_})
+                 : Instant::Never());
 }
 
 void Upkeep::TimeReached() {
@@ -86,6 +91,7 @@ void Upkeep::TimeReached() {
   Balance();
   GiveUp();
   if (host_.clock.Now() >= drain_at_) Drain();
+  if (host_.clock.Now() >= token_sweep_at_) SweepTokens();
   SetTimer();
 }
 
@@ -155,6 +161,22 @@ void Upkeep::Drained(const decide::DrainStepped& step) {
                  << step.why_stuck;
   }
   last_step_ = step;
+}
+
+void Upkeep::ScheduleTokenSweep(const metadata::Image& image) {
+  if (image.security.tokens.empty()) return;
+  token_sweep_at_ = std::min(token_sweep_at_, host_.clock.Now() + kTokenSweepPeriod);
+}
+
+void Upkeep::SweepTokens() {
+  token_sweep_at_ = Instant::Never();
+  ScheduleTokenSweep(machine_->committed());
+  SubmitWhole(machine_, host_, decide::ChangeSecurity{decide::RemoveExpiredTokens{}},
+              [](const MetadataDriver::Told& told) {
+                if (told.answer) return;
+                LOG(WARNING) << "expired delegation tokens were not removed: "
+                             << told.answer.error();
+              });
 }
 
 }  // namespace weir::service

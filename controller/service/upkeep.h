@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the active controller does of its own accord, a little at a time: it hands leadership back
-// to preferred replicas, and empties nodes that drain and disks that stay away. It wakes by
-// deadlines, and sleeps while there is nothing to do. Does nothing on a controller that is not
-// active. One strand.
+// to preferred replicas, empties nodes that drain and disks that stay away, and removes expired
+// delegation tokens. It wakes by deadlines, and sleeps while there is nothing to do. Does nothing
+// on a controller that is not active. One strand.
 #pragma once
 
 #include <functional>
@@ -49,6 +49,8 @@ class Upkeep : public machine::MachineObserver<metadata::Image> {
   void DrainMore();
   void Drain();
   void Drained(const decide::DrainStepped& step);
+  void ScheduleTokenSweep(const metadata::Image& image);
+  void SweepTokens();
 
   host::Host host_;
   MetadataDriver* machine_ = nullptr;
@@ -61,6 +63,8 @@ class Upkeep : public machine::MachineObserver<metadata::Image> {
   // There is more to empty than when the last step was asked for.
   bool drain_again_ = false;
   decide::DrainStepped last_step_;
+  // Never while there are no delegation tokens.
+  Instant token_sweep_at_ = Instant::Never();
   host::DeadlineTimer timer_;
   Lifetime lifetime_;
 };

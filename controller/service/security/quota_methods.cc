@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <string>
+#include <utility>
+
+#include "common/security/admin/messages.h"
+#include "common/security/admin/quota_keys.h"
+#include "controller/service/security/methods.h"
+#include "controller/service/security/requests.h"
+
+namespace weir::service {
+namespace {
+
+namespace v1 = admin::v1;
+
+// The quota of `key`, if the entity can have it and the request has not named it before.
+Answer<security::QuotaType> NextQuotaType(const std::string& key,
+                                          const decide::UpdateQuota& change) {
+  auto type = security::ParseQuotaKey(key, change.entity);
+  if (!type || (!change.set.contains(*type) && !change.remove.contains(*type))) return type;
+  return Refuse(ErrorCode::kInvalidRequest, key + " is named twice in the request: name it once");
+}
+
+Answer<decide::Command> UpdateQuotaCommand(const v1::UpdateQuotaRequest& request) {
+  auto entity = security::FromMessage(request.entity());
+  if (!entity) return std::unexpected(entity.error());
+  decide::UpdateQuota change{.entity = *std::move(entity)};
+  for (const v1::QuotaValue& value : request.set()) {
+    const auto type = NextQuotaType(value.key(), change);
+    if (!type) return std::unexpected(type.error());
+    change.set[*type] = value.value();
+  }
+  for (const std::string& key : request.remove()) {
+    const auto type = NextQuotaType(key, change);
+    if (!type) return std::unexpected(type.error());
+    change.remove.insert(*type);
+  }
+  return SecurityCommand(std::move(change), request.request_id());
+}
+
+size_t AddListedQuota(v1::ListQuotasResponse& response, const security::QuotaEntity& entity,
+                      const security::QuotaValues& values) {
+  v1::Quota& out = *response.add_quotas();
+  *out.mutable_entity() = security::ToMessage(entity);
+  for (const auto& [type, value] : values) {
+    v1::QuotaValue& added = *out.add_values();
+    added.set_key(std::string(NameOf(type)));
+    added.set_value(value);
+  }
+  return out.ByteSizeLong();
+}
+
+Answer<v1::ListQuotasResponse> ListQuotas(const metadata::Image& image,
+                                          const v1::ListQuotasRequest& request) {
+  return ListPage<v1::ListQuotasResponse>(image, image.security.quotas, request, AddListedQuota);
+}
+
+}  // namespace
+
+host::Methods QuotaMethods(const AdminCalls* calls) {
+  host::Methods methods;
+  methods["/weir.admin.v1.Quotas/UpdateQuota"] =
+      calls->Change<v1::UpdateQuotaResponse>(UpdateQuotaCommand);
+  methods["/weir.admin.v1.Quotas/ListQuotas"] = calls->Read(ListQuotas);
+  return methods;
+}
+
+}  // namespace weir::service

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <string>
+#include <vector>
+
+#include "controller/service/security/methods.h"
+#include "controller/service/security/requests.h"
+#include "proto/admin/security.pb.h"
+
+namespace weir::service {
+namespace {
+
+namespace v1 = admin::v1;
+
+std::vector<std::string> Principals(const google::protobuf::RepeatedPtrField<std::string>& field) {
+  return {field.begin(), field.end()};
+}
+
+Answer<decide::Command> CreateRoleCommand(const v1::CreateRoleRequest& request) {
+  const auto name = NameIn(kRoleCollection, request.name());
+  if (!name) return std::unexpected(name.error());
+  return SecurityCommand(decide::CreateRole{*name, Principals(request.members())},
+                         request.request_id());
+}
+
+Answer<decide::Command> UpdateRoleCommand(const v1::UpdateRoleRequest& request) {
+  const auto name = NameIn(kRoleCollection, request.name());
+  if (!name) return std::unexpected(name.error());
+  return SecurityCommand(decide::UpdateRole{*name, Principals(request.add_members()),
+                                            Principals(request.remove_members())},
+                         request.request_id());
+}
+
+Answer<decide::Command> DeleteRoleCommand(const v1::DeleteRoleRequest& request) {
+  const auto name = NameIn(kRoleCollection, request.name());
+  if (!name) return std::unexpected(name.error());
+  return SecurityCommand(decide::DeleteRole{*name}, request.request_id());
+}
+
+size_t AddListedRole(v1::ListRolesResponse& response, const std::string& name,
+                     const security::Role& role) {
+  v1::Role& out = *response.add_roles();
+  out.set_name(std::string(kRoleCollection) + name);
+  out.mutable_members()->Add(role.members.begin(), role.members.end());
+  return out.ByteSizeLong();
+}
+
+Answer<v1::ListRolesResponse> ListRoles(const metadata::Image& image,
+                                        const v1::ListRolesRequest& request) {
+  return ListPage<v1::ListRolesResponse>(image, image.security.roles, request, AddListedRole);
+}
+
+}  // namespace
+
+host::Methods RoleMethods(const AdminCalls* calls) {
+  host::Methods methods;
+  methods["/weir.admin.v1.Roles/CreateRole"] =
+      calls->Change<v1::CreateRoleResponse>(CreateRoleCommand);
+  methods["/weir.admin.v1.Roles/UpdateRole"] =
+      calls->Change<v1::UpdateRoleResponse>(UpdateRoleCommand);
+  methods["/weir.admin.v1.Roles/DeleteRole"] =
+      calls->Change<v1::DeleteRoleResponse>(DeleteRoleCommand);
+  methods["/weir.admin.v1.Roles/ListRoles"] = calls->Read(ListRoles);
+  return methods;
+}
+
+}  // namespace weir::service
