@@ -72,7 +72,8 @@ spec:
       annotations:
         runbook: docs/operations/alerts.md#weirneedsattention
         summary: weir cluster health has found {{ $labels.reason }} for half an hour.
-      expr: max by (namespace, reason) (weir_cluster_findings) > 0
+      expr: max by (namespace, reason) (weir_cluster_findings{reason!="unauthenticated_listener"})
+        > 0
       for: 30m
       labels:
         severity: warning
@@ -257,6 +258,25 @@ spec:
       for: 2m
       labels:
         severity: critical
+    - alert: WeirCertificateExpiring
+      annotations:
+        runbook: docs/operations/alerts.md#weircertificateexpiring
+        summary: The {{ $labels.use }} certificate of {{ $labels.instance }} expires
+          in {{ $value | humanizeDuration }}.
+      expr: |-
+        weir_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        and weir_tls_certificate_expiry_timestamp_seconds - time()
+          < (weir_tls_certificate_expiry_timestamp_seconds - weir_tls_certificate_start_timestamp_seconds) / 5
+      for: 5m
+      labels:
+        severity: critical
+    - alert: WeirAuditEventsDropped
+      annotations:
+        runbook: docs/operations/alerts.md#weirauditeventsdropped
+        summary: '{{ $labels.instance }} drops audit events.'
+      expr: increase(weir_audit_events_dropped_total[10m]) > 0
+      labels:
+        severity: warning
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
