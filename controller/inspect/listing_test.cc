@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "common/metadata/records.h"
+#include "common/metadata/security_records.h"
 #include "controller/inspect/account_listing.h"
 
 namespace weir::inspect {
@@ -48,6 +49,22 @@ TEST(Listing, HasAnObjectALineAsJson) {
   for (const char* piece : {R"("kind":"entry","index":7,"term":3)", R"("name":"orders")",
                             R"("isr":[1,2])", R"("value":"1000")"}) {
     EXPECT_NE(text.find(piece), std::string::npos) << piece << " in " << text;
+  }
+}
+
+TEST(Listing, ShowsNoSaltKeyOrSeed) {
+  // JSON has bytes in base64, where "zzz" is "enp6".
+  const security::ScramKeys keys{std::string(32, 'z'), std::string(32, 'z')};
+  const security::User user{{{security::ScramMechanism::kSha256, {4096, "zzzzzz", keys, keys}}}};
+  metadata::v1::Entry entry;
+  *entry.add_records() = metadata::ToDecoySeedRecord("zzzzzz");
+  *entry.add_records() = metadata::ToRecord("alice", user);
+  for (Format format : {Format::kText, Format::kJson}) {
+    std::ostringstream out;
+    List(quorum::LogEntry{LogIndex(8), Term(3), Bytes::FromString(entry.SerializeAsString())},
+         format, out);
+    EXPECT_TRUE(out.str().contains("alice")) << out.str();
+    EXPECT_FALSE(out.str().contains("zzz") || out.str().contains("enp6")) << out.str();
   }
 }
 
