@@ -5,6 +5,7 @@
 #include "client/driver/admin.h"
 #include "common/era/era.h"
 #include "controller/recovery/recovery.h"
+#include "tests/cluster/security_admin.h"
 #include "tests/rolls/written_cluster.h"
 
 namespace weir::rolls {
@@ -111,6 +112,22 @@ TEST_P(LostQuorum, LearnsFromTheNodesWhatTheSurvivorMissed) {
   Recover("with the nodes' metadata");
   EXPECT_TRUE(Within(seconds(15), [&] { return Led() == 6; })) << "two of three are enough";
   Start({"node-1"});
+  ExpectNothingLost();
+}
+
+TEST_P(LostQuorum, KeepsTheUsersRolesAndQuotasThatOnlyTheNodesKnow) {
+  cluster::SecurityAdmin admin(cluster_);
+  ASSERT_TRUE(admin.CreateUser("deleted"));
+  Lose({kSurvivor});
+  ASSERT_TRUE(admin.DeleteUser("deleted"));
+  ASSERT_TRUE(admin.CreateUser("alice"));
+  ASSERT_TRUE(admin.CreateRole("readers", {"User:alice"}));
+  ASSERT_TRUE(admin.SetQuota({.user = {security::QuotaName::Kind::kExact, "alice"}},
+                             {{"producer_byte_rate", 1024}}));
+  const security::State before = cluster_.metadata().security;
+  Lose(cluster_.controller_names());
+  Recover("with the nodes' metadata");
+  EXPECT_TRUE(cluster_.metadata().security == before);
   ExpectNothingLost();
 }
 
