@@ -15,7 +15,7 @@ Field = descriptor_pb2.FieldDescriptorProto
 NUMBER = re.compile(r"int\d\d|fixed\d\d|double|float")
 UNIT = re.compile(
     r"\b(byte|millisecond|second|percent|id|index|offset|epoch|term|level|item|entrie|record"
-    r"|node|topic|partition|replica|leadership|move|member|folder|operation)(e?s)?\b",
+    r"|node|topic|partition|replica|leadership|move|member|folder|operation|round|rule)(e?s)?\b",
     re.IGNORECASE,
 )
 UNIT_BY_SUFFIX = {"_ms": "millisecond", "_bytes": "byte"}
