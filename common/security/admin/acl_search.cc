@@ -3,9 +3,13 @@
 
 namespace weir::security {
 
+bool NamesOneResource(const AclFilter& filter) {
+  return filter.resource_type && filter.resource_name && !filter.matches_by_resource;
+}
+
 std::vector<const Acl*> FindAcls(const State& state, const AclFilter& filter) {
   std::vector<const Acl*> found;
-  if (!filter.resource_type || !filter.resource_name || filter.matches_by_resource) {
+  if (!NamesOneResource(filter)) {
     for (const auto& [acl, unused] : state.acls) {
       if (filter.Matches(acl)) found.push_back(&acl);
     }

@@ -9,8 +9,10 @@
 
 namespace weir::security {
 
-// In the order of State::acls, into which they point. A filter that names one resource reads only
-// that resource's ACLs.
+// If so, FindAcls reads only that resource's ACLs; otherwise it reads all.
+bool NamesOneResource(const AclFilter& filter);
+
+// In the order of State::acls, into which they point.
 std::vector<const Acl*> FindAcls(const State& state, const AclFilter& filter);
 
 }  // namespace weir::security

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <functional>
 #include <string>
 
 #include "common/metadata/security_records.h"
@@ -39,6 +41,13 @@ Answer<Outcome> AddChange(Draft& draft, const CreateAcls& change) {
 Answer<Outcome> AddChange(Draft& draft, const DeleteAcls& change) {
   if (auto fits = CheckNamedCount(change.filters.size(), "filters"); !fits) {
     return std::unexpected(fits.error());
+  }
+  const auto scans = static_cast<size_t>(
+      std::ranges::count_if(change.filters, std::not_fn(security::NamesOneResource)));
+  if (scans * draft.image().security.acls.size() > kScannedAclsMax) {
+    return Refuse(ErrorCode::kInvalidRequest,
+                  "too many filters name no resource, for a cluster with this many ACLs: send them "
+                  "in several requests");
   }
   AclsDeleted deleted;
   for (const security::AclFilter& filter : change.filters) {

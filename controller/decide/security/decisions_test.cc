@@ -161,6 +161,13 @@ TEST_F(SecurityDecisions, KeepTwoPasswordsDuringARotation) {
   EXPECT_EQ(alice().credentials, CredentialsFor("second"));
 }
 
+TEST_F(SecurityDecisions, AddNoMechanismInARotation) {
+  ASSERT_EQ(AddUser("alice"), kNone);
+  ASSERT_EQ(Do(UpdateCredentials{.name = "alice", .remove = {kSha256}}), kNone);
+  ASSERT_EQ(Do(SetPassword{"alice", CredentialsFor("second"), true}), kNone);
+  EXPECT_FALSE(alice().credentials.contains(kSha256));
+}
+
 TEST_F(SecurityDecisions, EndARotationWhenThePasswordIsReplaced) {
   ASSERT_EQ(AddUser("alice"), kNone);
   ASSERT_EQ(Do(SetPassword{"alice", CredentialsFor("second"), true}), kNone);
@@ -243,6 +250,9 @@ TEST_F(SecurityDecisions, HoldAsManyAclsAsTheLimitSays) {
   ASSERT_EQ(Do(CreateRole{"readers"}), kNone);
   EXPECT_EQ(Do(DeleteAcls{{{}}}), kInvalidRequest);
   EXPECT_EQ(Do(DeleteRole{"readers"}), kInvalidRequest);
+  const security::AclFilter of_bob{.principal = "User:bob"};
+  EXPECT_EQ(Do(DeleteAcls{{of_bob}}), kNone);
+  EXPECT_EQ(Do(DeleteAcls{std::vector(100, of_bob)}), kInvalidRequest);
   // The other tests check snapshots, on less.
   image_.security = {};
 }

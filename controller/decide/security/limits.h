@@ -18,6 +18,8 @@ inline constexpr size_t kRoleMembersMax = 2'000;
 inline constexpr size_t kNamedAclsMax = 1'000;
 // ACLs that one request removes, as in Kafka.
 inline constexpr size_t kDeletedAclsMax = 10'000;
+// ACLs that one request reads. Filters without a resource read all, on the quorum's own thread.
+inline constexpr size_t kScannedAclsMax = 5'000'000;
 
 // Every user may create tokens, so one user must not be able to use up the cluster's limit.
 inline constexpr size_t kTokensPerRequesterMax = 2'000;

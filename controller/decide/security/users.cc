@@ -113,11 +113,12 @@ Answer<Outcome> AddChange(Draft& draft, const SetPassword& change) {
   if (auto valid = CheckCredentials(change.name, change.credentials); !valid) {
     return std::unexpected(valid.error());
   }
-  ScramCredentials credentials = change.credentials;
+  if (!change.keeps_previous)
+    return ReplaceCredentials(draft, change.name, *user, change.credentials);
+  // No mechanism is added: it would accept only one of the two passwords.
+  ScramCredentials credentials = user->credentials;
   for (auto& [mechanism, credential] : credentials) {
-    const auto current = user->credentials.find(mechanism);
-    if (!change.keeps_previous || current == user->credentials.end()) continue;
-    auto rotated = Rotate(current->second, credential);
+    auto rotated = Rotate(credential, change.credentials.at(mechanism));
     if (!rotated) return std::unexpected(rotated.error());
     credential = *std::move(rotated);
   }
