@@ -21,6 +21,8 @@ import unity
 BASE = "2a7dfa2"
 ROOT = Path(__file__).resolve().parent.parent
 COMPILER_FLAGS = ["-std=c++23", "-w", "-iquote", ".", "-iquote", "bazel-bin"]
+# As in bazel/libraries.
+COMPILER_FLAGS.append("-DCPPHTTPLIB_OPENSSL_SUPPORT")
 
 
 def git(*words: str) -> list[str]:

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads a small document from a URL. It blocks, so no event loop may call it.
+#pragma once
+
+#include <cstddef>
+#include <stop_token>
+#include <string>
+#include <string_view>
+
+#include "common/base/error.h"
+#include "common/base/time.h"
+
+namespace weir::host {
+
+struct Url {
+  // "https", "http" or "file".
+  std::string scheme;
+  // Without the brackets of an IPv6 address. Empty for a file.
+  std::string host;
+  int port = 0;
+  // With the query.
+  std::string path;
+
+  bool IsLoopback() const;
+};
+
+// kInvalid, with the forms that are accepted. The error does not repeat `text`, which could hold a
+// password.
+Result<Url> ParseUrl(std::string_view text);
+
+struct DownloadOptions {
+  // A PEM file of the authorities to trust. Empty: the system's.
+  std::string authority;
+  size_t bytes_max = 0;
+  Duration timeout{};
+};
+
+// kInvalid unless `path` is a PEM file with a certificate.
+Result<void> CheckAuthorityFile(const std::string& path);
+
+// An https server's certificate must name the host. Redirects are not followed.
+Result<std::string> Download(const Url& url, const DownloadOptions& options,
+                             const std::stop_token& stop = {});
+
+}  // namespace weir::host
