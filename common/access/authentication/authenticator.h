@@ -21,6 +21,7 @@ namespace weir::access {
 class AuditLog;
 // What blocks and is shared by the threads of a process: the issuer's keys, and Kerberos.
 class IdentityProviders;
+class SaslExchange;
 
 // kInvalid, with the flag to change: an unknown mechanism, a rule that does not parse, OAUTHBEARER
 // without an issuer or an audience.
@@ -42,7 +43,13 @@ class Authenticator {
   // cannot be checked now. `done` may come within the call.
   void Authenticate(const host::Caller& caller, Authenticated done);
 
-  // False once its user or delegation token is deleted, or that token has expired.
+  // These two are for Kafka's listeners, which record each connection's login themselves.
+  Answer<std::shared_ptr<const security::Identity>> IdentifyBy(
+      const host::PeerCertificate& certificate);
+  // Null if the mechanism is not enabled.
+  std::unique_ptr<SaslExchange> BeginSasl(std::string_view mechanism, const host::Caller& caller);
+
+  // False once its user or delegation token is deleted, or its token of either kind has expired.
   bool IsCurrent(const security::Identity& identity) const;
 
   const security::AuthenticationSettings& settings() const;
