@@ -17,11 +17,17 @@ constexpr size_t kFirst = 4;
 
 }  // namespace
 
+size_t FrameReader::PrefaceBytes() const {
+  if (preface_size_ < sizeof(int32_t)) return sizeof(int32_t);
+  return sizeof(int32_t) + std::min<size_t>(LoadBigEndian<uint32_t>(preface_.data()), kFirst);
+}
+
 size_t FrameReader::Take(std::string_view bytes) {
   if (body_ == nullptr) {
-    const size_t taken = std::min(bytes.size(), preface_.size() - preface_size_);
-    std::memcpy(preface_.data() + preface_size_, bytes.data(), taken);
-    preface_size_ += taken;
+    size_t taken = 0;
+    while (taken < bytes.size() && preface_size_ < PrefaceBytes()) {
+      preface_[preface_size_++] = bytes[taken++];
+    }
     return taken;
   }
   const std::span<char> rest = Rest();
@@ -32,20 +38,21 @@ size_t FrameReader::Take(std::string_view bytes) {
 }
 
 std::optional<FrameReader::Preface> FrameReader::preface() const {
-  if (body_ != nullptr || preface_size_ < preface_.size()) return std::nullopt;
+  if (body_ != nullptr || preface_size_ < PrefaceBytes()) return std::nullopt;
   Preface known{.bytes = LoadBigEndian<int32_t>(preface_.data()), .first = {}};
-  std::copy_n(preface_.begin() + sizeof(int32_t), kFirst, known.first.begin());
+  std::copy_n(preface_.begin() + sizeof(int32_t), preface_size_ - sizeof(int32_t),
+              known.first.begin());
   return known;
 }
 
 void FrameReader::Begin() {
   const auto known = preface();
   CHECK(known);
-  CHECK_GE(known->bytes, static_cast<int32_t>(kFirst));
+  CHECK_GE(known->bytes, 0);
   size_ = static_cast<size_t>(known->bytes);
   body_ = std::make_shared_for_overwrite<char[]>(size_);
-  std::memcpy(body_.get(), preface_.data() + sizeof(int32_t), kFirst);
-  filled_ = kFirst;
+  filled_ = preface_size_ - sizeof(int32_t);
+  std::memcpy(body_.get(), preface_.data() + sizeof(int32_t), filled_);
 }
 
 std::span<char> FrameReader::Rest() {

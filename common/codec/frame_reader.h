@@ -21,6 +21,7 @@ class FrameReader {
   struct Preface {
     // Of what follows the length.
     int32_t bytes = 0;
+    // A shorter frame fills the beginning.
     std::array<char, 4> first{};
   };
 
@@ -33,7 +34,7 @@ class FrameReader {
   std::optional<Preface> preface() const;
   // What has come of a preface that is not whole.
   std::string_view beginnings() const { return {preface_.data(), preface_size_}; }
-  // Gives it memory. Its length must be one that can be: 4 or more.
+  // Gives it memory. Its length must be one that can be: 0 or more.
   void Begin();
 
   // Where the rest of a frame belongs, for whoever reads right into it; empty if none is begun.
@@ -47,6 +48,9 @@ class FrameReader {
   bool is_within_frame() const { return preface_size_ > 0; }
 
  private:
+  // Eight bytes, or all of a frame that is shorter.
+  size_t PrefaceBytes() const;
+
   std::array<char, 8> preface_{};
   size_t preface_size_ = 0;
   std::shared_ptr<char[]> body_;

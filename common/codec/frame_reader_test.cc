@@ -42,6 +42,13 @@ TEST(FrameReader, FindsTheSameFramesHoweverTheyArrive) {
   }
 }
 
+TEST(FrameReader, DeliversAFrameOfFewerThanFourBytesWithoutWaitingForMore) {
+  const std::vector<std::string> bodies = {"", "\x01", "long enough", "abc", ""};
+  std::string bytes;
+  for (const std::string& body : bodies) bytes += FrameOf(body);
+  for (size_t step : {1u, 3u, 5u, 1000u}) EXPECT_EQ(ReadAll(bytes, step), bodies) << step;
+}
+
 TEST(FrameReader, KnowsALengthBeforeItTakesMemoryForIt) {
   FrameReader reader;
   const std::string bytes = "\x7f\xff\xff\xff\0\x01\0\x0c and more"s;
