@@ -14,8 +14,6 @@ constexpr char kUsualName[] = "kafka";
 constexpr char kEverywhere[] = "0.0.0.0";
 // Those of Weir's own clients, and of other nodes.
 constexpr std::array<std::string_view, 2> kOwnNames = {"client", "internal"};
-// What these names promise in Kafka's configuration.
-constexpr std::array<std::string_view, 3> kSecureNames = {"SSL", "SASL_SSL", "SASL_PLAINTEXT"};
 // Beside those a node can register so many.
 constexpr size_t kListenersMax = 14;
 constexpr size_t kWordBytesMax = 255;
@@ -68,11 +66,6 @@ Result<void> JudgeName(const std::string& flag, const std::string& name) {
   if (std::ranges::count(kOwnNames, name) > 0) {
     return Invalid(flag, "no listener of Kafka's clients can be called " + Quoted(name) +
                              ", as Weir's own is; choose another name");
-  }
-  if (std::ranges::count(kSecureNames, name) > 0) {
-    return Invalid(flag, Quoted(name) +
-                             " would promise encryption or passwords, and there are none yet: call "
-                             "it PLAINTEXT, or anything else");
   }
   if (IsWord(name, "-._")) return {};
   return Invalid(

@@ -28,6 +28,10 @@ TEST(KafkaListener, IsWrittenAsEndpointByNameOrAsKafkaDoes) {
             (Listeners{{"PLAINTEXT", "0.0.0.0:9092"}, {"OUT", "10.0.0.1:0"}}));
 }
 
+TEST(KafkaListener, MayBeNamedForItsSecurityProtocol) {
+  EXPECT_TRUE(ParseKafkaListeners("--kafka_listen", "SSL://a:1,SASL_SSL://a:2,SASL_PLAINTEXT=a:3"));
+}
+
 TEST(KafkaListener, SaysWhatWasWrongAndWhatWouldBeRight) {
   for (const char* text : {"9092", "here", "a:b", "a:99999", "a:-1", "a:", "::1:9092", "a b:1",
                            "a:1,,b=b:2", "in=", "[]:1", "a/b:1"}) {
@@ -36,7 +40,6 @@ TEST(KafkaListener, SaysWhatWasWrongAndWhatWouldBeRight) {
   EXPECT_TRUE(WordsFor("client=a:1").contains("can be called 'client'"));
   EXPECT_TRUE(WordsFor("internal://a:1").contains("can be called 'internal'"));
   EXPECT_TRUE(WordsFor("a:1,b:2").contains("two listeners are called 'kafka': give each a name"));
-  EXPECT_TRUE(WordsFor("SSL://a:1").contains("call it PLAINTEXT"));
   EXPECT_TRUE(WordsFor("=a:1").contains("is no name for a listener"));
   std::string many = "n0=a:1";
   for (int i = 1; i < 15; ++i) many += ",n" + std::to_string(i) + "=a:1";

@@ -1,11 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/connection/clients.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <chrono>
+#include <string>
 #include <utility>
+#include <vector>
 
+#include "common/access/authentication/authenticator.h"
+#include "common/access/authorization/access_control.h"
 #include "common/base/planted_bug.h"
+#include "common/host/tls.h"
 #include "storage/kafka/connection/connection.h"
 
 namespace weir::kafka {
@@ -55,9 +62,75 @@ void Clients::Welcome(Arrived arrived) {
   host::Caller caller{.address = arrived.connection->peer(),
                       .client_id = {},
                       .listener = std::move(arrived.listener)};
-  auto connection = std::make_shared<Connection>(shared_from_this(), ++welcomed_, std::move(caller),
+  const uint32_t number = ++welcomed_;
+  const security::Protocol protocol = broker_.security->ProtocolOf(caller.listener);
+  const bool is_secured = protocol != security::Protocol::kPlaintext;
+  if (is_secured && !AdmitPendingLogin(number, caller, arrived.pending_logins_max)) return;
+  auto connection = std::make_shared<Connection>(shared_from_this(), number, std::move(caller),
                                                  std::move(arrived.place));
-  connection->Begin(broker_.host.sockets->Take(std::move(arrived.connection), connection));
+  if (is_secured) secured_[number] = connection;
+  if (security::UsesSasl(protocol)) WatchForRevocations();
+  connection->Begin(OpenSocket(std::move(arrived.connection), protocol, connection), protocol);
+}
+
+bool Clients::AdmitPendingLogin(uint32_t number, const host::Caller& caller, size_t limit) {
+  const auto admission = pending_logins_.Add(number, std::string(access::HostOf(caller)), limit,
+                                             broker_.host.clock.Now());
+  if (!admission.is_admitted) {
+    LOG_EVERY_T(WARNING, 10) << "a connection from " << caller.address
+                             << " is closed: too many others have not authenticated yet";
+    return false;
+  }
+  if (const auto displaced =
+          admission.displaced ? secured_.at(*admission.displaced).lock() : nullptr) {
+    displaced->Terminate(
+        {ErrorCode::kRequestTimedOut, "it has not authenticated, and others need its place"});
+  }
+  return true;
+}
+
+std::shared_ptr<host::Socket> Clients::OpenSocket(std::unique_ptr<host::Arrival> arrival,
+                                                  security::Protocol protocol,
+                                                  std::shared_ptr<Connection> connection) const {
+  if (!security::UsesTls(protocol)) {
+    return broker_.host.sockets->Take(std::move(arrival), std::move(connection));
+  }
+  CHECK(broker_.host.tls != nullptr) << "a listener uses TLS, and the process has no certificate";
+  const security::ClientAuth client_auth = security::UsesSasl(protocol)
+                                               ? security::ClientAuth::kNone
+                                               : broker_.security->tls.client_auth;
+  return broker_.host.tls->Accept(std::move(arrival), client_auth, std::move(connection));
+}
+
+void Clients::Forget(uint32_t number) {
+  secured_.erase(number);
+  pending_logins_.Remove(number);
+}
+
+// One subscription for the shard keeps an idle connection small. The closing is posted, because it
+// cancels requests that subscribe too.
+void Clients::WatchForRevocations() {
+  if (revocation_watch_) return;
+  revocation_watch_ = broker_.access->WhenChanged([this] {
+    broker_.host.strand.Post([weak = weak_from_this()] {
+      if (auto self = weak.lock()) self->CloseRevoked();
+    });
+  });
+}
+
+void Clients::CloseRevoked() {
+  std::vector<std::shared_ptr<Connection>> revoked;
+  for (const auto& [number, weak] : secured_) {
+    auto connection = weak.lock();
+    if (!connection || !connection->caller().identity) continue;
+    if (broker_.authenticator->IsCurrent(*connection->caller().identity)) continue;
+    revoked.push_back(std::move(connection));
+  }
+  for (const auto& connection : revoked) {
+    connection->Terminate({ErrorCode::kSaslAuthenticationFailed,
+                           "the credentials of " + connection->caller().identity->principal +
+                               " are no longer valid"});
+  }
 }
 
 }  // namespace weir::kafka

@@ -9,11 +9,15 @@
 #include <span>
 
 #include "common/metadata/cluster_config.h"
+#include "common/security/settings.h"
 #include "storage/broker/waiting_room.h"
 #include "storage/kafka/connection/door.h"
+#include "storage/kafka/connection/pending_logins.h"
 #include "storage/kafka/requests/broker.h"
 
 namespace weir::kafka {
+
+class Connection;
 
 // Shared by the connections, of which some end after the shard.
 class Clients : public std::enable_shared_from_this<Clients> {
@@ -50,9 +54,19 @@ class Clients : public std::enable_shared_from_this<Clients> {
   bool MayPipelineBehind(int64_t produce_bytes) const;
   // Where each of them reads what is small, one at a time.
   std::span<char> desk() { return desk_; }
+  PendingLogins& pending_logins() { return pending_logins_; }
+  // A connection has ended.
+  void Forget(uint32_t number);
 
  private:
   void RefuseStalledAppends();
+  // False if there is no place for one more connection that has not authenticated.
+  bool AdmitPendingLogin(uint32_t number, const host::Caller& caller, size_t limit);
+  std::shared_ptr<host::Socket> OpenSocket(std::unique_ptr<host::Arrival> arrival,
+                                           security::Protocol protocol,
+                                           std::shared_ptr<Connection> connection) const;
+  void WatchForRevocations();
+  void CloseRevoked();
 
   Broker broker_;
   metadata::ClientBounds bounds_;
@@ -64,6 +78,10 @@ class Clients : public std::enable_shared_from_this<Clients> {
   bool is_watching_appends_ = false;
   std::map<const char*, int64_t> requests_;
   uint32_t welcomed_ = 0;
+  // The connections of listeners with TLS or SASL, by number.
+  std::map<uint32_t, std::weak_ptr<Connection>> secured_;
+  PendingLogins pending_logins_;
+  std::shared_ptr<const void> revocation_watch_;
   std::array<char, 64 << 10> desk_;
 };
 

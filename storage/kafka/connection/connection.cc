@@ -7,9 +7,13 @@
 #include <chrono>
 #include <utility>
 
+#include "common/access/audit/audit_log.h"
+#include "common/access/authentication/authenticator.h"
 #include "common/codec/big_endian.h"
+#include "common/host/tls.h"
 #include "storage/kafka/connection/clients.h"
 #include "storage/kafka/connection/reservation.h"
+#include "storage/kafka/connection/sasl_session.h"
 #include "storage/kafka/connection/stranger.h"
 #include "storage/kafka/requests/serve.h"
 #include "storage/kafka/schema/offset_commit.h"
@@ -31,6 +35,11 @@ constexpr int64_t kPlainBytesMax = 16 << 20;
 constexpr Duration kFrameGrace = std::chrono::seconds(5);
 constexpr Duration kFrameLookedAtEvery = std::chrono::seconds(1);
 constexpr Duration kTimePerByte = std::chrono::microseconds(1);
+constexpr Duration kLoginTimeout = std::chrono::seconds(30);
+// Of one read before a login. It bounds what is buffered for a stranger.
+constexpr size_t kLoginReadBytes = 4096;
+// Stands for the API key of a frame that the SASL session serves.
+constexpr int16_t kLoginFrame = -1;
 
 // A request begins with its API.
 int16_t KeyOf(const codec::FrameReader::Preface& preface) {
@@ -59,9 +68,29 @@ Connection::~Connection() = default;
 
 host::Host& Connection::host() const { return clients_->broker().host; }
 
-void Connection::Begin(std::shared_ptr<host::Socket> socket) {
+void Connection::Begin(std::shared_ptr<host::Socket> socket, security::Protocol protocol) {
   socket_ = std::move(socket);
-  WatchUntil(heard_at_ + clients_->bounds().idle_max);
+  caller_.is_encrypted = security::UsesTls(protocol);
+  if (security::UsesSasl(protocol)) {
+    sasl_ = std::make_unique<SaslSession>(clients_->broker(), caller_);
+    login_due_ = heard_at_ + kLoginTimeout;
+  }
+  WatchUntil(std::min(login_due_, heard_at_ + clients_->bounds().idle_max));
+}
+
+void Connection::Terminate(const Refusal& why) {
+  Drop(why);
+  LetGo();
+}
+
+void Connection::OnEnd(const Result<void>& how) {
+  // A peer that only leaves, as a health check does, has not failed a handshake.
+  const bool is_tls_error = !how && (how.error().kind == Error::Kind::kInvalid ||
+                                     how.error().kind == Error::Kind::kReadOnly);
+  if (is_tls_error && caller_.is_encrypted && !has_spoken_ && !is_over_) {
+    clients_->broker().audit->Record(access::LoginEvent{caller_, "TLS", "", how.error().message});
+  }
+  LetGo();
 }
 
 std::shared_ptr<const void> Connection::HoldNext() {
@@ -104,7 +133,9 @@ bool Connection::WaitsForEarlierRequests() const {
 }
 
 void Connection::OnReadable() {
-  const auto count = static_cast<int64_t>(reader_.Read(*socket_, clients_->desk()));
+  std::span<char> scratch = clients_->desk();
+  if (login_due_ != Instant::Never()) scratch = scratch.first(kLoginReadBytes);
+  const auto count = static_cast<int64_t>(reader_.Read(*socket_, scratch));
   if (count > 0) heard_at_ = host().clock.Now();
   frame_due_ = frame_due_ + kTimePerByte * count;
   WatchFrame();
@@ -117,10 +148,6 @@ void Connection::GoOn() {
 }
 
 std::optional<Refusal> Connection::Judge(const codec::FrameReader::Preface& preface) const {
-  if (!has_spoken_) {
-    std::string stranger = WordsForStranger(reader_.frames().beginnings());
-    if (!stranger.empty()) return Refusal{ErrorCode::kInvalidRequest, std::move(stranger)};
-  }
   const int16_t key = KeyOf(preface);
   const Api* api = ApiWithKey(key);
   const bool has_records = api != nullptr && api->request == &ProduceRequest::kMessage;
@@ -139,15 +166,51 @@ std::optional<Refusal> Connection::Judge(const codec::FrameReader::Preface& pref
   return std::nullopt;
 }
 
+Answer<bool> Connection::Authenticate(const codec::FrameReader::Preface& preface) {
+  if (!std::exchange(has_spoken_, true)) {
+    std::string stranger = WordsForStranger(reader_.frames().beginnings());
+    if (!stranger.empty()) return weir::Refuse(ErrorCode::kInvalidRequest, std::move(stranger));
+    if (caller_.is_encrypted && !sasl_) {
+      if (auto known = IdentifyByCertificate(); !known) return std::unexpected(known.error());
+    }
+  }
+  return sasl_ ? sasl_->Claims(preface.bytes, KeyOf(preface)) : false;
+}
+
+// Bytes have arrived, so the handshake is complete. Without a certificate the caller is anonymous.
+Answer<void> Connection::IdentifyByCertificate() {
+  clients_->pending_logins().Remove(id());
+  const auto certificate = socket_->peer_certificate();
+  if (!certificate) return {};
+  const Broker& broker = clients_->broker();
+  const auto identity = broker.authenticator->IdentifyBy(*certificate);
+  if (identity) caller_.identity = *identity;
+  const std::string failure = identity ? "" : identity.error().message;
+  broker.audit->Record(access::LoginEvent{caller_, "TLS", certificate->subject, failure});
+  if (!identity) return std::unexpected(identity.error());
+  return {};
+}
+
+void Connection::OnLoginStep() {
+  if (!caller_.identity) return clients_->pending_logins().Touch(id(), host().clock.Now());
+  clients_->pending_logins().Remove(id());
+  login_due_ = Instant::Never();
+}
+
 bool Connection::Admit(const codec::FrameReader::Preface& preface) {
   // It has waited for its memory.
   if (frame_room_) return true;
   if (WaitsForEarlierRequests()) return false;
-  if (auto refusal = Judge(preface)) {
+  const Answer<bool> is_login = Authenticate(preface);
+  if (is_login.value_or(false)) {
+    // These frames are small and bounded in number, and take nothing of the clients' budget.
+    api_key_in_line_ = kLoginFrame;
+    return true;
+  }
+  if (auto refusal = is_login ? Judge(preface) : is_login.error()) {
     Refuse(*refusal);
     return false;
   }
-  has_spoken_ = true;
   api_key_in_line_ = KeyOf(preface);
   const bool has_records = KeyOf(preface) == ProduceRequest::kMessage.api_key;
   // Records stay as they came; all else grows when it is decoded.
@@ -196,13 +259,16 @@ void Connection::OnFrame(Bytes frame) {
     self->AddProduceInFlight(-produced);
     self->Done(number, std::move(outcome));
   };
+  if (sasl_ && sasl_->expects_bare_token()) return sasl_->ServeBareToken(frame, std::move(done));
   auto request = ReadRequest(frame);
   if (!request) return done({{}, request.error()});
   caller_.client_id = NameOfClient(request->client_id.value_or(""));
   clients_->Count(request->api->name);
   const Instant arrived = host().clock.Now() - std::exchange(waited_for_room_, {});
-  Serve(clients_->broker(),
-        {std::move(*request), shared_from_this(), std::move(done), std::move(room), arrived});
+  Incoming incoming{std::move(*request), shared_from_this(), std::move(done), std::move(room),
+                    arrived};
+  if (sasl_ && api_key_in_line_ == kLoginFrame) return sasl_->Serve(std::move(incoming));
+  Serve(clients_->broker(), std::move(incoming));
 }
 
 void Connection::AddProduceInFlight(int64_t bytes) {
@@ -212,6 +278,7 @@ void Connection::AddProduceInFlight(int64_t bytes) {
 }
 
 void Connection::Done(uint64_t number, Outcome outcome) {
+  if (api_key_in_line_ == kLoginFrame && !outcome.hang_up) OnLoginStep();
   line_.at(number - first_) = std::move(outcome);
   if (number == first_) SendAnswers();
 }
@@ -234,6 +301,7 @@ void Connection::SendAnswers() {
 }
 
 void Connection::HangUp(const Refusal& why) {
+  if (login_due_ != Instant::Never()) sasl_->RecordFailure(why.message);
   LOG_EVERY_T(WARNING, 10) << "a connection to the listener " << caller_.listener
                            << " for Kafka's clients is closed, from " << caller_.address
                            << (caller_.client_id.empty() ? "" : " (" + caller_.client_id + ")")
@@ -255,6 +323,12 @@ void Connection::WatchFrame() {
 void Connection::JudgeSilence() {
   watched_until_ = Instant::Never();
   const Instant now = host().clock.Now();
+  if (now >= login_due_) {
+    const Refusal late{ErrorCode::kRequestTimedOut, "it has not logged in within 30 s"};
+    sasl_->RecordFailure(late.message);
+    return Terminate(late);
+  }
+  WatchUntil(login_due_);
   if (frame_room_ && now >= frame_due_ && room_->has_line()) {
     return Drop({ErrorCode::kRequestTimedOut,
                  "its request comes too slowly, and others wait for the memory that it holds"});
@@ -282,6 +356,7 @@ void Connection::LetGo() {
   AddProduceInFlight(-produce_in_flight_);
   line_.clear();
   place_ = nullptr;
+  clients_->Forget(id());
   for (const auto& each : std::exchange(workers_, {})) {
     if (auto worker = each.lock()) (*worker)();
   }

@@ -18,12 +18,14 @@
 #include "common/host/host.h"
 #include "common/host/socket_reader.h"
 #include "common/host/sockets.h"
+#include "common/security/settings.h"
 #include "storage/broker/waiting_room.h"
 #include "storage/kafka/requests/call.h"
 
 namespace weir::kafka {
 
 class Clients;
+class SaslSession;
 
 class Connection final : public host::SocketEvents,
                          private host::SocketReader::Receiver,
@@ -34,7 +36,9 @@ class Connection final : public host::SocketEvents,
   Connection(std::shared_ptr<Clients> clients, uint32_t number, host::Caller caller,
              std::shared_ptr<const void> place);
   ~Connection() override;
-  void Begin(std::shared_ptr<host::Socket> socket);
+  void Begin(std::shared_ptr<host::Socket> socket, security::Protocol protocol);
+  // As Drop, and nothing more is served even before the socket reports its end.
+  void Terminate(const Refusal& why);
 
   // Peer.
   const host::Caller& caller() const override { return caller_; }
@@ -46,7 +50,7 @@ class Connection final : public host::SocketEvents,
   // SocketEvents.
   void OnReadable() override;
   void OnDrained() override { GoOn(); }
-  void OnEnd(const Result<void>&) override { LetGo(); }
+  void OnEnd(const Result<void>& how) override;
 
   // SocketReader::Receiver.
   bool IsReady() const override;
@@ -54,12 +58,18 @@ class Connection final : public host::SocketEvents,
   void OnFrame(Bytes frame) override;
 
   host::Host& host() const;
+  uint32_t id() const { return static_cast<uint32_t>(share_.index.value()); }
   // Serves what was held back, if it may.
   void GoOn();
   // Whether the next request, whose preface has come, must wait for earlier ones to be answered.
   bool WaitsForEarlierRequests() const;
   void BeginFrame(int64_t bytes);
   std::optional<Refusal> Judge(const codec::FrameReader::Preface& preface) const;
+  // True if the frame belongs to a SASL login; false if it is an ordinary request of a caller who
+  // has authenticated as far as the listener requires.
+  Answer<bool> Authenticate(const codec::FrameReader::Preface& preface);
+  Answer<void> IdentifyByCertificate();
+  void OnLoginStep();
   // Hears nothing more, and hangs up when all that came before is answered.
   void Refuse(Refusal why);
   // Holds the next request back while too many bytes of Produce requests are unanswered.
@@ -80,6 +90,10 @@ class Connection final : public host::SocketEvents,
   // Kept for as long as this is one of the connections that are counted.
   std::shared_ptr<const void> place_;
   std::shared_ptr<host::Socket> socket_;
+  // Null unless the listener uses SASL.
+  std::unique_ptr<SaslSession> sasl_;
+  // Never, once the first SASL login has succeeded or if none is needed.
+  Instant login_due_ = Instant::Never();
 
   host::SocketReader reader_{*this};
   // Of the frame that is being read. It has its part of the room for requests until nobody works on

@@ -52,7 +52,7 @@ void Door::LetIn(std::unique_ptr<host::Arrival> connection, const std::string& l
   // Whoever drops it last says so.
   std::shared_ptr<const void> place(nullptr,
                                     [left = std::move(left)](const void*) mutable { left(); });
-  Arrived arrived{std::move(connection), listener, std::move(place)};
+  Arrived arrived{std::move(connection), listener, std::move(place), PendingLoginsPerShard()};
   shards_[shard].strand->Post(
       [&welcome = shards_[shard].welcome, arrived = std::move(arrived)]() mutable {
         welcome(std::move(arrived));
@@ -78,6 +78,13 @@ std::string_view Door::WhyNot(const std::string& address) const {
   const auto known = of_address_.find(address);
   const int has = known == of_address_.end() ? 0 : known->second;
   return has >= bounds_.per_address_max ? "max.connections.per.ip" : "";
+}
+
+// Peers that have not authenticated get at most half of the node's connections.
+size_t Door::PendingLoginsPerShard() const {
+  constexpr size_t kPendingLoginsMax = 2048;
+  const size_t connections = std::min(static_cast<size_t>(bounds_.connections_max), descriptors_);
+  return std::max<size_t>(1, std::min(kPendingLoginsMax, connections / 2) / shards_.size());
 }
 
 void Door::Left(size_t shard, const std::string& address) {

@@ -26,6 +26,8 @@ struct Arrived {
   std::unique_ptr<host::Arrival> connection;
   std::string listener;
   std::shared_ptr<const void> place;
+  // How many connections of its shard may be waiting to authenticate.
+  size_t pending_logins_max = 1;
 };
 
 class Door {
@@ -58,6 +60,7 @@ class Door {
   void CloseAfter(Duration delay, std::unique_ptr<host::Arrival> connection);
   // Which bound keeps one more from that address out; empty if none does.
   std::string_view WhyNot(const std::string& address) const;
+  size_t PendingLoginsPerShard() const;
   void Left(size_t shard, const std::string& address);
 
   host::Host host_;

@@ -10,7 +10,8 @@ namespace weir::kafka {
 std::string WordsForStranger(std::string_view beginnings) {
   // A record of type handshake, of TLS 1.x or SSL 3.
   if (beginnings.starts_with("\x16\x03")) {
-    return "it begins TLS, and this listener speaks plain text: set security.protocol=PLAINTEXT";
+    return "it begins TLS, and this listener speaks plain text: set security.protocol=PLAINTEXT "
+           "or SASL_PLAINTEXT, as the listener has it";
   }
   if (beginnings.starts_with("PRI * HT")) {
     return "it speaks gRPC, and this is the port of Kafka's clients: weir and other gRPC clients "
