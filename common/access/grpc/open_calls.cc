@@ -13,6 +13,8 @@ namespace {
 
 // Expiry is by the wall clock, which may jump; timers are by the monotonic one.
 constexpr int64_t kExpiryCheckMsMax = 60'000;
+// The authenticator accepts a token for a while after its expiry, to allow for clock skew.
+constexpr int64_t kExpiryCheckMsMin = 1'000;
 
 }  // namespace
 
@@ -47,7 +49,7 @@ std::shared_ptr<OpenCall> OpenCalls::Watch(OpenCall call) {
 void OpenCalls::ScheduleExpiry(uint64_t id, const security::Identity& identity) {
   if (!identity.expires_at) return;
   const int64_t left_ms = identity.expires_at->ms - host_.clock.WallNow().ms;
-  const std::chrono::milliseconds wait(std::clamp<int64_t>(left_ms, 0, kExpiryCheckMsMax));
+  const std::chrono::milliseconds wait(std::clamp(left_ms, kExpiryCheckMsMin, kExpiryCheckMsMax));
   host::Strand::TimerId& timer = entries_.at(id).expiry;
   host_.strand.Cancel(timer);
   timer = host_.strand.RunAt(host_.clock.Now() + wait, lifetime_.Bind([this, id] { Check(id); }));
@@ -71,9 +73,7 @@ void OpenCalls::Check(uint64_t id) {
 }
 
 host::CallStatus OpenCalls::StatusOf(const OpenCall& call) const {
-  const security::Identity& identity = IdentityOf(call.caller);
-  const bool has_expired = identity.expires_at && *identity.expires_at <= host_.clock.WallNow();
-  if (has_expired || !security_.authenticator.IsCurrent(identity)) {
+  if (!security_.authenticator.IsCurrent(IdentityOf(call.caller))) {
     return edge::ToStatus({ErrorCode::kSaslAuthenticationFailed,
                            "the credentials of this call have expired or were revoked"});
   }

@@ -393,7 +393,8 @@ TEST_F(ClientAccess, AnOpenCallEndsWhenItsTokenExpires) {
   calls.Watch(call).reset();
   Wait(std::chrono::seconds(69));
   EXPECT_TRUE(revoked.empty());
-  Wait(std::chrono::seconds(2));
+  // 30 s of clock skew are allowed.
+  Wait(std::chrono::seconds(33));
   EXPECT_EQ(revoked, std::vector{host::StatusCode::kUnauthenticated});
 }
 
