@@ -11,6 +11,7 @@ from typing import Any
 import confluent_kafka
 import kafka
 from confluent_kafka import KafkaError, KafkaException, TopicPartition
+from kafka import admin
 
 from tests.security import tls
 from tests.security.cluster import SecureCluster, Settings
@@ -110,6 +111,22 @@ class Clients(unittest.TestCase):
         )
         self.addCleanup(consumer.close)
         self.assertCountEqual([next(consumer).value.decode() for _ in MECHANISMS], MECHANISMS)
+
+    def test_kafka_python_manages_acls(self) -> None:
+        self.cluster.create_user("operator")
+        self.cluster.weir("acl allow operator alter cluster")
+        self.cluster.await_metadata()
+        client = kafka.KafkaAdminClient(**self.kafka_python("operator", "SCRAM-SHA-512"))
+        self.addCleanup(client.close)
+        topic = admin.ResourcePattern(admin.ResourceType.TOPIC, "managed")
+        rule = ("User:dave", "*", admin.ACLOperation.READ, admin.ACLPermissionType.ALLOW, topic)
+        acl, matching = admin.ACL(*rule), admin.ACLFilter(*rule)
+        self.assertEqual(client.create_acls([acl]), {"succeeded": [acl], "failed": []})
+        self.assertIn("User:dave", self.cluster.weir("acl list"))
+        eventually(lambda: self.assertEqual(client.describe_acls(matching)[0], [acl]))
+        ((_, removed, _),) = client.delete_acls([matching])
+        self.assertEqual([each for each, _ in removed], [acl])
+        self.assertNotIn("User:dave", self.cluster.weir("acl list"))
 
     def test_a_certificate_is_the_user_that_the_rules_name(self) -> None:
         self.cluster.issue("user carol")
