@@ -9,10 +9,14 @@
 #include <memory>
 #include <string>
 
+#include "common/codec/big_endian.h"
 #include "storage/kafka/schema/api_versions.h"
+#include "storage/kafka/schema/sasl_authenticate.h"
+#include "storage/kafka/schema/sasl_handshake.h"
 #include "storage/kafka/testing/sample.h"
 #include "storage/storage_node.h"
 #include "tests/cluster/cluster.h"
+#include "tests/cluster/security_admin.h"
 #include "tests/fuzz/target.h"
 #include "tests/kafka/client.h"
 
@@ -23,14 +27,25 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 constexpr char kPort[] = "node-1:9092";
+constexpr char kSaslPort[] = "node-2:9092";
+
+host::Host WithSaslOnOneNode(const std::string& name, host::Host host,
+                             storage::StorageNodeConfig& config) {
+  if (name != "node-2") return host;
+  config.security.settings.protocols["kafka"] = security::Protocol::kSaslPlaintext;
+  config.security.settings.authentication.session_max = seconds(1);
+  return host;
+}
 
 // Booted once: what one input leaves behind the next one finds.
 cluster::Cluster& TheCluster() {
   static const auto cluster = [] {
-    auto made = std::make_unique<cluster::Cluster>(/*seed=*/7, cluster::ClusterShape{});
+    auto made = std::make_unique<cluster::Cluster>(
+        /*seed=*/7, cluster::ClusterShape{.place_node = WithSaslOnOneNode});
     CHECK(made->Boot());
     CHECK(made->CreateTopic("orders", 1, 3, {}));
     CHECK(made->RunUntilHealthy(seconds(10))) << made->Ailments();
+    CHECK(cluster::SecurityAdmin(*made).CreateUser("alice"));
     return made;
   }();
   return *cluster;
@@ -55,7 +70,8 @@ void CheckIsServed(cluster::Cluster& cluster) {
   CHECK(cluster.world().RunUntil([&] { return is_answered; }, seconds(10)));
 }
 
-// The first byte says how large the pieces are; 0: all at once.
+// The first byte says how large the pieces are; 0: all at once. If it is odd, the listener has
+// SASL.
 void Feed(std::string_view input) {
   if (input.empty()) return;
   cluster::Cluster& cluster = TheCluster();
@@ -63,7 +79,8 @@ void Feed(std::string_view input) {
   input.remove_prefix(1);
   const size_t piece = chosen == 0 ? std::max<size_t>(input.size(), 1) : chosen;
   auto stranger = std::make_shared<Stranger>();
-  stranger->socket = cluster.client_process().host().sockets->Connect(kPort, stranger);
+  stranger->socket = cluster.client_process().host().sockets->Connect(
+      chosen % 2 == 0 ? kPort : kSaslPort, stranger);
   while (!input.empty()) {
     stranger->socket->Send({Bytes::FromString(std::string(input.substr(0, piece)))});
     input.remove_prefix(std::min(piece, input.size()));
@@ -72,6 +89,21 @@ void Feed(std::string_view input) {
   cluster.world().RunFor(milliseconds(5));
   stranger->socket->Abort();
   CheckIsServed(cluster);
+}
+
+template <class Request>
+std::string FrameOf(const Request& request, int version) {
+  return Join(*kafka::EncodeRequest(1, "client", kafka::PartOf(request, version))).ToString();
+}
+
+// A login, and the same again as a re-authentication.
+std::string LoginSeed(std::string_view mechanism, const std::string& message, int version) {
+  std::string bare(sizeof(int32_t), '\0');
+  codec::StoreBigEndian(static_cast<int32_t>(message.size()), bare.data());
+  const std::string login =
+      FrameOf(kafka::SaslHandshakeRequest{mechanism}, version) +
+      (version == 0 ? bare + message : FrameOf(kafka::SaslAuthenticateRequest{message}, 2));
+  return "\x0f" + FrameOf(kafka::ApiVersionsRequest{}, 0) + login + login;
 }
 
 }  // namespace
@@ -90,6 +122,12 @@ Target MakeTarget() {
       target.seeds.push_back(std::string(1, static_cast<char>(version * 16)) +
                              Join(*frame).ToString());
     }
+  }
+  const std::string plain = std::string("\0alice\0", 7) + cluster::PasswordOf("alice");
+  for (const int version : {0, 1}) {
+    target.seeds.push_back(LoginSeed("PLAIN", plain, version));
+    target.seeds.push_back(LoginSeed("SCRAM-SHA-256", "n,,n=alice,r=nonce", version));
+    target.seeds.push_back(LoginSeed("SCRAM-SHA-512", "n,,n=id,r=nonce,tokenauth=true", version));
   }
   return target;
 }
