@@ -7,8 +7,9 @@ set -euo pipefail
 
 list=$(dirname "${BASH_SOURCE[0]}")/debian-packages.txt
 # Debian starts a server when it installs it, and at each boot. So these are only unpacked, into a
-# folder where tests/stage/stage.py looks for them.
-servers=(prometheus)
+# folder where tests/stage/stage.py looks for them. Each is a package and a program in it.
+servers=(prometheus:usr/bin/prometheus krb5-kdc:usr/sbin/krb5kdc
+  krb5-admin-server:usr/sbin/kadmin.local)
 unpacked=/var/cache/weir-tests
 [ "${1:-}" = --servers ] || servers=()
 linters=(clang-format-19 clang-tidy-19 git python3-venv shellcheck)
@@ -44,7 +45,7 @@ missing_packages() {
 missing_servers() {
   local server
   for server in "${servers[@]}"; do
-    [ -x "/usr/bin/$server" ] || [ -x "$unpacked/usr/bin/$server" ] || echo "$server"
+    [ -x "/${server#*:}" ] || [ -x "$unpacked/${server#*:}" ] || echo "${server%:*}"
   done
 }
 
