@@ -45,6 +45,12 @@ start() {
   weir dev start --dir "$WEIR_FOLDER" 2> "$work/said" > "$work/started" || { cat "$work/said"; exit 1; }
   WEIR_BOOTSTRAP=$(sed -n 's/^Bootstrap: *//p' "$work/started")
   export WEIR_FOLDER WEIR_BOOTSTRAP
+  # ACLs need authorization, and the tests call without a login.
+  weir dev stop --dir "$WEIR_FOLDER" 2> /dev/null
+  jq '.processes[].command += ["--authorization=enforce", "--super_users=User:ANONYMOUS"]' \
+    "$WEIR_FOLDER/dev.json" > "$work/dev.json"
+  mv "$work/dev.json" "$WEIR_FOLDER/dev.json"
+  weir dev start --dir "$WEIR_FOLDER" > /dev/null 2>&1
   # Whatever the time is when the fixture is opened: nothing is too old to stay, nor too new to come.
   weir config set retention.ms=-1 message.timestamp.after.max.ms=9223372036854775807 \
     offsets.retention.minutes=2147483647 offsets.topic.num.partitions=2 \
@@ -92,8 +98,28 @@ transact() {
   "${kcat[@]}" -G readers -X auto.offset.reset=earliest -e transacted
   weir config set --group billing consumer.session.timeout.ms=55000
 }
+# Every kind of security record, for the user $1 and her role.
+admit() {
+  echo first-password | weir user create "$1" --new-password-file -
+  echo second-password | weir user set-password "$1" --keep-previous --new-password-file -
+  weir role create "$1-role" "$1" Group:readers
+  weir acl allow "Role:$1-role" read 'topic:p*'
+  weir acl deny "$1" all topic:packed --host 127.0.0.1
+  weir quota set "user:$1,client:*" producer_byte_rate=1234567
+  weir user create gone --generate
+  weir role create gone gone
+  weir acl allow Role:gone write topic:plain
+  weir role delete gone --yes
+  weir user delete gone --yes
+  local active token
+  active=$(weir quorum status --format json | jq -r '.. | objects | select(.role? == "leader").endpoint')
+  token='"owner": "User:'$1'", "requester": "User:'$1'", "periodMs": '$forever', "lifetimeMs": '$forever
+  echo "> at $active weir.node.v1.DelegationTokens/CreateToken {\"tokenId\": \"of-$1\", $token}" > "$work/call"
+  "$fixture" "$WEIR_BOOTSTRAP" record "$work/call" | grep -q expiresAtMs
+}
 fill() {
   transact
+  admit alice
   create plain -p 2 -c min.insync.replicas=2
   create cached -c weir.durability=cache -c min.insync.replicas=2
   create compacted "${small[@]}" -c cleanup.policy=compact -c min.cleanable.dirty.ratio=0.01 \
@@ -143,6 +169,8 @@ write widened 50 lz4 > /dev/null
 # Before the snapshot that the changes bring about.
 begin_rebalance
 "$fixture" "$WEIR_BOOTSTRAP" change 10100
+# Behind the snapshot, in the log.
+admit bob > /dev/null
 for topic in compacted bounded; do
   for ((tries = 0; tries < 120; ++tries)); do
     case $topic in

@@ -10,6 +10,8 @@
 #include <sstream>
 
 #include "proto/admin/operations.pb.h"
+#include "proto/admin/security.pb.h"
+#include "proto/node/delegation_tokens.pb.h"
 #include "tests/chaos/child.h"
 
 namespace weir::compat {
@@ -43,6 +45,8 @@ std::vector<Json> ParseOutput(const std::string& output) {
 const MethodDescriptor* MethodNamed(std::string name) {
   // The linker leaves out a file of which no message is named.
   google::protobuf::LinkMessageReflection<admin::v1::Operation>();
+  google::protobuf::LinkMessageReflection<admin::v1::Acl>();
+  google::protobuf::LinkMessageReflection<node::v1::TokenResponse>();
   std::ranges::replace(name, '/', '.');
   return DescriptorPool::generated_pool()->FindMethodByName(name);
 }
