@@ -63,6 +63,18 @@ TEST(EntryCodec, ReadsBackWhatItWrote) {
   EXPECT_EQ(*ReadAccount(AccountValue(account)), account);
 }
 
+TEST(RocksdbQuorumLog, IsClosedToOtherUsersOfTheMachine) {
+  namespace fs = std::filesystem;
+  RocksdbWorld world;
+  fs::create_directories(world.folder());
+  fs::permissions(world.folder(), fs::perms::all);
+  world.Open();
+  bool is_loaded = false;
+  world.log().Load([&](const auto& loaded) { is_loaded = loaded.has_value(); });
+  world.Wait([&] { return is_loaded; });
+  EXPECT_EQ(fs::status(world.folder()).permissions(), fs::perms::owner_all | fs::perms::group_all);
+}
+
 TEST(EntryCodec, NoticesEveryChangedBit) {
   LogEntry entry{LogIndex(3), Term(7), Bytes::FromString("payload")};
   std::string value = EntryValue(entry, Term(7));

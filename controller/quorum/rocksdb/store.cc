@@ -8,6 +8,7 @@
 #include <rocksdb/write_batch.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <utility>
 
 #include "controller/quorum/rocksdb/status.h"
@@ -98,6 +99,11 @@ Error Store::Explained(Error error) const {
 
 Result<void> Store::Open() {
   options_.env->CreateDirIfMissing(folder_);
+  // It holds the users' SCRAM keys, and RocksDB creates files that everybody can read. This fails
+  // only where the file system has no modes, or the directory is another user's.
+  std::error_code ignored;
+  std::filesystem::permissions(folder_, std::filesystem::perms::others_all,
+                               std::filesystem::perm_options::remove, ignored);
   // RocksDB syncs the names in its folder, and never that of the folder.
   if (auto synced = SyncFolder(*options_.env->GetFileSystem(), FolderOf(folder_)); !synced) {
     return synced;
