@@ -39,17 +39,18 @@ std::string AccessAdvice(const client::Failure& failure) {
   if (failure.code == host::StatusCode::kPermissionDenied) {
     return "\nSee why: " + ExplainCommand(failure);
   }
-  if (failure.code == host::StatusCode::kUnauthenticated) {
-    return std::string(
-               "\nLog in with --user NAME and the right password, with --token-file FILE, or with "
-               "--tls-cert FILE --tls-key FILE.") +
-           kWhichCredentials;
-  }
-  if (failure.is_tls_error()) {
+  const bool is_unauthenticated = failure.code == host::StatusCode::kUnauthenticated;
+  if (failure.is_tls_error() || (is_unauthenticated && failure.message.contains("TLS"))) {
     return std::string(
                "\nA gRPC port with TLS needs --tls-ca FILE (or --tls for a public authority), and "
                "a host name from its certificate.\nA controller also needs --tls-cert and "
                "--tls-key. A plaintext port takes none of these.") +
+           kWhichCredentials;
+  }
+  if (is_unauthenticated) {
+    return std::string(
+               "\nLog in with --user NAME and the right password, with --token-file FILE, or with "
+               "--tls-cert FILE --tls-key FILE.") +
            kWhichCredentials;
   }
   if (failure.reason == "SECURITY_DISABLED") {

@@ -205,7 +205,13 @@ void ProducerCore::Identified(ProducerIdentity identity, Instant now) {
 void ProducerCore::IdentifyFailed(const Refusal& refusal, Instant now) {
   identifying_ = false;
   identify_not_before_ = now + identify_backoff_.Next();
-  if (!IsRetriable(refusal.code)) {
+  if (refusal.code == ErrorCode::kClusterAuthorizationFailed) {
+    // The refusal names IDEMPOTENT_WRITE on the cluster, but WRITE on the topic is all it takes.
+    for (auto& [name, topic] : topics_) {
+      FailTopic(name, topic,
+                {ErrorCode::kTopicAuthorizationFailed, "not authorized to write to topic " + name});
+    }
+  } else if (!IsRetriable(refusal.code)) {
     for (auto& [name, topic] : topics_) FailTopic(name, topic, refusal);
   }
   for (SendQueue* queue : agenda_.Busy()) {

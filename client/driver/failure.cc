@@ -19,9 +19,12 @@ Failure Decode(const host::CallStatus& status) {
 }
 
 Failure FailureOf(const Refusal& refusal) {
-  StatusCode code = StatusCode::kUnknown;
-  if (IsAccessError(refusal.code)) code = StatusCode::kPermissionDenied;
-  if (refusal.code == ErrorCode::kSaslAuthenticationFailed) code = StatusCode::kUnauthenticated;
+  // That code also stands for a failed TLS handshake, so its name would mislead.
+  if (refusal.code == ErrorCode::kSaslAuthenticationFailed) {
+    return {.code = StatusCode::kUnauthenticated, .message = refusal.message};
+  }
+  const StatusCode code =
+      IsAccessError(refusal.code) ? StatusCode::kPermissionDenied : StatusCode::kUnknown;
   return {.code = code, .reason = std::string(NameOf(refusal.code)), .message = refusal.message};
 }
 

@@ -75,6 +75,8 @@ void Routing::Answered(std::shared_ptr<Errand> errand, const host::Endpoint& ask
   bool pause = errand->tried % Endpoints().size() == 0;
   Instant next = host_.clock.Now() + (pause ? errand->backoff.Next() : Duration(0));
   if (next >= errand->deadline || is_misconfigured) {
+    // So that a producer or a consumer, which would call again, gives up too.
+    if (is_misconfigured) errand->heard->code = host::StatusCode::kUnauthenticated;
     errand->done(std::unexpected(*std::move(errand->heard)));
     return;
   }
