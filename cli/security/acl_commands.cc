@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <iostream>
 #include <memory>
 #include <set>
@@ -10,6 +11,7 @@
 #include "cli/security/security_change.h"
 #include "cli/words/acl_words.h"
 #include "cli/words/joined.h"
+#include "common/text/nearest.h"
 
 namespace weir::cli {
 namespace {
@@ -33,12 +35,50 @@ Listing ListingOf(const Acls& acls, const std::string& status = "") {
   return listing;
 }
 
+// Without "users/" or "roles/".
+template <class Resources>
+std::vector<std::string> ShortNames(const Resources& resources) {
+  std::vector<std::string> names;
+  for (const auto& each : resources) names.push_back(each.name().substr(each.name().find('/') + 1));
+  return names;
+}
+
+host::Task<void> NoteUnknownRole(Cluster& cluster, std::string name) {
+  const auto all = co_await AskAllPages<admin::ListRolesResponse>(cluster, "Roles/ListRoles",
+                                                                  admin::ListRolesRequest());
+  if (!all) co_return;
+  const std::vector<std::string> names = ShortNames(all->roles());
+  if (std::ranges::count(names, name) > 0) co_return;
+  const auto nearest = Nearest(name, names);
+  std::cerr << "weir: note: there is no role " << name << ", so this applies to nobody yet; "
+            << (nearest ? "did you mean " + *nearest + "?" : "see weir role create") << '\n';
+}
+
+// Users with a certificate or a token are not listed, so only a near miss is worth a note.
+host::Task<void> NoteMisspeltUser(Cluster& cluster, std::string name) {
+  const auto all = co_await AskAllPages<admin::ListUsersResponse>(cluster, "Users/ListUsers",
+                                                                  admin::ListUsersRequest());
+  if (!all) co_return;
+  const std::vector<std::string> names = ShortNames(all->users());
+  if (std::ranges::count(names, name) > 0) co_return;
+  if (const auto nearest = Nearest(name, names)) {
+    std::cerr << "weir: note: no user " << name << " has a password; did you mean " << *nearest
+              << "?\n";
+  }
+}
+
 host::Task<int> CreateAcls(Cluster& cluster, Common common, std::vector<admin::Acl> acls) {
   admin::CreateAclsRequest request;
   request.mutable_acls()->Add(acls.begin(), acls.end());
   const auto created = co_await ChangeSecurity<admin::CreateAclsResponse>(
       cluster, common, "Acls/CreateAcls", request);
   if (!created) co_return Complain(created.error());
+  const std::string principal = acls.front().principal();
+  const std::string name = principal.substr(principal.find(':') + 1);
+  if (principal.starts_with("Role:")) co_await NoteUnknownRole(cluster, name);
+  if (principal.starts_with("User:") && name != security::kWildcard) {
+    co_await NoteMisspeltUser(cluster, name);
+  }
   Print(common, ListingOf(acls, StatusOf(common)));
   co_return kOk;
 }

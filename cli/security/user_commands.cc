@@ -63,6 +63,11 @@ void PrintWithPassword(const Common& common, const UserOptions& options,
 
 host::Task<int> CreateUser(Cluster& cluster, Common common, UserOptions options,
                            std::string password) {
+  if (options.name.contains(':')) {
+    co_return Complain(
+        "a name with ':' could not log in over gRPC or HTTP; a password is not part of the name",
+        kUsage);
+  }
   admin::CreateUserRequest request;
   request.set_name(options.resource_name());
   request.set_password(password);

@@ -207,10 +207,12 @@ class WithSecureCluster(Case):
         self.sh("weir acl allow alice create,describe 'topic:a-*'")
         self.sh(f"weir topic create a-1 {alice}; weir topic describe a-1 {alice}")
         produce, consume = f"echo hello | weir produce a-1 {alice}", f"weir consume a-1 {alice}"
+        self.refused(produce, 1, "not authorized to write to topic a-1")
         self.refused(produce, 1, "weir acl explain alice write topic:a-1")
+        self.sh("echo first | weir produce a-1")
         self.refused(consume, 1, "weir acl explain alice read topic:a-1")
         self.sh("weir acl allow alice read,write,delete 'topic:a-*'")
-        self.assertEqual(self.sh(f"{produce}; {consume}"), "hello\n")
+        self.assertEqual(self.sh(f"{produce}; {consume}"), "first\nhello\n")
         self.refused(f"weir consume a-2 {alice}", 1, "did you mean a-1?")
         self.refused(f"weir consume b {alice}", 1, "weir acl explain alice read topic:b")
         self.sh(f"weir topic delete a-1 --dry-run {alice}")
@@ -248,6 +250,15 @@ class WithSecureCluster(Case):
         self.assertEqual(self.column("weir role list", "members"), [["Group:staff"]])
         self.sh("weir role delete readers")
         self.assertEqual(self.value("weir acl list Role:readers"), [])
+
+    def test_a_misspelt_principal_gets_a_note(self) -> None:
+        def said(principal: str) -> str:
+            return self.sh(f"weir acl deny {principal} read topic:n --dry-run 2>&1")
+
+        self.assertIn("there is no role nope", said("Role:nope"))
+        self.assertIn("did you mean admin?", said("admn"))
+        self.assertNotIn("note", said("admin") + said("CN=elsewhere") + said("'*'"))
+        self.refused("weir user create a:b --generate", 2, "not part of the name")
 
     def test_a_password_is_rotated(self) -> None:
         old = self.user("rotating")
