@@ -86,7 +86,7 @@ class Alone(Case):
         for typed, offered in {
             "pro": "produce profile",
             "--profile dev txn a": "abort",
-            "topic create dev --p": "--partitions --profile",
+            "topic create dev --p": "--partitions --profile --password-file",
             "topic list --format ''": "text wide json yaml",
             "topic list --format = y": "yaml",
             "generate completion z": "zsh",
