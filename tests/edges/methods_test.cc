@@ -17,7 +17,9 @@
 #include "proto/admin/admin.pb.h"
 #include "proto/admin/coordinators.pb.h"
 #include "proto/admin/operations.pb.h"
+#include "proto/admin/security.pb.h"
 #include "proto/log/log.pb.h"
+#include "proto/node/delegation_tokens.pb.h"
 #include "proto/node/health.pb.h"
 #include "proto/node/replication.pb.h"
 #include "proto/node/session.pb.h"
@@ -43,7 +45,8 @@ std::map<std::string, const MethodDescriptor*> Declared() {
         admin::v1::Operation::descriptor()->file(), node::v1::Sight::descriptor()->file(),
         log::v1::LocateRequest::descriptor()->file(), node::v1::FromNode::descriptor()->file(),
         node::v1::FromFollower::descriptor()->file(), raft::v1::Message::descriptor()->file(),
-        node::v1::HealthReport::descriptor()->file()}) {
+        node::v1::HealthReport::descriptor()->file(), admin::v1::Acl::descriptor()->file(),
+        node::v1::TokenResponse::descriptor()->file()}) {
     for (int s = 0; s < file->service_count(); ++s) {
       for (int m = 0; m < file->service(s)->method_count(); ++m) {
         const MethodDescriptor* method = file->service(s)->method(m);
@@ -124,7 +127,8 @@ TEST_F(Methods, OfAdministrationAreServedByTheControllerAndForwardedByEveryNode)
   host::Methods node = OfNodeForClients();
   for (const auto& [name, rpc] : Declared()) {
     if (rpc->file() != admin::v1::Node::descriptor()->file() &&
-        rpc->file() != admin::v1::Operation::descriptor()->file())
+        rpc->file() != admin::v1::Operation::descriptor()->file() &&
+        rpc->file() != admin::v1::Acl::descriptor()->file())
       continue;
     EXPECT_TRUE(controller.contains(name)) << name;
     EXPECT_TRUE(node.contains(name)) << name;
