@@ -84,10 +84,11 @@ class Broker:
         return connection
 
 
-def intended_differences():
+def intended_differences(is_secured):
     """The patterns in the table's last column, for "case/API/label/field"."""
     rows = [line for line in TABLE.read_text("utf-8").splitlines() if line.startswith("|")]
-    return [pattern for row in rows for pattern in re.findall("`(.+?)`", row.split("|")[-2])]
+    patterns = [pattern for row in rows for pattern in re.findall("`(.+?)`", row.split("|")[-2])]
+    return [p.removeprefix("secured:") for p in patterns if is_secured or "secured:" not in p]
 
 
 def compare(case, seed, user, brokers, settle_s):
@@ -127,7 +128,7 @@ def start(stack, options):
 
 
 def run(options, brokers):
-    patterns = intended_differences()
+    patterns = intended_differences(options.secured)
     unused, unasked = set(patterns), set(brokers[1].versions)
     unexplained, requests = {}, 0
 
