@@ -68,7 +68,9 @@ void JoinGroupApi::Serve(Broker& broker, std::shared_ptr<Call<JoinGroupApi>> cal
       LOG_EVERY_T(WARNING, 10) << call->caller().address << " (" << call->caller().client_id
                                << ") cannot join its group: " << joined.error();
     }
-    call->Answer(ErrorResponse(joined.error().code, member, call->version()));
+    const ErrorCode code = joined.error().code;
+    call->Answer(
+        ErrorResponse(code, IsDenial(code) ? std::string_view() : member, call->version()));
   };
   AskIfAllowed(broker, RequestAccess(broker, *call), AclOperation::kRead, request.group_id,
                JoinOf(*call), std::move(respond));

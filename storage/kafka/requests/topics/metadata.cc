@@ -2,6 +2,7 @@
 #include "storage/kafka/schema/metadata.h"
 
 #include <set>
+#include <utility>
 
 #include "common/metadata/internal_topics.h"
 #include "storage/kafka/requests/broker.h"
@@ -77,9 +78,11 @@ void Respond(Broker& broker, Call<MetadataApi>& call, const NotMade& not_made) {
   }
   // However long the request is, the answer has no more partitions than there are.
   std::set<TopicId> told;
+  std::set<std::pair<Uuid, std::optional<std::string_view>>> denied;
   for (const MetadataRequest::Topic& asked : *request.topics) {
     const auto allowed =
         access.Topic(AclOperation::kDescribe, asked.name.value_or(""), asked.topic_id);
+    if (!allowed && !denied.emplace(asked.topic_id, asked.name).second) continue;
     auto topic =
         allowed ? FindTopic(image, asked.name, asked.topic_id) : std::unexpected(allowed.error());
     if (topic) {

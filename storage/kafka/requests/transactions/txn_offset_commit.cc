@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/txn_offset_commit.h"
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -37,6 +38,10 @@ void TxnOffsetCommitApi::Serve(Broker& broker, std::shared_ptr<Call<TxnOffsetCom
   }
   const auto topics =
       AuthorizeTopics(access, AclOperation::kRead, broker.catalog->image(), request.topics);
+  // With nothing to commit, the request must not begin a transaction.
+  if (!topics.empty() && !std::ranges::count(topics, ErrorCode::kNone, &AuthorizedTopic::denial)) {
+    return Respond(broker, *call, topics, Refuse(topics.front().denial, "every topic is denied"));
+  }
   constexpr int kEnlists = 5;
   broker.coordinators->CommitWithin(
       {std::string(request.transactional_id), ProducerOf(request), call->version() >= kEnlists},
