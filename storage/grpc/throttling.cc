@@ -13,7 +13,6 @@
 #include "common/access/quota/partition_mutations.h"
 #include "common/edge/methods.h"
 #include "common/edge/refusal_status.h"
-#include "common/security/quota/meters.h"
 #include "proto/log/log.pb.h"
 
 namespace weir::grpc_edge {
@@ -31,9 +30,9 @@ constexpr Duration kFetchPauseMin = std::chrono::milliseconds(100);
 // Of a request that waits, and that no memory budget covers.
 constexpr size_t kWaitingRequestBytesMax = 256 << 10;
 
-size_t BytesInWindow(const Quota& quota, size_t at_most) {
-  const double window = quota.rate * static_cast<double>(security::kQuotaWindowMin.count());
-  return static_cast<size_t>(std::min(static_cast<double>(at_most), std::max(window, 1.0)));
+// A fetch is charged after it is read, and many may be under way, so each reads little.
+size_t BytesInASecond(const Quota& quota, size_t at_most) {
+  return static_cast<size_t>(std::min(static_cast<double>(at_most), std::max(quota.rate, 1.0)));
 }
 
 Refusal TooManyBytes(std::string_view key) {
@@ -83,7 +82,7 @@ class UnaryThrottle : public std::enable_shared_from_this<UnaryThrottle> {
     }
     const auto asked = static_cast<size_t>(request.max_bytes());
     request.set_max_bytes(
-        static_cast<int32_t>(BytesInWindow(*quota, asked == 0 ? kFetchBytesDefault : asked)));
+        static_cast<int32_t>(BytesInASecond(*quota, asked == 0 ? kFetchBytesDefault : asked)));
     auto charge = [&quotas = quotas_, quota = *quota, reply = std::move(reply)](
                       host::CallStatus status, Pieces response) mutable {
       quotas.Record(quota, static_cast<double>(SizeOf(response)));
@@ -207,7 +206,7 @@ bool StreamThrottle::MayFetch() {
 
 size_t StreamThrottle::CapFetchBytes(size_t max_bytes) const {
   const auto quota = quotas_.Find(QuotaType::kFetch, caller_);
-  return quota ? BytesInWindow(*quota, max_bytes) : max_bytes;
+  return quota ? BytesInASecond(*quota, max_bytes) : max_bytes;
 }
 
 void StreamThrottle::Fetched(size_t bytes) {
