@@ -48,12 +48,21 @@ bool IsSecret(const Message& message, const FieldDescriptor& field) {
   return NamesSecret(field.name());
 }
 
+// As the service's log shows a request id, so that one search finds a change in both logs.
+std::string HexOf(std::string_view bytes) {
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string hex;
+  for (const unsigned char byte : bytes) hex += {kDigits[byte / 16], kDigits[byte % 16]};
+  return hex;
+}
+
 // `index` is -1 for a field that is not repeated.
 std::string ScalarText(const Message& message, const FieldDescriptor& field, int index) {
   if (IsSecret(message, field)) return kRedacted;
   if (field.type() == FieldDescriptor::TYPE_BYTES && index < 0) {
-    const auto id = RequestId::FromBytes(message.GetReflection()->GetString(message, &field));
-    if (id) return id->ToString();
+    const std::string bytes = message.GetReflection()->GetString(message, &field);
+    const auto id = RequestId::FromBytes(bytes);
+    if (id) return field.name() == "request_id" ? HexOf(bytes) : id->ToString();
   }
   protobuf::TextFormat::Printer printer;
   printer.SetTruncateStringFieldLongerThan(kValueBytesMax);

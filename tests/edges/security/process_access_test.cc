@@ -182,6 +182,10 @@ TEST(AuditText, HasNoSecretsAndIsOneBoundedLine) {
   EXPECT_EQ(access::AuditTextOf(credentials),
             R"(name: "users/a\nb" set { salt: [redacted] salted_password: [redacted] })");
 
+  admin::v1::DeleteUserRequest deletion;
+  deletion.set_request_id(std::string(16, '\xa7'));
+  EXPECT_EQ(access::AuditTextOf(deletion), "request_id: a7a7a7a7a7a7a7a7a7a7a7a7a7a7a7a7");
+
   admin::v1::UpdateConfigsRequest configs;
   for (const char* key : {"ssl.key.password", "retention.ms"}) {
     admin::v1::Config* config = configs.add_set();
