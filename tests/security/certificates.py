@@ -114,7 +114,7 @@ class Misconfigurations(unittest.TestCase):
             ("n1", "--tls_ca=other/ca.crt", "other/ca.crt"),
             ("n1", pair("expired"), "expired"),
             ("n1", pair("node-2"), "node/2"),
-            ("n1", pair("admin"), "weir://"),
+            ("n1", pair("admin"), "weir cert issue node"),
             ("c1", pair("node-1"), "node/1"),
             ("n1", "--advertise_client=localhost:9292", "localhost.*--advertise_client"),
             ("n1", "--super_users=", "--super_users"),

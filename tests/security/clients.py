@@ -31,12 +31,12 @@ class Clients(unittest.TestCase):
     def setUpClass(cls) -> None:
         stage = cls.enterClassContext(Stage())
         flags = [
-            "--audit_log=audit-controller-{id}.jsonl",
+            "--audit_log=audit-controller-1.jsonl",
             "--audit_topic=audit",
             "--log_level=debug",
         ]
         node_flags = [
-            "--audit_log=audit-node-{id}.jsonl",
+            "--audit_log=audit-node.jsonl",
             "--listener_security=client=SASL_SSL,http=SASL_SSL",
         ]
         cls.cluster = SecureCluster(stage, nodes=3, flags=flags, node_flags=node_flags).start()
@@ -289,7 +289,7 @@ class Clients(unittest.TestCase):
         expected = [
             {"event": "change", "principal": "User:admin", "request": "audited"},
             {"event": "login", "outcome": "allowed", "principal": "User:audited"},
-            {"event": "login", "outcome": "failed", "principal": "audited", "address": "127.0.0.1"},
+            {"event": "login", "outcome": "failed", "resource": "audited", "address": "127.0.0.1"},
             {"outcome": "denied", "principal": "User:audited", "resource": "forbidden"},
         ]
 

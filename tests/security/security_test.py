@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Secured clusters of real processes, with Debian's clients. Takes unittest's arguments."""
 
+import subprocess
 import sys
 import unittest
 from pathlib import Path
@@ -15,5 +16,15 @@ from tests.security.identity_providers import IdentityProviders
 
 __all__ = ["BadInput", "Certificates", "Clients", "IdentityProviders", "Misconfigurations"]
 
+
+def run_all() -> bool:
+    """Side by side: each class has its own cluster, and spends most of its time waiting."""
+    runs = [subprocess.Popen([sys.executable, "-B", __file__, name]) for name in __all__]
+    exit_codes = [run.wait() for run in runs]
+    return not any(exit_codes)
+
+
 if __name__ == "__main__":
+    if len(sys.argv) == 1:
+        sys.exit(0 if run_all() else 1)
     unittest.main()

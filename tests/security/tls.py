@@ -40,8 +40,12 @@ def reissue(cluster: SecureCluster, stem: str, new_stem: str, days: int, uri: st
     return cluster.certs / new_stem
 
 
-def client_settings(cluster: SecureCluster, pair: Path | None = None) -> ssl.SSLContext:
+def client_settings(
+    cluster: SecureCluster, pair: Path | None = None, listener: str = ""
+) -> ssl.SSLContext:
     settings = ssl.create_default_context(cafile=cluster.ca)
+    if listener in ("client", "internal"):
+        settings.set_alpn_protocols(["h2"])
     if pair:
         settings.load_cert_chain(f"{pair}.crt", f"{pair}.key")
     return settings
@@ -76,8 +80,7 @@ def client_hello() -> bytes:
 
 
 def served_certificate(cluster: SecureCluster, name: str, listener: str) -> bytes | None:
-    settings = client_settings(cluster, cluster.certs / "admin")
-    settings.set_alpn_protocols(["h2"] if listener in ("client", "internal") else [])
+    settings = client_settings(cluster, cluster.certs / "admin", listener)
     with connect(cluster.port(name, listener), settings) as connection:
         assert isinstance(connection, ssl.SSLSocket)
         return connection.getpeercert(binary_form=True)
