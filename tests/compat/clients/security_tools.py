@@ -80,7 +80,8 @@ def use_delegation_token(on: Stage) -> None:
     token, hmac = re.findall(rf"(?m)^(\S+) +(\S+) +User:{USER}", created)[0]
     login = cluster_of(on).java_properties(token, hmac, ' tokenauth="true"')
     produce(on, login, "")
-    run(f"{tool} --describe", re.escape(token))
+    # Without an owner the tool sends an empty list, which matches no token.
+    run(f"{tool} --describe --owner-principal User:{USER}", re.escape(token))
     run(f"{tool} --renew --renew-time-period -1 --hmac {hmac}", "Completed renew")
     run(f"{tool} --expire --expiry-time-period -1 --hmac {hmac}", "Completed expire")
     produce(on, login, "SaslAuthenticationException", fails=True)
