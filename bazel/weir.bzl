@@ -49,25 +49,42 @@ def weir_commands(name, srcs, deps = [], **kwargs):
         **kwargs
     )
 
-def weir_binary(name, srcs = [], copts = [], deps = [], **kwargs):
-    cc_binary(
-        name = name,
-        srcs = unity_srcs(name, srcs),
-        copts = _WARNINGS + _COPTS + copts,
-        deps = deps + ["//bazel:headers"],
-        **kwargs
-    )
+def _program(rule, name, srcs, copts, deps, testonly, **kwargs):
+    """A binary or a test.
+
+    Bazel links unity units as it links a library: only those that define a symbol that is needed.
+    Nothing refers to a test, a benchmark or a flag, so the units go into an always-linked library.
+    That works only for a real archive, not for objects between --start-lib and --end-lib.
+    """
+    if len([src for src in srcs if src.endswith(".cc")]) > 1:
+        cc_library(
+            name = name + "_sources",
+            testonly = testonly,
+            srcs = unity_srcs(name, srcs),
+            copts = copts,
+            deps = deps,
+            alwayslink = True,
+            linkstatic = True,
+            visibility = ["//visibility:private"],
+        )
+        rule(
+            name = name,
+            testonly = testonly,
+            deps = [name + "_sources"],
+            features = ["-supports_start_end_lib"],
+            **kwargs
+        )
+    else:
+        rule(name = name, testonly = testonly, srcs = srcs, copts = copts, deps = deps, **kwargs)
+
+def weir_binary(name, srcs = [], copts = [], deps = [], testonly = False, **kwargs):
+    copts = _WARNINGS + _COPTS + copts
+    _program(cc_binary, name, srcs, copts, deps + ["//bazel:headers"], testonly, **kwargs)
 
 def weir_test(name, srcs = [], deps = [], copts = [], size = "small", **kwargs):
     """A GoogleTest; it comes with main()."""
-    cc_test(
-        name = name,
-        size = size,
-        srcs = unity_srcs(name, srcs),
-        copts = _WARNINGS + _TEST_COPTS + copts,
-        deps = deps + ["//bazel:test_headers", "//bazel/libraries:gtest_main"],
-        **kwargs
-    )
+    deps = deps + ["//bazel:test_headers", "//bazel/libraries:gtest_main"]
+    _program(cc_test, name, srcs, _WARNINGS + _TEST_COPTS + copts, deps, True, size = size, **kwargs)
 
 def weir_fuzz_test(name, srcs, deps = [], copts = [], size = "small", **kwargs):
     """A parser fed with bytes that nobody meant: `srcs` define weir::fuzz::MakeTarget().
