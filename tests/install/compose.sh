@@ -4,7 +4,7 @@
 #
 #   tests/install/compose.sh [--without-grafana]
 #
-# Needs `docker compose`, an engine that has the images, and the README's ports.
+# Needs `docker compose`, an engine that has the images, `weir`, and the README's ports.
 set -euo pipefail
 # shellcheck source=deploy/staging.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../../deploy/staging.sh"
@@ -12,11 +12,13 @@ set -euo pipefail
 . "$root/tests/docs/prelude.sh"
 
 [[ $* =~ ^(--without-grafana)?$ ]] || { usage >&2 && exit 2; }
-need docker:docker.io kcat:kcat jq:jq curl:curl
+need docker:docker.io kcat:kcat jq:jq curl:curl weir:weir
+certs=$root/deploy/compose/weir-certs
+[ ! -e "$certs" ] || die "move $certs away: the test creates and deletes it"
 work=$(mktemp -d)
 # The volumes of somebody's own project `weir` stay out of this.
 export COMPOSE_PROJECT_NAME=weir-try-$$ COMPOSE_FILE=$root/deploy/compose/compose.yaml
-trap 'docker compose down --volumes; rm -rf "$work"' EXIT
+trap 'docker compose down --volumes; rm -rf "$work" "$certs"' EXIT
 if [ $# -eq 1 ]; then
   echo 'services: {grafana: {profiles: [never]}}' >"$work/without.yaml"
   COMPOSE_FILE+=:$work/without.yaml
@@ -47,4 +49,8 @@ answers localhost:9090/api/v1/rules '.data.groups | length > 0'
 follow Stop
 docker compose up --detach --wait
 prints '^hello$' timeout 60 kcat -C -e -b localhost:9092 -t greetings
+docker compose down --volumes
+prints '^hello$' follow 'Start with security'
+if kcat -L -m 2 -b localhost:9092; then die "a client without a login is served"; fi
+eventually answers 'localhost:9090/api/v1/query?query=sum(up)' '.data.result[0].value[1] == "6"'
 echo "passed: compose, in $SECONDS s"
