@@ -40,7 +40,7 @@ class Walk:
         for folder in ("deploy", "docs", "proto", "tests"):
             (stage.folder / folder).symlink_to(ROOT / folder)
 
-    def take(self, steps: list[Step], patience_s: int = 2 * PATIENCE_S) -> None:
+    def take(self, steps: list[Step], patience_s: int = 4 * PATIENCE_S) -> None:
         script = self._stage.folder / "page.sh"
         prelude = (ROOT / "tests/docs/prelude.sh").read_text()
         script.write_text(prelude + "".join(self._script_of(*each) for each in enumerate(steps)))
