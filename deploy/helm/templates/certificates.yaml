@@ -41,7 +41,7 @@ spec:
   privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Never}
   isCA: true
   duration: 87600h
-  commonName: Weir authority in {{ $namespace }}
+  commonName: weir-ca
 ---
 apiVersion: cert-manager.io/v1
 kind: Issuer

@@ -14,7 +14,7 @@ spec:
   privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Never}
   isCA: true
   duration: 87600h
-  commonName: Weir authority in weir
+  commonName: weir-ca
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
