@@ -80,6 +80,7 @@ constexpr Planted kPlanted[] = {
     {"log: aborted transactions are forgotten", "transactions_are_compacted", 20},
     {"partition: committed reads pass open transactions", "a_chain_is_exactly_once", 20},
     {"compaction: aborted records supersede", "transactions_are_compacted", 20},
+    {"login: a deleted user stays connected", "acls_change_under_faults", 10},
     {"acl: Produce is not authorized", "acls_change_under_faults", 5},
     {"acl: a waiting fetch ignores a revocation", "acls_change_under_faults", 20},
     {"acl: removing an ACL drops a DENY beside it", "acls_change_under_faults", 20},

@@ -119,6 +119,7 @@ void Clients::WatchForRevocations() {
 }
 
 void Clients::CloseRevoked() {
+  if (PLANTED_BUG("login: a deleted user stays connected")) return;
   std::vector<std::shared_ptr<Connection>> revoked;
   for (const auto& [number, weak] : secured_) {
     auto connection = weak.lock();
