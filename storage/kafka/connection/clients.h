@@ -9,10 +9,10 @@
 #include <span>
 
 #include "common/metadata/cluster_config.h"
+#include "common/security/pending_logins.h"
 #include "common/security/settings.h"
 #include "storage/broker/waiting_room.h"
 #include "storage/kafka/connection/door.h"
-#include "storage/kafka/connection/pending_logins.h"
 #include "storage/kafka/requests/broker.h"
 
 namespace weir::kafka {
@@ -54,7 +54,7 @@ class Clients : public std::enable_shared_from_this<Clients> {
   bool MayPipelineBehind(int64_t produce_bytes) const;
   // Where each of them reads what is small, one at a time.
   std::span<char> desk() { return desk_; }
-  PendingLogins& pending_logins() { return pending_logins_; }
+  security::PendingLogins& pending_logins() { return pending_logins_; }
   // A connection has ended.
   void Forget(uint32_t number);
 
@@ -80,7 +80,7 @@ class Clients : public std::enable_shared_from_this<Clients> {
   uint32_t welcomed_ = 0;
   // The connections of listeners with TLS or SASL, by number.
   std::map<uint32_t, std::weak_ptr<Connection>> secured_;
-  PendingLogins pending_logins_;
+  security::PendingLogins pending_logins_;
   std::shared_ptr<const void> revocation_watch_;
   std::array<char, 64 << 10> desk_;
 };

@@ -17,7 +17,7 @@
 
 #include "common/base/time.h"
 
-namespace weir::kafka {
+namespace weir::security {
 
 class PendingLogins {
  public:
@@ -61,4 +61,4 @@ class PendingLogins {
   std::set<Rank> ranks_;
 };
 
-}  // namespace weir::kafka
+}  // namespace weir::security

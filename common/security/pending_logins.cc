@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/kafka/connection/pending_logins.h"
+#include "common/security/pending_logins.h"
 
-namespace weir::kafka {
+namespace weir::security {
 
 PendingLogins::Admission PendingLogins::Add(uint32_t connection, const std::string& address,
                                             size_t limit, Instant now) {
@@ -53,4 +53,4 @@ void PendingLogins::Insert(uint32_t connection, const std::string& address, Inst
   ranks_.insert(RankOf(connections));
 }
 
-}  // namespace weir::kafka
+}  // namespace weir::security

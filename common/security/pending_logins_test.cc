@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/kafka/connection/pending_logins.h"
+#include "common/security/pending_logins.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 
-namespace weir::kafka {
+namespace weir::security {
 namespace {
 
 constexpr size_t kPendingLimit = 6;
@@ -53,4 +53,4 @@ TEST_F(PendingLoginsTest, LetsAClientDisplaceStalledStrangersOfItsOwnAddress) {
 }
 
 }  // namespace
-}  // namespace weir::kafka
+}  // namespace weir::security
