@@ -9,6 +9,7 @@
 #include <array>
 
 #include "common/host/deadline_timer.h"
+#include "common/host/recent_causes.h"
 #include "common/host/tls.h"
 
 namespace weir::http {
@@ -78,9 +79,11 @@ class Server::Exchange final : public host::SocketEvents,
   }
 
   void OnEnd(const Result<void>& how) override {
-    if (!how && caller_.is_encrypted && how.error().kind != Error::Kind::kIo) {
-      LOG_EVERY_T(WARNING, 10) << "refused the HTTP connection of " << caller_.address << ": "
-                               << how.error();
+    static thread_local host::RecentCauses causes;
+    // The server may be gone once the exchange is over.
+    if (!is_over() && !how && caller_.is_encrypted && how.error().kind != Error::Kind::kIo &&
+        causes.Add(how.error().message, server_.host_.clock.Now())) {
+      LOG(WARNING) << "refused the HTTP connection of " << caller_.address << ": " << how.error();
     }
     End();
   }
