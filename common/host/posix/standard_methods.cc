@@ -218,8 +218,11 @@ class Health::Watch : public StreamEvents, public std::enable_shared_from_this<W
     HealthCheckRequest request;
     if (!Parse(message, &request)) return stream_->Finish(NoProtobuf());
     service_ = request.service();
-    told_.reset();
+    const bool is_known = std::exchange(told_, std::nullopt).has_value();
     Tell();
+    if (is_known) return;
+    // Anybody may watch, so those that have ended must not pile up.
+    std::erase_if(health_->watches_, [](const auto& each) { return each.expired(); });
     health_->watches_.push_back(weak_from_this());
   }
   void OnEnd(CallStatus) override { stream_.reset(); }
