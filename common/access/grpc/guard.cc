@@ -13,6 +13,7 @@
 #include "common/access/grpc/rules/method_rules.h"
 #include "common/base/excerpt.h"
 #include "common/edge/refusal_status.h"
+#include "common/host/login_check.h"
 #include "common/host/tls.h"
 
 namespace weir::access {
@@ -80,6 +81,17 @@ bool MayLogIn(const Caller& caller) {
   return ProcessOf(caller) == nullptr || !caller.authorization.empty();
 }
 
+// It only spares the node from reading what strangers send: the method's own guard still decides.
+host::UnaryMethod ClientLoginCheck(SecurityServices& security) {
+  return [&security](const Caller& caller, const Bytes&, host::Reply reply) {
+    if (!MayLogIn(caller)) return reply(CallStatus::Ok(), {});
+    LogIn(security, AtPort(Port::kClient, caller),
+          [reply = std::move(reply)](const Answer<Caller>& client) mutable {
+            reply(client ? CallStatus::Ok() : edge::ToStatus(client.error()), {});
+          });
+  };
+}
+
 }  // namespace
 
 Guard::Guard(host::Host host, SecurityServices& security, CurrentImage image)
@@ -108,7 +120,11 @@ host::Methods Guard::Protect(host::Methods methods, Port port) {
 host::Interceptor Guard::BuiltInMethods() {
   // Administrators may use them at every internal port, as they may at a controller's.
   return [this](host::Methods methods, bool is_client_port) {
-    return Protect(std::move(methods), is_client_port ? Port::kClient : Port::kController);
+    methods = Protect(std::move(methods), is_client_port ? Port::kClient : Port::kController);
+    if (is_client_port && RequiresLogin(security_.settings, security::kClientListener)) {
+      methods[host::kLoginCheck] = ClientLoginCheck(security_);
+    }
+    return methods;
   };
 }
 

@@ -6,7 +6,6 @@
 #include <utility>
 
 namespace weir::access {
-namespace {
 
 bool RequiresLogin(const security::Settings& settings, std::string_view listener) {
   if (listener == security::kInternalListener) {
@@ -14,8 +13,6 @@ bool RequiresLogin(const security::Settings& settings, std::string_view listener
   }
   return UsesSasl(settings.ProtocolOf(listener)) && !settings.migrating.contains(listener);
 }
-
-}  // namespace
 
 void LogIn(SecurityServices& security, const host::Caller& caller,
            Callback<void(Answer<host::Caller>)> done) {

@@ -35,13 +35,15 @@ void SetGrpcUp() {
 }  // namespace
 
 GrpcNetwork::GrpcNetwork(EventLoop& loop, std::string client_id, Keepalive keepalive, Ports ports,
-                         Keepalive of_clients, const TransportSecurity& security)
+                         Keepalive of_clients, const TransportSecurity& security,
+                         LoginLimits login_limits)
     : loop_(loop),
       ports_(ports),
       events_(std::make_shared<CallQueue>(loop)),
       mailbox_(std::make_shared<Mailbox>(loop)),
       keepalive_(keepalive),
       of_clients_(of_clients),
+      login_limits_(login_limits),
       client_port_requires_tls_(security.client_port_requires_tls),
       sends_authorization_(!security.authorization.empty()),
       sockets_(loop),
@@ -122,7 +124,7 @@ Result<Endpoint> GrpcNetwork::Serve(const Endpoint& at, Methods methods, Server:
   }
   const Keepalive keepalive = port == PosixTls::Port::kClient ? of_clients_ : keepalive_;
   auto server = Server::Start({loop_, events_, mailbox_, &direct_, keepalive, ports_, security,
-                               &sockets_, of_built_in_methods_},
+                               &sockets_, of_built_in_methods_, login_limits_},
                               at, std::move(methods), place);
   if (!server) return std::unexpected(server.error());
   servers_.push_back(std::move(*server));

@@ -28,7 +28,7 @@ class GrpcNetwork : public Network {
   // several networks, they share their ports. `of_clients` is for those who call at their port.
   explicit GrpcNetwork(EventLoop& loop, std::string client_id = {}, Keepalive keepalive = {},
                        Ports ports = Ports::kOwn, Keepalive of_clients = kKeepaliveOfClients,
-                       const TransportSecurity& security = {});
+                       const TransportSecurity& security = {}, LoginLimits login_limits = {});
   // Ends every call; nobody hears of it.
   ~GrpcNetwork() override;
   GrpcNetwork(const GrpcNetwork&) = delete;
@@ -68,6 +68,7 @@ class GrpcNetwork : public Network {
   const std::shared_ptr<Mailbox> mailbox_;
   const Keepalive keepalive_;
   const Keepalive of_clients_;
+  const LoginLimits login_limits_;
   const bool client_port_requires_tls_;
   const bool sends_authorization_;
   PosixSockets sockets_;

@@ -14,10 +14,12 @@
 #include <iterator>
 #include <utility>
 
+#include "common/host/login_check.h"
 #include "common/host/posix/call_queue.h"
 #include "common/host/posix/direct_stream.h"
 #include "common/host/posix/grpc_message.h"
 #include "common/host/posix/listen_address.h"
+#include "common/host/posix/login_gate.h"
 #include "common/host/posix/server_call.h"
 #include "common/host/posix/tls/failure_log.h"
 #include "common/host/posix/tls/tls_socket.h"
@@ -30,6 +32,10 @@ namespace {
 constexpr size_t kMemoryMax = 1 << 30;
 // Calls that may arrive before one of them was taken.
 constexpr int kArrivals = 8;
+constexpr char kHealthService[] = "/grpc.health.v1.Health/";
+// The client falls back to gRPC.
+constexpr char kDirectStreamRefused[] =
+    "this port requires a login, and a direct stream has no headers to carry one";
 
 grpc_arg NumberArg(const char* key, int value) {
   grpc_arg arg{.type = GRPC_ARG_INTEGER, .key = const_cast<char*>(key), .value = {}};
@@ -61,19 +67,19 @@ std::string TextOf(const grpc_slice& slice) {
 }
 
 // gRPC writes "fd:17".
-Caller PeerOf(grpc_call* call, const ServerCalls& calls) {
+int DescriptorOf(grpc_call* call) {
   char* text = grpc_call_get_peer(call);
   const std::string_view peer = text;
   int fd = -1;
   const size_t colon = std::min(peer.find(':') + 1, peer.size());
   std::from_chars(peer.data() + colon, peer.data() + peer.size(), fd);
   gpr_free(text);
-  auto known = calls.peers.find(fd);
-  return known == calls.peers.end() ? Caller() : known->second;
+  return fd;
 }
 
-Caller CallerOf(grpc_call* call, const grpc_metadata_array& metadata, const ServerCalls& calls) {
-  Caller caller = PeerOf(call, calls);
+Caller CallerOf(int fd, const grpc_metadata_array& metadata, const ServerCalls& calls) {
+  const auto known = calls.peers.find(fd);
+  Caller caller = known == calls.peers.end() ? Caller() : known->second;
   for (size_t i = 0; i < metadata.count; ++i) {
     const grpc_metadata& header = metadata.metadata[i];
     if (grpc_slice_str_cmp(header.key, kClientIdKey) == 0) caller.client_id = TextOf(header.value);
@@ -82,6 +88,12 @@ Caller CallerOf(grpc_call* call, const grpc_metadata_array& metadata, const Serv
     }
   }
   return caller;
+}
+
+Callback<void(const Error&)> TunnelFailureLog(const Endpoint& peer) {
+  return [peer](const Error& error) {
+    if (error.kind != Error::Kind::kIo) LogConnectionFailure("from " + peer, error.message);
+  };
 }
 
 }  // namespace
@@ -126,6 +138,11 @@ void Server::InterceptBuiltInMethods() {
   }
   const bool is_client_port = calls_->wiring.security.port == PosixTls::Port::kClient;
   methods_.merge(calls_->wiring.of_built_in_methods(std::move(built_in), is_client_port));
+  if (auto check = methods_.extract(kLoginCheck)) {
+    gate_ = std::make_unique<LoginGate>(calls_->wiring.loop,
+                                        std::get<UnaryMethod>(std::move(check.mapped())),
+                                        calls_->wiring.login_limits);
+  }
 }
 
 Server::~Server() {
@@ -160,15 +177,11 @@ Result<void> Server::Listen(const Endpoint& at, Place place) {
   server_ = MakeServer(calls_->wiring);
   grpc_server_register_completion_queue(server_, calls_->wiring.events->queue()->cq(), nullptr);
   grpc_server_start(server_);
+  PortSecurity security = calls_->wiring.security;
+  security.requires_login = gate_ != nullptr;
   port_ = std::make_unique<SharedPort>(
-      calls_->wiring.loop, listeners->sockets, calls_->wiring.security,
-      [this](std::unique_ptr<TcpArrival> connection) {
-        calls_->wiring.direct->Serve(std::move(connection), methods_);
-      },
-      [this](std::unique_ptr<TcpArrival> connection) {
-        Take(connection->Release(), {.address = connection->peer()});
-      },
-      std::bind_front(&Server::TakeSecured, this));
+      calls_->wiring.loop, listeners->sockets, security, std::bind_front(&Server::TakeDirect, this),
+      std::bind_front(&Server::TakePlaintext, this), std::bind_front(&Server::TakeSecured, this));
   for (int i = 0; i < kArrivals; ++i) {
     arrivals_.push_back(std::make_unique<Arrival>(
         [this, i](bool ok) { Arrived(*arrivals_[static_cast<size_t>(i)], ok); }));
@@ -177,23 +190,40 @@ Result<void> Server::Listen(const Endpoint& at, Place place) {
   return {};
 }
 
+void Server::TakeDirect(std::unique_ptr<TcpArrival> connection) {
+  if (gate_) return LogConnectionFailure("from " + connection->peer(), kDirectStreamRefused);
+  calls_->wiring.direct->Serve(std::move(connection), methods_);
+}
+
+void Server::TakePlaintext(std::unique_ptr<TcpArrival> connection) {
+  Caller caller{.address = connection->peer()};
+  if (!gate_) return Take(connection->Release(), std::move(caller));
+  int fd = -1;
+  const auto tunnel = Tunnel::Open(*calls_->wiring.sockets, std::move(connection),
+                                   TunnelFailureLog(caller.address), &fd);
+  TakeTunnel(tunnel, fd, std::move(caller));
+}
+
 void Server::TakeSecured(std::shared_ptr<TlsSocket> socket, const Endpoint& peer) {
   Caller caller{.address = peer, .is_encrypted = true, .certificate = socket->peer_certificate()};
   if (socket->protocol() == kDirectProtocol) {
+    if (gate_) return LogConnectionFailure("from " + peer, kDirectStreamRefused);
     // Nothing would limit such connections. The client falls back to gRPC.
     if (!caller.certificate && calls_->wiring.security.port == PosixTls::Port::kClient) return;
     return calls_->wiring.direct->Serve(std::move(socket), std::move(caller), methods_);
   }
-  auto log = [peer](const Error& error) {
-    if (error.kind != Error::Kind::kIo) LogConnectionFailure("from " + peer, error.message);
-  };
   int fd = -1;
-  const auto tunnel = Tunnel::Open(*calls_->wiring.sockets, std::move(socket), log, &fd);
+  const auto tunnel =
+      Tunnel::Open(*calls_->wiring.sockets, std::move(socket), TunnelFailureLog(peer), &fd);
+  TakeTunnel(tunnel, fd, std::move(caller));
+}
+
+void Server::TakeTunnel(const std::shared_ptr<Tunnel>& tunnel, int fd, Caller peer) {
   if (fd < 0) return;
-  if (caller.certificate || tunnel->CountAsAnonymous()) return Take(fd, std::move(caller));
-  log({Error::Kind::kFull,
-       "gRPC clients without a certificate hold a quarter of this process's file descriptors; "
-       "raise its limit of open files"});
+  if (gate_ ? gate_->Admit(fd, tunnel, peer) : peer.certificate || tunnel->Count()) {
+    return Take(fd, std::move(peer));
+  }
+  if (!gate_) LogConnectionFailure("from " + peer.address, Tunnel::kTooManyCounted);
   tunnel->Abort();
   close(fd);
 }
@@ -227,18 +257,33 @@ void Server::Arrived(Arrival& arrival, bool ok) {
 
 void Server::StartCall(Arrival& arrival) {
   grpc_call* call = std::exchange(arrival.call, nullptr);
-  Caller caller = CallerOf(call, arrival.metadata, *calls_);
-  auto method = methods_.find(TextOf(arrival.details.method));
+  const int fd = DescriptorOf(call);
+  Caller caller = CallerOf(fd, arrival.metadata, *calls_);
+  const std::string name = TextOf(arrival.details.method);
+  if (!gate_ || is_shutting_down_) {
+    Dispatch(name, call, std::move(caller));
+  } else if (name.starts_with(kHealthService)) {
+    gate_->AddHealthCall(fd, Dispatch(name, call, std::move(caller)));
+  } else {
+    auto start = [this, name, call, caller] { Dispatch(name, call, caller); };
+    gate_->Check(fd, caller, HoldCall(calls_, call, std::move(start)));
+  }
+}
+
+std::weak_ptr<ServerCall> Server::Dispatch(const std::string& name, grpc_call* call,
+                                           Caller caller) {
   if (is_shutting_down_) {
     // It had arrived before; whose method it asks for may be gone by now.
-    RefuseCall(calls_, call, {StatusCode::kUnavailable, "this process is stopping", ""});
-  } else if (method == methods_.end()) {
-    RefuseCall(calls_, call, {StatusCode::kUnimplemented, "there is no such method", ""});
-  } else if (const auto* unary = std::get_if<UnaryMethod>(&method->second)) {
-    StartUnary(*unary, calls_, call, std::move(caller));
-  } else {
-    StartStream(std::get<StreamMethod>(method->second), calls_, call, std::move(caller));
+    return RefuseCall(calls_, call, {StatusCode::kUnavailable, "this process is stopping", ""});
   }
+  auto method = methods_.find(name);
+  if (method == methods_.end()) {
+    return RefuseCall(calls_, call, {StatusCode::kUnimplemented, "there is no such method", ""});
+  }
+  if (const auto* unary = std::get_if<UnaryMethod>(&method->second)) {
+    return StartUnary(*unary, calls_, call, std::move(caller));
+  }
+  return StartStream(std::get<StreamMethod>(method->second), calls_, call, caller);
 }
 
 void Server::Shutdown(Duration grace, Callback<void()> done) {

@@ -14,10 +14,12 @@
 #include "common/host/network.h"
 #include "common/host/posix/event_loop.h"
 #include "common/host/posix/keepalive.h"
+#include "common/host/posix/login_limits.h"
 #include "common/host/posix/mailbox.h"
 #include "common/host/posix/shared_port.h"
 #include "common/host/posix/standard_methods.h"
 
+struct grpc_call;
 struct grpc_server;
 
 namespace weir::host {
@@ -25,8 +27,10 @@ namespace weir::host {
 class CallQueue;
 class CallTag;
 class DirectStreams;
+class LoginGate;
 class PosixSockets;
 class ServerCall;
+class Tunnel;
 
 // Whether other networks of the process may listen where one does.
 enum class Ports { kOwn, kShared };
@@ -41,10 +45,11 @@ struct ServerWiring {
   Keepalive keepalive = {};
   Ports ports = Ports::kOwn;
   PortSecurity security = {};
-  // For the socket pairs through which gRPC serves TLS connections.
+  // For the socket pairs through which gRPC serves TLS connections and ports with logins.
   PosixSockets* sockets = nullptr;
   // May be empty.
   Interceptor of_built_in_methods = {};
+  LoginLimits login_limits = {};
 };
 
 // The calls that are under way, so that they can be ended. Shared with each of them.
@@ -94,15 +99,21 @@ class Server {
 
   Result<void> Listen(const Endpoint& at, Place place);
   void InterceptBuiltInMethods();
+  void TakeDirect(std::unique_ptr<TcpArrival> connection);
+  void TakePlaintext(std::unique_ptr<TcpArrival> connection);
   void TakeSecured(std::shared_ptr<TlsSocket> socket, const Endpoint& peer);
+  void TakeTunnel(const std::shared_ptr<Tunnel>& tunnel, int fd, Caller peer);
   void Take(int fd, Caller peer);
   void Accept(Arrival& arrival);
   void Arrived(Arrival& arrival, bool ok);
   void StartCall(Arrival& arrival);
+  std::weak_ptr<ServerCall> Dispatch(const std::string& name, grpc_call* call, Caller caller);
 
   const std::shared_ptr<ServerCalls> calls_;
   Methods methods_;
   std::shared_ptr<Health> health_;
+  // Null unless the port requires a login.
+  std::unique_ptr<LoginGate> gate_;
   Endpoint address_;
   grpc_server* server_ = nullptr;
   std::unique_ptr<SharedPort> port_;

@@ -277,22 +277,65 @@ class ServerStream : public MessageStream, public ServerCall {
   CallStatus finished_;
 };
 
+class HeldCall : public ServerCall, public std::enable_shared_from_this<HeldCall> {
+ public:
+  HeldCall(std::shared_ptr<ServerCalls> calls, grpc_call* call, Callback<void()> start)
+      : calls_(std::move(calls)), call_(call), start_(std::move(start)) {}
+
+  // Only the first status counts.
+  void Release(const CallStatus& status) {
+    if (calls_->under_way.erase(shared_from_this()) == 0) return;
+    if (status.ok()) return start_();
+    RefuseCall(calls_, call_, status);
+  }
+  void Drop() override { Release(kGoing); }
+
+ private:
+  const std::shared_ptr<ServerCalls> calls_;
+  grpc_call* const call_;
+  Callback<void()> start_;
+};
+
+// Ends the call where nobody has released it.
+struct Hold {
+  explicit Hold(std::shared_ptr<HeldCall> held) : call(std::move(held)) {}
+  ~Hold() { call->Release(kUnanswered); }
+  Hold(const Hold&) = delete;
+  Hold& operator=(const Hold&) = delete;
+  const std::shared_ptr<HeldCall> call;
+};
+
 }  // namespace
 
-void StartUnary(const UnaryMethod& method, std::shared_ptr<ServerCalls> calls, grpc_call* call,
-                Caller caller) {
-  std::make_shared<UnaryServerCall>(std::move(calls), call, std::move(caller))->Start(&method);
+std::weak_ptr<ServerCall> StartUnary(const UnaryMethod& method, std::shared_ptr<ServerCalls> calls,
+                                     grpc_call* call, Caller caller) {
+  auto unary = std::make_shared<UnaryServerCall>(std::move(calls), call, std::move(caller));
+  unary->Start(&method);
+  return unary;
 }
 
-void StartStream(const StreamMethod& method, std::shared_ptr<ServerCalls> calls, grpc_call* call,
-                 Caller caller) {
-  std::make_shared<ServerStream>(std::move(calls), call)->Start(method, caller);
+std::weak_ptr<ServerCall> StartStream(const StreamMethod& method,
+                                      std::shared_ptr<ServerCalls> calls, grpc_call* call,
+                                      const Caller& caller) {
+  auto stream = std::make_shared<ServerStream>(std::move(calls), call);
+  stream->Start(method, caller);
+  return stream;
 }
 
-void RefuseCall(std::shared_ptr<ServerCalls> calls, grpc_call* call, CallStatus status) {
+std::weak_ptr<ServerCall> RefuseCall(std::shared_ptr<ServerCalls> calls, grpc_call* call,
+                                     CallStatus status) {
   auto refused = std::make_shared<UnaryServerCall>(std::move(calls), call, Caller());
   refused->Start(nullptr);
   refused->Give(status, {});
+  return refused;
+}
+
+Reply HoldCall(std::shared_ptr<ServerCalls> calls, grpc_call* call, Callback<void()> start) {
+  auto held = std::make_shared<HeldCall>(calls, call, std::move(start));
+  calls->under_way.insert(held);
+  return [hold = std::make_unique<Hold>(std::move(held))](const CallStatus& status, const Pieces&) {
+    hold->call->Release(status);
+  };
 }
 
 }  // namespace weir::host

@@ -19,11 +19,17 @@ class ServerCall {
   virtual void Drop() = 0;
 };
 
-// Each takes `call` over. `method` outlives it.
-void StartUnary(const UnaryMethod& method, std::shared_ptr<ServerCalls> calls, grpc_call* call,
-                Caller caller);
-void StartStream(const StreamMethod& method, std::shared_ptr<ServerCalls> calls, grpc_call* call,
-                 Caller caller);
-void RefuseCall(std::shared_ptr<ServerCalls> calls, grpc_call* call, CallStatus status);
+// Each takes `call` over, and its result expires when the call is over. `method` outlives it.
+std::weak_ptr<ServerCall> StartUnary(const UnaryMethod& method, std::shared_ptr<ServerCalls> calls,
+                                     grpc_call* call, Caller caller);
+std::weak_ptr<ServerCall> StartStream(const StreamMethod& method,
+                                      std::shared_ptr<ServerCalls> calls, grpc_call* call,
+                                      const Caller& caller);
+std::weak_ptr<ServerCall> RefuseCall(std::shared_ptr<ServerCalls> calls, grpc_call* call,
+                                     CallStatus status);
+
+// Holds `call` unread until the result is called. With OK, `start` takes it over, unless it was
+// dropped meanwhile; any other status ends it.
+Reply HoldCall(std::shared_ptr<ServerCalls> calls, grpc_call* call, Callback<void()> start);
 
 }  // namespace weir::host

@@ -18,6 +18,8 @@ namespace {
 
 // For whoever connects and says nothing.
 constexpr Duration kSilenceMax = std::chrono::minutes(1);
+// As long as a TLS handshake may take.
+constexpr Duration kSilenceBeforeLoginMax = std::chrono::seconds(10);
 
 // Hears a connection during its handshake, when nothing is readable.
 class HandshakeEvents final : public SocketEvents {
@@ -38,12 +40,13 @@ class SharedPort::Newcomer {
       : port_(port),
         number_(number),
         peer_(arrival->peer()),
-        silence_(port.loop_, [this] { Leave(); }) {
+        silence_(port.loop_, [this] { OnSilence(); }) {
     if (port_.security_.requires_tls) {
       BeginHandshake(std::move(arrival));
       return;
     }
-    silence_.Set(SystemClock().Now() + kSilenceMax);
+    silence_.Set(SystemClock().Now() +
+                 (port_.security_.requires_login ? kSilenceBeforeLoginMax : kSilenceMax));
     first_byte_ = std::make_unique<FirstByte>(port_.loop_, std::move(arrival),
                                               std::bind_front(&Newcomer::OnFirstByte, this));
   }
@@ -52,6 +55,11 @@ class SharedPort::Newcomer {
   std::string_view host() const { return std::string_view(peer_).substr(0, peer_.rfind(':')); }
 
  private:
+  void OnSilence() {
+    if (port_.security_.requires_login) LogConnectionFailure("from " + peer_, "it sent nothing");
+    Leave();
+  }
+
   void OnFirstByte(std::unique_ptr<TcpArrival> arrival, char first) {
     if (!arrival) return Leave();
     if (first == kTlsHandshakeByte) {
@@ -109,7 +117,8 @@ SharedPort::SharedPort(EventLoop& loop, const std::vector<int>& sockets, PortSec
 SharedPort::~SharedPort() = default;
 
 void SharedPort::Arrived(std::unique_ptr<Arrival> arrival) {
-  if (security_.tls != nullptr && newcomers_.size() >= kNewcomersMax) EvictNewcomer();
+  const bool is_limited = security_.tls != nullptr || security_.requires_login;
+  if (is_limited && newcomers_.size() >= kNewcomersMax) EvictNewcomer();
   const uint64_t number = ++arrivals_;
   newcomers_.emplace(number, std::make_unique<Newcomer>(*this, number, std::move(arrival)));
 }
@@ -121,7 +130,7 @@ void SharedPort::EvictNewcomer() {
   const auto evicted = std::ranges::max_element(
       newcomers_, {}, [&](const auto& each) { return counts[each.second->host()]; });
   LogConnectionFailure("from " + evicted->second->peer(),
-                       "too many connections have not completed their TLS handshake");
+                       "too many connections are silent or have not completed their TLS handshake");
   newcomers_.erase(evicted);
 }
 

@@ -23,6 +23,8 @@ struct PortSecurity {
   PosixTls* tls = nullptr;
   PosixTls::Port port = PosixTls::Port::kInternal;
   bool requires_tls = false;
+  // The Server sets it, as its Interceptor says.
+  bool requires_login = false;
 };
 
 class SharedPort {
@@ -30,8 +32,8 @@ class SharedPort {
   using Serve = std::function<void(std::unique_ptr<TcpArrival>)>;
   using ServeSecured = std::function<void(std::shared_ptr<TlsSocket>, const Endpoint& peer)>;
 
-  // Of a port with TLS: connections that are silent or in their handshake. With one more, the
-  // address that has the most loses its oldest, so that one machine cannot keep others out.
+  // Of a port with TLS or logins: connections that are silent or in their handshake. With one more,
+  // the address that has the most loses its oldest, so that one machine cannot keep others out.
   static constexpr size_t kNewcomersMax = 256;
 
   // `sockets` listen. The loop outlives this.

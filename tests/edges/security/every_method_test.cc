@@ -9,6 +9,7 @@
 
 #include "common/access/grpc/guard.h"
 #include "common/access/grpc/rules/method_rules.h"
+#include "common/host/login_check.h"
 #include "storage/storage_node.h"
 #include "tests/edges/security/secured_ports_fixture.h"
 
@@ -81,6 +82,38 @@ TEST_F(EveryMethod, WithoutARuleIsRefusedEvenWithSecurityOff) {
     std::get<host::UnaryMethod>(method)({}, {}, [&](auto status, auto) { code = status.code; });
     EXPECT_EQ(code, name == known ? host::StatusCode::kOk : host::StatusCode::kPermissionDenied);
   }
+}
+
+TEST_F(EveryMethod, OfAClientPortThatRequiresALoginHasALoginCheck) {
+  const host::Host host = cluster_.client_process().host();
+  const metadata::Image image;
+  // Empty: the port has no check.
+  auto check = [&](const security::Settings& settings, bool is_client_port,
+                   const sim::Credentials& credentials = {}) {
+    access::SecurityServices services(host, {.settings = settings});
+    access::Guard guard(host, services, [&]() -> auto& { return image; });
+    const host::Methods methods = guard.BuiltInMethods()({}, is_client_port);
+    std::optional<host::StatusCode> code;
+    if (!methods.contains(host::kLoginCheck)) return code;
+    std::get<host::UnaryMethod>(methods.at(host::kLoginCheck))(
+        {.certificate = credentials.certificate, .authorization = credentials.authorization}, {},
+        [&](auto status, auto) { code = status.code; });
+    return code;
+  };
+  using enum host::StatusCode;
+  security::Settings settings = cluster::SecuredSettings();
+  EXPECT_EQ(check(settings, true), kUnauthenticated);
+  EXPECT_EQ(check(settings, true, {.authorization = "Garbage"}), kUnauthenticated);
+  EXPECT_EQ(check(settings, true, cluster::UserCertificate("bob")), kOk);
+  EXPECT_EQ(check(settings, true, cluster::ProcessCertificate(ProcessRole::kController, 1)), kOk);
+  EXPECT_EQ(check(settings, false), std::nullopt);
+  const std::string listener(security::kClientListener);
+  settings.protocols[listener] = security::Protocol::kSsl;
+  EXPECT_EQ(check(settings, true), std::nullopt);
+  settings.protocols[listener] = security::Protocol::kSaslPlaintext;
+  EXPECT_EQ(check(settings, true), kUnauthenticated);
+  settings.migrating.insert(listener);
+  EXPECT_EQ(check(settings, true), std::nullopt);
 }
 
 TEST_F(EveryMethod, RefusesAnAnonymousCallerAndAWrongPassword) {

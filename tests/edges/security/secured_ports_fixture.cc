@@ -9,6 +9,7 @@
 #include <utility>
 #include <variant>
 
+#include "common/host/login_check.h"
 #include "common/host/posix/standard_methods.h"
 #include "controller/controller.h"
 #include "storage/storage_node.h"
@@ -54,6 +55,8 @@ class ObservedNetwork final : public host::Network {
     host::Methods built_in;
     host::AddStandardMethods(&built_in);
     methods.merge(interceptor_(std::move(built_in), is_client_port));
+    // No network serves it. Without it, these tests show that each method's own guard refuses.
+    methods.erase(host::kLoginCheck);
     observe_(at, methods);
     return methods;
   }
