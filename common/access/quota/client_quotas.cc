@@ -16,8 +16,8 @@ namespace weir::access {
 using security::Quota;
 using security::QuotaType;
 
-// One thread's copy of the node's budgets. The first usage after a pause is posted to the other
-// threads at once, and later usage in batches, so a busy thread wakes them 200 times a second.
+// One thread's copy of the node's budgets. Usage is posted to the other threads in batches, but at
+// once after a pause, and when it is a noticeable part of its budget.
 class ClientQuotas::SharedBudgets {
  public:
   explicit SharedBudgets(host::Host host)
@@ -33,7 +33,8 @@ class ClientQuotas::SharedBudgets {
     Usage& usage = unshared_[quota.budget];
     usage.rate = quota.rate;
     usage.amount += amount;
-    if (now >= next_post_) return PostUnshared();
+    if (now >= next_post_ || usage.amount >= quota.rate * kUnsharedSecondsMax)
+      return PostUnshared();
     timer_.Set(next_post_);
   }
 
@@ -45,6 +46,8 @@ class ClientQuotas::SharedBudgets {
   using Usages = std::map<security::BudgetKey, Usage>;
 
   static constexpr Duration kPostInterval = std::chrono::milliseconds(5);
+  // Of a quota. A small budget can be spent several times over within one interval.
+  static constexpr double kUnsharedSecondsMax = 0.1;
 
   void PostUnshared() {
     timer_.Set(Instant::Never());
