@@ -227,6 +227,8 @@ class IdentityProviders(unittest.TestCase):
         holder = self.connect()
         self.assertEqual(log_in_by_delegation_token(holder, name, mac), ACCEPTED)
         self.assertEqual(log_in_by_delegation_token(self.connect(), name, b"guess"), REJECTED)
+        successor = call(holder, CREATE_DELEGATION_TOKEN, 1, struct.pack(">iq", 0, -1))
+        self.assertEqual(int.from_bytes(successor[:2]), 64, "DELEGATION_TOKEN_REQUEST_NOT_ALLOWED")
 
         expired = call(owner, EXPIRE_DELEGATION_TOKEN, 1, sized(mac) + struct.pack(">q", -1))
         self.assertEqual(expired[:2], b"\0\0")
