@@ -83,6 +83,8 @@ void Check(benchmark::State& run, Rule (*rule_of)(int), Operation operation) {
     state.roles.Set(std::to_string(number), {{"Group:" + std::to_string(number)}});
   }
   std::ranges::shuffle(rules, std::mt19937(1));
+  // The copy's strings lie in the order of their use, as a request that was just read is in cache.
+  const std::vector<Rule> asked = rules;
   Authorizer authorizer({.super_users = {"User:admin"}, .allows_everyone_if_no_acl_found = true});
   authorizer.Update(state);
 
@@ -90,7 +92,7 @@ void Check(benchmark::State& run, Rule (*rule_of)(int), Operation operation) {
   size_t checks = 0;
   size_t allowed = 0;
   for ([[maybe_unused]] auto iteration : run) {
-    const Rule& rule = rules[checks++ % kRules];
+    const Rule& rule = asked[checks++ % kRules];
     const AccessRequest request{rule.identity, rule.host, operation, Resource::Topic(rule.topic)};
     allowed += authorizer.Decide(request).is_allowed();
   }

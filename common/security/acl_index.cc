@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "common/base/planted_bug.h"
@@ -48,27 +49,39 @@ HostPattern KeyOf(const Acl& acl) {
       HostPattern{.kind = HostPattern::Kind::kName, .name = acl.host});
 }
 
-// Calls visit(const Acl&) for each ACL that applies to `host`: those for every host, and then the
-// networks around it, with one lookup for each prefix length that is in use.
+// Where the entry of `acl` is, or belongs.
+template <class ByHost>
+auto PlaceOf(ByHost& entries, const Acl& acl) {
+  const auto of_host = std::ranges::equal_range(entries, KeyOf(acl), {}, &ByHost::value_type::host);
+  return std::ranges::find_if(of_host, [&](const auto& entry) { return *entry.acl >= acl; });
+}
+
+// Calls visit(const Entry&) for each ACL that applies to `client`: those for every host, and then
+// the networks around it, with one search for each prefix length that is in use.
 template <class ByHost, class Visit>
-void ForEachAclOf(const ByHost& acls, const HostPattern& host, const Visit& visit) {
-  auto at = acls.begin();
-  for (; at != acls.end() && at->first.kind == HostPattern::Kind::kAny; ++at) visit(*at->second);
-  if (at == acls.end() || host.kind == HostPattern::Kind::kAny) return;
-  at = acls.lower_bound({host.kind});
-  while (at != acls.end() && at->first.kind == host.kind) {
-    const uint8_t bits = at->first.prefix_bits;
-    if (bits > host.prefix_bits) return;
-    const HostPattern network = host.Network(bits);
-    for (at = acls.lower_bound(network); at != acls.end() && at->first == network; ++at) {
-      visit(*at->second);
-    }
-    at = acls.lower_bound({host.kind, static_cast<uint8_t>(bits + 1)});
+void ForEachEntryOf(const ByHost& entries, std::string_view client, const Visit& visit) {
+  auto at = entries.begin();
+  const auto end = entries.end();
+  for (; at != end && at->host.kind == HostPattern::Kind::kAny; ++at) visit(*at);
+  if (at == end) return;
+  const std::optional<HostPattern> host = HostPattern::Parse(client);
+  if (!host) return;
+  const auto skip_to = [&](const HostPattern& key) {
+    if (at == end || at->host >= key) return;
+    at = entries.back().host < key
+             ? end
+             : std::ranges::lower_bound(at, end, key, {}, &ByHost::value_type::host);
+  };
+  skip_to({host->kind});
+  while (at != end && at->host.kind == host->kind && at->host.prefix_bits <= host->prefix_bits) {
+    const HostPattern network = host->Network(at->host.prefix_bits);
+    for (skip_to(network); at != end && at->host == network; ++at) visit(*at);
+    skip_to({host->kind, static_cast<uint8_t>(network.prefix_bits + 1)});
   }
 }
 
-bool Names(const Acl& acl, Operation operation) {
-  return acl.operation == operation || acl.operation == Operation::kAll;
+bool Names(Operation named, Operation wanted) {
+  return named == wanted || named == Operation::kAll;
 }
 
 bool Implies(Operation granted, Operation wanted) {
@@ -84,10 +97,7 @@ void AclIndex::Add(const Acl& acl) {
   UpdatePattern(by_principal_[acl.principal], acl, [&](ByHost& acls) {
     auto copy = std::make_unique<const Acl>(acl);
     const HostPattern host = KeyOf(*copy);
-    // In the order of the ACLs, so that the deciding rule does not depend on their history.
-    auto [at, end] = acls.equal_range(host);
-    while (at != end && *at->second < acl) ++at;
-    acls.emplace_hint(at, host, std::move(copy));
+    acls.insert(PlaceOf(acls, acl), {host, acl.operation, acl.permission, std::move(copy)});
   });
   UpdatePattern(counts_, acl, [](size_t& count) { ++count; });
 }
@@ -98,16 +108,16 @@ void AclIndex::Remove(const Acl& acl) {
     if (principal == by_principal_.end()) return;
     UpdatePattern(principal->second, acl, [&](ByHost& acls) {
       std::erase_if(acls, [&](const auto& each) {
-        return *each.second == acl || each.second->permission == Permission::kDeny;
+        return *each.acl == acl || each.permission == Permission::kDeny;
       });
     });
     return;
   }
   CHECK(principal != by_principal_.end());
   UpdatePattern(principal->second, acl, [&](ByHost& acls) {
-    const auto [first, end] = acls.equal_range(KeyOf(acl));
-    const auto at = std::find_if(first, end, [&](const auto& each) { return *each.second == acl; });
-    CHECK(at != end);
+    const auto at = PlaceOf(acls, acl);
+    CHECK(at != acls.end());
+    CHECK(*at->acl == acl);
     acls.erase(at);
   });
   if (AreEmpty(principal->second)) by_principal_.erase(principal);
@@ -119,16 +129,17 @@ bool AclIndex::empty() const { return by_principal_.empty() && AreEmpty(counts_)
 void AclIndex::Collect(std::string_view principal, const Query& query, Matches& matches) const {
   const auto found = by_principal_.find(principal);
   if (found == by_principal_.end()) return;
-  const auto collect = [&](const Acl& acl) {
-    const bool is_named = Names(acl, query.operation);
-    if (acl.permission == Permission::kDeny) {
-      if (is_named && matches.deny == nullptr) matches.deny = &acl;
-    } else if (matches.allow == nullptr && (is_named || Implies(acl.operation, query.operation))) {
-      matches.allow = &acl;
+  const auto collect = [&](const Entry& entry) {
+    const bool is_named = Names(entry.operation, query.operation);
+    if (entry.permission == Permission::kDeny) {
+      if (is_named && matches.deny == nullptr) matches.deny = entry.acl.get();
+    } else if (matches.allow == nullptr &&
+               (is_named || Implies(entry.operation, query.operation))) {
+      matches.allow = entry.acl.get();
     }
   };
   ForEachPatternOf(found->second, query.resource, query.pattern_type,
-                   [&](const ByHost& acls) { ForEachAclOf(acls, query.host, collect); });
+                   [&](const ByHost& acls) { ForEachEntryOf(acls, query.host, collect); });
 }
 
 bool AclIndex::Covers(Resource resource, PatternType pattern_type) const {
@@ -137,18 +148,18 @@ bool AclIndex::Covers(Resource resource, PatternType pattern_type) const {
   return total > 0;
 }
 
-bool AclIndex::AnyAllow(std::string_view principal, const HostPattern& host, Operation operation,
+bool AclIndex::AnyAllow(std::string_view principal, std::string_view host, Operation operation,
                         ResourceType type, const std::function<bool(const Acl&)>& holds) const {
   const auto found = by_principal_.find(principal);
   if (found == by_principal_.end()) return false;
   bool is_found = false;
-  const auto test = [&](const Acl& acl) {
-    if (is_found || acl.permission != Permission::kAllow || !Names(acl, operation)) return;
-    is_found = holds(acl);
+  const auto test = [&](const Entry& entry) {
+    if (is_found || entry.permission != Permission::kAllow) return;
+    is_found = Names(entry.operation, operation) && holds(*entry.acl);
   };
   return TreeOf(found->second, type).AnyOf([&](const Patterns<ByHost>& patterns) {
-    ForEachAclOf(patterns.literal, host, test);
-    ForEachAclOf(patterns.prefixed, host, test);
+    ForEachEntryOf(patterns.literal, host, test);
+    ForEachEntryOf(patterns.prefixed, host, test);
     return is_found;
   });
 }

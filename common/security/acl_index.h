@@ -6,11 +6,11 @@
 #include <array>
 #include <cstddef>
 #include <functional>
-#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <vector>
 
 #include "common/security/acl.h"
 #include "common/security/host_pattern.h"
@@ -28,7 +28,7 @@ using TextMap = std::unordered_map<std::string, Value, TextHash, std::equal_to<>
 class AclIndex {
  public:
   struct Query {
-    HostPattern host;
+    std::string_view host;
     Operation operation;
     Resource resource;
     // kPrefixed asks for the ACLs that apply to every name that starts with the resource's.
@@ -52,7 +52,7 @@ class AclIndex {
   bool Covers(Resource resource, PatternType pattern_type) const;
   // Whether `holds` is true of any ALLOW of that principal on that type of resource, for that host,
   // with that operation or ALL.
-  bool AnyAllow(std::string_view principal, const HostPattern& host, Operation operation,
+  bool AnyAllow(std::string_view principal, std::string_view host, Operation operation,
                 ResourceType type, const std::function<bool(const Acl&)>& holds) const;
 
  private:
@@ -67,8 +67,17 @@ class AclIndex {
   // A tree for each type of resource.
   template <class T>
   using Trees = std::array<NameTree<Patterns<T>>, 6>;
-  // A key borrows from its ACL. Each ACL has its own entry, even if another means the same.
-  using ByHost = std::multimap<HostPattern, std::unique_ptr<const Acl>>;
+  // It repeats what a check reads of its ACL, because cache misses dominate a check's time.
+  struct Entry {
+    // Borrows from `acl`.
+    HostPattern host;
+    Operation operation;
+    Permission permission;
+    std::unique_ptr<const Acl> acl;
+  };
+  // Sorted by host, and then by ACL, so that the deciding rule does not depend on their history.
+  // Each ACL has its own entry, even if another means the same.
+  using ByHost = std::vector<Entry>;
 
   static bool IsEmpty(const ByHost& acls) { return acls.empty(); }
   static bool IsEmpty(size_t count) { return count == 0; }

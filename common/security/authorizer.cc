@@ -14,12 +14,8 @@ namespace {
 
 using Basis = Decision::Basis;
 
-HostPattern ClientHostOf(std::string_view host) {
-  return HostPattern::Parse(host).value_or(HostPattern());
-}
-
 // The names that an ACL applies to, as a question to the index.
-AclIndex::Query QueryForPatternOf(const Acl& acl, const HostPattern& host, Operation operation) {
+AclIndex::Query QueryForPatternOf(const Acl& acl, std::string_view host, Operation operation) {
   if (acl.pattern_type == PatternType::kLiteral && acl.resource_name == kWildcard) {
     return {host, operation, {acl.resource_type, ""}, PatternType::kPrefixed};
   }
@@ -52,15 +48,15 @@ class Authorizer::Rules {
 
   Decision Decide(const AccessRequest& request) const {
     if (const auto decision = DecideWithoutAcls(request.identity)) return *decision;
-    const AclIndex::Matches matches = Collect(
-        request.identity, {ClientHostOf(request.host), request.operation, request.resource});
+    const AclIndex::Matches matches =
+        Collect(request.identity, {request.host, request.operation, request.resource});
     if (matches.deny != nullptr) return {Basis::kDenyAcl, matches.deny};
     if (matches.allow != nullptr) return {Basis::kAllowAcl, matches.allow};
     return {IsOpen(request.resource, PatternType::kLiteral) ? Basis::kNoAclFound
                                                             : Basis::kNoAllowAcl};
   }
 
-  bool AllowsOnAny(const Identity& identity, const HostPattern& host, Operation operation,
+  bool AllowsOnAny(const Identity& identity, std::string_view host, Operation operation,
                    ResourceType type) const {
     if (const auto decision = DecideWithoutAcls(identity)) return decision->is_allowed();
     // Unless the wildcard has an ACL, there are names without any.
@@ -103,17 +99,25 @@ class Authorizer::Rules {
     visit_with_roles(kEveryUser);
   }
 
+  // As in Kafka, User:* is no wildcard among the super users.
+  bool IsSuperUserAs(const Identity& identity, const std::string& super_user) const {
+    if (!super_user.starts_with(kRolePrefix)) {
+      return super_user == identity.principal ||
+             std::ranges::count(identity.groups, super_user) > 0;
+    }
+    bool has_role = false;
+    ForEachPrincipalOf(identity, [&](std::string_view each) { has_role |= each == super_user; });
+    return has_role;
+  }
+
   std::optional<Decision> DecideWithoutAcls(const Identity& identity) const {
     if (identity.process) return Decision{Basis::kProcess};
-    std::optional<Decision> decision;
-    ForEachPrincipalOf(identity, [&](std::string_view principal) {
-      const auto named = std::ranges::find(settings_.super_users, principal);
-      // As in Kafka, User:* is no wildcard among the super users.
-      if (named == settings_.super_users.end() || principal == kEveryUser) return;
-      if (!decision) decision = Decision{.basis = Basis::kSuperUser, .super_user = *named};
-    });
-    if (!decision && !is_loaded_) return Decision{Basis::kNotLoaded};
-    return decision;
+    for (const std::string& super_user : settings_.super_users) {
+      if (IsSuperUserAs(identity, super_user))
+        return Decision{Basis::kSuperUser, nullptr, super_user};
+    }
+    if (!is_loaded_) return Decision{Basis::kNotLoaded};
+    return std::nullopt;
   }
 
   AclIndex::Matches Collect(const Identity& identity, const AclIndex::Query& query) const {
@@ -150,7 +154,7 @@ Decision Authorizer::Decide(const AccessRequest& request) const { return rules_-
 
 bool Authorizer::AllowsOnAny(const Identity& identity, std::string_view host, Operation operation,
                              ResourceType type) const {
-  return rules_->AllowsOnAny(identity, ClientHostOf(host), operation, type);
+  return rules_->AllowsOnAny(identity, host, operation, type);
 }
 
 std::string Explain(const AccessRequest& request, const Decision& decision) {

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <algorithm>
-#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -23,7 +22,7 @@ class NameTree {
   void Update(std::string_view name, const Change& change) {
     if (name.empty()) return change(value_);
     const size_t slot = SlotFor(name);
-    NameTree& child = *children_[slot];
+    NameTree& child = children_[slot];
     child.Update(name.substr(child.label_.size()), change);
     Prune(slot);
   }
@@ -43,13 +42,13 @@ class NameTree {
   template <class Predicate>
   bool AnyOf(const Predicate& holds) const {
     return holds(value_) ||
-           std::ranges::any_of(children_, [&](const auto& child) { return child->AnyOf(holds); });
+           std::ranges::any_of(children_, [&](const auto& child) { return child.AnyOf(holds); });
   }
 
  private:
   const NameTree* ChildFor(char initial) const {
     const size_t slot = initials_.find(initial);
-    return slot == std::string::npos ? nullptr : children_[slot].get();
+    return slot == std::string::npos ? nullptr : &children_[slot];
   }
 
   // Of a child whose label is a prefix of `name`. Adds or splits one if necessary.
@@ -57,31 +56,31 @@ class NameTree {
     const size_t slot = initials_.find(name.front());
     if (slot == std::string::npos) {
       initials_ += name.front();
-      children_.emplace_back(std::make_unique<NameTree>())->label_ = name;
+      children_.emplace_back().label_ = name;
       return children_.size() - 1;
     }
-    std::unique_ptr<NameTree>& child = children_[slot];
+    NameTree& child = children_[slot];
     const auto shared =
-        static_cast<size_t>(std::ranges::mismatch(name, child->label_).in1 - name.begin());
-    if (shared == child->label_.size()) return slot;
-    auto fork = std::make_unique<NameTree>();
-    fork->label_ = name.substr(0, shared);
-    child->label_.erase(0, shared);
-    fork->initials_ = child->label_.front();
-    fork->children_.push_back(std::move(child));
-    child = std::move(fork);
+        static_cast<size_t>(std::ranges::mismatch(name, child.label_).in1 - name.begin());
+    if (shared == child.label_.size()) return slot;
+    NameTree fork;
+    fork.label_ = name.substr(0, shared);
+    child.label_.erase(0, shared);
+    fork.initials_ = child.label_.front();
+    fork.children_.push_back(std::move(child));
+    children_[slot] = std::move(fork);
     return slot;
   }
 
   // Removes a child without a value, unless names part there.
   void Prune(size_t slot) {
-    std::unique_ptr<NameTree>& child = children_[slot];
-    if (child->empty()) {
+    NameTree& child = children_[slot];
+    if (child.empty()) {
       initials_.erase(slot, 1);
       children_.erase(children_.begin() + static_cast<ptrdiff_t>(slot));
-    } else if (child->value_.empty() && child->children_.size() == 1) {
-      std::unique_ptr<NameTree> heir = std::move(child->children_.front());
-      heir->label_.insert(0, child->label_);
+    } else if (child.value_.empty() && child.children_.size() == 1) {
+      NameTree heir = std::move(child.children_.front());
+      heir.label_.insert(0, child.label_);
       child = std::move(heir);
     }
   }
@@ -90,7 +89,7 @@ class NameTree {
   std::string label_;
   // Invariant: the first byte of each child's label, in the order of `children_`.
   std::string initials_;
-  std::vector<std::unique_ptr<NameTree>> children_;
+  std::vector<NameTree> children_;
   Value value_;
 };
 
