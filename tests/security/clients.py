@@ -31,12 +31,12 @@ class Clients(unittest.TestCase):
     def setUpClass(cls) -> None:
         stage = cls.enterClassContext(Stage())
         flags = [
-            "--audit_log=audit-controller-1.jsonl",
+            "--audit_log=audit-controller-{id}.jsonl",
             "--audit_topic=audit",
             "--log_level=debug",
         ]
         node_flags = [
-            "--audit_log=audit-node.jsonl",
+            "--audit_log=audit-node-{id}.jsonl",
             "--listener_security=client=SASL_SSL,http=SASL_SSL",
         ]
         cls.cluster = SecureCluster(stage, nodes=3, flags=flags, node_flags=node_flags).start()

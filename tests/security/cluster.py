@@ -74,8 +74,8 @@ class SecureCluster:
         shared = [
             f"--id={name[1:]}",
             f"--http_listen={self.address(name, 'http')}",
-            f"--tls_cert={self.certs}/{role}-{name[1:]}.crt",
-            f"--tls_key={self.certs}/{role}-{name[1:]}.key",
+            f"--tls_cert={self.certs}/{role}-{{id}}.crt",
+            f"--tls_key={self.certs}/{role}-{{id}}.key",
             f"--tls_ca={self.ca}",
             "--ssl_principal_mapping_rules=RULE:^CN=([^,]*)$/$1/,DEFAULT",
             "--authorization=enforce",
