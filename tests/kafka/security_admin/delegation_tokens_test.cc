@@ -46,7 +46,8 @@ TEST_F(TokensWithoutASecret, AreDisabled) { ExpectOfEveryTokenApi(61); }
 
 class DelegationTokens : public SecuredKafkaTest {
  protected:
-  DelegationTokens() : SecuredKafkaTest(WithTokens(cluster::SecuredSettings())) {}
+  explicit DelegationTokens(security::Settings settings = cluster::SecuredSettings())
+      : SecuredKafkaTest(WithTokens(std::move(settings))) {}
 
   void SetUp() override {
     ASSERT_NO_FATAL_FAILURE(SecuredKafkaTest::SetUp());
@@ -121,6 +122,23 @@ TEST_F(DelegationTokens, AreHiddenFromOtherUsers) {
   EXPECT_EQ(VisibleTo("carol"), 1U);
   EXPECT_EQ(VisibleTo("admin", {.owners = {{{"User", "carol"}}}}), 0U);
   EXPECT_EQ(VisibleTo("admin", {.owners = {{{"User", "alice"}}}}), 1U);
+}
+
+class TokensInLogMode : public DelegationTokens {
+ protected:
+  TokensInLogMode() : DelegationTokens(Logging()) {}
+
+  static security::Settings Logging() {
+    security::Settings settings = cluster::SecuredSettings();
+    settings.authorization.mode = security::AuthorizationMode::kLog;
+    return settings;
+  }
+};
+
+TEST_F(TokensInLogMode, AreHiddenFromOtherUsersToo) {
+  Create();
+  EXPECT_EQ(VisibleTo("bob"), 1U);
+  EXPECT_EQ(VisibleTo("carol"), 0U);
 }
 
 TEST_F(DelegationTokens, NeedAnAclForAnotherOwner) {

@@ -13,6 +13,7 @@
 #include "common/access/audit/audit_log.h"
 #include "common/host/work.h"
 #include "common/security/admin/names.h"
+#include "common/security/authorizer.h"
 #include "common/security/identity.h"
 #include "common/security/sasl/scram_keys.h"
 #include "common/security/settings.h"
@@ -203,14 +204,20 @@ std::vector<VisibleToken> VisibleTokens(const Broker& broker,
     for (const auto& [type, name] : *owners) wanted.insert(JoinPrincipal(type, name));
   }
   const auto is_wanted = [&](const std::string& each) { return !owners || wanted.contains(each); };
-  const std::string& self = access::IdentityOf(call.caller()).principal;
-  const RequestAccess acls(broker, call);
+  const security::Identity& identity = access::IdentityOf(call.caller());
+  const std::string& self = identity.principal;
+  // In every authorization mode: a token's HMAC is its password, and outlasts a migration.
+  const auto allows = [&](AclOperation operation, AclResource resource) {
+    return broker.access->authorizer()
+        .Decide({identity, access::HostOf(call.caller()), operation, resource})
+        .is_allowed();
+  };
   std::vector<VisibleToken> visible;
   for (const auto& [id, token] : broker.catalog->image().security.tokens) {
     if (!InvolvesAny(token, is_wanted)) continue;
     if (InvolvesAny(token, [&](const std::string& each) { return each == self; }) ||
-        acls.Allows(AclOperation::kDescribe, {security::ResourceType::kDelegationToken, id}) ||
-        acls.Allows(AclOperation::kDescribeTokens, {security::ResourceType::kUser, token.owner})) {
+        allows(AclOperation::kDescribe, {security::ResourceType::kDelegationToken, id}) ||
+        allows(AclOperation::kDescribeTokens, {security::ResourceType::kUser, token.owner})) {
       visible.push_back({id, token});
     }
   }
