@@ -23,7 +23,7 @@ namespace protobuf = google::protobuf;
 using protobuf::FieldDescriptor;
 using protobuf::Message;
 
-constexpr size_t kLineBytesMax = 4096;
+constexpr size_t kLineBytesMax = 60 << 10;
 constexpr size_t kValueBytesMax = 256;
 constexpr char kRedacted[] = "[redacted]";
 

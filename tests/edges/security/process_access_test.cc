@@ -195,7 +195,7 @@ TEST(AuditText, HasNoSecretsAndIsOneBoundedLine) {
   EXPECT_EQ(access::AuditTextOf(configs), R"(set { key: "ssl.key.password" value: [redacted] } )"
                                           R"(set { key: "retention.ms" value: "1234" })");
   for (int i = 0; i < 1000; ++i) configs.add_reset(std::string(1000, 'x'));
-  EXPECT_LT(access::AuditTextOf(configs).size(), 4100);
+  EXPECT_LT(access::AuditTextOf(configs).size(), 64 << 10);
   EXPECT_TRUE(access::AuditTextOf(configs).ends_with("..."));
 }
 
