@@ -4,6 +4,7 @@
 #include "cli/words/acl_words.h"
 #include "common/flags/values.h"
 #include "common/security/admin/names.h"
+#include "common/security/host_pattern.h"
 
 namespace weir::cli {
 namespace {
@@ -24,12 +25,15 @@ Acl::Permission PermissionNamed(const std::string& word) {
   return word == "allow" ? Acl::PERMISSION_ALLOW : Acl::PERMISSION_DENY;
 }
 
-// Hosts are compared as text, so a name or a network would never match a client.
+// A host name would never match a client.
 Result<std::string> ParseHost(const std::string& text) {
   if (text == security::kWildcard) return text;
   if (auto address = security::NormalizeAddress(text)) return *address;
-  return Fail(Error::Kind::kInvalid, "--host: " + flags::Printable(text) +
-                                         " is not an IP address; names and networks never match");
+  if (text.contains('/') && security::HostPattern::Parse(text)) return text;
+  return Fail(
+      Error::Kind::kInvalid,
+      "--host: " + flags::Printable(text) +
+          " is not an IP address, or a CIDR block such as 10.0.0.0/8; host names never match");
 }
 
 Result<ResourcePattern> ParseOneResource(const std::string& text) {

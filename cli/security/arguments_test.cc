@@ -22,9 +22,10 @@ TEST(AclArguments, MakeOneAclForEachCombination) {
 }
 
 TEST(AclArguments, RefuseAHostThatNoClientHas) {
-  for (const char* host : {"10.0.0.0/8", "example.com"}) {
+  for (const char* host : {"10.0.0.0/33", "example.com"}) {
     EXPECT_FALSE(AclsOf({"alice", "read", {"topic:a"}, {host}, "deny"})) << host;
   }
+  EXPECT_TRUE(AclsOf({"alice", "read", {"topic:a"}, {"10.0.0.0/8"}, "deny"}));
 }
 
 TEST(AclArguments, LeaveOutOfAFilterWhatIsNotGiven) {

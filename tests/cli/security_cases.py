@@ -46,7 +46,7 @@ class CredentialsAlone(Case):
             "acl allow topic:a read group:g": "is not a principal",
             "acl allow alice write group:g": "not an operation on a group",
             "acl allow alice read 'topic:*-eu'": "only at the end",
-            "acl deny alice read topic:a --host 10.0.0.0/8": "is not an IP address",
+            "acl deny alice read topic:a --host 10.0.0.0/33": "is not an IP address",
             "acl delete ''": "the value is empty",
             "acl explain alice read 'topic:a*'": "name one resource",
             "acl --add --allow-principal User:alice": "weir acl allow",
