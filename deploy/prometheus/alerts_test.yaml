@@ -331,8 +331,8 @@ tests:
   - name: WeirCertificateExpiring
     interval: 1m
     input_series:
-      - {series: 'weir_tls_certificate_start_timestamp_seconds{use="internal"}', values: 0x100}
-      - {series: 'weir_tls_certificate_expiry_timestamp_seconds{use="internal"}', values: 6000x100}
+      - {series: 'weir_tls_certificate_start_timestamp_seconds{instance="n1", use="internal"}', values: 0x100}
+      - {series: 'weir_tls_certificate_expiry_timestamp_seconds{instance="n1", use="internal"}', values: 6000x100}
       - {series: 'weir_tls_certificate_start_timestamp_seconds{use="client"}', values: -30000000x100}
       - {series: 'weir_tls_certificate_expiry_timestamp_seconds{use="client"}', values: 1536000x100}
     alert_rule_test:
@@ -340,7 +340,7 @@ tests:
     promql_expr_test:
       - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirCertificateExpiring", alertstate="firing"})
         eval_time: 87m
-        exp_samples: [{labels: '{severity="critical", use="internal"}', value: 1}]
+        exp_samples: [{labels: '{instance="n1", severity="critical", use="internal"}', value: 1}]
 
   - name: WeirAuditEventsDropped
     interval: 1m
