@@ -12,6 +12,7 @@ import contextlib
 import hashlib
 import hmac
 import multiprocessing
+import os
 import pathlib
 import resource
 import secrets
@@ -27,10 +28,15 @@ from typing import Any
 import clusters
 import records
 from rounds import Figures, Rounds
-from secured_clusters import MECHANISM, SecuredKafka, SecuredWeir, issue_certificates
+from secured_clusters import (
+    MECHANISM,
+    PASSWORD,
+    USER,
+    SecuredKafka,
+    SecuredWeir,
+    issue_certificates,
+)
 
-USER = "bench"
-PASSWORD = secrets.token_hex()
 LOGINS_PER_SECOND = 100
 
 
@@ -79,6 +85,8 @@ class ScramLogin:
 
 
 def log_in_repeatedly(endpoint: str, authority: pathlib.Path) -> None:
+    # Real clients log in from other machines, and take no processor from the broker.
+    os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
     login = ScramLogin(endpoint, authority)
     due = time.monotonic()
     while True:
@@ -94,18 +102,29 @@ class SecuredRounds(Rounds):
         super().__init__(cluster, options)
         self.endpoint = cluster.endpoints["SASL_SSL"]
         self.authority = certs / "ca.crt"
+        self.has_filled = False
 
     def begin_load(self, topic: str, mode: str, **flags: Any) -> subprocess.Popen[str]:
         settings = {
             "bootstrap.servers": self.endpoint,
             "security.protocol": "SASL_SSL",
             "ssl.ca.location": self.authority,
-            "sasl.mechanism": MECHANISM,
+            # Kafka 4 rejects the SCRAM messages of Debian's librdkafka.
+            "sasl.mechanism": "PLAIN",
             "sasl.username": USER,
             "sasl.password": PASSWORD,
         }
         flags["settings"] = ",".join(f"{key}={value}" for key, value in settings.items())
         return super().begin_load(topic, mode, **flags)
+
+    def read(self) -> Figures:
+        """One topic for all rounds, because filling it over TLS takes much longer than reading."""
+        topic = "records-to-read"
+        if not self.has_filled:
+            self.has_filled = True
+            self.cluster.create(topic, 1, 1, flushes=False)
+            self.load(topic, "fill", bytes=1_000_000_000)
+        return self.throughput(self.load(topic, "read"))
 
     def p99(self) -> float:
         with self.topic(1, 1) as topic:
@@ -147,7 +166,7 @@ def secured(one_round: Callable[[SecuredRounds], Figures]) -> Callable[[Rounds],
 ROWS = [
     records.Row("idle connections, logged in", 1, secured(SecuredRounds.idle), is_run_once=True),
     records.Row("produce, 1 KB, acks=all, cache", 1, lambda on: on.fill(1, 1)),
-    records.Row("read from the start, 1 KB", 1, Rounds.read),
+    records.Row("read from the start, 1 KB", 1, secured(SecuredRounds.read)),
     records.Row("2,000 records/s beside 100 logins/s", 1, secured(SecuredRounds.logins)),
 ]
 
@@ -156,7 +175,9 @@ def admit_user(tools: clusters.Kafka, cluster: clusters.Cluster) -> None:
     """With Kafka's own tools, for both."""
     server = ["--bootstrap-server", cluster.kafka_bootstrap]
     credential = ["--add-config", f"{MECHANISM}=[password={PASSWORD}]"]
-    tools.java("kafka.admin.ConfigCommand", *server, "--alter", "--user", USER, *credential)
+    tools.java(
+        "org.apache.kafka.tools.ConfigCommand", *server, "--alter", "--user", USER, *credential
+    )
     rule = ["--allow-principal", f"User:{USER}", "--operation", "Read", "--operation", "Write"]
     rule += ["--topic", "records-", "--resource-pattern-type", "prefixed"]
     tools.java("org.apache.kafka.tools.AclCommand", *server, "--add", *rule)

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """One Weir node and one Kafka broker with the same security settings.
 
-Both enforce ACLs, and have SCRAM on a SASL_SSL and a SASL_PLAINTEXT listener, with the same
-certificate. They are administered through a PLAINTEXT listener, as the super user ANONYMOUS.
+Both enforce ACLs, and have SCRAM and PLAIN on a SASL_SSL and a SASL_PLAINTEXT listener, with the
+same certificate. They are administered through a PLAINTEXT listener, as the super user
+ANONYMOUS.
 """
 
 import pathlib
@@ -15,6 +16,9 @@ import clusters
 
 HOST = "127.0.0.1"
 MECHANISM = "SCRAM-SHA-256"
+# Kafka checks PLAIN against its own settings, and Weir against the user's SCRAM keys.
+USER = "bench"
+PASSWORD = secrets.token_hex()
 
 
 def issue_certificates(folder: pathlib.Path, bin_folder: pathlib.Path) -> pathlib.Path:
@@ -51,7 +55,7 @@ class SecuredWeir(clusters.Weir):
                 f"--client_listen={self.bootstrap}",
                 f"--internal_listen={internal}",
                 "--kafka_listen=" + ",".join(f"{name}://{at}" for name, at in listeners.items()),
-                f"--sasl_mechanisms={MECHANISM}",
+                f"--sasl_mechanisms={MECHANISM},PLAIN",
                 f"--delegation_token_secret_file={certs}/token-secret",
             ),
         ]
@@ -98,10 +102,16 @@ class SecuredKafka(clusters.Kafka):
         keystore = folder / "keystore.pem"
         keystore.write_text((certs / "node-1.key").read_text() + (certs / "node-1.crt").read_text())
         login = "org.apache.kafka.common.security.scram.ScramLoginModule required;"
+        plain = "org.apache.kafka.common.security.plain.PlainLoginModule required"
+        plain += f' user_{USER}="{PASSWORD}";'
         security = [
             "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,"
             + ",".join(f"{name}:{name}" for name in self.endpoints),
-            f"sasl.enabled.mechanisms={MECHANISM}",
+            f"sasl.enabled.mechanisms={MECHANISM},PLAIN",
+            *(
+                f"listener.name.{name.lower()}.plain.sasl.jaas.config={plain}"
+                for name in self.endpoints
+            ),
             *(
                 f"listener.name.{name.lower()}.{MECHANISM.lower()}.sasl.jaas.config={login}"
                 for name in self.endpoints
