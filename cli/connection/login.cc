@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/connection/login.h"
 
-#include <arpa/inet.h>
-
 #include <algorithm>
 #include <cctype>
 #include <iostream>
@@ -10,6 +8,7 @@
 #include "cli/connection/secret_input.h"
 #include "cli/output/terminal.h"
 #include "common/flags/values.h"
+#include "common/host/endpoint.h"
 #include "common/security/sasl/base64.h"
 
 namespace weir::cli {
@@ -67,15 +66,8 @@ Result<Login> LoadLogin(const Credentials& credentials) {
   return login;
 }
 
-bool IsLoopback(const std::string& endpoint) {
-  const std::string host = endpoint.substr(0, endpoint.rfind(':'));
-  in_addr address{};
-  if (inet_pton(AF_INET, host.c_str(), &address) == 1) return ntohl(address.s_addr) >> 24 == 127;
-  return host == "localhost" || host == "[::1]";
-}
-
 void WarnOfPlaintext(const std::string& secret, const std::vector<std::string>& endpoints) {
-  const auto remote = std::ranges::find_if_not(endpoints, IsLoopback);
+  const auto remote = std::ranges::find_if_not(endpoints, host::IsLoopback, host::HostOf);
   if (remote == endpoints.end()) return;
   std::cerr << Terminal::Errors().Painted(Colour::kYellow, "weir: warning:") << ' ' << secret
             << " is sent unencrypted to " << *remote << "; use TLS with --tls-ca FILE or --tls\n";

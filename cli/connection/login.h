@@ -24,8 +24,6 @@ struct Login {
 // Prompts at the terminal if a user has no password.
 Result<Login> LoadLogin(const Credentials& credentials);
 
-// Whether host:port is on this machine, judged without resolving the name.
-bool IsLoopback(const std::string& endpoint);
 // Says on stderr that `secret` ("the password") is sent unencrypted, unless all are on loopback.
 void WarnOfPlaintext(const std::string& secret, const std::vector<std::string>& endpoints);
 

@@ -16,15 +16,6 @@ TEST(Login, SendsAPasswordAsRfc7617Shows) {
   EXPECT_FALSE(LoadLogin({})->sends_secret());
 }
 
-TEST(Login, KnowsLoopbackOnlyByItsLiteralNames) {
-  for (const char* local : {"127.0.0.1:1", "127.8.9.1:1", "localhost:1", "[::1]:1"}) {
-    EXPECT_TRUE(IsLoopback(local)) << local;
-  }
-  for (const char* remote : {"10.0.0.127:1", "127.example.com:1", "localhost.example.com:1"}) {
-    EXPECT_FALSE(IsLoopback(remote)) << remote;
-  }
-}
-
 TEST(SecretInput, ReadsFilesAsEditorsSaveThem) {
   for (const char* content : {" a b ", " a b \n", " a b \r\n", "\xEF\xBB\xBF a b \n\n"}) {
     EXPECT_EQ(SecretIn(content), " a b ");

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 
 #include "common/base/uuid.h"
 
@@ -17,6 +18,16 @@ class Random {
   Uuid NextUuid() {
     uint64_t high = Next();
     return Uuid::FromRandom(high, Next());
+  }
+
+  std::string NextBytes(size_t count) {
+    std::string bytes(count, '\0');
+    uint64_t bits = 0;
+    for (size_t i = 0; i < count; ++i, bits >>= 8) {
+      if (i % 8 == 0) bits = Next();
+      bytes[i] = static_cast<char>(bits);
+    }
+    return bytes;
   }
 };
 

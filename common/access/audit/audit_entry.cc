@@ -20,14 +20,9 @@ constexpr size_t kReasonBytesMax = 1024;
 constexpr size_t kRequestBytesMax = 64 << 10;
 constexpr size_t kGroupsMax = 16;
 
-std::string AddressWithoutPort(std::string_view endpoint) {
-  const std::string_view host = endpoint.substr(0, endpoint.rfind(':'));
-  return std::string(host.starts_with('[') ? host.substr(1, host.size() - 2) : host);
-}
-
 AuditEntry EntryFor(const host::Caller& caller) {
   AuditEntry entry{.principal = std::string(security::kAnonymous),
-                   .address = AddressWithoutPort(caller.address),
+                   .address = std::string(host::HostOf(caller.address)),
                    .listener = caller.listener,
                    .client_id = Excerpt(caller.client_id, kNameBytesMax)};
   if (caller.identity == nullptr) return entry;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/access/authentication/kerberos.h"
+#include "common/host/endpoint.h"
 #include "common/host/posix/download/download.h"
 #include "common/host/posix/download/refreshed.h"
 #include "common/security/jwt/key_set.h"
@@ -81,8 +82,9 @@ class SystemProviders final : public IdentityProviders {
       const auto usable = host::CheckAuthorityFile(settings.jwks_authority);
       if (!usable) return std::unexpected(usable.error().While("--oauth_jwks_ca"));
     }
-    LOG_IF(WARNING, url->scheme == "http" && !url->IsLoopback())
-        << "--oauth_jwks_url is not https: whoever can alter that traffic can log in as any user";
+    LOG_IF(WARNING, url->scheme == "http" && !host::IsLoopback(url->host))
+        << "--oauth_jwks_url is not https: anyone who can alter that traffic can log in as any "
+           "user";
     keys_.emplace(kKeySetSchedule, KeySetFetcher(std::move(*url), settings.jwks_authority));
     return {};
   }

@@ -12,12 +12,7 @@ namespace weir::access {
 using security::ScramMechanism;
 
 std::string NewNonce(host::Random& random) {
-  std::string bytes;
-  for (int word = 0; word < 3; ++word) {
-    const uint64_t bits = random.Next();
-    for (int shift = 0; shift < 64; shift += 8) bytes += static_cast<char>(bits >> shift);
-  }
-  return security::EncodeBase64Url(bytes);
+  return security::EncodeBase64Url(random.NextBytes(24));
 }
 
 void PasswordVerifier::Verify(const std::string& address, security::PasswordLogin login,

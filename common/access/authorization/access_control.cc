@@ -62,17 +62,7 @@ const security::Identity& IdentityOf(const host::Caller& caller) {
   return caller.identity ? *caller.identity : kAnonymousIdentity;
 }
 
-std::string_view HostOf(const host::Caller& caller) {
-  std::string_view host = caller.address;
-  if (!host.starts_with('[')) {
-    // Several colons without brackets are an IPv6 address without a port.
-    return host.find(':') == host.rfind(':') ? host.substr(0, host.find(':')) : host;
-  }
-  host = host.substr(1, host.find(']') - 1);
-  constexpr std::string_view kMappedIpv4 = "::ffff:";
-  if (host.starts_with(kMappedIpv4) && host.contains('.')) host.remove_prefix(kMappedIpv4.size());
-  return host;
-}
+std::string_view HostOf(const host::Caller& caller) { return host::HostOf(caller.address); }
 
 struct AccessControl::Parts {
   Parts(security::AuthorizationSettings settings, AuditLog& log)

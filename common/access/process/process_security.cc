@@ -115,8 +115,7 @@ Result<host::TransportSecurity> LoadTransportSecurity(const ProcessSettings& set
   std::vector<host::AdvertisedHost> hosts;
   for (const Listener& listener : settings.process.listeners) {
     if (!UsesTls(security.ProtocolOf(listener.name))) continue;
-    std::string host = listener.advertised.substr(0, listener.advertised.rfind(':'));
-    if (host.starts_with('[')) host = host.substr(1, host.size() - 2);
+    std::string host(host::HostOf(listener.advertised));
     if (host.empty() || host == "0.0.0.0" || host == "::") continue;
     hosts.push_back({std::move(host), listener.advertised_by});
   }

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "common/flags/values.h"
+#include "common/host/endpoint.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/topic_name.h"
 
@@ -265,12 +266,6 @@ AuditSettings ReadAudit(FlagReader& flags) {
   return audit;
 }
 
-bool IsLoopback(std::string_view endpoint) {
-  const std::string_view host = endpoint.substr(0, endpoint.rfind(':'));
-  const bool is_numeric = host.find_first_not_of("0123456789.") == std::string_view::npos;
-  return host == "localhost" || host == "[::1]" || (is_numeric && host.starts_with("127."));
-}
-
 bool Authenticates(const security::Settings& settings, const std::string& listener) {
   if (listener == security::kInternalListener) {
     return settings.tls.internal_mode == InternalTls::kRequire;
@@ -308,7 +303,7 @@ Result<ProcessSettings> ParseProcessSettings(ProcessDescription process, const F
 std::vector<std::string> ExposedListeners(const ProcessSettings& settings) {
   std::vector<std::string> exposed;
   for (const Listener& listener : settings.process.listeners) {
-    if (listener.bound.empty() || IsLoopback(listener.bound)) continue;
+    if (listener.bound.empty() || host::IsLoopback(host::HostOf(listener.bound))) continue;
     if (!Authenticates(settings.security, listener.name)) exposed.push_back(listener.name);
   }
   return exposed;

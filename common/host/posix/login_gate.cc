@@ -111,7 +111,7 @@ bool LoginGate::Admit(int fd, std::shared_ptr<Tunnel> tunnel, const Caller& peer
   // Strangers must not be able to displace the cluster's own processes.
   if (peer.certificate && peer.certificate->process) return true;
   const uint32_t number = ++last_number_;
-  const std::string host = peer.address.substr(0, peer.address.rfind(':'));
+  const std::string host(HostOf(peer.address));
   const auto admission = pending_.Add(number, host, ConnectionsMax(), SystemClock().Now());
   if (!admission.is_admitted) {
     LogConnectionFailure("from " + peer.address, kTooManyPending);

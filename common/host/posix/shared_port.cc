@@ -52,7 +52,7 @@ class SharedPort::Newcomer {
   }
 
   const Endpoint& peer() const { return peer_; }
-  std::string_view host() const { return std::string_view(peer_).substr(0, peer_.rfind(':')); }
+  std::string_view host() const { return HostOf(peer_); }
 
  private:
   void OnSilence() {

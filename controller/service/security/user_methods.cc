@@ -17,15 +17,8 @@ using security::ScramMechanism;
 
 constexpr size_t kPasswordBytesMax = 1024;
 
-// For a salt or the decoy seed: 32 bytes.
-std::string RandomSecret(host::Random& random) {
-  std::string bytes;
-  for (int word = 0; word < 4; ++word) {
-    const uint64_t bits = random.Next();
-    for (int shift = 0; shift < 64; shift += 8) bytes += static_cast<char>(bits >> shift);
-  }
-  return bytes;
-}
+// For a salt or the decoy seed.
+std::string RandomSecret(host::Random& random) { return random.NextBytes(32); }
 
 // The user's name, if the request's name and password are acceptable.
 template <class Request>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/host/posix/download/download.h"
 
-#include <arpa/inet.h>
 #include <httplib.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
@@ -109,12 +108,6 @@ Result<std::string> Get(httplib::ClientImpl& client, const std::string& path, si
 }
 
 }  // namespace
-
-bool Url::IsLoopback() const {
-  in_addr address{};
-  return host == "localhost" || host == "::1" ||
-         (inet_pton(AF_INET, host.c_str(), &address) == 1 && host.starts_with("127."));
-}
 
 Result<Url> ParseUrl(std::string_view text) {
   const auto invalid = Fail(Error::Kind::kInvalid,

@@ -20,8 +20,6 @@ struct Url {
   int port = 0;
   // With the query.
   std::string path;
-
-  bool IsLoopback() const;
 };
 
 // kInvalid, with the forms that are accepted. The error does not repeat `text`, which could hold a

@@ -33,8 +33,6 @@ TEST(Url, HasASchemeAHostAPortAndAPath) {
   EXPECT_EQ(url->path, "/?a=b");
   EXPECT_EQ(ParseUrl("https://idp.test/keys")->port, 443);
   EXPECT_EQ(ParseUrl("file:/etc/keys")->path, "/etc/keys");
-  EXPECT_TRUE(ParseUrl("http://127.0.0.2/")->IsLoopback());
-  EXPECT_FALSE(ParseUrl("http://127.0.0.1.idp.test/")->IsLoopback());
   for (const char* text : {"", "idp.test", "ftp://a/", "https://", "https://a:0/", "https://a:x/",
                            "https://u:p@a/", "https://u@a/", "https://a/b c", "file://keys"}) {
     EXPECT_FALSE(ParseUrl(text)) << text;

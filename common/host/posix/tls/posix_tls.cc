@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "common/host/posix/first_byte.h"
-#include "common/host/posix/listen_address.h"
 #include "common/host/posix/tls/credentials.h"
 #include "common/host/posix/tls/tls_socket.h"
 
@@ -21,11 +20,6 @@ using security::InternalTls;
 // looks for the active controller, must not wait long for a frozen process.
 constexpr Duration kProcessCallTimeout = std::chrono::seconds(2);
 constexpr Duration kClientCallTimeout = std::chrono::seconds(5);
-
-std::string HostIn(const Endpoint& endpoint) {
-  const auto address = ListenAddress::Parse(endpoint);
-  return address ? address->host : endpoint;
-}
 
 // A thread of this class never preempts a shard when it wakes up, and keeps its share of the CPU.
 void UseBatchScheduling() {
@@ -71,7 +65,7 @@ std::shared_ptr<Socket> PosixTls::Accept(std::unique_ptr<Arrival> arrival, Clien
 std::shared_ptr<Socket> PosixTls::Connect(const Endpoint& to,
                                           std::shared_ptr<SocketEvents> events) {
   HandshakePolicy policy{.config = credentials_->external()};
-  ExpectedHost expected{.host = HostIn(to)};
+  ExpectedHost expected{.host = std::string(HostOf(to))};
   if (is_service()) {
     expected.own_listener = policy.config;
     policy.presents_certificate = policy.config->has_internal_authority;
@@ -123,7 +117,7 @@ std::shared_ptr<TlsSocket> PosixTls::ConnectForCalls(const Endpoint& to, std::st
     policy.config = credentials_->external();
     // The cluster hands out the addresses of pods, which no certificate can name. Only an
     // authority that the user chose can vouch for a process, not one of the system's.
-    const std::string host = HostIn(to);
+    const std::string host = std::string(HostOf(to));
     policy.peer = ExpectedHost{
         .host = host, .accepts_process = IsIpAddress(host) && policy.config->authority.has_value()};
   }
