@@ -33,6 +33,7 @@ size_t SocketReader::Read(Socket& socket, std::span<char> scratch) {
     buffered_.append(copied.substr(Deliver(copied)));
     if (count < into.size()) break;
   }
+  socket.ExpectBytes(frames_.Rest().size());
   return total;
 }
 
@@ -40,6 +41,7 @@ void SocketReader::Resume(Socket& socket) {
   // Called from within a delivery, which goes on by itself.
   if (is_delivering_) return;
   DeliverBuffered();
+  socket.ExpectBytes(frames_.Rest().size());
   if (receiver_.IsReady()) socket.ResumeReading();
 }
 

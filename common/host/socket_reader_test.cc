@@ -24,6 +24,7 @@ class ScriptedSocket final : public Socket {
     arrived.erase(0, count);
     return count;
   }
+  void ExpectBytes(size_t count) override { expected = count; }
   void Send(Pieces) override {}
   size_t queued_bytes() const override { return 0; }
   void PauseReading() override { is_paused = true; }
@@ -32,6 +33,7 @@ class ScriptedSocket final : public Socket {
   void Abort() override {}
 
   std::string arrived;
+  size_t expected = 0;
   bool is_paused = false;
 };
 
@@ -103,6 +105,25 @@ TEST_F(SocketReaderTest, ResumesADeferredFrameThatEndsWithItsPreface) {
   receiver_.credit = 1;
   reader_.Resume(socket_);
   EXPECT_EQ(receiver_.frames, std::vector<std::string>{"tiny"});
+}
+
+TEST_F(SocketReaderTest, ExpectsExactlyTheRestOfAFrame) {
+  const std::string frame = Framed(std::string(500, 'x'));
+  receiver_.credit = 1;
+  receiver_.defers_next = true;
+  socket_.arrived = frame.substr(0, 50);
+  Read();
+  EXPECT_EQ(socket_.expected, 0u);
+  receiver_.credit = 2;
+  reader_.Resume(socket_);
+  EXPECT_EQ(socket_.expected, frame.size() - 50);
+  socket_.arrived = frame.substr(50, 300);
+  Read();
+  EXPECT_EQ(socket_.expected, frame.size() - 350);
+  socket_.arrived = frame.substr(350);
+  Read();
+  EXPECT_EQ(socket_.expected, 0u);
+  EXPECT_EQ(receiver_.frames.size(), 1u);
 }
 
 // Arrivals, credit, reads and resumptions interleave as the seed draws them.

@@ -27,6 +27,9 @@ class Socket {
   // Takes what has arrived, as far as `into` has room for it. Who gets less need not ask again:
   // OnReadable tells of more.
   virtual size_t Read(std::span<char> into) = 0;
+  // A hint that the reader can do nothing before `count` more bytes have arrived, so OnReadable may
+  // be put off briefly until they have. It holds until the next call.
+  virtual void ExpectBytes(size_t /*count*/) {}
 
   // Never blocks; pieces are gathered, not joined. After the connection's end it does nothing.
   virtual void Send(Pieces bytes) = 0;

@@ -102,6 +102,15 @@ TEST_P(SocketsContract, CarriesBytesBothWaysInOrder) {
   EXPECT_FALSE(peers_.front().empty());
 }
 
+TEST_P(SocketsContract, DeliversFewerBytesThanWereExpected) {
+  auto [client, server] = Pair();
+  OnStrand([&] { client->socket->Send(Text("one ")); });
+  ASSERT_TRUE(RunUntil([&] { return server->read == "one "; }));
+  OnStrand(1, [&] { server->socket->ExpectBytes(1'000'000); });
+  OnStrand([&] { client->socket->Send(Text("two")); });
+  EXPECT_TRUE(RunUntil([&] { return server->read == "one two"; }));
+}
+
 TEST_P(SocketsContract, ReadsNothingWhilePausedAndHoldsTheSenderBack) {
   begins_paused_ = true;
   auto [client, server] = Pair();

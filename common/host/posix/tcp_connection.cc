@@ -8,6 +8,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <chrono>
@@ -27,6 +28,11 @@ constexpr int kTriesToConnect = 2;
 constexpr int kSilenceSeconds = 60;
 constexpr int kProbeSeconds = 10;
 constexpr int kProbes = 6;
+// Below the minimum, the system calls that set a low-water mark cost more than the wake-ups saved.
+constexpr size_t kLowWaterMarkMin = 32 << 10;
+constexpr size_t kLowWaterMarkMax = 256 << 10;
+// A slow sender must still be seen to make progress.
+constexpr Duration kLowWaterWaitMax = std::chrono::milliseconds(50);
 
 void Set(int fd, int level, int option, int value) {
   if (setsockopt(fd, level, option, &value, sizeof(value)) != 0) {
@@ -156,6 +162,20 @@ size_t TcpConnection::Read(std::span<char> into) {
   return 0;
 }
 
+void TcpConnection::ExpectBytes(size_t count) {
+  const auto mark =
+      static_cast<int>(count < kLowWaterMarkMin ? 1 : std::min(count, kLowWaterMarkMax));
+  if (fd_ < 0 || is_connecting_ || std::exchange(low_water_mark_, mark) == mark) return;
+  Set(fd_, SOL_SOCKET, SO_RCVLOWAT, mark);
+  if (mark == 1 || low_water_timer_ != 0) return;
+  low_water_timer_ = loop_.RunAt(SystemClock().Now() + kLowWaterWaitMax, [weak = weak_from_this()] {
+    const auto self = weak.lock();
+    if (!self) return;
+    self->low_water_timer_ = 0;
+    self->ExpectBytes(0);
+  });
+}
+
 void TcpConnection::DiscardInput() {
   std::array<char, 4096> unwanted;
   const ssize_t got = recv(fd_, unwanted.data(), unwanted.size(), 0);
@@ -276,6 +296,7 @@ void TcpConnection::Drop() {
   auto self = shared_from_this();
   if (!outcome_) outcome_ = Result<void>();
   loop_.Cancel(std::exchange(goodbye_over_, 0));
+  loop_.Cancel(std::exchange(low_water_timer_, 0));
   CloseDescriptor();
   queued_ = 0;
   auto unsent = std::exchange(unsent_, {});

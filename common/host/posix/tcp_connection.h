@@ -42,6 +42,7 @@ class TcpConnection final : public std::enable_shared_from_this<TcpConnection>,
 
   // As in Socket.
   size_t Read(std::span<char> into);
+  void ExpectBytes(size_t count);
   void Send(Pieces bytes);
   size_t queued_bytes() const { return queued_; }
   void PauseReading();
@@ -83,6 +84,10 @@ class TcpConnection final : public std::enable_shared_from_this<TcpConnection>,
   Endpoint to_;
   std::deque<SocketAddress> addresses_;
 
+  // SO_RCVLOWAT, and the timer that resets it.
+  int low_water_mark_ = 1;
+  Strand::TimerId low_water_timer_ = 0;
+
   std::deque<Bytes> unsent_;
   // Invariant: the size of them all.
   size_t queued_ = 0;
@@ -108,6 +113,7 @@ class TcpSocket final : public Socket {
   TcpSocket& operator=(const TcpSocket&) = delete;
 
   size_t Read(std::span<char> into) override { return connection_->Read(into); }
+  void ExpectBytes(size_t count) override { connection_->ExpectBytes(count); }
   void Send(Pieces bytes) override { connection_->Send(std::move(bytes)); }
   size_t queued_bytes() const override { return connection_->queued_bytes(); }
   void PauseReading() override { connection_->PauseReading(); }

@@ -40,6 +40,7 @@ class TlsSocket final : public Socket, public std::enable_shared_from_this<TlsSo
   const std::string& protocol() const { return protocol_; }
 
   size_t Read(std::span<char> into) override;
+  void ExpectBytes(size_t count) override;
   void Send(Pieces bytes) override;
   size_t queued_bytes() const override;
   void PauseReading() override;
