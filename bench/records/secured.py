@@ -47,6 +47,8 @@ class ScramLogin:
         self.host, port = endpoint.rsplit(":", 1)
         self.port = int(port)
         self.tls = ssl.create_default_context(cafile=authority)
+        # Otherwise the system's OpenSSL settings choose the key exchange, and so its cost.
+        self.tls.set_ecdh_curve("prime256v1")
         self.salted_password = b""
 
     def connect(self) -> ssl.SSLSocket:
@@ -97,9 +99,14 @@ def log_in_repeatedly(endpoint: str, authority: pathlib.Path) -> None:
 
 class SecuredRounds(Rounds):
     def __init__(
-        self, cluster: SecuredWeir | SecuredKafka, options: argparse.Namespace, certs: pathlib.Path
+        self,
+        cluster: SecuredWeir | SecuredKafka,
+        options: argparse.Namespace,
+        certs: pathlib.Path,
+        unrelated: SecuredWeir,
     ) -> None:
         super().__init__(cluster, options)
+        self.unrelated_endpoint = unrelated.endpoints["SASL_SSL"]
         self.endpoint = cluster.endpoints["SASL_SSL"]
         self.authority = certs / "ca.crt"
         self.has_filled = False
@@ -131,18 +138,30 @@ class SecuredRounds(Rounds):
             seconds = self.options.seconds + 2
             return self.load(topic, "pace", seconds=seconds, rate=2000, linger_ms=0)["p99_ms"]
 
-    def logins(self) -> Figures:
-        quiet = self.p99()
+    def p99_beside_logins(self, endpoint: str) -> float:
         logins = multiprocessing.Process(
-            target=log_in_repeatedly, args=(self.endpoint, self.authority), daemon=True
+            target=log_in_repeatedly, args=(endpoint, self.authority), daemon=True
         )
         logins.start()
-        busy = self.p99()
+        p99 = self.p99()
         if not logins.is_alive():
             raise SystemExit("the logins have ended early")
         logins.kill()
         logins.join()
-        return {"p99 ms without": quiet, "p99 ms with": busy, "with / without": busy / quiet}
+        return p99
+
+    def logins(self) -> Figures:
+        """Logins at an unrelated node show what sharing the processors costs by itself."""
+        quiet = self.p99()
+        elsewhere = self.p99_beside_logins(self.unrelated_endpoint)
+        here = self.p99_beside_logins(self.endpoint)
+        return {
+            "p99 ms without": quiet,
+            "p99 ms, logins elsewhere": elsewhere,
+            "p99 ms, logins here": here,
+            "here / without": here / quiet,
+            "here / elsewhere": here / elsewhere,
+        }
 
     def idle(self, count: int = 3000) -> Figures:
         login = ScramLogin(self.endpoint, self.authority)
@@ -190,13 +209,17 @@ def run(options: argparse.Namespace, stack: contextlib.ExitStack) -> None:
     stack.callback(weir.stop)
     kafka = SecuredKafka(folder, certs)
     stack.callback(kafka.stop)
+    (folder / "unrelated").mkdir()
+    unrelated = SecuredWeir(folder / "unrelated", options.bin.resolve(), certs)
+    stack.callback(unrelated.stop)
+    admit_user(kafka, unrelated)
     peers: dict[str, SecuredWeir | SecuredKafka] = {"weir": weir, "kafka": kafka}
     standing: dict[str, Rounds] = {}
     for name, cluster in peers.items():
         admit_user(kafka, cluster)
         cluster.freeze()
         if options.only in (None, name):
-            standing[name] = SecuredRounds(cluster, options, certs)
+            standing[name] = SecuredRounds(cluster, options, certs, unrelated)
     print("| what | | Weir | Kafka 4.4.0 | ratio |\n|---|---|--:|--:|--:|", flush=True)
     for row in ROWS:
         if options.rows.search(row.name):
