@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// docs/SETTINGS.md has a row for each config, with its default.
+// docs/reference/settings.md has a row for each config, with its default.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -13,7 +13,7 @@ namespace weir::metadata {
 namespace {
 
 std::string Page() {
-  std::ifstream file("docs/SETTINGS.md");
+  std::ifstream file("docs/reference/settings.md");
   return {std::istreambuf_iterator<char>(file), {}};
 }
 
@@ -29,7 +29,7 @@ TEST(SettingsPage, HasEachConfigWithItsDefault) {
   ASSERT_FALSE(page.empty());
   for (auto definitions : {TopicConfigDefinitions(), ClusterConfigDefinitions()}) {
     for (const ConfigDefinition& definition : definitions) {
-      EXPECT_TRUE(page.contains(RowOf(definition))) << "docs/SETTINGS.md lacks this row, or has "
+      EXPECT_TRUE(page.contains(RowOf(definition))) << "settings.md lacks this row, or has "
                                                     << "another default:" << RowOf(definition);
     }
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Manages a topic through the admin API: go run . HOST:PORT. See docs/ADMIN_API.md.
+// Manages a topic through the admin API: go run . HOST:PORT. See docs/reference/admin-api.md.
 package main
 
 import (

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # mypy: disable-error-code="attr-defined, import-untyped"
-"""Manages a topic through the admin API: admin.py HOST:PORT. See docs/ADMIN_API.md."""
+"""Manages a topic through the admin API: admin.py HOST:PORT. See docs/reference/admin-api.md."""
 
 import sys
 import uuid

@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: Apache-2.0
-"""Runs the examples of docs/ADMIN_API.md as the page says, against a cluster of `weir dev`.
+"""Runs the examples of docs/reference/admin-api.md against a cluster of `weir dev`.
 
 Needs `bazel build //tests/stage`, python3-venv, Go, and the registries of both languages.
 """
@@ -17,7 +17,7 @@ from tests.docs.page import Page, PageError, Step
 from tests.docs.walk import Walk
 from tests.stage.stage import ROOT, Stage
 
-PAGE = "docs/ADMIN_API.md"
+PAGE = "docs/reference/admin-api.md"
 
 
 def main() -> None:

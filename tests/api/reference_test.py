@@ -12,7 +12,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from tests.api import reference
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE = ROOT / "docs/ADMIN_API.md"
+PAGE = ROOT / "docs/reference/admin-api.md"
 PROTOS = "proto/admin/*.proto"
 BORDER = "<!-- What follows is made from the protos: tests/api/reference_test.py --write -->\n\n"
 

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Kafka's clients in several languages, and Kafka's own command-line tools, against three nodes and
-three controllers of Weir on this machine. Prints the page that stands in docs/KAFKA_CLIENTS.md.
+three controllers of Weir on this machine. Prints docs/reference/kafka-clients.md.
 
 On demand only; ./test has librdkafka and kcat. Needs Python 3, Java 17, Maven, Go 1.26 and Node 20
 with their registries, and some ten minutes.
 
-  tests/compat/clients.py > docs/KAFKA_CLIENTS.md     all of them, on what is built now
+  tests/compat/clients.py > docs/reference/kafka-clients.md     all of them, on what is built now
   tests/compat/clients.py --only sarama,tools         some; there are also the applications
   tests/compat/clients.py --steps 'kill|gzip'         steps whose name has this in it (a regex)
   tests/compat/clients.py --logs FOLDER               keeps what every process has logged

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Sends the same seeded requests to one node of Weir and to one Apache Kafka broker, and compares
-the responses. Exits 1 if they differ in a way that docs/KAFKA_DIFFERENCES.md does not list, or if
+the responses. Exits 1 on a difference that docs/reference/kafka-differences.md lacks, or if
 an API that Weir serves was never asked.
 
 Needs Java 17, Maven, kcat, and `bazel build //cli:weir //controller //storage`.
@@ -26,12 +26,12 @@ import wire
 from transcript import CASES, Transcript
 
 ROOT = Path(__file__).resolve().parents[2]
-TABLE = ROOT / "docs" / "KAFKA_DIFFERENCES.md"
+TABLE = ROOT / "docs/reference/kafka-differences.md"
 sys.path.append(str(ROOT / "bench" / "records"))
 clusters = importlib.import_module("clusters")
 secured_clusters = importlib.import_module("secured_clusters")
 
-# Where the defaults differ on purpose (docs/SETTINGS.md), both get the same value.
+# Where the defaults differ on purpose (docs/reference/settings.md), both get the same value.
 SETTINGS = [
     "auto.create.topics.enable=false",
     "group.initial.rebalance.delay.ms=0",

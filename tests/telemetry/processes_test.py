@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Real processes: where their flags come from, their logs and their HTTP port.
 
-With WEIR_REWRITE=1 it writes the tables of docs/FLAGS.md and docs/METRICS.md anew.
+With WEIR_REWRITE=1 it writes the tables of flags.md and metrics.md in docs/reference.
 """
 
 import http.client
@@ -84,7 +84,7 @@ class Processes(unittest.TestCase):
         return [json.loads(line) for line in whole_lines]
 
     def assert_page(self, name: str, tables: dict[str, str]) -> None:
-        page = ROOT / "docs" / name
+        page = ROOT / "docs/reference" / name
         text = page.read_text().partition(GENERATED)[0] + GENERATED
         text += "".join(f"\n## {title}\n\n{table}" for title, table in tables.items())
         if "WEIR_REWRITE" in os.environ:
@@ -181,7 +181,7 @@ class Processes(unittest.TestCase):
     def test_the_manual_has_every_flag(self) -> None:
         programs = ("weir-controller", "weir-storage")
         self.assert_page(
-            "FLAGS.md", {p: self.stage.run(p, "--print_flags=markdown") for p in programs}
+            "flags.md", {p: self.stage.run(p, "--print_flags=markdown") for p in programs}
         )
 
     def test_the_manual_has_every_metric(self) -> None:
@@ -203,7 +203,7 @@ class Processes(unittest.TestCase):
             "Controllers": of_controller - of_node,
         }
         self.assert_page(
-            "METRICS.md", {t: head + "".join(sorted(rows)) for t, rows in parts.items()}
+            "metrics.md", {t: head + "".join(sorted(rows)) for t, rows in parts.items()}
         )
 
 

@@ -125,7 +125,7 @@ Findings NamedPagesExist(const Tree& tree) {
   return findings;
 }
 
-constexpr const char* kArchitecture = "docs/ARCHITECTURE.md";
+constexpr const char* kArchitecture = "docs/design/source-tree.md";
 
 struct ShownFolder {
   size_t line = 0;

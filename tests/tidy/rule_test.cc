@@ -141,14 +141,14 @@ std::vector<Example> Documents() {
        "  F(\"do"
        "cs/none.md\");\n"},
       {"ArchitectureShowsTheTree",
-       "docs/ARCHITECTURE.md",
+       "docs/design/source-tree.md",
        "# No tree\n",
-       "## The tree\n```\na/  one\n  b/c/   two\ndocs/  three\n```\n",
+       "## The tree\n```\na/  one\n  b/c/   two\ndocs/design/  three\n```\n",
        {{"a/b/c/d.h", ""}}},
       {"ArchitectureShowsTheTree",
-       "docs/ARCHITECTURE.md",
-       "## The tree\n```\na/  one\ndocs/  two\ngone/  three\n```\n",
-       "## The tree\n```\na/  one\ndocs/  two\n```\n",
+       "docs/design/source-tree.md",
+       "## The tree\n```\na/  one\ndocs/design/  two\ngone/  three\n```\n",
+       "## The tree\n```\na/  one\ndocs/design/  two\n```\n",
        {{"a/d.h", ""}, {"a/testdata/e.txt", ""}}},
   };
 }

@@ -55,7 +55,7 @@ class Damage : public testing::TestWithParam<Ending> {
           << what << ": says nothing of " << phrase << ": " << words;
     }
     EXPECT_EQ(words.find("is damaged"), words.rfind("is damaged")) << "said twice: " << words;
-    // Where only something is missing, nobody knows of which file: docs/QUORUM_DISK.md.
+    // Where only something is missing, nobody knows of which file: docs/design/quorum-storage.md.
     if (words.find("checksum mismatch") == std::string::npos) return;
     ++named_;
     EXPECT_NE(words.find(path), std::string::npos) << what << ": names another file: " << words;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A QuorumLog in a RocksDB of its own: every write is synced, and whatever was acknowledged is
-// there, or Load says kCorrupt and what to do (docs/QUORUM_DISK.md). Beside the folder lies a file
-// "<folder>.mark".
+// there, or Load says kCorrupt and what to do (docs/design/quorum-storage.md).
+// Beside the folder lies a file "<folder>.mark".
 //
 // After kFull the same write is to be tried again, from time to time, and is done when there is
 // room. Until then every other is refused as kFull, too, and reads go on; they, and a process that

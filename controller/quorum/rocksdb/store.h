@@ -4,7 +4,7 @@
 //
 // How it knows that nothing is missing: an account (entry_codec.h) says in each write what there
 // must be, each entry knows the term of the one before it, and a mark beside the folder says how
-// many writes there were. docs/QUORUM_DISK.md tells what follows from that, and what does not.
+// many writes there were. docs/design/quorum-storage.md tells what follows from that.
 #pragma once
 
 #include <rocksdb/db.h>
