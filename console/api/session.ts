@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// Who is logged in, and how this console is configured.
+import { createContext, useContext } from "react";
+
+// The response of auth/session.
+export interface Session {
+  // As in "User:alice"; empty before a login.
+  principal: string;
+  login_required: boolean;
+  login_methods: ("password" | "oidc")[];
+  read_only: boolean;
+  authorization: "off" | "log" | "enforce";
+  // Empty: the audit log is not written to a topic.
+  audit_topic: string;
+  node_id: number;
+  version: string;
+}
+
+export const CurrentSession = createContext<Session | undefined>(undefined);
+
+export function useSession(): Session {
+  const session = useContext(CurrentSession);
+  if (!session) throw new Error("useSession is used outside of the App");
+  return session;
+}
