@@ -7,6 +7,7 @@ Each linter is first given a planted finding, so that one that has stopped check
 import concurrent.futures
 import dataclasses
 import itertools
+import json
 import os
 import re
 import subprocess
@@ -94,6 +95,34 @@ def shellcheck(files: list[Path]) -> str:
     return findings_of("shellcheck", "--external-sources", *files)
 
 
+def eslint(files: list[Path]) -> str:
+    # It ignores files outside of its working directory, as a planted one is.
+    command = ["eslint", "--max-warnings=0", f"--config={ROOT}/.ci/eslint.config.cjs"]
+    paths = [file.resolve() for file in files]
+    folder = os.path.commonpath([path.parent for path in paths])
+    return findings_of("env", f"--chdir={folder}", *command, *paths)
+
+
+def prettier(files: list[Path]) -> str:
+    return findings_of("prettier", "--no-config", "--print-width=100", "--check", *files)
+
+
+def tsc(files: list[Path]) -> str:
+    project = {"extends": f"{ROOT}/console/tsconfig.json", "include": []}
+    with tempfile.NamedTemporaryFile("w", suffix=".json") as config:
+        json.dump({**project, "files": [str(file.resolve()) for file in files]}, config)
+        config.flush()
+        return findings_of("tsc", "--project", config.name)
+
+
+def is_typescript(file: Path) -> bool:
+    return file.suffix in (".ts", ".tsx")
+
+
+def is_web(file: Path) -> bool:
+    return is_typescript(file) or file.suffix in (".css", ".cjs")
+
+
 def is_cpp(file: Path) -> bool:
     return file.suffix in (".cc", ".h")
 
@@ -133,6 +162,9 @@ LINTERS = [
     Linter(ruff, is_python, "a.py", "import os\n", "F401"),
     Linter(mypy, is_python_source, "a.py", "def f(x):\n    return x\n", "no-untyped-def"),
     Linter(shellcheck, is_shell, "a", "#!/bin/sh\nrm $1\n", "SC2086"),
+    Linter(eslint, is_typescript, "a.ts", "export let x: any;\n", "no-explicit-any"),
+    Linter(prettier, is_web, "a.ts", "let  x\n", "Code style issues"),
+    Linter(tsc, is_typescript, "a.ts", "export const f = (x) => x;\n", "TS7006"),
 ]
 
 
