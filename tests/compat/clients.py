@@ -66,7 +66,7 @@ PAGE = """# Kafka's clients
 
 Unmodified clients, and Kafka's own tools, against three nodes and three controllers of {cluster}
 on one machine, on {day}. Only what was run is here. `tests/compat/clients.py` runs it again and
-prints this page; [what each step does](../tests/compat/clients/README.md).
+prints this page; [what each step does](../../tests/compat/clients/README.md).
 "lacks": the client cannot do it, with Apache Kafka either; the step was not run.
 """
 
