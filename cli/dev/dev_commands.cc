@@ -28,8 +28,8 @@ int Stop(const DevOptions& options) {
   auto state = Load(options);
   if (!state) return Complain(state.error().message);
   EndAll(*state);
-  std::cerr << "Stopped. The data stays in " << options.absolute_folder() << "; "
-            << options.place().Dev("start") << " goes on with it, "
+  std::cerr << "Stopped. The data stays in " << options.absolute_folder() << ": "
+            << options.place().Dev("start") << " resumes with it, and "
             << options.place().Dev("start --force") << " deletes it.\n";
   return kOk;
 }
@@ -37,7 +37,7 @@ int Stop(const DevOptions& options) {
 int Status(const Common& common, const DevOptions& options) {
   auto state = Load(options);
   if (!state) return Complain(state.error().message);
-  Listing listing({"name", "state", "pid", "endpoint", "kafka", "metrics", "log"});
+  Listing listing({"name", "state", "pid", "endpoint", "kafka", "metrics", "console", "log"});
   auto known = [](const std::string& at) { return at.empty() ? Json() : Json(at); };
   bool all = true;
   for (const DevProcess& process : state->processes) {
@@ -45,7 +45,7 @@ int Status(const Common& common, const DevOptions& options) {
     all = all && running;
     listing.Add({process.name, running ? "running" : "stopped",
                  running ? Json(process.pid) : Json(), process.endpoint, known(process.kafka()),
-                 known(process.http()), process.log_path()});
+                 known(process.http()), known(state->ConsoleUrl(process)), process.log_path()});
   }
   Print(common, listing);
   return all ? kOk : kUnhealthy;
@@ -90,7 +90,7 @@ int ResolveRoles(const Common& common, const DevState& state, std::vector<std::s
   };
   if (std::ranges::none_of(names, is_role)) return kOk;
   if (Running(state, /*of_controllers=*/false).empty()) {
-    return Complain("no node of this cluster runs: name the processes that are meant");
+    return Complain("no node of this cluster is running: give the processes by name");
   }
   std::map<std::string, std::string> roles;
   int code = RunOnCluster(common, DestinationOf(state),
@@ -123,7 +123,7 @@ int Kill(const Common& common, const DevOptions& options) {
   // One after the other without a pause: those named die at once.
   for (size_t i = 0; i < names.size(); ++i) {
     DevProcess* process = state->Find(names[i]);
-    if (!SignalProcess(*process, SIGKILL)) return Complain(process->name + " does not run");
+    if (!SignalProcess(*process, SIGKILL)) return Complain(process->name + " is not running");
     std::cerr << "Killed " << process->name << " (pid " << process->pid << ")";
     if (names[i] != options.processes[i]) std::cerr << ", the " << options.processes[i];
     std::cerr << ".\n";
@@ -144,18 +144,19 @@ int Restart(const Common& common, const DevOptions& options) {
       if (!IsRunning(process)) names.push_back(process.name);
     }
   } else if (names.empty()) {
-    return Complain("say which process, or --killed for all that do not run", kUsage);
+    return Complain("name a process, or give --killed for all stopped ones", kUsage);
   }
   // What a copy starts at the ports of the original would join the original's cluster.
   if (const auto taken = TakenFrom(*state); !taken.empty()) {
-    return Complain("another process listens at " + taken.front() + ", which is a port of this " +
-                    "cluster: it gets others with " + options.place().Dev("start"));
+    return Complain("another program listens at " + taken.front() + ", which is a port of this " +
+                    "cluster: move to new ports with " + options.place().Dev("start"));
   }
   for (const std::string& name : names) {
     DevProcess* process = state->Find(name);
     if (!process) return NoSuchProcess(*state, name);
     EndProcesses({*process}, kStopSeconds);
-    auto started = RenewHttpPorts(*state);
+    auto started = RenewConsolePorts({}, *state);
+    if (started) started = RenewHttpPorts(*state);
     if (started) started = StartProcess(*process);
     if (!started) return Complain(started.error().message);
     auto saved = SaveDevState(options.absolute_folder(), *state);
@@ -168,7 +169,7 @@ int Restart(const Common& common, const DevOptions& options) {
 CLI::App* AddDev(CLI::App* noun, const char* name, const char* help, const char* footer,
                  DevOptions& options) {
   CLI::App* added = noun->add_subcommand(name, help);
-  added->add_option("--dir", options.folder, "The folder that the cluster lives in")
+  added->add_option("--dir", options.folder, "The directory for the cluster's data and logs")
       ->capture_default_str();
   added->footer(footer);
   return added;
@@ -180,31 +181,37 @@ void AddStart(CLI::App* noun, Invocation& invocation, std::shared_ptr<DevOptions
                            "  weir dev start\n"
                            "  weir dev start --dir /tmp/weir --controllers 1 --nodes 1\n"
                            "  weir dev start --kafka-port 9092 --auto-create-topics\n"
+                           "  weir dev start --console-port 9295\n"
                            "  weir dev start --secure\n"
                            "  weir dev start --force",
                            *options);
-  start->add_option("--controllers", options->controllers, "How many controllers")
+  start->add_option("--controllers", options->controllers, "The number of controllers")
       ->check(CLI::Range(1, 9))
       ->default_str("3");
-  start->add_option("-n,--nodes", options->nodes, "How many storage nodes")
+  start->add_option("-n,--nodes", options->nodes, "The number of storage nodes")
       ->check(CLI::Range(1, 20))
       ->default_str("3");
   start
       ->add_option("--kafka-port", options->kafka_port,
-                   "Where the first node serves Kafka's clients; the others at the next ports. "
-                   "Without it, free ones are found")
+                   "The Kafka port of the first node; the other nodes use the following ports. "
+                   "Default: free ports")
+      ->check(CLI::Range(1024, 65500));
+  start
+      ->add_option("--console-port", options->console_port,
+                   "The web console's port on the first node; the other nodes use the following "
+                   "ports. Default: free ports")
       ->check(CLI::Range(1024, 65500));
   start->add_flag(
       "--force", options->force,
       "Delete the cluster in --dir, with all its topics and records, and start a new one");
   start->add_flag("--secure", options->secure,
-                  "With TLS, SASL, ACLs and an audit log; commands in this folder act as the "
-                  "super user admin");
+                  "Enable TLS, SASL, ACLs, console login and an audit log. Commands run in this "
+                  "directory act as the super user admin");
   start->add_flag("--auto-create-topics", options->auto_create_topics,
                   "Create a topic when a Kafka client first uses it: sets "
                   "auto.create.topics.enable=true, which stays set");
   start->add_option("--bin", options->binaries,
-                    "Where the programs weir-controller and weir-storage are");
+                    "The directory that contains weir-controller and weir-storage");
   start->callback([&invocation, options] {
     invocation.run = [&invocation, options] { return StartDev(invocation.common, *options); };
   });
@@ -214,37 +221,37 @@ void AddStart(CLI::App* noun, Invocation& invocation, std::shared_ptr<DevOptions
 
 void AddDevCommands(CLI::App& app, Invocation& invocation) {
   auto options = std::make_shared<DevOptions>();
-  CLI::App* noun = app.add_subcommand("dev", "A whole cluster on this machine");
+  CLI::App* noun = app.add_subcommand("dev", "Run a development cluster on this machine");
   noun->require_subcommand(1);
   AddStart(noun, invocation, options);
-  AddDev(noun, "stop", "Stop the cluster; its data stays",
+  AddDev(noun, "stop", "Stop the cluster, and keep its data",
          "Examples:\n  weir dev stop\n  weir dev stop --dir /tmp/weir", *options)
       ->callback([&invocation, options] { invocation.run = [options] { return Stop(*options); }; });
-  CLI::App* status =
-      AddDev(noun, "status", "The cluster's processes; exit code 3 if one does not run",
-             "Examples:\n  weir dev status\n  weir dev status --format json", *options);
+  CLI::App* status = AddDev(
+      noun, "status", "List the processes and their addresses; exit code 3 if one is stopped",
+      "Examples:\n  weir dev status\n  weir dev status --format json", *options);
   AddFormat(status, invocation);
   AddWatch(status, invocation);
   OnNamed(status, invocation, [options](const Common& common) {
     return common.watch ? WatchStatus(common, *options) : Status(common, *options);
   });
-  CLI::App* kill = AddDev(noun, "kill", "Kill processes at once (SIGKILL)",
+  CLI::App* kill = AddDev(noun, "kill", "Kill processes with SIGKILL, to try out a failure",
                           "Examples:\n"
                           "  weir dev kill node-2\n"
                           "  weir dev kill busiest-node active-controller",
                           *options);
   kill->add_option("NAME", options->processes,
-                   "As weir dev status lists them; or busiest-node, active-controller")
+                   "A name from weir dev status, busiest-node or active-controller")
       ->required();
   kill->callback([&invocation, options] {
     invocation.run = [&invocation, options] { return Kill(invocation.common, *options); };
   });
   CLI::App* restart =
-      AddDev(noun, "restart", "Start processes again, ending them in order if they run",
+      AddDev(noun, "restart", "Restart processes; running ones are shut down cleanly first",
              "Examples:\n  weir dev restart node-2\n  weir dev restart --killed", *options);
   restart->add_option("NAME", options->processes,
-                      "As weir dev status lists them; or busiest-node, active-controller");
-  restart->add_flag("--killed", options->killed, "All that do not run");
+                      "A name from weir dev status, busiest-node or active-controller");
+  restart->add_flag("--killed", options->killed, "Start all stopped processes");
   restart->callback([&invocation, options] {
     invocation.run = [&invocation, options] { return Restart(invocation.common, *options); };
   });

@@ -14,6 +14,7 @@
 #include "cli/security/security_change.h"
 #include "cli/words/joined.h"
 #include "common/host/posix/system_clock.h"
+#include "proto/admin/admin.pb.h"
 #include "proto/admin/security.pb.h"
 
 namespace weir::cli {
@@ -25,6 +26,9 @@ constexpr char kPasswordFile[] = "admin.password";
 constexpr char kTokenSecretFile[] = "delegation-token.secret";
 constexpr char kKcatFile[] = "kcat.conf";
 constexpr char kJavaFile[] = "client.properties";
+// Not "audit": a cluster from an earlier release may have a topic of that name for other records.
+constexpr char kAuditTopic[] = "weir-audit";
+constexpr char kAuditTopicFlag[] = "--audit_topic=";
 
 std::string AuditLogOf(const DevProcess& process) {
   return "logs/" + process.name + ".audit.jsonl";
@@ -107,6 +111,15 @@ void MakeSecure(DevState& state) {
   }
 }
 
+void AddAuditTopicFlag(DevState& state) {
+  if (std::ranges::any_of(state.processes, IsRunning)) return;
+  const auto is_flag = [](const std::string& word) { return word.starts_with(kAuditTopicFlag); };
+  for (DevProcess& process : state.processes) {
+    if (std::ranges::any_of(process.command, is_flag)) continue;
+    process.command.push_back(std::string(kAuditTopicFlag) + kAuditTopic);
+  }
+}
+
 Result<void> WriteSecurityFiles(const DevState& state, const std::string& folder) {
   if (auto renewed = RenewCertificates(state, folder); !renewed) return renewed;
   const auto token_secret = ReadOrCreateSecret(fs::path(folder) / kTokenSecretFile);
@@ -128,6 +141,16 @@ host::Task<int> CreateAdminUser(Cluster& cluster, std::string folder) {
   co_return Complain(created.error());
 }
 
+host::Task<int> CreateAuditTopic(Cluster& cluster) {
+  weir::admin::v1::CreateTopicRequest request;
+  request.set_topic(kAuditTopic);
+  request.set_partition_count(1);
+  const auto created = co_await AskToChange<weir::admin::v1::CreateTopicResponse>(
+      cluster, "Topics/CreateTopic", request);
+  if (created || created.error().reason == "TOPIC_ALREADY_EXISTS") co_return kOk;
+  co_return Complain(created.error());
+}
+
 void DeleteSecurityFiles(const DevState& state, const std::string& folder) {
   std::vector<std::string> names = {kPasswordFile, kTokenSecretFile, kKcatFile, kJavaFile};
   for (const DevProcess& process : state.processes) names.push_back(AuditLogOf(process));
@@ -143,7 +166,7 @@ std::string SecuritySummary(const std::string& folder) {
       "User:       admin, whose password is in " + path(kPasswordFile),
       "kcat:       -F " + path(kKcatFile),
       "Java:       --command-config " + path(kJavaFile),
-      "Audit log:  " + path("logs") + "/*.audit.jsonl"};
+      "Audit log:  " + path("logs") + "/*.audit.jsonl, and the topic " + kAuditTopic};
   return Joined(lines, "\n") + "\n";
 }
 

@@ -79,7 +79,7 @@ void BeginAnew(const Result<DevState>& state, const std::string& folder) {
 Result<void> CheckCounts(const DevOptions& options, const DevState& state) {
   const auto controllers = static_cast<int>(state.Endpoints(/*of_controllers=*/true).size());
   const auto nodes = static_cast<int>(state.Endpoints(/*of_controllers=*/false).size());
-  const std::string rest = "; start it without that, or delete it and its data with --force";
+  const std::string rest = "; leave out that option, or delete it and its data with --force";
   auto differs = [&](const std::optional<int>& asked, int there, const char* what) {
     return Fail(Error::Kind::kInvalid, "the cluster in " + options.absolute_folder() + " has " +
                                            std::to_string(there) + " " + what + ", not " +
@@ -109,7 +109,7 @@ enum class Who { kControllers, kAll };
 Result<void> StartAll(DevState& state, const std::string& folder, Who who) {
   std::error_code error;
   fs::create_directories(folder + "/logs", error);
-  if (error) return Fail(Error::Kind::kIo, "cannot make " + folder + ": " + error.message());
+  if (error) return Fail(Error::Kind::kIo, "cannot create " + folder + ": " + error.message());
   for (DevProcess& process : state.processes) {
     if (IsRunning(process) || (who == Who::kControllers && !process.is_controller())) continue;
     auto started = StartProcess(process);
@@ -124,7 +124,7 @@ Result<void> StartAll(DevState& state, const std::string& folder, Who who) {
 // Until all nodes are active, or `seconds` have passed.
 host::Task<int> WaitForNodes(Cluster& cluster, int nodes, int seconds) {
   Instant deadline = cluster.host.clock.Now() + std::chrono::seconds(seconds);
-  std::string last = "no answer";
+  std::string last = "no response";
   while (true) {
     auto health = co_await AskHealth(cluster);
     if (health) {
@@ -180,7 +180,7 @@ host::Task<int> TellMoves(Cluster& cluster, std::vector<std::string> controllers
 void ShowDead(const DevState& state) {
   for (const DevProcess& process : state.processes) {
     if (IsRunning(process) || process.pid == 0) continue;
-    std::cerr << process.name << " has ended; the last lines of " << process.log_path() << ":\n"
+    std::cerr << process.name << " has exited; the last lines of " << process.log_path() << ":\n"
               << Tail(process.log_path(), 8);
   }
 }
@@ -190,9 +190,9 @@ int Found(const Common& common, DevState& state, const std::string& folder) {
   auto started = StartAll(state, folder, have_moved ? Who::kControllers : Who::kAll);
   if (!started) return Complain(started.error().message);
   if (have_moved) {
-    std::cerr << "Others listen at its ports; its controllers agree on new ones...\n";
+    std::cerr << "Other programs use the cluster's ports; moving it to new ones...\n";
   } else {
-    std::cerr << "Started " << state.processes.size() << " processes; founding the cluster...\n";
+    std::cerr << "Started " << state.processes.size() << " processes; waiting for the cluster...\n";
   }
   const auto controllers = state.Endpoints(/*of_controllers=*/true);
   Destination direct = DestinationOf(state);
@@ -208,15 +208,37 @@ int Found(const Common& common, DevState& state, const std::string& folder) {
   return started ? kOk : Complain(started.error().message);
 }
 
+void PrintSummary(const DevOptions& options, const DevState& state) {
+  const std::vector<std::string> nodes = state.Endpoints(/*of_controllers=*/false);
+  const std::string bootstrap = Joined(nodes);
+  const std::string kafka = Joined(state.KafkaEndpoints());
+  const std::string console = state.ConsoleUrl();
+  if (!console.empty()) std::cout << "Console:    " << console << "\n";
+  std::cout << "Bootstrap:  " << bootstrap << "\nFolder:     " << options.absolute_folder() << "\n";
+  if (!kafka.empty()) std::cout << "Kafka:      bootstrap.servers=" << kafka << "\n";
+  if (state.is_secure) std::cout << SecuritySummary(options.folder);
+  std::cout << std::flush;
+  if (!state.is_secure) {
+    if (!console.empty())
+      std::cerr << "\nOpen " << console << " in a browser to see the cluster.\n";
+    std::cerr << NextSteps(options.place(), bootstrap, kafka, static_cast<int>(nodes.size()));
+    return;
+  }
+  if (!console.empty()) std::cerr << ConsoleLoginSteps(options.place(), console);
+  std::cerr << SecureNextSteps(options.place(), bootstrap);
+}
+
 int BringUp(const Common& common, const DevOptions& options, DevState& state) {
   const std::string folder = options.absolute_folder();
-  if (auto ports = RenewHttpPorts(state); !ports) return Complain(ports.error().message);
+  auto ports = RenewConsolePorts(options.ports(), state);
+  if (ports) ports = RenewHttpPorts(state);
+  if (!ports) return Complain(ports.error().message);
   if (state.is_secure) {
+    AddAuditTopicFlag(state);
     if (auto files = WriteSecurityFiles(state, folder); !files)
       return Complain(files.error().message);
   }
   const Destination as_admin = DestinationOf(state);
-  const std::string bootstrap = Joined(as_admin.endpoints);
   const auto nodes = static_cast<int>(as_admin.endpoints.size());
   int code = Found(common, state, folder);
   if (code == kOk) {
@@ -228,6 +250,7 @@ int BringUp(const Common& common, const DevOptions& options, DevState& state) {
     code = RunOnCluster(common, as_admin,
                         [&](Cluster& cluster) { return CreateAdminUser(cluster, folder); });
   }
+  if (code == kOk && state.is_secure) code = RunOnCluster(common, as_admin, CreateAuditTopic);
   if (code == kOk && options.auto_create_topics) {
     code = RunOnCluster(common, as_admin, EnableAutoCreation);
   }
@@ -235,12 +258,7 @@ int BringUp(const Common& common, const DevOptions& options, DevState& state) {
     ShowDead(state);
     return code;
   }
-  const std::string kafka = Joined(state.KafkaEndpoints());
-  std::cout << "Bootstrap:  " << bootstrap << "\nFolder:     " << folder << std::endl;
-  if (!kafka.empty()) std::cout << "Kafka:      bootstrap.servers=" << kafka << std::endl;
-  if (state.is_secure) std::cout << SecuritySummary(options.folder) << std::flush;
-  std::cerr << (state.is_secure ? SecureNextSteps(options.place(), bootstrap)
-                                : NextSteps(options.place(), bootstrap, kafka, nodes));
+  PrintSummary(options, state);
   return kOk;
 }
 
@@ -256,11 +274,11 @@ int StartAgain(const Common& common, const DevOptions& options, DevState& state)
   const size_t running = Running(state, true).size() + Running(state, false).size();
   if (running == state.processes.size()) {
     const std::string setting = "weir config set " + std::string(kAutoCreateTopics) + "=true";
-    return Complain("a cluster is running in " + folder + " already: " +
+    return Complain("a cluster is already running in " + folder + ": " +
                     (options.auto_create_topics ? "change it with " + setting
                                                 : "see " + options.place().Dev("status")));
   }
-  std::cerr << "Starting again the cluster that is in " << folder << ".\n";
+  std::cerr << "Starting the existing cluster in " << folder << ".\n";
   auto ready = RenewPrograms(options, state);
   if (ready) ready = RenewPorts(options.ports(), state);
   if (!ready) return Complain(ready.error().message);
@@ -301,7 +319,7 @@ void EndAll(const DevState& state) {
 
 int StartDev(const Common& common, const DevOptions& options) {
   if (common.credentials != Credentials()) {
-    return Complain("a dev cluster makes its own certificates and users: give --secure", kUsage);
+    return Complain("a dev cluster creates its own certificates and users: give --secure", kUsage);
   }
   const std::string folder = options.absolute_folder();
   auto state = LoadDevState(folder);
@@ -313,8 +331,8 @@ int StartDev(const Common& common, const DevOptions& options) {
   } else if (!is_new) {
     return Complain(state.error().message + "; --force deletes that cluster and its data");
   } else if (!DataIn(folder).empty()) {
-    return Complain("there is data of a cluster in " + folder + ", and no dev.json that says how " +
-                    "it ran; --force deletes that data");
+    return Complain(folder + " holds a cluster's data, but no dev.json that says how to start " +
+                    "it; --force deletes that data");
   }
   auto fresh = PlanNew(options);
   if (!fresh) return Complain(fresh.error().message);

@@ -21,6 +21,8 @@ struct DevOptions {
   std::optional<int> nodes;
   // Of the first node's listener for Kafka's clients; the others have the next ones.
   std::optional<int> kafka_port;
+  // The same for the web console.
+  std::optional<int> console_port;
   bool force = false;
   bool secure = false;
   bool auto_create_topics = false;
@@ -31,7 +33,7 @@ struct DevOptions {
 
   std::string absolute_folder() const;
   DevPlace place() const;
-  PortsAsked ports() const { return {kafka_port, place()}; }
+  PortsAsked ports() const { return {kafka_port, place(), console_port}; }
 };
 
 int StartDev(const Common& common, const DevOptions& options);

@@ -165,6 +165,26 @@ class Alone(Case):
         self.sh("weir dev start; weir topic list --profile p")
         self.assertNotIn(None, self.column("weir dev status", "metrics"))
 
+    def test_an_older_folder_gains_a_console_at_the_requested_port(self) -> None:
+        started = self.sh("weir dev start --controllers 1 --nodes 1")
+        controller, node = self.column("weir dev status", "console")
+        self.assertIsNone(controller)
+        self.assertIn(f"Console:    {node}\n", started)
+        self.assertIn(node, self.sh("weir dev status"))
+        self.assertIn("<html", self.sh(f"curl -fsS {node}"))
+
+        older = "jq 'del(.processes[].command[] | select(test(\"^--console_listen\")))'"
+        self.sh(f"weir dev stop; {older} .weir/dev.json > old; mv old .weir/dev.json")
+        self.assertEqual(self.column("weir dev status", "console", 3), [None, None])
+        port = self.stage.free_ports()
+        with socket.create_server(("127.0.0.1", port)):
+            self.refused(f"weir dev start --console-port {port}", 1, "another --console-port")
+        self.refused("weir dev start --console-port 80", 2, "1024")
+        self.sh(f"weir dev start --console-port {port}")
+        url = f"http://127.0.0.1:{port}/"
+        self.assertEqual(self.column("weir dev status", "console"), [None, url])
+        self.assertIn("<html", self.sh(f"curl -fsS {url}"))
+
 
 class WithCluster(Case):
     processes: Any

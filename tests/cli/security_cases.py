@@ -141,9 +141,13 @@ class CredentialsAlone(Case):
     def test_a_secure_dev_cluster_stays_secure_when_it_moves_and_restarts(self) -> None:
         self.sh(f"{START} --nodes 1; weir topic create kept; weir dev restart busiest-node")
         former = self.column("weir dev status", "endpoint")
-        self.sh("weir dev stop; mkdir moved; mv .weir moved")
+        # An earlier release gave a secure cluster no audit topic.
+        older = "jq 'del(.processes[].command[] | select(test(\"^--audit_topic\")))'"
+        self.sh(f"weir dev stop; {older} .weir/dev.json > old; mv old .weir/dev.json")
+        self.sh("mkdir moved; mv .weir moved")
         self.enterContext(socket.create_server(("127.0.0.1", int(former[0].split(":")[1]))))
         self.sh("cd moved; weir dev start")
+        self.assertEqual(self.sh("grep -c audit_topic=weir-audit moved/.weir/dev.json"), "2\n")
         self.assertIn("kept", self.sh("cd moved; kcat -F .weir/kcat.conf -L"))
         node = self.column("cd moved; weir dev status", "endpoint")[1]
         self.refused(f"weir topic list -b {node} {AT_ONCE}", 1, "TLS")
@@ -181,6 +185,19 @@ class WithSecureCluster(Case):
             self.assertEqual(mode(folder / name), 0o600)
         self.assertIn("2 brokers", self.sh("kcat -F .weir/kcat.conf -L"))
         self.sh("weir cluster health; weir cluster listeners; weir quorum status")
+
+    def test_the_console_needs_tls_and_a_login(self) -> None:
+        url = self.column("weir dev status", "console")[1]
+        self.assertTrue(url.startswith("https://127.0.0.1:"), url)
+        self.assertIn(f"Open {url} and log in as admin", self.started)
+        self.assertIn("must trust the certificate authority in .weir/certs/ca.crt", self.started)
+        topics = f"curl -sS --cacert .weir/certs/ca.crt {url}api/weir.admin.v1.Topics/ListTopics"
+        self.assertEqual(json.loads(self.sh(topics))["code"], "unauthenticated")
+        self.assertIn("weir-audit", self.sh(f'{topics} -f -u "admin:$(cat .weir/admin.password)"'))
+
+    def test_the_audit_log_also_goes_to_a_topic(self) -> None:
+        self.sh("weir topic create audited")
+        eventually(lambda: self.assertIn("audited", self.sh("weir consume weir-audit")))
 
     def test_a_caller_without_the_right_credentials_is_told_at_once(self) -> None:
         self.sh("weir cert init --dir other; echo wrong > wrong")

@@ -42,45 +42,81 @@ std::set<int> PortsOf(const DevState& state) {
   return ports;
 }
 
-std::set<int> KafkaPortsAsked(const PortsAsked& asked, size_t nodes) {
+// A listener that every node has, and whose first port an option can choose.
+struct NodeListener {
+  std::string option;
+  // For messages.
+  std::string purpose;
+  std::optional<int> PortsAsked::* first_port;
+  std::string (DevProcess::*endpoint)() const;
+  void (DevProcess::*set_endpoint)(const std::string&);
+};
+
+NodeListener KafkaListener() {
+  return {"--kafka-port", "Kafka clients", &PortsAsked::kafka, &DevProcess::kafka,
+          &DevProcess::SetKafka};
+}
+
+NodeListener ConsoleListener() {
+  return {"--console-port", "the console", &PortsAsked::console, &DevProcess::console,
+          &DevProcess::SetConsole};
+}
+
+std::set<int> RequestedPorts(const PortsAsked& asked, size_t nodes) {
   std::set<int> ports;
-  for (size_t i = 0; asked.kafka && i < nodes; ++i)
-    ports.insert(*asked.kafka + static_cast<int>(i));
+  for (const std::optional<int>& first : {asked.kafka, asked.console}) {
+    for (size_t i = 0; first && i < nodes; ++i) ports.insert(*first + static_cast<int>(i));
+  }
   return ports;
 }
 
-// Where others are asked for, nodes leave those that they had.
-Result<void> LeaveKafkaPorts(const PortsAsked& asked, DevState& state) {
-  if (!asked.kafka) return {};
-  int port = *asked.kafka;
+// If the listener's ports are requested, the nodes give up those that they had.
+Result<void> ReleasePorts(const NodeListener& listener, const PortsAsked& asked, DevState& state) {
+  const std::optional<int> first = asked.*listener.first_port;
+  if (!first) return {};
+  int port = *first;
   for (DevProcess* node : NodesOf(state)) {
     const std::string wanted = AtPort(port++);
     if (!IsRunning(*node)) {
-      node->SetKafka("");
-    } else if (node->kafka() != wanted) {
+      (node->*listener.set_endpoint)("");
+    } else if ((node->*listener.endpoint)() != wanted) {
       return Fail(Error::Kind::kInUse,
-                  node->name + " runs, and does not serve Kafka's clients at " + wanted +
-                      ": stop the cluster first, with " + asked.place.Dev("stop"));
+                  node->name + " is running, and does not serve " + listener.purpose + " at " +
+                      wanted + ": stop the cluster first, with " + asked.place.Dev("stop"));
     }
   }
   return {};
 }
 
-// Gives each node that lacks one a port for Kafka's clients.
-Result<void> FindKafkaPorts(const PortsAsked& asked, DevState& state) {
-  const std::set<int> own = PortsOf(state);
+// Gives the listener a port on the node with this index, unless it has one or is running.
+Result<void> AssignPort(const NodeListener& listener, const PortsAsked& asked, size_t index,
+                        DevState& state) {
   const std::vector<DevProcess*> nodes = NodesOf(state);
-  auto free = FreePorts(asked.kafka ? 0 : static_cast<int>(nodes.size()), own);
-  if (!free) return std::unexpected(free.error());
-  for (size_t i = 0; i < nodes.size(); ++i) {
-    if (!nodes[i]->kafka().empty() || IsRunning(*nodes[i])) continue;
-    const int port = asked.kafka ? *asked.kafka + static_cast<int>(i) : (*free)[i];
-    if (own.contains(port) || IsTaken(AtPort(port))) {
-      return Fail(Error::Kind::kInUse, AtPort(port) + " is taken: choose another --kafka-port");
+  DevProcess& node = *nodes[index];
+  if (!(node.*listener.endpoint)().empty() || IsRunning(node)) return {};
+  std::set<int> used = PortsOf(state);
+  if (const std::optional<int> first = asked.*listener.first_port) {
+    const int port = *first + static_cast<int>(index);
+    if (used.contains(port) || IsTaken(AtPort(port))) {
+      return Fail(Error::Kind::kInUse,
+                  AtPort(port) + " is in use: choose another " + listener.option);
     }
-    nodes[i]->SetKafka(AtPort(port));
+    (node.*listener.set_endpoint)(AtPort(port));
+    return {};
   }
+  used.merge(RequestedPorts(asked, nodes.size()));
+  const auto free = FreePorts(1, used);
+  if (!free) return std::unexpected(free.error());
+  (node.*listener.set_endpoint)(AtPort(free->front()));
   return {};
+}
+
+Result<void> FindKafkaPorts(const PortsAsked& asked, DevState& state) {
+  Result<void> assigned;
+  for (size_t i = 0; assigned && i < NodesOf(state).size(); ++i) {
+    assigned = AssignPort(KafkaListener(), asked, i, state);
+  }
+  return assigned;
 }
 
 // Gives the cluster other ports where it needs them. All of them, if nothing of it runs: else nodes
@@ -93,15 +129,16 @@ Result<void> LeaveTakenPorts(const PortsAsked& asked, DevState& state) {
     if (!any_runs || !process.is_controller() || std::ranges::count(leaving, process.endpoint) == 0)
       continue;
     return Fail(Error::Kind::kInUse,
-                "another process listens at " + process.endpoint + ", where those that run look " +
-                    "for " + process.name + ": end that process, or let all of the cluster move: " +
+                "another process listens at " + process.endpoint +
+                    ", where the running processes " + "expect " + process.name +
+                    ": stop it, or move the whole cluster to new ports: " +
                     asked.place.Dev("stop") + " && " + asked.place.Dev("start"));
   }
   const std::vector<std::string> all = ListensOf(state);
-  std::set<int> reserved = KafkaPortsAsked(asked, NodesOf(state).size());
+  std::set<int> reserved = RequestedPorts(asked, NodesOf(state).size());
   for (const std::string& endpoint : all) reserved.insert(PortOf(endpoint));
   if (any_runs) {
-    std::cerr << "Others listen at ports of its nodes, which get new ones.\n";
+    std::cerr << "Other programs use some ports of the stopped nodes; choosing new ones.\n";
   } else {
     leaving = all;
   }
@@ -116,8 +153,7 @@ Result<void> LeaveTakenPorts(const PortsAsked& asked, DevState& state) {
 }  // namespace
 
 Result<DevState> PlanAtFreePorts(const DevPlan& plan, const PortsAsked& asked) {
-  auto ports =
-      FreePorts(PortsNeeded(plan), KafkaPortsAsked(asked, static_cast<size_t>(plan.nodes)));
+  auto ports = FreePorts(PortsNeeded(plan), RequestedPorts(asked, static_cast<size_t>(plan.nodes)));
   if (!ports) return std::unexpected(ports.error());
   DevState state = PlanProcesses(plan, *ports);
   if (auto found = FindKafkaPorts(asked, state); !found) return std::unexpected(found.error());
@@ -125,9 +161,31 @@ Result<DevState> PlanAtFreePorts(const DevPlan& plan, const PortsAsked& asked) {
 }
 
 Result<void> RenewPorts(const PortsAsked& asked, DevState& state) {
-  auto renewed = LeaveKafkaPorts(asked, state);
+  auto renewed = ReleasePorts(KafkaListener(), asked, state);
+  if (renewed) renewed = ReleasePorts(ConsoleListener(), asked, state);
   if (renewed) renewed = LeaveTakenPorts(asked, state);
   return renewed ? FindKafkaPorts(asked, state) : renewed;
+}
+
+Result<void> RenewConsolePorts(const PortsAsked& asked, DevState& state) {
+  const std::vector<DevProcess*> nodes = NodesOf(state);
+  std::map<std::string, bool> has_console;
+  for (size_t i = 0; i < nodes.size(); ++i) {
+    if (IsRunning(*nodes[i])) continue;
+    const std::string program = nodes[i]->command.front();
+    if (!has_console.contains(program)) has_console[program] = TakesFlag(program, "console_listen");
+    if (has_console[program]) {
+      if (auto assigned = AssignPort(ConsoleListener(), asked, i, state); !assigned)
+        return assigned;
+    } else if (asked.console) {
+      return Fail(Error::Kind::kInvalid,
+                  program + " is from a release without a console: leave out --console-port, or " +
+                      "name newer programs with --bin");
+    } else {
+      nodes[i]->SetConsole("");
+    }
+  }
+  return {};
 }
 
 Result<void> RenewHttpPorts(DevState& state) {

@@ -19,6 +19,8 @@ struct PortsAsked {
   // Where the first node serves Kafka's clients; the others do at the next ones.
   std::optional<int> kafka;
   DevPlace place;
+  // The same for the web console.
+  std::optional<int> console = std::nullopt;
 };
 
 // The processes of a new cluster, at free ports.
@@ -27,6 +29,9 @@ Result<DevState> PlanAtFreePorts(const DevPlan& plan, const PortsAsked& asked);
 // Makes a stopped cluster, or what does not run of one, ready to listen: at other ports where it
 // needs them. Nodes that an older `weir` has planned are opened to Kafka's clients.
 Result<void> RenewPorts(const PortsAsked& asked, DevState& state);
+
+// Gives stopped nodes a console port if their program has a console, and removes it if not.
+Result<void> RenewConsolePorts(const PortsAsked& asked, DevState& state);
 
 // Gives those that do not run an HTTP port if their program has one, and takes it away if not.
 Result<void> RenewHttpPorts(DevState& state);

@@ -49,6 +49,15 @@ DevPlan Plan() {
           .storage_binary = "/bin/s"};
 }
 
+// With a storage program whose --help names this flag.
+DevPlan PlanWithFlag(const std::string& flag) {
+  DevPlan plan = Plan();
+  plan.storage_binary = testing::TempDir() + "/storage";
+  std::ofstream(plan.storage_binary) << "#!/bin/sh\necho ' -" << flag << " (where)'\n";
+  std::filesystem::permissions(plan.storage_binary, std::filesystem::perms::owner_all);
+  return plan;
+}
+
 TEST(DevPorts, OpenEachNodeToKafkasClients) {
   auto found = PlanAtFreePorts(Plan(), {});
   ASSERT_TRUE(found) << found.error();
@@ -66,7 +75,7 @@ TEST(DevPorts, RefuseAnAskedOneThatIsTaken) {
   const Stranger stranger(port + 1);
   auto refused = PlanAtFreePorts(Plan(), {.kafka = port, .place = {}});
   ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().message, At(port + 1) + " is taken: choose another --kafka-port");
+  EXPECT_EQ(refused.error().message, At(port + 1) + " is in use: choose another --kafka-port");
 }
 
 TEST(DevPorts, StayUnlessOthersAreAskedFor) {
@@ -105,6 +114,62 @@ TEST(DevPorts, ServeHttpWhereTheProgramCan) {
   std::ofstream(plan.storage_binary) << "#!/bin/sh\necho ' -kafka_listen (where)'\n";
   ASSERT_TRUE(RenewHttpPorts(state));
   EXPECT_EQ(state, without);
+}
+
+TEST(DevPorts, GiveEachNodeAConsoleAndKeepIt) {
+  DevState state = *PlanAtFreePorts(PlanWithFlag("console_listen"), {});
+  ASSERT_TRUE(RenewConsolePorts({}, state));
+  EXPECT_EQ(state.ConsoleUrl(state.processes[0]), "");
+  EXPECT_TRUE(state.processes[1].console().starts_with("127.0.0.1:"));
+  EXPECT_TRUE(state.processes[2].console().starts_with("127.0.0.1:"));
+  EXPECT_NE(state.processes[1].console(), state.processes[2].console());
+  EXPECT_EQ(state.ConsoleUrl(), "http://" + state.processes[1].console() + "/");
+
+  state.is_secure = true;
+  const DevState before = state;
+  ASSERT_TRUE(RenewPorts({}, state));
+  ASSERT_TRUE(RenewConsolePorts({}, state));
+  EXPECT_EQ(state, before);
+  EXPECT_EQ(state.ConsoleUrl(), "https://" + state.processes[1].console() + "/");
+}
+
+TEST(DevPorts, GiveNoConsoleToAnOlderProgram) {
+  DevState state = *PlanAtFreePorts(PlanWithFlag("console_listen"), {});
+  const DevState without = state;
+  ASSERT_TRUE(RenewConsolePorts({}, state));
+  PlanWithFlag("http_listen");
+  ASSERT_TRUE(RenewConsolePorts({}, state));
+  EXPECT_EQ(state, without);
+  EXPECT_EQ(state.ConsoleUrl(), "");
+
+  const auto refused = RenewConsolePorts({.kafka = {}, .place = {}, .console = FreePair()}, state);
+  ASSERT_FALSE(refused);
+  EXPECT_TRUE(refused.error().message.contains("leave out --console-port")) << refused.error();
+}
+
+TEST(DevPorts, MoveTheConsoleToTheRequestedOnes) {
+  DevState state = *PlanAtFreePorts(PlanWithFlag("console_listen"), {});
+  ASSERT_TRUE(RenewConsolePorts({}, state));
+  const auto kafka = state.KafkaEndpoints();
+  const int port = FreePair();
+  const PortsAsked asked{.kafka = {}, .place = {}, .console = port};
+  ASSERT_TRUE(RenewPorts(asked, state));
+  ASSERT_TRUE(RenewConsolePorts(asked, state));
+  EXPECT_EQ(state.processes[1].console(), At(port));
+  EXPECT_EQ(state.processes[2].console(), At(port + 1));
+  EXPECT_EQ(state.KafkaEndpoints(), kafka);
+
+  const Stranger stranger(port);
+  EXPECT_EQ(TakenFrom(state), std::vector<std::string>{At(port)});
+}
+
+TEST(DevPorts, RefuseAConsolePortThatIsAlsoAKafkaPort) {
+  const int port = FreePair();
+  const PortsAsked asked{.kafka = port, .place = {}, .console = port + 1};
+  DevState state = *PlanAtFreePorts(PlanWithFlag("console_listen"), asked);
+  const auto refused = RenewConsolePorts(asked, state);
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().message, At(port + 1) + " is in use: choose another --console-port");
 }
 
 TEST(DevPorts, AreLeftToWhoHasTakenThem) {

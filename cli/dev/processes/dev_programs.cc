@@ -66,7 +66,7 @@ Result<std::string> FindService(const std::string& name, const std::string& fold
   return Fail(Error::Kind::kNotFound, "there is no program '" + name + "' at " +
                                           places[0].string() + " or " + places[2].string() +
                                           "; install weir-" + name +
-                                          ", or say where with --bin FOLDER");
+                                          ", or give its directory with --bin");
 }
 
 bool TakesFlag(const std::string& program, const std::string& flag) {

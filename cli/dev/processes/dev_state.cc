@@ -33,6 +33,7 @@ using Successors = std::map<std::string, std::string>;
 const std::string kMovedFlag = "--moved=";
 constexpr std::string_view kKafkaFlag = "--kafka_listen=";
 constexpr std::string_view kHttpFlag = "--http_listen=";
+constexpr std::string_view kConsoleFlag = "--console_listen=";
 
 std::string ValueOf(const std::vector<std::string>& command, std::string_view flag) {
   for (const std::string& word : command) {
@@ -87,8 +88,8 @@ Successors MovesOf(const DevState& state) {
 }  // namespace
 
 std::vector<std::string> DevProcess::Listens() const {
-  constexpr std::array<std::string_view, 5> kFlags = {
-      "--listen=", "--client_listen=", "--internal_listen=", kKafkaFlag, kHttpFlag};
+  constexpr std::array<std::string_view, 6> kFlags = {
+      "--listen=", "--client_listen=", "--internal_listen=", kKafkaFlag, kHttpFlag, kConsoleFlag};
   std::vector<std::string> endpoints;
   for (const std::string& word : command) {
     for (const std::string_view flag : kFlags) {
@@ -102,6 +103,8 @@ std::string DevProcess::kafka() const { return ValueOf(command, kKafkaFlag); }
 void DevProcess::SetKafka(const std::string& at) { SetValue(command, kKafkaFlag, at); }
 std::string DevProcess::http() const { return ValueOf(command, kHttpFlag); }
 void DevProcess::SetHttp(const std::string& at) { SetValue(command, kHttpFlag, at); }
+std::string DevProcess::console() const { return ValueOf(command, kConsoleFlag); }
+void DevProcess::SetConsole(const std::string& at) { SetValue(command, kConsoleFlag, at); }
 
 std::vector<std::string> DevState::Endpoints(bool of_controllers) const {
   std::vector<std::string> endpoints;
@@ -117,6 +120,20 @@ std::vector<std::string> DevState::KafkaEndpoints() const {
     if (std::string endpoint = process.kafka(); !endpoint.empty()) endpoints.push_back(endpoint);
   }
   return endpoints;
+}
+
+std::string DevState::ConsoleUrl(const DevProcess& process) const {
+  const std::string endpoint = process.console();
+  if (endpoint.empty()) return "";
+  // The console has the security protocol of the client listener.
+  return (is_secure ? "https://" : "http://") + endpoint + "/";
+}
+
+std::string DevState::ConsoleUrl() const {
+  for (const DevProcess& process : processes) {
+    if (std::string url = ConsoleUrl(process); !url.empty()) return url;
+  }
+  return "";
 }
 
 DevProcess* DevState::Find(const std::string& name) {

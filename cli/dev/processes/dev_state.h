@@ -43,6 +43,9 @@ struct DevProcess {
   // The same for /metrics, /livez and /readyz.
   std::string http() const;
   void SetHttp(const std::string& at);
+  // The same for a node's web console.
+  std::string console() const;
+  void SetConsole(const std::string& at);
   bool operator==(const DevProcess&) const = default;
 };
 
@@ -54,6 +57,10 @@ struct DevState {
   std::vector<std::string> Endpoints(bool of_controllers) const;
   // What Kafka's clients take for bootstrap.servers.
   std::vector<std::string> KafkaEndpoints() const;
+  // Empty if the process has no console.
+  std::string ConsoleUrl(const DevProcess& process) const;
+  // Of the first node that has one.
+  std::string ConsoleUrl() const;
   DevProcess* Find(const std::string& name);
   // Puts each endpoint's successor in its place, wherever a process names it. Controllers that move
   // are started with where all of them are, until they have written it down.

@@ -66,4 +66,11 @@ std::string SecureNextSteps(const DevPlace& place, const std::string& bootstrap)
          " -C -e -t orders\nStop it with: " + place.Dev("stop") + "\n";
 }
 
+std::string ConsoleLoginSteps(const DevPlace& place, const std::string& url) {
+  const auto path = [&](const char* name) { return ShellWord(place.folder + "/" + name); };
+  return "\nOpen " + url + " and log in as admin, with the password in " + path("admin.password") +
+         ".\nYour browser must trust the certificate authority in " + path("certs/ca.crt") +
+         ": import it, or accept the\nbrowser's warning for this address.\n";
+}
+
 }  // namespace weir::cli

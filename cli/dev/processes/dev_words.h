@@ -28,5 +28,7 @@ std::string NextSteps(const DevPlace& place, const std::string& bootstrap, const
                       int nodes);
 // The same for a cluster that was started with --secure.
 std::string SecureNextSteps(const DevPlace& place, const std::string& bootstrap);
+// How to get into the console of such a cluster.
+std::string ConsoleLoginSteps(const DevPlace& place, const std::string& url);
 
 }  // namespace weir::cli

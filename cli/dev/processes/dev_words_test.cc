@@ -41,5 +41,12 @@ TEST(NextSteps, AreForTheClusterThatWasStarted) {
                   .contains("  export WEIR_BOOTSTRAP=127.0.0.1:1\n"));
 }
 
+TEST(ConsoleLoginSteps, NameThePasswordFileAndTheAuthority) {
+  const std::string steps = ConsoleLoginSteps({.folder = "a b"}, "https://127.0.0.1:1/");
+  EXPECT_TRUE(steps.contains("Open https://127.0.0.1:1/ and log in as admin")) << steps;
+  EXPECT_TRUE(steps.contains("'a b/admin.password'")) << steps;
+  EXPECT_TRUE(steps.contains("'a b/certs/ca.crt'")) << steps;
+}
+
 }  // namespace
 }  // namespace weir::cli
