@@ -22,6 +22,7 @@ struct CreateOptions {
   int partitions = 1;
   int replicas = 0;
   std::vector<std::string> configs;
+  bool if_not_exists = false;
 };
 
 // Says for which nodes the topic waits until it has all the copies that it should have.
@@ -74,9 +75,14 @@ host::Task<int> Create(Cluster& cluster, Common common, CreateOptions options) {
   }
   auto answer = co_await host::Await<client::Outcome<admin::CreateTopicResponse>>(
       [&](auto done) { cluster.admin.CreateTopic(request, std::move(done)); });
+  Listing listing({"topic", "status", "partitions", "replicas", "topic_id"});
+  if (!answer && options.if_not_exists && answer.error().reason == "TOPIC_ALREADY_EXISTS") {
+    listing.Add({options.topic, "EXISTS", Json(), Json(), Json()});
+    Print(common, listing);
+    co_return kOk;
+  }
   if (!answer) co_return Complain(answer.error());
   if (!common.dry_run) co_await AwaitTopic(cluster, options.topic, answer->metadata_index());
-  Listing listing({"topic", "status", "partitions", "replicas", "topic_id"});
   listing.Add({options.topic, StatusOf(common), answer->topic().partition_count(),
                answer->topic().replication_factor(),
                common.dry_run ? Json() : Json(IdText(answer->topic().topic_id()))});
@@ -189,6 +195,8 @@ void AddCreate(CLI::App* noun, Invocation& invocation) {
                    "On how many nodes each partition lies; 0: three, or all nodes if fewer")
       ->capture_default_str();
   create->add_option("-c,--config", options->configs, "A setting, key=value; may be repeated");
+  create->add_flag("--if-not-exists", options->if_not_exists,
+                   "Succeed if the topic exists, and leave it unchanged");
   create->footer(
       "Examples:\n"
       "  weir topic create orders\n"

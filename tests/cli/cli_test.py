@@ -225,6 +225,14 @@ class WithCluster(Case):
         self.assertNotIn("CREATED", self.sh("weir topic list"))
         self.assertIn("CREATED", self.sh("weir topic list --format wide"))
 
+    def test_if_not_exists_leaves_a_topic_unchanged(self) -> None:
+        create = "weir topic create once --if-not-exists"
+        self.assertEqual(self.column(f"{create} --partitions 2", "status"), ["OK"])
+        self.assertEqual(self.column(f"{create} --partitions 5", "status"), ["EXISTS"])
+        self.assertEqual(self.value("weir topic describe once")["partition_count"], 2)
+        self.refused("weir topic create once", 1, "TOPIC_ALREADY_EXISTS")
+        self.refused("weir topic create a/b --if-not-exists", 1, "INVALID_TOPIC")
+
     def test_colour_is_for_terminals_alone(self) -> None:
         self.assertIn(ESCAPE + "[32mrunning", Person(self.stage, "weir dev status").ends())
         self.assertNotIn(ESCAPE, self.sh("TERM=xterm weir dev status"))
