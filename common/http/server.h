@@ -18,21 +18,10 @@
 #include "common/base/error.h"
 #include "common/host/host.h"
 #include "common/host/sockets.h"
+#include "common/http/message.h"
 #include "common/security/settings.h"
 
 namespace weir::http {
-
-struct Response {
-  int status = 200;
-  Bytes body;
-  std::string type = "text/plain; charset=utf-8";
-  // Further headers, as names and values. A name may repeat.
-  std::vector<std::pair<std::string, std::string>> headers = {};
-};
-
-inline Response Words(int status, const std::string& line) {
-  return {status, Bytes::FromString(line + "\n")};
-}
 
 // `query`: what stands behind the question mark. The answer may come within the call. The
 // caller has an address, and may have a certificate and the header Authorization.

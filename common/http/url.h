@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// URLs and their queries. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace weir::http {
+
+// Decoded names and values, in order. A name may repeat.
+using QueryParameters = std::vector<std::pair<std::string, std::string>>;
+
+// "+" is a blank. Returns nothing if a "%" is not followed by two hexadecimal digits.
+std::optional<QueryParameters> ParseQuery(std::string_view query);
+
+// Encodes everything but letters, digits and "-._~".
+std::string PercentEncoded(std::string_view text);
+
+std::string LowerCase(std::string_view text);
+
+// An http or https URL without user, query or fragment.
+struct BaseUrl {
+  bool is_https = false;
+  // In lower case. An IPv6 address has no brackets.
+  std::string host;
+  uint16_t port = 0;
+  // Begins and ends with a slash.
+  std::string path = "/";
+
+  // As a browser writes it in the Origin header: without the path and without a default port.
+  std::string Origin() const;
+  std::string ToString() const { return Origin() + path; }
+};
+
+std::optional<BaseUrl> ParseBaseUrl(std::string_view text);
+
+}  // namespace weir::http
