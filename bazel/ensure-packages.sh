@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
 # Makes sure that this is Debian 12 and that all of debian-packages.txt is installed.
-# With --servers, also that the servers which tests start are there; with --linters, the linters.
+# With --servers, also the servers and the browser that tests start; with --linters, the linters.
 # Says nothing where nothing is missing. Exits 2 where this machine cannot do, 1 where apt fails.
 set -euo pipefail
 
@@ -12,7 +12,13 @@ servers=(prometheus:usr/bin/prometheus krb5-kdc:usr/sbin/krb5kdc
   krb5-admin-server:usr/sbin/kadmin.local)
 unpacked=/var/cache/weir-tests
 [ "${1:-}" = --servers ] || servers=()
+browser=(chromium chromium-driver python3-selenium)
+# GTK depends on a session bus. Apt's first choice would install and start the system bus too.
+command -v dbus-daemon >/dev/null || browser+=(dbus-x11)
+[ "${1:-}" = --servers ] || browser=()
 linters=(clang-format-19 clang-tidy-19 git python3-venv shellcheck)
+# Node's own packages include npm, and conflict with Debian's.
+command -v npm >/dev/null || linters+=(npm)
 [ "${1:-}" = --linters ] || linters=()
 
 die() {
@@ -35,7 +41,8 @@ A container or virtual machine of Debian 12 will do; it needs 2 cores, 4 GB of m
 
 missing_packages() {
   local package
-  printf '%s\n' "${linters[@]}" | grep -hv -e '^#' -e '^$' "$list" - | while read -r package; do
+  local extra=("${browser[@]}" "${linters[@]}")
+  printf '%s\n' "${extra[@]}" | grep -hv -e '^#' -e '^$' "$list" - | while read -r package; do
     if [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" != installed ]; then
       echo "$package"
     fi
