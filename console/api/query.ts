@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps a view's data current: polls while the tab is visible, and keeps the last data through an
 // outage.
-import { useEffect, useRef, useState } from "react";
+import { useEffect, useRef, useState, useSyncExternalStore } from "react";
 
 import { ApiError, call } from "./client";
 import type { Method, RequestOf, ResponseOf } from "./client";
@@ -13,12 +13,38 @@ export interface Query<T> {
 }
 
 const REFRESH = "weir:refresh";
+const OUTAGE = "weir:outage";
 const REFRESH_MS = 5000;
 const RETRY_MS = 2000;
 
 // Reloads every query on the page.
 export function refresh(): void {
   dispatchEvent(new Event(REFRESH));
+}
+
+// The errors of all queries that show outdated data.
+const outages = new Set<ApiError>();
+
+function subscribeToOutages(changed: () => void): () => void {
+  addEventListener(OUTAGE, changed);
+  return () => removeEventListener(OUTAGE, changed);
+}
+
+// Why some data on the page is outdated, if it is.
+export function useOutage(): ApiError | undefined {
+  return useSyncExternalStore(subscribeToOutages, () => [...outages][0]);
+}
+
+function useOutageReport(error?: ApiError): void {
+  useEffect(() => {
+    if (!error) return undefined;
+    outages.add(error);
+    dispatchEvent(new Event(OUTAGE));
+    return () => {
+      outages.delete(error);
+      dispatchEvent(new Event(OUTAGE));
+    };
+  }, [error]);
 }
 
 // `key` names what `load` returns. With an `everyMs` of 0 it is loaded once.
@@ -68,7 +94,9 @@ export function useLoad<T>(
     };
   }, [key, everyMs]);
 
-  return state.key === key ? state : {};
+  const query: Query<T> = state.key === key ? state : {};
+  useOutageReport(query.data === undefined ? undefined : query.error);
+  return query;
 }
 
 export function useQuery<M extends Method>(
@@ -78,4 +106,11 @@ export function useQuery<M extends Method>(
 ): Query<ResponseOf<M>> {
   const key = method + JSON.stringify(request);
   return useLoad(key, (signal) => call(method, request, signal), everyMs);
+}
+
+// Keeps showing a list while another page or order of it loads, so that its buttons keep the focus.
+export function useSteady<T>(query: Query<T>): Query<T> {
+  const last = useRef(query);
+  if (query.data !== undefined || query.error) last.current = query;
+  return last.current;
 }

@@ -2,9 +2,10 @@
 import { useEffect, useRef } from "react";
 
 import { LOGIN_REQUIRED, post } from "../api/client";
-import { refresh, useLoad } from "../api/query";
+import { refresh, useLoad, useOutage } from "../api/query";
 import { CurrentSession } from "../api/session";
 import type { Session } from "../api/session";
+import { ErrorBoundary } from "../ui/ErrorBoundary";
 import { href, useLocation } from "../ui/location";
 import { Empty, Loaded, Notice } from "../ui/states";
 import { Toasts } from "../ui/toasts";
@@ -17,7 +18,18 @@ function Section({ id, path }: { id: string; path: string[] }): JSX.Element {
   return <Empty title="There is no such page" action={<a href={href([])}>Go to the overview</a>} />;
 }
 
-function Console({ isOffline }: { isOffline: boolean }): JSX.Element {
+function OutageNotice(): JSX.Element | null {
+  const outage = useOutage();
+  if (!outage) return null;
+  return (
+    <Notice tone="warning">
+      <strong>Reconnecting…</strong> {outage.message}
+      {outage.code === "unreachable" && " Every other node serves the console too."}
+    </Notice>
+  );
+}
+
+function Console(): JSX.Element {
   const [id = "overview", ...path] = useLocation().path;
   const main = useRef<HTMLElement>(null);
   const place = href([id, ...path]);
@@ -29,13 +41,10 @@ function Console({ isOffline }: { isOffline: boolean }): JSX.Element {
     <div className="console">
       <Sidebar current={id} />
       <main ref={main} tabIndex={-1}>
-        {isOffline && (
-          <Notice tone="warning">
-            The node that serves this console does not respond. Reconnecting… Every other node
-            serves the console too.
-          </Notice>
-        )}
-        <Section id={id} path={path} />
+        <OutageNotice />
+        <ErrorBoundary>
+          <Section id={id} path={path} />
+        </ErrorBoundary>
       </main>
       <Toasts />
     </div>
@@ -54,7 +63,7 @@ export function App(): JSX.Element {
     <Loaded query={data ? { data } : { error }}>
       {(session) => (
         <CurrentSession.Provider value={session}>
-          <Console isOffline={error !== undefined} />
+          <Console />
         </CurrentSession.Provider>
       )}
     </Loaded>

@@ -24,3 +24,8 @@ export function weir(...words: (Word | Word[])[]): string {
   const given = words.flat().filter((word) => word !== false && word !== undefined);
   return ["weir", ...given.map((word) => quote(String(word)))].join(" ");
 }
+
+// The last words of a command. A name that begins with a dash would be taken for an option.
+export function operands(...names: (string | number)[]): Word[] {
+  return [names.some((name) => String(name).startsWith("-")) && "--", ...names];
+}

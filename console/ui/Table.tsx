@@ -2,6 +2,7 @@
 // Lists. Their sort order and page are parameters of the URL, which the page passes to the server.
 import type { ReactNode } from "react";
 
+import { count, plural } from "../text/format";
 import { Button } from "./controls";
 import { setParameters, useParameter } from "./location";
 
@@ -13,9 +14,9 @@ export interface Column<T> {
   sortBy?: string;
 }
 
-function Heading<T>({ column }: { column: Column<T> }): JSX.Element {
-  const { title, isNumeric, sortBy } = column;
-  const [field, descending] = useParameter("sort").split(" ");
+function Heading<T>(props: { column: Column<T>; defaultSort?: string }): JSX.Element {
+  const { title, isNumeric, sortBy } = props.column;
+  const [field, descending] = useParameter("sort", props.defaultSort).split(" ");
   const isSorted = field === sortBy;
   const order = descending ? "descending" : "ascending";
   const toggle = (): void => {
@@ -29,7 +30,7 @@ function Heading<T>({ column }: { column: Column<T> }): JSX.Element {
           {title}
         </button>
       ) : (
-        title
+        <span className={title === "Actions" ? "visually-hidden" : undefined}>{title}</span>
       )}
     </th>
   );
@@ -41,9 +42,12 @@ interface TableProps<T> {
   rows: T[];
   rowKey: (row: T) => string | number;
   empty?: ReactNode;
+  // The order while the URL names none.
+  defaultSort?: string;
 }
 
-export function Table<T>({ label, columns, rows, rowKey, empty }: TableProps<T>): JSX.Element {
+export function Table<T>(props: TableProps<T>): JSX.Element {
+  const { label, columns, rows, rowKey, empty } = props;
   if (rows.length === 0 && empty) return <>{empty}</>;
   return (
     <div className="table" tabIndex={0} role="region" aria-label={label}>
@@ -51,7 +55,7 @@ export function Table<T>({ label, columns, rows, rowKey, empty }: TableProps<T>)
         <thead>
           <tr>
             {columns.map((column) => (
-              <Heading key={column.title} column={column} />
+              <Heading key={column.title} column={column} defaultSort={props.defaultSort} />
             ))}
           </tr>
         </thead>
@@ -96,6 +100,39 @@ export function Pager(props: { next: string; summary?: ReactNode }): JSX.Element
               go(props.next);
             }}
           >
+            Next
+          </Button>
+        </span>
+      )}
+    </footer>
+  );
+}
+
+// For lists that are paged by position, the URL's `page` counts from 1.
+export function useSkip(): number {
+  const page = useParameter("page");
+  return /^[1-9]\d{0,5}$/.test(page) ? (Number(page) - 1) * PAGE_SIZE : 0;
+}
+
+export function SkipPager({ total, noun }: { total: number; noun: string }): JSX.Element | null {
+  const skip = useSkip();
+  if (total === 0 && skip === 0) return null;
+  const page = skip / PAGE_SIZE + 1;
+  const lastPage = Math.max(1, Math.ceil(total / PAGE_SIZE));
+  const go = (to: number): void => setParameters({ page: to > 1 ? String(to) : "" }, "push");
+  const range = `${count(skip + 1)}–${count(Math.min(total, skip + PAGE_SIZE))} of `;
+  return (
+    <footer className="pager">
+      <span className="muted">
+        {lastPage > 1 && skip < total && range}
+        {plural(total, noun)}
+      </span>
+      {(page > 1 || lastPage > 1) && (
+        <span className="row">
+          <Button disabled={page === 1} onClick={() => go(Math.min(page - 1, lastPage))}>
+            Previous
+          </Button>
+          <Button disabled={page >= lastPage} onClick={() => go(page + 1)}>
             Next
           </Button>
         </span>

@@ -116,7 +116,8 @@ export function ActionDialog(props: ActionDialogProps): JSX.Element {
   const [failure, setFailure] = useState<Preview>();
   const error = (failure?.command === command && failure.error) || preview?.error;
   const isPreviewed = !props.preview || (preview !== undefined && !preview.error);
-  const maySubmit = isReady && isPreviewed && !isBusy && typed === (confirmation ?? "");
+  const isConfirmed = confirmation === undefined || [typed, typed.trim()].includes(confirmation);
+  const maySubmit = isReady && isPreviewed && isConfirmed && !isBusy;
 
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
@@ -146,7 +147,10 @@ export function ActionDialog(props: ActionDialogProps): JSX.Element {
         {confirmation !== undefined && (
           <TextField label={`Type ${confirmation} to confirm`} value={typed} onChange={setTyped} />
         )}
-        <Command line={command} />
+        <div className="field">
+          <span className="muted">Equivalent command</span>
+          <Command line={command} />
+        </div>
         <footer className="row">
           <Button onClick={onClose}>Cancel</Button>
           <Button

@@ -47,18 +47,21 @@ export function Page(props: PageProps): JSX.Element {
 
 interface CardProps {
   title?: ReactNode;
+  // Search fields and filters, at the start of the header.
+  filters?: ReactNode;
   actions?: ReactNode;
   // Without padding, for a table.
   flush?: boolean;
   children: ReactNode;
 }
 
-export function Card({ title, actions, flush, children }: CardProps): JSX.Element {
+export function Card({ title, filters, actions, flush, children }: CardProps): JSX.Element {
   return (
     <section className="card">
-      {(title || actions) && (
+      {(title || filters || actions) && (
         <header>
           {title && <h2>{title}</h2>}
+          {filters && <div className="row filters">{filters}</div>}
           {actions && <div className="row">{actions}</div>}
         </header>
       )}
@@ -85,6 +88,20 @@ export function Stat({ label, value, detail, tone = "neutral" }: StatProps): JSX
       <dd className="value">{value}</dd>
       {detail && <dd className="muted">{detail}</dd>}
     </div>
+  );
+}
+
+// Facts about one thing, by their labels.
+export function Details({ items }: { items: Record<string, ReactNode> }): JSX.Element {
+  return (
+    <dl className="details">
+      {Object.entries(items).map(([label, value]) => (
+        <div key={label}>
+          <dt>{label}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
   );
 }
 
