@@ -7,6 +7,8 @@ x-security: &security
   WEIR_AUTHORIZATION: enforce
   WEIR_SUPER_USERS: User:admin
   WEIR_AUDIT_LOG: stderr
+  # The console reads the audit log there. README.md creates the topic.
+  WEIR_AUDIT_TOPIC: weir-audit
 
 x-admin: &admin
   WEIR_CLI_TLS_CA: /run/secrets/ca.crt

@@ -1,5 +1,7 @@
 # For production: the same as the overlay of this name.
 spread: required
+console:
+  enabled: true
 racks:
   enabled: true
 controllers:

@@ -7,9 +7,9 @@ image:
   pullSecrets: []
 
 controllers:
-  # 1, 3, 5 or 7: an even number survives no more failures than one less.
+  # 1, 3, 5 or 7: an even number tolerates no more failures than the odd number below it.
   replicas: 3
-  # Kubernetes lets neither be changed later.
+  # Kubernetes does not allow either to be changed later.
   volume: {size: 4Gi, class: ""}
   resources:
     requests: {cpu: 100m, memory: 128Mi}
@@ -22,10 +22,10 @@ controllers:
   priorityClassName: ""
 
 nodes:
-  # With fewer than before, those that go are emptied first.
+  # When this is lowered, the surplus nodes are decommissioned first.
   replicas: 3
   volume: {size: 10Gi, class: ""}
-  # A node fits its budgets into its memory limit.
+  # A node sizes its memory budgets to fit its limit.
   resources:
     requests: {cpu: 100m, memory: 128Mi}
     limits: {memory: 1Gi}
@@ -35,13 +35,13 @@ nodes:
   podAnnotations: {}
   priorityClassName: ""
 
-# For how long a pod that is told to stop serves on while a partition, or the quorum, needs it.
+# How long a terminating pod keeps serving while a partition or the quorum depends on it.
 stopWaitSeconds: 270
 
-# Whether pods of a kind have a machine each, and are even over the zones: preferred or required.
+# One machine for each pod of a StatefulSet, and an even spread over zones: preferred or required.
 spread: preferred
 
-# A node's rack is this label of its machine.
+# Take each storage node's rack from this label of its machine.
 racks:
   enabled: false
   label: topology.kubernetes.io/zone
@@ -51,6 +51,9 @@ security:
   enabled: false
   # To secure a running cluster, upgrade with accept, then with connect, then with done.
   migration: done
+  # The audit log also goes to this topic, where the console reads it. The chart creates the topic.
+  # Empty: only to the pods' logs.
+  auditTopic: weir-audit
   # Without cert-manager, deploy/kubernetes/certificates.sh creates the certificates' Secrets.
   certManager:
     enabled: false
@@ -61,18 +64,35 @@ security:
     dnsNames: []
     ipAddresses: []
 
+# The web console, on every storage node. Without security, it has no login.
+console:
+  enabled: false
+  # Show everything, and reject every change.
+  readOnly: false
+  # The URL at which browsers reach it through an Ingress or a proxy: https://weir.example.com/.
+  # Empty: it answers only to localhost, which is enough for `kubectl port-forward`.
+  url: ""
+  # The peers that the network policy lets reach it: [{namespaceSelector: ...}].
+  # Empty: all if url is set, and none otherwise.
+  allowFrom: []
+  # Single sign-on. It needs security, and the provider in nodes.flags.oauth_issuer.
+  oidc:
+    clientId: ""
+    # A Secret with the key client-secret. Empty: a public client.
+    clientSecretName: ""
+
 # A listener for Kafka's clients outside of Kubernetes. Without security, it is open to anyone.
 outside:
   # None, NodePort or LoadBalancer.
   type: None
-  # What clients are told instead of the address that Kubernetes knows: $(POD_NAME).example.com.
+  # The host to advertise instead of the address that Kubernetes reports: $(POD_NAME).example.com.
   host: ""
-  # Of the Services: most clouds make a load balancer internal by one.
+  # For the Services. Most clouds need an annotation to make a load balancer internal.
   annotations: {}
-  # Who may come by a load balancer: [10.0.0.0/8].
+  # The addresses that may use a load balancer: [10.0.0.0/8].
   sourceRanges: []
 
-# Refuses unsafe scaling. Needs Kubernetes 1.30, and the right to make admission policies.
+# Refuses unsafe scaling. Needs Kubernetes 1.30, and the right to create admission policies.
 guard:
   enabled: true
 
@@ -83,7 +103,7 @@ monitoring:
   # These two need the Prometheus operator.
   serviceMonitor: false
   prometheusRule: false
-  # By which your Prometheus selects them: {release: kube-prometheus-stack}.
+  # The labels by which your Prometheus selects them: {release: kube-prometheus-stack}.
   labels: {}
   # A ConfigMap for Grafana's sidecar.
   dashboards: false

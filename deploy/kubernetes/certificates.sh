@@ -48,7 +48,9 @@ if [ ! -e "$directory/ca.crt" ]; then
   weir cert init --dir "$directory" --cluster "$namespace"
 fi
 
-issue node weir "weir.$namespace"{,.svc,.svc.cluster.local} "*.weir-nodes.$namespace.svc" "${@:3}"
+# A browser reaches the console as localhost through `kubectl port-forward`.
+issue node weir "weir.$namespace"{,.svc,.svc.cluster.local} "*.weir-nodes.$namespace.svc" \
+  "weir-console.$namespace.svc" localhost "${@:3}"
 # OpenSSL does not match a wildcard that only one label follows.
 issue controller weir-controllers-{0..6}.weir-controllers
 for user in admin prometheus; do weir cert issue user "$user" --dir "$directory"; done

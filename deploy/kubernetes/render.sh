@@ -16,10 +16,12 @@ render() { # FOLDER TEMPLATE [HELM-ARGUMENT...]
 }
 
 for template in controllers nodes service init; do render base "$template"; done
+render components/console console --set console.enabled=true
 render components/guard guard
 render components/network-policy network-policy
 render components/racks racks --set racks.enabled=true
 render components/node-port outside --set outside.type=NodePort
 render components/monitoring monitoring --set monitoring.serviceMonitor=true,monitoring.prometheusRule=true
 render components/security init --set security.enabled=true
-render components/cert-manager certificates --namespace weir --set security.enabled=true,security.certManager.enabled=true
+render components/cert-manager certificates --namespace weir \
+  --set security.enabled=true,security.certManager.enabled=true,console.enabled=true

@@ -43,6 +43,12 @@ check_image() { # NAME
 
 for name in weir-controller weir-storage weir; do check_image "$name"; done
 prints '^hello$' follow Start
+topics=api/weir.admin.v1.Topics/ListTopics
+for port in 9295 9296 9297; do
+  prints '<html' curl --silent --fail "localhost:$port/" >/dev/null
+  answers "localhost:$port/$topics" 'any(.topics[]; .name == "topics/greetings")'
+done
+prints '^127\.0\.0\.1:9295$' docker compose port node-1 9295
 eventually answers 'localhost:9090/api/v1/query?query=sum(up)' '.data.result[0].value[1] == "6"'
 answers localhost:9090/api/v1/rules '.data.groups | length > 0'
 [ $# -eq 1 ] || eventually answers 'localhost:3000/api/search?type=dash-db' 'length == 5'
@@ -52,5 +58,8 @@ prints '^hello$' timeout 60 kcat -C -e -b localhost:9092 -t greetings
 docker compose down --volumes
 prints '^hello$' follow 'Start with security'
 if kcat -L -m 2 -b localhost:9092; then die "a client without a login is served"; fi
+console=(curl --silent --cacert "$certs/ca.crt" "https://localhost:9295/$topics")
+prints '"unauthenticated"' "${console[@]}"
+prints topics/weir-audit "${console[@]}" --fail --user "admin:$(cat "$certs/admin.password")"
 eventually answers 'localhost:9090/api/v1/query?query=sum(up)' '.data.result[0].value[1] == "6"'
 echo "passed: compose, in $SECONDS s"

@@ -17,6 +17,7 @@ DEPLOY = Path(__file__).resolve().parents[2] / "deploy"
 HELM = ["helm", "template", "weir", str(DEPLOY / "helm"), "--namespace", "there"]
 BARE = "--set=guard.enabled=false,networkPolicy.enabled=false"
 COMPONENTS = {
+    "console": "console.enabled=true",
     "guard": "guard.enabled=true",
     "network-policy": "networkPolicy.enabled=true",
     "racks": "racks.enabled=true",
@@ -94,7 +95,8 @@ class Manifests(unittest.TestCase):
         )
 
     def test_each_security_step_is_a_value_beside_other_components(self) -> None:
-        for others in ([], ["racks"], ["network-policy", "monitoring", "racks", "load-balancer"]):
+        many = ["console", "network-policy", "monitoring", "racks", "load-balancer"]
+        for others in ([], ["racks"], many):
             for name, values in SECURITY.items():
                 with self.subTest(name, others=others):
                     self.expect_same(
@@ -109,8 +111,9 @@ class Manifests(unittest.TestCase):
             kustomized("base", "security", "node-port")
 
     def test_cert_manager_fills_every_certificate_that_a_pod_mounts(self) -> None:
-        made = kustomized("base", "monitoring", "cert-manager", "security", namespace="weir")
-        values = f"--set={COMPONENTS['monitoring']},{SECURITY['security']}"
+        components = ["console", "monitoring", "cert-manager", "security"]
+        made = kustomized("base", *components, namespace="weir")
+        values = f"--set={COMPONENTS['console']},{COMPONENTS['monitoring']},{SECURITY['security']}"
         self.expect_same(made, BARE, values, "--set=security.certManager.enabled=true", "-nweir")
         issued = {name: made.pop(name) for name in list(made) if name.startswith("Certificate/")}
         used = set(re.findall(r"weir-tls-\w+", json.dumps(made)))
@@ -128,12 +131,56 @@ class Manifests(unittest.TestCase):
         self.assertEqual(pod["containers"][0]["args"][-1], "--min_free_mib=2000000")
         self.assertEqual(pod["nodeSelector"], {"disk": "fast"})
 
+    def test_the_console_is_off_unless_it_is_asked_for(self) -> None:
+        self.assertNotIn("console", json.dumps(objects(*HELM)).lower())
+        self.assertNotIn("console", json.dumps(kustomized("base")).lower())
+        for overlay in ("one-machine", "three-zones"):
+            made = kustomized(f"overlays/{overlay}")
+            self.assertEqual(made["Service/weir-console"]["spec"]["sessionAffinity"], "ClientIP")
+            policies = [each for name, each in made.items() if name.startswith("NetworkPolicy/")]
+            self.assertNotIn("9295", json.dumps(policies))
+
+    def test_console_values_reach_the_pod_and_the_network_policy(self) -> None:
+        peers = [{"namespaceSelector": {"matchLabels": {"name": "ingress"}}}]
+        console = {
+            "enabled": True,
+            "readOnly": True,
+            "url": "https://example.com/weir/",
+            "allowFrom": peers,
+            "oidc": {"clientId": "123", "clientSecretName": "sso"},
+        }
+        helm = [*HELM, "--set-json", f"console={json.dumps(console)}"]
+        with self.assertRaisesRegex(AssertionError, "console.oidc needs"):
+            objects(*helm)
+        made = objects(*helm, "--set=security.enabled=true,nodes.flags.oauth_issuer=https://a")
+        pod = made["StatefulSet/weir-nodes"]["spec"]["template"]["spec"]
+        container = pod["containers"][0]
+        self.assertEqual(
+            {each["name"]: each["value"] for each in container["env"] if "CONSOLE" in each["name"]},
+            {
+                "WEIR_CONSOLE_LISTEN": "0.0.0.0:9295",
+                "WEIR_CONSOLE_URL": "https://example.com/weir/",
+                "WEIR_CONSOLE_READ_ONLY": "true",
+                "WEIR_CONSOLE_OIDC_CLIENT_ID": "123",
+                "WEIR_CONSOLE_OIDC_CLIENT_SECRET_FILE": "/etc/weir/oidc/client-secret",
+            },
+        )
+        self.assertIn("/etc/weir/oidc", [each["mountPath"] for each in container["volumeMounts"]])
+        self.assertIn("sso", [each["secret"]["secretName"] for each in pod["volumes"]])
+        self.assertEqual(
+            made["NetworkPolicy/weir-console"]["spec"]["ingress"],
+            [{"ports": [{"port": 9295}], "from": peers}],
+        )
+
     def test_bad_values_are_refused(self) -> None:
         for value, words in {
             "controllers.replicas=2": "1, 3, 5, 7",
             "nodes.replica=4": "replica.* not allowed",
             "security.migration=require": "accept.*connect.*done",
             "security.enable=true": "enable.* not allowed",
+            "console.url=weir.example.com": "https",
+            "console.readonly=true": "readonly.* not allowed",
+            "security.auditTopic=a b": "pattern",
             "outside.type=Ingress": "NodePort",
             "nodes.volume.size=10GB": "pattern",
         }.items():

@@ -8,7 +8,7 @@ import time
 
 from tests.kubernetes.load import TOPIC
 from tests.kubernetes.namespace import Namespace
-from tests.kubernetes.stories import CHART, ENFORCE, start
+from tests.kubernetes.stories import CHART, ENFORCE, LIST_TOPICS, ask_console, start
 
 UPGRADE = "helm upgrade weir deploy/helm -n weir --reuse-values"
 # The kubelet updates a mounted Secret within its sync period and its cache's lifetime.
@@ -84,6 +84,13 @@ def check_denials(space: Namespace) -> None:
     space.comes_to_say(logs, '"outcome":"denied".*"User:bob"|"User:bob".*"outcome":"denied"')
 
 
+def check_console_login(space: Namespace, password: str) -> None:
+    topics = f"--cacert weir-certs/ca.crt https://{LIST_TOPICS}"
+    assert '"unauthenticated"' in ask_console(space, topics)
+    assert "topics/weir-audit" in ask_console(space, f"-f -u 'admin:{password}' {topics}")
+    space.comes_to_say("weir consume weir-audit", '"event":"login"')
+
+
 def secure(space: Namespace) -> None:
     space.is_secured = True
     with space.phase("install"):
@@ -99,6 +106,7 @@ def secure(space: Namespace) -> None:
     admin = alice | {"sasl.username": "admin", "sasl.password": password}
     space.comes_to_say(kcat_inside(space, admin, "-L"), "weir-nodes-2.weir-nodes.weir.svc:9093")
     check_metrics(space)
+    check_console_login(space, password)
     space.refuses(f"{UPGRADE} --set security.enabled=false", "one step at a time")
 
     machine = space.of_pods("status.hostIP").pop()

@@ -2,17 +2,40 @@
 """What operators do on purpose, by the words of the READMEs."""
 
 import json
+import re
 
-from tests.kubernetes.namespace import ZONE, Namespace
+from tests.install.section import script_of
+from tests.kubernetes.namespace import README, ZONE, Namespace
 
 CHART = "deploy/helm/README.md"
 ENFORCE = "pod-security.kubernetes.io/enforce=restricted"
+LIST_TOPICS = "localhost:9295/api/weir.admin.v1.Topics/ListTopics"
 
 
 def start(space: Namespace) -> None:
     with space.phase("start"):
         assert "\nhello\n" in space.follow("Start")
         space.run(f"kubectl label namespace weir {ENFORCE}")
+
+
+def ask_console(space: Namespace, arguments: str) -> str:
+    """What curl prints, through the README's port forwarding."""
+    forward = re.findall(r"(?m)^kubectl .*port-forward.*", script_of(README, "Open the console"))[0]
+    curl = "curl -sS --noproxy '*' --retry 20 --retry-connrefused --retry-delay 1"
+    return space.run(f"{forward} >/dev/null & trap 'kill $!' EXIT; {curl} {arguments}")
+
+
+def check_console(space: Namespace) -> None:
+    assert "<html" in ask_console(space, "-f http://localhost:9295/")
+    assert "topics/greetings" in ask_console(space, f"-f http://{LIST_TOPICS}")
+    # Any other name needs --console_url.
+    other = f"-H 'Host: weir-console:9295' -o /dev/null -w '%{{http_code}}' http://{LIST_TOPICS}"
+    assert ask_console(space, other).startswith("4")
+
+
+def console(space: Namespace) -> None:
+    start(space)
+    check_console(space)
 
 
 def change_image(space: Namespace) -> None:

@@ -11,10 +11,11 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from tests.kubernetes.mishaps import mishaps
 from tests.kubernetes.namespace import Namespace
 from tests.kubernetes.security import migrate, secure
-from tests.kubernetes.stories import helm, outside, released, routine
+from tests.kubernetes.stories import console, helm, outside, released, routine
 
 STORIES = {
-    story.__name__: story for story in (routine, released, mishaps, outside, helm, secure, migrate)
+    story.__name__: story
+    for story in (console, routine, released, mishaps, outside, helm, secure, migrate)
 }
 
 

@@ -19,6 +19,11 @@ require. `helm upgrade --reuse-values` from an earlier chart leaves the security
 {{- if eq (include "weir.securityStep" .) "require" }}true{{ end }}
 {{- end }}
 
+{{/* Empty if there is none. It can only be created once the admin's certificate is accepted. */}}
+{{- define "weir.auditTopic" -}}
+{{- if include "weir.isSecured" . }}{{ .Values.security.auditTopic | default "" }}{{ end }}
+{{- end }}
+
 {{/* (list $ STATEFULSET): processes that are more than one step apart cannot connect. */}}
 {{- define "weir.checkSecurityStep" -}}
 {{- $order := dict "off" 0 "accept" 1 "connect" 2 "require" 3 }}
@@ -43,6 +48,9 @@ require. `helm upgrade --reuse-values` from an earlier chart leaves the security
 - {name: WEIR_SSL_PRINCIPAL_MAPPING_RULES, value: "RULE:^CN=([^,]*)$/$1/,DEFAULT"}
 - {name: WEIR_SUPER_USERS, value: "User:admin"}
 - {name: WEIR_AUDIT_LOG, value: stderr}
+{{- with include "weir.auditTopic" (first .) }}
+- {name: WEIR_AUDIT_TOPIC, value: {{ quote . }}}
+{{- end }}
 - {name: WEIR_LISTENER_SECURITY, value: {{ index . 1 | quote }}}
 - {name: WEIR_INTERNAL_TLS, value: {{ include "weir.securityStep" (first .) }}}
 {{- if include "weir.isSecured" (first .) }}

@@ -62,6 +62,10 @@ spec:
     - weir.{{ $namespace }}.svc.cluster.local
     - "*.weir-nodes.{{ $namespace }}.svc"
     - weir-metrics
+    {{- if (.Values.console | default dict).enabled }}
+    - weir-console.{{ $namespace }}.svc
+    - localhost
+    {{- end }}
     {{- range $certManager.dnsNames }}
     - {{ quote . }}
     {{- end }}

@@ -10,7 +10,15 @@
   {{- include "weir.smallResources" . | nindent 2 }}
   volumeMounts:
     {{- include "weir.secretMount" "admin" | nindent 4 }}
+    {{- if contains "/etc/weir/password" (last .) }}
     {{- include "weir.secretMount" "password" | nindent 4 }}
+    {{- end }}
+{{- end }}
+
+{{- /* With an explicit replication factor, the command is retried until enough nodes have joined. */}}
+{{- define "weir.createAuditTopic" -}}
+{{- $create := printf "topic create %s --if-not-exists --partitions 1 --replicas %d" (include "weir.auditTopic" .) (min 3 .Values.nodes.replicas) }}
+{{- include "weir.adminCommand" (list . "audit-topic" $create) }}
 {{- end }}
 
 {{- /* No hook: `helm install --wait` would run it only once the pods are ready, which wait for it. */ -}}
@@ -43,6 +51,9 @@ spec:
         {{- include "weir.adminCommand" (list $ "admin" "user create admin --if-not-exists --new-password-file /etc/weir/password/password") | nindent 8 }}
       containers:
         {{- include "weir.adminCommand" (list $ "prometheus" "acl allow prometheus describe cluster") | nindent 8 }}
+        {{- if include "weir.auditTopic" . }}
+        {{- include "weir.createAuditTopic" . | nindent 8 }}
+        {{- end }}
       {{- else }}
       containers:
         - name: init
@@ -56,4 +67,25 @@ spec:
             - "60"
           {{- include "weir.smallResources" . | nindent 10 }}
       {{- end }}
+{{- else if include "weir.auditTopic" . -}}
+# A cluster that is already running may not have the audit topic yet.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: weir-audit-topic-{{ .Release.Revision }}
+  labels: {{- include "weir.labels" "init" | nindent 4 }}
+spec:
+  backoffLimit: 20
+  ttlSecondsAfterFinished: 120
+  template:
+    metadata:
+      labels: {{- include "weir.labels" "init" | nindent 8 }}
+    spec:
+      restartPolicy: OnFailure
+      {{- include "weir.pod" (list $ .Values.controllers) | nindent 6 }}
+        fsGroup: 10001
+      volumes:
+        {{- include "weir.secretVolume" (list "admin" "weir-tls-admin") | nindent 8 }}
+      containers:
+        {{- include "weir.createAuditTopic" . | nindent 8 }}
 {{- end }}

@@ -2,6 +2,8 @@
 {{- $locates := or $outside .Values.racks.enabled }}
 {{- $tls := include "weir.hasTls" . }}
 {{- $secured := include "weir.isSecured" . }}
+{{- $console := .Values.console | default dict }}
+{{- $oidcSecret := and $console.enabled (dig "oidc" "clientSecretName" "" $console) }}
 {{- $name := include "weir.nodeName" . }}
 {{- $inside := include "weir.insideListeners" (list $ "$(POD_IP)" $name) }}
 {{- include "weir.checkSecurityStep" (list $ "weir-nodes") -}}
@@ -54,6 +56,9 @@ spec:
           {{- include "weir.container" (list $ "weir-storage") | nindent 10 }}
           env:
             {{- include "weir.variables" (list $ 9294) | nindent 12 }}
+            {{- if $console.enabled }}
+            {{- include "weir.consoleVariables" . | nindent 12 }}
+            {{- end }}
             {{- if $locates }}
             - {name: WEIR_CONFIG, value: /run/weir/location.conf}
             {{- end }}
@@ -95,6 +100,9 @@ spec:
             - {name: client, containerPort: 9292}
             - {name: internal, containerPort: 9293}
             - {name: http, containerPort: 9294}
+            {{- if $console.enabled }}
+            - {name: console, containerPort: 9295}
+            {{- end }}
             {{- if $outside }}
             - {name: outside, containerPort: 9094}
             {{- end }}
@@ -107,6 +115,9 @@ spec:
             {{- if $tls }}
             {{- include "weir.secretMount" "tls" | nindent 12 }}
             {{- include "weir.secretMount" "admin" | nindent 12 }}
+            {{- end }}
+            {{- if $oidcSecret }}
+            {{- include "weir.secretMount" "oidc" | nindent 12 }}
             {{- end }}
       {{- if $locates }}
             - {name: location, mountPath: /run/weir, readOnly: true}
@@ -145,6 +156,9 @@ spec:
       {{- if $tls }}
         {{- include "weir.secretVolume" (list "tls" "weir-tls-node") | nindent 8 }}
         {{- include "weir.secretVolume" (list "admin" "weir-tls-admin") | nindent 8 }}
+      {{- end }}
+      {{- if $oidcSecret }}
+        {{- include "weir.secretVolume" (list "oidc" $oidcSecret) | nindent 8 }}
       {{- end }}
       {{- if $locates }}
         - {name: location, emptyDir: {}}

@@ -41,6 +41,8 @@ spec:
     - weir.weir.svc.cluster.local
     - "*.weir-nodes.weir.svc"
     - weir-metrics
+    - weir-console.weir.svc
+    - localhost
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate

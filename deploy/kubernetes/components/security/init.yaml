@@ -54,7 +54,6 @@ spec:
             limits: {memory: 128Mi}
           volumeMounts:
             - {name: admin, mountPath: /etc/weir/admin, readOnly: true}
-            - {name: password, mountPath: /etc/weir/password, readOnly: true}
         - name: admin
           image: localhost/weir:dev
           imagePullPolicy: IfNotPresent
@@ -97,4 +96,23 @@ spec:
             limits: {memory: 128Mi}
           volumeMounts:
             - {name: admin, mountPath: /etc/weir/admin, readOnly: true}
-            - {name: password, mountPath: /etc/weir/password, readOnly: true}
+        - name: audit-topic
+          image: localhost/weir:dev
+          imagePullPolicy: IfNotPresent
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          args: ["topic","create","weir-audit","--if-not-exists","--partitions","1","--replicas","3"]
+          env:
+            - {name: WEIR_BOOTSTRAP, value: "weir:9292"}
+            - {name: WEIR_CLI_TLS_CA, value: /etc/weir/admin/ca.crt}
+            - {name: WEIR_CLI_TLS_CERT, value: /etc/weir/admin/tls.crt}
+            - {name: WEIR_CLI_TLS_KEY, value: /etc/weir/admin/tls.key}
+          terminationMessagePolicy: FallbackToLogsOnError
+          resources:
+            requests: {cpu: 10m, memory: 32Mi}
+            limits: {memory: 128Mi}
+          volumeMounts:
+            - {name: admin, mountPath: /etc/weir/admin, readOnly: true}

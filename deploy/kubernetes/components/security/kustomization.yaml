@@ -6,12 +6,13 @@ patches:
   - path: init.yaml
   - target: {kind: Job, name: weir-init}
     patch: |-
-      - {op: test, path: /spec/template/spec/containers/1/name, value: init}
-      - {op: remove, path: /spec/template/spec/containers/1}
+      - {op: test, path: /spec/template/spec/containers/2/name, value: init}
+      - {op: remove, path: /spec/template/spec/containers/2}
   - target: {kind: StatefulSet, name: weir-controllers|weir-nodes}
     patch: |-
       - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: WEIR_INTERNAL_TLS, value: require}}
       - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: WEIR_AUTHORIZATION, value: enforce}}
+      - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: WEIR_AUDIT_TOPIC, value: weir-audit}}
       - {op: add, path: /spec/template/spec/containers/0/readinessProbe/httpGet/scheme, value: HTTPS}
       - {op: add, path: /spec/template/spec/containers/0/livenessProbe/httpGet/scheme, value: HTTPS}
   - target: {kind: StatefulSet, name: weir-nodes}

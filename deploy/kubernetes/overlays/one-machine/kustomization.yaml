@@ -4,6 +4,7 @@ kind: Kustomization
 namespace: weir
 resources: [../../base]
 components:
+  - ../../components/console
   - ../../components/guard
   - ../../components/network-policy
 patches:

@@ -5,6 +5,7 @@ kind: Kustomization
 namespace: weir
 resources: [../../base]
 components:
+  - ../../components/console
   - ../../components/guard
   - ../../components/network-policy
   - ../../components/racks
