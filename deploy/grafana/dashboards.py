@@ -52,24 +52,29 @@ def trouble(title: str, query: str) -> Json:
 
 TRAFFIC = [
     graph(
-        "Bytes",
+        "Throughput",
         "Bps",
         rates(produced="weir_produced_bytes_total", fetched="weir_fetched_bytes_total"),
-        "Of clients; replication does not count.",
+        "Client traffic only, without replication.",
     ),
     graph(
-        "Records a second",
+        "Records per second",
         "short",
         rates(produced="weir_produced_records_total", fetched="weir_fetched_records_total"),
     ),
 ]
 LATENCY = [
     graph("Produce latency", "s", percentiles("weir_produce_seconds")),
-    graph("Fetch latency", "s", percentiles("weir_fetch_seconds"), "Without the wait for records."),
+    graph(
+        "Fetch latency",
+        "s",
+        percentiles("weir_fetch_seconds"),
+        "Excludes the time spent waiting for new records.",
+    ),
 ]
 REFUSALS = [
-    graph("Refused batches", "ops", by("error", rate("weir_produce_errors_total"))),
-    graph("Refused reads", "ops", by("error", rate("weir_fetch_errors_total"))),
+    graph("Produce errors", "ops", by("error", rate("weir_produce_errors_total"))),
+    graph("Fetch errors", "ops", by("error", rate("weir_fetch_errors_total"))),
 ]
 DISK_USED = "1 - weir_disk_free_bytes / weir_disk_size_bytes"
 
@@ -89,15 +94,15 @@ OVERVIEW = [
     [
         *REFUSALS,
         graph(
-            "Findings",
+            "Health findings",
             "short",
             by("reason", "weir_cluster_findings", "max"),
-            "Empty while all is well. `weir cluster health` says what to do.",
+            "Empty when there are no problems. `weir cluster health` says what to do.",
         ),
     ],
     [
         graph("Busiest topics", "Bps", largest("topic", rate("weir_produced_bytes_total"))),
-        graph("Groups furthest behind", "short", largest("group", "weir_group_lag_records")),
+        graph("Groups with the most lag", "short", largest("group", "weir_group_lag_records")),
         graph("Oldest open transaction", "s", {"age": "max(weir_transaction_oldest_seconds)"}),
     ],
     [
@@ -111,7 +116,7 @@ OVERVIEW = [
     ],
     [
         graph(
-            "Changes of leaders and ISRs",
+            "Leader and ISR changes",
             "ops",
             rates(
                 leaders="weir_leader_changes_total",
@@ -120,11 +125,11 @@ OVERVIEW = [
             ),
         ),
         graph(
-            "Partitions on the move",
+            "Partition reassignments",
             "short",
             {
-                "moving": "max(weir_cluster_moving_partitions)",
-                "left to move": "max(weir_cluster_operation_partitions_left)",
+                "in progress": "max(weir_cluster_moving_partitions)",
+                "remaining": "max(weir_cluster_operation_partitions_left)",
             },
         ),
         graph("Processes by version", "short", by("version", "weir_build_info")),
@@ -134,13 +139,13 @@ OVERVIEW = [
 NODE = [
     [
         yes_or_no("Ready", f"min(weir_ready or up{ALL})"),
-        yes_or_no("Session", "weir_session_open"),
+        yes_or_no("Controller session", "weir_session_open"),
         stat("Uptime", "weir_uptime_seconds", "s"),
-        stat("Clock ahead", "weir_clock_offset_seconds", "s"),
+        stat("Clock offset", "weir_clock_offset_seconds", "s"),
         stat("Replicas", "weir_replicas"),
         stat("Leaders", "weir_leaders"),
         trouble("Failed disks", "sum(weir_disk_failed)"),
-        trouble("Damaged replicas", "weir_damaged_replicas"),
+        trouble("Corrupt replicas", "weir_damaged_replicas"),
     ],
     TRAFFIC,
     LATENCY,
@@ -156,11 +161,11 @@ NODE = [
             "Journal used",
             "percentunit",
             by("folder", "weir_journal_used_bytes / weir_journal_size_bytes"),
-            "When all is used, producers wait.",
+            "Producers wait when the journal is full.",
         ),
     ],
     [
-        graph("Threads busy", "percentunit", by("thread", rate("weir_thread_cpu_seconds_total"))),
+        graph("CPU by thread", "percentunit", by("thread", rate("weir_thread_cpu_seconds_total"))),
         graph(
             "Memory",
             "bytes",
@@ -173,13 +178,15 @@ NODE = [
             "Memory budgets used",
             "percentunit",
             by("budget", "weir_memory_used_bytes / weir_memory_budget_bytes"),
-            "Beyond a budget clients wait.",
+            "Clients wait when a budget is used up.",
         ),
     ],
     [
         graph("Kafka connections", "short", {"open": "weir_kafka_connections"}),
-        graph("Descriptors used", "percentunit", {"used": "process_open_fds / process_max_fds"}),
-        graph("Lines logged", "ops", by("level", rate("weir_logged_lines_total"))),
+        graph(
+            "File descriptors used", "percentunit", {"used": "process_open_fds / process_max_fds"}
+        ),
+        graph("Log lines", "ops", by("level", rate("weir_logged_lines_total"))),
     ],
 ]
 
@@ -188,7 +195,7 @@ TOPIC = [
         stat("Partitions", "max(kafka_topic_partitions)"),
         trouble("Under-replicated", "sum(kafka_topic_partition_under_replicated_partition)"),
         stat(
-            "Offsets kept",
+            "Offsets retained",
             "sum(kafka_topic_partition_current_offset - kafka_topic_partition_oldest_offset)",
         ),
         stat("Size of all replicas", "sum(weir_log_size_bytes)", "bytes"),
@@ -208,8 +215,14 @@ TOPIC = [
     ],
     [
         graph("Lag, by group", "short", by("group", "weir_group_lag_records")),
-        graph("Held back by transactions", "short", {"offsets": "sum(weir_unstable_records)"}),
-        graph("Records sent again", "ops", rates(repeated="weir_repeated_records_total")),
+        graph(
+            "Offsets above the last stable offset",
+            "short",
+            {"offsets": "sum(weir_unstable_records)"},
+        ),
+        graph(
+            "Duplicate records from retries", "ops", rates(duplicates="weir_repeated_records_total")
+        ),
     ],
 ]
 
@@ -217,15 +230,15 @@ GROUP = [
     [
         stat("Members", "max(weir_group_members)"),
         stat("Lag", "sum(weir_group_lag_records)"),
-        trouble("Partitions of unknown lag", "sum(weir_group_lag_unknown_partitions)"),
+        trouble("Partitions with unknown lag", "sum(weir_group_lag_unknown_partitions)"),
     ],
     [
         graph("Lag, by topic", "short", by("topic", "weir_group_lag_records")),
         graph(
-            "Growth of lag a second",
+            "Lag growth per second",
             "short",
             by("topic", "deriv(weir_group_lag_records[$__rate_interval])"),
-            "Below 0 the group catches up.",
+            "A negative value means that the group is catching up.",
         ),
     ],
     [
@@ -244,7 +257,7 @@ QUORUM = [
         ),
         stat("Voters", "max(weir_quorum_voters)"),
         trouble("Controllers down", f"sum(1 - up{CONTROLLERS})"),
-        stat("Sessions of nodes", "max(weir_controller_sessions)"),
+        stat("Node sessions", "max(weir_controller_sessions)"),
     ],
     [
         graph("Active", "none", by("instance", "weir_controller_active")),
@@ -259,12 +272,16 @@ QUORUM = [
             "short",
             by("controller", "weir_quorum_member_lag_entries", "max"),
         ),
-        graph("Silence", "s", by("controller", "weir_quorum_member_silence_seconds", "max")),
+        graph(
+            "Time since last response",
+            "s",
+            by("controller", "weir_quorum_member_silence_seconds", "max"),
+        ),
         graph(
             "Entries not yet applied",
             "short",
             by("instance", "scalar(max(weir_metadata_index)) - weir_metadata_index"),
-            "Processes are scraped at different moments: only what lasts is a lag.",
+            "Processes are scraped at different moments: ignore brief spikes.",
         ),
     ],
     [
@@ -274,7 +291,7 @@ QUORUM = [
             by("instance", "weir_quorum_last_index - weir_quorum_snapshot_index"),
         ),
         graph(
-            "Processor",
+            "CPU",
             "percentunit",
             by("instance", rate("process_cpu_seconds_total" + CONTROLLERS)),
         ),

@@ -1,4 +1,4 @@
-# critical: clients are refused, or records are in danger. warning: it can wait for the morning.
+# critical: client requests fail, or data is at risk. warning: it can wait for working hours.
 # The label `namespace`, where there is one, tells clusters apart.
 groups:
   - name: weir-cluster
@@ -8,7 +8,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "No controller is active, so no leader that fails is replaced."
+          summary: "There is no active controller, so failed leaders are not replaced."
           runbook: docs/operations/alerts.md#weirnoactivecontroller
 
       - alert: WeirPartitionsLeaderless
@@ -16,7 +16,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} partitions can be neither written nor read."
+          summary: "{{ $value }} partitions have no leader and are offline."
           runbook: docs/operations/alerts.md#weirpartitionsleaderless
 
       - alert: WeirPartitionsBelowMinIsr
@@ -24,7 +24,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} partitions refuse producers that wait for all replicas."
+          summary: "{{ $value }} partitions are below min.insync.replicas and reject acks=all."
           runbook: docs/operations/alerts.md#weirpartitionsbelowminisr
 
       - alert: WeirPartitionsUnderReplicated
@@ -40,7 +40,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} storage nodes are registered and do not serve."
+          summary: "{{ $value }} storage nodes are registered but not serving."
           runbook: docs/operations/alerts.md#weirnodefenced
 
       - alert: WeirControllerAway
@@ -48,7 +48,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Controller {{ $labels.controller }} does not answer the active one."
+          summary: "Controller {{ $labels.controller }} does not respond to the active controller."
           runbook: docs/operations/alerts.md#weircontrolleraway
 
       - alert: WeirQuorumUnstable
@@ -56,7 +56,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The controllers elect again and again."
+          summary: "The controllers are holding frequent leader elections."
           runbook: docs/operations/alerts.md#weirquorumunstable
 
       - alert: WeirNeedsAttention
@@ -82,14 +82,14 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} runs and is not ready."
+          summary: "{{ $labels.instance }} is running but not ready."
           runbook: docs/operations/alerts.md#weirprocessnotready
 
       - alert: WeirProcessRestarting
         expr: resets(weir_uptime_seconds[30m]) > 2
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has started {{ $value }} times in half an hour."
+          summary: "{{ $labels.instance }} has restarted {{ $value }} times in half an hour."
           runbook: docs/operations/alerts.md#weirprocessrestarting
 
       - alert: WeirMemoryNearLimit
@@ -97,7 +97,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} holds {{ $value | humanizePercentage }} of its memory."
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its memory limit."
           runbook: docs/operations/alerts.md#weirmemorynearlimit
 
       - alert: WeirDescriptorsNearLimit
@@ -105,7 +105,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its descriptors."
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors."
           runbook: docs/operations/alerts.md#weirdescriptorsnearlimit
 
       - alert: WeirThreadSaturated
@@ -113,7 +113,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "A thread of {{ $labels.instance }} can do no more."
+          summary: "A thread of {{ $labels.instance }} is using a whole CPU core."
           runbook: docs/operations/alerts.md#weirthreadsaturated
 
       - alert: WeirClockOff
@@ -130,7 +130,7 @@ groups:
         expr: weir_disk_failed == 1
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.folder }} of {{ $labels.instance }} is given up."
+          summary: "Data directory {{ $labels.folder }} of {{ $labels.instance }} has failed and is offline."
           runbook: docs/operations/alerts.md#weirdiskfailed
 
       - alert: WeirDiskFull
@@ -138,7 +138,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.folder }} of {{ $labels.instance }} is full, and producers are refused."
+          summary: "{{ $labels.folder }} of {{ $labels.instance }} is full and rejects producers."
           runbook: docs/operations/alerts.md#weirdiskfull
 
       - alert: WeirDiskLow
@@ -146,7 +146,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.folder }} of {{ $labels.instance }} has {{ $value | humanizePercentage }} left."
+          summary: "{{ $labels.folder }} of {{ $labels.instance }} has {{ $value | humanizePercentage }} of its space left."
           runbook: docs/operations/alerts.md#weirdisklow
 
       - alert: WeirDiskFilling
@@ -164,7 +164,7 @@ groups:
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} replicas of {{ $labels.instance }} have damage that nobody has mended."
+          summary: "{{ $value }} replicas on {{ $labels.instance }} have corrupt data that could not be repaired."
           runbook: docs/operations/alerts.md#weirreplicadamaged
 
       - alert: WeirCompactionFailing
@@ -182,7 +182,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Producers keep being refused with {{ $labels.error }}."
+          summary: "Produce requests keep failing with {{ $labels.error }}."
           runbook: docs/operations/alerts.md#weirproducersrefused
 
       - alert: WeirProduceSlow
@@ -190,14 +190,14 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The p99 of producing to {{ $labels.instance }} is {{ $value | humanizeDuration }}."
+          summary: "The p99 produce latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}."
           runbook: docs/operations/alerts.md#weirproduceslow
 
       - alert: WeirConnectionsRefused
         expr: increase(weir_kafka_connections_refused_total[5m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} turns clients away."
+          summary: "{{ $labels.instance }} is rejecting connections at its connection limit."
           runbook: docs/operations/alerts.md#weirconnectionsrefused
 
       - alert: WeirGroupFallingBehind
@@ -208,7 +208,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Group {{ $labels.group }} is {{ $value | humanize }} records behind in {{ $labels.topic }}, and losing ground."
+          summary: "Group {{ $labels.group }} is {{ $value | humanize }} records behind in {{ $labels.topic }}, and the lag is growing."
           runbook: docs/operations/alerts.md#weirgroupfallingbehind
 
       - alert: WeirGroupRebalancing
@@ -216,7 +216,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Group {{ $labels.group }} rebalances again and again."
+          summary: "Group {{ $labels.group }} is rebalancing repeatedly."
           runbook: docs/operations/alerts.md#weirgrouprebalancing
 
       - alert: WeirTransactionStuck
@@ -250,5 +250,5 @@ groups:
         expr: increase(weir_audit_events_dropped_total[10m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} drops audit events."
+          summary: "{{ $labels.instance }} is dropping audit events."
           runbook: docs/operations/alerts.md#weirauditeventsdropped

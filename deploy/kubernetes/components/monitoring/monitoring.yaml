@@ -14,7 +14,7 @@ spec:
     - alert: WeirNoActiveController
       annotations:
         runbook: docs/operations/alerts.md#weirnoactivecontroller
-        summary: No controller is active, so no leader that fails is replaced.
+        summary: There is no active controller, so failed leaders are not replaced.
       expr: max by (namespace) (weir_controller_active or 0 * up{job=~".*weir-(controller|storage).*"})
         == 0
       for: 1m
@@ -23,7 +23,7 @@ spec:
     - alert: WeirPartitionsLeaderless
       annotations:
         runbook: docs/operations/alerts.md#weirpartitionsleaderless
-        summary: '{{ $value }} partitions can be neither written nor read.'
+        summary: '{{ $value }} partitions have no leader and are offline.'
       expr: max by (namespace) (weir_cluster_leaderless_partitions) > 0
       for: 1m
       labels:
@@ -31,7 +31,7 @@ spec:
     - alert: WeirPartitionsBelowMinIsr
       annotations:
         runbook: docs/operations/alerts.md#weirpartitionsbelowminisr
-        summary: '{{ $value }} partitions refuse producers that wait for all replicas.'
+        summary: '{{ $value }} partitions are below min.insync.replicas and reject acks=all.'
       expr: max by (namespace) (weir_cluster_under_min_isr_partitions) > 0
       for: 1m
       labels:
@@ -47,7 +47,7 @@ spec:
     - alert: WeirNodeFenced
       annotations:
         runbook: docs/operations/alerts.md#weirnodefenced
-        summary: '{{ $value }} storage nodes are registered and do not serve.'
+        summary: '{{ $value }} storage nodes are registered but not serving.'
       expr: max by (namespace) (weir_cluster_nodes{state="fenced"}) > 0
       for: 5m
       labels:
@@ -55,7 +55,8 @@ spec:
     - alert: WeirControllerAway
       annotations:
         runbook: docs/operations/alerts.md#weircontrolleraway
-        summary: Controller {{ $labels.controller }} does not answer the active one.
+        summary: Controller {{ $labels.controller }} does not respond to the active
+          controller.
       expr: max by (namespace, controller) (weir_quorum_member_silence_seconds) > 10
       for: 5m
       labels:
@@ -63,7 +64,7 @@ spec:
     - alert: WeirQuorumUnstable
       annotations:
         runbook: docs/operations/alerts.md#weirquorumunstable
-        summary: The controllers elect again and again.
+        summary: The controllers are holding frequent leader elections.
       expr: max by (namespace) (changes(weir_quorum_term[15m])) > 5
       for: 5m
       labels:
@@ -90,7 +91,7 @@ spec:
     - alert: WeirProcessNotReady
       annotations:
         runbook: docs/operations/alerts.md#weirprocessnotready
-        summary: '{{ $labels.instance }} runs and is not ready.'
+        summary: '{{ $labels.instance }} is running but not ready.'
       expr: weir_ready == 0
       for: 10m
       labels:
@@ -98,15 +99,16 @@ spec:
     - alert: WeirProcessRestarting
       annotations:
         runbook: docs/operations/alerts.md#weirprocessrestarting
-        summary: '{{ $labels.instance }} has started {{ $value }} times in half an hour.'
+        summary: '{{ $labels.instance }} has restarted {{ $value }} times in half an
+          hour.'
       expr: resets(weir_uptime_seconds[30m]) > 2
       labels:
         severity: warning
     - alert: WeirMemoryNearLimit
       annotations:
         runbook: docs/operations/alerts.md#weirmemorynearlimit
-        summary: '{{ $labels.instance }} holds {{ $value | humanizePercentage }} of
-          its memory.'
+        summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its
+          memory limit.'
       expr: process_resident_memory_bytes / (weir_memory_limit_bytes > 0) > 0.9
       for: 5m
       labels:
@@ -115,7 +117,7 @@ spec:
       annotations:
         runbook: docs/operations/alerts.md#weirdescriptorsnearlimit
         summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its
-          descriptors.'
+          file descriptors.'
       expr: process_open_fds{job=~".*weir-(controller|storage).*"} / process_max_fds
         > 0.8
       for: 5m
@@ -124,7 +126,7 @@ spec:
     - alert: WeirThreadSaturated
       annotations:
         runbook: docs/operations/alerts.md#weirthreadsaturated
-        summary: A thread of {{ $labels.instance }} can do no more.
+        summary: A thread of {{ $labels.instance }} is using a whole CPU core.
       expr: max by (namespace, instance) (rate(weir_thread_cpu_seconds_total[5m])) >
         0.9
       for: 15m
@@ -144,15 +146,16 @@ spec:
     - alert: WeirDiskFailed
       annotations:
         runbook: docs/operations/alerts.md#weirdiskfailed
-        summary: '{{ $labels.folder }} of {{ $labels.instance }} is given up.'
+        summary: Data directory {{ $labels.folder }} of {{ $labels.instance }} has failed
+          and is offline.
       expr: weir_disk_failed == 1
       labels:
         severity: critical
     - alert: WeirDiskFull
       annotations:
         runbook: docs/operations/alerts.md#weirdiskfull
-        summary: '{{ $labels.folder }} of {{ $labels.instance }} is full, and producers
-          are refused.'
+        summary: '{{ $labels.folder }} of {{ $labels.instance }} is full and rejects
+          producers.'
       expr: weir_disk_full == 1
       for: 1m
       labels:
@@ -161,7 +164,7 @@ spec:
       annotations:
         runbook: docs/operations/alerts.md#weirdisklow
         summary: '{{ $labels.folder }} of {{ $labels.instance }} has {{ $value | humanizePercentage
-          }} left.'
+          }} of its space left.'
       expr: (weir_disk_free_bytes - weir_disk_reserved_bytes) / weir_disk_size_bytes
         < 0.15
       for: 10m
@@ -181,8 +184,8 @@ spec:
     - alert: WeirReplicaDamaged
       annotations:
         runbook: docs/operations/alerts.md#weirreplicadamaged
-        summary: '{{ $value }} replicas of {{ $labels.instance }} have damage that nobody
-          has mended.'
+        summary: '{{ $value }} replicas on {{ $labels.instance }} have corrupt data
+          that could not be repaired.'
       expr: weir_damaged_replicas > 0
       for: 15m
       labels:
@@ -200,7 +203,7 @@ spec:
     - alert: WeirProducersRefused
       annotations:
         runbook: docs/operations/alerts.md#weirproducersrefused
-        summary: Producers keep being refused with {{ $labels.error }}.
+        summary: Produce requests keep failing with {{ $labels.error }}.
       expr: sum by (namespace, error) (rate(weir_produce_errors_total{error!="NOT_LEADER_OR_FOLLOWER"}[5m]))
         > 0
       for: 10m
@@ -209,7 +212,7 @@ spec:
     - alert: WeirProduceSlow
       annotations:
         runbook: docs/operations/alerts.md#weirproduceslow
-        summary: The p99 of producing to {{ $labels.instance }} is {{ $value | humanizeDuration
+        summary: The p99 produce latency of {{ $labels.instance }} is {{ $value | humanizeDuration
           }}.
       expr: histogram_quantile(0.99, rate(weir_produce_seconds_bucket[5m])) > 0.5
       for: 10m
@@ -218,7 +221,8 @@ spec:
     - alert: WeirConnectionsRefused
       annotations:
         runbook: docs/operations/alerts.md#weirconnectionsrefused
-        summary: '{{ $labels.instance }} turns clients away.'
+        summary: '{{ $labels.instance }} is rejecting connections at its connection
+          limit.'
       expr: increase(weir_kafka_connections_refused_total[5m]) > 0
       labels:
         severity: warning
@@ -226,7 +230,7 @@ spec:
       annotations:
         runbook: docs/operations/alerts.md#weirgroupfallingbehind
         summary: Group {{ $labels.group }} is {{ $value | humanize }} records behind
-          in {{ $labels.topic }}, and losing ground.
+          in {{ $labels.topic }}, and the lag is growing.
       expr: |-
         sum by (namespace, group, topic) (weir_group_lag_records) > 10000
         and sum by (namespace, group, topic) (weir_group_lag_records)
@@ -237,7 +241,7 @@ spec:
     - alert: WeirGroupRebalancing
       annotations:
         runbook: docs/operations/alerts.md#weirgrouprebalancing
-        summary: Group {{ $labels.group }} rebalances again and again.
+        summary: Group {{ $labels.group }} is rebalancing repeatedly.
       expr: sum by (namespace, group) (changes(weir_group_epoch[10m])) > 5
       for: 15m
       labels:
@@ -273,7 +277,7 @@ spec:
     - alert: WeirAuditEventsDropped
       annotations:
         runbook: docs/operations/alerts.md#weirauditeventsdropped
-        summary: '{{ $labels.instance }} drops audit events.'
+        summary: '{{ $labels.instance }} is dropping audit events.'
       expr: increase(weir_audit_events_dropped_total[10m]) > 0
       labels:
         severity: warning
