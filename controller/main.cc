@@ -23,39 +23,44 @@
 #include "controller/quorum/rocksdb/rocksdb_quorum_log.h"
 
 DEFINE_string(id, "",
-              "This controller's number, 0 or more; auto: the number at the end of the "
-              "host's name.");
-DEFINE_string(listen, "127.0.0.1:9190", "Where to listen, host:port.");
-DEFINE_string(advertise, "", "Where other processes reach this one, host:port; empty: --listen.");
+              "This controller's id, 0 or more. auto: the number at the end of the host name.");
+DEFINE_string(listen, "127.0.0.1:9190", "The host:port to listen on.");
+DEFINE_string(advertise, "",
+              "The host:port that other processes are told to connect to. Empty: --listen.");
 DEFINE_string(advertise_direct, "",
-              "Where this start of it is reached without DNS, host:port, as a pod's address. "
-              "Others prefer it to --advertise while it answers.");
+              "A host:port that reaches this process without DNS until it restarts, such as a "
+              "pod's IP address. Other processes prefer it to --advertise while it responds.");
 DEFINE_string(controller_seeds, "",
-              "Addresses that stay and lead to any controller, host:port,...: asked for the "
-              "controllers' --advertise_direct. Empty: their names are asked.");
+              "Stable addresses that reach any controller, such as a Kubernetes Service: "
+              "host:port,... They are asked for the controllers' --advertise_direct addresses. "
+              "Empty: each controller is asked at its own name.");
 DEFINE_uint32(stop_wait_s, 0,
-              "After SIGTERM it stays for up to so many seconds while the quorum would have no "
-              "majority without it.");
-DEFINE_string(data, "", "The folder that holds the metadata log; made where it does not exist.");
+              "After SIGTERM, keep running for up to this many seconds while stopping would leave "
+              "the quorum without a majority.");
+DEFINE_string(data, "",
+              "The data directory for the metadata log. It is created if it does not exist.");
 DEFINE_bool(trust_older_copy, false,
-            "Once, and only where no leader can be elected otherwise: vote though the others know "
-            "that --data is an older copy. What was committed since may be lost.");
+            "Vote even though other controllers know that --data was restored from an older copy. "
+            "Use it for one start, and only if no leader can be elected otherwise: changes "
+            "committed after the copy may be lost.");
 DEFINE_string(moved, "",
-              "Controllers that have all moved at once, FROM=TO,...: with each host:port by which "
-              "the quorum knows one, where it is instead. Until `weir quorum add` has told it.");
-DEFINE_string(log_folder, "", "Where log files go; empty: the standard error.");
-DEFINE_string(log_format, "text", "text, or json: one object a line.");
+              "Use when all controllers changed address at once: OLD=NEW,... maps each host:port "
+              "that the quorum has stored to the current one. Needed until `weir quorum add` has "
+              "stored the new addresses.");
+DEFINE_string(log_folder, "", "The directory for this process's log files. Empty: standard error.");
+DEFINE_string(log_format, "text",
+              "The format of log messages: text, or json for one object per line.");
 DEFINE_string(log_level, "info",
               "debug, info, warning or error; `weir log level` changes it while the process runs.");
 DEFINE_string(
     http_listen, "",
-    "Where /metrics, /livez and /readyz are served, host:port, as in :9194; empty: nowhere.");
+    "The host:port that serves /metrics, /livez and /readyz, as in :9194. Empty: disabled.");
 DEFINE_bool(metrics_partitions, false,
-            "/metrics has series for each partition, where the scraper does not say ?partitions=.");
+            "Include per-partition series in /metrics, unless the request has ?partitions=.");
 DEFINE_string(config, "",
-              "A file with a name=value on each line. The command line goes before the environment "
-              "(WEIR_NAME), and that before the file.");
-DEFINE_string(print_flags, "", "Prints these flags as markdown, man or names, and ends.");
+              "A file of flags, one name=value per line. The command line overrides the "
+              "environment (WEIR_NAME), which overrides the file.");
+DEFINE_string(print_flags, "", "Print these flags as markdown, man or names, and exit.");
 
 namespace {
 

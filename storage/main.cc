@@ -27,103 +27,100 @@
 #include "storage/memory_plan.h"
 #include "storage/storage_node.h"
 
-DEFINE_string(id, "",
-              "This node's number, 0 or more; auto: the number at the end of the host's "
-              "name.");
-DEFINE_string(client_listen, "127.0.0.1:9292", "Where clients are served, host:port.");
-DEFINE_string(internal_listen, "127.0.0.1:9293", "Where other nodes follow, host:port.");
+DEFINE_string(id, "", "This node's id, 0 or more. auto: the number at the end of the host name.");
+DEFINE_string(client_listen, "127.0.0.1:9292",
+              "The host:port to listen on for gRPC clients, such as weir.");
+DEFINE_string(internal_listen, "127.0.0.1:9293",
+              "The host:port to listen on for replication and other calls between nodes.");
 DEFINE_string(advertise_client, "",
-              "Where clients reach this node, host:port; empty: "
-              "--client_listen.");
+              "The host:port that gRPC clients are told to connect to. Empty: --client_listen.");
 DEFINE_string(advertise_internal, "",
-              "Where other nodes reach this node, host:port; empty: "
-              "--internal_listen.");
+              "The host:port that other nodes are told to connect to. Empty: --internal_listen.");
 DEFINE_string(kafka_listen, "127.0.0.1:9092",
-              "Where Kafka's clients are served, host:port; :port on every address of the machine. "
-              "Several have names, as in inside=10.0.0.1:9092,outside=:9094, or "
-              "PLAINTEXT://:9092; the same names on every node. Empty: nowhere.");
+              "The listeners for Kafka clients: host:port, or :port for all interfaces. Several "
+              "listeners need names, the same on every node, as in "
+              "inside=10.0.0.1:9092,outside=:9094 or PLAINTEXT://:9092. Empty: none.");
 DEFINE_string(advertise_kafka, "",
-              "Where Kafka's clients reach this node, in the same form; empty: --kafka_listen, and "
-              "the machine's name where that is every address.");
+              "The addresses that Kafka clients are told to connect to (advertised.listeners), in "
+              "the form of --kafka_listen. Empty: --kafka_listen, with the host name for a "
+              "listener on all interfaces.");
 DEFINE_string(
     data, "",
-    "The folders that hold the records, one for each disk: /a,/b,/c. Made where they do not "
-    "exist.");
-DEFINE_int32(
-    threads, 0,
-    "How many threads serve clients, and share the data folders among them; 0: one for each "
-    "folder, as far as there are processors, but for one that is left to the network. To keep the "
-    "records of one disk by several threads, give it as many folders.");
-DEFINE_int64(min_free_mib, -1,
-             "Producers are refused while less is free on the disk of a partition, in MiB, and "
-             "followers held back while half of it is; -1: a twentieth of the disk, and 1024 at "
-             "most.");
+    "The data directories, one for each disk: /a,/b,/c. They are created if they do not exist.");
+DEFINE_int32(threads, 0,
+             "The number of threads that serve clients. Each data directory belongs to one thread, "
+             "so to use several cores with one disk, pass several directories on it. 0: one for "
+             "each directory, up to the number of cores minus one.");
 DEFINE_int64(
-    journal_mib, 256,
-    "What the journal of a data folder may take, in MiB: records that are acknowledged and "
-    "not yet synced in the files of their partitions.");
-DEFINE_string(controllers, "", "The controllers, host:port,host:port,...");
+    min_free_mib, -1,
+    "The free space to reserve on each disk, in MiB. Below it produce requests are rejected, and "
+    "below half of it followers stop replicating. -1: 5% of the disk, up to 1024.");
+DEFINE_int64(journal_mib, 256,
+             "The maximum size of each data directory's journal, in MiB. The journal holds "
+             "acknowledged records until their segment files are synced.");
+DEFINE_string(controllers, "", "The addresses of the controllers: host:port,host:port,...");
 DEFINE_string(controller_seeds, "",
-              "Addresses that stay and lead to any controller, host:port,...: asked for the "
-              "controllers' --advertise_direct. Empty: their names must do.");
+              "Stable addresses that reach any controller, such as a Kubernetes Service: "
+              "host:port,... They are asked for the controllers' --advertise_direct addresses. "
+              "Empty: only --controllers is used.");
 DEFINE_uint32(stop_wait_s, 0,
-              "After SIGTERM it stays for up to so many seconds while a partition would be below "
-              "min.insync.replicas without it.");
-DEFINE_string(rack, "", "Where this node stands: replicas are spread over racks.");
-DEFINE_int64(memory_mib, 0,
-             "The memory that this process may take, in MiB: the --..._memory_mib that are not set "
-             "shrink to fit it. 0: the limit of its container or unit, if it has one.");
+              "After SIGTERM, keep running for up to this many seconds while stopping would take a "
+              "partition below min.insync.replicas.");
+DEFINE_string(
+    rack, "",
+    "This node's rack (broker.rack). The replicas of a partition are spread across racks.");
 DEFINE_int64(
-    append_memory_mib, 256,
-    "Memory for appends that are not yet stored on this node's disk; producers are held back "
-    "beyond it.");
-DEFINE_int64(
-    read_memory_mib, 128,
-    "Memory for records on their way to consumers, who get fewer at a time as it fills, and "
-    "wait for their turn when it is full.");
+    memory_mib, 0,
+    "The memory limit of this process, in MiB. The --*_memory_mib budgets that are not set shrink "
+    "to fit it. 0: the limit of its container or systemd unit, if there is one.");
+DEFINE_int64(append_memory_mib, 256,
+             "The memory budget for produced records that are not yet written to disk, in MiB. "
+             "When it is used up, producers get backpressure.");
+DEFINE_int64(read_memory_mib, 128,
+             "The memory budget for fetch responses, in MiB. Responses get smaller as it fills, "
+             "and fetches wait when it is used up.");
 DEFINE_int64(kafka_memory_mib, 192,
-             "Memory for requests of Kafka's clients while they are read and answered; clients are "
-             "held back beyond it.");
+             "The memory budget for Kafka requests in progress, in MiB. When it is used up, the "
+             "node stops reading from connections.");
 DEFINE_int64(scrub_mib_per_s, 4,
-             "How fast each data folder is read, round after round, and compared with its "
-             "checksums, in MiB a second; what is damaged is mended from other nodes. 0: not at "
-             "all.");
+             "How fast each data directory is scanned for checksum errors in the background, in "
+             "MiB per second. Corrupt batches are repaired from other replicas. 0: no scanning.");
+DEFINE_int64(compact_mib_per_s, 32,
+             "The I/O limit for log compaction in each data directory, reads plus writes, in MiB "
+             "per second. 0: no limit.");
+DEFINE_int64(compact_memory_mib, 32,
+             "The memory for log compaction's key map in each data directory, in MiB. One MiB "
+             "holds about 40000 keys; more keys take several passes.");
 DEFINE_int64(
-    compact_mib_per_s, 32,
-    "How fast the compacted topics of each data folder are cleaned, in MiB a second that are "
-    "read and written for it together. 0: as fast as it can be.");
-DEFINE_int64(
-    compact_memory_mib, 32,
-    "Memory for the keys that are looked at while a data folder is cleaned, some 40000 a MiB; "
-    "where there are more, it takes several runs.");
-DEFINE_int64(sasl_session_max_s, 0,
-             "A Kafka client must authenticate again after so many seconds. 0: only when its token "
-             "expires.");
+    sasl_session_max_s, 0,
+    "A Kafka client must reauthenticate after this many seconds. 0: only when its token expires.");
 DEFINE_string(kerberos_keytab, "", "The keytab of this node's Kerberos service. Empty: no GSSAPI.");
-DEFINE_string(kerberos_service_name, "kafka", "The first part of that service's principal.");
+DEFINE_string(kerberos_service_name, "kafka",
+              "The service name in this node's Kerberos principal.");
 DEFINE_string(kerberos_principal_rules, "DEFAULT",
               "How a Kerberos principal becomes a user name, as Kafka's "
               "sasl.kerberos.principal.to.local.rules.");
 DEFINE_string(delegation_token_secret_file, "",
               "A file with the secret from which delegation tokens are derived, the same on every "
-              "node. Empty: there are none.");
+              "node. Empty: delegation tokens are disabled.");
 DEFINE_int64(delegation_token_renewal_s, 86400,
-             "A delegation token expires after so many seconds, unless it is renewed.");
+             "A delegation token expires after this many seconds, unless it is renewed.");
 DEFINE_int64(delegation_token_lifetime_s, 604800,
-             "For so many seconds a delegation token can be renewed.");
-DEFINE_string(log_folder, "", "Where log files go; empty: the standard error.");
-DEFINE_string(log_format, "text", "text, or json: one object a line.");
+             "The maximum lifetime of a delegation token, including renewals, in seconds.");
+DEFINE_string(log_folder, "", "The directory for this process's log files. Empty: standard error.");
+DEFINE_string(log_format, "text",
+              "The format of log messages: text, or json for one object per line.");
 DEFINE_string(log_level, "info",
               "debug, info, warning or error; `weir log level` changes it while the process runs.");
 DEFINE_string(
     http_listen, "",
-    "Where /metrics, /livez and /readyz are served, host:port, as in :9294; empty: nowhere.");
+    "The host:port that serves /metrics, /livez and /readyz, as in :9294. Empty: disabled.");
 DEFINE_bool(metrics_partitions, false,
-            "/metrics has series for each partition, where the scraper does not say ?partitions=.");
+            "Include per-partition series in /metrics, unless the request has ?partitions=.");
 DEFINE_string(config, "",
-              "A file with a name=value on each line. The command line goes before the environment "
-              "(WEIR_NAME), and that before the file.");
-DEFINE_string(print_flags, "", "Prints these flags as markdown, man or names, and ends.");
+              "A file of flags, one name=value per line. The command line overrides the "
+              "environment (WEIR_NAME), which overrides the file.");
+DEFINE_string(print_flags, "", "Print these flags as markdown, man or names, and exit.");
 
 namespace {
 
