@@ -23,13 +23,13 @@ def unsafe_scales(space: Namespace) -> None:
 def node_gone_too_early(space: Namespace) -> None:
     space.weir("topic create later --partitions 8 --replicas 3")
     assert space.of_nodes("replicas")[3] > 0, "a node that has come is not used"
-    space.follow("More nodes")
+    space.follow("Add nodes")
     space.run("kubectl delete validatingadmissionpolicybinding weir-guard")
     space.comes_to_say("k scale statefulset/weir-nodes --replicas=3", "scaled")
     space.run("k wait --for=delete pod/weir-nodes-3 --timeout=2m")
     space.refuses("weir cluster health --format json", "under_replicated_partitions")
     space.takes_records()
-    space.follow("Fewer nodes")
+    space.follow("Remove nodes")
 
 
 def two_controllers(space: Namespace) -> None:
@@ -74,7 +74,7 @@ def stop_while_another_is_down(space: Namespace) -> None:
 
 def swap_claims(space: Namespace) -> None:
     """Binds the claims of nodes 1 and 2 to each other's volume, with all pods stopped."""
-    space.follow("Stop all")
+    space.follow("Stop the cluster")
     space.comes_to_say("k get pods -l statefulset.kubernetes.io/pod-name", r"\A\Z")
     names = ["data-weir-nodes-1", "data-weir-nodes-2"]
     specs = [space.get(f"pvc {name}")["spec"] for name in names]

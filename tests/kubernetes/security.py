@@ -132,7 +132,7 @@ def secure(space: Namespace) -> None:
     with space.phase("3 to 4 to 3 nodes"):
         space.run(f"{UPGRADE} --set nodes.replicas=4 --wait")
         assert set(space.of_nodes("state")) == {0, 1, 2, 3}
-        space.follow("Fewer nodes", CHART)
+        space.follow("Remove nodes", CHART)
         assert set(space.of_nodes("state")) == {0, 1, 2}
     space.compare(outside)
 

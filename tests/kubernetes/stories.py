@@ -41,7 +41,7 @@ def console(space: Namespace) -> None:
 def change_image(space: Namespace) -> None:
     cluster = space.weir("cluster info")["cluster_id"]
     space.tag = "next"
-    space.follow("Another version")
+    space.follow("Upgrade")
     images = space.of_pods("spec.containers[0].image")
     assert images == {"localhost/weir-controller:next", "localhost/weir-storage:next"}, images
     assert space.weir("cluster info")["cluster_id"] == cluster
@@ -57,13 +57,13 @@ def routine(space: Namespace) -> None:
     with space.phase("change the image"):
         change_image(space)
     with space.phase("3 to 4 nodes, rebalance"):
-        space.follow("More nodes")
+        space.follow("Add nodes")
         assert space.of_nodes("replicas")[3] > 0
     with space.phase("4 to 3 nodes"):
-        space.follow("Fewer nodes")
+        space.follow("Remove nodes")
         assert set(space.of_nodes("state")) == {0, 1, 2}
     with space.phase("3 to 5 to 3 controllers"):
-        space.follow("Five controllers")
+        space.follow("Add or remove controllers")
         assert len(space.weir("quorum status")["voters"]) == 5
         space.run("deploy/kubernetes/scale.sh weir controllers 3")
         assert len(space.weir("quorum status")["voters"]) == 3
@@ -106,7 +106,7 @@ def outside(space: Namespace) -> None:
         return f"{machine}:{space.get(f'service {service}')['spec']['ports'][0]['nodePort']}"
 
     with space.phase("node ports"):
-        space.follow("Clients outside")
+        space.follow("Clients outside Kubernetes")
         assert told_outside(space) == [node_port(service) for service in services]
     space.produce(node_port("weir-outside"))
     with space.phase("roll, seen from outside"):
@@ -136,16 +136,16 @@ def helm(space: Namespace) -> None:
         space.run(f"kubectl label namespace weir {ENFORCE}")
     space.produce()
     with space.phase("3 to 5 nodes, rebalance"):
-        space.follow("More nodes", CHART)
+        space.follow("Add nodes", CHART)
         assert space.of_nodes("replicas")[4] > 0
         space.refuses("k scale statefulset/weir-nodes --replicas=3", "may still hold replicas")
     with space.phase("5 to 3 nodes"):
-        space.follow("Fewer nodes", CHART)
+        space.follow("Remove nodes", CHART)
         assert set(space.of_nodes("state")) == {0, 1, 2}
     with space.phase("both again, on the old claims"):
-        space.follow("More nodes", CHART)
+        space.follow("Add nodes", CHART)
         assert space.of_nodes("replicas")[4] > 0
-        space.follow("Fewer nodes", CHART)
+        space.follow("Remove nodes", CHART)
     with space.phase("fewer nodes than replicas"):
         space.refuses(f"{upgrade} --set nodes.replicas=2", "pre-upgrade hooks failed")
         assert space.of_nodes("duty") == dict.fromkeys(range(3), "serving")
