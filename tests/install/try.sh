@@ -57,7 +57,7 @@ try_packages() { # FOLDER
 try_tar_ball() { # FOLDER
   cp -R "$1" "$machine/srv/dist"
   options+=(--private-network)
-  follow "The tar ball" "Try it"
+  follow "The tarball" "Try it"
 }
 
 try_clone() { # [URL]
@@ -67,7 +67,7 @@ try_clone() { # [URL]
     options+=(--bind "$WEIR_BAZEL_CACHE:/var/cache/bazel")
     echo 'build --disk_cache=/var/cache/bazel --noremote_upload_local_results' >"$machine/root/.bazelrc"
   fi
-  follow "From a clone" "Debian packages"
+  follow "Build the packages" "Debian packages"
   rm -rf "$machine/srv/weir" "$machine/root/.cache"
   follow "Try it"
 }
