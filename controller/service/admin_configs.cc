@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Configs of the cluster, of nodes, of topics and of groups.
+#include <string>
+#include <string_view>
 #include <utility>
 
 #include "common/metadata/cluster_config.h"
@@ -16,33 +18,78 @@ namespace {
 
 using metadata::Image;
 
-void Add(const std::string& key, const metadata::EffectiveConfig& effective,
-         admin::v1::GetConfigsResponse* response) {
+admin::v1::Config* Add(const std::string& key, const metadata::EffectiveConfig& effective,
+                       admin::v1::GetConfigsResponse* response) {
   auto* config = response->add_configs();
   config->set_key(key);
   config->set_value(effective.value);
   config->set_is_default(effective.is_default);
   const metadata::ConfigDefinition* known = metadata::FindConfig(key);
-  if (known == nullptr) return;
+  if (known == nullptr) return config;
   config->set_description(std::string(known->description));
   config->set_is_ignored(known->is_ignored);
+  return config;
 }
 
-// What is set there.
-void AddSet(const Image& image, metadata::ConfigScope scope, const std::string& resource,
-            admin::v1::GetConfigsResponse* response) {
-  image.ForEachConfig(scope, resource, [&](const std::string& key, const std::string& value) {
-    Add(key, {value, false}, response);
-  });
+// For a setting of a topic, group or node, which falls back to the cluster's `cluster_key`.
+// `own_source` is null where it has no value of its own.
+void SetFallback(const Image& image, std::string_view cluster_key, const char* own_source,
+                 admin::v1::Config* config) {
+  const auto inherited = metadata::EffectiveClusterConfig(image, cluster_key);
+  config->set_default_value(inherited.value);
+  config->set_source(inherited.is_default ? "default" : "cluster");
+  if (own_source != nullptr) config->set_source(own_source);
+}
+
+void AddOfTopic(const Image& image, const TopicId& topic, admin::v1::GetConfigsResponse* response) {
+  for (const auto& definition : metadata::TopicConfigDefinitions()) {
+    const std::string key(definition.key);
+    const bool is_own =
+        image.configs.Contains({metadata::ConfigScope::kTopic, topic.ToString(), key});
+    SetFallback(image, key, is_own ? "topic" : nullptr,
+                Add(key, metadata::EffectiveTopicConfig(image, topic, key), response));
+  }
+}
+
+void AddOfNode(const Image& image, NodeId node, admin::v1::GetConfigsResponse* response) {
+  image.ForEachConfig(metadata::ConfigScope::kNode, std::to_string(node.value()),
+                      [&](const std::string& key, const std::string& value) {
+                        admin::v1::Config* config = Add(key, {value, false}, response);
+                        // A newer controller may have stored a key that this one does not know.
+                        if (metadata::FindConfig(key) != nullptr) {
+                          SetFallback(image, key, "node", config);
+                        }
+                      });
 }
 
 void AddOfGroup(const Image& image, const std::string& group,
                 admin::v1::GetConfigsResponse* response) {
   for (const auto& definition : metadata::GroupConfigDefinitions()) {
-    Add(std::string(definition.key), metadata::EffectiveGroupConfig(image, group, definition),
-        response);
-    response->mutable_configs()->rbegin()->set_description(
+    const auto effective = metadata::EffectiveGroupConfig(image, group, definition);
+    admin::v1::Config* config = Add(std::string(definition.key), effective, response);
+    config->set_description(
         std::string(metadata::FindClusterConfig(definition.default_key)->description));
+    SetFallback(image, definition.default_key, effective.is_default ? nullptr : "group", config);
+  }
+}
+
+void AddOfCluster(const Image& image, admin::v1::GetConfigsResponse* response) {
+  image.ForEachConfig(metadata::ConfigScope::kCluster, "",
+                      [&](const std::string& key, const std::string& value) {
+                        Add(key, {value, false}, response);
+                      });
+  for (const auto& definition : metadata::ClusterConfigDefinitions()) {
+    const auto effective = metadata::EffectiveClusterConfig(image, definition.key);
+    const bool is_worth_a_word = !definition.is_fixed && !definition.is_ignored;
+    if (effective.is_default && is_worth_a_word) {
+      Add(std::string(definition.key), effective, response);
+    }
+  }
+  for (admin::v1::Config& config : *response->mutable_configs()) {
+    config.set_source(config.is_default() ? "default" : "cluster");
+    if (const metadata::ConfigDefinition* known = metadata::FindConfig(config.key())) {
+      config.set_default_value(std::string(known->default_value));
+    }
   }
 }
 
@@ -55,28 +102,18 @@ Answer<admin::v1::GetConfigsResponse> GetConfigs(const Image& image,
   if (const auto* of = std::get_if<TopicConfigs>(&*target)) {
     const metadata::Topic* topic = image.TopicNamed(of->topic);
     if (!topic) return std::unexpected(NoTopic(of->topic));
-    for (const auto& definition : metadata::TopicConfigDefinitions()) {
-      Add(std::string(definition.key),
-          metadata::EffectiveTopicConfig(image, topic->id, definition.key), &response);
-    }
+    AddOfTopic(image, topic->id, &response);
     return response;
   }
   if (const auto* node = std::get_if<NodeConfigs>(&*target)) {
-    AddSet(image, metadata::ConfigScope::kNode, std::to_string(node->node.value()), &response);
+    AddOfNode(image, node->node, &response);
     return response;
   }
   if (const auto* of = std::get_if<GroupConfigs>(&*target)) {
     AddOfGroup(image, of->group, &response);
     return response;
   }
-  AddSet(image, metadata::ConfigScope::kCluster, "", &response);
-  for (const auto& definition : metadata::ClusterConfigDefinitions()) {
-    const auto effective = metadata::EffectiveClusterConfig(image, definition.key);
-    const bool is_worth_a_word = !definition.is_fixed && !definition.is_ignored;
-    if (effective.is_default && is_worth_a_word) {
-      Add(std::string(definition.key), effective, &response);
-    }
-  }
+  AddOfCluster(image, &response);
   return response;
 }
 
