@@ -21,6 +21,7 @@
 #include "storage/health_reporter.h"
 #include "storage/partition/replication_service.h"
 #include "storage/scrape.h"
+#include "storage/statistics/statistics_service.h"
 
 namespace weir::storage {
 namespace {
@@ -178,6 +179,19 @@ void Shard::Meet(std::vector<Shard*> shards, std::map<DirectoryId, size_t> keepe
       config_.bounds.append_bytes, node_.shards);
   clients_ = std::make_shared<kafka::Clients>(
       BrokerForClients(), config_.request_bytes / static_cast<int64_t>(node_.shards));
+  if (number_ == 0) MakeStatistics();
+}
+
+void Shard::MakeStatistics() {
+  statistics::Sources sources{host_, &coordinators_->peers(), &security_->access, records_.get()};
+  for (const Shard* shard : shards_) {
+    // The other shards have no records_ yet.
+    auto counters = [shard]() -> const traffic::Traffic& { return shard->records_->traffic(); };
+    sources.shards.push_back(
+        {&shard->strand(), counters, &shard->directories_, shard->coordinators_.get()});
+  }
+  statistics_ = std::make_unique<statistics::StatisticsService>(std::move(sources));
+  if (config_.keeps_history) statistics_->StartSampling();
 }
 
 kafka::Broker Shard::BrokerForClients() {
@@ -267,6 +281,7 @@ host::Methods Shard::ClientMethods(host::Methods of_node) {
   methods.merge(grpc_edge::CoordinatorForwardMethods(&coordinators_->peers(), &internal_topics_,
                                                      &security_->access));
   methods.merge(LoadMethods(host_, node_.id, shards_));
+  methods.merge(shards_.front()->statistics_->ClientMethods(host_.strand));
   if (node_.security.audit_sink != nullptr) {
     methods = access::WithChangeAudit(std::move(methods), security_->audit);
   }
@@ -285,8 +300,9 @@ host::Methods Shard::InternalMethods() {
   const grpc_edge::Coordination with{coordinators_.get(), &coordinators_->peers(), records_.get()};
   host::Methods methods = grpc_edge::CoordinationMethods(with);
   methods.merge(grpc_edge::HangingTransactionMethods(with, std::move(monitors)));
-  coordinators_->peers().Serve(methods);
   methods.merge(LoadMethods(host_, node_.id, shards_));
+  methods.merge(shards_.front()->statistics_->InternalMethods(host_.strand));
+  coordinators_->peers().Serve(methods);
   methods.merge(partition::ReplicationMethods(
       host_.strand, std::move(all),
       {.of_directory = [this](const DirectoryId& id) { return KeeperOf(id); },

@@ -48,6 +48,10 @@ class Guard;
 struct SecurityServices;
 }  // namespace weir::access
 
+namespace weir::statistics {
+class StatisticsService;
+}  // namespace weir::statistics
+
 namespace weir::storage {
 
 class HealthReporter;
@@ -71,6 +75,8 @@ struct KeepingConfig {
   int64_t request_bytes = 192 << 20;
   // Replication has the memory that it would have if so many nodes shared that of one.
   size_t replication_divisor = 1;
+  // Whether the node samples its traffic for Statistics.GetHistory.
+  bool keeps_history = true;
 };
 
 // Where a node serves clients, and other nodes.
@@ -174,6 +180,7 @@ class Shard final : public partition::PartitionHooks {
   host::Task<void> CloseFolders();
   void MakeReplication();
   void MakeHealthChecks();
+  void MakeStatistics();
   void AskControllers(std::string method, Bytes request, host::Reply reply);
   void ForwardToControllers(const host::Caller& client, std::string method, Bytes request,
                             host::Reply reply);
@@ -235,6 +242,8 @@ class Shard final : public partition::PartitionHooks {
   std::unique_ptr<broker::Scrubber> scrubber_;
   std::unique_ptr<coordinator::StableOffsetMonitor> stable_offsets_;
   std::unique_ptr<HealthReporter> health_reporter_;
+  // Only the first shard has it, and serves it for the others.
+  std::unique_ptr<statistics::StatisticsService> statistics_;
 
   uint64_t session_ = 0;
   bool is_throttling_ = false;

@@ -44,7 +44,10 @@ std::optional<Passage> Traffic::Appended(const PartitionId& id, size_t bytes, In
   }
   const int64_t records = answer->last.value() - answer->first.value() + 1;
   OfPartition& counted = partitions[id];
-  if (!answer->was_acknowledged) counted.produced.Add(records, bytes, answer->passage.done);
+  if (!answer->was_acknowledged) {
+    counted.produced.Add(records, bytes, answer->passage.done);
+    produced.Add(records, bytes);
+  }
   if (answer->duplicate) counted.repeated += records;
   Passage passage = answer->passage;
   passage.ready = arrived;
@@ -55,8 +58,10 @@ std::optional<Passage> Traffic::Fetched(const PartitionId& id, Offset from,
                                         const Answer<partition::FetchOutcome>& answer) {
   if (!answer) ++refused_fetches[answer.error().code];
   if (!answer || answer->records.empty()) return std::nullopt;
-  partitions[id].fetched.Add(answer->next.value() - from.value(), SizeOf(answer->records),
-                             answer->passage.done);
+  const int64_t records = answer->next.value() - from.value();
+  const size_t bytes = SizeOf(answer->records);
+  partitions[id].fetched.Add(records, bytes, answer->passage.done);
+  fetched.Add(records, bytes);
   return answer->passage;
 }
 

@@ -49,6 +49,15 @@ struct Traffic {
     // Records that were sent again, and that the log had already.
     int64_t repeated = 0;
   };
+  struct Total {
+    int64_t records = 0;
+    int64_t bytes = 0;
+
+    void Add(int64_t more_records, size_t more_bytes) {
+      records += more_records;
+      bytes += static_cast<int64_t>(more_bytes);
+    }
+  };
 
   // Each returns the way of the records, if there were any.
   std::optional<partition::Passage> Appended(const PartitionId& id, size_t bytes, Instant arrived,
@@ -59,6 +68,9 @@ struct Traffic {
   void Forget(const TopicId& topic);
 
   std::map<PartitionId, OfPartition> partitions;
+  // Of all partitions, deleted ones included, so that they never decrease.
+  Total produced;
+  Total fetched;
   Latencies produce;
   Latencies fetch;
   std::map<ErrorCode, int64_t> refused_appends;

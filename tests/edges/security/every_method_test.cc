@@ -181,8 +181,7 @@ TEST_F(EveryMethod, AdmitsANodeOnlyIfNodesCallIt) {
   const Names at_node = Admitted("a-node", kInternalPort);
   for (const auto& [method, is_stream] : served_.at(kInternalPort)) {
     if (method.starts_with("/grpc.")) continue;
-    EXPECT_EQ(at_node.contains(method.substr(method.rfind('.') + 1)), !method.ends_with("/GetLoad"))
-        << method;
+    EXPECT_TRUE(at_node.contains(method.substr(method.rfind('.') + 1))) << method;
   }
   for (const std::string& method : Admitted("a-node", kClientPort)) {
     EXPECT_TRUE(at_node.contains(method)) << method;

@@ -11,6 +11,7 @@
 #include "proto/admin/admin.pb.h"
 #include "proto/admin/coordinators.pb.h"
 #include "proto/admin/security.pb.h"
+#include "proto/admin/statistics.pb.h"
 #include "proto/log/log.pb.h"
 
 namespace weir::access::rules {
@@ -74,6 +75,14 @@ template <class Request>
 Answer<Requirements> ByConfigName(const Bytes& bytes, Operation operation) {
   return Parsed<Request>(bytes, [&](const Request& request) {
     return Requirements{Requirement::On(ConfigResource(request.name()), operation)};
+  });
+}
+
+template <class Request>
+Answer<Requirements> DescribeTopicIfNamed(const Bytes& bytes) {
+  return Parsed<Request>(bytes, [](const Request& request) {
+    if (request.topic().empty()) return Requirements();
+    return Requirements{Requirement::On(Resource::Topic(request.topic()), Operation::kDescribe)};
   });
 }
 
@@ -199,6 +208,18 @@ Answer<Requirements> AbortTransaction(const Bytes& bytes, const Identity&) {
 Answer<Requirements> AbortHangingTransactions(const Bytes&, const Identity&) {
   return OrOnCluster({Requirement::On(Resource::Cluster(), Operation::kAlter)},
                      Operation::kClusterAction);
+}
+
+Answer<Requirements> ListTopicStatistics(const Bytes& bytes, const Identity&) {
+  return DescribeTopicIfNamed<admin::v1::ListTopicStatisticsRequest>(bytes);
+}
+
+Answer<Requirements> ListGroupStatistics(const Bytes& bytes, const Identity&) {
+  return DescribeTopicIfNamed<admin::v1::ListGroupStatisticsRequest>(bytes);
+}
+
+Answer<Requirements> GetGroupLag(const Bytes& bytes, const Identity&) {
+  return ByName<admin::v1::GetGroupLagRequest>(bytes, ResourceType::kGroup, Operation::kDescribe);
 }
 
 Answer<Requirements> ExplainAccess(const Bytes& bytes, const Identity& identity) {

@@ -33,6 +33,10 @@ Answer<Requirements> AbortTransaction(const Bytes& bytes, const security::Identi
 Answer<Requirements> AbortHangingTransactions(const Bytes& bytes,
                                               const security::Identity& identity);
 
+Answer<Requirements> ListTopicStatistics(const Bytes& bytes, const security::Identity& identity);
+Answer<Requirements> ListGroupStatistics(const Bytes& bytes, const security::Identity& identity);
+Answer<Requirements> GetGroupLag(const Bytes& bytes, const security::Identity& identity);
+
 Answer<Requirements> ExplainAccess(const Bytes& bytes, const security::Identity& identity);
 
 }  // namespace weir::access::rules

@@ -85,6 +85,12 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.admin.v1.Transactions/AbortHangingTransactions",
      AndNodes(Clients(rules::AbortHangingTransactions))},
 
+    // Statistics. The lists also leave out what the caller may not describe.
+    {"/weir.admin.v1.Statistics/GetHistory", kDescribeCluster},
+    {"/weir.admin.v1.Statistics/ListTopicStatistics", Clients(rules::ListTopicStatistics)},
+    {"/weir.admin.v1.Statistics/ListGroupStatistics", Clients(rules::ListGroupStatistics)},
+    {"/weir.admin.v1.Statistics/GetGroupLag", Clients(rules::GetGroupLag)},
+
     // The cluster. Its metadata log shows every name and config, which DESCRIBE must not reveal.
     {"/weir.admin.v1.Cluster/GetCluster", kDescribeCluster},
     {"/weir.admin.v1.Cluster/GetHealth", kDescribeCluster},
@@ -162,7 +168,10 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.node.v1.DelegationTokens/RenewToken", kNodes},
     {"/weir.node.v1.DelegationTokens/ExpireToken", kNodes},
     {"/weir.node.v1.Audit/Append", kProcesses},
-    {"/weir.node.v1.Load/GetLoad", AndControllers(kDescribeCluster)},
+    {"/weir.node.v1.Load/GetLoad", AndNodes(AndControllers(kDescribeCluster))},
+    {"/weir.node.v1.NodeStatistics/GetSamples", kNodes},
+    {"/weir.node.v1.NodeStatistics/FindConsumerGroups", kNodes},
+    {"/weir.node.v1.NodeStatistics/FindTimestamps", kNodes},
     {"/weir.node.v1.Replication/Follow", {.admits_nodes = true, .process_check = IsOwnFollower}},
     {"/weir.node.v1.Replication/Copy", kNodes},
     {"/weir.node.v1.Coordination/Enlist", kNodes},
