@@ -84,8 +84,8 @@ Clocks::Comparison Clocks::Compare(const metadata::Image& image, Instant now, Wa
 std::string Clocks::Comparison::Apart(int64_t ahead_ms) const {
   return std::to_string(std::abs(ahead_ms) / 1000) + " s " +
          (ahead_ms < 0 ? "behind" : "ahead of") +
-         (agreed_ahead_ms ? " what most clocks of the cluster show"
-                          : " the active controller's, and no time is agreed on");
+         (agreed_ahead_ms ? " the majority of the cluster's clocks"
+                          : " the active controller's, and no majority of clocks agrees");
 }
 
 }  // namespace weir::decide

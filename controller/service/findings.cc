@@ -59,12 +59,11 @@ void FindAwayController(const HealthFacts& facts, const quorum::Quorum::VoterDes
                         const std::string& name, Findings& findings) {
   const std::string id = std::to_string(known.voter.id.controller.value());
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(known.silence).count();
-  std::string words = name + " has not answered for " + std::to_string(seconds) +
-                      " s: start its process, or, if it is gone for good, take it out with weir "
-                      "quorum remove " +
-                      id + " and add another";
+  std::string words = name + " has not responded for " + std::to_string(seconds) +
+                      " s. Start its process. If it is permanently lost, run weir quorum remove " +
+                      id + " and add another controller";
   if (!known.voter.is_learner && SpareVoters(facts.quorum) <= 0) {
-    words += "; if one more fails, nothing can be decided any more";
+    words += ". If one more fails, the quorum loses its majority";
   }
   Add(findings, kUnhealthy, "controller_away", "controllers/" + id, std::move(words));
 }
@@ -83,13 +82,13 @@ void FindControllers(const HealthFacts& facts, Findings& findings) {
     } else if (is_behind && known.voter.is_learner) {
       Add(findings, kWarning, "controller_joining", subject,
           name +
-              " is being sent what it lacks of the log, and does not vote yet; if that does not "
-              "end, its log says why");
+              " is catching up with the metadata log and does not vote yet. If this persists, "
+              "check its log");
     } else if (is_behind) {
       Add(findings, kUnhealthy, "controller_behind", subject,
           name +
-              " lacks what was decided a while ago: it catches up by itself, unless its disk is "
-              "full or slow; then its log says so");
+              " is lagging behind the metadata log. If it does not catch up, check its log for a "
+              "full or slow disk");
     }
   }
 }
@@ -98,18 +97,20 @@ void FindAwayNode(const metadata::Node& node, bool has_session, bool is_empty, F
   const std::string id = std::to_string(node.id.value());
   const std::string subject = "nodes/" + id;
   if (node.state == metadata::NodeState::kStopping && has_session) {
-    Add(findings, kUnhealthy, "nodes_down", subject, "node " + id + " is stopping in order");
+    Add(findings, kUnhealthy, "nodes_down", subject, "node " + id + " is in a controlled shutdown");
   } else if (has_session) {
     Add(findings, kUnhealthy, "nodes_down", subject,
-        "node " + id + " runs, and does not serve yet: it opens its replicas; if that does not " +
-            "end, its log says why");
+        "node " + id + " is starting and still opening its replicas. If this persists, " +
+            "check its log");
   } else if (is_empty && node.duty == metadata::NodeDuty::kDecommissioning) {
     Add(findings, kWarning, "node_gone", subject,
-        "node " + id + " is decommissioned, empty and gone: forget it with weir node remove " + id);
+        "node " + id + " is decommissioned, empty and stopped. Remove it with weir node remove " +
+            id);
   } else {
     Add(findings, kUnhealthy, "nodes_down", subject,
-        "node " + id + " is away: start its process, or, if it is gone for good, empty it from " +
-            "its partners with weir node decommission " + id);
+        "node " + id +
+            " is offline. Start its process. If it is permanently lost, rebuild its replicas " +
+            "on other nodes with weir node decommission " + id);
   }
 }
 
@@ -130,15 +131,16 @@ void FindNodes(const HealthFacts& facts, Findings& findings) {
     } else if (node.is_draining() && is_empty) {
       const bool returns = node.duty == metadata::NodeDuty::kDraining;
       Add(findings, kWarning, "node_drained", "nodes/" + number,
-          "node " + number + " is drained, and is given nothing: " +
-              (returns ? "once it is to serve again, weir node undrain " + number
-                       : "stop its process, and forget it with weir node remove " + number));
+          "node " + number + " is drained and gets no new replicas. " +
+              (returns ? "To return it to service, run weir node undrain " + number
+                       : "Stop its process, then run weir node remove " + number));
     }
   }
   if (facts.draining.stuck > 0) {
     Add(findings, kWarning, "drain_stuck", "",
         Counted(static_cast<size_t>(facts.draining.stuck), "partition") +
-            " cannot leave a node that drains, or a disk that failed: " + facts.draining.why_stuck);
+            " cannot be reassigned away from a draining node or a failed disk: " +
+            facts.draining.why_stuck);
   }
 }
 
@@ -146,22 +148,24 @@ void FindDisk(const metadata::Node& node, const node::v1::Disk& disk, Findings& 
   const std::string id = std::to_string(node.id.value());
   const std::string subject = "nodes/" + id;
   const std::string folder =
-      disk.path().empty() ? "a data folder" : "data folder " + Legible(disk.path());
+      disk.path().empty() ? "a data directory" : "data directory " + Legible(disk.path());
   const std::string room = Megabytes(disk.free_bytes()) + " of " + Megabytes(disk.total_bytes()) +
-                           " are free, and " + Megabytes(disk.reserved_bytes()) + " are kept";
+                           " are free, and " + Megabytes(disk.reserved_bytes()) + " are reserved";
   if (!disk.failure().empty()) {
     Add(findings, kUnhealthy, "disk_failed", subject,
         folder + " of node " + id + " has failed (" + Legible(disk.failure()) +
-            "): if the disk is fine, start the node again; if not, replace it, or take it out of " +
+            "). If the disk is healthy, restart the node. Otherwise replace the disk or remove it "
+            "from " +
             "--data");
   } else if (disk.full()) {
     Add(findings, kUnhealthy, "disk_full", subject,
-        folder + " of node " + id + " is full: " + room + ". Producers are refused there until " +
-            "there is more: shorten retention, or move partitions to other nodes");
+        folder + " of node " + id + " is full: " + room +
+            ". Produce requests to it are rejected. " +
+            "Shorten retention, or reassign partitions to other nodes");
   } else if (disk.free_bytes() < kLowShare * disk.reserved_bytes()) {
     Add(findings, kWarning, "disk_low", subject,
-        folder + " of node " + id + " is soon full: " + room +
-            ". Make room before producers are refused there");
+        folder + " of node " + id + " is almost full: " + room +
+            ". Free up space before produce requests are rejected");
   }
 }
 
@@ -178,7 +182,7 @@ void FindDisks(const HealthFacts& facts, Findings& findings) {
     for (const DirectoryId& directory : unsaid) {
       node::v1::Disk failed;
       failed.set_directory_id(directory.ToBytes());
-      failed.set_failure("its log says why");
+      failed.set_failure("see the node's log");
       FindDisk(*node, failed, findings);
     }
   }
@@ -187,19 +191,18 @@ void FindDisks(const HealthFacts& facts, Findings& findings) {
 void FindClocks(const HealthFacts& facts, Findings& findings) {
   if (!facts.clocks.differ) return;
   // Without a time that is agreed on, nobody deletes.
-  const std::string where = facts.clocks.agreed_ahead_ms ? " there" : "";
+  const std::string where = facts.clocks.agreed_ahead_ms ? " on that node" : "";
   for (const auto& [id, ahead_ms] : facts.clocks.nodes_ahead_ms) {
     if (!decide::Clocks::IsOff(ahead_ms)) continue;
     const std::string number = std::to_string(id.value());
     Add(findings, kWarning, "clocks_differ", "nodes/" + number,
         "the clock of node " + number + " is " + facts.clocks.Apart(ahead_ms) +
-            ": set its machine's time right; until then no record is deleted" + where +
-            " for its age");
+            ". Synchronize its clock. Time-based retention is paused" + where + " until then");
   }
   if (decide::Clocks::IsOff(facts.clocks.own_ahead_ms)) {
     Add(findings, kWarning, "clocks_differ", "",
         "the active controller's clock is " + facts.clocks.Apart(facts.clocks.own_ahead_ms) +
-            ": set its machine's time right");
+            ". Synchronize its clock");
   }
 }
 
@@ -250,26 +253,28 @@ void FindPartitions(const HealthFacts& facts, Findings& findings) {
   }
   if (!leaderless.empty()) {
     Add(findings, kUnhealthy, "leaderless_partitions", "",
-        leaderless.ToString() + " no leader, and nobody can write or read there: bring back the " +
-            "nodes and disks that were in sync last, which weir partition list shows");
+        leaderless.ToString() + " no leader and cannot be read or written. Bring back the " +
+            "nodes and disks of the last in-sync replicas, which weir partition list shows");
   }
   if (!awaiting.empty()) {
     Add(findings, kUnhealthy, "partitions_awaiting_consent", "",
         awaiting.ToString() +
-            " no leader, and gets none without your consent: nobody is known to have all that "
-            "was " +
-            "acknowledged. weir partition list says why; weir partition elect --unclean goes on " +
-            "with what is left");
+            " no leader, and no replica is known to have all acknowledged records. " +
+            "Run weir partition list for the reason. To accept the possible data loss, run " +
+            "weir partition elect --unclean");
   }
   if (!refusing.empty()) {
     Add(findings, kUnhealthy, "partitions_below_min_insync", "",
-        refusing.ToString() + " fewer replicas in sync than min.insync.replicas: producers that " +
-            "wait for all of them are refused until more are back");
+        refusing.ToString() +
+            " fewer in-sync replicas than min.insync.replicas, so produce requests with " +
+            "acks=all are rejected. Bring back the replicas that weir partition list shows out of "
+            "sync");
   }
   if (!lacking.empty()) {
     Add(findings, kUnhealthy, "under_replicated_partitions", "",
-        lacking.ToString() + " replicas that are not in sync: they catch up by themselves where " +
-            "their node runs and its disk has room");
+        lacking.ToString() +
+            " replicas that are not in sync. If they do not catch up, check that " +
+            "their nodes are running and have free disk space");
   }
 }
 
@@ -283,14 +288,15 @@ void FindFeatures(const HealthFacts& facts, Findings& findings) {
       Add(findings, kWarning, "feature_behind", subject,
           "feature " + ours.name + " is at level " + std::to_string(level) +
               ", and all processes support " + std::to_string(common.max_level) +
-              ": raise it with weir feature upgrade " + ours.name + " " +
-              std::to_string(common.max_level) + ", once no process will go back");
+              ". Run weir feature upgrade " + ours.name + " " + std::to_string(common.max_level) +
+              " once you are sure that you will not downgrade");
     } else if (!common.behind.empty()) {
       std::string who;
       for (const std::string& name : common.behind) who += (who.empty() ? "" : ", ") + name;
       Add(findings, kWarning, "feature_behind", subject,
           "feature " + ours.name + " stays at level " + std::to_string(level) + " because of " +
-              Excerpt(who, kWordsMost) + ": an older version runs there, or nobody answers");
+              Excerpt(who, kWordsMost) +
+              ", which may be offline or run an older version. Check with weir version");
     }
   }
 }
@@ -340,7 +346,8 @@ Findings Examine(const HealthFacts& facts) {
   if (findings.size() > kFindingsMost) {
     const size_t more = findings.size() - kFindingsMost;
     findings.resize(kFindingsMost);
-    Add(findings, kWarning, "more", "", Counted(more, "finding") + " more: see to these first");
+    Add(findings, kWarning, "more", "",
+        Counted(more, "finding") + " not shown. Resolve the ones above first");
   }
   return findings;
 }

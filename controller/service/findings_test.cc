@@ -138,11 +138,10 @@ TEST_F(HealthOf, AclsThatDoNotHoldEverywhereAreAWarning) {
 
 TEST_F(HealthOf, ADeadControllerIsNamed) {
   facts_.quorum.voters[2].silence = seconds(12);
-  EXPECT_EQ(
-      Told(),
-      "! controller_away controllers/3: controller 3 at c3:1 has not answered for 12 s: start "
-      "its process, or, if it is gone for good, take it out with weir quorum remove 3 and add "
-      "another; if one more fails, nothing can be decided any more\n");
+  EXPECT_EQ(Told(),
+            "! controller_away controllers/3: controller 3 at c3:1 has not responded for 12 s. "
+            "Start its process. If it is permanently lost, run weir quorum remove 3 and add "
+            "another controller. If one more fails, the quorum loses its majority\n");
   facts_.quorum.voters[2].silence = milliseconds(300);
   EXPECT_EQ(Told(), "");
 }
@@ -165,12 +164,13 @@ TEST_F(HealthOf, AControllerIsBehindByTimeAndNotByEntries) {
 TEST_F(HealthOf, ANodeThatIsAwayIsOneWithoutASession) {
   facts_.disks.erase(NodeId(2));
   EXPECT_EQ(Told(),
-            "! nodes_down nodes/2: node 2 is away: start its process, or, if it is gone for good, "
-            "empty it from its partners with weir node decommission 2\n");
+            "! nodes_down nodes/2: node 2 is offline. Start its process. If it is permanently "
+            "lost, rebuild its replicas on other nodes with weir node decommission 2\n");
   ChangeNode(2, [](auto& node) { node.state = metadata::NodeState::kFenced; });
-  EXPECT_TRUE(Told().starts_with("! nodes_down nodes/2: node 2 is away")) << Told();
+  EXPECT_TRUE(Told().starts_with("! nodes_down nodes/2: node 2 is offline")) << Told();
   facts_.disks[NodeId(2)] = {};
-  EXPECT_TRUE(Told().starts_with("! nodes_down nodes/2: node 2 runs, and does not serve yet"))
+  EXPECT_TRUE(
+      Told().starts_with("! nodes_down nodes/2: node 2 is starting and still opening its replicas"))
       << Told();
 }
 
@@ -182,57 +182,58 @@ TEST_F(HealthOf, ANodeThatWasEmptiedIsNotForgotten) {
     partition.isr.pop_back();
   });
   EXPECT_EQ(Told(),
-            "? node_drained nodes/3: node 3 is drained, and is given nothing: once it is to serve "
-            "again, weir node undrain 3\n");
+            "? node_drained nodes/3: node 3 is drained and gets no new replicas. To return it to "
+            "service, run weir node undrain 3\n");
   ChangeNode(3, [](auto& node) { node.duty = metadata::NodeDuty::kDecommissioning; });
   facts_.disks.erase(NodeId(3));
   EXPECT_EQ(Told(),
-            "? node_gone nodes/3: node 3 is decommissioned, empty and gone: forget it with weir "
+            "? node_gone nodes/3: node 3 is decommissioned, empty and stopped. Remove it with weir "
             "node remove 3\n");
 }
 
 TEST_F(HealthOf, APartitionThatCannotLeaveIsAWarning) {
   facts_.draining = {.replicas_left = 4, .moving = 0, .stuck = 2, .why_stuck = "no other node"};
   EXPECT_EQ(Told(),
-            "? drain_stuck : 2 partitions cannot leave a node that drains, or a disk that failed: "
-            "no other node\n");
+            "? drain_stuck : 2 partitions cannot be reassigned away from a draining node or a "
+            "failed disk: no other node\n");
 }
 
 TEST_F(HealthOf, ADiskTellsItsRoomBeforeItIsFull) {
   facts_.disks[NodeId(1)] = {Disk(1, 99)};
-  EXPECT_EQ(Told(),
-            "? disk_low nodes/1: data folder /disks/a of node 1 is soon full: 99 MiB of 1000 MiB "
-            "are free, and 50 MiB are kept. Make room before producers are refused there\n");
+  EXPECT_EQ(
+      Told(),
+      "? disk_low nodes/1: data directory /disks/a of node 1 is almost full: 99 MiB of 1000 MiB "
+      "are free, and 50 MiB are reserved. Free up space before produce requests are rejected\n");
   facts_.disks[NodeId(1)] = {Disk(1, 49)};
   EXPECT_EQ(Told(),
-            "! disk_full nodes/1: data folder /disks/a of node 1 is full: 49 MiB of 1000 MiB are "
-            "free, and 50 MiB are kept. Producers are refused there until there is more: shorten "
-            "retention, or move partitions to other nodes\n");
+            "! disk_full nodes/1: data directory /disks/a of node 1 is full: 49 MiB of 1000 MiB "
+            "are free, and 50 MiB are reserved. Produce requests to it are rejected. Shorten "
+            "retention, or reassign partitions to other nodes\n");
 }
 
 TEST_F(HealthOf, AFailedDiskIsToldOnceWhoeverSaysIt) {
   ChangeNode(1, [](auto& node) { node.failed_directories = node.directories; });
   EXPECT_TRUE(Told().starts_with(
-      "! disk_failed nodes/1: a data folder of node 1 has failed (its log says why): "))
+      "! disk_failed nodes/1: a data directory of node 1 has failed (see the node's log). "))
       << Told();
   facts_.disks[NodeId(1)][0].set_failure("sync: I/O error \xff");
-  EXPECT_TRUE(
-      Told().starts_with("! disk_failed nodes/1: data folder /disks/a of node 1 has failed "
-                         "(sync: I/O error ?): "))
+  EXPECT_TRUE(Told().starts_with(
+      "! disk_failed nodes/1: data directory /disks/a of node 1 has failed (sync: I/O error ?). "))
       << Told();
   EXPECT_EQ(Examine(facts_).size(), 1u);
 }
 
 TEST_F(HealthOf, PartitionsAreCountedAndTheFirstNamed) {
   ChangePartition([](auto& partition) { partition.isr = {NodeId(1)}; });
-  EXPECT_EQ(Told(),
-            "! under_replicated_partitions : 1 partition (orders/0) has replicas that are not in "
-            "sync: they catch up by themselves where their node runs and its disk has room\n");
+  EXPECT_EQ(
+      Told(),
+      "! under_replicated_partitions : 1 partition (orders/0) has replicas that are not in sync. "
+      "If they do not catch up, check that their nodes are running and have free disk space\n");
   facts_.image.configs.Set(
       {metadata::ConfigScope::kTopic, kOrders.ToString(), "min.insync.replicas"}, "2");
   EXPECT_TRUE(
-      Told().starts_with("! partitions_below_min_insync : 1 partition (orders/0) has fewer "
-                         "replicas in sync than min.insync.replicas"))
+      Told().starts_with("! partitions_below_min_insync : 1 partition (orders/0) has fewer in-sync "
+                         "replicas than min.insync.replicas"))
       << Told();
   ChangePartition([](auto& partition) { partition.leader = kNoNode; });
   for (int i = 1; i < 5; ++i) {
@@ -248,16 +249,16 @@ TEST_F(HealthOf, PartitionsAreCountedAndTheFirstNamed) {
 TEST_F(HealthOf, AFeatureThatLagsIsAWarning) {
   facts_.features = {{"metadata", 1, 2}};
   EXPECT_TRUE(
-      Told().starts_with("? feature_behind features/metadata: feature metadata stays at "
-                         "level 1 because of nodes/1, nodes/2, nodes/3: "))
+      Told().starts_with("? feature_behind features/metadata: feature metadata stays at level 1 "
+                         "because of nodes/1, nodes/2, nodes/3, which may be offline"))
       << Told();
   for (int id = 1; id <= 3; ++id) {
     ChangeNode(id, [this](auto& node) { node.features = facts_.features; });
   }
   EXPECT_EQ(Told(),
             "? feature_behind features/metadata: feature metadata is at level 1, and all processes "
-            "support 2: raise it with weir feature upgrade metadata 2, once no process will go "
-            "back\n");
+            "support 2. Run weir feature upgrade metadata 2 once you are sure that you will not "
+            "downgrade\n");
 }
 
 TEST_F(HealthOf, TheWorstComesFirst) {
@@ -348,13 +349,13 @@ TEST_F(HealthOf, NamesWhoseClockIsWrong) {
   facts_.clocks.differ = true;
   EXPECT_EQ(Told(),
             "? clocks_differ nodes/2: the clock of node 2 is 90 s behind the active controller's, "
-            "and no time is agreed on: set its machine's time right; until then no record is "
-            "deleted for its age\n");
+            "and no majority of clocks agrees. Synchronize its clock. Time-based retention is "
+            "paused until then\n");
   facts_.clocks.agreed_ahead_ms = 0;
-  EXPECT_EQ(Told(),
-            "? clocks_differ nodes/2: the clock of node 2 is 90 s behind what most clocks of the "
-            "cluster show: set its machine's time right; until then no record is deleted there for "
-            "its age\n");
+  EXPECT_EQ(
+      Told(),
+      "? clocks_differ nodes/2: the clock of node 2 is 90 s behind the majority of the cluster's "
+      "clocks. Synchronize its clock. Time-based retention is paused on that node until then\n");
 }
 
 }  // namespace

@@ -62,7 +62,7 @@ void AddHanging(const decide::PartitionName& partition,
   if (!hanging.transactional_id().empty()) {
     message << " (transactional.id " << Quoted(hanging.transactional_id()) << ")";
   }
-  message << " is open there, and no coordinator will end it. Give up its records in this "
+  message << " is open there, and no coordinator will end it. Abort it in this "
           << "partition with weir transaction abort --partition " << partition;
   Add(findings, Finding::SEVERITY_UNHEALTHY, "hanging_transaction", ResourceName(partition),
       message);
