@@ -20,7 +20,7 @@ constexpr int64_t kMaxLong = std::numeric_limits<int64_t>::max();
 
 constexpr std::string_view kRackAware = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 constexpr std::string_view kThreads =
-    "Means nothing here: a node's flag --threads says it. 1 or more.";
+    "Has no effect in Weir: use the node's flag --threads. 1 or more.";
 
 Definition Number(std::string_view key, std::string_view by_default, int64_t min, int64_t max,
                   std::string_view description) {
@@ -54,19 +54,19 @@ Definition OfNodes(Definition definition) {
 std::vector<Definition> OfCoordinators() {
   return {
       Number("group.consumer.assignment.interval.ms", "1000", 0, kMaxInt,
-             "The least time between two assignments of a consumer group with more than 100 "
+             "The minimum time between two assignments of a consumer group with more than 100 "
              "members, in milliseconds. 0 or more."),
       Number("group.consumer.heartbeat.interval.ms", "5000", 1, kMaxInt,
-             "How often members of the consumer protocol (KIP-848) call their coordinator, in "
-             "milliseconds; three times in a session at least. 1 or more."),
+             "The heartbeat interval for the consumer protocol (KIP-848), in milliseconds. It is "
+             "capped at a third of the session timeout. 1 or more."),
       Number("group.consumer.max.size", "2147483647", 1, kMaxInt,
              "How many members a group of the consumer protocol may have. 1 or more."),
       Number("group.consumer.session.timeout.ms", "45000", 1, kMaxInt,
-             "After how many milliseconds of silence a member of the consumer protocol is removed. "
-             "1 or more."),
-      Number(
-          "group.initial.rebalance.delay.ms", "500", 0, kMaxInt,
-          "How many milliseconds the first member of a classic group waits for others. 0 or more."),
+             "The session timeout for the consumer protocol (KIP-848), in milliseconds: a member "
+             "that sends no heartbeat for this long is removed. 1 or more."),
+      Number("group.initial.rebalance.delay.ms", "500", 0, kMaxInt,
+             "How long the first rebalance of an empty classic group waits for more members, in "
+             "milliseconds. 0 or more."),
       Number("group.max.session.timeout.ms", "1800000", 1, kMaxInt,
              "The longest session.timeout.ms that a classic member may ask for. 1 or more."),
       Number("group.max.size", "2147483647", 1, kMaxInt,
@@ -76,30 +76,31 @@ std::vector<Definition> OfCoordinators() {
       Number("offset.metadata.max.bytes", "4096", 0, 32767,
              "How many bytes a consumer may store with an offset. 0 to 32767."),
       Number("offsets.retention.check.interval.ms", "600000", 1, kMaxInt,
-             "How often offsets are looked at for their age, in milliseconds. 1 or more."),
+             "How often the coordinator checks for expired offsets, in milliseconds. 1 or more."),
       Number("offsets.retention.minutes", "10080", 1, kMaxInt,
-             "How many minutes offsets are kept that no member of their group subscribes to. 1 or "
-             "more."),
+             "How long committed offsets are kept once no member of the group subscribes to their "
+             "topic, in minutes. 1 or more."),
       Number("offsets.topic.num.partitions", "50", 1, 10000,
-             "With how many partitions __consumer_offsets is made. 1 to 10000."),
-      Number("offsets.topic.replication.factor", "3", 1, 32,
-             "With how many replicas, or as many as there are nodes, if fewer. 1 to 32."),
+             "The number of partitions with which __consumer_offsets is created. 1 to 10000."),
+      Number(
+          "offsets.topic.replication.factor", "3", 1, 32,
+          "The replication factor of __consumer_offsets, capped at the number of nodes. 1 to 32."),
       Number("offsets.topic.segment.bytes", "16777216", 1048576, kMaxInt,
-             "With which segment.bytes __consumer_offsets is made. 1048576 or more."),
+             "The segment.bytes with which __consumer_offsets is created. 1048576 or more."),
       Number("producer.id.expiration.ms", "86400000", 1, kMaxInt,
              "After how many milliseconds without a write a partition forgets a producer's "
              "sequence numbers, and can no longer detect its duplicates. 1 or more."),
       Number("transaction.max.timeout.ms", "900000", 1, kMaxInt,
              "The longest transaction.timeout.ms that a producer may ask for. 1 or more."),
       Number("transaction.state.log.num.partitions", "50", 1, 10000,
-             "With how many partitions __transaction_state is made. 1 to 10000."),
-      Number("transaction.state.log.replication.factor", "3", 1, 32,
-             "With how many replicas, or as many as there are nodes, if fewer. 1 to 32."),
+             "The number of partitions with which __transaction_state is created. 1 to 10000."),
+      Number(
+          "transaction.state.log.replication.factor", "3", 1, 32,
+          "The replication factor of __transaction_state, capped at the number of nodes. 1 to 32."),
       Number("transaction.state.log.segment.bytes", "16777216", 1048576, kMaxInt,
-             "With which segment.bytes __transaction_state is made. 1048576 or more."),
+             "The segment.bytes with which __transaction_state is created. 1048576 or more."),
       Number("transactional.id.expiration.ms", "604800000", 1, kMaxInt,
-             "After how many milliseconds without a transaction a transactional id is forgotten. 1 "
-             "or more."),
+             "How long an unused transactional id is kept, in milliseconds. 1 or more."),
   };
 }
 
@@ -124,63 +125,66 @@ std::vector<Definition> OfGroupOverrides() {
 std::vector<Definition> OfBrokers() {
   return {
       Fixed("advertised.listeners", "", Kind::kListOf,
-            "Where Kafka's clients reach the node, as it said when it started."),
+            "The addresses that Kafka clients are told to connect to, from the node's flag "
+            "--advertise_kafka."),
       {.key = "auto.create.topics.enable",
        .default_value = "false",
        .kind = Kind::kBool,
-       .description = "Whether a topic that is not there is made when a client first asks for it; "
-                      "for a misspelt name, too."},
+       .description =
+           "Whether a topic that does not exist is created when a client first requests it."},
       Fixed("auto.leader.rebalance.enable", "true", Kind::kBool,
-            "Preferred replicas lead again a minute after they are in sync."),
+            "Leadership returns to the preferred replica a minute after it is in sync."),
       Ignored("background.threads", "10", 1, kThreads),
       Fixed("broker.rack", "", Kind::kOneOf,
-            "Where the node stands, as it said when it started: replicas are spread over racks."),
+            "The node's rack, from its flag --rack. Replicas are spread across racks."),
       OfNodes(Number("connections.max.idle.ms", "600000", 1000, 31'536'000'000,
-                     "After how many milliseconds without a request or an answer a Kafka client's "
-                     "connection ends. From a second to a year.")),
+                     "How long a Kafka client's connection may be idle before it is closed, in "
+                     "milliseconds. From a second to a year.")),
       Number("default.replication.factor", "3", 1, 32,
-             "How many replicas a topic has whose creator does not say it, or as many as there are "
-             "nodes, if fewer. 1 to 32."),
+             "The replication factor of a topic that is created without one, capped at the number "
+             "of nodes. 1 to 32."),
       Fixed("delete.topic.enable", "true", Kind::kBool, "Topics can be deleted."),
       Ignored("log.cleaner.backoff.ms", "15000", 0,
-              "Means nothing here: compaction looks for work every 15 seconds. 0 or more."),
+              "Has no effect in Weir: compaction checks for work every 15 seconds. 0 or more."),
       Ignored("log.cleaner.dedupe.buffer.size", "134217728", 0,
-              "Means nothing here: a node's flag --compact_memory_mib says it. 0 or more."),
+              "Has no effect in Weir: use the node's flag --compact_memory_mib. 0 or more."),
       {.key = "log.cleaner.io.buffer.load.factor",
        .default_value = "0.9",
        .kind = Kind::kRatio,
        .max = 1,
-       .description = "Means nothing here: a node's flag --compact_memory_mib says it. 0 to 1.",
+       .description = "Has no effect in Weir: use the node's flag --compact_memory_mib. 0 to 1.",
        .is_ignored = true},
       Ignored("log.cleaner.io.buffer.size", "524288", 0,
-              "Means nothing here: compaction reads as much as it needs. 0 or more."),
+              "Has no effect in Weir: compaction sizes its own reads. 0 or more."),
       Ignored("log.cleaner.io.max.bytes.per.second", "9223372036854775807", 0,
-              "Means nothing here: a node's flag --compact_mib_per_s says it. 0 or more."),
+              "Has no effect in Weir: use the node's flag --compact_mib_per_s. 0 or more."),
       Ignored("log.cleaner.threads", "1", 0,
-              "Means nothing here: each data folder is cleaned by the thread that keeps it. 0 or "
-              "more."),
+              "Has no effect in Weir: each data directory is compacted by the thread that owns it. "
+              "0 or more."),
       OfNodes(Number("max.connections", "100000", 0, kMaxInt,
-                     "How many connections of Kafka's clients a node takes. 0 or more.")),
+                     "The maximum number of Kafka client connections to one node. 0 or more.")),
       OfNodes(Number("max.connections.per.ip", "100000", 0, kMaxInt,
-                     "How many of them may come from one address. 0 or more.")),
-      Fixed("node.id", "", Kind::kNumber, "The node's number, as it said when it started."),
+                     "The maximum number of Kafka client connections to one node from one IP "
+                     "address. 0 or more.")),
+      Fixed("node.id", "", Kind::kNumber, "The node's id, from its flag --id."),
       Ignored("num.io.threads", "8", 1, kThreads),
       Ignored("num.network.threads", "3", 1, kThreads),
       Number("num.partitions", "1", 1, 10'000,
-             "How many partitions a topic has whose creator does not say it. 1 to 10000."),
+             "The number of partitions of a topic that is created without one. 1 to 10000."),
       Ignored("num.recovery.threads.per.data.dir", "2", 1, kThreads),
       Ignored("num.replica.fetchers", "1", 1,
-              "Means nothing here: leaders send their followers what they lack. 1 or more."),
-      Fixed("process.roles", "broker", Kind::kListOf, "Controllers are processes of their own."),
+              "Has no effect in Weir: leaders push records to their followers. 1 or more."),
+      Fixed("process.roles", "broker", Kind::kListOf,
+            "Always broker: controllers run as separate processes."),
       OfNodes(Ignored("replica.alter.log.dirs.io.max.bytes.per.second", "9223372036854775807", 0,
-                      "Means nothing here: replicas do not move between the data folders of a "
-                      "node. 0 or more.")),
+                      "Has no effect in Weir: replicas cannot be moved between the data "
+                      "directories of a node. 0 or more.")),
       {.key = "replica.selector.class",
        .default_value = kRackAware,
        .kind = Kind::kOneOf,
        .choices = {kRackAware, ""},
-       .description = "Consumers that say their rack read from the replica there, if it is in "
-                      "sync. Empty: all read from the leader."},
+       .description = "Consumers that set client.rack fetch from an in-sync replica in that rack. "
+                      "Empty: all consumers fetch from the leader."},
       OfNodes(Number("socket.request.max.bytes", "104857600", 1024, kMaxInt,
                      "The largest request of a Kafka client, in bytes. 1024 or more.")),
   };

@@ -390,7 +390,7 @@ TEST(TopicConfig, HasItsDefinitionsInOrder) {
     EXPECT_TRUE(
         ValidateTopicConfig(definition.key, definition.default_value, ConfigScope::kCluster))
         << definition.key;
-    EXPECT_EQ(definition.is_ignored, definition.description.starts_with("Means nothing here"));
+    EXPECT_EQ(definition.is_ignored, definition.description.starts_with("Has no effect in Weir"));
   }
 }
 
@@ -403,7 +403,7 @@ TEST(ClusterConfig, HasItsDefinitionsInOrder) {
                   .has_value(),
               !definition.is_fixed)
         << definition.key;
-    EXPECT_EQ(definition.is_ignored, definition.description.starts_with("Means nothing here"));
+    EXPECT_EQ(definition.is_ignored, definition.description.starts_with("Has no effect in Weir"));
   }
 }
 
