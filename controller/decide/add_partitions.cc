@@ -17,8 +17,7 @@ Answer<void> CheckCount(const metadata::Image& tip, const AddPartitions& command
   if (command.partition_count < held) {
     return Refuse(ErrorCode::kInvalidPartitions,
                   "topic '" + command.topic + "' has " + std::to_string(held) +
-                      " partitions, and they cannot become fewer, for records would be lost: ask "
-                      "for " +
+                      " partitions, and the number cannot be reduced: ask for " +
                       std::to_string(held + 1) + " or more");
   }
   if (command.partition_count > kPartitionsMax) {
@@ -66,10 +65,9 @@ Decision Decide(const metadata::Image& tip, const AddPartitions& command, Now) {
                           "there is no topic '" + command.topic + "'");
   }
   if (metadata::IsInternalTopic(topic->name)) {
-    return RefuseDecision(ErrorCode::kInvalidPartitions,
-                          "'" + topic->name +
-                              "' keeps its number of partitions: by that, groups and transactions "
-                              "find what they have stored");
+    return RefuseDecision(
+        ErrorCode::kInvalidPartitions,
+        "'" + topic->name + "' is an internal topic, and its number of partitions cannot change");
   }
   TopicId id = topic->id;
   int32_t held = tip.PartitionCount(id);

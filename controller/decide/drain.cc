@@ -50,7 +50,7 @@ Answer<void> CheckPlaces(const Image& tip, NodeId node) {
                                       ListOf(others) + ", which drain already";
     return Refuse(ErrorCode::kInvalidReplicaAssignment,
                   "partition " + std::to_string(id.index.value()) + " of topic '" +
-                      tip.topics.Find(id.topic)->name + "' lies on the nodes " +
+                      tip.topics.Find(id.topic)->name + "' has replicas on the nodes " +
                       ListOf(partition.replicas) + ", and " + why +
                       ": start one more node, or "
                       "reassign the partition to fewer replicas");

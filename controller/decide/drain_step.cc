@@ -97,7 +97,8 @@ class Step {
 
   void MoveOff(const PartitionId& id) {
     const Partition known = *draft_.image().partitions.Find(id);
-    if (known.leader == kNoNode) return Stuck(id, "nobody leads it, so no other node can catch up");
+    if (known.leader == kNoNode)
+      return Stuck(id, "it has no leader, so no other node can catch up");
     if (!relocation_) relocation_.emplace(tip_);
     std::vector<Replica> target = TargetOf(known);
     std::vector<Replica> kept = target;

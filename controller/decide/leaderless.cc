@@ -17,8 +17,8 @@ std::string WhyNobodyCounts(const metadata::Image& image, const metadata::Partit
   const std::string why =
       partition.outdated.empty()
           ? "the last log that had everything was lost, or came back as an older copy"
-          : "the data folders of the nodes " + ListOf(partition.outdated) + " are older copies";
-  return why + ", and nobody else has all that was acknowledged";
+          : "the data directories of the nodes " + ListOf(partition.outdated) + " are older copies";
+  return why + ", and no other replica has all acknowledged records";
 }
 
 }  // namespace
@@ -36,7 +36,8 @@ std::string WhyLeaderless(const metadata::Image& image, const PartitionId& id,
     awaited.insert(awaited.end(), partition.eligible_leaders.begin(),
                    partition.eligible_leaders.end());
     if (awaited.empty()) awaited.push_back(partition.last_known_leader);
-    return "it waits for one of the nodes " + ListOf(awaited) + ", with the data folder it had";
+    return "it waits for one of the nodes " + ListOf(awaited) +
+           ", with its original data directory";
   }
   const metadata::Topic* topic = image.topics.Find(id.topic);
   return WhyNobodyCounts(image, partition) + "; to go on without: weir partition elect " +

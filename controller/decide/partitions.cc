@@ -24,9 +24,9 @@ Answer<std::vector<metadata::Replica>> Assigned(const metadata::Image& image, co
   }
   const auto is_active = [&](NodeId node) { return image.nodes.Find(node)->is_active(); };
   if (std::ranges::any_of(nodes, is_active)) return replicas;
-  return Refuse(ErrorCode::kInvalidReplicaAssignment,
-                "none of its nodes is active, and nobody could lead it: start one, or name one "
-                "that is");
+  return Refuse(
+      ErrorCode::kInvalidReplicaAssignment,
+      "none of its nodes is active, so it would have no leader: start one, or name one that is");
 }
 
 }  // namespace
@@ -80,10 +80,10 @@ Answer<void> CheckReplication(const metadata::Image& image, int32_t wanted) {
   if (wanted >= 1 && wanted <= most) return {};
   return Refuse(ErrorCode::kInvalidReplicationFactor,
                 "replication factor " + std::to_string(wanted) +
-                    " needs that many storage nodes that are not draining and have a data folder "
-                    "that works; there " +
+                    " needs that many storage nodes that are not draining and have a working data "
+                    "directory; there " +
                     (nodes == 1 ? "is " : "are ") + std::to_string(nodes) +
-                    ", those that are away included: use 1 to " + std::to_string(most) +
+                    ", including offline ones: use 1 to " + std::to_string(most) +
                     ", or start more nodes");
 }
 
@@ -103,12 +103,12 @@ Answer<metadata::Replica> NewReplica(const metadata::Image& image, const Partiti
     return metadata::Replica{node, *directory};
   }
   return Refuse(ErrorCode::kInvalidReplicaAssignment,
-                Named(node) + " has no data folder that works: name another");
+                Named(node) + " has no working data directory: name another");
 }
 
 Answer<void> CheckNodes(const std::vector<NodeId>& nodes) {
   if (nodes.empty()) {
-    return Refuse(ErrorCode::kInvalidReplicaAssignment, "name the nodes that it is to lie on");
+    return Refuse(ErrorCode::kInvalidReplicaAssignment, "name the nodes for its replicas");
   }
   std::set<NodeId> seen;
   for (NodeId node : nodes) {

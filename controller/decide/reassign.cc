@@ -82,9 +82,9 @@ Decision Decide(const Image& tip, const Reassign& command, Now) {
     draft.Change(*id, Rehomed(tip, *id, *std::move(moved)));
   }
   if (draft.exceeds_bytes()) {
-    return RefuseDecision(ErrorCode::kPolicyViolation,
-                          "these moves do not fit in one entry of the metadata log: ask for fewer "
-                          "at a time");
+    return RefuseDecision(
+        ErrorCode::kPolicyViolation,
+        "these reassignments do not fit in one entry of the metadata log: ask for fewer at a time");
   }
   if (command.validate_only) return {std::nullopt, Decided{}};
   return std::move(draft).Finish(Decided{});

@@ -83,8 +83,8 @@ Answer<Places> PlacesFor(const metadata::Image& tip, const CreateTopic& command,
   }
   if (command.partition_count != 0 || command.replication_factor != 0) {
     return Refuse(ErrorCode::kInvalidRequest,
-                  "where the nodes of each partition are named, the number of partitions and the "
-                  "replication factor are not given as well");
+                  "give either a replica assignment, or a number of partitions and a replication "
+                  "factor, but not both");
   }
   return Assigned(tip, {command.new_id, PartitionIndex(0)}, command.assignments,
                   static_cast<size_t>(shape.replicas));

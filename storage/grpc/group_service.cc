@@ -134,7 +134,8 @@ Answer<OffsetsOf> Chosen(const metadata::Image& image, const v1::SeekGroupReques
   for (const auto& [partition, offset] : committed) {
     if (request.topics().empty()) topics.insert(partition.topic);
   }
-  if (topics.empty()) return Refuse(ErrorCode::kInvalidRequest, "it has no offsets: name a topic");
+  if (topics.empty())
+    return Refuse(ErrorCode::kInvalidRequest, "the group has no committed offsets: name a topic");
   const std::set<int32_t> only(request.partitions().begin(), request.partitions().end());
   OffsetsOf chosen;
   for (const std::string& topic : topics) {
@@ -165,13 +166,13 @@ host::Task<Answer<OffsetsOf>> Destinations(Coordination with, v1::SeekGroupReque
     const std::string name = partition.topic + "/" + std::to_string(partition.index);
     const int64_t start = starts.at(partition);
     if (offset == kUnknown || start == kUnknown) {
-      co_return Refuse(ErrorCode::kLeaderNotAvailable, "no leader of " + name + " answers");
+      co_return Refuse(ErrorCode::kLeaderNotAvailable, "the leader of " + name + " is unavailable");
     }
     if (!request.has_offset()) continue;
     if (request.offset() < start || request.offset() > offset) {
-      co_return Refuse(ErrorCode::kOffsetOutOfRange, "in " + name + " a group can stand at " +
-                                                         std::to_string(start) + " to " +
-                                                         std::to_string(offset));
+      co_return Refuse(ErrorCode::kOffsetOutOfRange,
+                       "the offset for " + name + " must be in the range " + std::to_string(start) +
+                           " to " + std::to_string(offset));
     }
     offset = request.offset();
   }

@@ -280,7 +280,7 @@ std::vector<Case> OperatingCases() {
             r.set_name("topics/orders");
             r.set_partition_count(0);
           },
-          "INVALID_PARTITIONS", "cannot become fewer"),
+          "INVALID_PARTITIONS", "cannot be reduced"),
       Named<AddPartitionsRequest>("unknown", "Topics/AddPartitions", "topics/no",
                                   "UNKNOWN_TOPIC_OR_PARTITION", "'no'"),
       MoveOf("nowhere", first, {}, "INVALID_REPLICA_ASSIGNMENT", "name the nodes"),
