@@ -146,10 +146,10 @@ Reading Introspection::ReadProcess() const {
           started = started_at_, uptime = host_.clock.Now() - started_](Sheet& sheet, Detail) {
     sheet.Gauge("weir_build_info", "Always 1. The program is controller or storage.", 1, who);
     sheet.Gauge("weir_ready", "1 while /readyz says ok.", is_ready);
-    sheet.Gauge("weir_uptime_seconds", "Since it started.", uptime);
+    sheet.Gauge("weir_uptime_seconds", "Time since the process started.", uptime);
     sheet.Gauge("process_start_time_seconds", "When it started, since 1970.",
                 std::chrono::milliseconds(started.ms));
-    sheet.Gauge("weir_memory_limit_bytes", "What it knows that it may take; 0: no limit.",
+    sheet.Gauge("weir_memory_limit_bytes", "The memory limit of the process; 0 if there is none.",
                 limit.value_or(0));
     PutUsage(sheet);
     PutLogCounts(sheet);

@@ -18,14 +18,14 @@ using telemetry::Sheet;
 using Quorum = quorum::Quorum::Description;
 
 void PutQuorum(Sheet& sheet, const Quorum& quorum) {
-  sheet.Gauge("weir_quorum_has_leader", "1 while it knows who leads the quorum.",
+  sheet.Gauge("weir_quorum_has_leader", "1 while this controller knows the quorum's leader.",
               quorum.leader.has_value());
   sheet.Gauge("weir_quorum_term", "Its Raft term, which grows with each election.",
               quorum.term.value());
   sheet.Gauge("weir_quorum_commit_index", "The last entry that it knows to be committed.",
               quorum.commit.value());
   sheet.Gauge("weir_quorum_last_index", "The last entry of its log.", quorum.last.value());
-  sheet.Gauge("weir_quorum_snapshot_index", "Where its newest snapshot ends.",
+  sheet.Gauge("weir_quorum_snapshot_index", "The last entry in this controller's latest snapshot.",
               quorum.snapshot.value());
 }
 
@@ -33,10 +33,10 @@ void PutMembers(Sheet& sheet, const Quorum& quorum) {
   for (const auto& member : quorum.voters) {
     const Labels labels = {{"controller", std::to_string(member.voter.id.controller.value())}};
     sheet.Gauge("weir_quorum_member_lag_entries",
-                "Entries that a controller lacks of the leader's log.",
+                "How many entries a controller lags behind the leader.",
                 quorum.last.value() - member.match.value(), labels);
     sheet.Gauge("weir_quorum_member_silence_seconds",
-                "Since the leader has last heard of a controller.", member.silence, labels);
+                "Time since the leader last heard from a controller.", member.silence, labels);
   }
 }
 
@@ -44,12 +44,12 @@ void PutFindings(Sheet& sheet, const service::Findings& findings) {
   auto is_unhealthy = [](const auto& each) {
     return each.severity() == admin::v1::Finding::SEVERITY_UNHEALTHY;
   };
-  sheet.Gauge("weir_cluster_healthy", "1 while weir cluster health says so.",
+  sheet.Gauge("weir_cluster_healthy", "1 while weir cluster health reports a healthy cluster.",
               std::ranges::none_of(findings, is_unhealthy));
   for (const auto& finding : findings) {
     sheet.Gauge(
         "weir_cluster_findings",
-        "What weir cluster health finds, while it does; the level is unhealthy or warning.", 1,
+        "1 for each current finding of weir cluster health; the level is unhealthy or warning.", 1,
         {{"reason", finding.reason()}, {"level", is_unhealthy(finding) ? "unhealthy" : "warning"}});
   }
 }
@@ -62,9 +62,10 @@ void PutStuckPartitions(Sheet& sheet, const service::Findings& findings) {
       partitions.insert(finding.subject());
     }
   }
-  sheet.Gauge("weir_cluster_stuck_lso_partitions",
-              "Their last stable offset does not move, and holds up read_committed consumers.",
-              partitions.size());
+  sheet.Gauge(
+      "weir_cluster_stuck_lso_partitions",
+      "Partitions whose last stable offset is stuck, which blocks read_committed consumers.",
+      partitions.size());
 }
 
 void PutNodes(Sheet& sheet, const Image& image) {
@@ -106,7 +107,7 @@ void PutReplicas(Sheet& sheet, const Census& census, const Labels& labels) {
   sheet.Gauge("kafka_topic_partition_under_replicated_partition",
               "Partitions of which a replica is not in sync.", census.under_replicated, labels);
   sheet.Gauge("kafka_topic_partition_leader_is_preferred",
-              "Partitions that their first replica leads.", census.led_by_preferred, labels);
+              "Partitions led by their preferred replica.", census.led_by_preferred, labels);
 }
 
 void PutTopic(Sheet& sheet, const Image& image, const metadata::Topic& topic, Detail detail,
@@ -123,7 +124,7 @@ void PutTopic(Sheet& sheet, const Image& image, const metadata::Topic& topic, De
     const Labels labels = {{"topic", topic.name}, {"partition", std::to_string(id.index.value())}};
     PutReplicas(sheet, std::exchange(untold, {}), labels);
     sheet.Gauge("kafka_topic_partition_leader",
-                "The node that leads; -1: none. Only where partitions are asked for.",
+                "The leader's node id, or -1. Only with per-partition series.",
                 partition.leader.value(), labels);
   });
   if (detail == Detail::kTopics) PutReplicas(sheet, untold, {{"topic", topic.name}});
@@ -134,14 +135,16 @@ void PutTopics(Sheet& sheet, const Image& image, Detail detail) {
   for (const auto& [id, topic] : image.topics) PutTopic(sheet, image, topic, detail, &all);
   sheet.Gauge("weir_cluster_topics", "Topics, the internal ones too.", image.topics.size());
   sheet.Gauge("weir_cluster_partitions", "Partitions of all topics.", image.partitions.size());
-  sheet.Gauge("weir_cluster_leaderless_partitions", "They can be neither written nor read.",
-              all.leaderless);
+  sheet.Gauge("weir_cluster_leaderless_partitions",
+              "Partitions without a leader, which cannot be read or written.", all.leaderless);
   sheet.Gauge("weir_cluster_under_replicated_partitions",
-              "A replica of theirs is not in sync; one that only joins does not count.",
+              "Partitions with an out-of-sync replica, not counting replicas that a reassignment "
+              "is adding.",
               all.under_replicated);
   sheet.Gauge("weir_cluster_under_min_isr_partitions",
-              "Fewer replicas are in sync than min.insync.replicas.", all.under_min_isr);
-  sheet.Gauge("weir_cluster_moving_partitions", "Their replicas are moving to other nodes.",
+              "Partitions with fewer in-sync replicas than min.insync.replicas.",
+              all.under_min_isr);
+  sheet.Gauge("weir_cluster_moving_partitions", "Partitions that are being reassigned.",
               all.moving);
 }
 
@@ -153,10 +156,10 @@ void PutOperations(Sheet& sheet, const Image& image) {
     ++running;
     left += operation.left();
   }
-  sheet.Gauge("weir_cluster_operations", "Moves, drains, decommissions and rebalances under way.",
-              running);
-  sheet.Gauge("weir_cluster_operation_partitions_left", "Partitions that those have yet to move.",
-              left);
+  sheet.Gauge("weir_cluster_operations",
+              "Reassignments, drains, decommissions and rebalances in progress.", running);
+  sheet.Gauge("weir_cluster_operation_partitions_left",
+              "Partitions that running operations have yet to reassign.", left);
 }
 
 }  // namespace

@@ -72,17 +72,17 @@ void PutLag(Sheet& sheet, const std::string& id, const std::string& topic,
   const Labels theirs = {{"consumergroup", id}, {"topic", topic}};
   const auto unknown = std::ranges::count_if(
       positions, [&](const auto& each) { return !ranges.contains(each.first); });
-  sheet.Gauge(
-      "weir_group_lag_unknown_partitions",
-      "Partitions of which no leader has told the end; meanwhile the topic has no sum of lag.",
-      unknown, ours);
+  sheet.Gauge("weir_group_lag_unknown_partitions",
+              "Partitions whose high watermark is unknown; meanwhile the topic has no lag sum.",
+              unknown, ours);
   for (const auto& [partition, committed] : positions) {
     const Labels labels = WithPartition(theirs, partition.index, detail);
     if (committed != kNotCommitted) {
-      sheet.Gauge("kafka_consumergroup_current_offset", "What the group has committed.",
+      sheet.Gauge("kafka_consumergroup_current_offset", "The group's committed offset.",
                   committed.value(), labels);
       sheet.Gauge("kafka_consumergroup_current_offset_sum",
-                  "What the group has committed, over all partitions.", committed.value(), theirs);
+                  "The sum of the group's committed offsets over all partitions.",
+                  committed.value(), theirs);
     }
     // A sum that lacks a part would tell an autoscaler that the group has caught up.
     if (detail == Detail::kTopics ? unknown > 0 : !ranges.contains(partition)) continue;
@@ -99,7 +99,7 @@ void PutLag(Sheet& sheet, const std::string& id, const std::string& topic,
 
 void PutMembers(Sheet& sheet, const std::string& id, size_t members, int32_t epoch) {
   sheet.Gauge("weir_group_members",
-              "Its members; of a classic group, those of its last generation.", members,
+              "Members of the group; for a classic group, those of its last generation.", members,
               {{"group", id}});
   sheet.Gauge("weir_group_epoch", "Its generation or epoch, which grows with each rebalance.",
               epoch, {{"group", id}});
@@ -133,10 +133,11 @@ void PutTransactions(Sheet& sheet, const NodeReading& node) {
       }
     }
   }
-  sheet.Gauge("weir_transactions_open", "Transactions that it coordinates and that are not over.",
-              open);
-  sheet.Gauge("weir_transaction_oldest_seconds", "The age of the oldest of those; 0: none.",
-              std::chrono::milliseconds(node.at.ms - oldest.ms));
+  sheet.Gauge("weir_transactions_open", "Open transactions that this node coordinates.", open);
+  sheet.Gauge(
+      "weir_transaction_oldest_seconds",
+      "The age of the oldest open transaction that this node coordinates; 0 if there is none.",
+      std::chrono::milliseconds(node.at.ms - oldest.ms));
 }
 
 }  // namespace

@@ -42,41 +42,41 @@ void PutRefusals(Sheet& sheet, const traffic::Traffic& traffic) {
   using enum ErrorCode;
   for (const auto& [code, count] : WithUsual(
            traffic.refused_appends, {kKafkaStorageError, kNotEnoughReplicas, kRequestTimedOut})) {
-    sheet.Counter("weir_produce_errors_total",
-                  "Batches that were refused, by Kafka's name of the error.", count,
+    sheet.Counter("weir_produce_errors_total", "Rejected batches, by Kafka error name.", count,
                   {{"error", std::string(NameOf(code))}});
   }
   for (const auto& [code, count] :
        WithUsual(traffic.refused_fetches, {kKafkaStorageError, kOffsetOutOfRange})) {
-    sheet.Counter("weir_fetch_errors_total",
-                  "Reads of a partition that were refused, by Kafka's name of the error.", count,
-                  {{"error", std::string(NameOf(code))}});
+    sheet.Counter("weir_fetch_errors_total", "Rejected partition reads, by Kafka error name.",
+                  count, {{"error", std::string(NameOf(code))}});
   }
 }
 
 void PutFolder(Sheet& sheet, const FolderReading& folder) {
   const Labels labels = {{"folder", folder.path}};
-  sheet.Gauge("weir_disk_failed", "1: the data folder is given up until the node starts again.",
+  sheet.Gauge("weir_disk_failed",
+              "1 if the data directory has failed; it stays offline until the node restarts.",
               !folder.works, labels);
   sheet.Counter("weir_compactions_total", "Runs of compaction.", folder.cleaning.runs);
   sheet.Counter("weir_compaction_failures_total", "Runs of compaction that failed.",
                 folder.cleaning.failed);
   if (!folder.works || folder.room.total == 0) return;
-  sheet.Gauge("weir_disk_size_bytes", "Of the file system under the data folder.",
+  sheet.Gauge("weir_disk_size_bytes", "The size of the data directory's file system.",
               folder.room.total, labels);
-  sheet.Gauge("weir_disk_free_bytes", "Free on that file system.", folder.room.free, labels);
-  sheet.Gauge("weir_disk_reserved_bytes", "Producers are refused while less is free.",
-              folder.room.kept, labels);
-  sheet.Gauge("weir_disk_full", "1: producers are refused for want of room.", folder.room.is_full,
+  sheet.Gauge("weir_disk_free_bytes", "Free space on the data directory's file system.",
+              folder.room.free, labels);
+  sheet.Gauge("weir_disk_reserved_bytes",
+              "Reserved space: produce requests are rejected while less is free.", folder.room.kept,
               labels);
-  sheet.Latency("weir_journal_sync_seconds", "One synced write of the journal.",
+  sheet.Gauge("weir_disk_full", "1 while produce requests are rejected for lack of disk space.",
+              folder.room.is_full, labels);
+  sheet.Latency("weir_journal_sync_seconds", "The latency of a synced journal write.",
                 folder.journal.writes, labels);
   sheet.Counter("weir_journal_written_bytes_total", "Written to the journal.",
                 folder.journal.written_bytes, labels);
-  sheet.Gauge("weir_journal_used_bytes", "Of the journal, what may not be written over yet.",
+  sheet.Gauge("weir_journal_used_bytes", "Journal space that cannot be reused yet.",
               folder.journal.held_bytes, labels);
-  sheet.Gauge("weir_journal_size_bytes",
-              "What the journal may hold; when all is used, producers wait.",
+  sheet.Gauge("weir_journal_size_bytes", "The journal's capacity; producers wait while it is full.",
               folder.journal.bytes_max, labels);
 }
 
@@ -84,10 +84,10 @@ void PutMemory(Sheet& sheet, const NodeReading& node) {
   for (const auto& [name, room] :
        {std::pair("append", &Rooms::append), {"read", &Rooms::read}, {"kafka", &Rooms::kafka}}) {
     sheet.Gauge("weir_memory_budget_bytes",
-                "Memory for append, read or kafka; beyond it clients wait.",
+                "The memory budget for append, read or kafka; clients wait while it is used up.",
                 node.standing.rooms.*room, {{"budget", name}});
     for (const ShardReading& shard : node.shards) {
-      sheet.Gauge("weir_memory_used_bytes", "What is taken of that budget.", shard.taken.*room,
+      sheet.Gauge("weir_memory_used_bytes", "Memory in use, by budget.", shard.taken.*room,
                   {{"budget", name}});
     }
   }
@@ -104,20 +104,20 @@ void PutStanding(Sheet& sheet, const Standing& standing) {
                 standing.sessions);
   sheet.Gauge("weir_kafka_connections", "Open connections of Kafka's clients.",
               standing.connections);
-  sheet.Counter("weir_kafka_connections_refused_total", "Connections that a bound has kept out.",
-                standing.turned_away);
-  sheet.Counter("weir_leader_changes_total", "Leaderships of partitions that it has taken over.",
-                tally.leaderships);
+  sheet.Counter("weir_kafka_connections_refused_total",
+                "Connections rejected by a connection limit.", standing.turned_away);
+  sheet.Counter("weir_leader_changes_total",
+                "Times that this node became the leader of a partition.", tally.leaderships);
   sheet.Counter("weir_isr_shrinks_total",
                 "Replicas that have left the ISR of a partition that it leads.", tally.isr_shrinks);
   sheet.Counter("weir_isr_expands_total",
                 "Replicas that have joined the ISR of a partition that it leads.",
                 tally.isr_expands);
   if (tally.clock_ahead_ms) {
-    sheet.Gauge(
-        "weir_clock_offset_seconds",
-        "By how much its clock is ahead of what most clocks show; absent while too few agree.",
-        std::chrono::milliseconds(*tally.clock_ahead_ms));
+    sheet.Gauge("weir_clock_offset_seconds",
+                "How far this node's clock is ahead of the majority of clocks; absent while no "
+                "majority agrees.",
+                std::chrono::milliseconds(*tally.clock_ahead_ms));
   }
   for (const std::string& path : standing.unusable) PutFolder(sheet, {.path = path});
 }
@@ -167,12 +167,12 @@ void PutNode(Sheet& sheet, const NodeReading& node) {
     sheet.Gauge("weir_replicas", "Replicas whose logs are open here.", shard.replicas.size());
     sheet.Gauge("weir_leaders", "Partitions that it leads.",
                 std::ranges::count_if(shard.replicas, &ReplicaReading::leads));
-    sheet.Gauge("weir_damaged_replicas", "Replicas with damage that is not mended yet.",
+    sheet.Gauge("weir_damaged_replicas", "Replicas with corruption that is not yet repaired.",
                 std::ranges::count_if(shard.replicas, &ReplicaReading::is_damaged));
-    sheet.Counter("weir_scrubbed_bytes_total", "Read to be compared with their checksums.",
+    sheet.Counter("weir_scrubbed_bytes_total", "Bytes read by background checksum verification.",
                   shard.scrubbed_bytes);
-    sheet.Counter("weir_mended_bytes_total", "Taken from other replicas in place of damaged ones.",
-                  shard.mended_bytes);
+    sheet.Counter("weir_mended_bytes_total",
+                  "Bytes copied from other replicas to repair corruption.", shard.mended_bytes);
   }
 }
 
