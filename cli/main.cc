@@ -31,16 +31,17 @@ void AddCommonOptions(CLI::App& app, Invocation& invocation) {
   app.fallthrough();
   app.add_option("-b,--bootstrap", invocation.common.bootstrap,
                  "Storage nodes, host:port,...; see weir profile current --help");
-  app.add_option("--profile", invocation.common.profile, "The cluster of this name")
+  app.add_option("--profile", invocation.common.profile,
+                 "Use this profile's cluster and credentials")
       ->check([](const std::string& name) { return name.empty() ? "the name is empty" : ""; });
   app.add_option("--timeout", invocation.common.timeout_seconds,
-                 "Give up after so many seconds without the cluster")
+                 "Give up when the cluster is unreachable for this many seconds")
       ->check(CLI::PositiveNumber)
       ->capture_default_str();
   AddCredentialOptions(app, invocation);
   app.set_version_flag("--version", DescribeBuild(), "Print this program's version and exit");
   app.footer(
-      "Exit codes: 0 done, 1 failed, 2 not understood, 3 unhealthy.\n"
+      "Exit codes: 0 success, 1 failure, 2 usage error, 3 unhealthy.\n"
       "Examples:\n"
       "  weir dev start\n"
       "  weir topic create orders --partitions 6\n"

@@ -126,8 +126,8 @@ int RunBench(const Common& common, const BenchOptions& options) {
 }
 
 void AddWritingOptions(CLI::App* verb, BenchOptions& options) {
-  auto* topic = verb->add_option("TOPIC", options.topic, "Without it, one is made and deleted");
-  verb->add_option("-s,--size", options.size, "Of each record, as 100 or 64KiB")
+  auto* topic = verb->add_option("TOPIC", options.topic, "The topic; default: a temporary one");
+  verb->add_option("-s,--size", options.size, "The size of each record, as in 100 or 64KiB")
       ->capture_default_str();
   verb->add_option("--rate", options.rate,
                    "Records a second, or bytes as 5MB; 0: as fast as it goes")
@@ -140,15 +140,16 @@ void AddWritingOptions(CLI::App* verb, BenchOptions& options) {
   for (codec::Compression each : codec::kCompressions)
     compressions.emplace_back(codec::NameOf(each));
   verb->add_option("-z,--compression", options.compression,
-                   "Of whole batches; values are random letters")
+                   "The compression codec; values are random letters")
       ->check(CLI::IsMember(compressions))
       ->capture_default_str();
-  verb->add_option("-p,--partitions", options.partitions, "Of the topic that is made")
+  verb->add_option("-p,--partitions", options.partitions, "The partitions of the temporary topic")
       ->check(CLI::PositiveNumber)
       ->excludes(topic)
       ->capture_default_str();
   verb->add_option("-r,--replicas", options.replicas,
-                   "Of the topic that is made; else three, or all nodes if fewer")
+                   "The replication factor of the temporary topic; default: three, or the number "
+                   "of nodes if fewer")
       ->check(CLI::PositiveNumber)
       ->excludes(topic);
 }
@@ -157,9 +158,9 @@ void AddVerb(CLI::App* verb, Invocation& invocation, const BenchOptions& usual,
              const char* footer) {
   auto options = std::make_shared<BenchOptions>(usual);
   verb->footer(footer);
-  verb->add_option("-n,--records,--count", options->records, "End after so many")
+  verb->add_option("-n,--records,--count", options->records, "Stop after this many records")
       ->check(CLI::PositiveNumber);
-  verb->add_option("-d,--duration", options->duration, "End after so long, as 30s or 5m");
+  verb->add_option("-d,--duration", options->duration, "Stop after this time, as in 30s or 5m");
   if (usual.kind == kConsume) {
     verb->add_option("TOPIC", options->topic, "Read from its beginning")->required();
   } else {

@@ -114,14 +114,15 @@ int Check(const Common& common, const CheckOptions& options) {
 void AddCheckCommand(CLI::App& app, Invocation& invocation) {
   auto options = std::make_shared<CheckOptions>();
   CLI::App* check =
-      app.add_subcommand("check", "Whether this machine is fit; exit code 3 if it is not");
-  check->add_option("SERVICE", options->service, "What is to run here")
+      app.add_subcommand("check", "Check that this machine can run Weir; exit code 3 if it cannot");
+  check->add_option("SERVICE", options->service, "The service that will run here")
       ->check(CLI::IsMember({"storage", "controller"}))
       ->capture_default_str();
-  check->add_option("--config", options->config, "Its file, for folders, ports and memory");
+  check->add_option("--config", options->config,
+                    "Its config file, for directories, ports and memory");
   check
       ->add_option("--data", options->folders,
-                   "Its folders, /a,/b; else those of --config, else this one")
+                   "Its data directories, /a,/b; default: those of --config, or the current one")
       ->delimiter(',')
       ->allow_extra_args(false);
   check

@@ -136,14 +136,18 @@ CLI::App* AddPlain(CLI::App* noun, const char* name, const char* help, const cha
 void AddHealth(CLI::App* noun, Invocation& invocation) {
   auto wait = std::make_shared<int>(0);
   CLI::App* health =
-      noun->add_subcommand("health", "Whether all is well; exit code 3 if it is not");
-  health->add_option("--wait", *wait, "Ask again until all is well, for so many seconds")
+      noun->add_subcommand("health", "Check the cluster's health; exit code 3 if it is unhealthy");
+  health
+      ->add_option("--wait", *wait,
+                   "Retry until the cluster is healthy, for up to this many seconds")
       ->check(CLI::Range(0, 3600));
   health->footer(
-      "Says what needs a hand, and what to do. Unhealthy is what is refused, or is missing for "
-      "the\n"
-      "case that something fails; a warning alone leaves the cluster healthy.\n"
-      "Examples:\n  weir cluster health\n  weir cluster health --wait 30 --format json");
+      "Lists each problem with the next step. The cluster is unhealthy when it rejects requests "
+      "or\n"
+      "has lost redundancy; warnings alone leave it healthy.\n"
+      "Examples:\n"
+      "  weir cluster health\n"
+      "  weir cluster health --wait 30 --format json");
   AddFormat(health, invocation);
   AddWatch(health, invocation);
   health->callback([&invocation, wait] {
@@ -159,10 +163,11 @@ void AddHealth(CLI::App* noun, Invocation& invocation) {
 }  // namespace
 
 void AddClusterCommands(CLI::App& app, Invocation& invocation) {
-  CLI::App* noun = app.add_subcommand("cluster", "Found a cluster, and see how it is");
+  CLI::App* noun =
+      app.add_subcommand("cluster", "Bootstrap, inspect, rebalance and upgrade a cluster");
   noun->require_subcommand(1);
   AddHealth(noun, invocation);
-  AddPlain(noun, "info", "What the cluster is",
+  AddPlain(noun, "info", "Show the cluster's id, active controller and size",
            "Examples:\n  weir cluster info\n  weir --bootstrap node-1:9292 cluster info",
            invocation, Info);
   AddListenersCommand(noun, invocation);
@@ -170,14 +175,15 @@ void AddClusterCommands(CLI::App& app, Invocation& invocation) {
   AddUpgradeCommand(noun, invocation);
 
   auto controllers = std::make_shared<std::string>();
-  CLI::App* init = noun->add_subcommand("init", "Make a cluster of empty controllers");
-  init->add_option("--controllers", *controllers, "All of them, host:port,host:port,...")
+  CLI::App* init = noun->add_subcommand("init", "Bootstrap a new cluster from empty controllers");
+  init->add_option("--controllers", *controllers, "All controllers, host:port,host:port,...")
       ->required();
   auto wait = std::make_shared<int>(0);
-  init->add_option("--wait", *wait, "Ask again until all of them answer, for so many seconds")
+  init->add_option("--wait", *wait,
+                   "Retry until all controllers respond, for up to this many seconds")
       ->check(CLI::Range(0, 3600));
   init->footer(
-      "Safe to repeat: a half-done founding is completed, a finished one is left alone.\n"
+      "Safe to repeat: an interrupted bootstrap is completed, and a finished one is left alone.\n"
       "Controllers with TLS need --tls-ca, and --tls-cert and --tls-key of a super user.\n"
       "Examples:\n"
       "  weir cluster init --controllers c1:9090,c2:9090,c3:9090\n"

@@ -116,11 +116,11 @@ void AddVerb(CLI::App* noun, const Verb& verb, Invocation& invocation, ConfigCom
   auto options = std::make_shared<ConfigOptions>();
   CLI::App* added = noun->add_subcommand(verb.name, verb.help);
   auto* words = added->add_option(verb.word, options->words, verb.word_help);
-  auto* topic =
-      added->add_option("-t,--topic", options->topic, "Of this topic; else of the whole cluster");
-  auto* node = added->add_option("--node", options->node, "Of this node, which has few of its own")
-                   ->excludes(topic);
-  added->add_option("--group", options->group, "Of this consumer group")->excludes(topic, node);
+  auto* topic = added->add_option("-t,--topic", options->topic,
+                                  "This topic's settings; default: the cluster's");
+  auto* node = added->add_option("--node", options->node, "This node's settings")->excludes(topic);
+  added->add_option("--group", options->group, "This consumer group's settings")
+      ->excludes(topic, node);
   if (verb.changes) {
     words->required();
     AddDryRun(added, invocation);
@@ -160,7 +160,7 @@ struct UpgradeOptions {
 host::Task<int> Raise(Cluster& cluster, Common common, UpgradeOptions options, Listing& listing) {
   const int code =
       ConfirmedIfAttended(common, "Raise " + options.feature + " to level " +
-                                      std::to_string(options.level) + "? There is no way back.");
+                                      std::to_string(options.level) + "? This cannot be undone.");
   if (code != kOk) co_return code;
   admin::UpgradeFeatureRequest request;
   request.set_name("features/" + options.feature);
@@ -211,8 +211,8 @@ void AddConfigureCommand(CLI::App* topic_noun, Invocation& invocation) {
   CLI::App* verb =
       topic_noun->add_subcommand("configure", "Change a topic's settings, or show them");
   verb->add_option("NAME", options->topic, "The topic")->required();
-  verb->add_option("KEY=VALUE", options->words, "What is set, and to what");
-  verb->add_option("--reset", options->resets, "Have its default hold again; may be repeated")
+  verb->add_option("KEY=VALUE", options->words, "The settings to change");
+  verb->add_option("--reset", options->resets, "Reset this setting to its default; may be repeated")
       ->allow_extra_args(false);
   verb->footer(
       "Examples:\n  weir topic configure orders retention.ms=86400000\n"
@@ -228,8 +228,10 @@ void AddUpgradeCommand(CLI::App* cluster_noun, Invocation& invocation) {
   CLI::App* verb = cluster_noun->add_subcommand(
       "upgrade", "Raise all features, once all processes run the new version");
   verb->footer(
-      "There is no way back.\n"
-      "Examples:\n  weir cluster upgrade --dry-run\n  weir cluster upgrade");
+      "This cannot be undone.\n"
+      "Examples:\n"
+      "  weir cluster upgrade --dry-run\n"
+      "  weir cluster upgrade");
   AddDryRun(verb, invocation);
   AddYes(verb, invocation);
   AddFormat(verb, invocation);
@@ -237,41 +239,47 @@ void AddUpgradeCommand(CLI::App* cluster_noun, Invocation& invocation) {
 }
 
 void AddConfigCommands(CLI::App& app, Invocation& invocation) {
-  CLI::App* noun =
-      app.add_subcommand("config", "Settings of topics, and what holds for all topics");
+  CLI::App* noun = app.add_subcommand(
+      "config", "Show and change the settings of topics, groups, nodes and the cluster");
   noun->require_subcommand(1);
   AddVerb(noun,
-          {"get", "What is set, and what holds by default", "KEY", "Only these",
-           "Examples:\n  weir config get --topic orders\n"
-           "  weir config get --topic orders retention.ms\n  weir config get\n"
-           "What IS-IGNORED is kept for Kafka's tools, and changes nothing.",
+          {"get", "Show settings, including defaults", "KEY", "Only these settings",
+           "Examples:\n"
+           "  weir config get --topic orders\n"
+           "  weir config get --topic orders retention.ms\n"
+           "  weir config get\n"
+           "A setting marked IS-IGNORED is accepted for Kafka's tools and has no effect.",
            false},
           invocation, Get);
-  AddVerb(
-      noun,
-      {"set", "Set something", "KEY=VALUE", "What, and to what",
-       "Of the cluster: what holds for every topic that has no value of its own. Kafka's names\n"
-       "for that will do too, as in log.retention.hours=24.\n"
-       "Examples:\n  weir config set --topic orders retention.ms=86400000\n"
-       "  weir config set min.insync.replicas=2\n"
-       "  weir config set auto.create.topics.enable=true",
-       true},
-      invocation, Set);
   AddVerb(noun,
-          {"reset", "Have the default hold again", "KEY", "What",
+          {"set", "Change settings", "KEY=VALUE", "The settings to change",
+           "A cluster-wide value applies to every topic that does not override it. Kafka's broker "
+           "names\n"
+           "work too, as in log.retention.hours=24.\n"
+           "Examples:\n"
+           "  weir config set --topic orders retention.ms=86400000\n"
+           "  weir config set min.insync.replicas=2\n"
+           "  weir config set auto.create.topics.enable=true",
+           true},
+          invocation, Set);
+  AddVerb(noun,
+          {"reset", "Reset settings to their defaults", "KEY", "The settings to reset",
            "Examples:\n  weir config reset --topic orders retention.ms", true},
           invocation, Reset);
 }
 
 void AddFeatureCommands(CLI::App& app, Invocation& invocation) {
-  CLI::App* noun = app.add_subcommand("feature", "What all processes of the cluster agree on");
+  CLI::App* noun =
+      app.add_subcommand("feature", "Show and raise feature levels, such as the metadata version");
   noun->require_subcommand(1);
-  CLI::App* list =
-      noun->add_subcommand("list", "Levels in force, and how far they could be raised");
+  CLI::App* list = noun->add_subcommand(
+      "list", "List the current and the highest supported level of each feature");
   list->footer(
-      "MAX-LEVEL is what all controllers and nodes support. BEHIND are those that keep it from\n"
-      "being higher: they run an older version, or do not answer.\n"
-      "Examples:\n  weir feature list\n  weir feature list --format json");
+      "MAX-LEVEL is the highest level that all controllers and nodes support. BEHIND lists the\n"
+      "processes that hold it back: they run an older version, or are unreachable.\n"
+      "Examples:\n"
+      "  weir feature list\n"
+      "  weir feature list --format json");
   AddFormat(list, invocation);
   AddWatch(list, invocation);
   OnCluster(list, invocation, ListFeatures);
@@ -285,7 +293,10 @@ void AddFeatureCommands(CLI::App& app, Invocation& invocation) {
       ->check(CLI::PositiveNumber);
   AddDryRun(upgrade, invocation);
   AddYes(upgrade, invocation);
-  upgrade->footer("There is no way back.\nExamples:\n  weir feature upgrade metadata 4 --dry-run");
+  upgrade->footer(
+      "This cannot be undone.\n"
+      "Examples:\n"
+      "  weir feature upgrade metadata 4 --dry-run");
   AddFormat(upgrade, invocation);
   OnCluster(upgrade, invocation, [options](Cluster& cluster, Common common) {
     return Upgrade(cluster, common, *options);

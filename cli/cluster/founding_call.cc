@@ -39,7 +39,7 @@ host::Task<client::Outcome<Response>> CallController(host::Host host, std::strin
         co_return std::move(response);
       }
       co_return std::unexpected(client::Failure{.code = host::StatusCode::kInternal,
-                                                .message = endpoint + " is no controller of ours"});
+                                                .message = endpoint + " is not a Weir controller"});
     }
     client::Failure failure = client::Decode(heard.status);
     Instant next = host.clock.Now() + backoff.Next();
@@ -71,7 +71,8 @@ host::Task<int> InitCluster(host::Host host, std::vector<std::string> controller
         co_await CallController<raft::DescribeResponse>(host, endpoint, "Describe", "", deadline);
     if (!answer) {
       Complain(answer.error());
-      co_return Complain("nothing was founded: all controllers must answer first");
+      co_return Complain(
+          "the cluster was not bootstrapped: all controllers must be reachable first");
     }
     answers.push_back(std::move(*answer));
   }
@@ -89,7 +90,7 @@ host::Task<int> InitCluster(host::Host host, std::vector<std::string> controller
         host, controllers[i], "Found", request.SerializeAsString(), deadline);
     if (!found) {
       Complain(found.error());
-      co_return Complain("half done: repeat the same command to complete it");
+      co_return Complain("the bootstrap is incomplete: repeat the same command to complete it");
     }
   }
   Json done = {{"cluster_id", plan->cluster.ToString()},

@@ -20,11 +20,11 @@ admin::GetHealthResponse HealthByCounts(const admin::GetClusterResponse& cluster
   const int lacking = cluster.under_replicated_partition_count();
   find(cluster.node_count() == 0, kNoNodes, "no storage node has registered yet: start one");
   find(down > 0, kNodesDown,
-       std::to_string(down) + " storage nodes are away: see weir node list, and start them");
+       std::to_string(down) + " storage nodes are offline: see weir node list, and start them");
   find(leaderless > 0, "leaderless_partitions",
        std::to_string(leaderless) + " partitions have no leader: see weir partition list");
   find(lacking > 0, "under_replicated_partitions",
-       std::to_string(lacking) + " partitions lack replicas in sync: see weir partition list");
+       std::to_string(lacking) + " partitions are under-replicated: see weir partition list");
   health.set_healthy(health.findings().empty());
   *health.mutable_cluster() = cluster;
   return health;

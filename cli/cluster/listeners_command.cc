@@ -90,13 +90,14 @@ host::Task<int> TryListeners(Cluster& cluster, Common common) {
 
 void AddListenersCommand(CLI::App* cluster_noun, Invocation& invocation) {
   CLI::App* listeners = cluster_noun->add_subcommand(
-      "listeners", "Where clients are told to find the nodes, and whether they do from here");
+      "listeners", "List the advertised listeners, and test them from this machine");
   listeners->footer(
-      "Run it where your clients run. Exit code 3 if a listener for clients does not answer, or\n"
-      "another node does; 'internal' is for the nodes alone, and need not answer.\n"
-      "An address that is not right is changed with --advertise_kafka or --advertise_client of\n"
-      "that node.\n"
-      "Examples:\n  weir cluster listeners\n  weir cluster listeners --format json");
+      "Run it where your clients run. Exit code 3 if a client listener is unreachable or leads to\n"
+      "another node. The 'internal' listener is only for nodes, and need not be reachable.\n"
+      "Correct an address with that node's --advertise_kafka or --advertise_client.\n"
+      "Examples:\n"
+      "  weir cluster listeners\n"
+      "  weir cluster listeners --format json");
   AddFormat(listeners, invocation);
   OnCluster(listeners, invocation, TryListeners);
 }

@@ -82,7 +82,7 @@ int Use(const Common& common, const ProfileOptions& options, Profiles profiles) 
 
 int Delete(const Common& common, const ProfileOptions& options, Profiles profiles) {
   if (auto found = profiles.Find(options.name); !found) return Complain(found.error().message);
-  if (int code = ConfirmedIfAttended(common, "Forget the profile " + options.name + "?");
+  if (int code = ConfirmedIfAttended(common, "Delete the profile " + options.name + "?");
       code != kOk)
     return code;
   profiles.by_name.erase(options.name);
@@ -118,7 +118,8 @@ int Current(const Common& common) {
 }  // namespace
 
 void AddProfileCommands(CLI::App& app, Invocation& invocation) {
-  CLI::App* noun = app.add_subcommand("profile", "Clusters by name, and which one is meant");
+  CLI::App* noun =
+      app.add_subcommand("profile", "Save cluster addresses and credentials as named profiles");
   noun->require_subcommand(1);
   auto options = std::make_shared<ProfileOptions>();
   auto add = [&](const char* name, const char* help, const char* footer) {
@@ -134,7 +135,7 @@ void AddProfileCommands(CLI::App& app, Invocation& invocation) {
     });
   };
   CLI::App* create =
-      add("create", "Give a cluster a name; the first is in use at once",
+      add("create", "Create a profile; the first one becomes the default",
           "They are kept in ~/.config/weir/profiles.yaml, or under $XDG_CONFIG_HOME.\n"
           "A profile also keeps --tls, --tls-ca, --tls-cert, --tls-key, --user, --password-file\n"
           "and --token-file: the paths, never a secret.\n"
@@ -149,23 +150,21 @@ void AddProfileCommands(CLI::App& app, Invocation& invocation) {
     verb->add_option("-b,--bootstrap", invocation.common.bootstrap, "Storage nodes, host:port,...");
     verb->add_option_function<std::string>(
         "-d,--description", [options](const std::string& text) { options->description = text; },
-        "What it is for");
+        "A description of the profile");
   }
   changes(set, Set);
-  create->add_flag("--replace", options->replace, "In place of one that has this name");
+  create->add_flag("--replace", options->replace, "Replace an existing profile of this name");
   changes(create, Create);
-  changes(
-      add("use", "Mean this cluster where no other is named", "Examples:\n  weir profile use prod"),
-      Use);
-  OnNamed(add("list", "All profiles", "Examples:\n  weir profile list"), invocation, List);
+  changes(add("use", "Make a profile the default", "Examples:\n  weir profile use prod"), Use);
+  OnNamed(add("list", "List the profiles", "Examples:\n  weir profile list"), invocation, List);
   OnNamed(
-      add("current", "Which cluster is meant here, and why",
+      add("current", "Show which cluster and credentials are in use, and why",
           "The first of: --bootstrap, --profile, $WEIR_BOOTSTRAP, $WEIR_PROFILE, the cluster of\n"
           "weir dev in ./.weir, the profile in use. Credentials come from the options, from the\n"
           "variables WEIR_CLI_*, and from the profile or the dev cluster that was chosen.\n"
           "Examples:\n  weir profile current"),
       invocation, Current);
-  CLI::App* remove = add("delete", "Forget a profile; its cluster is not touched",
+  CLI::App* remove = add("delete", "Delete a profile; its cluster is not affected",
                          "Examples:\n  weir profile delete prod");
   AddYes(remove, invocation);
   changes(remove, Delete);

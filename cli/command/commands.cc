@@ -26,7 +26,7 @@ int AskPerson(const std::string& question) {
 
 void AddCredentialOptions(CLI::App& app, Invocation& invocation) {
   Credentials& credentials = invocation.common.credentials;
-  app.add_flag("--tls", credentials.tls, "Use TLS, and trust the system's authorities");
+  app.add_flag("--tls", credentials.tls, "Use TLS, and trust the system's certificate authorities");
   for (const CredentialField& field : kCredentialFields) {
     app.add_option(field.option, credentials.*field.member, field.help)->check(NotEmpty());
   }
@@ -46,15 +46,14 @@ void AddFormat(CLI::App* command, Invocation& invocation) {
   };
   command
       ->add_option_function<std::string>("--format", take,
-                                         "For people, wide with all columns; or for programs")
+                                         "The output format; wide is text with all columns")
       ->check(CLI::IsMember({"text", "wide", "json", "yaml"}))
       ->default_str("text");
 }
 
 void AddWatch(CLI::App* command, Invocation& invocation) {
-  auto* watch =
-      command->add_flag("-w,--watch", invocation.common.watch, "Ask again and again, until Ctrl-C");
-  command->add_option("--interval", invocation.common.interval_seconds, "Seconds between two looks")
+  auto* watch = command->add_flag("-w,--watch", invocation.common.watch, "Refresh until Ctrl-C");
+  command->add_option("--interval", invocation.common.interval_seconds, "Seconds between refreshes")
       ->check(CLI::PositiveNumber)
       ->needs(watch)
       ->capture_default_str();
@@ -65,7 +64,7 @@ void AddDryRun(CLI::App* command, Invocation& invocation, const std::string& hel
 }
 
 void AddYes(CLI::App* command, Invocation& invocation) {
-  command->add_flag("-y,--yes", invocation.common.yes, "Do not ask");
+  command->add_flag("-y,--yes", invocation.common.yes, "Do not ask for confirmation");
 }
 
 void OnNamed(CLI::App* command, Invocation& invocation, std::function<int(const Common&)> run) {
@@ -83,7 +82,7 @@ void OnCluster(CLI::App* command, Invocation& invocation, ClusterCommand run) {
 int Confirmed(const Common& common, const std::string& danger, const std::string& question) {
   if (common.yes || common.dry_run) return kOk;
   if (isatty(STDIN_FILENO) != 0) return AskPerson(question);
-  return Complain(danger + "; nobody is here to be asked, so give --yes", kUsage);
+  return Complain(danger + "; there is no terminal to confirm on, so give --yes", kUsage);
 }
 
 int ConfirmedIfAttended(const Common& common, const std::string& question) {

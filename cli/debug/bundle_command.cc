@@ -79,10 +79,10 @@ int RunBundle(const Common& common, const BundleOptions& options) {
 
 void AddDebugCommands(CLI::App& app, Invocation& invocation) {
   auto options = std::make_shared<BundleOptions>();
-  CLI::App* noun = app.add_subcommand("debug", "What somebody needs who is to help");
+  CLI::App* noun = app.add_subcommand("debug", "Collect diagnostics");
   noun->require_subcommand(1);
-  CLI::App* bundle =
-      noun->add_subcommand("bundle", "One archive of health, metadata, flags, metrics and logs");
+  CLI::App* bundle = noun->add_subcommand(
+      "bundle", "Write an archive of health, metadata, flags, metrics and logs");
   bundle->add_option("-o,--output", options->output,
                      "The file; -: stdout; else weir-bundle-TIME.tar.gz");
   bundle->add_option("--log", options->logs,

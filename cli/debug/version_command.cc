@@ -62,9 +62,9 @@ int Version(const Common& common) {
 
 void AddVersionCommand(CLI::App& app, Invocation& invocation) {
   auto alone = std::make_shared<bool>(false);
-  CLI::App* version =
-      app.add_subcommand("version", "Of this program, and of the cluster's processes");
-  version->add_flag("--client", *alone, "Ask no cluster");
+  CLI::App* version = app.add_subcommand(
+      "version", "Show the version of this program and of the cluster's processes");
+  version->add_flag("--client", *alone, "Do not contact a cluster");
   version->footer(
       "It succeeds whether a cluster answers or not.\nExamples:\n  weir version\n  weir version "
       "--client");

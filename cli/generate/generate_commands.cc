@@ -49,7 +49,7 @@ void AddCompletion(const CLI::App& app, CLI::App* noun, Invocation& invocation) 
   static const std::map<std::string, std::string (*)(const CommandTree&)> kShells = {
       {"bash", BashCompletion}, {"fish", FishCompletion}, {"zsh", ZshCompletion}};
   auto shell = std::make_shared<std::string>();
-  CLI::App* verb = noun->add_subcommand("completion", "What makes a shell complete these commands");
+  CLI::App* verb = noun->add_subcommand("completion", "Print a shell completion script");
   verb->add_option("SHELL", *shell, "Which shell")->required()->check(CLI::IsMember(kShells));
   verb->footer(
       "Examples:\n"
@@ -65,11 +65,12 @@ void AddCompletion(const CLI::App& app, CLI::App* noun, Invocation& invocation) 
 }  // namespace
 
 void AddGenerateCommands(CLI::App& app, Invocation& invocation) {
-  CLI::App* noun = app.add_subcommand("generate", "Files for Grafana, Prometheus, shells and man");
+  CLI::App* noun = app.add_subcommand(
+      "generate", "Generate monitoring configuration, shell completion and the man page");
   noun->require_subcommand(1);
   AddMonitoringCommands(noun, invocation);
   AddCompletion(app, noun, invocation);
-  CLI::App* man = noun->add_subcommand("man", "The manual page, with all commands");
+  CLI::App* man = noun->add_subcommand("man", "Print the man page for all commands");
   man->footer("Examples:\n  weir generate man | man -l -\n  weir generate man > weir.1");
   OnNamed(man, invocation, [&app](const Common&) {
     std::cout << ManPage(TreeOf(app), BuildVersion());

@@ -105,12 +105,13 @@ void AddDashboards(CLI::App* noun, Invocation& invocation) {
   auto options = std::make_shared<DashboardOptions>();
   std::vector<std::string> names;
   for (const EmbeddedFile& each : Dashboards()) names.push_back(fs::path(each.name).stem());
-  CLI::App* verb =
-      noun->add_subcommand("dashboards", "For Grafana: one to stdout, or all into a folder");
+  CLI::App* verb = noun->add_subcommand(
+      "dashboards", "Print a Grafana dashboard, or write all of them to a directory");
   verb->alias("grafana-dashboard");
-  verb->add_option("NAME", options->name, "Which; else the overview, and with --dir all")
+  verb->add_option("NAME", options->name, "The dashboard; default: the overview, or all with --dir")
       ->check(CLI::IsMember(names));
-  verb->add_option("--dir", options->folder, "The folder; made where it is not there");
+  verb->add_option("--dir", options->folder,
+                   "The directory, which is created if it does not exist");
   verb->footer(
       "Examples:\n  weir generate dashboards --dir dashboards\n  weir generate dashboards node > "
       "node.json");

@@ -16,6 +16,8 @@ std::string Title(const std::string& column) {
 }
 
 std::string Label(const std::string& member) {
+  // The JSON field cannot be renamed, and its name means nothing to a Kafka user.
+  if (member == "partitions_awaiting_consent") return "Awaiting unclean election:";
   std::string label = member;
   std::ranges::replace(label, '_', ' ');
   if (!label.empty()) label[0] = static_cast<char>(std::toupper(label[0]));

@@ -77,11 +77,11 @@ host::Task<int> ShowEmptying(Cluster& cluster, Common common, NodeOptions option
       if (!operation.empty()) object["operation"] = NumberOf(operation);
       PrintObject(common, object);
       if (is_empty || options.wait_seconds == 0) co_return kOk;
-      if (is_undrained) co_return Complain("it was called off: the node serves again");
-      co_return Complain("node " + std::to_string(options.node) + " still holds " +
-                         std::to_string(node.replica_count()) +
-                         " replicas, and goes on giving them away; see: weir partition list "
-                         "--moving");
+      if (is_undrained) co_return Complain("the drain was cancelled: the node is back in service");
+      co_return Complain(
+          "node " + std::to_string(options.node) + " still holds " +
+          std::to_string(node.replica_count()) +
+          " replicas, and their reassignment continues; see: weir partition list --moving");
     }
     total = std::max(total, node.replica_count());
     bar.Show(cluster.host.clock.Now(), total - node.replica_count(), total,
@@ -124,12 +124,12 @@ host::Task<int> Undrain(Cluster& cluster, Common common, NodeOptions options) {
 
 host::Task<int> Decommission(Cluster& cluster, Common common, NodeOptions options) {
   const std::string number = std::to_string(options.node);
-  int code = ConfirmedIfAttended(common, "Move all replicas off node " + number + ", for good?");
+  int code = ConfirmedIfAttended(common, "Move all replicas off node " + number + ", permanently?");
   if (code != kOk) co_return code;
   code = co_await ChangeDuty<admin::DecommissionNodeRequest, admin::DecommissionNodeResponse>(
       cluster, common, options, "Nodes/DecommissionNode");
   if (code == kOk && !common.dry_run) {
-    std::cerr << "Once it is empty, stop its process, and forget it with: weir node remove "
+    std::cerr << "Once it is empty, stop its process, and remove it with: weir node remove "
               << number << std::endl;
   }
   co_return code;
@@ -184,7 +184,7 @@ host::Task<int> ShowNode(Cluster& cluster, Common common, NodeOptions options) {
 
 host::Task<int> Remove(Cluster& cluster, Common common, NodeOptions options) {
   const int code = ConfirmedIfAttended(
-      common, "Forget node " + std::to_string(options.node) + " and its settings?");
+      common, "Remove node " + std::to_string(options.node) + " and its settings?");
   if (code != kOk) co_return code;
   admin::RemoveNodeRequest request;
   request.set_name(options.name());
@@ -202,13 +202,13 @@ CLI::App* AddForNode(CLI::App* noun, const char* verb, const char* help, const c
                      bool waits, Invocation& invocation, NodeCommand command) {
   auto options = std::make_shared<NodeOptions>();
   CLI::App* added = noun->add_subcommand(verb, help);
-  added->add_option("NODE", options->node, "The node's number")
+  added->add_option("NODE", options->node, "The node's id")
       ->required()
       ->check(CLI::NonNegativeNumber);
   if (waits) {
     added
         ->add_option("--wait", options->wait_seconds,
-                     "Look on until the node is empty, for so many seconds")
+                     "Wait until the node is empty, for up to this many seconds")
         ->check(CLI::Range(0, 86400));
   }
   added->footer(footer);
@@ -222,44 +222,53 @@ CLI::App* AddForNode(CLI::App* noun, const char* verb, const char* help, const c
 }  // namespace
 
 void AddNodeCommands(CLI::App& app, Invocation& invocation) {
-  CLI::App* noun = app.add_subcommand("node", "Storage nodes: list, empty and remove them");
+  CLI::App* noun =
+      app.add_subcommand("node", "List, drain, decommission and remove storage nodes (brokers)");
   noun->require_subcommand(1);
   CLI::App* list = noun->add_subcommand("list", "List the storage nodes");
   list->footer(
-      "CLOCK-AHEAD-MS: by how much its machine's clock is ahead of the others'. Where that is\n"
-      "more than a minute, either way, the node deletes no record for its age.\n"
-      "Examples:\n  weir node list\n  weir node list --format json");
+      "CLOCK-AHEAD-MS is how far the node's clock is ahead of the others. If it is off by more "
+      "than\n"
+      "a minute, time-based retention is paused on that node.\n"
+      "Examples:\n"
+      "  weir node list\n"
+      "  weir node list --format json");
   AddFormat(list, invocation);
   AddWatch(list, invocation);
   OnCluster(list, invocation, ListNodes);
 
   CLI::App* describe =
-      AddForNode(noun, "describe", "Show a node: its state, listeners and data folders",
+      AddForNode(noun, "describe", "Show a node's state, listeners and data directories",
                  "Examples:\n  weir node describe 3", false, invocation, ShowNode)
           ->alias("status");
-  CLI::App* disks = AddForNode(noun, "disks", "Show the data folders of a node",
-                               "A failed one comes back when its node is started with it again.\n"
-                               "Examples:\n  weir node disks 3",
+  CLI::App* disks = AddForNode(noun, "disks", "Show a node's data directories",
+                               "A failed directory comes back when its node is restarted with it.\n"
+                               "Examples:\n"
+                               "  weir node disks 3",
                                false, invocation, ShowDisks);
   CLI::App* drain =
-      AddForNode(noun, "drain", "Empty a node: its leaders move at once, its replicas one by one",
-                 "It stays so, whatever becomes of its process, until: weir node undrain NODE\n"
-                 "Examples:\n  weir node drain 3\n  weir node drain 3 --wait 600",
+      AddForNode(noun, "drain", "Move all leaders, and then all replicas, off a node",
+                 "The node stays drained, also across restarts, until: weir node undrain NODE\n"
+                 "Examples:\n"
+                 "  weir node drain 3\n"
+                 "  weir node drain 3 --wait 600",
                  true, invocation, Drain);
   CLI::App* undrain =
-      AddForNode(noun, "undrain", "Give a node replicas and leaders again",
-                 "Moves that are under way go on; see: weir partition list --moving\n"
-                 "Examples:\n  weir node undrain 3",
+      AddForNode(noun, "undrain", "Let a drained node host replicas and leaders again",
+                 "Reassignments in progress continue; see: weir partition list --moving\n"
+                 "Examples:\n"
+                 "  weir node undrain 3",
                  false, invocation, Undrain);
   CLI::App* decommission =
-      AddForNode(noun, "decommission", "Empty a node that is not coming back",
-                 "Then stop its process, and forget it with: weir node remove NODE\n"
-                 "A node that is dead already is emptied from its partners.\n"
-                 "Examples:\n  weir node decommission 3\n  weir node decommission 3 --wait 3600",
+      AddForNode(noun, "decommission", "Drain a node in order to remove it permanently",
+                 "Then stop its process, and run: weir node remove NODE\n"
+                 "The replicas of a dead node are rebuilt from the other replicas.\n"
+                 "Examples:\n"
+                 "  weir node decommission 3\n"
+                 "  weir node decommission 3 --wait 3600",
                  true, invocation, Decommission);
-  CLI::App* remove =
-      AddForNode(noun, "remove", "Forget a node that is gone and holds nothing any more",
-                 "Examples:\n  weir node remove 3", false, invocation, Remove);
+  CLI::App* remove = AddForNode(noun, "remove", "Unregister a stopped node that has no replicas",
+                                "Examples:\n  weir node remove 3", false, invocation, Remove);
   for (CLI::App* each : {describe, disks}) AddWatch(each, invocation);
   for (CLI::App* each : {drain, undrain, decommission, remove}) AddDryRun(each, invocation);
   for (CLI::App* each : {decommission, remove}) AddYes(each, invocation);

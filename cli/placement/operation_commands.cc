@@ -99,12 +99,13 @@ host::Task<int> Throttle(Cluster& cluster, Common common, Options options) {
 
 void AddOperationCommands(CLI::App& app, Invocation& invocation) {
   CLI::App* noun =
-      app.add_subcommand("operation", "Long work: moves, drains, rebalances, upgrades");
+      app.add_subcommand("operation", "Track reassignments, drains, rebalances and upgrades");
   noun->require_subcommand(1);
   auto options = std::make_shared<Options>();
   auto add = [&](const char* verb, decltype(&List) run, const char* help, const char* footer) {
     CLI::App* command = noun->add_subcommand(verb, help)->footer(footer);
-    if (run != List) command->add_option("OPERATION", options->id, "Its number")->required();
+    if (run != List)
+      command->add_option("OPERATION", options->id, "The operation's id")->required();
     AddFormat(command, invocation);
     OnCluster(command, invocation, [options, run](Cluster& cluster, Common common) {
       return run(cluster, common, *options);
@@ -113,37 +114,41 @@ void AddOperationCommands(CLI::App& app, Invocation& invocation) {
   };
 
   CLI::App* list =
-      add("list", List, "List those that run, and the last 200 that have ended",
+      add("list", List, "List running operations and the last 200 finished ones",
           "Examples:\n  weir operation list\n  weir operation list --filter done=false --watch");
   list->add_option("--filter", options->filter,
                    "Only those that match: 'kind = drain AND state = running'");
   AddWatch(list, invocation);
 
-  AddWatch(add("describe", Describe, "Show how far one is, and what it is moving",
+  AddWatch(add("describe", Describe, "Show an operation's progress and current reassignments",
                "Examples:\n  weir operation describe 3"),
            invocation);
 
-  add("wait", Wait, "Look on until one has ended",
-      "Exits with 0 if it has succeeded. Ctrl-C ends the looking, and not the operation.\n"
-      "Examples:\n  weir operation wait 3\n  weir operation wait 3 --for 600")
-      ->add_option("--for", options->wait_seconds, "No longer than so many seconds")
+  add("wait", Wait, "Wait until an operation has finished",
+      "Exits with 0 if it succeeded. Ctrl-C stops waiting; the operation continues.\n"
+      "Examples:\n"
+      "  weir operation wait 3\n"
+      "  weir operation wait 3 --for 600")
+      ->add_option("--for", options->wait_seconds, "Wait for up to this many seconds")
       ->check(CLI::PositiveNumber);
 
-  AddDryRun(
-      add("cancel", Cancel, "End one early; what has arrived stays",
-          "Moves and rebalances call back what is under way. A node that is emptied serves again.\n"
-          "Examples:\n  weir operation cancel 3"),
-      invocation);
+  AddDryRun(add("cancel", Cancel, "Cancel an operation; completed reassignments are kept",
+                "A reassignment or rebalance reverts the partitions in progress. A draining node "
+                "returns to\n"
+                "service.\n"
+                "Examples:\n"
+                "  weir operation cancel 3"),
+            invocation);
 
   CLI::App* throttle = add("throttle", Throttle, "Make a rebalance faster or slower",
                            "Examples:\n  weir operation throttle 3 200MB");
   throttle
       ->add_option("RATE", options->throttle,
-                   "What each node may send and take in for it, a second")
+                   "Bytes per second that each node may send and receive for it")
       ->required();
   throttle
       ->add_option("--moves-per-node", options->moves_per_node,
-                   "Partitions that a node sends, and takes in, at a time")
+                   "Partitions that a node sends, and receives, at a time")
       ->check(CLI::Range(1, 100));
 }
 

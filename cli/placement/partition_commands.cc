@@ -241,10 +241,10 @@ host::Task<int> TransferLeader(Cluster& cluster, Common common, TransferOptions 
 
 void AddTransferLeader(CLI::App* noun, Invocation& invocation) {
   auto options = std::make_shared<TransferOptions>();
-  CLI::App* transfer = noun->add_subcommand("transfer-leader",
-                                            "Have another replica lead, and be the preferred one");
+  CLI::App* transfer = noun->add_subcommand(
+      "transfer-leader", "Make another replica the leader and the preferred replica");
   transfer->add_option("PARTITION", options->partition, "TOPIC/NUMBER")->required();
-  transfer->add_option("NODE", options->node, "One whose replica is in sync")->required();
+  transfer->add_option("NODE", options->node, "The new leader, which must be in sync")->required();
   transfer->footer("Examples:\n  weir partition transfer-leader orders/0 2");
   AddFormat(transfer, invocation);
   OnCluster(transfer, invocation, [options](Cluster& cluster, Common common) {
@@ -254,23 +254,23 @@ void AddTransferLeader(CLI::App* noun, Invocation& invocation) {
 
 void AddReassign(CLI::App* noun, Invocation& invocation) {
   auto options = std::make_shared<ReassignOptions>();
-  CLI::App* reassign = noun->add_subcommand("reassign", "Move partitions to other nodes");
+  CLI::App* reassign = noun->add_subcommand("reassign", "Reassign partitions to other nodes");
   reassign
       ->add_option("MOVE", options->moves,
-                   "TOPIC/NUMBER=NODE,NODE,...: where the partition is to lie; the first should "
-                   "lead")
+                   "TOPIC/NUMBER=NODE,NODE,...: the new replicas, with the preferred leader first")
       ->required();
   reassign->alias("move");
   AddDryRun(reassign, invocation);
   reassign
       ->add_option("--wait", options->wait_seconds,
-                   "Look on until all of them have moved, for so many seconds")
+                   "Wait until all are reassigned, for up to this many seconds")
       ->check(CLI::Range(0, 86400));
-  reassign->add_option("--throttle", options->throttle,
-                       "What each node may send and take in for the moves, a second: 20MB. With "
-                       "--wait it ends with them; else reset *.replication.throttled.* in the end");
+  reassign->add_option(
+      "--throttle", options->throttle,
+      "Bytes per second that each node may send and receive for them, as in 20MB. --wait removes "
+      "the throttle afterwards; otherwise reset *.replication.throttled.* yourself");
   reassign->footer(
-      "All of them begin to move, or none does.\n"
+      "Either all reassignments start, or none does.\n"
       "Examples:\n"
       "  weir partition reassign orders/0=1,2,3\n"
       "  weir partition reassign orders/0=4,2,3 orders/1=2,3,4 --wait 600 --throttle 20MB");
@@ -282,12 +282,12 @@ void AddReassign(CLI::App* noun, Invocation& invocation) {
 
 void AddElect(CLI::App* noun, Invocation& invocation) {
   auto options = std::make_shared<ElectOptions>();
-  CLI::App* elect = noun->add_subcommand("elect", "Have preferred replicas lead again");
+  CLI::App* elect = noun->add_subcommand("elect", "Run a preferred or an unclean leader election");
   elect->add_option("PARTITION", options->words, "TOPIC/NUMBER, or TOPIC for all of its partitions")
       ->required();
-  elect->add_flag("--unclean", options->unclean,
-                  "For partitions that nobody leads: any replica that is there. What it lacks is "
-                  "LOST");
+  elect->add_flag(
+      "--unclean", options->unclean,
+      "For leaderless partitions: elect any available replica. Records that it lacks are LOST");
   AddYes(elect, invocation);
   AddDryRun(elect, invocation);
   elect->footer(
@@ -300,9 +300,9 @@ void AddElect(CLI::App* noun, Invocation& invocation) {
   elect->callback([&invocation, options] {
     invocation.run = [&invocation, options] {
       if (options->unclean) {
-        int code = Confirmed(
-            invocation.common, "an unclean leader loses what it lacks",
-            "Elect whoever is there, and lose for good what they lack of what was acknowledged?");
+        int code = Confirmed(invocation.common, "an unclean leader loses what it lacks",
+                             "Elect an out-of-sync replica, and permanently lose the acknowledged "
+                             "records that it lacks?");
         if (code != kOk) return code;
       }
       return RunOnCluster(invocation.common, [&](Cluster& cluster) {
@@ -316,13 +316,13 @@ void AddElect(CLI::App* noun, Invocation& invocation) {
 
 void AddPartitionCommands(CLI::App& app, Invocation& invocation) {
   CLI::App* noun =
-      app.add_subcommand("partition", "Partitions: where they lie, and who leads them");
+      app.add_subcommand("partition", "List and reassign partitions, and elect their leaders");
   noun->require_subcommand(1);
 
   auto options = std::make_shared<ListOptions>();
   CLI::App* list = noun->add_subcommand("list", "List partitions")->alias("status");
-  list->add_option("TOPIC", options->topic, "Of this topic; else of all");
-  list->add_flag("--moving", options->moving, "Only those on their way to other nodes");
+  list->add_option("TOPIC", options->topic, "Only this topic; default: all");
+  list->add_flag("--moving", options->moving, "Only partitions that are being reassigned");
   list->footer("Examples:\n  weir partition list orders\n  weir partition list --moving");
   AddFormat(list, invocation);
   AddWatch(list, invocation);
@@ -332,7 +332,8 @@ void AddPartitionCommands(CLI::App& app, Invocation& invocation) {
   AddReassign(noun, invocation);
 
   auto words = std::make_shared<std::vector<std::string>>();
-  CLI::App* cancel = noun->add_subcommand("cancel", "Call moves back: to where they came from");
+  CLI::App* cancel =
+      noun->add_subcommand("cancel", "Cancel reassignments, and return to the original replicas");
   cancel->add_option("PARTITION", *words, "TOPIC/NUMBER")->required();
   cancel->footer(
       "Examples:\n  weir partition cancel orders/0\n  weir partition cancel orders/0 logs/2");

@@ -21,15 +21,17 @@ Result<PartitionWord> ParsePartition(std::string_view text) {
   auto number =
       slash == std::string_view::npos ? std::nullopt : ParseNumber(text.substr(slash + 1));
   if (slash == 0 || !number) {
-    return Fail(Error::Kind::kInvalid,
-                "'" + std::string(text) + "' is no partition; write TOPIC/NUMBER, as in orders/0");
+    return Fail(
+        Error::Kind::kInvalid,
+        "'" + std::string(text) + "' is not a partition; write TOPIC/NUMBER, as in orders/0");
   }
   return PartitionWord{std::string(text.substr(0, slash)), *number};
 }
 
 Result<MoveWord> ParseMove(std::string_view text) {
-  std::string help = "'" + std::string(text) +
-                     "' is no move; write TOPIC/NUMBER=NODE,NODE,..., as in orders/0=1,2,3";
+  std::string help =
+      "'" + std::string(text) +
+      "' is not a reassignment; write TOPIC/NUMBER=NODE,NODE,..., as in orders/0=1,2,3";
   size_t equals = text.find('=');
   if (equals == std::string_view::npos) return Fail(Error::Kind::kInvalid, help);
   auto partition = ParsePartition(text.substr(0, equals));

@@ -150,24 +150,24 @@ void AddRebalanceCommand(CLI::App& noun, Invocation& invocation) {
       "rebalance", "Even out replicas, leaders, bytes and traffic; spread over racks");
   command
       ->add_option("--throttle", options->throttle,
-                   "What each node may send and take in for it, a second")
+                   "Bytes per second that each node may send and receive for it")
       ->capture_default_str();
   command
       ->add_option("--moves-per-node", options->moves_per_node,
-                   "Partitions that a node sends, and takes in, at a time")
+                   "Partitions that a node sends, and receives, at a time")
       ->check(CLI::Range(1, 100))
       ->capture_default_str();
   command
       ->add_option("--tolerance", options->tolerance_percent,
-                   "How far a node may stay from its share, in percent")
+                   "How far a node may deviate from its even share, in percent")
       ->check(CLI::Range(1, 100))
       ->capture_default_str();
-  command->add_flag("--leaders-only", options->leaders_only, "Change who leads, and copy nothing");
+  command->add_flag("--leaders-only", options->leaders_only, "Only change leaders; copy no data");
   command
       ->add_option("--wait", options->wait_seconds,
-                   "Look on until it has ended, for so many seconds")
+                   "Wait until it has finished, for up to this many seconds")
       ->check(CLI::NonNegativeNumber);
-  AddDryRun(command, invocation, "Only show the plan; with --format wide, each move");
+  AddDryRun(command, invocation, "Only show the plan; --format wide lists each reassignment");
   AddYes(command, invocation);
   AddFormat(command, invocation);
   command->footer(

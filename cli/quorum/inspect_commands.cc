@@ -74,8 +74,8 @@ CLI::App* AddInspect(CLI::App* noun, const std::string& what, const std::string&
                      Invocation& invocation, const std::shared_ptr<InspectOptions>& options) {
   CLI::App* command = noun->add_subcommand("inspect", about);
   command->add_option("path", options->path,
-                      "A controller's data folder, or its folder 'quorum'; without: what the "
-                      "active controller of the cluster has");
+                      "A controller's data directory, or its subdirectory 'quorum'; default: ask "
+                      "the active controller");
   command->add_option("--format", options->format, "text or json")
       ->check(CLI::IsMember({"text", "json"}))
       ->capture_default_str();
@@ -94,11 +94,11 @@ CLI::App* AddInspect(CLI::App* noun, const std::string& what, const std::string&
 }  // namespace
 
 void AddInspectCommands(CLI::App& app, Invocation& invocation) {
-  CLI::App* log = app.add_subcommand("log", "The quorum's log, and how much processes log");
+  CLI::App* log = app.add_subcommand("log", "Inspect the metadata log, and set log levels");
   log->require_subcommand(1);
   auto of_log = std::make_shared<InspectOptions>();
   CLI::App* command =
-      AddInspect(log, "log", "Print the quorum's entries, a record a line", invocation, of_log);
+      AddInspect(log, "log", "Print the metadata log, one record per line", invocation, of_log);
   command->add_option("--from", of_log->from, "The first entry to print")
       ->check(CLI::NonNegativeNumber);
   command->add_option("--to", of_log->to, "The last entry to print")->check(CLI::PositiveNumber);
@@ -110,9 +110,9 @@ void AddInspectCommands(CLI::App& app, Invocation& invocation) {
       "  weir log inspect --from 100 --to 120 --format json\n"
       "  weir log inspect /var/lib/weir --from 100");
 
-  CLI::App* snapshot = app.add_subcommand("snapshot", "The quorum's snapshot");
+  CLI::App* snapshot = app.add_subcommand("snapshot", "Inspect metadata snapshots");
   snapshot->require_subcommand(1);
-  AddInspect(snapshot, "snapshot", "Print the newest one, or that in a folder or a file",
+  AddInspect(snapshot, "snapshot", "Print the latest snapshot, or the one in a directory or file",
              invocation, std::make_shared<InspectOptions>())
       ->footer(
           "Changes nothing. A folder may be that of a controller that runs.\n"

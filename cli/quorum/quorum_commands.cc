@@ -95,7 +95,7 @@ host::Task<int> Add(Cluster& cluster, Common common, std::string endpoint,
     co_return Complain("controller at " + endpoint + " belongs to cluster " +
                        IdText(described->cluster_id()) + ", not to cluster " +
                        IdText(mine->cluster_id()) +
-                       ": a controller is added with an empty data folder");
+                       ": a controller must be added with an empty data directory");
   }
   admin::AddControllerRequest request;
   request.set_controller_id(described->controller_id());
@@ -146,7 +146,7 @@ host::Task<int> Remove(Cluster& cluster, Common common, int32_t id, bool force) 
   Json done = {{"controller", id}, {"role", "removed"}};
   PrintObject(common, done);
   if (!common.for_programs()) {
-    std::cout << "Its process may be stopped, and its data folder deleted.\n";
+    std::cout << "You can now stop its process and delete its data directory.\n";
   }
   co_return kOk;
 }
@@ -163,15 +163,19 @@ host::Task<int> Transfer(Cluster& cluster, Common common, int32_t id) {
 void AddAdd(CLI::App* noun, Invocation& invocation) {
   auto endpoint = std::make_shared<std::string>();
   auto wait = std::make_shared<int>(60);
-  CLI::App* add = noun->add_subcommand("add", "Let another controller take part");
-  add->add_option("ENDPOINT", *endpoint, "Where the new, empty controller answers, host:port")
+  CLI::App* add = noun->add_subcommand("add", "Add a controller to the quorum");
+  add->add_option("ENDPOINT", *endpoint, "The new, empty controller's address, host:port")
       ->required();
-  add->add_option("--wait", *wait, "Look on until it votes, for so many seconds; 0: do not")
+  add->add_option("--wait", *wait,
+                  "Wait until it is a voter, for up to this many seconds; 0: do not wait")
       ->check(CLI::Range(0, 86400));
   add->footer(
-      "The controller must run with an empty data folder and an id of its own. It is sent the log\n"
-      "first, and votes as soon as it has it. To replace a dead one: remove that one, then add.\n"
-      "Examples:\n  weir quorum add c4:9190\n  weir quorum add c4:9190 --wait 600");
+      "The controller must run with an empty data directory and an unused id. It becomes a voter "
+      "once\n"
+      "it has caught up. To replace a dead controller, remove that one first.\n"
+      "Examples:\n"
+      "  weir quorum add c4:9190\n"
+      "  weir quorum add c4:9190 --wait 600");
   AddFormat(add, invocation);
   OnNamed(add, invocation,
           [endpoint, wait](const Common& common) { return RunAdd(common, *endpoint, *wait); });
@@ -180,12 +184,13 @@ void AddAdd(CLI::App* noun, Invocation& invocation) {
 void AddRemove(CLI::App* noun, Invocation& invocation) {
   auto id = std::make_shared<int32_t>();
   auto force = std::make_shared<bool>(false);
-  CLI::App* remove = noun->add_subcommand("remove", "Take a controller out, alive or dead");
-  remove->add_option("CONTROLLER", *id, "The controller's number")
+  CLI::App* remove =
+      noun->add_subcommand("remove", "Remove a running or dead controller from the quorum");
+  remove->add_option("CONTROLLER", *id, "The controller's id")
       ->required()
       ->check(CLI::NonNegativeNumber);
   remove->add_flag("--force", *force,
-                   "Even if too few of those that stay answer to decide anything");
+                   "Even if the remaining reachable controllers are not a majority");
   remove->footer("Examples:\n  weir quorum remove 2");
   AddFormat(remove, invocation);
   AddYes(remove, invocation);
@@ -197,7 +202,7 @@ void AddRemove(CLI::App* noun, Invocation& invocation) {
 void AddTransfer(CLI::App* noun, Invocation& invocation) {
   auto id = std::make_shared<int32_t>(-1);
   CLI::App* transfer = noun->add_subcommand("transfer", "Make another controller the active one");
-  transfer->add_option("CONTROLLER", *id, "The controller's number; without: who is furthest")
+  transfer->add_option("CONTROLLER", *id, "The controller's id; default: the most up-to-date one")
       ->check(CLI::NonNegativeNumber);
   transfer->footer("Examples:\n  weir quorum transfer\n  weir quorum transfer 3");
   AddFormat(transfer, invocation);
@@ -233,19 +238,22 @@ void AddRecover(CLI::App* noun, Invocation& invocation) {
   auto folder = std::make_shared<std::string>();
   auto nodes = std::make_shared<std::string>();
   CLI::App* recover =
-      noun->add_subcommand("recover", "Bring back a lost quorum from one controller's folder");
-  recover->add_option("FOLDER", *folder, "The data folder of the survivor, which is stopped")
+      noun->add_subcommand("recover", "Recover a lost quorum from one controller's data directory");
+  recover
+      ->add_option("FOLDER", *folder,
+                   "The data directory of the surviving controller, which must be stopped")
       ->required();
   recover->add_option("--nodes", *nodes,
-                      "Storage nodes to ask beside those that the folder names, host:port,...");
+                      "Storage nodes to query besides those in its metadata, host:port,...");
   recover->footer(
-      "Only where a majority of the controllers is lost for good. Leave the storage nodes "
-      "running:\n"
-      "they know what the folder lacks. Says what may be lost, asks, and keeps a copy.\n"
+      "Use it only if a majority of the controllers is permanently lost. Leave the storage nodes\n"
+      "running: they may have newer metadata. It shows what may be lost, asks, and keeps a "
+      "backup.\n"
       "On a secured cluster, give --tls-ca, and --tls-cert and --tls-key of a super user.\n"
-      "Examples:\n  weir quorum recover /var/lib/weir/controller --dry-run\n"
+      "Examples:\n"
+      "  weir quorum recover /var/lib/weir/controller --dry-run\n"
       "  weir quorum recover /var/lib/weir/controller --nodes n1:9292");
-  AddDryRun(recover, invocation, "Only say what it holds, and what may be lost");
+  AddDryRun(recover, invocation, "Only show what the directory holds, and what may be lost");
   AddYes(recover, invocation);
   OnNamed(recover, invocation,
           [folder, nodes](const Common& common) { return RunRecover(common, *folder, *nodes); });
@@ -255,10 +263,10 @@ void AddRecover(CLI::App* noun, Invocation& invocation) {
 
 void AddQuorumCommands(CLI::App& app, Invocation& invocation) {
   CLI::App* noun =
-      app.add_subcommand("quorum", "The controllers: see, add, remove, hand over, recover");
+      app.add_subcommand("quorum", "Inspect, change and recover the controller quorum");
   noun->require_subcommand(1);
   CLI::App* status =
-      noun->add_subcommand("status", "Who leads the quorum, and how far the others are");
+      noun->add_subcommand("status", "Show the quorum's leader and each controller's lag");
   status->footer("Examples:\n  weir quorum status\n  weir quorum status --format json");
   AddFormat(status, invocation);
   AddWatch(status, invocation);

@@ -183,7 +183,7 @@ void AddConsumeCommand(CLI::App& app, Invocation& invocation) {
       ->excludes(offset);
   consume->add_option("-p,--partition", options->partition, "Only this partition")
       ->check(CLI::NonNegativeNumber);
-  consume->add_flag("--follow", options->follow, "Do not end at the end; wait for what comes");
+  consume->add_flag("--follow", options->follow, "Keep waiting for new records");
   auto* committed =
       consume->add_flag("--read-committed", options->read_committed,
                         "Leave out aborted transactions, and stop before the first open one");
@@ -193,13 +193,13 @@ void AddConsumeCommand(CLI::App& app, Invocation& invocation) {
           [options](const std::string& level) {
             options->read_committed = level == "read_committed";
           },
-          "The same, as Kafka's tools say it")
+          "The same as --read-committed, in the form of Kafka's tools")
       ->check(CLI::IsMember({"read_committed", "read_uncommitted"}))
       ->excludes(committed);
-  consume->add_option("-n,--count", options->count, "End after so many records")
+  consume->add_option("-n,--count", options->count, "Stop after this many records")
       ->check(CLI::NonNegativeNumber);
   consume->add_option("--rack", options->rack,
-                      "Where this runs: an in-sync replica in the same rack is read from");
+                      "This client's rack: read from an in-sync replica in it");
   consume
       ->add_option("-f,--print", options->print,
                    "How a record is printed: %t topic, %p partition, %o offset, %k key, %v value, "

@@ -10,13 +10,13 @@ namespace weir::cli {
 
 void AddInputOptions(CLI::App* command, InputShape& shape) {
   auto* separator = command->add_option("-K,--key-separator", shape.key_separator,
-                                        "What stands between key and value of a line");
+                                        "The separator between the key and the value in a line");
   command
       ->add_option("--stanzas", shape.stanza_field,
                    "The input is control stanzas between empty lines; this field is the key")
       ->excludes(separator);
   command->add_flag("-Z,--empty-is-null", shape.empty_is_null,
-                    "Where key or value is empty there is none; no value deletes the key");
+                    "Treat an empty key or value as null; a null value is a tombstone");
   command->add_flag("--binary", shape.binary,
                     "Take every byte as it is. Otherwise \\r\\n ends a line as \\n does, so does "
                     "\\r if the first line ends with it, and a byte-order mark is left out");

@@ -100,7 +100,7 @@ int RunProduce(const Common& common, const ProduceOptions& options) {
 void AddRecordOptions(CLI::App* produce, ProduceOptions& options) {
   produce
       ->add_option("-p,--partition", options.partition,
-                   "All to this partition; else to that of the key, or spread where there is none")
+                   "Write to this partition; default: by key, or spread if there is no key")
       ->check(CLI::NonNegativeNumber);
   produce
       ->add_option("-H,--header", options.headers,
@@ -113,7 +113,7 @@ void AddRecordOptions(CLI::App* produce, ProduceOptions& options) {
   for (codec::Compression each : codec::kCompressions) {
     compressions.emplace_back(codec::NameOf(each));
   }
-  produce->add_option("-z,--compression", options.compression, "Of whole batches")
+  produce->add_option("-z,--compression", options.compression, "The compression codec")
       ->check(CLI::IsMember(compressions))
       ->capture_default_str();
 }
@@ -129,12 +129,12 @@ void AddProduceCommand(CLI::App& app, Invocation& invocation) {
   AddRecordOptions(produce, *options);
   produce
       ->add_option("--acks", options->acks,
-                   "all: every in-sync replica has it; 1: the leader has it; 0: nobody says")
+                   "all: every in-sync replica has it; 1: the leader has it; 0: no acknowledgement")
       ->check(CLI::IsMember({"all", "0", "1"}))
       ->capture_default_str();
   produce->add_option("--rate", options->rate,
                       "At most so many bytes a second, as 3MB; 0: as fast as it goes");
-  produce->add_flag("--progress", options->progress, "Say every second how it goes, on stderr");
+  produce->add_flag("--progress", options->progress, "Print progress to stderr every second");
   produce->add_option("--report", options->report, "Write what was measured to this file, as JSON");
   produce->footer(
       "Each line is a record; an empty one too, unless lines have keys. A line that cannot be "

@@ -161,19 +161,18 @@ int RunDelete(const Common& common, const DeleteOptions& options) {
 void AddDeleting(CLI::App* verb, Invocation& invocation, const std::string& examples) {
   auto options = std::make_shared<DeleteOptions>();
   verb->add_option("TOPIC", options->topic, "The topic")->required();
-  verb->add_option("-p,--partition", options->partitions, "Only of these, as 0 or 0,3")
+  verb->add_option("-p,--partition", options->partitions, "Only these partitions, as in 0 or 0,3")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->check(CLI::NonNegativeNumber);
-  verb->add_option("--before", options->before,
-                   "The first offset that stays; end: all that is committed goes")
+  verb->add_option("--before", options->before, "The first offset to keep; end: the high watermark")
       ->required();
   verb->footer(
       "It is done when all replicas in sync have done it; nothing brings the records "
       "back.\nExamples:\n" +
       examples);
   AddYes(verb, invocation);
-  AddDryRun(verb, invocation, "Only say where the logs would begin");
+  AddDryRun(verb, invocation, "Only show the new log start offsets");
   AddFormat(verb, invocation);
   OnNamed(verb, invocation,
           [options](const Common& common) { return RunDelete(common, *options); });
@@ -184,17 +183,20 @@ void AddDeleting(CLI::App* verb, Invocation& invocation, const std::string& exam
 void AddOffsetsCommand(CLI::App* topic_noun, Invocation& invocation) {
   auto options = std::make_shared<OffsetsOptions>();
   CLI::App* offsets =
-      topic_noun->add_subcommand("offsets", "Where each partition's log begins and ends");
+      topic_noun->add_subcommand("offsets", "Show each partition's start and end offsets");
   offsets->add_option("NAME", options->topic, "The topic")->required();
   offsets->add_option("--at", options->time,
                       "Also the first record of this time or later: 2026-05-01T13:45:00Z, -90m, or "
                       "milliseconds since 1970");
   offsets->footer(
-      "DAMAGED are the offsets that the leader's disk has lost, and has not yet got back from\n"
-      "another replica. UNCOMPACTED is why the log of a compacted topic grows. OFFSET is -1 where "
-      "no\n"
-      "record is as late.\n"
-      "Examples:\n  weir topic offsets orders\n  weir topic offsets orders --at -1h");
+      "DAMAGED lists corrupt offsets on the leader that are not yet repaired from another "
+      "replica.\n"
+      "UNCOMPACTED tells why a compacted topic's log keeps growing. OFFSET is -1 if there is no "
+      "record\n"
+      "at or after that time.\n"
+      "Examples:\n"
+      "  weir topic offsets orders\n"
+      "  weir topic offsets orders --at -1h");
   AddFormat(offsets, invocation);
   AddWatch(offsets, invocation);
   OnCluster(offsets, invocation, [options](Cluster& cluster, Common common) {

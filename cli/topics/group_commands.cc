@@ -162,9 +162,9 @@ host::Task<int> Delete(Cluster& cluster, Common common, GroupOptions options) {
 
 void AddGroupCommands(CLI::App& app, Invocation& invocation) {
   CLI::App* noun =
-      app.add_subcommand("group", "Consumer groups: who reads what, and how far behind");
+      app.add_subcommand("group", "Inspect consumer groups and their lag, and reset their offsets");
   noun->require_subcommand(1);
-  CLI::App* list = noun->add_subcommand("list", "All groups");
+  CLI::App* list = noun->add_subcommand("list", "List the consumer groups");
   list->footer("Examples:\n  weir group list\n  weir group list --format json");
   AddFormat(list, invocation);
   AddWatch(list, invocation);
@@ -181,13 +181,13 @@ void AddGroupCommands(CLI::App& app, Invocation& invocation) {
     return verb;
   };
   CLI::App* describe =
-      add("describe", "Its state, members, offsets and lag",
+      add("describe", "Show a group's state, members, offsets and lag",
           "LAG is in offsets, of the partitions that are assigned or have a committed offset.\n"
           "It counts from LOG_START where that is higher, or nothing is committed.\n"
           "Examples:\n  weir group describe billing\n  weir group describe billing --watch",
           Describe);
   AddWatch(describe, invocation);
-  CLI::App* seek = add("seek", "Set where a group without members goes on",
+  CLI::App* seek = add("seek", "Reset the offsets of a group that has no members",
                        "Examples:\n  weir group seek billing --to start\n"
                        "  weir group seek billing --to=-2h --topic orders --dry-run\n"
                        "  weir group seek billing --to 4711 --topic orders --partition 3",
@@ -195,12 +195,14 @@ void AddGroupCommands(CLI::App& app, Invocation& invocation) {
   seek->add_option("--to", options->to,
                    "start, end, an offset, or a time: 2026-05-01T13:45:00Z, -2h")
       ->required();
-  seek->add_option("-t,--topic", options->topics, "Only these; else all in which it has offsets")
+  seek->add_option("-t,--topic", options->topics,
+                   "Only these topics; default: all with committed offsets")
       ->delimiter(',');
-  seek->add_option("-p,--partition", options->partitions, "Only these of each")->delimiter(',');
-  AddDryRun(seek, invocation, "Only say where it would stand");
+  seek->add_option("-p,--partition", options->partitions, "Only these partitions of each topic")
+      ->delimiter(',');
+  AddDryRun(seek, invocation, "Show the new offsets without committing them");
   AddYes(seek, invocation);
-  CLI::App* remove = add("delete", "Forget a group without members, and its offsets",
+  CLI::App* remove = add("delete", "Delete a group that has no members, with its offsets",
                          "Examples:\n  weir group delete billing", Delete);
   AddDryRun(remove, invocation);
   AddYes(remove, invocation);

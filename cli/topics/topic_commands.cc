@@ -39,7 +39,7 @@ host::Task<void> TellWhoIsAway(Cluster& cluster, std::string topic) {
   }
   if (away.empty()) co_return;
   std::cerr << "weir: replicas of '" << topic << "' on these nodes are not in sync yet, as where a "
-            << "node is away; it has fewer copies until they are:";
+            << "node is offline; it has fewer copies until they are:";
   for (int32_t node : away) std::cerr << ' ' << node;
   std::cerr << '\n';
 }
@@ -192,7 +192,7 @@ void AddCreate(CLI::App* noun, Invocation& invocation) {
       ->capture_default_str();
   create
       ->add_option("-r,--replicas", options->replicas,
-                   "On how many nodes each partition lies; 0: three, or all nodes if fewer")
+                   "The replication factor; 0: three, or the number of nodes if fewer")
       ->capture_default_str();
   create->add_option("-c,--config", options->configs, "A setting, key=value; may be repeated");
   create->add_flag("--if-not-exists", options->if_not_exists,
@@ -214,12 +214,13 @@ void AddAddPartitions(CLI::App* noun, Invocation& invocation) {
   auto count = std::make_shared<int>(0);
   CLI::App* add = noun->add_subcommand("add-partitions", "Give a topic more partitions");
   add->add_option("NAME", *topic, "The topic")->required();
-  add->add_option("COUNT", *count, "How many it is to have in all")
+  add->add_option("COUNT", *count, "The new total number of partitions")
       ->required()
       ->check(CLI::PositiveNumber);
   add->footer(
-      "There is no way back, and records of a key that come later may go to another partition.\n"
-      "Examples:\n  weir topic add-partitions orders 12");
+      "This cannot be undone, and later records of a key may go to another partition.\n"
+      "Examples:\n"
+      "  weir topic add-partitions orders 12");
   AddFormat(add, invocation);
   AddDryRun(add, invocation);
   OnCluster(add, invocation, [topic, count](Cluster& cluster, Common common) {
@@ -229,7 +230,7 @@ void AddAddPartitions(CLI::App* noun, Invocation& invocation) {
 
 void AddDelete(CLI::App* noun, Invocation& invocation) {
   auto topics = std::make_shared<std::vector<std::string>>();
-  CLI::App* remove = noun->add_subcommand("delete", "Delete topics, with all that is in them");
+  CLI::App* remove = noun->add_subcommand("delete", "Delete topics and all their records");
   remove->add_option("NAME", *topics, "Topics")->required();
   AddYes(remove, invocation);
   AddDryRun(remove, invocation);
@@ -259,7 +260,7 @@ void AddTopicCommands(CLI::App& app, Invocation& invocation) {
   OnCluster(list, invocation, List);
 
   auto topic = std::make_shared<std::string>();
-  CLI::App* describe = noun->add_subcommand("describe", "A topic's partitions and settings");
+  CLI::App* describe = noun->add_subcommand("describe", "Show a topic's partitions and settings");
   describe->add_option("NAME", *topic, "The topic")->required();
   describe->footer(
       "Examples:\n  weir topic describe orders\n  weir topic describe orders --format json");

@@ -80,7 +80,7 @@ host::Task<int> AbortHanging(Cluster& cluster, Common common, std::string partit
   const auto parsed = ParsePartition(partition);
   if (!parsed) co_return Complain(parsed.error().message, kUsage);
   const int code = ConfirmedIfAttended(
-      common, "Abort the hanging transactions of " + partition + ", and give up their records?");
+      common, "Abort the hanging transactions of " + partition + ", and discard their records?");
   if (code != kOk) co_return code;
   admin::AbortHangingTransactionsRequest request;
   request.set_partition(parsed->name());
@@ -99,8 +99,7 @@ host::Task<int> AbortHanging(Cluster& cluster, Common common, std::string partit
 host::Task<int> Abort(Cluster& cluster, Common common, std::string id) {
   if (id.empty()) co_return Complain("name a transactional ID, or a --partition", kUsage);
   int code = co_await CheckDryRun(cluster, common);
-  if (code == kOk)
-    code = ConfirmedIfAttended(common, "Abort " + id + ", and give up what it has written?");
+  if (code == kOk) code = ConfirmedIfAttended(common, "Abort " + id + ", and discard its records?");
   if (code != kOk) co_return code;
   auto request = Named<admin::AbortTransactionRequest>(id);
   request.set_validate_only(common.dry_run);
@@ -118,7 +117,7 @@ host::Task<int> Abort(Cluster& cluster, Common common, std::string id) {
 void AddAbort(CLI::App* noun, Invocation& invocation) {
   auto id = std::make_shared<std::string>();
   auto partition = std::make_shared<std::string>();
-  CLI::App* abort = noun->add_subcommand("abort", "Abort a transaction that is open, or hangs");
+  CLI::App* abort = noun->add_subcommand("abort", "Abort an open or hanging transaction");
   abort->footer(
       "With an ID, its producer, if there still is one, cannot commit its open transaction.\n"
       "A transaction hangs when a partition has lost its marker; weir cluster health finds those.\n"
@@ -141,18 +140,21 @@ void AddAbort(CLI::App* noun, Invocation& invocation) {
 }  // namespace
 
 void AddTransactionCommands(CLI::App& app, Invocation& invocation) {
-  CLI::App* noun = app.add_subcommand("transaction", "Transactions, and an end to one that hangs");
+  CLI::App* noun = app.add_subcommand("transaction", "List, describe and abort transactions");
   noun->alias("txn")->require_subcommand(1);
-  CLI::App* list = noun->add_subcommand("list", "The last one of each transactional id");
+  CLI::App* list =
+      noun->add_subcommand("list", "List the latest transaction of each transactional id");
   list->footer(
-      "One that is Ongoing holds up all who read its partitions with read_committed.\n"
-      "Examples:\n  weir transaction list");
+      "An Ongoing transaction blocks read_committed consumers of its partitions.\n"
+      "Examples:\n"
+      "  weir transaction list");
   AddFormat(list, invocation);
   AddWatch(list, invocation);
   OnCluster(list, invocation, List);
 
   auto id = std::make_shared<std::string>();
-  CLI::App* describe = noun->add_subcommand("describe", "Its producer and its partitions");
+  CLI::App* describe =
+      noun->add_subcommand("describe", "Show a transaction's producer and partitions");
   describe->footer("Examples:\n  weir transaction describe billing-1");
   describe->add_option("ID", *id, "Its transactional.id")->required();
   AddFormat(describe, invocation);
