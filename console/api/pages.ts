@@ -4,7 +4,11 @@ export interface ListPage<T> {
   next: string;
 }
 
-// With a filter, the API's pages may be short or empty. This reads on until `size` items are there.
+// The server scans more items in one call when the page is larger.
+const SCAN_PAGE_SIZE = 250;
+
+// With a filter, the API's pages may be short or empty. This reads on until at least `size` items
+// are there.
 export async function fillPage<T>(
   token: string,
   size: number,
@@ -13,7 +17,10 @@ export async function fillPage<T>(
   const items: T[] = [];
   let next = token;
   do {
-    const page = await load({ page_token: next, page_size: size - items.length });
+    const page = await load({
+      page_token: next,
+      page_size: next === token ? size : SCAN_PAGE_SIZE,
+    });
     items.push(...page.items);
     next = page.next;
   } while (next && items.length < size);

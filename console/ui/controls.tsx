@@ -24,6 +24,8 @@ export function Button({ kind = "plain", icon, children, ...rest }: ButtonProps)
 interface FieldProps {
   label: string;
   hint?: ReactNode;
+  // What is wrong with the value. It takes the place of the hint.
+  error?: string | false;
 }
 
 export function Field(props: FieldProps & { children: ReactNode }): JSX.Element {
@@ -31,7 +33,8 @@ export function Field(props: FieldProps & { children: ReactNode }): JSX.Element 
     <label className="field">
       <span>{props.label}</span>
       {props.children}
-      {props.hint && <small className="muted">{props.hint}</small>}
+      {props.error && <small className="invalid">{props.error}</small>}
+      {props.hint && !props.error && <small className="muted">{props.hint}</small>}
     </label>
   );
 }
@@ -45,10 +48,11 @@ type TextFieldProps = FieldProps &
   Controlled<string> &
   Omit<InputHTMLAttributes<HTMLInputElement>, "value" | "onChange">;
 
-export function TextField({ label, hint, onChange, ...rest }: TextFieldProps): JSX.Element {
+export function TextField({ label, hint, error, onChange, ...rest }: TextFieldProps): JSX.Element {
   return (
-    <Field label={label} hint={hint}>
+    <Field label={label} hint={hint} error={error}>
       <input
+        aria-invalid={Boolean(error)}
         autoComplete="off"
         spellCheck={false}
         onChange={(event) => onChange(event.target.value)}
