@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The sections of the console. Each gets the rest of the URL's path.
+import { Nodes } from "../pages/nodes/NodePage";
+import { Quorum } from "../pages/nodes/Quorum";
+import { Topics } from "../pages/topics/TopicPage";
+import { Transactions } from "../pages/transactions/Transactions";
 import type { IconName } from "../ui/Icon";
 
 export interface Route {
@@ -9,4 +13,9 @@ export interface Route {
   View: (props: { path: string[] }) => JSX.Element;
 }
 
-export const ROUTES: Route[] = [];
+export const ROUTES: Route[] = [
+  { id: "topics", label: "Topics", View: Topics },
+  { id: "transactions", label: "Transactions", View: Transactions },
+  { id: "nodes", label: "Nodes", View: Nodes },
+  { id: "quorum", label: "Quorum", View: Quorum },
+];

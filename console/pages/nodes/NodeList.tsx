@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Node } from "weir-api";
+
+import { useQuery, useSteady } from "../../api/query";
+import { NONE, count } from "../../text/format";
+import { Card, Page } from "../../ui/layout";
+import { href, useParameter } from "../../ui/location";
+import { Empty, Loaded } from "../../ui/states";
+import { PAGE_SIZE, Pager, Table } from "../../ui/Table";
+import type { Column } from "../../ui/Table";
+import { DiskUsage, NodeBadges } from "./nodeStatus";
+import { Operations } from "./Operations";
+import { RebalanceButton } from "./RebalanceButton";
+
+const COLUMNS: Column<Node>[] = [
+  {
+    title: "Node",
+    cell: ({ node_id }) => (
+      <a className="nowrap" href={href(["nodes", String(node_id)])}>
+        Node {node_id}
+      </a>
+    ),
+  },
+  {
+    title: "Status",
+    cell: (node) => (
+      <span className="row">
+        <NodeBadges node={node} />
+      </span>
+    ),
+  },
+  { title: "Rack", cell: ({ rack }) => rack || <span className="muted">{NONE}</span> },
+  { title: "Version", cell: ({ version }) => version },
+  { title: "Disk", cell: ({ directories }) => <DiskUsage directories={directories} /> },
+  { title: "Replicas", isNumeric: true, cell: (node) => count(node.replica_count) },
+  { title: "Leaders", isNumeric: true, cell: (node) => count(node.leader_count) },
+];
+
+export function NodeList(): JSX.Element {
+  const page_token = useParameter("page");
+  const query = useSteady(useQuery("Nodes/ListNodes", { page_size: PAGE_SIZE, page_token }));
+  return (
+    <Page
+      title="Nodes"
+      description="Storage nodes hold the partitions. Kafka clients see them as brokers."
+      actions={<RebalanceButton />}
+    >
+      <Card flush>
+        <Loaded query={query}>
+          {({ nodes, next_page_token }) => (
+            <>
+              <Table
+                label="Nodes"
+                columns={COLUMNS}
+                rows={nodes}
+                rowKey={({ name }) => name}
+                empty={<Empty icon="nodes" title="No nodes" />}
+              />
+              <Pager next={next_page_token} />
+            </>
+          )}
+        </Loaded>
+      </Card>
+      <Operations />
+    </Page>
+  );
+}

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+import { useState } from "react";
+import type { ReactNode } from "react";
+import type { Config } from "weir-api";
+
+import { call } from "../../api/client";
+import { operands, weir } from "../../text/shell";
+import { ActionDialog } from "../../ui/actions";
+import { SelectField, TextField } from "../../ui/controls";
+import { Details } from "../../ui/layout";
+import { Notice } from "../../ui/states";
+import { choicesOf, dataLoss, parseSetting, readable, unitOf } from "./settings";
+
+export function SettingValue({ name, value }: { name: string; value: string }): JSX.Element {
+  if (value === "") return <span className="muted">empty</span>;
+  const meaning = readable(name, value);
+  return (
+    <>
+      <code>{value}</code> {meaning && <span className="muted nowrap">{meaning}</span>}
+    </>
+  );
+}
+
+interface SettingProps {
+  topic: string;
+  config: Config;
+  onClose: () => void;
+}
+
+interface ChangeProps extends SettingProps {
+  // Undefined while the form is invalid.
+  after?: string;
+  isReset?: boolean;
+  children: ReactNode;
+}
+
+function ChangeDialog(props: ChangeProps): JSX.Element {
+  const { topic, after, isReset } = props;
+  const { key, value: before } = props.config;
+  const loss = after === undefined ? undefined : dataLoss(key, before, after);
+  const request = {
+    name: `configs/topics/${topic}`,
+    ...(isReset ? { reset: [key] } : { set: [{ key, value: after }] }),
+  };
+  const words = isReset
+    ? [`--reset=${key}`, ...operands(topic)]
+    : operands(topic, `${key}=${after ?? "VALUE"}`);
+  return (
+    <ActionDialog
+      title={`${isReset ? "Reset" : "Edit"} ${key}`}
+      submitLabel={isReset ? "Reset" : "Save"}
+      onClose={props.onClose}
+      command={weir("topic", "configure", words)}
+      isReady={after !== undefined && (isReset || after !== before)}
+      isDestructive={loss !== undefined}
+      confirmation={loss && topic}
+      preview={async (signal) => {
+        await call("Configs/UpdateConfigs", { ...request, validate_only: true }, signal);
+        return (
+          <>
+            <Details
+              items={{
+                Now: <SettingValue name={key} value={before} />,
+                "After the change": <SettingValue name={key} value={after ?? ""} />,
+              }}
+            />
+            {loss && <Notice tone="warning">{loss}</Notice>}
+          </>
+        );
+      }}
+      submit={async () => {
+        await call("Configs/UpdateConfigs", request);
+        return `${isReset ? "Reset" : "Saved"} ${key}`;
+      }}
+    >
+      {props.children}
+    </ActionDialog>
+  );
+}
+
+const HINTS = {
+  ms: "Milliseconds, or a time such as 90s, 12h or 7 days",
+  bytes: "Bytes, or a size such as 500 MB or 1 GiB",
+};
+
+export function EditSettingDialog(props: SettingProps): JSX.Element {
+  const { key, value, description } = props.config;
+  const [typed, setTyped] = useState(value);
+  const after = parseSetting(key, typed);
+  const choices = choicesOf(key);
+  const unit = unitOf(key);
+  const hint = unit && HINTS[unit];
+  return (
+    <ChangeDialog {...props} after={after}>
+      <p className="muted">{description}</p>
+      {choices ? (
+        <SelectField
+          label="Value"
+          options={Object.fromEntries([...choices, value].map((choice) => [choice, choice]))}
+          value={typed}
+          onChange={setTyped}
+        />
+      ) : (
+        <TextField
+          label="Value"
+          hint={hint}
+          error={after === undefined && hint}
+          value={typed}
+          onChange={setTyped}
+        />
+      )}
+    </ChangeDialog>
+  );
+}
+
+export function ResetSettingDialog(props: SettingProps): JSX.Element {
+  return (
+    <ChangeDialog {...props} isReset after={props.config.default_value}>
+      <p className="muted">The topic will use the cluster’s default again.</p>
+    </ChangeDialog>
+  );
+}

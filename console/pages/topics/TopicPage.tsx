@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Topic, TopicStatistics } from "weir-api";
+
+import { useQuery } from "../../api/query";
+import { NONE, byteRate, bytes, count, idOf, timestamp } from "../../text/format";
+import { ActionButton } from "../../ui/actions";
+import { Page, Stat, Stats, Tabs } from "../../ui/layout";
+import { href, useParameter } from "../../ui/location";
+import { Loaded } from "../../ui/states";
+import { AddPartitionsDialog, DeleteTopicDialog } from "./topicActions";
+import { TopicBadges, TopicList } from "./TopicList";
+import { TopicPartitions } from "./TopicPartitions";
+import { TopicSettings } from "./TopicSettings";
+
+interface TopicProps {
+  topic: Topic;
+  figures?: TopicStatistics;
+}
+
+function KeyFigures({ topic, figures }: TopicProps): JSX.Element {
+  return (
+    <Stats>
+      <Stat label="Partitions" value={count(topic.partition_count)} />
+      <Stat
+        label="Replication factor"
+        value={figures?.replication_factor ?? topic.replication_factor}
+      />
+      <Stat label="Size" value={figures ? bytes(figures.size_bytes) : NONE} />
+      <Stat label="Produced" value={figures ? byteRate(figures.in_bytes_per_second) : NONE} />
+      <Stat label="Consumed" value={figures ? byteRate(figures.out_bytes_per_second) : NONE} />
+    </Stats>
+  );
+}
+
+function TopicTabs({ topic, figures }: TopicProps): JSX.Element {
+  const name = idOf(topic.name);
+  const tabs = [
+    {
+      id: "partitions",
+      label: "Partitions",
+      view: <TopicPartitions topic={topic} figures={figures} />,
+    },
+    { id: "settings", label: "Settings", view: <TopicSettings topic={name} /> },
+  ].map((tab) => ({ ...tab, href: href(["topics", name], { tab: tab.id }) }));
+  const requested = useParameter("tab");
+  const current = tabs.find(({ id }) => id === requested) ?? tabs[0];
+  return (
+    <>
+      <Tabs current={current.id} tabs={tabs} />
+      {current.view}
+    </>
+  );
+}
+
+function TopicActions({ topic }: TopicProps): JSX.Element {
+  return (
+    <>
+      <ActionButton label="Add partitions">
+        {(close) => <AddPartitionsDialog topic={topic} onClose={close} />}
+      </ActionButton>
+      <ActionButton label="Delete" kind="danger">
+        {(close) => <DeleteTopicDialog topic={topic} onClose={close} />}
+      </ActionButton>
+    </>
+  );
+}
+
+function TopicPage({ name }: { name: string }): JSX.Element {
+  const query = useQuery("Topics/GetTopic", { name: `topics/${name}`, read_mask: "topic" });
+  const figures = useQuery("Statistics/ListTopicStatistics", { topic: name }).data?.topics[0];
+  const topic = query.data?.topic;
+  return (
+    <Page
+      title={name}
+      parent={{ label: "Topics", href: href(["topics"]) }}
+      status={figures && <TopicBadges topic={figures} />}
+      description={topic && `Created ${timestamp(topic.created_at_ms)}`}
+      actions={topic && <TopicActions topic={topic} />}
+    >
+      <Loaded query={query}>
+        {() =>
+          topic && (
+            <>
+              <KeyFigures topic={topic} figures={figures} />
+              <TopicTabs key={topic.topic_id} topic={topic} figures={figures} />
+            </>
+          )
+        }
+      </Loaded>
+    </Page>
+  );
+}
+
+export function Topics({ path }: { path: string[] }): JSX.Element {
+  return path[0] ? <TopicPage name={path[0]} /> : <TopicList />;
+}

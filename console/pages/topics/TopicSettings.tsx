@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Config } from "weir-api";
+
+import { useQuery } from "../../api/query";
+import { ActionButton } from "../../ui/actions";
+import { Checkbox, Search } from "../../ui/controls";
+import { Badge, Card } from "../../ui/layout";
+import { setParameters, useParameter } from "../../ui/location";
+import { Empty, Loaded } from "../../ui/states";
+import { Table } from "../../ui/Table";
+import type { Column } from "../../ui/Table";
+import { EditSettingDialog, ResetSettingDialog, SettingValue } from "./SettingDialog";
+
+const COMMON = ["cleanup.policy", "retention.ms", "retention.bytes", "min.insync.replicas"];
+
+function isOverridden(config: Config): boolean {
+  return config.source === "topic";
+}
+
+// The order does not depend on the values, so a row stays in place when it is edited.
+function rank({ key }: Config): number {
+  return COMMON.includes(key) ? COMMON.indexOf(key) : COMMON.length;
+}
+
+function columns(topic: string): Column<Config>[] {
+  return [
+    {
+      title: "Setting",
+      cell: (config) => (
+        <div className="described">
+          <div className="row">
+            <strong className="nowrap">{config.key}</strong>
+            {isOverridden(config) && <Badge tone="accent">Overridden</Badge>}
+          </div>
+          <small className="muted">{config.description}</small>
+        </div>
+      ),
+    },
+    { title: "Value", cell: ({ key, value }) => <SettingValue name={key} value={value} /> },
+    {
+      title: "Default",
+      // A controller of an earlier version sends neither the source nor the default.
+      cell: ({ key, source, default_value }) =>
+        source && (
+          <span className="muted">
+            <SettingValue name={key} value={default_value} />
+          </span>
+        ),
+    },
+    {
+      title: "Actions",
+      isNumeric: true,
+      cell: (config) => (
+        <div className="row">
+          {isOverridden(config) && (
+            <ActionButton label="Reset" kind="quiet">
+              {(close) => <ResetSettingDialog topic={topic} config={config} onClose={close} />}
+            </ActionButton>
+          )}
+          <ActionButton label="Edit">
+            {(close) => <EditSettingDialog topic={topic} config={config} onClose={close} />}
+          </ActionButton>
+        </div>
+      ),
+    },
+  ];
+}
+
+export function TopicSettings({ topic }: { topic: string }): JSX.Element {
+  const query = useQuery("Configs/GetConfigs", { name: `configs/topics/${topic}` });
+  const search = useParameter("q").trim().toLowerCase();
+  const onlyOverridden = useParameter("overridden") !== "";
+  const isShown = (config: Config): boolean =>
+    `${config.key} ${config.description}`.toLowerCase().includes(search) &&
+    (isOverridden(config) || (!onlyOverridden && (!config.is_ignored || search !== "")));
+  return (
+    <Card
+      flush
+      filters={
+        <>
+          <Search label="Search settings" />
+          <Checkbox
+            label="Only overridden"
+            value={onlyOverridden}
+            onChange={(only) => setParameters({ overridden: only ? "1" : "" })}
+          />
+        </>
+      }
+    >
+      <Loaded query={query}>
+        {({ configs }) => (
+          <Table
+            label="Settings"
+            columns={columns(topic)}
+            rows={configs.filter(isShown).sort((a, b) => rank(a) - rank(b))}
+            rowKey={({ key }) => key}
+            empty={<Empty icon="search" title="No setting matches" />}
+          />
+        )}
+      </Loaded>
+    </Card>
+  );
+}

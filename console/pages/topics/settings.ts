@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the console knows about topic settings beyond the API's descriptions: units and risks.
+import { bytes, duration } from "../../text/format";
+import { parseBytes, parseDuration } from "../../text/parse";
+
+const INT64_MAX = "9223372036854775807";
+const RETENTION_LIMITS = ["retention.ms", "retention.bytes"];
+
+const CHOICES: Record<string, string[]> = {
+  "cleanup.policy": ["delete", "compact", "compact,delete"],
+  "compression.type": ["producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"],
+  "message.timestamp.type": ["CreateTime", "LogAppendTime"],
+  "unclean.leader.election.enable": ["false", "true"],
+  "weir.durability": ["flush", "cache"],
+};
+
+export function choicesOf(key: string): string[] | undefined {
+  return CHOICES[key];
+}
+
+export function unitOf(key: string): "ms" | "bytes" | undefined {
+  if (key.endsWith(".ms")) return "ms";
+  return key.endsWith(".bytes") ? "bytes" : undefined;
+}
+
+// "7 days" as "604800000". Undefined if the text is no amount of the setting's unit.
+export function parseSetting(key: string, typed: string): string | undefined {
+  const text = typed.trim();
+  const unit = unitOf(key);
+  if (!unit || /^-\d+$/.test(text)) return text;
+  if (/^(unlimited|forever|infinite)$/i.test(text)) {
+    return RETENTION_LIMITS.includes(key) ? "-1" : INT64_MAX;
+  }
+  return unit === "ms" ? parseDuration(text) : parseBytes(text);
+}
+
+// "7 d" for "604800000". Undefined where the value reads well as it is.
+export function readable(key: string, value: string): string | undefined {
+  if (value === INT64_MAX || (value === "-1" && RETENTION_LIMITS.includes(key))) return "unlimited";
+  const unit = unitOf(key);
+  if (!unit || !/^[1-9]\d*$/.test(value)) return undefined;
+  return unit === "ms" ? duration(value) : bytes(value);
+}
+
+function isLower(before: string, after: string): boolean {
+  const limit = (value: string): bigint => BigInt(/^\d+$/.test(value.trim()) ? value : INT64_MAX);
+  return limit(after) < limit(before);
+}
+
+function gains(policy: string, before: string, after: string): boolean {
+  return after.includes(policy) && !before.includes(policy);
+}
+
+// Which records a change deletes, or can lose, if any.
+export function dataLoss(key: string, before: string, after: string): string | undefined {
+  const amount = readable(key, after) ?? after;
+  if (key === "retention.ms" && isLower(before, after)) {
+    return `Records older than ${amount} will be deleted.`;
+  }
+  if (key === "retention.bytes" && isLower(before, after)) {
+    return `The oldest records of every partition that is larger than ${amount} will be deleted.`;
+  }
+  if (key === "cleanup.policy") {
+    const losses = [
+      gains("compact", before, after) && "All but the latest record of each key will be deleted.",
+      gains("delete", before, after) &&
+        "Records beyond retention.ms or retention.bytes will be deleted.",
+    ];
+    return losses.filter(Boolean).join(" ") || undefined;
+  }
+  if (key === "unclean.leader.election.enable" && gains("true", before, after)) {
+    return "A replica that is not in sync may become the leader, and the records it lacks are lost.";
+  }
+  if (key === "weir.durability" && gains("cache", before, after)) {
+    return "Acknowledged records can be lost if all replicas lose power at the same time.";
+  }
+  return undefined;
+}
