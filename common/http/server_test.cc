@@ -105,11 +105,11 @@ TEST_F(HttpServer, PassesTheAuthorizationHeaderHoweverItIsCut) {
 
 TEST_F(HttpServer, LetsNobodyKeepAProbeOut) {
   std::vector<std::shared_ptr<Visitor>> silent;
-  for (size_t i = 0; i < Server::kConnectionsMax; ++i) silent.push_back(Visit("GET "));
+  for (size_t i = 0; i < Options().connections_max; ++i) silent.push_back(Visit("GET "));
   EXPECT_THAT(Visit("GET /echo HTTP/1.1\r\n\r\n")->heard, StartsWith("HTTP/1.1 200"));
   EXPECT_TRUE(silent.front()->has_ended);
   EXPECT_FALSE(silent.back()->has_ended);
-  world_.RunFor(Server::kPatience);
+  world_.RunFor(seconds(30));
   EXPECT_TRUE(silent.back()->has_ended);
 }
 
@@ -118,7 +118,7 @@ TEST_F(HttpServer, LetsGoOfAnAnswerThatIsNeverRead) {
   const auto visitor = Visit("GET /late HTTP/1.1\r\n\r\n");
   visitor->socket->PauseReading();
   late_(Words(200, std::string(kBytes, 'x')));
-  world_.RunFor(Server::kPatience);
+  world_.RunFor(seconds(30));
   visitor->socket->ResumeReading();
   ASSERT_TRUE(world_.RunUntil([&] { return visitor->has_ended; }));
   EXPECT_LT(visitor->heard.size(), kBytes);
@@ -126,7 +126,7 @@ TEST_F(HttpServer, LetsGoOfAnAnswerThatIsNeverRead) {
 
 TEST_F(HttpServer, DropsAnAnswerThatComesTooLate) {
   const auto visitor = Visit("GET /late HTTP/1.1\r\n\r\n");
-  world_.RunFor(Server::kPatience);
+  world_.RunFor(seconds(30));
   late_(Words(200, "at last"));
   world_.RunFor(seconds(1));
   EXPECT_TRUE(visitor->has_ended);
