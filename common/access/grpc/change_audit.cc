@@ -11,6 +11,7 @@
 #include <variant>
 #include <vector>
 
+#include "common/api/changes.h"
 #include "common/base/excerpt.h"
 #include "common/base/ids.h"
 #include "common/codec/message.h"
@@ -27,9 +28,6 @@ constexpr size_t kLineBytesMax = 60 << 10;
 constexpr size_t kValueBytesMax = 256;
 constexpr char kRedacted[] = "[redacted]";
 
-constexpr std::string_view kOtherChanges[] = {"/weir.admin.v1.Processes/SetLogLevel",
-                                              "/weir.log.v1.Log/DeleteRecords",
-                                              "/weir.raft.v1.Birth/Found"};
 // Parts of the name of a field, or of the key of a config, whose value is a secret.
 constexpr std::string_view kSecretWords[] = {"password", "secret", "jaas", "keystore"};
 
@@ -101,22 +99,8 @@ void AppendFields(const Message& message, std::string& line) {
 
 // The request type of a method that changes something; else null.
 const protobuf::Descriptor* ChangeRequestOf(const std::string& method) {
-  std::string name = method.substr(1);
-  std::ranges::replace(name, '/', '.');
-  const auto* declared = protobuf::DescriptorPool::generated_pool()->FindMethodByName(name);
-  if (declared == nullptr) return nullptr;
-  const protobuf::Descriptor* type = declared->input_type();
-  if (std::ranges::count(kOtherChanges, method) > 0) return type;
-  // A node audits the internal calls that it makes for a client.
-  if (!method.starts_with("/weir.admin.")) return nullptr;
-  const bool changes = type->FindFieldByName("request_id") != nullptr ||
-                       type->FindFieldByName("validate_only") != nullptr;
-  return changes ? type : nullptr;
-}
-
-bool IsDryRun(const Message& request) {
-  const FieldDescriptor* field = request.GetDescriptor()->FindFieldByName("validate_only");
-  return field != nullptr && request.GetReflection()->GetBool(request, field);
+  const protobuf::MethodDescriptor* declared = api::FindMethod(method);
+  return declared != nullptr && api::IsChange(*declared) ? declared->input_type() : nullptr;
 }
 
 // Only the error's name: its message may quote a secret of the request.
@@ -133,7 +117,9 @@ host::UnaryMethod Audited(std::string name, const protobuf::Descriptor* type,
              const host::Caller& caller, Bytes bytes, host::Reply reply) {
     const std::unique_ptr<Message> request(prototype->New());
     const bool is_valid = codec::ParseMessage(bytes.view(), request.get());
-    if (is_valid && IsDryRun(*request)) return method(caller, std::move(bytes), std::move(reply));
+    if (is_valid && api::IsDryRun(*request)) {
+      return method(caller, std::move(bytes), std::move(reply));
+    }
     method(caller, std::move(bytes),
            [name, caller, text = is_valid ? AuditTextOf(*request) : "", &audit,
             reply = std::move(reply)](host::CallStatus status, Pieces response) mutable {

@@ -11,8 +11,7 @@
 
 namespace weir::access {
 
-// Changes are the admin methods whose request has the field request_id or validate_only, and a few
-// others that change_audit.cc names. Dry runs, and calls that are redirected to the active
+// api::IsChange says which methods those are. Dry runs, and calls that are redirected to the active
 // controller, are not recorded. To be placed behind a Guard. `audit` outlives the methods.
 host::Methods WithChangeAudit(host::Methods methods, AuditLog& audit);
 
