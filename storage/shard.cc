@@ -286,8 +286,8 @@ host::Methods Shard::ClientMethods(host::Methods of_node) {
     methods = access::WithChangeAudit(std::move(methods), security_->audit);
   }
   methods.merge(of_node);
-  methods = grpc_edge::WithQuotas(std::move(methods), host_, security_->quotas, catalog_);
-  return guard_->Protect(std::move(methods), access::Port::kClient);
+  client_methods_ = grpc_edge::WithQuotas(std::move(methods), host_, security_->quotas, catalog_);
+  return guard_->Protect(client_methods_, access::Port::kClient);
 }
 
 host::Methods Shard::InternalMethods() {

@@ -173,6 +173,9 @@ class Shard final : public partition::PartitionHooks {
   coordinator::Coordinators* coordinators() const { return coordinators_.get(); }
   const kafka::Clients* clients() const { return clients_.get(); }
   access::SecurityServices& security() const { return *security_; }
+  access::Guard& guard() const { return *guard_; }
+  // What the client port serves, without the guard. Empty until it listens.
+  const host::Methods& client_methods() const { return client_methods_; }
   const auto& directories() const { return directories_; }
 
  private:
@@ -244,6 +247,7 @@ class Shard final : public partition::PartitionHooks {
   std::unique_ptr<HealthReporter> health_reporter_;
   // Only the first shard has it, and serves it for the others.
   std::unique_ptr<statistics::StatisticsService> statistics_;
+  host::Methods client_methods_;
 
   uint64_t session_ = 0;
   bool is_throttling_ = false;

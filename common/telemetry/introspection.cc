@@ -163,6 +163,7 @@ host::Methods Introspection::Methods() {
     process.set_version(std::string(BuildVersion()));
     process.set_start_time_ms(started_at_.ms);
     process.set_http_endpoint(endpoint_);
+    process.set_console_endpoint(Reachable(subject_.console_endpoint(), config_.advertised));
     process.set_log_level(std::string(LogLevel()));
     process.set_ready(subject_.is_ready());
     for (const flags::Flag& flag : config_.flags) Put(flag, process.add_flags());

@@ -41,6 +41,8 @@ class Introspection {
     std::function<host::Task<Reading>()> read;
     std::function<bool()> is_ready;
     std::function<bool()> is_alive = [] { return true; };
+    // As it is bound. Empty: there is no console.
+    std::function<host::Endpoint()> console_endpoint = [] { return host::Endpoint(); };
   };
 
   // `threads`: all that serve, its own first.

@@ -153,6 +153,11 @@ void ReadProtocols(FlagReader& flags, ProcessSettings& out) {
     if (named != kProtocols.end()) out.security.protocols[listener.name] = named->second;
   }
   for (const std::string& item : flags.List("listener_security")) ReadProtocol(flags, item, out);
+  for (const Listener& listener : out.process.listeners) {
+    if (listener.protocol_from.empty()) continue;
+    out.security.protocols.try_emplace(listener.name,
+                                       out.security.ProtocolOf(listener.protocol_from));
+  }
   const security::TlsSettings& tls = out.security.tls;
   for (const auto& [name, protocol] : out.security.protocols) {
     if (UsesTls(protocol) && tls.internal.certificate.empty() && tls.client.certificate.empty()) {

@@ -23,6 +23,8 @@ struct Listener {
   // Where clients are told to connect, and the flag that says so. Empty: not known.
   host::Endpoint advertised = {};
   std::string advertised_by = {};
+  // Unless --listener_security names it, it has the protocol of this listener. Empty: PLAINTEXT.
+  std::string protocol_from = {};
 };
 
 struct ProcessDescription {

@@ -57,6 +57,20 @@ TEST(ProcessSettings, TakeValuesAsPeopleTypeThem) {
   EXPECT_EQ(settings->audit.events, (AuditEvents{true, true, true, false}));
 }
 
+TEST(ProcessSettings, TheConsoleIsAsSecureAsTheClientListenerUnlessItIsNamed) {
+  const ProcessDescription node{
+      .listeners = {{"client", "127.0.0.1:1"},
+                    {.name = "console", .bound = "0.0.0.0:2", .protocol_from = "client"}}};
+  auto parse = [&](const std::string& protocols) {
+    return ParseProcessSettings(node, WithCertificate({{"listener_security", protocols},
+                                                       {"migrating_listeners", "client"}}))
+        .value();
+  };
+  EXPECT_EQ(parse("client=SASL_SSL").security.ProtocolOf("console"), Protocol::kSaslSsl);
+  EXPECT_THAT(ExposedListeners(parse("client=SASL_SSL")), IsEmpty());
+  EXPECT_THAT(ExposedListeners(parse("client=SASL_SSL,console=SSL")), ElementsAre("console"));
+}
+
 TEST(ProcessSettings, AMistakeSaysWhatToChange) {
   const std::vector<std::pair<FlagValues, std::string>> mistakes = {
       {{{"tls_cert", "a"}}, "--tls_key go together"},
