@@ -57,8 +57,8 @@ export function CreateTopicDialog({ onClose }: { onClose: () => void }): JSX.Ele
         );
         return (
           <p>
-            The topic will have {plural(planned.topic?.partition_count ?? 0, "partition")}, each
-            stored on {plural(planned.topic?.replication_factor ?? 0, "node")}.
+            The topic will have {plural(planned.topic?.partition_count ?? 0, "partition")} and a
+            replication factor of {planned.topic?.replication_factor}.
           </p>
         );
       }}

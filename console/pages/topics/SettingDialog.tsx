@@ -14,10 +14,11 @@ import { choicesOf, dataLoss, parseSetting, readable, unitOf } from "./settings"
 export function SettingValue({ name, value }: { name: string; value: string }): JSX.Element {
   if (value === "") return <span className="muted">empty</span>;
   const meaning = readable(name, value);
+  if (!meaning) return <>{value}</>;
   return (
-    <>
-      <code>{value}</code> {meaning && <span className="muted nowrap">{meaning}</span>}
-    </>
+    <span className="nowrap">
+      {meaning} <code className="muted">({value})</code>
+    </span>
   );
 }
 
