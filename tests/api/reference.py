@@ -15,7 +15,8 @@ Field = descriptor_pb2.FieldDescriptorProto
 NUMBER = re.compile(r"int\d\d|fixed\d\d|double|float")
 UNIT = re.compile(
     r"\b(byte|millisecond|second|percent|id|index|offset|epoch|term|level|item|entrie|record"
-    r"|node|topic|partition|replica|leadership|move|member|folder|operation|round|rule)(e?s)?\b",
+    r"|node|topic|partition|replica|leadership|move|member|directories|operation|round|rule)"
+    r"(e?s)?\b",
     re.IGNORECASE,
 )
 UNIT_BY_SUFFIX = {"_ms": "millisecond", "_bytes": "byte"}
@@ -154,7 +155,7 @@ def markdown(definitions: list[Definition]) -> str:
             rows.append([f"`{member.name}`", *number, *types, escaped(member.comment)])
         words = escaped(definition.comment)
         if definition.kind == "service":
-            words = f"{words} In [{definition.file}](../{definition.file}).".strip()
+            words = f"{words} In [{definition.file}](../../{definition.file}).".strip()
         table = "\n".join(f"| {' | '.join(row)} |" for row in rows)
         return "\n\n".join(filter(None, [f"### {definition.name}", words, table]))
 
