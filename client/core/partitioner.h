@@ -11,14 +11,12 @@
 
 #include "client/core/routes.h"
 #include "common/base/ids.h"
+#include "common/records/key_partition.h"
 
 namespace weir::client {
 
-// MurmurHash2 with Kafka's seed.
-uint32_t Murmur2(std::string_view bytes);
-
-// `partitions` > 0.
-PartitionIndex PartitionOfKey(std::string_view key, int32_t partitions);
+using records::Murmur2;
+using records::PartitionOfKey;
 
 // One of them, by `chance`, that has a leader; any if none has. `partitions` is not empty.
 PartitionIndex DrawPartition(const std::vector<PartitionRoute>& partitions, uint64_t chance);
