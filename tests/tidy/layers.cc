@@ -85,6 +85,7 @@ const std::vector<std::string>& PureFolders() {
       "storage/compaction/core",
       "storage/kafka/wire",
       "storage/replica",
+      "storage/search",
       "storage/kafka/schema",
       "storage/coordinator/core",
       "storage/coordinator/group",
