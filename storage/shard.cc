@@ -20,6 +20,8 @@
 #include "storage/grpc/throttling.h"
 #include "storage/health_reporter.h"
 #include "storage/partition/replication_service.h"
+#include "storage/records/leader_service.h"
+#include "storage/records/records_service.h"
 #include "storage/scrape.h"
 #include "storage/statistics/statistics_service.h"
 
@@ -282,6 +284,8 @@ host::Methods Shard::ClientMethods(host::Methods of_node) {
                                                      &security_->access));
   methods.merge(LoadMethods(host_, node_.id, shards_));
   methods.merge(shards_.front()->statistics_->ClientMethods(host_.strand));
+  methods.merge(
+      record_service::RecordsMethods(&coordinators_->peers(), &security_->quotas, node_.shards));
   if (node_.security.audit_sink != nullptr) {
     methods = access::WithChangeAudit(std::move(methods), security_->audit);
   }
@@ -302,6 +306,7 @@ host::Methods Shard::InternalMethods() {
   methods.merge(grpc_edge::HangingTransactionMethods(with, std::move(monitors)));
   methods.merge(LoadMethods(host_, node_.id, shards_));
   methods.merge(shards_.front()->statistics_->InternalMethods(host_.strand));
+  methods.merge(record_service::LeaderMethods(host_, records_.get(), node_.shards));
   coordinators_->peers().Serve(methods);
   methods.merge(partition::ReplicationMethods(
       host_.strand, std::move(all),

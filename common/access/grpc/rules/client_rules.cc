@@ -10,6 +10,7 @@
 #include "common/codec/payload.h"
 #include "proto/admin/admin.pb.h"
 #include "proto/admin/coordinators.pb.h"
+#include "proto/admin/records.pb.h"
 #include "proto/admin/security.pb.h"
 #include "proto/admin/statistics.pb.h"
 #include "proto/log/log.pb.h"
@@ -128,6 +129,26 @@ Answer<Requirements> OffsetForTime(const Bytes& bytes, const Identity&) {
 
 Answer<Requirements> DeleteRecords(const Bytes& bytes, const Identity&) {
   return ByTopicId<log::v1::DeleteRecordsRequest>(bytes, Operation::kDelete);
+}
+
+Answer<Requirements> ListOffsets(const Bytes& bytes, const Identity&) {
+  return ByName<admin::v1::ListOffsetsRequest>(bytes, ResourceType::kTopic, Operation::kDescribe);
+}
+
+Answer<Requirements> SearchRecords(const Bytes& bytes, const Identity&) {
+  return ByName<admin::v1::SearchRecordsRequest>(bytes, ResourceType::kTopic, Operation::kRead);
+}
+
+Answer<Requirements> DownloadRecord(const Bytes& bytes, const Identity&) {
+  return ByName<admin::v1::DownloadRecordRequest>(bytes, ResourceType::kTopic, Operation::kRead);
+}
+
+Answer<Requirements> ProduceRecord(const Bytes& bytes, const Identity&) {
+  return ByName<admin::v1::ProduceRecordRequest>(bytes, ResourceType::kTopic, Operation::kWrite);
+}
+
+Answer<Requirements> TrimRecords(const Bytes& bytes, const Identity&) {
+  return ByName<admin::v1::TrimRecordsRequest>(bytes, ResourceType::kTopic, Operation::kDelete);
 }
 
 Answer<Requirements> CreateTopic(const Bytes& bytes, const Identity&) {

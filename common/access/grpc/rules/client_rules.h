@@ -17,6 +17,12 @@ Answer<Requirements> Offsets(const Bytes& bytes, const security::Identity& ident
 Answer<Requirements> OffsetForTime(const Bytes& bytes, const security::Identity& identity);
 Answer<Requirements> DeleteRecords(const Bytes& bytes, const security::Identity& identity);
 
+Answer<Requirements> ListOffsets(const Bytes& bytes, const security::Identity& identity);
+Answer<Requirements> SearchRecords(const Bytes& bytes, const security::Identity& identity);
+Answer<Requirements> DownloadRecord(const Bytes& bytes, const security::Identity& identity);
+Answer<Requirements> ProduceRecord(const Bytes& bytes, const security::Identity& identity);
+Answer<Requirements> TrimRecords(const Bytes& bytes, const security::Identity& identity);
+
 Answer<Requirements> CreateTopic(const Bytes& bytes, const security::Identity& identity);
 Answer<Requirements> GetTopic(const Bytes& bytes, const security::Identity& identity);
 Answer<Requirements> DeleteTopic(const Bytes& bytes, const security::Identity& identity);

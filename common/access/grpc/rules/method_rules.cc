@@ -58,6 +58,12 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.log.v1.Log/Offsets", Clients(rules::Offsets)},
     {"/weir.log.v1.Log/OffsetForTime", Clients(rules::OffsetForTime)},
     {"/weir.log.v1.Log/DeleteRecords", Clients(rules::DeleteRecords)},
+    {"/weir.admin.v1.Records/ListOffsets", Clients(rules::ListOffsets)},
+    {"/weir.admin.v1.Records/SearchRecords",
+     {.clients = rules::SearchRecords, .is_long_poll = true}},
+    {"/weir.admin.v1.Records/DownloadRecord", Clients(rules::DownloadRecord)},
+    {"/weir.admin.v1.Records/ProduceRecord", Clients(rules::ProduceRecord)},
+    {"/weir.admin.v1.Records/TrimRecords", Clients(rules::TrimRecords)},
 
     // Topics, partitions and configs.
     {"/weir.admin.v1.Topics/CreateTopic",
@@ -178,6 +184,11 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.node.v1.Coordination/WriteMarkers", kNodes},
     {"/weir.node.v1.Coordination/FindOffsets", kNodes},
     {"/weir.node.v1.Coordination/FindProducers", kNodes},
+    {"/weir.node.v1.LeaderRecords/Offsets", kNodes},
+    {"/weir.node.v1.LeaderRecords/Scan", kNodes},
+    {"/weir.node.v1.LeaderRecords/Download", kNodes},
+    {"/weir.node.v1.LeaderRecords/Append", kNodes},
+    {"/weir.node.v1.LeaderRecords/Trim", kNodes},
 };
 
 }  // namespace

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+// Serves weir.node.v1.LeaderRecords for the partitions that this node leads. It reads as a consumer
+// does, so its memory comes from the read budget. One strand.
+#pragma once
+
+#include "common/host/host.h"
+#include "storage/broker/records.h"
+
+namespace weir::record_service {
+
+// `records` outlives the methods. `shards` threads share the node's limit of concurrent reads.
+host::Methods LeaderMethods(const host::Host& host, broker::Records* records, size_t shards);
+
+}  // namespace weir::record_service
