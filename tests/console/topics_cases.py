@@ -1,0 +1,173 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The list of topics, and a topic's partitions, settings and deletion."""
+
+from typing import Any
+
+from tests.console.case import MARKUP, ConsoleCase
+from tests.console.cluster import ApiError
+
+
+class Topics(ConsoleCase):
+    def topic(self, name: str) -> Any:
+        return self.api("Topics/GetTopic", {"name": f"topics/{name}"})["topic"]
+
+    def setting(self, topic: str, key: str) -> tuple[str, str]:
+        configs = self.api("Configs/GetConfigs", {"name": f"configs/topics/{topic}"})["configs"]
+        return next((each["value"], each["source"]) for each in configs if each["key"] == key)
+
+    def test_create(self) -> None:
+        browser = self.browser
+        self.addCleanup(self.delete_topic, "created")
+        self.open("topics?create=1")
+        browser.fill("Name", MARKUP)
+        self.assertIn("name", browser.find("dialog [role=alert]").text)
+        self.assertFalse(browser.button("Create topic").is_enabled())
+        browser.fill("Name", " created ")
+        browser.fill("Partitions", "three")
+        browser.see("Enter a whole number")
+        browser.fill("Partitions", "3")
+        browser.fill("Replication factor", "2")
+        browser.fill("Retention", "1.5 days")
+        browser.select("Cleanup policy", "Compact and delete")
+        browser.see("3 partitions and a replication factor of 2")
+        with self.assertRaises(ApiError):
+            self.topic("created")
+        browser.submit("Create topic")
+
+        browser.see_stat("Partitions", "3")
+        self.assertEqual(browser.fragment(), "topics/created")
+        self.assertEqual(self.topic("created")["replication_factor"], 2)
+        self.assertEqual(self.setting("created", "retention.ms"), ("129600000", "topic"))
+        self.assertEqual(self.setting("created", "cleanup.policy"), ("compact,delete", "topic"))
+
+        browser.go("topics")
+        browser.click("Create topic")
+        browser.fill("Name", "created")
+        self.assertIn("exists", browser.find("dialog [role=alert]").text)
+
+    def test_the_url_keeps_search_order_and_page(self) -> None:
+        names = [f"paged-{number:02}" for number in range(52)]
+        for name in names:
+            self.create_topic(name, 2 if name == "paged-07" else 1, replication_factor=1)
+        browser = self.browser
+        self.open("topics")
+        browser.fill("Search topics", "PAGED-")
+        browser.until(lambda: "q=" in browser.fragment())
+        browser.see_column("Topics", "Name", names[:50])
+        browser.click("Partitions")
+        by_size = ["paged-07", *names[:7], *names[8:]]
+        browser.see_column("Topics", "Name", by_size[:50])
+        browser.click("Next")
+        browser.see("51–52 of 52 topics")
+
+        self.open(browser.fragment())
+        browser.see_column("Topics", "Name", by_size[50:])
+        self.assertEqual(browser.field("Search topics").get_property("value"), "PAGED-")
+        browser.fill("Search topics", MARKUP)
+        browser.see("No topic matches", MARKUP)
+
+    def test_internal_topics_are_listed_on_request(self) -> None:
+        self.create_topic("offsets-of-mine")
+        self.cluster.sh("weir group seek internal --topic offsets-of-mine --to start --yes")
+        self.addCleanup(self.api, "Groups/DeleteGroup", {"name": "groups/internal"})
+        self.open("topics?q=offsets")
+        self.browser.see_column("Topics", "Name", ["offsets-of-mine"])
+        self.browser.check("Show internal topics")
+        self.browser.see_column("Topics", "Name", ["__consumer_offsets", "offsets-of-mine"])
+
+    def test_partitions_are_shown_and_added(self) -> None:
+        browser = self.browser
+        self.create_topic("grown", assignments=[{"replicas": [2, 3]}], partition_count=0)
+        self.cluster.sh("seq 1234 | weir produce grown")
+        self.open("topics/grown?tab=partitions")
+        row = browser.row("Partitions", {"Partition": "0", "End offset": "1,234"})
+        self.assertEqual((row["Leader"], row["ISR"], row["Start offset"]), ("2", "2 3", "0"))
+
+        browser.click("Add partitions")
+        browser.fill("Total partitions", "1")
+        browser.see("Enter a whole number above 1.")
+        browser.fill("Total partitions", "51")
+        browser.see("This adds 50 partitions")
+        browser.submit("Add partitions")
+        self.assertEqual(self.topic("grown")["partition_count"], 51)
+        browser.click("Next")
+        browser.see_column("Partitions", "Partition", ["50"])
+
+    def test_settings_are_edited_and_reset(self) -> None:
+        browser = self.browser
+        self.create_topic("tuned")
+        self.open("topics/tuned?tab=settings&q=retention.ms")
+        browser.click("Edit", row="retention.ms")
+        browser.fill("Value", "soon")
+        browser.find("dialog [aria-invalid=true]")
+        browser.fill("Value", "30 days")
+        browser.see("30 d (2592000000)")
+        self.assertNotIn("will be deleted", browser.text())
+        browser.submit("Save")
+        self.assertEqual(self.setting("tuned", "retention.ms"), ("2592000000", "topic"))
+        browser.row("Settings", {"Value": "30 d (2592000000)", "Default": "7 d (604800000)"})
+
+        browser.click("Reset", row="retention.ms")
+        browser.see("Records older than 7 d will be deleted.")
+        self.assertFalse(browser.button("Reset").is_enabled())
+        browser.fill("Type tuned to confirm", "tuned")
+        browser.submit("Reset")
+        self.assertEqual(self.setting("tuned", "retention.ms"), ("604800000", "default"))
+
+    def test_a_setting_keeps_all_64_bits(self) -> None:
+        self.create_topic("exact")
+        self.open("topics/exact?tab=settings")
+        self.browser.click("Edit", row="retention.ms")
+        self.browser.fill("Value", "9,007,199,254,740,993")
+        self.browser.submit("Save")
+        self.assertEqual(self.setting("exact", "retention.ms")[0], str(2**53 + 1))
+
+    def test_delete(self) -> None:
+        browser = self.browser
+        self.create_topic("doomed", 2)
+        self.open("topics/doomed?tab=partitions")
+        browser.click("Delete")
+        browser.see("will be deleted permanently")
+        browser.see_stat("Consumer groups", "0")
+        browser.fill("Type doomed to confirm", "doome")
+        self.assertFalse(browser.button("Delete topic").is_enabled())
+        self.assertEqual(self.topic("doomed")["partition_count"], 2)
+        browser.fill("Type doomed to confirm", "doomed")
+        browser.submit("Delete topic")
+        with self.assertRaises(ApiError) as raised:
+            self.topic("doomed")
+        self.assertEqual(raised.exception.code, "not_found")
+        browser.until(lambda: browser.fragment() == "topics")
+        browser.go("topics/doomed")
+        browser.see("Not found")
+
+    def test_the_shown_commands_work_for_a_name_that_looks_like_an_option(self) -> None:
+        browser, name = self.browser, "--help"
+        self.addCleanup(self.delete_topic, name)
+
+        def run_command(*options: str) -> None:
+            words = browser.command().split(" ", 3)
+            self.cluster.sh(" ".join([*words[:3], *options, words[3]]))
+            browser.click("Cancel")
+
+        self.open("topics?create=1")
+        browser.fill("Name", name)
+        browser.fill("Retention", "unlimited")
+        run_command()
+        self.assertEqual(self.setting(name, "retention.ms"), ("-1", "topic"))
+
+        browser.go(f"topics/{name}?tab=settings")
+        browser.click("Reset", row="retention.ms")
+        run_command()
+        self.assertEqual(self.setting(name, "retention.ms")[1], "default")
+        browser.click("Edit", row="leader.replication.throttled.replicas")
+        browser.fill("Value", "*")
+        run_command()
+        self.assertEqual(self.setting(name, "leader.replication.throttled.replicas")[0], "*")
+        browser.click("Add partitions")
+        run_command()
+        self.assertEqual(self.topic(name)["partition_count"], 2)
+        browser.click("Delete")
+        run_command("--yes")
+        with self.assertRaises(ApiError):
+            self.topic(name)

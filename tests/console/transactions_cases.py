@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Open and hanging transactions."""
+
+from confluent_kafka import Producer
+
+from tests.console.case import MARKUP, ConsoleCase
+from tests.stage.stage import PATIENCE_S, eventually
+
+
+class Transactions(ConsoleCase):
+    def begin(self, transactional_id: str, topic: str) -> Producer:
+        producer = Producer(
+            {
+                "bootstrap.servers": self.cluster.kafka,
+                "transactional.id": transactional_id,
+                "transaction.timeout.ms": 600_000,
+                "retry.backoff.ms": 20,
+                "log_level": 0,
+            }
+        )
+        producer.init_transactions(PATIENCE_S)
+        producer.list_topics(topic, PATIENCE_S)
+        producer.begin_transaction()
+        producer.produce(topic, b"uncommitted", partition=0)
+        self.assertEqual(producer.flush(PATIENCE_S), 0)
+        return producer
+
+    def await_state(self, transactional_id: str, state: str) -> None:
+        request = {"name": f"transactions/{transactional_id}"}
+        eventually(
+            lambda: self.assertEqual(
+                self.api("Transactions/GetTransaction", request)["state"], state
+            )
+        )
+
+    def last_stable_offset(self, topic: str) -> int:
+        listed = self.api("Records/ListOffsets", {"name": f"topics/{topic}"})
+        return int(listed["partitions"][0]["last_stable_offset"])
+
+    def test_an_open_transaction_is_aborted(self) -> None:
+        browser = self.browser
+        topic = self.create_topic("ledger")
+        hostile = "-x\t\x1b[0m'\\ é`false`"
+        self.begin(MARKUP, topic)
+        self.begin(hostile, topic)
+        self.open("transactions")
+        browser.until(lambda: len(browser.rows("Transactions")) == 2)
+        row = browser.row("Transactions", {"Transactional ID": MARKUP})
+        self.assertEqual((row["State"], row["Partitions"]), ("Ongoing", "ledger/0"))
+
+        browser.click("Abort", row=MARKUP)
+        browser.see("1 partition in this transaction will be discarded")
+        self.await_state(MARKUP, "Ongoing")
+        browser.submit("Abort transaction")
+        self.await_state(MARKUP, "CompleteAbort")
+        self.await_state(hostile, "Ongoing")
+
+        browser.until(lambda: len(browser.rows("Transactions")) == 1)
+        browser.click("Abort")
+        self.cluster.sh(browser.command())
+        self.await_state(hostile, "CompleteAbort")
+
+        self.open("transactions")
+        browser.see("No open transactions")
+        browser.check("Show completed")
+        browser.fill("Search transactional IDs", '"it\'s"')
+        browser.see_column("Transactions", "Transactional ID", [MARKUP])
+
+    def test_a_hanging_transaction_is_found_and_aborted(self) -> None:
+        browser = self.browser
+        topic = self.create_topic("stuck")
+        self.begin("forgotten", topic)
+        self.delete_topic("__transaction_state")
+        self.addCleanup(self.cluster.await_health)
+        self.open("transactions")
+        browser.click("Abort", row="stuck/0")
+        browser.row("Hanging", {"Partition": "stuck/0", "First offset": "0"})
+        self.assertIn("stuck/0", self.cluster.sh(f"{browser.command()} --dry-run"))
+        self.assertEqual(self.last_stable_offset(topic), 0)
+        browser.submit("Abort transactions")
+        eventually(lambda: self.assertEqual(self.last_stable_offset(topic), 2))
