@@ -98,8 +98,8 @@ class Browser(contextlib.ExitStack):
     def fragment(self) -> str:
         return str(self.driver.current_url.partition("#/")[2])
 
-    def resize(self, width: int, height: int) -> None:
-        metrics = {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": False}
+    def resize(self, width: int, height: int, scale: float = 1) -> None:
+        metrics = {"width": width, "height": height, "deviceScaleFactor": scale, "mobile": False}
         self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", metrics)
 
     def prefer_theme(self, theme: str) -> None:
@@ -240,6 +240,12 @@ class Browser(contextlib.ExitStack):
             return True
 
         self.until(is_closed, "the dialog to close")
+
+    def log_in(self, user: str, password: str) -> None:
+        self.fill("User name", user)
+        self.fill("Password", password)
+        self.click("Log in")
+        self.find("nav[aria-label=Main]")
 
     def overflow(self) -> int:
         """By how many pixels the page, or an open dialog, is wider than it may be."""

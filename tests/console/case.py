@@ -95,7 +95,4 @@ class SecureConsoleCase(ConsoleCase):
 
     def log_in(self, user: str = "admin", fragment: str = "") -> None:
         self.open(fragment)
-        self.browser.fill("User name", user)
-        self.browser.fill("Password", self.cluster.passwords[user])
-        self.browser.click("Log in")
-        self.browser.find("nav[aria-label=Main]")
+        self.browser.log_in(user, self.cluster.passwords[user])

@@ -1,0 +1,116 @@
+#!/usr/bin/python3 -B
+# SPDX-License-Identifier: Apache-2.0
+"""Takes every page of the console in both themes and at phone width, on a cluster with traffic."""
+
+import argparse
+import shutil
+import subprocess
+import sys
+import threading
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT))
+
+from tests.console.browser import DESKTOP, PHONE, Browser
+from tests.console.cluster import DevCluster
+from tests.console.shop import Shop
+
+# The URL's fragment, and a button to click there.
+VIEWS = {
+    "overview": ("overview", ""),
+    "topics": ("topics", ""),
+    "topic-create": ("topics", "Create topic"),
+    "records": ("topics/orders", ""),
+    "partitions": ("topics/orders?tab=partitions", ""),
+    "consumers": ("topics/orders?tab=consumers", ""),
+    "settings": ("topics/orders?tab=settings", ""),
+    "topic-delete": ("topics/orders?tab=partitions", "Delete"),
+    "groups": ("groups", ""),
+    "group": ("groups/billing", ""),
+    "transactions": ("transactions", ""),
+    "nodes": ("nodes", ""),
+    "rebalance": ("nodes", "Rebalance"),
+    "node": ("nodes/1", ""),
+    "quorum": ("quorum", ""),
+} | {
+    tab: (f"security/{tab}", "") for tab in ("users", "roles", "acls", "explain", "quotas", "audit")
+}
+LOOKS = {"light": ("light", DESKTOP), "dark": ("dark", DESKTOP), "phone": ("light", PHONE)}
+MANUAL = {
+    "overview": ("overview", "light"),
+    "overview-dark": ("overview", "dark"),
+    "records": ("records", "light"),
+    "group": ("group", "light"),
+    "topics": ("topics", "light"),
+}
+
+
+def pause(seconds: float) -> None:
+    threading.Event().wait(seconds)
+
+
+def show(browser: Browser, view: str) -> None:
+    fragment, button = VIEWS[view]
+    browser.open(f"{browser.driver.current_url.partition('#')[0]}#/{fragment}")
+    browser.settle()
+    if button:
+        browser.click(button)
+    # Some figures arrive after the table that shows them.
+    pause(0.5)
+    browser.settle()
+
+
+def take_looks(browser: Browser, stem: Path) -> None:
+    has_dialog = browser.script("return document.querySelector('dialog') !== null")
+    for look, (theme, size) in LOOKS.items():
+        browser.prefer_theme(theme)
+        browser.resize(*size)
+        pause(0.1)
+        browser.screenshot(Path(f"{stem}-{look}.png"), whole_page=not has_dialog)
+    browser.resize(*DESKTOP)
+
+
+def take_for_manual(browser: Browser) -> None:
+    images = ROOT / "docs/images"
+    images.mkdir(exist_ok=True)
+    browser.resize(*DESKTOP, scale=1.5)
+    for name, (view, theme) in MANUAL.items():
+        browser.prefer_theme(theme)
+        show(browser, view)
+        path = images / f"console-{name}.png"
+        browser.screenshot(path)
+        subprocess.run(["pngquant", "--force", "--strip", "--ext=.png", path], check=True)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("folder", type=Path, help="where the screenshots go")
+    parser.add_argument("--manual", action="store_true", help="also write docs/images")
+    parser.add_argument(
+        "--warm-up", type=int, default=300, help="seconds of traffic before the first (300)"
+    )
+    options = parser.parse_args()
+    if options.manual and not shutil.which("pngquant"):
+        parser.error("--manual needs: apt install pngquant fonts-inter fonts-jetbrains-mono")
+    options.folder.mkdir(parents=True, exist_ok=True)
+
+    with DevCluster(secure=True) as cluster, Shop(cluster), Browser() as browser:
+        browser.open(cluster.page_url())
+        browser.field("Password")
+        take_looks(browser, options.folder / "login")
+        browser.log_in("admin", cluster.passwords["admin"])
+        # A node records a group's lag from the first request on.
+        browser.until(lambda: cluster.api("Statistics/GetGroupLag", {"name": "groups/billing"}))
+        pause(options.warm_up)
+        for view in VIEWS:
+            show(browser, view)
+            take_looks(browser, options.folder / view)
+        if options.manual:
+            take_for_manual(browser)
+        if errors := browser.errors():
+            sys.exit("\n".join(errors))
+
+
+if __name__ == "__main__":
+    main()
