@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The sections of the console. Each gets the rest of the URL's path.
+import { Groups } from "../pages/groups/Groups";
 import { Nodes } from "../pages/nodes/NodePage";
 import { Quorum } from "../pages/nodes/Quorum";
+import { Overview } from "../pages/overview/Overview";
 import { Topics } from "../pages/topics/TopicPage";
 import { Transactions } from "../pages/transactions/Transactions";
 import type { IconName } from "../ui/Icon";
@@ -14,7 +16,9 @@ export interface Route {
 }
 
 export const ROUTES: Route[] = [
+  { id: "overview", label: "Overview", View: Overview },
   { id: "topics", label: "Topics", View: Topics },
+  { id: "groups", label: "Consumer groups", View: Groups },
   { id: "transactions", label: "Transactions", View: Transactions },
   { id: "nodes", label: "Nodes", View: Nodes },
   { id: "quorum", label: "Quorum", View: Quorum },

@@ -11,6 +11,7 @@ import { href, setParameters, useParameter } from "../../ui/location";
 import { Empty, Loaded } from "../../ui/states";
 import { PAGE_SIZE, Pager, Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
+import { HistoryCharts } from "../overview/HistoryCharts";
 import { NodeActions } from "./NodeActions";
 import { NodeList } from "./NodeList";
 import { DiskUsage, NodeBadges } from "./nodeStatus";
@@ -106,6 +107,7 @@ function NodeDetails({ node }: { node: Node }): JSX.Element {
         <Stat label="Version" value={node.version || NONE} />
       </Stats>
       <Operations node={node.name} />
+      <HistoryCharts nodeId={node.node_id} />
       <Card flush title="Data directories">
         <Table
           label="Data directories"

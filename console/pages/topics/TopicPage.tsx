@@ -7,6 +7,7 @@ import { ActionButton } from "../../ui/actions";
 import { Page, Stat, Stats, Tabs } from "../../ui/layout";
 import { href, useParameter } from "../../ui/location";
 import { Loaded } from "../../ui/states";
+import { TopicConsumers } from "../groups/TopicConsumers";
 import { AddPartitionsDialog, DeleteTopicDialog } from "./topicActions";
 import { TopicBadges, TopicList } from "./TopicList";
 import { TopicPartitions } from "./TopicPartitions";
@@ -40,6 +41,7 @@ function TopicTabs({ topic, figures }: TopicProps): JSX.Element {
       label: "Partitions",
       view: <TopicPartitions topic={topic} figures={figures} />,
     },
+    { id: "consumers", label: "Consumers", view: <TopicConsumers topic={name} /> },
     { id: "settings", label: "Settings", view: <TopicSettings topic={name} /> },
   ].map((tab) => ({ ...tab, href: href(["topics", name], { tab: tab.id }) }));
   const requested = useParameter("tab");

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+// One page of consumer groups, sorted and paged by the URL's parameters.
+import type { ReactNode } from "react";
+import type { GroupStatistics } from "weir-api";
+
+import { useQuery, useSteady } from "../../api/query";
+import { NONE, count, plural } from "../../text/format";
+import { Badge } from "../../ui/layout";
+import type { Tone } from "../../ui/layout";
+import { href, useParameter } from "../../ui/location";
+import { Loaded, Notice } from "../../ui/states";
+import { PAGE_SIZE, SkipPager, Table, useSkip } from "../../ui/Table";
+import type { Column } from "../../ui/Table";
+import "./groups.css";
+
+const TOPICS_SHOWN = 3;
+
+export function GroupState({ state }: { state: string }): JSX.Element {
+  const tones: Record<string, Tone> = { Stable: "good", Empty: "neutral" };
+  return <Badge tone={tones[state] ?? "warning"}>{state}</Badge>;
+}
+
+export function Lag({ lag }: { lag: string }): JSX.Element {
+  if (lag === "-1") return <span className="muted">Unknown</span>;
+  return <span className={lag === "0" ? "muted" : undefined}>{count(lag)}</span>;
+}
+
+function TopicLinks({ group }: { group: GroupStatistics }): JSX.Element {
+  const more = group.topic_count - TOPICS_SHOWN;
+  return (
+    <span className="topic-links">
+      {group.topics.slice(0, TOPICS_SHOWN).map((topic) => (
+        <a key={topic} href={href(["topics", topic])}>
+          {topic}
+        </a>
+      ))}
+      {more > 0 && <span className="muted">and {count(more)} more</span>}
+      {group.topic_count === 0 && NONE}
+    </span>
+  );
+}
+
+const COLUMNS: Column<GroupStatistics>[] = [
+  {
+    title: "Group",
+    sortBy: "name",
+    cell: ({ group }) => (
+      <a href={href(["groups", group])}>
+        <bdi>{group}</bdi>
+      </a>
+    ),
+  },
+  { title: "State", sortBy: "state", cell: (group) => <GroupState state={group.state} /> },
+  { title: "Topics", cell: (group) => <TopicLinks group={group} /> },
+  {
+    title: "Members",
+    sortBy: "member_count",
+    isNumeric: true,
+    cell: (group) => count(group.member_count),
+  },
+  { title: "Lag", isNumeric: true, cell: (group) => <Lag lag={group.lag} /> },
+];
+
+interface GroupTableProps {
+  filter: { search?: string; state?: string; topic?: string };
+  empty: ReactNode;
+}
+
+export function GroupTable({ filter, empty }: GroupTableProps): JSX.Element {
+  const paging = { order_by: useParameter("sort"), skip: useSkip(), page_size: PAGE_SIZE };
+  const groups = useSteady(useQuery("Statistics/ListGroupStatistics", { ...filter, ...paging }));
+  const columns = COLUMNS.filter(({ title }) => !filter.topic || title !== "Topics");
+  return (
+    <Loaded query={groups}>
+      {({ groups: rows, total_size: total, unavailable_coordinator_count: unavailable }) => (
+        <>
+          {unavailable > 0 && (
+            <div className="group-notice">
+              <Notice tone="warning">
+                Some groups may be missing: {plural(unavailable, "coordinator")} did not respond.
+              </Notice>
+            </div>
+          )}
+          <Table
+            label="Consumer groups"
+            columns={columns}
+            rows={rows}
+            rowKey={(row) => row.group}
+            defaultSort="name"
+            empty={total === 0 && unavailable === 0 && empty}
+          />
+          <SkipPager total={total} noun="group" />
+        </>
+      )}
+    </Loaded>
+  );
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// What is wrong with the cluster, and what to do about it.
+import type { Finding, GetHealthResponse } from "weir-api";
+
+import { plural } from "../../text/format";
+import { Badge, Card } from "../../ui/layout";
+import { href } from "../../ui/location";
+
+export function HealthBadge({ health }: { health: GetHealthResponse }): JSX.Element {
+  if (!health.healthy) return <Badge tone="bad">Unhealthy</Badge>;
+  if (health.findings.length === 0) return <Badge tone="good">Healthy</Badge>;
+  return <Badge tone="warning">Healthy, {plural(health.findings.length, "warning")}</Badge>;
+}
+
+// The page on which the next step is taken, as a label and a URL.
+function linkOf({ subject, reason }: Finding): [string, string] | undefined {
+  const [kind, id, partition] = subject.split("/");
+  if (reason.includes("transaction")) return ["Transactions", href(["transactions"])];
+  if (kind === "nodes") return [`Node ${id}`, href(["nodes", id])];
+  if (kind === "controllers") return ["Quorum", href(["quorum"])];
+  // The subject of a missing topic has no page.
+  if (kind === "topics" && !reason.includes("missing")) {
+    return [`Topic ${id}`, href(["topics", id], { tab: partition && "partitions" })];
+  }
+  if (/partition|topic/.test(reason)) return ["Topics", href(["topics"])];
+  return /node|drain|clock/.test(reason) ? ["Nodes", href(["nodes"])] : undefined;
+}
+
+function FindingRow({ finding }: { finding: Finding }): JSX.Element {
+  const link = linkOf(finding);
+  const isUnhealthy = finding.severity === "SEVERITY_UNHEALTHY";
+  return (
+    <li>
+      <Badge tone={isUnhealthy ? "bad" : "warning"}>{isUnhealthy ? "Critical" : "Warning"}</Badge>
+      <p>{finding.message}</p>
+      {link && <a href={link[1]}>{link[0]}</a>}
+    </li>
+  );
+}
+
+export function Findings({ findings }: { findings: Finding[] }): JSX.Element | null {
+  if (findings.length === 0) return null;
+  return (
+    <Card title="Needs attention" flush>
+      <ul className="findings" tabIndex={0} aria-label="Health findings">
+        {findings.map((finding, index) => (
+          <FindingRow key={`${finding.reason} ${finding.subject} ${index}`} finding={finding} />
+        ))}
+      </ul>
+    </Card>
+  );
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+// The overview's short lists of nodes and topics.
+import type { ListTopicStatisticsResponse, Node, TopicStatistics } from "weir-api";
+
+import { useQuery } from "../../api/query";
+import type { Query } from "../../api/query";
+import { byteRate, bytes } from "../../text/format";
+import { Card } from "../../ui/layout";
+import { href } from "../../ui/location";
+import { Empty, Loaded } from "../../ui/states";
+import { Table } from "../../ui/Table";
+import type { Column } from "../../ui/Table";
+import { DiskUsage, NodeBadges } from "../nodes/nodeStatus";
+
+export const SUMMARY_ROWS = 5;
+
+const NODE_COLUMNS: Column<Node>[] = [
+  {
+    title: "Node",
+    cell: ({ node_id: id }) => (
+      <a className="nowrap" href={href(["nodes", String(id)])}>
+        Node {id}
+      </a>
+    ),
+  },
+  {
+    title: "Status",
+    cell: (node) => (
+      <span className="row">
+        <NodeBadges node={node} />
+      </span>
+    ),
+  },
+  { title: "Disk", cell: (node) => <DiskUsage directories={node.directories} /> },
+];
+
+export function NodeSummary({ activeController }: { activeController?: number }): JSX.Element {
+  const nodes = useQuery("Nodes/ListNodes", { page_size: SUMMARY_ROWS });
+  return (
+    <Card title="Nodes" actions={<a href={href(["nodes"])}>All nodes</a>} flush>
+      <Loaded query={nodes}>
+        {(page) => (
+          <Table
+            label="Nodes"
+            columns={NODE_COLUMNS}
+            rows={page.nodes}
+            rowKey={(node) => node.node_id}
+          />
+        )}
+      </Loaded>
+      {activeController !== undefined && (
+        <footer className="pager">
+          <span className="muted">Controller {activeController} leads the metadata quorum</span>
+          <a href={href(["quorum"])}>See the quorum</a>
+        </footer>
+      )}
+    </Card>
+  );
+}
+
+const TOPIC_COLUMNS: Column<TopicStatistics>[] = [
+  { title: "Topic", cell: ({ topic }) => <a href={href(["topics", topic])}>{topic}</a> },
+  { title: "Produced", isNumeric: true, cell: (topic) => byteRate(topic.in_bytes_per_second) },
+  { title: "Consumed", isNumeric: true, cell: (topic) => byteRate(topic.out_bytes_per_second) },
+  { title: "Size", isNumeric: true, cell: (topic) => bytes(topic.size_bytes) },
+];
+
+export function BusiestTopics(props: { topics: Query<ListTopicStatisticsResponse> }): JSX.Element {
+  const all = href(["topics"], { sort: "in_bytes_per_second desc" });
+  return (
+    <Card title="Busiest topics" actions={<a href={all}>All topics</a>} flush>
+      <Loaded query={props.topics}>
+        {(page) => (
+          <Table
+            label="Busiest topics"
+            columns={TOPIC_COLUMNS}
+            rows={page.topics}
+            rowKey={(row) => row.topic}
+            empty={<Empty icon="topics" title="No topics to show" />}
+          />
+        )}
+      </Loaded>
+    </Card>
+  );
+}
