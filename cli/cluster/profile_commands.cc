@@ -24,7 +24,7 @@ int Save(const Common& common, const Profiles& profiles, const std::string& name
   Print(common, listing);
   const auto meant = FindDestination("", "");
   if (profiles.current == name && meant && meant->profile != name) {
-    std::cerr << "Here " << meant->chosen_by << " goes before it, unless you give --profile "
+    std::cerr << "Here " << meant->chosen_by << " takes precedence, unless you give --profile "
               << name << ".\n";
   }
   return kOk;

@@ -24,7 +24,7 @@ std::string MakeDecimal(std::string& text, int64_t least) {
       std::from_chars(text.data() + digits, text.data() + text.size(), number);
   const bool has_digits = text.size() > digits && text[digits] != '-';
   if (!has_digits || error == std::errc::invalid_argument || end != text.data() + text.size()) {
-    return "'" + text + "' is no whole number";
+    return "'" + text + "' is not a whole number";
   }
   if (error == std::errc::result_out_of_range) return "'" + text + "' is too large";
   if (is_below_zero) number = -number;

@@ -48,7 +48,7 @@ TEST(Usage, TakesNumbersAsPeopleWriteThem) {
 TEST(Usage, SaysWhatIsNoNumber) {
   for (const char* text : {"end", "1.5", "0x10", "1e3", "5m", "--", "+-5"}) {
     EXPECT_EQ(Typed({std::string("--from=") + text}).wrong,
-              "--from: '" + std::string(text) + "' is no whole number");
+              "--from: '" + std::string(text) + "' is not a whole number");
   }
 }
 

@@ -29,7 +29,7 @@ client::Failure Named(client::Failure failure, const LocateResponse::Topic& topi
 client::Failure NoLeader(const std::string& topic, int32_t partition) {
   return {.code = host::StatusCode::kUnavailable,
           .reason = "LEADER_NOT_AVAILABLE",
-          .message = "nobody leads " + topic + "/" + std::to_string(partition) + " now"};
+          .message = "there is no leader for " + topic + "/" + std::to_string(partition) + " now"};
 }
 
 }  // namespace

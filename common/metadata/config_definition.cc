@@ -44,7 +44,7 @@ std::string RangeOf(const Definition& definition) {
     case Kind::kBool:
       return "true or false";
     case Kind::kFalse:
-      return "false, for there is no such thing here";
+      return "false, because Weir does not have this feature";
     case Kind::kOneOf:
       return "one of " + Joined(definition.choices, ", ") +
              (definition.choices.back().empty() ? "or empty" : "");

@@ -110,7 +110,7 @@ Answer<void> ValidateTopicConfigKey(std::string_view key, ConfigScope scope) {
   if (FindFor(scope, key) != nullptr) return {};
   if (FindClusterConfig(key) != nullptr) {
     return Refuse(ErrorCode::kInvalidConfig,
-                  std::string(key) + " is no topic's: set it for the whole cluster");
+                  std::string(key) + " is not a topic setting: set it for the whole cluster");
   }
   if (std::string_view own = TopicConfigOfBrokers(key); !own.empty()) {
     return Refuse(ErrorCode::kInvalidConfig,
@@ -136,8 +136,8 @@ Answer<void> ValidateTopicConfig(std::string_view key, std::string_view value, C
   if (auto known = ValidateTopicConfigKey(key, scope); !known) return known;
   const Definition& definition = *FindFor(scope, key);
   if (definition.is_fixed) {
-    return Refuse(ErrorCode::kInvalidConfig, std::string(key) + " cannot be set. It says: " +
-                                                 std::string(definition.description));
+    return Refuse(ErrorCode::kInvalidConfig,
+                  std::string(key) + " cannot be set. " + std::string(definition.description));
   }
   if (definition.is_of_cluster && scope == ConfigScope::kTopic) {
     return Refuse(ErrorCode::kInvalidConfig,
@@ -159,8 +159,8 @@ Answer<void> ValidateTogether(const Image& image, const TopicId& topic) {
   const Topic* named = image.topics.Find(topic);
   if (named && IsInternalTopic(named->name) && reading.ListHas("cleanup.policy", "delete")) {
     return Refuse(ErrorCode::kInvalidConfig,
-                  "coordinators keep their state there, and would lose it by age: its "
-                  "cleanup.policy is compact");
+                  "an internal topic's cleanup.policy must be compact, or its coordinators would "
+                  "lose their state");
   }
   const int64_t lag_min = reading.Number("min.compaction.lag.ms");
   const int64_t lag_max = reading.Number("max.compaction.lag.ms");

@@ -147,9 +147,9 @@ Answer<void> Directory::AdmitAppend(uint64_t bytes) {
   // From the first that does not fit, nothing does: or small ones would pass large ones for ever.
   SetFull(true);
   return Refuse(ErrorCode::kKafkaStorageError,
-                "no space left in the data folder of this replica: " + Megabytes(left) +
+                "no space left in the data directory of this replica: " + Megabytes(left) +
                     " are free and " + Megabytes(needed) +
-                    " needed; reads go on, and appends when there is room");
+                    " needed; reads continue, and writes resume when space is freed");
 }
 
 }  // namespace weir::broker

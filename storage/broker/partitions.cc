@@ -218,9 +218,9 @@ Answer<void> Partitions::AdmitAppend(const PartitionId& id, uint64_t bytes) cons
 
 Answer<void> Partitions::AdmitDelete(const PartitionId& id) const {
   if (metadata::TopicConfigOf(kept_.image(), id.topic).is_deleted_by_age) return {};
-  return Refuse(ErrorCode::kPolicyViolation,
-                "the topic keeps the last record of each key, and nothing is deleted from its "
-                "front; its cleanup.policy must name delete");
+  return Refuse(
+      ErrorCode::kPolicyViolation,
+      "records cannot be deleted from this topic: its cleanup.policy must include delete");
 }
 
 partition::Partition* Partitions::Find(const PartitionId& id) const {
@@ -284,7 +284,7 @@ Refusal Partitions::WhyNotHere(const PartitionId& id) const {
 Refusal Partitions::WhyNotLed(const PartitionId& id) const {
   const metadata::Partition* record = kept_.image().partitions.Find(id);
   if (!record || record->leader == kNoNode) {
-    return {ErrorCode::kNotLeaderOrFollower, "nobody leads this partition now; try again"};
+    return {ErrorCode::kNotLeaderOrFollower, "this partition has no leader now; try again"};
   }
   if (record->leader == kept_.self()) {
     const Directory* home = kept_.HomeOf(id);
@@ -294,7 +294,7 @@ Refusal Partitions::WhyNotLed(const PartitionId& id) const {
               "the disk under this replica failed: " +
                   (here && here->failure()  ? here->failure()->message
                    : home && !home->works() ? home->failure()->message
-                                            : "its data folder is not there")};
+                                            : "its data directory is missing")};
     }
     return {ErrorCode::kNotLeaderOrFollower,
             "this node is about to lead the partition, and is opening it; try again"};

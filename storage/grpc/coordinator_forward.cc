@@ -166,7 +166,7 @@ host::Methods CoordinatorForwardMethods(Peers* peers, coordinator::InternalTopic
   }
   AddForwarded(methods, peers, kGroups, "SeekGroup", [topics] {
     topics->Ensure(kGroups.topic, [](const Answer<void>&) {});
-    return Refusal{ErrorCode::kCoordinatorNotAvailable, "__consumer_offsets is being made"};
+    return Refusal{ErrorCode::kCoordinatorNotAvailable, "__consumer_offsets is being created"};
   });
   for (const char* verb : {"GetTransaction", "AbortTransaction"}) {
     AddForwarded(methods, peers, kTransactions, verb, [] {

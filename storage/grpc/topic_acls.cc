@@ -79,7 +79,8 @@ Answer<void> NameReadableTopics(access::AccessControl& access, const host::Calle
   for (const v1::Group::Position& position : group.positions()) {
     if (position.committed() >= 0) topics.insert(position.topic());
   }
-  if (topics.empty()) return Refuse(ErrorCode::kInvalidRequest, "it has no offsets: name a topic");
+  if (topics.empty())
+    return Refuse(ErrorCode::kInvalidRequest, "the group has no committed offsets: name a topic");
   for (const std::string& topic : topics) {
     if (!access.Authorize(caller, kGroups.Method("SeekGroup"), security::Operation::kRead,
                           security::Resource::Topic(topic))) {

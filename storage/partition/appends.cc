@@ -113,9 +113,9 @@ Instant Appends::Expire(Instant now) {
   Instant next = Instant::Never();
   auto all = for_all_.TakeDue(now, &next);
   auto local = for_local_.TakeDue(now, &next);
-  const Refusal late{ErrorCode::kRequestTimedOut,
-                     "the batch is in the leader's log, but was not acknowledged by all that are "
-                     "in sync in time"};
+  const Refusal late{
+      ErrorCode::kRequestTimedOut,
+      "the batch is in the leader's log, but not all in-sync replicas acknowledged it in time"};
   const Refusal few{ErrorCode::kNotEnoughReplicasAfterAppend,
                     "the batch is in the leader's log, but fewer replicas are in sync than "
                     "min.insync.replicas asks for"};

@@ -48,7 +48,7 @@ Instant Deletions::Expire(Instant now) {
   Instant next = Instant::Never();
   for (Done& done : waits_.TakeDue(now, &next)) {
     done(Refuse(ErrorCode::kRequestTimedOut,
-                "the leader has deleted it, but not all that are in sync in time"));
+                "the leader has deleted the records, but not all in-sync replicas did so in time"));
   }
   return next;
 }

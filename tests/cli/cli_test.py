@@ -160,7 +160,7 @@ class Alone(Case):
         self.sh(f"weir dev kill node-2; {older} .weir/dev.json > old; mv old .weir/dev.json")
         self.assertEqual(self.column("weir dev status", "metrics", 3), [None] * 3)
         node = self.column("weir dev status", "endpoint", 3)[1]
-        self.assertIn(".weir goes before it", self.sh(f"weir profile create p -b {node} 2>&1"))
+        self.assertIn(".weir takes precedence", self.sh(f"weir profile create p -b {node} 2>&1"))
         self.refused("weir topic list", 1, "does not run")
         self.sh("weir dev start; weir topic list --profile p")
         self.assertNotIn(None, self.column("weir dev status", "metrics"))

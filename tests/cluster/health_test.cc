@@ -103,7 +103,7 @@ TEST_F(Health, KnowsAFullDiskAndSoDoesTheProducer) {
   ASSERT_TRUE(cluster_.world().RunUntil([&] { return refusal.has_value(); }, seconds(10)));
   EXPECT_EQ(refusal->code, ErrorCode::kRequestTimedOut);
   EXPECT_TRUE(refusal->message.contains("node " + std::to_string(leader.value()) +
-                                        ": no space left in the data folder"))
+                                        ": no space left in the data directory"))
       << refusal->message;
 
   DiskOf(name).faults().capacity.reset();

@@ -62,8 +62,8 @@ TEST_F(Leaderless, AppendsAndFetchesAreToldToLookForALeader) {
   ASSERT_TRUE(cluster_.world().RunUntil([&] { return cluster_.active() != nullptr; }, seconds(5)));
   for (int i = 0; i < 100 && LeaderNow() != -1; ++i) cluster_.world().RunFor(milliseconds(200));
   ASSERT_EQ(LeaderNow(), -1);
-  ExpectRefused(Append(leader()), "NOT_LEADER_OR_FOLLOWER", "nobody leads");
-  ExpectRefused(Fetch(leader()), "NOT_LEADER_OR_FOLLOWER", "nobody leads");
+  ExpectRefused(Append(leader()), "NOT_LEADER_OR_FOLLOWER", "has no leader");
+  ExpectRefused(Fetch(leader()), "NOT_LEADER_OR_FOLLOWER", "has no leader");
 
   // And by who is to lead it, as long as it is being opened.
   cluster_.Restart(home);
