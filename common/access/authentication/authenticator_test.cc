@@ -153,6 +153,7 @@ class AuthenticatorTest : public testing::Test, private IdentityProviders, priva
     ++refreshes_;
     return keys_.fetches + 1;
   }
+  std::unique_ptr<IssuerCall> CallIssuer(IssuerRequest) override { return nullptr; }
   std::unique_ptr<KerberosAcceptor> NewKerberosAcceptor() const override { return nullptr; }
   std::string kerberos_realm() const override { return ""; }
 };

@@ -9,6 +9,7 @@
 
 #include "common/access/authentication/kerberos.h"
 #include "common/host/endpoint.h"
+#include "common/host/posix/download/background_download.h"
 #include "common/host/posix/download/download.h"
 #include "common/host/posix/download/refreshed.h"
 #include "common/security/jwt/key_set.h"
@@ -22,6 +23,7 @@ constexpr host::RefreshSchedule kKeySetSchedule{.after_success = std::chrono::ho
                                                 .after_failure = std::chrono::seconds(10),
                                                 .pause_min = std::chrono::seconds(3)};
 constexpr Duration kFetchTimeout = std::chrono::seconds(10);
+constexpr size_t kIssuerResponseBytesMax = 256 << 10;
 
 // Runs on the refreshing thread.
 class KeySetFetcher {
@@ -63,6 +65,17 @@ class KeySetFetcher {
   std::shared_ptr<const JsonWebKeySet> keys_;
 };
 
+class BackgroundIssuerCall final : public IssuerCall {
+ public:
+  BackgroundIssuerCall(std::string url, host::DownloadOptions options)
+      : download_(std::move(url), std::move(options)) {}
+
+  std::optional<Result<std::string>> Poll() override { return download_.Poll(); }
+
+ private:
+  host::BackgroundDownload download_;
+};
+
 class SystemProviders final : public IdentityProviders {
  public:
   Result<void> OpenKeytab(const security::KerberosSettings& settings) {
@@ -85,6 +98,7 @@ class SystemProviders final : public IdentityProviders {
     LOG_IF(WARNING, url->scheme == "http" && !host::IsLoopback(url->host))
         << "--oauth_jwks_url is not https: anyone who can alter that traffic can log in as any "
            "user";
+    authority_ = settings.jwks_authority;
     keys_.emplace(kKeySetSchedule, KeySetFetcher(std::move(*url), settings.jwks_authority));
     return {};
   }
@@ -95,6 +109,12 @@ class SystemProviders final : public IdentityProviders {
     return {std::move(keys), fetches, std::move(error)};
   }
   uint64_t RefreshSigningKeys() override { return keys_ ? keys_->Request() : 0; }
+  std::unique_ptr<IssuerCall> CallIssuer(IssuerRequest request) override {
+    return std::make_unique<BackgroundIssuerCall>(
+        std::move(request.url),
+        host::DownloadOptions{authority_, kIssuerResponseBytesMax, kFetchTimeout,
+                              std::move(request.form), std::move(request.authorization)});
+  }
 
   std::unique_ptr<KerberosAcceptor> NewKerberosAcceptor() const override {
     return kerberos_.keytab.empty() ? nullptr : NewMitAcceptor(kerberos_);
@@ -104,6 +124,7 @@ class SystemProviders final : public IdentityProviders {
  private:
   security::KerberosSettings kerberos_;
   std::string realm_;
+  std::string authority_;
   std::optional<host::Refreshed<JsonWebKeySet>> keys_;
 };
 

@@ -42,6 +42,23 @@ class KerberosAcceptor {
   virtual Answer<Step> Accept(std::string_view token) = 0;
 };
 
+// A request to an endpoint of the OAuth issuer.
+struct IssuerRequest {
+  std::string url;
+  // The form-encoded body of a POST. Empty: a GET.
+  std::string form = {};
+  // The Authorization header; may be empty.
+  std::string authorization = {};
+};
+
+// It ends by itself within seconds. To destroy it sooner may block.
+class IssuerCall {
+ public:
+  virtual ~IssuerCall() = default;
+  // Nothing while it runs; then, once, the response's body.
+  virtual std::optional<Result<std::string>> Poll() = 0;
+};
+
 class IdentityProviders {
  public:
   virtual ~IdentityProviders() = default;
@@ -50,6 +67,8 @@ class IdentityProviders {
   // Asks for a fetch, which begins as soon as the rate limit allows. Returns the value of
   // SigningKeys::fetches at which that fetch has ended.
   virtual uint64_t RefreshSigningKeys() = 0;
+  // Each call takes a thread, so the caller bounds their number.
+  virtual std::unique_ptr<IssuerCall> CallIssuer(IssuerRequest request) = 0;
 
   // Null without a keytab.
   virtual std::unique_ptr<KerberosAcceptor> NewKerberosAcceptor() const = 0;

@@ -95,12 +95,25 @@ std::string CauseOf(httplib::Error error) {
   return std::string("the TLS handshake failed: ") + (reason != nullptr ? reason : "no response");
 }
 
-Result<std::string> Get(httplib::ClientImpl& client, const std::string& path, size_t bytes_max) {
+httplib::Request RequestFor(const std::string& path, const DownloadOptions& options) {
+  httplib::Request request;
+  request.method = options.form.empty() ? "GET" : "POST";
+  request.path = path;
+  request.body = options.form;
+  if (!options.form.empty()) {
+    request.set_header("Content-Type", "application/x-www-form-urlencoded");
+  }
+  if (!options.authorization.empty()) request.set_header("Authorization", options.authorization);
+  return request;
+}
+
+Result<std::string> Send(httplib::ClientImpl& client, httplib::Request request, size_t bytes_max) {
   std::string body;
-  const httplib::Result response = client.Get(path, [&](const char* bytes, size_t size) {
+  request.content_receiver = [&](const char* bytes, size_t size, uint64_t, uint64_t) {
     body.append(bytes, size);
     return body.size() <= bytes_max;
-  });
+  };
+  const httplib::Result response = client.send(request);
   if (body.size() > bytes_max) return TooLarge(bytes_max);
   if (!response) return Unavailable(CauseOf(response.error()));
   if (response->status == 200) return body;
@@ -153,8 +166,9 @@ Result<std::string> Download(const Url& url, const DownloadOptions& options,
 
   // httplib bounds each read but not their sum, so this thread interrupts another that reads.
   const auto deadline = std::chrono::steady_clock::now() + options.timeout;
-  auto body =
-      std::async(std::launch::async, [&] { return Get(client, url.path, options.bytes_max); });
+  auto body = std::async(std::launch::async, [&] {
+    return Send(client, RequestFor(url.path, options), options.bytes_max);
+  });
   bool is_interrupted = false;
   while (body.wait_for(kStopCheckInterval) != std::future_status::ready) {
     is_interrupted = stop.stop_requested() || std::chrono::steady_clock::now() >= deadline;

@@ -31,6 +31,10 @@ struct DownloadOptions {
   std::string authority;
   size_t bytes_max = 0;
   Duration timeout{};
+  // The form-encoded body of a POST. Empty: a GET.
+  std::string form = {};
+  // The Authorization header; may be empty.
+  std::string authorization = {};
 };
 
 // kInvalid unless `path` is a PEM file with a certificate.

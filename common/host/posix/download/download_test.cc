@@ -11,6 +11,7 @@
 #include <semaphore>
 #include <thread>
 
+#include "common/host/posix/download/background_download.h"
 #include "common/host/posix/download/refreshed.h"
 
 namespace weir::host {
@@ -70,6 +71,28 @@ TEST(Download, BoundsWhatAServerCanMakeItDo) {
   stopped.request_stop();
   EXPECT_THAT(Downloaded(url + "/stalls", stopped.get_token()), HasSubstr("too slowly"));
   finished.set_value();
+  server.stop();
+}
+
+TEST(BackgroundDownload, PostsAFormWhileItsCallerGoesOn) {
+  httplib::Server server;
+  std::binary_semaphore may_respond(0);
+  server.Post("/token", [&](const httplib::Request& request, auto& response) {
+    may_respond.acquire();
+    response.set_content(
+        request.get_header_value("Authorization") + " " + request.get_param_value("code"), "a/b");
+  });
+  const int port = server.bind_to_any_port("127.0.0.1");
+  const std::jthread serving([&] { server.listen_after_bind(); });
+
+  BackgroundDownload download(
+      "http://127.0.0.1:" + std::to_string(port) + "/token",
+      {.bytes_max = 100, .timeout = hours(1), .form = "code=a%26b", .authorization = "Basic x"});
+  auto body = download.Poll();
+  EXPECT_FALSE(body);
+  may_respond.release();
+  for (; !body; std::this_thread::yield()) body = download.Poll();
+  EXPECT_EQ(body->value_or("failed"), "Basic x a&b");
   server.stop();
 }
 
