@@ -101,10 +101,19 @@ Guard::Guard(host::Host host, SecurityServices& security, CurrentImage image)
       open_calls_(host, security, image_) {}
 
 host::Methods Guard::Protect(host::Methods methods, Port port) {
+  if (port == Port::kConsole) {
+    std::erase_if(methods, [](const auto& each) {
+      return std::holds_alternative<host::StreamMethod>(each.second);
+    });
+  }
   for (auto& [name, method] : methods) {
     const bool is_unary = std::holds_alternative<host::UnaryMethod>(method);
     auto route = std::make_shared<const Route>(name, RuleOf(name), port, std::move(method));
-    if (is_unary) {
+    if (port == Port::kConsole) {
+      method = host::UnaryMethod([this, route](const Caller& caller, Bytes request, auto reply) {
+        CallFromConsole(*route, caller, std::move(request), std::move(reply));
+      });
+    } else if (is_unary) {
       method = host::UnaryMethod([this, route](const Caller& caller, Bytes request, auto reply) {
         Call(route, AtPort(route->port, caller), std::move(request), std::move(reply));
       });
@@ -179,6 +188,15 @@ void Guard::Call(const SharedRoute& route, Caller caller, Bytes request, host::R
           if (!client) return reply(edge::ToStatus(client.error()), {});
           CallAsClient(*route, *client, std::move(request), std::move(reply));
         });
+}
+
+void Guard::CallFromConsole(const Route& route, const Caller& caller, Bytes request,
+                            host::Reply reply) {
+  // Even an anonymous caller has an identity once it is authenticated.
+  if (!caller.identity) {
+    return reply(edge::ToStatus({ErrorCode::kSaslAuthenticationFailed, "log in first"}), {});
+  }
+  CallAsClient(route, caller, std::move(request), std::move(reply));
 }
 
 void Guard::CallAsClient(const Route& route, const Caller& caller, Bytes request,

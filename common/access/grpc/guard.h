@@ -24,6 +24,8 @@ enum class Port : uint8_t {
   kInternal,
   // A controller's port: processes and administrators.
   kController,
+  // A node's console: unary calls of users whom ConsoleLogin has authenticated.
+  kConsole,
 };
 
 class Guard {
@@ -40,12 +42,16 @@ class Guard {
 
   // False with the default settings, under which callers are not told apart.
   bool is_secured() const { return is_secured_; }
+  // The metadata by which this thread decides.
+  const metadata::Image& image() const { return image_(); }
 
  private:
   struct Route;
   using SharedRoute = std::shared_ptr<const Route>;
 
   void Call(const SharedRoute& route, host::Caller caller, Bytes request, host::Reply reply);
+  void CallFromConsole(const Route& route, const host::Caller& caller, Bytes request,
+                       host::Reply reply);
   void CallAsClient(const Route& route, const host::Caller& caller, Bytes request,
                     host::Reply reply);
   std::shared_ptr<host::StreamEvents> Open(const SharedRoute& route, host::Caller caller,
