@@ -10,6 +10,7 @@
 
 #include "common/access/process/process_security.h"
 #include "common/access/process/security_flags.h"
+#include "common/access/session/console_login_config.h"
 #include "common/flags/addresses.h"
 #include "common/flags/flags.h"
 #include "common/flags/paths.h"
@@ -21,6 +22,8 @@
 #include "common/telemetry/introspection.h"
 #include "common/telemetry/memory_limit.h"
 #include "common/telemetry/service_log.h"
+#include "storage/console/embedded_files.h"
+#include "storage/console/flags.h"
 #include "storage/kafka/connection/probe.h"
 #include "storage/kafka_listener.h"
 #include "storage/log/open_files.h"
@@ -115,6 +118,20 @@ DEFINE_string(log_level, "info",
 DEFINE_string(
     http_listen, "",
     "The host:port that serves /metrics, /livez and /readyz, as in :9294. Empty: disabled.");
+DEFINE_string(console_listen, "",
+              "The host:port that serves the web console and the HTTP API, as in 127.0.0.1:9295. "
+              "It has the client listener's protocol, unless --listener_security names console. "
+              "Empty: disabled.");
+DEFINE_string(console_url, "",
+              "The URL at which users reach the console through a proxy or a DNS alias, as in "
+              "https://example.com/weir/. Without it, the console accepts only IP addresses, "
+              "localhost and this node's own host names.");
+DEFINE_bool(console_read_only, false, "The console and the HTTP API refuse every change.");
+DEFINE_string(console_oidc_client_id, "",
+              "The console's client id at the OpenID Connect provider of --oauth_issuer. Empty: "
+              "no single sign-on.");
+DEFINE_string(console_oidc_client_secret_file, "",
+              "A file with the secret of that client. Empty: it is a public client.");
 DEFINE_bool(metrics_partitions, false,
             "Include per-partition series in /metrics, unless the request has ?partitions=.");
 DEFINE_string(config, "",
@@ -214,7 +231,32 @@ weir::Result<void> ReadControllerFlags(weir::storage::StorageNodeConfig* config)
   return {};
 }
 
-weir::Result<weir::storage::StorageNodeConfig> ConfigFromFlags() {
+std::vector<weir::host::Endpoint> OwnEndpoints(const weir::storage::StorageNodeConfig& config) {
+  std::vector<weir::host::Endpoint> endpoints = {weir::host::MachineName()};
+  for (const weir::storage::Listening* each : {&config.advertised, &config.listen}) {
+    endpoints.insert(endpoints.end(), {each->client, each->internal});
+    for (const auto& listener : each->kafka) endpoints.push_back(listener.endpoint);
+  }
+  return endpoints;
+}
+
+weir::Result<void> ReadConsoleFlags(const weir::flags::Loaded& loaded,
+                                    weir::storage::StorageNodeConfig* config) {
+  auto console = weir::console::ReadFlags(loaded, OwnEndpoints(*config));
+  if (!console) return std::unexpected(console.error());
+  config->console = *std::move(console);
+  config->console.files = weir::console::EmbeddedFiles();
+  if (config->console.listen.empty()) return {};
+  for (const weir::storage::KafkaListener& listener : config->listen.kafka) {
+    if (listener.name != weir::access::kConsoleListener) continue;
+    return weir::Fail(weir::Error::Kind::kInvalid,
+                      "--kafka_listen: the name 'console' belongs to --console_listen; choose "
+                      "another");
+  }
+  return {};
+}
+
+weir::Result<weir::storage::StorageNodeConfig> ConfigFromFlags(const weir::flags::Loaded& loaded) {
   auto invalid = [](std::string why) {
     return weir::Fail(weir::Error::Kind::kInvalid, std::move(why));
   };
@@ -265,6 +307,7 @@ weir::Result<weir::storage::StorageNodeConfig> ConfigFromFlags() {
     keeping.room.min_free = static_cast<uint64_t>(FLAGS_min_free_mib) << 20;
   }
   if (auto read = ReadControllerFlags(&config); !read) return std::unexpected(read.error());
+  if (auto read = ReadConsoleFlags(loaded, &config); !read) return std::unexpected(read.error());
   return config;
 }
 
@@ -281,6 +324,9 @@ weir::access::ProcessDescription Describe(const weir::storage::StorageNodeConfig
                             "--advertise_client"});
   node.listeners.push_back({"internal", bound.internal});
   node.listeners.push_back({"http", FLAGS_http_listen});
+  node.listeners.push_back({.name = std::string(weir::access::kConsoleListener),
+                            .bound = config.console.listen,
+                            .protocol_from = config.console.listen.empty() ? "" : "client"});
   return node;
 }
 
@@ -319,7 +365,7 @@ weir::host::Task<void> TellWhetherFound(weir::host::Host host,
 }
 
 int Run(const weir::flags::Loaded& loaded) {
-  auto config = ConfigFromFlags();
+  auto config = ConfigFromFlags(loaded);
   if (!config) return weir::host::Complain(kProgram, config.error());
   const auto directories = weir::flags::DataDirectoriesIn(loaded.as_written.at("data"));
   if (!directories) return weir::host::Complain(kProgram, directories.error());
@@ -368,7 +414,8 @@ int Run(const weir::flags::Loaded& loaded) {
   auto served =
       introspection.Start({.read = [&] { return security.WithMetrics(node.ReadMetrics()); },
                            .is_ready = [&] { return node.TakesPart(); },
-                           .is_alive = [&] { return node.is_alive(); }},
+                           .is_alive = [&] { return node.is_alive(); },
+                           .console_endpoint = [&] { return node.console_endpoint(); }},
                           node.security());
   if (!served) return weir::host::Complain(kProgram, served.error());
   node.Start([&](weir::Result<weir::storage::Listening> started) {

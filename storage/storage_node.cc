@@ -12,6 +12,7 @@
 #include "common/host/homebound.h"
 #include "common/host/relay.h"
 #include "common/metadata/cluster_config.h"
+#include "storage/console/listener.h"
 #include "storage/grpc/admin_forward.h"
 #include "storage/grpc/log_service.h"
 #include "storage/scrape.h"
@@ -276,7 +277,23 @@ host::Task<Result<Listening>> StorageNode::Listen() {
     if (!beside) co_return std::unexpected(beside.error());
   }
   if (auto kafka = ListenForKafka(&*listening); !kafka) co_return std::unexpected(kafka.error());
+  if (auto console = ListenForConsole(); !console) co_return std::unexpected(console.error());
   co_return *listening;
+}
+
+Result<void> StorageNode::ListenForConsole() {
+  if (config_.console.listen.empty()) return {};
+  const Shard& shard = *shards_.front();
+  auto opened = console::Listener::Open(host_, config_.console,
+                                        {config_.id, config_.version, config_.security,
+                                         shard.security(), shard.guard(), shard.client_methods()});
+  if (!opened) return std::unexpected(opened.error());
+  console_ = *std::move(opened);
+  return {};
+}
+
+host::Endpoint StorageNode::console_endpoint() const {
+  return console_ ? console_->endpoint() : host::Endpoint();
 }
 
 Result<void> StorageNode::ListenForKafka(Listening* listening) {

@@ -19,6 +19,7 @@
 #include "common/telemetry/sheet.h"
 #include "storage/broker/controller_calls.h"
 #include "storage/broker/producer_ids.h"
+#include "storage/console/config.h"
 #include "storage/kafka/connection/door.h"
 #include "storage/marking.h"
 #include "storage/metrics/tally.h"
@@ -28,6 +29,10 @@
 #include "storage/session/session.h"
 #include "storage/shard.h"
 #include "storage/shard_pulses.h"
+
+namespace weir::console {
+class Listener;
+}  // namespace weir::console
 
 namespace weir::storage {
 
@@ -54,6 +59,7 @@ struct StorageNodeConfig {
   access::SecurityConfig security;
   // Unary, and served to clients beside its own.
   host::Methods methods;
+  console::Config console;
 };
 
 // One place for records.
@@ -91,6 +97,8 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   host::Endpoint active_controller() const {
     return session_ ? session_->active_controller() : host::Endpoint();
   }
+  // Where the console is bound; empty if it is off.
+  host::Endpoint console_endpoint() const;
   // Those of the node's own strand.
   access::SecurityServices& security() const { return shards_.front()->security(); }
   // For tests, which look at all strands at once.
@@ -107,6 +115,7 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   host::Task<Result<void>> ReadWords();
   host::Task<Result<Listening>> Listen();
   Result<void> ListenForKafka(Listening* listening);
+  Result<void> ListenForConsole();
   host::Task<void> CloseShards(NodeEpoch epoch);
   host::Task<bool> CloseShard(Shard& shard);
   host::Task<void> WriteCleanStop(NodeEpoch epoch);
@@ -167,6 +176,7 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   broker::ControllerCalls controller_calls_;
   host::Methods own_methods_;
   std::unique_ptr<kafka::Door> door_;
+  std::unique_ptr<console::Listener> console_;
   std::unique_ptr<session::Session> session_;
   std::optional<Marking> marking_;
   std::unique_ptr<Witness> witness_;
