@@ -29,13 +29,14 @@ void ServePage(const Pages& pages, const Request& request, Respond respond) {
 
 Transport Transport::Of(const security::Settings& settings, std::string_view listener) {
   const bool uses_tls = security::UsesTls(settings.ProtocolOf(listener));
-  // Probes and browsers have no certificate, so with SASL_SSL each route decides whom it refuses.
+  // Probes have no certificate, so with SASL_SSL each page of their port decides whom it refuses.
+  const bool admits_probes =
+      listener == security::kHttpListener && security::UsesSasl(settings.ProtocolOf(listener));
   const bool is_required = settings.tls.client_auth == security::ClientAuth::kRequired;
-  const bool uses_sasl = security::UsesSasl(settings.ProtocolOf(listener));
   return {.accepts_plaintext = !uses_tls || settings.migrating.contains(listener),
           .accepts_tls = uses_tls,
-          .client_auth = is_required && uses_sasl ? security::ClientAuth::kRequested
-                                                  : settings.tls.client_auth,
+          .client_auth = is_required && admits_probes ? security::ClientAuth::kRequested
+                                                      : settings.tls.client_auth,
           .listener = std::string(listener)};
 }
 

@@ -83,6 +83,15 @@ TEST_F(HttpServer, AnswersOneRequestHoweverItIsCut) {
   EXPECT_THAT(Visit("HEAD /echo?a HTTP/1.0\r\n\r\n")->heard, EndsWith("close\r\n\r\n"));
 }
 
+TEST(HttpTransport, WaivesARequiredCertificateOnlyForProbes) {
+  security::Settings settings;
+  settings.protocols = {{"http", security::Protocol::kSaslSsl},
+                        {"console", security::Protocol::kSaslSsl}};
+  settings.tls.client_auth = security::ClientAuth::kRequired;
+  EXPECT_EQ(Transport::Of(settings).client_auth, security::ClientAuth::kRequested);
+  EXPECT_EQ(Transport::Of(settings, "console").client_auth, security::ClientAuth::kRequired);
+}
+
 TEST_F(HttpServer, SaysWhatWouldBeRight) {
   EXPECT_THAT(Visit("GET / HTTP/1.1\r\n\r\n")->heard, EndsWith("there are /echo /late /who\n"));
   EXPECT_THAT(Visit("POST /echo HTTP/1.1\r\n\r\n")->heard, StartsWith("HTTP/1.1 405"));
