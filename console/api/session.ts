@@ -2,12 +2,20 @@
 // Who is logged in, and how this console is configured.
 import { createContext, useContext } from "react";
 
-// The response of auth/session.
+export const ANONYMOUS = "User:ANONYMOUS";
+
+// The response of auth/session. Before a login it has only the fields up to console_url.
 export interface Session {
   // As in "User:alice"; empty before a login.
   principal: string;
+  // False for an anonymous user, and for one with a client certificate.
+  has_session: boolean;
   login_required: boolean;
   login_methods: ("password" | "oidc")[];
+  // --console_url; may be empty.
+  console_url: string;
+  // As in "Group:ops", from the user's token.
+  groups: string[];
   read_only: boolean;
   authorization: "off" | "log" | "enforce";
   // Empty: the audit log is not written to a topic.

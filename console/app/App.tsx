@@ -5,6 +5,7 @@ import { LOGIN_REQUIRED, post } from "../api/client";
 import { refresh, useLoad, useOutage } from "../api/query";
 import { CurrentSession } from "../api/session";
 import type { Session } from "../api/session";
+import { LoginPage, signOnFailure } from "../pages/login/LoginPage";
 import { ErrorBoundary } from "../ui/ErrorBoundary";
 import { href, useLocation } from "../ui/location";
 import { Empty, Loaded, Notice } from "../ui/states";
@@ -53,19 +54,24 @@ function Console(): JSX.Element {
 
 export function App(): JSX.Element {
   const { data, error } = useLoad("session", (signal) => post<Session>("auth/session", {}, signal));
-  const isLoggedIn = Boolean(data?.principal);
+  const principal = data?.principal;
+  const wantsLogin = useLocation().path[0] === "login" || signOnFailure() !== undefined;
   useEffect(() => {
-    if (!isLoggedIn) return undefined;
+    if (!principal) return undefined;
     addEventListener(LOGIN_REQUIRED, refresh, { once: true });
     return () => removeEventListener(LOGIN_REQUIRED, refresh);
-  }, [isLoggedIn]);
+  }, [principal]);
   return (
     <Loaded query={data ? { data } : { error }}>
-      {(session) => (
-        <CurrentSession.Provider value={session}>
-          <Console />
-        </CurrentSession.Provider>
-      )}
+      {(session) =>
+        !principal || (wantsLogin && !session.has_session) ? (
+          <LoginPage session={session} />
+        ) : (
+          <CurrentSession.Provider value={session}>
+            <Console key={principal} />
+          </CurrentSession.Provider>
+        )
+      }
     </Loaded>
   );
 }

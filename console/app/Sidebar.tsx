@@ -2,6 +2,7 @@
 import { useState } from "react";
 
 import { useSession } from "../api/session";
+import { Account } from "../pages/login/Account";
 import { Button } from "../ui/controls";
 import { Icon } from "../ui/Icon";
 import { Badge } from "../ui/layout";
@@ -37,6 +38,7 @@ export function Sidebar({ current }: { current: string }): JSX.Element {
           </a>
         ))}
       </nav>
+      <Account />
       <footer>
         <small className="muted">
           Node {session.node_id} · {session.version}
