@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/text_format.h>
+#include <google/protobuf/util/json_util.h>
 
 #include <algorithm>
 #include <utility>
@@ -94,6 +95,9 @@ SecuredPortsTest::SecuredPortsTest(security::Settings settings, size_t threads)
                                 },
                             .place_node =
                                 [this](const std::string& name, host::Host host, auto& config) {
+                                  if (config.security.settings.protocols.contains("console")) {
+                                    config.console.listen = name + ":9295";
+                                  }
                                   return Place(name, host, config.methods, config.security);
                                 }}) {}
 
@@ -181,6 +185,17 @@ std::string SecuredPortsTest::ProbeOf(const std::string& method) {
   if (has("principal")) text += " principal: 'User:admin'";
   if (has("validate_only")) text += " validate_only: true";
   return Request(method, text);
+}
+
+std::string SecuredPortsTest::JsonProbeOf(const std::string& method) {
+  const std::unique_ptr<protobuf::Message> request(
+      protobuf::MessageFactory::generated_factory()->GetPrototype(RequestTypeOf(method))->New());
+  CHECK(request->ParseFromString(ProbeOf(method)));
+  protobuf::util::JsonPrintOptions options;
+  options.preserve_proto_field_names = true;
+  std::string json;
+  CHECK(protobuf::util::MessageToJsonString(*request, &json, options).ok());
+  return json;
 }
 
 std::shared_ptr<Received> SecuredPortsTest::Open(const std::string& caller,

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "common/access/audit/audit_sink.h"
+#include "common/access/security_config.h"
 #include "common/edge/refusal_status.h"
 #include "common/telemetry/introspection.h"
 #include "tests/cluster/security_admin.h"
@@ -89,6 +90,7 @@ class SecuredPortsTest : public testing::Test {
   // A request that concerns payroll, or a group, id or user other than the caller's own, and that
   // changes as little as it can.
   std::string ProbeOf(const std::string& method);
+  std::string JsonProbeOf(const std::string& method);
 
   // Sends one message, and does not wait.
   std::shared_ptr<Received> Open(const std::string& caller, const host::Endpoint& to,
