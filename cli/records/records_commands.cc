@@ -3,6 +3,7 @@
 #include <cerrno>
 #include <cstdlib>
 #include <optional>
+#include <variant>
 
 #include "cli/command/dry_run.h"
 #include "cli/records/commands.h"
@@ -110,7 +111,25 @@ host::Task<client::Outcome<int64_t>> Trim(Cluster& cluster, std::string topic, i
   co_return deleted->log_start();
 }
 
-host::Task<int> Delete(Cluster& cluster, Common common, DeleteOptions options, int64_t before) {
+// An offset, where -1 is the high watermark, or a time.
+using TrimPoint = std::variant<int64_t, WallTime>;
+
+host::Task<client::Outcome<int64_t>> OffsetAt(Cluster& cluster, std::string topic,
+                                              int32_t partition, TrimPoint point) {
+  if (const auto* offset = std::get_if<int64_t>(&point)) co_return *offset;
+  // Asked first, so that records which arrive during the lookup stay.
+  const auto bounds = co_await AskLeader<logs::OffsetsResponse>(cluster, topic, partition,
+                                                                "Offsets", logs::OffsetsRequest());
+  if (!bounds) co_return std::unexpected(bounds.error());
+  logs::OffsetForTimeRequest request;
+  request.set_timestamp_ms(std::get<WallTime>(point).ms);
+  const auto found = co_await AskLeader<logs::OffsetForTimeResponse>(cluster, topic, partition,
+                                                                     "OffsetForTime", request);
+  if (!found) co_return std::unexpected(found.error());
+  co_return found->offset() < 0 ? bounds->high_watermark() : found->offset();
+}
+
+host::Task<int> Delete(Cluster& cluster, Common common, DeleteOptions options, TrimPoint before) {
   if (options.partitions.empty()) {
     const auto topic = co_await LocateTopic(cluster, options.topic);
     if (!topic) co_return co_await ComplainOfTopic(cluster, options.topic, topic.error());
@@ -119,8 +138,10 @@ host::Task<int> Delete(Cluster& cluster, Common common, DeleteOptions options, i
   Listing listing({"topic", "partition", "status", "log_start"});
   int code = kOk;
   for (int32_t partition : options.partitions) {
-    const auto start =
-        co_await (common.dry_run ? Foresee : Trim)(cluster, options.topic, partition, before);
+    auto start = co_await OffsetAt(cluster, options.topic, partition, before);
+    if (start) {
+      start = co_await (common.dry_run ? Foresee : Trim)(cluster, options.topic, partition, *start);
+    }
     if (start) {
       listing.Add({options.topic, partition, StatusOf(common), *start});
     } else {
@@ -132,19 +153,27 @@ host::Task<int> Delete(Cluster& cluster, Common common, DeleteOptions options, i
 }
 
 // "end": all that is committed.
-std::optional<int64_t> ParseBefore(const std::string& text) {
-  if (text == "end") return -1;
+std::optional<TrimPoint> ParseBefore(const std::string& text) {
+  if (text == "end") return int64_t{-1};
+  // Only a date with a time of day, which nobody mistakes for an offset.
+  if (text.contains(':')) {
+    const auto time = ParseMoment(text, WallTime());
+    return time && time->ms >= 0 ? std::optional<TrimPoint>(*time) : std::nullopt;
+  }
   char* end = nullptr;
   errno = 0;
   const int64_t offset = std::strtoll(text.c_str(), &end, 10);
   const bool is_number = !text.empty() && *end == '\0' && errno == 0 && offset >= 0;
-  return is_number ? std::optional(offset) : std::nullopt;
+  return is_number ? std::optional<TrimPoint>(offset) : std::nullopt;
 }
 
 int RunDelete(const Common& common, const DeleteOptions& options) {
   auto before = ParseBefore(options.before);
   if (!before) {
-    return Complain("'" + options.before + "' is no offset; write a number, or end", kUsage);
+    return Complain(
+        "'" + options.before +
+            "' is no offset; write a number, or end, or a time such as 2026-05-01T13:45:00Z",
+        kUsage);
   }
   std::vector<std::string> names;
   for (int32_t each : options.partitions)
@@ -165,7 +194,9 @@ void AddDeleting(CLI::App* verb, Invocation& invocation, const std::string& exam
       ->delimiter(',')
       ->allow_extra_args(false)
       ->check(CLI::NonNegativeNumber);
-  verb->add_option("--before", options->before, "The first offset to keep; end: the high watermark")
+  verb->add_option("--before", options->before,
+                   "The first offset to keep; end: the high watermark; or a time, as in "
+                   "2026-05-01T13:45:00Z")
       ->required();
   verb->footer(
       "It is done when all replicas in sync have done it; nothing brings the records "
