@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/lines/record_source.h"
 
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <utility>
@@ -11,7 +12,17 @@ Result<std::optional<InputRecord>> RecordSource::Next() {
   return shape_.stanza_field.empty() ? NextLine() : NextStanza();
 }
 
+bool RecordSource::ReadAll() {
+  std::array<char, 1 << 16> piece{};
+  while (in_.good()) {
+    in_.read(piece.data(), piece.size());
+    text_.append(piece.data(), static_cast<size_t>(in_.gcount()));
+  }
+  return !in_.bad();
+}
+
 bool RecordSource::ReadLine() {
+  if (shape_.single_record) return lines_ == 0 && ReadAll();
   if (shape_.binary || (lines_ > 0 && !cr_ends_lines_)) return !std::getline(in_, text_).fail();
   if (!ReadUpToCrOrLf()) return false;
   if (lines_ == 0 && is_after_cr_) {
@@ -47,7 +58,7 @@ Result<bool> RecordSource::TakeLine() {
     return Fail(Error::Kind::kIo, "the input cannot be read" + where + why);
   }
   ++lines_;
-  if (shape_.binary) return true;
+  if (shape_.binary || shape_.single_record) return true;
   if (lines_ == 1) {
     if (auto dropped = DropByteOrderMark(); !dropped) return std::unexpected(dropped.error());
   }
@@ -83,7 +94,7 @@ Result<std::optional<InputRecord>> RecordSource::NextLine() {
   first_line_ = lines_;
   if (shape_.key_separator.empty()) return Made(std::nullopt, std::exchange(text_, {}));
   size_t at = text_.find(shape_.key_separator);
-  if (at == std::string::npos && IsBlank()) return std::nullopt;
+  if (at == std::string::npos && IsBlank() && !shape_.single_record) return std::nullopt;
   if (at == std::string::npos) {
     return Fail(Error::Kind::kInvalid, "line " + std::to_string(lines_) +
                                            " has no key: there is no '" + shape_.key_separator +

@@ -29,6 +29,8 @@ struct InputShape {
   // Every byte but the \n belongs to a record. Otherwise \r\n ends a line too, as does \r alone if
   // the first line ends so, and a byte-order mark is left out.
   bool binary = false;
+  // The whole input is one line, byte for byte.
+  bool single_record = false;
 };
 
 class RecordSource {
@@ -50,6 +52,7 @@ class RecordSource {
   // Into text_. False: there is none.
   Result<bool> TakeLine();
   bool ReadLine();
+  bool ReadAll();
   bool ReadUpToCrOrLf();
   bool IsBlank() const;
   Result<void> DropByteOrderMark();

@@ -34,6 +34,14 @@ TEST(RecordSource, TakesEachLineAsAValue) {
   EXPECT_EQ(All("", {}), Records());
 }
 
+TEST(RecordSource, TakesTheWholeInputAsASingleRecord) {
+  const std::string text = "\xff\xfe:\r\n\n" + std::string(100'000, 'x') + "\n";
+  EXPECT_EQ(All(text, {.single_record = true}), (Records{{std::nullopt, text, 1}}));
+  EXPECT_EQ(All("", {.single_record = true}), (Records{{std::nullopt, "", 1}}));
+  EXPECT_EQ(All("k\n:a\nb", {.key_separator = ":", .single_record = true}),
+            (Records{{"k\n", "a\nb", 1}}));
+}
+
 TEST(RecordSource, SplitsALineAtTheFirstSeparator) {
   EXPECT_EQ(All("k::v::w\n", {.key_separator = "::"}), (Records{{"k", "v::w", 1}}));
 }

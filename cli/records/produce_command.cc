@@ -126,6 +126,10 @@ void AddProduceCommand(CLI::App& app, Invocation& invocation) {
   produce->add_option("TOPIC", options->topic, "The topic")->required();
   produce->add_option("FILE", options->file, "The input; - or none: stdin");
   AddInputOptions(produce, options->shape);
+  produce
+      ->add_flag("--single-record", options->shape.single_record,
+                 "The whole input is one record, byte for byte, including its line breaks")
+      ->excludes("--stanzas");
   AddRecordOptions(produce, *options);
   produce
       ->add_option("--acks", options->acks,
