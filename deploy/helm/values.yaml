@@ -70,7 +70,7 @@ console:
   # Show everything, and reject every change.
   readOnly: false
   # The URL at which browsers reach it through an Ingress or a proxy: https://weir.example.com/.
-  # Empty: it answers only to localhost, which is enough for `kubectl port-forward`.
+  # Empty: it answers to localhost and IP addresses, which is enough for `kubectl port-forward`.
   url: ""
   # The peers that the network policy lets reach it: [{namespaceSelector: ...}].
   # Empty: all if url is set, and none otherwise.

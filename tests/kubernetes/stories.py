@@ -28,9 +28,8 @@ def ask_console(space: Namespace, arguments: str) -> str:
 def check_console(space: Namespace) -> None:
     assert "<html" in ask_console(space, "-f http://localhost:9295/")
     assert "topics/greetings" in ask_console(space, f"-f http://{LIST_TOPICS}")
-    # Any other name needs --console_url.
-    other = f"-H 'Host: weir-console:9295' -o /dev/null -w '%{{http_code}}' http://{LIST_TOPICS}"
-    assert ask_console(space, other).startswith("4")
+    # The Service's name needs --console_url.
+    assert "UNKNOWN_HOST" in ask_console(space, f"-H 'Host: weir-console' http://{LIST_TOPICS}")
 
 
 def console(space: Namespace) -> None:
