@@ -8,6 +8,8 @@ import { Page, Stat, Stats, Tabs } from "../../ui/layout";
 import { href, useParameter } from "../../ui/location";
 import { Loaded } from "../../ui/states";
 import { TopicConsumers } from "../groups/TopicConsumers";
+import { RecordBrowser } from "../records/RecordBrowser";
+import { TrimButton } from "../records/TrimButton";
 import { AddPartitionsDialog, DeleteTopicDialog } from "./topicActions";
 import { TopicBadges, TopicList } from "./TopicList";
 import { TopicPartitions } from "./TopicPartitions";
@@ -37,6 +39,11 @@ function TopicTabs({ topic, figures }: TopicProps): JSX.Element {
   const name = idOf(topic.name);
   const tabs = [
     {
+      id: "records",
+      label: "Records",
+      view: <RecordBrowser topic={name} isReadOnly={figures?.internal} />,
+    },
+    {
       id: "partitions",
       label: "Partitions",
       view: <TopicPartitions topic={topic} figures={figures} />,
@@ -60,6 +67,7 @@ function TopicActions({ topic }: TopicProps): JSX.Element {
       <ActionButton label="Add partitions">
         {(close) => <AddPartitionsDialog topic={topic} onClose={close} />}
       </ActionButton>
+      <TrimButton topic={idOf(topic.name)} />
       <ActionButton label="Delete" kind="danger">
         {(close) => <DeleteTopicDialog topic={topic} onClose={close} />}
       </ActionButton>

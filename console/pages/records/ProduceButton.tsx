@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+import { useState } from "react";
+
+import { call } from "../../api/client";
+import { count } from "../../text/format";
+import { ActionButton, ActionDialog } from "../../ui/actions";
+import { Button, Checkbox, Field, SelectField, TextField } from "../../ui/controls";
+import { href, navigate, useParameter } from "../../ui/location";
+import { produceCommand, produceRequest } from "./draft";
+import type { Draft, DraftHeader } from "./draft";
+import { jsonTokens } from "./jsonTokens";
+import { parseHex, utf8 } from "./payload";
+import { PARTITION_ERROR, parsePartition, recordId } from "./positions";
+
+const KEY_FORMATS = { text: "Text", hex: "Hex" };
+const VALUE_FORMATS = { text: "Text", json: "JSON", hex: "Hex" };
+type Format = keyof typeof VALUE_FORMATS;
+
+const FORMAT_ERRORS: Record<Format, string> = {
+  text: "",
+  json: "This is not valid JSON.",
+  hex: "Enter pairs of hex digits, as in ca fe 01.",
+};
+const PLACEHOLDERS: Record<Format, string> = {
+  text: "Hello, Weir",
+  json: '{"id": 1}',
+  hex: "ca fe 01",
+};
+
+// JSON is written exactly as it was typed.
+function encode(text: string, format: Format): Uint8Array | undefined {
+  if (format === "hex") return parseHex(text);
+  return format === "json" && !jsonTokens(text) ? undefined : utf8(text);
+}
+
+function headerError({ name, value }: DraftHeader): string | false {
+  if (name === "") return value !== "" && "Enter a name.";
+  return name.includes("=") && "The name cannot contain an equals sign.";
+}
+
+interface HeaderFieldsProps {
+  headers: DraftHeader[];
+  onChange: (headers: DraftHeader[]) => void;
+}
+
+function HeaderFields({ headers, onChange }: HeaderFieldsProps): JSX.Element {
+  const edit = (index: number, change: Partial<DraftHeader>): void =>
+    onChange(headers.map((header, at) => (at === index ? { ...header, ...change } : header)));
+  return (
+    <>
+      {headers.map((header, index) => (
+        <div key={index} className="draft-header">
+          <TextField
+            label={`Header ${index + 1} name`}
+            autoFocus
+            error={headerError(header)}
+            value={header.name}
+            onChange={(name) => edit(index, { name })}
+          />
+          <TextField
+            label={`Header ${index + 1} value`}
+            value={header.value}
+            onChange={(value) => edit(index, { value })}
+          />
+          <Button
+            kind="quiet"
+            icon="close"
+            aria-label={`Remove header ${index + 1}`}
+            onClick={() => onChange(headers.filter((_, at) => at !== index))}
+          />
+        </div>
+      ))}
+      <div>
+        <Button icon="plus" onClick={() => onChange([...headers, { name: "", value: "" }])}>
+          Add header
+        </Button>
+      </div>
+    </>
+  );
+}
+
+function ProduceDialog({ topic, onClose }: { topic: string; onClose: () => void }): JSX.Element {
+  const live = useParameter("live");
+  const [typedKey, setKey] = useState("");
+  const [keyFormat, setKeyFormat] = useState<keyof typeof KEY_FORMATS>("text");
+  const [typedValue, setValue] = useState("");
+  const [valueFormat, setValueFormat] = useState<Format>("text");
+  const [isTombstone, setTombstone] = useState(false);
+  const [typedPartition, setPartition] = useState("");
+  const [headers, setHeaders] = useState<DraftHeader[]>([]);
+
+  const key = encode(typedKey, keyFormat);
+  const value = isTombstone ? undefined : encode(typedValue, valueFormat);
+  const partition = parsePartition(typedPartition);
+  const isValueWrong = !isTombstone && !value;
+  const isPartitionWrong = typedPartition.trim() !== "" && partition === undefined;
+  const draft: Draft = {
+    key: key?.length ? key : undefined,
+    value: isValueWrong ? utf8("VALUE") : value,
+    headers: headers.filter(({ name }) => name !== ""),
+    partition,
+  };
+
+  const submit = async (): Promise<string> => {
+    const written = await call("Records/ProduceRecord", produceRequest(topic, draft));
+    // Without the filters, which could hide the new record.
+    navigate(href(["topics", topic], { tab: "records", live, written: recordId(written) }));
+    return `Wrote offset ${count(written.offset)} of partition ${written.partition}`;
+  };
+
+  return (
+    <ActionDialog
+      title="Produce a record"
+      submitLabel="Produce"
+      isWide
+      isReady={Boolean(key) && !isValueWrong && !isPartitionWrong && !headers.some(headerError)}
+      command={produceCommand(topic, draft)}
+      submit={submit}
+      onClose={onClose}
+    >
+      <div className="draft-key">
+        <TextField
+          label="Key"
+          placeholder="No key"
+          error={!key && FORMAT_ERRORS[keyFormat]}
+          value={typedKey}
+          onChange={setKey}
+        />
+        <SelectField
+          label="Key format"
+          options={KEY_FORMATS}
+          value={keyFormat}
+          onChange={setKeyFormat}
+        />
+        <SelectField
+          label="Value format"
+          options={VALUE_FORMATS}
+          value={valueFormat}
+          onChange={setValueFormat}
+        />
+        <TextField
+          label="Partition"
+          inputMode="numeric"
+          placeholder="Automatic"
+          error={isPartitionWrong && PARTITION_ERROR}
+          value={typedPartition}
+          onChange={setPartition}
+        />
+      </div>
+      {!isTombstone && (
+        <Field
+          label="Value"
+          error={isValueWrong && typedValue !== "" && FORMAT_ERRORS[valueFormat]}
+        >
+          <textarea
+            className="mono"
+            rows={7}
+            spellCheck={false}
+            placeholder={PLACEHOLDERS[valueFormat]}
+            value={typedValue}
+            onChange={(event) => setValue(event.target.value)}
+          />
+        </Field>
+      )}
+      <Checkbox label="Tombstone (null value)" value={isTombstone} onChange={setTombstone} />
+      <HeaderFields headers={headers} onChange={setHeaders} />
+    </ActionDialog>
+  );
+}
+
+export function ProduceButton({ topic }: { topic: string }): JSX.Element {
+  return (
+    <ActionButton label="Produce record" icon="plus" kind="primary">
+      {(close) => <ProduceDialog topic={topic} onClose={close} />}
+    </ActionButton>
+  );
+}

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+import { useEffect, useState } from "react";
+import type { ComponentProps } from "react";
+
+import { SelectField, TextField } from "../../ui/controls";
+import { setParameters } from "../../ui/location";
+import {
+  OFFSET_ERROR,
+  PARTITION_ERROR,
+  TIME_ERROR,
+  anHourAgo,
+  localTime,
+  parseOffset,
+  parsePartition,
+  parseTime,
+} from "./positions";
+import { COMPARISONS, PARTS, STARTS, needsOperand } from "./search";
+import type { Search } from "./search";
+
+const TYPING_PAUSE_MS = 300;
+
+function change(changes: Partial<Record<keyof Search, string>>): void {
+  setParameters({ ...changes, written: "" });
+}
+
+interface ParameterFieldProps extends Omit<ComponentProps<typeof TextField>, "onChange"> {
+  name: keyof Search;
+  // From what is typed to what the URL holds.
+  toParameter?: (typed: string) => string;
+}
+
+// Edits a parameter of the URL shortly after the last key, since every change starts a search.
+function ParameterField(props: ParameterFieldProps): JSX.Element {
+  const { name, value, toParameter = String, ...rest } = props;
+  const [typed, setTyped] = useState<string>();
+  useEffect(() => {
+    if (typed === undefined) return undefined;
+    if (toParameter(typed) === toParameter(value)) return setTyped(undefined);
+    const timer = setTimeout(() => change({ [name]: toParameter(typed) }), TYPING_PAUSE_MS);
+    return () => clearTimeout(timer);
+  }, [name, typed, value, toParameter]);
+  return <TextField {...rest} value={typed ?? value} onChange={setTyped} />;
+}
+
+function trimmed(typed: string): string {
+  return typed.trim();
+}
+
+function utcOf(typed: string): string {
+  return parseTime(typed)?.toISOString() ?? "";
+}
+
+function StartFields({ search }: { search: Search }): JSX.Element {
+  const time = parseTime(search.at);
+  const isPartitionWrong =
+    search.partition !== "" && parsePartition(search.partition) === undefined;
+  return (
+    <>
+      <SelectField
+        label="Start from"
+        options={STARTS}
+        value={search.start}
+        onChange={(start) =>
+          change({
+            start,
+            at: start === "time" ? anHourAgo().toISOString() : "",
+            live: "",
+            // An offset belongs to one partition.
+            partition: search.partition || (start === "offset" ? "0" : ""),
+          })
+        }
+      />
+      {search.start === "offset" && (
+        <ParameterField
+          name="at"
+          label="Offset"
+          inputMode="numeric"
+          placeholder="0"
+          size={10}
+          error={parseOffset(search.at || "0") === undefined && OFFSET_ERROR}
+          value={search.at}
+        />
+      )}
+      {search.start === "time" && (
+        <ParameterField
+          name="at"
+          label="Time"
+          type="datetime-local"
+          step={1}
+          error={!time && TIME_ERROR}
+          value={time ? localTime(time) : ""}
+          toParameter={utcOf}
+        />
+      )}
+      <ParameterField
+        name="partition"
+        label="Partition"
+        inputMode="numeric"
+        placeholder="All"
+        size={5}
+        error={isPartitionWrong && PARTITION_ERROR}
+        value={search.partition}
+        toParameter={trimmed}
+      />
+    </>
+  );
+}
+
+function ConditionFields({ search }: { search: Search }): JSX.Element {
+  const isJson = search.in === "json";
+  const lacksPath = isJson && search.path.trim() === "" && search.q !== "";
+  return (
+    <>
+      <SelectField
+        label="Search in"
+        options={PARTS}
+        value={search.in}
+        onChange={(part) => change({ in: part, path: "" })}
+      />
+      {(isJson || search.in === "header") && (
+        <ParameterField
+          key={search.in}
+          name="path"
+          label={isJson ? "Path" : "Header name"}
+          placeholder={isJson ? "items[0].sku" : "Any header"}
+          size={14}
+          error={lacksPath && "Enter the field's path."}
+          value={search.path}
+        />
+      )}
+      <SelectField
+        label="Comparison"
+        options={COMPARISONS}
+        value={search.op}
+        onChange={(op) => change({ op })}
+      />
+      {needsOperand(search) && (
+        <ParameterField
+          name="q"
+          label="Search for"
+          type="search"
+          placeholder={search.in === "anywhere" ? "Text in keys, values or headers" : undefined}
+          value={search.q}
+        />
+      )}
+    </>
+  );
+}
+
+export function RecordFilters({ search }: { search: Search }): JSX.Element {
+  return (
+    <div className="record-filters" role="search">
+      <StartFields search={search} />
+      <ConditionFields search={search} />
+    </div>
+  );
+}

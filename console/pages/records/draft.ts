@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// A record that is about to be produced, as the API takes it and as `weir produce` does.
+import type { RequestOf } from "../../api/client";
+import { operands, quote, weir } from "../../text/shell";
+import { base64, hexPairs, latin1, textOf, utf8 } from "./payload";
+
+export interface DraftHeader {
+  name: string;
+  value: string;
+}
+
+// A key or value that is undefined is null. The key is never empty.
+export interface Draft {
+  key?: Uint8Array;
+  value?: Uint8Array;
+  headers: DraftHeader[];
+  partition?: number;
+}
+
+export function produceRequest(topic: string, draft: Draft): RequestOf<"Records/ProduceRecord"> {
+  return {
+    name: `topics/${topic}`,
+    partition: draft.partition,
+    key: draft.key && base64(draft.key),
+    value: draft.value && base64(draft.value),
+    headers: draft.headers.map(({ name, value }) => ({
+      key: base64(utf8(name)),
+      value: base64(utf8(value)),
+    })),
+  };
+}
+
+// `weir produce` splits its input at the first separator, so the key must not contain it.
+function separatorAfter(key: Uint8Array): string {
+  const characters = latin1(key);
+  let separator = characters.includes(":") ? "|" : ":";
+  for (let number = 0; characters.includes(separator); number++) separator = `<${number}>`;
+  return separator;
+}
+
+function printCommand(bytes: Uint8Array): string {
+  const text = textOf(bytes);
+  if (text !== undefined) return `printf %s ${quote(text)}`;
+  return `printf '\\x${hexPairs(bytes).join("\\x")}'`;
+}
+
+export function produceCommand(topic: string, draft: Draft): string {
+  const { key, value, headers, partition } = draft;
+  const separator = key ? separatorAfter(key) : "";
+  const input = new Uint8Array([...(key ?? []), ...utf8(separator), ...(value ?? [])]);
+  const produce = weir(
+    ["produce", "--single-record"],
+    key && `--key-separator=${separator}`,
+    !value && "--empty-is-null",
+    partition !== undefined && `--partition=${partition}`,
+    headers.map((header) => `--header=${header.name}=${header.value}`),
+    operands(topic),
+  );
+  return `${printCommand(input)} | ${produce}`;
+}
