@@ -4,6 +4,7 @@ import { Groups } from "../pages/groups/Groups";
 import { Nodes } from "../pages/nodes/NodePage";
 import { Quorum } from "../pages/nodes/Quorum";
 import { Overview } from "../pages/overview/Overview";
+import { Security } from "../pages/security/Security";
 import { Topics } from "../pages/topics/TopicPage";
 import { Transactions } from "../pages/transactions/Transactions";
 import type { IconName } from "../ui/Icon";
@@ -22,4 +23,5 @@ export const ROUTES: Route[] = [
   { id: "transactions", label: "Transactions", View: Transactions },
   { id: "nodes", label: "Nodes", View: Nodes },
   { id: "quorum", label: "Quorum", View: Quorum },
+  { id: "security", label: "Security", View: Security },
 ];
