@@ -9,11 +9,11 @@
 
 #include "common/codec/payload.h"
 #include "common/host/homebound.h"
-#include "common/records/contents.h"
 #include "proto/node/leader_records.pb.h"
 #include "storage/partition/client_batches.h"
 #include "storage/records/calls.h"
 #include "storage/records/throttles.h"
+#include "storage/search/batch_contents.h"
 #include "storage/search/merge.h"
 #include "storage/search/partition_scan.h"
 
@@ -206,8 +206,7 @@ Answer<Bytes> FieldIn(const Pieces& fetched, const node::v1::LeaderDownloadReque
   const auto missing = Refuse(ErrorCode::kResourceNotFound,
                               offset + " holds no record: it was compacted or marks a transaction");
   if (!*batch || (*batch)->header.is_control() || (*batch)->header.count == 0) return missing;
-  const auto contents =
-      records::Contents::Of((*batch)->header, (*batch)->bytes, records::kBatchBytesMax);
+  const auto contents = search::BoundedContents(**batch);
   if (!contents) return std::unexpected(contents.error());
   for (records::RecordReader reader = contents->Records();;) {
     const auto record = reader.Next();

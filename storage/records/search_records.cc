@@ -19,8 +19,11 @@ using node::v1::ScanResponse;
 using search::Cursor;
 using search::Search;
 
-// How often a waiting search asks the leaders. With nothing new they read no records.
-constexpr Duration kTailInterval = std::chrono::milliseconds(250);
+// How often a waiting search asks the leaders. With nothing new they read no records, but they look
+// at every partition's offsets.
+Duration TailIntervalOf(const Selection& selection) {
+  return std::chrono::milliseconds(250 + std::ssize(selection.partitions) / 2);
+}
 
 Answer<Cursor> CursorOf(const Search& search, const Selection& selection) {
   const bool is_newest_first = search::IsNewestFirst(search);
@@ -134,7 +137,7 @@ host::Task<SearchRecordsResponse> FindPage(const Gateway& gateway, const Search&
                        response.reached_end() && clock.Now() < wait_until &&
                        response.scanned_bytes() < search.max_scan_bytes();
     if (!waits) break;
-    co_await gateway.Pause(std::min(kTailInterval, wait_until - clock.Now()));
+    co_await gateway.Pause(std::min(TailIntervalOf(selection), wait_until - clock.Now()));
   }
   const bool is_last =
       cursor.is_newest_first && response.reached_end() && response.unavailable().empty();

@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "common/records/contents.h"
+#include "storage/search/batch_contents.h"
 #include "storage/search/merge.h"
 
 namespace weir::search {
@@ -22,13 +22,24 @@ constexpr int kSkippedMax = 10;
 constexpr double kWindowGrowthMax = 64;
 constexpr double kWindowMax = 1e15;
 
+// A record with only the headers that a response may show.
+struct Match {
+  records::Record record;
+  int32_t header_count = 0;
+};
+
+Match MatchOf(const records::Record& record) {
+  const auto shown = record.headers | std::views::take(kHeadersMax);
+  return {{record.offset, record.timestamp, record.key, record.value, {shown.begin(), shown.end()}},
+          static_cast<int32_t>(record.headers.size())};
+}
+
 int32_t SizeOrNull(std::optional<std::string_view> bytes) {
   return bytes ? static_cast<int32_t>(bytes->size()) : -1;
 }
 
 void AddHeaders(const records::Record& record, size_t bytes_left, admin::v1::Record& out) {
-  out.set_header_count(static_cast<int32_t>(record.headers.size()));
-  for (const records::Header& header : record.headers | std::views::take(kHeadersMax)) {
+  for (const records::Header& header : record.headers) {
     // A truncated name could be taken for another one.
     if (header.key.size() > bytes_left) return;
     bytes_left -= header.key.size();
@@ -40,8 +51,9 @@ void AddHeaders(const records::Record& record, size_t bytes_left, admin::v1::Rec
   }
 }
 
-admin::v1::Record Truncated(const records::BatchHeader& batch, const records::Record& record,
+admin::v1::Record Truncated(const records::BatchHeader& batch, const Match& match,
                             size_t field_bytes) {
+  const records::Record& record = match.record;
   admin::v1::Record out;
   out.set_offset(record.offset.value());
   out.set_timestamp_ms(record.timestamp.ms);
@@ -50,6 +62,7 @@ admin::v1::Record Truncated(const records::BatchHeader& batch, const records::Re
   if (record.value) out.set_value(std::string(record.value->substr(0, field_bytes)));
   out.set_value_size(SizeOrNull(record.value));
   AddHeaders(record, field_bytes, out);
+  out.set_header_count(match.header_count);
   out.set_compression(std::string(codec::NameOf(batch.compression())));
   out.set_transactional(batch.is_transactional());
   return out;
@@ -132,7 +145,7 @@ void PartitionScan::ConsumeBackwards(const std::vector<Batch>& batches, Offset n
 
 void PartitionScan::ScanBatch(const Batch& batch, Range range) {
   if (batch.header.is_control() || batch.header.count == 0) return;
-  const auto contents = records::Contents::Of(batch.header, batch.bytes, records::kBatchBytesMax);
+  const auto contents = BoundedContents(batch);
   if (!contents) return Skip(batch.header, contents.error());
   const int64_t growth = std::ssize(contents->bytes()) - std::ssize(batch.bytes);
   totals_.set_scanned_bytes(totals_.scanned_bytes() + std::max<int64_t>(growth, 0));
@@ -140,7 +153,7 @@ void PartitionScan::ScanBatch(const Batch& batch, Range range) {
   // One match more than fits tells where the next page begins.
   const int wanted = search_.page_size() - result_.records_size() + 1;
   const bool is_newest_first = IsNewestFirst(search_);
-  std::deque<records::Record> matches;
+  std::deque<Match> matches;
   records::RecordReader reader = contents->Records();
   while (is_newest_first || std::ssize(matches) < wanted) {
     auto record = reader.Next();
@@ -148,11 +161,11 @@ void PartitionScan::ScanBatch(const Batch& batch, Range range) {
     if (!record || !*record || (*record)->offset >= range.end) break;
     if ((*record)->offset < range.start) continue;
     totals_.set_scanned_records(totals_.scanned_records() + 1);
-    if (filter_.Matches(**record)) matches.push_back(std::move(**record));
+    if (filter_.Matches(**record)) matches.push_back(MatchOf(**record));
     if (std::ssize(matches) > wanted) matches.pop_front();
   }
   if (is_newest_first) std::ranges::reverse(matches);
-  for (const records::Record& match : matches) {
+  for (const Match& match : matches) {
     Add(Truncated(batch.header, match, static_cast<size_t>(search_.max_field_bytes())));
     if (is_full()) return;
   }

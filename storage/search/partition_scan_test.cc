@@ -166,6 +166,20 @@ TEST(PartitionScan, EndsAPageAtItsSizeLimit) {
   EXPECT_EQ(scan.position(), 2);
 }
 
+TEST(PartitionScan, BoundsTheHeadersThatItReadsAndReturns) {
+  MemoryLog log;
+  for (const size_t count : {10'001U, 10'000U}) {
+    records::BatchBuilder builder;
+    builder.Add({1}, std::nullopt, "value", std::vector<records::Header>(count));
+    log.Append(builder.Build());
+  }
+  const auto response = ScanFromStart(log, {});
+  EXPECT_EQ(response.skipped_size(), 1);
+  ASSERT_EQ(response.partitions(0).records_size(), 1);
+  EXPECT_EQ(response.partitions(0).records(0).headers_size(), 100);
+  EXPECT_EQ(response.partitions(0).records(0).header_count(), 10'000);
+}
+
 TEST(PartitionScan, NamesABatchThatItCannotDecodeAndGoesOn) {
   MemoryLog log;
   records::BatchBuilder builder;
