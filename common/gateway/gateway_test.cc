@@ -123,9 +123,9 @@ TEST_F(HttpGateway, ReadsFieldsFromTheQuery) {
             R"(name: "topics/a" page_size: 7 partitions: 3 partitions: 1)");
   ASSERT_EQ(Get("Acls/ListAcls", "matching.principal=User:a+b"), 200);
   EXPECT_EQ(LastRequest<v1::ListAclsRequest>().matching().principal(), "User:a b");
-  ASSERT_EQ(Get("Topics/ListTopics", "read_mask=name,partition_count"), 200);
+  ASSERT_EQ(Get("Topics/ListTopics", "read_mask=topics.name,next_page_token"), 200);
   EXPECT_THAT(LastRequest<v1::ListTopicsRequest>().read_mask().paths(),
-              testing::ElementsAre("name", "partition_count"));
+              testing::ElementsAre("topics.name", "next_page_token"));
   for (const char* query : {"filter=%FF", "filter=%", "filter=a&filter=b", "filter.a=b", "a=b"}) {
     EXPECT_EQ(Get("Topics/ListTopics", query), 400) << query;
   }
@@ -237,7 +237,8 @@ TEST_F(HttpGateway, TranslatesLargeMessagesBesideTheStrand) {
 
 TEST_F(HttpGateway, DoesNotReadForAClientThatHasLeft) {
   http::Request request = PostOf("Topics/ListTopics", "{}");
-  request.connection = std::weak_ptr<const void>();
+  request.connection = std::make_shared<http::ConnectionStatus>();
+  request.connection->is_open = false;
   Send(request);
   EXPECT_TRUE(requests_.empty());
 }

@@ -82,9 +82,9 @@ void Connection::Accept(std::unique_ptr<host::Arrival> arrival, bool is_tls) {
 }
 
 Connection::Priority Connection::priority() const {
-  // Whether its client is authenticated may be just what the responder is finding out.
-  if (state_ == State::kServing) return Priority::kWorking;
-  if (!is_authenticated_) return Priority::kUnauthenticated;
+  if (!status_->is_authenticated) {
+    return state_ == State::kServing ? Priority::kAuthenticating : Priority::kUnauthenticated;
+  }
   return state_ == State::kIdle ? Priority::kIdle : Priority::kWorking;
 }
 
@@ -127,7 +127,7 @@ void Connection::End() {
   parser_.reset();
   request_memory_ = nullptr;
   response_memory_ = nullptr;
-  is_open_ = nullptr;
+  status_->is_open = false;
   socket_ = nullptr;
   tls_detection_ = nullptr;
 }
@@ -195,7 +195,7 @@ void Connection::Serve() {
   request.caller = caller_;
   request.caller.authorization = std::move(authorization);
   request.caller.certificate = socket_->peer_certificate();
-  request.connection = is_open_;
+  request.connection = status_;
   // The body counts for as long as the responder works on it, even if the client disconnects.
   server_->responder(
       std::move(request),
@@ -207,7 +207,6 @@ void Connection::Serve() {
 
 void Connection::OnResponse(Response response) {
   if (state_ != State::kServing) return;
-  is_authenticated_ |= response.is_authenticated;
   response_memory_ = ReservationOf(server_, server_->response_bytes);
   if (response.body.size() > kSmallResponseBytes &&
       !response_memory_->GrowTo(response.body.size(), options().total_response_bytes_max)) {

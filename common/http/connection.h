@@ -48,7 +48,7 @@ class Connection final : public host::SocketEvents,
                          public std::enable_shared_from_this<Connection> {
  public:
   // At the connection limit, the lowest is closed first.
-  enum class Priority : uint8_t { kUnauthenticated, kIdle, kWorking };
+  enum class Priority : uint8_t { kUnauthenticated, kAuthenticating, kIdle, kWorking };
 
   explicit Connection(std::shared_ptr<ServerState> server);
 
@@ -98,11 +98,9 @@ class Connection final : public host::SocketEvents,
   Instant active_at_;
   State state_ = State::kIdle;
   host::Caller caller_;
-  bool is_authenticated_ = false;
+  const std::shared_ptr<ConnectionStatus> status_ = std::make_shared<ConnectionStatus>();
   std::shared_ptr<void> tls_detection_;
   std::shared_ptr<host::Socket> socket_;
-  // Request::connection refers to it.
-  std::shared_ptr<const void> is_open_ = std::make_shared<char>();
   // Read, and not yet parsed: the beginning of pipelined requests.
   std::string unparsed_;
 

@@ -66,14 +66,14 @@ class HttpKeepAlive : public testing::Test {
   }
 
   void Serve(Request request, Respond respond) {
-    if (request.path == "/late") {
+    if (request.path == "/login" || request.path == "/late") request.MarkAuthenticated();
+    if (request.path == "/late" || request.path == "/slow-login") {
       late_.emplace_back(std::move(request), std::move(respond));
       return;
     }
     Response response = Words(200, "<" + request.query + request.body.ToString() + ">");
     if (request.path == "/large") response.body = Bytes::FromString(std::string(16 * kMib, 'x'));
     if (request.path == "/header") response.headers = {{"Location", "a\r\nSet-Cookie: b"}};
-    response.is_authenticated = request.path == "/login";
     respond(std::move(response));
   }
 
@@ -211,6 +211,21 @@ TEST_F(HttpKeepAlive, StrangersDoNotPushOutUsers) {
   for (int i = 0; i < 8; ++i) Connect(i % 2 == 0 ? "" : "GET /");
   EXPECT_TRUE(stranger->has_ended);
   EXPECT_FALSE(working->has_ended || idle->has_ended || uploading->has_ended);
+}
+
+TEST_F(HttpKeepAlive, SparesALoginInProgress) {
+  const Client idle = Connect(Get("/login"));
+  const Client login = Connect(Get("/slow-login"));
+  for (int i = 0; i < 3; ++i) Connect(Get("/late"));
+  EXPECT_TRUE(idle->has_ended);
+  EXPECT_FALSE(login->has_ended);
+}
+
+TEST_F(HttpKeepAlive, AFloodOfLoginsKeepsNobodyOut) {
+  const Client idle = Connect(Get("/login"));
+  for (int i = 0; i < 8; ++i) Connect(Get("/slow-login"));
+  EXPECT_THAT(Connect(Get("/login"))->received, StartsWith("HTTP/1.1 200"));
+  EXPECT_FALSE(idle->has_ended);
 }
 
 TEST_F(HttpKeepAlive, RefusesAConnectionOnlyWhenAllAreWorking) {

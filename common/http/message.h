@@ -4,7 +4,6 @@
 
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -19,6 +18,12 @@ namespace weir::http {
 // Names and values, in order. A name may repeat.
 using Headers = std::vector<std::pair<std::string, std::string>>;
 
+// Shared between a connection and its requests, on the server's strand.
+struct ConnectionStatus {
+  bool is_open = true;
+  bool is_authenticated = false;
+};
+
 struct Request {
   // In upper case. A HEAD request arrives as GET, and the server omits the response's body.
   std::string method;
@@ -29,8 +34,8 @@ struct Request {
   Headers headers = {};
   Bytes body = {};
   host::Caller caller = {};
-  // Expires when the client disconnects. Empty in a request that no server has read.
-  std::optional<std::weak_ptr<const void>> connection = {};
+  // Null in a request that no server has read.
+  std::shared_ptr<ConnectionStatus> connection = {};
 
   // The first header with this lower-case name; empty if there is none.
   std::string_view Header(std::string_view name) const {
@@ -40,7 +45,13 @@ struct Request {
     return {};
   }
 
-  bool is_cancelled() const { return connection && connection->expired(); }
+  // The client has disconnected.
+  bool is_cancelled() const { return connection && !connection->is_open; }
+
+  // At the connection limit, the server then closes other connections first.
+  void MarkAuthenticated() const {
+    if (connection) connection->is_authenticated = true;
+  }
 };
 
 struct Response {
@@ -49,8 +60,6 @@ struct Response {
   std::string type = "text/plain; charset=utf-8";
   // Further headers. The server replaces control characters in their values with blanks.
   Headers headers = {};
-  // The client was authenticated, so at the connection limit the server closes others first.
-  bool is_authenticated = false;
 };
 
 inline Response Words(int status, const std::string& line) {

@@ -25,6 +25,22 @@ void ServePage(const Pages& pages, const Request& request, Respond respond) {
   with_allow(Words(404, words));
 }
 
+using Connections = std::vector<std::shared_ptr<Connection>>;
+
+// The end, if none may be closed. Logins in progress are spared unless there is a flood of them.
+Connections::iterator LeastValuable(Connections& connections) {
+  using enum Connection::Priority;
+  const auto logins = std::ranges::count(connections, kAuthenticating, &Connection::priority);
+  const bool spares_logins = logins <= std::ssize(connections) / 4;
+  auto rank = [spares_logins](const std::shared_ptr<Connection>& connection) {
+    const Connection::Priority priority = connection->priority();
+    return std::pair(priority == kAuthenticating && spares_logins ? kWorking : priority,
+                     connection->active_at());
+  };
+  const auto least = std::ranges::min_element(connections, {}, rank);
+  return rank(*least).first == kWorking ? connections.end() : least;
+}
+
 }  // namespace
 
 Transport Transport::Of(const security::Settings& settings, std::string_view listener) {
@@ -71,13 +87,9 @@ void Server::Accept(std::unique_ptr<host::Arrival> arrival) {
 }
 
 bool Server::CloseOneConnection() {
-  auto victim = connections_.begin();
-  if (state_->options.keeps_alive) {
-    victim = std::ranges::min_element(connections_, {}, [](const auto& connection) {
-      return std::pair(connection->priority(), connection->active_at());
-    });
-    if ((*victim)->priority() == Connection::Priority::kWorking) return false;
-  }
+  const auto victim =
+      state_->options.keeps_alive ? LeastValuable(connections_) : connections_.begin();
+  if (victim == connections_.end()) return false;
   (*victim)->Drop("the connection limit is reached");
   connections_.erase(victim);
   return true;

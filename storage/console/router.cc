@@ -121,11 +121,8 @@ void Router::ServeApi(http::Request request, http::Respond respond) {
     if (!caller) return respond(LoginFailure(caller.error(), *held));
     http::Request authenticated = *held;
     authenticated.caller = *std::move(caller);
-    backends_.api(std::move(authenticated),
-                  [respond = std::move(respond)](http::Response response) mutable {
-                    response.is_authenticated = true;
-                    respond(std::move(response));
-                  });
+    authenticated.MarkAuthenticated();
+    backends_.api(std::move(authenticated), std::move(respond));
   };
   backends_.authenticate(*held, lifetime_.Bind(std::move(serve)));
 }

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <memory>
 #include <string>
 #include <utility>
 
@@ -18,6 +19,7 @@ class ConsoleRouter : public testing::Test {
  protected:
   // The status, or the path that reached a backend.
   std::string Send(http::Request request) {
+    request.connection = connection_;
     router_.Serve(std::move(request), [this](http::Response got) { response_ = std::move(got); });
     return response_.status == 200 ? response_.body.ToString() : std::to_string(response_.status);
   }
@@ -41,6 +43,8 @@ class ConsoleRouter : public testing::Test {
                         done(Refuse(ErrorCode::kSaslAuthenticationFailed, "log in"));
                       },
                   .api = Echo}};
+  const std::shared_ptr<http::ConnectionStatus> connection_ =
+      std::make_shared<http::ConnectionStatus>();
   http::Response response_;
 };
 
@@ -100,13 +104,13 @@ TEST_F(ConsoleRouter, RequiresJsonOfAPost) {
 TEST_F(ConsoleRouter, AsksForALoginWithoutOpeningTheBrowsersDialog) {
   is_logged_in_ = false;
   EXPECT_EQ(Get("/api"), "401");
-  EXPECT_FALSE(response_.is_authenticated);
+  EXPECT_FALSE(connection_->is_authenticated);
   EXPECT_THAT(response_.headers, Contains(Pair("WWW-Authenticate", HasSubstr("Basic"))));
   EXPECT_EQ(Get("/api/a", {{"origin", "http://node-1:9295"}}), "401");
   EXPECT_THAT(response_.headers, Contains(Pair("WWW-Authenticate", HasSubstr("Bearer"))));
   is_logged_in_ = true;
   EXPECT_EQ(Get("/api"), "/api");
-  EXPECT_TRUE(response_.is_authenticated);
+  EXPECT_TRUE(connection_->is_authenticated);
 }
 
 TEST_F(ConsoleRouter, WorksWhetherOrNotTheProxyRemovesItsPath) {

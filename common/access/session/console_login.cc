@@ -279,7 +279,7 @@ void ConsoleLogin::OpenSession(const http::Request& request, const host::Caller&
                 host_.clock.Now());
   security_.audit.Record(LoginEvent{caller, mechanism, "", ""});
   SetSessionCookie(request, id, response);
-  response.is_authenticated = true;
+  request.MarkAuthenticated();
 }
 
 void ConsoleLogin::CloseSessions(const http::Request& request) {
@@ -345,10 +345,7 @@ http::Response ConsoleLogin::Describe(const security::Identity* identity, bool h
                  {"node_id", config_.node_id.value()},
                  {"version", config_.version}});
   }
-  http::Response response =
-      gateway::JsonResponse(json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
-  response.is_authenticated = identity != nullptr && identity->method != LoginMethod::kNone;
-  return response;
+  return gateway::JsonResponse(json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
 }
 
 }  // namespace weir::access
