@@ -38,6 +38,13 @@ FLAGS = [
     "--no-proxy-server",
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
     "--hide-scrollbars",
+    # Pages reuse one process, and the browser draws none of its own: less than half the CPU time.
+    "--disable-site-isolation-trials",
+    (
+        "--disable-features=BackForwardCache,SpareRendererForSitePerProcess,RenderDocument,"
+        "WebUIOmniboxPopup,WebUIOmniboxAimPopup,PreloadTopChromeWebUI,InitialWebUI,"
+        "WebUIReloadButton,PaintHolding,AutofillServerCommunication,OptimizationHints"
+    ),
     "--force-prefers-reduced-motion",
 ]
 # React replaces elements and moves them while a test looks.
@@ -79,17 +86,22 @@ class Browser(contextlib.ExitStack):
 
     def reset(self) -> None:
         """Closes the page, and forgets logins, the theme and the window's size."""
-        self.script("if (location.protocol.startsWith('http')) localStorage.clear()")
-        self.driver.get("about:blank")
+        if self.script("return location.protocol").startswith("http"):
+            self.script("localStorage.clear()")
+            # Unlike about:blank, a file of the same server needs no new process.
+            with contextlib.suppress(exceptions.WebDriverException):
+                self.driver.get(self.script("return new URL('icon.svg', location.href).href"))
         self.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
         self.resize(*DESKTOP)
         self.prefer_theme("light")
 
     def open(self, url: str) -> None:
         """Loads the page anew, even if only the fragment differs."""
-        if self.driver.current_url != "about:blank":
-            self.driver.get("about:blank")
-        self.driver.get(url)
+        if self.script("return location.href").partition("#")[0] == url.partition("#")[0]:
+            self.script("history.replaceState(null, '', arguments[0])", url)
+            self.driver.refresh()
+        else:
+            self.driver.get(url)
 
     def go(self, fragment: str) -> None:
         """Changes the view of the open page, as a link does: go("topics?q=a")."""
