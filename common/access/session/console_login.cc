@@ -240,7 +240,8 @@ void ConsoleLogin::ServeOidcStart(const http::Request& request, http::Respond re
               url, response);
     respond(std::move(response));
   };
-  oidc_->Start(RedirectUriOf(url), ViewOf(request), std::move(finish));
+  oidc_->Start(std::string(HostOf(request.caller)), RedirectUriOf(url), ViewOf(request),
+               std::move(finish));
 }
 
 void ConsoleLogin::ServeOidcCallback(const http::Request& request, http::Respond respond) {

@@ -38,10 +38,10 @@ OidcClient::OidcClient(host::Host host, const security::OAuthSettings& oauth,
       queue_(host.work),
       tokens_(host, ForIdTokens(oauth, client_id_), &providers_, queue_) {}
 
-void OidcClient::Start(std::string redirect_uri, std::string view,
+void OidcClient::Start(const std::string& address, std::string redirect_uri, std::string view,
                        Callback<void(Result<Redirect>)> done) {
-  Discover([this, redirect_uri = std::move(redirect_uri), view = std::move(view),
-            done = std::move(done)](const Result<OidcProvider>& provider) mutable {
+  Discover(address, [this, redirect_uri = std::move(redirect_uri), view = std::move(view),
+                     done = std::move(done)](const Result<OidcProvider>& provider) mutable {
     if (!provider) return done(std::unexpected(provider.error()));
     const std::string state = security::EncodeBase64Url(host_.random.NextBytes(24));
     done(Redirect{AuthorizationUrl(*provider, AttemptOf(state, redirect_uri)),
@@ -66,16 +66,16 @@ void OidcClient::Finish(const Return& returned, Callback<void(OidcResult)> done)
     return finish(Failed(OidcFailure::kDenied, "the provider has returned the error " +
                                                    security::QuotedForLog(returned.error)));
   }
-  Discover(
-      [this, returned, finish = std::move(finish)](const Result<OidcProvider>& provider) mutable {
-        if (!provider) return finish(Failed(OidcFailure::kProvider, provider.error().message));
-        Redeem(*provider, returned, std::move(finish));
-      });
+  Discover(returned.address, [this, returned, finish = std::move(finish)](
+                                 const Result<OidcProvider>& provider) mutable {
+    if (!provider) return finish(Failed(OidcFailure::kProvider, provider.error().message));
+    Redeem(*provider, returned, std::move(finish));
+  });
 }
 
-void OidcClient::Discover(Callback<void(Result<OidcProvider>)> done) {
+void OidcClient::Discover(const std::string& address, Callback<void(Result<OidcProvider>)> done) {
   if (provider_ && host_.clock.Now() < rediscover_at_) return done(*provider_);
-  Call(DiscoveryRequest(issuer_),
+  Call(address, DiscoveryRequest(issuer_),
        [this, done = std::move(done)](const Result<std::string>& document) mutable {
          const auto provider =
              document ? ParseDiscovery(*document, issuer_) : std::unexpected(document.error());
@@ -91,7 +91,7 @@ void OidcClient::Discover(Callback<void(Result<OidcProvider>)> done) {
 void OidcClient::Redeem(const OidcProvider& provider, const Return& returned,
                         Callback<void(OidcResult)> done) {
   const OidcAttempt attempt = AttemptOf(returned.state, returned.redirect_uri);
-  Call(TokenRequest(provider, attempt, returned.code, client_secret_),
+  Call(returned.address, TokenRequest(provider, attempt, returned.code, client_secret_),
        [this, attempt, address = returned.address,
         done = std::move(done)](const Result<std::string>& response) mutable {
          const auto token = response ? ParseTokenResponse(*response) : response;
@@ -117,19 +117,20 @@ void OidcClient::Verify(const std::string& address, const std::string& token, Oi
   tokens_.Verify(address, token, std::move(verified));
 }
 
-void OidcClient::Call(IssuerRequest request, Fetched done) {
-  if (calls_ == kCallsMax) {
+void OidcClient::Call(const std::string& address, IssuerRequest request, Fetched done) {
+  if (calls_.size() == kCallsMax || calls_.count(address) == kCallsPerAddressMax) {
     return done(Fail(Error::Kind::kUnavailable, "too many logins are waiting for the issuer"));
   }
-  ++calls_;
-  Poll(providers_.CallIssuer(std::move(request)), std::move(done));
+  Poll(providers_.CallIssuer(std::move(request)),
+       [this, entry = calls_.insert(address),
+        done = std::move(done)](Result<std::string> response) mutable {
+         calls_.erase(entry);
+         done(std::move(response));
+       });
 }
 
 void OidcClient::Poll(std::unique_ptr<IssuerCall> call, Fetched done) {
-  if (auto response = call->Poll()) {
-    --calls_;
-    return done(*std::move(response));
-  }
+  if (auto response = call->Poll()) return done(*std::move(response));
   auto again = [this, call = std::move(call), done = std::move(done)]() mutable {
     Poll(std::move(call), std::move(done));
   };

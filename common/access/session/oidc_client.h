@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,7 +46,9 @@ struct OidcResult {
 class OidcClient {
  public:
   static constexpr Duration kLoginTimeMax = std::chrono::minutes(10);
-  static constexpr size_t kCallsMax = 16;
+  // Requests to the provider at a time.
+  static constexpr size_t kCallsMax = 32;
+  static constexpr size_t kCallsPerAddressMax = 8;
 
   struct Redirect {
     std::string url;
@@ -67,18 +70,19 @@ class OidcClient {
              const ConsoleLoginConfig& config);
 
   // Both may call `done` within the call.
-  void Start(std::string redirect_uri, std::string view, Callback<void(Result<Redirect>)> done);
+  void Start(const std::string& address, std::string redirect_uri, std::string view,
+             Callback<void(Result<Redirect>)> done);
   void Finish(const Return& returned, Callback<void(OidcResult)> done);
 
  private:
   using Fetched = Callback<void(Result<std::string>)>;
 
-  void Discover(Callback<void(Result<OidcProvider>)> done);
+  void Discover(const std::string& address, Callback<void(Result<OidcProvider>)> done);
   void Redeem(const OidcProvider& provider, const Return& returned,
               Callback<void(OidcResult)> done);
   void Verify(const std::string& address, const std::string& token, OidcAttempt attempt,
               Callback<void(OidcResult)> done);
-  void Call(IssuerRequest request, Fetched done);
+  void Call(const std::string& address, IssuerRequest request, Fetched done);
   void Poll(std::unique_ptr<IssuerCall> call, Fetched done);
 
   std::string Sign(std::string_view purpose, std::string_view text) const;
@@ -98,7 +102,8 @@ class OidcClient {
   TokenVerifier tokens_;
   std::optional<OidcProvider> provider_;
   Instant rediscover_at_;
-  size_t calls_ = 0;
+  // The client address of each request in progress.
+  std::multiset<std::string> calls_;
   Lifetime lifetime_;
 };
 

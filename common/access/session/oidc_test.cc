@@ -159,9 +159,15 @@ TEST_F(OidcLogin, SendsTheProvidersFailuresToTheLoginPageAndTheAuditLog) {
 
 TEST_F(OidcLogin, BoundsTheCallsToAProviderThatHangs) {
   issuer_.responses.clear();
-  for (size_t i = 0; i < OidcClient::kCallsMax; ++i) {
-    login_->Serve(RequestFor("GET", "/auth/oidc/start"), [](const http::Response&) {});
-  }
+  auto flood_from = [this](size_t machine) {
+    caller_.address = "10.0.1." + std::to_string(machine) + ":40000";
+    for (size_t i = 0; i < OidcClient::kCallsMax; ++i) {
+      login_->Serve(RequestFor("GET", "/auth/oidc/start"), [](const http::Response&) {});
+    }
+  };
+  flood_from(0);
+  EXPECT_EQ(issuer_.requests.size(), OidcClient::kCallsPerAddressMax);
+  for (size_t machine = 1; machine < 10; ++machine) flood_from(machine);
   EXPECT_EQ(Start(""), "../../?login_error=provider");
   EXPECT_EQ(issuer_.requests.size(), OidcClient::kCallsMax);
   EXPECT_EQ(LogInAs("alice", "secret").status, 200);
