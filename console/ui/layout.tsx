@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The parts that a page is laid out with.
-import { useEffect } from "react";
+import { useEffect, useRef } from "react";
 import type { ReactNode } from "react";
 
 export type Tone = "neutral" | "good" | "warning" | "bad" | "accent";
@@ -130,8 +130,14 @@ interface TabsProps {
 }
 
 export function Tabs({ current, tabs }: TabsProps): JSX.Element {
+  const nav = useRef<HTMLElement>(null);
+  useEffect(() => {
+    // On a phone the last tabs are out of sight.
+    const link = nav.current?.querySelector<HTMLElement>("[aria-current]");
+    if (link) nav.current?.scrollTo({ left: link.offsetLeft - nav.current.clientWidth / 2 });
+  }, [current]);
   return (
-    <nav className="tabs" aria-label="Sections">
+    <nav ref={nav} className="tabs" aria-label="Sections">
       {tabs.map(({ id, label, href }) => (
         <a key={id} href={href} aria-current={id === current ? "page" : undefined}>
           {label}
