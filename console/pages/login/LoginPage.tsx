@@ -92,7 +92,7 @@ export function LoginPage({ session }: { session: Session }): JSX.Element {
         <header>
           <img src="icon.svg" alt="" width={40} height={40} />
           <h1>Log in to Weir</h1>
-          <p className="muted">You will see and do what your ACLs allow.</p>
+          <p className="muted">The console acts with your permissions.</p>
         </header>
         {failure && (
           <Notice tone="bad">{failure} Try again; the log of the node has the details.</Notice>

@@ -56,7 +56,10 @@ function Outcome({ fields }: AuditEvent): JSX.Element {
 
 function summaryOf({ fields }: AuditEvent): string {
   const claimed = fields.get("event") === "login" && fields.get("resource");
-  const parts = [claimed, fields.get("reason"), fields.get("request")].filter(Boolean);
+  const request = fields
+    .get("request")
+    ?.replace(/ request_id: \w+|\b(resource|pattern)_type: \w+ /g, "");
+  const parts = [claimed, fields.get("reason"), request].filter(Boolean);
   return (
     parts.join(": ") || `from ${fields.get("address") ?? NONE} at ${fields.get("listener") ?? NONE}`
   );
@@ -124,7 +127,8 @@ function Events({
   ];
   const empty = (
     <Empty icon="search" title={isFiltered ? "No event matches" : "No events yet"}>
-      {page.budget_exhausted && "The search has not reached the oldest event. Next searches on."}
+      {page.budget_exhausted &&
+        "Only a part of the log was searched. Choose Next to search older events."}
     </Empty>
   );
   const missing = page.unavailable.length;

@@ -92,14 +92,14 @@ function QuestionForm({ asked }: { asked: Question }): JSX.Element {
         <TextField
           label="Groups"
           placeholder="Optional"
-          hint="In the user's token, with commas"
+          hint="Separated by commas"
           value={draft.groups}
           onChange={(groups) => edit({ groups })}
         />
         <TextField
           label="Client address"
           placeholder="Optional"
-          hint="For ACLs that name a host"
+          hint="For ACLs with a host"
           value={draft.host}
           onChange={(host) => edit({ host })}
         />
@@ -143,8 +143,8 @@ function Decision({ asked }: { asked: Question }): JSX.Element {
       {({ allowed, reason, rule, enforced }) => (
         <div className="stack">
           <Notice tone={allowed ? "good" : "bad"}>
-            <h3>{allowed ? "Allowed" : enforced ? "Denied" : "Would be denied"}</h3>
-            {reason[0].toUpperCase() + reason.slice(1)}.
+            <strong>{reason.charAt(0).toUpperCase() + reason.slice(1)}.</strong>
+            {!allowed && !enforced && " The request succeeds anyway, as ACLs are only logged."}
           </Notice>
           {rule && (
             <div className="preview">
