@@ -21,6 +21,8 @@ constexpr int kSkippedMax = 10;
 // A window in which compaction left nothing grows by this factor.
 constexpr double kWindowGrowthMax = 64;
 constexpr double kWindowMax = 1e15;
+// Enough to grow a window over any gap, and to bisect it.
+constexpr int kGapReadsMax = 64;
 
 // A record with only the headers that a response may show.
 struct Match {
@@ -86,10 +88,20 @@ bool PartitionScan::is_at_end() const {
   return IsNewestFirst(search_) ? position_ <= range_.start : position_ >= range_.end;
 }
 
-Offset PartitionScan::WindowStart() const { return std::max(range_.start, position_ - window_); }
+bool PartitionScan::has_budget() const {
+  if (totals_.scanned_bytes() < budget_bytes_) return true;
+  // Every call starts with a window of one offset, so it would never get across a long gap.
+  return budget_bytes_ > 0 && !has_seen_batch_ && reads_ < kGapReadsMax;
+}
+
+Offset PartitionScan::WindowStart() const {
+  const Offset start = std::max(range_.start, position_ - window_);
+  if (position_ <= short_read_end_) return start;
+  return std::max(start, short_read_end_ + (position_ - short_read_end_) / 2);
+}
 
 std::optional<PartitionScan::Read> PartitionScan::NextRead() const {
-  if (is_full() || is_at_end() || totals_.scanned_bytes() >= budget_bytes_) return std::nullopt;
+  if (is_full() || is_at_end() || !has_budget()) return std::nullopt;
   return Read{IsNewestFirst(search_) ? WindowStart() : position_, read_bytes_};
 }
 
@@ -101,7 +113,8 @@ void PartitionScan::Consume(const Fetched& fetched) {
     batches.push_back(std::move(**batch));
   }
   // Reads grow, but not far beyond what is left of the budget.
-  const auto left = static_cast<size_t>(budget_bytes_ - totals_.scanned_bytes());
+  const auto left =
+      static_cast<size_t>(std::max<int64_t>(budget_bytes_ - totals_.scanned_bytes(), 0));
   read_bytes_ = std::max(read_bytes_, std::min({read_bytes_ * 2, kReadBytesMax, left}));
   if (IsNewestFirst(search_)) {
     ConsumeBackwards(batches, fetched.next);
@@ -109,6 +122,7 @@ void PartitionScan::Consume(const Fetched& fetched) {
     ConsumeForwards(batches, fetched.next);
   }
   totals_.set_scanned_bytes(totals_.scanned_bytes() + static_cast<int64_t>(fetched.read_bytes));
+  ++reads_;
 }
 
 void PartitionScan::ConsumeForwards(const std::vector<Batch>& batches, Offset next) {
@@ -124,8 +138,7 @@ void PartitionScan::ConsumeBackwards(const std::vector<Batch>& batches, Offset n
   const Offset from = WindowStart();
   const Offset to = position_;
   if (next < to) {
-    // The window was too wide for one read. A window of one offset always fits.
-    window_ = std::max<int64_t>(1, std::min(next - from, (to - from) / 2));
+    short_read_end_ = next;
     return;
   }
   size_t window_bytes = 1;
@@ -144,6 +157,7 @@ void PartitionScan::ConsumeBackwards(const std::vector<Batch>& batches, Offset n
 }
 
 void PartitionScan::ScanBatch(const Batch& batch, Range range) {
+  has_seen_batch_ = true;
   if (batch.header.is_control() || batch.header.count == 0) return;
   const auto contents = BoundedContents(batch);
   if (!contents) return Skip(batch.header, contents.error());

@@ -53,6 +53,7 @@ class PartitionScan {
  private:
   bool is_full() const { return result_.has_next_timestamp_ms(); }
   bool is_at_end() const;
+  bool has_budget() const;
   Offset WindowStart() const;
   void ConsumeForwards(const std::vector<records::BatchRun::Batch>& batches, Offset next);
   void ConsumeBackwards(const std::vector<records::BatchRun::Batch>& batches, Offset next);
@@ -69,6 +70,11 @@ class PartitionScan {
   // Both start small, for a page is often near the end, and grow.
   size_t read_bytes_ = 32 << 10;
   int64_t window_ = 1;
+  // Where the last read ended that did not cover its window. Later windows bisect what lies above
+  // it, and one of a single offset is always covered.
+  Offset short_read_end_ = Offset::Max();
+  int reads_ = 0;
+  bool has_seen_batch_ = false;
   node::v1::ScannedPartition result_;
   size_t page_bytes_ = 0;
   // Only the counts and the skipped batches.

@@ -79,7 +79,7 @@ class Paging : public testing::TestWithParam<uint64_t> {
     const RecordFilter filter = *RecordFilter::Compile(search);
     std::vector<Offset> positions(logs_.size(), IsNewestFirst(search) ? Offset::Max() : Offset());
     std::vector<Place> found;
-    for (int pages = 0; pages < 100'000; ++pages) {
+    for (int pages = 0; pages < 500; ++pages) {
       node::v1::ScanResponse scans;
       for (size_t i = 0; i < logs_.size(); ++i) {
         PartitionScan scan(search, filter, static_cast<int32_t>(i), {logs_[i].start, logs_[i].end},
