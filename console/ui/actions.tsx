@@ -64,6 +64,9 @@ export function ActionButton({ label, children, ...rest }: ActionButtonProps): J
   );
 }
 
+const PREVIEW_DELAY_MS = 150;
+const PREVIEW_RETRY_MS = 2000;
+
 interface Preview {
   command: string;
   content?: ReactNode;
@@ -93,13 +96,18 @@ function usePreview({ command, isReady = true, preview }: ActionDialogProps): Pr
   useEffect(() => {
     if (!isReady) return undefined;
     const cancel = new AbortController();
-    const timer = setTimeout(async () => {
-      const outcome = await latest.current?.(cancel.signal).then(
-        (content) => ({ content }),
-        (thrown) => ({ error: ApiError.from(thrown) }),
-      );
-      if (!cancel.signal.aborted) setShown({ command, ...outcome });
-    }, 150);
+    const load = async (): Promise<void> => {
+      const outcome: Omit<Preview, "command"> | undefined = await latest
+        .current?.(cancel.signal)
+        .then(
+          (content) => ({ content }),
+          (thrown) => ({ error: ApiError.from(thrown) }),
+        );
+      if (cancel.signal.aborted) return;
+      setShown({ command, ...outcome });
+      if (outcome?.error?.isTransient) timer = setTimeout(load, PREVIEW_RETRY_MS);
+    };
+    let timer = setTimeout(load, PREVIEW_DELAY_MS);
     return () => {
       clearTimeout(timer);
       cancel.abort();
