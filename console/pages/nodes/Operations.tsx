@@ -112,11 +112,11 @@ function OperationActions({ operation }: { operation: Operation }): JSX.Element 
   return (
     <div className="row">
       {operation.pace && (
-        <ActionButton label="Throttle">
+        <ActionButton label="Throttle" kind="quiet">
           {(close) => <ThrottleDialog operation={operation} onClose={close} />}
         </ActionButton>
       )}
-      <ActionButton label="Cancel" kind="danger">
+      <ActionButton label="Cancel" kind="quiet">
         {(close) => <CancelDialog operation={operation} onClose={close} />}
       </ActionButton>
     </div>

@@ -73,7 +73,7 @@ function columns({ leader, last_index }: DescribeQuorumResponse): Column<Voter>[
       cell: ({ controller_id: id, learner }) =>
         id !== leader &&
         !learner && (
-          <ActionButton label="Make leader">
+          <ActionButton label="Make leader" kind="quiet">
             {(close) => <TransferDialog id={id} onClose={close} />}
           </ActionButton>
         ),

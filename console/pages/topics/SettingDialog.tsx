@@ -9,12 +9,12 @@ import { ActionDialog } from "../../ui/actions";
 import { SelectField, TextField } from "../../ui/controls";
 import { Details } from "../../ui/layout";
 import { Notice } from "../../ui/states";
-import { choicesOf, dataLoss, parseSetting, readable, unitOf } from "./settings";
+import { INT64_MAX, choicesOf, dataLoss, parseSetting, readable, unitOf } from "./settings";
 
 export function SettingValue({ name, value }: { name: string; value: string }): JSX.Element {
   if (value === "") return <span className="muted">empty</span>;
   const meaning = readable(name, value);
-  if (!meaning) return <>{value}</>;
+  if (!meaning || value === INT64_MAX) return <>{meaning ?? value}</>;
   return (
     <span className="nowrap">
       {meaning} <code className="muted">({value})</code>

@@ -31,6 +31,7 @@ function KeyFigures({ topic, figures }: TopicProps): JSX.Element {
       <Stat label="Size" value={figures ? bytes(figures.size_bytes) : NONE} />
       <Stat label="Produced" value={figures ? byteRate(figures.in_bytes_per_second) : NONE} />
       <Stat label="Consumed" value={figures ? byteRate(figures.out_bytes_per_second) : NONE} />
+      <Stat label="Created" value={timestamp(topic.created_at_ms).slice(0, 10)} />
     </Stats>
   );
 }
@@ -84,7 +85,6 @@ function TopicPage({ name }: { name: string }): JSX.Element {
       title={name}
       parent={{ label: "Topics", href: href(["topics"]) }}
       status={figures && <TopicBadges topic={figures} />}
-      description={topic && `Created ${timestamp(topic.created_at_ms)}`}
       actions={topic && <TopicActions topic={topic} />}
     >
       <Loaded query={query}>

@@ -13,6 +13,9 @@ import { EditSettingDialog, ResetSettingDialog, SettingValue } from "./SettingDi
 
 const COMMON = ["cleanup.policy", "retention.ms", "retention.bytes", "min.insync.replicas"];
 
+// The API lists these for a topic, but only the cluster or a node can have them.
+const NOT_OF_TOPICS = /\.throttled\.rate$|^weir\.failed\.directory\./;
+
 function isOverridden(config: Config): boolean {
   return config.source === "topic";
 }
@@ -57,7 +60,7 @@ function columns(topic: string): Column<Config>[] {
               {(close) => <ResetSettingDialog topic={topic} config={config} onClose={close} />}
             </ActionButton>
           )}
-          <ActionButton label="Edit">
+          <ActionButton label="Edit" kind="quiet">
             {(close) => <EditSettingDialog topic={topic} config={config} onClose={close} />}
           </ActionButton>
         </div>
@@ -71,6 +74,7 @@ export function TopicSettings({ topic }: { topic: string }): JSX.Element {
   const search = useParameter("q").trim().toLowerCase();
   const onlyOverridden = useParameter("overridden") !== "";
   const isShown = (config: Config): boolean =>
+    !NOT_OF_TOPICS.test(config.key) &&
     `${config.key} ${config.description}`.toLowerCase().includes(search) &&
     (isOverridden(config) || (!onlyOverridden && (!config.is_ignored || search !== "")));
   return (

@@ -3,7 +3,7 @@
 import { bytes, duration } from "../../text/format";
 import { parseBytes, parseDuration } from "../../text/parse";
 
-const INT64_MAX = "9223372036854775807";
+export const INT64_MAX = "9223372036854775807";
 const RETENTION_LIMITS = ["retention.ms", "retention.bytes"];
 
 const CHOICES: Record<string, string[]> = {
@@ -39,7 +39,16 @@ export function readable(key: string, value: string): string | undefined {
   if (value === INT64_MAX || (value === "-1" && RETENTION_LIMITS.includes(key))) return "unlimited";
   const unit = unitOf(key);
   if (!unit || !/^[1-9]\d*$/.test(value)) return undefined;
-  return unit === "ms" ? duration(value) : bytes(value);
+  return unit === "ms" ? duration(value) : size(BigInt(value));
+}
+
+// Most sizes in Kafka's settings are powers of two.
+function size(value: bigint): string {
+  for (const [name, shift] of Object.entries({ GiB: 30n, MiB: 20n, KiB: 10n })) {
+    const whole = value >> shift;
+    if (whole << shift === value && whole < 1024n) return `${whole} ${name}`;
+  }
+  return bytes(value);
 }
 
 function isLower(before: string, after: string): boolean {

@@ -56,7 +56,7 @@ const COLUMNS: Column<Transaction>[] = [
     cell: (transaction) =>
       transaction.state === "Ongoing" && (
         // The dialog closes if the producer begins another transaction meanwhile.
-        <ActionButton key={transaction.began_at_ms} label="Abort" kind="danger">
+        <ActionButton key={transaction.began_at_ms} label="Abort" kind="quiet">
           {(close) => <AbortDialog transaction={transaction} onClose={close} />}
         </ActionButton>
       ),
