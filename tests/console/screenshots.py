@@ -16,26 +16,30 @@ from tests.console.browser import DESKTOP, PHONE, Browser
 from tests.console.cluster import DevCluster
 from tests.console.shop import Shop
 
+DENIED = "principal=User:bob&operation=READ&resource_type=TOPIC&resource=payments"
 # The URL's fragment, and a button to click there.
 VIEWS = {
-    "overview": ("overview", ""),
+    "overview": ("overview?range=5m", ""),
     "topics": ("topics", ""),
     "topic-create": ("topics", "Create topic"),
     "records": ("topics/orders", ""),
+    "record": ("topics/orders?record=0-7", ""),
+    "produce": ("topics/orders", "Produce record"),
+    "trim": ("topics/orders?tab=partitions", "Trim"),
     "partitions": ("topics/orders?tab=partitions", ""),
     "consumers": ("topics/orders?tab=consumers", ""),
     "settings": ("topics/orders?tab=settings", ""),
     "topic-delete": ("topics/orders?tab=partitions", "Delete"),
     "groups": ("groups", ""),
     "group": ("groups/billing", ""),
+    "group-reset": ("groups/nightly-export", "Reset offsets"),
     "transactions": ("transactions", ""),
     "nodes": ("nodes", ""),
     "rebalance": ("nodes", "Rebalance"),
     "node": ("nodes/1", ""),
     "quorum": ("quorum", ""),
-} | {
-    tab: (f"security/{tab}", "") for tab in ("users", "roles", "acls", "explain", "quotas", "audit")
-}
+    "explain": (f"security/explain?{DENIED}", ""),
+} | {tab: (f"security/{tab}", "") for tab in ("users", "roles", "acls", "quotas", "audit")}
 LOOKS = {"light": ("light", DESKTOP), "dark": ("dark", DESKTOP), "phone": ("light", PHONE)}
 MANUAL = {
     "overview": ("overview", "light"),
@@ -66,8 +70,11 @@ def take_looks(browser: Browser, stem: Path) -> None:
     for look, (theme, size) in LOOKS.items():
         browser.prefer_theme(theme)
         browser.resize(*size)
-        pause(0.1)
-        browser.screenshot(Path(f"{stem}-{look}.png"), whole_page=not has_dialog)
+        if not has_dialog:
+            height = browser.script("return document.documentElement.scrollHeight")
+            browser.resize(size[0], min(height, 2 * size[1]))
+        pause(0.2)
+        browser.screenshot(Path(f"{stem}-{look}.png"))
     browser.resize(*DESKTOP)
 
 
@@ -75,6 +82,8 @@ def take_for_manual(browser: Browser) -> None:
     images = ROOT / "docs/images"
     images.mkdir(exist_ok=True)
     browser.resize(*DESKTOP, scale=1.5)
+    pointer = {"type": "mouseMoved", "x": 0, "y": 0}
+    browser.driver.execute_cdp_cmd("Input.dispatchMouseEvent", pointer)
     for name, (view, theme) in MANUAL.items():
         browser.prefer_theme(theme)
         show(browser, view)
@@ -88,7 +97,7 @@ def main() -> None:
     parser.add_argument("folder", type=Path, help="where the screenshots go")
     parser.add_argument("--manual", action="store_true", help="also write docs/images")
     parser.add_argument(
-        "--warm-up", type=int, default=300, help="seconds of traffic before the first (300)"
+        "--warm-up", type=int, default=320, help="seconds of traffic first (%(default)s)"
     )
     options = parser.parse_args()
     if options.manual and not shutil.which("pngquant"):
@@ -103,11 +112,11 @@ def main() -> None:
         # A node records a group's lag from the first request on.
         browser.until(lambda: cluster.api("Statistics/GetGroupLag", {"name": "groups/billing"}))
         pause(options.warm_up)
+        if options.manual:
+            take_for_manual(browser)
         for view in VIEWS:
             show(browser, view)
             take_looks(browser, options.folder / view)
-        if options.manual:
-            take_for_manual(browser)
         if errors := browser.errors():
             sys.exit("\n".join(errors))
 

@@ -31,8 +31,9 @@ TOPICS = {
 # Topics, members, records that a member reads in a tick.
 GROUPS = {
     "analytics": (["clickstream", "search.queries"], 1, 500),
-    "billing": (["orders"], 2, 3),
+    "billing": (["orders"], 2, 4),
     "fraud-detection": (["orders", "payments"], 1, 500),
+    "recommendations": (["clickstream"], 1, 500),
     "warehouse": (["inventory.updates", "shipments"], 1, 500),
 }
 SETUP = """
@@ -41,8 +42,10 @@ SETUP = """
     weir topic configure orders retention.ms=2592000000
     weir group seek nightly-export --topic payments --to start --yes
     weir acl allow alice write,read topic:orders
-    weir acl allow bob read topic:payments
-    weir acl allow bob read group:billing
+    weir role create analysts alice bob
+    weir acl allow Role:analysts read topic:clickstream 'group:analytics-*'
+    weir acl deny bob read topic:payments
+    weir quota set user:alice producer_byte_rate=10MB/s consumer_byte_rate=50MB/s
 """
 
 
