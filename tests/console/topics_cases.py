@@ -3,7 +3,7 @@
 
 from typing import Any
 
-from tests.console.case import MARKUP, ConsoleCase
+from tests.console.case import MARKUP, ConsoleCase, SecureConsoleCase
 from tests.console.cluster import ApiError
 
 
@@ -122,6 +122,16 @@ class Topics(ConsoleCase):
         self.browser.submit("Save")
         self.assertEqual(self.setting("exact", "retention.ms")[0], str(2**53 + 1))
 
+    def test_a_read_only_console_offers_no_change(self) -> None:
+        browser = self.browser
+        self.create_topic("untouched")
+        with self.cluster.extra_node("--console_read_only") as node:
+            browser.open(f"{node.url}#/topics?create=1")
+            browser.click("untouched")
+            browser.click("Settings")
+            for name in ("Add partitions", "Delete", "Edit"):
+                self.assertFalse(browser.button(name).is_enabled(), name)
+
     def test_delete(self) -> None:
         browser = self.browser
         self.create_topic("doomed", 2)
@@ -171,3 +181,22 @@ class Topics(ConsoleCase):
         run_command("--yes")
         with self.assertRaises(ApiError):
             self.topic(name)
+
+
+class DeniedUser(SecureConsoleCase):
+    def test_may_see_a_topic_but_not_delete_it(self) -> None:
+        browser = self.browser
+        self.create_topic("watched")
+        self.create_topic("watched-not")
+        self.cluster.sh("weir acl allow watcher describe topic:watched")
+        self.addCleanup(self.cluster.sh, "weir user delete watcher --yes")
+        self.cluster.create_user("watcher")
+        browser.until(lambda: self.api("Topics/ListTopics", user="watcher"))
+        self.log_in("watcher", "topics?q=watched")
+        browser.see_column("Topics", "Name", ["watched"])
+        browser.go("topics/watched?tab=settings")
+        browser.see("You do not have access to this")
+        browser.click("Delete")
+        browser.button("Why was this denied?")
+        browser.fill("Type watched to confirm", "watched")
+        self.assertFalse(browser.button("Delete topic").is_enabled())
