@@ -184,6 +184,7 @@ class Security(SecureConsoleCase):
         self.browser.see("No event matches")
         self.browser.go("security/audit?q=sec-audited&user=admin&event=change")
         self.browser.see_column("Audit log", "Action", ["CreateTopic"])
+        self.browser.see_column("Audit log", "Summary", ["sec-audited"])
 
         self.browser.resize(*PHONE)
         for tab in ("users", "roles", "acls", "explain?resource=orders", "quotas", "audit"):

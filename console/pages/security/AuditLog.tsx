@@ -15,7 +15,7 @@ import { href, useParameter } from "../../ui/location";
 import { Empty, Loaded, Notice } from "../../ui/states";
 import { PAGE_SIZE, Pager, Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
-import { auditEventOf, conditionsOf } from "./auditEvents";
+import { conditionsOf, newestFirst, subjectsOf } from "./auditEvents";
 import type { AuditEvent } from "./auditEvents";
 import { FilterSelect } from "./FilterSelect";
 
@@ -33,10 +33,6 @@ const TONES = new Map<string, Tone>([
   ["would_deny", "warning"],
 ]);
 const LINE_BYTES_MAX = 16_384;
-
-function timeOf({ fields, record }: AuditEvent): string {
-  return timestamp(Date.parse(fields.get("time") ?? "") || record.timestamp_ms);
-}
 
 function actionOf({ fields }: AuditEvent): string {
   const action = fields.get("action") ?? fields.get("event") ?? "Not an audit event";
@@ -56,9 +52,7 @@ function Outcome({ fields }: AuditEvent): JSX.Element {
 
 function summaryOf({ fields }: AuditEvent): string {
   const claimed = fields.get("event") === "login" && fields.get("resource");
-  const request = fields
-    .get("request")
-    ?.replace(/ request_id: \w+|\b(resource|pattern)_type: \w+ /g, "");
+  const request = subjectsOf(fields.get("request") ?? "");
   const parts = [claimed, fields.get("reason"), request].filter(Boolean);
   return (
     parts.join(": ") || `from ${fields.get("address") ?? NONE} at ${fields.get("listener") ?? NONE}`
@@ -107,7 +101,10 @@ function Events({
 }): JSX.Element {
   const [opened, setOpened] = useState<AuditEvent>();
   const columns: Column<AuditEvent>[] = [
-    { title: "Time", cell: (event) => <span className="nowrap muted">{timeOf(event)}</span> },
+    {
+      title: "Time",
+      cell: (event) => <span className="nowrap muted">{timestamp(event.timeMs)}</span>,
+    },
     { title: "User", cell: ({ fields }) => <bdi>{fields.get("principal") ?? NONE}</bdi> },
     { title: "Action", cell: (event) => <span className="nowrap">{actionOf(event)}</span> },
     { title: "Outcome", cell: Outcome },
@@ -144,7 +141,7 @@ function Events({
       <Table
         label="Audit log"
         columns={columns}
-        rows={page.records.map(auditEventOf)}
+        rows={newestFirst(page.records)}
         rowKey={({ record }) => `${record.partition}/${record.offset}`}
         empty={empty}
       />

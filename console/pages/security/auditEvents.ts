@@ -6,6 +6,7 @@ import type { RequestOf } from "../../api/client";
 
 export interface AuditEvent {
   record: TopicRecord;
+  timeMs: number;
   // By their names in the JSON line.
   fields: Map<string, string>;
 }
@@ -21,12 +22,25 @@ function unescaped(text: string): string {
 }
 
 // Read field by field: a long line arrives truncated, and a producer may have written anything.
-export function auditEventOf(record: TopicRecord): AuditEvent {
+function auditEventOf(record: TopicRecord): AuditEvent {
   const fields = new Map<string, string>();
   for (const [, name, number, list, text] of atob(record.value ?? "").matchAll(FIELD)) {
     fields.set(name, number ?? list ?? unescaped(text));
   }
-  return { record, fields };
+  const timeMs = Date.parse(fields.get("time") ?? "") || Number(record.timestamp_ms);
+  return { record, timeMs, fields };
+}
+
+// A process writes repeated events late, so the topic is not in the order of their times.
+export function newestFirst(records: TopicRecord[]): AuditEvent[] {
+  return records.map(auditEventOf).sort((a, b) => b.timeMs - a.timeMs);
+}
+
+// The names, operations and permissions in a request, which is in Protobuf's text format.
+export function subjectsOf(request: string): string {
+  const found = request.matchAll(/"((?:[^"\\]|\\.)*)"|\b(?:OPERATION|PERMISSION)_(\w+)/g);
+  const subjects = [...found].map(([, name, word]) => name ?? word.toLowerCase());
+  return [...new Set(subjects)].join(" · ") || request.replace(/ ?request_id: \w+/, "");
 }
 
 // The log is JSON in ASCII.
