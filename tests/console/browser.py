@@ -7,6 +7,7 @@ While a dialog is open, buttons, fields and tables are looked for only in it.
 import base64
 import contextlib
 import os
+import shutil
 import tempfile
 from collections.abc import Callable
 from pathlib import Path
@@ -19,6 +20,8 @@ from selenium.webdriver.common.keys import Keys
 from selenium.webdriver.remote.webelement import WebElement
 from selenium.webdriver.support.select import Select
 from selenium.webdriver.support.wait import WebDriverWait
+
+from tests.stage.stage import eventually
 
 T = TypeVar("T")
 DEADLINE_S = float(os.environ.get("WEIR_CONSOLE_DEADLINE_S", "60"))
@@ -65,7 +68,9 @@ class Browser(contextlib.ExitStack):
     def __init__(self) -> None:
         super().__init__()
         # Not below $TEST_TMPDIR: the path of Chromium's socket must fit into 108 bytes.
-        home = self.enter_context(tempfile.TemporaryDirectory(prefix="weir-", dir="/tmp"))
+        home = tempfile.mkdtemp(prefix="weir-", dir="/tmp")
+        # Chromium's processes still write there for a moment after it has quit.
+        self.callback(eventually, lambda: shutil.rmtree(home))
         self.downloads = Path(home) / "downloads"
         options = webdriver.ChromeOptions()
         # /usr/bin/chromium is a script that adds the flags and extensions of this machine.
