@@ -4,31 +4,16 @@ import type { Node } from "weir-api";
 import { useQuery, useSteady } from "../../api/query";
 import { NONE, count } from "../../text/format";
 import { Card, Page } from "../../ui/layout";
-import { href, useParameter } from "../../ui/location";
+import { useParameter } from "../../ui/location";
 import { Empty, Loaded } from "../../ui/states";
 import { PAGE_SIZE, Pager, Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
-import { DiskUsage, NodeBadges } from "./nodeStatus";
+import { DiskUsage, NODE_AND_STATUS } from "./nodeStatus";
 import { Operations } from "./Operations";
 import { RebalanceButton } from "./RebalanceButton";
 
 const COLUMNS: Column<Node>[] = [
-  {
-    title: "Node",
-    cell: ({ node_id }) => (
-      <a className="nowrap" href={href(["nodes", String(node_id)])}>
-        Node {node_id}
-      </a>
-    ),
-  },
-  {
-    title: "Status",
-    cell: (node) => (
-      <span className="row">
-        <NodeBadges node={node} />
-      </span>
-    ),
-  },
+  ...NODE_AND_STATUS,
   { title: "Rack", cell: ({ rack }) => rack || <span className="muted">{NONE}</span> },
   { title: "Version", cell: ({ version }) => version },
   { title: "Disk", cell: ({ directories }) => <DiskUsage directories={directories} /> },

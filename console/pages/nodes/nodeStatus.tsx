@@ -3,6 +3,8 @@ import type { Directory, Node } from "weir-api";
 
 import { NONE, bytes, count } from "../../text/format";
 import { Badge, Meter } from "../../ui/layout";
+import { href } from "../../ui/location";
+import type { Column } from "../../ui/Table";
 
 export function NodeBadges({ node }: { node: Node }): JSX.Element {
   const failed = node.failed_directory_count;
@@ -45,3 +47,23 @@ export function DiskUsage({ directories }: { directories: Directory[] }): JSX.El
     </span>
   );
 }
+
+// The first columns of every table of nodes.
+export const NODE_AND_STATUS: Column<Node>[] = [
+  {
+    title: "Node",
+    cell: ({ node_id }) => (
+      <a className="nowrap" href={href(["nodes", String(node_id)])}>
+        Node {node_id}
+      </a>
+    ),
+  },
+  {
+    title: "Status",
+    cell: (node) => (
+      <span className="row">
+        <NodeBadges node={node} />
+      </span>
+    ),
+  },
+];

@@ -10,27 +10,12 @@ import { href } from "../../ui/location";
 import { Empty, Loaded } from "../../ui/states";
 import { Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
-import { DiskUsage, NodeBadges } from "../nodes/nodeStatus";
+import { DiskUsage, NODE_AND_STATUS } from "../nodes/nodeStatus";
 
 export const SUMMARY_ROWS = 5;
 
 const NODE_COLUMNS: Column<Node>[] = [
-  {
-    title: "Node",
-    cell: ({ node_id: id }) => (
-      <a className="nowrap" href={href(["nodes", String(id)])}>
-        Node {id}
-      </a>
-    ),
-  },
-  {
-    title: "Status",
-    cell: (node) => (
-      <span className="row">
-        <NodeBadges node={node} />
-      </span>
-    ),
-  },
+  ...NODE_AND_STATUS,
   { title: "Disk", cell: (node) => <DiskUsage directories={node.directories} /> },
 ];
 
