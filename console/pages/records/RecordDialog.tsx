@@ -32,8 +32,9 @@ async function loadRecord(
   topic: string,
   { partition, offset }: RecordPosition,
   signal: AbortSignal,
+  pageToken = "",
 ): Promise<ApiRecord> {
-  const { records, unavailable, skipped } = await call(
+  const { records, unavailable, skipped, reached_end, next_page_token } = await call(
     "Records/SearchRecords",
     {
       name: `topics/${topic}`,
@@ -42,6 +43,7 @@ async function loadRecord(
       offset,
       read_uncommitted: true,
       page_size: 1,
+      page_token: pageToken,
       max_field_bytes: SHOWN_BYTES,
       // One batch.
       max_scan_bytes: "1",
@@ -51,6 +53,10 @@ async function loadRecord(
   if (records[0]?.offset === offset) return records[0];
   if (unavailable.length > 0) throw new ApiError("unavailable", unavailable[0].message);
   if (skipped.length > 0) throw new ApiError("data_loss", skipped[0].message);
+  // A busy leader may use up the call's time before it has read anything.
+  if (records.length === 0 && !reached_end && !signal.aborted) {
+    return loadRecord(topic, { partition, offset }, signal, next_page_token);
+  }
   throw new ApiError(
     "not_found",
     "This offset holds no record. It was deleted or compacted, marks the end of a transaction, " +
