@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The base of the console's tests, which share one browser and at most two clusters."""
 
-import atexit
 import contextlib
 import functools
 import os
@@ -17,18 +16,18 @@ from tests.console.cluster import ApiError, DevCluster
 # For every name that may be any text. It also breaks careless shell commands and URLs.
 MARKUP = """<img src=x onerror=alert(1)> "it's" $(false) a/b?c#d&e=%41"""
 
-_shared = contextlib.ExitStack()
-atexit.register(_shared.close)
+# The runner closes it. At exit, tempfile would delete the folders before the processes are stopped.
+SHARED = contextlib.ExitStack()
 
 
 @functools.cache
 def shared_browser() -> Browser:
-    return _shared.enter_context(Browser())
+    return SHARED.enter_context(Browser())
 
 
 @functools.cache
 def shared_cluster(*, secure: bool) -> DevCluster:
-    return _shared.enter_context(DevCluster(secure=secure))
+    return SHARED.enter_context(DevCluster(secure=secure))
 
 
 class ConsoleCase(unittest.TestCase):

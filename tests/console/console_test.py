@@ -14,6 +14,8 @@ from pathlib import Path
 FOLDER = Path(__file__).resolve().parent
 sys.path.insert(0, str(FOLDER.parents[1]))
 
+from tests.console.case import SHARED
+
 
 class TimedResult(unittest.TextTestResult):
     def startTest(self, test: unittest.TestCase) -> None:
@@ -31,11 +33,12 @@ def full_name(argument: str) -> str:
 
 
 def main() -> int:
-    # The clusters and the browser are stopped at exit.
+    # So that the clusters and the browser are stopped.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     areas = sys.argv[1:] or sorted(path.stem for path in FOLDER.glob("*_cases.py"))
     suite = unittest.defaultTestLoader.loadTestsFromNames(map(full_name, areas))
-    result = unittest.TextTestRunner(resultclass=TimedResult, verbosity=0).run(suite)
+    with SHARED:
+        result = unittest.TextTestRunner(resultclass=TimedResult, verbosity=0).run(suite)
     return 0 if result.wasSuccessful() and result.testsRun > 0 else 1
 
 
