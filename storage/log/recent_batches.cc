@@ -65,8 +65,7 @@ void RecentBatches::Add(Offset base, Offset end, const Pieces& batch, size_t cam
   batches_.push_back({base, end, Kept(batch, came_in), turn});
   room_->bytes_ += charge;
   while (room_->bytes_ > room_->bytes_max_) {
-    RecentBatches& first = *room_->owners_.front();
-    first.Drop(first.batches_.begin());
+    room_->owners_.front()->DropFirst();
   }
 }
 
@@ -88,11 +87,11 @@ std::optional<Batches> RecentBatches::Read(Offset from, Offset limit, size_t max
 }
 
 void RecentBatches::CutTo(Offset end) {
-  while (!batches_.empty() && batches_.back().end > end) Drop(std::prev(batches_.end()));
+  while (!batches_.empty() && batches_.back().end > end) DropLast();
 }
 
 void RecentBatches::DropBelow(Offset end) {
-  while (!batches_.empty() && batches_.front().base < end) Drop(batches_.begin());
+  while (!batches_.empty() && batches_.front().base < end) DropFirst();
 }
 
 void RecentBatches::Leave() {
@@ -100,10 +99,19 @@ void RecentBatches::Leave() {
   room_ = nullptr;
 }
 
-void RecentBatches::Drop(std::deque<Batch>::iterator batch) {
-  room_->bytes_ -= ChargeOf(batch->pieces);
-  room_->owners_.erase(batch->turn);
-  batches_.erase(batch);
+void RecentBatches::DropFirst() {
+  Release(batches_.front());
+  batches_.pop_front();
+}
+
+void RecentBatches::DropLast() {
+  Release(batches_.back());
+  batches_.pop_back();
+}
+
+void RecentBatches::Release(const Batch& batch) {
+  room_->bytes_ -= ChargeOf(batch.pieces);
+  room_->owners_.erase(batch.turn);
 }
 
 }  // namespace weir::log

@@ -4,12 +4,12 @@
 #pragma once
 
 #include <cstddef>
-#include <deque>
 #include <list>
 #include <optional>
 
 #include "common/base/bytes.h"
 #include "common/base/ids.h"
+#include "common/collections/compact_queue.h"
 
 namespace weir::log {
 
@@ -69,12 +69,14 @@ class RecentBatches {
     Pieces pieces;
     std::list<RecentBatches*>::iterator turn;
   };
-  void Drop(std::deque<Batch>::iterator batch);
+  void DropFirst();
+  void DropLast();
+  void Release(const Batch& batch);
   void DropAll() { CutTo(Offset(0)); }
 
   RecentRoom* room_ = nullptr;
   // Invariant: ascending, and no batch of the log is missing between them.
-  std::deque<Batch> batches_;
+  CompactQueue<Batch> batches_;
 };
 
 }  // namespace weir::log

@@ -5,9 +5,9 @@
 #pragma once
 
 #include <cstddef>
-#include <deque>
 
 #include "common/base/ids.h"
+#include "common/collections/compact_queue.h"
 
 namespace weir::partition {
 
@@ -30,7 +30,7 @@ class StreamCredit {
       size_t bytes;
     };
 
-    std::deque<Piece> sent_;
+    CompactQueue<Piece> sent_;
     // Invariant: the sum over sent_.
     size_t bytes_ = 0;
   };

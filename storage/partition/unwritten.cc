@@ -21,7 +21,7 @@ int64_t Unwritten::Discharge() {
   return charge;
 }
 
-std::deque<Unwritten::Appended>::const_iterator Unwritten::Find(Offset offset) const {
+CompactQueue<Unwritten::Appended>::const_iterator Unwritten::Find(Offset offset) const {
   auto at = std::ranges::lower_bound(all_, offset, {}, &Appended::begin);
   const bool holds = at != all_.end() && at->begin == offset && !at->stamped.empty();
   return holds ? at : all_.end();

@@ -4,12 +4,12 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <memory>
 #include <optional>
 
 #include "common/base/bytes.h"
 #include "common/base/ids.h"
+#include "common/collections/compact_queue.h"
 #include "storage/log/recent_batches.h"
 
 namespace weir::partition {
@@ -39,10 +39,10 @@ class Unwritten {
   bool Has(Offset offset) const { return Find(offset) != all_.end(); }
 
  private:
-  std::deque<Appended>::const_iterator Find(Offset offset) const;
+  CompactQueue<Appended>::const_iterator Find(Offset offset) const;
 
   // Invariant: ascending.
-  std::deque<Appended> all_;
+  CompactQueue<Appended> all_;
 };
 
 }  // namespace weir::partition

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/replica/write_times.h"
 
-#include <algorithm>
+#include <ranges>
 
 namespace weir::replica {
 namespace {
@@ -19,10 +19,10 @@ void WriteTimes::Wrote(Offset before, Instant now, Duration lag_max) {
 }
 
 std::optional<Instant> WriteTimes::LastEndedAt(Offset end) const {
-  auto mark =
-      std::find_if(marks_.rbegin(), marks_.rend(), [&](const Mark& m) { return m.end <= end; });
-  if (mark == marks_.rend()) return std::nullopt;
-  return mark->time;
+  for (const Mark& mark : std::views::reverse(marks_)) {
+    if (mark.end <= end) return mark.time;
+  }
+  return std::nullopt;
 }
 
 }  // namespace weir::replica

@@ -3,11 +3,11 @@
 // always a little behind is seen to have had everything a moment ago.
 #pragma once
 
-#include <deque>
 #include <optional>
 
 #include "common/base/ids.h"
 #include "common/base/time.h"
+#include "common/collections/compact_queue.h"
 
 namespace weir::replica {
 
@@ -25,7 +25,7 @@ class WriteTimes {
     Offset end;
   };
   // Ascending.
-  std::deque<Mark> marks_;
+  CompactQueue<Mark> marks_;
 };
 
 }  // namespace weir::replica

@@ -3,9 +3,9 @@
 // nobody reads them any more.
 #pragma once
 
-#include <deque>
 #include <string>
 
+#include "common/collections/compact_queue.h"
 #include "storage/log/store/log_state.h"
 
 namespace weir::log {
@@ -26,7 +26,7 @@ class RetiredFiles {
   };
 
   LogState& log_;
-  std::deque<Retired> retired_;
+  CompactQueue<Retired> retired_;
 };
 
 }  // namespace weir::log

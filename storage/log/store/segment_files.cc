@@ -22,7 +22,7 @@ host::Task<Result<void>> SegmentFiles::Load(SegmentPointer segment) {
   loaded_.push_back(segment);
   while (loaded_.size() > kLoadedMax) {
     if (loaded_.front() != segment) loaded_.front()->indexes = nullptr;
-    loaded_.pop_front();
+    loaded_.erase(loaded_.begin());
   }
   co_return Result<void>();
 }

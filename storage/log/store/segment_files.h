@@ -2,7 +2,7 @@
 // The files and indexes of segments that a log keeps open, because somebody writes or reads them.
 #pragma once
 
-#include <deque>
+#include <vector>
 
 #include "storage/log/files.h"
 #include "storage/log/store/log_state.h"
@@ -43,7 +43,7 @@ class SegmentFiles {
   FilePointer reader_;
   SegmentPointer reader_of_;
   // Closed segments whose indexes were used last.
-  std::deque<SegmentPointer> loaded_;
+  std::vector<SegmentPointer> loaded_;
 };
 
 }  // namespace weir::log
