@@ -60,6 +60,10 @@ class CoreCall {
     return FromCoreBuffer(std::exchange(incoming_, nullptr));
   }
 
+  // After the last message: whether the client closed its side, as opposed to cancelling. A read
+  // can end before AwaitClose is done, so was_cancelled cannot tell.
+  bool was_half_closed() const { return grpc_call_failed_before_recv_message(call_) == 0; }
+
   void Write(const Pieces& message, uint32_t flags, CallTag* tag) {
     size_t count = Greet();
     Put(message, &ops_[count]);
@@ -247,7 +251,7 @@ class ServerStream : public MessageStream, public ServerCall {
   bool FinishCancels(const CallStatus&) const override { return false; }
   bool NeedsHolder() const override { return false; }
   void OnReadsOver() override {
-    if (!call_.was_cancelled()) TellPeerFinished();
+    if (call_.was_half_closed()) TellPeerFinished();
   }
 
  private:
