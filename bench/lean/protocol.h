@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+// The part of Kafka's protocol that the lean client and the floor use: Metadata v4, Produce v7 and
+// Fetch v11, for one topic and one partition per request. It does not use Weir's codec, which is
+// part of what is measured.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bench/lean/socket.h"
+#include "common/base/ids.h"
+
+namespace weir::bench {
+
+enum class ApiKey : int16_t { kProduce = 0, kFetch = 1, kMetadata = 3 };
+
+inline constexpr int16_t kAcksAll = -1;
+
+struct PartitionName {
+  std::string topic;
+  int32_t index = 0;
+};
+
+struct Request {
+  ApiKey api = ApiKey::kMetadata;
+  int32_t correlation_id = 0;
+  // Metadata uses only the topic.
+  PartitionName partition;
+  // Of Produce.
+  int16_t acks = kAcksAll;
+  std::string_view batch;
+  // Of Fetch.
+  Offset offset;
+  int32_t max_bytes = 0;
+};
+
+struct ProduceResult {
+  int16_t error = 0;
+  Offset base_offset;
+};
+
+struct FetchResult {
+  int16_t error = 0;
+  Offset high_watermark;
+  std::string_view batches;
+};
+
+// Encoders return a frame with its size, but without the record batches that end it, so that the
+// caller can send those without a copy. Decoders take a whole frame without its size, return views
+// into it, and stop the process if it is malformed or has another correlation id.
+
+std::string EncodeRequest(const Request& request);
+Request DecodeRequest(std::string_view frame);
+
+// Broker `i % brokers.size()` leads partition `i`.
+std::string EncodeMetadataResponse(const Request& request, std::span<const Address> brokers,
+                                   int32_t partitions);
+// The leader of each partition. Empty if the topic is unknown or a partition has no leader.
+std::vector<Address> DecodeMetadataResponse(std::string_view frame, int32_t correlation_id);
+
+std::string EncodeProduceResponse(const Request& request, Offset base_offset);
+ProduceResult DecodeProduceResponse(std::string_view frame, int32_t correlation_id);
+
+std::string EncodeFetchResponse(const Request& request, const FetchResult& result);
+FetchResult DecodeFetchResponse(std::string_view frame, int32_t correlation_id);
+
+}  // namespace weir::bench

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+// Blocking TCP sockets that carry length-prefixed frames. Each is used by one thread. A failure
+// stops the process, because a measurement that continued after it would be wrong.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace weir::bench {
+
+struct Address {
+  std::string host;
+  int port = 0;
+
+  // From "host:port".
+  static Address Parse(std::string_view text);
+  std::string ToString() const { return host + ":" + std::to_string(port); }
+  auto operator<=>(const Address&) const = default;
+};
+
+class Socket {
+ public:
+  static Socket Connect(const Address& address);
+  // On a free port of the loopback interface.
+  static Socket Listen();
+
+  Socket(Socket&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
+  Socket& operator=(Socket&&) = delete;
+  ~Socket();
+
+  Socket Accept();
+  Address local_address() const;
+
+  // With `has_more`, the kernel waits for the next bytes before it sends a short packet.
+  void Send(std::string_view bytes, bool has_more = false);
+  // The first `size` bytes of a file, without copying them.
+  void SendFile(int file, size_t size);
+
+  bool WaitUntilReadable(std::chrono::nanoseconds timeout);
+  // The size of the next frame, or nothing if the peer has closed the connection.
+  std::optional<size_t> ReceiveFrameSize();
+  void Receive(std::span<char> into);
+  // The next frame without its size. It is stored in `buffer`, which grows as needed.
+  std::string_view ReceiveFrame(std::vector<char>& buffer);
+
+ private:
+  explicit Socket(int fd);
+
+  int fd_;
+};
+
+}  // namespace weir::bench

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+// The values of the records that the load generators send. They are the same in every run.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+namespace weir::bench {
+
+class Values {
+ public:
+  enum class Kind {
+    kRandom,
+    // JSON events with random fields, which zstd compresses to about a quarter.
+    kJson,
+  };
+
+  Values(Kind kind, size_t value_bytes);
+
+  // Values repeat only after more bytes than a batch holds.
+  std::string_view Next();
+
+ private:
+  const size_t value_bytes_;
+  std::string pool_;
+  size_t position_ = 0;
+};
+
+}  // namespace weir::bench
