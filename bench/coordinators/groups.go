@@ -64,7 +64,14 @@ func commit() figures {
 	for slices.ContainsFunc(group, isBehind) {
 		time.Sleep(20 * time.Millisecond)
 	}
-	return measure(time.Second, func(i int) time.Duration { return timed(group[i].commit) })
+	commits := make([]func(), len(group))
+	for i, each := range group {
+		commits[i] = each.commit
+		if *isLean {
+			commits[i] = newLeanCommitter(each).commit
+		}
+	}
+	return measure(time.Second, func(i int) time.Duration { return timed(commits[i]) })
 }
 
 // From a client that has no connection yet to the first record of a new group.

@@ -25,6 +25,7 @@ var (
 	clients    = flag.Int("clients", 1, "how many work at once")
 	seconds    = flag.Float64("seconds", 5, "how long to measure")
 	usesKip848 = flag.Bool("kip848", false, "whether the coordinator assigns")
+	isLean     = flag.Bool("lean", false, "whether commits bypass franz-go's consumer")
 	endures    = flag.Bool("endures", false, "whether a commit that fails is tried again")
 )
 
