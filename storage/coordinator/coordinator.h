@@ -79,7 +79,8 @@ class Coordinator final : private machine::MachineObserver<typename Core::State>
   void Stop() { driver_.OnFollowing(); }
 
   bool is_active() const { return core_.has_value(); }
-  // While it is active. What is written is in the log when this returns; `told` comes later.
+  // While it is active. Markers and transactional records are in the log when this returns, and
+  // other records may wait to share a batch. `told` comes later.
   void Submit(const std::string& key, const typename Core::Command& command, Told<Outcome> told) {
     CHECK(is_active());
     parked_.emplace(++last_ticket_, Parked{key, std::move(told)});

@@ -11,6 +11,7 @@
 
 #include "common/machine/machine_driver.h"
 #include "common/records/batch_builder.h"
+#include "common/records/marker.h"
 #include "common/records/record_reader.h"
 #include "storage/partition/cluster_fixture.h"
 
@@ -21,11 +22,11 @@ using machine::Position;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-// Takes each word once.
+// Takes each word once. One that begins with "txn" is written in a transaction.
 struct Words {
   using State = std::vector<std::string>;
   using Command = std::string;
-  using Entry = std::string;
+  using Entry = std::vector<std::string>;
   using Outcome = size_t;
   static constexpr ErrorCode kNotLeading = ErrorCode::kNotCoordinator;
 
@@ -34,20 +35,26 @@ struct Words {
     if (std::find(at.begin(), at.end(), word) != at.end()) {
       return {std::nullopt, Refuse(ErrorCode::kDuplicateResource, word + " was said before")};
     }
-    return {word, at.size()};
+    return {Entry{word}, at.size()};
   }
   State Apply(State state, const Entry& entry, Position) const {
-    state.push_back(entry);
+    state.insert(state.end(), entry.begin(), entry.end());
     return state;
   }
   Bytes Encode(const Entry& entry) const {
     records::BatchBuilder batch;
-    batch.Add({0}, entry, "");
+    if (entry.front().starts_with("txn")) {
+      batch.SetAttributes(records::kTransactionalBit);
+      batch.SetProducer(ProducerId(7), ProducerEpoch(0), 0);
+    }
+    for (const std::string& word : entry) batch.Add({0}, word, "");
     return batch.Build();
   }
   Entry Decode(const Bytes& batch) const {
     records::RecordReader reader(*records::ParseHeader(batch.view()), batch.view());
-    return std::string(*reader.Next().value()->key);
+    Entry words;
+    while (const auto record = reader.Next().value()) words.emplace_back(*record->key);
+    return words;
   }
   State Restore(const Bytes&, Position) const { return {}; }
 };
@@ -80,7 +87,12 @@ class Speaker : public PartitionHooks, private machine::MachineObserver<Words::S
 
 class MachineOverPartition : public testing::Test {
  protected:
-  MachineOverPartition() { EXPECT_TRUE(cluster.Settle()); }
+  explicit MachineOverPartition(log::LogOptions options = {})
+      : cluster({.log = options, .listen = [](host::Host host, Partition* partition) {
+                   return std::make_unique<Speaker>(host, partition);
+                 }}) {
+    EXPECT_TRUE(cluster.Settle());
+  }
 
   Speaker& speaker(int id) { return static_cast<Speaker&>(*cluster.node(id).listener); }
   bool BecomesActive(int id) {
@@ -119,9 +131,31 @@ class MachineOverPartition : public testing::Test {
     }
   }
 
-  PartitionCluster cluster{{.listen = [](host::Host host, Partition* partition) {
-    return std::make_unique<Speaker>(host, partition);
-  }}};
+  // Submits them in one turn of the leader's strand, and then runs `after` in the same turn.
+  std::vector<Saying> SayTogether(const Words::State& words, Task0 after = [] {}) {
+    std::vector<Saying> all(words.size());
+    for (Saying& each : all) each = std::make_shared<std::optional<Answer<size_t>>>();
+    speaker(1).host.strand.Post([s = &speaker(1), words, all, after = std::move(after)]() mutable {
+      for (size_t i = 0; i < words.size(); ++i) {
+        s->driver.Submit(words[i], {}, [answer = all[i]](auto told) { *answer = told.answer; });
+      }
+      after();
+    });
+    return all;
+  }
+  ErrorCode CodeOf(const Saying& saying) {
+    EXPECT_TRUE(cluster.world().RunUntil([&] { return saying->has_value(); }));
+    return CodeOf(saying->value_or(0));
+  }
+  using Batches = std::vector<Words::Entry>;
+  Batches BatchesOf(int id) {
+    Batches all;
+    records::BatchRun run(Bytes::FromString(cluster.LogOf(id)));
+    while (const auto batch = run.Next().value()) all.push_back(Words().Decode(batch->bytes));
+    return all;
+  }
+
+  PartitionCluster cluster;
 };
 
 TEST_F(MachineOverPartition, AnswersWhenTheEntryIsCommitted) {
@@ -187,7 +221,7 @@ TEST_F(MachineOverPartition, ALeaderThatLeadsAgainInALaterEpochOpensAnew) {
 TEST_F(MachineOverPartition, WhatSomebodyElseWritesThereIsFoldedLikeTheRest) {
   ASSERT_TRUE(BecomesActive(1));
   speaker(1).host.strand.Post([&] {
-    EXPECT_TRUE(cluster.node(1).partition.AppendNow(Words().Encode("a"), log::Origin::kClient));
+    EXPECT_TRUE(cluster.node(1).partition.AppendNow(Words().Encode({"a"}), log::Origin::kClient));
   });
   ASSERT_TRUE(AllKnow({"a"}));
   EXPECT_EQ(Said(1, "b").value_or(0), 1u);
@@ -214,6 +248,97 @@ TEST_F(MachineOverPartition, TooMuchThatWaitsIsRefusedNotQueued) {
   cluster.world().network().HealAll();
   ASSERT_TRUE(cluster.world().RunUntil([&] { return all.front()->has_value(); }));
   EXPECT_TRUE(Said(1, "short"));
+}
+
+TEST_F(MachineOverPartition, EntriesOfOneTurnShareABatchAndEachGetsItsOwnResponse) {
+  ASSERT_TRUE(BecomesActive(1));
+  const auto all = SayTogether({"a", "b", "a", "c"});
+  ASSERT_TRUE(AllKnow({"a", "b", "c"}));
+  EXPECT_EQ(CodeOf(all[2]), ErrorCode::kDuplicateResource);
+  ASSERT_EQ(CodeOf(all[3]), ErrorCode::kNone);
+  EXPECT_EQ(***all[3], 2U);
+  EXPECT_EQ(BatchesOf(2), (Batches{{"a", "b", "c"}}));
+  EXPECT_EQ(speaker(2).driver.position(), speaker(1).driver.position());
+}
+
+TEST_F(MachineOverPartition, EntriesThatArriveDuringReplicationShareTheNextBatch) {
+  ASSERT_TRUE(BecomesActive(1));
+  CutOffLeader();
+  std::vector<Saying> all;
+  for (const char* word : {"a", "b", "c"}) {
+    all.push_back(Say(1, word));
+    cluster.world().RunFor(milliseconds(10));
+  }
+  EXPECT_EQ(BatchesOf(1), (Batches{{"a"}}));
+  cluster.world().network().HealAll();
+  EXPECT_EQ(CodeOf(all[1]), ErrorCode::kNone);
+  EXPECT_EQ(cluster.node(1).partition.high_watermark(), Offset(3));
+  ASSERT_TRUE(AllKnow({"a", "b", "c"}));
+  EXPECT_EQ(BatchesOf(3), (Batches{{"a"}, {"b", "c"}}));
+}
+
+TEST_F(MachineOverPartition, ATransactionalEntryIsWrittenAtOnceInABatchOfItsOwn) {
+  ASSERT_TRUE(BecomesActive(1));
+  Offset end;
+  SayTogether({"a", "b", "txn", "c", "d"}, [&] { end = cluster.node(1).partition.log()->end(); });
+  ASSERT_TRUE(AllKnow({"a", "b", "txn", "c", "d"}));
+  EXPECT_EQ(end, Offset(3));
+  EXPECT_EQ(BatchesOf(2), (Batches{{"a", "b"}, {"txn"}, {"c", "d"}}));
+}
+
+TEST_F(MachineOverPartition, ADeposedLeaderNeverWritesItsPendingBatch) {
+  ASSERT_TRUE(BecomesActive(1));
+  CutOffLeader();
+  Say(1, "written");
+  cluster.world().RunFor(milliseconds(10));
+  const Saying pending = Say(1, "pending");
+  cluster.world().RunFor(milliseconds(10));
+  cluster.Lead(1);
+  EXPECT_EQ(CodeOf(pending), ErrorCode::kNotCoordinator);
+  cluster.world().network().HealAll();
+  ASSERT_TRUE(BecomesActive(1));
+  EXPECT_TRUE(Said(1, "next"));
+  EXPECT_TRUE(AllKnow({"written", "next"}));
+}
+
+TEST_F(MachineOverPartition, APendingBatchIsDroppedIfSomebodyElseTakesItsOffsets) {
+  ASSERT_TRUE(BecomesActive(1));
+  const auto all = SayTogether({"pending"}, [&] {
+    EXPECT_TRUE(cluster.node(1).partition.AppendNow(Words().Encode({"a"}), log::Origin::kClient));
+  });
+  EXPECT_EQ(CodeOf(all[0]), ErrorCode::kNotCoordinator);
+  EXPECT_TRUE(AllKnow({"a"}));
+}
+
+class MachineOverSmallBatches : public MachineOverPartition {
+ protected:
+  MachineOverSmallBatches() : MachineOverPartition({.max_batch_bytes = 1000}) {}
+};
+
+TEST_F(MachineOverSmallBatches, SharedBatchesRespectTheTopicsLimitAndNoEntryIsSplit) {
+  ASSERT_TRUE(BecomesActive(1));
+  const Words::State words = {std::string(400, 'a'), std::string(400, 'b'), std::string(400, 'c'),
+                              std::string(2000, 'd'), "e"};
+  SayTogether(words);
+  ASSERT_TRUE(AllKnow(words));
+  EXPECT_EQ(BatchesOf(2), (Batches{{words[0], words[1]}, {words[2]}, {words[3]}, {words[4]}}));
+}
+
+// The entries' timestamps are 0, so the partition refuses all of them.
+class MachineOverRefusingLog : public MachineOverPartition {
+ protected:
+  MachineOverRefusingLog()
+      : MachineOverPartition({.admission = {.timestamp_before_max_ms = 1000}}) {}
+};
+
+TEST_F(MachineOverRefusingLog, ARefusedBatchIsUndoneAndLaterEntriesAreRefusedAtOnce) {
+  ASSERT_TRUE(BecomesActive(1));
+  for (const Saying& each : SayTogether({"a", "b"})) {
+    EXPECT_EQ(CodeOf(each), ErrorCode::kNotCoordinator);
+  }
+  ASSERT_TRUE(BecomesActive(1));
+  EXPECT_EQ(CodeOf(Said(1, "a")), ErrorCode::kThrottlingQuotaExceeded);
+  EXPECT_EQ(speaker(1).driver.tip(), Words::State());
 }
 
 }  // namespace

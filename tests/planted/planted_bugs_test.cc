@@ -74,6 +74,7 @@ constexpr Planted kPlanted[] = {
     {"group: unstable offsets are told", "a_chain_is_exactly_once", 20},
     {"group: aborted offsets count", "a_chain_is_exactly_once", 20},
     {"coordinator: leads before its log is folded", "members_come_and_go", 20},
+    {"coordinator: transactional offsets join a plain batch", "a_chain_is_exactly_once", 20},
     {"transaction: an old epoch goes on", "a_chain_is_exactly_once", 20},
     {"transaction: complete before all markers", "a_chain_is_exactly_once", 50},
     {"transaction: appends are not verified", "a_chain_is_exactly_once", 20},

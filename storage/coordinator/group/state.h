@@ -125,7 +125,7 @@ struct Committed {
   WallTime at;
   // It does not count for a later topic of the same name. Nil: not known.
   TopicId topic;
-  // Where its batch ends. The later of two holds, whenever their transactions end.
+  // Where its record ends. The later of two holds, whenever their transactions end.
   Offset written;
   // Set where the commit named a retention time, which overrides offsets.retention.minutes.
   std::optional<WallTime> expires_at;
