@@ -180,6 +180,7 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.node.v1.NodeStatistics/FindTimestamps", kNodes},
     {"/weir.node.v1.Replication/Follow", {.admits_nodes = true, .process_check = IsOwnFollower}},
     {"/weir.node.v1.Replication/Copy", kNodes},
+    {"/weir.node.v1.Replication/Watch", kNodes},
     {"/weir.node.v1.Coordination/Enlist", kNodes},
     {"/weir.node.v1.Coordination/WriteMarkers", kNodes},
     {"/weir.node.v1.Coordination/FindOffsets", kNodes},
