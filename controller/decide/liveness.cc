@@ -40,7 +40,21 @@ void Liveness::Broken(NodeId node, uint64_t session, Instant now) {
   auto known = nodes_.find(node);
   if (known == nodes_.end() || session < known->second.session) return;
   // Where nothing is open there is nothing to lose: what is granted to come back goes on.
-  if (known->second.hold == Hold::kOpen) Put(node, Hold::kBroken, session, now);
+  if (known->second.hold != Hold::kOpen) return;
+  const bool has_crashed = now < known->second.report_expiry;
+  Put(node, Hold::kBroken, session, now);
+  if (has_crashed) SetDeadline(node, now);
+}
+
+void Liveness::ReportedCrashed(NodeId node, Instant now) {
+  Wake(now);
+  auto known = nodes_.find(node);
+  if (known == nodes_.end()) return;
+  if (known->second.hold == Hold::kOpen) {
+    known->second.report_expiry = now + config_.grace;
+  } else {
+    SetDeadline(node, std::min(now, known->second.deadline));
+  }
 }
 
 bool Liveness::IsAlive(NodeId node, Instant now) const {
@@ -94,8 +108,16 @@ Duration Liveness::TimeOf(Hold hold) const {
 
 void Liveness::Put(NodeId node, Hold hold, uint64_t session, Instant now) {
   Known& known = nodes_[node];
+  if (known.session != session) known.report_expiry = now;
+  known.hold = hold;
+  known.session = session;
+  SetDeadline(node, now + TimeOf(hold));
+}
+
+void Liveness::SetDeadline(NodeId node, Instant deadline) {
+  Known& known = nodes_.at(node);
   deadlines_.erase({known.deadline, node});
-  known = {hold, session, std::max(now + TimeOf(hold), earliest_)};
+  known.deadline = std::max(deadline, earliest_);
   deadlines_.insert({known.deadline, node});
 }
 

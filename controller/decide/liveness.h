@@ -48,6 +48,11 @@ class Liveness {
   // before it was admitted (it had ended the open one), too.
   void Broken(NodeId node, uint64_t session, Instant now);
 
+  // Another node saw its connection to `node` break, and is refused at its port. A node without a
+  // session then gets no grace period or reconnect window. An open session outweighs the report,
+  // unless it breaks within one grace period: the two signs of a crash arrive in either order.
+  void ReportedCrashed(NodeId node, Instant now);
+
   // Its session is open and was heard within the lease.
   bool IsAlive(NodeId node, Instant now) const;
 
@@ -70,6 +75,8 @@ class Liveness {
     // 0: none yet.
     uint64_t session = 0;
     Instant deadline;
+    // Until then, a break of this session confirms a reported crash.
+    Instant report_expiry;
   };
 
   bool Slept(Instant now) const;
@@ -77,6 +84,7 @@ class Liveness {
   void Wake(Instant now);
   Duration TimeOf(Hold hold) const;
   void Put(NodeId node, Hold hold, uint64_t session, Instant now);
+  void SetDeadline(NodeId node, Instant deadline);
 
   const Config config_;
   std::map<NodeId, Known> nodes_;

@@ -36,6 +36,7 @@ enum Kind {
   kOpened,
   kHeard,
   kBroken,
+  kReported,
   kSleep,  // The process does not run until the moment of the next event.
   kEnd,
 };
@@ -80,6 +81,7 @@ std::string Play(const std::vector<Event>& events) {
     if (event.kind == kOpened) liveness.Opened(node, event.session, now);
     if (event.kind == kHeard) liveness.Heard(node, event.session, now);
     if (event.kind == kBroken) liveness.Broken(node, event.session, now);
+    if (event.kind == kReported) liveness.ReportedCrashed(node, now);
     // The timer that was missed fires late.
     if (event.kind == kEnd) expire(now);
   }
@@ -150,6 +152,46 @@ TEST(Liveness, TellsEachNodeThatIsGoneOnceAndInTime) {
         {50, kBroken, 1, 2},
         {3000, kEnd}},
        "200:1,2"},
+  };
+  for (const Case& one : cases) EXPECT_EQ(Play(one.events), one.expired) << one.claim;
+}
+
+TEST(Liveness, ExpiresACrashedNodeAtOnceUnlessItHasASession) {
+  const std::vector<Case> cases = {
+      {"a report ends the grace period",
+       {{0, kFound}, {10, kOpened, 1, 1}, {50, kBroken, 1, 1}, {60, kReported, 1}, {3000, kEnd}},
+       "60:1"},
+      {"a report ends the reconnect window of that node alone",
+       {{0, kActivate}, {80, kReported, 2}, {2000, kEnd}},
+       "80:2 1000:1,3"},
+      {"a report may arrive before the last heartbeat and the break",
+       {{0, kFound},
+        {10, kOpened, 1, 1},
+        {50, kReported, 1},
+        {55, kHeard, 1, 1},
+        {60, kBroken, 1, 1},
+        {3000, kEnd}},
+       "60:1"},
+      {"a node with an open session keeps its lease",
+       {{0, kFound}, {10, kOpened, 1, 1}, {50, kReported, 1}, {9000, kEnd}},
+       "3010:1"},
+      {"an old report does not shorten a later grace period",
+       {{0, kFound}, {10, kOpened, 1, 1}, {50, kReported, 1}, {200, kBroken, 1, 1}, {3000, kEnd}},
+       "350:1"},
+      {"a new session disproves the report",
+       {{0, kFound},
+        {10, kOpened, 1, 1},
+        {50, kReported, 1},
+        {60, kOpened, 1, 2},
+        {70, kBroken, 1, 2},
+        {3000, kEnd}},
+       "220:1"},
+      {"a report of a fenced or unknown node is ignored",
+       {{0, kActivate}, {10, kReported, 4}, {10, kReported, 9}, {2000, kEnd}},
+       "1000:1,2,3"},
+      {"a report that waited during a sleep may be stale",
+       {{0, kActivate}, {100, kSleep}, {5000, kReported, 2}, {8000, kEnd}},
+       "6000:1,2,3"},
   };
   for (const Case& one : cases) EXPECT_EQ(Play(one.events), one.expired) << one.claim;
 }

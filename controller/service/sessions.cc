@@ -332,6 +332,13 @@ void Sessions::Heard(Session& session, const node::v1::Heartbeat& heartbeat) {
   }
   Instant now = host_.clock.Now();
   liveness_.Heard(session.node, session.number(), now);
+  for (const node::v1::CrashedNode& crashed : heartbeat.crashed_nodes()) {
+    const metadata::Node* node = machine_->committed().nodes.Find(NodeId(crashed.node_id()));
+    // A report about an earlier incarnation says nothing about the current one.
+    if (node && node->epoch == NodeEpoch(crashed.node_epoch())) {
+      liveness_.ReportedCrashed(node->id, now);
+    }
+  }
   session.applied = applied;
   if (!heartbeat.disks().empty() && heartbeat.ByteSizeLong() <= kDisksBytesMost) {
     session.disks = {heartbeat.disks().begin(), heartbeat.disks().end()};

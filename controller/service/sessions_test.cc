@@ -197,6 +197,24 @@ TEST_F(NodeSessions, FenceOneNodeAfterTheOther) {
   EXPECT_EQ(log_.waiting(), 0u);
 }
 
+TEST_F(NodeSessions, SkipTheGracePeriodOnlyForTheIncarnationThatIsReportedCrashed) {
+  const NodeEnd reporter = Join(1);
+  Join(2).Break();
+  const auto report = [&](int64_t node_epoch) {
+    node::v1::FromNode message;
+    auto* crashed = message.mutable_heartbeat()->add_crashed_nodes();
+    crashed->set_node_id(2);
+    crashed->set_node_epoch(node_epoch);
+    reporter.Send(message);
+    Settle();
+  };
+  const NodeEpoch epoch = image().nodes.Find(NodeId(2))->epoch;
+  report(epoch.value() - 1);
+  EXPECT_EQ(StateOf(2), NodeState::kActive);
+  report(epoch.value());
+  EXPECT_EQ(StateOf(2), NodeState::kFenced);
+}
+
 // The log is full, and what the node begins meanwhile comes to nothing.
 TEST_F(NodeSessions, ForgetNoNodeThatBeginsToComeBack) {
   NodeEnd node = Join(1);
