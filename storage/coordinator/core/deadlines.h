@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "common/base/time.h"
@@ -16,10 +17,21 @@ class Deadlines {
  public:
   // Instant::Never(): it has none.
   void Set(const std::string& name, Instant at) {
-    if (auto before = by_name_.extract(name)) by_time_.erase({before.mapped(), name});
-    if (at == Instant::Never()) return;
-    by_name_.emplace(name, at);
-    by_time_.emplace(at, name);
+    const auto found = by_name_.find(name);
+    if (found == by_name_.end()) {
+      if (at == Instant::Never()) return;
+      by_name_.emplace(name, at);
+      by_time_.emplace(at, name);
+      return;
+    }
+    // Every heartbeat and offset commit moves a deadline, so its node is reused.
+    auto node = by_time_.extract(by_time_.find(Key(found->second, name)));
+    if (at == Instant::Never()) {
+      by_name_.erase(found);
+      return;
+    }
+    found->second = node.value().first = at;
+    by_time_.insert(std::move(node));
   }
   void SetIfNone(const std::string& name, Instant at) {
     if (!Has(name)) Set(name, at);
@@ -38,8 +50,14 @@ class Deadlines {
   }
 
  private:
+  using Key = std::pair<Instant, std::string_view>;
+  struct Earlier {
+    using is_transparent = void;
+    bool operator()(const Key& a, const Key& b) const { return a < b; }
+  };
+
   std::map<std::string, Instant> by_name_;
-  std::set<std::pair<Instant, std::string>> by_time_;
+  std::set<std::pair<Instant, std::string>, Earlier> by_time_;
 };
 
 }  // namespace weir::coordinator
