@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 #include <pthread.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -12,6 +13,7 @@
 #include <fstream>
 #include <map>
 #include <mutex>
+#include <optional>
 
 namespace weir::telemetry {
 namespace {
@@ -32,20 +34,30 @@ Duration TimeOf(clockid_t clock) {
   return std::chrono::seconds(time.tv_sec) + Duration(time.tv_nsec);
 }
 
-void PutDescriptors(Sheet& sheet) {
-  rlimit limit{};
-  getrlimit(RLIMIT_NOFILE, &limit);
-  sheet.Gauge("process_max_fds", "Files and connections that it may have open.", limit.rlim_cur);
+std::optional<rlim_t> CountDescriptors(rlim_t limit) {
+  // Since Linux 6.2 the directory's size is the count, which spares a lookup of every descriptor.
+  struct stat status{};
+  if (stat("/proc/self/fd", &status) == 0 && status.st_size > 0) {
+    return static_cast<rlim_t>(status.st_size);
+  }
   std::error_code failed;
   rlim_t open = 0;
   for (std::filesystem::directory_iterator at("/proc/self/fd", failed), end; !failed && at != end;
        at.increment(failed)) {
     ++open;
   }
-  if (failed && failed != std::errc::too_many_files_open) return;
+  if (failed && failed != std::errc::too_many_files_open) return std::nullopt;
   // To look takes one.
-  sheet.Gauge("process_open_fds", "Files and connections that it has open.",
-              failed ? limit.rlim_cur : open - 1);
+  return failed ? limit : open - 1;
+}
+
+void PutDescriptors(Sheet& sheet) {
+  rlimit limit{};
+  getrlimit(RLIMIT_NOFILE, &limit);
+  sheet.Gauge("process_max_fds", "Files and connections that it may have open.", limit.rlim_cur);
+  if (const auto open = CountDescriptors(limit.rlim_cur)) {
+    sheet.Gauge("process_open_fds", "Files and connections that it has open.", *open);
+  }
 }
 
 }  // namespace
