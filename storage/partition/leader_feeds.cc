@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "common/codec/message.h"
 #include "proto/node/replication.pb.h"
@@ -15,6 +16,11 @@
 #include "storage/partition/proto_ids.h"
 
 namespace weir::partition {
+namespace {
+
+class FeedStream;
+
+}  // namespace
 
 struct LeaderFeeds::Shared {
   host::Host host;
@@ -24,6 +30,8 @@ struct LeaderFeeds::Shared {
   // That are open on the node, as far as is known here: every shard has as many.
   size_t streams = 0;
   ByteRate throttle;
+  std::function<bool(const PartitionId&)> will_lead = [](const PartitionId&) { return false; };
+  std::vector<FeedStream*> open_streams = {};
 };
 
 namespace {
@@ -31,7 +39,10 @@ namespace {
 using node::v1::FromFollower;
 using node::v1::FromLeader;
 
-class FeedStream;
+struct DeferredFollow {
+  FollowName name;
+  replica::FollowRequest request;
+};
 
 // Passes on to its stream what the partition tells.
 class StreamFeed : public Feed {
@@ -51,8 +62,12 @@ class FeedStream : public host::StreamEvents, public std::enable_shared_from_thi
   FeedStream(std::shared_ptr<LeaderFeeds::Shared> shared, std::shared_ptr<host::Stream> stream)
       : shared_(std::move(shared)), stream_(std::move(stream)) {
     shared_->streams += shared_->shards;
+    shared_->open_streams.push_back(this);
   }
-  ~FeedStream() override { shared_->streams -= shared_->shards; }
+  ~FeedStream() override {
+    shared_->streams -= shared_->shards;
+    std::erase(shared_->open_streams, this);
+  }
 
   void OnMessage(Bytes message) override;
   void OnDrained() override { pump_.ServeLine(); }
@@ -61,10 +76,12 @@ class FeedStream : public host::StreamEvents, public std::enable_shared_from_thi
 
   void Moved(Feed& feed) { pump_.Moved(feed); }
   void Stopped(const Feed& feed);
+  void Resume(const PartitionId& id);
 
  private:
   bool Introduce(const FromFollower& message);
   void Follow(const node::v1::Follow& follow);
+  void AnswerFollow(const FollowName& name, const replica::FollowRequest& request);
   void Ack(const node::v1::Ack& ack);
   void Unfollow(const PartitionId& id);
   void End(host::CallStatus status);
@@ -78,6 +95,7 @@ class FeedStream : public host::StreamEvents, public std::enable_shared_from_thi
   // Who follows; none until the first message.
   NodeId node_ = kNoNode;
   std::map<PartitionId, std::shared_ptr<Feed>> feeds_;
+  std::map<PartitionId, DeferredFollow> deferred_;
   FeedPump pump_{shared_->host, stream_, shared_->find, &shared_->streams, &shared_->throttle};
 };
 
@@ -96,6 +114,7 @@ void FeedStream::End(host::CallStatus status) {
 void FeedStream::OnEnd(host::CallStatus) {
   stream_.reset();
   pump_.Close();
+  deferred_.clear();
   for (auto& [id, feed] : std::exchange(feeds_, {})) {
     Partition* partition = shared_->find(id);
     if (partition) partition->feeds().Unfollow(node_, feed.get());
@@ -155,20 +174,34 @@ void FeedStream::Follow(const node::v1::Follow& follow) {
   if (!id) return End({host::StatusCode::kInvalidArgument, "a topic id has 16 bytes", ""});
   const FollowName name{*id, LeaderEpoch(follow.leader_epoch()), follow.follow_id()};
   if (auto earlier = feeds_.extract(*id); !earlier.empty()) pump_.End(*earlier.mapped());
-  Partition* partition = FindLeading(*id);
+  deferred_.erase(*id);
+  AnswerFollow(name, {.node = node_,
+                      .node_epoch = NodeEpoch(follow.node_epoch()),
+                      .leader_epoch = name.epoch,
+                      .offset = Offset(follow.offset()),
+                      .last_epoch = LeaderEpoch(follow.last_epoch()),
+                      .flushed = Offset(follow.flushed()),
+                      .start = Offset(follow.log_start()),
+                      .clean_end = Offset(follow.clean_end())});
+}
+
+void FeedStream::Resume(const PartitionId& id) {
+  const auto deferred = deferred_.extract(id);
+  if (!deferred.empty()) AnswerFollow(deferred.mapped().name, deferred.mapped().request);
+}
+
+// If the node never becomes the leader, the follower learns that from its metadata, and unfollows.
+void FeedStream::AnswerFollow(const FollowName& name, const replica::FollowRequest& request) {
+  const PartitionId& id = name.partition;
+  Partition* partition = FindLeading(id);
+  if (!partition && shared_->will_lead(id)) {
+    deferred_.emplace(id, DeferredFollow{name, request});
+    return;
+  }
   if (!partition) return Send(RefusedMessage(name, ErrorCode::kNotLeaderOrFollower, Offset(0)));
 
-  auto feed = std::make_shared<StreamFeed>(weak_from_this(), node_, name, Offset(follow.offset()));
-  const replica::FollowAnswer answer =
-      partition->feeds().Follow({.node = node_,
-                                 .node_epoch = NodeEpoch(follow.node_epoch()),
-                                 .leader_epoch = name.epoch,
-                                 .offset = Offset(follow.offset()),
-                                 .last_epoch = LeaderEpoch(follow.last_epoch()),
-                                 .flushed = Offset(follow.flushed()),
-                                 .start = Offset(follow.log_start()),
-                                 .clean_end = Offset(follow.clean_end())},
-                                feed);
+  auto feed = std::make_shared<StreamFeed>(weak_from_this(), node_, name, request.offset);
+  const replica::FollowAnswer answer = partition->feeds().Follow(request, feed);
   if (auto* refused = std::get_if<replica::Refused>(&answer)) {
     const Offset start = partition->is_open() ? partition->log()->start() : Offset(0);
     return Send(RefusedMessage(name, refused->code, start));
@@ -176,7 +209,7 @@ void FeedStream::Follow(const node::v1::Follow& follow) {
   if (auto* diverging = std::get_if<replica::Diverging>(&answer)) {
     return Send(DivergingMessage(name, diverging->epoch, diverging->end));
   }
-  feeds_[*id] = feed;
+  feeds_[id] = feed;
   pump_.Begin(*feed, *partition);
 }
 
@@ -194,6 +227,7 @@ void FeedStream::Ack(const node::v1::Ack& ack) {
 }
 
 void FeedStream::Unfollow(const PartitionId& id) {
+  deferred_.erase(id);
   auto found = feeds_.extract(id);
   if (found.empty()) return;
   pump_.End(*found.mapped());
@@ -223,6 +257,14 @@ LeaderFeeds::LeaderFeeds(host::Host host, std::function<ClusterId()> cluster,
 
 void LeaderFeeds::SetThrottle(int64_t bytes_per_second) {
   shared_->throttle.Set(bytes_per_second, shared_->host.clock.Now());
+}
+
+void LeaderFeeds::DeferFollowsIf(std::function<bool(const PartitionId&)> will_lead) {
+  shared_->will_lead = std::move(will_lead);
+}
+
+void LeaderFeeds::ResumeFollows(const PartitionId& id) {
+  for (FeedStream* stream : shared_->open_streams) stream->Resume(id);
 }
 
 host::StreamMethod LeaderFeeds::Method() {

@@ -30,6 +30,12 @@ class LeaderFeeds {
   // What throttled partitions may be sent, over all streams.
   void SetThrottle(int64_t bytes_per_second);
 
+  // A Follow for a partition that does not lead here is refused, and its follower retries. Where
+  // `will_lead` holds, the answer is deferred instead, so that a long opening costs no messages.
+  // The caller must then call ResumeFollows whenever a partition becomes the leader.
+  void DeferFollowsIf(std::function<bool(const PartitionId&)> will_lead);
+  void ResumeFollows(const PartitionId& id);
+
   // For kFollowMethod in host::Methods.
   host::StreamMethod Method();
 

@@ -13,6 +13,7 @@
 #include "common/codec/payload.h"
 #include "proto/node/replication.pb.h"
 #include "storage/partition/cluster_fixture.h"
+#include "storage/partition/proto_ids.h"
 
 namespace weir::partition {
 namespace {
@@ -142,6 +143,53 @@ TEST_F(Feeds, APartitionThatIsNotHereIsRefused) {
   EXPECT_EQ(FirstRefusal(), ErrorCode::kNotLeaderOrFollower);
   EXPECT_EQ(First().refused().partition(), 5);
   EXPECT_TRUE(IsOpen());
+}
+
+// Node 1 is about to lead again.
+class DeferredFollows : public Feeds {
+ protected:
+  DeferredFollows() {
+    cluster.node(1).feeds.DeferFollowsIf([](const PartitionId&) { return true; });
+    cluster.Lead(2);
+    Listen();
+  }
+
+  void SendFollow(int64_t offset) {
+    FromFollower message = Following(offset, 0);
+    message.mutable_follow()->set_leader_epoch(cluster.record().leader_epoch.value() + 1);
+    Send(message);
+    Listen();
+  }
+  void BecomeLeader() {
+    cluster.Lead(1);
+    Listen();
+    cluster.node(1).feeds.ResumeFollows(cluster.node(1).partition.id());
+    Listen();
+  }
+};
+
+TEST_F(DeferredFollows, AreAnsweredWhenThePartitionLeads) {
+  SendFollow(1);
+  EXPECT_TRUE(heard->messages.empty());
+  BecomeLeader();
+  EXPECT_EQ(heard->values, (std::vector<std::string>{"b", "c"}));
+}
+
+TEST_F(DeferredFollows, AreReplacedByALaterOne) {
+  SendFollow(1);
+  SendFollow(2);
+  BecomeLeader();
+  EXPECT_EQ(heard->values, (std::vector<std::string>{"c"}));
+}
+
+TEST_F(DeferredFollows, AreWithdrawnByUnfollow) {
+  SendFollow(1);
+  FromFollower unfollow;
+  PutId(cluster.node(1).partition.id(), unfollow.mutable_unfollow());
+  Send(unfollow);
+  Listen();
+  BecomeLeader();
+  EXPECT_TRUE(heard->messages.empty());
 }
 
 TEST_F(Feeds, WhoDoesNotReplicateIsRefused) {
