@@ -16,6 +16,9 @@ namespace weir::broker {
 namespace {
 
 constexpr int kReconciledPerTurn = 200;
+// A turn takes about this many results from the disk. Openings that start faster than that pile up
+// half done, each with its memory, and delay every other result.
+constexpr size_t kOpenedPerTurn = 32;
 
 // Each log is asked so often what is to be deleted, some of them at a time.
 constexpr int kUpkeepTurns = 10;
@@ -103,7 +106,8 @@ void Partitions::Publish(const metadata::Image& before, const metadata::Image& a
 // A turn of the strand opens no more than it may take: what is served here goes on meanwhile, and
 // the controller hears that this node lives.
 void Partitions::ReconcileSome() {
-  for (int i = 0; i < kReconciledPerTurn && !touched_.empty(); ++i) {
+  const size_t size_max = size() + kOpenedPerTurn;
+  for (int i = 0; i < kReconciledPerTurn && size() < size_max && !touched_.empty(); ++i) {
     Reconcile(touched_.extract(touched_.begin()).value());
   }
   if (!touched_.empty()) reconcile_more_.Ask();
