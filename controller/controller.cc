@@ -98,6 +98,7 @@ host::Task<Result<host::Endpoint>> Controller::Open() {
   auto loaded =
       co_await host::Await<Result<void>>([&](auto done) { birth_->Start(std::move(done)); });
   if (!loaded) co_return std::unexpected(loaded.error());
+  beacon_.Announce();
   co_return *bound;
 }
 

@@ -6,6 +6,7 @@
 #include "cli/cluster/commands.h"
 #include "cli/cluster/founding_call.h"
 #include "cli/cluster/health.h"
+#include "cli/cluster/seeds_option.h"
 #include "cli/words/quantity.h"
 #include "proto/admin/coordinators.pb.h"
 
@@ -182,6 +183,7 @@ void AddClusterCommands(CLI::App& app, Invocation& invocation) {
   init->add_option("--wait", *wait,
                    "Retry until all controllers respond, for up to this many seconds")
       ->check(CLI::Range(0, 3600));
+  auto seeds = AddSeeds(init);
   init->footer(
       "Safe to repeat: an interrupted bootstrap is completed, and a finished one is left alone.\n"
       "Controllers with TLS need --tls-ca, and --tls-cert and --tls-key of a super user.\n"
@@ -189,15 +191,16 @@ void AddClusterCommands(CLI::App& app, Invocation& invocation) {
       "  weir cluster init --controllers c1:9090,c2:9090,c3:9090\n"
       "  weir cluster init --controllers c1:9090,c2:9090,c3:9090 --wait 120");
   AddFormat(init, invocation);
-  init->callback([&invocation, controllers, wait] {
-    invocation.run = [&invocation, controllers, wait] {
+  init->callback([&invocation, controllers, wait, seeds] {
+    invocation.run = [&invocation, controllers, wait, seeds] {
       auto endpoints = ParseEndpoints(*controllers);
       if (!endpoints) return Complain(endpoints.error().message, kUsage);
       const Common& common = invocation.common;
       const auto credentials = ExplicitCredentials(common.profile, common.credentials);
       if (!credentials) return Complain(credentials.error().message, kUsage);
-      return RunOnControllers(
-          *credentials, [&](host::Host at) { return InitCluster(at, *endpoints, common, *wait); });
+      return RunOnControllers(*credentials, [&](host::Host at) {
+        return InitCluster(at, *endpoints, common, *wait, *seeds);
+      });
     };
   });
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iostream>
 
+#include "common/whereabouts/seeded_network.h"
 #include "controller/quorum/founding.h"
 #include "proto/raft/raft.pb.h"
 
@@ -54,15 +55,17 @@ host::Task<client::Outcome<Response>> CallController(host::Host host, std::strin
 
 }  // namespace
 
-host::Task<client::Outcome<raft::DescribeResponse>> DescribeController(host::Host host,
-                                                                       std::string endpoint,
-                                                                       Instant deadline) {
-  co_return co_await CallController<raft::DescribeResponse>(host, std::move(endpoint), "Describe",
-                                                            "", deadline);
+host::Task<client::Outcome<raft::DescribeResponse>> DescribeController(
+    host::Host host, std::string endpoint, Instant deadline, std::vector<std::string> seeds) {
+  whereabouts::SeededNetwork network(host, {endpoint}, std::move(seeds));
+  co_return co_await CallController<raft::DescribeResponse>(
+      network.routed_host(), std::move(endpoint), "Describe", "", deadline);
 }
 
-host::Task<int> InitCluster(host::Host host, std::vector<std::string> controllers, Common common,
-                            int wait_seconds) {
+host::Task<int> InitCluster(host::Host unrouted, std::vector<std::string> controllers,
+                            Common common, int wait_seconds, std::vector<std::string> seeds) {
+  whereabouts::SeededNetwork network(unrouted, controllers, std::move(seeds));
+  const host::Host host = network.routed_host();
   const auto timeout = std::chrono::seconds(common.timeout_seconds);
   Instant deadline = host.clock.Now() + std::max(timeout, std::chrono::seconds(wait_seconds));
   std::vector<raft::DescribeResponse> answers;

@@ -4,6 +4,7 @@
 #include <iostream>
 
 #include "cli/cluster/founding_call.h"
+#include "cli/cluster/seeds_option.h"
 #include "cli/quorum/commands.h"
 #include "cli/quorum/folder_program.h"
 
@@ -78,9 +79,9 @@ host::Task<std::string> AwaitVoter(Cluster& cluster, int32_t id, Instant deadlin
 }
 
 host::Task<int> Describe(host::Host at, Common common, std::string endpoint,
-                         raft::v1::DescribeResponse* described) {
+                         std::vector<std::string> seeds, raft::v1::DescribeResponse* described) {
   const Instant deadline = at.clock.Now() + std::chrono::seconds(common.timeout_seconds);
-  auto answer = co_await DescribeController(at, endpoint, deadline);
+  auto answer = co_await DescribeController(at, endpoint, deadline, std::move(seeds));
   if (!answer) co_return Complain(answer.error());
   *described = *std::move(answer);
   co_return kOk;
@@ -119,13 +120,14 @@ host::Task<int> Add(Cluster& cluster, Common common, std::string endpoint,
 }
 
 // The new controller is asked over a connection of its own, which carries no password.
-int RunAdd(const Common& common, const std::string& endpoint, int wait_seconds) {
+int RunAdd(const Common& common, const std::string& endpoint, const std::vector<std::string>& seeds,
+           int wait_seconds) {
   const auto meant = FindDestination(common);
   if (!meant) return Complain(meant.error().message, kUsage);
   if (meant->is_stopped) return Complain(kDevIsStopped);
   raft::v1::DescribeResponse described;
   const int code = RunOnControllers(meant->credentials, [&](host::Host at) {
-    return Describe(at, common, endpoint, &described);
+    return Describe(at, common, endpoint, seeds, &described);
   });
   if (code != kOk) return code;
   return RunOnCluster(common, *meant, [&](Cluster& cluster) {
@@ -169,6 +171,7 @@ void AddAdd(CLI::App* noun, Invocation& invocation) {
   add->add_option("--wait", *wait,
                   "Wait until it is a voter, for up to this many seconds; 0: do not wait")
       ->check(CLI::Range(0, 86400));
+  auto seeds = AddSeeds(add);
   add->footer(
       "The controller must run with an empty data directory and an unused id. It becomes a voter "
       "once\n"
@@ -177,8 +180,9 @@ void AddAdd(CLI::App* noun, Invocation& invocation) {
       "  weir quorum add c4:9190\n"
       "  weir quorum add c4:9190 --wait 600");
   AddFormat(add, invocation);
-  OnNamed(add, invocation,
-          [endpoint, wait](const Common& common) { return RunAdd(common, *endpoint, *wait); });
+  OnNamed(add, invocation, [endpoint, seeds, wait](const Common& common) {
+    return RunAdd(common, *endpoint, *seeds, *wait);
+  });
 }
 
 void AddRemove(CLI::App* noun, Invocation& invocation) {

@@ -17,19 +17,28 @@ constexpr size_t kQueuedMost = 64 << 10;
 }  // namespace
 
 Beacon::Beacon(host::Host host, Config config)
-    : host_(host), config_(std::move(config)), network_(host.network) {}
+    : host_(host), config_(std::move(config)), network_(host.network) {
+  Tell();
+}
 
-host::Host Beacon::routed_host() {
-  return {host_.clock, host_.strand, host_.disk, network_, host_.random, host_.work, host_.sockets};
+host::Host Beacon::routed_host() { return network_.Within(host_); }
+
+void Beacon::Announce() {
+  if (!finder_) Begin(ClusterId());
 }
 
 void Beacon::Begin(ClusterId cluster) {
   if (config_.address.empty()) return;
   cluster_ = cluster;
+  // What an empty controller found may belong to another cluster, so it is verified again.
+  std::map<host::Endpoint, host::Endpoint> hints;
+  if (finder_) hints = finder_->Addresses();
   finder_.emplace(host_, Finder::Config{.cluster = cluster,
                                         .own_address = config_.address,
                                         .seeds = [this] { return Seeds(); },
-                                        .changed = [this] { Route(); }});
+                                        .changed = [this] { Route(); },
+                                        .accepts_empty = true});
+  for (const auto& [name, address] : hints) finder_->Try(address);
   Route();
 }
 
@@ -41,13 +50,12 @@ void Beacon::SetActiveTerm(Term term) {
 host::StreamMethod Beacon::Method() {
   return [this](const host::Caller&, std::shared_ptr<host::Stream> stream) {
     const uint64_t number = ++last_watcher_;
-    if (finder_) {
+    if (!config_.address.empty()) {
       stream->Send({told_});
       watchers_[number] = std::move(stream);
     } else {
-      stream->Finish({host::StatusCode::kUnavailable,
-                      "this controller has no cluster yet, or no --advertise_direct",
-                      {}});
+      stream->Finish(
+          {host::StatusCode::kUnavailable, "this controller has no --advertise_direct", {}});
     }
     return std::make_shared<StreamCallbacks>(
         lifetime_.Bind([this](const Bytes& bytes) { Greeted(bytes); }),
@@ -61,6 +69,9 @@ void Beacon::Greeted(const Bytes& bytes) {
 }
 
 std::vector<host::Endpoint> Beacon::Seeds() const {
+  if (cluster_.is_nil()) {
+    return finder_->found().empty() ? config_.seeds : std::vector<host::Endpoint>();
+  }
   std::vector<host::Endpoint> missed = config_.members();
   std::erase_if(missed, [this](const host::Endpoint& name) {
     return name == config_.name || finder_->found().contains(name);
@@ -69,8 +80,7 @@ std::vector<host::Endpoint> Beacon::Seeds() const {
 }
 
 void Beacon::Route() {
-  std::map<host::Endpoint, host::Endpoint> addresses;
-  for (const auto& [name, each] : finder_->found()) addresses[name] = each.address;
+  std::map<host::Endpoint, host::Endpoint> addresses = finder_->Addresses();
   // Its own name is as stale as any; but only others can tell that its address leads here.
   for (const auto& [name, each] : finder_->found()) {
     if (std::ranges::count(each.others, config_.address) > 0)
@@ -82,11 +92,13 @@ void Beacon::Route() {
 
 void Beacon::Tell() {
   raft::v1::Presence presence;
-  presence.set_cluster_id(cluster_.ToBytes());
   presence.set_name(config_.name);
   presence.set_address(config_.address);
   presence.set_active_term(active_term_.value());
-  for (const auto& [name, each] : finder_->found()) presence.add_others(each.address);
+  if (!cluster_.is_nil()) {
+    presence.set_cluster_id(cluster_.ToBytes());
+    for (const auto& [name, each] : finder_->found()) presence.add_others(each.address);
+  }
   Bytes news = Bytes::FromString(presence.SerializeAsString());
   if (news == told_) return;
   told_ = std::move(news);

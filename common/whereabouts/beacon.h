@@ -32,8 +32,10 @@ class Beacon {
   host::Host routed_host();
   host::Endpoint WayTo(const host::Endpoint& name) const { return network_.WayTo(name); }
 
-  // kWatchMethod; refuses until Begin.
+  // kWatchMethod; until Begin, it reports an empty controller.
   host::StreamMethod Method();
+  // Makes an empty controller known to the members, which must reach it to add it to the quorum.
+  void Announce();
   void Begin(ClusterId cluster);
   // 0: this controller is not the active one.
   void SetActiveTerm(Term term);

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/host/host.h"
 #include "common/host/network.h"
 
 namespace weir::whereabouts {
@@ -22,6 +23,10 @@ class DirectNetwork final : public host::Network {
   // wait for a machine that is gone: whoever opened them opens them again.
   void Route(std::map<host::Endpoint, host::Endpoint> addresses);
   host::Endpoint WayTo(const host::Endpoint& name) const;
+  // `host` with this network in place of its own.
+  host::Host Within(const host::Host& host) {
+    return {host.clock, host.strand, host.disk, *this, host.random, host.work, host.sockets};
+  }
 
   void Call(const host::Endpoint& to, const std::string& method, Pieces request, Duration timeout,
             Callback<void(host::CallStatus, Bytes)> done) override {

@@ -54,6 +54,15 @@ const Found* Finder::active() const {
   return latest;
 }
 
+std::map<host::Endpoint, host::Endpoint> Finder::Addresses() const {
+  std::map<host::Endpoint, host::Endpoint> addresses;
+  for (const auto& [number, watch] : watches_) {
+    if (watch->found) addresses[watch->found->name] = watch->found->address;
+  }
+  for (const auto& [name, member] : found_) addresses[name] = member.address;
+  return addresses;
+}
+
 void Finder::Search() {
   const Instant now = host_.clock.Now();
   std::erase_if(watches_, [now](const auto& each) {
@@ -65,7 +74,7 @@ void Finder::Search() {
   const std::vector<host::Endpoint> seeds = config_.seeds();
   for (const host::Endpoint& seed : seeds) Ask(seed);
   if (seeds.empty()) content_at_ = now;
-  if (found_.empty() && unreached_.empty() && MayComplain()) {
+  if (Addresses().empty() && unreached_.empty() && MayComplain()) {
     LOG(WARNING) << "no controller was found at a direct address by way of " << seeds.front()
                  << ", so their names are used; if they run, look at --controller_seeds "
                     "here and at --advertise_direct there";
@@ -105,10 +114,11 @@ void Finder::Ask(const host::Endpoint& at) {
 void Finder::Heard(uint64_t number, const Bytes& bytes) {
   if (!watches_.contains(number)) return;
   raft::v1::Presence said;
-  auto cluster =
-      edge::Decode(bytes, &said) ? ClusterId::FromBytes(said.cluster_id()) : std::nullopt;
+  if (!edge::Decode(bytes, &said)) return Forget(number);
+  const bool is_empty = said.cluster_id().empty();
+  auto cluster = ClusterId::FromBytes(said.cluster_id());
   if (cluster && config_.cluster.is_nil()) config_.cluster = *cluster;
-  if (cluster != config_.cluster) return Forget(number);
+  if (is_empty ? !config_.accepts_empty : cluster != config_.cluster) return Forget(number);
   for (const host::Endpoint& other : said.others()) Try(other);
 
   Watch& watch = *watches_.at(number);
@@ -117,7 +127,7 @@ void Finder::Heard(uint64_t number, const Bytes& bytes) {
   });
   if (watch.at != said.address() || watch.at == config_.own_address || is_second) {
     const bool is_unreached =
-        said.address() != config_.own_address && !found_.contains(said.name());
+        said.address() != config_.own_address && !Addresses().contains(said.name());
     if (is_unreached && std::exchange(unreached_, said.address()) == said.address() &&
         MayComplain()) {
       LOG(WARNING)
@@ -131,7 +141,8 @@ void Finder::Heard(uint64_t number, const Bytes& bytes) {
   watch.found = Found{said.name(),
                       watch.at,
                       Term(said.active_term()),
-                      {said.others().begin(), said.others().end()}};
+                      {said.others().begin(), said.others().end()},
+                      is_empty};
   Gather();
 }
 
@@ -143,7 +154,7 @@ void Finder::Forget(uint64_t number) {
 void Finder::Gather() {
   found_.clear();
   for (const auto& [number, watch] : watches_) {
-    if (watch->found) found_[watch->found->name] = *watch->found;
+    if (watch->found && !watch->found->is_empty) found_[watch->found->name] = *watch->found;
   }
   config_.changed();
 }

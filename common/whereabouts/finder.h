@@ -25,6 +25,8 @@ struct Found {
   // 0: it is not the active one.
   Term active_term;
   std::vector<host::Endpoint> others;
+  // It has not been bootstrapped or added to a quorum yet.
+  bool is_empty = false;
 };
 
 class Finder {
@@ -37,6 +39,8 @@ class Finder {
     // Where to ask for the way; nowhere while nobody is missed.
     std::function<std::vector<host::Endpoint>()> seeds;
     std::function<void()> changed;
+    // Addresses() includes empty controllers.
+    bool accepts_empty = false;
   };
 
   Finder(host::Host host, Config config);
@@ -47,6 +51,8 @@ class Finder {
 
   // By their names. Of two with one name it is the one that was asked later.
   const std::map<host::Endpoint, Found>& found() const { return found_; }
+  // The address of each name. An empty controller never displaces a member of the cluster.
+  std::map<host::Endpoint, host::Endpoint> Addresses() const;
   // Who says that it is active, in the latest term; null: nobody does.
   const Found* active() const;
 

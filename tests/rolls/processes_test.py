@@ -104,6 +104,27 @@ class Processes(unittest.TestCase):
         self.create("later")
         self.weir("verify orders lines")
 
+    def test_empty_controllers_are_bootstrapped_and_added_without_their_names(self) -> None:
+        def start_empty(*names: str, place: int = 1) -> None:
+            self.kill(*names)
+            for name in names:
+                shutil.rmtree(self.stage.folder / name)
+            self.start(*names, place=place)
+
+        seeds = self.at(*CONTROLLERS, place=1)
+        self.kill(*NODES)
+        start_empty(*CONTROLLERS)
+        start_empty(*NODES)
+        self.weir(f"cluster init --controllers {self.at(*CONTROLLERS)} --seeds {seeds}")
+        self.await_words(READY, *CONTROLLERS, *NODES)
+
+        self.weir("quorum remove 3 --yes")
+        start_empty("c3", place=2)
+        seeds = self.at("c3", place=2)
+        self.await_words(f"answers at {seeds}", "c1", "c2")
+        self.assertIn("voter", self.weir(f"quorum add {self.at('c3')} --seeds {seeds}"))
+        self.ends(["weir", "quorum", "add", self.at("c3"), "--seeds=seeds"], 2, "host:port")
+
     def test_another_cluster_at_a_controllers_address_ends_no_node(self) -> None:
         self.weir("produce orders lines")
         self.kill(*CONTROLLERS)

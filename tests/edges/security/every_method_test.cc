@@ -142,8 +142,9 @@ TEST_F(EveryMethod, BetweenProcessesRefusesASuperUser) {
   }
   const Names admitted = Admitted(kAdmin, ControllerPort());
   for (const auto& [method, is_stream] : served_.at(ControllerPort())) {
+    const bool is_for_bootstrap = method.contains(".Birth/") || method.contains(".Whereabouts/");
     const bool is_internal = method.starts_with("/weir.node.") ||
-                             (method.starts_with("/weir.raft.") && !method.contains(".Birth/"));
+                             (method.starts_with("/weir.raft.") && !is_for_bootstrap);
     EXPECT_NE(admitted.contains(method.substr(method.rfind('.') + 1)), is_internal) << method;
   }
 }

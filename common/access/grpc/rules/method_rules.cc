@@ -158,6 +158,8 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     // Bootstrap and recovery. A testimony can hold the whole metadata, with the SCRAM keys.
     {"/weir.raft.v1.Birth/Describe", AndControllers(kDescribeCluster)},
     {"/weir.raft.v1.Birth/Found", AndControllers(kAlterCluster)},
+    // A greeting makes the controller connect to an address, as adding a controller does.
+    {"/weir.raft.v1.Whereabouts/Watch", AndControllers(AndNodes(kAlterCluster))},
     {"/weir.node.v1.Witness/Testify", AndControllers(Clients(OnCluster<kClusterAction>))},
 
     // Between processes.
@@ -165,7 +167,6 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
      {.admits_controllers = true, .process_check = IsOwnRaftMessage, .checks_every_message = true}},
     {"/weir.raft.v1.Peers/ReadSnapshot", kControllers},
     {"/weir.raft.v1.Stops/AskToStop", {.admits_controllers = true, .process_check = IsOwnStop}},
-    {"/weir.raft.v1.Whereabouts/Watch", kProcesses},
     {"/weir.node.v1.Sessions/Open", {.admits_nodes = true, .process_check = IsOwnRegistration}},
     {kForwardMethod, kNodes},
     {"/weir.node.v1.HealthReports/Report", {.admits_nodes = true, .process_check = IsOwnReport}},
