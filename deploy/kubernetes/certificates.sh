@@ -52,7 +52,7 @@ fi
 issue node weir "weir.$namespace"{,.svc,.svc.cluster.local} "*.weir-nodes.$namespace.svc" \
   "weir-console.$namespace.svc" localhost "${@:3}"
 # OpenSSL does not match a wildcard that only one label follows.
-issue controller weir-controllers-{0..6}.weir-controllers
+issue controller weir-controllers-{0..6}.weir-controllers weir-controller-seeds
 for user in admin prometheus; do weir cert issue user "$user" --dir "$directory"; done
 
 for role in node controller; do store "$role" "$role-any"; done

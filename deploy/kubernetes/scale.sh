@@ -70,7 +70,9 @@ scale_controllers() {
   for id in $(beyond_count <<<"$members"); do weir quorum remove "$id"; done
   resize
   for ((id = 0; id < count; ++id)); do
-    grep -qx "$id" <<<"$members" || patiently weir quorum add "weir-controllers-$id.weir-controllers:9190"
+    grep -qx "$id" <<<"$members" ||
+      patiently weir quorum add "weir-controllers-$id.weir-controllers:9190" \
+        --seeds weir-controller-seeds:9190
   done
 }
 

@@ -81,6 +81,7 @@ spec:
     {{- range until 7 }}
     - weir-controllers-{{ . }}.weir-controllers
     {{- end }}
+    - weir-controller-seeds
     - weir-metrics
 {{- range list "admin" "prometheus" }}
 ---

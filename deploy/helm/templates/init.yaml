@@ -47,7 +47,7 @@ spec:
         {{- include "weir.secretVolume" (list "admin" "weir-tls-admin") | nindent 8 }}
         {{- include "weir.secretVolume" (list "password" "weir-admin") | nindent 8 }}
       initContainers:
-        {{- include "weir.adminCommand" (list $ "init" (printf "cluster init --controllers %s --wait 60" (include "weir.controllers" .))) | nindent 8 }}
+        {{- include "weir.adminCommand" (list $ "init" (printf "cluster init --controllers %s --seeds weir-controller-seeds:9190 --wait 60" (include "weir.controllers" .))) | nindent 8 }}
         {{- include "weir.adminCommand" (list $ "admin" "user create admin --if-not-exists --new-password-file /etc/weir/password/password") | nindent 8 }}
       containers:
         {{- include "weir.adminCommand" (list $ "prometheus" "acl allow prometheus describe cluster") | nindent 8 }}
@@ -63,6 +63,9 @@ spec:
             - init
             - --controllers
             - {{ include "weir.controllers" . }}
+            # Cluster DNS caches for half a minute that a pod's name did not exist yet.
+            - --seeds
+            - weir-controller-seeds:9190
             - --wait
             - "60"
           {{- include "weir.smallResources" . | nindent 10 }}

@@ -43,6 +43,9 @@ spec:
             - init
             - --controllers
             - weir-controllers-0.weir-controllers:9190,weir-controllers-1.weir-controllers:9190,weir-controllers-2.weir-controllers:9190
+            # Cluster DNS caches for half a minute that a pod's name did not exist yet.
+            - --seeds
+            - weir-controller-seeds:9190
             - --wait
             - "60"
           resources:

@@ -71,6 +71,7 @@ spec:
     - weir-controllers-4.weir-controllers
     - weir-controllers-5.weir-controllers
     - weir-controllers-6.weir-controllers
+    - weir-controller-seeds
     - weir-metrics
 ---
 apiVersion: cert-manager.io/v1

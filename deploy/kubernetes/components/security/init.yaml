@@ -42,7 +42,7 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-          args: ["cluster","init","--controllers","weir-controllers-0.weir-controllers:9190,weir-controllers-1.weir-controllers:9190,weir-controllers-2.weir-controllers:9190","--wait","60"]
+          args: ["cluster","init","--controllers","weir-controllers-0.weir-controllers:9190,weir-controllers-1.weir-controllers:9190,weir-controllers-2.weir-controllers:9190","--seeds","weir-controller-seeds:9190","--wait","60"]
           env:
             - {name: WEIR_BOOTSTRAP, value: "weir:9292"}
             - {name: WEIR_CLI_TLS_CA, value: /etc/weir/admin/ca.crt}
