@@ -204,14 +204,15 @@ ProduceResult DecodeProduceResponse(std::string_view frame, int32_t correlation_
   return {.error = in.Int16(), .base_offset = Offset(in.Int64())};
 }
 
-std::string EncodeFetchResponse(const Request& request, const FetchResult& result) {
+std::string EncodeFetchResponse(const Request& request, int16_t error, Offset high_watermark,
+                                size_t batch_bytes) {
   FrameWriter out;
   out.Int32(request.correlation_id).Int32(/*throttle_time_ms=*/0).Int16(/*error=*/0);
-  out.Int32(/*session_id=*/0).OnlyPartition(request.partition).Int16(result.error);
-  out.Int64(result.high_watermark.value()).Int64(result.high_watermark.value());
+  out.Int32(/*session_id=*/0).OnlyPartition(request.partition).Int16(error);
+  out.Int64(high_watermark.value()).Int64(/*last_stable_offset=*/high_watermark.value());
   out.Int64(/*log_start_offset=*/0).Size(/*aborted_transactions=*/0);
-  out.Int32(/*preferred_read_replica=*/-1).Size(result.batches.size());
-  return out.Finish(result.batches.size());
+  out.Int32(/*preferred_read_replica=*/-1).Size(batch_bytes);
+  return out.Finish(batch_bytes);
 }
 
 FetchResult DecodeFetchResponse(std::string_view frame, int32_t correlation_id) {

@@ -18,6 +18,7 @@ namespace weir::bench {
 enum class ApiKey : int16_t { kProduce = 0, kFetch = 1, kMetadata = 3 };
 
 inline constexpr int16_t kAcksAll = -1;
+inline constexpr int16_t kOffsetOutOfRange = 1;
 
 struct PartitionName {
   std::string topic;
@@ -64,7 +65,8 @@ std::vector<Address> DecodeMetadataResponse(std::string_view frame, int32_t corr
 std::string EncodeProduceResponse(const Request& request, Offset base_offset);
 ProduceResult DecodeProduceResponse(std::string_view frame, int32_t correlation_id);
 
-std::string EncodeFetchResponse(const Request& request, const FetchResult& result);
+std::string EncodeFetchResponse(const Request& request, int16_t error, Offset high_watermark,
+                                size_t batch_bytes);
 FetchResult DecodeFetchResponse(std::string_view frame, int32_t correlation_id);
 
 }  // namespace weir::bench

@@ -12,7 +12,7 @@ class Values {
  public:
   enum class Kind {
     kRandom,
-    // JSON events with random fields, which zstd compresses to about a quarter.
+    // JSON events with random fields, which zstd compresses to about a fifth.
     kJson,
   };
 

@@ -17,7 +17,6 @@ namespace {
 
 constexpr std::chrono::seconds kLeaderTimeout(30);
 constexpr std::chrono::milliseconds kLeaderRetry(20);
-constexpr int16_t kOffsetOutOfRange = 1;
 
 // Metadata can name a leader before that leader has opened the partition.
 bool IsServed(const Route& route) {

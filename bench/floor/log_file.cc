@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "bench/floor/log_file.h"
+
+#include <fcntl.h>
+#include <glog/logging.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <algorithm>
+
+namespace weir::bench {
+namespace {
+
+constexpr size_t kBlockBytes = 4096;
+constexpr size_t kHugePageBytes = 2 << 20;
+constexpr size_t kPreallocationBytes = 64 << 20;
+
+size_t RoundUpToBlock(size_t size) { return (size + kBlockBytes - 1) / kBlockBytes * kBlockBytes; }
+
+}  // namespace
+
+AlignedBuffer::AlignedBuffer()
+    : bytes_(static_cast<char*>(std::aligned_alloc(kHugePageBytes, kBytes)), &std::free) {
+  CHECK(bytes_ != nullptr);
+  madvise(bytes_.get(), kBytes, MADV_HUGEPAGE);
+}
+
+std::span<char> AlignedBuffer::Part(size_t position, size_t size) {
+  CHECK_LE(position + size, kBytes) << "a request or a response is too large";
+  return {bytes_.get() + position, size};
+}
+
+LogFile::LogFile(const std::string& path_prefix, const WritePolicy& policy) : policy_(policy) {
+  std::string path = path_prefix + "-XXXXXX";
+  fd_ = mkostemp(path.data(), policy_.is_direct ? O_DIRECT : 0);
+  PCHECK(fd_ >= 0) << path;
+}
+
+LogFile::~LogFile() { close(fd_); }
+
+void LogFile::Append(AlignedBuffer& buffer, size_t size) {
+  const auto bytes = buffer.Part(0, policy_.is_direct ? RoundUpToBlock(size) : size);
+  if (policy_.is_direct && end_ + bytes.size() > allocated_) {
+    PCHECK(fallocate(fd_, 0, static_cast<off_t>(allocated_), kPreallocationBytes) == 0);
+    allocated_ += kPreallocationBytes;
+  }
+  PCHECK(pwrite(fd_, bytes.data(), bytes.size(), static_cast<off_t>(end_)) == std::ssize(bytes));
+  end_ += bytes.size();
+  if (policy_.sync_bytes > 0 && end_ - synced_ >= policy_.sync_bytes) {
+    PCHECK(fdatasync(fd_) == 0);
+    synced_ = end_;
+  }
+}
+
+std::string_view LogFile::Read(size_t position, size_t size, AlignedBuffer& buffer) const {
+  const size_t lead = position % kBlockBytes;
+  const auto blocks = buffer.Part(0, RoundUpToBlock(lead + size));
+  PCHECK(pread(fd_, blocks.data(), blocks.size(), static_cast<off_t>(position - lead)) >=
+         static_cast<ssize_t>(lead + size));
+  return {blocks.data() + lead, size};
+}
+
+Offset BatchIndex::Add(const PartitionName& partition, Entry batch, int32_t records) {
+  const std::lock_guard lock(mutex_);
+  std::vector<Entry>& batches = partitions_[{partition.topic, partition.index}];
+  const Offset base_offset = batches.empty() ? Offset(0) : batches.back().end_offset;
+  batch.end_offset = base_offset + records;
+  batches.push_back(std::move(batch));
+  return base_offset;
+}
+
+BatchIndex::Found BatchIndex::Find(const PartitionName& partition, Offset offset,
+                                   size_t max_bytes) {
+  const std::lock_guard lock(mutex_);
+  const std::vector<Entry>& batches = partitions_[{partition.topic, partition.index}];
+  Found found{.end_offset = batches.empty() ? Offset(0) : batches.back().end_offset};
+  size_t bytes = 0;
+  for (auto batch = std::ranges::upper_bound(batches, offset, {}, &Entry::end_offset);
+       batch != batches.end() && (bytes == 0 || bytes + batch->size <= max_bytes); ++batch) {
+    bytes += batch->size;
+    found.batches.push_back(*batch);
+  }
+  return found;
+}
+
+}  // namespace weir::bench

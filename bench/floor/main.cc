@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+// The floor of the benchmarks: a plain program that moves the same bytes as a broker, for the lean
+// client only. It receives, checksums, decompresses, forwards and writes batches, or reads,
+// checksums and sends them. It validates no record and recovers from nothing. It prints its
+// addresses, and runs until it is killed.
+#include <gflags/gflags.h>
+#include <glog/logging.h>
+
+#include <functional>
+#include <iostream>
+#include <thread>
+#include <vector>
+
+#include "bench/floor/session.h"
+
+DEFINE_string(data, "", "An existing directory for the files.");
+DEFINE_uint32(nodes, 1, "Listeners on loopback. A leader forwards each batch to all others.");
+DEFINE_int32(partitions, 1, "The number of partitions of every topic.");
+DEFINE_bool(direct, false, "Bypass the page cache with O_DIRECT.");
+DEFINE_uint64(sync_bytes, 0, "Sync a file after this many bytes. 1: every write. 0: never.");
+
+namespace weir::bench {
+namespace {
+
+void AcceptForever(Socket& listener, const FloorConfig& config, BatchIndex& index) {
+  while (true) std::thread(Serve, listener.Accept(), std::cref(config), std::ref(index)).detach();
+}
+
+void RunFloor() {
+  CHECK(!FLAGS_data.empty()) << "--data is needed";
+  CHECK(FLAGS_nodes > 0 && FLAGS_partitions > 0) << "--nodes and --partitions must be at least 1";
+  FloorConfig config{.directory = FLAGS_data,
+                     .partitions = FLAGS_partitions,
+                     .policy = {.is_direct = FLAGS_direct, .sync_bytes = FLAGS_sync_bytes}};
+  std::vector<Socket> listeners;
+  while (listeners.size() < FLAGS_nodes) {
+    config.nodes.push_back(listeners.emplace_back(Socket::Listen()).local_address());
+    std::cout << (listeners.size() > 1 ? "," : "") << config.nodes.back().ToString();
+  }
+  std::cout << std::endl;
+  BatchIndex index;
+  std::vector<std::jthread> acceptors;
+  for (Socket& listener : listeners) {
+    acceptors.emplace_back(AcceptForever, std::ref(listener), std::cref(config), std::ref(index));
+  }
+}
+
+}  // namespace
+}  // namespace weir::bench
+
+int main(int argc, char** argv) {
+  gflags::SetUsageMessage("stores and serves the lean client's batches with the least work");
+  gflags::ParseCommandLineFlags(&argc, &argv, true);
+  FLAGS_logtostderr = true;
+  google::InitGoogleLogging(argv[0]);
+  weir::bench::RunFloor();
+}

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+// Serves one connection of the lean client, or of another floor node, on the calling thread.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "bench/floor/log_file.h"
+#include "bench/lean/socket.h"
+
+namespace weir::bench {
+
+struct FloorConfig {
+  std::string directory;
+  // Each stores every batch.
+  std::vector<Address> nodes;
+  // Of every topic.
+  int32_t partitions = 1;
+  WritePolicy policy;
+};
+
+// Returns when the peer closes the connection.
+void Serve(Socket socket, const FloorConfig& config, BatchIndex& index);
+
+}  // namespace weir::bench
