@@ -4,6 +4,7 @@
 #include <librdkafka/rdkafka.h>
 
 #include <atomic>
+#include <chrono>
 #include <sstream>
 #include <thread>
 
@@ -32,7 +33,7 @@ rd_kafka_conf_t* ConfOf(const PeerConfig& config) {
   rd_kafka_conf_t* conf = rd_kafka_conf_new();
   Set(conf, "bootstrap.servers", config.bootstrap);
   // As Java's client has it.
-  Set(conf, "socket.nagle.disable", "true");
+  if (!config.uses_defaults) Set(conf, "socket.nagle.disable", "true");
   std::istringstream settings(config.settings);
   for (std::string key, value; getline(settings, key, '=') && getline(settings, value, ',');) {
     Set(conf, key, value);
@@ -104,19 +105,30 @@ void CountProduceRequests(rd_kafka_conf_t* conf, std::atomic<uint64_t>* count) {
   CHECK_EQ(rd_kafka_conf_interceptor_add_on_new(conf, "count", made, count), 0);
 }
 
+void TuneProducer(rd_kafka_conf_t* conf, const PeerConfig& config) {
+  Set(conf, "acks", "all");
+  Set(conf, "enable.idempotence", config.is_idempotent ? "true" : "false");
+  Set(conf, "linger.ms", std::to_string(config.linger_ms));
+  Set(conf, "batch.size", std::to_string(config.batch_bytes));
+  Set(conf, "batch.num.messages", "1000000");
+  Set(conf, "queue.buffering.max.messages", "1000000");
+  Set(conf, "queue.buffering.max.kbytes", std::to_string(config.buffer_bytes >> 10));
+}
+
+// Otherwise librdkafka waits for a timer of up to a second before it looks for the leaders. If the
+// request fails, that timer still does.
+void RequestMetadata(rd_kafka_t* client, rd_kafka_topic_t* topic) {
+  const struct rd_kafka_metadata* metadata = nullptr;
+  if (rd_kafka_metadata(client, 0, topic, &metadata, 200) == 0) rd_kafka_metadata_destroy(metadata);
+}
+
 class KafkaPeer : public Peer {
  public:
   KafkaPeer(const PeerConfig& config, Settled settled)
       : config_(config), settled_(std::move(settled)) {
     rd_kafka_conf_t* conf = ConfOf(config_);
     CountProduceRequests(conf, &requests_);
-    Set(conf, "acks", "all");
-    Set(conf, "enable.idempotence", config_.is_idempotent ? "true" : "false");
-    Set(conf, "linger.ms", std::to_string(config_.linger_ms));
-    Set(conf, "batch.size", std::to_string(config_.batch_bytes));
-    Set(conf, "batch.num.messages", "1000000");
-    Set(conf, "queue.buffering.max.messages", "1000000");
-    Set(conf, "queue.buffering.max.kbytes", std::to_string(config_.buffer_bytes >> 10));
+    if (!config_.uses_defaults) TuneProducer(conf, config_);
     rd_kafka_conf_set_opaque(conf, this);
     rd_kafka_conf_set_dr_msg_cb(conf,
                                 [](rd_kafka_t*, const rd_kafka_message_t* message, void* self) {
@@ -125,6 +137,7 @@ class KafkaPeer : public Peer {
                                 });
     producer_ = Make(RD_KAFKA_PRODUCER, conf);
     topic_ = rd_kafka_topic_new(producer_, config_.topic.c_str(), nullptr);
+    RequestMetadata(producer_, topic_);
     poller_ = std::thread([this] {
       while (!ended_) rd_kafka_poll(producer_, 100);
     });
@@ -149,6 +162,8 @@ class KafkaPeer : public Peer {
 
   void Read(const Arrived& arrived) override {
     Consumer consumer(config_, true);
+    const auto end =
+        std::chrono::steady_clock::now() + std::chrono::duration<double>(config_.read_seconds);
     for (int open = consumer.partitions(); open > 0;) {
       uint64_t records = 0;
       uint64_t bytes = 0;
@@ -161,6 +176,7 @@ class KafkaPeer : public Peer {
         }
       });
       if (records > 0) arrived(records, bytes);
+      if (config_.read_seconds > 0 && std::chrono::steady_clock::now() > end) break;
     }
   }
 

@@ -16,6 +16,7 @@
 #include <thread>
 #include <vector>
 
+#include "bench/lean/values.h"
 #include "bench/records/peer.h"
 
 DEFINE_string(peer, "weir", "weir, or kafka: any broker of that protocol.");
@@ -32,6 +33,9 @@ DEFINE_int32(producers, 1, "So many producers send in turns.");
 DEFINE_int32(keys, 0, "So many keys take turns, and choose the partitions; 0: records have none.");
 DEFINE_bool(idempotent, true, "With kafka: enable.idempotence.");
 DEFINE_string(settings, "", "With kafka: more settings of librdkafka, key=value,key=value.");
+DEFINE_bool(client_defaults, false, "With kafka: give the producer no settings but --settings.");
+DEFINE_bool(json_values, false, "With fill: send JSON, which compresses, instead of random bytes.");
+DEFINE_double(read_seconds, 0, "With read and kafka: stop after this time; 0: at the end.");
 DEFINE_bool(end_to_end, false, "With pace and kafka: time records until a consumer has them.");
 DEFINE_double(warm_seconds, 2, "With pace: what is sent before this is not counted.");
 
@@ -159,6 +163,7 @@ void Fill(const PeerConfig& config) {
     CHECK(acknowledged) << "record " << tag << " was given up";
   });
   const std::string value = MakeValue();
+  Values json(Values::Kind::kJson, value.size());
   // A client takes up to a second to find its leaders and get its id.
   peers.Send(0, value);
   peers.Drain();
@@ -166,7 +171,7 @@ void Fill(const PeerConfig& config) {
   uint64_t sent = 0;
   while (FLAGS_bytes > 0 ? static_cast<int64_t>(sent) * FLAGS_record_bytes < FLAGS_bytes
                          : SecondsSince(start) < FLAGS_seconds) {
-    for (int i = 0; i < 64; ++i) peers.Send(++sent, value);
+    for (int i = 0; i < 64; ++i) peers.Send(++sent, FLAGS_json_values ? json.Next() : value);
   }
   peers.Drain();
   PrintTotals(sent, sent * value.size(), SecondsSince(start));
@@ -259,7 +264,9 @@ void Run() {
                         .linger_ms = FLAGS_linger_ms,
                         .batch_bytes = static_cast<size_t>(FLAGS_batch_bytes),
                         .is_idempotent = FLAGS_idempotent,
-                        .settings = FLAGS_settings});
+                        .settings = FLAGS_settings,
+                        .uses_defaults = FLAGS_client_defaults,
+                        .read_seconds = FLAGS_read_seconds});
   Print("client_cpu_s", CpuSeconds(), "}\n");
 }
 

@@ -22,6 +22,10 @@ struct PeerConfig {
   bool is_idempotent = true;
   // More of librdkafka's settings: key=value,key=value.
   std::string settings;
+  // Whether librdkafka's producer gets only `settings`, and none of the values above.
+  bool uses_defaults = false;
+  // librdkafka's Read returns after this time, even before the end. 0: no limit.
+  double read_seconds = 0;
 };
 
 class Peer {
