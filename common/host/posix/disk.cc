@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <system_error>
 
+#include "common/host/posix/stalls/stall_watchdog.h"
 #include "common/host/posix/system_error.h"
 
 namespace weir::host {
@@ -29,6 +30,7 @@ bool StaysBelow(const std::string& path) {
 }
 
 Result<void> MakeFolders(const std::string& path) {
+  const WatchedOperation watched("create directory", path);
   std::error_code error;
   std::filesystem::create_directories(path, error);
   if (error) return SystemFailure(error.value(), "make folder " + path);
@@ -36,6 +38,7 @@ Result<void> MakeFolders(const std::string& path) {
 }
 
 Result<std::vector<std::string>> NamesIn(const std::string& path) {
+  const WatchedOperation watched("list", path);
   DIR* folder = opendir(path.c_str());
   if (folder == nullptr) return SystemFailure(errno, "list " + path);
   std::vector<std::string> names;
@@ -53,11 +56,13 @@ Result<std::vector<std::string>> NamesIn(const std::string& path) {
 }
 
 Result<void> RenamePath(const std::string& from, const std::string& to) {
+  const WatchedOperation watched("rename", from);
   if (rename(from.c_str(), to.c_str()) == 0) return {};
   return SystemFailure(errno, "rename " + from + " to " + to);
 }
 
 Result<void> RemovePath(const std::string& path) {
+  const WatchedOperation watched("remove", path);
   std::error_code error;
   std::filesystem::remove_all(path, error);
   if (error && error.value() != ENOENT) return SystemFailure(error.value(), "remove " + path);
@@ -65,6 +70,7 @@ Result<void> RemovePath(const std::string& path) {
 }
 
 Result<void> SyncNames(const std::string& path) {
+  const WatchedOperation watched("sync directory", path);
   int fd = open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   if (fd < 0) return SystemFailure(errno, "sync folder " + path);
   int failure = fsync(fd) == 0 ? 0 : errno;

@@ -4,7 +4,10 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
+
+#include "common/host/posix/stalls/stall_watchdog.h"
 
 namespace weir::host {
 
@@ -16,6 +19,7 @@ constexpr Duration kLate = std::chrono::milliseconds(5);
 constexpr Duration kCatchUpMax = std::chrono::milliseconds(100);
 // What came while the process stood still is heard in so many turns.
 constexpr int kTurnsWhenLate = 4;
+constexpr std::string_view kTurn = "a turn of the event loop";
 
 }  // namespace
 
@@ -79,6 +83,7 @@ void EventLoop::DropCancelledAlarms() {
 
 void EventLoop::Run() {
   runner_ = std::this_thread::get_id();
+  std::optional<WatchedOperation> turn(kTurn);
   while (TakePosted()) {
     RunBatch();
     // What was posted while the loop was busy, or the process stood still, goes before a timer that
@@ -86,7 +91,10 @@ void EventLoop::Run() {
     const Duration late = Lateness();
     if (late > kLate && !HearWhatWaits(std::min(late, kCatchUpMax))) break;
     RunTimers();
+    turn.reset();
     Sleep();
+    turn.emplace(kTurn);
+    while (!IsStopped() && poller_.DeliverOne()) continue;
   }
   runner_ = {};
 }
@@ -160,11 +168,8 @@ void EventLoop::Sleep() {
     if (!asleep_) until = Instant{};
   }
   poller_.Wait(until);
-  {
-    std::lock_guard lock(mutex_);
-    asleep_ = false;
-  }
-  while (!IsStopped() && poller_.DeliverOne()) continue;
+  std::lock_guard lock(mutex_);
+  asleep_ = false;
 }
 
 bool EventLoop::IsStopped() {

@@ -12,6 +12,7 @@
 #include <cerrno>
 #include <system_error>
 
+#include "common/host/posix/stalls/stall_watchdog.h"
 #include "common/host/posix/system_error.h"
 
 namespace weir::host {
@@ -44,6 +45,7 @@ int FlagsOf(OpenMode mode) {
 }  // namespace
 
 Result<std::shared_ptr<OpenedFile>> OpenedFile::Open(const std::string& path, OpenMode mode) {
+  const WatchedOperation watched("open", path);
   int fd = -1;
   do {
     fd = open(path.c_str(), FlagsOf(mode) | O_CLOEXEC, 0640);
@@ -56,9 +58,13 @@ Result<std::shared_ptr<OpenedFile>> OpenedFile::Open(const std::string& path, Op
   return file;
 }
 
-OpenedFile::~OpenedFile() { close(fd_); }
+OpenedFile::~OpenedFile() {
+  const WatchedOperation watched("close", path_);
+  close(fd_);
+}
 
 Result<Bytes> OpenedFile::Read(uint64_t offset, size_t length) const {
+  const WatchedOperation watched("read", path_);
   if (length > kReadWithoutLooking) {
     Result<uint64_t> size = Size();
     if (!size) return std::unexpected(size.error());
@@ -80,6 +86,7 @@ Result<Bytes> OpenedFile::Read(uint64_t offset, size_t length) const {
 }
 
 Result<void> OpenedFile::Write(uint64_t offset, const Pieces& data) {
+  const WatchedOperation watched("write", path_);
   if (mode_ == OpenMode::kRead) return SystemFailure(EBADF, "write " + path_ + " (read only)");
   const int failure = WriteAll(offset, data, Durability::kCached);
   if (failure != 0) return WriteFailure(failure);
@@ -87,6 +94,7 @@ Result<void> OpenedFile::Write(uint64_t offset, const Pieces& data) {
 }
 
 Result<void> OpenedFile::WriteSynced(uint64_t offset, const Pieces& data) {
+  const WatchedOperation watched("synced write", path_);
   if (sync_failed_) return Fail(Error::Kind::kIo, "write " + path_ + ": an earlier sync failed");
   // Each call would wait for the disk.
   const bool takes_one_call = data.size() <= kPiecesPerCall && mode_ != OpenMode::kRead;
@@ -151,6 +159,7 @@ int OpenedFile::WriteAll(uint64_t offset, const Pieces& data, Durability durabil
 }
 
 Result<void> OpenedFile::Sync() {
+  const WatchedOperation watched("sync", path_);
   if (sync_failed_) return Fail(Error::Kind::kIo, "sync " + path_ + ": an earlier sync failed");
   int result = 0;
   do {
@@ -162,6 +171,7 @@ Result<void> OpenedFile::Sync() {
 }
 
 Result<void> OpenedFile::Truncate(uint64_t size) {
+  const WatchedOperation watched("truncate", path_);
   if (mode_ == OpenMode::kRead) return SystemFailure(EBADF, "truncate " + path_ + " (read only)");
   int result = 0;
   do {

@@ -50,10 +50,10 @@ struct FileThreads {
   static constexpr size_t kSyncedMax = 2;
 
   explicit FileThreads(Strand& strand)
-      : writing(strand, 1),
-        reading(strand, 4),
-        slow(strand, kSlowMax),
-        synced(strand, kSyncedMax) {}
+      : writing(strand, 1, "weir-write"),
+        reading(strand, 4, "weir-read"),
+        slow(strand, kSlowMax, "weir-sync"),
+        synced(strand, kSyncedMax, "weir-journal") {}
 
   // Into the page cache. One thread, which under load finds the next write when it is done with
   // one: to wake another costs more than most writes.

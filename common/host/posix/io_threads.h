@@ -9,6 +9,7 @@
 #include <deque>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <thread>
 #include <type_traits>
 #include <utility>
@@ -40,7 +41,14 @@ class IoThreads {
   void Enqueue(Callback<void()> job);
 
  private:
+  struct Job {
+    Callback<void()> run;
+    Instant queued;
+  };
+
   void RunJobs();
+  // The wait of a job that starts, if it is to be logged. With mutex_ held.
+  std::optional<Duration> LongWaitSince(Instant queued);
 
   std::shared_ptr<Mailbox> mailbox_;
   const size_t threads_max_;
@@ -50,7 +58,8 @@ class IoThreads {
   std::mutex mutex_;
   std::condition_variable changed_;
   // Guarded by mutex_.
-  std::deque<Callback<void()>> jobs_;
+  std::deque<Job> jobs_;
+  Instant wait_logged_at_;
   size_t idle_ = 0;
   bool ending_ = false;
 };
