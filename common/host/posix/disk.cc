@@ -97,8 +97,10 @@ Result<Space> SpaceAt(const std::string& path) {
 
 }  // namespace
 
-PosixDisk::PosixDisk(Strand& strand, std::string root)
-    : root_(std::move(root)), threads_(std::make_shared<FileThreads>(strand)) {
+PosixDisk::PosixDisk(Strand& strand, std::string root, DirectIo direct_io)
+    : root_(std::move(root)),
+      direct_io_(direct_io == DirectIo::kOn ? std::make_shared<DirectIoSupport>(root_) : nullptr),
+      threads_(std::make_shared<FileThreads>(strand)) {
   CHECK(!root_.empty());
 }
 
@@ -106,6 +108,7 @@ PosixDisk::~PosixDisk() {
   threads_->synced.End();
   threads_->slow.End();
   threads_->reading.End();
+  threads_->direct.End();
   threads_->writing.End();
 }
 
@@ -117,7 +120,9 @@ std::string PosixDisk::Whole(const std::string& path) const {
 void PosixDisk::Open(std::string path, OpenMode mode,
                      Callback<void(Result<std::shared_ptr<File>>)> done) {
   threads_->reading.Submit(
-      [path = Whole(path), mode] { return OpenedFile::Open(path, mode); },
+      [path = Whole(path), mode, direct_io = direct_io_] {
+        return OpenedFile::Open(path, mode, direct_io);
+      },
       [this, done = std::move(done)](Result<std::shared_ptr<OpenedFile>> opened) mutable {
         if (!opened) return done(std::unexpected(std::move(opened.error())));
         done(std::make_shared<PosixFile>(threads_, std::move(*opened)));

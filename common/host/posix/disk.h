@@ -13,10 +13,13 @@
 
 namespace weir::host {
 
+// Whether large appends and reads may bypass the page cache.
+enum class DirectIo { kOff, kOn };
+
 class PosixDisk : public Disk {
  public:
   // The root need not exist yet: MakeFolder("") makes it.
-  PosixDisk(Strand& strand, std::string root);
+  PosixDisk(Strand& strand, std::string root, DirectIo direct_io = DirectIo::kOff);
   ~PosixDisk() override;
   PosixDisk(const PosixDisk&) = delete;
   PosixDisk& operator=(const PosixDisk&) = delete;
@@ -43,6 +46,8 @@ class PosixDisk : public Disk {
   void StartSyncOf(std::string whole);
 
   const std::string root_;
+  // Null with DirectIo::kOff.
+  const std::shared_ptr<DirectIoSupport> direct_io_;
   // By whole path.
   std::map<std::string, FolderSync> folder_syncs_;
   // Shared with the open files, the last of which may outlive the disk.

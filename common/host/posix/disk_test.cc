@@ -2,9 +2,6 @@
 #include "common/host/posix/disk.h"
 
 #include <gtest/gtest.h>
-#include <linux/filter.h>
-#include <linux/seccomp.h>
-#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -24,6 +21,7 @@
 #include "common/host/posix/event_loop.h"
 #include "common/host/posix/file.h"
 #include "common/host/posix/folder_lock.h"
+#include "common/host/posix/refused_call_fixture.h"
 #include "common/host/posix/system_error.h"
 
 namespace weir::host {
@@ -34,23 +32,6 @@ std::string FreshFolder(const std::string& name) {
   std::filesystem::remove_all(folder);
   std::filesystem::create_directories(folder);
   return folder;
-}
-
-// Runs `work` on a thread for which, and for those that it starts, the kernel refuses a system
-// call, as it does in some containers and on some file systems.
-void WhereRefused(int call, int error_number, const std::function<void()>& work) {
-  std::thread([&] {
-    sock_filter rules[] = {
-        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
-        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, static_cast<uint32_t>(call), 0, 1),
-        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | static_cast<uint32_t>(error_number)),
-        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
-    };
-    const sock_fprog program{std::size(rules), rules};
-    ASSERT_EQ(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), 0);
-    ASSERT_EQ(prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program), 0);
-    work();
-  }).join();
 }
 
 class PosixDiskTest : public testing::Test {

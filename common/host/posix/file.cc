@@ -19,8 +19,6 @@ namespace weir::host {
 
 namespace {
 
-// A read longer than this looks at the file's size first, and takes no more memory than that.
-constexpr size_t kReadWithoutLooking = 1 << 20;
 constexpr size_t kPiecesPerCall = 256;
 
 // What kernels, containers and file systems say that know no synced write. A file that takes none
@@ -44,14 +42,15 @@ int FlagsOf(OpenMode mode) {
 
 }  // namespace
 
-Result<std::shared_ptr<OpenedFile>> OpenedFile::Open(const std::string& path, OpenMode mode) {
+Result<std::shared_ptr<OpenedFile>> OpenedFile::Open(const std::string& path, OpenMode mode,
+                                                     std::shared_ptr<DirectIoSupport> direct_io) {
   const WatchedOperation watched("open", path);
   int fd = -1;
   do {
     fd = open(path.c_str(), FlagsOf(mode) | O_CLOEXEC, 0640);
   } while (fd < 0 && errno == EINTR);
   if (fd < 0) return SystemFailure(errno, "open " + path);
-  std::shared_ptr<OpenedFile> file(new OpenedFile(fd, path, mode));
+  std::shared_ptr<OpenedFile> file(new OpenedFile(fd, path, mode, std::move(direct_io)));
   struct stat status{};
   if (fstat(fd, &status) != 0) return SystemFailure(errno, "open " + path);
   if (S_ISDIR(status.st_mode)) return SystemFailure(EISDIR, "open " + path);
@@ -63,14 +62,19 @@ OpenedFile::~OpenedFile() {
   close(fd_);
 }
 
-Result<Bytes> OpenedFile::Read(uint64_t offset, size_t length) const {
+Result<Bytes> OpenedFile::Read(uint64_t offset, size_t length) {
   const WatchedOperation watched("read", path_);
-  if (length > kReadWithoutLooking) {
+  // A large read looks at the file's size first, and takes no more memory than that.
+  if (length >= CachePolicy::kBypassBytesMin) {
     Result<uint64_t> size = Size();
     if (!size) return std::unexpected(size.error());
     length = *size > offset ? static_cast<size_t>(std::min<uint64_t>(length, *size - offset)) : 0;
   }
   if (length == 0) return Bytes();
+  if (has_direct_io() && cache_policy_.OnRead(offset, length) &&
+      !DirectFile::IsCached(fd_, offset, length)) {
+    if (auto read = DirectFile(fd_, O_RDONLY, *direct_io_).Read(offset, length)) return *read;
+  }
   auto buffer = std::make_shared_for_overwrite<char[]>(length);
   size_t filled = 0;
   while (filled < length) {
@@ -91,6 +95,25 @@ Result<void> OpenedFile::Write(uint64_t offset, const Pieces& data) {
   const int failure = WriteAll(offset, data, Durability::kCached);
   if (failure != 0) return WriteFailure(failure);
   return {};
+}
+
+bool OpenedFile::PrefersDirectWrite(size_t length) {
+  return has_direct_io() && mode_ != OpenMode::kRead && cache_policy_.OnWrite(length);
+}
+
+// The partial pages at both ends are cached, so the file needs no padding. The three parts go in
+// order: a process that is killed in between leaves a prefix.
+Result<void> OpenedFile::WriteDirect(uint64_t offset, const Pieces& data) {
+  const WatchedOperation watched("direct write", path_);
+  const size_t size = SizeOf(data);
+  const size_t page = DirectFile::Alignment();
+  const size_t head = (page - offset % page) % page;
+  // An overwrite could race with readers of the cached pages that it replaces.
+  if (size < head + page || Size() != offset) return Write(offset, data);
+  if (auto wrote = Write(offset, SliceOfPieces(data, 0, head)); !wrote) return wrote;
+  const Pieces pages = SliceOfPieces(data, head, (size - head) / page * page);
+  const size_t written = head + DirectFile(fd_, O_WRONLY, *direct_io_).Write(offset + head, pages);
+  return Write(offset + written, SliceOfPieces(data, written));
 }
 
 Result<void> OpenedFile::WriteSynced(uint64_t offset, const Pieces& data) {
@@ -199,8 +222,12 @@ void PosixFile::Read(uint64_t offset, size_t length, Callback<void(Result<Bytes>
 }
 
 void PosixFile::Write(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) {
-  threads_->writing.Submit(
-      [file = file_, offset, data = std::move(data)] { return file->Write(offset, data); },
+  const bool is_direct = file_->PrefersDirectWrite(SizeOf(data));
+  IoThreads& threads = is_direct ? threads_->direct : threads_->writing;
+  threads.Submit(
+      [file = file_, offset, is_direct, data = std::move(data)] {
+        return is_direct ? file->WriteDirect(offset, data) : file->Write(offset, data);
+      },
       std::move(done));
 }
 

@@ -5,6 +5,8 @@
 #include <atomic>
 
 #include "common/host/disk.h"
+#include "common/host/posix/direct_io/cache_policy.h"
+#include "common/host/posix/direct_io/direct_file.h"
 #include "common/host/posix/io_threads.h"
 
 namespace weir::host {
@@ -12,21 +14,29 @@ namespace weir::host {
 // What the I/O threads work on: these block. Safe from several threads at once.
 class OpenedFile {
  public:
-  static Result<std::shared_ptr<OpenedFile>> Open(const std::string& path, OpenMode mode);
+  // Without `direct_io` everything goes through the page cache.
+  static Result<std::shared_ptr<OpenedFile>> Open(
+      const std::string& path, OpenMode mode, std::shared_ptr<DirectIoSupport> direct_io = nullptr);
   ~OpenedFile();
   OpenedFile(const OpenedFile&) = delete;
   OpenedFile& operator=(const OpenedFile&) = delete;
 
-  Result<Bytes> Read(uint64_t offset, size_t length) const;
+  Result<Bytes> Read(uint64_t offset, size_t length);
   Result<void> Write(uint64_t offset, const Pieces& data);
+  // Asked once before each write, to choose between Write and WriteDirect. It does not block.
+  bool PrefersDirectWrite(size_t length);
+  // As Write. If it appends, its whole pages bypass the page cache.
+  Result<void> WriteDirect(uint64_t offset, const Pieces& data);
   Result<void> WriteSynced(uint64_t offset, const Pieces& data);
   Result<void> Sync();
   Result<void> Truncate(uint64_t size);
   Result<uint64_t> Size() const;
 
  private:
-  OpenedFile(int fd, std::string path, OpenMode mode)
-      : fd_(fd), path_(std::move(path)), mode_(mode) {}
+  OpenedFile(int fd, std::string path, OpenMode mode, std::shared_ptr<DirectIoSupport> direct_io)
+      : fd_(fd), path_(std::move(path)), mode_(mode), direct_io_(std::move(direct_io)) {}
+
+  bool has_direct_io() const { return direct_io_ && direct_io_->is_available(); }
 
   enum class Durability { kCached, kSynced };
 
@@ -38,6 +48,8 @@ class OpenedFile {
   const int fd_;
   const std::string path_;
   const OpenMode mode_;
+  const std::shared_ptr<DirectIoSupport> direct_io_;
+  CachePolicy cache_policy_;
   // The kernel forgets a failed sync once it has told of it; we do not.
   std::atomic<bool> sync_failed_ = false;
   std::atomic<bool> has_synced_writes_ = true;
@@ -51,6 +63,7 @@ struct FileThreads {
 
   explicit FileThreads(Strand& strand)
       : writing(strand, 1, "weir-write"),
+        direct(strand, 4, "weir-direct"),
         reading(strand, 4, "weir-read"),
         slow(strand, kSlowMax, "weir-sync"),
         synced(strand, kSyncedMax, "weir-journal") {}
@@ -58,6 +71,8 @@ struct FileThreads {
   // Into the page cache. One thread, which under load finds the next write when it is done with
   // one: to wake another costs more than most writes.
   IoThreads writing;
+  // Writes that wait for the device.
+  IoThreads direct;
   // Out of the page cache or from the disk; and names.
   IoThreads reading;
   // Syncs of all that a file or a folder has, and what frees blocks.

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "common/host/posix/direct_io/direct_file.h"
+
+#include <fcntl.h>
+#include <glog/logging.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <memory>
+#include <system_error>
+#include <vector>
+
+namespace weir::host {
+namespace {
+
+// The largest logical block size of common devices.
+constexpr size_t kDeviceBlockBytes = 4096;
+// It holds the largest batch of a topic with default settings, and is a multiple of any page size.
+constexpr size_t kStagingBytes = 1 << 20;
+
+size_t PageBytes() {
+  static const auto kBytes = static_cast<size_t>(sysconf(_SC_PAGESIZE));
+  return kBytes;
+}
+
+struct AlignedBuffer {
+  explicit AlignedBuffer(size_t size)
+      : memory(std::make_shared_for_overwrite<char[]>(size + DirectFile::Alignment())) {
+    void* start = memory.get();
+    size_t space = size + DirectFile::Alignment();
+    data = static_cast<char*>(std::align(DirectFile::Alignment(), size, start, space));
+  }
+
+  std::shared_ptr<char[]> memory;
+  char* data;
+};
+
+}  // namespace
+
+void DirectIoSupport::OnFailure(int error_number) {
+  // ENOENT: there is no /proc.
+  const bool is_unsupported = error_number == EINVAL || error_number == EOPNOTSUPP ||
+                              error_number == ENOSYS || error_number == EPERM ||
+                              error_number == EACCES || error_number == ENOENT;
+  if (!is_unsupported || !is_available_.exchange(false)) return;
+  LOG(WARNING) << directory_ << ": direct I/O is not available ("
+               << std::generic_category().message(error_number)
+               << "); all reads and writes use the page cache, which takes more CPU";
+}
+
+size_t DirectFile::Alignment() { return std::max(kDeviceBlockBytes, PageBytes()); }
+
+// A read with RWF_NOWAIT could tell too, but on a miss it starts to fill the cache.
+bool DirectFile::IsCached(int fd, uint64_t offset, size_t length) {
+  const size_t lead = offset % PageBytes();
+  length += lead;
+  void* mapping =
+      mmap(nullptr, length, PROT_READ, MAP_SHARED, fd, static_cast<off_t>(offset - lead));
+  if (mapping == MAP_FAILED) return true;
+  std::vector<unsigned char> pages((length + PageBytes() - 1) / PageBytes());
+  const bool is_known = mincore(mapping, length, pages.data()) == 0;
+  munmap(mapping, length);
+  const auto cached = std::ranges::count_if(pages, [](auto page) { return (page & 1U) != 0; });
+  return !is_known || 2 * cached >= std::ssize(pages);
+}
+
+// The file's own name may have been renamed, replaced or removed since it was opened.
+DirectFile::DirectFile(int fd, int access, DirectIoSupport& support)
+    : support_(support),
+      fd_(open(("/proc/self/fd/" + std::to_string(fd)).c_str(), access | O_DIRECT | O_CLOEXEC)) {
+  if (fd_ < 0) support_.OnFailure(errno);
+}
+
+DirectFile::~DirectFile() {
+  if (fd_ >= 0) close(fd_);
+}
+
+size_t DirectFile::Write(uint64_t offset, const Pieces& data) {
+  const size_t size = SizeOf(data);
+  CHECK_EQ(offset % Alignment(), 0U);
+  CHECK_EQ(size % Alignment(), 0U);
+  static thread_local const AlignedBuffer kStaging(kStagingBytes);
+  size_t written = 0;
+  while (fd_ >= 0 && written < size) {
+    size_t staged = 0;
+    for (const Bytes& piece : SliceOfPieces(data, written, kStagingBytes)) {
+      staged += piece.view().copy(kStaging.data + staged, piece.size());
+    }
+    const ssize_t count = pwrite(fd_, kStaging.data, staged, static_cast<off_t>(offset + written));
+    if (count < 0) support_.OnFailure(errno);
+    if (count > 0) written += static_cast<size_t>(count);
+    if (std::cmp_less(count, staged)) break;
+  }
+  return written;
+}
+
+std::optional<Bytes> DirectFile::Read(uint64_t offset, size_t length) {
+  if (fd_ < 0) return std::nullopt;
+  const size_t lead = offset % Alignment();
+  const size_t size = (lead + length + Alignment() - 1) / Alignment() * Alignment();
+  AlignedBuffer buffer(size);
+  const ssize_t count = pread(fd_, buffer.data, size, static_cast<off_t>(offset - lead));
+  if (count < 0) support_.OnFailure(errno);
+  if (std::cmp_less(count, lead + length)) return std::nullopt;
+  return Bytes(std::move(buffer.memory), {buffer.data + lead, length});
+}
+
+Pieces SliceOfPieces(const Pieces& pieces, size_t from, size_t length) {
+  Pieces slice;
+  for (const Bytes& piece : pieces) {
+    if (length == 0) break;
+    if (from >= piece.size()) {
+      from -= piece.size();
+      continue;
+    }
+    slice.push_back(piece.Slice(std::exchange(from, 0), length));
+    length -= slice.back().size();
+  }
+  return slice;
+}
+
+}  // namespace weir::host

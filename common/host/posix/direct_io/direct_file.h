@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// A second descriptor of an open file, with O_DIRECT, for one operation. It is not kept, so a file
+// still counts as one descriptor. The calls block.
+//
+// Direct I/O is only an optimization. Whatever it fails to do, for any reason, the caller does
+// through the page cache, which also reports the error if there is one.
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "common/base/bytes.h"
+
+namespace weir::host {
+
+// Whether the files of one directory use direct I/O. Safe from several threads at once.
+class DirectIoSupport {
+ public:
+  explicit DirectIoSupport(std::string directory) : directory_(std::move(directory)) {}
+
+  bool is_available() const { return is_available_; }
+  // Gives it up for good if the error says that this kernel, sandbox or file system lacks it.
+  void OnFailure(int error_number);
+
+ private:
+  const std::string directory_;
+  std::atomic<bool> is_available_ = true;
+};
+
+class DirectFile {
+ public:
+  // Positions and lengths of writes are multiples of it. It is at least a page, so no page holds
+  // both cached and direct bytes.
+  static size_t Alignment();
+  // Whether most of the range is in the page cache, or the kernel does not say.
+  static bool IsCached(int fd, uint64_t offset, size_t length);
+
+  // `access` is O_RDONLY or O_WRONLY. `support` outlives it.
+  DirectFile(int fd, int access, DirectIoSupport& support);
+  ~DirectFile();
+  DirectFile(const DirectFile&) = delete;
+  DirectFile& operator=(const DirectFile&) = delete;
+
+  // Returns how many bytes were written.
+  size_t Write(uint64_t offset, const Pieces& data);
+  // Any range within the file. Nothing unless all of it was read.
+  std::optional<Bytes> Read(uint64_t offset, size_t length);
+
+ private:
+  DirectIoSupport& support_;
+  // Negative if it could not be opened.
+  int fd_;
+};
+
+// The bytes of `pieces` from `from` on, at most `length` of them. Nothing is copied.
+Pieces SliceOfPieces(const Pieces& pieces, size_t from, size_t length = SIZE_MAX);
+
+}  // namespace weir::host
