@@ -4,12 +4,12 @@
 // first brings all into its files and has the journal forget it, so that nothing comes back.
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <vector>
 
+#include "common/collections/compact_queue.h"
 #include "common/host/task.h"
 #include "storage/journal/journal.h"
 
@@ -77,11 +77,11 @@ class Journaled final : public journal::StreamEvents {
   std::unique_ptr<journal::Stream> stream_;
   Hooks hooks_;
   // Told and not committed; told and not written to the files.
-  std::deque<Told> uncommitted_;
-  std::deque<Told> unwritten_;
+  CompactQueue<Told> uncommitted_;
+  CompactQueue<Told> unwritten_;
   // The ends of what only the files have, and what must be committed before they count: it would
   // otherwise be missing before them after a crash.
-  std::deque<Told> in_files_;
+  CompactQueue<Told> in_files_;
   journal::Ticket last_;
   journal::Ticket committed_;
   Offset committed_end_;

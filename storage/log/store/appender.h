@@ -3,9 +3,9 @@
 // it goes to. One write is under way at a time; what comes meanwhile goes together with the next.
 #pragma once
 
-#include <deque>
 #include <vector>
 
+#include "common/collections/compact_queue.h"
 #include "common/records/batch.h"
 #include "storage/log/store/log_state.h"
 #include "storage/log/store/recovery_point.h"
@@ -68,7 +68,7 @@ class Appender {
   Syncer& syncer_;
   RecoveryPoint& recovery_point_;
 
-  std::deque<Pending> pending_;
+  CompactQueue<Pending> pending_;
   // The segment that the last pending batch goes to, with all that is pending.
   SegmentFold planned_;
   int64_t planned_jitter_ms_ = 0;
