@@ -18,6 +18,8 @@ constexpr size_t kAloneLeast = 4 << 10;
 // What a batch takes besides its records.
 constexpr size_t kOverhead = 256;
 
+constexpr size_t kReadAheadBytesMin = 64 << 10;
+
 Pieces Kept(const Pieces& batch, size_t came_in) {
   const size_t size = SizeOf(batch);
   if (size >= kBorrowedLeast && size >= came_in / 2) return batch;
@@ -55,6 +57,11 @@ RecentRoom::~RecentRoom() {
   while (!owners_.empty()) owners_.front()->Leave();
 }
 
+void RecentRoom::EvictExcess() {
+  const size_t available = bytes_max_ - std::min(*lent_bytes_, bytes_max_ / 2);
+  while (bytes_ > available) owners_.front()->DropFirst();
+}
+
 void RecentBatches::Add(Offset base, Offset end, const Pieces& batch, size_t came_in) {
   if (room_ == nullptr) return;
   CutTo(base);
@@ -64,9 +71,20 @@ void RecentBatches::Add(Offset base, Offset end, const Pieces& batch, size_t cam
   auto turn = room_->owners_.insert(room_->owners_.end(), this);
   batches_.push_back({base, end, Kept(batch, came_in), turn});
   room_->bytes_ += charge;
-  while (room_->bytes_ > room_->bytes_max_) {
-    room_->owners_.front()->DropFirst();
-  }
+  room_->EvictExcess();
+}
+
+bool RecentBatches::IsWorthReadAhead(size_t read_bytes) const {
+  return room_ != nullptr && read_bytes >= std::min(kReadAheadBytesMin, room_->bytes_max_ / 32);
+}
+
+std::shared_ptr<const void> RecentBatches::Borrow(size_t bytes) {
+  if (room_ == nullptr) return nullptr;
+  const std::shared_ptr<size_t>& lent = room_->lent_bytes_;
+  if (*lent > 0 && *lent + bytes > room_->bytes_max_ / 2) return nullptr;
+  *lent += bytes;
+  room_->EvictExcess();
+  return {lent.get(), [lent, bytes](const void*) { *lent -= bytes; }};
 }
 
 std::optional<Batches> RecentBatches::Read(Offset from, Offset limit, size_t max_bytes) const {

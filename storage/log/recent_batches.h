@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <list>
+#include <memory>
 #include <optional>
 
 #include "common/base/bytes.h"
@@ -35,8 +36,12 @@ class RecentRoom {
  private:
   friend class RecentBatches;
 
+  void EvictExcess();
+
   const size_t bytes_max_;
   size_t bytes_ = 0;
+  // Shared with the loans, which may outlive it.
+  const std::shared_ptr<size_t> lent_bytes_ = std::make_shared<size_t>(0);
   // Whose the batches are, in the order in which they came.
   std::list<RecentBatches*> owners_;
 };
@@ -62,7 +67,16 @@ class RecentBatches {
   // What begins below `end` lies otherwise in the log's files.
   void DropBelow(Offset end);
 
+  // Whether a reader that got this much at once is worth a loan. Small reads are left to the
+  // kernel's own read-ahead.
+  bool IsWorthReadAhead(size_t read_bytes) const;
+  // Takes memory away from the batches of all logs, for as long as the result is held. Null if half
+  // of it would be lent. One loan may be larger, so that a small cache still allows read-ahead.
+  std::shared_ptr<const void> Borrow(size_t bytes);
+
  private:
+  friend class RecentRoom;
+
   struct Batch {
     Offset base;
     Offset end;

@@ -34,6 +34,7 @@ Store::Store(host::Host host, std::string folder, LogOptions options, LogEvents*
       deleter_(log_, files_, recovery_point_, retired_),
       upkeep_(log_, files_, recovery_point_, appender_, deleter_, retired_),
       reader_(log_, files_),
+      read_ahead_(log_, reader_),
       times_(log_, files_),
       search_(log_, files_, recovery_point_),
       replacer_(log_, files_, recovery_point_, retired_),
@@ -216,8 +217,13 @@ void Store::DeleteBefore(Offset start, Callback<void(Result<void>)> done) {
   log_.Spawn(deleter_.DeleteBefore(start), std::move(done));
 }
 
+void Store::Keep(Offset limit, std::optional<WallTime> now) {
+  read_ahead_.DropUnused();
+  upkeep_.Start(limit, now);
+}
+
 void Store::Read(Offset from, Offset limit, ReadSize size, Callback<void(Result<Bytes>)> done) {
-  log_.Spawn(reader_.Read(from, limit, size), std::move(done));
+  log_.Spawn(read_ahead_.Read(from, limit, size), std::move(done));
 }
 
 std::optional<Batches> Store::ReadRecent(Offset from, Offset limit, size_t max_bytes) const {

@@ -15,6 +15,7 @@
 #include "storage/log/store/log_reader.h"
 #include "storage/log/store/log_state.h"
 #include "storage/log/store/mender.h"
+#include "storage/log/store/read_ahead.h"
 #include "storage/log/store/recovery_point.h"
 #include "storage/log/store/replacer.h"
 #include "storage/log/store/retired_files.h"
@@ -53,7 +54,7 @@ class Store {
   void Truncate(Offset end, Callback<void(Result<void>)> done);
   void Restart(Offset start, Callback<void(Result<void>)> done);
   void DeleteBefore(Offset start, Callback<void(Result<void>)> done);
-  void Keep(Offset limit, std::optional<WallTime> now) { upkeep_.Start(limit, now); }
+  void Keep(Offset limit, std::optional<WallTime> now);
   void SetOptions(const LogOptions& options);
   void Read(Offset from, Offset limit, ReadSize size, Callback<void(Result<Bytes>)> done);
   std::optional<Batches> ReadRecent(Offset from, Offset limit, size_t max_bytes) const;
@@ -95,6 +96,7 @@ class Store {
   Deleter deleter_;
   Upkeep upkeep_;
   LogReader reader_;
+  ReadAhead read_ahead_;
   TimeSearch times_;
   DamageSearch search_;
   Replacer replacer_;
