@@ -381,6 +381,25 @@ TEST(Mending, WhatNeverReachedTheDiskIsATornTail) {
   EXPECT_EQ(t.Values().size(), 1u);
 }
 
+// A direct write reaches the disk before the partial page in front of it.
+TEST(Mending, ABatchThatLacksOnlyTheRestOfItsFirstSectorIsATornTail) {
+  constexpr size_t kSectorBytes = 512;
+  for (size_t lost = 8; lost < records::kHeaderBytes; ++lost) {
+    LogFixture t;
+    t.Open();
+    const size_t overhead = BatchOf(std::string(300, 'a')).size() - 300;
+    ASSERT_TRUE(t.Append(BatchOf(std::string(kSectorBytes - lost - overhead, 'a'))));
+    for (const char* value : {"b", "c"}) ASSERT_TRUE(t.Append(BatchOf(value)));
+    t.world.RunAll();
+    t.Crash();
+    t.world.Find(std::string(kFolder) + "/00000000000000000000.log")
+        ->replace(kSectorBytes - lost, lost, lost, '\0');
+    t.Open();
+    EXPECT_EQ(t.log->end(), Offset(1)) << lost;
+    EXPECT_TRUE(t.log->damages().empty()) << lost;
+  }
+}
+
 TEST(Mending, WhatIsCutOrDeletedMeanwhileNeedsNone) {
   Pair t;
   const auto bases = t.Bases();

@@ -18,9 +18,16 @@ constexpr size_t kUnwrittenBytes = 512;
 // At the end even less: a batch ends with the number of its last record's headers, most often 0.
 constexpr size_t kUnwrittenAtEnd = 2;
 
-bool HasUnwritten(std::string_view bytes) {
+// A batch that begins near the end of a sector may have lost just that much. Its first seven bytes
+// say nothing, because they are the high bytes of its offset.
+bool LacksFirstSector(std::string_view bytes, uint64_t position) {
+  const size_t in_sector = kUnwrittenBytes - position % kUnwrittenBytes;
+  const size_t zeros = std::clamp(in_sector, sizeof(int64_t), kHeaderBytes);
+  return bytes.substr(0, zeros).find_first_not_of('\0') == bytes.npos;
+}
+
+bool HasUnwritten(std::string_view bytes, uint64_t position) {
   if (bytes.ends_with(std::string_view("\0\0", kUnwrittenAtEnd))) return true;
-  const bool has_no_header = bytes.substr(0, kHeaderBytes).find_first_not_of('\0') == bytes.npos;
   size_t at = 0;
   while (at + kUnwrittenBytes <= bytes.size()) {
     // From behind: most of what is looked at need not be.
@@ -28,7 +35,7 @@ bool HasUnwritten(std::string_view bytes) {
     if (last == bytes.npos) return true;
     at += last + 1;
   }
-  return has_no_header;
+  return LacksFirstSector(bytes, position);
 }
 
 // What may be read to find one: what records contain may look like batches, and begin anywhere.
@@ -72,7 +79,8 @@ host::Task<Result<std::optional<WholeBatch>>> BehindRot(FilePointer file, std::s
     auto offset = WholeAt(bytes.substr(at), least, left);
     if (offset) behind = WholeBatch{position + at, *offset};
   }
-  if (behind && HasUnwritten(bytes.substr(0, behind->position - position))) behind.reset();
+  if (behind && HasUnwritten(bytes.substr(0, behind->position - position), position))
+    behind.reset();
   co_return behind;
 }
 
