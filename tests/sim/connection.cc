@@ -3,7 +3,10 @@
 
 #include <glog/logging.h>
 
+#include <string>
 #include <utility>
+
+#include "common/host/connection_refused.h"
 
 namespace weir::sim {
 
@@ -47,7 +50,9 @@ void Connection::OpenArrives(const host::Endpoint& to, const std::string& method
   if (broken_) return;
   const std::optional<SimNetwork::Answering> listener = network_.AnsweringAt(to);
   if (!listener) {
-    return EndPeer(kServer, {StatusCode::kUnavailable, "nobody listens at " + to});
+    const std::string why = "nobody listens at " + to + ": ";
+    return EndPeer(kServer,
+                   {StatusCode::kUnavailable, why + std::string(host::kConnectionRefused)});
   }
   auto found = listener->methods->find(method);
   if (found == listener->methods->end() ||

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "common/host/connection_refused.h"
 #include "common/host/contract/contract_world.h"
 
 namespace weir::host {
@@ -351,6 +352,7 @@ TEST_P(NetworkContract, EndsAStreamUnavailableWhereNobodyListens) {
   Send(0, client, "to nobody");
   ASSERT_TRUE(RunUntil([&] { return client->ended(); }));
   EXPECT_EQ(client->code(), StatusCode::kUnavailable);
+  EXPECT_TRUE(IsConnectionRefused(client->ends.front())) << client->ends.front();
 }
 
 TEST_P(NetworkContract, EndsAStreamUnimplementedWhereTheMethodIsNotThere) {
