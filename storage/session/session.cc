@@ -29,6 +29,9 @@ using metadata::Image;
 constexpr char kMethod[] = "/weir.node.v1.Sessions/Open";
 constexpr Duration kBackOffFirst = std::chrono::milliseconds(20);
 constexpr Duration kBackOffMost = std::chrono::milliseconds(250);
+// The back-off grows only after these. They outlast an election that follows a crash, during which
+// no node can be fenced until the survivors have found the new controller.
+constexpr int kQuickRetries = 8;
 // A controller that does not answer a registration is given up for the next one.
 constexpr Duration kRegisterTimeout = std::chrono::milliseconds(1000);
 // Longer than an election; not for ever, since it may be the only one that comes back.
@@ -105,6 +108,7 @@ class Session::State : public std::enable_shared_from_this<Session::State> {
   uint64_t attempt_ = 0;
   size_t next_controller_ = 0;
   Duration back_off_ = kBackOffFirst;
+  int quick_retries_left_ = kQuickRetries;
   Duration lease_ = kDefaultLease;
   // Did not answer in time, or is of a lost quorum, and is left out for a while.
   Endpoint silent_;
@@ -417,6 +421,7 @@ void Session::State::Publish(Image after) {
   if (config_.cluster.is_nil()) config_.cluster = image_.cluster_id;
   // A session is a good one only when it brings news.
   back_off_ = kBackOffFirst;
+  quick_retries_left_ = kQuickRetries;
   events_->OnImage(before, image_);
   if (!closed_) SendHeartbeat();
 }
@@ -470,7 +475,11 @@ void Session::State::Reconnect(const Endpoint& hint) {
   Disconnect();
   endpoint_ = hint_is_news ? hint : Endpoint();
   Duration wait = hint_is_news ? kBackOffFirst : back_off_;
-  if (!hint_is_news) back_off_ = std::min(back_off_ * 2, kBackOffMost);
+  if (quick_retries_left_ > 0) {
+    --quick_retries_left_;
+  } else if (!hint_is_news) {
+    back_off_ = std::min(back_off_ * 2, kBackOffMost);
+  }
   // A little chance keeps a fleet of nodes from coming all at once.
   wait += Duration(host_.random.Next() % static_cast<uint64_t>(kBackOffFirst.count()));
   connect_timer_ =

@@ -84,7 +84,7 @@ class Session {
   host::Endpoint active_controller() const;
   std::vector<host::Endpoint> controllers() const;
 
-  // AppliedIndex is higher than the last heartbeat said.
+  // Sends a heartbeat: AppliedIndex is higher than the last one said, or AddTo has urgent news.
   void TellApplied();
   // Says with every heartbeat whether the node's replicas are open and it wants to serve.
   void SetReady(bool ready);
