@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -53,6 +54,8 @@ void AddNode(const ClusterView& view, NodeId node, Endpoints* endpoints) {
   const metadata::Listener* listener = view.Reach(node);
   if (listener == nullptr) return;
   endpoints->push_back({.node_id = node.value(), .host = listener->host, .port = listener->port});
+  const std::string& rack = view.image().nodes.Find(node)->rack;
+  if (!rack.empty()) endpoints->back().rack = rack;
 }
 
 // Numbers of nodes.
