@@ -24,6 +24,7 @@
 #include "proto/node/replication.pb.h"
 #include "proto/node/session.pb.h"
 #include "proto/raft/raft.pb.h"
+#include "storage/failover/watch_service.h"
 #include "storage/grpc/admin_forward.h"
 #include "storage/grpc/coordination_service.h"
 #include "storage/grpc/log_service.h"
@@ -81,6 +82,7 @@ class Methods : public testing::Test {
     host::Methods methods = grpc_edge::CoordinationMethods({});
     methods[partition::kFollowMethod] = feeds_.Method();
     methods[partition::kCopyMethod] = healer_.Method();
+    methods.merge(failover::WatchMethods(NodeId(1)));
     return methods;
   }
 
