@@ -13,72 +13,80 @@ namespace {
 
 constexpr uint64_t kBytesMin = 64 << 10;
 
+class FileStream final : public Stream {
+ public:
+  FileStream(std::shared_ptr<Writer> writer, PartitionId partition)
+      : writer_(std::move(writer)), partition_(partition) {}
+  ~FileStream() override { writer_->Detach(partition_); }
+  FileStream(const FileStream&) = delete;
+  FileStream& operator=(const FileStream&) = delete;
+
+  const Tail& tail() const override { return writer_->TailOf(partition_); }
+  void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) override {
+    writer_->Read(extent, std::move(done));
+  }
+  std::optional<Ticket> Append(Offset base, Offset end, LeaderEpoch epoch,
+                               Pieces batches) override {
+    CHECK_LT(base, end);
+    if (SizeOf(batches) > writer_->progress().append_bytes_max) return std::nullopt;
+    RecordHead head{partition_, RecordKind::kAppend, base, end, epoch};
+    return writer_->Tell(head, std::move(batches));
+  }
+  Ticket Forget() override {
+    return writer_->Tell({.partition = partition_, .kind = RecordKind::kForget}, {});
+  }
+  size_t backlog_bytes_max() const override { return writer_->progress().backlog_bytes_max; }
+  Ticket newest() const override { return writer_->progress().newest; }
+  void Synced(Ticket mark) override { writer_->Synced(partition_, mark); }
+
+ private:
+  const std::shared_ptr<Writer> writer_;
+  const PartitionId partition_;
+};
+
+class FileJournal final : public Journal {
+ public:
+  explicit FileJournal(std::shared_ptr<Writer> writer) : writer_(std::move(writer)) {}
+  ~FileJournal() override { writer_->Abandon(); }
+  FileJournal(const FileJournal&) = delete;
+  FileJournal& operator=(const FileJournal&) = delete;
+
+  std::unique_ptr<Stream> Attach(const PartitionId& partition, StreamEvents* events) override {
+    writer_->Attach(partition, events);
+    return std::make_unique<FileStream>(writer_, partition);
+  }
+  bool Knows(const PartitionId& partition) const override { return writer_->Knows(partition); }
+  Tail TailOf(const PartitionId& partition) const override {
+    return Knows(partition) ? writer_->TailOf(partition) : Tail();
+  }
+  std::vector<PartitionId> Unclaimed() const override { return writer_->Unclaimed(); }
+  void Forget(const PartitionId& partition, Callback<void(Result<void>)> done) override {
+    writer_->Forget(partition, std::move(done));
+  }
+  void Close(Callback<void(Result<void>)> done) override { writer_->Close(std::move(done)); }
+  const std::optional<Error>& failure() const override { return writer_->failure(); }
+  Progress progress() const override { return writer_->progress(); }
+  uint64_t frames() const override { return writer_->frames(); }
+  Usage usage() const override { return writer_->usage(); }
+
+ private:
+  const std::shared_ptr<Writer> writer_;
+};
+
 host::Task<Result<std::unique_ptr<Journal>>> Open(host::Host host, std::string path,
                                                   JournalOptions options) {
   auto opened = co_await OpenFrames(host, path, options);
   if (!opened) co_return std::unexpected(opened.error().While("opening the journal"));
-  co_return std::make_unique<Journal>(
+  co_return std::make_unique<FileJournal>(
       std::make_shared<Writer>(host, std::move(path), options, std::move(*opened)));
 }
 
 }  // namespace
 
-Stream::Stream(std::shared_ptr<Writer> writer, PartitionId partition)
-    : writer_(std::move(writer)), partition_(partition) {}
-
-Stream::~Stream() { writer_->Detach(partition_); }
-
-const Tail& Stream::tail() const { return writer_->TailOf(partition_); }
-
-void Stream::Read(const Extent& extent, Callback<void(Result<Bytes>)> done) {
-  writer_->Read(extent, std::move(done));
-}
-
-std::optional<Ticket> Stream::Append(Offset base, Offset end, LeaderEpoch epoch, Pieces batches) {
-  CHECK_LT(base, end);
-  if (!writer_->MayHold(SizeOf(batches))) return std::nullopt;
-  RecordHead head{partition_, RecordKind::kAppend, base, end, epoch};
-  return writer_->Tell(head, std::move(batches));
-}
-
-Ticket Stream::Forget() {
-  return writer_->Tell({.partition = partition_, .kind = RecordKind::kForget}, {});
-}
-
-Ticket Stream::newest() const { return writer_->newest(); }
-
-void Stream::Synced(Ticket mark) { writer_->Synced(partition_, mark); }
-
-Journal::Journal(std::shared_ptr<Writer> writer) : writer_(std::move(writer)) {}
-
-Journal::~Journal() { writer_->Abandon(); }
-
-std::unique_ptr<Stream> Journal::Attach(const PartitionId& partition, StreamEvents* events) {
-  writer_->Attach(partition, events);
-  return std::make_unique<Stream>(writer_, partition);
-}
-
-bool Journal::Knows(const PartitionId& partition) const { return writer_->Knows(partition); }
-
 std::optional<Offset> Journal::PutsBackFrom(const PartitionId& partition) const {
-  if (!writer_->Knows(partition)) return std::nullopt;
-  const Tail& tail = writer_->TailOf(partition);
+  const Tail tail = TailOf(partition);
   return tail.empty() ? std::nullopt : std::optional(tail.front().base);
 }
-
-std::vector<PartitionId> Journal::Unclaimed() const { return writer_->Unclaimed(); }
-
-void Journal::Forget(const PartitionId& partition, Callback<void(Result<void>)> done) {
-  writer_->Forget(partition, std::move(done));
-}
-
-void Journal::Close(Callback<void(Result<void>)> done) { writer_->Close(std::move(done)); }
-
-const std::optional<Error>& Journal::failure() const { return writer_->failure(); }
-
-uint64_t Journal::frames() const { return writer_->frames(); }
-
-Usage Journal::usage() const { return writer_->usage(); }
 
 void OpenJournal(host::Host host, std::string path, JournalOptions options,
                  Callback<void(Result<std::unique_ptr<Journal>>)> done) {

@@ -42,6 +42,9 @@ struct JournalOptions {
   // So many partitions sync their segments at once to make room: not so many that writes of others
   // wait for a thread.
   size_t syncs_max = 4;
+  // A partition with this much that is not yet durable syncs its own segment instead, so that large
+  // and busy appends are written once.
+  size_t backlog_bytes_max = 128 << 10;
 };
 
 struct Usage {
@@ -51,6 +54,17 @@ struct Usage {
   // What may not be written over yet, and what that may come to.
   uint64_t held_bytes = 0;
   uint64_t bytes_max = 0;
+};
+
+struct Progress {
+  // The newest ticket that any stream was given.
+  Ticket newest;
+  // The records up to this one may be overwritten.
+  Ticket released;
+  // Append accepts up to this many bytes. The limit never falls.
+  size_t append_bytes_max = 0;
+  // As in JournalOptions.
+  size_t backlog_bytes_max = 0;
 };
 
 class StreamEvents {
@@ -65,66 +79,61 @@ class StreamEvents {
   virtual void OnAbandoned() {}
 };
 
-class Writer;
-
 // One partition's part in the journal. Events come until it is destroyed, never within a call.
 class Stream {
  public:
-  Stream(std::shared_ptr<Writer> writer, PartitionId partition);
-  ~Stream();
-  Stream(const Stream&) = delete;
-  Stream& operator=(const Stream&) = delete;
+  virtual ~Stream() = default;
 
   // What the segments may lack, until Synced says that they do not.
-  const Tail& tail() const;
+  virtual const Tail& tail() const = 0;
   // The bytes of one of its extents.
-  void Read(const Extent& extent, Callback<void(Result<Bytes>)> done);
+  virtual void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) = 0;
 
   // Whole batches [base, end), the last of them of `epoch`. They begin where the last append ended,
   // or beyond: then all below is in the segments, synced, and what was told of it is committed.
   // Nothing where they are too much for the journal: then the segments have to be synced.
-  std::optional<Ticket> Append(Offset base, Offset end, LeaderEpoch epoch, Pieces batches);
+  virtual std::optional<Ticket> Append(Offset base, Offset end, LeaderEpoch epoch,
+                                       Pieces batches) = 0;
   // The segments hold all that was told, synced, or it no longer matters: when this is committed,
   // no start finds any of it, and offsets may be given anew.
-  Ticket Forget();
+  virtual Ticket Forget() = 0;
+
+  // As in JournalOptions.
+  virtual size_t backlog_bytes_max() const = 0;
 
   // The newest ticket that anybody was given.
-  Ticket newest() const;
+  virtual Ticket newest() const = 0;
   // The segments hold all that this stream was told up to `mark`, synced.
-  void Synced(Ticket mark);
-
- private:
-  std::shared_ptr<Writer> writer_;
-  const PartitionId partition_;
+  virtual void Synced(Ticket mark) = 0;
 };
 
+// The file itself (OpenJournal), or the way to it from another shard (remote/).
 class Journal {
  public:
-  explicit Journal(std::shared_ptr<Writer> writer);
-  ~Journal();
+  virtual ~Journal() = default;
 
   // One at a time for a partition. `events` outlives the stream.
-  std::unique_ptr<Stream> Attach(const PartitionId& partition, StreamEvents* events);
+  virtual std::unique_ptr<Stream> Attach(const PartitionId& partition, StreamEvents* events) = 0;
   // Whether it holds anything of the partition, needed or not.
-  bool Knows(const PartitionId& partition) const;
+  virtual bool Knows(const PartitionId& partition) const = 0;
+  // As Stream::tail, without attaching; empty for a partition that it does not know.
+  virtual Tail TailOf(const PartitionId& partition) const = 0;
   // After a start, until somebody says that the segments have it: where what it can put back of the
   // partition begins.
   std::optional<Offset> PutsBackFrom(const PartitionId& partition) const;
   // Partitions of which it holds what is needed, and that nobody has attached.
-  std::vector<PartitionId> Unclaimed() const;
+  virtual std::vector<PartitionId> Unclaimed() const = 0;
   // Forgets the partition, which nobody has attached: `done` when a start would not find it either.
-  void Forget(const PartitionId& partition, Callback<void(Result<void>)> done);
+  virtual void Forget(const PartitionId& partition, Callback<void(Result<void>)> done) = 0;
 
   // Commits what it was told, and writes down what is still needed of it.
-  void Close(Callback<void(Result<void>)> done);
+  virtual void Close(Callback<void(Result<void>)> done) = 0;
 
-  const std::optional<Error>& failure() const;
+  virtual const std::optional<Error>& failure() const = 0;
+  virtual Progress progress() const = 0;
   // Frames that were written since it was opened.
-  uint64_t frames() const;
-  Usage usage() const;
-
- private:
-  std::shared_ptr<Writer> writer_;
+  virtual uint64_t frames() const = 0;
+  virtual Usage usage() const = 0;
 };
 
 // Opens the journal in the file `path`, or makes it. kCorrupt where anything is missing that was

@@ -75,9 +75,12 @@ void Writer::Read(const Extent& extent, Callback<void(Result<Bytes>)> done) {
   file_->Read(extent.position, extent.length, std::move(done));
 }
 
-bool Writer::MayHold(size_t bytes) const {
+Progress Writer::progress() const {
   // A quarter of the ring is free at one place or another once nothing else is needed.
-  return BlocksOf(FrameHead::kBytes + RecordHead::kBytes + bytes) <= ring_.blocks() / 4;
+  const uint64_t frame_bytes = ring_.blocks() / 4 * kBlockBytes;
+  constexpr uint64_t kHeadBytes = FrameHead::kBytes + RecordHead::kBytes;
+  return {newest_, freed_, frame_bytes - std::min(frame_bytes, kHeadBytes),
+          options_.backlog_bytes_max};
 }
 
 Ticket Writer::Tell(RecordHead head, Pieces batches) {

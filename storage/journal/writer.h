@@ -44,7 +44,6 @@ class Writer : public std::enable_shared_from_this<Writer> {
   void Detach(const PartitionId& partition);
   const Tail& TailOf(const PartitionId& partition) const;
   void Read(const Extent& extent, Callback<void(Result<Bytes>)> done);
-  bool MayHold(size_t bytes) const;
   Ticket Tell(RecordHead head, Pieces batches);
   void Synced(const PartitionId& partition, Ticket mark);
   bool Knows(const PartitionId& partition) const { return seats_.contains(partition); }
@@ -52,7 +51,7 @@ class Writer : public std::enable_shared_from_this<Writer> {
   void Forget(const PartitionId& partition, Callback<void(Result<void>)> done);
   void Close(Callback<void(Result<void>)> done);
   void Abandon();
-  Ticket newest() const { return newest_; }
+  Progress progress() const;
   const std::optional<Error>& failure() const { return failed_; }
   uint64_t frames() const { return frames_; }
   Usage usage() const {
