@@ -19,6 +19,7 @@
 #include "common/identity/data_folders.h"
 #include "common/identity/process_id.h"
 #include "common/telemetry/build_version.h"
+#include "common/telemetry/cpu_limit.h"
 #include "common/telemetry/introspection.h"
 #include "common/telemetry/memory_limit.h"
 #include "common/telemetry/service_log.h"
@@ -50,10 +51,11 @@ DEFINE_string(advertise_kafka, "",
 DEFINE_string(
     data, "",
     "The data directories, one for each disk: /a,/b,/c. They are created if they do not exist.");
-DEFINE_int32(threads, 0,
-             "The number of threads that serve clients. Each data directory belongs to one thread, "
-             "so to use several cores with one disk, pass several directories on it. 0: one for "
-             "each directory, up to the number of cores minus one.");
+DEFINE_int32(
+    threads, 0,
+    "The number of threads that share the partitions and the connections. It may differ at "
+    "each start. 0: one fewer than the cores that the CPU limit allows, and at most one "
+    "for each 8 MiB of the append, read and Kafka memory budgets.");
 DEFINE_int64(
     min_free_mib, -1,
     "The free space to reserve on each disk, in MiB. Below it produce requests are rejected, and "
@@ -148,9 +150,14 @@ constexpr int64_t kRateMibMost = 1 << 20;
 
 constexpr int kThreadsMost = 256;
 
-size_t ThreadsFor(size_t folders) {
+// Each thread's cache of recent batches should hold a few large ones.
+constexpr int64_t kRecentMibPerThread = 4;
+
+size_t ThreadsFor(const weir::storage::MemoryPlan& plan) {
   if (FLAGS_threads > 0) return static_cast<size_t>(FLAGS_threads);
-  return std::clamp<size_t>(weir::host::MachineProcessors() - 1, 1, folders);
+  const size_t cores =
+      std::min(weir::host::MachineProcessors(), weir::telemetry::CpuLimit().value_or(kThreadsMost));
+  return weir::storage::DefaultThreads(cores, plan);
 }
 
 // Without blanks and quotes around its items.
@@ -198,6 +205,8 @@ weir::Result<void> ReadMemoryFlags(weir::storage::KeepingConfig* keeping) {
                   .kafka = {FLAGS_kafka_memory_mib, IsSet("kafka_memory_mib")},
                   .compaction = {FLAGS_compact_memory_mib * folders, IsSet("compact_memory_mib")},
                   .recent = {static_cast<int64_t>(keeping->recent_bytes >> 20)}};
+  plan.recent.mib =
+      std::max(plan.recent.mib, kRecentMibPerThread * static_cast<int64_t>(ThreadsFor(plan)));
   if (const auto limit = MemoryLimit()) {
     const auto fitted = FitInto(*limit >> 20, plan);
     if (!fitted && FLAGS_memory_mib > 0)
@@ -375,11 +384,15 @@ int Run(const weir::flags::Loaded& loaded) {
   const auto transport = LoadTransportSecurity(*settings);
   if (!transport) return weir::host::Complain(kProgram, transport.error());
   const std::vector<std::string>& folders = directories->paths;
+  const weir::storage::KeepingConfig& budgets = config->keeping;
+  const size_t threads = ThreadsFor({.append = {budgets.bounds.append_bytes >> 20},
+                                     .read = {budgets.bounds.read_bytes >> 20},
+                                     .kafka = {budgets.request_bytes >> 20}});
   auto service =
       weir::host::Service::Open({.program = kProgram,
                                  .data = folders,
                                  .client_id = "node-" + std::to_string(config->id.value()),
-                                 .threads = ThreadsFor(folders.size()),
+                                 .threads = threads,
                                  .security = *transport});
   if (!service) return weir::host::Complain(kProgram, service.error());
   weir::host::Service& process = **service;
@@ -396,7 +409,7 @@ int Run(const weir::flags::Loaded& loaded) {
 
   std::vector<weir::storage::NodeFolder> data;
   for (const auto& folder : process.folders()) {
-    data.push_back({{folder.path, folder.disk}, folder.thread, folder.dealt});
+    data.push_back({{folder.path, folder.disk}, folder.of_threads});
   }
   weir::telemetry::Introspection introspection(
       process.hosts(),

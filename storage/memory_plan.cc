@@ -11,6 +11,8 @@ namespace {
 constexpr int64_t kIdleMib = 64;
 // For all that are not fixed together.
 constexpr int64_t kLeastMib = 32;
+// A Kafka producer has up to five requests of 1 MiB in flight.
+constexpr int64_t kThreadMibMin = 8;
 
 }  // namespace
 
@@ -32,6 +34,12 @@ Result<MemoryPlan> FitInto(int64_t limit_mib, MemoryPlan plan) {
       budget->mib = std::clamp<int64_t>(budget->mib * left / wished, 1, budget->mib);
   }
   return plan;
+}
+
+size_t DefaultThreads(size_t cores, const MemoryPlan& plan) {
+  const int64_t smallest_mib = std::min({plan.append.mib, plan.read.mib, plan.kafka.mib});
+  const auto affordable = static_cast<size_t>(smallest_mib / kThreadMibMin);
+  return std::max<size_t>(1, std::min(cores - 1, affordable));
 }
 
 }  // namespace weir::storage

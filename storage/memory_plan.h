@@ -2,6 +2,7 @@
 // A node's budgets, fitted into the memory that its process may have. Pure; all in MiB.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 
 #include "common/base/error.h"
@@ -30,5 +31,10 @@ struct MemoryPlan {
 // Budgets take half of what is above 64 MiB: the rest is for partitions, connections, the allocator
 // and the page cache. Those that are not fixed shrink by one factor, and none grows.
 Result<MemoryPlan> FitInto(int64_t limit_mib, MemoryPlan plan);
+
+// The default of --threads. One core is left to the disk's threads and the kernel. Each thread gets
+// an equal part of every budget, so there are only as many as leave each enough for a busy
+// partition.
+size_t DefaultThreads(size_t cores, const MemoryPlan& plan);
 
 }  // namespace weir::storage

@@ -29,5 +29,17 @@ TEST(MemoryPlan, KeepsWhatWasAskedForOrSaysWhatThatNeeds) {
               testing::HasSubstr("give it 640 or more, or lower"));
 }
 
+TEST(DefaultThreads, LeavesOneCoreFreeAndEachThreadEnoughMemory) {
+  MemoryPlan plan{.append = {256}, .read = {128}, .kafka = {192}};
+  EXPECT_EQ(DefaultThreads(1, plan), 1U);
+  EXPECT_EQ(DefaultThreads(2, plan), 1U);
+  EXPECT_EQ(DefaultThreads(8, plan), 7U);
+  EXPECT_EQ(DefaultThreads(64, plan), 16U);
+  plan.read.mib = 1024;
+  EXPECT_EQ(DefaultThreads(64, plan), 24U);
+  plan.append.mib = 1;
+  EXPECT_EQ(DefaultThreads(64, plan), 1U);
+}
+
 }  // namespace
 }  // namespace weir::storage

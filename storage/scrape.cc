@@ -57,9 +57,11 @@ ShardReading Read(const Shard& shard) {
   out.mended_bytes = shard.healer()->mended_bytes();
   for (const auto& directory : shard.directories()) {
     const journal::Journal* journal = directory->journal();
-    out.folders.push_back({directory->path(), directory->works(), directory->room(),
-                           journal ? journal->usage() : journal::Usage(),
-                           directory->cleaner().totals()});
+    if (directory->is_owner()) {
+      out.folders.push_back({directory->path(), directory->works(), directory->room(),
+                             journal ? journal->usage() : journal::Usage()});
+    }
+    out.cleaning.push_back(directory->cleaner().totals());
     if (!directory->works()) continue;
     shard.partitions()->ForEachIn(*directory, [&](const partition::Partition& partition) {
       ReadReplica(partition, *shard.coordinators(), &out);

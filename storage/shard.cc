@@ -23,6 +23,7 @@
 #include "storage/records/leader_service.h"
 #include "storage/records/records_service.h"
 #include "storage/scrape.h"
+#include "storage/sharding/shard_slot.h"
 #include "storage/statistics/statistics_service.h"
 
 namespace weir::storage {
@@ -32,6 +33,12 @@ host::Task<Result<void>> OpenJournal(broker::Directory& directory,
                                      journal::JournalOptions options) {
   co_return co_await host::Await<Result<void>>(
       [&](auto done) { directory.OpenJournal(options, std::move(done)); });
+}
+
+host::Task<bool> JoinDirectory(broker::Directory* directory,
+                               std::vector<broker::Directory*> shards) {
+  co_await host::AwaitDone([&](auto done) { directory->Join(std::move(shards), std::move(done)); });
+  co_return true;
 }
 
 host::Task<bool> CloseJournal(broker::Directory& directory) {
@@ -70,7 +77,7 @@ Shard::Shard(host::Host host, size_t number, Node node, KeepingConfig config)
       number_(number),
       node_(node),
       config_(std::move(config)),
-      recent_(config_.recent_bytes / node.keeping_shards),
+      recent_(config_.recent_bytes / node.shards),
       security_(std::make_unique<access::SecurityServices>(host, node.security)),
       guard_(std::make_unique<access::Guard>(
           host, *security_, [this]() -> const metadata::Image& { return catalog_.image(); })),
@@ -91,7 +98,8 @@ void Shard::Open(std::vector<Folder> folders, size_t files_max, ClusterId cluste
     const DirectoryId id = folder.id;
     directories_.push_back(std::make_unique<broker::Directory>(
         host_, *folder.disk, std::move(folder.path), id, config_.room, config_.cleaning,
-        [this, id](const Error& error) { FailDirectory(id, error); }, files_max, &recent_));
+        [this, id](const Error& error) { FailDirectory(id, error); }, files_max, &recent_,
+        broker::DirectoryShare{{number_, node_.shards}, folder.owner}));
   }
   host::Spawn(OpenFolders(), lifetime_.Bind([this, opened = std::move(opened)]() mutable {
     MakeReplication();
@@ -101,18 +109,23 @@ void Shard::Open(std::vector<Folder> folders, size_t files_max, ClusterId cluste
 }
 
 host::Task<void> Shard::OpenFolders() {
+  std::vector<DirectoryId> owned;
   std::vector<host::Task<Result<void>>> openings;
   for (const auto& directory : directories_) {
+    if (!directory->is_owner()) continue;
+    owned.push_back(directory->id());
     openings.push_back(OpenJournal(*directory, config_.journal));
   }
   auto opened = co_await host::All(std::move(openings));
-  for (size_t i = 0; i < directories_.size(); ++i) {
-    const DirectoryId id = directories_[i]->id();
-    if (!opened[i]) FailDirectory(id, opened[i].error());
-    // A journal that was made takes room which nobody asked for: only what is measured after it
-    // counts that.
-    directories_[i]->Watch([this, id](const broker::RoomLeft& left) {
-      TellNode([id, left](ShardEvents& node) { node.RoomChanged(id, left); });
+  for (size_t i = 0; i < owned.size(); ++i) {
+    if (!opened[i]) FailDirectory(owned[i], opened[i].error());
+  }
+  // A journal that was made takes room which nobody asked for: only what is measured after it
+  // counts that.
+  for (const auto& directory : directories_) {
+    directory->Watch([this, watched = directory.get()](const broker::RoomLeft& left) {
+      if (!watched->is_owner()) return;
+      TellNode([id = watched->id(), left](ShardEvents& node) { node.RoomChanged(id, left); });
     });
   }
   std::vector<host::Task<bool>> reads;
@@ -131,7 +144,7 @@ void Shard::MakeReplication() {
     return listener->host + ":" + std::to_string(listener->port);
   };
   auto find = [this](const PartitionId& id) { return partitions_->Find(id); };
-  const size_t sharing = node_.keeping_shards * config_.replication_divisor;
+  const size_t sharing = node_.shards * config_.replication_divisor;
   streams_ =
       std::make_unique<partition::FollowerStreams>(host_, cluster, node_.id, endpoint_of, sharing);
   std::vector<broker::Directory*> directories;
@@ -152,8 +165,7 @@ void Shard::MakeReplication() {
       [this](const PartitionId& id) -> auto& { return *shards_[KeeperOf(id)]->coordinators_; });
   if (security_->access.is_enforcing()) coordinators_->EnforceAcls(security_->access.authorizer());
   kept_records_ = std::make_unique<broker::KeptRecords>(
-      host_, partitions_.get(),
-      config_.bounds.read_bytes / static_cast<int64_t>(node_.keeping_shards),
+      host_, partitions_.get(), config_.bounds.read_bytes / static_cast<int64_t>(node_.shards),
       [this](auto... asked) { coordinators_->gate().Admit(std::move(asked)...); });
 }
 
@@ -166,9 +178,11 @@ void Shard::MakeHealthChecks() {
       std::bind_front(&Shard::AskControllers, this));
 }
 
-void Shard::Meet(std::vector<Shard*> shards, std::map<DirectoryId, size_t> keepers) {
+void Shard::Meet(std::vector<Shard*> shards, Callback<void()> met) {
   shards_ = std::move(shards);
-  keepers_ = std::move(keepers);
+  std::vector<broker::Scrubber*> scrubbers;
+  for (const Shard* shard : shards_) scrubbers.push_back(shard->scrubber_.get());
+  scrubber_->Join(std::move(scrubbers));
   std::vector<access::ClientQuotas*> quotas;
   for (const Shard* shard : shards_) quotas.push_back(&shard->security_->quotas);
   security_->quotas.Meet(std::move(quotas));
@@ -182,6 +196,17 @@ void Shard::Meet(std::vector<Shard*> shards, std::map<DirectoryId, size_t> keepe
   clients_ = std::make_shared<kafka::Clients>(
       BrokerForClients(), config_.request_bytes / static_cast<int64_t>(node_.shards));
   if (number_ == 0) MakeStatistics();
+  host::Spawn(JoinFolders(), std::move(met));
+}
+
+host::Task<void> Shard::JoinFolders() {
+  std::vector<host::Task<bool>> joins;
+  for (size_t i = 0; i < directories_.size(); ++i) {
+    std::vector<broker::Directory*> same;
+    for (const Shard* shard : shards_) same.push_back(shard->directories_[i].get());
+    joins.push_back(JoinDirectory(directories_[i].get(), std::move(same)));
+  }
+  co_await host::All(std::move(joins));
 }
 
 void Shard::MakeStatistics() {
@@ -246,7 +271,7 @@ void Shard::ForwardToControllers(const host::Caller& client, std::string method,
 
 host::Task<std::vector<broker::FolderContents>> Shard::FoldersOfNode() {
   using Folders = std::vector<broker::FolderContents>;
-  Folders all;
+  Folders all(directories_.size());
   for (Shard* shard : shards_) {
     Folders some = co_await host::Await<Folders>([&](auto done) {
       host::CallOn(shard->strand(), host_.strand, *shard,
@@ -259,22 +284,16 @@ host::Task<std::vector<broker::FolderContents>> Shard::FoldersOfNode() {
                      done(std::move(kept));
                    });
     });
-    std::ranges::move(some, std::back_inserter(all));
+    for (size_t i = 0; i < all.size(); ++i) all[i].Add(std::move(some[i]));
   }
   co_return all;
 }
 
 // What nobody keeps, this one can say as well as any.
-size_t Shard::KeeperOf(const DirectoryId& directory) const {
-  auto keeper = keepers_.find(directory);
-  return keeper == keepers_.end() ? number_ : keeper->second;
-}
-
 size_t Shard::KeeperOf(const PartitionId& id) const {
   if (shards_.size() == 1) return number_;
   const metadata::Partition* record = catalog_.image().partitions.Find(id);
-  const metadata::Replica* replica = record ? record->ReplicaOn(node_.id) : nullptr;
-  return replica ? KeeperOf(replica->directory) : number_;
+  return record && record->ReplicaOn(node_.id) ? sharding::ShardOf(id, shards_.size()) : number_;
 }
 
 host::Methods Shard::ClientMethods(host::Methods of_node) {
@@ -310,8 +329,7 @@ host::Methods Shard::InternalMethods() {
   coordinators_->peers().Serve(methods);
   methods.merge(partition::ReplicationMethods(
       host_.strand, std::move(all),
-      {.of_directory = [this](const DirectoryId& id) { return KeeperOf(id); },
-       .of_partition = [this](const PartitionId& id) { return KeeperOf(id); }}));
+      [shards = node_.shards](const PartitionId& id) { return sharding::ShardOf(id, shards); }));
   methods.merge(grpc_edge::AuditMethods(records_.get(), &catalog_, node_.security.audit_topic));
   return guard_->Protect(std::move(methods), access::Port::kInternal);
 }
@@ -467,39 +485,48 @@ void Shard::FailDirectory(const DirectoryId& id, const Error& error) {
   auto failed = std::ranges::find(directories_, id, [](const auto& d) { return d->id(); });
   CHECK(failed != directories_.end());
   broker::Directory& directory = **failed;
-  LOG(ERROR) << "data folder " << directory.path() << " is given up, and nothing is written there "
-             << "until this node is started again: " << error;
   directory.Fail(error);
   if (partitions_) partitions_->DirectoryFailed(directory, error);
   TellNode([id, error](ShardEvents& node) { node.DirectoryFailed(id, error); });
 }
 
-void Shard::Close(Callback<void(bool clean)> closed) {
+void Shard::CloseLogs(Callback<void(bool clean)> closed) {
   CHECK(!std::exchange(is_closing_, true));
   auto then = lifetime_.Bind([this, closed = std::move(closed)](bool clean) mutable {
-    host::Spawn(CloseFolders(), lifetime_.Bind([this, clean, closed = std::move(closed)]() mutable {
-      // A disk may have failed with the last sync of all: the node hears it before it writes down
-      // that all was well.
-      for (const auto& directory : directories_) {
-        if (!directory->works()) FailDirectory(directory->id(), *directory->failure());
-      }
-      security_->audit.Flush();
-      closed(clean);
-    }));
+    host::Spawn(CloseJournals(/*owned=*/false),
+                [clean, closed = std::move(closed)]() mutable { closed(clean); });
   });
   if (partitions_) return partitions_->Close(std::move(then));
   host_.strand.Post([then = std::move(then)]() mutable { then(true); });
 }
 
-host::Task<void> Shard::CloseFolders() {
+void Shard::CloseDirectories(Callback<void()> closed) {
+  CHECK(is_closing_);
+  host::Spawn(CloseFolders(), lifetime_.Bind([this, closed = std::move(closed)]() mutable {
+    // A disk may have failed with the last sync of all: the node hears it before it writes down
+    // that all was well.
+    for (const auto& directory : directories_) {
+      if (!directory->works()) FailDirectory(directory->id(), *directory->failure());
+    }
+    security_->audit.Flush();
+    closed();
+  }));
+}
+
+host::Task<void> Shard::CloseJournals(bool owned) {
   std::vector<host::Task<bool>> closings;
   for (broker::Directory* directory : Working()) {
-    if (directory->journal() != nullptr) closings.push_back(CloseJournal(*directory));
+    if (directory->is_owner() != owned || directory->journal() == nullptr) continue;
+    closings.push_back(CloseJournal(*directory));
   }
   co_await host::All(std::move(closings));
+}
+
+host::Task<void> Shard::CloseFolders() {
+  co_await CloseJournals(/*owned=*/true);
   std::vector<host::Task<bool>> writes;
   for (broker::Directory* directory : Working()) {
-    writes.push_back(Write(directory->high_watermarks()));
+    if (directory->is_owner()) writes.push_back(Write(directory->high_watermarks()));
   }
   co_await host::All(std::move(writes));
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One shard of a node: some of its data folders or none, kept by one strand, with the replicas that
-// lie there, whom they follow and who follows them, and the clients whose connections came to it.
+// One shard of a node: a part of the replicas in each data directory, kept by one strand, whom they
+// follow and who follows them, and the clients whose connections came to it.
 // Shards share nothing but the image, which is a value: what is for another one is posted there.
 //
 // All calls on its strand, which nothing blocks. A shard is made before its strand runs, and
@@ -9,7 +9,6 @@
 
 #include <cstddef>
 #include <limits>
-#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -111,6 +110,8 @@ class Shard final : public partition::PartitionHooks {
     std::string path;
     DirectoryId id;
     host::Disk* disk = nullptr;
+    // As in broker::DirectoryShare.
+    size_t owner = 0;
   };
   // Of whom it is a part.
   struct Node {
@@ -119,10 +120,8 @@ class Shard final : public partition::PartitionHooks {
     ShardEvents* events;
     broker::ProducerIds* producer_ids;
     broker::ControllerCalls* controllers;
-    // All of its shards have clients, and share the memory for what those send. The memory for
-    // logs, followers and reads goes to those that keep a data folder.
+    // They have equal parts of each memory budget.
     size_t shards;
-    size_t keeping_shards;
     const access::SecurityConfig& security;
   };
 
@@ -133,14 +132,15 @@ class Shard final : public partition::PartitionHooks {
   // From any strand.
   host::Strand& strand() const { return host_.strand; }
 
-  // Opens the journals of the folders; `files_max` files are open at a time in each. A folder that
-  // does not work is told to the node before `opened` comes. `cluster`: nil where the node has not
-  // joined one.
+  // Opens the journals of the folders that it owns; `files_max` files are open at a time in each
+  // folder. One that does not work is told to the node before `opened` comes. `cluster`: nil where
+  // the node has not joined one. Every shard gets the same folders, in the same order.
   void Open(std::vector<Folder> folders, size_t files_max, ClusterId cluster,
             Callback<void()> opened);
 
-  // All shards of the node, once all are open, and which folder each keeps. Before it listens.
-  void Meet(std::vector<Shard*> shards, std::map<DirectoryId, size_t> keepers);
+  // All shards of the node, once all are open. `met` comes when it has reached every journal.
+  // Before it listens.
+  void Meet(std::vector<Shard*> shards, Callback<void()> met);
   // Serves what it has, and `of_node`: as the first of the process, or beside the first.
   Result<Listening> Listen(const Listening& at, host::Methods of_node);
   Result<void> ListenBeside(const Listening& at, host::Methods of_node);
@@ -160,9 +160,10 @@ class Shard final : public partition::PartitionHooks {
   // Gives it up, once.
   void FailDirectory(const DirectoryId& id, const Error& error);
 
-  // Closes all logs and journals; `closed` hears whether all that lie in folders that work were
-  // closed well.
-  void Close(Callback<void(bool clean)> closed);
+  // `closed` hears whether all logs that lie in folders that work were closed well.
+  void CloseLogs(Callback<void(bool clean)> closed);
+  // Closes the journals that it owns, after every shard has closed its logs.
+  void CloseDirectories(Callback<void()> closed);
 
   // Null before it is open.
   broker::Partitions* partitions() const { return partitions_.get(); }
@@ -180,6 +181,8 @@ class Shard final : public partition::PartitionHooks {
 
  private:
   host::Task<void> OpenFolders();
+  host::Task<void> JoinFolders();
+  host::Task<void> CloseJournals(bool owned);
   host::Task<void> CloseFolders();
   void MakeReplication();
   void MakeHealthChecks();
@@ -191,7 +194,6 @@ class Shard final : public partition::PartitionHooks {
   host::Task<std::vector<broker::FolderContents>> FoldersOfNode();
   host::Methods ClientMethods(host::Methods of_node);
   host::Methods InternalMethods();
-  size_t KeeperOf(const DirectoryId& directory) const;
   size_t KeeperOf(const PartitionId& id) const;
   std::vector<broker::Directory*> Working() const;
   void WatchOpening();
@@ -222,7 +224,6 @@ class Shard final : public partition::PartitionHooks {
   // Of these, as it was told.
   std::set<DirectoryId> given_up_;
   std::vector<Shard*> shards_;
-  std::map<DirectoryId, size_t> keepers_;
 
   // Before all that serves a caller.
   const std::unique_ptr<access::SecurityServices> security_;

@@ -74,16 +74,14 @@ StorageNode::StorageNode(std::vector<host::Host> shards, std::vector<NodeFolder>
       pulses_(host_, shards.size(), [this](size_t shard) {
         Tell(*shards_[shard], [](Shard& there) { there.TellApplied(); });
       }) {
-  std::set<size_t> keeping;
-  for (const NodeFolder& folder : data_) keeping.insert(folder.shard);
   for (const host::Host& world : shards) {
     const size_t number = shards_.size();
     opening_.insert(number);
-    shards_.push_back(std::make_unique<Shard>(
-        world, number,
-        Shard::Node{config_.id, host_.strand, this, &producer_ids_, &controller_calls_,
-                    shards.size(), keeping.size(), config_.security},
-        config_.keeping));
+    shards_.push_back(
+        std::make_unique<Shard>(world, number,
+                                Shard::Node{config_.id, host_.strand, this, &producer_ids_,
+                                            &controller_calls_, shards.size(), config_.security},
+                                config_.keeping));
   }
 }
 
@@ -132,7 +130,7 @@ host::Task<Result<Listening>> StorageNode::Open() {
   MakeSession();
   marking_.emplace(
       host_, marks_, disks_, *session_,
-      Marking::Hooks{std::bind_front(&StorageNode::GiveUp, this), [this] { LetIn(); }});
+      Marking::Hooks{std::bind_front(&StorageNode::DirectoryFailed, this), [this] { LetIn(); }});
   MakeWitness();
   co_return co_await Listen();
 }
@@ -158,36 +156,51 @@ host::Task<Result<void>> StorageNode::OpenFolders() {
 host::Task<Result<void>> StorageNode::OpenShards() {
   const size_t files = std::clamp<size_t>(config_.keeping.files_max / disks_.folders().open.size(),
                                           1, log::OpenFiles::kFilesMax);
+  LOG(INFO) << "threads that share the partitions (--threads): " << shards_.size();
   LOG(INFO) << "in each data folder up to " << files << " files are open at a time";
   if (files < kFilesLeast) {
     LOG(WARNING) << "that is few, and makes busy partitions slow: let this process have more "
                  << "(ulimit -Hn, or LimitNOFILE of its unit)";
   }
-  std::vector<std::vector<Shard::Folder>> kept(shards_.size());
-  for (const identity::OpenFolder& folder : disks_.folders().open) {
-    auto data = std::ranges::find(data_, folder.path, [](const auto& d) { return d.place.path; });
-    CHECK(data != data_.end());
-    keepers_[folder.identity.directory] = data->shard;
-    kept.at(data->shard).push_back({folder.path, folder.identity.directory, data->disk});
-  }
-  std::vector<host::Task<bool>> openings;
-  for (size_t i = 0; i < shards_.size(); ++i) {
-    openings.push_back(OpenShard(*shards_[i], std::move(kept[i]), files));
-  }
-  co_await host::All(std::move(openings));
+  std::vector<std::vector<Shard::Folder>> folders;
+  for (size_t i = 0; i < shards_.size(); ++i) folders.push_back(FoldersOf(i));
+  ShardStep open = [folders, files_max = std::max<size_t>(1, files / shards_.size()),
+                    cluster = disks_.folders().cluster](Shard& shard, size_t number,
+                                                        Callback<void()> done) {
+    shard.Open(folders[number], files_max, cluster, std::move(done));
+  };
+  co_await OnAllShards(std::move(open));
   if (!disks_.has_any()) co_return std::unexpected(disks_.failed().begin()->second);
-  TellAll([all = Each(shards_), keepers = keepers_](Shard& shard) { shard.Meet(all, keepers); });
+  ShardStep meet = [all = Each(shards_)](Shard& shard, size_t, Callback<void()> done) {
+    shard.Meet(all, std::move(done));
+  };
+  co_await OnAllShards(std::move(meet));
   co_return Result<void>();
 }
 
-host::Task<bool> StorageNode::OpenShard(Shard& shard, std::vector<Shard::Folder> folders,
-                                        size_t files_max) {
+// The shards own the directories in turn. The first shard is last, because it also runs the node.
+std::vector<Shard::Folder> StorageNode::FoldersOf(size_t shard) const {
+  std::vector<Shard::Folder> folders;
+  for (const identity::OpenFolder& folder : disks_.folders().open) {
+    auto data = std::ranges::find(data_, folder.path, [](const auto& d) { return d.place.path; });
+    CHECK(data != data_.end());
+    const size_t owner = (folders.size() + 1) % shards_.size();
+    folders.push_back({folder.path, folder.identity.directory, data->disks.at(shard), owner});
+  }
+  return folders;
+}
+
+host::Task<void> StorageNode::OnAllShards(ShardStep step) {
+  std::vector<host::Task<bool>> steps;
+  for (size_t i = 0; i < shards_.size(); ++i) steps.push_back(OnShard(i, step));
+  co_await host::All(std::move(steps));
+}
+
+host::Task<bool> StorageNode::OnShard(size_t shard, ShardStep step) {
   co_await host::AwaitDone([&](auto done) {
-    Tell(shard, [folders = std::move(folders), files_max, cluster = disks_.folders().cluster,
-                 opened = host::Homebound(host_.strand, Callback<void()>(std::move(done)))](
-                    Shard& there) mutable {
-      there.Open(std::move(folders), files_max, cluster, std::move(opened));
-    });
+    Tell(*shards_[shard], [shard, step = std::move(step),
+                           back = host::Homebound(host_.strand, Callback<void()>(std::move(done)))](
+                              Shard& there) mutable { step(there, shard, std::move(back)); });
   });
   co_return true;
 }
@@ -212,8 +225,7 @@ host::Task<Result<void>> StorageNode::ReadWords() {
     NodeEpoch said = taken[i].value_or(NodeEpoch(0));
     agreed = agreed.value_or(said) == said ? said : NodeEpoch(0);
     if (taken[i]) continue;
-    GiveUp(asked[i], taken[i].error());
-    disks_.Fail(asked[i], taken[i].error());
+    DirectoryFailed(asked[i], taken[i].error());
     if (!disks_.has_any()) co_return std::unexpected(taken[i].error());
   }
   previous_epoch_ = agreed.value_or(NodeEpoch(0));
@@ -402,7 +414,7 @@ void StorageNode::JoinCluster(ClusterId cluster) {
     host::Spawn<Result<void>>(
         identity::JoinCluster(*folder.disk, folder.identity, cluster),
         lifetime_.Bind([this, id = folder.identity.directory](Result<void> joined) {
-          if (!joined) GiveUp(id, joined.error().While("joining the cluster"));
+          if (!joined) DirectoryFailed(id, joined.error().While("joining the cluster"));
         }));
   }
 }
@@ -466,12 +478,15 @@ void StorageNode::FailReplica(const PartitionId& id, LeaderEpoch epoch, bool is_
   session_->FailReplica(id, epoch, is_lost);
 }
 
-void StorageNode::GiveUp(const DirectoryId& id, const Error& error) {
-  Tell(*shards_[keepers_.at(id)], [id, error](Shard& shard) { shard.FailDirectory(id, error); });
-}
-
 void StorageNode::DirectoryFailed(const DirectoryId& id, const Error& error) {
+  if (disks_.failed().contains(id)) return;
   disks_.Fail(id, error);
+  for (const identity::OpenFolder& folder : disks_.folders().open) {
+    if (folder.identity.directory != id) continue;
+    LOG(ERROR) << "data folder " << folder.path << " is given up, and nothing is written there "
+               << "until this node is started again: " << error;
+  }
+  TellAll([id, error](Shard& shard) { shard.FailDirectory(id, error); });
   // Until there is a session, whoever opens the folders looks at what is left.
   if (!session_) return;
   session_->FailDirectory(id);
@@ -506,16 +521,18 @@ void StorageNode::CloseLogs() {
 
 host::Task<void> StorageNode::CloseShards(NodeEpoch epoch) {
   std::vector<host::Task<bool>> closings;
-  for (const auto& shard : shards_) closings.push_back(CloseShard(*shard));
+  for (const auto& shard : shards_) closings.push_back(CloseLogsOf(*shard));
   const std::vector<bool> clean = co_await host::All(std::move(closings));
+  co_await OnAllShards(
+      [](Shard& shard, size_t, Callback<void()> done) { shard.CloseDirectories(std::move(done)); });
   const bool all_clean = std::ranges::find(clean, false) == clean.end();
   if (all_clean && epoch != kNoNodeEpoch) co_await WriteCleanStop(epoch);
 }
 
-host::Task<bool> StorageNode::CloseShard(Shard& shard) {
+host::Task<bool> StorageNode::CloseLogsOf(Shard& shard) {
   co_return co_await host::Await<bool>([&](auto done) {
     Tell(shard, [closed = host::Homebound(host_.strand, Callback<void(bool)>(std::move(done)))](
-                    Shard& there) mutable { there.Close(std::move(closed)); });
+                    Shard& there) mutable { there.CloseLogs(std::move(closed)); });
   });
 }
 

@@ -6,7 +6,7 @@
 // Destroying it at any moment is a crash; Stop is a stop in order. All calls on the node's strand.
 #pragma once
 
-#include <map>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -66,9 +66,8 @@ struct StorageNodeConfig {
 struct NodeFolder {
   // The disk as the node's strand sees it, or why there is none.
   identity::DataPlace place;
-  // Which shard keeps it, and the same disk as that one's strand sees it.
-  size_t shard = 0;
-  host::Disk* disk = nullptr;
+  // The same disk as each shard's strand sees it; empty if there is none.
+  std::vector<host::Disk*> disks;
 };
 
 class StorageNode final : public session::SessionEvents, public ShardEvents {
@@ -111,13 +110,17 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   host::Task<Result<Listening>> Open();
   host::Task<Result<void>> OpenFolders();
   host::Task<Result<void>> OpenShards();
-  host::Task<bool> OpenShard(Shard& shard, std::vector<Shard::Folder> folders, size_t files_max);
+  std::vector<Shard::Folder> FoldersOf(size_t shard) const;
+  // Calls step(shard, its number, done) on every shard's strand, and waits until all are done.
+  using ShardStep = std::function<void(Shard&, size_t, Callback<void()>)>;
+  host::Task<void> OnAllShards(ShardStep step);
+  host::Task<bool> OnShard(size_t shard, ShardStep step);
   host::Task<Result<void>> ReadWords();
   host::Task<Result<Listening>> Listen();
   Result<void> ListenForKafka(Listening* listening);
   Result<void> ListenForConsole();
   host::Task<void> CloseShards(NodeEpoch epoch);
-  host::Task<bool> CloseShard(Shard& shard);
+  host::Task<bool> CloseLogsOf(Shard& shard);
   host::Task<void> WriteCleanStop(NodeEpoch epoch);
   void MakeSession();
   void MakeWitness();
@@ -158,7 +161,6 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   // Serves, once all that lies here is open and marked, and the controller knows what does not
   // work.
   void LetIn();
-  void GiveUp(const DirectoryId& id, const Error& error);
   void Fail(Error error);
 
   host::Host host_;
@@ -167,8 +169,6 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   std::vector<std::unique_ptr<Shard>> shards_;
   std::vector<NodeFolder> data_;
   NodeDisks disks_;
-  // Which shard keeps it, of all that could be opened.
-  std::map<DirectoryId, size_t> keepers_;
   NodeEpoch previous_epoch_;
   identity::FolderMarks marks_;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // One data directory of this node: whose it is, the disk under it, whether it works and has room.
-// What lies in one directory fails with it alone. One strand.
+// What lies in one directory fails with it alone. Every shard has one of these for each directory,
+// on its own strand, for its own replicas there.
 #pragma once
 
 #include <chrono>
@@ -9,6 +10,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
@@ -18,9 +20,11 @@
 #include "storage/broker/high_watermarks.h"
 #include "storage/compaction/driver/cleaner.h"
 #include "storage/journal/journal.h"
+#include "storage/journal/remote/journal_server.h"
 #include "storage/log/open_files.h"
 #include "storage/log/recovery_turns.h"
 #include "storage/partition/home.h"
+#include "storage/sharding/shard_slot.h"
 
 namespace weir::broker {
 
@@ -48,6 +52,13 @@ struct RoomLeft {
 // What was appended to the directory's partitions, and may not be synced in their own files.
 inline constexpr char kJournalFile[] = "journal";
 
+// One shard's part in a data directory.
+struct DirectoryShare {
+  sharding::ShardSlot shard;
+  // The shard that runs the journal, writes the high watermarks, and reports the free space.
+  size_t owner = 0;
+};
+
 class Directory final : private partition::DiskRoom {
  public:
   // `failed` is called once if the disk fails, never within a call. Of what lies here, `files_max`
@@ -55,18 +66,23 @@ class Directory final : private partition::DiskRoom {
   // in `host` outlive this.
   Directory(host::Host host, host::Disk& disk, std::string path, DirectoryId id, RoomConfig config,
             compaction::CleanerOptions cleaning, Callback<void(const Error&)> failed,
-            size_t files_max = log::OpenFiles::kFilesMax, log::RecentRoom* recent = nullptr);
+            size_t files_max = log::OpenFiles::kFilesMax, log::RecentRoom* recent = nullptr,
+            DirectoryShare share = {});
   Directory(const Directory&) = delete;
   Directory& operator=(const Directory&) = delete;
 
-  // Opens the journal, or makes it: before anything else that lies here.
+  // Opens the journal, or makes it: before anything else that lies here. Only on the owner.
   void OpenJournal(journal::JournalOptions options, Callback<void(Result<void>)> done);
-  // Null until then.
+  // `shards` are this directory on every shard, after the owner has tried to open the journal.
+  void Join(std::vector<Directory*> shards, Callback<void()> done);
+  // Null until it is opened or joined, and if it could not be opened.
   journal::Journal* journal() { return journal_.get(); }
 
   // Begins to look how much room there is, and tells it whenever it is another. Called once.
   void Watch(std::function<void(const RoomLeft&)> changed = nullptr);
 
+  const sharding::ShardSlot& shard() const { return share_.shard; }
+  bool is_owner() const { return share_.owner == share_.shard.index; }
   const DirectoryId& id() const { return id_; }
   const std::string& path() const { return path_; }
   // The world as what lies here sees it: few of its files are open at a time.
@@ -108,9 +124,11 @@ class Directory final : private partition::DiskRoom {
  private:
   // So much of what is free will be used, unless that would leave too little or nobody knows yet.
   bool Take(uint64_t bytes);
+  void CountAdmitted(uint64_t bytes);
   void Measure();
   void Measured(const host::Space& space);
   void SetFull(bool is_full);
+  void TellOwnerItIsFull();
   void JudgeScarcity();
   void TellRoom();
 
@@ -118,8 +136,13 @@ class Directory final : private partition::DiskRoom {
   const std::string path_;
   const DirectoryId id_;
   const RoomConfig config_;
+  const DirectoryShare share_;
+  Directory* owner_ = this;
   FencedDisk disk_;
   std::unique_ptr<journal::Journal> journal_;
+  // The owner creates these two for the other shards.
+  std::unique_ptr<journal::JournalServer> journal_server_;
+  compaction::CleanerTurns cleaner_turns_;
   log::OpenFiles files_;
   log::RecoveryTurns recoveries_;
   log::RecentRoom* const recent_;
@@ -129,6 +152,7 @@ class Directory final : private partition::DiskRoom {
   // Since `space_` was measured.
   uint64_t admitted_ = 0;
   uint64_t min_free_ = 0;
+  bool is_measuring_ = false;
   bool is_full_ = false;
   bool is_scarce_ = false;
   std::function<void(const RoomLeft&)> changed_;

@@ -27,12 +27,16 @@ struct FolderContents {
   std::string path;
   // Nothing is written there any more, and the rest is not known.
   bool has_failed = false;
-  // As it was measured last.
+  // As the directory's owner measured it last.
   RoomLeft room;
   // Those that are open.
   std::vector<ReplicaSize> replicas;
+
+  // Adds what another shard has in the same directory.
+  void Add(FolderContents part);
 };
 
+// What one shard has there.
 FolderContents ContentsOf(const Directory& directory, const Partitions& partitions);
 
 }  // namespace weir::broker

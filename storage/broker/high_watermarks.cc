@@ -3,9 +3,12 @@
 
 #include <glog/logging.h>
 
+#include <memory>
 #include <string>
 #include <utility>
 
+#include "common/base/gathered.h"
+#include "common/host/homebound.h"
 #include "common/identity/data_folder.h"
 
 namespace weir::broker {
@@ -27,6 +30,7 @@ void HighWatermarks::Read(Callback<void()> done) {
         }
         if (read) {
           known_ = written_ = std::move(*read);
+          std::erase_if(known_, [this](const auto& entry) { return !shard_.Owns(entry.first); });
         } else {
           LOG(ERROR) << "the high watermarks are learnt anew: " << read.error();
         }
@@ -39,10 +43,17 @@ Offset HighWatermarks::Of(const PartitionId& partition) const {
   return known == known_.end() ? Offset(0) : known->second;
 }
 
+void HighWatermarks::Join(std::vector<HighWatermarks*> shards, HighWatermarks* owner) {
+  CHECK_EQ(shards.size(), shard_.count);
+  shards_ = std::move(shards);
+  owner_ = owner;
+  if (owner_ != this) written_.clear();
+}
+
 void HighWatermarks::Watch(std::function<OffsetCheckpoint()> current) {
   CHECK(!current_);
   current_ = std::move(current);
-  WriteLater();
+  if (owner_ == this) WriteLater();
 }
 
 void HighWatermarks::WriteLater() {
@@ -54,10 +65,45 @@ void HighWatermarks::WriteLater() {
 }
 
 void HighWatermarks::Write(Callback<void()> done) {
-  if (is_writing_) return again_.push_back(std::move(done));
-  OffsetCheckpoint now = current_ ? current_() : written_;
-  if (now == written_) return host_.strand.Post(std::move(done));
-  is_writing_ = true;
+  if (owner_ != this) {
+    return owner_->host_.strand.Post(
+        [owner = owner_, done = host::Homebound(host_.strand, std::move(done))]() mutable {
+          owner->Write(std::move(done));
+        });
+  }
+  if (std::exchange(is_writing_, true)) return again_.push_back(std::move(done));
+  Collect(lifetime_.Bind([this, done = std::move(done)](std::vector<Part> parts) mutable {
+    WriteIfChanged(Merged(std::move(parts)), std::move(done));
+  }));
+}
+
+void HighWatermarks::Collect(Callback<void(std::vector<Part>)> done) {
+  auto parts = std::make_shared<Gathered<Part>>(shards_.size(), std::move(done));
+  for (size_t i = 0; i < shards_.size(); ++i) {
+    Callback<void(Part)> put = [parts, i](Part part) { parts->Put(i, std::move(part)); };
+    if (shards_[i] != this) put = host::Homebound(host_.strand, std::move(put));
+    host::CallOn(
+        shards_[i]->host_.strand, host_.strand, *shards_[i],
+        [put = std::move(put)](const HighWatermarks& shard) mutable { put(shard.OwnPart()); });
+  }
+}
+
+OffsetCheckpoint HighWatermarks::Merged(std::vector<Part> parts) const {
+  OffsetCheckpoint all;
+  for (Part& part : parts) {
+    if (part) all.merge(*part);
+  }
+  for (const auto& entry : written_) {
+    if (!parts[sharding::ShardOf(entry.first, parts.size())]) all.insert(entry);
+  }
+  return all;
+}
+
+void HighWatermarks::WriteIfChanged(OffsetCheckpoint now, Callback<void()> done) {
+  if (now == written_) {
+    host_.strand.Post(std::move(done));
+    return WriteAgain();
+  }
   std::string text = TextOf(now);
   host::Spawn<Result<void>>(identity::ReplaceFile(host_.disk, kHighWatermarksFile, std::move(text)),
                             lifetime_.Bind([this, now = std::move(now),
@@ -68,14 +114,22 @@ void HighWatermarks::Write(Callback<void()> done) {
 
 void HighWatermarks::Written(const Result<void>& how, OffsetCheckpoint what,
                              Callback<void()> done) {
-  is_writing_ = false;
   if (how) {
     written_ = std::move(what);
   } else {
     LOG(ERROR) << "cannot write down the high watermarks: " << how.error();
   }
-  for (Callback<void()>& each : std::exchange(again_, {})) Write(std::move(each));
+  WriteAgain();
   done();
+}
+
+// One write serves all the requests that came during the last one.
+void HighWatermarks::WriteAgain() {
+  is_writing_ = false;
+  if (again_.empty()) return;
+  Write([waiting = std::exchange(again_, {})]() mutable {
+    for (Callback<void()>& done : waiting) done();
+  });
 }
 
 }  // namespace weir::broker

@@ -17,7 +17,7 @@ Directory* KeptReplicas::HomeOf(const PartitionId& id) const {
   const metadata::Replica* mine = record ? record->ReplicaOn(self_) : nullptr;
   if (!mine) return nullptr;
   auto home = std::ranges::find(directories_, mine->directory, [](auto* d) { return d->id(); });
-  return home == directories_.end() ? nullptr : *home;
+  return home != directories_.end() && (*home)->shard().Owns(id) ? *home : nullptr;
 }
 
 // Partition after partition of one topic asks for it.

@@ -36,7 +36,8 @@ class KeptReplicas {
 
   void Learn(const metadata::Image& image);
   const metadata::Image& image() const { return image_; }
-  // Where the image wants a replica of it; null where that is in none of the directories.
+  // Where the image wants a replica of it; null where that is in none of the directories, or
+  // the partition is another shard's.
   Directory* HomeOf(const PartitionId& id) const;
   // Good until the next call.
   const metadata::TopicConfig& ConfigOf(const TopicId& topic);

@@ -4,9 +4,13 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <charconv>
 #include <memory>
+#include <optional>
+#include <string_view>
 #include <vector>
 
+#include "common/base/planted_bug.h"
 #include "common/host/task.h"
 
 namespace weir::broker {
@@ -16,6 +20,26 @@ constexpr char kFolder[] = "partitions";
 // Of folders that are being removed.
 constexpr char kRemovedSuffix[] = ".removed";
 constexpr char kSetAsideFolder[] = "set-aside";
+
+// The partition whose folder has or had this name.
+std::optional<PartitionId> PartitionNamedBy(std::string_view name) {
+  name = name.substr(0, name.find('.'));
+  const size_t dash = name.rfind('-');
+  if (dash == std::string_view::npos) return std::nullopt;
+  const auto topic = TopicId::Parse(name.substr(0, dash));
+  const std::string_view digits = name.substr(dash + 1);
+  int32_t index = 0;
+  const auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), index);
+  if (!topic || parsed.ec != std::errc()) return std::nullopt;
+  return PartitionId{*topic, PartitionIndex(index)};
+}
+
+// Exactly one shard is responsible for each name in the directory.
+bool IsResponsibleFor(const Directory& directory, std::string_view name) {
+  if (PLANTED_BUG("shards: one removes the replicas of another")) return true;
+  const auto partition = PartitionNamedBy(name);
+  return partition ? directory.shard().Owns(*partition) : directory.is_owner();
+}
 
 void RemoveAside(Directory& directory, const std::string& path) {
   directory.host().disk.Remove(path, [path](Result<void> removed) {
@@ -83,7 +107,7 @@ void ReplicaFolders::RemoveStrays(Directory& directory) {
     if (--*left == 0) RemoveStrayFolders(directory, *forgotten);
   };
   for (const PartitionId& id : directory.journal()->Unclaimed()) {
-    if (kept_.HomeOf(id) == &directory) continue;
+    if (!directory.shard().Owns(id) || kept_.HomeOf(id) == &directory) continue;
     ++*left;
     forgotten->insert(PathOf(id));
     strays_.insert({&directory, PathOf(id)});
@@ -105,7 +129,7 @@ void ReplicaFolders::RemoveStrayFolders(Directory& directory,
     // Without a folder there has never been a record.
     for (const std::string& name : names.value_or(std::vector<std::string>())) {
       std::string path = std::string(kFolder) + "/" + name;
-      if (expected.contains(path)) continue;
+      if (expected.contains(path) || !IsResponsibleFor(directory, name)) continue;
       if (last_copies.contains(path)) {
         settled.erase(path);
         SetAside(directory, name);

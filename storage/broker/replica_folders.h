@@ -32,6 +32,7 @@ class ReplicaFolders {
   void Remove(const PartitionId& id, Directory& directory, Callback<void()> gone);
 
   // What the image wants no more where this process began. Called once, before any replica is here.
+  // Each shard removes the strays of its own partitions.
   // A replica that may be the last copy of its partition is moved to set-aside/ instead.
   void RemoveStrays(Directory& directory);
   // Whether the replica must wait until a stray is gone that lies where it is to lie.

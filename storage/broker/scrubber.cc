@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "common/host/homebound.h"
 #include "common/host/task.h"
 #include "common/identity/data_folder.h"
 #include "storage/broker/directory.h"
@@ -48,14 +49,24 @@ std::optional<Place> Decode(const std::string& text) {
   return Place{{*id, PartitionIndex(index)}, Offset(offset)};
 }
 
+// What a shard takes over with a directory's round.
+struct RoundState {
+  // Where to go on; nothing: at the shard's first partition.
+  std::optional<Place> place;
+  Instant began;
+  Instant noted;
+  Instant not_before;
+};
+
 }  // namespace
 
-// Of one directory.
+// One shard's part of the round through one directory.
 class Scrubber::Round {
  public:
   Round(host::Host host, Scrubber* scrubber, const Partitions* partitions, Directory* directory,
         ScrubConfig config)
       : host_(host),
+        number_(scrubber->running_.size()),
         scrubber_(scrubber),
         partitions_(partitions),
         directory_(directory),
@@ -63,39 +74,59 @@ class Scrubber::Round {
         timer_(host.strand, [this] { Go(); }) {}
 
   void Start() {
-    began_ = noted_ = host_.clock.Now();
-    host::Spawn<Result<std::string>>(identity::ReadFile(directory_->host().disk, kFile),
-                                     lifetime_.Bind([this](Result<std::string> text) {
-                                       auto place = text ? Decode(*text) : std::nullopt;
-                                       if (place) {
-                                         at_ = place->partition;
-                                         next_ = place->offset;
-                                       }
-                                       Go();
-                                     }));
+    is_started_ = true;
+    if (waiting_) return TakeOver(*std::exchange(waiting_, std::nullopt));
+    if (directory_->shard().index != 0) return;
+    host::Spawn<Result<std::string>>(
+        identity::ReadFile(directory_->host().disk, kFile),
+        lifetime_.Bind([this](Result<std::string> text) {
+          const auto place = text ? Decode(*text) : std::nullopt;
+          const size_t shards = directory_->shard().count;
+          const Instant now = host_.clock.Now();
+          HandTo(place ? sharding::ShardOf(place->partition, shards) : 0, {place, now, now, now});
+        }));
   }
 
  private:
+  void HandTo(size_t shard, const RoundState& state) {
+    Round& next = *scrubber_->shards_[shard]->running_[number_];
+    host::CallOn(next.host_.strand, host_.strand, next,
+                 [state](Round& round) { round.TakeOver(state); });
+  }
+
+  void TakeOver(const RoundState& state) {
+    if (!is_started_) {
+      waiting_ = state;
+      return;
+    }
+    at_ = state.place.transform([](const Place& place) { return place.partition; });
+    next_ = state.place ? state.place->offset : Offset(0);
+    is_passed_ = false;
+    began_ = state.began;
+    noted_ = state.noted;
+    timer_.Set(state.not_before);
+  }
+
   void Go() {
     if (!directory_->works()) return;
     ++turn_;
-    NoteSometimes();
     for (int passed = 0; passed < kPassedPerTurn; ++passed) {
       partition::Partition* partition = Present();
       if (!partition) return;
+      NoteSometimes();
       if (log::Log* log = partition->settled_log()) return Read(*log);
       Pass();
     }
     timer_.Set(host_.clock.Now() + kTurn);
   }
 
-  // The partition at which it is, or the next one; null where the round is over.
+  // The partition at which it is, or the next one; null where this shard's part is over.
   partition::Partition* Present() {
     partition::Partition* partition =
         partitions_->FirstIn(*directory_, at_.value_or(PartitionId()),
                              is_passed_ ? Partitions::Bound::kBehind : Partitions::Bound::kFrom);
     if (!partition) {
-      EndRound();
+      EndPart();
       return nullptr;
     }
     if (at_ != partition->id() || is_passed_) next_ = Offset(0);
@@ -131,14 +162,15 @@ class Scrubber::Round {
     timer_.Set(host_.clock.Now() + pause);
   }
 
-  void EndRound() {
+  void EndPart() {
+    const Instant now = host_.clock.Now();
+    // Two shards must not write the file at the same time.
+    if (is_noting_) return timer_.Set(now + kTurn);
+    const size_t next = directory_->shard().index + 1;
+    if (next < directory_->shard().count) return HandTo(next, {std::nullopt, began_, noted_, now});
     ++scrubber_->rounds_;
-    at_.reset();
-    is_passed_ = false;
-    next_ = Offset(0);
-    const Instant next = std::max(began_ + config_.round_min, host_.clock.Now() + kTurn);
-    began_ = next;
-    timer_.Set(next);
+    const Instant begins = std::max(began_ + config_.round_min, now + kTurn);
+    HandTo(0, {std::nullopt, begins, noted_, begins});
   }
 
   // It may be lost: then some is read again.
@@ -146,7 +178,7 @@ class Scrubber::Round {
     if (host_.clock.Now() - noted_ < config_.noted_every || is_noting_) return;
     noted_ = host_.clock.Now();
     is_noting_ = true;
-    std::string text = at_ ? Encode({*at_, next_}) : "";
+    std::string text = Encode({*at_, next_});
     host::Spawn<Result<void>>(
         identity::ReplaceFile(directory_->host().disk, kFile, std::move(text)),
         lifetime_.Bind([this](const Result<void>& noted) {
@@ -156,10 +188,15 @@ class Scrubber::Round {
   }
 
   host::Host host_;
+  // Of the directory, among those of the node.
+  const size_t number_;
   Scrubber* const scrubber_;
   const Partitions* const partitions_;
   Directory* const directory_;
   const ScrubConfig config_;
+  bool is_started_ = false;
+  // The round arrived before this shard's logs were open.
+  std::optional<RoundState> waiting_;
   std::optional<PartitionId> at_;
   // It is done with that one.
   bool is_passed_ = false;

@@ -2,13 +2,15 @@
 // Reads what lies on the disks of this node again and again, at a bounded rate, and compares it
 // with its checksums: one partition at a time in each directory, what is below its recovery point.
 // What is found to be damaged is told by the log itself. How far it came is written down, so that a
-// node that is often started comes round too. One strand.
+// node that is often started comes round too. Each shard has one, on its strand. A directory's
+// round passes from shard to shard, so only one of them reads there at a time.
 #pragma once
 
 #include <chrono>
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "common/base/ids.h"
@@ -39,6 +41,9 @@ class Scrubber {
   Scrubber(const Scrubber&) = delete;
   Scrubber& operator=(const Scrubber&) = delete;
 
+  // `shards` are the scrubbers of all shards, which have the same directories in the same order.
+  void Join(std::vector<Scrubber*> shards) { shards_ = std::move(shards); }
+
   // Goes on where it stopped. Called once, when the logs are there.
   void Start();
 
@@ -49,6 +54,7 @@ class Scrubber {
  private:
   class Round;
 
+  std::vector<Scrubber*> shards_ = {this};
   std::vector<std::unique_ptr<Round>> running_;
   uint64_t rounds_ = 0;
   uint64_t bytes_ = 0;

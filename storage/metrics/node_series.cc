@@ -57,9 +57,6 @@ void PutFolder(Sheet& sheet, const FolderReading& folder) {
   sheet.Gauge("weir_disk_failed",
               "1 if the data directory has failed; it stays offline until the node restarts.",
               !folder.works, labels);
-  sheet.Counter("weir_compactions_total", "Runs of compaction.", folder.cleaning.runs);
-  sheet.Counter("weir_compaction_failures_total", "Runs of compaction that failed.",
-                folder.cleaning.failed);
   if (!folder.works || folder.room.total == 0) return;
   sheet.Gauge("weir_disk_size_bytes", "The size of the data directory's file system.",
               folder.room.total, labels);
@@ -159,6 +156,11 @@ void PutNode(Sheet& sheet, const NodeReading& node) {
     PutRefusals(sheet, shard.traffic);
     PutThrottling(sheet, shard.throttled);
     for (const FolderReading& folder : shard.folders) PutFolder(sheet, folder);
+    for (const compaction::Cleaner::Totals& cleaning : shard.cleaning) {
+      sheet.Counter("weir_compactions_total", "Runs of compaction.", cleaning.runs);
+      sheet.Counter("weir_compaction_failures_total", "Runs of compaction that failed.",
+                    cleaning.failed);
+    }
     for (const auto& [api, count] : shard.requests) {
       sheet.Counter("weir_kafka_requests_total",
                     "Requests of Kafka's clients: Produce, Fetch and so on.", count,

@@ -33,7 +33,6 @@ struct FolderReading {
   bool works = false;
   broker::RoomLeft room = {};
   journal::Usage journal = {};
-  compaction::Cleaner::Totals cleaning = {};
 };
 
 struct ShardReading {
@@ -41,7 +40,9 @@ struct ShardReading {
   std::map<const char*, int64_t> requests;
   access::ThrottleCounts throttled;
   std::vector<ReplicaReading> replicas;
+  // Those that the shard owns.
   std::vector<FolderReading> folders;
+  std::vector<compaction::Cleaner::Totals> cleaning;
   // What is committed, of the coordinators that are active.
   std::vector<coordinator::group::State> groups;
   std::vector<coordinator::txn::State> transactions;

@@ -46,15 +46,13 @@ PartitionCluster::Node::Node(PartitionCluster* cluster, int id, host::Host host)
       other_feeds(
           host, [cluster] { return cluster->cluster_id; },
           [](const PartitionId&) { return nullptr; }) {
-  auto keeper = [cluster](const DirectoryId& directory) -> size_t {
-    return directory == cluster->state_.leader_directory ? 0 : 1;
-  };
   CHECK(host.network.Listen(
       EndpointOf(id),
       ReplicationMethods(host.strand,
                          {{&host.strand, &follow, &copy}, {&host.strand, &follow_other, &copy}},
-                         {.of_directory = keeper,
-                          .of_partition = [](const PartitionId&) -> size_t { return 0; }})));
+                         [cluster](const PartitionId& asked) -> size_t {
+                           return asked == cluster->id_ ? 0 : 1;
+                         })));
   feeds.SetThrottle(cluster->leader_rate_);
   streams.SetThrottle(cluster->follower_rate_);
   if (cluster->options_.listen) listener = cluster->options_.listen(host, &partition);

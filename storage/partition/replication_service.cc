@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/partition/replication_service.h"
 
+#include <algorithm>
+#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -11,6 +13,7 @@
 #include "storage/partition/healer.h"
 #include "storage/partition/leader_feeds.h"
 #include "storage/partition/proto_ids.h"
+#include "storage/partition/stream_credit.h"
 
 namespace weir::partition {
 namespace {
@@ -18,57 +21,143 @@ namespace {
 struct Shards {
   host::Strand& here;
   const std::vector<ReplicationShard> all;
-  const ReplicationKeepers keepers;
+  const ShardOfPartition shard_of;
 };
 
-// A follower's stream, until its first message says whose it is; and then the way there.
+using node::v1::FromFollower;
+
+std::optional<PartitionId> PartitionOf(const FromFollower& message) {
+  switch (message.body_case()) {
+    case FromFollower::kFollow:
+      return IdOf(message.follow());
+    case FromFollower::kAck:
+      return IdOf(message.ack());
+    case FromFollower::kUnfollow:
+      return IdOf(message.unfollow());
+    case FromFollower::BODY_NOT_SET:
+      return std::nullopt;
+  }
+  return std::nullopt;
+}
+
+Bytes Serialized(const FromFollower& message) {
+  return Bytes::FromString(message.SerializeAsString());
+}
+
+// One shard's use of a follower's stream. It records whether that shard may be waiting for the
+// stream to drain, so that one shard's messages do not wake all the others.
+class SubStream final : public host::Stream {
+ public:
+  explicit SubStream(std::shared_ptr<host::Stream> stream) : stream_(std::move(stream)) {}
+
+  bool TakeAwaitsDrain() { return std::exchange(awaits_drain_, false); }
+
+  void Send(Pieces message) override {
+    awaits_drain_ = true;
+    stream_->Send(std::move(message));
+  }
+  size_t queued_bytes() const override {
+    const size_t queued = stream_->queued_bytes();
+    if (queued > 0) awaits_drain_ = true;
+    return queued;
+  }
+  void Finish(host::CallStatus status) override { stream_->Finish(std::move(status)); }
+  void Abort(host::CallStatus status) override { stream_->Abort(std::move(status)); }
+  void PauseReading() override { stream_->PauseReading(); }
+  void ResumeReading() override { stream_->ResumeReading(); }
+
+ private:
+  const std::shared_ptr<host::Stream> stream_;
+  mutable bool awaits_drain_ = false;
+};
+
+// Routes each message of a follower's stream to the shard that owns its partition. Each of those
+// shards sees a stream of its own, with the follower's introduction and a part of its credit.
 class FollowerArrival : public host::StreamEvents {
  public:
   FollowerArrival(std::shared_ptr<const Shards> shards, host::Caller caller,
                   std::shared_ptr<host::Stream> stream)
       : shards_(std::move(shards)), caller_(std::move(caller)), stream_(std::move(stream)) {}
 
-  void OnMessage(Bytes message) override {
-    if (!serving_) serving_ = Serve(shards_->all[KeeperNamedIn(message)]);
-    serving_->OnMessage(std::move(message));
+  void OnMessage(Bytes bytes) override {
+    if (!stream_) return;
+    FromFollower message;
+    if (!codec::ParseMessage(bytes.view(), &message)) {
+      return stream_->Finish({host::StatusCode::kInvalidArgument, "not a FromFollower", ""});
+    }
+    if (routes_.empty()) {
+      introduction_.set_cluster_id(message.cluster_id());
+      introduction_.set_node_id(message.node_id());
+    }
+    const size_t shard = ShardFor(message);
+    const bool has_credit = message.credit_bytes() > 0;
+    if (has_credit) {
+      credit_bytes_ = message.credit_bytes();
+      message.clear_credit_bytes();
+      bytes = Serialized(message);
+    }
+    const bool is_new = !routes_.contains(shard);
+    if (is_new) routes_.emplace(shard, Open(shards_->all[shard]));
+    if (is_new || has_credit) Introduce();
+    routes_.at(shard).events->OnMessage(std::move(bytes));
   }
+
+  // The shard of this strand is last. It would fill the stream again before the others had seen it
+  // empty, and could starve them.
   void OnDrained() override {
-    if (serving_) serving_->OnDrained();
+    for (const bool is_local : {false, true}) {
+      for (auto& [shard, route] : routes_) {
+        if (route.is_local == is_local && route.stream->TakeAwaitsDrain())
+          route.events->OnDrained();
+      }
+    }
   }
   void OnPeerFinished() override {
-    if (serving_) return serving_->OnPeerFinished();
-    stream_->Finish(host::CallStatus::Ok());
+    if (stream_) stream_->Finish(host::CallStatus::Ok());
   }
   void OnEnd(host::CallStatus status) override {
     stream_.reset();
-    if (serving_) serving_->OnEnd(std::move(status));
+    for (auto& [shard, route] : std::exchange(routes_, {})) route.events->OnEnd(status);
   }
 
  private:
-  // What is no message, or names nothing, any of them can refuse.
-  size_t KeeperNamedIn(const Bytes& message) const {
-    node::v1::FromFollower first;
-    std::optional<DirectoryId> named;
-    if (codec::ParseMessage(message.view(), &first)) {
-      named = DirectoryId::FromBytes(first.directory_id());
-    }
-    return shards_->keepers.of_directory(named.value_or(DirectoryId()));
+  struct Route {
+    std::shared_ptr<SubStream> stream;
+    std::shared_ptr<host::StreamEvents> events;
+    bool is_local = false;
+  };
+
+  // Any shard can handle a message that names no partition.
+  size_t ShardFor(const FromFollower& message) const {
+    if (const auto partition = PartitionOf(message)) return shards_->shard_of(*partition);
+    return routes_.empty() ? 0 : routes_.begin()->first;
   }
 
-  std::shared_ptr<host::StreamEvents> Serve(const ReplicationShard& shard) {
-    if (shard.strand == &shards_->here) return (*shard.follow)(caller_, std::move(stream_));
-    return std::make_shared<host::StreamRelay>(
-        shards_->here, std::move(stream_), *shard.strand,
-        [follow = shard.follow, caller = caller_](std::shared_ptr<host::Stream> stream) {
-          return (*follow)(caller, std::move(stream));
-        });
+  Route Open(const ReplicationShard& shard) {
+    auto stream = std::make_shared<SubStream>(stream_);
+    if (shard.strand == &shards_->here) return {stream, (*shard.follow)(caller_, stream), true};
+    auto begin = [follow = shard.follow, caller = caller_](std::shared_ptr<host::Stream> relayed) {
+      return (*follow)(caller, std::move(relayed));
+    };
+    return {stream, std::make_shared<host::StreamRelay>(shards_->here, stream, *shard.strand,
+                                                        std::move(begin))};
+  }
+
+  // A shard that knows the follower already takes only the credit from this.
+  void Introduce() {
+    introduction_.set_credit_bytes(std::max<int64_t>(1, credit_bytes_ / std::ssize(routes_)));
+    const Bytes message = Serialized(introduction_);
+    for (auto& [shard, route] : routes_) route.events->OnMessage(message);
   }
 
   const std::shared_ptr<const Shards> shards_;
   const host::Caller caller_;
-  // Null once somebody serves it.
+  // Null after the end.
   std::shared_ptr<host::Stream> stream_;
-  std::shared_ptr<host::StreamEvents> serving_;
+  FromFollower introduction_;
+  int64_t credit_bytes_ = StreamCredit::kUnsaid;
+  // By shard.
+  std::map<size_t, Route> routes_;
 };
 
 // A replica's records for another one to mend its own with.
@@ -83,18 +172,18 @@ host::UnaryMethod CopyFrom(const std::shared_ptr<const Shards>& shards) {
     node::v1::CopyRequest request;
     std::optional<PartitionId> id;
     if (codec::ParseMessage(bytes.view(), &request)) id = IdOf(request);
-    ways[id ? shards->keepers.of_partition(*id) : 0](caller, std::move(bytes), std::move(reply));
+    ways[id ? shards->shard_of(*id) : 0](caller, std::move(bytes), std::move(reply));
   };
 }
 
 }  // namespace
 
 host::Methods ReplicationMethods(host::Strand& here, std::vector<ReplicationShard> shards,
-                                 ReplicationKeepers keepers) {
+                                 ShardOfPartition shard_of) {
   if (shards.size() == 1) {
     return {{kFollowMethod, *shards.front().follow}, {kCopyMethod, *shards.front().copy}};
   }
-  auto shared = std::make_shared<const Shards>(here, std::move(shards), std::move(keepers));
+  auto shared = std::make_shared<const Shards>(here, std::move(shards), std::move(shard_of));
   host::StreamMethod follow = [shared](const host::Caller& caller,
                                        std::shared_ptr<host::Stream> stream) {
     return std::make_shared<FollowerArrival>(shared, caller, std::move(stream));

@@ -22,14 +22,10 @@ struct ReplicationShard {
   const host::UnaryMethod* copy = nullptr;
 };
 
-// Which of the shards keeps something; any, if none does.
-struct ReplicationKeepers {
-  std::function<size_t(const DirectoryId&)> of_directory;
-  std::function<size_t(const PartitionId&)> of_partition;
-};
+using ShardOfPartition = std::function<size_t(const PartitionId&)>;
 
-// All of `shards` outlive it, and `here` is among them.
+// All of `shards` outlive it, and `here` is among them. `shard_of` never changes its answer.
 host::Methods ReplicationMethods(host::Strand& here, std::vector<ReplicationShard> shards,
-                                 ReplicationKeepers keepers);
+                                 ShardOfPartition shard_of);
 
 }  // namespace weir::partition

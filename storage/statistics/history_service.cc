@@ -24,7 +24,7 @@ Totals TotalsOf(const ShardSources& shard) {
                 .out_records = traffic.fetched.records,
                 .produce = traffic.produce.whole};
   for (const auto& directory : *shard.directories) {
-    if (!directory->works()) continue;
+    if (!directory->is_owner() || !directory->works()) continue;
     const broker::RoomLeft& space = directory->room();
     totals.disk_used_bytes += static_cast<int64_t>(space.total - std::min(space.total, space.free));
     totals.disk_free_bytes += static_cast<int64_t>(space.free);

@@ -245,7 +245,8 @@ class Neighbourhood {
   }
 
   void ThrottleReassignment() {
-    constexpr int32_t kPartitions = 40;
+    // Those of each shard have more data than a stream has credit.
+    constexpr int32_t kPartitions = 40 * kShards;
     constexpr int8_t kBroker = 4;
     CreateTopic(kNeighbour, kPartitions, {1},
                 {{.name = "follower.replication.throttled.replicas", .value = "*"},

@@ -3,6 +3,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <sstream>
 #include <utility>
 
@@ -67,7 +68,8 @@ struct Cluster::NodeProgram {
   storage::StorageNode node;
 };
 
-Cluster::Cluster(uint64_t seed, ClusterShape shape) : world_(seed), shape_(std::move(shape)) {
+Cluster::Cluster(uint64_t seed, ClusterShape shape)
+    : world_(seed), seed_(seed), shape_(std::move(shape)) {
   if (shape_.security.tls.internal_mode != security::InternalTls::kOff) IssueCertificates();
   for (const std::string& name : controller_names()) world_.AddProcess(name);
   for (int i = 1; i <= shape_.nodes; ++i) {
@@ -151,6 +153,11 @@ void Cluster::StartController(int number) {
   });
 }
 
+size_t Cluster::ThreadsAtStartOf(const sim::Process& process) {
+  if (shape_.threads_max == 0) return std::max(shape_.threads, process.disk_count());
+  return static_cast<size_t>(world_.chance().Between(1, shape_.threads_max));
+}
+
 void Cluster::StartNode(int number) {
   std::string name = NodeName(number);
   world_.process(name).Start([this, name, number](host::Host host) {
@@ -172,17 +179,18 @@ void Cluster::StartNode(int number) {
     keeping.recent_bytes = 64 << 10;
     // And so that it is written round and round.
     keeping.journal = {.bytes = 256 << 10, .step_bytes = 64 << 10};
+    // With a third of the seeds, appends often become durable in their segments instead.
+    if (seed_ % 3 == 0) keeping.journal.backlog_bytes_max = 600;
     sim::Process& process = world_.process(name);
-    // A shard for each disk, as main() has them.
     std::vector<host::Host> shards = {shape_.place_node ? shape_.place_node(name, host, config)
                                                         : host};
+    const size_t threads = ThreadsAtStartOf(process);
+    while (shards.size() < threads) shards.push_back(process.AddStrand());
     std::vector<storage::NodeFolder> data;
     for (size_t disk = 0; disk < process.disk_count(); ++disk) {
-      if (disk > 0) shards.push_back(process.AddStrand());
       host::Disk* seen = &process.host_disk(disk);
-      data.push_back({{"/disk-" + std::to_string(disk), seen}, disk, seen});
+      data.push_back({{"/disk-" + std::to_string(disk), seen}, std::vector(threads, seen)});
     }
-    while (shards.size() < shape_.threads) shards.push_back(process.AddStrand());
     keeping.bounds = shape_.bounds;
     if (shape_.racks) config.rack = "rack-" + std::to_string(number);
     auto program =

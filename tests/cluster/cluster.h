@@ -47,8 +47,10 @@ struct ClusterShape {
   quorum::Compaction compaction = {.after_entries = 100, .kept_entries = 30};
   // Disks of each storage node.
   int disks = 1;
-  // Its shards: one for each disk, and more up to so many.
+  // Its shards: as many as it has disks, or this many if that is more.
   size_t threads = 1;
+  // If set, a node instead draws from 1 to this many shards at each start.
+  int threads_max = 0;
   // When such a disk counts as full.
   broker::RoomConfig room;
   // How fast the storage nodes read what lies on their disks; not at all.
@@ -136,11 +138,13 @@ class Cluster {
 
   void StartController(int number);
   void StartNode(int number);
+  size_t ThreadsAtStartOf(const sim::Process& process);
   void IssueCertificates();
   bool Found();
   void Failed(const std::string& name, const Error& error);
 
   sim::World world_;
+  const uint64_t seed_;
   const ClusterShape shape_;
   std::map<std::string, quorum::MemoryQuorumDisk> quorum_disks_;
   std::map<std::string, std::weak_ptr<ControllerProgram>> controllers_;

@@ -12,6 +12,7 @@
 #include "client/driver/consumer.h"
 #include "common/identity/data_folder.h"
 #include "controller/controller.h"
+#include "storage/sharding/shard_slot.h"
 #include "storage/storage_node.h"
 #include "tests/checker/history.h"
 #include "tests/checker/replicas.h"
@@ -218,8 +219,9 @@ TEST_P(Disks, ShareTheReplicasOfTheirNode) {
     EXPECT_EQ(NodeOf(node).directories.size(), 2u);
     for (size_t disk : {0u, 1u}) {
       EXPECT_EQ(Under(node, DirectoryOn(node, disk)).size(), 4u);
-      const auto& shards = cluster_.node(process(node).name())->shards();
-      EXPECT_EQ(shards.at(disk)->partitions()->size(), 4u) << "each is kept by its own shard";
+    }
+    for (const auto& shard : cluster_.node(process(node).name())->shards()) {
+      EXPECT_EQ(shard->partitions()->size(), 4u) << "the shards own equally many";
     }
   }
   Finish();
@@ -451,7 +453,8 @@ class FullDisks : public Disks {
     return led;
   }
   std::optional<Refusal> Admits(const PartitionId& id) {
-    storage::Shard& keeper = *cluster_.node("node-1")->shards().at(kSecond);
+    const auto& shards = cluster_.node("node-1")->shards();
+    storage::Shard& keeper = *shards.at(sharding::ShardOf(id, shards.size()));
     auto admitted = keeper.partitions()->AdmitAppend(id, 1);
     if (admitted) return std::nullopt;
     return admitted.error();

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "storage/kafka/schema/incremental_alter_configs.h"
+#include "storage/sharding/shard_slot.h"
 #include "tests/kafka/reading_fixture.h"
 
 namespace weir::kafka {
@@ -435,7 +436,7 @@ TEST_F(CrowdedTest, LetsConsumersPollForWhomThereIsNoMemoryToWait) {
 // Nodes of two shards.
 class ShardsTest : public FetchTest {
  protected:
-  ShardsTest() : FetchTest({.disks = 2}) {}
+  ShardsTest() : FetchTest({.threads = 2}) {}
 
   void SetUp() override {
     FetchTest::SetUp();
@@ -444,15 +445,14 @@ class ShardsTest : public FetchTest {
     const TopicId wide = TopicNamed("wide");
     const std::vector<int32_t> led = Leaderships("wide")["node-1"];
     for (int32_t partition : led) {
-      const auto* record = image().partitions.Find({wide, PartitionIndex(partition)});
-      by_disk_[record->ReplicaOn(NodeId(1))->directory].push_back(partition);
+      by_shard_[sharding::ShardOf({wide, PartitionIndex(partition)}, 2)].push_back(partition);
     }
-    ASSERT_EQ(by_disk_.size(), 2u);
-    one_ = by_disk_.begin()->second.front();
-    other_ = by_disk_.rbegin()->second.front();
+    ASSERT_EQ(by_shard_.size(), 2u);
+    one_ = by_shard_.begin()->second.front();
+    other_ = by_shard_.rbegin()->second.front();
   }
 
-  std::map<DirectoryId, std::vector<int32_t>> by_disk_;
+  std::map<size_t, std::vector<int32_t>> by_shard_;
   // Each kept by another shard of node-1.
   int32_t one_ = 0;
   int32_t other_ = 0;

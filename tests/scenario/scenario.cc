@@ -134,6 +134,7 @@ void Scenario::MakeCluster(const Words& words) {
   shape.racks = NumberOr(settings, "racks", 0) == 1;
   shape.disks = NumberOr(settings, "disks", 1);
   shape.threads = static_cast<size_t>(NumberOr(settings, "threads", 1));
+  shape.threads_max = NumberOr(settings, "threads_max", 0);
   voters_ = shape.controllers;
   if (settings.contains("sync")) shape.sync_max = ParseDuration(settings["sync"]);
   if (settings.contains("security")) shape.security = SecurityNamed(settings["security"]);

@@ -19,8 +19,8 @@
 // with faults that the seed draws (tests/scenario/swarm.h). A line that begins with # is a comment.
 // What a setting is may be drawn too: nodes=3..5, acks=1|all. Who produces or consumes with
 // protocol=kafka does it as Kafka's own clients do. A node has disks=2 where the cluster
-// says so, and disks fail one by one: the first of each. With more threads=3 than disks, the others
-// only serve clients.
+// says so, and disks fail one by one: the first of each. It has as many shards as disks, or
+// threads=3 if that is more. With threads_max=4 it draws from 1 to 4 shards at each start.
 //
 // A Kafka producer without idempotence, with all requests of a burst in flight:
 //

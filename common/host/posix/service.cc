@@ -2,6 +2,7 @@
 #include "common/host/posix/service.h"
 
 #include <glog/logging.h>
+#include <sched.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -27,7 +28,12 @@ std::string MachineName() {
   return name;
 }
 
-size_t MachineProcessors() { return std::max(1u, std::thread::hardware_concurrency()); }
+size_t MachineProcessors() {
+  cpu_set_t allowed;
+  // The call fails on a machine with more processors than the set holds.
+  if (sched_getaffinity(0, sizeof(allowed), &allowed) == 0) return CPU_COUNT(&allowed);
+  return std::max(1u, std::thread::hardware_concurrency());
+}
 
 namespace {
 
@@ -92,12 +98,15 @@ Service::Service(Config config, std::vector<Result<FolderLock>> locks, const std
   }
   for (size_t i = 0; i < config_.data.size(); ++i) {
     const std::string& path = config_.data[i];
-    Folder folder{path, nullptr, i % config_.threads};
+    Folder folder{path, nullptr, {}};
     if (!locks_[i]) {
       folder.disk = std::unexpected(locks_[i].error());
     } else {
-      folder.disk = path == root ? &host().disk : MakeDisk(0, path);
-      folder.dealt = folder.thread == 0 ? *folder.disk : MakeDisk(folder.thread, path);
+      for (size_t thread = 0; thread < config_.threads; ++thread) {
+        folder.of_threads.push_back(path == root ? &worlds_[thread]->host().disk
+                                                 : MakeDisk(thread, path));
+      }
+      folder.disk = folder.of_threads.front();
     }
     folders_.push_back(std::move(folder));
   }

@@ -25,7 +25,7 @@ int Complain(const std::string& program, const Error& error);
 
 // The machine's name; what --id=auto reads.
 std::string MachineName();
-// How many threads it can run at a time; 1 at least.
+// How many processors this process may run on; 1 at least.
 size_t MachineProcessors();
 
 class Service {
@@ -35,7 +35,7 @@ class Service {
     // The data folders; made where they do not exist, and locked.
     std::vector<std::string> data;
     std::string client_id;
-    // Each with a strand of its own, among which the folders are dealt out.
+    // Each with a strand of its own, and its own view of every folder.
     size_t threads = 1;
     TransportSecurity security = {};
   };
@@ -44,9 +44,8 @@ class Service {
   struct Folder {
     std::string path;
     Result<Disk*> disk;
-    // To which of the threads it is dealt, and the same disk for that one.
-    size_t thread = 0;
-    Disk* dealt = nullptr;
+    // The same disk for each thread; empty if there is none.
+    std::vector<Disk*> of_threads;
   };
 
   // kInvalid where one folder is named twice or lies within another. Fails if another process holds
@@ -91,7 +90,7 @@ class Service {
   std::vector<Result<FolderLock>> locks_;
   // One for each thread.
   std::vector<std::unique_ptr<PosixHost>> worlds_;
-  // All but the first that can be used, which is the first world's.
+  // All but the first that can be used, which each world has itself.
   std::vector<std::unique_ptr<PosixDisk>> disks_;
   std::vector<Folder> folders_;
   bool ready_ = false;

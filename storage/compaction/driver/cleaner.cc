@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 #include <vector>
 
@@ -27,6 +28,21 @@ host::Task<Result<void>> WriteEnds(host::Disk& disk, std::string path, std::stri
   co_return wrote;
 }
 
+// Replaces the entries of `shard` in the file, and keeps those of the other shards.
+host::Task<Result<void>> MergeEnds(host::Disk* disk, std::string path, sharding::ShardSlot shard,
+                                   CleanEnds ends) {
+  if (shard.count > 1) {
+    auto read = co_await log::ReadWholeFile(*disk, path);
+    // The write must go ahead if the read failed, because it may lower an entry. A log that loses
+    // its entry is only compacted again.
+    const auto stored = read ? DecodeCleanEnds(read->view()) : std::nullopt;
+    for (const auto& entry : stored.value_or(CleanEnds())) {
+      if (!shard.Owns(entry.first)) ends.insert(entry);
+    }
+  }
+  co_return co_await WriteEnds(*disk, std::move(path), EncodeCleanEnds(ends));
+}
+
 }  // namespace
 
 Cleaner::Cleaner(host::Host host, std::string folder, CleanerOptions options)
@@ -38,6 +54,12 @@ Cleaner::Cleaner(host::Host host, std::string folder, CleanerOptions options)
 
 Cleaner::~Cleaner() {
   if (running_) running_->stop->is_asked = true;
+}
+
+void Cleaner::Share(sharding::ShardSlot shard, CleanerTurns turns) {
+  CHECK(!is_loading_);
+  shard_ = shard;
+  turns_ = std::move(turns);
 }
 
 void Cleaner::Load() {
@@ -59,6 +81,7 @@ void Cleaner::Loaded(Result<Bytes> read) {
     return;
   }
   clean_ends_ = std::move(*ends);
+  std::erase_if(clean_ends_, [this](const auto& entry) { return !shard_.Owns(entry.first); });
   for (const auto& [id, end] : cut_before_loaded_) LowerTo(id, end);
   cut_before_loaded_.clear();
 }
@@ -131,14 +154,25 @@ void Cleaner::LookAtSome() {
     picked_ = *PickNext(both);
   }
   if (at != logs_.end()) return host_.strand.Post(lifetime_.Bind([this] { LookAtSome(); }));
-  is_looking_ = false;
   looked_at_.reset();
   auto picked = std::exchange(picked_, std::nullopt);
-  if (!picked) return;
-  // It may have left meanwhile, and another log be there in its place.
-  auto entered = logs_.find(picked->partition);
-  if (entered != logs_.end()) picked = CandidateOf(entered->first, entered->second);
-  if (entered != logs_.end() && picked) Begin(*picked);
+  if (!picked) {
+    is_looking_ = false;
+    return;
+  }
+  auto begin = lifetime_.Bind([this, id = picked->partition](sharding::TurnQueue::Turn turn) {
+    is_looking_ = false;
+    BeginIfDue(id, std::move(turn));
+  });
+  if (!turns_.runs) return begin(nullptr);
+  turns_.runs->Request(host_.strand, std::move(begin));
+}
+
+// It may have left meanwhile, and another log be there in its place.
+void Cleaner::BeginIfDue(const PartitionId& id, sharding::TurnQueue::Turn turn) {
+  auto entered = logs_.find(id);
+  if (entered == logs_.end()) return;
+  if (auto candidate = CandidateOf(id, entered->second)) Begin(*candidate, std::move(turn));
 }
 
 // Nothing where the log is not due.
@@ -154,9 +188,9 @@ std::optional<Candidate> Cleaner::CandidateOf(const PartitionId& id, const Enter
   return Candidate{id, cleanable, entered.config};
 }
 
-void Cleaner::Begin(const Candidate& candidate) {
+void Cleaner::Begin(const Candidate& candidate, sharding::TurnQueue::Turn turn) {
   auto stop = std::make_shared<RunStop>();
-  running_ = Running{candidate.partition, stop};
+  running_ = Running{candidate.partition, stop, std::move(turn)};
   host::Spawn(CleanLog(host_, logs_.at(candidate.partition).log, candidate.cleanable,
                        candidate.config, options_.run, throttle_, stop),
               Callback<void(Result<RunReport>)>(
@@ -214,14 +248,20 @@ void Cleaner::SaveSoon() {
   has_unsaved_ = true;
   if (is_saving_) return;
   is_saving_ = true;
+  if (!turns_.checkpoint) return Save(nullptr);
+  turns_.checkpoint->Request(host_.strand, lifetime_.Bind(std::bind_front(&Cleaner::Save, this)));
+}
+
+void Cleaner::Save(sharding::TurnQueue::Turn turn) {
   has_unsaved_ = false;
-  host::Spawn(WriteEnds(host_.disk, path_, EncodeCleanEnds(clean_ends_)),
-              Callback<void(Result<void>)>(lifetime_.Bind([this](Result<void> wrote) {
-                is_saving_ = false;
-                // What is clean is then cleaned again: that costs work, and no record.
-                if (!wrote) LOG(ERROR) << "cannot write down what is clean: " << wrote.error();
-                if (has_unsaved_) SaveSoon();
-              })));
+  host::Spawn(MergeEnds(&host_.disk, path_, shard_, clean_ends_),
+              Callback<void(Result<void>)>(
+                  lifetime_.Bind([this, turn = std::move(turn)](Result<void> wrote) {
+                    is_saving_ = false;
+                    // What is clean is then cleaned again: that costs work, and no record.
+                    if (!wrote) LOG(ERROR) << "cannot write down what is clean: " << wrote.error();
+                    if (has_unsaved_) SaveSoon();
+                  })));
 }
 
 }  // namespace weir::compaction

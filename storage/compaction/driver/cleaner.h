@@ -24,6 +24,8 @@
 #include "storage/compaction/driver/clean_run.h"
 #include "storage/compaction/driver/cleanable_log.h"
 #include "storage/compaction/driver/run_stop.h"
+#include "storage/sharding/shard_slot.h"
+#include "storage/sharding/turn_queue.h"
 
 namespace weir::compaction {
 
@@ -36,6 +38,13 @@ struct CleanerOptions {
   Duration pause = std::chrono::seconds(15);
 };
 
+// Each shard has a cleaner for its own logs of a data directory. They take turns, so that the
+// directory has one run at a time, and one writer of its checkpoint file.
+struct CleanerTurns {
+  std::shared_ptr<sharding::TurnQueue> runs;
+  std::shared_ptr<sharding::TurnQueue> checkpoint;
+};
+
 class Cleaner {
  public:
   // The file of what is clean lies in `folder` of the host's disk.
@@ -43,6 +52,9 @@ class Cleaner {
   ~Cleaner();
   Cleaner(const Cleaner&) = delete;
   Cleaner& operator=(const Cleaner&) = delete;
+
+  // Makes this the cleaner of one shard among several. Must precede all other calls.
+  void Share(sharding::ShardSlot shard, CleanerTurns turns);
 
   // The log is open, and of a topic that is compacted; again, with what its topic asks for now.
   void Enter(const PartitionId& id, CleanableLog* log, const CompactionConfig& config);
@@ -86,6 +98,7 @@ class Cleaner {
   struct Running {
     PartitionId id;
     std::shared_ptr<RunStop> stop;
+    sharding::TurnQueue::Turn turn;
   };
 
   // Reads what was clean, with the first log that enters.
@@ -93,9 +106,11 @@ class Cleaner {
   void Loaded(Result<Bytes> read);
   void LowerTo(const PartitionId& id, Offset end);
   void SaveSoon();
+  void Save(sharding::TurnQueue::Turn turn);
   void LookAtSome();
   std::optional<Candidate> CandidateOf(const PartitionId& id, const Entered& entered) const;
-  void Begin(const Candidate& candidate);
+  void BeginIfDue(const PartitionId& id, sharding::TurnQueue::Turn turn);
+  void Begin(const Candidate& candidate, sharding::TurnQueue::Turn turn);
   void Ended(const PartitionId& id, const Result<RunReport>& report);
   void Failed(const PartitionId& id, Entered& entered, const Error& error);
   void StopRun(const PartitionId& id);
@@ -105,7 +120,11 @@ class Cleaner {
   const CleanerOptions options_;
   // A run that was stopped may outlive this.
   const std::shared_ptr<Throttle> throttle_;
+  sharding::ShardSlot shard_;
+  // Null on a node with one shard.
+  CleanerTurns turns_;
   std::map<PartitionId, Entered> logs_;
+  // Of this shard's logs only.
   CleanEnds clean_ends_;
   bool is_loading_ = false;
   bool is_loaded_ = false;
