@@ -157,6 +157,10 @@ void Shard::MakeReplication() {
   scrubber_ = std::make_unique<broker::Scrubber>(host_, partitions_.get(), std::move(directories),
                                                  config_.scrub);
   feeds_ = std::make_unique<partition::LeaderFeeds>(host_, cluster, find, sharing);
+  feeds_->DeferFollowsIf([this](const PartitionId& id) {
+    const metadata::Partition* record = catalog_.image().partitions.Find(id);
+    return record != nullptr && record->leader == node_.id;
+  });
   follow_ = feeds_->Method();
   healer_ = std::make_unique<partition::Healer>(host_, cluster, find, endpoint_of);
   copy_ = healer_->Method();
@@ -455,6 +459,7 @@ void Shard::HighWatermarkFell(const PartitionId& partition) {
 void Shard::LeadershipChanged(const PartitionId& partition, std::optional<LeaderEpoch> leads) {
   coordinators_->LeadershipChanged(partition);
   if (leads) {
+    feeds_->ResumeFollows(partition);
     VLOG(1) << "leads " << partition << " in epoch " << *leads;
   } else {
     VLOG(1) << "leads " << partition << " no more";
