@@ -13,6 +13,8 @@
 #include "common/host/homebound.h"
 #include "common/metadata/cluster_config.h"
 #include "storage/coordinator/coordinators.h"
+#include "storage/failover/peer_monitor.h"
+#include "storage/failover/watch_service.h"
 #include "storage/grpc/audit_service.h"
 #include "storage/grpc/coordination_service.h"
 #include "storage/grpc/hanging_transaction_service.h"
@@ -247,6 +249,14 @@ kafka::Broker Shard::BrokerForClients() {
                  [done = host::Homebound(host_.strand, std::move(done))](
                      broker::ProducerIds& ids) mutable { ids.Next(std::move(done)); });
   };
+  broker.await_leaders = [this](std::set<NodeId> leaders, failover::PeerMonitor::Released done) {
+    host::CallOn(
+        node_.strand, host_.strand, *node_.peer_monitor,
+        [leaders = std::move(leaders), done = host::Homebound(host_.strand, std::move(done))](
+            failover::PeerMonitor& monitor) mutable {
+          monitor.AwaitLeaders(leaders, std::move(done));
+        });
+  };
   broker.look_into_folders = [this](Callback<void(std::vector<broker::FolderContents>)> done) {
     host::Spawn(FoldersOfNode(), std::move(done));
   };
@@ -334,6 +344,7 @@ host::Methods Shard::InternalMethods() {
   methods.merge(partition::ReplicationMethods(
       host_.strand, std::move(all),
       [shards = node_.shards](const PartitionId& id) { return sharding::ShardOf(id, shards); }));
+  methods.merge(failover::WatchMethods(node_.id));
   methods.merge(grpc_edge::AuditMethods(records_.get(), &catalog_, node_.security.audit_topic));
   return guard_->Protect(std::move(methods), access::Port::kInternal);
 }

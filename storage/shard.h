@@ -47,6 +47,10 @@ class Guard;
 struct SecurityServices;
 }  // namespace weir::access
 
+namespace weir::failover {
+class PeerMonitor;
+}  // namespace weir::failover
+
 namespace weir::statistics {
 class StatisticsService;
 }  // namespace weir::statistics
@@ -120,6 +124,7 @@ class Shard final : public partition::PartitionHooks {
     ShardEvents* events;
     broker::ProducerIds* producer_ids;
     broker::ControllerCalls* controllers;
+    failover::PeerMonitor* peer_monitor;
     // They have equal parts of each memory budget.
     size_t shards;
     const access::SecurityConfig& security;

@@ -71,17 +71,18 @@ StorageNode::StorageNode(std::vector<host::Host> shards, std::vector<NodeFolder>
         if (session_) session_->AllocateProducerIds();
       }),
       controller_calls_(host_, [this] { return active_controller(); }),
+      peer_monitor_(host_, config_.id, [this] { session_->TellApplied(); }),
       pulses_(host_, shards.size(), [this](size_t shard) {
         Tell(*shards_[shard], [](Shard& there) { there.TellApplied(); });
       }) {
   for (const host::Host& world : shards) {
     const size_t number = shards_.size();
     opening_.insert(number);
-    shards_.push_back(
-        std::make_unique<Shard>(world, number,
-                                Shard::Node{config_.id, host_.strand, this, &producer_ids_,
-                                            &controller_calls_, shards.size(), config_.security},
-                                config_.keeping));
+    shards_.push_back(std::make_unique<Shard>(
+        world, number,
+        Shard::Node{config_.id, host_.strand, this, &producer_ids_, &controller_calls_,
+                    &peer_monitor_, shards.size(), config_.security},
+        config_.keeping));
   }
 }
 
@@ -382,6 +383,7 @@ void StorageNode::OnImage(const metadata::Image& before, const metadata::Image& 
   if (is_serving_) tally_.ImageChanged(config_.id, before, after);
   door_->SetBounds(metadata::ClientBoundsOf(after, config_.id));
   TellAll([before, after](Shard& shard) { shard.Publish(before, after); });
+  peer_monitor_.Publish(before, after);
   // By its marks the next life of this node knows the lost quorum from the recovered one.
   if (era::Of(after.index) > era::Of(before.index)) marking_->Mark();
   LetIn();

@@ -20,6 +20,7 @@
 #include "storage/broker/controller_calls.h"
 #include "storage/broker/producer_ids.h"
 #include "storage/console/config.h"
+#include "storage/failover/peer_monitor.h"
 #include "storage/kafka/connection/door.h"
 #include "storage/marking.h"
 #include "storage/metrics/tally.h"
@@ -145,7 +146,10 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   void OnMayStop() override { CloseLogs(); }
   void OnRefused(const Refusal& refusal) override;
   std::optional<LogIndex> AppliedIndex(const metadata::Image& image) const override;
-  void AddTo(node::v1::Heartbeat& heartbeat) override { disks_.AddTo(heartbeat); }
+  void AddTo(node::v1::Heartbeat& heartbeat) override {
+    disks_.AddTo(heartbeat);
+    peer_monitor_.AddTo(heartbeat);
+  }
   // ShardEvents.
   void ImageApplied(size_t shard, LogIndex index) override;
   void AskIsr(uint64_t session, const node::v1::ChangeIsr& ask) override;
@@ -174,6 +178,7 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
 
   broker::ProducerIds producer_ids_;
   broker::ControllerCalls controller_calls_;
+  failover::PeerMonitor peer_monitor_;
   host::Methods own_methods_;
   std::unique_ptr<kafka::Door> door_;
   std::unique_ptr<console::Listener> console_;

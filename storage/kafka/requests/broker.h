@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -62,6 +63,10 @@ struct Broker {
       ask_controllers;
   // An internal method of the active controller, which this node calls as itself.
   std::function<void(std::string method, Bytes request, host::Reply reply)> ask_controllers_as_node;
+  // Waits briefly while one of these leaders may have crashed and is not yet fenced. The callback
+  // receives the nodes that crashed in the last few seconds.
+  std::function<void(std::set<NodeId> leaders, Callback<void(std::set<NodeId>)>)> await_leaders =
+      {};
   // Made by the first Fetch.
   std::shared_ptr<FetchSessions> fetch_sessions = {};
 };

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -39,6 +40,21 @@ std::vector<ErrorCode> AuthorizeKeys(const Broker& broker, const Call<FindCoordi
   return codes;
 }
 
+NodeId CoordinatorOf(const metadata::Image& image, const char* topic, std::string_view key) {
+  const auto partition = metadata::HomeOf(image, topic, key);
+  return partition ? image.partitions.Find(*partition)->leader : kNoNode;
+}
+
+std::set<NodeId> CoordinatorsFor(const Call<FindCoordinatorApi>& call, const metadata::Image& image,
+                                 const char* topic) {
+  if (call.version() < kNamesSeveralKeys) return {CoordinatorOf(image, topic, call.request().key)};
+  std::set<NodeId> coordinators;
+  for (const std::string_view key : call.request().coordinator_keys) {
+    coordinators.insert(CoordinatorOf(image, topic, key));
+  }
+  return coordinators;
+}
+
 template <class Item>
 void Name(const ClusterView& view, const char* topic, const Answer<void>& has_topic,
           std::string_view key, ErrorCode denial, Item& item) {
@@ -53,8 +69,7 @@ void Name(const ClusterView& view, const char* topic, const Answer<void>& has_to
   }
   Tell(has_topic, item);
   if (!has_topic) return;
-  const metadata::Image& image = view.image();
-  const NodeId leader = image.partitions.Find(metadata::HomeOf(image, topic, key).value())->leader;
+  const NodeId leader = CoordinatorOf(view.image(), topic, key);
   const metadata::Listener* listener = view.Reach(leader);
   if (listener == nullptr) return Tell(kNobody, item);
   item.node_id = leader.value();
@@ -88,7 +103,14 @@ void FindCoordinatorApi::Serve(Broker& broker, std::shared_ptr<Call<FindCoordina
   }
   // A caller who is denied everything does not get the internal topic created.
   if (!denials.empty() && std::ranges::all_of(denials, IsDenial)) return respond({});
-  broker.internal_topics->Ensure(topic, std::move(respond));
+  broker.internal_topics->Ensure(topic, [&broker, call, topic, respond](Answer<void> has_topic) {
+    broker.await_leaders(
+        CoordinatorsFor(*call, broker.catalog->image(), topic),
+        [call, respond, has_topic = std::move(has_topic)](const std::set<NodeId>&) {
+          if (call->throttle()) call->throttle()->StartTiming();
+          respond(has_topic);
+        });
+  });
 }
 
 }  // namespace weir::kafka

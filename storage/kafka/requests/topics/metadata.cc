@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/metadata.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -45,7 +46,59 @@ Topic Describe(const ClusterView& view, const metadata::Topic& topic) {
   return out;
 }
 
-void Respond(Broker& broker, Call<MetadataApi>& call, const NotMade& not_made) {
+// The leaders that the response would name.
+std::set<NodeId> LeadersFor(const Broker& broker, const Call<MetadataApi>& call) {
+  const metadata::Image& image = broker.catalog->image();
+  std::set<NodeId> leaders;
+  if (AsksForAll(call)) {
+    for (const auto& [id, partition] : image.partitions) leaders.insert(partition.leader);
+    return leaders;
+  }
+  const RequestAccess access(broker, call);
+  std::set<TopicId> seen;
+  for (const MetadataRequest::Topic& asked : *call.request().topics) {
+    const auto topic = FindTopic(image, asked.name, asked.topic_id);
+    if (!topic || !seen.insert((*topic)->id).second) continue;
+    // The wait must not reveal that a hidden topic exists.
+    if (!access.Allows(AclOperation::kDescribe, AclResource::Topic((*topic)->name))) continue;
+    image.ForEachPartition((*topic)->id, [&](const PartitionId&, const auto& partition) {
+      leaders.insert(partition.leader);
+    });
+  }
+  return leaders;
+}
+
+MetadataResponse::Broker DescribeBroker(const metadata::Node& node,
+                                        const metadata::Listener& listener) {
+  return {.node_id = node.id.value(),
+          .host = listener.host,
+          .port = listener.port,
+          .rack = node.rack.empty() ? std::nullopt : std::optional<std::string_view>(node.rack)};
+}
+
+bool NamesReplicaOn(const MetadataResponse& response, NodeId node) {
+  return std::ranges::any_of(response.topics, [node](const Topic& topic) {
+    return std::ranges::any_of(topic.partitions, [node](const auto& partition) {
+      return std::ranges::count(partition.replica_nodes, node.value()) > 0;
+    });
+  });
+}
+
+// librdkafka loses a second if a broker vanishes in the response that moves its partitions. Admin
+// clients, which call every listed broker, ask for no topics or for all, and do not get these.
+void AddCrashedBrokers(const metadata::Image& image, std::string_view listener_name,
+                       const std::set<NodeId>& recently_crashed, MetadataResponse& response) {
+  for (const NodeId id : recently_crashed) {
+    const metadata::Node* node = image.nodes.Find(id);
+    if (node == nullptr || node->state != metadata::NodeState::kFenced) continue;
+    const metadata::Listener* listener = node->ListenerNamed(listener_name);
+    if (listener == nullptr || !NamesReplicaOn(response, id)) continue;
+    response.brokers.push_back(DescribeBroker(*node, *listener));
+  }
+}
+
+void Respond(Broker& broker, Call<MetadataApi>& call, const NotMade& not_made,
+             const std::set<NodeId>& recently_crashed) {
   const metadata::Image& image = broker.catalog->image();
   const ClusterView view(image, call.caller().listener);
   const MetadataRequest& request = call.request();
@@ -58,11 +111,7 @@ void Respond(Broker& broker, Call<MetadataApi>& call, const NotMade& not_made) {
     response.cluster_authorized_operations = access.OperationsOnCluster();
   }
   view.ForEachNode([&](const metadata::Node& node, const metadata::Listener& listener) {
-    response.brokers.push_back(
-        {.node_id = node.id.value(),
-         .host = listener.host,
-         .port = listener.port,
-         .rack = node.rack.empty() ? std::nullopt : std::optional<std::string_view>(node.rack)});
+    response.brokers.push_back(DescribeBroker(node, listener));
   });
   const auto add = [&](const metadata::Topic& topic) {
     Topic& out = response.topics.emplace_back(Describe(view, topic));
@@ -94,7 +143,18 @@ void Respond(Broker& broker, Call<MetadataApi>& call, const NotMade& not_made) {
                                  .topic_id = asked.topic_id});
     }
   }
+  AddCrashedBrokers(image, call.caller().listener, recently_crashed, response);
   call.Answer(response);
+}
+
+// A client that is sent to a crashed leader waits for up to a second before it asks again.
+void RespondAfterFailover(Broker& broker, const std::shared_ptr<Call<MetadataApi>>& call,
+                          NotMade not_made) {
+  broker.await_leaders(LeadersFor(broker, *call), [&broker, call, not_made = std::move(not_made)](
+                                                      const std::set<NodeId>& recently_crashed) {
+    if (call->throttle()) call->throttle()->StartTiming();
+    Respond(broker, *call, not_made, recently_crashed);
+  });
 }
 
 }  // namespace
@@ -103,8 +163,8 @@ void Respond(Broker& broker, Call<MetadataApi>& call, const NotMade& not_made) {
 void MetadataApi::Serve(Broker& broker, std::shared_ptr<Call<MetadataApi>> call) {
   broker.catalog->Await(LogIndex(1), [&broker, call = std::move(call)](weir::Answer<void> known) {
     if (!known) return call->HangUp(known.error());
-    MakeMissingTopics(broker, call, [&broker, call](const NotMade& not_made) {
-      Respond(broker, *call, not_made);
+    MakeMissingTopics(broker, call, [&broker, call](NotMade not_made) {
+      RespondAfterFailover(broker, call, std::move(not_made));
     });
   });
 }
