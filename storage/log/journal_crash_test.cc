@@ -40,6 +40,8 @@ struct Model {
 class Machine {
  public:
   explicit Machine(uint64_t seed, size_t logs = 2) : world(seed), random(seed), models(logs) {
+    // In half of the seeds, the logs keep switching between the journal and their segments.
+    if (seed % 2 == 0) journal_options_.backlog_bytes_max = 1500;
     world.MakeFolder("", [](Result<void>) {});
     world.RunAll();
   }
@@ -48,7 +50,7 @@ class Machine {
   // Says what is wrong; empty where nothing is.
   std::string Open() {
     std::string wrong = "the journal does not open";
-    journal::OpenJournal(world.host(), "journal", kSmallJournal, [&](auto opened) {
+    journal::OpenJournal(world.host(), "journal", journal_options_, [&](auto opened) {
       wrong = opened ? "" : opened.error().message;
       if (opened) journal = std::move(*opened);
     });
@@ -74,7 +76,7 @@ class Machine {
   // The journal, and then the logs; stopped after so many steps.
   void OpenInPart(int steps) {
     std::string wrong;
-    journal::OpenJournal(world.host(), "journal", kSmallJournal, [&](auto opened) {
+    journal::OpenJournal(world.host(), "journal", journal_options_, [&](auto opened) {
       ASSERT_TRUE(opened) << opened.error();
       journal = std::move(*opened);
       for (size_t i = 0; i < models.size(); ++i) StartOpening(i, &wrong);
@@ -223,6 +225,7 @@ class Machine {
     return model.log->durable() == model.log->end() ? "" : "what was found is not durable";
   }
 
+  journal::JournalOptions journal_options_ = kSmallJournal;
   int told_ = 0;
   int epoch_ = 0;
 };

@@ -6,13 +6,18 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/planted_bug.h"
+
 namespace weir::log {
 
 using journal::Ticket;
 
 Journaled::Journaled(journal::Journal& journal, const PartitionId& partition, Offset end,
                      Hooks hooks)
-    : stream_(journal.Attach(partition, this)), hooks_(std::move(hooks)), committed_end_(end) {}
+    : stream_(journal.Attach(partition, this)),
+      hooks_(std::move(hooks)),
+      written_(end),
+      committed_end_(end) {}
 
 host::Task<Result<Bytes>> Journaled::Read(journal::Extent extent) {
   co_return co_await host::Await<Result<Bytes>>(
@@ -21,24 +26,45 @@ host::Task<Result<Bytes>> Journaled::Read(journal::Extent extent) {
 
 void Journaled::Append(Offset base, Offset end, LeaderEpoch epoch, const Pieces& batch) {
   if (!stream_) return;
+  const size_t bytes = SizeOf(batch);
+  Route({base, end, epoch, bytes, bytes < stream_->backlog_bytes_max() ? batch : Pieces()});
+}
+
+void Journaled::Route(Batch batch) {
   // What follows something that only the files have does not go before it: a start would find a
   // gap.
+  const bool is_next = in_files_.empty() || PLANTED_BUG("log: the journal overtakes a segment");
   std::optional<Ticket> ticket;
-  if (in_files_.empty()) ticket = stream_->Append(base, end, epoch, batch);
-  if (!ticket) {
-    in_files_.push_back({last_, end});
-    return;
+  if (is_next && !batch.pieces.empty() &&
+      uncommitted_bytes_ + batch.bytes < stream_->backlog_bytes_max()) {
+    ticket = stream_->Append(batch.base, batch.end, batch.epoch, batch.pieces);
   }
+  if (!ticket) return in_files_.push_back(std::move(batch));
   last_ = *ticket;
-  uncommitted_.push_back({*ticket, end});
-  unwritten_.push_back({*ticket, end});
+  uncommitted_.push_back({*ticket, batch.end, batch.bytes});
+  uncommitted_bytes_ += batch.bytes;
+  if (batch.end > written_) unwritten_.push_back({*ticket, batch.end});
+}
+
+// Otherwise a trickle of appends during each sync would keep a log out of the journal for good.
+void Journaled::ReturnToJournal() {
+  size_t backlog = uncommitted_bytes_;
+  for (const Batch& batch : in_files_) {
+    backlog += batch.bytes;
+    if (backlog >= stream_->backlog_bytes_max()) return;
+  }
+  for (Batch& batch : std::exchange(in_files_, {})) Route(std::move(batch));
 }
 
 void Journaled::Written(Offset written) {
+  written_ = written;
   while (!unwritten_.empty() && unwritten_.front().end <= written) unwritten_.pop_front();
 }
 
-void Journaled::GiveUpUnwritten() { unwritten_.clear(); }
+void Journaled::GiveUpUnwritten() {
+  unwritten_.clear();
+  for (Batch& batch : in_files_) batch.pieces = {};
+}
 
 bool Journaled::wants_sync(Offset synced, Offset written) const {
   if (!stream_) return false;
@@ -55,10 +81,12 @@ void Journaled::Synced(Ticket mark, Offset synced) {
   if (!stream_) return;
   is_asked_ = false;
   while (!in_files_.empty() && in_files_.front().end <= synced) {
-    uncommitted_.push_back(in_files_.front());
+    // It counts when all before it is committed, which a crash could otherwise remove.
+    uncommitted_.push_back({last_, in_files_.front().end});
     in_files_.pop_front();
   }
   stream_->Synced(mark);
+  ReturnToJournal();
   Count();
 }
 
@@ -70,8 +98,9 @@ void Journaled::Forget() {
 void Journaled::EndsAt(Offset end) {
   uncommitted_.clear();
   unwritten_.clear();
+  uncommitted_bytes_ = 0;
   in_files_.clear();
-  committed_end_ = end;
+  committed_end_ = written_ = end;
 }
 
 Result<bool> Journaled::has_committed() const {
@@ -99,6 +128,7 @@ void Journaled::Count() {
   const Offset before = committed_end_;
   while (!uncommitted_.empty() && uncommitted_.front().ticket <= committed_) {
     committed_end_ = std::max(committed_end_, uncommitted_.front().end);
+    uncommitted_bytes_ -= uncommitted_.front().bytes;
     uncommitted_.pop_front();
   }
   if (committed_end_ > before) hooks_.committed();

@@ -2,6 +2,9 @@
 // A log's side of the journal: what was told it, how much of that is committed, and what the files
 // have by now. After a start the journal puts back what the files lack; to be cut or emptied, a log
 // first brings all into its files and has the journal forget it, so that nothing comes back.
+//
+// Large batches, and those of a log with a large backlog, bypass the journal: their segment is
+// synced instead, so they are written once.
 #pragma once
 
 #include <functional>
@@ -69,8 +72,20 @@ class Journaled final : public journal::StreamEvents {
   struct Told {
     journal::Ticket ticket;
     Offset end;
+    // What it adds to the journal's backlog.
+    size_t bytes = 0;
+  };
+  struct Batch {
+    Offset base;
+    Offset end;
+    LeaderEpoch epoch;
+    size_t bytes = 0;
+    // Empty if it can never go to the journal.
+    Pieces pieces;
   };
 
+  void Route(Batch batch);
+  void ReturnToJournal();
   void Count();
   void Wake();
 
@@ -79,9 +94,11 @@ class Journaled final : public journal::StreamEvents {
   // Told and not committed; told and not written to the files.
   CompactQueue<Told> uncommitted_;
   CompactQueue<Told> unwritten_;
-  // The ends of what only the files have, and what must be committed before they count: it would
-  // otherwise be missing before them after a crash.
-  CompactQueue<Told> in_files_;
+  // Invariant: the sum over uncommitted_.
+  size_t uncommitted_bytes_ = 0;
+  // What only the files have, and is not synced.
+  CompactQueue<Batch> in_files_;
+  Offset written_;
   journal::Ticket last_;
   journal::Ticket committed_;
   Offset committed_end_;

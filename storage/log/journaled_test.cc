@@ -185,6 +185,62 @@ TEST_F(JournaledTest, SyncsItsFileWhereABatchIsTooLarge) {
   EXPECT_EQ(t_.Values(), (Values{"a", large, "b"}));
 }
 
+class JournalBypassTest : public JournaledTest {
+ protected:
+  void SetUp() override {
+    t_.journal_options.backlog_bytes_max = 1000;
+    Open();
+    Append({"a"});
+  }
+  bool IsInJournal(const std::string& value) { return t_.world.Find("journal")->contains(value); }
+
+  const std::string large_ = std::string(1000, 'L');
+};
+
+TEST_F(JournalBypassTest, WritesALargeBatchOnce) {
+  Append(large_);
+  EXPECT_EQ(t_.log->durable(), Offset(2));
+  EXPECT_FALSE(IsInJournal(large_));
+  t_.Crash();
+  Open();
+  EXPECT_EQ(t_.Values(), (Values{"a", large_}));
+}
+
+TEST_F(JournalBypassTest, WritesABacklogOfSmallBatchesOnce) {
+  for (char letter = 'A'; letter <= 'Z'; ++letter) {
+    ASSERT_TRUE(t_.Append(BatchOf(std::string(200, letter))));
+  }
+  t_.world.RunAll();
+  EXPECT_EQ(t_.log->durable(), Offset(27));
+  EXPECT_TRUE(IsInJournal(std::string(200, 'C')));
+  EXPECT_FALSE(IsInJournal(std::string(200, 'D')));
+  EXPECT_FALSE(IsInJournal(std::string(200, 'Z')));
+}
+
+TEST_F(JournalBypassTest, ReturnsToTheJournalUnderASteadyTrickle) {
+  ASSERT_TRUE(t_.Append(BatchOf(large_)));
+  // Something is appended during every sync.
+  for (int i = 0; i < 100; ++i) {
+    ASSERT_TRUE(t_.Append(BatchOf("trickle " + std::to_string(i))));
+    t_.world.RunOne();
+  }
+  t_.world.RunAll();
+  EXPECT_EQ(t_.log->durable(), Offset(102));
+  EXPECT_TRUE(IsInJournal("trickle 99"));
+}
+
+TEST_F(JournalBypassTest, KeepsWhatFollowsACorruptBatchThatTheJournalLacks) {
+  Append(large_);
+  Append(large_);
+  t_.Crash();
+  (*Segment())[BatchOf("a").size() + 500] ^= 1;
+  Open();
+  EXPECT_EQ(t_.log->end(), Offset(3));
+  ASSERT_EQ(t_.log->damages().size(), 1u);
+  EXPECT_EQ(t_.log->damages()[0].from, Offset(1));
+  EXPECT_EQ(t_.log->damages()[0].to, Offset(2));
+}
+
 TEST_F(JournaledTest, SaysWhatWasSyncedAndIsGone) {
   Open();
   Append({"a"});

@@ -90,9 +90,10 @@ class FileLog final : public Log {
 host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folder,
                                               LogOptions options, LogEvents* events,
                                               InDirectory in) {
-  std::optional<Offset> put_back_from;
-  if (in.journal != nullptr) put_back_from = in.journal->PutsBackFrom(in.partition);
-  auto recovered = co_await Recover(host.disk, folder, options, put_back_from, in.recoveries);
+  journal::Tail journaled;
+  if (in.journal != nullptr) journaled = in.journal->TailOf(in.partition);
+  auto recovered =
+      co_await Recover(host.disk, folder, options, std::move(journaled), in.recoveries);
   if (!recovered) {
     co_return std::unexpected(recovered.error().While("opening the log in " + folder));
   }

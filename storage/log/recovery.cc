@@ -44,11 +44,20 @@ host::Task<Result<void>> WriteAgain(FilePointer file, uint64_t from, uint64_t to
 }
 
 // One folder's recovery; lives in the frame of Recover.
+// Whether the journal has at least `bytes` of batches from `from` on.
+bool Restores(const journal::Tail& journaled, Offset from, uint64_t bytes) {
+  if (journaled.empty() || journaled.front().base > from) return false;
+  uint64_t restored = 0;
+  for (const journal::Extent& extent : journaled) {
+    if (extent.end > from) restored += extent.length;
+  }
+  return restored >= bytes;
+}
+
 class Recovery {
  public:
-  Recovery(host::Disk& disk, LogOptions options, std::optional<Offset> put_back_from,
-           RecoveryTurns* turns)
-      : disk_(disk), options_(options), put_back_from_(put_back_from), turns_(turns) {}
+  Recovery(host::Disk& disk, LogOptions options, journal::Tail journaled, RecoveryTurns* turns)
+      : disk_(disk), options_(options), journaled_(std::move(journaled)), turns_(turns) {}
 
   host::Task<Result<Recovered>> Run(std::string path);
 
@@ -90,7 +99,7 @@ class Recovery {
 
   host::Disk& disk_;
   const LogOptions options_;
-  const std::optional<Offset> put_back_from_;
+  const journal::Tail journaled_;
   RecoveryTurns* const turns_;
   std::shared_ptr<const void> turn_;
   Folder folder_;
@@ -439,7 +448,7 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
   const std::string path = RecordsPath(segment->base());
   SegmentFold& fold = segment->file.fold;
   while (!end.fault.empty()) {
-    if (is_last && put_back_from_ && *put_back_from_ <= found_.end) break;
+    if (is_last && Restores(journaled_, found_.end, size - end.position)) break;
     auto behind = co_await BehindRot(records, path, end.position, size, found_.end);
     if (!behind) co_return std::unexpected(behind.error());
     if (!*behind) break;
@@ -532,8 +541,8 @@ host::Task<Result<void>> Recovery::DropAll() {
 }  // namespace
 
 host::Task<Result<Recovered>> Recover(host::Disk& disk, std::string folder, LogOptions options,
-                                      std::optional<Offset> put_back_from, RecoveryTurns* turns) {
-  Recovery recovery(disk, options, put_back_from, turns);
+                                      journal::Tail journaled, RecoveryTurns* turns) {
+  Recovery recovery(disk, options, std::move(journaled), turns);
   auto recovered = co_await recovery.Run(folder);
   if (!recovered) co_return std::unexpected(recovered.error());
   co_return std::move(recovered);

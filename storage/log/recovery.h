@@ -41,11 +41,10 @@ struct Recovered {
   uint64_t scanned_bytes = 0;
 };
 
-// From `put_back_from` on, the records are elsewhere as well, and will be put back behind the end:
-// whatever a crash or rot did to them in the last file, that is cut at the first that is not whole.
+// The batches of `journaled` will be put back behind the end. Whatever a crash or corruption did to
+// them, the last file is cut at the first that is not whole, unless it has more than the journal.
 // Where records are to be read through, it waits for one of `turns`.
 host::Task<Result<Recovered>> Recover(host::Disk& disk, std::string folder, LogOptions options,
-                                      std::optional<Offset> put_back_from = std::nullopt,
-                                      RecoveryTurns* turns = nullptr);
+                                      journal::Tail journaled = {}, RecoveryTurns* turns = nullptr);
 
 }  // namespace weir::log

@@ -25,6 +25,7 @@ struct Planted {
 
 constexpr Planted kPlanted[] = {
     {"log: durable before the sync", "power_fails_everywhere", 20},
+    {"log: the journal overtakes a segment", "one_replica_alone", 50},
     {"log: epochs outlive a cut", "deposed_leaders", 20},
     {"log: a follower forgets producers", "leaders_are_killed", 50},
     {"log: recovery forgets producers", "nodes_come_and_go", 50},
