@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "common/host/posix/process.h"
+#include "common/host/posix/stalls/stall_watchdog.h"
 
 namespace weir::host {
 
@@ -87,6 +88,7 @@ class Service {
   const Config config_;
   const size_t files_max_;
   StopSignals signals_;
+  StallWatchdog watchdog_;
   std::vector<Result<FolderLock>> locks_;
   // One for each thread.
   std::vector<std::unique_ptr<PosixHost>> worlds_;
