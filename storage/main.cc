@@ -63,6 +63,9 @@ DEFINE_int64(
 DEFINE_int64(journal_mib, 256,
              "The maximum size of each data directory's journal, in MiB. The journal holds "
              "acknowledged records until their segment files are synced.");
+DEFINE_bool(direct_io, true,
+            "Large appends and reads bypass the page cache, which saves CPU. false: everything "
+            "goes through the page cache.");
 DEFINE_string(controllers, "", "The addresses of the controllers: host:port,host:port,...");
 DEFINE_string(controller_seeds, "",
               "Stable addresses that reach any controller, such as a Kubernetes Service: "
@@ -388,12 +391,14 @@ int Run(const weir::flags::Loaded& loaded) {
   const size_t threads = ThreadsFor({.append = {budgets.bounds.append_bytes >> 20},
                                      .read = {budgets.bounds.read_bytes >> 20},
                                      .kafka = {budgets.request_bytes >> 20}});
+  using weir::host::DirectIo;
   auto service =
       weir::host::Service::Open({.program = kProgram,
                                  .data = folders,
                                  .client_id = "node-" + std::to_string(config->id.value()),
                                  .threads = threads,
-                                 .security = *transport});
+                                 .security = *transport,
+                                 .direct_io = FLAGS_direct_io ? DirectIo::kOn : DirectIo::kOff});
   if (!service) return weir::host::Complain(kProgram, service.error());
   weir::host::Service& process = **service;
   const auto opened = weir::access::ProcessSecurity::Open(process.host(), *settings);

@@ -36,11 +36,12 @@ class PosixHost {
     // Where the process has several strands, their networks share its ports.
     Ports ports = Ports::kOwn;
     TransportSecurity security = {};
+    DirectIo direct_io = DirectIo::kOff;
   };
 
   explicit PosixHost(const Config& config) {
     work_.emplace(loop_);
-    disk_.emplace(loop_, config.root);
+    disk_.emplace(loop_, config.root, config.direct_io);
     network_.emplace(loop_, config.client_id, Keepalive(), config.ports, kKeepaliveOfClients,
                      config.security);
     sockets_.emplace(loop_);

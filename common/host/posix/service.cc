@@ -91,10 +91,12 @@ Service::Service(Config config, std::vector<Result<FolderLock>> locks, const std
   CHECK_GE(config_.threads, 1u);
   const Ports ports = config_.threads > 1 ? Ports::kShared : Ports::kOwn;
   for (size_t i = 0; i < config_.threads; ++i) {
-    worlds_.push_back(std::make_unique<PosixHost>(PosixHost::Config{.root = root,
-                                                                    .client_id = config_.client_id,
-                                                                    .ports = ports,
-                                                                    .security = config_.security}));
+    worlds_.push_back(
+        std::make_unique<PosixHost>(PosixHost::Config{.root = root,
+                                                      .client_id = config_.client_id,
+                                                      .ports = ports,
+                                                      .security = config_.security,
+                                                      .direct_io = config_.direct_io}));
   }
   for (size_t i = 0; i < config_.data.size(); ++i) {
     const std::string& path = config_.data[i];
@@ -113,7 +115,7 @@ Service::Service(Config config, std::vector<Result<FolderLock>> locks, const std
 }
 
 Disk* Service::MakeDisk(size_t thread, const std::string& path) {
-  disks_.push_back(std::make_unique<PosixDisk>(worlds_[thread]->loop(), path));
+  disks_.push_back(std::make_unique<PosixDisk>(worlds_[thread]->loop(), path, config_.direct_io));
   return disks_.back().get();
 }
 

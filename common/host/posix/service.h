@@ -39,6 +39,7 @@ class Service {
     // Each with a strand of its own, and its own view of every folder.
     size_t threads = 1;
     TransportSecurity security = {};
+    DirectIo direct_io = DirectIo::kOff;
   };
 
   // One of them: a disk, or why there is none.
