@@ -69,8 +69,24 @@ std::optional<std::vector<records::Record>> RecordsIn(const Answer<records::Cont
   return record ? std::optional(std::move(all)) : std::nullopt;
 }
 
+// One step sees what two do, and ends with the same error.
+void CompareScans(const records::BatchHeader& header, std::string_view batch) {
+  constexpr auto kIncreasing = records::RecordScanner::OffsetDeltas::kIncreasing;
+  records::RecordScanner fast(header, batch, kIncreasing, kContentsMax);
+  records::RecordScanner slow(header, batch, kIncreasing, kContentsMax);
+  for (records::ScannedRecord seen; fast.ScanNext(&seen);) {
+    const records::RecordPrefix prefix = slow.Next().value();
+    const records::RecordBody body = slow.ScanBody().value();
+    CHECK(seen == (records::ScannedRecord{prefix, body}));
+  }
+  CHECK(!slow.Next() || !slow.ScanBody());
+  CHECK_EQ(fast.error().has_value(), slow.error().has_value());
+  if (fast.error()) CHECK_EQ(fast.error()->message, slow.error()->message);
+}
+
 // The scanner accepts exactly what the reader does, and the rewriter keeps every record.
 void Stream(records::BatchHeader header, std::string_view batch) {
+  CompareScans(header, batch);
   if (header.count == 0) return;
   const auto contents =
       records::Contents::Of(header, Bytes::FromString(std::string(batch)), kContentsMax);

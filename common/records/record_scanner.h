@@ -29,12 +29,20 @@ struct RecordPrefix {
   int8_t attributes = 0;
   // The size of the key, the value and the headers as they are encoded.
   size_t body_bytes = 0;
+  bool operator==(const RecordPrefix&) const = default;
 };
 
 struct RecordBody {
   // Nothing for a null key.
   std::optional<size_t> key_bytes;
   bool has_value = false;
+  bool operator==(const RecordBody&) const = default;
+};
+
+struct ScannedRecord {
+  RecordPrefix prefix;
+  RecordBody body;
+  bool operator==(const ScannedRecord&) const = default;
 };
 
 class RecordScanner {
@@ -60,6 +68,10 @@ class RecordScanner {
   // Instead: the next piece of that body, unchecked. Empty at its end, and after an error.
   std::string_view NextBodyPiece();
 
+  // Next and ScanBody in one step, which is several times as fast for small records. False where
+  // one of them returns nothing.
+  bool ScanNext(ScannedRecord* record);
+
   // The first thing that was wrong: INVALID_RECORD, or MESSAGE_TOO_LARGE for a limit.
   const std::optional<Refusal>& error() const { return error_; }
 
@@ -68,6 +80,13 @@ class RecordScanner {
 
  private:
   size_t position() const { return decompressor_.produced() - piece_.size(); }
+  bool IsInOrder(int32_t offset_delta) const {
+    return offset_deltas_ == OffsetDeltas::kUnchecked ||
+           (offset_delta > offset_delta_ && offset_delta <= header_.last_offset_delta);
+  }
+  // Scans a valid record that lies within piece_ and has only short numbers. Changes nothing, and
+  // returns false, for any other.
+  bool TryScanInPlace(ScannedRecord* record);
   // False at the end of the records, and after an error.
   bool Refill();
   std::string_view Take(size_t bytes_max);

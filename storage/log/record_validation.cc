@@ -113,20 +113,19 @@ std::expected<Scanned, BatchRejection> Scan(const BatchHeader& header, const Byt
   RuleCheck check(rules, now);
   Scanned scanned;
   size_t key_bytes = 0;
-  while (const auto record = scanner.Next()) {
-    const auto body = scanner.ScanBody();
-    if (!body) break;
+  for (records::ScannedRecord next; scanner.ScanNext(&next);) {
+    const auto& [record, body] = next;
     // As in Kafka, a batch that is recompressed anyway is renumbered.
-    if (record->offset_delta != record->index && !NeedsRecompression(header, rules)) {
-      const std::string index = std::to_string(record->index);
+    if (record.offset_delta != record.index && !NeedsRecompression(header, rules)) {
+      const std::string index = std::to_string(record.index);
       return Reject(ErrorCode::kInvalidRecord,
                     "record " + index + " of the batch has offset delta " +
-                        std::to_string(record->offset_delta) + "; it must be " + index);
+                        std::to_string(record.offset_delta) + "; it must be " + index);
     }
-    scanned.max_timestamp = std::max(scanned.max_timestamp, record->timestamp);
-    key_bytes += body->key_bytes.value_or(0);
+    scanned.max_timestamp = std::max(scanned.max_timestamp, record.timestamp);
+    key_bytes += body.key_bytes.value_or(0);
     if (!header.is_control()) {
-      check.Check(record->index, record->timestamp, body->key_bytes.has_value());
+      check.Check(record.index, record.timestamp, body.key_bytes.has_value());
     }
   }
   if (const auto& error = scanner.error()) return Unreadable(*error, budget);
