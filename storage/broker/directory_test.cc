@@ -290,5 +290,48 @@ TEST_F(DirectoryTest, CountsWhatWasAdmittedUntilItIsMeasuredAgain) {
   EXPECT_EQ(directory_->free(), 100 * kMegabyte);
 }
 
+// The directory as two shards see it, with 10 MiB above the reserve.
+class SharedDirectoryTest : public DirectoryTest {
+ protected:
+  void SetUp() override {
+    process_.disk().faults().capacity = 11 * kMegabyte;
+    for (const size_t index : {0U, 1U}) {
+      shards_.push_back(std::make_unique<Directory>(
+          process_.AddStrand(), process_.host_disk(0), "/disk", DirectoryId(Uuid::FromRandom(1, 2)),
+          RoomConfig{.min_free = kMegabyte}, compaction::CleanerOptions(), [](const Error&) {},
+          log::OpenFiles::kFilesMax, nullptr, DirectoryShare{.shard = {index, 2}, .owner = 0}));
+    }
+    for (const auto& shard : shards_) {
+      shard->Join({shards_[0].get(), shards_[1].get()}, [] {});
+      shard->Watch();
+    }
+    Settle();
+  }
+  // Much less than the time between two regular measurements.
+  void Settle() { world_.RunFor(std::chrono::milliseconds(10)); }
+
+  std::vector<std::unique_ptr<Directory>> shards_;
+};
+
+TEST_F(SharedDirectoryTest, AShardThatAdmitsMuchNoticesWhatTheOthersWrote) {
+  process_.disk().faults().capacity = kMegabyte;
+  EXPECT_TRUE(shards_[1]->AdmitAppend(3 * kMegabyte));
+  Settle();
+  EXPECT_FALSE(shards_[1]->AdmitAppend(1));
+}
+
+TEST_F(SharedDirectoryTest, TheOwnerReportsItFullWhileAnyShardRejectsAppends) {
+  process_.disk().faults().capacity = kMegabyte + 1000;
+  world_.RunFor(seconds(2));
+  EXPECT_FALSE(shards_[0]->room().is_full);
+  EXPECT_FALSE(shards_[1]->AdmitAppend(2000));
+  world_.RunFor(seconds(5));
+  EXPECT_TRUE(shards_[0]->room().is_full);
+  process_.disk().faults().capacity = 11 * kMegabyte;
+  world_.RunFor(seconds(3));
+  EXPECT_FALSE(shards_[0]->room().is_full);
+  EXPECT_TRUE(shards_[1]->AdmitAppend(2000));
+}
+
 }  // namespace
 }  // namespace weir::broker

@@ -3,7 +3,9 @@
 
 #include <gtest/gtest.h>
 
+#include <deque>
 #include <memory>
+#include <vector>
 
 #include "tests/sim/world.h"
 
@@ -104,6 +106,58 @@ TEST_F(OfADirectory, AreLearntAnewWhereTheFileIsSpoilt) {
   process_.disk().CorruptByte(kHighWatermarksFile, 0);
   Start();
   EXPECT_EQ(marks_->Of(kOne), Offset(0));
+}
+
+// Two shards, of which the first writes the file. kOne and kTwo belong to different ones.
+class OfTwoShards : public OfADirectory {
+ protected:
+  void SetUp() override {
+    Start();
+    Watch();
+    now_ = {{kOne, Offset(5)}, {kTwo, Offset(7)}};
+    world_.RunFor(seconds(6));
+    process_.Kill();
+    process_.Start([this](host::Host host) {
+      auto both = std::make_shared<std::deque<HighWatermarks>>();
+      for (const PartitionId& id : {kOne, kTwo}) {
+        const sharding::ShardSlot shard{sharding::ShardOf(id, 2), 2};
+        shards_[shard.index] = &both->emplace_back(id == kOne ? host : process_.AddStrand(), shard);
+        both->back().Read([] {});
+      }
+      writer_ = &both->front();
+      other_ = &both->back();
+      return both;
+    });
+    world_.RunFor(seconds(1));
+    for (HighWatermarks* shard : shards_) shard->Join(shards_, writer_);
+  }
+  void RestartWithOneShard() {
+    process_.PowerLoss();
+    Start();
+  }
+
+  std::vector<HighWatermarks*> shards_{2, nullptr};
+  HighWatermarks* writer_ = nullptr;
+  HighWatermarks* other_ = nullptr;
+};
+
+TEST_F(OfTwoShards, AShardThatIsStillOpeningKeepsItsEntries) {
+  EXPECT_EQ(other_->Of(kTwo), Offset(7));
+  writer_->Watch([] { return OffsetCheckpoint{{kOne, Offset(6)}}; });
+  world_.RunFor(seconds(6));
+  RestartWithOneShard();
+  EXPECT_EQ(marks_->Of(kOne), Offset(6));
+  EXPECT_EQ(marks_->Of(kTwo), Offset(7));
+}
+
+TEST_F(OfTwoShards, AnyShardCanLowerAnEntryAtOnce) {
+  other_->Watch([] { return OffsetCheckpoint{{kTwo, Offset(2)}}; });
+  bool done = false;
+  other_->Write([&] { done = true; });
+  ASSERT_TRUE(world_.RunUntil([&] { return done; }, seconds(1)));
+  RestartWithOneShard();
+  EXPECT_EQ(marks_->Of(kOne), Offset(5));
+  EXPECT_EQ(marks_->Of(kTwo), Offset(2));
 }
 
 }  // namespace

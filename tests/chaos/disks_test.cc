@@ -54,6 +54,28 @@ std::string AskUntil(SmallCluster& cluster, const std::vector<std::string>& comm
   return ended.output;
 }
 
+TEST(Disks, OneIsSharedByAnyNumberOfThreadsAfterAKill) {
+  constexpr int kPartitions = 8;
+  constexpr int kRecords = 50;
+  SmallCluster cluster("", {"--threads=4"});
+  ASSERT_NO_FATAL_FAILURE(cluster.Found(std::to_string(kPartitions)));
+  size_t produced = 0;
+  for (const std::string threads : {"3", "1"}) {
+    for (int partition = 0; partition < kPartitions; ++partition) {
+      const Ended ended = cluster.Weir(
+          {"produce", "orders", "--partition", std::to_string(partition)}, Lines(kRecords));
+      ASSERT_EQ(ended.code, 0) << ended.output;
+      produced += kRecords;
+    }
+    cluster.node->Signal(SIGKILL);
+    cluster.node_command.back() = "--threads=" + threads;
+    cluster.RestartNode(cluster.folder + "/node");
+    ASSERT_TRUE(cluster.node->Says("takes part in the cluster")) << cluster.node->Output();
+    const Ended read = cluster.Weir({"consume", "orders", "--from-beginning"});
+    EXPECT_EQ(CountOf(read.output, "record "), produced) << read.output;
+  }
+}
+
 TEST(Disks, ThatWereMixedUpAreNamed) {
   SmallCluster cluster;
   const std::string a = NewFolder();

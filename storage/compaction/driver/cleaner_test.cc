@@ -56,6 +56,28 @@ TEST(Cleaner, CleansOneLogAfterTheOther) {
   EXPECT_GT(t.cleaner->totals().bytes_before, t.cleaner->totals().bytes_after);
 }
 
+TEST(Cleaner, ShardsTakeTurnsAndShareOneCheckpoint) {
+  CleanerFixture t;
+  host::Strand& strand = t.world.host().strand;
+  const CleanerTurns turns{.runs = std::make_shared<sharding::TurnQueue>(strand),
+                           .checkpoint = std::make_shared<sharding::TurnQueue>(strand)};
+  Cleaner other(t.world.host(), "data", t.options);
+  t.cleaner->Share({sharding::ShardOf(Partition(0), 2), 2}, turns);
+  other.Share({sharding::ShardOf(Partition(1), 2), 2}, turns);
+  t.Dirty(0);
+  t.Enter(0);
+  other.Enter(Partition(1), &t.Dirty(1), t.config);
+  while (t.world.RunOne()) ASSERT_FALSE(t.cleaner->running() && other.running());
+  t.world.RunAll();
+  EXPECT_EQ(DecodeCleanEnds(*t.File()),
+            CleanEnds({{Partition(0), Offset(8)}, {Partition(1), Offset(8)}}));
+  t.cleaner->Cut(Partition(0), Offset(2));
+  other.Cut(Partition(1), Offset(4));
+  t.world.RunAll();
+  EXPECT_EQ(DecodeCleanEnds(*t.File()),
+            CleanEnds({{Partition(0), Offset(2)}, {Partition(1), Offset(4)}}));
+}
+
 TEST(Cleaner, CleansTheDirtiestFirst) {
   CleanerFixture t;
   t.Dirty(0, 1).stable = Offset(2);
