@@ -159,8 +159,7 @@ std::vector<Definition> OfBrokers() {
       Ignored("log.cleaner.io.max.bytes.per.second", "9223372036854775807", 0,
               "Has no effect in Weir: use the node's flag --compact_mib_per_s. 0 or more."),
       Ignored("log.cleaner.threads", "1", 0,
-              "Has no effect in Weir: each data directory is compacted by the thread that owns it. "
-              "0 or more."),
+              "Has no effect in Weir: each data directory compacts one log at a time. 0 or more."),
       OfNodes(Number("max.connections", "100000", 0, kMaxInt,
                      "The maximum number of Kafka client connections to one node. 0 or more.")),
       OfNodes(Number("max.connections.per.ip", "100000", 0, kMaxInt,
