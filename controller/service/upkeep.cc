@@ -25,23 +25,23 @@ bool AnyDrains(const metadata::Image& image) {
 }
 
 // Nobody asked for it perhaps, and somebody must know.
-void TellUnclean(const metadata::Image& image,
-                 const metadata::Change<PartitionId, metadata::Partition>& change) {
-  if (!change.after || !change.after->recovering) return;
-  if (change.before && change.before->leader_epoch == change.after->leader_epoch) return;
-  const metadata::Topic* topic = image.topics.Find(change.key.topic);
-  LOG(ERROR) << "UNCLEAN LEADER: node " << change.after->leader << " leads "
-             << (topic ? topic->name : change.key.topic.ToString()) << '/' << change.key.index
+void TellUnclean(const metadata::Image& image, const PartitionId& id,
+                 const metadata::Partition* before, const metadata::Partition* after) {
+  if (!after || !after->recovering) return;
+  if (before && before->leader_epoch == after->leader_epoch) return;
+  const metadata::Topic* topic = image.topics.Find(id.topic);
+  LOG(ERROR) << "UNCLEAN LEADER: node " << after->leader << " leads "
+             << (topic ? topic->name : id.topic.ToString()) << '/' << id.index
              << " and was not in sync; what it lacks of what was acknowledged is lost";
 }
 
-void TellLeaderless(const metadata::Image& image,
-                    const metadata::Change<PartitionId, metadata::Partition>& change) {
-  if (!change.after || !decide::WaitsForConsent(*change.after)) return;
-  if (change.before && decide::WaitsForConsent(*change.before)) return;
-  const metadata::Topic* topic = image.topics.Find(change.key.topic);
-  LOG(ERROR) << "NO LEADER for " << (topic ? topic->name : change.key.topic.ToString()) << '/'
-             << change.key.index << ": " << decide::WhyLeaderless(image, change.key, *change.after);
+void TellLeaderless(const metadata::Image& image, const PartitionId& id,
+                    const metadata::Partition* before, const metadata::Partition* after) {
+  if (!after || !decide::WaitsForConsent(*after)) return;
+  if (before && decide::WaitsForConsent(*before)) return;
+  const metadata::Topic* topic = image.topics.Find(id.topic);
+  LOG(ERROR) << "NO LEADER for " << (topic ? topic->name : id.topic.ToString()) << '/' << id.index
+             << ": " << decide::WhyLeaderless(image, id, *after);
 }
 
 }  // namespace
@@ -66,16 +66,18 @@ void Upkeep::OnPublished(const metadata::Image& before, const metadata::Image& a
                          machine::Position, const Bytes&) {
   if (!active_) return;
   Instant now = host_.clock.Now();
-  metadata::Changes changes = metadata::Diff(before, after);
-  for (const auto& change : changes.partitions) {
-    imbalance_.Changed(change.key, change.after ? &*change.after : nullptr, now);
-    TellUnclean(after, change);
-    TellLeaderless(after, change);
-  }
-  for (const auto& change : changes.nodes) {
-    failed_directories_.Changed(change.key, change.after ? &*change.after : nullptr, now);
-    if (change.after && change.after->is_draining()) DrainMore();
-  }
+  auto partition_changed = [&](const PartitionId& id, const metadata::Partition* was,
+                               const metadata::Partition* is) {
+    imbalance_.Changed(id, is, now);
+    TellUnclean(after, id, was, is);
+    TellLeaderless(after, id, was, is);
+  };
+  decltype(after.partitions)::Diff(before.partitions, after.partitions, partition_changed);
+  auto node_changed = [&](NodeId id, const metadata::Node*, const metadata::Node* is) {
+    failed_directories_.Changed(id, is, now);
+    if (is && is->is_draining()) DrainMore();
+  };
+  decltype(after.nodes)::Diff(before.nodes, after.nodes, node_changed);
   ScheduleTokenSweep(after);
   SetTimer();
 }

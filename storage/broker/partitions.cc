@@ -98,7 +98,7 @@ void Partitions::Publish(const metadata::Image& before, const metadata::Image& a
     }
     for (Directory* directory : kept_.directories()) folders_.RemoveStrays(*directory);
   } else {
-    touched_.merge(TouchedBy(metadata::Diff(before, after)));
+    touched_.merge(TouchedBy(before, after));
   }
   ReconcileSome();
 }
@@ -120,17 +120,21 @@ void Partitions::ReconcileMore() {
 
 // A node's registration is part of what each of its replicas' partners know of it, and a topic's
 // config of what each of its partitions does.
-std::set<PartitionId> Partitions::TouchedBy(const metadata::Changes& changes) const {
+std::set<PartitionId> Partitions::TouchedBy(const metadata::Image& before,
+                                            const metadata::Image& after) const {
   std::set<PartitionId> touched;
-  for (const auto& change : changes.partitions) touched.insert(touched.end(), change.key);
-  bool touches_all = !changes.nodes.empty();
-  for (const auto& change : changes.configs) {
-    touches_all = touches_all || change.key.scope == metadata::ConfigScope::kCluster;
-    auto topic = TopicId::Parse(change.key.resource);
-    if (change.key.scope != metadata::ConfigScope::kTopic || !topic) continue;
+  decltype(after.partitions)::Diff(
+      before.partitions, after.partitions,
+      [&](const PartitionId& id, const auto&...) { touched.insert(touched.end(), id); });
+  bool touches_all = before.nodes != after.nodes;
+  auto touch_config = [&](const metadata::ConfigKey& key, const auto&...) {
+    touches_all = touches_all || key.scope == metadata::ConfigScope::kCluster;
+    auto topic = TopicId::Parse(key.resource);
+    if (key.scope != metadata::ConfigScope::kTopic || !topic) return;
     auto at = kept_.here().lower_bound({*topic, PartitionIndex(0)});
     for (; at != kept_.here().end() && at->first.topic == *topic; ++at) touched.insert(at->first);
-  }
+  };
+  decltype(after.configs)::Diff(before.configs, after.configs, touch_config);
   if (touches_all) {
     for (const auto& [id, held] : kept_.here()) touched.insert(id);
   }

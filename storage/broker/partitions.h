@@ -14,7 +14,6 @@
 #include "common/host/agreed_clock.h"
 #include "common/host/host.h"
 #include "common/host/once_per_turn.h"
-#include "common/metadata/diff.h"
 #include "common/metadata/image.h"
 #include "storage/broker/compacted_logs.h"
 #include "storage/broker/directory.h"
@@ -105,7 +104,8 @@ class Partitions {
   size_t size() const { return kept_.here().size(); }
 
  private:
-  std::set<PartitionId> TouchedBy(const metadata::Changes& changes) const;
+  std::set<PartitionId> TouchedBy(const metadata::Image& before,
+                                  const metadata::Image& after) const;
   void ReconcileSome();
   // Of a large change, or of what had to wait.
   void ReconcileMore();
