@@ -18,7 +18,7 @@ namespace {
 constexpr int kReconciledPerTurn = 200;
 // A turn takes about this many results from the disk. Openings that start faster than that pile up
 // half done, each with its memory, and delay every other result.
-constexpr size_t kOpenedPerTurn = 32;
+constexpr int kOpenedPerTurn = 32;
 
 // Each log is asked so often what is to be deleted, some of them at a time.
 constexpr int kUpkeepTurns = 10;
@@ -84,8 +84,9 @@ void Partitions::TellOpening() {
   for (const Directory* directory : kept_.directories()) {
     scanned += directory->recoveries().scanned_bytes();
   }
-  LOG(INFO) << open << " of " << kept_.here().size() + touched_.size() << " replicas are open; "
-            << (scanned >> 20) << " MiB of records that were not closed well have been read";
+  LOG(INFO) << open << " of " << size() + touched_.size() + to_open_.size()
+            << " replicas are open; " << (scanned >> 20)
+            << " MiB of records that were not closed well have been read";
 }
 
 void Partitions::Publish(const metadata::Image& before, const metadata::Image& after) {
@@ -106,16 +107,23 @@ void Partitions::Publish(const metadata::Image& before, const metadata::Image& a
 // A turn of the strand opens no more than it may take: what is served here goes on meanwhile, and
 // the controller hears that this node lives.
 void Partitions::ReconcileSome() {
-  const size_t size_max = size() + kOpenedPerTurn;
-  for (int i = 0; i < kReconciledPerTurn && size() < size_max && !touched_.empty(); ++i) {
-    Reconcile(touched_.extract(touched_.begin()).value());
+  for (int i = 0; i < kReconciledPerTurn && !touched_.empty(); ++i) {
+    const PartitionId id = touched_.extract(touched_.begin()).value();
+    if (!Find(id) && kept_.HomeOf(id)) {
+      to_open_.insert(to_open_.end(), id);
+    } else {
+      Reconcile(id);
+    }
   }
-  if (!touched_.empty()) reconcile_more_.Ask();
+  for (int i = 0; i < kOpenedPerTurn && !to_open_.empty(); ++i) {
+    Reconcile(to_open_.extract(to_open_.begin()).value());
+  }
+  if (!is_reconciled()) reconcile_more_.Ask();
 }
 
 void Partitions::ReconcileMore() {
   ReconcileSome();
-  if (touched_.empty()) settled_();
+  if (is_reconciled()) settled_();
 }
 
 // A node's registration is part of what each of its replicas' partners know of it, and a topic's
@@ -245,7 +253,7 @@ partition::Partition* Partitions::FirstIn(const Directory& directory, const Part
 }
 
 bool Partitions::all_open() {
-  if (!published_ || !touched_.empty() || folders_.has_waiting()) return false;
+  if (!published_ || !is_reconciled() || folders_.has_waiting()) return false;
   while (!opening_.empty()) {
     const partition::Partition* first = Find(*opening_.begin());
     if (first && !first->is_open() && !first->failure()) return false;
@@ -324,6 +332,7 @@ void Partitions::Close(Callback<void(bool clean)> done) {
   host_.strand.Cancel(upkeep_timer_);
   // What is not begun here is begun nowhere.
   touched_.clear();
+  to_open_.clear();
   failed_.ForgetAll();
   auto waiting = std::make_shared<Waiting>();
   waiting->done = std::move(done);

@@ -106,6 +106,7 @@ class Partitions {
  private:
   std::set<PartitionId> TouchedBy(const metadata::Image& before,
                                   const metadata::Image& after) const;
+  bool is_reconciled() const { return touched_.empty() && to_open_.empty(); }
   void ReconcileSome();
   // Of a large change, or of what had to wait.
   void ReconcileMore();
@@ -129,6 +130,8 @@ class Partitions {
   FailedReplicas failed_;
   // To be brought in line with the image.
   std::set<PartitionId> touched_;
+  // New replicas wait here, so that a leader change of an open one does not wait for them.
+  std::set<PartitionId> to_open_;
   host::OncePerTurn reconcile_more_;
   // Invariant: holds each replica here that is not known to have opened.
   std::set<PartitionId> opening_;
