@@ -1,19 +1,29 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""What scrapes cost: their size and time, and producers' latency with one a second against none."""
+"""What scrapes cost: their size and time, and producers' latency with one a second against none.
+
+Prometheus has a machine of its own, so the scraper here runs at idle priority. As a control, it
+also requests /livez, which costs a server nothing but the connection.
+"""
 
 import argparse
 import concurrent.futures
 import http.client
+import itertools
+import os
 import pathlib
 import statistics
 import tempfile
+import threading
 import time
 
 import clusters
-from rounds import Figures, Rounds
+from rounds import Rounds
 
 PAGES = ("/metrics", "/metrics?partitions=true")
+# What is requested beside the producer. None: nothing.
+CASES = (None, "/livez", *PAGES)
+WARM_SECONDS = 1
 
 
 def scrape(endpoint: str, page: str) -> bytes:
@@ -36,16 +46,28 @@ def show_cost(cluster: clusters.Weir, what: str, page: str, count: int = 200) ->
           f"{cpu / count * 1000:.1f} |", flush=True)
 
 
-def pace(rounds: Rounds, endpoints: list[str], page: str | None) -> Figures:
+def scrape_until(is_over: threading.Event, endpoints: list[str], page: str) -> None:
     """Each process is scraped once a second, one after the other, as Prometheus spreads them."""
+    os.sched_setscheduler(threading.get_native_id(), os.SCHED_IDLE, os.sched_param(0))
+    turn = 1 / len(endpoints)
+    for endpoint in itertools.cycle(endpoints):
+        if is_over.wait(turn - time.monotonic() % turn):
+            return
+        scrape(endpoint, page)
+
+
+def p99_ms(rounds: Rounds, topic: str, endpoints: list[str], page: str | None) -> float:
+    is_over = threading.Event()
     with concurrent.futures.ThreadPoolExecutor(1) as beside:
-        paced = beside.submit(rounds.pace, 6)
-        turn = 1 / len(endpoints)
-        while page and not paced.done():
-            for endpoint in endpoints:
-                scrape(endpoint, page)
-                time.sleep(turn - time.monotonic() % turn)
-        return paced.result()
+        scraping = beside.submit(scrape_until, is_over, endpoints, page) if page else None
+        try:
+            got = rounds.load(topic, "pace", seconds=rounds.options.seconds + WARM_SECONDS,
+                              rate=2000, linger_ms=0, warm_seconds=WARM_SECONDS)
+        finally:
+            is_over.set()
+        if scraping:
+            scraping.result()
+    return got["p99_ms"]
 
 
 def measure(cluster: clusters.Weir, options: argparse.Namespace) -> None:
@@ -57,11 +79,14 @@ def measure(cluster: clusters.Weir, options: argparse.Namespace) -> None:
         show_cost(cluster, "with 1,000 partitions", each)
     endpoints = [each["metrics"] for each in cluster.processes()]
     rounds = Rounds(cluster, options)
-    taken = [{page: pace(rounds, endpoints, page)["p99 ms"] for page in (None, *PAGES)}
-             for _ in range(options.rounds)]
+    with rounds.topic(6, 3) as topic:
+        # The first round waits for the disk to finish with the new partitions, and is not counted.
+        p99_ms(rounds, topic, endpoints, None)
+        taken = [{page: p99_ms(rounds, topic, endpoints, page) for page in CASES}
+                 for _ in range(options.rounds)]
     print("\n| scraped each second | producers' p99, ms | ratio |\n|---|--:|--:|")
     unscraped = statistics.median(each[None] for each in taken)
-    for page in (None, *PAGES):
+    for page in CASES:
         p99 = [each[page] for each in taken]
         middle = statistics.median(p99)
         print(f"| {page or 'nothing'} | {middle:.2f} [{min(p99):.2f}..{max(p99):.2f}] | "
@@ -73,7 +98,7 @@ def main() -> None:
     parser.add_argument("--bin", type=pathlib.Path, default="bazel-bin", help="an optimized build")
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--seconds", type=int, default=8, help="of one round")
-    parser.set_defaults(client="kafka", linger_ms=0)
+    parser.set_defaults(client="kafka")
     options = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="weir-scrape-") as folder:
         cluster = clusters.Weir(pathlib.Path(folder), 3, options.bin.resolve())
