@@ -5,6 +5,7 @@
 #include <cmath>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -23,6 +24,8 @@ using metrics::ShardReading;
 
 // For the leaders of what groups read: well below what scrapers wait.
 constexpr Duration kPatience = std::chrono::milliseconds(500);
+// A shard reads this many partitions in one turn, and serves its clients in between.
+constexpr size_t kPartitionsPerTurn = 64;
 
 void ReadReplica(const partition::Partition& partition,
                  const coordinator::Coordinators& coordinators, ShardReading* out) {
@@ -45,10 +48,17 @@ void ReadReplica(const partition::Partition& partition,
   }
 }
 
-ShardReading Read(const Shard& shard) {
+// All that does not grow with the number of partitions.
+ShardReading ReadTotals(const Shard& shard) {
   ShardReading out;
-  if (shard.records() == nullptr) return out;
-  out.traffic = shard.records()->traffic();
+  const traffic::Traffic& traffic = shard.records()->traffic();
+  out.traffic = {.partitions = {},
+                 .produced = traffic.produced,
+                 .fetched = traffic.fetched,
+                 .produce = traffic.produce,
+                 .fetch = traffic.fetch,
+                 .refused_appends = traffic.refused_appends,
+                 .refused_fetches = traffic.refused_fetches};
   out.requests = shard.clients()->requests();
   out.throttled = shard.security().quotas.counts();
   out.taken = {shard.records()->append_bytes(), shard.kept_records()->read_bytes(),
@@ -62,12 +72,52 @@ ShardReading Read(const Shard& shard) {
                              journal ? journal->usage() : journal::Usage()});
     }
     out.cleaning.push_back(directory->cleaner().totals());
-    if (!directory->works()) continue;
-    shard.partitions()->ForEachIn(*directory, [&](const partition::Partition& partition) {
-      ReadReplica(partition, *shard.coordinators(), &out);
-    });
   }
   return out;
+}
+
+// Each of these reads a slice that begins at `from`, and returns where the next one begins.
+std::optional<PartitionId> ReadTraffic(const Shard& shard, PartitionId from, ShardReading* out) {
+  const auto& all = shard.records()->traffic().partitions;
+  auto at = all.lower_bound(from);
+  for (size_t count = 0; at != all.end() && count < kPartitionsPerTurn; ++at, ++count) {
+    out->traffic.partitions.insert(out->traffic.partitions.end(), *at);
+  }
+  return at == all.end() ? std::nullopt : std::optional(at->first);
+}
+
+std::optional<PartitionId> ReadReplicas(const Shard& shard, const broker::Directory& directory,
+                                        PartitionId from, ShardReading* out) {
+  using Bound = broker::Partitions::Bound;
+  if (!directory.works()) return std::nullopt;
+  const partition::Partition* at = shard.partitions()->FirstIn(directory, from, Bound::kFrom);
+  for (size_t count = 0; at != nullptr && count < kPartitionsPerTurn; ++count) {
+    ReadReplica(*at, *shard.coordinators(), out);
+    at = shard.partitions()->FirstIn(directory, at->id(), Bound::kBehind);
+  }
+  return at == nullptr ? std::nullopt : std::optional(at->id());
+}
+
+template <class ReadSlice>
+host::Task<void> InSlices(host::Strand& strand, ReadSlice read_slice) {
+  for (auto next = read_slice(PartitionId()); next; next = read_slice(*next)) {
+    co_await host::AwaitDone([&](auto done) { strand.Post(std::move(done)); });
+  }
+}
+
+// On the shard's strand.
+host::Task<ShardReading> Read(Shard& shard) {
+  if (shard.records() == nullptr) co_return ShardReading();
+  ShardReading out = ReadTotals(shard);
+  out.replicas.reserve(shard.partitions()->size());
+  co_await InSlices(shard.strand(),
+                    [&](PartitionId from) { return ReadTraffic(shard, from, &out); });
+  for (const auto& directory : shard.directories()) {
+    co_await InSlices(shard.strand(), [&](PartitionId from) {
+      return ReadReplicas(shard, *directory, from, &out);
+    });
+  }
+  co_return out;
 }
 
 host::Task<std::vector<ShardReading>> ReadAll(host::Strand& here, std::vector<Shard*> shards) {
@@ -76,7 +126,7 @@ host::Task<std::vector<ShardReading>> ReadAll(host::Strand& here, std::vector<Sh
     ShardReading one = co_await host::Await<ShardReading>([&](auto done) {
       shard->strand().Post([shard, done = host::Homebound(here, Callback<void(ShardReading)>(
                                                                     std::move(done)))]() mutable {
-        done(Read(*shard));
+        host::Spawn<ShardReading>(Read(*shard), std::move(done));
       });
     });
     all.push_back(std::move(one));

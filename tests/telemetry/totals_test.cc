@@ -223,6 +223,23 @@ TEST_F(Totals, TellRefusedAndRepeatedBatchesApart) {
   EXPECT_EQ(all.at("weir_kafka_requests_total{api=\"Produce\"}"), 3);
 }
 
+TEST_F(Totals, CountEachPartitionOnceWhenAShardIsReadInSlices) {
+  constexpr int kPartitions = 450;
+  ASSERT_TRUE(cluster_.CreateTopic("wide", kPartitions, 3, {}));
+  ASSERT_TRUE(cluster_.RunUntilHealthy(seconds(60)));
+  Run(seconds(1));
+  ProduceRequest request{{}, -1, 10'000, {{"wide", {}, {}}}};
+  auto& led = request.topic_data.front().partition_data;
+  for (int index = 0; index < kPartitions; ++index) {
+    if (LeaderOf("wide", index) == "node-1") led.push_back({index, Pieces{BatchOf({"a"})}});
+  }
+  Ask<ProduceApi>("node-1", request, 11);
+  const Series all = Nodes();
+  EXPECT_EQ(all.at("weir_replicas"), 3 * (kPartitions + 4));
+  EXPECT_EQ(all.at(R"(weir_produced_records_total{topic="wide"})"), led.size());
+  EXPECT_EQ(all.at(R"(kafka_topic_partition_current_offset{topic="wide"})"), led.size());
+}
+
 TEST_F(Totals, CountABatchOnceThatWasSafeTooLate) {
   SlowDown(LeaderOf("orders", 0));
   const Bytes batch = IdempotentBatch();
