@@ -12,30 +12,18 @@
 #include <system_error>
 #include <vector>
 
+#include "common/host/posix/direct_io/io_buffer.h"
+
 namespace weir::host {
 namespace {
 
 // The largest logical block size of common devices.
 constexpr size_t kDeviceBlockBytes = 4096;
-// It holds the largest batch of a topic with default settings, and is a multiple of any page size.
-constexpr size_t kStagingBytes = 1 << 20;
 
 size_t PageBytes() {
   static const auto kBytes = static_cast<size_t>(sysconf(_SC_PAGESIZE));
   return kBytes;
 }
-
-struct AlignedBuffer {
-  explicit AlignedBuffer(size_t size)
-      : memory(std::make_shared_for_overwrite<char[]>(size + DirectFile::Alignment())) {
-    void* start = memory.get();
-    size_t space = size + DirectFile::Alignment();
-    data = static_cast<char*>(std::align(DirectFile::Alignment(), size, start, space));
-  }
-
-  std::shared_ptr<char[]> memory;
-  char* data;
-};
 
 }  // namespace
 
@@ -81,14 +69,14 @@ size_t DirectFile::Write(uint64_t offset, const Pieces& data) {
   const size_t size = SizeOf(data);
   CHECK_EQ(offset % Alignment(), 0U);
   CHECK_EQ(size % Alignment(), 0U);
-  static thread_local const AlignedBuffer kStaging(kStagingBytes);
+  const auto staging = AcquireIoBuffer(std::min(size, kHugePageBytes), Alignment());
   size_t written = 0;
   while (fd_ >= 0 && written < size) {
     size_t staged = 0;
-    for (const Bytes& piece : SliceOfPieces(data, written, kStagingBytes)) {
-      staged += piece.view().copy(kStaging.data + staged, piece.size());
+    for (const Bytes& piece : SliceOfPieces(data, written, kHugePageBytes)) {
+      staged += piece.view().copy(staging.get() + staged, piece.size());
     }
-    const ssize_t count = pwrite(fd_, kStaging.data, staged, static_cast<off_t>(offset + written));
+    const ssize_t count = pwrite(fd_, staging.get(), staged, static_cast<off_t>(offset + written));
     if (count < 0) support_.OnFailure(errno);
     if (count > 0) written += static_cast<size_t>(count);
     if (std::cmp_less(count, staged)) break;
@@ -100,11 +88,11 @@ std::optional<Bytes> DirectFile::Read(uint64_t offset, size_t length) {
   if (fd_ < 0) return std::nullopt;
   const size_t lead = offset % Alignment();
   const size_t size = (lead + length + Alignment() - 1) / Alignment() * Alignment();
-  AlignedBuffer buffer(size);
-  const ssize_t count = pread(fd_, buffer.data, size, static_cast<off_t>(offset - lead));
+  const auto buffer = AcquireIoBuffer(size, Alignment());
+  const ssize_t count = pread(fd_, buffer.get(), size, static_cast<off_t>(offset - lead));
   if (count < 0) support_.OnFailure(errno);
   if (std::cmp_less(count, lead + length)) return std::nullopt;
-  return Bytes(std::move(buffer.memory), {buffer.data + lead, length});
+  return Bytes(buffer, {buffer.get() + lead, length});
 }
 
 Pieces SliceOfPieces(const Pieces& pieces, size_t from, size_t length) {

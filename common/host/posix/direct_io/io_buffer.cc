@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "common/host/posix/direct_io/io_buffer.h"
+
+#include <glog/logging.h>
+#include <sys/mman.h>
+
+#include <cstdlib>
+#include <map>
+#include <mutex>
+
+namespace weir::host {
+namespace {
+
+char* AllocateAligned(size_t size, size_t alignment) {
+  void* memory = nullptr;
+  CHECK_EQ(posix_memalign(&memory, alignment, size), 0) << "no memory for " << size << " bytes";
+  return static_cast<char*>(memory);
+}
+
+// All sizes are multiples of a huge page.
+class BufferPool {
+ public:
+  // Null if too much is in use.
+  char* Acquire(size_t size) {
+    const std::lock_guard lock(mutex_);
+    if (used_bytes_ + size > kPoolBytesMax) return nullptr;
+    used_bytes_ += size;
+    const auto found = idle_.lower_bound(size);
+    if (found != idle_.end() && found->first == size) return Remove(found);
+    while (used_bytes_ + idle_bytes_ > kPoolBytesMax) std::free(Remove(idle_.begin()));
+    char* buffer = AllocateAligned(size, kHugePageBytes);
+    // Where huge pages are disabled, small ones work too.
+    madvise(buffer, size, MADV_HUGEPAGE);
+    return buffer;
+  }
+  void Release(char* buffer, size_t size) {
+    const std::lock_guard lock(mutex_);
+    used_bytes_ -= size;
+    idle_bytes_ += size;
+    // In front of its equals, because it is the most likely to be in the processor's cache.
+    idle_.emplace_hint(idle_.lower_bound(size), size, buffer);
+  }
+
+ private:
+  using BySize = std::multimap<size_t, char*>;
+
+  char* Remove(BySize::iterator buffer) {
+    idle_bytes_ -= buffer->first;
+    return idle_.extract(buffer).mapped();
+  }
+
+  std::mutex mutex_;
+  BySize idle_;
+  size_t idle_bytes_ = 0;
+  size_t used_bytes_ = 0;
+};
+
+}  // namespace
+
+std::shared_ptr<char> AcquireIoBuffer(size_t size, size_t alignment) {
+  // Never destroyed, because a buffer may be released after main has returned.
+  static auto* const pool = new BufferPool;
+  const size_t capacity = (size + kHugePageBytes - 1) / kHugePageBytes * kHugePageBytes;
+  if (char* pooled = pool->Acquire(capacity)) {
+    return {pooled, [capacity](char* buffer) { pool->Release(buffer, capacity); }};
+  }
+  return {AllocateAligned(size, alignment), std::free};
+}
+
+}  // namespace weir::host
