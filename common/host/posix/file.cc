@@ -118,6 +118,7 @@ Result<void> OpenedFile::WriteDirect(uint64_t offset, const Pieces& data) {
 
 Result<void> OpenedFile::WriteSynced(uint64_t offset, const Pieces& data) {
   const WatchedOperation watched("synced write", path_);
+  cache_policy_.OnSyncedWrite();
   if (sync_failed_) return Fail(Error::Kind::kIo, "write " + path_ + ": an earlier sync failed");
   // Each call would wait for the disk.
   const bool takes_one_call = data.size() <= kPiecesPerCall && mode_ != OpenMode::kRead;

@@ -33,7 +33,7 @@ bool CachePolicy::OnWrite(size_t length) {
   const int64_t before = UpdateAtomically(cached_write_bytes_, [length](int64_t bytes) {
     return std::max<int64_t>(bytes - static_cast<int64_t>(length), 0);
   });
-  return before == 0 && length >= kBypassBytesMin;
+  return before == 0 && length >= kBypassBytesMin && !has_synced_writes_;
 }
 
 }  // namespace weir::host

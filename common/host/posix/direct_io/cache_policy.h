@@ -20,8 +20,12 @@ class CachePolicy {
   bool OnRead(uint64_t offset, size_t length);
   // Every write is reported. It may bypass the cache unless readers are following the file's end.
   bool OnWrite(size_t length);
+  // From then on no write bypasses the cache: a direct append locks the file for as long as the
+  // device takes, and synced writes, for which somebody waits, would queue behind it.
+  void OnSyncedWrite() { has_synced_writes_ = true; }
 
  private:
+  std::atomic<bool> has_synced_writes_ = false;
   std::atomic<uint64_t> read_end_ = 0;
   // Reads earn the next writes a place in the cache. A reader that keeps pace keeps all of them
   // there, and one that is much slower, such as the scrubber, only a few.

@@ -16,6 +16,12 @@ TEST(CachePolicy, CachesSmallOperations) {
   EXPECT_TRUE(policy.OnRead(0, CachePolicy::kBypassBytesMin));
 }
 
+TEST(CachePolicy, CachesAFileWithSyncedWrites) {
+  CachePolicy policy;
+  policy.OnSyncedWrite();
+  EXPECT_FALSE(policy.OnWrite(kMegabyte));
+}
+
 TEST(CachePolicy, CachesForASecondReader) {
   CachePolicy policy;
   EXPECT_TRUE(policy.OnRead(0, kMegabyte));
