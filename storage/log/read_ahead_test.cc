@@ -99,5 +99,18 @@ TEST_F(ReadAheadTest, BorrowsAtMostHalfOfTheCacheAndReturnsWhatIsUnused) {
   EXPECT_EQ(Read(2), "!");
 }
 
+TEST(SequentialRead, DoesNotReadTheBatchBeforeAgain) {
+  LogFixture t;
+  t.Open();
+  for (int i = 0; i < 3; ++i) ASSERT_TRUE(t.Append(BatchOf(std::string(5000, 'a'), 2)));
+  t.world.RunAll();
+  // Each limit is the end of the read, so nothing is read ahead.
+  const size_t batch_bytes = t.Read(0, 2).value().size();
+  ASSERT_TRUE(t.Read(2, 4));
+  t.world.Find(std::string(kFolder) + "/00000000000000000000.log")
+      ->replace(0, 2 * batch_bytes, 2 * batch_bytes, '?');
+  EXPECT_EQ(t.Read(4, 6).value_or(Bytes()).size(), batch_bytes);
+}
+
 }  // namespace
 }  // namespace weir::log

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
-#include "storage/log/store/batch_place.h"
 
 namespace weir::log {
 namespace {
@@ -143,6 +142,25 @@ host::Task<Result<Bytes>> LogReader::ReadOnce(Offset from, Offset limit, ReadSiz
   co_return Bytes();
 }
 
+BatchPlace LogReader::TakePlaceOf(const Segment& segment, Offset from) {
+  std::erase_if(cursors_, [this](const Cursor& each) { return each.seen != log_.segments.seen(); });
+  BatchPlace place = PlaceOf(log_, segment, from);
+  const auto cursor = std::ranges::find(cursors_, from, &Cursor::next);
+  if (cursor == cursors_.end()) return place;
+  if (cursor->segment_base == segment.base() && cursor->position > place.position) {
+    place = {cursor->position,
+             BatchOrder(segment, *segment.indexes, cursor->position, from, log_.folds.epochs)};
+  }
+  cursors_.erase(cursor);
+  return place;
+}
+
+void LogReader::AddCursor(Cursor cursor) {
+  constexpr size_t kCursorsMax = 16;
+  if (cursors_.size() == kCursorsMax) cursors_.erase(cursors_.begin());
+  cursors_.push_back(cursor);
+}
+
 // Nothing where it has no batch from `from` on below the limit.
 host::Task<Result<Bytes>> LogReader::ReadSegment(SegmentPointer segment, Offset from, Offset limit,
                                                  ReadSize size) {
@@ -153,7 +171,7 @@ host::Task<Result<Bytes>> LogReader::ReadSegment(SegmentPointer segment, Offset 
   const uint64_t end = segment->bytes();
   auto readable = log_.damages.JudgeReadable(from);
   if (!readable) co_return std::unexpected(readable.error());
-  auto [position, order] = PlaceOf(log_, *segment, from);
+  auto [position, order] = TakePlaceOf(*segment, from);
   auto file = co_await files_.Reader(segment);
   if (!file) co_return std::unexpected(file.error());
   std::string path = log_.RecordsPath(segment->base());
@@ -177,7 +195,10 @@ host::Task<Result<Bytes>> LogReader::ReadSegment(SegmentPointer segment, Offset 
       const bool is_large = first && first->size() > size.max_bytes;
       if (is_large) co_return Served(*bytes, found->skip, records::kHeaderBytes);
     }
-    if (found->take > 0) co_return Served(*bytes, found->skip, found->take);
+    if (found->take > 0) {
+      AddCursor({order.least(), segment->base(), position + found->skip + found->take, before});
+      co_return Served(*bytes, found->skip, found->take);
+    }
     position += found->skip;
     if (position == end) co_return Bytes();
     // The first batch begins at the limit or after it.

@@ -2,6 +2,9 @@
 // Reads a log's batches by offset, while it grows, and while files come and go under it.
 #pragma once
 
+#include <vector>
+
+#include "storage/log/store/batch_place.h"
 #include "storage/log/store/log_state.h"
 #include "storage/log/store/segment_files.h"
 
@@ -23,6 +26,17 @@ class LogReader {
   host::Task<Result<Bytes>> Read(Offset from, Offset limit, ReadSize size);
 
  private:
+  // Where a read ended. The index leads only to the batch before the next one, which a sequential
+  // reader of large batches would otherwise read a second time.
+  struct Cursor {
+    Offset next;
+    Offset segment_base;
+    uint64_t position = 0;
+    Segments::Seen seen;
+  };
+
+  BatchPlace TakePlaceOf(const Segment& segment, Offset from);
+  void AddCursor(Cursor cursor);
   Result<void> MayRead(Offset from, Offset limit) const;
   host::Task<Result<Bytes>> ReadOnce(Offset from, Offset limit, ReadSize size);
   host::Task<Result<Bytes>> ReadSegment(SegmentPointer segment, Offset from, Offset limit,
@@ -30,6 +44,8 @@ class LogReader {
 
   LogState& log_;
   SegmentFiles& files_;
+  // Oldest first.
+  std::vector<Cursor> cursors_;
 };
 
 }  // namespace weir::log
