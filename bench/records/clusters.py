@@ -8,6 +8,7 @@ import os
 import pathlib
 import re
 import select
+import shlex
 import shutil
 import signal
 import socket
@@ -15,11 +16,31 @@ import struct
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
+
+import kafka_admin
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 HERE = pathlib.Path(__file__).resolve().parent
+
+# What an operator would set for throughput. Timeouts keep their defaults.
+KAFKA_TUNING = (
+    # The kernel sizes the buffers, which are otherwise 64 or 100 KiB.
+    "socket.send.buffer.bytes=-1",
+    "socket.receive.buffer.bytes=-1",
+    "replica.socket.receive.buffer.bytes=-1",
+    "num.replica.fetchers=2",
+    f"replica.fetch.max.bytes={8 << 20}",
+    f"replica.fetch.response.max.bytes={32 << 20}",
+    # The next round waits until the files of a deleted topic are gone.
+    "log.segment.delete.delay.ms=100",
+    "log.initial.task.delay.ms=100",
+)
+
+
+def usual_partitions(nodes: int) -> int:
+    return 1 if nodes == 1 else 2 * nodes
 
 
 def free_ports(count: int) -> list[int]:
@@ -40,6 +61,17 @@ def cpu_seconds(pids: list[int]) -> float:
     return ticks / os.sysconf("SC_CLK_TCK")
 
 
+def thread_cpu_seconds(pid: int) -> dict[str, float]:
+    return {thread.name: int((thread / "schedstat").read_text().split()[0]) / 1e9
+            for thread in pathlib.Path(f"/proc/{pid}/task").iterdir()}
+
+
+def disk_bytes(pids: list[int], counter: str) -> int:
+    """`read_bytes` or `write_bytes`. Both include direct I/O; the second counts dirtied pages."""
+    texts = [pathlib.Path(f"/proc/{pid}/io").read_text() for pid in pids]
+    return sum(int(re.findall(rf"^{counter}: (\d+)", text, re.MULTILINE)[0]) for text in texts)
+
+
 def memory_mb(pids: list[int]) -> float:
     """What they take of this machine: a page that several share is counted once."""
     total = 0.0
@@ -55,7 +87,7 @@ def wait_for(what: str, seconds: float, check: Callable[[], bool]) -> None:
     while time.monotonic() < end:
         if check():
             return
-        time.sleep(0.1)
+        time.sleep(0.05)
     raise SystemExit(f"{what}: not within {seconds} s")
 
 
@@ -75,10 +107,26 @@ def find_coordinator(endpoint: str, kind: Coordinator, key: str) -> str | None:
     return None if error else f"{host}:{int.from_bytes(answer[-4:], 'big')}"
 
 
-class Cluster(abc.ABC):
-    """What can be done with any."""
+def describe_cluster(endpoint: str) -> Any:
+    """The broker's Metadata response, as kcat prints it, or None."""
+    done = subprocess.run(["kcat", "-L", "-J", "-m", "2", "-b", endpoint],
+                          capture_output=True, text=True, check=False)
+    return json.loads(done.stdout) if done.returncode == 0 else None
+
+
+def leaders_of(topic: str, endpoint: str) -> list[str]:
+    """The Kafka endpoint of the leader of each partition that has one."""
+    seen = describe_cluster(endpoint) or {"brokers": [], "topics": []}
+    endpoints = {broker["id"]: broker["name"] for broker in seen["brokers"]}
+    return [endpoints[partition["leader"]] for each in seen["topics"] if each["topic"] == topic
+            for partition in each["partitions"] if partition["leader"] in endpoints]
+
+
+class Brokers(abc.ABC):
+    """What a load needs: a cluster, or the floor."""
 
     dir: pathlib.Path
+    nodes: int
     bootstrap: str
     kafka_bootstrap: str
 
@@ -92,19 +140,38 @@ class Cluster(abc.ABC):
     def delete(self, topic: str) -> None: ...
 
     @abc.abstractmethod
+    def paths_of(self, topic: str) -> list[pathlib.Path]:
+        """The files or directories that hold the topic's records."""
+
+    @abc.abstractmethod
+    def stop(self) -> None: ...
+
+    def evict(self, topic: str) -> None:
+        """Drops the topic's clean pages from the page cache."""
+        for path in self.paths_of(topic):
+            for file in path.glob("*.log") if path.is_dir() else [path]:
+                with open(file, "rb") as segment:
+                    os.posix_fadvise(segment.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+
+
+class Cluster(Brokers):
+    """What can be done with any."""
+
+    @abc.abstractmethod
     def kill(self, kafka_endpoint: str) -> None: ...
 
     @abc.abstractmethod
     def kill_busiest(self) -> None: ...
 
     @abc.abstractmethod
+    def kill_leader(self, topic: str, with_controller: bool) -> None:
+        """Kills a leader of the topic, and the active controller only if that is asked for."""
+
+    @abc.abstractmethod
     def restart_killed(self) -> None: ...
 
     @abc.abstractmethod
     def healthy(self) -> None: ...
-
-    @abc.abstractmethod
-    def stop(self) -> None: ...
 
     def coordinator(self, kind: Coordinator, key: str) -> str:
         """Its Kafka endpoint, once all nodes name the same."""
@@ -128,15 +195,27 @@ class Cluster(abc.ABC):
 
 
 class Weir(Cluster):
-    def __init__(self, folder: pathlib.Path, nodes: int, bin_folder: pathlib.Path) -> None:
+    def __init__(self, folder: pathlib.Path, nodes: int, bin_folder: pathlib.Path,
+                 node_flags: Sequence[str] = ()) -> None:
         self.dir = folder / "weir"
         self.bin = bin_folder
         self.nodes = nodes
-        self.run("dev", "start", "--dir", self.dir, "--bin", self.bin, "--nodes", nodes,
+        self.topic_ids: dict[str, str] = {}
+        programs = self.wrap_programs(folder / "bin", node_flags) if node_flags else self.bin
+        self.run("dev", "start", "--dir", self.dir, "--bin", programs, "--nodes", nodes,
                  "--controllers", 3 if nodes > 1 else 1)
         nodes_running = [p for p in self.processes() if p["role"] == "node"]
         self.bootstrap = ",".join(p["endpoint"] for p in nodes_running)
         self.kafka_bootstrap = ",".join(p.get("kafka", "") for p in nodes_running)
+
+    def wrap_programs(self, place: pathlib.Path, node_flags: Sequence[str]) -> pathlib.Path:
+        """`weir dev` passes neither flags nor WEIR_* variables on to its nodes."""
+        place.mkdir()
+        (place / "controller").symlink_to(self.bin / "controller" / "controller")
+        command = shlex.join([str(self.bin / "storage" / "storage"), *node_flags])
+        (place / "storage").write_text(f'#!/bin/sh\nexec {command} "$@"\n')
+        (place / "storage").chmod(0o755)
+        return place
 
     def run(self, *words: object, check: bool = True) -> str:
         line = [str(self.bin / "cli" / "weir"), *map(str, words)]
@@ -161,10 +240,17 @@ class Weir(Cluster):
     def pids(self) -> list[int]:
         return [p["pid"] for p in self.processes() if p["pid"]]
 
-    def create(self, topic: str, partitions: int, replicas: int, flushes: bool) -> None:
-        self.ask("topic", "create", topic, "--partitions", partitions, "--replicas", replicas,
-                 "-c", f"weir.durability={'flush' if flushes else 'cache'}",
-                 "-c", f"min.insync.replicas={min(2, replicas)}")
+    def create(self, topic: str, partitions: int, replicas: int, flushes: bool,
+               configs: Mapping[str, object] | None = None) -> None:
+        settings = {"weir.durability": "flush" if flushes else "cache",
+                    "min.insync.replicas": min(2, replicas), **(configs or {})}
+        words = [word for key, value in settings.items() for word in ("-c", f"{key}={value}")]
+        created = self.ask("topic", "create", topic, "--partitions", partitions,
+                           "--replicas", replicas, *words, "--format", "json")
+        self.topic_ids[topic] = json.loads(created)[0]["topic_id"]
+
+    def paths_of(self, topic: str) -> list[pathlib.Path]:
+        return list(self.dir.glob(f"*/partitions/{self.topic_ids[topic]}-*"))
 
     def delete(self, topic: str) -> None:
         self.ask("topic", "delete", topic, "--yes")
@@ -177,6 +263,12 @@ class Weir(Cluster):
 
     def kill_busiest(self) -> None:
         self.run("dev", "kill", "--dir", self.dir, "busiest-node")
+
+    def kill_leader(self, topic: str, with_controller: bool) -> None:
+        leader = leaders_of(topic, self.kafka_bootstrap)[0]
+        node = next(p["name"] for p in self.processes() if p["kafka"] == leader)
+        self.run("dev", "kill", "--dir", self.dir, node,
+                 *(["active-controller"] if with_controller else []))
 
     def restart_killed(self) -> None:
         self.run("dev", "restart", "--dir", self.dir, "--killed")
@@ -237,29 +329,36 @@ class Kafka(Cluster):
     def start(self, i: int) -> subprocess.Popen[bytes]:
         home = self.dir / str(i)
         line = self.command("kafka.Kafka", home / "server.properties")
-        line[1:1] = ["-Xms1g", "-Xmx1g", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20",
-                     "-XX:InitiatingHeapOccupancyPercent=35"]
+        # With smaller regions, each request of 1 MB would be a humongous allocation.
+        line[1:1] = ["-Xms1g", "-Xmx3g", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20",
+                     "-XX:InitiatingHeapOccupancyPercent=35", "-XX:G1HeapRegionSize=16M"]
         with open(home / "out.log", "a", encoding="utf-8") as out:
             return subprocess.Popen(line, stdout=out, stderr=out)
 
     def pids(self) -> list[int]:
         return [child.pid for child in self.children if child.poll() is None]
 
-    def topics(self, *words: object, check: bool = True) -> str:
-        return self.java("org.apache.kafka.tools.TopicCommand", "--bootstrap-server",
-                         self.bootstrap, *words, check=check)
-
     def create(self, topic: str, partitions: int, replicas: int, flushes: bool) -> None:
-        extra = ["--config", "flush.messages=1"] if flushes else []
+        endpoints = self.bootstrap.split(",")
+        configs = {"flush.messages": 1} if flushes else {}
         # It refuses more than that at once.
         steps = [*range(5000, partitions, 5000), partitions]
-        self.topics("--create", "--topic", topic, "--partitions", steps[0],
-                    "--replication-factor", replicas, *extra)
+        wait_for(f"creating {topic}", 60,
+                 lambda: kafka_admin.create_topic(endpoints[0], topic, steps[0], replicas, configs))
         for step in steps[1:]:
-            self.topics("--alter", "--topic", topic, "--partitions", step)
+            if not kafka_admin.add_partitions(endpoints[0], topic, step):
+                raise SystemExit(f"Kafka does not grow {topic} to {step} partitions")
+        wait_for(f"the replicas of {topic}", 300,
+                 lambda: len(self.paths_of(topic)) == partitions * replicas)
+        wait_for(f"the leaders of {topic}", 60,
+                 lambda: all(len(leaders_of(topic, each)) == partitions for each in endpoints))
 
     def delete(self, topic: str) -> None:
-        self.topics("--delete", "--topic", topic, check=False)
+        wait_for(f"deleting {topic}", 60,
+                 lambda: kafka_admin.delete_topic(self.bootstrap.split(",")[0], topic))
+
+    def paths_of(self, topic: str) -> list[pathlib.Path]:
+        return list(self.dir.glob(f"*/data/{topic}-[0-9]*"))
 
     def kill(self, kafka_endpoint: str) -> None:
         child = self.children[self.bootstrap.split(",").index(kafka_endpoint)]
@@ -269,6 +368,15 @@ class Kafka(Cluster):
     def kill_busiest(self) -> None:
         # All lead alike; the last one is no worse than another.
         self.kill(self.bootstrap.split(",")[-1])
+
+    def kill_leader(self, topic: str, with_controller: bool) -> None:
+        endpoints = self.bootstrap.split(",")
+        controller = endpoints[kafka_admin.active_controller(endpoints[0])]
+        victims = [each for each in leaders_of(topic, endpoints[0])
+                   if (each == controller) == with_controller]
+        if not victims:
+            raise SystemExit(f"the leaders of {topic} are not spread over the brokers")
+        self.kill(victims[0])
 
     def restart_killed(self) -> None:
         for i, child in enumerate(self.children):
@@ -280,12 +388,8 @@ class Kafka(Cluster):
 
     def sees_all(self, endpoint: str) -> bool:
         """Whether that broker knows of all others, and of no replica that is out of sync."""
-        done = subprocess.run(["kcat", "-L", "-J", "-m", "2", "-b", endpoint],
-                              capture_output=True, text=True, check=False)
-        if done.returncode != 0:
-            return False
-        seen = json.loads(done.stdout)
-        return len(seen["brokers"]) == self.nodes and all(
+        seen = describe_cluster(endpoint)
+        return seen is not None and len(seen["brokers"]) == self.nodes and all(
             len(partition["isrs"]) == len(partition["replicas"])
             for topic in seen["topics"] for partition in topic["partitions"])
 

@@ -42,6 +42,8 @@ class SecuredWeir(clusters.Weir):
         self.dir = folder / "weir"
         self.dir.mkdir()
         self.bin = bin_folder
+        self.nodes = 1
+        self.topic_ids = {}
         self.endpoints = sasl_endpoints()
         addresses = [f"{HOST}:{port}" for port in clusters.free_ports(4)]
         controller, internal, self.bootstrap, self.kafka_bootstrap = addresses
