@@ -1,74 +1,59 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Records in and out of Weir and of Kafka, in turns on this machine, as one table with ratios.
+"""Records in and out of Weir, of a warm Kafka and of the floor, in turns, as one table.
 
 Needs Python 3, kcat, Java 17, Maven and its registry (for Kafka), and an optimised build:
-  bazel build --config=opt //cli:weir //controller //storage //bench/records:load
+  bazel build --config=opt //cli:weir //controller //storage //bench/records:load \\
+    //bench/lean //bench/floor
 
-  bench/records/records.py                     all rows, 5 rounds of 20 s each
+  bench/records/records.py --json run.json --chart run.svg     the published run
   bench/records/records.py --rows latency      those whose name has this in it (a regex)
+  bench/records/records.py --rows .            all rows, also those that the published run omits
   bench/records/records.py --only weir         without Kafka
   bench/records/records.py --client weir       Weir's rows by its own client, over gRPC
   bench/records/records.py --beside OTHER-BIN  another build of Weir in Kafka's place
+  bench/records/records.py --soak-flush 1800   list the pauses of a long load in flush
 """
 
 import argparse
 import contextlib
-import dataclasses
 import itertools
-import os
 import pathlib
 import re
 import resource
 import statistics
+import sys
 import tempfile
-from collections.abc import Callable, Iterator
+import time
+from collections.abc import Iterator
 
+import chart
 import clusters
-from rounds import Figures, Rounds
+import report
+import soak
+import turns
+from rounds import Rounds
+from rows import ROWS, SOAK, Row
 
 
-@dataclasses.dataclass(frozen=True)
-class Row:
-    name: str
-    nodes: int
-    one_round: Callable[[Rounds], Figures]
-    # Other rows go on with the clusters of the row before, whose Java is warm.
-    needs_fresh_clusters: bool = False
-    # A second round would find what the first has left.
-    is_run_once: bool = False
-    needs_kafka_client: bool = False
-
-
-ROWS = [
-    Row("one node, 1 KB, acks=all, cache", 1, lambda on: on.fill(1, 1)),
-    Row("one node, 100 bytes, acks=all, cache", 1, lambda on: on.fill(1, 1, record_bytes=100)),
-    Row("read from the start, 1 KB, one node", 1, Rounds.read),
-    Row("three nodes, 6 partitions, 1 KB, acks=all, cache", 3, lambda on: on.fill(6, 3)),
-    Row("three nodes, Weir flushing, Kafka not", 3, lambda on: on.fill(6, 3, flushes=on.is_weir)),
-    Row("latency at 2,000/s, three nodes, cache", 3, lambda on: on.pace(6)),
-    Row("latency at 2,000/s, three nodes, Weir flushing, Kafka not", 3,
-        lambda on: on.pace(6, flushes=on.is_weir)),
-    Row("latency at 2,000/s, three nodes, both flushing", 3, lambda on: on.pace(6, flushes=True)),
-    Row("latency from producer to consumer at 2,000/s, three nodes, cache", 3,
-        lambda on: on.pace(6, end_to_end=True), needs_kafka_client=True),
-    Row("kill -9 of a leader", 3, Rounds.kill),
-    # Weir makes a partition's folder with its first record: they are busy once all have one.
-    Row("latency at 10,000/s, 1,000 partitions, Weir flushing, Kafka not", 3,
-        lambda on: on.pace(1000, flushes=on.is_weir, rate=10_000, warm_seconds=8)),
-    Row("memory of three nodes after 1 GB", 3, Rounds.memory, needs_fresh_clusters=True,
-        is_run_once=True),
-    Row("idle connections, one node", 1, Rounds.idle, needs_fresh_clusters=True, is_run_once=True,
-        needs_kafka_client=True),
-    Row("kill -9 and restart with 10,000 partitions", 1, Rounds.restart, needs_fresh_clusters=True),
-]
-SOAK = Row("soak", 3, Rounds.soak, is_run_once=True)
+def clients_of(row: Row, choice: str) -> list[str]:
+    if row.fixed_client:
+        return [row.fixed_client]
+    if choice == "weir":
+        return [] if row.needs_kafka_client else ["weir"]
+    possible = ["lean", "kafka"] if row.has_lean_client else ["kafka"]
+    return [client for client in possible if choice in (client, "both")]
 
 
 class Bench:
     def __init__(self, options: argparse.Namespace) -> None:
         self.options = options
-        self.peers = [options.only] if options.only else ["weir", "kafka"]
+        self.results: list[report.Result] = []
+        self.start = time.monotonic()
+
+    def peers_of(self, row: Row) -> list[str]:
+        possible = ["weir"] if row.is_weir_only else ["weir", "kafka"]
+        return [peer for peer in possible if self.options.only in (None, peer)]
 
     @contextlib.contextmanager
     def frozen(self, peer: str, nodes: int) -> Iterator[Rounds]:
@@ -77,7 +62,7 @@ class Bench:
         with tempfile.TemporaryDirectory(prefix="weir-records-") as name:
             folder = pathlib.Path(name)
             cluster = (clusters.Weir(folder, nodes, build.resolve()) if build
-                       else clusters.Kafka(folder, nodes, clusters.jars()))
+                       else clusters.Kafka(folder, nodes, clusters.jars(), clusters.KAFKA_TUNING))
             cluster.freeze()
             try:
                 yield Rounds(cluster, self.options)
@@ -85,36 +70,41 @@ class Bench:
                 cluster.thaw()
                 cluster.stop()
 
-    @staticmethod
-    def take_turn(row: Row, on: Rounds) -> Figures:
-        on.cluster.thaw()
-        try:
-            on.cluster.healthy()
-            return row.one_round(on)
-        finally:
-            on.cluster.freeze()
-            # What one has left in the page cache is not written at the other's cost.
-            os.sync()
-
     def run_row(self, row: Row, standing: dict[str, Rounds]) -> None:
-        count = 1 if row.is_run_once else self.options.rounds + 1
-        rounds = [{peer: self.take_turn(row, on) for peer, on in standing.items()}
-                  for _ in range(count)]
-        # The first round warms the machine's memory, and is not counted.
-        counted = rounds[1:] or rounds
-        for key in counted[0][self.peers[0]]:
-            show(row.name, key, {peer: [each[peer][key] for each in counted] for peer in standing})
+        for index, client in enumerate(clients_of(row, self.options.client)):
+            taken = turns.Turns(row, client, self.options)
+            for peer in self.peers_of(row):
+                taken.take(peer, standing[peer])
+            if index > 0:
+                taken.result.floors = self.results[-1].floors
+            elif not self.options.no_floor:
+                taken.measure_floor()
+            if self.options.beside:
+                taken.result.aims = ()
+            self.publish(taken.result)
+
+    def publish(self, result: report.Result) -> None:
+        self.results.append(result)
+        for line in report.lines(result):
+            print(line, flush=True)
+        print(f"{time.monotonic() - self.start:4.0f} s: {result.row}", file=sys.stderr)
+        if self.options.json:
+            report.save(self.options.json, vars(self.options), self.results)
+        if self.options.chart:
+            self.options.chart.write_text(chart.draw(self.results))
 
     def run(self, rows: list[Row]) -> None:
-        other = "the other build" if self.options.beside else "Kafka 4.4.0"
-        print(f"| what | | Weir | {other} | ratio |\n|---|---|--:|--:|--:|", flush=True)
-        for (nodes, _), together in itertools.groupby(
+        print(report.header("The other build") if self.options.beside else report.header())
+        for (nodes, _), group in itertools.groupby(
                 rows, lambda row: (row.nodes, row.needs_fresh_clusters and row.name)):
+            together = list(group)
+            peers = dict.fromkeys(peer for row in together for peer in self.peers_of(row))
             with contextlib.ExitStack() as stack:
-                standing = {peer: stack.enter_context(self.frozen(peer, nodes))
-                            for peer in self.peers}
+                standing = {peer: stack.enter_context(self.frozen(peer, nodes)) for peer in peers}
                 for row in together:
                     self.run_row(row, standing)
+        for note in report.notes(self.results):
+            print(note)
 
 
 def show(name: str, key: str, by_peer: dict[str, list[float]]) -> None:
@@ -138,13 +128,21 @@ def pattern(text: str) -> re.Pattern[str]:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--rounds", type=int, default=5)
-    parser.add_argument("--seconds", type=float, default=20)
-    parser.add_argument("--rows", type=pattern, default="",
-                        help="only rows whose name this regular expression finds")
+    turns.add_options(parser)
+    parser.add_argument("--rows", type=pattern,
+                        help="the rows whose name this regular expression finds; by default "
+                        "those of the published run")
     parser.add_argument("--only", choices=["weir", "kafka"])
-    parser.add_argument("--client", choices=["kafka", "weir"], default="kafka",
-                        help="who loads Weir; kafka: librdkafka, as it loads Kafka")
+    parser.add_argument("--client", choices=["both", "lean", "kafka", "weir"], default="both",
+                        help="kafka: librdkafka; both: the lean client too; weir: Weir's own "
+                        "client for Weir, and librdkafka for Kafka")
+    parser.add_argument("--connections", type=int, default=2,
+                        help="of the lean producer to each leader; Kafka works on one request of "
+                        "a connection at a time")
+    parser.add_argument("--no-floor", action="store_true")
+    parser.add_argument("--json", type=pathlib.Path, metavar="FILE",
+                        help="write every round's figures here, after each row")
+    parser.add_argument("--chart", type=pathlib.Path, metavar="FILE", help="write an SVG here")
     parser.add_argument("--bin", type=pathlib.Path, default=clusters.ROOT / "bazel-bin")
     parser.add_argument("--beside", type=pathlib.Path,
                         help="the bazel-bin of another build of Weir, to run in Kafka's place")
@@ -152,14 +150,25 @@ def main() -> None:
                         help="with a pace: how long a batch waits for company at most; the clients' "
                         "own 5 would be most of what is measured")
     parser.add_argument("--soak", type=float, default=0, help="instead: one load for so many seconds")
+    parser.add_argument("--soak-flush", type=float, default=0, metavar="SECONDS",
+                        help="instead: saturate three Weir nodes in flush, and list the pauses")
     options = parser.parse_args()
-    rows = [row for row in ROWS if options.rows.search(row.name)
-            and (options.client == "kafka" or not row.needs_kafka_client)]
-    if not rows:
-        parser.error("--rows finds none of:\n  " + "\n  ".join(row.name for row in ROWS))
     _, files_max = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
-    Bench(options).run([SOAK] if options.soak else rows)
+    if options.soak_flush:
+        soak.run(options)
+        return
+    bench = Bench(options)
+    named = [row for row in ROWS
+             if (options.rows.search(row.name) if options.rows else row.is_default)]
+    rows = [row for row in ([SOAK] if options.soak else named)
+            if clients_of(row, options.client) and bench.peers_of(row)]
+    if not rows:
+        parser.error("--rows, --client and --only leave none of:\n  "
+                     + "\n  ".join(row.name for row in ROWS))
+    bench.run(rows)
+    if any(result.failures for result in bench.results):
+        raise SystemExit("some rounds failed")
 
 
 if __name__ == "__main__":

@@ -27,7 +27,10 @@ from typing import Any
 
 import clusters
 import records
-from rounds import Figures, Rounds
+import report
+import turns
+from rounds import THROUGHPUT, Figures, Rounds
+from rows import Row
 from secured_clusters import (
     MECHANISM,
     PASSWORD,
@@ -121,7 +124,8 @@ class SecuredRounds(Rounds):
             "sasl.username": USER,
             "sasl.password": PASSWORD,
         }
-        flags["settings"] = ",".join(f"{key}={value}" for key, value in settings.items())
+        pairs = [f"{key}={value}" for key, value in settings.items()]
+        flags["settings"] = ",".join(filter(None, [*pairs, flags.get("settings")]))
         return super().begin_load(topic, mode, **flags)
 
     def read(self) -> Figures:
@@ -183,10 +187,10 @@ def secured(one_round: Callable[[SecuredRounds], Figures]) -> Callable[[Rounds],
 
 # Memory comes first, before freed buffers of other rows can be reused.
 ROWS = [
-    records.Row("idle connections, logged in", 1, secured(SecuredRounds.idle), is_run_once=True),
-    records.Row("produce, 1 KB, acks=all, cache", 1, lambda on: on.fill(1, 1)),
-    records.Row("read from the start, 1 KB", 1, secured(SecuredRounds.read)),
-    records.Row("2,000 records/s beside 100 logins/s", 1, secured(SecuredRounds.logins)),
+    Row("idle connections, logged in", 1, secured(SecuredRounds.idle), is_run_once=True),
+    Row("produce, 1 KB, acks=all, cache", 1, lambda on: on.fill(1, 1), steady_figure=THROUGHPUT),
+    Row("read from the start, 1 KB", 1, secured(SecuredRounds.read), steady_figure=THROUGHPUT),
+    Row("2,000 records/s beside 100 logins/s", 1, secured(SecuredRounds.logins)),
 ]
 
 
@@ -202,12 +206,21 @@ def admit_user(tools: clusters.Kafka, cluster: clusters.Cluster) -> None:
     tools.java("org.apache.kafka.tools.AclCommand", *server, "--add", *rule)
 
 
+def measure(row: Row, standing: dict[str, Rounds], options: argparse.Namespace) -> report.Result:
+    taken = turns.Turns(row, "kafka", options)
+    for peer, on in standing.items():
+        taken.take(peer, on)
+    for line in report.lines(taken.result):
+        print(line, flush=True)
+    return taken.result
+
+
 def run(options: argparse.Namespace, stack: contextlib.ExitStack) -> None:
     folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="weir-secured-")))
     certs = issue_certificates(folder, options.bin.resolve())
     weir = SecuredWeir(folder, options.bin.resolve(), certs)
     stack.callback(weir.stop)
-    kafka = SecuredKafka(folder, certs)
+    kafka = SecuredKafka(folder, certs, clusters.KAFKA_TUNING)
     stack.callback(kafka.stop)
     (folder / "unrelated").mkdir()
     unrelated = SecuredWeir(folder / "unrelated", options.bin.resolve(), certs)
@@ -220,18 +233,19 @@ def run(options: argparse.Namespace, stack: contextlib.ExitStack) -> None:
         cluster.freeze()
         if options.only in (None, name):
             standing[name] = SecuredRounds(cluster, options, certs, unrelated)
-    print("| what | | Weir | Kafka 4.4.0 | ratio |\n|---|---|--:|--:|--:|", flush=True)
-    for row in ROWS:
-        if options.rows.search(row.name):
-            records.Bench(options).run_row(row, standing)
+    print(report.header(), flush=True)
+    results = [measure(row, standing, options) for row in ROWS if options.rows.search(row.name)]
+    for note in report.notes(results):
+        print(note)
+    if any(result.failures for result in results):
+        raise SystemExit("some rounds failed")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("--rounds", type=int, default=5)
-    parser.add_argument("--seconds", type=float, default=20)
+    turns.add_options(parser)
     parser.add_argument("--rows", type=records.pattern, default="", help="a regular expression")
     parser.add_argument("--only", choices=["weir", "kafka"])
     parser.add_argument("--bin", type=pathlib.Path, default=clusters.ROOT / "bazel-bin")

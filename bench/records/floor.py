@@ -1,0 +1,66 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs bench/floor in the place of a cluster."""
+
+import dataclasses
+import pathlib
+import subprocess
+
+import clusters
+
+
+@dataclasses.dataclass(frozen=True)
+class Variant:
+    is_direct: bool
+    # 0 is never, and 1 is every write.
+    sync_bytes: int = 0
+
+    @property
+    def syncs_in_background(self) -> bool:
+        return self.sync_bytes > 1
+
+
+BUFFERED = (Variant(is_direct=False),)
+UNSYNCED = (Variant(is_direct=False), Variant(is_direct=True))
+FLUSHED = (Variant(is_direct=False, sync_bytes=1), Variant(is_direct=True, sync_bytes=1))
+# Weir also syncs `cache` topics in the background, so the disk's sustained rate can be its limit.
+BACKGROUND_SYNC_MIB = 32
+SUSTAINED = (Variant(is_direct=True, sync_bytes=BACKGROUND_SYNC_MIB << 20),)
+
+
+class Floor(clusters.Brokers):
+    """All nodes are one process. Every topic exists, with the partitions given here."""
+
+    def __init__(
+        self, folder: pathlib.Path, build: pathlib.Path, nodes: int, variant: Variant
+    ) -> None:
+        self.dir = folder
+        self.nodes = nodes
+        self.partitions = clusters.usual_partitions(nodes)
+        command = [
+            str(build / "bench" / "floor" / "floor"),
+            f"--data={folder}",
+            f"--nodes={nodes}",
+            f"--partitions={self.partitions}",
+            f"--direct={variant.is_direct}",
+            f"--sync_bytes={variant.sync_bytes}",
+        ]
+        self.child = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
+        assert self.child.stdout
+        self.bootstrap = self.kafka_bootstrap = self.child.stdout.readline().strip()
+
+    def pids(self) -> list[int]:
+        return [self.child.pid]
+
+    def create(self, topic: str, partitions: int, replicas: int, flushes: bool) -> None:
+        assert (partitions, replicas) == (self.partitions, self.nodes)
+
+    def delete(self, topic: str) -> None:
+        for path in self.paths_of(topic):
+            path.unlink()
+
+    def paths_of(self, topic: str) -> list[pathlib.Path]:
+        return list(self.dir.glob(f"{topic}-*"))
+
+    def stop(self) -> None:
+        self.child.kill()
+        self.child.communicate()

@@ -1,0 +1,218 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The rows of records.py: what each runs, its floor and its aims."""
+
+import dataclasses
+from collections.abc import Callable
+
+import floor
+import rounds
+from report import Aim
+from rounds import CPU_PER_GB, CPU_PER_REQUEST, THROUGHPUT, Figures, Rounds
+
+
+@dataclasses.dataclass(frozen=True)
+class Row:
+    name: str
+    nodes: int
+    one_round: Callable[[Rounds], Figures]
+    # Kafka is warm when this figure is steady. Without one, the row needs no warm-up.
+    steady_figure: str | None = None
+    # Whether the lean client runs it too. The aims are then for that client.
+    has_lean_client: bool = False
+    floors: tuple[floor.Variant, ...] = ()
+    aims: tuple[Aim, ...] = ()
+    # Other rows continue with the clusters of the row before, whose JVMs are warm.
+    needs_fresh_clusters: bool = False
+    # A second round would find what the first has left.
+    is_run_once: bool = False
+    needs_kafka_client: bool = False
+    is_weir_only: bool = False
+    # The row chooses its client itself.
+    fixed_client: str | None = None
+    # A round takes Kafka half a minute, so it runs a third as many.
+    is_slow_for_kafka: bool = False
+    # Other rows run only if --rows selects them, so that a full run takes under 15 minutes.
+    is_default: bool = True
+
+    def aims_for(self, client: str) -> tuple[Aim, ...]:
+        if client == "weir":
+            return ()
+        return (
+            (Aim(THROUGHPUT, at_least=1),)
+            if self.has_lean_client and client != "lean"
+            else self.aims
+        )
+
+
+def throughput(
+    name: str,
+    nodes: int,
+    one_round: Callable[[Rounds], Figures],
+    floors: tuple[floor.Variant, ...],
+    *aims: Aim,
+    needs_kafka_client: bool = False,
+) -> Row:
+    return Row(
+        name,
+        nodes,
+        one_round,
+        steady_figure=THROUGHPUT,
+        has_lean_client=True,
+        floors=floors,
+        aims=aims,
+        needs_kafka_client=needs_kafka_client,
+    )
+
+
+def latency(
+    name: str,
+    one_round: Callable[[Rounds], Figures],
+    floors: tuple[floor.Variant, ...],
+    *aims: Aim,
+    is_default: bool = True,
+) -> Row:
+    # A p99 varies by more than the warm-up's tolerance even when the JVM is warm.
+    return Row(
+        name,
+        3,
+        one_round,
+        steady_figure=CPU_PER_REQUEST,
+        floors=floors,
+        aims=aims,
+        is_default=is_default,
+    )
+
+
+def failover(name: str, with_controller: bool, ratio_max: float) -> Row:
+    return Row(
+        name,
+        3,
+        lambda on: on.kill(with_controller),
+        aims=(Aim(rounds.LONGEST_WAIT, at_most=ratio_max),),
+        is_slow_for_kafka=True,
+    )
+
+
+# Memory is measured before the warm-up fills the heap. Kills come last: they leave a cold JVM.
+ROWS = [
+    Row(
+        "idle connections, one node",
+        1,
+        Rounds.idle,
+        is_run_once=True,
+        needs_kafka_client=True,
+    ),
+    throughput(
+        "one node, 1 KB, acks=all, cache",
+        1,
+        lambda on: on.fill(1, 1),
+        floor.UNSYNCED + floor.SUSTAINED,
+        Aim(THROUGHPUT, at_least=2.5),
+        Aim(CPU_PER_GB, at_most=0.2),
+        Aim(CPU_PER_GB, at_most=1.5, relative_to="floor"),
+    ),
+    throughput(
+        "one node, 100 bytes, acks=all, cache",
+        1,
+        lambda on: on.fill(1, 1, record_bytes=100),
+        floor.UNSYNCED + floor.SUSTAINED,
+        Aim(THROUGHPUT, at_least=2),
+        Aim(CPU_PER_GB, at_most=0.3),
+    ),
+    throughput(
+        "one node, 1 KB of JSON in zstd batches, cache",
+        1,
+        Rounds.fill_compressed,
+        floor.UNSYNCED,
+        Aim(THROUGHPUT, at_least=1.5),
+        Aim(CPU_PER_GB, at_most=0.6),
+        needs_kafka_client=True,
+    ),
+    throughput(
+        "read from the start, 1 KB, one node",
+        1,
+        Rounds.read,
+        floor.BUFFERED,
+        Aim(THROUGHPUT, at_least=1.5),
+        Aim(CPU_PER_GB, at_most=0.5),
+    ),
+    throughput(
+        "read old data beside producers, 1 KB, one node",
+        1,
+        Rounds.catch_up,
+        floor.UNSYNCED,
+        needs_kafka_client=True,
+    ),
+    Row(
+        "4 threads against 1, one directory, 64 partitions",
+        1,
+        Rounds.threads,
+        aims=(
+            Aim(rounds.BUSIEST_THREAD, at_most=35, relative_to=None),
+            Aim(rounds.THREADS_CPU_RATIO, at_most=1.15, relative_to=None),
+        ),
+        is_weir_only=True,
+        fixed_client="lean",
+    ),
+    Row("memory of three nodes after 1 GB", 3, Rounds.memory, is_run_once=True),
+    throughput(
+        "three nodes, 6 partitions, 1 KB, acks=all, cache",
+        3,
+        lambda on: on.fill(6, 3),
+        floor.UNSYNCED + floor.SUSTAINED,
+        Aim(THROUGHPUT, at_least=4),
+        Aim(CPU_PER_GB, at_most=0.15),
+    ),
+    throughput(
+        "three nodes, Weir flushing, Kafka not",
+        3,
+        Rounds.fill_flushing,
+        floor.FLUSHED,
+        Aim(THROUGHPUT, at_least=3.5),
+        Aim(rounds.WRITE_AMPLIFICATION, at_most=1.2, relative_to=None),
+    ),
+    latency(
+        "latency at 2,000/s, three nodes, cache",
+        lambda on: on.pace(6),
+        floor.BUFFERED,
+        Aim("p99 ms", at_most=0.02),
+    ),
+    latency(
+        "latency at 2,000/s, three nodes, Weir flushing, Kafka not",
+        lambda on: on.pace(6, flushes=on.is_weir),
+        floor.FLUSHED,
+        Aim("p99 ms", at_most=0.05),
+    ),
+    latency(
+        "latency at 2,000/s, three nodes, both flushing",
+        lambda on: on.pace(6, flushes=True),
+        floor.FLUSHED,
+        is_default=False,
+    ),
+    Row(
+        "latency from producer to consumer at 2,000/s, three nodes, cache",
+        3,
+        lambda on: on.pace(6, end_to_end=True),
+        steady_figure=CPU_PER_REQUEST,
+        needs_kafka_client=True,
+        is_default=False,
+    ),
+    # Weir creates a partition's directory with its first record, which the first seconds cover.
+    Row(
+        "latency at 10,000/s, 1,000 partitions, Weir flushing, Kafka not",
+        3,
+        lambda on: on.pace(1000, flushes=on.is_weir, rate=10_000, warm_seconds=8),
+        steady_figure=CPU_PER_REQUEST,
+        is_default=False,
+    ),
+    failover("kill -9 of a leader", with_controller=False, ratio_max=0.03),
+    failover("kill -9 of a leader and the active controller", with_controller=True, ratio_max=0.05),
+    Row(
+        "kill -9 and restart with 10,000 partitions",
+        1,
+        Rounds.restart,
+        needs_fresh_clusters=True,
+        is_default=False,
+    ),
+]
+SOAK = Row("soak", 3, Rounds.soak, is_run_once=True)
