@@ -151,10 +151,10 @@ class Machine {
     model.before = model.now;
     model.before->durable = std::min(model.now.durable, least);
   }
-  Callback<void(Result<void>)> EndOfChange(Model& model) {
-    return [&model](Result<void> result) {
+  Callback<void(Result<void>)> EndOfChange(Model& model, bool syncs = true) {
+    return [&model, syncs](Result<void> result) {
       ASSERT_TRUE(result) << result.error();
-      model.now.durable = model.log->end().value();
+      model.now.durable = (syncs ? model.log->end() : model.log->durable()).value();
       model.before.reset();
     };
   }
@@ -162,7 +162,8 @@ class Machine {
     const int64_t end = Draw(model.log->start().value(), model.log->end().value());
     BeginChange(model, end);
     model.now.values.resize(static_cast<size_t>(end - model.now.first));
-    model.log->Truncate(Offset(end), EndOfChange(model));
+    // A truncation that removes nothing does not sync either.
+    model.log->Truncate(Offset(end), EndOfChange(model, Offset(end) < model.log->end()));
   }
   void Restart(Model& model) {
     const int64_t start = Draw(0, 100);
@@ -246,7 +247,7 @@ TEST(JournalCrash, AfterEveryStepLosesNothingDurable) {
 }
 
 TEST(JournalCrash, LifeAfterLifeLosesNothingDurable) {
-  for (uint64_t seed = 1; seed <= 60; ++seed) {
+  for (uint64_t seed = 1; seed <= 240; ++seed) {
     Machine machine(seed, 1 + seed % 8);
     for (int life = 0; life < 12; ++life) {
       ASSERT_EQ(machine.Open(), "") << "seed " << seed << " life " << life;
