@@ -3,7 +3,10 @@
 package main
 
 import (
+	"bufio"
+	"encoding/json"
 	"fmt"
+	"os"
 	"slices"
 	"sync"
 	"syscall"
@@ -46,14 +49,25 @@ func repeat(span time.Duration, one work) []time.Duration {
 	return slices.Concat(took...)
 }
 
-func measure(warmUp time.Duration, one work) figures {
+// Runs a round for each line of standard input, with the same clients.
+func measure(warmUp time.Duration, one work) {
 	repeat(warmUp, one)
-	fmt.Println("measuring")
+	watchdog.Stop()
+	fmt.Println("ready")
+	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); watchdog.Stop() {
+		watchdog.Reset(measured() + patience)
+		check(json.NewEncoder(os.Stdout).Encode(round(one)))
+	}
+	watchdog.Reset(patience)
+}
+
+func round(one work) figures {
 	began, cpuBefore := time.Now(), cpuTime()
 	took := repeat(measured(), one)
 	span, cpu := time.Since(began).Seconds(), (cpuTime() - cpuBefore).Seconds()
 	slices.Sort(took)
 	ms := func(percent int) float64 { return took[(len(took)-1)*percent/100].Seconds() * 1000 }
 	return figures{"a second": float64(len(took)) / span, "client's cores": cpu / span,
+		"count":  float64(len(took)),
 		"p50 ms": ms(50), "p99 ms": ms(99), "longest ms": ms(100)}
 }

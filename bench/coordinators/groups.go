@@ -52,7 +52,7 @@ func (c *committer) commit() {
 	check(err)
 }
 
-func commit() figures {
+func commit() {
 	group := make([]*committer, *clients)
 	for i := range group {
 		group[i] = newCommitter()
@@ -71,13 +71,13 @@ func commit() figures {
 			commits[i] = newLeanCommitter(each).commit
 		}
 	}
-	return measure(time.Second, func(i int) time.Duration { return timed(commits[i]) })
+	measure(time.Second, func(i int) time.Duration { return timed(commits[i]) })
 }
 
 // From a client that has no connection yet to the first record of a new group.
-func join() figures {
+func join() {
 	check(connect().ProduceSync(always, kgo.StringRecord("first")).FirstErr())
-	return measure(0, func(int) time.Duration {
+	measure(0, func(int) time.Duration {
 		began := time.Now()
 		client := member(fmt.Sprint(*name, "-", began.UnixNano()))
 		defer client.Close()

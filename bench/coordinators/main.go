@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// The load of coordinators.py, by franz-go. It prints a line when it begins to measure, and its
-// figures as JSON when it is done.
+// The load of coordinators.py, by franz-go. It prints a line when its clients are ready. For each
+// line of standard input it then runs a round, and prints its figures as JSON.
 package main
 
 import (
 	"context"
-	"encoding/json"
 	"flag"
 	"log"
-	"os"
 	"runtime/debug"
 	"strings"
 	"time"
@@ -23,13 +21,16 @@ var (
 	topic      = flag.String("topic", "", "with a partition for each member, and three at least")
 	name       = flag.String("name", "", "of the group, or how transactional ids begin")
 	clients    = flag.Int("clients", 1, "how many work at once")
-	seconds    = flag.Float64("seconds", 5, "how long to measure")
+	seconds    = flag.Float64("seconds", 5, "the length of a round")
 	usesKip848 = flag.Bool("kip848", false, "whether the coordinator assigns")
 	isLean     = flag.Bool("lean", false, "whether commits bypass franz-go's consumer")
 	endures    = flag.Bool("endures", false, "whether a commit that fails is tried again")
 )
 
+const patience = 2 * time.Minute
+
 var always = context.Background()
+var watchdog = time.AfterFunc(patience, func() { log.Fatal("the cluster does not answer") })
 
 func check(err error) {
 	if err != nil {
@@ -52,10 +53,9 @@ func connect(options ...kgo.Opt) *kgo.Client {
 func main() {
 	flag.Parse()
 	debug.SetGCPercent(800)
-	time.AfterFunc(measured()+2*time.Minute, func() { log.Fatal("the cluster does not answer") })
-	modes := map[string]func() figures{"commit": commit, "join": join, "transact": transact}
+	modes := map[string]func(){"commit": commit, "join": join, "transact": transact}
 	if modes[*mode] == nil {
 		log.Fatal("--mode is commit, join or transact")
 	}
-	check(json.NewEncoder(os.Stdout).Encode(modes[*mode]()))
+	modes[*mode]()
 }

@@ -10,13 +10,13 @@ import (
 )
 
 // Transactions of 100 records of 100 bytes, over three partitions. What is timed is their end.
-func transact() figures {
+func transact() {
 	writers := make([]*kgo.Client, *clients)
 	for i := range writers {
 		writers[i] = connect(kgo.TransactionalID(fmt.Sprint(*name, "-", i)), kgo.ManualFlushing())
 	}
 	value := make([]byte, 100)
-	return measure(time.Second, func(i int) time.Duration {
+	measure(time.Second, func(i int) time.Duration {
 		writer := writers[i]
 		check(writer.BeginTransaction())
 		for n := range int32(100) {
