@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "common/records/contents.h"
 #include "common/records/marker.h"
 #include "storage/coordinator/group/records.h"
 #include "storage/kafka/schema/group_records.h"
@@ -143,8 +144,18 @@ State Apply(State state, const records::BatchHeader& header, const Bytes& batch)
   if (auto marker = records::MarkerIn(header, batch.view().substr(records::kHeaderBytes))) {
     ApplyMarker(state, *marker);
   }
-  ForEachRecord(header, batch,
-                [&](std::string_view key, Value value) { ApplyRecord(state, key, value, header); });
+  if (header.is_control()) return state;
+  const auto contents = records::Contents::Of(header, batch);
+  if (!contents) return state;
+  // Each record counts as a batch of its own, so that the state does not depend on how the leader
+  // has joined its decisions into batches.
+  records::BatchHeader alone = header;
+  alone.last_offset_delta = 0;
+  records::RecordReader reader = contents->Records();
+  while (const auto record = reader.Next().value_or(std::nullopt)) {
+    alone.base_offset = record->offset;
+    if (record->key) ApplyRecord(state, *record->key, record->value, alone);
+  }
   return state;
 }
 
