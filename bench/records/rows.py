@@ -31,7 +31,7 @@ class Row:
     fixed_client: str | None = None
     # A round takes Kafka half a minute, so it runs a third as many.
     is_slow_for_kafka: bool = False
-    # Other rows run only if --rows selects them, so that a full run takes under 15 minutes.
+    # Other rows run only if --rows selects them, so that a full run takes under 14 minutes.
     is_default: bool = True
 
     def aims_for(self, client: str) -> tuple[Aim, ...]:
@@ -101,6 +101,7 @@ ROWS = [
         Rounds.idle,
         is_run_once=True,
         needs_kafka_client=True,
+        is_default=False,
     ),
     throughput(
         "one node, 1 KB, acks=all, cache",
@@ -154,7 +155,7 @@ ROWS = [
         is_weir_only=True,
         fixed_client="lean",
     ),
-    Row("memory of three nodes after 1 GB", 3, Rounds.memory, is_run_once=True),
+    Row("memory of three nodes after 1 GB", 3, Rounds.memory, is_run_once=True, is_default=False),
     throughput(
         "three nodes, 6 partitions, 1 KB, acks=all, cache",
         3,
