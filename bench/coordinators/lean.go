@@ -9,6 +9,7 @@ import (
 	"net"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -18,6 +19,7 @@ import (
 // Sends a member's commits on a connection of its own, from one goroutine. franz-go's consumer
 // hands each commit through several goroutines, and then takes more CPU than the brokers.
 type leanCommitter struct {
+	client     *kgo.Client
 	connection net.Conn
 	responses  *bufio.Reader
 	request    kmsg.OffsetCommitRequest
@@ -45,7 +47,7 @@ func newLeanCommitter(member *committer) *leanCommitter {
 	request.Topics = []kmsg.OffsetCommitRequestTopic{
 		{Topic: *topic, Partitions: []kmsg.OffsetCommitRequestTopicPartition{partition}}}
 	connection := dialCoordinator(member.client)
-	return &leanCommitter{connection, bufio.NewReader(connection), request, nil}
+	return &leanCommitter{member.client, connection, bufio.NewReader(connection), request, nil}
 }
 
 func (c *leanCommitter) read(count int) []byte {
@@ -55,7 +57,19 @@ func (c *leanCommitter) read(count int) []byte {
 	return c.buffer
 }
 
+// A broker may move the coordinator to its preferred replica during a round.
 func (c *leanCommitter) commit() {
+	err := c.tryCommit()
+	for ; kerr.IsRetriable(err); err = c.tryCommit() {
+		time.Sleep(20 * time.Millisecond)
+		check(c.connection.Close())
+		c.connection = dialCoordinator(c.client)
+		c.responses.Reset(c.connection)
+	}
+	check(err)
+}
+
+func (c *leanCommitter) tryCommit() error {
 	// A correlation id, and no tagged fields.
 	const responseHeaderBytes = 5
 	c.request.Topics[0].Partitions[0].Offset++
@@ -65,5 +79,5 @@ func (c *leanCommitter) commit() {
 	frame := c.read(int(binary.BigEndian.Uint32(c.read(4))))
 	response := kmsg.OffsetCommitResponse{Version: c.request.Version}
 	check(response.UnsafeReadFrom(frame[responseHeaderBytes:]))
-	check(kerr.ErrorForCode(response.Topics[0].Partitions[0].ErrorCode))
+	return kerr.ErrorForCode(response.Topics[0].Partitions[0].ErrorCode)
 }
