@@ -2,6 +2,7 @@
 #include "common/host/posix/service.h"
 
 #include <glog/logging.h>
+#include <malloc.h>
 #include <sched.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -70,6 +71,20 @@ Result<void> CheckApart(const std::vector<std::string>& folders) {
   return {};
 }
 
+// Each thread allocates from its own arena, which glibc shrinks whenever a few request buffers are
+// free at its top. The next requests would then pay for faulting in and zeroing those pages again.
+// The threads divide the memory budgets, so each keeps less when there are more of them.
+void KeepFreedMemoryInArenas(size_t threads) {
+  constexpr size_t kAllThreadsBytes = 256 << 20;
+  constexpr size_t kThreadBytesMax = 64 << 20;
+  // The highest that glibc accepts. It stops adjusting this itself once the others are set.
+  constexpr int kMmapThresholdBytes = 32 << 20;
+  const auto kept = static_cast<int>(std::min(kAllThreadsBytes / threads, kThreadBytesMax));
+  mallopt(M_MMAP_THRESHOLD, kMmapThresholdBytes);
+  mallopt(M_TOP_PAD, kept);
+  mallopt(M_TRIM_THRESHOLD, kept);
+}
+
 // The soft limit is for programs that cannot deal with more than a thousand; the hard one is the
 // machine's word.
 size_t RaiseFilesMax() {
@@ -89,6 +104,7 @@ size_t RaiseFilesMax() {
 Service::Service(Config config, std::vector<Result<FolderLock>> locks, const std::string& root)
     : config_(std::move(config)), files_max_(RaiseFilesMax()), locks_(std::move(locks)) {
   CHECK_GE(config_.threads, 1u);
+  if (config_.threads > 1) KeepFreedMemoryInArenas(config_.threads);
   const Ports ports = config_.threads > 1 ? Ports::kShared : Ports::kOwn;
   for (size_t i = 0; i < config_.threads; ++i) {
     worlds_.push_back(
