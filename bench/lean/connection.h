@@ -14,10 +14,16 @@
 
 namespace weir::bench {
 
+// An empty field turns its part off.
+struct Security {
+  std::string ca_file;
+  std::string user;
+  std::string password;
+};
+
 class Connection {
  public:
-  Connection(const Address& broker, std::string topic)
-      : socket_(Socket::Connect(broker)), topic_(std::move(topic)) {}
+  Connection(const Address& broker, std::string topic, const Security& security);
 
   // See DecodeMetadataResponse.
   std::vector<Address> Leaders();

@@ -17,6 +17,9 @@
 
 DEFINE_string(bootstrap, "", "A broker, as host:port. Of a list, the first is used.");
 DEFINE_string(topic, "", "An existing topic.");
+DEFINE_string(tls_ca, "", "The authority of the brokers' certificates. Empty: no TLS.");
+DEFINE_string(sasl_user, "", "Log in as this user with SASL PLAIN. Empty: no login.");
+DEFINE_string(sasl_password, "", "The password of that user, who should exist only for the test.");
 DEFINE_string(mode, "fill", "fill: produce at full speed; pace: produce at --rate; read: fetch.");
 DEFINE_double(seconds, 3, "How long to run.");
 DEFINE_int64(bytes, 0, "With fill: stop after this many bytes instead of after --seconds.");
@@ -143,7 +146,8 @@ void Measure() {
   const PrebuiltBatch batch(FLAGS_record_bytes, FLAGS_mode == "fill" ? FLAGS_batch_bytes : 0,
                             ChosenCompression());
   const std::vector<Route> routes =
-      FindRoutes(Address::Parse(FLAGS_bootstrap.substr(0, FLAGS_bootstrap.find(','))), FLAGS_topic);
+      FindRoutes(Address::Parse(FLAGS_bootstrap.substr(0, FLAGS_bootstrap.find(','))), FLAGS_topic,
+                 {FLAGS_tls_ca, FLAGS_sasl_user, FLAGS_sasl_password});
   const std::clock_t cpu_start = std::clock();
   const Run run{.batch = batch, .connections = std::ssize(routes) * FLAGS_connections};
   const Tally tally = RunOnAllConnections(modes.at(FLAGS_mode), run, routes);

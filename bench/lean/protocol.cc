@@ -92,6 +92,21 @@ class FrameParser {
 
 }  // namespace
 
+std::array<std::string, 2> EncodePlainLogin(std::string_view user, std::string_view password) {
+  constexpr int16_t kSaslHandshake = 17;
+  constexpr int16_t kSaslAuthenticate = 36;
+  const auto header = [](int16_t api) {
+    FrameWriter out;
+    out.Int16(api).Int16(/*version=*/1).Int32(/*correlation_id=*/0).String("lean");
+    return out;
+  };
+  const std::string token = '\0' + std::string(user) + '\0' + std::string(password);
+  return {header(kSaslHandshake).String("PLAIN").Finish(),
+          header(kSaslAuthenticate).Size(token.size()).Finish(token.size()) + token};
+}
+
+int16_t DecodeLoginResponse(std::string_view frame) { return FrameParser(frame, 0).Int16(); }
+
 std::string EncodeRequest(const Request& request) {
   FrameWriter out;
   out.Int16(std::to_underlying(request.api)).Int16(VersionOf(request.api));

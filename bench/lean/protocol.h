@@ -4,6 +4,7 @@
 // part of what is measured.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <span>
 #include <string>
@@ -55,6 +56,10 @@ struct FetchResult {
 
 std::string EncodeRequest(const Request& request);
 Request DecodeRequest(std::string_view frame);
+
+// The two requests of a login with SASL PLAIN. Both responses begin with an error code.
+std::array<std::string, 2> EncodePlainLogin(std::string_view user, std::string_view password);
+int16_t DecodeLoginResponse(std::string_view frame);
 
 // Broker `i % brokers.size()` leads partition `i`.
 std::string EncodeMetadataResponse(const Request& request, std::span<const Address> brokers,

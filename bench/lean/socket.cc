@@ -63,6 +63,7 @@ Address Socket::local_address() const {
 }
 
 void Socket::Send(std::string_view bytes, bool has_more) {
+  if (tls_) return tls_->Send(bytes, has_more);
   while (!bytes.empty()) {
     const ssize_t sent =
         send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL | (has_more ? MSG_MORE : 0));
@@ -78,6 +79,7 @@ void Socket::SendFile(int file, size_t size) {
 }
 
 bool Socket::WaitUntilReadable(std::chrono::nanoseconds timeout) {
+  if (tls_ && tls_->has_buffered_input()) return true;
   const int64_t nanoseconds = std::max<int64_t>(timeout.count(), 0);
   const timespec wait{nanoseconds / 1'000'000'000, nanoseconds % 1'000'000'000};
   pollfd watched{.fd = fd_, .events = POLLIN};
@@ -88,14 +90,15 @@ bool Socket::WaitUntilReadable(std::chrono::nanoseconds timeout) {
 
 std::optional<size_t> Socket::ReceiveFrameSize() {
   char size[sizeof(uint32_t)];
-  const ssize_t received = recv(fd_, size, sizeof size, MSG_WAITALL);
+  const ssize_t received = tls_ ? 0 : recv(fd_, size, sizeof size, MSG_WAITALL);
   PCHECK(received >= 0);
-  if (received == 0) return std::nullopt;
+  if (received == 0 && !tls_) return std::nullopt;
   Receive(std::span(size).subspan(static_cast<size_t>(received)));
   return codec::LoadBigEndian<uint32_t>(size);
 }
 
 void Socket::Receive(std::span<char> into) {
+  if (tls_) return tls_->Receive(into);
   while (!into.empty()) {
     const ssize_t received = recv(fd_, into.data(), into.size(), MSG_WAITALL);
     PCHECK(received >= 0);

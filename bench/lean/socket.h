@@ -5,12 +5,15 @@
 
 #include <chrono>
 #include <cstddef>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
+
+#include "bench/lean/tls_stream.h"
 
 namespace weir::bench {
 
@@ -30,16 +33,21 @@ class Socket {
   // On a free port of the loopback interface.
   static Socket Listen();
 
-  Socket(Socket&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
+  Socket(Socket&& other) noexcept
+      : fd_(std::exchange(other.fd_, -1)), tls_(std::move(other.tls_)) {}
   Socket& operator=(Socket&&) = delete;
   ~Socket();
+
+  // From here on everything is encrypted.
+  void StartTls(const std::string& ca_file) { tls_ = std::make_unique<TlsStream>(fd_, ca_file); }
+  bool has_tls() const { return tls_ != nullptr; }
 
   Socket Accept();
   Address local_address() const;
 
   // With `has_more`, the kernel waits for the next bytes before it sends a short packet.
   void Send(std::string_view bytes, bool has_more = false);
-  // The first `size` bytes of a file, without copying them.
+  // The first `size` bytes of a file, without copying them. Not with TLS.
   void SendFile(int file, size_t size);
 
   bool WaitUntilReadable(std::chrono::nanoseconds timeout);
@@ -53,6 +61,7 @@ class Socket {
   explicit Socket(int fd);
 
   int fd_;
+  std::unique_ptr<TlsStream> tls_;
 };
 
 }  // namespace weir::bench

@@ -20,7 +20,7 @@ constexpr std::chrono::milliseconds kLeaderRetry(20);
 
 // Metadata can name a leader before that leader has opened the partition.
 bool IsServed(const Route& route) {
-  Connection connection(route.leader, route.topic);
+  Connection connection(route.leader, route.topic, route.security);
   return std::ranges::all_of(route.partitions, [&](int32_t partition) {
     // An offset beyond the end gets an immediate response, even from an empty partition.
     return connection.Fetch(partition, Offset::Max(), 1).error == kOffsetOutOfRange;
@@ -43,7 +43,7 @@ class Producer {
       : route_(route),
         batch_(batch),
         on_gap_(std::move(on_gap)),
-        connection_(route.leader, route.topic),
+        connection_(route.leader, route.topic, route.security),
         end_offsets_(route.partitions.size()) {}
 
   void Send() { connection_.SendProduce(route_.partitions[sent_++ % end_offsets_.size()], batch_); }
@@ -123,11 +123,13 @@ void Tally::Add(const Tally& other) {
   latencies.insert(latencies.end(), other.latencies.begin(), other.latencies.end());
 }
 
-std::vector<Route> FindRoutes(const Address& bootstrap, const std::string& topic) {
-  Connection connection(bootstrap, topic);
+std::vector<Route> FindRoutes(const Address& bootstrap, const std::string& topic,
+                              const Security& security) {
+  Connection connection(bootstrap, topic, security);
   const auto deadline = SteadyClock::now() + kLeaderTimeout;
   while (true) {
     std::vector<Route> routes = GroupByLeader(connection.Leaders(), topic);
+    for (Route& route : routes) route.security = security;
     if (!routes.empty() && std::ranges::all_of(routes, IsServed)) return routes;
     CHECK(SteadyClock::now() < deadline) << "topic " << topic << " is missing or has no leaders";
     std::this_thread::sleep_for(kLeaderRetry);
@@ -168,7 +170,7 @@ Tally Pace(const Route& route, const PrebuiltBatch& batch, const PacePlan& plan)
 }
 
 Tally Read(const Route& route, const ReadPlan& plan) {
-  Connection connection(route.leader, route.topic);
+  Connection connection(route.leader, route.topic, route.security);
   Tally tally;
   do {
     for (int32_t partition : route.partitions) ReadPartition(connection, partition, plan, tally);

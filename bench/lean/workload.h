@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "bench/lean/connection.h"
 #include "bench/lean/prebuilt_batch.h"
 #include "bench/lean/socket.h"
 
@@ -21,6 +22,7 @@ struct Route {
   Address leader;
   std::string topic;
   std::vector<int32_t> partitions;
+  Security security = {};
 };
 
 struct Tally {
@@ -35,7 +37,8 @@ struct Tally {
 };
 
 // One route per leader. Waits until each leader serves all its partitions.
-std::vector<Route> FindRoutes(const Address& bootstrap, const std::string& topic);
+std::vector<Route> FindRoutes(const Address& bootstrap, const std::string& topic,
+                              const Security& security);
 
 struct FillPlan {
   SteadyClock::time_point end;

@@ -3,7 +3,7 @@
 """Weir and Kafka over SASL_SSL with ACLs enforced, in turns on this machine, as one table.
 
 Needs what records.py needs:
-  bazel build --config=opt //cli:weir //controller //storage //bench/records:load
+  bazel build --config=opt //cli:weir //controller //storage //bench/records:load //bench/lean
 """
 
 import argparse
@@ -29,8 +29,8 @@ import clusters
 import records
 import report
 import turns
-from rounds import THROUGHPUT, Figures, Rounds
-from rows import Row
+from rounds import CPU_PER_GB, THROUGHPUT, Figures, Rounds
+from rows import Row, throughput
 from secured_clusters import (
     MECHANISM,
     PASSWORD,
@@ -115,6 +115,10 @@ class SecuredRounds(Rounds):
         self.has_filled = False
 
     def begin_load(self, topic: str, mode: str, **flags: Any) -> subprocess.Popen[str]:
+        if self.client == "lean":
+            flags |= {"bootstrap": self.endpoint, "tls_ca": self.authority}
+            flags |= {"sasl_user": USER, "sasl_password": PASSWORD}
+            return super().begin_load(topic, mode, **flags)
         settings = {
             "bootstrap.servers": self.endpoint,
             "security.protocol": "SASL_SSL",
@@ -129,13 +133,15 @@ class SecuredRounds(Rounds):
         return super().begin_load(topic, mode, **flags)
 
     def read(self) -> Figures:
-        """One topic for all rounds, because filling it over TLS takes much longer than reading."""
+        """One topic for all rounds. The lean client repeats it, and librdkafka reads it once."""
         topic = "records-to-read"
         if not self.has_filled:
             self.has_filled = True
             self.cluster.create(topic, 1, 1, flushes=False)
-            self.load(topic, "fill", bytes=1_000_000_000)
-        return self.throughput(self.load(topic, "read"))
+            with self.using("lean"):
+                self.load(topic, "fill", bytes=1_000_000_000)
+            os.sync()
+        return self.throughput(self.load(topic, "read", seconds=self.seconds))
 
     def p99(self) -> float:
         with self.topic(1, 1) as topic:
@@ -185,11 +191,15 @@ def secured(one_round: Callable[[SecuredRounds], Figures]) -> Callable[[Rounds],
     return run
 
 
+def aims(throughput_min: float) -> tuple[report.Aim, ...]:
+    return report.Aim(THROUGHPUT, at_least=throughput_min), report.Aim(CPU_PER_GB, at_most=0.5)
+
+
 # Memory comes first, before freed buffers of other rows can be reused.
 ROWS = [
     Row("idle connections, logged in", 1, secured(SecuredRounds.idle), is_run_once=True),
-    Row("produce, 1 KB, acks=all, cache", 1, lambda on: on.fill(1, 1), steady_figure=THROUGHPUT),
-    Row("read from the start, 1 KB", 1, secured(SecuredRounds.read), steady_figure=THROUGHPUT),
+    throughput("produce, 1 KB, acks=all, cache", 1, lambda on: on.fill(1, 1), (), *aims(2)),
+    throughput("read from the start, 1 KB", 1, secured(SecuredRounds.read), (), *aims(1.5)),
     Row("2,000 records/s beside 100 logins/s", 1, secured(SecuredRounds.logins)),
 ]
 
@@ -206,8 +216,11 @@ def admit_user(tools: clusters.Kafka, cluster: clusters.Cluster) -> None:
     tools.java("org.apache.kafka.tools.AclCommand", *server, "--add", *rule)
 
 
-def measure(row: Row, standing: dict[str, Rounds], options: argparse.Namespace) -> report.Result:
-    taken = turns.Turns(row, "kafka", options)
+def measure(
+    row: Row, client: str, standing: dict[str, Rounds], options: argparse.Namespace
+) -> report.Result:
+    taken = turns.Turns(row, client, options)
+    taken.result.aims = row.aims
     for peer, on in standing.items():
         taken.take(peer, on)
     for line in report.lines(taken.result):
@@ -234,7 +247,12 @@ def run(options: argparse.Namespace, stack: contextlib.ExitStack) -> None:
         if options.only in (None, name):
             standing[name] = SecuredRounds(cluster, options, certs, unrelated)
     print(report.header(), flush=True)
-    results = [measure(row, standing, options) for row in ROWS if options.rows.search(row.name)]
+    results = [
+        measure(row, client, standing, options)
+        for row in ROWS
+        if options.rows.search(row.name)
+        for client in records.clients_of(row, "both")
+    ]
     for note in report.notes(results):
         print(note)
     if any(result.failures for result in results):
@@ -249,7 +267,7 @@ def main() -> None:
     parser.add_argument("--rows", type=records.pattern, default="", help="a regular expression")
     parser.add_argument("--only", choices=["weir", "kafka"])
     parser.add_argument("--bin", type=pathlib.Path, default=clusters.ROOT / "bazel-bin")
-    parser.set_defaults(client="kafka")
+    parser.set_defaults(client="kafka", connections=2)
     options = parser.parse_args()
     _, files_max = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "bench/lean/tls_stream.h"
+
+#include <glog/logging.h>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+
+namespace weir::bench {
+namespace {
+
+constexpr int kBufferBytes = 256 << 10;
+
+std::string LastError() {
+  const char* reason = ERR_reason_error_string(ERR_get_error());
+  return std::string("TLS failed: ") + (reason != nullptr ? reason : "the connection was closed");
+}
+
+}  // namespace
+
+TlsStream::TlsStream(int fd, const std::string& ca_file) {
+  SSL_CTX* context = SSL_CTX_new(TLS_client_method());
+  CHECK_EQ(SSL_CTX_load_verify_file(context, ca_file.c_str()), 1) << ca_file << ": " << LastError();
+  SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
+  ssl_ = SSL_new(context);
+  SSL_CTX_free(context);
+  BIO* buffered = BIO_push(BIO_new(BIO_f_buffer()), BIO_new_socket(fd, BIO_NOCLOSE));
+  CHECK_EQ(BIO_set_buffer_size(buffered, kBufferBytes), 1);
+  SSL_set_bio(ssl_, buffered, buffered);
+  CHECK_EQ(SSL_connect(ssl_), 1) << LastError();
+}
+
+TlsStream::~TlsStream() { SSL_free(ssl_); }
+
+void TlsStream::Send(std::string_view bytes, bool has_more) {
+  size_t sent = 0;
+  CHECK_EQ(SSL_write_ex(ssl_, bytes.data(), bytes.size(), &sent), 1) << LastError();
+  if (!has_more) CHECK_EQ(BIO_flush(SSL_get_wbio(ssl_)), 1) << LastError();
+}
+
+void TlsStream::Receive(std::span<char> into) {
+  while (!into.empty()) {
+    size_t received = 0;
+    CHECK_EQ(SSL_read_ex(ssl_, into.data(), into.size(), &received), 1) << LastError();
+    into = into.subspan(received);
+  }
+}
+
+bool TlsStream::has_buffered_input() const {
+  return SSL_pending(ssl_) > 0 || BIO_pending(SSL_get_rbio(ssl_)) > 0;
+}
+
+}  // namespace weir::bench
