@@ -98,7 +98,8 @@ Result<void> OpenedFile::Write(uint64_t offset, const Pieces& data) {
 }
 
 bool OpenedFile::PrefersDirectWrite(size_t length) {
-  return has_direct_io() && mode_ != OpenMode::kRead && cache_policy_.OnWrite(length);
+  return has_direct_io() && mode_ != OpenMode::kRead && cache_policy_.OnWrite(length) &&
+         !direct_io_->is_device_busy();
 }
 
 // The partial pages at both ends are cached, so the file needs no padding. The three parts go in
@@ -185,10 +186,13 @@ int OpenedFile::WriteAll(uint64_t offset, const Pieces& data, Durability durabil
 Result<void> OpenedFile::Sync() {
   const WatchedOperation watched("sync", path_);
   if (sync_failed_) return Fail(Error::Kind::kIo, "sync " + path_ + ": an earlier sync failed");
+  const bool is_long = direct_io_ && cache_policy_.OnSync();
+  if (is_long) direct_io_->BeginLongSync();
   int result = 0;
   do {
     result = fdatasync(fd_);
   } while (result != 0 && errno == EINTR);
+  if (is_long) direct_io_->EndLongSync();
   if (result == 0) return {};
   sync_failed_ = true;
   return SyncFailure(errno, "sync " + path_);

@@ -30,6 +30,7 @@ bool CachePolicy::OnRead(uint64_t offset, size_t length) {
 }
 
 bool CachePolicy::OnWrite(size_t length) {
+  unsynced_bytes_ += length;
   const int64_t before = UpdateAtomically(cached_write_bytes_, [length](int64_t bytes) {
     return std::max<int64_t>(bytes - static_cast<int64_t>(length), 0);
   });

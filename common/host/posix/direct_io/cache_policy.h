@@ -14,6 +14,7 @@ class CachePolicy {
  public:
   // Below this, a round trip to the device costs more than the pages do.
   static constexpr size_t kBypassBytesMin = 128 << 10;
+  static constexpr uint64_t kLongSyncBytesMin = 16 << 20;
 
   // Every read is reported. It may bypass the cache unless a reader has been there before: a range
   // that is read twice will probably be read again.
@@ -23,8 +24,12 @@ class CachePolicy {
   // From then on no write bypasses the cache: a direct append locks the file for as long as the
   // device takes, and synced writes, for which somebody waits, would queue behind it.
   void OnSyncedWrite() { has_synced_writes_ = true; }
+  // Every sync is reported. Returns whether it has so much to store that the device will be busy
+  // for a while.
+  bool OnSync() { return unsynced_bytes_.exchange(0) >= kLongSyncBytesMin; }
 
  private:
+  std::atomic<uint64_t> unsynced_bytes_ = 0;
   std::atomic<bool> has_synced_writes_ = false;
   std::atomic<uint64_t> read_end_ = 0;
   // Reads earn the next writes a place in the cache. A reader that keeps pace keeps all of them

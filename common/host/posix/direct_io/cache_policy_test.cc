@@ -22,6 +22,17 @@ TEST(CachePolicy, CachesAFileWithSyncedWrites) {
   EXPECT_FALSE(policy.OnWrite(kMegabyte));
 }
 
+TEST(CachePolicy, CallsASyncLongIfMuchWasWrittenSinceTheLast) {
+  CachePolicy policy;
+  policy.OnWrite(CachePolicy::kLongSyncBytesMin - 1);
+  EXPECT_FALSE(policy.OnSync());
+  policy.OnWrite(1);
+  EXPECT_FALSE(policy.OnSync());
+  policy.OnWrite(1);
+  policy.OnWrite(CachePolicy::kLongSyncBytesMin - 1);
+  EXPECT_TRUE(policy.OnSync());
+}
+
 TEST(CachePolicy, CachesForASecondReader) {
   CachePolicy policy;
   EXPECT_TRUE(policy.OnRead(0, kMegabyte));

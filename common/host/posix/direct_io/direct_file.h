@@ -26,9 +26,16 @@ class DirectIoSupport {
   // Gives it up for good if the error says that this kernel, sandbox or file system lacks it.
   void OnFailure(int error_number);
 
+  // A direct write would wait for a long sync to end. Meanwhile the page cache takes the writes, so
+  // it also absorbs a burst that is faster than the device.
+  bool is_device_busy() const { return long_syncs_ > 0; }
+  void BeginLongSync() { ++long_syncs_; }
+  void EndLongSync() { --long_syncs_; }
+
  private:
   const std::string directory_;
   std::atomic<bool> is_available_ = true;
+  std::atomic<int> long_syncs_ = 0;
 };
 
 class DirectFile {

@@ -127,6 +127,15 @@ TEST_F(DirectFileTest, UsesThePageCacheWhereDirectIoIsRefused) {
   }
 }
 
+TEST_F(DirectFileTest, UsesThePageCacheOnlyDuringALongSync) {
+  const auto file = Open();
+  support_->BeginLongSync();
+  EXPECT_FALSE(file->PrefersDirectWrite(CachePolicy::kLongSyncBytesMin));
+  support_->EndLongSync();
+  ASSERT_TRUE(file->Sync());
+  EXPECT_TRUE(file->PrefersDirectWrite(kLarge));
+}
+
 TEST_F(DirectFileTest, KeepsDirectIoAfterAShortageOfDescriptors) {
   const auto file = Open();
   WhereRefused(SYS_openat, EMFILE, [&] {
