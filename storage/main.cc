@@ -398,7 +398,8 @@ int Run(const weir::flags::Loaded& loaded) {
                                  .client_id = "node-" + std::to_string(config->id.value()),
                                  .threads = threads,
                                  .security = *transport,
-                                 .direct_io = FLAGS_direct_io ? DirectIo::kOn : DirectIo::kOff});
+                                 .direct_io = FLAGS_direct_io ? DirectIo::kOn : DirectIo::kOff,
+                                 .keeps_freed_memory = true});
   if (!service) return weir::host::Complain(kProgram, service.error());
   weir::host::Service& process = **service;
   const auto opened = weir::access::ProcessSecurity::Open(process.host(), *settings);

@@ -104,7 +104,7 @@ size_t RaiseFilesMax() {
 Service::Service(Config config, std::vector<Result<FolderLock>> locks, const std::string& root)
     : config_(std::move(config)), files_max_(RaiseFilesMax()), locks_(std::move(locks)) {
   CHECK_GE(config_.threads, 1u);
-  if (config_.threads > 1) KeepFreedMemoryInArenas(config_.threads);
+  if (config_.keeps_freed_memory) KeepFreedMemoryInArenas(config_.threads);
   const Ports ports = config_.threads > 1 ? Ports::kShared : Ports::kOwn;
   for (size_t i = 0; i < config_.threads; ++i) {
     worlds_.push_back(

@@ -40,6 +40,8 @@ class Service {
     size_t threads = 1;
     TransportSecurity security = {};
     DirectIo direct_io = DirectIo::kOff;
+    // For a process that allocates and frees large buffers all the time.
+    bool keeps_freed_memory = false;
   };
 
   // One of them: a disk, or why there is none.
