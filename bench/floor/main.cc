@@ -18,6 +18,8 @@ DEFINE_uint32(nodes, 1, "Listeners on loopback. A leader forwards each batch to 
 DEFINE_int32(partitions, 1, "The number of partitions of every topic.");
 DEFINE_bool(direct, false, "Bypass the page cache with O_DIRECT.");
 DEFINE_uint64(sync_bytes, 0, "Sync a file after this many bytes. 1: every write. 0: never.");
+DEFINE_string(tls_cert, "", "Serve TLS with this certificate, on one node only. Empty: no TLS.");
+DEFINE_string(tls_key, "", "The key of that certificate.");
 
 namespace weir::bench {
 namespace {
@@ -32,6 +34,10 @@ void RunFloor() {
   FloorConfig config{.directory = FLAGS_data,
                      .partitions = FLAGS_partitions,
                      .policy = {.is_direct = FLAGS_direct, .sync_bytes = FLAGS_sync_bytes}};
+  if (!FLAGS_tls_cert.empty()) {
+    CHECK_EQ(FLAGS_nodes, 1u) << "--tls_cert needs --nodes=1";
+    config.tls = {FLAGS_tls_cert, FLAGS_tls_key};
+  }
   std::vector<Socket> listeners;
   while (listeners.size() < FLAGS_nodes) {
     config.nodes.push_back(listeners.emplace_back(Socket::Listen()).local_address());

@@ -134,6 +134,7 @@ class Session {
 }  // namespace
 
 void Serve(Socket socket, const FloorConfig& config, BatchIndex& index) {
+  if (config.tls) socket.AcceptTls(*config.tls);
   Session(std::move(socket), config, index).Run();
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,7 @@ struct FloorConfig {
   // Of every topic.
   int32_t partitions = 1;
   WritePolicy policy;
+  std::optional<ServerCertificate> tls;
 };
 
 // Returns when the peer closes the connection.

@@ -16,6 +16,12 @@
 #include "common/codec/big_endian.h"
 
 namespace weir::bench {
+namespace {
+
+constexpr std::string_view kClosedWithinFrame =
+    "the peer closed the connection in the middle of a frame";
+
+}  // namespace
 
 Address Address::Parse(std::string_view text) {
   const size_t colon = text.rfind(':');
@@ -88,24 +94,25 @@ bool Socket::WaitUntilReadable(std::chrono::nanoseconds timeout) {
   return ready > 0;
 }
 
+bool Socket::TryReceive(std::span<char> into) {
+  if (tls_) return tls_->Receive(into);
+  for (size_t filled = 0; filled < into.size();) {
+    const ssize_t received = recv(fd_, into.data() + filled, into.size() - filled, MSG_WAITALL);
+    PCHECK(received >= 0);
+    if (received == 0 && filled == 0) return false;
+    CHECK_GT(received, 0) << kClosedWithinFrame;
+    filled += static_cast<size_t>(received);
+  }
+  return true;
+}
+
 std::optional<size_t> Socket::ReceiveFrameSize() {
   char size[sizeof(uint32_t)];
-  const ssize_t received = tls_ ? 0 : recv(fd_, size, sizeof size, MSG_WAITALL);
-  PCHECK(received >= 0);
-  if (received == 0 && !tls_) return std::nullopt;
-  Receive(std::span(size).subspan(static_cast<size_t>(received)));
+  if (!TryReceive(size)) return std::nullopt;
   return codec::LoadBigEndian<uint32_t>(size);
 }
 
-void Socket::Receive(std::span<char> into) {
-  if (tls_) return tls_->Receive(into);
-  while (!into.empty()) {
-    const ssize_t received = recv(fd_, into.data(), into.size(), MSG_WAITALL);
-    PCHECK(received >= 0);
-    CHECK_GT(received, 0) << "the peer closed the connection in the middle of a frame";
-    into = into.subspan(static_cast<size_t>(received));
-  }
-}
+void Socket::Receive(std::span<char> into) { CHECK(TryReceive(into)) << kClosedWithinFrame; }
 
 std::string_view Socket::ReceiveFrame(std::vector<char>& buffer) {
   const std::optional<size_t> size = ReceiveFrameSize();

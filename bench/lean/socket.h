@@ -40,6 +40,9 @@ class Socket {
 
   // From here on everything is encrypted.
   void StartTls(const std::string& ca_file) { tls_ = std::make_unique<TlsStream>(fd_, ca_file); }
+  void AcceptTls(const ServerCertificate& certificate) {
+    tls_ = std::make_unique<TlsStream>(fd_, certificate);
+  }
   bool has_tls() const { return tls_ != nullptr; }
 
   Socket Accept();
@@ -59,6 +62,8 @@ class Socket {
 
  private:
   explicit Socket(int fd);
+  // False if the peer has closed the connection before the first byte.
+  bool TryReceive(std::span<char> into);
 
   int fd_;
   std::unique_ptr<TlsStream> tls_;

@@ -4,6 +4,7 @@
 import dataclasses
 import pathlib
 import subprocess
+from collections.abc import Sequence
 
 import clusters
 
@@ -31,7 +32,12 @@ class Floor(clusters.Brokers):
     """All nodes are one process. Every topic exists, with the partitions given here."""
 
     def __init__(
-        self, folder: pathlib.Path, build: pathlib.Path, nodes: int, variant: Variant
+        self,
+        folder: pathlib.Path,
+        build: pathlib.Path,
+        nodes: int,
+        variant: Variant,
+        flags: Sequence[str] = (),
     ) -> None:
         self.dir = folder
         self.nodes = nodes
@@ -43,6 +49,7 @@ class Floor(clusters.Brokers):
             f"--partitions={self.partitions}",
             f"--direct={variant.is_direct}",
             f"--sync_bytes={variant.sync_bytes}",
+            *flags,
         ]
         self.child = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
         assert self.child.stdout

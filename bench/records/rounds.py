@@ -146,13 +146,14 @@ class Rounds:
 
     def old_data(self) -> str:
         """One topic for all rounds that read. All of it is on the disk."""
+        topic = "records-old"
         if not self.has_old_data:
-            self.cluster.create("old", 1, 1, flushes=False)
+            self.cluster.create(topic, 1, 1, flushes=False)
             self.has_old_data = True
             with self.using("lean"):
-                self.load("old", "fill", bytes=OLD_DATA_BYTES)
+                self.load(topic, "fill", bytes=OLD_DATA_BYTES)
             os.sync()
-        return "old"
+        return topic
 
     def read(self) -> Figures:
         """The lean client repeats the topic for a whole round, and the others read it once."""

@@ -3,12 +3,13 @@
 """Weir and Kafka over SASL_SSL with ACLs enforced, in turns on this machine, as one table.
 
 Needs what records.py needs:
-  bazel build --config=opt //cli:weir //controller //storage //bench/records:load //bench/lean
+  bazel build --config=opt //cli:weir //controller //storage //bench/...
 """
 
 import argparse
 import base64
 import contextlib
+import functools
 import hashlib
 import hmac
 import multiprocessing
@@ -26,6 +27,7 @@ from collections.abc import Callable
 from typing import Any
 
 import clusters
+import floor
 import records
 import report
 import turns
@@ -100,7 +102,22 @@ def log_in_repeatedly(endpoint: str, authority: pathlib.Path) -> None:
         time.sleep(max(0, due - time.monotonic()))
 
 
-class SecuredRounds(Rounds):
+class TlsRounds(Rounds):
+    """The floor needs no more than this: it has no login."""
+
+    def __init__(
+        self, cluster: clusters.Brokers, options: argparse.Namespace, certs: pathlib.Path
+    ) -> None:
+        super().__init__(cluster, options)
+        self.authority = certs / "ca.crt"
+
+    def begin_load(self, topic: str, mode: str, **flags: Any) -> subprocess.Popen[str]:
+        if self.client == "lean":
+            flags["tls_ca"] = self.authority
+        return super().begin_load(topic, mode, **flags)
+
+
+class SecuredRounds(TlsRounds):
     def __init__(
         self,
         cluster: SecuredWeir | SecuredKafka,
@@ -108,16 +125,13 @@ class SecuredRounds(Rounds):
         certs: pathlib.Path,
         unrelated: SecuredWeir,
     ) -> None:
-        super().__init__(cluster, options)
+        super().__init__(cluster, options, certs)
         self.unrelated_endpoint = unrelated.endpoints["SASL_SSL"]
         self.endpoint = cluster.endpoints["SASL_SSL"]
-        self.authority = certs / "ca.crt"
-        self.has_filled = False
 
     def begin_load(self, topic: str, mode: str, **flags: Any) -> subprocess.Popen[str]:
         if self.client == "lean":
-            flags |= {"bootstrap": self.endpoint, "tls_ca": self.authority}
-            flags |= {"sasl_user": USER, "sasl_password": PASSWORD}
+            flags |= {"bootstrap": self.endpoint, "sasl_user": USER, "sasl_password": PASSWORD}
             return super().begin_load(topic, mode, **flags)
         settings = {
             "bootstrap.servers": self.endpoint,
@@ -131,17 +145,6 @@ class SecuredRounds(Rounds):
         pairs = [f"{key}={value}" for key, value in settings.items()]
         flags["settings"] = ",".join(filter(None, [*pairs, flags.get("settings")]))
         return super().begin_load(topic, mode, **flags)
-
-    def read(self) -> Figures:
-        """One topic for all rounds. The lean client repeats it, and librdkafka reads it once."""
-        topic = "records-to-read"
-        if not self.has_filled:
-            self.has_filled = True
-            self.cluster.create(topic, 1, 1, flushes=False)
-            with self.using("lean"):
-                self.load(topic, "fill", bytes=1_000_000_000)
-            os.sync()
-        return self.throughput(self.load(topic, "read", seconds=self.seconds))
 
     def p99(self) -> float:
         with self.topic(1, 1) as topic:
@@ -198,8 +201,14 @@ def aims(throughput_min: float) -> tuple[report.Aim, ...]:
 # Memory comes first, before freed buffers of other rows can be reused.
 ROWS = [
     Row("idle connections, logged in", 1, secured(SecuredRounds.idle), is_run_once=True),
-    throughput("produce, 1 KB, acks=all, cache", 1, lambda on: on.fill(1, 1), (), *aims(2)),
-    throughput("read from the start, 1 KB", 1, secured(SecuredRounds.read), (), *aims(1.5)),
+    throughput(
+        "produce, 1 KB, acks=all, cache",
+        1,
+        lambda on: on.fill(1, 1),
+        floor.UNSYNCED + floor.SUSTAINED,
+        *aims(2),
+    ),
+    throughput("read from the start, 1 KB", 1, Rounds.read, floor.BUFFERED, *aims(1.5)),
     Row("2,000 records/s beside 100 logins/s", 1, secured(SecuredRounds.logins)),
 ]
 
@@ -217,12 +226,21 @@ def admit_user(tools: clusters.Kafka, cluster: clusters.Cluster) -> None:
 
 
 def measure(
-    row: Row, client: str, standing: dict[str, Rounds], options: argparse.Namespace
+    row: Row,
+    client: str,
+    standing: dict[str, Rounds],
+    options: argparse.Namespace,
+    certs: pathlib.Path,
 ) -> report.Result:
     taken = turns.Turns(row, client, options)
     taken.result.aims = row.aims
     for peer, on in standing.items():
         taken.take(peer, on)
+    if client == "lean":
+        taken.measure_floor(
+            [f"--tls_cert={certs}/node-1.crt", f"--tls_key={certs}/node-1.key"],
+            functools.partial(TlsRounds, certs=certs),
+        )
     for line in report.lines(taken.result):
         print(line, flush=True)
     return taken.result
@@ -248,7 +266,7 @@ def run(options: argparse.Namespace, stack: contextlib.ExitStack) -> None:
             standing[name] = SecuredRounds(cluster, options, certs, unrelated)
     print(report.header(), flush=True)
     results = [
-        measure(row, client, standing, options)
+        measure(row, client, standing, options, certs)
         for row in ROWS
         if options.rows.search(row.name)
         for client in records.clients_of(row, "both")

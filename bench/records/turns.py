@@ -9,7 +9,7 @@ import pathlib
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Sequence
 
 import floor
 from report import Result
@@ -80,17 +80,21 @@ class Turns:
             self.result.warm_up_rounds[peer] = taken[:discarded]
             self.result.rounds[peer] = taken[discarded:]
 
-    def measure_floor(self) -> None:
+    def measure_floor(
+        self,
+        flags: Sequence[str] = (),
+        rounds_on: Callable[[floor.Floor, argparse.Namespace], Rounds] = Rounds,
+    ) -> None:
         for variant in self.row.floors:
             with (
                 self._recording_failure("floor"),
                 tempfile.TemporaryDirectory(prefix="weir-floor-") as folder,
             ):
                 program = floor.Floor(
-                    pathlib.Path(folder), self.options.bin, self.row.nodes, variant
+                    pathlib.Path(folder), self.options.bin, self.row.nodes, variant, flags
                 )
                 try:
-                    on = Rounds(program, self.options)
+                    on = rounds_on(program, self.options)
                     on.client = "lean"
                     on.seconds = min(on.seconds, FLOOR_SECONDS_MAX)
                     self.result.floors.append((variant, self.row.one_round(on)))
