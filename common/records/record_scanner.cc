@@ -18,53 +18,6 @@ Compression CompressionOfRecords(const BatchHeader& header) {
   return header.count == 0 ? Compression::kNone : header.compression();
 }
 
-// Reads fields from contiguous bytes. After a failure, what it returns has no meaning.
-class FieldCursor {
- public:
-  explicit FieldCursor(std::string_view bytes) : at_(bytes.data()), end_(at_ + bytes.size()) {}
-
-  bool is_ok() const { return is_ok_; }
-  size_t left() const { return static_cast<size_t>(end_ - at_); }
-
-  [[gnu::always_inline]] uint8_t Byte() {
-    if (at_ != end_) [[likely]]
-      return static_cast<uint8_t>(*at_++);
-    is_ok_ = false;
-    return 0;
-  }
-  // Of up to three bytes, which is enough for any number below a million.
-  [[gnu::always_inline]] int32_t Varint() {
-    uint32_t groups = Byte();
-    if (groups >= 1U << 7U) groups = (groups & 0x7fU) | uint32_t{Byte()} << 7U;
-    if (groups >= 1U << 14U) [[unlikely]] {
-      groups = (groups & 0x3fffU) | uint32_t{Byte()} << 14U;
-      if (groups >= 1U << 21U) is_ok_ = false;
-    }
-    return static_cast<int32_t>(groups >> 1U) ^ -static_cast<int32_t>(groups & 1U);
-  }
-  // A length and that many bytes. Returns the length, which is -1 for null.
-  [[gnu::always_inline]] int32_t Field() {
-    const int32_t length = Varint();
-    if (length < -1 || length > end_ - at_) [[unlikely]] {
-      is_ok_ = false;
-    } else if (length > 0) {
-      at_ += length;
-    }
-    return length;
-  }
-
- private:
-  const char* at_;
-  const char* const end_;
-  bool is_ok_ = true;
-};
-
-// Unsigned, because a producer's numbers may overflow.
-WallTime TimestampOf(const BatchHeader& header, int64_t delta) {
-  return {static_cast<int64_t>(static_cast<uint64_t>(header.base_timestamp.ms) +
-                               static_cast<uint64_t>(delta))};
-}
-
 }  // namespace
 
 RecordScanner::RecordScanner(const BatchHeader& header, std::string_view batch,
@@ -98,7 +51,7 @@ std::optional<RecordPrefix> RecordScanner::Next() {
   offset_delta_ = *offset_delta;
   return RecordPrefix{.index = index_,
                       .offset_delta = offset_delta_,
-                      .timestamp = TimestampOf(header_, *timestamp_delta),
+                      .timestamp = TimestampOf(*timestamp_delta),
                       .attributes = attributes,
                       .body_bytes = record_end_ - position()};
 }
@@ -112,45 +65,11 @@ std::optional<RecordBody> RecordScanner::ScanBody(std::string* keys) {
   return RecordBody{.key_bytes = key_bytes, .has_value = value_bytes.has_value()};
 }
 
-[[gnu::always_inline]] inline bool RecordScanner::TryScanInPlace(ScannedRecord* record) {
-  if (error_ || index_ >= header_.count - 1 || position() < record_end_) return false;
-  FieldCursor fields(piece_);
-  const int32_t length = fields.Varint();
-  const size_t left_at_start = fields.left();
-  const auto attributes = static_cast<int8_t>(fields.Byte());
-  const int32_t timestamp_delta = fields.Varint();
-  const int32_t offset_delta = fields.Varint();
-  const size_t left_at_body = fields.left();
-  const int32_t key_length = fields.Field();
-  const int32_t value_length = fields.Field();
-  const int32_t headers = fields.Varint();
-  for (int32_t i = 0; i < headers; ++i) {
-    if (fields.Field() < 0 || !fields.is_ok()) return false;
-    fields.Field();
-  }
-  if (!fields.is_ok() || headers < 0 || std::cmp_not_equal(left_at_start - fields.left(), length) ||
-      !IsInOrder(offset_delta)) {
-    return false;
-  }
-  piece_.remove_prefix(piece_.size() - fields.left());
-  offset_delta_ = offset_delta;
-  record->prefix = {.index = ++index_,
-                    .offset_delta = offset_delta,
-                    .timestamp = TimestampOf(header_, timestamp_delta),
-                    .attributes = attributes,
-                    .body_bytes = left_at_body - fields.left()};
-  record->body.key_bytes = key_length < 0 ? std::nullopt : std::optional<size_t>(key_length);
-  record->body.has_value = value_length >= 0;
-  return true;
-}
-
-bool RecordScanner::ScanNext(ScannedRecord* record) {
-  if (TryScanInPlace(record)) return true;
+std::optional<ScannedRecord> RecordScanner::ScanInSteps() {
   const auto prefix = Next();
   const auto body = prefix ? ScanBody() : std::nullopt;
-  if (!prefix || !body) return false;
-  *record = {*prefix, *body};
-  return true;
+  if (!prefix || !body) return std::nullopt;
+  return ScannedRecord{*prefix, *body};
 }
 
 std::string_view RecordScanner::NextBodyPiece() {

@@ -15,6 +15,7 @@
 #include "common/base/time.h"
 #include "common/codec/compression_stream.h"
 #include "common/records/batch.h"
+#include "common/records/field_cursor.h"
 #include "common/records/limits.h"
 
 namespace weir::records {
@@ -70,7 +71,14 @@ class RecordScanner {
 
   // Next and ScanBody in one step, which is several times as fast for small records. False where
   // one of them returns nothing.
-  bool ScanNext(ScannedRecord* record);
+  [[gnu::always_inline]] bool ScanNext(ScannedRecord* record) {
+    if (TryScanInPlace(record)) [[likely]]
+      return true;
+    // A copy, so that the caller's record can stay in registers.
+    const std::optional<ScannedRecord> scanned = ScanInSteps();
+    if (scanned) *record = *scanned;
+    return scanned.has_value();
+  }
 
   // The first thing that was wrong: INVALID_RECORD, or MESSAGE_TOO_LARGE for a limit.
   const std::optional<Refusal>& error() const { return error_; }
@@ -84,9 +92,15 @@ class RecordScanner {
     return offset_deltas_ == OffsetDeltas::kUnchecked ||
            (offset_delta > offset_delta_ && offset_delta <= header_.last_offset_delta);
   }
-  // Scans a valid record that lies within piece_ and has only short numbers. Changes nothing, and
-  // returns false, for any other.
+  // Scans a valid record that ends well before piece_ does and has only short numbers. Changes
+  // nothing, and returns false, for any other.
   bool TryScanInPlace(ScannedRecord* record);
+  std::optional<ScannedRecord> ScanInSteps();
+  // Unsigned, because a producer's numbers may overflow.
+  WallTime TimestampOf(int64_t delta) const {
+    return {static_cast<int64_t>(static_cast<uint64_t>(header_.base_timestamp.ms) +
+                                 static_cast<uint64_t>(delta))};
+  }
   // False at the end of the records, and after an error.
   bool Refill();
   std::string_view Take(size_t bytes_max);
@@ -109,5 +123,33 @@ class RecordScanner {
   size_t record_end_ = 0;
   std::optional<Refusal> error_;
 };
+
+[[gnu::always_inline]] inline bool RecordScanner::TryScanInPlace(ScannedRecord* record) {
+  if (error_ || index_ >= header_.count - 1 || position() < record_end_) return false;
+  FieldCursor fields;
+  if (!fields.Begin(piece_)) return false;
+  const auto attributes = static_cast<int8_t>(fields.Byte());
+  int32_t timestamp_delta = 0;
+  int32_t offset_delta = 0;
+  if (!fields.Varint(&timestamp_delta) || !fields.Varint(&offset_delta)) return false;
+  const ptrdiff_t body_bytes = fields.left();
+  std::optional<size_t> key;
+  std::optional<size_t> value;
+  uint32_t headers = 0;
+  if (!fields.Field(&key) || !fields.Field(&value) || !fields.Count(&headers)) return false;
+  for (std::optional<size_t> size; headers > 0; --headers) {
+    if (!fields.Field(&size) || !size || !fields.Field(&size)) return false;
+  }
+  if (fields.left() != 0 || !IsInOrder(offset_delta)) return false;
+  piece_.remove_prefix(static_cast<size_t>(fields.end() - piece_.data()));
+  offset_delta_ = offset_delta;
+  record->prefix = {.index = ++index_,
+                    .offset_delta = offset_delta,
+                    .timestamp = TimestampOf(timestamp_delta),
+                    .attributes = attributes,
+                    .body_bytes = static_cast<size_t>(body_bytes)};
+  record->body = {.key_bytes = key, .has_value = value.has_value()};
+  return true;
+}
 
 }  // namespace weir::records

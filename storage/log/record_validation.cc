@@ -68,14 +68,15 @@ class RuleCheck {
 
  private:
   template <class Describe>
-  void Add(int32_t index, Describe describe) {
+  [[gnu::cold, gnu::noinline]] void Add(int32_t index, Describe describe) {
     if (++count_ > kRecordErrorsMax) return;
     std::string& message = errors_[index];
     if (count_ > kRecordMessagesMax) return;
     message = "record " + std::to_string(index) + " of the batch " + describe();
   }
 
-  void AddTimestamp(int32_t index, WallTime timestamp, int64_t bound_ms, const char* side) {
+  [[gnu::cold, gnu::noinline]] void AddTimestamp(int32_t index, WallTime timestamp,
+                                                 int64_t bound_ms, const char* side) {
     // As in Kafka, one bad timestamp decides the error code of the batch.
     code_ = ErrorCode::kInvalidTimestamp;
     Add(index, [&] {
