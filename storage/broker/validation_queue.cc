@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/broker/validation_queue.h"
 
+#include <ranges>
 #include <utility>
 
 #include "storage/log/admission.h"
@@ -17,6 +18,8 @@ constexpr size_t kOnStrandExpansionMax = 16;
 constexpr size_t kShortJobBytesMax = size_t{8} << 20;
 // As many as a shard has work threads at most.
 constexpr size_t kJobsMax = 4;
+// Jobs ahead of their turn start only below this many, so the next partition waits for few.
+constexpr size_t kJobsWithAheadMax = kJobsMax - 1;
 // A partition may use this part of the free growth memory, so that a stalled one leaves most of it.
 constexpr int64_t kGrowthShare = 16;
 
@@ -40,14 +43,17 @@ bool ValidationQueue::Concerns(const PartitionId& partition, const Bytes& batch,
 void ValidationQueue::Submit(const PartitionId& partition, Request request, Done done) {
   auto [queue, is_new] = queues_.try_emplace(partition);
   queue->second.push_back({std::move(request), std::move(done)});
-  if (!is_new) return;
-  Advance(partition);
-  StartJobs();
+  if (is_new) {
+    Advance(partition);
+    StartJobs();
+  }
+  StartJobsAhead(partition);
 }
 
 void ValidationQueue::Advance(const PartitionId& partition) {
   std::list<Entry>& queue = queues_.at(partition);
   while (!queue.empty()) {
+    if (queue.front().has_job) return;
     auto attempt = TryOnStrand(queue.front());
     if (!attempt) return waiting_.push_back(partition);
     Complete(partition, std::move(*attempt));
@@ -57,12 +63,12 @@ void ValidationQueue::Advance(const PartitionId& partition) {
 
 std::optional<ValidationQueue::Attempt> ValidationQueue::TryOnStrand(Entry& entry) const {
   const Request& request = entry.request;
-  if (host_.clock.Now() >= request.deadline) {
+  if (!entry.attempt && host_.clock.Now() >= request.deadline) {
     return std::unexpected(log::BatchRejection{
         {ErrorCode::kRequestTimedOut,
          "nothing was appended: this node has too many batches to decompress or recompress"}});
   }
-  if (entry.stage != Stage::kOnStrand) return std::nullopt;
+  if (entry.stage != Stage::kOnStrand) return std::exchange(entry.attempt, std::nullopt);
   if (!log::NeedsPrevalidation(request.batch, request.rules)) return request.batch;
   entry.stage = Stage::kShortJob;
   if (request.batch.size() > kOnStrandBytesMax) return std::nullopt;
@@ -86,7 +92,7 @@ void ValidationQueue::Complete(const PartitionId& partition, Attempt attempt) {
 void ValidationQueue::StartJobs() {
   for (auto next = waiting_.begin(); next != waiting_.end() && jobs_ < kJobsMax;) {
     if (MayStartJob(*next)) {
-      StartJob(*next);
+      StartJob(*next, queues_.at(*next).front(), Turn::kFirst);
       next = waiting_.erase(next);
     } else {
       ++next;
@@ -104,12 +110,27 @@ bool ValidationQueue::MayStartJob(const PartitionId& partition) const {
   return free > 0 || !entry.request.rules.compression;
 }
 
-void ValidationQueue::StartJob(const PartitionId& partition) {
-  const Entry& entry = queues_.at(partition).front();
+void ValidationQueue::StartJobsAhead(const PartitionId& partition) {
+  const auto queue = queues_.find(partition);
+  if (queue == queues_.end() || queue->second.empty()) return;
+  if (!queue->second.front().has_job || !waiting_.empty()) return;
+  for (Entry& entry : queue->second | std::views::take(kJobsWithAheadMax)) {
+    const Request& request = entry.request;
+    if (jobs_ >= kJobsWithAheadMax || request.rules.compression) return;
+    if (entry.stage == Stage::kOnStrand && request.batch.size() > kOnStrandBytesMax &&
+        log::NeedsPrevalidation(request.batch, request.rules)) {
+      entry.stage = Stage::kShortJob;
+      StartJob(partition, entry, Turn::kAhead);
+    }
+  }
+}
+
+void ValidationQueue::StartJob(const PartitionId& partition, Entry& entry, Turn turn) {
   const bool is_long = entry.stage == Stage::kLongJob;
   ++jobs_;
+  entry.has_job = true;
   if (is_long) has_long_job_ = true;
-  log::ValidationBudget budget;
+  log::ValidationBudget budget{.may_rewrite = turn == Turn::kFirst};
   if (!is_long) budget.decompressed_bytes = kShortJobBytesMax;
   // Shared with the second callback, so that the batch is released on the strand.
   struct Job {
@@ -121,20 +142,25 @@ void ValidationQueue::StartJob(const PartitionId& partition) {
       [job, budget, now = host_.clock.WallNow()] {
         job->attempt = Validate(job->request, now, budget);
       },
-      lifetime_.Bind([this, job, partition] { EndJob(partition, std::move(job->attempt)); }));
+      // An entry stays in its queue while it has a job.
+      lifetime_.Bind([this, job, partition, &entry, turn] {
+        EndJob(partition, entry, turn, std::move(job->attempt));
+      }));
 }
 
-void ValidationQueue::EndJob(const PartitionId& partition, Attempt attempt) {
-  Entry& entry = queues_.at(partition).front();
+void ValidationQueue::EndJob(const PartitionId& partition, Entry& entry, Turn turn,
+                             Attempt attempt) {
   --jobs_;
+  entry.has_job = false;
   if (entry.stage == Stage::kLongJob) has_long_job_ = false;
-  if (IsOverBudget(attempt)) {
+  if (!IsOverBudget(attempt)) {
+    entry.attempt = std::move(attempt);
+  } else if (turn == Turn::kFirst) {
     entry.stage = Stage::kLongJob;
-  } else {
-    Complete(partition, std::move(attempt));
   }
-  Advance(partition);
+  if (&entry == &queues_.at(partition).front()) Advance(partition);
   StartJobs();
+  StartJobsAhead(partition);
 }
 
 std::shared_ptr<const void> ValidationQueue::AccountGrowth(const PartitionId& partition,

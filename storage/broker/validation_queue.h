@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Validates and recompresses producers' batches before they reach their logs (log::Prevalidate),
 // without stalling the shard: all but small ones on work threads. Each partition has a queue, so
-// its batches keep their order, and partitions take turns. One strand.
+// its batches keep their order, and partitions take turns. While no partition waits for a thread,
+// spare ones validate the later batches of a busy partition in advance. One strand.
 #pragma once
 
 #include <cstddef>
@@ -56,14 +57,19 @@ class ValidationQueue {
  private:
   // Where a batch is tried next. It moves on when it exceeds the budget of one.
   enum class Stage { kOnStrand, kShortJob, kLongJob };
+  using Attempt = std::expected<Bytes, log::BatchRejection>;
   struct Entry {
     Request request;
     Done done;
     Stage stage = Stage::kOnStrand;
+    bool has_job = false;
+    // Of a job that has ended before the batch's turn.
+    std::optional<Attempt> attempt;
   };
-  using Attempt = std::expected<Bytes, log::BatchRejection>;
+  // A job ahead of its turn does not rewrite its batch, so it needs no growth memory.
+  enum class Turn { kFirst, kAhead };
 
-  // Goes through the partition's queue until it is empty, or its first batch needs a job.
+  // Goes through the partition's queue until it is empty, or its first batch needs or has a job.
   void Advance(const PartitionId& partition);
   // Nothing if it needs a job.
   std::optional<Attempt> TryOnStrand(Entry& entry) const;
@@ -71,8 +77,9 @@ class ValidationQueue {
 
   void StartJobs();
   bool MayStartJob(const PartitionId& partition) const;
-  void StartJob(const PartitionId& partition);
-  void EndJob(const PartitionId& partition, Attempt attempt);
+  void StartJobsAhead(const PartitionId& partition);
+  void StartJob(const PartitionId& partition, Entry& entry, Turn turn);
+  void EndJob(const PartitionId& partition, Entry& entry, Turn turn, Attempt attempt);
 
   std::shared_ptr<const void> AccountGrowth(const PartitionId& partition, int64_t bytes);
 

@@ -3,7 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <iterator>
 #include <map>
+#include <random>
 #include <string>
 #include <vector>
 
@@ -19,13 +22,17 @@ using codec::Compression;
 const PartitionId kOne{TopicId(Uuid::FromRandom(3, 4)), PartitionIndex(0)};
 const PartitionId kTwo{TopicId(Uuid::FromRandom(3, 4)), PartitionIndex(1)};
 
-Bytes BatchOf(int number, Compression compression, size_t padding = 0) {
+Bytes Compressed(const std::string& value, Compression compression) {
   records::BatchBuilder builder;
-  builder.Add({1000}, std::nullopt, std::to_string(number) + std::string(padding, ' '));
+  builder.Add({1000}, std::nullopt, value);
   Bytes batch = builder.Build();
   return records::Repacked(*records::ParseBatch(batch.view()),
                            batch.view().substr(records::kHeaderBytes), compression,
                            codec::kUsualLevel);
+}
+
+Bytes BatchOf(int number, Compression compression, size_t padding = 0) {
+  return Compressed(std::to_string(number) + std::string(padding, ' '), compression);
 }
 
 int NumberIn(const Bytes& batch) {
@@ -127,6 +134,49 @@ TEST_F(Validation, LetsNothingOvertakeABatchOfItsPartition) {
   work_.FinishAll();
   EXPECT_EQ(numbers_[kOne], (std::vector{0, 1, 2, 3}));
   EXPECT_FALSE(queue_.Concerns(kOne, plain, rules_));
+}
+
+// It does not compress, so it is too large for the strand.
+Bytes LargeBatchOf(int number, size_t padding = 0) {
+  std::mt19937 random(1);
+  std::string value = std::to_string(number) + std::string(padding + 1, ' ');
+  std::generate_n(std::back_inserter(value), 8 << 10, [&] { return static_cast<char>(random()); });
+  return Compressed(value, Compression::kZstd);
+}
+
+TEST_F(Validation, ValidatesLaterBatchesInAdvanceAndDeliversThemInOrder) {
+  for (int i = 0; i < 5; ++i) Submit(kOne, LargeBatchOf(i));
+  ASSERT_EQ(work_.running(), 3u);
+  work_.Finish(2);
+  work_.Finish(1);
+  EXPECT_TRUE(codes_.empty());
+  work_.Finish(0);
+  EXPECT_EQ(numbers_[kOne], (std::vector{0, 1, 2}));
+  EXPECT_EQ(work_.running(), 2u);
+  work_.FinishAll();
+  EXPECT_EQ(numbers_[kOne], (std::vector{0, 1, 2, 3, 4}));
+}
+
+TEST_F(Validation, LeavesAJobForAnotherPartitionWhileOneWorksInAdvance) {
+  for (int i = 0; i < 20; ++i) Submit(kOne, LargeBatchOf(i));
+  Submit(kTwo, LargeBatchOf(7));
+  ASSERT_EQ(work_.running(), 4u);
+  work_.Finish(3);
+  EXPECT_EQ(numbers_[kTwo], std::vector{7});
+  EXPECT_TRUE(numbers_[kOne].empty());
+}
+
+TEST_F(Validation, KeepsTheOrderWhenABatchInAdvanceIsInvalidOrNeedsALongJob) {
+  std::string spoiled = LargeBatchOf(1).ToString();
+  spoiled.back() = static_cast<char>(spoiled.back() ^ 1);
+  Submit(kOne, LargeBatchOf(0));
+  Submit(kOne, Bytes::FromString(spoiled));
+  Submit(kOne, LargeBatchOf(2, kForLongJob));
+  Submit(kOne, LargeBatchOf(3));
+  work_.FinishAll();
+  EXPECT_EQ(codes_, (std::vector{ErrorCode::kNone, ErrorCode::kCorruptMessage, ErrorCode::kNone,
+                                 ErrorCode::kNone}));
+  EXPECT_EQ(numbers_[kOne], (std::vector{0, 2, 3}));
 }
 
 TEST_F(Validation, RunsOneLongJobAtATimeAndShortOnesBesideIt) {
