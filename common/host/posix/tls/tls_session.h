@@ -45,9 +45,6 @@ class TlsSession {
   Result<size_t> Decrypt(std::span<char> into);
   // Whether Decrypt has something to tell without further input.
   bool has_unread() const;
-  // An upper bound of the plaintext that has left the transport and was not yet returned. OpenSSL
-  // holds at most one record of it.
-  size_t buffered_bytes_max() const { return input_.size() + kRecordBytes; }
   bool is_closed_by_peer() const { return is_closed_by_peer_; }
 
   // Spares the output its reallocations.

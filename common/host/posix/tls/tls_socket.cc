@@ -179,11 +179,6 @@ size_t TlsSocket::Read(std::span<char> into) {
   return *count;
 }
 
-void TlsSocket::ExpectBytes(size_t count) {
-  if (state_ != State::kOpen) return;
-  transport_->ExpectBytes(count - std::min(count, session_->buffered_bytes_max()));
-}
-
 void TlsSocket::PauseReading() {
   is_paused_ = true;
   if (state_ == State::kOpen) transport_->PauseReading();

@@ -39,8 +39,9 @@ class TlsSocket final : public Socket, public std::enable_shared_from_this<TlsSo
   // What ALPN chose; empty if nothing.
   const std::string& protocol() const { return protocol_; }
 
+  // ExpectBytes is not passed on. Some clients send a request as hundreds of tiny TLS records. The
+  // kernel acknowledges those only when they are read, so a low-water mark would stall the sender.
   size_t Read(std::span<char> into) override;
-  void ExpectBytes(size_t count) override;
   void Send(Pieces bytes) override;
   size_t queued_bytes() const override;
   void PauseReading() override;
