@@ -99,7 +99,7 @@ Result<void> OpenedFile::Write(uint64_t offset, const Pieces& data) {
 
 bool OpenedFile::PrefersDirectWrite(size_t length) {
   return has_direct_io() && mode_ != OpenMode::kRead && cache_policy_.OnWrite(length) &&
-         !direct_io_->is_device_busy();
+         !direct_io_->DivertsToCache(length);
 }
 
 // The partial pages at both ends are cached, so the file needs no padding. The three parts go in

@@ -38,6 +38,19 @@ void DirectIoSupport::OnFailure(int error_number) {
                << "); all reads and writes use the page cache, which takes more CPU";
 }
 
+bool DirectIoSupport::DivertsToCache(size_t length) {
+  const bool diverts = long_syncs_ > 0 && length < kBacklogBytesMin &&
+                       (divertible_bytes_ -= static_cast<int64_t>(length)) >= 0;
+  if (!diverts) direct_bytes_ += length;
+  return diverts;
+}
+
+void DirectIoSupport::BeginLongSync() {
+  if (long_syncs_++ > 0) return;
+  divertible_bytes_ =
+      std::max(kDivertibleBytesMin, static_cast<int64_t>(direct_bytes_.exchange(0) / 2));
+}
+
 size_t DirectFile::Alignment() { return std::max(kDeviceBlockBytes, PageBytes()); }
 
 // A read with RWF_NOWAIT could tell too, but on a miss it starts to fill the cache.

@@ -20,22 +20,31 @@ namespace weir::host {
 // Whether the files of one directory use direct I/O. Safe from several threads at once.
 class DirectIoSupport {
  public:
+  // A write this large has several full batches, which queued up behind the previous write.
+  static constexpr size_t kBacklogBytesMin = 3 << 19;
+  // For one long sync, or several that overlap. A sync also empties the device's own cache, so it
+  // may divert half of all direct writes since the last one if that is more. A load of up to half
+  // the device's rate then never waits.
+  static constexpr int64_t kDivertibleBytesMin = 16 << 20;
+
   explicit DirectIoSupport(std::string directory) : directory_(std::move(directory)) {}
 
   bool is_available() const { return is_available_; }
   // Gives it up for good if the error says that this kernel, sandbox or file system lacks it.
   void OnFailure(int error_number);
 
-  // A direct write would wait for a long sync to end. Meanwhile the page cache takes the writes, so
-  // it also absorbs a burst that is faster than the device.
-  bool is_device_busy() const { return long_syncs_ > 0; }
-  void BeginLongSync() { ++long_syncs_; }
+  // A direct write would wait for a long sync to end, so the page cache takes it instead. Under a
+  // load that the device cannot sustain, that would only postpone the wait and cost CPU.
+  bool DivertsToCache(size_t length);
+  void BeginLongSync();
   void EndLongSync() { --long_syncs_; }
 
  private:
   const std::string directory_;
   std::atomic<bool> is_available_ = true;
   std::atomic<int> long_syncs_ = 0;
+  std::atomic<size_t> direct_bytes_ = 0;
+  std::atomic<int64_t> divertible_bytes_ = 0;
 };
 
 class DirectFile {

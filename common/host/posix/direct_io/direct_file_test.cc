@@ -130,10 +130,37 @@ TEST_F(DirectFileTest, UsesThePageCacheWhereDirectIoIsRefused) {
 TEST_F(DirectFileTest, UsesThePageCacheOnlyDuringALongSync) {
   const auto file = Open();
   support_->BeginLongSync();
-  EXPECT_FALSE(file->PrefersDirectWrite(CachePolicy::kLongSyncBytesMin));
+  EXPECT_FALSE(file->PrefersDirectWrite(DirectIoSupport::kBacklogBytesMin - 1));
+  EXPECT_TRUE(file->PrefersDirectWrite(CachePolicy::kLongSyncBytesMin)) << "a backlog";
   support_->EndLongSync();
   ASSERT_TRUE(file->Sync());
-  EXPECT_TRUE(file->PrefersDirectWrite(kLarge));
+  EXPECT_TRUE(file->PrefersDirectWrite(CachePolicy::kBypassBytesMin));
+}
+
+size_t DivertedMebibytes(DirectIoSupport& support) {
+  size_t count = 0;
+  while (count < 1000 && support.DivertsToCache(1 << 20)) ++count;
+  return count;
+}
+
+TEST_F(DirectFileTest, DivertsALimitedAmountDuringOverlappingSyncs) {
+  support_->BeginLongSync();
+  EXPECT_EQ(DivertedMebibytes(*support_), 16U);
+  support_->BeginLongSync();
+  support_->EndLongSync();
+  EXPECT_EQ(DivertedMebibytes(*support_), 0U);
+  support_->EndLongSync();
+  support_->BeginLongSync();
+  EXPECT_EQ(DivertedMebibytes(*support_), 16U);
+}
+
+TEST_F(DirectFileTest, DivertsMoreDuringASyncThatFollowsManyDirectWrites) {
+  for (int i = 0; i < 600; ++i) ASSERT_FALSE(support_->DivertsToCache(1 << 20));
+  support_->BeginLongSync();
+  EXPECT_EQ(DivertedMebibytes(*support_), 300U);
+  support_->EndLongSync();
+  support_->BeginLongSync();
+  EXPECT_EQ(DivertedMebibytes(*support_), 16U);
 }
 
 TEST_F(DirectFileTest, KeepsDirectIoAfterAShortageOfDescriptors) {
