@@ -97,9 +97,9 @@ Result<Space> SpaceAt(const std::string& path) {
 
 }  // namespace
 
-PosixDisk::PosixDisk(Strand& strand, std::string root, DirectIo direct_io)
+PosixDisk::PosixDisk(Strand& strand, std::string root, std::shared_ptr<DirectIoSupport> direct_io)
     : root_(std::move(root)),
-      direct_io_(direct_io == DirectIo::kOn ? std::make_shared<DirectIoSupport>(root_) : nullptr),
+      direct_io_(std::move(direct_io)),
       threads_(std::make_shared<FileThreads>(strand)) {
   CHECK(!root_.empty());
 }

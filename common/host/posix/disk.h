@@ -13,13 +13,11 @@
 
 namespace weir::host {
 
-// Whether large appends and reads may bypass the page cache.
-enum class DirectIo { kOff, kOn };
-
 class PosixDisk : public Disk {
  public:
-  // The root need not exist yet: MakeFolder("") makes it.
-  PosixDisk(Strand& strand, std::string root, DirectIo direct_io = DirectIo::kOff);
+  // The root need not exist yet: MakeFolder("") makes it. All disks with one root share their
+  // `direct_io`. Without it everything goes through the page cache.
+  PosixDisk(Strand& strand, std::string root, std::shared_ptr<DirectIoSupport> direct_io = nullptr);
   ~PosixDisk() override;
   PosixDisk(const PosixDisk&) = delete;
   PosixDisk& operator=(const PosixDisk&) = delete;
@@ -46,7 +44,6 @@ class PosixDisk : public Disk {
   void StartSyncOf(std::string whole);
 
   const std::string root_;
-  // Null with DirectIo::kOff.
   const std::shared_ptr<DirectIoSupport> direct_io_;
   // By whole path.
   std::map<std::string, FolderSync> folder_syncs_;

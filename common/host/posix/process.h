@@ -36,7 +36,7 @@ class PosixHost {
     // Where the process has several strands, their networks share its ports.
     Ports ports = Ports::kOwn;
     TransportSecurity security = {};
-    DirectIo direct_io = DirectIo::kOff;
+    std::shared_ptr<DirectIoSupport> direct_io = nullptr;
   };
 
   explicit PosixHost(const Config& config) {

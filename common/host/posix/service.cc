@@ -106,13 +106,13 @@ Service::Service(Config config, std::vector<Result<FolderLock>> locks, const std
   CHECK_GE(config_.threads, 1u);
   if (config_.keeps_freed_memory) KeepFreedMemoryInArenas(config_.threads);
   const Ports ports = config_.threads > 1 ? Ports::kShared : Ports::kOwn;
+  const auto root_direct_io = NewDirectIo(root);
   for (size_t i = 0; i < config_.threads; ++i) {
-    worlds_.push_back(
-        std::make_unique<PosixHost>(PosixHost::Config{.root = root,
-                                                      .client_id = config_.client_id,
-                                                      .ports = ports,
-                                                      .security = config_.security,
-                                                      .direct_io = config_.direct_io}));
+    worlds_.push_back(std::make_unique<PosixHost>(PosixHost::Config{.root = root,
+                                                                    .client_id = config_.client_id,
+                                                                    .ports = ports,
+                                                                    .security = config_.security,
+                                                                    .direct_io = root_direct_io}));
   }
   for (size_t i = 0; i < config_.data.size(); ++i) {
     const std::string& path = config_.data[i];
@@ -120,9 +120,10 @@ Service::Service(Config config, std::vector<Result<FolderLock>> locks, const std
     if (!locks_[i]) {
       folder.disk = std::unexpected(locks_[i].error());
     } else {
+      const auto direct_io = NewDirectIo(path);
       for (size_t thread = 0; thread < config_.threads; ++thread) {
         folder.of_threads.push_back(path == root ? &worlds_[thread]->host().disk
-                                                 : MakeDisk(thread, path));
+                                                 : MakeDisk(thread, path, direct_io));
       }
       folder.disk = folder.of_threads.front();
     }
@@ -130,8 +131,14 @@ Service::Service(Config config, std::vector<Result<FolderLock>> locks, const std
   }
 }
 
-Disk* Service::MakeDisk(size_t thread, const std::string& path) {
-  disks_.push_back(std::make_unique<PosixDisk>(worlds_[thread]->loop(), path, config_.direct_io));
+std::shared_ptr<DirectIoSupport> Service::NewDirectIo(const std::string& path) const {
+  return config_.direct_io == DirectIo::kOn ? std::make_shared<DirectIoSupport>(path) : nullptr;
+}
+
+Disk* Service::MakeDisk(size_t thread, const std::string& path,
+                        std::shared_ptr<DirectIoSupport> direct_io) {
+  disks_.push_back(
+      std::make_unique<PosixDisk>(worlds_[thread]->loop(), path, std::move(direct_io)));
   return disks_.back().get();
 }
 

@@ -29,6 +29,9 @@ std::string MachineName();
 // How many processors this process may run on; 1 at least.
 size_t MachineProcessors();
 
+// Whether large appends and reads may bypass the page cache.
+enum class DirectIo { kOff, kOn };
+
 class Service {
  public:
   struct Config {
@@ -85,7 +88,9 @@ class Service {
  private:
   Service(Config config, std::vector<Result<FolderLock>> locks, const std::string& root);
 
-  Disk* MakeDisk(size_t thread, const std::string& path);
+  std::shared_ptr<DirectIoSupport> NewDirectIo(const std::string& path) const;
+  Disk* MakeDisk(size_t thread, const std::string& path,
+                 std::shared_ptr<DirectIoSupport> direct_io);
   void SetReady(bool ready);
 
   const Config config_;
