@@ -14,6 +14,7 @@
 #include "common/host/homebound.h"
 #include "proto/node/load.pb.h"
 #include "storage/coordinator/coordinators.h"
+#include "storage/log/files.h"
 #include "storage/metrics/series.h"
 #include "storage/partition/proto_ids.h"
 
@@ -101,7 +102,7 @@ std::optional<PartitionId> ReadReplicas(const Shard& shard, const broker::Direct
 template <class ReadSlice>
 host::Task<void> InSlices(host::Strand& strand, ReadSlice read_slice) {
   for (auto next = read_slice(PartitionId()); next; next = read_slice(*next)) {
-    co_await host::AwaitDone([&](auto done) { strand.Post(std::move(done)); });
+    co_await log::Turn(strand);
   }
 }
 

@@ -68,7 +68,8 @@ host::Task<Bytes> ReadAhead::BatchesOf(std::shared_ptr<Prefetch> prefetch) {
         [&prefetch](auto done) { std::exchange(prefetch, nullptr)->waiter = std::move(done); });
   }
   const bool is_current = seen == log_.segments.seen() && from >= log_.ends.start;
-  co_return is_current&& log_.turns.MayRead() ? batches : Bytes();
+  if (!is_current || !log_.turns.MayRead()) co_return Bytes();
+  co_return batches;
 }
 
 void ReadAhead::PrefetchAfter(const Bytes& read, Offset limit, size_t max_bytes) {
