@@ -46,10 +46,7 @@ void LogFile::Append(AlignedBuffer& buffer, size_t size) {
   }
   PCHECK(pwrite(fd_, bytes.data(), bytes.size(), static_cast<off_t>(end_)) == std::ssize(bytes));
   end_ += bytes.size();
-  if (policy_.sync_bytes > 0 && end_ - synced_ >= policy_.sync_bytes) {
-    PCHECK(fdatasync(fd_) == 0);
-    synced_ = end_;
-  }
+  if (policy_.syncs) PCHECK(fdatasync(fd_) == 0);
 }
 
 std::string_view LogFile::Read(size_t position, size_t size, AlignedBuffer& buffer) const {

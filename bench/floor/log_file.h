@@ -22,8 +22,7 @@ namespace weir::bench {
 
 struct WritePolicy {
   bool is_direct = false;
-  // The file is synced whenever this many bytes were written since the last sync. 0: never.
-  size_t sync_bytes = 0;
+  bool syncs = false;
 };
 
 // Aligned for O_DIRECT, and backed by huge pages where the kernel allows it.
@@ -56,7 +55,6 @@ class LogFile {
   int fd_;
   size_t end_ = 0;
   size_t allocated_ = 0;
-  size_t synced_ = 0;
 };
 
 class BatchIndex {

@@ -17,7 +17,7 @@ DEFINE_string(data, "", "An existing directory for the files.");
 DEFINE_uint32(nodes, 1, "Listeners on loopback. A leader forwards each batch to all others.");
 DEFINE_int32(partitions, 1, "The number of partitions of every topic.");
 DEFINE_bool(direct, false, "Bypass the page cache with O_DIRECT.");
-DEFINE_uint64(sync_bytes, 0, "Sync a file after this many bytes. 1: every write. 0: never.");
+DEFINE_bool(sync, false, "Sync every write before its response.");
 DEFINE_string(tls_cert, "", "Serve TLS with this certificate, on one node only. Empty: no TLS.");
 DEFINE_string(tls_key, "", "The key of that certificate.");
 
@@ -33,7 +33,7 @@ void RunFloor() {
   CHECK(FLAGS_nodes > 0 && FLAGS_partitions > 0) << "--nodes and --partitions must be at least 1";
   FloorConfig config{.directory = FLAGS_data,
                      .partitions = FLAGS_partitions,
-                     .policy = {.is_direct = FLAGS_direct, .sync_bytes = FLAGS_sync_bytes}};
+                     .policy = {.is_direct = FLAGS_direct, .syncs = FLAGS_sync}};
   if (!FLAGS_tls_cert.empty()) {
     CHECK_EQ(FLAGS_nodes, 1u) << "--tls_cert needs --nodes=1";
     config.tls = {FLAGS_tls_cert, FLAGS_tls_key};

@@ -12,20 +12,12 @@ import clusters
 @dataclasses.dataclass(frozen=True)
 class Variant:
     is_direct: bool
-    # 0 is never, and 1 is every write.
-    sync_bytes: int = 0
-
-    @property
-    def syncs_in_background(self) -> bool:
-        return self.sync_bytes > 1
+    syncs: bool = False
 
 
 BUFFERED = (Variant(is_direct=False),)
 UNSYNCED = (Variant(is_direct=False), Variant(is_direct=True))
-FLUSHED = (Variant(is_direct=False, sync_bytes=1), Variant(is_direct=True, sync_bytes=1))
-# Weir also syncs `cache` topics in the background, so the disk's sustained rate can be its limit.
-BACKGROUND_SYNC_MIB = 32
-SUSTAINED = (Variant(is_direct=True, sync_bytes=BACKGROUND_SYNC_MIB << 20),)
+FLUSHED = (Variant(is_direct=False, syncs=True), Variant(is_direct=True, syncs=True))
 
 
 class Floor(clusters.Brokers):
@@ -48,7 +40,7 @@ class Floor(clusters.Brokers):
             f"--nodes={nodes}",
             f"--partitions={self.partitions}",
             f"--direct={variant.is_direct}",
-            f"--sync_bytes={variant.sync_bytes}",
+            f"--sync={variant.syncs}",
             *flags,
         ]
         self.child = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)

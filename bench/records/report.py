@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import floor
-from rounds import CLIENT_CPU_PER_GB, THROUGHPUT, Figures
+from rounds import CLIENT_CPU_PER_GB, SUSTAINED, THROUGHPUT, Figures
 
 CLIENT_NAMES = {"lean": "lean client", "kafka": "librdkafka", "weir": "Weir's client"}
 
@@ -68,18 +68,14 @@ class Result:
         values = self.values(peer, figure)
         return statistics.median(values) if values else None
 
-    def floor(self, figure: str, syncs_in_background: bool = False) -> float | None:
+    def floor(self, figure: str) -> float | None:
         """The best of buffered and direct I/O. Rates are all from the variant with most MB/s."""
-        runs = [
-            got
-            for variant, got in self.floors
-            if variant.syncs_in_background == syncs_in_background
-        ]
+        runs = [got for _, got in self.floors]
         if not runs or figure == CLIENT_CPU_PER_GB:
             return None
         if figure.endswith(THROUGHPUT):
             return max(runs, key=lambda got: got[THROUGHPUT])[figure]
-        return min(got[figure] for got in runs)
+        return (max if figure == SUSTAINED else min)(got[figure] for got in runs)
 
     def ratio(self, figure: str, relative_to: str | None) -> float | None:
         weir = self.median("weir", figure)
@@ -106,11 +102,6 @@ def _spread(values: list[float]) -> str:
     if len(values) < 2:
         return "".join(map(number, values))
     return f"{number(statistics.median(values))} [{number(min(values))}..{number(max(values))}]"
-
-
-def _floor_cell(result: Result, figure: str) -> str:
-    synced = result.floor(figure, syncs_in_background=True) if figure == THROUGHPUT else None
-    return number(result.floor(figure)) + (f" ({number(synced)} synced)" if synced else "")
 
 
 def _aim_cell(result: Result, aim: Aim) -> str:
@@ -140,7 +131,7 @@ def lines(result: Result) -> Iterator[str]:
             _spread(result.values("weir", figure)),
             _spread(result.values("kafka", figure)) + mark,
             number(result.ratio(figure, "kafka")),
-            _floor_cell(result, figure),
+            number(result.floor(figure)),
             "; ".join(_aim_cell(result, aim) for aim in result.aims if aim.figure == figure),
         ]
         yield f"| {' | '.join(cells)} |"
@@ -148,8 +139,6 @@ def lines(result: Result) -> Iterator[str]:
 
 
 def notes(results: list[Result]) -> Iterator[str]:
-    if any(variant.syncs_in_background for each in results for variant, _ in each.floors):
-        yield f'\n"Synced" is the floor with a sync after every {floor.BACKGROUND_SYNC_MIB} MiB.'
     if not all(result.is_steady for result in results):
         yield "\n† No three rounds of Kafka in a row agreed within 10 %. Its last rounds count."
     for result in results:

@@ -17,6 +17,8 @@ import clusters
 Figures = dict[str, float]
 
 THROUGHPUT = "MB/s"
+# With the time that the disk needs afterwards for what was only in memory.
+SUSTAINED = "MB/s until on disk"
 CPU_PER_GB = "broker CPU-s/GB"
 CLIENT_CPU_PER_GB = "client CPU-s/GB"
 CPU_PER_REQUEST = "broker CPU-ms/request"
@@ -129,7 +131,12 @@ class Rounds:
 
     def fill(self, partitions: int, replicas: int, **flags: object) -> Figures:
         with self.topic(partitions, replicas) as topic:
-            return self.throughput(self.load(topic, "fill", seconds=self.seconds, **flags))
+            got = self.load(topic, "fill", seconds=self.seconds, **flags)
+            start = time.monotonic()
+            os.sync()
+            seconds = got["seconds"] + time.monotonic() - start
+        sustained = {SUSTAINED: gigabytes(got) * 1000 / seconds} if self.client == "lean" else {}
+        return {THROUGHPUT: got["mb_per_s"], **sustained, **self.throughput(got)}
 
     def fill_compressed(self) -> Figures:
         """Bytes are counted before compression."""

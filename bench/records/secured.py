@@ -205,7 +205,7 @@ ROWS = [
         "produce, 1 KB, acks=all, cache",
         1,
         lambda on: on.fill(1, 1),
-        floor.UNSYNCED + floor.SUSTAINED,
+        floor.UNSYNCED,
         *aims(2),
     ),
     throughput("read from the start, 1 KB", 1, Rounds.read, floor.BUFFERED, *aims(1.5)),
