@@ -2,7 +2,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # Many partitions created through the admin API of a 3+3 cluster on this machine: when they are
 # committed, open on all three nodes, and served by their leaders; and what they take.
-# Usage: bench/cluster/partitions.sh [TOPICS] [PARTITIONS] [ROUNDS]
+# Usage: bench/cluster/partitions.sh [TOPICS] [PARTITIONS] [ROUNDS] [controllers-first]
+#   controllers-first: the nodes get only the CPU that the controllers leave, as if those had their
+#   own machines, and topics are created at the active controller.
 #   (after a build: bazel build --config=opt //cli:weir //controller //storage //bench/partitions)
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -42,12 +44,33 @@ taken() {
   done | most
 }
 
+# Each process has its own session, so with autogroups its own niceness would not count.
+lower_nodes_priority() {
+  "$weir" dev status --dir "$dev" | awk '/^node/ { print $3 }' | while read -r pid; do
+    for thread in "/proc/$pid/task/"*; do renice -n 19 -p "${thread##*/}" >/dev/null; done
+    # The kernel limits how often an ordinary user may do this.
+    sleep 0.2
+    if [[ -e "/proc/$pid/autogroup" ]]; then echo 19 > "/proc/$pid/autogroup"; fi
+  done
+}
+
+active_controller() {
+  local id
+  id="$("$weir" --bootstrap "$1" quorum status | awk '/^Leader/ { print $2 }')"
+  "$weir" dev status --dir "$dev" | awk -v name="controller-$id" '$1 == name { print $4 }'
+}
+
 for _ in $(seq "$rounds"); do
   "$weir" dev stop --dir "$dev" >/dev/null 2>&1 || true
   rm -rf "$dev"
   "$weir" dev start --dir "$dev" --bin "$bin" >/dev/null 2>&1
   endpoints="$("$weir" dev status --dir "$dev" | awk '/^node/ { print $4 }' | paste -sd,)"
-  "$bin/bench/partitions/partitions" "$endpoints" "$topics" "$partitions" 3 > "$work/line"
+  controller=()
+  if [[ "${4:-}" == controllers-first ]]; then
+    lower_nodes_priority
+    controller=("$(active_controller "$endpoints")")
+  fi
+  "$bin/bench/partitions/partitions" "$endpoints" "$topics" "$partitions" 3 "${controller[@]}" > "$work/line"
   sleep 2
   value committed_ms >> "$work/committed"
   value slowest_ms >> "$work/slowest"

@@ -29,6 +29,8 @@ constexpr size_t kDepth = 256;
 
 struct Plan {
   std::string endpoint;
+  // Where topics are created.
+  std::string admin_endpoint;
   int topics = 1;
   int partitions = 10'000;
   int replicas = 3;
@@ -80,7 +82,7 @@ class Creation {
 
   void Ask(const admin::v1::CreateTopicRequest& request, Instant asked) {
     Call<admin::v1::CreateTopicResponse>(
-        plan_.endpoint, "/weir.admin.v1.Topics/CreateTopic", request,
+        plan_.admin_endpoint, "/weir.admin.v1.Topics/CreateTopic", request,
         [this, request, asked](CallStatus status, const admin::v1::CreateTopicResponse& response) {
           if (!status.ok()) return AskAgain(request, asked, status);
           index_ = response.metadata_index();
@@ -184,12 +186,16 @@ class Creation {
 }  // namespace weir::bench
 
 int main(int argc, char** argv) {
-  if (argc != 5) {
-    std::fprintf(stderr, "usage: partitions ENDPOINT[,ENDPOINT...] TOPICS PARTITIONS REPLICAS\n");
+  if (argc != 5 && argc != 6) {
+    std::fprintf(
+        stderr,
+        "usage: partitions ENDPOINT[,ENDPOINT...] TOPICS PARTITIONS REPLICAS [CONTROLLER]\n");
     return 2;
   }
   std::string endpoints = argv[1];
-  weir::bench::Plan plan{.endpoint = endpoints.substr(0, endpoints.find(',')),
+  const std::string node = endpoints.substr(0, endpoints.find(','));
+  weir::bench::Plan plan{.endpoint = node,
+                         .admin_endpoint = argc == 6 ? argv[5] : node,
                          .topics = std::atoi(argv[2]),
                          .partitions = std::atoi(argv[3]),
                          .replicas = std::atoi(argv[4])};
