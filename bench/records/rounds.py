@@ -207,6 +207,10 @@ class Rounds:
                 node = next(each["pid"] for each in weir.processes() if each["role"] == "node")
                 on = Rounds(weir, self.options)
                 on.client = "lean"
+                # The first use of a page of memory is slow in a virtual machine.
+                with on.topic(64, 1) as topic:
+                    on.load(topic, "fill", seconds=1, connections=8)
+                os.sync()
                 weir.create("wide", 64, 1, flushes=False)
                 before = clusters.thread_cpu_seconds(node)
                 got = on.load("wide", "fill", seconds=self.seconds, connections=8)
