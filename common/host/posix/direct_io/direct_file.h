@@ -23,8 +23,7 @@ class DirectIoSupport {
   // A write this large has several full batches, which queued up behind the previous write.
   static constexpr size_t kBacklogBytesMin = 3 << 19;
   // For one long sync, or several that overlap. A sync also empties the device's own cache, so it
-  // may divert half of all direct writes since the last one if that is more. A load of up to half
-  // the device's rate then never waits.
+  // may divert half of all direct writes since the last one if that is more.
   static constexpr int64_t kDivertibleBytesMin = 16 << 20;
 
   explicit DirectIoSupport(std::string directory) : directory_(std::move(directory)) {}
