@@ -26,6 +26,7 @@ WRITE_AMPLIFICATION = "disk bytes per replicated byte"
 LONGEST_WAIT = "longest wait ms"
 BUSIEST_THREAD = "busiest of 4 threads, % of the node's CPU"
 THREADS_CPU_RATIO = "CPU per GB, 4 threads / 1"
+PINNED_THREADS_CPU_RATIO = "the same with the node on one core"
 OLD_DATA_BYTES = 2_000_000_000
 
 
@@ -197,7 +198,7 @@ class Rounds:
                 CPU_PER_GB: cpu / (consumed + gigabytes(produced)),
                 "bytes read from disk per byte consumed": disk / (consumed * 1e9)}
 
-    def load_threads(self, threads: int) -> tuple[float, float]:
+    def load_threads(self, threads: int, is_pinned: bool = False) -> tuple[float, float]:
         """The CPU-s/GB of a new node with that many threads, and its busiest thread's share."""
         assert isinstance(self.cluster, clusters.Weir)
         with tempfile.TemporaryDirectory(prefix="weir-threads-") as folder:
@@ -205,6 +206,9 @@ class Rounds:
                                  [f"--threads={threads}"])
             try:
                 node = next(each["pid"] for each in weir.processes() if each["role"] == "node")
+                if is_pinned:
+                    for thread in clusters.thread_cpu_seconds(node):
+                        os.sched_setaffinity(int(thread), {max(os.sched_getaffinity(0))})
                 on = Rounds(weir, self.options)
                 on.client = "lean"
                 # The first use of a page of memory is slow in a virtual machine.
@@ -222,8 +226,11 @@ class Rounds:
 
     def threads(self) -> Figures:
         (one, _), (four, share) = self.load_threads(1), self.load_threads(4)
+        # On one core, the ratio counts only the work that more threads add.
+        pinned_one, pinned_four = (self.load_threads(n, is_pinned=True)[0] for n in (1, 4))
         return {BUSIEST_THREAD: 100 * share, "CPU-s/GB, 4 threads": four,
-                "CPU-s/GB, 1 thread": one, THREADS_CPU_RATIO: four / one}
+                "CPU-s/GB, 1 thread": one, THREADS_CPU_RATIO: four / one,
+                PINNED_THREADS_CPU_RATIO: pinned_four / pinned_one}
 
     def pace(self, partitions: int, flushes: bool = False, rate: int = 2000,
              warm_seconds: int = 1, end_to_end: bool = False) -> Figures:

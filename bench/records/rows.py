@@ -151,6 +151,7 @@ ROWS = [
         aims=(
             Aim(rounds.BUSIEST_THREAD, at_most=35, relative_to=None),
             Aim(rounds.THREADS_CPU_RATIO, at_most=1.15, relative_to=None),
+            Aim(rounds.PINNED_THREADS_CPU_RATIO, at_most=1.15, relative_to=None),
         ),
         is_weir_only=True,
         fixed_client="lean",
