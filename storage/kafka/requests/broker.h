@@ -26,6 +26,10 @@ class Desk;
 class InternalTopics;
 }  // namespace weir::coordinator
 
+namespace weir::share {
+class SharePartitions;
+}  // namespace weir::share
+
 namespace weir::access {
 class AccessControl;
 class AuditLog;
@@ -38,6 +42,9 @@ struct Settings;
 }  // namespace weir::security
 
 namespace weir::kafka {
+
+class ShareSessions;
+class TelemetryClients;
 
 // All that is named outlives it.
 struct Broker {
@@ -69,6 +76,12 @@ struct Broker {
       {};
   // Made by the first Fetch.
   std::shared_ptr<FetchSessions> fetch_sessions = {};
+  share::SharePartitions* share_partitions = nullptr;
+  // Each is created by the first request that needs it.
+  std::shared_ptr<ShareSessions> share_sessions = {};
+  std::shared_ptr<TelemetryClients> telemetry_clients = {};
+  // How many shards share the node's limits.
+  size_t shard_count = 1;
 };
 
 // Asks the controllers through `send(request, reply)`. Where the answer tells of which metadata it
