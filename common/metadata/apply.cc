@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "common/metadata/records.h"
+#include "common/metadata/route_records.h"
 #include "common/metadata/security_records.h"
 
 namespace weir::metadata {
@@ -64,6 +65,10 @@ class Application {
         return Apply(record_.remove_move());
       case v1::Record::kSecurity:
         return Apply(record_.security());
+      case v1::Record::kRoute:
+        return Apply(record_.route());
+      case v1::Record::kRemoveRoute:
+        return Apply(record_.remove_route());
       case v1::Record::RECORD_NOT_SET:
         CHECK(false) << "a record of no kind is not well-formed";
     }
@@ -241,6 +246,20 @@ class Application {
   void Apply(const v1::SecurityRecord& record) {
     const auto applied = ApplyTo(image_.security, record);
     if (!applied) Fits(false, applied.error().message.c_str());
+  }
+
+  void Apply(const v1::RouteRecord& record) {
+    Route route = FromRecord(record);
+    if (const Route* known = image_.routes.Find(route.name)) {
+      Route expected = *known;
+      expected.is_paused = route.is_paused;
+      if (!Fits(route == expected, "a route is only paused or resumed")) return;
+    }
+    image_.routes.Set(record.name(), std::move(route));
+  }
+
+  void Apply(const v1::RemoveRouteRecord& record) {
+    Fits(image_.routes.Erase(record.name()), "the route is there");
   }
 
   Image& image_;

@@ -118,6 +118,15 @@ bool HasOperations(const Image& image) {
   return level != nullptr && *level >= kOperationsLevel;
 }
 
+Answer<void> RequireQueuesLevel(const Image& image, std::string_view what) {
+  const int32_t* level = image.features.Find(kMetadataFeature);
+  if (level != nullptr && *level >= kQueuesLevel) return {};
+  return Refuse(ErrorCode::kUnsupportedVersion,
+                std::string(what) + " need level " + std::to_string(kQueuesLevel) +
+                    " of the feature metadata: when all processes run this version, run weir "
+                    "cluster upgrade");
+}
+
 std::optional<Duration> FailedDirectoryGraceOf(const Image& image) {
   const int64_t ms = NumberOf(image, "weir.failed.directory.grace.ms");
   return ms < 0 ? std::nullopt : std::optional<Duration>(std::chrono::milliseconds(ms));

@@ -19,9 +19,12 @@ inline constexpr int32_t kTransactionsLevel = 3;
 inline constexpr int32_t kOperationsLevel = 4;
 // From this one on users, ACLs, roles, quotas and delegation tokens are records.
 inline constexpr int32_t kSecurityLevel = 5;
+// From this one on there are share groups, streams groups, routes and subscriptions to client
+// metrics. An earlier node that took over a partition would know none of them.
+inline constexpr int32_t kQueuesLevel = 6;
 
 inline const std::vector<FeatureRange>& SupportedFeatures() {
-  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kSecurityLevel}};
+  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kQueuesLevel}};
   return supported;
 }
 

@@ -14,16 +14,18 @@
 #include "common/metadata/node.h"
 #include "common/metadata/operation.h"
 #include "common/metadata/recent_requests.h"
+#include "common/metadata/route.h"
 #include "common/metadata/topic.h"
 #include "common/security/state.h"
 
 namespace weir::metadata {
 
-enum class ConfigScope { kCluster, kNode, kTopic, kGroup };
+enum class ConfigScope { kCluster, kNode, kTopic, kGroup, kClientMetrics };
 
 struct ConfigKey {
   ConfigScope scope = ConfigScope::kCluster;
-  // "" for the cluster, the node id in decimal, the topic's id as text, or the group.id.
+  // "" for the cluster, the node id in decimal, the topic's id as text, the group.id, or the name
+  // of a subscription to client metrics.
   std::string resource;
   std::string key;
   auto operator<=>(const ConfigKey&) const = default;
@@ -86,6 +88,7 @@ struct Image {
   // Invariant: the one rebalance that has not ended, or kNoOperation.
   OperationId rebalance = kNoOperation;
   security::State security;
+  PersistentMap<std::string, Route> routes;
 
   bool operator==(const Image&) const = default;
 

@@ -89,12 +89,19 @@ void Add(std::ostream& out, const v1::ConfigRecord& record) {
   if (key.scope == ConfigScope::kNode) out << "of node " << key.resource << ' ';
   if (key.scope == ConfigScope::kTopic) out << "of topic " << key.resource << ' ';
   if (key.scope == ConfigScope::kGroup) out << "of group " << key.resource << ' ';
+  if (key.scope == ConfigScope::kClientMetrics) out << "of subscription " << key.resource << ' ';
   out << key.key;
   if (record.has_value()) {
     out << '=' << record.value();
   } else {
     out << " by default";
   }
+}
+
+void Add(std::ostream& out, const v1::RouteRecord& record) {
+  out << "route " << record.name() << (record.paused() ? " paused" : " running") << " from "
+      << record.source() << " by " << record.owner_principal();
+  AddList(out, "to", record.rules(), [&](const auto& rule) { out << rule.target(); });
 }
 
 void Add(std::ostream& out, const v1::ProducerIdsRecord& record) {
@@ -218,6 +225,12 @@ std::string TextOf(const v1::Record& record) {
       break;
     case v1::Record::kSecurity:
       return TextOf(record.security());
+    case v1::Record::kRoute:
+      Add(out, record.route());
+      break;
+    case v1::Record::kRemoveRoute:
+      out << "remove route " << record.remove_route().name();
+      break;
     case v1::Record::RECORD_NOT_SET:
       break;
   }

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/metadata/route_records.h"
 #include "common/metadata/security_records.h"
 
 namespace weir::metadata {
@@ -159,6 +160,10 @@ bool IsWellFormed(const v1::Record& record) {
       return IsKnown(record.remove_move()) && IsUuid(record.remove_move().topic_id());
     case v1::Record::kSecurity:
       return IsWellFormed(record.security());
+    case v1::Record::kRoute:
+      return IsWellFormed(record.route());
+    case v1::Record::kRemoveRoute:
+      return IsKnown(record.remove_route());
     case v1::Record::RECORD_NOT_SET:
       return false;
   }
@@ -354,6 +359,7 @@ v1::Record ToRecord(const RecentRequests::Request& request) {
 // A group's settings are stored in the cluster's scope, under a resource with this prefix. Versions
 // that do not know them keep and ignore such records, so they need no feature level.
 constexpr std::string_view kGroupResource = "groups/";
+constexpr std::string_view kClientMetricsResource = "clientMetrics/";
 
 v1::Record ToRecord(const ConfigKey& key, const std::string* value) {
   v1::Record record;
@@ -373,6 +379,10 @@ v1::Record ToRecord(const ConfigKey& key, const std::string* value) {
       out.set_scope(v1::ConfigRecord::SCOPE_CLUSTER);
       out.set_resource(std::string(kGroupResource) + key.resource);
       break;
+    case ConfigScope::kClientMetrics:
+      out.set_scope(v1::ConfigRecord::SCOPE_CLUSTER);
+      out.set_resource(std::string(kClientMetricsResource) + key.resource);
+      break;
   }
   out.set_key(key.key);
   if (value != nullptr) out.set_value(*value);
@@ -385,6 +395,10 @@ ConfigKey KeyOf(const v1::ConfigRecord& record) {
     case v1::ConfigRecord::SCOPE_CLUSTER:
       if (record.resource().starts_with(kGroupResource)) {
         return {ConfigScope::kGroup, record.resource().substr(kGroupResource.size()), record.key()};
+      }
+      if (record.resource().starts_with(kClientMetricsResource)) {
+        return {ConfigScope::kClientMetrics,
+                record.resource().substr(kClientMetricsResource.size()), record.key()};
       }
       return {ConfigScope::kCluster, record.resource(), record.key()};
     case v1::ConfigRecord::SCOPE_NODE:

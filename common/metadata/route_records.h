@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+// Routes as records of the metadata log, and back. Pure.
+#pragma once
+
+#include <string>
+
+#include "common/metadata/route.h"
+#include "proto/metadata/records.pb.h"
+
+namespace weir::metadata {
+
+v1::Record ToRecord(const Route& route);
+v1::Record ToRemoveRouteRecord(const std::string& name);
+Route FromRecord(const v1::RouteRecord& record);
+bool IsWellFormed(const v1::RouteRecord& record);
+
+}  // namespace weir::metadata
