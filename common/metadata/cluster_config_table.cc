@@ -7,6 +7,7 @@
 #include <limits>
 #include <vector>
 
+#include "common/metadata/group_config_table.h"
 #include "common/metadata/topic_config_table.h"
 
 namespace weir::metadata {
@@ -194,6 +195,7 @@ const std::vector<Definition>& Table() {
     std::vector<Definition> all = OfBrokers();
     std::ranges::move(OfCoordinators(), std::back_inserter(all));
     std::ranges::move(OfGroupOverrides(), std::back_inserter(all));
+    std::ranges::move(ShareAndStreamsClusterConfigs(), std::back_inserter(all));
     std::ranges::sort(all, {}, &Definition::key);
     return all;
   }();

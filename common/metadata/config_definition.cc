@@ -53,6 +53,10 @@ std::string RangeOf(const Definition& definition) {
              "; or empty";
     case Kind::kReplicas:
       return "\"*\", or a list of partition:node, as in 0:1,0:2; or empty";
+    case Kind::kText:
+      return "any text";
+    case Kind::kOffsetReset:
+      return "latest, earliest, or by_duration: with an ISO 8601 duration, as in by_duration:PT1H";
   }
   CHECK(false) << "a kind of config without a range";
   std::unreachable();
@@ -87,6 +91,10 @@ bool IsInRange(const Definition& definition, std::string_view value) {
     }
     case Kind::kReplicas:
       return ParseReplicas(value).has_value();
+    case Kind::kText:
+      return true;
+    case Kind::kOffsetReset:
+      return Trimmed(value) == "latest" || Trimmed(value) == "earliest" || ParseByDuration(value);
   }
   CHECK(false) << "a kind of config that is not checked";
   std::unreachable();
@@ -132,6 +140,40 @@ std::optional<double> ParseRatio(std::string_view value) {
   auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), ratio);
   if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
   return ratio;
+}
+
+std::optional<Duration> ParseByDuration(std::string_view value) {
+  constexpr std::string_view kPrefix = "by_duration:";
+  std::string text(Trimmed(value));
+  if (!text.starts_with(kPrefix)) return std::nullopt;
+  text.erase(0, kPrefix.size());
+  for (char& c : text) c = static_cast<char>(c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c);
+  std::string_view rest = text;
+  double seconds = 0;
+  // Each of these takes its part from the front, if that is next.
+  const auto take = [&](char letter) {
+    if (!rest.starts_with(letter)) return false;
+    rest.remove_prefix(1);
+    return true;
+  };
+  const auto take_amount = [&](char unit, double unit_seconds) {
+    const size_t end = rest.find_first_not_of("0123456789.");
+    if (end == std::string_view::npos || rest[end] != unit) return;
+    if (const auto amount = ParseRatio(rest.substr(0, end))) {
+      seconds += *amount * unit_seconds;
+      rest.remove_prefix(end + 1);
+    }
+  };
+  if (!take('P') || text.ends_with('P') || text.ends_with('T')) return std::nullopt;
+  take_amount('D', 24 * 3600);
+  if (take('T')) {
+    take_amount('H', 3600);
+    take_amount('M', 60);
+    take_amount('S', 1);
+  }
+  constexpr double kCenturySeconds = 100.0 * 365 * 24 * 3600;
+  if (!rest.empty() || seconds > kCenturySeconds) return std::nullopt;
+  return std::chrono::duration_cast<Duration>(std::chrono::duration<double>(seconds));
 }
 
 // In any case, as Kafka reads them.

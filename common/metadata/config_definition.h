@@ -12,6 +12,7 @@
 
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
+#include "common/base/time.h"
 
 namespace weir::metadata {
 
@@ -20,7 +21,17 @@ inline constexpr size_t kConfigWordBytesMax = 255;
 inline constexpr size_t kConfigListBytesMax = size_t{256} << 10;
 
 struct ConfigDefinition {
-  enum class Kind { kNumber, kRatio, kBool, kFalse, kOneOf, kListOf, kReplicas };
+  enum class Kind {
+    kNumber,
+    kRatio,
+    kBool,
+    kFalse,
+    kOneOf,
+    kListOf,
+    kReplicas,
+    kText,
+    kOffsetReset
+  };
 
   std::string_view key;
   std::string_view default_value;
@@ -64,6 +75,8 @@ std::string_view Trimmed(std::string_view text);
 std::optional<int64_t> ParseNumber(std::string_view value);
 std::optional<double> ParseRatio(std::string_view value);
 std::optional<bool> ParseBool(std::string_view value);
+// The age in "by_duration:PT1H", which is an ISO 8601 duration of days at most.
+std::optional<Duration> ParseByDuration(std::string_view value);
 std::optional<ThrottledReplicas> ParseReplicas(std::string_view value);
 // Nothing between the commas is an item too, and known to nobody; an empty text is an empty list.
 std::vector<std::string_view> ParseList(std::string_view value);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The settings that one group can override, within bounds that the cluster sets. They apply to
-// groups of the consumer protocol (KIP-848), and exist whether or not the group does. Pure.
+// The settings that one group can override, within bounds that the cluster sets. They exist whether
+// or not the group does. GroupConfigOf reads those of the consumer protocol (KIP-848). Pure.
 #pragma once
 
 #include <span>
@@ -16,7 +16,7 @@ namespace weir::metadata {
 
 struct GroupConfigDefinition {
   std::string_view key;
-  // The cluster settings that hold its default and its bounds.
+  // The cluster settings that hold its default and its bounds. A bound may be empty.
   std::string_view default_key;
   std::string_view min_key;
   std::string_view max_key;
@@ -39,7 +39,7 @@ GroupConfig GroupConfigOf(const Image& image, const CoordinatorConfig& defaults,
 // Each of these refuses with INVALID_CONFIG.
 Answer<void> ValidateGroupConfigKey(std::string_view key);
 Answer<void> ValidateGroupConfig(const Image& image, std::string_view key, std::string_view value);
-// That the group's heartbeat interval is below its session timeout.
+// That the group's heartbeat intervals are below its session timeouts.
 Answer<void> ValidateGroupConfigsTogether(const Image& image, const std::string& group);
 // That no lower bound is above its upper bound.
 Answer<void> ValidateGroupConfigBounds(const Image& image);

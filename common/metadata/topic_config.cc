@@ -12,6 +12,7 @@
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/topic_config_table.h"
+#include "common/text/nearest.h"
 
 namespace weir::metadata {
 namespace {
@@ -25,22 +26,6 @@ constexpr size_t kQuotedMax = 100;
 constexpr std::string_view kJudgedTogether[] = {
     "cleanup.policy",        "flush.messages",        "flush.ms",
     "max.compaction.lag.ms", "min.compaction.lag.ms", "weir.durability"};
-
-// How many letters must be put in, left out or changed to make `b` of `a`.
-size_t EditDistance(std::string_view a, std::string_view b) {
-  std::vector<size_t> row(b.size() + 1);
-  for (size_t j = 0; j <= b.size(); ++j) row[j] = j;
-  for (size_t i = 1; i <= a.size(); ++i) {
-    size_t diagonal = row[0];
-    row[0] = i;
-    for (size_t j = 1; j <= b.size(); ++j) {
-      size_t changed = diagonal + (a[i - 1] == b[j - 1] ? 0 : 1);
-      diagonal = row[j];
-      row[j] = std::min({changed, row[j] + 1, row[j - 1] + 1});
-    }
-  }
-  return row.back();
-}
 
 const Definition* FindFor(ConfigScope scope, std::string_view key) {
   return scope == ConfigScope::kTopic ? FindTopicConfig(key) : FindConfig(key);

@@ -220,7 +220,7 @@ TEST_F(ConfigsTest, RefuseInWordsThatHelp) {
         Case{kLogger, "1", {"root", kSet, "DEBUG"}, kInvalidConfig, "logger"},
         Case{kMetrics, "m", {"interval.ms", kSet, "5"}, kInvalidRequest, "metrics"},
         Case{kGroup, "g", {"share.auto.offset.reset", kSet, "x"}, kInvalidConfig, "groups"},
-        Case{kGroup, "g", {"retention.ms", kDelete}, kInvalidConfig, "groups have consumer."},
+        Case{kGroup, "g", {"retention.ms", kDelete}, kInvalidConfig, "the nearest that is known"},
         Case{kGroup, "g", {kSession, kSet, "44999"}, kInvalidConfig, "min.session.timeout.ms"},
         Case{kGroup, "g", {kSession, kSet, "60001"}, kInvalidConfig, "(60000)"},
         Case{kGroup, "g", {kSession, kSet, "1m"}, kInvalidConfig, "\"1m\""},

@@ -45,6 +45,9 @@ ConfigType TypeOf(const ConfigDefinition& definition) {
     case Kind::kListOf:
     case Kind::kReplicas:
       return ConfigType::kList;
+    case Kind::kText:
+    case Kind::kOffsetReset:
+      break;
   }
   return ConfigType::kString;
 }
