@@ -33,16 +33,21 @@ enum class Checker {
   kTransactions,  // A transaction is read whole or not at all, as its producer was told.
   kCopies,        // What is read, processed and written is so exactly once.
   kFolds,         // A coordinator's state is what its log says.
+  kDeliveries,    // A share group gets each record until it is finished, and never after that.
+  kLocks,         // One member of a share group holds a record at a time.
+  kDelays,        // No record is delivered before its due time, or during its backoff.
+  kKeyOrder,      // With order by key, a record waits until the earlier ones are finished.
+  kDeadLetters,   // Rejected and exhausted records have faithful dead letters, and no others do.
   kAccess,        // Users get what their ACLs allow, and nothing else.
   kProgress,      // What should go on goes on, and in time.
   kProcesses,     // No process ends by itself, or by a CHECK.
 };
 
-inline constexpr std::array<std::string_view, 22> kCheckerNames = {
-    "terms",  "promises", "logs",     "committed", "images",       "changes",
-    "rules",  "epochs",   "offsets",  "records",   "replicas",     "admins",
-    "topics", "moves",    "owners",   "commits",   "transactions", "copies",
-    "folds",  "access",   "progress", "processes",
+inline constexpr std::array<std::string_view, 27> kCheckerNames = {
+    "terms",  "promises",  "logs",         "committed", "images",   "changes",    "rules",
+    "epochs", "offsets",   "records",      "replicas",  "admins",   "topics",     "moves",
+    "owners", "commits",   "transactions", "copies",    "folds",    "deliveries", "locks",
+    "delays", "key order", "dead letters", "access",    "progress", "processes",
 };
 
 static_assert(kCheckerNames.size() == static_cast<size_t>(Checker::kProcesses) + 1);
