@@ -26,6 +26,7 @@
 #include "storage/records/records_service.h"
 #include "storage/scrape.h"
 #include "storage/sharding/shard_slot.h"
+#include "storage/share/share_partitions.h"
 #include "storage/statistics/statistics_service.h"
 
 namespace weir::storage {
@@ -244,6 +245,8 @@ kafka::Broker Shard::BrokerForClients() {
                        .look_into_folders = {},
                        .ask_controllers = std::bind_front(&Shard::ForwardToControllers, this),
                        .ask_controllers_as_node = std::bind_front(&Shard::AskControllers, this)};
+  broker.share_partitions = share_partitions_.get();
+  broker.shard_count = node_.shards;
   broker.next_producer_id = [this](Callback<void(Answer<ProducerId>)> done) {
     host::CallOn(node_.strand, host_.strand, *node_.producer_ids,
                  [done = host::Homebound(host_.strand, std::move(done))](

@@ -51,6 +51,11 @@ namespace weir::failover {
 class PeerMonitor;
 }  // namespace weir::failover
 
+namespace weir::share {
+class ShardSharePartitions;
+class SharePartitions;
+}  // namespace weir::share
+
 namespace weir::statistics {
 class StatisticsService;
 }  // namespace weir::statistics
@@ -177,6 +182,8 @@ class Shard final : public partition::PartitionHooks {
   const broker::Records* records() const { return records_.get(); }
   const broker::KeptRecords* kept_records() const { return kept_records_.get(); }
   coordinator::Coordinators* coordinators() const { return coordinators_.get(); }
+  // Null before Meet.
+  share::SharePartitions* share_partitions() const { return share_partitions_.get(); }
   const kafka::Clients* clients() const { return clients_.get(); }
   access::SecurityServices& security() const { return *security_; }
   access::Guard& guard() const { return *guard_; }
@@ -248,6 +255,9 @@ class Shard final : public partition::PartitionHooks {
   std::unique_ptr<coordinator::Coordinators> coordinators_;
   std::unique_ptr<broker::KeptRecords> kept_records_;
   std::unique_ptr<broker::Records> records_;
+  // Those that this shard runs, and the way to those of all shards.
+  std::shared_ptr<share::ShardSharePartitions> shard_share_partitions_;
+  std::unique_ptr<share::SharePartitions> share_partitions_;
   std::unique_ptr<broker::Scrubber> scrubber_;
   std::unique_ptr<coordinator::StableOffsetMonitor> stable_offsets_;
   std::unique_ptr<HealthReporter> health_reporter_;
