@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+// The event patterns of one route, compiled (docs/reference/event-patterns.md). Pure. A RuleSet is
+// immutable and cheap to copy, and any thread may use it through a Matcher of its own.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "common/records/record.h"
+
+namespace weir::pattern {
+
+inline constexpr size_t kRulesMax = 1000;
+// Of all patterns of a rule set together.
+inline constexpr size_t kPatternBytesMax = 256 * 1024;
+
+struct PatternError {
+  // The position of the pattern in the list, from 0.
+  size_t rule = 0;
+  // Names the JSON path, and says what would be right.
+  std::string message;
+};
+
+class RuleSet {
+ public:
+  static std::expected<RuleSet, PatternError> Compile(std::span<const std::string> patterns);
+
+  // Whether any pattern looks at the value. If none does, values are never parsed.
+  bool reads_value() const;
+
+ private:
+  friend class Matcher;
+  struct Compiled;
+  explicit RuleSet(std::shared_ptr<const Compiled> compiled) : compiled_(std::move(compiled)) {}
+
+  std::shared_ptr<const Compiled> compiled_;
+};
+
+struct Match {
+  // The positions of the patterns that match, ascending.
+  std::vector<uint32_t> rules;
+  // A pattern looks at the value, and the value is not JSON or exceeds the parser's limits. No
+  // condition on the value holds then, but `rules` still lists what the key and headers match.
+  bool is_invalid = false;
+  bool operator==(const Match&) const = default;
+};
+
+// Holds the buffers that matching reuses, which grow with the largest value. For one thread at a
+// time. It is cheap enough to create for each batch of records.
+class Matcher {
+ public:
+  explicit Matcher(RuleSet rules);
+  ~Matcher();
+
+  // The result depends only on the patterns and the record. It is valid until the next call.
+  const Match& Evaluate(const records::Record& record);
+
+ private:
+  struct Buffers;
+
+  RuleSet rules_;
+  std::unique_ptr<Buffers> buffers_;
+  Match match_;
+};
+
+}  // namespace weir::pattern
