@@ -3,7 +3,6 @@
 #pragma once
 
 #include <map>
-#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -11,24 +10,10 @@
 #include <variant>
 #include <vector>
 
-#include "common/security/identity.h"
 #include "storage/coordinator/core/turn.h"
 #include "storage/coordinator/group/state.h"
 
 namespace weir::coordinator::group {
-
-// Who somebody says that it is.
-struct Claim {
-  MemberId member;
-  std::optional<std::string> instance;
-  // The generation, or the member epoch.
-  int32_t epoch = -1;
-
-  bool is_anonymous() const { return epoch < 0 && member.empty() && !instance; }
-};
-
-// One for each item of a command, in their order.
-using Verdicts = std::vector<ErrorCode>;
 
 struct Joined {
   struct Member {
@@ -83,19 +68,6 @@ struct Leave {
   std::vector<Claim> members;
 };
 
-struct Reconciled {
-  MemberId member;
-  int32_t epoch = 0;
-  Duration next_heartbeat{};
-  // Nothing: as it was.
-  std::optional<Partitions> assignment;
-};
-// Who sent a heartbeat, for ACLs. Not stored.
-struct Requester {
-  // Null: anonymous.
-  std::shared_ptr<const security::Identity> identity;
-  std::string host;
-};
 // Of KIP-848: the epoch 0 joins, -1 leaves. What it does not say is as it was.
 struct ConsumerHeartbeat {
   using Outcome = Reconciled;

@@ -4,7 +4,6 @@
 
 #include <optional>
 #include <string_view>
-#include <vector>
 
 #include "storage/coordinator/core/record.h"
 #include "storage/coordinator/group/state.h"
@@ -40,27 +39,5 @@ std::optional<Generation> GenerationIn(std::string_view value);
 std::optional<Subscription> SubscriptionIn(std::string_view value);
 std::optional<Partitions> TargetIn(std::string_view value);
 std::optional<Assignment> AssignmentIn(std::string_view value);
-
-// As messages list them: a `Topic` has a topic_id and partitions.
-template <class Topic>
-std::vector<Topic> ByTopicId(const Partitions& partitions) {
-  std::vector<Topic> topics;
-  for (const auto& [topic, index] : partitions) {
-    if (topics.empty() || TopicId(topics.back().topic_id) != topic) topics.push_back({topic});
-    topics.back().partitions.push_back(index.value());
-  }
-  return topics;
-}
-
-template <class Topic>
-Partitions OfTopicIds(const std::vector<Topic>& topics) {
-  Partitions partitions;
-  for (const Topic& topic : topics) {
-    for (int32_t index : topic.partitions) {
-      partitions.insert({TopicId(topic.topic_id), PartitionIndex(index)});
-    }
-  }
-  return partitions;
-}
 
 }  // namespace weir::coordinator::group

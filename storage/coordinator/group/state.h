@@ -15,17 +15,9 @@
 #include "common/collections/persistent_map.h"
 #include "common/records/batch.h"
 #include "storage/coordinator/core/topic_partition.h"
+#include "storage/coordinator/group/member.h"
 
 namespace weir::coordinator::group {
-
-using MemberId = std::string;
-using Partitions = std::set<PartitionId>;
-
-struct Client {
-  std::string id;
-  std::string host;
-  bool operator==(const Client&) const = default;
-};
 
 // One way to share out the work that a classic member knows, and what it says to it.
 struct Protocol {
