@@ -89,6 +89,7 @@ const std::vector<std::string>& PureFolders() {
       "storage/kafka/schema",
       "storage/coordinator/core",
       "storage/coordinator/group",
+      "storage/coordinator/share",
       "storage/coordinator/txn",
   };
   return kPure;
