@@ -51,6 +51,10 @@ namespace weir::failover {
 class PeerMonitor;
 }  // namespace weir::failover
 
+namespace weir::queues {
+class QueueService;
+}  // namespace weir::queues
+
 namespace weir::share {
 class ShardSharePartitions;
 class SharePartitions;
@@ -184,6 +188,7 @@ class Shard final : public partition::PartitionHooks {
   coordinator::Coordinators* coordinators() const { return coordinators_.get(); }
   // Null before Meet.
   share::SharePartitions* share_partitions() const { return share_partitions_.get(); }
+  queues::QueueService* queues() const { return queues_.get(); }
   const kafka::Clients* clients() const { return clients_.get(); }
   access::SecurityServices& security() const { return *security_; }
   access::Guard& guard() const { return *guard_; }
@@ -263,6 +268,7 @@ class Shard final : public partition::PartitionHooks {
   std::unique_ptr<HealthReporter> health_reporter_;
   // Only the first shard has it, and serves it for the others.
   std::unique_ptr<statistics::StatisticsService> statistics_;
+  std::shared_ptr<queues::QueueService> queues_;
   host::Methods client_methods_;
 
   uint64_t session_ = 0;
