@@ -13,14 +13,9 @@
 
 #include "tests/cluster/cluster.h"
 #include "tests/workload/coordinated/actors.h"
+#include "tests/workload/coordinated/crew.h"
 
 namespace weir::workload {
-
-struct CrewShape {
-  int seats = 3;
-  // About so often one of them changes hands.
-  Duration turnover = std::chrono::seconds(2);
-};
 
 struct GroupShape {
   std::string name;
@@ -58,8 +53,6 @@ class Pipeline {
   const Stage& stage() const { return stage_; }
 
  private:
-  class Crew;
-
   coordinated::Topic AddTopic(const std::string& name);
   Membership DrawMembership(const GroupShape& shape, const coordinated::Topic& topic,
                             const std::string& seat);
