@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 
 #include "common/records/batch_builder.h"
+#include "common/records/contents.h"
 #include "common/records/marker.h"
 #include "common/records/record_reader.h"
 #include "storage/kafka/schema/add_offsets_to_txn.h"
@@ -82,7 +83,9 @@ Fetched Sift(const FetchResponse::Partition& answer, Offset from) {
     CHECK_GT(batch->header.end_offset(), fetched.next) << "batches are out of order";
     fetched.next = batch->header.end_offset();
     if (!sieve.Passes(*batch)) continue;
-    records::RecordReader reader(batch->header, batch->bytes.view());
+    fetched.batches.push_back(*batch);
+    const auto contents = records::Contents::Of(batch->header, batch->bytes).value();
+    records::RecordReader reader = contents.Records();
     while (const auto record = reader.Next().value()) {
       if (record->offset >= from) fetched.values[record->offset] = record->value.value_or("");
     }
@@ -120,6 +123,13 @@ Task<bool> Transactor::TryInit() {
 
 Task<std::optional<Offset>> Transactor::Produce(Topic topic, PartitionIndex partition,
                                                 std::vector<Keyed> batch) {
+  records::BatchBuilder builder;
+  for (const auto& [key, value] : batch) builder.Add(agent_.host().clock.WallNow(), key, value);
+  return ProduceBatch(std::move(topic), partition, builder.Build());
+}
+
+Task<std::optional<Offset>> Transactor::ProduceBatch(Topic topic, PartitionIndex partition,
+                                                     Bytes batch) {
   const Addressee leader{Addressee::kLeader, topic.name, partition};
   if (!co_await Add(leader)) co_return std::nullopt;
   ProduceRequest request{.transactional_id = id_, .acks = -1, .timeout_ms = kProduceTimeoutMs};
@@ -131,7 +141,7 @@ Task<std::optional<Offset>> Transactor::Produce(Topic topic, PartitionIndex part
     needs_epoch_ = true;
     co_return std::nullopt;
   }
-  sequences_[leader] += static_cast<int32_t>(batch.size());
+  sequences_[leader] += records::ParseHeader(batch.view())->count;
   co_return Offset(reply.response.responses[0].partition_responses[0].base_offset);
 }
 
@@ -188,12 +198,13 @@ Task<bool> Transactor::End(bool commits) {
   co_return reply.ok();
 }
 
-Bytes Transactor::Seal(const std::vector<Keyed>& batch, int32_t sequence) const {
-  records::BatchBuilder builder;
-  builder.SetProducer(producer_, epoch_, sequence);
-  builder.SetAttributes(records::kTransactionalBit);
-  for (const auto& [key, value] : batch) builder.Add(agent_.host().clock.WallNow(), key, value);
-  return builder.Build();
+Bytes Transactor::Seal(const Bytes& batch, int32_t sequence) const {
+  records::BatchHeader header = records::ParseHeader(batch.view()).value();
+  header.producer_id = producer_;
+  header.producer_epoch = epoch_;
+  header.base_sequence = sequence;
+  header.attributes |= records::kTransactionalBit;
+  return records::AssembleBatch(header, batch.view().substr(records::kHeaderBytes));
 }
 
 void Transactor::Become(ProducerId producer, ProducerEpoch epoch) {
@@ -204,16 +215,21 @@ void Transactor::Become(ProducerId producer, ProducerEpoch epoch) {
 
 Task<std::optional<Fetched>> FetchCommitted(Agent& agent, Topic topic, PartitionIndex partition,
                                             Offset from) {
+  return FetchLog(agent, std::move(topic), partition, from, kReadCommitted, 0);
+}
+
+Task<std::optional<Fetched>> FetchLog(Agent& agent, Topic topic, PartitionIndex partition,
+                                      Offset from, int8_t isolation_level, int version_min) {
   // A small answer ends within a transaction, and the next begins there.
   const FetchRequest::Partition wanted{.partition = partition.value(),
                                        .fetch_offset = from.value(),
                                        .partition_max_bytes = agent.OneIn(4) ? 256 : 16 << 10};
   const FetchRequest request{.max_wait_ms = kFetchWaitMs,
                              .min_bytes = 1,
-                             .isolation_level = kReadCommitted,
+                             .isolation_level = isolation_level,
                              .topics = {{topic.name, topic.id, {wanted}}}};
   const Addressee leader{Addressee::kLeader, topic.name, partition};
-  const int version = agent.DrawVersion<FetchApi>();
+  const int version = agent.DrawVersion<FetchApi>(version_min);
   const auto reply = co_await agent.Ask<FetchApi>(leader, request, version, CodeOfFetch);
   if (!reply.ok()) co_return std::nullopt;
   co_return Sift(reply.response.responses[0].partitions[0], from);

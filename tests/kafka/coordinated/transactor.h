@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "common/records/batch.h"
 #include "tests/kafka/coordinated/agent.h"
 #include "tests/kafka/coordinated/member.h"
 
@@ -34,6 +35,8 @@ class Transactor {
   // Where the first of them lies.
   Task<std::optional<Offset>> Produce(Topic topic, PartitionIndex partition,
                                       std::vector<Keyed> batch);
+  // The same for a whole batch that names no producer yet. It is not compressed with zstd.
+  Task<std::optional<Offset>> ProduceBatch(Topic topic, PartitionIndex partition, Bytes batch);
   Task<bool> CommitOffset(const Member& member, Bookmark bookmark);
   Task<bool> Commit() { return End(true); }
   Task<bool> Abort() { return End(false); }
@@ -55,7 +58,7 @@ class Transactor {
   Task<bool> AddPartition(Addressee leader);
   Task<bool> AddOffsets(std::string group);
   Task<bool> End(bool commits);
-  Bytes Seal(const std::vector<Keyed>& batch, int32_t sequence) const;
+  Bytes Seal(const Bytes& batch, int32_t sequence) const;
   void Become(ProducerId producer, ProducerEpoch epoch);
 
   Agent& agent_;
@@ -75,7 +78,13 @@ struct Fetched {
   std::map<Offset, std::string> values;
   Offset next;
   Offset high_watermark;
+  // The batches that `values` come from. The first may begin before the requested offset.
+  std::vector<records::BatchRun::Batch> batches;
 };
+
+// One attempt. With an `isolation_level` of 0, aborted records are returned too.
+Task<std::optional<Fetched>> FetchLog(Agent& agent, Topic topic, PartitionIndex partition,
+                                      Offset from, int8_t isolation_level, int version_min);
 
 // One attempt, with read_committed.
 Task<std::optional<Fetched>> FetchCommitted(Agent& agent, Topic topic, PartitionIndex partition,
