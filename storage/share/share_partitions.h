@@ -59,6 +59,10 @@ struct LeaderView {
   int64_t awaiting_dead_letter = 0;
   // Why dead letters cannot be written. Empty if they can.
   std::string dead_letter_error;
+  // Records since the load whose delay header was malformed, and what was wrong with the last one.
+  // They were delivered without a delay.
+  int64_t bad_header_count = 0;
+  std::string bad_header_error;
 };
 
 class SharePartitions {
@@ -77,6 +81,11 @@ class SharePartitions {
   // the ranges are malformed, overlap or descend.
   virtual void Acknowledge(Member member, const PartitionId& partition,
                            std::vector<AckRange> ranges, Callback<void(Answer<void>)> done) = 0;
+
+  // Undoes the acquisition of records that never reached the member. They are available again at
+  // once, and no delivery is counted. Records that the member does not hold are skipped.
+  virtual void Return(Member member, const PartitionId& partition,
+                      std::vector<AcquiredRange> ranges) = 0;
 
   // Releases all that the member holds there, because its session has ended.
   virtual void ReleaseAll(Member member, const PartitionId& partition) = 0;
