@@ -9,6 +9,7 @@
 #include "common/base/planted_bug.h"
 #include "common/codec/big_endian.h"
 #include "common/records/limits.h"
+#include "common/records/routed_batch.h"
 
 namespace weir::log {
 namespace {
@@ -40,12 +41,16 @@ Answer<void> JudgeClient(const BatchHeader& header, Origin origin) {
   if (header.is_control()) {
     return Invalid("the batch is a control batch; only a transaction's coordinator writes those");
   }
-  if (header.is_transactional() && (origin == Origin::kClient || !header.is_idempotent())) {
+  if (header.is_transactional() && (origin != Origin::kKafkaClient || !header.is_idempotent())) {
     return Invalid(
         "the batch is transactional, which takes Kafka's protocol and a producer id; or send it "
         "without a transactional id");
   }
-  if (header.base_offset != Offset(0)) {
+  if (records::IsRouteProducer(header.producer_id) != (origin == Origin::kRoute)) {
+    return Invalid("the batch has producer id " + Number(header.producer_id.value()) +
+                   "; routes have those from 2^62 on, and a client gets its own from the cluster");
+  }
+  if (header.base_offset != Offset(0) && origin != Origin::kRoute) {
     return Invalid("the batch has base offset " + Number(header.base_offset.value()) +
                    "; a producer's must be 0, for the leader gives the offsets");
   }

@@ -33,8 +33,11 @@ class FileLog final : public Log {
   void Truncate(Offset end, Callback<void(Result<void>)> done) override {
     store_->Truncate(end, std::move(done));
   }
-  void Restart(Offset start, Callback<void(Result<void>)> done) override {
-    store_->Restart(start, std::move(done));
+  void Restart(Offset start, Producers inherited, Callback<void(Result<void>)> done) override {
+    store_->Restart(start, std::move(inherited), std::move(done));
+  }
+  void ForgetRoutes(const std::function<bool(LogIndex)>& is_deleted) override {
+    store_->ForgetRoutes(is_deleted);
   }
   void DeleteBefore(Offset start, Callback<void(Result<void>)> done) override {
     store_->DeleteBefore(start, std::move(done));

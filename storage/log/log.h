@@ -6,10 +6,12 @@
 // once (OnFailed); from then on the log refuses appends, and reads go on where they can.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/base/bytes.h"
@@ -69,6 +71,9 @@ enum class Origin {
   kKafkaClient,
   // May write what a client may not.
   kCoordinator,
+  // A route (common/records/routed_batch.h). The batch's base offset is the source offset of its
+  // first record. It counts as a duplicate if an earlier batch has a source end above that.
+  kRoute,
 };
 
 struct Appended {
@@ -81,6 +86,8 @@ struct Appended {
   WallTime append_time{-1};
   // The batch as it lies in the log from now on; empty for a duplicate.
   Pieces stamped = {};
+  // For a route's duplicate: the source end of the batch at these offsets, which is its latest.
+  Offset source_end{-1};
 };
 
 class LogEvents {
@@ -161,8 +168,11 @@ class Log {
   virtual void Truncate(Offset end, Callback<void(Result<void>)> done) = 0;
 
   // Empties the log, which then begins and ends at `start`: for a follower whose leader has no
-  // longer what it lacks.
-  virtual void Restart(Offset start, Callback<void(Result<void>)> done) = 0;
+  // longer what it lacks. `inherited` is the leader's Producers::RoutesBefore(start).
+  virtual void Restart(Offset start, Producers inherited, Callback<void(Result<void>)> done) = 0;
+  void Restart(Offset start, Callback<void(Result<void>)> done) {
+    Restart(start, Producers(), std::move(done));
+  }
 
   // The log begins at `start` (<= written()) from `done` on, whatever happens; a log that begins
   // there or later stays. Whole segments below it are deleted.
@@ -205,6 +215,8 @@ class Log {
   // What it remembers of those who write to it.
   virtual const Producers& producers() const = 0;
   virtual const Transactions& transactions() const = 0;
+  // As in Producers.
+  virtual void ForgetRoutes(const std::function<bool(LogIndex)>& is_deleted) = 0;
   // The aborted transactions with anything in [from, to), which is below the last stable offset,
   // in the order of their markers. It may include some that compaction has removed. kUnavailable:
   // segments were replaced or deleted meanwhile, so records that were read before may be stale.

@@ -5,10 +5,12 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 #include <string>
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "common/records/routed_batch.h"
 
 namespace weir::log {
 namespace {
@@ -34,6 +36,7 @@ int32_t NextSequence(const std::vector<Producers::Batch>& batches) {
 // Whether the leader that wrote `header` may have known the producer so. A marker has no sequence.
 bool Follows(const Producers::Producer& producer, const records::BatchHeader& header) {
   if (header.producer_epoch != producer.epoch) return false;
+  if (records::IsRouteProducer(header.producer_id)) return true;
   return header.base_sequence < 0 || producer.batches.empty() ||
          header.base_sequence == NextSequence(producer.batches);
 }
@@ -74,7 +77,7 @@ Answer<std::optional<Producers::Batch>> Producers::Judge(const records::BatchHea
 Answer<std::optional<Producers::Batch>> Producers::JudgeUnknown(const records::BatchHeader& header,
                                                                 Strangers strangers) const {
   if (header.base_sequence <= 0 || strangers == Strangers::kBeginAnywhere) return std::nullopt;
-  if (by_id_.size() >= kProducersMax) return std::nullopt;
+  if (by_last_.size() >= kProducersMax) return std::nullopt;
   return Refuse(ErrorCode::kUnknownProducerId,
                 "producer " + Number(header.producer_id.value()) + " is not known here and sent " +
                     "sequence " + Number(header.base_sequence) + "; a new one begins with 0");
@@ -82,6 +85,8 @@ Answer<std::optional<Producers::Batch>> Producers::JudgeUnknown(const records::B
 
 void Producers::Apply(const records::BatchHeader& header) {
   if (!header.is_idempotent()) return;
+  // An operator can write a marker for any producer id.
+  if (records::IsRouteProducer(header.producer_id) && header.base_sequence < 0) return;
   changed_end_ = header.end_offset();
   auto [found, is_new] = by_id_.try_emplace(header.producer_id);
   Producer& producer = found->second;
@@ -100,10 +105,11 @@ void Producers::Apply(const records::BatchHeader& header) {
 }
 
 void Producers::Touch(ProducerId id, Producer& producer, Offset last) {
-  by_last_.erase(producer.last);
-  producer.last = last;
+  const Offset before = std::exchange(producer.last, last);
+  if (records::IsRouteProducer(id)) return;
+  by_last_.erase(before);
   by_last_[last] = id;
-  if (by_id_.size() <= kProducersMax) return;
+  if (by_last_.size() <= kProducersMax) return;
   CHECK(by_last_.begin()->second != id);
   ForgetOldest();
 }
@@ -137,11 +143,41 @@ void Producers::Forget(Instant now, Duration after,
   }
 }
 
+std::optional<Producers::Routed> Producers::LatestRouted(ProducerId id, Offset near) const {
+  const auto found = by_id_.find(id);
+  if (found == by_id_.end() || found->second.batches.empty()) return std::nullopt;
+  const Batch& batch = found->second.batches.back();
+  return Routed{batch.first, batch.last,
+                records::SourceEndOf(found->second.epoch, batch.last_sequence, near)};
+}
+
+Producers Producers::RoutesBefore(Offset start) const {
+  Producers before;
+  const auto first_route = by_id_.lower_bound(records::kFirstRouteProducer);
+  for (const auto& [id, producer] : std::ranges::subrange(first_route, by_id_.end())) {
+    const auto kept = std::ranges::lower_bound(producer.batches, start, {}, &Batch::first);
+    if (kept == producer.batches.begin()) continue;
+    Batch batch = *std::prev(kept);
+    // A snapshot has no offset at or above its own.
+    batch.last = std::min(batch.last, start - int64_t{1});
+    before.by_id_[id] = {producer.epoch, batch.last, batch.timestamp, {batch}};
+    before.changed_end_ = start;
+  }
+  return before;
+}
+
+void Producers::ForgetRoutes(const std::function<bool(LogIndex)>& is_deleted) {
+  for (auto at = by_id_.lower_bound(records::kFirstRouteProducer); at != by_id_.end();) {
+    at = is_deleted(records::RouteTagOf(at->first)) ? by_id_.erase(at) : std::next(at);
+  }
+}
+
 std::optional<Producers> Producers::Restored(std::map<ProducerId, Producer> by_id,
                                              Offset changed_end) {
   Producers producers;
   for (const auto& [id, producer] : by_id) {
     if (producer.batches.size() > kBatchesMax) return std::nullopt;
+    if (records::IsRouteProducer(id)) continue;
     if (!producers.by_last_.emplace(producer.last, id).second) return std::nullopt;
   }
   producers.by_id_ = std::move(by_id);

@@ -7,6 +7,8 @@
 // a producer unknown, which may then begin anywhere. Where the leader had forgotten one, the batch
 // that it took from it says so (another sequence than the next, or an older epoch), and whoever
 // folds that batch forgets what came before it too.
+//
+// The producers of routes are exempt from expiry and from the bound on their number.
 #pragma once
 
 #include <cstdint>
@@ -44,9 +46,16 @@ class Producers {
     // Of its last batch, or the last marker for it.
     Offset last;
     WallTime timestamp{-1};
-    // Invariant: at most kBatchesMax, oldest first, sequences without a gap.
+    // Invariant: at most kBatchesMax, oldest first, sequences without a gap (except a route's).
     std::vector<Batch> batches;
     bool operator==(const Producer&) const = default;
+  };
+
+  // A route's batch in this log, and how far it has served the log from its source partition.
+  struct Routed {
+    Offset first;
+    Offset last;
+    Offset source_end;
   };
 
   // With which sequence somebody may begin who is not known. Where a later batch comes first, the
@@ -68,6 +77,15 @@ class Producers {
   // fold that was never told forgets nobody by time. Producers for which `is_kept` holds stay.
   void Forget(Instant now, Duration after,
               const std::function<bool(ProducerId)>& is_kept = nullptr);
+
+  bool has_routes() const { return by_id_.size() > by_last_.size(); }
+  // The latest batch of a route's producer. `near` is as in records::SourceEndOf.
+  std::optional<Routed> LatestRouted(ProducerId id, Offset near) const;
+  // The routes' producers as the batches that begin below `start` left them. A replica whose log
+  // begins at `start` cannot learn this from the records.
+  Producers RoutesBefore(Offset start) const;
+  // `is_deleted` gets a records::RouteTag.
+  void ForgetRoutes(const std::function<bool(LogIndex)>& is_deleted);
 
   // One past the last batch that changed this fold: what is cut at or above it leaves it as it is.
   Offset changed_end() const { return changed_end_; }
@@ -96,7 +114,7 @@ class Producers {
   void ForgetOldest();
 
   std::map<ProducerId, Producer> by_id_;
-  // Invariant: one for each of by_id_, under its `last`.
+  // Invariant: one for each of by_id_ that is not a route's, under its `last`.
   std::map<Offset, ProducerId> by_last_;
   Offset changed_end_;
   // Invariant: oldest first, and a bounded number; no end is beyond changed_end_.

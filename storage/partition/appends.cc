@@ -61,8 +61,13 @@ Answer<AppendOutcome> Appends::AppendNow(Bytes batch, log::Origin origin,
   }
   replica_.LocalMoved();
   if (replica_.rules->has_effects()) replica_.settle();
-  return AppendOutcome{appended->first,     appended->last,        replica_.log->start(),
-                       appended->duplicate, appended->append_time, Passage::At(replica_.Now())};
+  return AppendOutcome{.first = appended->first,
+                       .last = appended->last,
+                       .log_start = replica_.log->start(),
+                       .duplicate = appended->duplicate,
+                       .append_time = appended->append_time,
+                       .passage = Passage::At(replica_.Now()),
+                       .source_end = appended->source_end};
 }
 
 // The marks may move with each answer.

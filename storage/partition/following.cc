@@ -8,6 +8,7 @@
 
 #include "common/base/planted_bug.h"
 #include "proto/node/replication.pb.h"
+#include "storage/log/producer_snapshot.h"
 #include "storage/partition/proto_ids.h"
 
 namespace weir::partition {
@@ -67,6 +68,13 @@ void Following::FollowPlace() {
 void Following::Release(Offset written) {
   const int64_t charge = replica_.unwritten.Release(written);
   if (charge > 0 && connected_) streams_->Hold(*connected_, -charge);
+}
+
+log::Producers Following::TakeInherited(Offset start) {
+  const auto [sent_for, bytes] = std::exchange(inherited_, {});
+  if (sent_for != start || PLANTED_BUG("route: a new replica inherits nothing")) return {};
+  auto snapshot = log::DecodeProducerSnapshot(bytes, start);
+  return snapshot ? std::move(snapshot->producers) : log::Producers();
 }
 
 void Following::SendHeld() {
@@ -166,6 +174,7 @@ void Following::OnLeaderMessage(const node::v1::FromLeader& message, Bytes recor
     }
     case FromLeader::kRefused: {
       const auto& told = message.refused();
+      inherited_ = {Offset(told.log_start()), told.route_producers()};
       rules.LeaderRefuses(LeaderEpoch(told.leader_epoch()), told.follow_id(),
                           static_cast<ErrorCode>(told.error_code()), Offset(told.log_start()), now);
       break;

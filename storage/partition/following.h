@@ -5,6 +5,8 @@
 #pragma once
 
 #include <optional>
+#include <string>
+#include <utility>
 
 #include "storage/partition/follower.h"
 #include "storage/partition/follower_streams.h"
@@ -41,6 +43,8 @@ class Following final : private Follower {
   void SendHeld();
   // What follows in the log there is other records.
   void WasCut() { start_followed_ = Offset(0); }
+  // What the leader sent of the routes that wrote below `start`, for a log that restarts there.
+  log::Producers TakeInherited(Offset start);
 
  private:
   void OnStreamOpened() override;
@@ -72,6 +76,8 @@ class Following final : private Follower {
   Offset clean_end_told_;
   // To which start the log is being brought, as the leader told it.
   Offset start_followed_;
+  // From the leader's latest refusal: its log start offset, and FollowRefused.route_producers.
+  std::pair<Offset, std::string> inherited_;
   Lifetime lifetime_;
 };
 

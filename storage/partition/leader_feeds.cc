@@ -8,6 +8,7 @@
 
 #include "common/codec/message.h"
 #include "proto/node/replication.pb.h"
+#include "storage/log/producer_snapshot.h"
 #include "storage/partition/byte_rate.h"
 #include "storage/partition/feed.h"
 #include "storage/partition/feed_messages.h"
@@ -204,7 +205,14 @@ void FeedStream::AnswerFollow(const FollowName& name, const replica::FollowReque
   const replica::FollowAnswer answer = partition->feeds().Follow(request, feed);
   if (auto* refused = std::get_if<replica::Refused>(&answer)) {
     const Offset start = partition->is_open() ? partition->log()->start() : Offset(0);
-    return Send(RefusedMessage(name, refused->code, start));
+    FromLeader message = RefusedMessage(name, refused->code, start);
+    if (refused->code == ErrorCode::kOffsetOutOfRange && partition->is_open()) {
+      const log::Producers routes = partition->log()->producers().RoutesBefore(start);
+      if (routes.has_routes()) {
+        message.mutable_refused()->set_route_producers(log::EncodeProducerSnapshot(routes, {}));
+      }
+    }
+    return Send(message);
   }
   if (auto* diverging = std::get_if<replica::Diverging>(&answer)) {
     return Send(DivergingMessage(name, diverging->epoch, diverging->end));

@@ -43,6 +43,8 @@ struct AppendOutcome {
   Passage passage = {};
   // A duplicate of a batch that this leader has acknowledged itself.
   bool was_acknowledged = false;
+  // As in log::Appended.
+  Offset source_end{-1};
 };
 
 struct AppendRefusal : Refusal {

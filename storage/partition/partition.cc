@@ -200,7 +200,7 @@ void Partition::CarryOut(const replica::RestartAt& effect) {
   LOG(INFO) << id() << " begins its log anew at " << effect.start
             << ", for its leader has nothing before";
   replica_.is_cut_under_way = true;
-  replica_.log->Restart(effect.start,
+  replica_.log->Restart(effect.start, following_.TakeInherited(effect.start),
                         lifetime_.Bind([this](Result<void> cut) { CutDone(std::move(cut)); }));
 }
 

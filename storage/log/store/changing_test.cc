@@ -157,7 +157,7 @@ TEST_F(Changing, AnEmptiedLogBeginsWhereItWasTold) {
   Begin();
   Appender appender(*log, ground->files, ground->syncer, ground->point, 0);
   Cutter cutter(*log, ground->files, ground->syncer, ground->point, appender);
-  Await(cutter.Empty(Offset(100)));
+  Await(cutter.Empty(Offset(100), Producers()));
   EXPECT_EQ(Bases(), Values());
   const Recovered again = AfterCrash();
   EXPECT_EQ(again.start, Offset(100));

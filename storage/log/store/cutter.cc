@@ -204,7 +204,7 @@ host::Task<Result<ProducerSnapshot>> Cutter::FoldProducers(Offset cut, size_t se
   co_return std::move(writers);
 }
 
-host::Task<Result<void>> Cutter::Empty(Offset start) {
+host::Task<Result<void>> Cutter::Empty(Offset start, Producers inherited) {
   if (auto left = co_await syncer_.LeaveToFiles(); !left) co_return left;
   recovery_point_.DropMark();
   log_.damages.Clear();
@@ -228,6 +228,11 @@ host::Task<Result<void>> Cutter::Empty(Offset start) {
   log_.recent.CutTo(Offset(0));
   log_.ends.start = start;
   EndAt(start);
+  if (inherited.has_routes()) {
+    // No batch is left to rebuild them from, so they need a snapshot.
+    log_.folds.producers = std::move(inherited);
+    co_return co_await recovery_point_.Seal(log_.folds, false);
+  }
   // An empty folder would begin at 0.
   co_return co_await recovery_point_.Write(recovery_point_.CheckpointOf(start),
                                            RecoveryPoint::Names::kSynced);

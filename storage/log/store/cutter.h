@@ -23,7 +23,7 @@ class Cutter {
 
   // Each with the turn to change.
   host::Task<Result<void>> Cut(Offset end);
-  host::Task<Result<void>> Empty(Offset start);
+  host::Task<Result<void>> Empty(Offset start, Producers inherited);
   host::Task<Result<void>> CloseCleanly();
 
  private:

@@ -142,8 +142,10 @@ host::Task<Result<void>> RecoveryPoint::WriteFolds(Offset end, Folds folds) {
   const std::string path = log_.Path(SnapshotName(end));
   std::string snapshot =
       EncodeProducerSnapshot(folds.producers, folds.transactions, log_.transaction_indexes.from());
-  auto wrote =
-      co_await WriteWholeFile(log_.host.disk, path, std::move(snapshot), Durability::kCached);
+  // A route's state must outlive its batches, which retention may delete at any time.
+  const bool has_routes = folds.producers.has_routes();
+  auto wrote = co_await WriteWholeFile(log_.host.disk, path, std::move(snapshot),
+                                       has_routes ? Durability::kSynced : Durability::kCached);
   if (!wrote && !snapshots_.contains(end)) {
     // Nobody would find what is there of it, and it takes room.
     auto removed = co_await RemovePath(log_.host.disk, path);
@@ -158,7 +160,10 @@ host::Task<Result<void>> RecoveryPoint::WriteFolds(Offset end, Folds folds) {
       before && std::ranges::any_of(log_.segments.all(), [&](const auto& segment) {
         return *before <= segment->base() && segment->base() < end;
       });
-  if (!before || is_needed) co_return Result<void>();
+  // An inherited one may lie above the first segment's base, if the log starts within a batch.
+  if (!before || is_needed || (has_routes && *before == *snapshots_.begin())) {
+    co_return Result<void>();
+  }
   co_return co_await DropSnapshots(*before, *before + 1);
 }
 

@@ -59,6 +59,15 @@ Answer<Appended> Store::AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin or
       AdmitFromProducer(std::move(batch), origin, rules, log_.options.max_batch_bytes, now);
   if (!admitted) return std::unexpected(admitted.error());
   BatchHeader& header = admitted->header;
+  if (origin == Origin::kRoute && !PLANTED_BUG("route: a target accepts every batch")) {
+    const auto latest = producers().LatestRouted(header.producer_id, header.base_offset);
+    if (latest && latest->source_end > header.base_offset) {
+      return Appended{.first = latest->first,
+                      .last = latest->last,
+                      .duplicate = true,
+                      .source_end = latest->source_end};
+    }
+  }
   const uint64_t most = log_.options.roll.bytes;
   if (header.size() > most) {
     return Refuse(ErrorCode::kRecordListTooLarge,
@@ -89,8 +98,8 @@ Answer<Appended> Store::AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin or
 
 Answer<std::optional<Producers::Batch>> Store::Judge(const BatchHeader& header,
                                                      Origin origin) const {
-  // A coordinator never writes anything twice, and so has no sequences.
-  if (origin == Origin::kCoordinator) return std::nullopt;
+  // A coordinator never writes anything twice, and so has no sequences. A route's have gaps.
+  if (origin == Origin::kCoordinator || origin == Origin::kRoute) return std::nullopt;
   if (!header.is_transactional() && log_.folds.transactions.OpenOf(header.producer_id)) {
     return Refuse(
         ErrorCode::kInvalidTxnState,
@@ -182,11 +191,11 @@ void Store::Truncate(Offset end, Callback<void(Result<void>)> done) {
   log_.Spawn(Change(cutter_.Cut(end), Then::kGoOn), std::move(done));
 }
 
-void Store::Restart(Offset start, Callback<void(Result<void>)> done) {
+void Store::Restart(Offset start, Producers inherited, Callback<void(Result<void>)> done) {
   CHECK_GE(start, Offset(0));
   log_.turns.AskChange();
   log_.segments.AboutToBeCut();
-  log_.Spawn(Change(cutter_.Empty(start), Then::kGoOn), std::move(done));
+  log_.Spawn(Change(cutter_.Empty(start, std::move(inherited)), Then::kGoOn), std::move(done));
 }
 
 void Store::Close(Callback<void(Result<void>)> done) {

@@ -52,7 +52,10 @@ class Store {
   void ObserveTransactional(const Bytes& batch, TransactionProtocol protocol);
   Answer<void> AppendAsFollower(Bytes batches, LeaderEpoch epoch);
   void Truncate(Offset end, Callback<void(Result<void>)> done);
-  void Restart(Offset start, Callback<void(Result<void>)> done);
+  void Restart(Offset start, Producers inherited, Callback<void(Result<void>)> done);
+  void ForgetRoutes(const std::function<bool(LogIndex)>& is_deleted) {
+    log_.folds.producers.ForgetRoutes(is_deleted);
+  }
   void DeleteBefore(Offset start, Callback<void(Result<void>)> done);
   void Keep(Offset limit, std::optional<WallTime> now);
   void SetOptions(const LogOptions& options);
