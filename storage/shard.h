@@ -55,6 +55,10 @@ namespace weir::queues {
 class QueueService;
 }  // namespace weir::queues
 
+namespace weir::route {
+class ShardRoutes;
+}  // namespace weir::route
+
 namespace weir::share {
 class ShardSharePartitions;
 class SharePartitions;
@@ -188,6 +192,7 @@ class Shard final : public partition::PartitionHooks {
   coordinator::Coordinators* coordinators() const { return coordinators_.get(); }
   // Null before Meet.
   share::SharePartitions* share_partitions() const { return share_partitions_.get(); }
+  route::ShardRoutes* routes() const { return routes_.get(); }
   queues::QueueService* queues() const { return queues_.get(); }
   const kafka::Clients* clients() const { return clients_.get(); }
   access::SecurityServices& security() const { return *security_; }
@@ -204,6 +209,7 @@ class Shard final : public partition::PartitionHooks {
   void MakeReplication();
   void MakeHealthChecks();
   void MakeStatistics();
+  void MakeRoutes();
   void AskControllers(std::string method, Bytes request, host::Reply reply);
   void ForwardToControllers(const host::Caller& client, std::string method, Bytes request,
                             host::Reply reply);
@@ -263,6 +269,7 @@ class Shard final : public partition::PartitionHooks {
   // Those that this shard runs, and the way to those of all shards.
   std::shared_ptr<share::ShardSharePartitions> shard_share_partitions_;
   std::unique_ptr<share::SharePartitions> share_partitions_;
+  std::shared_ptr<route::ShardRoutes> routes_;
   std::unique_ptr<broker::Scrubber> scrubber_;
   std::unique_ptr<coordinator::StableOffsetMonitor> stable_offsets_;
   std::unique_ptr<HealthReporter> health_reporter_;
