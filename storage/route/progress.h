@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// Collects a route's progress from the leaders of its source partitions. Runs on the strand of
+// `peers`, which outlives the task.
+#pragma once
+
+#include <vector>
+
+#include "common/host/task.h"
+#include "common/metadata/route.h"
+#include "proto/node/routing.pb.h"
+#include "storage/coordinator/peers.h"
+
+namespace weir::route {
+
+inline constexpr char kGetRouteProgressMethod[] = "/weir.node.v1.Routing/GetRouteProgress";
+
+// One for each source partition, in order, and none if the source does not exist. A partition whose
+// leader does not respond has position -1, and a `stuck_reason` that says so.
+host::Task<std::vector<node::v1::RouteProgress>> CollectProgress(coordinator::Peers* peers,
+                                                                 metadata::Route route);
+
+}  // namespace weir::route
