@@ -20,6 +20,7 @@
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/cluster_view.h"
 #include "storage/kafka/requests/leaders.h"
+#include "storage/kafka/requests/records/fetch_limits.h"
 #include "storage/kafka/requests/request_access.h"
 
 namespace weir::kafka {
@@ -35,11 +36,8 @@ constexpr int32_t kClient = -1;
 constexpr int kHasError = 7;
 // From this version on it can say who leads, and where that is.
 constexpr int kNamesLeaders = 16;
-constexpr Duration kWaitMost = std::chrono::seconds(60);
 // The longest pause for a client whose fetch could not wait.
 constexpr Duration kBackoffMax = std::chrono::milliseconds(500);
-// fetch.max.bytes
-constexpr int32_t kBytesMost = 55 << 20;
 
 Read Failed(int32_t partition, ErrorCode code) {
   Read read{.partition_index = partition,
@@ -74,12 +72,6 @@ void RefuseAll(Call<FetchApi>& call, ErrorCode code) {
 
 size_t NotBelowZero(int32_t bytes) { return static_cast<size_t>(std::max(bytes, 0)); }
 
-Refusal TakesNothing() {
-  return {ErrorCode::kThrottlingQuotaExceeded,
-          "it has not taken its records for a while, and others wait for the memory that they "
-          "hold"};
-}
-
 // One request's way through the node.
 class Fetching : public std::enable_shared_from_this<Fetching> {
  public:
@@ -88,13 +80,14 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
 
   void Begin() {
     const FetchRequest& request = call_->request();
-    int32_t max_bytes = std::min(request.max_bytes, kBytesMost);
+    int32_t max_bytes = std::min(request.max_bytes, kFetchBytesMax);
     if (call_->throttle()) max_bytes = call_->throttle()->CapFetchBytes(max_bytes);
     if (round_.session) session_id_ = request.session_id;
     broker::WideFetch fetch{
         .min_bytes = NotBelowZero(std::min(request.min_bytes, max_bytes)),
         .max_bytes = NotBelowZero(max_bytes),
-        .max_wait = std::min<Duration>(std::chrono::milliseconds(request.max_wait_ms), kWaitMost),
+        .max_wait =
+            std::min<Duration>(std::chrono::milliseconds(request.max_wait_ms), kFetchWaitMax),
         .rack = std::string(request.rack_id),
         .isolation = request.isolation_level != 0 ? partition::Isolation::kCommitted
                                                   : partition::Isolation::kUncommitted};
@@ -117,15 +110,12 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
 
   void Start(broker::WideFetch fetch) {
     fetch_ = std::make_shared<const broker::WideFetch>(std::move(fetch));
-    auto let_go = [peer = std::weak_ptr<Peer>(call_->peer())] {
-      if (auto there = peer.lock()) there->Drop(TakesNothing());
-    };
     auto stop = broker::FetchTogether(
         broker_.host, *broker_.records, call_->caller(), fetch_,
         [self = shared_from_this()](broker::FetchAnswers answers) {
           self->Answer(std::move(answers));
         },
-        std::move(let_go));
+        DropSlowReader(call_->peer()));
     if (while_watching_acls_) stop_ = stop;
     while_heard_ = call_->peer()->WhenGone(std::move(stop));
   }
