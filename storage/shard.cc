@@ -87,7 +87,10 @@ Shard::Shard(host::Host host, size_t number, Node node, KeepingConfig config)
       catalog_(host),
       internal_topics_(catalog_, std::bind_front(&Shard::AskControllers, this)) {}
 
-Shard::~Shard() = default;
+Shard::~Shard() {
+  // Connections can end after the shard, and their share sessions would then call into it.
+  if (clients_) clients_->broker().share_sessions.reset();
+}
 
 template <class What>
 void Shard::TellNode(What what) {

@@ -17,6 +17,7 @@
 #include "storage/kafka/schema/produce.h"
 #include "storage/kafka/schema/sasl_authenticate.h"
 #include "storage/kafka/schema/sasl_handshake.h"
+#include "storage/kafka/schema/share_fetch.h"
 
 namespace weir::kafka {
 namespace {
@@ -34,7 +35,7 @@ bool IsOneOf(const RequestFrame& frame) {
 
 std::optional<QuotaType> VolumeTypeOf(const RequestFrame& frame) {
   if (IsOneOf<ProduceRequest>(frame)) return QuotaType::kProduce;
-  if (IsOneOf<FetchRequest>(frame)) return QuotaType::kFetch;
+  if (IsOneOf<FetchRequest, ShareFetchRequest>(frame)) return QuotaType::kFetch;
   // Metadata can create topics.
   if (IsOneOf<CreateTopicsRequest, CreatePartitionsRequest, DeleteTopicsRequest, MetadataRequest>(
           frame)) {
@@ -106,6 +107,18 @@ bool RequestThrottle::AdmitFetch(size_t bytes) {
   if (delay_ > Duration::zero()) return false;
   if (volume_) quotas_.Record(*volume_, amount);
   return true;
+}
+
+std::optional<int32_t> RequestThrottle::AdmitShareFetch(int32_t max_bytes) {
+  if (!volume_) return max_bytes;
+  Throttle(QuotaType::kFetch, quotas_.DelayBefore(*volume_, 0));
+  if (delay_ > Duration::zero()) return std::nullopt;
+  // One second of the quota, which is then the most by which a consumer can exceed it.
+  return static_cast<int32_t>(std::min<double>(max_bytes, volume_->rate));
+}
+
+void RequestThrottle::ChargeShareFetch(size_t bytes) {
+  if (volume_ && bytes > 0) quotas_.Record(*volume_, static_cast<double>(bytes));
 }
 
 Answer<void> RequestThrottle::AdmitMutations(int32_t partitions, bool can_be_refused) {

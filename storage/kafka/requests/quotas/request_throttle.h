@@ -43,6 +43,12 @@ class RequestThrottle {
   // False: the response must be empty, and its bytes were not charged.
   [[nodiscard]] bool AdmitFetch(size_t bytes);
 
+  // Acquired records cannot be withheld, and their locks would expire while their consumer is
+  // muted. So a share fetch is charged afterwards, and the next one is delayed. Returns how many
+  // bytes it may acquire, or nothing while the client is over its quota.
+  std::optional<int32_t> AdmitShareFetch(int32_t max_bytes);
+  void ChargeShareFetch(size_t bytes);
+
   // Charges them. While the budget is in debt, a client that knows THROTTLING_QUOTA_EXCEEDED is
   // refused; an older one is served and delayed.
   Answer<void> AdmitMutations(int32_t partitions, bool can_be_refused);
