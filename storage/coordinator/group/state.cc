@@ -14,27 +14,6 @@ namespace {
 
 using Value = std::optional<std::string_view>;
 
-template <class K, class V, class How>
-void Change(PersistentMap<K, V>& map, const K& key, How how) {
-  V value = At(map, key);
-  how(value);
-  if (value == V{}) {
-    map.Erase(key);
-  } else {
-    map.Set(key, std::move(value));
-  }
-}
-
-template <class V>
-void Put(PersistentMap<std::string, V>& map, const std::string& key, Value value,
-         std::optional<V> (*read)(std::string_view)) {
-  if (!value) {
-    map.Erase(key);
-  } else if (auto found = read(*value)) {
-    map.Set(key, std::move(*found));
-  }
-}
-
 void Commit(OffsetsByGroup& all, const std::string& group, const TopicPartition& partition,
             const Committed& committed) {
   Change(all, group, [&](Offsets& offsets) {

@@ -14,10 +14,13 @@
 #include "common/base/bytes.h"
 #include "common/collections/persistent_map.h"
 #include "common/records/batch.h"
+#include "storage/coordinator/core/fold.h"
 #include "storage/coordinator/core/topic_partition.h"
 #include "storage/coordinator/group/member.h"
 
 namespace weir::coordinator::group {
+
+using coordinator::At;
 
 // One way to share out the work that a classic member knows, and what it says to it.
 struct Protocol {
@@ -140,13 +143,5 @@ State Apply(State state, const records::BatchHeader& header, const Bytes& batch)
 // `header` is of its batch. What is no record of a group changes nothing.
 void ApplyRecord(State& state, std::string_view key, std::optional<std::string_view> value,
                  const records::BatchHeader& header = {});
-
-// An empty one where there is none.
-template <class K, class V>
-const V& At(const PersistentMap<K, V>& map, const K& key) {
-  static const V kNone{};
-  const V* found = map.Find(key);
-  return found ? *found : kNone;
-}
 
 }  // namespace weir::coordinator::group
