@@ -68,7 +68,7 @@ OffsetsOf OffsetsIn(const std::vector<group::FetchedOffset>& fetched) {
 v1::Group GroupOf(const group::Summary& summary, NodeId coordinator) {
   v1::Group out;
   out.set_name(std::string(kGroups.prefix) + AsText(summary.id));
-  out.set_protocol(summary.is_classic ? "classic" : "consumer");
+  out.set_protocol(group::TypeName(summary.type));
   out.set_state(summary.state);
   out.set_coordinator(coordinator.value());
   out.set_member_count(static_cast<int32_t>(summary.member_count));

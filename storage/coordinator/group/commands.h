@@ -2,6 +2,7 @@
 // What may be asked of a group, each with the outcome that answers it. Values.
 #pragma once
 
+#include <array>
 #include <map>
 #include <optional>
 #include <set>
@@ -122,9 +123,16 @@ struct Delete {
   using Outcome = Done;
 };
 
+enum class GroupType : uint8_t { kClassic, kConsumer, kShare, kStreams };
+// As ListGroups spells it.
+constexpr const char* TypeName(GroupType type) {
+  constexpr std::array kNames = {"classic", "consumer", "share", "streams"};
+  return kNames.at(static_cast<size_t>(type));
+}
+
 struct Summary {
   std::string id;
-  bool is_classic = true;
+  GroupType type = GroupType::kClassic;
   // In Kafka's words: "Empty", "Stable", ...
   std::string state;
   std::string protocol_type;

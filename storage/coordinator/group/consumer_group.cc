@@ -322,7 +322,7 @@ Summary ConsumerGroup::Summarize(Turn& turn) const {
   if (group.target_epoch != group.epoch) state = "Assigning";
   if (group.members.empty()) state = "Empty";
   return {.id = id_,
-          .is_classic = false,
+          .type = GroupType::kConsumer,
           .state = state,
           .protocol_type = kConsumerType,
           .member_count = group.members.size()};

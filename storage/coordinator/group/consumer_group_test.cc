@@ -124,7 +124,7 @@ TEST_F(Consumer, AGroupChangesItsProtocolAndBackWhileAMemberLives) {
   };
   const Reconciled modern = Ask(Arrival("a"));
   EXPECT_EQ(CountOf(modern), 0u);
-  EXPECT_FALSE(Ask(Describe{}).is_classic);
+  EXPECT_EQ(Ask(Describe{}).type, GroupType::kConsumer);
   EXPECT_EQ(rejoin(), 2u);
   EXPECT_EQ(CountOf(Ask(Beat(modern))), 2u);
   FailOver();

@@ -21,7 +21,8 @@ class AnyCommands : public GroupsTest, public testing::WithParamInterface<uint32
     if (group.members.empty()) return claim;
     const auto& member = group.members[chance_() % group.members.size()];
     claim.member = member.id;
-    if (chance_() % 5 != 0) claim.epoch = group.is_classic ? group.epoch : member.epoch;
+    const bool is_classic = group.type == GroupType::kClassic;
+    if (chance_() % 5 != 0) claim.epoch = is_classic ? group.epoch : member.epoch;
     return claim;
   }
 

@@ -31,6 +31,24 @@ inline std::unexpected<Refusal> RefuseCrowd(size_t members_max) {
   return Refuse(ErrorCode::kGroupMaxSizeReached, "the group has " + std::to_string(members_max) +
                                                      " members, the most that it may have");
 }
+inline std::unexpected<Refusal> RefuseType(GroupType actual, GroupType expected) {
+  return Refuse(ErrorCode::kGroupIdNotFound,
+                std::string("this id belongs to a ") + TypeName(actual) +
+                    " group, and the request needs a " + TypeName(expected) + " group");
+}
+
+// How a group that cannot have classic members responds to them.
+struct WithoutClassicMembers {
+  static Answer<void> Admit(Turn&, Ticket, const Join&) {
+    return Refuse(ErrorCode::kInconsistentGroupProtocol,
+                  "the group has a type that classic members cannot join: use another group id");
+  }
+  static Answer<void> Admit(Turn&, Ticket, const Sync&) { return RefuseStranger(); }
+  static Answer<void> Hear(Turn&, const Claim&) { return RefuseStranger(); }
+  static Verdicts Dismiss(Turn&, const Leave& leave) {
+    return Verdicts(leave.members.size(), ErrorCode::kUnknownMemberId);
+  }
+};
 
 // Of a generation too. 0 and less mean something else.
 inline int32_t EpochAfter(int32_t epoch) { return epoch == INT32_MAX ? 1 : epoch + 1; }

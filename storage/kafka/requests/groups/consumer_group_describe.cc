@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "storage/coordinator/group/records.h"
+#include "storage/coordinator/group/membership.h"
 #include "storage/kafka/requests/coordinating.h"
 #include "storage/kafka/requests/groups/assigned_topics.h"
 
@@ -55,9 +55,8 @@ void ConsumerGroupDescribeApi::Serve(Broker& broker,
       const bool is_denied = !described && IsDenial(described.error().code);
       if (id.empty() && !is_denied) {
         described = Refuse(ErrorCode::kInvalidGroupId, "the group.id is empty");
-      } else if (described && described->is_classic) {
-        described =
-            Refuse(ErrorCode::kGroupIdNotFound, "it is a classic group: ask DescribeGroups");
+      } else if (described && described->type != group::GroupType::kConsumer) {
+        described = group::RefuseType(described->type, group::GroupType::kConsumer);
       }
       auto& out = response.groups.emplace_back(Response::Group{.group_id = id});
       Tell(described, out);

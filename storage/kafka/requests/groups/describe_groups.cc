@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "storage/coordinator/group/membership.h"
 #include "storage/kafka/requests/coordinating.h"
 #include "storage/kafka/requests/groups/assigned_topics.h"
 
@@ -44,6 +45,10 @@ void DescribeGroupsApi::Serve(Broker& broker, std::shared_ptr<Call<DescribeGroup
     Response response;
     for (std::string_view id : call->request().groups) {
       Answer<group::Description>& described = answers[response.groups.size()];
+      if (described && described->type != group::GroupType::kClassic &&
+          described->type != group::GroupType::kConsumer) {
+        described = group::RefuseType(described->type, group::GroupType::kClassic);
+      }
       AuthorizeAssignedTopics(access, broker.catalog->image(), described);
       response.groups.push_back(GroupOf(id, described, call->version()));
       const bool is_denied = !described && IsDenial(described.error().code);

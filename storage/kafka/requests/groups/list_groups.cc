@@ -34,7 +34,7 @@ void ListGroupsApi::Serve(Broker& broker, std::shared_ptr<Call<ListGroupsApi>> c
             {.error_code = static_cast<int16_t>(ErrorCode::kCoordinatorLoadInProgress)});
       }
       for (const group::Summary& each : *groups) {
-        const std::string_view type = each.is_classic ? "classic" : "consumer";
+        const std::string_view type = group::TypeName(each.type);
         if (!Passes(call->request().states_filter, each.state)) continue;
         if (!Passes(call->request().types_filter, type)) continue;
         if (!may_see_all && !filter.Shows(each.id)) continue;
