@@ -13,6 +13,7 @@
 
 #include "storage/coordinator/core/turn.h"
 #include "storage/coordinator/group/state.h"
+#include "storage/coordinator/share/commands.h"
 
 namespace weir::coordinator::group {
 
@@ -165,9 +166,12 @@ struct Describe {
 };
 
 using Command = std::variant<Join, Sync, Heartbeat, Leave, ConsumerHeartbeat, Commit, FetchOffsets,
-                             DeleteOffsets, EndTransaction, Delete, List, Describe>;
-using Outcome = std::variant<Done, Verdicts, Joined, Synced, Reconciled, FetchOffsets::Outcome,
-                             List::Outcome, Description>;
+                             DeleteOffsets, EndTransaction, Delete, List, Describe,
+                             share::Heartbeat, share::LoadState, share::WriteState,
+                             share::DescribeOffsets, share::AlterOffsets, share::DeleteOffsets>;
+using Outcome =
+    std::variant<Done, Verdicts, Joined, Synced, Reconciled, FetchOffsets::Outcome, List::Outcome,
+                 Description, share::LoadedState, share::DescribeOffsets::Outcome>;
 using Turn = coordinator::Turn<State, Outcome>;
 
 }  // namespace weir::coordinator::group

@@ -1,17 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/coordinator/group/groups.h"
 
+#include <chrono>
 #include <set>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "common/base/planted_bug.h"
+#include "storage/coordinator/group/classic_group.h"
+#include "storage/coordinator/group/consumer_group.h"
 #include "storage/coordinator/group/group_offsets.h"
 #include "storage/coordinator/group/membership.h"
 #include "storage/coordinator/group/migration.h"
+#include "storage/coordinator/share/obsolete_records.h"
+#include "storage/coordinator/share/share_group.h"
+#include "storage/coordinator/share/validation.h"
 
 namespace weir::coordinator::group {
+
+struct Groups::Group : std::variant<ClassicGroup, ConsumerGroup, share::ShareGroup> {
+  using variant::variant;
+};
+
 namespace {
+
+// Between two batches that erase a share group's obsolete records.
+constexpr Duration kErasurePause = std::chrono::milliseconds(5);
 
 template <class Group>
 bool IsIdle(const Group& group) {
@@ -32,6 +47,9 @@ std::set<std::string> IdsIn(const State& state) {
   std::set<std::string> ids;
   for (const auto& [id, generation] : state.classic) ids.insert(id);
   for (const auto& [id, consumers] : state.consumers) ids.insert(id);
+  for (const auto& [id, group] : state.shares) {
+    if (group.exists()) ids.insert(id);
+  }
   for (const auto& [id, offsets] : state.offsets) ids.insert(id);
   for (const auto& [producer, groups] : state.pending) {
     for (const auto& [id, offsets] : groups) ids.insert(id);
@@ -52,18 +70,31 @@ bool CanReadWhileStalled(const Command& command, const Stall& stall) {
     // Tools list all offsets. A consumer names its partitions, and must not resume from stale ones.
     return !fetch->wants_stable && (!fetch->partitions || stall.knows_high_watermark);
   }
-  return std::holds_alternative<List>(command) || std::holds_alternative<Describe>(command);
+  return std::holds_alternative<List>(command) || std::holds_alternative<Describe>(command) ||
+         std::holds_alternative<share::DescribeOffsets>(command);
+}
+
+bool MakesRecordsObsolete(const Command& command) {
+  return std::holds_alternative<Delete>(command) ||
+         std::holds_alternative<share::AlterOffsets>(command) ||
+         std::holds_alternative<share::DeleteOffsets>(command);
 }
 
 }  // namespace
 
 Groups::Groups(const State& state, const Surroundings& around) {
   for (const std::string& id : IdsIn(state)) Load(state, around, id);
+  for (const auto& [id, group] : state.shares) {
+    if (!group.exists()) ExpediteSweep(state, around, id);
+  }
 }
 
+Groups::~Groups() = default;
+
 void Groups::Load(const State& state, const Surroundings& around, const std::string& id) {
-  awake_.insert_or_assign(id, Restored(state, around, id));
+  awake_.insert_or_assign(id, std::make_unique<Group>(Restored(state, around, id)));
   sweeps_.Set(id, around.now + around.config.offsets_checked_every);
+  ExpediteSweep(state, around, id);
   Rest(id);
 }
 
@@ -72,18 +103,22 @@ Groups::Group Groups::Restored(const State& state, const Surroundings& around,
   if (const auto* consumers = state.consumers.Find(id)) {
     return ConsumerGroup(id, *consumers, around);
   }
+  if (const auto* shared = share::FindGroup(state.shares, id)) {
+    return share::ShareGroup(id, *shared, around);
+  }
   return ClassicGroup(id, At(state.classic, id), around.now);
 }
 
 Groups::Group& Groups::Wake(Turn& turn, const std::string& id) {
-  if (const auto found = awake_.find(id); found != awake_.end()) return found->second;
-  return awake_.emplace(id, Restored(turn.state(), turn, id)).first->second;
+  if (const auto found = awake_.find(id); found != awake_.end()) return *found->second;
+  auto restored = std::make_unique<Group>(Restored(turn.state(), turn, id));
+  return *awake_.emplace(id, std::move(restored)).first->second;
 }
 
 void Groups::Rest(const std::string& id) {
   const auto group = awake_.find(id);
-  ticks_.Set(id, std::visit([](const auto& kind) { return kind.NextDeadline(); }, group->second));
-  if (IsIdle(group->second)) awake_.erase(group);
+  ticks_.Set(id, std::visit([](const auto& kind) { return kind.NextDeadline(); }, *group->second));
+  if (IsIdle(*group->second)) awake_.erase(group);
 }
 
 void Groups::Decide(Turn& turn, const std::string& id, Ticket ticket, const Command& command) {
@@ -91,9 +126,11 @@ void Groups::Decide(Turn& turn, const std::string& id, Ticket ticket, const Comm
   const Case at{turn, id, ticket, Wake(turn, id)};
   auto taken = std::visit([&](const auto& what) { return this->Run(at, what); }, command);
   if (!taken) turn.Reply(ticket, std::unexpected(std::move(taken.error())));
-  if (!IsIdle(at.group) || (taken && std::holds_alternative<Commit>(command))) {
+  if (!IsIdle(at.group) || std::holds_alternative<share::ShareGroup>(at.group) ||
+      (taken && std::holds_alternative<Commit>(command))) {
     sweeps_.SetIfNone(id, turn.now + turn.config.offsets_checked_every);
   }
+  if (taken && MakesRecordsObsolete(command)) ExpediteSweep(turn.state(), turn, id);
   Rest(id);
 }
 
@@ -123,6 +160,11 @@ std::optional<std::string> Groups::Tick(Turn& turn) {
 
 void Groups::Sweep(const Case& at) {
   Turn& turn = at.turn;
+  if (share::EraseObsoleteRecords(turn, at.id)) return sweeps_.Set(at.id, turn.now + kErasurePause);
+  // A share group never expires: its progress is all that tells which records are finished.
+  if (std::holds_alternative<share::ShareGroup>(at.group)) {
+    return sweeps_.Set(at.id, turn.now + turn.config.offsets_checked_every);
+  }
   const WallTime changed_at = std::max(At(turn.state().classic, at.id).since,
                                        At(turn.state().consumers, at.id).targeted_at);
   GroupOffsets offsets(turn, at.id);
@@ -131,11 +173,32 @@ void Groups::Sweep(const Case& at) {
   sweeps_.Set(at.id, turn.now + turn.config.offsets_checked_every);
 }
 
+// A share group or its partition cannot be used again until its obsolete records are erased.
+void Groups::ExpediteSweep(const State& state, const Surroundings& around, const std::string& id) {
+  if (share::HasObsoleteRecords(At(state.shares, id), around.image)) sweeps_.Set(id, around.now);
+}
+
 Answer<void> Groups::CheckExists(const Case& at) {
   const State& state = at.turn.state();
-  const bool is_written = state.classic.Contains(at.id) || state.consumers.Contains(at.id);
+  const bool is_written = state.classic.Contains(at.id) || state.consumers.Contains(at.id) ||
+                          At(state.shares, at.id).exists();
   if (is_written || !IsIdle(at.group) || !GroupOffsets(at.turn, at.id).empty()) return {};
   return Refuse(ErrorCode::kGroupIdNotFound, "there is no such group");
+}
+
+Answer<void> Groups::CheckTakesOffsets(const Case& at) {
+  if (!std::holds_alternative<share::ShareGroup>(at.group)) return {};
+  return RefuseType(GroupType::kShare, GroupType::kConsumer);
+}
+
+Answer<void> Groups::EnsureShareGroup(const Case& at, bool creates) {
+  if (std::holds_alternative<share::ShareGroup>(at.group)) return {};
+  auto exists = CheckExists(at);
+  if (exists) return RefuseType(SummaryOf(at.turn, at.group).type, GroupType::kShare);
+  if (!creates) return exists;
+  if (auto created = share::CreateGroup(at.turn, at.id); !created) return created;
+  at.group = Restored(at.turn.state(), at.turn, at.id);
+  return {};
 }
 
 // None of its members knows that it leads, and watches the topics, until they have joined again.
@@ -148,6 +211,14 @@ void Groups::DowngradeIfDue(const Case& at) {
 Answer<void> Groups::Reply(const Case& at, Outcome outcome) {
   at.turn.Reply(at.ticket, std::move(outcome));
   return {};
+}
+
+Answer<void> Groups::Run(const Case& at, const share::Command auto& command) {
+  if (auto valid = share::Validate(at.turn.image, at.id, command); !valid) return valid;
+  if (auto found = EnsureShareGroup(at, share::CreatesGroup(command)); !found) return found;
+  auto outcome = std::get<share::ShareGroup>(at.group).Run(at.turn, command);
+  if (!outcome) return std::unexpected(std::move(outcome.error()));
+  return Reply(at, std::move(*outcome));
 }
 
 Answer<void> Groups::Run(const Case& at, const Join& join) {
@@ -195,12 +266,15 @@ Answer<void> Groups::Run(const Case& at, const ConsumerHeartbeat& heartbeat) {
     classic->Dissolve(at.turn);
     at.group = ConsumerGroup(at.id, At(at.turn.state().consumers, at.id), at.turn);
   }
-  auto heard = std::get<ConsumerGroup>(at.group).Hear(at.turn, heartbeat);
+  auto* consumers = std::get_if<ConsumerGroup>(&at.group);
+  if (!consumers) return RefuseType(SummaryOf(at.turn, at.group).type, GroupType::kConsumer);
+  auto heard = consumers->Hear(at.turn, heartbeat);
   if (!heard) return std::unexpected(std::move(heard.error()));
   return Reply(at, std::move(*heard));
 }
 
 Answer<void> Groups::Run(const Case& at, const Commit& commit) {
+  if (auto takes = CheckTakesOffsets(at); !takes) return takes;
   if (commit.claim.epoch >= 0) {
     if (auto exists = CheckExists(at); !exists) return exists;
   }
@@ -228,6 +302,7 @@ Answer<void> Groups::Run(const Case& at, const FetchOffsets& fetch) {
 Answer<void> Groups::Run(const Case& at, const DeleteOffsets& erase) {
   if (at.id.empty()) return RefuseId();
   if (auto exists = CheckExists(at); !exists) return exists;
+  if (auto takes = CheckTakesOffsets(at); !takes) return takes;
   const auto subscribed = SubscribedTopics(at.turn, at.group);
   if (!subscribed) return RefuseInUse();
   return Reply(at, GroupOffsets(at.turn, at.id).Erase(erase.partitions, *subscribed));
@@ -243,6 +318,7 @@ Answer<void> Groups::Run(const Case& at, const Delete&) {
   if (SummaryOf(at.turn, at.group).member_count > 0) return RefuseInUse();
   GroupOffsets(at.turn, at.id).EraseAll();
   EraseGroup(at.turn, at.id);
+  if (std::holds_alternative<share::ShareGroup>(at.group)) share::DeleteGroup(at.turn, at.id);
   at.group = ClassicGroup(at.id, {}, at.turn.now);
   return Reply(at, Done{});
 }
@@ -256,9 +332,9 @@ Answer<void> Groups::Run(const Case& at, const List&) const {
   std::set<std::string> idle = IdsIn(at.turn.state());
   std::vector<Summary> all;
   for (const auto& [id, group] : awake_) {
-    if (IsIdle(group)) continue;
+    if (IsIdle(*group)) continue;
     idle.erase(id);
-    all.push_back(SummaryOf(at.turn, group));
+    all.push_back(SummaryOf(at.turn, *group));
   }
   for (const std::string& id : idle) {
     all.push_back(SummaryOf(at.turn, Restored(at.turn.state(), at.turn, id)));

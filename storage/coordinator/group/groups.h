@@ -5,15 +5,13 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
-#include <variant>
 
 #include "storage/coordinator/core/deadlines.h"
 #include "storage/coordinator/core/stall.h"
-#include "storage/coordinator/group/classic_group.h"
 #include "storage/coordinator/group/commands.h"
-#include "storage/coordinator/group/consumer_group.h"
 
 namespace weir::coordinator::group {
 
@@ -25,6 +23,7 @@ class Groups {
   static constexpr char kNoun[] = "group";
 
   Groups(const State& state, const Surroundings& around);
+  ~Groups();
 
   void Decide(Turn& turn, const std::string& id, Ticket ticket, const Command& command);
   // From the committed state, which `turn` has. Nothing: the command needs a log that commits.
@@ -37,7 +36,8 @@ class Groups {
   void Load(const State& state, const Surroundings& around, const std::string& id);
 
  private:
-  using Group = std::variant<ClassicGroup, ConsumerGroup>;
+  // One of the types of groups. Only groups.cc includes their headers.
+  struct Group;
   // One command on its way.
   struct Case {
     Turn& turn;
@@ -50,7 +50,10 @@ class Groups {
   Group& Wake(Turn& turn, const std::string& id);
   void Rest(const std::string& id);
   void Sweep(const Case& at);
+  void ExpediteSweep(const State& state, const Surroundings& around, const std::string& id);
   static Answer<void> CheckExists(const Case& at);
+  static Answer<void> CheckTakesOffsets(const Case& at);
+  static Answer<void> EnsureShareGroup(const Case& at, bool creates);
   static void DowngradeIfDue(const Case& at);
 
   // Unless they refuse, the ticket gets its reply.
@@ -66,10 +69,11 @@ class Groups {
   static Answer<void> Run(const Case& at, const Delete&);
   static Answer<void> Run(const Case& at, const Describe&);
   Answer<void> Run(const Case& at, const List&) const;
+  static Answer<void> Run(const Case& at, const share::Command auto& command);
   static Answer<void> Reply(const Case& at, Outcome outcome);
 
   // Those that are not idle.
-  std::map<std::string, Group> awake_;
+  std::map<std::string, std::unique_ptr<Group>> awake_;
   Deadlines ticks_;
   // When each is looked at for what has expired.
   Deadlines sweeps_;

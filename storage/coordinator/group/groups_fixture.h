@@ -35,6 +35,7 @@ class GroupsTest : public CoreTest<Groups, Apply> {
     for (const Record& each : last) ApplyRecord(compacted, each.key, each.value);
     EXPECT_TRUE(compacted.classic == state_.classic);
     EXPECT_TRUE(compacted.consumers == state_.consumers);
+    EXPECT_TRUE(compacted.shares == state_.shares);
   }
 
   static Join JoinOf(MemberId id = {}, std::optional<std::string> instance = {},

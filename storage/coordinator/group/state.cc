@@ -115,6 +115,7 @@ void ApplyRecord(State& state, std::string_view key, Value value,
       if (auto read = KeyIn<kafka::MemberKey>(key)) ApplyOfMember(state, type, *read, value);
       return;
     default:
+      share::ApplyRecord(state.shares, key, value);
       return;
   }
 }

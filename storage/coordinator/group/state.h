@@ -17,6 +17,7 @@
 #include "storage/coordinator/core/fold.h"
 #include "storage/coordinator/core/topic_partition.h"
 #include "storage/coordinator/group/member.h"
+#include "storage/coordinator/share/state.h"
 
 namespace weir::coordinator::group {
 
@@ -129,10 +130,11 @@ struct Committed {
 using Offsets = PersistentMap<TopicPartition, Committed>;
 using OffsetsByGroup = PersistentMap<std::string, Offsets>;
 
-// Invariant: nothing in it is empty, and between two batches no group is of both kinds.
+// Invariant: nothing in it is empty, and between two batches no group has two types.
 struct State {
   PersistentMap<std::string, Generation> classic;
   PersistentMap<std::string, Consumers> consumers;
+  share::State shares;
   OffsetsByGroup offsets;
   // Of open transactions.
   PersistentMap<ProducerId, OffsetsByGroup> pending;
