@@ -61,10 +61,6 @@ std::unexpected<Refusal> RefuseId() {
   return Refuse(ErrorCode::kInvalidGroupId, "a group.id has 1 to 32767 bytes");
 }
 
-std::unexpected<Refusal> RefuseInUse() {
-  return Refuse(ErrorCode::kNonEmptyGroup, "the group has members: stop them first");
-}
-
 bool CanReadWhileStalled(const Command& command, const Stall& stall) {
   if (const auto* fetch = std::get_if<FetchOffsets>(&command)) {
     // Tools list all offsets. A consumer names its partitions, and must not resume from stale ones.
@@ -215,7 +211,9 @@ Answer<void> Groups::Reply(const Case& at, Outcome outcome) {
 
 Answer<void> Groups::Run(const Case& at, const share::Command auto& command) {
   if (auto valid = share::Validate(at.turn.image, at.id, command); !valid) return valid;
-  if (auto found = EnsureShareGroup(at, share::CreatesGroup(command)); !found) return found;
+  if (auto found = EnsureShareGroup(at, share::CreatesGroup(command)); !found) {
+    return std::unexpected(share::WithoutGroup(command, std::move(found.error())));
+  }
   auto outcome = std::get<share::ShareGroup>(at.group).Run(at.turn, command);
   if (!outcome) return std::unexpected(std::move(outcome.error()));
   return Reply(at, std::move(*outcome));

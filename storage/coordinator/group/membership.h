@@ -31,6 +31,9 @@ inline std::unexpected<Refusal> RefuseCrowd(size_t members_max) {
   return Refuse(ErrorCode::kGroupMaxSizeReached, "the group has " + std::to_string(members_max) +
                                                      " members, the most that it may have");
 }
+inline std::unexpected<Refusal> RefuseInUse() {
+  return Refuse(ErrorCode::kNonEmptyGroup, "the group has members: stop them first");
+}
 inline std::unexpected<Refusal> RefuseType(GroupType actual, GroupType expected) {
   return Refuse(ErrorCode::kGroupIdNotFound,
                 std::string("this id belongs to a ") + TypeName(actual) +

@@ -41,6 +41,7 @@ struct Progress {
   int64_t unfinished_count = 0;
   int64_t delayed_count = 0;
   int64_t dead_letter_count = 0;
+  LeaderEpoch leader_epoch = kNoLeaderEpoch;
   bool operator==(const Progress&) const = default;
 
   // The records that are neither finished nor deleted. It is an upper bound while retention has

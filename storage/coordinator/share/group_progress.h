@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// The progress of one share group during one decision: loads and writes by the partitions' leaders,
+// and resets by operators. Each partition has one writer at a time. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "storage/coordinator/group/commands.h"
+
+namespace weir::coordinator::share {
+
+class GroupProgress {
+ public:
+  // Both outlive it. The group exists, and each command has passed Validate.
+  GroupProgress(group::Turn& turn, const std::string& id)
+      : turn_(turn), id_(id), stored_(At(turn.state().shares, id)) {}
+
+  Answer<LoadedState> Run(const LoadState& load);
+  Answer<Done> Run(const WriteState& write);
+  Answer<std::vector<PartitionProgress>> Run(const DescribeOffsets&) const;
+  Answer<group::Verdicts> Run(const AlterOffsets& alter);
+  Answer<group::Verdicts> Run(const DeleteOffsets& erase);
+
+ private:
+  Checkpoint CheckpointOf(const PartitionId& partition) const;
+  Answer<void> CheckWriter(const PartitionId& partition, const Writer& writer) const;
+  Answer<void> TakeOver(const PartitionId& partition, const Writer& writer);
+  std::vector<PartitionId> PartitionsOf(const std::string& topic) const;
+  // Nothing: the group has not begun the partition.
+  void Reset(const PartitionId& partition, std::optional<Offset> start);
+
+  group::Turn& turn_;
+  const std::string& id_;
+  // As it was before this decision.
+  const GroupState& stored_;
+};
+
+}  // namespace weir::coordinator::share
