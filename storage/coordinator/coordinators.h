@@ -42,6 +42,7 @@ class Coordinators final : public Desk {
 
   // Desk.
   const metadata::Image& image() const override { return peers_.image(); }
+  Peers& peers() override { return peers_; }
   void Submit(const PartitionId& home, std::string key, group::Command command,
               Told<group::Outcome> told) override;
   void Submit(const PartitionId& home, std::string key, txn::Command command,
@@ -50,7 +51,6 @@ class Coordinators final : public Desk {
                     Callback<void(Answer<group::Verdicts>)> done) override;
   void WriteMarker(MarkerWrite wish, Callback<void(Answer<void>)> done) override;
 
-  Peers& peers() { return peers_; }
   TransactionGate& gate() { return gate_; }
   // Null where it keeps no such replica.
   const Coordinator<group::Groups>* FindGroups(const PartitionId& id) const;

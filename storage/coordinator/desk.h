@@ -17,6 +17,8 @@
 
 namespace weir::coordinator {
 
+class Peers;
+
 // An answer, and where the coordinator's log stood with it.
 template <class Outcome>
 using Told = Callback<void(Answer<Outcome>, machine::Position)>;
@@ -62,6 +64,7 @@ class Desk {
   virtual void WriteMarker(MarkerWrite wish, Callback<void(Answer<void>)> done) = 0;
 
   virtual const metadata::Image& image() const = 0;
+  virtual Peers& peers() = 0;
 
  protected:
   template <class Any, class Outcome>

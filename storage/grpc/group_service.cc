@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "storage/coordinator/group/consumer_protocol.h"
+#include "storage/coordinator/log_ranges.h"
 #include "storage/grpc/coordinated.h"
 #include "storage/metrics/lag.h"
 
@@ -26,26 +27,15 @@ constexpr int64_t kEnd = -1;
 // For those partitions among `wanted` whose leader tells. In place of the high watermark stands the
 // offset of `timestamp_ms`.
 host::Task<Ranges> FindRanges(Coordination with, OffsetsOf wanted, int64_t timestamp_ms) {
-  using Response = node::v1::FindOffsetsResponse;
-  std::map<NodeId, std::pair<node::v1::FindOffsetsRequest, std::vector<TopicPartition>>> by_leader;
+  std::map<PartitionId, TopicPartition> names;
+  std::set<PartitionId> ids;
   for (const auto& [name, offset] : wanted) {
-    const PartitionId id = name.IdIn(with.desk->image()).value_or(PartitionId());
-    auto& [request, names] = by_leader[with.peers->LeaderOf(id)];
-    request.set_timestamp_ms(timestamp_ms);
-    partition::PutId(id, request.add_partitions());
-    names.push_back(name);
+    const auto id = name.IdIn(with.desk->image());
+    if (id && ids.insert(*id).second) names.emplace(*id, name);
   }
+  const auto found = co_await coordinator::FindLogRanges(with.peers, std::move(ids), timestamp_ms);
   Ranges ranges;
-  for (const auto& [leader, share] : by_leader) {
-    const auto& [request, names] = share;
-    const auto found =
-        co_await AskNode<Response>(with.peers, leader, coordinator::kFindOffsetsMethod, request);
-    if (!found || found->offsets_size() != std::ssize(names)) continue;
-    int index = 0;
-    for (const TopicPartition& name : names) {
-      if (const auto range = metrics::RangeIn(*found, index++)) ranges.emplace(name, *range);
-    }
-  }
+  for (const auto& [id, range] : found) ranges.emplace(names.at(id), range);
   co_return ranges;
 }
 
