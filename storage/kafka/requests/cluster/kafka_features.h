@@ -17,6 +17,8 @@ inline std::map<std::string_view, int16_t> KafkaFeatureLevels(const metadata::Im
   std::map<std::string_view, int16_t> levels = {{"group.version", 1},
                                                 {"metadata.version", kMetadataVersion}};
   if (metadata::HasTransactions(image)) levels.emplace("transaction.version", 2);
+  // Level 2 has dead letters (KIP-1191).
+  if (metadata::RequireQueuesLevel(image, "share groups")) levels.emplace("share.version", 2);
   return levels;
 }
 
