@@ -104,6 +104,7 @@ void FindOffsets(Coordination with, const host::Caller& caller,
 host::Methods CoordinationMethods(Coordination with) {
   host::Methods methods = GroupMethods(with);
   methods.merge(TransactionMethods(with));
+  methods.merge(ShareStateMethods(with));
   methods[coordinator::kEnlistMethod] =
       edge::Unary<v1::EnlistRequest, v1::EnlistResponse>(std::bind_front(Enlist, with));
   methods[coordinator::kWriteMarkersMethod] =

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a shard serves of its coordinators over gRPC: weir.node.v1.Coordination, and the services of
-// proto/admin/coordinators.proto.
+// What a shard serves of its coordinators over gRPC: weir.node.v1.Coordination and ShareState, and
+// the services of proto/admin/coordinators.proto.
 #pragma once
 
 #include "common/access/authorization/access_control.h"
@@ -23,6 +23,7 @@ host::Methods CoordinationMethods(Coordination with);
 // Parts of those.
 host::Methods GroupMethods(Coordination with);
 host::Methods TransactionMethods(Coordination with);
+host::Methods ShareStateMethods(Coordination with);
 
 // At the clients' port: the admin API, passed on to whoever coordinates.
 host::Methods CoordinatorForwardMethods(coordinator::Peers* peers,

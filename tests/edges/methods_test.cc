@@ -23,6 +23,7 @@
 #include "proto/node/health.pb.h"
 #include "proto/node/replication.pb.h"
 #include "proto/node/session.pb.h"
+#include "proto/node/share_state.pb.h"
 #include "proto/raft/raft.pb.h"
 #include "storage/failover/watch_service.h"
 #include "storage/grpc/admin_forward.h"
@@ -47,6 +48,7 @@ std::map<std::string, const MethodDescriptor*> Declared() {
         log::v1::LocateRequest::descriptor()->file(), node::v1::FromNode::descriptor()->file(),
         node::v1::FromFollower::descriptor()->file(), raft::v1::Message::descriptor()->file(),
         node::v1::HealthReport::descriptor()->file(), admin::v1::Acl::descriptor()->file(),
+        node::v1::ShareWriter::descriptor()->file(),
         node::v1::TokenResponse::descriptor()->file()}) {
     for (int s = 0; s < file->service_count(); ++s) {
       for (int m = 0; m < file->service(s)->method_count(); ++m) {

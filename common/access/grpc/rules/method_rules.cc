@@ -186,6 +186,8 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.node.v1.Coordination/WriteMarkers", kNodes},
     {"/weir.node.v1.Coordination/FindOffsets", kNodes},
     {"/weir.node.v1.Coordination/FindProducers", kNodes},
+    {"/weir.node.v1.ShareState/LoadShareState", kNodes},
+    {"/weir.node.v1.ShareState/WriteShareState", kNodes},
     {"/weir.node.v1.LeaderRecords/Offsets", kNodes},
     {"/weir.node.v1.LeaderRecords/Scan", kNodes},
     {"/weir.node.v1.LeaderRecords/Download", kNodes},
