@@ -49,10 +49,41 @@ host::Task<OffsetsOf> FindOffsets(Coordination with, OffsetsOf wanted, int64_t t
   co_return wanted;
 }
 
-OffsetsOf OffsetsIn(const std::vector<group::FetchedOffset>& fetched) {
-  OffsetsOf all;
-  for (const auto& each : fetched) all[each.partition] = each.committed.offset.value();
-  return all;
+// Where a group stands in each partition.
+struct GroupPositions {
+  bool is_share_group = false;
+  // For a share group, the first unfinished offset.
+  OffsetsOf committed;
+  std::map<TopicPartition, coordinator::share::Progress> progress;
+
+  int64_t Lag(const TopicPartition& partition, const metrics::LogRange& range) const {
+    const auto shared = progress.find(partition);
+    if (shared != progress.end()) return shared->second.Lag(range.log_start, range.high_watermark);
+    return metrics::LagOf(Offset(committed.at(partition)), range);
+  }
+};
+
+host::Task<Answer<GroupPositions>> FetchPositions(Coordination with, std::string id,
+                                                  group::GroupType type) {
+  GroupPositions positions{.is_share_group = type == group::GroupType::kShare};
+  if (!positions.is_share_group) {
+    const auto fetched = co_await Ask(with, id, group::FetchOffsets{});
+    if (!fetched) co_return std::unexpected(fetched.error());
+    for (const auto& each : *fetched) {
+      positions.committed[each.partition] = each.committed.offset.value();
+    }
+    co_return positions;
+  }
+  const auto described = co_await Ask(with, id, coordinator::share::DescribeOffsets{});
+  if (!described) co_return std::unexpected(described.error());
+  for (const auto& [partition, progress, leader_epoch] : *described) {
+    const metadata::Topic* topic = with.desk->image().topics.Find(partition.topic);
+    if (topic == nullptr || !progress) continue;
+    const TopicPartition name{topic->name, partition.index.value()};
+    positions.committed[name] = progress->start_offset.value();
+    positions.progress[name] = *progress;
+  }
+  co_return positions;
 }
 
 v1::Group GroupOf(const group::Summary& summary, NodeId coordinator) {
@@ -87,12 +118,12 @@ host::Task<Answer<v1::Group>> Get(Coordination with, v1::GetGroupRequest request
   const std::string id = kGroups.IdIn(request.name());
   const auto described = co_await Ask(with, id, group::Describe{});
   if (!described) co_return std::unexpected(described.error());
-  const auto fetched = co_await Ask(with, id, group::FetchOffsets{});
-  if (!fetched) co_return std::unexpected(fetched.error());
+  auto positions = co_await FetchPositions(with, id, described->type);
+  if (!positions) co_return std::unexpected(positions.error());
   v1::Group out = GroupOf(*described, with.peers->self());
   out.set_epoch(described->epoch);
   out.set_assignor(AsText(described->protocol));
-  OffsetsOf committed = OffsetsIn(*fetched);
+  OffsetsOf& committed = positions->committed;
   std::map<TopicPartition, std::string> readers;
   for (const auto& member : described->members) {
     Put(member, out.add_members());
@@ -111,7 +142,7 @@ host::Task<Answer<v1::Group>> Get(Coordination with, v1::GetGroupRequest request
     position->set_committed(offset);
     position->set_log_start(is_known ? range->second.log_start.value() : kUnknown);
     position->set_high_watermark(is_known ? range->second.high_watermark.value() : kUnknown);
-    position->set_lag(is_known ? metrics::LagOf(Offset(offset), range->second) : kUnknown);
+    position->set_lag(is_known ? positions->Lag(partition, range->second) : kUnknown);
     position->set_member_id(readers[partition]);
   }
   co_return out;
@@ -169,29 +200,48 @@ host::Task<Answer<OffsetsOf>> Destinations(Coordination with, v1::SeekGroupReque
   co_return found;
 }
 
+host::Task<Answer<group::Verdicts>> StorePositions(Coordination with, std::string id,
+                                                   bool is_share_group, OffsetsOf offsets) {
+  if (is_share_group) {
+    coordinator::share::AlterOffsets alter;
+    for (const auto& [partition, offset] : offsets) alter.offsets.emplace_back(partition, offset);
+    co_return co_await Ask(with, id, std::move(alter));
+  }
+  group::Commit commit;
+  for (const auto& [partition, offset] : offsets) {
+    commit.offsets.push_back({partition, {Offset(offset)}});
+  }
+  co_return co_await Ask(with, id, std::move(commit));
+}
+
 host::Task<Answer<v1::SeekGroupResponse>> Seek(Coordination with, v1::SeekGroupRequest request) {
   if (request.to_case() == v1::SeekGroupRequest::TO_NOT_SET ||
       request.timestamp_ms() < log::kEarliest.ms) {
     co_return Refuse(ErrorCode::kInvalidRequest, "give an offset, or a timestamp_ms of -2 or more");
   }
   const std::string id = kGroups.IdIn(request.name());
-  const auto fetched = co_await Ask(with, id, group::FetchOffsets{});
-  if (!fetched) co_return std::unexpected(fetched.error());
-  const auto before = Chosen(with.desk->image(), request, OffsetsIn(*fetched));
+  const auto described = co_await Ask(with, id, group::Describe{});
+  // A group that does not exist is created as a classic one.
+  if (!described && described.error().code != ErrorCode::kGroupIdNotFound) {
+    co_return std::unexpected(described.error());
+  }
+  const auto positions =
+      co_await FetchPositions(with, id, described ? described->type : group::GroupType::kClassic);
+  if (!positions) co_return std::unexpected(positions.error());
+  const auto before = Chosen(with.desk->image(), request, positions->committed);
   if (!before) co_return std::unexpected(before.error());
   const auto after = co_await Destinations(with, request, *before);
   if (!after) co_return std::unexpected(after.error());
   v1::SeekGroupResponse response;
-  group::Commit commit;
   for (const auto& [partition, offset] : *after) {
-    if (!request.validate_only()) commit.offsets.push_back({partition, {Offset(offset)}});
     v1::SeekGroupResponse::Move* move = response.add_moves();
     move->set_topic(partition.topic);
     move->set_partition(partition.index);
     move->set_before(before->at(partition));
     move->set_after(offset);
   }
-  const auto moved = co_await Ask(with, id, commit);
+  const auto moved = co_await StorePositions(with, id, positions->is_share_group,
+                                             request.validate_only() ? OffsetsOf() : *after);
   if (moved) co_return response;
   if (moved.error().code != ErrorCode::kUnknownMemberId) co_return std::unexpected(moved.error());
   co_return Refuse(ErrorCode::kNonEmptyGroup, "the group has members: stop them first");

@@ -58,6 +58,18 @@ bool IsAssigned(const coordinator::group::Consumers& consumers, const metadata::
   return first != consumers.holders.end() && first->first.topic == topic.id;
 }
 
+bool IsRead(const coordinator::share::GroupState& shared, const metadata::Topic& topic) {
+  const PartitionId first{topic.id, PartitionIndex(0)};
+  auto at = shared.partitions.LowerBound(first);
+  for (; at != shared.partitions.end() && at->first.topic == topic.id; ++at) {
+    if (at->second.checkpoint && at->second.checkpoint->progress) return true;
+  }
+  return std::ranges::any_of(shared.assignments, [&](const auto& member) {
+    const auto assigned = member.second.partitions.lower_bound(first);
+    return assigned != member.second.partitions.end() && assigned->topic == topic.id;
+  });
+}
+
 std::vector<const Position*> SortPositions(std::vector<const Position*> all, const Paging& paging) {
   auto name = [](const Position* each) {
     return std::pair(std::string_view(each->topic()), each->partition());
@@ -123,6 +135,9 @@ std::vector<std::string> GroupsReading(const coordinator::group::State& state,
   }
   for (const auto& [id, consumers] : state.consumers) {
     if (IsAssigned(consumers, topic)) ids.insert(id);
+  }
+  for (const auto& [id, shared] : state.shares) {
+    if (shared.exists() && IsRead(shared, topic)) ids.insert(id);
   }
   return {ids.begin(), ids.end()};
 }
