@@ -86,6 +86,8 @@ const std::vector<std::string>& PureFolders() {
       "storage/kafka/wire",
       "storage/replica",
       "storage/search",
+      "storage/share/batch",
+      "storage/share/core",
       "storage/kafka/schema",
       "storage/coordinator/core",
       "storage/coordinator/group",

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/share/batch/dead_letter_batch.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "common/records/batch_builder.h"
+#include "common/records/contents.h"
+#include "common/records/limits.h"
+#include "storage/share/core/headers.h"
+
+namespace weir::share {
+namespace {
+
+// Kafka's words, because applications match them.
+constexpr std::string_view kRejectedMessage = "Offset rejected by client.";
+constexpr std::string_view kExhaustedMessage = "Offset delivery count exceeded the threshold.";
+
+constexpr std::string_view kCopyingIsOff = "errors.deadletterqueue.copy.record.enable is false";
+constexpr std::string_view kRecordIsGone = "the record was deleted by retention or compaction";
+constexpr std::string_view kRecordIsTooLarge =
+    "the record is larger than max.message.bytes of the dead-letter topic allows";
+constexpr std::string_view kRecordIsUnreadable =
+    "the record's batch is malformed, or too large when decompressed";
+
+// Only a single dead letter makes a larger batch.
+constexpr size_t kDeadLetterBatchBytes = 1 << 20;
+
+// The record, or why it cannot be copied.
+using Original = std::expected<records::Record, std::string_view>;
+
+// Finds records by ascending offset, and decompresses only the batches that hold them.
+class RecordFinder {
+ public:
+  explicit RecordFinder(const BatchList& batches) : batches_(batches) {}
+
+  // The record is valid until the next call.
+  Original Find(Offset offset) {
+    for (; index_ < batches_.size() && batches_.header(index_).end_offset() <= offset; ++index_) {
+      reader_.reset();
+    }
+    if (index_ == batches_.size() || offset < batches_.header(index_).base_offset) {
+      return std::unexpected(kRecordIsGone);
+    }
+    if (!reader_) Open();
+    while (current_ && *current_ && (*current_)->offset < offset) current_ = reader_->Next();
+    if (!current_) return std::unexpected(kRecordIsUnreadable);
+    if (!*current_ || (*current_)->offset != offset) return std::unexpected(kRecordIsGone);
+    return **current_;
+  }
+
+ private:
+  void Open() {
+    const records::BatchHeader& header = batches_.header(index_);
+    const auto contents =
+        records::Contents::Of(header, batches_.BatchAt(index_), records::kBatchBytesMax);
+    contents_ = contents ? contents->bytes() : Bytes();
+    reader_ = records::RecordReader::OfContents(header, contents_.view());
+    current_ = reader_->Next();
+  }
+
+  const BatchList& batches_;
+  size_t index_ = 0;
+  Bytes contents_;
+  std::optional<records::RecordReader> reader_;
+  Answer<std::optional<records::Record>> current_;
+};
+
+class DeadLetterBuilder {
+ public:
+  explicit DeadLetterBuilder(const DeadLetterOptions& options)
+      : options_(options), partition_(std::to_string(options.partition.value())) {}
+
+  // False if it belongs in the next batch.
+  bool Add(const Run& run, Offset offset, const Original& original) {
+    const std::string offset_text = std::to_string(offset.value());
+    const std::string count_text = std::to_string(run.attempts);
+    records::Record letter = original.value_or(records::Record());
+    // A record that was a dead letter before has these already.
+    std::erase_if(letter.headers, [](const records::Header& header) {
+      return header.key.starts_with(kDeadLetterPrefix);
+    });
+    const bool was_rejected = run.state == RecordState::kRejected;
+    letter.headers.insert(
+        letter.headers.end(),
+        {{kDeadLetterTopicHeader, options_.topic},
+         {kDeadLetterPartitionHeader, partition_},
+         {kDeadLetterOffsetHeader, offset_text},
+         {kDeadLetterGroupHeader, options_.group},
+         {kDeadLetterCountHeader, count_text},
+         {kDeadLetterMessageHeader, was_rejected ? kRejectedMessage : kExhaustedMessage}});
+    if (!original) letter.headers.push_back({kDeadLetterOmittedHeader, original.error()});
+
+    const size_t size = batch_.SizeWith(letter.key, letter.value, letter.headers);
+    if (!batch_.empty() && size > std::min(options_.batch_bytes_max, kDeadLetterBatchBytes)) {
+      return false;
+    }
+    if (original && size > options_.batch_bytes_max) {
+      return Add(run, offset, std::unexpected(kRecordIsTooLarge));
+    }
+    batch_.Add(options_.now, letter.key, letter.value, letter.headers);
+    return true;
+  }
+
+  Bytes Build() { return batch_.Build(); }
+
+ private:
+  const DeadLetterOptions& options_;
+  const std::string partition_;
+  records::BatchBuilder batch_;
+};
+
+}  // namespace
+
+DeadLetterBatch BuildDeadLetters(std::span<const Run> dead, const BatchList& source,
+                                 const DeadLetterOptions& options) {
+  CHECK(!dead.empty());
+  CHECK_LT(dead.front().first, source.end());
+  RecordFinder finder(source);
+  DeadLetterBuilder builder(options);
+  const auto find = [&](Offset offset) {
+    return options.copies_records ? finder.Find(offset) : std::unexpected(kCopyingIsOff);
+  };
+  for (const Run& run : dead) {
+    for (Offset offset = run.first; offset < run.end; ++offset) {
+      if (offset >= source.end() || !builder.Add(run, offset, find(offset))) {
+        return {builder.Build(), offset};
+      }
+    }
+  }
+  return {builder.Build(), dead.back().end};
+}
+
+}  // namespace weir::share
