@@ -26,7 +26,8 @@
 #include "storage/records/records_service.h"
 #include "storage/scrape.h"
 #include "storage/sharding/shard_slot.h"
-#include "storage/share/share_partitions.h"
+#include "storage/share/shard_share_partitions.h"
+#include "storage/share/share_router.h"
 #include "storage/statistics/statistics_service.h"
 
 namespace weir::storage {
@@ -177,6 +178,9 @@ void Shard::MakeReplication() {
   kept_records_ = std::make_unique<broker::KeptRecords>(
       host_, partitions_.get(), config_.bounds.read_bytes / static_cast<int64_t>(node_.shards),
       [this](auto... asked) { coordinators_->gate().Admit(std::move(asked)...); });
+  shard_share_partitions_ = std::make_shared<share::ShardSharePartitions>(
+      share::Environment{host_, *kept_records_, coordinators_->peers(), internal_topics_,
+                         std::bind_front(&Shard::AskControllers, this)});
 }
 
 void Shard::MakeHealthChecks() {
@@ -203,6 +207,12 @@ void Shard::Meet(std::vector<Shard*> shards, Callback<void()> met) {
         return broker::Keeper{&keeper.strand(), keeper.kept_records_.get()};
       },
       config_.bounds.append_bytes, node_.shards);
+  std::vector<share::ShareRouter::Shard> sharing;
+  for (const Shard* shard : shards_) {
+    sharing.push_back({&shard->strand(), shard->shard_share_partitions_.get()});
+  }
+  share_partitions_ = std::make_unique<share::ShareRouter>(host_, std::move(sharing), number_,
+                                                           std::bind_front(&Shard::KeeperOf, this));
   clients_ = std::make_shared<kafka::Clients>(
       BrokerForClients(), config_.request_bytes / static_cast<int64_t>(node_.shards));
   if (number_ == 0) MakeStatistics();
@@ -382,6 +392,7 @@ void Shard::Publish(const metadata::Image& before, const metadata::Image& after)
   catalog_.Publish(after);
   SetThrottles();
   partitions_->Publish(before, after);
+  shard_share_partitions_->ImageChanged(before, after);
   decltype(after.topics)::Diff(
       before.topics, after.topics,
       [this](const TopicId& id, const metadata::Topic*, const metadata::Topic* left) {
@@ -464,7 +475,10 @@ void Shard::HighWatermarkRaised(const PartitionId& partition, Offset) {
   coordinators_->HighWatermarkRaised(partition);
 }
 
-void Shard::Closing(const PartitionId& partition) { coordinators_->Closing(partition); }
+void Shard::Closing(const PartitionId& partition) {
+  coordinators_->Closing(partition);
+  shard_share_partitions_->Closing(partition);
+}
 
 void Shard::HighWatermarkFell(const PartitionId& partition) {
   partitions_->WasCut(partition);
@@ -475,6 +489,7 @@ void Shard::HighWatermarkFell(const PartitionId& partition) {
 
 void Shard::LeadershipChanged(const PartitionId& partition, std::optional<LeaderEpoch> leads) {
   coordinators_->LeadershipChanged(partition);
+  shard_share_partitions_->LeadershipChanged(partition);
   if (leads) {
     feeds_->ResumeFollows(partition);
     VLOG(1) << "leads " << partition << " in epoch " << *leads;

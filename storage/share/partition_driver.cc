@@ -1,0 +1,299 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/share/partition_driver.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <chrono>
+
+#include "common/base/planted_bug.h"
+
+namespace weir::share {
+namespace {
+
+// Kafka's share.coordinator.write.timeout.ms.
+constexpr Duration kAckTimeout = std::chrono::seconds(5);
+constexpr Duration kPurgeTimeout = std::chrono::seconds(20);
+// How often it looks at the log start and the wall clock, which do not wake it.
+constexpr Duration kTickInterval = std::chrono::seconds(1);
+// How often it makes sure, without any write, that the state was not reset or deleted.
+constexpr Duration kCheckInterval = std::chrono::seconds(4);
+constexpr Duration kIdleLoaded = std::chrono::minutes(5);
+constexpr Duration kIdleUnloaded = std::chrono::seconds(10);
+
+std::string TopicNameOf(const metadata::Image& image, const TopicId& id) {
+  const metadata::Topic* topic = image.topics.Find(id);
+  return topic != nullptr ? topic->name : id.ToString();
+}
+
+}  // namespace
+
+PartitionDriver::PartitionDriver(Environment& environment, const ShareKey& key, LeaderEpoch epoch,
+                                 std::function<void()> ended)
+    : tenure_{.environment = environment,
+              .key = key,
+              .epoch = epoch,
+              .topic_name = TopicNameOf(environment.image(), key.partition.topic),
+              .config = metadata::ShareGroupConfigOf(environment.image(), key.group),
+              .wake = [this] { advance_.Ask(); }},
+      ended_(std::move(ended)),
+      timer_(environment.host.strand,
+             [this] {
+               wake_at_ = Instant::Never();
+               advance_.Ask();
+             }),
+      advance_(environment.host.strand, [this] { Advance(); }) {}
+
+Refusal PartitionDriver::NoLocks() {
+  return {ErrorCode::kInvalidRecordState,
+          "the member holds no record of this partition: its leader has changed, or the group's "
+          "offsets were reset"};
+}
+
+void PartitionDriver::Acquire(AcquireRequest request) {
+  last_used_ = tenure_.environment.host.clock.Now();
+  const bool needs_check = request.is_new_member && loaded_;
+  waiters_.push_back(
+      {std::move(request), needs_check ? loaded_->store.RequestCheck() : StateStore::Sequence()});
+  advance_.Ask();
+}
+
+void PartitionDriver::CancelAcquire(FetchId id) {
+  const auto waiter =
+      std::ranges::find(waiters_, id, [](const Waiter& each) { return each.request.id; });
+  if (waiter == waiters_.end()) return;
+  if (loaded_) loaded_->barrier = std::max(loaded_->barrier, waiter->check);
+  waiters_.erase(waiter);
+}
+
+void PartitionDriver::Purge(Callback<void(Answer<int64_t>)> done) {
+  last_used_ = tenure_.environment.host.clock.Now();
+  purges_.push_back({last_used_ + kPurgeTimeout, std::move(done)});
+  advance_.Ask();
+}
+
+void PartitionDriver::Acknowledge(const std::string& member, std::span<const AckRange> ranges,
+                                  Callback<void(Answer<void>)> done) {
+  if (state() == nullptr) return done(std::unexpected(NoLocks()));
+  const Now now = tenure_.environment.now();
+  last_used_ = now.monotonic;
+  const Answer<Version> version = state()->Acknowledge(member, ranges, now);
+  if (!version) return done(std::unexpected(version.error()));
+  advance_.Ask();
+  if (*version <= state()->durable() || PLANTED_BUG("share: confirms before the write")) {
+    return done({});
+  }
+  acks_.push_back({*version, now.monotonic + kAckTimeout, std::move(done)});
+}
+
+void PartitionDriver::Return(const std::string& member, std::span<const AcquiredRange> ranges) {
+  if (state() != nullptr) state()->Return(member, ranges);
+  advance_.Ask();
+}
+
+void PartitionDriver::ReleaseAll(const std::string& member) {
+  if (state() != nullptr) state()->ReleaseAll(member, tenure_.environment.now());
+  advance_.Ask();
+}
+
+std::optional<LeaderView> PartitionDriver::Describe() {
+  if (state() == nullptr) return std::nullopt;
+  return LeaderView{.group = tenure_.key.group,
+                    .partition = tenure_.key.partition,
+                    .in_flight = state()->in_flight(),
+                    .delayed = state()->delayed(),
+                    .awaiting_dead_letter = state()->awaiting_dead_letter(),
+                    .dead_letter_error = loaded_->dead_letters.error(),
+                    .bad_header_count = loaded_->window.bad_header_count(),
+                    .bad_header_error = loaded_->window.bad_header_error()};
+}
+
+void PartitionDriver::ImageChanged(bool has_new_settings) {
+  if (has_new_settings) {
+    tenure_.config = metadata::ShareGroupConfigOf(tenure_.environment.image(), tenure_.key.group);
+  }
+  if (!loaded_) return;
+  if (has_new_settings) loaded_->store.Configure();
+  loaded_->store.ImageChanged();
+  loaded_->dead_letters.ImageChanged();
+  if (has_new_settings || (state() && state()->awaiting_dead_letter() > 0)) advance_.Ask();
+}
+
+void PartitionDriver::RefuseAll(const Refusal& refusal) {
+  for (Waiter& waiter : std::exchange(waiters_, {})) waiter.request.done(std::unexpected(refusal));
+  RefuseAcks(refusal);
+  RefusePurges(refusal);
+}
+
+void PartitionDriver::RefuseAcks(const Refusal& refusal) {
+  for (PendingAck& ack : std::exchange(acks_, {})) ack.done(std::unexpected(refusal));
+}
+
+void PartitionDriver::RefusePurges(const Refusal& refusal) {
+  for (PendingPurge& purge : std::exchange(purges_, {})) purge.done(std::unexpected(refusal));
+}
+
+void PartitionDriver::Advance() {
+  partition::Partition* partition = tenure_.FindPartition();
+  const Now now = tenure_.environment.now();
+  if (partition == nullptr) {
+    RefuseAll(tenure_.environment.records.partitions().WhyNotHere(tenure_.key.partition));
+  } else if (loaded_ && loaded_->store.failure()) {
+    DropFailedState();
+  }
+  if (partition == nullptr || IsIdle(now.monotonic)) {
+    // The copy outlives this object.
+    const std::function<void()> ended = ended_;
+    return ended();
+  }
+  if (!loaded_) Load();
+  if (state() != nullptr) AdvanceState(*state(), *partition, now);
+  WakeAt(std::min(ExpireRequests(now.monotonic), now.monotonic + kTickInterval));
+}
+
+void PartitionDriver::DropFailedState() {
+  const Refusal failure = *loaded_->store.failure();
+  const bool had_created = loaded_->store.creates_group();
+  const bool was_fenced = failure.code == ErrorCode::kFencedStateEpoch;
+  if (state() != nullptr) ConfirmAcks(*state());
+  loaded_.reset();
+  if (failure.code == ErrorCode::kFencedLeaderEpoch) {
+    return RefuseAll({ErrorCode::kNotLeaderOrFollower, "this partition has a later leader"});
+  }
+  RefuseAcks(was_fenced ? NoLocks() : Refusal{ErrorCode::kUnknownServerError, failure.message});
+  if (!was_fenced) RefusePurges(failure);
+  for (PendingPurge& purge : purges_) purge = {purge.deadline, std::move(purge.done)};
+  for (auto waiter = waiters_.begin(); waiter != waiters_.end();) {
+    if (was_fenced || (waiter->request.creates_group && !had_created)) {
+      waiter++->check = {};
+    } else {
+      waiter->request.done(std::unexpected(failure));
+      waiter = waiters_.erase(waiter);
+    }
+  }
+}
+
+bool PartitionDriver::IsIdle(Instant now) {
+  if (!waiters_.empty() || !acks_.empty() || !purges_.empty()) return false;
+  if (!loaded_) return true;
+  if (state() == nullptr) return now - last_used_ > kIdleUnloaded;
+  return now - last_used_ > kIdleLoaded && state()->in_flight() == 0 &&
+         state()->awaiting_dead_letter() == 0 && state()->durable() == state()->version();
+}
+
+void PartitionDriver::Load() {
+  loaded_.emplace(tenure_, std::ranges::any_of(waiters_, [](const Waiter& waiter) {
+                    return waiter.request.creates_group;
+                  }));
+  next_check_ = tenure_.environment.host.clock.Now() + kCheckInterval;
+}
+
+void PartitionDriver::AdvanceState(SharePartition& state, partition::Partition& partition,
+                                   Now now) {
+  ConfirmAcks(state);
+  state.SetLogStart(partition.log()->start());
+  BeginPurges(state, partition);
+  state.Tick(now);
+  FinishPurges(state);
+  loaded_->dead_letters.Advance(state, partition);
+  Serve(state, partition, now.monotonic);
+  loaded_->window.Expire(state, now.monotonic);
+  if (now.monotonic >= next_check_) loaded_->store.RequestCheck();
+  loaded_->store.Flush();
+  if (loaded_->store.is_writing()) next_check_ = now.monotonic + kCheckInterval;
+  WakeAt(std::min(
+      {state.NextTick(now), loaded_->window.expiry(), loaded_->dead_letters.next_attempt()}));
+}
+
+void PartitionDriver::ConfirmAcks(const SharePartition& state) {
+  for (; !acks_.empty() && acks_.front().version <= state.durable(); acks_.pop_front()) {
+    acks_.front().done({});
+  }
+}
+
+void PartitionDriver::BeginPurges(SharePartition& state, partition::Partition& partition) {
+  for (PendingPurge& purge : purges_) {
+    if (purge.count || state.is_sweeping()) continue;
+    // Until a new leader knows its high watermark, it could leave out committed records.
+    if (const auto offsets = partition.offsets().All()) {
+      purge.count = state.Purge(offsets->high_watermark);
+    }
+  }
+}
+
+void PartitionDriver::FinishPurges(const SharePartition& state) {
+  for (auto purge = purges_.begin(); purge != purges_.end();) {
+    if (purge->count && !purge->version && !state.is_sweeping()) purge->version = state.version();
+    if (!purge->version || *purge->version > state.durable()) {
+      ++purge;
+      continue;
+    }
+    purge->done(*purge->count);
+    purge = purges_.erase(purge);
+  }
+}
+
+bool PartitionDriver::IsChecked(const Waiter& waiter) const {
+  return std::max(waiter.check, loaded_->barrier) <= loaded_->store.committed();
+}
+
+void PartitionDriver::Serve(SharePartition& state, partition::Partition& partition, Instant now) {
+  ReadWindow& window = loaded_->window;
+  for (auto waiter = waiters_.begin(); waiter != waiters_.end() && state.CanAcquire();) {
+    if (!IsChecked(*waiter)) {
+      ++waiter;
+      continue;
+    }
+    AcquireRequest& request = waiter->request;
+    const auto status = window.Prepare(state, partition, request.limits.records_max);
+    if (status && *status != ReadWindow::Status::kReady) return;
+    if (status) {
+      Acquisition acquired =
+          state.Acquire(request.member, request.limits, request.must_fit, window.slice(), now);
+      request.done(Delivery{window.Lend(acquired.batches, std::move(request.let_go)),
+                            std::move(acquired.ranges)});
+    } else {
+      request.done(std::unexpected(status.error()));
+    }
+    waiter = waiters_.erase(waiter);
+  }
+}
+
+Instant PartitionDriver::DeadlineOf(const Waiter& waiter) {
+  const bool is_busy = state() == nullptr || state()->is_sweeping() || !IsChecked(waiter) ||
+                       loaded_->window.is_reading();
+  return is_busy ? waiter.request.busy_until : waiter.request.wait_until;
+}
+
+Instant PartitionDriver::ExpireRequests(Instant now) {
+  Instant next = Instant::Never();
+  for (auto waiter = waiters_.begin(); waiter != waiters_.end();) {
+    if (const Instant deadline = DeadlineOf(*waiter); deadline > now) {
+      next = std::min(next, deadline);
+      ++waiter;
+      continue;
+    }
+    // The member's next fetch does not say that it is new, so all must wait for its check.
+    loaded_->barrier = std::max(loaded_->barrier, waiter->check);
+    waiter->request.done(Delivery());
+    waiter = waiters_.erase(waiter);
+  }
+  const auto late = [](const std::string& what) {
+    return Refuse(ErrorCode::kRequestTimedOut, "the group's coordinator has not stored the " +
+                                                   what + " in time; it may still take effect");
+  };
+  for (; !acks_.empty() && acks_.front().deadline <= now; acks_.pop_front()) {
+    acks_.front().done(late("acknowledgement"));
+  }
+  for (; !purges_.empty() && purges_.front().deadline <= now; purges_.pop_front()) {
+    purges_.front().done(late("purge"));
+  }
+  return acks_.empty() ? next : std::min(next, acks_.front().deadline);
+}
+
+// A timer that fires early costs less than setting one for each request.
+void PartitionDriver::WakeAt(Instant at) {
+  if (at < wake_at_) timer_.Set(wake_at_ = at);
+}
+
+}  // namespace weir::share

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs one share partition for one leader epoch: serves its fetches in the order of their arrival,
+// and holds each acknowledgement's response until it is durable. One strand. It calls callbacks
+// directly, so they must not call back; they all post to the caller's strand.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <list>
+#include <optional>
+#include <span>
+#include <string>
+#include <utility>
+
+#include "common/collections/compact_queue.h"
+#include "common/host/deadline_timer.h"
+#include "common/host/once_per_turn.h"
+#include "storage/share/dead_letter_writer.h"
+#include "storage/share/read_window.h"
+#include "storage/share/share_partitions.h"
+#include "storage/share/state_store.h"
+#include "storage/share/tenure.h"
+
+namespace weir::share {
+
+// The shard that a fetch came from, and its number there.
+using FetchId = std::pair<size_t, uint64_t>;
+
+// One partition's part of a fetch.
+struct AcquireRequest {
+  FetchId id;
+  std::string member;
+  AcquireLimits limits;
+  // As in AcquisitionRules.
+  bool must_fit = false;
+  // How long it waits for records, and how long for a load, a check or a read that is under way.
+  Instant wait_until;
+  Instant busy_until;
+  // As in FetchCommand.
+  bool is_new_member = false;
+  bool creates_group = false;
+  // An empty delivery means that the time is over.
+  Callback<void(Answer<Delivery>)> done;
+  Callback<void()> let_go;
+};
+
+class PartitionDriver {
+ public:
+  // `ended` asks the owner to destroy it, as the last thing that it does. It holds no request then.
+  PartitionDriver(Environment& environment, const ShareKey& key, LeaderEpoch epoch,
+                  std::function<void()> ended);
+
+  // As in SharePartitions. Only these two load the state.
+  void Acquire(AcquireRequest request);
+  void Purge(Callback<void(Answer<int64_t>)> done);
+
+  void CancelAcquire(FetchId id);
+  void Acknowledge(const std::string& member, std::span<const AckRange> ranges,
+                   Callback<void(Answer<void>)> done);
+  void Return(const std::string& member, std::span<const AcquiredRange> ranges);
+  void ReleaseAll(const std::string& member);
+  // Nothing while it is not loaded.
+  std::optional<LeaderView> Describe();
+
+  void ImageChanged(bool has_new_settings);
+
+  bool is_led() const { return tenure_.FindPartition() != nullptr; }
+  // Gives every request that it holds this error, before it is destroyed.
+  void RefuseAll(const Refusal& refusal);
+
+  // For an acknowledgement where no state is loaded.
+  static Refusal NoLocks();
+
+ private:
+  // All that lasts for one load.
+  struct Loaded {
+    Loaded(const Tenure& tenure, bool creates_group)
+        : store(tenure, creates_group), window(tenure), dead_letters(tenure) {}
+
+    StateStore store;
+    ReadWindow window;
+    DeadLetterWriter dead_letters;
+    // Nothing is acquired until this check is committed.
+    StateStore::Sequence barrier;
+  };
+  struct Waiter {
+    AcquireRequest request;
+    // It is served once this check is committed.
+    StateStore::Sequence check;
+  };
+  struct PendingAck {
+    Version version;
+    Instant deadline;
+    Callback<void(Answer<void>)> done;
+  };
+  struct PendingPurge {
+    Instant deadline;
+    Callback<void(Answer<int64_t>)> done;
+    // Set when it begins, and when all its records are finished.
+    std::optional<int64_t> count;
+    std::optional<Version> version;
+  };
+
+  SharePartition* state() { return loaded_ ? loaded_->store.state() : nullptr; }
+  void Advance();
+  void DropFailedState();
+  void Load();
+  void AdvanceState(SharePartition& state, partition::Partition& partition, Now now);
+  void ConfirmAcks(const SharePartition& state);
+  void BeginPurges(SharePartition& state, partition::Partition& partition);
+  void FinishPurges(const SharePartition& state);
+  void Serve(SharePartition& state, partition::Partition& partition, Instant now);
+  bool IsChecked(const Waiter& waiter) const;
+  Instant DeadlineOf(const Waiter& waiter);
+  // Returns the next deadline.
+  Instant ExpireRequests(Instant now);
+  bool IsIdle(Instant now);
+  void RefuseAcks(const Refusal& refusal);
+  void RefusePurges(const Refusal& refusal);
+  void WakeAt(Instant at);
+
+  Tenure tenure_;
+  const std::function<void()> ended_;
+  std::optional<Loaded> loaded_;
+  std::list<Waiter> waiters_;
+  // Invariant: versions and deadlines ascend.
+  CompactQueue<PendingAck> acks_;
+  std::list<PendingPurge> purges_;
+  Instant last_used_;
+  Instant next_check_;
+  Instant wake_at_ = Instant::Never();
+  host::DeadlineTimer timer_;
+  host::OncePerTurn advance_;
+};
+
+}  // namespace weir::share

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// Loads a share partition from its group's coordinator, and writes its changes back, one write at a
+// time. It lasts for one load: after a failure the driver replaces it. One strand.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "common/host/deadline_timer.h"
+#include "proto/node/share_state.pb.h"
+#include "storage/share/coordinator_call.h"
+#include "storage/share/tenure.h"
+
+namespace weir::share {
+
+class StateStore {
+ public:
+  // Counts the writes and checks of this load.
+  using Sequence = Strong<struct SequenceTag, int64_t>;
+
+  // Starts the load. The tenure outlives it.
+  StateStore(const Tenure& tenure, bool creates_group);
+
+  // Null until it is loaded, its first position is durable, and it fits the log.
+  SharePartition* state() { return is_open_ ? &*state_ : nullptr; }
+  const std::optional<Refusal>& failure() const { return failure_; }
+  bool creates_group() const { return creates_group_; }
+
+  // Once committed() has reached the result, the coordinator has confirmed after this call that the
+  // state was not reset. All that was dirty at this call is written too, if it fits one write.
+  Sequence RequestCheck() { return requested_ = sent_ + 1; }
+  Sequence committed() const { return committed_; }
+  bool is_writing() const { return call_.is_busy(); }
+
+  // Starts a write or a check if one is needed, and none is in flight.
+  void Flush();
+  void ImageChanged() { call_.ImageChanged(); }
+  // Takes over the tenure's settings.
+  void Configure();
+
+ private:
+  void Load(int64_t first_page);
+  void Loaded(const Answer<Bytes>& bytes, bool is_first);
+  Answer<void> Restore(const node::v1::LoadShareStateResponse& response, bool is_first);
+  void Open();
+  void ChooseStart(partition::Partition& partition);
+  void StartAt(Offset start);
+  Offset TrustedEnd(partition::Partition& partition) const;
+  void Write();
+  void PutWriter(node::v1::ShareWriter* writer) const;
+  void Fail(Refusal refusal);
+
+  const Tenure& tenure_;
+  const bool creates_group_;
+  int64_t load_number_ = 0;
+  std::optional<SharePartition> state_;
+  // The leader epoch in which the log is known to have reached the frontier.
+  std::optional<LeaderEpoch> frontier_epoch_;
+  bool is_open_ = false;
+  std::optional<Refusal> failure_;
+  Sequence requested_;
+  Sequence sent_;
+  Sequence committed_;
+  CoordinatorCall call_;
+  host::DeadlineTimer retry_open_;
+  Lifetime lifetime_;
+};
+
+}  // namespace weir::share
