@@ -6,6 +6,7 @@
 
 #include "storage/coordinator/group/groups.h"
 #include "storage/coordinator/group/records.h"
+#include "storage/coordinator/share/records.h"
 #include "storage/coordinator/txn/transactions.h"
 #include "tests/fuzz/target.h"
 
@@ -13,6 +14,7 @@ namespace weir::fuzz {
 namespace {
 
 namespace group = coordinator::group;
+namespace share = coordinator::share;
 namespace txn = coordinator::txn;
 
 // Keys and values in turns. Whatever they say, a coordinator starts on them, and time passes.
@@ -35,6 +37,7 @@ void Lead(const std::vector<std::string>& parts, const typename Core::Command& q
 
 void Feed(std::string_view bytes) {
   Lead<group::Groups>(Unframed(bytes), group::Describe{});
+  Lead<group::Groups>(Unframed(bytes), share::Heartbeat{.member = "m", .epoch = 2});
   Lead<txn::Transactions>(Unframed(bytes), txn::Complete{});
 }
 
@@ -42,6 +45,18 @@ std::string SeedOf(const std::vector<coordinator::Record>& records) {
   std::vector<std::string> parts;
   for (const auto& [key, value] : records) parts.insert(parts.end(), {key, value.value()});
   return Framed(parts);
+}
+
+std::string SeedOfShareGroup() {
+  const share::Subscription subscription{.topics = {"t"}};
+  const share::Assignment assignment{2, 1, {PartitionId()}};
+  const share::Checkpoint checkpoint{.progress = share::Progress{Offset(1), Offset(2), 1}};
+  return SeedOf({share::EpochRecord("g", 2, 0), share::TargetEpochRecord("g", 2, {}),
+                 share::SubscriptionRecord("g", "m", &subscription),
+                 share::TargetRecord("g", "m", &assignment.partitions),
+                 share::AssignmentRecord("g", "m", &assignment),
+                 share::CheckpointRecord("g", {}, &checkpoint),
+                 share::PageRecord("g", {}, 0, "page")});
 }
 
 }  // namespace
@@ -59,7 +74,7 @@ Target MakeTarget() {
                         SubscriptionRecord("g", "m", &subscription),
                         group::TargetRecord("g", "m", &target),
                         AssignmentRecord("g", "m", &assignment)}),
-                SeedOf({RecordOf("g", &transaction)})},
+                SeedOfShareGroup(), SeedOf({RecordOf("g", &transaction)})},
       .feed = Feed};
 }
 

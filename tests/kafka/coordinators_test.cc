@@ -571,6 +571,38 @@ TEST_F(CoordinatorsTest, AnOperatorMovesListsAndDeletesGroups) {
   EXPECT_EQ(WhyNot("Groups/GetGroup", named), "GROUP_ID_NOT_FOUND");
 }
 
+TEST_F(CoordinatorsTest, AShareGroupOutlivesAKillAndAnOperatorMovesAndDeletesIt) {
+  for (const char* value : {"a", "b", "c"}) Append("orders", 0, value);
+  const std::string first = Find(kGroup);
+  const auto altered = Ask<AlterShareGroupOffsetsApi>(first, {"g", {{"orders", {{0, 1}}}}});
+  EXPECT_EQ(Word(altered.response.responses.at(0).partitions.at(0).error_code), "NONE");
+  ShareGroupHeartbeatRequest heartbeat{.group_id = "g", .member_id = "m"};
+  heartbeat.subscribed_topic_names.emplace().emplace_back("orders");
+  heartbeat.member_epoch = Ask<ShareGroupHeartbeatApi>(first, heartbeat).response.member_epoch;
+  KillAndStart(first);
+  const auto again = Ask<ShareGroupHeartbeatApi>(Find(kGroup), heartbeat);
+  EXPECT_EQ(again.response.member_epoch, heartbeat.member_epoch);
+  EXPECT_EQ(Commit(Find(kGroup), 1), "GROUP_ID_NOT_FOUND");
+  const auto offsets = Ask<DescribeShareGroupOffsetsApi>(Find(kGroup), {{{"g", std::nullopt}}});
+  const auto& partition = offsets.response.groups.at(0).topics.at(0).partitions.at(0);
+  EXPECT_EQ(std::pair(partition.start_offset, partition.lag), (std::pair<int64_t, int64_t>(1, 2)));
+
+  v1::SeekGroupRequest seek;
+  seek.set_name("groups/g");
+  seek.set_timestamp_ms(-2);
+  EXPECT_EQ(WhyNot("Groups/SeekGroup", seek), "NON_EMPTY_GROUP");
+  heartbeat.member_epoch = -1;
+  Ask<ShareGroupHeartbeatApi>(Find(kGroup), heartbeat);
+  EXPECT_EQ(Admin<v1::SeekGroupResponse>("Groups/SeekGroup", seek).value().moves(0).before(), 1);
+  v1::GetGroupRequest named;
+  named.set_name("groups/g");
+  const v1::Group described = Admin<v1::Group>("Groups/GetGroup", named).value();
+  EXPECT_EQ(described.protocol(), "share");
+  EXPECT_EQ(described.positions(0).lag(), 3);
+  ASSERT_TRUE(Admin<v1::DeleteGroupResponse>("Groups/DeleteGroup", named));
+  EXPECT_EQ(Commit(Find(kGroup), 1), "NONE");
+}
+
 TEST_F(CoordinatorsTest, AnOperatorAbortsWhatHangs) {
   EXPECT_EQ(Produce(0, 12), "NONE");
   v1::GetTransactionRequest named;
