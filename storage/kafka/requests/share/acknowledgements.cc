@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/requests/share/acknowledgements.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -21,6 +22,14 @@ Answer<share::AckType> AckTypeOf(int8_t number, bool may_renew) {
                   "acknowledge type 4 (renew) needs version 2 of the request, with is_renew_ack");
   }
   return type;
+}
+
+// The range has not been validated yet.
+int64_t UnlockedBy(const share::AckRange& range) {
+  const auto renewed = std::ranges::count(range.types, share::AckType::kRenew);
+  if (range.types.size() != 1) return std::ssize(range.types) - renewed;
+  if (renewed > 0 || range.first < Offset(0) || range.last < range.first) return 0;
+  return std::min(range.last.value() - range.first.value(), Offset::Max().value() - 1) + 1;
 }
 
 }  // namespace
@@ -51,18 +60,20 @@ size_t Acknowledgements::bytes() const {
   return bytes;
 }
 
-void Acknowledgements::Apply(share::SharePartitions& partitions, const share::Member& holder,
+void Acknowledgements::Apply(share::SharePartitions& partitions, ShareSessions::Session& session,
                              ReadablePartitions& readable, Callback<void(Results)> done) && {
   Results results;
   std::vector<PartitionId> sent;
   for (const auto& [id, ranges] : partitions_) {
     Answer<void>& result = results[id] = readable.Check(id);
     if (result && !ranges) result = std::unexpected(ranges.error());
-    if (result && !ranges->empty()) sent.push_back(id);
+    if (!result || ranges->empty()) continue;
+    sent.push_back(id);
+    for (const share::AckRange& range : *ranges) session.held.OnAcknowledged(UnlockedBy(range));
   }
   // Gather starts all of them before it returns.
   auto send = [&](size_t place, Callback<void(Answer<void>)> applied) {
-    partitions.Acknowledge(holder, sent[place], std::move(*partitions_.at(sent[place])),
+    partitions.Acknowledge(session.holder, sent[place], std::move(*partitions_.at(sent[place])),
                            std::move(applied));
   };
   auto merge = [sent, results = std::move(results),

@@ -40,7 +40,7 @@ class Acknowledgements {
 
   // They take effect before any later call of `partitions`. `done` comes when all are durable or
   // have failed, perhaps within the call.
-  void Apply(share::SharePartitions& partitions, const share::Member& holder,
+  void Apply(share::SharePartitions& partitions, ShareSessions::Session& session,
              ReadablePartitions& readable, Callback<void(Results)> done) &&;
 
  private:

@@ -43,7 +43,7 @@ void ServeAcknowledge(Broker& broker, const std::shared_ptr<Call<ShareAcknowledg
   ReadablePartitions readable(broker.catalog->image(), access);
   const int32_t lock_duration_ms = LockDurationMsOf(broker.catalog->image(), **session);
   std::move(acknowledgements)
-      .Apply(*broker.share_partitions, (*session)->holder, readable,
+      .Apply(*broker.share_partitions, **session, readable,
              [&broker, call, lock_duration_ms](const Acknowledgements::Results& results) {
                RespondToAcknowledge(broker, *call, lock_duration_ms, results);
              });

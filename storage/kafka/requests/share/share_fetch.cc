@@ -134,16 +134,21 @@ void DescribeResult(PartitionResult& result, ShareFetchResponse::Partition& part
   }
 }
 
+int64_t AcquiredCountOf(const share::Delivery& delivery) {
+  int64_t count = 0;
+  for (const share::AcquiredRange& range : delivery.acquired) {
+    count += range.last.value() - range.first.value() + 1;
+  }
+  return count;
+}
+
 // Returns its bytes.
 size_t CountDelivery(const Broker& broker, const PartitionId& id,
                      const Answer<share::Delivery>& delivery) {
   traffic::Traffic& counters = broker.records->traffic();
   if (!delivery) ++counters.refused_fetches[delivery.error().code];
   if (!delivery || delivery->acquired.empty()) return 0;
-  int64_t record_count = 0;
-  for (const share::AcquiredRange& range : delivery->acquired) {
-    record_count += range.last.value() - range.first.value() + 1;
-  }
+  const int64_t record_count = AcquiredCountOf(*delivery);
   const size_t bytes = weir::SizeOf(delivery->records);
   counters.partitions[id].fetched.Add(record_count, bytes, broker.host.clock.Now());
   counters.fetched.Add(record_count, bytes);
@@ -174,7 +179,7 @@ class PendingShareFetch : public std::enable_shared_from_this<PendingShareFetch>
     }
     // First, because they free locks and release records for this very fetch.
     std::move(acknowledgements)
-        .Apply(*broker_.share_partitions, session.holder, readable,
+        .Apply(*broker_.share_partitions, session, readable,
                [self = shared_from_this()](Acknowledgements::Results results) {
                  self->OnAcknowledged(std::move(results));
                });
@@ -235,6 +240,7 @@ class PendingShareFetch : public std::enable_shared_from_this<PendingShareFetch>
 
   void Fetch(ShareSessions::Session& session, share::FetchCommand command) {
     if (broker_.access->is_enforcing()) WatchAcls(command.partitions);
+    command.max_wait = session.held.CapWait(command.max_wait, broker_.host.clock.Now());
     session.waiting_fetch = broker_.share_partitions->Fetch(
         std::move(command),
         [self = shared_from_this()](std::vector<share::FetchedPartition> fetched) {
@@ -285,12 +291,16 @@ class PendingShareFetch : public std::enable_shared_from_this<PendingShareFetch>
     // Dropping the fetch may drop the caller's reference.
     const auto self = shared_from_this();
     is_fetching_ = false;
+    int64_t acquired_count = 0;
     for (auto& [id, delivery] : fetched) {
+      if (delivery) acquired_count += AcquiredCountOf(*delivery);
       if (!delivery && !IsLedElsewhere(delivery.error().code)) is_wait_cut_short_ = true;
       results_[id].fetched = std::move(delivery);
     }
     if (ShareSessions::Session* session = ShareSessionsOf(broker_).Find(key_)) {
       session->waiting_fetch.reset();
+      session->held.OnDelivered(acquired_count, broker_.host.clock.Now(),
+                                std::chrono::milliseconds(lock_duration_ms_));
     }
     if (!is_acknowledging_) Respond();
   }

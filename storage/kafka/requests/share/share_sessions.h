@@ -15,6 +15,7 @@
 
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
+#include "storage/kafka/requests/share/held_records.h"
 #include "storage/share/share_partitions.h"
 
 namespace weir::kafka {
@@ -50,6 +51,7 @@ class ShareSessions {
     size_t rotation = 0;
     // Since the last fetch.
     bool has_new_partitions = false;
+    HeldRecords held = {};
 
     // The rest is the adapter's. The group's lock duration, as of that metadata.
     int32_t lock_duration_ms = 0;

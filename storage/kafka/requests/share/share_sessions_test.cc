@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <chrono>
 #include <initializer_list>
 #include <limits>
 #include <string>
@@ -118,6 +119,25 @@ TEST_F(ShareSessionsTest, BoundsItsMemoryAndGetsAllOfItBack) {
     ASSERT_EQ(fill(), count);
   }
   EXPECT_FALSE(sessions_.Open({this, std::string(4096, 'g'), "a"}, {}, kSessionsMax));
+}
+
+TEST(HeldRecords, ShortenWaitsUntilTheyAreAcknowledgedOrExpire) {
+  using std::chrono::milliseconds;
+  constexpr Duration kWait = milliseconds(500);
+  constexpr Duration kLock = milliseconds(1000);
+  const Instant start;
+  HeldRecords held;
+  EXPECT_EQ(held.CapWait(kWait, start), kWait);
+  held.OnDelivered(10, start, kLock);
+  held.OnAcknowledged(9);
+  EXPECT_EQ(held.CapWait(kWait, start), milliseconds(2));
+  EXPECT_EQ(held.CapWait(kWait, start + milliseconds(64)), milliseconds(64));
+  EXPECT_EQ(held.CapWait(kWait, start + kLock), kWait);
+
+  const Instant later = start + 2 * kLock;
+  held.OnDelivered(5, later, kLock);
+  held.OnAcknowledged(5);
+  EXPECT_EQ(held.CapWait(kWait, later), kWait);
 }
 
 }  // namespace
