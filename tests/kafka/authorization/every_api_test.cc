@@ -76,6 +76,7 @@ class EveryApiTest : public AclTest {
     ASSERT_NO_FATAL_FAILURE(StartCoordinators());
     ASSERT_NO_FATAL_FAILURE(CreateGroupsAndTransaction());
     AddRecordCases();
+    AddShareSessionCases();
     AddTopicCases();
     AddConfigCases();
     AddClusterCases();
@@ -186,6 +187,25 @@ class EveryApiTest : public AclTest {
     Add<DescribeProducersApi>({{kRead, kOrders}}, leader, {{{"orders", {0}}}}, kOfPartition);
     Add<DeleteRecordsApi>({{kDelete, kOrders}}, leader, {{{"orders", {{0, 1}}}}, 10'000},
                           kOfPartition);
+  }
+
+  void AddShareSessionCases() {
+    const std::string leader = LeaderOf("orders", 0);
+    const std::vector<Need> needs = {{kRead, Resource::Group("none")}, {kRead, kOrders}};
+    const auto of_share = [](const auto& r) {
+      return r.error_code != 0 ? r.error_code : r.responses.at(0).partitions.at(0).error_code;
+    };
+    const ShareFetchRequest opening{.group_id = "none", .member_id = "m"};
+    ShareFetchRequest fetch = opening;
+    fetch.max_records = 1;
+    fetch.topics = {{TopicNamed("orders"), {{0}}}};
+    Add<ShareFetchApi>(needs, leader, fetch, of_share).allowed = "UNKNOWN_TOPIC_OR_PARTITION";
+    Case& acknowledge = Add<ShareAcknowledgeApi>(
+        needs, leader, {"none", "m", 1, false, {{TopicNamed("orders"), {{0}}}}}, of_share);
+    acknowledge.ask = [=, this, ask = acknowledge.ask] {
+      Ask<ShareFetchApi>(leader, opening);
+      return ask();
+    };
   }
 
   void AddTopicCases() {
