@@ -44,7 +44,8 @@ void Routing::Told(const MetadataResponse& response) {
   // A node may not have heard of the topic yet.
   if (response.topics.size() != 1 || response.topics[0].error_code != 0) return Refresh();
   const auto& topic = response.topics[0];
-  topic_id_ = topic.topic_id;
+  // The leader epochs of a recreated topic start again.
+  if (std::exchange(topic_id_, topic.topic_id) != topic.topic_id) partitions_.clear();
   partitions_.resize(std::max(partitions_.size(), topic.partitions.size()));
   for (const auto& partition : topic.partitions) {
     Adopt(partition.partition_index, partition.leader_id, partition.leader_epoch);
