@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// When a share group may deliver a record again. Pure.
+//
+// A leader acquires records without asking anyone, so a deposed leader may deliver what its
+// successor has already handed out or finished. It cannot confirm an acknowledgement. A failover
+// also forgets locks, but nothing that was confirmed. So a confirmed acknowledgement binds every
+// delivery of its own and later leader epochs, and a lock binds those of its own epoch.
+#pragma once
+
+#include <vector>
+
+#include "tests/checker/findings.h"
+#include "tests/checker/queues/queue_history.h"
+
+namespace weir::checker {
+
+// Of one record, between two offset resets.
+using RecordDeliveries = std::vector<const ShareDelivery*>;
+
+// `later` was sent after `earlier` was answered, and not to a leader that `earlier`'s has replaced.
+bool Follows(const ShareExchange& later, const ShareExchange& earlier);
+
+// Whether `ack` ends the record's deliveries, if it takes effect.
+bool Finishes(const Acknowledgement& ack, const ShareDelivery& delivery,
+              const metadata::ShareGroupConfig& config);
+
+// "jobs/2@17".
+std::string NameOfRecord(const QueueHistory& history, const PartitionId& partition, Offset offset);
+
+// Due times are whole milliseconds, on both sides.
+inline constexpr Duration kDueTimeRounding = std::chrono::milliseconds(2);
+
+void CheckRedeliveries(const QueueHistory& history, const RecordDeliveries& deliveries,
+                       Findings& findings);
+
+}  // namespace weir::checker
