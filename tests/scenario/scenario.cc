@@ -11,6 +11,7 @@
 #include "controller/controller.h"
 #include "tests/checker/liveness.h"
 #include "tests/cluster/security_admin.h"
+#include "tests/scenario/queue_statement.h"
 
 namespace weir::scenario {
 
@@ -58,6 +59,7 @@ Verdict Scenario::Run() {
     Do(words);
     if (everything_) Wrong(everything_->findings());
     if (pipeline_) Wrong(pipeline_->stage().findings);
+    if (queue_) Wrong(queue_->findings());
     if (folds_) Wrong(folds_->findings());
     if (tenancy_) std::ranges::copy(tenancy_->findings(), std::back_inserter(verdict_.wrong));
     if (!verdict_.wrong.empty()) verdict_.wrong.back().words += "   (at: " + line + ")";
@@ -74,6 +76,11 @@ Verdict Scenario::Run() {
     verdict_.sent += pipeline_->stage().transactions.sent();
     verdict_.acknowledged += pipeline_->stage().transactions.acknowledged();
   }
+  if (queue_) {
+    verdict_.sent += queue_->sent();
+    verdict_.acknowledged += queue_->confirmed();
+  }
+  queue_.reset();
   tenancy_.reset();
   pipeline_.reset();
   folds_.reset();
@@ -104,6 +111,7 @@ void Scenario::Do(const Words& words) {
   }
   if (verb == "transact") return Transact(words);
   if (verb == "group") return AddGroup(words);
+  if (verb == "queue") return AddQueue(words);
   if (verb == "tenants") return AddTenants(words);
   if (verb == "administer") return Administer();
   if (verb == "replace" && words.at(1) == "voters") return ReplaceVoters(words);
@@ -147,6 +155,7 @@ void Scenario::MakeCluster(const Words& words) {
   cluster_->world().Observe([this] {
     everything_->Look();
     if (tenancy_) tenancy_->Look();
+    if (queue_) queue_->Look();
   });
   if (!cluster_->Boot()) {
     Wrong(Checker::kProgress, "the cluster did not come up in 30 s");
@@ -319,6 +328,20 @@ void Scenario::GiveToPipeline(const std::string& topic) {
   if (topics_[topic]["cleanup.policy"] == "compact") pipeline_->AllowCompaction(topic);
 }
 
+void Scenario::AddQueue(const Words& words) {
+  CHECK(!queue_ && words.at(2) == "reads") << "a scenario has one queue: queue workers reads jobs";
+  const Settings settings = DrawSettings(words, shape_);
+  workload::QueueShape shape = QueueShapeOf(settings);
+  shape.group = words.at(1);
+  shape.topic = words.at(3);
+  shape.topic_configs = topics_.at(shape.topic);
+  shape.consumers = CrewOf(settings);
+  judged_elsewhere_.insert(shape.topic);
+  queue_ = std::make_unique<workload::Queue>(*cluster_, std::move(shape));
+  judged_elsewhere_.insert(queue_->dead_letter_topic());
+  if (!folds_) folds_ = std::make_unique<checker::Folds>(*cluster_);
+}
+
 void Scenario::AddTenants(const Words& words) {
   Settings settings = DrawSettings(words, shape_);
   settings.try_emplace("every", "200ms");
@@ -380,6 +403,7 @@ void Scenario::EndProducing() {
   if (recreating_) recreating_->End();
   if (moving_) moving_->End();
   if (pipeline_) pipeline_->End();
+  if (queue_) queue_->End();
   if (tenancy_) tenancy_->End();
   for (auto& [topic, producing] : producing_) producing->End();
   if (bursting_) bursting_->End();
@@ -461,6 +485,7 @@ void Scenario::ExpectAll() {
 
 void Scenario::ExpectOfWorkloads() {
   if (pipeline_) pipeline_->Drain(std::chrono::seconds(20));
+  if (queue_) queue_->Drain(std::chrono::seconds(30));
   if (tenancy_) JudgeTenants();
   if (!replacing_.empty() &&
       std::ranges::all_of(replacing_, [](const auto& each) { return each->changed() == 0; })) {

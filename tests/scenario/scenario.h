@@ -33,6 +33,10 @@
 //   group audit reads orders clients=4 protocol=classic|consumer|mixed
 //   group billing copies orders to invoices
 //
+// A share group with its producers (tests/scenario/queue_statement.h):
+//
+//   queue workers reads jobs clients=3 share.delivery.count.limit=2..5
+//
 // A cluster with security=certificates or security=sasl enforces ACLs, and its processes know each
 // other by certificates. With the first, all clients are a super user by their certificate. With
 // the second, Kafka's port takes passwords, which only tenants have (tests/workload/tenants):
@@ -66,6 +70,7 @@
 #include "tests/workload/creating.h"
 #include "tests/workload/moving.h"
 #include "tests/workload/producing.h"
+#include "tests/workload/queues/queue.h"
 #include "tests/workload/recreating.h"
 #include "tests/workload/replacing_voters.h"
 #include "tests/workload/tenants/tenancy.h"
@@ -117,6 +122,7 @@ class Scenario {
   void Transact(const Words& words);
   void AddGroup(const Words& words);
   void GiveToPipeline(const std::string& topic);
+  void AddQueue(const Words& words);
   void AddTenants(const Words& words);
   void JudgeTenants();
   void Administer();
@@ -156,6 +162,7 @@ class Scenario {
   std::unique_ptr<workload::Recreating> recreating_;
   std::unique_ptr<workload::Moving> moving_;
   std::unique_ptr<workload::Pipeline> pipeline_;
+  std::unique_ptr<workload::Queue> queue_;
   std::unique_ptr<checker::Folds> folds_;
   std::unique_ptr<workload::Tenancy> tenancy_;
   int voters_ = 3;

@@ -44,6 +44,8 @@ class Queue {
   void Drain(Duration within);
 
   const checker::Findings& findings() const { return stage_.findings; }
+  // Empty if there is none.
+  const std::string& dead_letter_topic() const { return stage_.history.config.dead_letter_topic; }
   size_t sent() const { return stage_.history.sent.size(); }
   size_t confirmed() const;
 
