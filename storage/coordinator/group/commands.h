@@ -14,6 +14,7 @@
 #include "storage/coordinator/core/turn.h"
 #include "storage/coordinator/group/state.h"
 #include "storage/coordinator/share/commands.h"
+#include "storage/coordinator/streams/commands.h"
 
 namespace weir::coordinator::group {
 
@@ -165,13 +166,15 @@ struct Describe {
   using Outcome = Description;
 };
 
-using Command = std::variant<Join, Sync, Heartbeat, Leave, ConsumerHeartbeat, Commit, FetchOffsets,
-                             DeleteOffsets, EndTransaction, Delete, List, Describe,
-                             share::Heartbeat, share::LoadState, share::WriteState,
-                             share::DescribeOffsets, share::AlterOffsets, share::DeleteOffsets>;
+using Command =
+    std::variant<Join, Sync, Heartbeat, Leave, ConsumerHeartbeat, Commit, FetchOffsets,
+                 DeleteOffsets, EndTransaction, Delete, List, Describe, share::Heartbeat,
+                 share::LoadState, share::WriteState, share::DescribeOffsets, share::AlterOffsets,
+                 share::DeleteOffsets, streams::Heartbeat, streams::Describe>;
 using Outcome =
     std::variant<Done, Verdicts, Joined, Synced, Reconciled, FetchOffsets::Outcome, List::Outcome,
-                 Description, share::LoadedState, share::DescribeOffsets::Outcome>;
+                 Description, share::LoadedState, share::DescribeOffsets::Outcome,
+                 streams::Reconciled, streams::Description>;
 using Turn = coordinator::Turn<State, Outcome>;
 
 }  // namespace weir::coordinator::group

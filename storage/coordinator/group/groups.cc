@@ -16,10 +16,13 @@
 #include "storage/coordinator/share/obsolete_records.h"
 #include "storage/coordinator/share/share_group.h"
 #include "storage/coordinator/share/validation.h"
+#include "storage/coordinator/streams/streams_group.h"
+#include "storage/coordinator/streams/validation.h"
 
 namespace weir::coordinator::group {
 
-struct Groups::Group : std::variant<ClassicGroup, ConsumerGroup, share::ShareGroup> {
+struct Groups::Group
+    : std::variant<ClassicGroup, ConsumerGroup, share::ShareGroup, streams::StreamsGroup> {
   using variant::variant;
 };
 
@@ -50,6 +53,7 @@ std::set<std::string> IdsIn(const State& state) {
   for (const auto& [id, group] : state.shares) {
     if (group.exists()) ids.insert(id);
   }
+  for (const auto& [id, group] : state.streams) ids.insert(id);
   for (const auto& [id, offsets] : state.offsets) ids.insert(id);
   for (const auto& [producer, groups] : state.pending) {
     for (const auto& [id, offsets] : groups) ids.insert(id);
@@ -67,7 +71,8 @@ bool CanReadWhileStalled(const Command& command, const Stall& stall) {
     return !fetch->wants_stable && (!fetch->partitions || stall.knows_high_watermark);
   }
   return std::holds_alternative<List>(command) || std::holds_alternative<Describe>(command) ||
-         std::holds_alternative<share::DescribeOffsets>(command);
+         std::holds_alternative<share::DescribeOffsets>(command) ||
+         std::holds_alternative<streams::Describe>(command);
 }
 
 bool MakesRecordsObsolete(const Command& command) {
@@ -101,6 +106,9 @@ Groups::Group Groups::Restored(const State& state, const Surroundings& around,
   }
   if (const auto* shared = share::FindGroup(state.shares, id)) {
     return share::ShareGroup(id, *shared, around);
+  }
+  if (const auto* stored = state.streams.Find(id)) {
+    return streams::StreamsGroup(id, *stored, around);
   }
   return ClassicGroup(id, At(state.classic, id), around.now);
 }
@@ -161,8 +169,9 @@ void Groups::Sweep(const Case& at) {
   if (std::holds_alternative<share::ShareGroup>(at.group)) {
     return sweeps_.Set(at.id, turn.now + turn.config.offsets_checked_every);
   }
-  const WallTime changed_at = std::max(At(turn.state().classic, at.id).since,
-                                       At(turn.state().consumers, at.id).targeted_at);
+  const WallTime changed_at = std::max({At(turn.state().classic, at.id).since,
+                                        At(turn.state().consumers, at.id).targeted_at,
+                                        At(turn.state().streams, at.id).targeted_at});
   GroupOffsets offsets(turn, at.id);
   if (const auto topics = SubscribedTopics(turn, at.group)) offsets.Expire(*topics, changed_at);
   if (IsIdle(at.group) && offsets.empty()) return EraseGroup(turn, at.id);
@@ -177,7 +186,7 @@ void Groups::ExpediteSweep(const State& state, const Surroundings& around, const
 Answer<void> Groups::CheckExists(const Case& at) {
   const State& state = at.turn.state();
   const bool is_written = state.classic.Contains(at.id) || state.consumers.Contains(at.id) ||
-                          At(state.shares, at.id).exists();
+                          At(state.shares, at.id).exists() || state.streams.Contains(at.id);
   if (is_written || !IsIdle(at.group) || !GroupOffsets(at.turn, at.id).empty()) return {};
   return Refuse(ErrorCode::kGroupIdNotFound, "there is no such group");
 }
@@ -195,6 +204,12 @@ Answer<void> Groups::EnsureShareGroup(const Case& at, bool creates) {
   if (auto created = share::CreateGroup(at.turn, at.id); !created) return created;
   at.group = Restored(at.turn.state(), at.turn, at.id);
   return {};
+}
+
+Answer<void> Groups::CheckIsStreamsGroup(const Case& at) {
+  if (std::holds_alternative<streams::StreamsGroup>(at.group)) return {};
+  if (auto exists = CheckExists(at); !exists) return exists;
+  return RefuseType(SummaryOf(at.turn, at.group).type, GroupType::kStreams);
 }
 
 // None of its members knows that it leads, and watches the topics, until they have joined again.
@@ -219,6 +234,24 @@ Answer<void> Groups::Run(const Case& at, const share::Command auto& command) {
   return Reply(at, std::move(*outcome));
 }
 
+Answer<void> Groups::Run(const Case& at, const streams::Heartbeat& heartbeat) {
+  if (auto valid = streams::Validate(at.turn.image, at.id, heartbeat); !valid) return valid;
+  if (heartbeat.claim.epoch == 0 && std::holds_alternative<ClassicGroup>(at.group) &&
+      IsIdle(at.group)) {
+    streams::CreateGroup(at.turn, at.id);
+    at.group = Restored(at.turn.state(), at.turn, at.id);
+  }
+  if (auto found = CheckIsStreamsGroup(at); !found) return found;
+  auto reconciled = std::get<streams::StreamsGroup>(at.group).Run(at.turn, heartbeat);
+  if (!reconciled) return std::unexpected(std::move(reconciled.error()));
+  return Reply(at, std::move(*reconciled));
+}
+
+Answer<void> Groups::Run(const Case& at, const streams::Describe&) {
+  if (auto found = CheckIsStreamsGroup(at); !found) return found;
+  return Reply(at, std::get<streams::StreamsGroup>(at.group).DescribeTasks(at.turn));
+}
+
 Answer<void> Groups::Run(const Case& at, const Join& join) {
   if (at.id.empty()) return RefuseId();
   if (join.protocol_type.empty() || join.member.protocols.empty()) return RefuseProtocol();
@@ -232,6 +265,10 @@ Answer<void> Groups::Run(const Case& at, const Join& join) {
                       " (group.min.session.timeout.ms, group.max.session.timeout.ms)");
   }
   if (IsIdle(at.group)) DowngradeIfDue(at);
+  if (IsIdle(at.group) && std::holds_alternative<streams::StreamsGroup>(at.group)) {
+    streams::ConvertToClassic(at.turn, at.id);
+    at.group = Restored(at.turn.state(), at.turn, at.id);
+  }
   return std::visit([&](auto& kind) { return kind.Admit(at.turn, at.ticket, join); }, at.group);
 }
 
@@ -293,6 +330,9 @@ Answer<void> Groups::Run(const Case& at, const Commit& commit) {
 Answer<void> Groups::Run(const Case& at, const FetchOffsets& fetch) {
   if (const auto* consumers = std::get_if<ConsumerGroup>(&at.group)) {
     if (auto may = consumers->MayFetch(at.turn, fetch.claim); !may) return may;
+  }
+  if (const auto* application = std::get_if<streams::StreamsGroup>(&at.group)) {
+    if (auto may = application->MayFetch(at.turn, fetch.claim); !may) return may;
   }
   return Reply(at, GroupOffsets(at.turn, at.id).Read(fetch));
 }

@@ -54,6 +54,7 @@ class Groups {
   static Answer<void> CheckExists(const Case& at);
   static Answer<void> CheckTakesOffsets(const Case& at);
   static Answer<void> EnsureShareGroup(const Case& at, bool creates);
+  static Answer<void> CheckIsStreamsGroup(const Case& at);
   static void DowngradeIfDue(const Case& at);
 
   // Unless they refuse, the ticket gets its reply.
@@ -70,6 +71,8 @@ class Groups {
   static Answer<void> Run(const Case& at, const Describe&);
   Answer<void> Run(const Case& at, const List&) const;
   static Answer<void> Run(const Case& at, const share::Command auto& command);
+  static Answer<void> Run(const Case& at, const streams::Heartbeat& heartbeat);
+  static Answer<void> Run(const Case& at, const streams::Describe&);
   static Answer<void> Reply(const Case& at, Outcome outcome);
 
   // Those that are not idle.

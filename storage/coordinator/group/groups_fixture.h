@@ -36,6 +36,7 @@ class GroupsTest : public CoreTest<Groups, Apply> {
     EXPECT_TRUE(compacted.classic == state_.classic);
     EXPECT_TRUE(compacted.consumers == state_.consumers);
     EXPECT_TRUE(compacted.shares == state_.shares);
+    EXPECT_TRUE(compacted.streams == state_.streams);
   }
 
   static Join JoinOf(MemberId id = {}, std::optional<std::string> instance = {},

@@ -8,6 +8,7 @@
 #include "storage/coordinator/group/membership.h"
 #include "storage/coordinator/group/reconciliation.h"
 #include "storage/coordinator/group/records.h"
+#include "storage/coordinator/streams/records.h"
 
 namespace weir::coordinator::group {
 
@@ -94,6 +95,9 @@ void EraseMember(Turn& turn, const std::string& id, const MemberId& member) {
 
 void EraseGroup(Turn& turn, const std::string& id) {
   if (turn.state().classic.Contains(id)) turn.Write(GenerationRecord(id, nullptr));
+  if (const auto* stored = turn.state().streams.Find(id)) {
+    for (Record& record : streams::GroupTombstones(id, *stored)) turn.Write(std::move(record));
+  }
   const Consumers* group = turn.state().consumers.Find(id);
   if (group == nullptr) return;
   for (const auto& [member, its] : group->members) EraseMember(turn, id, member);

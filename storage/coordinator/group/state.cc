@@ -7,6 +7,7 @@
 #include "common/records/contents.h"
 #include "common/records/marker.h"
 #include "storage/coordinator/group/records.h"
+#include "storage/coordinator/streams/records.h"
 #include "storage/kafka/schema/group_records.h"
 
 namespace weir::coordinator::group {
@@ -116,6 +117,7 @@ void ApplyRecord(State& state, std::string_view key, Value value,
       return;
     default:
       share::ApplyRecord(state.shares, key, value);
+      streams::ApplyRecord(state.streams, key, value);
       return;
   }
 }

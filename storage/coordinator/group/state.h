@@ -18,6 +18,7 @@
 #include "storage/coordinator/core/topic_partition.h"
 #include "storage/coordinator/group/member.h"
 #include "storage/coordinator/share/state.h"
+#include "storage/coordinator/streams/state.h"
 
 namespace weir::coordinator::group {
 
@@ -135,6 +136,7 @@ struct State {
   PersistentMap<std::string, Generation> classic;
   PersistentMap<std::string, Consumers> consumers;
   share::State shares;
+  streams::State streams;
   OffsetsByGroup offsets;
   // Of open transactions.
   PersistentMap<ProducerId, OffsetsByGroup> pending;

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+// The checks of a heartbeat that need no group. Pure.
+#pragma once
+
+#include <string>
+
+#include "common/base/error_code.h"
+#include "common/metadata/image.h"
+#include "storage/coordinator/streams/commands.h"
+
+namespace weir::coordinator::streams {
+
+Answer<void> Validate(const metadata::Image& image, const std::string& group,
+                      const Heartbeat& heartbeat);
+
+}  // namespace weir::coordinator::streams
