@@ -19,6 +19,7 @@ inline std::map<std::string_view, int16_t> KafkaFeatureLevels(const metadata::Im
   if (metadata::HasTransactions(image)) levels.emplace("transaction.version", 2);
   // Level 2 has dead letters (KIP-1191).
   if (metadata::RequireQueuesLevel(image, "share groups")) levels.emplace("share.version", 2);
+  if (metadata::RequireQueuesLevel(image, "streams groups")) levels.emplace("streams.version", 1);
   return levels;
 }
 

@@ -18,6 +18,7 @@
 #include "storage/kafka/schema/sasl_authenticate.h"
 #include "storage/kafka/schema/sasl_handshake.h"
 #include "storage/kafka/schema/share_fetch.h"
+#include "storage/kafka/schema/streams_group_heartbeat.h"
 
 namespace weir::kafka {
 namespace {
@@ -36,9 +37,9 @@ bool IsOneOf(const RequestFrame& frame) {
 std::optional<QuotaType> VolumeTypeOf(const RequestFrame& frame) {
   if (IsOneOf<ProduceRequest>(frame)) return QuotaType::kProduce;
   if (IsOneOf<FetchRequest, ShareFetchRequest>(frame)) return QuotaType::kFetch;
-  // Metadata can create topics.
-  if (IsOneOf<CreateTopicsRequest, CreatePartitionsRequest, DeleteTopicsRequest, MetadataRequest>(
-          frame)) {
+  // The last two can create topics.
+  if (IsOneOf<CreateTopicsRequest, CreatePartitionsRequest, DeleteTopicsRequest, MetadataRequest,
+              StreamsGroupHeartbeatRequest>(frame)) {
     return QuotaType::kMutation;
   }
   return std::nullopt;
