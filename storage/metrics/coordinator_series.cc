@@ -8,12 +8,14 @@
 #include <vector>
 
 #include "storage/coordinator/group/consumer_protocol.h"
+#include "storage/coordinator/streams/task_partitions.h"
 #include "storage/metrics/series.h"
 
 namespace weir::metrics {
 namespace {
 
 namespace group = coordinator::group;
+namespace streams = coordinator::streams;
 namespace txn = coordinator::txn;
 
 // The committed offset of each partition that a group reads.
@@ -39,6 +41,16 @@ void AddAssigned(const group::Consumers& consumers, const metadata::Image& image
   }
 }
 
+void AddAssigned(const streams::GroupState& application, const metadata::Image& image,
+                 Positions& positions) {
+  for (const auto& [id, assignment] : application.assignments) {
+    for (const PartitionId& partition :
+         streams::ActivePartitionsOf(application, assignment.tasks(), image)) {
+      positions.emplace(partition, kNotCommitted);
+    }
+  }
+}
+
 void AddCommitted(const group::Offsets& offsets, const metadata::Image& image,
                   Positions& positions) {
   for (const auto& [name, committed] : offsets) {
@@ -54,6 +66,7 @@ std::map<std::string, Positions> PositionsIn(const group::State& state,
   std::map<std::string, Positions> all;
   for (const auto& [id, each] : state.classic) AddAssigned(each, image, all[id]);
   for (const auto& [id, each] : state.consumers) AddAssigned(each, image, all[id]);
+  for (const auto& [id, each] : state.streams) AddAssigned(each, image, all[id]);
   for (const auto& [id, each] : state.offsets) AddCommitted(each, image, all[id]);
   return all;
 }
@@ -112,6 +125,9 @@ void PutGroups(Sheet& sheet, const group::State& state, const NodeReading& node,
     PutMembers(sheet, id, each.members.size(), each.number);
   for (const auto& [id, each] : state.consumers)
     PutMembers(sheet, id, each.members.size(), each.epoch);
+  for (const auto& [id, each] : state.streams) {
+    PutMembers(sheet, id, each.members.size(), each.epoch);
+  }
   for (const auto& [id, all] : PositionsIn(state, node.standing.image)) {
     // Some have offsets, and never had a member.
     PutMembers(sheet, id, 0, 0);

@@ -15,6 +15,7 @@ const STATES = [
   "CompletingRebalance",
   "Assigning",
   "Reconciling",
+  "NotReady",
 ];
 
 function StateFilter({ state }: { state: string }): JSX.Element {

@@ -15,8 +15,9 @@ using Position = admin::v1::Group::Position;
 
 constexpr std::array<std::string_view, 3> kGroupOrders = {"name", "state", "member_count"};
 constexpr std::array<std::string_view, 2> kLagOrders = {"partition", "lag"};
-constexpr std::array<std::string_view, 6> kStates = {
-    "Empty", "Stable", "PreparingRebalance", "CompletingRebalance", "Assigning", "Reconciling"};
+constexpr std::array<std::string_view, 7> kStates = {
+    "Empty",       "Stable",  "PreparingRebalance", "CompletingRebalance", "Assigning",
+    "Reconciling", "NotReady"};
 constexpr int32_t kLagPageSizeDefault = 50;
 constexpr size_t kTopicsListedMax = 10;
 
@@ -67,6 +68,13 @@ bool IsRead(const coordinator::share::GroupState& shared, const metadata::Topic&
   return std::ranges::any_of(shared.assignments, [&](const auto& member) {
     const auto assigned = member.second.partitions.lower_bound(first);
     return assigned != member.second.partitions.end() && assigned->topic == topic.id;
+  });
+}
+
+bool IsRead(const coordinator::streams::GroupState& application, const metadata::Topic& topic) {
+  if (application.members.empty() || !application.topology.value) return false;
+  return std::ranges::any_of(application.topology.value->subtopologies, [&](const auto& each) {
+    return each.second.inputs().contains(topic.name);
   });
 }
 
@@ -138,6 +146,9 @@ std::vector<std::string> GroupsReading(const coordinator::group::State& state,
   }
   for (const auto& [id, shared] : state.shares) {
     if (shared.exists() && IsRead(shared, topic)) ids.insert(id);
+  }
+  for (const auto& [id, application] : state.streams) {
+    if (IsRead(application, topic)) ids.insert(id);
   }
   return {ids.begin(), ids.end()};
 }
