@@ -38,6 +38,7 @@ class Clients : public std::enable_shared_from_this<Clients> {
   // For the connections.
   void Count(const char* api) { ++requests_[api]; }
   Broker& broker() { return broker_; }
+  const Broker& broker() const { return broker_; }
   const metadata::ClientBounds& bounds() const { return bounds_; }
   // Where a request of so many bytes takes its memory. Small ones without records have a room of
   // their own: clients find their leaders, and read, however full the other one is.

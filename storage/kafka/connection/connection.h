@@ -42,6 +42,7 @@ class Connection final : public host::SocketEvents,
 
   // Peer.
   const host::Caller& caller() const override { return caller_; }
+  ClientSoftware& software() override { return software_; }
   std::shared_ptr<const void> HoldNext() override;
   std::shared_ptr<const void> WhenGone(Callback<void()> gone) override;
   void Drop(const Refusal& why) override;
@@ -87,6 +88,7 @@ class Connection final : public host::SocketEvents,
   // Rooms are shared out by partitions: this stands for the connection there.
   const PartitionId share_;
   host::Caller caller_;
+  ClientSoftware software_;
   // Kept for as long as this is one of the connections that are counted.
   std::shared_ptr<const void> place_;
   std::shared_ptr<host::Socket> socket_;

@@ -6,6 +6,7 @@
 
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "common/base/callback.h"
@@ -27,11 +28,18 @@ struct Outcome {
   Callback<void(Instant)> sent = {};
 };
 
+// The client library, as ApiVersions has named it (KIP-511).
+struct ClientSoftware {
+  std::string name = "unknown";
+  std::string version = "unknown";
+};
+
 // Who has sent a request, and is at the other end of its connection.
 class Peer {
  public:
   virtual ~Peer() = default;
   virtual const host::Caller& caller() const = 0;
+  virtual ClientSoftware& software() = 0;
   // While somebody holds what this returns, the connection's next request waits.
   virtual std::shared_ptr<const void> HoldNext() = 0;
   // `gone` is called if the connection ends while somebody holds what this returns.

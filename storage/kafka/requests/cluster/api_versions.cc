@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/api_versions.h"
 
+#include "common/base/excerpt.h"
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/cluster/kafka_features.h"
@@ -21,9 +22,17 @@ bool IsMeantForOther(const Broker& broker, const ApiVersionsRequest& request) {
          (request.node_id >= 0 && request.node_id != broker.self.value());
 }
 
+void RememberSoftware(const ApiVersionsRequest& request, Peer& peer) {
+  constexpr size_t kBytesMax = 128;
+  if (request.client_software_name.empty()) return;
+  peer.software() = {Excerpt(request.client_software_name, kBytesMax),
+                     Excerpt(request.client_software_version, kBytesMax)};
+}
+
 }  // namespace
 
 void ApiVersionsApi::Serve(Broker& broker, std::shared_ptr<Call<ApiVersionsApi>> call) {
+  RememberSoftware(call->request(), *call->peer());
   ApiVersionsResponse response = OfferedApis();
   if (IsMeantForOther(broker, call->request())) {
     response.error_code = static_cast<int16_t>(ErrorCode::kRebootstrapRequired);
