@@ -42,6 +42,7 @@ import group
 import group_steps
 import programs
 import security_tools
+import share_group_tools
 import steps
 import tools
 import transaction_steps
@@ -165,7 +166,8 @@ class Trial:
     def try_tools(self) -> dict[str, str]:
         on = tools.Tools(self.jars, self.cluster.kafka_bootstrap, "tools", self.folder)
         ended = self.judge("tools", list(tools.STEPS), lambda step: tools.STEPS[step](on))
-        staged = coordinator_tools.STEPS | (security_tools.STEPS if self.options.secure else {})
+        staged = coordinator_tools.STEPS | share_group_tools.STEPS
+        staged |= security_tools.STEPS if self.options.secure else {}
         return ended | self.try_staged("tools", staged, at_once=2)
 
     def try_applications(self) -> dict[str, str]:

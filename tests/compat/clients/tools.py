@@ -22,17 +22,20 @@ MAINS = {
     "kafka-configs": "ConfigCommand",
     "kafka-console-consumer": "consumer.ConsoleConsumer",
     "kafka-console-producer": "ConsoleProducer",
+    "kafka-console-share-consumer": "consumer.ConsoleShareConsumer",
     "kafka-consumer-groups": "consumer.group.ConsumerGroupCommand",
     "kafka-delegation-tokens": "DelegationTokenCommand",
     "kafka-delete-records": "DeleteRecordsCommand",
     "kafka-dump-log": "DumpLogSegments",
     "kafka-features": "FeatureCommand",
     "kafka-get-offsets": "GetOffsetShell",
+    "kafka-groups": "GroupsCommand",
     "kafka-leader-election": "LeaderElectionCommand",
     "kafka-log-dirs": "LogDirsCommand",
     "kafka-metadata-quorum": "MetadataQuorumCommand",
     "kafka-producer-perf-test": "ProducerPerformance",
     "kafka-reassign-partitions": "reassign.ReassignPartitionsCommand",
+    "kafka-share-groups": "consumer.group.ShareGroupCommand",
     "kafka-topics": "TopicCommand",
     "kafka-transactions": "TransactionsCommand",
 }
@@ -49,16 +52,19 @@ class Tools:
         self.topic = topic
         self.folder = folder
 
-    def run(self, command: str, says: str, stdin: str = "", exit_code: int = 0) -> str:
-        """What it printed, where a part of that matches `says`."""
+    def command_line(self, command: str) -> list[str]:
         tool, *words = command.split()
         # One of them wants it behind its subcommand.
         at = len(words) if tool == "kafka-cluster" else 0
         if tool != "kafka-dump-log":
             words[at:at] = ["--bootstrap-server", self.servers]
             words[at:at] = ["--command-config", str(self.login)] if self.login else []
+        return [*JAVA, "-cp", f"{self.jars}/*", f"org.apache.kafka.tools.{MAINS[tool]}", *words]
+
+    def run(self, command: str, says: str, stdin: str = "", exit_code: int = 0) -> str:
+        """What it printed, where a part of that matches `says`."""
         done = subprocess.run(
-            [*JAVA, "-cp", f"{self.jars}/*", f"org.apache.kafka.tools.{MAINS[tool]}", *words],
+            self.command_line(command),
             input=stdin, capture_output=True, text=True, timeout=ENDS_WITHIN_S, check=False)
         printed = done.stdout + done.stderr
         if done.returncode != exit_code or not re.search(says, printed):
