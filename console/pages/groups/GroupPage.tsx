@@ -67,7 +67,7 @@ function GroupStats({ group, lag }: { group: Group; lag: GetGroupLagResponse }):
   const ages = lag.partitions.map((partition) => Number(partition.lag_ms));
   const oldest = Math.max(0, ...ages);
   const isPartial = ages.length < lag.total_size || ages.includes(-1);
-  const protocol = group.protocol === "classic" ? "Classic protocol" : "Consumer protocol";
+  const protocol = `${group.protocol.charAt(0).toUpperCase()}${group.protocol.slice(1)} protocol`;
   return (
     <Stats>
       <Stat
