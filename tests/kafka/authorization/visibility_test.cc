@@ -177,6 +177,31 @@ TEST_F(VisibilityTest, OffsetsAreCommittedAndListedTopicByTopic) {
   EXPECT_EQ(named.response.topics.at(0).partitions.at(0).committed_offset, -1);
 }
 
+TEST_F(VisibilityTest, OffsetsOfAShareGroupAreChangedAndListedTopicByTopic) {
+  ASSERT_NO_FATAL_FAILURE(StartCoordinators());
+  Grant(Operation::kAll, Resource::Group("g"));
+  const std::string node = GroupCoordinator("g");
+  const auto listed_topics = [&] {
+    const auto all = Ask<DescribeShareGroupOffsetsApi>(node, {{{"g", std::nullopt}}});
+    return all.response.groups.at(0).topics.size();
+  };
+  const AlterShareGroupOffsetsRequest alter{"g", {{"secrets", {{0, 7}}}, {"orders", {{0, 7}}}}};
+  const auto altered = Ask<AlterShareGroupOffsetsApi>(node, alter);
+  EXPECT_TRUE(altered.response.responses.at(0).topic_id.is_nil());
+  ActAs("admin");
+  EXPECT_EQ(listed_topics(), 1u);
+  Ask<AlterShareGroupOffsetsApi>(node, alter);
+  ActAs("bob");
+  EXPECT_EQ(listed_topics(), 1u);
+  DescribeShareGroupOffsetsRequest describe{.groups = {{.group_id = "g"}}};
+  describe.groups[0].topics->push_back({"secrets", {0}});
+  const auto named = Ask<DescribeShareGroupOffsetsApi>(node, describe);
+  EXPECT_EQ(named.response.groups.at(0).topics.at(0).partitions.at(0).start_offset, -1);
+  Ask<DeleteShareGroupOffsetsApi>(node, {"g", {{"secrets"}}});
+  ActAs("admin");
+  EXPECT_EQ(listed_topics(), 2u);
+}
+
 TEST_F(VisibilityTest, ARegularExpressionMatchesOnlyDescribableTopics) {
   ASSERT_NO_FATAL_FAILURE(StartCoordinators());
   Grant(Operation::kRead, Resource::Group("g"));
