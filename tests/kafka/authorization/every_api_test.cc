@@ -81,6 +81,7 @@ class EveryApiTest : public AclTest {
     AddConfigCases();
     AddClusterCases();
     AddGroupCases();
+    AddShareGroupCases();
     AddTransactionCases();
     AddSecurityCases();
     AddTokenCases();
@@ -326,6 +327,32 @@ class EveryApiTest : public AclTest {
         kOwnCode);
     Add<ConsumerGroupDescribeApi>({{kDescribe, Resource::Group("c")}, {kDescribe, kOrders}},
                                   GroupCoordinator("c"), {{"c"}}, kOfGroup);
+  }
+
+  void AddShareGroupCases() {
+    const Resource busy = Resource::Group("s");
+    Add<ShareGroupHeartbeatApi>({{kRead, busy}, {kDescribe, kOrders}}, GroupCoordinator("s"),
+                                {.group_id = "s",
+                                 .member_id = "m",
+                                 .subscribed_topic_names = {{std::string_view("orders")}}},
+                                kOwnCode);
+    Add<ShareGroupDescribeApi>({{kDescribe, busy}, {kDescribe, kOrders}}, GroupCoordinator("s"),
+                               {{"s"}}, kOfGroup);
+    const Resource idle = Resource::Group("q");
+    const std::string node = GroupCoordinator("q");
+    Add<AlterShareGroupOffsetsApi>(
+        {{kRead, idle}, {kRead, kOrders}}, node, {"q", {{"orders", {{0, 1}}}}}, [](const auto& r) {
+          return r.error_code != 0 ? r.error_code : r.responses.at(0).partitions.at(0).error_code;
+        });
+    DescribeShareGroupOffsetsRequest describe{.groups = {{.group_id = "q"}}};
+    describe.groups[0].topics->push_back({"orders", {0}});
+    Add<DescribeShareGroupOffsetsApi>(
+        {{kDescribe, idle}, {kDescribe, kOrders}}, node, describe, [](const auto& r) {
+          return kOfGroup(r) != 0 ? kOfGroup(r) : kOfPartition(r.groups.at(0));
+        });
+    Add<DeleteShareGroupOffsetsApi>(
+        {{kDelete, idle}, {kRead, kOrders}}, node, {"q", {{"orders"}}},
+        [](const auto& r) { return r.error_code != 0 ? r.error_code : kOfResponse(r); });
   }
 
   void AddTransactionCases() {
