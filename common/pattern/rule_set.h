@@ -23,6 +23,9 @@ struct PatternError {
   size_t rule = 0;
   // Names the JSON path, and says what would be right.
   std::string message;
+
+  // People count rules from 1.
+  std::string ToString() const { return "rule " + std::to_string(rule + 1) + ": " + message; }
 };
 
 class RuleSet {

@@ -77,6 +77,7 @@ const std::vector<std::string>& PureFolders() {
       "common/era",
       "common/machine",
       "common/metadata",
+      "common/pattern",
       "common/records",
       "common/security",
       "controller/balance",

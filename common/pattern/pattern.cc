@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "common/pattern/pattern.h"
+
+#include <algorithm>
+#include <cstring>
+#include <optional>
+#include <span>
+
+namespace weir::pattern {
+namespace {
+
+char LowerAscii(char letter) {
+  return letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
+}
+
+bool IsInNetwork(std::string_view text, const security::HostPattern& network) {
+  const auto host = text.contains('/') ? std::nullopt : security::HostPattern::Parse(text);
+  return host && host->kind == network.kind && host->Network(network.prefix_bits) == network;
+}
+
+enum class FieldResult { kAbsent, kMatches, kDiffers };
+
+// Applies `matches` to each value of the member `name` that is an object, or to each that is not.
+template <class Predicate>
+FieldResult TestField(const JsonValue& object, std::string_view name, bool wants_object,
+                      const Predicate& matches) {
+  FieldResult result = FieldResult::kAbsent;
+  auto test = [&](const JsonValue& element) {
+    if ((element.kind == JsonValue::Kind::kObject) != wants_object) return false;
+    result = FieldResult::kDiffers;
+    return matches(element);
+  };
+  for (const JsonValue& member : object) {
+    if (member.name != name) continue;
+    if (member.kind == JsonValue::Kind::kInvalid) return FieldResult::kDiffers;
+    if (AnyElement(member, test)) return FieldResult::kMatches;
+  }
+  return result;
+}
+
+bool Holds(const Pattern::Leaf& leaf, const JsonValue& object) {
+  const FieldResult result = TestField(
+      object, leaf.name, false, [&](const JsonValue& each) { return leaf.values.Contains(each); });
+  return result == FieldResult::kAbsent ? leaf.accepts_absence : result == FieldResult::kMatches;
+}
+
+bool Holds(const Pattern::Nested& nested, const JsonValue& object) {
+  const FieldResult result = TestField(object, nested.name, true, [&](const JsonValue& each) {
+    return nested.pattern.Matches(each);
+  });
+  if (result != FieldResult::kAbsent) return result == FieldResult::kMatches;
+  // The fields of a missing object are missing too, which {"exists": false} accepts.
+  return nested.pattern.Matches({.kind = JsonValue::Kind::kObject});
+}
+
+}  // namespace
+
+bool Glob::Matches(std::string_view text) const {
+  auto equals = [this](std::string_view a, std::string_view b) {
+    return ignores_case ? std::ranges::equal(a, b, {}, LowerAscii, LowerAscii) : a == b;
+  };
+  const std::string& first = pieces.front();
+  const std::string& last = pieces.back();
+  if (pieces.size() == 1) return equals(text, first);
+  if (text.size() < first.size() + last.size() || !equals(text.substr(0, first.size()), first) ||
+      !equals(text.substr(text.size() - last.size()), last)) {
+    return false;
+  }
+  text = text.substr(first.size(), text.size() - first.size() - last.size());
+  for (const std::string& piece : std::span(pieces).subspan(1, pieces.size() - 2)) {
+    if (text.size() < piece.size()) return false;
+    // Unlike string_view::find, memmem takes linear time for any input.
+    const void* found = memmem(text.data(), text.size(), piece.data(), piece.size());
+    if (found == nullptr) return false;
+    text = {static_cast<const char*>(found) + piece.size(), text.data() + text.size()};
+  }
+  return true;
+}
+
+bool ValueSet::Contains(const JsonValue& value) const {
+  using std::ranges::any_of;
+  if (std::ranges::binary_search(literals, ScalarOf(value), {}, &Literal::scalar)) return true;
+  if (value.kind == JsonValue::Kind::kString) {
+    if (any_of(globs, [&](const Glob& glob) { return glob.Matches(value.text); })) return true;
+    if (any_of(networks, [&](const auto& each) { return IsInNetwork(value.text, each); })) {
+      return true;
+    }
+  } else if (value.kind == JsonValue::Kind::kNumber) {
+    if (any_of(ranges, [&](const auto& range) { return range.Contains(value.number); }))
+      return true;
+  }
+  return any_of(complements, [&](const ValueSet& each) { return !each.Contains(value); });
+}
+
+bool Pattern::Matches(const JsonValue& object) const {
+  auto holds = [&](const auto& test) { return Holds(test, object); };
+  auto matches = [&](const Pattern& each) { return each.Matches(object); };
+  return std::ranges::all_of(leaves, holds) && std::ranges::all_of(nested, holds) &&
+         (alternatives.empty() || std::ranges::any_of(alternatives, matches));
+}
+
+bool Pattern::Mentions(std::string_view name) const {
+  auto has_name = [&](const auto& test) { return test.name == name; };
+  return std::ranges::any_of(leaves, has_name) || std::ranges::any_of(nested, has_name) ||
+         std::ranges::any_of(alternatives,
+                             [&](const Pattern& each) { return each.Mentions(name); });
+}
+
+}  // namespace weir::pattern

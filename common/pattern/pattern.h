@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+// One event pattern as a tree, and whether an event matches it. Pure.
+#pragma once
+
+#include <limits>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include "common/pattern/json.h"
+#include "common/security/host_pattern.h"
+
+namespace weir::pattern {
+
+// A JSON value that is neither an array nor an object, in a form that can be compared.
+using Scalar = std::tuple<JsonValue::Kind, long double, std::string_view>;
+
+inline Scalar ScalarOf(const JsonValue& value) { return {value.kind, value.number, value.text}; }
+
+struct Literal {
+  JsonValue::Kind kind = JsonValue::Kind::kNull;
+  long double number = 0;
+  std::string text = {};
+
+  Scalar scalar() const { return {kind, number, text}; }
+};
+
+// Pieces of text with anything between them. A prefix is {"abc", ""}, and a suffix {"", "abc"}.
+struct Glob {
+  // Invariant: not empty, and at most two if it ignores case.
+  std::vector<std::string> pieces;
+  bool ignores_case = false;
+
+  bool Matches(std::string_view text) const;
+};
+
+struct NumericRange {
+  long double min = -std::numeric_limits<long double>::infinity();
+  long double max = std::numeric_limits<long double>::infinity();
+  bool includes_min = false;
+  bool includes_max = false;
+
+  bool Contains(long double number) const {
+    return (includes_min ? number >= min : number > min) &&
+           (includes_max ? number <= max : number < max);
+  }
+};
+
+// The union of its parts.
+struct ValueSet {
+  // Sorted by scalar().
+  std::vector<Literal> literals;
+  std::vector<Glob> globs;
+  std::vector<NumericRange> ranges;
+  std::vector<security::HostPattern> networks;
+  // Each adds all values that it does not contain. An empty one is {"exists": true}.
+  std::vector<ValueSet> complements;
+
+  bool Contains(const JsonValue& value) const;
+  bool has_only_literals() const {
+    return globs.empty() && ranges.empty() && networks.empty() && complements.empty();
+  }
+};
+
+// What an object must satisfy: all of its tests, and one alternative if it has any.
+struct Pattern {
+  struct Leaf {
+    std::string name;
+    ValueSet values;
+    bool accepts_absence = false;
+  };
+  struct Nested;
+
+  std::vector<Leaf> leaves;
+  std::vector<Nested> nested;
+  // From "$or". They are evaluated in place, so combinations of them are never enumerated.
+  std::vector<Pattern> alternatives;
+
+  bool Matches(const JsonValue& object) const;
+  // Whether it tests the member with this name.
+  bool Mentions(std::string_view name) const;
+};
+
+struct Pattern::Nested {
+  std::string name;
+  Pattern pattern;
+};
+
+}  // namespace weir::pattern
