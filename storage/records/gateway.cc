@@ -10,6 +10,8 @@
 namespace weir::record_service {
 namespace {
 
+using node::v1::LeaderOffsetsResponse;
+
 constexpr Duration kQuotaDelayMax = std::chrono::seconds(5);
 constexpr size_t kQuotedNameBytesMax = 255;
 
@@ -105,6 +107,35 @@ void Gateway::Charge(const std::optional<security::Quota>& quota, size_t bytes) 
 host::Task<void> Gateway::Pause(Duration duration) const {
   co_await host::AwaitDone(
       [&](auto done) { host().strand.RunAt(host().clock.Now() + duration, std::move(done)); });
+}
+
+host::Task<LeaderOffsetsResponse> AskOffsets(const Gateway& gateway, const Selection& selection,
+                                             std::optional<int64_t> timestamp_ms) {
+  const auto by_leader = gateway.ByLeader(selection);
+  std::vector<host::Task<Answer<LeaderOffsetsResponse>>> calls;
+  for (const auto& [leader, partitions] : by_leader) {
+    node::v1::LeaderOffsetsRequest request;
+    request.set_topic_id(selection.topic.ToBytes());
+    request.mutable_partitions()->Add(partitions.begin(), partitions.end());
+    if (timestamp_ms) request.set_timestamp_ms(*timestamp_ms);
+    calls.push_back(gateway.Ask<LeaderOffsetsResponse>(leader, kOffsetsMethod, std::move(request),
+                                                       timestamp_ms ? kLeaderTimeout : Duration()));
+  }
+  const auto responses = co_await host::All(std::move(calls));
+  LeaderOffsetsResponse all;
+  auto next = responses.begin();
+  for (const auto& [leader, partitions] : by_leader) {
+    const Answer<LeaderOffsetsResponse>& response = *next++;
+    if (response) {
+      all.MergeFrom(*response);
+      continue;
+    }
+    for (const int32_t each : partitions) *all.add_unavailable() = ErrorOf(each, response.error());
+  }
+  std::ranges::sort(*all.mutable_partitions(), {},
+                    [](const auto& each) { return each.offsets().partition(); });
+  std::ranges::sort(*all.mutable_unavailable(), {}, &admin::v1::PartitionError::partition);
+  co_return all;
 }
 
 }  // namespace weir::record_service

@@ -11,6 +11,7 @@
 
 #include "common/access/quota/client_quotas.h"
 #include "common/host/task.h"
+#include "proto/node/leader_records.pb.h"
 #include "storage/coordinator/peers.h"
 #include "storage/records/calls.h"
 #include "storage/records/throttles.h"
@@ -68,5 +69,10 @@ class Gateway {
   access::ClientQuotas* quotas_;
   ConcurrencyLimit reads_;
 };
+
+// Sorted by partition.
+host::Task<node::v1::LeaderOffsetsResponse> AskOffsets(const Gateway& gateway,
+                                                       const Selection& selection,
+                                                       std::optional<int64_t> timestamp_ms);
 
 }  // namespace weir::record_service

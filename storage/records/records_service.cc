@@ -25,36 +25,6 @@ using node::v1::LeaderOffsetsResponse;
 constexpr int kClientReadsPerNode = 64;
 constexpr int kClientReadsPerShardMin = 16;
 
-// Sorted by partition.
-host::Task<LeaderOffsetsResponse> AskOffsets(const Gateway& gateway, const Selection& selection,
-                                             std::optional<int64_t> timestamp_ms) {
-  const auto by_leader = gateway.ByLeader(selection);
-  std::vector<host::Task<Answer<LeaderOffsetsResponse>>> calls;
-  for (const auto& [leader, partitions] : by_leader) {
-    node::v1::LeaderOffsetsRequest request;
-    request.set_topic_id(selection.topic.ToBytes());
-    request.mutable_partitions()->Add(partitions.begin(), partitions.end());
-    if (timestamp_ms) request.set_timestamp_ms(*timestamp_ms);
-    calls.push_back(gateway.Ask<LeaderOffsetsResponse>(leader, kOffsetsMethod, std::move(request),
-                                                       timestamp_ms ? kLeaderTimeout : Duration()));
-  }
-  const auto responses = co_await host::All(std::move(calls));
-  LeaderOffsetsResponse all;
-  auto next = responses.begin();
-  for (const auto& [leader, partitions] : by_leader) {
-    const Answer<LeaderOffsetsResponse>& response = *next++;
-    if (response) {
-      all.MergeFrom(*response);
-      continue;
-    }
-    for (const int32_t each : partitions) *all.add_unavailable() = ErrorOf(each, response.error());
-  }
-  std::ranges::sort(*all.mutable_partitions(), {},
-                    [](const auto& each) { return each.offsets().partition(); });
-  std::ranges::sort(*all.mutable_unavailable(), {}, &v1::PartitionError::partition);
-  co_return all;
-}
-
 // Leaves the requested page in `partitions`, and returns the token of the next one.
 Answer<std::string> CutToPage(const v1::ListOffsetsRequest& request,
                               std::vector<int32_t>& partitions) {
