@@ -24,6 +24,7 @@
 #include "storage/partition/replication_service.h"
 #include "storage/records/leader_service.h"
 #include "storage/records/records_service.h"
+#include "storage/route_admin/route_service.h"
 #include "storage/scrape.h"
 #include "storage/sharding/shard_slot.h"
 #include "storage/share/shard_share_partitions.h"
@@ -335,6 +336,9 @@ host::Methods Shard::ClientMethods(host::Methods of_node) {
   methods.merge(shards_.front()->statistics_->ClientMethods(host_.strand));
   methods.merge(
       record_service::RecordsMethods(&coordinators_->peers(), &security_->quotas, node_.shards));
+  methods.merge(route_admin::RouteMethods({&coordinators_->peers(), &catalog_, &security_->access,
+                                           &security_->quotas,
+                                           std::bind_front(&Shard::AskControllers, this)}));
   if (node_.security.audit_sink != nullptr) {
     methods = access::WithChangeAudit(std::move(methods), security_->audit);
   }

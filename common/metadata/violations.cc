@@ -33,6 +33,7 @@ class Inspection {
     InspectConfigs();
     InspectOperations();
     InspectSecurity();
+    InspectRoutes();
     PartitionIndex next(0);
     TopicId topic;
     for (const auto& [id, partition] : image_.partitions) {
@@ -185,6 +186,18 @@ class Inspection {
     for (const auto& [id, token] : state.tokens) {
       Expect(token.expires_at <= token.renewable_until, "delegation token ", id,
              " expires after the end of its lifetime");
+    }
+  }
+
+  void InspectRoutes() {
+    const int32_t* level = image_.features.Find(kMetadataFeature);
+    Expect(image_.routes.empty() || (level != nullptr && *level >= kQueuesLevel),
+           "there are routes below level ", kQueuesLevel);
+    for (const auto& [name, route] : image_.routes) {
+      Expect(!route.rules.empty(), "route ", name, " has no rules");
+      Expect(route.invalid_target != route.source &&
+                 std::ranges::count(route.rules, route.source, &RouteRule::target) == 0,
+             "route ", name, " writes to its own source");
     }
   }
 

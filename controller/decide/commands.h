@@ -20,6 +20,7 @@
 #include "controller/decide/operation_commands.h"
 #include "controller/decide/outcomes.h"
 #include "controller/decide/request_key.h"
+#include "controller/decide/route_commands.h"
 #include "controller/decide/security_commands.h"
 #include "proto/metadata/records.pb.h"
 
@@ -281,7 +282,7 @@ using Command =
                  AddPartitions, ElectLeaders, Reassign, CancelReassign, DrainNode, UndrainNode,
                  RemoveNode, FailDirectory, FailReplica, UpgradeFeature, BalanceLeaders, DrainStep,
                  AddLearner, PromoteLearner, RemoveVoter, StartRebalance, ExtendRebalance,
-                 PaceRebalance, CancelOperation, OperationStep, ChangeSecurity>;
+                 PaceRebalance, CancelOperation, OperationStep, ChangeSecurity, ChangeRoute>;
 
 // From then on it is judged, and nothing is written.
 inline void SetValidateOnly(Command& command) {

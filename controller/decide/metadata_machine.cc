@@ -12,6 +12,7 @@
 #include "controller/decide/decisions.h"
 #include "controller/decide/operations/decisions.h"
 #include "controller/decide/request_answers.h"
+#include "controller/decide/routes/decisions.h"
 #include "controller/decide/security/decisions.h"
 
 namespace weir::decide {

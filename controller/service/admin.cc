@@ -7,6 +7,7 @@
 #include "common/edge/request_id.h"
 #include "controller/service/admin_methods.h"
 #include "controller/service/operations/methods.h"
+#include "controller/service/routes/methods.h"
 #include "controller/service/security/methods.h"
 
 namespace weir::service {
@@ -36,6 +37,7 @@ host::Methods Admin::Methods() {
   methods.merge(RoleMethods(&calls_));
   methods.merge(QuotaMethods(&calls_));
   methods.merge(DelegationTokenMethods(&calls_));
+  methods.merge(RouteChangeMethods(&calls_));
   return edge::Logged(api::WithSelection(std::move(methods)), host_.clock);
 }
 

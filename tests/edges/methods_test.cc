@@ -22,6 +22,7 @@
 #include "proto/node/delegation_tokens.pb.h"
 #include "proto/node/health.pb.h"
 #include "proto/node/replication.pb.h"
+#include "proto/node/route_changes.pb.h"
 #include "proto/node/session.pb.h"
 #include "proto/node/share_state.pb.h"
 #include "proto/raft/raft.pb.h"
@@ -49,6 +50,7 @@ std::map<std::string, const MethodDescriptor*> Declared() {
         node::v1::FromFollower::descriptor()->file(), raft::v1::Message::descriptor()->file(),
         node::v1::HealthReport::descriptor()->file(), admin::v1::Acl::descriptor()->file(),
         node::v1::ShareWriter::descriptor()->file(),
+        node::v1::ChangeRouteRequest::descriptor()->file(),
         node::v1::TokenResponse::descriptor()->file()}) {
     for (int s = 0; s < file->service_count(); ++s) {
       for (int m = 0; m < file->service(s)->method_count(); ++m) {

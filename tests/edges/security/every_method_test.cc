@@ -31,8 +31,11 @@ const Names kBuiltInForUsers = kOpenToAll + Names{"ServerReflection/ServerReflec
 // ListTopics, like the other listings, Locate and AppendStream, checks each item instead.
 const Names kAtControllerForUsers =
     kBuiltInForUsers + Names{"Features/ListFeatures", "Topics/ListTopics"};
+// These check the source topic or the owner of the route that they find.
+const Names kOfRoutes = {"Routes/GetRoute",    "Routes/ListRoutes",  "Routes/PauseRoute",
+                         "Routes/ResumeRoute", "Routes/DeleteRoute", "Routes/TestRoute"};
 const Names kAtClientPortForUsers =
-    kAtControllerForUsers +
+    kAtControllerForUsers + kOfRoutes +
     Names{"Log/Locate", "Log/AppendStream", "Groups/ListGroups", "Transactions/ListTransactions"};
 
 class EveryMethod : public SecuredPortsTest {
@@ -175,6 +178,8 @@ TEST_F(EveryMethod, AdmitsANodeOnlyIfNodesCallIt) {
                                "Forwarding/Forward",
                                "HealthReports/Report",
                                "HealthReports/ReportSecurity",
+                               "RouteChanges/ChangeRoute",
+                               "RouteChanges/GetMetadataIndex",
                                "DelegationTokens/CreateToken",
                                "DelegationTokens/RenewToken",
                                "DelegationTokens/ExpireToken"};

@@ -2,6 +2,7 @@
 #include "common/access/grpc/rules/client_rules.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -11,6 +12,7 @@
 #include "proto/admin/admin.pb.h"
 #include "proto/admin/coordinators.pb.h"
 #include "proto/admin/records.pb.h"
+#include "proto/admin/routes.pb.h"
 #include "proto/admin/security.pb.h"
 #include "proto/admin/statistics.pb.h"
 #include "proto/log/log.pb.h"
@@ -241,6 +243,19 @@ Answer<Requirements> ListGroupStatistics(const Bytes& bytes, const Identity&) {
 
 Answer<Requirements> GetGroupLag(const Bytes& bytes, const Identity&) {
   return ByName<admin::v1::GetGroupLagRequest>(bytes, ResourceType::kGroup, Operation::kDescribe);
+}
+
+Answer<Requirements> CreateRoute(const Bytes& bytes, const Identity&) {
+  return Parsed<admin::v1::CreateRouteRequest>(bytes, [](const auto& request) {
+    std::set<std::string_view> targets = {request.invalid_target()};
+    for (const auto& rule : request.rules()) targets.insert(rule.target());
+    targets.erase("");
+    Requirements needed = {Requirement::On(Resource::Topic(request.source()), Operation::kRead)};
+    for (const std::string_view target : targets) {
+      needed.push_back(Requirement::On(Resource::Topic(target), Operation::kWrite));
+    }
+    return needed;
+  });
 }
 
 Answer<Requirements> ExplainAccess(const Bytes& bytes, const Identity& identity) {

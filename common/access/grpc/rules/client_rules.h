@@ -43,6 +43,8 @@ Answer<Requirements> ListTopicStatistics(const Bytes& bytes, const security::Ide
 Answer<Requirements> ListGroupStatistics(const Bytes& bytes, const security::Identity& identity);
 Answer<Requirements> GetGroupLag(const Bytes& bytes, const security::Identity& identity);
 
+Answer<Requirements> CreateRoute(const Bytes& bytes, const security::Identity& identity);
+
 Answer<Requirements> ExplainAccess(const Bytes& bytes, const security::Identity& identity);
 
 }  // namespace weir::access::rules

@@ -97,6 +97,15 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.admin.v1.Statistics/ListGroupStatistics", Clients(rules::ListGroupStatistics)},
     {"/weir.admin.v1.Statistics/GetGroupLag", Clients(rules::GetGroupLag)},
 
+    // Routes. A route's source and owner are not in the requests that name it.
+    {"/weir.admin.v1.Routes/CreateRoute", Clients(rules::CreateRoute)},
+    {"/weir.admin.v1.Routes/GetRoute", kCheckedPerItem},
+    {"/weir.admin.v1.Routes/ListRoutes", kCheckedPerItem},
+    {"/weir.admin.v1.Routes/PauseRoute", kCheckedPerItem},
+    {"/weir.admin.v1.Routes/ResumeRoute", kCheckedPerItem},
+    {"/weir.admin.v1.Routes/DeleteRoute", kCheckedPerItem},
+    {"/weir.admin.v1.Routes/TestRoute", kCheckedPerItem},
+
     // The cluster. Its metadata log shows every name and config, which DESCRIBE must not reveal.
     {"/weir.admin.v1.Cluster/GetCluster", kDescribeCluster},
     {"/weir.admin.v1.Cluster/GetHealth", kDescribeCluster},
@@ -174,6 +183,8 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.node.v1.DelegationTokens/CreateToken", kNodes},
     {"/weir.node.v1.DelegationTokens/RenewToken", kNodes},
     {"/weir.node.v1.DelegationTokens/ExpireToken", kNodes},
+    {"/weir.node.v1.RouteChanges/ChangeRoute", kNodes},
+    {"/weir.node.v1.RouteChanges/GetMetadataIndex", kNodes},
     {"/weir.node.v1.Audit/Append", kProcesses},
     {"/weir.node.v1.Load/GetLoad", AndNodes(AndControllers(kDescribeCluster))},
     {"/weir.node.v1.NodeStatistics/GetSamples", kNodes},

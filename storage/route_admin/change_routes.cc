@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/codec/crc32c.h"
+#include "common/metadata/route_records.h"
+#include "storage/route_admin/methods.h"
+
+namespace weir::route_admin {
+namespace {
+
+using node::v1::ChangeRouteRequest;
+
+// For the leaders of a topic that was just created, or during a failover.
+constexpr Duration kLeaderWait = std::chrono::seconds(2);
+constexpr Duration kLeaderRetryDelay = std::chrono::milliseconds(50);
+
+template <class Response, class Request>
+Call<Response> Submit(const RouteDirectory& routes, const Request& request,
+                      ChangeRouteRequest change) {
+  change.set_request_id(request.request_id());
+  change.set_validate_only(request.validate_only());
+  change.set_request_fingerprint(
+      codec::Crc32c(request.SerializeAsString(), codec::Crc32c(request.GetTypeName())));
+  const auto index = co_await routes.Change(std::move(change));
+  if (!index) co_return std::unexpected(index.error());
+  Response response;
+  response.set_metadata_index(index->value());
+  co_return response;
+}
+
+// The high watermark of each partition.
+Call<std::vector<Offset>> FindEnds(const record_service::Gateway& gateway,
+                                   record_service::Selection source) {
+  const Instant deadline = gateway.host().clock.Now() + kLeaderWait;
+  auto found = co_await record_service::AskOffsets(gateway, source, std::nullopt);
+  while (!found.unavailable().empty() && gateway.host().clock.Now() < deadline) {
+    co_await gateway.Pause(kLeaderRetryDelay);
+    found = co_await record_service::AskOffsets(gateway, source, std::nullopt);
+  }
+  if (!found.unavailable().empty()) {
+    co_return Refuse(ErrorCode::kLeaderNotAvailable,
+                     "the route cannot start at the end of partition " +
+                         std::to_string(found.unavailable(0).partition()) +
+                         " of its source: " + found.unavailable(0).message());
+  }
+  std::vector<Offset> ends;
+  for (const auto& each : found.partitions()) ends.emplace_back(each.offsets().high_watermark());
+  co_return ends;
+}
+
+metadata::Route RouteOf(std::string name, const host::Caller& caller,
+                        const v1::CreateRouteRequest& request) {
+  const security::Identity& identity = access::IdentityOf(caller);
+  metadata::Route route{.name = std::move(name),
+                        .source = request.source(),
+                        .invalid_target = request.invalid_target(),
+                        .owner = {.principal = identity.principal,
+                                  .groups = identity.groups,
+                                  .host = std::string(access::HostOf(caller)),
+                                  .user_created_at = identity.user_created_at}};
+  for (const auto& rule : request.rules()) route.rules.push_back({rule.pattern(), rule.target()});
+  return route;
+}
+
+using ChangeField = ChangeRouteRequest::Existing* (ChangeRouteRequest::*)();
+
+template <class Response, class Request>
+Call<Response> ChangeExisting(RouteDirectory routes, host::Caller caller, Request request,
+                              const char* method, ChangeField field) {
+  const auto name = RouteIn(request.name());
+  if (!name) co_return std::unexpected(name.error());
+  co_await routes.CatchUp();
+  const auto route = routes.Find(caller, method, request.name());
+  if (!route && route.error().code != ErrorCode::kResourceNotFound) {
+    co_return std::unexpected(route.error());
+  }
+  if (route && !IsOwner(caller, *route)) {
+    const auto allowed = routes.access().Authorize(caller, method, security::Operation::kAlter,
+                                                   security::Resource::Topic(route->source));
+    if (!allowed) co_return std::unexpected(allowed.error());
+  }
+  // Without created_in the controller changes nothing, but it recognizes a repeated deletion.
+  ChangeRouteRequest change;
+  ChangeRouteRequest::Existing& existing = *(change.*field)();
+  existing.set_name(*name);
+  if (route) existing.set_created_in(route->created_in.value());
+  co_return co_await Submit<Response>(routes, request, std::move(change));
+}
+
+}  // namespace
+
+Call<v1::CreateRouteResponse> CreateRoute(RouteDirectory routes, host::Caller caller,
+                                          v1::CreateRouteRequest request) {
+  const auto name = RouteIn(request.name());
+  if (!name) co_return std::unexpected(name.error());
+  if (access::IdentityOf(caller).method == security::LoginMethod::kDelegationToken) {
+    co_return Refuse(ErrorCode::kPolicyViolation,
+                     "a route would outlive the delegation token; log in as its owner instead");
+  }
+  co_await routes.CatchUp();
+  metadata::Route route = RouteOf(*name, caller, request);
+  // The controller explains a source that does not exist.
+  const auto source = routes.gateway().Select("topics/" + request.source(), {});
+  if (source) route.source_id = source->topic;
+  if (source && !request.from_beginning()) {
+    auto ends = co_await FindEnds(routes.gateway(), *source);
+    if (!ends) co_return std::unexpected(ends.error());
+    route.start_offsets = *std::move(ends);
+  }
+  ChangeRouteRequest change;
+  *change.mutable_create() = metadata::ToRecord(route).route();
+  co_return co_await Submit<v1::CreateRouteResponse>(routes, request, std::move(change));
+}
+
+Call<v1::PauseRouteResponse> PauseRoute(RouteDirectory routes, host::Caller caller,
+                                        v1::PauseRouteRequest request) {
+  return ChangeExisting<v1::PauseRouteResponse>(std::move(routes), std::move(caller),
+                                                std::move(request), kPauseMethod,
+                                                &ChangeRouteRequest::mutable_pause);
+}
+
+Call<v1::ResumeRouteResponse> ResumeRoute(RouteDirectory routes, host::Caller caller,
+                                          v1::ResumeRouteRequest request) {
+  return ChangeExisting<v1::ResumeRouteResponse>(std::move(routes), std::move(caller),
+                                                 std::move(request), kResumeMethod,
+                                                 &ChangeRouteRequest::mutable_resume);
+}
+
+Call<v1::DeleteRouteResponse> DeleteRoute(RouteDirectory routes, host::Caller caller,
+                                          v1::DeleteRouteRequest request) {
+  return ChangeExisting<v1::DeleteRouteResponse>(std::move(routes), std::move(caller),
+                                                 std::move(request), kDeleteMethod,
+                                                 &ChangeRouteRequest::mutable_remove);
+}
+
+}  // namespace weir::route_admin

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/route_admin/route_service.h"
+
+#include <utility>
+
+#include "common/api/selection.h"
+#include "storage/records/calls.h"
+#include "storage/route_admin/methods.h"
+
+namespace weir::route_admin {
+
+host::Methods RouteMethods(Dependencies dependencies) {
+  using record_service::MethodOf;
+  const RouteDirectory routes(std::move(dependencies));
+  return api::WithSelection({{kCreateMethod, MethodOf(routes, CreateRoute)},
+                             {kPauseMethod, MethodOf(routes, PauseRoute)},
+                             {kResumeMethod, MethodOf(routes, ResumeRoute)},
+                             {kDeleteMethod, MethodOf(routes, DeleteRoute)},
+                             {kGetMethod, MethodOf(routes, GetRoute)},
+                             {kListMethod, MethodOf(routes, ListRoutes)},
+                             {kTestMethod, MethodOf(routes, TestRoute)}});
+}
+
+}  // namespace weir::route_admin
