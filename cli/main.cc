@@ -19,6 +19,7 @@
 #include "cli/placement/commands.h"
 #include "cli/quorum/commands.h"
 #include "cli/records/commands.h"
+#include "cli/routes/commands.h"
 #include "cli/security/commands.h"
 #include "cli/topics/commands.h"
 #include "common/telemetry/build_version.h"
@@ -55,6 +56,7 @@ void AddCommands(CLI::App& app, Invocation& invocation) {
   AddTopicCommands(app, invocation);
   AddRecordsCommands(app, invocation);
   AddGroupCommands(app, invocation);
+  AddRouteCommands(app, invocation);
   AddTransactionCommands(app, invocation);
   AddConfigCommands(app, invocation);
   AddFeatureCommands(app, invocation);
