@@ -166,15 +166,15 @@ struct Describe {
   using Outcome = Description;
 };
 
-using Command =
-    std::variant<Join, Sync, Heartbeat, Leave, ConsumerHeartbeat, Commit, FetchOffsets,
-                 DeleteOffsets, EndTransaction, Delete, List, Describe, share::Heartbeat,
-                 share::LoadState, share::WriteState, share::DescribeOffsets, share::AlterOffsets,
-                 share::DeleteOffsets, streams::Heartbeat, streams::Describe>;
+using Command = std::variant<Join, Sync, Heartbeat, Leave, ConsumerHeartbeat, Commit, FetchOffsets,
+                             DeleteOffsets, EndTransaction, Delete, List, Describe,
+                             share::Heartbeat, share::LoadState, share::WriteState,
+                             share::DescribeOffsets, share::AlterOffsets, share::DeleteOffsets,
+                             streams::Heartbeat, streams::Describe, routing::SwapCheckpoint>;
 using Outcome =
     std::variant<Done, Verdicts, Joined, Synced, Reconciled, FetchOffsets::Outcome, List::Outcome,
                  Description, share::LoadedState, share::DescribeOffsets::Outcome,
-                 streams::Reconciled, streams::Description>;
+                 streams::Reconciled, streams::Description, routing::Checkpoint>;
 using Turn = coordinator::Turn<State, Outcome>;
 
 }  // namespace weir::coordinator::group

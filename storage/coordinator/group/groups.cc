@@ -85,6 +85,7 @@ bool MakesRecordsObsolete(const Command& command) {
 
 Groups::Groups(const State& state, const Surroundings& around) {
   for (const std::string& id : IdsIn(state)) Load(state, around, id);
+  if (!state.route_checkpoints.empty()) checkpoint_sweep_ = around.now;
   for (const auto& [id, group] : state.shares) {
     if (!group.exists()) ExpediteSweep(state, around, id);
   }
@@ -149,6 +150,10 @@ std::optional<Answer<Outcome>> Groups::AnswerStalled(Turn& turn, const std::stri
 }
 
 std::optional<std::string> Groups::Tick(Turn& turn) {
+  if (checkpoint_sweep_ <= turn.now) {
+    SweepCheckpoints(turn);
+    return std::nullopt;
+  }
   const bool is_sweep = sweeps_.next() < ticks_.next();
   auto id = (is_sweep ? sweeps_ : ticks_).TakeDue(turn.now);
   if (!id) return id;
@@ -160,6 +165,13 @@ std::optional<std::string> Groups::Tick(Turn& turn) {
   }
   Rest(*id);
   return id;
+}
+
+void Groups::SweepCheckpoints(Turn& turn) {
+  const routing::State& checkpoints = turn.state().route_checkpoints;
+  checkpoint_sweep_ =
+      checkpoints.empty() ? Instant::Never() : turn.now + turn.config.offsets_checked_every;
+  for (Record& each : routing::Tombstones(checkpoints, turn.image)) turn.Write(std::move(each));
 }
 
 void Groups::Sweep(const Case& at) {
@@ -250,6 +262,14 @@ Answer<void> Groups::Run(const Case& at, const streams::Heartbeat& heartbeat) {
 Answer<void> Groups::Run(const Case& at, const streams::Describe&) {
   if (auto found = CheckIsStreamsGroup(at); !found) return found;
   return Reply(at, std::get<streams::StreamsGroup>(at.group).DescribeTasks(at.turn));
+}
+
+Answer<void> Groups::Run(const Case& at, const routing::SwapCheckpoint& swap) {
+  auto [stored, record] = routing::Swap(at.turn.state().route_checkpoints, swap);
+  if (record) at.turn.Write(std::move(*record));
+  checkpoint_sweep_ =
+      std::min(checkpoint_sweep_, at.turn.now + at.turn.config.offsets_checked_every);
+  return Reply(at, std::move(stored));
 }
 
 Answer<void> Groups::Run(const Case& at, const Join& join) {

@@ -31,7 +31,9 @@ class Groups {
                                                       const Command& command, const Stall& stall);
   // Does what is due for one group, and says which.
   std::optional<std::string> Tick(Turn& turn);
-  Instant NextDeadline() const { return std::min(ticks_.next(), sweeps_.next()); }
+  Instant NextDeadline() const {
+    return std::min({ticks_.next(), sweeps_.next(), checkpoint_sweep_});
+  }
   // The group is what `state` says, and nobody waits for it.
   void Load(const State& state, const Surroundings& around, const std::string& id);
 
@@ -50,6 +52,7 @@ class Groups {
   Group& Wake(Turn& turn, const std::string& id);
   void Rest(const std::string& id);
   void Sweep(const Case& at);
+  void SweepCheckpoints(Turn& turn);
   void ExpediteSweep(const State& state, const Surroundings& around, const std::string& id);
   static Answer<void> CheckExists(const Case& at);
   static Answer<void> CheckTakesOffsets(const Case& at);
@@ -73,6 +76,7 @@ class Groups {
   static Answer<void> Run(const Case& at, const share::Command auto& command);
   static Answer<void> Run(const Case& at, const streams::Heartbeat& heartbeat);
   static Answer<void> Run(const Case& at, const streams::Describe&);
+  Answer<void> Run(const Case& at, const routing::SwapCheckpoint& swap);
   static Answer<void> Reply(const Case& at, Outcome outcome);
 
   // Those that are not idle.
@@ -80,6 +84,8 @@ class Groups {
   Deadlines ticks_;
   // When each is looked at for what has expired.
   Deadlines sweeps_;
+  // When the checkpoints of deleted routes are looked for.
+  Instant checkpoint_sweep_ = Instant::Never();
 };
 
 }  // namespace weir::coordinator::group

@@ -117,6 +117,7 @@ void ApplyRecord(State& state, std::string_view key, Value value,
       return;
     default:
       share::ApplyRecord(state.shares, key, value);
+      routing::ApplyRecord(state.route_checkpoints, key, value);
       streams::ApplyRecord(state.streams, key, value);
       return;
   }

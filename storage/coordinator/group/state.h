@@ -17,6 +17,7 @@
 #include "storage/coordinator/core/fold.h"
 #include "storage/coordinator/core/topic_partition.h"
 #include "storage/coordinator/group/member.h"
+#include "storage/coordinator/routing/checkpoints.h"
 #include "storage/coordinator/share/state.h"
 #include "storage/coordinator/streams/state.h"
 
@@ -136,6 +137,7 @@ struct State {
   PersistentMap<std::string, Generation> classic;
   PersistentMap<std::string, Consumers> consumers;
   share::State shares;
+  routing::State route_checkpoints;
   streams::State streams;
   OffsetsByGroup offsets;
   // Of open transactions.
