@@ -24,6 +24,8 @@
 #include "storage/partition/replication_service.h"
 #include "storage/records/leader_service.h"
 #include "storage/records/records_service.h"
+#include "storage/route/routing_service.h"
+#include "storage/route/shard_routes.h"
 #include "storage/route_admin/route_service.h"
 #include "storage/scrape.h"
 #include "storage/sharding/shard_slot.h"
@@ -111,6 +113,7 @@ void Shard::Open(std::vector<Folder> folders, size_t files_max, ClusterId cluste
   }
   host::Spawn(OpenFolders(), lifetime_.Bind([this, opened = std::move(opened)]() mutable {
     MakeReplication();
+    MakeRoutes();
     MakeHealthChecks();
     opened();
   }));
@@ -182,6 +185,14 @@ void Shard::MakeReplication() {
   shard_share_partitions_ = std::make_shared<share::ShardSharePartitions>(
       share::Environment{host_, *kept_records_, coordinators_->peers(), internal_topics_,
                          std::bind_front(&Shard::AskControllers, this)});
+}
+
+void Shard::MakeRoutes() {
+  // For records between their source and their targets, beside the budgets of reads and appends.
+  const int64_t memory_bytes = config_.bounds.read_bytes / 4 / static_cast<int64_t>(node_.shards);
+  routes_ = std::make_shared<route::ShardRoutes>(
+      route::ShardParts{host_, &coordinators_->peers(), &internal_topics_, kept_records_.get()},
+      &security_->access, static_cast<size_t>(std::max<int64_t>(memory_bytes, 1)));
 }
 
 void Shard::MakeHealthChecks() {
@@ -360,6 +371,9 @@ host::Methods Shard::InternalMethods() {
   methods.merge(LoadMethods(host_, node_.id, shards_));
   methods.merge(shards_.front()->statistics_->InternalMethods(host_.strand));
   methods.merge(record_service::LeaderMethods(host_, records_.get(), node_.shards));
+  route::RoutingService routing{&host_.strand, records_.get(), coordinators_.get()};
+  for (const Shard* shard : shards_) routing.shards.push_back(shard->routes());
+  methods.merge(route::RoutingMethods(routing));
   coordinators_->peers().Serve(methods);
   methods.merge(partition::ReplicationMethods(
       host_.strand, std::move(all),
@@ -394,6 +408,7 @@ void Shard::Publish(const metadata::Image& before, const metadata::Image& after)
   kept_records_->SendReadersToTheirRack(metadata::SendsReadersToTheirRack(after));
   coordinators_->ImageChanged();
   catalog_.Publish(after);
+  routes_->Publish(before, after);
   SetThrottles();
   partitions_->Publish(before, after);
   shard_share_partitions_->ImageChanged(before, after);
@@ -472,6 +487,7 @@ void Shard::AskIsr(const node::v1::ChangeIsr& ask) {
 
 void Shard::Opened(const PartitionId& partition) {
   coordinators_->Opened(partition);
+  routes_->Opened(partition);
   WatchOpening();
 }
 
@@ -481,6 +497,7 @@ void Shard::HighWatermarkRaised(const PartitionId& partition, Offset) {
 
 void Shard::Closing(const PartitionId& partition) {
   coordinators_->Closing(partition);
+  routes_->Closing(partition);
   shard_share_partitions_->Closing(partition);
 }
 
@@ -493,6 +510,7 @@ void Shard::HighWatermarkFell(const PartitionId& partition) {
 
 void Shard::LeadershipChanged(const PartitionId& partition, std::optional<LeaderEpoch> leads) {
   coordinators_->LeadershipChanged(partition);
+  routes_->LeadershipChanged(partition);
   shard_share_partitions_->LeadershipChanged(partition);
   if (leads) {
     feeds_->ResumeFollows(partition);

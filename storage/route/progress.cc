@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "storage/route/methods.h"
+
 namespace weir::route {
 namespace {
 

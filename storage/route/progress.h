@@ -12,8 +12,6 @@
 
 namespace weir::route {
 
-inline constexpr char kGetRouteProgressMethod[] = "/weir.node.v1.Routing/GetRouteProgress";
-
 // One for each source partition, in order, and none if the source does not exist. A partition whose
 // leader does not respond has position -1, and a `stuck_reason` that says so.
 host::Task<std::vector<node::v1::RouteProgress>> CollectProgress(coordinator::Peers* peers,

@@ -23,6 +23,7 @@
 #include "proto/node/health.pb.h"
 #include "proto/node/replication.pb.h"
 #include "proto/node/route_changes.pb.h"
+#include "proto/node/routing.pb.h"
 #include "proto/node/session.pb.h"
 #include "proto/node/share_state.pb.h"
 #include "proto/raft/raft.pb.h"
@@ -32,6 +33,7 @@
 #include "storage/grpc/log_service.h"
 #include "storage/partition/healer.h"
 #include "storage/partition/leader_feeds.h"
+#include "storage/route/routing_service.h"
 #include "tests/sim/world.h"
 
 namespace weir {
@@ -50,6 +52,7 @@ std::map<std::string, const MethodDescriptor*> Declared() {
         node::v1::FromFollower::descriptor()->file(), raft::v1::Message::descriptor()->file(),
         node::v1::HealthReport::descriptor()->file(), admin::v1::Acl::descriptor()->file(),
         node::v1::ShareWriter::descriptor()->file(),
+        node::v1::RouteCounts::descriptor()->file(),
         node::v1::ChangeRouteRequest::descriptor()->file(),
         node::v1::TokenResponse::descriptor()->file()}) {
     for (int s = 0; s < file->service_count(); ++s) {
@@ -87,6 +90,7 @@ class Methods : public testing::Test {
     methods[partition::kFollowMethod] = feeds_.Method();
     methods[partition::kCopyMethod] = healer_.Method();
     methods.merge(failover::WatchMethods(NodeId(1)));
+    methods.merge(route::RoutingMethods({}));
     return methods;
   }
 

@@ -87,6 +87,7 @@ const std::vector<std::string>& PureFolders() {
       "storage/kafka/wire",
       "storage/replica",
       "storage/search",
+      "storage/route/core",
       "storage/share/batch",
       "storage/share/core",
       "storage/kafka/schema",

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the leaders of one source partition must agree on, so that all of them send a record to the
+// same target partition under the same producer id (docs/design/routes.md). Pure.
+#pragma once
+
+#include <cstdint>
+#include <span>
+
+#include "common/base/ids.h"
+#include "common/metadata/route.h"
+#include "proto/node/routing.pb.h"
+
+namespace weir::route {
+
+using Checkpoint = node::v1::RouteCheckpoint;
+using Counts = node::v1::RouteCounts;
+
+// A target topic as the metadata has it.
+struct Target {
+  TopicId id;
+  int32_t partition_count = 0;
+  bool operator==(const Target&) const = default;
+};
+
+void AddCounts(const Counts& more, Counts& sum);
+
+// Where the route begins in this partition.
+Offset StartOffset(const metadata::Route& route, const PartitionId& source);
+
+// Makes `checkpoint` that of the leader of `epoch`. In that leader's log, the epoch of the
+// checkpoint's writer ends at `writer_end`. Returns false if the source has lost routed records.
+bool TakeOver(Checkpoint& checkpoint, LeaderEpoch epoch, Offset writer_end, Offset start);
+
+ProducerId ProducerOf(LogIndex route_created_in, const PartitionId& source,
+                      const Checkpoint& checkpoint);
+
+// Records how the targets have changed. New partitions are used from `log_end` on, which no earlier
+// leader has reached. Returns whether the checkpoint must be stored before anything more is sent.
+bool UpdateLayouts(Checkpoint& checkpoint, std::span<const Target> targets, Offset log_end);
+
+// Also drops the partition counts that hold only below `position`.
+void SetPosition(Checkpoint& checkpoint, Offset position, const Counts& counts);
+
+int32_t PartitionCountAt(const Checkpoint::Layout& layout, Offset offset);
+
+}  // namespace weir::route

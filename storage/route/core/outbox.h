@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+// The records of one source partition that are on their way to their target partitions. Pure.
+//
+// A target partition has one batch in flight, and gets the next only when that is committed. So
+// whatever comes before a batch's first record is in the target already, and the target's leader
+// has just one thing to check: that it does not have this record too.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
+#include "storage/route/core/selection.h"
+
+namespace weir::route {
+
+class Outbox {
+ public:
+  // Below the default of max.message.bytes. Only a single record makes a larger batch.
+  static constexpr size_t kBatchBytesMax = 1'000'000;
+
+  Outbox(ProducerId producer, Offset position) : producer_(producer), position_(position) {}
+
+  // All source records below it are committed in their targets, or rejected.
+  Offset position() const { return position_; }
+  // Where the next selection begins.
+  Offset read_end() const { return pending_.empty() ? position_ : pending_.back().end; }
+  size_t bytes() const { return bytes_; }
+  // What has been counted since the last call. A record counts when the position passes it.
+  Counts TakeCounts();
+
+  // `reservation` is released with the selection's memory.
+  void Add(Selection selection, std::shared_ptr<const void> reservation = nullptr);
+  // The source has nothing below `log_start` any more.
+  void SkipTo(Offset log_start);
+  // Drops all that is above the position, to be read again. Batches in flight are still answered.
+  void Rewind();
+
+  // The partitions that have records, and no batch in flight.
+  std::vector<PartitionId> Ready() const;
+  // For one of those. One of the next four calls must follow.
+  Bytes TakeBatch(const PartitionId& target);
+
+  void Appended(const PartitionId& target);
+  // Nothing was appended: the target has all its records below `source_end`.
+  void AlreadyServed(const PartitionId& target, Offset source_end);
+  // The batch may have been appended or not. Its records are sent again.
+  void Failed(const PartitionId& target);
+  // The target will never take the records with these indexes in the batch, which ascend. Without
+  // any, the batch is too large. Returns the source offset of the first record that is given up.
+  std::optional<Offset> Refused(const PartitionId& target, std::span<const int32_t> invalid);
+
+ private:
+  struct Pending {
+    Offset end;
+    Counts counts;
+    size_t bytes = 0;
+    std::shared_ptr<const void> storage;
+    std::shared_ptr<const void> reservation;
+  };
+  struct InFlight {
+    Offset source_end;
+    // Its records are the first so many of the queue. 0 after Rewind.
+    size_t count = 0;
+    size_t bytes = 0;
+  };
+  struct Queue {
+    // Invariant: in source order, and none is below `served`.
+    std::deque<SelectedRecord> records;
+    Offset served;
+    std::optional<InFlight> in_flight;
+  };
+
+  InFlight EndFlight(Queue& queue);
+  void Serve(Queue& queue, Offset source_end);
+  void Advance();
+
+  ProducerId producer_;
+  Offset position_;
+  Counts counts_;
+  std::deque<Pending> pending_;
+  size_t bytes_ = 0;
+  std::map<PartitionId, Queue> queues_;
+  // Of the topics that have refused a batch of several records as too large.
+  std::map<TopicId, size_t> batch_bytes_max_;
+};
+
+}  // namespace weir::route

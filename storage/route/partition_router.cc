@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/route/partition_router.h"
+
+#include <glog/logging.h>
+
+#include <chrono>
+#include <utility>
+
+#include "common/codec/message.h"
+
+namespace weir::route {
+namespace {
+
+// A new leader matches about this much again. Exactly once does not depend on it.
+constexpr Duration kSaveEvery = std::chrono::seconds(1);
+constexpr Duration kMetadataPoll = std::chrono::milliseconds(20);
+
+}  // namespace
+
+PartitionRouter::PartitionRouter(Assignment assignment, RouteStatus& status, Offset start)
+    : assignment_(std::move(assignment)),
+      status_(status),
+      start_(start),
+      client_(assignment_),
+      timer_(assignment_.shard.host.strand, [this] { Review(); }) {
+  client_.Swap({}, [this](Versioned stored) {
+    loaded_ = std::move(stored);
+    Review();
+  });
+}
+
+void PartitionRouter::Review() {
+  partition::Partition* source = assignment_.FindSource();
+  if (source == nullptr) return;
+  if (loaded_) {
+    // With older metadata, it would take a target's past for its present.
+    if (assignment_.shard.peers->image().index < LogIndex(loaded_->metadata_index())) {
+      return timer_.Set(assignment_.Now() + kMetadataPoll);
+    }
+    TakeOverFrom(*loaded_, *source);
+    loaded_.reset();
+  }
+  if (!pipeline_) return;
+  if (UpdateLayouts(checkpoint_, status_.targets, source->log()->end())) {
+    durability_ = Durability::kUnsent;
+  }
+  const bool may_run = durability_ == Durability::kStored && status_.plan != nullptr &&
+                       !status_.is_paused && !status_.obstacle;
+  if (!may_run) {
+    pipeline_->Stop();
+  } else if (!pipeline_->is_running()) {
+    pipeline_->Start({.plan = status_.plan, .targets = status_.targets, .checkpoint = checkpoint_});
+  }
+  Save(*pipeline_);
+}
+
+void PartitionRouter::TakeOverFrom(const Versioned& loaded, partition::Partition& source) {
+  version_ = loaded.version();
+  if (version_ == 0 || !codec::ParseMessage(loaded.progress(), &checkpoint_)) {
+    checkpoint_.Clear();
+    checkpoint_.set_position(start_.value());
+  }
+  const auto writer_end = source.offsets().EndOf(LeaderEpoch(checkpoint_.leader_epoch()));
+  // A later leader has written it, and this node will soon hear that it does not lead.
+  if (!writer_end || !*writer_end) return;
+  if (!TakeOver(checkpoint_, assignment_.epoch, (*writer_end)->end, start_)) {
+    LOG(WARNING) << assignment_.Name() << " goes back to offset " << checkpoint_.position()
+                 << ", because the source has lost records that were routed";
+  }
+  durability_ = Durability::kUnsent;
+  counts_ = checkpoint_.counts();
+  pipeline_ = std::make_unique<Pipeline>(
+      assignment_, ProducerOf(assignment_.route_created_in, assignment_.source, checkpoint_),
+      Offset(checkpoint_.position()), [this](const Counts& counts) { Progressed(counts); });
+}
+
+void PartitionRouter::Save(Pipeline& pipeline) {
+  if (client_.is_busy()) return;
+  if (durability_ == Durability::kUnsent) {
+    durability_ = Durability::kSent;
+  } else if (pipeline.position() == Offset(checkpoint_.position())) {
+    return;
+  } else if (assignment_.Now() < next_save_) {
+    return timer_.Set(next_save_);
+  }
+  next_save_ = assignment_.Now() + kSaveEvery;
+  SetPosition(checkpoint_, pipeline.position(), counts_);
+  Versioned proposed;
+  proposed.set_version(version_ + 1);
+  proposed.set_metadata_index(assignment_.shard.peers->image().index.value());
+  proposed.set_progress(checkpoint_.SerializeAsString());
+  client_.Swap(proposed,
+               [this, proposed](Versioned stored) { Saved(proposed, std::move(stored)); });
+}
+
+void PartitionRouter::Saved(const Versioned& proposed, Versioned stored) {
+  if (stored.version() == proposed.version() && stored.progress() == proposed.progress()) {
+    version_ = stored.version();
+    if (durability_ == Durability::kSent) durability_ = Durability::kStored;
+  } else {
+    pipeline_.reset();
+    loaded_ = std::move(stored);
+  }
+  Review();
+}
+
+void PartitionRouter::Progressed(const Counts& counts) {
+  AddCounts(counts, counts_);
+  AddCounts(counts, status_.totals);
+  timer_.Set(next_save_);
+}
+
+std::optional<Obstacle> PartitionRouter::FindObstacle() const {
+  if (status_.is_paused) return std::nullopt;
+  if (status_.obstacle) return status_.obstacle;
+  return pipeline_ && pipeline_->is_running() ? pipeline_->obstacle() : client_.obstacle();
+}
+
+node::v1::RouteProgress PartitionRouter::Progress() const {
+  node::v1::RouteProgress progress;
+  progress.set_partition(assignment_.source.index.value());
+  progress.set_position(pipeline_ ? pipeline_->position().value() : -1);
+  progress.set_lag(pipeline_ ? pipeline_->Lag() : 0);
+  *progress.mutable_counts() = counts_;
+  if (const auto obstacle = FindObstacle()) {
+    progress.set_stuck_reason(obstacle->reason);
+    progress.set_stuck_for_ms((assignment_.Now() - obstacle->since) / std::chrono::milliseconds(1));
+  }
+  return progress;
+}
+
+}  // namespace weir::route

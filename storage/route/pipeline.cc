@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/route/pipeline.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <utility>
+
+#include "common/base/planted_bug.h"
+#include "common/codec/payload.h"
+#include "storage/partition/client_batches.h"
+#include "storage/partition/proto_ids.h"
+#include "storage/route/methods.h"
+
+namespace weir::route {
+namespace {
+
+using node::v1::AppendRoutedRequest;
+using node::v1::AppendRoutedResponse;
+
+constexpr size_t kReadBytes = 1 << 20;
+// While it is stuck, it only finds out whether it still is.
+constexpr size_t kStuckReadBytes = 16 << 10;
+// A selection has the records and their copies in batches.
+constexpr size_t kSelectionPerRead = 2;
+constexpr size_t kOutboxBytesMax = 8 << 20;
+constexpr size_t kRequestBytesMax = 4 << 20;
+constexpr Duration kReadMemoryWait = std::chrono::seconds(5);
+
+Answer<AppendRoutedResponse> ResponseIn(const host::CallStatus& status, const Pieces& bytes,
+                                        size_t batches) {
+  if (!status.ok()) return std::unexpected(edge::ToRefusal(status));
+  AppendRoutedResponse response;
+  if (edge::Decode(Join(bytes), &response) && std::cmp_equal(response.results_size(), batches)) {
+    return response;
+  }
+  return Refuse(ErrorCode::kUnknownServerError, "its leader's response is malformed");
+}
+
+}  // namespace
+
+Pipeline::Pipeline(const Assignment& assignment, ProducerId producer, Offset position,
+                   std::function<void(const Counts&)> progressed)
+    : assignment_(assignment),
+      progressed_(std::move(progressed)),
+      outbox_(producer, position),
+      reported_(position),
+      retry_timer_(assignment.shard.host.strand, [this] { Advance(); }),
+      advance_soon_(assignment.shard.host.strand, [this] { Advance(); }) {}
+
+void Pipeline::Start(Routing routing) {
+  CHECK(!is_running());
+  routing_ = std::make_shared<const Routing>(std::move(routing));
+  retries_.Succeed();
+  advance_soon_.Ask();
+}
+
+void Pipeline::Stop() {
+  routing_ = nullptr;
+  retries_.Succeed();
+  Rewind();
+}
+
+int64_t Pipeline::Lag() const {
+  const partition::Partition* source = assignment_.FindSource();
+  if (source == nullptr) return 0;
+  return std::max<int64_t>(0,
+                           source->readable().end(partition::Isolation::kCommitted) - position());
+}
+
+void Pipeline::Advance() {
+  partition::Partition* source = assignment_.FindSource();
+  if (source == nullptr || !is_running()) return;
+  if (Lag() == 0) retries_.Succeed();
+  if (assignment_.Now() < retries_.next()) return retry_timer_.Set(retries_.next());
+  Send();
+  Read(*source);
+}
+
+void Pipeline::ReportProgress() {
+  advance_soon_.Ask();
+  if (std::exchange(reported_, position()) == position()) return;
+  retries_.Succeed();
+  progressed_(outbox_.TakeCounts());
+}
+
+void Pipeline::Fail(std::string reason) {
+  if (!is_running()) return;
+  retries_.Fail(std::move(reason), assignment_.Now());
+  if (obstacle()) Rewind();
+  advance_soon_.Ask();
+}
+
+void Pipeline::Rewind() {
+  reading_.reset();
+  outbox_.Rewind();
+}
+
+void Pipeline::Read(partition::Partition& source) {
+  const bool is_stuck = obstacle().has_value();
+  if (reading_ || outbox_.bytes() > (is_stuck ? 0 : kOutboxBytesMax)) return;
+  if (const Offset start = source.log()->start(); outbox_.read_end() < start) {
+    LOG_EVERY_T(WARNING, 10) << assignment_.Name() << " skips offsets " << outbox_.read_end()
+                             << " to " << start << ", which were deleted before it read them";
+    outbox_.SkipTo(start);
+    return ReportProgress();
+  }
+  const Lifetime& reading = reading_.emplace();
+  if (outbox_.read_end() >= source.readable().end(partition::Isolation::kCommitted)) {
+    auto changed = [this] {
+      reading_.reset();
+      advance_soon_.Ask();
+    };
+    source.watches().Watch(outbox_.read_end(), reading.Bind(changed),
+                           partition::Isolation::kCommitted);
+    return;
+  }
+  const size_t bytes = is_stuck ? kStuckReadBytes : kReadBytes;
+  assignment_.budget->Reserve(
+      assignment_.route_created_in, bytes * kSelectionPerRead,
+      reading.Bind([this, bytes](Reservation granted) { Fetch(bytes, std::move(granted)); }));
+}
+
+void Pipeline::Fetch(size_t bytes, Reservation reservation) {
+  CHECK(reading_);
+  auto fetched = [this, bytes, reservation = std::move(reservation)](
+                     Answer<partition::FetchOutcome> outcome) mutable {
+    Match(std::move(outcome), bytes, std::move(reservation));
+  };
+  assignment_.shard.records->Fetch({.partition = assignment_.source,
+                                    .offset = outbox_.read_end(),
+                                    .max_bytes = bytes,
+                                    .max_wait = kReadMemoryWait,
+                                    .isolation = partition::Isolation::kCommitted},
+                                   reading_->Bind(std::move(fetched)), nullptr);
+}
+
+void Pipeline::Match(Answer<partition::FetchOutcome> fetched, size_t bytes,
+                     Reservation reservation) {
+  CHECK(reading_);
+  if (!fetched || fetched->next <= outbox_.read_end()) {
+    reading_.reset();
+    return Fail("cannot read the source: " +
+                (fetched ? "the node's memory for reads is used up" : fetched.error().message));
+  }
+  if (PLANTED_BUG("route: aborted records are routed")) fetched->aborted.clear();
+  auto selection = std::make_shared<Selection>();
+  auto job = [selection, routing = routing_, outcome = std::move(*fetched), bytes,
+              index = assignment_.source.index, from = outbox_.read_end()] {
+    const SourceRun run{
+        .partition = index,
+        .batches = Join(partition::WithoutAborted(outcome.records, outcome.aborted)),
+        .from = from,
+        .end = outcome.next};
+    *selection = Select(*routing->plan, routing->targets, routing->checkpoint, run,
+                        bytes * kSelectionPerRead);
+  };
+  auto done = [this, selection, reservation = std::move(reservation)] {
+    reading_.reset();
+    Reservation used = assignment_.budget->Charge(assignment_.route_created_in, selection->bytes);
+    outbox_.Add(std::move(*selection), std::move(used));
+    ReportProgress();
+  };
+  assignment_.budget->Run(std::move(job), reading_->Bind(std::move(done)));
+}
+
+void Pipeline::Send() {
+  std::map<NodeId, std::vector<PartitionId>> by_leader;
+  for (const PartitionId& target : outbox_.Ready()) {
+    by_leader[assignment_.shard.peers->LeaderOf(target)].push_back(target);
+  }
+  for (const auto& [leader, ready] : by_leader) {
+    if (busy_leaders_.insert(leader).second) SendTo(leader, ready);
+  }
+}
+
+void Pipeline::SendTo(NodeId leader, const std::vector<PartitionId>& ready) {
+  AppendRoutedRequest request;
+  request.set_route(assignment_.route);
+  request.set_route_created_in(assignment_.route_created_in.value());
+  std::vector<PartitionId> targets;
+  Pieces batches;
+  size_t bytes = 0;
+  for (const PartitionId& target : ready) {
+    if (bytes >= kRequestBytesMax) break;
+    targets.push_back(target);
+    batches.push_back(outbox_.TakeBatch(target));
+    bytes += batches.back().size();
+    AppendRoutedRequest::Batch* described = request.add_batches();
+    partition::PutId(target, described);
+    described->set_size_bytes(static_cast<int64_t>(batches.back().size()));
+  }
+  auto responded = [this, leader, targets = std::move(targets)](const host::CallStatus& status,
+                                                                const Pieces& response) {
+    busy_leaders_.erase(leader);
+    HandleResponse(targets, ResponseIn(status, response, targets.size()));
+  };
+  assignment_.shard.peers->Call(
+      leader, kAppendRoutedMethod,
+      codec::WithPayload(request, AppendRoutedRequest::kRecordsFieldNumber, std::move(batches)),
+      coordinator::Peers::kPatience, lifetime_.Bind(std::move(responded)));
+}
+
+void Pipeline::HandleResponse(const std::vector<PartitionId>& targets,
+                              const Answer<AppendRoutedResponse>& response) {
+  std::optional<std::string> failure;
+  for (int i = 0; i < std::ssize(targets); ++i) {
+    if (response && HandleResult(targets[i], response->results(i))) continue;
+    outbox_.Failed(targets[i]);
+    if (failure) continue;
+    failure = "cannot append to " + NameOf(targets[i]) + ": " +
+              (response ? response->results(i).error_message() : response.error().message);
+  }
+  ReportProgress();
+  if (failure) Fail(std::move(*failure));
+}
+
+bool Pipeline::HandleResult(const PartitionId& target, const AppendResult& result) {
+  const auto code = static_cast<ErrorCode>(result.error_code());
+  if (code == ErrorCode::kNone && result.has_source_end()) {
+    outbox_.AlreadyServed(target, Offset(result.source_end()));
+    return true;
+  }
+  if (code == ErrorCode::kNone) {
+    outbox_.Appended(target);
+    return true;
+  }
+  // A timestamp is judged by a clock, so that refusal is not final: a wrong clock must not make a
+  // route drop records.
+  const bool is_final = code == ErrorCode::kMessageTooLarge ||
+                        code == ErrorCode::kRecordListTooLarge ||
+                        (code == ErrorCode::kInvalidRecord && !result.invalid_records().empty());
+  if (!is_final) return false;
+  const auto& invalid = result.invalid_records();
+  if (const auto rejected =
+          outbox_.Refused(target, {invalid.data(), static_cast<size_t>(invalid.size())})) {
+    LOG_EVERY_T(WARNING, 10) << assignment_.Name() << " does not copy offset " << *rejected
+                             << " to " << NameOf(target) << ": " << result.error_message();
+  }
+  return true;
+}
+
+std::string Pipeline::NameOf(const PartitionId& target) const {
+  const metadata::Topic* topic = assignment_.shard.peers->image().topics.Find(target.topic);
+  return "partition " + std::to_string(target.index.value()) + " of " +
+         (topic == nullptr ? "a deleted topic" : topic->name);
+}
+
+}  // namespace weir::route
