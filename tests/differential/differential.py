@@ -39,6 +39,10 @@ SETTINGS = [
     "transaction.state.log.num.partitions=3",
 ]
 KAFKA_SETTINGS = [
+    "group.share.assignment.interval.ms=0",
+    "share.coordinator.state.topic.num.partitions=3",
+    "share.coordinator.state.topic.replication.factor=1",
+    "share.coordinator.state.topic.min.isr=1",
     "transaction.state.log.replication.factor=1",
     "transaction.state.log.min.isr=1",
     "transaction.abort.timed.out.transaction.cleanup.interval.ms=500",
@@ -175,7 +179,7 @@ def main():
     default_bin = Path(os.environ.get("WEIR_BIN", ROOT / "bazel-bin"))
     parser.add_argument("--bin", type=Path, default=default_bin, help="Weir's programs")
     options = parser.parse_args()
-    for area in ("record", "admin", "group", "transaction"):
+    for area in ("record", "admin", "group", "share_group", "share_session", "transaction"):
         importlib.import_module(f"{area}_cases")
     with contextlib.ExitStack() as stack:
         return run(options, start(stack, options))

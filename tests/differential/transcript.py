@@ -2,6 +2,7 @@
 """What one broker answers to one case, with everything removed that two clusters cannot share."""
 
 import collections
+import contextlib
 import random
 import time
 
@@ -58,6 +59,7 @@ class Transcript:
         # (API, label, field) -> value, and (API, label) -> version.
         self.values = {}
         self.versions_used = {}
+        self._connection = None
 
     def name(self, word):
         """Of a topic, group or transaction that only this run of the case has."""
@@ -73,11 +75,20 @@ class Transcript:
         fixed = {1: served[-1], 2: served[0]}
         return fixed.get(self.seed, random.Random(f"{self.seed} {api} {label}").choice(served))
 
+    @contextlib.contextmanager
+    def one_connection(self):
+        """The requests within share a connection of the case's user. Others each have their own."""
+        outer = self._connection
+        with self.broker.connect(self.user) as self._connection:
+            yield
+        self._connection = outer
+
     def call(self, api, version, user=None, **fields):
         """A request whose response is not compared. Without `user` it may do everything."""
         deadline = time.monotonic() + 3
         while True:
-            with self.broker.connect(user) as connection:
+            kept = self._connection and contextlib.nullcontext(self._connection)
+            with kept or self.broker.connect(user) as connection:
                 try:
                     got = wire.exchange(connection, self.broker.definitions, api, version, fields)
                 except ConnectionResetError:
