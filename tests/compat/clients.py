@@ -15,6 +15,7 @@ with their registries, and some ten minutes.
 """
 
 import argparse
+import dataclasses
 import datetime
 import functools
 import os
@@ -43,6 +44,7 @@ import group_steps
 import programs
 import security_tools
 import share_group_tools
+import share_steps
 import steps
 import tools
 import transaction_steps
@@ -61,6 +63,7 @@ KAFKA_SETTINGS = [
     # It is sooner over a kill.
     "broker.session.timeout.ms=3000", "broker.heartbeat.interval.ms=500",
     "offsets.topic.num.partitions=6", "transaction.state.log.num.partitions=6",
+    "share.coordinator.state.topic.num.partitions=6",
 ]
 
 PAGE = """# Kafka's clients
@@ -140,7 +143,8 @@ class Trial:
             with Stage(self.cluster, self.folder, f"{who} {step}", library) as on:
                 staged[step](on)
         # It is brought before several steps want it at once.
-        library.member()
+        if any(re.search(self.options.steps, step) for step in staged):
+            library.member()
         return self.judge(who, list(staged), do, at_once)
 
     def try_client(self, name: str, library: programs.Library) -> Results:
@@ -161,14 +165,18 @@ class Trial:
         finally:
             client.stop()
         staged = group_steps.STEPS | transaction_steps.STEPS
-        return {version: ended | self.try_staged(name, staged, STEPS_AT_ONCE, library)}
+        ended |= self.try_staged(name, staged, STEPS_AT_ONCE, library)
+        if library.share_member:
+            sharing = dataclasses.replace(library, member=library.share_member)
+            ended |= self.try_staged(name, share_steps.STEPS, STEPS_AT_ONCE, sharing)
+        return {version: ended}
 
     def try_tools(self) -> dict[str, str]:
         on = tools.Tools(self.jars, self.cluster.kafka_bootstrap, "tools", self.folder)
         ended = self.judge("tools", list(tools.STEPS), lambda step: tools.STEPS[step](on))
         staged = coordinator_tools.STEPS | share_group_tools.STEPS
         staged |= security_tools.STEPS if self.options.secure else {}
-        return ended | self.try_staged("tools", staged, at_once=2)
+        return ended | self.try_staged("tools", staged | share_steps.TOOL_STEPS, at_once=2)
 
     def try_applications(self) -> dict[str, str]:
         programs.of_maven("connect")
@@ -197,10 +205,12 @@ def page(trial: Trial, of_clients: Results, of_others: Results) -> str:
     text = PAGE.format(cluster=version, day=datetime.date.today().isoformat())
     for title, names in (("records and topics", list(steps.STEPS)),
                          ("groups", list(group_steps.STEPS)),
-                         ("transactions", list(transaction_steps.STEPS))):
+                         ("transactions", list(transaction_steps.STEPS)),
+                         ("share groups", list(share_steps.STEPS))):
         done = [step for step in names if any(step in each for each in of_clients.values())]
-        text += table([title, *of_clients],
-                      [[step, *(each[step] for each in of_clients.values())] for step in done])
+        tried = {name: each for name, each in of_clients.items() if each.keys() & done}
+        text += table([title, *tried],
+                      [[step, *(each[step] for each in tried.values())] for step in done])
     for title, ended in of_others.items():
         text += table([title, ""], [list(each) for each in ended.items()])
     if trial.troubles:

@@ -119,10 +119,16 @@ class Client:
         told = result(self.admin.describe_configs([ConfigResource("topic", topic)]))
         return {name: entry.value for name, entry in told.items()}
 
-    def set(self, topic: str, name: str, value: str) -> None:
+    def configure(self, kind: str, resource: str, name: str, value: str) -> None:
         entry = ConfigEntry(name, value, incremental_operation=AlterConfigOpType.SET)
         result(self.admin.incremental_alter_configs(
-            [ConfigResource("topic", topic, incremental_configs=[entry])]))
+            [ConfigResource(kind, resource, incremental_configs=[entry])]))
+
+    def set(self, topic: str, name: str, value: str) -> None:
+        self.configure("topic", topic, name, value)
+
+    def set_group(self, group: str, name: str, value: str) -> None:
+        self.configure("group", group, name, value)
 
     def delete_records(self, topic: str, partition: int, before: int) -> None:
         result(self.admin.delete_records([TopicPartition(topic, partition, before)]))

@@ -69,9 +69,9 @@ def of_node(program: str) -> Command:
 
 
 @functools.cache
-def of_go(program: str, shared: str) -> Command:
+def of_go(program: str, *shared: str) -> Command:
     made = CACHE / "go" / program.removesuffix(".go")
-    run("go", "build", "-o", made, program, shared, cwd=HERE)
+    run("go", "build", "-o", made, program, *shared, cwd=HERE)
     return ["env", *trusting("SSL_CERT_FILE"), str(made)]
 
 
@@ -100,13 +100,20 @@ class Library:
     lacks: tuple[str, ...] = ()
     # It begins a rebalance by itself when its coordinator is gone, with Kafka too.
     rejoins_new_coordinator: bool = False
+    share_member: Callable[[], Command] | None = None
 
 
+FRANZ_GO_MEMBER = ("members/events.go", "members/franz_go_login.go")
 LIBRARIES = {
     "kafka-clients": Library(lambda: of_java("ByJava.java", clusters.jars()),
-                             lambda: of_java("members/OfJava.java", of_maven("streams"))),
+                             lambda: of_java("members/OfJava.java", of_maven("streams")),
+                             share_member=lambda: of_java("members/ShareOfJava.java",
+                                                          clusters.jars())),
     "confluent-kafka": Library(lambda: of_python("by_confluent_kafka.py"),
-                               lambda: of_python("members/of_confluent_kafka.py")),
+                               lambda: of_python("members/of_confluent_kafka.py"),
+                               lacks=("renew a lock",),
+                               share_member=lambda: of_python(
+                                   "members/share_of_confluent_kafka.py")),
     "kafka-python": Library(lambda: of_python("by_kafka_python.py"),
                             lambda: of_python("members/of_kafka_python.py"),
                             lacks=("KIP-848", "transactions: the coordinator killed")),
@@ -114,7 +121,9 @@ LIBRARIES = {
                         lambda: of_python("members/of_aiokafka.py"),
                         lacks=("KIP-848", "cooperative")),
     "franz-go": Library(lambda: of_go("by_franz_go.go", "calls.go"),
-                        lambda: of_go("members/of_franz_go.go", "members/events.go")),
+                        lambda: of_go("members/of_franz_go.go", *FRANZ_GO_MEMBER),
+                        share_member=lambda: of_go("members/share_of_franz_go.go",
+                                                   *FRANZ_GO_MEMBER)),
     "sarama": Library(lambda: of_go("by_sarama.go", "calls.go"),
                       lambda: of_go("members/of_sarama.go", "members/events.go"),
                       lacks=("KIP-848", "reset=none"),

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/sasl/scram"
 )
 
 var protocols = map[string]kgo.Opt{
@@ -52,15 +51,6 @@ func options() []kgo.Opt {
 		all = append(all, kgo.ConsumeRegex())
 	}
 	return all
-}
-
-// Adds SASL_SSL to the options if the cluster is secured.
-func withLogin(options ...kgo.Opt) []kgo.Opt {
-	login := scram.Auth{User: os.Getenv("LOGIN_USER"), Pass: os.Getenv("LOGIN_PASSWORD")}
-	if login.User == "" {
-		return options
-	}
-	return append(options, kgo.DialTLS(), kgo.SASL(login.AsSha256Mechanism()))
 }
 
 func main() {
