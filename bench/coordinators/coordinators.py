@@ -18,14 +18,10 @@ Needs Python 3, kcat, Go 1.26, Java 17 and Maven with their registries, and an o
 import argparse
 import contextlib
 import dataclasses
-import json
 import os
 import pathlib
-import select
-import subprocess
 import sys
 import tempfile
-import time
 import uuid
 from collections.abc import Iterator
 
@@ -35,14 +31,12 @@ sys.dont_write_bytecode = True
 
 # pylint: disable=wrong-import-position
 import clusters
+import go_load
 from records import pattern, show
 from rounds import Figures
-from turns import STEADY_ROUNDS, first_steady_round
 
-LOAD = pathlib.Path.home() / ".cache" / "weir-bench" / "coordinators"
 PARTITIONS = {"wide": 50, "narrow": 3, "short": 3}
-BROKER_CPU = "brokers' CPU-µs for each"
-RATE = ("a second", "p50 ms", "p99 ms", BROKER_CPU, "client's cores")
+RATE = ("a second", "p50 ms", "p99 ms", go_load.BROKER_CPU, "client's cores")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -91,72 +85,26 @@ def frozen(peer: str, build: pathlib.Path) -> Iterator[clusters.Cluster]:
             yield cluster
 
 
-class Load:
-    """A row's clients, which stay connected from one round to the next."""
-
-    def __init__(self, row: Row, cluster: clusters.Cluster, seconds: float) -> None:
-        self.row = row
-        self.cluster = cluster
-        self.name = uuid.uuid4().hex
-        self.process = subprocess.Popen(
-            [str(LOAD), f"--servers={cluster.kafka_bootstrap}", f"--name={self.name}",
-             f"--seconds={seconds}", *row.flags.split()],
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        self.read_line()
-
-    def read_line(self) -> str:
-        assert self.process.stdout
-        if line := self.process.stdout.readline():
-            return str(line)
-        raise SystemExit(f"{self.process.args!r} has failed")
-
-    def one_round(self) -> Figures:
-        pids = self.cluster.pids()
-        cpu = clusters.cpu_seconds(pids)
-        print(file=self.process.stdin, flush=True)
-        if self.row.kills:
-            return self.kill_coordinator()
-        got: Figures = json.loads(self.read_line())
-        return {**got, BROKER_CPU: (clusters.cpu_seconds(pids) - cpu) / got["count"] * 1e6}
-
-    def kill_coordinator(self) -> Figures:
-        self.cluster.kill(self.cluster.coordinator(clusters.Coordinator.GROUP, self.name))
-        if select.select([self.process.stdout], [], [], 0)[0]:
-            raise SystemExit("the round was over before the coordinator was killed")
-        got: Figures = json.loads(self.read_line())
-        self.cluster.restart_killed()
-        self.cluster.healthy()
-        return got
-
-    def close(self) -> None:
-        self.process.communicate()
-
-
-def warm_rounds(load: Load, options: argparse.Namespace) -> list[Figures]:
-    """Kafka's rounds, from the first three in a row whose rates agree."""
-    warm_at = time.monotonic() + options.warm_up * load.row.warm_up_share
-    while time.monotonic() < warm_at:
-        load.one_round()
-    taken: list[Figures] = []
-    first = None
-    while first is None and len(taken) < options.extra_rounds + STEADY_ROUNDS:
-        taken.append(load.one_round())
-        first = first_steady_round([each["a second"] for each in taken])
-    if first is None:
-        first = options.extra_rounds
-        print(f"{load.row.name}: no three of Kafka's rounds agree:",
-              *(round(each["a second"]) for each in taken), file=sys.stderr)
-    return taken[first:] + [load.one_round() for _ in range(options.rounds - STEADY_ROUNDS)]
-
-
 def take_turn(row: Row, cluster: clusters.Cluster, options: argparse.Namespace) -> list[Figures]:
+    name = uuid.uuid4().hex
+    flags = [f"--servers={cluster.kafka_bootstrap}", f"--name={name}",
+             f"--seconds={options.seconds}", *row.flags.split()]
+
+    def kill_coordinator() -> None:
+        cluster.kill(cluster.coordinator(clusters.Coordinator.GROUP, name))
+
     cluster.thaw()
     try:
         cluster.healthy()
-        with contextlib.closing(Load(row, cluster, options.seconds)) as load:
+        with contextlib.closing(go_load.GoLoad(options.program, flags)) as load:
+            def one_round() -> Figures:
+                if row.kills:
+                    return load.round_with_kill(cluster, kill_coordinator)
+                return load.round(cluster.pids())
+
             if row.warm_up_share and isinstance(cluster, clusters.Kafka):
-                return warm_rounds(load, options)
-            return [load.one_round() for _ in range(options.rounds)]
+                return go_load.warm_rounds(row.name, one_round, row.warm_up_share, options)
+            return [one_round() for _ in range(options.rounds)]
     finally:
         cluster.freeze()
         # What one has left in the page cache is not written at the other's cost.
@@ -172,12 +120,7 @@ def run(row: Row, standing: dict[str, clusters.Cluster], options: argparse.Names
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--seconds", type=float, default=3)
-    parser.add_argument("--warm-up", type=float, default=45, metavar="SECONDS",
-                        help="of a row's load before Kafka's rounds begin")
-    parser.add_argument("--extra-rounds", type=int, default=4,
-                        help="the most rounds that are discarded while Kafka is not steady")
+    go_load.add_options(parser)
     parser.add_argument("--rows", type=pattern, default="")
     parser.add_argument("--only", choices=["weir", "kafka"])
     parser.add_argument("--bin", type=pathlib.Path, default=clusters.ROOT / "bazel-bin")
@@ -185,7 +128,7 @@ def main() -> None:
     rows = [row for row in ROWS if options.rows.search(row.name)]
     if not rows:
         parser.error("--rows finds none of:\n  " + "\n  ".join(row.name for row in ROWS))
-    subprocess.run(["go", "build", "-buildvcs=false", "-o", LOAD], cwd=HERE, check=True)
+    options.program = go_load.build(HERE)
     with contextlib.ExitStack() as stack:
         standing = {peer: stack.enter_context(frozen(peer, options.bin))
                     for peer in ([options.only] if options.only else ["weir", "kafka"])}
