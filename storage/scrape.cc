@@ -14,6 +14,7 @@
 #include "common/host/homebound.h"
 #include "proto/node/load.pb.h"
 #include "storage/coordinator/coordinators.h"
+#include "storage/coordinator/log_ranges.h"
 #include "storage/log/files.h"
 #include "storage/metrics/series.h"
 #include "storage/partition/proto_ids.h"
@@ -135,28 +136,6 @@ host::Task<std::vector<ShardReading>> ReadAll(host::Strand& here, std::vector<Sh
   co_return all;
 }
 
-host::Task<metrics::LogRanges> AskLeader(coordinator::Peers& peers, NodeId leader,
-                                         std::set<PartitionId> partitions) {
-  node::v1::FindOffsetsRequest request;
-  request.set_timestamp_ms(-1);
-  for (const PartitionId& id : partitions) partition::PutId(id, request.add_partitions());
-  const Bytes said = co_await host::Await<Bytes>([&](auto done) {
-    peers.Call(leader, coordinator::kFindOffsetsMethod, edge::Encode(request), kPatience,
-               [done = std::move(done)](const host::CallStatus&, const Pieces& bytes) mutable {
-                 done(Join(bytes));
-               });
-  });
-  metrics::LogRanges ranges;
-  node::v1::FindOffsetsResponse response;
-  if (!edge::Decode(said, &response) || response.offsets_size() != std::ssize(partitions))
-    co_return ranges;
-  int index = 0;
-  for (const PartitionId& id : partitions) {
-    if (const auto range = metrics::RangeIn(response, index++)) ranges.emplace(id, *range);
-  }
-  co_return ranges;
-}
-
 node::v1::GetLoadResponse LoadIn(const std::vector<ShardReading>& shards, Instant now) {
   std::map<PartitionId, std::pair<double, double>> rates;
   for (const ShardReading& shard : shards) {
@@ -195,12 +174,12 @@ host::Task<telemetry::Reading> Scrape(host::Host host, std::vector<Shard*> shard
   auto node = std::make_shared<metrics::NodeReading>(std::move(standing), now);
   node->shards = co_await ReadAll(host.strand, shards);
   auto wanted = co_await host::Computed(host.work, [node] { return metrics::ReadByGroups(*node); });
-  std::vector<host::Task<metrics::LogRanges>> asks;
-  for (auto& [leader, partitions] : wanted) {
-    asks.push_back(
-        AskLeader(shards.front()->coordinators()->peers(), leader, std::move(partitions)));
+  std::set<PartitionId> partitions;
+  for (auto& [leader, led] : wanted) partitions.merge(led);
+  if (!partitions.empty()) {
+    node->ranges = co_await coordinator::FindLogRanges(&shards.front()->coordinators()->peers(),
+                                                       std::move(partitions), -1, kPatience);
   }
-  for (metrics::LogRanges& some : co_await host::All(std::move(asks))) node->ranges.merge(some);
   co_return [node](telemetry::Sheet& sheet, telemetry::Detail detail) {
     metrics::PutNode(sheet, *node);
     metrics::PutTopics(sheet, *node, detail);

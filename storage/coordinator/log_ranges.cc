@@ -10,19 +10,26 @@ namespace {
 using RangesById = std::map<PartitionId, metrics::LogRange>;
 
 host::Task<RangesById> FindRangesAt(Peers* peers, NodeId leader,
-                                    std::vector<PartitionId> partitions, int64_t timestamp_ms) {
-  using Response = node::v1::FindOffsetsResponse;
+                                    std::vector<PartitionId> partitions, int64_t timestamp_ms,
+                                    Duration timeout) {
   node::v1::FindOffsetsRequest request;
   request.set_timestamp_ms(timestamp_ms);
   for (const PartitionId& id : partitions) partition::PutId(id, request.add_partitions());
-  const auto found = co_await host::Await<Answer<Response>>([&](auto done) {
-    peers->Ask<Response>(leader, kFindOffsetsMethod, request, std::move(done));
+  // A failed call has no bytes, and so no offsets.
+  const Bytes response = co_await host::Await<Bytes>([&](auto done) {
+    peers->Call(leader, kFindOffsetsMethod, edge::Encode(request), timeout,
+                [done = std::move(done)](const host::CallStatus&, const Pieces& bytes) mutable {
+                  done(Join(bytes));
+                });
   });
   RangesById ranges;
-  if (!found || found->offsets_size() != std::ssize(partitions)) co_return ranges;
+  node::v1::FindOffsetsResponse found;
+  if (!edge::Decode(response, &found) || found.offsets_size() != std::ssize(partitions)) {
+    co_return ranges;
+  }
   int index = 0;
   for (const PartitionId& id : partitions) {
-    if (const auto range = metrics::RangeIn(*found, index++)) ranges.emplace(id, *range);
+    if (const auto range = metrics::RangeIn(found, index++)) ranges.emplace(id, *range);
   }
   co_return ranges;
 }
@@ -30,12 +37,12 @@ host::Task<RangesById> FindRangesAt(Peers* peers, NodeId leader,
 }  // namespace
 
 host::Task<RangesById> FindLogRanges(Peers* peers, std::set<PartitionId> partitions,
-                                     int64_t timestamp_ms) {
+                                     int64_t timestamp_ms, Duration timeout) {
   std::map<NodeId, std::vector<PartitionId>> by_leader;
   for (const PartitionId& id : partitions) by_leader[peers->LeaderOf(id)].push_back(id);
   std::vector<host::Task<RangesById>> requests;
   for (auto& [leader, led] : by_leader) {
-    requests.push_back(FindRangesAt(peers, leader, std::move(led), timestamp_ms));
+    requests.push_back(FindRangesAt(peers, leader, std::move(led), timestamp_ms, timeout));
   }
   RangesById ranges;
   for (RangesById& some : co_await host::All(std::move(requests))) ranges.merge(some);

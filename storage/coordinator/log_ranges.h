@@ -15,8 +15,8 @@ namespace weir::coordinator {
 
 // Omits the partitions whose leader does not respond. With a `timestamp_ms` as in
 // FindOffsetsRequest, its offset replaces the high watermark. `peers` outlives the task.
-host::Task<std::map<PartitionId, metrics::LogRange>> FindLogRanges(Peers* peers,
-                                                                   std::set<PartitionId> partitions,
-                                                                   int64_t timestamp_ms = -1);
+host::Task<std::map<PartitionId, metrics::LogRange>> FindLogRanges(
+    Peers* peers, std::set<PartitionId> partitions, int64_t timestamp_ms = -1,
+    Duration timeout = Peers::kPatience);
 
 }  // namespace weir::coordinator
