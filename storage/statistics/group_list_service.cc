@@ -14,17 +14,6 @@ namespace {
 using admin::v1::ListGroupStatisticsResponse;
 using node::v1::FindConsumerGroupsResponse;
 
-// The leader of each partition of __consumer_offsets.
-std::map<PartitionId, NodeId> CoordinatorsIn(const metadata::Image& image) {
-  std::map<PartitionId, NodeId> leaders;
-  if (const TopicId* topic = image.topic_ids.Find(metadata::kOffsetsTopic)) {
-    image.ForEachPartition(*topic, [&](const PartitionId& id, const metadata::Partition& each) {
-      leaders.emplace(id, each.leader);
-    });
-  }
-  return leaders;
-}
-
 host::Task<Answer<std::vector<GroupRow>>> ListPartition(coordinator::Peers* peers, NodeId leader,
                                                         int32_t partition) {
   constexpr int kPageSize = 1000;

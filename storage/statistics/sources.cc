@@ -20,6 +20,16 @@ Answer<metadata::Topic> FindTopic(const metadata::Image& image, const std::strin
                 "there is no topic '" + Excerpt(name, metadata::kTopicNameMax) + "'");
 }
 
+std::map<PartitionId, NodeId> CoordinatorsIn(const metadata::Image& image) {
+  std::map<PartitionId, NodeId> leaders;
+  if (const TopicId* topic = image.topic_ids.Find(metadata::kOffsetsTopic)) {
+    image.ForEachPartition(*topic, [&](const PartitionId& id, const metadata::Partition& each) {
+      leaders.emplace(id, each.leader);
+    });
+  }
+  return leaders;
+}
+
 bool IsReachable(const Sources& sources, NodeId node) {
   const metadata::Node* known = sources.image().nodes.Find(node);
   return node == sources.peers->self() ||

@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <type_traits>
@@ -53,6 +54,9 @@ inline bool MayDescribeTopic(const Sources& sources, const host::Caller& caller,
   return sources.access->Allows(caller, security::Operation::kDescribe,
                                 security::Resource::Topic(topic));
 }
+
+// The leader of each partition of __consumer_offsets.
+std::map<PartitionId, NodeId> CoordinatorsIn(const metadata::Image& image);
 
 // The nodes that are worth calling: this one, and those that are not fenced.
 bool IsReachable(const Sources& sources, NodeId node);
