@@ -85,6 +85,7 @@ const std::vector<std::string>& PureFolders() {
       "controller/raft",
       "storage/compaction/core",
       "storage/kafka/wire",
+      "storage/queues/core",
       "storage/replica",
       "storage/search",
       "storage/route/core",
