@@ -13,6 +13,10 @@ constexpr std::string_view kOtherChanges[] = {"weir.admin.v1.Processes.SetLogLev
                                               "weir.log.v1.Log.DeleteRecords",
                                               "weir.raft.v1.Birth.Found"};
 
+// They change a queue, but as the everyday work of its consumers, like Fetch and OffsetCommit.
+constexpr std::string_view kUnauditedChanges[] = {"weir.admin.v1.Queues.ReceiveRecords",
+                                                  "weir.admin.v1.Queues.AcknowledgeRecords"};
+
 }  // namespace
 
 const protobuf::MethodDescriptor* FindMethod(std::string_view path) {
@@ -23,6 +27,10 @@ const protobuf::MethodDescriptor* FindMethod(std::string_view path) {
 }
 
 bool IsChange(const protobuf::MethodDescriptor& method) {
+  return IsAuditedChange(method) || std::ranges::count(kUnauditedChanges, method.full_name()) > 0;
+}
+
+bool IsAuditedChange(const protobuf::MethodDescriptor& method) {
   if (std::ranges::count(kOtherChanges, method.full_name()) > 0) return true;
   // A node audits the internal calls that it makes for a client.
   if (!method.full_name().starts_with("weir.admin.")) return false;

@@ -100,7 +100,7 @@ void AppendFields(const Message& message, std::string& line) {
 // The request type of a method that changes something; else null.
 const protobuf::Descriptor* ChangeRequestOf(const std::string& method) {
   const protobuf::MethodDescriptor* declared = api::FindMethod(method);
-  return declared != nullptr && api::IsChange(*declared) ? declared->input_type() : nullptr;
+  return declared != nullptr && api::IsAuditedChange(*declared) ? declared->input_type() : nullptr;
 }
 
 // Only the error's name: its message may quote a secret of the request.

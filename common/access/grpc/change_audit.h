@@ -11,8 +11,8 @@
 
 namespace weir::access {
 
-// api::IsChange says which methods those are. Dry runs, and calls that are redirected to the active
-// controller, are not recorded. To be placed behind a Guard. `audit` outlives the methods.
+// api::IsAuditedChange says which methods those are. Dry runs, and calls that are redirected to the
+// active controller, are not recorded. To be placed behind a Guard. `audit` outlives the methods.
 host::Methods WithChangeAudit(host::Methods methods, AuditLog& audit);
 
 // One line of bounded length, without secrets and without fields that this version does not know.
