@@ -22,6 +22,7 @@
 #include "storage/grpc/throttling.h"
 #include "storage/health_reporter.h"
 #include "storage/partition/replication_service.h"
+#include "storage/queues/queue_service.h"
 #include "storage/records/leader_service.h"
 #include "storage/records/records_service.h"
 #include "storage/route/routing_service.h"
@@ -227,7 +228,7 @@ void Shard::Meet(std::vector<Shard*> shards, Callback<void()> met) {
                                                            std::bind_front(&Shard::KeeperOf, this));
   clients_ = std::make_shared<kafka::Clients>(
       BrokerForClients(), config_.request_bytes / static_cast<int64_t>(node_.shards));
-  if (number_ == 0) MakeStatistics();
+  MakeStatistics();
   host::Spawn(JoinFolders(), std::move(met));
 }
 
@@ -249,6 +250,11 @@ void Shard::MakeStatistics() {
     sources.shards.push_back(
         {&shard->strand(), counters, &shard->directories_, shard->coordinators_.get()});
   }
+  // Queues are measured from the same sources.
+  queues_ = std::make_shared<queues::QueueService>(
+      sources, queues::QueueService::Parts{records_.get(), share_partitions_.get(),
+                                           coordinators_.get(), &security_->quotas});
+  if (number_ != 0) return;
   statistics_ = std::make_unique<statistics::StatisticsService>(std::move(sources));
   if (config_.keeps_history) statistics_->StartSampling();
 }
@@ -350,6 +356,7 @@ host::Methods Shard::ClientMethods(host::Methods of_node) {
   methods.merge(route_admin::RouteMethods({&coordinators_->peers(), &catalog_, &security_->access,
                                            &security_->quotas,
                                            std::bind_front(&Shard::AskControllers, this)}));
+  methods.merge(queues_->ClientMethods());
   if (node_.security.audit_sink != nullptr) {
     methods = access::WithChangeAudit(std::move(methods), security_->audit);
   }
@@ -361,9 +368,11 @@ host::Methods Shard::ClientMethods(host::Methods of_node) {
 host::Methods Shard::InternalMethods() {
   std::vector<partition::ReplicationShard> all;
   std::vector<grpc_edge::ShardMonitor> monitors;
+  std::vector<queues::QueueService*> queue_services;
   for (const Shard* shard : shards_) {
     all.push_back({&shard->strand(), &shard->follow_, &shard->copy_});
     monitors.push_back({&shard->strand(), shard->stable_offsets_.get()});
+    queue_services.push_back(shard->queues());
   }
   const grpc_edge::Coordination with{coordinators_.get(), &coordinators_->peers(), records_.get()};
   host::Methods methods = grpc_edge::CoordinationMethods(with);
@@ -374,6 +383,7 @@ host::Methods Shard::InternalMethods() {
   route::RoutingService routing{&host_.strand, records_.get(), coordinators_.get()};
   for (const Shard* shard : shards_) routing.shards.push_back(shard->routes());
   methods.merge(route::RoutingMethods(routing));
+  methods.merge(queues_->InternalMethods(queue_services));
   coordinators_->peers().Serve(methods);
   methods.merge(partition::ReplicationMethods(
       host_.strand, std::move(all),

@@ -34,9 +34,9 @@ const Names kAtControllerForUsers =
 // These check the source topic or the owner of the route that they find.
 const Names kOfRoutes = {"Routes/GetRoute",    "Routes/ListRoutes",  "Routes/PauseRoute",
                          "Routes/ResumeRoute", "Routes/DeleteRoute", "Routes/TestRoute"};
-const Names kAtClientPortForUsers =
-    kAtControllerForUsers + kOfRoutes +
-    Names{"Log/Locate", "Log/AppendStream", "Groups/ListGroups", "Transactions/ListTransactions"};
+const Names kAtClientPortForUsers = kAtControllerForUsers + kOfRoutes +
+                                    Names{"Log/Locate", "Log/AppendStream", "Groups/ListGroups",
+                                          "Queues/ListQueues", "Transactions/ListTransactions"};
 
 class EveryMethod : public SecuredPortsTest {
  protected:

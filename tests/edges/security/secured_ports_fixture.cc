@@ -175,6 +175,7 @@ std::string SecuredPortsTest::ProbeOf(const std::string& method) {
   if (method.starts_with("/weir.log."))
     return Request(method, "", has("topic_id") ? "payroll" : "");
   const std::string name = method.contains("Groups/")         ? "groups/payroll"
+                           : method.contains("Queues/")       ? "queues/payroll"
                            : method.contains("Transactions/") ? "transactions/payroll"
                            : method.contains("Configs/")      ? "configs/topics/payroll"
                                                               : "topics/payroll";

@@ -11,6 +11,7 @@
 #include "common/codec/payload.h"
 #include "proto/admin/admin.pb.h"
 #include "proto/admin/coordinators.pb.h"
+#include "proto/admin/queues.pb.h"
 #include "proto/admin/records.pb.h"
 #include "proto/admin/routes.pb.h"
 #include "proto/admin/security.pb.h"
@@ -86,6 +87,21 @@ Answer<Requirements> DescribeTopicIfNamed(const Bytes& bytes) {
   return Parsed<Request>(bytes, [](const Request& request) {
     if (request.topic().empty()) return Requirements();
     return Requirements{Requirement::On(Resource::Topic(request.topic()), Operation::kDescribe)};
+  });
+}
+
+Requirement OnQueue(std::string_view name, Operation operation) {
+  constexpr std::string_view kPrefix = "queues/";
+  if (name.starts_with(kPrefix)) name.remove_prefix(kPrefix.size());
+  return Requirement::On(Resource::Group(name), operation);
+}
+
+// As Kafka's ShareFetch and ShareAcknowledge.
+template <class Request>
+Answer<Requirements> ReadQueueAndTopic(const Bytes& bytes) {
+  return Parsed<Request>(bytes, [](const Request& request) {
+    return Requirements{OnQueue(request.name(), Operation::kRead),
+                        Requirement::On(Resource::Topic(request.topic()), Operation::kRead)};
   });
 }
 
@@ -255,6 +271,38 @@ Answer<Requirements> CreateRoute(const Bytes& bytes, const Identity&) {
       needed.push_back(Requirement::On(Resource::Topic(target), Operation::kWrite));
     }
     return needed;
+  });
+}
+
+Answer<Requirements> GetQueue(const Bytes& bytes, const Identity&) {
+  return Parsed<admin::v1::GetQueueRequest>(bytes, [](const auto& request) {
+    return Requirements{OnQueue(request.name(), Operation::kDescribe)};
+  });
+}
+
+Answer<Requirements> ReceiveRecords(const Bytes& bytes, const Identity&) {
+  return ReadQueueAndTopic<admin::v1::ReceiveRecordsRequest>(bytes);
+}
+
+Answer<Requirements> AcknowledgeRecords(const Bytes& bytes, const Identity&) {
+  return ReadQueueAndTopic<admin::v1::AcknowledgeRecordsRequest>(bytes);
+}
+
+// As Kafka's AlterShareGroupOffsets. If the request names no topic, the method checks the queue's.
+Answer<Requirements> PurgeQueue(const Bytes& bytes, const Identity&) {
+  return Parsed<admin::v1::PurgeQueueRequest>(bytes, [](const auto& request) {
+    Requirements requirements = {OnQueue(request.name(), Operation::kRead)};
+    for (const std::string& topic : request.topics()) {
+      requirements.push_back(Requirement::On(Resource::Topic(topic), Operation::kRead));
+    }
+    return requirements;
+  });
+}
+
+// The method checks the dead-letter topic and the queue's topics.
+Answer<Requirements> RedriveQueue(const Bytes& bytes, const Identity&) {
+  return Parsed<admin::v1::RedriveQueueRequest>(bytes, [](const auto& request) {
+    return Requirements{OnQueue(request.name(), Operation::kRead)};
   });
 }
 

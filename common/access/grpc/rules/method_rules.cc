@@ -91,6 +91,15 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.admin.v1.Transactions/AbortHangingTransactions",
      AndNodes(Clients(rules::AbortHangingTransactions))},
 
+    // Queues.
+    {"/weir.admin.v1.Queues/ListQueues", kCheckedPerItem},
+    {"/weir.admin.v1.Queues/GetQueue", Clients(rules::GetQueue)},
+    {"/weir.admin.v1.Queues/ReceiveRecords",
+     {.clients = rules::ReceiveRecords, .is_long_poll = true}},
+    {"/weir.admin.v1.Queues/AcknowledgeRecords", Clients(rules::AcknowledgeRecords)},
+    {"/weir.admin.v1.Queues/PurgeQueue", Clients(rules::PurgeQueue)},
+    {"/weir.admin.v1.Queues/RedriveQueue", Clients(rules::RedriveQueue)},
+
     // Statistics. The lists also leave out what the caller may not describe.
     {"/weir.admin.v1.Statistics/GetHistory", kDescribeCluster},
     {"/weir.admin.v1.Statistics/ListTopicStatistics", Clients(rules::ListTopicStatistics)},
@@ -207,6 +216,16 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.node.v1.LeaderRecords/Download", kNodes},
     {"/weir.node.v1.LeaderRecords/Append", kNodes},
     {"/weir.node.v1.LeaderRecords/Trim", kNodes},
+    {"/weir.node.v1.NodeQueues/ListShareGroups", kNodes},
+    {"/weir.node.v1.NodeQueues/MeasureQueues", kNodes},
+    {"/weir.node.v1.NodeQueues/Redrive", kNodes},
+    {"/weir.node.v1.NodeQueues/Acquire", kNodes},
+    {"/weir.node.v1.NodeQueues/CancelAcquire", kNodes},
+    {"/weir.node.v1.NodeQueues/ReturnRecords", kNodes},
+    {"/weir.node.v1.NodeQueues/Acknowledge", kNodes},
+    {"/weir.node.v1.NodeQueues/Purge", kNodes},
+    {"/weir.node.v1.NodeQueues/GetLeaderViews", kNodes},
+    {"/weir.node.v1.NodeQueues/ReadDeadLetters", kNodes},
 };
 
 }  // namespace

@@ -115,7 +115,7 @@ std::optional<ProcessRole> RoleThatServes(std::string_view method) {
                                    "/weir.admin.v1.Transactions/",  "/weir.admin.v1.Groups/",
                                    "/weir.node.v1.Audit/",          "/weir.admin.v1.Statistics/",
                                    "/weir.node.v1.NodeStatistics/", "/weir.node.v1.ShareState/",
-                                   "/weir.log."};
+                                   "/weir.node.v1.NodeQueues/",     "/weir.log."};
   if (!method.starts_with("/weir.") || method.starts_with("/weir.admin.v1.Processes/")) return {};
   const bool is_of_nodes =
       std::ranges::any_of(kOfNodes, [&](const char* prefix) { return method.starts_with(prefix); });
