@@ -16,8 +16,10 @@
 #include "storage/coordinator/coordinators.h"
 #include "storage/coordinator/log_ranges.h"
 #include "storage/log/files.h"
+#include "storage/metrics/queue_series.h"
 #include "storage/metrics/series.h"
 #include "storage/partition/proto_ids.h"
+#include "storage/queues/queue_service.h"
 
 namespace weir::storage {
 namespace {
@@ -136,6 +138,16 @@ host::Task<std::vector<ShardReading>> ReadAll(host::Strand& here, std::vector<Sh
   co_return all;
 }
 
+host::Task<std::vector<admin::v1::Queue>> MeasureQueues(const Shard& first,
+                                                        const metrics::NodeReading& node) {
+  if (first.queues() == nullptr) co_return std::vector<admin::v1::Queue>();
+  std::vector<coordinator::share::State> states;
+  for (const ShardReading& shard : node.shards) {
+    for (const coordinator::group::State& state : shard.groups) states.push_back(state.shares);
+  }
+  co_return co_await first.queues()->meter().MeasureAll(std::move(states), kPatience);
+}
+
 node::v1::GetLoadResponse LoadIn(const std::vector<ShardReading>& shards, Instant now) {
   std::map<PartitionId, std::pair<double, double>> rates;
   for (const ShardReading& shard : shards) {
@@ -180,10 +192,12 @@ host::Task<telemetry::Reading> Scrape(host::Host host, std::vector<Shard*> shard
     node->ranges = co_await coordinator::FindLogRanges(&shards.front()->coordinators()->peers(),
                                                        std::move(partitions), -1, kPatience);
   }
-  co_return [node](telemetry::Sheet& sheet, telemetry::Detail detail) {
+  auto queues = co_await MeasureQueues(*shards.front(), *node);
+  co_return [node, queues = std::move(queues)](telemetry::Sheet& sheet, telemetry::Detail detail) {
     metrics::PutNode(sheet, *node);
     metrics::PutTopics(sheet, *node, detail);
     metrics::PutCoordinators(sheet, *node, detail);
+    metrics::PutQueues(sheet, queues);
   };
 }
 
