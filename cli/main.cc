@@ -17,6 +17,7 @@
 #include "cli/generate/commands.h"
 #include "cli/output/standard_output.h"
 #include "cli/placement/commands.h"
+#include "cli/queues/commands.h"
 #include "cli/quorum/commands.h"
 #include "cli/records/commands.h"
 #include "cli/routes/commands.h"
@@ -56,6 +57,7 @@ void AddCommands(CLI::App& app, Invocation& invocation) {
   AddTopicCommands(app, invocation);
   AddRecordsCommands(app, invocation);
   AddGroupCommands(app, invocation);
+  AddQueueCommands(app, invocation);
   AddRouteCommands(app, invocation);
   AddTransactionCommands(app, invocation);
   AddConfigCommands(app, invocation);
