@@ -18,12 +18,14 @@ struct ConfigOptions {
   std::string topic;
   std::optional<int> node;
   std::optional<std::string> group;
+  std::optional<std::string> subscription;
   std::vector<std::string> words;
   // Beside words that are set.
   std::vector<std::string> resets;
   std::string name() const {
     if (node) return "configs/nodes/" + std::to_string(*node);
     if (group) return "configs/groups/" + *group;
+    if (subscription) return "configs/clientMetrics/" + *subscription;
     return topic.empty() ? "configs/cluster" : "configs/topics/" + topic;
   }
 };
@@ -119,8 +121,12 @@ void AddVerb(CLI::App* noun, const Verb& verb, Invocation& invocation, ConfigCom
   auto* topic = added->add_option("-t,--topic", options->topic,
                                   "This topic's settings; default: the cluster's");
   auto* node = added->add_option("--node", options->node, "This node's settings")->excludes(topic);
-  added->add_option("--group", options->group, "This consumer group's settings")
-      ->excludes(topic, node);
+  auto* group = added->add_option("--group", options->group, "This consumer group's settings")
+                    ->excludes(topic, node);
+  added
+      ->add_option("--client-metrics", options->subscription,
+                   "The settings of this subscription to client metrics")
+      ->excludes(topic, node, group);
   if (verb.changes) {
     words->required();
     AddDryRun(added, invocation);

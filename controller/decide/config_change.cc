@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "common/metadata/client_metrics_config.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/group_config.h"
@@ -34,6 +35,20 @@ UpdateConfigs InOurWords(UpdateConfigs command) {
   return command;
 }
 
+Answer<void> ValidateKey(ConfigScope scope, const std::string& key) {
+  if (scope == ConfigScope::kGroup) return metadata::ValidateGroupConfigKey(key);
+  if (scope == ConfigScope::kClientMetrics) return metadata::ValidateClientMetricsConfigKey(key);
+  return metadata::ValidateTopicConfigKey(key, scope);
+}
+
+Answer<void> ValidateSetting(const metadata::Image& tip, ConfigScope scope, const std::string& key,
+                             const std::string& value) {
+  if (scope == ConfigScope::kGroup) return metadata::ValidateGroupConfig(tip, key, value);
+  if (scope == ConfigScope::kClientMetrics)
+    return metadata::ValidateClientMetricsConfig(key, value);
+  return metadata::ValidateTopicConfig(key, value, scope);
+}
+
 Answer<void> CheckKeys(const UpdateConfigs& command) {
   std::vector<std::string> keys = command.reset;
   for (const Settings* settings : {&command.set, &command.append, &command.subtract}) {
@@ -48,10 +63,7 @@ Answer<void> CheckKeys(const UpdateConfigs& command) {
     return Refuse(ErrorCode::kInvalidConfig, "a config is named twice: set it or reset it, once");
   }
   for (const std::string& key : keys) {
-    auto known = command.scope == ConfigScope::kGroup
-                     ? metadata::ValidateGroupConfigKey(key)
-                     : metadata::ValidateTopicConfigKey(key, command.scope);
-    if (!known) return known;
+    if (auto known = ValidateKey(command.scope, key); !known) return known;
   }
   return {};
 }
@@ -78,9 +90,20 @@ Answer<ConfigChange> TargetOf(const metadata::Image& tip, const UpdateConfigs& c
   return change;
 }
 
-bool IsList(const std::string& key) {
-  const metadata::ConfigDefinition* definition = metadata::FindTopicConfig(key);
+bool IsList(ConfigScope scope, const std::string& key) {
+  const metadata::ConfigDefinition* definition = scope == ConfigScope::kClientMetrics
+                                                     ? metadata::FindClientMetricsConfig(key)
+                                                     : metadata::FindTopicConfig(key);
   return definition != nullptr && definition->is_list();
+}
+
+metadata::EffectiveConfig CurrentList(const metadata::Image& tip, const ConfigChange& change,
+                                      const std::string& key) {
+  if (change.scope == ConfigScope::kClientMetrics) {
+    return metadata::EffectiveClientMetricsConfig(tip, change.resource, key);
+  }
+  return change.topic ? metadata::EffectiveTopicConfig(tip, *change.topic, key)
+                      : metadata::EffectiveClusterConfig(tip, key);
 }
 
 // A list as it is, with items that come or without some that go.
@@ -88,13 +111,11 @@ Answer<void> SetLists(const metadata::Image& tip, const Settings& items,
                       std::string (*changed)(std::string_view, std::string_view),
                       ConfigChange* change) {
   for (const auto& [key, value] : items) {
-    if (!IsList(key)) {
+    if (!IsList(change->scope, key)) {
       return Refuse(ErrorCode::kInvalidConfig,
                     key + " is no list that items could be added to or taken from: set it");
     }
-    const auto held = change->topic ? metadata::EffectiveTopicConfig(tip, *change->topic, key)
-                                    : metadata::EffectiveClusterConfig(tip, key);
-    change->set.emplace_back(key, changed(held.value, value));
+    change->set.emplace_back(key, changed(CurrentList(tip, *change, key).value, value));
   }
   return {};
 }
@@ -124,9 +145,7 @@ Answer<ConfigChange> ChangeIn(const metadata::Image& tip, const UpdateConfigs& a
     return std::unexpected(fewer.error());
   }
   for (const auto& [key, value] : change->set) {
-    auto valid = command.scope == ConfigScope::kGroup
-                     ? metadata::ValidateGroupConfig(tip, key, value)
-                     : metadata::ValidateTopicConfig(key, value, command.scope);
+    auto valid = ValidateSetting(tip, command.scope, key, value);
     if (!valid) return std::unexpected(valid.error());
   }
   if (command.resets_others) ResetOthers(tip, &*change);

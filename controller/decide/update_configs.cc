@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "common/metadata/apply.h"
+#include "common/metadata/client_metrics_config.h"
 #include "common/metadata/group_config.h"
 #include "common/metadata/topic_config.h"
 #include "controller/decide/config_change.h"
@@ -122,6 +123,11 @@ Decision Decide(const metadata::Image& tip, const UpdateConfigs& command, Now) {
   }
   if (auto fits = CheckGroupConfigs(wanted, *change); !fits) {
     return {std::nullopt, std::unexpected(fits.error())};
+  }
+  if (change->scope == metadata::ConfigScope::kClientMetrics) {
+    if (auto fits = metadata::ValidateSubscription(wanted, change->resource); !fits) {
+      return {std::nullopt, std::unexpected(fits.error())};
+    }
   }
   if (IsJudgedTogether(*change)) {
     if (auto fits = CheckConfigsTogether(tip, wanted, topic); !fits) {

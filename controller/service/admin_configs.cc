@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Configs of the cluster, of nodes, of topics and of groups.
+// Configs of the cluster, of nodes, of topics, of groups and of subscriptions to client metrics.
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "common/metadata/client_metrics_config.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/group_config.h"
@@ -73,6 +74,18 @@ void AddOfGroup(const Image& image, const std::string& group,
   }
 }
 
+void AddOfSubscription(const Image& image, const std::string& subscription,
+                       admin::v1::GetConfigsResponse* response) {
+  for (const auto& definition : metadata::ClientMetricsConfigDefinitions()) {
+    const auto effective =
+        metadata::EffectiveClientMetricsConfig(image, subscription, definition.key);
+    admin::v1::Config* config = Add(std::string(definition.key), effective, response);
+    config->set_description(std::string(definition.description));
+    config->set_default_value(std::string(definition.default_value));
+    config->set_source(effective.is_default ? "default" : "subscription");
+  }
+}
+
 void AddOfCluster(const Image& image, admin::v1::GetConfigsResponse* response) {
   image.ForEachConfig(metadata::ConfigScope::kCluster, "",
                       [&](const std::string& key, const std::string& value) {
@@ -113,6 +126,10 @@ Answer<admin::v1::GetConfigsResponse> GetConfigs(const Image& image,
     AddOfGroup(image, of->group, &response);
     return response;
   }
+  if (const auto* of = std::get_if<ClientMetricsConfigs>(&*target)) {
+    AddOfSubscription(image, of->subscription, &response);
+    return response;
+  }
   AddOfCluster(image, &response);
   return response;
 }
@@ -132,6 +149,9 @@ Answer<decide::Command> UpdateConfigs(const admin::v1::UpdateConfigsRequest& req
   } else if (const auto* group = std::get_if<GroupConfigs>(&*target)) {
     command.scope = metadata::ConfigScope::kGroup;
     command.resource = group->group;
+  } else if (const auto* metrics = std::get_if<ClientMetricsConfigs>(&*target)) {
+    command.scope = metadata::ConfigScope::kClientMetrics;
+    command.resource = metrics->subscription;
   } else {
     command.scope = metadata::ConfigScope::kCluster;
   }

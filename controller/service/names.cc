@@ -101,12 +101,14 @@ Answer<ConfigTarget> ConfigTargetIn(const std::string& name) {
   if (name == "configs/cluster") return ClusterConfigs{};
   if (auto topic = After("configs/topics/", name)) return TopicConfigs{*topic};
   if (auto group = After("configs/groups/", name)) return GroupConfigs{*group};
+  if (auto named = After("configs/clientMetrics/", name)) return ClientMetricsConfigs{*named};
   if (auto text = After("configs/nodes/", name)) {
     if (auto node = ParseNode(*text)) return NodeConfigs{*node};
   }
-  return Misnamed(name,
-                  "names no configs; it should be configs/cluster, configs/topics/{topic}, "
-                  "configs/groups/{group} or configs/nodes/{id}");
+  return Misnamed(
+      name,
+      "names no configs; it should be configs/cluster, configs/topics/{topic}, "
+      "configs/groups/{group}, configs/nodes/{id} or configs/clientMetrics/{subscription}");
 }
 
 Answer<Page> PageOf(int32_t page_size, const std::string& page_token) {

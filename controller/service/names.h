@@ -41,7 +41,11 @@ struct NodeConfigs {
 struct GroupConfigs {
   std::string group;
 };
-using ConfigTarget = std::variant<ClusterConfigs, TopicConfigs, NodeConfigs, GroupConfigs>;
+struct ClientMetricsConfigs {
+  std::string subscription;
+};
+using ConfigTarget =
+    std::variant<ClusterConfigs, TopicConfigs, NodeConfigs, GroupConfigs, ClientMetricsConfigs>;
 Answer<ConfigTarget> ConfigTargetIn(const std::string& name);
 
 struct Page {

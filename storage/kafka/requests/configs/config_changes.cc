@@ -39,7 +39,10 @@ Answer<std::string> ConfigsOf(const ConfigResource& resource) {
           ErrorCode::kInvalidConfig,
           "nodes have no loggers that could be set: what they log is said when they start");
     case ResourceType::kClientMetrics:
-      return Refuse(ErrorCode::kInvalidRequest, "this cluster takes no metrics from clients");
+      if (name.empty()) {
+        return Refuse(ErrorCode::kInvalidRequest, "name a subscription: the name is empty");
+      }
+      return "configs/clientMetrics/" + name;
     case ResourceType::kGroup:
       if (name.empty())
         return Refuse(ErrorCode::kInvalidRequest, "name a group: the name is empty");

@@ -6,6 +6,7 @@
 #include <limits>
 #include <utility>
 
+#include "common/metadata/client_metrics_config.h"
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/group_config.h"
 #include "common/metadata/topic_config_table.h"
@@ -101,7 +102,8 @@ Answer<std::vector<ConfigListing::Config>> ConfigListing::Of(
         return Refuse(ErrorCode::kInvalidRequest, "say whose configs are meant: the name is empty");
       }
       if (type == ResourceType::kGroup) return OfGroup(std::string(resource.resource_name));
-      return std::vector<Config>();
+      if (type == ResourceType::kBrokerLogger) return std::vector<Config>();
+      return OfSubscription(std::string(resource.resource_name));
   }
   return Refuse(ErrorCode::kInvalidRequest,
                 "there are no configs of type " + std::to_string(resource.resource_type));
@@ -125,6 +127,15 @@ std::vector<ConfigListing::Config> ConfigListing::OfGroup(const std::string& gro
       own.values[definition.default_key] = Keep(std::move(effective.value));
     configs.push_back(
         Describe(*metadata::FindClusterConfig(definition.default_key), definition.key, own));
+  }
+  return configs;
+}
+
+std::vector<ConfigListing::Config> ConfigListing::OfSubscription(const std::string& subscription) {
+  const Own own{ValuesOf(ConfigScope::kClientMetrics, subscription), Source::kClientMetrics};
+  std::vector<Config> configs;
+  for (const ConfigDefinition& definition : metadata::ClientMetricsConfigDefinitions()) {
+    configs.push_back(Describe(definition, definition.key, own));
   }
   return configs;
 }

@@ -41,6 +41,7 @@ class ConfigListing {
   Values ValuesOf(metadata::ConfigScope scope, const std::string& resource) const;
   std::vector<Config> OfTopic(const metadata::Topic& topic);
   std::vector<Config> OfGroup(const std::string& group);
+  std::vector<Config> OfSubscription(const std::string& subscription);
   Answer<std::vector<Config>> OfNode(std::string_view name);
   std::vector<Config> OfCluster(const DescribeConfigsRequest::Resource& resource);
   // Under all names that a node has for what can be set.

@@ -12,9 +12,9 @@ enum class ResourceType : int8_t {
   kTopic = 2,
   // A node, by its number; without one, the cluster.
   kBroker = 4,
-  // The next two have none here: no client sets how a node logs, and there are no metrics of
-  // clients.
+  // It has none here: no client sets how a node logs.
   kBrokerLogger = 8,
+  // A subscription to the metrics of clients.
   kClientMetrics = 16,
   kGroup = 32,
 };
@@ -27,6 +27,7 @@ enum class ConfigSource : int8_t {
   // What a node was started with.
   kStart = 4,
   kDefault = 5,
+  kClientMetrics = 7,
   kGroup = 8,
 };
 

@@ -25,13 +25,15 @@ std::set<ResourceType> Usual(int version) {
   return {kTopic, kBroker, kBrokerLogger, kClientMetrics, kGroup};
 }
 
-std::set<std::string_view> GroupsWithConfigs(const metadata::Image& image) {
-  std::set<std::string_view> groups;
-  auto at = image.configs.LowerBound({metadata::ConfigScope::kGroup, "", ""});
-  for (; at != image.configs.end() && at->first.scope == metadata::ConfigScope::kGroup; ++at) {
-    groups.insert(at->first.resource);
+std::set<std::string_view> NamesWithConfigs(const metadata::Image& image, ResourceType type) {
+  using enum metadata::ConfigScope;
+  const metadata::ConfigScope scope = type == ResourceType::kGroup ? kGroup : kClientMetrics;
+  std::set<std::string_view> names;
+  auto at = image.configs.LowerBound({scope, "", ""});
+  for (; at != image.configs.end() && at->first.scope == scope; ++at) {
+    names.insert(at->first.resource);
   }
-  return groups;
+  return names;
 }
 
 }  // namespace
@@ -59,8 +61,8 @@ void ListConfigResourcesApi::Serve(Broker& broker,
     };
     if (type == ResourceType::kTopic) {
       for (const auto& [id, topic] : image.topics) add(topic.name);
-    } else if (type == ResourceType::kGroup) {
-      for (const std::string_view group : GroupsWithConfigs(image)) add(group);
+    } else if (type == ResourceType::kGroup || type == ResourceType::kClientMetrics) {
+      for (const std::string_view name : NamesWithConfigs(image, type)) add(name);
     } else if (type == ResourceType::kBroker || type == ResourceType::kBrokerLogger) {
       const ClusterView view(image, call->caller().listener);
       view.ForEachNode([&](const metadata::Node& node, const metadata::Listener&) {
