@@ -64,6 +64,9 @@ ShardReading ReadTotals(const Shard& shard) {
                  .refused_appends = traffic.refused_appends,
                  .refused_fetches = traffic.refused_fetches};
   out.requests = shard.clients()->requests();
+  if (const auto& pushed = shard.clients()->broker().telemetry_clients) {
+    out.telemetry = pushed->Read(shard.clients()->broker().host.clock.Now());
+  }
   out.throttled = shard.security().quotas.counts();
   out.taken = {shard.records()->append_bytes(), shard.kept_records()->read_bytes(),
                shard.clients()->request_bytes()};
@@ -195,6 +198,7 @@ host::Task<telemetry::Reading> Scrape(host::Host host, std::vector<Shard*> shard
   auto queues = co_await MeasureQueues(*shards.front(), *node);
   co_return [node, queues = std::move(queues)](telemetry::Sheet& sheet, telemetry::Detail detail) {
     metrics::PutNode(sheet, *node);
+    metrics::PutClients(sheet, *node);
     metrics::PutTopics(sheet, *node, detail);
     metrics::PutCoordinators(sheet, *node, detail);
     metrics::PutQueues(sheet, queues);

@@ -11,6 +11,7 @@
 #include "storage/broker/directory.h"
 #include "storage/coordinator/group/state.h"
 #include "storage/coordinator/txn/state.h"
+#include "storage/kafka/telemetry/telemetry_clients.h"
 #include "storage/metrics/lag.h"
 #include "storage/metrics/tally.h"
 #include "storage/traffic/traffic.h"
@@ -39,6 +40,7 @@ struct ShardReading {
   traffic::Traffic traffic;
   std::map<const char*, int64_t> requests;
   access::ThrottleCounts throttled;
+  kafka::TelemetryReading telemetry;
   std::vector<ReplicaReading> replicas;
   // Those that the shard owns.
   std::vector<FolderReading> folders;
