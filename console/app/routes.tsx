@@ -4,6 +4,7 @@ import { Groups } from "../pages/groups/Groups";
 import { Nodes } from "../pages/nodes/NodePage";
 import { Quorum } from "../pages/nodes/Quorum";
 import { Overview } from "../pages/overview/Overview";
+import { Routes } from "../pages/routes/Routes";
 import { Security } from "../pages/security/Security";
 import { Topics } from "../pages/topics/TopicPage";
 import { Transactions } from "../pages/transactions/Transactions";
@@ -20,6 +21,7 @@ export const ROUTES: Route[] = [
   { id: "overview", label: "Overview", View: Overview },
   { id: "topics", label: "Topics", View: Topics },
   { id: "groups", label: "Consumer groups", View: Groups },
+  { id: "routes", label: "Routes", View: Routes },
   { id: "transactions", label: "Transactions", View: Transactions },
   { id: "nodes", label: "Nodes", View: Nodes },
   { id: "quorum", label: "Quorum", View: Quorum },

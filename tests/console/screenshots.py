@@ -8,6 +8,7 @@ import subprocess
 import sys
 import threading
 from pathlib import Path
+from urllib.parse import quote
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT))
@@ -17,6 +18,7 @@ from tests.console.cluster import DevCluster
 from tests.console.shop import Shop
 
 DENIED = "principal=User:bob&operation=READ&resource_type=TOPIC&resource=payments"
+PATTERN = quote('{"value": {"total": [{"numeric": [">", 250]}]}}')
 # The URL's fragment, and a button to click there.
 VIEWS = {
     "overview": ("overview?range=5m", ""),
@@ -33,6 +35,12 @@ VIEWS = {
     "groups": ("groups", ""),
     "group": ("groups/billing", ""),
     "group-reset": ("groups/nightly-export", "Reset offsets"),
+    "routes": ("routes", ""),
+    "route": ("routes/order-triage", ""),
+    "route-partitions": ("routes/order-triage?tab=partitions", ""),
+    "route-records": ("routes/order-triage?tab=records", ""),
+    "route-test": (f"routes?tab=test&topic=orders&pattern={PATTERN}", ""),
+    "route-create": (f"routes?tab=test&topic=orders&pattern={PATTERN}", "Create route"),
     "transactions": ("transactions", ""),
     "nodes": ("nodes", ""),
     "rebalance": ("nodes", "Rebalance"),

@@ -24,6 +24,8 @@ TOPICS = {
     "notifications.email": (3, 2, 2500),
     "orders": (6, 8, 0),
     "orders.dead-letter": (1, 0, 0),
+    "orders.large": (3, 0, 0),
+    "orders.paid": (6, 0, 0),
     "payments": (6, 7, 500),
     "search.queries": (6, 15, 1200),
     "shipments": (3, 3, 700),
@@ -41,6 +43,9 @@ SETUP = """
     weir topic configure customers cleanup.policy=compact
     weir topic configure orders retention.ms=2592000000
     weir group seek nightly-export --topic payments --to start --yes
+    weir route create order-triage --source orders \
+        --rule 'orders.paid={"value": {"status": ["paid"], "currency": ["EUR", "GBP"]}}' \
+        --rule 'orders.large={"value": {"total": [{"numeric": [">", 300]}]}}'
     weir acl allow alice write,read topic:orders
     weir role create analysts alice bob
     weir acl allow Role:analysts read topic:clickstream 'group:analytics-*'

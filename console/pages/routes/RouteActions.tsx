@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Route } from "weir-api";
+
+import { call } from "../../api/client";
+import { idOf } from "../../text/format";
+import { operands, weir } from "../../text/shell";
+import { ActionButton, ActionDialog } from "../../ui/actions";
+import { href, navigate } from "../../ui/location";
+import { Notice } from "../../ui/states";
+
+interface DialogProps {
+  route: Route;
+  onClose: () => void;
+}
+
+const SWITCHES = {
+  pause: {
+    label: "Pause",
+    done: "Paused",
+    method: "Routes/PauseRoute",
+    effect:
+      "The route keeps its position. It misses the records that the source deletes meanwhile.",
+  },
+  resume: {
+    label: "Resume",
+    done: "Resumed",
+    method: "Routes/ResumeRoute",
+    effect: "The route continues from its position.",
+  },
+} as const;
+
+type Verb = keyof typeof SWITCHES;
+
+function SwitchDialog({ route, verb, onClose }: DialogProps & { verb: Verb }): JSX.Element {
+  const { label, done, method, effect } = SWITCHES[verb];
+  const { name } = route;
+  return (
+    <ActionDialog
+      title={`${label} route`}
+      submitLabel={`${label} route`}
+      command={weir("route", verb, operands(idOf(name)))}
+      preview={async (signal) => {
+        await call(method, { name, validate_only: true }, signal);
+        return effect;
+      }}
+      submit={async () => {
+        await call(method, { name });
+        return `${done} the route ${idOf(name)}`;
+      }}
+      onClose={onClose}
+    />
+  );
+}
+
+function DeleteDialog({ route, onClose }: DialogProps): JSX.Element {
+  const { name } = route;
+  return (
+    <ActionDialog
+      title="Delete route"
+      submitLabel="Delete route"
+      isDestructive
+      command={weir("route", "delete", operands(idOf(name)))}
+      preview={async (signal) => {
+        await call("Routes/DeleteRoute", { name, validate_only: true }, signal);
+        return (
+          <Notice tone="warning">
+            The route stops and loses its position, so it never routes the rest of {route.source}.
+            The records in its targets stay.
+          </Notice>
+        );
+      }}
+      submit={async () => {
+        await call("Routes/DeleteRoute", { name });
+        navigate(href(["routes"]));
+        return `Deleted the route ${idOf(name)}`;
+      }}
+      onClose={onClose}
+    />
+  );
+}
+
+export function RouteActions({ route }: { route: Route }): JSX.Element {
+  const verb = route.state === "STATE_PAUSED" ? "resume" : "pause";
+  return (
+    <>
+      <ActionButton
+        key={verb}
+        label={SWITCHES[verb].label}
+        icon={verb === "pause" ? "pause" : "play"}
+      >
+        {(close) => <SwitchDialog route={route} verb={verb} onClose={close} />}
+      </ActionButton>
+      <ActionButton label="Delete" kind="danger">
+        {(close) => <DeleteDialog route={route} onClose={close} />}
+      </ActionButton>
+    </>
+  );
+}
