@@ -274,6 +274,14 @@ Answer<Requirements> CreateRoute(const Bytes& bytes, const Identity&) {
   });
 }
 
+// The method itself checks the source of a route that the request names.
+Answer<Requirements> TestRoute(const Bytes& bytes, const Identity&) {
+  return Parsed<admin::v1::TestRouteRequest>(bytes, [](const auto& request) {
+    if (request.topic().empty()) return Requirements();
+    return Requirements{Requirement::On(Resource::Topic(request.topic()), Operation::kRead)};
+  });
+}
+
 Answer<Requirements> GetQueue(const Bytes& bytes, const Identity&) {
   return Parsed<admin::v1::GetQueueRequest>(bytes, [](const auto& request) {
     return Requirements{OnQueue(request.name(), Operation::kDescribe)};

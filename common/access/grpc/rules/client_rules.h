@@ -50,6 +50,7 @@ Answer<Requirements> PurgeQueue(const Bytes& bytes, const security::Identity& id
 Answer<Requirements> RedriveQueue(const Bytes& bytes, const security::Identity& identity);
 
 Answer<Requirements> CreateRoute(const Bytes& bytes, const security::Identity& identity);
+Answer<Requirements> TestRoute(const Bytes& bytes, const security::Identity& identity);
 
 Answer<Requirements> ExplainAccess(const Bytes& bytes, const security::Identity& identity);
 

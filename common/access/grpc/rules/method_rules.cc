@@ -113,7 +113,7 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.admin.v1.Routes/PauseRoute", kCheckedPerItem},
     {"/weir.admin.v1.Routes/ResumeRoute", kCheckedPerItem},
     {"/weir.admin.v1.Routes/DeleteRoute", kCheckedPerItem},
-    {"/weir.admin.v1.Routes/TestRoute", kCheckedPerItem},
+    {"/weir.admin.v1.Routes/TestRoute", Clients(rules::TestRoute)},
 
     // The cluster. Its metadata log shows every name and config, which DESCRIBE must not reveal.
     {"/weir.admin.v1.Cluster/GetCluster", kDescribeCluster},
