@@ -15,6 +15,8 @@ namespace {
 
 // How often a new leader looks whether it knows its high watermark.
 constexpr Duration kOpenPause = std::chrono::milliseconds(5);
+// A few thousand runs, so that a large state does not stall the event loop.
+constexpr size_t kRestoreBytesPerTurn = 16 << 10;
 
 void PutWrite(StateWrite write, node::v1::WriteShareStateRequest* request) {
   node::v1::ShareSummary* summary = request->mutable_summary();
@@ -69,34 +71,38 @@ void StateStore::Load(int64_t first_page) {
 void StateStore::Loaded(const Answer<Bytes>& bytes, bool is_first) {
   if (!bytes) return Fail(bytes.error());
   node::v1::LoadShareStateResponse response;
-  if (!edge::Decode(*bytes, &response)) {
+  if (!edge::Decode(*bytes, &response) || response.summary().frontier() < 0) {
     return Fail({ErrorCode::kUnknownServerError, "the coordinator's response is malformed"});
   }
-  if (const auto restored = Restore(response, is_first); !restored) {
-    const std::string message = tenure_.Name() + " cannot be loaded: " + restored.error().message +
-                                "; reset or delete the group's offsets of this topic";
-    LOG_EVERY_T(ERROR, 10) << message;
-    return Fail({restored.error().code, message});
+  if (is_first && response.has_summary()) {
+    const node::v1::ShareSummary& summary = response.summary();
+    state_.emplace(tenure_.config, Summary{.frontier = Offset(summary.frontier()),
+                                           .dead_letter_count = summary.dead_letter_count()});
+    if (summary.has_leader_epoch()) frontier_epoch_ = LeaderEpoch(summary.leader_epoch());
+  }
+  if (!state_) return Open();
+  Restore(std::move(response), 0);
+}
+
+void StateStore::Restore(node::v1::LoadShareStateResponse response, int next) {
+  for (size_t bytes = 0; next < response.pages_size(); ++next) {
+    if (bytes >= kRestoreBytesPerTurn) {
+      return tenure_.environment.host.strand.Post(lifetime_.Bind(
+          [this, rest = std::move(response), next]() mutable { Restore(std::move(rest), next); }));
+    }
+    const node::v1::SharePage& page = response.pages(next);
+    bytes += page.records().size();
+    if (const auto restored = state_->Restore({PageIndex(page.index()), page.records()});
+        !restored) {
+      const std::string message = tenure_.Name() +
+                                  " cannot be loaded: " + restored.error().message +
+                                  "; reset or delete the group's offsets of this topic";
+      LOG_EVERY_T(ERROR, 10) << message;
+      return Fail({restored.error().code, message});
+    }
   }
   if (response.next_page() > 0) return Load(response.next_page());
   Open();
-}
-
-Answer<void> StateStore::Restore(const node::v1::LoadShareStateResponse& response, bool is_first) {
-  if (is_first && response.has_summary()) {
-    const node::v1::ShareSummary& summary = response.summary();
-    state_.emplace(tenure_.config,
-                   Summary{.frontier = Offset(std::max<int64_t>(0, summary.frontier())),
-                           .dead_letter_count = summary.dead_letter_count()});
-    if (summary.has_leader_epoch()) frontier_epoch_ = LeaderEpoch(summary.leader_epoch());
-  }
-  for (const node::v1::SharePage& page : response.pages()) {
-    if (!state_) return Refuse(ErrorCode::kCorruptMessage, "its stored progress has no summary");
-    if (auto restored = state_->Restore({PageIndex(page.index()), page.records()}); !restored) {
-      return restored;
-    }
-  }
-  return {};
 }
 
 // It runs again after each write that it needs.

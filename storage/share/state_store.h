@@ -41,7 +41,8 @@ class StateStore {
  private:
   void Load(int64_t first_page);
   void Loaded(const Answer<Bytes>& bytes, bool is_first);
-  Answer<void> Restore(const node::v1::LoadShareStateResponse& response, bool is_first);
+  // From the page with the index `next` on.
+  void Restore(node::v1::LoadShareStateResponse response, int next);
   void Open();
   void ChooseStart(partition::Partition& partition);
   void StartAt(Offset start);

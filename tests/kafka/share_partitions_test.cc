@@ -245,6 +245,19 @@ TEST_F(SharePartitionsTest, WakesAFetchWhenADelayEndsAndShowsAMalformedOne) {
   EXPECT_EQ(Fetch("a", seconds(2)), "0:0-1#1");
 }
 
+TEST_F(SharePartitionsTest, KeepsTheOrderOfManyWaitingRecordsThroughAFailover) {
+  Set(kGroup, group_, "weir.share.order.by.key", "true");
+  for (int i = 0; i < 10; ++i) Produce(0, 1000);
+  EXPECT_EQ(Fetch("a"), "0:0-0#1");
+  EXPECT_EQ(Fetch("b"), "");
+  EXPECT_EQ(Ack("a", 0, 0, AckType::kAccept), "NONE");
+  FailOver();
+  EXPECT_EQ(Fetch("b", seconds(5)), "0:1-1#1");
+  EXPECT_EQ(Fetch("c"), "");
+  Set(kGroup, group_, "weir.share.order.by.key", "false");
+  EXPECT_EQ(TextOf(StartFetch("c", {led_[0]}, {}, {100, 0, 1 << 20, true})), "0:2-101#1");
+}
+
 TEST_F(SharePartitionsTest, KeepsADeadLetterThroughAFailoverUntilItsTopicTakesIt) {
   ASSERT_TRUE(cluster_.CreateTopic("dlq.jobs", 1, 3, {}));
   Set(kGroup, group_, "errors.deadletterqueue.topic.name", "dlq.jobs");

@@ -28,7 +28,8 @@ struct ScannedSlice {
   std::string bad_header_error;
 };
 
-inline constexpr size_t kSliceSpansMax = 16 << 10;
+// A share partition takes in a slice within one turn of its event loop.
+inline constexpr size_t kSliceSpansMax = 4096;
 
 ScannedSlice ScanSlice(const BatchList& batches, const ScanOptions& options);
 
