@@ -7,6 +7,7 @@
 #include "storage/coordinator/group/groups.h"
 #include "storage/coordinator/group/records.h"
 #include "storage/coordinator/share/records.h"
+#include "storage/coordinator/streams/records.h"
 #include "storage/coordinator/txn/transactions.h"
 #include "tests/fuzz/target.h"
 
@@ -15,6 +16,7 @@ namespace {
 
 namespace group = coordinator::group;
 namespace share = coordinator::share;
+namespace streams = coordinator::streams;
 namespace txn = coordinator::txn;
 
 // Keys and values in turns. Whatever they say, a coordinator starts on them, and time passes.
@@ -38,6 +40,7 @@ void Lead(const std::vector<std::string>& parts, const typename Core::Command& q
 void Feed(std::string_view bytes) {
   Lead<group::Groups>(Unframed(bytes), group::Describe{});
   Lead<group::Groups>(Unframed(bytes), share::Heartbeat{.member = "m", .epoch = 2});
+  Lead<group::Groups>(Unframed(bytes), streams::Describe{});
   Lead<txn::Transactions>(Unframed(bytes), txn::Complete{});
 }
 
@@ -59,6 +62,20 @@ std::string SeedOfShareGroup() {
                  share::PageRecord("g", {}, 0, "page")});
 }
 
+std::string SeedOfStreamsGroup() {
+  const streams::Topology topology{.subtopologies = {{"0",
+                                                      {.repartition_sources = {{"r", {2}}},
+                                                       .changelogs = {{"c", {}}},
+                                                       .copartition_groups = {{"r"}}}}}};
+  const streams::Member member{.process = "p", .endpoint = streams::Endpoint{"h", 80}};
+  const streams::Assignment assignment{.epoch = 2, .assigned = {{{"0", 1}, {}}}};
+  const streams::Tasks target = assignment.tasks();
+  return SeedOf({streams::EpochRecord("g", 2, {}), streams::TargetEpochRecord("g", 2, {}),
+                 streams::TopologyRecord("g", topology), streams::MemberRecord("g", "m", &member),
+                 streams::TargetRecord("g", "m", &target),
+                 streams::AssignmentRecord("g", "m", &assignment)});
+}
+
 }  // namespace
 
 Target MakeTarget() {
@@ -74,7 +91,7 @@ Target MakeTarget() {
                         SubscriptionRecord("g", "m", &subscription),
                         group::TargetRecord("g", "m", &target),
                         AssignmentRecord("g", "m", &assignment)}),
-                SeedOfShareGroup(), SeedOf({RecordOf("g", &transaction)})},
+                SeedOfShareGroup(), SeedOfStreamsGroup(), SeedOf({RecordOf("g", &transaction)})},
       .feed = Feed};
 }
 

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "controller/raft/raft_storm_fixture.h"
+#include "storage/coordinator/streams/churn_fixture.h"
 #include "storage/log/admission_model.h"
 #include "storage/log/producers_model.h"
 #include "tests/planted/planted_fixture.h"
@@ -26,6 +27,7 @@ constexpr Planted kPlanted[] = {
     {"log: a stamped batch keeps its checksum", log::FaultOfAdmission, 50},
     {"log: a header's timestamp is believed", log::FaultOfAdmission, 100},
     {"raft: votes are asked for in a term that may be forgotten", raft::FaultInStorm, 5},
+    {"streams: a task becomes active before it is released", coordinator::streams::FaultInChurn, 5},
 };
 
 class PlantedRule : public PlantedTest<Planted> {};

@@ -13,9 +13,10 @@ namespace {
 
 using enum security::Operation;
 
-// These tell a client how to connect and log in, and need no ACL.
-const std::set<std::string_view> kOpenApis = {"ApiVersions", "DescribeCluster", "SaslAuthenticate",
-                                              "SaslHandshake"};
+// These tell a client how to connect and log in, or take its own metrics, and need no ACL.
+const std::set<std::string_view> kOpenApis = {
+    "ApiVersions",   "DescribeCluster",  "GetTelemetrySubscriptions",
+    "PushTelemetry", "SaslAuthenticate", "SaslHandshake"};
 
 // The outcome of a listing without items. Other outcomes are names of error codes.
 constexpr std::string_view kEmpty = "empty";
@@ -82,6 +83,7 @@ class EveryApiTest : public AclTest {
     AddClusterCases();
     AddGroupCases();
     AddShareGroupCases();
+    AddStreamsGroupCases();
     AddTransactionCases();
     AddSecurityCases();
     AddTokenCases();
@@ -236,7 +238,7 @@ class EveryApiTest : public AclTest {
     };
     for (const auto& [resource, type, name, key] :
          {Subject{kOrders, 2, "orders", "retention.ms"},
-          Subject{kCluster, 4, "", "log.retention.ms"},
+          Subject{kCluster, 4, "", "log.retention.ms"}, Subject{kCluster, 16, "all", "metrics"},
           Subject{kGroup, 32, "g", "consumer.session.timeout.ms"}}) {
       Add<DescribeConfigsApi>({{kDescribeConfigs, resource}}, "node-1", {{{type, name}}},
                               kOfResult);
@@ -353,6 +355,22 @@ class EveryApiTest : public AclTest {
     Add<DeleteShareGroupOffsetsApi>(
         {{kDelete, idle}, {kRead, kOrders}}, node, {"q", {{"orders"}}},
         [](const auto& r) { return r.error_code != 0 ? r.error_code : kOfResponse(r); });
+  }
+
+  void AddStreamsGroupCases() {
+    const Resource application = Resource::Group("app");
+    const std::string node = GroupCoordinator("app");
+    StreamsGroupHeartbeatRequest join{
+        .group_id = "app", .member_id = "m", .rebalance_timeout_ms = 60'000};
+    join.topology.emplace().subtopologies.push_back({"0", {"orders"}});
+    join.active_tasks = join.standby_tasks = join.warmup_tasks.emplace();
+    Add<StreamsGroupHeartbeatApi>({{kRead, application}, {kDescribe, kOrders}}, node, join,
+                                  kOwnCode);
+    Add<StreamsGroupDescribeApi>({{kDescribe, application}, {kDescribe, kOrders}}, node, {{"app"}},
+                                 kOfGroup);
+    Add<StreamsGroupTopologyDescriptionUpdateApi>({{kRead, application}}, node, {"app", "m"},
+                                                  kOwnCode)
+        .allowed = "UNSUPPORTED_VERSION";
   }
 
   void AddTransactionCases() {

@@ -222,6 +222,32 @@ TEST_F(VisibilityTest, ARegularExpressionMatchesOnlyDescribableTopics) {
   EXPECT_FALSE(Ask<DescribeGroupsApi>(node, {{"g"}}).frame.view().contains("orders"));
 }
 
+TEST_F(VisibilityTest, InternalTopicsOfAStreamsGroupAreCreatedWithTheMembersRights) {
+  ASSERT_NO_FATAL_FAILURE(StartCoordinators());
+  Grant(Operation::kRead, Resource::Group("app"));
+  StreamsGroupHeartbeatRequest join{
+      .group_id = "app", .member_id = "m", .rebalance_timeout_ms = 60'000};
+  join.topology.emplace().subtopologies.push_back(
+      {.subtopology_id = "0",
+       .source_topics = {"orders"},
+       .state_changelog_topics = {{"app-log", 0, 2, {{"cleanup.policy", "compact"}}}}});
+  join.active_tasks = join.standby_tasks = join.warmup_tasks.emplace();
+  const auto heartbeat = [&] {
+    return Ask<StreamsGroupHeartbeatApi>(GroupCoordinator("app"), join);
+  };
+  EXPECT_EQ(Named(heartbeat().response.error_code), "TOPIC_AUTHORIZATION_FAILED");
+  Grant(Operation::kDescribe, Resource::Topic("app-log"));
+  EXPECT_TRUE(heartbeat().frame.view().contains("app-log cannot be created: not authorized"));
+  EXPECT_EQ(image().TopicNamed("app-log"), nullptr);
+  Grant(Operation::kCreate, Resource::Topic("app-log"));
+  EXPECT_FALSE(heartbeat().frame.view().contains("cannot be created"));
+  const TopicId log = TopicNamed("app-log");
+  EXPECT_EQ(image().PartitionCount(log), image().PartitionCount(TopicNamed("orders")));
+  EXPECT_EQ(image().partitions.Find({log, PartitionIndex(0)})->replicas.size(), 2u);
+  EXPECT_TRUE(
+      image().configs.Contains({metadata::ConfigScope::kTopic, log.ToString(), "cleanup.policy"}));
+}
+
 TEST_F(VisibilityTest, NoAclLetsAClientWriteToAnInternalTopic) {
   ASSERT_NO_FATAL_FAILURE(StartCoordinators());
   Grant(Operation::kAll, Resource::Topic("*"));
