@@ -218,7 +218,9 @@ TEST_F(ConfigsTest, RefuseInWordsThatHelp) {
         Case{kTopic, "a b", {"retention.ms", kSet, "5"}, kInvalidTopicException, "name"},
         Case{kBroker, "one", {"num.partitions", kSet, "5"}, kInvalidRequest, "by its number"},
         Case{kLogger, "1", {"root", kSet, "DEBUG"}, kInvalidConfig, "logger"},
-        Case{kMetrics, "m", {"interval.ms", kSet, "5"}, kInvalidRequest, "metrics"},
+        Case{kMetrics, "m", {"interval.ms", kSet, "5"}, kInvalidRequest, "from 100"},
+        Case{kMetrics, "m", {"match", kSet, "user=a"}, kInvalidConfig, "client_id"},
+        Case{kMetrics, "", {"metrics", kSet, "*"}, kInvalidRequest, "name a subscription"},
         Case{kGroup, "g", {"share.auto.offset.reset", kSet, "x"}, kInvalidConfig, "groups"},
         Case{kGroup, "g", {"retention.ms", kDelete}, kInvalidConfig, "the nearest that is known"},
         Case{kGroup, "g", {kSession, kSet, "44999"}, kInvalidConfig, "min.session.timeout.ms"},
@@ -294,6 +296,19 @@ TEST_F(ConfigsTest, AreListedByWhoseTheyAre) {
   EXPECT_EQ(names({}, 1), "0: orders 1 2 3 1 2 3") << "topics, brokers, and their loggers";
   EXPECT_EQ(names({}, 0), "0:") << "version 0 asks for clients' metrics";
   EXPECT_EQ(names({77}, 1), "35:");
+}
+
+TEST_F(ConfigsTest, OfASubscriptionToClientMetricsExistWhileOneIsSet) {
+  const auto listed = [&] {
+    return Ask<ListConfigResourcesApi>("node-1", {}, 0).response.config_resources.size();
+  };
+  EXPECT_EQ(Alter(kMetrics, "m", {{"metrics", kAppend, "a.,b."}}).code, ErrorCode::kNone);
+  EXPECT_EQ(Alter(kMetrics, "m", {{"metrics", kSubtract, "a."}}).code, ErrorCode::kNone);
+  EXPECT_EQ(Value(kMetrics, "m", "metrics"), "b. from 7");
+  EXPECT_EQ(Value(kMetrics, "m", "interval.ms"), "300000 from 5");
+  EXPECT_EQ(listed(), 1u);
+  EXPECT_EQ(Alter(kMetrics, "m", {{"metrics", kDelete}}).code, ErrorCode::kNone);
+  EXPECT_EQ(listed(), 0u);
 }
 
 TEST_F(ConfigsTest, DecideWhetherTheFirstUseMakesATopic) {

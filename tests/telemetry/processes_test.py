@@ -18,6 +18,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from tests.stage.stage import PATIENCE_S, ROOT, Stage, eventually
+from tests.telemetry import pushing_client
 
 GENERATED = "<!-- From here on written by tests/telemetry/processes_test.py. -->\n"
 
@@ -178,6 +179,27 @@ class Processes(unittest.TestCase):
         node.send_signal(signal.SIGTERM)
         self.assertEqual(node.wait(PATIENCE_S), 0)
 
+    def push_client_metrics(self, value: float) -> None:
+        """Until the node has the subscription and the interval has passed."""
+        self.stage.weir("config", "set", "--client-metrics=all", "metrics=app.", "interval.ms=100")
+        lag = (
+            'weir_client_metric_value{name="app.lag",client_id="app",client_instance_id='
+            f'"{pushing_client.INSTANCE_TEXT}",topic="orders",partition="",attributes=""}}'
+        )
+
+        def push() -> None:
+            self.assertEqual(pushing_client.push(self.kafka, value), 0)
+            self.assertEqual(series_of(self.node).get(lag), value)
+
+        eventually(push)
+
+    def test_the_last_push_of_a_client_is_exported_whichever_threads_took_them(self) -> None:
+        self.start_cluster()
+        self.assertEqual(pushing_client.push(self.kafka, 1), 0)
+        self.assertNotIn("weir_client_info", get(self.node, "/metrics")[1])
+        for value in range(2, 8):
+            self.push_client_metrics(value)
+
     def test_the_manual_has_every_flag(self) -> None:
         programs = ("weir-controller", "weir-storage")
         self.assert_page(
@@ -191,6 +213,7 @@ class Processes(unittest.TestCase):
         self.stage.run(
             "kcat", "-b", self.kafka, "-eG", "g", "-Xauto.offset.reset=earliest", "orders"
         )
+        self.push_client_metrics(1)
         eventually(lambda: self.assertIn("weir_clock_offset_seconds", series_of(self.node)))
         of_node = rows_of(self.node)
         node.kill()
