@@ -114,7 +114,7 @@ std::optional<ProcessRole> RoleThatServes(std::string_view method) {
                                    "/weir.node.v1.Witness/",        "/weir.admin.v1.Coordinators/",
                                    "/weir.admin.v1.Transactions/",  "/weir.admin.v1.Groups/",
                                    "/weir.node.v1.Audit/",          "/weir.admin.v1.Statistics/",
-                                   "/weir.node.v1.NodeStatistics/", "/weir.node.v1.ShareState/",
+                                   "/weir.node.v1.NodeStatistics/", "/weir.node.v1.ShareState/", "/weir.node.v1.Routing/",
                                    "/weir.node.v1.NodeQueues/",     "/weir.log."};
   if (!method.starts_with("/weir.") || method.starts_with("/weir.admin.v1.Processes/")) return {};
   const bool is_of_nodes =
