@@ -11,6 +11,7 @@
 #include "common/codec/varint.h"
 #include "common/records/batch_builder.h"
 #include "common/records/contents.h"
+#include "common/records/routed_batch.h"
 #include "storage/log/admission_model.h"
 #include "storage/log/log_fixture.h"
 
@@ -67,6 +68,16 @@ Bytes Zeroes(size_t mebibytes, bool is_key = false) {
   compressor.Write(back);
   compressor.Finish();
   return Claiming(1, Compression::kZstd, stream);
+}
+
+TEST(Admission, KeepsClientsFromTheProducerIdsOfRoutes) {
+  records::BatchBuilder builder;
+  builder.Add(kNow, "a", "1");
+  builder.SetProducer(records::kFirstRouteProducer, ProducerEpoch(0), 0);
+  const Bytes batch = builder.Build();
+  EXPECT_TRUE(AdmitFromProducer(batch, Origin::kRoute, {}, kPlenty, kNow));
+  EXPECT_FALSE(AdmitFromProducer(batch, Origin::kClient, {}, kPlenty, kNow));
+  EXPECT_FALSE(AdmitFromProducer(batch, Origin::kKafkaClient, {}, kPlenty, kNow));
 }
 
 TEST(Admission, IsWhatItsRulesSay) {

@@ -6,6 +6,7 @@
 #include <map>
 #include <random>
 
+#include "common/records/routed_batch.h"
 #include "storage/log/producers_model.h"
 
 namespace weir::log {
@@ -33,6 +34,34 @@ TEST(Producers, AreWhatTheirLogSaysWhateverBefalls) {
   for (uint64_t seed = 1; seed <= 400; ++seed) {
     ASSERT_EQ(FaultOfProducers(seed), "") << "seed " << seed;
   }
+}
+
+TEST(Producers, OfRoutesOutlastExpiryTheBoundAndMarkers) {
+  const ProducerId route = records::RouteProducer(LogIndex(7), 0);
+  Producers producers;
+  producers.Apply(From(route.value(), 0, 40, 0));
+  producers.Apply(From(route.value(), 1, records::kNoSequence, 1));
+  for (size_t id = 0; id <= Producers::kProducersMax; ++id) {
+    producers.Apply(From(static_cast<int64_t>(id), 0, 0, static_cast<int64_t>(id) + 2));
+  }
+  producers.Forget(At(0), kDay);
+  producers.Forget(At(25 * kHourMs), kDay);
+  EXPECT_EQ(producers.size(), 1u);
+  EXPECT_EQ(producers.LatestRouted(route, Offset(0))->source_end, Offset(40));
+  producers.ForgetRoutes([](LogIndex tag) { return tag == LogIndex(7); });
+  EXPECT_FALSE(producers.has_routes());
+}
+
+// The batch at the log start may yet be truncated.
+TEST(Producers, OfRoutesAreInheritedAsTheyWereAtTheLogStart) {
+  const ProducerId route = records::RouteProducer(LogIndex(7), 0);
+  Producers producers;
+  producers.Apply(From(1, 0, 0, 0));
+  producers.Apply(From(route.value(), 0, 40, 1));
+  producers.Apply(From(route.value(), 0, 90, 2));
+  EXPECT_EQ(producers.RoutesBefore(Offset(1)).size(), 0u);
+  EXPECT_EQ(producers.RoutesBefore(Offset(2)).LatestRouted(route, Offset(0))->source_end,
+            Offset(40));
 }
 
 TEST(Producers, RememberTheTimestampsThatTheirSnapshotsHold) {

@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+// A simulated cluster with the topics events and copies, for tests of running routes.
+#pragma once
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "client/driver/admin.h"
+#include "client/driver/consumer.h"
+#include "client/driver/producer.h"
+#include "common/edge/methods.h"
+#include "common/metadata/image.h"
+#include "common/records/batch_builder.h"
+#include "proto/admin/routes.pb.h"
+#include "proto/node/routing.pb.h"
+#include "storage/route/methods.h"
+#include "storage/storage_node.h"
+#include "tests/cluster/cluster.h"
+#include "tests/cluster/security_admin.h"
+
+namespace weir::route {
+
+class RoutingTest : public testing::Test {
+ protected:
+  using Configs = std::map<std::string, std::string>;
+  using Values = std::vector<std::string>;
+  static constexpr Duration kPatience = std::chrono::seconds(30);
+
+  explicit RoutingTest(cluster::ClusterShape shape = {.controllers = 1, .threads = 2})
+      : cluster_(7, std::move(shape)) {}
+
+  void SetUp() override {
+    ASSERT_TRUE(cluster_.Boot());
+    Configure("cluster", {{"offsets.topic.num.partitions", "1"}});
+    CreateTopic("events");
+    CreateTopic("copies");
+  }
+  void TearDown() override { EXPECT_THAT(cluster_.failures(), testing::IsEmpty()); }
+
+  // Each change returns when all nodes have it.
+  void Change(const std::string& method, const google::protobuf::MessageLite& request) {
+    ASSERT_TRUE(changes_.Change(method, request)) << method;
+  }
+  void Configure(const std::string& resource, const Configs& configs) {
+    admin::v1::UpdateConfigsRequest request;
+    request.set_name("configs/" + resource);
+    for (const auto& [key, value] : configs) {
+      admin::v1::Config* config = request.add_set();
+      config->set_key(key);
+      config->set_value(value);
+    }
+    Change("Configs/UpdateConfigs", request);
+  }
+  void CreateTopic(const std::string& topic, const Configs& configs = {}, int replicas = 2) {
+    ASSERT_TRUE(cluster_.CreateTopic(topic, 1, replicas, configs));
+    ASSERT_TRUE(changes_.AwaitNodes());
+  }
+  void DeleteTopic(const std::string& topic) {
+    Change("Topics/DeleteTopic", Named<admin::v1::DeleteTopicRequest>("topics/" + topic));
+  }
+  void Trim(const std::string& topic) {
+    auto request = Named<admin::v1::TrimRecordsRequest>("topics/" + topic);
+    request.set_end(true);
+    Call<admin::v1::TrimRecordsResponse>(cluster_.admin(), "Records/TrimRecords", request);
+  }
+
+  template <class Request>
+  static Request Named(const std::string& name) {
+    Request request;
+    request.set_name(name);
+    return request;
+  }
+  // It copies all of events, and is named after its target.
+  static admin::v1::CreateRouteRequest RouteTo(const std::string& target) {
+    auto request = Named<admin::v1::CreateRouteRequest>("routes/" + target);
+    request.set_source("events");
+    request.set_from_beginning(true);
+    admin::v1::RouteRule* rule = request.add_rules();
+    rule->set_pattern("{}");
+    rule->set_target(target);
+    return request;
+  }
+  void CreateRoute(const std::string& target = "copies") {
+    Change("Routes/CreateRoute", RouteTo(target));
+  }
+
+  template <class Response>
+  Response Call(client::Admin& as, const std::string& method,
+                const google::protobuf::MessageLite& request) {
+    std::optional<client::Outcome<Response>> outcome;
+    as.Call<Response>(method, request, [&](auto answer) { outcome = std::move(answer); });
+    cluster_.world().RunUntil([&] { return outcome.has_value(); }, std::chrono::minutes(5));
+    const auto answer = outcome.value_or(std::unexpected(client::Failure()));
+    EXPECT_TRUE(answer) << method << ": " << answer.error().message;
+    return answer.value_or(Response());
+  }
+  template <class Condition>
+  admin::v1::Route AwaitRoute(const std::string& name, Condition holds) {
+    const Instant deadline = cluster_.world().now() + kPatience;
+    while (true) {
+      cluster_.world().RunFor(std::chrono::milliseconds(100));
+      const auto described = Call<admin::v1::GetRouteResponse>(
+          cluster_.admin(), "Routes/GetRoute", Named<admin::v1::GetRouteRequest>("routes/" + name));
+      if (holds(described.route())) return described.route();
+      if (cluster_.world().now() < deadline) continue;
+      ADD_FAILURE() << "the route stays as it is: " << described.ShortDebugString();
+      return described.route();
+    }
+  }
+  admin::v1::RouteCounts AwaitCaughtUp(const std::string& name = "copies") {
+    const auto has_caught_up = [](const admin::v1::Route& route) {
+      return route.state() == admin::v1::Route::STATE_RUNNING && route.lag() == 0 &&
+             route.unknown_partition_count() == 0;
+    };
+    return AwaitRoute(name, has_caught_up).counts();
+  }
+  void AwaitStuck(const std::string& reason, const std::string& name = "copies") {
+    AwaitRoute(name, [&](const auto& route) { return route.stuck_reason().contains(reason); });
+  }
+
+  void Produce(const Values& values, std::optional<std::string> key = "key", int64_t age_ms = 0) {
+    const host::Host host = cluster_.client_process().host();
+    client::Producer producer(host, cluster_.routing(), {}, [](const auto& settled) {
+      EXPECT_TRUE(settled.answer) << settled.answer.error().message;
+    });
+    for (const std::string& value : values) {
+      producer.Send("events", {.key = key.transform(Bytes::FromString),
+                               .value = Bytes::FromString(value),
+                               .timestamp = {host.clock.WallNow().ms - age_ms}});
+    }
+    ASSERT_TRUE(cluster_.world().RunUntil([&] { return producer.idle(); }, kPatience));
+  }
+  Values Read(const std::string& topic = "copies") {
+    Values values;
+    bool has_ended = false;
+    const auto collect = [&](PartitionIndex, const std::vector<client::ReadRecord>& records) {
+      for (const auto& each : records) values.push_back(each.value.value_or(Bytes()).ToString());
+    };
+    client::Consumer consumer(cluster_.client_process().host(), cluster_.routing(),
+                              {.topic = topic, .until_end = true},
+                              {.records = collect, .end = [&](const Answer<void>& how) {
+                                 EXPECT_TRUE(how) << how.error().message;
+                                 has_ended = true;
+                               }});
+    consumer.Start();
+    EXPECT_TRUE(cluster_.world().RunUntil([&] { return has_ended; }, kPatience));
+    return values;
+  }
+
+  PartitionId FirstPartitionOf(const std::string& topic) {
+    return {cluster_.metadata().TopicNamed(topic)->id, PartitionIndex(0)};
+  }
+  metadata::Partition RecordOf(const std::string& topic) {
+    return *cluster_.metadata().partitions.Find(FirstPartitionOf(topic));
+  }
+  static std::string NameOf(NodeId node) { return "node-" + std::to_string(node.value()); }
+  const log::Producers& ProducersOfCopies() {
+    storage::StorageNode* leader = cluster_.node(NameOf(RecordOf("copies").leader));
+    return leader->Find(FirstPartitionOf("copies"))->log()->producers();
+  }
+  // Its only replica is then on the node that had none.
+  void MoveCopies() {
+    NodeId node(1);
+    while (RecordOf("copies").ReplicaOn(node) != nullptr) ++node;
+    admin::v1::ReassignPartitionsRequest request;
+    auto* move = request.add_moves();
+    move->set_name("topics/copies/partitions/0");
+    move->add_replicas(node.value());
+    Call<admin::v1::ReassignPartitionsResponse>(cluster_.admin(), "Partitions/ReassignPartitions",
+                                                request);
+    ASSERT_TRUE(cluster_.world().RunUntil([&] { return RecordOf("copies").leader == node; }));
+    ASSERT_TRUE(changes_.AwaitNodes());
+  }
+  // What a deposed leader of the source sends long after: the record at offset 0.
+  void AppendLate(ProducerId producer) {
+    records::BatchBuilder builder;
+    builder.Add({0}, "key", "late");
+    builder.SetProducer(producer, ProducerEpoch(0), 1);
+    node::v1::AppendRoutedRequest request;
+    request.set_route("copies");
+    request.set_route_created_in(cluster_.metadata().routes.Find("copies")->created_in.value());
+    request.set_records(builder.Build().ToString());
+    auto* batch = request.add_batches();
+    batch->set_topic_id(FirstPartitionOf("copies").topic.ToBytes());
+    batch->set_size_bytes(std::ssize(request.records()));
+    bool is_answered = false;
+    cluster_.client_process().host().network.Call(
+        NameOf(RecordOf("copies").leader) + ":9293", kAppendRoutedMethod, edge::Encode(request),
+        kPatience, [&](const host::CallStatus& status, const Bytes& bytes) {
+          node::v1::AppendRoutedResponse response;
+          is_answered = true;
+          ASSERT_TRUE(status.ok() && edge::Decode(bytes, &response)) << status.message;
+          EXPECT_EQ(response.results(0).error_message(), "");
+        });
+    ASSERT_TRUE(cluster_.world().RunUntil([&] { return is_answered; }));
+  }
+  // Returns what the target has after its records were deleted, and a late append has come.
+  Values AppendLateToNewReplica() {
+    CreateRoute();
+    Produce({"1", "2"});
+    AwaitCaughtUp();
+    const ProducerId producer = ProducersOfCopies().by_id().begin()->first;
+    Trim("copies");
+    MoveCopies();
+    RestartAllNodes();
+    AppendLate(producer);
+    return Read();
+  }
+  void RestartAllNodes() {
+    for (const std::string& node : cluster_.node_names()) cluster_.PowerLoss(node);
+    for (const std::string& node : cluster_.node_names()) cluster_.Restart(node);
+    cluster_.world().RunFor(std::chrono::seconds(1));
+    ASSERT_TRUE(cluster_.RunUntilHealthy(kPatience));
+  }
+
+  cluster::Cluster cluster_;
+  cluster::SecurityAdmin changes_{cluster_};
+};
+
+}  // namespace weir::route

@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a running route does when its topics, its owner and its records are not as they should be.
+// The scenarios in tests/scenario cover failures of processes, disks and networks.
+#include "storage/coordinator/coordinators.h"
+#include "tests/routing/routing_fixture.h"
+
+namespace weir::route {
+namespace {
+
+using std::chrono::minutes;
+using std::chrono::seconds;
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+TEST_F(RoutingTest, APausedRouteKeepsItsPositionThroughARestart) {
+  CreateRoute();
+  Produce({"1"});
+  AwaitCaughtUp();
+  Change("Routes/PauseRoute", Named<admin::v1::PauseRouteRequest>("routes/copies"));
+  Produce({"2", "3"});
+  RestartAllNodes();
+  AwaitRoute("copies", [](const auto& route) { return route.lag() >= 2; });
+  EXPECT_THAT(Read(), ElementsAre("1"));
+  Change("Routes/ResumeRoute", Named<admin::v1::ResumeRouteRequest>("routes/copies"));
+  EXPECT_EQ(AwaitCaughtUp().matched(), 3);
+  EXPECT_THAT(Read(), ElementsAre("1", "2", "3"));
+}
+
+TEST_F(RoutingTest, ANewReplicaKnowsWhatWasRoutedBeforeItsLogStart) {
+  EXPECT_THAT(AppendLateToNewReplica(), IsEmpty());
+  Produce({"3"});
+  AwaitCaughtUp();
+  EXPECT_THAT(Read(), ElementsAre("3"));
+}
+
+TEST_F(RoutingTest, ATargetRemembersAnIdleRouteBeyondExpiryAndRetention) {
+  Configure("cluster", {{"producer.id.expiration.ms", "1000"}});
+  Configure("topics/copies", {{"retention.ms", "1000"}});
+  CreateRoute();
+  Produce({"1"}, "key", /*age_ms=*/3'600'000);
+  AwaitCaughtUp();
+  const ProducerId producer = ProducersOfCopies().by_id().begin()->first;
+  for (int round = 0; round < 2; ++round) {
+    cluster_.world().RunFor(seconds(20));
+    AppendLate(producer);
+    ASSERT_THAT(Read(), IsEmpty());
+  }
+  RestartAllNodes();
+  AppendLate(producer);
+  EXPECT_THAT(Read(), IsEmpty());
+}
+
+TEST_F(RoutingTest, ADeletedRouteLeavesNothingBehind) {
+  Configure("cluster", {{"offsets.retention.check.interval.ms", "1000"}});
+  CreateRoute();
+  Produce({"1"});
+  AwaitCaughtUp();
+  const auto checkpoints = [this] {
+    const PartitionId id = FirstPartitionOf(metadata::kOffsetsTopic);
+    storage::StorageNode* node = cluster_.node(NameOf(RecordOf(metadata::kOffsetsTopic).leader));
+    return node->CoordinatorsOf(id)->FindGroups(id)->committed().route_checkpoints.size();
+  };
+  cluster_.world().RunFor(seconds(3));
+  EXPECT_EQ(checkpoints(), 1U);
+  Change("Routes/DeleteRoute", Named<admin::v1::DeleteRouteRequest>("routes/copies"));
+  EXPECT_TRUE(ProducersOfCopies().has_routes());
+  EXPECT_TRUE(
+      cluster_.world().RunUntil([this] { return !ProducersOfCopies().has_routes(); }, minutes(2)));
+  EXPECT_EQ(checkpoints(), 0U);
+
+  CreateRoute();
+  AwaitCaughtUp();
+  EXPECT_THAT(Read(), ElementsAre("1", "1"));
+}
+
+TEST_F(RoutingTest, WaitsForAMissingTargetAndGoesOnInItsSuccessor) {
+  CreateRoute();
+  Produce({"1"});
+  AwaitCaughtUp();
+  DeleteTopic("copies");
+  Produce({"2"});
+  AwaitStuck("the target topic copies does not exist");
+  CreateTopic("copies");
+  AwaitCaughtUp();
+  EXPECT_THAT(Read(), ElementsAre("2"));
+}
+
+TEST_F(RoutingTest, ReadsARecreatedSourceFromItsStart) {
+  CreateRoute();
+  Produce({"1", "2"});
+  AwaitCaughtUp();
+  DeleteTopic("events");
+  AwaitStuck("events");
+  CreateTopic("events");
+  Produce({"3"});
+  AwaitCaughtUp();
+  EXPECT_THAT(Read(), ElementsAre("1", "2", "3"));
+}
+
+TEST_F(RoutingTest, CountsWhatWasDeletedBeforeItWasRead) {
+  CreateRoute();
+  AwaitCaughtUp();
+  Change("Routes/PauseRoute", Named<admin::v1::PauseRouteRequest>("routes/copies"));
+  Produce({"1", "2"});
+  Trim("events");
+  Produce({"3"});
+  Change("Routes/ResumeRoute", Named<admin::v1::ResumeRouteRequest>("routes/copies"));
+  EXPECT_EQ(AwaitCaughtUp().ShortDebugString(), "matched: 1 expired: 2");
+  EXPECT_THAT(Read(), ElementsAre("3"));
+}
+
+TEST_F(RoutingTest, SkipsAndCountsWhatATargetRefusesForGood) {
+  Configure("topics/copies", {{"cleanup.policy", "compact"}, {"max.message.bytes", "1000"}});
+  Produce({"1", std::string(2000, 'x'), "2"});
+  Produce({"without a key"}, std::nullopt);
+  Produce({"3"});
+  CreateRoute();
+  EXPECT_EQ(AwaitCaughtUp().ShortDebugString(), "matched: 5 rejected: 2");
+  EXPECT_THAT(Read(), ElementsAre("1", "2", "3"));
+}
+
+TEST_F(RoutingTest, WaitsWhileATargetRefusesATimestamp) {
+  Configure("topics/copies", {{"message.timestamp.before.max.ms", "60000"}});
+  CreateRoute();
+  Produce({"old"}, "key", /*age_ms=*/3'600'000);
+  AwaitStuck("message.timestamp.before.max.ms");
+  Configure("topics/copies", {{"message.timestamp.before.max.ms", "86400000"}});
+  AwaitCaughtUp();
+  EXPECT_THAT(Read(), ElementsAre("old"));
+}
+
+// Each has more waiting than the node's whole budget for routes.
+TEST_F(RoutingTest, StuckRoutesLeaveTheMemoryToOthers) {
+  Produce(Values(200, std::string(1000, 'x')), "key", /*age_ms=*/3'600'000);
+  for (const char* target : {"a", "b"}) {
+    CreateTopic(target, {{"message.timestamp.before.max.ms", "60000"}});
+    CreateRoute(target);
+    AwaitStuck("timestamp", target);
+  }
+  CreateRoute();
+  EXPECT_EQ(AwaitCaughtUp().matched(), 200);
+}
+
+TEST_F(RoutingTest, GoesOnWithoutItsCoordinator) {
+  CreateRoute();
+  AwaitCaughtUp();
+  Configure("topics/events", {{"min.insync.replicas", "1"}});
+  Configure("topics/copies", {{"min.insync.replicas", "1"}});
+  Configure("topics/__consumer_offsets", {{"min.insync.replicas", "3"}});
+  NodeId other(1);
+  while (other == RecordOf("events").leader) ++other;
+  cluster_.Kill(NameOf(other));
+  for (const char* value : {"1", "2"}) {
+    cluster_.world().RunFor(seconds(5));
+    Produce({value});
+  }
+  AwaitCaughtUp();
+  EXPECT_THAT(Read(), ElementsAre("1", "2"));
+}
+
+class SecuredRoutingTest : public RoutingTest {
+ protected:
+  SecuredRoutingTest() : RoutingTest({.controllers = 1, .security = cluster::SecuredSettings()}) {}
+
+  void SetUp() override {
+    RoutingTest::SetUp();
+    ASSERT_TRUE(changes_.CreateUser("alice"));
+    ASSERT_TRUE(changes_.AddAcls({read_, write_}));
+    const auto credentials = cluster::PasswordCredentials("alice", cluster::PasswordOf("alice"));
+    const host::Host host = cluster_.AddClient("alice", credentials).host();
+    client::Routing routing(host, cluster_.bootstrap());
+    client::Admin alice(host, routing);
+    Call<admin::v1::CreateRouteResponse>(alice, "Routes/CreateRoute", RouteTo("copies"));
+    ASSERT_TRUE(changes_.AwaitNodes());
+    Produce({"1"});
+    AwaitCaughtUp();
+  }
+
+  const security::Acl read_ =
+      cluster::Allow("User:alice", security::Operation::kRead, security::Resource::Topic("events"));
+  const security::Acl write_ = cluster::Allow("User:alice", security::Operation::kWrite,
+                                              security::Resource::Topic("copies"));
+};
+
+TEST_F(SecuredRoutingTest, WaitsWhileItsOwnerLacksARight) {
+  ASSERT_TRUE(changes_.RemoveAcls({read_, write_}));
+  Produce({"2"});
+  AwaitStuck("its owner User:alice needs READ on topic events");
+  ASSERT_TRUE(changes_.AddAcls({read_}));
+  AwaitStuck("its owner User:alice needs WRITE on topic copies");
+  EXPECT_THAT(Read(), ElementsAre("1"));
+  ASSERT_TRUE(changes_.AddAcls({write_}));
+  AwaitCaughtUp();
+  EXPECT_THAT(Read(), ElementsAre("1", "2"));
+}
+
+TEST_F(SecuredRoutingTest, DoesNotRunAsALaterUserOfItsOwnersName) {
+  ASSERT_TRUE(changes_.DeleteUser("alice"));
+  ASSERT_TRUE(changes_.CreateUser("alice"));
+  Produce({"2"});
+  AwaitStuck("its owner User:alice was deleted");
+  EXPECT_THAT(Read(), ElementsAre("1"));
+}
+
+}  // namespace
+}  // namespace weir::route
