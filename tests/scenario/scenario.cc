@@ -60,6 +60,7 @@ Verdict Scenario::Run() {
     if (everything_) Wrong(everything_->findings());
     if (pipeline_) Wrong(pipeline_->stage().findings);
     if (queue_) Wrong(queue_->findings());
+    if (route_) Wrong(route_->findings());
     if (folds_) Wrong(folds_->findings());
     if (tenancy_) std::ranges::copy(tenancy_->findings(), std::back_inserter(verdict_.wrong));
     if (!verdict_.wrong.empty()) verdict_.wrong.back().words += "   (at: " + line + ")";
@@ -80,6 +81,11 @@ Verdict Scenario::Run() {
     verdict_.sent += queue_->sent();
     verdict_.acknowledged += queue_->confirmed();
   }
+  if (route_) {
+    verdict_.sent += route_->sent();
+    verdict_.acknowledged += route_->committed();
+  }
+  route_.reset();
   queue_.reset();
   tenancy_.reset();
   pipeline_.reset();
@@ -112,6 +118,7 @@ void Scenario::Do(const Words& words) {
   if (verb == "transact") return Transact(words);
   if (verb == "group") return AddGroup(words);
   if (verb == "queue") return AddQueue(words);
+  if (verb == "route") return AddRoute(words);
   if (verb == "tenants") return AddTenants(words);
   if (verb == "administer") return Administer();
   if (verb == "replace" && words.at(1) == "voters") return ReplaceVoters(words);
@@ -342,6 +349,24 @@ void Scenario::AddQueue(const Words& words) {
   if (!folds_) folds_ = std::make_unique<checker::Folds>(*cluster_);
 }
 
+void Scenario::AddRoute(const Words& words) {
+  CHECK(!route_ && words.at(4) == "into") << "a scenario has one route: route r reads s into a b c";
+  const Settings settings = DrawSettings(words, shape_);
+  workload::RouteShape shape{.name = words.at(1),
+                             .source = words.at(3),
+                             .targets = {words.at(5), words.at(6), words.at(7)}};
+  shape.rate = NumberOr(settings, "rate", shape.rate);
+  shape.transactors = NumberOr(settings, "transactors", shape.transactors);
+  if (settings.contains("operator")) shape.operator_pause = ParseDuration(settings.at("operator"));
+  judged_elsewhere_.insert(shape.source);
+  for (const std::string& target : shape.targets) {
+    judged_elsewhere_.insert(target);
+    if (topics_.at(target)["cleanup.policy"] == "compact") shape.compacted.insert(target);
+  }
+  route_ = std::make_unique<workload::RoutedEvents>(*cluster_, std::move(shape));
+  if (!folds_) folds_ = std::make_unique<checker::Folds>(*cluster_);
+}
+
 void Scenario::AddTenants(const Words& words) {
   Settings settings = DrawSettings(words, shape_);
   settings.try_emplace("every", "200ms");
@@ -404,6 +429,7 @@ void Scenario::EndProducing() {
   if (moving_) moving_->End();
   if (pipeline_) pipeline_->End();
   if (queue_) queue_->End();
+  if (route_) route_->End();
   if (tenancy_) tenancy_->End();
   for (auto& [topic, producing] : producing_) producing->End();
   if (bursting_) bursting_->End();
@@ -486,6 +512,7 @@ void Scenario::ExpectAll() {
 void Scenario::ExpectOfWorkloads() {
   if (pipeline_) pipeline_->Drain(std::chrono::seconds(20));
   if (queue_) queue_->Drain(std::chrono::seconds(30));
+  if (route_) route_->Drain(std::chrono::seconds(30));
   if (tenancy_) JudgeTenants();
   if (!replacing_.empty() &&
       std::ranges::all_of(replacing_, [](const auto& each) { return each->changed() == 0; })) {

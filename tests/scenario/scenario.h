@@ -37,6 +37,10 @@
 //
 //   queue workers reads jobs clients=3 share.delivery.count.limit=2..5
 //
+// A route with its writers, and an operator who pauses it and adds partitions to its targets:
+//
+//   route sorter reads events into large common broken rate=50 transactors=1 operator=1s
+//
 // A cluster with security=certificates or security=sasl enforces ACLs, and its processes know each
 // other by certificates. With the first, all clients are a super user by their certificate. With
 // the second, Kafka's port takes passwords, which only tenants have (tests/workload/tenants):
@@ -73,6 +77,7 @@
 #include "tests/workload/queues/queue.h"
 #include "tests/workload/recreating.h"
 #include "tests/workload/replacing_voters.h"
+#include "tests/workload/routes/routed_events.h"
 #include "tests/workload/tenants/tenancy.h"
 
 namespace weir::scenario {
@@ -123,6 +128,7 @@ class Scenario {
   void AddGroup(const Words& words);
   void GiveToPipeline(const std::string& topic);
   void AddQueue(const Words& words);
+  void AddRoute(const Words& words);
   void AddTenants(const Words& words);
   void JudgeTenants();
   void Administer();
@@ -163,6 +169,7 @@ class Scenario {
   std::unique_ptr<workload::Moving> moving_;
   std::unique_ptr<workload::Pipeline> pipeline_;
   std::unique_ptr<workload::Queue> queue_;
+  std::unique_ptr<workload::RoutedEvents> route_;
   std::unique_ptr<checker::Folds> folds_;
   std::unique_ptr<workload::Tenancy> tenancy_;
   int voters_ = 3;
