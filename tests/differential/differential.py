@@ -35,11 +35,14 @@ secured_clusters = importlib.import_module("secured_clusters")
 SETTINGS = [
     "auto.create.topics.enable=false",
     "group.initial.rebalance.delay.ms=0",
+    "group.streams.initial.rebalance.delay.ms=0",
     "offsets.topic.num.partitions=3",
     "transaction.state.log.num.partitions=3",
 ]
 KAFKA_SETTINGS = [
     "group.share.assignment.interval.ms=0",
+    "group.streams.assignment.interval.ms=0",
+    "group.streams.assignor.offload.enable=false",
     "share.coordinator.state.topic.num.partitions=3",
     "share.coordinator.state.topic.replication.factor=1",
     "share.coordinator.state.topic.min.isr=1",
@@ -98,7 +101,10 @@ def intended_differences(is_secured):
 def compare(case, seed, user, brokers, settle_s):
     """The APIs that were asked, and {"case/API/label/field": what each answered}."""
     kafka, weir = brokers
-    versions = {api: sorted(own & kafka.versions[api]) for api, own in weir.versions.items()}
+    # Without a plug-in Kafka serves the telemetry APIs, but does not list them.
+    versions = {
+        api: sorted(own & kafka.versions.get(api, own)) for api, own in weir.versions.items()
+    }
     prefix = f"d{time.time_ns():x}-"
     left, right = (Transcript(broker, versions, prefix, seed, settle_s, user) for broker in brokers)
     with concurrent.futures.ThreadPoolExecutor() as pool:
@@ -179,7 +185,8 @@ def main():
     default_bin = Path(os.environ.get("WEIR_BIN", ROOT / "bazel-bin"))
     parser.add_argument("--bin", type=Path, default=default_bin, help="Weir's programs")
     options = parser.parse_args()
-    for area in ("record", "admin", "group", "share_group", "share_session", "transaction"):
+    groups = ("group", "share_group", "share_session", "streams_group")
+    for area in ("record", "admin", *groups, "telemetry", "transaction"):
         importlib.import_module(f"{area}_cases")
     with contextlib.ExitStack() as stack:
         return run(options, start(stack, options))
