@@ -46,6 +46,8 @@ import security_tools
 import share_group_tools
 import share_steps
 import steps
+import streams_group_steps
+import telemetry_steps
 import tools
 import transaction_steps
 from secured import SecuredWeir
@@ -60,6 +62,7 @@ STEPS_AT_ONCE = 4
 KAFKA_SETTINGS = [
     "auto.create.topics.enable=false", *group.SETTINGS,
     "group.consumer.min.heartbeat.interval.ms=1", "group.consumer.min.session.timeout.ms=1",
+    "group.streams.min.heartbeat.interval.ms=1", "group.streams.min.session.timeout.ms=1",
     # It is sooner over a kill.
     "broker.session.timeout.ms=3000", "broker.heartbeat.interval.ms=500",
     "offsets.topic.num.partitions=6", "transaction.state.log.num.partitions=6",
@@ -175,12 +178,15 @@ class Trial:
         on = tools.Tools(self.jars, self.cluster.kafka_bootstrap, "tools", self.folder)
         ended = self.judge("tools", list(tools.STEPS), lambda step: tools.STEPS[step](on))
         staged = coordinator_tools.STEPS | share_group_tools.STEPS
+        staged |= streams_group_steps.TOOL_STEPS | telemetry_steps.STEPS
         staged |= security_tools.STEPS if self.options.secure else {}
         return ended | self.try_staged("tools", staged | share_steps.TOOL_STEPS, at_once=2)
 
     def try_applications(self) -> dict[str, str]:
-        programs.of_maven("connect")
-        return self.try_staged("applications", application_steps.STEPS, at_once=2)
+        staged = application_steps.STEPS | streams_group_steps.APPLICATION_STEPS
+        if any(re.search(self.options.steps, step) for step in staged if "Streams" not in step):
+            programs.of_maven("connect")
+        return self.try_staged("applications", staged, at_once=2)
 
     def stop(self) -> None:
         try:

@@ -22,39 +22,53 @@ LINES = [f"line {i}" for i in range(40)]
 WORDS = ["water", "falls", "over", "the", "weir"]
 
 
-def count_words(on: Stage) -> None:
+class WordCounts:
     """Lines come all the time. Each word's counts are 1, 2, 3 and so on, whatever is killed."""
-    topic = on.create(partitions=3)
-    on.witness.ask("open_reader", topic=on.create("-counts"), offsets={0: 0})
-    command = [*programs.of_java("applications/WordCount.java", programs.of_maven("streams")),
-               on.servers, topic, str(on.folder / "state")]
-    lines = 0
-    counts: list[Record] = []
 
-    def go_on() -> int:
-        nonlocal lines
-        on.write(topic, [record(" ".join(WORDS), partition=lines % 3)])
-        lines += 1
-        counts.extend(on.witness.ask("poll"))
-        return len(counts) // len(WORDS)
+    def __init__(self, on: Stage) -> None:
+        self.on = on
+        self.topic = on.create(partitions=3)
+        on.witness.ask("open_reader", topic=on.create("-counts"), offsets={0: 0})
+        self.lines = 0
+        self.counts: list[Record] = []
 
-    def await_progress() -> None:
-        goal = lines + 10
-        await_that(True, "new lines are counted", lambda: go_on() >= goal, STARTS_WITHIN_S)
+    def start(self, name: str, *settings: str, state: str = "") -> subprocess.Popen[bytes]:
+        program = programs.of_java("applications/WordCount.java", programs.of_maven("streams"))
+        folder = str(self.on.folder / (state or name))
+        return self.on.start(name, [*program, self.on.servers, self.topic, folder, *settings])
 
-    first = on.start("first", command)
-    await_progress()
+    def go_on(self) -> int:
+        self.on.write(self.topic, [record(" ".join(WORDS), partition=self.lines % 3)])
+        self.lines += 1
+        self.counts.extend(self.on.witness.ask("poll"))
+        return len(self.counts) // len(WORDS)
+
+    def await_progress(self) -> None:
+        goal = self.lines + 10
+        await_that(True, "new lines are counted", lambda: self.go_on() >= goal, STARTS_WITHIN_S)
+
+    def expect_exactly_once(self) -> None:
+        on, lines, counts = self.on, self.lines, self.counts
+        await_that(lines, "lines committed", lambda: sum(on.committed()))
+        counts += read(on.witness, lines * len(WORDS) - len(counts))
+        counts += [each for _ in range(10) for each in on.witness.ask("poll")]
+        for word in WORDS:
+            expect([*range(1, lines + 1)],
+                   [int(each["value"]) for each in counts if each["key"] == word],
+                   f"counts of {word}")
+
+
+def count_words(on: Stage) -> None:
+    counts = WordCounts(on)
+    settings = "session.timeout.ms=6000", "heartbeat.interval.ms=300"
+    first = counts.start("first", *settings, state="state")
+    counts.await_progress()
     with on.without_coordinator(clusters.Coordinator.GROUP):
-        await_progress()
+        counts.await_progress()
         first.kill()
-    on.start("second", command)
-    await_progress()
-    await_that(lines, "lines committed", lambda: sum(on.committed()))
-    counts += read(on.witness, lines * len(WORDS) - len(counts))
-    counts += [each for _ in range(10) for each in on.witness.ask("poll")]
-    for word in WORDS:
-        expect([*range(1, lines + 1)],
-               [int(each["value"]) for each in counts if each["key"] == word], f"counts of {word}")
+    counts.start("second", *settings, state="state")
+    counts.await_progress()
+    counts.expect_exactly_once()
 
 
 def start_connect(on: Stage, main: str, settings: dict[str, object],

@@ -18,6 +18,7 @@ ENDS_WITHIN_S = 90
 MAINS = {
     "kafka-acls": "AclCommand",
     "kafka-broker-api-versions": "BrokerApiVersionsCommand",
+    "kafka-client-metrics": "ClientMetricsCommand",
     "kafka-cluster": "ClusterTool",
     "kafka-configs": "ConfigCommand",
     "kafka-console-consumer": "consumer.ConsoleConsumer",
@@ -36,6 +37,7 @@ MAINS = {
     "kafka-producer-perf-test": "ProducerPerformance",
     "kafka-reassign-partitions": "reassign.ReassignPartitionsCommand",
     "kafka-share-groups": "consumer.group.ShareGroupCommand",
+    "kafka-streams-groups": "streams.StreamsGroupCommand",
     "kafka-topics": "TopicCommand",
     "kafka-transactions": "TransactionsCommand",
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Kafka Streams counts the words of topic NAME into NAME-counts, exactly once.
-// Arguments: servers, NAME, a folder for its state.
+// Arguments: servers, NAME, a folder for its state, and further settings as KEY=VALUE.
 import java.io.FileReader;
 import java.io.IOException;
 import java.util.List;
@@ -30,10 +30,11 @@ public final class WordCount {
         "replication.factor", 3,
         // Without a cache every count is written, so that one too many or too few shows.
         "statestore.cache.max.bytes", 0,
-        "session.timeout.ms", 6000,
-        "heartbeat.interval.ms", 300,
         "default.key.serde", Serdes.StringSerde.class,
         "default.value.serde", Serdes.StringSerde.class));
+    for (String setting : List.of(arguments).subList(3, arguments.length)) {
+      settings.put(setting.split("=")[0], setting.split("=")[1]);
+    }
     if (System.getenv("LOGIN_PROPERTIES") != null) {
       settings.load(new FileReader(System.getenv("LOGIN_PROPERTIES")));
     }
