@@ -84,6 +84,7 @@ const std::vector<std::string>& PureFolders() {
       "controller/decide",
       "controller/raft",
       "storage/compaction/core",
+      "storage/kafka/telemetry",
       "storage/kafka/wire",
       "storage/queues/core",
       "storage/replica",
@@ -95,6 +96,7 @@ const std::vector<std::string>& PureFolders() {
       "storage/coordinator/core",
       "storage/coordinator/group",
       "storage/coordinator/share",
+      "storage/coordinator/streams",
       "storage/coordinator/txn",
   };
   return kPure;
