@@ -20,6 +20,7 @@
 #include "storage/metrics/series.h"
 #include "storage/partition/proto_ids.h"
 #include "storage/queues/queue_service.h"
+#include "storage/route/shard_routes.h"
 
 namespace weir::storage {
 namespace {
@@ -70,6 +71,7 @@ ShardReading ReadTotals(const Shard& shard) {
   out.throttled = shard.security().quotas.counts();
   out.taken = {shard.records()->append_bytes(), shard.kept_records()->read_bytes(),
                shard.clients()->request_bytes()};
+  out.routes = shard.routes()->Readings();
   out.scrubbed_bytes = shard.scrubber()->bytes();
   out.mended_bytes = shard.healer()->mended_bytes();
   for (const auto& directory : shard.directories()) {
@@ -202,6 +204,7 @@ host::Task<telemetry::Reading> Scrape(host::Host host, std::vector<Shard*> shard
     metrics::PutTopics(sheet, *node, detail);
     metrics::PutCoordinators(sheet, *node, detail);
     metrics::PutQueues(sheet, queues);
+    metrics::PutRoutes(sheet, *node);
   };
 }
 

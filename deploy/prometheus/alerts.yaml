@@ -219,6 +219,21 @@ groups:
           summary: "Group {{ $labels.group }} is rebalancing repeatedly."
           runbook: docs/operations/alerts.md#weirgrouprebalancing
 
+      - alert: WeirRouteStuck
+        expr: max by (namespace, route) (weir_route_stuck_seconds) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Route {{ $labels.route }} cannot advance."
+          runbook: docs/operations/alerts.md#weirroutestuck
+
+      - alert: WeirRouteSkippingRecords
+        expr: sum by (namespace, route, reason) (increase(weir_route_skipped_records_total[10m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Route {{ $labels.route }} has not copied some records, which were {{ $labels.reason }}."
+          runbook: docs/operations/alerts.md#weirrouteskippingrecords
+
       - alert: WeirTransactionStuck
         expr: max by (namespace) (weir_transaction_oldest_seconds) > 900
         for: 5m

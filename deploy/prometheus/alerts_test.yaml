@@ -342,6 +342,29 @@ tests:
         eval_time: 87m
         exp_samples: [{labels: '{instance="n1", severity="critical", use="internal"}', value: 1}]
 
+  - name: WeirRouteStuck
+    interval: 1m
+    input_series:
+      - {series: 'weir_route_stuck_seconds{instance="n1", route="triage"}', values: 0x30}
+      - {series: 'weir_route_stuck_seconds{instance="n2", route="triage"}', values: 0 30 90 0x7 30+60x20}
+    alert_rule_test:
+      - {alertname: WeirRouteStuck, eval_time: 14m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirRouteStuck", alertstate="firing"})
+        eval_time: 18m
+        exp_samples: [{labels: '{route="triage", severity="warning"}', value: 1}]
+
+  - name: WeirRouteSkippingRecords
+    interval: 1m
+    input_series:
+      - {series: 'weir_route_skipped_records_total{route="triage", reason="rejected"}', values: 3x20 4x20}
+    alert_rule_test:
+      - {alertname: WeirRouteSkippingRecords, eval_time: 20m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirRouteSkippingRecords", alertstate="firing"})
+        eval_time: 22m
+        exp_samples: [{labels: '{reason="rejected", route="triage", severity="warning"}', value: 1}]
+
   - name: WeirAuditEventsDropped
     interval: 1m
     input_series:

@@ -14,6 +14,7 @@
 #include "storage/kafka/telemetry/telemetry_clients.h"
 #include "storage/metrics/lag.h"
 #include "storage/metrics/tally.h"
+#include "storage/route/route_reading.h"
 #include "storage/traffic/traffic.h"
 
 namespace weir::metrics {
@@ -48,6 +49,7 @@ struct ShardReading {
   // What is committed, of the coordinators that are active.
   std::vector<coordinator::group::State> groups;
   std::vector<coordinator::txn::State> transactions;
+  std::vector<route::RouteReading> routes;
   Rooms taken;
   uint64_t scrubbed_bytes = 0;
   uint64_t mended_bytes = 0;

@@ -17,6 +17,7 @@ using telemetry::Sheet;
 
 void PutNode(Sheet& sheet, const NodeReading& node);
 void PutClients(Sheet& sheet, const NodeReading& node);
+void PutRoutes(Sheet& sheet, const NodeReading& node);
 void PutTopics(Sheet& sheet, const NodeReading& node, Detail detail);
 void PutCoordinators(Sheet& sheet, const NodeReading& node, Detail detail);
 

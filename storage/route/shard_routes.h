@@ -13,18 +13,10 @@
 #include "common/access/authorization/access_control.h"
 #include "common/metadata/image.h"
 #include "storage/route/assignment.h"
-#include "storage/route/core/checkpoint.h"
 #include "storage/route/match_budget.h"
+#include "storage/route/route_reading.h"
 
 namespace weir::route {
-
-// What one shard knows of a route, for metrics.
-struct RouteReading {
-  std::string name;
-  Counts totals;
-  int64_t lag = 0;
-  Duration stuck_for{};
-};
 
 class ShardRoutes {
  public:

@@ -213,6 +213,9 @@ class Processes(unittest.TestCase):
         self.stage.run(
             "kcat", "-b", self.kafka, "-eG", "g", "-Xauto.offset.reset=earliest", "orders"
         )
+        self.stage.weir("topic", "create", "copies")
+        self.stage.weir("route", "create", "all", "--source", "orders", "--rule", "copies={}")
+        eventually(lambda: self.assertIn("weir_route_lag_records", get(self.node, "/metrics")[1]))
         self.push_client_metrics(1)
         eventually(lambda: self.assertIn("weir_clock_offset_seconds", series_of(self.node)))
         of_node = rows_of(self.node)

@@ -246,6 +246,23 @@ spec:
       for: 15m
       labels:
         severity: warning
+    - alert: WeirRouteStuck
+      annotations:
+        runbook: docs/operations/alerts.md#weirroutestuck
+        summary: Route {{ $labels.route }} cannot advance.
+      expr: max by (namespace, route) (weir_route_stuck_seconds) > 0
+      for: 5m
+      labels:
+        severity: warning
+    - alert: WeirRouteSkippingRecords
+      annotations:
+        runbook: docs/operations/alerts.md#weirrouteskippingrecords
+        summary: Route {{ $labels.route }} has not copied some records, which were {{
+          $labels.reason }}.
+      expr: sum by (namespace, route, reason) (increase(weir_route_skipped_records_total[10m]))
+        > 0
+      labels:
+        severity: warning
     - alert: WeirTransactionStuck
       annotations:
         runbook: docs/operations/alerts.md#weirtransactionstuck

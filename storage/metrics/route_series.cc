@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "storage/metrics/series.h"
+
+namespace weir::metrics {
+namespace {
+
+void PutRouteSums(Sheet& sheet, const route::RouteReading& route) {
+  sheet.Gauge("weir_route_lag_records",
+              "Offsets that a route has yet to copy, in the source partitions that it leads.",
+              route.lag, {{"route", route.name}});
+  for (const auto& [result, count] : {std::pair("matched", route.totals.matched()),
+                                      std::pair("unmatched", route.totals.unmatched()),
+                                      std::pair("invalid", route.totals.invalid())}) {
+    sheet.Counter("weir_route_records_total",
+                  "Source records that a route has handled: matched, unmatched, or invalid JSON.",
+                  count, {{"route", route.name}, {"result", result}});
+  }
+  for (const auto& [reason, count] : {std::pair("rejected", route.totals.rejected()),
+                                      std::pair("expired", route.totals.expired())}) {
+    sheet.Counter("weir_route_skipped_records_total",
+                  "Records that a route did not copy: rejected by a target, or expired unread.",
+                  count, {{"route", route.name}, {"reason", reason}});
+  }
+}
+
+}  // namespace
+
+void PutRoutes(Sheet& sheet, const NodeReading& node) {
+  std::map<std::string, Duration> stuck_for;
+  for (const ShardReading& shard : node.shards) {
+    for (const route::RouteReading& route : shard.routes) {
+      PutRouteSums(sheet, route);
+      stuck_for[route.name] = std::max(stuck_for[route.name], route.stuck_for);
+    }
+  }
+  for (const auto& [name, time] : stuck_for) {
+    sheet.Gauge("weir_route_stuck_seconds",
+                "How long a route has been unable to advance; 0 if it can, or is paused.", time,
+                {{"route", name}});
+  }
+}
+
+}  // namespace weir::metrics
