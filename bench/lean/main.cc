@@ -26,6 +26,7 @@ DEFINE_int64(bytes, 0, "With fill: stop after this many bytes instead of after -
 DEFINE_uint64(record_bytes, 1024, "The size of each value. With read: the size that was produced.");
 DEFINE_uint64(batch_bytes, 1 << 20, "With fill: the largest size of a batch before compression.");
 DEFINE_string(compression, "none", "none, with random values, or a codec, with JSON values.");
+DEFINE_bool(typed_events, false, "Each value is a JSON object with one of 100 types, for routes.");
 DEFINE_uint32(connections, 1, "Connections to each leader. Each uses all its partitions.");
 DEFINE_uint32(in_flight, 5, "With fill: requests in flight on each connection.");
 DEFINE_double(report_pauses_above, 0,
@@ -52,6 +53,12 @@ codec::Compression ChosenCompression() {
   CHECK(found != std::end(codec::kCompressions))
       << "--compression must be none, gzip, snappy, lz4 or zstd";
   return *found;
+}
+
+Values ChosenValues() {
+  if (FLAGS_typed_events) return {Values::Kind::kTypedEvent, FLAGS_record_bytes};
+  const bool is_compressed = ChosenCompression() != codec::Compression::kNone;
+  return {is_compressed ? Values::Kind::kJson : Values::Kind::kRandom, FLAGS_record_bytes};
 }
 
 void ReportPause(const Address& leader, SteadyClock::duration gap) {
@@ -143,7 +150,7 @@ void Measure() {
   CHECK(!FLAGS_bootstrap.empty() && !FLAGS_topic.empty()) << "--bootstrap and --topic are needed";
   CHECK(FLAGS_record_bytes > 0 && FLAGS_connections > 0 && FLAGS_in_flight > 0 && FLAGS_rate > 0)
       << "--record_bytes, --connections, --in_flight and --rate must be at least 1";
-  const PrebuiltBatch batch(FLAGS_record_bytes, FLAGS_mode == "fill" ? FLAGS_batch_bytes : 0,
+  const PrebuiltBatch batch(ChosenValues(), FLAGS_mode == "fill" ? FLAGS_batch_bytes : 0,
                             ChosenCompression());
   const std::vector<Route> routes =
       FindRoutes(Address::Parse(FLAGS_bootstrap.substr(0, FLAGS_bootstrap.find(','))), FLAGS_topic,

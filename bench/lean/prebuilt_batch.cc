@@ -6,8 +6,8 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <utility>
 
-#include "bench/lean/values.h"
 #include "common/records/batch.h"
 #include "common/records/batch_builder.h"
 
@@ -28,11 +28,9 @@ Bytes BuildBatch(Values values, size_t batch_bytes) {
 
 }  // namespace
 
-PrebuiltBatch::PrebuiltBatch(size_t record_bytes, size_t batch_bytes,
-                             codec::Compression compression) {
+PrebuiltBatch::PrebuiltBatch(Values values, size_t batch_bytes, codec::Compression compression) {
   const bool is_compressed = compression != codec::Compression::kNone;
-  const auto kind = is_compressed ? Values::Kind::kJson : Values::Kind::kRandom;
-  bytes_ = BuildBatch(Values(kind, record_bytes), batch_bytes);
+  bytes_ = BuildBatch(std::move(values), batch_bytes);
   records::BatchHeader header = records::ParseHeader(bytes()).value();
   records_ = header.count;
   if (is_compressed) {

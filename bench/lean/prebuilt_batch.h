@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "bench/lean/values.h"
 #include "common/base/bytes.h"
 #include "common/codec/compression.h"
 
@@ -15,7 +16,7 @@ namespace weir::bench {
 class PrebuiltBatch {
  public:
   // With as many records as fit into `batch_bytes` before compression, and at least one.
-  PrebuiltBatch(size_t record_bytes, size_t batch_bytes, codec::Compression compression);
+  PrebuiltBatch(Values values, size_t batch_bytes, codec::Compression compression);
   ~PrebuiltBatch();
   PrebuiltBatch(const PrebuiltBatch&) = delete;
   PrebuiltBatch& operator=(const PrebuiltBatch&) = delete;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "bench/lean/values.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <array>
 #include <cstdint>
@@ -31,12 +33,26 @@ std::string JsonEvent(std::mt19937_64& random) {
   return event.str();
 }
 
+std::string TypedEvent(std::mt19937_64& random, size_t bytes) {
+  std::string event = R"({"type":"type-)" + std::to_string(random() % 100) + "\",";
+  event += JsonEvent(random).substr(1);
+  event.back() = ',';
+  event += R"("note":")";
+  CHECK_LE(event.size() + 2, bytes) << "a typed event needs 256 bytes";
+  event.resize(bytes - 2, 'x');
+  return event + "\"}";
+}
+
 }  // namespace
 
 Values::Values(Kind kind, size_t value_bytes) : value_bytes_(value_bytes) {
   std::mt19937_64 random(1);
   while (pool_.size() < std::max(kPoolBytes, value_bytes)) {
-    pool_ += kind == Kind::kJson ? JsonEvent(random) : RandomBytes(random);
+    if (kind == Kind::kTypedEvent) {
+      pool_ += TypedEvent(random, value_bytes);
+    } else {
+      pool_ += kind == Kind::kJson ? JsonEvent(random) : RandomBytes(random);
+    }
   }
 }
 

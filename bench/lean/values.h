@@ -14,6 +14,8 @@ class Values {
     kRandom,
     // JSON events with random fields, which zstd compresses to about a fifth.
     kJson,
+    // Each value is one such event, with a "type" of "type-0" to "type-99", padded to its size.
+    kTypedEvent,
   };
 
   Values(Kind kind, size_t value_bytes);
