@@ -4,6 +4,7 @@ import { Groups } from "../pages/groups/Groups";
 import { Nodes } from "../pages/nodes/NodePage";
 import { Quorum } from "../pages/nodes/Quorum";
 import { Overview } from "../pages/overview/Overview";
+import { Queues } from "../pages/queues/Queues";
 import { Routes } from "../pages/routes/Routes";
 import { Security } from "../pages/security/Security";
 import { Topics } from "../pages/topics/TopicPage";
@@ -21,6 +22,7 @@ export const ROUTES: Route[] = [
   { id: "overview", label: "Overview", View: Overview },
   { id: "topics", label: "Topics", View: Topics },
   { id: "groups", label: "Consumer groups", View: Groups },
+  { id: "queues", label: "Queues", View: Queues },
   { id: "routes", label: "Routes", View: Routes },
   { id: "transactions", label: "Transactions", View: Transactions },
   { id: "nodes", label: "Nodes", View: Nodes },

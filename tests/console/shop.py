@@ -46,6 +46,13 @@ SETUP = """
     weir route create order-triage --source orders \
         --rule 'orders.paid={"value": {"status": ["paid"], "currency": ["EUR", "GBP"]}}' \
         --rule 'orders.large={"value": {"total": [{"numeric": [">", 300]}]}}'
+    weir topic create dlq.mailers --config errors.deadletterqueue.group.enable=true
+    weir config set --group mailers errors.deadletterqueue.topic.name=dlq.mailers \
+        share.auto.offset.reset=earliest weir.share.retry.delay.ms=3600000
+    seq 12 | weir produce notifications.email
+    weir queue receive mailers --topic notifications.email --follow -n 3 --reject
+    weir queue receive mailers -n 4 --release
+    weir queue receive label-printers --topic shipments
     weir acl allow alice write,read topic:orders
     weir role create analysts alice bob
     weir acl allow Role:analysts read topic:clickstream 'group:analytics-*'

@@ -25,18 +25,35 @@ export function Lag({ lag }: { lag: string }): JSX.Element {
   return <span className={lag === "0" ? "muted" : undefined}>{count(lag)}</span>;
 }
 
-function TopicLinks({ group }: { group: GroupStatistics }): JSX.Element {
-  const more = group.topic_count - TOPICS_SHOWN;
+// `total` also counts the topics that are not given.
+export function TopicLinks(props: { topics: string[]; total?: number }): JSX.Element {
+  const { topics, total = topics.length } = props;
+  const more = total - TOPICS_SHOWN;
   return (
     <span className="topic-links">
-      {group.topics.slice(0, TOPICS_SHOWN).map((topic) => (
+      {topics.slice(0, TOPICS_SHOWN).map((topic) => (
         <a key={topic} href={href(["topics", topic])}>
           {topic}
         </a>
       ))}
       {more > 0 && <span className="muted">and {count(more)} more</span>}
-      {group.topic_count === 0 && NONE}
+      {total === 0 && NONE}
     </span>
+  );
+}
+
+export function MissingCoordinators(props: {
+  noun: string;
+  unavailable: number;
+}): JSX.Element | null {
+  if (props.unavailable === 0) return null;
+  return (
+    <div className="group-notice">
+      <Notice tone="warning">
+        Some {props.noun} may be missing: {plural(props.unavailable, "coordinator")} did not
+        respond.
+      </Notice>
+    </div>
   );
 }
 
@@ -51,7 +68,10 @@ const COLUMNS: Column<GroupStatistics>[] = [
     ),
   },
   { title: "State", sortBy: "state", cell: (group) => <GroupState state={group.state} /> },
-  { title: "Topics", cell: (group) => <TopicLinks group={group} /> },
+  {
+    title: "Topics",
+    cell: (group) => <TopicLinks topics={group.topics} total={group.topic_count} />,
+  },
   {
     title: "Members",
     sortBy: "member_count",
@@ -74,13 +94,7 @@ export function GroupTable({ filter, empty }: GroupTableProps): JSX.Element {
     <Loaded query={groups}>
       {({ groups: rows, total_size: total, unavailable_coordinator_count: unavailable }) => (
         <>
-          {unavailable > 0 && (
-            <div className="group-notice">
-              <Notice tone="warning">
-                Some groups may be missing: {plural(unavailable, "coordinator")} did not respond.
-              </Notice>
-            </div>
-          )}
+          <MissingCoordinators noun="groups" unavailable={unavailable} />
           <Table
             label="Consumer groups"
             columns={columns}

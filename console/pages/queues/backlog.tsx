@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// The figures that a queue and each of its partitions have.
+import type { Backlog } from "weir-api";
+
+import { NONE, duration } from "../../text/format";
+import type { Column } from "../../ui/Table";
+import { Lag } from "../groups/GroupTable";
+
+const EMPTY: Backlog = {
+  depth: "0",
+  in_flight: "0",
+  delayed: "0",
+  oldest_age_ms: "0",
+  dead_letter_count: "0",
+  awaiting_dead_letter: "0",
+  dead_letter_error: "",
+  bad_header_count: "0",
+  bad_header_error: "",
+};
+
+export function backlogOf(owner: { backlog?: Backlog }): Backlog {
+  return owner.backlog ?? EMPTY;
+}
+
+export function oldestAge({ depth, oldest_age_ms: age }: Backlog): string {
+  if (age === "-1") return "Unknown";
+  return depth === "0" ? NONE : duration(age);
+}
+
+export function backlogColumns<T extends { backlog?: Backlog }>(): Column<T>[] {
+  const figure = (title: string, field: keyof Backlog): Column<T> => ({
+    title,
+    isNumeric: true,
+    cell: (row) => <Lag lag={backlogOf(row)[field]} />,
+  });
+  return [
+    figure("Depth", "depth"),
+    figure("In flight", "in_flight"),
+    figure("Delayed", "delayed"),
+    { title: "Oldest", isNumeric: true, cell: (row) => oldestAge(backlogOf(row)) },
+    figure("Dead letters", "dead_letter_count"),
+  ];
+}
