@@ -106,6 +106,8 @@ constexpr auto kKafkaNames = std::to_array<KafkaName>({
     {"weir", "brokers", "weir node"},
     {"weir", "consumer-group", "weir group"},
     {"weir", "consumer-groups", "weir group"},
+    {"weir", "share-groups", "weir queue"},
+    {"weir", "console-share-consumer", "weir queue receive"},
     {"weir", "console-consumer", "weir consume"},
     {"weir", "console-producer", "weir produce"},
     {"weir", "delete-records", "weir records delete"},

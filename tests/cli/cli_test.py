@@ -18,6 +18,7 @@ import yaml
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from tests.cli.case import Case
 from tests.cli.person import CTRL_C, Person
+from tests.cli.queue_cases import Queues  # noqa: F401
 from tests.cli.route_cases import Routes  # noqa: F401
 from tests.cli.security_cases import CredentialsAlone, WithSecureCluster  # noqa: F401
 from tests.stage.stage import PROGRAMS, ROOT, Stage, built, eventually
