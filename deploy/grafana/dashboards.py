@@ -248,6 +248,29 @@ GROUP = [
     ],
 ]
 
+QUEUE = [
+    [
+        stat("Depth", "sum(weir_queue_depth_records)"),
+        stat("Oldest record", "max(weir_queue_oldest_record_age_seconds)", "s"),
+        stat("Members", "max(weir_queue_members)"),
+        trouble("Topics with failing dead letters", "sum(weir_queue_dead_letters_failing)"),
+    ],
+    [
+        graph(
+            "Depth, by topic",
+            "short",
+            by("topic", "weir_queue_depth_records"),
+            "Unfinished records, including those in flight and the delayed ones.",
+        ),
+        graph("Oldest record", "s", by("topic", "weir_queue_oldest_record_age_seconds", "max")),
+    ],
+    [
+        graph("In flight", "short", by("topic", "weir_queue_in_flight_records")),
+        graph("Delayed", "short", by("topic", "weir_queue_delayed_records")),
+        graph("Dead letters", "ops", by("topic", rate("weir_queue_dead_letters_total"))),
+    ],
+]
+
 QUORUM = [
     [
         stat(
@@ -306,6 +329,7 @@ def files() -> dict[str, str]:
         dashboard("node", NODE, instance='weir_build_info{program="storage"}'),
         dashboard("topic", TOPIC, topic="weir_log_size_bytes"),
         dashboard("group", GROUP, group="weir_group_members"),
+        dashboard("queue", QUEUE, group="weir_queue_members"),
         dashboard("quorum", QUORUM),
     ]
     return {

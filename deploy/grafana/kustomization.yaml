@@ -10,5 +10,6 @@ configMapGenerator:
       - weir-group.json=group.json
       - weir-node.json=node.json
       - weir-overview.json=overview.json
+      - weir-queue.json=queue.json
       - weir-quorum.json=quorum.json
       - weir-topic.json=topic.json

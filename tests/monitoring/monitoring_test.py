@@ -114,6 +114,14 @@ class Watched:
         }.items():
             self.await_values(f"sum({series})", each * PARTITIONS)
 
+    def a_queue_without_consumers_has_a_depth(self) -> None:
+        run = self.stage.run
+        run("weir", "config", "set", "--group=workers", "share.auto.offset.reset=earliest")
+        run("weir", "topic", "create", "jobs", "--partitions=1", "--replicas=3")
+        run("weir", "produce", "jobs", given="job\n" * (1 + UNREAD))
+        run("weir", "queue", "receive", "workers", "--topic=jobs", "--follow", "--count=1")
+        self.await_values('weir_queue_depth_records{group="workers", topic="jobs"}', UNREAD)
+
     def promtool_finds_no_fault_of_ours(self) -> None:
         for address in self.controllers + self.nodes:
             for parameters in ({}, {"partitions": "true"}):
@@ -148,7 +156,8 @@ class Watched:
         chosen = {"instance": self.nodes[leader - 1], "topic": "orders", "group": "billing"}
         for server in self.servers:
             for dashboard in shipped.dashboards():
-                eventually(partial(expect_panels, server, dashboard, chosen))
+                own = {"group": "workers"} if dashboard["uid"] == "weir-queue" else {}
+                eventually(partial(expect_panels, server, dashboard, chosen | own))
             for rule in shipped.rules():
                 eventually(partial(expect_rule_has_data, server, rule))
 
@@ -168,6 +177,7 @@ def main() -> None:
         for claim in (
             cluster.an_idle_node_has_few_series,
             cluster.totals_and_lag_are_what_clients_did,
+            cluster.a_queue_without_consumers_has_a_depth,
             cluster.promtool_finds_no_fault_of_ours,
             cluster.no_alert_fires_while_all_is_well,
             cluster.a_killed_node_raises_its_alerts_and_changes_no_lag,
