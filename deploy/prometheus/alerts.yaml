@@ -234,6 +234,24 @@ groups:
           summary: "Route {{ $labels.route }} has not copied some records, which were {{ $labels.reason }}."
           runbook: docs/operations/alerts.md#weirrouteskippingrecords
 
+      - alert: WeirQueueRecordsOld
+        expr: |-
+          max by (namespace, group, topic) (weir_queue_oldest_record_age_seconds) > 3600
+          and max by (namespace, group, topic) (weir_queue_depth_records - weir_queue_delayed_records) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Queue {{ $labels.group }} has a record in {{ $labels.topic }} that is {{ $value | humanizeDuration }} old."
+          runbook: docs/operations/alerts.md#weirqueuerecordsold
+
+      - alert: WeirQueueDeadLettersFailing
+        expr: max by (namespace, group, topic) (weir_queue_dead_letters_failing) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Queue {{ $labels.group }} cannot write its dead letters of {{ $labels.topic }}."
+          runbook: docs/operations/alerts.md#weirqueuedeadlettersfailing
+
       - alert: WeirTransactionStuck
         expr: max by (namespace) (weir_transaction_oldest_seconds) > 900
         for: 5m

@@ -305,6 +305,33 @@ tests:
         eval_time: 45m
         exp_samples: [{labels: '{group="g", severity="warning"}', value: 1}]
 
+  - name: WeirQueueRecordsOld
+    interval: 1m
+    input_series:
+      - {series: 'weir_queue_oldest_record_age_seconds{group="q", topic="t"}', values: 0+60x90}
+      - {series: 'weir_queue_depth_records{group="q", topic="t"}', values: 5x90}
+      - {series: 'weir_queue_delayed_records{group="q", topic="t"}', values: 1x90}
+      - {series: 'weir_queue_oldest_record_age_seconds{group="only-delayed", topic="t"}', values: 9000+60x90}
+      - {series: 'weir_queue_depth_records{group="only-delayed", topic="t"}', values: 5x90}
+      - {series: 'weir_queue_delayed_records{group="only-delayed", topic="t"}', values: 5x90}
+    alert_rule_test:
+      - {alertname: WeirQueueRecordsOld, eval_time: 75m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirQueueRecordsOld", alertstate="firing"})
+        eval_time: 76m
+        exp_samples: [{labels: '{group="q", topic="t", severity="warning"}', value: 1}]
+
+  - name: WeirQueueDeadLettersFailing
+    interval: 1m
+    input_series:
+      - {series: 'weir_queue_dead_letters_failing{group="q", topic="t"}', values: 1 0x8 1x60}
+    alert_rule_test:
+      - {alertname: WeirQueueDeadLettersFailing, eval_time: 14m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirQueueDeadLettersFailing", alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: '{group="q", topic="t", severity="warning"}', value: 1}]
+
   - name: WeirLastStableOffsetStuck
     interval: 1m
     input_series:

@@ -263,6 +263,26 @@ spec:
         > 0
       labels:
         severity: warning
+    - alert: WeirQueueRecordsOld
+      annotations:
+        runbook: docs/operations/alerts.md#weirqueuerecordsold
+        summary: Queue {{ $labels.group }} has a record in {{ $labels.topic }} that
+          is {{ $value | humanizeDuration }} old.
+      expr: |-
+        max by (namespace, group, topic) (weir_queue_oldest_record_age_seconds) > 3600
+        and max by (namespace, group, topic) (weir_queue_depth_records - weir_queue_delayed_records) > 0
+      for: 15m
+      labels:
+        severity: warning
+    - alert: WeirQueueDeadLettersFailing
+      annotations:
+        runbook: docs/operations/alerts.md#weirqueuedeadlettersfailing
+        summary: Queue {{ $labels.group }} cannot write its dead letters of {{ $labels.topic
+          }}.
+      expr: max by (namespace, group, topic) (weir_queue_dead_letters_failing) > 0
+      for: 5m
+      labels:
+        severity: warning
     - alert: WeirTransactionStuck
       annotations:
         runbook: docs/operations/alerts.md#weirtransactionstuck
