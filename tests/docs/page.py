@@ -13,7 +13,7 @@ from markdown_it import MarkdownIt
 from tests.stage.stage import ROOT
 
 RUN = {"sh", "console", "python"}
-SHOWN = {"text", "yaml", "json", "ini", "promql"}
+SHOWN = {"text", "yaml", "json", "ini", "promql", "java"}
 BLOCK_MARKS = {"test-varies", "test-exit", "test-background", "test-file", "tested-by", "untested"}
 MARK = re.compile(r"<!--\s*((?:un)?test[\w-]*):?(.*?)-->", re.DOTALL)
 COMMAND = re.compile(
