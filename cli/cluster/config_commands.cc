@@ -121,7 +121,7 @@ void AddVerb(CLI::App* noun, const Verb& verb, Invocation& invocation, ConfigCom
   auto* topic = added->add_option("-t,--topic", options->topic,
                                   "This topic's settings; default: the cluster's");
   auto* node = added->add_option("--node", options->node, "This node's settings")->excludes(topic);
-  auto* group = added->add_option("--group", options->group, "This consumer group's settings")
+  auto* group = added->add_option("--group", options->group, "This group's or queue's settings")
                     ->excludes(topic, node);
   added
       ->add_option("--client-metrics", options->subscription,
