@@ -51,8 +51,7 @@ std::map<std::string, const MethodDescriptor*> Declared() {
         log::v1::LocateRequest::descriptor()->file(), node::v1::FromNode::descriptor()->file(),
         node::v1::FromFollower::descriptor()->file(), raft::v1::Message::descriptor()->file(),
         node::v1::HealthReport::descriptor()->file(), admin::v1::Acl::descriptor()->file(),
-        node::v1::ShareWriter::descriptor()->file(),
-        node::v1::RouteCounts::descriptor()->file(),
+        node::v1::ShareWriter::descriptor()->file(), node::v1::RouteCounts::descriptor()->file(),
         node::v1::ChangeRouteRequest::descriptor()->file(),
         node::v1::TokenResponse::descriptor()->file()}) {
     for (int s = 0; s < file->service_count(); ++s) {
