@@ -3,6 +3,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -41,6 +42,7 @@ void PartitionRouter::Review() {
     loaded_.reset();
   }
   if (!pipeline_) return;
+  if (pipeline_->has_diverged()) RestartAfterLoss(pipeline_->position());
   if (UpdateLayouts(checkpoint_, status_.targets, source->log()->end())) {
     durability_ = Durability::kUnsent;
   }
@@ -59,19 +61,35 @@ void PartitionRouter::TakeOverFrom(const Versioned& loaded, partition::Partition
   if (version_ == 0 || !codec::ParseMessage(loaded.progress(), &checkpoint_)) {
     checkpoint_.Clear();
     checkpoint_.set_position(start_.value());
+    checkpoint_.set_leader_epoch(assignment_.epoch.value());
   }
-  const auto writer_end = source.offsets().EndOf(LeaderEpoch(checkpoint_.leader_epoch()));
+  const auto writer = source.offsets().EndOf(LeaderEpoch(checkpoint_.leader_epoch()));
   // A later leader has written it, and this node will soon hear that it does not lead.
-  if (!writer_end || !*writer_end) return;
-  if (!TakeOver(checkpoint_, assignment_.epoch, (*writer_end)->end, start_)) {
-    LOG(WARNING) << assignment_.Name() << " goes back to offset " << checkpoint_.position()
-                 << ", because the source has lost records that were routed";
-  }
-  durability_ = Durability::kUnsent;
+  if (!writer || !*writer) return;
+  const Offset writer_end = (*writer)->end;
+  checkpoint_.set_leader_epoch(assignment_.epoch.value());
   counts_ = checkpoint_.counts();
-  pipeline_ = std::make_unique<Pipeline>(
-      assignment_, ProducerOf(assignment_.route_created_in, assignment_.source, checkpoint_),
-      Offset(checkpoint_.position()), [this](const Counts& counts) { Progressed(counts); });
+  if (Offset(checkpoint_.position()) > std::max(writer_end, start_)) {
+    return RestartAfterLoss(writer_end);
+  }
+  CreatePipeline(writer_end);
+}
+
+void PartitionRouter::CreatePipeline(Offset earlier_end) {
+  durability_ = Durability::kUnsent;
+  Outbox outbox(ProducerOf(assignment_.route_created_in, assignment_.source, checkpoint_),
+                Offset(checkpoint_.position()), earlier_end);
+  pipeline_ = std::make_unique<Pipeline>(assignment_, std::move(outbox),
+                                         [this](const Counts& counts) { Progressed(counts); });
+}
+
+// A deposed leader gets here too when it meets its successor's batches. It cannot store the
+// checkpoint, so it sends nothing more.
+void PartitionRouter::RestartAfterLoss(Offset position) {
+  LOG(WARNING) << assignment_.Name() << " starts again at offset " << position
+               << ": records were routed that this leader's log does not have";
+  StartGeneration(checkpoint_, position);
+  CreatePipeline(position);
 }
 
 void PartitionRouter::Save(Pipeline& pipeline) {

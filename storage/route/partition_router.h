@@ -45,6 +45,8 @@ class PartitionRouter {
   enum class Durability : uint8_t { kUnsent, kSent, kStored };
 
   void TakeOverFrom(const Versioned& loaded, partition::Partition& source);
+  void CreatePipeline(Offset earlier_end);
+  void RestartAfterLoss(Offset position);
   void Save(Pipeline& pipeline);
   void Saved(const Versioned& proposed, Versioned stored);
   void Progressed(const Counts& counts);

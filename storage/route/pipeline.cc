@@ -41,12 +41,12 @@ Answer<AppendRoutedResponse> ResponseIn(const host::CallStatus& status, const Pi
 
 }  // namespace
 
-Pipeline::Pipeline(const Assignment& assignment, ProducerId producer, Offset position,
+Pipeline::Pipeline(const Assignment& assignment, Outbox outbox,
                    std::function<void(const Counts&)> progressed)
     : assignment_(assignment),
       progressed_(std::move(progressed)),
-      outbox_(producer, position),
-      reported_(position),
+      outbox_(std::move(outbox)),
+      reported_(outbox_.position()),
       retry_timer_(assignment.shard.host.strand, [this] { Advance(); }),
       advance_soon_(assignment.shard.host.strand, [this] { Advance(); }) {}
 
@@ -214,13 +214,17 @@ void Pipeline::HandleResponse(const std::vector<PartitionId>& targets,
               (response ? response->results(i).error_message() : response.error().message);
   }
   ReportProgress();
+  if (has_diverged_) {
+    Stop();
+    return progressed_({});
+  }
   if (failure) Fail(std::move(*failure));
 }
 
 bool Pipeline::HandleResult(const PartitionId& target, const AppendResult& result) {
   const auto code = static_cast<ErrorCode>(result.error_code());
   if (code == ErrorCode::kNone && result.has_source_end()) {
-    outbox_.AlreadyServed(target, Offset(result.source_end()));
+    has_diverged_ |= !outbox_.AlreadyServed(target, Offset(result.source_end()));
     return true;
   }
   if (code == ErrorCode::kNone) {

@@ -28,8 +28,9 @@ class Pipeline {
     Checkpoint checkpoint;
   };
 
-  // `assignment` outlives it. `progressed` gets what has been counted since its last call.
-  Pipeline(const Assignment& assignment, ProducerId producer, Offset position,
+  // `assignment` outlives it. `progressed` gets what has been counted since its last call, and is
+  // also called when it has diverged.
+  Pipeline(const Assignment& assignment, Outbox outbox,
            std::function<void(const Counts&)> progressed);
 
   void Start(Routing routing);
@@ -37,6 +38,8 @@ class Pipeline {
   void Stop();
 
   bool is_running() const { return routing_ != nullptr; }
+  // A target has records from offsets that the source has since used again. It has stopped.
+  bool has_diverged() const { return has_diverged_; }
   Offset position() const { return outbox_.position(); }
   int64_t Lag() const;
   std::optional<Obstacle> obstacle() const { return retries_.Lasting(assignment_.Now()); }
@@ -66,6 +69,7 @@ class Pipeline {
   const std::function<void(const Counts&)> progressed_;
   Outbox outbox_;
   Offset reported_;
+  bool has_diverged_ = false;
   // Null while it is stopped.
   std::shared_ptr<const Routing> routing_;
   // Present from waiting for records until they are in the outbox. Resetting it abandons the read.

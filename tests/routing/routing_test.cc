@@ -97,6 +97,23 @@ TEST_F(RoutingTest, ReadsARecreatedSourceFromItsStart) {
   EXPECT_THAT(Read(), ElementsAre("1", "2", "3"));
 }
 
+// The loss shows in the checkpoint if that was written in time, and in the target otherwise.
+TEST_F(RoutingTest, RoutesNewRecordsAtOffsetsThatTheSourceHasLost) {
+  for (const int seconds_until_loss : {0, 3}) {
+    DeleteTopic("events");
+    CreateTopic("events", {{"weir.durability", "cache"}}, /*replicas=*/1);
+    if (seconds_until_loss == 0) CreateRoute();
+    Produce(Values(20, std::string(1000, 'x')));
+    AwaitCaughtUp();
+    cluster_.world().RunFor(seconds(seconds_until_loss));
+    RestartAllNodes();
+    ASSERT_THAT(Read("events"), IsEmpty());
+    Produce({"new"});
+    AwaitCaughtUp();
+    EXPECT_EQ(Read().back(), "new");
+  }
+}
+
 TEST_F(RoutingTest, CountsWhatWasDeletedBeforeItWasRead) {
   CreateRoute();
   AwaitCaughtUp();

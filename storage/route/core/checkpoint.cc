@@ -53,14 +53,9 @@ Offset StartOffset(const metadata::Route& route, const PartitionId& source) {
   return route.start_offsets[index];
 }
 
-bool TakeOver(Checkpoint& checkpoint, LeaderEpoch epoch, Offset writer_end, Offset start) {
-  checkpoint.set_leader_epoch(epoch.value());
-  if (Offset(checkpoint.position()) <= std::max(writer_end, start)) return true;
-  // Only an unclean election does this. Targets would take the new records at these offsets for
-  // duplicates, so they come from another producer.
-  checkpoint.set_position(writer_end.value());
+void StartGeneration(Checkpoint& checkpoint, Offset position) {
+  checkpoint.set_position(position.value());
   checkpoint.set_generation(checkpoint.generation() + 1);
-  return false;
 }
 
 ProducerId ProducerOf(LogIndex route_created_in, const PartitionId& source,

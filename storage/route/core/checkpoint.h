@@ -27,9 +27,9 @@ void AddCounts(const Counts& more, Counts& sum);
 // Where the route begins in this partition.
 Offset StartOffset(const metadata::Route& route, const PartitionId& source);
 
-// Makes `checkpoint` that of the leader of `epoch`. In that leader's log, the epoch of the
-// checkpoint's writer ends at `writer_end`. Returns false if the source has lost routed records.
-bool TakeOver(Checkpoint& checkpoint, LeaderEpoch epoch, Offset writer_end, Offset start);
+// For a source that has lost routed records. Targets would take the new records at those offsets
+// for duplicates, so they come from another producer.
+void StartGeneration(Checkpoint& checkpoint, Offset position);
 
 ProducerId ProducerOf(LogIndex route_created_in, const PartitionId& source,
                       const Checkpoint& checkpoint);

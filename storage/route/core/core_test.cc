@@ -87,7 +87,7 @@ class RouteCore : public testing::Test {
   const PartitionId ab_{TopicNumbered(2), PartitionIndex(0)};
   const PartitionId broken_{TopicNumbered(3), PartitionIndex(0)};
   Checkpoint checkpoint_;
-  Outbox outbox_{records::RouteProducer(LogIndex(7), 0), Offset(0)};
+  Outbox outbox_{records::RouteProducer(LogIndex(7), 0), Offset(0), /*earlier_end=*/Offset(5)};
 };
 
 TEST_F(RouteCore, SelectsARecordOnceForEachTarget) {
@@ -161,11 +161,11 @@ TEST_F(RouteCore, ChangesItsProducerOnlyWhenOffsetsAreUsedAgain) {
   const PartitionId source{TopicNumbered(8), PartitionIndex(0)};
   const ProducerId first = ProducerOf(LogIndex(7), source, checkpoint_);
   SetPosition(checkpoint_, Offset(50), {});
-  EXPECT_TRUE(TakeOver(checkpoint_, LeaderEpoch(1), Offset(50), Offset(0)));
+  checkpoint_.set_leader_epoch(1);
   EXPECT_EQ(ProducerOf(LogIndex(7), source, checkpoint_), first);
   EXPECT_NE(ProducerOf(LogIndex(7), {TopicNumbered(9), source.index}, checkpoint_), first);
 
-  EXPECT_FALSE(TakeOver(checkpoint_, LeaderEpoch(2), Offset(30), Offset(0)));
+  StartGeneration(checkpoint_, Offset(30));
   EXPECT_EQ(checkpoint_.position(), 30);
   EXPECT_NE(ProducerOf(LogIndex(7), source, checkpoint_), first);
 }
@@ -227,11 +227,23 @@ TEST_F(RouteCore, AdvancesAndCountsOnlyWhatEveryTargetHasCommitted) {
 TEST_F(RouteCore, SkipsWhatATargetHasAlready) {
   outbox_.Add(SelectFrom(BatchAt(0, "bbb")));
   outbox_.TakeBatch(ab_);
-  outbox_.AlreadyServed(ab_, Offset(2));
+  ASSERT_TRUE(outbox_.AlreadyServed(ab_, Offset(2)));
   EXPECT_EQ(records::ParseHeader(outbox_.TakeBatch(ab_).view())->base_offset, Offset(2));
-  outbox_.AlreadyServed(ab_, Offset(5));
+  ASSERT_TRUE(outbox_.AlreadyServed(ab_, Offset(5)));
   outbox_.Add(SelectFrom(BatchAt(3, "bbb")));
   EXPECT_EQ(RecordsIn(outbox_.TakeBatch(ab_)).size(), 1U);
+}
+
+TEST_F(RouteCore, SkipsNothingForRecordsThatNoLeaderOfThisLogHasSent) {
+  outbox_.Add(SelectFrom(BatchAt(0, "bbbbbbb")));
+  outbox_.TakeBatch(ab_);
+  EXPECT_FALSE(outbox_.AlreadyServed(ab_, Offset(7)));
+  EXPECT_EQ(outbox_.position(), Offset(0));
+  outbox_.TakeBatch(ab_);
+  outbox_.Failed(ab_);
+  outbox_.TakeBatch(ab_);
+  EXPECT_TRUE(outbox_.AlreadyServed(ab_, Offset(7)));
+  EXPECT_EQ(outbox_.position(), Offset(7));
 }
 
 TEST_F(RouteCore, KeepsABatchInFlightAcrossARewind) {

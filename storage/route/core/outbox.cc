@@ -121,16 +121,21 @@ void Outbox::Appended(const PartitionId& target) {
   Serve(queue, EndFlight(queue).source_end);
 }
 
-void Outbox::AlreadyServed(const PartitionId& target, Offset source_end) {
+bool Outbox::AlreadyServed(const PartitionId& target, Offset source_end) {
   Queue& queue = queues_.at(target);
   const InFlight sent = EndFlight(queue);
+  if (source_end > std::max(earlier_end_, queue.attempted)) return false;
   if (PLANTED_BUG("route: a batch that overlaps is dropped whole")) {
     source_end = std::max(source_end, sent.source_end);
   }
   Serve(queue, source_end);
+  return true;
 }
 
-void Outbox::Failed(const PartitionId& target) { EndFlight(queues_.at(target)); }
+void Outbox::Failed(const PartitionId& target) {
+  Queue& queue = queues_.at(target);
+  queue.attempted = std::max(queue.attempted, EndFlight(queue).source_end);
+}
 
 std::optional<Offset> Outbox::Refused(const PartitionId& target, std::span<const int32_t> invalid) {
   Queue& queue = queues_.at(target);
@@ -189,7 +194,8 @@ void Outbox::Advance() {
   }
   std::erase_if(queues_, [this](const auto& entry) {
     const Queue& queue = entry.second;
-    return queue.records.empty() && !queue.in_flight && queue.served <= position_;
+    return queue.records.empty() && !queue.in_flight &&
+           std::max(queue.served, queue.attempted) <= position_;
   });
 }
 

@@ -26,7 +26,9 @@ class Outbox {
   // Below the default of max.message.bytes. Only a single record makes a larger batch.
   static constexpr size_t kBatchBytesMax = 1'000'000;
 
-  Outbox(ProducerId producer, Offset position) : producer_(producer), position_(position) {}
+  // No earlier leader has read beyond `earlier_end`, unless the source has lost records.
+  Outbox(ProducerId producer, Offset position, Offset earlier_end)
+      : producer_(producer), earlier_end_(earlier_end), position_(position) {}
 
   // All source records below it are committed in their targets, or rejected.
   Offset position() const { return position_; }
@@ -49,8 +51,9 @@ class Outbox {
   Bytes TakeBatch(const PartitionId& target);
 
   void Appended(const PartitionId& target);
-  // Nothing was appended: the target has all its records below `source_end`.
-  void AlreadyServed(const PartitionId& target, Offset source_end);
+  // Nothing was appended: the target has all its records below `source_end`. False, and nothing
+  // is dropped, if those were other records than the source has at these offsets.
+  [[nodiscard]] bool AlreadyServed(const PartitionId& target, Offset source_end);
   // The batch may have been appended or not. Its records are sent again.
   void Failed(const PartitionId& target);
   // The target will never take the records with these indexes in the batch, which ascend. Without
@@ -75,6 +78,8 @@ class Outbox {
     // Invariant: in source order, and none is below `served`.
     std::deque<SelectedRecord> records;
     Offset served;
+    // The highest source end of a batch that failed, and may have been appended nevertheless.
+    Offset attempted;
     std::optional<InFlight> in_flight;
   };
 
@@ -83,6 +88,7 @@ class Outbox {
   void Advance();
 
   ProducerId producer_;
+  Offset earlier_end_;
   Offset position_;
   Counts counts_;
   std::deque<Pending> pending_;
