@@ -9,6 +9,9 @@
 namespace weir::pattern {
 namespace {
 
+constexpr size_t kBytesPerStep = 16;
+constexpr size_t kStepsPerAddress = 16;
+
 char LowerAscii(char letter) {
   return letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
 }
@@ -23,7 +26,8 @@ enum class FieldResult { kAbsent, kMatches, kDiffers };
 // Applies `matches` to each value of the member `name` that is an object, or to each that is not.
 template <class Predicate>
 FieldResult TestField(const JsonValue& object, std::string_view name, bool wants_object,
-                      const Predicate& matches) {
+                      StepBudget& budget, const Predicate& matches) {
+  if (!budget.Spend(1)) return FieldResult::kDiffers;
   FieldResult result = FieldResult::kAbsent;
   auto test = [&](const JsonValue& element) {
     if ((element.kind == JsonValue::Kind::kObject) != wants_object) return false;
@@ -31,26 +35,29 @@ FieldResult TestField(const JsonValue& object, std::string_view name, bool wants
     return matches(element);
   };
   for (const JsonValue& member : object) {
+    budget.Spend(1 + std::min(name.size(), member.name.size()) / kBytesPerStep);
     if (member.name != name) continue;
     if (member.kind == JsonValue::Kind::kInvalid) return FieldResult::kDiffers;
+    if (member.kind == JsonValue::Kind::kArray) budget.Spend(member.descendants);
     if (AnyElement(member, test)) return FieldResult::kMatches;
   }
   return result;
 }
 
-bool Holds(const Pattern::Leaf& leaf, const JsonValue& object) {
-  const FieldResult result = TestField(
-      object, leaf.name, false, [&](const JsonValue& each) { return leaf.values.Contains(each); });
+bool Holds(const Pattern::Leaf& leaf, const JsonValue& object, StepBudget& budget) {
+  const FieldResult result =
+      TestField(object, leaf.name, false, budget,
+                [&](const JsonValue& each) { return leaf.values.Contains(each, budget); });
   return result == FieldResult::kAbsent ? leaf.accepts_absence : result == FieldResult::kMatches;
 }
 
-bool Holds(const Pattern::Nested& nested, const JsonValue& object) {
-  const FieldResult result = TestField(object, nested.name, true, [&](const JsonValue& each) {
-    return nested.pattern.Matches(each);
-  });
+bool Holds(const Pattern::Nested& nested, const JsonValue& object, StepBudget& budget) {
+  const FieldResult result =
+      TestField(object, nested.name, true, budget,
+                [&](const JsonValue& each) { return nested.pattern.Matches(each, budget); });
   if (result != FieldResult::kAbsent) return result == FieldResult::kMatches;
   // The fields of a missing object are missing too, which {"exists": false} accepts.
-  return nested.pattern.Matches({.kind = JsonValue::Kind::kObject});
+  return nested.pattern.Matches({.kind = JsonValue::Kind::kObject}, budget);
 }
 
 }  // namespace
@@ -77,24 +84,33 @@ bool Glob::Matches(std::string_view text) const {
   return true;
 }
 
-bool ValueSet::Contains(const JsonValue& value) const {
-  using std::ranges::any_of;
-  if (std::ranges::binary_search(literals, ScalarOf(value), {}, &Literal::scalar)) return true;
-  if (value.kind == JsonValue::Kind::kString) {
-    if (any_of(globs, [&](const Glob& glob) { return glob.Matches(value.text); })) return true;
-    if (any_of(networks, [&](const auto& each) { return IsInNetwork(value.text, each); })) {
-      return true;
-    }
-  } else if (value.kind == JsonValue::Kind::kNumber) {
-    if (any_of(ranges, [&](const auto& range) { return range.Contains(value.number); }))
-      return true;
-  }
-  return any_of(complements, [&](const ValueSet& each) { return !each.Contains(value); });
+size_t Glob::StepsFor(std::string_view text) const {
+  const size_t ends = std::min(text.size(), pieces.front().size() + pieces.back().size());
+  return pieces.size() + (pieces.size() > 2 ? text.size() : ends) / kBytesPerStep;
 }
 
-bool Pattern::Matches(const JsonValue& object) const {
-  auto holds = [&](const auto& test) { return Holds(test, object); };
-  auto matches = [&](const Pattern& each) { return each.Matches(object); };
+bool ValueSet::Contains(const JsonValue& value, StepBudget& budget) const {
+  using std::ranges::any_of;
+  if (!budget.Spend(1 + ranges.size() + complements.size())) return false;
+  auto fits_glob = [&](const Glob& glob) {
+    return budget.Spend(glob.StepsFor(value.text)) && glob.Matches(value.text);
+  };
+  auto is_in_network = [&](const security::HostPattern& network) {
+    return budget.Spend(kStepsPerAddress + value.text.size() / kBytesPerStep) &&
+           IsInNetwork(value.text, network);
+  };
+  auto is_in_range = [&](const NumericRange& range) { return range.Contains(value.number); };
+  auto is_outside = [&](const ValueSet& excluded) { return !excluded.Contains(value, budget); };
+  const bool is_string = value.kind == JsonValue::Kind::kString;
+  return std::ranges::binary_search(literals, ScalarOf(value), {}, &Literal::scalar) ||
+         (is_string && (any_of(globs, fits_glob) || any_of(networks, is_in_network))) ||
+         (value.kind == JsonValue::Kind::kNumber && any_of(ranges, is_in_range)) ||
+         any_of(complements, is_outside);
+}
+
+bool Pattern::Matches(const JsonValue& object, StepBudget& budget) const {
+  auto holds = [&](const auto& test) { return Holds(test, object, budget); };
+  auto matches = [&](const Pattern& each) { return each.Matches(object, budget); };
   return std::ranges::all_of(leaves, holds) && std::ranges::all_of(nested, holds) &&
          (alternatives.empty() || std::ranges::any_of(alternatives, matches));
 }

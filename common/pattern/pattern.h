@@ -26,6 +26,20 @@ struct Literal {
   Scalar scalar() const { return {kind, number, text}; }
 };
 
+// Bounds the work for one event, which is at worst the product of its size and the patterns'. It
+// counts steps and not time, so every node reaches the same result.
+class StepBudget {
+ public:
+  static constexpr size_t kSteps = 10'000'000;
+
+  // False once it is exhausted. What a match returns is then meaningless.
+  bool Spend(size_t steps) { return (spent_ += steps) <= kSteps; }
+  bool is_exhausted() const { return spent_ > kSteps; }
+
+ private:
+  size_t spent_ = 0;
+};
+
 // Pieces of text with anything between them. A prefix is {"abc", ""}, and a suffix {"", "abc"}.
 struct Glob {
   // Invariant: not empty, and at most two if it ignores case.
@@ -33,6 +47,7 @@ struct Glob {
   bool ignores_case = false;
 
   bool Matches(std::string_view text) const;
+  size_t StepsFor(std::string_view text) const;
 };
 
 struct NumericRange {
@@ -57,7 +72,7 @@ struct ValueSet {
   // Each adds all values that it does not contain. An empty one is {"exists": true}.
   std::vector<ValueSet> complements;
 
-  bool Contains(const JsonValue& value) const;
+  bool Contains(const JsonValue& value, StepBudget& budget) const;
   bool has_only_literals() const {
     return globs.empty() && ranges.empty() && networks.empty() && complements.empty();
   }
@@ -77,7 +92,7 @@ struct Pattern {
   // From "$or". They are evaluated in place, so combinations of them are never enumerated.
   std::vector<Pattern> alternatives;
 
-  bool Matches(const JsonValue& object) const;
+  bool Matches(const JsonValue& object, StepBudget& budget) const;
   // Whether it tests the member with this name.
   bool Mentions(std::string_view name) const;
 };

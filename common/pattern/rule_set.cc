@@ -57,8 +57,10 @@ const Match& Matcher::Evaluate(const records::Record& record) {
   match_.is_invalid = !buffers_->event.Assign(record, compiled.reads_value);
   const JsonValue& event = buffers_->event.root();
   compiled.index.FindCandidates(event, buffers_->terms, match_.rules);
+  StepBudget budget;
   std::erase_if(match_.rules,
-                [&](uint32_t rule) { return !compiled.patterns[rule].Matches(event); });
+                [&](uint32_t rule) { return !compiled.patterns[rule].Matches(event, budget); });
+  if (budget.is_exhausted()) match_ = {.is_invalid = true};
   return match_;
 }
 

@@ -48,6 +48,7 @@ struct Match {
   std::vector<uint32_t> rules;
   // A pattern looks at the value, and the value is not JSON or exceeds the parser's limits. No
   // condition on the value holds then, but `rules` still lists what the key and headers match.
+  // A record that takes too many steps to match is invalid too, and matches no rule.
   bool is_invalid = false;
   bool operator==(const Match&) const = default;
 };

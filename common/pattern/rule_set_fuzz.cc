@@ -25,7 +25,9 @@ void Feed(std::string_view input) {
     CHECK(!rules.error().message.empty());
     return;
   }
-  const bool matches = pattern::ParsePattern(texts.front())->Matches(event.root());
+  pattern::StepBudget budget;
+  const bool matches = pattern::ParsePattern(texts.front())->Matches(event.root(), budget);
+  if (budget.is_exhausted()) return;
   CHECK_EQ(pattern::Matcher(*rules).Evaluate(record).rules.size(), matches ? 1u : 0u);
 }
 

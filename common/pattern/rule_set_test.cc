@@ -216,6 +216,16 @@ TEST(RuleSet, DoesNotEnumerateCombinationsOfAlternatives) {
   EXPECT_TRUE(Matches(pattern + "}}", {.value = value}));
 }
 
+TEST(RuleSet, GivesUpOnARecordThatTakesTooManySteps) {
+  std::string value = R"(["x")";
+  for (int i = 0; i < 20'000; ++i) value += R"(,"y")";
+  value += "]";
+  Texts patterns = {R"({"value": ["x"]})", R"({"value": [{"prefix": "z"}]})"};
+  EXPECT_EQ(Evaluate(patterns, {.value = value}), (Match{{0}, false}));
+  patterns.resize(kRulesMax, R"({"value": [{"prefix": "z"}]})");
+  EXPECT_EQ(Evaluate(patterns, {.value = value}), (Match{{}, true}));
+}
+
 // The few names and values make matches likely.
 class RandomJson {
  public:
@@ -278,7 +288,8 @@ TEST(RuleIndex, FindsWhatTryingEveryPatternFinds) {
       ASSERT_TRUE(event.Assign({.value = value}, true));
       Match expected;
       for (uint32_t rule = 0; rule < patterns.size(); ++rule) {
-        if (patterns[rule].Matches(event.root())) expected.rules.push_back(rule);
+        StepBudget budget;
+        if (patterns[rule].Matches(event.root(), budget)) expected.rules.push_back(rule);
       }
       ASSERT_EQ(matcher.Evaluate({.value = value}).rules, expected.rules)
           << "seed " << seed << ": " << value;
