@@ -72,7 +72,8 @@ Call<Response> ChangeExisting(RouteDirectory routes, host::Caller caller, Reques
                               const char* method, ChangeField field) {
   const auto name = RouteIn(request.name());
   if (!name) co_return std::unexpected(name.error());
-  co_await routes.CatchUp();
+  const auto caught_up = co_await routes.CatchUp();
+  if (!caught_up) co_return std::unexpected(caught_up.error());
   const auto route = routes.Find(caller, method, request.name());
   if (!route && route.error().code != ErrorCode::kResourceNotFound) {
     co_return std::unexpected(route.error());
@@ -100,7 +101,8 @@ Call<v1::CreateRouteResponse> CreateRoute(RouteDirectory routes, host::Caller ca
     co_return Refuse(ErrorCode::kPolicyViolation,
                      "a route would outlive the delegation token; log in as its owner instead");
   }
-  co_await routes.CatchUp();
+  const auto caught_up = co_await routes.CatchUp();
+  if (!caught_up) co_return std::unexpected(caught_up.error());
   metadata::Route route = RouteOf(*name, caller, request);
   // The controller explains a source that does not exist.
   const auto source = routes.gateway().Select("topics/" + request.source(), {});

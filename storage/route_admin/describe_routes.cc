@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -98,7 +99,7 @@ v1::ListRoutesResponse SelectPage(const RouteDirectory& routes, const host::Call
 
 Call<v1::GetRouteResponse> GetRoute(RouteDirectory routes, host::Caller caller,
                                     v1::GetRouteRequest request) {
-  co_await routes.CatchUp();
+  std::ignore = co_await routes.CatchUp();
   const auto found = routes.Find(caller, kGetMethod, request.name());
   if (!found) co_return std::unexpected(found.error());
   v1::GetRouteResponse response;
@@ -117,7 +118,7 @@ Call<v1::ListRoutesResponse> ListRoutes(RouteDirectory routes, host::Caller call
   if (request.page_size() < 0) {
     co_return Refuse(ErrorCode::kInvalidRequest, "page_size must be 0 to 1000");
   }
-  co_await routes.CatchUp();
+  std::ignore = co_await routes.CatchUp();
   if (routes.image().index == LogIndex(0)) {
     co_return Refuse(ErrorCode::kBrokerNotAvailable, "this node has no cluster metadata yet");
   }

@@ -19,12 +19,14 @@ Answer<std::string> RouteIn(const std::string& name) {
 
 RouteDirectory::RouteDirectory(Dependencies dependencies)
     : with_(std::move(dependencies)),
-      gateway_(with_.peers, with_.quotas, record_service::ConcurrencyLimit(kConcurrentTestsMax)) {}
+      gateway_(with_.peers, with_.quotas, record_service::ConcurrencyLimit(kConcurrentTestsMax)),
+      work_(std::make_shared<record_service::SerialWork>(gateway_.host().work)) {}
 
-host::Task<void> RouteDirectory::CatchUp() const {
+host::Task<Answer<void>> RouteDirectory::CatchUp() const {
   const auto index = co_await CallController("/weir.node.v1.RouteChanges/GetMetadataIndex", {});
-  if (!index || *index <= image().index) co_return;
-  [[maybe_unused]] const auto applied = co_await host::Await<Answer<void>>(
+  if (!index) co_return std::unexpected(index.error());
+  if (*index <= image().index) co_return Answer<void>();
+  co_return co_await host::Await<Answer<void>>(
       [&](auto done) { with_.catalog->Await(*index, std::move(done)); });
 }
 

@@ -3,6 +3,7 @@
 // borrow it.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -28,10 +29,11 @@ class RouteDirectory {
   const metadata::Image& image() const { return gateway_.image(); }
   coordinator::Peers* peers() const { return with_.peers; }
   access::AccessControl& access() const { return *with_.access; }
+  host::Work& work() const { return *work_; }
 
-  // Waits until this node knows the changes that were made through other nodes. If no controller
-  // responds, the call continues with what the node knows.
-  host::Task<void> CatchUp() const;
+  // Waits until this node knows the changes that were made through other nodes. If that fails, a
+  // call that only reads continues with what the node knows.
+  host::Task<Answer<void>> CatchUp() const;
 
   // `name` is "routes/{route}". A route that the caller may not see is not found. `action` is the
   // method, for the audit log.
@@ -46,6 +48,7 @@ class RouteDirectory {
 
   Dependencies with_;
   record_service::Gateway gateway_;
+  std::shared_ptr<record_service::SerialWork> work_;
 };
 
 inline bool IsOwner(const host::Caller& caller, const metadata::Route& route) {

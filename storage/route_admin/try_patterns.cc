@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -102,7 +103,7 @@ Call<v1::TestRouteResponse> TestRoute(RouteDirectory routes, host::Caller caller
   metadata::Route route;
   for (const auto& rule : request.rules()) route.rules.push_back({rule.pattern(), rule.target()});
   if (!request.name().empty()) {
-    co_await routes.CatchUp();
+    std::ignore = co_await routes.CatchUp();
     auto found = routes.Find(caller, kTestMethod, request.name());
     if (!found) co_return std::unexpected(found.error());
     route = *std::move(found);
@@ -125,19 +126,18 @@ Call<v1::TestRouteResponse> TestRoute(RouteDirectory routes, host::Caller caller
 
   const auto slot = routes.gateway().reads().Acquire();
   if (!slot) co_return std::unexpected(slot.error());
-  co_return co_await host::Computed(
-      routes.gateway().host().work, [&]() -> Answer<v1::TestRouteResponse> {
-        std::vector<std::string> patterns;
-        for (const metadata::RouteRule& rule : route.rules) {
-          patterns.push_back(rule.pattern);
-          response.add_targets(rule.target);
-        }
-        const auto rules = pattern::RuleSet::Compile(patterns);
-        if (!rules) return Refuse(ErrorCode::kInvalidRequest, rules.error().ToString());
-        response.set_invalid_target(route.invalid_target);
-        AddResults(*rules, records, response);
-        return std::move(response);
-      });
+  co_return co_await host::Computed(routes.work(), [&]() -> Answer<v1::TestRouteResponse> {
+    std::vector<std::string> patterns;
+    for (const metadata::RouteRule& rule : route.rules) {
+      patterns.push_back(rule.pattern);
+      response.add_targets(rule.target);
+    }
+    const auto rules = pattern::RuleSet::Compile(patterns);
+    if (!rules) return Refuse(ErrorCode::kInvalidRequest, rules.error().ToString());
+    response.set_invalid_target(route.invalid_target);
+    AddResults(*rules, records, response);
+    return std::move(response);
+  });
 }
 
 }  // namespace weir::route_admin
