@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <algorithm>
+#include <glog/logging.h>
+
 #include <map>
 #include <set>
 #include <utility>
@@ -114,6 +115,7 @@ class NodeFetcher {
       Acknowledgement& ack = delivery->acknowledgements.back();
       stage_.EndExchange(node_, delivery->partition, ack.exchange);
       const ErrorCode code = reply.ack_codes.at(delivery->partition);
+      Trace(*delivery, "acknowledged as ", static_cast<int>(ack.type), ": ", NameOf(code));
       if (code == ErrorCode::kNone) ack.outcome = Acknowledgement::Outcome::kConfirmed;
       if (code == ErrorCode::kInvalidRecordState) ack.outcome = Acknowledgement::Outcome::kRefused;
     }
@@ -146,6 +148,7 @@ class NodeFetcher {
                                      .fetch = fetches_.at(record.partition),
                                      .clock_skew = stage_.clock_skew()});
       work = DrawWork(history_.deliveries.back());
+      Trace(*work.delivery, "delivered");
     }
   }
 
@@ -163,6 +166,14 @@ class NodeFetcher {
       if (can_renew_ && !agent_.OneIn(3)) work.renew_at = agent_.now() + lock / 2;
     }
     return work;
+  }
+
+  void Trace(const ShareDelivery& delivery, const auto&... what) const {
+    if (!VLOG_IS_ON(1)) return;
+    ((LOG(INFO) << agent_.now() << ' ' << history_.topic << '/' << delivery.partition.index << '@'
+                << delivery.offset << " count " << delivery.count << " session " << delivery.session
+                << " node " << node_ << " epoch " << delivery.fetch.epoch_min << ' ')
+     << ... << what);
   }
 
   QueueStage& stage_;
