@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "common/metadata/internal_topics.h"
+#include "storage/kafka/schema/alter_share_group_offsets.h"
 #include "storage/kafka/schema/delete_topics.h"
 #include "storage/kafka/schema/find_coordinator.h"
 #include "storage/kafka/schema/incremental_alter_configs.h"
@@ -158,6 +159,7 @@ class SharePartitionsTest : public KafkaTest {
     cluster_.world().RunFor(seconds(15));
     node_ = LeaderOf("jobs", 0);
     cluster_.Restart(killed);
+    ASSERT_TRUE(cluster_.RunUntilHealthy(seconds(60)));
   }
 
   std::string node_;
@@ -269,7 +271,6 @@ TEST_F(SharePartitionsTest, KeepsADeadLetterThroughAFailoverUntilItsTopicTakesIt
   EXPECT_EQ(Fetch("a", seconds(5)), "0:2-2#1");
   EXPECT_EQ(Describe().at(0).awaiting_dead_letter, 2);
   EXPECT_TRUE(Describe().at(0).dead_letter_error.contains("errors.deadletterqueue.group.enable"));
-  ASSERT_TRUE(cluster_.RunUntilHealthy(seconds(60)));
   Set(kTopic, "dlq.jobs", "errors.deadletterqueue.group.enable", "true");
   cluster_.world().RunFor(seconds(1));
   EXPECT_EQ(EndOf("dlq.jobs"), 2);
@@ -299,6 +300,41 @@ TEST_F(SharePartitionsTest, PurgesDurablyAndUnloadsWhenIdle) {
   EXPECT_TRUE(Describe().empty());
   Produce(0, 1);
   EXPECT_EQ(Fetch("a"), "0:9-9#1");
+}
+
+TEST_F(SharePartitionsTest, LoadsAgainAfterAResetAndGoesNoFurtherThanTheLog) {
+  Produce(0, 3);
+  EXPECT_EQ(Fetch("a"), "0:0-2#1");
+  const auto reset = Ask<AlterShareGroupOffsetsApi>(Coordinator(), {group_, {{"jobs", {{0, 50}}}}});
+  ASSERT_EQ(reset.response.error_code, 0);
+  EXPECT_EQ(Ack("a", 0, 0, AckType::kRelease), "INVALID_RECORD_STATE");
+  EXPECT_EQ(Fetch("c"), "");
+  Produce(0, 1);
+  EXPECT_EQ(Fetch("c", seconds(1)), "0:3-3#1");
+}
+
+TEST_F(SharePartitionsTest, DeliversWhatReplacesTheRecordsThatAnUncleanElectionLost) {
+  ASSERT_TRUE(cluster_.CreateTopic(
+      "risky", 1, 2, {{"unclean.leader.election.enable", "true"}, {"min.insync.replicas", "1"}}));
+  ASSERT_TRUE(cluster_.RunUntilHealthy(seconds(30)));
+  led_ = {{TopicNamed("risky"), PartitionIndex(0)}};
+  const std::string first = node_ = LeaderOf("risky", 0);
+  const NodeId follower = image().partitions.Find(led_[0])->replicas.back().node;
+  const std::string second = "node-" + std::to_string(follower.value());
+  Produce(0, 2);
+  cluster_.Kill(second);
+  cluster_.world().RunFor(seconds(15));
+  Produce(0, 3);
+  EXPECT_EQ(Fetch("a"), "0:0-4#1");
+  EXPECT_EQ(Ack("a", 1, 4, AckType::kAccept), "NONE");
+  cluster_.Kill(first);
+  cluster_.Restart(second);
+  cluster_.world().RunFor(seconds(60));
+  node_ = LeaderOf("risky", 0);
+  ASSERT_EQ(node_, second);
+  Produce(0, 6);
+  EXPECT_EQ(Fetch("b", seconds(5)), "0:0-0#1 0:2-7#1");
+  cluster_.Restart(first);
 }
 
 TEST_F(SharePartitionsTest, EndsAWaitWhenItsTopicIsDeleted) {
