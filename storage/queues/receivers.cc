@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "common/base/excerpt.h"
+#include "common/base/planted_bug.h"
 #include "common/metadata/share_config.h"
 #include "proto/node/node_queues.pb.h"
 #include "storage/queues/calls.h"
@@ -85,7 +86,7 @@ class LeaderRace {
   }
 
   void ReturnRecords(NodeId leader, AcquireResponse late) {
-    if (late.records().empty()) return;
+    if (late.records().empty() || PLANTED_BUG("queues: late records stay locked")) return;
     node::v1::ReturnRecordsRequest request;
     *request.mutable_receiver() = receiver_;
     request.mutable_records()->Swap(late.mutable_records());

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/planted_bug.h"
 #include "common/metadata/topic_config.h"
 #include "proto/node/leader_records.pb.h"
 #include "storage/coordinator/log_ranges.h"
@@ -139,7 +140,7 @@ class Redriver::Call {
 
   host::Task<Answer<void>> Commit(coordinator::group::Commit commit) {
     // If it expired before the dead letters do, they would be sent again.
-    commit.retention_ms = kUnlimited;
+    if (!PLANTED_BUG("queues: a redrive's position expires")) commit.retention_ms = kUnlimited;
     const auto verdicts = co_await AskCoordinator(std::move(commit));
     Refusal refusal =
         verdicts ? Refusal{ErrorCode::kNone, "the commit was refused"} : verdicts.error();
@@ -257,7 +258,7 @@ host::Task<Answer<node::v1::NodeRedriveResponse>> Redriver::Redrive(
     co_return Refuse(ErrorCode::kUnknownTopicOrPartition, "the dead-letter topic does not exist");
   }
   std::shared_ptr<const void> lock;
-  if (!request.redrive().validate_only()) {
+  if (!request.redrive().validate_only() && !PLANTED_BUG("queues: redrives overlap")) {
     if (!running_->insert(queue).second) {
       co_return Refuse(ErrorCode::kOperationNotAttempted,
                        "another redrive of this queue is running; wait until it has ended");

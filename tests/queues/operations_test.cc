@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "common/telemetry/sheet.h"
+#include "storage/kafka/schema/every_api.h"
 #include "storage/storage_node.h"
 #include "tests/queues/queues_fixture.h"
 
@@ -14,13 +15,6 @@ using testing::HasSubstr;
 
 class QueueOperations : public QueuesApi {
  protected:
-  Pending<v1::RedriveQueueResponse> StartRedrive(const std::string& text) {
-    return Start<v1::RedriveQueueRequest, v1::RedriveQueueResponse>("Queues/RedriveQueue",
-                                                                    Named(text));
-  }
-  v1::RedriveQueueResponse Redrive(const std::string& text = "") {
-    return Ok(Finish(StartRedrive(text)));
-  }
   static std::string RemainingOf(const v1::RedriveQueueResponse& response) {
     std::string text;
     for (const auto& range : response.remaining()) {
@@ -34,10 +28,6 @@ class QueueOperations : public QueuesApi {
     int64_t count = 0;
     for (const auto& each : response.partitions()) count += each.purged_count();
     return count;
-  }
-  void RejectAll() {
-    AcknowledgeAll("reject", ReceiveAll());
-    Pass(seconds(1));
   }
 
   // Of all nodes.
@@ -108,6 +98,22 @@ TEST_F(QueueOperations, SaysWhyDeadLettersCannotBeWritten) {
   EXPECT_THAT(Metrics(),
               HasSubstr(R"(weir_queue_dead_letters_failing{group="workers",topic="orders"} 1)"));
   EXPECT_EQ(ReasonOf(Finish(StartRedrive(""))), "UNKNOWN_TOPIC_OR_PARTITION");
+}
+
+TEST_F(QueueOperations, ShowsShareConsumersAndTheTopicsThatTheyHaveNotBegun) {
+  EXPECT_TRUE(ReceiveAll().empty());
+  topic_ = "dlq.orders";
+  Produce(0, "a");
+  Ask<ShareGroupHeartbeatApi>("node-" + std::to_string(Get().coordinator()),
+                              {.group_id = "workers",
+                               .member_id = "m",
+                               .subscribed_topic_names = {{"dlq.orders", "gone"}}});
+  const v1::Queue queue = Get();
+  ASSERT_EQ(queue.members_size(), 1);
+  EXPECT_EQ(queue.members(0).id(), "m");
+  ASSERT_EQ(queue.topics_size(), 2);
+  EXPECT_EQ(queue.topics(0).backlog().depth(), 1);
+  EXPECT_EQ(queue.partitions(0).start_offset(), -1);
 }
 
 TEST_F(QueueOperations, ListsQueuesInPages) {
@@ -186,18 +192,29 @@ TEST_F(QueueOperations, EndsARedriveWhoseRecordsFailAgainAtOnce) {
   EXPECT_EQ(Redrive("validate_only: true").redriven_count(), 3);
 }
 
-TEST_F(QueueOperations, SendsNothingTwiceWhenRedrivesOverlap) {
-  for (int partition = 0; partition < 4; ++partition) Produce(partition, "a");
-  RejectAll();
-  std::vector<Pending<v1::RedriveQueueResponse>> calls;
-  for (const std::string& name : cluster_.node_names()) {
-    node_ = name;
-    calls.push_back(StartRedrive(""));
+TEST_F(QueueOperations, LosesNoDeadLetterWhenANodeFailsDuringARedrive) {
+  for (const std::string& victim : cluster_.node_names()) {
+    Strings expected;
+    for (int i = 10; i < 50; ++i) {
+      Produce(i % 4, std::to_string(i));
+      expected.push_back(std::to_string(i) + "#1");
+    }
+    RejectAll();
+    node_ = victim == "node-1" ? "node-2" : "node-1";
+    const auto waiting = StartReceive("wait_ms: 20000");
+    const auto interrupted = StartRedrive("");
+    AcknowledgeAll("accept", RecordsOf(waiting));
+    std::erase(expected, Outline(RecordsOf(waiting)).at(0));
+    cluster_.Kill(victim);
+    Finish(interrupted);
+    cluster_.Restart(victim);
+    ASSERT_TRUE(cluster_.RunUntilHealthy(seconds(60)));
+    Pass(seconds(5));
+    EXPECT_TRUE(Redrive().remaining().empty());
+    const Deliveries again = ReceiveAll();
+    EXPECT_THAT(Outline(again), testing::IsSupersetOf(expected)) << victim;
+    AcknowledgeAll("accept", again);
   }
-  for (const auto& call : calls) {
-    EXPECT_THAT(ReasonOf(Finish(call)), testing::AnyOf("none", "OPERATION_NOT_ATTEMPTED"));
-  }
-  EXPECT_EQ(Outline(ReceiveAll()), Strings(4, "a#1"));
 }
 
 TEST_F(QueueOperations, StopsARedriveAtARecordThatItsTopicRefuses) {

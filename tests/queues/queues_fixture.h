@@ -143,6 +143,17 @@ class QueuesApi : public KafkaTest {
   }
 
   v1::Queue Get() { return Ok(Call<v1::GetQueueRequest, v1::Queue>("Queues/GetQueue", Named(""))); }
+  Pending<v1::RedriveQueueResponse> StartRedrive(const std::string& text) {
+    return Start<v1::RedriveQueueRequest, v1::RedriveQueueResponse>("Queues/RedriveQueue",
+                                                                    Named(text));
+  }
+  v1::RedriveQueueResponse Redrive(const std::string& text = "") {
+    return Ok(Finish(StartRedrive(text)));
+  }
+  void RejectAll() {
+    AcknowledgeAll("reject", ReceiveAll());
+    Pass(std::chrono::seconds(1));
+  }
 
   std::string node_ = "node-1";
   std::string queue_;

@@ -64,21 +64,6 @@ TEST_F(QueuesApi, WakesAWaitingCallWhicheverLeaderGetsARecord) {
   }
 }
 
-TEST_F(QueuesApi, ReturnsTheRecordsThatLoseTheRaceWithoutCountingADelivery) {
-  // A release would hold them back for longer than the test waits.
-  Configure("weir.share.retry.delay.ms", "60000");
-  for (int round = 0; round < 8; ++round) {
-    const auto waiting = StartReceive("wait_ms: 20000");
-    Pass(seconds(2));
-    for (int partition = 0; partition < 4; ++partition) StartProduce(partition, "a");
-    Deliveries all = RecordsOf(waiting);
-    EXPECT_EQ(all.size(), 1U);
-    std::ranges::copy(ReceiveAll(), std::back_inserter(all));
-    ASSERT_EQ(Outline(all), Strings(4, "a#1"));
-    AcknowledgeAll("accept", all);
-  }
-}
-
 TEST_F(QueuesApi, ReturnsWhatExceedsMaxBytesOnceDecompressed) {
   const std::string value(10'000, 'x');
   const Bytes plain = BatchOf({value, value, value, value, value});
