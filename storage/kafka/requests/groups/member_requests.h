@@ -69,10 +69,10 @@ void DescribeGroupsOfType(Broker& broker, const std::shared_ptr<Call<Api>>& call
       response.groups.push_back({.group_id = id});
       auto& out = response.groups.back();
       Tell(described, out);
-      if (call->request().include_authorized_operations && !is_denied) {
+      if (!described) continue;
+      if (call->request().include_authorized_operations) {
         out.authorized_operations = access.OperationsOn(AclResource::Group(id));
       }
-      if (!described) continue;
       out.group_state = described->state;
       out.group_epoch = described->epoch;
       out.assignment_epoch = described->target_epoch;
