@@ -3,6 +3,7 @@
 
 import time
 
+from batches import batch
 from group_cases import commit, delete_offsets, fetch_offsets, join_request, leave, look_at_group
 from transcript import case
 
@@ -25,7 +26,7 @@ def join(t, topic):
 
 
 def describe_offsets(t, label, topic, **more):
-    asked = topic and [{"TopicName": topic, "Partitions": [0, 1, 7]}]
+    asked = topic and [{"TopicName": topic, "Partitions": [0, 1]}]
     groups = [{"GroupId": t.name("g"), "Topics": asked} | more]
     t.ask("DescribeShareGroupOffsets", label, Groups=groups)
 
@@ -84,6 +85,7 @@ def share_group_members(t):
     t.ask("ShareGroupDescribe", "empty", only=without_epochs, GroupIds=[group])
     t.ask("DeleteGroups", "empty", GroupsNames=[group])
     t.ask("ShareGroupDescribe", "deleted", GroupIds=[group], IncludeAuthorizedOperations=True)
+    t.ask("ConsumerGroupDescribe", "deleted", GroupIds=[group], IncludeAuthorizedOperations=True)
 
 
 @case
@@ -91,7 +93,11 @@ def share_group_offsets(t):
     topic, unknown = t.create_topic("t", 2), t.name("none")
     try_share_requests(t, "empty group id", topic, "")
     try_share_requests(t, "unknown group", topic, t.name("g"))
-    alter_offsets(t, "plain", topic, {0: 0, 1: 0, 7: 0})
+    data = [{"Index": 0, "Records": batch((b"a", b"b", b"c"))}]
+    t.call(
+        "Produce", 12, Acks=-1, TimeoutMs=9000, TopicData=[{"Name": topic, "PartitionData": data}]
+    )
+    alter_offsets(t, "plain", topic, {0: 1, 1: 0, 7: 0})
     alter_offsets(t, "unknown topic", unknown, {0: 0})
     t.settle()
     describe_offsets(t, "some", topic)
