@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/planted_bug.h"
 #include "common/metadata/share_config.h"
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
@@ -251,6 +252,7 @@ class PendingShareFetch : public std::enable_shared_from_this<PendingShareFetch>
 
   // The check is posted, because the rest of this thread has yet to apply the image.
   void WatchAcls(std::vector<PartitionId> partitions) {
+    if (PLANTED_BUG("acl: a waiting share fetch ignores a revocation")) return;
     watched_ = std::move(partitions);
     acl_watch_ = broker_.access->WhenChanged([this] {
       broker_.host.strand.Post([weak = weak_from_this()] {

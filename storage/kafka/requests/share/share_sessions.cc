@@ -7,6 +7,8 @@
 #include <string>
 #include <utility>
 
+#include "common/base/planted_bug.h"
+
 namespace weir::kafka {
 namespace {
 
@@ -44,7 +46,7 @@ Answer<ShareSessions::Session*> ShareSessions::Open(const Key& key,
     }
     auto fits = CheckBounds(partitions.size(), bytes_ + BytesOfSession(key, partitions.size()));
     if (!fits) return std::unexpected(fits.error());
-    const uint64_t token = random_();
+    const uint64_t token = PLANTED_BUG("share: locks belong to the member's id") ? 0 : random_();
     Session opened{.holder = {key.group, key.member + "/" + std::to_string(token)},
                    // Members that start together begin with different partitions.
                    .rotation = sessions_.size()};
