@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/records/batch.h"
+#include "common/records/contents.h"
 #include "common/records/marker.h"
 #include "common/records/record_reader.h"
 #include "controller/controller.h"
@@ -30,7 +31,8 @@ class Kept {
     }
     if (batch.header.is_control()) return End(batch);
     Latest& into = batch.header.is_transactional() ? open_[batch.header.producer_id] : last_;
-    records::RecordReader reader(batch.header, batch.bytes.view());
+    const auto contents = records::Contents::Of(batch.header, batch.bytes).value();
+    records::RecordReader reader = contents.Records();
     for (auto record = reader.Next(); record && *record; record = reader.Next()) {
       into[std::string((*record)->key.value_or(""))] = {(*record)->offset, Value((*record)->value)};
     }
