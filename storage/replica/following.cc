@@ -128,7 +128,11 @@ void Following::LeaderDiverges(ReplicaState& state, Diverging where, const Leade
   // Where we lack the leader's epoch too, cutting to our own next lower one and following again
   // finds the common part in as many rounds as there are epochs between (KIP-279).
   auto ours = own.EndOf(where.epoch, state.positions.end);
-  const Offset own_end = ours ? ours->end : state.positions.start;
+  Offset own_end = ours ? ours->end : state.positions.start;
+  // The leader has deleted all of our epochs, and names its log start offset. What we know to be
+  // committed below that has not diverged.
+  const bool is_older = own.latest() <= state.assignment.leader_epoch;
+  if (where.epoch == kNoLeaderEpoch && is_older) own_end = std::max(own_end, state.high_watermark);
   CutTo(state, std::max(Offset(0), std::min(where.end, own_end)));
   if (phase_ != Phase::kCutting) FollowLater(state);
 }

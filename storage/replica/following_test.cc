@@ -38,6 +38,16 @@ TEST_F(FollowingFrom10, BeginsAnewWhereTheLogsPartBeforeItsStart) {
   EXPECT_EQ(std::get<RestartAt>(state.effects[0]), RestartAt{Offset(3)});
 }
 
+TEST_F(FollowingFrom10, KeepsWhatIsCommittedWhereTheLeaderHasDeletedAllItsEpochs) {
+  state.high_watermark = Offset(8);
+  state.effects.clear();
+  LeaderEpochs own;
+  own.Assign(LeaderEpoch(0), state.positions.start);
+  following.LeaderDiverges(state, {kNoLeaderEpoch, Offset(9)}, own);
+  ASSERT_EQ(state.effects.size(), 1u);
+  EXPECT_EQ(std::get<TruncateTo>(state.effects[0]), TruncateTo{Offset(8)});
+}
+
 TEST_F(FollowingFrom10, StartsItsBackOffOverOnceItWasHeard) {
   auto wait = [&] {
     following.FollowLater(state);
