@@ -152,6 +152,8 @@ class Watched:
         for partition in map(str, range(PARTITIONS)):
             self.stage.run("weir", "produce", "orders", "-p", partition, given="more\n")
         self.stage.run("kcat", "-b", self.kafka, "-C", "-e", "-t", "orders")
+        self.stage.run("weir", "topic", "create", "copies", "--partitions=1", "--replicas=2")
+        self.stage.run("weir", "route", "create", "all", "--source=jobs", "--rule=copies={}")
         leader = self.stage.weir("partition", "list", "orders")[0]["leader"]
         chosen = {"instance": self.nodes[leader - 1], "topic": "orders", "group": "billing"}
         for server in self.servers:
