@@ -14,7 +14,9 @@ constexpr int kKnowsConsumerProtocol = 9;
 
 void Respond(Broker& broker, Call<OffsetCommitApi>& call, const AuthorizedTopics& topics,
              Answer<group::Verdicts> verdicts) {
-  if (call.version() < kKnowsConsumerProtocol) {
+  // A commit without a generation gets this error only from a share group.
+  const bool has_generation = call.request().generation_id_or_member_epoch >= 0;
+  if (call.version() < kKnowsConsumerProtocol && has_generation) {
     Downgrade(verdicts, ErrorCode::kGroupIdNotFound, ErrorCode::kIllegalGeneration);
   }
   AnswerEachPartition(broker.catalog->image(), call, topics, verdicts);
