@@ -11,6 +11,11 @@ LIMITS = {"MaxWaitMs": 300, "MinBytes": 1, "MaxRecords": 100, "BatchSize": 100}
 NO_RECORDS = {"MaxWaitMs": 0, "MinBytes": 0, "MaxRecords": 0, "MaxBytes": 0}
 
 
+def without_leader_id(path):
+    """Without a hint it is 0, which is also the id of the Kafka broker."""
+    return not path.endswith("CurrentLeader.LeaderId")
+
+
 class Session:
     """Of a group that reads one partition with two batches of three records."""
 
@@ -43,7 +48,7 @@ class Session:
         if epoch is None:
             epoch, self.epoch = self.epoch, self.epoch + 1
         ids = {"GroupId": self.group, "MemberId": "m", "ShareSessionEpoch": epoch}
-        self.t.ask(api, label, **ids | fields)
+        self.t.ask(api, label, only=without_leader_id, **ids | fields)
 
     def fetch(self, label, *ranges, **fields):
         self.ask("ShareFetch", label, **LIMITS | {"Topics": self.topics(*ranges)} | fields)

@@ -13,6 +13,7 @@ import wire
 # still ending the last transaction.
 TRANSIENT = {14, 15, 16, 51}
 IGNORED = {"ThrottleTimeMs", "ErrorMessage", "BatchIndexErrorMessage", "Documentation"}
+IGNORED.add("AcknowledgeErrorMessage")
 # Only whether they are set is compared.
 OPAQUE = {
     *("Host", "Port", "ClusterId", "LogDir", "TotalBytes", "UsableBytes", "PartitionSize"),
