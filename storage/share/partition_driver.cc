@@ -160,7 +160,10 @@ void PartitionDriver::DropFailedState() {
   if (failure.code == ErrorCode::kFencedLeaderEpoch) {
     return RefuseAll({ErrorCode::kNotLeaderOrFollower, "this partition has a later leader"});
   }
-  RefuseAcks(was_fenced ? NoLocks() : Refusal{ErrorCode::kUnknownServerError, failure.message});
+  // An earlier attempt of a fenced write may have been stored, so INVALID_RECORD_STATE would be
+  // untrue: it says that the record is delivered again.
+  RefuseAcks({was_fenced ? ErrorCode::kNotLeaderOrFollower : ErrorCode::kUnknownServerError,
+              failure.message});
   if (!was_fenced) RefusePurges(failure);
   for (PendingPurge& purge : purges_) purge = {purge.deadline, std::move(purge.done)};
   for (auto waiter = waiters_.begin(); waiter != waiters_.end();) {

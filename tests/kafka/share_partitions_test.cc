@@ -307,7 +307,8 @@ TEST_F(SharePartitionsTest, LoadsAgainAfterAResetAndGoesNoFurtherThanTheLog) {
   EXPECT_EQ(Fetch("a"), "0:0-2#1");
   const auto reset = Ask<AlterShareGroupOffsetsApi>(Coordinator(), {group_, {{"jobs", {{0, 50}}}}});
   ASSERT_EQ(reset.response.error_code, 0);
-  EXPECT_EQ(Ack("a", 0, 0, AckType::kRelease), "INVALID_RECORD_STATE");
+  EXPECT_EQ(Ack("a", 0, 0, AckType::kRelease), "NOT_LEADER_OR_FOLLOWER");
+  EXPECT_EQ(Ack("a", 1, 1, AckType::kRelease), "INVALID_RECORD_STATE");
   EXPECT_EQ(Fetch("c"), "");
   Produce(0, 1);
   EXPECT_EQ(Fetch("c", seconds(1)), "0:3-3#1");
