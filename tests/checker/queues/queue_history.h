@@ -66,6 +66,8 @@ struct DrainedPartition {
   // What is left in the log, read with the group's isolation level.
   std::map<Offset, Message> records;
   Offset start_offset;
+  // A vanished producer's last batch may still commit after this.
+  Instant read_at = Instant::Never();
 };
 
 struct QueueHistory {

@@ -33,7 +33,7 @@ void CheckDelivery(const QueueHistory& history, const ShareDelivery& delivery, F
     return report(Checker::kDeliveries, "although its transaction has not committed");
   }
   const auto drained = history.drained.find(delivery.partition);
-  if (drained == history.drained.end()) return;
+  if (drained == history.drained.end() || received > drained->second.read_at) return;
   const auto stored = drained->second.records.find(delivery.offset);
   const bool is_missing = stored == drained->second.records.end();
   if (is_missing ? history.keeps_records : stored->second != delivery.message) {

@@ -245,8 +245,10 @@ TEST_F(QueueRules, ReadCommittedDeliversNothingOpenOrAborted) {
   EXPECT_TRUE(Finds(Checker::kDeliveries, "has not committed"));
   delivery.fetch = ExchangeAt(60, 1);
   EXPECT_TRUE(Holds());
-  Drain(0);
+  DrainedPartition& drained = Drain(0);
   EXPECT_TRUE(Finds(Checker::kDeliveries, "the log does not have it"));
+  drained.read_at = At(55);
+  EXPECT_TRUE(Holds());
 }
 
 TEST_F(QueueRules, ADeliveredRecordIsWhatWasSent) {

@@ -184,6 +184,7 @@ host::Task<checker::DrainedPartition> Queue::AwaitDrained(PartitionIndex partiti
   while (true) {
     const auto progress = co_await kafka::queues::DescribeShareOffset(operator_, shape_.group,
                                                                       topic_.name, partition);
+    const Instant read_at = operator_.now();
     auto log = co_await kafka::queues::ReadPartition(operator_, topic_, partition,
                                                      history.config.reads_committed);
     if (std::exchange(end, log.high_watermark) != log.high_watermark || !progress) continue;
@@ -192,8 +193,9 @@ host::Task<checker::DrainedPartition> Queue::AwaitDrained(PartitionIndex partiti
       return record.first >= progress->start_offset &&
              history.sent.at(*record.second.value).due > operator_.now() + std::chrono::hours(1);
     });
-    if (progress->lag == parked)
-      co_return checker::DrainedPartition{std::move(log.messages), progress->start_offset};
+    if (progress->lag == parked) {
+      co_return checker::DrainedPartition{std::move(log.messages), progress->start_offset, read_at};
+    }
     awaited_ = name + " stays at offset " + std::to_string(progress->start_offset.value()) +
                " of " + std::to_string(end->value()) + " with a lag of " +
                std::to_string(progress->lag) + ", and " + std::to_string(parked) +
