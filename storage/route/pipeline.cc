@@ -20,7 +20,8 @@ namespace {
 using node::v1::AppendRoutedRequest;
 using node::v1::AppendRoutedResponse;
 
-constexpr size_t kReadBytes = 1 << 20;
+// It is divided among the targets, and each batch costs its target a sync.
+constexpr size_t kReadBytes = 2 << 20;
 // While it is stuck, it only finds out whether it still is.
 constexpr size_t kStuckReadBytes = 16 << 10;
 // A selection has the records and their copies in batches.
