@@ -206,7 +206,7 @@ TEST_F(QueueOperations, LosesNoDeadLetterWhenANodeFailsDuringARedrive) {
     AcknowledgeAll("accept", RecordsOf(waiting));
     std::erase(expected, Outline(RecordsOf(waiting)).at(0));
     cluster_.Kill(victim);
-    Finish(interrupted);
+    std::ignore = Finish(interrupted);
     cluster_.Restart(victim);
     ASSERT_TRUE(cluster_.RunUntilHealthy(seconds(60)));
     Pass(seconds(5));
