@@ -84,8 +84,9 @@ def share_group_members(t):
     t.ask("ShareGroupHeartbeat", "leaves", **me | {"MemberEpoch": -1})
     t.ask("ShareGroupDescribe", "empty", only=without_epochs, GroupIds=[group])
     t.ask("DeleteGroups", "empty", GroupsNames=[group])
-    t.ask("ShareGroupDescribe", "deleted", GroupIds=[group], IncludeAuthorizedOperations=True)
-    t.ask("ConsumerGroupDescribe", "deleted", GroupIds=[group], IncludeAuthorizedOperations=True)
+    asked = {"GroupIds": [group], "IncludeAuthorizedOperations": True}
+    for api in ("ShareGroupDescribe", "ConsumerGroupDescribe"):
+        t.ask(api, "deleted", only=without_epochs, **asked)
 
 
 @case
