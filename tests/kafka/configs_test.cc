@@ -221,7 +221,7 @@ TEST_F(ConfigsTest, RefuseInWordsThatHelp) {
         Case{kMetrics, "m", {"interval.ms", kSet, "5"}, kInvalidRequest, "from 100"},
         Case{kMetrics, "m", {"match", kSet, "user=a"}, kInvalidConfig, "client_id"},
         Case{kMetrics, "", {"metrics", kSet, "*"}, kInvalidRequest, "name a subscription"},
-        Case{kGroup, "g", {"share.auto.offset.reset", kSet, "x"}, kInvalidConfig, "groups"},
+        Case{kGroup, "g", {"share.auto.offset.reset", kSet, "x"}, kInvalidConfig, "earliest"},
         Case{kGroup, "g", {"retention.ms", kDelete}, kInvalidConfig, "the nearest that is known"},
         Case{kGroup, "g", {kSession, kSet, "44999"}, kInvalidConfig, "min.session.timeout.ms"},
         Case{kGroup, "g", {kSession, kSet, "60001"}, kInvalidConfig, "(60000)"},
