@@ -143,10 +143,11 @@ host::Task<node::v1::AcquireResponse> QueueLeader::Deliver(ReceiverId receiver,
     DeliveryDecoder decoder(receiver, bytes_max);
     std::vector<DecodedDelivery> decoded(fetched.size());
     for (size_t i = 0; i < fetched.size(); ++i) {
-      if (fetched[i].delivery) {
-        decoded[i] = decoder.Decode(fetched[i].partition.index, *fetched[i].delivery);
+      if (const auto& delivery = fetched[i].delivery) {
+        decoded[i] =
+            decoder.Decode(fetched[i].partition.index, delivery->records, delivery->acquired);
       } else {
-        decoded[i].error = fetched[i].delivery.error();
+        decoded[i].error = delivery.error();
       }
     }
     return decoded;

@@ -147,8 +147,10 @@ host::Task<std::vector<admin::v1::Queue>> QueueMeter::Measure(Groups groups, boo
   std::set<PartitionId> partitions = co_await host::Computed(sources_.host.work, std::move(read));
   // The later steps leave out the leaders that did not respond to the first.
   LeaderReports reports;
-  reports.ranges = co_await coordinator::FindLogRanges(sources_.peers, std::move(partitions),
-                                                       /*timestamp_ms=*/-1, timeout);
+  const auto ranges = co_await coordinator::FindLogRanges(sources_.peers, std::move(partitions),
+                                                          /*timestamp_ms=*/-1, timeout);
+  for (const auto& [id, range] : ranges)
+    reports.ranges[id] = {range.log_start, range.high_watermark};
   co_await AddViews(stored, timeout, reports);
   co_await AddTimestamps(stored, reports);
   const WallTime now = sources_.host.clock.WallNow();

@@ -29,7 +29,7 @@ std::set<std::string> TopicsOf(const metadata::Image& image, const GroupState& s
 }
 
 Progress EffectiveProgress(const StoredQueue& queue, const StoredPartition& partition,
-                           const metrics::LogRange& range) {
+                           const LeaderReports::Range& range) {
   const Offset start = queue.begins_at_end ? range.high_watermark : range.log_start;
   return partition.progress.value_or(Progress{.start_offset = start, .frontier = start});
 }
@@ -66,7 +66,7 @@ std::optional<Offset> OldestOffsetOf(const StoredQueue& queue, const StoredParti
                                      const LeaderReports& reports) {
   const auto found = reports.ranges.find(partition.id);
   if (found == reports.ranges.end()) return std::nullopt;
-  const metrics::LogRange& range = found->second;
+  const LeaderReports::Range& range = found->second;
   const Progress progress = EffectiveProgress(queue, partition, range);
   if (progress.Lag(range.log_start, range.high_watermark) == 0) return std::nullopt;
   return std::max(progress.start_offset, range.log_start);
@@ -90,7 +90,7 @@ admin::v1::Backlog BacklogOf(const StoredQueue& queue, const StoredPartition& pa
     backlog.set_oldest_age_ms(kUnknown);
     return backlog;
   }
-  const metrics::LogRange& range = found->second;
+  const LeaderReports::Range& range = found->second;
   backlog.set_depth(
       EffectiveProgress(queue, partition, range).Lag(range.log_start, range.high_watermark));
   // Retention may have deleted delayed records, and the figures were not read at one moment.

@@ -14,7 +14,6 @@
 #include "common/metadata/image.h"
 #include "proto/admin/queues.pb.h"
 #include "storage/coordinator/group/state.h"
-#include "storage/metrics/lag.h"
 
 namespace weir::queues {
 
@@ -40,7 +39,11 @@ StoredQueue StoredQueueOf(const metadata::Image& image, const std::string& group
 
 // Each lacks what no leader has reported.
 struct LeaderReports {
-  std::map<PartitionId, metrics::LogRange> ranges;
+  struct Range {
+    Offset log_start;
+    Offset high_watermark;
+  };
+  std::map<PartitionId, Range> ranges;
   // The partitions whose leader has sent `views`. A group that has none there is not loaded.
   std::set<PartitionId> viewed;
   std::map<std::pair<std::string, PartitionId>, admin::v1::Backlog> views;

@@ -28,7 +28,7 @@ std::string DeadLetters() {
 
 void CheckDelivery(const Bytes& batches) {
   const queues::DecodedDelivery decoded = queues::DeliveryDecoder({}, 700).Decode(
-      PartitionIndex(0), {{batches}, {{Offset(0), Offset(kRecords - 1), 1}}});
+      PartitionIndex(0), {batches}, {{Offset(0), Offset(kRecords - 1), 1}});
   int64_t count = std::ssize(decoded.records);
   for (const auto* ranges : {&decoded.surplus, &decoded.unreadable}) {
     for (const share::AcquiredRange& range : *ranges) count += range.last - range.first + 1;

@@ -116,8 +116,9 @@ class DeliveryDecoder::Pass {
   DecodedDelivery result_;
 };
 
-DecodedDelivery DeliveryDecoder::Decode(PartitionIndex partition, const share::Delivery& delivery) {
-  return Pass(*this, partition, delivery.acquired).Run(delivery.records);
+DecodedDelivery DeliveryDecoder::Decode(PartitionIndex partition, const Pieces& batches,
+                                        const std::vector<share::AcquiredRange>& acquired) {
+  return Pass(*this, partition, acquired).Run(batches);
 }
 
 bool DeliveryDecoder::TryTake(size_t bytes) {

@@ -7,10 +7,11 @@
 #include <optional>
 #include <vector>
 
+#include "common/base/bytes.h"
 #include "common/base/error_code.h"
 #include "proto/admin/queues.pb.h"
 #include "storage/queues/core/receipt.h"
-#include "storage/share/share_partitions.h"
+#include "storage/share/core/delivery.h"
 
 namespace weir::queues {
 
@@ -31,7 +32,8 @@ class DeliveryDecoder {
       : receiver_(receiver), bytes_max_(bytes_max) {}
 
   // All calls share the limit.
-  DecodedDelivery Decode(PartitionIndex partition, const share::Delivery& delivery);
+  DecodedDelivery Decode(PartitionIndex partition, const Pieces& batches,
+                         const std::vector<share::AcquiredRange>& acquired);
 
  private:
   class Pass;

@@ -41,7 +41,7 @@ std::vector<int64_t> OffsetsOf(const DecodedDelivery& decoded) {
 TEST(DeliveryDecoder, ReturnsOnlyTheAcquiredRecords) {
   const DecodedDelivery decoded =
       DeliveryDecoder(kReceiver, 1 << 20)
-          .Decode(PartitionIndex(2), {{BatchAt(0), BatchAt(5)}, {Range(1, 1, 3), Range(4, 6)}});
+          .Decode(PartitionIndex(2), {BatchAt(0), BatchAt(5)}, {Range(1, 1, 3), Range(4, 6)});
   ASSERT_EQ(OffsetsOf(decoded), (std::vector<int64_t>{1, 4, 5, 6}));
   EXPECT_TRUE(decoded.surplus.empty() && decoded.unreadable.empty());
   const admin::v1::ReceivedRecord& first = decoded.records[0];
@@ -55,22 +55,22 @@ TEST(DeliveryDecoder, ReturnsOnlyTheAcquiredRecords) {
 
 TEST(DeliveryDecoder, LimitsTheDecompressedSizeOfAllPartitionsTogether) {
   DeliveryDecoder decoder(kReceiver, 3000);
-  const share::Delivery delivery{{BatchAt(0)}, {Range(0, 4)}};
-  const DecodedDelivery first = decoder.Decode(PartitionIndex(0), delivery);
+  const Ranges all{Range(0, 4)};
+  const DecodedDelivery first = decoder.Decode(PartitionIndex(0), {BatchAt(0)}, all);
   EXPECT_EQ(OffsetsOf(first), (std::vector<int64_t>{0, 1}));
   EXPECT_EQ(first.surplus, Ranges{Range(2, 4)});
-  EXPECT_EQ(decoder.Decode(PartitionIndex(1), delivery).surplus, delivery.acquired);
+  EXPECT_EQ(decoder.Decode(PartitionIndex(1), {BatchAt(0)}, all).surplus, all);
 }
 
 TEST(DeliveryDecoder, ReturnsTheFirstRecordWhateverItsSize) {
   DeliveryDecoder decoder(kReceiver, 1);
-  EXPECT_EQ(decoder.Decode(PartitionIndex(0), {{BatchAt(0)}, {Range(0, 4)}}).records.size(), 1U);
+  EXPECT_EQ(decoder.Decode(PartitionIndex(0), {BatchAt(0)}, {Range(0, 4)}).records.size(), 1U);
 }
 
 TEST(DeliveryDecoder, ReadsOnAfterAMalformedBatch) {
   const DecodedDelivery decoded =
       DeliveryDecoder(kReceiver, 1 << 20)
-          .Decode(PartitionIndex(0), {{BatchAt(0, "nonsense"), BatchAt(5)}, {Range(3, 5)}});
+          .Decode(PartitionIndex(0), {BatchAt(0, "nonsense"), BatchAt(5)}, {Range(3, 5)});
   EXPECT_EQ(OffsetsOf(decoded), std::vector<int64_t>{5});
   EXPECT_EQ(decoded.unreadable, Ranges{Range(3, 4)});
   ASSERT_TRUE(decoded.error);
