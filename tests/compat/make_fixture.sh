@@ -117,9 +117,32 @@ admit() {
   echo "> at $active weir.node.v1.DelegationTokens/CreateToken {\"tokenId\": \"of-$1\", $token}" > "$work/call"
   "$fixture" "$WEIR_BOOTSTRAP" record "$work/call" | grep -q expiresAtMs
 }
+# A queue with a record in each state that is stored, a route that has copied one record, and a
+# subscription to client metrics.
+enqueue() {
+  create jobs
+  create dlq.workers -c errors.deadletterqueue.group.enable=true
+  weir config set --group workers share.auto.offset.reset=earliest weir.share.order.by.key=true \
+    errors.deadletterqueue.topic.name=dlq.workers
+  printf '%s\n' a:accepted b:rejected c:released c:blocked | weir produce jobs --key-separator :
+  echo delayed | weir produce jobs --header weir-deliver-at=2400-01-01T00:00:00Z
+  weir queue receive workers --topic jobs --wait 20s
+  weir queue receive workers --reject --wait 20s
+  weir queue receive workers --release --wait 20s
+  until [ "$(weir queue describe workers --format json | jq .dead_letters)" = 1 ]; do sleep 0.1; done
+  create events
+  create routed
+  weir route create picker --source events --rule 'routed={"value": {"pick": [true]}}'
+  printf '{"pick": %s}\n' true false | weir produce events
+  until weir consume routed | grep pick; do sleep 0.1; done
+  weir config set --client-metrics billing interval.ms=45000
+  # The test repeats each partition's last batch, which must therefore be a producer's.
+  for topic in dlq.workers routed; do write "$topic" 1 none; done
+}
 fill() {
   transact
   admit alice
+  enqueue
   create plain -p 2 -c min.insync.replicas=2
   create cached -c weir.durability=cache -c min.insync.replicas=2
   create compacted "${small[@]}" -c cleanup.policy=compact -c min.cleanable.dirty.ratio=0.01 \
