@@ -43,6 +43,12 @@ void ForgetMost() { most = held.load(); }
 
 void* operator new(size_t size) { return weir::fuzz::Take(size, 1); }
 void* operator new[](size_t size) { return weir::fuzz::Take(size, 1); }
+void* operator new(size_t size, const std::nothrow_t&) noexcept {
+  return weir::fuzz::Take(size, 1);
+}
+void* operator new[](size_t size, const std::nothrow_t&) noexcept {
+  return weir::fuzz::Take(size, 1);
+}
 void* operator new(size_t size, std::align_val_t alignment) {
   return weir::fuzz::Take(size, static_cast<size_t>(alignment));
 }
