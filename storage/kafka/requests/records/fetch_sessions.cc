@@ -6,13 +6,14 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
-#include <limits>
 #include <list>
 #include <numeric>
 #include <string>
 #include <string_view>
 #include <tuple>
 #include <utility>
+
+#include "storage/kafka/requests/records/session_epoch.h"
 
 namespace weir::kafka {
 namespace {
@@ -29,10 +30,6 @@ constexpr int kByTopicId = 13;
 constexpr Duration kIdleMost = std::chrono::minutes(2);
 // What a session takes for each partition, beside its topic's name.
 constexpr size_t kPartitionBytes = 256;
-
-int32_t EpochAfter(int32_t epoch) {
-  return epoch == std::numeric_limits<int32_t>::max() ? 1 : epoch + 1;
-}
 
 // visit(const Wanted&) for each partition of the request.
 template <class Visit>
@@ -154,7 +151,7 @@ struct FetchSessions::Session {
   int32_t id = 0;
   std::string owner;
   // Of the next request.
-  int32_t epoch = EpochAfter(kOpens);
+  int32_t epoch = SessionEpochAfter(kOpens);
   bool by_id = false;
   Instant opened_at;
   Instant used_at;
@@ -197,7 +194,7 @@ Answer<FetchSessions::Round> FetchSessions::Begin(const FetchRequest& request, i
 Answer<FetchSessions::Round> FetchSessions::GoOn(Session& session, const FetchRequest& request,
                                                  Instant now) {
   // From here on no earlier round fits it.
-  session.epoch = EpochAfter(session.epoch);
+  session.epoch = SessionEpochAfter(session.epoch);
   const size_t before = session.bytes;
   ForEachWanted(request, [&](const Wanted& wanted) { session.Put(wanted); });
   for (const auto& topic : request.forgotten_topics_data) session.Forget(topic);

@@ -3,11 +3,11 @@
 
 #include <algorithm>
 #include <iterator>
-#include <limits>
 #include <string>
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "storage/kafka/requests/records/session_epoch.h"
 
 namespace weir::kafka {
 namespace {
@@ -25,10 +25,6 @@ std::vector<PartitionId> SortedDistinct(std::vector<PartitionId> ids) {
   std::ranges::sort(ids);
   ids.erase(std::ranges::unique(ids).begin(), ids.end());
   return ids;
-}
-
-int32_t EpochAfter(int32_t epoch) {
-  return epoch == std::numeric_limits<int32_t>::max() ? 1 : epoch + 1;
 }
 
 }  // namespace
@@ -90,7 +86,7 @@ Answer<ShareSessions::Session*> ShareSessions::Continue(const Key& key, int32_t 
       return std::unexpected(set.error());
     }
   }
-  session->next_epoch = EpochAfter(epoch);
+  session->next_epoch = SessionEpochAfter(epoch);
   return session;
 }
 
