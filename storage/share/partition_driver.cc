@@ -53,8 +53,8 @@ Refusal PartitionDriver::NoLocks() {
 void PartitionDriver::Acquire(AcquireRequest request) {
   last_used_ = tenure_.environment.host.clock.Now();
   const bool needs_check = request.is_new_member && loaded_;
-  waiters_.push_back(
-      {std::move(request), needs_check ? loaded_->store.RequestCheck() : StateStore::Sequence()});
+  const auto check = needs_check ? loaded_->store.RequestCheck() : StateStore::Sequence();
+  waiters_.push_back({std::move(request), check, last_used_});
   advance_.Ask();
 }
 
@@ -80,7 +80,7 @@ void PartitionDriver::Acknowledge(const std::string& member, std::span<const Ack
   const Answer<Version> version = state()->Acknowledge(member, ranges, now);
   if (!version) return done(std::unexpected(version.error()));
   advance_.Ask();
-  if (*version <= state()->durable() || PLANTED_BUG("share: confirms before the write")) {
+  if (MayConfirm(*version, now.monotonic) || PLANTED_BUG("share: confirms before the write")) {
     return done({});
   }
   acks_.push_back({*version, now.monotonic + kAckTimeout, std::move(done)});
@@ -155,7 +155,7 @@ void PartitionDriver::DropFailedState() {
   const Refusal failure = *loaded_->store.failure();
   const bool had_created = loaded_->store.creates_group();
   const bool was_fenced = failure.code == ErrorCode::kFencedStateEpoch;
-  if (state() != nullptr) ConfirmAcks(*state());
+  if (state() != nullptr) ConfirmAcks(tenure_.environment.host.clock.Now());
   loaded_.reset();
   if (failure.code == ErrorCode::kFencedLeaderEpoch) {
     return RefuseAll({ErrorCode::kNotLeaderOrFollower, "this partition has a later leader"});
@@ -193,7 +193,7 @@ void PartitionDriver::Load() {
 
 void PartitionDriver::AdvanceState(SharePartition& state, partition::Partition& partition,
                                    Now now) {
-  ConfirmAcks(state);
+  ConfirmAcks(now.monotonic);
   state.SetLogStart(partition.log()->start());
   BeginPurges(state, partition);
   state.Tick(now);
@@ -208,10 +208,15 @@ void PartitionDriver::AdvanceState(SharePartition& state, partition::Partition& 
       {state.NextTick(now), loaded_->window.expiry(), loaded_->dead_letters.next_attempt()}));
 }
 
-void PartitionDriver::ConfirmAcks(const SharePartition& state) {
-  for (; !acks_.empty() && acks_.front().version <= state.durable(); acks_.pop_front()) {
+bool PartitionDriver::MayConfirm(Version version, Instant now) {
+  return version <= state()->durable() && now >= loaded_->store.earlier_lease_end();
+}
+
+void PartitionDriver::ConfirmAcks(Instant now) {
+  for (; !acks_.empty() && MayConfirm(acks_.front().version, now); acks_.pop_front()) {
     acks_.front().done({});
   }
+  if (const Instant end = loaded_->store.earlier_lease_end(); now < end) WakeAt(end);
 }
 
 void PartitionDriver::BeginPurges(SharePartition& state, partition::Partition& partition) {
@@ -240,6 +245,14 @@ bool PartitionDriver::IsChecked(const Waiter& waiter) const {
   return std::max(waiter.check, loaded_->barrier) <= loaded_->store.committed();
 }
 
+bool PartitionDriver::EnsureLease(Waiter& waiter) {
+  StateStore& store = loaded_->store;
+  waiter.awaits_lease =
+      !store.HasLeaseAt(waiter.arrival) && !PLANTED_BUG("share: delivers without a lease");
+  if (waiter.awaits_lease) store.RequestLeaseAt(waiter.arrival);
+  return !waiter.awaits_lease;
+}
+
 void PartitionDriver::Serve(SharePartition& state, partition::Partition& partition, Instant now) {
   ReadWindow& window = loaded_->window;
   for (auto waiter = waiters_.begin(); waiter != waiters_.end() && state.CanAcquire();) {
@@ -251,6 +264,10 @@ void PartitionDriver::Serve(SharePartition& state, partition::Partition& partiti
     const auto status = window.Prepare(state, partition, request.limits.records_max);
     if (status && *status != ReadWindow::Status::kReady) return;
     if (status) {
+      if (!EnsureLease(*waiter)) {
+        ++waiter;
+        continue;
+      }
       Acquisition acquired =
           state.Acquire(request.member, request.limits, request.must_fit, window.slice(), now);
       request.done(Delivery{window.Lend(acquired.batches, std::move(request.let_go)),
@@ -264,7 +281,8 @@ void PartitionDriver::Serve(SharePartition& state, partition::Partition& partiti
 
 Instant PartitionDriver::DeadlineOf(const Waiter& waiter) {
   const bool is_busy = state() == nullptr || state()->is_sweeping() || !IsChecked(waiter) ||
-                       loaded_->window.is_reading();
+                       loaded_->window.is_reading() ||
+                       (waiter.awaits_lease && !loaded_->store.HasLeaseAt(waiter.arrival));
   return is_busy ? waiter.request.busy_until : waiter.request.wait_until;
 }
 

@@ -87,6 +87,9 @@ class PartitionDriver {
     AcquireRequest request;
     // It is served once this check is committed.
     StateStore::Sequence check;
+    Instant arrival;
+    // There are records for it, and the lease is being renewed.
+    bool awaits_lease = false;
   };
   struct PendingAck {
     Version version;
@@ -106,11 +109,14 @@ class PartitionDriver {
   void DropFailedState();
   void Load();
   void AdvanceState(SharePartition& state, partition::Partition& partition, Now now);
-  void ConfirmAcks(const SharePartition& state);
+  bool MayConfirm(Version version, Instant now);
+  void ConfirmAcks(Instant now);
   void BeginPurges(SharePartition& state, partition::Partition& partition);
   void FinishPurges(const SharePartition& state);
   void Serve(SharePartition& state, partition::Partition& partition, Instant now);
   bool IsChecked(const Waiter& waiter) const;
+  // Renews the lease if it does not cover the waiter.
+  bool EnsureLease(Waiter& waiter);
   Instant DeadlineOf(const Waiter& waiter);
   // Returns the next deadline.
   Instant ExpireRequests(Instant now);

@@ -17,6 +17,10 @@ namespace {
 constexpr Duration kOpenPause = std::chrono::milliseconds(5);
 // A few thousand runs, so that a large state does not stall the event loop.
 constexpr size_t kRestoreBytesPerTurn = 16 << 10;
+// A busy queue writes more often than this, and a failover takes longer.
+constexpr Duration kLease = std::chrono::milliseconds(50);
+// The former leader's clock may run slower than ours.
+constexpr Duration kLeaseWait = kLease * 6 / 5;
 
 void PutWrite(StateWrite write, node::v1::WriteShareStateRequest* request) {
   node::v1::ShareSummary* summary = request->mutable_summary();
@@ -37,6 +41,7 @@ void PutWrite(StateWrite write, node::v1::WriteShareStateRequest* request) {
 StateStore::StateStore(const Tenure& tenure, bool creates_group)
     : tenure_(tenure),
       creates_group_(creates_group),
+      last_sent_at_(tenure.environment.host.clock.Now()),
       call_(tenure),
       retry_open_(tenure.environment.host.strand, [this] { Open(); }) {
   Load(0);
@@ -44,6 +49,10 @@ StateStore::StateStore(const Tenure& tenure, bool creates_group)
 
 void StateStore::Configure() {
   if (state_) state_->Configure(tenure_.config);
+}
+
+void StateStore::RequestLeaseAt(Instant arrival) {
+  if (arrival >= last_sent_at_ + kLease) RequestCheck();
 }
 
 void StateStore::PutWriter(node::v1::ShareWriter* writer) const {
@@ -74,7 +83,9 @@ void StateStore::Loaded(const Answer<Bytes>& bytes, bool is_first) {
   if (!edge::Decode(*bytes, &response) || response.summary().frontier() < 0) {
     return Fail({ErrorCode::kUnknownServerError, "the coordinator's response is malformed"});
   }
+  if (is_first) lease_end_ = last_sent_at_ + kLease;
   if (is_first && response.has_summary()) {
+    earlier_lease_end_ = tenure_.environment.host.clock.Now() + kLeaseWait;
     const node::v1::ShareSummary& summary = response.summary();
     state_.emplace(tenure_.config, Summary{.frontier = Offset(summary.frontier()),
                                            .dead_letter_count = summary.dead_letter_count()});
@@ -160,6 +171,7 @@ void StateStore::Write() {
   node::v1::WriteShareStateRequest request;
   PutWriter(request.mutable_writer());
   request.set_sequence((++sent_).value());
+  last_sent_at_ = tenure_.environment.host.clock.Now();
   Version version = state_->durable();
   if (state_->is_dirty()) {
     StateWrite write = state_->TakeWrite();
@@ -170,6 +182,7 @@ void StateStore::Write() {
   auto committed = [this, version](const Answer<Bytes>& response) {
     if (!response) return Fail(response.error());
     committed_ = sent_;
+    lease_end_ = last_sent_at_ + kLease;
     state_->Committed(version);
     if (!is_open_) return Open();
     tenure_.wake();

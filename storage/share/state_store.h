@@ -32,6 +32,13 @@ class StateStore {
   Sequence committed() const { return committed_; }
   bool is_writing() const { return call_.is_busy(); }
 
+  // A committed write shows that no later leader had loaded the state when it was sent. It gives a
+  // short lease from then on, and a later leader confirms nothing until that has expired. So a
+  // fetch that arrives within the lease cannot get a record whose end was confirmed before.
+  bool HasLeaseAt(Instant arrival) const { return arrival < lease_end_; }
+  void RequestLeaseAt(Instant arrival);
+  Instant earlier_lease_end() const { return earlier_lease_end_; }
+
   // Starts a write or a check if one is needed, and none is in flight.
   void Flush();
   void ImageChanged() { call_.ImageChanged(); }
@@ -62,6 +69,9 @@ class StateStore {
   Sequence requested_;
   Sequence sent_;
   Sequence committed_;
+  Instant last_sent_at_;
+  Instant lease_end_;
+  Instant earlier_lease_end_;
   CoordinatorCall call_;
   host::DeadlineTimer retry_open_;
   Lifetime lifetime_;

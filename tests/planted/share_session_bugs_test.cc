@@ -29,6 +29,26 @@ class ShareSessionBug : public ShareFetchFixture {
     old.client.reset();
     return AcquiredIn(Await(waiting, std::chrono::seconds(1)));
   }
+
+  // A leader is cut off while record 0 is available, and its successor confirms an accept of it.
+  std::string DeliveredByTheDeposedLeader() {
+    Consumer& stale = Start("a");
+    EXPECT_EQ(AcquiredIn(Fetch(stale)), "0-0#1");
+    EXPECT_EQ(Acknowledge(stale, 0, kRelease), "NONE");
+    for (const auto& names : {cluster_.controller_names(), cluster_.node_names()}) {
+      for (const std::string& name : names) {
+        if (name != leader_) cluster_.world().network().Cut(leader_, name, sim::CutKind::kStalls);
+      }
+    }
+    cluster_.world().RunFor(std::chrono::seconds(5));
+    Consumer& fresh = Start("a", LeaderOf("logs", 0));
+    EXPECT_EQ(AcquiredIn(Fetch(fresh)), "0-0#2");
+    EXPECT_EQ(Acknowledge(fresh, 0, kAccept), "NONE");
+    const std::string delivered = AcquiredIn(Fetch(stale));
+    cluster_.world().network().HealAll();
+    EXPECT_TRUE(cluster_.RunUntilHealthy(std::chrono::seconds(30)));
+    return delivered;
+  }
 };
 
 TEST_F(ShareSessionBug, WithoutOneAConnectionReleasesOnlyItsOwnLocks) {
@@ -39,6 +59,16 @@ TEST_F(ShareSessionBug, OfLocksThatBelongToTheMemberIsFound) {
   if (!kHasPlantedBugs) GTEST_SKIP() << "what ships has no planted bugs";
   planted_bug = "share: locks belong to the member's id";
   EXPECT_EQ(ReleasedByTheOldConnection(), "0-1#2");
+}
+
+TEST_F(ShareSessionBug, WithoutOneADeposedLeaderDeliversNothing) {
+  EXPECT_EQ(DeliveredByTheDeposedLeader(), "");
+}
+
+TEST_F(ShareSessionBug, OfADeliveryWithoutALeaseIsFound) {
+  if (!kHasPlantedBugs) GTEST_SKIP() << "what ships has no planted bugs";
+  planted_bug = "share: delivers without a lease";
+  EXPECT_EQ(DeliveredByTheDeposedLeader(), "0-0#2");
 }
 
 TEST_F(ShareSessionBug, OfAnIgnoredRevocationIsFound) {

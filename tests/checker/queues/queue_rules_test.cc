@@ -133,17 +133,17 @@ TEST_F(QueueRules, AGroupThatStartsAtTheEndSkipsNothingAfterItsFirstDelivery) {
   EXPECT_TRUE(Finds(Checker::kDeliveries, "jobs/0@0 is dropped"));
 }
 
-TEST_F(QueueRules, OnlyADeposedLeaderDeliversAfterAConfirmedAccept) {
+TEST_F(QueueRules, NotEvenADeposedLeaderDeliversAfterAConfirmedAccept) {
   Ack(Deliver(0, 10, 1, 2), kAccept, 20);
-  Deliver(0, 30, 1, 1);
+  Deliver(0, 20, 1, 1);
   EXPECT_TRUE(Holds());
-  Deliver(0, 40, 1, 3);
+  Deliver(0, 30, 1, 1);
   EXPECT_TRUE(Finds(Checker::kDeliveries, "after its end was confirmed"));
 }
 
 TEST_F(QueueRules, NotEvenADeposedLeaderConfirmsASecondAccept) {
   Ack(Deliver(0, 10, 1, 2), kAccept, 20);
-  Ack(Deliver(0, 30, 1, 1), kAccept, 40);
+  Ack(Deliver(0, 15, 1, 1), kAccept, 40);
   EXPECT_TRUE(Finds(Checker::kLocks, "finished by two members"));
 }
 

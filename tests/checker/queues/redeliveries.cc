@@ -31,7 +31,8 @@ Duration BackoffAfter(int16_t count, const metadata::RetryBackoff& backoff) {
 const Acknowledgement* BindingAck(const ShareDelivery& first, const ShareDelivery& second) {
   if (first.acknowledgements.empty()) return nullptr;
   const Acknowledgement& last = first.acknowledgements.back();
-  const bool binds = IsConfirmed(last) && last.type != AckType::kRenew &&
+  if (!IsConfirmed(last) || last.type == AckType::kRenew) return nullptr;
+  const bool binds = second.fetch.sent >= last.exchange.received ||
                      second.fetch.epoch_min >= last.exchange.epoch_max;
   return binds ? &last : nullptr;
 }

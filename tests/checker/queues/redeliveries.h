@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // When a share group may deliver a record again. Pure.
 //
-// A leader acquires records without asking anyone, so a deposed leader may deliver what its
-// successor has already handed out or finished. It cannot confirm an acknowledgement. A failover
-// also forgets locks, but nothing that was confirmed. So a confirmed acknowledgement binds every
-// delivery of its own and later leader epochs, and a lock binds those of its own epoch.
+// A failover forgets locks, but nothing that was confirmed. So a lock binds the deliveries of its
+// own leader epoch. A confirmed acknowledgement binds those of its own and later epochs, and every
+// fetch that is sent after the confirmation, even to a deposed leader.
 #pragma once
 
 #include <vector>
