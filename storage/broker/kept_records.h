@@ -15,7 +15,7 @@
 #include "common/base/ids.h"
 #include "common/base/time.h"
 #include "common/host/host.h"
-#include "storage/broker/read_room.h"
+#include "storage/broker/memory/read_room.h"
 #include "storage/broker/transactional_write.h"
 #include "storage/broker/validation_queue.h"
 #include "storage/partition/partition.h"

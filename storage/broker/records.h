@@ -16,9 +16,9 @@
 #include "common/host/host.h"
 #include "storage/broker/fetch_pacer.h"
 #include "storage/broker/kept_records.h"
-#include "storage/broker/memory_room.h"
-#include "storage/broker/records_bounds.h"
-#include "storage/broker/waiting_room.h"
+#include "storage/broker/memory/memory_room.h"
+#include "storage/broker/memory/records_bounds.h"
+#include "storage/broker/memory/waiting_room.h"
 #include "storage/traffic/traffic.h"
 
 namespace weir::broker {

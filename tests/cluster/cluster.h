@@ -15,7 +15,7 @@
 #include "controller/quorum/compaction.h"
 #include "controller/quorum/memory/memory_quorum_log.h"
 #include "storage/broker/directory.h"
-#include "storage/broker/records_bounds.h"
+#include "storage/broker/memory/records_bounds.h"
 #include "storage/broker/scrubber.h"
 #include "tests/sim/world.h"
 

@@ -11,7 +11,7 @@
 #include "common/metadata/cluster_config.h"
 #include "common/security/pending_logins.h"
 #include "common/security/settings.h"
-#include "storage/broker/waiting_room.h"
+#include "storage/broker/memory/waiting_room.h"
 #include "storage/kafka/connection/door.h"
 #include "storage/kafka/requests/broker.h"
 

@@ -19,7 +19,7 @@
 #include "common/host/socket_reader.h"
 #include "common/host/sockets.h"
 #include "common/security/settings.h"
-#include "storage/broker/waiting_room.h"
+#include "storage/broker/memory/waiting_room.h"
 #include "storage/kafka/requests/call.h"
 
 namespace weir::kafka {

@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "common/base/ids.h"
-#include "storage/broker/waiting_room.h"
+#include "storage/broker/memory/waiting_room.h"
 #include "storage/kafka/connection/clients.h"
 #include "storage/kafka/requests/request_memory.h"
 

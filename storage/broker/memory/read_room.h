@@ -17,7 +17,7 @@
 #include "common/base/time.h"
 #include "common/host/deadline_timer.h"
 #include "common/host/host.h"
-#include "storage/broker/waiting_room.h"
+#include "storage/broker/memory/waiting_room.h"
 #include "storage/partition/fetch_room.h"
 
 namespace weir::broker {

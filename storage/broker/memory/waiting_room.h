@@ -12,7 +12,7 @@
 #include "common/base/time.h"
 #include "common/host/once_per_turn.h"
 #include "common/host/strand.h"
-#include "storage/broker/memory_room.h"
+#include "storage/broker/memory/memory_room.h"
 
 namespace weir::broker {
 

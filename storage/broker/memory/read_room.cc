@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/read_room.h"
+#include "storage/broker/memory/read_room.h"
 
 #include <glog/logging.h>
 
