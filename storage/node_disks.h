@@ -11,7 +11,7 @@
 #include "common/identity/data_folders.h"
 #include "common/metadata/node.h"
 #include "proto/node/session.pb.h"
-#include "storage/broker/directory.h"
+#include "storage/broker/directories/directory.h"
 
 namespace weir::storage {
 

@@ -20,7 +20,7 @@
 #include "common/host/host.h"
 #include "storage/broker/catalog.h"
 #include "storage/broker/controller_calls.h"
-#include "storage/broker/directory.h"
+#include "storage/broker/directories/directory.h"
 #include "storage/broker/folder_contents.h"
 #include "storage/broker/memory/records_bounds.h"
 #include "storage/broker/partitions.h"

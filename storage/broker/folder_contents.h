@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "common/base/ids.h"
-#include "storage/broker/directory.h"
+#include "storage/broker/directories/directory.h"
 
 namespace weir::broker {
 

@@ -12,7 +12,7 @@
 #include "common/base/ids.h"
 #include "common/metadata/image.h"
 #include "common/metadata/topic_config.h"
-#include "storage/broker/directory.h"
+#include "storage/broker/directories/directory.h"
 #include "storage/partition/partition.h"
 
 namespace weir::broker {

@@ -16,7 +16,7 @@
 #include "common/host/once_per_turn.h"
 #include "common/metadata/image.h"
 #include "storage/broker/compacted_logs.h"
-#include "storage/broker/directory.h"
+#include "storage/broker/directories/directory.h"
 #include "storage/broker/failed_replicas.h"
 #include "storage/broker/kept_replicas.h"
 #include "storage/broker/replica_folders.h"

@@ -11,7 +11,7 @@
 #include "common/host/homebound.h"
 #include "common/host/task.h"
 #include "common/identity/data_folder.h"
-#include "storage/broker/directory.h"
+#include "storage/broker/directories/directory.h"
 #include "storage/broker/partitions.h"
 
 namespace weir::broker {

@@ -8,7 +8,7 @@
 
 #include "common/access/quota/client_quotas.h"
 #include "common/metadata/image.h"
-#include "storage/broker/directory.h"
+#include "storage/broker/directories/directory.h"
 #include "storage/coordinator/group/state.h"
 #include "storage/coordinator/txn/state.h"
 #include "storage/kafka/telemetry/telemetry_clients.h"

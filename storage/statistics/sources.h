@@ -17,7 +17,7 @@
 #include "common/host/homebound.h"
 #include "common/host/task.h"
 #include "proto/admin/coordinators.pb.h"
-#include "storage/broker/directory.h"
+#include "storage/broker/directories/directory.h"
 #include "storage/broker/records.h"
 #include "storage/coordinator/coordinators.h"
 

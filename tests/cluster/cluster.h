@@ -14,7 +14,7 @@
 #include "common/security/settings.h"
 #include "controller/quorum/compaction.h"
 #include "controller/quorum/memory/memory_quorum_log.h"
-#include "storage/broker/directory.h"
+#include "storage/broker/directories/directory.h"
 #include "storage/broker/memory/records_bounds.h"
 #include "storage/broker/scrubber.h"
 #include "tests/sim/world.h"

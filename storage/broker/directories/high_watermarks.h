@@ -12,7 +12,7 @@
 
 #include "common/base/callback.h"
 #include "common/host/host.h"
-#include "storage/broker/offset_checkpoint.h"
+#include "storage/broker/directories/offset_checkpoint.h"
 #include "storage/sharding/shard_slot.h"
 
 namespace weir::broker {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/high_watermarks.h"
+#include "storage/broker/directories/high_watermarks.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Any bytes as a checkpoint of offsets: understood whole, or refused; and what was understood says
 // the same when it is written again.
-#include "storage/broker/offset_checkpoint.h"
+#include "storage/broker/directories/offset_checkpoint.h"
 
 #include <glog/logging.h>
 

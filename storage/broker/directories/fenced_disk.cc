@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/fenced_disk.h"
+#include "storage/broker/directories/fenced_disk.h"
 
 #include <utility>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/offset_checkpoint.h"
+#include "storage/broker/directories/offset_checkpoint.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/directory.h"
+#include "storage/broker/directories/directory.h"
 
 #include <gtest/gtest.h>
 
