@@ -6,7 +6,7 @@
 
 #include "common/base/gathered.h"
 #include "storage/broker/epoch_check.h"
-#include "storage/broker/partitions.h"
+#include "storage/broker/replicas/partitions.h"
 
 namespace weir::broker {
 namespace {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "common/host/deadline_timer.h"
-#include "storage/broker/partitions.h"
+#include "storage/broker/replicas/partitions.h"
 #include "storage/coordinator/hanging_transactions.h"
 
 namespace weir::coordinator {

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "storage/broker/partitions.h"
+#include "storage/broker/replicas/partitions.h"
 #include "storage/broker/transactional_write.h"
 #include "storage/coordinator/peers.h"
 #include "storage/coordinator/sight.h"

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "common/era/era.h"
-#include "storage/broker/replica_folders.h"
+#include "storage/broker/replicas/replica_folders.h"
 
 namespace weir::storage {
 namespace {

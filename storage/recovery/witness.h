@@ -10,7 +10,7 @@
 #include "common/host/deadline_timer.h"
 #include "common/host/host.h"
 #include "common/identity/data_folders.h"
-#include "storage/broker/partitions.h"
+#include "storage/broker/replicas/partitions.h"
 #include "storage/session/session.h"
 
 namespace weir::storage {

@@ -9,7 +9,7 @@
 
 #include "common/host/host.h"
 #include "storage/broker/kept_records.h"
-#include "storage/broker/partitions.h"
+#include "storage/broker/replicas/partitions.h"
 #include "storage/coordinator/internal_topics.h"
 #include "storage/coordinator/peers.h"
 #include "storage/share/core/share_partition.h"

@@ -16,7 +16,7 @@
 #include "controller/quorum/memory/memory_quorum_log.h"
 #include "storage/broker/directories/directory.h"
 #include "storage/broker/memory/records_bounds.h"
-#include "storage/broker/scrubber.h"
+#include "storage/broker/replicas/scrubber.h"
 #include "tests/sim/world.h"
 
 // Named alone: most of what uses a cluster never looks into its processes.

@@ -15,8 +15,8 @@
 #include "common/edge/methods.h"
 #include "common/host/host.h"
 #include "storage/broker/catalog.h"
-#include "storage/broker/folder_contents.h"
 #include "storage/broker/records.h"
+#include "storage/broker/replicas/folder_contents.h"
 #include "storage/kafka/requests/records/fetch_sessions.h"
 #include "storage/kafka/requests/topics/missing_topics.h"
 

@@ -12,7 +12,7 @@
 #include "common/base/time.h"
 #include "common/host/deadline_timer.h"
 #include "common/host/host.h"
-#include "storage/broker/kept_replicas.h"
+#include "storage/broker/replicas/kept_replicas.h"
 
 namespace weir::broker {
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/replica_folders.h"
+#include "storage/broker/replicas/replica_folders.h"
 
 #include <algorithm>
 #include <memory>
 #include <string>
 
-#include "storage/broker/kept_replicas_fixture.h"
+#include "storage/broker/replicas/kept_replicas_fixture.h"
 
 namespace weir::broker {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/failed_replicas.h"
+#include "storage/broker/replicas/failed_replicas.h"
 
 #include <glog/logging.h>
 

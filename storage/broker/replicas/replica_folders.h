@@ -13,7 +13,7 @@
 #include "common/base/callback.h"
 #include "common/base/ids.h"
 #include "common/host/host.h"
-#include "storage/broker/kept_replicas.h"
+#include "storage/broker/replicas/kept_replicas.h"
 
 namespace weir::broker {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/kept_replicas.h"
+#include "storage/broker/replicas/kept_replicas.h"
 
 #include <glog/logging.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/partition_state.h"
+#include "storage/broker/replicas/partition_state.h"
 
 #include <glog/logging.h>
 

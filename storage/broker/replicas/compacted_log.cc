@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/compacted_log.h"
+#include "storage/broker/replicas/compacted_log.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/replica_folders.h"
+#include "storage/broker/replicas/replica_folders.h"
 
 #include <glog/logging.h>
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/compacted_logs.h"
+#include "storage/broker/replicas/compacted_logs.h"
 
 #include <algorithm>
 
-#include "storage/broker/partition_state.h"
+#include "storage/broker/replicas/partition_state.h"
 
 namespace weir::broker {
 

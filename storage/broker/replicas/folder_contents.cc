@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/folder_contents.h"
+#include "storage/broker/replicas/folder_contents.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "storage/broker/partitions.h"
+#include "storage/broker/replicas/partitions.h"
 
 namespace weir::broker {
 

@@ -7,7 +7,7 @@
 
 #include <optional>
 
-#include "storage/broker/kept_replicas.h"
+#include "storage/broker/replicas/kept_replicas.h"
 #include "tests/sim/world.h"
 
 namespace weir::broker {

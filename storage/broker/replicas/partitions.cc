@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/partitions.h"
+#include "storage/broker/replicas/partitions.h"
 
 #include <glog/logging.h>
 
@@ -10,7 +10,7 @@
 
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
-#include "storage/broker/partition_state.h"
+#include "storage/broker/replicas/partition_state.h"
 
 namespace weir::broker {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/scrubber.h"
+#include "storage/broker/replicas/scrubber.h"
 
 #include <glog/logging.h>
 
@@ -12,7 +12,7 @@
 #include "common/host/task.h"
 #include "common/identity/data_folder.h"
 #include "storage/broker/directories/directory.h"
-#include "storage/broker/partitions.h"
+#include "storage/broker/replicas/partitions.h"
 
 namespace weir::broker {
 namespace {

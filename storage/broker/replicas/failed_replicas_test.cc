@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/broker/failed_replicas.h"
+#include "storage/broker/replicas/failed_replicas.h"
 
 #include <memory>
 #include <vector>
 
-#include "storage/broker/kept_replicas_fixture.h"
+#include "storage/broker/replicas/kept_replicas_fixture.h"
 
 namespace weir::broker {
 namespace {

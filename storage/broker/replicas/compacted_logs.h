@@ -9,8 +9,8 @@
 #include "common/base/ids.h"
 #include "common/host/agreed_clock.h"
 #include "common/host/strand.h"
-#include "storage/broker/compacted_log.h"
-#include "storage/broker/kept_replicas.h"
+#include "storage/broker/replicas/compacted_log.h"
+#include "storage/broker/replicas/kept_replicas.h"
 #include "storage/compaction/core/plan.h"
 
 namespace weir::broker {
