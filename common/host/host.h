@@ -13,6 +13,7 @@
 
 namespace weir::host {
 
+class ObjectStore;
 class Tls;
 
 // References to what the process owns; all outlive whoever is handed a Host.
@@ -27,6 +28,8 @@ struct Host {
   Sockets* sockets = nullptr;
   // Null in a process without certificates.
   Tls* tls = nullptr;
+  // Null in a process without a bucket.
+  ObjectStore* objects = nullptr;
 };
 
 }  // namespace weir::host
