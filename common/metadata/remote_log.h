@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the metadata says about tiered storage (docs/design/tiered-storage.md). Values.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "common/base/ids.h"
+
+namespace weir::metadata {
+
+// The part of a partition that is in the bucket. Only the partition's leader changes it, and it
+// exists from the first commit until the topic is deleted.
+struct RemoteLog {
+  // Grows by one with each commit. A commit names the generation that it replaces.
+  int64_t generation = 0;
+  // False after tiering was turned off. It is empty then, and the local log alone counts.
+  bool is_active = false;
+  // The partition's log start offset. Invariant: start <= end, and neither falls while it is active.
+  Offset start;
+  // Each record in [start, end) is committed, stable and in the bucket.
+  Offset end;
+  // The leader epoch of the last batch below `end`; kNoLeaderEpoch while it is empty.
+  LeaderEpoch last_epoch = kNoLeaderEpoch;
+  // The objects are compacted up to here.
+  Offset clean_end;
+  // Of the record batches in the objects.
+  int64_t bytes = 0;
+  // A serialized weir.tier.v1.Root, which names the manifest. Only storage/tier reads it.
+  std::string root;
+
+  bool is_empty() const { return start == end; }
+  bool operator==(const RemoteLog&) const = default;
+};
+
+// The cluster's claim to a prefix of the bucket.
+struct BucketClaim {
+  // The cluster that first wrote there. Its id is in every key, and restored clusters inherit it.
+  // Nil: the cluster has claimed nothing.
+  ClusterId origin;
+  // How many restores lie between that cluster and this one.
+  int32_t restore_count = 0;
+  // A restore has begun and not finished. Nothing is backed up or swept meanwhile.
+  bool is_restoring = false;
+
+  bool operator==(const BucketClaim&) const = default;
+};
+
+}  // namespace weir::metadata
