@@ -21,6 +21,7 @@ Changes Diff(const Image& before, const Image& after) {
   Changes changes;
   changes.topics = ChangesOf(before.topics, after.topics);
   changes.partitions = ChangesOf(before.partitions, after.partitions);
+  changes.remote_logs = ChangesOf(before.remote_logs, after.remote_logs);
   changes.nodes = ChangesOf(before.nodes, after.nodes);
   changes.configs = ChangesOf(before.configs, after.configs);
   changes.features = ChangesOf(before.features, after.features);

@@ -27,6 +27,7 @@ struct Changes {
   std::vector<Change<TopicId, Topic>> topics;
   // A removed topic's partitions are here too, as removed.
   std::vector<Change<PartitionId, Partition>> partitions;
+  std::vector<Change<PartitionId, RemoteLog>> remote_logs;
   std::vector<Change<NodeId, Node>> nodes;
   std::vector<Change<ConfigKey, std::string>> configs;
   std::vector<Change<std::string, int32_t>> features;

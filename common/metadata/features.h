@@ -22,9 +22,11 @@ inline constexpr int32_t kSecurityLevel = 5;
 // From this one on there are share groups, streams groups, routes and subscriptions to client
 // metrics. An earlier node that took over a partition would know none of them.
 inline constexpr int32_t kQueuesLevel = 6;
+// From this one on partitions can be tiered, and replicas can move between the disks of a node.
+inline constexpr int32_t kTieringLevel = 7;
 
 inline const std::vector<FeatureRange>& SupportedFeatures() {
-  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kQueuesLevel}};
+  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kTieringLevel}};
   return supported;
 }
 

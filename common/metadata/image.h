@@ -14,6 +14,7 @@
 #include "common/metadata/node.h"
 #include "common/metadata/operation.h"
 #include "common/metadata/recent_requests.h"
+#include "common/metadata/remote_log.h"
 #include "common/metadata/route.h"
 #include "common/metadata/topic.h"
 #include "common/security/state.h"
@@ -89,6 +90,9 @@ struct Image {
   OperationId rebalance = kNoOperation;
   security::State security;
   PersistentMap<std::string, Route> routes;
+  // Invariant: of partitions that exist.
+  PersistentMap<PartitionId, RemoteLog> remote_logs;
+  BucketClaim bucket;
 
   bool operator==(const Image&) const = default;
 

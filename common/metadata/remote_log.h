@@ -16,7 +16,7 @@ struct RemoteLog {
   int64_t generation = 0;
   // False after tiering was turned off. It is empty then, and the local log alone counts.
   bool is_active = false;
-  // The partition's log start offset. Invariant: start <= end, and neither falls while it is active.
+  // The log start offset. Invariant: start <= end, and neither falls while it is active.
   Offset start;
   // Each record in [start, end) is committed, stable and in the bucket.
   Offset end;
@@ -35,10 +35,10 @@ struct RemoteLog {
 
 // The cluster's claim to a prefix of the bucket.
 struct BucketClaim {
-  // The cluster that first wrote there. Its id is in every key, and restored clusters inherit it.
+  // A random id from the first claim. It is in every key, and restored clusters inherit it.
   // Nil: the cluster has claimed nothing.
   ClusterId origin;
-  // How many restores lie between that cluster and this one.
+  // How many restores lie between the first claim and this one.
   int32_t restore_count = 0;
   // A restore has begun and not finished. Nothing is backed up or swept meanwhile.
   bool is_restoring = false;

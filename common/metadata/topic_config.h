@@ -32,6 +32,22 @@ enum class Durability {
   kCache,  // It is in their page caches.
 };
 
+struct TieringConfig {
+  bool is_enabled = false;          // remote.storage.enable
+  bool is_copy_disabled = false;    // remote.log.copy.disable
+  bool deletes_on_disable = false;  // remote.log.delete.on.disable
+  // With -2 replaced by the topic's retention. -1: without limit.
+  int64_t local_retention_ms = -1;
+  int64_t local_retention_bytes = -1;
+  // remote.copy.lag.*, as they are set.
+  int64_t copy_lag_ms = 0;
+  int64_t copy_lag_bytes = -1;
+  // weir.remote.loss.window.ms, which is the cluster's.
+  int64_t loss_window_ms = 0;
+
+  bool operator==(const TieringConfig&) const = default;
+};
+
 // What holds for one topic, parsed.
 struct TopicConfig {
   bool is_deleted_by_age = true;  // cleanup.policy names "delete".
@@ -63,6 +79,7 @@ struct TopicConfig {
   // *.replication.throttled.replicas, by who leads and by who follows.
   ThrottledReplicas throttled_leaders;
   ThrottledReplicas throttled_followers;
+  TieringConfig tiering;
 
   bool operator==(const TopicConfig&) const = default;
 };
