@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+// What one shard knows about the state of tiered storage. The uploader, the remote reader and the
+// maintenance loop write it, and metrics, health and the admin API read it. No decision depends on
+// it. Values, on the shard's strand.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "common/base/error.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
+
+namespace weir::tier {
+
+// Of a tiered partition that the shard leads.
+struct UploadStatus {
+  // Of the batches in the local log that are not in the bucket yet.
+  int64_t pending_bytes = 0;
+  // Since when the oldest stable record of those has waited. Empty if there is none, or if uploads
+  // are disabled.
+  std::optional<Instant> pending_since;
+  // Why the last upload or commit failed, or what uploads wait for. A success clears it.
+  std::optional<Error> error;
+};
+
+// Of one topic, since the process started.
+struct ReadCounts {
+  // Lookups of a block of records.
+  int64_t cache_hits = 0;
+  int64_t cache_misses = 0;
+};
+
+enum class ClaimState {
+  // No check has completed yet.
+  kUnknown,
+  kOwned,
+  // The prefix belongs to another cluster.
+  kForeign,
+  // A cluster that was restored from the bucket has taken it over.
+  kSuperseded,
+  // The cluster has a claim, but its marker is not in the bucket.
+  kMarkerMissing,
+};
+
+struct ClaimStatus {
+  // As of the last check that the bucket answered.
+  ClaimState state = ClaimState::kUnknown;
+  // Why the last check failed or did not find kOwned. A check that finds kOwned clears it.
+  std::optional<Error> error;
+};
+
+struct ScrubStatus {
+  bool is_running = false;
+  // Of the running scrub, or else of the last one.
+  std::optional<WallTime> started_at;
+  int64_t checked_objects = 0;
+  int64_t checked_bytes = 0;
+  // Of the last scrub that completed.
+  std::optional<WallTime> completed_at;
+  // Why the last scrub was interrupted.
+  std::optional<Error> error;
+};
+
+// Of the shard that runs the maintenance loop.
+struct MaintenanceStatus {
+  // When this shard took over.
+  Instant since;
+  // When the newest complete backup that is known was taken.
+  std::optional<WallTime> backed_up_at;
+  // Why the last backup or sweep failed or was skipped. A success clears it.
+  std::optional<Error> backup_error;
+  std::optional<Error> sweep_error;
+  std::optional<WallTime> swept_at;
+  ScrubStatus scrub;
+};
+
+// A referenced object that is missing or fails its checksum.
+struct DamagedObject {
+  PartitionId partition;
+  // The offsets [start, end) that cannot be read.
+  Offset start;
+  Offset end;
+  // kNotFound or kCorrupt.
+  Error error;
+};
+
+struct Status {
+  static constexpr size_t kDamagedMax = 100;
+
+  void AddDamaged(const std::string& key, const DamagedObject& object) {
+    if (damaged.size() < kDamagedMax) damaged.insert_or_assign(key, object);
+  }
+
+  std::map<PartitionId, UploadStatus> uploads;
+  std::map<TopicId, ReadCounts> reads;
+  int64_t cache_bytes = 0;
+  int64_t upload_memory_bytes = 0;
+  // Empty on a shard that does not check the claim.
+  std::optional<ClaimStatus> claim;
+  std::optional<MaintenanceStatus> maintenance;
+  // By key. An entry is erased when its object verifies again or is no longer referenced.
+  std::map<std::string, DamagedObject> damaged;
+};
+
+}  // namespace weir::tier
