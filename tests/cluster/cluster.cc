@@ -13,6 +13,7 @@
 #include "controller/controller.h"
 #include "controller/quorum/founding.h"
 #include "storage/storage_node.h"
+#include "tests/sim/sim_bucket.h"
 
 namespace weir::cluster {
 namespace {
@@ -182,10 +183,13 @@ void Cluster::StartNode(int number) {
     // With a third of the seeds, appends often become durable in their segments instead.
     if (seed_ % 3 == 0) keeping.journal.backlog_bytes_max = 600;
     sim::Process& process = world_.process(name);
-    std::vector<host::Host> shards = {shape_.place_node ? shape_.place_node(name, host, config)
-                                                        : host};
+    const auto with_bucket = [&](host::Host shard) {
+      return shape_.bucket ? shape_.bucket->Connect(world_, name, shard) : shard;
+    };
+    std::vector<host::Host> shards = {
+        shape_.place_node ? shape_.place_node(name, with_bucket(host), config) : with_bucket(host)};
     const size_t threads = ThreadsAtStartOf(process);
-    while (shards.size() < threads) shards.push_back(process.AddStrand());
+    while (shards.size() < threads) shards.push_back(with_bucket(process.AddStrand()));
     std::vector<storage::NodeFolder> data;
     for (size_t disk = 0; disk < process.disk_count(); ++disk) {
       host::Disk* seen = &process.host_disk(disk);

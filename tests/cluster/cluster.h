@@ -31,6 +31,9 @@ struct ControllerConfig;
 namespace weir::metadata {
 struct Image;
 }  // namespace weir::metadata
+namespace weir::sim {
+class SimBucket;
+}  // namespace weir::sim
 namespace weir::storage {
 class StorageNode;
 struct StorageNodeConfig;
@@ -70,6 +73,9 @@ struct ClusterShape {
       place_controller;
   std::function<host::Host(const std::string& name, host::Host, storage::StorageNodeConfig&)>
       place_node;
+  // The storage nodes' bucket (tests/sim/sim_bucket.h), if any. Clusters with
+  // different seeds, and so different ids, may share one.
+  std::shared_ptr<sim::SimBucket> bucket = {};
 };
 
 // Certificates of the cluster's authority: CN=`name`, and weir://simulated/`role`/`id`.
