@@ -60,6 +60,7 @@ class FileLog final : public Log {
     store_->OffsetForTime(at, limit, std::move(done));
   }
   uint64_t bytes() const override { return store_->bytes(); }
+  Suffix SuffixFrom(Offset from) const override { return store_->SuffixFrom(from); }
   std::vector<ClosedSegment> ClosedSegments() const override { return store_->ClosedSegments(); }
   const Transactions& transactions() const override { return store_->transactions(); }
   void FindAborted(Offset from, Offset to,

@@ -115,6 +115,17 @@ struct ClosedSegment {
   bool operator==(const ClosedSegment&) const = default;
 };
 
+// The part of a log from some offset to its end.
+struct Suffix {
+  // Close to its size, and a size that it certainly has.
+  uint64_t bytes = 0;
+  uint64_t bytes_min = 0;
+  // The end of its last closed segment, if it has one.
+  std::optional<Offset> closed_end;
+  // Of its first segment, which may begin earlier. It has no bytes if there is none.
+  SegmentAge first;
+};
+
 // What may be asked for instead of a time, in Kafka's numbers: where the log begins, and the first
 // record with the largest timestamp.
 inline constexpr WallTime kEarliest{-2};
@@ -208,6 +219,9 @@ class Log {
 
   // What its records take on the disk.
   virtual uint64_t bytes() const = 0;
+
+  // Reads no file. Its cost grows only with the number of segments from `from` on.
+  virtual Suffix SuffixFrom(Offset from) const = 0;
 
   // Oldest first.
   virtual std::vector<ClosedSegment> ClosedSegments() const = 0;

@@ -22,6 +22,10 @@ struct Segment {
   Offset base() const { return file.fold.base; }
   Offset end() const { return file.fold.end; }
   uint64_t bytes() const { return file.fold.bytes; }
+  SegmentAge age() const {
+    return {base(), end(), bytes(),
+            file.fold.largest.ms >= 0 ? file.fold.largest : file.written_at};
+  }
 
   Checkpoint::File file;
   // Of all its batches; without them, their files hold what `file.fold` says.

@@ -47,11 +47,7 @@ RetentionPlan Deleter::PlanOf(const RetentionRules& rules, Offset start, Offset 
                               std::optional<WallTime> now) const {
   std::vector<SegmentAge> ages;
   ages.reserve(log_.segments.size());
-  for (const SegmentPointer& segment : log_.segments.all()) {
-    const Checkpoint::File& file = segment->file;
-    ages.push_back({segment->base(), segment->end(), segment->bytes(),
-                    file.fold.largest.ms >= 0 ? file.fold.largest : file.written_at});
-  }
+  for (const SegmentPointer& segment : log_.segments.all()) ages.push_back(segment->age());
   return PlanRetention(ages, log_.segments.has_active(), rules, start, limit, now);
 }
 

@@ -6,6 +6,27 @@
 #include <algorithm>
 
 namespace weir::log {
+namespace {
+
+// Adds the part of `segment` from `from` on.
+void AddPart(const Segment& segment, Offset from, Suffix& suffix) {
+  const uint64_t bytes = segment.bytes();
+  if (from <= segment.base()) {
+    suffix.bytes += bytes;
+    suffix.bytes_min += bytes;
+  } else if (segment.indexes != nullptr) {
+    const OffsetIndex& index = segment.indexes->offsets;
+    const uint64_t before = index.Floor(from);
+    suffix.bytes += bytes - std::min(bytes, before);
+    suffix.bytes_min += bytes - std::min(bytes, index.PositionAfter(before).value_or(bytes));
+  } else {
+    const double share = static_cast<double>(segment.end() - from) /
+                         static_cast<double>(segment.end() - segment.base());
+    suffix.bytes += 1 + static_cast<uint64_t>(share * static_cast<double>(bytes));
+  }
+}
+
+}  // namespace
 
 size_t Segments::IndexOf(Offset offset) const {
   CHECK(!all_.empty());
@@ -33,6 +54,18 @@ uint64_t Segments::bytes() const {
   uint64_t bytes = 0;
   for (const SegmentPointer& segment : all_) bytes += segment->bytes();
   return bytes;
+}
+
+Suffix Segments::SuffixFrom(Offset from) const {
+  Suffix suffix;
+  for (size_t i = all_.empty() ? 0 : IndexOf(from); i < all_.size(); ++i) {
+    const Segment& segment = *all_[i];
+    if (segment.end() <= from || segment.bytes() == 0) continue;
+    if (suffix.first.bytes == 0) suffix.first = segment.age();
+    AddPart(segment, from, suffix);
+    if (!IsActive(all_[i])) suffix.closed_end = segment.end();
+  }
+  return suffix;
 }
 
 std::vector<ClosedSegment> Segments::Closed() const {

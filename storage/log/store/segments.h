@@ -49,6 +49,7 @@ class Segments {
   std::optional<size_t> FindClosed(const std::vector<Offset>& bases) const;
   // Of all of them together.
   uint64_t bytes() const;
+  Suffix SuffixFrom(Offset from) const;
   // Oldest first.
   std::vector<ClosedSegment> Closed() const;
 

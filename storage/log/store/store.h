@@ -38,6 +38,7 @@ class Store {
   const std::vector<Damage>& damages() const { return log_.damages.all(); }
   const std::string& folder() const { return log_.folder; }
   uint64_t bytes() const { return log_.segments.bytes(); }
+  Suffix SuffixFrom(Offset from) const { return log_.segments.SuffixFrom(from); }
   std::vector<ClosedSegment> ClosedSegments() const { return log_.segments.Closed(); }
 
   // Once, before anything is appended: puts what the journal has back into the files, and tells it
