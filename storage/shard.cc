@@ -80,8 +80,8 @@ int64_t PartOf(int64_t bytes_per_second, size_t count) {
 
 Shard::Shard(host::Host host, size_t number, Node node, KeepingConfig config)
     : clock_(host.clock),
-      host_{clock_,      host.strand, host.disk,    host.network,
-            host.random, host.work,   host.sockets, host.tls},
+      host_{clock_,    host.strand,  host.disk, host.network, host.random,
+            host.work, host.sockets, host.tls,  host.objects},
       number_(number),
       node_(node),
       config_(std::move(config)),

@@ -35,6 +35,8 @@
 #include "storage/partition/follower_streams.h"
 #include "storage/partition/healer.h"
 #include "storage/partition/leader_feeds.h"
+#include "storage/tier/config.h"
+#include "storage/tier/status/status.h"
 
 // Named alone: few of those who use a shard look into them.
 namespace weir::coordinator {
@@ -68,6 +70,11 @@ namespace weir::statistics {
 class StatisticsService;
 }  // namespace weir::statistics
 
+namespace weir::tier {
+class ShardMonitor;
+class ShardTier;
+}  // namespace weir::tier
+
 namespace weir::storage {
 
 class HealthReporter;
@@ -93,6 +100,7 @@ struct KeepingConfig {
   size_t replication_divisor = 1;
   // Whether the node samples its traffic for Statistics.GetHistory.
   bool keeps_history = true;
+  tier::TierConfig tier;
 };
 
 // Where a node serves clients, and other nodes.
@@ -190,11 +198,15 @@ class Shard final : public partition::PartitionHooks {
   const broker::Records* records() const { return records_.get(); }
   const broker::KeptRecords* kept_records() const { return kept_records_.get(); }
   coordinator::Coordinators* coordinators() const { return coordinators_.get(); }
+  tier::ShardTier* tier() const { return tier_.get(); }
   // Null before Meet.
   share::SharePartitions* share_partitions() const { return share_partitions_.get(); }
   route::ShardRoutes* routes() const { return routes_.get(); }
   queues::QueueService* queues() const { return queues_.get(); }
   const kafka::Clients* clients() const { return clients_.get(); }
+  tier::ShardMonitor* tier_monitor() const { return tier_monitor_.get(); }
+  tier::Status& tier_status() { return tier_status_; }
+  const tier::Status& tier_status() const { return tier_status_; }
   access::SecurityServices& security() const { return *security_; }
   access::Guard& guard() const { return *guard_; }
   // What the client port serves, without the guard. Empty until it listens.
@@ -210,6 +222,7 @@ class Shard final : public partition::PartitionHooks {
   void MakeHealthChecks();
   void MakeStatistics();
   void MakeRoutes();
+  void MakeTier();
   void AskControllers(std::string method, Bytes request, host::Reply reply);
   void ForwardToControllers(const host::Caller& client, std::string method, Bytes request,
                             host::Reply reply);
@@ -238,6 +251,8 @@ class Shard final : public partition::PartitionHooks {
   host::AgreedClock clock_;
   // With that clock.
   host::Host host_;
+  tier::Status tier_status_;
+  std::shared_ptr<tier::ShardMonitor> tier_monitor_;
   const size_t number_;
   const Node node_;
   const KeepingConfig config_;
@@ -262,6 +277,7 @@ class Shard final : public partition::PartitionHooks {
   // Of the two, as other shards call them here.
   host::StreamMethod follow_;
   host::UnaryMethod copy_;
+  std::shared_ptr<tier::ShardTier> tier_;
   std::unique_ptr<broker::Partitions> partitions_;
   std::unique_ptr<coordinator::Coordinators> coordinators_;
   std::unique_ptr<broker::KeptRecords> kept_records_;

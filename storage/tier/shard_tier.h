@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tiered storage in one shard (docs/design/tiered-storage.md): it owns the parts, and passes the
+// shard's events on to them. It also exists on a node without a bucket. One strand. It is created
+// before the shard's partitions, and destroyed after them.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "common/base/ids.h"
+#include "common/host/agreed_clock.h"
+#include "common/host/host.h"
+#include "common/metadata/image.h"
+#include "storage/tier/config.h"
+#include "storage/tier/remote_log_writer.h"
+#include "storage/tier/status/status.h"
+
+namespace weir::partition {
+class Partition;
+}  // namespace weir::partition
+
+namespace weir::tier {
+
+class Uploader;
+
+class ShardTier {
+ public:
+  // Whatever it refers to outlives the ShardTier.
+  struct Parts {
+    host::Host host;
+    const host::AgreedClock& clock;
+    NodeId self;
+    // The shard's number, and how many the node has.
+    size_t shard = 0;
+    size_t shard_count = 1;
+    // The shard's current image.
+    std::function<const metadata::Image&()> image;
+    // Null if the shard has no replica of it.
+    std::function<partition::Partition*(const PartitionId&)> find;
+    std::function<void(std::string method, Bytes request, host::Reply)> call_controller;
+    Status& status;
+    TierConfig config;
+  };
+
+  explicit ShardTier(Parts parts);
+  ~ShardTier();
+
+  // From any strand.
+  host::Strand& strand() const { return parts_.host.strand; }
+
+  // After the shard's catalog and partitions have `after`.
+  void Publish(const metadata::Image& before, const metadata::Image& after);
+  // As in partition::PartitionHooks.
+  void LeadershipChanged(const PartitionId& id);
+  void HighWatermarkRaised(const PartitionId& id);
+  void Closing(const PartitionId& id);
+
+  RemoteLogWriter& writer();
+
+ private:
+  const Parts parts_;
+  const std::unique_ptr<Uploader> uploader_;
+};
+
+}  // namespace weir::tier
