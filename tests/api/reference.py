@@ -15,7 +15,8 @@ Field = descriptor_pb2.FieldDescriptorProto
 NUMBER = re.compile(r"int\d\d|fixed\d\d|double|float")
 UNIT = re.compile(
     r"\b(byte|millisecond|second|percent|id|index|offset|epoch|term|level|item|entrie|record"
-    r"|node|topic|partition|replica|leadership|move|member|directories|operation|round|rule)"
+    r"|node|topic|partition|replica|leadership|move|member|directories|operation|round|rule"
+    r"|request|object|block)"
     r"(e?s)?\b",
     re.IGNORECASE,
 )

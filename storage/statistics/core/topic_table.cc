@@ -11,8 +11,12 @@
 namespace weir::statistics {
 namespace {
 
-constexpr std::array<std::string_view, 5> kTopicOrders = {
-    "name", "partition_count", "size_bytes", "in_bytes_per_second", "out_bytes_per_second"};
+constexpr std::array<std::string_view, 6> kTopicOrders = {"name",
+                                                          "partition_count",
+                                                          "size_bytes",
+                                                          "remote_size_bytes",
+                                                          "in_bytes_per_second",
+                                                          "out_bytes_per_second"};
 
 TopicRow RowOf(const metadata::Image& image, const PartitionLoads& loads,
                const metadata::Topic& topic) {
@@ -24,6 +28,10 @@ TopicRow RowOf(const metadata::Image& image, const PartitionLoads& loads,
     row.under_replicated_count += each.is_under_replicated() ? 1 : 0;
     row.offline_count += each.leader == kNoNode ? 1 : 0;
     if (const Load* load = loads.Find(id)) row.load += *load;
+    if (const metadata::RemoteLog* remote = image.remote_logs.Find(id)) {
+      row.remote_size_bytes += remote->bytes;
+      row.is_tiered = row.is_tiered || remote->is_active;
+    }
   });
   return row;
 }
@@ -35,6 +43,8 @@ TopicRow SumOf(const std::vector<TopicRow>& rows) {
     sum.under_replicated_count += row.under_replicated_count;
     sum.offline_count += row.offline_count;
     sum.load += row.load;
+    sum.remote_size_bytes += row.remote_size_bytes;
+    sum.is_tiered = sum.is_tiered || row.is_tiered;
   }
   return sum;
 }
@@ -48,6 +58,8 @@ void PutTopic(const TopicRow& row, admin::v1::TopicStatistics* out) {
   out->set_offline_partition_count(row.offline_count);
   out->set_size_bytes(row.load.size_bytes);
   out->set_replicated_size_bytes(row.load.replicated_size_bytes);
+  out->set_remote_size_bytes(row.remote_size_bytes);
+  out->set_tiered(row.is_tiered);
   out->set_in_bytes_per_second(row.load.in_bytes_per_second);
   out->set_out_bytes_per_second(row.load.out_bytes_per_second);
 }
@@ -58,6 +70,9 @@ std::vector<TopicRow> SortTopics(std::vector<TopicRow> rows, const Paging& pagin
   if (paging.field == "name") return by(name);
   if (paging.field == "partition_count") {
     return by([](const TopicRow& row) { return row.partition_count; });
+  }
+  if (paging.field == "remote_size_bytes") {
+    return by([](const TopicRow& row) { return row.remote_size_bytes; });
   }
   int64_t Load::* figure = &Load::size_bytes;
   if (paging.field == "in_bytes_per_second") figure = &Load::in_bytes_per_second;
@@ -144,6 +159,9 @@ void AddPartitionLoads(const metadata::Image& image, const PartitionLoads& loads
     admin::v1::TopicStatistics::Partition* out = topic.add_partitions();
     out->set_partition(id.index.value());
     out->set_size_bytes(load.size_bytes);
+    if (const metadata::RemoteLog* remote = image.remote_logs.Find(id)) {
+      out->set_remote_size_bytes(remote->bytes);
+    }
     out->set_in_bytes_per_second(load.in_bytes_per_second);
     out->set_out_bytes_per_second(load.out_bytes_per_second);
   });

@@ -49,6 +49,8 @@ struct TopicRow {
   int32_t under_replicated_count = 0;
   int32_t offline_count = 0;
   Load load = {};
+  int64_t remote_size_bytes = 0;
+  bool is_tiered = false;
 };
 
 Answer<Paging> ParseTopicPaging(const admin::v1::ListTopicStatisticsRequest& request);
