@@ -92,8 +92,7 @@ partition::AppendRefusal KeptRecords::Rejected(const PartitionId& id,
   partition::AppendRefusal refusal({rejection.code, std::move(rejection.message)});
   refusal.record_errors = std::move(rejection.record_errors);
   const auto led = Led(id);
-  if (led && refusal.code != ErrorCode::kRequestTimedOut)
-    refusal.log_start = (*led)->log()->start();
+  if (led && refusal.code != ErrorCode::kRequestTimedOut) refusal.log_start = (*led)->log_start();
   return refusal;
 }
 
@@ -174,7 +173,7 @@ std::optional<partition::FetchOutcome> KeptRecords::SentElsewhere(
       .records = {},
       .next = command.offset,
       .high_watermark = partition.high_watermark(),
-      .log_start = partition.log()->start(),
+      .log_start = partition.log_start(),
       .nearest = nearest,
       .stable_end = partition.readable().end(partition::Isolation::kCommitted)};
 }
@@ -192,11 +191,11 @@ Answer<partition::OffsetsOutcome> KeptRecords::Offsets(const PartitionId& id) {
   return offsets;
 }
 
-Answer<std::optional<log::LeaderEpochs::EpochEnd>> KeptRecords::EndOf(const PartitionId& id,
-                                                                      LeaderEpoch epoch) {
+void KeptRecords::EndOf(const PartitionId& id, LeaderEpoch epoch,
+                        Callback<void(partition::LeaderOffsets::EpochEndAnswer)> done) {
   auto partition = Led(id);
-  if (!partition) return std::unexpected(partition.error());
-  return (*partition)->offsets().EndOf(epoch);
+  if (!partition) return done(std::unexpected(partition.error()));
+  (*partition)->offsets().FindEndOf(epoch, std::move(done));
 }
 
 void KeptRecords::OffsetForTime(const PartitionId& id, WallTime at,

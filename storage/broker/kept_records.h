@@ -88,8 +88,8 @@ class KeptRecords {
 
   Answer<partition::OffsetsOutcome> Offsets(const PartitionId& partition);
   // As in partition::LeaderOffsets.
-  Answer<std::optional<log::LeaderEpochs::EpochEnd>> EndOf(const PartitionId& partition,
-                                                           LeaderEpoch epoch);
+  void EndOf(const PartitionId& partition, LeaderEpoch epoch,
+             Callback<void(partition::LeaderOffsets::EpochEndAnswer)> done);
   void OffsetForTime(const PartitionId& partition, WallTime at,
                      Callback<void(Answer<std::optional<log::TimedOffset>>)> done);
   // Nothing: before the high watermark.

@@ -234,7 +234,7 @@ void Records::EndOf(const Caller&, const PartitionId& id, LeaderEpoch epoch,
                     Callback<void(Answer<std::optional<log::LeaderEpochs::EpochEnd>>)> done) {
   const Keeper keeper = keeper_of_(id);
   At(keeper, [id, epoch, done = Back(keeper, std::move(done))](KeptRecords& records) mutable {
-    done(records.EndOf(id, epoch));
+    records.EndOf(id, epoch, std::move(done));
   });
 }
 

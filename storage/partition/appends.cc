@@ -28,7 +28,7 @@ void Appends::Append(Bytes batch, int acks, Duration timeout, Callback<void(Appe
 
   Answer<AppendOutcome> appended = AppendNow(batch, origin, hold);
   if (!appended) {
-    AppendRefusal refusal(std::move(appended.error()), replica_.log->start());
+    AppendRefusal refusal(std::move(appended.error()), replica_.log_start());
     if (refusal.code == ErrorCode::kInvalidRecord || refusal.code == ErrorCode::kInvalidTimestamp) {
       refusal.record_errors =
           log::RecordErrorsOf(batch, origin, replica_.wanted.log, replica_.host.clock.WallNow());
@@ -63,7 +63,7 @@ Answer<AppendOutcome> Appends::AppendNow(Bytes batch, log::Origin origin,
   if (replica_.rules->has_effects()) replica_.settle();
   return AppendOutcome{.first = appended->first,
                        .last = appended->last,
-                       .log_start = replica_.log->start(),
+                       .log_start = replica_.log_start(),
                        .duplicate = appended->duplicate,
                        .append_time = appended->append_time,
                        .passage = Passage::At(replica_.Now()),

@@ -15,6 +15,8 @@ class FetchRoom {
   // How many bytes may be read now: `least` or more, in the place of what was granted before.
   // Nothing: there is no room, and `granted` hears later how many, unless this has gone by then.
   virtual std::optional<size_t> Ask(size_t least, Callback<void(size_t)> granted) = 0;
+  // Returns what was granted, before a wait.
+  virtual void Release() {}
 };
 
 }  // namespace weir::partition

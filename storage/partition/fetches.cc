@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/planted_bug.h"
 #include "storage/partition/batch_end.h"
 #include "storage/partition/client_batches.h"
 #include "storage/partition/words.h"
@@ -21,21 +22,26 @@ Fetches::WaitId Fetches::Fetch(Offset offset, size_t max_bytes, Duration max_wai
     return id;
   };
   if (auto refusal = readable_.WhyNot(from, offset)) return answer(std::unexpected(*refusal));
-  const bool is_readable = offset < readable_.end(isolation);
-  if (!is_readable && max_wait <= Duration::zero()) return answer(OutcomeOf({{}, offset}));
+  const bool is_readable = readable_.Prepare(offset, isolation);
+  if (!is_readable && max_wait <= Duration::zero()) return answer(EmptyOutcome(offset, isolation));
   const Instant deadline = replica_.Now() + max_wait;
-  auto wait = waits_
-                  .emplace(id, Wait{offset, max_bytes, std::move(done), std::move(room), deadline,
-                                    isolation})
-                  .first;
+  waits_.emplace(id,
+                 Wait{offset, max_bytes, std::move(done), std::move(room), deadline, isolation});
   if (is_readable) {
     ReadFor(id);
   } else {
-    wait->second.watch =
-        watches_.Watch(offset, lifetime_.Bind([this, id] { ReadFor(id); }), isolation);
-    replica_.look_at(deadline);
+    Await(id);
   }
   return id;
+}
+
+void Fetches::Await(WaitId id) {
+  Wait& wait = waits_.at(id);
+  if (wait.room) wait.room->Release();
+  wait.is_reading = false;
+  wait.watch =
+      watches_.Watch(wait.offset, lifetime_.Bind([this, id] { ReadFor(id); }), wait.isolation);
+  replica_.look_at(wait.deadline);
 }
 
 void Fetches::Cancel(WaitId id) {
@@ -47,9 +53,15 @@ FetchOutcome Fetches::OutcomeOf(log::Batches read) const {
   return {.records = std::move(read.records),
           .next = read.end,
           .high_watermark = replica_.rules->high_watermark(),
-          .log_start = replica_.log->start(),
+          .log_start = replica_.log_start(),
           .nearest = std::nullopt,
           .stable_end = readable_.end(Isolation::kCommitted)};
+}
+
+FetchOutcome Fetches::EmptyOutcome(Offset offset, Isolation isolation) const {
+  FetchOutcome outcome = OutcomeOf({{}, offset});
+  outcome.is_downloading = readable_.IsRemote(offset) && offset < readable_.end(isolation);
+  return outcome;
 }
 
 void Fetches::Review() {
@@ -73,6 +85,7 @@ void Fetches::ReadNow(WaitId id, size_t max_bytes) {
   wait.is_reading = true;
   wait.granted_bytes = max_bytes;
   wait.passage.begun = replica_.Now();
+  if (readable_.IsRemote(wait.offset)) return ReadRemote(id);
   const Offset end = std::max(wait.offset, readable_.end(wait.isolation));
   if (auto recent = replica_.log->ReadRecent(wait.offset, end, max_bytes)) {
     const size_t size = SizeOf(recent->records);
@@ -88,16 +101,40 @@ void Fetches::ReadNow(WaitId id, size_t max_bytes) {
   }
 }
 
+void Fetches::ReadRemote(WaitId id) {
+  const Wait& wait = waits_.at(id);
+  if (!readable_.Prepare(wait.offset, wait.isolation)) return Await(id);
+  auto read = replica_.remote_reader()->Read(wait.offset, readable_.end(wait.isolation),
+                                             wait.granted_bytes);
+  const size_t size = read ? SizeOf(read->batches.records) : 0;
+  if (wait.room && size > wait.granted_bytes) return ReadFor(id, size);
+  replica_.host.strand.Post(lifetime_.Bind(
+      [this, id, read = std::move(read)]() mutable { HasReadRemote(id, std::move(read)); }));
+}
+
+void Fetches::HasReadRemote(WaitId id, Result<RemoteBatches> read) {
+  if (!waits_.contains(id)) return;
+  if (!read) return Finish(id, std::unexpected(replica_.BucketUnavailable(&read.error())));
+  Wait& wait = waits_.at(id);
+  auto [batches, has_records, has_transactions] = WithoutEmptyBatches(std::move(read->batches));
+  // If what follows is not downloaded yet, an empty batch moves the client's position there.
+  if (!has_records && batches.end > wait.offset && readable_.Prepare(batches.end, wait.isolation)) {
+    wait.offset = batches.end;
+    return ReadNow(id, wait.granted_bytes);
+  }
+  if (PLANTED_BUG("tier: remote reads omit aborted transactions")) read->aborted.clear();
+  KeepThosePresent(batches.records, read->aborted);
+  Finish(id, std::move(batches), std::move(read->aborted));
+}
+
 void Fetches::HasRead(WaitId id, Result<Bytes> read) {
   // Whoever waits when this ends to serve is answered then.
   if (!waits_.contains(id)) return;
   const Offset from = waits_.at(id).offset;
-  const Offset start = replica_.log->start();
   // Deleted while it was read.
-  if (!read && from < start) {
-    return Finish(
-        id, Refuse(ErrorCode::kOffsetOutOfRange,
-                   Text("offset ", from, " is out of range: ", replica_.id, " begins at ", start)));
+  if (!read && from < replica_.log->start()) {
+    auto gone = readable_.WhyNot(ReadFrom::kAnyInSync, from);
+    return gone ? Finish(id, std::unexpected(std::move(*gone))) : ReadRemote(id);
   }
   if (!read) {
     return Finish(id, Refuse(ErrorCode::kKafkaStorageError,
@@ -134,7 +171,9 @@ void Fetches::Prepare(WaitId id, log::Batches read) {
 void Fetches::FoundAborted(WaitId id, log::Batches read,
                            Result<std::vector<log::AbortedTransaction>> aborted) {
   if (!waits_.contains(id)) return;
-  if (!aborted && aborted.error().kind == Error::Kind::kUnavailable) {
+  // The local log forgets the aborted transactions of what it deletes.
+  const bool has_left_disk = readable_.IsRemote(waits_.at(id).offset);
+  if (has_left_disk || (!aborted && aborted.error().kind == Error::Kind::kUnavailable)) {
     return ReadNow(id, waits_.at(id).granted_bytes);
   }
   if (!aborted) return HasRead(id, std::unexpected(aborted.error()));
@@ -147,7 +186,8 @@ void Fetches::Finish(WaitId id, Answer<log::Batches> read,
   auto wait = waits_.extract(id);
   if (wait.empty()) return;
   if (!read) return wait.mapped().done(std::unexpected(std::move(read.error())));
-  FetchOutcome outcome = OutcomeOf(std::move(*read));
+  FetchOutcome outcome = read->records.empty() ? EmptyOutcome(read->end, wait.mapped().isolation)
+                                               : OutcomeOf(std::move(*read));
   outcome.passage = wait.mapped().passage;
   outcome.passage.stored = outcome.passage.done = replica_.Now();
   if (wait.mapped().isolation == Isolation::kCommitted) {

@@ -51,9 +51,14 @@ class Fetches {
   };
 
   FetchOutcome OutcomeOf(log::Batches read) const;
+  FetchOutcome EmptyOutcome(Offset offset, Isolation isolation) const;
+  // Until there are records, or they are downloaded. It holds no memory meanwhile.
+  void Await(WaitId id);
   // As soon as there is room; `least`: so much is known to be needed.
   void ReadFor(WaitId id, size_t least = 0);
   void ReadNow(WaitId id, size_t max_bytes);
+  void ReadRemote(WaitId id);
+  void HasReadRemote(WaitId id, Result<RemoteBatches> read);
   void HasRead(WaitId id, Result<Bytes> read);
   // Leaves out empty batches, and looks up the aborted transactions among the others.
   void Prepare(WaitId id, log::Batches read);

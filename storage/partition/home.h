@@ -7,6 +7,7 @@
 #include "storage/journal/journal.h"
 #include "storage/log/recent_batches.h"
 #include "storage/log/recovery_turns.h"
+#include "storage/partition/remote_tier.h"
 
 namespace weir::partition {
 
@@ -27,6 +28,8 @@ struct Home {
   DiskRoom* room = nullptr;
   log::RecoveryTurns* recoveries = nullptr;
   log::RecentRoom* recent = nullptr;
+  // The shard's. Null on a node without a bucket.
+  RemoteTier* tier = nullptr;
 };
 
 }  // namespace weir::partition

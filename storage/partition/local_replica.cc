@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/partition/local_replica.h"
 
+#include "common/base/planted_bug.h"
 #include "storage/partition/words.h"
 
 namespace weir::partition {
@@ -16,6 +17,25 @@ replica::Positions LocalReplica::positions() const {
           .written = log->written(),
           .durable = log->durable(),
           .last_epoch = log->epochs().latest().value_or(kNoLeaderEpoch)};
+}
+
+RemoteReader* LocalReplica::remote_reader() const {
+  if (remote_log() == nullptr || home.tier == nullptr) return nullptr;
+  if (!opened_reader) {
+    opened_reader = home.tier->OpenReader(id, remote_changed);
+    opened_reader->SetRemoteLog(wanted.remote_log);
+  }
+  return opened_reader.get();
+}
+
+// Every Kafka client retries this code, and none resets its position for it.
+Refusal LocalReplica::BucketUnavailable(const Error* error) const {
+  const ErrorCode code = PLANTED_BUG("tier: a failed remote read is out of range")
+                             ? ErrorCode::kOffsetOutOfRange
+                             : ErrorCode::kKafkaStorageError;
+  if (error != nullptr) return {code, Text("reading ", id, " from the bucket: ", *error)};
+  return {code, Text("these records of ", id, " are only in the bucket, and node ", self,
+                     " was started without --bucket")};
 }
 
 Refusal LocalReplica::NotLeader() const {

@@ -11,6 +11,7 @@
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
 #include "common/host/host.h"
+#include "common/metadata/remote_log.h"
 #include "proto/node/session.pb.h"
 #include "storage/log/log.h"
 #include "storage/partition/home.h"
@@ -32,6 +33,10 @@ struct PartitionState {
   DirectoryId leader_directory;
   // Where this node's replica is stored.
   DirectoryId local_directory;
+  // The topic's remote.storage.enable.
+  bool is_tiered = false;
+  // Null until the first commit. The pointer changes only when the value does.
+  std::shared_ptr<const metadata::RemoteLog> remote_log;
   bool operator==(const PartitionState&) const = default;
 };
 
@@ -86,6 +91,19 @@ struct LocalReplica {
   std::function<void()> settle = [] {};
   // Something is due then: it is looked at by that time.
   std::function<void(Instant)> look_at = [](Instant) {};
+  // Other offsets of the remote log may be readable than before.
+  std::function<void()> remote_changed = [] {};
+  // Opened by the first read of the remote log.
+  mutable std::unique_ptr<RemoteReader> opened_reader = {};
+
+  // Null unless it is active.
+  const metadata::RemoteLog* remote_log() const {
+    return wanted.remote_log && wanted.remote_log->is_active ? wanted.remote_log.get() : nullptr;
+  }
+  // The log start offset that clients see. `log->start()` is where the local part begins.
+  Offset log_start() const { return remote_log() ? remote_log()->start : log->start(); }
+  // Null without an active remote log, or on a node without a bucket.
+  RemoteReader* remote_reader() const;
 
   Instant Now() const { return host.clock.Now(); }
   // No role can be taken now: the log is being opened, closed to be opened again, or cut.
@@ -99,6 +117,8 @@ struct LocalReplica {
   // The rules hear where the log stands.
   void LocalMoved() { rules->LocalMoved(positions(), Now()); }
   Refusal NotLeader() const;
+  // Retriable. Without `error`, for a node that has no bucket.
+  Refusal BucketUnavailable(const Error* error = nullptr) const;
 };
 
 }  // namespace weir::partition

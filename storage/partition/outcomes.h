@@ -77,6 +77,8 @@ struct FetchOutcome {
   std::vector<log::Transactions::Aborted> aborted = {};
   // Where there are records.
   Passage passage = {};
+  // It has no records, because those at `next` are still being downloaded from the bucket.
+  bool is_downloading = false;
 };
 
 struct OffsetsOutcome {
@@ -89,6 +91,8 @@ struct OffsetsOutcome {
   Offset stable_end = {};
   // Why the log could not be compacted when that was tried last; empty where it could.
   std::string uncompacted = {};
+  // Records below it are only in the bucket. Invariant: log_start <= local_start.
+  Offset local_start = {};
 };
 
 // One of the idempotent producers that a log remembers.

@@ -32,6 +32,7 @@ Partition::Partition(host::Host host, PartitionId id, NodeId self, std::string f
       }) {
   replica_.settle = [this] { Settle(); };
   replica_.look_at = [this](Instant at) { ArmTimer(at); };
+  replica_.remote_changed = [this] { watches_.ReviewAll(); };
 }
 
 Partition::~Partition() {
@@ -43,9 +44,14 @@ Partition::~Partition() {
 void Partition::Apply(PartitionState state) {
   CHECK(!replica_.is_closing);
   if (replica_.failure) return;
+  const bool has_new_root = state.remote_log != replica_.wanted.remote_log;
   replica_.wanted = std::move(state);
   has_wanted_ = true;
+  if (has_new_root && replica_.opened_reader) {
+    replica_.opened_reader->SetRemoteLog(replica_.wanted.remote_log);
+  }
   ApplyWanted();
+  if (has_new_root) watches_.ReviewAll();
 }
 
 void Partition::ApplyWanted() {

@@ -127,6 +127,11 @@ class Partition : private log::LogEvents {
     return !is_open() && failure() && failure()->kind == Error::Kind::kCorrupt;
   }
   const log::Log* log() const { return replica_.log.get(); }
+  // The log start offset that clients see. With tiered storage, log()->start() is only where the
+  // local part begins. The log must be open.
+  Offset log_start() const { return replica_.log_start(); }
+  // Null unless it is active.
+  const metadata::RemoteLog* remote_log() const { return replica_.remote_log(); }
   // For compaction. Null while the log is being opened, cut or closed, and once it failed.
   log::Log* settled_log() const;
   // The log is compacted up to there. To be called now and then, for others want to know.

@@ -22,8 +22,21 @@ Offset Readable::end(Isolation isolation) const {
     return high_watermark;
   }
   // The front of an open transaction may have been deleted.
-  const Offset start = std::min(replica_.log->start(), high_watermark);
-  return std::max(start, replica_.log->transactions().StableEnd(high_watermark));
+  Offset stable = replica_.log->start();
+  if (const auto* remote = replica_.remote_log()) stable = std::max(stable, remote->start);
+  stable = std::min(stable, high_watermark);
+  return std::max(stable, replica_.log->transactions().StableEnd(high_watermark));
+}
+
+bool Readable::IsRemote(Offset offset) const {
+  const metadata::RemoteLog* remote = replica_.remote_log();
+  return remote != nullptr && replica_.home.tier != nullptr && offset >= remote->start &&
+         offset < std::min(remote->end, replica_.log->start());
+}
+
+bool Readable::Prepare(Offset offset, Isolation isolation) const {
+  if (offset >= end(isolation)) return false;
+  return !IsRemote(offset) || replica_.remote_reader()->Prepare(offset);
 }
 
 std::optional<Refusal> Readable::WhyNot(ReadFrom from) const {
@@ -44,10 +57,25 @@ std::optional<Refusal> Readable::WhyNot(ReadFrom from, Offset offset) const {
         ErrorCode::kOffsetNotAvailable,
         Text("node ", replica_.self, " follows, and has ", replica_.id, " only up to ", log.end())};
   }
-  if (offset >= log.start() && offset <= log.end()) return std::nullopt;
-  return Refusal{ErrorCode::kOffsetOutOfRange,
-                 Text("offset ", offset, " is out of range: ", replica_.id, " has ", log.start(),
-                      " to ", replica_.rules->high_watermark())};
+  const Offset start = replica_.log_start();
+  // A follower may follow its leader's local start before its image has the first remote log.
+  const bool knows_start = replica_.leading || replica_.remote_log() || !replica_.wanted.is_tiered;
+  if ((knows_start && offset < start) || offset > log.end()) {
+    return Refusal{ErrorCode::kOffsetOutOfRange,
+                   Text("offset ", offset, " is out of range: ", replica_.id, " has ", start,
+                        " to ", replica_.rules->high_watermark())};
+  }
+  return offset < log.start() ? WhyNotBelowLocalStart(offset) : std::nullopt;
+}
+
+std::optional<Refusal> Readable::WhyNotBelowLocalStart(Offset offset) const {
+  if (IsRemote(offset)) return std::nullopt;
+  const metadata::RemoteLog* remote = replica_.remote_log();
+  if (remote != nullptr && offset < remote->end) return replica_.BucketUnavailable();
+  return Refusal{
+      ErrorCode::kKafkaStorageError,
+      Text("node ", replica_.self, " has ", replica_.id, " from offset ", replica_.log->start(),
+           " on, and does not know yet where the bucket has ", offset, "; try again")};
 }
 
 }  // namespace weir::partition

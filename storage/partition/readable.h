@@ -18,12 +18,19 @@ class Readable {
   bool MayShow() const;
   // What may be shown ends there.
   Offset end(Isolation isolation) const;
+  // The records at `offset` are only in the bucket, and this node can read them there.
+  bool IsRemote(Offset offset) const;
+  // Whether a read from `offset` has something to answer without waiting for records or for the
+  // bucket. Starts the download of records that are only there.
+  bool Prepare(Offset offset, Isolation isolation) const;
   // Why a read from `offset` is not answered here.
   std::optional<Refusal> WhyNot(ReadFrom from, Offset offset) const;
   // The same, wherever it begins.
   std::optional<Refusal> WhyNot(ReadFrom from) const;
 
  private:
+  std::optional<Refusal> WhyNotBelowLocalStart(Offset offset) const;
+
   const LocalReplica& replica_;
 };
 

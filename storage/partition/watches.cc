@@ -20,7 +20,7 @@ bool Watches::Watch(Offset offset, WatchSet& set, size_t place) {
 }
 
 bool Watches::IsDue(Offset offset, Isolation isolation) const {
-  return !readable_.MayShow() || offset < readable_.end(isolation);
+  return !readable_.MayShow() || readable_.Prepare(offset, isolation);
 }
 
 void Watches::Wake(Id id) {
@@ -33,6 +33,10 @@ void Watches::Review() {
   // Also where nobody watches: it may fall, and come back.
   const Offset end = readable_.end(Isolation::kUncommitted);
   if (std::exchange(told_to_, end) == end) return;
+  ReviewAll();
+}
+
+void Watches::ReviewAll() {
   WakeThose([this](Offset offset, Isolation isolation) { return IsDue(offset, isolation); });
 }
 

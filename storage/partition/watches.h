@@ -31,6 +31,8 @@ class Watches {
 
   // More may be shown, or nothing any more.
   void Review();
+  // The same after a change that has not moved the high watermark.
+  void ReviewAll();
   // Reads are refused from now on.
   void WakeAll();
 

@@ -36,6 +36,10 @@ std::optional<size_t> ReadRoom::Part::Ask(size_t least, Callback<void(size_t)> g
   return room->Ask(*this, static_cast<int64_t>(least), std::move(granted));
 }
 
+void ReadRoom::Part::Release() {
+  if (auto room = room_.lock()) room->GiveBack(*this, taken_);
+}
+
 ReadRoom::ReadRoom(host::Host host, int64_t bytes)
     : host_(host),
       room_(host.strand, bytes, kPartOfFree, [this] { WatchAnswers(); }),

@@ -42,6 +42,7 @@ class ReadRoom : public std::enable_shared_from_this<ReadRoom> {
     Part& operator=(const Part&) = delete;
 
     std::optional<size_t> Ask(size_t least, Callback<void(size_t)> granted) override;
+    void Release() override;
 
    private:
     friend class ReadRoom;

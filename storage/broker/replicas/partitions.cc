@@ -134,6 +134,9 @@ std::set<PartitionId> Partitions::TouchedBy(const metadata::Image& before,
   decltype(after.partitions)::Diff(
       before.partitions, after.partitions,
       [&](const PartitionId& id, const auto&...) { touched.insert(touched.end(), id); });
+  decltype(after.remote_logs)::Diff(
+      before.remote_logs, after.remote_logs,
+      [&](const PartitionId& id, const auto&...) { touched.insert(id); });
   bool touches_all = before.nodes != after.nodes;
   auto touch_config = [&](const metadata::ConfigKey& key, const auto&...) {
     touches_all = touches_all || key.scope == metadata::ConfigScope::kCluster;
@@ -161,6 +164,12 @@ void Partitions::Reconcile(const PartitionId& id, Offset known_high_watermark) {
   partition::PartitionState state =
       StateOf(kept_.image(), *kept_.image().partitions.Find(id), config);
   state.local_directory = home->id();
+  state.is_tiered = config.tiering.is_enabled;
+  if (const metadata::RemoteLog* remote = kept_.image().remote_logs.Find(id)) {
+    const auto& known = here.state().remote_log;
+    state.remote_log =
+        known && *known == *remote ? known : std::make_shared<const metadata::RemoteLog>(*remote);
+  }
   const bool is_rebalancing = metadata::IsRebalancing(kept_.image(), id);
   state.throttled_as_leader =
       is_rebalancing || config.throttled_leaders.Has(id.index, kept_.self());
@@ -177,10 +186,12 @@ void Partitions::Reconcile(const PartitionId& id, Offset known_high_watermark) {
 partition::Partition& Partitions::Open(const PartitionId& id, Directory& home,
                                        Offset known_high_watermark) {
   opening_.insert(opening_.end(), id);
+  partition::Home shared = home.home();
+  shared.tier = tier_;
   auto opened = std::make_unique<partition::Partition>(
       home.host(), id, kept_.self(), ReplicaFolders::PathOf(id), hooks_, streams_,
       replica::ReplicaConfig{}, std::max(known_high_watermark, home.high_watermarks().Of(id)),
-      home.home());
+      shared);
   return kept_.Add(id, {&home, std::move(opened)});
 }
 

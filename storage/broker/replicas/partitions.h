@@ -37,6 +37,9 @@ class Partitions {
   Partitions(const Partitions&) = delete;
   Partitions& operator=(const Partitions&) = delete;
 
+  // Before the first Publish, on a node with a bucket. `tier` is used until Close.
+  void UseTier(partition::RemoteTier* tier) { tier_ = tier; }
+
   // Brings what is here in line with the image: a small change at once, a large one bit by bit. The
   // first one also removes folders of partitions that the cluster does not keep here any more.
   void Publish(const metadata::Image& before, const metadata::Image& after);
@@ -123,6 +126,7 @@ class Partitions {
   const host::AgreedClock& clock_;
   partition::PartitionHooks* const hooks_;
   partition::FollowerStreams* const streams_;
+  partition::RemoteTier* tier_ = nullptr;
   Callback<void()> settled_;
   KeptReplicas kept_;
   ReplicaFolders folders_;
