@@ -3,6 +3,7 @@
 // oldest and the newest data objects directly, and those in between through pages. Pure.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -37,8 +38,9 @@ struct ManifestEntry {
   // The earliest time at which compaction may remove a tombstone or a marker. Compaction sets it.
   std::optional<WallTime> tombstone_deadline = {};
 
-  // Of a data object only: when it was built, and the sizes of the sections after its batches.
+  // When it was built. Of a page: the latest of its objects that have no timestamps.
   WallTime created_at = kNoTime;
+  // Of a data object only: the sizes of the sections after its batches.
   uint32_t index_bytes = 0;
   uint32_t producers_bytes = 0;
 
@@ -48,6 +50,7 @@ struct ManifestEntry {
   }
   // What retention.ms counts from.
   WallTime retention_time() const {
+    if (is_page()) return std::max(largest_timestamp, created_at);
     return largest_timestamp.ms >= 0 ? largest_timestamp : created_at;
   }
   bool operator==(const ManifestEntry&) const = default;
@@ -64,6 +67,8 @@ struct Manifest {
 
 // The entry of a page that holds `entries`, which are not empty.
 ManifestEntry Summarize(const ObjectId& id, std::span<const ManifestEntry> entries);
+// kCorrupt unless `content` is what `page` summarizes.
+Result<void> CheckPage(const ManifestEntry& page, const Manifest& content);
 
 std::string EncodeManifest(const Manifest& manifest);
 // kCorrupt, or kInvalid for a later version of the format.
