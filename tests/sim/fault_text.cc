@@ -11,7 +11,7 @@ namespace weir::sim {
 
 namespace {
 
-constexpr FaultKind kLast = FaultKind::kDrift;
+constexpr FaultKind kLast = FaultKind::kBucketPartialListings;
 
 void PrintSeconds(std::ostream& out, Duration time) {
   int64_t ms = time.count() / 1'000'000;
@@ -85,6 +85,24 @@ std::string_view NameOf(FaultKind kind) {
       return "clock-jump";
     case FaultKind::kDrift:
       return "drift";
+    case FaultKind::kBucketDown:
+      return "bucket-down";
+    case FaultKind::kBucketReadOnly:
+      return "bucket-read-only";
+    case FaultKind::kBucketForbidden:
+      return "bucket-forbidden";
+    case FaultKind::kBucketSlow:
+      return "bucket-slow";
+    case FaultKind::kBucketThrottles:
+      return "bucket-throttles";
+    case FaultKind::kBucketTimeouts:
+      return "bucket-timeouts";
+    case FaultKind::kBucketShortResponses:
+      return "bucket-short-responses";
+    case FaultKind::kBucketLateWrites:
+      return "bucket-late-writes";
+    case FaultKind::kBucketPartialListings:
+      return "bucket-partial-listings";
   }
   return "fault";
 }

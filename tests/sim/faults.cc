@@ -11,7 +11,7 @@ namespace weir::sim {
 
 namespace {
 
-enum class Target { kProcess, kLink, kGroup };
+enum class Target { kProcess, kLink, kGroup, kBucket };
 
 struct Definition {
   FaultKind kind;
@@ -46,6 +46,15 @@ constexpr std::array kDefinitions = {
     Definition{FaultKind::kBitFlip, Target::kProcess},
     Definition{FaultKind::kClockJump, Target::kProcess, -1500, 1500},
     Definition{FaultKind::kDrift, Target::kProcess, -50'000, 50'000},
+    Definition{FaultKind::kBucketDown, Target::kBucket},
+    Definition{FaultKind::kBucketReadOnly, Target::kBucket},
+    Definition{FaultKind::kBucketForbidden, Target::kBucket},
+    Definition{FaultKind::kBucketSlow, Target::kBucket, 50, 1500},
+    Definition{FaultKind::kBucketThrottles, Target::kBucket, 50, 700},
+    Definition{FaultKind::kBucketTimeouts, Target::kBucket, 50, 500},
+    Definition{FaultKind::kBucketShortResponses, Target::kBucket, 50, 700},
+    Definition{FaultKind::kBucketLateWrites, Target::kBucket, 100, 1000},
+    Definition{FaultKind::kBucketPartialListings, Target::kBucket, 100, 1000},
 };
 
 const Definition& DefinitionOf(FaultKind kind) {
@@ -60,7 +69,7 @@ Duration WholeMilliseconds(Duration time) {
 bool SameTarget(const Fault& a, const Fault& b) {
   Target target = DefinitionOf(a.kind).target;
   if (target != DefinitionOf(b.kind).target) return false;
-  if (target == Target::kProcess) return a.who == b.who;
+  if (target == Target::kProcess || target == Target::kBucket) return a.who == b.who;
   return target == Target::kGroup || std::ranges::is_permutation(a.who, b.who);
 }
 
@@ -88,7 +97,7 @@ std::vector<std::string> DrawWho(Chance& chance, FaultKind kind,
   for (size_t i = 0; i + 1 < who.size(); ++i)
     std::swap(who[i], who[i + chance.Below(who.size() - i)]);
   Target target = DefinitionOf(kind).target;
-  if (target != Target::kGroup) who.resize(target == Target::kProcess ? 1 : 2);
+  if (target != Target::kGroup) who.resize(target == Target::kLink ? 2 : 1);
   return who;
 }
 
@@ -233,6 +242,8 @@ void EndOnProcess(const Fault& fault, Process& process,
 
 }  // namespace
 
+bool IsBucketFault(FaultKind kind) { return DefinitionOf(kind).target == Target::kBucket; }
+
 std::vector<Fault> DrawFaults(Chance& chance, const FaultBudget& budget) {
   CHECK(!budget.processes.empty()) << "a budget names the processes that it may strike";
   // A run that uses few kinds goes deeper into them than one that uses all.
@@ -277,7 +288,7 @@ void ScheduleFaults(World& world, const std::vector<Fault>& faults,
     world.At(start + fault.begin, [&world, fault, on_process, listener] {
       if (on_process) {
         BeginOnProcess(fault, world.process(fault.who[0]));
-      } else {
+      } else if (!IsBucketFault(fault.kind)) {
         BeginOnLinks(world, fault);
       }
       if (listener) listener(fault, true);
@@ -285,7 +296,7 @@ void ScheduleFaults(World& world, const std::vector<Fault>& faults,
     world.At(start + fault.end, [&world, fault, on_process, restart, wipe, listener] {
       if (on_process) {
         EndOnProcess(fault, world.process(fault.who[0]), restart, wipe);
-      } else {
+      } else if (!IsBucketFault(fault.kind)) {
         EndOnLinks(world, fault);
       }
       if (listener) listener(fault, false);

@@ -55,7 +55,23 @@ enum class FaultKind {
   kClockJump,
   // Both clocks run at another speed.
   kDrift,
+  // Faults of the bucket, as one process sees it, or all if `who` is kWholeBucket. The listener
+  // carries them out.
+  kBucketDown,
+  kBucketReadOnly,
+  kBucketForbidden,
+  kBucketSlow,
+  // These hit a share of the requests, or of the objects in a listing.
+  kBucketThrottles,
+  kBucketTimeouts,
+  kBucketShortResponses,
+  kBucketLateWrites,
+  kBucketPartialListings,
 };
+
+inline constexpr std::string_view kWholeBucket = "bucket";
+
+bool IsBucketFault(FaultKind kind);
 
 std::string_view NameOf(FaultKind kind);
 

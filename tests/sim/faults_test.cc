@@ -91,6 +91,17 @@ TEST(Faults, AreReadAsTheyArePrinted) {
   EXPECT_GT(read, 500u);
 }
 
+TEST(Faults, OfTheBucketAreLeftToTheListener) {
+  const auto fault = ParseFault("0.5s bucket-partial-listings bucket by 100 until 2s");
+  ASSERT_TRUE(fault) << fault.error();
+  World world(1);
+  std::vector<bool> heard;
+  ScheduleFaults(world, {*fault}, nullptr,
+                 [&](const Fault& /*fault*/, bool begins) { heard.push_back(begins); });
+  world.RunFor(std::chrono::seconds(3));
+  EXPECT_EQ(heard, (std::vector{true, false}));
+}
+
 TEST(Faults, AreRefusedWhereALineIsNone) {
   for (const char* line : {"", "1.0s", "1.0s kill", "1.0s kill a", "1.0s murder a until 2.0s",
                            "1.0 kill a until 2.0s", "1.0s kill a until", "x kill a until 2.0s"}) {
