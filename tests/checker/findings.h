@@ -39,15 +39,21 @@ enum class Checker {
   kKeyOrder,      // With order by key, a record waits until the earlier ones are finished.
   kDeadLetters,   // Rejected and exhausted records have faithful dead letters, and no others do.
   kAccess,        // Users get what their ACLs allow, and nothing else.
+  kObjects,       // A key is written once, and no referenced object is missing.
+  kContents,      // The bucket, the replicas and fetches agree with the committed log.
+  kLogStart,      // A tiered log starts where retention and DeleteRecords allow, and no earlier.
+  kTombstones,    // No copy of a log has a value whose tombstone another copy has dropped.
+  kOrphans,       // In the end, every object in the bucket is referenced.
   kProgress,      // What should go on goes on, and in time.
   kProcesses,     // No process ends by itself, or by a CHECK.
 };
 
-inline constexpr std::array<std::string_view, 27> kCheckerNames = {
-    "terms",  "promises",  "logs",         "committed", "images",   "changes",    "rules",
-    "epochs", "offsets",   "records",      "replicas",  "admins",   "topics",     "moves",
-    "owners", "commits",   "transactions", "copies",    "folds",    "deliveries", "locks",
-    "delays", "key order", "dead letters", "access",    "progress", "processes",
+inline constexpr std::array<std::string_view, 32> kCheckerNames = {
+    "terms",      "promises",  "logs",         "committed", "images",  "changes",    "rules",
+    "epochs",     "offsets",   "records",      "replicas",  "admins",  "topics",     "moves",
+    "owners",     "commits",   "transactions", "copies",    "folds",   "deliveries", "locks",
+    "delays",     "key order", "dead letters", "access",    "objects", "contents",   "log start",
+    "tombstones", "orphans",   "progress",     "processes",
 };
 
 static_assert(kCheckerNames.size() == static_cast<size_t>(Checker::kProcesses) + 1);
