@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "common/metadata/records.h"
+#include "common/metadata/remote_log_records.h"
 #include "common/metadata/route_records.h"
 #include "common/metadata/security_records.h"
 
@@ -69,6 +70,10 @@ class Application {
         return Apply(record_.route());
       case v1::Record::kRemoveRoute:
         return Apply(record_.remove_route());
+      case v1::Record::kRemoteLog:
+        return Apply(record_.remote_log());
+      case v1::Record::kBucketClaim:
+        return Apply(record_.bucket_claim());
       case v1::Record::RECORD_NOT_SET:
         CHECK(false) << "a record of no kind is not well-formed";
     }
@@ -127,6 +132,7 @@ class Application {
     image_.topics.Erase(id);
     for (int32_t i = image_.PartitionCount(id); i-- > 0;) {
       image_.partitions.Erase({id, PartitionIndex(i)});
+      image_.remote_logs.Erase({id, PartitionIndex(i)});
     }
     std::vector<std::string> keys;
     image_.ForEachConfig(ConfigScope::kTopic, id.ToString(),
@@ -260,6 +266,24 @@ class Application {
 
   void Apply(const v1::RemoveRouteRecord& record) {
     Fits(image_.routes.Erase(record.name()), "the route is there");
+  }
+
+  void Apply(const v1::RemoteLogRecord& record) {
+    const PartitionId id = IdOf(record);
+    RemoteLog log = FromRecord(record);
+    if (!Fits(image_.partitions.Contains(id), "the partition exists")) return;
+    const char* broken = BrokenInvariant(image_.remote_logs.Find(id), log);
+    if (!Fits(broken == nullptr, broken)) return;
+    image_.remote_logs.Set(id, std::move(log));
+  }
+
+  void Apply(const v1::BucketClaimRecord& record) {
+    const BucketClaim claim = FromRecord(record);
+    if (!Fits(!claim.origin.is_nil(), "a claim names its origin")) return;
+    if (!Fits(claim.restore_count >= image_.bucket.restore_count,
+              "the restore count does not fall"))
+      return;
+    image_.bucket = claim;
   }
 
   Image& image_;

@@ -190,12 +190,22 @@ std::vector<Definition> OfBrokers() {
   };
 }
 
+std::vector<Definition> OfTieredStorage() {
+  return {
+      Number("weir.remote.loss.window.ms", "3600000", 1000, 31'536'000'000,
+             "How much of the most recent history a restore from the bucket may lack. Records of "
+             "tiered topics are uploaded, and the metadata and group offsets are backed up, at "
+             "least twice in this time. Milliseconds, from a second to a year."),
+  };
+}
+
 const std::vector<Definition>& Table() {
   static const std::vector<Definition> table = [] {
     std::vector<Definition> all = OfBrokers();
     std::ranges::move(OfCoordinators(), std::back_inserter(all));
     std::ranges::move(OfGroupOverrides(), std::back_inserter(all));
     std::ranges::move(ShareAndStreamsClusterConfigs(), std::back_inserter(all));
+    std::ranges::move(OfTieredStorage(), std::back_inserter(all));
     std::ranges::sort(all, {}, &Definition::key);
     return all;
   }();
@@ -222,6 +232,8 @@ constexpr BrokerName kBrokerNames[] = {
     {"log.message.timestamp.before.max.ms", "message.timestamp.before.max.ms"},
     {"log.message.timestamp.type", "message.timestamp.type"},
     {"log.preallocate", "preallocate"},
+    {"log.remote.copy.lag.bytes", "remote.copy.lag.bytes"},
+    {"log.remote.copy.lag.ms", "remote.copy.lag.ms"},
     {"log.retention.bytes", "retention.bytes"},
     {"log.retention.hours", "retention.ms", kHourMs},
     {"log.retention.minutes", "retention.ms", kMinuteMs},

@@ -5,6 +5,7 @@
 #include "common/metadata/apply.h"
 #include "common/metadata/diff.h"
 #include "common/metadata/records.h"
+#include "common/metadata/remote_log_records.h"
 #include "common/metadata/security_records.h"
 #include "common/metadata/snapshot.h"
 #include "tests/fuzz/target.h"
@@ -87,6 +88,20 @@ std::string SecurityEntry() {
                 metadata::ToRecord("id", token)});
 }
 
+std::string TieringEntry() {
+  const PartitionId id{Made<TopicId>(50), PartitionIndex(0)};
+  const metadata::RemoteLog log{.generation = 1,
+                                .is_active = true,
+                                .start = Offset(2),
+                                .end = Offset(9),
+                                .last_epoch = LeaderEpoch(0),
+                                .bytes = 100,
+                                .root = "root"};
+  return Entry({metadata::ToRecord(metadata::BucketClaim{Made<ClusterId>(80), 1, true}),
+                metadata::ToRecord(id, log),
+                metadata::ToRecord(id, metadata::RemoteLog{.generation = 2})});
+}
+
 // What passed every check is an image like any other: it can be compared, written and read.
 void Use(const Image& before, const Image& after) {
   metadata::Diff(before, after);
@@ -123,6 +138,7 @@ Target MakeTarget() {
                                               MadePartition())}),
                     Entry({metadata::ToRecord(again), metadata::ToRecord(kConfig, nullptr)}),
                     Entry({metadata::ToRemoveTopicRecord(Made<TopicId>(50))}), SecurityEntry(),
+                    TieringEntry(),
                     Entry({metadata::ToTermRecord(Term(3), ControllerId(1)),
                            metadata::ToRecord(metadata::ProducerIds{
                                NodeId(1), NodeEpoch(1), ProducerId(0), ProducerId(1000)}),

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/metadata/records.h"
+#include "common/metadata/remote_log_records.h"
 #include "common/metadata/security_records.h"
 #include "common/metadata/security_text.h"
 
@@ -102,6 +103,22 @@ void Add(std::ostream& out, const v1::RouteRecord& record) {
   out << "route " << record.name() << (record.paused() ? " paused" : " running") << " from "
       << record.source() << " by " << record.owner_principal();
   AddList(out, "to", record.rules(), [&](const auto& rule) { out << rule.target(); });
+}
+
+void Add(std::ostream& out, const v1::RemoteLogRecord& record) {
+  out << "remote log " << IdOf(record) << " generation " << record.generation();
+  if (!record.active()) {
+    out << " inactive";
+    return;
+  }
+  out << " start " << record.start_offset() << " end " << record.end_offset() << " epoch "
+      << record.last_epoch() << " clean " << record.clean_end_offset() << " bytes "
+      << record.bytes();
+}
+
+void Add(std::ostream& out, const v1::BucketClaimRecord& record) {
+  out << "bucket claim origin " << FromRecord(record).origin << " restores "
+      << record.restore_count() << (record.restoring() ? " restoring" : "");
 }
 
 void Add(std::ostream& out, const v1::ProducerIdsRecord& record) {
@@ -230,6 +247,12 @@ std::string TextOf(const v1::Record& record) {
       break;
     case v1::Record::kRemoveRoute:
       out << "remove route " << record.remove_route().name();
+      break;
+    case v1::Record::kRemoteLog:
+      Add(out, record.remote_log());
+      break;
+    case v1::Record::kBucketClaim:
+      Add(out, record.bucket_claim());
       break;
     case v1::Record::RECORD_NOT_SET:
       break;

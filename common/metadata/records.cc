@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/metadata/remote_log_records.h"
 #include "common/metadata/route_records.h"
 #include "common/metadata/security_records.h"
 
@@ -164,6 +165,10 @@ bool IsWellFormed(const v1::Record& record) {
       return IsWellFormed(record.route());
     case v1::Record::kRemoveRoute:
       return IsKnown(record.remove_route());
+    case v1::Record::kRemoteLog:
+      return IsWellFormed(record.remote_log());
+    case v1::Record::kBucketClaim:
+      return IsWellFormed(record.bucket_claim());
     case v1::Record::RECORD_NOT_SET:
       return false;
   }

@@ -11,6 +11,7 @@
 
 #include "common/metadata/apply.h"
 #include "common/metadata/records.h"
+#include "common/metadata/remote_log_records.h"
 #include "common/metadata/route_records.h"
 #include "common/metadata/security_records.h"
 
@@ -125,6 +126,8 @@ SnapshotWriter::SnapshotWriter(Image image) : image_(std::move(image)) {
   to.push_back(RecordsOf(security.tokens, by_key));
   to.push_back(RecordsOf(image_.routes,
                          [](const std::string&, const Route& route) { return ToRecord(route); }));
+  if (!image_.bucket.origin.is_nil()) to.push_back(Once(ToRecord(image_.bucket)));
+  to.push_back(RecordsOf(image_.remote_logs, by_key));
   if (image_.producer_ids != ProducerIds{}) to.push_back(Once(ToRecord(image_.producer_ids)));
   to.push_back(RecordsOf(image_.requests.in_order(),
                          [](int64_t, const RecentRequests::Request& r) { return ToRecord(r); }));

@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <chrono>
 #include <limits>
 #include <optional>
 #include <utility>
@@ -11,6 +12,7 @@
 #include "common/base/excerpt.h"
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/tiering.h"
 #include "common/metadata/topic_config_table.h"
 #include "common/text/nearest.h"
 
@@ -23,9 +25,20 @@ constexpr int64_t kMaxLong = std::numeric_limits<int64_t>::max();
 // What a refusal quotes of a key.
 constexpr size_t kQuotedMax = 100;
 
-constexpr std::string_view kJudgedTogether[] = {
-    "cleanup.policy",        "flush.messages",        "flush.ms",
-    "max.compaction.lag.ms", "min.compaction.lag.ms", "weir.durability"};
+constexpr std::string_view kJudgedTogether[] = {"cleanup.policy",
+                                                "flush.messages",
+                                                "flush.ms",
+                                                "max.compaction.lag.ms",
+                                                "min.compaction.lag.ms",
+                                                "weir.durability",
+                                                "local.retention.bytes",
+                                                "local.retention.ms",
+                                                "remote.copy.lag.bytes",
+                                                "remote.copy.lag.ms",
+                                                "remote.log.copy.disable",
+                                                "remote.storage.enable",
+                                                "retention.bytes",
+                                                "retention.ms"};
 
 const Definition* FindFor(ConfigScope scope, std::string_view key) {
   return scope == ConfigScope::kTopic ? FindTopicConfig(key) : FindConfig(key);
@@ -87,6 +100,29 @@ class Reading {
 int32_t AtMostItsReplicas(int32_t min_insync, const Partition& partition) {
   return std::min(min_insync,
                   static_cast<int32_t>(partition.replicas.size() - partition.adding.size()));
+}
+
+TieringConfig TieringConfigOf(const Image& image, const Reading& reading) {
+  const bool is_enabled = reading.Bool(kRemoteStorageEnable);
+  // A topic that is not tiered may have any local retention, and it has no effect.
+  const auto local = [&](const std::string& total_key) {
+    const int64_t limit = reading.Number("local." + total_key);
+    return is_enabled && limit != -2 ? limit : reading.Number(total_key);
+  };
+  return {.is_enabled = is_enabled,
+          .is_copy_disabled = reading.Bool("remote.log.copy.disable"),
+          .deletes_on_disable = reading.Bool("remote.log.delete.on.disable"),
+          .local_retention_ms = local("retention.ms"),
+          .local_retention_bytes = local("retention.bytes"),
+          .copy_lag_ms = reading.Number("remote.copy.lag.ms"),
+          .copy_lag_bytes = reading.Number("remote.copy.lag.bytes"),
+          .loss_window_ms = LossWindowOf(image) / std::chrono::milliseconds(1)};
+}
+
+bool InheritsClusterDefault(const Image& image, const TopicId& topic, std::string_view key) {
+  if (key != kRemoteStorageEnable) return true;
+  const Topic* named = image.topics.Find(topic);
+  return named == nullptr || !IsInternalTopic(named->name);
 }
 
 }  // namespace
@@ -155,6 +191,7 @@ Answer<void> ValidateTogether(const Image& image, const TopicId& topic) {
                                                  ", above max.compaction.lag.ms, which is " +
                                                  std::to_string(lag_max) + ": it is at most that");
   }
+  if (auto valid = ValidateTiering(image, topic); !valid) return valid;
   if (reading.Text("weir.durability") != "cache") return {};
   for (const char* key : {"flush.messages", "flush.ms"}) {
     if (reading.Number(key) == kMaxLong) continue;
@@ -200,6 +237,7 @@ TopicConfig TopicConfigOf(const Image& image, const TopicId& topic) {
   config.durability = elections.durability;
   config.throttled_leaders = reading.Replicas("leader.replication.throttled.replicas");
   config.throttled_followers = reading.Replicas("follower.replication.throttled.replicas");
+  config.tiering = TieringConfigOf(image, reading);
   return config;
 }
 
@@ -219,6 +257,7 @@ EffectiveConfig EffectiveTopicConfig(const Image& image, const TopicId& topic,
   CHECK(definition != nullptr) << "there is no topic config " << key;
   for (const auto& [scope, resource] : {std::pair(ConfigScope::kTopic, topic.ToString()),
                                         std::pair(ConfigScope::kCluster, std::string())}) {
+    if (scope == ConfigScope::kCluster && !InheritsClusterDefault(image, topic, key)) break;
     const std::string* value = image.configs.Find({scope, resource, std::string(key)});
     if (value != nullptr) return {*value, false};
   }

@@ -34,6 +34,7 @@ class Inspection {
     InspectOperations();
     InspectSecurity();
     InspectRoutes();
+    InspectRemoteLogs();
     PartitionIndex next(0);
     TopicId topic;
     for (const auto& [id, partition] : image_.partitions) {
@@ -198,6 +199,19 @@ class Inspection {
       Expect(route.invalid_target != route.source &&
                  std::ranges::count(route.rules, route.source, &RouteRule::target) == 0,
              "route ", name, " writes to its own source");
+    }
+  }
+
+  void InspectRemoteLogs() {
+    const int32_t* level = image_.features.Find(kMetadataFeature);
+    const bool is_unused = image_.remote_logs.empty() && image_.bucket.origin.is_nil();
+    Expect(is_unused || (level != nullptr && *level >= kTieringLevel),
+           "tiered storage is used below level ", kTieringLevel);
+    for (const auto& [id, log] : image_.remote_logs) {
+      const Partition* partition = image_.partitions.Find(id);
+      Expect(partition != nullptr, "the remote log of ", id, " has no partition");
+      Expect(partition == nullptr || log.last_epoch <= partition->leader_epoch,
+             "the remote log of ", id, " ends in a future leader epoch");
     }
   }
 

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// When a cluster can tier topics, and the rules for their settings. Pure.
+#pragma once
+
+#include <string_view>
+
+#include "common/base/error_code.h"
+#include "common/base/time.h"
+#include "common/metadata/image.h"
+
+namespace weir::metadata {
+
+inline constexpr std::string_view kRemoteStorageEnable = "remote.storage.enable";
+inline constexpr std::string_view kLossWindow = "weir.remote.loss.window.ms";
+
+// A node that has a bucket lists this among its features when it registers. No cluster has a level
+// of it, so upgrades and Kafka's clients never see it.
+inline constexpr const char* kBucketFeature = "bucket";
+
+bool HasBucket(const Node& node);
+
+// Refuses with UNSUPPORTED_VERSION below kTieringLevel. `what` is a singular, such as "a restore".
+Answer<void> RequireTieringLevel(const Image& image, std::string_view what);
+// Refuses with INVALID_CONFIG unless there is a node that is not fenced, and each such node has a
+// bucket.
+Answer<void> RequireBuckets(const Image& image, std::string_view what);
+// Refuses unless a restore may begin: the cluster has buckets, no claim, and only internal topics.
+Answer<void> RequireRestorable(const Image& image);
+// The replication factor that the partition has once a reassignment is complete.
+int32_t TargetReplicationFactor(const Partition& partition);
+
+// TopicConfig::tiering.is_enabled, without reading the other settings.
+bool IsTiered(const Image& image, const TopicId& topic);
+Duration LossWindowOf(const Image& image);
+
+// INVALID_CONFIG if `topic` is tiered and its settings contradict each other.
+Answer<void> ValidateTiering(const Image& image, const TopicId& topic);
+
+}  // namespace weir::metadata
