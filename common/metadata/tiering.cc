@@ -96,7 +96,10 @@ Answer<void> RequireRestorable(const Image& image) {
                   "this cluster already has topics, such as '" + name + "'" + advice);
   }
   if (!image.bucket.origin.is_nil()) {
-    return Refuse(ErrorCode::kPolicyViolation, "this cluster already owns a bucket" + advice);
+    return Refuse(ErrorCode::kPolicyViolation,
+                  "this cluster already owns its prefix of the bucket, so the lost cluster's "
+                  "backups are elsewhere; check --bucket" +
+                      advice);
   }
   return RequireBuckets(image, "a restore");
 }

@@ -22,6 +22,7 @@
 #include "controller/decide/request_key.h"
 #include "controller/decide/route_commands.h"
 #include "controller/decide/security_commands.h"
+#include "controller/decide/tiering_commands.h"
 #include "proto/metadata/records.pb.h"
 
 namespace weir::decide {
@@ -282,7 +283,8 @@ using Command =
                  AddPartitions, ElectLeaders, Reassign, CancelReassign, DrainNode, UndrainNode,
                  RemoveNode, FailDirectory, FailReplica, UpgradeFeature, BalanceLeaders, DrainStep,
                  AddLearner, PromoteLearner, RemoveVoter, StartRebalance, ExtendRebalance,
-                 PaceRebalance, CancelOperation, OperationStep, ChangeSecurity, ChangeRoute>;
+                 PaceRebalance, CancelOperation, OperationStep, ChangeSecurity, ChangeRoute,
+                 CommitRemoteLogs, ClaimBucket, RestoreMetadata>;
 
 // From then on it is judged, and nothing is written.
 inline void SetValidateOnly(Command& command) {

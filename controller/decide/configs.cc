@@ -4,6 +4,7 @@
 #include <set>
 #include <string>
 
+#include "common/metadata/tiering.h"
 #include "common/metadata/topic_config.h"
 #include "controller/decide/limits.h"
 
@@ -21,7 +22,49 @@ std::set<TopicId> Differing(const metadata::Image& image) {
   return topics;
 }
 
+bool HasRemoteRecords(const metadata::Image& image, const TopicId& topic) {
+  auto at = image.remote_logs.LowerBound({topic, PartitionIndex(0)});
+  for (; at != image.remote_logs.end() && at->first.topic == topic; ++at) {
+    if (!at->second.is_empty()) return true;
+  }
+  return false;
+}
+
+Answer<void> CheckTurningOff(const metadata::Image& tip, const metadata::Image& wanted,
+                             const TopicId& topic) {
+  if (!HasRemoteRecords(tip, topic) || !metadata::IsTiered(tip, topic)) return {};
+  if (metadata::IsTiered(wanted, topic)) return {};
+  if (metadata::TopicConfigOf(wanted, topic).tiering.deletes_on_disable) return {};
+  return Refuse(ErrorCode::kInvalidConfig,
+                "topic '" + tip.topics.Find(topic)->name +
+                    "' has records in the bucket, which remote.storage.enable=false would delete: "
+                    "set remote.log.copy.disable=true instead to stop the uploads and keep them, "
+                    "or also set remote.log.delete.on.disable=true to delete them");
+}
+
 }  // namespace
+
+Answer<void> CheckTieringChange(const metadata::Image& tip, const metadata::Image& wanted,
+                                const std::optional<TopicId>& only) {
+  // The nil id stands for the cluster's default.
+  const TopicId changed = only.value_or(TopicId());
+  const bool was_tiered =
+      (!only || tip.topics.Contains(changed)) && metadata::IsTiered(tip, changed);
+  const bool is_tiered = metadata::IsTiered(wanted, changed);
+  if (was_tiered == is_tiered) return {};
+  if (is_tiered) {
+    const std::string what = "remote.storage.enable=true";
+    if (auto allowed = metadata::RequireTieringLevel(tip, what); !allowed) {
+      return Refuse(ErrorCode::kInvalidConfig, allowed.error().message);
+    }
+    return metadata::RequireBuckets(tip, what);
+  }
+  if (only) return CheckTurningOff(tip, wanted, *only);
+  for (const auto& [id, topic] : tip.topics) {
+    if (auto allowed = CheckTurningOff(tip, wanted, id); !allowed) return allowed;
+  }
+  return {};
+}
 
 Answer<void> CheckConfigBytes(const metadata::Image& tip, const metadata::Image& wanted) {
   bool grows = wanted.config_bytes > tip.config_bytes;

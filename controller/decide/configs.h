@@ -19,4 +19,9 @@ Answer<void> CheckConfigBytes(const metadata::Image& tip, const metadata::Image&
 Answer<void> CheckConfigsTogether(const metadata::Image& tip, const metadata::Image& wanted,
                                   const std::optional<TopicId>& only);
 
+// `wanted` is as above. INVALID_CONFIG if it turns tiering on in a cluster that is not ready for
+// it, or turns it off and thereby deletes records without remote.log.delete.on.disable.
+Answer<void> CheckTieringChange(const metadata::Image& tip, const metadata::Image& wanted,
+                                const std::optional<TopicId>& only);
+
 }  // namespace weir::decide

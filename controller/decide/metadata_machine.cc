@@ -14,6 +14,7 @@
 #include "controller/decide/request_answers.h"
 #include "controller/decide/routes/decisions.h"
 #include "controller/decide/security/decisions.h"
+#include "controller/decide/tiering/decisions.h"
 
 namespace weir::decide {
 namespace {

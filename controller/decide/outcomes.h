@@ -93,6 +93,16 @@ struct TokenChanged {
   WallTime renewable_until;
   bool operator==(const TokenChanged&) const = default;
 };
+struct RemoteLogsCommitted {
+  struct Result {
+    ErrorCode code = ErrorCode::kNone;
+    std::string message = {};
+    bool operator==(const Result&) const = default;
+  };
+  // In the order of the commits.
+  std::vector<Result> results;
+  bool operator==(const RemoteLogsCommitted&) const = default;
+};
 // Decided as asked, or it was so already.
 struct Decided {
   // What carries it out, where that takes a while.
@@ -106,7 +116,7 @@ struct DecidedInPart {
 
 using Outcome = std::variant<Decided, DecidedInPart, NodeRegistered, TopicCreated, TopicDeleted,
                              IsrChanged, ProducerIdsAllocated, PartitionsAdded, LeadersElected,
-                             DrainStepped, AclsDeleted, TokenChanged>;
+                             DrainStepped, AclsDeleted, TokenChanged, RemoteLogsCommitted>;
 
 inline metadata::OperationId OperationOf(const Outcome& outcome) {
   const auto* decided = std::get_if<Decided>(&outcome);

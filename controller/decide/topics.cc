@@ -4,6 +4,7 @@
 
 #include "common/base/planted_bug.h"
 #include "common/metadata/cluster_config.h"
+#include "common/metadata/internal_topics.h"
 #include "common/metadata/placement.h"
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_name.h"
@@ -26,6 +27,11 @@ struct Shape {
 
 Answer<void> CheckName(const metadata::Image& tip, const std::string& name) {
   if (auto valid = metadata::ValidateTopicName(name); !valid) return valid;
+  if (tip.bucket.is_restoring && !metadata::IsInternalTopic(name)) {
+    return Refuse(ErrorCode::kPolicyViolation,
+                  "the cluster is being restored: wait for weir cluster restore to finish, or run "
+                  "it again if it was interrupted");
+  }
   if (tip.TopicNamed(name)) {
     return Refuse(ErrorCode::kTopicAlreadyExists, "topic '" + name + "' exists already");
   }
@@ -134,6 +140,9 @@ Decision Decide(const metadata::Image& tip, const CreateTopic& command, Now now)
   }
   if (auto fits = CheckConfigsTogether(tip, draft.image(), topic.id); !fits) {
     return {std::nullopt, std::unexpected(fits.error())};
+  }
+  if (auto allowed = CheckTieringChange(tip, draft.image(), topic.id); !allowed) {
+    return {std::nullopt, std::unexpected(allowed.error())};
   }
   if (command.validate_only) return {std::nullopt, std::move(created)};
 

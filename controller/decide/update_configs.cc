@@ -4,6 +4,7 @@
 #include "common/metadata/apply.h"
 #include "common/metadata/client_metrics_config.h"
 #include "common/metadata/group_config.h"
+#include "common/metadata/tiering.h"
 #include "common/metadata/topic_config.h"
 #include "controller/decide/config_change.h"
 #include "controller/decide/configs.h"
@@ -85,6 +86,16 @@ Answer<void> CheckGroupConfigs(const metadata::Image& wanted, const ConfigChange
   return metadata::ValidateGroupConfigBounds(wanted);
 }
 
+Answer<void> CheckTieringConfigs(const metadata::Image& tip, const metadata::Image& wanted,
+                                 const ConfigChange& change) {
+  // A process of an earlier version does not know this key.
+  for (const auto& [key, value] : change.set) {
+    if (key != metadata::kLossWindow) continue;
+    if (auto allowed = metadata::RequireTieringLevel(tip, key); !allowed) return allowed;
+  }
+  return CheckTieringChange(tip, wanted, change.topic);
+}
+
 // What differs from what is set already.
 std::vector<metadata::v1::Record> RecordsOf(const metadata::Image& tip,
                                             const ConfigChange& change) {
@@ -128,6 +139,9 @@ Decision Decide(const metadata::Image& tip, const UpdateConfigs& command, Now) {
     if (auto fits = metadata::ValidateSubscription(wanted, change->resource); !fits) {
       return {std::nullopt, std::unexpected(fits.error())};
     }
+  }
+  if (auto allowed = CheckTieringConfigs(tip, wanted, *change); !allowed) {
+    return {std::nullopt, std::unexpected(allowed.error())};
   }
   if (IsJudgedTogether(*change)) {
     if (auto fits = CheckConfigsTogether(tip, wanted, topic); !fits) {

@@ -9,6 +9,7 @@
 #include "controller/service/operations/methods.h"
 #include "controller/service/routes/methods.h"
 #include "controller/service/security/methods.h"
+#include "controller/service/tiering/methods.h"
 
 namespace weir::service {
 
@@ -38,6 +39,7 @@ host::Methods Admin::Methods() {
   methods.merge(QuotaMethods(&calls_));
   methods.merge(DelegationTokenMethods(&calls_));
   methods.merge(RouteChangeMethods(&calls_));
+  methods.merge(RemoteLogMethods(&calls_));
   return edge::Logged(api::WithSelection(std::move(methods)), host_.clock);
 }
 

@@ -14,6 +14,7 @@
 #include "common/metadata/features.h"
 #include "common/metadata/records.h"
 #include "common/metadata/snapshot.h"
+#include "common/metadata/tiering.h"
 #include "common/whereabouts/finder.h"
 #include "storage/session/clock_comparison.h"
 #include "storage/session/departure.h"
@@ -216,6 +217,9 @@ void Session::State::Register() {
   for (LogIndex mark : config_.marks) hello->add_marks(mark.value());
   for (const metadata::FeatureRange& feature : metadata::SupportedFeatures()) {
     *hello->add_features() = metadata::ToProto(feature);
+  }
+  if (host_.objects != nullptr) {
+    *hello->add_features() = metadata::ToProto({metadata::kBucketFeature, 1, 1});
   }
   hello->set_version(config_.version);
   hello->set_applied_index(image_.index.value());

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// The decisions about tiered storage. Repeating one that was applied changes nothing. Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "controller/decide/decisions.h"
+
+namespace weir::decide {
+
+// With these, the commits of one request fit in one entry.
+inline constexpr size_t kRemoteLogCommitsMax = 1'000;
+inline constexpr size_t kRootBytesMax = 1'024;
+
+// The old cluster went on after its last backup. A restore skips more leader epochs and producer
+// ids than it can have used since, because its clients and its objects still carry them. The gaps
+// are multiplied by the restore count, as two restores may use the same backup.
+inline constexpr int64_t kRestoreEpochGap = 100'000;
+inline constexpr int64_t kRestoreProducerIdGap = 100'000'000;
+
+// Each commit is accepted or refused on its own.
+Decision Decide(const metadata::Image& tip, const CommitRemoteLogs& command, Now now);
+Decision Decide(const metadata::Image& tip, const ClaimBucket& command, Now now);
+// All of its records, or none.
+Decision Decide(const metadata::Image& tip, const RestoreMetadata& command, Now now);
+
+}  // namespace weir::decide
