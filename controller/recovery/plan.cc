@@ -53,6 +53,8 @@ Era NextEra(const Evidence& evidence, const Image& known) {
   }
   LogIndex index = std::max(known.index, evidence.survivor.image.index);
   for (const auto& [id, witness] : evidence.witnesses) index = std::max(index, witness.mark);
+  // A restored cluster has the producer ids of its predecessor's eras.
+  index = std::max(index, LogIndex(known.producer_ids.next.value()));
   return std::max(era::Of(index), Era(epoch / era::kEpochs)) + 1;
 }
 
