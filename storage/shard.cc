@@ -33,6 +33,7 @@
 #include "storage/share/shard_share_partitions.h"
 #include "storage/share/share_router.h"
 #include "storage/statistics/statistics_service.h"
+#include "storage/tier/backup/group_backup_service.h"
 
 namespace weir::storage {
 namespace {
@@ -384,6 +385,7 @@ host::Methods Shard::InternalMethods() {
   for (const Shard* shard : shards_) routing.shards.push_back(shard->routes());
   methods.merge(route::RoutingMethods(routing));
   methods.merge(queues_->InternalMethods(queue_services));
+  methods.merge(tier::GroupBackupMethods(coordinators_.get()));
   coordinators_->peers().Serve(methods);
   methods.merge(partition::ReplicationMethods(
       host_.strand, std::move(all),

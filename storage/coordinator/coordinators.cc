@@ -14,6 +14,17 @@ auto* Find(Map& map, const PartitionId& id) {
   return found == map.end() ? nullptr : &found->second;
 }
 
+// A consumer that began before its offsets are back would reset them.
+bool NeedsRestoredOffsets(const group::Command& command) {
+  return std::holds_alternative<group::Join>(command) ||
+         std::holds_alternative<group::Heartbeat>(command) ||
+         std::holds_alternative<group::ConsumerHeartbeat>(command) ||
+         std::holds_alternative<group::FetchOffsets>(command) ||
+         std::holds_alternative<share::Heartbeat>(command) ||
+         std::holds_alternative<share::LoadState>(command) ||
+         std::holds_alternative<streams::Heartbeat>(command);
+}
+
 }  // namespace
 
 Coordinators::Coordinators(host::Host host, const host::AgreedClock& clock, NodeId self,
@@ -110,8 +121,22 @@ void Coordinators::SubmitHere(ByHome<Core>& all, const PartitionId& home, const 
   told(std::move(answer).value_or(std::unexpected(WhyNotActive(home))), {});
 }
 
+void Coordinators::ReadGroups(const PartitionId& id, Callback<void(Answer<group::State>)> done) {
+  AtKeeper(id, std::move(done), [id](Coordinators& there, auto back) {
+    const Coordinator<group::Groups>* groups = there.FindGroups(id);
+    const bool is_active = groups != nullptr && groups->is_active();
+    back(is_active ? Answer<group::State>(groups->committed())
+                   : std::unexpected(there.WhyNotActive(id)));
+  });
+}
+
 void Coordinators::Submit(const PartitionId& home, std::string key, group::Command command,
                           Told<group::Outcome> told) {
+  if (image().bucket.is_restoring && NeedsRestoredOffsets(command)) {
+    return host::Homebound(host_.strand, std::move(told))(
+        Refuse(ErrorCode::kCoordinatorLoadInProgress, "the cluster is being restored; try again"),
+        machine::Position{});
+  }
   auto submit = [home, key = std::move(key), command = std::move(command)](Coordinators& there,
                                                                            auto back) {
     there.SubmitHere(there.groups_, home, key, command, std::move(back));

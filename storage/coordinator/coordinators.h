@@ -51,6 +51,9 @@ class Coordinators final : public Desk {
                     Callback<void(Answer<group::Verdicts>)> done) override;
   void WriteMarker(MarkerWrite wish, Callback<void(Answer<void>)> done) override;
 
+  // The committed state of a partition of __consumer_offsets that this node coordinates.
+  void ReadGroups(const PartitionId& id, Callback<void(Answer<group::State>)> done);
+
   TransactionGate& gate() { return gate_; }
   // Null where it keeps no such replica.
   const Coordinator<group::Groups>* FindGroups(const PartitionId& id) const;

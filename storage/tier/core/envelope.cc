@@ -20,6 +20,8 @@ std::string NameOf(EnvelopeKind kind) {
       return "the object's index";
     case EnvelopeKind::kProducers:
       return "the object's producer state";
+    case EnvelopeKind::kBackup:
+      return "the backup";
   }
   return {};
 }

@@ -14,7 +14,13 @@
 
 namespace weir::tier {
 
-enum class EnvelopeKind : uint8_t { kRoot = 'R', kManifest = 'M', kIndex = 'I', kProducers = 'P' };
+enum class EnvelopeKind : uint8_t {
+  kRoot = 'R',
+  kManifest = 'M',
+  kIndex = 'I',
+  kProducers = 'P',
+  kBackup = 'B'
+};
 
 std::string Seal(EnvelopeKind kind, std::string_view body);
 // The body. kCorrupt, or kInvalid for a later version.

@@ -192,6 +192,8 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.node.v1.DelegationTokens/CreateToken", kNodes},
     {"/weir.node.v1.DelegationTokens/RenewToken", kNodes},
     {"/weir.node.v1.DelegationTokens/ExpireToken", kNodes},
+    {"/weir.node.v1.GroupBackup/ExportOffsets", kNodes},
+    {"/weir.node.v1.GroupBackup/ImportOffsets", kNodes},
     {"/weir.node.v1.RemoteLogs/Claim", kNodes},
     {"/weir.node.v1.RemoteLogs/Commit", kNodes},
     {"/weir.node.v1.RemoteLogs/RestoreMetadata", kNodes},

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/tier/backup/backup.h"
+
+#include <ranges>
+
+#include "common/metadata/config_definition.h"
+#include "common/metadata/snapshot.h"
+#include "common/metadata/topic_config.h"
+#include "proto/tier/backup.pb.h"
+#include "storage/partition/proto_ids.h"
+#include "storage/tier/core/envelope.h"
+#include "storage/tier/core/root.h"
+
+namespace weir::tier {
+namespace {
+
+// Readers of an image rely on its settings being valid.
+Result<void> ValidateBackupConfigs(const metadata::Image& image) {
+  using metadata::ConfigScope;
+  for (const auto& [key, value] : image.configs) {
+    if (key.scope != ConfigScope::kCluster && key.scope != ConfigScope::kTopic) continue;
+    if (auto valid = metadata::ValidateTopicConfig(key.key, value, key.scope); !valid) {
+      return Fail(Error::Kind::kInvalid,
+                  "the backup needs a later version of Weir: " + valid.error().message);
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string BackupsFolder(const ClusterId& origin) { return origin.ToString() + "/backups/"; }
+
+std::string BackupKey(const ClusterId& origin, const BackupName& name) {
+  return BackupsFolder(origin) + std::to_string(name.restore_count) + "-" +
+         std::to_string(name.index.value()) + "-" + std::to_string(name.taken_at.ms) + "-" +
+         std::to_string(name.nonce);
+}
+
+std::optional<BackupName> ParseBackupKey(const ClusterId& origin, std::string_view key) {
+  std::vector<int64_t> fields;
+  for (const auto field : std::views::split(key.substr(key.rfind('/') + 1), '-')) {
+    const auto number = metadata::ParseNumber(std::string_view(field));
+    if (!number) return std::nullopt;
+    fields.push_back(*number);
+  }
+  if (fields.size() != 4) return std::nullopt;
+  const BackupName name{.restore_count = static_cast<int32_t>(fields[0]),
+                        .index = LogIndex(fields[1]),
+                        .taken_at = {fields[2]},
+                        .nonce = static_cast<uint32_t>(fields[3])};
+  if (BackupKey(origin, name) != key) return std::nullopt;
+  return name;
+}
+
+std::string EncodeBackup(const Backup& backup) {
+  v1::Backup out;
+  out.set_taken_at_ms(backup.taken_at.ms);
+  out.set_metadata(metadata::WriteSnapshot(backup.image));
+  out.mutable_groups()->Add(backup.groups.begin(), backup.groups.end());
+  for (const auto& [source, position] : backup.route_positions) {
+    v1::Backup::RoutePosition& added = *out.add_route_positions();
+    added.set_route(source.first);
+    added.set_partition(source.second.value());
+    added.set_position(position.value());
+  }
+  for (const PartitionId& id : backup.fully_uploaded)
+    partition::PutId(id, out.add_fully_uploaded());
+  return Seal(EnvelopeKind::kBackup, out.SerializeAsString());
+}
+
+Result<Backup> DecodeBackup(std::string_view bytes) {
+  v1::Backup stored;
+  if (auto read = UnsealMessage(EnvelopeKind::kBackup, bytes, stored); !read) {
+    return std::unexpected(read.error());
+  }
+  auto image = metadata::JudgeSnapshot(stored.metadata());
+  if (!image) return std::unexpected(image.error());
+  if (auto valid = ValidateBackupConfigs(*image); !valid) return std::unexpected(valid.error());
+  Backup backup{.taken_at = {stored.taken_at_ms()}, .image = *std::move(image)};
+  for (node::v1::GroupOffsets& group : *stored.mutable_groups()) {
+    backup.groups.push_back(std::move(group));
+  }
+  for (const v1::Backup::RoutePosition& each : stored.route_positions()) {
+    backup.route_positions[{each.route(), PartitionIndex(each.partition())}] =
+        Offset(each.position());
+  }
+  for (const v1::Backup::Partition& each : stored.fully_uploaded()) {
+    const auto id = partition::IdOf(each);
+    if (!id) return Malformed(EnvelopeKind::kBackup, "a topic id does not have 16 bytes");
+    backup.fully_uploaded.insert(*id);
+  }
+  return backup;
+}
+
+std::optional<WallTime> CompleteUntil(const Backup& backup, const PartitionId& id) {
+  if (backup.fully_uploaded.contains(id)) return backup.taken_at;
+  const metadata::RemoteLog* log = backup.image.remote_logs.Find(id);
+  if (log == nullptr) return std::nullopt;
+  const auto root = DecodeRoot(log->root);
+  if (!root || root->complete_until == kNoTime) return std::nullopt;
+  return root->complete_until;
+}
+
+}  // namespace weir::tier

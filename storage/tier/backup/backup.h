@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// A backup: one object with all that a restore needs besides the partitions' own objects. It
+// contains the users' SCRAM keys. Pure.
+//
+//   ORIGIN/backups/RESTORE-COUNT-INDEX-TIME-NONCE
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "common/base/error.h"
+#include "common/metadata/image.h"
+#include "proto/node/group_offsets.pb.h"
+
+namespace weir::tier {
+
+// The newest backup has the greatest name.
+struct BackupName {
+  int32_t restore_count = 0;
+  // Of its metadata. 0: a restore's copy of the backup that it uses.
+  LogIndex index = {};
+  WallTime taken_at = {};
+  uint32_t nonce = 0;
+  auto operator<=>(const BackupName&) const = default;
+};
+
+// Ends with '/'.
+std::string BackupsFolder(const ClusterId& origin);
+std::string BackupKey(const ClusterId& origin, const BackupName& name);
+// Nothing unless BackupKey returns exactly this text.
+std::optional<BackupName> ParseBackupKey(const ClusterId& origin, std::string_view key);
+
+struct Backup {
+  // Before the offsets and positions were read.
+  WallTime taken_at = {};
+  metadata::Image image = {};
+  // A group may have several entries.
+  std::vector<node::v1::GroupOffsets> groups = {};
+  // By route and source partition. One without a checkpoint is left out.
+  std::map<std::pair<std::string, PartitionIndex>, Offset> route_positions = {};
+  // The partitions whose remote log in `image` had reached the high watermark at `taken_at`.
+  std::set<PartitionId> fully_uploaded = {};
+};
+
+std::string EncodeBackup(const Backup& backup);
+// kCorrupt, or kInvalid for a backup of a later version.
+Result<Backup> DecodeBackup(std::string_view bytes);
+
+// Each record that was committed before this time is in the partition's remote log. Nothing if that
+// is not known.
+std::optional<WallTime> CompleteUntil(const Backup& backup, const PartitionId& id);
+
+}  // namespace weir::tier

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// Backups in the bucket. One strand; the host has an object store, and outlives each task.
+#pragma once
+
+#include <vector>
+
+#include "common/host/host.h"
+#include "common/host/object_store.h"
+#include "common/host/task.h"
+#include "storage/tier/backup/backup.h"
+
+namespace weir::tier {
+
+// The newest is last. Objects with other keys are ignored.
+host::Task<Result<std::vector<BackupName>>> ListBackups(host::ObjectStore& store, ClusterId origin);
+
+host::Task<Result<Backup>> LoadBackup(host::Host host, ClusterId origin, BackupName name);
+
+// Under `name` with a new nonce, which it returns.
+host::Task<Result<BackupName>> StoreBackup(host::Host host, ClusterId origin, BackupName name,
+                                           Backup backup);
+
+}  // namespace weir::tier

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// The service weir.node.v1.GroupBackup, for the groups that this node coordinates. One strand.
+#pragma once
+
+#include "common/host/network.h"
+
+namespace weir::coordinator {
+class Coordinators;
+}  // namespace weir::coordinator
+
+namespace weir::tier {
+
+inline constexpr const char* kExportOffsetsMethod = "/weir.node.v1.GroupBackup/ExportOffsets";
+inline constexpr const char* kImportOffsetsMethod = "/weir.node.v1.GroupBackup/ImportOffsets";
+
+// `coordinators` outlives the methods.
+host::Methods GroupBackupMethods(coordinator::Coordinators* coordinators);
+
+}  // namespace weir::tier

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/tier/backup/take_backup.h"
+
+#include <chrono>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/base/planted_bug.h"
+#include "common/codec/message.h"
+#include "common/metadata/internal_topics.h"
+#include "proto/node/routing.pb.h"
+#include "storage/coordinator/log_ranges.h"
+#include "storage/partition/proto_ids.h"
+#include "storage/route/methods.h"
+#include "storage/tier/backup/backup_objects.h"
+#include "storage/tier/backup/group_backup_service.h"
+#include "storage/tier/backup/leader_calls.h"
+
+namespace weir::tier {
+namespace {
+
+constexpr Duration kCoordinatorPatience = std::chrono::seconds(5);
+// Bounds the memory of a backup. It is about 8 million offsets.
+constexpr size_t kBackupOffsetBytesMax = size_t{256} << 20;
+
+// Fills in a backup that has its image.
+class BackupCollector {
+ public:
+  BackupCollector(TaskScope& scope, coordinator::Peers& peers, Backup& backup)
+      : scope_(scope), peers_(peers), backup_(backup) {}
+
+  // A leader that does not respond only makes its partitions look less complete than they are.
+  host::Task<void> FindFullyUploaded() {
+    std::set<PartitionId> tiered;
+    for (const auto& [id, log] : backup_.image.remote_logs) {
+      if (log.is_active) tiered.insert(tiered.end(), id);
+    }
+    if (tiered.empty()) co_return;
+    using Ranges = std::map<PartitionId, metrics::LogRange>;
+    const Ranges ranges = co_await scope_.Await<Ranges>([&](auto done) {
+      host::Spawn<Ranges>(coordinator::FindLogRanges(&peers_, std::move(tiered)), std::move(done));
+    });
+    for (const auto& [id, range] : ranges) {
+      if (range.high_watermark <= backup_.image.remote_logs.Find(id)->end) {
+        backup_.fully_uploaded.insert(id);
+      }
+    }
+  }
+
+  host::Task<Result<void>> ReadCoordinators() {
+    const metadata::Topic* topic = backup_.image.TopicNamed(metadata::kOffsetsTopic);
+    if (topic == nullptr) co_return Result<void>();
+    for (int32_t i = 0; i < backup_.image.PartitionCount(topic->id); ++i) {
+      const auto read = co_await ReadOffsets({topic->id, PartitionIndex(i)});
+      if (!read && !PLANTED_BUG("tier: a backup skips an unavailable coordinator")) co_return read;
+    }
+    for (const auto& [name, route] : backup_.image.routes) {
+      if (auto read = co_await ReadPositions(route); !read) co_return read;
+    }
+    co_return Result<void>();
+  }
+
+ private:
+  static std::unexpected<Error> CoordinatorFailed(const PartitionId& id, const Refusal& refusal) {
+    return Fail(Error::Kind::kUnavailable, "reading partition " + std::to_string(id.index.value()) +
+                                               " of " + metadata::kOffsetsTopic + ": " +
+                                               refusal.message);
+  }
+
+  host::Task<Result<void>> ReadOffsets(PartitionId id) {
+    node::v1::ExportOffsetsRequest request;
+    partition::PutId(id, &request);
+    while (true) {
+      auto page = co_await CallLeader<node::v1::ExportOffsetsResponse>(
+          scope_, peers_, id, kExportOffsetsMethod, request, kCoordinatorPatience);
+      if (!page) co_return CoordinatorFailed(id, page.error());
+      offset_bytes_ += page->ByteSizeLong();
+      if (offset_bytes_ > kBackupOffsetBytesMax) {
+        co_return Fail(Error::Kind::kFull,
+                       "the groups' offsets exceed the " +
+                           std::to_string(kBackupOffsetBytesMax >> 20) +
+                           " MiB that a backup can hold: delete groups that are not used");
+      }
+      for (auto& group : *page->mutable_groups()) backup_.groups.push_back(std::move(group));
+      if (!page->has_next()) co_return Result<void>();
+      *request.mutable_from() = page->next();
+    }
+  }
+
+  host::Task<Result<void>> ReadPositions(const metadata::Route& route) {
+    const metadata::Topic* source = backup_.image.TopicNamed(route.source);
+    if (source == nullptr) co_return Result<void>();
+    // Without a proposal it only reads.
+    node::v1::SwapCheckpointRequest request;
+    request.set_route(route.name);
+    request.set_route_created_in(route.created_in.value());
+    for (int32_t i = 0; i < backup_.image.PartitionCount(source->id); ++i) {
+      const PartitionIndex index(i);
+      partition::PutId({source->id, index}, &request);
+      const PartitionId stored_in =
+          route::CheckpointPartition(backup_.image, route.name, index).value_or(PartitionId());
+      const auto stored = co_await CallLeader<node::v1::VersionedCheckpoint>(
+          scope_, peers_, stored_in, route::kSwapCheckpointMethod, request, kCoordinatorPatience);
+      if (!stored) co_return CoordinatorFailed(stored_in, stored.error());
+      node::v1::RouteCheckpoint checkpoint;
+      if (stored->version() > 0 && codec::ParseMessage(stored->progress(), &checkpoint)) {
+        backup_.route_positions[{route.name, index}] = Offset(checkpoint.position());
+      }
+    }
+    co_return Result<void>();
+  }
+
+  TaskScope& scope_;
+  coordinator::Peers& peers_;
+  Backup& backup_;
+  size_t offset_bytes_ = 0;
+};
+
+}  // namespace
+
+host::Task<Result<BackupName>> WriteBackup(TaskScope& scope, coordinator::Peers& peers,
+                                           metadata::Image image) {
+  const ClusterId origin = image.bucket.origin;
+  const BackupName name{.restore_count = image.bucket.restore_count,
+                        .index = image.index,
+                        .taken_at = scope.host().clock.WallNow()};
+  Backup backup{.taken_at = name.taken_at, .image = std::move(image)};
+  backup.image.requests = {};
+  BackupCollector collector(scope, peers, backup);
+  co_await collector.FindFullyUploaded();
+  if (auto read = co_await collector.ReadCoordinators(); !read) {
+    co_return std::unexpected(read.error().While("backing up the groups' offsets"));
+  }
+  co_return co_await StoreBackup(scope.host(), origin, name, std::move(backup));
+}
+
+}  // namespace weir::tier
