@@ -88,9 +88,9 @@ Answer<void> CheckGroupConfigs(const metadata::Image& wanted, const ConfigChange
 
 Answer<void> CheckTieringConfigs(const metadata::Image& tip, const metadata::Image& wanted,
                                  const ConfigChange& change) {
-  // A process of an earlier version does not know this key.
+  // A process of an earlier version does not know these keys.
   for (const auto& [key, value] : change.set) {
-    if (key != metadata::kLossWindow) continue;
+    if (!key.starts_with("weir.remote.")) continue;
     if (auto allowed = metadata::RequireTieringLevel(tip, key); !allowed) return allowed;
   }
   return CheckTieringChange(tip, wanted, change.topic);
