@@ -81,8 +81,8 @@ host::Task<Answer<admin::v1::Group>> DescribeGroup(coordinator::Peers* peers, st
                                                    Duration timeout);
 
 // Runs `read(shard)` on the shard's strand.
-template <class Read, class T = std::invoke_result_t<Read, const ShardSources&>>
-host::Task<T> ReadShard(host::Strand* here, const ShardSources* shard, Read read) {
+template <class Shard, class Read, class T = std::invoke_result_t<Read, const Shard&>>
+host::Task<T> ReadShard(host::Strand* here, const Shard* shard, Read read) {
   co_return co_await host::Await<T>([&](auto done) {
     shard->strand->Post(
         [shard, read, done = host::Homebound(*here, Callback<void(T)>(std::move(done)))]() mutable {
@@ -91,13 +91,13 @@ host::Task<T> ReadShard(host::Strand* here, const ShardSources* shard, Read read
   });
 }
 
-// A gRPC method that runs a coroutine of `object`.
-template <class Object, class Request, class Response>
-host::UnaryMethod MethodOf(Object* object,
+// A gRPC method that runs a coroutine of `object`, which is a plain or a shared pointer.
+template <class Pointer, class Object, class Request, class Response>
+host::UnaryMethod MethodOf(Pointer object,
                            host::Task<Answer<Response>> (Object::*run)(host::Caller, Request)) {
   return edge::Unary<Request, Response>([object, run](const host::Caller& caller, Request request,
                                                       edge::Respond<Response> respond) {
-    host::Spawn<Answer<Response>>((object->*run)(caller, std::move(request)),
+    host::Spawn<Answer<Response>>(((*object).*run)(caller, std::move(request)),
                                   [respond = std::move(respond)](Answer<Response> answer) mutable {
                                     edge::RespondWith(respond, std::move(answer));
                                   });
