@@ -77,6 +77,10 @@ HealthReport HealthReporter::Collect() {
     out->set_client_id(request.client_id);
     out->set_client_host(request.client_host);
   }
+  if (sources_.tiering == nullptr) return report;
+  if (auto problems = sources_.tiering->FindProblems()) {
+    *report.mutable_tiering() = *std::move(problems);
+  }
   return report;
 }
 

@@ -12,6 +12,7 @@
 #include "storage/broker/catalog.h"
 #include "storage/coordinator/stable_offset_monitor.h"
 #include "storage/kafka/requests/topics/missing_topics.h"
+#include "storage/tier/status/shard_monitor.h"
 
 namespace weir::storage {
 
@@ -24,6 +25,8 @@ class HealthReporter {
     const broker::Catalog& catalog;
     const coordinator::StableOffsetMonitor& stable_offsets;
     kafka::MissingTopics& missing_topics;
+    // Null on a node without a bucket.
+    tier::ShardMonitor* tiering;
   };
   using AskControllers = std::function<void(std::string method, Bytes request, host::Reply reply)>;
 

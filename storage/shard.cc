@@ -34,6 +34,7 @@
 #include "storage/share/share_router.h"
 #include "storage/statistics/statistics_service.h"
 #include "storage/tier/backup/group_backup_service.h"
+#include "storage/tier/status/shard_monitor.h"
 
 namespace weir::storage {
 namespace {
@@ -91,7 +92,12 @@ Shard::Shard(host::Host host, size_t number, Node node, KeepingConfig config)
       guard_(std::make_unique<access::Guard>(
           host, *security_, [this]() -> const metadata::Image& { return catalog_.image(); })),
       catalog_(host),
-      internal_topics_(catalog_, std::bind_front(&Shard::AskControllers, this)) {}
+      internal_topics_(catalog_, std::bind_front(&Shard::AskControllers, this)) {
+  if (host.objects == nullptr) return;
+  tier_monitor_ = std::make_shared<tier::ShardMonitor>(
+      host_, tier_status_, [this]() -> const metadata::Image& { return catalog_.image(); });
+  host_.objects = tier_monitor_->store();
+}
 
 Shard::~Shard() {
   // Connections can end after the shard, and their share sessions would then call into it.
@@ -202,7 +208,8 @@ void Shard::MakeHealthChecks() {
       coordinators_->peers(), *coordinators_, *partitions_, directories_);
   health_reporter_ = std::make_unique<HealthReporter>(
       host_,
-      HealthReporter::Sources{node_.id, number_, catalog_, *stable_offsets_, missing_topics_},
+      HealthReporter::Sources{node_.id, number_, catalog_, *stable_offsets_, missing_topics_,
+                              tier_monitor_.get()},
       std::bind_front(&Shard::AskControllers, this));
 }
 
@@ -427,7 +434,9 @@ void Shard::Publish(const metadata::Image& before, const metadata::Image& after)
   decltype(after.topics)::Diff(
       before.topics, after.topics,
       [this](const TopicId& id, const metadata::Topic*, const metadata::Topic* left) {
-        if (left == nullptr) records_->traffic().Forget(id);
+        if (left != nullptr) return;
+        records_->traffic().Forget(id);
+        if (tier_monitor_) tier_monitor_->TopicDeleted(id);
       });
   TellApplied();
   WatchOpening();

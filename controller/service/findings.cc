@@ -12,6 +12,7 @@
 #include "controller/decide/levels.h"
 #include "controller/service/report_findings.h"
 #include "controller/service/security_findings.h"
+#include "controller/service/tiering_findings.h"
 
 namespace weir::service {
 namespace {
@@ -334,7 +335,7 @@ Findings Examine(const HealthFacts& facts) {
   Findings found;
   for (auto* find :
        {FindControllers, FindNodes, FindDisks, FindClocks, FindPartitions, FindStuckStableOffsets,
-        FindFeatures, FindMissingTopics, FindSecurityProblems}) {
+        FindFeatures, FindMissingTopics, FindSecurityProblems, FindTieringProblems}) {
     find(facts, found);
   }
   Findings findings;

@@ -2,8 +2,10 @@
 #include "controller/service/findings.h"
 
 #include <gmock/gmock.h>
+#include <google/protobuf/text_format.h>
 #include <gtest/gtest.h>
 
+#include "common/metadata/tiering.h"
 #include "controller/service/health.h"
 
 namespace weir::service {
@@ -316,6 +318,66 @@ TEST_F(HealthOf, MissingTopicsAreBoundedAndTheirClientsQuoted) {
       "with weir config set auto.create.topics.enable=true\n");
   for (int i = 0; i < 100; ++i) add("t" + std::to_string(i), "c");
   EXPECT_EQ(Examine(facts_).size(), 21u);
+}
+
+class TieredHealthOf : public HealthOf {
+ protected:
+  TieredHealthOf() {
+    facts_.image.bucket.origin = ClusterId(Uuid::FromRandom(7, 7));
+    facts_.image.remote_logs.Set(kFirst, {.is_active = true});
+    for (int id = 1; id <= 3; ++id) {
+      ChangeNode(id, [](auto& node) { node.features.push_back({metadata::kBucketFeature, 1, 1}); });
+    }
+  }
+
+  node::v1::TieringReport& ReportOf(int node, const std::string& text) {
+    node::v1::HealthReport& report = facts_.reports.emplace_back();
+    report.set_node_id(node);
+    EXPECT_TRUE(google::protobuf::TextFormat::ParseFromString("location: 's3://b/p' " + text,
+                                                              report.mutable_tiering()));
+    return *report.mutable_tiering();
+  }
+};
+
+TEST_F(TieredHealthOf, ABucketThatIsDownHidesItsConsequencesAndMattersOnlyIfItIsUsed) {
+  EXPECT_EQ(Told(), "");
+  ReportOf(2, "failing_uploads { count: 1 } upload_failure { message: 'timed out' }");
+  ReportOf(2, "read_failure { message: 'refused' }");
+  EXPECT_THAT(Told(), testing::MatchesRegex("! bucket_unavailable nodes/2: node 2 cannot use "
+                                            "s3://b/p: refused[^\n]*\n"));
+  facts_.image.remote_logs.Set(kFirst, {});
+  EXPECT_THAT(Told(), testing::StartsWith("? bucket_unavailable"));
+}
+
+TEST_F(TieredHealthOf, TheShardsOfANodeAddUp) {
+  ReportOf(1, "failing_uploads { count: 2 } upload_failure { message: 'no controller' }")
+      .mutable_failing_uploads()
+      ->set_topic_id(kOrders.ToBytes());
+  ReportOf(1,
+           "failing_uploads { count: 3 partition: 4 } is_slow: true "
+           "upload_failure { message: '403' is_access_denied: true }");
+  EXPECT_THAT(Told(),
+              testing::MatchesRegex(". uploads_failing nodes/1: node 1 cannot upload orders/0 and "
+                                    "4 more: no controller[^\n]*\n. bucket_slow nodes/1[^\n]*\n"));
+}
+
+TEST_F(TieredHealthOf, AnObjectThatTwoNodesReportIsDamagedOnce) {
+  for (const int node : {1, 2}) {
+    ReportOf(node, "damaged_objects { start_offset: 10 end_offset: 20 is_missing: true }")
+        .mutable_damaged_objects(0)
+        ->set_topic_id(kOrders.ToBytes());
+  }
+  EXPECT_THAT(Told(), testing::MatchesRegex(
+                          "! damaged_objects topics/orders/partitions/0: the object with offsets "
+                          "10 to 19 of orders/0 is missing from the bucket\\. [^\n]*\n"));
+}
+
+TEST_F(TieredHealthOf, ANodeWithoutABucketAndAnUnfinishedRestoreAreUnhealthy) {
+  ChangeNode(3, [](auto& node) { node.features.pop_back(); });
+  facts_.image.bucket.is_restoring = true;
+  ReportOf(1, "is_backup_overdue: true");
+  EXPECT_THAT(Told(), testing::MatchesRegex("! restore_unfinished [^\n]*\n"
+                                            "! node_without_bucket nodes/3[^\n]*\n"));
 }
 
 TEST(NodeReports, KeepsTheLatestOfEachShardUntilItExpires) {
