@@ -21,6 +21,7 @@
 #include "storage/partition/proto_ids.h"
 #include "storage/queues/queue_service.h"
 #include "storage/route/shard_routes.h"
+#include "storage/tier/status/shard_monitor.h"
 
 namespace weir::storage {
 namespace {
@@ -40,7 +41,7 @@ void ReadReplica(const partition::Partition& partition,
       {.id = partition.id(),
        .leads = partition.leads(),
        .bytes = log.bytes(),
-       .start = log.start(),
+       .start = partition.log_start(),
        .stable_end = partition.leads() ? partition.readable().end(partition::Isolation::kCommitted)
                                        : Offset(),
        .high_watermark = partition.high_watermark(),
@@ -72,6 +73,7 @@ ShardReading ReadTotals(const Shard& shard) {
   out.taken = {shard.records()->append_bytes(), shard.kept_records()->read_bytes(),
                shard.clients()->request_bytes()};
   out.routes = shard.routes()->Readings();
+  if (shard.tier_monitor() != nullptr) out.tier = shard.tier_monitor()->Read();
   out.scrubbed_bytes = shard.scrubber()->bytes();
   out.mended_bytes = shard.healer()->mended_bytes();
   for (const auto& directory : shard.directories()) {
@@ -205,6 +207,7 @@ host::Task<telemetry::Reading> Scrape(host::Host host, std::vector<Shard*> shard
     metrics::PutCoordinators(sheet, *node, detail);
     metrics::PutQueues(sheet, queues);
     metrics::PutRoutes(sheet, *node);
+    metrics::PutTiering(sheet, *node, detail);
   };
 }
 

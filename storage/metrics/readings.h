@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,7 @@
 #include "storage/metrics/lag.h"
 #include "storage/metrics/tally.h"
 #include "storage/route/route_reading.h"
+#include "storage/tier/status/reading.h"
 #include "storage/traffic/traffic.h"
 
 namespace weir::metrics {
@@ -50,6 +52,8 @@ struct ShardReading {
   std::vector<coordinator::group::State> groups;
   std::vector<coordinator::txn::State> transactions;
   std::vector<route::RouteReading> routes;
+  // Empty on a node without a bucket.
+  std::optional<tier::Reading> tier;
   Rooms taken;
   uint64_t scrubbed_bytes = 0;
   uint64_t mended_bytes = 0;

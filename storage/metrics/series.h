@@ -19,6 +19,7 @@ void PutNode(Sheet& sheet, const NodeReading& node);
 void PutClients(Sheet& sheet, const NodeReading& node);
 void PutRoutes(Sheet& sheet, const NodeReading& node);
 void PutTopics(Sheet& sheet, const NodeReading& node, Detail detail);
+void PutTiering(Sheet& sheet, const NodeReading& node, Detail detail);
 void PutCoordinators(Sheet& sheet, const NodeReading& node, Detail detail);
 
 // Whose log ranges the last of them needs, by who leads them.

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+
+#include "common/metadata/tiering.h"
+#include "storage/metrics/series.h"
+
+namespace weir::metrics {
+namespace {
+
+void PutStoreUsage(Sheet& sheet, const tier::TopicUsage& usage, const std::string& topic) {
+  for (size_t i = 0; i < tier::kStoreOperationNames.size(); ++i) {
+    const Labels labels = {{"topic", topic},
+                           {"operation", std::string(tier::kStoreOperationNames[i])}};
+    sheet.Counter("weir_remote_requests_total",
+                  "Requests to the bucket, without retries: put, get, list, delete. The topic is "
+                  "empty for backups, checks and deleted topics.",
+                  usage.requests[i], labels);
+    sheet.Counter("weir_remote_request_failures_total",
+                  "Requests to the bucket that failed, after their retries.", usage.failures[i],
+                  labels);
+  }
+  sheet.Counter("weir_remote_uploaded_bytes_total", "Bytes stored in the bucket.",
+                usage.uploaded_bytes, {{"topic", topic}});
+  sheet.Counter("weir_remote_downloaded_bytes_total", "Bytes read from the bucket.",
+                usage.downloaded_bytes, {{"topic", topic}});
+}
+
+void PutCacheLookups(Sheet& sheet, const tier::ReadCounts& reads, const std::string& topic) {
+  for (const auto& [result, count] :
+       {std::pair("hit", reads.cache_hits), std::pair("miss", reads.cache_misses)}) {
+    sheet.Counter("weir_remote_cache_lookups_total",
+                  "Lookups of a block of records in the cache of remote reads: hit, miss.", count,
+                  {{"topic", topic}, {"result", result}});
+  }
+}
+
+void PutTierTraffic(Sheet& sheet, const tier::Reading& shard, const metadata::Image& image) {
+  PutStoreUsage(sheet, {}, "");
+  for (const auto& [id, usage] : shard.usage.topics) {
+    const metadata::Topic* topic = image.topics.Find(id);
+    if (topic != nullptr || id.is_nil()) PutStoreUsage(sheet, usage, topic ? topic->name : "");
+  }
+  for (const auto& [id, reads] : shard.status.reads) {
+    if (const auto* topic = image.topics.Find(id)) PutCacheLookups(sheet, reads, topic->name);
+  }
+  for (size_t i = 0; i < tier::kStoreOperationNames.size(); ++i) {
+    sheet.Latency(
+        "weir_remote_request_seconds", "How long requests to the bucket took, with their retries.",
+        shard.usage.latencies[i], {{"operation", std::string(tier::kStoreOperationNames[i])}});
+  }
+  for (const auto& [purpose, bytes] : {std::pair("cache", shard.status.cache_bytes),
+                                       std::pair("upload", shard.status.upload_memory_bytes)}) {
+    sheet.Gauge("weir_remote_memory_bytes", "Memory that tiered storage uses: cache, upload.",
+                bytes, {{"purpose", purpose}});
+  }
+}
+
+// Of one partition, or of several of a topic.
+struct UploadSums {
+  int64_t remote_bytes = 0;
+  int64_t pending_bytes = 0;
+  Duration lag{};
+};
+
+void PutUploads(Sheet& sheet, const NodeReading& node, Detail detail) {
+  const metadata::Image& image = node.standing.image;
+  std::map<PartitionId, UploadSums> sums;
+  for (const ShardReading& shard : node.shards) {
+    if (!shard.tier) continue;
+    for (const auto& [id, upload] : shard.tier->status.uploads) {
+      UploadSums& sum =
+          sums[detail == Detail::kPartitions ? id : PartitionId{id.topic, PartitionIndex(0)}];
+      if (const auto* remote = image.remote_logs.Find(id)) sum.remote_bytes += remote->bytes;
+      sum.pending_bytes += upload.pending_bytes;
+      sum.lag = std::max(sum.lag, tier::UploadLag(upload, shard.tier->at));
+    }
+  }
+  for (const auto& [id, sum] : sums) {
+    const metadata::Topic* topic = image.topics.Find(id.topic);
+    if (topic == nullptr) continue;
+    const Labels labels = WithPartition({{"topic", topic->name}}, id.index, detail);
+    sheet.Gauge("weir_remote_size_bytes",
+                "Bytes of batches in the bucket, of the partitions that it leads.",
+                sum.remote_bytes, labels);
+    sheet.Gauge("weir_remote_upload_lag_bytes",
+                "Bytes that are not in the bucket yet, of the partitions that it leads.",
+                sum.pending_bytes, labels);
+    sheet.Gauge("weir_remote_upload_lag_seconds",
+                "How long the oldest record that is not in the bucket has waited for its upload.",
+                sum.lag, labels);
+  }
+}
+
+}  // namespace
+
+void PutTiering(Sheet& sheet, const NodeReading& node, Detail detail) {
+  bool has_bucket = false;
+  bool is_owned = false;
+  std::set<std::string> damaged;
+  for (const ShardReading& shard : node.shards) {
+    if (!shard.tier) continue;
+    const tier::Status& status = shard.tier->status;
+    has_bucket = true;
+    is_owned = is_owned || (status.claim && status.claim->state == tier::ClaimState::kOwned);
+    for (const auto& [key, object] : status.damaged) damaged.insert(key);
+    PutTierTraffic(sheet, *shard.tier, node.standing.image);
+    if (!shard.tier->backup_age) continue;
+    sheet.Gauge("weir_remote_backup_age_seconds",
+                "The age of the newest backup in the bucket, on the node that makes backups.",
+                *shard.tier->backup_age);
+  }
+  if (!has_bucket) return;
+  PutUploads(sheet, node, detail);
+  sheet.Gauge("weir_remote_bucket_owned", "1 if it has verified that its cluster owns the prefix.",
+              is_owned);
+  sheet.Gauge("weir_remote_damaged_objects",
+              "Objects that its scrub or its reads have found missing or corrupt.", damaged.size());
+  sheet.Gauge("weir_remote_loss_window_seconds", "The setting weir.remote.loss.window.ms.",
+              metadata::LossWindowOf(node.standing.image));
+}
+
+}  // namespace weir::metrics
