@@ -16,6 +16,7 @@
 #include "proto/admin/routes.pb.h"
 #include "proto/admin/security.pb.h"
 #include "proto/admin/statistics.pb.h"
+#include "proto/admin/tiering.pb.h"
 #include "proto/log/log.pb.h"
 
 namespace weir::access::rules {
@@ -280,6 +281,11 @@ Answer<Requirements> TestRoute(const Bytes& bytes, const Identity&) {
     if (request.topic().empty()) return Requirements();
     return Requirements{Requirement::On(Resource::Topic(request.topic()), Operation::kRead)};
   });
+}
+
+Answer<Requirements> GetTopicTiering(const Bytes& bytes, const Identity&) {
+  return ByName<admin::v1::GetTopicTieringRequest>(bytes, ResourceType::kTopic,
+                                                   Operation::kDescribe);
 }
 
 Answer<Requirements> GetQueue(const Bytes& bytes, const Identity&) {

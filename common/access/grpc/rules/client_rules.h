@@ -43,6 +43,8 @@ Answer<Requirements> ListTopicStatistics(const Bytes& bytes, const security::Ide
 Answer<Requirements> ListGroupStatistics(const Bytes& bytes, const security::Identity& identity);
 Answer<Requirements> GetGroupLag(const Bytes& bytes, const security::Identity& identity);
 
+Answer<Requirements> GetTopicTiering(const Bytes& bytes, const security::Identity& identity);
+
 Answer<Requirements> GetQueue(const Bytes& bytes, const security::Identity& identity);
 Answer<Requirements> ReceiveRecords(const Bytes& bytes, const security::Identity& identity);
 Answer<Requirements> AcknowledgeRecords(const Bytes& bytes, const security::Identity& identity);
