@@ -22,6 +22,7 @@
 #include "cli/records/commands.h"
 #include "cli/routes/commands.h"
 #include "cli/security/commands.h"
+#include "cli/tiering/commands.h"
 #include "cli/topics/commands.h"
 #include "common/telemetry/build_version.h"
 
@@ -59,6 +60,7 @@ void AddCommands(CLI::App& app, Invocation& invocation) {
   AddGroupCommands(app, invocation);
   AddQueueCommands(app, invocation);
   AddRouteCommands(app, invocation);
+  AddBucketCommands(app, invocation);
   AddTransactionCommands(app, invocation);
   AddConfigCommands(app, invocation);
   AddFeatureCommands(app, invocation);

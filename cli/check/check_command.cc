@@ -8,6 +8,7 @@
 #include "cli/check/verdicts.h"
 #include "cli/dev/processes/dev_programs.h"
 #include "cli/output/whole_file.h"
+#include "cli/tiering/commands.h"
 #include "cli/words/joined.h"
 #include "cli/words/quantity.h"
 #include "common/flags/assignments.h"
@@ -88,7 +89,18 @@ Result<Needs> NeedsOf(const CheckOptions& options) {
   return needs;
 }
 
+int CheckBucketOfCluster(const Common& common, const CheckOptions& options) {
+  if (!options.config.empty() || !options.folders.empty() || !options.endpoints.empty()) {
+    return Complain(
+        "weir check bucket asks the running storage nodes, which use their own flags: leave out "
+        "--config, --data and --listen, and name the cluster with --bootstrap",
+        kUsage);
+  }
+  return RunOnCluster(common, [&](Cluster& cluster) { return CheckBucket(cluster, common); });
+}
+
 int Check(const Common& common, const CheckOptions& options) {
+  if (options.service == "bucket") return CheckBucketOfCluster(common, options);
   const auto needs = NeedsOf(options);
   if (!needs) return Complain(needs.error().message, kUsage);
   constexpr std::array kStatuses = {"OK", "WARNING", "FAILED"};
@@ -113,10 +125,10 @@ int Check(const Common& common, const CheckOptions& options) {
 
 void AddCheckCommand(CLI::App& app, Invocation& invocation) {
   auto options = std::make_shared<CheckOptions>();
-  CLI::App* check =
-      app.add_subcommand("check", "Check that this machine can run Weir; exit code 3 if it cannot");
-  check->add_option("SERVICE", options->service, "The service that will run here")
-      ->check(CLI::IsMember({"storage", "controller"}))
+  CLI::App* check = app.add_subcommand(
+      "check", "Check this machine, or the cluster's bucket; exit code 3 if it fails");
+  check->add_option("SERVICE", options->service, "The service that will run here, or bucket")
+      ->check(CLI::IsMember({"storage", "controller", "bucket"}))
       ->capture_default_str();
   check->add_option("--config", options->config,
                     "Its config file, for directories, ports and memory");
@@ -134,8 +146,9 @@ void AddCheckCommand(CLI::App& app, Invocation& invocation) {
       "Limits, memory, clock, disks and ports. Run it before the start, as the service's user: "
       "the\n"
       "limits are those of this command. A warning alone leaves the exit code 0.\n"
+      "With bucket, each storage node of a running cluster tries all that tiered storage needs.\n"
       "Examples:\n  weir check --data /mnt/a,/mnt/b\n  weir check controller --config "
-      "/etc/weir/controller.conf");
+      "/etc/weir/controller.conf\n  weir check bucket");
   AddFormat(check, invocation);
   OnNamed(check, invocation, [options](const Common& common) { return Check(common, *options); });
 }

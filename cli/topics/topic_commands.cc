@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <iostream>
+#include <optional>
 #include <set>
 
 #include "cli/cluster/commands.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
 #include "cli/records/commands.h"
+#include "cli/tiering/tiering_output.h"
 #include "cli/topics/commands.h"
 #include "cli/words/joined.h"
 #include "cli/words/moment.h"
@@ -106,6 +108,26 @@ host::Task<int> List(Cluster& cluster, Common common) {
   co_return kOk;
 }
 
+// Nothing if the topic is not tiered.
+host::Task<std::optional<admin::TopicTiering>> TieringOf(Cluster& cluster, std::string topic,
+                                                         admin::GetConfigsResponse configs) {
+  auto enables = [](const auto& config) {
+    return config.key() == "remote.storage.enable" && config.value() != "false";
+  };
+  // Without the permission to see the settings, there are none.
+  if (!configs.configs().empty() && std::ranges::none_of(configs.configs(), enables)) {
+    co_return std::nullopt;
+  }
+  admin::GetTopicTieringRequest request;
+  request.set_name("topics/" + topic);
+  auto tiering = co_await Ask<admin::TopicTiering>(cluster, "Tiering/GetTopicTiering", request);
+  if (tiering && tiering->state() != admin::TopicTiering::STATE_OFF) co_return *tiering;
+  if (!tiering && tiering.error().code != host::StatusCode::kUnimplemented) {
+    std::cerr << "weir: tiered storage is left out: " << tiering.error().message << '\n';
+  }
+  co_return std::nullopt;
+}
+
 host::Task<int> Describe(Cluster& cluster, Common common, std::string topic) {
   admin::GetTopicRequest request;
   request.set_name("topics/" + topic);
@@ -119,6 +141,7 @@ host::Task<int> Describe(Cluster& cluster, Common common, std::string topic) {
     configs = admin::GetConfigsResponse();
   }
   if (!configs) co_return Complain(configs.error());
+  const auto tiering = co_await TieringOf(cluster, topic, *configs);
 
   Listing partitions({"partition", "leader", "leader_epoch", "replicas", "isr", "why_leaderless",
                       "eligible_leaders", "adding", "removing"});
@@ -139,6 +162,7 @@ host::Task<int> Describe(Cluster& cluster, Common common, std::string topic) {
   if (common.for_programs()) {
     object["partitions"] = partitions.ToJson();
     object["configs"] = settings.ToJson();
+    object["tiering"] = tiering ? TopicTieringJson(*tiering) : Json();
     PrintObject(common, object);
     co_return kOk;
   }
@@ -149,6 +173,7 @@ host::Task<int> Describe(Cluster& cluster, Common common, std::string topic) {
     PrintHeading(heading);
     Print(common, *listing);
   }
+  if (tiering) PrintTopicTiering(common, *tiering);
   co_return kOk;
 }
 
@@ -260,7 +285,8 @@ void AddTopicCommands(CLI::App& app, Invocation& invocation) {
   OnCluster(list, invocation, List);
 
   auto topic = std::make_shared<std::string>();
-  CLI::App* describe = noun->add_subcommand("describe", "Show a topic's partitions and settings");
+  CLI::App* describe =
+      noun->add_subcommand("describe", "Show a topic's partitions, settings and tiered storage");
   describe->add_option("NAME", *topic, "The topic")->required();
   describe->footer(
       "Examples:\n  weir topic describe orders\n  weir topic describe orders --format json");
