@@ -143,6 +143,8 @@ void History::Found(PartitionIndex partition, Offset offset, const std::string& 
 bool History::MayBeGone(const Written& record, const Fate& fate, Instant now) const {
   auto last = last_found_.find(record.key);
   if (is_compacted_ && last != last_found_.end() && last->second > record.number) return true;
+  auto start = starts_.find(fate.acknowledged->partition);
+  if (start != starts_.end() && fate.acknowledged->offset < start->second) return true;
   auto first = first_offset_.find(fate.acknowledged->partition);
   return forgotten_after_ && now - fate.sent >= *forgotten_after_ &&
          (first == first_offset_.end() || fate.acknowledged->offset < first->second);

@@ -45,6 +45,8 @@ class History {
   void AllowCompaction() { is_compacted_ = true; }
   // The topic forgets, from the beginning of each partition on, what was sent so long ago.
   void AllowForgetting(Duration age) { forgotten_after_ = age; }
+  // Another checker has established that the partition may start at `start`.
+  void AllowStart(PartitionIndex partition, Offset start) { starts_[partition] = start; }
 
   // `reader` follows the partition from its beginning while it is written, and was handed this.
   void Read(const std::string& reader, PartitionIndex partition, Offset offset,
@@ -96,6 +98,7 @@ class History {
   bool may_be_read_and_lost_ = false;
   bool is_compacted_ = false;
   std::optional<Duration> forgotten_after_;
+  std::map<PartitionIndex, Offset> starts_;
   std::map<Written, Fate> records_;
   size_t acknowledged_ = 0;
   std::map<PartitionIndex, Offset> ends_;

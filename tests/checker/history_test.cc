@@ -100,6 +100,16 @@ TEST(History, FindsWhatIsForgottenOutOfTurn) {
   EXPECT_NE(wrong[1].find("k#1 was acknowledged"), std::string::npos) << wrong[1];
 }
 
+TEST(History, LetsOnlyRecordsBelowAnAllowedStartBeGone) {
+  Fixture f;
+  for (int i = 0; i < 3; ++i) f.Send(i);
+  f.Find(2, 2);
+  f.history.AllowStart(kPartition, Offset(1));
+  EXPECT_EQ(f.history.Judge().size(), 1u);
+  f.history.AllowStart(kPartition, Offset(2));
+  EXPECT_TRUE(f.history.Judge().empty());
+}
+
 TEST(History, LetsBeLostWhatWasNotPromised) {
   Fixture f;
   f.history.AllowLoss();

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/checker/tiering/log_start.h"
+
+#include <cstdint>
+#include <utility>
+
+namespace weir::checker {
+namespace {
+
+// A batch with one of the workloads' largest records.
+constexpr int64_t kRecordBytesMax = 320;
+
+}  // namespace
+
+void LogStart::Configured(const metadata::TopicConfig& config) {
+  config_ = config;
+  may_delete_bucket_ |= !config.tiering.is_enabled && config.tiering.deletes_on_disable;
+}
+
+void LogStart::Committed(const metadata::RemoteLog& remote, WallTime now) {
+  const metadata::RemoteLog before = std::exchange(remote_, remote);
+  if (!remote.is_active) {
+    if (!before.is_active || before.is_empty()) return;
+    if (!may_delete_bucket_) {
+      findings_.Add(Checker::kLogStart, log_.name(), ": offsets [", before.start, ", ", before.end,
+                    ") left the bucket without remote.log.delete.on.disable");
+    }
+    may_delete_bucket_ = false;
+    given_up_ = std::max(given_up_, before.end);
+    return;
+  }
+  if (remote.start > given_up_ && !IsBeyondRetention(remote.start, now)) {
+    findings_.Add(Checker::kLogStart, log_.name(), ": the log starts at offset ", remote.start,
+                  ", but records from ", given_up_, " on are within their retention");
+  }
+  given_up_ = std::max(given_up_, remote.start);
+}
+
+bool LogStart::IsBeyondRetention(Offset start, WallTime now) const {
+  if (!config_.is_deleted_by_age) return false;
+  const auto largest = log_.LargestTimestamp(given_up_, start);
+  if (config_.retention_ms >= 0 && (!largest || now.ms - largest->ms >= config_.retention_ms)) {
+    return true;
+  }
+  if (config_.retention_bytes < 0) return false;
+  const auto left = log_.BytesFrom(start);
+  const int64_t uncommitted = std::max<int64_t>(log_end_ - log_.end(), 0) * kRecordBytesMax;
+  return !left || *left + uncommitted >= config_.retention_bytes;
+}
+
+void LogStart::CheckReadable(Offset offset, Offset confirmed) {
+  if (offset >= confirmed) return;
+  findings_.Add(Checker::kLogStart, log_.name(), ": offset ", offset,
+                " is back, although DeleteRecords has confirmed a start of ", confirmed);
+}
+
+void LogStart::CheckUnreadable(Offset offset, WallTime now) {
+  // Without a remote log, retention leaves no trace in the metadata.
+  if (offset < given_up_ || (!remote_.is_active && IsBeyondRetention(offset + 1, now))) return;
+  findings_.Add(Checker::kLogStart, log_.name(), ": offset ", offset,
+                " is out of range, but the log may start at ", given_up_, " at the latest");
+}
+
+}  // namespace weir::checker
