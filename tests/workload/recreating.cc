@@ -7,7 +7,6 @@
 namespace weir::workload {
 namespace {
 
-constexpr Duration kPause = std::chrono::milliseconds(50);
 constexpr int kKeys = 4;
 
 std::string TextOf(const std::optional<Bytes>& bytes) { return bytes ? bytes->ToString() : ""; }
@@ -22,8 +21,8 @@ Recreating::Recreating(cluster::Cluster& cluster, client::Routing& routing, Recr
 
 Recreating::~Recreating() = default;
 
-void Recreating::Later(void (Recreating::*step)()) {
-  host_.strand.RunAt(host_.clock.Now() + kPause, lifetime_.Bind([this, step] { (this->*step)(); }));
+void Recreating::Later(void (Recreating::*step)(), Duration pause) {
+  host_.strand.RunAt(host_.clock.Now() + pause, lifetime_.Bind([this, step] { (this->*step)(); }));
 }
 
 void Recreating::Create() {
@@ -38,6 +37,11 @@ void Recreating::Create() {
   auto* config = request.add_configs();
   config->set_key("min.insync.replicas");
   config->set_value(std::to_string(shape_.replicas / 2 + 1));
+  for (const auto& [key, value] : shape_.configs) {
+    config = request.add_configs();
+    config->set_key(key);
+    config->set_value(value);
+  }
   cluster_.admin().CreateTopic(
       std::move(request),
       lifetime_.Bind([this](client::Outcome<admin::v1::CreateTopicResponse> answer) {
@@ -81,7 +85,7 @@ void Recreating::Settled(const client::effect::Settled& settled) {
           settled.partition, *settled.answer < Offset(0) ? Offset(-1) : *settled.answer + index);
     }
     ++index;
-    if (++settled_ == shape_.records) Later(&Recreating::Read);
+    if (++settled_ == shape_.records) Later(&Recreating::Read, shape_.age);
   }
 }
 

@@ -3,6 +3,8 @@
 // read is what was written to this one, and nothing of those before.
 #pragma once
 
+#include <chrono>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -20,6 +22,9 @@ struct RecreatingShape {
   int replicas = 3;
   // Written to each.
   int records = 40;
+  // Between the last acknowledgement and the read.
+  Duration age = std::chrono::milliseconds(50);
+  std::map<std::string, std::string> configs = {};
 };
 
 class Recreating {
@@ -44,7 +49,7 @@ class Recreating {
   void Read();
   void ReadToTheEnd(const Answer<void>& how);
   void Delete();
-  void Later(void (Recreating::*step)());
+  void Later(void (Recreating::*step)(), Duration pause = std::chrono::milliseconds(50));
 
   cluster::Cluster& cluster_;
   client::Routing& routing_;

@@ -10,7 +10,6 @@
 #include "storage/kafka/schema/add_offsets_to_txn.h"
 #include "storage/kafka/schema/add_partitions_to_txn.h"
 #include "storage/kafka/schema/end_txn.h"
-#include "storage/kafka/schema/fetch.h"
 #include "storage/kafka/schema/init_producer_id.h"
 #include "storage/kafka/schema/produce.h"
 #include "storage/kafka/schema/txn_offset_commit.h"
@@ -75,6 +74,8 @@ class Sieve {
   std::set<ProducerId> aborting_;
 };
 
+}  // namespace
+
 Fetched Sift(const FetchResponse::Partition& answer, Offset from) {
   Fetched fetched{.next = from, .high_watermark = Offset(answer.high_watermark)};
   Sieve sieve(answer);
@@ -92,8 +93,6 @@ Fetched Sift(const FetchResponse::Partition& answer, Offset from) {
   }
   return fetched;
 }
-
-}  // namespace
 
 // In protocol 1 only a new epoch keeps a request that was given up out of the next transaction.
 bool Transactor::is_ready() const {

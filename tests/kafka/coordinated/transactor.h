@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/records/batch.h"
+#include "storage/kafka/schema/fetch.h"
 #include "tests/kafka/coordinated/agent.h"
 #include "tests/kafka/coordinated/member.h"
 
@@ -81,6 +82,9 @@ struct Fetched {
   // The batches that `values` come from. The first may begin before the requested offset.
   std::vector<records::BatchRun::Batch> batches;
 };
+
+// What a consumer takes from the answer to a fetch at `from`.
+Fetched Sift(const FetchResponse::Partition& answer, Offset from);
 
 // One attempt. With an `isolation_level` of 0, aborted records are returned too.
 Task<std::optional<Fetched>> FetchLog(Agent& agent, Topic topic, PartitionIndex partition,
