@@ -62,6 +62,7 @@ Verdict Scenario::Run() {
     if (queue_) Wrong(queue_->findings());
     if (route_) Wrong(route_->findings());
     if (folds_) Wrong(folds_->findings());
+    if (tiered_) Wrong(tiered_->findings());
     if (tenancy_) std::ranges::copy(tenancy_->findings(), std::back_inserter(verdict_.wrong));
     if (!verdict_.wrong.empty()) verdict_.wrong.back().words += "   (at: " + line + ")";
   }
@@ -85,6 +86,10 @@ Verdict Scenario::Run() {
     verdict_.sent += route_->sent();
     verdict_.acknowledged += route_->committed();
   }
+  if (tiered_) {
+    verdict_.sent += tiered_->updates();
+    verdict_.acknowledged += tiered_->updates();
+  }
   route_.reset();
   queue_.reset();
   tenancy_.reset();
@@ -99,6 +104,7 @@ Verdict Scenario::Run() {
   recreating_.reset();
   moving_.reset();
   swarm_.reset();
+  tiered_.reset();
   everything_.reset();
   cluster_.reset();
   return verdict_;
@@ -120,6 +126,7 @@ void Scenario::Do(const Words& words) {
   if (verb == "queue") return AddQueue(words);
   if (verb == "route") return AddRoute(words);
   if (verb == "tenants") return AddTenants(words);
+  if (TieredTopics::IsVerb(verb)) return AddTieredClient(words);
   if (verb == "administer") return Administer();
   if (verb == "replace" && words.at(1) == "voters") return ReplaceVoters(words);
   if (verb == "recreate") return Recreate(words);
@@ -130,9 +137,7 @@ void Scenario::Do(const Words& words) {
     creating_ = std::make_unique<workload::Creating>(*cluster_, ParseDuration(settings["every"]));
     return creating_->Begin();
   }
-  if (verb == "run") {
-    return cluster_->world().RunFor(ParseDuration(Draw(words.at(1), shape_)));
-  }
+  if (verb == "run") return RunFor(ParseDuration(Draw(words.at(1), shape_)));
   if (verb == "faults") return RunFaults(words);
   if (verb == "restart") return Restart(words);
   if (verb == "heal" && words.at(1) == "network") return cluster_->world().network().HealAll();
@@ -153,7 +158,9 @@ void Scenario::MakeCluster(const Words& words) {
   voters_ = shape.controllers;
   if (settings.contains("sync")) shape.sync_max = ParseDuration(settings["sync"]);
   if (settings.contains("security")) shape.security = SecurityNamed(settings["security"]);
+  if (settings.contains("bucket")) TieredTopics::AddBucket(seed_, settings, shape);
   cluster_ = std::make_unique<cluster::Cluster>(seed_, shape);
+  if (shape.bucket) tiered_ = std::make_unique<TieredTopics>(*cluster_, *shape.bucket);
   if (options_.trace) {
     cluster_->world().ListenToTrace(
         [](Instant when, std::string_view line) { std::cerr << when << "  " << line << '\n'; });
@@ -163,10 +170,13 @@ void Scenario::MakeCluster(const Words& words) {
     everything_->Look();
     if (tenancy_) tenancy_->Look();
     if (queue_) queue_->Look();
+    if (tiered_) tiered_->Look(everything_->newest());
   });
   if (!cluster_->Boot()) {
     Wrong(Checker::kProgress, "the cluster did not come up in 30 s");
     Wrong(Checker::kProcesses, cluster_->failures());
+  } else if (tiered_) {
+    tiered_->SetLossWindow(ParseDuration(settings["bucket"]));
   }
 }
 
@@ -215,21 +225,27 @@ void Scenario::Burst(const Words& words) {
   bursting_->Begin();
 }
 
+void Scenario::RunFor(Duration time) {
+  if (tiered_) return tiered_->RunFor(time);
+  cluster_->world().RunFor(time);
+}
+
 void Scenario::RunFaults(const Words& words) {
   CHECK(!swarm_ && words.at(1) == "for") << "a scenario has faults once: faults for 60s";
   Duration time = ParseDuration(words.at(2));
   Settings settings = DrawSettings(words, shape_);
-  auto faults =
-      options_.schedule ? *options_.schedule : DrawSwarm(seed_, time, settings, *cluster_);
+  sim::SimBucket* bucket = tiered_ ? &tiered_->bucket() : nullptr;
+  auto faults = options_.schedule ? *options_.schedule
+                                  : DrawSwarm(seed_, time, settings, *cluster_, bucket != nullptr);
   std::vector<sim::Fault> kept;
   for (size_t number = 1; number <= faults.size(); ++number) {
     if (!options_.keep.empty() && !options_.keep.contains(number)) continue;
     kept.push_back(faults[number - 1]);
     if (options_.on_fault) options_.on_fault(number, kept.back());
   }
-  swarm_ = std::make_unique<Swarm>(*cluster_, *everything_);
+  swarm_ = std::make_unique<Swarm>(*cluster_, *everything_, bucket);
   swarm_->Begin(kept);
-  cluster_->world().RunFor(time);
+  RunFor(time);
 }
 
 void Scenario::Fault(const Words& words) {
@@ -376,6 +392,11 @@ void Scenario::AddTenants(const Words& words) {
   tenancy_->Begin();
 }
 
+void Scenario::AddTieredClient(const Words& words) {
+  CHECK(tiered_) << words[0] << " needs a bucket: cluster bucket=1s";
+  tiered_->AddClient(words[0], words.at(1), DrawSettings(words, shape_));
+}
+
 void Scenario::JudgeTenants() {
   std::vector<std::pair<PartitionIndex, client::ReadRecord>> found;
   if (auto read = ReadAll(tenancy_->topic(), &found); !read) {
@@ -409,6 +430,10 @@ void Scenario::Recreate(const Words& words) {
   workload::RecreatingShape shape{.topic = words.at(1)};
   shape.partitions = NumberOr(settings, "partitions", shape.partitions);
   shape.replicas = NumberOr(settings, "replicas", shape.replicas);
+  if (settings.contains("age")) shape.age = ParseDuration(settings["age"]);
+  for (const auto& [key, value] : settings) {
+    if (key.contains('.')) shape.configs[key] = value;
+  }
   judged_elsewhere_.insert(shape.topic);
   recreating_ = std::make_unique<workload::Recreating>(*cluster_, cluster_->routing(), shape);
   recreating_->Begin();
@@ -431,6 +456,7 @@ void Scenario::EndProducing() {
   if (queue_) queue_->End();
   if (route_) route_->End();
   if (tenancy_) tenancy_->End();
+  if (tiered_) tiered_->End();
   for (auto& [topic, producing] : producing_) producing->End();
   if (bursting_) bursting_->End();
   if (creating_) creating_->End();
@@ -442,7 +468,7 @@ bool Scenario::IsSettled() const {
   return std::ranges::all_of(producing_, is_idle) && (!creating_ || creating_->idle()) &&
          (!administering_ || administering_->idle()) && (!recreating_ || recreating_->idle()) &&
          (!moving_ || moving_->idle()) && (!bursting_ || bursting_->idle()) &&
-         (!tenancy_ || tenancy_->idle()) &&
+         (!tenancy_ || tenancy_->idle()) && (!tiered_ || tiered_->idle()) &&
          std::ranges::all_of(replacing_, [](const auto& replacing) { return replacing->idle(); });
 }
 
@@ -496,10 +522,12 @@ void Scenario::ExpectAll() {
     verdict_.unjudged = administered.words;
   }
   ExpectOfWorkloads();
+  if (tiered_) Wrong(Checker::kProgress, tiered_->Settle());
   const Instant now = cluster_->client_process().host().clock.Now();
   for (auto& [topic, history] : histories_) {
     if (history.acknowledged() == 0) Wrong(Checker::kProgress, "nobody could write to " + topic);
     ReadBack(topic);
+    if (tiered_) tiered_->AllowStarts(topic, history);
     Wrong(Checker::kRecords, history.Judge(now));
   }
   // What followers know of the high watermark may lag a moment.

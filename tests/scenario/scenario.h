@@ -41,6 +41,9 @@
 //
 //   route sorter reads events into large common broken rate=50 transactors=1 operator=1s
 //
+// A cluster with bucket=1s has a bucket and that loss window. tests/scenario/tiered_topics.h has
+// the statements for its tiered topics.
+//
 // A cluster with security=certificates or security=sasl enforces ACLs, and its processes know each
 // other by certificates. With the first, all clients are a super user by their certificate. With
 // the second, Kafka's port takes passwords, which only tenants have (tests/workload/tenants):
@@ -67,6 +70,7 @@
 #include "tests/cluster/cluster.h"
 #include "tests/scenario/settings.h"
 #include "tests/scenario/swarm.h"
+#include "tests/scenario/tiered_topics.h"
 #include "tests/workload/administering.h"
 #include "tests/workload/bursting.h"
 #include "tests/workload/consuming.h"
@@ -120,6 +124,7 @@ class Scenario {
   void Do(const Words& words);
   void MakeCluster(const Words& words);
   void MakeTopic(const Words& words);
+  void RunFor(Duration time);
   void RunFaults(const Words& words);
   void Produce(const Words& words);
   void Burst(const Words& words);
@@ -130,6 +135,7 @@ class Scenario {
   void AddQueue(const Words& words);
   void AddRoute(const Words& words);
   void AddTenants(const Words& words);
+  void AddTieredClient(const Words& words);
   void JudgeTenants();
   void Administer();
   void ReplaceVoters(const Words& words);
@@ -172,6 +178,7 @@ class Scenario {
   std::unique_ptr<workload::RoutedEvents> route_;
   std::unique_ptr<checker::Folds> folds_;
   std::unique_ptr<workload::Tenancy> tenancy_;
+  std::unique_ptr<TieredTopics> tiered_;
   int voters_ = 3;
   std::map<std::string, checker::History> histories_;
   std::map<std::string, std::unique_ptr<workload::Producing>> producing_;

@@ -5,6 +5,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <iterator>
 #include <span>
 #include <sstream>
 #include <tuple>
@@ -32,6 +33,20 @@ constexpr FaultKind kProcessKinds[] = {
     FaultKind::kDiskErrors, FaultKind::kWipe,      FaultKind::kBitFlip, FaultKind::kSyncErrors,
     FaultKind::kReadErrors, FaultKind::kOlderCopy,
 };
+constexpr FaultKind kBucketKinds[] = {
+    FaultKind::kBucketDown,
+    FaultKind::kBucketReadOnly,
+    FaultKind::kBucketForbidden,
+    FaultKind::kBucketSlow,
+    FaultKind::kBucketThrottles,
+    FaultKind::kBucketTimeouts,
+    FaultKind::kBucketShortResponses,
+    FaultKind::kBucketLateWrites,
+    FaultKind::kBucketPartialListings,
+};
+
+// Long enough for a write to land after a failover and a sweep.
+constexpr Duration kLateWriteMax = std::chrono::seconds(5);
 
 std::vector<FaultKind> Allowed(const Settings& settings, std::span<const FaultKind> kinds) {
   auto list = [&](const std::string& key) {
@@ -47,7 +62,8 @@ std::vector<FaultKind> Allowed(const Settings& settings, std::span<const FaultKi
   std::vector<FaultKind> allowed;
   for (FaultKind kind : kinds) {
     std::string name(NameOf(kind));
-    bool is_named = only.empty() || std::ranges::count(only, name) > 0;
+    bool is_named = only.empty() || std::ranges::count(only, name) > 0 ||
+                    (IsBucketFault(kind) && std::ranges::count(only, "bucket") > 0);
     if (is_named && std::ranges::count(without, name) == 0) allowed.push_back(kind);
   }
   return allowed;
@@ -90,6 +106,43 @@ std::vector<std::string> Linked(const Settings& settings, const cluster::Cluster
   return names;
 }
 
+// About half of them strike all nodes at once.
+std::vector<Fault> DrawBucketFaults(sim::Chance& chance, Duration time, const Settings& settings,
+                                    std::vector<std::string> nodes) {
+  sim::FaultBudget budget;
+  budget.processes = std::move(nodes);
+  budget.processes.resize(2 * budget.processes.size(), std::string(sim::kWholeBucket));
+  budget.kinds = Allowed(settings, kBucketKinds);
+  budget.cuts_max = 3;
+  SetTimes(time, settings, budget);
+  return DrawFaults(chance, budget);
+}
+
+sim::BucketFaults BucketFaultsOf(const Fault& fault) {
+  using State = sim::BucketFaults::State;
+  const double share = static_cast<double>(fault.amount) / 1000;
+  switch (fault.kind) {
+    case FaultKind::kBucketDown:
+      return {.state = State::kDown};
+    case FaultKind::kBucketReadOnly:
+      return {.state = State::kReadOnly};
+    case FaultKind::kBucketForbidden:
+      return {.state = State::kForbidden};
+    case FaultKind::kBucketSlow:
+      return {.latency_max = std::chrono::milliseconds(fault.amount)};
+    case FaultKind::kBucketThrottles:
+      return {.throttled = share};
+    case FaultKind::kBucketTimeouts:
+      return {.timed_out = share};
+    case FaultKind::kBucketShortResponses:
+      return {.cut_short = share};
+    case FaultKind::kBucketLateWrites:
+      return {.late_max = kLateWriteMax, .lands_late = share};
+    default:
+      return {.unlisted = share};
+  }
+}
+
 bool IsOfDisk(FaultKind kind) {
   return kind == FaultKind::kDiskErrors || kind == FaultKind::kReadErrors ||
          kind == FaultKind::kSyncErrors || kind == FaultKind::kDiskFull;
@@ -98,7 +151,7 @@ bool IsOfDisk(FaultKind kind) {
 }  // namespace
 
 std::vector<Fault> DrawSwarm(uint64_t seed, Duration time, const Settings& settings,
-                             const cluster::Cluster& cluster) {
+                             const cluster::Cluster& cluster, bool has_bucket) {
   sim::Chance chance(seed ^ 0x5eed0ffa1175);
   std::vector<Fault> faults;
   auto over = settings.find("over");
@@ -118,6 +171,10 @@ std::vector<Fault> DrawSwarm(uint64_t seed, Duration time, const Settings& setti
   SetTimes(time, settings, links);
   links.kinds = Allowed(settings, kLinkKinds);
   for (Fault& fault : DrawFaults(chance, links)) faults.push_back(std::move(fault));
+  if (has_bucket) {
+    std::ranges::move(DrawBucketFaults(chance, time, settings, cluster.node_names()),
+                      std::back_inserter(faults));
+  }
   std::ranges::sort(faults, [](const Fault& a, const Fault& b) {
     return std::tie(a.begin, a.who, a.end) < std::tie(b.begin, b.who, b.end);
   });
@@ -137,6 +194,7 @@ void Swarm::Begin(const std::vector<Fault>& faults) {
 }
 
 void Swarm::Hear(const Fault& fault, bool begins) {
+  if (IsBucketFault(fault.kind)) return HearOfBucket(fault, begins);
   const std::string& name = fault.who[0];
   if (IsOfDisk(fault.kind)) {
     bad_disks_[name] = begins ? Instant::Never() : cluster_.world().now() + kExcuse;
@@ -144,6 +202,13 @@ void Swarm::Hear(const Fault& fault, bool begins) {
   if (name.starts_with("controller-")) return HearOfQuorumDisk(fault, begins);
   if (!begins && IsOfDisk(fault.kind)) StartAgainLater(cluster_.world().process(name));
   if (fault.kind == FaultKind::kOlderCopy) begins ? TakeCopy(name) : PutCopyBack(name);
+}
+
+void Swarm::HearOfBucket(const Fault& fault, bool begins) {
+  CHECK(bucket_ != nullptr) << "the cluster has no bucket: " << fault;
+  const auto faults = begins ? std::optional(BucketFaultsOf(fault)) : std::nullopt;
+  if (fault.who[0] != sim::kWholeBucket) return bucket_->SetFaultsOf(fault.who[0], faults);
+  bucket_->faults() = faults.value_or(sim::BucketFaults());
 }
 
 // From here on it has another mark.

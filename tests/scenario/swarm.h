@@ -14,6 +14,7 @@
 #include "tests/scenario/lost_disks.h"
 #include "tests/scenario/settings.h"
 #include "tests/sim/faults.h"
+#include "tests/sim/sim_bucket.h"
 
 namespace weir::scenario {
 
@@ -21,16 +22,17 @@ namespace weir::scenario {
 // `links=controllers` or `links=servers` links between these, or both, while clients reach all;
 // `down=N` says how many of a kind may be down at once, drawn from 1 to all if not given;
 // `kinds=kill,pause` or `without=cut`, all if not given; `gap=2s` between two on average, and
-// `length=1s` of each, are upper bounds of what is drawn.
+// `length=1s` of each, are upper bounds of what is drawn. The kind `bucket` stands for all faults
+// of the bucket, which are drawn only if there is one.
 std::vector<sim::Fault> DrawSwarm(uint64_t seed, Duration time, const Settings& settings,
-                                  const cluster::Cluster& cluster);
+                                  const cluster::Cluster& cluster, bool has_bucket);
 
 // Carries a schedule out. A disk is only lost where what was promised is elsewhere; where it is
 // not, its process dies and comes back, or nothing happens. All outlive this, and this the run.
 class Swarm {
  public:
-  Swarm(cluster::Cluster& cluster, checker::Everything& everything)
-      : cluster_(cluster), lost_disks_(cluster, everything) {}
+  Swarm(cluster::Cluster& cluster, checker::Everything& everything, sim::SimBucket* bucket)
+      : cluster_(cluster), bucket_(bucket), lost_disks_(cluster, everything) {}
 
   void Begin(const std::vector<sim::Fault>& faults);
   // All that was lost is replaced.
@@ -41,6 +43,7 @@ class Swarm {
  private:
   void Hear(const sim::Fault& fault, bool begins);
   void HearOfQuorumDisk(const sim::Fault& fault, bool begins);
+  void HearOfBucket(const sim::Fault& fault, bool begins);
   void StartAgainLater(sim::Process& process);
   void TakeCopy(const std::string& name);
   void PutCopyBack(const std::string& name);
@@ -50,6 +53,8 @@ class Swarm {
   bool IsExcused(const std::string& name) const;
 
   cluster::Cluster& cluster_;
+  // Null if the cluster has none.
+  sim::SimBucket* const bucket_;
   LostDisks lost_disks_;
   std::set<std::string> flipped_;
   // Of the disks of nodes, taken as a fault began.
