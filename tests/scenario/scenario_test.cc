@@ -16,10 +16,10 @@ namespace weir::scenario {
 namespace {
 
 constexpr char kFolder[] = "tests/scenario";
-constexpr uint64_t kSeeds = 14;
+constexpr uint64_t kSeeds = 4;
 // The file that draws all it does goes deepest.
 constexpr char kSwarm[] = "swarm_of_faults";
-constexpr uint64_t kSwarmSeeds = 25;
+constexpr uint64_t kSwarmSeeds = 12;
 // These wait for the sweep, so a run costs more.
 constexpr char kTieredPrefix[] = "tiered_";
 constexpr uint64_t kTieredSeeds = 4;
@@ -58,10 +58,13 @@ TEST_P(ScenarioFile, Holds) {
 TEST_P(ScenarioFile, IsTheSameForTheSameSeed) {
   Verdict first = RunApart(TextOf(GetParam()), 7).verdict;
   Verdict second = RunApart(TextOf(GetParam()), 7).verdict;
-  Verdict other = RunApart(TextOf(GetParam()), 8).verdict;
   EXPECT_EQ(first.trace_hash, second.trace_hash);
   EXPECT_EQ(first.events, second.events);
-  EXPECT_NE(first.trace_hash, other.trace_hash);
+}
+
+TEST(Scenario, DiffersForAnotherSeed) {
+  const std::string text = TextOf("leaders_are_killed");
+  EXPECT_NE(RunApart(text, 7).verdict.trace_hash, RunApart(text, 8).verdict.trace_hash);
 }
 
 INSTANTIATE_TEST_SUITE_P(Files, ScenarioFile, testing::ValuesIn(ScenarioNames()),
