@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides whether a partition's next object is due, and how far it may reach. Pure.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+
+#include "common/base/ids.h"
+#include "common/base/time.h"
+#include "storage/log/log.h"
+#include "storage/tier/plan/backlog.h"
+#include "storage/tier/plan/topic_policy.h"
+
+namespace weir::tier {
+
+// The leader's log at one moment.
+struct LocalLog {
+  Offset start;
+  Offset stable_end;
+  Offset high_watermark;
+  std::function<log::Suffix(Offset)> suffix_from;
+};
+
+struct Moment {
+  Instant now;
+  WallTime wall;
+};
+
+struct UploadPlan {
+  // If an object is due: it ends here or earlier, and has at most `bytes` unless one batch is
+  // larger.
+  std::optional<Offset> limit = {};
+  int64_t bytes = 0;
+  // Otherwise: when one may become due without further records.
+  Instant review_at = Instant::Never();
+};
+
+class UploadPlanner {
+ public:
+  // Everything below `end` is due, however little it is.
+  void FlushUntil(Offset end);
+  // A new replica copies what is not uploaded, so a reassignment flushes once and ends delays.
+  void SetMoving(bool is_moving, Offset high_watermark);
+
+  // `from` is where the next object begins.
+  UploadPlan Plan(const TopicPolicy& policy, const LocalLog& log, const Backlog& backlog,
+                  Offset from, Moment at);
+
+ private:
+  Offset flush_until_;
+  bool is_moving_ = false;
+};
+
+}  // namespace weir::tier
