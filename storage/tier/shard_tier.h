@@ -23,6 +23,7 @@ class Partition;
 
 namespace weir::tier {
 
+class ClaimMonitor;
 class Uploader;
 
 class ShardTier {
@@ -54,14 +55,18 @@ class ShardTier {
   void Publish(const metadata::Image& before, const metadata::Image& after);
   // As in partition::PartitionHooks.
   void LeadershipChanged(const PartitionId& id);
-  void HighWatermarkRaised(const PartitionId& id);
+  void HighWatermarkRaised(const PartitionId& id, Offset high_watermark);
   void Closing(const PartitionId& id);
 
   RemoteLogWriter& writer();
 
  private:
+  void UpdateBan();
+
   const Parts parts_;
   const std::unique_ptr<Uploader> uploader_;
+  // Null without a bucket.
+  std::unique_ptr<ClaimMonitor> claim_;
 };
 
 }  // namespace weir::tier

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/tier/shard_tier.h"
+
+#include <optional>
+#include <utility>
+
+#include "storage/tier/claim/claim_monitor.h"
+#include "storage/tier/upload/uploader.h"
+
+namespace weir::tier {
+
+ShardTier::ShardTier(Parts parts)
+    : parts_(std::move(parts)),
+      uploader_(std::make_unique<Uploader>(UploadEnvironment{
+          parts_.host, parts_.clock, parts_.self, parts_.shard_count, parts_.image, parts_.find,
+          parts_.call_controller, parts_.status, parts_.config})) {
+  if (parts_.host.objects != nullptr) {
+    claim_ = std::make_unique<ClaimMonitor>(parts_.host, &parts_.status,
+                                            ClaimMonitor::CommitClaim(), [this] { UpdateBan(); });
+  }
+  UpdateBan();
+}
+
+ShardTier::~ShardTier() = default;
+
+void ShardTier::Publish(const metadata::Image& before, const metadata::Image& after) {
+  if (claim_ != nullptr) claim_->Apply(after);
+  UpdateBan();
+  uploader_->Publish(before, after);
+}
+
+void ShardTier::UpdateBan() {
+  if (claim_ == nullptr) {
+    return uploader_->SetBan(
+        Error{Error::Kind::kInvalid, "this node has no bucket; restart it with --bucket"});
+  }
+  uploader_->SetBan(claim_->is_owned() ? std::nullopt : std::optional(claim_->WhyNotOwned()));
+}
+
+void ShardTier::LeadershipChanged(const PartitionId& id) { uploader_->LeadershipChanged(id); }
+
+void ShardTier::HighWatermarkRaised(const PartitionId& id, Offset high_watermark) {
+  uploader_->HighWatermarkRaised(id, high_watermark);
+}
+
+void ShardTier::Closing(const PartitionId& id) { uploader_->LeadershipChanged(id); }
+
+RemoteLogWriter& ShardTier::writer() { return *uploader_; }
+
+}  // namespace weir::tier

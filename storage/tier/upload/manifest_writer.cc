@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/tier/upload/manifest_writer.h"
+
+#include <string>
+#include <utility>
+#include <variant>
+
+#include "storage/tier/objects/manifest_cursor.h"
+#include "storage/tier/tasks/object_requests.h"
+
+namespace weir::tier {
+namespace {
+
+host::Task<LoadedManifest> LoadManifest(ManifestLoader loader, ObjectId id) {
+  co_return co_await host::Await<LoadedManifest>([&](auto done) { loader(id, std::move(done)); });
+}
+
+host::Task<Result<void>> PutManifest(host::ObjectStore& store, std::string key,
+                                     std::shared_ptr<const Manifest> manifest) {
+  Pieces content{Bytes::FromString(EncodeManifest(*manifest))};
+  const auto put = co_await PutObject(store, key, std::move(content));
+  if (!put) co_return std::unexpected(put.error().While("writing " + key));
+  co_return put;
+}
+
+// Loads the pages that the edit turns out to need. The outcome is never a MissingPage.
+host::Task<Result<EditOutcome>> EditWithPages(ManifestLoader loader, const ManifestRequest& request,
+                                              std::function<ObjectId()> next_id,
+                                              size_t page_entries) {
+  ManifestPages pages;
+  while (true) {
+    EditOutcome outcome =
+        EditManifest(*request.content, request.edit, pages, next_id, page_entries);
+    const auto* missing = std::get_if<MissingPage>(&outcome);
+    if (missing == nullptr) co_return outcome;
+    auto page = co_await LoadManifest(loader, missing->entry.id);
+    if (!page) co_return std::unexpected(page.error());
+    const auto fits = CheckPage(missing->entry, **page);
+    if (!fits) co_return std::unexpected(fits.error());
+    pages.emplace(missing->entry.id, std::move(*page));
+  }
+}
+
+}  // namespace
+
+host::Task<Result<std::optional<WrittenManifest>>> WriteManifest(UploadServices& services,
+                                                                 ManifestRequest request) {
+  const auto slot = co_await services.scope.Await<UploadBudget::Granted>(
+      [&](auto done) { services.slots.Acquire(1, std::move(done)); });
+  host::ObjectStore& store = services.scope.store();
+  const PartitionKeys keys = services.KeysOf(request.partition);
+  const ManifestLoader loader = LoaderFor(store, keys);
+  if (!request.current) request.content = std::make_shared<const Manifest>();
+  if (request.content == nullptr) {
+    auto loaded = co_await LoadManifest(loader, *request.current);
+    if (!loaded) co_return std::unexpected(loaded.error());
+    request.content = std::move(*loaded);
+    if (request.content->entries.back().end != request.end) {
+      co_return Fail(Error::Kind::kCorrupt,
+                     keys.ManifestKey(*request.current) + " does not end at offset " +
+                         std::to_string(request.end.value()) + ", as the metadata says");
+    }
+  }
+  const auto next_id = [&] { return request.names->Next(services.env.host.random.Next()); };
+  auto outcome = co_await EditWithPages(loader, request, next_id, services.env.config.page_entries);
+  if (!outcome) co_return std::unexpected(outcome.error());
+  auto* edited = std::get_if<EditedManifest>(&*outcome);
+  if (edited == nullptr) co_return std::optional<WrittenManifest>();
+
+  WrittenManifest written{.content = std::make_shared<const Manifest>(std::move(edited->root)),
+                          .start = edited->start,
+                          .dirty_bytes = edited->dirty_bytes,
+                          .dirty_since = edited->dirty_since};
+  if (*written.content == *request.content) {
+    written.id = request.current;
+  } else if (!written.content->entries.empty()) {
+    written.id = next_id();
+    edited->new_pages.emplace(*written.id, written.content);
+  }
+  for (const auto& [id, manifest] : edited->new_pages) {
+    const auto put = co_await PutManifest(store, keys.ManifestKey(id), manifest);
+    if (!put) co_return std::unexpected(put.error());
+  }
+  co_return std::optional(std::move(written));
+}
+
+}  // namespace weir::tier
