@@ -15,6 +15,7 @@ namespace {
 // A new leader matches about this much again. Exactly once does not depend on it.
 constexpr Duration kSaveEvery = std::chrono::seconds(1);
 constexpr Duration kMetadataPoll = std::chrono::milliseconds(20);
+constexpr Duration kBucketPoll = std::chrono::milliseconds(100);
 
 }  // namespace
 
@@ -38,7 +39,7 @@ void PartitionRouter::Review() {
     if (assignment_.shard.peers->image().index < LogIndex(loaded_->metadata_index())) {
       return timer_.Set(assignment_.Now() + kMetadataPoll);
     }
-    TakeOverFrom(*loaded_, *source);
+    if (!TakeOverFrom(*loaded_, *source)) return timer_.Set(assignment_.Now() + kBucketPoll);
     loaded_.reset();
   }
   if (!pipeline_) return;
@@ -56,7 +57,7 @@ void PartitionRouter::Review() {
   Save(*pipeline_);
 }
 
-void PartitionRouter::TakeOverFrom(const Versioned& loaded, partition::Partition& source) {
+bool PartitionRouter::TakeOverFrom(const Versioned& loaded, partition::Partition& source) {
   version_ = loaded.version();
   if (version_ == 0 || !codec::ParseMessage(loaded.progress(), &checkpoint_)) {
     checkpoint_.Clear();
@@ -64,15 +65,18 @@ void PartitionRouter::TakeOverFrom(const Versioned& loaded, partition::Partition
     checkpoint_.set_leader_epoch(assignment_.epoch.value());
   }
   const auto writer = source.offsets().EndOf(LeaderEpoch(checkpoint_.leader_epoch()));
+  if (!writer && source.leads()) return false;
   // A later leader has written it, and this node will soon hear that it does not lead.
-  if (!writer || !*writer) return;
+  if (!writer || !*writer) return true;
   const Offset writer_end = (*writer)->end;
   checkpoint_.set_leader_epoch(assignment_.epoch.value());
   counts_ = checkpoint_.counts();
   if (Offset(checkpoint_.position()) > std::max(writer_end, start_)) {
-    return RestartAfterLoss(writer_end);
+    RestartAfterLoss(writer_end);
+  } else {
+    CreatePipeline(writer_end);
   }
-  CreatePipeline(writer_end);
+  return true;
 }
 
 void PartitionRouter::CreatePipeline(Offset earlier_end) {

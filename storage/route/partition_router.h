@@ -44,7 +44,8 @@ class PartitionRouter {
   // Of the checkpoint's leader epoch, producer and layouts.
   enum class Durability : uint8_t { kUnsent, kSent, kStored };
 
-  void TakeOverFrom(const Versioned& loaded, partition::Partition& source);
+  // False if it must be called again, because the bucket has yet to send the end of an epoch.
+  bool TakeOverFrom(const Versioned& loaded, partition::Partition& source);
   void CreatePipeline(Offset earlier_end);
   void RestartAfterLoss(Offset position);
   void Save(Pipeline& pipeline);

@@ -102,14 +102,15 @@ void Pipeline::Rewind() {
 void Pipeline::Read(partition::Partition& source) {
   const bool is_stuck = obstacle().has_value();
   if (reading_ || outbox_.bytes() > (is_stuck ? 0 : kOutboxBytesMax)) return;
-  if (const Offset start = source.log()->start(); outbox_.read_end() < start) {
+  if (const Offset start = source.log_start(); outbox_.read_end() < start) {
     LOG_EVERY_T(WARNING, 10) << assignment_.Name() << " skips offsets " << outbox_.read_end()
                              << " to " << start << ", which were deleted before it read them";
     outbox_.SkipTo(start);
     return ReportProgress();
   }
   const Lifetime& reading = reading_.emplace();
-  if (outbox_.read_end() >= source.readable().end(partition::Isolation::kCommitted)) {
+  // While it waits for records or for the bucket, it holds none of the budget that routes share.
+  if (!source.readable().Prepare(outbox_.read_end(), partition::Isolation::kCommitted)) {
     auto changed = [this] {
       reading_.reset();
       advance_soon_.Ask();
@@ -143,6 +144,7 @@ void Pipeline::Match(Answer<partition::FetchOutcome> fetched, size_t bytes,
   CHECK(reading_);
   if (!fetched || fetched->next <= outbox_.read_end()) {
     reading_.reset();
+    if (fetched && fetched->is_downloading) return advance_soon_.Ask();
     return Fail("cannot read the source: " +
                 (fetched ? "the node's memory for reads is used up" : fetched.error().message));
   }

@@ -69,7 +69,7 @@ void DeadLetterWriter::Start(partition::Partition& partition) {
     return Fail(topic.error().message);
   }
   const Offset first = job_->runs.front().first;
-  const Offset log_start = partition.log()->start();
+  const Offset log_start = partition.log_start();
   if (!tenure_.config.copies_to_dead_letter) return Build({first, Offset::Max(), {}}, *topic);
   if (first < log_start) return Build({first, log_start, {}}, *topic);
   if (first >= partition.readable().end(partition::Isolation::kUncommitted)) {
@@ -77,7 +77,9 @@ void DeadLetterWriter::Start(partition::Partition& partition) {
   }
   auto read = [this, topic = *topic](Answer<BatchList> source) {
     if (!source) return Fail("cannot read the record: " + source.error().message);
-    if (source->end() == source->from()) return Fail("no memory is free to read the record");
+    if (source->end() == source->from()) {
+      return Fail("no memory is free to read the record, or the bucket is slow to send it");
+    }
     Build(std::move(*source), topic);
   };
   ReadBatches(tenure_.environment, partition, {first, kSourceReadBytes}, lifetime_.Bind(read),

@@ -20,7 +20,8 @@ void ReadBatches(Environment& environment, partition::Partition& partition, LogR
                   done = std::move(done)](Answer<partition::FetchOutcome> outcome) mutable {
     if (!outcome) return done(std::unexpected(std::move(outcome.error())));
     // A read that finds nothing before its time is over says that compaction has left nothing.
-    const bool is_hole = outcome->next == from && clock.Now() < deadline;
+    const bool is_hole =
+        outcome->next == from && !outcome->is_downloading && clock.Now() < deadline;
     done(BatchList(from, is_hole ? readable_end : outcome->next,
                    partition::WithoutAborted(outcome->records, outcome->aborted)));
   };

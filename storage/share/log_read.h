@@ -17,7 +17,8 @@ struct LogRead {
 };
 
 // Aborted records are left out if `isolation` says so. The list ends at `from` if no memory was
-// free for a second. `done` never comes within the call, and `let_go` is as in KeptRecords::Fetch.
+// free for a second, or a download took longer. `done` never comes within the call, and `let_go` is
+// as in KeptRecords::Fetch.
 void ReadBatches(Environment& environment, partition::Partition& partition, LogRead read,
                  Callback<void(Answer<BatchList>)> done, Callback<void()> let_go);
 

@@ -194,7 +194,7 @@ void PartitionDriver::Load() {
 void PartitionDriver::AdvanceState(SharePartition& state, partition::Partition& partition,
                                    Now now) {
   ConfirmAcks(now.monotonic);
-  state.SetLogStart(partition.log()->start());
+  state.SetLogStart(partition.log_start());
   BeginPurges(state, partition);
   state.Tick(now);
   FinishPurges(state);
@@ -282,6 +282,7 @@ void PartitionDriver::Serve(SharePartition& state, partition::Partition& partiti
 Instant PartitionDriver::DeadlineOf(const Waiter& waiter) {
   const bool is_busy = state() == nullptr || state()->is_sweeping() || !IsChecked(waiter) ||
                        loaded_->window.is_reading() ||
+                       (waiter.request.waits_for_bucket && loaded_->window.is_downloading()) ||
                        (waiter.awaits_lease && !loaded_->store.HasLeaseAt(waiter.arrival));
   return is_busy ? waiter.request.busy_until : waiter.request.wait_until;
 }

@@ -36,6 +36,8 @@ struct AcquireRequest {
   // How long it waits for records, and how long for a load, a check or a read that is under way.
   Instant wait_until;
   Instant busy_until;
+  // A download counts as a read that is under way. False while other partitions wait their turn.
+  bool waits_for_bucket = false;
   // As in FetchCommand.
   bool is_new_member = false;
   bool creates_group = false;

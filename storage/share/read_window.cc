@@ -30,12 +30,19 @@ ReadWindow::Mode ReadWindow::CurrentMode() const {
 
 Answer<ReadWindow::Status> ReadWindow::Prepare(SharePartition& state,
                                                partition::Partition& partition, int32_t wanted) {
+  is_downloading_ = false;
   if (is_reading_) return Status::kReading;
   if (failure_) return std::unexpected(*std::exchange(failure_, std::nullopt));
   const Offset readable_end = partition.readable().end(CurrentMode().isolation);
   if (window_ && KeepsServing(state, readable_end, wanted)) return Status::kReady;
   if (window_) Drop(state);
-  const std::optional<Offset> from = state.NextRead(std::exchange(cursor_, {}), readable_end);
+  const std::optional<Offset> from = state.NextRead(cursor_, readable_end);
+  if (from && !partition.readable().Prepare(*from, CurrentMode().isolation)) {
+    is_downloading_ = true;
+    Watch(partition, *from);
+    return Status::kReading;
+  }
+  cursor_ = {};
   if (!from) {
     Watch(partition, readable_end);
     return Status::kEmpty;
@@ -137,16 +144,17 @@ void ReadWindow::Finish(Answer<Window> window) {
   tenure_.wake();
 }
 
-void ReadWindow::Watch(partition::Partition& partition, Offset readable_end) {
+void ReadWindow::Watch(partition::Partition& partition, Offset from) {
   const partition::Isolation isolation = CurrentMode().isolation;
-  if (watch_ && watched_isolation_ == isolation) return;
+  if (watch_ && watched_isolation_ == isolation && watched_offset_ == from) return;
   if (watch_) partition.watches().Unwatch(*watch_);
   auto grown = [this] {
     watch_.reset();
     tenure_.wake();
   };
   watched_isolation_ = isolation;
-  watch_ = partition.watches().Watch(readable_end, lifetime_.Bind(grown), isolation);
+  watched_offset_ = from;
+  watch_ = partition.watches().Watch(from, lifetime_.Bind(grown), isolation);
 }
 
 }  // namespace weir::share

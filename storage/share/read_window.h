@@ -19,7 +19,7 @@ class ReadWindow {
  public:
   enum class Status {
     kReady,    // slice() has available records.
-    kReading,  // The driver is woken when the read ends.
+    kReading,  // The driver is woken when the read or the download ends.
     kEmpty,    // The driver is woken when the log grows.
   };
 
@@ -38,6 +38,7 @@ class ReadWindow {
   Pieces Lend(std::span<const size_t> batches, Callback<void()> let_go);
 
   bool is_reading() const { return is_reading_; }
+  bool is_downloading() const { return is_downloading_; }
   Instant expiry() const { return window_ ? window_->expiry : Instant::Never(); }
   // Frees the read if it is old, or has nothing more to deliver.
   void Expire(const SharePartition& state, Instant now);
@@ -80,17 +81,19 @@ class ReadWindow {
   void Read(partition::Partition& partition, Offset from, Offset frontier);
   void Scan(Window window);
   void Finish(Answer<Window> window);
-  void Watch(partition::Partition& partition, Offset readable_end);
+  void Watch(partition::Partition& partition, Offset from);
 
   const Tenure& tenure_;
   std::optional<Window> window_;
   std::optional<Refusal> failure_;
   bool is_reading_ = false;
+  bool is_downloading_ = false;
   // Reads of available records move up the log, and start over after the frontier has had its turn.
   // Records that keep coming due early in the log then cannot starve the later ones.
   Offset cursor_;
   std::optional<partition::Watches::Id> watch_;
   partition::Isolation watched_isolation_ = partition::Isolation::kUncommitted;
+  Offset watched_offset_;
   int64_t bad_header_count_ = 0;
   std::string bad_header_error_;
   Lifetime lifetime_;

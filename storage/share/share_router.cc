@@ -92,6 +92,7 @@ class ShareRouter::PendingFetch : public std::enable_shared_from_this<PendingFet
         .must_fit = has_records_,
         .wait_until = wait_until,
         .busy_until = busy_until,
+        .waits_for_bucket = is_waiting_,
         // After the first pass each partition has checked, or waits for the check.
         .is_new_member = command_.is_new_member && (!is_waiting_ || next_ == 0),
         .creates_group = command_.creates_group,

@@ -15,6 +15,7 @@ namespace {
 
 // How often a new leader looks whether it knows its high watermark.
 constexpr Duration kOpenPause = std::chrono::milliseconds(5);
+constexpr Duration kBucketPause = std::chrono::milliseconds(100);
 // A few thousand runs, so that a large state does not stall the event loop.
 constexpr size_t kRestoreBytesPerTurn = 16 << 10;
 // A busy queue writes more often than this, and a failover takes longer.
@@ -121,7 +122,9 @@ void StateStore::Open() {
   partition::Partition* partition = tenure_.FindPartition();
   if (partition == nullptr) return tenure_.wake();
   if (!state_) return ChooseStart(*partition);
-  if (const Offset end = TrustedEnd(*partition); end < state_->frontier()) {
+  const std::optional<Offset> trusted = TrustedEnd(*partition);
+  if (!trusted) return retry_open_.Set(tenure_.environment.host.clock.Now() + kBucketPause);
+  if (const Offset end = *trusted; end < state_->frontier()) {
     LOG(WARNING) << tenure_.Name() << " goes back from offset " << state_->frontier() << " to "
                  << end << ", because the log was truncated or the group was reset beyond its end";
     state_->TruncateTowards(end);
@@ -133,11 +136,12 @@ void StateStore::Open() {
 }
 
 // After an unclean election the log may have grown past the frontier again, with other records.
-Offset StateStore::TrustedEnd(partition::Partition& partition) const {
+std::optional<Offset> StateStore::TrustedEnd(partition::Partition& partition) const {
   const Offset log_end = partition.log()->end();
   if (!frontier_epoch_) return log_end;
-  const auto epoch_end = partition.offsets().EndOf(*frontier_epoch_).value_or(std::nullopt);
-  return epoch_end ? std::min(log_end, epoch_end->end) : log_end;
+  const auto epoch_end = partition.offsets().EndOf(*frontier_epoch_);
+  if (!epoch_end) return std::nullopt;
+  return *epoch_end ? std::min(log_end, (*epoch_end)->end) : log_end;
 }
 
 void StateStore::ChooseStart(partition::Partition& partition) {

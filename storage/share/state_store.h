@@ -53,7 +53,8 @@ class StateStore {
   void Open();
   void ChooseStart(partition::Partition& partition);
   void StartAt(Offset start);
-  Offset TrustedEnd(partition::Partition& partition) const;
+  // Nothing while the bucket has the answer, and has not sent it.
+  std::optional<Offset> TrustedEnd(partition::Partition& partition) const;
   void Write();
   void PutWriter(node::v1::ShareWriter* writer) const;
   void Fail(Refusal refusal);
