@@ -21,7 +21,7 @@ FetchOutcome NothingFrom(const Partition& here, Offset offset,
   return {.records = {},
           .next = offset,
           .high_watermark = here.high_watermark(),
-          .log_start = here.log()->start(),
+          .log_start = here.log_start(),
           .nearest = std::nullopt,
           .parted = parted,
           .stable_end = here.readable().end(Isolation::kCommitted)};
@@ -29,7 +29,7 @@ FetchOutcome NothingFrom(const Partition& here, Offset offset,
 
 // Where the leader's log parts from what the client has read; nothing where it does not.
 Answer<std::optional<LeaderEpochs::EpochEnd>> PartedAt(Partition& here, const FetchPart& part) {
-  if (part.last_epoch == kNoLeaderEpoch || !here.leads() || part.offset < here.log()->start()) {
+  if (part.last_epoch == kNoLeaderEpoch || !here.leads() || part.offset < here.log_start()) {
     return std::nullopt;
   }
   auto end = here.offsets().EndOf(part.last_epoch);
@@ -41,6 +41,17 @@ Answer<std::optional<LeaderEpochs::EpochEnd>> PartedAt(Partition& here, const Fe
   }
   const bool is_cut = (*end)->epoch < part.last_epoch || (*end)->end < part.offset;
   return is_cut ? *end : std::nullopt;
+}
+
+// The end of the client's last epoch is being looked up in the bucket.
+bool IsPending(const Answer<std::optional<LeaderEpochs::EpochEnd>>& parted) {
+  return !parted && parted.error().code == ErrorCode::kOffsetNotAvailable;
+}
+
+FetchOutcome Downloading(const Partition& here, Offset offset) {
+  FetchOutcome outcome = NothingFrom(here, offset);
+  outcome.is_downloading = true;
+  return outcome;
 }
 
 }  // namespace
@@ -79,12 +90,19 @@ Answer<FetchOutcome> KeptFetch::Inspect(const FetchPart& part) const {
   if (!serving) return std::unexpected(serving.error());
   Partition& here = **serving;
   const auto parted = PartedAt(here, part);
+  if (IsPending(parted)) return Downloading(here, part.offset);
   if (!parted) return std::unexpected(parted.error());
   if (*parted) return NothingFrom(here, part.offset, *parted);
   const bool any = !fetch_->rack.empty();
   const auto from = any ? partition::ReadFrom::kAnyInSync : partition::ReadFrom::kLeader;
   if (auto why = here.readable().WhyNot(from, part.offset)) return std::unexpected(std::move(*why));
   if (auto elsewhere = records_.SentElsewhere(CommandOf(part), here)) return *elsewhere;
+  // This starts the downloads of all the request's partitions before any of them is read.
+  const partition::Readable readable = here.readable();
+  if (readable.IsRemote(part.offset) && part.offset < readable.end(fetch_->isolation) &&
+      !readable.Prepare(part.offset, fetch_->isolation)) {
+    return Downloading(here, part.offset);
+  }
   return NothingFrom(here, part.offset);
 }
 
@@ -101,7 +119,7 @@ void KeptFetch::Read(const std::vector<ReadOrder>& orders, Callback<void(FetchAn
   for (size_t i = 0; i < orders.size(); ++i) {
     const FetchPart& part = fetch_->parts[orders[i].place];
     // Its leader or its log may have changed since it was inspected.
-    if (auto now = Inspect(part); IsUrgent(now)) {
+    if (auto now = Inspect(part); IsUrgent(now) || now->is_downloading) {
       all->Put(i, std::move(now));
       continue;
     }
@@ -126,15 +144,32 @@ void KeptFetch::Watch(std::vector<Counted> counted, std::function<void(size_t)> 
 // False: it has changed already.
 bool KeptFetch::WatchAt(size_t index) {
   const auto serving = Serving(PartAt(index));
+  if (!serving) return false;
+  Partition& here = **serving;
+  if (here.remote_log() != nullptr && IsPending(PartedAt(here, PartAt(index)))) {
+    AwaitEpochEnd(index, here);
+    return true;
+  }
   const Offset from = counted_.empty() ? PartAt(index).offset : counted_[index].end;
-  return serving && (*serving)->watches().Watch(from, *watches_, index);
+  return here.watches().Watch(from, *watches_, index);
+}
+
+void KeptFetch::AwaitEpochEnd(size_t index, Partition& here) {
+  if (!epoch_searches_) epoch_searches_.emplace();
+  here.offsets().FindEndOf(PartAt(index).last_epoch, epoch_searches_->Bind([this](const auto&) {
+    if (arrived_) InspectAgain();
+  }));
 }
 
 void KeptFetch::Changed(size_t index) {
   const std::optional<size_t> bytes = CountNewBytes(index);
   if (bytes && WatchAt(index)) return arrived_(*bytes);
+  InspectAgain();
+}
+
+void KeptFetch::InspectAgain() {
   watches_->Clear();
-  std::exchange(arrived_, nullptr)(fetch_->min_bytes);
+  std::exchange(arrived_, nullptr)(std::max<size_t>(fetch_->min_bytes, 1));
 }
 
 // Nothing if it cannot tell without the disk, or need not count.
@@ -144,6 +179,7 @@ std::optional<size_t> KeptFetch::CountNewBytes(size_t index) {
   const Partition& here = **Serving(part);
   const Offset end = here.readable().end(fetch_->isolation);
   Counted& counted = counted_[index];
+  if (counted.end < here.log()->start()) return std::nullopt;
   const size_t before = counted.bytes;
   while (counted.end < end) {
     const auto recent = here.log()->ReadRecent(counted.end, end, part.max_bytes);
@@ -158,6 +194,7 @@ std::optional<size_t> KeptFetch::CountNewBytes(size_t index) {
 
 void KeptFetch::Stop() {
   watches_.reset();
+  epoch_searches_.reset();
   counted_ = std::vector<Counted>();
   arrived_ = nullptr;
 }

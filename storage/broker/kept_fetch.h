@@ -92,7 +92,9 @@ class KeptFetch {
   Answer<partition::FetchOutcome> Inspect(const FetchPart& part) const;
 
   bool WatchAt(size_t index);
+  void AwaitEpochEnd(size_t index, partition::Partition& here);
   void Changed(size_t index);
+  void InspectAgain();
   std::optional<size_t> CountNewBytes(size_t index);
 
   KeptRecords& records_;
@@ -101,6 +103,7 @@ class KeptFetch {
 
   // While it watches.
   std::optional<partition::WatchSet> watches_;
+  std::optional<Lifetime> epoch_searches_;
   std::vector<Counted> counted_;
   std::function<void(size_t)> arrived_;
 };

@@ -157,8 +157,11 @@ KeptRecords::WaitId KeptRecords::Read(partition::Partition& partition, const Fet
     done(std::move(fetched));
   };
   const bool any = !command.rack.empty();
+  const bool is_remote = partition.is_open() && partition.readable().IsRemote(command.offset);
+  const Duration max_wait =
+      is_remote ? std::max(command.max_wait, command.download_wait) : command.max_wait;
   return partition.Fetch(
-      command.offset, command.max_bytes, command.max_wait, std::move(answer), std::move(part),
+      command.offset, command.max_bytes, max_wait, std::move(answer), std::move(part),
       any ? partition::ReadFrom::kAnyInSync : partition::ReadFrom::kLeader, command.isolation);
 }
 

@@ -3,6 +3,7 @@
 // for an append is asked before it comes here; a fetch asks here.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -49,7 +50,13 @@ struct FetchCommand {
   // max_wait.
   bool only_what_fits = false;
   partition::Isolation isolation = partition::Isolation::kUncommitted;
+  // Takes the place of a shorter max_wait if the records at `offset` are only in the bucket.
+  Duration download_wait{};
 };
+
+// A client's fetch that has nothing else to return waits this long for the bucket, even if its own
+// max wait is shorter. It is the default of Kafka's remote.fetch.max.wait.ms.
+inline constexpr Duration kDownloadWait = std::chrono::milliseconds(500);
 
 // As it holds for what a client asks for.
 Duration TimeoutWithinBounds(Duration timeout);

@@ -73,7 +73,7 @@ class DelayedFetch : public std::enable_shared_from_this<DelayedFetch> {
   KeptFetch::Counted CountedOf(size_t place) const;
   void AnswerOrWait();
 
-  void Wait();
+  void Wait(size_t bytes, Instant until);
   void Arrived(uint64_t wait, size_t bytes);
   void Wake(FetchPacer::Cause cause);
   void StopWatching();
@@ -81,7 +81,7 @@ class DelayedFetch : public std::enable_shared_from_this<DelayedFetch> {
   host::Host host_;
   FetchPacer& pacer_;
   const std::shared_ptr<const WideFetch> fetch_;
-  const Instant deadline_;
+  const Instant started_;
   Callback<void(FetchAnswers)> done_;
   const std::function<void()> let_go_;
   std::vector<Share> shares_;
@@ -91,7 +91,8 @@ class DelayedFetch : public std::enable_shared_from_this<DelayedFetch> {
   bool is_watching_ = false;
   // Counts the waits, so that news for an earlier one is ignored.
   uint64_t wait_ = 0;
-  // Towards min_bytes.
+  // What it waits for, and how much of that there is.
+  size_t awaited_ = 0;
   size_t available_ = 0;
   host::Strand::TimerId timer_ = 0;
 };
@@ -102,7 +103,7 @@ DelayedFetch::DelayedFetch(host::Host host, Records& records,
     : host_(host),
       pacer_(records.fetch_pacer()),
       fetch_(std::move(fetch)),
-      deadline_(host.clock.Now() + fetch_->max_wait),
+      started_(host.clock.Now()),
       done_(std::move(done)),
       let_go_([home = &host.strand, let_go = std::move(let_go)] { home->Post(let_go); }) {
   std::vector<std::pair<Keeper, std::vector<uint32_t>>> owned;
@@ -214,10 +215,10 @@ void DelayedFetch::HasRead(const std::vector<FetchPlan::Read>& reads, FetchAnswe
   if (--attempt_->replies_missing == 0) ReadOn();
 }
 
-// Whether the partition has records that are not in its answer.
+// Whether the partition has records that are not in its answer, and need no download.
 bool DelayedFetch::HasMore(size_t place) const {
   const Answer<partition::FetchOutcome>& answer = attempt_->answers[place];
-  if (IsUrgent(answer)) return false;
+  if (IsUrgent(answer) || answer->is_downloading) return false;
   const bool is_committed = fetch_->isolation == partition::Isolation::kCommitted;
   return answer->next < (is_committed ? answer->stable_end : answer->high_watermark);
 }
@@ -233,26 +234,35 @@ KeptFetch::Counted DelayedFetch::CountedOf(size_t place) const {
 }
 
 void DelayedFetch::AnswerOrWait() {
-  if (host_.clock.Now() < deadline_ && std::ranges::none_of(attempt_->answers, IsUrgent)) {
+  const Instant now = host_.clock.Now();
+  const Instant deadline = started_ + fetch_->max_wait;
+  const bool awaits_bucket =
+      now < started_ + kDownloadWait &&
+      std::ranges::any_of(
+          attempt_->answers, [](const auto& each) { return each && each->is_downloading; });
+  if ((now < deadline || awaits_bucket) && std::ranges::none_of(attempt_->answers, IsUrgent)) {
     available_ = 0;
     for (size_t place = 0; place < fetch_->parts.size(); ++place) {
       available_ += CountedOf(place).bytes;
     }
-    if (available_ < fetch_->min_bytes) return Wait();
+    if (now < deadline && available_ < fetch_->min_bytes) return Wait(fetch_->min_bytes, deadline);
+    // An empty response would make the client poll until the download ends.
+    if (awaits_bucket && available_ == 0) return Wait(1, started_ + kDownloadWait);
   }
   std::exchange(done_, nullptr)(std::move(attempt_->answers));
 }
 
-void DelayedFetch::Wait() {
+void DelayedFetch::Wait(size_t bytes, Instant until) {
+  awaited_ = bytes;
   is_watching_ = true;
-  auto arrived = [home = &host_.strand, weak = weak_from_this(), wait = ++wait_](size_t bytes) {
-    home->Post([weak, wait, bytes] {
-      if (auto self = weak.lock()) self->Arrived(wait, bytes);
+  auto arrived = [home = &host_.strand, weak = weak_from_this(), wait = ++wait_](size_t more) {
+    home->Post([weak, wait, more] {
+      if (auto self = weak.lock()) self->Arrived(wait, more);
     });
   };
   for (const Share& share : shares_) {
     std::vector<KeptFetch::Counted> counted;
-    if (fetch_->min_bytes > 1) {
+    if (awaited_ > 1) {
       counted.reserve(share.kept->places().size());
       for (uint32_t place : share.kept->places()) counted.push_back(CountedOf(place));
     }
@@ -262,13 +272,13 @@ void DelayedFetch::Wait() {
   }
   attempt_.reset();
   timer_ = host_.strand.RunAt(
-      deadline_, [self = shared_from_this()] { self->Wake(FetchPacer::Cause::kTimeout); });
+      until, [self = shared_from_this()] { self->Wake(FetchPacer::Cause::kTimeout); });
 }
 
 void DelayedFetch::Arrived(uint64_t wait, size_t bytes) {
-  if (!is_watching_ || wait != wait_ || available_ >= fetch_->min_bytes) return;
+  if (!is_watching_ || wait != wait_ || available_ >= awaited_) return;
   available_ += bytes;
-  if (available_ >= fetch_->min_bytes) Wake(FetchPacer::Cause::kRecords);
+  if (available_ >= awaited_) Wake(FetchPacer::Cause::kRecords);
 }
 
 // It goes on watching until its turn, so records that arrive after a timeout still speed it up.

@@ -94,6 +94,7 @@ Answer<FetchCommand> FetchOf(const Bytes& message) {
       *partition, Offset(request.offset()), std::min(max_bytes, kFetchMost),
       std::min<Duration>(std::chrono::milliseconds(request.max_wait_ms()), kWaitMost),
       request.rack()};
+  command.download_wait = broker::kDownloadWait;
   if (request.read_committed()) command.isolation = partition::Isolation::kCommitted;
   return command;
 }

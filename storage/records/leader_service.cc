@@ -146,15 +146,16 @@ class LeaderScan {
 
   host::Task<Answer<void>> ReadInto(PartitionScan& scan, PartitionId id) {
     for (auto read = scan.NextRead(); read && HasTime(); read = scan.NextRead()) {
-      has_read_ = true;
+      const bool is_first = !std::exchange(has_read_, true);
       broker::FetchCommand command{
           id, read->from, read->max_bytes, deadline_ - leader_.host.clock.Now(), {}};
       if (!search_.read_uncommitted()) command.isolation = partition::Isolation::kCommitted;
+      if (is_first) command.download_wait = broker::kDownloadWait;
       const auto fetched = co_await Fetch(leader_, command);
       // Retention has deleted it meanwhile. The next call starts at the new log start offset.
       if (!fetched && fetched.error().code == ErrorCode::kOffsetOutOfRange) break;
       if (!fetched) co_return std::unexpected(fetched.error());
-      // The read budget had no memory in time.
+      // The read budget had no memory in time, or the download takes until the next call.
       if (fetched->next <= read->from) break;
       co_await host::Computed(*leader_.work, [&] {
         scan.Consume({Join(partition::WithoutAborted(fetched->records, fetched->aborted)),
@@ -241,7 +242,9 @@ host::Task<Answer<Pieces>> ServeDownload(Leader leader, host::Caller,
   const auto fetched = co_await Fetch(leader, {id, offset, 1, kLeaderTimeout, {}});
   if (!fetched) co_return std::unexpected(fetched.error());
   if (fetched->next <= offset) {
-    co_return Refuse(ErrorCode::kRequestTimedOut, "the leader has no memory for reads; try again");
+    co_return Refuse(ErrorCode::kRequestTimedOut,
+                     fetched->is_downloading ? "the bucket has not sent the record yet; try again"
+                                             : "the leader has no memory for reads; try again");
   }
   const auto field =
       co_await host::Computed(*leader.work, [&] { return FieldIn(fetched->records, request); });

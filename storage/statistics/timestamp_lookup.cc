@@ -2,6 +2,7 @@
 #include "storage/statistics/timestamp_lookup.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <string>
 #include <utility>
@@ -19,6 +20,8 @@ using node::v1::FindTimestampsResponse;
 // Enough to read past some transaction markers. A larger first batch is still read whole.
 constexpr size_t kReadBytes = 4096;
 constexpr size_t kCachedPositionsMax = 4096;
+// A slow bucket must not make a scrape time out. The next lookup finds the record in the cache.
+constexpr Duration kDownloadWait = std::chrono::milliseconds(200);
 
 WallTime FirstTimestampIn(const partition::FetchOutcome& fetched) {
   records::BatchRun batches(Join(fetched.records), records::BatchRun::Check::kHeaders);
@@ -36,8 +39,10 @@ WallTime FirstTimestampIn(const partition::FetchOutcome& fetched) {
 
 host::Task<WallTime> ReadTimestamp(host::Strand* here, broker::Keeper keeper,
                                    TimestampLookup::Position position) {
-  const broker::FetchCommand command{
-      .partition = position.partition, .offset = position.offset, .max_bytes = kReadBytes};
+  const broker::FetchCommand command{.partition = position.partition,
+                                     .offset = position.offset,
+                                     .max_bytes = kReadBytes,
+                                     .download_wait = kDownloadWait};
   co_return co_await host::Await<WallTime>([&](auto done) {
     auto fetched = [done = host::Homebound(*here, Callback<void(WallTime)>(std::move(done)))](
                        const Answer<partition::FetchOutcome>& outcome) mutable {

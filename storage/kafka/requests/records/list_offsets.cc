@@ -23,9 +23,6 @@ using Found = Answer<std::optional<TimedOffset>>;
 
 // What may be asked for instead of a time, and the first version that knows it.
 constexpr int64_t kLatest = -1;
-constexpr int64_t kEarliestLocal = -4;
-constexpr int64_t kLatestTiered = -5;
-constexpr int64_t kEarliestPendingUpload = -6;
 
 int FirstVersionWith(int64_t timestamp) {
   switch (timestamp) {
@@ -34,11 +31,11 @@ int FirstVersionWith(int64_t timestamp) {
       return 1;
     case log::kLargestTime.ms:
       return 7;
-    case kEarliestLocal:
+    case partition::kEarliestLocal.ms:
       return 8;
-    case kLatestTiered:
+    case partition::kLatestTiered.ms:
       return 9;
-    case kEarliestPendingUpload:
+    case partition::kEarliestPendingUpload.ms:
       return 11;
     default:
       return timestamp < 0 ? std::numeric_limits<int>::max() : 1;
@@ -64,8 +61,6 @@ void Put(const Found& found, int version, Out* out) {
 
 void Find(Broker& broker, const host::Caller& caller, const PartitionId& id, int64_t timestamp,
           Callback<void(Found)> done) {
-  // Nothing is ever moved to another store.
-  if (timestamp == kLatestTiered || timestamp == kEarliestPendingUpload) return done(std::nullopt);
   if (timestamp == kLatest) {
     return broker.records->Offsets(
         caller, id, [done = std::move(done)](Answer<partition::OffsetsOutcome> offsets) mutable {
@@ -73,8 +68,7 @@ void Find(Broker& broker, const host::Caller& caller, const PartitionId& id, int
           done(TimedOffset{offsets->high_watermark, WallTime{-1}, offsets->leader_epoch});
         });
   }
-  const WallTime at = timestamp == kEarliestLocal ? log::kEarliest : WallTime{timestamp};
-  broker.records->OffsetForTime(caller, id, at, std::move(done));
+  broker.records->OffsetForTime(caller, id, WallTime{timestamp}, std::move(done));
 }
 
 // The same for a reader of what is committed, whose log ends at the last stable offset.
