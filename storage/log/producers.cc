@@ -166,6 +166,23 @@ Producers Producers::RoutesBefore(Offset start) const {
   return before;
 }
 
+Producers Producers::Before(Offset start) const {
+  Producers before = RoutesBefore(start);
+  for (const auto& [last, id] : by_last_) {
+    Producer producer = by_id_.at(id);
+    if (last >= start) {
+      std::erase_if(producer.batches, [&](const Batch& batch) { return batch.last >= start; });
+      if (producer.batches.empty()) continue;
+      producer.last = producer.batches.back().last;
+      producer.timestamp = producer.batches.back().timestamp;
+    }
+    before.by_last_[producer.last] = id;
+    before.by_id_[id] = std::move(producer);
+    before.changed_end_ = start;
+  }
+  return before;
+}
+
 void Producers::ForgetRoutes(const std::function<bool(LogIndex)>& is_deleted) {
   for (auto at = by_id_.lower_bound(records::kFirstRouteProducer); at != by_id_.end();) {
     at = is_deleted(records::RouteTagOf(at->first)) ? by_id_.erase(at) : std::next(at);

@@ -84,6 +84,9 @@ class Producers {
   // The routes' producers as the batches that begin below `start` left them. A replica whose log
   // begins at `start` cannot learn this from the records.
   Producers RoutesBefore(Offset start) const;
+  // The same for all producers. It lacks only batches that their producer can no longer retry,
+  // because it has written kBatchesMax later ones or has a later epoch.
+  Producers Before(Offset start) const;
   // `is_deleted` gets a records::RouteTag.
   void ForgetRoutes(const std::function<bool(LogIndex)>& is_deleted);
 

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <limits>
 
+#include "common/base/planted_bug.h"
+
 namespace weir::log {
 namespace {
 
@@ -28,6 +30,9 @@ RetentionPlan PlanRetention(std::span<const SegmentAge> segments, bool has_activ
                             std::optional<WallTime> now) {
   uint64_t kept_bytes = 0;
   for (const SegmentAge& segment : segments) kept_bytes += segment.bytes;
+  if (!PLANTED_BUG("tier: local retention passes the remote end")) {
+    limit = std::min(limit, std::max(rules.end, start));
+  }
   RetentionPlan plan{0, start, false};
   // Oldest first, up to the first that stays: a log has no hole.
   for (size_t i = 0; i < segments.size(); ++i) {

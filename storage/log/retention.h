@@ -19,6 +19,8 @@ struct RetentionRules {
   // Without one: kept whatever their age, whatever their size.
   std::optional<int64_t> ms;
   std::optional<uint64_t> bytes;
+  // They apply only below this offset, or below the log's start if that is later.
+  Offset end = Offset::Max();
   bool operator==(const RetentionRules&) const = default;
 };
 

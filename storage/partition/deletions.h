@@ -17,6 +17,12 @@ class Deletions {
   // As in Partition.
   void Delete(std::optional<Offset> before, Duration timeout, Callback<void(Answer<Offset>)> done);
 
+  // Of the leader: brings the remote log's start up to what was requested, and then the local one.
+  // To be called whenever the partition's state may have changed.
+  void Advance();
+  // Moves the start of the local log alone. Nobody waits for it.
+  void DeleteLocally(Offset start);
+
   // Answers those whose records are gone everywhere.
   void AnswerDone();
   void RefuseAll(const Refusal& refusal);
@@ -26,7 +32,13 @@ class Deletions {
  private:
   using Done = Callback<void(Answer<Offset>)>;
 
+  void Await(Offset start, Instant deadline, Done done);
+  void CommitStart();
+
   LocalReplica& replica_;
+  // The highest start that was requested in this leader epoch.
+  Offset requested_;
+  bool is_committing_ = false;
   // By the start that all in sync must reach.
   OffsetWaits<Done> waits_;
   Lifetime lifetime_;

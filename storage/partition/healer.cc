@@ -78,10 +78,19 @@ void Healer::Diagnosed(Result<std::optional<log::Damage>> damage) {
     LOG(INFO) << *present_ << " is whole";
     return Leave();
   }
+  if (partition->shared_log().IsUploaded(**damage)) return Discard(*partition, **damage);
   if ((*damage)->bytes == 0) {
     return Later((*damage)->file + " has lost more than can be put back in its place");
   }
   Ask(*partition, **damage);
+}
+
+void Healer::Discard(Partition& partition, const log::Damage& damage) {
+  LOG(WARNING) << *present_ << " deletes its local records below offset " << damage.to
+               << ": some are damaged, and the bucket has them";
+  partition.shared_log().Discard(damage, InRound([this](const Result<void>& deleted) {
+                                   deleted ? Begin() : Later(deleted.error().message);
+                                 }));
 }
 
 void Healer::Ask(Partition& partition, const log::Damage& damage) {

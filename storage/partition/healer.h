@@ -56,6 +56,7 @@ class Healer {
   void ServeNext();
   void Begin();
   void Diagnosed(Result<std::optional<log::Damage>> damage);
+  void Discard(Partition& partition, const log::Damage& damage);
   void Ask(Partition& partition, const log::Damage& damage);
   void Copied(LeaderEpoch epoch, NodeId from, const host::CallStatus& status, const Bytes& message);
   void Mended(NodeId from, size_t bytes, const Result<void>& mended);

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/partition/leader_feeds.h"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 #include <variant>
 #include <vector>
 
+#include "common/base/planted_bug.h"
 #include "common/codec/message.h"
 #include "proto/node/replication.pb.h"
 #include "storage/log/producer_snapshot.h"
@@ -44,6 +46,25 @@ struct DeferredFollow {
   FollowName name;
   replica::FollowRequest request;
 };
+
+// A follower that has to restart its log learns where, and the producer state there.
+FromLeader RefusalOf(const Partition& leader, const FollowName& name, ErrorCode code) {
+  const log::Log& log = *leader.log();
+  Offset start = log.start();
+  log::Producers producers;
+  if (code == ErrorCode::kOffsetMovedToTieredStorage) {
+    start = std::max(start, leader.remote_log()->end);
+    producers = log.producers().Before(start);
+    if (PLANTED_BUG("tier: a restarted follower forgets producers")) producers = {};
+  } else if (code == ErrorCode::kOffsetOutOfRange) {
+    producers = log.producers().RoutesBefore(start);
+  }
+  FromLeader message = RefusedMessage(name, code, start);
+  if (producers.size() > 0) {
+    message.mutable_refused()->set_route_producers(log::EncodeProducerSnapshot(producers, {}));
+  }
+  return message;
+}
 
 // Passes on to its stream what the partition tells.
 class StreamFeed : public Feed {
@@ -204,15 +225,7 @@ void FeedStream::AnswerFollow(const FollowName& name, const replica::FollowReque
   auto feed = std::make_shared<StreamFeed>(weak_from_this(), node_, name, request.offset);
   const replica::FollowAnswer answer = partition->feeds().Follow(request, feed);
   if (auto* refused = std::get_if<replica::Refused>(&answer)) {
-    const Offset start = partition->is_open() ? partition->log()->start() : Offset(0);
-    FromLeader message = RefusedMessage(name, refused->code, start);
-    if (refused->code == ErrorCode::kOffsetOutOfRange && partition->is_open()) {
-      const log::Producers routes = partition->log()->producers().RoutesBefore(start);
-      if (routes.has_routes()) {
-        message.mutable_refused()->set_route_producers(log::EncodeProducerSnapshot(routes, {}));
-      }
-    }
-    return Send(message);
+    return Send(RefusalOf(*partition, name, refused->code));
   }
   if (auto* diverging = std::get_if<replica::Diverging>(&answer)) {
     return Send(DivergingMessage(name, diverging->epoch, diverging->end));

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/partition/local_replica.h"
 
+#include <algorithm>
+
 #include "common/base/planted_bug.h"
 #include "storage/partition/words.h"
 
@@ -17,6 +19,13 @@ replica::Positions LocalReplica::positions() const {
           .written = log->written(),
           .durable = log->durable(),
           .last_epoch = log->epochs().latest().value_or(kNoLeaderEpoch)};
+}
+
+Offset LocalReplica::log_start() const {
+  const metadata::RemoteLog* remote = remote_log();
+  if (remote == nullptr) return log->start();
+  // Records may have been deleted while the first commit was under way.
+  return leading && remote->is_empty() ? std::max(remote->start, log->start()) : remote->start;
 }
 
 RemoteReader* LocalReplica::remote_reader() const {

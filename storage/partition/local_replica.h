@@ -35,6 +35,10 @@ struct PartitionState {
   DirectoryId local_directory;
   // The topic's remote.storage.enable.
   bool is_tiered = false;
+  // The topic's remote.log.copy.disable.
+  bool is_copy_disabled = false;
+  // Replaces `log.retention` while the remote log is active.
+  log::RetentionRules local_retention = {};
   // Null until the first commit. The pointer changes only when the value does.
   std::shared_ptr<const metadata::RemoteLog> remote_log;
   bool operator==(const PartitionState&) const = default;
@@ -101,7 +105,7 @@ struct LocalReplica {
     return wanted.remote_log && wanted.remote_log->is_active ? wanted.remote_log.get() : nullptr;
   }
   // The log start offset that clients see. `log->start()` is where the local part begins.
-  Offset log_start() const { return remote_log() ? remote_log()->start : log->start(); }
+  Offset log_start() const;
   // Null without an active remote log, or on a node without a bucket.
   RemoteReader* remote_reader() const;
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/planted_bug.h"
 #include "storage/partition/proto_ids.h"
 #include "storage/partition/words.h"
 
@@ -27,6 +28,7 @@ Partition::Partition(host::Host host, PartitionId id, NodeId self, std::string f
       deletions_(replica_),
       offsets_(replica_),
       shared_log_(replica_),
+      remote_restart_(replica_, [this] { ApplyWanted(); }),
       tell_raised_soon_(host.strand, [this] {
         if (!replica_.is_closing) hooks_->HighWatermarkRaised(replica_.id, high_watermark());
       }) {
@@ -64,10 +66,21 @@ void Partition::ApplyWanted() {
   if (!is_kept) return Reopen();
   if (options != options_) replica_.log->SetOptions(options);
   options_ = options;
-  has_wanted_ = false;
-  replica_.rules->Apply(replica_.wanted.assignment, replica_.Now());
+  const bool must_restart = remote_restart_.IsNeeded();
+  has_wanted_ = must_restart;
+  replica::Assignment assignment = WantedAssignment();
+  if (must_restart) assignment.leader = kNoNode;
+  replica_.rules->Apply(assignment, replica_.Now());
+  if (must_restart && remote_restart_.Prepare()) replica_.rules->RestartAtRemoteEnd();
   Settle();
   following_.FollowPlace();
+  deletions_.Advance();
+}
+
+replica::Assignment Partition::WantedAssignment() const {
+  replica::Assignment assignment = state().assignment;
+  if (remote_log()) assignment.remote = {remote_log()->end, remote_log()->last_epoch};
+  return assignment;
 }
 
 void Partition::Reopen() {
@@ -116,6 +129,14 @@ log::LogOptions Partition::WantedOptions() const {
   log::LogOptions options = state().log;
   options.flush = state().assignment.flush;
   options.topic = id().topic;
+  if (remote_log()) {
+    // A follower only removes the files below the start that its leader has chosen. Its records may
+    // differ from the bucket's, and nobody could tell once they are deleted.
+    const bool is_leader =
+        state().assignment.leader == replica_.self && is_open() && !remote_restart_.IsNeeded();
+    options.retention = state().local_retention;
+    options.retention.end = is_leader ? remote_log()->end : Offset(0);
+  }
   return options;
 }
 
@@ -203,10 +224,13 @@ void Partition::CarryOut(const replica::TruncateTo& effect) {
 }
 
 void Partition::CarryOut(const replica::RestartAt& effect) {
-  LOG(INFO) << id() << " begins its log anew at " << effect.start
-            << ", for its leader has nothing before";
+  LOG(INFO) << id() << " restarts its log at offset " << effect.start << "; it ended at "
+            << log()->end();
   replica_.is_cut_under_way = true;
-  replica_.log->Restart(effect.start, following_.TakeInherited(effect.start),
+  const bool is_follower = replica_.rules->assignment().leader != kNoNode;
+  log::Producers producers =
+      is_follower ? following_.TakeInherited(effect.start) : remote_restart_.TakeProducers();
+  replica_.log->Restart(effect.start, std::move(producers),
                         lifetime_.Bind([this](Result<void> cut) { CutDone(std::move(cut)); }));
 }
 
@@ -316,13 +340,25 @@ void Partition::OnTimer() {
     Settle();
   }
   following_.SendHeld();
+  deletions_.Advance();
   const Instant appends = appends_.Expire(now);
   const Instant deletions = deletions_.Expire(now);
   ArmTimer(std::min({appends, deletions, fetches_.Expire(now)}));
 }
 
 void Partition::Upkeep(std::optional<WallTime> now) {
-  if (replica_.stands()) replica_.log->Upkeep(high_watermark(), now);
+  if (!replica_.stands()) return;
+  deletions_.Advance();
+  replica_.log->Upkeep(high_watermark(), now);
+}
+
+void Partition::DeleteUploaded() {
+  if (!remote_log() || !replica_.shared_epoch()) return;
+  Offset start;
+  for (const log::ClosedSegment& segment : log()->ClosedSegments()) {
+    if (segment.end <= remote_log()->end) start = segment.end;
+  }
+  deletions_.DeleteLocally(start);
 }
 
 Offset Partition::high_watermark() const {
@@ -338,15 +374,24 @@ void Partition::CleanedTo(Offset end) {
   if (!replica_.stands()) return;
   // What is beyond the log was cut, and whoever compacts it has yet to hear of it.
   if (end > log()->end()) return;
-  replica_.clean_end = end;
+  // What it has deleted is as good as compacted, and the cleaner may never get there.
+  replica_.clean_end = remote_log() ? std::max(end, log()->start()) : end;
   if (!leads()) {
     if (following_.OwesCleanEnd()) following_.AckAnew();
     return;
   }
-  const Offset everywhere = replica_.rules->CleanEverywhere(end);
+  Offset everywhere = CleanOnReplicas();
+  // The bucket counts as one more replica.
+  if (remote_log() && !PLANTED_BUG("tier: tombstones go before the bucket is compacted")) {
+    everywhere = std::min(everywhere, remote_log()->clean_end);
+  }
   if (everywhere <= replica_.clean_everywhere) return;
   replica_.clean_everywhere = everywhere;
   feeds_.Tell();
+}
+
+Offset Partition::CleanOnReplicas() const {
+  return leads() ? replica_.rules->CleanEverywhere(replica_.clean_end) : Offset(0);
 }
 
 std::map<NodeId, Offset> Partition::InSyncWith(Offset offset) const {

@@ -29,6 +29,7 @@
 #include "storage/partition/leader_offsets.h"
 #include "storage/partition/local_replica.h"
 #include "storage/partition/outcomes.h"
+#include "storage/partition/remote_restart.h"
 #include "storage/partition/shared_log.h"
 #include "storage/partition/watches.h"
 
@@ -100,6 +101,7 @@ class Partition : private log::LogEvents {
   // Of the leader: the log begins at `before` from now on; nothing: at the high watermark. The
   // answer comes when all in sync have done it, and is where their logs begin. OFFSET_OUT_OF_RANGE:
   // above the high watermark. REQUEST_TIMED_OUT: it is done here, and will be done by the others.
+  // With a remote log, the controller commits the new start first.
   void DeleteRecords(std::optional<Offset> before, Duration timeout,
                      Callback<void(Answer<Offset>)> done) {
     deletions_.Delete(before, timeout, std::move(done));
@@ -139,12 +141,17 @@ class Partition : private log::LogEvents {
   // So are the logs of all replicas up to there: what a tombstone below it deleted is gone from all
   // of them, and none that comes back ever needs it.
   Offset clean_everywhere() const { return replica_.clean_everywhere; }
+  // Of the leader: the local logs of all replicas are compacted or deleted up to there. Unlike
+  // clean_everywhere(), it does not wait for the bucket.
+  Offset CleanOnReplicas() const;
   // Where the log lies on the host's disk.
   const std::string& folder() const { return folder_; }
   Offset high_watermark() const;
 
   // To be called now and then: lets the log delete what it need not keep, up to the high watermark.
   void Upkeep(std::optional<WallTime> now);
+  // Deletes the closed segments that are in the bucket, ahead of the local retention.
+  void DeleteUploaded();
 
   // Answers all who wait, syncs the log and marks it clean. Nothing else may be called after.
   void Close(Callback<void(Result<void>)> done);
@@ -168,6 +175,7 @@ class Partition : private log::LogEvents {
   void Opened(Result<std::unique_ptr<log::Log>> opened);
   void CloseLog();
   log::LogOptions WantedOptions() const;
+  replica::Assignment WantedAssignment() const;
 
   void Moved();
   void Settle();
@@ -202,6 +210,7 @@ class Partition : private log::LogEvents {
   Deletions deletions_;
   LeaderOffsets offsets_;
   SharedLog shared_log_;
+  RemoteRestart remote_restart_;
 
   bool has_wanted_ = false;
   // With which the log was opened.

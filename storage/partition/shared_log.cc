@@ -32,6 +32,13 @@ void SharedLog::Mend(LeaderEpoch in, Bytes batches, Callback<void(Result<void>)>
                             NotNow("another leads since it was copied"));
 }
 
+bool SharedLog::IsUploaded(const log::Damage& damage) const {
+  const metadata::RemoteLog* remote = replica_.remote_log();
+  if (remote == nullptr || !epoch()) return false;
+  const log::Log& log = *replica_.log;
+  return log.start() < damage.to && damage.to <= remote->end && damage.to <= log.written();
+}
+
 std::optional<Refusal> SharedLog::WhyNotCopied(LeaderEpoch in, Offset from, Offset to) const {
   const auto shared = epoch();
   if (!shared) {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "storage/partition/local_replica.h"
@@ -23,6 +24,12 @@ class SharedLog {
   std::vector<NodeId> HoldersOf(Offset from, Offset to) const;
   // What the log of another node holds that shares the leader's in `epoch`, as this one must.
   void Mend(LeaderEpoch epoch, Bytes batches, Callback<void(Result<void>)> done);
+  // Whether the bucket has the damaged records, so that the log can do without its own copy.
+  bool IsUploaded(const log::Damage& damage) const;
+  // Deletes the local log up to the end of a damage that IsUploaded.
+  void Discard(const log::Damage& damage, Callback<void(Result<void>)> done) {
+    replica_.log->DeleteBefore(damage.to, std::move(done));
+  }
   // For such another node. NOT_LEADER_OR_FOLLOWER or FENCED_LEADER_EPOCH where this log is not, or
   // not in `epoch`, known to be the leader's; OFFSET_OUT_OF_RANGE, KAFKA_STORAGE_ERROR.
   void CopyFor(LeaderEpoch epoch, Offset from, Offset to, size_t max_bytes,

@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "common/base/ids.h"
 #include "common/base/planted_bug.h"
+#include "storage/replica/remote_end.h"
 
 namespace weir::replica {
 
@@ -32,6 +34,8 @@ struct Assignment {
   int32_t min_isr = 1;
   // `flush`: only what is on stable storage counts; `cache`: what is written counts.
   bool flush = true;
+  // Of a partition with an active remote log.
+  std::optional<RemoteEnd> remote = {};
   bool operator==(const Assignment&) const = default;
 
   // Of the two ends of a log, the one that counts.

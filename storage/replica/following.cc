@@ -138,7 +138,8 @@ void Following::LeaderDiverges(ReplicaState& state, Diverging where, const Leade
 }
 
 void Following::LeaderRefuses(ReplicaState& state, ErrorCode code, Offset leader_start) {
-  if (code == ErrorCode::kOffsetOutOfRange && leader_start > state.positions.end) {
+  const bool is_behind = code == ErrorCode::kOffsetOutOfRange && leader_start > state.positions.end;
+  if (is_behind || code == ErrorCode::kOffsetMovedToTieredStorage) {
     phase_ = Phase::kCutting;
     state.effects.push_back(RestartAt{leader_start});
     return;

@@ -20,8 +20,13 @@ std::optional<Refused> WhyNotFollowed(const ReplicaState& state, const Followers
   if (request.leader_epoch > epoch || !followers.contains(request.node)) {
     return Refused{ErrorCode::kUnknownLeaderEpoch};
   }
-  if (request.offset < state.positions.start) return Refused{ErrorCode::kOffsetOutOfRange};
   return std::nullopt;
+}
+
+// Then it has everything below the high watermark, and so below the start of the leader's log.
+bool IsInSync(const Assignment& record, const FollowRequest& request) {
+  return record.isr.contains(request.node) &&
+         record.replicas.at(request.node).epoch == request.node_epoch;
 }
 
 // Where the follower's log is no front of ours.
@@ -37,8 +42,12 @@ std::optional<Diverging> WhereDiverging(const ReplicaState& state, const LeaderE
       return Diverging{ours->epoch, ours->end};
     }
   } else if (request.offset > log.start || request.last_epoch > state.assignment.leader_epoch) {
-    // All that is left here was written by later leaders.
-    return Diverging{kNoLeaderEpoch, log.start};
+    // All that is left here was written by later leaders. Without an epoch, the follower goes back
+    // to its own high watermark. One that can be elected must not end below our start, even
+    // briefly.
+    const bool keeps_front =
+        IsInSync(state.assignment, request) && request.last_epoch <= state.assignment.leader_epoch;
+    return Diverging{keeps_front ? request.last_epoch : kNoLeaderEpoch, log.start};
   }
   return std::nullopt;
 }
@@ -64,6 +73,7 @@ void Leading::Review(ReplicaState& state) const {
 
 void Leading::RaiseHighWatermark(ReplicaState& state) const {
   const Assignment& record = state.assignment;
+  if (record.remote) state.RaiseTo(std::min(record.remote->end, state.counted()));
   // Strict: below min.insync.replicas nothing becomes visible, whatever the acks. What left the ISR
   // then had all that is visible, and may be elected (KIP-966).
   if (record.IsUnderMinIsr() && !PLANTED_BUG("replica: visible below the minimum")) return;
@@ -120,10 +130,29 @@ void Leading::IsrRefused(ReplicaState& state) {
 FollowAnswer Leading::FollowerFollows(ReplicaState& state, const FollowRequest& request,
                                       const LeaderEpochs& epochs) {
   if (auto refused = WhyNotFollowed(state, followers_, request)) return *refused;
+  if (MustRestart(state, request, epochs)) {
+    restarts_[request.node] = state.assignment.remote->end;
+    return Refused{ErrorCode::kOffsetMovedToTieredStorage};
+  }
+  if (request.offset < state.positions.start) return Refused{ErrorCode::kOffsetOutOfRange};
   if (auto diverging = WhereDiverging(state, epochs, request)) return *diverging;
+  restarts_.erase(request.node);
   followers_.Follows(state, request);
   Review(state);
   return Accepted{};
+}
+
+bool Leading::MustRestart(const ReplicaState& state, const FollowRequest& request,
+                          const LeaderEpochs& epochs) const {
+  const std::optional<RemoteEnd>& remote = state.assignment.remote;
+  if (!remote) return false;
+  if (request.offset < state.positions.start) return true;
+  if (request.offset >= remote->end && IsInSync(state.assignment, request)) return false;
+  // Uploads may be faster than a restart, and the follower would never begin to copy.
+  const auto restart = restarts_.find(request.node);
+  const bool has_restarted = restart != restarts_.end() && restart->second == request.offset &&
+                             request.last_epoch == kNoLeaderEpoch;
+  return !has_restarted && ShouldRestart(*remote, {state.positions.start, epochs}, request);
 }
 
 void Leading::FollowerAcked(ReplicaState& state, NodeId node, Offset appended, Offset flushed) {

@@ -3,6 +3,7 @@
 // goes, which ISR it asks for.
 #pragma once
 
+#include <map>
 #include <set>
 
 #include "common/base/ids.h"
@@ -44,6 +45,8 @@ class Leading {
   const Followers& followers() const { return followers_; }
 
  private:
+  bool MustRestart(const ReplicaState& state, const FollowRequest& request,
+                   const LeaderEpochs& epochs) const;
   void RaiseHighWatermark(ReplicaState& state) const;
   void ReviewIsr(ReplicaState& state) const;
   Offset CommittedEnd(const ReplicaState& state) const;
@@ -55,6 +58,8 @@ class Leading {
   Offset epoch_start_;
   Instant ask_not_before_;
   Followers followers_;
+  // Where followers were asked to restart their logs, until they follow.
+  std::map<NodeId, Offset> restarts_;
 };
 
 }  // namespace weir::replica

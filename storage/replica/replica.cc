@@ -78,7 +78,15 @@ void Replica::Cut(const Positions& positions, Instant now) {
   state_.now = now;
   state_.positions = positions;
   state_.high_watermark = std::clamp(state_.high_watermark, positions.start, positions.end);
-  following()->FollowAnew(state_);
+  if (following()) return following()->FollowAnew(state_);
+  role_ = Offline{};
+}
+
+void Replica::RestartAtRemoteEnd() {
+  CHECK(std::holds_alternative<Offline>(role_));
+  CHECK(state_.assignment.remote.has_value());
+  role_ = Offline{.is_cutting = true};
+  state_.effects.push_back(RestartAt{state_.assignment.remote->end});
 }
 
 void Replica::Tick(Instant now) {
@@ -172,7 +180,10 @@ void Replica::LeaderRefuses(LeaderEpoch epoch, int64_t follow_id, ErrorCode code
   if (Following* heard = Hears(epoch, follow_id)) heard->LeaderRefuses(state_, code, leader_start);
 }
 
-bool Replica::is_cutting() const { return following() && following()->is_cutting(); }
+bool Replica::is_cutting() const {
+  if (const auto* offline = std::get_if<Offline>(&role_)) return offline->is_cutting;
+  return following() && following()->is_cutting();
+}
 
 bool Replica::MayShow() const {
   return following() && following()->is_reconciled() && state_.assignment.isr.contains(state_.self);

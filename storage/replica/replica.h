@@ -37,6 +37,8 @@ class Replica {
 
   // The local log has moved: appended, written, synced.
   void LocalMoved(const Positions& positions, Instant now);
+  // Asks for an empty log that starts at the remote end. The replica has no role.
+  void RestartAtRemoteEnd();
   // The cut that was asked for is done.
   void Cut(const Positions& positions, Instant now);
 
@@ -104,7 +106,9 @@ class Replica {
   std::set<NodeId> MaximalIsr() const;
 
  private:
-  struct Offline {};
+  struct Offline {
+    bool is_cutting;
+  };
 
   void BecomeFollower(const Assignment& before);
 

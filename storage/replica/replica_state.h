@@ -9,14 +9,12 @@
 
 #include "common/base/ids.h"
 #include "common/base/time.h"
-#include "common/collections/epoch_history.h"
 #include "storage/replica/assignment.h"
 #include "storage/replica/effects.h"
 #include "storage/replica/pending_isr.h"
+#include "storage/replica/remote_end.h"
 
 namespace weir::replica {
-
-using LeaderEpochs = EpochHistory<LeaderEpoch, Offset>;
 
 struct ReplicaConfig {
   // An in-sync replica that has lacked something for this long leaves the ISR.

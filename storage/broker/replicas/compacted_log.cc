@@ -29,7 +29,12 @@ Offset CompactedLog::end() const {
 Offset CompactedLog::stable_end() const {
   const log::Log* log = partition_->settled_log();
   if (!log) return Offset(0);
-  return log->transactions().StableEnd(std::min(partition_->high_watermark(), log->written()));
+  const Offset stable =
+      log->transactions().StableEnd(std::min(partition_->high_watermark(), log->written()));
+  // The uploader folds the producer state from batches that compaction has not touched.
+  const metadata::RemoteLog* remote = partition_->remote_log();
+  const bool is_uploading = remote != nullptr && !partition_->state().is_copy_disabled;
+  return is_uploading ? std::min(stable, remote->end) : stable;
 }
 
 std::vector<compaction::ClosedSegment> CompactedLog::Closed() const {

@@ -33,6 +33,13 @@ log::AdmissionRules AdmissionOf(const metadata::TopicConfig& config) {
           .needs_keys = config.is_compacted};
 }
 
+log::RetentionRules RetentionOf(int64_t ms, int64_t bytes) {
+  log::RetentionRules rules;
+  if (ms >= 0) rules.ms = ms;
+  if (bytes >= 0) rules.bytes = static_cast<uint64_t>(bytes);
+  return rules;
+}
+
 log::LogOptions LogOptionsOf(const metadata::TopicConfig& config) {
   log::LogOptions options;
   options.max_batch_bytes = static_cast<int32_t>(config.max_message_bytes);
@@ -51,10 +58,8 @@ log::LogOptions LogOptionsOf(const metadata::TopicConfig& config) {
   options.file_delete_delay =
       std::chrono::milliseconds(std::min(config.file_delete_delay_ms, kDelayMaxMs));
   options.compacted = config.is_compacted;
-  if (!config.is_deleted_by_age) return options;
-  if (config.retention_ms >= 0) options.retention.ms = config.retention_ms;
-  if (config.retention_bytes >= 0) {
-    options.retention.bytes = static_cast<uint64_t>(config.retention_bytes);
+  if (config.is_deleted_by_age) {
+    options.retention = RetentionOf(config.retention_ms, config.retention_bytes);
   }
   return options;
 }
@@ -94,6 +99,10 @@ partition::PartitionState StateOf(const metadata::Image& image, const metadata::
   assignment.flush = config.durability == metadata::Durability::kFlush;
   state.log = LogOptionsOf(config);
   state.log.admission.forgets_producers_after = ProducerIdExpirationOf(image);
+  state.is_tiered = config.tiering.is_enabled;
+  state.is_copy_disabled = config.tiering.is_copy_disabled;
+  state.local_retention =
+      RetentionOf(config.tiering.local_retention_ms, config.tiering.local_retention_bytes);
   const metadata::Replica* leading = record.ReplicaOn(record.leader);
   if (leading) state.leader_directory = leading->directory;
   return state;

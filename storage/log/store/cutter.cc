@@ -228,7 +228,7 @@ host::Task<Result<void>> Cutter::Empty(Offset start, Producers inherited) {
   log_.recent.CutTo(Offset(0));
   log_.ends.start = start;
   EndAt(start);
-  if (inherited.has_routes()) {
+  if (inherited.size() > 0) {
     // No batch is left to rebuild them from, so they need a snapshot.
     log_.folds.producers = std::move(inherited);
     co_return co_await recovery_point_.Seal(log_.folds, false);

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/partition/remote_restart.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "common/base/planted_bug.h"
+#include "storage/replica/remote_end.h"
+
+namespace weir::partition {
+namespace {
+
+constexpr Duration kLoadRetryDelay = std::chrono::seconds(1);
+// An object that is missing or damaged this often will stay so.
+constexpr int kDamagedLoadsMax = 30;
+
+}  // namespace
+
+RemoteRestart::RemoteRestart(LocalReplica& replica, std::function<void()> changed)
+    : replica_(replica), changed_(std::move(changed)), retry_timer_(replica.host.strand, [this] {
+        is_waiting_ = false;
+        changed_();
+      }) {}
+
+bool RemoteRestart::IsNeeded() const {
+  const metadata::RemoteLog* remote = replica_.remote_log();
+  if (remote == nullptr || replica_.wanted.assignment.leader != replica_.self) return false;
+  if (PLANTED_BUG("tier: a leader behind the bucket does not restart")) return false;
+  const log::Log& log = *replica_.log;
+  return replica::LacksRemoteEnd({remote->end, remote->last_epoch}, log.end(), log.epochs());
+}
+
+bool RemoteRestart::Prepare() {
+  const metadata::RemoteLog& remote = *replica_.remote_log();
+  if (remote.is_empty()) {
+    producers_ = OwnRoutes();
+    loaded_end_ = remote.end;
+  }
+  if (producers_ && loaded_end_ == remote.end) return true;
+  if (replica_.home.tier == nullptr) {
+    LOG(ERROR) << replica_.id << " cannot lead: " << replica_.BucketUnavailable().message;
+  } else if (!std::exchange(is_waiting_, true)) {
+    replica_.home.tier->LoadProducers(
+        replica_.id, remote,
+        lifetime_.Bind([this, end = remote.end](Result<log::Producers> producers) {
+          Loaded(end, std::move(producers));
+        }));
+  }
+  return false;
+}
+
+void RemoteRestart::Loaded(Offset end, Result<log::Producers> producers) {
+  if (!producers) {
+    const Error& error = producers.error();
+    const bool is_damaged =
+        error.kind == Error::Kind::kCorrupt || error.kind == Error::Kind::kNotFound;
+    if (!is_damaged || ++damaged_loads_ < kDamagedLoadsMax) {
+      LOG_EVERY_T(WARNING, 10) << replica_.id << " waits for the bucket before it leads: " << error;
+      return retry_timer_.Set(replica_.Now() + kLoadRetryDelay);
+    }
+    LOG(ERROR) << replica_.id << " leads without the producer state at offset " << end
+               << ", and may store a retried batch twice: " << error;
+    producers = OwnRoutes();
+  }
+  is_waiting_ = false;
+  damaged_loads_ = 0;
+  producers_ = *std::move(producers);
+  loaded_end_ = end;
+  changed_();
+}
+
+// Outdated sequences would reject a producer's next batch. A route would only repeat records.
+log::Producers RemoteRestart::OwnRoutes() const {
+  const metadata::RemoteLog* remote = replica_.remote_log();
+  if (remote == nullptr || !replica_.log) return {};
+  const Offset committed = std::min(remote->end, replica_.rules->high_watermark());
+  return replica_.log->producers().RoutesBefore(committed);
+}
+
+log::Producers RemoteRestart::TakeProducers() {
+  if (PLANTED_BUG("tier: a restarted leader forgets producers")) producers_.reset();
+  return std::exchange(producers_, std::nullopt).value_or(log::Producers());
+}
+
+}  // namespace weir::partition

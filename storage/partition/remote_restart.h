@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// Loads what a replica needs to restart its log at the remote end before it leads: the producer
+// state there. It keeps trying for as long as the bucket fails. One strand.
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "common/host/deadline_timer.h"
+#include "storage/partition/local_replica.h"
+
+namespace weir::partition {
+
+class RemoteRestart {
+ public:
+  // `changed` is called when Prepare is worth calling again, never within a call.
+  RemoteRestart(LocalReplica& replica, std::function<void()> changed);
+
+  // The replica is to lead, and its log, which is open, lacks the remote end.
+  bool IsNeeded() const;
+  // Whether the log can restart now. Otherwise a load is under way or due.
+  bool Prepare();
+  // Prepare has just returned true.
+  log::Producers TakeProducers();
+
+ private:
+  void Loaded(Offset end, Result<log::Producers> producers);
+  log::Producers OwnRoutes() const;
+
+  LocalReplica& replica_;
+  const std::function<void()> changed_;
+  bool is_waiting_ = false;
+  int damaged_loads_ = 0;
+  // The producer state at `loaded_end_`.
+  std::optional<log::Producers> producers_;
+  Offset loaded_end_;
+  host::DeadlineTimer retry_timer_;
+  Lifetime lifetime_;
+};
+
+}  // namespace weir::partition
