@@ -230,6 +230,18 @@ struct FailReplica {
   bool is_lost = false;
 };
 
+// A node has a complete copy of its replica in another of its directories, and has stopped writing
+// to the replica. The copy takes its place.
+struct SwitchDirectory {
+  NodeId node;
+  NodeEpoch node_epoch;
+  PartitionId partition;
+  // Once the partition has a later one, the node knows that the command can no longer take effect.
+  PartitionEpoch partition_epoch;
+  DirectoryId directory;
+  bool validate_only = false;
+};
+
 struct UpgradeFeature {
   std::string name;
   int32_t level = 0;
@@ -284,7 +296,7 @@ using Command =
                  RemoveNode, FailDirectory, FailReplica, UpgradeFeature, BalanceLeaders, DrainStep,
                  AddLearner, PromoteLearner, RemoveVoter, StartRebalance, ExtendRebalance,
                  PaceRebalance, CancelOperation, OperationStep, ChangeSecurity, ChangeRoute,
-                 CommitRemoteLogs, ClaimBucket, RestoreMetadata>;
+                 CommitRemoteLogs, ClaimBucket, RestoreMetadata, SwitchDirectory>;
 
 // From then on it is judged, and nothing is written.
 inline void SetValidateOnly(Command& command) {

@@ -52,6 +52,8 @@ Decision Decide(const metadata::Image& tip, const RemoveNode& command, Now now);
 Decision Decide(const metadata::Image& tip, const FailDirectory& command, Now now);
 // A replica's log has failed: somebody else leads what it led, or it does in another epoch.
 Decision Decide(const metadata::Image& tip, const FailReplica& command, Now now);
+// A replica has moved to another data directory of its node.
+Decision Decide(const metadata::Image& tip, const SwitchDirectory& command, Now now);
 // A feature's level is raised, if every node and every controller can go along.
 Decision Decide(const metadata::Image& tip, const UpgradeFeature& command, Now now);
 Decision Decide(const metadata::Image& tip, const BalanceLeaders& command, Now now);

@@ -6,6 +6,7 @@
 #include "common/api/selection.h"
 #include "common/edge/request_id.h"
 #include "controller/service/admin_methods.h"
+#include "controller/service/moves/methods.h"
 #include "controller/service/operations/methods.h"
 #include "controller/service/routes/methods.h"
 #include "controller/service/security/methods.h"
@@ -38,6 +39,7 @@ host::Methods Admin::Methods() {
   methods.merge(RoleMethods(&calls_));
   methods.merge(QuotaMethods(&calls_));
   methods.merge(DelegationTokenMethods(&calls_));
+  methods.merge(ReplicaMoveMethods(&calls_));
   methods.merge(RouteChangeMethods(&calls_));
   methods.merge(RemoteLogMethods(&calls_));
   return edge::Logged(api::WithSelection(std::move(methods)), host_.clock);

@@ -197,6 +197,8 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.node.v1.RemoteLogs/Claim", kNodes},
     {"/weir.node.v1.RemoteLogs/Commit", kNodes},
     {"/weir.node.v1.RemoteLogs/RestoreMetadata", kNodes},
+    {"/weir.node.v1.ReplicaMoves/SwitchDirectory",
+     {.admits_nodes = true, .process_check = IsOwnSwitch}},
     {"/weir.node.v1.RouteChanges/ChangeRoute", kNodes},
     {"/weir.node.v1.RouteChanges/GetMetadataIndex", kNodes},
     {"/weir.node.v1.Audit/Append", kProcesses},

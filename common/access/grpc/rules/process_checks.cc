@@ -7,6 +7,7 @@
 #include "common/metadata/internal_topics.h"
 #include "proto/admin/admin.pb.h"
 #include "proto/node/health.pb.h"
+#include "proto/node/replica_moves.pb.h"
 #include "proto/node/replication.pb.h"
 #include "proto/node/session.pb.h"
 #include "proto/raft/raft.pb.h"
@@ -48,6 +49,12 @@ bool IsOwnRegistration(const Bytes& message, std::optional<int32_t> id, const me
 bool IsOwnReport(const Bytes& message, std::optional<int32_t> id, const metadata::Image&) {
   auto is_own = [&](const node::v1::HealthReport& report) { return report.node_id() == *id; };
   return !id || ParsesAnd<node::v1::HealthReport>(message, is_own);
+}
+
+bool IsOwnSwitch(const Bytes& message, std::optional<int32_t> id, const metadata::Image&) {
+  using Request = node::v1::SwitchDirectoryRequest;
+  auto is_own = [&](const Request& request) { return request.node_id() == *id; };
+  return !id || ParsesAnd<Request>(message, is_own);
 }
 
 bool IsOwnFollower(const Bytes& message, std::optional<int32_t> id, const metadata::Image&) {

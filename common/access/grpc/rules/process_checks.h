@@ -17,6 +17,7 @@ bool IsOwnStop(const Bytes& message, std::optional<int32_t> id, const metadata::
 bool IsOwnRegistration(const Bytes& message, std::optional<int32_t> id,
                        const metadata::Image& image);
 bool IsOwnReport(const Bytes& message, std::optional<int32_t> id, const metadata::Image& image);
+bool IsOwnSwitch(const Bytes& message, std::optional<int32_t> id, const metadata::Image& image);
 bool IsOwnFollower(const Bytes& message, std::optional<int32_t> id, const metadata::Image& image);
 
 // The one admin call that a node makes as itself.
