@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <utility>
 
 #include "common/access/grpc/change_audit.h"
@@ -12,6 +13,8 @@
 #include "common/access/security_services.h"
 #include "common/host/homebound.h"
 #include "common/metadata/cluster_config.h"
+#include "common/metadata/directory_move_rate.h"
+#include "storage/broker/moves/directory_moves.h"
 #include "storage/coordinator/coordinators.h"
 #include "storage/failover/peer_monitor.h"
 #include "storage/failover/watch_service.h"
@@ -173,6 +176,9 @@ void Shard::MakeReplication() {
       [this](const PartitionId& id, LeaderEpoch epoch, bool is_lost) {
         TellNode([=](ShardEvents& node) { node.FailReplica(id, epoch, is_lost); });
       });
+  moves_ = std::make_shared<broker::DirectoryMoves>(host_, *partitions_,
+                                                    std::bind_front(&Shard::AskControllers, this),
+                                                    [this] { WatchThrottling(); });
   scrubber_ = std::make_unique<broker::Scrubber>(host_, partitions_.get(), std::move(directories),
                                                  config_.scrub);
   feeds_ = std::make_unique<partition::LeaderFeeds>(host_, cluster, find, sharing);
@@ -302,7 +308,15 @@ kafka::Broker Shard::BrokerForClients() {
   broker.look_into_folders = [this](Callback<void(std::vector<broker::FolderContents>)> done) {
     host::Spawn(FoldersOfNode(), std::move(done));
   };
+  broker.move_replica = std::bind_front(&Shard::MoveReplica, this);
   return broker;
+}
+
+void Shard::MoveReplica(PartitionId id, DirectoryId target, Callback<void(Answer<void>)> done) {
+  Shard& owner = *shards_[KeeperOf(id)];
+  host::CallOn(owner.strand(), host_.strand, owner,
+               [id, target, done = host::Homebound(host_.strand, std::move(done))](
+                   const Shard& there) mutable { done(there.moves_->Request(id, target)); });
 }
 
 void Shard::AskControllers(std::string method, Bytes request, host::Reply reply) {
@@ -336,6 +350,8 @@ host::Task<std::vector<broker::FolderContents>> Shard::FoldersOfNode() {
                      Folders kept;
                      for (const auto& directory : there.directories_) {
                        kept.push_back(broker::ContentsOf(*directory, *there.partitions_));
+                       std::ranges::copy(there.moves_->FuturesIn(*directory),
+                                         std::back_inserter(kept.back().replicas));
                      }
                      done(std::move(kept));
                    });
@@ -430,6 +446,7 @@ void Shard::Publish(const metadata::Image& before, const metadata::Image& after)
   routes_->Publish(before, after);
   SetThrottles();
   partitions_->Publish(before, after);
+  moves_->ImageChanged();
   shard_share_partitions_->ImageChanged(before, after);
   decltype(after.topics)::Diff(
       before.topics, after.topics,
@@ -457,10 +474,12 @@ void Shard::SetThrottles() {
   const metadata::ReplicationRates rates = metadata::ReplicationRatesOf(catalog_.image(), node_.id);
   feeds_->SetThrottle(PartOf(rates.as_leader, throttling_shards_));
   streams_->SetThrottle(PartOf(rates.as_follower, throttling_shards_));
+  moves_->SetThrottle(
+      PartOf(metadata::DirectoryMoveRateOf(catalog_.image(), node_.id), throttling_shards_));
 }
 
 void Shard::WatchThrottling() {
-  const bool is_throttling = partitions_->has_throttled();
+  const bool is_throttling = partitions_->has_throttled() || moves_->is_moving();
   if (std::exchange(is_throttling_, is_throttling) == is_throttling) return;
   TellNode([number = number_, is_throttling](ShardEvents& node) {
     node.ThrottlingChanged(number, is_throttling);
@@ -576,6 +595,7 @@ void Shard::CloseLogs(Callback<void(bool clean)> closed) {
     host::Spawn(CloseJournals(/*owned=*/false),
                 [clean, closed = std::move(closed)]() mutable { closed(clean); });
   });
+  if (moves_) moves_->Stop();
   if (partitions_) return partitions_->Close(std::move(then));
   host_.strand.Post([then = std::move(then)]() mutable { then(true); });
 }

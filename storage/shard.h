@@ -39,6 +39,10 @@
 #include "storage/tier/status/status.h"
 
 // Named alone: few of those who use a shard look into them.
+namespace weir::broker {
+class DirectoryMoves;
+}  // namespace weir::broker
+
 namespace weir::coordinator {
 class Coordinators;
 class StableOffsetMonitor;
@@ -228,6 +232,7 @@ class Shard final : public partition::PartitionHooks {
                             host::Reply reply);
   kafka::Broker BrokerForClients();
   host::Task<std::vector<broker::FolderContents>> FoldersOfNode();
+  void MoveReplica(PartitionId id, DirectoryId target, Callback<void(Answer<void>)> done);
   host::Methods ClientMethods(host::Methods of_node);
   host::Methods InternalMethods();
   size_t KeeperOf(const PartitionId& id) const;
@@ -279,6 +284,7 @@ class Shard final : public partition::PartitionHooks {
   host::UnaryMethod copy_;
   std::shared_ptr<tier::ShardTier> tier_;
   std::unique_ptr<broker::Partitions> partitions_;
+  std::shared_ptr<broker::DirectoryMoves> moves_;
   std::unique_ptr<coordinator::Coordinators> coordinators_;
   std::unique_ptr<broker::KeptRecords> kept_records_;
   std::unique_ptr<broker::Records> records_;

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "common/metadata/cluster_config_table.h"
+#include "common/metadata/directory_move_rate.h"
 #include "common/metadata/features.h"
 #include "common/metadata/internal_topics.h"
 
@@ -64,6 +65,10 @@ ReplicationRates ReplicationRatesOf(const Image& image, NodeId node) {
   };
   return {.as_leader = rate("leader.replication.throttled.rate"),
           .as_follower = rate("follower.replication.throttled.rate")};
+}
+
+int64_t DirectoryMoveRateOf(const Image& image, NodeId node) {
+  return NumberOf(image, node, "replica.alter.log.dirs.io.max.bytes.per.second");
 }
 
 bool IsRebalancing(const Image& image, const PartitionId& id) {

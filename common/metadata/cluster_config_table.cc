@@ -176,9 +176,10 @@ std::vector<Definition> OfBrokers() {
               "Has no effect in Weir: leaders push records to their followers. 1 or more."),
       Fixed("process.roles", "broker", Kind::kListOf,
             "Always broker: controllers run as separate processes."),
-      OfNodes(Ignored("replica.alter.log.dirs.io.max.bytes.per.second", "9223372036854775807", 0,
-                      "Has no effect in Weir: replicas cannot be moved between the data "
-                      "directories of a node. 0 or more.")),
+      OfNodes(Number("replica.alter.log.dirs.io.max.bytes.per.second", "9223372036854775807", 0,
+                     kMaxLong,
+                     "The bytes per second that a node may copy to move replicas between its data "
+                     "directories. 0 or more.")),
       {.key = "replica.selector.class",
        .default_value = kRackAware,
        .kind = Kind::kOneOf,

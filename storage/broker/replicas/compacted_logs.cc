@@ -18,7 +18,8 @@ void CompactedLogs::Follow(const PartitionId& id) {
   // Most topics are not compacted: what they ask for need not be read out of the image for that.
   const bool is_wanted =
       partition.state().log.compacted && partition.settled_log() && held->directory->works();
-  if (!is_wanted) return Release(id);
+  const bool is_moving = kept_.MoveOf(id) != nullptr;
+  if (!is_wanted || is_moving) return Release(id);
   compaction::Cleaner& cleaner = held->directory->cleaner();
   partition.CleanedTo(cleaner.CleanEnd(id).value_or(Offset(0)));
   compaction::CompactionConfig as = CompactionOf(kept_.ConfigOf(id.topic));

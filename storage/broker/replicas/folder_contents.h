@@ -19,6 +19,8 @@ struct ReplicaSize {
   uint64_t bytes = 0;
   // So many committed records it does not have yet, as far as it knows.
   int64_t lag = 0;
+  // A copy that will replace the replica in another directory. Its lag is behind that replica.
+  bool is_future = false;
   bool operator==(const ReplicaSize&) const = default;
 };
 

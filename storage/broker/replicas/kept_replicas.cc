@@ -33,6 +33,16 @@ const KeptReplica* KeptReplicas::Find(const PartitionId& id) const {
   return found == here_.end() ? nullptr : &found->second;
 }
 
+const ReplicaMove* KeptReplicas::MoveOf(const PartitionId& id) const {
+  const auto found = moves_.find(id);
+  return found == moves_.end() ? nullptr : &found->second;
+}
+
+void KeptReplicas::SetMove(const PartitionId& id, std::optional<ReplicaMove> move) {
+  moves_.erase(id);
+  if (move) moves_.emplace(id, *move);
+}
+
 partition::Partition& KeptReplicas::Add(const PartitionId& id, KeptReplica replica) {
   CHECK(!leaving_.contains(id)) << id;
   auto [added, is_new] = here_.emplace(id, std::move(replica));

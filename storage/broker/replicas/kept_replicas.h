@@ -23,6 +23,14 @@ struct KeptReplica {
   std::unique_ptr<partition::Partition> partition;
 };
 
+// A replica is being copied to another data directory. Meanwhile it is not compacted, because the
+// copy could miss a tombstone, and it is not opened in that directory.
+struct ReplicaMove {
+  Directory* target = nullptr;
+  // It neither leads nor follows, so its log does not grow.
+  bool is_paused = false;
+};
+
 class KeptReplicas {
  public:
   using ById = std::map<PartitionId, KeptReplica>;
@@ -50,6 +58,10 @@ class KeptReplicas {
   // Null where it is not here.
   const KeptReplica* Find(const PartitionId& id) const;
 
+  // Null unless it is being moved.
+  const ReplicaMove* MoveOf(const PartitionId& id) const;
+  void SetMove(const PartitionId& id, std::optional<ReplicaMove> move);
+
   partition::Partition& Add(const PartitionId& id, KeptReplica replica);
   // From here on it is leaving, and is to be closed.
   partition::Partition& Leave(const PartitionId& id);
@@ -66,6 +78,7 @@ class KeptReplicas {
   std::optional<std::pair<TopicId, metadata::TopicConfig>> known_config_;
   ById here_;
   ById leaving_;
+  std::map<PartitionId, ReplicaMove> moves_;
 };
 
 }  // namespace weir::broker

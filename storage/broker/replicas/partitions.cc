@@ -26,6 +26,12 @@ constexpr Duration kUpkeepTurn = std::chrono::seconds(1);
 // While replicas are being opened, it is said so often how far that is.
 constexpr Duration kOpeningToldEvery = std::chrono::seconds(5);
 
+// Twice the reserve, because the files of deleted segments stay for file.delete.delay.ms.
+bool IsShortOfSpace(const Directory& directory) {
+  const std::optional<uint64_t> free = directory.free();
+  return directory.is_full() || (free && *free / 2 < directory.min_free());
+}
+
 }  // namespace
 
 Partitions::Partitions(host::Host host, const host::AgreedClock& clock, NodeId self,
@@ -61,6 +67,7 @@ void Partitions::UpkeepSome() {
   auto at = looked_after_ ? here.upper_bound(*looked_after_) : here.begin();
   for (size_t left = here.size() / kUpkeepTurns + 1; left > 0; --left) {
     if (at == here.end()) break;
+    if (IsShortOfSpace(*at->second.directory)) at->second.partition->DeleteUploaded();
     at->second.partition->Upkeep(clock_.AgreedNow());
     compacted_.Follow(at->first);
     looked_after_ = at->first;
@@ -159,12 +166,14 @@ void Partitions::Reconcile(const PartitionId& id, Offset known_high_watermark) {
   if (!home || kept_.leaving().contains(id) || folders_.MustWait(id, *home)) return;
   // Nothing begins where nothing can be kept.
   if (!held && !home->works()) return;
+  const ReplicaMove* move = kept_.MoveOf(id);
+  if (!held && move && move->target == home) return;
   partition::Partition& here = held ? *held->partition : Open(id, *home, known_high_watermark);
   const metadata::TopicConfig& config = kept_.ConfigOf(id.topic);
   partition::PartitionState state =
       StateOf(kept_.image(), *kept_.image().partitions.Find(id), config);
   state.local_directory = home->id();
-  state.is_tiered = config.tiering.is_enabled;
+  if (move && move->is_paused) state.assignment.leader = kNoNode;
   if (const metadata::RemoteLog* remote = kept_.image().remote_logs.Find(id)) {
     const auto& known = here.state().remote_log;
     state.remote_log =
@@ -200,11 +209,14 @@ void Partitions::Drop(const PartitionId& id) {
   throttled_.erase(id);
   compacted_.Release(id);
   kept_.Find(id)->directory->cleaner().Forget(id);
-  kept_.Leave(id).Close(lifetime_.Bind([this, id](Result<void> closed) {
+  const ReplicaMove* move = kept_.MoveOf(id);
+  const bool has_moved = move && move->is_paused && move->target == kept_.HomeOf(id);
+  const Offset shown = has_moved ? Find(id)->high_watermark() : Offset(0);
+  kept_.Leave(id).Close(lifetime_.Bind([this, id, shown](Result<void> closed) {
     if (!closed) LOG(WARNING) << "closing " << id << " to remove it: " << closed.error();
-    folders_.Remove(id, kept_.Closed(id), [this, id] {
+    folders_.Remove(id, kept_.Closed(id), [this, id, shown] {
       kept_.Gone(id);
-      Reconcile(id);
+      Reconcile(id, shown);
     });
   }));
 }
@@ -217,6 +229,12 @@ void Partitions::OpenAnew(const PartitionId& id) {
     // What was shown is shown again.
     Reconcile(id, high_watermark);
   }));
+}
+
+void Partitions::SetMove(const PartitionId& id, std::optional<ReplicaMove> move) {
+  kept_.SetMove(id, move);
+  if (move) compacted_.Release(id);
+  Reconcile(id);
 }
 
 Directory* Partitions::DirectoryOf(const PartitionId& id) const {

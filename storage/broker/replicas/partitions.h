@@ -77,6 +77,11 @@ class Partitions {
   // somebody else has it. Until then it refuses.
   void OpenAgain(const PartitionId& id) { failed_.Add(id); }
 
+  // Takes effect at once. Nothing: the move is over, and its target may be opened.
+  void SetMove(const PartitionId& id, std::optional<ReplicaMove> move);
+  ReplicaFolders& folders() { return folders_; }
+  const KeptReplicas& kept() const { return kept_; }
+
   // Whether a producer may append so much to it, by whose it is and the room that is left.
   Answer<void> AdmitAppend(const PartitionId& id, uint64_t bytes) const;
 

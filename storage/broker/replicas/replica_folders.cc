@@ -101,6 +101,7 @@ void ReplicaFolders::RemoveFolder(Directory& directory, const std::string& folde
 
 void ReplicaFolders::RemoveStrays(Directory& directory) {
   if (!directory.works()) return;
+  unlisted_.insert(&directory);
   auto left = std::make_shared<size_t>(1);
   auto forgotten = std::make_shared<std::set<std::string>>();
   auto dropped = [this, left, forgotten, &directory] {
@@ -123,6 +124,7 @@ void ReplicaFolders::RemoveStrays(Directory& directory) {
 void ReplicaFolders::RemoveStrayFolders(Directory& directory,
                                         const std::set<std::string>& forgotten) {
   auto listed = [this, &directory, forgotten](Result<std::vector<std::string>> names) {
+    unlisted_.erase(&directory);
     const std::set<std::string> expected = ExpectedIn(directory);
     const std::set<std::string> last_copies = PossiblyLastCopies();
     std::set<std::string> settled = forgotten;
@@ -196,6 +198,11 @@ void ReplicaFolders::SetAside(Directory& directory, const std::string& name) {
 void ReplicaFolders::StrayGone(const Directory& directory, const std::string& path) {
   strays_.erase({&directory, path});
   if (!waiting_.empty()) came_free_(std::exchange(waiting_, {}));
+}
+
+bool ReplicaFolders::IsRemovingStrays(const Directory& directory) const {
+  const auto stray = strays_.lower_bound({&directory, ""});
+  return unlisted_.contains(&directory) || (stray != strays_.end() && stray->first == &directory);
 }
 
 bool ReplicaFolders::MustWait(const PartitionId& id, const Directory& directory) {

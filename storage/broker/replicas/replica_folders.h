@@ -38,6 +38,11 @@ class ReplicaFolders {
   // Whether the replica must wait until a stray is gone that lies where it is to lie.
   bool MustWait(const PartitionId& id, const Directory& directory);
   bool has_waiting() const { return !waiting_.empty(); }
+  // RemoveStrays is not done, and would take a new folder for a stray.
+  bool IsRemovingStrays(const Directory& directory) const;
+
+  // Any folder next to those of the replicas. `gone` hears when nothing has its name any more.
+  void RemoveFolder(Directory& directory, const std::string& folder, Callback<void()> gone);
 
  private:
   void RemoveStrayFolders(Directory& directory, const std::set<std::string>& forgotten);
@@ -45,7 +50,6 @@ class ReplicaFolders {
   std::set<std::string> PossiblyLastCopies() const;
   void SetAside(Directory& directory, const std::string& name);
   void StrayGone(const Directory& directory, const std::string& path);
-  void RemoveFolder(Directory& directory, const std::string& folder, Callback<void()> gone);
 
   host::Host host_;
   const KeptReplicas& kept_;
@@ -53,6 +57,8 @@ class ReplicaFolders {
   // Folders of no replica, which are being removed; and replicas that wait for that.
   std::set<std::pair<const Directory*, std::string>> strays_;
   std::set<PartitionId> waiting_;
+  // Directories whose strays are not known yet.
+  std::set<const Directory*> unlisted_;
   Lifetime lifetime_;
 };
 

@@ -82,6 +82,8 @@ struct Broker {
   std::shared_ptr<TelemetryClients> telemetry_clients = {};
   // How many shards share the node's limits.
   size_t shard_count = 1;
+  // Begins to move this node's replica to one of its directories, or cancels its move.
+  std::function<void(PartitionId, DirectoryId, Callback<void(Answer<void>)>)> move_replica = {};
 };
 
 // Asks the controllers through `send(request, reply)`. Where the answer tells of which metadata it

@@ -50,7 +50,8 @@ DescribeLogDirsResponse::LogDir Describe(const broker::FolderContents& folder,
     described.topics.back().partitions.push_back(
         {.partition_index = replica.id.index.value(),
          .partition_size = static_cast<int64_t>(replica.bytes),
-         .offset_lag = replica.lag});
+         .offset_lag = replica.lag,
+         .is_future_key = replica.is_future});
   }
   return described;
 }
