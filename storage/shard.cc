@@ -37,6 +37,7 @@
 #include "storage/share/share_router.h"
 #include "storage/statistics/statistics_service.h"
 #include "storage/tier/backup/group_backup_service.h"
+#include "storage/tier/restore/restore_service.h"
 #include "storage/tier/status/shard_monitor.h"
 
 namespace weir::storage {
@@ -381,6 +382,10 @@ host::Methods Shard::ClientMethods(host::Methods of_node) {
                                            &security_->quotas,
                                            std::bind_front(&Shard::AskControllers, this)}));
   methods.merge(queues_->ClientMethods());
+  methods.merge(
+      tier::RestoreMethods({host_, &catalog_, &coordinators_->peers(), &internal_topics_,
+                            std::bind_front(&Shard::AskControllers, this),
+                            security_->access.is_enforcing(), node_.security.audit_topic}));
   if (node_.security.audit_sink != nullptr) {
     methods = access::WithChangeAudit(std::move(methods), security_->audit);
   }

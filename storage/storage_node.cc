@@ -375,6 +375,10 @@ void StorageNode::OnOutdated(const DirectoryId& id) {
 
 void StorageNode::OnImage(const metadata::Image& before, const metadata::Image& after) {
   if (disks_.folders().cluster.is_nil()) JoinCluster(after.cluster_id);
+  // Restored partitions know producers with the ids that this cluster gave out before.
+  if (before.bucket.is_restoring || before.bucket.restore_count != after.bucket.restore_count) {
+    producer_ids_.Granted(ProducerId(0), ProducerId(0));
+  }
   const metadata::ProducerIds& granted = after.producer_ids;
   if (granted != before.producer_ids && granted.node == config_.id &&
       granted.node_epoch == session_->epoch()) {

@@ -88,20 +88,11 @@ Answer<void> RequireBuckets(const Image& image, std::string_view what) {
 
 Answer<void> RequireRestorable(const Image& image) {
   if (auto allowed = RequireTieringLevel(image, "a restore"); !allowed) return allowed;
-  const std::string advice =
-      ": restore into a new cluster, whose controllers and nodes have empty data directories";
-  for (const auto& [name, id] : image.topic_ids) {
-    if (IsInternalTopic(name)) continue;
-    return Refuse(ErrorCode::kPolicyViolation,
-                  "this cluster already has topics, such as '" + name + "'" + advice);
-  }
-  if (!image.bucket.origin.is_nil()) {
-    return Refuse(ErrorCode::kPolicyViolation,
-                  "this cluster already owns its prefix of the bucket, so the lost cluster's "
-                  "backups are elsewhere; check --bucket" +
-                      advice);
-  }
-  return RequireBuckets(image, "a restore");
+  if (image.bucket.origin.is_nil()) return RequireBuckets(image, "a restore");
+  return Refuse(
+      ErrorCode::kPolicyViolation,
+      "this cluster already owns its prefix of the bucket, so no lost cluster's backup is "
+      "there: restore into a new cluster with the lost cluster's --bucket");
 }
 
 int32_t TargetReplicationFactor(const Partition& partition) {

@@ -24,7 +24,7 @@ Answer<void> RequireTieringLevel(const Image& image, std::string_view what);
 // Refuses with INVALID_CONFIG unless there is a node that is not fenced, and each such node has a
 // bucket.
 Answer<void> RequireBuckets(const Image& image, std::string_view what);
-// Refuses unless a restore may begin: the cluster has buckets, no claim, and only internal topics.
+// Refuses unless a restore may begin as far as the bucket goes: the nodes have one, and no claim.
 Answer<void> RequireRestorable(const Image& image);
 // The replication factor that the partition has once a reassignment is complete.
 int32_t TargetReplicationFactor(const Partition& partition);

@@ -27,13 +27,13 @@ struct Shape {
 
 Answer<void> CheckName(const metadata::Image& tip, const std::string& name) {
   if (auto valid = metadata::ValidateTopicName(name); !valid) return valid;
+  if (tip.TopicNamed(name)) {
+    return Refuse(ErrorCode::kTopicAlreadyExists, "topic '" + name + "' exists already");
+  }
   if (tip.bucket.is_restoring && !metadata::IsInternalTopic(name)) {
     return Refuse(ErrorCode::kPolicyViolation,
                   "the cluster is being restored: wait for weir cluster restore to finish, or run "
                   "it again if it was interrupted");
-  }
-  if (tip.TopicNamed(name)) {
-    return Refuse(ErrorCode::kTopicAlreadyExists, "topic '" + name + "' exists already");
   }
   std::string other = metadata::CollidingTopic(tip, name);
   if (!other.empty()) {

@@ -124,6 +124,7 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.admin.v1.Cluster/TransferLeadership", kAlterCluster},
     {"/weir.admin.v1.Cluster/InspectLog", kAlterCluster},
     {"/weir.admin.v1.Cluster/InspectSnapshot", kAlterCluster},
+    {"/weir.admin.v1.Restores/RestoreCluster", kAlterCluster},
     {"/weir.admin.v1.Nodes/ListNodes", kDescribeCluster},
     {"/weir.admin.v1.Nodes/GetNode", kDescribeCluster},
     {"/weir.admin.v1.Nodes/DrainNode", kAlterCluster},

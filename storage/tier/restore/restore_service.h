@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// The service weir.admin.v1.Restores, at a shard's client port. One strand.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "common/host/host.h"
+
+namespace weir::broker {
+class Catalog;
+}  // namespace weir::broker
+
+namespace weir::coordinator {
+class InternalTopics;
+class Peers;
+}  // namespace weir::coordinator
+
+namespace weir::tier {
+
+// Whatever it refers to outlives the methods.
+struct RestoreDependencies {
+  host::Host host;
+  broker::Catalog* catalog = nullptr;
+  coordinator::Peers* peers = nullptr;
+  coordinator::InternalTopics* internal_topics = nullptr;
+  std::function<void(std::string method, Bytes request, host::Reply)> call_controller;
+  bool enforces_acls = false;
+  std::string audit_topic;
+};
+
+host::Methods RestoreMethods(RestoreDependencies dependencies);
+
+}  // namespace weir::tier
