@@ -174,6 +174,7 @@ void AddClusterCommands(CLI::App& app, Invocation& invocation) {
   AddListenersCommand(noun, invocation);
   AddConfigCommands(*noun, invocation);
   AddUpgradeCommand(noun, invocation);
+  AddRestoreCommand(noun, invocation);
 
   auto controllers = std::make_shared<std::string>();
   CLI::App* init = noun->add_subcommand("init", "Bootstrap a new cluster from empty controllers");

@@ -12,6 +12,7 @@ void AddFeatureCommands(CLI::App& app, Invocation& invocation);
 void AddProfileCommands(CLI::App& app, Invocation& invocation);
 void AddConfigureCommand(CLI::App* topic_noun, Invocation& invocation);
 void AddUpgradeCommand(CLI::App* cluster_noun, Invocation& invocation);
+void AddRestoreCommand(CLI::App* cluster_noun, Invocation& invocation);
 void AddListenersCommand(CLI::App* cluster_noun, Invocation& invocation);
 
 }  // namespace weir::cli

@@ -63,7 +63,8 @@ host::Task<client::Outcome<raft::DescribeResponse>> DescribeController(
 }
 
 host::Task<int> InitCluster(host::Host unrouted, std::vector<std::string> controllers,
-                            Common common, int wait_seconds, std::vector<std::string> seeds) {
+                            Common common, int wait_seconds, std::vector<std::string> seeds,
+                            bool is_quiet) {
   whereabouts::SeededNetwork network(unrouted, controllers, std::move(seeds));
   const host::Host host = network.routed_host();
   const auto timeout = std::chrono::seconds(common.timeout_seconds);
@@ -102,7 +103,7 @@ host::Task<int> InitCluster(host::Host unrouted, std::vector<std::string> contro
                {"status", plan->found.empty() ? "already founded"
                           : plan->completes   ? "completed"
                                               : "founded"}};
-  PrintObject(common, done);
+  if (!is_quiet) PrintObject(common, done);
   co_return kOk;
 }
 

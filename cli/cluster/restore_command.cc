@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+// `weir cluster restore`.
+#include <chrono>
+#include <iostream>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "cli/cluster/commands.h"
+#include "cli/cluster/founding_call.h"
+#include "cli/words/moment.h"
+#include "cli/words/quantity.h"
+#include "proto/admin/restore.pb.h"
+
+namespace weir::cli {
+namespace {
+
+using RestoreReport = weir::admin::v1::RestoreClusterResponse;
+
+// A restore of the largest cluster creates 200,000 partitions within one call.
+constexpr Duration kRestoreCallTimeout = std::chrono::minutes(30);
+
+struct RestoreOptions {
+  std::string controllers;
+  int nodes = 1;
+};
+
+Json RestoreSummary(const RestoreReport& report) {
+  return {{"bucket", report.location()},
+          {"source_cluster_id", IdText(report.source_cluster_id())},
+          {"backed_up_at", FormatMoment({report.backed_up_at_ms()})},
+          {"topic_count", report.topics_size()},
+          {"group_count", report.group_count()},
+          {"user_count", report.user_count()},
+          {"acl_count", report.acl_count()},
+          {"route_count", report.route_count()}};
+}
+
+Json CompleteUntil(const RestoreReport::Partition& partition, const Json& unknown) {
+  if (partition.complete_until_ms() == 0) return unknown;
+  return FormatMoment({partition.complete_until_ms()});
+}
+
+Json RestoreAsJson(const RestoreReport& report, const std::string& status) {
+  Json out = {{"status", status}};
+  out.update(RestoreSummary(report));
+  out["warnings"] = ListOf(report.warnings());
+  out["topics"] = Json::array();
+  for (const RestoreReport::Topic& topic : report.topics()) {
+    Json partitions = Json::array();
+    for (const RestoreReport::Partition& partition : topic.partitions()) {
+      partitions.push_back({{"partition", partition.partition()},
+                            {"start_offset", partition.start_offset()},
+                            {"end_offset", partition.end_offset()},
+                            {"bytes", partition.bytes()},
+                            {"complete_until", CompleteUntil(partition, nullptr)}});
+    }
+    out["topics"].push_back({{"topic", topic.topic()},
+                             {"tiered", topic.tiered()},
+                             {"partition_count", topic.partition_count()},
+                             {"replication_factor", topic.replication_factor()},
+                             {"original_replication_factor", topic.original_replication_factor()},
+                             {"partitions", std::move(partitions)}});
+  }
+  return out;
+}
+
+void PrintRestoreSection(const Common& common, const std::string& heading, const Listing& listing) {
+  if (listing.size() == 0) return;
+  std::cout << '\n';
+  PrintHeading(heading);
+  Print(common, listing);
+}
+
+void PrintRestore(const Common& common, const RestoreReport& report) {
+  Listing restored({"topic", "partition", "start_offset", "end_offset", "size", "complete_until"});
+  Listing empty({"topic", "partitions"});
+  Listing lowered({"topic", "was", "becomes"});
+  for (const RestoreReport::Topic& topic : report.topics()) {
+    for (const RestoreReport::Partition& partition : topic.partitions()) {
+      restored.Add({topic.topic(), partition.partition(), partition.start_offset(),
+                    partition.end_offset(), FormatBytes(partition.bytes()),
+                    CompleteUntil(partition, "unknown")});
+    }
+    if (!topic.tiered()) empty.Add({topic.topic(), topic.partition_count()});
+    if (topic.replication_factor() < topic.original_replication_factor()) {
+      lowered.Add({topic.topic(), topic.original_replication_factor(), topic.replication_factor()});
+    }
+  }
+  PrintObject(common, RestoreSummary(report));
+  PrintRestoreSection(common, "RECORDS IN THE BUCKET", restored);
+  PrintRestoreSection(common, "TOPICS THAT COME BACK EMPTY, BECAUSE THEY WERE NOT TIERED", empty);
+  PrintRestoreSection(common, "LOWERED REPLICATION FACTORS, BECAUSE THERE ARE TOO FEW NODES",
+                      lowered);
+  for (const std::string& warning : report.warnings()) {
+    std::cout << '\n'
+              << Terminal::Output().Painted(Colour::kYellow, "Warning: ") << warning << '\n';
+  }
+  std::cout << std::flush;
+}
+
+host::Task<int> AwaitActiveNodes(Cluster& cluster, Common common, int count) {
+  const Instant deadline = cluster.host.clock.Now() + std::chrono::seconds(common.timeout_seconds);
+  while (true) {
+    const auto state = co_await Ask<weir::admin::v1::GetClusterResponse>(
+        cluster, "Cluster/GetCluster", weir::admin::v1::GetClusterRequest());
+    if (!state) co_return Complain(state.error());
+    if (state->active_node_count() >= count) co_return kOk;
+    if (cluster.host.clock.Now() >= deadline) {
+      co_return Complain("only " + std::to_string(state->active_node_count()) + " of " +
+                         std::to_string(count) +
+                         " storage nodes are active: start the others, or lower --nodes");
+    }
+    co_await Pause(cluster.host, std::chrono::milliseconds(100));
+  }
+}
+
+host::Task<client::Outcome<RestoreReport>> CallRestore(Cluster& cluster, bool validate_only) {
+  client::Admin patient(cluster.host, cluster.routing, {kRestoreCallTimeout, kRestoreCallTimeout});
+  weir::admin::v1::RestoreClusterRequest request;
+  request.set_validate_only(validate_only);
+  co_return co_await host::Await<client::Outcome<RestoreReport>>([&](auto done) {
+    patient.Call<RestoreReport>("Restores/RestoreCluster", request, std::move(done));
+  });
+}
+
+int ReportAlreadyRestored(const Common& common) {
+  if (common.for_programs()) {
+    PrintObject(common, {{"status", "already restored"}});
+  } else {
+    std::cout << "This cluster is already restored, so nothing was changed.\n";
+  }
+  return kOk;
+}
+
+int ReportRestored(const Common& common, const RestoreReport& preview,
+                   const RestoreReport& restored) {
+  // A retry found that the first attempt had succeeded, but its response was lost.
+  const RestoreReport& report = restored.already_restored() ? preview : restored;
+  if (common.for_programs()) {
+    PrintObject(common, RestoreAsJson(report, "restored"));
+    return kOk;
+  }
+  if (report.backed_up_at_ms() != preview.backed_up_at_ms()) {
+    std::cout << "\nThe old cluster wrote a newer backup in the meantime, which was used:\n\n";
+    PrintRestore(common, report);
+  }
+  std::cout << "\nThe cluster is restored. Check it with 'weir cluster health', and start the "
+               "clients.\n";
+  return kOk;
+}
+
+host::Task<int> RestoreCluster(Cluster& cluster, Common common, int nodes) {
+  if (const int code = co_await AwaitActiveNodes(cluster, common, nodes); code != kOk) {
+    co_return code;
+  }
+  const auto preview = co_await CallRestore(cluster, true);
+  if (!preview) co_return Complain(preview.error());
+  if (preview->already_restored()) co_return ReportAlreadyRestored(common);
+  if (common.for_programs() && common.dry_run) {
+    PrintObject(common, RestoreAsJson(*preview, "possible"));
+  } else if (!common.for_programs()) {
+    PrintRestore(common, *preview);
+  }
+  if (common.dry_run) co_return kOk;
+  const int answer = Confirmed(
+      common, "a restore takes the bucket away from the old cluster for good",
+      "If the old cluster still runs, it can no longer upload. Restore from this backup?");
+  if (answer != kOk) co_return answer;
+  const auto restored = co_await CallRestore(cluster, false);
+  if (!restored) co_return Complain(restored.error());
+  co_return ReportRestored(common, *preview, *restored);
+}
+
+int InitBeforeRestore(const Common& common, const std::string& controllers) {
+  const auto endpoints = ParseEndpoints(controllers);
+  if (!endpoints) return Complain(endpoints.error().message, kUsage);
+  const auto credentials = ExplicitCredentials(common.profile, common.credentials);
+  if (!credentials) return Complain(credentials.error().message, kUsage);
+  return RunOnControllers(*credentials, [&](host::Host at) {
+    return InitCluster(at, *endpoints, common, 0, {}, /*is_quiet=*/true);
+  });
+}
+
+}  // namespace
+
+void AddRestoreCommand(CLI::App* cluster_noun, Invocation& invocation) {
+  auto options = std::make_shared<RestoreOptions>();
+  CLI::App* verb =
+      cluster_noun->add_subcommand("restore", "Restore a lost cluster from its bucket");
+  CLI::Option* nodes =
+      verb->add_option("--nodes", options->nodes, "Wait until this many storage nodes are active")
+          ->check(CLI::Range(1, 1000));
+  verb->add_option("--controllers", options->controllers,
+                   "Bootstrap these empty controllers first, also in a dry run: host:port,...")
+      ->needs(nodes);
+  verb->footer(
+      "Run it on a new, empty cluster whose storage nodes have the old cluster's --bucket flags.\n"
+      "It shows up to which time each partition is complete, and asks before it changes anything.\n"
+      "Safe to repeat: an interrupted restore is completed, and a finished one is left alone.\n"
+      "Examples:\n"
+      "  weir cluster restore --dry-run\n"
+      "  weir cluster restore --nodes 3\n"
+      "  weir cluster restore --controllers c1:9090,c2:9090,c3:9090 --nodes 3 --yes");
+  AddDryRun(verb, invocation, "Only show what would be restored");
+  AddYes(verb, invocation);
+  AddFormat(verb, invocation);
+  OnNamed(verb, invocation, [options](const Common& common) {
+    if (!options->controllers.empty()) {
+      if (const int code = InitBeforeRestore(common, options->controllers); code != kOk)
+        return code;
+    }
+    return RunOnCluster(
+        common, [&](Cluster& cluster) { return RestoreCluster(cluster, common, options->nodes); });
+  });
+}
+
+}  // namespace weir::cli
