@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The sections of the console. Each gets the rest of the URL's path.
+import { BucketPage } from "../pages/bucket/BucketPage";
 import { Groups } from "../pages/groups/Groups";
 import { Nodes } from "../pages/nodes/NodePage";
 import { Quorum } from "../pages/nodes/Quorum";
@@ -26,6 +27,7 @@ export const ROUTES: Route[] = [
   { id: "routes", label: "Routes", View: Routes },
   { id: "transactions", label: "Transactions", View: Transactions },
   { id: "nodes", label: "Nodes", View: Nodes },
+  { id: "bucket", label: "Tiered storage", View: BucketPage },
   { id: "quorum", label: "Quorum", View: Quorum },
   { id: "security", label: "Security", View: Security },
 ];

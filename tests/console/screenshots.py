@@ -50,6 +50,7 @@ VIEWS = {
     "nodes": ("nodes", ""),
     "rebalance": ("nodes", "Rebalance"),
     "node": ("nodes/1", ""),
+    "bucket": ("bucket", ""),
     "quorum": ("quorum", ""),
     "explain": (f"security/explain?{DENIED}", ""),
 } | {tab: (f"security/{tab}", "") for tab in ("users", "roles", "acls", "quotas", "audit")}

@@ -16,6 +16,9 @@ export function HealthBadge({ health }: { health: GetHealthResponse }): JSX.Elem
 function linkOf({ subject, reason }: Finding): [string, string] | undefined {
   const [kind, id, partition] = subject.split("/");
   if (reason.includes("transaction")) return ["Transactions", href(["transactions"])];
+  if (/bucket|upload|backup|sweep|restore|damaged_objects/.test(reason)) {
+    return ["Tiered storage", href(["bucket"])];
+  }
   if (kind === "nodes") return [`Node ${id}`, href(["nodes", id])];
   if (kind === "controllers") return ["Quorum", href(["quorum"])];
   // The subject of a missing topic has no page.

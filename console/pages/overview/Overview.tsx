@@ -69,9 +69,13 @@ function ContentStats({ topics }: { topics?: ListTopicStatisticsResponse }): JSX
         }
       />
       <Stat
-        label="Stored"
+        label={totals?.tiered ? "On disk" : "Stored"}
         value={totals ? bytes(totals.size_bytes) : NONE}
-        detail={totals && `${bytes(totals.replicated_size_bytes)} with replicas`}
+        detail={
+          totals?.tiered
+            ? `${bytes(totals.remote_size_bytes)} in the bucket`
+            : totals && `${bytes(totals.replicated_size_bytes)} with replicas`
+        }
       />
     </>
   );

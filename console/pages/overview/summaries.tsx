@@ -4,12 +4,13 @@ import type { ListTopicStatisticsResponse, Node, TopicStatistics } from "weir-ap
 
 import { useQuery } from "../../api/query";
 import type { Query } from "../../api/query";
-import { byteRate, bytes } from "../../text/format";
+import { byteRate } from "../../text/format";
 import { Card } from "../../ui/layout";
 import { href } from "../../ui/location";
 import { Empty, Loaded } from "../../ui/states";
 import { Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
+import { topicSize } from "../bucket/bucketParts";
 import { DiskUsage, NODE_AND_STATUS } from "../nodes/nodeStatus";
 
 export const SUMMARY_ROWS = 5;
@@ -47,7 +48,7 @@ const TOPIC_COLUMNS: Column<TopicStatistics>[] = [
   { title: "Topic", cell: ({ topic }) => <a href={href(["topics", topic])}>{topic}</a> },
   { title: "Produced", isNumeric: true, cell: (topic) => byteRate(topic.in_bytes_per_second) },
   { title: "Consumed", isNumeric: true, cell: (topic) => byteRate(topic.out_bytes_per_second) },
-  { title: "Size", isNumeric: true, cell: (topic) => bytes(topic.size_bytes) },
+  { title: "Size", isNumeric: true, cell: topicSize },
 ];
 
 export function BusiestTopics(props: { topics: Query<ListTopicStatisticsResponse> }): JSX.Element {

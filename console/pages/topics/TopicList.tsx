@@ -3,7 +3,7 @@ import type { TopicStatistics } from "weir-api";
 
 import { useQuery, useSteady } from "../../api/query";
 import { useSession } from "../../api/session";
-import { byteRate, bytes, count, plural } from "../../text/format";
+import { NONE, byteRate, bytes, count, plural } from "../../text/format";
 import { Checkbox, Search } from "../../ui/controls";
 import { Badge, Card, Page } from "../../ui/layout";
 import { href, setParameters, useParameter } from "../../ui/location";
@@ -23,6 +23,7 @@ export function TopicBadges({ topic }: { topic: TopicStatistics }): JSX.Element 
       )}
       {offline + underReplicated === 0 && <Badge tone="good">Healthy</Badge>}
       {topic.internal && <Badge>Internal</Badge>}
+      {topic.tiered && <Badge>Tiered</Badge>}
     </>
   );
 }
@@ -66,6 +67,18 @@ const COLUMNS: Column<TopicStatistics>[] = [
     cell: (topic) => <Rate value={topic.out_bytes_per_second} />,
   },
 ];
+
+// Where some topics are tiered, each size says where its bytes are.
+const TIERED_COLUMNS = COLUMNS.flatMap((column): Column<TopicStatistics>[] => {
+  if (column.sortBy !== "size_bytes") return [column];
+  const inBucket: Column<TopicStatistics> = {
+    title: "In bucket",
+    sortBy: "remote_size_bytes",
+    isNumeric: true,
+    cell: (topic) => (topic.tiered ? bytes(topic.remote_size_bytes) : NONE),
+  };
+  return [{ ...column, title: "On disk" }, inBucket];
+});
 
 function NoTopics({ search, total }: { search: string; total: number }): JSX.Element {
   if (total > 0) return <Empty title="This page is past the end of the list" />;
@@ -127,6 +140,7 @@ export function TopicList(): JSX.Element {
           totals.partition_count > 0 && (
             <span className="muted">
               {plural(totals.partition_count, "partition")} · {bytes(totals.size_bytes)}
+              {totals.tiered && ` on disk · ${bytes(totals.remote_size_bytes)} in the bucket`}
             </span>
           )
         }
@@ -136,7 +150,7 @@ export function TopicList(): JSX.Element {
             <>
               <Table
                 label="Topics"
-                columns={COLUMNS}
+                columns={totals?.tiered ? TIERED_COLUMNS : COLUMNS}
                 rows={topics}
                 rowKey={({ topic }) => topic}
                 defaultSort="name"

@@ -7,6 +7,7 @@ import { ActionButton } from "../../ui/actions";
 import { Page, Stat, Stats, Tabs } from "../../ui/layout";
 import { href, useParameter } from "../../ui/location";
 import { Loaded } from "../../ui/states";
+import { TopicTiering } from "../bucket/TopicTiering";
 import { TopicConsumers } from "../groups/TopicConsumers";
 import { RecordBrowser } from "../records/RecordBrowser";
 import { TrimButton } from "../records/TrimButton";
@@ -28,7 +29,11 @@ function KeyFigures({ topic, figures }: TopicProps): JSX.Element {
         label="Replication factor"
         value={figures?.replication_factor ?? topic.replication_factor}
       />
-      <Stat label="Size" value={figures ? bytes(figures.size_bytes) : NONE} />
+      <Stat
+        label={figures?.tiered ? "On disk" : "Size"}
+        value={figures ? bytes(figures.size_bytes) : NONE}
+        detail={figures?.tiered && `${bytes(figures.remote_size_bytes)} in the bucket`}
+      />
       <Stat label="Produced" value={figures ? byteRate(figures.in_bytes_per_second) : NONE} />
       <Stat label="Consumed" value={figures ? byteRate(figures.out_bytes_per_second) : NONE} />
       <Stat label="Created" value={timestamp(topic.created_at_ms).slice(0, 10)} />
@@ -38,6 +43,8 @@ function KeyFigures({ topic, figures }: TopicProps): JSX.Element {
 
 function TopicTabs({ topic, figures }: TopicProps): JSX.Element {
   const name = idOf(topic.name);
+  const requested = useParameter("tab");
+  const tiering = { id: "tiering", label: "Tiered storage", view: <TopicTiering topic={name} /> };
   const tabs = [
     {
       id: "records",
@@ -49,10 +56,10 @@ function TopicTabs({ topic, figures }: TopicProps): JSX.Element {
       label: "Partitions",
       view: <TopicPartitions topic={topic} figures={figures} />,
     },
+    ...(figures?.tiered || requested === tiering.id ? [tiering] : []),
     { id: "consumers", label: "Consumers", view: <TopicConsumers topic={name} /> },
     { id: "settings", label: "Settings", view: <TopicSettings topic={name} /> },
   ].map((tab) => ({ ...tab, href: href(["topics", name], { tab: tab.id }) }));
-  const requested = useParameter("tab");
   const current = tabs.find(({ id }) => id === requested) ?? tabs[0];
   return (
     <>

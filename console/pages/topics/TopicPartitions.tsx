@@ -42,7 +42,7 @@ function PartitionTable(props: PartitionsProps & { partitions: Partition[] }): J
     offsetColumn("Last stable", "last_stable_offset"),
     offsetColumn("End offset", "high_watermark"),
     {
-      title: "Size",
+      title: figures?.tiered ? "On disk" : "Size",
       isNumeric: true,
       cell: ({ partition }) => bytes(figures?.partitions[partition]?.size_bytes ?? -1),
     },

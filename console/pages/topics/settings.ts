@@ -4,12 +4,20 @@ import { bytes, duration } from "../../text/format";
 import { parseBytes, parseDuration } from "../../text/parse";
 
 export const INT64_MAX = "9223372036854775807";
-const RETENTION_LIMITS = ["retention.ms", "retention.bytes"];
+const RETENTION_LIMITS = [
+  "retention.ms",
+  "retention.bytes",
+  "local.retention.ms",
+  "local.retention.bytes",
+];
 
 const CHOICES: Record<string, string[]> = {
   "cleanup.policy": ["delete", "compact", "compact,delete"],
   "compression.type": ["producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"],
   "message.timestamp.type": ["CreateTime", "LogAppendTime"],
+  "remote.log.copy.disable": ["false", "true"],
+  "remote.log.delete.on.disable": ["false", "true"],
+  "remote.storage.enable": ["false", "true"],
   "unclean.leader.election.enable": ["false", "true"],
   "weir.durability": ["flush", "cache"],
 };
@@ -79,6 +87,9 @@ export function dataLoss(key: string, before: string, after: string): string | u
   }
   if (key === "unclean.leader.election.enable" && gains("true", before, after)) {
     return "A replica that is not in sync may become the leader, and the records it lacks are lost.";
+  }
+  if (key === "remote.storage.enable" && gains("false", before, after)) {
+    return "Records that are only in the bucket will be deleted.";
   }
   if (key === "weir.durability" && gains("cache", before, after)) {
     return "Acknowledged records can be lost if all replicas lose power at the same time.";

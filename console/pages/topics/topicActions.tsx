@@ -3,7 +3,7 @@ import { useState } from "react";
 import type { Topic } from "weir-api";
 
 import { call } from "../../api/client";
-import { NONE, bytes, count, idOf, plural } from "../../text/format";
+import { NONE, count, idOf, plural } from "../../text/format";
 import { parseCount } from "../../text/parse";
 import { operands, weir } from "../../text/shell";
 import { ActionDialog } from "../../ui/actions";
@@ -11,6 +11,7 @@ import { TextField } from "../../ui/controls";
 import { Details } from "../../ui/layout";
 import { href, navigate } from "../../ui/location";
 import { Notice } from "../../ui/states";
+import { topicSize } from "../bucket/bucketParts";
 
 interface TopicDialogProps {
   topic: Topic;
@@ -81,7 +82,7 @@ async function previewDeletion(topic: Topic, signal: AbortSignal): Promise<JSX.E
       <Details
         items={{
           Partitions: count(topic.partition_count),
-          Size: figures ? bytes(figures.size_bytes) : NONE,
+          Size: figures ? topicSize(figures) : NONE,
           "Consumer groups": consumers ? count(consumers.total_size) : NONE,
         }}
       />
