@@ -271,6 +271,43 @@ QUEUE = [
     ],
 ]
 
+UPLOADED = 'weir_remote_uploaded_bytes_total{topic!=""}'
+DOWNLOADED = 'weir_remote_downloaded_bytes_total{topic!=""}'
+
+BUCKET = [
+    [
+        stat("In the bucket", "sum(weir_remote_size_bytes)", "bytes"),
+        stat("Oldest record to upload", "max(weir_remote_upload_lag_seconds)", "s"),
+        stat("Last backup", "min(weir_remote_backup_age_seconds)", "s"),
+        yes_or_no("Owns its prefix", "min(weir_remote_bucket_owned)"),
+        trouble("Damaged objects", "max(weir_remote_damaged_objects)"),
+    ],
+    [
+        graph("Largest topics", "bytes", largest("topic", "weir_remote_size_bytes")),
+        graph("Waiting for upload", "bytes", largest("topic", "weir_remote_upload_lag_bytes")),
+        graph(
+            "Oldest record to upload",
+            "s",
+            {
+                "{{topic}}": "topk(10, max by (topic) (weir_remote_upload_lag_seconds))",
+                "loss window": "max(weir_remote_loss_window_seconds)",
+            },
+            "A quiet partition uploads after half of the loss window.",
+        ),
+    ],
+    [
+        graph("Uploaded", "Bps", largest("topic", rate(UPLOADED))),
+        graph("Downloaded", "Bps", largest("topic", rate(DOWNLOADED))),
+        graph("Cache lookups", "ops", by("result", rate("weir_remote_cache_lookups_total"))),
+    ],
+    [
+        graph("Requests", "reqps", by("operation", rate("weir_remote_requests_total"))),
+        graph("Failures", "reqps", by("operation", rate("weir_remote_request_failures_total"))),
+        graph("Latency, p99", "s", p99_by("operation", "weir_remote_request_seconds")),
+        graph("Memory", "bytes", by("purpose", "weir_remote_memory_bytes")),
+    ],
+]
+
 QUORUM = [
     [
         stat(
@@ -330,6 +367,7 @@ def files() -> dict[str, str]:
         dashboard("topic", TOPIC, topic="weir_log_size_bytes"),
         dashboard("group", GROUP, group="weir_group_members"),
         dashboard("queue", QUEUE, group="weir_queue_members"),
+        dashboard("bucket", BUCKET),
         dashboard("quorum", QUORUM),
     ]
     return {

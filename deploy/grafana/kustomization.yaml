@@ -7,6 +7,7 @@ configMapGenerator:
       disableNameSuffixHash: true
       labels: {grafana_dashboard: "1"}
     files:
+      - weir-bucket.json=bucket.json
       - weir-group.json=group.json
       - weir-node.json=node.json
       - weir-overview.json=overview.json

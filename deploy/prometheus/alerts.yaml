@@ -175,6 +175,44 @@ groups:
           summary: "Compaction keeps failing on {{ $labels.instance }}."
           runbook: docs/operations/alerts.md#weircompactionfailing
 
+  - name: weir-tiered-storage
+    rules:
+      - alert: WeirBucketRequestsFailing
+        expr: sum by (namespace, instance, operation) (increase(weir_remote_request_failures_total[5m])) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Requests of {{ $labels.instance }} to the bucket keep failing: {{ $labels.operation }}."
+          runbook: docs/operations/alerts.md#weirbucketrequestsfailing
+
+      - alert: WeirUploadsOverdue
+        expr: |-
+          max by (namespace, topic) (weir_remote_upload_lag_seconds)
+            / on (namespace) group_left max by (namespace) (weir_remote_loss_window_seconds) > 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Records of {{ $labels.topic }} have waited for their upload for longer than the loss window."
+          runbook: docs/operations/alerts.md#weiruploadsoverdue
+
+      - alert: WeirBackupOverdue
+        expr: |-
+          min by (namespace) (weir_remote_backup_age_seconds)
+            / max by (namespace) (weir_remote_loss_window_seconds) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The newest backup in the bucket is older than the loss window."
+          runbook: docs/operations/alerts.md#weirbackupoverdue
+
+      - alert: WeirObjectsDamaged
+        expr: max by (namespace) (weir_remote_damaged_objects) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "At least {{ $value }} objects in the bucket are missing or corrupt."
+          runbook: docs/operations/alerts.md#weirobjectsdamaged
+
   - name: weir-clients
     rules:
       - alert: WeirProducersRefused

@@ -392,6 +392,54 @@ tests:
         eval_time: 22m
         exp_samples: [{labels: '{reason="rejected", route="triage", severity="warning"}', value: 1}]
 
+  # A single failure does not raise it.
+  - name: WeirBucketRequestsFailing
+    interval: 1m
+    input_series:
+      - {series: 'weir_remote_request_failures_total{instance="n1", operation="put", topic="a"}', values: 0 1x19 2+1x20}
+    alert_rule_test:
+      - {alertname: WeirBucketRequestsFailing, eval_time: 25m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirBucketRequestsFailing", alertstate="firing"})
+        eval_time: 33m
+        exp_samples: [{labels: '{instance="n1", operation="put", severity="warning"}', value: 1}]
+
+  - name: WeirUploadsOverdue
+    interval: 1m
+    input_series:
+      - {series: 'weir_remote_loss_window_seconds{instance="n1"}', values: 600x40}
+      - {series: 'weir_remote_upload_lag_seconds{instance="n1", topic="a"}', values: 0+60x40}
+      - {series: 'weir_remote_upload_lag_seconds{instance="n1", topic="b"}', values: 300x40}
+    alert_rule_test:
+      - {alertname: WeirUploadsOverdue, eval_time: 10m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirUploadsOverdue", alertstate="firing"})
+        eval_time: 14m
+        exp_samples: [{labels: '{severity="warning", topic="a"}', value: 1}]
+
+  - name: WeirBackupOverdue
+    interval: 1m
+    input_series:
+      - {series: 'weir_remote_loss_window_seconds{instance="n1"}', values: 600x40}
+      - {series: 'weir_remote_backup_age_seconds{instance="n1"}', values: 0+60x40}
+    alert_rule_test:
+      - {alertname: WeirBackupOverdue, eval_time: 14m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirBackupOverdue", alertstate="firing"})
+        eval_time: 17m
+        exp_samples: [{labels: '{severity="warning"}', value: 1}]
+
+  - name: WeirObjectsDamaged
+    interval: 1m
+    input_series:
+      - {series: 'weir_remote_damaged_objects{instance="n1"}', values: 0x10 2x10}
+    alert_rule_test:
+      - {alertname: WeirObjectsDamaged, eval_time: 10m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirObjectsDamaged", alertstate="firing"})
+        eval_time: 13m
+        exp_samples: [{labels: '{severity="critical"}', value: 1}]
+
   - name: WeirAuditEventsDropped
     interval: 1m
     input_series:

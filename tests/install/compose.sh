@@ -51,7 +51,7 @@ done
 prints '^127\.0\.0\.1:9295$' docker compose port node-1 9295
 eventually answers 'localhost:9090/api/v1/query?query=sum(up)' '.data.result[0].value[1] == "6"'
 answers localhost:9090/api/v1/rules '.data.groups | length > 0'
-[ $# -eq 1 ] || eventually answers 'localhost:3000/api/search?type=dash-db' 'length == 5'
+[ $# -eq 1 ] || eventually answers 'localhost:3000/api/search?type=dash-db' 'length == 7'
 follow Stop
 docker compose up --detach --wait
 prints '^hello$' timeout 60 kcat -C -e -b localhost:9092 -t greetings

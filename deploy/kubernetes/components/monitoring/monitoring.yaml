@@ -198,6 +198,47 @@ spec:
       for: 30m
       labels:
         severity: warning
+  - name: weir-tiered-storage
+    rules:
+    - alert: WeirBucketRequestsFailing
+      annotations:
+        runbook: docs/operations/alerts.md#weirbucketrequestsfailing
+        summary: 'Requests of {{ $labels.instance }} to the bucket keep failing: {{
+          $labels.operation }}.'
+      expr: sum by (namespace, instance, operation) (increase(weir_remote_request_failures_total[5m]))
+        > 0
+      for: 10m
+      labels:
+        severity: warning
+    - alert: WeirUploadsOverdue
+      annotations:
+        runbook: docs/operations/alerts.md#weiruploadsoverdue
+        summary: Records of {{ $labels.topic }} have waited for their upload for longer
+          than the loss window.
+      expr: |-
+        max by (namespace, topic) (weir_remote_upload_lag_seconds)
+          / on (namespace) group_left max by (namespace) (weir_remote_loss_window_seconds) > 1
+      for: 2m
+      labels:
+        severity: warning
+    - alert: WeirBackupOverdue
+      annotations:
+        runbook: docs/operations/alerts.md#weirbackupoverdue
+        summary: The newest backup in the bucket is older than the loss window.
+      expr: |-
+        min by (namespace) (weir_remote_backup_age_seconds)
+          / max by (namespace) (weir_remote_loss_window_seconds) > 1
+      for: 5m
+      labels:
+        severity: warning
+    - alert: WeirObjectsDamaged
+      annotations:
+        runbook: docs/operations/alerts.md#weirobjectsdamaged
+        summary: At least {{ $value }} objects in the bucket are missing or corrupt.
+      expr: max by (namespace) (weir_remote_damaged_objects) > 0
+      for: 1m
+      labels:
+        severity: critical
   - name: weir-clients
     rules:
     - alert: WeirProducersRefused
