@@ -81,6 +81,24 @@ console:
     # A Secret with the key client-secret. Empty: a public client.
     clientSecretName: ""
 
+# The S3-compatible bucket of tiered storage. Each topic turns it on with remote.storage.enable.
+tieredStorage:
+  # s3://NAME/PREFIX, with a prefix that no other cluster uses. Empty: no tiered storage.
+  bucket: ""
+  # For a store other than AWS: https://minio.example.com:9000.
+  endpoint: ""
+  region: ""
+  # path or virtual-host. Empty: path with an endpoint, and virtual-host without one.
+  addressing: ""
+  # secret, web-identity, container or instance.
+  credentials: secret
+  # With secret: a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  secretName: weir-bucket
+  # A Secret with the key ca.crt, if a private authority signed the endpoint's certificate.
+  caSecretName: ""
+  # For the ServiceAccount weir-nodes: {eks.amazonaws.com/role-arn: ARN}.
+  serviceAccountAnnotations: {}
+
 # A listener for Kafka's clients outside of Kubernetes. Without security, it is open to anyone.
 outside:
   # None, NodePort or LoadBalancer.

@@ -58,7 +58,9 @@ def objects(*command: str) -> dict[str, Any]:
     return {f"{each['kind']}/{each['metadata']['name']}": each for each in found}
 
 
-def kustomized(base: str, *components: str, namespace: str = "there") -> dict[str, Any]:
+def kustomized(
+    base: str, *components: str, namespace: str = "there", **more: Any
+) -> dict[str, Any]:
     with tempfile.TemporaryDirectory() as folder:
         top = os.path.relpath(DEPLOY / "kubernetes", folder)
         overlay = {
@@ -66,8 +68,18 @@ def kustomized(base: str, *components: str, namespace: str = "there") -> dict[st
             "resources": [f"{top}/{base}"],
             "components": [f"{top}/components/{name}" for name in components],
         }
-        Path(folder, "kustomization.yaml").write_text(json.dumps(overlay))
+        Path(folder, "kustomization.yaml").write_text(json.dumps(overlay | more))
         return objects("kubectl", "kustomize", folder)
+
+
+def node_pod(made: dict[str, Any]) -> Any:
+    return made["StatefulSet/weir-nodes"]["spec"]["template"]["spec"]
+
+
+def bucket_example(readme: str, marker: str) -> Any:
+    blocks = re.findall(r"```yaml\n(.*?)```", (DEPLOY / readme).read_text(), re.DOTALL)
+    (block,) = [each for each in blocks if "s3://" in each and marker in each]
+    return yaml.safe_load(block)
 
 
 class Manifests(unittest.TestCase):
@@ -172,6 +184,51 @@ class Manifests(unittest.TestCase):
             [{"ports": [{"port": 9295}], "from": peers}],
         )
 
+    def test_a_bucket_takes_its_keys_from_a_secret_or_from_a_role(self) -> None:
+        def chart(marker: str, *more: str) -> tuple[dict[str, Any], dict[str, str]]:
+            values = json.dumps(bucket_example("helm/README.md", marker)["tieredStorage"])
+            made = objects(*HELM, "--set-json", f"tieredStorage={values}", *more)
+            variables = node_pod(made)["containers"][0]["env"]
+            return made, {
+                each["name"]: each["value"] for each in variables if "BUCKET" in each["name"]
+            }
+
+        made, variables = chart("minio", "--set=tieredStorage.caSecretName=ca,racks.enabled=true")
+        self.assertEqual(
+            variables,
+            {
+                "WEIR_BUCKET": "s3://events/production",
+                "WEIR_BUCKET_CA": "/etc/weir/bucket-ca/ca.crt",
+                "WEIR_BUCKET_CREDENTIALS": "file:/etc/weir/bucket",
+                "WEIR_BUCKET_ENDPOINT": "https://minio.example.com:9000",
+            },
+        )
+        pod = node_pod(made)
+        paths = {each["name"]: each["mountPath"] for each in pod["containers"][0]["volumeMounts"]}
+        secrets = [each for each in pod["volumes"] if "secret" in each]
+        self.assertEqual(
+            {paths[each["name"]]: each["secret"]["secretName"] for each in secrets},
+            {"/etc/weir/bucket": "weir-bucket", "/etc/weir/bucket-ca": "ca"},
+        )
+
+        made, variables = chart("web-identity")
+        self.assertEqual(variables["WEIR_BUCKET_CREDENTIALS"], "web-identity")
+        self.assertNotIn("volumes", node_pod(made))
+        account = made[f"ServiceAccount/{node_pod(made)['serviceAccountName']}"]
+        self.assertIn("eks.amazonaws.com/role-arn", account["metadata"]["annotations"])
+
+    def test_the_component_for_a_bucket_reads_the_generated_config_map(self) -> None:
+        generator = bucket_example("kubernetes/README.md", "literals")["configMapGenerator"]
+        made = kustomized(
+            "base", "tiered-storage", "racks", "security", configMapGenerator=generator
+        )
+        pod = node_pod(made)
+        (source,) = pod["containers"][0]["envFrom"]
+        settings = made[f"ConfigMap/{source['configMapRef']['name']}"]["data"]
+        mounted = [f"file:{each['mountPath']}" for each in pod["containers"][0]["volumeMounts"]]
+        self.assertIn(settings["WEIR_BUCKET_CREDENTIALS"], mounted)
+        self.assertLessEqual({"bucket", "tls"}, {each["name"] for each in pod["volumes"]})
+
     def test_bad_values_are_refused(self) -> None:
         for value, words in {
             "controllers.replicas=2": "1, 3, 5, 7",
@@ -181,6 +238,8 @@ class Manifests(unittest.TestCase):
             "console.url=weir.example.com": "https",
             "console.readonly=true": "readonly.* not allowed",
             "security.auditTopic=a b": "pattern",
+            "tieredStorage.bucket=events": "s3://",
+            "tieredStorage.credentials=irsa": "web-identity",
             "outside.type=Ingress": "NodePort",
             "nodes.volume.size=10GB": "pattern",
         }.items():

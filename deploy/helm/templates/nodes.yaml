@@ -5,6 +5,8 @@
 {{- $console := .Values.console | default dict }}
 {{- $oidcSecret := and $console.enabled (dig "oidc" "clientSecretName" "" $console) }}
 {{- $name := include "weir.nodeName" . }}
+{{- $tiering := .Values.tieredStorage | default dict }}
+{{- $bucketSecrets := include "weir.bucketSecrets" $tiering | fromJson }}
 {{- $inside := include "weir.insideListeners" (list $ "$(POD_IP)" $name) }}
 {{- include "weir.checkSecurityStep" (list $ "weir-nodes") -}}
 # Each storage node has a name of its own, ready or not.
@@ -31,6 +33,9 @@ kind: ServiceAccount
 metadata:
   name: weir-nodes
   labels: {{- include "weir.labels" "storage" | nindent 4 }}
+  {{- with $tiering.serviceAccountAnnotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 automountServiceAccountToken: false
 ---
 apiVersion: apps/v1
@@ -51,6 +56,9 @@ metadata:
 spec:
   serviceName: weir-nodes
   {{- include "weir.set" (list $ "storage" .Values.nodes) | nindent 2 }}
+      {{- if or $locates $tiering.bucket }}
+      serviceAccountName: weir-nodes
+      {{- end }}
       containers:
         - name: storage
           {{- include "weir.container" (list $ "weir-storage") | nindent 10 }}
@@ -58,6 +66,9 @@ spec:
             {{- include "weir.variables" (list $ 9294) | nindent 12 }}
             {{- if $console.enabled }}
             {{- include "weir.consoleVariables" . | nindent 12 }}
+            {{- end }}
+            {{- if $tiering.bucket }}
+            {{- include "weir.bucketVariables" $tiering | nindent 12 }}
             {{- end }}
             {{- if $locates }}
             - {name: WEIR_CONFIG, value: /run/weir/location.conf}
@@ -119,9 +130,11 @@ spec:
             {{- if $oidcSecret }}
             {{- include "weir.secretMount" "oidc" | nindent 12 }}
             {{- end }}
+            {{- range $volume, $_ := $bucketSecrets }}
+            {{- include "weir.secretMount" $volume | nindent 12 }}
+            {{- end }}
       {{- if $locates }}
             - {name: location, mountPath: /run/weir, readOnly: true}
-      serviceAccountName: weir-nodes
       initContainers:
         - name: locate
           {{- include "weir.container" (list $ "weir-storage") | nindent 10 }}
@@ -150,8 +163,11 @@ spec:
             - {name: location, mountPath: /run/weir}
             - {name: account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
       {{- end }}
-      {{- if or $locates $tls }}
+      {{- if or $locates $tls $bucketSecrets }}
       volumes:
+      {{- end }}
+      {{- range $volume, $secret := $bucketSecrets }}
+        {{- include "weir.secretVolume" (list $volume $secret) | nindent 8 }}
       {{- end }}
       {{- if $tls }}
         {{- include "weir.secretVolume" (list "tls" "weir-tls-node") | nindent 8 }}
