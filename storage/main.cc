@@ -15,6 +15,7 @@
 #include "common/flags/flags.h"
 #include "common/flags/paths.h"
 #include "common/flags/values.h"
+#include "common/host/posix/s3/bucket.h"
 #include "common/host/posix/service.h"
 #include "common/identity/data_folders.h"
 #include "common/identity/process_id.h"
@@ -99,6 +100,32 @@ DEFINE_int64(compact_mib_per_s, 32,
 DEFINE_int64(compact_memory_mib, 32,
              "The memory for log compaction's key map in each data directory, in MiB. One MiB "
              "holds about 40000 keys; more keys take several passes.");
+DEFINE_string(
+    bucket, "",
+    "The bucket for tiered storage, as s3://NAME/PREFIX: the same on every node, and used "
+    "by no other cluster. Empty: no tiered storage.");
+DEFINE_string(bucket_endpoint, "",
+              "The URL of an S3-compatible store, as in https://minio.example.com:9000. Empty: AWS "
+              "S3 in --bucket_region.");
+DEFINE_string(bucket_region, "",
+              "The bucket's region. Empty: AWS_REGION, or else us-east-1 if --bucket_endpoint is "
+              "set.");
+DEFINE_string(
+    bucket_addressing, "",
+    "Where a URL names the bucket: path or virtual-host. Empty: path if --bucket_endpoint "
+    "is set or the name has a dot, and otherwise virtual-host.");
+DEFINE_string(bucket_credentials, "",
+              "Where the bucket's credentials come from: file:PATH, environment, web-identity, "
+              "container or instance. Required with --bucket. No other source is tried.");
+DEFINE_string(bucket_ca, "",
+              "A PEM file of the authorities that sign the store's certificate. Empty: the "
+              "system's.");
+DEFINE_int64(upload_memory_mib, 128,
+             "The memory budget for objects that are being uploaded to the bucket, in MiB. Uploads "
+             "wait when it is used up.");
+DEFINE_int64(remote_cache_mib, 256,
+             "The size of the cache for records that are read from the bucket, including "
+             "read-ahead, in MiB.");
 DEFINE_int64(
     sasl_session_max_s, 0,
     "A Kafka client must reauthenticate after this many seconds. 0: only when its token expires.");
@@ -163,6 +190,12 @@ size_t ThreadsFor(const weir::storage::MemoryPlan& plan) {
   return weir::storage::DefaultThreads(cores, plan);
 }
 
+size_t ThreadsWithin(const weir::storage::KeepingConfig& budgets) {
+  return ThreadsFor({.append = {budgets.bounds.append_bytes >> 20},
+                     .read = {budgets.bounds.read_bytes >> 20},
+                     .kafka = {budgets.request_bytes >> 20}});
+}
+
 // Without blanks and quotes around its items.
 std::string PlainList(const std::string& flag) {
   std::string list;
@@ -208,6 +241,10 @@ weir::Result<void> ReadMemoryFlags(weir::storage::KeepingConfig* keeping) {
                   .kafka = {FLAGS_kafka_memory_mib, IsSet("kafka_memory_mib")},
                   .compaction = {FLAGS_compact_memory_mib * folders, IsSet("compact_memory_mib")},
                   .recent = {static_cast<int64_t>(keeping->recent_bytes >> 20)}};
+  if (!FLAGS_bucket.empty()) {
+    plan.upload = {FLAGS_upload_memory_mib, IsSet("upload_memory_mib")};
+    plan.remote_cache = {FLAGS_remote_cache_mib, IsSet("remote_cache_mib")};
+  }
   plan.recent.mib =
       std::max(plan.recent.mib, kRecentMibPerThread * static_cast<int64_t>(ThreadsFor(plan)));
   if (const auto limit = MemoryLimit()) {
@@ -223,6 +260,10 @@ weir::Result<void> ReadMemoryFlags(weir::storage::KeepingConfig* keeping) {
   keeping->request_bytes = plan.kafka.mib << 20;
   keeping->cleaning.run.map_bytes = static_cast<size_t>((plan.compaction.mib << 20) / folders);
   keeping->recent_bytes = static_cast<size_t>(plan.recent.mib) << 20;
+  if (!FLAGS_bucket.empty()) {
+    keeping->tier.upload_bytes = plan.upload.mib << 20;
+    keeping->tier.cache_bytes = plan.remote_cache.mib << 20;
+  }
   keeping->replication_divisor =
       static_cast<size_t>((MemoryPlan::kReplicationMib - 1) / plan.replication.mib + 1);
   return {};
@@ -297,6 +338,8 @@ weir::Result<weir::storage::StorageNodeConfig> ConfigFromFlags(const weir::flags
   for (const auto& [flag, mib] : {std::pair("--append_memory_mib", FLAGS_append_memory_mib),
                                   std::pair("--read_memory_mib", FLAGS_read_memory_mib),
                                   std::pair("--kafka_memory_mib", FLAGS_kafka_memory_mib),
+                                  std::pair("--upload_memory_mib", FLAGS_upload_memory_mib),
+                                  std::pair("--remote_cache_mib", FLAGS_remote_cache_mib),
                                   std::pair("--journal_mib", FLAGS_journal_mib),
                                   std::pair("--compact_memory_mib", FLAGS_compact_memory_mib)}) {
     if (mib >= 1 && mib <= kMemoryMibMost) continue;
@@ -376,6 +419,34 @@ weir::host::Task<void> TellWhetherFound(weir::host::Host host,
   }
 }
 
+weir::Result<std::optional<weir::s3::BucketConfig>> BucketFromFlags() {
+  return weir::s3::ReadBucketFlags({.bucket = FLAGS_bucket,
+                                    .endpoint = FLAGS_bucket_endpoint,
+                                    .region = FLAGS_bucket_region,
+                                    .addressing = FLAGS_bucket_addressing,
+                                    .credentials = FLAGS_bucket_credentials,
+                                    .ca = FLAGS_bucket_ca});
+}
+
+// Gives each host a store, if the node has a bucket.
+std::unique_ptr<weir::s3::Bucket> OpenBucket(const std::optional<weir::s3::BucketConfig>& config,
+                                             std::vector<weir::host::Host>& hosts) {
+  if (!config) return nullptr;
+  LOG(INFO) << "tiered storage uses " << config->Location() << " at " << config->endpoint.Origin();
+  auto bucket = std::make_unique<weir::s3::Bucket>(*config);
+  for (weir::host::Host& host : hosts) host.objects = &bucket->StoreFor(host.strand);
+  return bucket;
+}
+
+void DivideDescriptors(size_t files_max, size_t folders, weir::storage::StorageNodeConfig* config) {
+  // The other half is for connections.
+  config->keeping.files_max = files_max / 2;
+  const size_t of_logs =
+      std::min(config->keeping.files_max, folders * weir::log::OpenFiles::kFilesMax);
+  // However many clients come, logs open their files and peers connect.
+  config->client_descriptors = (files_max - of_logs) / 4 * 3;
+}
+
 int Run(const weir::flags::Loaded& loaded) {
   auto config = ConfigFromFlags(loaded);
   if (!config) return weir::host::Complain(kProgram, config.error());
@@ -386,17 +457,15 @@ int Run(const weir::flags::Loaded& loaded) {
   if (!settings) return weir::host::Complain(kProgram, settings.error());
   const auto transport = LoadTransportSecurity(*settings);
   if (!transport) return weir::host::Complain(kProgram, transport.error());
+  const auto bucket_config = BucketFromFlags();
+  if (!bucket_config) return weir::host::Complain(kProgram, bucket_config.error());
   const std::vector<std::string>& folders = directories->paths;
-  const weir::storage::KeepingConfig& budgets = config->keeping;
-  const size_t threads = ThreadsFor({.append = {budgets.bounds.append_bytes >> 20},
-                                     .read = {budgets.bounds.read_bytes >> 20},
-                                     .kafka = {budgets.request_bytes >> 20}});
   using weir::host::DirectIo;
   auto service =
       weir::host::Service::Open({.program = kProgram,
                                  .data = folders,
                                  .client_id = "node-" + std::to_string(config->id.value()),
-                                 .threads = threads,
+                                 .threads = ThreadsWithin(config->keeping),
                                  .security = *transport,
                                  .direct_io = FLAGS_direct_io ? DirectIo::kOn : DirectIo::kOff,
                                  .keeps_freed_memory = true});
@@ -406,12 +475,7 @@ int Run(const weir::flags::Loaded& loaded) {
   if (!opened) return weir::host::Complain(kProgram, opened.error());
   weir::access::ProcessSecurity& security = **opened;
   config->security = security.config();
-  // The other half is for connections.
-  config->keeping.files_max = process.files_max() / 2;
-  const size_t of_logs =
-      std::min(config->keeping.files_max, folders.size() * weir::log::OpenFiles::kFilesMax);
-  // However many clients come, logs open their files and peers connect.
-  config->client_descriptors = (process.files_max() - of_logs) / 4 * 3;
+  DivideDescriptors(process.files_max(), folders.size(), &*config);
 
   std::vector<weir::storage::NodeFolder> data;
   for (const auto& folder : process.folders()) {
@@ -427,7 +491,9 @@ int Run(const weir::flags::Loaded& loaded) {
        .memory_limit = MemoryLimit(),
        .shows_partitions = FLAGS_metrics_partitions});
   config->methods = introspection.Methods();
-  weir::storage::StorageNode node(process.hosts(), std::move(data), *config, process.Failure());
+  std::vector<weir::host::Host> shards = process.hosts();
+  const auto bucket = OpenBucket(*bucket_config, shards);
+  weir::storage::StorageNode node(std::move(shards), std::move(data), *config, process.Failure());
   security.Start({.image = [&]() -> auto& { return node.image(); },
                   .active_controller = [&] { return node.active_controller(); }});
   auto served =

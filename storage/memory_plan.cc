@@ -17,8 +17,8 @@ constexpr int64_t kThreadMibMin = 8;
 }  // namespace
 
 Result<MemoryPlan> FitInto(int64_t limit_mib, MemoryPlan plan) {
-  const std::array all = {&plan.append,     &plan.read,   &plan.kafka,
-                          &plan.compaction, &plan.recent, &plan.replication};
+  const std::array all = {&plan.append, &plan.read,        &plan.kafka,  &plan.compaction,
+                          &plan.recent, &plan.replication, &plan.upload, &plan.remote_cache};
   int64_t fixed = 0;
   int64_t wished = 0;
   for (const Budget* budget : all) (budget->is_fixed ? fixed : wished) += budget->mib;
@@ -30,7 +30,7 @@ Result<MemoryPlan> FitInto(int64_t limit_mib, MemoryPlan plan) {
                     (fixed > 0 ? ", or lower the --..._memory_mib that are set" : ""));
   }
   for (Budget* budget : all) {
-    if (!budget->is_fixed)
+    if (!budget->is_fixed && budget->mib > 0)
       budget->mib = std::clamp<int64_t>(budget->mib * left / wished, 1, budget->mib);
   }
   return plan;

@@ -26,6 +26,9 @@ struct MemoryPlan {
   Budget compaction;
   Budget recent;
   Budget replication = {kReplicationMib};
+  // Both are 0 without a bucket.
+  Budget upload = {};
+  Budget remote_cache = {};
 };
 
 // Budgets take half of what is above 64 MiB: the rest is for partitions, connections, the allocator

@@ -11,7 +11,7 @@ constexpr MemoryPlan kUsual{{256}, {128}, {192}, {32}, {16}};
 
 int64_t SumOf(const MemoryPlan& plan) {
   return plan.append.mib + plan.read.mib + plan.kafka.mib + plan.compaction.mib + plan.recent.mib +
-         plan.replication.mib;
+         plan.replication.mib + plan.upload.mib + plan.remote_cache.mib;
 }
 
 TEST(MemoryPlan, LeavesHalfOfAnyLimitAndNeverGrows) {
@@ -27,6 +27,15 @@ TEST(MemoryPlan, KeepsWhatWasAskedForOrSaysWhatThatNeeds) {
   ASSERT_FALSE(FitInto(639, plan));
   EXPECT_THAT(FitInto(639, plan).error().message,
               testing::HasSubstr("give it 640 or more, or lower"));
+}
+
+TEST(MemoryPlan, ShrinksTheBudgetsOfTieredStorageWithTheOthers) {
+  MemoryPlan plan = kUsual;
+  plan.upload = plan.remote_cache = {64};
+  const MemoryPlan fitted = FitInto(1008, plan).value();
+  EXPECT_EQ(fitted.upload.mib, 32);
+  EXPECT_EQ(fitted.remote_cache.mib, 32);
+  EXPECT_EQ(fitted.append.mib, 128);
 }
 
 TEST(DefaultThreads, LeavesOneCoreFreeAndEachThreadEnoughMemory) {

@@ -30,6 +30,8 @@ constexpr auto kCounterparts = std::to_array<Counterpart>({
     {"num_network_threads", "threads"},
     {"log_cleaner_dedupe_buffer_size", "compact_memory_mib"},
     {"log_cleaner_io_max_bytes_per_second", "compact_mib_per_s"},
+    {"remote_log_storage_system_enable", "bucket"},
+    {"remote_log_storage_manager_class_name", "bucket"},
 });
 
 constexpr auto kSettingPrefixes = std::to_array<std::string_view>(

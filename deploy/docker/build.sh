@@ -62,7 +62,7 @@ stage_root() { # IMAGE PROGRAM...
   echo 'hosts: files dns' >"$to/etc/nsswitch.conf"
 }
 
-# For an OAuth issuer's keys and for `weir --tls`. Debian's own set, without this machine's additions.
+# For a bucket, an OAuth issuer's keys and `weir --tls`. Debian's own set, without this machine's additions.
 stage_authorities() { # ROOT
   local authorities=(/usr/share/ca-certificates/mozilla/*.crt)
   [ -e "${authorities[0]}" ] || die "first: apt-get install --no-install-recommends ca-certificates"
