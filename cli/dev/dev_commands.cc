@@ -175,6 +175,20 @@ CLI::App* AddDev(CLI::App* noun, const char* name, const char* help, const char*
   return added;
 }
 
+void AddBucketOptions(CLI::App* start, DevBucketFlags& flags) {
+  start->add_option("--bucket", flags["bucket"],
+                    "The bucket for tiered storage, as s3://NAME/PREFIX. The cluster keeps the "
+                    "bucket options until it is started with others");
+  start->add_option("--bucket-endpoint", flags["bucket_endpoint"],
+                    "The URL of an S3-compatible store. Default: AWS S3");
+  start->add_option("--bucket-region", flags["bucket_region"], "The bucket's region");
+  start->add_option("--bucket-addressing", flags["bucket_addressing"], "path or virtual-host");
+  start->add_option("--bucket-credentials", flags["bucket_credentials"],
+                    "file:PATH, environment, web-identity, container or instance");
+  start->add_option("--bucket-ca", flags["bucket_ca"],
+                    "A PEM file of the authorities that sign the store's certificate");
+}
+
 void AddStart(CLI::App* noun, Invocation& invocation, std::shared_ptr<DevOptions> options) {
   CLI::App* start = AddDev(noun, "start", "Start a cluster on this machine",
                            "Examples:\n"
@@ -210,6 +224,7 @@ void AddStart(CLI::App* noun, Invocation& invocation, std::shared_ptr<DevOptions
   start->add_flag("--auto-create-topics", options->auto_create_topics,
                   "Create a topic when a Kafka client first uses it: sets "
                   "auto.create.topics.enable=true, which stays set");
+  AddBucketOptions(start, options->bucket);
   start->add_option("--bin", options->binaries,
                     "The directory that contains weir-controller and weir-storage");
   start->callback([&invocation, options] {

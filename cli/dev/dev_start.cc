@@ -46,6 +46,16 @@ Result<DevState> PlanNew(const DevOptions& options) {
   return state;
 }
 
+// All nodes must have the same bucket, so it cannot change while one of them runs.
+Result<void> ApplyBucket(const DevOptions& options, DevState& state) {
+  std::error_code ignored;
+  const auto has_changed = SetBucketFlags(state, options.bucket, fs::current_path(ignored));
+  if (!has_changed) return std::unexpected(has_changed.error());
+  if (!*has_changed || Running(state, /*of_controllers=*/false).empty()) return {};
+  return Fail(Error::Kind::kInvalid,
+              "to change the bucket, first stop the cluster with " + options.place().Dev("stop"));
+}
+
 // The names of processes that have data in the folder, whatever dev.json says.
 std::set<std::string> DataIn(const std::string& folder) {
   std::set<std::string> names;
@@ -271,6 +281,7 @@ int StartAgain(const Common& common, const DevOptions& options, DevState& state)
                         ", or start a second one with another --dir",
                     kUsage);
   }
+  if (auto set = ApplyBucket(options, state); !set) return Complain(set.error().message, kUsage);
   const size_t running = Running(state, true).size() + Running(state, false).size();
   if (running == state.processes.size()) {
     const std::string setting = "weir config set " + std::string(kAutoCreateTopics) + "=true";
@@ -321,6 +332,9 @@ int StartDev(const Common& common, const DevOptions& options) {
   if (common.credentials != Credentials()) {
     return Complain("a dev cluster creates its own certificates and users: give --secure", kUsage);
   }
+  // Incomplete options are refused before --force deletes anything.
+  DevState empty;
+  if (auto set = ApplyBucket(options, empty); !set) return Complain(set.error().message, kUsage);
   const std::string folder = options.absolute_folder();
   auto state = LoadDevState(folder);
   const bool is_new = !state && state.error().kind == Error::Kind::kNotFound;
@@ -336,6 +350,7 @@ int StartDev(const Common& common, const DevOptions& options) {
   }
   auto fresh = PlanNew(options);
   if (!fresh) return Complain(fresh.error().message);
+  if (auto set = ApplyBucket(options, *fresh); !set) return Complain(set.error().message, kUsage);
   return BringUp(common, options, *fresh);
 }
 

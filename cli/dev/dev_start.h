@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cli/command/cluster.h"
+#include "cli/dev/processes/dev_bucket.h"
 #include "cli/dev/processes/dev_ports.h"
 #include "cli/dev/processes/dev_process.h"
 #include "cli/dev/processes/dev_words.h"
@@ -26,6 +27,7 @@ struct DevOptions {
   bool force = false;
   bool secure = false;
   bool auto_create_topics = false;
+  DevBucketFlags bucket;
   std::string binaries;
   std::vector<std::string> processes;
   // Restart: those that do not run.
