@@ -20,9 +20,6 @@ constexpr uint64_t kSeeds = 4;
 // The file that draws all it does goes deepest.
 constexpr char kSwarm[] = "swarm_of_faults";
 constexpr uint64_t kSwarmSeeds = 12;
-// These wait for the sweep, so a run costs more.
-constexpr char kTieredPrefix[] = "tiered_";
-constexpr uint64_t kTieredSeeds = 4;
 
 std::vector<std::string> ScenarioNames() {
   std::vector<std::string> names;
@@ -47,7 +44,6 @@ TEST_P(ScenarioFile, Holds) {
   plan.scenario = GetParam();
   plan.text = TextOf(GetParam());
   plan.last = GetParam() == kSwarm ? kSwarmSeeds : kSeeds;
-  if (GetParam().starts_with(kTieredPrefix)) plan.last = kTieredSeeds;
   plan.jobs = 2;
   HuntTally tally = Hunt(plan, std::cerr);
   EXPECT_EQ(tally.failures, 0);
