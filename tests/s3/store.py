@@ -65,6 +65,10 @@ class Store(contextlib.ExitStack):
             f"--bucket_credentials=file:{self.credentials_file}",
         ]
 
+    def dev_options(self) -> list[str]:
+        """For `weir dev start`."""
+        return [flag.replace("--bucket_", "--bucket-", 1) for flag in self.flags()]
+
     def set_faults(self, **faults: float) -> None:
         """Replaces the faults by these fields of Faults. Without arguments, it heals the store."""
         self.server.faults = Faults(**faults)
