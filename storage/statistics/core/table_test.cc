@@ -108,6 +108,18 @@ TEST_F(TopicTable, CountsTheLargestReplicaOfEachPartitionAsItsSize) {
   EXPECT_EQ(topic.partitions(1).size_bytes(), -1);
 }
 
+TEST_F(TopicTable, GivesTheSizeInTheBucketBesideThatOnDisk) {
+  Report("audit", 0, 9);
+  image_.remote_logs.Set({TopicCalled("reorders").id, PartitionIndex(0)},
+                         {.is_active = true, .bytes = 500});
+  const auto page = List("order_by: 'remote_size_bytes desc'");
+  EXPECT_EQ(page.topics(0).topic(), "reorders");
+  EXPECT_TRUE(page.topics(0).tiered());
+  EXPECT_FALSE(page.topics(1).tiered());
+  EXPECT_EQ(page.totals().remote_size_bytes(), 500);
+  EXPECT_EQ(page.totals().size_bytes(), 9);
+}
+
 TEST_F(TopicTable, CountsUnderReplicatedAndOfflinePartitions) {
   SetPartition("Orders", 0, {NodeId(1)});
   SetPartition("Orders", 1, {});

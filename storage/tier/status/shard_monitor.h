@@ -34,7 +34,6 @@ class ShardMonitor {
   std::optional<node::v1::TieringReport> FindProblems();
 
   const Status& status() const { return status_; }
-  const StoreUsage& usage() const { return store_.usage(); }
 
  private:
   void DropExpiredDamage();
