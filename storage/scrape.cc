@@ -33,6 +33,13 @@ constexpr Duration kPatience = std::chrono::milliseconds(500);
 // A shard reads this many partitions in one turn, and serves its clients in between.
 constexpr size_t kPartitionsPerTurn = 64;
 
+uint64_t UploadedBytesOf(const partition::Partition& partition) {
+  const metadata::RemoteLog* remote = partition.remote_log();
+  if (remote == nullptr) return 0;
+  const log::Log& log = *partition.log();
+  return log.bytes() - std::min(log.bytes(), log.SuffixFrom(remote->end).bytes);
+}
+
 void ReadReplica(const partition::Partition& partition,
                  const coordinator::Coordinators& coordinators, ShardReading* out) {
   if (!partition.is_open()) return;
@@ -45,7 +52,8 @@ void ReadReplica(const partition::Partition& partition,
        .stable_end = partition.leads() ? partition.readable().end(partition::Isolation::kCommitted)
                                        : Offset(),
        .high_watermark = partition.high_watermark(),
-       .is_damaged = !log.damages().empty()});
+       .is_damaged = !log.damages().empty(),
+       .uploaded_bytes = UploadedBytesOf(partition)});
   if (const auto* groups = coordinators.FindGroups(partition.id()); groups && groups->is_active()) {
     out->groups.push_back(groups->committed());
   }
@@ -169,6 +177,7 @@ node::v1::GetLoadResponse LoadIn(const std::vector<ShardReading>& shards, Instan
       node::v1::ReplicaLoad* load = response.add_replicas();
       partition::PutId(replica.id, load);
       load->set_size_bytes(static_cast<int64_t>(replica.bytes));
+      load->set_uploaded_bytes(static_cast<int64_t>(replica.uploaded_bytes));
       load->set_in_bytes_per_second(std::llround(rates[replica.id].first));
       load->set_out_bytes_per_second(std::llround(rates[replica.id].second));
     }

@@ -32,7 +32,11 @@ struct Partition {
   int64_t consumed = 0;
   // It counts where it lies, and stays as it is.
   bool is_pinned = false;
+  // The part of `size_bytes` that is also in the bucket. A new replica does not copy it, but grows
+  // to the same size.
+  int64_t uploaded_bytes = 0;
 
+  int64_t copy_bytes() const { return size_bytes - uploaded_bytes; }
   bool IsOn(Seat seat) const { return std::ranges::find(seats, seat) != seats.end(); }
   // By its leader, to consumers and followers.
   int64_t sent() const { return consumed + produced * (std::ssize(seats) - 1); }

@@ -53,7 +53,7 @@ void AddChanges(const Layout& before, const Layout& after, Plan& plan) {
     Change change{i, is.seats, is.seats, racks.Crowding(is) < racks.Crowding(was)};
     std::erase_if(change.joining, [&](Seat seat) { return was.IsOn(seat); });
     if (change.joining.empty() && was.seats.front() == is.seats.front()) continue;
-    plan.copy_bytes += was.size_bytes * std::ssize(change.joining);
+    plan.copy_bytes += was.copy_bytes() * std::ssize(change.joining);
     plan.changes.push_back(std::move(change));
   }
 }

@@ -129,9 +129,10 @@ class ReplicaPass {
     for (size_t i = 0; i < looks && !(best && i >= Holdings::kGlance); ++i) {
       Partition& partition = holdings_.NextOn(route.from);
       if (!MayTake(partition, route)) continue;
-      const int64_t bytes = CopiedTo(partition, route.to) - CopiedTo(partition, route.from);
-      const double yield = (Gain(partition, route) - owed) /
-                           (overhead_ + static_cast<double>(std::max<int64_t>(bytes, 0)));
+      const bool adds_copy = CopiedTo(partition, route.to) > CopiedTo(partition, route.from);
+      const int64_t bytes = adds_copy ? partition.copy_bytes() : 0;
+      const double yield =
+          (Gain(partition, route) - owed) / (overhead_ + static_cast<double>(bytes));
       if (yield <= best_yield) continue;
       best = &partition;
       best_yield = yield;

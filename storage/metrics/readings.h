@@ -30,6 +30,8 @@ struct ReplicaReading {
   Offset stable_end;
   Offset high_watermark;
   bool is_damaged = false;
+  // About how many of `bytes` are also in the bucket.
+  uint64_t uploaded_bytes = 0;
 };
 
 struct FolderReading {

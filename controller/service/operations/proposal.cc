@@ -20,7 +20,7 @@ constexpr int kMovesToldMax = 10'000;
 
 metadata::Move MoveOf(const Layout& layout, const balance::Change& change) {
   const balance::Partition& partition = layout.partitions[change.partition];
-  metadata::Move move{.bytes = partition.size_bytes * std::ssize(change.joining)};
+  metadata::Move move{.bytes = partition.copy_bytes() * std::ssize(change.joining)};
   for (Seat seat : partition.seats) move.origin.push_back(layout.nodes[seat].id);
   for (Seat seat : change.seats) move.target.push_back(layout.nodes[seat].id);
   return move;
@@ -43,8 +43,8 @@ int64_t MillisecondsFor(const Layout& layout, const Plan& plan, const metadata::
   for (const balance::Change& change : plan.changes) {
     const balance::Partition& partition = layout.partitions[change.partition];
     for (Seat seat : change.joining) {
-      sent[partition.seats.front()] += partition.size_bytes;
-      received[seat] += partition.size_bytes;
+      sent[partition.seats.front()] += partition.copy_bytes();
+      received[seat] += partition.copy_bytes();
       most = std::max({most, sent[partition.seats.front()], received[seat]});
     }
   }

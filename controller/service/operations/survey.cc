@@ -41,7 +41,11 @@ void Weigh(const node::v1::ReplicaLoad& replica, balance::Layout& layout) {
                        PartitionIndex(replica.partition())};
   auto partition = std::ranges::lower_bound(layout.partitions, id, {}, &balance::Partition::id);
   if (partition == layout.partitions.end() || partition->id != id) return;
-  partition->size_bytes = std::max(partition->size_bytes, Believed(replica.size_bytes()));
+  const int64_t size = Believed(replica.size_bytes());
+  const int64_t copied =
+      std::max(partition->copy_bytes(), size - Believed(replica.uploaded_bytes()));
+  partition->size_bytes = std::max(partition->size_bytes, size);
+  partition->uploaded_bytes = partition->size_bytes - copied;
   partition->produced = Believed(partition->produced + Believed(replica.in_bytes_per_second()));
   partition->consumed = Believed(partition->consumed + Believed(replica.out_bytes_per_second()));
 }
