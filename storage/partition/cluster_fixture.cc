@@ -31,7 +31,8 @@ PartitionCluster::Node::Node(PartitionCluster* cluster, int id, host::Host host)
           host, [cluster] { return cluster->cluster_id; }, NodeId(id),
           [](NodeId node) { return EndpointOf(node.value()); }),
       partition(host, cluster->id_, NodeId(id), "partition", this, &streams,
-                {.lag_max = cluster->options_.lag_max}, cluster->known_high_watermark),
+                {.lag_max = cluster->options_.lag_max}, cluster->known_high_watermark,
+                {.tier = cluster->options_.tier}),
       feeds(
           host, [cluster] { return cluster->cluster_id; },
           [this](const PartitionId& asked) {

@@ -31,6 +31,8 @@ class PartitionCluster {
     log::LogOptions log;
     // Hears each node's partition as the node does; lives as long.
     std::function<std::unique_ptr<PartitionHooks>(host::Host, Partition*)> listen;
+    // Of every node.
+    RemoteTier* tier = nullptr;
   };
 
   // A node's process, as long as it lives.
@@ -91,6 +93,12 @@ class PartitionCluster {
   void SetThrottle(int64_t as_leader, int64_t as_follower);
   // The controller is away: nobody is granted anything.
   void SetGranting(bool grants) { grants_ = grants; }
+  // Any other change of the partition's metadata.
+  void Change(const std::function<void(PartitionState&)>& change) {
+    change(state_);
+    Publish();
+  }
+  const PartitionState& state() const { return state_; }
   const replica::Assignment& record() const { return state_.assignment; }
   int leader() const { return state_.assignment.leader.value(); }
 

@@ -371,7 +371,7 @@ TEST(Leading, AnswersAFollowByTheEpochs) {
       {"a tail of an epoch that ended earlier here", 3, 25, diverging(3, 20)},
       {"an epoch that is not here", 4, 25, diverging(3, 20)},
       {"an epoch that is not here, at a lower offset", 5, 12, diverging(3, 20)},
-      {"older than all that is here", 1, 12, diverging(-1, 10)},
+      {"older than all that is here, and in sync", 1, 12, diverging(1, 10)},
       {"older, at the very start", 1, 10, Accepted{}},
       {"empty, at the start", -1, 10, Accepted{}},
       {"empty, begun anew beyond the end", -1, 50, diverging(-1, 40)},

@@ -226,6 +226,10 @@ def reassignments(t):
     t.ask("DescribeLogDirs", "known and unknown", Topics=some)
     nowhere = [{"Path": "/no/such", "Topics": [{"Name": topic, "Partitions": [0, 1]}]}]
     t.ask("AlterReplicaLogDirs", "unknown directory", Dirs=nowhere)
+    directory = t.call("DescribeLogDirs", 4, Topics=[])["Results"][0]["LogDir"]
+    here = [{"Path": directory, "Topics": [{"Name": topic, "Partitions": [0]}]}]
+    t.ask("AlterReplicaLogDirs", "the replica's own directory", Dirs=here)
+    t.ask("DescribeLogDirs", "no future replica", Topics=some)
 
 
 @case

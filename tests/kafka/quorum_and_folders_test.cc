@@ -190,7 +190,7 @@ TEST_F(FoldersTest, ShowWhatLiesInThem) {
   EXPECT_EQ(partitions, 1u);
 }
 
-TEST_F(FoldersTest, KeepWhatControllersPutThere) {
+TEST_F(FoldersTest, HandOverAReplicaOnRequest) {
   const auto replicas = Replicas();
   const std::string home = replicas.at(0).first;
   std::string other;
@@ -205,7 +205,9 @@ TEST_F(FoldersTest, KeepWhatControllersPutThere) {
     return answer.response.results.at(0).partitions.at(0).error_code;
   };
   EXPECT_EQ(move(home, "orders", 0), 0) << "it is there";
-  EXPECT_EQ(move(other, "orders", 0), Number(ErrorCode::kInvalidRequest));
+  EXPECT_EQ(move(other, "orders", 0), 0);
+  cluster_.world().RunFor(std::chrono::seconds(1));
+  EXPECT_EQ(Replicas().at(0).first, other);
   EXPECT_EQ(move("/nowhere", "orders", 0), Number(ErrorCode::kLogDirNotFound));
   EXPECT_EQ(move(home, "none", 0), Number(ErrorCode::kUnknownTopicOrPartition));
 }
