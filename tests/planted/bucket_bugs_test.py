@@ -1,15 +1,14 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: Apache-2.0
-"""Each planted bug of the claim, the sweep, the scrub and compaction in the bucket fails a test."""
+"""Each planted bug of the bucket's upkeep, of tiered replicas and of disk moves fails a test."""
 
 import os
 import subprocess
 import unittest
 
-PROGRAM = "tests/tiering/upkeep/upkeep_test"
 # As in bucket_fixture.h.
 HAS_NO_BUGS = 77
-FOUND_BY = {
+OF_UPKEEP = {
     "tiering: a superseded cluster goes on": "DeletesNothingAfterARestoreHasBegun",
     "tiering: the sweep ignores the floor": "KeepsAnUploadThatIsNotCommittedYet",
     "tiering: a deposed leader's objects stay": "DeletesTheUploadsOfADeposedLeader*",
@@ -20,11 +19,26 @@ FOUND_BY = {
     "tiering: a tombstone leaves the bucket before the replicas are clean": "KeepsATombstoneUntil*",
     "tiering: an aborted transaction outlives its marker": "RemovesAnAbortedTransaction*",
 }
+OF_REPLICAS = {
+    "tier: local retention passes the remote end": "LocalRetentionDeletesOnlyWhatIsUploaded",
+    "tier: a deletion is not committed": "ADeletionWaitsForItsCommit",
+    "tier: a leader behind the bucket does not restart": "AShorterLogRestartsBeforeItLeads",
+    "tier: a restarted leader forgets producers": "AShorterLogRestartsBeforeItLeads",
+    "tier: a log that differs from the bucket leads": "ALongerLogThatDiffersRestarts*",
+    "tier: a follower that differs from the bucket is accepted": "AFollowerThatDiffers*",
+    "tier: a restarted follower forgets producers": "AFollowerRestartsAtTheRemoteEnd*",
+    "tier: tombstones go before the bucket is compacted": "TombstonesStayUntilTheBucket*",
+    "move: the replica serves during the switch": "AnOnlyReplicaMovesWhileItServes",
+}
+FOUND_BY = [
+    *(("tests/tiering/upkeep/upkeep_test", *found) for found in OF_UPKEEP.items()),
+    *(("tests/tiering/replicas/replicas_test", *found) for found in OF_REPLICAS.items()),
+]
 
 
 class BucketBugsTest(unittest.TestCase):
     def test_each_bug_fails_its_test(self):
-        for bug, test in FOUND_BY.items():
+        for program, bug, test in FOUND_BY:
             # Without the variables through which the program would write this test's report.
             environment = {
                 name: value
@@ -32,7 +46,7 @@ class BucketBugsTest(unittest.TestCase):
                 if not name.startswith(("XML_", "GTEST_", "TEST_"))
             }
             run = subprocess.run(
-                [PROGRAM, f"--gtest_filter=*.{test}"],
+                [program, f"--gtest_filter=*.{test}"],
                 env=environment | {"WEIR_PLANTED_BUG": bug},
                 capture_output=True,
                 text=True,
