@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/gathered.h"
+#include "common/base/planted_bug.h"
 #include "storage/broker/epoch_check.h"
 #include "storage/broker/replicas/partitions.h"
 
@@ -99,6 +100,10 @@ Answer<FetchOutcome> KeptFetch::Inspect(const FetchPart& part) const {
   if (auto elsewhere = records_.SentElsewhere(CommandOf(part), here)) return *elsewhere;
   // This starts the downloads of all the request's partitions before any of them is read.
   const partition::Readable readable = here.readable();
+  if (PLANTED_BUG("tier: a fetch downloads one partition") && readable.IsRemote(part.offset) &&
+      &part != &fetch_->parts.front()) {
+    return Downloading(here, part.offset);
+  }
   if (readable.IsRemote(part.offset) && part.offset < readable.end(fetch_->isolation) &&
       !readable.Prepare(part.offset, fetch_->isolation)) {
     return Downloading(here, part.offset);

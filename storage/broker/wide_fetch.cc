@@ -248,6 +248,9 @@ void DelayedFetch::AnswerOrWait() {
     if (now < deadline && available_ < fetch_->min_bytes) return Wait(fetch_->min_bytes, deadline);
     // An empty response would make the client poll until the download ends.
     if (awaits_bucket && available_ == 0) return Wait(1, started_ + kDownloadWait);
+    if (awaits_bucket && PLANTED_BUG("tier: local partitions wait for the bucket")) {
+      return Wait(fetch_->max_bytes, started_ + kDownloadWait);
+    }
   }
   std::exchange(done_, nullptr)(std::move(attempt_->answers));
 }

@@ -194,7 +194,9 @@ void PartitionDriver::Load() {
 void PartitionDriver::AdvanceState(SharePartition& state, partition::Partition& partition,
                                    Now now) {
   ConfirmAcks(now.monotonic);
-  state.SetLogStart(partition.log_start());
+  state.SetLogStart(PLANTED_BUG("tier: a share group starts at the local start")
+                        ? partition.log()->start()
+                        : partition.log_start());
   BeginPurges(state, partition);
   state.Tick(now);
   FinishPurges(state);

@@ -1,12 +1,12 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: Apache-2.0
-"""Each planted bug of the bucket's upkeep, of tiered replicas and of disk moves fails a test."""
+"""Each planted bug of the bucket's upkeep, tiered replicas, reads and disk moves fails a test."""
 
 import os
 import subprocess
 import unittest
 
-# As in bucket_fixture.h.
+# As in bug_from_environment.h.
 HAS_NO_BUGS = 77
 OF_UPKEEP = {
     "tiering: a superseded cluster goes on": "DeletesNothingAfterARestoreHasBegun",
@@ -30,7 +30,20 @@ OF_REPLICAS = {
     "tier: tombstones go before the bucket is compacted": "TombstonesStayUntilTheBucket*",
     "move: the replica serves during the switch": "AnOnlyReplicaMovesWhileItServes",
 }
+OF_READERS = {
+    "tier: a fetch in a gap finds nothing": "GoesOnAfterAGap",
+    "tier: downloaded records are not verified": "NeverServesADamagedBlockAndReportsIt",
+}
+OF_FETCHES = {
+    "tier: a failed remote read is out of range": "AnswersWithARetriableErrorWhileTheBucketFails",
+    "tier: remote reads omit aborted transactions": "NamesAbortedTransactionsInTheBucket",
+    "tier: a fetch downloads one partition": "DownloadsThePartitionsOfAFetchInParallel",
+    "tier: local partitions wait for the bucket": "DoesNotDelayLocalPartitionsForTheBucket",
+    "tier: a share group starts at the local start": "DeliversEveryRecordAfterAnOutageOfTheBucket",
+}
 FOUND_BY = [
+    *(("storage/tier/read/read_test", *found) for found in OF_READERS.items()),
+    *(("tests/tiering/reading/reading_test", *found) for found in OF_FETCHES.items()),
     *(("tests/tiering/upkeep/upkeep_test", *found) for found in OF_UPKEEP.items()),
     *(("tests/tiering/replicas/replicas_test", *found) for found in OF_REPLICAS.items()),
 ]

@@ -18,6 +18,7 @@
 #include "common/records/batch_builder.h"
 #include "storage/tier/core/manifest_edit.h"
 #include "storage/tier/read/partition_reader.h"
+#include "tests/planted/bug_from_environment.h"
 #include "tests/sim/sim_bucket.h"
 #include "tests/sim/world.h"
 
@@ -41,6 +42,7 @@ class ReaderTest : public testing::Test {
   };
 
   ReaderTest() {
+    PlantBugFromEnvironment();
     bucket_.faults().latency_min = bucket_.faults().latency_max = std::chrono::milliseconds(30);
     UseCache(64 << 20);
     world_.Observe([this] { cache_peak_ = std::max(cache_peak_, status_.cache_bytes); });

@@ -7,7 +7,6 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
-#include <cstdlib>
 #include <map>
 #include <memory>
 #include <optional>
@@ -17,7 +16,6 @@
 #include <variant>
 #include <vector>
 
-#include "common/base/planted_bug.h"
 #include "common/metadata/features.h"
 #include "common/metadata/image.h"
 #include "common/metadata/tiering.h"
@@ -25,6 +23,7 @@
 #include "storage/tier/core/data_object.h"
 #include "storage/tier/core/manifest_edit.h"
 #include "storage/tier/core/root.h"
+#include "tests/planted/bug_from_environment.h"
 #include "tests/sim/sim_bucket.h"
 #include "tests/sim/world.h"
 
@@ -167,15 +166,8 @@ class TestRemoteLog {
 class BucketTest : public testing::Test {
  protected:
   static constexpr Duration kWindow = std::chrono::minutes(1);
-  // The exit status of a run that asks for a planted bug where there are none.
-  static constexpr int kHasNoBugs = 77;
-
   BucketTest() {
-    // tests/planted runs single tests with a bug, and expects them to fail.
-    if (const char* bug = std::getenv("WEIR_PLANTED_BUG")) {
-      if (!kHasPlantedBugs) std::exit(kHasNoBugs);
-      planted_bug = bug;
-    }
+    PlantBugFromEnvironment();
     image_ = ImageOfCluster(1);
     image_.bucket.origin = ClusterNumber(100);
   }
