@@ -14,6 +14,12 @@ auto* Find(Map& map, const PartitionId& id) {
   return found == map.end() ? nullptr : &found->second;
 }
 
+bool DiffersOnlyInRemoteLogs(const metadata::Image& before, metadata::Image after) {
+  after.index = before.index;
+  after.remote_logs = before.remote_logs;
+  return after == before;
+}
+
 // A consumer that began before its offsets are back would reset them.
 bool NeedsRestoredOffsets(const group::Command& command) {
   return std::holds_alternative<group::Join>(command) ||
@@ -85,8 +91,11 @@ const Coordinator<txn::Transactions>* Coordinators::FindTransactions(const Parti
 }
 
 Surroundings Coordinators::Around() {
-  if (!config_) config_ = metadata::CoordinatorConfigOf(image());
-  return {.image = image(),
+  if (!config_) {
+    config_ = metadata::CoordinatorConfigOf(image());
+    if (!DiffersOnlyInRemoteLogs(decision_image_, image())) decision_image_ = image();
+  }
+  return {.image = decision_image_,
           .config = *config_,
           .now = clock_.Now(),
           .wall = clock_.WallNow(),

@@ -83,6 +83,9 @@ class Coordinators final : public Desk {
   const security::Authorizer* authorizer_ = nullptr;
   // Of the image, once it was needed.
   std::optional<metadata::CoordinatorConfig> config_;
+  // The image as of its last change other than a commit of remote logs. Those are frequent, and a
+  // group compares all its subscriptions with each new image.
+  metadata::Image decision_image_;
   ByHome<group::Groups> groups_;
   ByHome<txn::Transactions> transactions_;
   std::map<PartitionId, MarkerDelivery> deliveries_;
