@@ -357,7 +357,7 @@ TEST(TopicConfig, RefusesInWordsThatHelp) {
                         Case{"local.retention.bytes", "-3", "-2"},
                         Case{"remote.log.copy.disable", "true", nullptr},
                         Case{"remote.storage.enable", "False", nullptr},
-                        Case{"remote.storage.enable", "true", "it is false"},
+                        Case{"remote.storage.enable", "yes", "true or false"},
                         Case{"log.retention.ms", "5", "retention.ms for a topic"}}) {
     auto answer = ValidateTopicConfig(c.key, c.value);
     EXPECT_EQ(answer.has_value(), c.words == nullptr) << c.key << "=" << c.value;

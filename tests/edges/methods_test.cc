@@ -20,7 +20,9 @@
 #include "proto/admin/security.pb.h"
 #include "proto/log/log.pb.h"
 #include "proto/node/delegation_tokens.pb.h"
+#include "proto/node/group_offsets.pb.h"
 #include "proto/node/health.pb.h"
+#include "proto/node/remote_logs.pb.h"
 #include "proto/node/replication.pb.h"
 #include "proto/node/route_changes.pb.h"
 #include "proto/node/routing.pb.h"
@@ -34,6 +36,7 @@
 #include "storage/partition/healer.h"
 #include "storage/partition/leader_feeds.h"
 #include "storage/route/routing_service.h"
+#include "storage/tier/backup/group_backup_service.h"
 #include "tests/sim/world.h"
 
 namespace weir {
@@ -53,6 +56,8 @@ std::map<std::string, const MethodDescriptor*> Declared() {
         node::v1::HealthReport::descriptor()->file(), admin::v1::Acl::descriptor()->file(),
         node::v1::ShareWriter::descriptor()->file(), node::v1::RouteCounts::descriptor()->file(),
         node::v1::ChangeRouteRequest::descriptor()->file(),
+        node::v1::ClaimBucketRequest::descriptor()->file(),
+        node::v1::GroupOffsets::descriptor()->file(),
         node::v1::TokenResponse::descriptor()->file()}) {
     for (int s = 0; s < file->service_count(); ++s) {
       for (int m = 0; m < file->service(s)->method_count(); ++m) {
@@ -90,6 +95,7 @@ class Methods : public testing::Test {
     methods[partition::kCopyMethod] = healer_.Method();
     methods.merge(failover::WatchMethods(NodeId(1)));
     methods.merge(route::RoutingMethods({}));
+    methods.merge(tier::GroupBackupMethods(nullptr));
     return methods;
   }
 

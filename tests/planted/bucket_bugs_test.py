@@ -41,7 +41,12 @@ OF_FETCHES = {
     "tier: local partitions wait for the bucket": "DoesNotDelayLocalPartitionsForTheBucket",
     "tier: a share group starts at the local start": "DeliversEveryRecordAfterAnOutageOfTheBucket",
 }
+OF_RESTORES = {
+    "tier: a backup skips an unavailable coordinator": "HasTheOffsetsOfACoordinator*",
+    "tier: restored offsets lie beyond the end": "CutsOffsetsToWhatWasUploaded",
+}
 FOUND_BY = [
+    *(("tests/cluster/restore_test", *found) for found in OF_RESTORES.items()),
     *(("storage/tier/read/read_test", *found) for found in OF_READERS.items()),
     *(("tests/tiering/reading/reading_test", *found) for found in OF_FETCHES.items()),
     *(("tests/tiering/upkeep/upkeep_test", *found) for found in OF_UPKEEP.items()),

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "common/base/planted_bug.h"
 #include "common/metadata/apply.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/records.h"
@@ -180,7 +181,9 @@ std::vector<node::v1::GroupOffsets> RestoredOffsets(const Backup& backup) {
     for (auto& each : saved) {
       const PartitionId id = partition::IdOf(each).value_or(PartitionId());
       if (!IsRestored(backup.image, id)) continue;
-      each.set_offset(std::min(each.offset(), RestoredEnd(backup, id).value()));
+      if (!PLANTED_BUG("tier: restored offsets lie beyond the end")) {
+        each.set_offset(std::min(each.offset(), RestoredEnd(backup, id).value()));
+      }
       *group.add_offsets() = std::move(each);
     }
     if (!group.offsets().empty()) groups.push_back(std::move(group));

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a restore does with a backup, against a controller's decisions and without a simulation.
+#include "storage/tier/restore/restore_plan.h"
+
+#include <gtest/gtest.h>
+
+#include <map>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "common/metadata/route_records.h"
+#include "common/metadata/security_records.h"
+#include "controller/decide/tiering/metadata_fixture.h"
+#include "storage/tier/backup/offset_pages.h"
+#include "storage/tier/core/root.h"
+#include "storage/tier/restore/restore_preview.h"
+
+namespace weir::tier {
+namespace {
+
+security::User UserWithSalt(const std::string& salt, LogIndex created_at) {
+  const security::ScramKeys keys{std::string(32, 'a'), std::string(32, 'b')};
+  return {{{security::ScramMechanism::kSha256, {4096, salt, keys}}}, created_at};
+}
+
+class RestorePlan : public testing::Test {
+ protected:
+  Backup TakeBackup() const { return {.taken_at = {5000}, .image = old_.image()}; }
+
+  template <class Check>
+  void Restore(const Backup& backup, Check after_each_batch) {
+    const metadata::BucketClaim claim{old_.image().cluster_id, 1, true};
+    ASSERT_TRUE(new_.Submit(decide::ClaimBucket{claim}));
+    for (const MetadataBatch& batch : MetadataBatches(backup, new_.image())) {
+      const auto restored = new_.Submit(decide::RestoreMetadata{claim, batch});
+      ASSERT_TRUE(restored) << restored.error();
+      after_each_batch(new_.image());
+    }
+    EXPECT_EQ(metadata::Violations(new_.image()), std::vector<std::string>());
+  }
+  void Restore(const Backup& backup) {
+    Restore(backup, [](const metadata::Image&) {});
+  }
+
+  decide::TieredMetadata old_{3, 1};
+  decide::TieredMetadata new_{2, 2};
+};
+
+TEST_F(RestorePlan, SplitsALargeClusterAndRestoresItsAclsFirst) {
+  constexpr int32_t kPartitions = 3000;
+  constexpr size_t kAcls = 1500;
+  const TopicId topic = old_.Create("large", kPartitions).topic;
+  for (PartitionId id{topic, PartitionIndex(0)}; id.index.value() < kPartitions; ++id.index) {
+    metadata::RemoteLog log = old_.Successor(id, 1, 7);
+    log.root.resize(decide::kRootBytesMax);
+    ASSERT_EQ(old_.Commit(id, log), ErrorCode::kNone);
+  }
+  for (size_t i = 0; i < kAcls; ++i) {
+    old_.Write(metadata::ToRecord(
+        security::Acl{.resource_name = "large", .principal = "User:" + std::to_string(i)}));
+  }
+  Restore(TakeBackup(), [&](const metadata::Image& image) {
+    EXPECT_TRUE(image.topics.empty() || image.security.acls.size() == kAcls);
+    EXPECT_EQ(image.remote_logs.size(), image.partitions.size());
+  });
+  EXPECT_EQ(new_.image().remote_logs, old_.image().remote_logs);
+  std::map<NodeId, int> leaders;
+  for (const auto& [id, partition] : new_.image().partitions) {
+    ASSERT_EQ(partition.replicas.size(), 2);
+    ASSERT_GE(partition.leader_epoch.value(), decide::kRestoreEpochGap);
+    ++leaders[partition.leader];
+  }
+  EXPECT_NEAR(leaders[NodeId(1)], leaders[NodeId(2)], 2);
+}
+
+TEST_F(RestorePlan, ChangesNothingWhenItIsRepeated) {
+  const PartitionId id = old_.Create("orders");
+  ASSERT_EQ(old_.Commit(id, old_.Successor(id, 0, 7)), ErrorCode::kNone);
+  Restore(TakeBackup());
+  ASSERT_EQ(new_.Commit(id, new_.Successor(id, 3, 7)), ErrorCode::kNone);
+  metadata::Image before = new_.image();
+  Restore(TakeBackup());
+  before.index = new_.image().index;
+  EXPECT_EQ(new_.image(), before);
+}
+
+TEST_F(RestorePlan, KeepsTheNewClustersUsersAndLetsThemOwnTheirRoutes) {
+  const PartitionId source = old_.Create("events", 2);
+  ASSERT_EQ(old_.Commit(source, old_.Successor(source, 0, 7)), ErrorCode::kNone);
+  for (decide::TieredMetadata* each : {&old_, &new_}) {
+    const bool is_old = each == &old_;
+    each->Write(metadata::ToDecoySeedRecord(is_old ? "old" : "new"));
+    each->Write(metadata::ToRecord("ops", UserWithSalt("salt", LogIndex(is_old ? 40 : 4))));
+    each->Write(metadata::ToRecord("admins", security::Role{{is_old ? "User:a" : "User:ops"}}));
+  }
+  old_.Write(metadata::ToRecord(
+      metadata::Route{.name = "copies",
+                      .created_in = LogIndex(5000),
+                      .source = "events",
+                      .source_id = source.topic,
+                      .start_offsets = {Offset(2), Offset(2)},
+                      .rules = {{"{}", "copies"}},
+                      .owner = {.principal = "User:ops", .user_created_at = LogIndex(40)}}));
+  Backup backup = TakeBackup();
+  backup.route_positions[{"copies", PartitionIndex(0)}] = Offset(5);
+  EXPECT_EQ(PreviewRestore(backup, new_.image(), true).warnings_size(), 1);
+  Restore(backup);
+  EXPECT_EQ(new_.image().security.users.Find("ops")->created_at, LogIndex(4));
+  EXPECT_EQ(new_.image().security.roles.Find("admins")->members,
+            (std::vector<std::string>{"User:a", "User:ops"}));
+  const metadata::Route& route = *new_.image().routes.Find("copies");
+  EXPECT_EQ(route.owner.user_created_at, LogIndex(4));
+  EXPECT_EQ(route.created_in, new_.image().index);
+  EXPECT_EQ(route.start_offsets, (std::vector{Offset(5), Offset(0)}));
+}
+
+TEST_F(RestorePlan, KeepsTheNewAuditTopicUnlessTheOldOneIsInTheBucket) {
+  old_.Create("audit", 1, {});
+  const TopicId kept = new_.Create("audit", 1, {}).topic;
+  Backup backup = TakeBackup();
+  EXPECT_FALSE(FitIntoCluster(backup, new_.image(), "another"));
+  ASSERT_TRUE(FitIntoCluster(backup, new_.image(), "audit"));
+  Restore(backup);
+  EXPECT_EQ(new_.image().TopicNamed("audit")->id, kept);
+
+  ASSERT_TRUE(old_.Configure("audit", {{"remote.storage.enable", "true"}}));
+  backup = TakeBackup();
+  EXPECT_FALSE(FitIntoCluster(backup, new_.image(), "audit"));
+}
+
+TEST_F(RestorePlan, SaysUpToWhichTimeEachPartitionIsComplete) {
+  const PartitionId idle = old_.Create("orders", 3);
+  const PartitionId busy{idle.topic, PartitionIndex(1)};
+  for (const PartitionId& id : {idle, busy}) {
+    metadata::RemoteLog log = old_.Successor(id, 0, 7);
+    log.root = EncodeRoot({.complete_until = {1000}});
+    ASSERT_EQ(old_.Commit(id, log), ErrorCode::kNone);
+  }
+  Backup backup = TakeBackup();
+  backup.fully_uploaded = {idle};
+  const auto preview =
+      PreviewRestore(DecodeBackup(EncodeBackup(backup)).value(), new_.image(), true);
+  std::vector<int64_t> times;
+  for (const auto& each : preview.topics(0).partitions()) times.push_back(each.complete_until_ms());
+  EXPECT_EQ(times, (std::vector<int64_t>{5000, 1000, 0}));
+}
+
+TEST_F(RestorePlan, PagesOfOffsetsHaveEachOffsetOnce) {
+  const TopicId topic = old_.Create("orders").topic;
+  coordinator::group::State state;
+  using Entry = std::tuple<bool, std::string, int32_t, int64_t>;
+  std::vector<Entry> stored;
+  for (const bool is_share_group : {false, true}) {
+    for (const std::string name : {"", "a", "b"}) {
+      coordinator::group::Offsets offsets;
+      coordinator::share::GroupState shared{.epoch = 1};
+      for (int32_t i = 0; i < 30; ++i) {
+        const Offset offset(std::ssize(stored));
+        stored.emplace_back(is_share_group, name, i, offset.value());
+        offsets.Set({"orders", i}, {.offset = offset});
+        shared.partitions.Set({topic, PartitionIndex(i)},
+                              {coordinator::share::Checkpoint{.progress = {{offset, offset}}}});
+      }
+      if (is_share_group) {
+        state.shares.Set(name, shared);
+      } else {
+        state.offsets.Set(name, offsets);
+      }
+    }
+  }
+  for (const size_t bytes : {1, 100, 960, 100'000}) {
+    std::vector<Entry> found;
+    node::v1::ExportOffsetsResponse page;
+    do {
+      page = PageOfOffsets(state, old_.image(), page.next(), bytes);
+      for (const auto& group : page.groups()) {
+        for (const auto& each : group.offsets()) {
+          found.emplace_back(group.is_share_group(), group.group_id(), each.partition(),
+                             each.offset());
+        }
+      }
+    } while (page.has_next());
+    EXPECT_EQ(found, stored) << bytes;
+  }
+}
+
+}  // namespace
+}  // namespace weir::tier

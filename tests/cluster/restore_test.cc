@@ -1,0 +1,366 @@
+// SPDX-License-Identifier: Apache-2.0
+// Clusters that are lost, and restored from their bucket by others.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "client/driver/admin.h"
+#include "client/driver/consumer.h"
+#include "client/driver/producer.h"
+#include "common/metadata/image.h"
+#include "proto/admin/coordinators.pb.h"
+#include "proto/admin/queues.pb.h"
+#include "proto/admin/restore.pb.h"
+#include "proto/admin/routes.pb.h"
+#include "tests/cluster/cluster.h"
+#include "tests/cluster/security_admin.h"
+#include "tests/planted/bug_from_environment.h"
+#include "tests/sim/sim_bucket.h"
+
+namespace weir::cluster {
+namespace {
+
+using admin::v1::RestoreClusterResponse;
+using std::chrono::seconds;
+using testing::HasSubstr;
+using Values = std::vector<std::string>;
+
+constexpr Duration kLossWindow = seconds(4);
+
+Values Numbers(int from, int to) {
+  Values values;
+  for (int i = from; i < to; ++i) values.push_back(std::to_string(i));
+  return values;
+}
+
+template <class Request>
+Request Named(const std::string& name) {
+  Request request;
+  request.set_name(name);
+  return request;
+}
+
+// One cluster, with what its operator and its clients do. Topics have one partition.
+class Site {
+ public:
+  Site(uint64_t seed, std::shared_ptr<sim::SimBucket> bucket, int nodes = 3)
+      : cluster(seed,
+                {.controllers = 1, .nodes = nodes, .threads = 2, .bucket = std::move(bucket)}) {
+    EXPECT_TRUE(cluster.Boot()) << cluster.Ailments();
+  }
+  ~Site() { EXPECT_THAT(cluster.failures(), testing::IsEmpty()); }
+
+  void Configure(const std::map<std::string, std::string>& settings) {
+    auto request = Named<admin::v1::UpdateConfigsRequest>("configs/cluster");
+    for (const auto& [key, value] : settings) {
+      admin::v1::Config* config = request.add_set();
+      config->set_key(key);
+      config->set_value(value);
+    }
+    EXPECT_TRUE(changes.Change("Configs/UpdateConfigs", request));
+  }
+
+  template <class Response>
+  client::Outcome<Response> Try(const std::string& method,
+                                const google::protobuf::MessageLite& request) {
+    client::Admin patient(cluster.client_process().host(), cluster.routing(),
+                          {seconds(20), seconds(20)});
+    std::optional<client::Outcome<Response>> outcome;
+    patient.Call<Response>(method, request, [&](auto answer) { outcome = std::move(answer); });
+    cluster.world().RunUntil([&] { return outcome.has_value(); }, seconds(60));
+    return outcome.value();
+  }
+  template <class Response>
+  Response Call(const std::string& method, const google::protobuf::MessageLite& request) {
+    const auto outcome = Try<Response>(method, request);
+    EXPECT_TRUE(outcome) << method << ": " << outcome.error().message;
+    return outcome.value_or(Response());
+  }
+
+  RestoreClusterResponse Restore(bool validate_only = false) {
+    admin::v1::RestoreClusterRequest request;
+    request.set_validate_only(validate_only);
+    const auto response = Call<RestoreClusterResponse>("Restores/RestoreCluster", request);
+    EXPECT_TRUE(changes.AwaitNodes());
+    return response;
+  }
+  std::string WhyNotRestored() {
+    const auto outcome =
+        Try<RestoreClusterResponse>("Restores/RestoreCluster", admin::v1::RestoreClusterRequest());
+    return outcome ? "it was restored" : outcome.error().message;
+  }
+
+  void Produce(const std::string& topic, const Values& values) {
+    const host::Host host = cluster.client_process().host();
+    client::Producer producer(host, cluster.routing(), {}, [](const auto& settled) {
+      EXPECT_TRUE(settled.answer) << settled.answer.error().message;
+    });
+    for (const std::string& value : values) {
+      producer.Send(topic, {.value = Bytes::FromString(value), .timestamp = host.clock.WallNow()});
+    }
+    EXPECT_TRUE(cluster.world().RunUntil([&] { return producer.idle(); }, seconds(60)));
+  }
+  Values Read(const std::string& topic) {
+    Values values;
+    bool has_ended = false;
+    const auto collect = [&](PartitionIndex, const std::vector<client::ReadRecord>& records) {
+      for (const auto& each : records) values.push_back(each.value.value_or(Bytes()).ToString());
+    };
+    const auto end = [&](const Answer<void>& how) {
+      EXPECT_TRUE(how) << how.error().message;
+      has_ended = true;
+    };
+    client::Consumer consumer(cluster.client_process().host(), cluster.routing(),
+                              {.topic = topic, .until_end = true},
+                              {.records = collect, .end = end});
+    consumer.Start();
+    EXPECT_TRUE(cluster.world().RunUntil([&] { return has_ended; }, seconds(60)));
+    return values;
+  }
+
+  void Seek(const std::string& group, const std::string& topic, int64_t offset) {
+    auto request = Named<admin::v1::SeekGroupRequest>("groups/" + group);
+    request.add_topics(topic);
+    request.set_offset(offset);
+    Call<admin::v1::SeekGroupResponse>("Groups/SeekGroup", request);
+  }
+  // As in "classic 7".
+  std::string PositionOf(const std::string& group) {
+    const auto found = Call<admin::v1::Group>("Groups/GetGroup",
+                                              Named<admin::v1::GetGroupRequest>("groups/" + group));
+    if (found.positions().empty()) return "none";
+    return found.protocol() + " " + std::to_string(found.positions(0).committed());
+  }
+
+  // A restore lacks nothing that is older.
+  void PassLossWindow() { cluster.world().RunFor(kLossWindow); }
+
+  Cluster cluster;
+  SecurityAdmin changes{cluster};
+};
+
+class Restore : public testing::Test {
+ protected:
+  void SetUp() override {
+    PlantBugFromEnvironment();
+    old_ = std::make_unique<Site>(1, bucket_);
+    old_->Configure(
+        {{"weir.remote.loss.window.ms", "4000"}, {"offsets.topic.num.partitions", "2"}});
+    ASSERT_TRUE(old_->cluster.CreateTopic("orders", 1, 3, {{"remote.storage.enable", "true"}}));
+    old_->Produce("orders", Numbers(0, 10));
+    old_->Seek("billing", "orders", 4);
+    old_->PassLossWindow();
+  }
+
+  void DenyPuts(const std::string& part) {
+    bucket_->Intercept([part](const sim::BucketRequest& request) {
+      const bool is_denied =
+          request.operation == sim::BucketOperation::kPut && request.key.contains(part);
+      return is_denied ? std::optional(sim::BucketOutcome::kDenied) : std::nullopt;
+    });
+  }
+  void LoseOldCluster() {
+    old_.reset();
+    bucket_->Intercept({});
+  }
+
+  const std::shared_ptr<sim::SimBucket> bucket_ = std::make_shared<sim::SimBucket>(1);
+  std::unique_ptr<Site> old_;
+};
+
+TEST_F(Restore, BringsBackRecordsSettingsAndAccounts) {
+  ASSERT_TRUE(old_->cluster.CreateTopic("scratch", 1, 1, {{"retention.ms", "123456"}}));
+  old_->Produce("scratch", Numbers(0, 3));
+  old_->Seek("cleaner", "scratch", 3);
+  ASSERT_TRUE(old_->changes.CreateUser("alice"));
+  ASSERT_TRUE(old_->changes.AddAcls(
+      {Allow("User:alice", security::Operation::kRead, security::Resource::Topic("orders"))}));
+  ASSERT_TRUE(old_->changes.SetQuota({.user = {security::QuotaName::Kind::kExact, "alice"}},
+                                     {{"producer_byte_rate", 1000}}));
+  old_->PassLossWindow();
+  const metadata::Image before = old_->cluster.metadata();
+  LoseOldCluster();
+
+  Site site(2, bucket_, 2);
+  const auto objects = bucket_->KeysContaining("");
+  const RestoreClusterResponse preview = site.Restore(/*validate_only=*/true);
+  EXPECT_EQ(bucket_->KeysContaining(""), objects);
+  EXPECT_TRUE(site.cluster.metadata().topics.empty());
+  ASSERT_EQ(preview.topics_size(), 2);
+  EXPECT_EQ(preview.topics(0).original_replication_factor(), 3);
+  EXPECT_EQ(preview.topics(0).replication_factor(), 2);
+  EXPECT_EQ(preview.topics(0).partitions(0).end_offset(), 10);
+  EXPECT_EQ(preview.topics(0).partitions(0).complete_until_ms(), preview.backed_up_at_ms());
+  EXPECT_FALSE(preview.topics(1).tiered());
+  EXPECT_THAT(preview.warnings(), testing::ElementsAre(HasSubstr("does not enforce")));
+
+  EXPECT_EQ(site.Restore().DebugString(), preview.DebugString());
+  const metadata::Image after = site.cluster.metadata();
+  EXPECT_EQ(after.security, before.security);
+  for (const std::string topic : {"orders", "scratch"}) {
+    EXPECT_EQ(*after.TopicNamed(topic), *before.TopicNamed(topic));
+  }
+  const std::string scratch = after.TopicNamed("scratch")->id.ToString();
+  EXPECT_TRUE(after.configs.Contains({metadata::ConfigScope::kTopic, scratch, "retention.ms"}));
+  EXPECT_EQ(site.PositionOf("billing"), "classic 4");
+  EXPECT_EQ(site.PositionOf("cleaner"), "classic 0");
+  EXPECT_EQ(site.Read("scratch"), Values());
+  site.Produce("orders", Numbers(10, 12));
+  EXPECT_EQ(site.Read("orders"), Numbers(0, 12));
+  EXPECT_TRUE(site.Restore().already_restored());
+  EXPECT_TRUE(site.cluster.RunUntilHealthy(seconds(30))) << site.cluster.Ailments();
+}
+
+TEST_F(Restore, CutsOffsetsToWhatWasUploaded) {
+  DenyPuts("/topics/");
+  const WallTime denied_at = old_->cluster.client_process().host().clock.WallNow();
+  old_->cluster.world().RunFor(seconds(1));
+  old_->Produce("orders", Numbers(10, 20));
+  old_->Seek("billing", "orders", 18);
+  old_->PassLossWindow();
+  LoseOldCluster();
+
+  Site site(2, bucket_);
+  const auto partition = site.Restore().topics(0).partitions(0);
+  EXPECT_EQ(partition.end_offset(), 10);
+  EXPECT_GT(partition.complete_until_ms(), 0);
+  EXPECT_LE(partition.complete_until_ms(), denied_at.ms);
+  EXPECT_EQ(site.PositionOf("billing"), "classic 10");
+}
+
+TEST_F(Restore, ResumesQueuesAndRoutes) {
+  ASSERT_TRUE(old_->cluster.CreateTopic("copies", 1, 3, {{"remote.storage.enable", "true"}}));
+  auto route = Named<admin::v1::CreateRouteRequest>("routes/copies");
+  route.set_source("orders");
+  route.set_from_beginning(true);
+  route.add_rules()->set_pattern("{}");
+  route.mutable_rules(0)->set_target("copies");
+  ASSERT_TRUE(old_->changes.Change("Routes/CreateRoute", route));
+  auto receive = Named<admin::v1::ReceiveRecordsRequest>("queues/workers");
+  receive.set_topic("orders");
+  receive.set_wait_ms(500);
+  old_->Call<admin::v1::ReceiveRecordsResponse>("Queues/ReceiveRecords", receive);
+  old_->Seek("workers", "orders", 6);
+  old_->PassLossWindow();
+  old_->PassLossWindow();
+  LoseOldCluster();
+
+  Site site(2, bucket_);
+  site.Restore();
+  EXPECT_EQ(site.PositionOf("workers"), "share 6");
+  site.Produce("orders", Numbers(10, 15));
+  site.cluster.world().RunFor(seconds(3));
+  EXPECT_EQ(site.Read("copies"), Numbers(0, 15));
+}
+
+TEST_F(Restore, OfARestoredClusterHasTheRecordsOfBoth) {
+  LoseOldCluster();
+  for (int generation = 1; generation <= 2; ++generation) {
+    Site site(1 + generation, bucket_);
+    site.Restore();
+    EXPECT_EQ(site.cluster.metadata().bucket.restore_count, generation);
+    site.Produce("orders", Numbers(10 * generation, 10 * (generation + 1)));
+    site.Seek("billing", "orders", 10 * generation);
+    // Long enough for sweeps.
+    for (int i = 0; i < 3; ++i) site.PassLossWindow();
+  }
+  Site site(4, bucket_, 1);
+  site.Restore();
+  EXPECT_EQ(site.Read("orders"), Numbers(0, 30));
+  EXPECT_EQ(site.PositionOf("billing"), "classic 20");
+}
+
+TEST_F(Restore, FencesAnOldClusterThatStillRuns) {
+  Site site(2, bucket_);
+  site.Restore();
+  // The old cluster deletes the topic, and would sweep its objects.
+  ASSERT_TRUE(old_->changes.Change("Topics/DeleteTopic",
+                                   Named<admin::v1::DeleteTopicRequest>("topics/orders")));
+  for (int i = 0; i < 3; ++i) old_->PassLossWindow();
+  EXPECT_EQ(site.Read("orders"), Numbers(0, 10));
+}
+
+TEST_F(Restore, UsesTheBackupThatIsNewestAfterTheFence) {
+  Site site(2, bucket_);
+  bool has_gone_on = false;
+  // Just before the fence, the old cluster goes on for long enough to delete its earlier objects.
+  bucket_->Intercept([&](const sim::BucketRequest& request) {
+    const bool fences =
+        request.operation == sim::BucketOperation::kPut && request.key.starts_with("owners/");
+    if (fences && !std::exchange(has_gone_on, true)) {
+      old_->Produce("orders", Numbers(10, 20));
+      for (int i = 0; i < 2; ++i) old_->PassLossWindow();
+    }
+    return std::optional<sim::BucketOutcome>();
+  });
+  site.Restore();
+  EXPECT_EQ(site.Read("orders"), Numbers(0, 20));
+  bucket_->Intercept({});
+}
+
+TEST_F(Restore, IsCompletedAfterAnInterruption) {
+  LoseOldCluster();
+  Site site(2, bucket_);
+  DenyPuts("/backups/");
+  EXPECT_THAT(site.WhyNotRestored(), HasSubstr("run it again"));
+  bucket_->Intercept({});
+
+  client::Admin once(site.cluster.client_process().host(), site.cluster.routing(),
+                     {seconds(2), seconds(2)});
+  once.Call<RestoreClusterResponse>("Restores/RestoreCluster", admin::v1::RestoreClusterRequest(),
+                                    [](const auto&) {});
+  const auto has_topic = [&] { return site.cluster.metadata().TopicNamed("orders") != nullptr; };
+  ASSERT_TRUE(site.cluster.world().RunUntil(has_topic, seconds(2)));
+  for (const std::string& node : site.cluster.node_names()) site.cluster.PowerLoss(node);
+  site.cluster.world().RunFor(seconds(5));
+  for (const std::string& node : site.cluster.node_names()) site.cluster.Restart(node);
+  ASSERT_TRUE(site.cluster.RunUntilHealthy(seconds(60))) << site.cluster.Ailments();
+  ASSERT_TRUE(site.cluster.metadata().bucket.is_restoring);
+
+  site.Restore();
+  EXPECT_EQ(site.Read("orders"), Numbers(0, 10));
+  EXPECT_EQ(site.PositionOf("billing"), "classic 4");
+}
+
+TEST_F(Restore, HasTheOffsetsOfACoordinatorThatWasUnavailable) {
+  auto move = admin::v1::ReassignPartitionsRequest();
+  for (const std::string partition : {"0", "1"}) {
+    auto* each = move.add_moves();
+    each->set_name("topics/__consumer_offsets/partitions/" + partition);
+    each->add_replicas(3);
+  }
+  old_->Configure({{"offsets.topic.replication.factor", "1"}});
+  ASSERT_TRUE(old_->changes.Change("Partitions/ReassignPartitions", move));
+  old_->PassLossWindow();
+  old_->cluster.Kill("node-3");
+  old_->cluster.world().RunFor(seconds(30));
+  LoseOldCluster();
+
+  Site site(2, bucket_);
+  site.Restore();
+  EXPECT_EQ(site.PositionOf("billing"), "classic 4");
+}
+
+TEST_F(Restore, IsRefusedWithoutFencingTheOldCluster) {
+  EXPECT_THAT(old_->WhyNotRestored(), HasSubstr("restore into a new cluster"));
+  EXPECT_THAT(Site(3, nullptr, 1).WhyNotRestored(), HasSubstr("--bucket"));
+  Site site(2, bucket_, 1);
+  const auto owners = bucket_->KeysContaining("owners/");
+  ASSERT_TRUE(site.cluster.CreateTopic("mine", 1, 1, {}));
+  EXPECT_THAT(site.WhyNotRestored(), HasSubstr("already has topics, such as 'mine'"));
+  for (const std::string& key : bucket_->KeysContaining("/backups/")) bucket_->Corrupt(key, 20);
+  EXPECT_THAT(site.WhyNotRestored(), HasSubstr("checksum"));
+  for (const std::string& key : bucket_->KeysContaining("/backups/")) bucket_->objects().erase(key);
+  EXPECT_THAT(site.WhyNotRestored(), HasSubstr("has no backup"));
+  EXPECT_EQ(bucket_->KeysContaining("owners/"), owners);
+}
+
+}  // namespace
+}  // namespace weir::cluster
