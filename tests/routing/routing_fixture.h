@@ -6,15 +6,11 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "client/driver/admin.h"
-#include "client/driver/consumer.h"
-#include "client/driver/producer.h"
 #include "common/edge/methods.h"
 #include "common/metadata/image.h"
 #include "common/records/batch_builder.h"
@@ -22,19 +18,14 @@
 #include "proto/node/routing.pb.h"
 #include "storage/route/methods.h"
 #include "storage/storage_node.h"
-#include "tests/cluster/cluster.h"
-#include "tests/cluster/security_admin.h"
+#include "tests/cluster/cluster_fixture.h"
 
 namespace weir::route {
 
-class RoutingTest : public testing::Test {
+class RoutingTest : public cluster::ClusterTest {
  protected:
-  using Configs = std::map<std::string, std::string>;
-  using Values = std::vector<std::string>;
-  static constexpr Duration kPatience = std::chrono::seconds(30);
-
   explicit RoutingTest(cluster::ClusterShape shape = {.controllers = 1, .threads = 2})
-      : cluster_(7, std::move(shape)) {}
+      : ClusterTest(7, std::move(shape)) {}
 
   void SetUp() override {
     ASSERT_TRUE(cluster_.Boot());
@@ -42,28 +33,10 @@ class RoutingTest : public testing::Test {
     CreateTopic("events");
     CreateTopic("copies");
   }
-  void TearDown() override { EXPECT_THAT(cluster_.failures(), testing::IsEmpty()); }
 
-  // Each change returns when all nodes have it.
-  void Change(const std::string& method, const google::protobuf::MessageLite& request) {
-    ASSERT_TRUE(changes_.Change(method, request)) << method;
-  }
-  void Configure(const std::string& resource, const Configs& configs) {
-    admin::v1::UpdateConfigsRequest request;
-    request.set_name("configs/" + resource);
-    for (const auto& [key, value] : configs) {
-      admin::v1::Config* config = request.add_set();
-      config->set_key(key);
-      config->set_value(value);
-    }
-    Change("Configs/UpdateConfigs", request);
-  }
   void CreateTopic(const std::string& topic, const Configs& configs = {}, int replicas = 2) {
     ASSERT_TRUE(cluster_.CreateTopic(topic, 1, replicas, configs));
     ASSERT_TRUE(changes_.AwaitNodes());
-  }
-  void DeleteTopic(const std::string& topic) {
-    Change("Topics/DeleteTopic", Named<admin::v1::DeleteTopicRequest>("topics/" + topic));
   }
   void Trim(const std::string& topic) {
     auto request = Named<admin::v1::TrimRecordsRequest>("topics/" + topic);
@@ -71,12 +44,6 @@ class RoutingTest : public testing::Test {
     Call<admin::v1::TrimRecordsResponse>(cluster_.admin(), "Records/TrimRecords", request);
   }
 
-  template <class Request>
-  static Request Named(const std::string& name) {
-    Request request;
-    request.set_name(name);
-    return request;
-  }
   // It copies all of events, and is named after its target.
   static admin::v1::CreateRouteRequest RouteTo(const std::string& target) {
     auto request = Named<admin::v1::CreateRouteRequest>("routes/" + target);
@@ -91,16 +58,6 @@ class RoutingTest : public testing::Test {
     Change("Routes/CreateRoute", RouteTo(target));
   }
 
-  template <class Response>
-  Response Call(client::Admin& as, const std::string& method,
-                const google::protobuf::MessageLite& request) {
-    std::optional<client::Outcome<Response>> outcome;
-    as.Call<Response>(method, request, [&](auto answer) { outcome = std::move(answer); });
-    cluster_.world().RunUntil([&] { return outcome.has_value(); }, std::chrono::minutes(5));
-    const auto answer = outcome.value_or(std::unexpected(client::Failure()));
-    EXPECT_TRUE(answer) << method << ": " << answer.error().message;
-    return answer.value_or(Response());
-  }
   template <class Condition>
   admin::v1::Route AwaitRoute(const std::string& name, Condition holds) {
     const Instant deadline = cluster_.world().now() + kPatience;
@@ -126,41 +83,10 @@ class RoutingTest : public testing::Test {
   }
 
   void Produce(const Values& values, std::optional<std::string> key = "key", int64_t age_ms = 0) {
-    const host::Host host = cluster_.client_process().host();
-    client::Producer producer(host, cluster_.routing(), {}, [](const auto& settled) {
-      EXPECT_TRUE(settled.answer) << settled.answer.error().message;
-    });
-    for (const std::string& value : values) {
-      producer.Send("events", {.key = key.transform(Bytes::FromString),
-                               .value = Bytes::FromString(value),
-                               .timestamp = {host.clock.WallNow().ms - age_ms}});
-    }
-    ASSERT_TRUE(cluster_.world().RunUntil([&] { return producer.idle(); }, kPatience));
+    Send("events", values, std::move(key), age_ms);
   }
-  Values Read(const std::string& topic = "copies") {
-    Values values;
-    bool has_ended = false;
-    const auto collect = [&](PartitionIndex, const std::vector<client::ReadRecord>& records) {
-      for (const auto& each : records) values.push_back(each.value.value_or(Bytes()).ToString());
-    };
-    client::Consumer consumer(cluster_.client_process().host(), cluster_.routing(),
-                              {.topic = topic, .until_end = true},
-                              {.records = collect, .end = [&](const Answer<void>& how) {
-                                 EXPECT_TRUE(how) << how.error().message;
-                                 has_ended = true;
-                               }});
-    consumer.Start();
-    EXPECT_TRUE(cluster_.world().RunUntil([&] { return has_ended; }, kPatience));
-    return values;
-  }
+  Values Read(const std::string& topic = "copies") { return Consume(topic); }
 
-  PartitionId FirstPartitionOf(const std::string& topic) {
-    return {cluster_.metadata().TopicNamed(topic)->id, PartitionIndex(0)};
-  }
-  metadata::Partition RecordOf(const std::string& topic) {
-    return *cluster_.metadata().partitions.Find(FirstPartitionOf(topic));
-  }
-  static std::string NameOf(NodeId node) { return "node-" + std::to_string(node.value()); }
   const log::Producers& ProducersOfCopies() {
     storage::StorageNode* leader = cluster_.node(NameOf(RecordOf("copies").leader));
     return leader->Find(FirstPartitionOf("copies"))->log()->producers();
@@ -213,15 +139,6 @@ class RoutingTest : public testing::Test {
     AppendLate(producer);
     return Read();
   }
-  void RestartAllNodes() {
-    for (const std::string& node : cluster_.node_names()) cluster_.PowerLoss(node);
-    for (const std::string& node : cluster_.node_names()) cluster_.Restart(node);
-    cluster_.world().RunFor(std::chrono::seconds(1));
-    ASSERT_TRUE(cluster_.RunUntilHealthy(kPatience));
-  }
-
-  cluster::Cluster cluster_;
-  cluster::SecurityAdmin changes_{cluster_};
 };
 
 }  // namespace weir::route
