@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "storage/tier/claim/claim_monitor.h"
+#include "storage/tier/read/bucket_access.h"
 #include "storage/tier/upload/uploader.h"
 
 namespace weir::tier {
@@ -15,6 +16,9 @@ ShardTier::ShardTier(Parts parts)
           parts_.host, parts_.clock, parts_.self, parts_.shard_count, parts_.image, parts_.find,
           parts_.call_controller, parts_.status, parts_.config})) {
   if (parts_.host.objects != nullptr) {
+    access_ = std::make_unique<BucketAccess>(
+        parts_.host, parts_.config.cache_bytes / static_cast<int64_t>(parts_.shard_count),
+        [this] { return parts_.image().bucket.origin; }, *uploader_, parts_.status);
     claim_ = std::make_unique<ClaimMonitor>(parts_.host, &parts_.status,
                                             ClaimMonitor::CommitClaim(), [this] { UpdateBan(); });
   }
@@ -46,5 +50,7 @@ void ShardTier::HighWatermarkRaised(const PartitionId& id, Offset high_watermark
 void ShardTier::Closing(const PartitionId& id) { uploader_->LeadershipChanged(id); }
 
 RemoteLogWriter& ShardTier::writer() { return *uploader_; }
+
+partition::RemoteTier* ShardTier::access() { return access_.get(); }
 
 }  // namespace weir::tier

@@ -19,10 +19,12 @@
 
 namespace weir::partition {
 class Partition;
+class RemoteTier;
 }  // namespace weir::partition
 
 namespace weir::tier {
 
+class BucketAccess;
 class ClaimMonitor;
 class Uploader;
 
@@ -59,6 +61,8 @@ class ShardTier {
   void Closing(const PartitionId& id);
 
   RemoteLogWriter& writer();
+  // Null without a bucket.
+  partition::RemoteTier* access();
 
  private:
   void UpdateBan();
@@ -66,6 +70,7 @@ class ShardTier {
   const Parts parts_;
   const std::unique_ptr<Uploader> uploader_;
   // Null without a bucket.
+  std::unique_ptr<BucketAccess> access_;
   std::unique_ptr<ClaimMonitor> claim_;
 };
 

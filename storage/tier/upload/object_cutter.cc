@@ -120,7 +120,7 @@ host::Task<Result<log::Producers>> ProducersAtStart(UploadServices& services,
   }
   const log::Log* log = request.log();
   if (log == nullptr) co_return NotLeading();
-  co_return log->producers().RoutesBefore(request.from);
+  co_return log->producers().Before(request.from);
 }
 
 // The log decides when a producer expires, and when a route is deleted.

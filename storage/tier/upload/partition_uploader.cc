@@ -226,7 +226,7 @@ void PartitionUploader::SkipLostRecords(const partition::Partition& leader) {
   LOG(ERROR) << "offsets " << pipeline_.next() << " to " << log.start() - 1 << " of "
              << services_.NameOf(id_) << " are neither on disk nor in the remote log, as after a "
              << "recovery of older metadata; the remote log will have a gap there";
-  pipeline_.SkipTo(log.start(), log.producers().RoutesBefore(log.start()));
+  pipeline_.SkipTo(log.start(), log.producers().Before(log.start()));
   // Consumers can pass the gap once an object follows it.
   planner_.FlushUntil(log.start() + 1);
 }
