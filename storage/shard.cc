@@ -39,6 +39,7 @@
 #include "storage/tier/backup/group_backup_service.h"
 #include "storage/tier/restore/restore_service.h"
 #include "storage/tier/status/shard_monitor.h"
+#include "storage/tier/shard_tier.h"
 
 namespace weir::storage {
 namespace {
@@ -124,6 +125,7 @@ void Shard::Open(std::vector<Folder> folders, size_t files_max, ClusterId cluste
         broker::DirectoryShare{{number_, node_.shards}, folder.owner}));
   }
   host::Spawn(OpenFolders(), lifetime_.Bind([this, opened = std::move(opened)]() mutable {
+    MakeTier();
     MakeReplication();
     MakeRoutes();
     MakeHealthChecks();
@@ -158,6 +160,14 @@ host::Task<void> Shard::OpenFolders() {
   co_await host::All(std::move(reads));
 }
 
+void Shard::MakeTier() {
+  tier_ = std::make_shared<tier::ShardTier>(tier::ShardTier::Parts{
+      host_, clock_, node_.id, number_, node_.shards,
+      [this]() -> const metadata::Image& { return catalog_.image(); },
+      [this](const PartitionId& id) { return partitions_->Find(id); },
+      std::bind_front(&Shard::AskControllers, this), tier_status_, config_.tier});
+}
+
 void Shard::MakeReplication() {
   auto cluster = [this] { return cluster_; };
   auto endpoint_of = [this](NodeId node) -> std::optional<host::Endpoint> {
@@ -180,6 +190,7 @@ void Shard::MakeReplication() {
   moves_ = std::make_shared<broker::DirectoryMoves>(host_, *partitions_,
                                                     std::bind_front(&Shard::AskControllers, this),
                                                     [this] { WatchThrottling(); });
+  partitions_->UseTier(tier_->access());
   scrubber_ = std::make_unique<broker::Scrubber>(host_, partitions_.get(), std::move(directories),
                                                  config_.scrub);
   feeds_ = std::make_unique<partition::LeaderFeeds>(host_, cluster, find, sharing);
@@ -452,6 +463,7 @@ void Shard::Publish(const metadata::Image& before, const metadata::Image& after)
   SetThrottles();
   partitions_->Publish(before, after);
   moves_->ImageChanged();
+  tier_->Publish(before, after);
   shard_share_partitions_->ImageChanged(before, after);
   decltype(after.topics)::Diff(
       before.topics, after.topics,
@@ -536,13 +548,15 @@ void Shard::Opened(const PartitionId& partition) {
   WatchOpening();
 }
 
-void Shard::HighWatermarkRaised(const PartitionId& partition, Offset) {
+void Shard::HighWatermarkRaised(const PartitionId& partition, Offset high_watermark) {
   coordinators_->HighWatermarkRaised(partition);
+  tier_->HighWatermarkRaised(partition, high_watermark);
 }
 
 void Shard::Closing(const PartitionId& partition) {
   coordinators_->Closing(partition);
   routes_->Closing(partition);
+  tier_->Closing(partition);
   shard_share_partitions_->Closing(partition);
 }
 
@@ -556,6 +570,7 @@ void Shard::HighWatermarkFell(const PartitionId& partition) {
 void Shard::LeadershipChanged(const PartitionId& partition, std::optional<LeaderEpoch> leads) {
   coordinators_->LeadershipChanged(partition);
   routes_->LeadershipChanged(partition);
+  tier_->LeadershipChanged(partition);
   shard_share_partitions_->LeadershipChanged(partition);
   if (leads) {
     feeds_->ResumeFollows(partition);
