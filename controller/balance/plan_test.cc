@@ -126,6 +126,14 @@ TEST(Plan, GivesAnAddedNodeItsShareAndMovesNothingElse) {
   EXPECT_EQ(plan.copy_bytes, 900 * kMiB);
 }
 
+TEST(Plan, CountsOnlyWhatIsNotUploadedAsCopied) {
+  Layout layout = WithNodes(4, 1);
+  Put(layout, 12, {.seats = {0, 1, 2}, .size_bytes = 100 * kMiB, .uploaded_bytes = 99 * kMiB});
+  const Plan plan = PlanFor(layout, {});
+  EXPECT_EQ(plan.copy_bytes, 9 * kMiB);
+  EXPECT_EQ(plan.after[3].size_bytes, 900 * kMiB);
+}
+
 TEST(Plan, SharesWithinARackWhereEveryRackHasAReplica) {
   Layout layout = WithNodes(4, 3);
   Put(layout, 12, {.seats = {0, 1, 2}});

@@ -6,6 +6,7 @@
 #include <string>
 #include <tuple>
 
+#include "controller/decide/decisions.h"
 #include "storage/kafka/schema/alter_replica_log_dirs.h"
 #include "storage/kafka/schema/describe_log_dirs.h"
 #include "tests/tiering/replicas/cluster_fixture.h"
@@ -172,6 +173,44 @@ TEST_F(DirectoryMoveTest, ATargetWithoutSpaceIsRefused) {
   disk.faults().capacity = disk.TotalSize() + 2'000'000;
   cluster_.world().RunFor(std::chrono::seconds(2));
   EXPECT_EQ(Move(node, target), Number(ErrorCode::kKafkaStorageError));
+}
+
+TEST_F(DirectoryMoveTest, ACompactedReplicaMovesWithItsGaps) {
+  Create(1, {{"cleanup.policy", "compact"}, {"internal.segment.bytes", "2000"}});
+  Produce(40, 500);
+  ASSERT_TRUE(RunUntil([&] { return Leader()->log()->bytes() < 5000; }));
+  const std::string node = LeaderOf("events", 0);
+  const int target = 1 - AwaitRest(node);
+  ASSERT_EQ(Move(node, target), 0);
+  EXPECT_EQ(AwaitRest(node), target);
+  ExpectAcknowledgedRecords(Offset(39));
+  EXPECT_TRUE(Leader()->log()->damages().empty());
+  Produce(40, 500);
+  EXPECT_TRUE(RunUntil([&] { return Leader()->log()->bytes() < 5000; })) << "compaction resumes";
+}
+
+TEST_F(DirectoryMoveTest, TheControllerRefusesASwitchThatIsOutOfDate) {
+  Create(1, {});
+  const metadata::Node node = *image().nodes.Find(Record().leader);
+  const bool is_on_first = Record().replicas[0].directory == node.directories[0];
+  const decide::SwitchDirectory current{node.id, node.epoch, id_, Record().partition_epoch,
+                                        node.directories[is_on_first ? 1 : 0]};
+  const auto code_of = [&](const auto& change) {
+    metadata::Image tip = image();
+    decide::SwitchDirectory command = current;
+    change(tip, command);
+    const decide::Decision decision = decide::Decide(tip, command, {});
+    return decision.answer ? ErrorCode::kNone : decision.answer.error().code;
+  };
+  EXPECT_EQ(code_of([](auto&, auto&) {}), ErrorCode::kNone);
+  EXPECT_EQ(code_of([](auto&, auto& late) { late.partition_epoch = PartitionEpoch(-1); }),
+            ErrorCode::kInvalidUpdateVersion);
+  EXPECT_EQ(code_of([](auto&, auto& late) { late.node_epoch = kNoNodeEpoch; }),
+            ErrorCode::kStaleBrokerEpoch);
+  EXPECT_EQ(code_of([](auto&, auto& wrong) { wrong.directory = DirectoryId(); }),
+            ErrorCode::kLogDirNotFound);
+  EXPECT_EQ(code_of([](auto& older, auto&) { older.features = {}; }),
+            ErrorCode::kUnsupportedVersion);
 }
 
 // The replication factor, and whether the topic is tiered.
