@@ -254,6 +254,8 @@ void Shard::Meet(std::vector<Shard*> shards, Callback<void()> met) {
                                                            std::bind_front(&Shard::KeeperOf, this));
   clients_ = std::make_shared<kafka::Clients>(
       BrokerForClients(), config_.request_bytes / static_cast<int64_t>(node_.shards));
+  tier_->StartBackgroundWork(*shards_.front()->tier_,
+                             {catalog_, coordinators_->peers(), config_.cleaning});
   MakeStatistics();
   host::Spawn(JoinFolders(), std::move(met));
 }

@@ -4,7 +4,9 @@
 #include <optional>
 #include <utility>
 
+#include "storage/tier/background_work.h"
 #include "storage/tier/claim/claim_monitor.h"
+#include "storage/tier/maintenance/controller_requests.h"
 #include "storage/tier/read/bucket_access.h"
 #include "storage/tier/upload/uploader.h"
 
@@ -12,6 +14,7 @@ namespace weir::tier {
 
 ShardTier::ShardTier(Parts parts)
     : parts_(std::move(parts)),
+      compaction_turns_(std::make_shared<sharding::TurnQueue>(parts_.host.strand)),
       uploader_(std::make_unique<Uploader>(UploadEnvironment{
           parts_.host, parts_.clock, parts_.self, parts_.shard_count, parts_.image, parts_.find,
           parts_.call_controller, parts_.status, parts_.config})) {
@@ -19,8 +22,10 @@ ShardTier::ShardTier(Parts parts)
     access_ = std::make_unique<BucketAccess>(
         parts_.host, parts_.config.cache_bytes / static_cast<int64_t>(parts_.shard_count),
         [this] { return parts_.image().bucket.origin; }, *uploader_, parts_.status);
-    claim_ = std::make_unique<ClaimMonitor>(parts_.host, &parts_.status,
-                                            ClaimMonitor::CommitClaim(), [this] { UpdateBan(); });
+    ClaimMonitor::CommitClaim commit;
+    if (parts_.shard == 0) commit = std::bind_front(&RequestClaim, parts_.call_controller);
+    claim_ = std::make_unique<ClaimMonitor>(parts_.host, &parts_.status, std::move(commit),
+                                            [this] { ClaimChanged(); });
   }
   UpdateBan();
 }
@@ -31,6 +36,25 @@ void ShardTier::Publish(const metadata::Image& before, const metadata::Image& af
   if (claim_ != nullptr) claim_->Apply(after);
   UpdateBan();
   uploader_->Publish(before, after);
+  if (background_ != nullptr) background_->Reconsider();
+}
+
+void ShardTier::StartBackgroundWork(const ShardTier& first, BackgroundParts background) {
+  if (claim_ == nullptr) return;
+  background_ = std::make_unique<BackgroundWork>(parts_, background, *claim_, *uploader_,
+                                                 first.compaction_turns_);
+  background_->Reconsider();
+}
+
+Result<void> ShardTier::StartScrub(std::optional<TopicId> topic) {
+  Maintenance* maintenance = background_ != nullptr ? background_->maintenance() : nullptr;
+  if (maintenance == nullptr) return Fail(Error::Kind::kInvalid, "this node has no bucket");
+  return maintenance->StartScrub(topic);
+}
+
+void ShardTier::ClaimChanged() {
+  UpdateBan();
+  if (background_ != nullptr) background_->Reconsider();
 }
 
 void ShardTier::UpdateBan() {

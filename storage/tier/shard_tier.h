@@ -7,15 +7,23 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "common/base/ids.h"
 #include "common/host/agreed_clock.h"
 #include "common/host/host.h"
 #include "common/metadata/image.h"
+#include "storage/broker/catalog.h"
+#include "storage/compaction/driver/cleaner.h"
+#include "storage/sharding/turn_queue.h"
 #include "storage/tier/config.h"
 #include "storage/tier/remote_log_writer.h"
 #include "storage/tier/status/status.h"
+
+namespace weir::coordinator {
+class Peers;
+}  // namespace weir::coordinator
 
 namespace weir::partition {
 class Partition;
@@ -24,6 +32,7 @@ class RemoteTier;
 
 namespace weir::tier {
 
+class BackgroundWork;
 class BucketAccess;
 class ClaimMonitor;
 class Uploader;
@@ -47,8 +56,21 @@ class ShardTier {
     TierConfig config;
   };
 
+  // What the maintenance and compaction need besides. The references stay valid for as long as the
+  // strand runs.
+  struct BackgroundParts {
+    broker::Catalog& catalog;
+    coordinator::Peers& peers;
+    compaction::CleanerOptions cleaning;
+  };
+
   explicit ShardTier(Parts parts);
   ~ShardTier();
+
+  // Once all shards of the node exist. `first` is the first shard's.
+  void StartBackgroundWork(const ShardTier& first, BackgroundParts background);
+  // As in Maintenance.
+  Result<void> StartScrub(std::optional<TopicId> topic);
 
   // From any strand.
   host::Strand& strand() const { return parts_.host.strand; }
@@ -65,13 +87,17 @@ class ShardTier {
   partition::RemoteTier* access();
 
  private:
+  void ClaimChanged();
   void UpdateBan();
 
   const Parts parts_;
+  // All shards use the first one's.
+  const std::shared_ptr<sharding::TurnQueue> compaction_turns_;
   const std::unique_ptr<Uploader> uploader_;
   // Null without a bucket.
   std::unique_ptr<BucketAccess> access_;
   std::unique_ptr<ClaimMonitor> claim_;
+  std::unique_ptr<BackgroundWork> background_;
 };
 
 }  // namespace weir::tier

@@ -35,7 +35,7 @@ struct CompactionJob {
   compaction::Throttle& throttle;
   compaction::CompactionConfig config;
   size_t map_bytes = 0;
-  // The time that the cluster agrees on, and Partition::clean_everywhere.
+  // The time that the cluster agrees on, and Partition::CleanOnReplicas.
   std::optional<WallTime> now;
   Offset clean_everywhere;
 };

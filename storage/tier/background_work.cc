@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/tier/background_work.h"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+#include "storage/broker/replicas/partition_state.h"
+#include "storage/partition/partition.h"
+#include "storage/tier/backup/take_backup.h"
+#include "storage/tier/maintenance/controller_requests.h"
+
+namespace weir::tier {
+namespace {
+
+// A run also holds up to three objects.
+constexpr size_t kKeyMapBytesMax = 16 << 20;
+
+}  // namespace
+
+BackgroundWork::BackgroundWork(const ShardTier::Parts& parts, ShardTier::BackgroundParts background,
+                               ClaimMonitor& claim, RemoteLogWriter& writer,
+                               std::shared_ptr<sharding::TurnQueue> compaction_turns)
+    : parts_(parts),
+      background_(std::move(background)),
+      claim_(claim),
+      compactor_({.host = parts.host,
+                  .clock = parts.clock,
+                  .image = parts.image,
+                  .find = std::bind_front(&BackgroundWork::FindCompacted, this),
+                  .writer = writer,
+                  .map_bytes = std::min(background_.cleaning.run.map_bytes, kKeyMapBytesMax),
+                  .bytes_per_second = background_.cleaning.bytes_per_second,
+                  .pause = background_.cleaning.pause}) {
+  compactor_.Share(std::move(compaction_turns));
+  if (parts.shard != 0) return;
+  const auto write_backup = [this](TaskScope& scope, metadata::Image image) {
+    return WriteBackup(scope, background_.peers, std::move(image));
+  };
+  maintenance_.emplace(
+      Maintenance::Parts{.host = parts.host,
+                         .self = parts.self,
+                         .metadata = {parts.image, std::bind_front(&BackgroundWork::CatchUp, this)},
+                         .claim = claim,
+                         .write_backup = write_backup,
+                         .status = parts.status});
+}
+
+void BackgroundWork::Reconsider() {
+  compactor_.ImageChanged();
+  if (maintenance_) maintenance_->Reconsider();
+}
+
+std::optional<RemoteCompactor::Led> BackgroundWork::FindCompacted(const PartitionId& id) const {
+  const partition::Partition* partition = claim_.is_owned() ? parts_.find(id) : nullptr;
+  if (partition == nullptr || !partition->leads() || !partition->state().log.compacted) {
+    return std::nullopt;
+  }
+  return RemoteCompactor::Led{
+      .epoch = *partition->leading(),
+      .config = broker::CompactionOf(metadata::TopicConfigOf(parts_.image(), id.topic)),
+      .clean_everywhere = partition->CleanOnReplicas()};
+}
+
+void BackgroundWork::CatchUp(Callback<void(Result<void>)> done) {
+  auto await = [this, done = std::move(done)](Result<LogIndex> index) mutable {
+    if (!index) return done(std::unexpected(index.error()));
+    background_.catalog.Await(*index, [done = std::move(done)](Answer<void> applied) mutable {
+      if (applied) return done({});
+      done(Fail(Error::Kind::kUnavailable, applied.error().message));
+    });
+  };
+  RequestMetadataIndex(parts_.call_controller, lifetime_.Bind(std::move(await)));
+}
+
+}  // namespace weir::tier
