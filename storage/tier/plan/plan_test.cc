@@ -23,20 +23,20 @@ constexpr Instant Second(int64_t count) { return Instant() + seconds(count); }
 
 // Each offset has 10 bytes, and each segment 100 offsets. A segment's timestamp is its end.
 LocalLog LogUntil(int64_t end) {
-  auto suffix_from = [end](Offset from) {
-    log::Suffix suffix;
-    if (from.value() >= end) return suffix;
-    suffix.bytes = suffix.bytes_min = static_cast<uint64_t>(10 * (end - from.value()));
+  auto tail_from = [end](Offset from) {
+    LogTail tail;
+    if (from.value() >= end) return tail;
+    tail.bytes = tail.bytes_min = static_cast<uint64_t>(10 * (end - from.value()));
     const int64_t base = from.value() / 100 * 100;
     const int64_t first_end = std::min(base + 100, end);
-    suffix.first = {Offset(base),
-                    Offset(first_end),
-                    static_cast<uint64_t>(10 * (first_end - base)),
-                    {first_end}};
-    if (first_end < end) suffix.closed_end = Offset((end - 1) / 100 * 100);
-    return suffix;
+    tail.first = {Offset(base),
+                  Offset(first_end),
+                  static_cast<uint64_t>(10 * (first_end - base)),
+                  {first_end}};
+    if (first_end < end) tail.closed_end = Offset((end - 1) / 100 * 100);
+    return tail;
   };
-  return {Offset(0), Offset(end), Offset(end), suffix_from};
+  return {Offset(0), Offset(end), Offset(end), tail_from};
 }
 
 class UploadPlanTest : public testing::Test {

@@ -17,8 +17,7 @@ constexpr int kExpiredSegmentsMax = 64;
 int64_t ExcessBytes(uint64_t limit, const metadata::RemoteLog& remote, const LocalLog& log) {
   const Offset local_from =
       PLANTED_BUG("tier: retention counts uploaded bytes twice") ? log.start : remote.end;
-  const uint64_t total =
-      static_cast<uint64_t>(remote.bytes) + log.suffix_from(local_from).bytes_min;
+  const uint64_t total = static_cast<uint64_t>(remote.bytes) + log.tail_from(local_from).bytes_min;
   return static_cast<int64_t>(total - std::min(total, limit));
 }
 
@@ -31,11 +30,11 @@ std::optional<Duration> TimeToLive(const Expiry& expiry, WallTime retention_time
 
 void ExpireSegments(const LocalLog& log, ExpiryPlan& plan) {
   Expiry expiry = plan.expiry;
-  log::Suffix rest = log.suffix_from(plan.start);
+  LogTail rest = log.tail_from(plan.start);
   for (int i = 0; i < kExpiredSegmentsMax; ++i) {
     const log::SegmentAge oldest = rest.first;
     if (oldest.bytes == 0 || oldest.end > log.high_watermark) return;
-    const log::Suffix after = log.suffix_from(oldest.end);
+    const LogTail after = log.tail_from(oldest.end);
     const auto bytes = static_cast<int64_t>(rest.bytes - after.bytes);
     if (!expiry.Covers(oldest.end, bytes, oldest.largest)) {
       plan.expires_in = TimeToLive(expiry, oldest.largest);

@@ -13,7 +13,7 @@ namespace {
 Instant DelayedUntil(const TopicPolicy& policy, const LocalLog& log, const log::SegmentAge& segment,
                      Moment at) {
   if (policy.lag_bytes &&
-      log.suffix_from(segment.end).bytes >= static_cast<uint64_t>(*policy.lag_bytes)) {
+      log.tail_from(segment.end).bytes >= static_cast<uint64_t>(*policy.lag_bytes)) {
     return at.now;
   }
   if (!policy.lag_ms) return Instant::Never();
@@ -37,7 +37,7 @@ UploadPlan UploadPlanner::Plan(const TopicPolicy& policy, const LocalLog& log,
       log.stable_end <= backlog.inherited_end()) {
     return {};
   }
-  const log::Suffix pending = log.suffix_from(from);
+  const LogTail pending = log.tail_from(from);
   auto until = [&](Offset limit) {
     return UploadPlan{limit, std::min(policy.object_bytes, static_cast<int64_t>(pending.bytes))};
   };
@@ -56,7 +56,7 @@ UploadPlan UploadPlanner::Plan(const TopicPolicy& policy, const LocalLog& log,
   if (has_closed) {
     return until(*pending.closed_end <= log.stable_end ? *pending.closed_end : pending.first.end);
   }
-  const uint64_t unstable_bytes = log.suffix_from(log.stable_end).bytes;
+  const uint64_t unstable_bytes = log.tail_from(log.stable_end).bytes;
   if (pending.bytes >= unstable_bytes + static_cast<uint64_t>(policy.object_bytes)) {
     return until(log.stable_end);
   }

@@ -8,18 +8,26 @@
 
 #include "common/base/ids.h"
 #include "common/base/time.h"
-#include "storage/log/log.h"
+#include "storage/log/retention.h"
 #include "storage/tier/plan/backlog.h"
 #include "storage/tier/plan/topic_policy.h"
 
 namespace weir::tier {
+
+// The leader's log from some offset on, as in log::Suffix.
+struct LogTail {
+  uint64_t bytes = 0;
+  uint64_t bytes_min = 0;
+  std::optional<Offset> closed_end;
+  log::SegmentAge first;
+};
 
 // The leader's log at one moment.
 struct LocalLog {
   Offset start;
   Offset stable_end;
   Offset high_watermark;
-  std::function<log::Suffix(Offset)> suffix_from;
+  std::function<LogTail(Offset)> tail_from;
 };
 
 struct Moment {

@@ -38,7 +38,10 @@ LocalLog LocalLogOf(const partition::Partition& leader) {
   return {.start = log->start(),
           .stable_end = leader.readable().end(isolation),
           .high_watermark = leader.high_watermark(),
-          .suffix_from = [log](Offset from) { return log->SuffixFrom(from); }};
+          .tail_from = [log](Offset from) {
+            const log::Suffix suffix = log->SuffixFrom(from);
+            return LogTail{suffix.bytes, suffix.bytes_min, suffix.closed_end, suffix.first};
+          }};
 }
 
 // Of the batch at `offset`, or kNoTime.
@@ -361,7 +364,7 @@ void PartitionUploader::UpdateStatus(const LocalLog& log) {
   }
   UploadStatus& status = services_.env.status.uploads[id_];
   const Offset first = std::max(log.start, pipeline_.first());
-  status.pending_bytes = static_cast<int64_t>(log.suffix_from(first).bytes);
+  status.pending_bytes = static_cast<int64_t>(log.tail_from(first).bytes);
   status.pending_since.reset();
   if (policy_->uploads && first < log.stable_end)
     status.pending_since = backlog_.CommittedAt(first);
