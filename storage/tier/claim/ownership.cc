@@ -29,18 +29,16 @@ host::Task<Result<Owners>> WriteAndList(host::ObjectStore& store, std::string ke
   co_return co_await ListUnlessTaken(store, marker);
 }
 
-host::Task<Result<void>> AnnounceAndMark(host::ObjectStore& store, OwnerCandidate candidate) {
-  const OwnerMarker& marker = candidate.marker;
-  auto owners = co_await WriteAndList(store, OwnerKey(candidate), marker);
+// Fails if a rival has announced itself too.
+host::Task<Result<void>> Announce(host::ObjectStore& store, OwnerCandidate candidate) {
+  const auto owners = co_await WriteAndList(store, OwnerKey(candidate), candidate.marker);
   if (!owners) co_return std::unexpected(owners.error());
   for (const OwnerCandidate& other : owners->candidates) {
-    if (!IsRival(other.marker, marker)) continue;
+    if (!IsRival(other.marker, candidate.marker)) continue;
     co_return Fail(Error::Kind::kUnavailable, "cluster " + other.marker.cluster.ToString() +
                                                   " is also trying to claim " + store.location() +
                                                   " (" + OwnerKey(other) + ")");
   }
-  owners = co_await WriteAndList(store, OwnerKey(marker), marker);
-  if (!owners) co_return std::unexpected(owners.error());
   co_return Result<void>();
 }
 
@@ -63,7 +61,12 @@ host::Task<Result<void>> AcquirePrefix(host::Host host, OwnerMarker marker) {
   if (!owners) co_return std::unexpected(owners.error());
   if (std::ranges::count(owners->markers, marker) > 0) co_return Result<void>();
   const OwnerCandidate candidate{marker, host.random.Next()};
-  auto marked = co_await AnnounceAndMark(store, candidate);
+  auto marked = co_await Announce(store, candidate);
+  if (marked) {
+    owners = co_await WriteAndList(store, OwnerKey(marker), marker);
+    // The marker may still land, so the candidate stays and keeps rivals from writing theirs.
+    if (!owners) co_return std::unexpected(owners.error());
+  }
   // If this fails, a rival or the later owner deletes the candidate.
   std::ignore = co_await DeleteObject(store, OwnerKey(candidate));
   co_return marked;

@@ -122,6 +122,22 @@ TEST_F(ClaimTest, ACandidateOfADeadClusterOnlyDelaysTheClaim) {
   EXPECT_FALSE(bucket_.objects().contains(key));
 }
 
+TEST_F(ClaimTest, AMarkerThatLandsLateDoesNotBlockBothClusters) {
+  bucket_.Intercept([](const sim::BucketRequest& request) {
+    const bool is_marker = request.operation == sim::BucketOperation::kPut &&
+                           request.process == "node-0" && !request.key.contains("candidate");
+    return is_marker ? std::optional(sim::BucketOutcome::kHeld) : std::nullopt;
+  });
+  const Claimant& first = AddNode(AddCluster());
+  world_.RunFor(std::chrono::seconds(5));
+  Claimant& second = AddNode(AddCluster());
+  second.has_controller = false;
+  world_.RunFor(std::chrono::seconds(30));
+  bucket_.LandHeldRequests();
+  bucket_.Intercept(nullptr);
+  EXPECT_TRUE(BecomesOwner(first));
+}
+
 TEST_F(ClaimTest, RefusesANodeWithAnotherBucketEvenIfBothWroteAMarker) {
   metadata::Image& image = AddCluster();
   sim::SimBucket& other = other_buckets_.emplace_back(2);
