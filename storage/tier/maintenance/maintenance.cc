@@ -8,20 +8,15 @@
 #include <utility>
 #include <vector>
 
-#include "common/base/planted_bug.h"
 #include "common/host/deadline_timer.h"
 #include "common/metadata/tiering.h"
 #include "storage/tier/backup/backup_objects.h"
+#include "storage/tier/maintenance/core/backup_guard.h"
 #include "storage/tier/maintenance/core/schedule.h"
 #include "storage/tier/maintenance/sweeper.h"
 
 namespace weir::tier {
 namespace {
-
-bool IsNewerThan(const BackupName& backup, const metadata::Image& image) {
-  return std::pair(backup.restore_count, backup.index) >
-         std::pair(image.bucket.restore_count, image.index);
-}
 
 // Logs a failure once, however often it is retried.
 void RecordOutcome(std::optional<Error>& last, const Result<void>& outcome, std::string_view what) {
@@ -135,14 +130,9 @@ host::Task<Result<SweepRound>> Maintenance::Rounds::PrepareSweep(std::vector<Bac
       [&](auto done) { parts_.metadata.catch_up(std::move(done)); });
   if (!caught_up) co_return std::unexpected(caught_up.error());
   const metadata::Image& image = parts_.metadata.image();
-  if (!backups.empty() && IsNewerThan(backups.back(), image) &&
-      !PLANTED_BUG("tiering: the sweep ignores a newer backup")) {
-    co_return Fail(Error::Kind::kInvalid,
-                   "the backup " + BackupKey(origin, backups.back()) +
-                       " is newer than this cluster's metadata, which was probably recovered from "
-                       "an older copy; restore a new cluster from it, or delete it to give up "
-                       "what only it references");
-  }
+  const auto allowed =
+      CheckSweepAllowed(backups, image, parts_.host.clock.WallNow(), schedule_.listing_interval);
+  if (!allowed) co_return std::unexpected(allowed.error());
   co_return SweepRound{.image = image,
                        .topics = std::move(*topics),
                        .older_backups = {},

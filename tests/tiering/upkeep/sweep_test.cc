@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "common/era/era.h"
 #include "storage/tier/maintenance/core/schedule.h"
 #include "tests/tiering/upkeep/maintenance_fixture.h"
 
@@ -192,6 +193,22 @@ TEST_F(SweepTest, DeletesNothingWhileTheBucketHasANewerBackup) {
   bucket_.objects().erase(newer);
   RunRound();
   EXPECT_EQ(log.StoredKeys(), log.ReferencedKeys());
+}
+
+TEST_F(SweepTest, WaitsForTheOperatorAfterAQuorumRecovery) {
+  TestRemoteLog& log = AddTopic("a");
+  log.AppendObjects(5);
+  StartNode();
+  RunRound();
+  const std::set<std::string> stored = log.StoredKeys();
+  image_.index = era::FirstIndex(era::Era(1));
+  log.Expire(log.remote().end);
+  world_.RunFor(kWindow * 23);
+  EXPECT_EQ(log.StoredKeys(), stored);
+  EXPECT_THAT(status().sweep_error.value().message, HasSubstr("quorum recovery"));
+  world_.RunFor(kWindow * 3);
+  EXPECT_THAT(log.StoredKeys(), IsEmpty());
+  EXPECT_THAT(bucket_.KeysContaining("/backups/"), SizeIs(testing::Le(2u)));
 }
 
 TEST_F(SweepTest, DeletesNothingAfterARestoreHasBegun) {
