@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "common/base/planted_bug.h"
 #include "storage/tier/compaction/core/key_scan.h"
 #include "storage/tier/compaction/core/object_filter.h"
 #include "storage/tier/compaction/core/plan.h"
@@ -68,7 +69,6 @@ class RemoteCompaction {
   host::Task<Result<void>> FilterObjects(ObjectFilter& filter, Offset end);
   host::Task<Result<DataObject>> Read(ManifestEntry entry);
   host::Task<Result<void>> Replace(Remainder remainder, Offset clean_end);
-  host::Task<Result<ManifestEntry>> Upload(BuiltObject object);
   auto Pay(uint64_t bytes) {
     return job_.scope.Sleep(job_.throttle.Take(bytes, host_.clock.Now()));
   }
@@ -205,10 +205,14 @@ host::Task<Result<void>> RemoteCompaction::Replace(Remainder remainder, Offset c
   job_.rewrite = job_.writer.BeginRewrite(job_.keys.partition);
   if (!job_.rewrite) co_return Fail(Error::Kind::kUnavailable, "the remote log cannot be changed");
   if (object) {
-    const auto uploaded = co_await Upload(std::move(*object));
-    if (!uploaded) co_return std::unexpected(uploaded.error());
-    replacement.objects = {*uploaded};
-    report_.written_bytes += uploaded->bytes;
+    object->entry.id = PLANTED_BUG("tiering: compaction reuses the name of what it replaces")
+                           ? replacement.replaced.front().id
+                           : job_.rewrite->NextId();
+    auto put = co_await PutObject(job_.scope.store(), KeyOf(job_.keys, object->entry),
+                                  std::move(object->content));
+    if (!put) co_return put;
+    replacement.objects = {object->entry};
+    report_.written_bytes += object->entry.bytes;
   }
   for (const ManifestEntry& entry : replacement.replaced) report_.replaced_bytes += entry.bytes;
   const auto committed = co_await job_.scope.Await<Answer<void>>(
@@ -216,14 +220,6 @@ host::Task<Result<void>> RemoteCompaction::Replace(Remainder remainder, Offset c
   job_.rewrite.reset();
   if (!committed) co_return Fail(Error::Kind::kUnavailable, committed.error().message);
   co_return Result<void>();
-}
-
-host::Task<Result<ManifestEntry>> RemoteCompaction::Upload(BuiltObject object) {
-  object.entry.id = job_.rewrite->NextId();
-  const auto put = co_await PutObject(job_.scope.store(), KeyOf(job_.keys, object.entry),
-                                      std::move(object.content));
-  if (!put) co_return std::unexpected(put.error());
-  co_return object.entry;
 }
 
 }  // namespace

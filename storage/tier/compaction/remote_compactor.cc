@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/metadata/tiering.h"
 #include "storage/tier/compaction/core/plan.h"
 #include "storage/tier/core/root.h"
 
@@ -35,6 +36,10 @@ void RemoteCompactor::ImageChanged() {
   ContinueSearch();
 }
 
+Duration RemoteCompactor::Pause() const {
+  return std::min(parts_.pause, metadata::LossWindowOf(parts_.image()) / 4);
+}
+
 void RemoteCompactor::ContinueSearch() { timer_.Set(parts_.host.clock.Now()); }
 
 void RemoteCompactor::Search() {
@@ -50,7 +55,7 @@ void RemoteCompactor::Search() {
   }
   searched_.reset();
   std::erase_if(postponed_, [this](const auto& entry) { return !parts_.find(entry.first); });
-  timer_.Set(parts_.host.clock.Now() + parts_.pause);
+  timer_.Set(parts_.host.clock.Now() + Pause());
 }
 
 // From the metadata alone, so that an idle partition costs no request.
@@ -105,20 +110,20 @@ void RemoteCompactor::Ended(const Result<CompactionReport>& report) {
             << report->replaced_bytes << " bytes became " << report->written_bytes;
   } else if (report) {
     postponed_[id].awaited_limit = report->awaited_limit;
-    Postpone(id, parts_.pause * kPausesWhenNotDue);
+    Postpone(id, Pause() * kPausesWhenNotDue);
   } else if (report.error().kind == Error::Kind::kUnavailable) {
     VLOG(1) << "compaction of the objects of " << id << " is postponed: " << report.error();
-    Postpone(id, parts_.pause * kPausesWhenNotDue);
+    Postpone(id, Pause() * kPausesWhenNotDue);
   } else {
     LOG(ERROR) << "cannot compact the objects of " << id << ": " << report.error();
     const bool is_denied = report.error().kind == Error::Kind::kReadOnly;
-    Postpone(id, parts_.pause * (is_denied ? kPausesWhenNotDue : kPausesAfterDamage));
+    Postpone(id, Pause() * (is_denied ? kPausesWhenNotDue : kPausesAfterDamage));
   }
 }
 
 void RemoteCompactor::Postpone(const PartitionId& id, Duration longest) {
   Postponement& postponement = postponed_[id];
-  postponement.backoff = std::clamp(postponement.backoff * 2, parts_.pause, longest);
+  postponement.backoff = std::clamp(postponement.backoff * 2, Pause(), longest);
   postponement.not_before = parts_.host.clock.Now() + postponement.backoff;
 }
 

@@ -42,7 +42,7 @@ class RemoteCompactor {
     size_t map_bytes = 0;
     // Read and written together; 0 is unlimited.
     uint64_t bytes_per_second = 0;
-    // Between two searches for work.
+    // Between two searches for work, unless the loss window is very short.
     Duration pause{};
   };
 
@@ -77,6 +77,7 @@ class RemoteCompactor {
   void Ended(const Result<CompactionReport>& report);
   void Postpone(const PartitionId& id, Duration longest);
   void ContinueSearch();
+  Duration Pause() const;
 
   const Parts parts_;
   compaction::Throttle throttle_;

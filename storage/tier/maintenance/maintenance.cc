@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/planted_bug.h"
 #include "common/host/deadline_timer.h"
 #include "common/metadata/tiering.h"
 #include "storage/tier/backup/backup_objects.h"
@@ -142,6 +143,9 @@ host::Task<Result<SweepRound>> Maintenance::Rounds::PrepareSweep(std::vector<Bac
 // Backups go on meanwhile, however long it takes.
 host::Task<void> Maintenance::Rounds::SweepAfterGrace(SweepRound round) {
   co_await sweep_scope_->Sleep(schedule_.grace);
+  if (PLANTED_BUG("tiering: the sweep uses a newer image than the backup")) {
+    round.image = parts_.metadata.image();
+  }
   const auto swept = co_await sweeper_.Sweep(*sweep_scope_, std::move(round));
   is_sweeping_ = false;
   RecordOutcome(status().sweep_error, swept, "cannot sweep the bucket");

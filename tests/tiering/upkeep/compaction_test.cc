@@ -21,6 +21,9 @@ class RemoteCompactionTest : public BucketTest, private RemoteLogWriter {
     clock_.Learn({.is_compared = false, .agreed = std::nullopt});
     led_->config.delete_retention_ms = 60'000;
     led_->clean_everywhere = Offset::Max();
+    bucket_.Observe([this](const sim::BucketRequest& put) {
+      EXPECT_FALSE(bucket_.objects().contains(put.key)) << put.key << " is overwritten";
+    });
   }
 
   void Start(size_t map_bytes = 1 << 20, uint64_t bytes_per_second = 0) {

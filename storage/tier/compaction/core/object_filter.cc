@@ -51,6 +51,7 @@ bool Remainder::CanAbsorb(const Remainder& next, int64_t object_bytes_max) const
 void Remainder::Absorb(Remainder next) {
   CHECK(!sources.empty());
   CHECK_LE(sources.back().end, next.sources.front().base);
+  if (PLANTED_BUG("tiering: a replacement drops its neighbour")) next.batches.clear();
   std::ranges::move(next.sources, std::back_inserter(sources));
   std::ranges::move(next.batches, std::back_inserter(batches));
   std::ranges::move(next.aborted, std::back_inserter(aborted));
