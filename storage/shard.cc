@@ -36,10 +36,12 @@
 #include "storage/share/shard_share_partitions.h"
 #include "storage/share/share_router.h"
 #include "storage/statistics/statistics_service.h"
+#include "storage/tier/admin/node_service.h"
+#include "storage/tier/admin/tiering_service.h"
 #include "storage/tier/backup/group_backup_service.h"
 #include "storage/tier/restore/restore_service.h"
-#include "storage/tier/status/shard_monitor.h"
 #include "storage/tier/shard_tier.h"
+#include "storage/tier/status/shard_monitor.h"
 
 namespace weir::storage {
 namespace {
@@ -395,6 +397,7 @@ host::Methods Shard::ClientMethods(host::Methods of_node) {
                                            &security_->quotas,
                                            std::bind_front(&Shard::AskControllers, this)}));
   methods.merge(queues_->ClientMethods());
+  methods.merge(tier::TieringMethods(&coordinators_->peers(), &security_->access));
   methods.merge(
       tier::RestoreMethods({host_, &catalog_, &coordinators_->peers(), &internal_topics_,
                             std::bind_front(&Shard::AskControllers, this),
@@ -411,10 +414,14 @@ host::Methods Shard::InternalMethods() {
   std::vector<partition::ReplicationShard> all;
   std::vector<grpc_edge::ShardMonitor> monitors;
   std::vector<queues::QueueService*> queue_services;
+  std::vector<tier::MonitoredShard> tiers;
   for (const Shard* shard : shards_) {
     all.push_back({&shard->strand(), &shard->follow_, &shard->copy_});
     monitors.push_back({&shard->strand(), shard->stable_offsets_.get()});
     queue_services.push_back(shard->queues());
+    tiers.push_back({&shard->strand(), &shard->catalog_, shard->tier_monitor(),
+                     std::bind_front(&broker::Partitions::Find, shard->partitions()),
+                     std::bind_front(&tier::ShardTier::StartScrub, shard->tier())});
   }
   const grpc_edge::Coordination with{coordinators_.get(), &coordinators_->peers(), records_.get()};
   host::Methods methods = grpc_edge::CoordinationMethods(with);
@@ -427,6 +434,7 @@ host::Methods Shard::InternalMethods() {
   methods.merge(route::RoutingMethods(routing));
   methods.merge(queues_->InternalMethods(queue_services));
   methods.merge(tier::GroupBackupMethods(coordinators_.get()));
+  methods.merge(tier::NodeTieringMethods(host_, node_.id, std::move(tiers)));
   coordinators_->peers().Serve(methods);
   methods.merge(partition::ReplicationMethods(
       host_.strand, std::move(all),

@@ -17,7 +17,7 @@ namespace {
 using admin::v1::Bucket;
 
 // Longer than the node waits for the checks of the others.
-constexpr Duration kBucketCheckTimeout = std::chrono::seconds(35);
+constexpr Duration kBucketCheckTimeout = std::chrono::seconds(125);
 constexpr Duration kScrubPollInterval = std::chrono::milliseconds(500);
 
 struct ScrubOptions {

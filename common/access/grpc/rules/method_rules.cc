@@ -106,6 +106,12 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.admin.v1.Statistics/ListGroupStatistics", Clients(rules::ListGroupStatistics)},
     {"/weir.admin.v1.Statistics/GetGroupLag", Clients(rules::GetGroupLag)},
 
+    // Tiered storage. A check and a scrub send requests to the bucket, which cost money.
+    {"/weir.admin.v1.Tiering/GetTopicTiering", Clients(rules::GetTopicTiering)},
+    {"/weir.admin.v1.Tiering/GetBucket", kDescribeCluster},
+    {"/weir.admin.v1.Tiering/CheckBucket", kAlterCluster},
+    {"/weir.admin.v1.Tiering/StartScrub", kAlterCluster},
+
     // Routes. A route's source and owner are not in the requests that name it.
     {"/weir.admin.v1.Routes/CreateRoute", Clients(rules::CreateRoute)},
     {"/weir.admin.v1.Routes/GetRoute", kCheckedPerItem},
@@ -207,6 +213,10 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.node.v1.NodeStatistics/GetSamples", kNodes},
     {"/weir.node.v1.NodeStatistics/FindConsumerGroups", kNodes},
     {"/weir.node.v1.NodeStatistics/FindTimestamps", kNodes},
+    {"/weir.node.v1.NodeTiering/GetTopicTiering", kNodes},
+    {"/weir.node.v1.NodeTiering/GetBucket", kNodes},
+    {"/weir.node.v1.NodeTiering/CheckBucket", kNodes},
+    {"/weir.node.v1.NodeTiering/StartScrub", kNodes},
     {"/weir.node.v1.Replication/Follow", {.admits_nodes = true, .process_check = IsOwnFollower}},
     {"/weir.node.v1.Replication/Copy", kNodes},
     {"/weir.node.v1.Replication/Watch", kNodes},

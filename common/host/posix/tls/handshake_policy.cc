@@ -116,7 +116,8 @@ std::optional<ProcessRole> RoleThatServes(std::string_view method) {
                                    "/weir.node.v1.Audit/",          "/weir.admin.v1.Statistics/",
                                    "/weir.node.v1.NodeStatistics/", "/weir.node.v1.ShareState/",
                                    "/weir.node.v1.GroupBackup/",    "/weir.node.v1.Routing/",
-                                   "/weir.node.v1.NodeQueues/",     "/weir.log."};
+                                   "/weir.node.v1.NodeQueues/",     "/weir.admin.v1.Tiering/",
+                                   "/weir.node.v1.NodeTiering/",    "/weir.log."};
   if (!method.starts_with("/weir.") || method.starts_with("/weir.admin.v1.Processes/")) return {};
   const bool is_of_nodes =
       std::ranges::any_of(kOfNodes, [&](const char* prefix) { return method.starts_with(prefix); });
