@@ -10,7 +10,7 @@ import os
 import shlex
 import ssl
 import urllib.parse
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any, Self
 
@@ -31,9 +31,10 @@ class ApiError(AssertionError):
 class DevCluster(Stage):
     """Three controllers and three nodes. `weir(...)` and `run(...)` act on it, as its admin."""
 
-    def __init__(self, *, secure: bool = False) -> None:
+    def __init__(self, *, secure: bool = False, options: Sequence[str] = ()) -> None:
         super().__init__()
         self.secure = secure
+        self._options = [*options, *(["--secure"] if secure else [])]
         self.passwords: dict[str, str] = {}
         self._extra_ids = itertools.count(4)
         self._proxies: dict[int, Proxy] = {}
@@ -47,7 +48,7 @@ class DevCluster(Stage):
 
     def _start(self) -> None:
         ports = ["--console-port", str(self.free_ports())]
-        self.run("weir", "dev", "start", *ports, *(["--secure"] if self.secure else []))
+        self.run("weir", "dev", "start", *ports, *self._options)
         self.processes = {each["name"]: each for each in self.weir("dev", "status")}
         self.kafka = ",".join(each["kafka"] for each in self.processes.values() if each["kafka"])
         if self.secure:

@@ -13,7 +13,9 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from tests.monitoring import shipped
 from tests.monitoring.prometheus import Prometheus, get
+from tests.s3.store import Store
 from tests.stage.stage import PATIENCE_S, Stage, eventually
+from tests.tiering.offload import offload_and_replay
 
 IDLE_SERIES_MAX = 300
 PARTITIONS = 3
@@ -70,7 +72,7 @@ def expect_rule_has_data(prometheus: Prometheus, rule: Any) -> None:
 class Watched:
     def __init__(self, stage: Stage) -> None:
         self.stage = stage
-        stage.run("weir", "dev", "start")
+        stage.run("weir", "dev", "start", *stage.enter_context(Store()).dev_options())
         processes = stage.weir("dev", "status")
         self.kafka = ",".join(each["kafka"] for each in processes if each["kafka"])
         self.nodes = stage.metrics_addresses("node")
@@ -121,6 +123,13 @@ class Watched:
         run("weir", "produce", "jobs", given="job\n" * (1 + UNREAD))
         run("weir", "queue", "receive", "workers", "--topic=jobs", "--follow", "--count=1")
         self.await_values('weir_queue_depth_records{group="workers", topic="jobs"}', UNREAD)
+
+    def a_tiered_topic_is_uploaded_and_read_back(self) -> None:
+        offload_and_replay(self.stage, "archive")
+        (partition,) = self.stage.weir("topic", "describe", "archive")["tiering"]["partitions"]
+        self.await_values("sum(weir_remote_size_bytes) > bool 0", 1)
+        self.await_values('sum(weir_remote_cache_lookups_total{topic="archive"}) > bool 0', 1)
+        self.await_values(f"sum(weir_remote_uploaded_bytes_total) >= bool {partition['remote_bytes']}", 1)
 
     def promtool_finds_no_fault_of_ours(self) -> None:
         for address in self.controllers + self.nodes:
@@ -180,6 +189,7 @@ def main() -> None:
             cluster.an_idle_node_has_few_series,
             cluster.totals_and_lag_are_what_clients_did,
             cluster.a_queue_without_consumers_has_a_depth,
+            cluster.a_tiered_topic_is_uploaded_and_read_back,
             cluster.promtool_finds_no_fault_of_ours,
             cluster.no_alert_fires_while_all_is_well,
             cluster.a_killed_node_raises_its_alerts_and_changes_no_lag,

@@ -17,8 +17,10 @@ import unittest
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+from tests.s3.store import Store
 from tests.stage.stage import PATIENCE_S, ROOT, Stage, eventually
 from tests.telemetry import pushing_client
+from tests.tiering.offload import offload_and_replay
 
 GENERATED = "<!-- From here on written by tests/telemetry/processes_test.py. -->\n"
 
@@ -69,10 +71,10 @@ class Processes(unittest.TestCase):
         eventually(lambda: self.assertEqual(get(self.node, "/livez"), (200, "ok\n")))
         return node
 
-    def start_cluster(self) -> subprocess.Popen[bytes]:
+    def start_cluster(self, *node_flags: str) -> subprocess.Popen[bytes]:
         flags = ("--id=1", "--data=c", f"--listen={self.quorum}")
         self.stage.start("weir-controller", *flags, f"--http_listen={self.controller}", log="c.log")
-        node = self.start_node("--threads=2")
+        node = self.start_node("--threads=2", *node_flags)
         eventually(lambda: self.assertEqual(series_of(self.controller)["weir_ready"], 0))
         self.assertEqual(get(self.node, "/readyz")[0], 503)
         self.stage.run("weir", "cluster", "init", "--controllers", self.quorum)
@@ -207,7 +209,9 @@ class Processes(unittest.TestCase):
         )
 
     def test_the_manual_has_every_metric(self) -> None:
-        node = self.start_cluster()
+        node = self.start_cluster(*self.enterContext(Store()).flags())
+        offload_and_replay(self.stage, "archive")
+        eventually(lambda: self.assertIn("weir_remote_backup_age_seconds", series_of(self.node)))
         self.stage.weir("topic", "create", "orders")
         self.stage.run("kcat", "-b", self.kafka, "-Pt", "orders", given="a\n")
         self.stage.run(

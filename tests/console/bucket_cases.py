@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Tiered storage: a topic's tab, the sizes in lists, and the bucket's page."""
+
+from tests.console.browser import PHONE
+from tests.console.case import ConsoleCase, shared_browser
+from tests.console.cluster import DevCluster
+from tests.s3.store import Store
+
+
+class WithoutBucket(ConsoleCase):
+    def test_the_page_says_how_to_begin(self) -> None:
+        self.open("bucket")
+        self.browser.see("No bucket yet", "--bucket")
+
+
+class WithBucket(ConsoleCase):
+    """On a cluster of its own."""
+
+    store: Store
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.store = cls.enterClassContext(Store())
+        cls.cluster = cls.enterClassContext(DevCluster(options=cls.store.dev_options()))
+        cls.browser = shared_browser()
+        cls.cluster.sh(
+            "weir config set weir.remote.loss.window.ms=1000 && weir topic create plain"
+            " && weir topic create archive -c remote.storage.enable=true"
+            " && seq 100 | weir produce archive"
+        )
+
+    def test_a_topic_shows_what_is_in_the_bucket(self) -> None:
+        browser = self.browser
+        self.open("topics/archive?tab=tiering")
+        row = browser.row("Tiered partitions", {"Offsets in bucket": "0–99", "Upload lag": "0 B"})
+        browser.see(f"{row['In bucket']} in the bucket")
+        browser.click("Topics")
+        browser.row("Topics", {"Name": "archive", "In bucket": row["In bucket"]})
+        browser.row("Topics", {"Name": "plain", "In bucket": "–"})
+        browser.resize(*PHONE)
+        for view in ("topics", "topics/archive?tab=tiering", "bucket", "overview"):
+            browser.go(view)
+            browser.settle()
+            self.assertEqual(browser.overflow(), 0, view)
+
+    def test_a_check_says_what_fails(self) -> None:
+        browser = self.browser
+        self.open("bucket")
+        browser.see_column("Nodes", "Status", ["Connected"] * 3)
+        self.addCleanup(self.cluster.await_health)
+        self.addCleanup(self.store.set_faults)
+        self.store.set_faults(is_read_only=True)
+        browser.click("Check")
+        self.assertIn("403", browser.row("Checks", {"Node": "Node 3"})["Problem"])
+
+    def test_a_scrub_finds_a_missing_object(self) -> None:
+        browser = self.browser
+        self.open("topics/archive?tab=tiering")
+        browser.row("Tiered partitions", {"Offsets in bucket": "0–99"})
+        for key in [key for key in self.store.objects() if "/data/" in key]:
+            self.addCleanup(self.store.put, key, self.store.get(key))
+            self.store.delete(key)
+        browser.go("bucket")
+        browser.click("Scrub")
+        browser.see("will download every object")
+        self.cluster.sh(browser.command() + " --dry-run")
+        browser.submit("Start scrub")
+        browser.row("Damaged objects", {"Topic": "archive", "Status": "Missing"})
