@@ -7,7 +7,7 @@ namespace {
 TEST_F(ReaderTest, ReadsFromEveryOffset) {
   TestLog& log = AddLog(30, 10);
   for (int64_t from = 0; from < 300; ++from) {
-    EXPECT_EQ(OffsetsIn(Read(log, 299 - from)->batches.records), Offsets{299 - from});
+    EXPECT_EQ(OffsetsIn(Read(log, 299 - from).value().batches.records), Offsets{299 - from});
   }
   for (const size_t max_bytes : {size_t{1}, size_t{3000}, size_t{50'000}}) {
     EXPECT_EQ(Replay(log, 7, max_bytes), Range(7, 300)) << max_bytes;
@@ -20,9 +20,9 @@ TEST_F(ReaderTest, StaysWithinTheSizeAndTheLimit) {
   const size_t batch_bytes = Batch(0).size();
   for (int64_t count = 1; count <= 5; ++count) {
     const size_t max_bytes = static_cast<size_t>(count + 1) * batch_bytes - 1;
-    EXPECT_EQ(OffsetsIn(Read(log, 2, max_bytes)->batches.records), Range(2, 2 + count));
+    EXPECT_EQ(OffsetsIn(Read(log, 2, max_bytes).value().batches.records), Range(2, 2 + count));
   }
-  EXPECT_EQ(OffsetsIn(Read(log, 2, 1 << 20, Offset(6))->batches.records), Range(2, 6));
+  EXPECT_EQ(OffsetsIn(Read(log, 2, 1 << 20, Offset(6)).value().batches.records), Range(2, 6));
 }
 
 TEST_F(ReaderTest, GoesOnAfterAGap) {
@@ -48,7 +48,7 @@ TEST_F(ReaderTest, GoesOnIntoObjectsThatWereUploadedMeanwhile) {
   EXPECT_EQ(Replay(log, 20, 1), Range(20, 30));
 }
 
-TEST_F(ReaderTest, NamesATransactionThatSpansObjectsOnce) {
+TEST_F(ReaderTest, EndsAReadWhereAnAbortedTransactionLeavesItsObject) {
   TestLog& log = AddLog();
   const log::AbortedTransaction aborted{ProducerId(7), Offset(25), Offset(32), Offset(33)};
   Upload(log, Batches(Range(0, 20)), 20);
@@ -60,11 +60,12 @@ TEST_F(ReaderTest, NamesATransactionThatSpansObjectsOnce) {
   ASSERT_TRUE(Read(log, 8, 9000));
   ASSERT_TRUE(Read(log, 16));
   world_.RunFor(std::chrono::seconds(1));
-  const auto both = Read(log, 17, 1 << 20);
-  ASSERT_EQ(both->batches.end, Offset(40));
-  EXPECT_EQ(both->aborted, std::vector{aborted});
-  EXPECT_EQ(Read(log, 31)->aborted, std::vector{aborted});
-  EXPECT_TRUE(Read(log, 33)->aborted.empty());
+  for (const auto& [from, end] : {std::pair(17, 30), {30, 40}}) {
+    const auto read = Read(log, from, 1 << 20);
+    EXPECT_EQ(read->batches.end, Offset(end));
+    EXPECT_EQ(read->aborted, std::vector{aborted});
+  }
+  EXPECT_TRUE(Read(log, 33).value().aborted.empty());
 }
 
 TEST_F(ReaderTest, MakesProgressForAReaderThatNeverWaits) {
@@ -103,7 +104,7 @@ TEST_F(ReaderTest, RepeatsARequestWhoseResponseWasShort) {
     object = ++request_count == 1 ? whole.Slice(0, 10 * Batch(0).size()) : whole;
     return std::nullopt;
   });
-  EXPECT_EQ(OffsetsIn(Read(log, 8, 1 << 20)->batches.records), Range(8, 12));
+  EXPECT_EQ(OffsetsIn(Read(log, 8, 1 << 20).value().batches.records), Range(8, 12));
   EXPECT_EQ(request_count, 2);
   EXPECT_TRUE(status_.damaged.empty());
 }

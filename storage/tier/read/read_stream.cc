@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <tuple>
 #include <utility>
 
 #include "common/base/planted_bug.h"
@@ -50,14 +49,6 @@ BatchSpan SelectBatches(std::string_view block, Offset from, Offset limit, size_
   return span;
 }
 
-// A transaction that spans objects is in each index, and clients must be told of it once.
-void RemoveDuplicates(std::vector<log::AbortedTransaction>& aborted) {
-  std::ranges::sort(aborted, {},
-                    [](const auto& each) { return std::tuple(each.marker, each.first); });
-  const auto duplicates = std::ranges::unique(aborted, {}, &log::AbortedTransaction::marker);
-  aborted.erase(duplicates.begin(), duplicates.end());
-}
-
 }  // namespace
 
 ReadStream::ReadStream(const RemoteView& view, ReadAheadBudget& budget, Offset from,
@@ -90,10 +81,13 @@ void ReadStream::Seek(Offset from) {
 
 // Moves the cursor to the next batch. False if a download must end first.
 bool ReadStream::Advance() {
-  if (!view_.root) failure_ = view_.root.error();
   if (failure_) return true;
   if (!is_blocked_ && view_.host.clock.Now() < paused_until_) Pause();
   if (is_blocked_) return false;
+  if (!view_.root) {
+    failure_ = view_.root.error();
+    return true;
+  }
   while (true) {
     while (!objects_.empty() && objects_.front().entry.end <= cursor_) objects_.pop_front();
     if (objects_.empty()) {
@@ -230,14 +224,19 @@ Result<partition::RemoteBatches> ReadStream::Read(Offset limit, size_t max_bytes
   passed_ = {};
   for (const Object& object : objects_) {
     if (!object.index) break;
+    const Offset begin = read.batches.end;
     const bool has_finished =
         ReadObject(object, limit, std::min(max_bytes, kReadBytesMax), read.batches);
     for (const log::AbortedTransaction& aborted : object.index->aborted) {
-      if (aborted.Overlaps(from_, read.batches.end)) read.aborted.push_back(aborted);
+      if (read.batches.end > begin && aborted.Overlaps(begin, read.batches.end))
+        read.aborted.push_back(aborted);
     }
-    if (!has_finished) break;
+    // A client drops an aborted producer's records until the marker or the end of the response. A
+    // marker beyond this object may have been lost since, in an unclean election.
+    const bool has_open_abort =
+        !read.aborted.empty() && read.aborted.back().marker >= object.entry.end;
+    if (!has_finished || has_open_abort) break;
   }
-  RemoveDuplicates(read.aborted);
   if (read.batches.records.empty()) read.batches.end = std::min(limit, view_.log->end);
   next_ = std::max(from_, read.batches.end);
   ReadAhead();

@@ -101,7 +101,9 @@ class ReaderTest : public testing::Test {
       bucket_.objects()[log.keys.ManifestKey(id)] = Bytes::FromString(EncodeManifest(*page));
     }
     log.pages.merge(edited.new_pages);
-    log.root.largest_timestamp = Summarize({}, log.manifest.entries).largest_timestamp;
+    const ManifestEntry totals = Summarize({}, log.manifest.entries);
+    log.root.object_count = totals.object_count;
+    log.root.largest_timestamp = totals.largest_timestamp;
     Publish(log);
   }
   static void Publish(TestLog& log) {
