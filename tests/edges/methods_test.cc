@@ -23,6 +23,7 @@
 #include "proto/node/group_offsets.pb.h"
 #include "proto/node/health.pb.h"
 #include "proto/node/remote_logs.pb.h"
+#include "proto/node/replica_moves.pb.h"
 #include "proto/node/replication.pb.h"
 #include "proto/node/route_changes.pb.h"
 #include "proto/node/routing.pb.h"
@@ -56,6 +57,7 @@ std::map<std::string, const MethodDescriptor*> Declared() {
         node::v1::HealthReport::descriptor()->file(), admin::v1::Acl::descriptor()->file(),
         node::v1::ShareWriter::descriptor()->file(), node::v1::RouteCounts::descriptor()->file(),
         node::v1::ChangeRouteRequest::descriptor()->file(),
+        node::v1::SwitchDirectoryRequest::descriptor()->file(),
         node::v1::ClaimBucketRequest::descriptor()->file(),
         node::v1::GroupOffsets::descriptor()->file(),
         node::v1::TokenResponse::descriptor()->file()}) {

@@ -181,6 +181,7 @@ TEST_F(EveryMethod, AdmitsANodeOnlyIfNodesCallIt) {
                                "RemoteLogs/Claim",
                                "RemoteLogs/Commit",
                                "RemoteLogs/RestoreMetadata",
+                               "ReplicaMoves/SwitchDirectory",
                                "RouteChanges/ChangeRoute",
                                "RouteChanges/GetMetadataIndex",
                                "DelegationTokens/CreateToken",
