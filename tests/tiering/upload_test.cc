@@ -263,6 +263,23 @@ TEST_F(UploadTest, GoesOnAfterDeleteRecordsHasPassedUploadsInFlight) {
   ExpectIntact("events");
 }
 
+TEST_F(UploadTest, ClosesAGapBetweenTheBucketAndTheDisk) {
+  CreateTopic("events", {}, 1);
+  Values values = Produce("events", 15);
+  ASSERT_TRUE(AwaitUploaded("events", 14));
+  Configure("topics/events", {{"remote.log.copy.disable", "true"}});
+  const Values later = Produce("events", 15);
+  partition::Partition& leader = LeaderOf("events");
+  ShardOf("events", RecordOf("events").leader).strand().Post([&leader] {
+    leader.settled_log()->DeleteBefore(Offset(28), [](const Result<void>&) {});
+  });
+  ASSERT_TRUE(AwaitUploaded("events", 28, std::chrono::seconds(90)));
+  EXPECT_EQ(RemoteLogOf("events").last_epoch, kNoLeaderEpoch);
+  values.resize(14);
+  values.insert(values.end(), later.end() - 2, later.end());
+  EXPECT_EQ(Consume("events"), values);
+}
+
 TEST_F(UploadTest, DelaysASegmentByTheCopyLag) {
   CreateTopic("events", {{"remote.copy.lag.ms", "20000"}});
   Produce("events", 10);

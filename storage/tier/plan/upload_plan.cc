@@ -23,10 +23,8 @@ Instant DelayedUntil(const TopicPolicy& policy, const LocalLog& log, const log::
 
 }  // namespace
 
-void UploadPlanner::FlushUntil(Offset end) { flush_until_ = std::max(flush_until_, end); }
-
 void UploadPlanner::SetMoving(bool is_moving, Offset high_watermark) {
-  if (is_moving && !is_moving_) FlushUntil(high_watermark);
+  if (is_moving && !is_moving_) flush_until_ = high_watermark;
   is_moving_ = is_moving;
 }
 
@@ -43,7 +41,7 @@ UploadPlan UploadPlanner::Plan(const TopicPolicy& policy, const LocalLog& log,
   };
   const Instant flush_at = std::min(backlog.CommittedAt(from) + policy.flush_after,
                                     backlog.newest_at() + policy.flush_after_idle);
-  if (flush_at <= at.now) FlushUntil(log.stable_end);
+  if (flush_at <= at.now) flush_until_ = std::max(flush_until_, log.stable_end);
   if (from < flush_until_) return until(log.stable_end);
 
   const bool has_closed = pending.closed_end && pending.first.end <= log.stable_end;

@@ -46,8 +46,6 @@ struct UploadPlan {
 
 class UploadPlanner {
  public:
-  // Everything below `end` is due, however little it is.
-  void FlushUntil(Offset end);
   // A new replica copies what is not uploaded, so a reassignment flushes once and ends delays.
   void SetMoving(bool is_moving, Offset high_watermark);
 
@@ -56,6 +54,7 @@ class UploadPlanner {
                   Offset from, Moment at);
 
  private:
+  // Everything below it is due, however little that is.
   Offset flush_until_;
   bool is_moving_ = false;
 };

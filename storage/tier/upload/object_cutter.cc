@@ -147,12 +147,24 @@ Result<CutObject> BuildObject(Offset base, const ReadBatches& read, log::Produce
   return cut;
 }
 
+CutObject GapObject(const CutRequest& request, const log::Log& log, WallTime now) {
+  CutObject gap;
+  gap.producers = std::make_shared<const log::Producers>(log.producers().Before(request.limit));
+  gap.object = ObjectBuilder(request.from).Finish(request.limit, {}, *gap.producers, now);
+  return gap;
+}
+
 }  // namespace
 
 host::Task<Result<CutObject>> CutNextObject(UploadServices& services, CutRequest request) {
   auto memory = co_await services.scope.Await<UploadBudget::Granted>(
       [&](auto done) { services.memory.Acquire(request.bytes, std::move(done)); });
   if (request.log() == nullptr) co_return NotLeading();
+  if (request.limit <= request.log()->start()) {
+    CutObject gap = GapObject(request, *request.log(), services.env.host.clock.WallNow());
+    gap.memory = std::move(memory);
+    co_return gap;
+  }
   request.bytes_max = std::min(request.bytes_max, memory->bytes());
   if (request.producers == nullptr) {
     auto producers = co_await ProducersAtStart(services, request);

@@ -22,7 +22,7 @@ struct CutRequest {
   // The leader's log. Null once it is deposed or the object is not wanted any more.
   std::function<log::Log*()> log;
   Offset from;
-  // At most the last stable offset.
+  // At most the last stable offset. If the log begins there or later, the object has no batches.
   Offset limit;
   // The expected size, and the largest.
   int64_t bytes = 0;

@@ -119,13 +119,6 @@ void ObjectPipeline::Reset(Offset next) {
   next_ = next;
 }
 
-void ObjectPipeline::SkipTo(Offset next, log::Producers producers) {
-  CHECK_GT(next, next_);
-  cut_.reset();
-  producers_ = std::make_shared<const log::Producers>(std::move(producers));
-  next_ = next;
-}
-
 void ObjectPipeline::ReleaseMemory() {
   CHECK(is_idle());
   producers_.reset();

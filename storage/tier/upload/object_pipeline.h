@@ -48,8 +48,6 @@ class ObjectPipeline {
   void Committed(size_t count);
   // Abandons everything, and goes on at `next`.
   void Reset(Offset next);
-  // Passes over records that the log has lost. `producers` is the state after them.
-  void SkipTo(Offset next, log::Producers producers);
   // Only while it is idle. The next cut loads the producer state from the bucket.
   void ReleaseMemory();
 

@@ -169,20 +169,21 @@ void PartitionUploader::Run() {
   backlog_.Observe(log.high_watermark, services_.Now());
   if (editor_.Sync()) {
     AnswerStartRequests();
-    Advance(*leader, log);
+    Advance(log);
   } else {
     RefuseRequests({ErrorCode::kKafkaStorageError, editor_.error()->message});
   }
   UpdateStatus(log);
 }
 
-void PartitionUploader::Advance(const partition::Partition& leader, const LocalLog& log) {
+void PartitionUploader::Advance(const LocalLog& log) {
   const metadata::RemoteLog& remote = editor_.remote();
   if (!remote.is_active) return StartCommit(log, log.start);
   backlog_.DropBelow(remote.end);
   DateInheritedRecords();
   Offset start = start_requests_.empty() ? remote.start : start_requests_.rbegin()->first;
-  if (!policy_->uploads || services_.ban) DropUploads();
+  const bool has_gap = policy_->is_enabled && !remote.is_empty() && remote.end < log.start;
+  if (services_.ban || (!policy_->uploads && !has_gap)) DropUploads();
   if (!services_.ban && !MustDeactivate()) {
     const std::optional<WallTime> now = services_.env.clock.AgreedNow();
     const ExpiryPlan expiry = PlanExpiry(policy_->retention, remote, editor_.root(), log, now);
@@ -190,12 +191,15 @@ void PartitionUploader::Advance(const partition::Partition& leader, const LocalL
     if (!now && policy_->retention.ms && remote.start < log.high_watermark) {
       WakeAt(services_.Now() + kPollInterval);
     }
-    // Records that are about to expire are not worth an upload.
     if (expiry.start > remote.start && IsDue(next_expiry_at_)) {
       start = std::max(start, expiry.start);
     }
-    if (!remote.is_empty()) SkipLostRecords(leader);
-    if (std::max(log.start, expiry.start) <= pipeline_.next()) StartUpload(log);
+    if (has_gap && pipeline_.next() < log.start) {
+      UploadGap(log.start);
+    } else if (std::max(log.start, expiry.start) <= pipeline_.next()) {
+      // Records that are about to expire are not worth an upload.
+      StartUpload(log);
+    }
     StartDraft(expiry);
   }
   StartCommit(log, start);
@@ -223,15 +227,14 @@ void PartitionUploader::DropUploads() {
   pipeline_.backoff().Clear();
 }
 
-void PartitionUploader::SkipLostRecords(const partition::Partition& leader) {
-  const log::Log& log = *leader.log();
-  if (log.start() <= pipeline_.next()) return;
-  LOG(ERROR) << "offsets " << pipeline_.next() << " to " << log.start() - 1 << " of "
-             << services_.NameOf(id_) << " are neither on disk nor in the remote log, as after a "
-             << "recovery of older metadata; the remote log will have a gap there";
-  pipeline_.SkipTo(log.start(), log.producers().Before(log.start()));
-  // Consumers can pass the gap once an object follows it.
-  planner_.FlushUntil(log.start() + 1);
+// Consumers can pass the lost records once an object without batches stands for them.
+void PartitionUploader::UploadGap(Offset end) {
+  if (!pipeline_.can_cut() || WaitsFor(pipeline_.backoff())) return;
+  LOG_IF(ERROR, !pipeline_.backoff().error())
+      << "offsets " << pipeline_.next() << " to " << end - 1 << " of " << services_.NameOf(id_)
+      << " are neither on disk nor in the remote log, as after a recovery of older metadata; "
+      << "consumers will skip them";
+  pipeline_.Cut(end, 0, 0, editor_.remote());
 }
 
 void PartitionUploader::StartUpload(const LocalLog& log) {

@@ -45,10 +45,10 @@ class PartitionUploader {
 
   void WakeAt(Instant at);
   void Run();
-  void Advance(const partition::Partition& leader, const LocalLog& log);
+  void Advance(const LocalLog& log);
   void DateInheritedRecords();
   void DropUploads();
-  void SkipLostRecords(const partition::Partition& leader);
+  void UploadGap(Offset end);
   void StartUpload(const LocalLog& log);
   void StartDraft(const ExpiryPlan& expiry);
   void StartCommit(const LocalLog& log, Offset start);
