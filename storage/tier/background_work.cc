@@ -8,7 +8,7 @@
 #include "storage/broker/replicas/partition_state.h"
 #include "storage/partition/partition.h"
 #include "storage/tier/backup/take_backup.h"
-#include "storage/tier/maintenance/controller_requests.h"
+#include "storage/tier/controller_requests.h"
 
 namespace weir::tier {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "storage/tier/background_work.h"
 #include "storage/tier/claim/claim_monitor.h"
-#include "storage/tier/maintenance/controller_requests.h"
+#include "storage/tier/controller_requests.h"
 #include "storage/tier/read/bucket_access.h"
 #include "storage/tier/upload/uploader.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/tier/maintenance/controller_requests.h"
+#include "storage/tier/controller_requests.h"
 
 #include <utility>
 
