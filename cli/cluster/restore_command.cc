@@ -163,9 +163,10 @@ host::Task<int> RestoreCluster(Cluster& cluster, Common common, int nodes) {
     PrintRestore(common, *preview);
   }
   if (common.dry_run) co_return kOk;
-  const int answer = Confirmed(
-      common, "a restore takes the bucket away from the old cluster for good",
-      "If the old cluster still runs, it can no longer upload. Restore from this backup?");
+  const int answer =
+      Confirmed(common, "a restore takes the bucket away from the old cluster for good",
+                "Take the bucket away from the old cluster, and restore its backup of " +
+                    FormatMoment({preview->backed_up_at_ms()}) + "?");
   if (answer != kOk) co_return answer;
   const auto restored = co_await CallRestore(cluster, false);
   if (!restored) co_return Complain(restored.error());

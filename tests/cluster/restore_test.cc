@@ -19,6 +19,7 @@
 #include "proto/admin/queues.pb.h"
 #include "proto/admin/restore.pb.h"
 #include "proto/admin/routes.pb.h"
+#include "proto/log/log.pb.h"
 #include "tests/cluster/cluster.h"
 #include "tests/cluster/security_admin.h"
 #include "tests/planted/bug_from_environment.h"
@@ -123,6 +124,16 @@ class Site {
     consumer.Start();
     EXPECT_TRUE(cluster.world().RunUntil([&] { return has_ended; }, seconds(60)));
     return values;
+  }
+
+  ProducerId NextProducerId() {
+    std::optional<client::Outcome<Bytes>> outcome;
+    cluster.routing().Call("/weir.log.v1.Log/InitProducer", {}, {},
+                           [&](client::Outcome<Bytes> answer) { outcome = std::move(answer); });
+    cluster.world().RunUntil([&] { return outcome.has_value(); }, seconds(60));
+    log::v1::InitProducerResponse response;
+    EXPECT_TRUE(response.ParseFromString(outcome.value().value().ToString()));
+    return ProducerId(response.producer_id());
   }
 
   void Seek(const std::string& group, const std::string& topic, int64_t offset) {
@@ -277,6 +288,15 @@ TEST_F(Restore, OfARestoredClusterHasTheRecordsOfBoth) {
   EXPECT_EQ(site.PositionOf("billing"), "classic 20");
 }
 
+TEST_F(Restore, GivesOutNoProducerIdThatThePartitionsKnow) {
+  const ProducerId unused = old_->cluster.metadata().producer_ids.next;
+  LoseOldCluster();
+  Site site(2, bucket_, 1);
+  EXPECT_LT(site.NextProducerId(), unused);
+  site.Restore();
+  EXPECT_GT(site.NextProducerId(), unused);
+}
+
 TEST_F(Restore, FencesAnOldClusterThatStillRuns) {
   Site site(2, bucket_);
   site.Restore();
@@ -323,6 +343,12 @@ TEST_F(Restore, IsCompletedAfterAnInterruption) {
   for (const std::string& node : site.cluster.node_names()) site.cluster.Restart(node);
   ASSERT_TRUE(site.cluster.RunUntilHealthy(seconds(60))) << site.cluster.Ailments();
   ASSERT_TRUE(site.cluster.metadata().bucket.is_restoring);
+  auto seek = Named<admin::v1::SeekGroupRequest>("groups/billing");
+  seek.add_topics("orders");
+  seek.set_offset(0);
+  const auto early = site.Try<admin::v1::SeekGroupResponse>("Groups/SeekGroup", seek);
+  ASSERT_FALSE(early);
+  EXPECT_THAT(early.error().message, HasSubstr("being restored"));
 
   site.Restore();
   EXPECT_EQ(site.Read("orders"), Numbers(0, 10));
