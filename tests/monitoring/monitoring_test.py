@@ -129,7 +129,9 @@ class Watched:
         (partition,) = self.stage.weir("topic", "describe", "archive")["tiering"]["partitions"]
         self.await_values("sum(weir_remote_size_bytes) > bool 0", 1)
         self.await_values('sum(weir_remote_cache_lookups_total{topic="archive"}) > bool 0', 1)
-        self.await_values(f"sum(weir_remote_uploaded_bytes_total) >= bool {partition['remote_bytes']}", 1)
+        self.await_values(
+            f"sum(weir_remote_uploaded_bytes_total) >= bool {partition['remote_bytes']}", 1
+        )
 
     def promtool_finds_no_fault_of_ours(self) -> None:
         for address in self.controllers + self.nodes:

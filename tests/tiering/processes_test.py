@@ -214,7 +214,9 @@ class Tiering(unittest.TestCase):
     def test_a_second_cluster_with_the_same_prefix_is_refused(self) -> None:
         with Cluster(self.store) as second:
             second.boot(1)
-            second.await_finding("bucket_foreign", self.cluster.weir("cluster", "info")["cluster_id"])
+            second.await_finding(
+                "bucket_foreign", self.cluster.weir("cluster", "info")["cluster_id"]
+            )
             self.assertEqual(second.weir("bucket", "status")["nodes"][0]["claim"], "FOREIGN")
         self.cluster.await_health()
 
