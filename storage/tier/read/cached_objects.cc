@@ -12,7 +12,7 @@ namespace weir::tier {
 namespace {
 
 // The size of a manifest is unknown until it arrives.
-constexpr uint64_t kManifestBytesGuess = 16 << 10;
+constexpr uint64_t kManifestBytesGuess = 4 << 10;
 // What an entry takes beyond its content, in the cache's maps and in the allocator.
 constexpr size_t kEntryOverheadBytes = 512;
 constexpr size_t kSuspectsMax = 256;

@@ -107,7 +107,10 @@ bool ReadStream::Advance() {
       return false;
     }
     const std::string_view batches = cached->batches.view();
-    if (SelectBatches(batches, cursor_, Offset::Max(), 0).begin < batches.size()) return true;
+    if (SelectBatches(batches, cursor_, Offset::Max(), 0).begin < batches.size()) {
+      view_.objects.cache().MarkAboutToBeRead(cached->key);
+      return true;
+    }
     if (PLANTED_BUG("tier: a fetch in a gap finds nothing")) return false;
     if (cached->is_last) view_.objects.cache().MarkRead(cached->key);
     cursor_ = object.EndOfBlock(block);

@@ -67,9 +67,9 @@ void RemoteCache::LoadMetadata(Request request) {
 
 void RemoteCache::LoadRecords(Request request, Instant waiting_since) {
   if (Join(request)) return;
-  const Instant now = host_.clock.Now();
-  if (queue_.empty() && Evict(request.size, now)) return Start(std::move(request), false);
-  queue_.emplace(waiting_since, Queued{std::move(request), now + kQueuedMax});
+  // Unread records are evicted a turn later, because the same fetch may be about to ask for them.
+  if (queue_.empty() && Evict(request.size, kDistantPast)) return Start(std::move(request), false);
+  queue_.emplace(waiting_since, Queued{std::move(request), host_.clock.Now() + kQueuedMax});
   admit_soon_.Ask();
 }
 
@@ -171,6 +171,19 @@ bool RemoteCache::Evict(uint64_t bytes, Instant protected_until) {
     Erase(entries_.find(key));
   }
   return true;
+}
+
+void RemoteCache::MarkAboutToBeRead(const CacheKey& key) {
+  const auto entry = Covering(*this, key);
+  CHECK(entry != entries_.end());
+  const Rank rank = entry->second.rank;
+  const Instant now = host_.clock.Now();
+  if (!rank.is_needed) return SetRank(entry, false, now);
+  // Only once, or a client that never takes these records could keep others out for ever.
+  if (rank.time >= now + kPartlyReadProtection) return;
+  if (!std::exchange(entry->second.is_renewed, true)) {
+    SetRank(entry, true, now + kPartlyReadProtection);
+  }
 }
 
 void RemoteCache::MarkPartlyRead(const CacheKey& key) {

@@ -80,7 +80,8 @@ class RemoteCache {
   // False if there is no memory for it, and `done` is then never called.
   bool Prefetch(Request request);
 
-  // A reader has taken some of the entry's records, or has reached their end.
+  // A reader has found the entry's records, has taken some of them, or has reached their end.
+  void MarkAboutToBeRead(const CacheKey& key);
   void MarkPartlyRead(const CacheKey& key);
   void MarkRead(const CacheKey& key);
 
@@ -103,6 +104,8 @@ class RemoteCache {
   struct Entry {
     uint64_t size = 0;
     bool is_metadata = false;
+    // Its protection has been extended.
+    bool is_renewed = false;
     // Null while it is being downloaded.
     Value value = nullptr;
     std::vector<Done> waiters = {};

@@ -21,8 +21,12 @@ class RemoteCacheTest : public ReaderTest {
     return bytes;
   }
 
-  // Each consumer fetches once without waiting. Returns how many are at their end.
-  static size_t Poll(std::vector<Consumer>& consumers, size_t max_bytes) {
+  // One fetch of them all, which does not wait. Returns how many are at their end.
+  size_t Poll(std::vector<Consumer>& consumers, size_t max_bytes) {
+    for (const auto& [log, position] : consumers) {
+      if (position < log->remote.end) log->reader->Prepare(position);
+    }
+    world_.RunFor(milliseconds(1));
     size_t finished = 0;
     for (auto& [log, position] : consumers) {
       if (position == log->remote.end) {
