@@ -43,7 +43,7 @@ void FutureReplica::Advance() {
   CHECK(is_idle());
   log::Log* source = SourceLog();
   if (source == nullptr) return;
-  if (!log_) return Open(parts_.source()->state().log);
+  if (!log_) return Open(*parts_.source());
   // This bounds the memory: one read waits to be written.
   if (log_->written() < log_->end()) return;
   log_->Upkeep(std::min(parts_.source()->high_watermark(), log_->written()), std::nullopt);
@@ -64,10 +64,11 @@ void FutureReplica::Advance() {
 }
 
 // It has no journal, and syncs as it goes, so that little is left to sync during the switch.
-void FutureReplica::Open(log::LogOptions options) {
+void FutureReplica::Open(const partition::Partition& source) {
+  log::LogOptions options = source.state().log;
   options.flush = true;
   options.topic = id_.topic;
-  options.retention = {};
+  options.retention = {.end = source.remote_log() == nullptr ? Offset::Max() : Offset(0)};
   is_working_ = true;
   auto opened = lifetime_.Bind([this](Result<std::unique_ptr<log::Log>> log) {
     is_working_ = false;

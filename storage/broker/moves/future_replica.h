@@ -66,7 +66,7 @@ class FutureReplica final : private log::LogEvents {
 
   log::Log* SourceLog() const;
   CopyStep NextStep(const log::Log& source) const;
-  void Open(log::LogOptions options);
+  void Open(const partition::Partition& source);
   void Read(log::Log& source);
   void Append(Offset from, Offset limit, Result<Bytes> batches);
   void Rename();

@@ -12,6 +12,16 @@
 #include "storage/log/producer_snapshot.h"
 
 namespace weir::log {
+namespace {
+
+// Whether a snapshot at `end` cannot be left to be rebuilt from the records. That holds for routes,
+// for a tiered log, whose batches still count after they are deleted here, and for inherited state.
+bool OutlivesBatches(const LogState& log, const Producers& producers, Offset end) {
+  const bool is_tiered = log.options.retention.end != Offset::Max();
+  return producers.has_routes() || (producers.size() > 0 && (is_tiered || end == log.ends.start));
+}
+
+}  // namespace
 
 RecoveryPoint::RecoveryPoint(LogState& log, SegmentFiles& files, Syncer& syncer,
                              const Recovered& recovered)
@@ -142,10 +152,9 @@ host::Task<Result<void>> RecoveryPoint::WriteFolds(Offset end, Folds folds) {
   const std::string path = log_.Path(SnapshotName(end));
   std::string snapshot =
       EncodeProducerSnapshot(folds.producers, folds.transactions, log_.transaction_indexes.from());
-  // A route's state must outlive its batches, which retention may delete at any time.
-  const bool has_routes = folds.producers.has_routes();
+  const bool is_only_copy = OutlivesBatches(log_, folds.producers, end);
   auto wrote = co_await WriteWholeFile(log_.host.disk, path, std::move(snapshot),
-                                       has_routes ? Durability::kSynced : Durability::kCached);
+                                       is_only_copy ? Durability::kSynced : Durability::kCached);
   if (!wrote && !snapshots_.contains(end)) {
     // Nobody would find what is there of it, and it takes room.
     auto removed = co_await RemovePath(log_.host.disk, path);
@@ -161,7 +170,7 @@ host::Task<Result<void>> RecoveryPoint::WriteFolds(Offset end, Folds folds) {
         return *before <= segment->base() && segment->base() < end;
       });
   // An inherited one may lie above the first segment's base, if the log starts within a batch.
-  if (!before || is_needed || (has_routes && *before == *snapshots_.begin())) {
+  if (!before || is_needed || (is_only_copy && *before == *snapshots_.begin())) {
     co_return Result<void>();
   }
   co_return co_await DropSnapshots(*before, *before + 1);

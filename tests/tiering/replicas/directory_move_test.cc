@@ -247,7 +247,7 @@ TEST_P(DirectoryMoveFaultTest, NoAcknowledgedRecordIsLost) {
   Produce(50, 1000);
   sim::Chance& chance = cluster_.world().chance();
   std::set<bool> outcomes;
-  for (int round = 0; round < 25 && !HasFailure(); ++round) {
+  for (int round = 0; round < 100 && !HasFailure(); ++round) {
     SCOPED_TRACE(round);
     const std::string node = NameOf(Record().replicas.at(round % replicas).node);
     const int source = AwaitRest(node);

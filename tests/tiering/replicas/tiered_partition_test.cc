@@ -177,6 +177,22 @@ TEST_F(TieredPartitionTest, LocalRetentionDeletesOnlyWhatIsUploaded) {
   for (const int id : {1, 2, 3}) EXPECT_EQ(At(id).log()->bytes(), 0U) << "also the active segment";
 }
 
+TEST_F(TieredPartitionTest, ProducersOutlastLocalRetentionAndAPowerLoss) {
+  cluster_.Change([](PartitionState& state) { state.local_retention.ms = 1; });
+  Upload();
+  ProduceRange(kQuiet, 0, 5);
+  Upload();
+  RunRetention();
+  for (const int id : {1, 2, 3}) cluster_.Kill(id, /*power_lost=*/true);
+  for (const int id : {1, 2, 3}) cluster_.Start(id);
+  ASSERT_TRUE(cluster_.Settle());
+  for (const int id : {1, 2, 3}) {
+    Lead(id);
+    EXPECT_EQ(StartAt(id), 5);
+    ExpectDuplicate(kQuiet, 4, 4);
+  }
+}
+
 TEST_F(TieredPartitionTest, AShortDiskLosesOnlyUploadedSegments) {
   ProduceRange(kBusy, 0, 5);
   At(2).DeleteUploaded();
@@ -315,7 +331,7 @@ TEST_F(TieredPartitionTest, DamagedRecordsThatAreUploadedAreDeletedLocally) {
   ProduceRange(kBusy, 0, 8);
   Upload();
   cluster_.process(2).disk().CorruptByte("partition/00000000000000000002.log", 200);
-  At(2).settled_log()->Scrub(Offset(0), 1 << 20, [](const Result<log::Scrubbed>&) {});
+  At(2).settled_log()->Scrub(Offset(2), 1 << 20, [](const Result<log::Scrubbed>&) {});
   Wait();
   EXPECT_TRUE(At(2).log()->damages().empty());
   EXPECT_EQ(StartAt(2), 3);
