@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: Apache-2.0
-"""Each planted bug of the bucket's upkeep, tiered replicas, reads and disk moves fails a test."""
+"""Each planted bug of tiered storage and of moves between disks fails a test."""
 
 import os
 import subprocess
@@ -48,7 +48,18 @@ OF_RESTORES = {
     "tier: a backup skips an unavailable coordinator": "HasTheOffsetsOfACoordinator*",
     "tier: restored offsets lie beyond the end": "CutsOffsetsToWhatWasUploaded",
 }
+OF_UPLOADS = {
+    "tier: retention counts uploaded bytes twice": "RetentionBytesCountsEachOffsetOnce*",
+    "tier: a name is used twice": "UsesEachNameOnce*",
+    "tier: the floor passes uploads in flight": "KeepsTheFloorBelowAnUploadInFlight",
+    "tier: an object is committed before it is uploaded": "KeepsTheFloorBelowAnUploadInFlight",
+    "tier: a new leader forgets pending records": "ANewLeaderKnowsHowLongRecordsHaveWaited",
+    "tier: a failed upload is not retried": "KeepsRecordsAndSaysWhy*",
+    "tier: uploads pass the last stable offset": "StopsAtAnOpenTransaction*",
+    "tier: aborted transactions are not indexed": "StopsAtAnOpenTransaction*",
+}
 FOUND_BY = [
+    *(("tests/tiering/tiering_test", *found) for found in OF_UPLOADS.items()),
     *(("tests/cluster/restore_test", *found) for found in OF_RESTORES.items()),
     *(("storage/tier/read/read_test", *found) for found in OF_READERS.items()),
     *(("tests/tiering/reading/reading_test", *found) for found in OF_FETCHES.items()),

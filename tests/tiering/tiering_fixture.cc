@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "proto/admin/records.pb.h"
+#include "tests/planted/bug_from_environment.h"
 
 namespace weir::tier {
 
@@ -25,6 +26,7 @@ TieringTest::TieringTest(cluster::ClusterShape shape, uint64_t seed)
     : ClusterTest(seed, shape), bucket_(shape.bucket) {}
 
 void TieringTest::SetUp() {
+  PlantBugFromEnvironment();
   ASSERT_TRUE(cluster_.Boot()) << cluster_.Ailments();
   Configure("cluster", {{"offsets.topic.num.partitions", "1"}});
 }

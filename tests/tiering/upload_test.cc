@@ -192,6 +192,77 @@ TEST_F(UploadTest, UsesEachNameOnceAndLeavesFailedUploadsBelowTheFloor) {
   }
 }
 
+TEST_F(UploadTest, KeepsTheFloorBelowAnUploadInFlight) {
+  CreateTopic("events", {{"remote.log.copy.disable", "true"}});
+  AwaitActive("events");
+  Produce("events", 25);
+  bucket_->faults().timeout = std::chrono::seconds(10);
+  std::optional<ParsedKey> slow;
+  bucket_->Intercept([&](const sim::BucketRequest& request) -> std::optional<sim::BucketOutcome> {
+    const auto key = ParseKey(request.key);
+    if (slow || !key || key->base != Offset(7)) return std::nullopt;
+    slow = key;
+    return sim::BucketOutcome::kHeld;
+  });
+  Configure("topics/events", {{"remote.log.copy.disable", "false"}});
+  RunFor(std::chrono::seconds(5));
+  ASSERT_TRUE(slow);
+  EXPECT_EQ(RemoteLogOf("events").end, Offset(7));
+  EXPECT_TRUE(RootOf("events").floor <= slow->id.serial);
+
+  ASSERT_TRUE(AwaitUploaded("events", 21));
+  bucket_->LandHeldRequests();
+  EXPECT_TRUE(RootOf("events").floor > slow->id.serial);
+  ExpectIntact("events");
+}
+
+TEST_F(UploadTest, ObjectsForgetProducersThatHaveExpired) {
+  Configure("cluster", {{"producer.id.expiration.ms", "10000"}});
+  CreateTopic("events");
+  Produce("events", 8);
+  ASSERT_TRUE(AwaitUploaded("events", 7));
+  const log::Producers first = ContentOf("events", ObjectsOf("events").back()).producers;
+  ASSERT_EQ(first.size(), 1);
+  // Long enough for the leader to release the state, which it then loads from the bucket.
+  RunFor(std::chrono::seconds(40));
+  ProduceAndUpload("events", 20);
+  const log::Producers last = ContentOf("events", ObjectsOf("events").back()).producers;
+  EXPECT_GT(last.size(), 0);
+  EXPECT_FALSE(last.by_id().contains(first.by_id().begin()->first));
+}
+
+TEST_F(UploadTest, ALostObjectDoesNotStopLaterUploads) {
+  CreateTopic("events");
+  Produce("events", 8);
+  ASSERT_TRUE(AwaitUploaded("events", 7));
+  bucket_->objects().erase(KeyOf(KeysOf("events"), ObjectsOf("events").back()));
+  FailOver("events");
+  ProduceAndUpload("events", 20);
+  EXPECT_GE(RemoteLogOf("events").end, Offset(28));
+}
+
+// Each shard has less memory than a batch.
+class TightUploadTest : public TieringTest {
+ protected:
+  TightUploadTest() : TieringTest(TightShape()) {}
+
+  static cluster::ClusterShape TightShape() {
+    cluster::ClusterShape shape = DefaultShape();
+    shape.place_node = [](const std::string&, host::Host host, storage::StorageNodeConfig& config) {
+      config.keeping.tier.upload_bytes = 600;
+      return host;
+    };
+    return shape;
+  }
+};
+
+TEST_F(TightUploadTest, EachBatchGetsAnObjectOfItsOwn) {
+  CreateTopic("events");
+  Produce("events", 10);
+  ASSERT_TRUE(AwaitUploaded("events", 10));
+  EXPECT_EQ(ObjectsOf("events").size(), 10);
+}
+
 TEST_F(UploadTest, CommitsWhatItUploadedWhileThereWasNoController) {
   CreateTopic("events");
   AwaitActive("events");
