@@ -113,7 +113,8 @@ host::Task<std::optional<RangeScrub::Failure>> RangeScrub::Walk() {
   position_ = std::max(position_, remote->start);
   if (position_ >= std::min(range_.end, remote->end)) co_return std::nullopt;
   const auto root = DecodeRoot(remote->root);
-  if (!root || !root->manifest) co_return std::nullopt;
+  if (!root) co_return Failure{{}, {Error::Kind::kInvalid, root.error().message}};
+  if (!root->manifest) co_return std::nullopt;
   // What the cursor loads next: the root object, or the page that it returned last.
   ManifestEntry loading{.id = *root->manifest, .level = 1, .base = position_, .end = remote->end};
   ManifestCursor cursor(LoaderFor(parts_.scope.store(), keys_), root->manifest,

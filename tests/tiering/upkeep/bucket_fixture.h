@@ -131,6 +131,7 @@ class TestRemoteLog {
       bucket_.objects()[keys_.ManifestKey(*root_.manifest)] =
           Bytes::FromString(EncodeManifest(manifest_));
       const ManifestEntry total = Summarize({}, manifest_.entries);
+      root_.object_count = total.object_count;
       root_.oldest.end = Entries().front().end;
       root_.tombstone_deadline = total.tombstone_deadline;
       remote_.bytes = total.bytes;
