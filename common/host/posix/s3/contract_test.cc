@@ -35,7 +35,7 @@ INSTANTIATE_TEST_SUITE_P(Real, ObjectStoreContract, testing::Values(&MakeRealSto
 
 TEST(RealStore, SaysWhichKeyIsWrongWithoutQuotingIt) {
   s3::TestStore wrong_secret(s3::BucketAt(StoreEndpoint(), s3::Credentials{"weirtest", "hunter2"}));
-  const auto put = wrong_secret.Put("key", "x");
+  const auto put = wrong_secret.Put("key", std::string(16 << 20, 'x'));
   EXPECT_EQ(KindOf(put), Error::Kind::kReadOnly);
   EXPECT_THAT(ErrorOf(put), testing::HasSubstr("check the secret in --bucket_credentials"));
   EXPECT_THAT(ErrorOf(put), testing::Not(testing::HasSubstr("hunter2")));

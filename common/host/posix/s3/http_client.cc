@@ -75,9 +75,14 @@ class HttpClient::Transfer {
     long status = 0;
     curl_easy_getinfo(handle_, CURLINFO_RESPONSE_CODE, &status);
     response_.status = static_cast<int>(status);
-    if (code == CURLE_OK || response_.is_too_large) return std::move(response_);
+    // A store may refuse an upload and close the connection before it has read the body.
+    const bool is_refused_early = code == CURLE_SEND_ERROR && status >= 300;
+    if (code == CURLE_OK || response_.is_too_large || is_refused_early) return std::move(response_);
     std::string cause = error_[0] != '\0' ? error_.data() : curl_easy_strerror(code);
-    if (code == CURLE_PEER_FAILED_VERIFICATION) {
+    if (cause.contains('@')) {
+      // libcurl quotes a malformed proxy URL, with its password.
+      cause = "https_proxy or http_proxy is not a valid URL";
+    } else if (code == CURLE_PEER_FAILED_VERIFICATION) {
       cause += "; check the host name, or name the certificate's authority in --bucket_ca";
     } else if (code == CURLE_OPERATION_TIMEDOUT && error_[0] == '\0') {
       cause = "it timed out without progress";
