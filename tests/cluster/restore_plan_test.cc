@@ -60,6 +60,9 @@ TEST_F(RestorePlan, SplitsALargeClusterAndRestoresItsAclsFirst) {
     old_.Write(metadata::ToRecord(
         security::Acl{.resource_name = "large", .principal = "User:" + std::to_string(i)}));
   }
+  EXPECT_TRUE(PreviewRestore(TakeBackup(), new_.image(), /*enforces_acls=*/false)
+                  .warnings(0)
+                  .contains("does not enforce"));
   Restore(TakeBackup(), [&](const metadata::Image& image) {
     EXPECT_TRUE(image.topics.empty() || image.security.acls.size() == kAcls);
     EXPECT_EQ(image.remote_logs.size(), image.partitions.size());

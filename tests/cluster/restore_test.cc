@@ -52,8 +52,11 @@ Request Named(const std::string& name) {
 class Site {
  public:
   Site(uint64_t seed, std::shared_ptr<sim::SimBucket> bucket, int nodes = 3)
-      : cluster(seed,
-                {.controllers = 1, .nodes = nodes, .threads = 2, .bucket = std::move(bucket)}) {
+      : cluster(seed, {.controllers = 1,
+                       .nodes = nodes,
+                       .threads = 2,
+                       .security = SecuredSettings(),
+                       .bucket = std::move(bucket)}) {
     EXPECT_TRUE(cluster.Boot()) << cluster.Ailments();
   }
   ~Site() { EXPECT_THAT(cluster.failures(), testing::IsEmpty()); }
@@ -210,7 +213,7 @@ TEST_F(Restore, BringsBackRecordsSettingsAndAccounts) {
   EXPECT_EQ(preview.topics(0).partitions(0).end_offset(), 10);
   EXPECT_EQ(preview.topics(0).partitions(0).complete_until_ms(), preview.backed_up_at_ms());
   EXPECT_FALSE(preview.topics(1).tiered());
-  EXPECT_THAT(preview.warnings(), testing::ElementsAre(HasSubstr("does not enforce")));
+  EXPECT_THAT(preview.warnings(), testing::IsEmpty());
 
   EXPECT_EQ(site.Restore().DebugString(), preview.DebugString());
   const metadata::Image after = site.cluster.metadata();
@@ -353,6 +356,33 @@ TEST_F(Restore, IsCompletedAfterAnInterruption) {
   site.Restore();
   EXPECT_EQ(site.Read("orders"), Numbers(0, 10));
   EXPECT_EQ(site.PositionOf("billing"), "classic 4");
+}
+
+TEST_F(Restore, SurvivesAFaultyBucketAndACrashAtAnyMoment) {
+  LoseOldCluster();
+  const auto objects = bucket_->objects();
+  for (uint64_t seed = 2; seed < 22 && !HasFailure(); ++seed) {
+    SCOPED_TRACE(seed);
+    const auto bucket = std::make_shared<sim::SimBucket>(seed);
+    bucket->objects() = objects;
+    Site site(seed, bucket);
+    bucket->faults().cut_short = bucket->faults().lands_late = 0.05;
+    site.cluster.admin().Call<RestoreClusterResponse>(
+        "Restores/RestoreCluster", admin::v1::RestoreClusterRequest(), [](const auto&) {});
+    site.cluster.world().RunFor(std::chrono::milliseconds(12 * seed));
+    const std::string victim =
+        seed % 2 == 0 ? "controller-1" : "node-" + std::to_string(1 + (seed % 3));
+    site.cluster.Kill(victim);
+    site.cluster.world().RunFor(seconds(1));
+    site.cluster.Restart(victim);
+    std::string outcome;
+    for (int i = 0; i < 20 && outcome != "it was restored"; ++i) outcome = site.WhyNotRestored();
+    ASSERT_EQ(outcome, "it was restored");
+    bucket->Heal();
+    ASSERT_TRUE(site.cluster.RunUntilHealthy(seconds(60))) << site.cluster.Ailments();
+    EXPECT_EQ(site.Read("orders"), Numbers(0, 10));
+    EXPECT_EQ(site.PositionOf("billing"), "classic 4");
+  }
 }
 
 TEST_F(Restore, HasTheOffsetsOfACoordinatorThatWasUnavailable) {
