@@ -39,6 +39,10 @@ TopicUsage& MeteredStore::Count(StoreOperation operation, const TopicId& topic, 
     read_failure_ = failure != nullptr ? std::optional(*failure) : std::nullopt;
     read_failed_at_ = now;
   }
+  // An outage is over when the store responds, even if nobody reads again.
+  if (failure == nullptr && read_failure_ && read_failure_->kind == Error::Kind::kUnavailable) {
+    read_failure_.reset();
+  }
   TopicUsage& usage = usage_.topics[topic_exists_(topic) ? topic : TopicId()];
   ++usage.requests[operation];
   if (failure != nullptr) ++usage.failures[operation];

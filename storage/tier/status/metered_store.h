@@ -36,7 +36,7 @@ class MeteredStore final : public host::ObjectStore {
   void Forget(const TopicId& topic) { usage_.topics.erase(topic); }
 
   const StoreUsage& usage() const { return usage_; }
-  // Why the last Get failed, if it did so recently.
+  // Why the last Get failed, if it did so recently and the cause may remain.
   std::optional<Error> RecentReadFailure() const;
   bool IsSlow() const;
 

@@ -69,6 +69,16 @@ TEST_F(ShardMonitorTest, ReportsAFailedReadUntilOneSucceedsOrItIsOld) {
   EXPECT_FALSE(monitor_.FindProblems());
 }
 
+TEST_F(ShardMonitorTest, ReportsAnOutageUntilAnyRequestSucceeds) {
+  bucket_.faults().state = sim::BucketFaults::State::kDown;
+  PutAndGet(key_);
+  EXPECT_FALSE(monitor_.FindProblems().value().read_failure().is_access_denied());
+  bucket_.Heal();
+  monitor_.store()->List({}, [](auto) {});
+  world_.RunFor(seconds(1));
+  EXPECT_FALSE(monitor_.FindProblems());
+}
+
 TEST_F(ShardMonitorTest, ReportsASlowRequestBeforeItEnds) {
   bucket_.faults() = {.latency_min = minutes(1), .latency_max = minutes(1), .timeout = minutes(2)};
   PutAndGet(key_);
