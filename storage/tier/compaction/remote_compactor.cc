@@ -14,8 +14,8 @@ namespace weir::tier {
 namespace {
 
 constexpr int kPartitionsPerTurn = 500;
-// In pauses: how long a partition waits at most after it was not due, and after a failure.
-constexpr int kPausesWhenNotDue = 8;
+// In pauses: how long a partition waits at most after a passing obstacle, and after damage.
+constexpr int kPausesBeforeRetry = 8;
 constexpr int kPausesAfterDamage = 256;
 
 }  // namespace
@@ -110,14 +110,15 @@ void RemoteCompactor::Ended(const Result<CompactionReport>& report) {
             << report->replaced_bytes << " bytes became " << report->written_bytes;
   } else if (report) {
     postponed_[id].awaited_limit = report->awaited_limit;
-    Postpone(id, Pause() * kPausesWhenNotDue);
-  } else if (report.error().kind == Error::Kind::kUnavailable) {
+    Postpone(id, Pause() * kPausesBeforeRetry);
+  } else if (report.error().kind == Error::Kind::kUnavailable ||
+             report.error().kind == Error::Kind::kReadOnly) {
+    // Health reports a bucket that fails, so each partition need not.
     VLOG(1) << "compaction of the objects of " << id << " is postponed: " << report.error();
-    Postpone(id, Pause() * kPausesWhenNotDue);
+    Postpone(id, Pause() * kPausesBeforeRetry);
   } else {
     LOG(ERROR) << "cannot compact the objects of " << id << ": " << report.error();
-    const bool is_denied = report.error().kind == Error::Kind::kReadOnly;
-    Postpone(id, Pause() * (is_denied ? kPausesWhenNotDue : kPausesAfterDamage));
+    Postpone(id, Pause() * kPausesAfterDamage);
   }
 }
 

@@ -49,7 +49,7 @@ host::Task<size_t> DeletionQueue::DeleteAll(std::vector<std::string>& keys) {
       ++count;
       continue;
     }
-    if (!error_) error_ = deleted.error().While("deleting " + key);
+    if (!error_) error_ = deleted.error();
     NoteRemaining(key);
   }
   co_return count;

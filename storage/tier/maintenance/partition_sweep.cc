@@ -31,7 +31,7 @@ class ListedKeys {
     while (next_ < objects_.size() || pages_.has_more()) {
       if (next_ == objects_.size()) {
         auto page = co_await pages_.Next();
-        if (!page) co_return std::unexpected(page.error().While("listing " + folder_));
+        if (!page) co_return std::unexpected(page.error());
         objects_ = std::move(page->objects);
         next_ = 0;
         continue;

@@ -23,7 +23,7 @@ inline host::Task<Result<DataObject>> ReadVerifiedObject(host::Host host, Partit
   if (!content && content.error().kind == Error::Kind::kInvalid) {
     content = co_await GetObject(*host.objects, key);
   }
-  if (!content) co_return std::unexpected(content.error().While("reading " + key));
+  if (!content) co_return std::unexpected(content.error());
   auto object = co_await host::Computed(host.work, [&] { return DecodeObject(entry, *content); });
   if (!object) co_return std::unexpected(object.error().While("verifying " + key));
   co_return object;
