@@ -176,12 +176,13 @@ TEST_F(UploadTest, UsesEachNameOnceAndLeavesFailedUploadsBelowTheFloor) {
   AwaitActive("events");
   const std::string folder = KeysOf("events").Folder();
   std::set<std::string> keys;
+  int puts = 0;
   bucket_->Intercept([&](const sim::BucketRequest& request) -> std::optional<sim::BucketOutcome> {
     if (request.operation != sim::BucketOperation::kPut || !request.key.starts_with(folder)) {
       return std::nullopt;
     }
     EXPECT_TRUE(keys.insert(request.key).second) << request.key;
-    return keys.size() % 5 == 0 ? sim::BucketOutcome::kCutShort : sim::BucketOutcome::kServed;
+    return ++puts % 5 == 0 ? sim::BucketOutcome::kCutShort : sim::BucketOutcome::kServed;
   });
   ProduceAndUpload("events", 100);
   RunFor(std::chrono::seconds(10));
@@ -223,6 +224,9 @@ TEST_F(UploadTest, ObjectsForgetProducersThatHaveExpired) {
   ASSERT_TRUE(AwaitUploaded("events", 7));
   const log::Producers first = ContentOf("events", ObjectsOf("events").back()).producers;
   ASSERT_EQ(first.size(), 1);
+  // The log counts a producer's age from a later append.
+  RunFor(std::chrono::seconds(1));
+  Produce("events", 1);
   // Long enough for the leader to release the state, which it then loads from the bucket.
   RunFor(std::chrono::seconds(40));
   ProduceAndUpload("events", 20);

@@ -8,7 +8,8 @@ namespace weir::tier {
 namespace {
 
 LoadedManifest ManifestFrom(const Result<Bytes>& content, const std::string& key) {
-  auto manifest = content ? DecodeManifest(content->view()) : std::unexpected(content.error());
+  if (!content) return std::unexpected(content.error());
+  auto manifest = DecodeManifest(content->view());
   if (!manifest) return std::unexpected(manifest.error().While("reading " + key));
   return std::make_shared<const Manifest>(std::move(*manifest));
 }

@@ -17,7 +17,8 @@ host::Task<Result<T>> LoadSection(host::ObjectStore& store, PartitionKeys keys,
   const std::string key = KeyOf(keys, object);
   const auto section = co_await host::Await<Result<Bytes>>(
       [&](auto done) { store.Get(key, range, std::move(done)); });
-  auto decoded = section ? decode(object, section->view()) : std::unexpected(section.error());
+  if (!section) co_return std::unexpected(section.error());
+  auto decoded = decode(object, section->view());
   if (!decoded) co_return std::unexpected(decoded.error().While("reading " + key));
   co_return decoded;
 }

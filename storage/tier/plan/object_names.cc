@@ -9,10 +9,7 @@
 
 namespace weir::tier {
 
-ObjectId ObjectNames::Next(uint64_t nonce) {
-  if (PLANTED_BUG("tier: a name is used twice")) return {{epoch_, next_sequence_++ / 8}, 0};
-  return {{epoch_, next_sequence_++}, nonce};
-}
+ObjectId ObjectNames::Next(uint64_t nonce) { return {{epoch_, next_sequence_++}, nonce}; }
 
 void ObjectNames::SkipTo(Serial committed_floor) {
   if (committed_floor.epoch != epoch_) return;

@@ -15,14 +15,6 @@ host::Task<LoadedManifest> LoadManifest(ManifestLoader loader, ObjectId id) {
   co_return co_await host::Await<LoadedManifest>([&](auto done) { loader(id, std::move(done)); });
 }
 
-host::Task<Result<void>> PutManifest(host::ObjectStore& store, std::string key,
-                                     std::shared_ptr<const Manifest> manifest) {
-  Pieces content{Bytes::FromString(EncodeManifest(*manifest))};
-  const auto put = co_await PutObject(store, key, std::move(content));
-  if (!put) co_return std::unexpected(put.error().While("writing " + key));
-  co_return put;
-}
-
 // Loads the pages that the edit turns out to need. The outcome is never a MissingPage.
 host::Task<Result<EditOutcome>> EditWithPages(ManifestLoader loader, const ManifestRequest& request,
                                               std::function<ObjectId()> next_id,
@@ -78,7 +70,8 @@ host::Task<Result<std::optional<WrittenManifest>>> WriteManifest(UploadServices&
     edited->new_pages.emplace(*written.id, written.content);
   }
   for (const auto& [id, manifest] : edited->new_pages) {
-    const auto put = co_await PutManifest(store, keys.ManifestKey(id), manifest);
+    Pieces content{Bytes::FromString(EncodeManifest(*manifest))};
+    const auto put = co_await PutObject(store, keys.ManifestKey(id), std::move(content));
     if (!put) co_return std::unexpected(put.error());
   }
   co_return std::optional(std::move(written));

@@ -4,7 +4,6 @@
 #include <glog/logging.h>
 
 #include <algorithm>
-#include <string>
 #include <utility>
 
 #include "common/base/planted_bug.h"
@@ -75,16 +74,17 @@ void ObjectPipeline::CutDone(Offset limit, Result<CutObject> cut) {
   FloorHold hold(names_);
   ManifestEntry& entry = cut->object->entry;
   entry.id = names_->Next(services_.env.host.random.Next());
+  if (PLANTED_BUG("tier: a name is used twice")) {
+    entry.id = {{epoch_, 0}, static_cast<uint64_t>(entry.base.value())};
+  }
   next_ = entry.end;
   objects_.push_back({entry, cut->object->last_epoch, std::move(hold), std::move(before),
                       PLANTED_BUG("tier: an object is committed before it is uploaded")});
-  const std::string key = KeyOf(services_.KeysOf(id_), entry);
-  auto done = [this, key, id = entry.id, memory = std::move(cut->memory)](Result<void> outcome) {
-    if (!outcome) outcome = std::unexpected(outcome.error().While("writing " + key));
+  auto done = [this, id = entry.id, memory = std::move(cut->memory)](const Result<void>& outcome) {
     PutDone(id, outcome);
     changed_();
   };
-  services_.scope.store().Put(key, std::move(cut->object->content),
+  services_.scope.store().Put(KeyOf(services_.KeysOf(id_), entry), std::move(cut->object->content),
                               lifetime_.Bind(std::move(done)));
 }
 
