@@ -132,7 +132,7 @@ void History::Found(PartitionIndex partition, Offset offset, const std::string& 
                            seen->second.number));
   }
   auto last = last_found_.find(key);
-  if (last != last_found_.end() && last->second >= record.number) {
+  if (last != last_found_.end() && last->second >= record.number && !may_be_moved_) {
     wrong_.push_back(Words("key ", key, ": number ", record.number, " stands after ", last->second,
                            " (partition ", partition, " offset ", offset, ")"));
   }
@@ -160,7 +160,7 @@ void History::JudgeAcknowledged(const Written& record, const Fate& fate, Instant
     return;
   }
   const Place& found = fate.found.front();
-  if (fate.acknowledged->offset >= Offset(0) && found != *fate.acknowledged) {
+  if (fate.acknowledged->offset >= Offset(0) && found != *fate.acknowledged && !may_be_moved_) {
     wrong.push_back(Words(record.key, "#", record.number, " was acknowledged at ",
                           fate.acknowledged->offset, " and lies at ", found.offset));
   }

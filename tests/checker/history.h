@@ -40,6 +40,8 @@ class History {
   // Even what was read may be gone, and offsets be given again: the topic may lose what is
   // committed.
   void AllowReadLoss() { may_be_lost_ = may_be_read_and_lost_ = true; }
+  // A deposed leader may acknowledge a record whose retry its successor stores at another offset.
+  void AllowUncleanElections() { may_be_lost_ = may_be_read_and_lost_ = may_be_moved_ = true; }
 
   // The topic is compacted: of each key at least the last record stays. The system fills no gap.
   void AllowCompaction() { is_compacted_ = true; }
@@ -96,6 +98,7 @@ class History {
 
   bool may_be_lost_ = false;
   bool may_be_read_and_lost_ = false;
+  bool may_be_moved_ = false;
   bool is_compacted_ = false;
   std::optional<Duration> forgotten_after_;
   std::map<PartitionIndex, Offset> starts_;

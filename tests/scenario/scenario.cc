@@ -207,6 +207,7 @@ void Scenario::Produce(const Words& words) {
   bool is_weak = shape.acks != -1 || configs["weir.durability"] == "cache";
   checker::History& history = histories_[shape.topic];
   if (is_weak && std::ranges::count(words, "kept") == 0) history.AllowLoss();
+  if (configs["unclean.leader.election.enable"] == "true") history.AllowUncleanElections();
   if (configs["cleanup.policy"] == "compact") history.AllowCompaction();
   if (configs.contains("retention.ms")) {
     history.AllowForgetting(std::chrono::milliseconds(NumberOr(configs, "retention.ms", 0)));
