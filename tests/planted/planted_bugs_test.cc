@@ -100,6 +100,17 @@ constexpr Planted kPlanted[] = {
     {"acl: Produce is not authorized", "acls_change_under_faults", 5},
     {"acl: a waiting fetch ignores a revocation", "acls_change_under_faults", 20},
     {"acl: removing an ACL drops a DENY beside it", "acls_change_under_faults", 20},
+    {"tier: retention counts uploaded bytes twice", "tiered_topics_expire", 20},
+    {"tier: the floor passes uploads in flight", "tiered_leaders_are_deposed", 50},
+    {"tier: a failed remote read is out of range", "tiered_leaders_are_deposed", 50},
+    {"tier: a failed upload is not retried", "tiered_leaders_are_deposed", 50},
+    {"tier: a leader behind the bucket does not restart", "tiered_elections_are_unclean", 50},
+    {"tier: aborted transactions are not indexed", "tiered_topics_are_compacted", 20},
+    {"tiering: a replacement drops its neighbour", "tiered_topics_are_compacted", 20},
+    {"tiering: a tombstone leaves the bucket before the replicas are clean",
+     "tiered_topics_are_compacted", 100},
+    {"tiering: the sweep uses a newer image than the backup", "tiered_topics_are_compacted", 20},
+    {"tiering: a deposed leader's objects stay", "tiered_elections_are_unclean", 20},
 };
 
 std::string TextOf(const std::string& scenario) {
