@@ -18,6 +18,7 @@
 #include "common/records/record_reader.h"
 #include "storage/kafka/schema/incremental_alter_configs.h"
 #include "tests/kafka/reading_fixture.h"
+#include "tests/planted/bug_from_environment.h"
 #include "tests/sim/sim_bucket.h"
 
 namespace weir::kafka {
@@ -26,8 +27,7 @@ class ReplicasTest : public ReadingTest {
  protected:
   using Settings = std::map<std::string, std::string>;
 
-  explicit ReplicasTest(uint64_t seed = 7)
-      : ReplicasTest(std::make_shared<sim::SimBucket>(seed), seed) {}
+  ReplicasTest() : ReplicasTest(std::make_shared<sim::SimBucket>(1)) {}
 
   // Segments are small, and each is uploaded when it is closed.
   static Settings Tiered() {
@@ -36,7 +36,10 @@ class ReplicasTest : public ReadingTest {
             {"file.delete.delay.ms", "0"}};
   }
 
-  void SetUp() override { ASSERT_TRUE(cluster_.Boot()); }
+  void SetUp() override {
+    PlantBugFromEnvironment();
+    ASSERT_TRUE(cluster_.Boot());
+  }
   void Create(int replicas, const Settings& settings) {
     ASSERT_TRUE(cluster_.CreateTopic("events", 1, replicas, settings));
     id_ = {TopicNamed("events"), PartitionIndex(0)};
@@ -119,8 +122,8 @@ class ReplicasTest : public ReadingTest {
   std::map<Offset, std::string> acknowledged_;
 
  private:
-  ReplicasTest(std::shared_ptr<sim::SimBucket> bucket, uint64_t seed)
-      : ReadingTest(ShapeWith(bucket), seed), bucket_(std::move(bucket)) {}
+  explicit ReplicasTest(std::shared_ptr<sim::SimBucket> bucket)
+      : ReadingTest(ShapeWith(bucket)), bucket_(std::move(bucket)) {}
 
   static cluster::ClusterShape ShapeWith(std::shared_ptr<sim::SimBucket> bucket) {
     cluster::ClusterShape shape;

@@ -20,8 +20,6 @@ constexpr std::string_view kMoveRate = "replica.alter.log.dirs.io.max.bytes.per.
 
 class DirectoryMoveTest : public ReplicasTest {
  protected:
-  using ReplicasTest::ReplicasTest;
-
   struct Described {
     int disk = -1;
     int64_t bytes = 0;

@@ -14,6 +14,7 @@
 
 #include "common/records/batch_builder.h"
 #include "storage/partition/cluster_fixture.h"
+#include "tests/planted/bug_from_environment.h"
 
 namespace weir::partition {
 namespace {
@@ -25,7 +26,10 @@ constexpr ProducerId kBusy{8};
 
 class TieredPartitionTest : public testing::Test, private RemoteTier {
  protected:
-  TieredPartitionTest() : cluster_(OptionsWith(this)) { EXPECT_TRUE(cluster_.Settle()); }
+  TieredPartitionTest() : cluster_(OptionsWith(this)) {
+    PlantBugFromEnvironment();
+    EXPECT_TRUE(cluster_.Settle());
+  }
 
   Partition& At(int id) { return cluster_.node(id).partition; }
   int64_t StartAt(int id) { return At(id).log()->start().value(); }
