@@ -116,7 +116,7 @@ void History::Found(PartitionIndex partition, Offset offset, const std::string& 
   auto [next, is_first] = next_offset_.try_emplace(partition, offset);
   if (offset < next->second) {
     wrong_.push_back(Words("partition ", partition, " went back to offset ", offset));
-  } else if (offset > next->second && !is_compacted_) {
+  } else if (offset > std::max(next->second, starts_[partition]) && !is_compacted_) {
     wrong_.push_back(
         Words("partition ", partition, " has nothing from offset ", next->second, " to ", offset));
   }
@@ -144,7 +144,10 @@ bool History::MayBeGone(const Written& record, const Fate& fate, Instant now) co
   auto last = last_found_.find(record.key);
   if (is_compacted_ && last != last_found_.end() && last->second > record.number) return true;
   auto start = starts_.find(fate.acknowledged->partition);
-  if (start != starts_.end() && fate.acknowledged->offset < start->second) return true;
+  if (start != starts_.end() && start->second > Offset(0) &&
+      fate.acknowledged->offset < start->second) {
+    return true;
+  }
   auto first = first_offset_.find(fate.acknowledged->partition);
   return forgotten_after_ && now - fate.sent >= *forgotten_after_ &&
          (first == first_offset_.end() || fate.acknowledged->offset < first->second);

@@ -527,8 +527,8 @@ void Scenario::ExpectAll() {
   const Instant now = cluster_->client_process().host().clock.Now();
   for (auto& [topic, history] : histories_) {
     if (history.acknowledged() == 0) Wrong(Checker::kProgress, "nobody could write to " + topic);
-    ReadBack(topic);
     if (tiered_) tiered_->AllowStarts(topic, history);
+    ReadBack(topic);
     Wrong(Checker::kRecords, history.Judge(now));
   }
   // What followers know of the high watermark may lag a moment.

@@ -56,6 +56,7 @@ class CommittedLog {
   CommittedLog(std::string name, bool is_compacted, Findings& findings);
 
   void SawHighWatermark(Offset offset) { high_watermark_ = std::max(high_watermark_, offset); }
+  void SawLogEnd(Offset offset) { log_end_ = std::max(log_end_, offset); }
   // Takes the records above end() on trust. If the copy starts above it, the log restarts there.
   void Extend(const LogCopy& copy);
 
@@ -76,7 +77,8 @@ class CommittedLog {
 
   const std::string& name() const { return name_; }
   Offset end() const { return end_; }
-  Offset high_watermark() const { return high_watermark_; }
+  // The highest that any replica has had.
+  Offset log_end() const { return log_end_; }
   bool is_compacted() const { return is_compacted_; }
 
  private:
@@ -91,7 +93,10 @@ class CommittedLog {
     Instant seen;
   };
 
-  bool is_complete() const { return end_ >= high_watermark_; }
+  // A log that was reopened counts a transaction as ended even if its marker is not committed yet.
+  bool is_complete() const {
+    return end_ >= high_watermark_ && (open_transactions_.empty() || end_ >= log_end_);
+  }
   void Append(Offset offset, const LoggedRecord& record);
   void Decide(Offset offset, Outcome outcome);
   void CheckMissing(const LogCopy& copy, Offset offset, const Entry& entry);
@@ -105,6 +110,7 @@ class CommittedLog {
   Offset start_;
   Offset end_;
   Offset high_watermark_;
+  Offset log_end_;
   std::map<Offset, Entry> entries_;
   std::map<Offset, int64_t> batch_bytes_;
   std::map<ProducerId, std::vector<Offset>> open_transactions_;

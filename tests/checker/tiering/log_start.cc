@@ -44,7 +44,8 @@ bool LogStart::IsBeyondRetention(Offset start, WallTime now) const {
   }
   if (config_.retention_bytes < 0) return false;
   const auto left = log_.BytesFrom(start);
-  const int64_t uncommitted = std::max<int64_t>(log_end_ - log_.end(), 0) * kRecordBytesMax;
+  // Retention by size also counts records that are not committed yet.
+  const int64_t uncommitted = std::max<int64_t>(log_.log_end() - log_.end(), 0) * kRecordBytesMax;
   return !left || *left + uncommitted >= config_.retention_bytes;
 }
 

@@ -18,8 +18,6 @@ class LogStart {
   LogStart(const CommittedLog& log, Findings& findings) : log_(log), findings_(findings) {}
 
   void Configured(const metadata::TopicConfig& config);
-  // Retention by size also counts records that are not committed yet.
-  void SawLogEnd(Offset end) { log_end_ = std::max(log_end_, end); }
   void Committed(const metadata::RemoteLog& remote, WallTime now);
 
   void DeletionRequested(Offset before) { given_up_ = std::max(given_up_, before); }
@@ -31,7 +29,8 @@ class LogStart {
   // The current leader has said that it has nothing at `offset`, which is committed.
   void CheckUnreadable(Offset offset, WallTime now);
 
-  // Records below it may be gone.
+  // Any record below it may be gone. Those that survive turning tiering off can have gaps, because
+  // replicas start at different offsets.
   Offset given_up() const { return given_up_; }
   Offset confirmed() const { return confirmed_; }
   const metadata::RemoteLog& remote() const { return remote_; }
@@ -48,7 +47,6 @@ class LogStart {
   bool may_delete_bucket_ = false;
   Offset given_up_;
   Offset confirmed_;
-  Offset log_end_;
 };
 
 }  // namespace weir::checker

@@ -113,7 +113,8 @@ void TieredStorage::SawCommit(const PartitionId& id, const metadata::RemoteLog& 
   partition.start.Committed(remote, WallNow());
   if (!remote.is_active || remote.is_empty()) return;
   // Only compaction replaces objects.
-  const LogCopy copy = ReadBucket(stored, log.is_compacted() ? remote.start : old_end);
+  const Offset changed_from = log.is_compacted() ? remote.start : old_end;
+  const LogCopy copy = ReadBucket(stored, std::max(changed_from, partition.start.given_up()));
   if (partition.is_durable) log.CheckStable(remote.end);
   log.Extend(copy);
   log.CheckCopy(copy);
@@ -124,8 +125,8 @@ void TieredStorage::SawNode(const storage::StorageNode& node) {
   for (const auto& [id, partition] : partitions_) {
     const partition::Partition* replica = ReplicaOn(&node, id);
     if (replica == nullptr) continue;
-    partition->start.SawLogEnd(replica->log()->end());
     CommittedLog& log = partition->log;
+    log.SawLogEnd(replica->log()->end());
     const Offset high_watermark = replica->high_watermark();
     if (!partition->is_durable || high_watermark <= log.end()) continue;
     log.SawHighWatermark(high_watermark);
@@ -142,7 +143,8 @@ void TieredStorage::CheckCopies(bool is_final) {
   for (const auto& [id, remote] : image.remote_logs) {
     TieredPartition* partition = Find(id);
     if (partition == nullptr || !(is_final || partition->log.is_compacted())) continue;
-    partition->log.CheckCopy(ReadBucket(StoredLogOf(id, partition->start.remote()), Offset(0)));
+    const LogStart& start = partition->start;
+    partition->log.CheckCopy(ReadBucket(StoredLogOf(id, start.remote()), start.given_up()));
     for (const metadata::Replica& replica : image.partitions.Find(id)->replicas) {
       CheckReplica(id, NameOf(replica.node));
     }

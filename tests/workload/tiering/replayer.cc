@@ -134,6 +134,8 @@ void Replayer::Check(const kafka::FetchResponse::Partition& answer, const Sent& 
   positions_[index] = copy.to;
   if (!IsChecked(index) || copy.records.empty()) return;
   partition.start.CheckReadable(sent.offset, sent.confirmed_start);
+  copy.from = std::clamp(partition.start.given_up(), copy.from, copy.to);
+  copy.records.erase(copy.records.begin(), copy.records.lower_bound(copy.from));
   partition.log.CheckCopy(copy);
   if (!reads_committed) return;
   std::set<Offset> delivered;
