@@ -58,7 +58,9 @@ OF_UPLOADS = {
     "tier: uploads pass the last stable offset": "StopsAtAnOpenTransaction*",
     "tier: aborted transactions are not indexed": "StopsAtAnOpenTransaction*",
 }
+OF_COMMITS = {"tier: a deposed leader commits": "*RefusesADeposedLeader"}
 FOUND_BY = [
+    *(("controller/decide/tiering/decisions_test", *found) for found in OF_COMMITS.items()),
     *(("tests/tiering/tiering_test", *found) for found in OF_UPLOADS.items()),
     *(("tests/cluster/restore_test", *found) for found in OF_RESTORES.items()),
     *(("storage/tier/read/read_test", *found) for found in OF_READERS.items()),

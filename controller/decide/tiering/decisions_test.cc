@@ -9,6 +9,7 @@
 #include "common/metadata/snapshot.h"
 #include "common/metadata/topic_config.h"
 #include "controller/decide/tiering/metadata_fixture.h"
+#include "tests/planted/bug_from_environment.h"
 
 namespace weir::decide {
 namespace {
@@ -52,6 +53,7 @@ TEST_F(Tiering, JudgesEachCommitOfAnEntryAlone) {
 }
 
 TEST_F(Tiering, RecognizesARepeatedCommitAndRefusesADeposedLeader) {
+  PlantBugFromEnvironment();
   const PartitionId id = Create("t");
   const NodeId leader = image().partitions.Find(id)->leader;
   const CommitRemoteLogs first{leader, {{id, LeaderEpoch(0), Successor(id, 0, 10)}}};
