@@ -15,7 +15,8 @@ namespace {
 
 // Bounds the time that one read takes on the strand.
 constexpr size_t kReadBytesMax = 8 << 20;
-constexpr int64_t kPrefetchBytesMax = 4 << 20;
+// Two requests cover a full object, whose blocks are a little smaller than kBlockBytes.
+constexpr int64_t kPrefetchBytesMax = kObjectBytesMax / 2 + static_cast<int64_t>(kBlockBytes);
 // A window is downloaded with at least this many requests in parallel.
 constexpr int64_t kPrefetchesPerWindow = 4;
 constexpr size_t kObjectsAheadMax = 32;
