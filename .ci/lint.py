@@ -24,6 +24,9 @@ ROOT = Path(__file__).resolve().parent.parent
 COMPILER_FLAGS = ["-std=c++23", "-w", "-iquote", ".", "-iquote", "bazel-bin"]
 # As in bazel/libraries.
 COMPILER_FLAGS.append("-DCPPHTTPLIB_OPENSSL_SUPPORT")
+ENTRY_POINTS = {"main", "MakeTarget"}
+# clang-tidy needs up to 2 GB for such a unit.
+FILES_PER_UNIT_MAX = 90
 
 
 def git(*words: str) -> list[str]:
@@ -54,18 +57,25 @@ def clang_format(files: list[Path]) -> str:
     return findings_of("clang-format-19", style, "--dry-run", "--Werror", *files)
 
 
+def included(source: unity.Source, number: int) -> str:
+    """Includes `source` with its entry point renamed, so that programs can be joined."""
+    names = sorted(source.exported_names & ENTRY_POINTS) if source.path.endswith(".cc") else []
+    renames = "".join(f"#define {name} {name}{number}\n" for name in names)
+    return f'{renames}#include "{source.path}"\n' + "".join(f"#undef {name}\n" for name in names)
+
+
 def clang_tidy(files: list[Path]) -> str:
     only_these = "(" + "|".join(re.escape(str(file)) for file in files) + ")$"
 
     def check(unit: list[unity.Source]) -> str:
         with tempfile.NamedTemporaryFile("w", suffix=".cc") as joined:
             joined.writelines(f"{line}\n" for source in unit for line in source.includes)
-            joined.writelines(f'#include "{source.path}"\n' for source in unit)
+            joined.writelines(included(source, number) for number, source in enumerate(unit))
             joined.flush()
             options = ["--quiet", f"--config-file={ROOT}/.clang-tidy"]
             options.append(f"--header-filter={only_these}")
             found = findings_of("clang-tidy-19", *options, joined.name, "--", *COMPILER_FLAGS)
-        # Sources of different targets need not compile together, as two programs' main() do not.
+        # Sources of different targets need not compile together.
         if len(unit) > 1 and "[clang-diagnostic-error]" in found:
             return check(unit[::2]) + check(unit[1::2])
         return found
@@ -73,7 +83,9 @@ def clang_tidy(files: list[Path]) -> str:
     # Headers take most of the time here too, so sources are joined as they are in the build.
     units: list[list[unity.Source]] = []
     for _, siblings in itertools.groupby(files, lambda file: file.parts[0]):
-        units += unity.group([unity.parse(str(file), file.read_text("utf-8")) for file in siblings])
+        sources = [unity.parse(str(file), file.read_text("utf-8")) for file in siblings]
+        units += unity.group(sources, FILES_PER_UNIT_MAX)
+    units.sort(key=len, reverse=True)
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
         return "".join(pool.map(check, units))
 

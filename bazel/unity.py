@@ -107,11 +107,11 @@ def may_follow(later: Source, earlier: Source) -> bool:
     )
 
 
-def group(sources: list[Source]) -> list[list[Source]]:
+def group(sources: list[Source], size_max: int = SOURCES_PER_UNIT_MAX) -> list[list[Source]]:
     units: list[list[Source]] = []
     for source in sources:
         for unit in units:
-            if len(unit) < SOURCES_PER_UNIT_MAX and place(source, unit):
+            if len(unit) < size_max and place(source, unit):
                 break
         else:
             units.append([source])
