@@ -100,7 +100,9 @@ class Watched:
         run("weir", "topic", "create", "orders", f"--partitions={PARTITIONS}", "--replicas=3")
         for partition in map(str, range(PARTITIONS)):
             run("weir", "produce", "orders", "-p", partition, given="read\n" * READ)
-        read = run(*kcat, "-G", "billing", "-X", "auto.offset.reset=earliest", "-e", "orders")
+        # A fetch that still waited when kcat ended would be served the next records.
+        settings = ("-Xauto.offset.reset=earliest", "-Xfetch.wait.max.ms=0")
+        read = run(*kcat, "-G", "billing", *settings, "-e", "orders")
         assert read == "read\n" * READ * PARTITIONS
         for partition in map(str, range(PARTITIONS)):
             producer = (*kcat, "-P", "-X", "enable.idempotence=true")
