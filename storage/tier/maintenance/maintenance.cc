@@ -12,7 +12,7 @@
 #include "common/host/deadline_timer.h"
 #include "common/metadata/tiering.h"
 #include "storage/tier/backup/backup_objects.h"
-#include "storage/tier/maintenance/core/backup_guard.h"
+#include "storage/tier/maintenance/backup_guard.h"
 #include "storage/tier/maintenance/core/schedule.h"
 #include "storage/tier/maintenance/sweeper.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/tier/maintenance/core/backup_guard.h"
+#include "storage/tier/maintenance/backup_guard.h"
 
 #include <algorithm>
 #include <chrono>
