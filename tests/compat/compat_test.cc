@@ -19,7 +19,7 @@ namespace {
 
 // Each format version that a main has written has a folder.
 const std::vector<std::string>& Versions() {
-  static const std::vector<std::string> versions = {"v1", "v2", "v3", "v4", "v5", "v6"};
+  static const std::vector<std::string> versions = {"v1", "v2", "v3", "v4", "v5", "v6", "v7"};
   return versions;
 }
 
@@ -171,6 +171,20 @@ TEST_P(Stored, ByAKilledClusterOpensWhole) {
   std::string said;
   ASSERT_TRUE(cluster.Start(&said)) << said;
   ExpectOpensWhole(cluster, GetParam(), "killed.jsonl", true);
+}
+
+TEST_P(Stored, InABucketIsRestoredWithoutItsCluster) {
+  OldCluster cluster(PathOf(GetParam(), "killed.tar.xz"));
+  if (!cluster.has_bucket()) GTEST_SKIP() << "this version has no tiered storage";
+  std::string said;
+  ASSERT_TRUE(cluster.Restore(&said)) << said;
+  PlainClient client(cluster.nodes());
+  const Listing listing = ListedIn(TextOf(GetParam(), "killed.jsonl"));
+  for (const std::string topic : {"tiered", "compacted-tiered"}) {
+    const auto found = client.Records(client.Locate(topic), 0);
+    ASSERT_EQ(client.trouble(), "");
+    ExpectHolds(found, listing.at({topic, 0}), false);
+  }
 }
 
 INSTANTIATE_TEST_SUITE_P(Formats, Stored, testing::ValuesIn(Versions()),

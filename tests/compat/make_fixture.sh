@@ -38,8 +38,24 @@ kill_all() {
     if [ "$(readlink "/proc/$pid/exe" | cut -c -${#work})" = "$work" ]; then kill -9 "$pid"; fi
   done
 }
-trap 'for folder in "$work"/*/; do [ ! -f "$folder/dev.json" ] || kill_all "$folder"; done; rm -rf "$work"' EXIT
+store=
+trap '[ -z "$store" ] || kill "$store"; for folder in "$work"/*/; do [ ! -f "$folder/dev.json" ] || kill_all "$folder"; done; rm -rf "$work"' EXIT
 
+# $1: --save or --load, with the folder for its objects.
+serve_bucket() {
+  rm -f "$work/endpoint"
+  PYTHONPATH=$here/../.. /usr/bin/python3 -B -m tests.s3.store --credentials="$work/keys" "$1" \
+    > "$work/endpoint" &
+  store=$!
+  until [ -s "$work/endpoint" ]; do sleep 0.1; done
+  bucket=(--bucket s3://weir/fixture --bucket-endpoint "$(cat "$work/endpoint")"
+    --bucket-credentials "file:$work/keys")
+}
+stop_bucket() {
+  kill "$store"
+  wait "$store"
+  store=
+}
 start() {
   WEIR_FOLDER=$work/$1
   weir dev start --dir "$WEIR_FOLDER" 2> "$work/said" > "$work/started" || { cat "$work/said"; exit 1; }
@@ -50,7 +66,8 @@ start() {
   jq '.processes[].command += ["--authorization=enforce", "--super_users=User:ANONYMOUS"]' \
     "$WEIR_FOLDER/dev.json" > "$work/dev.json"
   mv "$work/dev.json" "$WEIR_FOLDER/dev.json"
-  weir dev start --dir "$WEIR_FOLDER" > /dev/null 2>&1
+  serve_bucket --save="$WEIR_FOLDER/bucket"
+  weir dev start --dir "$WEIR_FOLDER" "${bucket[@]}" > /dev/null 2>&1
   # Whatever the time is when the fixture is opened: nothing is too old to stay, nor too new to come.
   weir config set retention.ms=-1 message.timestamp.after.max.ms=9223372036854775807 \
     offsets.retention.minutes=2147483647 offsets.topic.num.partitions=2 \
@@ -71,6 +88,10 @@ read_all() {
 # A log on a disk is mostly room for what comes. The programs' own logs and the sockets' are left out.
 pack() {
   rm -f "$WEIR_FOLDER"/logs/*
+  stop_bucket
+  jq '.processes[].command |= map(select(startswith("--bucket") | not))' \
+    "$WEIR_FOLDER/dev.json" > "$work/dev.json"
+  mv "$work/dev.json" "$WEIR_FOLDER/dev.json"
   tar -C "$WEIR_FOLDER" --sort=name --owner=0 --group=0 --numeric-owner \
     --sparse --hole-detection=raw -cf - . | xz -9e > "$out/$1.tar.xz"
 }
@@ -81,21 +102,22 @@ begin_of() {
 small=(-c internal.segment.bytes=2048)
 forever=3153600000000
 
-# A transaction that commits, one that is aborted, and a group that has read what there is.
+# A transaction that commits, one that is aborted, and a group that has read what there is. The
+# arguments are those of `create`.
 transact() {
   local kcat=(kcat -q -b "$(sed -n 's/.*bootstrap.servers=//p' "$work/started")") producer
-  create transacted
-  echo committed | "${kcat[@]}" -P -t transacted -k key -X transactional.id=teller
+  create "$@"
+  echo committed | "${kcat[@]}" -P -t "$1" -k key -X transactional.id=teller
   # kcat reads its input by the kilobyte, and commits at its end.
-  "${kcat[@]}" -P -t transacted -k key -X transactional.id=teller \
+  "${kcat[@]}" -P -t "$1" -k key -X transactional.id=teller \
     < <(printf 'aborted%300s\n' 1 2 3 4 5 6 7 8; sleep 30) &
   producer=$!
-  until [ "$("$fixture" "$WEIR_BOOTSTRAP" read transacted | wc -l)" -gt 1 ]; do sleep 0.1; done
+  until [ "$("$fixture" "$WEIR_BOOTSTRAP" read "$1" | wc -l)" -gt 1 ]; do sleep 0.1; done
   kill -9 "$producer"
-  echo committed | "${kcat[@]}" -P -t transacted -k key -X transactional.id=teller
+  echo committed | "${kcat[@]}" -P -t "$1" -k key -X transactional.id=teller
   until weir transaction list | grep -q CompleteCommit; do sleep 0.1; done
-  write transacted 10 none
-  "${kcat[@]}" -G readers -X auto.offset.reset=earliest -e transacted
+  write "$1" 10 none
+  "${kcat[@]}" -G readers -X auto.offset.reset=earliest -e "$1"
   weir config set --group billing consumer.session.timeout.ms=55000
 }
 # Every kind of security record, for the user $1 and her role.
@@ -139,8 +161,26 @@ enqueue() {
   # The test repeats each partition's last batch, which must therefore be a producer's.
   for topic in dlq.workers routed; do write "$topic" 1 none; done
 }
+# Records that are only in the bucket, an aborted transaction there, a compacted topic, and a backup
+# of all that.
+tier() {
+  local tiered=(-c remote.storage.enable=true -c local.retention.bytes=2048 "${small[@]}") topic
+  weir config set weir.remote.loss.window.ms=2000
+  create tiered "${tiered[@]}"
+  create compacted-tiered "${tiered[@]}" -c cleanup.policy=compact \
+    -c min.cleanable.dirty.ratio=0.01 -c delete.retention.ms=$forever
+  write tiered 3000 none
+  write compacted-tiered 300 none
+  transact tiered-transacted -c remote.storage.enable=true -c local.retention.ms=1
+  for topic in tiered compacted-tiered tiered-transacted; do
+    until weir topic describe "$topic" | awk '/^TIERED/ { t = 1 }
+      t && $1 == "0" && $3 == $5 && $4 > 0 { done = 1 } END { exit !done }'; do sleep 0.2; done
+  done
+  # For a compaction, and a backup after it.
+  sleep 10
+}
 fill() {
-  transact
+  transact transacted
   admit alice
   enqueue
   create plain -p 2 -c min.insync.replicas=2
@@ -152,6 +192,7 @@ fill() {
   for topic in plain cached compacted stamped packed; do write "$topic" 100 none; done
   create codecs
   for codec in gzip snappy lz4 zstd none; do write codecs 30 "$codec"; done
+  tier
 }
 # Held up, so that it is under way when the cluster ends.
 begin_rebalance() {
@@ -213,7 +254,8 @@ done
 pack stopped
 
 # What the same programs answer of that folder, and in it.
-weir dev start --dir "$WEIR_FOLDER" > /dev/null 2>&1
+serve_bucket --load="$WEIR_FOLDER/bucket"
+weir dev start --dir "$WEIR_FOLDER" "${bucket[@]}" > /dev/null 2>&1
 "$fixture" "$WEIR_BOOTSTRAP" record "$here/session.txt" > "$out/session.txt" 2> "$work/trouble"
 if grep -q '^exit [^0]' "$out/session.txt"; then
   cat "$work/trouble" >&2
@@ -221,6 +263,7 @@ if grep -q '^exit [^0]' "$out/session.txt"; then
   exit 1
 fi
 kill_all "$WEIR_FOLDER"
+stop_bucket
 "$fixture" surface > "$out/surface.txt"
 
 start killed
@@ -239,7 +282,8 @@ kill_all "$WEIR_FOLDER"
 # What they had printed was acknowledged.
 # shellcheck disable=SC2086
 kill $writers
-wait || true
+# shellcheck disable=SC2086
+wait $writers || true
 cat "$work/one" "$work/other" >> "$out/killed.jsonl"
 pack killed
 ls -l "$out"

@@ -5,9 +5,8 @@
 #include <sched.h>
 #include <unistd.h>
 
+#include <filesystem>
 #include <fstream>
-
-#include "tests/chaos/child.h"
 
 namespace weir::compat {
 namespace {
@@ -16,6 +15,10 @@ constexpr char kIp[] = "/usr/sbin/ip";
 
 void Replace(std::string& text, const std::string& old, const std::string& by) {
   if (const size_t at = text.find(old); at != std::string::npos) text.replace(at, old.size(), by);
+}
+
+std::string BinFolder() {
+  return std::filesystem::path(chaos::PathOf("storage")).parent_path().parent_path();
 }
 
 Json ReadJson(const std::string& path) {
@@ -64,6 +67,20 @@ OldCluster::OldCluster(const std::string& archive) : folder_(chaos::NewFolder())
     if (!is_controller) nodes_.push_back(process["endpoint"]);
   }
   std::ofstream(folder_ + "/dev.json") << dev.dump(2);
+  if (std::filesystem::exists(folder_ + "/bucket")) ServeBucket();
+}
+
+void OldCluster::ServeBucket() {
+  const std::string keys = chaos::NewFolder() + "/keys";
+  store_.emplace(std::vector<std::string>{"/usr/bin/python3", "-B", "-m", "tests.s3.store",
+                                          "--load=" + folder_ + "/bucket",
+                                          "--credentials=" + keys});
+  CHECK(store_->Says("\n")) << "the store did not start";
+  const std::string endpoint = store_->Output();
+  CHECK(endpoint.starts_with("http://127.0.0.1:")) << endpoint;
+  std::filesystem::remove_all(folder_ + "/bucket");
+  options_ = {"--bucket=s3://weir/fixture", "--bucket-credentials=file:" + keys,
+              "--bucket-endpoint=" + endpoint.substr(0, endpoint.find('\n'))};
 }
 
 OldCluster::~OldCluster() {
@@ -77,10 +94,27 @@ OldCluster::~OldCluster() {
 }
 
 bool OldCluster::Start(std::string* said) {
-  const chaos::Ended started =
-      chaos::Run({chaos::PathOf("weir"), "dev", "start", "--dir", folder_});
+  std::vector<std::string> command = {chaos::PathOf("weir"), "dev", "start", "--dir", folder_};
+  command.insert(command.end(), options_.begin(), options_.end());
+  const chaos::Ended started = chaos::Run(command);
   *said = started.output;
   return started.code == 0;
+}
+
+bool OldCluster::Restore(std::string* said) {
+  options_.insert(options_.end(), {"--force", "--bin=" + BinFolder()});
+  if (!Start(said)) return false;
+  nodes_.clear();
+  const Json dev = ReadJson(folder_ + "/dev.json");
+  for (const Json& process : dev["processes"]) {
+    if (process["name"].get<std::string>().starts_with("node")) {
+      nodes_.push_back(process["endpoint"]);
+    }
+  }
+  const chaos::Ended restored = chaos::Run(
+      {chaos::PathOf("weir"), "--bootstrap", nodes_.front(), "cluster", "restore", "--yes"});
+  *said = restored.output;
+  return restored.code == 0;
 }
 
 }  // namespace weir::compat

@@ -94,6 +94,16 @@ class Store(contextlib.ExitStack):
     def delete(self, key: str) -> None:
         self._call("DELETE", key)
 
+    def load(self, folder: Path) -> None:
+        """Each file becomes an object, with its path in `folder` as the key."""
+        for file in filter(Path.is_file, folder.rglob("*")):
+            self.put(str(file.relative_to(folder)), file.read_bytes())
+
+    def save(self, folder: Path) -> None:
+        for key in self.objects():
+            (folder / key).parent.mkdir(parents=True, exist_ok=True)
+            (folder / key).write_bytes(self.get(key))
+
     def _request(self, method: str, key: str, body: bytes = b"", query: str = "") -> Response:
         target = f"/{BUCKET}" + (f"/{quote(key)}" if key else "") + (f"?{query}" if query else "")
         host = self.direct_address
@@ -128,11 +138,17 @@ def main() -> None:
     parser.add_argument("--kind", choices=KINDS, default="")
     parser.add_argument("--port", type=int, default=0, help="default: a free one")
     parser.add_argument("--credentials", type=Path, help="write the keys to this file")
+    parser.add_argument("--load", type=Path, help="start with the objects in this folder")
+    parser.add_argument("--save", type=Path, help="write the objects to this folder at the end")
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     with Store(options.kind, options.port) as store, contextlib.suppress(KeyboardInterrupt):
         if options.credentials:
             write_credentials(options.credentials)
+        if options.load:
+            store.load(options.load)
+        if options.save:
+            store.callback(store.save, options.save)
         print(store.endpoint, flush=True)
         # If the output is a pipe, the store ends with the program that reads it.
         closed = select.poll()
