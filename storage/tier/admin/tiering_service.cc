@@ -79,6 +79,7 @@ class Tiering {
     if (auto known = statistics::CheckHasMetadata(sources_.image()); !known) {
       co_return std::unexpected(known.error());
     }
+    if (request.validate_only()) co_return admin::v1::CheckBucketResponse();
     const auto checks = co_await CallNodes<admin::v1::BucketCheck>(
         kNodeCheckMethod, edge::Encode(request), kBucketCheckTimeout);
     admin::v1::CheckBucketResponse response;
