@@ -232,8 +232,8 @@ void PartitionUploader::UploadGap(Offset end) {
   if (!pipeline_.can_cut() || WaitsFor(pipeline_.backoff())) return;
   LOG_IF(ERROR, !pipeline_.backoff().error())
       << "offsets " << pipeline_.next() << " to " << end - 1 << " of " << services_.NameOf(id_)
-      << " are neither on disk nor in the remote log, as after a recovery of older metadata; "
-      << "consumers will skip them";
+      << " are neither on disk nor in the remote log, as after a recovery of older metadata or "
+      << "after remote.log.delete.on.disable gave them up; consumers will skip them";
   pipeline_.Cut(end, 0, 0, editor_.remote());
 }
 
