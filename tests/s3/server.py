@@ -2,6 +2,7 @@
 """An HTTP server on loopback that injects faults in front of a bucket, ours or a real store's."""
 
 import collections
+import contextlib
 import dataclasses
 import http.client
 import http.server
@@ -33,7 +34,10 @@ def send(address: str, request: Request) -> Response:
     """Sends the request as it is, so that its signature stays valid."""
     connection = http.client.HTTPConnection(address, timeout=TIMEOUT_S)
     try:
-        connection.request(request.method, request.target, request.body or None, request.headers)
+        # A store may refuse an upload, and close the connection before it has read the body.
+        with contextlib.suppress(BrokenPipeError, ConnectionResetError):
+            body = request.body or None
+            connection.request(request.method, request.target, body, request.headers)
         response = connection.getresponse()
         names = ("Content-Range", "ETag", "x-amz-bucket-region", CRC)
         kept = {name: value for name in names if (value := response.getheader(name))}
