@@ -11,6 +11,7 @@
 
 #include "common/base/planted_bug.h"
 #include "common/records/batch.h"
+#include "storage/partition/batch_end.h"
 #include "storage/tier/objects/object_sections.h"
 
 namespace weir::tier {
@@ -31,18 +32,6 @@ struct ReadBatches {
 
 std::unexpected<Error> NotLeading() {
   return Fail(Error::Kind::kUnavailable, "this node no longer leads the partition");
-}
-
-// Nothing if there is no whole batch.
-std::optional<Offset> EndOfBatches(std::string_view batches) {
-  std::optional<Offset> end;
-  while (!batches.empty()) {
-    const auto header = records::ParseHeader(batches);
-    if (!header || header->size() > batches.size()) break;
-    end = header->end_offset();
-    batches.remove_prefix(header->size());
-  }
-  return end;
 }
 
 // About a block of batches that fit into `space`, which the first batch of an object may exceed.
@@ -69,7 +58,7 @@ host::Task<Result<bool>> AddBlock(TaskScope& scope, const CutRequest& request, R
   const auto space = static_cast<size_t>(request.bytes_max - read.bytes);
   auto batches = co_await ReadBlock(scope, request, read.end, space);
   if (!batches) co_return std::unexpected(batches.error());
-  const std::optional<Offset> end = EndOfBatches(batches->view());
+  const std::optional<Offset> end = partition::EndOfBatches(batches->view());
   if (!end) co_return false;
   log::Log* log = request.log();
   if (log == nullptr) co_return NotLeading();
