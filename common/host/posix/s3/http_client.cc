@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/flags/values.h"
+#include "common/host/endpoint.h"
 #include "common/host/posix/s3/protocol/credentials.h"
 #include "common/host/posix/system_clock.h"
 #include "common/http/url.h"
@@ -35,10 +36,6 @@ long WholeMilliseconds(Duration time) {
 
 std::optional<http::BaseUrl> ServerOf(const std::string& url) {
   return http::ParseBaseUrl(url.substr(0, url.find('/', url.find("//") + 2)));
-}
-
-bool IsLoopbackHost(const std::string& host) {
-  return host == "localhost" || host == "::1" || host.starts_with("127.");
 }
 
 }  // namespace
@@ -107,7 +104,7 @@ class HttpClient::Transfer {
     // With a directory of authorities, libcurl would parse the whole bundle for each connection.
     Set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));
     if (!options.ca_file.empty()) Set(CURLOPT_CAINFO, options.ca_file.c_str());
-    if (!options.uses_proxy || IsLoopbackHost(server_.host)) Set(CURLOPT_PROXY, "");
+    if (!options.uses_proxy || host::IsLoopback(server_.host)) Set(CURLOPT_PROXY, "");
     Set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
     Set(CURLOPT_NOSIGNAL, 1L);
     // Otherwise a timeout blocks this thread until a pending DNS lookup returns.
