@@ -43,8 +43,6 @@ std::string RangeOf(const Definition& definition) {
              std::to_string(definition.max);
     case Kind::kBool:
       return "true or false";
-    case Kind::kFalse:
-      return "false, because Weir does not have this feature";
     case Kind::kOneOf:
       return "one of " + Joined(definition.choices, ", ") +
              (definition.choices.back().empty() ? "or empty" : "");
@@ -79,8 +77,6 @@ bool IsInRange(const Definition& definition, std::string_view value) {
     }
     case Kind::kBool:
       return ParseBool(value).has_value();
-    case Kind::kFalse:
-      return ParseBool(value) == false;
     case Kind::kOneOf:
       return is_choice(Trimmed(value));
     case Kind::kListOf: {

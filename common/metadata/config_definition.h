@@ -21,17 +21,7 @@ inline constexpr size_t kConfigWordBytesMax = 255;
 inline constexpr size_t kConfigListBytesMax = size_t{256} << 10;
 
 struct ConfigDefinition {
-  enum class Kind {
-    kNumber,
-    kRatio,
-    kBool,
-    kFalse,
-    kOneOf,
-    kListOf,
-    kReplicas,
-    kText,
-    kOffsetReset
-  };
+  enum class Kind { kNumber, kRatio, kBool, kOneOf, kListOf, kReplicas, kText, kOffsetReset };
 
   std::string_view key;
   std::string_view default_value;

@@ -38,7 +38,6 @@ ConfigType TypeOf(const ConfigDefinition& definition) {
     case Kind::kRatio:
       return ConfigType::kDouble;
     case Kind::kBool:
-    case Kind::kFalse:
       return ConfigType::kBoolean;
     case Kind::kOneOf:
       return metadata::ParseNumber(definition.default_value) ? ConfigType::kInt
