@@ -29,6 +29,7 @@ struct Error {
   Error While(std::string_view doing) const {
     return Error{kind, std::string(doing) + ": " + message};
   }
+  bool is_missing_or_corrupt() const { return kind == Kind::kNotFound || kind == Kind::kCorrupt; }
   bool operator==(const Error&) const = default;
   friend std::ostream& operator<<(std::ostream& out, const Error& error) {
     return out << error.message;

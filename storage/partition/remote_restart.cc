@@ -55,9 +55,7 @@ bool RemoteRestart::Prepare() {
 void RemoteRestart::Loaded(Offset end, Result<log::Producers> producers) {
   if (!producers) {
     const Error& error = producers.error();
-    const bool is_damaged =
-        error.kind == Error::Kind::kCorrupt || error.kind == Error::Kind::kNotFound;
-    if (!is_damaged || ++damaged_loads_ < kDamagedLoadsMax) {
+    if (!error.is_missing_or_corrupt() || ++damaged_loads_ < kDamagedLoadsMax) {
       LOG_EVERY_T(WARNING, 10) << replica_.id << " waits for the bucket before it leads: " << error;
       return retry_timer_.Set(replica_.Now() + kLoadRetryDelay);
     }

@@ -26,9 +26,7 @@ host::Task<Result<std::vector<AbortedTransaction>>> FindAborted(LogState& log, O
   co_return found;
 }
 
-bool IsIndexLost(const Error& error) {
-  return error.kind == Error::Kind::kCorrupt || error.kind == Error::Kind::kNotFound;
-}
+bool IsIndexLost(const Error& error) { return error.is_missing_or_corrupt(); }
 
 void ReopenToRebuildIndex(LogState& log, const Error& error) {
   log.Fail(Error{Error::Kind::kUnavailable,

@@ -96,9 +96,4 @@ class CachedObjects {
   Lifetime lifetime_;
 };
 
-// Whether a second attempt, with the current root, may succeed where this one failed.
-inline bool IsMissingOrDamaged(const Error& error) {
-  return error.kind == Error::Kind::kNotFound || error.kind == Error::Kind::kCorrupt;
-}
-
 }  // namespace weir::tier

@@ -131,7 +131,8 @@ void ReadStream::Continue() {
 void ReadStream::Failed(const Error& error, bool is_awaited) {
   window_.Close();
   if (!is_awaited || !is_waiting_) return Continue();
-  if (IsMissingOrDamaged(error) && !std::exchange(has_retried_, true)) return Relist();
+  // A second attempt, with the current root, may succeed.
+  if (error.is_missing_or_corrupt() && !std::exchange(has_retried_, true)) return Relist();
   failure_ = error;
   Continue();
 }

@@ -36,7 +36,7 @@ host::Task<T> RemoteSearch::Retried(Attempt attempt) {
   co_await host::AwaitDone(
       [this](auto done) { view_.host.strand.Post(lifetime_.Bind(std::move(done))); });
   T result = co_await attempt();
-  if (result || !IsMissingOrDamaged(result.error())) co_return result;
+  if (result || !result.error().is_missing_or_corrupt()) co_return result;
   co_return co_await attempt();
 }
 

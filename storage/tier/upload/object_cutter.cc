@@ -97,8 +97,7 @@ host::Task<Result<log::Producers>> ProducersAtStart(UploadServices& services,
     auto loaded = co_await LoadProducers(services.scope.store(), services.KeysOf(request.partition),
                                          request.remote);
     if (loaded) co_return loaded;
-    const Error::Kind kind = loaded.error().kind;
-    if (kind != Error::Kind::kNotFound && kind != Error::Kind::kCorrupt) {
+    if (!loaded.error().is_missing_or_corrupt()) {
       services.BucketAnswered(std::unexpected(loaded.error()));
       co_return loaded;
     }
