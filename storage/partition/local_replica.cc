@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/partition/local_replica.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 
 #include "common/base/planted_bug.h"
@@ -42,7 +44,12 @@ Refusal LocalReplica::BucketUnavailable(const Error* error) const {
   const ErrorCode code = PLANTED_BUG("tier: a failed remote read is out of range")
                              ? ErrorCode::kOffsetOutOfRange
                              : ErrorCode::kKafkaStorageError;
-  if (error != nullptr) return {code, Text("reading ", id, " from the bucket: ", *error)};
+  if (error != nullptr) {
+    // It names the store's endpoint and keys, which permission to read a topic does not cover.
+    LOG_EVERY_T(WARNING, 10) << "cannot read " << id << " from the bucket: " << *error;
+    return {code, Text("node ", self, " cannot read these records from the bucket now; try again. ",
+                       "Its log has the cause")};
+  }
   return {code, Text("these records of ", id, " are only in the bucket, and node ", self,
                      " was started without --bucket")};
 }

@@ -44,11 +44,13 @@ class RemoteShareTest : public RemoteReadingTest {
         acquired_.push_back(offset);
       }
     }
+    last_message_ = partition.error_message.value_or(last_message_);
     return partition.error_code;
   }
 
   int32_t session_epoch_ = 0;
   Offsets acquired_;
+  std::string last_message_;
 };
 
 TEST_F(RemoteShareTest, DeliversEveryRecordAfterAnOutageOfTheBucket) {
@@ -58,6 +60,8 @@ TEST_F(RemoteShareTest, DeliversEveryRecordAfterAnOutageOfTheBucket) {
     error_count += Acquire() == Number(ErrorCode::kKafkaStorageError) ? 1 : 0;
   }
   EXPECT_GT(error_count, 0);
+  EXPECT_TRUE(last_message_.contains("bucket")) << last_message_;
+  EXPECT_FALSE(last_message_.contains("/topics/")) << last_message_;
   EXPECT_TRUE(acquired_.empty());
   bucket_.Heal();
   // Slower than a read waits.
