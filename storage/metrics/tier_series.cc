@@ -43,7 +43,10 @@ void PutTierTraffic(Sheet& sheet, const tier::Reading& shard, const metadata::Im
     const metadata::Topic* topic = image.topics.Find(id);
     if (topic != nullptr || id.is_nil()) PutStoreUsage(sheet, usage, topic ? topic->name : "");
   }
-  for (const auto& [id, reads] : shard.status.reads) {
+  // A counter that appeared only with its first lookup would have no rate for that lookup.
+  auto topics = shard.status.reads;
+  for (const auto& [id, upload] : shard.status.uploads) topics.try_emplace(id.topic);
+  for (const auto& [id, reads] : topics) {
     if (const auto* topic = image.topics.Find(id)) PutCacheLookups(sheet, reads, topic->name);
   }
   for (size_t i = 0; i < tier::kStoreOperationNames.size(); ++i) {

@@ -15,7 +15,7 @@ from tests.monitoring import shipped
 from tests.monitoring.prometheus import Prometheus, get
 from tests.s3.store import Store
 from tests.stage.stage import PATIENCE_S, Stage, eventually
-from tests.tiering.offload import offload_and_replay
+from tests.tiering.offload import TIERED, offload_and_replay
 
 IDLE_SERIES_MAX = 300
 PARTITIONS = 3
@@ -127,6 +127,9 @@ class Watched:
         self.await_values('weir_queue_depth_records{group="workers", topic="jobs"}', UNREAD)
 
     def a_tiered_topic_is_uploaded_and_read_back(self) -> None:
+        # Panels need a series that survives the kill below, whichever node leads "archive".
+        self.stage.weir("topic", "create", "unread", "--partitions=3", "--replicas=3", *TIERED)
+        self.await_values('sum(weir_remote_cache_lookups_total{topic="unread"})', 0)
         offload_and_replay(self.stage, "archive")
         (partition,) = self.stage.weir("topic", "describe", "archive")["tiering"]["partitions"]
         self.await_values("sum(weir_remote_size_bytes) > bool 0", 1)
