@@ -28,6 +28,11 @@ struct BackupName {
   LogIndex index = {};
   WallTime taken_at = {};
   uint32_t nonce = 0;
+
+  // Written by the cluster with this claim, and not by its predecessor or by its restore.
+  bool IsOf(const metadata::BucketClaim& claim) const {
+    return restore_count == claim.restore_count && index > LogIndex(0);
+  }
   auto operator<=>(const BackupName&) const = default;
 };
 

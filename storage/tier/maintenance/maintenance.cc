@@ -14,6 +14,7 @@
 #include "storage/tier/backup/backup_objects.h"
 #include "storage/tier/maintenance/backup_guard.h"
 #include "storage/tier/maintenance/core/schedule.h"
+#include "storage/tier/maintenance/standby_backups.h"
 #include "storage/tier/maintenance/sweeper.h"
 
 namespace weir::tier {
@@ -95,9 +96,8 @@ host::Task<Result<WallTime>> Maintenance::Rounds::BackUpIfDue() {
   if (!backups->empty()) {
     const BackupName& newest = backups->back();
     status().backed_up_at = newest.taken_at;
-    const bool is_own = newest.restore_count == claim.restore_count && newest.index > LogIndex(0);
     const Duration wait = schedule_.UntilBackup(newest.taken_at, parts_.host.clock.WallNow());
-    if (is_own && wait > Duration()) co_return newest.taken_at;
+    if (newest.IsOf(claim) && wait > Duration()) co_return newest.taken_at;
   }
   scrubber_.InspectDamaged();
   scrubber_.StartIfDue(schedule_.listing_interval);
@@ -159,6 +159,13 @@ Maintenance::~Maintenance() = default;
 void Maintenance::Reconsider() {
   const bool is_responsible =
       parts_.claim.is_owned() && MaintenanceNode(parts_.metadata.image()) == parts_.self;
+  if (is_responsible || !parts_.claim.is_owned()) {
+    standby_.reset();
+  } else if (standby_) {
+    standby_->FollowSettings();
+  } else {
+    standby_ = std::make_unique<StandbyBackups>(parts_);
+  }
   if (!is_responsible) return rounds_.reset();
   if (rounds_) return rounds_->FollowSettings();
   rounds_ = std::make_unique<Rounds>(parts_);

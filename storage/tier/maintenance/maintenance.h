@@ -19,6 +19,8 @@
 
 namespace weir::tier {
 
+class StandbyBackups;
+
 class Maintenance {
  public:
   // Whatever it refers to outlives the Maintenance.
@@ -47,6 +49,8 @@ class Maintenance {
   const Parts parts_;
   // Null while this node does not maintain the bucket.
   std::unique_ptr<Rounds> rounds_;
+  // Null while it does, or while the cluster does not own the prefix.
+  std::unique_ptr<StandbyBackups> standby_;
 };
 
 }  // namespace weir::tier

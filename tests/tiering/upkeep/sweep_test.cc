@@ -237,11 +237,30 @@ TEST_F(SweepTest, RunsOnlyOnTheLowestActiveNode) {
   StartNode();
   RunUntilBackup();
   SetNode(NodeId(0), metadata::NodeState::kActive);
-  world_.RunFor(kWindow * 2);
+  for (int round = 0; round < 4; ++round) {
+    world_.RunFor(kWindow / 2);
+    const BackupName of_node_0{0, image_.index, host_.clock.WallNow(), 0};
+    bucket_.objects()[BackupKey(image_.bucket.origin, of_node_0)] = {};
+  }
   EXPECT_EQ(backup_count_, 1);
   EXPECT_FALSE(status_.maintenance);
   SetNode(NodeId(0), metadata::NodeState::kFenced);
   RunUntilBackup();
+  EXPECT_TRUE(status_.maintenance);
+}
+
+TEST_F(SweepTest, AnotherNodeWritesOverdueBackupsAndDeletesNothing) {
+  StartNode();
+  RunUntilBackup();
+  SetNode(NodeId(0), metadata::NodeState::kActive);
+  for (int count = 2; count < 6; ++count) {
+    const Instant last = world_.now();
+    world_.RunUntil([&] { return backup_count_ == count || world_.now() > last + kWindow; });
+    EXPECT_EQ(backup_count_, count);
+    EXPECT_GT(world_.now() - last, kWindow / 2);
+    EXPECT_LT(world_.now() - last, kWindow * 3 / 4);
+  }
+  EXPECT_EQ(bucket_.requests(sim::BucketOperation::kDelete), 0u);
 }
 
 TEST(MaintenanceSchedule, DoesNotWaitForABackupFromTheFuture) {

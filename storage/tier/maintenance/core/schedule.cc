@@ -22,6 +22,14 @@ MaintenanceSchedule::MaintenanceSchedule(Duration loss_window)
       listing_interval(loss_window * 24),
       retry_delay(std::min<Duration>(loss_window / 8, std::chrono::seconds(30))) {}
 
+MaintenanceSchedule MaintenanceSchedule::OfStandby(Duration loss_window, NodeId node) {
+  constexpr int kTurns = 16;
+  MaintenanceSchedule schedule(loss_window);
+  schedule.retry_delay = loss_window / 8 / kTurns * (kTurns + node.value() % kTurns);
+  schedule.backup_interval += schedule.retry_delay;
+  return schedule;
+}
+
 Duration MaintenanceSchedule::UntilBackup(std::optional<WallTime> last, WallTime now) const {
   const int64_t interval_ms =
       std::chrono::duration_cast<std::chrono::milliseconds>(backup_interval).count();

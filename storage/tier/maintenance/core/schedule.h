@@ -16,6 +16,8 @@ std::optional<NodeId> MaintenanceNode(const metadata::Image& image);
 
 struct MaintenanceSchedule {
   explicit MaintenanceSchedule(Duration loss_window);
+  // Of a node that writes only overdue backups. Nodes differ, so that one of them usually suffices.
+  static MaintenanceSchedule OfStandby(Duration loss_window, NodeId node);
 
   // How long until the next backup, if the newest one was taken at `last`. A backup from the future
   // delays nothing, whichever clock is wrong.
