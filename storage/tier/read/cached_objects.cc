@@ -7,6 +7,7 @@
 
 #include "common/base/planted_bug.h"
 #include "common/records/batch.h"
+#include "storage/partition/words.h"
 
 namespace weir::tier {
 namespace {
@@ -21,6 +22,8 @@ constexpr size_t kSuspectsMax = 256;
 struct Chunk {
   uint64_t position = 0;
   Bytes content;
+  // If it was downloaded with them.
+  std::optional<ObjectIndex> index = std::nullopt;
 };
 
 template <class T>
@@ -32,6 +35,10 @@ RemoteCache::Downloaded Cached(T value, size_t bytes) {
 template <class T>
 size_t MemoryOf(const std::vector<T>& values) {
   return values.capacity() * sizeof(T);
+}
+
+size_t MemoryOf(const ObjectIndex& index) {
+  return MemoryOf(index.blocks) + MemoryOf(index.aborted) + MemoryOf(index.epochs.runs());
 }
 
 template <class T>
@@ -54,19 +61,49 @@ Result<void> VerifyBatches(const Block& block, const Bytes& content) {
   }
 }
 
-Result<RemoteCache::Downloaded> DecodeChunk(std::span<const Block> blocks, const Bytes& content) {
-  const uint64_t first = blocks.front().position;
-  const uint64_t size = blocks.back().position + blocks.back().bytes - first;
-  if (content.size() != size) {
-    return Fail(Error::Kind::kCorrupt, "the bucket sent " + std::to_string(content.size()) +
-                                           " bytes from position " + std::to_string(first) +
-                                           " instead of " + std::to_string(size));
-  }
+Result<void> VerifySize(const host::ByteRange& range, const Bytes& content) {
+  if (content.size() == range.size) return {};
+  return Fail(Error::Kind::kCorrupt, "the bucket sent " + std::to_string(content.size()) +
+                                         " bytes from position " + std::to_string(range.position) +
+                                         " instead of " + std::to_string(range.size));
+}
+
+Result<void> VerifyBlocks(std::span<const Block> blocks, const Bytes& content) {
   for (const Block& block : blocks) {
-    const auto intact = VerifyBatches(block, content.Slice(block.position - first, block.bytes));
-    if (!intact) return std::unexpected(intact.error());
+    const uint64_t from = block.position - blocks.front().position;
+    if (auto intact = VerifyBatches(block, content.Slice(from, block.bytes)); !intact)
+      return intact;
   }
-  return Cached(Chunk{first, content}, size);
+  return {};
+}
+
+host::ByteRange RangeOf(std::span<const Block> blocks) {
+  const uint64_t first = blocks.front().position;
+  return {first, blocks.back().position + blocks.back().bytes - first};
+}
+
+host::ByteRange BlocksAndIndexOf(const ManifestEntry& object) {
+  return {0, static_cast<uint64_t>(object.bytes) + object.index_bytes};
+}
+
+Result<RemoteCache::Downloaded> DecodeChunk(std::span<const Block> blocks, const Bytes& content) {
+  auto intact = VerifySize(RangeOf(blocks), content);
+  if (intact) intact = VerifyBlocks(blocks, content);
+  if (!intact) return std::unexpected(intact.error());
+  return Cached(Chunk{blocks.front().position, content}, content.size());
+}
+
+Result<RemoteCache::Downloaded> DecodeBlocksAndIndex(const ManifestEntry& object,
+                                                     const Bytes& content) {
+  auto intact = VerifySize(BlocksAndIndexOf(object), content);
+  if (!intact) return std::unexpected(intact.error());
+  const auto batch_bytes = static_cast<size_t>(object.bytes);
+  auto index = DecodeIndex(object, content.view().substr(batch_bytes));
+  if (!index) return std::unexpected(index.error());
+  intact = VerifyBlocks(index->blocks, content);
+  if (!intact) return std::unexpected(intact.error());
+  const size_t bytes = content.size() + MemoryOf(*index);
+  return Cached(Chunk{0, content.Slice(0, batch_bytes), std::move(*index)}, bytes);
 }
 
 CacheKey BlockKey(const PartitionKeys& keys, const IndexedObject& object, size_t block) {
@@ -108,15 +145,19 @@ void CachedObjects::LoadIndex(const PartitionKeys& keys, const ManifestEntry& ob
   auto decode = [object](const Bytes& content) -> Downloaded {
     auto index = DecodeIndex(object, content.view());
     if (!index) return std::unexpected(index.error());
-    const size_t bytes =
-        MemoryOf(index->blocks) + MemoryOf(index->aborted) + MemoryOf(index->epochs.runs());
+    const size_t bytes = MemoryOf(*index);
     return Cached(std::move(*index), bytes);
   };
   const host::ByteRange range{static_cast<uint64_t>(object.bytes), object.index_bytes};
   Part part{KeyOf(keys, object), range, keys.partition, object.base, object.end};
+  LoadIndex(keys, object, DownloadOf(std::move(part), decode), std::move(done));
+}
+
+void CachedObjects::LoadIndex(const PartitionKeys& keys, const ManifestEntry& object,
+                              RemoteCache::Download download, Callback<void(LoadedIndex)> done) {
   cache_.LoadMetadata({.key = {keys.partition, object.id, CacheKey::Content::kIndex},
-                       .size = range.size,
-                       .download = DownloadOf(std::move(part), decode),
+                       .size = object.index_bytes,
+                       .download = std::move(download),
                        .done = Typed<ObjectIndex>(std::move(done))});
 }
 
@@ -144,6 +185,26 @@ bool CachedObjects::PrefetchBlocks(const PartitionKeys& keys, const IndexedObjec
   return cache_.Prefetch(BlocksRequest(keys, object, first, count, std::move(done)));
 }
 
+bool CachedObjects::PrefetchObject(const PartitionKeys& keys, const ManifestEntry& object,
+                                   Callback<void(LoadedIndex)> done) {
+  // The index gets an entry of its own, so that its users do not keep the blocks in memory.
+  auto loaded = [this, keys, object,
+                 done = std::move(done)](Result<RemoteCache::Value> value) mutable {
+    if (!value) return done(std::unexpected(std::move(value.error())));
+    const ObjectIndex& index = *static_cast<const Chunk*>(value->get())->index;
+    auto copy = [this, cached = Cached(index, MemoryOf(index))](Callback<void(Downloaded)> copied) {
+      partition::AnswerLater<Downloaded>(host_.strand, std::move(copied), cached);
+    };
+    LoadIndex(keys, object, std::move(copy), std::move(done));
+  };
+  Part part{KeyOf(keys, object), BlocksAndIndexOf(object), keys.partition, object.base, object.end};
+  auto decode = [object](const Bytes& content) { return DecodeBlocksAndIndex(object, content); };
+  return cache_.Prefetch({.key = {keys.partition, object.id, CacheKey::Content::kRecords},
+                          .size = static_cast<uint64_t>(object.bytes),
+                          .download = DownloadOf(std::move(part), decode),
+                          .done = std::move(loaded)});
+}
+
 RemoteCache::Request CachedObjects::BlocksRequest(const PartitionKeys& keys,
                                                   const IndexedObject& object, size_t first,
                                                   size_t count, BlockDone done) {
@@ -151,8 +212,7 @@ RemoteCache::Request CachedObjects::BlocksRequest(const PartitionKeys& keys,
   // The worker gets a copy, because the index must be released on the strand.
   std::vector<Block> blocks(span.begin(), span.end());
   const CacheKey key = BlockKey(keys, object, first);
-  const host::ByteRange range{key.position,
-                              span.back().position + span.back().bytes - key.position};
+  const host::ByteRange range = RangeOf(span);
   Part part{KeyOf(keys, object.entry), range, keys.partition, span.front().first,
             object.EndOfBlock(first + count - 1)};
   auto decode = [blocks = std::move(blocks)](const Bytes& content) {

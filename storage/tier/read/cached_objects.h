@@ -67,6 +67,9 @@ class CachedObjects {
   // As RemoteCache::Prefetch, with one GET. ContainsBlock is false for each of the blocks.
   bool PrefetchBlocks(const PartitionKeys& keys, const IndexedObject& object, size_t first,
                       size_t count, BlockDone done);
+  // The same for all blocks and the index. The cache contains no part of the object.
+  bool PrefetchObject(const PartitionKeys& keys, const ManifestEntry& object,
+                      Callback<void(LoadedIndex)> done);
 
   RemoteCache& cache() { return cache_; }
   ReadCounts& counts(const TopicId& topic) { return status_.reads[topic]; }
@@ -84,6 +87,8 @@ class CachedObjects {
 
   RemoteCache::Request BlocksRequest(const PartitionKeys& keys, const IndexedObject& object,
                                      size_t first, size_t count, BlockDone done);
+  void LoadIndex(const PartitionKeys& keys, const ManifestEntry& object,
+                 RemoteCache::Download download, Callback<void(LoadedIndex)> done);
   // `decode` runs on a worker thread.
   RemoteCache::Download DownloadOf(Part part, Callback<Downloaded(Bytes)> decode);
   Downloaded Report(const Part& part, Downloaded downloaded);

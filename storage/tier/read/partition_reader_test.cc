@@ -94,6 +94,17 @@ TEST_F(ReaderTest, NeverServesADamagedBlockAndReportsIt) {
   EXPECT_TRUE(status_.damaged.empty());
 }
 
+TEST_F(ReaderTest, ReplaysUpToADamagedBlockOfAnObjectThatWasReadAhead) {
+  TestLog& log = AddLog(20, 12);
+  bucket_.Corrupt(KeyOf(log.keys, log.objects[15]), 9 * Batch(0).size() + 500);
+  int64_t from = 0;
+  while (const auto read = Read(log, from, kTestBlockBytes)) {
+    from = read->batches.end.value();
+    ASSERT_LT(from, 20 * 12);
+  }
+  EXPECT_EQ(from, 15 * 12 + 8);
+}
+
 TEST_F(ReaderTest, RepeatsARequestWhoseResponseWasShort) {
   TestLog& log = AddLog(1, 12);
   ASSERT_TRUE(Read(log, 0));

@@ -21,7 +21,7 @@ struct ReadAheadBudget {
 
 class ReadAheadWindow {
  public:
-  static constexpr int64_t kBytesMax = 64 << 20;
+  static constexpr int64_t kBytesMax = 128 << 20;
 
   // `budget` outlives it.
   explicit ReadAheadWindow(ReadAheadBudget& budget) : budget_(budget) {}

@@ -15,8 +15,6 @@ namespace {
 
 // Bounds the time that one read takes on the strand.
 constexpr size_t kReadBytesMax = 8 << 20;
-// Two requests cover a full object, whose blocks are a little smaller than kBlockBytes.
-constexpr int64_t kPrefetchBytesMax = kObjectBytesMax / 2 + static_cast<int64_t>(kBlockBytes);
 // A window is downloaded with at least this many requests in parallel.
 constexpr int64_t kPrefetchesPerWindow = 4;
 constexpr size_t kObjectsAheadMax = 32;
@@ -98,6 +96,7 @@ bool ReadStream::Advance() {
     }
     Object& object = objects_.front();
     if (!object.index) {
+      if (object.is_loading_blocks) CountMiss();
       LoadIndex(object);
       return false;
     }
@@ -188,24 +187,32 @@ host::Task<Result<ReadStream::Listing>> ReadStream::ListFrom(Offset from, size_t
 
 void ReadStream::LoadIndex(Object& object) {
   if (std::exchange(object.is_loading_index, true)) return;
-  auto loaded = [this, id = object.entry.id](LoadedIndex index) {
+  view_.objects.LoadIndex(view_.keys, object.entry, OnIndex(object.entry.id));
+}
+
+Callback<void(LoadedIndex)> ReadStream::OnIndex(const ObjectId& id) {
+  return pending_->Bind([this, id](LoadedIndex index) {
     const auto found =
         std::ranges::find(objects_, id, [](const Object& each) { return each.entry.id; });
     if (found == objects_.end()) return Continue();
     found->is_loading_index = false;
-    if (!index) return Failed(index.error(), found == objects_.begin());
+    // A damaged block must not fail a read of those before it.
+    const bool had_blocks = std::exchange(found->is_loading_blocks, false);
+    if (!index) return Failed(index.error(), found == objects_.begin() && !had_blocks);
     found->index = std::move(*index);
     Continue();
-  };
-  view_.objects.LoadIndex(view_.keys, object.entry, pending_->Bind(loaded));
+  });
+}
+
+void ReadStream::CountMiss() {
+  if (missed_at_) return;
+  missed_at_ = view_.host.clock.Now();
+  ++view_.objects.counts(view_.keys.partition.topic).cache_misses;
 }
 
 void ReadStream::LoadBlock(const Object& object, size_t block) {
   is_blocked_ = true;
-  if (!missed_at_) {
-    missed_at_ = view_.host.clock.Now();
-    ++view_.objects.counts(view_.keys.partition.topic).cache_misses;
-  }
+  CountMiss();
   auto loaded = [this](const Result<CachedBlock>& cached) {
     is_blocked_ = false;
     if (cached) return Continue();
@@ -292,17 +299,37 @@ void ReadStream::ReadAhead() {
     if (object.entry.end <= from) continue;
     if (indexed > window) return;
     if (object.entry.base > from) indexed += object.entry.bytes;
+    if (FitsOneRequest(object, window)) {
+      is_window_full = is_window_full || !PrefetchObject(object, window, ahead);
+      continue;
+    }
     if (!object.index) LoadIndex(object);
-    is_window_full = is_window_full || !object.index || !Prefetch(object, window, ahead);
+    is_window_full = is_window_full || !object.index || !PrefetchBlocks(object, window, ahead);
   }
   if (objects_.size() <= kObjectsAheadMax / 2 && std::max(cursor_, listed_end_) < view_.log->end) {
     List(kObjectsAheadMax - objects_.size());
   }
 }
 
+// Stores charge for each request, so an index is not requested apart from its blocks without need.
+bool ReadStream::FitsOneRequest(const Object& object, int64_t window) const {
+  if (object.index || object.is_loading_index) return object.is_loading_blocks;
+  return object.entry.bytes <= window / kPrefetchesPerWindow &&
+         !view_.objects.cache().ContainsPartOf(view_.keys.partition, object.entry.id);
+}
+
+bool ReadStream::PrefetchObject(Object& object, int64_t window, int64_t& ahead) {
+  ahead += object.entry.bytes;
+  if (!object.is_loading_blocks && ahead <= window) {
+    object.is_loading_index = object.is_loading_blocks =
+        view_.objects.PrefetchObject(view_.keys, object.entry, OnIndex(object.entry.id));
+  }
+  return object.is_loading_blocks;
+}
+
 // Requests the object's blocks until `ahead` reaches the window. True if it has all of them.
-bool ReadStream::Prefetch(const Object& object, int64_t window, int64_t& ahead) {
-  const int64_t request_bytes = std::min(window / kPrefetchesPerWindow, kPrefetchBytesMax);
+bool ReadStream::PrefetchBlocks(const Object& object, int64_t window, int64_t& ahead) {
+  const int64_t request_bytes = window / kPrefetchesPerWindow;
   const std::vector<Block>& blocks = object.index->blocks;
   const auto is_absent = [&](size_t block) {
     return !view_.objects.ContainsBlock(view_.keys, object, block);

@@ -41,6 +41,8 @@ class ReadStream {
  private:
   struct Object : IndexedObject {
     bool is_loading_index = false;
+    // That request also has all blocks.
+    bool is_loading_blocks = false;
   };
   struct Listing {
     std::vector<ManifestEntry> objects;
@@ -64,11 +66,15 @@ class ReadStream {
   void List(size_t count);
   host::Task<Result<Listing>> ListFrom(Offset from, size_t count);
   void LoadIndex(Object& object);
+  Callback<void(LoadedIndex)> OnIndex(const ObjectId& id);
   void LoadBlock(const Object& object, size_t block);
+  void CountMiss();
 
   bool ReadObject(const Object& object, Offset limit, size_t max_bytes, log::Batches& read);
   void ReadAhead();
-  bool Prefetch(const Object& object, int64_t window, int64_t& ahead);
+  bool FitsOneRequest(const Object& object, int64_t window) const;
+  bool PrefetchObject(Object& object, int64_t window, int64_t& ahead);
+  bool PrefetchBlocks(const Object& object, int64_t window, int64_t& ahead);
 
   const RemoteView& view_;
   const std::function<void()> changed_;

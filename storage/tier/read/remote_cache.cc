@@ -46,6 +46,12 @@ bool RemoteCache::Contains(const CacheKey& key) const {
   return Covering(*this, key) != entries_.end();
 }
 
+bool RemoteCache::ContainsPartOf(const PartitionId& partition, const ObjectId& object) const {
+  const auto first = entries_.lower_bound({partition, object, CacheKey::Content::kManifest});
+  return first != entries_.end() && first->first.partition == partition &&
+         first->first.object == object;
+}
+
 bool RemoteCache::Join(Request& request) {
   const auto entry = Covering(*this, request.key);
   if (entry == entries_.end()) return false;

@@ -72,6 +72,7 @@ class RemoteCache {
   Value Find(const CacheKey& key) const;
   // Also true while it is being downloaded.
   bool Contains(const CacheKey& key) const;
+  bool ContainsPartOf(const PartitionId& partition, const ObjectId& object) const;
 
   // These share the download of an entry that covers the key, if there is one.
   // Manifests and indexes are small, and never queue.

@@ -83,6 +83,18 @@ TEST_F(RemoteCacheTest, ReadsAheadAcrossSmallObjects) {
   EXPECT_LT(world_.now() - start, seconds(4));
 }
 
+TEST_F(RemoteCacheTest, ReplaysWithOneRequestForEachObject) {
+  TestLog& log = AddLog(100, 12);
+  int64_t request_count = 0;
+  bucket_.Intercept([&](const sim::BucketRequest& request) {
+    request_count += request.key.contains("/data/");
+    return std::nullopt;
+  });
+  EXPECT_EQ(Replay(log, 0, kTestBlockBytes), Range(0, 1200));
+  // The first objects take several, while the window opens.
+  EXPECT_LT(request_count, 115);
+}
+
 TEST_F(RemoteCacheTest, ServesMoreReplaysThanFitInTurns) {
   constexpr int64_t kCacheBytes = 256 << 10;
   UseCache(kCacheBytes);
