@@ -1,6 +1,7 @@
 """The rules that every BUILD file of Weir loads: ours say warnings are errors, once."""
 
 load("@rules_cc//cc:defs.bzl", "cc_binary", "cc_library", "cc_test")
+load(":precompiled.bzl", "precompiled_flags")
 load(":unity.bzl", "unity_srcs")
 
 _WARNINGS = [
@@ -27,29 +28,43 @@ TEST_CODE = CODE + select({
 _COPTS = CODE + ["-include-pch", "$(BINDIR)/bazel/headers.pch"]
 _TEST_COPTS = TEST_CODE + ["-include-pch", "$(BINDIR)/bazel/test_headers.pch"]
 
-def weir_library(name, srcs = [], copts = [], deps = [], **kwargs):
-    """A cc_library of ours. Readers are named by `visibility`; the default is the package itself."""
+def _precompiled(name, system, srcs, deps, kwargs):
+    """The copts and deps that give a target its precompiled header."""
+    flags = name + ".pch_flags"
+    precompiled_flags(
+        name = flags,
+        testonly = kwargs.get("testonly", False),
+        srcs = srcs,
+        hdrs = kwargs.get("hdrs", []),
+        deps = deps,
+        system = system,
+        tags = ["manual"],
+        visibility = ["//visibility:private"],
+    )
+    return ["@$(BINDIR)/{}/{}".format(native.package_name(), flags)], [flags]
+
+def _library(name, system, srcs, copts, deps, **kwargs):
+    if srcs:
+        flags, precompiled = _precompiled(name, system, srcs, deps, kwargs)
+        copts, deps = copts + flags, deps + precompiled
     cc_library(
         name = name,
         srcs = unity_srcs(name, srcs),
-        copts = _WARNINGS + _COPTS + copts,
-        deps = deps + ["//bazel:headers"],
+        copts = _WARNINGS + copts,
+        deps = deps,
         linkstatic = True,
         **kwargs
     )
+
+def weir_library(name, srcs = [], copts = [], deps = [], **kwargs):
+    """A cc_library of ours. Readers are named by `visibility`; the default is the package itself."""
+    _library(name, "//bazel:headers", srcs, CODE + copts, deps, **kwargs)
 
 def weir_commands(name, srcs, deps = [], **kwargs):
     """A library of the `weir` command that runs for a moment, so it is not optimized by default."""
-    cc_library(
-        name = name,
-        srcs = unity_srcs(name, srcs),
-        copts = _WARNINGS + TEST_CODE + ["-include-pch", "$(BINDIR)/bazel/command_headers.pch"],
-        deps = deps + ["//bazel:command_headers"],
-        linkstatic = True,
-        **kwargs
-    )
+    _library(name, "//bazel:command_headers", srcs, TEST_CODE, deps, **kwargs)
 
-def _program(rule, name, srcs, copts, deps, testonly, **kwargs):
+def _program(rule, name, system, srcs, copts, deps, testonly, **kwargs):
     """A binary or a test.
 
     Bazel links unity units as it links a library: only those that define a symbol that is needed.
@@ -57,14 +72,14 @@ def _program(rule, name, srcs, copts, deps, testonly, **kwargs):
     That works only for a real archive, not for objects between --start-lib and --end-lib.
     """
     if len([src for src in srcs if src.endswith(".cc")]) > 1:
-        cc_library(
-            name = name + "_sources",
+        _library(
+            name + "_sources",
+            system,
+            srcs,
+            copts,
+            deps,
             testonly = testonly,
-            srcs = unity_srcs(name, srcs),
-            copts = copts,
-            deps = deps,
             alwayslink = True,
-            linkstatic = True,
             visibility = ["//visibility:private"],
         )
         rule(
@@ -75,16 +90,24 @@ def _program(rule, name, srcs, copts, deps, testonly, **kwargs):
             **kwargs
         )
     else:
-        rule(name = name, testonly = testonly, srcs = srcs, copts = copts, deps = deps, **kwargs)
+        flags, precompiled = _precompiled(name, system, srcs, deps, {"testonly": testonly})
+        rule(
+            name = name,
+            testonly = testonly,
+            srcs = srcs,
+            copts = _WARNINGS + copts + flags,
+            deps = deps + precompiled,
+            **kwargs
+        )
 
 def weir_binary(name, srcs = [], copts = [], deps = [], testonly = False, **kwargs):
-    copts = _WARNINGS + _COPTS + copts
-    _program(cc_binary, name, srcs, copts, deps + ["//bazel:headers"], testonly, **kwargs)
+    _program(cc_binary, name, "//bazel:headers", srcs, CODE + copts, deps, testonly, **kwargs)
 
 def weir_test(name, srcs = [], deps = [], copts = [], size = "small", **kwargs):
     """A GoogleTest; it comes with main()."""
-    deps = deps + ["//bazel:test_headers", "//bazel/libraries:gtest_main"]
-    _program(cc_test, name, srcs, _WARNINGS + _TEST_COPTS + copts, deps, True, size = size, **kwargs)
+    deps = deps + ["//bazel/libraries:gtest_main"]
+    system = "//bazel:test_headers"
+    _program(cc_test, name, system, srcs, TEST_CODE + copts, deps, True, size = size, **kwargs)
 
 def weir_fuzz_test(name, srcs, deps = [], copts = [], size = "small", **kwargs):
     """A parser fed with bytes that nobody meant: `srcs` define weir::fuzz::MakeTarget().
@@ -94,6 +117,7 @@ def weir_fuzz_test(name, srcs, deps = [], copts = [], size = "small", **kwargs):
 
       bazel run --config=fuzz //common/records:batch_fuzz -- -max_total_time=600 /tmp/corpus
     """
+    flags, precompiled = _precompiled(name, "//bazel:headers", srcs, deps, {"testonly": True})
     cc_test(
         name = name,
         size = size,
@@ -102,8 +126,8 @@ def weir_fuzz_test(name, srcs, deps = [], copts = [], size = "small", **kwargs):
             "//tests/fuzz:libfuzzer": ["-max_total_time=20", "-rss_limit_mb=1024"],
             "//conditions:default": [],
         }),
-        copts = _WARNINGS + _COPTS + copts,
-        deps = deps + ["//bazel:headers", "//tests/fuzz:target"] + select({
+        copts = _WARNINGS + CODE + copts + flags,
+        deps = deps + precompiled + ["//tests/fuzz:target"] + select({
             "//tests/fuzz:libfuzzer": ["//tests/fuzz:libfuzzer_main"],
             "//conditions:default": ["//tests/fuzz:driver_main"],
         }),
