@@ -12,13 +12,15 @@ Needs Python 3, kcat, MinIO (see tests/s3/README.md), 20 GB of free space and an
 
 import argparse
 import contextlib
+import dataclasses
 import os
 import pathlib
 import shutil
 import statistics
 import sys
 import time
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
+from functools import partial
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path[1:1] = [str(HERE.parent / "records"), str(HERE.parent.parent)]
@@ -26,6 +28,7 @@ sys.dont_write_bytecode = True
 
 import clusters
 import ranged_gets
+import store_floor
 from tiered_cluster import PATIENCE_S, REMOTE_ONLY, TIERED, Figures, TieredCluster, tiered_cluster
 
 # Four times the nodes' remote cache, so that a replay never finds its records there.
@@ -36,6 +39,9 @@ SMALL_OBJECT_BYTES = 540_000
 OBJECT_BYTES_MAX = 16 << 20
 CPU = {name: f"{name} CPU-s/GB" for name in ("nodes", "store", "client")}
 MEMORY_FOLDER = pathlib.Path("/dev/shm")
+PRODUCE_AIM = 0.8
+
+Beside = contextlib.AbstractContextManager[object]
 
 
 def print_head(title: str, *columns: str) -> None:
@@ -51,22 +57,31 @@ def medians(rounds: list[Figures]) -> Figures:
     return {key: statistics.median(each[key] for each in rounds) for key in rounds[0]}
 
 
+@dataclasses.dataclass
+class ProduceRow:
+    configs: Mapping[str, object]
+    # What runs during the whole round, and what runs beside a producer of so many MB/s.
+    reader: Callable[[], Beside] = contextlib.nullcontext
+    writer: Callable[[float], Beside] = contextlib.nullcontext
+
+
 def produce_round(
-    cluster: TieredCluster, options: argparse.Namespace, configs: Mapping[str, object]
+    cluster: TieredCluster, options: argparse.Namespace, row: ProduceRow, aim_mb_per_s: float
 ) -> Figures:
-    topic = cluster.create(configs, cluster.weir.nodes, flushes=not options.cache)
+    topic = cluster.create(row.configs, cluster.weir.nodes, flushes=not options.cache)
     os.sync()
     # 33 MB/s, so that objects are uploaded while latencies are measured.
     pace = {"rate": 1000, "record_bytes": 32 << 10, "warm_seconds": 0.5}
-    paced = cluster.load(topic, mode="pace", seconds=0.5 + 1.5 * options.seconds, **pace)
+    with row.writer(pace["rate"] * pace["record_bytes"] / 1e6):
+        paced = cluster.load(topic, mode="pace", seconds=0.5 + options.seconds, **pace)
     cluster.delete(topic)
-    topic = cluster.create(configs, cluster.weir.nodes, flushes=not options.cache)
+    topic = cluster.create(row.configs, cluster.weir.nodes, flushes=not options.cache)
     os.sync()
-    filled = cluster.measure(topic, seconds=options.seconds)
-    behind = cluster.not_uploaded_mb(topic) / filled["seconds"] if configs else filled["mb_per_s"]
+    with row.writer(aim_mb_per_s):
+        filled = cluster.measure(topic, seconds=options.seconds)
+    behind = cluster.not_uploaded_mb(topic) if row.configs else 0
     cluster.delete(topic)
-    uploaded = filled["mb_per_s"] - behind
-    return filled | {"rate": filled["mb_per_s"], "uploaded": uploaded, "p99": paced["p99_ms"]}
+    return filled | {"rate": filled["mb_per_s"], "behind": behind, "p99": paced["p99_ms"]}
 
 
 def measure_produce(options: argparse.Namespace) -> None:
@@ -74,29 +89,37 @@ def measure_produce(options: argparse.Namespace) -> None:
         on_disk, in_bucket = cluster.create({}), cluster.create(REMOTE_ONLY)
         cluster.load(on_disk, bytes=int(REPLAY_BYTES * options.scale))
         cluster.fill_bucket(in_bucket, bytes=int(REPLAY_BYTES * options.scale))
-        rows: dict[str, tuple[Mapping[str, object], str]] = {
-            "off": ({}, ""),
-            "on": (TIERED, ""),
-            "off, during a replay from disk": ({}, on_disk),
-            "on, during a replay from the bucket": (TIERED, in_bucket),
+        uploading = partial(store_floor.uploading, cluster.store_address)
+        floor_replay = partial(store_floor.replaying, cluster.store_address, cluster.data_objects())
+        replaying = cluster.replaying
+        rows = {
+            "off": ProduceRow({}),
+            "on": ProduceRow(TIERED),
+            "floor: off, beside PUTs": ProduceRow({}, writer=uploading),
+            "off, during a replay from disk": ProduceRow({}, partial(replaying, on_disk)),
+            "on, during a replay from the bucket": ProduceRow(
+                TIERED, partial(replaying, in_bucket)
+            ),
+            "floor: off, beside PUTs and a replay": ProduceRow({}, floor_replay, uploading),
         }
         rounds: dict[str, list[Figures]] = {name: [] for name in rows}
         for _ in range(options.rounds):
-            for name, (configs, replayed) in rows.items():
-                with cluster.replaying(replayed) if replayed else contextlib.nullcontext():
-                    rounds[name].append(produce_round(cluster, options, configs))
-    columns = ("MB/s", "to off (aim: 0.8)", "uploaded MB/s", "p99 ms", "to off (aim: 1.5)")
+            for name, row in rows.items():
+                aim = PRODUCE_AIM * medians(rounds["off"])["rate"] if rounds["off"] else 0
+                with row.reader():
+                    rounds[name].append(produce_round(cluster, options, row, aim))
+    columns = ("MB/s", "to off (aim: 0.8)", "MB not yet uploaded", "p99 ms", "to off (aim: 1.5)")
     print_head(f"Produce, nodes: {options.nodes}", "tiering", *columns, *CPU.values())
     off = medians(rounds["off"])
     for name, figures in rounds.items():
         got = medians(figures)
-        rates = (got["rate"], got["rate"] / off["rate"], got["uploaded"])
+        rates = (got["rate"], got["rate"] / off["rate"], got["behind"])
         print_row(name, *rates, got["p99"], got["p99"] / off["p99"], *(got[key] for key in CPU))
 
 
 def measure_replay(options: argparse.Namespace) -> None:
-    columns = ("Weir MB/s", "ranged GETs MB/s", "ratio (aim: 0.7)", "downloaded", *CPU.values())
-    print_head("Cold replay of one partition", "added latency", *columns)
+    columns = ("Weir MB/s", "ranged GETs MB/s", "ratio (aim: 0.7)", "floor", "downloaded")
+    print_head("Cold replay of one partition", "added latency", *columns, *CPU.values())
     for latency_ms in (0, 30):
         with tiered_cluster(options, 1, latency_ms / 1000) as cluster:
             topic = cluster.create(REMOTE_ONLY)
@@ -105,8 +128,8 @@ def measure_replay(options: argparse.Namespace) -> None:
             os.sync()
             rounds = [replay_round(cluster, topic, objects) for _ in range(options.rounds)]
         got = medians(rounds)
-        ratio, cpu = got["weir"] / got["gets"], (got[key] for key in CPU)
-        print_row(f"{latency_ms} ms", got["weir"], got["gets"], ratio, got["downloaded"], *cpu)
+        rates = (got["weir"], got["gets"], got["weir"] / got["gets"], got["floor"] / got["gets"])
+        print_row(f"{latency_ms} ms", *rates, got["downloaded"], *(got[key] for key in CPU))
 
 
 def restart_nodes(cluster: TieredCluster) -> None:
@@ -118,11 +141,13 @@ def restart_nodes(cluster: TieredCluster) -> None:
 
 def replay_round(cluster: TieredCluster, topic: str, objects: dict[str, int]) -> Figures:
     gets = ranged_gets.best_mb_per_s(cluster.store_address, objects)
+    floor = store_floor.replay(cluster.store_address, store_floor.ranges_of(objects))
     downloaded = cluster.downloaded_bytes(topic)
     got = cluster.read_once(topic)
     return got | {
         "weir": got["batch_bytes"] / 1e6 / got["seconds"],
         "gets": gets,
+        "floor": floor,
         "downloaded": (cluster.downloaded_bytes(topic) - downloaded) / sum(objects.values()),
     }
 
@@ -166,7 +191,7 @@ def measure_memory(options: argparse.Namespace) -> None:
             cluster.load(topic, bytes=size, batch_bytes=SMALL_OBJECT_BYTES)
             cluster.configure(topic, {**REMOTE_ONLY, "segment.bytes": 1 << 20})
             cluster.wait_until_remote_only(topic)
-            cluster.load(topic, mode="read", seconds=2 * options.seconds)
+            cluster.load(topic, mode="read", seconds=options.seconds)
             busy = clusters.memory_mb(cluster.node_pids())
             restart_nodes(cluster)
             objects = cluster.data_objects()
@@ -188,7 +213,7 @@ def main() -> None:
     )
     parser.add_argument("--only", nargs="+", choices=TABLES, default=list(TABLES))
     parser.add_argument("--scale", type=float, default=1, help="multiplies the amounts of data")
-    parser.add_argument("--seconds", type=float, default=2, help="of a produce round at full speed")
+    parser.add_argument("--seconds", type=float, default=5, help="of each load in a produce round")
     parser.add_argument("--rounds", type=int, default=3, help="of produce and replay")
     parser.add_argument("--nodes", type=int, choices=[1, 3], default=3, help="for produce")
     parser.add_argument("--cache", action="store_true", help="produce does not flush")
