@@ -326,6 +326,23 @@ TEST_F(UploadTest, DeletesRecordsWithoutTheBucketAndTrimsTheManifestLater) {
   ExpectIntact("events");
 }
 
+TEST_F(UploadTest, WaitsAtAMissingManifestUntilItsRecordsAreDeleted) {
+  CreateTopic("events");
+  ProduceAndUpload("events", 30);
+  RunFor(std::chrono::seconds(60));
+  const Offset end = RemoteLogOf("events").end;
+  ASSERT_EQ(bucket_->objects().erase(KeysOf("events").ManifestKey(*RootOf("events").manifest)), 1U);
+  Produce("events", 30);
+  ASSERT_TRUE(Await([&] { return UploadStatusOf("events").error.has_value(); }));
+  EXPECT_EQ(UploadStatusOf("events").error->kind, Error::Kind::kNotFound);
+  EXPECT_EQ(RemoteLogOf("events").end, end);
+
+  DeleteRecords("events", end.value());
+  ASSERT_TRUE(AwaitUploaded("events", end.value() + 20));
+  EXPECT_EQ(ObjectsOf("events").front().base, end);
+  ExpectIntact("events");
+}
+
 TEST_F(UploadTest, GoesOnAfterDeleteRecordsHasPassedUploadsInFlight) {
   CreateTopic("events");
   ProduceAndUpload("events", 10);
