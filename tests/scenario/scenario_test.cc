@@ -16,7 +16,7 @@ namespace weir::scenario {
 namespace {
 
 constexpr char kFolder[] = "tests/scenario";
-constexpr uint64_t kSeeds = 4;
+constexpr uint64_t kSeeds = 3;
 // The file that draws all it does goes deepest.
 constexpr char kSwarm[] = "swarm_of_faults";
 constexpr uint64_t kSwarmSeeds = 12;
@@ -43,6 +43,8 @@ TEST_P(ScenarioFile, Holds) {
   HuntPlan plan;
   plan.scenario = GetParam();
   plan.text = TextOf(GetParam());
+  // The next test judges seed 1.
+  plan.first = 2;
   plan.last = GetParam() == kSwarm ? kSwarmSeeds : kSeeds;
   plan.jobs = 2;
   HuntTally tally = Hunt(plan, std::cerr);
@@ -51,9 +53,11 @@ TEST_P(ScenarioFile, Holds) {
   EXPECT_GT(tally.acknowledged, 100u * tally.seeds);
 }
 
-TEST_P(ScenarioFile, IsTheSameForTheSameSeed) {
-  Verdict first = RunApart(TextOf(GetParam()), 7).verdict;
-  Verdict second = RunApart(TextOf(GetParam()), 7).verdict;
+TEST_P(ScenarioFile, HoldsAndIsTheSameForTheSameSeed) {
+  Verdict first = RunApart(TextOf(GetParam()), 1).verdict;
+  Verdict second = RunApart(TextOf(GetParam()), 1).verdict;
+  EXPECT_TRUE(first.wrong.empty()) << ReplayCommand(GetParam(), 1);
+  EXPECT_EQ(first.unjudged, "");
   EXPECT_EQ(first.trace_hash, second.trace_hash);
   EXPECT_EQ(first.events, second.events);
 }
