@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterable, Iterator
 import ranged_gets
 from ranged_gets import Range
 
-OBJECT_BYTES = 16 << 20
+OBJECT_BYTES_MAX = 16 << 20
 UPLOAD_CONNECTIONS = 4
 DOWNLOAD_CONNECTIONS = 8
 # As the lean client asks for.
@@ -60,7 +60,7 @@ class Download:
     def __init__(self, address: str) -> None:
         self._connection = ranged_gets.connect(address)
         # Filled, so that its pages exist before the clock starts.
-        self._buffer = memoryview(bytearray(b"x") * OBJECT_BYTES)
+        self._buffer = memoryview(bytearray(b"x") * OBJECT_BYTES_MAX)
 
     def read(self, part: Range) -> memoryview:
         size = ranged_gets.get(self._connection, part).readinto(self._buffer)
@@ -88,7 +88,7 @@ def replay(address: str, ranges: Iterable[Range]) -> float:
 
 def ranges_of(sizes: dict[str, int]) -> list[Range]:
     """One for each object. The index that exceeds a full one is left out."""
-    return [(key, 0, min(size, OBJECT_BYTES) - 1) for key, size in sizes.items()]
+    return [(key, 0, min(size, OBJECT_BYTES_MAX) - 1) for key, size in sizes.items()]
 
 
 @contextlib.contextmanager
@@ -116,8 +116,8 @@ def replaying(address: str, sizes: dict[str, int]) -> contextlib.AbstractContext
 @contextlib.contextmanager
 def uploading(address: str, mb_per_s: float) -> Iterator[None]:
     """PUTs prebuilt objects at this rate, and deletes them at the end."""
-    body = os.urandom(OBJECT_BYTES)
-    interval_s = OBJECT_BYTES / 1e6 / mb_per_s
+    body = os.urandom(OBJECT_BYTES_MAX)
+    interval_s = OBJECT_BYTES_MAX / 1e6 / mb_per_s
     numbers = itertools.count()
     start = time.monotonic()
 

@@ -29,6 +29,7 @@ sys.dont_write_bytecode = True
 import clusters
 import ranged_gets
 import store_floor
+from store_floor import OBJECT_BYTES_MAX
 from tiered_cluster import PATIENCE_S, REMOTE_ONLY, TIERED, Figures, TieredCluster, tiered_cluster
 
 # Four times the nodes' remote cache, so that a replay never finds its records there.
@@ -36,7 +37,6 @@ REPLAY_BYTES = 1_100_000_000
 MOVE_BYTES = 5_000_000_000
 # Two such batches exceed the smallest segment.bytes, so each becomes an object.
 SMALL_OBJECT_BYTES = 540_000
-OBJECT_BYTES_MAX = 16 << 20
 CPU = {name: f"{name} CPU-s/GB" for name in ("nodes", "store", "client")}
 MEMORY_FOLDER = pathlib.Path("/dev/shm")
 PRODUCE_AIM = 0.8
