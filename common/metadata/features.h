@@ -24,9 +24,12 @@ inline constexpr int32_t kSecurityLevel = 5;
 inline constexpr int32_t kQueuesLevel = 6;
 // From this one on partitions can be tiered, and replicas can move between the disks of a node.
 inline constexpr int32_t kTieringLevel = 7;
+// From this one on the bucket records what a consistent restore needs, and tiering can be turned
+// off without a loss. An earlier node would ignore both, and run new routes by the old rules.
+inline constexpr int32_t kLosslessLevel = 8;
 
 inline const std::vector<FeatureRange>& SupportedFeatures() {
-  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kTieringLevel}};
+  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kLosslessLevel}};
   return supported;
 }
 
