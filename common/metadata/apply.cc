@@ -74,6 +74,8 @@ class Application {
         return Apply(record_.remote_log());
       case v1::Record::kBucketClaim:
         return Apply(record_.bucket_claim());
+      case v1::Record::kBackupHistory:
+        return Apply(record_.backup_history());
       case v1::Record::RECORD_NOT_SET:
         CHECK(false) << "a record of no kind is not well-formed";
     }
@@ -284,6 +286,11 @@ class Application {
               "the restore count does not fall"))
       return;
     image_.bucket = claim;
+  }
+
+  void Apply(const v1::BackupHistoryRecord& record) {
+    if (!Fits(!image_.bucket.origin.is_nil(), "a backup needs a claim")) return;
+    image_.backups = FromRecord(record);
   }
 
   Image& image_;

@@ -93,6 +93,7 @@ struct Image {
   // Invariant: of partitions that exist.
   PersistentMap<PartitionId, RemoteLog> remote_logs;
   BucketClaim bucket;
+  BackupHistory backups;
 
   bool operator==(const Image&) const = default;
 

@@ -121,6 +121,11 @@ void Add(std::ostream& out, const v1::BucketClaimRecord& record) {
       << record.restore_count() << (record.restoring() ? " restoring" : "");
 }
 
+void Add(std::ostream& out, const v1::BackupHistoryRecord& record) {
+  out << "backup history";
+  for (const auto& backup : record.backups()) out << " " << backup.token() << "@" << backup.index();
+}
+
 void Add(std::ostream& out, const v1::ProducerIdsRecord& record) {
   out << "producer ids " << record.first_producer_id() << " to " << record.next_producer_id() - 1
       << " for node " << record.node_id() << " epoch " << record.node_epoch();
@@ -253,6 +258,9 @@ std::string TextOf(const v1::Record& record) {
       break;
     case v1::Record::kBucketClaim:
       Add(out, record.bucket_claim());
+      break;
+    case v1::Record::kBackupHistory:
+      Add(out, record.backup_history());
       break;
     case v1::Record::RECORD_NOT_SET:
       break;

@@ -169,6 +169,8 @@ bool IsWellFormed(const v1::Record& record) {
       return IsWellFormed(record.remote_log());
     case v1::Record::kBucketClaim:
       return IsWellFormed(record.bucket_claim());
+    case v1::Record::kBackupHistory:
+      return IsWellFormed(record.backup_history());
     case v1::Record::RECORD_NOT_SET:
       return false;
   }

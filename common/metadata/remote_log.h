@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "common/base/ids.h"
 
@@ -45,5 +46,20 @@ struct BucketClaim {
 
   bool operator==(const BucketClaim&) const = default;
 };
+
+// A backup is registered before it is written. Metadata that has gone back in time lacks the later
+// registrations, however long its log becomes.
+struct RegisteredBackup {
+  // Of the entry that registered it.
+  LogIndex index;
+  // A random number that is also in the backup's name.
+  int64_t token = 0;
+
+  bool operator==(const RegisteredBackup&) const = default;
+};
+
+// The latest registrations, oldest first.
+using BackupHistory = std::vector<RegisteredBackup>;
+inline constexpr size_t kBackupHistoryMax = 16;
 
 }  // namespace weir::metadata

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/metadata/remote_log_records.h"
 
+#include <algorithm>
+
 #include "common/metadata/records.h"
 
 namespace weir::metadata {
@@ -57,6 +59,30 @@ BucketClaim FromRecord(const v1::BucketClaimRecord& record) {
 
 bool IsWellFormed(const v1::BucketClaimRecord& record) {
   return IsKnown(record) && record.origin_cluster_id().size() == ClusterId().ToBytes().size();
+}
+
+v1::Record ToRecord(const BackupHistory& history) {
+  v1::Record record;
+  v1::BackupHistoryRecord& out = *record.mutable_backup_history();
+  for (const RegisteredBackup& backup : history) {
+    v1::BackupHistoryRecord::Backup& added = *out.add_backups();
+    added.set_index(backup.index.value());
+    added.set_token(backup.token);
+  }
+  return record;
+}
+
+BackupHistory FromRecord(const v1::BackupHistoryRecord& record) {
+  BackupHistory history;
+  for (const auto& backup : record.backups()) {
+    history.push_back({.index = LogIndex(backup.index()), .token = backup.token()});
+  }
+  return history;
+}
+
+bool IsWellFormed(const v1::BackupHistoryRecord& record) {
+  return IsKnown(record) &&
+         std::ranges::all_of(record.backups(), [](const auto& each) { return IsKnown(each); });
 }
 
 const char* BrokenInvariant(const RemoteLog* previous, const RemoteLog& log) {

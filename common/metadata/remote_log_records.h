@@ -14,6 +14,9 @@ bool IsWellFormed(const v1::RemoteLogRecord& record);
 
 v1::Record ToRecord(const BucketClaim& claim);
 BucketClaim FromRecord(const v1::BucketClaimRecord& record);
+v1::Record ToRecord(const BackupHistory& history);
+BackupHistory FromRecord(const v1::BackupHistoryRecord& record);
+bool IsWellFormed(const v1::BackupHistoryRecord& record);
 bool IsWellFormed(const v1::BucketClaimRecord& record);
 
 // The invariant that `log` would break as the successor of `previous`, which is null for the first

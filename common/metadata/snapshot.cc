@@ -127,6 +127,7 @@ SnapshotWriter::SnapshotWriter(Image image) : image_(std::move(image)) {
   to.push_back(RecordsOf(image_.routes,
                          [](const std::string&, const Route& route) { return ToRecord(route); }));
   if (!image_.bucket.origin.is_nil()) to.push_back(Once(ToRecord(image_.bucket)));
+  if (!image_.backups.empty()) to.push_back(Once(ToRecord(image_.backups)));
   to.push_back(RecordsOf(image_.remote_logs, by_key));
   if (image_.producer_ids != ProducerIds{}) to.push_back(Once(ToRecord(image_.producer_ids)));
   to.push_back(RecordsOf(image_.requests.in_order(),

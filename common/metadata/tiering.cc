@@ -86,6 +86,18 @@ Answer<void> RequireBuckets(const Image& image, std::string_view what) {
   return Refuse(ErrorCode::kInvalidConfig, need + "no node is active: start them with --bucket");
 }
 
+bool RegistersBackups(const Image& image) {
+  const int32_t* level = image.features.Find(kMetadataFeature);
+  return level != nullptr && *level >= kLosslessLevel;
+}
+
+// No cluster uses a million ids a second, and they stay below 2^53, which JSON readers keep exact.
+ProducerId FirstProducerId(const Image& image) {
+  constexpr int64_t kIdsPerMs = 1000;
+  constexpr int64_t kLatestMs = (int64_t{1} << 52) / kIdsPerMs;
+  return ProducerId(std::clamp<int64_t>(image.created_at.ms, 0, kLatestMs) * kIdsPerMs);
+}
+
 Answer<void> RequireRestorable(const Image& image) {
   if (auto allowed = RequireTieringLevel(image, "a restore"); !allowed) return allowed;
   if (image.bucket.origin.is_nil()) return RequireBuckets(image, "a restore");

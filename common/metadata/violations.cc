@@ -207,6 +207,8 @@ class Inspection {
     const bool is_unused = image_.remote_logs.empty() && image_.bucket.origin.is_nil();
     Expect(is_unused || (level != nullptr && *level >= kTieringLevel),
            "tiered storage is used below level ", kTieringLevel);
+    Expect(image_.backups.empty() || (level != nullptr && *level >= kLosslessLevel),
+           "backups are registered below level ", kLosslessLevel);
     for (const auto& [id, log] : image_.remote_logs) {
       const Partition* partition = image_.partitions.Find(id);
       Expect(partition != nullptr, "the remote log of ", id, " has no partition");

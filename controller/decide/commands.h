@@ -296,7 +296,7 @@ using Command =
                  RemoveNode, FailDirectory, FailReplica, UpgradeFeature, BalanceLeaders, DrainStep,
                  AddLearner, PromoteLearner, RemoveVoter, StartRebalance, ExtendRebalance,
                  PaceRebalance, CancelOperation, OperationStep, ChangeSecurity, ChangeRoute,
-                 CommitRemoteLogs, ClaimBucket, RestoreMetadata, SwitchDirectory>;
+                 CommitRemoteLogs, ClaimBucket, RegisterBackup, RestoreMetadata, SwitchDirectory>;
 
 // From then on it is judged, and nothing is written.
 inline void SetValidateOnly(Command& command) {

@@ -28,6 +28,11 @@ struct ClaimBucket {
   metadata::BucketClaim claim;
 };
 
+// Adds a backup to the cluster's history.
+struct RegisterBackup {
+  int64_t token = 0;
+};
+
 // Recreates what some records of a backup describe.
 struct RestoreMetadata {
   metadata::BucketClaim claim;

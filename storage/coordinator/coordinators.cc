@@ -17,6 +17,7 @@ auto* Find(Map& map, const PartitionId& id) {
 bool DiffersOnlyInRemoteLogs(const metadata::Image& before, metadata::Image after) {
   after.index = before.index;
   after.remote_logs = before.remote_logs;
+  after.backups = before.backups;
   return after == before;
 }
 

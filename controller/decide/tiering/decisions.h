@@ -22,6 +22,7 @@ inline constexpr int64_t kRestoreProducerIdGap = 100'000'000;
 // Each commit is accepted or refused on its own.
 Decision Decide(const metadata::Image& tip, const CommitRemoteLogs& command, Now now);
 Decision Decide(const metadata::Image& tip, const ClaimBucket& command, Now now);
+Decision Decide(const metadata::Image& tip, const RegisterBackup& command, Now now);
 // All of its records, or none.
 Decision Decide(const metadata::Image& tip, const RestoreMetadata& command, Now now);
 

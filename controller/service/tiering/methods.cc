@@ -15,6 +15,8 @@ using node::v1::ClaimBucketRequest;
 using node::v1::ClaimBucketResponse;
 using node::v1::CommitRemoteLogsRequest;
 using node::v1::CommitRemoteLogsResponse;
+using node::v1::RegisterBackupRequest;
+using node::v1::RegisterBackupResponse;
 using node::v1::RestoreMetadataRequest;
 using node::v1::RestoreMetadataResponse;
 
@@ -37,6 +39,11 @@ Answer<decide::Command> CommandIn(const CommitRemoteLogsRequest& request, const 
 Answer<decide::Command> CommandIn(const ClaimBucketRequest& request, const metadata::Image&) {
   if (!metadata::IsWellFormed(request.claim())) return RefuseMalformed();
   return decide::ClaimBucket{metadata::FromRecord(request.claim())};
+}
+
+Answer<decide::Command> CommandIn(const RegisterBackupRequest& request,
+                                  const metadata::Image& /*image*/) {
+  return decide::RegisterBackup{request.token()};
 }
 
 Answer<decide::Command> CommandIn(const RestoreMetadataRequest& request,
@@ -82,6 +89,8 @@ host::Methods RemoteLogMethods(const AdminCalls* calls) {
       Submitting<CommitRemoteLogsRequest, CommitRemoteLogsResponse>(calls);
   methods["/weir.node.v1.RemoteLogs/Claim"] =
       Submitting<ClaimBucketRequest, ClaimBucketResponse>(calls);
+  methods["/weir.node.v1.RemoteLogs/RegisterBackup"] =
+      Submitting<RegisterBackupRequest, RegisterBackupResponse>(calls);
   methods["/weir.node.v1.RemoteLogs/RestoreMetadata"] =
       Submitting<RestoreMetadataRequest, RestoreMetadataResponse>(calls);
   return methods;

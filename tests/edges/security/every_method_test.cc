@@ -180,6 +180,7 @@ TEST_F(EveryMethod, AdmitsANodeOnlyIfNodesCallIt) {
                                "HealthReports/ReportSecurity",
                                "RemoteLogs/Claim",
                                "RemoteLogs/Commit",
+                               "RemoteLogs/RegisterBackup",
                                "RemoteLogs/RestoreMetadata",
                                "ReplicaMoves/SwitchDirectory",
                                "RouteChanges/ChangeRoute",

@@ -203,6 +203,7 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.node.v1.GroupBackup/ImportOffsets", kNodes},
     {"/weir.node.v1.RemoteLogs/Claim", kNodes},
     {"/weir.node.v1.RemoteLogs/Commit", kNodes},
+    {"/weir.node.v1.RemoteLogs/RegisterBackup", kNodes},
     {"/weir.node.v1.RemoteLogs/RestoreMetadata", kNodes},
     {"/weir.node.v1.ReplicaMoves/SwitchDirectory",
      {.admits_nodes = true, .process_check = IsOwnSwitch}},
