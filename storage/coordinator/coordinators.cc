@@ -140,6 +140,24 @@ void Coordinators::ReadGroups(const PartitionId& id, Callback<void(Answer<group:
   });
 }
 
+void Coordinators::PauseCommits(const PartitionId& id, uint64_t pause, Duration lease,
+                                Callback<void(Answer<void>)> done) {
+  AtKeeper(id, std::move(done), [=](Coordinators& there, auto back) {
+    MarkerDelivery* delivery = Find(there.deliveries_, id);
+    if (delivery == nullptr) return back(std::unexpected(there.WhyNotActive(id)));
+    delivery->Pause(pause, lease, std::move(back));
+  });
+}
+
+void Coordinators::ResumeCommits(const PartitionId& id, uint64_t pause,
+                                 Callback<void(Answer<void>)> done) {
+  AtKeeper(id, std::move(done), [=](Coordinators& there, auto back) {
+    MarkerDelivery* delivery = Find(there.deliveries_, id);
+    if (delivery != nullptr && delivery->Resume(pause)) return back({});
+    back(Refuse(ErrorCode::kRequestTimedOut, "its commits went on before the backup was ready"));
+  });
+}
+
 void Coordinators::Submit(const PartitionId& home, std::string key, group::Command command,
                           Told<group::Outcome> told) {
   if (image().bucket.is_restoring && NeedsRestoredOffsets(command)) {

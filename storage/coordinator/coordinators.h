@@ -53,6 +53,10 @@ class Coordinators final : public Desk {
 
   // The committed state of a partition of __consumer_offsets that this node coordinates.
   void ReadGroups(const PartitionId& id, Callback<void(Answer<group::State>)> done);
+  // As in MarkerDelivery, for a partition of __transaction_state that this node coordinates.
+  void PauseCommits(const PartitionId& id, uint64_t pause, Duration lease,
+                    Callback<void(Answer<void>)> done);
+  void ResumeCommits(const PartitionId& id, uint64_t pause, Callback<void(Answer<void>)> done);
 
   TransactionGate& gate() { return gate_; }
   // Null where it keeps no such replica.

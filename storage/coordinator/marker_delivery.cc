@@ -6,12 +6,19 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/tiering.h"
 
 namespace weir::coordinator {
 namespace {
 
 constexpr Duration kPauseLeast = std::chrono::milliseconds(10);
 constexpr Duration kPauseMost = std::chrono::milliseconds(200);
+
+bool IsRestorable(const metadata::Image& image, const TopicPartition& partition) {
+  const auto id = partition.IdIn(image);
+  return id && (partition.topic == metadata::kOffsetsTopic || metadata::IsTiered(image, id->topic));
+}
 
 }  // namespace
 
@@ -33,9 +40,49 @@ bool MarkerDelivery::Leads() const {
          home->leader_epoch.value() == coordinator_.position().epoch;
 }
 
+void MarkerDelivery::Pause(uint64_t id, Duration lease, Callback<void(Answer<void>)> done) {
+  if (!Leads()) return done(Refuse(ErrorCode::kNotCoordinator, "its coordinator is changing"));
+  if (pause_) return done(Refuse(ErrorCode::kConcurrentTransactions, "another backup is running"));
+  pause_.emplace(id, coordinator_.position().epoch, std::move(done));
+  Later(lease, [this, id] { Resume(id); });
+  CheckDrained();
+}
+
+bool MarkerDelivery::Resume(uint64_t id) {
+  if (!pause_ || pause_->id != id) return false;
+  const bool has_lasted = IsPaused() && Leads() && !pause_->drained;
+  CommitPause ended = *std::exchange(pause_, std::nullopt);
+  for (const std::string& each : ended.withheld) Begin(each);
+  if (ended.drained) {
+    ended.drained(Refuse(ErrorCode::kRequestTimedOut,
+                         "a partition does not take the marker of a committed transaction"));
+  }
+  return has_lasted;
+}
+
+// A pause of an earlier epoch must not withhold the markers that a predecessor had begun to send.
+bool MarkerDelivery::IsPaused() const {
+  return pause_ && pause_->epoch == coordinator_.position().epoch;
+}
+
+void MarkerDelivery::CheckDrained() {
+  if (!pause_ || !pause_->drained) return;
+  auto is_restorable = [&](const TopicPartition& each) {
+    return IsRestorable(peers_.image(), each);
+  };
+  for (const auto& [id, delivery] : deliveries_) {
+    if (delivery.request.commits() && std::ranges::any_of(delivery.left, is_restorable)) return;
+  }
+  std::exchange(pause_->drained, nullptr)({});
+}
+
 void MarkerDelivery::Begin(const std::string& id) {
   const txn::Transaction* its = coordinator_.committed().Find(id);
   if (!its || !its->is_ending() || deliveries_.contains(id) || !Leads()) return;
+  if (its->commits() && IsPaused()) {
+    pause_->withheld.insert(id);
+    return;
+  }
   Delivery& delivery = deliveries_[id];
   delivery.request.set_producer_id(its->producer.id.value());
   delivery.request.set_producer_epoch(its->producer.epoch.value());
@@ -78,6 +125,7 @@ void MarkerDelivery::SendTo(NodeId leader, const std::string& id,
     for (size_t i = 0; is_whole && i < partitions.size(); ++i) {
       if (answer->error_codes(static_cast<int>(i)) == 0) delivery.left.erase(partitions[i]);
     }
+    CheckDrained();
     if (--delivery.unanswered > 0) return;
     if (PLANTED_BUG("transaction: complete before all markers")) delivery.left.clear();
     if (delivery.left.empty()) return Send(id);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -20,6 +21,12 @@ class MarkerDelivery {
   // Both outlive it.
   MarkerDelivery(Peers& peers, PartitionId home, Coordinator<txn::Transactions>& coordinator);
 
+  // Withholds the markers of later commits for at most `lease`. `done` comes when the earlier ones
+  // are in all partitions that a restore brings back, so no transaction is half committed there.
+  void Pause(uint64_t id, Duration lease, Callback<void(Answer<void>)> done);
+  // Returns whether that pause has lasted until now.
+  bool Resume(uint64_t id);
+
  private:
   struct Delivery {
     // Without its partitions.
@@ -29,6 +36,16 @@ class MarkerDelivery {
     Duration pause{};
   };
 
+  struct CommitPause {
+    uint64_t id = 0;
+    int64_t epoch = 0;
+    // Empty once it has been called.
+    Callback<void(Answer<void>)> drained;
+    std::set<std::string> withheld;
+  };
+
+  bool IsPaused() const;
+  void CheckDrained();
   void Begin(const std::string& id);
   void Send(const std::string& id);
   void SendTo(NodeId leader, const std::string& id, std::vector<TopicPartition> partitions);
@@ -41,6 +58,7 @@ class MarkerDelivery {
   Coordinator<txn::Transactions>& coordinator_;
   // Each has a call or a timer under way, which alone ends it.
   std::map<std::string, Delivery> deliveries_;
+  std::optional<CommitPause> pause_;
   Lifetime lifetime_;
 };
 
