@@ -261,7 +261,8 @@ class Application {
     if (const Route* known = image_.routes.Find(route.name)) {
       Route expected = *known;
       expected.is_paused = route.is_paused;
-      if (!Fits(route == expected, "a route is only paused or resumed")) return;
+      expected.skips = route.skips;
+      if (!Fits(route == expected, "a route is only paused, resumed or told to skip")) return;
     }
     image_.routes.Set(record.name(), std::move(route));
   }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// A route: rules that copy matching records of one topic to others. Only `is_paused` ever changes,
-// so every leader of a source partition derives the same output from the same records.
+// A route: rules that copy matching records of one topic to others. Only `is_paused` and `skips`
+// ever change, so every leader of a source partition selects the same records.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,16 @@ struct RouteOwner {
   bool operator==(const RouteOwner&) const = default;
 };
 
+// An operator's permission to leave out the records of a source partition that cannot be copied.
+struct RouteSkip {
+  PartitionId source;
+  // It covers the records below this offset that were written in this leader epoch or before. An
+  // unclean election can put other records at the same offsets.
+  Offset end;
+  LeaderEpoch leader_epoch;
+  bool operator==(const RouteSkip&) const = default;
+};
+
 struct Route {
   std::string name;
   // The entry that created it, which tells it from an earlier route of the same name.
@@ -43,6 +54,10 @@ struct Route {
   std::string invalid_target;
   RouteOwner owner;
   bool is_paused = false;
+  // What its patterns mean, as a pattern::Version.
+  int32_t pattern_version = 1;
+  // Invariant: at most one for each partition, ascending.
+  std::vector<RouteSkip> skips = {};
   bool operator==(const Route&) const = default;
 };
 

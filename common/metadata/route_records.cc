@@ -7,6 +7,25 @@
 
 namespace weir::metadata {
 
+v1::RouteRecord::Skip ToRecord(const RouteSkip& skip) {
+  v1::RouteRecord::Skip record;
+  record.set_topic_id(skip.source.topic.ToBytes());
+  record.set_partition(skip.source.index.value());
+  record.set_end_offset(skip.end.value());
+  record.set_leader_epoch(skip.leader_epoch.value());
+  return record;
+}
+
+RouteSkip FromRecord(const v1::RouteRecord::Skip& record) {
+  return {.source = {TopicId(UuidOf(record.topic_id())), PartitionIndex(record.partition())},
+          .end = Offset(record.end_offset()),
+          .leader_epoch = LeaderEpoch(record.leader_epoch())};
+}
+
+bool IsWellFormed(const v1::RouteRecord::Skip& record) {
+  return IsKnown(record) && record.topic_id().size() == TopicId().ToBytes().size();
+}
+
 v1::Record ToRecord(const Route& route) {
   v1::Record record;
   v1::RouteRecord& out = *record.mutable_route();
@@ -27,6 +46,9 @@ v1::Record ToRecord(const Route& route) {
   out.set_owner_host(route.owner.host);
   out.set_owner_created_at(route.owner.user_created_at.value());
   out.set_paused(route.is_paused);
+  // A process from before level 8 rejects a record that has the field.
+  if (route.pattern_version > 1) out.set_pattern_version(route.pattern_version);
+  for (const RouteSkip& skip : route.skips) *out.add_skips() = ToRecord(skip);
   return record;
 }
 
@@ -47,15 +69,18 @@ Route FromRecord(const v1::RouteRecord& record) {
                         .groups = {record.owner_groups().begin(), record.owner_groups().end()},
                         .host = record.owner_host(),
                         .user_created_at = LogIndex(record.owner_created_at())},
-              .is_paused = record.paused()};
+              .is_paused = record.paused(),
+              .pattern_version = std::max(1, record.pattern_version())};
   for (int64_t offset : record.start_offsets()) route.start_offsets.emplace_back(offset);
   for (const auto& rule : record.rules()) route.rules.push_back({rule.pattern(), rule.target()});
+  for (const auto& skip : record.skips()) route.skips.push_back(FromRecord(skip));
   return route;
 }
 
 bool IsWellFormed(const v1::RouteRecord& record) {
   return IsKnown(record) && record.source_id().size() == TopicId().ToBytes().size() &&
-         std::ranges::all_of(record.rules(), [](const auto& rule) { return IsKnown(rule); });
+         std::ranges::all_of(record.rules(), [](const auto& rule) { return IsKnown(rule); }) &&
+         std::ranges::all_of(record.skips(), [](const auto& skip) { return IsWellFormed(skip); });
 }
 
 }  // namespace weir::metadata

@@ -14,4 +14,8 @@ v1::Record ToRemoveRouteRecord(const std::string& name);
 Route FromRecord(const v1::RouteRecord& record);
 bool IsWellFormed(const v1::RouteRecord& record);
 
+v1::RouteRecord::Skip ToRecord(const RouteSkip& skip);
+RouteSkip FromRecord(const v1::RouteRecord::Skip& record);
+bool IsWellFormed(const v1::RouteRecord::Skip& record);
+
 }  // namespace weir::metadata

@@ -196,6 +196,9 @@ class Inspection {
            "there are routes below level ", kQueuesLevel);
     for (const auto& [name, route] : image_.routes) {
       Expect(!route.rules.empty(), "route ", name, " has no rules");
+      Expect((route.pattern_version == 1 && route.skips.empty()) ||
+                 (level != nullptr && *level >= kLosslessLevel),
+             "route ", name, " needs level ", kLosslessLevel);
       Expect(route.invalid_target != route.source &&
                  std::ranges::count(route.rules, route.source, &RouteRule::target) == 0,
              "route ", name, " writes to its own source");

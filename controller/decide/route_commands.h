@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <variant>
+#include <vector>
 
 #include "common/metadata/route.h"
 #include "controller/decide/request_key.h"
@@ -28,9 +29,15 @@ struct DeleteRoute {
   LogIndex created_in;
 };
 
+struct SkipRouteRecords {
+  std::string name;
+  LogIndex created_in;
+  std::vector<metadata::RouteSkip> skips;
+};
+
 // One alternative of Command for all of them.
 struct ChangeRoute {
-  using Change = std::variant<CreateRoute, SetRoutePaused, DeleteRoute>;
+  using Change = std::variant<CreateRoute, SetRoutePaused, DeleteRoute, SkipRouteRecords>;
   Change change;
   std::optional<RequestKey> request_id = {};
   bool validate_only = false;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "controller/decide/routes/decisions.h"
 
+#include <map>
 #include <string>
 #include <utility>
 #include <variant>
@@ -8,6 +9,7 @@
 
 #include "common/base/excerpt.h"
 #include "common/metadata/cluster_config.h"
+#include "common/metadata/features.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/route_records.h"
 #include "common/metadata/topic_name.h"
@@ -20,6 +22,11 @@ namespace {
 
 using metadata::Image;
 using metadata::Route;
+
+bool HasLosslessLevel(const Image& tip) {
+  const int32_t* level = tip.features.Find(metadata::kMetadataFeature);
+  return level != nullptr && *level >= metadata::kLosslessLevel;
+}
 
 Answer<void> CheckName(const Image& tip, const Route& route) {
   const std::string& name = route.name;
@@ -134,6 +141,26 @@ Answer<void> AddRouteChange(Draft& draft, const DeleteRoute& command, Now) {
   const auto route = FindRoute(draft.image(), command.name, command.created_in);
   if (!route) return std::unexpected(route.error());
   draft.Add(metadata::ToRemoveRouteRecord(command.name));
+  return {};
+}
+
+Answer<void> AddRouteChange(Draft& draft, const SkipRouteRecords& command, Now) {
+  const Image& tip = draft.image();
+  auto route = FindRoute(tip, command.name, command.created_in);
+  if (!route) return std::unexpected(route.error());
+  if (!HasLosslessLevel(tip)) {
+    return Refuse(ErrorCode::kUnsupportedVersion,
+                  "skipping records needs level 8 of the feature \"metadata\"; run weir cluster "
+                  "upgrade first");
+  }
+  std::map<PartitionId, metadata::RouteSkip> by_source;
+  for (const metadata::RouteSkip& skip : route->skips) by_source[skip.source] = skip;
+  for (const metadata::RouteSkip& skip : command.skips) by_source[skip.source] = skip;
+  route->skips.clear();
+  for (const auto& [source, skip] : by_source) {
+    if (tip.partitions.Contains(source)) route->skips.push_back(skip);
+  }
+  draft.Add(metadata::ToRecord(*route));
   return {};
 }
 

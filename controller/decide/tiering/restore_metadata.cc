@@ -174,6 +174,8 @@ class Restoration {
   Answer<void> RestoreRoute(Record record) {
     if (command_.records.size() > 1) return RefuseRecord("a route needs a request of its own");
     if (draft_.image().routes.Contains(record.route().name())) return {};
+    // New records will take the offsets that the restore leaves out.
+    record.mutable_route()->clear_skips();
     record.mutable_route()->set_created_in(metadata::NextIndex(draft_.image()).value());
     return Add(record);
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "controller/service/routes/methods.h"
 
+#include <algorithm>
 #include <functional>
 #include <utility>
 
@@ -23,6 +24,13 @@ Answer<decide::ChangeRoute::Change> ChangeIn(const ChangeRouteRequest& request) 
   }
   if (request.has_remove()) {
     return decide::DeleteRoute{request.remove().name(), LogIndex(request.remove().created_in())};
+  }
+  const auto is_well_formed = [](const auto& skip) { return metadata::IsWellFormed(skip); };
+  if (request.has_skip() && std::ranges::all_of(request.skips(), is_well_formed)) {
+    decide::SkipRouteRecords command{.name = request.skip().name(),
+                                     .created_in = LogIndex(request.skip().created_in())};
+    for (const auto& skip : request.skips()) command.skips.push_back(metadata::FromRecord(skip));
+    return command;
   }
   return Refuse(ErrorCode::kInvalidRequest, "the request has no change that this version knows");
 }

@@ -118,6 +118,7 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.admin.v1.Routes/ListRoutes", kCheckedPerItem},
     {"/weir.admin.v1.Routes/PauseRoute", kCheckedPerItem},
     {"/weir.admin.v1.Routes/ResumeRoute", kCheckedPerItem},
+    {"/weir.admin.v1.Routes/SkipRouteRecords", kCheckedPerItem},
     {"/weir.admin.v1.Routes/DeleteRoute", kCheckedPerItem},
     {"/weir.admin.v1.Routes/TestRoute", Clients(rules::TestRoute)},
 
