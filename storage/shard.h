@@ -100,6 +100,8 @@ struct KeepingConfig {
   compaction::CleanerOptions cleaning;
   // For requests of Kafka's clients that are being read or answered, on the whole node.
   int64_t request_bytes = 192 << 20;
+  // For the state of the records that wait in queues, on the whole node.
+  int64_t queue_bytes = 256 << 20;
   // Replication has the memory that it would have if so many nodes shared that of one.
   size_t replication_divisor = 1;
   // Whether the node samples its traffic for Statistics.GetHistory.

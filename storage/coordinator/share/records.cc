@@ -80,6 +80,14 @@ void ApplyPage(PartitionState& stored, int64_t index, Value value) {
   }
 }
 
+void ApplyTopic(GroupState& stored, const std::string& topic, Value value) {
+  if (value.and_then(ValueIn<kafka::ShareTopicValue>).value_or(kafka::ShareTopicValue{}).is_read) {
+    stored.topics.Set(topic, true);
+  } else {
+    stored.topics.Erase(topic);
+  }
+}
+
 template <class Key, class How>
 void ChangePartition(State& state, const Key& key, How how) {
   Change(state, std::string(key.group_id), [&](GroupState& stored) {
@@ -161,6 +169,12 @@ Record PageRecord(std::string_view id, const PartitionId& partition, int64_t ind
   return record;
 }
 
+Record TopicRecord(std::string_view id, std::string_view topic, bool is_read) {
+  Record record{KeyBytes(kTopicRecord, kafka::ShareTopicKey{id, topic})};
+  if (is_read) record.value = ValueBytes(0, kafka::ShareTopicValue{is_read});
+  return record;
+}
+
 void ApplyRecord(State& state, std::string_view key, Value value) {
   switch (const int16_t type = PrefixOf(key)) {
     case kEpochRecord:
@@ -190,6 +204,12 @@ void ApplyRecord(State& state, std::string_view key, Value value) {
       if (const auto read = KeyIn<kafka::SharePageKey>(key)) {
         ChangePartition(state, *read,
                         [&](PartitionState& stored) { ApplyPage(stored, read->page, value); });
+      }
+      return;
+    case kTopicRecord:
+      if (const auto read = KeyIn<kafka::ShareTopicKey>(key)) {
+        Change(state, std::string(read->group_id),
+               [&](GroupState& stored) { ApplyTopic(stored, std::string(read->topic), value); });
       }
       return;
     default:

@@ -19,6 +19,7 @@ enum RecordType : int16_t {
   // Weir's own, far above Kafka's.
   kCheckpointRecord = 1000,
   kPageRecord = 1001,
+  kTopicRecord = 1010,
 };
 
 Record EpochRecord(std::string_view id, int32_t epoch, int64_t topics_hash);
@@ -36,5 +37,7 @@ Record CheckpointRecord(std::string_view id, const PartitionId& partition,
 // An empty page makes a tombstone.
 Record PageRecord(std::string_view id, const PartitionId& partition, int64_t index,
                   std::string_view page);
+// It is a tombstone unless `is_read`.
+Record TopicRecord(std::string_view id, std::string_view topic, bool is_read);
 
 }  // namespace weir::coordinator::share

@@ -245,6 +245,7 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.node.v1.NodeQueues/Acknowledge", kNodes},
     {"/weir.node.v1.NodeQueues/Purge", kNodes},
     {"/weir.node.v1.NodeQueues/GetLeaderViews", kNodes},
+    {"/weir.node.v1.NodeQueues/WakeSharePartitions", kNodes},
     {"/weir.node.v1.NodeQueues/ReadDeadLetters", kNodes},
 };
 
