@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/coordinator/coordinators.h"
 
+#include <chrono>
 #include <utility>
 
 #include "common/host/homebound.h"
@@ -131,13 +132,35 @@ void Coordinators::SubmitHere(ByHome<Core>& all, const PartitionId& home, const 
   told(std::move(answer).value_or(std::unexpected(WhyNotActive(home))), {});
 }
 
+Answer<group::State> Coordinators::CommittedGroups(const PartitionId& id) const {
+  const Coordinator<group::Groups>* groups = FindGroups(id);
+  if (groups != nullptr && groups->is_active()) return groups->committed();
+  return std::unexpected(WhyNotActive(id));
+}
+
 void Coordinators::ReadGroups(const PartitionId& id, Callback<void(Answer<group::State>)> done) {
-  AtKeeper(id, std::move(done), [id](Coordinators& there, auto back) {
-    const Coordinator<group::Groups>* groups = there.FindGroups(id);
-    const bool is_active = groups != nullptr && groups->is_active();
-    back(is_active ? Answer<group::State>(groups->committed())
-                   : std::unexpected(there.WhyNotActive(id)));
-  });
+  AtKeeper(id, std::move(done),
+           [id](Coordinators& there, auto back) { back(there.CommittedGroups(id)); });
+}
+
+void Coordinators::ReadGroupsSnapshot(const PartitionId& id, uint64_t snapshot, bool is_first,
+                                      Callback<void(Answer<group::State>)> done) {
+  AtKeeper(id, std::move(done),
+           [key = std::pair(id, snapshot), is_first](Coordinators& there, auto back) {
+             if (const auto kept = there.snapshots_.find(key); kept != there.snapshots_.end()) {
+               return back(kept->second);
+             }
+             if (!is_first)
+               return back(Refuse(ErrorCode::kNotCoordinator, "its snapshot has expired"));
+             Answer<group::State> state = there.CommittedGroups(key.first);
+             if (state) {
+               there.snapshots_.emplace(key, *state);
+               there.host_.strand.RunAt(
+                   there.host_.clock.Now() + std::chrono::minutes(1),
+                   there.lifetime_.Bind([&there, key] { there.snapshots_.erase(key); }));
+             }
+             back(std::move(state));
+           });
 }
 
 void Coordinators::PauseCommits(const PartitionId& id, uint64_t pause, Duration lease,

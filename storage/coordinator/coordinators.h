@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "common/host/agreed_clock.h"
 #include "storage/coordinator/coordinator.h"
@@ -53,6 +54,10 @@ class Coordinators final : public Desk {
 
   // The committed state of a partition of __consumer_offsets that this node coordinates.
   void ReadGroups(const PartitionId& id, Callback<void(Answer<group::State>)> done);
+  // The same for a reader that needs several calls: for a minute after a call that `is_first`,
+  // those with the same `snapshot` get the state that it got.
+  void ReadGroupsSnapshot(const PartitionId& id, uint64_t snapshot, bool is_first,
+                          Callback<void(Answer<group::State>)> done);
   // As in MarkerDelivery, for a partition of __transaction_state that this node coordinates.
   void PauseCommits(const PartitionId& id, uint64_t pause, Duration lease,
                     Callback<void(Answer<void>)> done);
@@ -75,6 +80,7 @@ class Coordinators final : public Desk {
                   const typename Core::Command& command, Told<typename Core::Outcome> told);
   void WriteMarkerHere(partition::Partition& partition, const records::Marker& marker,
                        Callback<void(Answer<void>)> done);
+  Answer<group::State> CommittedGroups(const PartitionId& id) const;
   Refusal WhyNotActive(const PartitionId& home) const;
   Surroundings Around();
 
@@ -93,6 +99,8 @@ class Coordinators final : public Desk {
   ByHome<group::Groups> groups_;
   ByHome<txn::Transactions> transactions_;
   std::map<PartitionId, MarkerDelivery> deliveries_;
+  std::map<std::pair<PartitionId, uint64_t>, group::State> snapshots_;
+  Lifetime lifetime_;
 };
 
 }  // namespace weir::coordinator
