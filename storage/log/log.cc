@@ -75,6 +75,10 @@ class FileLog final : public Log {
   void Replace(std::vector<Offset> bases, Callback<void(Result<void>)> done) override {
     store_->Replace(std::move(bases), std::move(done));
   }
+  void Prepend(Prefix prefix, Callback<void(Result<void>)> done) override {
+    store_->Prepend(std::move(prefix), std::move(done));
+  }
+  std::string PrefixPath() const override { return store_->CleanedPath(Offset::Max()); }
   void Scrub(Offset from, size_t max_bytes, Callback<void(Result<Scrubbed>)> done) override {
     store_->Scrub(from, max_bytes, std::move(done));
   }

@@ -146,6 +146,15 @@ struct Scrubbed {
   uint64_t bytes = 0;
 };
 
+// Records that precede a log's start.
+struct Prefix {
+  // They are all that exist in [start, end). The first batch may begin below `start`.
+  Offset start;
+  Offset end;
+  // Each aborted transaction with anything in that range.
+  std::vector<AbortedTransaction> aborted = {};
+};
+
 class Log {
  public:
   virtual ~Log() = default;
@@ -188,6 +197,12 @@ class Log {
   // The log begins at `start` (<= written()) from `done` on, whatever happens; a log that begins
   // there or later stays. Whole segments below it are deleted.
   virtual void DeleteBefore(Offset start, Callback<void(Result<void>)> done) = 0;
+
+  // Lowers the start from `prefix.end` to `prefix.start`, all or nothing, also across a crash. The
+  // batches are in the synced file PrefixPath(). Appends and reads go on meanwhile. kUnavailable:
+  // try again soon, with the same file. kInvalid or kCorrupt: the prefix does not fit.
+  virtual void Prepend(Prefix prefix, Callback<void(Result<void>)> done) = 0;
+  virtual std::string PrefixPath() const = 0;
 
   // Does what time asks for: deletes by retention, nothing that reaches above `limit`; removes
   // files that were deleted long enough ago; moves the recovery point. To be called now and then;

@@ -50,6 +50,14 @@ class TransactionIndexes {
   host::Task<Result<Entries>> BeginReplace(Offset base, Offset end);
   // Afterwards: writes the index of the new segment.
   host::Task<Result<void>> FinishReplace(Offset base, Offset end, Entries entries);
+  // For a log that grows at its front: writes the index of each of `segments` that has none or
+  // holds a marker of `entries`, which replace those with the same marker. The first one is new,
+  // and takes over from the segment at `replaced`, if any.
+  host::Task<Result<void>> Prepend(std::vector<SegmentPointer> segments,
+                                   std::optional<Offset> replaced, Entries entries);
+  // The markers below it are indexed.
+  Offset end() const { return end_; }
+
   // The segments below `base` are deleted.
   void DropBefore(Offset base);
   void Clear();

@@ -26,7 +26,7 @@ struct LeaderNews {
 
   // Who was told this has something to hear of `now`.
   bool IsOlderThan(const LeaderNews& now) const {
-    return high_watermark < now.high_watermark || log_start < now.log_start ||
+    return high_watermark < now.high_watermark || log_start != now.log_start ||
            clean_everywhere < now.clean_everywhere;
   }
 };

@@ -210,11 +210,14 @@ void Following::OnData(const node::v1::Data& data, Bytes records) {
 template <class News>
 void Following::HearNews(const News& news) {
   if (replica_.shared_epoch() != LeaderEpoch(news.leader_epoch()) || replica_.leading) return;
-  FollowStart(Offset(news.log_start()));
+  replica_.leader_start = Offset(news.log_start());
+  replica_.leader_start_epoch = LeaderEpoch(news.leader_epoch());
+  FollowStart();
   replica_.clean_everywhere = std::max(replica_.clean_everywhere, Offset(news.clean_everywhere()));
 }
 
-void Following::FollowStart(Offset leaders) {
+void Following::FollowStart() {
+  const Offset leaders = replica_.leader_start;
   log::Log& log = *replica_.log;
   const Offset start = std::min(leaders, log.written());
   if (start <= std::max(log.start(), start_followed_)) return;

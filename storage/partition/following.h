@@ -41,6 +41,8 @@ class Following final : private Follower {
   bool OwesCleanEnd() const { return clean_end_told_ != replica_.clean_end; }
   // What was held back may be sent now.
   void SendHeld();
+  // Deletes what the leader has deleted, as far as the partition's state allows now.
+  void FollowStart();
   // What follows in the log there is other records.
   void WasCut() { start_followed_ = Offset(0); }
   // What the leader sent of the routes that wrote below `start`, for a log that restarts there.
@@ -62,8 +64,6 @@ class Following final : private Follower {
   bool HasNoRoom() const { return replica_.home.room && replica_.home.room->is_scarce(); }
   // As long as it is not in sync.
   bool IsThrottled() const;
-  // Deletes what the leader has deleted.
-  void FollowStart(Offset leaders);
 
   LocalReplica& replica_;
   FollowerStreams* const streams_;

@@ -30,6 +30,19 @@ Offset LocalReplica::log_start() const {
   return leading && remote->is_empty() ? std::max(remote->start, log->start()) : remote->start;
 }
 
+bool LocalReplica::HoldsDamaged() const {
+  const metadata::RemoteLog* remote = remote_log();
+  if (remote == nullptr || !log) return false;
+  return std::max({log->start(), remote->start, wanted.damaged_start}) <
+         std::min(log->end(), wanted.damaged_end);
+}
+
+Offset LocalReplica::KeptFrom() const {
+  if (is_draining()) return remote_log()->start;
+  if (!HoldsDamaged() || PLANTED_BUG("tier: the last good copy is deleted")) return Offset::Max();
+  return std::max(remote_log()->start, wanted.damaged_start);
+}
+
 RemoteReader* LocalReplica::remote_reader() const {
   if (remote_log() == nullptr || home.tier == nullptr) return nullptr;
   if (!opened_reader) {

@@ -41,6 +41,11 @@ struct PartitionState {
   log::RetentionRules local_retention = {};
   // Null until the first commit. The pointer changes only when the value does.
   std::shared_ptr<const metadata::RemoteLog> remote_log;
+  // The objects of the remote log that are reported missing or corrupt lie in these offsets.
+  Offset damaged_start = {};
+  Offset damaged_end = {};
+  // The leader has committed that the replicas download the remote log, to turn tiering off.
+  bool is_draining = false;
   bool operator==(const PartitionState&) const = default;
 };
 
@@ -90,6 +95,9 @@ struct LocalReplica {
   // the latter never falls, but by a cut of the log below it.
   Offset clean_end = {};
   Offset clean_everywhere = {};
+  // The leader's local start as a follower heard it last, and in which epoch.
+  Offset leader_start = {};
+  LeaderEpoch leader_start_epoch = kNoLeaderEpoch;
 
   // Carries out what the rules have decided, and answers who need wait no longer.
   std::function<void()> settle = [] {};
@@ -106,6 +114,12 @@ struct LocalReplica {
   }
   // The log start offset that clients see. `log->start()` is where the local part begins.
   Offset log_start() const;
+  // Tiering is being turned off, so the local log must hold all of the remote log.
+  bool is_draining() const { return remote_log() && (wanted.is_draining || !wanted.is_tiered); }
+  // Whether the local log has records whose object is missing or corrupt.
+  bool HoldsDamaged() const;
+  // Local records from here on stay, although the remote log covers them.
+  Offset KeptFrom() const;
   // Null without an active remote log, or on a node without a bucket.
   RemoteReader* remote_reader() const;
 

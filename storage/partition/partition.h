@@ -153,6 +153,16 @@ class Partition : private log::LogEvents {
   // Deletes the closed segments that are in the bucket, ahead of the local retention.
   void DeleteUploaded();
 
+  // Tiering is being turned off, and the local log lacks the front of the remote log.
+  bool must_download() const;
+  // Tiering is being turned off, the local log begins where the remote log does, and nothing that
+  // this replica has heard would make it delete more.
+  bool has_downloaded() const;
+  // As log::Log::Prepend, while it must download.
+  void Prepend(log::Prefix prefix, Callback<void(Result<void>)> done);
+  // Whether the disk has room for so much of a download, which is then about to be written.
+  bool TakeRoom(uint64_t bytes);
+
   // Answers all who wait, syncs the log and marks it clean. Nothing else may be called after.
   void Close(Callback<void(Result<void>)> done);
 

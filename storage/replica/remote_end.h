@@ -3,6 +3,8 @@
 // (docs/design/tiered-storage.md). Pure.
 #pragma once
 
+#include <optional>
+
 #include "common/base/ids.h"
 #include "common/collections/epoch_history.h"
 #include "storage/replica/follow_request.h"
@@ -16,6 +18,8 @@ struct RemoteEnd {
   Offset end;
   // Of the batch below `end`; kNoLeaderEpoch if the bucket does not have it.
   LeaderEpoch last_epoch = kNoLeaderEpoch;
+  // While tiering is being turned off: the log start offset, from which each replica needs all.
+  std::optional<Offset> download_start = {};
   bool operator==(const RemoteEnd&) const = default;
 };
 

@@ -72,6 +72,8 @@ class ShardTier {
   // As in Maintenance.
   Result<void> StartScrub(std::optional<TopicId> topic);
 
+  // Null without a bucket, and before StartBackgroundWork.
+  BackgroundWork* background() const { return background_.get(); }
   // From any strand.
   host::Strand& strand() const { return parts_.host.strand; }
 

@@ -24,6 +24,9 @@ class CompactedLog final : public compaction::CleanableLog {
   Offset end() const override;
   Offset stable_end() const override;
   Offset clean_everywhere() const override { return partition_->clean_everywhere(); }
+  bool has_earlier_records() const override {
+    return partition_->settled_log() != nullptr && partition_->log_start() < start();
+  }
   std::optional<WallTime> now() const override { return clock_.AgreedNow(); }
   std::vector<compaction::ClosedSegment> Closed() const override;
   compaction::ProducerBatches Producers() const override;

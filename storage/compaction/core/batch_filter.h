@@ -39,6 +39,10 @@ struct FilterScope {
   int64_t delete_retention_ms = 0;
   // The logs of all replicas are clean up to there: what tombstones below it deleted is gone.
   Offset clean_everywhere = Offset::Max();
+  // Up to here, this log was clean before the run.
+  Offset first_dirty = {};
+  // The bucket has earlier records than this log, so a transaction may have begun before it.
+  bool has_earlier_records = false;
   ProducerBatches producers;
   // Of what is dirty: see DirtyScan.
   std::map<ProducerId, Offset> last_of_producers;
@@ -57,6 +61,8 @@ class BatchFilter {
     Fate fate = Fate::kKept;
     // What stays: the batch that was judged, or another; empty where it is dropped.
     Bytes batch;
+    // It gets its delete horizon from a later run, once all other copies of the log are clean.
+    bool awaits_horizon = false;
   };
   struct Tally {
     int64_t batches = 0;
@@ -85,6 +91,8 @@ class BatchFilter {
   // There are tombstones among runs_, and all of them have done their work: what they delete goes
   // with this run at the latest.
   bool HasTombstonesThatAreMapped() const;
+  // Whether a delete horizon may begin that relies on every copy being clean below `end`.
+  bool IsCleanEverywhere(Offset end) const;
   bool Stays(const records::BatchHeader& header, const RecordRun& record) const;
   bool StaysEmpty(const records::BatchHeader& header, bool closes_segment, bool begins_epoch) const;
   bool IsOfActiveProducer(const records::BatchHeader& header) const;
@@ -94,6 +102,10 @@ class BatchFilter {
   LeaderEpoch epoch_ = kNoLeaderEpoch;
   // Whose present transaction has records that stay.
   std::set<ProducerId> unspent_;
+  // Whose present transaction had records before this run.
+  std::set<ProducerId> with_records_;
+  // Who has had a marker.
+  std::set<ProducerId> marked_;
   Tally tally_;
   std::string room_;
   // The records of the batch that stay.

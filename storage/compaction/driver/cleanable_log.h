@@ -29,6 +29,8 @@ class CleanableLog {
   virtual Offset stable_end() const = 0;
   // Each replica's log is clean up to there: see FilterScope.
   virtual Offset clean_everywhere() const = 0;
+  // As in FilterScope.
+  virtual bool has_earlier_records() const { return false; }
   // The time that is agreed on; where none is, nothing goes for its age.
   virtual std::optional<WallTime> now() const = 0;
   // Oldest first, without the one that is written.

@@ -267,6 +267,12 @@ void Store::Replace(std::vector<Offset> bases, Callback<void(Result<void>)> done
   log_.Spawn(replacer_.Replace(std::move(bases), std::move(cleaned)), std::move(done));
 }
 
+void Store::Prepend(Prefix, Callback<void(Result<void>)> done) {
+  log_.host.strand.Post([done = std::move(done)]() mutable {
+    done(weir::Fail(Error::Kind::kInvalid, "this log cannot grow at its front"));
+  });
+}
+
 void Store::Scrub(Offset from, size_t max_bytes, Callback<void(Result<Scrubbed>)> done) {
   log_.Spawn(search_.Scrub(from, max_bytes), std::move(done));
 }

@@ -69,6 +69,7 @@ class Store {
   std::map<ProducerId, std::vector<Offset>> ProducerBatches() const;
   std::string CleanedPath(Offset base) const { return log_.Path(CleanedName(base)); }
   void Replace(std::vector<Offset> bases, Callback<void(Result<void>)> done);
+  void Prepend(Prefix prefix, Callback<void(Result<void>)> done);
   void Scrub(Offset from, size_t max_bytes, Callback<void(Result<Scrubbed>)> done);
   void Diagnose(Callback<void(Result<std::optional<Damage>>)> done);
   void Mend(Bytes batches, Callback<void(Result<void>)> done);

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // What one shard knows about the state of tiered storage. The uploader, the remote reader and the
-// maintenance loop write it, and metrics, health and the admin API read it. No decision depends on
-// it. Values, on the shard's strand.
+// maintenance loop write it, and metrics, health and the admin API read it. Repairs begin with the
+// damage in it. Values, on the shard's strand.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -88,14 +89,25 @@ struct DamagedObject {
   Error error;
 };
 
+// Of a partition that the shard leads, while its tiering is being turned off.
+struct DownloadStatus {
+  // What the replica that is furthest behind lacks.
+  int64_t lag_offsets = 0;
+  // Why a replica has made no progress for a while, and what to do about it.
+  std::optional<Error> error;
+};
+
 struct Status {
   static constexpr size_t kDamagedMax = 100;
 
   void AddDamaged(const std::string& key, const DamagedObject& object) {
+    const bool is_new = !damaged.contains(key);
     if (damaged.size() < kDamagedMax) damaged.insert_or_assign(key, object);
+    if (is_new && damage_found) damage_found(object);
   }
 
   std::map<PartitionId, UploadStatus> uploads;
+  std::map<PartitionId, DownloadStatus> downloads;
   std::map<TopicId, ReadCounts> reads;
   int64_t cache_bytes = 0;
   int64_t upload_memory_bytes = 0;
@@ -104,6 +116,8 @@ struct Status {
   std::optional<MaintenanceStatus> maintenance;
   // By key. An entry is erased when its object verifies again or is no longer referenced.
   std::map<std::string, DamagedObject> damaged;
+  // Starts the repair, also of an object for which `damaged` has no room.
+  std::function<void(const DamagedObject&)> damage_found;
 };
 
 }  // namespace weir::tier

@@ -288,6 +288,11 @@ Answer<Requirements> GetTopicTiering(const Bytes& bytes, const Identity&) {
                                                    Operation::kDescribe);
 }
 
+Answer<Requirements> DiscardLostRecords(const Bytes& bytes, const Identity&) {
+  return ByName<admin::v1::DiscardLostRecordsRequest>(bytes, ResourceType::kTopic,
+                                                      Operation::kDelete);
+}
+
 Answer<Requirements> GetQueue(const Bytes& bytes, const Identity&) {
   return Parsed<admin::v1::GetQueueRequest>(bytes, [](const auto& request) {
     return Requirements{OnQueue(request.name(), Operation::kDescribe)};

@@ -44,6 +44,7 @@ Answer<Requirements> ListGroupStatistics(const Bytes& bytes, const security::Ide
 Answer<Requirements> GetGroupLag(const Bytes& bytes, const security::Identity& identity);
 
 Answer<Requirements> GetTopicTiering(const Bytes& bytes, const security::Identity& identity);
+Answer<Requirements> DiscardLostRecords(const Bytes& bytes, const security::Identity& identity);
 
 Answer<Requirements> GetQueue(const Bytes& bytes, const security::Identity& identity);
 Answer<Requirements> ReceiveRecords(const Bytes& bytes, const security::Identity& identity);

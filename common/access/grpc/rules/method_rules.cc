@@ -111,6 +111,7 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.admin.v1.Tiering/GetBucket", kDescribeCluster},
     {"/weir.admin.v1.Tiering/CheckBucket", kAlterCluster},
     {"/weir.admin.v1.Tiering/StartScrub", kAlterCluster},
+    {"/weir.admin.v1.Tiering/DiscardLostRecords", Clients(rules::DiscardLostRecords)},
 
     // Routes. A route's source and owner are not in the requests that name it.
     {"/weir.admin.v1.Routes/CreateRoute", Clients(rules::CreateRoute)},
@@ -225,6 +226,9 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {"/weir.node.v1.NodeTiering/GetBucket", kNodes},
     {"/weir.node.v1.NodeTiering/CheckBucket", kNodes},
     {"/weir.node.v1.NodeTiering/StartScrub", kNodes},
+    {"/weir.node.v1.NodeTiering/Repair", kNodes},
+    {"/weir.node.v1.NodeTiering/GetReplica", kNodes},
+    {"/weir.node.v1.NodeTiering/ReadReplica", kNodes},
     {"/weir.node.v1.Replication/Follow", {.admits_nodes = true, .process_check = IsOwnFollower}},
     {"/weir.node.v1.Replication/Copy", kNodes},
     {"/weir.node.v1.Replication/Watch", kNodes},
