@@ -35,6 +35,7 @@ namespace weir::tier {
 class BackgroundWork;
 class BucketAccess;
 class ClaimMonitor;
+class ReplicaWork;
 class Uploader;
 
 class ShardTier {
@@ -72,8 +73,9 @@ class ShardTier {
   // As in Maintenance.
   Result<void> StartScrub(std::optional<TopicId> topic);
 
-  // Null without a bucket, and before StartBackgroundWork.
-  BackgroundWork* background() const { return background_.get(); }
+  // Null before StartBackgroundWork.
+  ReplicaWork* replica_work() const { return replica_work_.get(); }
+
   // From any strand.
   host::Strand& strand() const { return parts_.host.strand; }
 
@@ -100,6 +102,8 @@ class ShardTier {
   std::unique_ptr<BucketAccess> access_;
   std::unique_ptr<ClaimMonitor> claim_;
   std::unique_ptr<BackgroundWork> background_;
+  // Also without a bucket, so that tiering can be turned off then.
+  std::shared_ptr<ReplicaWork> replica_work_;
 };
 
 }  // namespace weir::tier
