@@ -110,8 +110,9 @@ Task<Line*> Agent::FindLeader(Addressee whom) {
 }
 
 Task<void> Agent::Failed(Addressee whom, Part request, ErrorCode code) {
-  CHECK(IsExpected(whom.kind, code)) << NameOf(*request.message, request.version) << " for "
-                                     << whom.name << " is refused with " << NameOf(code);
+  CHECK(IsExpected(whom.kind, code) || also_expected_.contains(code))
+      << NameOf(*request.message, request.version) << " for " << whom.name << " is refused with "
+      << NameOf(code);
   if (!IsPassing(code)) co_return;
   if (code == ErrorCode::kNetworkException) ++given_up_;
   found_[whom] = nullptr;

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -87,6 +88,9 @@ class Agent {
     }
   }
 
+  // For a cluster whose operator may cause this refusal, as with an unclean election.
+  void AlsoExpect(ErrorCode code) { also_expected_.insert(code); }
+
   Task<void> Sleep(Duration time);
 
   // Any that is served, within these bounds.
@@ -123,6 +127,7 @@ class Agent {
   const std::vector<host::Endpoint> nodes_;
   std::map<host::Endpoint, Line> lines_;
   std::map<Addressee, Line*> found_;
+  std::set<ErrorCode> also_expected_;
   uint64_t turn_ = host_.random.Next();
   size_t given_up_ = 0;
   Lifetime lifetime_;

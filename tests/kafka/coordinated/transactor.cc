@@ -77,7 +77,9 @@ class Sieve {
 }  // namespace
 
 Fetched Sift(const FetchResponse::Partition& answer, Offset from) {
-  Fetched fetched{.next = from, .high_watermark = Offset(answer.high_watermark)};
+  Fetched fetched{.next = from,
+                  .high_watermark = Offset(answer.high_watermark),
+                  .last_stable_offset = Offset(answer.last_stable_offset)};
   Sieve sieve(answer);
   records::BatchRun run(Join(answer.records.value_or(Pieces())));
   while (const auto batch = run.Next().value()) {
@@ -145,7 +147,15 @@ Task<std::optional<Offset>> Transactor::ProduceBatch(Topic topic, PartitionIndex
 }
 
 Task<bool> Transactor::CommitOffset(const Member& member, Bookmark bookmark) {
-  const MemberConfig& config = member.config();
+  return CommitOffsetAs(member.config(), member.standing(), std::move(bookmark));
+}
+
+Task<bool> Transactor::CommitOffset(std::string group, Topic topic, Bookmark bookmark) {
+  return CommitOffsetAs({.group = std::move(group), .topic = std::move(topic)}, {.generation = -1},
+                        std::move(bookmark));
+}
+
+Task<bool> Transactor::CommitOffsetAs(MemberConfig config, Standing standing, Bookmark bookmark) {
   const Addressee group{Addressee::kGroup, config.group};
   if (!co_await Add(group)) co_return false;
   const TxnOffsetCommitRequest request{
@@ -153,8 +163,8 @@ Task<bool> Transactor::CommitOffset(const Member& member, Bookmark bookmark) {
       .group_id = config.group,
       .producer_id = producer_.value(),
       .producer_epoch = epoch_.value(),
-      .generation_id_or_member_epoch = member.standing().generation,
-      .member_id = member.standing().member,
+      .generation_id_or_member_epoch = standing.generation,
+      .member_id = standing.member,
       .group_instance_id = config.instance,
       .topics = TopicsOf<TxnOffsetCommitRequest>(config.topic, bookmark)};
   const int version = DrawVersion<TxnOffsetCommitApi>(kCommitOfProtocol2, kCommitHasMember);

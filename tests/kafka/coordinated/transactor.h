@@ -39,6 +39,8 @@ class Transactor {
   // The same for a whole batch that names no producer yet. It is not compressed with zstd.
   Task<std::optional<Offset>> ProduceBatch(Topic topic, PartitionIndex partition, Bytes batch);
   Task<bool> CommitOffset(const Member& member, Bookmark bookmark);
+  // For a consumer that assigns its partitions itself.
+  Task<bool> CommitOffset(std::string group, Topic topic, Bookmark bookmark);
   Task<bool> Commit() { return End(true); }
   Task<bool> Abort() { return End(false); }
 
@@ -58,6 +60,7 @@ class Transactor {
   Task<bool> Add(Addressee part);
   Task<bool> AddPartition(Addressee leader);
   Task<bool> AddOffsets(std::string group);
+  Task<bool> CommitOffsetAs(MemberConfig config, Standing standing, Bookmark bookmark);
   Task<bool> End(bool commits);
   Bytes Seal(const Bytes& batch, int32_t sequence) const;
   void Become(ProducerId producer, ProducerEpoch epoch);
@@ -79,6 +82,7 @@ struct Fetched {
   std::map<Offset, std::string> values;
   Offset next;
   Offset high_watermark;
+  Offset last_stable_offset;
   // The batches that `values` come from. The first may begin before the requested offset.
   std::vector<records::BatchRun::Batch> batches;
 };

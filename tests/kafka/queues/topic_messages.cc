@@ -20,6 +20,8 @@ constexpr int kFetchHasZstd = 10;
 constexpr int32_t kProduceTimeoutMs = 2000;
 constexpr int64_t kEarliestTimestamp = -2;
 
+}  // namespace
+
 Task<Offset> FetchLogStart(Agent& agent, std::string topic, PartitionIndex partition) {
   const ListOffsetsRequest request{
       .replica_id = -1,
@@ -33,8 +35,6 @@ Task<Offset> FetchLogStart(Agent& agent, std::string topic, PartitionIndex parti
       });
   co_return Offset(reply.response.topics.at(0).partitions.at(0).offset);
 }
-
-}  // namespace
 
 Bytes BatchOf(const std::vector<Message>& messages, WallTime timestamp,
               codec::Compression compression) {

@@ -24,6 +24,9 @@ void AddMessagesOf(const records::BatchRun::Batch& batch, std::map<Offset, Messa
 // Retries until the topic of this name has the batch. It is not idempotent, so there may be copies.
 Task<void> ProduceBatch(Agent& agent, std::string topic, PartitionIndex partition, Bytes batch);
 
+// Retries until the leader responds.
+Task<Offset> FetchLogStart(Agent& agent, std::string topic, PartitionIndex partition);
+
 struct PartitionContents {
   std::map<Offset, Message> messages;
   Offset high_watermark;
