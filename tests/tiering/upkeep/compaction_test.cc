@@ -221,6 +221,26 @@ TEST_F(RemoteCompactionTest, RemovesAnAbortedTransactionAndThenItsMarker) {
   EXPECT_EQ(Objects().back().producers, producers);
 }
 
+TEST_F(RemoteCompactionTest, KeepsWhatWasCommittedWhereAnAbortMarkerWasLost) {
+  const log::AbortedTransaction aborted{ProducerId(7), Offset(0), Offset(100), Offset(1)};
+  log_.Commit(
+      {.appended = {log_.Upload({TransactionalBatch(Offset(0), {"a", "aborted"}, 0)}, {aborted})}});
+  log_.Commit({.appended = {log_.Upload({TransactionalBatch(Offset(1), {"b", "committed"}, 1),
+                                         MarkerBatch(Offset(2), true)})}});
+  Start();
+  Settle();
+  EXPECT_THAT(Contents(), ElementsAre("1:b=committed"));
+}
+
+TEST_F(RemoteCompactionTest, KeepsWhatWasUploadedAsCommittedBeforeAnOperatorAbortedIt) {
+  const log::AbortedTransaction aborted{ProducerId(7), Offset(0), Offset(1), Offset(2)};
+  log_.Commit({.appended = {log_.Upload({TransactionalBatch(Offset(0), {"a", "committed"}, 0)})}});
+  log_.Commit({.appended = {log_.Upload({MarkerBatch(Offset(1), false)}, {aborted})}});
+  Start();
+  Settle();
+  EXPECT_THAT(Contents(), ElementsAre("0:a=committed"));
+}
+
 TEST_F(RemoteCompactionTest, KeepsWhereEachLeaderEpochBegan) {
   for (int epoch = 1; epoch <= 3; ++epoch) {
     const Bytes batch = compaction::BatchAt(log_.remote().end, {{"a", "v"}}, epoch);

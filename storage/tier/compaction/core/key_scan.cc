@@ -4,14 +4,30 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/planted_bug.h"
 #include "common/records/batch.h"
 #include "storage/compaction/core/dirty_scan.h"
 
 namespace weir::tier {
+namespace {
+
+// An index speaks only for its own object. An unclean election or a restore can drop a marker
+// beyond it, and the producer may then commit records at those offsets.
+log::AbortedTransaction WithinObject(log::AbortedTransaction aborted, const DataObject& object) {
+  if (PLANTED_BUG("tier: an abort beyond the remote end is trusted")) return aborted;
+  const auto first_batch = records::ParseHeader(object.batches.view());
+  aborted.first =
+      std::max(aborted.first, first_batch ? first_batch->base_offset : object.index.base);
+  aborted.marker = std::min(aborted.marker, object.index.end - int64_t{1});
+  return aborted;
+}
+
+}  // namespace
 
 Result<bool> KeyScan::Take(const DataObject& object) {
   compaction::AbortedRanges aborted;
-  for (const log::AbortedTransaction& each : object.index.aborted) {
+  for (const log::AbortedTransaction& listed : object.index.aborted) {
+    const log::AbortedTransaction each = WithinObject(listed, object);
     aborted.Add(each.producer, each.first, each.marker);
     aborted_.Add(each.producer, each.first, each.marker);
   }

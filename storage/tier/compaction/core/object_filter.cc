@@ -69,8 +69,11 @@ Result<std::optional<BuiltObject>> Remainder::Build() const {
     if (auto added = builder.Add(piece); !added) return std::unexpected(added.error());
   }
   std::vector<log::AbortedTransaction> distinct = aborted;
-  std::ranges::sort(distinct, {}, &log::AbortedTransaction::marker);
-  const auto repeated = std::ranges::unique(distinct, {}, &log::AbortedTransaction::marker);
+  auto order = [](const log::AbortedTransaction& each) {
+    return std::pair(each.marker, each.producer);
+  };
+  std::ranges::sort(distinct, {}, order);
+  const auto repeated = std::ranges::unique(distinct, {}, order);
   distinct.erase(repeated.begin(), repeated.end());
   // Records without timestamps expire by this time, so compaction must not renew it.
   const WallTime created_at = std::ranges::max(sources, {}, &ManifestEntry::created_at).created_at;
