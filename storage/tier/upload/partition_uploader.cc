@@ -30,13 +30,17 @@ Refusal LeadershipLost() {
           "this node does not lead the partition any more, or its tiering was turned off"};
 }
 
-LocalLog LocalLogOf(const partition::Partition& leader) {
+LocalLog LocalLogOf(partition::Partition& leader) {
   const log::Log* log = leader.log();
+  // A log that was reopened takes every marker in it for committed, which holds only once the
+  // leader knows its high watermark.
+  const bool knows_stable_end =
+      !log->transactions().has_any() || leader.offsets().All().has_value();
   const partition::Isolation isolation = PLANTED_BUG("tier: uploads pass the last stable offset")
                                              ? partition::Isolation::kUncommitted
                                              : partition::Isolation::kCommitted;
   return {.start = log->start(),
-          .stable_end = leader.readable().end(isolation),
+          .stable_end = knows_stable_end ? leader.readable().end(isolation) : log->start(),
           .high_watermark = leader.high_watermark(),
           .tail_from = [log](Offset from) {
             const log::Suffix suffix = log->SuffixFrom(from);
@@ -158,7 +162,7 @@ void PartitionUploader::WakeAt(Instant at) {
 
 void PartitionUploader::Run() {
   wake_at_ = Instant::Never();
-  const partition::Partition* leader = services_.Leader(id_, epoch_);
+  partition::Partition* leader = services_.Leader(id_, epoch_);
   if (leader == nullptr) {
     const partition::Partition* busy = services_.env.find(id_);
     if (busy != nullptr && busy->leading() == epoch_) WakeAt(services_.Now() + kPollInterval);

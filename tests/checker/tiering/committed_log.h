@@ -93,10 +93,7 @@ class CommittedLog {
     Instant seen;
   };
 
-  // A log that was reopened counts a transaction as ended even if its marker is not committed yet.
-  bool is_complete() const {
-    return end_ >= high_watermark_ && (open_transactions_.empty() || end_ >= log_end_);
-  }
+  bool is_complete() const { return end_ >= high_watermark_; }
   void Append(Offset offset, const LoggedRecord& record);
   void Decide(Offset offset, Outcome outcome);
   void CheckMissing(const LogCopy& copy, Offset offset, const Entry& entry);
