@@ -375,7 +375,7 @@ void StorageNode::OnOutdated(const DirectoryId& id) {
 
 void StorageNode::OnImage(const metadata::Image& before, const metadata::Image& after) {
   if (disks_.folders().cluster.is_nil()) JoinCluster(after.cluster_id);
-  // Restored partitions know producers with the ids that this cluster gave out before.
+  // A restore moves the next producer id beyond those of the old cluster.
   if (before.bucket.is_restoring || before.bucket.restore_count != after.bucket.restore_count) {
     producer_ids_.Granted(ProducerId(0), ProducerId(0));
   }

@@ -91,11 +91,15 @@ bool RegistersBackups(const Image& image) {
   return level != nullptr && *level >= kLosslessLevel;
 }
 
-// No cluster uses a million ids a second, and they stay below 2^53, which JSON readers keep exact.
+// It lies in the first half of the ids that a cluster has before its first quorum recovery.
 ProducerId FirstProducerId(const Image& image) {
-  constexpr int64_t kIdsPerMs = 1000;
-  constexpr int64_t kLatestMs = (int64_t{1} << 52) / kIdsPerMs;
-  return ProducerId(std::clamp<int64_t>(image.created_at.ms, 0, kLatestMs) * kIdsPerMs);
+  constexpr uint64_t kBlocks = 500'000'000;
+  constexpr uint64_t kBlocksOfEarlierReleases = 1'000'000;
+  uint64_t mixed = 0;
+  for (const char byte : image.cluster_id.ToBytes()) {
+    mixed = ((mixed << 8) + static_cast<uint8_t>(byte)) % kBlocks;
+  }
+  return ProducerId(static_cast<int64_t>((kBlocksOfEarlierReleases + mixed) * 1000));
 }
 
 Answer<void> RequireRestorable(const Image& image) {

@@ -28,8 +28,9 @@ Answer<void> RequireBuckets(const Image& image, std::string_view what);
 Answer<void> RequireRestorable(const Image& image);
 // Whether the feature level lets backups have a history and a restore point.
 bool RegistersBackups(const Image& image);
-// The first producer id of a cluster. It follows from the time of its creation, so that a cluster
-// that is about to be restored gives out no id that the backup's partitions know.
+// The first producer id of a cluster. It follows from the cluster's random id, so that one that is
+// about to be restored gives out no id that the backup's partitions know. Clusters of earlier
+// releases began at 0.
 ProducerId FirstProducerId(const Image& image);
 // The replication factor that the partition has once a reassignment is complete.
 int32_t TargetReplicationFactor(const Partition& partition);

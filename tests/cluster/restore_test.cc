@@ -15,6 +15,7 @@
 #include "client/driver/consumer.h"
 #include "client/driver/producer.h"
 #include "common/metadata/image.h"
+#include "common/metadata/tiering.h"
 #include "proto/admin/coordinators.pb.h"
 #include "proto/admin/queues.pb.h"
 #include "proto/admin/restore.pb.h"
@@ -292,12 +293,24 @@ TEST_F(Restore, OfARestoredClusterHasTheRecordsOfBoth) {
 }
 
 TEST_F(Restore, GivesOutNoProducerIdThatThePartitionsKnow) {
+  const ProducerId first = metadata::FirstProducerId(old_->cluster.metadata());
   const ProducerId unused = old_->cluster.metadata().producer_ids.next;
   LoseOldCluster();
   Site site(2, bucket_, 1);
-  EXPECT_LT(site.NextProducerId(), unused);
+  const ProducerId early = site.NextProducerId();
+  EXPECT_TRUE(early >= unused || (early < first && early > ProducerId(0))) << early;
   site.Restore();
   EXPECT_GT(site.NextProducerId(), unused);
+}
+
+TEST_F(Restore, KeepsRecordsFromAShorterDefaultRetentionOfTheNewCluster) {
+  LoseOldCluster();
+  Site site(2, bucket_);
+  site.Configure({{"retention.bytes", "1"}, {"retention.ms", "1"}});
+  EXPECT_THAT(site.Restore().warnings(),
+              testing::ElementsAre(HasSubstr("retention.bytes=-1"), HasSubstr("retention.ms=")));
+  site.cluster.world().RunFor(seconds(20));
+  EXPECT_EQ(site.Read("orders"), Numbers(0, 10));
 }
 
 TEST_F(Restore, FencesAnOldClusterThatStillRuns) {

@@ -2,6 +2,7 @@
 #include "storage/tier/restore/restore_plan.h"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <iterator>
 #include <string>
@@ -15,6 +16,7 @@
 #include "common/metadata/route_records.h"
 #include "common/metadata/snapshot.h"
 #include "common/metadata/tiering.h"
+#include "common/metadata/topic_config.h"
 #include "storage/partition/proto_ids.h"
 
 namespace weir::tier {
@@ -70,7 +72,8 @@ void AddSecurity(const Image& image, BatchList& batches) {
   while (auto record = writer.NextRecord()) batches.Add({*std::move(record)});
 }
 
-void AddTopic(const Backup& backup, const metadata::Topic& topic, BatchList& batches) {
+void AddTopic(const Backup& backup, const metadata::Topic& topic, const Image& cluster,
+              BatchList& batches) {
   const std::string resource = topic.id.ToString();
   // No image has the topic without its settings and a partition.
   MetadataBatch together = {metadata::ToRecord(topic)};
@@ -80,6 +83,10 @@ void AddTopic(const Backup& backup, const metadata::Topic& topic, BatchList& bat
         together.push_back(
             metadata::ToRecord(metadata::ConfigKey{ConfigScope::kTopic, resource, key}, &value));
       });
+  for (const auto& [key, value] : KeptDefaults(backup, topic.id, cluster)) {
+    together.push_back(
+        metadata::ToRecord(metadata::ConfigKey{ConfigScope::kTopic, resource, key}, &value));
+  }
   backup.image.ForEachPartition(topic.id, [&](const PartitionId& id, const auto& partition) {
     together.push_back(metadata::ToRecord(id, partition));
     if (const auto* log = RestoredLog(backup, id)) together.push_back(metadata::ToRecord(id, *log));
@@ -127,6 +134,13 @@ bool IsRestored(const Image& image, const PartitionId& id) {
 }  // namespace
 
 Answer<void> FitIntoCluster(Backup& backup, const Image& cluster, const std::string& audit_topic) {
+  const ProducerId next_id = cluster.producer_ids.next;
+  if (!cluster.bucket.is_restoring && next_id > ProducerId(0) &&
+      next_id <= metadata::FirstProducerId(cluster)) {
+    return Refuse(ErrorCode::kOperationNotAttempted,
+                  "an earlier release of this cluster has given out producer ids that the backup's "
+                  "partitions may know: restore into a new cluster");
+  }
   for (const auto& [name, id] : cluster.topic_ids) {
     if (metadata::IsInternalTopic(name) || backup.image.topics.Contains(id)) continue;
     if (name != audit_topic) {
@@ -147,6 +161,20 @@ Answer<void> FitIntoCluster(Backup& backup, const Image& cluster, const std::str
   return {};
 }
 
+std::map<std::string, std::string> KeptDefaults(const Backup& backup, const TopicId& topic,
+                                                const Image& cluster) {
+  constexpr std::array kDeletingKeys = {"cleanup.policy", "delete.retention.ms",
+                                        "min.compaction.lag.ms", "retention.bytes", "retention.ms"};
+  std::map<std::string, std::string> kept;
+  if (!metadata::IsTiered(backup.image, topic)) return kept;
+  for (const char* key : kDeletingKeys) {
+    const metadata::EffectiveConfig was = metadata::EffectiveTopicConfig(backup.image, topic, key);
+    const std::string* here = cluster.configs.Find({ConfigScope::kCluster, "", key});
+    if (was.is_default && here != nullptr && *here != was.value) kept[key] = was.value;
+  }
+  return kept;
+}
+
 const metadata::RemoteLog* RestoredLog(const Backup& backup, const PartitionId& id) {
   const metadata::RemoteLog* log = backup.image.remote_logs.Find(id);
   if (log == nullptr || !log->is_active) return nullptr;
@@ -163,7 +191,7 @@ std::vector<MetadataBatch> MetadataBatches(const Backup& backup, const Image& cl
     batches.Add({metadata::ToRecord(key, &value)});
   }
   for (const auto& [id, topic] : image.topics) {
-    if (!metadata::IsInternalTopic(topic.name)) AddTopic(backup, topic, batches);
+    if (!metadata::IsInternalTopic(topic.name)) AddTopic(backup, topic, cluster, batches);
   }
   for (const auto& [name, route] : image.routes) {
     // A route is identified by the index of its entry.

@@ -2,6 +2,7 @@
 // What a restore writes into the new cluster, given a backup (docs/operations/restore.md). Pure.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,11 @@ using MetadataBatch = std::vector<metadata::v1::Record>;
 // is removed from `backup`.
 Answer<void> FitIntoCluster(Backup& backup, const metadata::Image& cluster,
                             const std::string& audit_topic);
+
+// The built-in defaults that decided which of the topic's records are deleted, where the new
+// cluster has set another default. The topic gets them as its own settings.
+std::map<std::string, std::string> KeptDefaults(const Backup& backup, const TopicId& topic,
+                                                const metadata::Image& cluster);
 
 // The remote log with which the partition comes back. Null: it comes back empty, at offset 0.
 const metadata::RemoteLog* RestoredLog(const Backup& backup, const PartitionId& id);

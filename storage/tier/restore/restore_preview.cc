@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/placement.h"
@@ -56,6 +57,19 @@ void AddSecurityWarnings(const security::State& saved, const security::State& cu
   if (!saved.tokens.empty()) out.add_warnings("Delegation tokens are not restored.");
 }
 
+void AddDefaultWarnings(const Backup& backup, const metadata::Image& cluster,
+                        RestoreClusterResponse& out) {
+  std::set<std::pair<std::string, std::string>> kept;
+  for (const auto& [id, topic] : backup.image.topics) {
+    for (const auto& setting : KeptDefaults(backup, id, cluster)) kept.insert(setting);
+  }
+  for (const auto& [key, value] : kept) {
+    out.add_warnings("This cluster has another default for " + key +
+                     ". Tiered topics that had the built-in default get " + key + "=" + value +
+                     " as their own setting, so that they keep their records.");
+  }
+}
+
 }  // namespace
 
 RestoreClusterResponse PreviewRestore(const Backup& backup, const metadata::Image& cluster,
@@ -78,6 +92,7 @@ RestoreClusterResponse PreviewRestore(const Backup& backup, const metadata::Imag
   out.set_acl_count(static_cast<int32_t>(image.security.acls.size()));
   out.set_route_count(static_cast<int32_t>(image.routes.size()));
   AddSecurityWarnings(image.security, cluster.security, enforces_acls, out);
+  AddDefaultWarnings(backup, cluster, out);
   return out;
 }
 
