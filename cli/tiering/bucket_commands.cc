@@ -137,6 +137,7 @@ void AddBucketCommands(CLI::App& app, Invocation& invocation) {
   AddWatch(status, invocation);
   OnCluster(status, invocation, ShowBucket);
   AddScrub(noun, invocation);
+  AddDiscardBackupsCommand(noun, invocation);
 }
 
 }  // namespace weir::cli

@@ -7,6 +7,7 @@
 namespace weir::cli {
 
 // `weir bucket`.
+void AddDiscardBackupsCommand(CLI::App* bucket_noun, Invocation& invocation);
 void AddBucketCommands(CLI::App& app, Invocation& invocation);
 // `weir check bucket`.
 host::Task<int> CheckBucket(Cluster& cluster, Common common);

@@ -35,7 +35,11 @@ BackgroundWork::BackgroundWork(const ShardTier::Parts& parts, ShardTier::Backgro
   compactor_.Share(std::move(compaction_turns));
   if (parts.shard != 0) return;
   const auto write_backup = [this](TaskScope& scope, metadata::Image image) {
-    return WriteBackup(scope, background_.peers, std::move(image));
+    return WriteBackup(scope,
+                       {.peers = background_.peers,
+                        .catch_up = std::bind_front(&BackgroundWork::CatchUp, this),
+                        .register_backup = std::bind_front(&BackgroundWork::RegisterBackup, this)},
+                       std::move(image));
   };
   maintenance_.emplace(
       Maintenance::Parts{.host = parts.host,
@@ -63,6 +67,14 @@ std::optional<RemoteCompactor::Led> BackgroundWork::FindCompacted(const Partitio
 }
 
 void BackgroundWork::CatchUp(Callback<void(Result<void>)> done) {
+  RequestMetadataIndex(parts_.call_controller, OnceApplied(std::move(done)));
+}
+
+void BackgroundWork::RegisterBackup(int64_t token, Callback<void(Result<void>)> done) {
+  RequestBackupRegistration(parts_.call_controller, token, OnceApplied(std::move(done)));
+}
+
+Callback<void(Result<LogIndex>)> BackgroundWork::OnceApplied(Callback<void(Result<void>)> done) {
   auto await = [this, done = std::move(done)](Result<LogIndex> index) mutable {
     if (!index) return done(std::unexpected(index.error()));
     background_.catalog.Await(*index, [done = std::move(done)](Answer<void> applied) mutable {
@@ -70,7 +82,7 @@ void BackgroundWork::CatchUp(Callback<void(Result<void>)> done) {
       done(Fail(Error::Kind::kUnavailable, applied.error().message));
     });
   };
-  RequestMetadataIndex(parts_.call_controller, lifetime_.Bind(std::move(await)));
+  return lifetime_.Bind(std::move(await));
 }
 
 }  // namespace weir::tier

@@ -29,6 +29,9 @@ class BackgroundWork {
  private:
   std::optional<RemoteCompactor::Led> FindCompacted(const PartitionId& id) const;
   void CatchUp(Callback<void(Result<void>)> done);
+  void RegisterBackup(int64_t token, Callback<void(Result<void>)> done);
+  // Takes a metadata index from the controller, and calls `done` when the shard has applied it.
+  Callback<void(Result<LogIndex>)> OnceApplied(Callback<void(Result<void>)> done);
 
   const ShardTier::Parts& parts_;
   const ShardTier::BackgroundParts background_;

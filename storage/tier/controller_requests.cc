@@ -7,6 +7,21 @@
 #include "proto/node/remote_logs.pb.h"
 
 namespace weir::tier {
+namespace {
+
+template <class Response>
+host::Reply IndexReply(const char* action, Callback<void(Result<LogIndex>)> done) {
+  return [action, done = std::move(done)](const host::CallStatus& status,
+                                          const Pieces& bytes) mutable {
+    Response response;
+    if (status.ok() && response.ParseFromString(Join(bytes).ToString())) {
+      return done(LogIndex(response.metadata_index()));
+    }
+    done(Fail(Error::Kind::kUnavailable, std::string(action) + ": " + status.message));
+  };
+}
+
+}  // namespace
 
 void RequestClaim(const CallController& call, const ClusterId& origin,
                   Callback<void(Result<void>)> done) {
@@ -19,17 +34,19 @@ void RequestClaim(const CallController& call, const ClusterId& origin,
        });
 }
 
+void RequestBackupRegistration(const CallController& call, int64_t token,
+                               Callback<void(Result<LogIndex>)> done) {
+  node::v1::RegisterBackupRequest request;
+  request.set_token(token);
+  call("/weir.node.v1.RemoteLogs/RegisterBackup", Bytes::FromString(request.SerializeAsString()),
+       IndexReply<node::v1::RegisterBackupResponse>("registering a backup", std::move(done)));
+}
+
 // A request without commits changes nothing.
 void RequestMetadataIndex(const CallController& call, Callback<void(Result<LogIndex>)> done) {
   call("/weir.node.v1.RemoteLogs/Commit", {},
-       [done = std::move(done)](const host::CallStatus& status, const Pieces& bytes) mutable {
-         node::v1::CommitRemoteLogsResponse response;
-         if (status.ok() && response.ParseFromString(Join(bytes).ToString())) {
-           return done(LogIndex(response.metadata_index()));
-         }
-         done(Fail(Error::Kind::kUnavailable,
-                   "reading the controller's metadata index: " + status.message));
-       });
+       IndexReply<node::v1::CommitRemoteLogsResponse>("reading the controller's metadata index",
+                                                      std::move(done)));
 }
 
 }  // namespace weir::tier

@@ -13,6 +13,10 @@ namespace weir::tier {
 void RequestClaim(const CallController& call, const ClusterId& origin,
                   Callback<void(Result<void>)> done);
 
+// An image of the returned index has the registration.
+void RequestBackupRegistration(const CallController& call, int64_t token,
+                               Callback<void(Result<LogIndex>)> done);
+
 // An image of this index has all that was committed before the call.
 void RequestMetadataIndex(const CallController& call, Callback<void(Result<LogIndex>)> done);
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/tier/backup/backup.h"
 
+#include <algorithm>
 #include <ranges>
 
+#include "common/base/planted_bug.h"
 #include "common/metadata/config_definition.h"
 #include "common/metadata/snapshot.h"
 #include "common/metadata/topic_config.h"
@@ -48,9 +50,35 @@ std::optional<BackupName> ParseBackupKey(const ClusterId& origin, std::string_vi
   const BackupName name{.restore_count = static_cast<int32_t>(fields[0]),
                         .index = LogIndex(fields[1]),
                         .taken_at = {fields[2]},
-                        .nonce = static_cast<uint32_t>(fields[3])};
+                        .nonce = fields[3]};
   if (BackupKey(origin, name) != key) return std::nullopt;
   return name;
+}
+
+// No backup is registered while one of a lost history is in the bucket, so one that is older than
+// all of a full history is the cluster's own.
+bool IsOfLostHistory(const BackupName& name, const metadata::Image& image) {
+  if (!name.IsOf(image.bucket)) return false;
+  if (!name.is_registered() || PLANTED_BUG("tier: backups are compared by their index")) {
+    return name.index > image.index;
+  }
+  const metadata::BackupHistory& history = image.backups;
+  if (history.size() >= metadata::kBackupHistoryMax && name.index < history.front().index) {
+    return false;
+  }
+  return std::ranges::count(history, metadata::RegisteredBackup{name.index, name.nonce}) == 0;
+}
+
+Result<void> CheckHistory(std::span<const BackupName> backups, const metadata::Image& image) {
+  for (const BackupName& name : std::views::reverse(backups)) {
+    if (!IsOfLostHistory(name, image)) continue;
+    return Fail(Error::Kind::kInvalid,
+                "this cluster's metadata has gone back to before the backup " +
+                    BackupKey(image.bucket.origin, name) +
+                    "; stop this cluster and restore a new one from that backup, or run weir "
+                    "bucket discard-backups to give up the records that only it references");
+  }
+  return {};
 }
 
 std::string EncodeBackup(const Backup& backup) {

@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -21,14 +22,19 @@
 
 namespace weir::tier {
 
+inline constexpr int64_t kBackupTokenMin = int64_t{1} << 32;
+
 // The newest backup has the greatest name.
 struct BackupName {
   int32_t restore_count = 0;
   // Of its metadata. 0: a restore's copy of the backup that it uses.
   LogIndex index = {};
   WallTime taken_at = {};
-  uint32_t nonce = 0;
+  // Random. From kBackupTokenMin on, it is the token with which the backup was registered, and
+  // `index` is that of the registration.
+  int64_t nonce = 0;
 
+  bool is_registered() const { return nonce >= kBackupTokenMin; }
   // Written by the cluster with this claim, and not by its predecessor or by its restore.
   bool IsOf(const metadata::BucketClaim& claim) const {
     return restore_count == claim.restore_count && index > LogIndex(0);
@@ -41,6 +47,12 @@ std::string BackupsFolder(const ClusterId& origin);
 std::string BackupKey(const ClusterId& origin, const BackupName& name);
 // Nothing unless BackupKey returns exactly this text.
 std::optional<BackupName> ParseBackupKey(const ClusterId& origin, std::string_view key);
+
+// Whether another history of this cluster wrote it, which the metadata has lost by going back in
+// time. `image` is at least as new as the listing that showed `name`.
+bool IsOfLostHistory(const BackupName& name, const metadata::Image& image);
+// Fails, with the operator's choices, if one of `backups` is.
+Result<void> CheckHistory(std::span<const BackupName> backups, const metadata::Image& image);
 
 struct Backup {
   // Before the offsets and positions were read.

@@ -36,7 +36,7 @@ host::Task<Result<Backup>> LoadBackup(host::Host host, ClusterId origin, BackupN
 
 host::Task<Result<BackupName>> StoreBackup(host::Host host, ClusterId origin, BackupName name,
                                            Backup backup) {
-  name.nonce = static_cast<uint32_t>(host.random.Next());
+  if (!name.is_registered()) name.nonce = static_cast<uint32_t>(host.random.Next());
   auto encode = [whole = std::move(backup)] {
     return Pieces{Bytes::FromString(EncodeBackup(whole))};
   };

@@ -16,7 +16,7 @@ host::Task<Result<std::vector<BackupName>>> ListBackups(host::ObjectStore& store
 
 host::Task<Result<Backup>> LoadBackup(host::Host host, ClusterId origin, BackupName name);
 
-// Under `name` with a new nonce, which it returns.
+// Under `name`, which gets a new nonce unless it is registered. Returns the name.
 host::Task<Result<BackupName>> StoreBackup(host::Host host, ClusterId origin, BackupName name,
                                            Backup backup);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/tier/backup/take_backup.h"
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <set>
@@ -11,6 +12,7 @@
 #include "common/base/planted_bug.h"
 #include "common/codec/message.h"
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/tiering.h"
 #include "proto/node/routing.pb.h"
 #include "storage/coordinator/log_ranges.h"
 #include "storage/partition/proto_ids.h"
@@ -119,17 +121,43 @@ class BackupCollector {
   size_t offset_bytes_ = 0;
 };
 
+// Returns the backup's name without its time. The image of the peers then has the registration.
+host::Task<Result<BackupName>> Register(TaskScope& scope, const BackupSources& sources) {
+  const metadata::BucketClaim claim = sources.peers.image().bucket;
+  const auto backups = co_await ListBackups(scope.store(), claim.origin);
+  if (!backups) co_return std::unexpected(backups.error());
+  Result<void> step =
+      co_await scope.Await<Result<void>>([&](auto done) { sources.catch_up(std::move(done)); });
+  if (step) step = CheckHistory(*backups, sources.peers.image());
+  if (!step) co_return std::unexpected(step.error());
+  const int64_t token = kBackupTokenMin + static_cast<int64_t>(scope.host().random.Next() >> 2);
+  step = co_await scope.Await<Result<void>>(
+      [&](auto done) { sources.register_backup(token, std::move(done)); });
+  if (!step) co_return std::unexpected(step.error());
+  const metadata::BackupHistory& history = sources.peers.image().backups;
+  const auto found = std::ranges::find(history, token, &metadata::RegisteredBackup::token);
+  if (found == history.end())
+    co_return Fail(Error::Kind::kUnavailable, "later backups overtook it");
+  co_return BackupName{.restore_count = claim.restore_count, .index = found->index, .nonce = token};
+}
+
 }  // namespace
 
-host::Task<Result<BackupName>> WriteBackup(TaskScope& scope, coordinator::Peers& peers,
+host::Task<Result<BackupName>> WriteBackup(TaskScope& scope, BackupSources sources,
                                            metadata::Image image) {
   const ClusterId origin = image.bucket.origin;
-  const BackupName name{.restore_count = image.bucket.restore_count,
-                        .index = image.index,
-                        .taken_at = scope.host().clock.WallNow()};
+  BackupName name{.restore_count = image.bucket.restore_count, .index = image.index};
+  const WallTime taken_at = scope.host().clock.WallNow();
+  if (metadata::RegistersBackups(image)) {
+    const auto registered = co_await Register(scope, sources);
+    if (!registered) co_return std::unexpected(registered.error());
+    name = *registered;
+    image = sources.peers.image();
+  }
+  name.taken_at = taken_at;
   Backup backup{.taken_at = name.taken_at, .image = std::move(image)};
   backup.image.requests = {};
-  BackupCollector collector(scope, peers, backup);
+  BackupCollector collector(scope, sources.peers, backup);
   co_await collector.FindFullyUploaded();
   if (auto read = co_await collector.ReadCoordinators(); !read) {
     co_return std::unexpected(read.error().While("backing up the groups' offsets"));

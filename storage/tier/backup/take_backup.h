@@ -4,17 +4,15 @@
 
 #include "common/host/task.h"
 #include "storage/tier/backup/backup.h"
+#include "storage/tier/backup/backup_sources.h"
 #include "storage/tier/tasks/task_scope.h"
-
-namespace weir::coordinator {
-class Peers;
-}  // namespace weir::coordinator
 
 namespace weir::tier {
 
-// `image` has a claim. If a group coordinator stays unavailable, nothing is written: a backup
-// without its offsets would replace one that has them. `scope` and `peers` outlive the task.
-host::Task<Result<BackupName>> WriteBackup(TaskScope& scope, coordinator::Peers& peers,
+// `image` has a claim, and the backup has that image or a later one. Nothing is written if a group
+// coordinator stays unavailable, or no restore point can be taken: such a backup would replace a
+// better one. `scope` outlives the task.
+host::Task<Result<BackupName>> WriteBackup(TaskScope& scope, BackupSources sources,
                                            metadata::Image image);
 
 }  // namespace weir::tier

@@ -5,7 +5,6 @@
 #include <chrono>
 #include <iterator>
 #include <string>
-#include <utility>
 
 #include "common/base/planted_bug.h"
 #include "common/era/era.h"
@@ -16,18 +15,16 @@ Result<void> CheckSweepAllowed(std::span<const BackupName> backups, const metada
                                WallTime now, Duration recovery_hold) {
   if (backups.empty() || PLANTED_BUG("tiering: the sweep ignores a newer backup")) return {};
   const auto& [origin, restore_count, is_restoring] = image.bucket;
-  const BackupName& newest = backups.back();
-  if (std::pair(newest.restore_count, newest.index) > std::pair(restore_count, image.index)) {
-    return Fail(Error::Kind::kInvalid,
-                "the backup " + BackupKey(origin, newest) +
-                    " is newer than this cluster's metadata; restore a new cluster from it, or "
-                    "delete it to give up what only it references");
+  if (auto own = CheckHistory(backups, image); !own) return own;
+  if (backups.back().restore_count > restore_count) {
+    return Fail(Error::Kind::kInvalid, "the backup " + BackupKey(origin, backups.back()) +
+                                           " belongs to a cluster that was restored from this one");
   }
   const auto first_of_era = std::ranges::lower_bound(
       backups, BackupName{restore_count, era::FirstIndex(era::Of(image.index))});
   if (first_of_era == backups.begin()) return {};
   const BackupName& before = *std::prev(first_of_era);
-  if (before.restore_count != restore_count) return {};
+  if (before.restore_count != restore_count || before.is_registered()) return {};
   const int64_t hold_ms =
       std::chrono::duration_cast<std::chrono::milliseconds>(recovery_hold).count();
   if (first_of_era != backups.end() && first_of_era->taken_at.ms <= now.ms - hold_ms) return {};

@@ -11,9 +11,9 @@
 
 namespace weir::tier {
 
-// `backups` is ascending, and was listed before `image` was the controller's latest. Fails if one
-// of them is newer than the image. A quorum recovery makes indexes incomparable, so it also fails
-// for `recovery_hold` after one.
+// `backups` is ascending, and was listed before `image` was the controller's latest. Fails as
+// CheckHistory does. A backup that is not registered cannot be compared across a quorum recovery,
+// so it also fails for `recovery_hold` after one.
 Result<void> CheckSweepAllowed(std::span<const BackupName> backups, const metadata::Image& image,
                                WallTime now, Duration recovery_hold);
 

@@ -103,7 +103,7 @@ host::Task<Result<WallTime>> Maintenance::Rounds::BackUpIfDue() {
   scrubber_.StartIfDue(schedule_.listing_interval);
   auto owned = co_await parts_.claim.Verify(scope_.store());
   if (!owned) co_return std::unexpected(owned.error());
-  // A backup is useful even if the controllers are unavailable, and so no sweep can follow it.
+  // Below the level that registers backups, one is written even if no sweep can follow it.
   auto round = co_await PrepareSweep(*backups);
   if (!round) {
     RecordOutcome(status().sweep_error, std::unexpected(round.error()), "cannot sweep the bucket");

@@ -53,11 +53,6 @@ class BatchList {
   bool is_open_ = false;
 };
 
-Offset RestoredEnd(const Backup& backup, const PartitionId& id) {
-  const metadata::RemoteLog* log = RestoredLog(backup, id);
-  return log != nullptr ? log->end : Offset(0);
-}
-
 // The others name the old cluster's nodes.
 bool IsPortable(ConfigScope scope, const std::string& key) {
   return scope != ConfigScope::kNode && !key.ends_with(".replication.throttled.replicas");
@@ -179,6 +174,11 @@ const metadata::RemoteLog* RestoredLog(const Backup& backup, const PartitionId& 
   const metadata::RemoteLog* log = backup.image.remote_logs.Find(id);
   if (log == nullptr || !log->is_active) return nullptr;
   return metadata::IsTiered(backup.image, id.topic) ? log : nullptr;
+}
+
+Offset RestoredEnd(const Backup& backup, const PartitionId& id) {
+  const metadata::RemoteLog* log = RestoredLog(backup, id);
+  return log != nullptr ? log->end : Offset(0);
 }
 
 std::vector<MetadataBatch> MetadataBatches(const Backup& backup, const Image& cluster) {

@@ -20,8 +20,10 @@
 #include "storage/tier/backup/group_backup_service.h"
 #include "storage/tier/backup/leader_calls.h"
 #include "storage/tier/claim/ownership.h"
+#include "storage/tier/restore/lost_history.h"
 #include "storage/tier/restore/restore_plan.h"
 #include "storage/tier/restore/restore_preview.h"
+#include "storage/tier/tasks/object_requests.h"
 
 namespace weir::tier {
 namespace {
@@ -121,6 +123,25 @@ host::Task<Answer<Restorer::Response>> Restorer::Run(bool validate_only) {
   // From here on no topic can be created, and no consumer can start.
   if (auto begun = co_await Claim(*claim); !begun) co_return NotAttempted(begun.error().message);
   co_return co_await Restore(*claim);
+}
+
+host::Task<Answer<admin::v1::DiscardBackupsResponse>> Restorer::DiscardBackups(bool validate_only) {
+  const BucketClaim claim = image().bucket;
+  if (with_.host.objects == nullptr || claim.origin.is_nil()) {
+    co_return NotAttempted("this node has no bucket, or this cluster does not own its prefix");
+  }
+  auto backups = co_await ListBackups(scope_.store(), claim.origin);
+  if (!backups) co_return NotAttempted(backups.error().message);
+  if (auto current = co_await CatchUp(); !current) co_return NotAttempted(current.error().message);
+  const auto lost = co_await DescribeLostHistory(scope_.host(), image(), *std::move(backups));
+  if (!lost) co_return NotAttempted(lost.error().message);
+  if (validate_only) co_return *lost;
+  for (const std::string& key : lost->keys()) {
+    const auto deleted = co_await DeleteObject(scope_.store(), key);
+    if (!deleted) co_return Refuse(ErrorCode::kUnknownServerError, deleted.error().message);
+    LOG(WARNING) << "an operator has discarded the backup " << key;
+  }
+  co_return *lost;
 }
 
 host::Task<Answer<Restorer::Response>> Restorer::Restore(BucketClaim claim) {

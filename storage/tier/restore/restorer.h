@@ -24,6 +24,8 @@ class Restorer {
       : with_(std::move(dependencies)), scope_(with_.host) {}
 
   host::Task<Answer<Response>> Run(bool validate_only);
+  // The alternative to a restore, for a cluster whose metadata has gone back in time.
+  host::Task<Answer<admin::v1::DiscardBackupsResponse>> DiscardBackups(bool validate_only);
 
  private:
   struct NamedBackup {

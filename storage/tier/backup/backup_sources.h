@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the node that writes a backup needs of its shard. One strand.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+
+#include "common/base/callback.h"
+#include "common/base/error.h"
+
+namespace weir::coordinator {
+class Peers;
+}  // namespace weir::coordinator
+
+namespace weir::tier {
+
+// Whatever it refers to outlives the backup's task.
+struct BackupSources {
+  coordinator::Peers& peers;
+  // Completes when the image of `peers` has all that the controller had committed before the call.
+  std::function<void(Callback<void(Result<void>)>)> catch_up;
+  // Completes when that image has the token in its history of backups.
+  std::function<void(int64_t token, Callback<void(Result<void>)>)> register_backup;
+};
+
+}  // namespace weir::tier
