@@ -40,6 +40,7 @@
 #include "storage/tier/admin/tiering_service.h"
 #include "storage/tier/backup/group_backup_service.h"
 #include "storage/tier/restore/restore_service.h"
+#include "storage/tier/restore_point/restore_point_service.h"
 #include "storage/tier/shard_tier.h"
 #include "storage/tier/status/shard_monitor.h"
 
@@ -415,10 +416,12 @@ host::Methods Shard::InternalMethods() {
   std::vector<grpc_edge::ShardMonitor> monitors;
   std::vector<queues::QueueService*> queue_services;
   std::vector<tier::MonitoredShard> tiers;
+  std::vector<tier::CuttingShard> cutting;
   for (const Shard* shard : shards_) {
     all.push_back({&shard->strand(), &shard->follow_, &shard->copy_});
     monitors.push_back({&shard->strand(), shard->stable_offsets_.get()});
     queue_services.push_back(shard->queues());
+    cutting.push_back({&shard->strand(), shard->tier()->log_cuts()});
     tiers.push_back({&shard->strand(), &shard->catalog_, shard->tier_monitor(),
                      std::bind_front(&broker::Partitions::Find, shard->partitions()),
                      std::bind_front(&tier::ShardTier::StartScrub, shard->tier())});
@@ -434,6 +437,7 @@ host::Methods Shard::InternalMethods() {
   methods.merge(route::RoutingMethods(routing));
   methods.merge(queues_->InternalMethods(queue_services));
   methods.merge(tier::GroupBackupMethods(coordinators_.get()));
+  methods.merge(tier::RestorePointMethods(&host_.strand, coordinators_.get(), std::move(cutting)));
   methods.merge(tier::NodeTieringMethods(host_, node_.id, std::move(tiers)));
   coordinators_->peers().Serve(methods);
   methods.merge(partition::ReplicationMethods(

@@ -45,6 +45,7 @@ Json RestoreAsJson(const RestoreReport& report, const std::string& status) {
   Json out = {{"status", status}};
   out.update(RestoreSummary(report));
   out["warnings"] = ListOf(report.warnings());
+  out["has_restore_point"] = report.has_restore_point();
   out["topics"] = Json::array();
   for (const RestoreReport::Topic& topic : report.topics()) {
     Json partitions = Json::array();
@@ -53,7 +54,9 @@ Json RestoreAsJson(const RestoreReport& report, const std::string& status) {
                             {"start_offset", partition.start_offset()},
                             {"end_offset", partition.end_offset()},
                             {"bytes", partition.bytes()},
-                            {"complete_until", CompleteUntil(partition, nullptr)}});
+                            {"complete_until", CompleteUntil(partition, nullptr)},
+                            {"aborted_transactions", partition.aborted_transaction_count()},
+                            {"missing_offsets", partition.missing_count()}});
     }
     out["topics"].push_back({{"topic", topic.topic()},
                              {"tiered", topic.tiered()},
@@ -75,12 +78,16 @@ void PrintRestoreSection(const Common& common, const std::string& heading, const
 void PrintRestore(const Common& common, const RestoreReport& report) {
   Listing restored({"topic", "partition", "start_offset", "end_offset", "size", "complete_until"});
   Listing empty({"topic", "partitions"});
+  Listing left_out({"topic", "partition", "open_transactions", "offsets_not_uploaded"});
   Listing lowered({"topic", "was", "becomes"});
   for (const RestoreReport::Topic& topic : report.topics()) {
     for (const RestoreReport::Partition& partition : topic.partitions()) {
       restored.Add({topic.topic(), partition.partition(), partition.start_offset(),
                     partition.end_offset(), FormatBytes(partition.bytes()),
                     CompleteUntil(partition, "unknown")});
+      if (partition.aborted_transaction_count() == 0 && partition.missing_count() == 0) continue;
+      left_out.Add({topic.topic(), partition.partition(), partition.aborted_transaction_count(),
+                    partition.missing_count()});
     }
     if (!topic.tiered()) empty.Add({topic.topic(), topic.partition_count()});
     if (topic.replication_factor() < topic.original_replication_factor()) {
@@ -89,6 +96,7 @@ void PrintRestore(const Common& common, const RestoreReport& report) {
   }
   PrintObject(common, RestoreSummary(report));
   PrintRestoreSection(common, "RECORDS IN THE BUCKET", restored);
+  PrintRestoreSection(common, "LEFT OUT AT THE RESTORE POINT", left_out);
   PrintRestoreSection(common, "TOPICS THAT COME BACK EMPTY, BECAUSE THEY WERE NOT TIERED", empty);
   PrintRestoreSection(common, "LOWERED REPLICATION FACTORS, BECAUSE THERE ARE TOO FEW NODES",
                       lowered);
@@ -143,6 +151,9 @@ int ReportRestored(const Common& common, const RestoreReport& preview,
   }
   if (report.backed_up_at_ms() != preview.backed_up_at_ms()) {
     std::cout << "\nThe old cluster wrote a newer backup in the meantime, which was used:\n\n";
+    PrintRestore(common, report);
+  } else if (report.warnings_size() > preview.warnings_size()) {
+    std::cout << "\nSome objects of the backup are missing or corrupt. This was restored:\n\n";
     PrintRestore(common, report);
   }
   std::cout << "\nThe cluster is restored. Check it with 'weir cluster health', and start the "

@@ -14,6 +14,7 @@ namespace {
 
 constexpr Duration kPauseLeast = std::chrono::milliseconds(10);
 constexpr Duration kPauseMost = std::chrono::milliseconds(200);
+constexpr Duration kDrainPatience = std::chrono::seconds(1);
 
 bool IsRestorable(const metadata::Image& image, const TopicPartition& partition) {
   const auto id = partition.IdIn(image);
@@ -43,8 +44,14 @@ bool MarkerDelivery::Leads() const {
 void MarkerDelivery::Pause(uint64_t id, Duration lease, Callback<void(Answer<void>)> done) {
   if (!Leads()) return done(Refuse(ErrorCode::kNotCoordinator, "its coordinator is changing"));
   if (pause_) return done(Refuse(ErrorCode::kConcurrentTransactions, "another backup is running"));
-  pause_.emplace(id, coordinator_.position().epoch, std::move(done));
-  Later(lease, [this, id] { Resume(id); });
+  const bool withholds = lease > Duration();
+  pause_.emplace(id, coordinator_.position().epoch, withholds, std::move(done));
+  for (const auto& [each, delivery] : deliveries_) {
+    if (delivery.request.commits()) pause_->awaited.insert(each);
+  }
+  Later(withholds ? lease : kDrainPatience, [this, id, withholds] {
+    if (pause_ && pause_->withholds == withholds) Resume(id);
+  });
   CheckDrained();
 }
 
@@ -62,7 +69,7 @@ bool MarkerDelivery::Resume(uint64_t id) {
 
 // A pause of an earlier epoch must not withhold the markers that a predecessor had begun to send.
 bool MarkerDelivery::IsPaused() const {
-  return pause_ && pause_->epoch == coordinator_.position().epoch;
+  return pause_ && pause_->withholds && pause_->epoch == coordinator_.position().epoch;
 }
 
 void MarkerDelivery::CheckDrained() {
@@ -70,16 +77,22 @@ void MarkerDelivery::CheckDrained() {
   auto is_restorable = [&](const TopicPartition& each) {
     return IsRestorable(peers_.image(), each);
   };
-  for (const auto& [id, delivery] : deliveries_) {
-    if (delivery.request.commits() && std::ranges::any_of(delivery.left, is_restorable)) return;
-  }
-  std::exchange(pause_->drained, nullptr)({});
+  std::erase_if(pause_->awaited, [&](const std::string& id) {
+    const auto delivery = deliveries_.find(id);
+    return delivery != deliveries_.end() &&
+           std::ranges::none_of(delivery->second.left, is_restorable);
+  });
+  if (!pause_->awaited.empty()) return;
+  auto drained = std::exchange(pause_->drained, nullptr);
+  if (!pause_->withholds) pause_.reset();
+  drained({});
 }
 
 void MarkerDelivery::Begin(const std::string& id) {
   const txn::Transaction* its = coordinator_.committed().Find(id);
   if (!its || !its->is_ending() || deliveries_.contains(id) || !Leads()) return;
-  if (its->commits() && IsPaused()) {
+  if (its->commits() && IsPaused() &&
+      !PLANTED_BUG("restore: commits go on during a restore point")) {
     pause_->withheld.insert(id);
     return;
   }
@@ -104,6 +117,7 @@ void MarkerDelivery::Send(const std::string& id) {
     // A topic that is gone needs none.
     if (auto known = each.IdIn(peers_.image())) by_leader[peers_.LeaderOf(*known)].push_back(each);
   }
+  CheckDrained();
   if (by_leader.empty()) return Complete(id);
   delivery.unanswered = by_leader.size();
   for (auto& [leader, partitions] : by_leader) SendTo(leader, id, std::move(partitions));

@@ -23,6 +23,7 @@ class MarkerDelivery {
 
   // Withholds the markers of later commits for at most `lease`. `done` comes when the earlier ones
   // are in all partitions that a restore brings back, so no transaction is half committed there.
+  // Without a lease it withholds nothing, and only waits for those for a second.
   void Pause(uint64_t id, Duration lease, Callback<void(Answer<void>)> done);
   // Returns whether that pause has lasted until now.
   bool Resume(uint64_t id);
@@ -39,8 +40,11 @@ class MarkerDelivery {
   struct CommitPause {
     uint64_t id = 0;
     int64_t epoch = 0;
+    bool withholds = false;
     // Empty once it has been called.
     Callback<void(Answer<void>)> drained;
+    // The transactional ids whose markers it waits for, and those that wait for it.
+    std::set<std::string> awaited;
     std::set<std::string> withheld;
   };
 

@@ -8,6 +8,7 @@
 #include "storage/tier/claim/claim_monitor.h"
 #include "storage/tier/controller_requests.h"
 #include "storage/tier/read/bucket_access.h"
+#include "storage/tier/restore_point/log_cuts.h"
 #include "storage/tier/upload/uploader.h"
 
 namespace weir::tier {
@@ -17,7 +18,8 @@ ShardTier::ShardTier(Parts parts)
       compaction_turns_(std::make_shared<sharding::TurnQueue>(parts_.host.strand)),
       uploader_(std::make_unique<Uploader>(UploadEnvironment{
           parts_.host, parts_.clock, parts_.self, parts_.shard_count, parts_.image, parts_.find,
-          parts_.call_controller, parts_.status, parts_.config})) {
+          parts_.call_controller, parts_.status, parts_.config})),
+      log_cuts_(std::make_unique<LogCuts>(*uploader_)) {
   if (parts_.host.objects != nullptr) {
     access_ = std::make_unique<BucketAccess>(
         parts_.host, parts_.config.cache_bytes / static_cast<int64_t>(parts_.shard_count),

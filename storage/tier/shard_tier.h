@@ -35,6 +35,7 @@ namespace weir::tier {
 class BackgroundWork;
 class BucketAccess;
 class ClaimMonitor;
+class LogCuts;
 class ReplicaWork;
 class Uploader;
 
@@ -87,6 +88,8 @@ class ShardTier {
   void Closing(const PartitionId& id);
 
   RemoteLogWriter& writer();
+  // From any strand, for use on this one.
+  LogCuts* log_cuts() const { return log_cuts_.get(); }
   // Null without a bucket.
   partition::RemoteTier* access();
 
@@ -98,6 +101,7 @@ class ShardTier {
   // All shards use the first one's.
   const std::shared_ptr<sharding::TurnQueue> compaction_turns_;
   const std::unique_ptr<Uploader> uploader_;
+  const std::unique_ptr<LogCuts> log_cuts_;
   // Null without a bucket.
   std::unique_ptr<BucketAccess> access_;
   std::unique_ptr<ClaimMonitor> claim_;

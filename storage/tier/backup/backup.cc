@@ -29,14 +29,29 @@ Result<void> ValidateBackupConfigs(const metadata::Image& image) {
   return {};
 }
 
+std::string TextOf(const BackupName& name) {
+  return std::to_string(name.restore_count) + "-" + std::to_string(name.index.value()) + "-" +
+         std::to_string(name.taken_at.ms) + "-" + std::to_string(name.nonce);
+}
+
+Result<void> AddStoredCut(const node::v1::LogCut& stored, Backup& backup) {
+  auto cut = DecodeCut(stored);
+  if (!cut) return std::unexpected(cut.error());
+  const PartitionId id = partition::IdOf(stored).value_or(PartitionId());
+  const metadata::RemoteLog* log = backup.image.remote_logs.Find(id);
+  if (!cut->tail.empty() && (log == nullptr || !log->is_active || log->end != cut->tail[0].base)) {
+    return Malformed(EnvelopeKind::kBackup, "a tail does not continue its remote log");
+  }
+  backup.cuts[id] = *std::move(cut);
+  return {};
+}
+
 }  // namespace
 
 std::string BackupsFolder(const ClusterId& origin) { return origin.ToString() + "/backups/"; }
 
 std::string BackupKey(const ClusterId& origin, const BackupName& name) {
-  return BackupsFolder(origin) + std::to_string(name.restore_count) + "-" +
-         std::to_string(name.index.value()) + "-" + std::to_string(name.taken_at.ms) + "-" +
-         std::to_string(name.nonce);
+  return BackupsFolder(origin) + TextOf(name);
 }
 
 std::optional<BackupName> ParseBackupKey(const ClusterId& origin, std::string_view key) {
@@ -53,6 +68,50 @@ std::optional<BackupName> ParseBackupKey(const ClusterId& origin, std::string_vi
                         .nonce = fields[3]};
   if (BackupKey(origin, name) != key) return std::nullopt;
   return name;
+}
+
+std::string TailsFolder(const ClusterId& origin) { return origin.ToString() + "/tails/"; }
+
+std::string TailFolder(const ClusterId& origin, const BackupName& name) {
+  return TailsFolder(origin) + TextOf(name) + "/";
+}
+
+std::optional<BackupName> BackupOfTail(const ClusterId& origin, std::string_view key) {
+  const std::string folder = TailsFolder(origin);
+  if (!key.starts_with(folder)) return std::nullopt;
+  key.remove_prefix(folder.size());
+  return ParseBackupKey(origin, BackupsFolder(origin) + std::string(key.substr(0, key.find('/'))));
+}
+
+std::string TailKey(const std::string& folder, const PartitionId& id, Offset base) {
+  return folder + id.topic.ToString() + "-" + std::to_string(id.index.value()) + "-" +
+         std::to_string(base.value());
+}
+
+node::v1::LogCut EncodeCut(const PartitionId& id, const LogCut& cut) {
+  node::v1::LogCut out;
+  partition::PutId(id, &out);
+  if (!cut.tail.empty()) out.set_tail(EncodeManifest({cut.tail}));
+  out.set_tail_epoch(cut.tail_epoch.value());
+  out.set_open_transaction_count(cut.open_transaction_count);
+  out.set_missing_count(cut.missing_count);
+  out.set_misses_transactions(cut.misses_transactions);
+  return out;
+}
+
+Result<LogCut> DecodeCut(const node::v1::LogCut& stored) {
+  LogCut cut{.tail_epoch = LeaderEpoch(stored.tail_epoch()),
+             .open_transaction_count = stored.open_transaction_count(),
+             .missing_count = stored.missing_count(),
+             .misses_transactions = stored.misses_transactions()};
+  if (stored.tail().empty()) return cut;
+  auto tail = DecodeManifest(stored.tail());
+  if (!tail) return std::unexpected(tail.error());
+  if (std::ranges::any_of(tail->entries, &ManifestEntry::is_page)) {
+    return Malformed(EnvelopeKind::kBackup, "a tail lists a page");
+  }
+  cut.tail = std::move(tail->entries);
+  return cut;
 }
 
 // No backup is registered while one of a lost history is in the bucket, so one that is older than
@@ -94,6 +153,8 @@ std::string EncodeBackup(const Backup& backup) {
   }
   for (const PartitionId& id : backup.fully_uploaded)
     partition::PutId(id, out.add_fully_uploaded());
+  out.set_has_restore_point(backup.has_restore_point);
+  for (const auto& [id, cut] : backup.cuts) *out.add_cuts() = EncodeCut(id, cut);
   return Seal(EnvelopeKind::kBackup, out.SerializeAsString());
 }
 
@@ -117,6 +178,10 @@ Result<Backup> DecodeBackup(std::string_view bytes) {
     const auto id = partition::IdOf(each);
     if (!id) return Malformed(EnvelopeKind::kBackup, "a topic id does not have 16 bytes");
     backup.fully_uploaded.insert(*id);
+  }
+  backup.has_restore_point = stored.has_restore_point();
+  for (const node::v1::LogCut& each : stored.cuts()) {
+    if (auto added = AddStoredCut(each, backup); !added) return std::unexpected(added.error());
   }
   return backup;
 }

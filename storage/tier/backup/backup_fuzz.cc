@@ -35,6 +35,9 @@ tier::Backup SmallBackup() {
   backup.groups.emplace_back().set_group_id("billing");
   backup.groups.back().add_offsets()->set_topic_id(id.topic.ToBytes());
   backup.route_positions[{"copies", id.index}] = Offset(3);
+  backup.has_restore_point = true;
+  backup.cuts[id] = {.tail = {{.base = Offset(9), .end = Offset(12), .bytes = 100}},
+                     .open_transaction_count = 1};
   return backup;
 }
 
@@ -48,6 +51,7 @@ void Feed(std::string_view bytes) {
   const auto again = tier::DecodeBackup(tier::EncodeBackup(*backup));
   CHECK(again) << again.error();
   CHECK(again->image == backup->image);
+  CHECK(again->cuts == backup->cuts);
   tier::MetadataBatches(*backup, {});
   tier::PreviewRestore(*backup, {}, true);
 }

@@ -24,6 +24,21 @@ host::Task<Result<std::vector<BackupName>>> ListBackups(host::ObjectStore& store
   co_return names;
 }
 
+host::Task<Result<std::vector<std::string>>> ListTailsBefore(host::ObjectStore& store,
+                                                             ClusterId origin, BackupName name) {
+  std::vector<std::string> keys;
+  ListingPages pages(store, {.prefix = TailsFolder(origin)});
+  while (pages.has_more()) {
+    const auto page = co_await pages.Next();
+    if (!page) co_return std::unexpected(page.error().While("listing the tails"));
+    for (const host::ListedObject& object : page->objects) {
+      const auto backup = BackupOfTail(origin, object.key);
+      if (backup && *backup < name) keys.push_back(object.key);
+    }
+  }
+  co_return keys;
+}
+
 host::Task<Result<Backup>> LoadBackup(host::Host host, ClusterId origin, BackupName name) {
   const std::string key = BackupKey(origin, name);
   const auto bytes = co_await GetObject(*host.objects, key);

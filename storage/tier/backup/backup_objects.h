@@ -2,6 +2,7 @@
 // Backups in the bucket. One strand; the host has an object store, and outlives each task.
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "common/host/host.h"
@@ -13,6 +14,10 @@ namespace weir::tier {
 
 // The newest is last. Objects with other keys are ignored.
 host::Task<Result<std::vector<BackupName>>> ListBackups(host::ObjectStore& store, ClusterId origin);
+
+// The keys of the tails of all backups before `name`, whether those were ever completed or not.
+host::Task<Result<std::vector<std::string>>> ListTailsBefore(host::ObjectStore& store,
+                                                             ClusterId origin, BackupName name);
 
 host::Task<Result<Backup>> LoadBackup(host::Host host, ClusterId origin, BackupName name);
 

@@ -30,7 +30,9 @@ void ExportOffsets(coordinator::Coordinators* coordinators, const host::Caller& 
     if (!state) return respond(edge::ToStatus(state.error()), {});
     respond(host::CallStatus::Ok(), PageOfOffsets(*state, image, from, kExportPageBytes));
   };
-  coordinators->ReadGroups(partition::IdOf(request).value_or(PartitionId()), std::move(read));
+  const PartitionId id = partition::IdOf(request).value_or(PartitionId());
+  if (request.point_id() == 0) return coordinators->ReadGroups(id, std::move(read));
+  coordinators->ReadGroupsSnapshot(id, request.point_id(), /*is_first=*/false, std::move(read));
 }
 
 Answer<coordinator::group::Commit> CommitOf(const metadata::Image& image,

@@ -20,6 +20,7 @@
 #include "storage/tier/backup/backup_objects.h"
 #include "storage/tier/backup/group_backup_service.h"
 #include "storage/tier/backup/leader_calls.h"
+#include "storage/tier/backup/restore_point.h"
 
 namespace weir::tier {
 namespace {
@@ -52,15 +53,23 @@ class BackupCollector {
     }
   }
 
-  host::Task<Result<void>> ReadCoordinators() {
+  // With a `point_id` other than 0, they are those of that restore point.
+  host::Task<Result<void>> ReadGroups(uint64_t point_id) {
     const metadata::Topic* topic = backup_.image.TopicNamed(metadata::kOffsetsTopic);
     if (topic == nullptr) co_return Result<void>();
     for (int32_t i = 0; i < backup_.image.PartitionCount(topic->id); ++i) {
-      const auto read = co_await ReadOffsets({topic->id, PartitionIndex(i)});
-      if (!read && !PLANTED_BUG("tier: a backup skips an unavailable coordinator")) co_return read;
+      const auto read = co_await ReadOffsets({topic->id, PartitionIndex(i)}, point_id);
+      if (read || PLANTED_BUG("tier: a backup skips an unavailable coordinator")) continue;
+      co_return std::unexpected(read.error().While("backing up the groups' offsets"));
     }
+    co_return Result<void>();
+  }
+
+  host::Task<Result<void>> ReadRoutes() {
+    if (backup_.image.TopicNamed(metadata::kOffsetsTopic) == nullptr) co_return Result<void>();
     for (const auto& [name, route] : backup_.image.routes) {
-      if (auto read = co_await ReadPositions(route); !read) co_return read;
+      const auto read = co_await ReadPositions(route);
+      if (!read) co_return std::unexpected(read.error().While("backing up the routes' positions"));
     }
     co_return Result<void>();
   }
@@ -72,8 +81,9 @@ class BackupCollector {
                                                refusal.message);
   }
 
-  host::Task<Result<void>> ReadOffsets(PartitionId id) {
+  host::Task<Result<void>> ReadOffsets(PartitionId id, uint64_t point_id) {
     node::v1::ExportOffsetsRequest request;
+    request.set_point_id(point_id);
     partition::PutId(id, &request);
     while (true) {
       auto page = co_await CallLeader<node::v1::ExportOffsetsResponse>(
@@ -121,6 +131,38 @@ class BackupCollector {
   size_t offset_bytes_ = 0;
 };
 
+// Each partition ends where its uploads happen to be.
+host::Task<Result<void>> CollectAsUploaded(TaskScope& scope, const BackupSources& sources,
+                                           Backup& backup) {
+  BackupCollector collector(scope, sources.peers, backup);
+  co_await collector.FindFullyUploaded();
+  Result<void> step = co_await collector.ReadGroups(0);
+  if (step) step = co_await collector.ReadRoutes();
+  if (step && NeedsRestorePoint(sources.peers.image())) {
+    co_return Fail(Error::Kind::kUnavailable, "the first transaction or route began meanwhile");
+  }
+  co_return step;
+}
+
+// The routes come first, so that the cuts include every copy below their positions.
+host::Task<Result<void>> CollectAtRestorePoint(TaskScope& scope, const BackupSources& sources,
+                                               Backup& backup, std::string tail_folder) {
+  BackupCollector collector(scope, sources.peers, backup);
+  if (auto read = co_await collector.ReadRoutes(); !read) co_return read;
+  RestorePoint point(scope, sources, backup);
+  if (auto taken = co_await point.Take(); !taken) {
+    co_return std::unexpected(taken.error().While("taking a restore point"));
+  }
+  // A leader forgets a cut that is not asked for, and a coordinator its snapshot.
+  std::vector<host::Task<Result<void>>> parts;
+  parts.push_back(point.CollectCuts(std::move(tail_folder)));
+  parts.push_back(collector.ReadGroups(point.id()));
+  for (const Result<void>& part : co_await host::All(std::move(parts))) {
+    if (!part) co_return part;
+  }
+  co_return Result<void>();
+}
+
 // Returns the backup's name without its time. The image of the peers then has the registration.
 host::Task<Result<BackupName>> Register(TaskScope& scope, const BackupSources& sources) {
   const metadata::BucketClaim claim = sources.peers.image().bucket;
@@ -157,11 +199,11 @@ host::Task<Result<BackupName>> WriteBackup(TaskScope& scope, BackupSources sourc
   name.taken_at = taken_at;
   Backup backup{.taken_at = name.taken_at, .image = std::move(image)};
   backup.image.requests = {};
-  BackupCollector collector(scope, sources.peers, backup);
-  co_await collector.FindFullyUploaded();
-  if (auto read = co_await collector.ReadCoordinators(); !read) {
-    co_return std::unexpected(read.error().While("backing up the groups' offsets"));
-  }
+  const Result<void> collected =
+      co_await (NeedsRestorePoint(backup.image)
+                    ? CollectAtRestorePoint(scope, sources, backup, TailFolder(origin, name))
+                    : CollectAsUploaded(scope, sources, backup));
+  if (!collected) co_return std::unexpected(collected.error());
   co_return co_await StoreBackup(scope.host(), origin, name, std::move(backup));
 }
 

@@ -41,7 +41,7 @@ class Maintenance::Rounds {
   // Returns the time of the backup from which the next one is scheduled.
   host::Task<Result<WallTime>> BackUpIfDue();
   host::Task<Result<SweepRound>> PrepareSweep(std::vector<BackupName> backups);
-  host::Task<void> SweepAfterGrace(SweepRound round);
+  host::Task<void> SweepAfterGrace(SweepRound round, BackupName written);
   MaintenanceStatus& status() { return *parts_.status.maintenance; }
 
   const Parts& parts_;
@@ -117,7 +117,7 @@ host::Task<Result<WallTime>> Maintenance::Rounds::BackUpIfDue() {
       if (backup < *written) round->older_backups.push_back(BackupKey(claim.origin, backup));
     }
     sweep_scope_ = std::make_unique<TaskScope>(parts_.host);
-    host::Spawn(SweepAfterGrace(std::move(*round)));
+    host::Spawn(SweepAfterGrace(std::move(*round), *written));
   }
   co_return written->taken_at;
 }
@@ -141,12 +141,18 @@ host::Task<Result<SweepRound>> Maintenance::Rounds::PrepareSweep(std::vector<Bac
 }
 
 // Backups go on meanwhile, however long it takes.
-host::Task<void> Maintenance::Rounds::SweepAfterGrace(SweepRound round) {
+host::Task<void> Maintenance::Rounds::SweepAfterGrace(SweepRound round, BackupName written) {
   co_await sweep_scope_->Sleep(schedule_.grace);
   if (PLANTED_BUG("tiering: the sweep uses a newer image than the backup")) {
     round.image = parts_.metadata.image();
   }
-  const auto swept = co_await sweeper_.Sweep(*sweep_scope_, std::move(round));
+  Result<std::vector<std::string>> tails;
+  if (written.is_registered()) {
+    tails = co_await ListTailsBefore(sweep_scope_->store(), round.image.bucket.origin, written);
+  }
+  if (tails) round.older_backups.insert(round.older_backups.end(), tails->begin(), tails->end());
+  auto swept = co_await sweeper_.Sweep(*sweep_scope_, std::move(round));
+  if (swept && !tails) swept = std::unexpected(tails.error());
   is_sweeping_ = false;
   RecordOutcome(status().sweep_error, swept, "cannot sweep the bucket");
   if (swept) status().swept_at = parts_.host.clock.WallNow();

@@ -18,11 +18,12 @@
 namespace weir::tier {
 
 struct SweepRound {
-  // What the backup contains.
+  // The backup has this image or a later one.
   metadata::Image image;
   // The topics that had a folder before `image` was the controller's latest. One that the image
   // lacks was deleted, so no later backup has it either.
   std::vector<TopicId> topics;
+  // Their keys, and those of their tails.
   std::vector<std::string> older_backups;
   Duration listing_interval{};
 };

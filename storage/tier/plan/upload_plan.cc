@@ -24,7 +24,7 @@ Instant DelayedUntil(const TopicPolicy& policy, const LocalLog& log, const log::
 }  // namespace
 
 void UploadPlanner::SetMoving(bool is_moving, Offset high_watermark) {
-  if (is_moving && !is_moving_) flush_until_ = high_watermark;
+  if (is_moving && !is_moving_) FlushUntil(high_watermark);
   is_moving_ = is_moving;
 }
 

@@ -2,6 +2,7 @@
 // Decides whether a partition's next object is due, and how far it may reach. Pure.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -48,6 +49,7 @@ class UploadPlanner {
  public:
   // A new replica copies what is not uploaded, so a reassignment flushes once and ends delays.
   void SetMoving(bool is_moving, Offset high_watermark);
+  void FlushUntil(Offset end) { flush_until_ = std::max(flush_until_, end); }
 
   // `from` is where the next object begins.
   UploadPlan Plan(const TopicPolicy& policy, const LocalLog& log, const Backlog& backlog,

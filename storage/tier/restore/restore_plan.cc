@@ -178,7 +178,10 @@ const metadata::RemoteLog* RestoredLog(const Backup& backup, const PartitionId& 
 
 Offset RestoredEnd(const Backup& backup, const PartitionId& id) {
   const metadata::RemoteLog* log = RestoredLog(backup, id);
-  return log != nullptr ? log->end : Offset(0);
+  if (log == nullptr) return Offset(0);
+  const auto cut = backup.cuts.find(id);
+  return cut == backup.cuts.end() || cut->second.tail.empty() ? log->end
+                                                              : cut->second.tail.back().end;
 }
 
 std::vector<MetadataBatch> MetadataBatches(const Backup& backup, const Image& cluster) {

@@ -20,11 +20,16 @@ using admin::v1::RestoreClusterResponse;
 void DescribePartition(const Backup& backup, const PartitionId& id,
                        RestoreClusterResponse::Partition& out) {
   out.set_partition(id.index.value());
+  const auto found = backup.cuts.find(id);
+  const LogCut cut = found != backup.cuts.end() ? found->second : LogCut();
+  out.set_aborted_transaction_count(cut.open_transaction_count);
+  out.set_missing_count(cut.missing_count);
   const metadata::RemoteLog* log = RestoredLog(backup, id);
   if (log == nullptr) return;
   out.set_start_offset(log->start.value());
-  out.set_end_offset(log->end.value());
+  out.set_end_offset(RestoredEnd(backup, id).value());
   out.set_bytes(log->bytes);
+  for (const ManifestEntry& entry : cut.tail) out.set_bytes(out.bytes() + entry.bytes);
   out.set_complete_until_ms(CompleteUntil(backup, id).value_or(WallTime{0}).ms);
 }
 
@@ -55,6 +60,27 @@ void AddSecurityWarnings(const security::State& saved, const security::State& cu
     out.add_warnings("User " + name + " already exists here, and keeps the password that it has.");
   }
   if (!saved.tokens.empty()) out.add_warnings("Delegation tokens are not restored.");
+}
+
+void AddTransactionWarnings(const Backup& backup, RestoreClusterResponse& out) {
+  const metadata::Image& image = backup.image;
+  if (!backup.has_restore_point && !image.remote_logs.empty() &&
+      image.TopicNamed(metadata::kTransactionsTopic) != nullptr) {
+    out.add_warnings(
+        "The backup has no restore point, because the old cluster was below level 8 of the feature "
+        "metadata. Transactions near the end of a partition can come back incomplete, and group "
+        "offsets can disagree with them.");
+  }
+  std::set<std::string> behind;
+  for (const auto& [id, cut] : backup.cuts) {
+    const metadata::Topic* topic = image.topics.Find(id.topic);
+    if (cut.misses_transactions && topic != nullptr) behind.insert(topic->name);
+  }
+  for (const std::string& topic : behind) {
+    out.add_warnings("Topic " + topic +
+                     " is not in the bucket up to the restore point, so transactions that wrote to "
+                     "it can come back incomplete.");
+  }
 }
 
 void AddDefaultWarnings(const Backup& backup, const metadata::Image& cluster,
@@ -92,6 +118,8 @@ RestoreClusterResponse PreviewRestore(const Backup& backup, const metadata::Imag
   out.set_acl_count(static_cast<int32_t>(image.security.acls.size()));
   out.set_route_count(static_cast<int32_t>(image.routes.size()));
   AddSecurityWarnings(image.security, cluster.security, enforces_acls, out);
+  out.set_has_restore_point(backup.has_restore_point);
+  AddTransactionWarnings(backup, out);
   AddDefaultWarnings(backup, cluster, out);
   return out;
 }

@@ -23,6 +23,7 @@
 #include "storage/tier/restore/lost_history.h"
 #include "storage/tier/restore/restore_plan.h"
 #include "storage/tier/restore/restore_preview.h"
+#include "storage/tier/restore/tail_adoption.h"
 #include "storage/tier/tasks/object_requests.h"
 
 namespace weir::tier {
@@ -206,6 +207,9 @@ host::Task<Result<Backup>> Restorer::TakeOverBucket(BucketClaim claim) {
   auto backup = co_await LoadNewestBackup(claim.origin);
   if (!backup) co_return std::unexpected(backup.error());
   if (backup->name.restore_count < claim.restore_count) {
+    const auto adopted =
+        co_await AdoptTails(scope_.host(), TailFolder(claim.origin, backup->name), backup->content);
+    if (!adopted) co_return std::unexpected(adopted.error());
     // The copy is newer than any backup that the old cluster may still write, so a repeated restore
     // uses the same one.
     const BackupName copy{.restore_count = claim.restore_count, .taken_at = backup->name.taken_at};

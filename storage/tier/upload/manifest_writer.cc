@@ -39,8 +39,16 @@ host::Task<Result<std::optional<WrittenManifest>>> WriteManifest(UploadServices&
                                                                  ManifestRequest request) {
   const auto slot = co_await services.scope.Await<UploadBudget::Granted>(
       [&](auto done) { services.slots.Acquire(1, std::move(done)); });
-  host::ObjectStore& store = services.scope.store();
   const PartitionKeys keys = services.KeysOf(request.partition);
+  co_return co_await StoreManifest(services.scope.host(), keys, std::move(request),
+                                   services.env.config.page_entries);
+}
+
+host::Task<Result<std::optional<WrittenManifest>>> StoreManifest(host::Host host,
+                                                                 PartitionKeys keys,
+                                                                 ManifestRequest request,
+                                                                 size_t page_entries) {
+  host::ObjectStore& store = *host.objects;
   const ManifestLoader loader = LoaderFor(store, keys);
   if (!request.current) request.content = std::make_shared<const Manifest>();
   if (request.content == nullptr) {
@@ -53,8 +61,8 @@ host::Task<Result<std::optional<WrittenManifest>>> WriteManifest(UploadServices&
                          std::to_string(request.end.value()) + ", as the metadata says");
     }
   }
-  const auto next_id = [&] { return request.names->Next(services.env.host.random.Next()); };
-  auto outcome = co_await EditWithPages(loader, request, next_id, services.env.config.page_entries);
+  const auto next_id = [&] { return request.names->Next(host.random.Next()); };
+  auto outcome = co_await EditWithPages(loader, request, next_id, page_entries);
   if (!outcome) co_return std::unexpected(outcome.error());
   auto* edited = std::get_if<EditedManifest>(&*outcome);
   if (edited == nullptr) co_return std::optional<WrittenManifest>();

@@ -24,8 +24,14 @@ struct ManifestRequest {
   ManifestEdit edit;
 };
 
-// Nothing if the edit's replacement is stale. An edit that changes no entry writes nothing. It
-// never finishes without suspending, nor after `services` is destroyed.
+// Nothing if the edit's replacement is stale. An edit that changes no entry writes nothing.
+host::Task<Result<std::optional<WrittenManifest>>> StoreManifest(host::Host host,
+                                                                 PartitionKeys keys,
+                                                                 ManifestRequest request,
+                                                                 size_t page_entries);
+
+// The same in the shard's turn. It never finishes without suspending, nor after `services` is
+// destroyed.
 host::Task<Result<std::optional<WrittenManifest>>> WriteManifest(UploadServices& services,
                                                                  ManifestRequest request);
 

@@ -120,8 +120,8 @@ log::Producers WithoutExpired(const log::Producers& producers, const log::Produc
   return std::move(*restored);
 }
 
-Result<CutObject> BuildObject(Offset base, const ReadBatches& read, log::Producers producers,
-                              WallTime now) {
+Result<CutObject> BuildObject(Offset base, const ReadBatches& read, const AbortedList& open,
+                              log::Producers producers, WallTime now) {
   ObjectBuilder builder(base);
   for (const Bytes& piece : read.pieces) {
     const auto added = builder.Add(piece, &producers);
@@ -129,6 +129,9 @@ Result<CutObject> BuildObject(Offset base, const ReadBatches& read, log::Produce
   }
   AbortedList aborted;
   for (const auto& [marker, transaction] : read.aborted) aborted.push_back(transaction);
+  for (const log::AbortedTransaction& transaction : open) {
+    if (transaction.first < read.end) aborted.push_back(transaction);
+  }
   CutObject cut;
   cut.object = std::move(builder).Finish(read.end, std::move(aborted), producers, now);
   cut.producers = std::make_shared<const log::Producers>(std::move(producers));
@@ -165,10 +168,10 @@ host::Task<Result<CutObject>> CutNextObject(UploadServices& services, CutRequest
   if (log == nullptr) co_return NotLeading();
   if (read->pieces.empty()) co_return CutObject{std::nullopt, request.producers, nullptr};
   memory->GrowTo(read->bytes);
-  auto build = [base = request.from, batches = std::move(*read),
+  auto build = [base = request.from, batches = std::move(*read), open = std::move(request.open),
                 producers = WithoutExpired(*request.producers, log->producers()),
                 now = services.env.host.clock.WallNow()]() mutable {
-    return BuildObject(base, batches, std::move(producers), now);
+    return BuildObject(base, batches, open, std::move(producers), now);
   };
   auto cut = co_await host::Computed(services.scope.host().work, std::move(build));
   if (cut) cut->memory = std::move(memory);

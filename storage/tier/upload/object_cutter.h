@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <vector>
 
 #include "common/base/error.h"
 #include "common/host/task.h"
@@ -30,6 +31,9 @@ struct CutRequest {
   // The state at `from`. If it is null, the last object of `remote` has it.
   std::shared_ptr<const log::Producers> producers;
   metadata::RemoteLog remote;
+  // Only for the tail of a backup, which passes the last stable offset: the transactions that are
+  // open at `limit`. The object lists them as aborted.
+  std::vector<log::AbortedTransaction> open = {};
 };
 
 struct CutObject {

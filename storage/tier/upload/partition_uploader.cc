@@ -154,6 +154,16 @@ std::unique_ptr<Rewrite> PartitionUploader::BeginRewrite() {
   return std::make_unique<HeldRewrite>(*this);
 }
 
+std::shared_ptr<const void> PartitionUploader::UploadExactlyTo(Offset end) {
+  const auto limit = upload_limits_.insert(end);
+  planner_.FlushUntil(end);
+  Wake();
+  return {nullptr, lifetime_.Bind([this, limit](const void* /*nothing*/) {
+            upload_limits_.erase(limit);
+            Wake();
+          })};
+}
+
 void PartitionUploader::WakeAt(Instant at) {
   if (at >= wake_at_) return;
   wake_at_ = at;
@@ -241,7 +251,8 @@ void PartitionUploader::UploadGap(Offset end) {
   pipeline_.Cut(end, 0, 0, editor_.remote());
 }
 
-void PartitionUploader::StartUpload(const LocalLog& log) {
+void PartitionUploader::StartUpload(LocalLog log) {
+  if (!upload_limits_.empty()) log.stable_end = std::min(log.stable_end, *upload_limits_.begin());
   const metadata::Partition* record = services_.env.image().partitions.Find(id_);
   is_moving_ = record != nullptr && !record->adding.empty();
   planner_.SetMoving(is_moving_, log.high_watermark);

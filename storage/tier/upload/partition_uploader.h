@@ -6,6 +6,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "common/host/deadline_timer.h"
@@ -40,6 +41,9 @@ class PartitionUploader {
   void AdvanceStart(Offset start, Callback<void(Answer<void>)> done);
   std::unique_ptr<Rewrite> BeginRewrite();
 
+  // Until the result is released, all records below `end` are due, and no later one is uploaded.
+  std::shared_ptr<const void> UploadExactlyTo(Offset end);
+
  private:
   class HeldRewrite;
 
@@ -49,7 +53,7 @@ class PartitionUploader {
   void DateInheritedRecords();
   void DropUploads();
   void UploadGap(Offset end);
-  void StartUpload(const LocalLog& log);
+  void StartUpload(LocalLog log);
   void StartDraft(const ExpiryPlan& expiry);
   void StartCommit(const LocalLog& log, Offset start);
   bool MustDeactivate() const;
@@ -75,6 +79,7 @@ class PartitionUploader {
   RemoteLogEditor editor_;
   std::multimap<Offset, Callback<void(Answer<void>)>> start_requests_;
   std::vector<PendingReplacement> replacements_;
+  std::multiset<Offset> upload_limits_;
   bool has_dated_inherited_ = false;
   bool is_moving_ = false;
   // Paces the drafts and commits that nobody waits for.

@@ -105,6 +105,11 @@ void Uploader::AdvanceStart(const PartitionId& id, Offset start,
              "this node does not lead " + services_.NameOf(id) + ", or it is not tiered"));
 }
 
+std::shared_ptr<const void> Uploader::UploadExactlyTo(const PartitionId& id, Offset end) {
+  PartitionUploader* uploader = Reconcile(id);
+  return uploader != nullptr ? uploader->UploadExactlyTo(end) : nullptr;
+}
+
 std::unique_ptr<Rewrite> Uploader::BeginRewrite(const PartitionId& id) {
   PartitionUploader* uploader = Reconcile(id);
   return uploader != nullptr ? uploader->BeginRewrite() : nullptr;

@@ -30,6 +30,10 @@ class Uploader final : public RemoteLogWriter {
                     Callback<void(Answer<void>)> done) override;
   std::unique_ptr<Rewrite> BeginRewrite(const PartitionId& id) override;
 
+  // As in PartitionUploader. Nothing happens unless this node leads the tiered partition.
+  std::shared_ptr<const void> UploadExactlyTo(const PartitionId& id, Offset end);
+  UploadServices& services() { return services_; }
+
  private:
   // Creates or removes its uploader as the image says. Null if it has none.
   PartitionUploader* Reconcile(const PartitionId& id);

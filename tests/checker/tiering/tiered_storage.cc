@@ -70,7 +70,14 @@ void TieredStorage::SawBackup(const std::string& key) {
   for (const auto& [id, remote] : backup->image.remote_logs) {
     referenced.merge(BucketObjects::Keys(StoredLogOf(id, remote).keys()));
   }
-  objects_.BackedUp(tier::ParseBackupKey(image_.bucket.origin, key).value(), std::move(referenced));
+  const tier::BackupName name = tier::ParseBackupKey(image_.bucket.origin, key).value();
+  for (const auto& [id, cut] : backup->cuts) {
+    for (const tier::ManifestEntry& entry : cut.tail) {
+      referenced.insert(
+          tier::TailKey(tier::TailFolder(image_.bucket.origin, name), id, entry.base));
+    }
+  }
+  objects_.BackedUp(name, std::move(referenced));
 }
 
 void TieredStorage::SawImage(const metadata::Image& image) {
