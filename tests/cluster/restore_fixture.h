@@ -48,6 +48,13 @@ Request Named(const std::string& name) {
   return request;
 }
 
+// Clients of Kafka's protocol log in with the administrator's certificate.
+inline security::Settings CertificateSettings() {
+  security::Settings settings = SecuredSettings();
+  settings.protocols["kafka"] = security::Protocol::kSsl;
+  return settings;
+}
+
 // One cluster, with what its operator and its clients do. Topics have one partition.
 class Site {
  public:
@@ -55,7 +62,7 @@ class Site {
       : cluster(seed, {.controllers = 1,
                        .nodes = nodes,
                        .threads = 2,
-                       .security = SecuredSettings(),
+                       .security = CertificateSettings(),
                        .bucket = std::move(bucket)}) {
     EXPECT_TRUE(cluster.Boot()) << cluster.Ailments();
   }
@@ -185,7 +192,7 @@ class Restore : public testing::Test {
     bucket_->Intercept({});
   }
 
-  const std::shared_ptr<sim::SimBucket> bucket_ = std::make_shared<sim::SimBucket>(1);
+  std::shared_ptr<sim::SimBucket> bucket_ = std::make_shared<sim::SimBucket>(1);
   std::unique_ptr<Site> old_;
 };
 

@@ -21,6 +21,7 @@ OF_UPKEEP = {
     "tiering: the scrub reports a replaced object": "DoesNotReportObjectsThatWereDroppedMeanwhile",
     "tiering: a tombstone leaves the bucket before the replicas are clean": "KeepsATombstoneUntil*",
     "tiering: an aborted transaction outlives its marker": "RemovesAnAbortedTransaction*",
+    "tier: an abort beyond the remote end is trusted": "*WhereAnAbortMarkerWasLost",
 }
 OF_REPLICAS = {
     "tier: local retention passes the remote end": "LocalRetentionDeletesOnlyWhatIsUploaded",
@@ -47,6 +48,10 @@ OF_FETCHES = {
 OF_RESTORES = {
     "tier: a backup skips an unavailable coordinator": "HasTheOffsetsOfACoordinator*",
     "tier: restored offsets lie beyond the end": "CutsOffsetsToWhatWasUploaded",
+    "restore: the remote end is the restore point": "HasAllOfATransactionThatOverlaps*",
+    "restore: open transactions count as committed": "HasAllOfATransactionThatOverlaps*",
+    "restore: commits go on during a restore point": "LeavesAnExactlyOnceApplicationExact",
+    "tier: backups are compared by their index": "CanBeRestoredHoweverLong*",
 }
 OF_UPLOADS = {
     "tier: retention counts uploaded bytes twice": "RetentionBytesCountsEachOffsetOnce*",

@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a restore makes of transactions, and of the offsets that they commit.
+#include <algorithm>
+#include <deque>
+
+#include "tests/cluster/restore_fixture.h"
+#include "tests/kafka/coordinated/transactor.h"
+
+namespace weir::cluster {
+namespace {
+
+using kafka::coordinated::Agent;
+using kafka::coordinated::Transactor;
+using std::chrono::milliseconds;
+using testing::ElementsAre;
+using testing::IsEmpty;
+using KafkaTopic = kafka::coordinated::Topic;
+
+constexpr PartitionIndex kOnly(0);
+
+// A process with clients of Kafka's protocol.
+class Clients {
+ public:
+  explicit Clients(Site& site)
+      : site_(site), agent_(site.cluster.client_process().host(), site.cluster.kafka_bootstrap()) {}
+
+  template <class T>
+  T Run(host::Task<T> task) {
+    std::optional<T> result;
+    host::Spawn<T>(std::move(task), [&](T value) { result = std::move(value); });
+    site_.cluster.world().RunUntil([&] { return result.has_value(); }, seconds(60));
+    return result.value();
+  }
+
+  KafkaTopic TopicNamed(const std::string& name) {
+    return {name, site_.cluster.metadata().TopicNamed(name)->id.uuid(), 1};
+  }
+  Transactor& Start(const std::string& id) {
+    Transactor& producer = producers_.emplace_back(agent_, id, seconds(600));
+    host::Spawn(producer.Init());
+    EXPECT_TRUE(site_.cluster.world().RunUntil([&] { return producer.is_ready(); }, seconds(60)));
+    return producer;
+  }
+  void Write(Transactor& producer, const std::string& topic, const std::string& value) {
+    EXPECT_TRUE(Run(producer.Produce(TopicNamed(topic), kOnly, {{value, value}})));
+  }
+
+  Values ReadCommitted(const std::string& topic) {
+    Values values;
+    Offset next(0);
+    for (int attempt = 0; attempt < 1000; ++attempt) {
+      const auto fetched = Run(FetchCommitted(agent_, TopicNamed(topic), kOnly, next));
+      if (!fetched) continue;
+      for (const auto& [offset, value] : fetched->values) values.push_back(value);
+      next = fetched->next;
+      if (next >= fetched->high_watermark) return values;
+    }
+    ADD_FAILURE() << topic << " cannot be read beyond offset " << next;
+    return values;
+  }
+
+ private:
+  Site& site_;
+  Agent agent_;
+  std::deque<Transactor> producers_;
+};
+
+// Copies each offset of `input` to all outputs, and commits it in the same transaction.
+host::Task<void> CopyForEver(Transactor& producer, KafkaTopic input,
+                             std::vector<KafkaTopic> outputs) {
+  for (int offset = 0;; ++offset) {
+    const std::string value = producer.id() + " " + std::to_string(offset);
+    for (const KafkaTopic& output : outputs) {
+      std::vector<kafka::coordinated::Keyed> batch = {{value, value}};
+      EXPECT_TRUE(co_await producer.Produce(output, kOnly, std::move(batch)));
+    }
+    kafka::coordinated::Bookmark next{kOnly, Offset(offset + 1), ""};
+    EXPECT_TRUE(co_await producer.CommitOffset(producer.id(), input, std::move(next)));
+    EXPECT_TRUE(co_await producer.Commit());
+  }
+}
+
+class RestorePoint : public Restore {
+ protected:
+  void SetUp() override {
+    Restore::SetUp();
+    old_->Configure({{"transaction.state.log.num.partitions", "2"}});
+    for (const std::string topic : {"debits", "credits"}) {
+      ASSERT_TRUE(old_->cluster.CreateTopic(topic, 1, 3, {{"remote.storage.enable", "true"}}));
+    }
+    clients_.emplace(*old_);
+  }
+
+  // One transaction is committed around the first record of another, which stays open.
+  Transactor& OverlapTransactions() {
+    Transactor& a = clients_->Start("a");
+    Transactor& b = clients_->Start("b");
+    clients_->Write(a, "debits", "first");
+    clients_->Write(b, "debits", "open");
+    clients_->Write(a, "debits", "second");
+    clients_->Write(a, "credits", "third");
+    EXPECT_TRUE(clients_->Run(a.Commit()));
+    old_->PassLossWindow();
+    return b;
+  }
+
+  // The old cluster goes on, so one run gives many moments of loss.
+  std::shared_ptr<sim::SimBucket> CopyOfBucket() const {
+    auto copy = std::make_shared<sim::SimBucket>(1);
+    copy->objects() = bucket_->objects();
+    return copy;
+  }
+
+  std::optional<Clients> clients_;
+};
+
+TEST_F(RestorePoint, HasAllOfATransactionThatOverlapsAnOpenOne) {
+  OverlapTransactions();
+  Site site(2, CopyOfBucket());
+  const RestoreClusterResponse preview = site.Restore(/*validate_only=*/true);
+  EXPECT_TRUE(preview.has_restore_point());
+  EXPECT_THAT(preview.warnings(), IsEmpty());
+  ASSERT_EQ(preview.topics(1).topic(), "debits");
+  EXPECT_EQ(preview.topics(1).partitions(0).end_offset(), 4);
+  EXPECT_EQ(preview.topics(1).partitions(0).aborted_transaction_count(), 1);
+  EXPECT_EQ(site.Restore().DebugString(), preview.DebugString());
+
+  Clients clients(site);
+  Transactor& b = clients.Start("b");
+  clients.Write(b, "debits", "again");
+  EXPECT_TRUE(clients.Run(b.Commit()));
+  site.PassLossWindow();
+  EXPECT_THAT(clients.ReadCommitted("debits"), ElementsAre("first", "second", "again"));
+  EXPECT_THAT(clients.ReadCommitted("credits"), ElementsAre("third"));
+}
+
+TEST_F(RestorePoint, KeepsAnOpenTransactionAbortedThroughCompactionAndAnotherRestore) {
+  OverlapTransactions();
+  const auto bucket = CopyOfBucket();
+  {
+    Site site(2, bucket);
+    site.Restore();
+    site.Configure({{"cleanup.policy", "compact"}, {"min.cleanable.dirty.ratio", "0"}});
+    site.cluster.world().RunFor(seconds(60));
+    const metadata::Image& image = site.cluster.metadata();
+    EXPECT_EQ(image.remote_logs.Find({image.TopicNamed("debits")->id, kOnly})->clean_end,
+              Offset(4));
+    EXPECT_THAT(bucket->KeysContaining("/tails/"), IsEmpty());
+  }
+  Site site(3, bucket);
+  site.Restore();
+  EXPECT_THAT(Clients(site).ReadCommitted("debits"), ElementsAre("first", "second"));
+}
+
+TEST_F(RestorePoint, LeavesAnExactlyOnceApplicationExact) {
+  old_->Produce("orders", Numbers(10, 2000));
+  const Values names = {"a", "b", "c"};
+  for (const std::string& name : names) {
+    host::Spawn(CopyForEver(clients_->Start(name), clients_->TopicNamed("orders"),
+                            {clients_->TopicNamed("debits"), clients_->TopicNamed("credits")}));
+  }
+  old_->cluster.world().RunFor(seconds(1));
+  for (uint64_t seed = 2; seed < 8 && !HasFailure(); ++seed) {
+    old_->cluster.world().RunFor(kLossWindow / 2);
+    Site site(seed, CopyOfBucket(), 1);
+    site.Restore();
+    Clients clients(site);
+    const Values debits = clients.ReadCommitted("debits");
+    EXPECT_THAT(clients.ReadCommitted("credits"), testing::UnorderedElementsAreArray(debits));
+    for (const std::string& name : names) {
+      const auto copies =
+          std::ranges::count_if(debits, [&](auto& each) { return each.starts_with(name); });
+      EXPECT_EQ(site.PositionOf(name), "classic " + std::to_string(copies));
+    }
+  }
+}
+
+TEST_F(RestorePoint, StaysThePreviousOneWhileTransactionsCannotBeUploaded) {
+  Transactor& b = OverlapTransactions();
+  DenyPuts(old_->cluster.metadata().TopicNamed("debits")->id.ToString() + "/");
+  clients_->Write(b, "credits", "late");
+  EXPECT_TRUE(clients_->Run(b.Commit()));
+  for (int i = 0; i < 3; ++i) old_->PassLossWindow();
+
+  Site site(2, CopyOfBucket());
+  site.Restore();
+  EXPECT_THAT(Clients(site).ReadCommitted("debits"), ElementsAre("first", "second"));
+  EXPECT_THAT(Clients(site).ReadCommitted("credits"), ElementsAre("third"));
+}
+
+TEST_F(RestorePoint, LeavesOutAPartitionWithoutTransactionsThatIsBehind) {
+  OverlapTransactions();
+  DenyPuts(old_->cluster.metadata().TopicNamed("orders")->id.ToString() + "/");
+  old_->Produce("orders", Numbers(10, 15));
+  for (int i = 0; i < 3; ++i) old_->PassLossWindow();
+
+  const auto preview = Site(2, CopyOfBucket()).Restore(/*validate_only=*/true);
+  ASSERT_EQ(preview.topics(2).topic(), "orders");
+  EXPECT_EQ(preview.topics(2).partitions(0).end_offset(), 10);
+  EXPECT_EQ(preview.topics(2).partitions(0).missing_count(), 5);
+}
+
+TEST_F(RestorePoint, DelaysNoCommitWhileAMarkerCannotBeDelivered) {
+  ASSERT_TRUE(old_->cluster.CreateTopic("lonely", 1, 1, {{"remote.storage.enable", "true"}}));
+  Transactor& stuck = clients_->Start("stuck");
+  Transactor& other = clients_->Start("other");
+  clients_->Write(stuck, "lonely", "never");
+  const metadata::Image image = old_->cluster.metadata();
+  const NodeId leader = image.partitions.Find({image.TopicNamed("lonely")->id, kOnly})->leader;
+  old_->cluster.Kill("node-" + std::to_string(leader.value()));
+  old_->cluster.world().RunFor(seconds(15));
+  EXPECT_TRUE(clients_->Run(stuck.Commit()));
+  clients_->Write(other, "debits", "warm");
+  for (const Instant end = old_->cluster.world().now() + kLossWindow;
+       old_->cluster.world().now() < end;) {
+    const Instant began = old_->cluster.world().now();
+    EXPECT_TRUE(clients_->Run(other.Commit()));
+    clients_->Write(other, "debits", "next");
+    ASSERT_LT(old_->cluster.world().now() - began, milliseconds(500));
+  }
+}
+
+TEST_F(RestorePoint, SaysWhichTopicLacksItsTail) {
+  OverlapTransactions();
+  const auto bucket = CopyOfBucket();
+  for (const std::string& key : bucket->KeysContaining("/tails/")) bucket->Corrupt(key, 20);
+  EXPECT_THAT(Site(2, bucket).Restore().warnings(), ElementsAre(HasSubstr("Topic debits")));
+}
+
+}  // namespace
+}  // namespace weir::cluster
