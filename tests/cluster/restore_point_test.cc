@@ -33,7 +33,7 @@ class Clients {
   }
 
   KafkaTopic TopicNamed(const std::string& name) {
-    return {name, site_.cluster.metadata().TopicNamed(name)->id.uuid(), 1};
+    return {name, site_.cluster.metadata().TopicNamed(name)->id, 1};
   }
   Transactor& Start(const std::string& id) {
     Transactor& producer = producers_.emplace_back(agent_, id, seconds(600));
