@@ -2,6 +2,9 @@
 // The commands that write, read and delete records.
 #pragma once
 
+#include <string>
+
+#include "cli/command/cluster.h"
 #include "cli/command/commands.h"
 
 namespace weir::cli {
@@ -12,5 +15,8 @@ void AddVerifyCommand(CLI::App& app, Invocation& invocation);
 void AddRecordsCommands(CLI::App& app, Invocation& invocation);
 void AddTrimCommand(CLI::App* topic_noun, Invocation& invocation);
 void AddOffsetsCommand(CLI::App* topic_noun, Invocation& invocation);
+
+// For a confirmation, as in "up to 12 records".
+host::Task<std::string> CountRecords(Cluster& cluster, std::string topic);
 
 }  // namespace weir::cli

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Where logs begin and end, and from where on their records are kept.
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <optional>
@@ -8,13 +9,14 @@
 #include "cli/command/dry_run.h"
 #include "cli/records/commands.h"
 #include "cli/records/leader_call.h"
-#include "cli/words/joined.h"
 #include "cli/words/moment.h"
 
 namespace weir::cli {
 namespace {
 
 namespace logs = weir::log::v1;
+
+constexpr const char* kUncounted = "an unknown number of records";
 
 struct OffsetsOptions {
   std::string topic;
@@ -129,11 +131,42 @@ host::Task<client::Outcome<int64_t>> OffsetAt(Cluster& cluster, std::string topi
   co_return found->offset() < 0 ? bounds->high_watermark() : found->offset();
 }
 
+// Offsets are counted, and some belong to transaction markers or to records that compaction
+// removed.
+host::Task<std::string> CountBefore(Cluster& cluster, std::string topic,
+                                    std::vector<int32_t> partitions, TrimPoint before) {
+  int64_t count = 0;
+  for (const int32_t partition : partitions) {
+    const auto bounds = co_await AskLeader<logs::OffsetsResponse>(
+        cluster, topic, partition, "Offsets", logs::OffsetsRequest());
+    if (!bounds) co_return kUncounted;
+    const auto end = co_await OffsetAt(cluster, topic, partition, before);
+    if (!end) co_return kUncounted;
+    const int64_t last =
+        *end < 0 ? bounds->high_watermark() : std::min(*end, bounds->high_watermark());
+    count += std::max<int64_t>(last - bounds->log_start(), 0);
+  }
+  co_return "up to " + std::to_string(count) + (count == 1 ? " record" : " records");
+}
+
+host::Task<int> ConfirmTrim(Cluster& cluster, Common common, DeleteOptions options,
+                            TrimPoint before) {
+  if (common.yes || common.dry_run) co_return kOk;
+  const std::string records =
+      co_await CountBefore(cluster, options.topic, options.partitions, before);
+  const std::string loss = records + " of " + options.topic + " before " + options.before;
+  co_return Confirmed(common, "this deletes " + loss + ", which do not come back",
+                      "Delete " + loss + "?");
+}
+
 host::Task<int> Delete(Cluster& cluster, Common common, DeleteOptions options, TrimPoint before) {
   if (options.partitions.empty()) {
     const auto topic = co_await LocateTopic(cluster, options.topic);
     if (!topic) co_return co_await ComplainOfTopic(cluster, options.topic, topic.error());
     for (const auto& each : topic->partitions()) options.partitions.push_back(each.partition());
+  }
+  if (const int answer = co_await ConfirmTrim(cluster, common, options, before); answer != kOk) {
+    co_return answer;
   }
   Listing listing({"topic", "partition", "status", "log_start"});
   int code = kOk;
@@ -175,14 +208,6 @@ int RunDelete(const Common& common, const DeleteOptions& options) {
             "' is no offset; write a number, or end, or a time such as 2026-05-01T13:45:00Z",
         kUsage);
   }
-  std::vector<std::string> names;
-  for (int32_t each : options.partitions)
-    names.push_back(options.topic + "/" + std::to_string(each));
-  const std::string where =
-      names.empty() ? "all partitions of " + options.topic : Joined(names, ", ");
-  const int code = Confirmed(common, "deleted records do not come back",
-                             "Delete the records of " + where + " before " + options.before + "?");
-  if (code != kOk) return code;
   return RunOnCluster(common,
                       [&](Cluster& cluster) { return Delete(cluster, common, options, *before); });
 }
@@ -210,6 +235,17 @@ void AddDeleting(CLI::App* verb, Invocation& invocation, const std::string& exam
 }
 
 }  // namespace
+
+host::Task<std::string> CountRecords(Cluster& cluster, std::string topic) {
+  const auto located = co_await LocateTopic(cluster, topic);
+  if (!located) co_return kUncounted;
+  std::vector<int32_t> partitions;
+  for (const auto& each : located->partitions()) {
+    if (each.leader() < 0) co_return kUncounted;
+    partitions.push_back(each.partition());
+  }
+  co_return co_await CountBefore(cluster, std::move(topic), std::move(partitions), int64_t{-1});
+}
 
 void AddOffsetsCommand(CLI::App* topic_noun, Invocation& invocation) {
   auto options = std::make_shared<OffsetsOptions>();

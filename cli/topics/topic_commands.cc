@@ -192,7 +192,19 @@ host::Task<int> AddPartitions(Cluster& cluster, Common common, std::string topic
   co_return kOk;
 }
 
+host::Task<int> ConfirmDeletion(Cluster& cluster, Common common, std::vector<std::string> topics) {
+  if (common.yes || common.dry_run) co_return kOk;
+  std::vector<std::string> losses;
+  for (const std::string& topic : topics) {
+    const std::string records = co_await CountRecords(cluster, topic);
+    losses.push_back(topic + " with " + records);
+  }
+  const std::string loss = Joined(losses, ", and ");
+  co_return Confirmed(common, "this deletes " + loss, "Delete " + loss + "?");
+}
+
 host::Task<int> Delete(Cluster& cluster, Common common, std::vector<std::string> topics) {
+  if (int code = co_await ConfirmDeletion(cluster, common, topics); code != kOk) co_return code;
   if (int code = co_await CheckDryRun(cluster, common); code != kOk) co_return code;
   Listing listing({"topic", "status"});
   int code = kOk;
@@ -262,9 +274,6 @@ void AddDelete(CLI::App* noun, Invocation& invocation) {
   remove->footer("Examples:\n  weir topic delete orders\n  weir topic delete orders logs --yes");
   AddFormat(remove, invocation);
   OnNamed(remove, invocation, [topics](const Common& common) {
-    const int code = Confirmed(common, "deleting loses all records",
-                               "Delete " + Joined(*topics, " ") + " with all records?");
-    if (code != kOk) return code;
     return RunOnCluster(common, [&](Cluster& cluster) { return Delete(cluster, common, *topics); });
   });
 }

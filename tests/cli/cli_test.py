@@ -250,6 +250,9 @@ class WithCluster(Case):
         self.refused("weir group describe g", 1, "weir group list")
         self.refused("weir topic create none -p 0", 1, "1 or more")
         self.refused("weir topic delete dear", 2, "give --yes")
+        self.sh("seq 7 | weir produce dear")
+        self.refused("weir topic trim dear --before end", 2, "up to 7 records of dear")
+        self.refused("weir topic delete dear", 2, "dear with up to 7 records")
         Person(self.stage, "weir topic delete dear").sees("[y/N]").types("y\n").ends()
         self.assertNotIn("dear", self.topics())
 
