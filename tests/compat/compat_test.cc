@@ -57,7 +57,9 @@ void KeepLastOfEachKey(std::vector<Json>& records) {
 // What was listed must be there, and nothing else; at the end of a log that was written to when its
 // leader was killed there may be more.
 void ExpectHolds(std::vector<Json> found, std::vector<Json> listed, bool may_have_more) {
-  if (may_have_more && found.size() > listed.size()) found.resize(listed.size());
+  if (may_have_more) {
+    std::erase_if(found, [&](const Json& record) { return record[2] > listed.back()[2]; });
+  }
   if (listed.front()[0].get<std::string>().starts_with("compacted")) {
     KeepLastOfEachKey(found);
     KeepLastOfEachKey(listed);
