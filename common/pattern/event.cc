@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/pattern/event.h"
 
+#include "common/base/planted_bug.h"
+#include "common/pattern/dotted_names.h"
+
 namespace weir::pattern {
 
-bool Event::Assign(const records::Record& record, bool parses_value) {
+JsonParser::Outcome Event::Assign(const records::Record& record, const Options& options) {
   using enum JsonValue::Kind;
   values_.clear();
   values_.push_back({.kind = kObject});
@@ -17,11 +20,30 @@ bool Event::Assign(const records::Record& record, bool parses_value) {
                        .text = header.value.value_or("")});
   }
   const size_t value_at = values_.size();
-  const bool is_valid = !parses_value || !record.value || parser_.Parse(*record.value, values_);
+  const JsonParser::Outcome outcome = options.parses_value && record.value
+                                          ? AddValue(*record.value, options)
+                                          : JsonParser::Outcome::kParsed;
+  const bool is_valid = outcome == JsonParser::Outcome::kParsed;
   if (values_.size() == value_at) values_.push_back({.kind = is_valid ? kNull : kInvalid});
   values_[value_at].name = kValueField;
   values_.front().descendants = static_cast<uint32_t>(values_.size() - 1);
-  return is_valid;
+  return outcome;
+}
+
+JsonParser::Outcome Event::AddValue(std::string_view text, const Options& options) {
+  using enum JsonParser::Outcome;
+  const size_t at = values_.size();
+  const auto nest = [&] {
+    if (options.version == Version::kFirst || NestDottedNames(values_, at)) return kParsed;
+    values_.resize(at);
+    return kTooLarge;
+  };
+  if (parser_.ParseCommon(text, values_) && nest() == kParsed) return kParsed;
+  if (options.json == JsonSupport::kCommon || PLANTED_BUG("route: rare JSON is invalid")) {
+    return kNotJson;
+  }
+  const JsonParser::Outcome outcome = parser_.ParseAny(text, options.wanted, values_);
+  return outcome == kParsed ? nest() : outcome;
 }
 
 }  // namespace weir::pattern

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "common/pattern/json.h"
+#include "common/pattern/version.h"
 #include "common/records/record.h"
 
 namespace weir::pattern {
@@ -16,12 +17,22 @@ inline constexpr std::string_view kHeadersField = "headers";
 
 class Event {
  public:
-  // Borrows the record's bytes until the next call. Returns false if the value is not JSON.
-  bool Assign(const records::Record& record, bool parses_value);
+  struct Options {
+    bool parses_value = true;
+    Version version = Version::kEventBridge;
+    JsonSupport json = JsonSupport::kAll;
+    // As in JsonParser::ParseAny.
+    const Names* wanted = nullptr;
+  };
+
+  // Borrows the record's bytes until the next call. Returns how parsing the value went.
+  JsonParser::Outcome Assign(const records::Record& record, const Options& options);
 
   const JsonValue& root() const { return values_.front(); }
 
  private:
+  JsonParser::Outcome AddValue(std::string_view text, const Options& options);
+
   JsonParser parser_;
   std::vector<JsonValue> values_;
 };

@@ -4,13 +4,16 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace weir::pattern {
 
+// Of JsonParser::ParseCommon.
 inline constexpr size_t kJsonBytesMax = 4 << 20;
 inline constexpr size_t kJsonValuesMax = 250'000;
 // Arrays and objects within each other.
@@ -52,21 +55,31 @@ bool AnyElement(const JsonValue& value, const Predicate& predicate) {
   return false;
 }
 
+// The member names that some patterns look at.
+using Names = std::set<std::string, std::less<>>;
+
 class JsonParser {
  public:
+  enum class Outcome : uint8_t { kParsed, kNotJson, kTooLarge };
+
   JsonParser();
   ~JsonParser();
 
   // Appends the document to `values`, whose texts are valid until the next call. Appends nothing
-  // and returns false if it is not JSON or exceeds a limit. Skips a UTF-8 byte order mark.
-  bool Parse(std::string_view text, std::vector<JsonValue>& values);
+  // and returns false if it is not JSON, exceeds a limit, or has a lone surrogate, an integer
+  // beyond 64 bits or a number beyond a double. Skips a UTF-8 byte order mark.
+  bool ParseCommon(std::string_view text, std::vector<JsonValue>& values);
+
+  // The same for all JSON, and several times slower. The texts also borrow `text`. With `wanted`
+  // it keeps only what patterns with those names can see, and the limits apply to that.
+  Outcome ParseAny(std::string_view text, const Names* wanted, std::vector<JsonValue>& values);
 
  private:
   struct Buffers;
   std::unique_ptr<Buffers> buffers_;
 };
 
-// Why Parse failed, with the line and column of a syntax error. Much slower than Parse.
+// Why parsing failed, with the line and column of a syntax error.
 std::string DescribeJsonError(std::string_view text);
 
 }  // namespace weir::pattern

@@ -9,7 +9,7 @@
 namespace weir::pattern {
 namespace {
 
-constexpr size_t kBytesPerStep = 16;
+constexpr size_t kBytesPerStep = StepBudget::kBytesPerStep;
 constexpr size_t kStepsPerAddress = 16;
 
 char LowerAscii(char letter) {
@@ -19,29 +19,6 @@ char LowerAscii(char letter) {
 bool IsInNetwork(std::string_view text, const security::HostPattern& network) {
   const auto host = text.contains('/') ? std::nullopt : security::HostPattern::Parse(text);
   return host && host->kind == network.kind && host->Network(network.prefix_bits) == network;
-}
-
-enum class FieldResult { kAbsent, kMatches, kDiffers };
-
-// Applies `matches` to each value of the member `name` that is an object, or to each that is not.
-template <class Predicate>
-FieldResult TestField(const JsonValue& object, std::string_view name, bool wants_object,
-                      StepBudget& budget, const Predicate& matches) {
-  if (!budget.Spend(1)) return FieldResult::kDiffers;
-  FieldResult result = FieldResult::kAbsent;
-  auto test = [&](const JsonValue& element) {
-    if ((element.kind == JsonValue::Kind::kObject) != wants_object) return false;
-    result = FieldResult::kDiffers;
-    return matches(element);
-  };
-  for (const JsonValue& member : object) {
-    budget.Spend(1 + std::min(name.size(), member.name.size()) / kBytesPerStep);
-    if (member.name != name) continue;
-    if (member.kind == JsonValue::Kind::kInvalid) return FieldResult::kDiffers;
-    if (member.kind == JsonValue::Kind::kArray) budget.Spend(member.descendants);
-    if (AnyElement(member, test)) return FieldResult::kMatches;
-  }
-  return result;
 }
 
 bool Holds(const Pattern::Leaf& leaf, const JsonValue& object, StepBudget& budget) {
@@ -120,6 +97,15 @@ bool Pattern::Mentions(std::string_view name) const {
   return std::ranges::any_of(leaves, has_name) || std::ranges::any_of(nested, has_name) ||
          std::ranges::any_of(alternatives,
                              [&](const Pattern& each) { return each.Mentions(name); });
+}
+
+void Pattern::CollectNames(Names& names) const {
+  for (const Leaf& leaf : leaves) names.insert(leaf.name);
+  for (const Nested& each : nested) {
+    names.insert(each.name);
+    each.pattern.CollectNames(names);
+  }
+  for (const Pattern& each : alternatives) each.CollectNames(names);
 }
 
 }  // namespace weir::pattern

@@ -2,6 +2,7 @@
 // One event pattern as a tree, and whether an event matches it. Pure.
 #pragma once
 
+#include <algorithm>
 #include <limits>
 #include <string>
 #include <string_view>
@@ -31,6 +32,7 @@ struct Literal {
 class StepBudget {
  public:
   static constexpr size_t kSteps = 10'000'000;
+  static constexpr size_t kBytesPerStep = 16;
 
   // False once it is exhausted. What a match returns is then meaningless.
   bool Spend(size_t steps) { return (spent_ += steps) <= kSteps; }
@@ -88,14 +90,41 @@ struct Pattern {
   struct Nested;
 
   std::vector<Leaf> leaves;
+  // Dotted names that begin alike repeat a name here, which only MatchesInOrder understands.
   std::vector<Nested> nested;
   // From "$or". They are evaluated in place, so combinations of them are never enumerated.
   std::vector<Pattern> alternatives;
 
+  // By Version::kFirst. See ordered_match.h for the later one.
   bool Matches(const JsonValue& object, StepBudget& budget) const;
   // Whether it tests the member with this name.
   bool Mentions(std::string_view name) const;
+  // Adds those that it tests at any depth.
+  void CollectNames(Names& names) const;
 };
+
+enum class FieldResult { kAbsent, kMatches, kDiffers };
+
+// Applies `matches` to each value of the member `name` that is an object, or to each that is not.
+template <class Predicate>
+FieldResult TestField(const JsonValue& object, std::string_view name, bool wants_object,
+                      StepBudget& budget, const Predicate& matches) {
+  if (!budget.Spend(1)) return FieldResult::kDiffers;
+  FieldResult result = FieldResult::kAbsent;
+  auto test = [&](const JsonValue& element) {
+    if ((element.kind == JsonValue::Kind::kObject) != wants_object) return false;
+    result = FieldResult::kDiffers;
+    return matches(element);
+  };
+  for (const JsonValue& member : object) {
+    budget.Spend(1 + std::min(name.size(), member.name.size()) / StepBudget::kBytesPerStep);
+    if (member.name != name) continue;
+    if (member.kind == JsonValue::Kind::kInvalid) return FieldResult::kDiffers;
+    if (member.kind == JsonValue::Kind::kArray) budget.Spend(member.descendants);
+    if (AnyElement(member, test)) return FieldResult::kMatches;
+  }
+  return result;
+}
 
 struct Pattern::Nested {
   std::string name;

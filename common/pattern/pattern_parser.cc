@@ -2,6 +2,7 @@
 #include "common/pattern/pattern_parser.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <utility>
@@ -21,14 +22,29 @@ constexpr size_t kQuotedBytesMax = 64;
 // The part of an event that a piece of the pattern describes.
 enum class Scope { kEvent, kValue, kKey, kHeaders, kHeader };
 
+// For a message, which must be UTF-8 although a name may have lone surrogates.
+std::string Shown(std::string_view name) {
+  std::string shown = Excerpt(name, kQuotedBytesMax);
+  for (size_t i = 0; i + 2 < shown.size(); ++i) {
+    const bool is_surrogate = shown[i] == '\xED' && static_cast<uint8_t>(shown[i + 1]) >= 0xA0;
+    if (is_surrogate) shown.replace(i, 3, "\uFFFD");
+  }
+  return shown;
+}
+
 struct Place {
   std::string path = "$";
   Scope scope = Scope::kEvent;
+  Version version = Version::kFirst;
+  // How many names the path has.
+  int depth = 0;
 
   Place Member(std::string_view name) const {
-    return {path + "." + Excerpt(name, kQuotedBytesMax), scope};
+    return {path + "." + Shown(name), scope, version, depth + 1};
   }
-  Place Element(size_t index) const { return {path + "[" + std::to_string(index) + "]", scope}; }
+  Place Element(size_t index) const {
+    return {path + "[" + std::to_string(index) + "]", scope, version, depth};
+  }
   bool is_text() const { return scope == Scope::kKey || scope == Scope::kHeader; }
   std::unexpected<std::string> Error(std::string_view problem) const {
     return std::unexpected("at " + path + ": " + std::string(problem));
@@ -209,29 +225,49 @@ Parsed AddAlternatives(const JsonValue& json, const Place& place, Pattern& patte
   });
 }
 
-Parsed AddField(const JsonValue& json, Place place, Pattern& pattern) {
-  const std::optional<Scope> scope = ScopeOfMember(place.scope, json.name);
-  if (!scope) {
-    return place.Error(
-        R"(a pattern starts with "value", "key" or "headers"; to match a field of the record's )"
-        R"(value, write {"value": {")" +
-        Excerpt(json.name, kQuotedBytesMax) + R"(": ...}})");
-  }
-  place.scope = *scope;
-  if (place.scope == Scope::kHeaders || (json.kind == Kind::kObject && !place.is_text())) {
-    pattern.nested.push_back({std::string(json.name), {}});
-    return ParseObject(json, place, pattern.nested.back().pattern);
-  }
+Pattern& AddNested(Pattern& pattern, std::string_view name) {
+  pattern.nested.push_back({std::string(name), {}});
+  return pattern.nested.back().pattern;
+}
+
+Parsed AddLeaf(const JsonValue& json, std::string_view name, const Place& place, Pattern& pattern) {
   if (json.kind != Kind::kArray) {
     return place.Error(R"(expected a list, as in ["abc"] or [{"prefix": "abc"}])");
   }
   Pattern::Leaf& leaf = pattern.leaves.emplace_back();
-  leaf.name = json.name;
+  leaf.name = name;
   Parsed parsed = ForEachElement(json, place, [&](const JsonValue& each, const Place& at) {
     return AddCondition(each, at, leaf);
   });
   SortLiterals(leaf.values);
   return parsed;
+}
+
+// `names` is what is left of the member's name in the object at `parent`.
+Parsed AddField(const JsonValue& json, std::string_view names, const Place& parent,
+                Pattern& pattern) {
+  const bool splits = parent.version != Version::kFirst && parent.scope != Scope::kHeaders;
+  const std::string_view name = splits ? names.substr(0, names.find('.')) : names;
+  Place place = parent.Member(name);
+  const std::optional<Scope> scope = ScopeOfMember(parent.scope, name);
+  if (!scope) {
+    return place.Error(
+        R"(a pattern starts with "value", "key" or "headers"; to match a field of the record's )"
+        R"(value, write {"value": {")" +
+        Shown(names) + R"(": ...}})");
+  }
+  place.scope = *scope;
+  if (place.depth > kJsonDepthMax) {
+    return place.Error("a path has at most " + std::to_string(kJsonDepthMax) + " names");
+  }
+  if (name.size() < names.size()) {
+    if (place.is_text()) return place.Error("a key is a string, and has no fields");
+    return AddField(json, names.substr(name.size() + 1), place, AddNested(pattern, name));
+  }
+  if (place.scope == Scope::kHeaders || (json.kind == Kind::kObject && !place.is_text())) {
+    return ParseObject(json, place, AddNested(pattern, name));
+  }
+  return AddLeaf(json, name, place, pattern);
 }
 
 Parsed ParseObject(const JsonValue& json, const Place& place, Pattern& pattern) {
@@ -247,7 +283,7 @@ Parsed ParseObject(const JsonValue& json, const Place& place, Pattern& pattern) 
       return inner.Error("this name appears twice in one object; merge the two");
     }
     Parsed parsed = member.name == "$or" ? AddAlternatives(member, inner, pattern)
-                                         : AddField(member, inner, pattern);
+                                         : AddField(member, member.name, place, pattern);
     if (!parsed) return parsed;
   }
   return {};
@@ -255,16 +291,19 @@ Parsed ParseObject(const JsonValue& json, const Place& place, Pattern& pattern) 
 
 }  // namespace
 
-std::expected<Pattern, std::string> ParsePattern(std::string_view text) {
+std::expected<Pattern, std::string> ParsePattern(std::string_view text, Version version) {
   JsonParser parser;
   std::vector<JsonValue> json;
-  if (!parser.Parse(text, json)) {
+  const bool is_json = version == Version::kFirst
+                           ? parser.ParseCommon(text, json)
+                           : parser.ParseAny(text, nullptr, json) == JsonParser::Outcome::kParsed;
+  if (!is_json) {
     return std::unexpected("the pattern is not valid JSON: " + DescribeJsonError(text));
   }
   Pattern pattern;
   const bool matches_everything = json.front().kind == Kind::kObject && json.front().empty();
   if (matches_everything) return pattern;
-  if (Parsed parsed = ParseObject(json.front(), Place(), pattern); !parsed) {
+  if (Parsed parsed = ParseObject(json.front(), {.version = version}, pattern); !parsed) {
     return std::unexpected(std::move(parsed.error()));
   }
   return pattern;

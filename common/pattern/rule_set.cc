@@ -5,24 +5,41 @@
 #include <utility>
 
 #include "common/pattern/event.h"
+#include "common/pattern/ordered_match.h"
 #include "common/pattern/pattern_parser.h"
 #include "common/pattern/rule_index.h"
 
 namespace weir::pattern {
 
 struct RuleSet::Compiled {
-  explicit Compiled(std::vector<Pattern> parsed)
+  Compiled(std::vector<Pattern> parsed, Version of_patterns)
       : patterns(std::move(parsed)),
+        version(of_patterns),
         index(patterns),
         reads_value(std::ranges::any_of(
-            patterns, [](const Pattern& each) { return each.Mentions(kValueField); })) {}
+            patterns, [](const Pattern& each) { return each.Mentions(kValueField); })) {
+    for (const Pattern& each : patterns) {
+      each.CollectNames(names);
+      is_ordered.push_back(version != Version::kFirst && NeedsOrderedMatch(each));
+    }
+  }
+
+  bool Matches(uint32_t rule, const JsonValue& event, StepBudget& budget) const {
+    return is_ordered[rule] ? MatchesInOrder(patterns[rule], event, budget)
+                            : patterns[rule].Matches(event, budget);
+  }
 
   const std::vector<Pattern> patterns;
+  const Version version;
   const RuleIndex index;
   const bool reads_value;
+  Names names;
+  // By rule.
+  std::vector<bool> is_ordered;
 };
 
-std::expected<RuleSet, PatternError> RuleSet::Compile(std::span<const std::string> patterns) {
+std::expected<RuleSet, PatternError> RuleSet::Compile(std::span<const std::string> patterns,
+                                                      Version version) {
   std::vector<Pattern> parsed;
   auto fail = [&](std::string message) {
     return std::unexpected(PatternError{parsed.size(), std::move(message)});
@@ -35,11 +52,11 @@ std::expected<RuleSet, PatternError> RuleSet::Compile(std::span<const std::strin
                   std::to_string(kPatternBytesMax >> 10) +
                   " KiB of patterns; split it into several routes");
     }
-    auto pattern = ParsePattern(text);
+    auto pattern = ParsePattern(text, version);
     if (!pattern) return fail(std::move(pattern.error()));
     parsed.push_back(*std::move(pattern));
   }
-  return RuleSet(std::make_shared<const Compiled>(std::move(parsed)));
+  return RuleSet(std::make_shared<const Compiled>(std::move(parsed), version));
 }
 
 bool RuleSet::reads_value() const { return compiled_->reads_value; }
@@ -52,15 +69,23 @@ struct Matcher::Buffers {
 Matcher::Matcher(RuleSet rules) : rules_(std::move(rules)), buffers_(std::make_unique<Buffers>()) {}
 Matcher::~Matcher() = default;
 
-const Match& Matcher::Evaluate(const records::Record& record) {
+const Match& Matcher::Evaluate(const records::Record& record, JsonSupport json) {
   const RuleSet::Compiled& compiled = *rules_.compiled_;
-  match_.is_invalid = !buffers_->event.Assign(record, compiled.reads_value);
+  const JsonParser::Outcome parsed =
+      buffers_->event.Assign(record, {.parses_value = compiled.reads_value,
+                                      .version = compiled.version,
+                                      .json = json,
+                                      .wanted = &compiled.names});
+  match_.is_invalid = parsed != JsonParser::Outcome::kParsed;
+  match_.exceeds_limit = parsed == JsonParser::Outcome::kTooLarge;
   const JsonValue& event = buffers_->event.root();
   compiled.index.FindCandidates(event, buffers_->terms, match_.rules);
   StepBudget budget;
   std::erase_if(match_.rules,
-                [&](uint32_t rule) { return !compiled.patterns[rule].Matches(event, budget); });
-  if (budget.is_exhausted()) match_ = {.is_invalid = true};
+                [&](uint32_t rule) { return !compiled.Matches(rule, event, budget); });
+  if (budget.is_exhausted()) {
+    match_ = {.is_invalid = true, .exceeds_limit = json == JsonSupport::kAll};
+  }
   return match_;
 }
 

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "common/pattern/version.h"
 #include "common/records/record.h"
 
 namespace weir::pattern {
@@ -30,7 +31,8 @@ struct PatternError {
 
 class RuleSet {
  public:
-  static std::expected<RuleSet, PatternError> Compile(std::span<const std::string> patterns);
+  static std::expected<RuleSet, PatternError> Compile(std::span<const std::string> patterns,
+                                                      Version version = Version::kEventBridge);
 
   // Whether any pattern looks at the value. If none does, values are never parsed.
   bool reads_value() const;
@@ -50,6 +52,8 @@ struct Match {
   // condition on the value holds then, but `rules` still lists what the key and headers match.
   // A record that takes too many steps to match is invalid too, and matches no rule.
   bool is_invalid = false;
+  // It is invalid only for one of those limits. Never with JsonSupport::kCommon.
+  bool exceeds_limit = false;
   bool operator==(const Match&) const = default;
 };
 
@@ -60,8 +64,8 @@ class Matcher {
   explicit Matcher(RuleSet rules);
   ~Matcher();
 
-  // The result depends only on the patterns and the record. It is valid until the next call.
-  const Match& Evaluate(const records::Record& record);
+  // The result depends only on the patterns and the arguments. It is valid until the next call.
+  const Match& Evaluate(const records::Record& record, JsonSupport json = JsonSupport::kAll);
 
  private:
   struct Buffers;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/pattern/event.h"
+#include "common/pattern/ordered_match.h"
 #include "common/pattern/pattern_parser.h"
 #include "common/pattern/rule_index.h"
 
@@ -20,9 +21,10 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using Texts = std::vector<std::string>;
 
-Match Evaluate(const Texts& patterns, const Record& record) {
-  const auto rules = RuleSet::Compile(patterns);
-  if (rules) return Matcher(*rules).Evaluate(record);
+Match Evaluate(const Texts& patterns, const Record& record, Version version = Version::kEventBridge,
+               JsonSupport json = JsonSupport::kAll) {
+  const auto rules = RuleSet::Compile(patterns, version);
+  if (rules) return Matcher(*rules).Evaluate(record, json);
   ADD_FAILURE() << rules.error().message;
   return {};
 }
@@ -38,13 +40,14 @@ struct Case {
 };
 
 // Checks each case with the pattern and the values placed between `before` and `after`.
-void Check(const std::vector<Case>& cases, const std::string& before, const std::string& after) {
+void Check(const std::vector<Case>& cases, const std::string& before, const std::string& after,
+           Version version = Version::kEventBridge) {
   for (const Case& each : cases) {
     const std::string pattern = R"({"value":)" + before + each.pattern + after + "}";
     for (const bool expected : {true, false}) {
       for (const char* text : expected ? each.matching : each.others) {
         const std::string value = before + text + after;
-        const Match match = Evaluate({pattern}, {.value = value});
+        const Match match = Evaluate({pattern}, {.value = value}, version);
         EXPECT_FALSE(match.is_invalid) << value;
         EXPECT_EQ(!match.rules.empty(), expected) << pattern << " on " << value;
       }
@@ -97,7 +100,7 @@ TEST(RuleSet, FollowsObjectsArraysAndAlternatives) {
           {R"({"a": [1], "b": [2]})", {R"({"b": 2, "c": 3, "a": 1})"}, {R"({"a": 1})", "1"}},
           {R"({"a": {"b": [1]}})",
            {R"({"a": {"b": 1}})", R"([{"a": [{"b": 2}, {"b": 1}]}])"},
-           {R"({"b": 1})", R"({"a": 1})", R"({"a.b": 1})"}},
+           {R"({"b": 1})", R"({"a": 1})"}},
           {R"({"a": {"b": [1], "c": [2]}})",
            {R"({"a": [{"b": 0}, {"b": 1, "c": 2}]})"},
            {R"({"a": [{"b": 1, "c": 0}, {"b": 0, "c": 2}]})"}},
@@ -112,6 +115,76 @@ TEST(RuleSet, FollowsObjectsArraysAndAlternatives) {
           {R"(["x", 1])", {R"("x")", " 1 "}, {R"({"x": 1})"}},
       },
       "", "");
+}
+
+TEST(RuleSet, JoinsNamesWithDotsAsEventBridgeDoes) {
+  const std::vector<const char*> alike = {R"({"a": {"b": {"c": 1}}})", R"({"a.b.c": 1})",
+                                          R"({"a.b": [{"c": 1}]})", R"({"a": {"b.c": [1]}})"};
+  Check({{R"({"a.b.c": [1]})", alike, {R"({"a.b": 1})", R"({"a.b.c.d": 1})", R"({"a..b.c": 1})"}},
+         {R"({"a": {"b": {"c": [1]}}})", alike, {}},
+         {R"({"a": {"b.c": [{"exists": false}]}})", {R"({"a.b": 1})"}, alike},
+         {R"({"a.b": [1], "a": {"c": [2]}})",
+          {R"({"a.b": 1, "x": 0, "a.c": 2})", R"({"a": {"b": 1}, "a.c": 2})"},
+          {R"({"a": [{"b": 1}, {"c": 2}]})"}}},
+        "", "");
+  const Record record{.value = R"({"a": 1})", .headers = {{"trace.id", "7"}}};
+  EXPECT_TRUE(Matches(R"({"value.a": [1], "headers.trace.id": ["7"]})", record));
+}
+
+TEST(RuleSet, WantsAFieldMissingFromAllElementsUnlessAnEarlierFieldSelectsOne) {
+  const char* mixed = R"({"items": [{"gift": true, "id": 1, "sku": 1}, {"id": 2, "sku": 2}]})";
+  const char* plain = R"({"items": [{"id": 1, "sku": 2}, {"id": 2}]})";
+  Check({{R"({"items": {"gift": [{"exists": false}]}})", {plain}, {mixed}},
+         {R"({"items": {"gift": [{"exists": false}], "sku": [2]}})", {plain}, {mixed}},
+         {R"({"items": {"id": [2], "sku": [{"exists": false}]}})", {plain}, {mixed}}},
+        "", "");
+}
+
+TEST(RuleSet, KeepsTheMeaningOfTheFirstVersion) {
+  Check(
+      {{R"({"a.b": [1]})", {R"({"a.b": 1})", R"({"a.b": 1, "n": 1e999})"}, {R"({"a": {"b": 1}})"}},
+       {R"({"a": {"b": [1]}})", {R"({"a": {"b": 1}})"}, {R"({"a.b": 1})"}},
+       {R"({"a": {"b": [{"exists": false}]}})", {R"({"a": [{"b": 1}, {}]})"}, {}}},
+      "", "", Version::kFirst);
+}
+
+std::string ListOfZeros(size_t count) {
+  std::string list = "[0";
+  for (size_t i = 1; i < count; ++i) list += ",0";
+  return list + "]";
+}
+
+TEST(RuleSet, MatchesWhateverValidJsonIsInOtherFields) {
+  const Texts patterns = {R"({"value": {"type": ["order"], "price": [0.1]}})"};
+  for (const std::string& other :
+       Texts{R"("thanks \ud83d")", R"("\ude00\ud83d")", R"({"\udc00": 1})", "25000000000000000000",
+             "-9223372036854775809", "1e999", "-1E+99999999999999999999", std::string(5000, '9'),
+             std::string(100'000, '[') + std::string(100'000, ']'), ListOfZeros(kJsonValuesMax),
+             '"' + std::string(kJsonBytesMax, 'x') + '"'}) {
+    const std::string value = R"({"other": )" + other + R"(, "typ\u0065": "order", "price": 0.1})";
+    EXPECT_EQ(Evaluate(patterns, {.value = value}), Match{{0}}) << other.substr(0, 30);
+    EXPECT_EQ(Evaluate(patterns, {.value = value}, Version::kFirst), Match{{0}});
+    EXPECT_EQ(Evaluate(patterns, {.value = value}, Version::kFirst, JsonSupport::kCommon),
+              (Match{{}, true}));
+  }
+}
+
+TEST(RuleSet, ComparesRareValues) {
+  const std::string deep = std::string(1000, '[') + "1" + std::string(1000, ']');
+  const std::string dots = "{\"" + std::string(1'000'000, '.') + "\": 1}";
+  Check(
+      {{R"([{"numeric": [">", 1e19]}])", {"25000000000000000000", "1e999", "1e99999"}, {"-1e999"}},
+       {"[25000000000000000000]", {"25000000000000000000", "2.5e19"}, {"25000000000001000000"}},
+       {R"([{"prefix": "a"}])", {R"("a\ud83d")"}, {R"("\ud83da")"}},
+       {R"(["\ud83d"])", {R"("\uD83D")"}, {R"("\ud83e")", R"("\ufffd")", R"("\ud83d\ude00")"}},
+       {R"(["😀é€\n"])", {R"("😀é€\n")", R"([1e999, "\ud83d\ude00\u00e9\u20ac\u000a"])"}, {}},
+       {"[1]", {deep.c_str()}, {dots.c_str()}}},
+      R"({"a":)", "}");
+}
+
+TEST(RuleSet, SaysWhenWhatItsPatternsNameIsTooLarge) {
+  const std::string value = R"({"a": )" + ListOfZeros(kJsonValuesMax) + "}";
+  EXPECT_EQ(Evaluate({R"({"value": {"a": [0]}})"}, {.value = value}), (Match{{}, true, true}));
 }
 
 TEST(RuleSet, ComparesKeysAndHeadersAsBytes) {
@@ -137,15 +210,13 @@ TEST(RuleSet, MatchesOnlyTheKeyAndHeadersIfTheValueIsNotJson) {
   const Texts patterns = {R"({"value": {"a": [{"exists": false}]}})", R"({"key": ["k"]})",
                           R"({"value": [null, {"exists": false}, {"exists": true}]})",
                           R"({"$or": [{"value": [1]}, {"key": ["k"]}]})"};
-  const std::string deepest = std::string(kJsonDepthMax, '[') + std::string(kJsonDepthMax, ']');
-  std::string too_many = "[0";
-  for (size_t i = 1; i < kJsonValuesMax; ++i) too_many += ",0";
-  for (const std::string& value : Texts{"", "text", "{", "{} {}", "\"\xFF\"", "[" + deepest + "]",
-                                        too_many + "]", "1" + std::string(kJsonBytesMax, ' ')}) {
+  for (const std::string& value : Texts{
+           "",      "text", "{",    "{} {}",  "\"\xFF\"", "01",          "1.",          "-",
+           "1e",    "+1",   "[1,]", "[,1]",   "[1}",      R"({"a":1,})", R"({"a"})",    R"({"a":})",
+           "{1:1}", "nul",  "NaN",  "\"\t\"", R"("\x")",  R"("\u12g4")", R"("\u-123")", R"("\)"}) {
     EXPECT_EQ(Evaluate(patterns, {.key = "k", .value = value}), (Match{{1, 3}, true}))
         << value.substr(0, 20);
   }
-  EXPECT_FALSE(Evaluate(patterns, {.value = deepest}).is_invalid);
   EXPECT_EQ(Evaluate({patterns[1]}, {.key = "k", .value = "text"}), (Match{{0}, false}));
 }
 
@@ -160,7 +231,10 @@ TEST(RuleSet, NamesThePlaceOfAMistakeAndWhatWouldBeRight) {
       {"{\n  'a': 1}", "syntax error at line 2, column 3"},
       {R"({"value": {)", "it ends too early"},
       {"", "it ends too early"},
-      {R"({"value": [123456789012345678901234567890]})", "must fit into 64 bits"},
+      {R"({"key.a": ["b"]})", "at $.key: a key is a string"},
+      {R"({"value": {"\ud83d": 1}})", "at $.value.\uFFFD: expected a list"},
+      {R"({"value................................................................": [1]})",
+       "a path has at most 64 names"},
       {"[]", "at $: expected an object"},
       {R"({"type": ["a"]})", R"(write {"value": {"type": ...}})"},
       {R"({"$or": [{"key": ["a"]}, {"type": ["a"]}]})", "at $.$or[1].type: a pattern starts with"},
@@ -223,7 +297,7 @@ TEST(RuleSet, GivesUpOnARecordThatTakesTooManySteps) {
   Texts patterns = {R"({"value": ["x"]})", R"({"value": [{"prefix": "z"}]})"};
   EXPECT_EQ(Evaluate(patterns, {.value = value}), (Match{{0}, false}));
   patterns.resize(kRulesMax, R"({"value": [{"prefix": "z"}]})");
-  EXPECT_EQ(Evaluate(patterns, {.value = value}), (Match{{}, true}));
+  EXPECT_EQ(Evaluate(patterns, {.value = value}), (Match{{}, true, true}));
 }
 
 // The few names and values make matches likely.
@@ -285,11 +359,11 @@ TEST(RuleIndex, FindsWhatTryingEveryPatternFinds) {
     Event event;
     for (int i = 0; i < 200; ++i) {
       const std::string value = random.Value(3);
-      ASSERT_TRUE(event.Assign({.value = value}, true));
+      ASSERT_EQ(event.Assign({.value = value}, {}), JsonParser::Outcome::kParsed);
       Match expected;
       for (uint32_t rule = 0; rule < patterns.size(); ++rule) {
         StepBudget budget;
-        if (patterns[rule].Matches(event.root(), budget)) expected.rules.push_back(rule);
+        if (MatchesInOrder(patterns[rule], event.root(), budget)) expected.rules.push_back(rule);
       }
       ASSERT_EQ(matcher.Evaluate({.value = value}).rules, expected.rules)
           << "seed " << seed << ": " << value;
@@ -308,7 +382,7 @@ TEST(RuleIndex, LeavesOneCandidateOfAThousandExactRulesThatShareValues) {
                            .value());
   }
   Event event;
-  ASSERT_TRUE(event.Assign({.value = R"({"source": "app", "a": 4, "b": {"c": 56}})"}, true));
+  event.Assign({.value = R"({"source": "app", "a": 4, "b": {"c": 56}})"}, {});
   std::vector<RuleIndex::Term> terms;
   std::vector<uint32_t> candidates;
   RuleIndex(patterns).FindCandidates(event.root(), terms, candidates);

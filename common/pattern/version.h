@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the patterns of a route mean (docs/reference/event-patterns.md). A route stores the number,
+// so a version never changes what it selects.
+#pragma once
+
+#include <cstdint>
+
+namespace weir::pattern {
+
+enum class Version : int32_t {
+  // A dot is an ordinary character, and one element of an array satisfies {"exists": false}.
+  kFirst = 1,
+  // Both are as in EventBridge.
+  kEventBridge = 2,
+};
+
+// Which values are parsed. The others count as not JSON.
+enum class JsonSupport : uint8_t {
+  // Those of JsonParser::ParseCommon, which are all that a node from before level 8 parses.
+  kCommon,
+  kAll,
+};
+
+}  // namespace weir::pattern
