@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/search/decimal.h"
 
+#include <algorithm>
 #include <charconv>
 #include <tuple>
 
@@ -29,9 +30,12 @@ std::optional<int64_t> TakeExponent(std::string_view& text) {
   if (!TakeOneOf(text, "eE")) return 0;
   const int64_t sign = TakeSign(text);
   const std::string_view digits = TakeDigits(text);
-  int32_t exponent = 0;
-  if (std::from_chars(digits.begin(), digits.end(), exponent).ec != std::errc()) return {};
-  return sign * exponent;
+  if (digits.empty()) return std::nullopt;
+  // Larger ones count as this one, which leaves room to add the number's length.
+  constexpr int64_t kExponentMax = int64_t{1} << 62;
+  int64_t exponent = kExponentMax;
+  std::from_chars(digits.begin(), digits.end(), exponent);
+  return sign * std::min(exponent, kExponentMax);
 }
 
 }  // namespace

@@ -2,10 +2,11 @@
 #include "storage/search/json_path.h"
 
 #include <charconv>
-#include <nlohmann/json.hpp>
 #include <optional>
 #include <span>
 #include <utility>
+
+#include "common/pattern/json_reader.h"
 
 namespace weir::search {
 namespace {
@@ -37,86 +38,58 @@ std::optional<JsonPath::Step> TakeStep(std::string_view& text, bool is_first) {
   return std::string(name);
 }
 
-// Returning false stops the parser.
-class FieldFinder final : public nlohmann::json_sax<nlohmann::json> {
+class FieldFinder {
  public:
-  FieldFinder(std::span<const JsonPath::Step> steps, const JsonPath::Test& test)
-      : steps_(steps), test_(test) {}
+  FieldFinder(std::string_view document, const JsonPath::Test& test)
+      : reader_(pattern::WithoutByteOrderMark(document)), test_(test) {}
 
-  bool is_found() const { return is_found_; }
-
-  bool null() override { return Scalar(kText, "null"); }
-  bool boolean(bool value) override { return Scalar(kText, value ? "true" : "false"); }
-  bool number_integer(int64_t value) override { return Scalar(kNumber, std::to_string(value)); }
-  bool number_unsigned(uint64_t value) override { return Scalar(kNumber, std::to_string(value)); }
-  bool number_float(double, const std::string& text) override { return Scalar(kNumber, text); }
-  bool string(std::string& value) override { return Scalar(kText, value); }
-  bool binary(binary_t&) override { return false; }
-  bool start_object(size_t) override { return Open(/*is_array=*/false); }
-  bool start_array(size_t) override { return Open(/*is_array=*/true); }
-  bool end_object() override { return Close(); }
-  bool end_array() override { return Close(); }
-  bool key(std::string& name) override {
-    if (skipped_depth_ > 0) return true;
-    const auto* wanted = std::get_if<std::string>(&steps_[open_.size() - 1]);
-    is_key_on_path_ = wanted != nullptr && *wanted == name;
-    return true;
-  }
-  bool parse_error(size_t, const std::string&, const nlohmann::json::exception&) override {
+  bool Find(std::span<const JsonPath::Step> steps) {
+    for (Token token = reader_.Next(); token != Token::kEnd && token != Token::kError;
+         token = reader_.Next()) {
+      if (token == Token::kClose) {
+        open_.pop_back();
+        continue;
+      }
+      const bool is_on_path = open_.empty() || Enters(steps[open_.size() - 1], token);
+      if (token == Token::kName) token = reader_.Next();
+      if (is_on_path && open_.size() == steps.size() && Passes(token)) return true;
+      if (is_on_path && open_.size() < steps.size() && IsContainer(token)) {
+        open_.push_back(0);
+      } else {
+        reader_.SkipValue(token);
+      }
+    }
     return false;
   }
 
  private:
-  using enum JsonField::Kind;
+  using Token = pattern::JsonReader::Token;
 
-  struct Container {
-    bool is_array = false;
-    size_t next_index = 0;
-  };
+  static bool IsContainer(Token token) { return token == Token::kObject || token == Token::kArray; }
 
-  // Called once for each value.
-  bool EntersPath() {
-    if (skipped_depth_ > 0) return false;
-    if (open_.empty()) return true;
-    if (!open_.back().is_array) return is_key_on_path_;
-    const size_t index = open_.back().next_index++;
-    const JsonPath::Step& step = steps_[open_.size() - 1];
+  // `token` is the name of a member, or begins an element.
+  bool Enters(const JsonPath::Step& step, Token token) {
+    if (token == Token::kName) {
+      const auto* name = std::get_if<std::string>(&step);
+      return name != nullptr && *name == reader_.Text(buffer_);
+    }
+    const size_t index = open_.back()++;
     const auto* wanted = std::get_if<size_t>(&step);
     return wanted ? *wanted == index : std::holds_alternative<JsonPath::AnyElement>(step);
   }
 
-  bool Scalar(JsonField::Kind kind, std::string_view text) {
-    if (EntersPath() && open_.size() == steps_.size()) is_found_ = test_({kind, text});
-    return !is_found_;
+  bool Passes(Token token) {
+    using enum JsonField::Kind;
+    if (token == Token::kError) return false;
+    if (IsContainer(token)) return test_({kContainer, {}});
+    return test_({token == Token::kNumber ? kNumber : kText, reader_.Text(buffer_)});
   }
 
-  bool Open(bool is_array) {
-    const bool is_on_path = EntersPath();
-    if (is_on_path && open_.size() < steps_.size()) {
-      open_.push_back({is_array});
-      return true;
-    }
-    ++skipped_depth_;
-    is_found_ = is_on_path && test_({kContainer, {}});
-    return !is_found_;
-  }
-
-  bool Close() {
-    if (skipped_depth_ > 0) {
-      --skipped_depth_;
-    } else {
-      open_.pop_back();
-    }
-    return true;
-  }
-
-  const std::span<const JsonPath::Step> steps_;
+  pattern::JsonReader reader_;
   const JsonPath::Test& test_;
-  // The containers along the path. Those within them that are off the path are only counted.
-  std::vector<Container> open_;
-  size_t skipped_depth_ = 0;
-  bool is_key_on_path_ = false;
-  bool is_found_ = false;
+  // For each open container along the path, the index of its next element.
+  std::vector<size_t> open_;
+  std::string buffer_;
 };
 
 }  // namespace
@@ -137,9 +110,7 @@ Answer<JsonPath> JsonPath::Parse(std::string_view text) {
 }
 
 bool JsonPath::AnyField(std::string_view document, const Test& test) const {
-  FieldFinder finder(steps_, test);
-  nlohmann::json::sax_parse(document, &finder);
-  return finder.is_found();
+  return FieldFinder(document, test).Find(steps_);
 }
 
 }  // namespace weir::search

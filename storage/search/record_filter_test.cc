@@ -52,7 +52,7 @@ TEST(Decimal, OrdersExactly) {
   }
   EXPECT_TRUE(Decimal::Parse("1.50e3") == Decimal::Parse("+01500"));
   EXPECT_TRUE(Decimal::Parse("-0.0") == Decimal::Parse("0"));
-  for (const char* text : {"", "-", ".", "1e", "1x", "0x10", "1 ", "1e99999999999"}) {
+  for (const char* text : {"", "-", ".", "1e", "1x", "0x10", "1 "}) {
     EXPECT_FALSE(Decimal::Parse(text).has_value()) << text;
   }
 }
@@ -94,6 +94,14 @@ TEST(RecordFilter, DoesNotRoundJsonNumbers) {
   EXPECT_TRUE(FindsJson("id", "LESS_OR_EQUAL", "9007199254740993", document));
   EXPECT_TRUE(FindsJson("big", "NOT_EQUAL", "123456789012345678901234567890", document));
   EXPECT_FALSE(FindsJson("price", "GREATER_OR_EQUAL", "100", R"({"price": null})"));
+}
+
+TEST(RecordFilter, ReadsPastLoneSurrogatesAndHugeExponents) {
+  const char* document = R"({"note": "thanks \ud83d", "\udc00": 1, "huge": 1e999, "id": 7})";
+  EXPECT_TRUE(FindsJson("id", "EQUAL", "7", document));
+  EXPECT_TRUE(FindsJson("note", "REGEX", "^thanks", document));
+  EXPECT_TRUE(FindsJson("huge", "GREATER", "1e998", document));
+  EXPECT_TRUE(FindsJson("n", "GREATER", "1", R"({"n": 1e99999999999999999999})"));
 }
 
 TEST(RecordFilter, FollowsAJsonPath) {
