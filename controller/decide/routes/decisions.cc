@@ -74,7 +74,8 @@ Answer<void> CheckPatterns(const Image&, const Route& route) {
   }
   std::vector<std::string> patterns;
   for (const metadata::RouteRule& rule : route.rules) patterns.push_back(rule.pattern);
-  const auto compiled = pattern::RuleSet::Compile(patterns);
+  const auto compiled =
+      pattern::RuleSet::Compile(patterns, static_cast<pattern::Version>(route.pattern_version));
   if (!compiled) return Refuse(ErrorCode::kInvalidRequest, compiled.error().ToString());
   if (route.invalid_target.empty() || compiled->reads_value()) return {};
   return Refuse(ErrorCode::kInvalidRequest,
@@ -118,6 +119,9 @@ Answer<void> AddRouteChange(Draft& draft, const CreateRoute& command, Now now) {
   const Image& tip = draft.image();
   Route route = command.route;
   if (auto allowed = metadata::RequireQueuesLevel(tip, "routes"); !allowed) return allowed;
+  route.pattern_version = std::to_underlying(HasLosslessLevel(tip) ? pattern::Version::kEventBridge
+                                                                   : pattern::Version::kFirst);
+  route.skips.clear();
   for (const auto check :
        {CheckName, CheckPatterns, CheckTopics, CheckClusterLimits, CheckAcyclic}) {
     if (auto checked = check(tip, route); !checked) return checked;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "controller/decide/routes/decisions.h"
+#include "common/metadata/route_records.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -77,6 +78,18 @@ TEST_F(RouteDecisions, StoreARouteWithTheTimeAndIndexOfItsCreation) {
 TEST_F(RouteDecisions, NeedTheQueuesLevel) {
   image_.features.Set(metadata::kMetadataFeature, metadata::kQueuesLevel - 1);
   EXPECT_THAT(Create(RouteOf("one", "a", {"b"})), StartsWith("UNSUPPORTED_VERSION"));
+}
+
+TEST_F(RouteDecisions, StoreNothingThatAnEarlierNodeWouldNotUnderstand) {
+  ASSERT_EQ(Create(RouteOf("old", "a", {"b"})), "OK");
+  EXPECT_EQ(metadata::ToRecord(*image_.routes.Find("old")).route().pattern_version(), 0);
+  EXPECT_THAT(Submit({SkipRouteRecords{"old", CreatedIn("old"), {}}}),
+              HasSubstr("run weir cluster upgrade"));
+  Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kLosslessLevel));
+  ASSERT_EQ(Create(RouteOf("new", "a", {"b"})), "OK");
+  ASSERT_EQ(Submit({SetRoutePaused{"old", CreatedIn("old"), true}}), "OK");
+  EXPECT_EQ(image_.routes.Find("old")->pattern_version, 1);
+  EXPECT_EQ(image_.routes.Find("new")->pattern_version, 2);
 }
 
 TEST_F(RouteDecisions, NameWhatIsWrong) {

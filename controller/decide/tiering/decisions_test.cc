@@ -8,6 +8,7 @@
 #include "common/metadata/remote_log_records.h"
 #include "common/metadata/snapshot.h"
 #include "common/metadata/topic_config.h"
+#include "common/metadata/route_records.h"
 #include "controller/decide/tiering/metadata_fixture.h"
 #include "tests/planted/bug_from_environment.h"
 
@@ -158,6 +159,22 @@ TEST_F(Tiering, TakesRestoredRecordsOnlyDuringTheRestore) {
   ASSERT_EQ(CodeOf(ClaimBucket{{claim.origin, 1, false}}), kNone);
   EXPECT_EQ(CodeOf(ids), kPolicyViolation);
   EXPECT_EQ(CodeOf(ClaimBucket{claim}), kPolicyViolation) << "a delayed duplicate";
+}
+
+TEST_F(Tiering, RestoresARoutesPatternVersionButNotItsSkips) {
+  const BucketClaim claim{ClusterId(NextUuid()), 1, true};
+  ASSERT_EQ(CodeOf(ClaimBucket{claim}), kNone);
+  const metadata::Route route{.name = "copies",
+                              .source = "events",
+                              .rules = {{"{}", "copies"}},
+                              .pattern_version = 2,
+                              .skips = {{.end = Offset(7)}}};
+  const RestoreMetadata restore{claim, {metadata::ToRecord(route)}};
+  EXPECT_EQ(CodeOf(restore), kInvalidRequest);
+  Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kLosslessLevel));
+  ASSERT_EQ(CodeOf(restore), kNone);
+  EXPECT_EQ(image().routes.Find("copies")->pattern_version, 2);
+  EXPECT_TRUE(image().routes.Find("copies")->skips.empty());
 }
 
 TEST_F(Tiering, RefusesRestoredRecordsThatDoNotFit) {
