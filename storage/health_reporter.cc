@@ -68,6 +68,7 @@ void HealthReporter::Tick() {
 HealthReport HealthReporter::Collect() {
   HealthReport report;
   AddStableOffsets(sources_.stable_offsets, report);
+  sources_.routes.ReportStuck(report);
   auto exists = [this](const std::string& topic) {
     return sources_.catalog.image().topic_ids.Contains(topic);
   };

@@ -12,6 +12,7 @@
 #include "storage/broker/catalog.h"
 #include "storage/coordinator/stable_offset_monitor.h"
 #include "storage/kafka/requests/topics/missing_topics.h"
+#include "storage/route/shard_routes.h"
 #include "storage/tier/status/shard_monitor.h"
 
 namespace weir::storage {
@@ -25,6 +26,7 @@ class HealthReporter {
     const broker::Catalog& catalog;
     const coordinator::StableOffsetMonitor& stable_offsets;
     kafka::MissingTopics& missing_topics;
+    const route::ShardRoutes& routes;
     // Null on a node without a bucket.
     tier::ShardMonitor* tiering;
   };

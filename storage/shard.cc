@@ -230,7 +230,7 @@ void Shard::MakeHealthChecks() {
   health_reporter_ = std::make_unique<HealthReporter>(
       host_,
       HealthReporter::Sources{node_.id, number_, catalog_, *stable_offsets_, missing_topics_,
-                              tier_monitor_.get()},
+                              *routes_, tier_monitor_.get()},
       std::bind_front(&Shard::AskControllers, this));
 }
 

@@ -333,9 +333,9 @@ std::string Legible(const std::string& bytes) {
 
 Findings Examine(const HealthFacts& facts) {
   Findings found;
-  for (auto* find :
-       {FindControllers, FindNodes, FindDisks, FindClocks, FindPartitions, FindStuckStableOffsets,
-        FindFeatures, FindMissingTopics, FindSecurityProblems, FindTieringProblems}) {
+  for (auto* find : {FindControllers, FindNodes, FindDisks, FindClocks, FindPartitions,
+                     FindStuckStableOffsets, FindStuckRoutes, FindFeatures, FindMissingTopics,
+                     FindSecurityProblems, FindTieringProblems}) {
     find(facts, found);
   }
   Findings findings;

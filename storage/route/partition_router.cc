@@ -7,6 +7,7 @@
 #include <chrono>
 #include <utility>
 
+#include "common/base/planted_bug.h"
 #include "common/codec/message.h"
 
 namespace weir::route {
@@ -37,9 +38,14 @@ void PartitionRouter::Review() {
   if (loaded_) {
     // With older metadata, it would take a target's past for its present.
     if (assignment_.shard.peers->image().index < LogIndex(loaded_->metadata_index())) {
+      takeover_.Fail("the metadata of the source's leader is out of date", assignment_.Now());
       return timer_.Set(assignment_.Now() + kMetadataPoll);
     }
-    if (!TakeOverFrom(*loaded_, *source)) return timer_.Set(assignment_.Now() + kBucketPoll);
+    if (!TakeOverFrom(*loaded_, *source)) {
+      takeover_.Fail("it waits for the source's leader epochs from the bucket", assignment_.Now());
+      return timer_.Set(assignment_.Now() + kBucketPoll);
+    }
+    takeover_.Succeed();
     loaded_.reset();
   }
   if (!pipeline_) return;
@@ -47,14 +53,24 @@ void PartitionRouter::Review() {
   if (UpdateLayouts(checkpoint_, status_.targets, source->log()->end())) {
     durability_ = Durability::kUnsent;
   }
+  // No leader sends anything before it has stored a checkpoint.
+  const Offset unread = version_ == 0 ? pipeline_->position() : source->log()->end();
+  if (status_.may_accept_all_json && AcceptAllJson(checkpoint_, unread)) {
+    durability_ = Durability::kUnsent;
+  }
+  StartOrStop(*pipeline_);
+  Save(*pipeline_);
+}
+
+void PartitionRouter::StartOrStop(Pipeline& pipeline) {
+  const auto found = status_.skips.find(assignment_.source);
+  const auto skip = found == status_.skips.end() ? std::nullopt : std::optional(found->second);
   const bool may_run = durability_ == Durability::kStored && status_.plan != nullptr &&
                        !status_.is_paused && !status_.obstacle;
-  if (!may_run) {
-    pipeline_->Stop();
-  } else if (!pipeline_->is_running()) {
-    pipeline_->Start({.plan = status_.plan, .targets = status_.targets, .checkpoint = checkpoint_});
-  }
-  Save(*pipeline_);
+  if (std::exchange(skip_, skip) != skip || !may_run) pipeline.Stop();
+  if (!may_run || pipeline.is_running()) return;
+  pipeline.Start(
+      {.plan = status_.plan, .targets = status_.targets, .checkpoint = checkpoint_, .skip = skip});
 }
 
 bool PartitionRouter::TakeOverFrom(const Versioned& loaded, partition::Partition& source) {
@@ -71,7 +87,9 @@ bool PartitionRouter::TakeOverFrom(const Versioned& loaded, partition::Partition
   const Offset writer_end = (*writer)->end;
   checkpoint_.set_leader_epoch(assignment_.epoch.value());
   counts_ = checkpoint_.counts();
-  if (Offset(checkpoint_.position()) > std::max(writer_end, start_)) {
+  const bool ignores_loss = PLANTED_BUG("route: a loss below its start is ignored") &&
+                            checkpoint_.position() == start_.value();
+  if (Offset(checkpoint_.position()) > writer_end && !ignores_loss) {
     RestartAfterLoss(writer_end);
   } else {
     CreatePipeline(writer_end);
@@ -135,6 +153,7 @@ void PartitionRouter::Progressed(const Counts& counts) {
 std::optional<Obstacle> PartitionRouter::FindObstacle() const {
   if (status_.is_paused) return std::nullopt;
   if (status_.obstacle) return status_.obstacle;
+  if (loaded_) return takeover_.Lasting(assignment_.Now());
   return pipeline_ && pipeline_->is_running() ? pipeline_->obstacle() : client_.obstacle();
 }
 
@@ -144,7 +163,10 @@ node::v1::RouteProgress PartitionRouter::Progress() const {
   progress.set_position(pipeline_ ? pipeline_->position().value() : -1);
   progress.set_lag(pipeline_ ? pipeline_->Lag() : 0);
   *progress.mutable_counts() = counts_;
+  progress.set_leader_epoch(assignment_.epoch.value());
   if (const auto obstacle = FindObstacle()) {
+    progress.set_is_held(obstacle->is_hold);
+    progress.set_next_step(obstacle->next_step);
     progress.set_stuck_reason(obstacle->reason);
     progress.set_stuck_for_ms((assignment_.Now() - obstacle->since) / std::chrono::milliseconds(1));
   }

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -22,6 +23,9 @@ struct RouteStatus {
   // Empty while one of them does not exist.
   std::vector<Target> targets;
   bool is_paused = false;
+  // Its patterns have the first version, and all nodes can read all JSON.
+  bool may_accept_all_json = false;
+  std::map<PartitionId, metadata::RouteSkip> skips;
   // A missing topic, or missing rights.
   std::optional<Obstacle> obstacle;
   // Of this shard, since the process started.
@@ -46,6 +50,7 @@ class PartitionRouter {
 
   // False if it must be called again, because the bucket has yet to send the end of an epoch.
   bool TakeOverFrom(const Versioned& loaded, partition::Partition& source);
+  void StartOrStop(Pipeline& pipeline);
   void CreatePipeline(Offset earlier_end);
   void RestartAfterLoss(Offset position);
   void Save(Pipeline& pipeline);
@@ -59,6 +64,9 @@ class PartitionRouter {
   CheckpointClient client_;
   // Another leader's, until this node's metadata is as new as that leader's was.
   std::optional<Versioned> loaded_;
+  Retries takeover_;
+  // The one with which the pipeline runs.
+  std::optional<metadata::RouteSkip> skip_;
   // Null until the checkpoint is taken over.
   std::unique_ptr<Pipeline> pipeline_;
   Checkpoint checkpoint_;

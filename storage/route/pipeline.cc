@@ -29,6 +29,10 @@ constexpr size_t kSelectionPerRead = 2;
 constexpr size_t kOutboxBytesMax = 8 << 20;
 constexpr size_t kRequestBytesMax = 4 << 20;
 constexpr Duration kReadMemoryWait = std::chrono::seconds(5);
+// An attempt at a held record can mean compressing and sending many MiB.
+constexpr Duration kHoldRetryMin = std::chrono::milliseconds(500);
+constexpr Duration kHoldRetryMax = std::chrono::minutes(1);
+constexpr Duration kStalledAfter = std::chrono::seconds(30);
 
 Answer<AppendRoutedResponse> ResponseIn(const host::CallStatus& status, const Pieces& bytes,
                                         size_t batches) {
@@ -61,6 +65,9 @@ void Pipeline::Start(Routing routing) {
 void Pipeline::Stop() {
   routing_ = nullptr;
   retries_.Succeed();
+  waiting_.reset();
+  behind_since_.reset();
+  outbox_.ForgetHold();
   Rewind();
 }
 
@@ -71,26 +78,79 @@ int64_t Pipeline::Lag() const {
                            source->readable().end(partition::Isolation::kCommitted) - position());
 }
 
+std::optional<Obstacle> Pipeline::obstacle() const {
+  const Instant now = assignment_.Now();
+  if (auto failure = retries_.Lasting(now)) return failure;
+  if (const auto& hold = outbox_.hold(); hold && waiting_) return Describe(*hold, waiting_->since);
+  if (!behind_since_ || now - *behind_since_ < kStalledAfter) return std::nullopt;
+  return Obstacle{
+      .reason = busy_leaders_.empty()
+                    ? "it waits for the source's records from the bucket, or for memory"
+                    : "it waits for node " + std::to_string(busy_leaders_.begin()->value()),
+      .since = *behind_since_};
+}
+
+Obstacle Pipeline::Describe(const Hold& hold, Instant since) const {
+  const std::string record = "the record at offset " + std::to_string(hold.offset.value());
+  const std::string skip = "go on without it with weir route skip " + assignment_.route;
+  if (!hold.refused_by) {
+    return {.reason = "cannot match " + record + ": " + hold.reason,
+            .since = since,
+            .next_step = "Copy the record yourself if you need it, and " + skip,
+            .is_hold = true};
+  }
+  return {.reason = NameOf(*hold.refused_by) + " refuses " + record + ": " + hold.reason,
+          .since = since,
+          .next_step = "Change the target's setting so that it accepts the record, or " + skip,
+          .is_hold = true};
+}
+
 void Pipeline::Advance() {
   partition::Partition* source = assignment_.FindSource();
   if (source == nullptr || !is_running()) return;
-  if (Lag() == 0) retries_.Succeed();
+  if (Lag() == 0) {
+    retries_.Succeed();
+  } else if (!behind_since_) {
+    behind_since_ = assignment_.Now();
+  }
   if (assignment_.Now() < retries_.next()) return retry_timer_.Set(retries_.next());
   Send();
+  if (outbox_.read_end() >= source->log_start() && WaitAtHold()) return;
   Read(*source);
+}
+
+bool Pipeline::WaitAtHold() {
+  if (outbox_.read_limit() > position()) return false;
+  const Instant now = assignment_.Now();
+  const auto& configs = assignment_.shard.peers->image().configs;
+  retries_.Succeed();
+  if (!waiting_) waiting_ = {now, kHoldRetryMin, now + kHoldRetryMin, configs};
+  // The target's leader may learn of a new setting later, so the delay starts again.
+  if (std::exchange(waiting_->configs, configs) != configs) {
+    waiting_->retry_delay = kHoldRetryMin;
+  } else if (now < waiting_->retry_at) {
+    retry_timer_.Set(now + kHoldRetryMin);
+    return true;
+  }
+  waiting_->retry_at = now + waiting_->retry_delay;
+  waiting_->retry_delay = std::min(2 * waiting_->retry_delay, kHoldRetryMax);
+  outbox_.RetryHeld();
+  return false;
 }
 
 void Pipeline::ReportProgress() {
   advance_soon_.Ask();
   if (std::exchange(reported_, position()) == position()) return;
   retries_.Succeed();
+  waiting_.reset();
+  behind_since_.reset();
   progressed_(outbox_.TakeCounts());
 }
 
 void Pipeline::Fail(std::string reason) {
   if (!is_running()) return;
   retries_.Fail(std::move(reason), assignment_.Now());
-  if (obstacle()) Rewind();
+  if (IsFailing()) Rewind();
   advance_soon_.Ask();
 }
 
@@ -100,7 +160,7 @@ void Pipeline::Rewind() {
 }
 
 void Pipeline::Read(partition::Partition& source) {
-  const bool is_stuck = obstacle().has_value();
+  const bool is_stuck = IsFailing() || waiting_;
   if (reading_ || outbox_.bytes() > (is_stuck ? 0 : kOutboxBytesMax)) return;
   if (const Offset start = source.log_start(); outbox_.read_end() < start) {
     LOG_EVERY_T(WARNING, 10) << assignment_.Name() << " skips offsets " << outbox_.read_end()
@@ -108,6 +168,7 @@ void Pipeline::Read(partition::Partition& source) {
     outbox_.SkipTo(start);
     return ReportProgress();
   }
+  if (outbox_.read_end() >= outbox_.read_limit()) return;
   const Lifetime& reading = reading_.emplace();
   // While it waits for records or for the bucket, it holds none of the budget that routes share.
   if (!source.readable().Prepare(outbox_.read_end(), partition::Isolation::kCommitted)) {
@@ -151,12 +212,14 @@ void Pipeline::Match(Answer<partition::FetchOutcome> fetched, size_t bytes,
   if (PLANTED_BUG("route: aborted records are routed")) fetched->aborted.clear();
   auto selection = std::make_shared<Selection>();
   auto job = [selection, routing = routing_, outcome = std::move(*fetched), bytes,
-              index = assignment_.source.index, from = outbox_.read_end()] {
+              index = assignment_.source.index, from = outbox_.read_end(),
+              limit = outbox_.read_limit()] {
     const SourceRun run{
         .partition = index,
         .batches = Join(partition::WithoutAborted(outcome.records, outcome.aborted)),
         .from = from,
-        .end = outcome.next};
+        .end = std::min(outcome.next, limit),
+        .skip = routing->skip};
     *selection = Select(*routing->plan, routing->targets, routing->checkpoint, run,
                         bytes * kSelectionPerRead);
   };
@@ -180,20 +243,38 @@ void Pipeline::Send() {
 }
 
 void Pipeline::SendTo(NodeId leader, const std::vector<PartitionId>& ready) {
-  AppendRoutedRequest request;
-  request.set_route(assignment_.route);
-  request.set_route_created_in(assignment_.route_created_in.value());
   std::vector<PartitionId> targets;
-  Pieces batches;
+  std::vector<OutgoingBatch> batches;
   size_t bytes = 0;
   for (const PartitionId& target : ready) {
     if (bytes >= kRequestBytesMax) break;
     targets.push_back(target);
     batches.push_back(outbox_.TakeBatch(target));
-    bytes += batches.back().size();
+    bytes += batches.back().plain.size();
+  }
+  const bool needs_worker = std::ranges::any_of(batches, &OutgoingBatch::is_compressed);
+  auto encoded = std::make_shared<Pieces>();
+  auto encode = [encoded, batches = std::move(batches)] {
+    for (const OutgoingBatch& batch : batches) encoded->push_back(batch.Encode());
+  };
+  auto post = [this, leader, targets = std::move(targets), encoded]() mutable {
+    Post(leader, std::move(targets), std::move(*encoded));
+  };
+  if (needs_worker) {
+    return assignment_.budget->Run(std::move(encode), lifetime_.Bind(std::move(post)));
+  }
+  encode();
+  post();
+}
+
+void Pipeline::Post(NodeId leader, std::vector<PartitionId> targets, Pieces batches) {
+  AppendRoutedRequest request;
+  request.set_route(assignment_.route);
+  request.set_route_created_in(assignment_.route_created_in.value());
+  for (size_t i = 0; i < targets.size(); ++i) {
     AppendRoutedRequest::Batch* described = request.add_batches();
-    partition::PutId(target, described);
-    described->set_size_bytes(static_cast<int64_t>(batches.back().size()));
+    partition::PutId(targets[i], described);
+    described->set_size_bytes(static_cast<int64_t>(batches[i].size()));
   }
   auto responded = [this, leader, targets = std::move(targets)](const host::CallStatus& status,
                                                                 const Pieces& response) {
@@ -234,17 +315,13 @@ bool Pipeline::HandleResult(const PartitionId& target, const AppendResult& resul
     outbox_.Appended(target);
     return true;
   }
-  // A timestamp is judged by a clock, so that refusal is not final: a wrong clock must not make a
-  // route drop records.
-  const bool is_final = code == ErrorCode::kMessageTooLarge ||
-                        code == ErrorCode::kRecordListTooLarge ||
-                        (code == ErrorCode::kInvalidRecord && !result.invalid_records().empty());
-  if (!is_final) return false;
   const auto& invalid = result.invalid_records();
-  if (const auto rejected =
-          outbox_.Refused(target, {invalid.data(), static_cast<size_t>(invalid.size())})) {
-    LOG_EVERY_T(WARNING, 10) << assignment_.Name() << " does not copy offset " << *rejected
-                             << " to " << NameOf(target) << ": " << result.error_message();
+  const bool is_too_large =
+      code == ErrorCode::kMessageTooLarge || code == ErrorCode::kRecordListTooLarge;
+  if (!is_too_large && invalid.empty()) return false;
+  if (outbox_.Refused(target, {invalid.data(), static_cast<size_t>(invalid.size())},
+                      result.error_message())) {
+    reading_.reset();
   }
   return true;
 }

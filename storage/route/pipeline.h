@@ -26,6 +26,7 @@ class Pipeline {
     std::shared_ptr<const Plan> plan;
     std::vector<Target> targets;
     Checkpoint checkpoint;
+    std::optional<metadata::RouteSkip> skip;
   };
 
   // `assignment` outlives it. `progressed` gets what has been counted since its last call, and is
@@ -42,13 +43,26 @@ class Pipeline {
   bool has_diverged() const { return has_diverged_; }
   Offset position() const { return outbox_.position(); }
   int64_t Lag() const;
-  std::optional<Obstacle> obstacle() const { return retries_.Lasting(assignment_.Now()); }
+  std::optional<Obstacle> obstacle() const;
 
  private:
   using Reservation = MatchBudget::Reservation;
   using AppendResult = node::v1::AppendRoutedResponse::Result;
 
+  // Since it came up to a record that it cannot copy.
+  struct Waiting {
+    Instant since;
+    Duration retry_delay;
+    Instant retry_at;
+    // Of the cluster, at the last attempt.
+    decltype(metadata::Image::configs) configs;
+  };
+
+  bool IsFailing() const { return retries_.Lasting(assignment_.Now()).has_value(); }
+  Obstacle Describe(const Hold& hold, Instant since) const;
   void Advance();
+  // Returns true while it is too early to try the held record again.
+  bool WaitAtHold();
   void ReportProgress();
   void Fail(std::string reason);
   void Rewind();
@@ -59,6 +73,7 @@ class Pipeline {
 
   void Send();
   void SendTo(NodeId leader, const std::vector<PartitionId>& ready);
+  void Post(NodeId leader, std::vector<PartitionId> targets, Pieces batches);
   void HandleResponse(const std::vector<PartitionId>& targets,
                       const Answer<node::v1::AppendRoutedResponse>& response);
   // False if the batch must be sent again.
@@ -77,6 +92,9 @@ class Pipeline {
   // Each has one request in flight at most.
   std::set<NodeId> busy_leaders_;
   Retries retries_;
+  std::optional<Waiting> waiting_;
+  // Since when it has had records to route, and the same position.
+  std::optional<Instant> behind_since_;
   host::DeadlineTimer retry_timer_;
   host::OncePerTurn advance_soon_;
   Lifetime lifetime_;

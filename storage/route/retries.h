@@ -13,10 +13,17 @@
 
 namespace weir::route {
 
+inline constexpr char kSeeHealth[] =
+    "It continues by itself once that is over. Look for the cause in weir cluster health";
+
 struct Obstacle {
   // A sentence for an operator, without a full stop.
   std::string reason;
   Instant since;
+  // What the operator can do, in the same form.
+  std::string next_step = kSeeHealth;
+  // It is a record that an operator can skip.
+  bool is_hold = false;
 };
 
 class Retries {

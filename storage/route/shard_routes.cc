@@ -8,6 +8,8 @@
 #include <set>
 #include <utility>
 
+#include "common/base/excerpt.h"
+#include "common/metadata/features.h"
 #include "common/records/routed_batch.h"
 #include "common/security/authorizer.h"
 #include "storage/route/partition_router.h"
@@ -19,6 +21,10 @@ namespace {
 constexpr Duration kForgetAfter = std::chrono::minutes(1);
 // A follower can get the batches of a new route before it gets the metadata that has the route.
 constexpr LogIndex kMetadataLagMax{10'000'000};
+constexpr Duration kReportAfter = std::chrono::seconds(5);
+// These keep a health report within its size. The others are reported when these are dealt with.
+constexpr int kReportedRoutesMax = 20;
+constexpr size_t kReportedReasonBytesMax = 600;
 
 // Those that were created or deleted, or have gained partitions.
 std::set<std::string> ChangedTopics(const metadata::Image& before, const metadata::Image& after) {
@@ -35,6 +41,11 @@ std::set<std::string> ChangedTopics(const metadata::Image& before, const metadat
         if (topic != nullptr && (was == nullptr || is == nullptr)) names.insert(topic->name);
       });
   return names;
+}
+
+bool HasLosslessLevel(const metadata::Image& image) {
+  const int32_t* level = image.features.Find(metadata::kMetadataFeature);
+  return level != nullptr && *level >= metadata::kLosslessLevel;
 }
 
 bool HaveRightsChanged(const security::State& before, const security::State& after) {
@@ -120,11 +131,12 @@ void ShardRoutes::Publish(const metadata::Image& before, const metadata::Image& 
       });
   if (routes_.empty()) return;
   const std::set<std::string> topics = ChangedTopics(before, after);
-  const bool have_rights_changed = HaveRightsChanged(before.security, after.security);
-  if (topics.empty() && !have_rights_changed) return;
+  const bool concerns_all =
+      HaveRightsChanged(before.security, after.security) || before.features != after.features;
+  if (topics.empty() && !concerns_all) return;
   for (auto& [created_in, entry] : routes_) {
     const auto is_used = [&entry](const std::string& topic) { return entry->Uses(topic); };
-    if (have_rights_changed || std::ranges::any_of(topics, is_used)) Refresh(*entry);
+    if (concerns_all || std::ranges::any_of(topics, is_used)) Refresh(*entry);
   }
 }
 
@@ -147,14 +159,12 @@ void ShardRoutes::Refresh(Entry& entry) {
   RouteStatus& status = entry.status;
   status.is_paused = route.is_paused;
   status.targets = FindTargets(image(), entry.target_names);
-  std::optional<std::string> reason = WhyBlocked(route, entry);
-  if (!reason || route.is_paused) {
-    status.obstacle.reset();
-  } else if (status.obstacle) {
-    status.obstacle->reason = std::move(*reason);
-  } else {
-    status.obstacle = Obstacle{.reason = std::move(*reason), .since = shard_.host.clock.Now()};
-  }
+  status.may_accept_all_json = route.pattern_version == 1 && HasLosslessLevel(image());
+  status.skips.clear();
+  for (const metadata::RouteSkip& skip : route.skips) status.skips[skip.source] = skip;
+  std::optional<Obstacle> obstacle = route.is_paused ? std::nullopt : WhyBlocked(route, entry);
+  if (obstacle && status.obstacle) obstacle->since = status.obstacle->since;
+  status.obstacle = std::move(obstacle);
   const TopicId* source = image().topic_ids.Find(route.source);
   const TopicId id = source == nullptr ? TopicId() : *source;
   if (std::exchange(entry.source, id) != id) entry.routers.clear();
@@ -163,20 +173,31 @@ void ShardRoutes::Refresh(Entry& entry) {
       id, [&](const PartitionId& partition, const auto& /*record*/) { Assign(entry, partition); });
 }
 
-std::optional<std::string> ShardRoutes::WhyBlocked(const metadata::Route& route,
-                                                   const Entry& entry) const {
-  if (!image().topic_ids.Contains(route.source)) {
-    return "the source topic " + route.source + " does not exist";
-  }
+std::optional<Obstacle> ShardRoutes::WhyBlocked(const metadata::Route& route,
+                                                const Entry& entry) const {
+  const auto obstacle = [&](std::string reason, const std::string& remedy) {
+    return Obstacle{
+        .reason = std::move(reason),
+        .since = shard_.host.clock.Now(),
+        .next_step = remedy + ", or delete the route with weir route delete " + route.name};
+  };
+  const auto missing = [&](const std::string& role, const std::string& topic) {
+    return obstacle("the " + role + " topic " + topic + " does not exist",
+                    "Create it with weir topic create " + topic);
+  };
+  if (!image().topic_ids.Contains(route.source)) return missing("source", route.source);
   for (const std::string& name : entry.target_names) {
-    if (!image().topic_ids.Contains(name)) return "the target topic " + name + " does not exist";
+    if (!image().topic_ids.Contains(name)) return missing("target", name);
   }
-  if (entry.compile_error) return entry.compile_error;
+  if (entry.compile_error) return obstacle(*entry.compile_error, "Upgrade the node");
   if (IsDeleted(route.owner, image())) {
-    return "its owner " + route.owner.principal + " was deleted, so it must be created again";
+    return obstacle(
+        "its owner " + route.owner.principal + " was deleted, so it must be created again",
+        "Replace it with a route of another user");
   }
   if (!access_->is_enforcing()) return std::nullopt;
-  return FindMissingRight(access_->authorizer(), route, entry.target_names);
+  return FindMissingRight(access_->authorizer(), route, entry.target_names)
+      .transform([&](std::string right) { return obstacle(std::move(right), "Add that ACL"); });
 }
 
 void ShardRoutes::Assign(Entry& entry, const PartitionId& source) {
@@ -265,6 +286,31 @@ std::vector<RouteReading> ShardRoutes::Readings() const {
     readings.push_back(std::move(reading));
   }
   return readings;
+}
+
+void ShardRoutes::ReportStuck(node::v1::HealthReport& report) const {
+  for (const auto& [created_in, entry] : routes_) {
+    if (report.stuck_routes_size() == kReportedRoutesMax) return;
+    node::v1::HealthReport::StuckRoute stuck;
+    const auto describe = [&](int32_t partition, const std::string& reason,
+                              const std::string& step) {
+      stuck.set_route(entry->name);
+      stuck.set_route_created_in(created_in.value());
+      stuck.set_partition(partition);
+      stuck.set_reason(Excerpt(reason, kReportedReasonBytesMax));
+      stuck.set_next_step(step);
+    };
+    for (const node::v1::RouteProgress& each : ProgressOf(created_in)) {
+      if (std::chrono::milliseconds(each.stuck_for_ms()) < kReportAfter) continue;
+      if (stuck.route().empty()) describe(each.partition(), each.stuck_reason(), each.next_step());
+      stuck.set_partition_count(stuck.partition_count() + 1);
+    }
+    const auto& whole = entry->status.obstacle;
+    if (whole && shard_.host.clock.Now() - whole->since >= kReportAfter) {
+      describe(-1, whole->reason, whole->next_step);
+    }
+    if (!stuck.route().empty()) *report.add_stuck_routes() = std::move(stuck);
+  }
 }
 
 }  // namespace weir::route

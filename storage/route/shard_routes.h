@@ -12,8 +12,10 @@
 
 #include "common/access/authorization/access_control.h"
 #include "common/metadata/image.h"
+#include "proto/node/health.pb.h"
 #include "storage/route/assignment.h"
 #include "storage/route/match_budget.h"
+#include "storage/route/retries.h"
 #include "storage/route/route_reading.h"
 
 namespace weir::route {
@@ -36,6 +38,8 @@ class ShardRoutes {
 
   std::vector<node::v1::RouteProgress> ProgressOf(LogIndex route_created_in) const;
   std::vector<RouteReading> Readings() const;
+  // Adds the routes that have been stuck for longer than a failover takes.
+  void ReportStuck(node::v1::HealthReport& report) const;
 
  private:
   struct Entry;
@@ -43,7 +47,7 @@ class ShardRoutes {
   const metadata::Image& image() const { return shard_.peers->image(); }
   void Remove(const metadata::Route& route);
   void Refresh(Entry& entry);
-  std::optional<std::string> WhyBlocked(const metadata::Route& route, const Entry& entry) const;
+  std::optional<Obstacle> WhyBlocked(const metadata::Route& route, const Entry& entry) const;
   // Starts or ends its router there.
   void Assign(Entry& entry, const PartitionId& source);
   void Compile(Entry& entry);

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "common/base/planted_bug.h"
 #include "common/codec/crc32c.h"
 #include "common/metadata/route_records.h"
+#include "storage/route/progress.h"
 #include "storage/route_admin/methods.h"
 
 namespace weir::route_admin {
@@ -51,6 +55,20 @@ Call<std::vector<Offset>> FindEnds(const record_service::Gateway& gateway,
   co_return ends;
 }
 
+// The log start offset of each partition, so that what was deleted earlier does not count as
+// expired. 0 for one without a leader.
+host::Task<std::vector<Offset>> FindStarts(const record_service::Gateway& gateway,
+                                           record_service::Selection source) {
+  const auto found = co_await record_service::AskOffsets(gateway, source, std::nullopt);
+  std::vector<Offset> starts;
+  for (const auto& each : found.partitions()) {
+    const auto index = static_cast<size_t>(each.offsets().partition());
+    starts.resize(std::max(starts.size(), index + 1));
+    starts[index] = Offset(each.offsets().log_start_offset());
+  }
+  co_return starts;
+}
+
 metadata::Route RouteOf(std::string name, const host::Caller& caller,
                         const v1::CreateRouteRequest& request) {
   const security::Identity& identity = access::IdentityOf(caller);
@@ -63,6 +81,41 @@ metadata::Route RouteOf(std::string name, const host::Caller& caller,
                                   .user_created_at = identity.user_created_at}};
   for (const auto& rule : request.rules()) route.rules.push_back({rule.pattern(), rule.target()});
   return route;
+}
+
+Answer<void> AuthorizeChange(const RouteDirectory& routes, const host::Caller& caller,
+                             const char* method, const metadata::Route& route) {
+  if (IsOwner(caller, route)) return {};
+  return routes.access().Authorize(caller, method, security::Operation::kAlter,
+                                   security::Resource::Topic(route.source));
+}
+
+// The range must be what its caller has seen, so that nobody skips records unawares.
+Answer<metadata::RouteSkip> SkipOf(const v1::SkipRouteRecordsRequest::Range& range,
+                                   const metadata::Route& route, const TopicId& source,
+                                   const std::vector<node::v1::RouteProgress>& partitions) {
+  const std::string partition = "partition " + std::to_string(range.partition());
+  if (range.partition() < 0 || range.partition() >= std::ssize(partitions)) {
+    return Refuse(ErrorCode::kInvalidRequest, "topic " + route.source + " has no " + partition);
+  }
+  const node::v1::RouteProgress& progress = partitions[range.partition()];
+  const metadata::RouteSkip skip{.source = {source, PartitionIndex(range.partition())},
+                                 .end = Offset(range.end_offset()),
+                                 .leader_epoch = LeaderEpoch(progress.leader_epoch())};
+  if (!progress.is_held() || progress.position() != range.start_offset()) {
+    // The request is repeated, and the route has gone on meanwhile.
+    for (const metadata::RouteSkip& stored : route.skips) {
+      if (stored.source == skip.source && stored.end == skip.end) return stored;
+    }
+    return Refuse(ErrorCode::kInvalidRequest,
+                  "the route is not held at offset " + std::to_string(range.start_offset()) +
+                      " of " + partition + "; see weir route describe " + route.name);
+  }
+  const int64_t last = progress.position() + progress.lag();
+  if (range.end_offset() > range.start_offset() && range.end_offset() <= last) return skip;
+  return Refuse(ErrorCode::kInvalidRequest, "the end offset in " + partition + " must be " +
+                                                std::to_string(range.start_offset() + 1) + " to " +
+                                                std::to_string(last));
 }
 
 using ChangeField = ChangeRouteRequest::Existing* (ChangeRouteRequest::*)();
@@ -78,9 +131,8 @@ Call<Response> ChangeExisting(RouteDirectory routes, host::Caller caller, Reques
   if (!route && route.error().code != ErrorCode::kResourceNotFound) {
     co_return std::unexpected(route.error());
   }
-  if (route && !IsOwner(caller, *route)) {
-    const auto allowed = routes.access().Authorize(caller, method, security::Operation::kAlter,
-                                                   security::Resource::Topic(route->source));
+  if (route) {
+    const auto allowed = AuthorizeChange(routes, caller, method, *route);
     if (!allowed) co_return std::unexpected(allowed.error());
   }
   // Without created_in the controller changes nothing, but it recognizes a repeated deletion.
@@ -111,6 +163,8 @@ Call<v1::CreateRouteResponse> CreateRoute(RouteDirectory routes, host::Caller ca
     auto ends = co_await FindEnds(routes.gateway(), *source);
     if (!ends) co_return std::unexpected(ends.error());
     route.start_offsets = *std::move(ends);
+  } else if (source && !PLANTED_BUG("route: what expired before it existed is counted")) {
+    route.start_offsets = co_await FindStarts(routes.gateway(), *source);
   }
   ChangeRouteRequest change;
   *change.mutable_create() = metadata::ToRecord(route).route();
@@ -129,6 +183,34 @@ Call<v1::ResumeRouteResponse> ResumeRoute(RouteDirectory routes, host::Caller ca
   return ChangeExisting<v1::ResumeRouteResponse>(std::move(routes), std::move(caller),
                                                  std::move(request), kResumeMethod,
                                                  &ChangeRouteRequest::mutable_resume);
+}
+
+Call<v1::SkipRouteRecordsResponse> SkipRouteRecords(RouteDirectory routes, host::Caller caller,
+                                                    v1::SkipRouteRecordsRequest request) {
+  const auto caught_up = co_await routes.CatchUp();
+  if (!caught_up) co_return std::unexpected(caught_up.error());
+  const auto found = routes.Find(caller, kSkipMethod, request.name());
+  if (!found) co_return std::unexpected(found.error());
+  const auto allowed = AuthorizeChange(routes, caller, kSkipMethod, *found);
+  if (!allowed) co_return std::unexpected(allowed.error());
+  std::set<int32_t> named;
+  for (const auto& range : request.ranges()) named.insert(range.partition());
+  if (named.empty() || std::cmp_less(named.size(), request.ranges_size())) {
+    co_return Refuse(ErrorCode::kInvalidRequest,
+                     "give at least one range, and at most one for each partition");
+  }
+  const metadata::Topic* topic = routes.image().TopicNamed(found->source);
+  const TopicId source = topic == nullptr ? TopicId() : topic->id;
+  const auto partitions = co_await route::CollectProgress(routes.peers(), *found);
+  ChangeRouteRequest change;
+  change.mutable_skip()->set_name(found->name);
+  change.mutable_skip()->set_created_in(found->created_in.value());
+  for (const auto& range : request.ranges()) {
+    const auto skip = SkipOf(range, *found, source, partitions);
+    if (!skip) co_return std::unexpected(skip.error());
+    *change.add_skips() = metadata::ToRecord(*skip);
+  }
+  co_return co_await Submit<v1::SkipRouteRecordsResponse>(routes, request, std::move(change));
 }
 
 Call<v1::DeleteRouteResponse> DeleteRoute(RouteDirectory routes, host::Caller caller,

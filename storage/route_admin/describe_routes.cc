@@ -33,26 +33,31 @@ v1::Route DefinitionOf(const metadata::Route& route) {
     added.set_target(rule.target);
   }
   out.set_invalid_target(route.invalid_target);
+  out.set_pattern_version(route.pattern_version);
   out.set_owner(route.owner.principal);
   out.set_create_time_ms(route.created_at.ms);
   out.set_state(route.is_paused ? v1::Route::STATE_PAUSED : v1::Route::STATE_RUNNING);
   return out;
 }
 
-void MarkStuck(const std::string& reason, v1::Route& route) {
+void MarkStuck(const std::string& reason, const std::string& next_step, v1::Route& route) {
   if (reason.empty() || route.state() != v1::Route::STATE_RUNNING) return;
   route.set_state(v1::Route::STATE_STUCK);
   route.set_stuck_reason(reason);
+  route.set_next_step(next_step);
 }
 
 void AddProgress(const std::vector<node::v1::RouteProgress>& partitions, v1::Route& route) {
   v1::RouteCounts& counts = *route.mutable_counts();
-  if (partitions.empty()) MarkStuck("topic " + route.source() + " does not exist", route);
+  if (partitions.empty()) {
+    MarkStuck("topic " + route.source() + " does not exist", "Create it, or delete the route",
+              route);
+  }
   for (const node::v1::RouteProgress& each : partitions) {
     route.set_lag(route.lag() + each.lag());
     AddCounts(each.counts(), counts);
     if (each.position() < 0) route.set_unknown_partition_count(route.unknown_partition_count() + 1);
-    MarkStuck(each.stuck_reason(), route);
+    MarkStuck(each.stuck_reason(), each.next_step(), route);
   }
 }
 
@@ -65,6 +70,8 @@ v1::RoutePartition PartitionOf(const node::v1::RouteProgress& progress, bool is_
   if (is_paused) return out;
   out.set_stuck_reason(progress.stuck_reason());
   out.set_stuck_for_ms(progress.stuck_for_ms());
+  out.set_held(progress.is_held());
+  out.set_next_step(progress.next_step());
   return out;
 }
 

@@ -18,6 +18,8 @@ Call<v1::PauseRouteResponse> PauseRoute(RouteDirectory routes, host::Caller call
                                         v1::PauseRouteRequest request);
 Call<v1::ResumeRouteResponse> ResumeRoute(RouteDirectory routes, host::Caller caller,
                                           v1::ResumeRouteRequest request);
+Call<v1::SkipRouteRecordsResponse> SkipRouteRecords(RouteDirectory routes, host::Caller caller,
+                                                    v1::SkipRouteRecordsRequest request);
 Call<v1::DeleteRouteResponse> DeleteRoute(RouteDirectory routes, host::Caller caller,
                                           v1::DeleteRouteRequest request);
 
@@ -32,6 +34,7 @@ Call<v1::TestRouteResponse> TestRoute(RouteDirectory routes, host::Caller caller
 inline constexpr char kCreateMethod[] = "/weir.admin.v1.Routes/CreateRoute";
 inline constexpr char kPauseMethod[] = "/weir.admin.v1.Routes/PauseRoute";
 inline constexpr char kResumeMethod[] = "/weir.admin.v1.Routes/ResumeRoute";
+inline constexpr char kSkipMethod[] = "/weir.admin.v1.Routes/SkipRouteRecords";
 inline constexpr char kDeleteMethod[] = "/weir.admin.v1.Routes/DeleteRoute";
 inline constexpr char kGetMethod[] = "/weir.admin.v1.Routes/GetRoute";
 inline constexpr char kListMethod[] = "/weir.admin.v1.Routes/ListRoutes";

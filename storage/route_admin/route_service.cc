@@ -15,6 +15,7 @@ host::Methods RouteMethods(Dependencies dependencies) {
   return api::WithSelection({{kCreateMethod, MethodOf(routes, CreateRoute)},
                              {kPauseMethod, MethodOf(routes, PauseRoute)},
                              {kResumeMethod, MethodOf(routes, ResumeRoute)},
+                             {kSkipMethod, MethodOf(routes, SkipRouteRecords)},
                              {kDeleteMethod, MethodOf(routes, DeleteRoute)},
                              {kGetMethod, MethodOf(routes, GetRoute)},
                              {kListMethod, MethodOf(routes, ListRoutes)},

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/metadata/features.h"
 #include "common/pattern/rule_set.h"
 #include "storage/records/search_records.h"
 #include "storage/route_admin/methods.h"
@@ -70,13 +71,14 @@ void Truncate(v1::Record& record) {
   }
 }
 
-void AddResults(const pattern::RuleSet& rules, Records& records, v1::TestRouteResponse& response) {
+void AddResults(const pattern::RuleSet& rules, pattern::JsonSupport json, Records& records,
+                v1::TestRouteResponse& response) {
   pattern::Matcher matcher(rules);
   for (v1::Record& record : records) {
     v1::TestRouteResponse::Result& result = *response.add_results();
     result.set_too_large(IsTruncated(record));
     if (!result.too_large()) {
-      const pattern::Match& match = matcher.Evaluate(ViewOf(record));
+      const pattern::Match& match = matcher.Evaluate(ViewOf(record), json);
       result.mutable_matched_rules()->Add(match.rules.begin(), match.rules.end());
       result.set_invalid(match.is_invalid);
     }
@@ -100,7 +102,12 @@ Call<v1::SearchRecordsResponse> ReadRecent(const RouteDirectory& routes, host::C
 Call<v1::TestRouteResponse> TestRoute(RouteDirectory routes, host::Caller caller,
                                       v1::TestRouteRequest request) {
   if (const auto valid = CheckTest(request); !valid) co_return std::unexpected(valid.error());
-  metadata::Route route;
+  const int32_t* level = routes.image().features.Find(metadata::kMetadataFeature);
+  const bool is_upgraded = level != nullptr && *level >= metadata::kLosslessLevel;
+  const auto json = is_upgraded ? pattern::JsonSupport::kAll : pattern::JsonSupport::kCommon;
+  metadata::Route route{.pattern_version =
+                            std::to_underlying(is_upgraded ? pattern::Version::kEventBridge
+                                                           : pattern::Version::kFirst)};
   for (const auto& rule : request.rules()) route.rules.push_back({rule.pattern(), rule.target()});
   if (!request.name().empty()) {
     std::ignore = co_await routes.CatchUp();
@@ -132,10 +139,11 @@ Call<v1::TestRouteResponse> TestRoute(RouteDirectory routes, host::Caller caller
       patterns.push_back(rule.pattern);
       response.add_targets(rule.target);
     }
-    const auto rules = pattern::RuleSet::Compile(patterns);
+    const auto rules =
+        pattern::RuleSet::Compile(patterns, static_cast<pattern::Version>(route.pattern_version));
     if (!rules) return Refuse(ErrorCode::kInvalidRequest, rules.error().ToString());
     response.set_invalid_target(route.invalid_target);
-    AddResults(*rules, records, response);
+    AddResults(*rules, json, records, response);
     return std::move(response);
   });
 }

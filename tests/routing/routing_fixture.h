@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -82,6 +83,18 @@ class RoutingTest : public cluster::ClusterTest {
     AwaitRoute(name, [&](const auto& route) { return route.stuck_reason().contains(reason); });
   }
 
+  // The message of the finding about the route copies, after it has had time to be reported.
+  std::string StuckFinding() {
+    cluster_.world().RunFor(std::chrono::seconds(8));
+    const auto health = Call<admin::v1::GetHealthResponse>(cluster_.admin(), "Cluster/GetHealth",
+                                                           admin::v1::GetHealthRequest());
+    for (const admin::v1::Finding& each : health.findings()) {
+      if (each.reason() == "route_stuck" && each.subject() == "routes/copies")
+        return each.message();
+    }
+    return "";
+  }
+
   void Produce(const Values& values, std::optional<std::string> key = "key", int64_t age_ms = 0) {
     Send("events", values, std::move(key), age_ms);
   }
@@ -138,6 +151,63 @@ class RoutingTest : public cluster::ClusterTest {
     RestartAllNodes();
     AppendLate(producer);
     return Read();
+  }
+
+  // A power failure keeps a random part of what is not synced, so it may take several attempts.
+  void LoseSourceRecords(const std::function<void()>& before_loss) {
+    for (int attempt = 0; attempt < 30; ++attempt) {
+      DeleteTopic("events");
+      CreateTopic("events", {{"weir.durability", "cache"}}, /*replicas=*/1);
+      Produce(Values(20, std::string(1000, 'x')));
+      before_loss();
+      RestartAllNodes();
+      if (Read("events").empty()) return;
+    }
+    FAIL() << "the source keeps its records";
+  }
+
+  // Each of these returns what the target has in the end.
+  // The source compresses the value, and has the same max.message.bytes as the target.
+  Values RouteCompressed(const std::string& value) {
+    Configure("topics/events", {{"compression.type", "gzip"}});
+    Produce({value});
+    for (const char* topic : {"topics/events", "topics/copies"}) {
+      Configure(topic, {{"max.message.bytes", "1000"}});
+    }
+    CreateRoute();
+    cluster_.world().RunFor(std::chrono::seconds(3));
+    return Read();
+  }
+  Values RouteWithPattern(const std::string& pattern, const Values& events) {
+    auto request = RouteTo("copies");
+    request.mutable_rules(0)->set_pattern(pattern);
+    Change("Routes/CreateRoute", request);
+    Produce(events);
+    AwaitCaughtUp();
+    return Read();
+  }
+  // The route starts at the end of its source, which then loses all records, and gets "new".
+  Values RouteAfterLossBeforeItsStart() {
+    LoseSourceRecords([this] {
+      if (cluster_.metadata().routes.Contains("copies")) {
+        Change("Routes/DeleteRoute", Named<admin::v1::DeleteRouteRequest>("routes/copies"));
+      }
+      auto request = RouteTo("copies");
+      request.set_from_beginning(false);
+      Change("Routes/CreateRoute", request);
+      AwaitCaughtUp();
+    });
+    Produce({"new"});
+    cluster_.world().RunFor(std::chrono::seconds(5));
+    return Read();
+  }
+
+  admin::v1::RouteCounts RouteTrimmedSource() {
+    Produce({"1", "2"});
+    Trim("events");
+    Produce({"3"});
+    CreateRoute();
+    return AwaitCaughtUp();
   }
 };
 

@@ -80,6 +80,7 @@ TEST_F(RoutingTest, WaitsForAMissingTargetAndGoesOnInItsSuccessor) {
   DeleteTopic("copies");
   Produce({"2"});
   AwaitStuck("the target topic copies does not exist");
+  EXPECT_THAT(StuckFinding(), testing::HasSubstr("Create it with weir topic create copies"));
   CreateTopic("copies");
   AwaitCaughtUp();
   EXPECT_THAT(Read(), ElementsAre("2"));
@@ -91,6 +92,7 @@ TEST_F(RoutingTest, ReadsARecreatedSourceFromItsStart) {
   AwaitCaughtUp();
   DeleteTopic("events");
   AwaitStuck("events");
+  EXPECT_THAT(StuckFinding(), testing::HasSubstr("the source topic events does not exist"));
   CreateTopic("events");
   Produce({"3"});
   AwaitCaughtUp();
@@ -99,15 +101,12 @@ TEST_F(RoutingTest, ReadsARecreatedSourceFromItsStart) {
 
 // The loss shows in the checkpoint if that was written in time, and in the target otherwise.
 TEST_F(RoutingTest, RoutesNewRecordsAtOffsetsThatTheSourceHasLost) {
+  CreateRoute();
   for (const int seconds_until_loss : {0, 3}) {
-    DeleteTopic("events");
-    CreateTopic("events", {{"weir.durability", "cache"}}, /*replicas=*/1);
-    if (seconds_until_loss == 0) CreateRoute();
-    Produce(Values(20, std::string(1000, 'x')));
-    AwaitCaughtUp();
-    cluster_.world().RunFor(seconds(seconds_until_loss));
-    RestartAllNodes();
-    ASSERT_THAT(Read("events"), IsEmpty());
+    LoseSourceRecords([&] {
+      AwaitCaughtUp();
+      cluster_.world().RunFor(seconds(seconds_until_loss));
+    });
     Produce({"new"});
     AwaitCaughtUp();
     EXPECT_EQ(Read().back(), "new");
@@ -126,14 +125,21 @@ TEST_F(RoutingTest, CountsWhatWasDeletedBeforeItWasRead) {
   EXPECT_THAT(Read(), ElementsAre("3"));
 }
 
-TEST_F(RoutingTest, SkipsAndCountsWhatATargetRefusesForGood) {
-  Configure("topics/copies", {{"cleanup.policy", "compact"}, {"max.message.bytes", "1000"}});
-  Produce({"1", std::string(2000, 'x'), "2"});
-  Produce({"without a key"}, std::nullopt);
-  Produce({"3"});
-  CreateRoute();
-  EXPECT_EQ(AwaitCaughtUp().ShortDebugString(), "matched: 5 rejected: 2");
-  EXPECT_THAT(Read(), ElementsAre("1", "2", "3"));
+TEST_F(RoutingTest, DoesNotCountWhatWasDeletedBeforeItExisted) {
+  EXPECT_EQ(RouteTrimmedSource().ShortDebugString(), "matched: 1");
+}
+
+TEST_F(RoutingTest, RoutesNewRecordsWhenTheSourceLosesThoseBeforeItsStart) {
+  EXPECT_THAT(RouteAfterLossBeforeItsStart(), testing::Contains("new"));
+}
+
+TEST_F(RoutingTest, RoutesAndTestsAllJsonWithEventBridgesPatterns) {
+  const Values events = {R"({"a": {"b": 1}, "note": "\ud83d"})", R"({"a.b": 1, "n": 1e999})"};
+  EXPECT_EQ(RouteWithPattern(R"({"value": {"a.b": [1]}})", events), events);
+  const auto tested = Call<admin::v1::TestRouteResponse>(
+      cluster_.admin(), "Routes/TestRoute", Named<admin::v1::TestRouteRequest>("routes/copies"));
+  ASSERT_EQ(tested.results_size(), 2);
+  for (const auto& result : tested.results()) EXPECT_THAT(result.matched_rules(), ElementsAre(0));
 }
 
 TEST_F(RoutingTest, WaitsWhileATargetRefusesATimestamp) {

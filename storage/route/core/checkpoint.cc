@@ -56,6 +56,7 @@ Offset StartOffset(const metadata::Route& route, const PartitionId& source) {
 void StartGeneration(Checkpoint& checkpoint, Offset position) {
   checkpoint.set_position(position.value());
   checkpoint.set_generation(checkpoint.generation() + 1);
+  if (checkpoint.all_json_from() > position.value()) checkpoint.set_all_json_from(position.value());
 }
 
 ProducerId ProducerOf(LogIndex route_created_in, const PartitionId& source,
@@ -76,6 +77,12 @@ bool UpdateLayouts(Checkpoint& checkpoint, std::span<const Target> targets, Offs
     has_changed |= UpdateLayout(*checkpoint.mutable_layouts(i), targets[i], from);
   }
   return has_changed;
+}
+
+bool AcceptAllJson(Checkpoint& checkpoint, Offset log_end) {
+  if (checkpoint.has_all_json_from()) return false;
+  checkpoint.set_all_json_from(log_end.value());
+  return true;
 }
 
 void SetPosition(Checkpoint& checkpoint, Offset position, const Counts& counts) {

@@ -38,6 +38,10 @@ ProducerId ProducerOf(LogIndex route_created_in, const PartitionId& source,
 // leader has reached. Returns whether the checkpoint must be stored before anything more is sent.
 bool UpdateLayouts(Checkpoint& checkpoint, std::span<const Target> targets, Offset log_end);
 
+// Lets a route with patterns of the first version read all JSON from `log_end` on, which no earlier
+// leader has reached. Returns whether the checkpoint must be stored before anything more is sent.
+bool AcceptAllJson(Checkpoint& checkpoint, Offset log_end);
+
 // Also drops the partition counts that hold only below `position`.
 void SetPosition(Checkpoint& checkpoint, Offset position, const Counts& counts);
 

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
@@ -61,7 +62,8 @@ class RouteCore : public testing::Test {
                   {.partition = PartitionIndex(3),
                    .batches = batch,
                    .from = from.value_or(header.base_offset),
-                   .end = header.end_offset()},
+                   .end = std::min(header.end_offset(), outbox_.read_limit()),
+                   .skip = skip_},
                   bytes_max);
   }
 
@@ -79,7 +81,7 @@ class RouteCore : public testing::Test {
                 {.pattern = R"({"value": {"kind": ["a"]}})", .target = "a"},
                 {.pattern = R"({"value": {"kind": [{"prefix": "a"}]}})", .target = "ab"}},
       .invalid_target = "broken"};
-  const Plan plan_ = Plan::Compile(route_).value();
+  Plan plan_ = Plan::Compile(route_).value();
   std::vector<Target> targets_ = {{.id = TopicNumbered(1), .partition_count = 1},
                                   {.id = TopicNumbered(2), .partition_count = 1},
                                   {.id = TopicNumbered(3), .partition_count = 1}};
@@ -87,6 +89,7 @@ class RouteCore : public testing::Test {
   const PartitionId ab_{TopicNumbered(2), PartitionIndex(0)};
   const PartitionId broken_{TopicNumbered(3), PartitionIndex(0)};
   Checkpoint checkpoint_;
+  std::optional<metadata::RouteSkip> skip_;
   Outbox outbox_{records::RouteProducer(LogIndex(7), 0), Offset(0), /*earlier_end=*/Offset(5)};
 };
 
@@ -123,14 +126,43 @@ TEST_F(RouteCore, PassesOverMarkers) {
   EXPECT_EQ(selection.end, Offset(1));
 }
 
-TEST_F(RouteCore, RejectsARecordWithTooManyHeaders) {
+TEST_F(RouteCore, HoldsAtARecordWithTooManyHeadersUntilItMayBeSkipped) {
   records::BatchBuilder builder;
   builder.Add({1}, std::nullopt, R"({"kind":"a"})",
               std::vector<records::Header>(kRecordHeadersMax + 1));
   builder.Add({1}, std::nullopt, R"({"kind":"a"})");
-  const Selection selection = SelectFrom(builder.Build());
+  const Bytes batch = builder.Build();
+  outbox_.Add(SelectFrom(batch));
+  EXPECT_EQ(outbox_.read_limit(), Offset(0));
+  EXPECT_THAT(outbox_.Ready(), IsEmpty());
+  outbox_.ForgetHold();
+  skip_ = {.end = Offset(1)};
+  const Selection selection = SelectFrom(batch);
   EXPECT_THAT(OffsetsFor(selection, a_), ElementsAre(1));
   EXPECT_EQ(selection.counts.rejected(), 1);
+}
+
+TEST_F(RouteCore, HoldsAtARecordThatIsTooLargeToMatchUnlessItHasATargetForIt) {
+  std::string value = R"({"kind":["a")";
+  for (size_t i = 0; i < 250'000; ++i) value += ",0";
+  records::BatchBuilder builder;
+  builder.Add({1}, std::nullopt, value + "]}");
+  const Bytes batch = builder.Build();
+  AcceptAllJson(checkpoint_, Offset(0));
+  EXPECT_THAT(OffsetsFor(SelectFrom(batch), broken_), ElementsAre(0));
+  plan_.invalid_target.reset();
+  EXPECT_TRUE(SelectFrom(batch).hold);
+}
+
+TEST_F(RouteCore, AnOldRouteReadsAllJsonWhereNoEarlierLeaderHasBeen) {
+  records::BatchBuilder builder;
+  for (int i = 0; i < 3; ++i) builder.Add({1}, std::nullopt, R"({"kind":"a","n":1e999})");
+  const Bytes batch = builder.Build();
+  EXPECT_THAT(OffsetsFor(SelectFrom(batch), broken_), ElementsAre(0, 1, 2));
+  EXPECT_TRUE(AcceptAllJson(checkpoint_, Offset(2)));
+  EXPECT_FALSE(AcceptAllJson(checkpoint_, Offset(3)));
+  EXPECT_THAT(OffsetsFor(SelectFrom(batch), broken_), ElementsAre(0, 1));
+  EXPECT_THAT(OffsetsFor(SelectFrom(batch), a_), ElementsAre(2));
 }
 
 TEST_F(RouteCore, UsesNewPartitionsOnlyFromTheLogEnd) {
@@ -197,7 +229,7 @@ TEST_F(RouteCore, SendsRecordsUnchanged) {
   builder.Add({-1}, std::nullopt, R"({"kind":"a"})");
   const Bytes source = builder.Build();
   outbox_.Add(SelectFrom(source));
-  const Bytes sent = outbox_.TakeBatch(a_);
+  const Bytes sent = outbox_.TakeBatch(a_).Encode();
   EXPECT_EQ(RecordsIn(sent), RecordsIn(source));
   EXPECT_EQ(SourceEndIn(sent), Offset(2));
 }
@@ -228,10 +260,10 @@ TEST_F(RouteCore, SkipsWhatATargetHasAlready) {
   outbox_.Add(SelectFrom(BatchAt(0, "bbb")));
   outbox_.TakeBatch(ab_);
   ASSERT_TRUE(outbox_.AlreadyServed(ab_, Offset(2)));
-  EXPECT_EQ(records::ParseHeader(outbox_.TakeBatch(ab_).view())->base_offset, Offset(2));
+  EXPECT_EQ(records::ParseHeader(outbox_.TakeBatch(ab_).plain.view())->base_offset, Offset(2));
   ASSERT_TRUE(outbox_.AlreadyServed(ab_, Offset(5)));
   outbox_.Add(SelectFrom(BatchAt(3, "bbb")));
-  EXPECT_EQ(RecordsIn(outbox_.TakeBatch(ab_)).size(), 1U);
+  EXPECT_EQ(RecordsIn(outbox_.TakeBatch(ab_).plain).size(), 1U);
 }
 
 TEST_F(RouteCore, SkipsNothingForRecordsThatNoLeaderOfThisLogHasSent) {
@@ -254,28 +286,75 @@ TEST_F(RouteCore, KeepsABatchInFlightAcrossARewind) {
   outbox_.Add(SelectFrom(BatchAt(0, "bbb")));
   EXPECT_THAT(outbox_.Ready(), IsEmpty());
   outbox_.Appended(ab_);
-  EXPECT_EQ(records::ParseHeader(outbox_.TakeBatch(ab_).view())->base_offset, Offset(2));
+  EXPECT_EQ(records::ParseHeader(outbox_.TakeBatch(ab_).plain.view())->base_offset, Offset(2));
 }
 
-TEST_F(RouteCore, GivesUpOnlyTheRecordsThatAreRefused) {
-  outbox_.Add(SelectFrom(BatchAt(0, "bbbb")));
+TEST_F(RouteCore, CompressesAsTheSourceDid) {
+  const Bytes plain = BatchAt(0, "bbbb");
+  outbox_.Add(SelectFrom(OutgoingBatch{plain, codec::Compression::kLz4}.Encode()));
+  const Bytes sent = outbox_.TakeBatch(ab_).Encode();
+  const records::BatchHeader header = records::ParseBatch(sent.view()).value();
+  EXPECT_EQ(header.compression(), codec::Compression::kLz4);
+  EXPECT_EQ(records::Contents::Of(header, sent)->bytes().view(),
+            plain.view().substr(records::kHeaderBytes));
+  EXPECT_EQ(SourceEndIn(sent), Offset(4));
+}
+
+TEST_F(RouteCore, ComesUpToARefusedRecordAndPassesItOnlyWhenItIsAccepted) {
+  const Bytes batch = BatchAt(0, "bbbb");
+  outbox_.Add(SelectFrom(batch));
   outbox_.TakeBatch(ab_);
-  EXPECT_EQ(outbox_.Refused(ab_, std::vector{0, 3}), Offset(0));
-  const Bytes rest = outbox_.TakeBatch(ab_);
-  EXPECT_EQ(records::ParseHeader(rest.view())->base_offset, Offset(1));
-  EXPECT_EQ(SourceEndIn(rest), Offset(3));
+  EXPECT_TRUE(outbox_.Refused(ab_, std::vector{2, 3}, "no key"));
+  outbox_.Add(SelectFrom(batch));
+  EXPECT_EQ(SourceEndIn(outbox_.TakeBatch(ab_).plain), Offset(2));
   outbox_.Appended(ab_);
-  EXPECT_EQ(outbox_.position(), Offset(4));
-  EXPECT_EQ(outbox_.TakeCounts().rejected(), 2);
+  EXPECT_EQ(outbox_.position(), Offset(2));
+  EXPECT_EQ(outbox_.read_limit(), Offset(2));
+  EXPECT_EQ(outbox_.TakeCounts().ShortDebugString(), "matched: 2");
+
+  outbox_.RetryHeld();
+  outbox_.Add(SelectFrom(batch, Offset(2)));
+  EXPECT_EQ(SourceEndIn(outbox_.TakeBatch(ab_).plain), Offset(3));
+  EXPECT_TRUE(outbox_.hold());
+  outbox_.Appended(ab_);
+  EXPECT_FALSE(outbox_.hold());
 }
 
-TEST_F(RouteCore, HalvesABatchThatIsTooLargeBeforeItGivesUpARecord) {
+TEST_F(RouteCore, SkipsOnlyRefusedRecordsThatAnOperatorHasNamedAndCountsThemOnce) {
+  skip_ = {.end = Offset(3)};
+  const Bytes batch = BatchAt(0, "bbbb");
+  outbox_.Add(SelectFrom(batch));
+  outbox_.TakeBatch(ab_);
+  EXPECT_FALSE(outbox_.Refused(ab_, std::vector{0, 2, 3}, ""));
+  EXPECT_EQ(RecordsIn(outbox_.TakeBatch(ab_).plain).size(), 2U);
+  EXPECT_TRUE(outbox_.Refused(ab_, std::vector{1}, ""));
+  outbox_.Add(SelectFrom(batch));
+  outbox_.TakeBatch(ab_);
+  EXPECT_FALSE(outbox_.Refused(ab_, std::vector{0, 2}, ""));
+  EXPECT_EQ(records::ParseHeader(outbox_.TakeBatch(ab_).plain.view())->base_offset, Offset(1));
+  outbox_.Appended(ab_);
+  EXPECT_EQ(outbox_.position(), Offset(3));
+  EXPECT_EQ(outbox_.TakeCounts().ShortDebugString(), "matched: 3 rejected: 2");
+}
+
+TEST_F(RouteCore, DoesNotSkipALaterLeadersRecordAtTheSameOffset) {
+  skip_ = {.end = Offset(1), .leader_epoch = LeaderEpoch(0)};
+  std::string batch = BatchAt(0, "b").ToString();
+  records::Stamp(batch.data(), Offset(0), LeaderEpoch(1));
+  outbox_.Add(SelectFrom(Bytes::FromString(batch)));
+  outbox_.TakeBatch(ab_);
+  EXPECT_TRUE(outbox_.Refused(ab_, std::vector{0}, ""));
+}
+
+TEST_F(RouteCore, HalvesAndThenCompressesABatchThatIsTooLargeBeforeItHolds) {
   outbox_.Add(SelectFrom(BatchAt(0, std::string(64, 'b'))));
-  while (RecordsIn(outbox_.TakeBatch(ab_)).size() > 1) {
-    ASSERT_EQ(outbox_.Refused(ab_, {}), std::nullopt);
+  while (RecordsIn(outbox_.TakeBatch(ab_).plain).size() > 1) {
+    ASSERT_FALSE(outbox_.Refused(ab_, {}, ""));
   }
-  EXPECT_EQ(outbox_.Refused(ab_, {}), Offset(0));
-  EXPECT_EQ(outbox_.TakeCounts().rejected(), 1);
+  EXPECT_FALSE(outbox_.Refused(ab_, {}, ""));
+  EXPECT_EQ(outbox_.TakeBatch(ab_).compression, codec::Compression::kZstd);
+  EXPECT_TRUE(outbox_.Refused(ab_, {}, ""));
+  EXPECT_EQ(outbox_.read_limit(), Offset(0));
 }
 
 }  // namespace

@@ -4,6 +4,8 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <array>
+#include <ranges>
 #include <string>
 #include <utility>
 
@@ -17,6 +19,9 @@ namespace {
 
 // Its length, attributes, timestamp and offset.
 constexpr size_t kRecordPrefixBytesMax = 1 + codec::kVarlongBytesMax + (2 * codec::kVarintBytesMax);
+
+// Higher levels gain little, and take seconds and much memory for a large record.
+constexpr int kOversizedZstdLevel = 12;
 
 void AppendRecord(const SelectedRecord& record, WallTime base_timestamp, int32_t index,
                   std::string& out) {
@@ -59,11 +64,23 @@ Bytes BuildBatch(const std::deque<SelectedRecord>& queued, ProducerId producer, 
   return records::AssembleBatch(header, encoded);
 }
 
+// As the producers chose, so a consumer that can read the source can read the target.
+codec::Compression CompressionOf(const std::deque<SelectedRecord>& queued, size_t count) {
+  for (const SelectedRecord& record : queued | std::views::take(count)) {
+    if (record.compression != codec::Compression::kNone) return record.compression;
+  }
+  return codec::Compression::kNone;
+}
+
 }  // namespace
 
 Counts Outbox::TakeCounts() { return std::exchange(counts_, {}); }
 
 void Outbox::Add(Selection selection, std::shared_ptr<const void> reservation) {
+  if (selection.hold) {
+    HoldAt(*std::move(selection.hold));
+    if (selection.end == read_end()) return;
+  }
   CHECK_GT(selection.end, read_end());
   for (const auto& [target, copies] : selection.copies) {
     CHECK_GE(copies.front().offset, read_end());
@@ -103,7 +120,7 @@ std::vector<PartitionId> Outbox::Ready() const {
   return ready;
 }
 
-Bytes Outbox::TakeBatch(const PartitionId& target) {
+OutgoingBatch Outbox::TakeBatch(const PartitionId& target) {
   Queue& queue = queues_.at(target);
   CHECK(!queue.records.empty());
   CHECK(!queue.in_flight);
@@ -113,7 +130,11 @@ Bytes Outbox::TakeBatch(const PartitionId& target) {
                            limit == batch_bytes_max_.end() ? kBatchBytesMax : limit->second, count);
   queue.in_flight = {
       .source_end = queue.records[count - 1].offset + 1, .count = count, .bytes = batch.size()};
-  return batch;
+  if (PLANTED_BUG("route: copies are not compressed")) return {std::move(batch)};
+  if (queue.oversized == queue.records.front().offset) {
+    return {std::move(batch), codec::Compression::kZstd, kOversizedZstdLevel};
+  }
+  return {std::move(batch), CompressionOf(queue.records, count)};
 }
 
 void Outbox::Appended(const PartitionId& target) {
@@ -137,29 +158,56 @@ void Outbox::Failed(const PartitionId& target) {
   queue.attempted = std::max(queue.attempted, EndFlight(queue).source_end);
 }
 
-std::optional<Offset> Outbox::Refused(const PartitionId& target, std::span<const int32_t> invalid) {
+bool Outbox::Refused(const PartitionId& target, std::span<const int32_t> invalid,
+                     std::string reason) {
+  static constexpr std::array<int32_t, 1> kOnlyRecord = {0};
   Queue& queue = queues_.at(target);
   const InFlight sent = EndFlight(queue);
-  if (sent.count == 0) return std::nullopt;
-  if (invalid.empty() && sent.count > 1) {
-    batch_bytes_max_[target.topic] = sent.bytes / 2;
-    return std::nullopt;
+  if (sent.count == 0 || (invalid.empty() && Shrink(target.topic, queue, sent))) return false;
+  if (invalid.empty()) invalid = kOnlyRecord;
+  const auto held = std::ranges::find_if(
+      invalid, [&queue](int32_t index) { return !queue.records.at(index).may_skip; });
+  // `reason` is about the first, so the others are sent again.
+  if (held != invalid.begin()) {
+    Skip(queue, sent.count, {invalid.begin(), held});
+    return false;
   }
-  std::optional<Offset> first;
+  HoldAt(
+      {.offset = queue.records[*held].offset, .reason = std::move(reason), .refused_by = target});
+  // It reads up to that record again, so that the position and the counts stop exactly there.
+  Rewind();
+  return true;
+}
+
+bool Outbox::Shrink(const TopicId& topic, Queue& queue, const InFlight& sent) {
+  if (sent.count > 1) {
+    batch_bytes_max_[topic] = sent.bytes / 2;
+    return true;
+  }
+  const Offset offset = queue.records.front().offset;
+  return std::exchange(queue.oversized, offset) != offset;
+}
+
+void Outbox::Skip(Queue& queue, size_t among, std::span<const int32_t> indexes) {
   int32_t kept = 0;
-  for (int32_t i = 0; std::cmp_less(i, sent.count); ++i) {
-    if (invalid.empty() || std::ranges::binary_search(invalid, i)) {
-      if (!first) first = queue.records[i].offset;
+  for (int32_t i = 0; std::cmp_less(i, among); ++i) {
+    const SelectedRecord record = queue.records[i];
+    if (!std::ranges::binary_search(indexes, i)) {
+      queue.records[kept++] = record;
+    } else if (record.offset >= queue.skipped_end) {
+      queue.skipped_end = record.offset + 1;
       counts_.set_rejected(counts_.rejected() + 1);
-    } else {
-      queue.records[kept++] = queue.records[i];
     }
   }
   const auto front = queue.records.begin();
-  queue.records.erase(front + kept, front + static_cast<ptrdiff_t>(sent.count));
-  if (kept == 0) Serve(queue, sent.source_end);
+  queue.records.erase(front + kept, front + static_cast<ptrdiff_t>(among));
   Advance();
-  return first;
+}
+
+void Outbox::HoldAt(Hold hold) {
+  if (hold_ && hold_->offset < hold.offset) return;
+  hold_ = std::move(hold);
+  is_retrying_ = false;
 }
 
 Outbox::InFlight Outbox::EndFlight(Queue& queue) {
@@ -192,10 +240,11 @@ void Outbox::Advance() {
     bytes_ -= pending_.front().bytes;
     pending_.pop_front();
   }
+  if (hold_ && hold_->offset < position_) hold_.reset();
   std::erase_if(queues_, [this](const auto& entry) {
     const Queue& queue = entry.second;
     return queue.records.empty() && !queue.in_flight &&
-           std::max(queue.served, queue.attempted) <= position_;
+           std::max({queue.served, queue.attempted, queue.skipped_end}) <= position_;
   });
 }
 

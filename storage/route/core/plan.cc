@@ -25,9 +25,12 @@ std::expected<Plan, pattern::PatternError> Plan::Compile(const metadata::Route& 
     patterns.push_back(rule.pattern);
     targets.push_back(number_of(rule.target));
   }
-  auto rules = pattern::RuleSet::Compile(patterns);
+  auto rules =
+      pattern::RuleSet::Compile(patterns, static_cast<pattern::Version>(route.pattern_version));
   if (!rules) return std::unexpected(std::move(rules.error()));
-  Plan plan{.rules = std::move(*rules), .target_of_rule = std::move(targets)};
+  Plan plan{.rules = std::move(*rules),
+            .target_of_rule = std::move(targets),
+            .version = static_cast<pattern::Version>(route.pattern_version)};
   if (!route.invalid_target.empty()) plan.invalid_target = number_of(route.invalid_target);
   return plan;
 }

@@ -24,6 +24,7 @@ struct Plan {
   pattern::RuleSet rules;
   std::vector<size_t> target_of_rule;
   std::optional<size_t> invalid_target;
+  pattern::Version version = pattern::Version::kFirst;
 };
 
 }  // namespace weir::route

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "common/base/planted_bug.h"
 #include "common/codec/reader.h"
 #include "common/records/key_partition.h"
 #include "common/records/record_scanner.h"
@@ -80,9 +81,13 @@ class Selector {
 
   // Valid until the scanner moves on.
   std::string_view BodyOf(RecordScanner& scanner, size_t bytes);
-  void AddRecord(std::string_view body);
+  // These two return false if the route must stop at `record_`.
+  bool AddRecord(std::string_view body);
+  bool SkipOrHold(std::string_view why);
   void AddCopy(size_t target, const SelectedRecord& selected);
-  void Reject(int64_t count) { counts_.set_rejected(counts_.rejected() + count); }
+  std::optional<Offset> AddUnreadable(Offset from, Offset end);
+  bool MaySkip() const;
+  pattern::JsonSupport JsonSupport() const;
 
   const Plan& plan_;
   const Checkpoint& checkpoint_;
@@ -92,6 +97,8 @@ class Selector {
   std::vector<TargetCopies> by_target_;
   std::shared_ptr<BodyArena> arena_ = std::make_shared<BodyArena>();
   Counts counts_;
+  std::optional<Hold> hold_;
+  BatchHeader header_;
   records::Record record_;
   std::string joined_;
   size_t scanned_bytes_ = 0;
@@ -101,23 +108,55 @@ class Selector {
 
 std::optional<Offset> Selector::AddBatch(const BatchHeader& header, std::string_view batch) {
   RecordScanner scanner(header, batch);
+  header_ = header;
   int32_t seen = 0;
+  Offset next = header.base_offset;
   for (auto prefix = scanner.Next(); prefix; prefix = scanner.Next()) {
     ++seen;
     record_.offset = header.base_offset + prefix->offset_delta;
+    next = record_.offset + 1;
     if (record_.offset < run_.from) continue;
+    if (record_.offset >= run_.end) return run_.end;
     if (scanned_bytes_ + (copies_ * sizeof(SelectedRecord)) >= bytes_max_) return record_.offset;
     scanned_bytes_ += sizeof(SelectedRecord) + prefix->body_bytes;
     record_.timestamp = header.has_append_time() ? header.max_timestamp : prefix->timestamp;
-    if (prefix->body_bytes > kRecordBytesMax) {
-      Reject(1);
-    } else {
-      AddRecord(BodyOf(scanner, prefix->body_bytes));
-    }
+    const bool goes_on = prefix->body_bytes > kRecordBytesMax
+                             ? SkipOrHold("has more than 64 MiB")
+                             : AddRecord(BodyOf(scanner, prefix->body_bytes));
+    if (!goes_on) return record_.offset;
   }
   // Logs from before batches were validated may hold some that nobody can read.
-  Reject(header.count - seen);
+  return seen < header.count ? AddUnreadable(next, header.end_offset()) : std::nullopt;
+}
+
+std::optional<Offset> Selector::AddUnreadable(Offset from, Offset end) {
+  end = std::min(end, run_.end);
+  for (record_.offset = std::max(from, run_.from); record_.offset < end; ++record_.offset) {
+    if (!SkipOrHold("is malformed")) return record_.offset;
+  }
   return std::nullopt;
+}
+
+bool Selector::MaySkip() const {
+  if (PLANTED_BUG("route: a record that cannot be copied is skipped")) return true;
+  return run_.skip && record_.offset < run_.skip->end &&
+         header_.leader_epoch <= run_.skip->leader_epoch;
+}
+
+bool Selector::SkipOrHold(std::string_view why) {
+  if (MaySkip()) {
+    counts_.set_rejected(counts_.rejected() + 1);
+    return true;
+  }
+  hold_ = Hold{.offset = record_.offset, .reason = "it " + std::string(why)};
+  return false;
+}
+
+pattern::JsonSupport Selector::JsonSupport() const {
+  const bool reads_all =
+      plan_.version != pattern::Version::kFirst ||
+      (checkpoint_.has_all_json_from() && record_.offset >= Offset(checkpoint_.all_json_from()));
+  return reads_all ? pattern::JsonSupport::kAll : pattern::JsonSupport::kCommon;
 }
 
 std::string_view Selector::BodyOf(RecordScanner& scanner, size_t bytes) {
@@ -128,9 +167,12 @@ std::string_view Selector::BodyOf(RecordScanner& scanner, size_t bytes) {
   return joined_;
 }
 
-void Selector::AddRecord(std::string_view body) {
-  if (!ParseBody(body, record_)) return Reject(1);
-  const pattern::Match& match = matcher_.Evaluate(record_);
+bool Selector::AddRecord(std::string_view body) {
+  if (!ParseBody(body, record_)) return SkipOrHold("has more than 10,000 headers, or is malformed");
+  const pattern::Match& match = matcher_.Evaluate(record_, JsonSupport());
+  if (match.exceeds_limit && !plan_.invalid_target) {
+    return SkipOrHold("exceeds the limits of matching, and the route has no invalid target");
+  }
   if (match.is_invalid) {
     counts_.set_invalid(counts_.invalid() + 1);
   } else if (match.rules.empty()) {
@@ -139,11 +181,15 @@ void Selector::AddRecord(std::string_view body) {
     counts_.set_matched(counts_.matched() + 1);
   }
   const std::optional<size_t> for_invalid = match.is_invalid ? plan_.invalid_target : std::nullopt;
-  if (match.rules.empty() && !for_invalid) return;
-  const SelectedRecord selected{
-      .offset = record_.offset, .timestamp = record_.timestamp, .body = arena_->Copy(body)};
+  if (match.rules.empty() && !for_invalid) return true;
+  const SelectedRecord selected{.offset = record_.offset,
+                                .timestamp = record_.timestamp,
+                                .body = arena_->Copy(body),
+                                .compression = header_.compression(),
+                                .may_skip = MaySkip()};
   for (const uint32_t rule : match.rules) AddCopy(plan_.target_of_rule[rule], selected);
   if (for_invalid) AddCopy(*for_invalid, selected);
+  return true;
 }
 
 void Selector::AddCopy(size_t target, const SelectedRecord& selected) {
@@ -162,7 +208,7 @@ void Selector::AddCopy(size_t target, const SelectedRecord& selected) {
 }
 
 Selection Selector::Finish(const std::vector<Target>& targets, Offset end) {
-  Selection selection{.end = end, .counts = counts_, .storage = arena_};
+  Selection selection{.end = end, .counts = counts_, .storage = arena_, .hold = hold_};
   // Batches are built a few at a time, so a record with many targets does not need all its copies.
   selection.bytes = sizeof(Selection) + arena_->bytes() + (copies_ * sizeof(SelectedRecord)) +
                     std::min(copied_bytes_, bytes_max_);

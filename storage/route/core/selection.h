@@ -5,6 +5,8 @@
 
 #include <cstddef>
 #include <memory>
+#include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -12,12 +14,14 @@
 #include "common/base/bytes.h"
 #include "common/base/ids.h"
 #include "common/base/time.h"
+#include "common/codec/compression.h"
+#include "common/metadata/route.h"
 #include "storage/route/core/checkpoint.h"
 #include "storage/route/core/plan.h"
 
 namespace weir::route {
 
-// A record above one of these limits is not matched, and counts as rejected.
+// A record above one of these limits is not matched, and holds the route.
 inline constexpr size_t kRecordBytesMax = size_t{64} << 20;
 inline constexpr int32_t kRecordHeadersMax = 10'000;
 
@@ -27,6 +31,19 @@ struct SelectedRecord {
   WallTime timestamp;
   // The key, the value and the headers, encoded as in a batch.
   std::string_view body;
+  // Of its batch in the source.
+  codec::Compression compression = codec::Compression::kNone;
+  // An operator has allowed the route to leave it out where it is refused.
+  bool may_skip = false;
+};
+
+// A record that cannot be copied. The route does not pass it.
+struct Hold {
+  Offset offset;
+  // A sentence for an operator, without a full stop.
+  std::string reason;
+  // Nothing if the route cannot match the record.
+  std::optional<PartitionId> refused_by = std::nullopt;
 };
 
 struct Selection {
@@ -39,6 +56,8 @@ struct Selection {
   std::shared_ptr<const void> storage;
   // The memory that it takes, with the batches that are built from it.
   size_t bytes = 0;
+  // Why it stopped at `end`, which may then be where it began.
+  std::optional<Hold> hold = std::nullopt;
 };
 
 struct SourceRun {
@@ -46,8 +65,9 @@ struct SourceRun {
   // Whole batches without aborted records. The first may begin below `from`.
   Bytes batches;
   Offset from;
-  // Nothing is in between the last batch and this offset.
+  // Records from this offset on are left out. Nothing is in between the last batch and it.
   Offset end;
+  std::optional<metadata::RouteSkip> skip = std::nullopt;
 };
 
 // It stops at the first record after about `bytes_max` bytes of decompressed records and copies.

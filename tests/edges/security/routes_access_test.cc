@@ -57,12 +57,14 @@ TEST_F(RoutesAccess, TheOwnerAndTheAclsOfTheSourceDecideTheRest) {
   ASSERT_TRUE(CallRoutes("owner", "CreateRoute", kDefinition).status.ok());
 
   EXPECT_EQ(List("stranger").routes_size(), 0);
-  for (const char* method : {"GetRoute", "TestRoute", "PauseRoute", "ResumeRoute", "DeleteRoute"}) {
+  for (const char* method :
+       {"GetRoute", "TestRoute", "PauseRoute", "ResumeRoute", "SkipRouteRecords", "DeleteRoute"}) {
     EXPECT_EQ(CallRoutes("stranger", method).reason(), "RESOURCE_NOT_FOUND") << method;
   }
   EXPECT_EQ(List("viewer").routes_size(), 1);
   EXPECT_TRUE(CallRoutes("viewer", "TestRoute", "records { value: '1' }").status.ok());
-  for (const char* method : {"TestRoute", "PauseRoute", "ResumeRoute", "DeleteRoute"}) {
+  for (const char* method :
+       {"TestRoute", "PauseRoute", "ResumeRoute", "SkipRouteRecords", "DeleteRoute"}) {
     EXPECT_TRUE(CallRoutes("viewer", method).is_denied()) << method;
   }
   EXPECT_TRUE(CallRoutes("owner", "TestRoute").status.ok());

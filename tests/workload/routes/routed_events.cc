@@ -72,6 +72,7 @@ RoutedEvents::RoutedEvents(cluster::Cluster& cluster, RouteShape shape)
   CreateRoute();
   for (size_t target = 0; target < targets_.size(); ++target) Follow(target);
   if (shape_.operator_pause > Duration::zero()) OperateLater();
+  if (!shape_.compacted.empty()) SkipHeldLater();
 }
 
 template <class Response>
@@ -163,6 +164,38 @@ void RoutedEvents::AddPartition(checker::RouteTarget& target) {
                                                 [](const auto& /*any*/) {});
 }
 
+std::optional<admin::v1::SkipRouteRecordsRequest> RoutedEvents::SkipRequest(
+    const admin::v1::GetRouteResponse& described) const {
+  admin::v1::SkipRouteRecordsRequest request;
+  request.set_name(described.route().name());
+  for (const admin::v1::RoutePartition& each : described.partitions()) {
+    if (!each.held()) continue;
+    auto* range = request.add_ranges();
+    range->set_partition(each.partition());
+    range->set_start_offset(each.position());
+    range->set_end_offset(each.position() + each.lag());
+  }
+  if (shape_.compacted.empty() || request.ranges().empty()) return std::nullopt;
+  return request;
+}
+
+void RoutedEvents::SkipHeldLater() {
+  if (has_ended_) return;
+  auto skip = [this](const client::Outcome<admin::v1::GetRouteResponse>& described) {
+    if (const auto request = described ? SkipRequest(*described) : std::nullopt) {
+      admin_.Call<admin::v1::SkipRouteRecordsResponse>("Routes/SkipRouteRecords", *request,
+                                                       [](const auto& /*any*/) {});
+    }
+    SkipHeldLater();
+  };
+  auto describe = [this, skip] {
+    admin::v1::GetRouteRequest request;
+    request.set_name("routes/" + shape_.name);
+    admin_.Call<admin::v1::GetRouteResponse>("Routes/GetRoute", request, lifetime_.Bind(skip));
+  };
+  host_.strand.RunAt(host_.clock.Now() + kLookAgain, lifetime_.Bind(describe));
+}
+
 void RoutedEvents::End() {
   has_ended_ = true;
   writers_.End();
@@ -178,6 +211,9 @@ std::optional<admin::v1::Route> RoutedEvents::CaughtUp() {
     admin::v1::ResumeRouteRequest resume;
     resume.set_name(request.name());
     Call<admin::v1::ResumeRouteResponse>("Routes/ResumeRoute", resume);
+  }
+  if (const auto skip = SkipRequest(*described)) {
+    Call<admin::v1::SkipRouteRecordsResponse>("Routes/SkipRouteRecords", *skip);
   }
   if (described->route().lag() > 0) return std::nullopt;
   int64_t positions = 0;

@@ -24,7 +24,7 @@ struct RouteShape {
   std::string source;
   // Two for its rules, and one for invalid records.
   std::array<std::string, 3> targets;
-  // Those among them that refuse records without a key.
+  // Those among them that refuse records without a key, which the operator then skips.
   std::set<std::string> compacted;
   int rate = 50;
   int transactors = 1;
@@ -59,6 +59,10 @@ class RoutedEvents {
   void OperateLater();
   void Operate();
   void AddPartition(checker::RouteTarget& target);
+  // Nothing if no record holds the route, or if none should.
+  std::optional<admin::v1::SkipRouteRecordsRequest> SkipRequest(
+      const admin::v1::GetRouteResponse& described) const;
+  void SkipHeldLater();
   // Nothing until it has routed all that will ever be committed.
   std::optional<admin::v1::Route> CaughtUp();
   void CheckCounts(const admin::v1::RouteCounts& counts);
