@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <iostream>
 #include <memory>
 #include <optional>
 #include <string>
@@ -23,6 +24,9 @@ struct RouteOptions {
   std::string invalid_target;
   bool from_beginning = false;
   bool if_not_exists = false;
+  // The records to skip.
+  std::optional<int32_t> partition;
+  bool to_end = false;
   // The records to test.
   std::vector<std::string> values;
   std::optional<std::string> key;
@@ -91,6 +95,42 @@ host::Task<int> DeleteRoute(Cluster& cluster, Common common, RouteOptions option
   if (consent != kOk) co_return consent;
   co_return co_await Change<admin::DeleteRouteResponse>(
       cluster, common, options, "Routes/DeleteRoute", options.Named<admin::DeleteRouteRequest>());
+}
+
+host::Task<int> SkipRecords(Cluster& cluster, Common common, RouteOptions options) {
+  const auto route = co_await Ask<admin::GetRouteResponse>(cluster, "Routes/GetRoute",
+                                                           options.Named<admin::GetRouteRequest>());
+  if (!route) co_return ComplainOfRoute(route.error());
+  auto request = options.Named<admin::SkipRouteRecordsRequest>();
+  Listing listing({"partition", "first_offset", "last_offset", "reason"});
+  int64_t count = 0;
+  for (const admin::RoutePartition& each : route->partitions()) {
+    if (!each.held() || options.partition.value_or(each.partition()) != each.partition()) continue;
+    admin::SkipRouteRecordsRequest::Range& range = *request.add_ranges();
+    range.set_partition(each.partition());
+    range.set_start_offset(each.position());
+    range.set_end_offset(each.position() + (options.to_end ? each.lag() : 1));
+    count += range.end_offset() - range.start_offset();
+    listing.Add({each.partition(), each.position(), range.end_offset() - 1, each.stuck_reason()});
+  }
+  if (count == 0) {
+    co_return Complain("no record holds the route" +
+                       std::string(options.partition ? " there" : "") +
+                       "; see weir route describe " + options.name);
+  }
+  Print(common, listing);
+  const std::string records = (options.to_end ? "up to " : "") + std::to_string(count) +
+                              (count == 1 ? " record" : " records") + " of " +
+                              route->route().source();
+  const int consent =
+      Confirmed(common, "the route would never copy " + records, "Skip " + records + "?");
+  if (consent != kOk) co_return consent;
+  request.set_validate_only(common.dry_run);
+  const auto skipped = co_await AskToChange<admin::SkipRouteRecordsResponse>(
+      cluster, "Routes/SkipRouteRecords", std::move(request));
+  if (!skipped) co_return ComplainOfRoute(skipped.error());
+  std::cerr << (common.dry_run ? "Would skip " : "Skipping ") << records << ".\n";
+  co_return kOk;
 }
 
 host::Task<int> ListRoutes(Cluster& cluster, Common common, RouteOptions) {
@@ -185,6 +225,21 @@ void AddCreateOptions(CLI::App* verb, RouteOptions& options) {
                  "Succeed if the route exists, and leave its rules unchanged");
 }
 
+void AddSkipOptions(CLI::App* verb, RouteOptions& options) {
+  verb->footer(
+      "A route waits at a record that a target refuses. This lists such records, and lets the "
+      "route\n"
+      "go on. They stay in the source, and still reach the targets that accept them.\n"
+      "Examples:\n"
+      "  weir route skip triage --dry-run\n"
+      "  weir route skip triage --partition 3 --to-end");
+  verb->add_option("--partition", options.partition, "Only in this partition of the source")
+      ->check(CLI::NonNegativeNumber);
+  verb->add_flag(
+      "--to-end", options.to_end,
+      "Also skip the later records that cannot be copied, up to the source's present end");
+}
+
 void AddTestOptions(CLI::App* verb, RouteOptions& options) {
   verb->footer(
       "Examples:\n"
@@ -242,9 +297,12 @@ void AddRouteCommands(CLI::App& app, Invocation& invocation) {
   AddTestOptions(add("test", "Show which rules match some records", TestRoute), *options);
   CLI::App* pause = add_named("pause", "Stop a route, and keep its position", PauseRoute);
   CLI::App* resume = add_named("resume", "Continue a paused route", ResumeRoute);
+  CLI::App* skip = add_named("skip", "Skip the records that a route cannot copy", SkipRecords);
+  AddSkipOptions(skip, *options);
+  AddYes(skip, invocation);
   CLI::App* remove = add_named("delete", "Delete a route; its targets stay", DeleteRoute);
   AddYes(remove, invocation);
-  for (CLI::App* verb : {create, pause, resume, remove}) AddDryRun(verb, invocation);
+  for (CLI::App* verb : {create, pause, resume, skip, remove}) AddDryRun(verb, invocation);
 }
 
 }  // namespace weir::cli

@@ -88,8 +88,10 @@ void PrintRoute(const Common& common, const admin::GetRouteResponse& response) {
   Json sheet = {{"route", ShortName(route)},
                 {"state", StateOf(route)},
                 {"stuck_reason", OrNull(route.stuck_reason())},
+                {"next_step", OrNull(route.next_step())},
                 {"source", route.source()},
                 {"invalid_target", OrNull(route.invalid_target())},
+                {"pattern_version", std::max(1, route.pattern_version())},
                 {"owner", route.owner()},
                 {"created", FormatMoment({route.create_time_ms()})},
                 {"lag", LagOf(route)},
@@ -104,6 +106,7 @@ void PrintRoute(const Common& common, const admin::GetRouteResponse& response) {
     return PrintObject(common, sheet);
   }
   if (route.stuck_reason().empty()) sheet.erase("stuck_reason");
+  if (route.next_step().empty()) sheet.erase("next_step");
   PrintObject(common, sheet);
   for (const Listing* listing : {&rules, &partitions}) {
     std::cout << '\n';

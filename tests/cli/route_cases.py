@@ -74,6 +74,23 @@ class Routes(Case):
         tested = self.value(f"weir route test --source long --pattern {ODD}")
         self.assertEqual([(row["offset"], row["rules"]) for row in tested], [(1, []), (0, [1])])
 
+    def test_a_refused_record_holds_the_route_until_it_is_skipped(self) -> None:
+        self.create_topics("keyless")
+        self.sh("weir topic create keyed --partitions 1 --config cleanup.policy=compact")
+        self.sh("weir route create held --source keyless --rule keyed={}")
+        self.addCleanup(self.sh, "weir route delete held")
+        self.refused("weir route skip held --yes", 1, "no record holds the route")
+        self.produce("keyless", 1, 2, 3)
+
+        def describe(field: str) -> object:
+            return self.value("weir route describe held")[field]
+
+        eventually(lambda: self.assertIn("weir route skip held", str(describe("next_step"))))
+        self.assertEqual(self.column("weir route skip held --dry-run", "last_offset"), [0])
+        self.refused("weir route skip held --to-end", 2, "never copy up to 3 records")
+        self.assertEqual(self.column("weir route skip held --to-end --yes", "last_offset"), [2])
+        eventually(lambda: self.assertEqual([describe("lag"), describe("rejected")], [0, 3]))
+
     def test_mistakes_name_the_place(self) -> None:
         self.create_topics("from", "to")
         self.sh("""echo '[{"target": "to"}]' > bad.json; echo '[{,}]' > broken.json""")

@@ -20,6 +20,7 @@ function linkOf({ subject, reason }: Finding): [string, string] | undefined {
     return ["Tiered storage", href(["bucket"])];
   }
   if (kind === "nodes") return [`Node ${id}`, href(["nodes", id])];
+  if (kind === "routes") return [`Route ${id}`, href(["routes", id])];
   if (kind === "controllers") return ["Quorum", href(["quorum"])];
   // The subject of a missing topic has no page.
   if (kind === "topics" && !reason.includes("missing")) {

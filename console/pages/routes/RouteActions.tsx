@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Route } from "weir-api";
+import { useState } from "react";
+import type { Route, RoutePartition } from "weir-api";
 
 import { call } from "../../api/client";
-import { idOf } from "../../text/format";
+import { idOf, plural } from "../../text/format";
 import { operands, weir } from "../../text/shell";
 import { ActionButton, ActionDialog } from "../../ui/actions";
 import { href, navigate } from "../../ui/location";
@@ -79,7 +80,53 @@ function DeleteDialog({ route, onClose }: DialogProps): JSX.Element {
   );
 }
 
-export function RouteActions({ route }: { route: Route }): JSX.Element {
+interface HeldProps {
+  route: Route;
+  // The partitions in which a record holds the route.
+  held: RoutePartition[];
+}
+
+function SkipDialog({ route, held, onClose }: DialogProps & HeldProps): JSX.Element {
+  const { name } = route;
+  // The page refreshes, but only the records that the dialog has shown may be skipped.
+  const [shown] = useState(held);
+  const ranges = shown.map(({ partition, position }) => ({
+    partition,
+    start_offset: position,
+    end_offset: String(BigInt(position) + 1n),
+  }));
+  const records = plural(shown.length, "record");
+  return (
+    <ActionDialog
+      title="Skip held records"
+      submitLabel="Skip records"
+      isDestructive
+      command={weir("route", "skip", operands(idOf(name)))}
+      preview={async (signal) => {
+        await call("Routes/SkipRouteRecords", { name, ranges, validate_only: true }, signal);
+        return (
+          <Notice tone="warning">
+            The route goes on without {records}, which {route.source} keeps.
+            <ul>
+              {shown.map(({ partition, stuck_reason }) => (
+                <li key={partition}>
+                  Partition {partition}: {stuck_reason}.
+                </li>
+              ))}
+            </ul>
+          </Notice>
+        );
+      }}
+      submit={async () => {
+        await call("Routes/SkipRouteRecords", { name, ranges });
+        return `Skipped ${records}`;
+      }}
+      onClose={onClose}
+    />
+  );
+}
+
+export function RouteActions({ route, held }: HeldProps): JSX.Element {
   const verb = route.state === "STATE_PAUSED" ? "resume" : "pause";
   return (
     <>
@@ -90,6 +137,11 @@ export function RouteActions({ route }: { route: Route }): JSX.Element {
       >
         {(close) => <SwitchDialog route={route} verb={verb} onClose={close} />}
       </ActionButton>
+      {held.length > 0 && (
+        <ActionButton label="Skip held records">
+          {(close) => <SkipDialog route={route} held={held} onClose={close} />}
+        </ActionButton>
+      )}
       <ActionButton label="Delete" kind="danger">
         {(close) => <DeleteDialog route={route} onClose={close} />}
       </ActionButton>

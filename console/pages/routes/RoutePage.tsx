@@ -50,10 +50,14 @@ function Problems({ route }: { route: Route }): JSX.Element {
   const { rejected = "0", expired = "0" } = route.counts ?? {};
   return (
     <>
-      {route.stuck_reason && <Notice tone="bad">The route waits: {route.stuck_reason}.</Notice>}
+      {route.stuck_reason && (
+        <Notice tone="bad">
+          The route waits: {route.stuck_reason}. {route.next_step && `${route.next_step}.`}
+        </Notice>
+      )}
       {rejected !== "0" && (
         <Notice tone="warning">
-          It has skipped {plural(rejected, "record")} that a target does not accept.
+          It has skipped {plural(rejected, "record")} that it could not copy.
         </Notice>
       )}
       {expired !== "0" && (
@@ -153,12 +157,13 @@ function Contents({
 export function RoutePage({ id }: { id: string }): JSX.Element {
   const query = useQuery("Routes/GetRoute", { name: `routes/${id}` });
   const route = query.data?.route;
+  const held = query.data?.partitions.filter((each) => each.held) ?? [];
   return (
     <Page
       title={id}
       parent={{ label: "Routes", href: href(["routes"]) }}
       status={route && <RouteState route={route} />}
-      actions={route && <RouteActions route={route} />}
+      actions={route && <RouteActions route={route} held={held} />}
     >
       <Loaded query={query}>{(response) => <Contents id={id} response={response} />}</Loaded>
     </Page>
