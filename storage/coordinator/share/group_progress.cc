@@ -2,10 +2,14 @@
 #include "storage/coordinator/share/group_progress.h"
 
 #include <map>
+#include <set>
 
 #include "common/base/planted_bug.h"
+#include "common/metadata/features.h"
+#include "common/metadata/topic_name.h"
 #include "storage/coordinator/group/membership.h"
 #include "storage/coordinator/share/obsolete_records.h"
+#include "storage/coordinator/share/read_topics.h"
 #include "storage/coordinator/share/records.h"
 #include "storage/coordinator/share/validation.h"
 
@@ -20,7 +24,38 @@ std::unexpected<Refusal> RefuseWriter() {
                 "the state was reset or has another writer: load it again");
 }
 
+// An earlier node would neither use nor erase the record.
+void RememberTopic(group::Turn& turn, const std::string& id, const std::string& topic) {
+  const int32_t* level = turn.image.features.Find(metadata::kMetadataFeature);
+  if (level == nullptr || *level < metadata::kLosslessLevel) return;
+  if (At(turn.state().shares, id).topics.Contains(topic)) return;
+  turn.Write(TopicRecord(id, topic, /*is_read=*/true));
+}
+
+// Gives the topic's other partitions a checkpoint without progress, which tells them from those
+// that are added later. If there are too many, they lose nothing by counting as added.
+void MarkExistingPartitions(group::Turn& turn, const std::string& id, const PartitionId& first) {
+  const int32_t count = turn.image.PartitionCount(first.topic);
+  if (!CheckPartitionCount(id, static_cast<size_t>(count))) return;
+  const GroupState& stored = At(turn.state().shares, id);
+  const Checkpoint unread{.is_reset = true};
+  for (PartitionId each{first.topic, PartitionIndex(0)}; each.index.value() < count; ++each.index) {
+    if (each == first || At(stored.partitions, each).checkpoint) continue;
+    turn.Write(CheckpointRecord(id, each, &unread));
+  }
+}
+
 }  // namespace
+
+void AwaitTopics(group::Turn& turn, const std::string& id, const std::set<std::string>& topics) {
+  constexpr size_t kTopicsMax = 1000;
+  size_t count = At(turn.state().shares, id).topics.size();
+  for (const std::string& topic : topics) {
+    if (turn.image.topic_ids.Contains(topic) || !metadata::ValidateTopicName(topic)) continue;
+    if (++count > kTopicsMax) return;
+    RememberTopic(turn, id, topic);
+  }
+}
 
 Checkpoint GroupProgress::CheckpointOf(const PartitionId& partition) const {
   return At(stored_.partitions, partition).checkpoint.value_or(Checkpoint{});
@@ -31,6 +66,13 @@ Answer<void> GroupProgress::CheckWriter(const PartitionId& partition, const Writ
   if (!checkpoint || checkpoint->is_reset) return RefuseWriter();
   if (checkpoint->writer == writer || PLANTED_BUG("share state: any writer may write")) return {};
   return RefuseWriter();
+}
+
+void GroupProgress::BeginTopic(const PartitionId& partition) {
+  const metadata::Topic* topic = turn_.image.topics.Find(partition.topic);
+  if (topic == nullptr) return;
+  if (!ReadsTopic(stored_, *topic)) MarkExistingPartitions(turn_, id_, partition);
+  RememberTopic(turn_, id_, topic->name);
 }
 
 Answer<void> GroupProgress::TakeOver(const PartitionId& partition, const Writer& writer) {
@@ -44,6 +86,8 @@ Answer<void> GroupProgress::TakeOver(const PartitionId& partition, const Writer&
   } else {
     if (HasVoidPages(At(stored_.partitions, partition))) return RefuseUntilErased();
     checkpoint = {.writer = writer, .progress = checkpoint.progress};
+    if (IsAddedPartition(stored_, turn_.image, partition)) checkpoint.progress = Progress{};
+    BeginTopic(partition);
   }
   turn_.Write(CheckpointRecord(id_, partition, &checkpoint));
   return {};
@@ -53,8 +97,10 @@ Answer<LoadedState> GroupProgress::Run(const LoadState& load) {
   const Answer<void> is_writer = load.first_page > 0 ? CheckWriter(load.partition, load.writer)
                                                      : TakeOver(load.partition, load.writer);
   if (!is_writer) return std::unexpected(is_writer.error());
-  LoadedState loaded{CheckpointOf(load.partition).progress};
-  const auto& pages = At(stored_.partitions, load.partition).pages;
+  // The load itself may have begun the partition.
+  const PartitionState& state = At(At(turn_.state().shares, id_).partitions, load.partition);
+  LoadedState loaded{state.checkpoint->progress};
+  const auto& pages = state.pages;
   size_t bytes = 0;
   auto page = pages.LowerBound(load.first_page);
   for (; page != pages.end() && bytes < kLoadBytes; ++page) {
@@ -115,26 +161,26 @@ void GroupProgress::Reset(const PartitionId& partition, std::optional<Offset> st
 Answer<group::Verdicts> GroupProgress::Run(const AlterOffsets& alter) {
   if (!stored_.members.empty()) return group::RefuseInUse();
   group::Verdicts verdicts;
+  std::set<std::string> begun;
   for (const auto& [name, start] : alter.offsets) {
     const auto partition = name.IdIn(turn_.image);
     // As in Kafka, a negative offset leaves the start to share.auto.offset.reset.
     if (partition) Reset(*partition, start < Offset(0) ? std::nullopt : std::optional(start));
+    if (partition && start >= Offset(0)) begun.insert(name.topic);
     verdicts.push_back(partition ? ErrorCode::kNone : ErrorCode::kUnknownTopicOrPartition);
   }
+  for (const std::string& topic : begun) RememberTopic(turn_, id_, topic);
   return verdicts;
 }
 
-// Those that have progress, or a writer that may be about to store some.
+// Those that are in use.
 std::vector<PartitionId> GroupProgress::PartitionsOf(const std::string& topic) const {
   const TopicId* id = turn_.image.topic_ids.Find(topic);
   if (id == nullptr) return {};
   std::vector<PartitionId> partitions;
   auto each = stored_.partitions.LowerBound({*id, PartitionIndex(0)});
   for (; each != stored_.partitions.end() && each->first.topic == *id; ++each) {
-    const auto& checkpoint = each->second.checkpoint;
-    if (checkpoint && (checkpoint->progress || !checkpoint->is_reset)) {
-      partitions.push_back(each->first);
-    }
+    if (IsInUse(each->second)) partitions.push_back(each->first);
   }
   return partitions;
 }
@@ -148,13 +194,18 @@ Answer<group::Verdicts> GroupProgress::Run(const DeleteOffsets& erase) {
     const auto [verdict, is_new] = by_topic.try_emplace(topic, ErrorCode::kNone);
     if (is_new) {
       const std::vector<PartitionId> partitions = PartitionsOf(topic);
-      if (partitions.empty()) verdict->second = ErrorCode::kUnknownTopicOrPartition;
+      if (partitions.empty() && !stored_.topics.Contains(topic)) {
+        verdict->second = ErrorCode::kUnknownTopicOrPartition;
+      }
       all.insert(all.end(), partitions.begin(), partitions.end());
     }
     verdicts.push_back(verdict->second);
   }
   if (auto fits = CheckPartitionCount(id_, all.size()); !fits) return std::unexpected(fits.error());
   for (const PartitionId& partition : all) Reset(partition, std::nullopt);
+  for (const auto& [topic, verdict] : by_topic) {
+    if (stored_.topics.Contains(topic)) turn_.Write(TopicRecord(id_, topic, /*is_read=*/false));
+  }
   return verdicts;
 }
 

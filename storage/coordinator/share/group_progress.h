@@ -4,12 +4,17 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "storage/coordinator/group/commands.h"
 
 namespace weir::coordinator::share {
+
+// A member subscribes to `topics`. The group will read those that do not exist yet from their
+// start.
+void AwaitTopics(group::Turn& turn, const std::string& id, const std::set<std::string>& topics);
 
 class GroupProgress {
  public:
@@ -26,6 +31,7 @@ class GroupProgress {
  private:
   Checkpoint CheckpointOf(const PartitionId& partition) const;
   Answer<void> CheckWriter(const PartitionId& partition, const Writer& writer) const;
+  void BeginTopic(const PartitionId& partition);
   Answer<void> TakeOver(const PartitionId& partition, const Writer& writer);
   std::vector<PartitionId> PartitionsOf(const std::string& topic) const;
   // Nothing: the group has not begun the partition.

@@ -24,6 +24,7 @@ bool HasVoidPages(const PartitionState& state) {
 }
 
 bool HasObsoleteRecords(const GroupState& stored, const metadata::Image& image) {
+  if (!stored.exists() && !stored.topics.empty()) return true;
   return std::ranges::any_of(stored.partitions, [&](const auto& each) {
     return IsCheckpointObsolete(stored, image, each.first) || HasVoidPages(each.second);
   });
@@ -45,6 +46,11 @@ bool EraseObsoleteRecords(group::Turn& turn, const std::string& id) {
     }
     if (bytes >= kErasureBytes) return true;
     if (is_obsolete) erase(CheckpointRecord(id, partition, nullptr));
+  }
+  if (stored.exists()) return false;
+  for (const auto& [topic, is_read] : stored.topics) {
+    if (bytes >= kErasureBytes) return true;
+    erase(TopicRecord(id, topic, /*is_read=*/false));
   }
   return false;
 }

@@ -28,7 +28,8 @@ int64_t HashOf(const PartitionCounts& counts) {
 
 Answer<void> CreateGroup(group::Turn& turn, const std::string& id) {
   if (auto ready = metadata::RequireQueuesLevel(turn.image, "share groups"); !ready) return ready;
-  if (!At(turn.state().shares, id).partitions.empty()) return RefuseUntilErased();
+  const GroupState& earlier = At(turn.state().shares, id);
+  if (!earlier.partitions.empty() || !earlier.topics.empty()) return RefuseUntilErased();
   turn.Write(EpochRecord(id, 1, 0));
   turn.Write(TargetEpochRecord(id, 1, turn.wall));
   return {};
@@ -104,7 +105,9 @@ bool ShareGroup::Subscribe(group::Turn& turn, const Heartbeat& heartbeat) {
   if (before == nullptr || *before != after) {
     turn.Write(SubscriptionRecord(id_, heartbeat.member, &after));
   }
-  return before == nullptr || before->topics != after.topics;
+  const bool has_changed = before == nullptr || before->topics != after.topics;
+  if (has_changed) AwaitTopics(turn, id_, after.topics);
+  return has_changed;
 }
 
 void ShareGroup::Remove(group::Turn& turn, const MemberId& member) {
