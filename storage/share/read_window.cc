@@ -3,9 +3,11 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
+#include "common/base/planted_bug.h"
 #include "storage/share/log_read.h"
 
 namespace weir::share {
@@ -15,12 +17,15 @@ constexpr Duration kWindowLife = std::chrono::seconds(1);
 // Below the frontier, most of what is read may be finished already.
 constexpr size_t kFrontierReadBytes = 1 << 20;
 constexpr size_t kRepeatReadBytes = 256 << 10;
+constexpr int64_t kSkipMax = int64_t{1} << 40;
 
 }  // namespace
 
 ReadWindow::~ReadWindow() {
   partition::Partition* partition = tenure_.FindPartition();
-  if (partition != nullptr && watch_) partition->watches().Unwatch(*watch_);
+  for (const Watching& each : {growth_, download_}) {
+    if (partition != nullptr && each.id) partition->watches().Unwatch(*each.id);
+  }
 }
 
 ReadWindow::Mode ReadWindow::CurrentMode() const {
@@ -32,23 +37,56 @@ Answer<ReadWindow::Status> ReadWindow::Prepare(SharePartition& state,
                                                partition::Partition& partition, int32_t wanted) {
   is_downloading_ = false;
   if (is_reading_) return Status::kReading;
-  if (failure_) return std::unexpected(*std::exchange(failure_, std::nullopt));
+  if (failure_) {
+    if (auto passed = PassFailure(state, partition); !passed)
+      return std::unexpected(passed.error());
+  }
   const Offset readable_end = partition.readable().end(CurrentMode().isolation);
   if (window_ && KeepsServing(state, readable_end, wanted)) return Status::kReady;
   if (window_) Drop(state);
-  const std::optional<Offset> from = state.NextRead(cursor_, readable_end);
+  std::optional<Offset> from = state.NextRead(cursor_, readable_end);
   if (from && !partition.readable().Prepare(*from, CurrentMode().isolation)) {
-    is_downloading_ = true;
-    Watch(partition, *from);
-    return Status::kReading;
+    from = PassDownload(state, partition, *from);
+    is_downloading_ = !from;
+    if (is_downloading_) return Status::kReading;
   }
   cursor_ = {};
   if (!from) {
-    Watch(partition, readable_end);
+    Watch(growth_, partition, readable_end);
     return Status::kEmpty;
   }
   Read(partition, *from, state.frontier());
   return Status::kReading;
+}
+
+// How far the unreadable records reach is unknown. Growing steps pass any number of them in a few
+// reads, and random ones do not miss the same readable records each time.
+Answer<void> ReadWindow::PassFailure(const SharePartition& state, partition::Partition& partition) {
+  const Failure failure = *std::exchange(failure_, std::nullopt);
+  const uint64_t skip = tenure_.environment.host.random.Next() % static_cast<uint64_t>(skip_max_);
+  skip_max_ = std::min(skip_max_ * 4, kSkipMax);
+  Offset above = failure.from + 1 + static_cast<int64_t>(skip);
+  const Offset local_start = partition.log()->start();
+  if (failure.from < local_start) above = std::min(above, local_start);
+  const auto next = state.NextRead(above, partition.readable().end(CurrentMode().isolation));
+  if (next && *next > failure.from && !PLANTED_BUG("share: an unreadable record stops the rest")) {
+    cursor_ = *next;
+    return {};
+  }
+  skip_max_ = 1;
+  return std::unexpected(failure.why);
+}
+
+std::optional<Offset> ReadWindow::PassDownload(const SharePartition& state,
+                                               partition::Partition& partition, Offset from) {
+  Watch(download_, partition, from);
+  if (PLANTED_BUG("share: an unreadable record stops the rest")) return std::nullopt;
+  const Offset local_start = partition.log()->start();
+  const Offset readable_end = partition.readable().end(CurrentMode().isolation);
+  const std::optional<Offset> next = state.NextRead(local_start, readable_end);
+  if (next && *next >= local_start) return next;
+  if (state.frontier() >= local_start) Watch(growth_, partition, readable_end);
+  return std::nullopt;
 }
 
 bool ReadWindow::KeepsServing(SharePartition& state, Offset readable_end, int32_t wanted) {
@@ -97,6 +135,7 @@ void ReadWindow::Expire(const SharePartition& state, Instant now) {
 
 void ReadWindow::Read(partition::Partition& partition, Offset from, Offset frontier) {
   is_reading_ = true;
+  read_from_ = from;
   const Mode mode = CurrentMode();
   auto loans = std::make_shared<Loans>();
   auto read = [this, mode, frontier, loans,
@@ -136,25 +175,24 @@ void ReadWindow::Finish(Answer<Window> window) {
   is_reading_ = false;
   if (window) {
     window_ = std::move(*window);
+    skip_max_ = 1;
     window_->expiry = tenure_.environment.host.clock.Now() + kWindowLife;
   } else if (window.error().code != ErrorCode::kOffsetOutOfRange) {
     // Out of range means that the log start has moved, which the driver sees before the next read.
-    failure_ = std::move(window.error());
+    failure_ = Failure{read_from_, std::move(window.error())};
   }
   tenure_.wake();
 }
 
-void ReadWindow::Watch(partition::Partition& partition, Offset from) {
+void ReadWindow::Watch(Watching& watching, partition::Partition& partition, Offset from) {
   const partition::Isolation isolation = CurrentMode().isolation;
-  if (watch_ && watched_isolation_ == isolation && watched_offset_ == from) return;
-  if (watch_) partition.watches().Unwatch(*watch_);
-  auto grown = [this] {
-    watch_.reset();
+  if (watching.id && watching.isolation == isolation && watching.offset == from) return;
+  if (watching.id) partition.watches().Unwatch(*watching.id);
+  auto grown = [this, &watching] {
+    watching.id.reset();
     tenure_.wake();
   };
-  watched_isolation_ = isolation;
-  watched_offset_ = from;
-  watch_ = partition.watches().Watch(from, lifetime_.Bind(grown), isolation);
+  watching = {partition.watches().Watch(from, lifetime_.Bind(grown), isolation), isolation, from};
 }
 
 }  // namespace weir::share

@@ -29,7 +29,8 @@ class ReadWindow {
   ReadWindow(const ReadWindow&) = delete;
   ReadWindow& operator=(const ReadWindow&) = delete;
 
-  // Moves towards records for a fetch that wants `wanted` of them. An error is returned once.
+  // Moves towards records for a fetch that wants `wanted` of them. Records that cannot be read now
+  // hold back no later ones. Their error is returned once, if there are no later ones.
   Answer<Status> Prepare(SharePartition& state, partition::Partition& partition, int32_t wanted);
 
   // These two need kReady. `let_go` is called if the budget needs the batches back from a client
@@ -73,7 +74,22 @@ class ReadWindow {
     bool is_used = false;
   };
 
+  struct Failure {
+    Offset from;
+    Refusal why;
+  };
+  struct Watching {
+    std::optional<partition::Watches::Id> id;
+    partition::Isolation isolation = partition::Isolation::kUncommitted;
+    Offset offset;
+  };
+
   Mode CurrentMode() const;
+  // Moves the cursor to records above the failed read. Returns its error if there are none.
+  Answer<void> PassFailure(const SharePartition& state, partition::Partition& partition);
+  // Waits for the download at `from`. Returns where the disk has records to deliver meanwhile.
+  std::optional<Offset> PassDownload(const SharePartition& state, partition::Partition& partition,
+                                     Offset from);
   bool KeepsServing(SharePartition& state, Offset readable_end, int32_t wanted);
   bool IsDrained(const SharePartition& state) const;
   void Drop(const SharePartition& state);
@@ -81,19 +97,21 @@ class ReadWindow {
   void Read(partition::Partition& partition, Offset from, Offset frontier);
   void Scan(Window window);
   void Finish(Answer<Window> window);
-  void Watch(partition::Partition& partition, Offset from);
+  void Watch(Watching& watching, partition::Partition& partition, Offset from);
 
   const Tenure& tenure_;
   std::optional<Window> window_;
-  std::optional<Refusal> failure_;
+  Offset read_from_;
+  std::optional<Failure> failure_;
+  // How many offsets it may pass over at the next failure.
+  int64_t skip_max_ = 1;
   bool is_reading_ = false;
   bool is_downloading_ = false;
   // Reads of available records move up the log, and start over after the frontier has had its turn.
   // Records that keep coming due early in the log then cannot starve the later ones.
   Offset cursor_;
-  std::optional<partition::Watches::Id> watch_;
-  partition::Isolation watched_isolation_ = partition::Isolation::kUncommitted;
-  Offset watched_offset_;
+  Watching growth_;
+  Watching download_;
   int64_t bad_header_count_ = 0;
   std::string bad_header_error_;
   Lifetime lifetime_;

@@ -2,6 +2,7 @@
 #include "common/metadata/internal_topics.h"
 #include "storage/kafka/schema/find_coordinator.h"
 #include "storage/kafka/schema/incremental_alter_configs.h"
+#include "storage/kafka/schema/share_acknowledge.h"
 #include "storage/kafka/schema/share_fetch.h"
 #include "storage/kafka/schema/share_group_heartbeat.h"
 #include "tests/tiering/reading/remote_reading_fixture.h"
@@ -68,6 +69,59 @@ TEST_F(RemoteShareTest, DeliversEveryRecordAfterAnOutageOfTheBucket) {
   SetBucketLatency(std::chrono::milliseconds(1100));
   for (int attempt = 0; attempt < 2000 && acquired_.size() < 40; ++attempt) Acquire();
   EXPECT_EQ(acquired_, Range(0, 40));
+}
+
+// A record that is due and only in the bucket, below a frontier that is on disk.
+class RemoteDelayTest : public RemoteShareTest {
+ protected:
+  static constexpr int64_t kDelayed = 40;
+
+  void SetUp() override {
+    ASSERT_NO_FATAL_FAILURE(RemoteShareTest::SetUp());
+    records::BatchBuilder delayed;
+    delayed.Add(cluster_.client_process().host().clock.WallNow(), "key", "later",
+                {{{"weir-delay-ms", "60000"}}});
+    Append(kTopic, 0, delayed.Build());
+    for (int attempt = 0; attempt < 100 && acquired_.size() < 40; ++attempt) Acquire();
+    for (int i = 0; i < 40; ++i) {
+      ASSERT_NO_FATAL_FAILURE(Fill(1));
+      Acquire();
+    }
+    const auto accepted = Ask<ShareAcknowledgeApi>(
+        "node-1", {.group_id = "workers",
+                   .member_id = "a",
+                   .share_session_epoch = session_epoch_++,
+                   .topics = {{TopicNamed(kTopic), {{0, {{0, 39, {1}}, {41, 80, {1}}}}}}}});
+    ASSERT_EQ(accepted.response.responses.at(0).partitions.at(0).error_code, 0);
+    ASSERT_NO_FATAL_FAILURE(AwaitOffloaded(70));
+    cluster_.world().RunFor(std::chrono::seconds(60));
+    acquired_.clear();
+  }
+
+  void ExpectNewRecordsAndThenTheDelayedOne() {
+    for (int i = 0; i < 3; ++i) {
+      Acquire();
+      ASSERT_NO_FATAL_FAILURE(Fill(1));
+      Acquire();
+    }
+    EXPECT_EQ(acquired_, Range(81, 84));
+    bucket_.Heal();
+    SetBucketLatency(std::chrono::milliseconds(1));
+    for (int attempt = 0; attempt < 200 && acquired_.size() < 4; ++attempt) {
+      Acquire();
+    }
+    EXPECT_EQ(acquired_, (Offsets{81, 82, 83, kDelayed}));
+  }
+};
+
+TEST_F(RemoteDelayTest, DeliversNewRecordsWhileTheBucketFails) {
+  DenyBucket();
+  ExpectNewRecordsAndThenTheDelayedOne();
+}
+
+TEST_F(RemoteDelayTest, DeliversNewRecordsWhileTheBucketHangs) {
+  SetBucketLatency(std::chrono::seconds(15));
+  ExpectNewRecordsAndThenTheDelayedOne();
 }
 
 }  // namespace
