@@ -5,6 +5,8 @@
 #include <limits>
 #include <utility>
 
+#include "common/base/planted_bug.h"
+
 namespace weir::share {
 namespace {
 
@@ -28,8 +30,9 @@ class Chooser {
  public:
   Chooser(const LogSlice& slice, const AcquisitionRules& rules) : slice_(slice), rules_(rules) {}
 
-  // Takes as much of it as the rules allow. False if that is not all.
+  // Takes as much of it as the rules allow. False if no later one may be taken.
   bool Take(const Candidate& next) {
+    if (rules_.must_fit && IsAtLastDelivery(next.run)) return true;
     const bool opens_batch = chosen_.batches.empty() || chosen_.batches.back() != next.batch;
     if (opens_batch && !MayOpen(next.batch)) return false;
     const int64_t size = std::min(next.run.size(), AllowanceFor(next));
@@ -37,9 +40,12 @@ class Chooser {
     if (opens_batch) {
       chosen_.batches.push_back(next.batch);
       bytes_ += slice_.batches[next.batch].bytes;
+      batch_records_ += slice_.batches[next.batch].records;
     }
     AddRange(next.run.Within(next.run.first, next.run.first + size), opens_batch);
     records_ += size;
+    chosen_.has_other_records = records_ < batch_records_;
+    chosen_.is_alone = IsAtLastDelivery(next.run);
     return size == next.run.size();
   }
 
@@ -52,12 +58,18 @@ class Chooser {
            bytes_ + slice_.batches[batch].bytes <= rules_.limits.bytes_max;
   }
 
+  // Kafka isolates a record only from its third delivery on, which a limit of 2 never reaches.
+  bool IsAtLastDelivery(const Run& run) const {
+    const int attempts_min = PLANTED_BUG("share: a last delivery has company") ? 2 : 1;
+    return run.attempts >= attempts_min && run.attempts + 1 >= rules_.delivery_limit;
+  }
+
   // As in Kafka, records that have used half of their deliveries come in ever smaller portions, and
   // alone at the last one. So a record that crashes its consumer takes no others with it.
   int64_t AllowanceFor(const Candidate& next) {
     const int attempts = next.run.attempts;
     const int threshold = std::max(2, (rules_.delivery_limit + 1) / 2);
-    if (attempts >= threshold && attempts + 1 >= rules_.delivery_limit) {
+    if (IsAtLastDelivery(next.run)) {
       throttled_max_ = 1;
     } else if (attempts >= threshold && !throttled_max_) {
       if (records_ > 0) return 0;
@@ -85,6 +97,8 @@ class Chooser {
   const AcquisitionRules& rules_;
   Acquisition chosen_;
   int64_t records_ = 0;
+  // Of the chosen batches.
+  int64_t batch_records_ = 0;
   size_t bytes_ = 0;
   std::optional<int64_t> throttled_max_;
 };

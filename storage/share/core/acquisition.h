@@ -40,11 +40,16 @@ struct Acquisition {
   std::vector<AcquiredRange> ranges;
   // Those of the slice that hold them, ascending.
   std::vector<size_t> batches;
+  // Those have records that were not acquired.
+  bool has_other_records = false;
+  // It is one record at its last delivery, and the response must have no other.
+  bool is_alone = false;
 };
 
 struct AcquisitionRules {
   AcquireLimits limits;
-  // The response has records of another partition, so even the first batch must fit.
+  // The response has records of another partition, so even the first batch must fit, and a record
+  // at its last delivery must wait.
   bool must_fit = false;
   int16_t delivery_limit = 0;
 };

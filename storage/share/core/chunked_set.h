@@ -41,6 +41,7 @@ class ChunkedSet {
 
   // `value` must not be in the set.
   void Insert(const T& value) {
+    ++size_;
     if (chunks_.empty()) return chunks_.push_back({value});
     const size_t index = std::min(ChunkOf(value), chunks_.size() - 1);
     Chunk& chunk = chunks_[index];
@@ -59,6 +60,7 @@ class ChunkedSet {
     const auto at = std::lower_bound(chunk.begin(), chunk.end(), value);
     if (value < *at) return;
     chunk.erase(at);
+    --size_;
     if (chunks_.size() == 1) {
       if (chunk.empty()) chunks_.clear();
     } else if (chunk.size() < kSizeMin) {
@@ -67,6 +69,9 @@ class ChunkedSet {
       chunk.shrink_to_fit();
     }
   }
+
+  // About allocated_bytes(), in constant time.
+  size_t estimated_bytes() const { return size_ * sizeof(T) * 9 / 8; }
 
   // What it has allocated, with the allocator's own overhead.
   size_t allocated_bytes() const {
@@ -112,6 +117,7 @@ class ChunkedSet {
 
   // Invariant: none is empty, and if there are several, each has kSizeMin to kSizeMax elements.
   std::vector<Chunk> chunks_;
+  size_t size_ = 0;
 };
 
 }  // namespace weir::share

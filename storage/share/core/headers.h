@@ -22,4 +22,11 @@ inline constexpr std::string_view kDeadLetterMessageHeader = "__dlq.errors.messa
 // Weir's own. Says why the dead letter lacks the record's key, value and headers.
 inline constexpr std::string_view kDeadLetterOmittedHeader = "__dlq.errors.omitted";
 
+// Whether dead letters and redriven records keep a header of their original. Its delay is over, and
+// would begin again at the copy's timestamp.
+inline bool IsCopied(std::string_view header) {
+  return !header.starts_with(kDeadLetterPrefix) && header != kDeliverAtHeader &&
+         header != kDelayHeader;
+}
+
 }  // namespace weir::share

@@ -45,6 +45,8 @@ class KeyOrder {
     return place.first;
   }
 
+  // As in ChunkedSet.
+  size_t estimated_bytes() const { return places_.estimated_bytes(); }
   size_t allocated_bytes() const {
     return places_.allocated_bytes() + finished_.capacity() * sizeof(Finished);
   }

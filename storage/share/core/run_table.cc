@@ -121,6 +121,11 @@ void RunTable::Erase(const Run& run) {
 
 int64_t RunTable::count() const { return std::reduce(counts_.begin(), counts_.end()); }
 
+size_t RunTable::estimated_bytes() const {
+  return runs_.estimated_bytes() + available_.estimated_bytes() + dead_.estimated_bytes() +
+         delayed_.estimated_bytes();
+}
+
 size_t RunTable::allocated_bytes() const {
   return runs_.allocated_bytes() + available_.allocated_bytes() + dead_.allocated_bytes() +
          delayed_.allocated_bytes();

@@ -35,6 +35,8 @@ class RunTable {
   int64_t count(RecordState state) const { return counts_[std::to_underlying(state)]; }
   int64_t count() const;
 
+  // As in ChunkedSet.
+  size_t estimated_bytes() const;
   size_t allocated_bytes() const;
 
  private:

@@ -180,9 +180,15 @@ void SharePartition::ForgetLastKey() {
   Replace(*run, unordered);
 }
 
+bool SharePartition::UsesMemory(int64_t eighths) const {
+  if (PLANTED_BUG("share: waiting records have no memory budget")) return false;
+  const int64_t blocked_bytes = runs_.count(RecordState::kBlocked) * kBlockedRecordBytes;
+  return estimated_bytes() >= memory_limits_.bytes_max / 8 * eighths ||
+         blocked_bytes >= memory_limits_.blocked_bytes_max / 8 * eighths;
+}
+
 bool SharePartition::CanAdmit() const {
-  const int64_t waiting = runs_.count() - available() - in_flight();
-  return waiting < config_.waiting_max && dirty_.size() < kDirtyPagesMax;
+  return !is_at_waiting_limit() && !is_at_memory_limit() && dirty_.size() < kDirtyPagesMax;
 }
 
 std::optional<Offset> SharePartition::NextRead(Offset cursor, Offset readable_end) const {
@@ -202,7 +208,7 @@ void SharePartition::Offer(const LogSlice& slice, WallTime now) {
   for (const LogSlice::Span& span : slice.spans) {
     FinishAvailable(std::exchange(position, span.end), span.first);
     if (span.end <= frontier_) continue;
-    if (admitted_batch != span.batch && !CanAdmit()) return;
+    if (admitted_batch == span.batch ? UsesMemory(/*eighths=*/8) : !CanAdmit()) return;
     admitted_batch = span.batch;
     SkipTo(span.first);
     Admit(span, now);
@@ -397,9 +403,9 @@ void SharePartition::GiveUp(const Run& run, RecordState reason) {
   Replace(run, dead);
 }
 
-std::vector<Run> SharePartition::DeadLetters(size_t runs_max) const {
+std::vector<Run> SharePartition::DeadLetters(size_t runs_max, Offset from) const {
   std::vector<Run> dead;
-  auto next = runs_.FindAwaitingDeadLetter(Offset(0));
+  auto next = runs_.FindAwaitingDeadLetter(from);
   for (; next && dead.size() < runs_max; next = runs_.FindAwaitingDeadLetter(next->end)) {
     dead.push_back(*next);
   }

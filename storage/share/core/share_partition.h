@@ -18,6 +18,7 @@
 #include "storage/share/core/dirty_pages.h"
 #include "storage/share/core/key_order.h"
 #include "storage/share/core/locks.h"
+#include "storage/share/core/memory_limits.h"
 #include "storage/share/core/page.h"
 #include "storage/share/core/run_table.h"
 
@@ -44,6 +45,12 @@ class SharePartition {
 
   // Applies to what happens from now on. Existing locks and due times stay.
   void Configure(metadata::ShareGroupConfig config) { config_ = std::move(config); }
+  // The frontier stops at these limits. What is in memory already stays.
+  void LimitMemory(MemoryLimits limits) { memory_limits_ = limits; }
+  // Either stops the frontier. It needs an eighth of the memory to be free to move again, so that a
+  // batch is not read once for each of its records.
+  bool is_at_waiting_limit() const { return waiting() >= config_.waiting_max; }
+  bool is_at_memory_limit() const { return UsesMemory(/*eighths=*/7); }
 
   // Finishes the records below it, except those in flight or awaiting a dead letter.
   void SetLogStart(Offset log_start);
@@ -73,8 +80,9 @@ class SharePartition {
   void Return(const std::string& member, std::span<const AcquiredRange> ranges);
   void ReleaseAll(const std::string& member, Now now);
 
-  // The first records that await a dead letter. Their state is durable once version() is.
-  std::vector<Run> DeadLetters(size_t runs_max) const;
+  // The first records from `from` on that await a dead letter. Their state is durable once
+  // version() is.
+  std::vector<Run> DeadLetters(size_t runs_max, Offset from = Offset(0)) const;
   // Their dead letters are durable.
   void Archive(const Run& run);
 
@@ -95,7 +103,11 @@ class SharePartition {
   int64_t awaiting_dead_letter() const {
     return runs_.count(RecordState::kRejected) + runs_.count(RecordState::kExhausted);
   }
-  // Of all that grows with the number of waiting records.
+  int64_t waiting() const { return runs_.count() - available() - in_flight(); }
+  // Of all that grows with the number of waiting records. The estimate takes constant time.
+  int64_t estimated_bytes() const {
+    return static_cast<int64_t>(runs_.estimated_bytes() + keys_.estimated_bytes());
+  }
   size_t allocated_bytes() const { return runs_.allocated_bytes() + keys_.allocated_bytes(); }
 
  private:
@@ -107,6 +119,7 @@ class SharePartition {
   template <class Change>
   void ForEachIn(Offset first, Offset end, Change change);
 
+  bool UsesMemory(int64_t eighths) const;
   bool CanAdmit() const;
   void Admit(const LogSlice::Span& span, WallTime now);
   void FinishAvailable(Offset first, Offset end);
@@ -131,6 +144,7 @@ class SharePartition {
   void RequestWriteOf(PageIndex page);
 
   metadata::ShareGroupConfig config_;
+  MemoryLimits memory_limits_;
   Offset frontier_;
   RunTable runs_;
   Locks locks_;

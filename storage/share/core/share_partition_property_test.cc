@@ -152,8 +152,10 @@ class SharePartitionModelTest : public testing::TestWithParam<int> {
     // Between the writes of one change, a key may stay blocked although its record's end is stored.
     if (is_between_writes_) return;
     const size_t full = std::min<size_t>(wanted, available.size());
-    const bool may_throttle = std::any_of(available.begin(), available.begin() + full,
-                                          [this](Offset at) { return records_[at].attempts > 1; });
+    const bool may_throttle =
+        std::any_of(available.begin(), available.begin() + full, [this](Offset at) {
+          return records_[at].attempts >= std::min(2, config_.delivery_limit - 1);
+        });
     ASSERT_GE(got.size(), may_throttle ? 1 : full);
     ASSERT_LE(got.size(), full);
     ASSERT_TRUE(std::equal(got.begin(), got.end(), available.begin()));

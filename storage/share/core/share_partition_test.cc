@@ -169,6 +169,43 @@ TEST_F(SharePartitionTest, IsolatesRecordsNearTheDeliveryLimitAndThenArchivesThe
   EXPECT_EQ(Flush().start, Offset(2));
 }
 
+TEST_F(SharePartitionTest, IsolatesTheLastDeliveryAtTheLowestLimit) {
+  config_.delivery_limit = 2;
+  Append(3);
+  EXPECT_EQ(Fetch("a"), "0-2#1");
+  state_.ReleaseAll("a", now_);
+  Append(2);
+  EXPECT_EQ(Fetch("a"), "0-0#2");
+  // A response that has records of another partition takes only those that can fail again.
+  const Acquisition beside = state_.Acquire("b", {500, 0, 1 << 20}, /*must_fit=*/true, log_, {});
+  EXPECT_EQ(beside.ranges, (std::vector<AcquiredRange>{{Offset(3), Offset(4), 1}}));
+}
+
+TEST_F(SharePartitionTest, StopsWithinABatchAtItsMemoryLimitAndGoesOnAsKeysFinish) {
+  config_.orders_by_key = true;
+  state_.LimitMemory({.blocked_bytes_max = 16 * kBlockedRecordBytes});
+  AppendKeys(std::string(100, 'a'));
+  for (LogSlice::Span& span : log_.spans) span.batch = 0;
+  for (int offset = 0; offset < 100; ++offset) {
+    const std::string text = std::to_string(offset);
+    ASSERT_EQ(Fetch("m"), text + "-" + text + "#1");
+    EXPECT_LE(state_.waiting(), 16);
+    Ack("m", offset, offset, kAccept);
+    Flush();
+  }
+}
+
+TEST(MemoryLimits, KeepAnyNumberOfSharePartitionsWithinHalfOfTheBudget) {
+  constexpr int64_t kBudget = 256 << 20;
+  constexpr int64_t kCount = 1000;
+  int64_t used = 0;
+  for (int64_t i = 0; i < kCount; ++i) used += MemoryLimitsOf(kBudget, used).bytes_max;
+  EXPECT_LE(used, kBudget / 2 + kCount * kGuaranteedBytes);
+  EXPECT_TRUE(MayLoad(kBudget, used, kBudget / 4));
+  EXPECT_FALSE(MayLoad(kBudget, used, kBudget / 2));
+  EXPECT_TRUE(MayLoad(kBudget, 0, 2 * kBudget));
+}
+
 TEST_F(SharePartitionTest, BacksOffByTheFactorUpToTheMaximum) {
   config_.backoff = {.first = seconds(1), .factor = 3, .max = seconds(5)};
   Append(1);
@@ -316,6 +353,7 @@ TEST_F(SharePartitionTest, KeepsAMillionWaitingRecordsIn64BytesEachThroughAFailo
   }
   EXPECT_EQ(stored_.summary().delayed_count, kRecords);
   EXPECT_LE(state_.allocated_bytes(), 64 * kRecords);
+  EXPECT_NEAR(state_.estimated_bytes(), state_.allocated_bytes(), 8 * kRecords);
   FailOver();
   EXPECT_EQ(state_.delayed(), kRecords);
   EXPECT_LE(state_.allocated_bytes(), 64 * kRecords);
