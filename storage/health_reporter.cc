@@ -69,6 +69,7 @@ HealthReport HealthReporter::Collect() {
   HealthReport report;
   AddStableOffsets(sources_.stable_offsets, report);
   sources_.routes.ReportStuck(report);
+  sources_.review_queues(report);
   auto exists = [this](const std::string& topic) {
     return sources_.catalog.image().topic_ids.Contains(topic);
   };

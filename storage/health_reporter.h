@@ -27,6 +27,8 @@ class HealthReporter {
     const coordinator::StableOffsetMonitor& stable_offsets;
     kafka::MissingTopics& missing_topics;
     const route::ShardRoutes& routes;
+    // Wakes the queues that have work and no consumer, and adds those that are stalled.
+    std::function<void(node::v1::HealthReport&)> review_queues;
     // Null on a node without a bucket.
     tier::ShardMonitor* tiering;
   };

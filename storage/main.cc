@@ -91,6 +91,9 @@ DEFINE_int64(read_memory_mib, 128,
 DEFINE_int64(kafka_memory_mib, 192,
              "The memory budget for Kafka requests in progress, in MiB. When it is used up, the "
              "node stops reading from connections.");
+DEFINE_int64(queue_memory_mib, 256,
+             "The memory budget for tracking the records of queues that wait for a delay, a retry "
+             "or their key, in MiB. When it is used up, queues read no further.");
 DEFINE_int64(scrub_mib_per_s, 4,
              "How fast each data directory is scanned for checksum errors in the background, in "
              "MiB per second. Corrupt batches are repaired from other replicas. 0: no scanning.");
@@ -241,6 +244,7 @@ weir::Result<void> ReadMemoryFlags(weir::storage::KeepingConfig* keeping) {
                   .kafka = {FLAGS_kafka_memory_mib, IsSet("kafka_memory_mib")},
                   .compaction = {FLAGS_compact_memory_mib * folders, IsSet("compact_memory_mib")},
                   .recent = {static_cast<int64_t>(keeping->recent_bytes >> 20)}};
+  plan.queues = {FLAGS_queue_memory_mib, IsSet("queue_memory_mib")};
   if (!FLAGS_bucket.empty()) {
     plan.upload = {FLAGS_upload_memory_mib, IsSet("upload_memory_mib")};
     plan.remote_cache = {FLAGS_remote_cache_mib, IsSet("remote_cache_mib")};
@@ -258,6 +262,7 @@ weir::Result<void> ReadMemoryFlags(weir::storage::KeepingConfig* keeping) {
   }
   keeping->bounds = {.append_bytes = plan.append.mib << 20, .read_bytes = plan.read.mib << 20};
   keeping->request_bytes = plan.kafka.mib << 20;
+  keeping->queue_bytes = plan.queues.mib << 20;
   keeping->cleaning.run.map_bytes = static_cast<size_t>((plan.compaction.mib << 20) / folders);
   keeping->recent_bytes = static_cast<size_t>(plan.recent.mib) << 20;
   if (!FLAGS_bucket.empty()) {
@@ -338,6 +343,7 @@ weir::Result<weir::storage::StorageNodeConfig> ConfigFromFlags(const weir::flags
   for (const auto& [flag, mib] : {std::pair("--append_memory_mib", FLAGS_append_memory_mib),
                                   std::pair("--read_memory_mib", FLAGS_read_memory_mib),
                                   std::pair("--kafka_memory_mib", FLAGS_kafka_memory_mib),
+                                  std::pair("--queue_memory_mib", FLAGS_queue_memory_mib),
                                   std::pair("--upload_memory_mib", FLAGS_upload_memory_mib),
                                   std::pair("--remote_cache_mib", FLAGS_remote_cache_mib),
                                   std::pair("--journal_mib", FLAGS_journal_mib),

@@ -17,8 +17,9 @@ constexpr int64_t kThreadMibMin = 8;
 }  // namespace
 
 Result<MemoryPlan> FitInto(int64_t limit_mib, MemoryPlan plan) {
-  const std::array all = {&plan.append, &plan.read,        &plan.kafka,  &plan.compaction,
-                          &plan.recent, &plan.replication, &plan.upload, &plan.remote_cache};
+  const std::array all = {&plan.append,     &plan.read,         &plan.kafka,
+                          &plan.compaction, &plan.recent,       &plan.replication,
+                          &plan.upload,     &plan.remote_cache, &plan.queues};
   int64_t fixed = 0;
   int64_t wished = 0;
   for (const Budget* budget : all) (budget->is_fixed ? fixed : wished) += budget->mib;

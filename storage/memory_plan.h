@@ -29,6 +29,7 @@ struct MemoryPlan {
   // Both are 0 without a bucket.
   Budget upload = {};
   Budget remote_cache = {};
+  Budget queues = {};
 };
 
 // Budgets take half of what is above 64 MiB: the rest is for partitions, connections, the allocator

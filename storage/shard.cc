@@ -213,7 +213,8 @@ void Shard::MakeReplication() {
       [this](auto... asked) { coordinators_->gate().Admit(std::move(asked)...); });
   shard_share_partitions_ = std::make_shared<share::ShardSharePartitions>(
       share::Environment{host_, *kept_records_, coordinators_->peers(), internal_topics_,
-                         std::bind_front(&Shard::AskControllers, this)});
+                         std::bind_front(&Shard::AskControllers, this),
+                         share::QueueMemory(host_.strand, config_.queue_bytes)});
 }
 
 void Shard::MakeRoutes() {
@@ -227,10 +228,14 @@ void Shard::MakeRoutes() {
 void Shard::MakeHealthChecks() {
   stable_offsets_ = std::make_unique<coordinator::StableOffsetMonitor>(
       coordinators_->peers(), *coordinators_, *partitions_, directories_);
+  auto review_queues = [this](node::v1::HealthReport& report) {
+    if (queues_) queues_->waker().Run();
+    shard_share_partitions_->ReportStalls(report);
+  };
   health_reporter_ = std::make_unique<HealthReporter>(
       host_,
       HealthReporter::Sources{node_.id, number_, catalog_, *stable_offsets_, missing_topics_,
-                              *routes_, tier_monitor_.get()},
+                              *routes_, review_queues, tier_monitor_.get()},
       std::bind_front(&Shard::AskControllers, this));
 }
 
@@ -252,6 +257,7 @@ void Shard::Meet(std::vector<Shard*> shards, Callback<void()> met) {
   std::vector<share::ShareRouter::Shard> sharing;
   for (const Shard* shard : shards_) {
     sharing.push_back({&shard->strand(), shard->shard_share_partitions_.get()});
+    if (shard != this) shard_share_partitions_->Meet(*shard->shard_share_partitions_);
   }
   share_partitions_ = std::make_unique<share::ShareRouter>(host_, std::move(sharing), number_,
                                                            std::bind_front(&Shard::KeeperOf, this));

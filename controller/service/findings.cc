@@ -334,8 +334,8 @@ std::string Legible(const std::string& bytes) {
 Findings Examine(const HealthFacts& facts) {
   Findings found;
   for (auto* find : {FindControllers, FindNodes, FindDisks, FindClocks, FindPartitions,
-                     FindStuckStableOffsets, FindStuckRoutes, FindFeatures, FindMissingTopics,
-                     FindSecurityProblems, FindTieringProblems}) {
+                     FindStuckStableOffsets, FindStuckRoutes, FindStalledQueues, FindFeatures,
+                     FindMissingTopics, FindSecurityProblems, FindTieringProblems}) {
     find(facts, found);
   }
   Findings findings;

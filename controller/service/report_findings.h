@@ -11,6 +11,8 @@ namespace weir::service {
 void FindStuckStableOffsets(const HealthFacts& facts, Findings& findings);
 // "route_stuck".
 void FindStuckRoutes(const HealthFacts& facts, Findings& findings);
+// "dead_letters_held" and "queue_stalled".
+void FindStalledQueues(const HealthFacts& facts, Findings& findings);
 // "missing_topic".
 void FindMissingTopics(const HealthFacts& facts, Findings& findings);
 

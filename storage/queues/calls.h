@@ -32,6 +32,7 @@ inline constexpr char kReturnMethod[] = "/weir.node.v1.NodeQueues/ReturnRecords"
 inline constexpr char kAcknowledgeMethod[] = "/weir.node.v1.NodeQueues/Acknowledge";
 inline constexpr char kPurgeMethod[] = "/weir.node.v1.NodeQueues/Purge";
 inline constexpr char kViewsMethod[] = "/weir.node.v1.NodeQueues/GetLeaderViews";
+inline constexpr char kWakeMethod[] = "/weir.node.v1.NodeQueues/WakeSharePartitions";
 inline constexpr char kReadDeadLettersMethod[] = "/weir.node.v1.NodeQueues/ReadDeadLetters";
 
 inline constexpr std::string_view kQueuePrefix = "queues/";

@@ -78,6 +78,7 @@ host::Methods QueueLeader::Methods(std::vector<QueueLeader*> shards) {
           {kAcknowledgeMethod, MethodOf(this, &QueueLeader::Acknowledge)},
           {kPurgeMethod, MethodOf(this, &QueueLeader::Purge)},
           {kViewsMethod, MethodOf(this, &QueueLeader::GetViews)},
+          {kWakeMethod, MethodOf(this, &QueueLeader::Wake)},
           {kReadDeadLettersMethod, MethodOf(this, &QueueLeader::ReadDeadLetters)}};
 }
 
@@ -97,7 +98,8 @@ host::Task<Answer<node::v1::AcquireResponse>> QueueLeader::Acquire(
       .limits = {records_max, records_max, bytes_max, /*is_strict=*/true},
       .max_wait = std::chrono::milliseconds(std::clamp(request.wait_ms(), 0, kWaitMsMax)),
       .is_new_member = IsResetCheckDue(holder->member.group, holder->topic),
-      .creates_group = true};
+      .creates_group = true,
+      .takes_whole_batches = true};
   for (const int32_t index : request.partitions()) {
     command.partitions.push_back({holder->topic, PartitionIndex(index)});
   }
@@ -250,6 +252,15 @@ host::Task<Answer<node::v1::GetLeaderViewsResponse>> QueueLeader::GetViews(
     if (groups.contains(view.group)) PutView(view, response.add_views());
   }
   co_return response;
+}
+
+host::Task<Answer<node::v1::WakeSharePartitionsResponse>> QueueLeader::Wake(
+    host::Caller /*caller*/, node::v1::WakeSharePartitionsRequest request) {
+  for (const auto& each : request.partitions()) {
+    const auto id = partition::IdOf(each);
+    if (id && CheckGroupId(each.group_id())) shares_->Wake(each.group_id(), *id);
+  }
+  co_return node::v1::WakeSharePartitionsResponse();
 }
 
 host::Task<Answer<node::v1::ReadDeadLettersResponse>> QueueLeader::ReadDeadLetters(

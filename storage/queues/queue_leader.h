@@ -49,6 +49,8 @@ class QueueLeader {
                                                           node::v1::LeaderPurgeRequest request);
   host::Task<Answer<node::v1::GetLeaderViewsResponse>> GetViews(
       host::Caller caller, node::v1::GetLeaderViewsRequest request);
+  host::Task<Answer<node::v1::WakeSharePartitionsResponse>> Wake(
+      host::Caller caller, node::v1::WakeSharePartitionsRequest request);
   host::Task<Answer<node::v1::ReadDeadLettersResponse>> ReadDeadLetters(
       host::Caller caller, node::v1::ReadDeadLettersRequest request);
 

@@ -27,6 +27,7 @@ QueueService::QueueService(statistics::Sources sources, const Parts& parts)
     : sources_(std::move(sources)),
       gateway_(sources_.peers, parts.quotas, ReceiveLimit(sources_.shards.size())),
       leader_(sources_.peers, parts.share_partitions, parts.records),
+      waker_(sources_.peers, parts.coordinators),
       redriver_(gateway_, sources_.peers, parts.coordinators),
       redrive_(statistics::MethodOf(&redriver_, &Redriver::Redrive)) {}
 

@@ -9,6 +9,7 @@
 #include "storage/queues/queue_admin.h"
 #include "storage/queues/queue_leader.h"
 #include "storage/queues/queue_meter.h"
+#include "storage/queues/queue_waker.h"
 #include "storage/queues/redriver.h"
 
 namespace weir::queues {
@@ -19,7 +20,7 @@ class QueueService {
   struct Parts {
     broker::Records* records = nullptr;
     share::SharePartitions* share_partitions = nullptr;
-    coordinator::Desk* coordinators = nullptr;
+    coordinator::Coordinators* coordinators = nullptr;
     access::ClientQuotas* quotas = nullptr;
   };
 
@@ -30,6 +31,7 @@ class QueueService {
   host::Methods InternalMethods(const std::vector<QueueService*>& shards);
 
   QueueMeter& meter() { return meter_; }
+  QueueWaker& waker() { return waker_; }
 
  private:
   const statistics::Sources sources_;
@@ -37,6 +39,7 @@ class QueueService {
   QueueAdmin admin_{sources_, gateway_};
   QueueMeter meter_{sources_};
   QueueLeader leader_;
+  QueueWaker waker_;
   Redriver redriver_;
   const host::UnaryMethod redrive_;
 };

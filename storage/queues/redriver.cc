@@ -16,6 +16,7 @@
 #include "storage/partition/proto_ids.h"
 #include "storage/queues/calls.h"
 #include "storage/queues/core/redrive_plan.h"
+#include "storage/share/batch/fitted_batch.h"
 
 namespace weir::queues {
 namespace {
@@ -23,7 +24,6 @@ namespace {
 using admin::v1::RedriveRange;
 
 constexpr Duration kRedriveCallTime = std::chrono::seconds(2);
-constexpr int64_t kRedriveBatchBytesMax = 256 << 10;
 constexpr int64_t kUnlimited = std::numeric_limits<int64_t>::max();
 
 RedriveRules RulesOf(const metadata::Image& image, const node::v1::NodeRedriveRequest& request,
@@ -31,10 +31,9 @@ RedriveRules RulesOf(const metadata::Image& image, const node::v1::NodeRedriveRe
   RedriveRules rules{request.group_id(), {}, now};
   for (const std::string& name : request.topics()) {
     const TopicId* id = image.topic_ids.Find(name);
-    if (id == nullptr) continue;
-    const int64_t bytes_max = metadata::TopicConfigOf(image, *id).max_message_bytes;
+    if (id == nullptr || image.PartitionCount(*id) == 0) continue;
     rules.topics[name] = {*id, image.PartitionCount(*id),
-                          static_cast<size_t>(std::min(bytes_max, kRedriveBatchBytesMax))};
+                          share::BatchBytesMaxOf(metadata::TopicConfigOf(image, *id))};
   }
   return rules;
 }

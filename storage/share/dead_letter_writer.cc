@@ -16,6 +16,7 @@
 #include "proto/node/leader_records.pb.h"
 #include "storage/partition/proto_ids.h"
 #include "storage/records/calls.h"
+#include "storage/share/batch/fitted_batch.h"
 #include "storage/share/log_read.h"
 
 namespace weir::share {
@@ -25,12 +26,28 @@ constexpr size_t kJobRunsMax = 1024;
 constexpr size_t kSourceReadBytes = 512 << 10;
 constexpr Duration kDeadLetterPauseMin = std::chrono::milliseconds(20);
 constexpr Duration kDeadLetterPauseMax = std::chrono::seconds(5);
+constexpr Duration kHoldPauseMax = std::chrono::seconds(10);
 // Longer than the leader waits for its followers, so that a slow append is not repeated.
 constexpr Duration kAppendTimeout = record_service::kLeaderTimeout + std::chrono::seconds(5);
 // A topic that is created for dead letters takes this much more than their source, for the headers.
 constexpr int64_t kHeaderAllowanceBytes = 64 << 10;
 
+bool IsCausedByARecord(ErrorCode code) {
+  return code == ErrorCode::kMessageTooLarge || code == ErrorCode::kRecordListTooLarge ||
+         code == ErrorCode::kInvalidRecord;
+}
+
 }  // namespace
+
+Instant DeadLetterWriter::next_attempt() const {
+  // A job wakes the driver when it ends, or when its state is durable.
+  return retry_at_.value_or(job_ ? Instant::Never() : revisit_at_);
+}
+
+void DeadLetterWriter::ImageChanged(bool has_new_settings) {
+  retry_at_.reset();
+  if (has_new_settings && held_to_ > Offset(0)) revisit_at_ = now();
+}
 
 void DeadLetterWriter::Advance(SharePartition& state, partition::Partition& partition) {
   if (retry_at_ && *retry_at_ <= tenure_.environment.host.clock.Now()) retry_at_.reset();
@@ -38,15 +55,30 @@ void DeadLetterWriter::Advance(SharePartition& state, partition::Partition& part
   if (job_ && job_->is_running) return;
   if (state.awaiting_dead_letter() == 0 || tenure_.config.dead_letter_topic.empty()) {
     job_.reset();
-    return error_.clear();
+    error_.clear();
+    return ForgetHeld();
   }
   if (retry_at_ || state.is_sweeping()) return;
-  if (!job_) job_ = Job{state.DeadLetters(kJobRunsMax), state.version()};
+  if (!job_) job_ = NextJob(state);
+  if (!job_) return;
   if (state.durable() < job_->version) return state.RequestWrite();
   if (PLANTED_BUG("share: archives before the dead letter is durable")) {
     for (const Run& run : job_->runs) state.Archive(run);
   }
   Start(partition);
+}
+
+std::optional<DeadLetterWriter::Job> DeadLetterWriter::NextJob(const SharePartition& state) {
+  if (revisit_at_ <= now()) {
+    held_to_ = {};
+    revisit_at_ = Instant::Never();
+    hold_pause_ = std::min(hold_pause_ * 2, kHoldPauseMax);
+  }
+  std::vector<Run> runs = state.DeadLetters(kJobRunsMax, held_to_);
+  if (runs.empty()) return std::nullopt;
+  const Run first = runs.front();
+  if (first.first < singly_to_) runs = {first.Within(first.first, first.first + 1)};
+  return Job{std::move(runs), state.version()};
 }
 
 void DeadLetterWriter::Archive(SharePartition& state, Offset end) {
@@ -56,6 +88,15 @@ void DeadLetterWriter::Archive(SharePartition& state, Offset end) {
   job_.reset();
   error_.clear();
   pause_ = {};
+  if (held_to_ == Offset(0)) ForgetHeld();
+}
+
+void DeadLetterWriter::ForgetHeld() {
+  held_to_ = {};
+  revisit_at_ = Instant::Never();
+  hold_pause_ = {};
+  held_error_.clear();
+  failing_since_.reset();
 }
 
 void DeadLetterWriter::Start(partition::Partition& partition) {
@@ -75,12 +116,23 @@ void DeadLetterWriter::Start(partition::Partition& partition) {
   if (first >= partition.readable().end(partition::Isolation::kUncommitted)) {
     return Fail("the partition's new leader is waiting for its followers");
   }
-  auto read = [this, topic = *topic](Answer<BatchList> source) {
-    if (!source) return Fail("cannot read the record: " + source.error().message);
-    if (source->end() == source->from()) {
-      return Fail("no memory is free to read the record, or the bucket is slow to send it");
+  Read(partition, *topic);
+}
+
+void DeadLetterWriter::Read(partition::Partition& partition, const TopicId& topic) {
+  const Offset first = job_->runs.front().first;
+  const Offset local_start = partition.log()->start();
+  auto read = [this, topic, first, local_start](Answer<BatchList> source) {
+    const bool is_remote = first < local_start;
+    if (!source) {
+      // Its neighbours would probably fail too.
+      const Offset page_end = BeginOf(PageOf(first) + 1);
+      return Hold(is_remote ? std::min(page_end, local_start) : page_end,
+                  "cannot read it: " + source.error().message);
     }
-    Build(std::move(*source), topic);
+    if (source->end() > source->from()) return Build(std::move(*source), topic);
+    if (is_remote) return Hold(local_start, "the bucket has not sent it yet");
+    Fail("no memory is free to read the record");
   };
   ReadBatches(tenure_.environment, partition, {first, kSourceReadBytes}, lifetime_.Bind(read),
               nullptr);
@@ -120,15 +172,12 @@ void DeadLetterWriter::Build(BatchList source, const TopicId& topic) {
   if (partition_count == 0) return Fail("the dead-letter topic was deleted");
   const PartitionIndex index = tenure_.key.partition.index;
   const PartitionId target{topic, PartitionIndex(index.value() % partition_count)};
-  const metadata::TopicConfig limits = metadata::TopicConfigOf(environment.image(), topic);
   DeadLetterOptions options{
       .group = tenure_.key.group,
       .topic = tenure_.topic_name,
       .partition = index,
       .copies_records = tenure_.config.copies_to_dead_letter,
-      .batch_bytes_max =
-          std::min(static_cast<size_t>(std::min(limits.max_message_bytes, limits.segment_bytes)),
-                   records::kBatchBytesMax),
+      .batch_bytes_max = BatchBytesMaxOf(metadata::TopicConfigOf(environment.image(), topic)),
       .now = environment.host.clock.WallNow()};
   auto letters = std::make_shared<DeadLetterBatch>();
   environment.host.work.Run(
@@ -139,10 +188,14 @@ void DeadLetterWriter::Build(BatchList source, const TopicId& topic) {
 }
 
 void DeadLetterWriter::Append(const DeadLetterBatch& letters, const PartitionId& target) {
+  if (!letters.batch) return Hold(letters.end, letters.batch.error());
   node::v1::LeaderAppendRequest request;
   partition::PutId(target, &request);
-  request.set_batch(letters.batch.ToString());
+  request.set_batch(letters.batch->ToString());
   auto appended = [this, end = letters.end, target](const host::CallStatus& status, const Pieces&) {
+    if (!status.ok() && IsCausedByARecord(edge::ToRefusal(status).code)) {
+      return Refused(end, tenure_.config.dead_letter_topic + " refuses it: " + status.message);
+    }
     if (!status.ok()) {
       return Fail("cannot append to partition " + std::to_string(target.index.value()) + " of " +
                   tenure_.config.dead_letter_topic + ": " + status.message);
@@ -155,8 +208,32 @@ void DeadLetterWriter::Append(const DeadLetterBatch& letters, const PartitionId&
              kAppendTimeout, lifetime_.Bind(appended));
 }
 
+void DeadLetterWriter::Refused(Offset end, const std::string& why) {
+  if (end == job_->runs.front().first + 1) return Hold(end, why);
+  singly_to_ = std::max(singly_to_, end);
+  job_.reset();
+  tenure_.wake();
+}
+
+void DeadLetterWriter::Hold(Offset end, const std::string& why) {
+  if (held_to_ == Offset(0)) {
+    held_error_ = "offset " + std::to_string(job_->runs.front().first.value()) + " is held: " + why;
+  }
+  job_.reset();
+  error_.clear();
+  held_to_ = end;
+  hold_pause_ = std::max(hold_pause_, kDeadLetterPauseMin);
+  revisit_at_ = now() + hold_pause_;
+  failing_since_ = failing_since_.value_or(now());
+  if (hold_pause_ == kHoldPauseMax) {
+    LOG_EVERY_T(WARNING, 60) << tenure_.Name() << " cannot write a dead letter: " << held_error_;
+  }
+  tenure_.wake();
+}
+
 void DeadLetterWriter::Fail(const std::string& why) {
   job_.reset();
+  failing_since_ = failing_since_.value_or(now());
   error_ = why;
   pause_ = std::clamp(pause_ * 2, kDeadLetterPauseMin, kDeadLetterPauseMax);
   retry_at_ = tenure_.environment.host.clock.Now() + pause_;

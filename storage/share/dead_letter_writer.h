@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Copies a share partition's dead records to the group's dead-letter topic, one batch at a time.
 // A record is copied once its state is durable, and archived once its copy is. After any failure it
-// tries again, so a dead letter can be repeated and is never lost. One strand.
+// tries again, so a dead letter can be repeated and is never lost. A record that cannot be copied
+// is held, and those after it are written meanwhile. One strand.
 #pragma once
 
 #include <memory>
@@ -22,12 +23,13 @@ class DeadLetterWriter {
   // Does the next step that is due, if any.
   void Advance(SharePartition& state, partition::Partition& partition);
   // When it needs Advance without having woken the driver.
-  Instant next_attempt() const { return retry_at_.value_or(Instant::Never()); }
-  // A new image may have the topic, its setting or its leader.
-  void ImageChanged() { retry_at_.reset(); }
+  Instant next_attempt() const;
+  // A new image may have the topic, its settings or its leader.
+  void ImageChanged(bool has_new_settings);
 
-  // Why the last attempt failed. Empty after a success.
-  const std::string& error() const { return error_; }
+  // Why the last attempt failed, or else why a record is held. Empty if neither applies.
+  const std::string& error() const { return error_.empty() ? held_error_ : error_; }
+  std::optional<Instant> failing_since() const { return failing_since_; }
 
  private:
   struct Job {
@@ -39,11 +41,19 @@ class DeadLetterWriter {
     std::optional<Offset> written_to;
   };
 
+  Instant now() const { return tenure_.environment.host.clock.Now(); }
+  std::optional<Job> NextJob(const SharePartition& state);
   void Archive(SharePartition& state, Offset end);
   void Start(partition::Partition& partition);
+  void Read(partition::Partition& partition, const TopicId& topic);
   void CreateTopic(const std::string& name);
   void Build(BatchList source, const TopicId& topic);
   void Append(const DeadLetterBatch& letters, const PartitionId& target);
+  // The topic has refused the batch for the records below `end` because of one of them.
+  void Refused(Offset end, const std::string& why);
+  // Passes over the job's records below `end` for now.
+  void Hold(Offset end, const std::string& why);
+  void ForgetHeld();
   void Fail(const std::string& why);
 
   const Tenure& tenure_;
@@ -51,6 +61,14 @@ class DeadLetterWriter {
   std::optional<Instant> retry_at_;
   Duration pause_{};
   std::string error_;
+  // Jobs begin there. The records below it get their next attempt at `revisit_at_`.
+  Offset held_to_;
+  Instant revisit_at_ = Instant::Never();
+  Duration hold_pause_{};
+  std::string held_error_;
+  // The records below it are written one at a time, to find those that the topic refuses.
+  Offset singly_to_;
+  std::optional<Instant> failing_since_;
   Lifetime lifetime_;
 };
 

@@ -5,8 +5,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
 
 #include "common/base/planted_bug.h"
+#include "storage/share/batch/trimmed_batches.h"
 
 namespace weir::share {
 namespace {
@@ -19,7 +21,11 @@ constexpr Duration kTickInterval = std::chrono::seconds(1);
 // How often it makes sure, without any write, that the state was not reset or deleted.
 constexpr Duration kCheckInterval = std::chrono::seconds(4);
 constexpr Duration kIdleLoaded = std::chrono::minutes(5);
+// For a large state, while the node's budget is getting short.
+constexpr Duration kIdleLarge = std::chrono::seconds(30);
 constexpr Duration kIdleUnloaded = std::chrono::seconds(10);
+// Longer than a failover of the dead-letter topic takes.
+constexpr Duration kStallTime = std::chrono::seconds(30);
 
 std::string TopicNameOf(const metadata::Image& image, const TopicId& id) {
   const metadata::Topic* topic = image.topics.Find(id);
@@ -37,6 +43,7 @@ PartitionDriver::PartitionDriver(Environment& environment, const ShareKey& key, 
               .config = metadata::ShareGroupConfigOf(environment.image(), key.group),
               .wake = [this] { advance_.Ask(); }},
       ended_(std::move(ended)),
+      last_used_(environment.host.clock.Now() - kIdleLoaded),
       timer_(environment.host.strand,
              [this] {
                wake_at_ = Instant::Never();
@@ -69,6 +76,11 @@ void PartitionDriver::CancelAcquire(FetchId id) {
 void PartitionDriver::Purge(Callback<void(Answer<int64_t>)> done) {
   last_used_ = tenure_.environment.host.clock.Now();
   purges_.push_back({last_used_ + kPurgeTimeout, std::move(done)});
+  advance_.Ask();
+}
+
+void PartitionDriver::Wake() {
+  is_woken_ = true;
   advance_.Ask();
 }
 
@@ -108,6 +120,25 @@ std::optional<LeaderView> PartitionDriver::Describe() {
                     .bad_header_error = loaded_->window.bad_header_error()};
 }
 
+std::optional<Stall> PartitionDriver::FindStall() {
+  using Report = node::v1::StalledQueue;
+  if (!loaded_) return std::nullopt;
+  const auto is_long = [now = tenure_.environment.host.clock.Now()](std::optional<Instant> since) {
+    return since && now - *since >= kStallTime;
+  };
+  if (state() == nullptr) {
+    const std::optional<int64_t> count = loaded_->store.count_awaiting_memory();
+    if (!count || !is_long(loaded_->starved_since)) return std::nullopt;
+    return Stall{Report::CAUSE_MEMORY, *count};
+  }
+  if (const DeadLetterWriter& writer = loaded_->dead_letters; is_long(writer.failing_since())) {
+    return Stall{Report::CAUSE_DEAD_LETTERS, state()->awaiting_dead_letter(), writer.error()};
+  }
+  if (!is_long(loaded_->full_since)) return std::nullopt;
+  return Stall{state()->is_at_waiting_limit() ? Report::CAUSE_WAITING_LIMIT : Report::CAUSE_MEMORY,
+               state()->waiting()};
+}
+
 void PartitionDriver::ImageChanged(bool has_new_settings) {
   if (has_new_settings) {
     tenure_.config = metadata::ShareGroupConfigOf(tenure_.environment.image(), tenure_.key.group);
@@ -115,7 +146,7 @@ void PartitionDriver::ImageChanged(bool has_new_settings) {
   if (!loaded_) return;
   if (has_new_settings) loaded_->store.Configure();
   loaded_->store.ImageChanged();
-  loaded_->dead_letters.ImageChanged();
+  loaded_->dead_letters.ImageChanged(has_new_settings);
   if (has_new_settings || (state() && state()->awaiting_dead_letter() > 0)) advance_.Ask();
 }
 
@@ -148,6 +179,9 @@ void PartitionDriver::Advance() {
   }
   if (!loaded_) Load();
   if (state() != nullptr) AdvanceState(*state(), *partition, now);
+  if (loaded_->store.count_awaiting_memory() && !loaded_->starved_since) {
+    loaded_->starved_since = now.monotonic;
+  }
   WakeAt(std::min(ExpireRequests(now.monotonic), now.monotonic + kTickInterval));
 }
 
@@ -157,6 +191,7 @@ void PartitionDriver::DropFailedState() {
   const bool was_fenced = failure.code == ErrorCode::kFencedStateEpoch;
   if (state() != nullptr) ConfirmAcks(tenure_.environment.host.clock.Now());
   loaded_.reset();
+  is_woken_ = false;
   if (failure.code == ErrorCode::kFencedLeaderEpoch) {
     return RefuseAll({ErrorCode::kNotLeaderOrFollower, "this partition has a later leader"});
   }
@@ -177,10 +212,12 @@ void PartitionDriver::DropFailedState() {
 }
 
 bool PartitionDriver::IsIdle(Instant now) {
-  if (!waiters_.empty() || !acks_.empty() || !purges_.empty()) return false;
+  if (!waiters_.empty() || !acks_.empty() || !purges_.empty() || is_woken_) return false;
   if (!loaded_) return true;
+  if (loaded_->store.count_awaiting_memory()) return now - last_used_ > kIdleLoaded;
   if (state() == nullptr) return now - last_used_ > kIdleUnloaded;
-  return now - last_used_ > kIdleLoaded && state()->in_flight() == 0 &&
+  const Duration idle_max = loaded_->store.holds_wanted_memory() ? kIdleLarge : kIdleLoaded;
+  return now - last_used_ > idle_max && state()->in_flight() == 0 &&
          state()->awaiting_dead_letter() == 0 && state()->durable() == state()->version();
 }
 
@@ -193,6 +230,7 @@ void PartitionDriver::Load() {
 
 void PartitionDriver::AdvanceState(SharePartition& state, partition::Partition& partition,
                                    Now now) {
+  is_woken_ = false;
   ConfirmAcks(now.monotonic);
   state.SetLogStart(PLANTED_BUG("tier: a share group starts at the local start")
                         ? partition.log()->start()
@@ -201,7 +239,10 @@ void PartitionDriver::AdvanceState(SharePartition& state, partition::Partition& 
   state.Tick(now);
   FinishPurges(state);
   loaded_->dead_letters.Advance(state, partition);
+  loaded_->store.AccountMemory();
   Serve(state, partition, now.monotonic);
+  loaded_->store.AccountMemory();
+  NoteLimits(state, partition, now.monotonic);
   loaded_->window.Expire(state, now.monotonic);
   if (now.monotonic >= next_check_) loaded_->store.RequestCheck();
   loaded_->store.Flush();
@@ -270,15 +311,43 @@ void PartitionDriver::Serve(SharePartition& state, partition::Partition& partiti
         ++waiter;
         continue;
       }
-      Acquisition acquired =
-          state.Acquire(request.member, request.limits, request.must_fit, window.slice(), now);
-      request.done(Delivery{window.Lend(acquired.batches, std::move(request.let_go)),
-                            std::move(acquired.ranges)});
+      Deliver(request,
+              state.Acquire(request.member, request.limits, request.must_fit, window.slice(), now));
     } else {
       request.done(std::unexpected(status.error()));
     }
     waiter = waiters_.erase(waiter);
   }
+}
+
+// The response does not depend on this object, which may be gone before the batches are trimmed.
+void PartitionDriver::Deliver(AcquireRequest& request, Acquisition acquired) {
+  // A queue that is ordered by key and has a backlog works at its limit.
+  if (tenure_.config.orders_by_key) loaded_->full_since.reset();
+  Delivery delivery{loaded_->window.Lend(acquired.batches, std::move(request.let_go)),
+                    std::move(acquired.ranges), acquired.is_alone};
+  if (!acquired.has_other_records || request.takes_whole_batches ||
+      PLANTED_BUG("share: sends whole batches")) {
+    return request.done(std::move(delivery));
+  }
+  const auto shared = std::make_shared<Delivery>(std::move(delivery));
+  auto trim = [shared] { shared->records = TrimBatches(shared->records, shared->acquired); };
+  auto respond = [shared, done = std::move(request.done)]() mutable { done(std::move(*shared)); };
+  if (!IsQuickToTrim(shared->records, shared->acquired)) {
+    return tenure_.environment.host.work.Run(std::move(trim), std::move(respond));
+  }
+  trim();
+  respond();
+}
+
+void PartitionDriver::NoteLimits(const SharePartition& state, partition::Partition& partition,
+                                 Instant now) {
+  const bool is_full =
+      (state.is_at_waiting_limit() || state.is_at_memory_limit()) &&
+      state.frontier() < partition.readable().end(partition::Isolation::kUncommitted);
+  std::optional<Instant>& since = loaded_->full_since;
+  if (!is_full) since.reset();
+  if (is_full && !since && state.available() == 0 && !waiters_.empty()) since = now;
 }
 
 Instant PartitionDriver::DeadlineOf(const Waiter& waiter) {

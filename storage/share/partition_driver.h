@@ -15,6 +15,7 @@
 #include "common/collections/compact_queue.h"
 #include "common/host/deadline_timer.h"
 #include "common/host/once_per_turn.h"
+#include "proto/node/health.pb.h"
 #include "storage/share/dead_letter_writer.h"
 #include "storage/share/read_window.h"
 #include "storage/share/share_partitions.h"
@@ -41,9 +42,17 @@ struct AcquireRequest {
   // As in FetchCommand.
   bool is_new_member = false;
   bool creates_group = false;
+  bool takes_whole_batches = false;
   // An empty delivery means that the time is over.
   Callback<void(Answer<Delivery>)> done;
   Callback<void()> let_go;
+};
+
+// As StalledQueue in proto/node/health.proto.
+struct Stall {
+  node::v1::StalledQueue::Cause cause;
+  int64_t waiting_count = 0;
+  std::string error;
 };
 
 class PartitionDriver {
@@ -52,9 +61,10 @@ class PartitionDriver {
   PartitionDriver(Environment& environment, const ShareKey& key, LeaderEpoch epoch,
                   std::function<void()> ended);
 
-  // As in SharePartitions. Only these two load the state.
+  // As in SharePartitions. Only these three load the state.
   void Acquire(AcquireRequest request);
   void Purge(Callback<void(Answer<int64_t>)> done);
+  void Wake();
 
   void CancelAcquire(FetchId id);
   void Acknowledge(const std::string& member, std::span<const AckRange> ranges,
@@ -63,6 +73,8 @@ class PartitionDriver {
   void ReleaseAll(const std::string& member);
   // Nothing while it is not loaded.
   std::optional<LeaderView> Describe();
+  // Nothing unless records have been held up for some time.
+  std::optional<Stall> FindStall();
 
   void ImageChanged(bool has_new_settings);
 
@@ -84,6 +96,10 @@ class PartitionDriver {
     DeadLetterWriter dead_letters;
     // Nothing is acquired until this check is committed.
     StateStore::Sequence barrier;
+    // Since when fetches have found nothing because a limit stops the frontier.
+    std::optional<Instant> full_since;
+    // Since when the load has waited for memory.
+    std::optional<Instant> starved_since;
   };
   struct Waiter {
     AcquireRequest request;
@@ -116,6 +132,8 @@ class PartitionDriver {
   void BeginPurges(SharePartition& state, partition::Partition& partition);
   void FinishPurges(const SharePartition& state);
   void Serve(SharePartition& state, partition::Partition& partition, Instant now);
+  void Deliver(AcquireRequest& request, Acquisition acquired);
+  void NoteLimits(const SharePartition& state, partition::Partition& partition, Instant now);
   bool IsChecked(const Waiter& waiter) const;
   // Renews the lease if it does not cover the waiter.
   bool EnsureLease(Waiter& waiter);
@@ -135,6 +153,8 @@ class PartitionDriver {
   CompactQueue<PendingAck> acks_;
   std::list<PendingPurge> purges_;
   Instant last_used_;
+  // It stays until its load has ended.
+  bool is_woken_ = false;
   Instant next_check_;
   Instant wake_at_ = Instant::Never();
   host::DeadlineTimer timer_;

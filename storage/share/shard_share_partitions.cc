@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/metadata/cluster_config.h"
+#include "storage/partition/proto_ids.h"
 
 namespace weir::share {
 
@@ -46,6 +47,10 @@ void ShardSharePartitions::Purge(const ShareKey& key, Callback<void(Answer<int64
   (*driver)->Purge(std::move(done));
 }
 
+void ShardSharePartitions::Wake(const ShareKey& key) {
+  if (const auto driver = FindOrStart(key)) (*driver)->Wake();
+}
+
 void ShardSharePartitions::Acknowledge(const ShareKey& key, const std::string& member,
                                        const std::vector<AckRange>& ranges,
                                        Callback<void(Answer<void>)> done) {
@@ -63,6 +68,22 @@ std::vector<LeaderView> ShardSharePartitions::Describe(const std::optional<std::
     if (auto view = driver->Describe()) views.push_back(std::move(*view));
   }
   return views;
+}
+
+void ShardSharePartitions::ReportStalls(node::v1::HealthReport& report) const {
+  constexpr int kStallsMax = 10;
+  constexpr size_t kTextBytesMax = 512;
+  for (const auto& [key, driver] : drivers_) {
+    if (report.stalled_queues_size() == kStallsMax) return;
+    const std::optional<Stall> stall = driver->FindStall();
+    if (!stall) continue;
+    node::v1::StalledQueue& out = *report.add_stalled_queues();
+    out.set_group_id(key.group.substr(0, kTextBytesMax));
+    partition::PutId(key.partition, &out);
+    out.set_cause(stall->cause);
+    out.set_waiting_count(stall->waiting_count);
+    out.set_error(stall->error.substr(0, kTextBytesMax));
+  }
 }
 
 void ShardSharePartitions::ImageChanged(const metadata::Image& before,

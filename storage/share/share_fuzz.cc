@@ -48,8 +48,10 @@ void FeedRecords(std::string_view bytes) {
   CHECK_LE(end, batches.end());
   const share::Run dead{batches.from(), batches.end(), share::RecordState::kRejected};
   const auto letters = share::BuildDeadLetters({&dead, 1}, batches, {.batch_bytes_max = 1000});
-  const auto header = records::ParseBatch(letters.batch.view());
-  CHECK(header && records::CheckRecords(*header, letters.batch.view()));
+  CHECK_GT(letters.end, dead.first);
+  if (!letters.batch) return;
+  const auto header = records::ParseBatch(letters.batch->view());
+  CHECK(header && records::CheckRecords(*header, letters.batch->view()));
 }
 
 void Feed(std::string_view bytes) {

@@ -36,12 +36,16 @@ struct FetchCommand {
   bool is_new_member = false;
   // As in LoadShareStateRequest.
   bool creates_group = false;
+  // The caller picks the acquired records out of the batches itself, so trimming would be wasted.
+  bool takes_whole_batches = false;
 };
 
 struct Delivery {
-  // Whole batches. Only the acquired ranges belong to the member.
+  // Batches, which may be trimmed. Only the acquired ranges belong to the member.
   Pieces records;
   std::vector<AcquiredRange> acquired;
+  // It is one record at its last delivery, and the fetch has no other.
+  bool is_alone = false;
 };
 
 struct FetchedPartition {
@@ -94,6 +98,10 @@ class SharePartitions {
   // unfinished, once that is durable.
   virtual void Purge(std::string group, const PartitionId& partition,
                      Callback<void(Answer<int64_t>)> done) = 0;
+
+  // Loads the share partition although nobody fetches, so that it stores where it begins and writes
+  // its dead letters. It does nothing where another node leads.
+  virtual void Wake(std::string group, const PartitionId& partition) = 0;
 
   // From all shards of this node. Nothing: of every group.
   virtual void Describe(std::optional<std::string> group,

@@ -96,6 +96,7 @@ class ShareRouter::PendingFetch : public std::enable_shared_from_this<PendingFet
         // After the first pass each partition has checked, or waits for the check.
         .is_new_member = command_.is_new_member && (!is_waiting_ || next_ == 0),
         .creates_group = command_.creates_group,
+        .takes_whole_batches = command_.takes_whole_batches,
         .done = host::HomeboundCall<Answer<Delivery>>(strand, router_.lifetime_.Bind(done))};
     if (*let_go_) request.let_go = host::HomeboundCall<>(strand, let_go);
     asked_.insert(index);
@@ -125,7 +126,7 @@ class ShareRouter::PendingFetch : public std::enable_shared_from_this<PendingFet
   void Charge(const Delivery& delivery) {
     has_records_ = true;
     AcquireLimits& left = command_.limits;
-    int64_t records = left.records_max;
+    int64_t records = delivery.is_alone ? 0 : left.records_max;
     for (const AcquiredRange& range : delivery.acquired) records -= range.last - range.first + 1;
     left.records_max = static_cast<int32_t>(std::max<int64_t>(records, 0));
     left.bytes_max -= std::min(left.bytes_max, SizeOf(delivery.records));
@@ -203,6 +204,12 @@ void ShareRouter::Purge(std::string group, const PartitionId& partition,
   At(partition, [key = ShareKey{partition, std::move(group)},
                  done = host::Homebound(host_.strand, std::move(done))](
                     ShardSharePartitions& there) mutable { there.Purge(key, std::move(done)); });
+}
+
+void ShareRouter::Wake(std::string group, const PartitionId& partition) {
+  At(partition, [key = ShareKey{partition, std::move(group)}](ShardSharePartitions& there) {
+    there.Wake(key);
+  });
 }
 
 void ShareRouter::Describe(std::optional<std::string> group,

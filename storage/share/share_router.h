@@ -38,6 +38,7 @@ class ShareRouter final : public SharePartitions {
   void ReleaseAll(Member member, const PartitionId& partition) override;
   void Purge(std::string group, const PartitionId& partition,
              Callback<void(Answer<int64_t>)> done) override;
+  void Wake(std::string group, const PartitionId& partition) override;
   void Describe(std::optional<std::string> group,
                 Callback<void(std::vector<LeaderView>)> done) override;
 

@@ -16,6 +16,7 @@ namespace {
 // How often a new leader looks whether it knows its high watermark.
 constexpr Duration kOpenPause = std::chrono::milliseconds(5);
 constexpr Duration kBucketPause = std::chrono::milliseconds(100);
+constexpr Duration kMemoryPause = std::chrono::milliseconds(200);
 // A few thousand runs, so that a large state does not stall the event loop.
 constexpr size_t kRestoreBytesPerTurn = 16 << 10;
 // A busy queue writes more often than this, and a failover takes longer.
@@ -37,11 +38,19 @@ void PutWrite(StateWrite write, node::v1::WriteShareStateRequest* request) {
   }
 }
 
+// At most what the state takes once it is loaded. A stored run has at least three bytes.
+int64_t LoadedBytesOf(const node::v1::LoadShareStateResponse& first) {
+  int64_t runs = first.summary().unfinished_count();
+  if (first.next_page() == 0) runs = std::min(runs, static_cast<int64_t>(first.ByteSizeLong() / 3));
+  return std::clamp<int64_t>(runs, 0, INT32_MAX) * kRecordBytesMax;
+}
+
 }  // namespace
 
 StateStore::StateStore(const Tenure& tenure, bool creates_group)
     : tenure_(tenure),
       creates_group_(creates_group),
+      memory_(tenure.environment.memory),
       last_sent_at_(tenure.environment.host.clock.Now()),
       call_(tenure),
       retry_open_(tenure.environment.host.strand, [this] { Open(); }) {
@@ -50,6 +59,18 @@ StateStore::StateStore(const Tenure& tenure, bool creates_group)
 
 void StateStore::Configure() {
   if (state_) state_->Configure(tenure_.config);
+}
+
+void StateStore::AccountMemory() {
+  memory_.Set(state_->estimated_bytes());
+  state_->LimitMemory(memory_.limits());
+}
+
+void StateStore::AwaitMemory(int64_t bytes) {
+  if (memory_.TrySet(bytes)) return Load(0);
+  const host::Host& host = tenure_.environment.host;
+  host.strand.RunAt(host.clock.Now() + kMemoryPause,
+                    lifetime_.Bind([this, bytes] { AwaitMemory(bytes); }));
 }
 
 void StateStore::RequestLeaseAt(Instant arrival) {
@@ -84,6 +105,11 @@ void StateStore::Loaded(const Answer<Bytes>& bytes, bool is_first) {
   if (!edge::Decode(*bytes, &response) || response.summary().frontier() < 0) {
     return Fail({ErrorCode::kUnknownServerError, "the coordinator's response is malformed"});
   }
+  if (is_first && !memory_.TrySet(LoadedBytesOf(response))) {
+    count_awaiting_memory_ = response.summary().unfinished_count();
+    return AwaitMemory(LoadedBytesOf(response));
+  }
+  count_awaiting_memory_.reset();
   if (is_first) lease_end_ = last_sent_at_ + kLease;
   if (is_first && response.has_summary()) {
     earlier_lease_end_ = tenure_.environment.host.clock.Now() + kLeaseWait;

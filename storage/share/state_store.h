@@ -45,9 +45,17 @@ class StateStore {
   // Takes over the tenure's settings.
   void Configure();
 
+  // Counts the open state against the node's budget, and gives it the limits that follow.
+  void AccountMemory();
+  bool holds_wanted_memory() const { return memory_.is_wanted(); }
+  // The number of stored records, while their load waits for memory.
+  std::optional<int64_t> count_awaiting_memory() const { return count_awaiting_memory_; }
+
  private:
   void Load(int64_t first_page);
   void Loaded(const Answer<Bytes>& bytes, bool is_first);
+  // Starts the load over once these bytes are reserved.
+  void AwaitMemory(int64_t bytes);
   // From the page with the index `next` on.
   void Restore(node::v1::LoadShareStateResponse response, int next);
   void Open();
@@ -62,6 +70,8 @@ class StateStore {
   const Tenure& tenure_;
   const bool creates_group_;
   int64_t load_number_ = 0;
+  QueueMemory::Reservation memory_;
+  std::optional<int64_t> count_awaiting_memory_;
   std::optional<SharePartition> state_;
   // The leader epoch in which the log is known to have reached the frontier.
   std::optional<LeaderEpoch> frontier_epoch_;

@@ -13,6 +13,7 @@
 #include "storage/coordinator/internal_topics.h"
 #include "storage/coordinator/peers.h"
 #include "storage/share/core/share_partition.h"
+#include "storage/share/queue_memory.h"
 
 namespace weir::share {
 
@@ -23,6 +24,7 @@ struct Environment {
   coordinator::Peers& peers;
   coordinator::InternalTopics& internal_topics;
   coordinator::InternalTopics::AskControllers ask_controllers;
+  QueueMemory memory;
   // As ShareWriter.load_number. One count serves all share partitions.
   int64_t last_load_number = 0;
 

@@ -218,7 +218,7 @@ TEST_F(QueueOperations, LosesNoDeadLetterWhenANodeFailsDuringARedrive) {
 }
 
 TEST_F(QueueOperations, StopsARedriveAtARecordThatItsTopicRefuses) {
-  const std::string large(2000, 'b');
+  const std::string large = "b" + RandomText(2000);
   for (const std::string& value : {std::string("a"), large, std::string("c")}) Produce(0, value);
   RejectAll();
   auto limit = [&](const std::string& bytes) {

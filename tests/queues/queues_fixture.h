@@ -11,7 +11,9 @@
 #include <chrono>
 #include <memory>
 #include <optional>
+#include <random>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/edge/methods.h"
@@ -30,7 +32,8 @@ class QueuesApi : public KafkaTest {
   template <class Response>
   using Pending = std::shared_ptr<std::optional<Answer<Response>>>;
 
-  QueuesApi() : KafkaTest({.disks = 2, .threads = 3}) {}
+  explicit QueuesApi(cluster::ClusterShape shape = {.disks = 2, .threads = 3})
+      : KafkaTest(std::move(shape)) {}
 
   void SetUp() override {
     KafkaTest::SetUp();
@@ -48,6 +51,14 @@ class QueuesApi : public KafkaTest {
         "Configs/UpdateConfigs",
         "name: 'configs/groups/" + queue_ + "' set { key: '" + key + "' value: '" + value + "' }"));
     Pass(std::chrono::milliseconds(200));
+  }
+  // Letters and digits, which compression shortens by a quarter at most.
+  static std::string RandomText(size_t size) {
+    std::mt19937 random(1);
+    std::string text;
+    while (text.size() < size)
+      text += "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"[random() % 62];
+    return text;
   }
   void Pass(Duration duration) { cluster_.world().RunFor(duration); }
 

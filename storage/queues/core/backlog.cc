@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "common/metadata/share_config.h"
+#include "storage/coordinator/share/read_topics.h"
 
 namespace weir::queues {
 namespace {
@@ -22,6 +23,7 @@ std::set<std::string> TopicsOf(const metadata::Image& image, const GroupState& s
     const metadata::Topic* topic = image.topics.Find(id.topic);
     if (topic != nullptr && ProgressIn(state, id)) names.insert(topic->name);
   }
+  for (const auto& [name, is_read] : state.topics) names.insert(name);
   for (const auto& [id, member] : state.members) {
     names.insert(member.topics.begin(), member.topics.end());
   }
@@ -30,7 +32,8 @@ std::set<std::string> TopicsOf(const metadata::Image& image, const GroupState& s
 
 Progress EffectiveProgress(const StoredQueue& queue, const StoredPartition& partition,
                            const LeaderReports::Range& range) {
-  const Offset start = queue.begins_at_end ? range.high_watermark : range.log_start;
+  const bool begins_at_end = queue.begins_at_end && !partition.is_added;
+  const Offset start = begins_at_end ? range.high_watermark : range.log_start;
   return partition.progress.value_or(Progress{.start_offset = start, .frontier = start});
 }
 
@@ -56,7 +59,8 @@ StoredQueue StoredQueueOf(const metadata::Image& image, const std::string& group
     const int32_t count = topic == nullptr ? 0 : image.PartitionCount(*topic);
     for (int32_t index = 0; index < count; ++index) {
       const PartitionId id{*topic, PartitionIndex(index)};
-      queue.partitions.push_back({name, id, ProgressIn(state, id)});
+      queue.partitions.push_back({name, id, ProgressIn(state, id),
+                                  coordinator::share::IsAddedPartition(state, image, id)});
     }
   }
   return queue;

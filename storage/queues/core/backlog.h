@@ -24,6 +24,8 @@ struct StoredPartition {
   PartitionId id;
   // Nothing: the group has not begun it.
   std::optional<coordinator::share::Progress> progress;
+  // The group will begin it at its start, whatever share.auto.offset.reset says.
+  bool is_added = false;
 };
 
 struct StoredQueue {

@@ -9,12 +9,15 @@
 #include "common/records/batch_builder.h"
 #include "storage/queues/core/decimal.h"
 #include "storage/search/batch_contents.h"
+#include "storage/share/batch/fitted_batch.h"
 #include "storage/share/core/headers.h"
 
 namespace weir::queues {
 namespace {
 
 constexpr size_t kPlanBytesMax = 4 << 20;
+// Only a single record makes a larger batch.
+constexpr size_t kRedriveBatchBytes = 256 << 10;
 
 // The last one, because a record may have come from another dead-letter topic with its own.
 std::optional<std::string_view> HeaderValueOf(const records::Record& record,
@@ -27,10 +30,7 @@ std::optional<std::string_view> HeaderValueOf(const records::Record& record,
 
 std::vector<records::Header> HeadersToKeep(const records::Record& record) {
   std::vector<records::Header> kept = record.headers;
-  std::erase_if(kept, [](const records::Header& header) {
-    return header.key.starts_with(share::kDeadLetterPrefix) ||
-           header.key == share::kDeliverAtHeader || header.key == share::kDelayHeader;
-  });
+  std::erase_if(kept, [](const records::Header& each) { return !share::IsCopied(each.key); });
   return kept;
 }
 
@@ -78,7 +78,7 @@ class RedrivePlanner {
       if (!*record) break;
       const Offset offset = (*record)->offset;
       if (offset < position_) continue;
-      if (offset < end_) Add(**record);
+      if (offset < end_) Add(**record, batch.header.compression());
       position_ = offset < end_ ? offset + 1 : end_;
     }
     return {};
@@ -90,13 +90,13 @@ class RedrivePlanner {
         rules_.topics.find(HeaderValueOf(record, share::kDeadLetterTopicHeader).value_or(""));
     const auto index = ParseNonNegative<int32_t>(
         HeaderValueOf(record, share::kDeadLetterPartitionHeader).value_or(""));
-    if (topic == rules_.topics.end() || !index || *index >= topic->second.partition_count) {
-      return std::nullopt;
-    }
-    return Destination{{topic->second.id, PartitionIndex(*index)}, topic->second.batch_bytes_max};
+    if (topic == rules_.topics.end() || !index) return std::nullopt;
+    const auto& [id, partition_count, batch_bytes_max] = topic->second;
+    // The topic may have been recreated with fewer partitions.
+    return Destination{{id, PartitionIndex(*index % partition_count)}, batch_bytes_max};
   }
 
-  void Add(const records::Record& record) {
+  void Add(const records::Record& record, records::Compression compression) {
     if (HeaderValueOf(record, share::kDeadLetterGroupHeader) != rules_.group) return;
     const std::optional<Destination> to = DestinationOf(record);
     if (!to) {
@@ -105,12 +105,15 @@ class RedrivePlanner {
     }
     const std::vector<records::Header> headers = HeadersToKeep(record);
     if (step_.destination != to->partition ||
-        builder_.SizeWith(record.key, record.value, headers) > to->batch_bytes_max) {
+        builder_.SizeWith(record.key, record.value, headers) >
+            std::min(to->batch_bytes_max, kRedriveBatchBytes)) {
       // An error then names the offset of the first record that was not sent.
       position_ = record.offset;
       EndStep();
     }
     step_.destination = to->partition;
+    batch_bytes_max_ = to->batch_bytes_max;
+    compression_ = compression;
     const size_t before = builder_.size();
     builder_.Add(rules_.now, record.key, record.value, headers);
     bytes_ += builder_.size() - before;
@@ -119,7 +122,9 @@ class RedrivePlanner {
   }
 
   void EndStep() {
-    if (!builder_.empty()) step_.batch = builder_.Build();
+    if (!builder_.empty()) {
+      step_.batch = share::FitBatch(builder_.Build(), compression_, batch_bytes_max_);
+    }
     step_.next = position_;
     steps_.push_back(std::exchange(step_, {}));
   }
@@ -130,6 +135,9 @@ class RedrivePlanner {
   int64_t records_left_;
   size_t bytes_ = 0;
   records::BatchBuilder builder_;
+  // Of the last record in `builder_`.
+  size_t batch_bytes_max_ = 0;
+  records::Compression compression_ = records::Compression::kNone;
   RedriveStep step_;
   std::vector<RedriveStep> steps_;
 };

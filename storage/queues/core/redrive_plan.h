@@ -20,6 +20,7 @@ namespace weir::queues {
 struct RedriveRules {
   struct Topic {
     TopicId id;
+    // Above 0.
     int32_t partition_count = 0;
     size_t batch_bytes_max = 0;
   };

@@ -69,10 +69,15 @@ TEST_F(RedrivePlan, SendsOnlyThisGroupsRecordsEachToItsPartition) {
 
 TEST_F(RedrivePlan, SkipsForgedDestinationsAndDeadLettersWithoutACopy) {
   Add("workers", "payroll", "0");
-  Add("workers", "jobs", "2");
+  Add("workers", "jobs", "x");
   Add("workers", "jobs", "-1");
   Add("workers", "jobs", "0", {{share::kDeadLetterOmittedHeader, "too large"}});
   EXPECT_EQ(Outline(Plan(0, 4)), "at 4 skipped 4");
+}
+
+TEST_F(RedrivePlan, SendsToATopicThatWasRecreatedWithFewerPartitions) {
+  Add("workers", "jobs", "5");
+  EXPECT_EQ(Outline(Plan(0, 1)), "1:v0>1 at 1 skipped 0");
 }
 
 TEST_F(RedrivePlan, KeepsOnlyTheRecordsOwnHeadersAndDropsItsDelay) {

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <optional>
+#include <random>
 #include <string>
 #include <vector>
 
@@ -10,6 +11,7 @@
 #include "storage/share/batch/dead_letter_batch.h"
 #include "storage/share/batch/delay_header.h"
 #include "storage/share/batch/slice_scan.h"
+#include "storage/share/batch/trimmed_batches.h"
 #include "storage/share/core/headers.h"
 
 namespace weir::share {
@@ -23,6 +25,15 @@ struct Message {
   std::string value;
   std::vector<records::Header> headers;
 };
+
+bool Has(const std::string& text, const char* part) { return text.contains(part); }
+
+std::string Incompressible(size_t size) {
+  std::mt19937 random(1);
+  std::string bytes;
+  while (bytes.size() < size) bytes += static_cast<char>(random());
+  return bytes;
+}
 
 class ShareBatchTest : public testing::Test {
  protected:
@@ -49,9 +60,12 @@ class ShareBatchTest : public testing::Test {
   // A line for each dead letter.
   std::string DeadLetters(const std::vector<share::Run>& dead) {
     const DeadLetterBatch built = BuildDeadLetters(dead, Read(), options_);
-    EXPECT_LE(built.batch.size(), options_.batch_bytes_max);
-    records::RecordReader reader(records::ParseBatch(built.batch.view()).value(),
-                                 built.batch.view());
+    if (!built.batch) return built.batch.error() + " to " + std::to_string(built.end.value());
+    EXPECT_LE(built.batch->size(), options_.batch_bytes_max);
+    const records::BatchHeader header = records::ParseBatch(built.batch->view()).value();
+    compression_ = header.compression();
+    const records::Contents contents = records::Contents::Of(header, *built.batch).value();
+    records::RecordReader reader = contents.Records();
     std::string text;
     while (const auto record = reader.Next().value()) {
       text += std::string(record->key.value_or("null")) + "=" +
@@ -68,6 +82,8 @@ class ShareBatchTest : public testing::Test {
   static constexpr WallTime kTimestamp{5000};
   Pieces log_;
   Offset end_;
+  // Of the last dead letters.
+  Compression compression_ = Compression::kNone;
   DeadLetterOptions options_{"g", "jobs", PartitionIndex(3), true, 1000, WallTime{9000}};
 };
 
@@ -149,7 +165,8 @@ TEST_F(ShareBatchTest, EndsASliceWithinABatchOfVeryManyKeys) {
 }
 
 TEST_F(ShareBatchTest, CopiesARecordWithItsOwnHeadersIntoItsDeadLetter) {
-  Append({{"a", "ok"}, {"b", "bad", {{"trace", "7"}, {kDeadLetterGroupHeader, "earlier"}}}},
+  Append({{"a", "ok"},
+          {"b", "bad", {{"trace", "7"}, {kDeadLetterGroupHeader, "earlier"}, {kDelayHeader, "9"}}}},
          Compression::kGzip);
   Append({{std::nullopt, "worse"}});
   EXPECT_EQ(DeadLetters({{Offset(1), Offset(2), RecordState::kRejected, 1},
@@ -161,18 +178,61 @@ TEST_F(ShareBatchTest, CopiesARecordWithItsOwnHeadersIntoItsDeadLetter) {
 }
 
 TEST_F(ShareBatchTest, SaysWhyADeadLetterLacksItsRecord) {
-  Append({{"a", std::string(600, 'x')}, {"b", std::string(1000, 'y')}}, Compression::kNone, 0, 1);
+  Append({{"a", "x"}}, Compression::kNone, 0, 1);
+  const std::vector<share::Run> dead = {{Offset(0), Offset(2), RecordState::kRejected, 1}};
+  EXPECT_PRED2(Has, DeadLetters(dead), "null=null topic:jobs partition:3 offset:1");
+  EXPECT_PRED2(Has, DeadLetters(dead),
+               "omitted:the record was deleted by retention or compaction\nto 2");
+  options_.copies_records = false;
+  EXPECT_PRED2(Has, DeadLetters(dead),
+               "omitted:errors.deadletterqueue.copy.record.enable is false");
+}
+
+TEST_F(ShareBatchTest, CompressesADeadLetterAsItsSourceOrAsItMustAndNeverEmptiesIt) {
+  Append({{"a", std::string(600, 'x')}}, Compression::kLz4);
+  Append({{"b", std::string(50'000, 'y')}, {"c", Incompressible(1000)}});
   const auto from = [this](int64_t first) {
     return DeadLetters({{Offset(first), Offset(3), RecordState::kRejected, 1}});
   };
-  const auto has = [](const std::string& text, const char* part) { return text.contains(part); };
-  EXPECT_PRED2(has, from(0), "a=xxxxxxxx");
-  EXPECT_PRED2(has, from(0), "client.\nto 1");
-  EXPECT_PRED2(has, from(1), "null=null topic:jobs partition:3 offset:1");
-  EXPECT_PRED2(has, from(1), "omitted:the record is larger than max.message.bytes");
-  EXPECT_PRED2(has, from(1), "omitted:the record was deleted by retention or compaction\nto 3");
-  options_.copies_records = false;
-  EXPECT_PRED2(has, from(0), "omitted:errors.deadletterqueue.copy.record.enable is false");
+  EXPECT_PRED2(Has, from(0), "client.\nto 1");
+  EXPECT_EQ(compression_, Compression::kLz4);
+  EXPECT_PRED2(Has, from(1), "b=yyyyyyyy");
+  EXPECT_EQ(compression_, Compression::kZstd);
+  EXPECT_PRED2(Has, from(2), "takes 1000; raise max.message.bytes of that topic to 3");
+}
+
+TEST_F(ShareBatchTest, HoldsTheRecordsOfAMalformedBatch) {
+  log_ = {records::AssembleBatch({.last_offset_delta = 1, .count = 2}, "garbage")};
+  end_ = Offset(2);
+  EXPECT_PRED2(Has, DeadLetters({{Offset(0), Offset(1), RecordState::kRejected, 1}}),
+               "it gets an empty dead letter to 2");
+}
+
+TEST_F(ShareBatchTest, TrimsBatchesToTheAcquiredRecordsInEveryCompression) {
+  const std::string bytes = Incompressible(10'000);
+  std::vector<Message> messages;
+  for (size_t i = 0; i < 10; ++i)
+    messages.push_back({"k", bytes.substr(i * 1000, 1000), {{"h", "v"}}});
+  const std::vector<AcquiredRange> acquired = {{Offset(2), Offset(2)}, {Offset(8), Offset(28)}};
+  for (const Compression compression : codec::kCompressions) {
+    log_.clear();
+    end_ = {};
+    for (int i = 0; i < 3; ++i) Append(messages, compression);
+    EXPECT_EQ(IsQuickToTrim(log_, acquired), compression == Compression::kNone);
+    records::BatchRun run(Join(TrimBatches(log_, acquired)));
+    const records::BatchRun::Batch first = run.Next().value().value();
+    const records::Contents contents = records::Contents::Of(first.header, first.bytes).value();
+    records::RecordReader reader = contents.Records();
+    for (const int64_t offset : {2, 8, 9}) {
+      const Message& sent = messages[static_cast<size_t>(offset)];
+      EXPECT_EQ(reader.Next().value(),
+                (records::Record{Offset(offset), kTimestamp, "k", sent.value, sent.headers}));
+    }
+    EXPECT_EQ(first.header.count, 3);
+    // One is acquired whole, and trimming the last would save little.
+    EXPECT_EQ(run.Next().value().value().bytes, Join({log_[2], log_[3]}));
+    EXPECT_EQ(run.Next().value().value().bytes, Join({log_[4], log_[5]}));
+  }
 }
 
 }  // namespace

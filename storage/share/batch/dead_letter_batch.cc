@@ -12,6 +12,7 @@
 #include "common/records/batch_builder.h"
 #include "common/records/contents.h"
 #include "common/records/limits.h"
+#include "storage/share/batch/fitted_batch.h"
 #include "storage/share/core/headers.h"
 
 namespace weir::share {
@@ -23,10 +24,9 @@ constexpr std::string_view kExhaustedMessage = "Offset delivery count exceeded t
 
 constexpr std::string_view kCopyingIsOff = "errors.deadletterqueue.copy.record.enable is false";
 constexpr std::string_view kRecordIsGone = "the record was deleted by retention or compaction";
-constexpr std::string_view kRecordIsTooLarge =
-    "the record is larger than max.message.bytes of the dead-letter topic allows";
 constexpr std::string_view kRecordIsUnreadable =
-    "the record's batch is malformed, or too large when decompressed";
+    "its batch is malformed or decompresses to over 127 MiB; with the group's "
+    "errors.deadletterqueue.copy.record.enable=false it gets an empty dead letter";
 
 // Only a single dead letter makes a larger batch.
 constexpr size_t kDeadLetterBatchBytes = 1 << 20;
@@ -53,6 +53,9 @@ class RecordFinder {
     if (!*current_ || (*current_)->offset != offset) return std::unexpected(kRecordIsGone);
     return **current_;
   }
+
+  // Of the record that was found last, or found to be unreadable.
+  const records::BatchHeader& header() const { return batches_.header(index_); }
 
  private:
   void Open() {
@@ -81,10 +84,7 @@ class DeadLetterBuilder {
     const std::string offset_text = std::to_string(offset.value());
     const std::string count_text = std::to_string(run.attempts);
     records::Record letter = original.value_or(records::Record());
-    // A record that was a dead letter before has these already.
-    std::erase_if(letter.headers, [](const records::Header& header) {
-      return header.key.starts_with(kDeadLetterPrefix);
-    });
+    std::erase_if(letter.headers, [](const records::Header& each) { return !IsCopied(each.key); });
     const bool was_rejected = run.state == RecordState::kRejected;
     letter.headers.insert(
         letter.headers.end(),
@@ -100,19 +100,28 @@ class DeadLetterBuilder {
     if (!batch_.empty() && size > std::min(options_.batch_bytes_max, kDeadLetterBatchBytes)) {
       return false;
     }
-    if (original && size > options_.batch_bytes_max) {
-      return Add(run, offset, std::unexpected(kRecordIsTooLarge));
-    }
     batch_.Add(options_.now, letter.key, letter.value, letter.headers);
     return true;
   }
 
-  Bytes Build() { return batch_.Build(); }
+  bool empty() const { return batch_.empty(); }
+  void CompressWith(records::Compression compression) { compression_ = compression; }
+
+  // It can be too large only if it has a single dead letter.
+  std::expected<Bytes, std::string> Build() {
+    Bytes batch = FitBatch(batch_.Build(), compression_, options_.batch_bytes_max);
+    if (batch.size() <= options_.batch_bytes_max) return batch;
+    return std::unexpected("its dead letter has " + std::to_string(batch.size()) +
+                           " bytes when compressed, and the dead-letter topic takes " +
+                           std::to_string(options_.batch_bytes_max) +
+                           "; raise max.message.bytes of that topic");
+  }
 
  private:
   const DeadLetterOptions& options_;
   const std::string partition_;
   records::BatchBuilder batch_;
+  records::Compression compression_ = records::Compression::kNone;
 };
 
 }  // namespace
@@ -128,9 +137,14 @@ DeadLetterBatch BuildDeadLetters(std::span<const Run> dead, const BatchList& sou
   };
   for (const Run& run : dead) {
     for (Offset offset = run.first; offset < run.end; ++offset) {
-      if (offset >= source.end() || !builder.Add(run, offset, find(offset))) {
-        return {builder.Build(), offset};
+      if (offset >= source.end()) return {builder.Build(), offset};
+      const Original original = find(offset);
+      const bool is_unreadable = !original && original.error() == kRecordIsUnreadable;
+      if (is_unreadable && builder.empty()) {
+        return {std::unexpected(std::string(kRecordIsUnreadable)), finder.header().end_offset()};
       }
+      if (is_unreadable || !builder.Add(run, offset, original)) return {builder.Build(), offset};
+      if (original) builder.CompressWith(finder.header().compression());
     }
   }
   return {builder.Build(), dead.back().end};

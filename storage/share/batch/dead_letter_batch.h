@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <expected>
 #include <span>
 #include <string>
 
@@ -24,13 +25,14 @@ struct DeadLetterOptions {
 };
 
 struct DeadLetterBatch {
-  Bytes batch;
+  // Or why the records below `end` cannot be copied.
+  std::expected<Bytes, std::string> batch;
   // It has a dead letter for each of the records below this offset.
   Offset end;
 };
 
-// One batch for as many of `dead` as fit, and at least for the first, which `source` must cover. A
-// record that is missing from `source`, or too large to be copied, gets a dead letter without its
+// One batch for as many of `dead` as fit, compressed as the source is, or more if it must be.
+// `source` must cover the first. A record that is missing from it gets a dead letter without its
 // key, value and headers, and with kDeadLetterOmittedHeader.
 DeadLetterBatch BuildDeadLetters(std::span<const Run> dead, const BatchList& source,
                                  const DeadLetterOptions& options);

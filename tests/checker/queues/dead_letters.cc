@@ -36,6 +36,13 @@ OpenedLetter OpenLetter(const Message& letter) {
   return opened;
 }
 
+Message WithoutDelay(Message message) {
+  std::erase_if(message.headers, [](const Message::Header& header) {
+    return header.first == "weir-delay-ms" || header.first == "weir-deliver-at";
+  });
+  return message;
+}
+
 }  // namespace
 
 DeadLetters::DeadLetters(const QueueHistory& history, Findings& findings) : history_(history) {
@@ -67,7 +74,7 @@ std::string DeadLetters::FlawOf(const Message& letter) {
   // The record may have left the log before it was copied.
   if (!letter.value && !history_.keeps_records) return "";
   const auto sent = history_.sent.find(letter.value.value_or(""));
-  if (sent == history_.sent.end() || sent->second.message != opened.record) {
+  if (sent == history_.sent.end() || WithoutDelay(sent->second.message) != opened.record) {
     return "differs from the record in its key, value or headers";
   }
   // After a reset the same record can end differently.
