@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: Apache-2.0
-"""Each planted bug of tiered storage and of moves between disks fails a test."""
+"""Each planted bug of tiered storage, of moves between disks and of queues fails a test."""
 
 import os
 import subprocess
@@ -44,6 +44,7 @@ OF_FETCHES = {
     "tier: a fetch downloads one partition": "DownloadsThePartitionsOfAFetchInParallel",
     "tier: local partitions wait for the bucket": "DoesNotDelayLocalPartitionsForTheBucket",
     "tier: a share group starts at the local start": "DeliversEveryRecordAfterAnOutageOfTheBucket",
+    "share: an unreadable record stops the rest": "DeliversNewRecordsWhileTheBucket*",
 }
 OF_RESTORES = {
     "tier: a backup skips an unavailable coordinator": "HasTheOffsetsOfACoordinator*",
@@ -64,7 +65,16 @@ OF_UPLOADS = {
     "tier: aborted transactions are not indexed": "StopsAtAnOpenTransaction*",
 }
 OF_COMMITS = {"tier: a deposed leader commits": "*RefusesADeposedLeader"}
+OF_QUEUES = {
+    "share: an added partition starts at its end": "DeliversWhatIsProducedToAnAdded*",
+    "queues: only a fetch loads a partition": "WritesDeadLettersAfterAFailoverWithoutAFetch",
+    "share: copies are not compressed": "CompressesDeadLettersAndRedrivenRecords",
+    "share: a last delivery has company": "LetsAPoisonRecordTakeNoOtherAlong",
+    "share: sends whole batches": "SendsLessThanTwiceWhatAnOrderedQueueDelivers",
+    "share: waiting records have no memory budget": "KeepsTheWaitingRecordsOfANode*",
+}
 FOUND_BY = [
+    *(("tests/queues/guarantees_test", *found) for found in OF_QUEUES.items()),
     *(("controller/decide/tiering/decisions_test", *found) for found in OF_COMMITS.items()),
     *(("tests/tiering/tiering_test", *found) for found in OF_UPLOADS.items()),
     *(("tests/cluster/restore_test", *found) for found in OF_RESTORES.items()),
