@@ -190,6 +190,41 @@ TEST_F(BackgroundWorkTest, ATombstoneStaysInTheBucketWhileAReplicaIsOffline) {
   EXPECT_THAT(Consume("a"), testing::Each(testing::SizeIs(500)));
 }
 
+TEST_F(BackgroundWorkTest, ATombstonesTimeDoesNotStartOnDiskWhileTheBucketHasItsValue) {
+  CreateTopic("a", {{"cleanup.policy", "compact"}, {"min.cleanable.dirty.ratio", "0.01"}});
+  // The first batch on the leader's disk that has a record.
+  const auto first_batch = [&] {
+    std::optional<Result<Bytes>> read;
+    ShardOf("a", RecordOf("a").leader).strand().Post([&] {
+      LeaderOf("a").ReadCommitted(Offset(0), 1 << 20, [&](Result<Bytes> bytes) { read = bytes; });
+    });
+    EXPECT_TRUE(Await([&] { return read.has_value(); }));
+    records::BatchRun run(read->value());
+    auto batch = run.Next().value();
+    while (batch.value().header.count == 0) batch = run.Next().value();
+    return batch->header;
+  };
+  bucket_->Intercept([](const sim::BucketRequest& request) {
+    const bool is_read =
+        request.operation == sim::BucketOperation::kGet && request.key.contains("/data/");
+    return is_read ? std::optional(sim::BucketOutcome::kThrottled) : std::nullopt;
+  });
+  Send("a", {"old"}, "deleted");
+  SendTombstone("a", "deleted");
+  for (int round = 0; round < 3; ++round) {
+    Produce("a", 20);
+    RunFor(kLossWindow);
+  }
+  ASSERT_EQ(first_batch().base_offset, Offset(1));
+  EXPECT_FALSE(first_batch().has_delete_horizon());
+
+  bucket_->Intercept(nullptr);
+  EXPECT_TRUE(Eventually([&] {
+    Produce("a", 10);
+    return first_batch().has_delete_horizon();
+  }));
+}
+
 TEST_F(BackgroundWorkTest, CompactionAndRetentionApplyTogether) {
   CreateTopic("a", {{"cleanup.policy", "compact,delete"},
                     {"min.cleanable.dirty.ratio", "0.01"},

@@ -46,6 +46,14 @@ WallTime MaxTimestamp(const BatchHeader& header, const std::vector<RecordRun>& r
   return std::ranges::max(runs, {}, &RecordRun::timestamp).timestamp;
 }
 
+Offset EndOfTombstones(const std::vector<RecordRun>& runs) {
+  Offset end;
+  for (const RecordRun& record : runs) {
+    if (record.is_tombstone) end = record.offset + 1;
+  }
+  return end;
+}
+
 }  // namespace
 
 BatchFilter::Verdict BatchFilter::Judge(const BatchHeader& header, const Bytes& batch,
@@ -57,6 +65,7 @@ BatchFilter::Verdict BatchFilter::Judge(const BatchHeader& header, const Bytes& 
   if (header.base_offset >= scope_.mapped_end) return Keep(header, batch);
   const bool is_needed = StaysEmpty(header, closes_segment, begins_epoch);
   if (header.is_control()) return JudgeMarker(header, batch, is_needed, room);
+  if (header.is_transactional() && header.count > 0) with_records_.insert(header.producer_id);
   const int64_t kept_before = tally_.records_kept;
   Verdict verdict = JudgeRecords(header, batch, is_needed, room);
   if (header.is_transactional() && tally_.records_kept > kept_before) {
@@ -68,12 +77,23 @@ BatchFilter::Verdict BatchFilter::Judge(const BatchHeader& header, const Bytes& 
 BatchFilter::Verdict BatchFilter::JudgeMarker(const BatchHeader& header, const Bytes& batch,
                                               bool is_needed, uint64_t room) {
   const bool has_records = unspent_.erase(header.producer_id) > 0;
-  const bool may_go = header.is_transactional() && !has_records;
+  const bool had_records = with_records_.erase(header.producer_id) > 0;
+  const bool may_end_earlier =
+      scope_.has_earlier_records && marked_.insert(header.producer_id).second;
+  const bool may_go = header.is_transactional() && !has_records && !may_end_earlier;
   if (!may_go || !scope_.now) return Keep(header, batch);
   if (header.has_delete_horizon()) {
     const bool is_over =
         scope_.now >= header.base_timestamp && header.base_offset < scope_.clean_everywhere;
     return is_over && !is_needed ? Verdict{Fate::kDropped, {}} : Keep(header, batch);
+  }
+  // Another copy has the transaction's records until it is as clean as this one was without them.
+  const Offset spent_at =
+      had_records ? scope_.mapped_end : std::max(scope_.first_dirty, header.end_offset());
+  if (!IsCleanEverywhere(spent_at)) {
+    Verdict kept = Keep(header, batch);
+    kept.awaits_horizon = had_records || !IsCleanEverywhere(header.end_offset());
+    return kept;
   }
   if (!ReadRecords(header, batch.view(), &room_, &runs_)) return Keep(header, batch);
   Bytes stamped =
@@ -100,7 +120,9 @@ BatchFilter::Verdict BatchFilter::JudgeRecords(const BatchHeader& header, const 
   }
   BatchHeader changed = header;
   changed.max_timestamp = MaxTimestamp(header, runs_);
-  if (scope_.now && !header.has_delete_horizon() && HasTombstonesThatAreMapped()) {
+  const bool lacks_horizon = !header.has_delete_horizon() && HasTombstonesThatAreMapped();
+  const bool may_begin = lacks_horizon && scope_.now && IsCleanEverywhere(EndOfTombstones(runs_));
+  if (may_begin) {
     WallTime horizon = After(*scope_.now, scope_.delete_retention_ms);
     Bytes stamped = RebuiltWithHorizon(changed, batch, runs_, horizon);
     // Timestamps lie further from their base than before. Where a segment has no room for that, the
@@ -110,9 +132,15 @@ BatchFilter::Verdict BatchFilter::JudgeRecords(const BatchHeader& header, const 
       return Verdict{Fate::kChanged, std::move(stamped)};
     }
   }
-  if (count == header.count) return Keep(header, batch);
   tally_.records_kept += count;
-  return Verdict{Fate::kChanged, Rebuilt(changed, batch, runs_)};
+  const bool awaits_horizon = lacks_horizon && !may_begin;
+  if (count == header.count) return Verdict{Fate::kKept, batch, awaits_horizon};
+  return Verdict{Fate::kChanged, Rebuilt(changed, batch, runs_), awaits_horizon};
+}
+
+bool BatchFilter::IsCleanEverywhere(Offset end) const {
+  return end <= scope_.clean_everywhere || PLANTED_BUG("tier: a tombstone's time starts on disk") ||
+         PLANTED_BUG("compaction: a tombstone goes before all replicas have it");
 }
 
 BatchFilter::Verdict BatchFilter::Keep(const BatchHeader& header, const Bytes& batch) {

@@ -3,9 +3,9 @@
 //
 // What stays keeps its offsets, its timestamps and its batch: base offset, last offset, epoch,
 // producer, sequences, codec. A tombstone stays for delete.retention.ms after the first run that
-// saw it; that run writes the time into the batch, where its base timestamp was (KIP-534). And it
-// stays for as long as another replica may hold what it deletes. In Kafka, a replica that was away
-// for longer than that keeps the old value for good, and may come to lead with it.
+// finds what it deletes gone from every copy of the log; that run writes the time into the batch,
+// where its base timestamp was (KIP-534). In Kafka the time starts at once, so a replica that was
+// away for longer keeps the old value for good, and may come to lead with it.
 //
 // What was aborted goes at once. A marker goes like a tombstone, once nothing is left of its
 // transaction: by then no replica has a record that a reader could need it for.

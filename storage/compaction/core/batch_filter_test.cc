@@ -293,6 +293,18 @@ TEST(BatchFilter, AMarkerGoesLikeATombstoneWhenItsRecordsHaveGone) {
   EXPECT_EQ(BasesAfter(log, {.now = 100}), (std::vector<int64_t>{3, 4, 5}));
 }
 
+TEST(BatchFilter, AMarkersTimeStartsWhenNoCopyHasItsRecords) {
+  BatchLog log;
+  log.Append({{"b", "1"}});
+  Transact(log, "a", true);
+  log.Append({{"a", "2"}});
+  // Another copy is clean past the marker, but has not seen what supersedes its record.
+  const std::vector<int64_t> with_marker{0, 2, 3};
+  EXPECT_EQ(BasesAfter(log, {.now = 0, .clean_everywhere = Offset(3)}), with_marker);
+  EXPECT_EQ(BasesAfter(log, {.now = 500}), with_marker);
+  EXPECT_EQ(BasesAfter(log, {.now = 600}), (std::vector<int64_t>{0, 3}));
+}
+
 // Compressed batches are taken unread where a topic is not compacted, which it may become.
 TEST(BatchFilter, KeepsABatchThatNobodyCanRead) {
   Bytes zstd =

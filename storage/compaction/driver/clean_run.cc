@@ -110,6 +110,8 @@ host::Task<Result<RunReport>> Run::Go() {
                     .now = log_.now(),
                     .delete_retention_ms = config_.delete_retention_ms,
                     .clean_everywhere = log_.clean_everywhere(),
+                    .first_dirty = cleanable_.first_dirty,
+                    .has_earlier_records = log_.has_earlier_records(),
                     .producers = log_.Producers()};
   auto aborted = co_await host::Await<Result<AbortedRanges>>(
       [&](auto done) { log_.FindAborted(log_.start(), cleanable_.end, std::move(done)); });

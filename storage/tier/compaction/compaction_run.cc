@@ -96,6 +96,7 @@ host::Task<Result<CompactionReport>> RemoteCompaction::Run() {
   scope.now = job_.now;
   scope.delete_retention_ms = job_.config.delete_retention_ms;
   scope.clean_everywhere = tombstone_limit_;
+  scope.first_dirty = cleanable.first_dirty;
   ObjectFilter filter(std::move(scope));
   done = co_await FilterObjects(filter, scan.mapped_end());
   if (!done) co_return std::unexpected(done.error());

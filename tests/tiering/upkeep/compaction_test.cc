@@ -197,6 +197,9 @@ TEST_F(RemoteCompactionTest, KeepsATombstoneUntilEveryReplicaIsClean) {
   EXPECT_THAT(Contents(), ElementsAre("1:a", "2:b=1"));
   EXPECT_EQ(bucket_.requests(sim::BucketOperation::kGet), reads);
   led_->clean_everywhere = Offset(3);
+  // Its time begins only now.
+  world_.RunFor(std::chrono::seconds(55));
+  EXPECT_THAT(Contents(), ElementsAre("1:a", "2:b=1"));
   Settle();
   EXPECT_THAT(Contents(), ElementsAre("2:b=1"));
 }

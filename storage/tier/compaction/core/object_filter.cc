@@ -108,6 +108,8 @@ Result<Remainder> ObjectFilter::Filter(const ManifestEntry& entry, DataObject ob
     CHECK(result) << result.error().message;
     const records::BatchHeader& header = (*result)->header;
     NoteDeadline(header, remainder);
+    // The run that gives it a horizon is due as soon as every copy is clean up to here.
+    if (verdict.awaits_horizon) remainder.tombstone_deadline = WallTime{0};
     if (header.is_transactional() && !header.is_control() && header.count > 0) {
       transactional[header.producer_id].push_back(header.base_offset);
     }
