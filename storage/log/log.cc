@@ -78,7 +78,7 @@ class FileLog final : public Log {
   void Prepend(Prefix prefix, Callback<void(Result<void>)> done) override {
     store_->Prepend(std::move(prefix), std::move(done));
   }
-  std::string PrefixPath() const override { return store_->CleanedPath(Offset::Max()); }
+  std::string PrefixPath() const override { return store_->PrefixPath(); }
   void Scrub(Offset from, size_t max_bytes, Callback<void(Result<Scrubbed>)> done) override {
     store_->Scrub(from, max_bytes, std::move(done));
   }

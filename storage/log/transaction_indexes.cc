@@ -154,6 +154,62 @@ host::Task<Result<void>> TransactionIndexes::FinishReplace(Offset base, Offset e
   co_return Result<void>();
 }
 
+host::Task<Result<void>> TransactionIndexes::Merge(std::vector<SegmentPointer> segments,
+                                                   Entries entries, Offset end) {
+  for (size_t i = 0; i < segments.size() && segments[i]->base() < end; ++i) {
+    const Offset base = segments[i]->base();
+    const Offset limit = LimitOf(segments, i, end);
+    Entries own(std::ranges::lower_bound(entries, base, {}, &AbortedTransaction::marker),
+                std::ranges::lower_bound(entries, limit, {}, &AbortedTransaction::marker));
+    const auto known = by_base_.find(base);
+    if (own.empty() && known != by_base_.end() && known->second.end() >= limit) continue;
+    auto wrote = co_await Rewrite(base, limit, base, base, std::move(own));
+    if (!wrote) co_return wrote;
+  }
+  from_ = Offset(0);
+  end_ = end;
+  co_return Result<void>();
+}
+
+host::Task<Result<void>> TransactionIndexes::AddFront(const Segment& segment, Offset join,
+                                                      std::optional<Offset> replaced,
+                                                      Entries entries) {
+  const auto next = by_base_.lower_bound(segment.end());
+  const Offset limit = std::max(segment.end(), next != by_base_.end() ? next->first : end_);
+  auto wrote = co_await Rewrite(segment.base(), limit, replaced, join, std::move(entries));
+  if (wrote && replaced && replaced != segment.base()) by_base_.erase(*replaced);
+  co_return wrote;
+}
+
+host::Task<Result<void>> TransactionIndexes::Rewrite(Offset base, Offset limit,
+                                                     std::optional<Offset> source, Offset kept_from,
+                                                     Entries entries) {
+  std::vector<Wanted> wanted;
+  if (const auto known = source ? by_base_.find(*source) : by_base_.end();
+      known != by_base_.end()) {
+    for (const auto& block : known->second.blocks()) wanted.push_back({known->first, block});
+  }
+  const auto kept = co_await Read(std::move(wanted));
+  if (!kept) co_return std::unexpected(kept.error());
+  for (const AbortedTransaction& entry : *kept) {
+    if (entry.marker >= kept_from) entries.push_back(entry);
+  }
+  std::ranges::sort(entries, {},
+                    [](const auto& each) { return std::pair(each.marker, each.first); });
+  const auto repeated = std::ranges::unique(entries, {}, &AbortedTransaction::marker);
+  entries.erase(repeated.begin(), repeated.end());
+  TransactionIndex index;
+  const std::string fresh =
+      folder_ + "/" + FileName{base, FileKind::kTransactionIndex, FileStage::kCleaned}.ToString();
+  auto wrote =
+      co_await WriteWholeFile(*disk_, fresh, index.Extend(entries, limit), Durability::kSynced);
+  if (wrote) wrote = co_await RenamePath(*disk_, fresh, PathOf(base));
+  if (!wrote) co_return wrote;
+  by_base_[base] = std::move(index);
+  ++generation_;
+  co_return wrote;
+}
+
 void TransactionIndexes::DropBefore(Offset base) {
   by_base_.erase(by_base_.begin(), by_base_.lower_bound(base));
   ++generation_;

@@ -50,11 +50,13 @@ class TransactionIndexes {
   host::Task<Result<Entries>> BeginReplace(Offset base, Offset end);
   // Afterwards: writes the index of the new segment.
   host::Task<Result<void>> FinishReplace(Offset base, Offset end, Entries entries);
-  // For a log that grows at its front: writes the index of each of `segments` that has none or
-  // holds a marker of `entries`, which replace those with the same marker. The first one is new,
-  // and takes over from the segment at `replaced`, if any.
-  host::Task<Result<void>> Prepend(std::vector<SegmentPointer> segments,
-                                   std::optional<Offset> replaced, Entries entries);
+  // For a log that is about to grow at its front: the range becomes [0, end), and has `entries`
+  // too. Of two with the same marker, the one that begins first stays.
+  host::Task<Result<void>> Merge(std::vector<SegmentPointer> segments, Entries entries, Offset end);
+  // Then writes the index of the new first segment. From `join` on, it has the batches of the
+  // segment at `replaced`.
+  host::Task<Result<void>> AddFront(const Segment& segment, Offset join,
+                                    std::optional<Offset> replaced, Entries entries);
   // The markers below it are indexed.
   Offset end() const { return end_; }
 
@@ -72,6 +74,10 @@ class TransactionIndexes {
   // Up to where the index of segments[i] reaches, in a range that ends at `end`.
   static Offset LimitOf(const std::vector<SegmentPointer>& segments, size_t i, Offset end);
   host::Task<Result<void>> Write(Offset base, uint64_t position, std::string bytes);
+  // Replaces the file at `base` in one step, with `entries` and those of the index at `source`
+  // whose markers are at `kept_from` or above.
+  host::Task<Result<void>> Rewrite(Offset base, Offset limit, std::optional<Offset> source,
+                                   Offset kept_from, Entries entries);
   host::Task<Result<Entries>> Read(std::vector<Wanted> blocks) const;
 
   host::Disk* disk_ = nullptr;

@@ -30,8 +30,8 @@ void Appender::Add(const BatchHeader& header, Pieces pieces, WallTime now) {
   Pending pending{header, std::move(pieces), false, nullptr, nullptr};
   if (planned_.bytes == 0) {
     pending.begins = true;
-  } else if (MustRoll(planned_, log_.options.roll, planned_jitter_ms_, planned_created_, header,
-                      now)) {
+  } else if (wants_roll_ || MustRoll(planned_, log_.options.roll, planned_jitter_ms_,
+                                     planned_created_, header, now)) {
     pending.begins = true;
     pending.rolls = std::make_shared<const Folds>(log_.folds);
     unmarked_bytes_ = 0;
@@ -62,6 +62,7 @@ void Appender::BeginBelowStart(Offset base) {
 
 void Appender::BeginPlanned(Offset base, WallTime now) {
   planned_ = SegmentFold(base);
+  wants_roll_ = false;
   planned_created_ = now;
   planned_jitter_ms_ = 0;
   const RollRules& rules = log_.options.roll;

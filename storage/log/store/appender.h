@@ -38,6 +38,8 @@ class Appender {
   bool IsOverdue() const;
   // Closes the active segment. What is appended meanwhile begins another, and waits to be written.
   host::Task<Result<void>> CloseActive();
+  // The next batch begins another segment.
+  void RollSoon() { wants_roll_ = true; }
   // The recovery point is to move to about here.
   void Mark();
 
@@ -75,6 +77,7 @@ class Appender {
   WallTime planned_created_;
   // The next batch carries a mark.
   bool wants_mark_ = false;
+  bool wants_roll_ = false;
   uint64_t unmarked_bytes_;
   // Offsets are missing before a batch that was added.
   bool has_gap_ = false;

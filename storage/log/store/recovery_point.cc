@@ -21,6 +21,24 @@ bool OutlivesBatches(const LogState& log, const Producers& producers, Offset end
   return producers.has_routes() || (producers.size() > 0 && (is_tiered || end == log.ends.start));
 }
 
+// The indexes count only in a log that has had a transaction, and a prefix is never folded.
+void NoteTransactions(Transactions& transactions) {
+  if (transactions.has_any()) return;
+  Transactions::Facts facts = transactions.facts();
+  facts.changed_end = Offset(1);
+  transactions = Transactions(std::move(facts));
+}
+
+// Folds that were taken before the log grew at its front lack what came with that.
+void AddPrefix(const LogState& log, Offset end, Folds& folds) {
+  if (log.transaction_indexes.from() != Offset::Max()) NoteTransactions(folds.transactions);
+  const auto& live = log.folds.epochs.runs();
+  if (live.empty() || folds.epochs.runs().empty()) return;
+  if (live.front().start >= folds.epochs.runs().front().start) return;
+  folds.epochs = log.folds.epochs;
+  folds.epochs.TruncateTo(end);
+}
+
 }  // namespace
 
 RecoveryPoint::RecoveryPoint(LogState& log, SegmentFiles& files, Syncer& syncer,
@@ -145,6 +163,7 @@ host::Task<Result<void>> RecoveryPoint::IndexAborted(Offset end, Transactions& t
 }
 
 host::Task<Result<void>> RecoveryPoint::WriteFolds(Offset end, Folds folds) {
+  AddPrefix(log_, end, folds);
   if (auto indexed = co_await IndexAborted(end, folds.transactions); !indexed) co_return indexed;
   if (folds.epochs != saved_epochs_) {
     if (auto wrote = co_await WriteEpochs(folds.epochs); !wrote) co_return wrote;
@@ -228,6 +247,27 @@ host::Task<Result<void>> RecoveryPoint::DropSnapshots(Offset from, Offset to) {
     if (!removed) co_return removed;
     snapshots_.erase(snapshot);
   }
+}
+
+host::Task<Result<void>> RecoveryPoint::IndexAllInSnapshots() {
+  host::Disk& disk = log_.host.disk;
+  NoteTransactions(log_.folds.transactions);
+  auto done = co_await DropSnapshots(Offset(0), Offset(1));
+  for (const Offset end : std::set<Offset>(snapshots_)) {
+    if (!done) co_return done;
+    auto found = co_await SnapshotBefore(end);
+    if (!found) co_return std::unexpected(found.error());
+    if (found->second != end) continue;
+    ProducerSnapshot& snapshot = found->first;
+    NoteTransactions(snapshot.transactions);
+    const std::string fresh =
+        log_.Path(FileName{end, FileKind::kProducers, FileStage::kCleaned}.ToString());
+    done = co_await WriteWholeFile(
+        disk, fresh, EncodeProducerSnapshot(snapshot.producers, snapshot.transactions, Offset(0)),
+        Durability::kSynced);
+    if (done) done = co_await RenamePath(disk, fresh, log_.Path(SnapshotName(end)));
+  }
+  co_return done;
 }
 
 // The last one at or below the first segment's front says which producers were there.

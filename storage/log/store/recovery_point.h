@@ -59,6 +59,8 @@ class RecoveryPoint {
   // Those that the file has, and there is no need to cut.
   host::Task<Result<void>> CutEpochs(Offset cut);
   host::Task<Result<void>> DropSnapshots(Offset from, Offset to);
+  // The transaction indexes cover all segments now. Makes each snapshot say so, for its own range.
+  host::Task<Result<void>> IndexAllInSnapshots();
   // Those that no segment needs any more.
   host::Task<Result<void>> DropSnapshotsBefore(Offset first);
   // The producers as a snapshot has them, and its offset: the last one up to `cut` that is whole.

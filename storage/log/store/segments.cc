@@ -90,6 +90,12 @@ void Segments::DropFront(size_t count) {
   ++seen_.layout;
 }
 
+void Segments::AddFront(SegmentPointer closed) {
+  if (!all_.empty()) CHECK_LE(closed->end(), all_.front()->base());
+  all_.insert(all_.begin(), std::move(closed));
+  ++seen_.layout;
+}
+
 void Segments::LastWasCut(SegmentPointer part) {
   all_.back() = std::move(part);
   has_active_ = true;

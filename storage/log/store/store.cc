@@ -39,7 +39,8 @@ Store::Store(host::Host host, std::string folder, LogOptions options, LogEvents*
       search_(log_, files_, recovery_point_),
       replacer_(log_, files_, recovery_point_, retired_),
       mender_(log_, files_, recovery_point_, search_, replacer_),
-      cutter_(log_, files_, syncer_, recovery_point_, appender_) {
+      cutter_(log_, files_, syncer_, recovery_point_, appender_),
+      prepender_({log_, files_, recovery_point_, appender_, deleter_, reader_, retired_}) {
   log_.give_up = [this] {
     appender_.GiveUp();
     syncer_.GiveUpUnwritten();
@@ -267,10 +268,8 @@ void Store::Replace(std::vector<Offset> bases, Callback<void(Result<void>)> done
   log_.Spawn(replacer_.Replace(std::move(bases), std::move(cleaned)), std::move(done));
 }
 
-void Store::Prepend(Prefix, Callback<void(Result<void>)> done) {
-  log_.host.strand.Post([done = std::move(done)]() mutable {
-    done(weir::Fail(Error::Kind::kInvalid, "this log cannot grow at its front"));
-  });
+void Store::Prepend(Prefix prefix, Callback<void(Result<void>)> done) {
+  log_.Spawn(prepender_.Prepend(std::move(prefix), PrefixPath()), std::move(done));
 }
 
 void Store::Scrub(Offset from, size_t max_bytes, Callback<void(Result<Scrubbed>)> done) {

@@ -15,6 +15,7 @@
 #include "storage/log/store/log_reader.h"
 #include "storage/log/store/log_state.h"
 #include "storage/log/store/mender.h"
+#include "storage/log/store/prepender.h"
 #include "storage/log/store/read_ahead.h"
 #include "storage/log/store/recovery_point.h"
 #include "storage/log/store/replacer.h"
@@ -70,6 +71,8 @@ class Store {
   std::string CleanedPath(Offset base) const { return log_.Path(CleanedName(base)); }
   void Replace(std::vector<Offset> bases, Callback<void(Result<void>)> done);
   void Prepend(Prefix prefix, Callback<void(Result<void>)> done);
+  // No segment has this base, and recovery removes the file.
+  std::string PrefixPath() const { return CleanedPath(Offset::Max()); }
   void Scrub(Offset from, size_t max_bytes, Callback<void(Result<Scrubbed>)> done);
   void Diagnose(Callback<void(Result<std::optional<Damage>>)> done);
   void Mend(Bytes batches, Callback<void(Result<void>)> done);
@@ -107,6 +110,7 @@ class Store {
   Replacer replacer_;
   Mender mender_;
   Cutter cutter_;
+  Prepender prepender_;
   FirstSequences first_sequences_;
 };
 

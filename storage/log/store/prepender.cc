@@ -1,0 +1,268 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/log/store/prepender.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "common/records/batch.h"
+#include "storage/log/files.h"
+#include "storage/log/format/names.h"
+#include "storage/log/scan.h"
+
+namespace weir::log {
+namespace {
+
+constexpr size_t kRestPieceBytes = 1 << 20;
+
+// Nothing if the log's epochs do not go on from the prefix's.
+std::optional<LeaderEpochs> JoinedEpochs(LeaderEpochs prefix, const LeaderEpochs& log) {
+  for (const LeaderEpochs::Run& run : log.runs()) {
+    if (run.epoch < prefix.latest()) return std::nullopt;
+    prefix.Assign(run.epoch,
+                  prefix.latest() ? std::max(run.start, prefix.runs().back().start) : run.start);
+  }
+  return prefix;
+}
+
+}  // namespace
+
+host::Task<Result<void>> Prepender::Prepend(Prefix prefix, std::string path) {
+  co_await Turn(log_.host.strand);
+  Front front{.prefix = std::move(prefix), .path = std::move(path)};
+  // The copy can take long, so it does without the turn that a roll needs.
+  if (auto built = co_await Build(front); !built) co_return built;
+  co_await log_.turns.BeforeArranging();
+  if (auto unchanged = CheckUnchanged(front); !unchanged) co_return unchanged;
+  if (!JoinedEpochs(front.epochs, log_.folds.epochs)) {
+    co_return weir::Fail(Error::Kind::kInvalid,
+                         front.path + " has a later leader epoch than the log that follows it");
+  }
+  Turns::Busy busy(log_.turns, Work::kArrange);
+  auto installed = co_await Install(front);
+  if (!installed) log_.Fail(installed.error());
+  busy.End();
+  parts_.recovery_point.Start();
+  co_return installed;
+}
+
+host::Task<Result<void>> Prepender::Build(Front& front) {
+  auto done = co_await FindJoin(front);
+  if (!done) co_return done;
+  if (!log_.segments.empty() && log_.segments.front()->base() < front.join) {
+    front.replaced = log_.segments.front();
+  }
+  std::ranges::sort(front.prefix.aborted, {}, &AbortedTransaction::marker);
+  done = co_await AwaitRecoveryPoint(front);
+  if (done) done = co_await CopyRest(front);
+  if (done) done = co_await Fold(front);
+  co_return done;
+}
+
+Result<void> Prepender::CheckUnchanged(const Front& front) const {
+  if (log_.turns.IsOver()) return log_.Over();
+  const Segments& segments = log_.segments;
+  const SegmentPointer next = front.replaced     ? segments.After(front.replaced->base())
+                              : segments.empty() ? nullptr
+                                                 : segments.front();
+  const bool has_same_front =
+      !front.replaced || (!segments.empty() && segments.front() == front.replaced);
+  const bool fits = log_.ends.start == front.prefix.end && front.prefix.start < front.prefix.end &&
+                    has_same_front && (!next || next->base() >= front.join);
+  if (!fits) {
+    return weir::Fail(
+        Error::Kind::kInvalid,
+        "the log in " + log_.folder + " does not begin where the records to prepend end");
+  }
+  if (log_.ends.written >= front.join && !log_.turns.HasChanges()) return {};
+  return weir::Fail(Error::Kind::kUnavailable, log_.folder + " has yet to catch up");
+}
+
+// An earlier attempt may have left the rest of the first segment in the file.
+host::Task<Result<void>> Prepender::FindJoin(Front& front) {
+  auto file = co_await OpenFile(log_.host.disk, front.path, host::OpenMode::kWrite);
+  if (!file) co_return std::unexpected(file.error());
+  front.file = std::move(*file);
+  const auto size = co_await SizeOfFile(front.file);
+  if (!size) co_return std::unexpected(size.error());
+  front.join = front.prefix.end;
+  bool is_beyond = false;
+  const auto scanned =
+      co_await Scan(front.file, front.path, 0, *size, records::BatchRun::Check::kChecksums,
+                    [&](const records::BatchHeader& header, uint64_t) -> std::string {
+                      is_beyond = header.base_offset >= front.prefix.end;
+                      if (is_beyond) return "the end of the prefix";
+                      front.join = std::max(front.join, header.end_offset());
+                      return "";
+                    });
+  if (!scanned) co_return std::unexpected(scanned.error());
+  if (!scanned->fault.empty() && !is_beyond) {
+    co_return weir::Fail(Error::Kind::kCorrupt, front.path + ": " + scanned->fault);
+  }
+  front.prefix_bytes = scanned->position;
+  co_return Result<void>();
+}
+
+// The markers below it are in the index files, or have no entry at all.
+Offset Prepender::IndexedEnd() const {
+  const TransactionIndexes& indexes = log_.transaction_indexes;
+  Offset end = indexes.end();
+  if (indexes.from() == Offset::Max()) end = std::min(end, parts_.recovery_point.checkpoint()->end);
+  return std::max(end, log_.ends.start);
+}
+
+// Recovery and the appender must have nothing more to do with what changes.
+host::Task<Result<void>> Prepender::AwaitRecoveryPoint(const Front& front) {
+  const std::vector<AbortedTransaction>& aborted = front.prefix.aborted;
+  const auto is_past = [&] {
+    const std::optional<Checkpoint>& checkpoint = parts_.recovery_point.checkpoint();
+    if (!checkpoint || log_.segments.IsActive(front.replaced)) return false;
+    if (checkpoint->end < (front.replaced ? front.replaced->end() : front.join)) return false;
+    const auto& unindexed = log_.folds.transactions.facts().aborted;
+    if (!unindexed.empty() && unindexed.front().marker < IndexedEnd()) return false;
+    return aborted.empty() || aborted.back().marker < std::min(checkpoint->end, IndexedEnd());
+  };
+  co_await log_.turns.BeforeArranging();
+  if (auto unchanged = CheckUnchanged(front); !unchanged || is_past()) co_return unchanged;
+  if (parts_.appender.Rests()) {
+    Turns::Busy busy(log_.turns, Work::kArrange);
+    auto closed = co_await parts_.appender.CloseActive();
+    busy.End();
+    if (!closed || is_past()) co_return closed;
+  } else {
+    parts_.appender.RollSoon();
+  }
+  co_return weir::Fail(Error::Kind::kUnavailable,
+                       "the active segment of " + log_.folder + " is not closed yet");
+}
+
+host::Task<Result<void>> Prepender::CopyRest(Front& front) {
+  uint64_t position = front.prefix_bytes;
+  auto done = co_await TruncateFile(front.file, position);
+  for (Offset next = front.join; done && front.replaced && next < front.replaced->end();) {
+    const auto batches = co_await parts_.reader.Read(next, front.replaced->end(),
+                                                     {kRestPieceBytes, LargeFirst::kWhole});
+    if (!batches) co_return std::unexpected(batches.error());
+    if (batches->empty()) break;
+    records::BatchRun run(*batches, records::BatchRun::Check::kHeaders);
+    while (const auto batch = *run.Next()) next = batch->header.end_offset();
+    done = co_await WriteFile(front.file, position, Pieces(1, *batches));
+    position += batches->size();
+  }
+  if (done) done = co_await SyncFile(front.file);
+  co_return done;
+}
+
+host::Task<Result<void>> Prepender::Fold(Front& front) {
+  const auto size = co_await SizeOfFile(front.file);
+  if (!size) co_return std::unexpected(size.error());
+  const auto add = [&](const records::BatchHeader& header, uint64_t) -> std::string {
+    if (!front.segment) {
+      // Recovery removes the replaced file only if it lies below the start, or within this one.
+      const bool keeps_name = front.replaced && front.replaced->base() >= front.prefix.start;
+      front.segment = std::make_shared<Segment>(
+          std::min(header.base_offset, keeps_name ? front.replaced->base() : Offset::Max()));
+    }
+    SegmentFold& fold = front.segment->file.fold;
+    if (std::string fault = OutOfPlace(header, fold.base, fold.end); !fault.empty()) return fault;
+    if (fold.bytes + header.size() > INT32_MAX) return "the file is too large";
+    if (header.leader_epoch < front.epochs.latest()) return "its leader epoch falls";
+    front.has_gaps |= header.base_offset > (fold.bytes == 0 ? front.prefix.start : fold.end);
+    if (header.base_offset < front.join && header.leader_epoch >= LeaderEpoch(0)) {
+      front.epochs.Assign(header.leader_epoch, header.base_offset);
+    }
+    fold.Add(header, log_.options.index_interval_bytes, front.segment->indexes.get());
+    return "";
+  };
+  const auto scanned =
+      co_await Scan(front.file, front.path, 0, *size, records::BatchRun::Check::kChecksums, add);
+  if (!scanned) co_return std::unexpected(scanned.error());
+  if (!scanned->fault.empty()) {
+    co_return weir::Fail(Error::Kind::kCorrupt, front.path + ": " + scanned->fault);
+  }
+  front.epochs.DropBefore(front.prefix.start);
+  if (!front.segment) co_return Result<void>();
+  SegmentFold& fold = front.segment->file.fold;
+  fold.Finish(*front.segment->indexes);
+  fold.end = std::max(front.join, front.replaced ? front.replaced->end() : front.join);
+  front.segment->created = front.segment->file.written_at = log_.host.clock.WallNow();
+  SetChecksums(*front.segment->indexes, &front.segment->file);
+  co_return Result<void>();
+}
+
+// Whatever is written before the checkpoint does no harm to the log as it was.
+host::Task<Result<void>> Prepender::Install(Front& front) {
+  RecoveryPoint& recovery_point = parts_.recovery_point;
+  Result<void> done;
+  if (!front.segment && std::exchange(front.replaced, nullptr)) {
+    done = co_await parts_.deleter.CarryOut({.segments = 1, .start = log_.ends.start});
+  }
+  if (done && (front.has_gaps || !front.segment)) done = co_await recovery_point.EnsureGapsMarker();
+  if (done) done = co_await IndexAborted(front);
+  if (done) {
+    done = co_await recovery_point.WriteEpochs(*JoinedEpochs(front.epochs, log_.folds.epochs));
+  }
+  if (done) done = co_await SwapFiles(front);
+  if (!done) co_return done;
+  if (front.replaced) log_.segments.DropFront(1);
+  if (front.segment) log_.segments.AddFront(front.segment);
+  parts_.files.Forget();
+  // Batches from before the deletion may still be in memory, and differ from the prefix.
+  log_.recent.DropBelow(front.join);
+  log_.folds.epochs = *JoinedEpochs(front.epochs, log_.folds.epochs);
+  log_.ends.start = front.prefix.start;
+  if (log_.events != nullptr) log_.events->OnStartMoved(log_.ends.start);
+  co_return done;
+}
+
+host::Task<Result<void>> Prepender::IndexAborted(const Front& front) {
+  TransactionIndexes& indexes = log_.transaction_indexes;
+  const std::vector<AbortedTransaction>& aborted = front.prefix.aborted;
+  if (aborted.empty() && indexes.from() == Offset::Max()) co_return Result<void>();
+  Result<void> done;
+  for (const AbortedTransaction& each : aborted) {
+    // A snapshot from within the transaction may not know where it began.
+    if (done) done = co_await parts_.recovery_point.DropSnapshots(each.first + 1, each.marker + 1);
+  }
+  const bool covers_all = indexes.from() == Offset(0);
+  if (done) done = co_await indexes.Merge(log_.segments.all(), aborted, IndexedEnd());
+  if (done && front.segment) {
+    const auto replaced = front.replaced ? std::optional(front.replaced->base()) : std::nullopt;
+    done = co_await indexes.AddFront(*front.segment, front.join, replaced, aborted);
+  }
+  if (done) done = co_await SyncFolderNames(log_.host.disk, log_.folder);
+  if (done && !covers_all) done = co_await parts_.recovery_point.IndexAllInSnapshots();
+  co_return done;
+}
+
+host::Task<Result<void>> Prepender::SwapFiles(const Front& front) {
+  host::Disk& disk = log_.host.disk;
+  const Offset base = front.segment ? front.segment->base() : front.prefix.start;
+  const std::string swap =
+      log_.Path(FileName{base, FileKind::kRecords, FileStage::kSwap}.ToString());
+  auto done =
+      co_await (front.segment ? RenamePath(disk, front.path, swap) : RemovePath(disk, front.path));
+  // This also keeps segments that were deleted before from coming back above the new start.
+  if (done) done = co_await SyncFolderNames(disk, log_.folder);
+  if (!done) co_return done;
+  Checkpoint after = *parts_.recovery_point.checkpoint();
+  after.start = front.prefix.start;
+  std::erase_if(after.files, [&](const auto& file) { return file.fold.base < front.join; });
+  if (front.segment) after.files.insert(after.files.begin(), front.segment->file)->is_swap = true;
+  done = co_await parts_.recovery_point.Write(after, RecoveryPoint::Names::kSynced);
+  if (!done || !front.segment) co_return done;
+  if (front.replaced && front.replaced->base() != base) {
+    done = co_await parts_.retired.Retire(front.replaced->base());
+  }
+  if (done) done = co_await RenamePath(disk, swap, log_.RecordsPath(base));
+  if (done) done = co_await SyncFolderNames(disk, log_.folder);
+  if (done) {
+    done = co_await SaveIndexes(disk, log_.folder, front.segment->indexes, &front.segment->file);
+  }
+  after.files.front() = front.segment->file;
+  if (done) done = co_await parts_.recovery_point.Write(after, RecoveryPoint::Names::kSynced);
+  co_return done;
+}
+
+}  // namespace weir::log
