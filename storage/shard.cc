@@ -39,6 +39,7 @@
 #include "storage/tier/admin/node_service.h"
 #include "storage/tier/admin/tiering_service.h"
 #include "storage/tier/backup/group_backup_service.h"
+#include "storage/tier/replicas/replica_work.h"
 #include "storage/tier/restore/restore_service.h"
 #include "storage/tier/restore_point/restore_point_service.h"
 #include "storage/tier/shard_tier.h"
@@ -263,8 +264,10 @@ void Shard::Meet(std::vector<Shard*> shards, Callback<void()> met) {
                                                            std::bind_front(&Shard::KeeperOf, this));
   clients_ = std::make_shared<kafka::Clients>(
       BrokerForClients(), config_.request_bytes / static_cast<int64_t>(node_.shards));
-  tier_->StartBackgroundWork(*shards_.front()->tier_,
-                             {catalog_, coordinators_->peers(), config_.cleaning});
+  tier_->StartBackgroundWork(
+      *shards_.front()->tier_,
+      {catalog_, coordinators_->peers(), config_.cleaning,
+       std::bind_front(&broker::Partitions::DirectoryOf, partitions_.get())});
   MakeStatistics();
   host::Spawn(JoinFolders(), std::move(met));
 }
@@ -423,6 +426,7 @@ host::Methods Shard::InternalMethods() {
   std::vector<queues::QueueService*> queue_services;
   std::vector<tier::MonitoredShard> tiers;
   std::vector<tier::CuttingShard> cutting;
+  std::vector<tier::ReplicaShard> tiered_replicas;
   for (const Shard* shard : shards_) {
     all.push_back({&shard->strand(), &shard->follow_, &shard->copy_});
     monitors.push_back({&shard->strand(), shard->stable_offsets_.get()});
@@ -431,6 +435,8 @@ host::Methods Shard::InternalMethods() {
     tiers.push_back({&shard->strand(), &shard->catalog_, shard->tier_monitor(),
                      std::bind_front(&broker::Partitions::Find, shard->partitions()),
                      std::bind_front(&tier::ShardTier::StartScrub, shard->tier())});
+    tiered_replicas.push_back(
+        {&shard->strand(), std::bind_front(&tier::ShardTier::replica_work, shard->tier())});
   }
   const grpc_edge::Coordination with{coordinators_.get(), &coordinators_->peers(), records_.get()};
   host::Methods methods = grpc_edge::CoordinationMethods(with);
@@ -445,6 +451,7 @@ host::Methods Shard::InternalMethods() {
   methods.merge(tier::GroupBackupMethods(coordinators_.get()));
   methods.merge(tier::RestorePointMethods(&host_.strand, coordinators_.get(), std::move(cutting)));
   methods.merge(tier::NodeTieringMethods(host_, node_.id, std::move(tiers)));
+  methods.merge(tier::ReplicaMethods(host_.strand, tiered_replicas));
   coordinators_->peers().Serve(methods);
   methods.merge(partition::ReplicationMethods(
       host_.strand, std::move(all),

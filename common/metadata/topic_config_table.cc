@@ -288,8 +288,8 @@ const std::vector<Definition>& Table() {
        0,
        0,
        {},
-       "Allows setting remote.storage.enable to false while the topic has records in the bucket, "
-       "which deletes them."},
+       "Makes remote.storage.enable=false delete the records that the leader has only in the "
+       "bucket. Otherwise the replicas download them."},
       {"remote.storage.enable",
        "false",
        Kind::kBool,

@@ -4,6 +4,7 @@
 #include <set>
 #include <string>
 
+#include "common/metadata/features.h"
 #include "common/metadata/tiering.h"
 #include "common/metadata/topic_config.h"
 #include "controller/decide/limits.h"
@@ -35,11 +36,15 @@ Answer<void> CheckTurningOff(const metadata::Image& tip, const metadata::Image& 
   if (!HasRemoteRecords(tip, topic) || !metadata::IsTiered(tip, topic)) return {};
   if (metadata::IsTiered(wanted, topic)) return {};
   if (metadata::TopicConfigOf(wanted, topic).tiering.deletes_on_disable) return {};
-  return Refuse(ErrorCode::kInvalidConfig,
-                "topic '" + tip.topics.Find(topic)->name +
-                    "' has records in the bucket, which remote.storage.enable=false would delete: "
-                    "set remote.log.copy.disable=true instead to stop the uploads and keep them, "
-                    "or also set remote.log.delete.on.disable=true to delete them");
+  // From this level on, the replicas download the records first.
+  const int32_t* level = tip.features.Find(metadata::kMetadataFeature);
+  if (level != nullptr && *level >= metadata::kLosslessLevel) return {};
+  return Refuse(
+      ErrorCode::kInvalidConfig,
+      "topic '" + tip.topics.Find(topic)->name +
+          "' has records in the bucket, which the replicas can download only after weir "
+          "cluster upgrade: run that first, or set remote.log.copy.disable=true instead to "
+          "stop the uploads, or also set remote.log.delete.on.disable=true to delete them");
 }
 
 }  // namespace

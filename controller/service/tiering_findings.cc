@@ -32,6 +32,10 @@ void AddShardReport(const TieringReport& shard, TieringReport& node) {
   }
   AddShardPartitions(shard.failing_uploads(), *node.mutable_failing_uploads());
   AddShardPartitions(shard.overdue_uploads(), *node.mutable_overdue_uploads());
+  if (!node.has_download_failure() && shard.has_download_failure()) {
+    *node.mutable_download_failure() = shard.download_failure();
+  }
+  AddShardPartitions(shard.stalled_downloads(), *node.mutable_stalled_downloads());
   if (shard.has_backup_failure()) *node.mutable_backup_failure() = shard.backup_failure();
   if (shard.has_sweep_failure()) *node.mutable_sweep_failure() = shard.sweep_failure();
   node.set_is_slow(node.is_slow() || shard.is_slow());
@@ -81,6 +85,7 @@ class TieringExamination {
 
   // Uploads and backups fail whenever the bucket cannot be used, so that cause hides them.
   void ExamineNode(NodeId node, const TieringReport& report) {
+    AddStalledDownloads(node, report);
     if (report.claim_problem() != TieringReport::CLAIM_PROBLEM_NONE) {
       return AddClaimProblem(node, report);
     }
@@ -206,6 +211,15 @@ class TieringExamination {
     }
   }
 
+  void AddStalledDownloads(NodeId node, const TieringReport& report) {
+    if (report.stalled_downloads().count() == 0) return;
+    AddOfNode(Finding::SEVERITY_WARNING, "bucket_download_stalled", node,
+              "cannot finish turning off the tiering of " + NameOf(report.stalled_downloads()) +
+                  ": " + report.download_failure().message() +
+                  ". The records stay in the bucket meanwhile, and weir topic describe shows the "
+                  "progress");
+  }
+
   void AddDamage(const PartitionId& id, const TieringReport::DamagedObject& first, size_t more) {
     const std::string& topic = image_.topics.Find(id.topic)->name;
     Add(Finding::SEVERITY_UNHEALTHY, "damaged_objects",
@@ -214,8 +228,10 @@ class TieringExamination {
             std::to_string(first.end_offset() - 1) + " of " + NameOf(id) + " is " +
             (first.is_missing() ? "missing from" : "corrupt in") + " the bucket" +
             (more > 0 ? ", and " + std::to_string(more) + " more are damaged" : "") +
-            ". weir bucket status lists the keys. Put back a copy and run weir bucket scrub, or "
-            "give up the records with weir topic trim");
+            ". weir bucket status lists the keys. Records that a replica has are uploaded again. "
+            "For the others, put back a copy and run weir bucket scrub, or give them up with weir "
+            "bucket discard " +
+            topic);
   }
 
   const metadata::Image& image_;

@@ -175,8 +175,13 @@ void Following::OnLeaderMessage(const node::v1::FromLeader& message, Bytes recor
     case FromLeader::kRefused: {
       const auto& told = message.refused();
       inherited_ = {Offset(told.log_start()), told.route_producers()};
-      rules.LeaderRefuses(LeaderEpoch(told.leader_epoch()), told.follow_id(),
-                          static_cast<ErrorCode>(told.error_code()), Offset(told.log_start()), now);
+      auto code = static_cast<ErrorCode>(told.error_code());
+      // A restart would discard what may be the last copy, so it waits for the repair.
+      if (code == ErrorCode::kOffsetMovedToTieredStorage && replica_.HoldsDamaged()) {
+        code = ErrorCode::kKafkaStorageError;
+      }
+      rules.LeaderRefuses(LeaderEpoch(told.leader_epoch()), told.follow_id(), code,
+                          Offset(told.log_start()), now);
       break;
     }
     case FromLeader::BODY_NOT_SET:
@@ -217,9 +222,12 @@ void Following::HearNews(const News& news) {
 }
 
 void Following::FollowStart() {
-  const Offset leaders = replica_.leader_start;
+  const std::optional<LeaderEpoch> epoch = replica_.shared_epoch();
+  if (replica_.leading || epoch != replica_.leader_start_epoch) return;
   log::Log& log = *replica_.log;
-  const Offset start = std::min(leaders, log.written());
+  // The log start offset can rise while the leader's local start, which is later, does not.
+  const Offset leaders = replica_.is_draining() ? Offset::Max() : replica_.leader_start;
+  const Offset start = std::min({leaders, replica_.KeptFrom(), log.written()});
   if (start <= std::max(log.start(), start_followed_)) return;
   start_followed_ = start;
   log.DeleteBefore(start, lifetime_.Bind([this](const Result<void>& deleted) {

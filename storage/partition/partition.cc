@@ -74,12 +74,14 @@ void Partition::ApplyWanted() {
   if (must_restart && remote_restart_.Prepare()) replica_.rules->RestartAtRemoteEnd();
   Settle();
   following_.FollowPlace();
+  following_.FollowStart();
   deletions_.Advance();
 }
 
 replica::Assignment Partition::WantedAssignment() const {
   replica::Assignment assignment = state().assignment;
   if (remote_log()) assignment.remote = {remote_log()->end, remote_log()->last_epoch};
+  if (replica_.is_draining()) assignment.remote->download_start = remote_log()->start;
   return assignment;
 }
 
@@ -135,7 +137,8 @@ log::LogOptions Partition::WantedOptions() const {
     const bool is_leader =
         state().assignment.leader == replica_.self && is_open() && !remote_restart_.IsNeeded();
     options.retention = state().local_retention;
-    options.retention.end = is_leader ? remote_log()->end : Offset(0);
+    options.retention.end =
+        is_leader ? std::min(remote_log()->end, replica_.KeptFrom()) : Offset(0);
   }
   return options;
 }
@@ -356,9 +359,43 @@ void Partition::DeleteUploaded() {
   if (!remote_log() || !replica_.shared_epoch()) return;
   Offset start;
   for (const log::ClosedSegment& segment : log()->ClosedSegments()) {
-    if (segment.end <= remote_log()->end) start = segment.end;
+    if (segment.end <= std::min(remote_log()->end, replica_.KeptFrom())) start = segment.end;
   }
   deletions_.DeleteLocally(start);
+}
+
+bool Partition::must_download() const {
+  return remote_log() && state().is_draining && !state().is_tiered && is_open() &&
+         log()->start() > remote_log()->start && !remote_log()->is_empty() &&
+         !PLANTED_BUG("tier: turning off does not download");
+}
+
+bool Partition::has_downloaded() const {
+  const std::optional<LeaderEpoch> epoch = replica_.shared_epoch();
+  if (!remote_log() || !state().is_draining || !epoch) return false;
+  const Offset start = remote_log()->start;
+  if (PLANTED_BUG("tier: turning off does not download")) return log()->start() >= start;
+  // A follower deletes up to its leader's start again as soon as the remote log is inactive.
+  const bool keeps_it =
+      leads() || (replica_.leader_start_epoch == *epoch && replica_.leader_start <= start);
+  const bool is_intact = log()->damages().empty() || remote_log()->is_empty() ||
+                         log()->damages().front().from >= remote_log()->end;
+  return log()->start() == start && keeps_it && is_intact;
+}
+
+void Partition::Prepend(log::Prefix prefix, Callback<void(Result<void>)> done) {
+  if (!must_download() || !replica_.shared_epoch() || prefix.start < remote_log()->start) {
+    return AnswerLater<Result<void>>(
+        replica_.host.strand, std::move(done),
+        weir::Fail(Error::Kind::kInvalid, "the partition has changed during the download"));
+  }
+  replica_.clean_end = Offset(0);
+  replica_.log->Prepend(std::move(prefix),
+                        lifetime_.Bind([this, done = std::move(done)](Result<void> result) mutable {
+                          following_.WasCut();
+                          following_.FollowStart();
+                          done(std::move(result));
+                        }));
 }
 
 Offset Partition::high_watermark() const {
@@ -375,11 +412,14 @@ void Partition::CleanedTo(Offset end) {
   // What is beyond the log was cut, and whoever compacts it has yet to hear of it.
   if (end > log()->end()) return;
   // What it has deleted is as good as compacted, and the cleaner may never get there.
-  replica_.clean_end = remote_log() ? std::max(end, log()->start()) : end;
+  const bool counts_deleted = remote_log() && !replica_.is_draining();
+  replica_.clean_end = counts_deleted ? std::max(end, log()->start()) : end;
   if (!leads()) {
     if (following_.OwesCleanEnd()) following_.AckAnew();
     return;
   }
+  // Records are about to be copied between the bucket and a replica, and may be dirty there.
+  if (replica_.is_draining() || state().damaged_start < state().damaged_end) return;
   Offset everywhere = CleanOnReplicas();
   // The bucket counts as one more replica.
   if (remote_log() && !PLANTED_BUG("tier: tombstones go before the bucket is compacted")) {

@@ -160,8 +160,6 @@ class Partition : private log::LogEvents {
   bool has_downloaded() const;
   // As log::Log::Prepend, while it must download.
   void Prepend(log::Prefix prefix, Callback<void(Result<void>)> done);
-  // Whether the disk has room for so much of a download, which is then about to be written.
-  bool TakeRoom(uint64_t bytes);
 
   // Answers all who wait, syncs the log and marks it clean. Nothing else may be called after.
   void Close(Callback<void(Result<void>)> done);

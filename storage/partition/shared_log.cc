@@ -36,6 +36,12 @@ bool SharedLog::IsUploaded(const log::Damage& damage) const {
   const metadata::RemoteLog* remote = replica_.remote_log();
   if (remote == nullptr || !epoch()) return false;
   const log::Log& log = *replica_.log;
+  // A log that has all of the remote log may have been counted, to turn tiering off.
+  const bool can_download =
+      log.start() > remote->start || replica_.wanted.assignment.replicas.size() == 1;
+  const bool is_kept = replica_.is_draining() ? !can_download || replica_.HoldsDamaged()
+                                              : damage.to > replica_.KeptFrom();
+  if (is_kept) return false;
   return log.start() < damage.to && damage.to <= remote->end && damage.to <= log.written();
 }
 

@@ -146,6 +146,8 @@ bool Leading::MustRestart(const ReplicaState& state, const FollowRequest& reques
                           const LeaderEpochs& epochs) const {
   const std::optional<RemoteEnd>& remote = state.assignment.remote;
   if (!remote) return false;
+  // The bucket is about to be dropped, and this log can give a follower everything.
+  if (remote->download_start && state.positions.start <= *remote->download_start) return false;
   if (request.offset < state.positions.start) return true;
   if (request.offset >= remote->end && IsInSync(state.assignment, request)) return false;
   // Uploads may be faster than a restart, and the follower would never begin to copy.

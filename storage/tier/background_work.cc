@@ -60,6 +60,9 @@ std::optional<RemoteCompactor::Led> BackgroundWork::FindCompacted(const Partitio
   if (partition == nullptr || !partition->leads() || !partition->state().log.compacted) {
     return std::nullopt;
   }
+  // A run that had passed an object before its repair would call the new one clean.
+  if (partition->state().damaged_start < partition->state().damaged_end) return std::nullopt;
+  if (!partition->state().is_tiered) return std::nullopt;
   return RemoteCompactor::Led{
       .epoch = *partition->leading(),
       .config = broker::CompactionOf(metadata::TopicConfigOf(parts_.image(), id.topic)),

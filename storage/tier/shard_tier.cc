@@ -8,6 +8,7 @@
 #include "storage/tier/claim/claim_monitor.h"
 #include "storage/tier/controller_requests.h"
 #include "storage/tier/read/bucket_access.h"
+#include "storage/tier/replicas/replica_work.h"
 #include "storage/tier/restore_point/log_cuts.h"
 #include "storage/tier/upload/uploader.h"
 
@@ -38,10 +39,14 @@ void ShardTier::Publish(const metadata::Image& before, const metadata::Image& af
   if (claim_ != nullptr) claim_->Apply(after);
   UpdateBan();
   uploader_->Publish(before, after);
+  if (replica_work_ != nullptr) replica_work_->Publish(before, after);
   if (background_ != nullptr) background_->Reconsider();
 }
 
 void ShardTier::StartBackgroundWork(const ShardTier& first, BackgroundParts background) {
+  replica_work_ = std::make_unique<ReplicaWork>(
+      ReplicaEnvironment{parts_.host, background.peers, parts_.find, background.directory_of,
+                         *uploader_, parts_.status});
   if (claim_ == nullptr) return;
   background_ = std::make_unique<BackgroundWork>(parts_, background, *claim_, *uploader_,
                                                  first.compaction_turns_);

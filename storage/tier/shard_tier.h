@@ -21,6 +21,10 @@
 #include "storage/tier/remote_log_writer.h"
 #include "storage/tier/status/status.h"
 
+namespace weir::broker {
+class Directory;
+}  // namespace weir::broker
+
 namespace weir::coordinator {
 class Peers;
 }  // namespace weir::coordinator
@@ -64,6 +68,8 @@ class ShardTier {
     broker::Catalog& catalog;
     coordinator::Peers& peers;
     compaction::CleanerOptions cleaning;
+    // Null if the shard has no replica of it.
+    std::function<broker::Directory*(const PartitionId&)> directory_of;
   };
 
   explicit ShardTier(Parts parts);
@@ -107,7 +113,7 @@ class ShardTier {
   std::unique_ptr<ClaimMonitor> claim_;
   std::unique_ptr<BackgroundWork> background_;
   // Also without a bucket, so that tiering can be turned off then.
-  std::shared_ptr<ReplicaWork> replica_work_;
+  std::unique_ptr<ReplicaWork> replica_work_;
 };
 
 }  // namespace weir::tier

@@ -57,6 +57,12 @@ class WithBucket(ConsoleCase):
         browser = self.browser
         self.open("topics/archive?tab=tiering")
         browser.row("Tiered partitions", {"Offsets in bucket": "0–99"})
+        # A replica that has the records would upload them again.
+        self.cluster.sh("weir topic configure archive local.retention.ms=1")
+        self.cluster.sh(
+            "for _ in $(seq 120); do weir topic describe archive --format json"
+            " | grep -q '\"local_start\": *100' && exit; sleep 0.5; done; exit 1"
+        )
         for key in [key for key in self.store.objects() if "/data/" in key]:
             self.addCleanup(self.store.put, key, self.store.get(key))
             self.store.delete(key)

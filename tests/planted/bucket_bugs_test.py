@@ -63,6 +63,9 @@ OF_UPLOADS = {
     "tier: a failed upload is not retried": "KeepsRecordsAndSaysWhy*",
     "tier: uploads pass the last stable offset": "StopsAtAnOpenTransaction*",
     "tier: aborted transactions are not indexed": "StopsAtAnOpenTransaction*",
+    "tier: a tombstone's time starts on disk": "ATombstonesTimeDoesNotStartOnDisk*",
+    "tier: the last good copy is deleted": "KeepsTheLastCopyUntil*",
+    "tier: turning off does not download": "DeletionKeepsWhatTheLeaderHasOnDisk*",
 }
 OF_COMMITS = {"tier: a deposed leader commits": "*RefusesADeposedLeader"}
 OF_QUEUES = {

@@ -95,6 +95,12 @@ TEST_F(Tiering, FitsTheLargestRequestIntoOneEntry) {
   EXPECT_EQ(CodeOf(command), kInvalidRequest);
 }
 
+TEST_F(Tiering, IsTurnedOffWithoutConsentOnceReplicasCanDownload) {
+  Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kLosslessLevel));
+  ASSERT_EQ(Upload(Create("t"), 0, 10), kNone);
+  EXPECT_TRUE(Configure("t", {{"remote.storage.enable", "false"}}));
+}
+
 TEST_F(Tiering, IsTurnedOffWithoutConsentOnlyWhileTheBucketIsEmpty) {
   const PartitionId id = Create("t");
   ASSERT_EQ(Upload(id, 0, 0), kNone);

@@ -15,6 +15,11 @@ void CompactedLogs::Follow(const PartitionId& id) {
   const KeptReplica* held = kept_.Find(id);
   if (!held) return;
   partition::Partition& partition = *held->partition;
+  if (partition.must_download() && held->directory->works()) {
+    // What it downloads is dirty, whatever the policy is now.
+    held->directory->cleaner().Cut(id, Offset(0));
+    return Release(id);
+  }
   // Most topics are not compacted: what they ask for need not be read out of the image for that.
   const bool is_wanted =
       partition.state().log.compacted && partition.settled_log() && held->directory->works();

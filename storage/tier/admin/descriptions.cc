@@ -160,6 +160,11 @@ TopicTiering DescribeShardTopic(const Reading& shard, const TopicId& topic,
     out.set_upload_lag_bytes(upload->second.pending_bytes);
     out.set_upload_lag_ms(UploadLag(upload->second, shard.at) / std::chrono::milliseconds(1));
     out.set_error(PrintableMessage(upload->second.error));
+    const auto download = shard.status.downloads.find({topic, local.partition});
+    if (download == shard.status.downloads.end()) continue;
+    out.set_upload_lag_bytes(0);
+    out.set_download_lag_offsets(download->second.lag_offsets);
+    if (download->second.error) out.set_error(PrintableMessage(download->second.error));
   }
   return part;
 }

@@ -5,21 +5,26 @@
 #include <chrono>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "proto/node/node_tiering.pb.h"
+#include "storage/partition/proto_ids.h"
 #include "storage/statistics/sources.h"
 #include "storage/tier/admin/descriptions.h"
 #include "storage/tier/admin/node_service.h"
+#include "storage/tier/core/root.h"
+#include "storage/tier/replicas/replica_services.h"
 
 namespace weir::tier {
 namespace {
 
 constexpr std::string_view kTopicNamePrefix = "topics/";
 constexpr Duration kBucketCheckTimeout = std::chrono::minutes(2);
+constexpr Duration kDiscardTimeout = std::chrono::minutes(2);
 constexpr int kDamagedObjectsListedMax = 100;
 
 admin::v1::BucketCheck FailedCheck(NodeId node, const Refusal& refusal) {
@@ -29,6 +34,41 @@ admin::v1::BucketCheck FailedCheck(NodeId node, const Refusal& refusal) {
   step.set_name("node");
   step.set_error(refusal.message);
   return check;
+}
+
+Answer<void> CheckDiscardRequest(const admin::v1::DiscardLostRecordsRequest& request) {
+  if (!request.name().starts_with(kTopicNamePrefix)) {
+    return Refuse(ErrorCode::kInvalidRequest, "name must be \"topics/{topic}\"");
+  }
+  if (request.ranges().empty() && !request.validate_only()) {
+    return Refuse(
+        ErrorCode::kInvalidRequest,
+        "ranges is empty: call with validate_only first, and pass the ranges that it lists");
+  }
+  for (const admin::v1::LostRecords& range : request.ranges()) {
+    if (range.start_offset() >= 0 && range.start_offset() < range.end_offset()) continue;
+    return Refuse(ErrorCode::kInvalidRequest, "each range needs 0 <= start_offset < end_offset");
+  }
+  return {};
+}
+
+// Only a partition with reported damage can have lost records.
+std::map<PartitionId, node::v1::RepairRequest> RepairRequestsOf(
+    const metadata::Image& image, const TopicId& topic,
+    const admin::v1::DiscardLostRecordsRequest& request) {
+  std::map<PartitionId, node::v1::RepairRequest> repairs;
+  auto at = image.remote_logs.LowerBound({topic, PartitionIndex(0)});
+  for (; at != image.remote_logs.end() && at->first.topic == topic; ++at) {
+    if (DecodeRoot(at->second.root).value_or(Root()).damaged.empty()) continue;
+    partition::PutId(at->first, &repairs[at->first]);
+  }
+  if (request.validate_only()) return repairs;
+  for (const admin::v1::LostRecords& range : request.ranges()) {
+    const auto repair = repairs.find({topic, PartitionIndex(range.partition())});
+    if (repair != repairs.end()) *repair->second.add_discarded() = range;
+  }
+  std::erase_if(repairs, [](const auto& each) { return each.second.discarded().empty(); });
+  return repairs;
 }
 
 class Tiering {
@@ -112,6 +152,30 @@ class Tiering {
     co_return found->second;
   }
 
+  host::Task<Answer<admin::v1::DiscardLostRecordsResponse>> Discard(
+      host::Caller /*caller*/, admin::v1::DiscardLostRecordsRequest request) {
+    if (auto valid = CheckDiscardRequest(request); !valid) co_return std::unexpected(valid.error());
+    const auto topic = IdOfTopic(request.name().substr(kTopicNamePrefix.size()));
+    if (!topic) co_return std::unexpected(topic.error());
+    admin::v1::DiscardLostRecordsResponse response;
+    std::set<int32_t> unavailable;
+    for (const auto& [id, repair] : RepairRequestsOf(sources_.image(), *topic, request)) {
+      const auto repaired = co_await statistics::CallNode<node::v1::RepairResponse>(
+          sources_.peers, sources_.peers->LeaderOf(id), kRepairMethod, edge::Encode(repair),
+          kDiscardTimeout);
+      if (!repaired) co_return std::unexpected(repaired.error());
+      for (const auto& range : request.validate_only() ? repaired->lost() : repaired->discarded()) {
+        *response.add_ranges() = range;
+        response.set_record_count(response.record_count() + range.end_offset() -
+                                  range.start_offset());
+      }
+      unavailable.insert(repaired->unavailable_nodes().begin(),
+                         repaired->unavailable_nodes().end());
+    }
+    response.mutable_unavailable_nodes()->Add(unavailable.begin(), unavailable.end());
+    co_return response;
+  }
+
  private:
   static std::unexpected<Refusal> NoMaintenance() {
     return Refuse(ErrorCode::kOperationNotAttempted,
@@ -184,7 +248,8 @@ host::Methods TieringMethods(coordinator::Peers* peers, access::AccessControl* a
   return {{"/weir.admin.v1.Tiering/GetTopicTiering", MethodOf(service, &Tiering::GetTopic)},
           {"/weir.admin.v1.Tiering/GetBucket", MethodOf(service, &Tiering::GetBucket)},
           {"/weir.admin.v1.Tiering/CheckBucket", MethodOf(service, &Tiering::Check)},
-          {"/weir.admin.v1.Tiering/StartScrub", MethodOf(service, &Tiering::StartScrub)}};
+          {"/weir.admin.v1.Tiering/StartScrub", MethodOf(service, &Tiering::StartScrub)},
+          {"/weir.admin.v1.Tiering/DiscardLostRecords", MethodOf(service, &Tiering::Discard)}};
 }
 
 }  // namespace weir::tier

@@ -58,6 +58,16 @@ class ManifestEditor {
     return Summarize(id, entries);
   }
 
+  Entries WritePages(const Entries& children) {
+    Entries pages;
+    for (std::span rest(children); !rest.empty();) {
+      const size_t count = std::min(rest.size(), page_entries_);
+      pages.push_back(WritePage(rest.first(count)));
+      rest = rest.subspan(count);
+    }
+    return pages;
+  }
+
   Entries Replace(std::span<const ManifestEntry> entries, const Replacement& replacement) {
     const Entries& replaced = replacement.replaced;
     Entries result;
@@ -65,17 +75,15 @@ class ManifestEditor {
       if (failure_) break;
       if (entry.end <= replaced.front().base || entry.base >= replaced.back().end) {
         result.push_back(entry);
-      } else if (entry.is_page()) {
-        const Entries children = Replace(Children(entry), replacement);
-        for (std::span rest(children); !rest.empty();) {
-          const size_t count = std::min(rest.size(), page_entries_);
-          result.push_back(WritePage(rest.first(count)));
-          rest = rest.subspan(count);
-        }
+      } else if (entry.is_page() && entry.id != replaced.front().id) {
+        const Entries pages = WritePages(Replace(Children(entry), replacement));
+        result.insert(result.end(), pages.begin(), pages.end());
       } else if (replaced_count_ == replaced.size() || replaced[replaced_count_].id != entry.id) {
         failure_ = StaleReplacement{};
       } else if (replaced_count_++ == 0) {
-        result.insert(result.end(), replacement.objects.begin(), replacement.objects.end());
+        Entries added = replacement.objects;
+        for (int32_t level = 0; level < entry.level; ++level) added = WritePages(added);
+        result.insert(result.end(), added.begin(), added.end());
       }
     }
     return result;

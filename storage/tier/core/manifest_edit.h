@@ -18,15 +18,18 @@
 
 namespace weir::tier {
 
-// The result of compacting some objects.
+// The result of compacting some objects, or of repairing one.
 struct Replacement {
-  // Consecutive data objects of the manifest. Empty if only `clean_end` changes.
+  // Consecutive data objects of the manifest. Empty if only `clean_end` changes. A repair may
+  // name a page or the root object instead, which is then not read.
   std::vector<ManifestEntry> replaced;
   // In order, and within the offsets of `replaced`. If that includes the log's last object, the
   // last of these has the same end and the same producer state, even if it has no batch.
   std::vector<ManifestEntry> objects;
   // The new RemoteLog::clean_end, if it is higher than the current one.
   Offset clean_end;
+  // The objects come from a replica, which may have compacted less. So they count as dirty.
+  bool is_repair = false;
 };
 
 // Which objects retention removes from the front.

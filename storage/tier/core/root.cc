@@ -22,6 +22,12 @@ std::string EncodeRoot(const Root& root) {
   out.set_dirty_since(root.dirty_since.ms);
   if (root.tombstone_deadline) out.set_tombstone_deadline(root.tombstone_deadline->ms);
   out.set_discard_count(root.discard_count);
+  for (const OffsetRange& range : root.damaged) {
+    v1::Root::OffsetRange& damaged = *out.add_damaged();
+    damaged.set_start(range.start.value());
+    damaged.set_end(range.end.value());
+  }
+  out.set_draining(root.is_draining);
   return Seal(EnvelopeKind::kRoot, out.SerializeAsString());
 }
 
@@ -46,6 +52,10 @@ Result<Root> DecodeRoot(std::string_view bytes) {
   root.dirty_since = {in.dirty_since()};
   if (in.has_tombstone_deadline()) root.tombstone_deadline = WallTime{in.tombstone_deadline()};
   root.discard_count = in.discard_count();
+  for (const auto& range : in.damaged()) {
+    if (range.start() >= 0) AddRange(root.damaged, {Offset(range.start()), Offset(range.end())});
+  }
+  root.is_draining = in.draining();
   return root;
 }
 

@@ -13,6 +13,7 @@
 #include "common/base/time.h"
 #include "storage/tier/core/keys.h"
 #include "storage/tier/core/manifest.h"
+#include "storage/tier/core/offset_ranges.h"
 
 namespace weir::tier {
 
@@ -49,6 +50,10 @@ struct Root {
   // Grows when a commit replaces objects or leaves uploads behind. While it and the leader epoch
   // stay the same, the only new unreferenced data objects are those below the oldest object.
   int64_t discard_count = 0;
+  // Objects in these ranges are reported missing or corrupt, so replicas keep their copies.
+  OffsetRanges damaged = {};
+  // Tiering is being turned off: the replicas download what they lack, and delete nothing more.
+  bool is_draining = false;
 
   bool operator==(const Root&) const = default;
 };

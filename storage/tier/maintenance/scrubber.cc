@@ -33,8 +33,8 @@ std::string DamageAdvice(const Error& error) {
   return std::string(error.kind == Error::Kind::kNotFound
                          ? "Check that no lifecycle rule deletes objects in this bucket. "
                          : "") +
-         "Put the object back from an earlier version or a copy of the bucket, or give up the "
-         "records up to its end with `weir topic trim`";
+         "It is uploaded again if a replica has its records. Otherwise put it back from an earlier "
+         "version or a copy of the bucket, or give up its records with `weir bucket discard`";
 }
 
 // Verifies one range of one partition.

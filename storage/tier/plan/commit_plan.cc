@@ -53,7 +53,9 @@ metadata::RemoteLog ChangedLog(const metadata::RemoteLog& current, const Root& r
     log.bytes = 0;
     next = WithoutObjects(next);
   }
-  log.clean_end = std::min(log.end, std::max(log.clean_end, change.clean_end));
+  log.clean_end = std::min({log.end, change.dirty_from, std::max(log.clean_end, change.clean_end)});
+  next.damaged = Overlapping(change.damaged.value_or(root.damaged), {log.start, log.end});
+  next.is_draining = change.is_draining.value_or(root.is_draining);
   next.floor = std::max(next.floor, change.floor);
   next.complete_until = std::max(next.complete_until, change.complete_until);
   if (change.leaves_garbage) ++next.discard_count;

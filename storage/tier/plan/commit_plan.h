@@ -37,6 +37,11 @@ struct RemoteLogChange {
   Serial floor = {};
   bool leaves_garbage = false;
   WallTime complete_until = kNoTime;
+  // This one does lower the clean end.
+  Offset dirty_from = Offset::Max();
+  // They replace those of the root.
+  std::optional<OffsetRanges> damaged = {};
+  std::optional<bool> is_draining = {};
 };
 
 // `root` is the decoded root of `current`, which has generation 0 before the first commit.

@@ -103,6 +103,11 @@ void ShardMonitor::AddUploadProblems(Duration window, TieringReport& report) con
     }
     if (UploadLag(upload, now) > window) CountPartition(id, report.mutable_overdue_uploads());
   }
+  for (const auto& [id, download] : status_.downloads) {
+    if (download.error && CountPartition(id, report.mutable_stalled_downloads())) {
+      PutFailure(*download.error, report.mutable_download_failure());
+    }
+  }
 }
 
 std::optional<TieringReport> ShardMonitor::FindProblems() {

@@ -51,6 +51,11 @@ host::Task<Result<std::optional<WrittenManifest>>> StoreManifest(host::Host host
   host::ObjectStore& store = *host.objects;
   const ManifestLoader loader = LoaderFor(store, keys);
   if (!request.current) request.content = std::make_shared<const Manifest>();
+  if (const auto& replacement = request.edit.replacement;
+      replacement && replacement->is_repair &&
+      replacement->replaced.front().id == request.current) {
+    request.content = std::make_shared<const Manifest>(replacement->replaced);
+  }
   if (request.content == nullptr) {
     auto loaded = co_await LoadManifest(loader, *request.current);
     if (!loaded) co_return std::unexpected(loaded.error());

@@ -126,6 +126,15 @@ PartitionUploader::~PartitionUploader() {
 }
 
 void PartitionUploader::SetPolicy(std::shared_ptr<const TopicPolicy> policy) {
+  const auto deletes = [](const TopicPolicy& of) {
+    return !of.is_enabled && of.deletes_on_disable;
+  };
+  const partition::Partition* leader = services_.env.find(id_);
+  if (!deletes(*policy)) {
+    given_up_end_ = Offset(0);
+  } else if (!deletes(*policy_) && leader != nullptr && leader->is_open()) {
+    given_up_end_ = leader->log()->start();
+  }
   policy_ = std::move(policy);
   Wake();
 }
@@ -147,8 +156,12 @@ void PartitionUploader::AdvanceStart(Offset start, Callback<void(Answer<void>)> 
 }
 
 std::unique_ptr<Rewrite> PartitionUploader::BeginRewrite() {
-  if (services_.ban || !policy_->uploads || services_.Leader(id_, epoch_) == nullptr ||
-      !editor_.Sync() || !editor_.remote().is_active) {
+  return policy_->uploads ? BeginRepair() : nullptr;
+}
+
+std::unique_ptr<Rewrite> PartitionUploader::BeginRepair() {
+  if (services_.ban || services_.Leader(id_, epoch_) == nullptr || !editor_.Sync() ||
+      !editor_.remote().is_active) {
     return nullptr;
   }
   return std::make_unique<HeldRewrite>(*this);
@@ -162,6 +175,15 @@ std::shared_ptr<const void> PartitionUploader::UploadExactlyTo(Offset end) {
             upload_limits_.erase(limit);
             Wake();
           })};
+}
+
+void PartitionUploader::SetDamaged(OffsetRanges damaged) {
+  if (std::exchange(damaged_, damaged) != damaged) Wake();
+}
+
+void PartitionUploader::FinishDraining(int64_t generation) {
+  drained_generation_ = generation;
+  Wake();
 }
 
 void PartitionUploader::WakeAt(Instant at) {
@@ -196,6 +218,7 @@ void PartitionUploader::Advance(const LocalLog& log) {
   backlog_.DropBelow(remote.end);
   DateInheritedRecords();
   Offset start = start_requests_.empty() ? remote.start : start_requests_.rbegin()->first;
+  start = std::max(start, given_up_end_);
   const bool has_gap = policy_->is_enabled && !remote.is_empty() && remote.end < log.start;
   if (services_.ban || (!policy_->uploads && !has_gap)) DropUploads();
   if (!services_.ban && !MustDeactivate()) {
@@ -234,9 +257,11 @@ void PartitionUploader::DateInheritedRecords() {
 
 void PartitionUploader::DropUploads() {
   const Refusal refusal{ErrorCode::kKafkaStorageError, "uploads have been stopped"};
-  RefuseReplacements(refusal);
-  // A draft may be retention's, which goes on while copying is disabled.
-  const bool drops_draft = editor_.has_draft() && (services_.ban || MustDeactivate());
+  // Retention and repairs go on while copying is disabled.
+  const bool drops_all = services_.ban || MustDeactivate();
+  const auto is_repair = [](const auto& pending) { return pending.replacement.is_repair; };
+  if (drops_all || !std::ranges::all_of(replacements_, is_repair)) RefuseReplacements(refusal);
+  const bool drops_draft = editor_.has_draft() && drops_all;
   if (!pipeline_.is_idle() || drops_draft) editor_.Discard(refusal);
   pipeline_.backoff().Clear();
 }
@@ -246,8 +271,8 @@ void PartitionUploader::UploadGap(Offset end) {
   if (!pipeline_.can_cut() || WaitsFor(pipeline_.backoff())) return;
   LOG_IF(ERROR, !pipeline_.backoff().error())
       << "offsets " << pipeline_.next() << " to " << end - 1 << " of " << services_.NameOf(id_)
-      << " are neither on disk nor in the remote log, as after a recovery of older metadata or "
-      << "after remote.log.delete.on.disable gave them up; consumers will skip them";
+      << " are neither on disk nor in the remote log, as after a recovery of older metadata; "
+      << "consumers will skip them";
   pipeline_.Cut(end, 0, 0, editor_.remote());
 }
 
@@ -289,8 +314,14 @@ void PartitionUploader::StartDraft(const ExpiryPlan& expiry) {
 
 bool PartitionUploader::MustDeactivate() const {
   const metadata::RemoteLog& remote = editor_.remote();
-  return !policy_->is_enabled && remote.is_active &&
-         (remote.is_empty() || policy_->deletes_on_disable);
+  if (policy_->is_enabled || !remote.is_active) return false;
+  return editor_.root().is_draining ? drained_generation_ == remote.generation : remote.is_empty();
+}
+
+Marks PartitionUploader::WantedMarks() const {
+  const metadata::RemoteLog& remote = editor_.remote();
+  return {Overlapping(damaged_.value_or(editor_.root().damaged), {remote.start, remote.end}),
+          !policy_->is_enabled};
 }
 
 void PartitionUploader::StartCommit(const LocalLog& log, Offset start) {
@@ -303,13 +334,15 @@ void PartitionUploader::StartCommit(const LocalLog& log, Offset start) {
     if (!WaitsFor(editor_.commit_backoff())) editor_.ProposeDeactivation();
     return;
   }
-  const bool is_due =
-      remote.is_active ? start > remote.start || editor_.is_draft_written() || MustReportGarbage()
-                       : policy_->is_enabled && !services_.ban;
+  const bool has_new_marks =
+      WantedMarks() != Marks{editor_.root().damaged, editor_.root().is_draining};
+  const bool is_due = remote.is_active ? start > remote.start || has_new_marks ||
+                                             editor_.is_draft_written() || MustReportGarbage()
+                                       : policy_->is_enabled && !services_.ban;
   if (!is_due) return editor_.commit_backoff().Clear();
   if (WaitsFor(editor_.commit_backoff())) return;
   if (start > remote.start) next_expiry_at_ = services_.Now() + kExpiryInterval;
-  editor_.Propose(start, CompleteUntil(std::max(start, editor_.next_end())));
+  editor_.Propose(start, CompleteUntil(std::max(start, editor_.next_end())), WantedMarks());
 }
 
 // Otherwise the next commit reports it.

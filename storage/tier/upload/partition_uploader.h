@@ -40,6 +40,10 @@ class PartitionUploader {
   // As in RemoteLogWriter.
   void AdvanceStart(Offset start, Callback<void(Answer<void>)> done);
   std::unique_ptr<Rewrite> BeginRewrite();
+  // As in Uploader.
+  std::unique_ptr<Rewrite> BeginRepair();
+  void SetDamaged(OffsetRanges damaged);
+  void FinishDraining(int64_t generation);
 
   // Until the result is released, all records below `end` are due, and no later one is uploaded.
   std::shared_ptr<const void> UploadExactlyTo(Offset end);
@@ -57,6 +61,7 @@ class PartitionUploader {
   void StartDraft(const ExpiryPlan& expiry);
   void StartCommit(const LocalLog& log, Offset start);
   bool MustDeactivate() const;
+  Marks WantedMarks() const;
   bool MustReportGarbage() const;
   WallTime CompleteUntil(Offset end) const;
   // If the time has not come, these two make it run again then.
@@ -80,6 +85,13 @@ class PartitionUploader {
   std::multimap<Offset, Callback<void(Answer<void>)>> start_requests_;
   std::vector<PendingReplacement> replacements_;
   std::multiset<Offset> upload_limits_;
+  // Nothing: as the root has them.
+  std::optional<OffsetRanges> damaged_;
+  // The local start at the moment when an operator gave up what is only in the bucket. A later
+  // leader does not know it, and downloads those records too.
+  Offset given_up_end_;
+  // Of the remote log that every replica has downloaded.
+  int64_t drained_generation_ = 0;
   bool has_dated_inherited_ = false;
   bool is_moving_ = false;
   // Paces the drafts and commits that nobody waits for.

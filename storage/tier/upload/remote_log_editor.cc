@@ -100,10 +100,14 @@ void RemoteLogEditor::BeginDraft(const Expiry& expiry,
     if (!CanReplace(*draft_->replacement)) return EndDraft(std::unexpected(ReplacementIsStale()));
     edit.replacement = std::move(draft_->replacement->replacement);
     draft_->change.clean_end = edit.replacement->clean_end;
+    if (edit.replacement->is_repair) {
+      draft_->change.dirty_from = edit.replacement->replaced.front().base;
+    }
     // The excess was computed from the sizes before compaction.
     edit.expiry.excess_bytes = 0;
   }
-  edit.clean_end = std::max(remote_.clean_end, draft_->change.clean_end);
+  edit.clean_end =
+      std::min(draft_->change.dirty_from, std::max(remote_.clean_end, draft_->change.clean_end));
   auto written = [this, number = ++draft_count_](Result<std::optional<WrittenManifest>> outcome) {
     if (has_draft() && number == draft_count_) {
       DraftWritten(std::move(outcome));
@@ -144,12 +148,14 @@ void RemoteLogEditor::Discard(const Refusal& why) {
   pipeline_.Reset(remote_.end);
 }
 
-void RemoteLogEditor::Propose(Offset start, WallTime complete_until) {
+void RemoteLogEditor::Propose(Offset start, WallTime complete_until, Marks marks) {
   CHECK(!has_proposal());
   const bool has_draft = is_draft_written();
   RemoteLogChange change = has_draft ? draft_->change : RemoteLogChange();
   change.start = start;
   change.complete_until = complete_until;
+  change.damaged = std::move(marks.damaged);
+  change.is_draining = marks.is_draining;
   change.floor = has_draft ? names_->Floor(draft_->holds) : names_->Floor();
   change.leaves_garbage = names_->has_garbage();
   proposal_.reset(new Proposal{

@@ -31,6 +31,13 @@ struct PendingReplacement {
   Callback<void(Answer<void>)> done;
 };
 
+// What the root tells the replicas, as in Root.
+struct Marks {
+  OffsetRanges damaged;
+  bool is_draining = false;
+  bool operator==(const Marks&) const = default;
+};
+
 class RemoteLogEditor {
  public:
   // `services` and `pipeline` outlive it. `changed` is never called within a call.
@@ -59,7 +66,7 @@ class RemoteLogEditor {
   bool has_proposal() const { return proposal_ != nullptr; }
   Backoff& commit_backoff() { return commit_backoff_; }
   // Includes the draft if it is written. Activates a remote log that is not active.
-  void Propose(Offset start, WallTime complete_until);
+  void Propose(Offset start, WallTime complete_until, Marks marks);
   // It also raises the floor of a remote log that is inactive already.
   void ProposeDeactivation();
   // Sends the proposal again if that is due, and returns when to call again.

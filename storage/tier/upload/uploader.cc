@@ -115,4 +115,17 @@ std::unique_ptr<Rewrite> Uploader::BeginRewrite(const PartitionId& id) {
   return uploader != nullptr ? uploader->BeginRewrite() : nullptr;
 }
 
+std::unique_ptr<Rewrite> Uploader::BeginRepair(const PartitionId& id) {
+  PartitionUploader* uploader = Reconcile(id);
+  return uploader != nullptr ? uploader->BeginRepair() : nullptr;
+}
+
+void Uploader::SetDamaged(const PartitionId& id, OffsetRanges damaged) {
+  if (PartitionUploader* uploader = Reconcile(id)) uploader->SetDamaged(std::move(damaged));
+}
+
+void Uploader::FinishDraining(const PartitionId& id, int64_t generation) {
+  if (PartitionUploader* uploader = Reconcile(id)) uploader->FinishDraining(generation);
+}
+
 }  // namespace weir::tier

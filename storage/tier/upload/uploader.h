@@ -33,6 +33,15 @@ class Uploader final : public RemoteLogWriter {
   // As in PartitionUploader. Nothing happens unless this node leads the tiered partition.
   std::shared_ptr<const void> UploadExactlyTo(const PartitionId& id, Offset end);
   UploadServices& services() { return services_; }
+  // These three do nothing unless this node leads the partition.
+  // As BeginRewrite, but also while uploads are disabled.
+  std::unique_ptr<Rewrite> BeginRepair(const PartitionId& id);
+  // Commits Root::damaged soon.
+  void SetDamaged(const PartitionId& id, OffsetRanges damaged);
+  // Every replica has all of that generation of the remote log, so it can become inactive.
+  void FinishDraining(const PartitionId& id, int64_t generation);
+  // For whatever else holds whole objects.
+  UploadBudget& memory() { return services_.memory; }
 
  private:
   // Creates or removes its uploader as the image says. Null if it has none.

@@ -63,6 +63,7 @@ class TieredPartitionTest : public testing::Test, private RemoteTier {
   void Commit() {
     ++remote_.generation;
     cluster_.Change([this](PartitionState& state) {
+      state.is_tiered = remote_.is_active;
       state.remote_log = std::make_shared<const metadata::RemoteLog>(remote_);
     });
   }

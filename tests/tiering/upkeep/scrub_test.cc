@@ -35,7 +35,7 @@ TEST_F(ScrubTest, FindsMissingShortAndCorruptObjects) {
   EXPECT_EQ(missing.start, Offset(2));
   EXPECT_EQ(missing.end, Offset(3));
   EXPECT_EQ(missing.error.kind, Error::Kind::kNotFound);
-  EXPECT_THAT(missing.error.message, testing::HasSubstr("weir topic trim"));
+  EXPECT_THAT(missing.error.message, testing::HasSubstr("weir bucket discard"));
   EXPECT_EQ(status().scrub.checked_objects, 16);
   EXPECT_TRUE(status().scrub.completed_at);
 }

@@ -1,0 +1,289 @@
+// SPDX-License-Identifier: Apache-2.0
+// Records that go from a replica into the bucket to repair it, and back to turn tiering off.
+#include <algorithm>
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include "common/records/batch_builder.h"
+#include "common/records/marker.h"
+#include "proto/admin/tiering.pb.h"
+#include "tests/tiering/tiering_fixture.h"
+
+namespace weir::tier {
+namespace {
+
+using std::chrono::seconds;
+
+class ReplicaCopiesTest : public TieringTest {
+ protected:
+  void SetUp() override {
+    TieringTest::SetUp();
+    Configure("cluster", {{"weir.remote.loss.window.ms", "4000"}});
+  }
+
+  Values Upload(int count) {
+    Values values = Produce("a", count);
+    EXPECT_TRUE(AwaitUploaded("a", LeaderOf("a").high_watermark().value()));
+    return values;
+  }
+  partition::Partition& ReplicaOn(NodeId node) {
+    return *ShardOf("a", node).partitions()->Find(FirstPartitionOf("a"));
+  }
+  Offset StartOn(NodeId node) { return ReplicaOn(node).log()->start(); }
+  NodeId Leader() { return RecordOf("a").leader; }
+  NodeId Follower() {
+    const metadata::Partition record = RecordOf("a");
+    return record.replicas[record.replicas[0].node == record.leader ? 1 : 0].node;
+  }
+  // Local retention deletes up to `start` at least, and is then lifted.
+  void Offload(int64_t start) {
+    Configure("topics/a", {{"local.retention.bytes", "6000"}});
+    ASSERT_TRUE(Await([&] { return StartOn(Leader()) >= Offset(start); }));
+    Configure("topics/a", {{"local.retention.bytes", "-2"}});
+    RunFor(seconds(1));
+  }
+  // It begins at the remote end.
+  NodeId AddReplica() {
+    NodeId added(1);
+    while (RecordOf("a").ReplicaOn(added) != nullptr) ++added;
+    admin::v1::ReassignPartitionsRequest request;
+    auto* move = request.add_moves();
+    move->set_name("topics/a/partitions/0");
+    move->add_replicas(Leader().value());
+    move->add_replicas(added.value());
+    Call<admin::v1::ReassignPartitionsResponse>(cluster_.admin(), "Partitions/ReassignPartitions",
+                                                request);
+    EXPECT_TRUE(Await([&] { return RecordOf("a").isr.size() == 2; }));
+    EXPECT_GT(StartOn(added), Offset(0));
+    return added;
+  }
+  void AppendTransactional() {
+    records::BatchBuilder builder;
+    builder.Add(WallNow(), "key", "aborted");
+    builder.SetProducer(kProducer, ProducerEpoch(0), 0);
+    builder.SetAttributes(records::kTransactionalBit);
+    AppendAtLeader("a", builder.Build());
+  }
+  void AppendAbort() {
+    AppendAtLeader("a", records::BatchOf({{kProducer, ProducerEpoch(0)}, false}, WallNow()));
+  }
+  WallTime WallNow() { return cluster_.client_process().host().clock.WallNow(); }
+
+  std::string Finding(const std::string& reason) {
+    const auto health = Call<admin::v1::GetHealthResponse>(cluster_.admin(), "Cluster/GetHealth",
+                                                           admin::v1::GetHealthRequest());
+    const auto found = std::ranges::find(health.findings(), reason, &admin::v1::Finding::reason);
+    return found == health.findings().end() ? "" : found->message();
+  }
+  admin::v1::TopicTiering Tiering() {
+    return Call<admin::v1::TopicTiering>(cluster_.admin(), "Tiering/GetTopicTiering",
+                                         Named<admin::v1::GetTopicTieringRequest>("topics/a"));
+  }
+
+  static constexpr ProducerId kProducer{4711};
+};
+
+class RepairTest : public ReplicaCopiesTest {
+ protected:
+  ManifestEntry Lose(size_t index) {
+    const ManifestEntry object = ObjectsOf("a").at(index);
+    bucket_->objects().erase(KeyOf(KeysOf("a"), object));
+    return object;
+  }
+  void Scrub() {
+    Call<admin::v1::StartScrubResponse>(cluster_.admin(), "Tiering/StartScrub",
+                                        admin::v1::StartScrubRequest());
+    ASSERT_TRUE(Await([&] { return !RootOf("a").damaged.empty(); }));
+    ASSERT_TRUE(changes_.AwaitNodes());
+  }
+  void AwaitRepaired() {
+    ASSERT_TRUE(Await([&] { return RootOf("a").damaged.empty(); }));
+    RunFor(seconds(10));
+    EXPECT_EQ(Finding("damaged_objects"), "");
+    for (const ManifestEntry& object : ObjectsOf("a")) ContentOf("a", object);
+  }
+  admin::v1::DiscardLostRecordsResponse Discard(bool validate_only) {
+    auto request = Named<admin::v1::DiscardLostRecordsRequest>("topics/a");
+    request.set_validate_only(validate_only);
+    if (!validate_only) *request.mutable_ranges() = Discard(true).ranges();
+    return Call<admin::v1::DiscardLostRecordsResponse>(cluster_.admin(),
+                                                       "Tiering/DiscardLostRecords", request);
+  }
+};
+
+TEST_F(RepairTest, KeepsTheLastCopyUntilItIsUploadedAgain) {
+  CreateTopic("a");
+  const Values values = Upload(40);
+  Lose(1);
+  bucket_->Intercept([](const sim::BucketRequest& request) {
+    const bool is_upload =
+        request.operation == sim::BucketOperation::kPut && request.key.contains("/data/");
+    return is_upload ? std::optional(sim::BucketOutcome::kThrottled) : std::nullopt;
+  });
+  Scrub();
+  Configure("topics/a", {{"local.retention.bytes", "1"}});
+  FailOver("a");
+  RunFor(seconds(15));
+  bucket_->Intercept(nullptr);
+  AwaitRepaired();
+  EXPECT_GT(StartOn(Leader()), Offset(30));
+  EXPECT_EQ(Consume("a"), values);
+}
+
+TEST_F(RepairTest, TakesRecordsAndAbortedTransactionsFromAFollower) {
+  CreateTopic("a", {{"min.insync.replicas", "1"}}, 1);
+  AppendTransactional();
+  AppendAbort();
+  Upload(30);
+  const NodeId holder = Leader();
+  const NodeId added = AddReplica();
+  cluster_.Kill(NameOf(holder));
+  ASSERT_TRUE(Await([&] { return Leader() == added; }));
+  const DataObject before = ContentOf("a", ObjectsOf("a").front());
+  Lose(0);
+  ASSERT_TRUE(Await([&] { return !RootOf("a").damaged.empty(); }, seconds(120)));
+  EXPECT_THAT(Discard(true).unavailable_nodes(), testing::ElementsAre(holder.value()));
+  // The holder falls so far behind that it has to restart its log.
+  Upload(30);
+  cluster_.Restart(NameOf(holder));
+  AwaitRepaired();
+  const DataObject after = ContentOf("a", ObjectsOf("a").front());
+  EXPECT_EQ(after.batches, before.batches);
+  EXPECT_THAT(after.index.aborted, testing::SizeIs(1));
+  EXPECT_EQ(RecordOf("a").isr.size(), 2u);
+}
+
+TEST_F(RepairTest, ReplacesAManifestsPageAndItsRootObject) {
+  CreateTopic("a");
+  const Values values = Upload(80);
+  for (const bool loses_root : {false, true}) {
+    const std::string root = KeysOf("a").ManifestKey(RootOf("a").manifest.value());
+    const auto entries = DecodeManifest(bucket_->objects().at(root).view()).value().entries;
+    const auto page = std::ranges::find_if(entries, &ManifestEntry::is_page);
+    ASSERT_TRUE(loses_root || page != entries.end());
+    bucket_->objects().erase(loses_root ? root : KeyOf(KeysOf("a"), *page));
+    Scrub();
+    AwaitRepaired();
+  }
+  Configure("topics/a", {{"local.retention.ms", "1"}});
+  ASSERT_TRUE(Await([&] { return StartOn(Leader()) == Offset(80); }));
+  EXPECT_EQ(Consume("a"), values);
+}
+
+TEST_F(RepairTest, AnOperatorGivesUpOnlyWhatNoReplicaHasOfACompactedTopic) {
+  CreateTopic("a", {{"cleanup.policy", "compact"}, {"min.compaction.lag.ms", "3600000"}});
+  Values values = Upload(40);
+  Offload(20);
+  const ManifestEntry lost = Lose(1);
+  Scrub();
+  RunFor(seconds(10));
+  EXPECT_THAT(Finding("damaged_objects"), testing::HasSubstr("weir bucket discard a"));
+  EXPECT_EQ(Discard(true).record_count(), lost.end - lost.base);
+  EXPECT_EQ(ObjectsOf("a")[1], lost);
+
+  EXPECT_EQ(Discard(false).record_count(), lost.end - lost.base);
+  AwaitRepaired();
+  values.erase(values.begin() + lost.base.value(), values.begin() + lost.end.value());
+  EXPECT_EQ(Consume("a"), values);
+  Configure("topics/a", {{"remote.storage.enable", "false"}});
+  ASSERT_TRUE(Await([&] { return !RemoteLogOf("a").is_active; }));
+  FailOver("a");
+  EXPECT_EQ(Consume("a"), values);
+}
+
+TEST_F(RepairTest, AnAbortedRecordStaysHiddenWhenItsMarkerIsLost) {
+  CreateTopic("a");
+  AppendTransactional();
+  Produce("a", 12);
+  AppendAbort();
+  Upload(30);
+  Offload(20);
+  ASSERT_TRUE((OffsetRange{ObjectsOf("a")[1].base, ObjectsOf("a")[1].end})
+                  .Contains({Offset(13), Offset(14)}));
+  Lose(1);
+  Scrub();
+  Discard(false);
+  Configure("topics/a", {{"remote.storage.enable", "false"}});
+  ASSERT_TRUE(Await([&] { return !RemoteLogOf("a").is_active; }));
+  EXPECT_THAT(Consume("a"), testing::Not(testing::Contains("aborted")));
+  EXPECT_EQ(StartOn(Leader()), Offset(0));
+}
+
+class TurningOffTest : public ReplicaCopiesTest {
+ protected:
+  void TurnOff(bool deletes) {
+    Configure("topics/a", {{"remote.storage.enable", "false"},
+                           {"remote.log.delete.on.disable", deletes ? "true" : "false"}});
+  }
+  void AwaitOff() {
+    ASSERT_TRUE(Await([&] { return !RemoteLogOf("a").is_active; }));
+    ASSERT_TRUE(changes_.AwaitNodes());
+  }
+};
+
+TEST_F(TurningOffTest, EveryReplicaDownloadsWhatOnlyTheBucketHas) {
+  CreateTopic("a", {}, 3);
+  Values values = Upload(60);
+  Offload(40);
+  TurnOff(false);
+  std::ranges::move(Produce("a", 30), std::back_inserter(values));
+  AwaitOff();
+  RestartAllNodes();
+  for (const metadata::Replica& replica : RecordOf("a").replicas) {
+    EXPECT_EQ(StartOn(replica.node), Offset(0));
+  }
+  FailOver("a");
+  EXPECT_EQ(Consume("a"), values);
+}
+
+TEST_F(TurningOffTest, DeletionKeepsWhatTheLeaderHasOnDiskEvenWithoutTheBucket) {
+  CreateTopic("a", {}, 1);
+  const Values values = Upload(60);
+  Offload(20);
+  Values kept(values.begin() + StartOn(Leader()).value(), values.end());
+  AddReplica();
+  bucket_->faults().state = sim::BucketFaults::State::kDown;
+  TurnOff(true);
+  AwaitOff();
+  bucket_->Heal();
+  FailOver("a");
+  FailOver("a");
+  EXPECT_THAT(kept, testing::Not(testing::IsEmpty()));
+  EXPECT_EQ(Consume("a"), kept);
+}
+
+TEST_F(TurningOffTest, WaitsForAnOfflineReplicaAndSaysSo) {
+  CreateTopic("a");
+  const Values values = Upload(40);
+  Offload(20);
+  const NodeId offline = Follower();
+  cluster_.Kill(NameOf(offline));
+  TurnOff(false);
+  RunFor(seconds(30));
+  EXPECT_THAT(Finding("bucket_download_stalled"),
+              testing::HasSubstr("node " + std::to_string(offline.value()) + " cannot be asked"));
+  EXPECT_EQ(Tiering().state(), admin::v1::TopicTiering::STATE_TURNING_OFF);
+  EXPECT_EQ(Tiering().partitions(0).download_lag_offsets(), 40);
+  cluster_.Restart(NameOf(offline));
+  AwaitOff();
+  RunFor(seconds(10));
+  EXPECT_EQ(Finding("bucket_download_stalled"), "");
+  FailOver("a");
+  EXPECT_EQ(Consume("a"), values);
+}
+
+TEST_F(TurningOffTest, CanBeCalledOffHalfWay) {
+  CreateTopic("a");
+  Values values = Upload(80);
+  Offload(60);
+  TurnOff(false);
+  ASSERT_TRUE(Await([&] { return StartOn(Leader()) < Offset(40); }));
+  Configure("topics/a", {{"remote.storage.enable", "true"}, {"local.retention.bytes", "1"}});
+  std::ranges::move(Upload(20), std::back_inserter(values));
+  EXPECT_TRUE(Await([&] { return StartOn(Follower()) > Offset(80); }));
+  EXPECT_EQ(Consume("a"), values);
+}
+
+}  // namespace
+}  // namespace weir::tier
