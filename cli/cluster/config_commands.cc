@@ -5,6 +5,7 @@
 
 #include "cli/cluster/commands.h"
 #include "cli/command/dry_run.h"
+#include "cli/tiering/given_up_records.h"
 #include "cli/words/quantity.h"
 #include "common/text/nearest.h"
 
@@ -67,6 +68,10 @@ host::Task<int> Update(Cluster& cluster, Common common, ConfigOptions options,
                        admin::UpdateConfigsRequest request) {
   request.set_name(options.name());
   request.set_validate_only(common.dry_run);
+  if (!options.node && !options.group && !options.subscription) {
+    const int code = co_await ConfirmGivenUpRecords(cluster, common, options.topic, request);
+    if (code != kOk) co_return code;
+  }
   auto answer =
       co_await AskToChange<admin::UpdateConfigsResponse>(cluster, "Configs/UpdateConfigs", request);
   if (!answer) co_return co_await ComplainOf(cluster, options, answer.error());
@@ -130,6 +135,7 @@ void AddVerb(CLI::App* noun, const Verb& verb, Invocation& invocation, ConfigCom
   if (verb.changes) {
     words->required();
     AddDryRun(added, invocation);
+    AddYes(added, invocation);
   }
   added->footer(verb.footer);
   AddFormat(added, invocation);
@@ -224,6 +230,7 @@ void AddConfigureCommand(CLI::App* topic_noun, Invocation& invocation) {
       "Examples:\n  weir topic configure orders retention.ms=86400000\n"
       "  weir topic configure orders --reset retention.ms");
   AddDryRun(verb, invocation);
+  AddYes(verb, invocation);
   AddFormat(verb, invocation);
   OnCluster(verb, invocation, [options](Cluster& cluster, Common common) {
     return Configure(cluster, std::move(common), *options);

@@ -25,6 +25,12 @@ struct ScrubOptions {
   bool waits = false;
 };
 
+client::Admin PatientAdmin(Cluster& cluster) {
+  return client::Admin(cluster.host, cluster.routing,
+                       {.overall = std::max(cluster.patience.overall, kBucketCheckTimeout),
+                        .attempt = kBucketCheckTimeout});
+}
+
 host::Task<client::Outcome<Bucket>> AskBucket(Cluster& cluster) {
   return Ask<Bucket>(cluster, "Tiering/GetBucket", admin::v1::GetBucketRequest());
 }
@@ -95,13 +101,78 @@ void AddScrub(CLI::App* noun, Invocation& invocation) {
   });
 }
 
+host::Task<client::Outcome<admin::v1::DiscardLostRecordsResponse>> AskToDiscard(
+    Cluster& cluster, admin::v1::DiscardLostRecordsRequest request) {
+  using Response = admin::v1::DiscardLostRecordsResponse;
+  client::Admin patient = PatientAdmin(cluster);
+  co_return co_await host::Await<client::Outcome<Response>>([&](auto done) {
+    patient.Call<Response>("Tiering/DiscardLostRecords", request, std::move(done));
+  });
+}
+
+int ConfirmDiscard(const Common& common, const std::string& topic,
+                   const admin::v1::DiscardLostRecordsResponse& lost) {
+  const std::string records = std::to_string(lost.record_count()) + " records of " + topic;
+  std::cerr << "weir: this gives up " << records << ", which no available replica has\n";
+  if (!lost.unavailable_nodes().empty()) {
+    std::cerr << "weir: these nodes could not be asked, and may have them: "
+              << TextOf(ListOf(lost.unavailable_nodes())) << '\n';
+  }
+  return Confirmed(common, "discarding loses " + records, "Give up " + records + "?");
+}
+
+host::Task<int> DiscardLost(Cluster& cluster, Common common, std::string topic) {
+  admin::v1::DiscardLostRecordsRequest request;
+  request.set_name("topics/" + topic);
+  request.set_validate_only(true);
+  auto lost = co_await AskToDiscard(cluster, request);
+  if (!lost) co_return co_await ComplainOfTopic(cluster, topic, lost.error());
+  if (lost->ranges().empty()) {
+    std::cerr << "weir: no record of " << topic
+              << " is known to be lost; weir bucket scrub looks\n";
+  } else if (const int code = ConfirmDiscard(common, topic, *lost); code != kOk) {
+    co_return code;
+  }
+  const int64_t announced = lost->record_count();
+  if (announced > 0 && !common.dry_run) {
+    request.set_validate_only(false);
+    *request.mutable_ranges() = lost->ranges();
+    lost = co_await AskToDiscard(cluster, request);
+    if (!lost) co_return co_await ComplainOfTopic(cluster, topic, lost.error());
+  }
+  Listing listing({"topic", "partition", "status", "start_offset", "end_offset", "records"});
+  for (const admin::v1::LostRecords& range : lost->ranges()) {
+    listing.Add({topic, range.partition(), StatusOf(common), range.start_offset(),
+                 range.end_offset(), range.end_offset() - range.start_offset()});
+  }
+  Print(common, listing);
+  if (lost->record_count() == announced) co_return kOk;
+  co_return Complain("some were repaired meanwhile, or could not be given up: run it again");
+}
+
+void AddDiscard(CLI::App* noun, Invocation& invocation) {
+  auto topic = std::make_shared<std::string>();
+  CLI::App* discard =
+      noun->add_subcommand("discard", "Give up the records of damaged objects that no replica has");
+  discard->add_option("TOPIC", *topic, "The topic")->required()->check(NotEmpty());
+  discard->footer(
+      "Consumers then skip those offsets. All other records stay, also in a compacted topic.\n"
+      "Examples:\n"
+      "  weir bucket discard orders --dry-run\n"
+      "  weir bucket discard orders --yes");
+  AddFormat(discard, invocation);
+  AddDryRun(discard, invocation);
+  AddYes(discard, invocation);
+  OnCluster(discard, invocation, [topic](Cluster& cluster, Common common) {
+    return DiscardLost(cluster, std::move(common), *topic);
+  });
+}
+
 }  // namespace
 
 host::Task<int> CheckBucket(Cluster& cluster, Common common) {
   using Response = admin::v1::CheckBucketResponse;
-  client::Admin patient(cluster.host, cluster.routing,
-                        {.overall = std::max(cluster.patience.overall, kBucketCheckTimeout),
-                         .attempt = kBucketCheckTimeout});
+  client::Admin patient = PatientAdmin(cluster);
   const auto response = co_await host::Await<client::Outcome<Response>>([&](auto done) {
     patient.Call<Response>("Tiering/CheckBucket", admin::v1::CheckBucketRequest(), std::move(done));
   });
@@ -126,7 +197,8 @@ host::Task<int> CheckBucket(Cluster& cluster, Common common) {
 }
 
 void AddBucketCommands(CLI::App& app, Invocation& invocation) {
-  CLI::App* noun = app.add_subcommand("bucket", "Show and scrub the bucket of tiered storage");
+  CLI::App* noun =
+      app.add_subcommand("bucket", "Show, scrub and repair the bucket of tiered storage");
   noun->require_subcommand(1);
   CLI::App* status =
       noun->add_subcommand("status", "Show the bucket's owner, last backup and damaged objects");
@@ -138,6 +210,7 @@ void AddBucketCommands(CLI::App& app, Invocation& invocation) {
   OnCluster(status, invocation, ShowBucket);
   AddScrub(noun, invocation);
   AddDiscardBackupsCommand(noun, invocation);
+  AddDiscard(noun, invocation);
 }
 
 }  // namespace weir::cli

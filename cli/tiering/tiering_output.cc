@@ -97,6 +97,7 @@ Json PartitionTieringJson(const TopicTiering::Partition& partition) {
           {"local_bytes", KnownFigure(partition.local_bytes())},
           {"upload_lag_bytes", KnownFigure(partition.upload_lag_bytes())},
           {"upload_lag_ms", KnownFigure(partition.upload_lag_ms())},
+          {"download_lag", partition.download_lag_offsets()},
           {"error", TextOrNull(partition.error())}};
 }
 
@@ -168,6 +169,9 @@ void PrintTopicTiering(const Common& common, const TopicTiering& tiering) {
   Json object = TopicTieringJson(tiering);
   object.update(UsageJson(tiering.usage()));
   PrintSheetSection(common, "TIERED STORAGE", object);
+  if (tiering.state() != TopicTiering::STATE_TURNING_OFF) {
+    for (Json& partition : object["partitions"]) partition.erase("download_lag");
+  }
   PrintTableSection(common, "TIERED PARTITIONS", object["partitions"]);
   WarnOfUnavailable(tiering.unavailable_nodes());
 }

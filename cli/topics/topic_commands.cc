@@ -114,15 +114,15 @@ host::Task<std::optional<admin::TopicTiering>> TieringOf(Cluster& cluster, std::
   auto enables = [](const auto& config) {
     return config.key() == "remote.storage.enable" && config.value() != "false";
   };
-  // Without the permission to see the settings, there are none.
-  if (!configs.configs().empty() && std::ranges::none_of(configs.configs(), enables)) {
-    co_return std::nullopt;
-  }
+  // Without the permission to see the settings, there are none. A topic whose tiering is off may
+  // still be downloading.
+  const bool is_expected =
+      configs.configs().empty() || std::ranges::any_of(configs.configs(), enables);
   admin::GetTopicTieringRequest request;
   request.set_name("topics/" + topic);
   auto tiering = co_await Ask<admin::TopicTiering>(cluster, "Tiering/GetTopicTiering", request);
   if (tiering && tiering->state() != admin::TopicTiering::STATE_OFF) co_return *tiering;
-  if (!tiering && tiering.error().code != host::StatusCode::kUnimplemented) {
+  if (!tiering && is_expected && tiering.error().code != host::StatusCode::kUnimplemented) {
     std::cerr << "weir: tiered storage is left out: " << tiering.error().message << '\n';
   }
   co_return std::nullopt;
