@@ -2,7 +2,8 @@
 #include "tests/checker/tiering/log_start.h"
 
 #include <cstdint>
-#include <utility>
+
+#include "storage/tier/core/root.h"
 
 namespace weir::checker {
 namespace {
@@ -10,24 +11,27 @@ namespace {
 // A batch with one of the workloads' largest records.
 constexpr int64_t kRecordBytesMax = 320;
 
+bool Deletes(const metadata::TopicConfig& config) {
+  return !config.tiering.is_enabled && config.tiering.deletes_on_disable;
+}
+
 }  // namespace
 
-void LogStart::Configured(const metadata::TopicConfig& config) {
+void LogStart::Configured(const metadata::TopicConfig& config, LeaderEpoch epoch) {
+  if (Deletes(config) && !Deletes(config_)) deleting_leader_ = epoch;
   config_ = config;
-  may_delete_bucket_ |= !config.tiering.is_enabled && config.tiering.deletes_on_disable;
+}
+
+void LogStart::LeaderStartsAt(LeaderEpoch epoch, Offset start) {
+  local_starts_[epoch] = std::max(local_starts_[epoch], start);
 }
 
 void LogStart::Committed(const metadata::RemoteLog& remote, WallTime now) {
-  const metadata::RemoteLog before = std::exchange(remote_, remote);
-  if (!remote.is_active) {
-    if (!before.is_active || before.is_empty()) return;
-    if (!may_delete_bucket_) {
-      findings_.Add(Checker::kLogStart, log_.name(), ": offsets [", before.start, ", ", before.end,
-                    ") left the bucket without remote.log.delete.on.disable");
-    }
-    may_delete_bucket_ = false;
-    given_up_ = std::max(given_up_, before.end);
-    return;
+  remote_ = remote;
+  if (!remote.is_active) return deleting_leader_.reset();
+  if (deleting_leader_ && tier::DecodeRoot(remote.root).value().is_draining &&
+      remote.start <= local_starts_[*deleting_leader_]) {
+    given_up_ = std::max(given_up_, remote.start);
   }
   if (remote.start > given_up_ && !IsBeyondRetention(remote.start, now)) {
     findings_.Add(Checker::kLogStart, log_.name(), ": the log starts at offset ", remote.start,

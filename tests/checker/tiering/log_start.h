@@ -4,6 +4,8 @@
 #pragma once
 
 #include <algorithm>
+#include <map>
+#include <optional>
 
 #include "common/metadata/remote_log.h"
 #include "common/metadata/topic_config.h"
@@ -17,7 +19,10 @@ class LogStart {
   // Both outlive this.
   LogStart(const CommittedLog& log, Findings& findings) : log_(log), findings_(findings) {}
 
-  void Configured(const metadata::TopicConfig& config);
+  // `epoch` is the partition's leader epoch at that moment.
+  void Configured(const metadata::TopicConfig& config, LeaderEpoch epoch = LeaderEpoch(0));
+  // The local log of the leader of `epoch` begins at `start`.
+  void LeaderStartsAt(LeaderEpoch epoch, Offset start);
   void Committed(const metadata::RemoteLog& remote, WallTime now);
 
   void DeletionRequested(Offset before) { given_up_ = std::max(given_up_, before); }
@@ -29,8 +34,7 @@ class LogStart {
   // The current leader has said that it has nothing at `offset`, which is committed.
   void CheckUnreadable(Offset offset, WallTime now);
 
-  // Any record below it may be gone. Those that survive turning tiering off can have gaps, because
-  // replicas start at different offsets.
+  // Any record below it may be gone.
   Offset given_up() const { return given_up_; }
   Offset confirmed() const { return confirmed_; }
   const metadata::RemoteLog& remote() const { return remote_; }
@@ -43,8 +47,10 @@ class LogStart {
   Findings& findings_;
   metadata::TopicConfig config_;
   metadata::RemoteLog remote_;
-  // Since it was last turned on, an operator has agreed to the loss of what is in the bucket.
-  bool may_delete_bucket_ = false;
+  // The latest local start of each leader, and the one that an operator has allowed to give up
+  // what it has only in the bucket.
+  std::map<LeaderEpoch, Offset> local_starts_;
+  std::optional<LeaderEpoch> deleting_leader_;
   Offset given_up_;
   Offset confirmed_;
 };

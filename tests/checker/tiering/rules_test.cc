@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/tier/core/root.h"
 #include "tests/checker/tiering/bucket_objects.h"
 #include "tests/checker/tiering/committed_log.h"
 #include "tests/checker/tiering/log_start.h"
@@ -182,14 +183,23 @@ TEST_F(LogStartRules, DeletedRecordsStayDeleted) {
 }
 
 TEST_F(LogStartRules, TurningOffDeletesOnlyWithConsent) {
-  StartAt(0);
-  start_.Configured({.tiering = {.deletes_on_disable = true}});
+  Configure(-1, -1);
+  start_.LeaderStartsAt(LeaderEpoch(0), Offset(2));
+  const std::string root = tier::EncodeRoot({.is_draining = true});
+  start_.Committed({.is_active = true, .start = Offset(1), .end = Offset(3), .root = root}, now_);
+  EXPECT_THAT(found(), Reports(Checker::kLogStart, "starts at offset 1"));
+}
+
+TEST_F(LogStartRules, TurningOffKeepsWhatTheLeaderHasOnDisk) {
+  start_.LeaderStartsAt(LeaderEpoch(0), Offset(2));
+  start_.Configured({.is_deleted_by_age = false, .tiering = {.deletes_on_disable = true}});
+  const std::string root = tier::EncodeRoot({.is_draining = true});
+  start_.Committed({.is_active = true, .start = Offset(2), .end = Offset(3), .root = root}, now_);
   start_.Committed({}, now_);
+  start_.CheckUnreadable(Offset(1), now_);
   EXPECT_THAT(found(), IsEmpty());
-  EXPECT_EQ(start_.given_up(), Offset(3));
-  StartAt(0);
-  start_.Committed({}, now_);
-  EXPECT_THAT(found(), Reports(Checker::kLogStart, "without remote.log.delete.on.disable"));
+  start_.CheckUnreadable(Offset(2), now_);
+  EXPECT_THAT(found(), Reports(Checker::kLogStart, "offset 2 is out of range"));
 }
 
 class ObjectRules : public TieringRules {

@@ -102,11 +102,11 @@ void TieredStorage::Configure() {
   for (const auto& [topic_id, topic] : image_.topics) {
     if (EffectiveTopicConfig(image_, topic_id, metadata::kRemoteStorageEnable).is_default) continue;
     const metadata::TopicConfig config = TopicConfigOf(image_, topic_id);
-    image_.ForEachPartition(topic_id, [&](const PartitionId& id, const auto& /*assignment*/) {
+    image_.ForEachPartition(topic_id, [&](const PartitionId& id, const auto& assignment) {
       std::unique_ptr<TieredPartition>& partition = partitions_[id];
       const std::string name = topic.name + "/" + std::to_string(id.index.value());
       if (!partition) partition = std::make_unique<TieredPartition>(name, config, findings_);
-      partition->start.Configured(config);
+      partition->start.Configured(config, assignment.leader_epoch);
     });
   }
 }
@@ -133,6 +133,8 @@ void TieredStorage::SawNode(const storage::StorageNode& node) {
     const partition::Partition* replica = ReplicaOn(&node, id);
     if (replica == nullptr) continue;
     CommittedLog& log = partition->log;
+    if (replica->leads())
+      partition->start.LeaderStartsAt(*replica->leading(), replica->log()->start());
     log.SawLogEnd(replica->log()->end());
     const Offset high_watermark = replica->high_watermark();
     if (!partition->is_durable || high_watermark <= log.end()) continue;

@@ -50,7 +50,7 @@ class TieringSwitcher final : public TieredClient {
         admin_(agent_.host(), topic_.cluster.routing(), {.overall = kRequestTimeout}) {}
 
  private:
-  // Turning it off without deletion is refused, unless the bucket has nothing of the topic.
+  // Without deletion, turning it off makes the replicas download what they lack.
   Task<void> Step() override {
     const bool is_on = topic_.PartitionAt(PartitionIndex(0)).start.config().tiering.is_enabled;
     const bool stops_uploads = agent_.OneIn(4);
@@ -62,7 +62,7 @@ class TieringSwitcher final : public TieredClient {
       config->set_value(value);
     };
     set("remote.storage.enable", !is_on || agent_.OneIn(2) ? "true" : "false");
-    set("remote.log.delete.on.disable", agent_.OneIn(2) ? "true" : "false");
+    set("remote.log.delete.on.disable", agent_.OneIn(3) ? "true" : "false");
     set("remote.log.copy.disable", stops_uploads ? "true" : "false");
     // As in Kafka, a topic that does not upload has no local retention of its own.
     set("local.retention.ms", stops_uploads ? "-2" : "500");
