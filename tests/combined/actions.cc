@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/combined/actions.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "proto/admin/records.pb.h"
+#include "proto/admin/tiering.pb.h"
+
+namespace weir::combined {
+namespace {
+
+namespace v1 = admin::v1;
+
+constexpr char kEventsName[] = "topics/events";
+
+bool AddPartitions(Deployment& deployment) {
+  Workload& workload = deployment.workload();
+  // Records then reach the new partition before the queue's first fetch does.
+  workload.is_queue_paused = deployment.chance().Happens(0.7);
+  if (workload.is_queue_paused) deployment.RunBetween(300, 400);
+  auto request = Named<v1::AddPartitionsRequest>(kEventsName);
+  request.set_partition_count(workload.topics.at(kEvents).partitions + 1);
+  const auto added =
+      deployment.site().Call<v1::AddPartitionsResponse>("Topics/AddPartitions", request);
+  deployment.Describe(deployment.now());
+  if (workload.is_queue_paused) deployment.RunBetween(300, 800);
+  workload.is_queue_paused = false;
+  return added.has_value();
+}
+
+Settings DrawChange(Deployment& deployment) {
+  const auto one_of = [&](const char* key, std::initializer_list<const char*> values) {
+    return Settings{{key, deployment.DrawFrom(values)}};
+  };
+  const bool may_compact = deployment.plan().Has(Feature::kCompaction);
+  switch (deployment.chance().Below(9)) {
+    case 0:
+      return may_compact ? one_of("cleanup.policy", {"delete", "compact", "compact,delete"})
+                         : one_of("cleanup.policy", {"delete", ""});
+    case 1:
+      return one_of("retention.ms", {"-1", "3000"});
+    case 2:
+      return one_of("min.cleanable.dirty.ratio", {"0.01", "0.5", "0.9"});
+    case 3:
+      return one_of("min.compaction.lag.ms", {"0", "1000"});
+    case 4:
+      return one_of("min.insync.replicas", {"1", "2"});
+    case 5:
+      return one_of("internal.segment.bytes", {"1000", "1500", "6000"});
+    case 6:
+      return one_of("compression.type", {"producer", "snappy", "uncompressed"});
+    case 7:
+      return {{"remote.log.copy.disable", "true"}, {"local.retention.bytes", "-2"}};
+    default:
+      return {{"remote.log.copy.disable", "false"},
+              {"local.retention.bytes", deployment.DrawFrom({"1", "3000", "-2"})}};
+  }
+}
+
+bool ChangeSettings(Deployment& deployment) {
+  if (deployment.workload().has_queue && deployment.chance().Coin()) {
+    const std::string is_ordered = deployment.DrawFrom({"true", "false"});
+    deployment.Tell("  set weir.share.order.by.key=" + is_ordered);
+    deployment.Require(
+        deployment.site().Configure("groups/workers", {{"weir.share.order.by.key", is_ordered}}),
+        "the queue is not configured");
+  }
+  Settings settings;
+  for (int i = 0; i < 3; ++i) settings.merge(DrawChange(deployment));
+  return deployment.Configure(settings);
+}
+
+bool TrimPartition(Deployment& deployment) {
+  const metadata::TopicConfig config = deployment.events_config();
+  if (config.is_compacted && !config.is_deleted_by_age) {
+    deployment.Configure({{"cleanup.policy", "compact,delete"}});
+  }
+  const PartitionIndex index = deployment.DrawPartition();
+  auto request = Named<v1::TrimRecordsRequest>(kEventsName);
+  request.add_partitions(index.value());
+  request.set_end(true);
+  request.set_validate_only(true);
+  Site& site = deployment.site();
+  const auto preview = site.Call<v1::TrimRecordsResponse>("Records/TrimRecords", request);
+  if (!preview) return false;
+  const auto& found = preview->partitions(0);
+  const Offset end(
+      deployment.chance().Between(found.old_log_start_offset(), found.high_watermark()));
+  deployment.Tell("  partition " + std::to_string(index.value()) + " below " +
+                  std::to_string(end.value()));
+  request.set_offset(end.value());
+  request.set_validate_only(false);
+  const WallTime from = site.now();
+  const auto trimmed = site.Call<v1::TrimRecordsResponse>("Records/TrimRecords", request);
+  deployment.history().trims.push_back(
+      {deployment.workload().IdOf(kEvents, index), end, {from, site.now()}});
+  return trimmed.has_value();
+}
+
+// Nobody reads the old topic again unless a restore brings it back, and then it must be whole.
+bool Recreate(Deployment& deployment) {
+  deployment.CrashApplications();
+  const auto deleted = deployment.site().Call<v1::DeleteTopicResponse>(
+      "Topics/DeleteTopic", Named<v1::DeleteTopicRequest>(kEventsName));
+  if (!deployment.Require(deleted, "the topic is not deleted")) return false;
+  deployment.RunBetween(0, 300);
+  const WallTime at = deployment.now();
+  deployment.CreateEvents();
+  deployment.Describe(at);
+  deployment.StartApplications();
+  return true;
+}
+
+bool Reassign(Deployment& deployment, int replicas_min) {
+  sim::Chance& chance = deployment.chance();
+  std::vector<NodeId> nodes = {NodeId(1), NodeId(2), NodeId(3)};
+  for (size_t i = 1; i < nodes.size(); ++i) std::swap(nodes[i], nodes[chance.Below(i + 1)]);
+  nodes.resize(chance.Between(replicas_min, kNodes));
+  const PartitionIndex index = deployment.DrawPartition();
+  if (!deployment.Reassign(index, nodes)) return false;
+  if (chance.Coin()) return true;
+  deployment.RunBetween(50, 400);
+  return deployment.ElectPreferred(index);
+}
+
+// A new replica begins at the end of the bucket, so it has less on its disk than the leader.
+void PerhapsAddReplica(Deployment& deployment) {
+  if (deployment.chance().Coin() && Reassign(deployment, kNodes)) deployment.RunBetween(50, 400);
+}
+
+bool SetSecurity(Deployment& deployment, bool is_on) {
+  deployment.CrashApplications();
+  deployment.site().RestartSecured(is_on);
+  if (deployment.Heal()) deployment.StartApplications();
+  return true;
+}
+
+bool SetTiering(Deployment& deployment, bool is_on) {
+  if (deployment.events_config().tiering.is_enabled == is_on) return false;
+  if (!is_on) PerhapsAddReplica(deployment);
+  return deployment.Configure({{"remote.storage.enable", is_on ? "true" : "false"},
+                               {"remote.log.copy.disable", "false"},
+                               {"remote.log.delete.on.disable", "false"}});
+}
+
+// It announces the loss of what is only in the bucket, so the operator first looks what that is.
+bool DeleteRemoteLog(Deployment& deployment) {
+  if (!deployment.events_config().tiering.is_enabled) return false;
+  deployment.Configure({{"local.retention.bytes", "-2"}});
+  PerhapsAddReplica(deployment);
+  if (!deployment.Heal()) return false;
+  deployment.RunBetween(100, 200);
+  const auto tiering = deployment.site().Call<v1::TopicTiering>(
+      "Tiering/GetTopicTiering", Named<v1::GetTopicTieringRequest>(kEventsName));
+  const auto is_unknown = [](const auto& each) { return each.local_start_offset() < 0; };
+  if (!tiering || std::ranges::any_of(tiering->partitions(), is_unknown)) return false;
+  for (const auto& each : tiering->partitions()) {
+    deployment.Tell("  partition " + std::to_string(each.partition()) + " below " +
+                    std::to_string(each.local_start_offset()));
+    deployment.history().trims.push_back(
+        {deployment.workload().IdOf(kEvents, PartitionIndex(each.partition())),
+         Offset(each.local_start_offset()),
+         {deployment.now(), deployment.now()}});
+  }
+  return deployment.Configure(
+      {{"remote.storage.enable", "false"}, {"remote.log.delete.on.disable", "true"}});
+}
+
+bool Purge(Deployment& deployment) {
+  Workload& workload = deployment.workload();
+  workload.is_queue_paused = deployment.chance().Coin();
+  if (workload.is_queue_paused) deployment.RunBetween(300, 600);
+  const WallTime from = deployment.now();
+  const auto purged = deployment.site().Call<v1::PurgeQueueResponse>(
+      "Queues/PurgeQueue", Named<v1::PurgeQueueRequest>(kQueue));
+  deployment.history().purges.push_back({from, deployment.now()});
+  workload.is_queue_paused = false;
+  return purged.has_value();
+}
+
+bool Kill(Deployment& deployment) {
+  sim::Chance& chance = deployment.chance();
+  cluster::Cluster& cluster = deployment.site().cluster();
+  std::vector<std::string> victims =
+      chance.Happens(0.15) ? cluster.controller_names() : cluster.node_names();
+  if (chance.Happens(0.8)) victims = {victims[chance.Below(victims.size())]};
+  const bool loses_power = chance.Happens(0.3);
+  for (const std::string& victim : victims) {
+    const std::chrono::milliseconds time(chance.Between(50, 2500));
+    deployment.Tell("  " + victim + (loses_power ? " loses power for " : " is killed for ") +
+                    std::to_string(time.count()) + " ms");
+    deployment.site().Kill(victim, loses_power, time);
+  }
+  return true;
+}
+
+bool BreakBucket(Deployment& deployment) {
+  using State = sim::BucketFaults::State;
+  const bool is_down = deployment.chance().Coin();
+  const std::chrono::milliseconds time(deployment.chance().Between(300, 3000));
+  deployment.Tell(std::string(is_down ? "  down" : "  read-only") + " for " +
+                  std::to_string(time.count()) + " ms");
+  deployment.site().BreakBucket(is_down ? State::kDown : State::kReadOnly, time);
+  return true;
+}
+
+}  // namespace
+
+bool Perform(Action action, Deployment& deployment) {
+  switch (action) {
+    case Action::kAddPartitions:
+      return AddPartitions(deployment);
+    case Action::kChangeSettings:
+      return ChangeSettings(deployment);
+    case Action::kTrim:
+      return TrimPartition(deployment);
+    case Action::kRecreate:
+      return Recreate(deployment);
+    case Action::kReassign:
+      return Reassign(deployment, 1);
+    case Action::kTurnSecurityOn:
+    case Action::kTurnSecurityOff:
+      return SetSecurity(deployment, action == Action::kTurnSecurityOn);
+    case Action::kTurnTieringOn:
+    case Action::kTurnTieringOff:
+      return SetTiering(deployment, action == Action::kTurnTieringOn);
+    case Action::kDeleteRemoteLog:
+      return DeleteRemoteLog(deployment);
+    case Action::kElectUncleanly:
+      return ElectUncleanly(deployment);
+    case Action::kPurge:
+      return Purge(deployment);
+    case Action::kRestore:
+      return DestroyAndRestore(deployment);
+    case Action::kReplaySlowly:
+      return ReplaySlowly(deployment);
+    case Action::kKill:
+      return Kill(deployment);
+    case Action::kBreakBucket:
+      return BreakBucket(deployment);
+  }
+  std::unreachable();
+}
+
+}  // namespace weir::combined

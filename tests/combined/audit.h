@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+// The end of a run: the faults end, the applications catch up, and every partition is read.
+#pragma once
+
+#include "tests/combined/deployment.h"
+
+namespace weir::combined {
+
+// What the operator does after an unclean election, which can lose markers.
+void AbortHangingTransactions(Deployment& deployment);
+
+// Adds the final reads to the history. It reads the events from each replica, and once more when
+// they have been compacted and have left the disks.
+void Audit(Deployment& deployment);
+
+}  // namespace weir::combined

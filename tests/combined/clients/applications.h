@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// The clients that run while the operator acts: producers, an exactly-once copier, a worker of the
+// queue, and a consumer that replays the topics. Destroying this crashes them all.
+#pragma once
+
+#include <deque>
+#include <string>
+#include <vector>
+
+#include "client/driver/admin.h"
+#include "proto/admin/queues.pb.h"
+#include "tests/combined/clients/writer.h"
+
+namespace weir::combined {
+
+class Applications {
+ public:
+  Applications(Workload& workload, client::Routing& routing, bool has_transactions);
+
+ private:
+  Writer& AddWriter(const std::string& transactional_id);
+  Task<void> Produce(Writer& writer);
+  Task<void> Transact(Writer& writer);
+  Task<void> Copy(Writer& writer);
+  Task<void> ReplayTopics();
+  Task<void> Work();
+
+  Task<void> Rest(int least_ms, int most_ms);
+  Task<bool> WriteEvents(Writer& writer);
+  Draft DrawDraft(const PartitionId& partition);
+  Task<void> Acknowledge(const admin::v1::ReceiveRecordsResponse& received, WallTime requested_at);
+  Delivery::Verdict DrawVerdict(int delivery_count);
+
+  template <class Response>
+  auto CallQueue(std::string method, const google::protobuf::MessageLite& request) {
+    return host::Await<client::Outcome<Response>>([this, method, &request](auto done) {
+      admin_.Call<Response>("Queues/" + method, request, lifetime_.Bind(std::move(done)));
+    });
+  }
+
+  Workload& workload_;
+  Agent agent_;
+  client::Admin admin_;
+  std::deque<Writer> writers_;
+  Lifetime lifetime_;
+};
+
+}  // namespace weir::combined

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the clients of one cluster share: its topics, and the history in which they note what they
+// are told. It outlives them. One strand.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tests/combined/ledger/history.h"
+#include "tests/kafka/coordinated/agent.h"
+
+namespace weir::combined {
+
+using host::Task;
+using kafka::coordinated::Agent;
+using kafka::coordinated::Topic;
+
+// The operator acts on this topic, and the queue and the route read it.
+inline constexpr char kEvents[] = "events";
+// Transactions write to this one too, and the copier makes an invoice of each order.
+inline constexpr char kOrders[] = "orders";
+inline constexpr char kInvoices[] = "invoices";
+inline constexpr char kRouteTarget[] = "routed";
+inline constexpr char kDeadLetters[] = "dlq.workers";
+
+inline constexpr char kQueue[] = "queues/workers";
+inline constexpr char kCopierGroup[] = "billing";
+inline constexpr char kRoutePattern[] = R"({"value": {"routed": [true]}})";
+inline constexpr char kIdHeader[] = "id";
+inline constexpr int kDeliveryLimit = 4;
+
+struct Workload {
+  History& history;
+  host::Host host;
+  std::vector<host::Endpoint> nodes;
+  bool has_queue = false;
+  bool has_route = false;
+  // As the operator has last seen them.
+  std::map<std::string, Topic> topics = {};
+  // A client that is told to pause first ends its transaction, or acknowledges its records.
+  bool are_writers_paused = false;
+  bool is_queue_paused = false;
+  // By transactional id: the transactions that may still lack a marker.
+  std::map<std::string, std::vector<TransactionId>> unsettled = {};
+
+  WallTime now() const { return host.clock.WallNow(); }
+  PartitionId IdOf(const std::string& topic, PartitionIndex index) const {
+    return {TopicId(topics.at(topic).id), index};
+  }
+};
+
+}  // namespace weir::combined

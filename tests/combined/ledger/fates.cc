@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/combined/ledger/fates.h"
+
+#include <algorithm>
+#include <sstream>
+
+namespace weir::combined {
+namespace {
+
+bool Overlaps(Period one, Period other) {
+  return one.from <= other.until && other.from <= one.until;
+}
+
+bool Covers(const Trim& trim, const Record& record) {
+  return trim.partition == record.partition && record.sent_at <= trim.period.until &&
+         record.offset.value_or(Offset(0)) < trim.end;
+}
+
+bool Covers(const UncleanElection& election, const Record& record) {
+  return election.partition == record.partition &&
+         Overlaps(election.period, {record.sent_at, record.acknowledged_at}) &&
+         record.offset.value_or(Offset::Max()) >= election.remote_end;
+}
+
+// A transaction is restored wholly or not at all, so an offset alone does not cover its records.
+bool Covers(const Restore& restore, const Record& record) {
+  if (record.sent_at > restore.at) return false;
+  const auto partition = restore.tiered.find(record.partition);
+  if (partition == restore.tiered.end()) return true;
+  if (record.transaction && !partition->second.splits_transactions) return false;
+  return record.offset.value_or(Offset::Max()) >= partition->second.end &&
+         record.acknowledged_at >= partition->second.complete_until;
+}
+
+}  // namespace
+
+Fates::Fates(const History& history) : history_(history), evidence_(history.transactions.size()) {
+  for (RecordId id = 0; id < history.records.size(); ++id) {
+    const auto transaction = history.records[id].transaction;
+    if (transaction) evidence_.at(*transaction).records.push_back(id);
+  }
+  for (const Read& read : history.reads) {
+    for (const auto& [offset, seen] : read.records) NoteSighting(seen.id, read.ended_at);
+  }
+  for (const Delivery& delivery : history.deliveries) {
+    NoteSighting(delivery.record.id, delivery.received_at);
+  }
+}
+
+void Fates::NoteSighting(RecordId id, WallTime at) {
+  const Record& record = history_.records.at(id);
+  if (!record.transaction || MayLackMarker(record, at)) return;
+  WallTime& seen_at = evidence_[*record.transaction].seen_at;
+  seen_at = std::max(seen_at, at);
+}
+
+bool Fates::MayLackMarker(const Record& record, WallTime at) const {
+  const Period open{record.sent_at, history_.transactions[*record.transaction].settled_at};
+  return std::ranges::any_of(history_.elections, [&](const UncleanElection& election) {
+    return election.partition == record.partition && election.period.from <= at &&
+           Overlaps(election.period, open);
+  });
+}
+
+bool Fates::IsPromised(TransactionId transaction, const Restore& restore) const {
+  return std::ranges::any_of(evidence_[transaction].records, [&](RecordId id) {
+    const Record& record = history_.records[id];
+    const auto partition = restore.tiered.find(record.partition);
+    return partition != restore.tiered.end() && !MayLackMarker(record, restore.at) &&
+           history_.transactions[transaction].committed_at < partition->second.complete_until;
+  });
+}
+
+bool Fates::IsCommitted(const Record& record, WallTime at) const {
+  if (!record.offset) return false;
+  if (!record.transaction) return true;
+  const Transaction& transaction = history_.transactions[*record.transaction];
+  if (!transaction.is_commit_requested || MayLackMarker(record, at)) return false;
+  const WallTime seen_at = evidence_[*record.transaction].seen_at;
+  if (transaction.committed_at == kNever && seen_at < record.sent_at) return false;
+  return std::ranges::all_of(history_.restores, [&](const Restore& restore) {
+    const bool is_between = record.sent_at <= restore.at && restore.at <= at;
+    return !is_between || seen_at > restore.at || IsPromised(*record.transaction, restore);
+  });
+}
+
+bool Fates::MayBeCommitted(const Record& record) const {
+  return !record.transaction || history_.transactions[*record.transaction].is_commit_requested ||
+         MayLackMarker(record, kNever);
+}
+
+bool Fates::IsLost(const Record& record, WallTime at) const {
+  const auto covers = [&](const auto& command) {
+    return command.period.from <= at && Covers(command, record);
+  };
+  return std::ranges::any_of(history_.trims, covers) ||
+         std::ranges::any_of(history_.elections, covers) ||
+         std::ranges::any_of(history_.restores, [&](const Restore& restore) {
+           return restore.at <= at && Covers(restore, record);
+         });
+}
+
+bool Fates::IsExpired(const Record& record, WallTime at) const {
+  return std::ranges::any_of(history_.retentions, [&](const Retention& retention) {
+    return retention.topic == record.partition.topic && retention.period.from <= at &&
+           record.sent_at.ms + retention.ms <= std::min(retention.period.until, at).ms;
+  });
+}
+
+bool Fates::IsRewound(const Record& record, Period period) const {
+  return HasRestore(period) ||
+         std::ranges::any_of(history_.elections, [&](const UncleanElection& election) {
+           return election.partition == record.partition && Overlaps(election.period, period);
+         });
+}
+
+bool Fates::HasRestore(Period period) const {
+  return std::ranges::any_of(history_.restores, [&](const Restore& restore) {
+    return Overlaps(period, {restore.at, restore.at});
+  });
+}
+
+bool Fates::MayBeSplit(const Record& record) const {
+  return std::ranges::any_of(history_.restores, [&](const Restore& restore) {
+    const auto partition = restore.tiered.find(record.partition);
+    return partition != restore.tiered.end() && partition->second.splits_transactions &&
+           Covers(restore, record);
+  });
+}
+
+std::string Fates::Describe(RecordId id) const {
+  const Record& record = history_.records[id];
+  std::ostringstream words;
+  words << (record.value ? "record " : "tombstone ") << id << " (key " << record.key << ", ";
+  if (record.offset) words << "offset " << *record.offset << " of ";
+  words << "partition " << record.partition.index;
+  if (record.transaction) words << ", transaction " << *record.transaction;
+  words << ')';
+  return words.str();
+}
+
+}  // namespace weir::combined

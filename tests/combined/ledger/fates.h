@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// What has become of each record: whether it is committed, and whether retention or a command has
+// announced its loss. Pure. The history outlives this, and names only records that were sent.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "tests/combined/ledger/history.h"
+
+namespace weir::combined {
+
+class Fates {
+ public:
+  explicit Fates(const History& history);
+
+  // A consumer that reads at `at` must see it, unless it is lost, expired or compacted.
+  bool IsCommitted(const Record& record, WallTime at) const;
+  // A consumer may see it.
+  bool MayBeCommitted(const Record& record) const;
+  // By a trim, an unclean election or a restore that began before `at`.
+  bool IsLost(const Record& record, WallTime at) const;
+  bool IsExpired(const Record& record, WallTime at) const;
+
+  // Whether a command that takes the record's partition back in time overlaps `period`.
+  bool IsRewound(const Record& record, Period period) const;
+  bool HasRestore(Period period) const;
+  // Whether a restore has warned that it cuts transactions off at the record's partition.
+  bool MayBeSplit(const Record& record) const;
+
+  // As in "record 7 (key k2, offset 5 of partition 0, transaction 3)".
+  std::string Describe(RecordId id) const;
+
+ private:
+  struct Evidence {
+    std::vector<RecordId> records;
+    // The last time at which a consumer saw one of them.
+    WallTime seen_at{INT64_MIN};
+  };
+
+  void NoteSighting(RecordId id, WallTime at);
+  // An unclean election may have lost its marker, so the partition can decide either way.
+  bool MayLackMarker(const Record& record, WallTime at) const;
+  bool IsPromised(TransactionId transaction, const Restore& restore) const;
+
+  const History& history_;
+  // By transaction.
+  std::vector<Evidence> evidence_;
+};
+
+}  // namespace weir::combined

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the clients and the operator of one run did, and what they were told. Values. All times are
+// those of the clients' clock, which runs on across a restore.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/base/ids.h"
+#include "common/base/time.h"
+
+namespace weir::combined {
+
+// Positions in History::records and History::transactions.
+using RecordId = size_t;
+using TransactionId = size_t;
+
+inline constexpr WallTime kNever{INT64_MAX};
+
+struct Record {
+  PartitionId partition;
+  std::string key;
+  // Nothing: a tombstone.
+  std::optional<std::string> value = {};
+  std::optional<TransactionId> transaction = {};
+  // Also its timestamp.
+  WallTime sent_at = {};
+  // Nothing: it was not acknowledged.
+  std::optional<Offset> offset = {};
+  WallTime acknowledged_at = kNever;
+
+  // Who has to pass it on: the queue, the route, and the exactly-once copier.
+  bool is_queued = false;
+  bool is_routed = false;
+  bool is_copied = false;
+  // The copier wrote it for that record.
+  std::optional<RecordId> copy_of = {};
+};
+
+struct Transaction {
+  bool is_commit_requested = false;
+  // When its producer was told that it had committed.
+  WallTime committed_at = kNever;
+  // When a later request of its transactional id succeeded, which proves that it has all markers.
+  WallTime settled_at = kNever;
+};
+
+// A record as a consumer got it. A header has the id.
+struct Sighting {
+  RecordId id = 0;
+  std::string key;
+  std::optional<std::string> value = {};
+};
+
+// One partition, with read_committed, from its log start offset to its last stable offset.
+struct Read {
+  PartitionId partition;
+  WallTime began_at = {};
+  WallTime ended_at = {};
+  Offset end = {};
+  // The cluster is healthy and nobody writes any more, so nothing may lie beyond `end`.
+  bool is_final = false;
+  std::map<Offset, Sighting> records = {};
+};
+
+struct Delivery {
+  enum class Verdict : uint8_t { kAccepted, kReleased, kRejected };
+
+  Sighting record;
+  WallTime requested_at = {};
+  WallTime received_at = {};
+  // The delivery limit turns a release into a rejection.
+  Verdict verdict = Verdict::kAccepted;
+  WallTime confirmed_at = kNever;
+};
+
+// From the first request of a command to its last response, or the life of a setting.
+struct Period {
+  WallTime from = {};
+  WallTime until = kNever;
+};
+
+// A command that said that it deletes the records below `end`.
+struct Trim {
+  PartitionId partition;
+  Offset end;
+  Period period;
+};
+
+// The elected replica has all that was acknowledged before the period, and the bucket has all below
+// `remote_end`.
+struct UncleanElection {
+  PartitionId partition;
+  Offset remote_end;
+  Period period;
+};
+
+// As its preview described it.
+struct Restore {
+  struct Partition {
+    Offset end;
+    WallTime complete_until = {};
+    // It has all that it had when the positions of groups and routes were taken.
+    bool reaches_restore_point = false;
+    // A warning says that its transactions can come back incomplete.
+    bool splits_transactions = false;
+  };
+  WallTime at;
+  // The others come back empty, or not at all.
+  std::map<PartitionId, Partition> tiered = {};
+};
+
+struct Retention {
+  TopicId topic;
+  int64_t ms = 0;
+  Period period;
+};
+
+struct Compaction {
+  TopicId topic;
+  // Its delete.retention.ms.
+  int64_t tombstone_ms = 0;
+  Period period;
+};
+
+struct History {
+  std::deque<Record> records;
+  std::deque<Transaction> transactions;
+  // Of the topics to which clients write.
+  std::vector<Read> reads;
+  std::vector<Read> route_target_reads;
+  std::vector<Read> dead_letter_reads;
+  std::deque<Delivery> deliveries;
+
+  std::vector<Retention> retentions;
+  std::vector<Compaction> compactions;
+  std::vector<Trim> trims;
+  std::vector<UncleanElection> elections;
+  std::vector<Period> purges;
+  // In order.
+  std::vector<Restore> restores;
+};
+
+}  // namespace weir::combined

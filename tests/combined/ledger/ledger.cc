@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/combined/ledger/ledger.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "tests/combined/ledger/fates.h"
+
+namespace weir::combined {
+namespace {
+
+std::vector<std::string> Forgeries(const History& history) {
+  std::vector<std::string> found;
+  const auto check = [&](const Sighting& seen) {
+    const Record* sent = seen.id < history.records.size() ? &history.records[seen.id] : nullptr;
+    if (sent != nullptr && sent->key == seen.key && sent->value == seen.value) return;
+    found.push_back("changed: nobody sent record " + std::to_string(seen.id) + " with key " +
+                    seen.key + " and value " + seen.value.value_or("null"));
+  };
+  for (const auto* reads :
+       {&history.reads, &history.route_target_reads, &history.dead_letter_reads}) {
+    for (const Read& read : *reads) {
+      for (const auto& [offset, seen] : read.records) check(seen);
+    }
+  }
+  for (const Delivery& delivery : history.deliveries) check(delivery.record);
+  return found;
+}
+
+// How often each record is in the final reads. Of several of one partition, the first counts.
+std::map<RecordId, int> FinalCounts(const std::vector<Read>& reads) {
+  std::map<RecordId, int> counts;
+  std::set<PartitionId> counted;
+  for (const Read& read : reads) {
+    if (!read.is_final || !counted.insert(read.partition).second) continue;
+    for (const auto& [offset, seen] : read.records) ++counts[seen.id];
+  }
+  return counts;
+}
+
+class Ledger {
+ public:
+  explicit Ledger(const History& history)
+      : history_(history), fates_(history), kept_(FinalCounts(history.reads)) {
+    for (RecordId id = 0; id < history.records.size(); ++id) {
+      const Record& record = history.records[id];
+      if (!record.value) tombstones_[{record.partition, record.key}].push_back(id);
+    }
+  }
+
+  std::vector<std::string> Judge() && {
+    for (const Read& read : history_.reads) {
+      CheckSeen(read);
+      CheckMissing(read);
+    }
+    CheckDeliveries();
+    CheckQueueIsDrained();
+    CheckRoute();
+    CheckCopier();
+    return std::move(violations_);
+  }
+
+ private:
+  using Entry = std::pair<const Offset, Sighting>;
+
+  void Report(std::string_view kind, RecordId id, const std::string& what) {
+    if (!reported_.emplace(kind, id).second) return;
+    violations_.push_back(std::string(kind) + ": " + fates_.Describe(id) + " " + what);
+  }
+
+  void CheckSeen(const Read& read) {
+    std::set<RecordId> ids;
+    for (const auto& [offset, seen] : read.records) {
+      const Record& record = history_.records[seen.id];
+      if (!ids.insert(seen.id).second) Report("duplicated", seen.id, "is in its partition twice");
+      if (record.partition != read.partition || record.offset.value_or(offset) != offset) {
+        Report("moved", seen.id, "is read at offset " + std::to_string(offset.value()));
+      }
+      if (!fates_.MayBeCommitted(record)) Report("uncommitted", seen.id, "is read");
+    }
+  }
+
+  void CheckMissing(const Read& read) {
+    std::set<RecordId> ids;
+    std::map<std::string, const Entry*> state;
+    for (const Entry& entry : read.records) {
+      ids.insert(entry.second.id);
+      state[entry.second.key] = &entry;
+    }
+    for (RecordId id = 0; id < history_.records.size(); ++id) {
+      const Record& record = history_.records[id];
+      if (record.partition != read.partition || ids.contains(id) || !IsDue(record, read)) continue;
+      const auto last = state.find(record.key);
+      CheckCompactedAway(id, read, last == state.end() ? nullptr : last->second);
+    }
+  }
+
+  bool IsDue(const Record& record, const Read& read) const {
+    const WallTime at = read.ended_at;
+    return record.sent_at < at && fates_.IsCommitted(record, at) &&
+           (read.is_final || *record.offset < read.end) && !fates_.IsLost(record, at) &&
+           !fates_.IsExpired(record, at);
+  }
+
+  // `last` is the last record of its key that the read has.
+  void CheckCompactedAway(RecordId id, const Read& read, const Entry* last) {
+    const Record& record = history_.records[id];
+    const Compaction* compaction = CompactionOf(record, read.ended_at);
+    if (compaction != nullptr && last != nullptr && last->first > *record.offset) return;
+    if (compaction == nullptr || !HasOldTombstone(record, *compaction, read.ended_at)) {
+      const bool is_restored =
+          record.transaction && fates_.HasRestore({record.sent_at, read.ended_at});
+      Report(is_restored ? "half restored" : "lost", id, "is missing, and nothing announced that");
+      return;
+    }
+    const int64_t took_ms = read.ended_at.ms - read.began_at.ms;
+    if (last == nullptr || !last->second.value || took_ms > compaction->tombstone_ms) return;
+    Report("stale", last->second.id,
+           "is the end of a replay of " + std::to_string(took_ms) + " ms, which missed " +
+               fates_.Describe(id));
+  }
+
+  const Compaction* CompactionOf(const Record& record, WallTime at) const {
+    const auto found = std::ranges::find_if(history_.compactions, [&](const Compaction& each) {
+      return each.topic == record.partition.topic && each.period.from <= at &&
+             record.sent_at <= each.period.until;
+    });
+    return found == history_.compactions.end() ? nullptr : &*found;
+  }
+
+  // Whether it is a tombstone that may be gone by now, or such a one may follow it.
+  bool HasOldTombstone(const Record& record, const Compaction& compaction, WallTime at) const {
+    const auto found = tombstones_.find({record.partition, record.key});
+    return found != tombstones_.end() && std::ranges::any_of(found->second, [&](RecordId id) {
+             const Record& tombstone = history_.records[id];
+             return tombstone.offset.value_or(Offset::Max()) >= *record.offset &&
+                    tombstone.sent_at.ms + compaction.tombstone_ms <= at.ms &&
+                    fates_.MayBeCommitted(tombstone);
+           });
+  }
+
+  void CheckDeliveries() {
+    std::map<RecordId, const Delivery*> accepted;
+    for (const Delivery& delivery : history_.deliveries) {
+      const RecordId id = delivery.record.id;
+      const Record& record = history_.records[id];
+      if (!fates_.MayBeCommitted(record)) Report("uncommitted", id, "is delivered");
+      const Delivery*& earlier = accepted[id];
+      if (earlier != nullptr && earlier->confirmed_at < delivery.requested_at &&
+          !fates_.IsRewound(record, {earlier->requested_at, delivery.received_at})) {
+        Report("redelivered", id, "is delivered after its acceptance was confirmed");
+      }
+      const bool is_accepted = delivery.verdict == Delivery::Verdict::kAccepted;
+      if (is_accepted && delivery.confirmed_at != kNever) earlier = &delivery;
+    }
+  }
+
+  // A dead letter can be among what a restore announces to leave out of its topic.
+  void CheckQueueIsDrained() {
+    std::map<RecordId, int> finished = FinalCounts(history_.dead_letter_reads);
+    for (const Delivery& delivery : history_.deliveries) {
+      const bool is_rejected = delivery.verdict == Delivery::Verdict::kRejected;
+      if (delivery.verdict == Delivery::Verdict::kAccepted ||
+          (is_rejected && MayBeLeftOut(delivery.record.id, history_.dead_letter_reads))) {
+        ++finished[delivery.record.id];
+      }
+    }
+    for (const auto& [id, count] : kept_) {
+      const Record& record = history_.records[id];
+      const auto is_purged = [&](const Period& purge) { return record.sent_at <= purge.until; };
+      if (!record.is_queued || finished.contains(id) || !fates_.IsCommitted(record, kNever))
+        continue;
+      if (std::ranges::any_of(history_.purges, is_purged)) continue;
+      Report("undelivered", id, "was neither accepted, purged nor made a dead letter");
+    }
+  }
+
+  // Whether a restore may have cut off the record's copy in the topic of `reads`.
+  bool MayBeLeftOut(RecordId id, const std::vector<Read>& reads) const {
+    const auto is_promised = [id](const Restore& restore, const Read& read) {
+      const auto partition = restore.tiered.find(read.partition);
+      if (partition == restore.tiered.end()) return false;
+      if (partition->second.reaches_restore_point) return true;
+      return read.ended_at <= restore.at &&
+             std::ranges::any_of(read.records, [&](const Entry& entry) {
+               return entry.second.id == id && entry.first < partition->second.end;
+             });
+    };
+    return std::ranges::any_of(history_.restores, [&](const Restore& restore) {
+      return history_.records[id].sent_at <= restore.at &&
+             std::ranges::none_of(reads,
+                                  [&](const Read& read) { return is_promised(restore, read); });
+    });
+  }
+
+  void CheckRoute() {
+    const std::map<RecordId, int> copies = FinalCounts(history_.route_target_reads);
+    for (const auto& [id, count] : copies) {
+      const Record& record = history_.records[id];
+      if (!record.is_routed) Report("misrouted", id, "is routed, but matches no rule");
+      if (!fates_.MayBeCommitted(record)) Report("uncommitted", id, "is routed");
+      if (count > 1 && !fates_.IsRewound(record, {record.sent_at, kNever})) {
+        Report("duplicated", id, "is routed " + std::to_string(count) + " times");
+      }
+    }
+    for (const auto& [id, count] : kept_) {
+      const Record& record = history_.records[id];
+      if (!record.is_routed || copies.contains(id) || !fates_.IsCommitted(record, kNever)) continue;
+      if (MayBeLeftOut(id, history_.route_target_reads)) continue;
+      Report("unrouted", id, "has no copy in the route's target");
+    }
+  }
+
+  // Whether a restore has announced that the copier's transactions can be incomplete.
+  bool MaySplitCopier() const {
+    return std::ranges::any_of(history_.records, [this](const Record& record) {
+      return (record.is_copied || record.copy_of) && fates_.MayBeSplit(record);
+    });
+  }
+
+  void CheckCopier() {
+    if (MaySplitCopier()) return;
+    std::map<RecordId, int> copies;
+    for (const auto& [id, count] : kept_) {
+      if (const auto original = history_.records[id].copy_of) copies[*original] += count;
+    }
+    for (const auto& [id, count] : kept_) {
+      if (!history_.records[id].is_copied || copies[id] == 1) continue;
+      Report("inexact", id, "has " + std::to_string(copies[id]) + " committed copies");
+    }
+  }
+
+  const History& history_;
+  const Fates fates_;
+  const std::map<RecordId, int> kept_;
+  std::map<std::pair<PartitionId, std::string>, std::vector<RecordId>> tombstones_;
+  std::set<std::pair<std::string_view, RecordId>> reported_;
+  std::vector<std::string> violations_;
+};
+
+}  // namespace
+
+std::vector<std::string> Violations(const History& history) {
+  std::vector<std::string> forgeries = Forgeries(history);
+  return forgeries.empty() ? Ledger(history).Judge() : forgeries;
+}
+
+}  // namespace weir::combined

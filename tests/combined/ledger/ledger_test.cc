@@ -1,0 +1,307 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/combined/ledger/ledger.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace weir::combined {
+namespace {
+
+using Kinds = std::vector<std::string>;
+using Verdict = Delivery::Verdict;
+
+class LedgerTest : public testing::Test {
+ protected:
+  static constexpr int64_t kTombstoneMs = 1000;
+
+  static PartitionId PartitionOf(uint64_t topic) {
+    return {TopicId(Uuid::FromRandom(topic, 1)), PartitionIndex(0)};
+  }
+
+  WallTime Tick(int64_t ms = 10) { return now_ = {now_.ms + ms}; }
+
+  RecordId Write(Record record) {
+    record.sent_at = Tick();
+    record.offset = ends_[record.partition];
+    ++ends_[record.partition];
+    record.acknowledged_at = Tick();
+    history_.records.push_back(std::move(record));
+    return history_.records.size() - 1;
+  }
+  RecordId Put(const std::string& key = "k") { return Write({events_, key, "v"}); }
+  RecordId Delete() { return Write({events_, "k"}); }
+
+  // One record in each of two topics.
+  std::pair<RecordId, RecordId> Transact(bool requests_commit, bool is_told) {
+    const TransactionId id = history_.transactions.size();
+    const std::pair written(Write({events_, "t", "v", id}), Write({orders_, "t", "v", id}));
+    history_.transactions.push_back({requests_commit, is_told ? Tick() : kNever, Tick()});
+    return written;
+  }
+
+  Sighting Seen(RecordId id) { return {id, history_.records[id].key, history_.records[id].value}; }
+  Read& Finds(const PartitionId& partition, const std::vector<RecordId>& ids,
+              int64_t took_ms = 10) {
+    Read read{partition, Tick(), Tick(took_ms), ends_[partition], true};
+    for (const RecordId id : ids) read.records[history_.records[id].offset.value()] = Seen(id);
+    return history_.reads.emplace_back(std::move(read));
+  }
+  Read CopiesOf(const std::vector<RecordId>& ids) {
+    Read read{target_, Tick(), Tick(), Offset(0), true};
+    for (const RecordId id : ids) read.records[std::exchange(read.end, read.end + 1)] = Seen(id);
+    return read;
+  }
+  void Deliver(RecordId id, Verdict verdict) {
+    history_.deliveries.push_back({Seen(id), Tick(), Tick(), verdict, Tick()});
+  }
+  void Compact() { history_.compactions.push_back({events_.topic, kTombstoneMs, {Tick()}}); }
+  void RestoreUpTo(int64_t end, WallTime complete_until = {}) {
+    const Restore::Partition partition{Offset(end), complete_until};
+    history_.restores.push_back(
+        {Tick(), {{events_, partition}, {orders_, partition}, {target_, partition}}});
+  }
+
+  Kinds Judge() const {
+    Kinds kinds;
+    for (const std::string& line : Violations(history_)) {
+      kinds.push_back(line.substr(0, line.find(':')));
+    }
+    return kinds;
+  }
+
+  const PartitionId events_ = PartitionOf(1);
+  const PartitionId orders_ = PartitionOf(2);
+  const PartitionId target_ = PartitionOf(3);
+  History history_;
+  std::map<PartitionId, Offset> ends_;
+  WallTime now_;
+};
+
+TEST_F(LedgerTest, RejectsAMissingRecordOnlyIfItWasAcknowledged) {
+  const RecordId lost = Put();
+  Finds(events_, {Put()});
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+  history_.records[lost].offset.reset();
+  EXPECT_EQ(Judge(), Kinds{});
+}
+
+TEST_F(LedgerTest, RejectsAFinalReadThatEndsEarly) {
+  Put();
+  Read& read = Finds(events_, {});
+  read.end = Offset(0);
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+  read.is_final = false;
+  EXPECT_EQ(Judge(), Kinds{});
+}
+
+TEST_F(LedgerTest, RejectsChangedMovedAndDuplicatedRecords) {
+  const RecordId id = Put();
+  Read& read = Finds(events_, {id});
+  read.records[Offset(1)] = Seen(id);
+  EXPECT_EQ(Judge(), (Kinds{"duplicated", "moved"}));
+  read.records[Offset(1)].value = "other";
+  EXPECT_EQ(Judge(), Kinds{"changed"});
+}
+
+TEST_F(LedgerTest, ATrimCoversOnlyTheOffsetsThatItNamed) {
+  Put();
+  Put();
+  history_.trims.push_back({events_, Offset(1), {Tick(), Tick()}});
+  Finds(events_, {});
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+  history_.trims[0].end = Offset(2);
+  EXPECT_EQ(Judge(), Kinds{});
+}
+
+TEST_F(LedgerTest, RetentionCoversOnlyWhatGrewOldWhileItWasSet) {
+  Put();
+  history_.retentions.push_back({events_.topic, 500, {Tick(), Tick(400)}});
+  Tick(1000);
+  Finds(events_, {});
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+  history_.retentions[0].period.until = kNever;
+  EXPECT_EQ(Judge(), Kinds{});
+}
+
+TEST_F(LedgerTest, AnUncleanElectionCoversNeitherEarlierNorLaterRecords) {
+  const RecordId before = Put();
+  const WallTime replica_died_at = Tick();
+  Put();
+  history_.elections.push_back({events_, Offset(0), {replica_died_at, Tick()}});
+  const RecordId after = Put();
+  Finds(events_, {before, after});
+  EXPECT_EQ(Judge(), Kinds{});
+  Finds(events_, {});
+  EXPECT_EQ(Judge(), (Kinds{"lost", "lost"}));
+}
+
+TEST_F(LedgerTest, AnUncleanElectionDoesNotCoverTheBucket) {
+  const WallTime replica_died_at = Tick();
+  Put();
+  history_.elections.push_back({events_, Offset(1), {replica_died_at, Tick()}});
+  Finds(events_, {});
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+}
+
+TEST_F(LedgerTest, CompactionNeedsALaterRecordOfTheKey) {
+  Compact();
+  Put();
+  const RecordId last = Put();
+  const RecordId other = Put("other");
+  Finds(events_, {last, other});
+  EXPECT_EQ(Judge(), Kinds{});
+  Finds(events_, {last});
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+}
+
+TEST_F(LedgerTest, ATombstoneStaysForItsRetention) {
+  Compact();
+  Put();
+  Delete();
+  Finds(events_, {});
+  EXPECT_EQ(Judge(), (Kinds{"lost", "lost"}));
+  history_.reads.clear();
+  Tick(kTombstoneMs);
+  Finds(events_, {});
+  EXPECT_EQ(Judge(), Kinds{});
+}
+
+TEST_F(LedgerTest, RejectsAReplayThatMissesATombstoneInTime) {
+  Compact();
+  const RecordId old = Put();
+  Delete();
+  Tick(10 * kTombstoneMs);
+  Finds(events_, {old}, kTombstoneMs + 1);
+  EXPECT_EQ(Judge(), Kinds{});
+  Finds(events_, {old}, kTombstoneMs);
+  EXPECT_EQ(Judge(), Kinds{"stale"});
+}
+
+TEST_F(LedgerTest, RejectsAnAbortedRecord) {
+  Finds(events_, {Transact(false, false).first});
+  EXPECT_EQ(Judge(), Kinds{"uncommitted"});
+}
+
+TEST_F(LedgerTest, ACommitWithoutAResponseIsWholeOrAbsent) {
+  const auto [event, order] = Transact(true, false);
+  Finds(events_, {});
+  EXPECT_EQ(Judge(), Kinds{});
+  Finds(orders_, {order});
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+}
+
+TEST_F(LedgerTest, ALostMarkerLeavesOnlyItsPartitionUndecided) {
+  Transact(true, true);
+  history_.transactions[0].settled_at = kNever;
+  history_.elections.push_back({events_, Offset(0), {Tick(), Tick()}});
+  Finds(events_, {});
+  EXPECT_EQ(Judge(), Kinds{});
+  Finds(orders_, {});
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+}
+
+TEST_F(LedgerTest, ARestoreKeepsWhatItsPreviewPromised) {
+  const RecordId first = Put();
+  Put();
+  const WallTime written_at = Tick();
+  RestoreUpTo(1);
+  Finds(events_, {first});
+  EXPECT_EQ(Judge(), Kinds{});
+  history_.restores[0].tiered[events_] = {Offset(2)};
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+  history_.restores[0].tiered[events_] = {Offset(1), written_at};
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+}
+
+TEST_F(LedgerTest, ARestoredTransactionIsWholeOrAbsent) {
+  const auto [event, order] = Transact(true, true);
+  Finds(orders_, {order}).is_final = false;
+  RestoreUpTo(1);
+  Finds(events_, {});
+  EXPECT_EQ(Judge(), Kinds{});
+  Finds(orders_, {order});
+  EXPECT_EQ(Judge(), Kinds{"half restored"});
+  history_.restores[0].tiered[events_] = {.end = Offset(0)};
+  EXPECT_EQ(Judge(), Kinds{"half restored"});
+  history_.restores[0].tiered[events_].splits_transactions = true;
+  EXPECT_EQ(Judge(), Kinds{});
+}
+
+TEST_F(LedgerTest, ARestoreKeepsATransactionThatCommittedInTime) {
+  Transact(true, true);
+  RestoreUpTo(1, Tick());
+  Finds(events_, {});
+  EXPECT_EQ(Judge(), Kinds{"half restored"});
+}
+
+TEST_F(LedgerTest, AQueuedRecordIsAcceptedOrADeadLetter) {
+  const RecordId id = Write({.partition = events_, .key = "k", .value = "v", .is_queued = true});
+  Finds(events_, {id});
+  Deliver(id, Verdict::kReleased);
+  Deliver(id, Verdict::kRejected);
+  EXPECT_EQ(Judge(), Kinds{"undelivered"});
+  history_.dead_letter_reads.push_back(CopiesOf({id}));
+  EXPECT_EQ(Judge(), Kinds{});
+}
+
+TEST_F(LedgerTest, APurgeCoversOnlyEarlierRecords) {
+  const Record job{.partition = events_, .key = "k", .value = "v", .is_queued = true};
+  const RecordId purged = Write(job);
+  history_.purges.push_back({Tick(), Tick()});
+  Finds(events_, {purged, Write(job)});
+  EXPECT_EQ(Judge(), Kinds{"undelivered"});
+}
+
+TEST_F(LedgerTest, OnlyARewindDeliversAnAcceptedRecordAgain) {
+  const RecordId id = Put();
+  Deliver(id, Verdict::kAccepted);
+  RestoreUpTo(1);
+  Deliver(id, Verdict::kAccepted);
+  EXPECT_EQ(Judge(), Kinds{});
+  Deliver(id, Verdict::kAccepted);
+  EXPECT_EQ(Judge(), Kinds{"redelivered"});
+}
+
+TEST_F(LedgerTest, AMatchingRecordIsRoutedOnce) {
+  const RecordId id = Write({.partition = events_, .key = "k", .value = "v", .is_routed = true});
+  const RecordId unmatched = Put();
+  Finds(events_, {id, unmatched});
+  history_.route_target_reads = {CopiesOf({id})};
+  EXPECT_EQ(Judge(), Kinds{});
+  history_.route_target_reads = {CopiesOf({id, id})};
+  EXPECT_EQ(Judge(), Kinds{"duplicated"});
+  history_.route_target_reads = {CopiesOf({unmatched})};
+  EXPECT_EQ(Judge(), (Kinds{"misrouted", "unrouted"}));
+}
+
+TEST_F(LedgerTest, ARestoreKeepsTheCopiesBelowItsEnd) {
+  const RecordId id = Write({.partition = events_, .key = "k", .value = "v", .is_routed = true});
+  history_.route_target_reads.emplace_back(CopiesOf({id})).is_final = false;
+  RestoreUpTo(1);
+  Finds(events_, {id});
+  EXPECT_EQ(Judge(), Kinds{"unrouted"});
+  history_.restores[0].tiered[target_].end = Offset(0);
+  EXPECT_EQ(Judge(), Kinds{});
+  history_.restores[0].tiered[target_].reaches_restore_point = true;
+  EXPECT_EQ(Judge(), Kinds{"unrouted"});
+}
+
+TEST_F(LedgerTest, TheCopierCopiesEachRecordOnce) {
+  const RecordId id = Write({.partition = orders_, .key = "k", .value = "v", .is_copied = true});
+  const Record copy{.partition = events_, .key = "k", .value = "v", .copy_of = id};
+  Finds(orders_, {id});
+  EXPECT_EQ(Judge(), Kinds{"inexact"});
+  const RecordId first = Write(copy);
+  Finds(events_, {first});
+  EXPECT_EQ(Judge(), Kinds{});
+  history_.reads.pop_back();
+  Finds(events_, {first, Write(copy)});
+  EXPECT_EQ(Judge(), Kinds{"inexact"});
+}
+
+}  // namespace
+}  // namespace weir::combined

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/combined/plan.h"
+
+#include <algorithm>
+
+#include "tests/sim/chance.h"
+
+namespace weir::combined {
+namespace {
+
+constexpr int kActionsMin = 6;
+constexpr int kActionsMax = 9;
+
+// Most faults need several of the features that decide what is stored.
+double ProbabilityOf(Feature feature) { return feature <= Feature::kTiering ? 0.7 : 0.5; }
+
+// 0 if it makes no sense now. An action that needs a feature makes up for that with its weight.
+uint64_t WeightOf(Action action, const std::set<Feature>& features) {
+  const auto with = [&](Feature feature) -> uint64_t { return features.contains(feature) ? 1 : 0; };
+  switch (action) {
+    case Action::kTurnSecurityOn:
+      return 3 * (1 - with(Feature::kSecurity));
+    case Action::kTurnSecurityOff:
+      return 3 * with(Feature::kSecurity);
+    case Action::kTurnTieringOn:
+      return 6 * (1 - with(Feature::kTiering));
+    case Action::kTurnTieringOff:
+    case Action::kDeleteRemoteLog:
+      return 3 * with(Feature::kTiering);
+    case Action::kPurge:
+      return 4 * with(Feature::kQueues);
+    case Action::kReplaySlowly:
+      return 3 * with(Feature::kCompaction);
+    case Action::kChangeSettings:
+    case Action::kKill:
+      return 4;
+    case Action::kElectUncleanly:
+    case Action::kRestore:
+    case Action::kReassign:
+      return 3;
+    default:
+      return 2;
+  }
+}
+
+// It prefers what the run has not done yet, which makes more pairs.
+Action DrawAction(sim::Chance& chance, const std::set<Feature>& features,
+                  const std::vector<Action>& earlier) {
+  std::vector<Action> lots;
+  for (size_t i = 0; i < kActionNames.size(); ++i) {
+    const auto action = static_cast<Action>(i);
+    const uint64_t factor = std::ranges::count(earlier, action) == 0 ? 3 : 1;
+    lots.insert(lots.end(), factor * WeightOf(action, features), action);
+  }
+  return lots[chance.Below(lots.size())];
+}
+
+void Foresee(Action action, std::set<Feature>& features) {
+  if (action == Action::kTurnSecurityOn) features.insert(Feature::kSecurity);
+  if (action == Action::kTurnSecurityOff) features.erase(Feature::kSecurity);
+  if (action == Action::kTurnTieringOn) features.insert(Feature::kTiering);
+  if (action == Action::kTurnTieringOff || action == Action::kDeleteRemoteLog) {
+    features.erase(Feature::kTiering);
+  }
+}
+
+}  // namespace
+
+Plan DrawPlan(uint64_t seed) {
+  sim::Chance chance(seed ^ 0x706c616e);
+  Plan plan;
+  for (size_t i = 0; i < kFeatureNames.size(); ++i) {
+    const auto feature = static_cast<Feature>(i);
+    if (chance.Happens(ProbabilityOf(feature))) plan.features.insert(feature);
+  }
+  std::set<Feature> features = plan.features;
+  for (int64_t left = chance.Between(kActionsMin, kActionsMax); left > 0; --left) {
+    plan.actions.push_back(DrawAction(chance, features, plan.actions));
+    Foresee(plan.actions.back(), features);
+  }
+  return plan;
+}
+
+}  // namespace weir::combined

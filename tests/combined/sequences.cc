@@ -1,0 +1,243 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "proto/admin/restore.pb.h"
+#include "proto/admin/tiering.pb.h"
+#include "tests/cluster/security_admin.h"
+#include "tests/combined/actions.h"
+#include "tests/combined/audit.h"
+#include "tests/combined/clients/replay.h"
+
+namespace weir::combined {
+namespace {
+
+namespace v1 = admin::v1;
+using std::chrono::milliseconds;
+
+// A scripted writer is given up after this, because its partition may be below its minimum ISR.
+constexpr Duration kScriptTime = std::chrono::seconds(2);
+constexpr Duration kLongTransactionTimeout = std::chrono::seconds(6);
+
+std::string NameOf(NodeId node) { return "node-" + std::to_string(node.value()); }
+
+// Leaves the last stable offset inside a transaction that has ended.
+Task<void> Interleave(Writer& ending, Writer& open, PartitionIndex partition, bool commits) {
+  co_await ending.Begin();
+  co_await open.Begin();
+  bool is_written = co_await ending.WriteNew(kEvents, partition, 1);
+  co_await open.WriteNew(kEvents, partition, 1);
+  if (is_written) is_written = co_await ending.WriteNew(kEvents, partition, 6);
+  if (is_written) is_written = co_await ending.WriteNew(kOrders, PartitionIndex(0), 1);
+  co_await ending.End(commits && is_written);
+  co_await ending.Init();
+}
+
+void InterleaveTransactions(Deployment& deployment, PartitionIndex partition, bool commits) {
+  deployment.Tell(std::string("  a transaction ") + (commits ? "commits" : "aborts") +
+                  " around an open one");
+  Writer ending(deployment.workload(), "ending", kLongTransactionTimeout);
+  Writer open(deployment.workload(), "open", kLongTransactionTimeout);
+  deployment.site().Finish(Interleave(ending, open, partition, commits), kScriptTime);
+}
+
+// The producer that aborted now commits, at the offsets that the election has freed.
+Task<void> CommitAgain(Writer& ending, Writer& open, PartitionIndex partition) {
+  co_await ending.Begin();
+  co_await ending.End(co_await ending.WriteNew(kEvents, partition, 2));
+  co_await ending.Init();
+  co_await open.Init();
+}
+
+void ResumeTransactions(Deployment& deployment, PartitionIndex partition) {
+  Writer ending(deployment.workload(), "ending", kLongTransactionTimeout);
+  Writer open(deployment.workload(), "open", kLongTransactionTimeout);
+  deployment.Require(deployment.site().Finish(CommitAgain(ending, open, partition)),
+                     "transactions do not resume after the election");
+}
+
+// Kills the partition's other replicas, and elects `survivor`, which has been down.
+bool ElectOnly(Deployment& deployment, const PartitionId& id, NodeId survivor, WallTime since) {
+  Site& site = deployment.site();
+  const metadata::Partition partition = *site.image().partitions.Find(id);
+  for (const metadata::Replica& replica : partition.replicas) {
+    if (replica.node != survivor) site.cluster().Kill(NameOf(replica.node));
+  }
+  site.cluster().Restart(NameOf(survivor));
+  const bool is_ready = site.Await([&] {
+    const metadata::Image& image = site.image();
+    const NodeId leader = image.partitions.Find(id)->leader;
+    return image.nodes.Find(survivor)->is_active() && (leader == kNoNode || leader == survivor);
+  });
+  if (!deployment.Require(is_ready, "the dead leader stays")) return false;
+  const metadata::RemoteLog* remote = site.image().remote_logs.Find(id);
+  const Offset remote_end = remote != nullptr && remote->is_active ? remote->end : Offset(0);
+  v1::ElectLeadersRequest request;
+  request.add_names(NameOfPartition(id.index));
+  request.set_election(v1::ElectLeadersRequest::ELECTION_UNCLEAN);
+  const auto response = site.Call<v1::ElectLeadersResponse>("Partitions/ElectLeaders", request);
+  if (!deployment.Require(response, "nobody is elected")) return false;
+  if (!response->results(0).unclean()) return false;
+  deployment.Tell("  it is elected, and the bucket ends at " + std::to_string(remote_end.value()));
+  deployment.history().elections.push_back({id, remote_end, {since, site.now()}});
+  return true;
+}
+
+bool WarnsOf(const v1::RestoreClusterResponse& preview, const std::string& topic) {
+  return std::ranges::any_of(preview.warnings(), [&](const std::string& warning) {
+    return warning.starts_with("Topic " + topic + " ") && warning.contains("incomplete");
+  });
+}
+
+Restore RestoreOf(const v1::RestoreClusterResponse& preview, Deployment& deployment, WallTime at) {
+  Restore restore{at};
+  deployment.Tell("  the backup is " + std::to_string(at.ms - preview.backed_up_at_ms()) +
+                  " ms old");
+  for (const std::string& warning : preview.warnings()) deployment.Tell("  " + warning);
+  for (const auto& topic : preview.topics()) {
+    const metadata::Topic* restored = deployment.site().image().TopicNamed(topic.topic());
+    if (!deployment.Require(restored != nullptr, topic.topic() + " is not restored")) break;
+    for (const auto& each : topic.partitions()) {
+      restore.tiered[{restored->id, PartitionIndex(each.partition())}] = {
+          .end = Offset(each.end_offset()),
+          .complete_until = WallTime{each.complete_until_ms()},
+          .reaches_restore_point = preview.has_restore_point() && each.missing_count() == 0,
+          .splits_transactions = each.missing_count() > 0 && WarnsOf(preview, topic.topic())};
+      deployment.Tell("  " + topic.topic() + "/" + std::to_string(each.partition()) +
+                      " is restored: " + each.ShortDebugString());
+    }
+  }
+  return restore;
+}
+
+bool AwaitFirstBackup(Deployment& deployment) {
+  Site& site = deployment.site();
+  return !deployment.history().restores.empty() || site.Await([&] {
+    const auto bucket = site.Call<v1::Bucket>("Tiering/GetBucket", v1::GetBucketRequest());
+    return bucket && bucket->maintenance().backed_up_at_ms() > deployment.installed_at().ms;
+  });
+}
+
+Task<void> WriteBase(Writer& writer, PartitionIndex partition) {
+  co_await writer.WriteNew(kEvents, partition, 12);
+}
+
+Task<void> WriteDrafts(Writer& writer, PartitionIndex partition, std::vector<Draft> drafts) {
+  if (!drafts.empty()) co_await writer.Write(kEvents, partition, std::move(drafts));
+  co_await writer.WriteNew(kEvents, partition, 3);
+}
+
+// Moves a base of records into the bucket, and deletes the first of them with tombstones that stay
+// on disk, where they are a larger part of the log. Returns the offset of the last deleted record.
+std::optional<Offset> DeleteOldKeys(Deployment& deployment, PartitionIndex partition) {
+  Site& site = deployment.site();
+  Writer writer(deployment.workload(), "", {});
+  deployment.Configure({{"remote.log.copy.disable", "false"},
+                        {"local.retention.bytes", "1"},
+                        {"min.compaction.lag.ms", "0"},
+                        {"min.cleanable.dirty.ratio", "0.01"}});
+  const std::deque<Record>& records = deployment.history().records;
+  const PartitionId id = deployment.workload().IdOf(kEvents, partition);
+  const RecordId first = records.size();
+  if (!site.Finish(WriteBase(writer, partition), kScriptTime)) return std::nullopt;
+  const Record& victim = records.at(first);
+  if (victim.partition != id || !victim.offset) return std::nullopt;
+  deployment.RunBetween(1000, 1400);
+  deployment.Configure({{"local.retention.bytes", "-2"}, {"min.cleanable.dirty.ratio", "0.5"}});
+  if (!site.Finish(WriteDrafts(writer, partition, {{victim.key, true}}), kScriptTime)) {
+    return std::nullopt;
+  }
+  return victim.offset;
+}
+
+// The consumer has the old value, and waits while the log is compacted everywhere.
+void ReplayAcrossCompaction(Deployment& deployment, PartitionIndex partition, Offset old_value) {
+  Site& site = deployment.site();
+  Writer writer(deployment.workload(), "", {});
+  Agent agent(site.app_host(), deployment.workload().nodes);
+  const WallTime resume_at{site.now().ms + (kTombstoneTime.count() * 3 / 4)};
+  Replay replay(deployment.workload(), agent, kEvents, partition);
+  if (!site.Finish(replay.Pass(old_value), kScriptTime)) return;
+  deployment.Configure({{"min.cleanable.dirty.ratio", "0.01"}});
+  while (site.now().ms + 400 < resume_at.ms) {
+    if (!site.Finish(WriteDrafts(writer, partition, {}), kScriptTime)) return;
+    site.RunFor(milliseconds(350));
+  }
+  deployment.Require(site.Finish(replay.Complete({}, false)), "a replay does not end");
+}
+
+}  // namespace
+
+bool ElectUncleanly(Deployment& deployment) {
+  Site& site = deployment.site();
+  sim::Chance& chance = deployment.chance();
+  // One compaction run then meets records from both sides of the election.
+  if (deployment.events_config().is_compacted && chance.Happens(0.6)) {
+    deployment.Configure({{"min.compaction.lag.ms", "3600000"}});
+  }
+  if (!deployment.Heal()) return false;
+  const PartitionId id = deployment.workload().IdOf(kEvents, deployment.DrawPartition());
+  const std::vector<NodeId> isr = site.image().partitions.Find(id)->isr;
+  if (isr.size() < 2) return false;
+  const NodeId survivor = isr[chance.Below(isr.size())];
+  deployment.Tell("  " + NameOf(survivor) + " falls behind in " + std::to_string(id.index.value()));
+  const WallTime since = site.now();
+  site.cluster().Kill(NameOf(survivor));
+  deployment.RunBetween(50, 400);
+  const bool interleaves = deployment.plan().Has(Feature::kTransactions) && chance.Happens(0.7);
+  if (interleaves) InterleaveTransactions(deployment, id.index, chance.Happens(0.25));
+  deployment.RunBetween(300, 1000);
+  // These consumers name no leader epoch, so they would not notice that the log is truncated.
+  deployment.CrashApplications();
+  const bool is_unclean = ElectOnly(deployment, id, survivor, since);
+  site.EndFaults();
+  if (interleaves) ResumeTransactions(deployment, id.index);
+  deployment.StartApplications();
+  if (chance.Coin() && deployment.Heal()) AbortHangingTransactions(deployment);
+  return is_unclean;
+}
+
+bool DestroyAndRestore(Deployment& deployment) {
+  if (!deployment.Require(AwaitFirstBackup(deployment), "no backup is written")) return false;
+  if (deployment.plan().Has(Feature::kTransactions) && deployment.chance().Coin()) {
+    InterleaveTransactions(deployment, deployment.DrawPartition(), true);
+    deployment.RunBetween(300, 1200);
+  }
+  const WallTime destroyed_at = deployment.now();
+  deployment.Tell("  the cluster is lost");
+  deployment.ReplaceCluster();
+  Site& site = deployment.site();
+  v1::RestoreClusterRequest request;
+  request.set_validate_only(true);
+  const auto preview = site.Call<v1::RestoreClusterResponse>("Restores/RestoreCluster", request);
+  if (!deployment.Require(preview, "there is no preview")) return false;
+  request.set_validate_only(false);
+  const auto restored = site.Call<v1::RestoreClusterResponse>("Restores/RestoreCluster", request);
+  if (!deployment.Require(restored, "the restore fails")) return false;
+  deployment.history().restores.push_back(RestoreOf(*preview, deployment, destroyed_at));
+  // The backup may be from the moment at which the topic was being recreated.
+  if (site.image().TopicNamed(kEvents) == nullptr) deployment.CreateEvents();
+  deployment.Require(cluster::SecurityAdmin(site.cluster()).AwaitNodes(), "the nodes lag");
+  deployment.Describe(destroyed_at);
+  deployment.StartApplications();
+  return true;
+}
+
+bool ReplaySlowly(Deployment& deployment) {
+  if (!deployment.events_config().is_compacted) return false;
+  const PartitionIndex partition = deployment.DrawPartition();
+  deployment.workload().are_writers_paused = true;
+  const std::optional<Offset> old_value = DeleteOldKeys(deployment, partition);
+  if (old_value) {
+    deployment.site().RunFor(kTombstoneTime * deployment.chance().Between(2, 5) / 4);
+    ReplayAcrossCompaction(deployment, partition, *old_value);
+  }
+  deployment.workload().are_writers_paused = false;
+  return old_value.has_value();
+}
+
+}  // namespace weir::combined

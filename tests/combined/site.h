@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+// One simulated cluster with a bucket, as its operator handles it. Each call runs the world until
+// it has its result. A restore replaces the site by another, with the same bucket.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "client/driver/admin.h"
+#include "common/host/task.h"
+#include "common/metadata/image.h"
+#include "tests/cluster/cluster.h"
+#include "tests/sim/sim_bucket.h"
+
+namespace weir::combined {
+
+using Settings = std::map<std::string, std::string>;
+
+inline constexpr int kNodes = 3;
+// In virtual time. Whatever takes longer has stalled.
+inline constexpr Duration kPatience = std::chrono::seconds(30);
+
+struct SiteShape {
+  int controllers = 1;
+  int disks = 1;
+  // A node draws from 1 to this many at each start.
+  int threads_max = 1;
+  bool is_secured = false;
+};
+
+template <class Request>
+Request Named(const std::string& name) {
+  Request request;
+  request.set_name(name);
+  return request;
+}
+
+class Site {
+ public:
+  // Its clocks begin at `start`, if that is given.
+  Site(uint64_t seed, SiteShape shape, std::shared_ptr<sim::SimBucket> bucket,
+       std::optional<WallTime> start);
+
+  cluster::Cluster& cluster() { return cluster_; }
+  const SiteShape& shape() const { return shape_; }
+  // The applications' process. On a secured cluster it is User:app, which is no super user.
+  host::Host app_host() { return app_.host(); }
+  client::Routing& app_routing() { return app_routing_; }
+  WallTime now() { return app_host().clock.WallNow(); }
+  // Waits for an active controller.
+  const metadata::Image& image();
+
+  void RunFor(Duration time) { cluster_.world().RunFor(time); }
+  bool Await(const std::function<bool()>& holds, Duration within = kPatience);
+  // After false, the task's agent is good only to be destroyed.
+  bool Finish(host::Task<void> task, Duration within = kPatience);
+
+  template <class Response, class Request>
+  client::Outcome<Response> Call(const std::string& method, Request request) {
+    return CallAs<Response>(admin_, method, std::move(request));
+  }
+  template <class Response, class Request>
+  client::Outcome<Response> CallAs(client::Admin& admin, const std::string& method,
+                                   Request request) {
+    if constexpr (requires { request.set_request_id(""); }) {
+      request.set_request_id(app_host().random.NextUuid().ToBytes());
+    }
+    auto outcome = std::make_shared<std::optional<client::Outcome<Response>>>();
+    admin.Call<Response>(method, request, [outcome](auto answer) { *outcome = std::move(answer); });
+    cluster_.world().RunUntil([&] { return outcome->has_value(); }, 2 * kPatience);
+    return outcome->value_or(std::unexpected(client::Failure{.message = "no response"}));
+  }
+  // Also waits until the running nodes have the change.
+  client::Outcome<admin::v1::UpdateConfigsResponse> Configure(const std::string& resource,
+                                                              const Settings& settings);
+
+  // These faults end by themselves, or with EndFaults.
+  void Kill(const std::string& process, bool loses_power, Duration time);
+  void BreakBucket(sim::BucketFaults::State state, Duration time);
+  void EndFaults();
+  // Also waits for reassignments. False if the cluster does not become healthy.
+  bool Heal();
+
+  // Stops all processes, and starts them with the other flags.
+  void RestartSecured(bool is_secured);
+
+ private:
+  cluster::ClusterShape ClusterShapeOf(std::shared_ptr<sim::SimBucket> bucket);
+  std::vector<std::string> servers() const;
+  void IssueCertificates();
+  void HurryRetention();
+  void After(Duration time, std::function<void()> end_fault);
+
+  SiteShape shape_;
+  sim::SimBucket& bucket_;
+  cluster::Cluster cluster_;
+  sim::Process& app_;
+  client::Routing app_routing_;
+  client::Admin admin_;
+  // EndFaults raises it, which cancels the timers of earlier faults.
+  int fault_generation_ = 0;
+};
+
+}  // namespace weir::combined
