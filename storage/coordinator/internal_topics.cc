@@ -58,6 +58,14 @@ void InternalTopics::Ensure(const std::string& topic, Done done) {
 
 void InternalTopics::Make(const std::string& topic) {
   auto answered = [this, topic](const host::CallStatus& status, const Pieces& bytes) {
+    const metadata::Image& image = catalog_.image();
+    // Another node has just created it.
+    if (status.code == host::StatusCode::kAlreadyExists && !image.topic_ids.Contains(topic)) {
+      return catalog_.Await(NextIndex(image), lifetime_.Bind([this, topic](const auto& applied) {
+        if (applied && !catalog_.image().topic_ids.Contains(topic)) return Make(topic);
+        Finish(topic, "this node has not heard of it");
+      }));
+    }
     admin::v1::CreateTopicResponse made;
     if (!status.ok() || !edge::Decode(Join(bytes), &made)) return Finish(topic, status.message);
     catalog_.Await(LogIndex(made.metadata_index()), lifetime_.Bind([this, topic](const auto&) {
