@@ -17,6 +17,13 @@ namespace {
 constexpr Duration kSaveEvery = std::chrono::seconds(1);
 constexpr Duration kMetadataPoll = std::chrono::milliseconds(20);
 constexpr Duration kBucketPoll = std::chrono::milliseconds(100);
+constexpr uint32_t kGenerationsPerRestore = 1 << 16;
+
+// The mark ends with the next change of the ISR, so a single replica would keep it for ever.
+bool IsElectedUncleanly(const Assignment& assignment) {
+  const auto* partition = assignment.shard.peers->image().partitions.Find(assignment.source);
+  return partition != nullptr && partition->recovering && partition->replicas.size() > 1;
+}
 
 }  // namespace
 
@@ -24,6 +31,7 @@ PartitionRouter::PartitionRouter(Assignment assignment, RouteStatus& status, Off
     : assignment_(std::move(assignment)),
       status_(status),
       start_(start),
+      may_lack_routed_records_(IsElectedUncleanly(assignment_)),
       client_(assignment_),
       timer_(assignment_.shard.host.strand, [this] { Review(); }) {
   client_.Swap({}, [this](Versioned stored) {
@@ -77,6 +85,10 @@ bool PartitionRouter::TakeOverFrom(const Versioned& loaded, partition::Partition
   version_ = loaded.version();
   if (version_ == 0 || !codec::ParseMessage(loaded.progress(), &checkpoint_)) {
     checkpoint_.Clear();
+    // A restored route can get the metadata index, and so the producer ids, that it had before.
+    const auto restores =
+        static_cast<uint32_t>(assignment_.shard.peers->image().bucket.restore_count);
+    checkpoint_.set_generation(restores * kGenerationsPerRestore);
     checkpoint_.set_position(start_.value());
     checkpoint_.set_leader_epoch(assignment_.epoch.value());
   }
@@ -91,6 +103,9 @@ bool PartitionRouter::TakeOverFrom(const Versioned& loaded, partition::Partition
                             checkpoint_.position() == start_.value();
   if (Offset(checkpoint_.position()) > writer_end && !ignores_loss) {
     RestartAfterLoss(writer_end);
+  } else if (may_lack_routed_records_ && version_ > 0) {
+    // A target's source end does not show the loss once this leader has tried to send that far.
+    RestartAfterLoss(Offset(checkpoint_.position()));
   } else {
     CreatePipeline(writer_end);
   }
@@ -109,7 +124,7 @@ void PartitionRouter::CreatePipeline(Offset earlier_end) {
 // checkpoint, so it sends nothing more.
 void PartitionRouter::RestartAfterLoss(Offset position) {
   LOG(WARNING) << assignment_.Name() << " starts again at offset " << position
-               << ": records were routed that this leader's log does not have";
+               << ": records may have been routed that this leader's log does not have";
   StartGeneration(checkpoint_, position);
   CreatePipeline(position);
 }
