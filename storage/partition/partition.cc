@@ -221,8 +221,13 @@ void Partition::CarryOut(const replica::AskIsr& effect) {
 void Partition::CarryOut(const replica::TruncateTo& effect) {
   LOG(INFO) << id() << " cuts its log from " << log()->end() << " to " << effect.end
             << ", where it parts from the leader's";
+  // Committed records are lost, and compaction may have removed earlier ones in their favour. The
+  // leader still has those. While the log is uploaded, only what is in the bucket is compacted.
+  const bool is_uploaded = remote_log() != nullptr && !state().is_copy_disabled;
+  const bool copies_all = options_.compacted && !is_uploaded && effect.end < high_watermark();
+  LOG_IF(WARNING, copies_all) << id() << " is compacted, so it copies its whole log again";
   replica_.is_cut_under_way = true;
-  replica_.log->Truncate(effect.end,
+  replica_.log->Truncate(copies_all ? log()->start() : effect.end,
                          lifetime_.Bind([this](Result<void> cut) { CutDone(std::move(cut)); }));
 }
 

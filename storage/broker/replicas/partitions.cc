@@ -215,6 +215,9 @@ partition::Partition& Partitions::Open(const PartitionId& id, Directory& home,
   opening_.insert(opening_.end(), id);
   partition::Home shared = home.home();
   shared.tier = tier_;
+  // Only committed records are compacted, and the checkpoint of high watermarks may be older.
+  known_high_watermark =
+      std::max(known_high_watermark, home.cleaner().CleanEnd(id).value_or(Offset(0)));
   auto opened = std::make_unique<partition::Partition>(
       home.host(), id, kept_.self(), ReplicaFolders::PathOf(id), hooks_, streams_,
       replica::ReplicaConfig{}, std::max(known_high_watermark, home.high_watermarks().Of(id)),

@@ -60,6 +60,8 @@ void Cleaner::Share(sharding::ShardSlot shard, CleanerTurns turns) {
   CHECK(!is_loading_);
   shard_ = shard;
   turns_ = std::move(turns);
+  // A replica that opens asks how far it was compacted.
+  Load();
 }
 
 void Cleaner::Load() {
