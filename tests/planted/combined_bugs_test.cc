@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+// Bugs where two features meet. The combined simulation must find each in the seeds that join them.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <iostream>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tests/combined/plan.h"
+#include "tests/combined/run.h"
+#include "tests/planted/planted_fixture.h"
+
+namespace weir::combined {
+namespace {
+
+constexpr int kRunsMax = 80;
+
+struct CombinedBug {
+  std::string_view bug;
+  std::vector<Feature> features;
+  Action action;
+  std::string_view violation;
+};
+
+bool IsPlanned(const CombinedBug& planted, const Plan& plan) {
+  return std::ranges::count(plan.actions, planted.action) > 0 &&
+         std::ranges::all_of(planted.features, [&](Feature each) { return plan.Has(each); });
+}
+
+bool Shows(const CombinedBug& planted, const Outcome& outcome) {
+  return std::ranges::any_of(outcome.violations, [&](const std::string& violation) {
+    return violation.starts_with(planted.violation);
+  });
+}
+
+class CombinedBugs : public PlantedTest<CombinedBug> {};
+
+TEST_P(CombinedBugs, AreFoundInASeedThatPassesWithoutThem) {
+  const CombinedBug& planted = GetParam();
+  int runs = 0;
+  for (uint64_t seed = 1; runs < kRunsMax; ++seed) {
+    if (!IsPlanned(planted, DrawPlan(seed))) continue;
+    ++runs;
+    planted_bug = planted.bug;
+    const Outcome with_bug = RunSeedApart(seed);
+    planted_bug = {};
+    if (!Shows(planted, with_bug)) continue;
+    std::cout << "found in run " << runs << ", which is seed " << seed << '\n';
+    const Outcome without = RunSeedApart(seed);
+    EXPECT_TRUE(without.violations.empty()) << DescribeFailure(seed, without);
+    return;
+  }
+  FAIL() << "none of " << runs << " runs reports '" << planted.violation << "'";
+}
+
+INSTANTIATE_TEST_SUITE_P(
+    Planted, CombinedBugs,
+    testing::Values(CombinedBug{"tier: an abort beyond the remote end is trusted",
+                                {Feature::kTiering, Feature::kCompaction, Feature::kTransactions},
+                                Action::kElectUncleanly,
+                                "lost"},
+                    CombinedBug{"restore: the remote end is the restore point",
+                                {Feature::kTiering, Feature::kTransactions},
+                                Action::kRestore,
+                                "half restored"},
+                    CombinedBug{"tier: a tombstone's time starts on disk",
+                                {Feature::kTiering, Feature::kCompaction},
+                                Action::kReplaySlowly,
+                                "stale"},
+                    CombinedBug{"tier: turning off does not download",
+                                {Feature::kTiering},
+                                Action::kTurnTieringOff,
+                                "lost"},
+                    CombinedBug{"compaction: the cleaner hears of new settings late",
+                                {Feature::kCompaction},
+                                Action::kChangeSettings,
+                                "lost"},
+                    CombinedBug{"share: an added partition starts at its end",
+                                {Feature::kQueues},
+                                Action::kAddPartitions,
+                                "undelivered"}),
+    [](const auto& each) { return NameOfBug(each.param.bug); });
+
+}  // namespace
+}  // namespace weir::combined
