@@ -68,8 +68,9 @@ class Site {
   }
   ~Site() { EXPECT_THAT(cluster.failures(), testing::IsEmpty()); }
 
-  void Configure(const std::map<std::string, std::string>& settings) {
-    auto request = Named<admin::v1::UpdateConfigsRequest>("configs/cluster");
+  void Configure(const std::map<std::string, std::string>& settings,
+                 const std::string& name = "configs/cluster") {
+    auto request = Named<admin::v1::UpdateConfigsRequest>(name);
     for (const auto& [key, value] : settings) {
       admin::v1::Config* config = request.add_set();
       config->set_key(key);

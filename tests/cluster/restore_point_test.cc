@@ -152,6 +152,18 @@ TEST_F(RestorePoint, KeepsAnOpenTransactionAbortedThroughCompactionAndAnotherRes
   EXPECT_THAT(Clients(site).ReadCommitted("debits"), ElementsAre("first", "second"));
 }
 
+TEST_F(RestorePoint, KeepsAnOpenTransactionAbortedWhenTieringIsTurnedOff) {
+  OverlapTransactions();
+  const auto bucket = CopyOfBucket();
+  Site site(2, bucket);
+  site.Restore();
+  site.Configure({{"remote.storage.enable", "false"}}, "topics/debits/config");
+  site.cluster.world().RunFor(seconds(30));
+  const std::string debits = site.cluster.metadata().TopicNamed("debits")->id.ToString();
+  EXPECT_THAT(bucket->KeysContaining(debits), IsEmpty());
+  EXPECT_THAT(Clients(site).ReadCommitted("debits"), ElementsAre("first", "second"));
+}
+
 TEST_F(RestorePoint, LeavesAnExactlyOnceApplicationExact) {
   old_->Produce("orders", Numbers(10, 2000));
   const Values names = {"a", "b", "c"};

@@ -131,6 +131,21 @@ TEST_F(Restore, KeepsRecordsFromAShorterDefaultRetentionOfTheNewCluster) {
   EXPECT_EQ(site.Read("orders"), Numbers(0, 10));
 }
 
+TEST_F(Restore, HasATopicWhoseTieringWasBeingTurnedOff) {
+  // The download waits for this replica.
+  old_->cluster.Kill("node-3");
+  old_->cluster.world().RunFor(seconds(10));
+  old_->Configure({{"remote.storage.enable", "false"}}, "topics/orders/config");
+  old_->PassLossWindow();
+  LoseOldCluster();
+
+  Site site(2, bucket_);
+  EXPECT_EQ(site.Restore().topics(0).partitions_size(), 1);
+  site.cluster.world().RunFor(seconds(30));
+  EXPECT_THAT(bucket_->KeysContaining("/data/"), testing::IsEmpty());
+  EXPECT_EQ(site.Read("orders"), Numbers(0, 10));
+}
+
 TEST_F(Restore, FencesAnOldClusterThatStillRuns) {
   Site site(2, bucket_);
   site.Restore();

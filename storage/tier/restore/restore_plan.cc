@@ -18,6 +18,7 @@
 #include "common/metadata/tiering.h"
 #include "common/metadata/topic_config.h"
 #include "storage/partition/proto_ids.h"
+#include "storage/tier/core/root.h"
 
 namespace weir::tier {
 namespace {
@@ -145,7 +146,7 @@ Answer<void> FitIntoCluster(Backup& backup, const Image& cluster, const std::str
     }
     const metadata::Topic* saved = backup.image.TopicNamed(name);
     if (saved == nullptr) continue;
-    if (metadata::IsTiered(backup.image, saved->id)) {
+    if (IsRestoredFromBucket(backup, saved->id)) {
       return Refuse(
           ErrorCode::kOperationNotAttempted,
           "the bucket has the records of the audit topic '" + name +
@@ -161,7 +162,7 @@ std::map<std::string, std::string> KeptDefaults(const Backup& backup, const Topi
   constexpr std::array kDeletingKeys = {"cleanup.policy", "delete.retention.ms",
                                         "min.compaction.lag.ms", "retention.bytes", "retention.ms"};
   std::map<std::string, std::string> kept;
-  if (!metadata::IsTiered(backup.image, topic)) return kept;
+  if (!IsRestoredFromBucket(backup, topic)) return kept;
   for (const char* key : kDeletingKeys) {
     const metadata::EffectiveConfig was = metadata::EffectiveTopicConfig(backup.image, topic, key);
     const std::string* here = cluster.configs.Find({ConfigScope::kCluster, "", key});
@@ -173,7 +174,17 @@ std::map<std::string, std::string> KeptDefaults(const Backup& backup, const Topi
 const metadata::RemoteLog* RestoredLog(const Backup& backup, const PartitionId& id) {
   const metadata::RemoteLog* log = backup.image.remote_logs.Find(id);
   if (log == nullptr || !log->is_active) return nullptr;
-  return metadata::IsTiered(backup.image, id.topic) ? log : nullptr;
+  if (metadata::IsTiered(backup.image, id.topic)) return log;
+  // Its tiering was being turned off, and the new replicas go on to download it.
+  return DecodeRoot(log->root).value_or(Root()).is_draining ? log : nullptr;
+}
+
+bool IsRestoredFromBucket(const Backup& backup, const TopicId& topic) {
+  bool is_restored = metadata::IsTiered(backup.image, topic);
+  backup.image.ForEachPartition(topic, [&](const PartitionId& id, const auto&) {
+    is_restored = is_restored || RestoredLog(backup, id) != nullptr;
+  });
+  return is_restored;
 }
 
 Offset RestoredEnd(const Backup& backup, const PartitionId& id) {

@@ -35,7 +35,7 @@ void DescribePartition(const Backup& backup, const PartitionId& id,
 
 void DescribeTopic(const Backup& backup, const TopicId& topic, int32_t node_count,
                    RestoreClusterResponse::Topic& out) {
-  out.set_tiered(metadata::IsTiered(backup.image, topic));
+  out.set_tiered(IsRestoredFromBucket(backup, topic));
   out.set_partition_count(backup.image.PartitionCount(topic));
   int32_t factor = 0;
   backup.image.ForEachPartition(topic, [&](const PartitionId& id, const auto& partition) {
@@ -75,6 +75,10 @@ void AddTransactionWarnings(const Backup& backup, RestoreClusterResponse& out) {
   for (const auto& [id, cut] : backup.cuts) {
     const metadata::Topic* topic = image.topics.Find(id.topic);
     if (cut.misses_transactions && topic != nullptr) behind.insert(topic->name);
+  }
+  for (const auto& [id, topic] : image.topics) {
+    const bool was_draining = !metadata::IsTiered(image, id) && IsRestoredFromBucket(backup, id);
+    if (was_draining && backup.has_restore_point) behind.insert(topic.name);
   }
   for (const std::string& topic : behind) {
     out.add_warnings("Topic " + topic +
