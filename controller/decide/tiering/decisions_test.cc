@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "common/metadata/remote_log_records.h"
+#include "common/metadata/route_records.h"
 #include "common/metadata/snapshot.h"
 #include "common/metadata/topic_config.h"
-#include "common/metadata/route_records.h"
 #include "controller/decide/tiering/metadata_fixture.h"
 #include "tests/planted/bug_from_environment.h"
 
