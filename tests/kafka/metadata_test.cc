@@ -2,6 +2,7 @@
 #include "storage/kafka/schema/metadata.h"
 
 #include "storage/kafka/schema/describe_cluster.h"
+#include "storage/storage_node.h"
 #include "tests/kafka/kafka_fixture.h"
 
 namespace weir::kafka {
@@ -85,6 +86,19 @@ TEST_F(MetadataTest, LeavesOutANodeThatIsGone) {
     EXPECT_NE(partition.leader_id, 3);
     EXPECT_EQ(partition.offline_replicas, std::vector<int32_t>{3});
   }
+  cluster_.Restart("node-3");
+}
+
+TEST_F(MetadataTest, ListsItsControllerFromTheFirstResponseAfterARestart) {
+  for (const std::string& node : cluster_.node_names()) cluster_.Kill(node);
+  cluster_.world().RunFor(std::chrono::seconds(10));
+  cluster_.Restart("node-2");
+  const auto has_image = [&] { return cluster_.node("node-2")->image().index > LogIndex(0); };
+  ASSERT_TRUE(cluster_.world().RunUntil(has_image, std::chrono::seconds(10)));
+  const auto answer = Ask<MetadataApi>("node-2", {.topics = std::nullopt});
+  ASSERT_EQ(answer.response.brokers.size(), 1u);
+  EXPECT_EQ(answer.response.controller_id, answer.response.brokers[0].node_id);
+  cluster_.Restart("node-1");
   cluster_.Restart("node-3");
 }
 

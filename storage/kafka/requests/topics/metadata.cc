@@ -11,6 +11,7 @@
 #include "storage/kafka/requests/cluster_view.h"
 #include "storage/kafka/requests/request_access.h"
 #include "storage/kafka/requests/topics/first_use.h"
+#include "storage/kafka/unfenced_nodes.h"
 
 namespace weir::kafka {
 namespace {
@@ -106,7 +107,7 @@ void Respond(Broker& broker, Call<MetadataApi>& call, const NotMade& not_made,
   const std::string cluster_id = image.cluster_id.ToString();
   MetadataResponse response{.cluster_id = cluster_id};
   // Whoever asks for the controller gets a node that passes on what controllers decide.
-  response.controller_id = broker.self.value();
+  response.controller_id = UnfencedNode(image, broker.self).value_or(broker.self).value();
   if (request.include_cluster_authorized_operations) {
     response.cluster_authorized_operations = access.OperationsOnCluster();
   }
@@ -161,7 +162,7 @@ void RespondAfterFailover(Broker& broker, const std::shared_ptr<Call<MetadataApi
 
 // Before its first image a node knows nothing, not even that a topic is missing.
 void MetadataApi::Serve(Broker& broker, std::shared_ptr<Call<MetadataApi>> call) {
-  broker.catalog->Await(LogIndex(1), [&broker, call = std::move(call)](weir::Answer<void> known) {
+  AwaitUnfencedNode(*broker.catalog, [&broker, call = std::move(call)](weir::Answer<void> known) {
     if (!known) return call->HangUp(known.error());
     MakeMissingTopics(broker, call, [&broker, call](NotMade not_made) {
       RespondAfterFailover(broker, call, std::move(not_made));
