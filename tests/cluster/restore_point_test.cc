@@ -157,7 +157,7 @@ TEST_F(RestorePoint, KeepsAnOpenTransactionAbortedWhenTieringIsTurnedOff) {
   const auto bucket = CopyOfBucket();
   Site site(2, bucket);
   site.Restore();
-  site.Configure({{"remote.storage.enable", "false"}}, "topics/debits/config");
+  site.Configure({{"remote.storage.enable", "false"}}, "configs/topics/debits");
   site.cluster.world().RunFor(seconds(30));
   const std::string debits = site.cluster.metadata().TopicNamed("debits")->id.ToString();
   EXPECT_THAT(bucket->KeysContaining(debits), IsEmpty());

@@ -135,7 +135,7 @@ TEST_F(Restore, HasATopicWhoseTieringWasBeingTurnedOff) {
   // The download waits for this replica.
   old_->cluster.Kill("node-3");
   old_->cluster.world().RunFor(seconds(10));
-  old_->Configure({{"remote.storage.enable", "false"}}, "topics/orders/config");
+  old_->Configure({{"remote.storage.enable", "false"}}, "configs/topics/orders");
   old_->PassLossWindow();
   LoseOldCluster();
 
