@@ -94,7 +94,7 @@ bool WarnsOf(const v1::RestoreClusterResponse& preview, const std::string& topic
 }
 
 Restore RestoreOf(const v1::RestoreClusterResponse& preview, Deployment& deployment, WallTime at) {
-  Restore restore{at};
+  Restore restore{.at = at, .backed_up_at = {preview.backed_up_at_ms()}};
   deployment.Tell("  the backup is " + std::to_string(at.ms - preview.backed_up_at_ms()) +
                   " ms old");
   for (const std::string& warning : preview.warnings()) deployment.Tell("  " + warning);
@@ -106,7 +106,7 @@ Restore RestoreOf(const v1::RestoreClusterResponse& preview, Deployment& deploym
           .end = Offset(each.end_offset()),
           .complete_until = WallTime{each.complete_until_ms()},
           .reaches_restore_point = preview.has_restore_point() && each.missing_count() == 0,
-          .splits_transactions = each.missing_count() > 0 && WarnsOf(preview, topic.topic())};
+          .splits_transactions = WarnsOf(preview, topic.topic())};
       deployment.Tell("  " + topic.topic() + "/" + std::to_string(each.partition()) +
                       " is restored: " + each.ShortDebugString());
     }

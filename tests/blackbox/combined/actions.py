@@ -134,12 +134,13 @@ def destroy_and_restore(run: Deployment) -> None:
             each["end_offset"],
             _milliseconds(each["complete_until"]),
             preview["has_restore_point"] and each["missing_offsets"] == 0,
-            each["missing_offsets"] > 0 and f"Topic {topic['topic']} " in str(preview["warnings"]),
+            f"Topic {topic['topic']} " in str(preview["warnings"]),
         )
         for topic in preview["topics"]
         for each in topic["partitions"]
     ]
-    run.history.note("restore", lost_at, len(tiered), tiered)
+    backed_up_at = _milliseconds(preview["backed_up_at"])
+    run.history.note("restore", lost_at, backed_up_at, len(tiered), tiered)
     run.start_applications()
 
 

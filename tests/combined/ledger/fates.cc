@@ -32,6 +32,13 @@ bool Covers(const Restore& restore, const Record& record) {
          record.acknowledged_at >= partition->second.complete_until;
 }
 
+// A backup from before an unclean election has other records at the offsets that were used again.
+bool Undoes(const Restore& restore, const UncleanElection& election, const Record& record) {
+  const WallTime elected_at = election.period.until;
+  return election.partition == record.partition && restore.backed_up_at <= elected_at &&
+         elected_at <= record.sent_at && record.sent_at <= restore.at;
+}
+
 }  // namespace
 
 Fates::Fates(const History& history) : history_(history), evidence_(history.transactions.size()) {
@@ -96,7 +103,9 @@ bool Fates::IsLost(const Record& record, WallTime at) const {
   return std::ranges::any_of(history_.trims, covers) ||
          std::ranges::any_of(history_.elections, covers) ||
          std::ranges::any_of(history_.restores, [&](const Restore& restore) {
-           return restore.at <= at && Covers(restore, record);
+           const auto is_undone = [&](const auto& each) { return Undoes(restore, each, record); };
+           return restore.at <= at &&
+                  (Covers(restore, record) || std::ranges::any_of(history_.elections, is_undone));
          });
 }
 

@@ -113,6 +113,8 @@ struct Restore {
   WallTime at;
   // The others come back empty, or not at all.
   std::map<PartitionId, Partition> tiered = {};
+  // What the operator did later is undone.
+  WallTime backed_up_at = kNever;
 };
 
 struct Retention {

@@ -50,7 +50,7 @@ Read NextRead() {
 }
 
 Restore NextRestore() {
-  Restore restore{Time()};
+  Restore restore{.at = Time(), .backed_up_at = Time()};
   for (int64_t left = Number(); left > 0; --left) {
     const PartitionId partition = NextPartition();
     restore.tiered[partition] = {Offset(Number()), Time(), Flag(), Flag()};

@@ -217,6 +217,18 @@ TEST_F(LedgerTest, ARestoreKeepsWhatItsPreviewPromised) {
   EXPECT_EQ(Judge(), Kinds{"lost"});
 }
 
+TEST_F(LedgerTest, ARestoreUndoesOnlyAnElectionAfterItsBackup) {
+  const WallTime before = Tick();
+  history_.elections.push_back({events_, Offset(0), {Tick(), Tick()}});
+  Put();
+  RestoreUpTo(1);
+  Finds(events_, {});
+  history_.restores[0].backed_up_at = history_.restores[0].at;
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+  history_.restores[0].backed_up_at = before;
+  EXPECT_EQ(Judge(), Kinds{});
+}
+
 TEST_F(LedgerTest, ARestoredTransactionIsWholeOrAbsent) {
   const auto [event, order] = Transact(true, true);
   Finds(orders_, {order}).is_final = false;
