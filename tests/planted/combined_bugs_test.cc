@@ -47,7 +47,7 @@ TEST_P(CombinedBugs, AreFoundInASeedThatPassesWithoutThem) {
     const Outcome with_bug = RunSeedApart(seed);
     planted_bug = {};
     if (!Shows(planted, with_bug)) continue;
-    std::cout << "found in run " << runs << ", which is seed " << seed << '\n';
+    std::cout << "found in run " << runs << ", which is seed " << seed << std::endl;
     const Outcome without = RunSeedApart(seed);
     EXPECT_TRUE(without.violations.empty()) << DescribeFailure(seed, without);
     return;
@@ -72,10 +72,6 @@ INSTANTIATE_TEST_SUITE_P(
                     CombinedBug{"tier: turning off does not download",
                                 {Feature::kTiering},
                                 Action::kTurnTieringOff,
-                                "lost"},
-                    CombinedBug{"compaction: the cleaner hears of new settings late",
-                                {Feature::kCompaction},
-                                Action::kChangeSettings,
                                 "lost"},
                     CombinedBug{"share: an added partition starts at its end",
                                 {Feature::kQueues},

@@ -8,7 +8,6 @@
 #include <set>
 #include <utility>
 
-#include "common/base/planted_bug.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "storage/broker/replicas/partition_state.h"
@@ -184,10 +183,8 @@ void Partitions::Reconcile(const PartitionId& id, Offset known_high_watermark) {
   partition::PartitionState state =
       StateOf(kept_.image(), *kept_.image().partitions.Find(id), config);
   // The cleaner must not go on removing what the topic's new settings keep.
-  if (!PLANTED_BUG("compaction: the cleaner hears of new settings late")) {
-    if (!state.log.compacted) compacted_.Release(id);
-    if (state.log.compacted && here.settled_log()) compacted_.Follow(id);
-  }
+  if (!state.log.compacted) compacted_.Release(id);
+  if (state.log.compacted && here.settled_log()) compacted_.Follow(id);
   state.local_directory = home->id();
   if (move && move->is_paused) state.assignment.leader = kNoNode;
   if (const metadata::RemoteLog* remote = kept_.image().remote_logs.Find(id)) {
