@@ -142,6 +142,17 @@ class Ledger {
            });
   }
 
+  // The bucket and each disk are compacted at their own pace, so a final read can have a record
+  // that was gone where the queue or the route read.
+  bool IsSuperseded(const Record& record) const {
+    return CompactionOf(record, kNever) != nullptr &&
+           std::ranges::any_of(kept_, [&](const auto& kept) {
+             const Record& later = history_.records[kept.first];
+             return later.partition == record.partition && later.key == record.key &&
+                    later.offset > record.offset;
+           });
+  }
+
   void CheckDeliveries() {
     std::map<RecordId, const Delivery*> accepted;
     for (const Delivery& delivery : history_.deliveries) {
@@ -173,7 +184,7 @@ class Ledger {
       const auto is_purged = [&](const Period& purge) { return record.sent_at <= purge.until; };
       if (!record.is_queued || finished.contains(id) || !fates_.IsCommitted(record, kNever))
         continue;
-      if (std::ranges::any_of(history_.purges, is_purged)) continue;
+      if (std::ranges::any_of(history_.purges, is_purged) || IsSuperseded(record)) continue;
       Report("undelivered", id, "was neither accepted, purged nor made a dead letter");
     }
   }
@@ -209,7 +220,7 @@ class Ledger {
     for (const auto& [id, count] : kept_) {
       const Record& record = history_.records[id];
       if (!record.is_routed || copies.contains(id) || !fates_.IsCommitted(record, kNever)) continue;
-      if (MayBeLeftOut(id, history_.route_target_reads)) continue;
+      if (MayBeLeftOut(id, history_.route_target_reads) || IsSuperseded(record)) continue;
       Report("unrouted", id, "has no copy in the route's target");
     }
   }

@@ -268,6 +268,15 @@ TEST_F(LedgerTest, APurgeCoversOnlyEarlierRecords) {
   EXPECT_EQ(Judge(), Kinds{"undelivered"});
 }
 
+TEST_F(LedgerTest, CompactionSparesAQueueOnlyTheSupersededRecords) {
+  const Record job{.partition = events_, .key = "k", .value = "v", .is_queued = true};
+  const RecordId superseded = Write(job);
+  Finds(events_, {superseded, Write(job)});
+  EXPECT_EQ(Judge(), (Kinds{"undelivered", "undelivered"}));
+  Compact();
+  EXPECT_EQ(Judge(), Kinds{"undelivered"});
+}
+
 TEST_F(LedgerTest, OnlyARewindDeliversAnAcceptedRecordAgain) {
   const RecordId id = Put();
   Deliver(id, Verdict::kAccepted);
