@@ -318,6 +318,8 @@ TEST_F(SharePartitionsTest, DeliversWhatReplacesTheRecordsThatAnUncleanElectionL
   ASSERT_TRUE(cluster_.CreateTopic(
       "risky", 1, 2, {{"unclean.leader.election.enable", "true"}, {"min.insync.replicas", "1"}}));
   ASSERT_TRUE(cluster_.RunUntilHealthy(seconds(30)));
+  // That is the controller's view. The leader must have opened its log too.
+  cluster_.world().RunFor(seconds(1));
   led_ = {{TopicNamed("risky"), PartitionIndex(0)}};
   const std::string first = node_ = LeaderOf("risky", 0);
   const NodeId follower = image().partitions.Find(led_[0])->replicas.back().node;

@@ -44,7 +44,7 @@ OF_FETCHES = {
     "tier: a fetch downloads one partition": "DownloadsThePartitionsOfAFetchInParallel",
     "tier: local partitions wait for the bucket": "DoesNotDelayLocalPartitionsForTheBucket",
     "tier: a share group starts at the local start": "DeliversEveryRecordAfterAnOutageOfTheBucket",
-    "share: an unreadable record stops the rest": "DeliversNewRecordsWhileTheBucket*",
+    "share: an unreadable record stops the rest": "DeliversNewRecordsWhileTheBucketFails",
 }
 OF_RESTORES = {
     "tier: a backup skips an unavailable coordinator": "HasTheOffsetsOfACoordinator*",
