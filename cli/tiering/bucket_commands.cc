@@ -129,7 +129,7 @@ host::Task<int> DiscardLost(Cluster& cluster, Common common, std::string topic) 
   if (!lost) co_return co_await ComplainOfTopic(cluster, topic, lost.error());
   if (lost->ranges().empty()) {
     std::cerr << "weir: no record of " << topic
-              << " is known to be lost; weir bucket scrub looks\n";
+              << " is known to be lost; run weir bucket scrub to check its objects\n";
   } else if (const int code = ConfirmDiscard(common, topic, *lost); code != kOk) {
     co_return code;
   }
