@@ -237,8 +237,8 @@ host::Task<Result<void>> ObjectRepair::Upload(Replacement& replacement,
     const int64_t bytes = object->builder.bytes();
     if (bytes > 0 && bytes + static_cast<int64_t>(read->batches.size()) > memory->bytes()) {
       const Offset end = object->builder.end();
-      if (auto put = co_await Put(*std::move(object), end, replacement); !put) co_return put;
-      object.emplace(ObjectBuilder(end));
+      NewObject full = std::exchange(*object, NewObject(ObjectBuilder(end)));
+      if (auto put = co_await Put(std::move(full), end, replacement); !put) co_return put;
     }
     if (auto added = object->builder.Add(read->batches); !added) co_return added;
     for (const auto& each : read->aborted) object->aborted_by_marker.emplace(each.marker, each);
