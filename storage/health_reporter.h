@@ -11,9 +11,9 @@
 #include "proto/node/health.pb.h"
 #include "storage/broker/catalog.h"
 #include "storage/coordinator/stable_offset_monitor.h"
+#include "storage/features/routes/shard_routes.h"
+#include "storage/features/tiering/status/shard_monitor.h"
 #include "storage/kafka/requests/topics/missing_topics.h"
-#include "storage/route/shard_routes.h"
-#include "storage/tier/status/shard_monitor.h"
 
 namespace weir::storage {
 

@@ -15,13 +15,13 @@
 #include "proto/node/load.pb.h"
 #include "storage/coordinator/coordinators.h"
 #include "storage/coordinator/log_ranges.h"
+#include "storage/features/queues/queue_service.h"
+#include "storage/features/routes/shard_routes.h"
+#include "storage/features/tiering/status/shard_monitor.h"
 #include "storage/log/files.h"
 #include "storage/metrics/queue_series.h"
 #include "storage/metrics/series.h"
 #include "storage/partition/proto_ids.h"
-#include "storage/queues/queue_service.h"
-#include "storage/route/shard_routes.h"
-#include "storage/tier/status/shard_monitor.h"
 
 namespace weir::storage {
 namespace {

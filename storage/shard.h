@@ -28,6 +28,8 @@
 #include "storage/broker/replicas/partitions.h"
 #include "storage/broker/replicas/scrubber.h"
 #include "storage/coordinator/internal_topics.h"
+#include "storage/features/tiering/config.h"
+#include "storage/features/tiering/status/status.h"
 #include "storage/journal/journal.h"
 #include "storage/kafka/connection/clients.h"
 #include "storage/kafka/requests/topics/missing_topics.h"
@@ -35,8 +37,6 @@
 #include "storage/partition/follower_streams.h"
 #include "storage/partition/healer.h"
 #include "storage/partition/leader_feeds.h"
-#include "storage/tier/config.h"
-#include "storage/tier/status/status.h"
 
 // Named alone: few of those who use a shard look into them.
 namespace weir::broker {

@@ -27,7 +27,8 @@ struct RemoteLog {
   Offset clean_end;
   // Of the record batches in the objects.
   int64_t bytes = 0;
-  // A serialized weir.tier.v1.Root, which names the manifest. Only storage/tier reads it.
+  // A serialized weir.tier.v1.Root, which names the manifest. Only storage/features/tiering reads
+  // it.
   std::string root;
 
   bool is_empty() const { return start == end; }

@@ -12,11 +12,11 @@
 #include "storage/broker/directories/directory.h"
 #include "storage/coordinator/group/state.h"
 #include "storage/coordinator/txn/state.h"
+#include "storage/features/routes/route_reading.h"
+#include "storage/features/tiering/status/reading.h"
 #include "storage/kafka/telemetry/telemetry_clients.h"
 #include "storage/metrics/lag.h"
 #include "storage/metrics/tally.h"
-#include "storage/route/route_reading.h"
-#include "storage/tier/status/reading.h"
 #include "storage/traffic/traffic.h"
 
 namespace weir::metrics {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a partition needs from tiered storage, which storage/tier implements once for each shard.
-// Everything runs on the shard's strand, and no callback comes within a call.
+// What a partition needs from tiered storage, which storage/features/tiering implements once for
+// each shard. Everything runs on the shard's strand, and no callback comes within a call.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a restore does with a backup, against a controller's decisions and without a simulation.
-#include "storage/tier/restore/restore_plan.h"
+#include "storage/features/tiering/restore/restore_plan.h"
 
 #include <gtest/gtest.h>
 
@@ -12,9 +12,9 @@
 #include "common/metadata/route_records.h"
 #include "common/metadata/security_records.h"
 #include "controller/decide/tiering/metadata_fixture.h"
-#include "storage/tier/backup/offset_pages.h"
-#include "storage/tier/core/root.h"
-#include "storage/tier/restore/restore_preview.h"
+#include "storage/features/tiering/backup/offset_pages.h"
+#include "storage/features/tiering/core/root.h"
+#include "storage/features/tiering/restore/restore_preview.h"
 
 namespace weir::tier {
 namespace {

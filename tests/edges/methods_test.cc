@@ -31,13 +31,13 @@
 #include "proto/node/share_state.pb.h"
 #include "proto/raft/raft.pb.h"
 #include "storage/failover/watch_service.h"
+#include "storage/features/routes/routing_service.h"
+#include "storage/features/tiering/backup/group_backup_service.h"
 #include "storage/grpc/admin_forward.h"
 #include "storage/grpc/coordination_service.h"
 #include "storage/grpc/log_service.h"
 #include "storage/partition/healer.h"
 #include "storage/partition/leader_feeds.h"
-#include "storage/route/routing_service.h"
-#include "storage/tier/backup/group_backup_service.h"
 #include "tests/sim/world.h"
 
 namespace weir {

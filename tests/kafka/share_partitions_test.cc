@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The drivers of share partitions in a cluster whose nodes have two threads, called as the protocol
 // adapters call them: limits across partitions, fairness, failovers, dead letters and purges.
-#include "storage/share/share_partitions.h"
+#include "storage/features/queues/share/share_partitions.h"
 
 #include <gtest/gtest.h>
 
@@ -12,11 +12,11 @@
 #include <vector>
 
 #include "common/metadata/internal_topics.h"
+#include "storage/features/queues/share/core/headers.h"
 #include "storage/kafka/schema/alter_share_group_offsets.h"
 #include "storage/kafka/schema/delete_topics.h"
 #include "storage/kafka/schema/find_coordinator.h"
 #include "storage/kafka/schema/incremental_alter_configs.h"
-#include "storage/share/core/headers.h"
 #include "storage/storage_node.h"
 #include "tests/kafka/kafka_fixture.h"
 

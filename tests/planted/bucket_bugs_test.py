@@ -81,7 +81,7 @@ FOUND_BY = [
     *(("controller/decide/tiering/decisions_test", *found) for found in OF_COMMITS.items()),
     *(("tests/tiering/tiering_test", *found) for found in OF_UPLOADS.items()),
     *(("tests/cluster/restore_test", *found) for found in OF_RESTORES.items()),
-    *(("storage/tier/read/read_test", *found) for found in OF_READERS.items()),
+    *(("storage/features/tiering/read/read_test", *found) for found in OF_READERS.items()),
     *(("tests/tiering/reading/reading_test", *found) for found in OF_FETCHES.items()),
     *(("tests/tiering/upkeep/upkeep_test", *found) for found in OF_UPKEEP.items()),
     *(("tests/tiering/replicas/replicas_test", *found) for found in OF_REPLICAS.items()),

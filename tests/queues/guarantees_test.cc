@@ -11,7 +11,7 @@
 
 #include "client/driver/admin.h"
 #include "common/records/contents.h"
-#include "storage/share/share_partitions.h"
+#include "storage/features/queues/share/share_partitions.h"
 #include "storage/storage_node.h"
 #include "tests/planted/bug_from_environment.h"
 #include "tests/queues/queues_fixture.h"

@@ -17,7 +17,7 @@
 #include "common/records/batch_builder.h"
 #include "proto/admin/routes.pb.h"
 #include "proto/node/routing.pb.h"
-#include "storage/route/methods.h"
+#include "storage/features/routes/methods.h"
 #include "storage/storage_node.h"
 #include "tests/cluster/cluster_fixture.h"
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "storage/tier/claim/markers.h"
+#include "storage/features/tiering/claim/markers.h"
 #include "tests/tiering/tiering_fixture.h"
 
 namespace weir::tier {

@@ -9,11 +9,11 @@
 #include <vector>
 
 #include "common/metadata/remote_log.h"
+#include "storage/features/tiering/core/data_object.h"
+#include "storage/features/tiering/core/keys.h"
+#include "storage/features/tiering/core/manifest.h"
+#include "storage/features/tiering/core/root.h"
 #include "storage/storage_node.h"
-#include "storage/tier/core/data_object.h"
-#include "storage/tier/core/keys.h"
-#include "storage/tier/core/manifest.h"
-#include "storage/tier/core/root.h"
 #include "tests/cluster/cluster_fixture.h"
 #include "tests/sim/sim_bucket.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/tier/upload/upload_budget.h"
+#include "storage/features/tiering/upload/upload_budget.h"
 
 #include <gtest/gtest.h>
 

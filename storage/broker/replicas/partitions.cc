@@ -11,7 +11,7 @@
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "storage/broker/replicas/partition_state.h"
-#include "storage/tier/core/root.h"
+#include "storage/features/tiering/core/root.h"
 
 namespace weir::broker {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "storage/tier/core/root.h"
+#include "storage/features/tiering/core/root.h"
 
 namespace weir::checker {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "storage/tier/core/root.h"
+#include "storage/features/tiering/core/root.h"
 #include "tests/checker/tiering/bucket_objects.h"
 #include "tests/checker/tiering/committed_log.h"
 #include "tests/checker/tiering/log_start.h"

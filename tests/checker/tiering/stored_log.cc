@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "storage/tier/core/data_object.h"
-#include "storage/tier/core/root.h"
+#include "storage/features/tiering/core/data_object.h"
+#include "storage/features/tiering/core/root.h"
 
 namespace weir::checker {
 

@@ -10,8 +10,8 @@
 
 #include "common/base/bytes.h"
 #include "common/metadata/remote_log.h"
-#include "storage/tier/core/keys.h"
-#include "storage/tier/core/manifest.h"
+#include "storage/features/tiering/core/keys.h"
+#include "storage/features/tiering/core/manifest.h"
 #include "tests/checker/findings.h"
 #include "tests/checker/tiering/committed_log.h"
 

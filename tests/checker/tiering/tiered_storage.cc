@@ -7,9 +7,9 @@
 
 #include "common/metadata/diff.h"
 #include "common/metadata/tiering.h"
+#include "storage/features/tiering/backup/backup.h"
+#include "storage/features/tiering/claim/markers.h"
 #include "storage/storage_node.h"
-#include "storage/tier/backup/backup.h"
-#include "storage/tier/claim/markers.h"
 #include "tests/checker/tiering/pending_work.h"
 
 namespace weir::checker {

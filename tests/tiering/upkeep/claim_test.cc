@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <list>
 
-#include "storage/tier/claim/claim_monitor.h"
-#include "storage/tier/claim/ownership.h"
+#include "storage/features/tiering/claim/claim_monitor.h"
+#include "storage/features/tiering/claim/ownership.h"
 #include "tests/tiering/upkeep/bucket_fixture.h"
 
 namespace weir::tier {

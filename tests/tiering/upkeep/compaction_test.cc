@@ -2,7 +2,7 @@
 #include <random>
 
 #include "common/records/marker.h"
-#include "storage/tier/compaction/remote_compactor.h"
+#include "storage/features/tiering/compaction/remote_compactor.h"
 #include "tests/tiering/upkeep/bucket_fixture.h"
 
 namespace weir::tier {

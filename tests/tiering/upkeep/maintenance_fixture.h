@@ -2,9 +2,9 @@
 // One node that maintains the bucket of a BucketTest.
 #pragma once
 
-#include "storage/tier/claim/claim_monitor.h"
-#include "storage/tier/maintenance/maintenance.h"
-#include "storage/tier/tasks/object_requests.h"
+#include "storage/features/tiering/claim/claim_monitor.h"
+#include "storage/features/tiering/maintenance/maintenance.h"
+#include "storage/features/tiering/tasks/object_requests.h"
 #include "tests/tiering/upkeep/bucket_fixture.h"
 
 namespace weir::tier {

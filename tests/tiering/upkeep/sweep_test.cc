@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/era/era.h"
-#include "storage/tier/maintenance/core/schedule.h"
+#include "storage/features/tiering/maintenance/core/schedule.h"
 #include "tests/tiering/upkeep/maintenance_fixture.h"
 
 namespace weir::tier {

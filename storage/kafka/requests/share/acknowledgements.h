@@ -12,8 +12,8 @@
 #include "common/base/callback.h"
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
+#include "storage/features/queues/share/share_partitions.h"
 #include "storage/kafka/requests/share/session_requests.h"
-#include "storage/share/share_partitions.h"
 
 namespace weir::kafka {
 

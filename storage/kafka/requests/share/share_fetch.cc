@@ -16,6 +16,7 @@
 
 #include "common/base/planted_bug.h"
 #include "common/metadata/share_config.h"
+#include "storage/features/queues/share/share_partitions.h"
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/cluster_view.h"
@@ -25,7 +26,6 @@
 #include "storage/kafka/requests/request_access.h"
 #include "storage/kafka/requests/share/acknowledgements.h"
 #include "storage/kafka/requests/share/session_requests.h"
-#include "storage/share/share_partitions.h"
 
 namespace weir::kafka {
 namespace {

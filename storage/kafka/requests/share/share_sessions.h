@@ -15,8 +15,8 @@
 
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
+#include "storage/features/queues/share/share_partitions.h"
 #include "storage/kafka/requests/share/held_records.h"
-#include "storage/share/share_partitions.h"
 
 namespace weir::kafka {
 

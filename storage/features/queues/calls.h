@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the parts of the Queues service share: names of methods and of queues, limits, and calls to
+// several nodes at once.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "common/metadata/cluster_config.h"
+#include "storage/features/search/gateway.h"
+#include "storage/features/statistics/sources.h"
+#include "storage/grpc/coordinated.h"
+
+namespace weir::queues {
+
+inline constexpr char kListQueuesMethod[] = "/weir.admin.v1.Queues/ListQueues";
+inline constexpr char kPurgeQueueMethod[] = "/weir.admin.v1.Queues/PurgeQueue";
+inline constexpr char kRedriveQueueMethod[] = "/weir.admin.v1.Queues/RedriveQueue";
+
+inline constexpr char kListShareGroupsMethod[] = "/weir.node.v1.NodeQueues/ListShareGroups";
+inline constexpr char kMeasureMethod[] = "/weir.node.v1.NodeQueues/MeasureQueues";
+inline constexpr char kRedriveMethod[] = "/weir.node.v1.NodeQueues/Redrive";
+inline constexpr char kAcquireMethod[] = "/weir.node.v1.NodeQueues/Acquire";
+inline constexpr char kCancelMethod[] = "/weir.node.v1.NodeQueues/CancelAcquire";
+inline constexpr char kReturnMethod[] = "/weir.node.v1.NodeQueues/ReturnRecords";
+inline constexpr char kAcknowledgeMethod[] = "/weir.node.v1.NodeQueues/Acknowledge";
+inline constexpr char kPurgeMethod[] = "/weir.node.v1.NodeQueues/Purge";
+inline constexpr char kViewsMethod[] = "/weir.node.v1.NodeQueues/GetLeaderViews";
+inline constexpr char kWakeMethod[] = "/weir.node.v1.NodeQueues/WakeSharePartitions";
+inline constexpr char kReadDeadLettersMethod[] = "/weir.node.v1.NodeQueues/ReadDeadLetters";
+
+inline constexpr std::string_view kQueuePrefix = "queues/";
+
+// Of one call.
+inline constexpr int32_t kRecordsMax = 1000;
+// gRPC clients refuse responses above 4 MiB by default.
+inline constexpr int32_t kReceiveBytesMax = 3 << 20;
+inline constexpr int32_t kWaitMsMax = 20'000;
+
+// Kafka's protocol and the coordinator's records limit a group id to this.
+inline constexpr size_t kGroupIdBytesMax = 32'767;
+
+inline Answer<void> CheckGroupId(std::string_view id) {
+  if (!id.empty() && id.size() <= kGroupIdBytesMax) return {};
+  return Refuse(ErrorCode::kInvalidGroupId, "a queue's group id has 1 to 32,767 bytes");
+}
+
+// The group id in a request's `name`, if the cluster can have queues.
+inline Answer<std::string> GroupNamed(const metadata::Image& image, const std::string& name) {
+  if (!name.starts_with(kQueuePrefix)) {
+    return Refuse(ErrorCode::kInvalidRequest, "name must look like queues/workers");
+  }
+  std::string group = name.substr(kQueuePrefix.size());
+  for (const Answer<void>& check : {CheckGroupId(group), statistics::CheckHasMetadata(image),
+                                    metadata::RequireQueuesLevel(image, "queues")}) {
+    if (!check) return std::unexpected(check.error());
+  }
+  return group;
+}
+
+// A quota is charged after the bytes are read, so one call reads at most a second's worth.
+inline int64_t BytesWithinQuota(const std::optional<security::Quota>& quota, int64_t bytes) {
+  if (!quota || quota->rate >= static_cast<double>(bytes)) return bytes;
+  return std::max<int64_t>(static_cast<int64_t>(quota->rate), 1);
+}
+
+// Whether the same call may succeed once leaders or coordinators have settled.
+inline bool IsTransient(ErrorCode code) {
+  const host::StatusCode status = edge::ToStatus({code, ""}).code;
+  return status == host::StatusCode::kUnavailable ||
+         status == host::StatusCode::kDeadlineExceeded || code == ErrorCode::kNotLeaderOrFollower ||
+         code == ErrorCode::kFencedLeaderEpoch || code == ErrorCode::kFencedStateEpoch ||
+         code == ErrorCode::kUnknownTopicId;
+}
+
+// Error messages may quote a group id, which need not be UTF-8.
+template <class Message>
+void PutRefusal(const Refusal& refusal, Message* out) {
+  out->set_reason(std::string(NameOf(refusal.code)));
+  out->set_message(grpc_edge::AsText(refusal.message));
+}
+
+inline admin::v1::PartitionError PartitionErrorOf(PartitionIndex index, const Refusal& refusal) {
+  return record_service::ErrorOf(index.value(), {refusal.code, grpc_edge::AsText(refusal.message)});
+}
+
+inline std::string PlaceOf(const std::string& topic, int32_t partition) {
+  return "partition " + std::to_string(partition) + " of " + topic;
+}
+
+// A whole call fails because of one partition. A client has not chosen the leader, so it gets
+// UNAVAILABLE for whatever is transient.
+inline std::unexpected<Refusal> PartitionFailure(const std::string& where, const Refusal& refusal) {
+  return Refuse(IsTransient(refusal.code) ? ErrorCode::kLeaderNotAvailable : refusal.code,
+                where + ": " + refusal.message);
+}
+
+// Sends all requests at once. `ask(node, request)` returns a Task<Answer<Response>>.
+template <class Response, class Request, class Ask>
+host::Task<std::map<NodeId, Answer<Response>>> AskEach(const std::map<NodeId, Request>& requests,
+                                                       Ask ask) {
+  std::vector<host::Task<Answer<Response>>> calls;
+  calls.reserve(requests.size());
+  for (const auto& [node, request] : requests) calls.push_back(ask(node, request));
+  std::vector<Answer<Response>> responses = co_await host::All(std::move(calls));
+  std::map<NodeId, Answer<Response>> by_node;
+  for (const auto& [node, request] : requests) {
+    Answer<Response>& response = responses[by_node.size()];
+    by_node.emplace(node, std::move(response));
+  }
+  co_return by_node;
+}
+
+template <class Response, class Request>
+auto CallEach(coordinator::Peers* peers, const char* method,
+              const std::map<NodeId, Request>& requests, Duration timeout) {
+  return AskEach<Response>(requests, [=](NodeId node, const Request& request) {
+    return statistics::CallNode<Response>(peers, node, method, edge::Encode(request), timeout);
+  });
+}
+
+// The same for leaders that may wait for a coordinator, with errors that name the leader.
+template <class Response, class Request>
+auto CallLeaders(const record_service::Gateway& gateway, const char* method,
+                 const std::map<NodeId, Request>& requests) {
+  return AskEach<Response>(requests, [&gateway, method](NodeId node, const Request& request) {
+    return gateway.Ask<Response>(node, method, request, record_service::kLeaderTimeout);
+  });
+}
+
+}  // namespace weir::queues

@@ -1,0 +1,311 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/queues/queue_admin.h"
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+
+#include "common/base/excerpt.h"
+#include "common/metadata/group_config.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/share_config.h"
+#include "common/metadata/topic_name.h"
+#include "storage/features/queues/calls.h"
+#include "storage/features/queues/core/backlog.h"
+#include "storage/features/queues/redriver.h"
+
+namespace weir::queues {
+namespace {
+
+namespace v1 = admin::v1;
+using node::v1::MeasureQueuesRequest;
+using node::v1::MeasureQueuesResponse;
+using security::Operation;
+using security::Resource;
+
+// The coordinator calls the leaders three times.
+constexpr Duration kMeasureTimeout = 4 * statistics::kNodeTimeout;
+// A call's last read and write may both have to wait.
+constexpr Duration kRedriveTimeout = std::chrono::seconds(30);
+constexpr int64_t kRedriveBytesMax = 256 << 20;
+
+std::unexpected<Refusal> NoSuchQueue(const std::string& group) {
+  return Refuse(ErrorCode::kGroupIdNotFound,
+                "there is no queue '" + Excerpt(group, metadata::kTopicNameMax) +
+                    "'; a queue is a share group, which its first consumer creates");
+}
+
+std::unexpected<Refusal> CoordinatorFailure(const Refusal& refusal) {
+  if (!IsTransient(refusal.code)) return std::unexpected(refusal);
+  return Refuse(ErrorCode::kCoordinatorNotAvailable,
+                "a queue's coordinator is unavailable: " + refusal.message);
+}
+
+void PutSettings(const metadata::Image& image, const std::string& group, v1::Queue& queue) {
+  for (const metadata::GroupConfigDefinition& each : metadata::GroupConfigDefinitions()) {
+    if (!each.key.contains("share.") && !each.key.starts_with("errors.deadletterqueue.")) continue;
+    const metadata::EffectiveConfig effective = metadata::EffectiveGroupConfig(image, group, each);
+    v1::Queue::Setting& setting = *queue.add_settings();
+    setting.set_key(std::string(each.key));
+    setting.set_value(grpc_edge::AsText(effective.value));
+    setting.set_is_default(effective.is_default);
+  }
+}
+
+Answer<void> CheckRedrive(const v1::RedriveQueueRequest& request, int32_t partition_count) {
+  if (request.max_records() < 0) {
+    return Refuse(ErrorCode::kInvalidRequest, "max_records must not be negative");
+  }
+  for (const v1::RedriveRange& range : request.remaining()) {
+    if (range.partition() >= 0 && range.partition() < partition_count) continue;
+    return Refuse(ErrorCode::kInvalidRequest,
+                  "remaining must be empty, or as the previous call returned it");
+  }
+  return {};
+}
+
+}  // namespace
+
+host::Methods QueueAdmin::Methods() {
+  using statistics::MethodOf;
+  return {{kListQueuesMethod, MethodOf(this, &QueueAdmin::List)},
+          {"/weir.admin.v1.Queues/GetQueue", MethodOf(this, &QueueAdmin::Get)},
+          {kPurgeQueueMethod, MethodOf(this, &QueueAdmin::Purge)},
+          {kRedriveQueueMethod, MethodOf(this, &QueueAdmin::Redrive)}};
+}
+
+NodeId QueueAdmin::CoordinatorOf(const std::string& group) const {
+  const auto partition = metadata::HomeOf(sources_.image(), metadata::kOffsetsTopic, group);
+  return partition ? sources_.peers->LeaderOf(*partition) : kNoNode;
+}
+
+void QueueAdmin::Summarize(const host::Caller& caller, v1::Queue& queue) const {
+  std::set<std::string> hidden;
+  v1::Backlog& total = *queue.mutable_backlog();
+  for (const v1::Queue::Topic& each : queue.topics()) {
+    if (statistics::MayDescribeTopic(sources_, caller, each.topic())) {
+      AddBacklog(each.backlog(), total);
+    } else {
+      hidden.insert(each.topic());
+    }
+  }
+  auto hide = [&](auto& items) {
+    auto is_hidden = [&](const auto& each) { return hidden.contains(each.topic()); };
+    items.erase(std::remove_if(items.begin(), items.end(), is_hidden), items.end());
+  };
+  hide(*queue.mutable_topics());
+  hide(*queue.mutable_partitions());
+}
+
+Answer<void> QueueAdmin::AuthorizeTopic(const host::Caller& caller, const char* method,
+                                        Operation operation, const std::string& topic) const {
+  auto allowed = sources_.access->Authorize(caller, method, operation, Resource::Topic(topic));
+  if (allowed || statistics::MayDescribeTopic(sources_, caller, topic)) return allowed;
+  return Refuse(allowed.error().code, std::string("this user is not allowed to ") +
+                                          (operation == Operation::kWrite ? "WRITE" : "READ") +
+                                          " a topic that the queue uses");
+}
+
+host::Task<QueueAdmin::Listed> QueueAdmin::ListGroups(const host::Caller& caller) {
+  Listed listed;
+  std::map<NodeId, node::v1::ListShareGroupsRequest> requests;
+  for (const auto& [partition, leader] : statistics::CoordinatorsIn(sources_.image())) {
+    listed.unavailable.insert(partition.index.value());
+    requests.try_emplace(leader);
+  }
+  const auto responses = co_await CallEach<node::v1::ListShareGroupsResponse>(
+      sources_.peers, kListShareGroupsMethod, requests, statistics::kNodeTimeout);
+  // As in Kafka, DESCRIBE on the cluster shows all groups.
+  const bool shows_all = sources_.access->TryAuthorize(caller, kListQueuesMethod,
+                                                       Operation::kDescribe, Resource::Cluster());
+  access::ListingFilter filter(*sources_.access, caller, kListQueuesMethod, Operation::kDescribe,
+                               security::ResourceType::kGroup);
+  for (const auto& [node, response] : responses) {
+    if (!response) continue;
+    for (const int32_t index : response->partitions()) listed.unavailable.erase(index);
+    for (const std::string& id : response->group_ids()) {
+      if (!shows_all && !filter.Shows(id)) continue;
+      listed.groups[std::string(kQueuePrefix) + grpc_edge::AsText(id)] = id;
+    }
+  }
+  co_return listed;
+}
+
+host::Task<Answer<v1::ListQueuesResponse>> QueueAdmin::List(host::Caller caller,
+                                                            v1::ListQueuesRequest request) {
+  if (auto known = statistics::CheckHasMetadata(sources_.image()); !known) {
+    co_return std::unexpected(known.error());
+  }
+  v1::ListQueuesResponse page;
+  // There are none, and older nodes could not say so.
+  if (!metadata::RequireQueuesLevel(sources_.image(), "queues")) co_return page;
+  const Listed listed = co_await ListGroups(caller);
+  page.set_unavailable_coordinator_count(static_cast<int32_t>(listed.unavailable.size()));
+  std::map<NodeId, MeasureQueuesRequest> requests;
+  auto next = listed.groups.upper_bound(request.page_token());
+  for (int left = grpc_edge::PageSizeOf(request); left > 0 && next != listed.groups.end(); --left) {
+    requests[CoordinatorOf(next->second)].add_group_ids(next->second);
+    ++next;
+  }
+  if (next != listed.groups.end()) page.set_next_page_token(std::prev(next)->first);
+  auto responses = co_await CallEach<MeasureQueuesResponse>(sources_.peers, kMeasureMethod,
+                                                            requests, kMeasureTimeout);
+  for (auto& [node, response] : responses) {
+    if (!response) co_return CoordinatorFailure(response.error());
+    for (v1::Queue& queue : *response->mutable_queues()) {
+      Summarize(caller, queue);
+      *page.add_queues() = std::move(queue);
+    }
+  }
+  std::ranges::sort(*page.mutable_queues(), {}, &v1::Queue::name);
+  co_return page;
+}
+
+host::Task<Answer<v1::Queue>> QueueAdmin::Describe(const std::string& group) {
+  if (!sources_.image().topic_ids.Contains(metadata::kOffsetsTopic)) co_return NoSuchQueue(group);
+  MeasureQueuesRequest request;
+  request.add_group_ids(group);
+  request.set_wants_details(true);
+  auto response = co_await statistics::CallNode<MeasureQueuesResponse>(
+      sources_.peers, CoordinatorOf(group), kMeasureMethod, edge::Encode(request), kMeasureTimeout);
+  if (!response) co_return CoordinatorFailure(response.error());
+  if (response->queues().empty()) co_return NoSuchQueue(group);
+  co_return std::move(*response->mutable_queues(0));
+}
+
+host::Task<Answer<v1::Queue>> QueueAdmin::Get(host::Caller caller, v1::GetQueueRequest request) {
+  const auto group = GroupNamed(sources_.image(), request.name());
+  if (!group) co_return std::unexpected(group.error());
+  auto queue = co_await Describe(*group);
+  if (!queue) co_return queue;
+  Summarize(caller, *queue);
+  if (sources_.access->Allows(caller, Operation::kDescribeConfigs, Resource::Group(*group))) {
+    PutSettings(sources_.image(), *group, *queue);
+  }
+  co_return queue;
+}
+
+Answer<v1::PurgeQueueResponse> QueueAdmin::PlanPurge(const host::Caller& caller,
+                                                     const v1::PurgeQueueRequest& request,
+                                                     const v1::Queue& queue) const {
+  std::set<std::string> topics;
+  for (const std::string& name : request.topics()) {
+    if (std::ranges::count(queue.topics(), name, &v1::Queue::Topic::topic) == 0) {
+      return Refuse(ErrorCode::kUnknownTopicOrPartition,
+                    "the queue does not read a topic '" + Excerpt(name, metadata::kTopicNameMax) +
+                        "'; see its topics with weir queue describe");
+    }
+    topics.insert(name);
+  }
+  for (const v1::Queue::Topic& each : queue.topics()) {
+    if (!request.topics().empty()) break;
+    const auto allowed = AuthorizeTopic(caller, kPurgeQueueMethod, Operation::kRead, each.topic());
+    if (!allowed) return std::unexpected(allowed.error());
+    topics.insert(each.topic());
+  }
+  v1::PurgeQueueResponse plan;
+  for (const v1::Queue::Partition& each : queue.partitions()) {
+    if (!topics.contains(each.topic())) continue;
+    if (each.backlog().depth() == kUnknown) {
+      return Refuse(ErrorCode::kLeaderNotAvailable, "the leader of " +
+                                                        PlaceOf(each.topic(), each.partition()) +
+                                                        " is unavailable. Nothing was purged.");
+    }
+    v1::PurgeQueueResponse::Partition& added = *plan.add_partitions();
+    added.set_topic(each.topic());
+    added.set_partition(each.partition());
+    added.set_purged_count(each.backlog().depth());
+  }
+  return plan;
+}
+
+host::Task<Answer<v1::PurgeQueueResponse>> QueueAdmin::Purge(host::Caller caller,
+                                                             v1::PurgeQueueRequest request) {
+  const auto group = GroupNamed(sources_.image(), request.name());
+  if (!group) co_return std::unexpected(group.error());
+  const auto queue = co_await Describe(*group);
+  if (!queue) co_return std::unexpected(queue.error());
+  auto plan = PlanPurge(caller, request, *queue);
+  if (!plan || request.validate_only()) co_return plan;
+  std::map<NodeId, node::v1::LeaderPurgeRequest> requests;
+  for (const v1::PurgeQueueResponse::Partition& each : plan->partitions()) {
+    const auto id =
+        coordinator::TopicPartition{each.topic(), each.partition()}.IdIn(sources_.image());
+    node::v1::LeaderPurgeRequest& at_leader =
+        requests[id ? sources_.peers->LeaderOf(*id) : kNoNode];
+    at_leader.set_group_id(*group);
+    *at_leader.add_partitions() = each;
+  }
+  const auto responses =
+      co_await CallLeaders<v1::PurgeQueueResponse>(gateway_, kPurgeMethod, requests);
+  v1::PurgeQueueResponse purged;
+  for (const auto& [leader, response] : responses) {
+    if (!response) {
+      co_return PartitionFailure("some partitions may have been purged, but not all",
+                                 response.error());
+    }
+    purged.MergeFrom(*response);
+  }
+  std::ranges::sort(*purged.mutable_partitions(), {}, [](const auto& each) {
+    return std::pair<std::string_view, int32_t>(each.topic(), each.partition());
+  });
+  co_return purged;
+}
+
+Answer<node::v1::NodeRedriveRequest> QueueAdmin::PlanRedriveCall(
+    const host::Caller& caller, const std::string& group, const v1::RedriveQueueRequest& request,
+    const v1::Queue& queue) const {
+  const metadata::Image& image = sources_.image();
+  const std::string name = metadata::ShareGroupConfigOf(image, group).dead_letter_topic;
+  if (name.empty()) {
+    return Refuse(ErrorCode::kInvalidConfig,
+                  "the queue has no dead-letter topic: its errors.deadletterqueue.topic.name is "
+                  "empty");
+  }
+  if (auto allowed = AuthorizeTopic(caller, kRedriveQueueMethod, Operation::kRead, name);
+      !allowed) {
+    return std::unexpected(allowed.error());
+  }
+  const auto topic = statistics::FindTopic(image, name);
+  if (!topic) return std::unexpected(topic.error());
+  if (auto valid = CheckRedrive(request, image.PartitionCount(topic->id)); !valid) {
+    return std::unexpected(valid.error());
+  }
+  node::v1::NodeRedriveRequest call;
+  call.set_group_id(group);
+  call.set_dead_letter_topic_id(topic->id.ToBytes());
+  *call.mutable_redrive() = request;
+  for (const v1::Queue::Topic& each : queue.topics()) {
+    // Only coordinators write to an internal topic.
+    if (metadata::IsInternalTopic(each.topic())) continue;
+    const auto allowed =
+        AuthorizeTopic(caller, kRedriveQueueMethod, Operation::kWrite, each.topic());
+    if (!allowed) return std::unexpected(allowed.error());
+    call.add_topics(each.topic());
+  }
+  return call;
+}
+
+host::Task<Answer<v1::RedriveQueueResponse>> QueueAdmin::Redrive(host::Caller caller,
+                                                                 v1::RedriveQueueRequest request) {
+  const auto group = GroupNamed(sources_.image(), request.name());
+  if (!group) co_return std::unexpected(group.error());
+  const auto queue = co_await Describe(*group);
+  if (!queue) co_return std::unexpected(queue.error());
+  auto call = PlanRedriveCall(caller, *group, request, *queue);
+  if (!call) co_return std::unexpected(call.error());
+  const auto reading = co_await gateway_.AwaitQuota(security::QuotaType::kFetch, caller);
+  if (!reading) co_return std::unexpected(reading.error());
+  const auto writing = co_await gateway_.AwaitQuota(security::QuotaType::kProduce, caller);
+  if (!writing) co_return std::unexpected(writing.error());
+  call->set_max_bytes(BytesWithinQuota(*reading, BytesWithinQuota(*writing, kRedriveBytesMax)));
+  auto response = co_await statistics::CallNode<node::v1::NodeRedriveResponse>(
+      sources_.peers, CoordinatorOf(RedriveGroupOf(*group)), kRedriveMethod, edge::Encode(*call),
+      kRedriveTimeout);
+  if (!response) co_return std::unexpected(response.error());
+  gateway_.Charge(*reading, static_cast<size_t>(response->read_bytes()));
+  gateway_.Charge(*writing, static_cast<size_t>(response->written_bytes()));
+  co_return std::move(*response->mutable_redrive());
+}
+
+}  // namespace weir::queues

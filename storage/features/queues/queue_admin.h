@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// The methods of weir.admin.v1.Queues for operators, at the client's node. The guard in front of
+// them authorizes what a request names, and they check the topics that it does not. One strand.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "proto/node/node_queues.pb.h"
+#include "storage/features/search/gateway.h"
+#include "storage/features/statistics/sources.h"
+
+namespace weir::queues {
+
+class QueueAdmin {
+ public:
+  // `sources` outlives it.
+  QueueAdmin(const statistics::Sources& sources, record_service::Gateway gateway)
+      : sources_(sources), gateway_(std::move(gateway)) {}
+
+  host::Methods Methods();
+
+ private:
+  host::Task<Answer<admin::v1::ListQueuesResponse>> List(host::Caller caller,
+                                                         admin::v1::ListQueuesRequest request);
+  host::Task<Answer<admin::v1::Queue>> Get(host::Caller caller, admin::v1::GetQueueRequest request);
+  host::Task<Answer<admin::v1::PurgeQueueResponse>> Purge(host::Caller caller,
+                                                          admin::v1::PurgeQueueRequest request);
+  host::Task<Answer<admin::v1::RedriveQueueResponse>> Redrive(
+      host::Caller caller, admin::v1::RedriveQueueRequest request);
+
+  struct Listed {
+    // The group ids, by the names of their queues.
+    std::map<std::string, std::string> groups;
+    // Indexes of partitions of __consumer_offsets.
+    std::set<int32_t> unavailable;
+  };
+  host::Task<Listed> ListGroups(const host::Caller& caller);
+  // With all of its topics, and their partitions.
+  host::Task<Answer<admin::v1::Queue>> Describe(const std::string& group);
+  NodeId CoordinatorOf(const std::string& group) const;
+  // Removes the topics that the caller may not describe, and adds up the others.
+  void Summarize(const host::Caller& caller, admin::v1::Queue& queue) const;
+  Answer<void> AuthorizeTopic(const host::Caller& caller, const char* method,
+                              security::Operation operation, const std::string& topic) const;
+  Answer<admin::v1::PurgeQueueResponse> PlanPurge(const host::Caller& caller,
+                                                  const admin::v1::PurgeQueueRequest& request,
+                                                  const admin::v1::Queue& queue) const;
+  Answer<node::v1::NodeRedriveRequest> PlanRedriveCall(
+      const host::Caller& caller, const std::string& group,
+      const admin::v1::RedriveQueueRequest& request, const admin::v1::Queue& queue) const;
+
+  const statistics::Sources& sources_;
+  const record_service::Gateway gateway_;
+};
+
+}  // namespace weir::queues

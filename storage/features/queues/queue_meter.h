@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// Measures the queues that this node coordinates, for the admin API and for metrics. Progress comes
+// from the coordinator's committed state, so a queue is measured even if it has no consumers and no
+// leader has loaded it. One strand.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "proto/node/node_queues.pb.h"
+#include "storage/features/queues/core/backlog.h"
+#include "storage/features/statistics/sources.h"
+#include "storage/features/statistics/timestamp_lookup.h"
+
+namespace weir::queues {
+
+class QueueMeter {
+ public:
+  // `sources` outlives it.
+  explicit QueueMeter(const statistics::Sources& sources) : sources_(sources) {}
+
+  host::Methods Methods();
+
+  // All queues in `states`, with the backlog of each topic. Each leader has `timeout` to respond.
+  host::Task<std::vector<admin::v1::Queue>> MeasureAll(
+      std::vector<coordinator::share::State> states, Duration timeout);
+
+ private:
+  using Groups = std::map<std::string, coordinator::share::GroupState>;
+
+  host::Task<Answer<node::v1::ListShareGroupsResponse>> ListShareGroups(
+      host::Caller caller, node::v1::ListShareGroupsRequest request);
+  host::Task<Answer<node::v1::MeasureQueuesResponse>> MeasureQueues(
+      host::Caller caller, node::v1::MeasureQueuesRequest request);
+
+  // Of the partitions of __consumer_offsets that this node coordinates, by index.
+  host::Task<std::map<int32_t, coordinator::share::State>> CopyStates();
+  host::Task<std::vector<admin::v1::Queue>> Measure(Groups groups, bool wants_details,
+                                                    Duration timeout);
+  host::Task<void> AddViews(const std::vector<StoredQueue>& queues, Duration timeout,
+                            LeaderReports& reports);
+  host::Task<void> AddTimestamps(const std::vector<StoredQueue>& queues, LeaderReports& reports);
+
+  const statistics::Sources& sources_;
+  statistics::TimestampLookup timestamps_{sources_};
+};
+
+}  // namespace weir::queues

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/queues/queue_service.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/api/selection.h"
+#include "common/host/relay.h"
+#include "storage/features/queues/calls.h"
+#include "storage/features/queues/receivers.h"
+
+namespace weir::queues {
+namespace {
+
+constexpr int kReceivesPerNode = 1024;
+// One client's calls share a connection, and so a shard.
+constexpr int kReceivesPerShardMin = 256;
+
+record_service::ConcurrencyLimit ReceiveLimit(size_t shards) {
+  return record_service::ConcurrencyLimit(
+      std::max(kReceivesPerShardMin, kReceivesPerNode / static_cast<int>(shards)));
+}
+
+}  // namespace
+
+QueueService::QueueService(statistics::Sources sources, const Parts& parts)
+    : sources_(std::move(sources)),
+      gateway_(sources_.peers, parts.quotas, ReceiveLimit(sources_.shards.size())),
+      leader_(sources_.peers, parts.share_partitions, parts.records),
+      waker_(sources_.peers, parts.coordinators),
+      redriver_(gateway_, sources_.peers, parts.coordinators),
+      redrive_(statistics::MethodOf(&redriver_, &Redriver::Redrive)) {}
+
+host::Methods QueueService::ClientMethods() {
+  host::Methods methods = api::WithSelection(admin_.Methods());
+  methods.merge(ReceiverMethods(gateway_));
+  return methods;
+}
+
+host::Methods QueueService::InternalMethods(const std::vector<QueueService*>& shards) {
+  std::vector<QueueLeader*> leaders;
+  leaders.reserve(shards.size());
+  for (QueueService* shard : shards) leaders.push_back(&shard->leader_);
+  host::Methods methods = leader_.Methods(std::move(leaders));
+  methods.merge(meter_.Methods());
+  const QueueService& first = *shards.front();
+  methods[kRedriveMethod] = &first == this ? redrive_
+                                           : host::ServedOn(first.sources_.host.strand,
+                                                            sources_.host.strand, &first.redrive_);
+  return methods;
+}
+
+}  // namespace weir::queues

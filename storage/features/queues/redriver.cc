@@ -1,0 +1,271 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/queues/redriver.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <limits>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "common/base/planted_bug.h"
+#include "common/metadata/topic_config.h"
+#include "proto/node/leader_records.pb.h"
+#include "storage/coordinator/log_ranges.h"
+#include "storage/features/queues/calls.h"
+#include "storage/features/queues/core/redrive_plan.h"
+#include "storage/features/queues/share/batch/fitted_batch.h"
+#include "storage/partition/proto_ids.h"
+
+namespace weir::queues {
+namespace {
+
+using admin::v1::RedriveRange;
+
+constexpr Duration kRedriveCallTime = std::chrono::seconds(2);
+constexpr int64_t kUnlimited = std::numeric_limits<int64_t>::max();
+
+RedriveRules RulesOf(const metadata::Image& image, const node::v1::NodeRedriveRequest& request,
+                     WallTime now) {
+  RedriveRules rules{request.group_id(), {}, now};
+  for (const std::string& name : request.topics()) {
+    const TopicId* id = image.topic_ids.Find(name);
+    if (id == nullptr || image.PartitionCount(*id) == 0) continue;
+    rules.topics[name] = {*id, image.PartitionCount(*id),
+                          share::BatchBytesMaxOf(metadata::TopicConfigOf(image, *id))};
+  }
+  return rules;
+}
+
+}  // namespace
+
+class Redriver::Call {
+ public:
+  Call(const Redriver& redriver, const node::v1::NodeRedriveRequest& request,
+       const metadata::Topic& dead_letters)
+      : gateway_(redriver.gateway_),
+        peers_(redriver.peers_),
+        desk_(redriver.desk_),
+        request_(request),
+        is_dry_run_(request.redrive().validate_only()),
+        dead_letters_(dead_letters),
+        position_group_(RedriveGroupOf(request.group_id())),
+        rules_(RulesOf(gateway_.image(), request, gateway_.host().clock.WallNow())),
+        records_left_(request.redrive().max_records() > 0 ? request.redrive().max_records()
+                                                          : kUnlimited) {}
+
+  host::Task<Answer<node::v1::NodeRedriveResponse>> Run() {
+    auto ranges = co_await FindRemaining();
+    if (!ranges) co_return std::unexpected(ranges.error());
+    deadline_ = gateway_.host().clock.Now() + kRedriveCallTime;
+    Answer<void> outcome;
+    for (RedriveRange& range : *ranges) {
+      while (outcome && range.next_offset() < range.end_offset() && MayReadMore()) {
+        outcome = co_await RedriveSome(range);
+      }
+      if (range.next_offset() < range.end_offset()) *result().add_remaining() = range;
+    }
+    if (!outcome && !has_advanced_) co_return std::unexpected(outcome.error());
+    result().set_dead_letter_topic(dead_letters_.name);
+    co_return std::move(response_);
+  }
+
+ private:
+  admin::v1::RedriveQueueResponse& result() { return *response_.mutable_redrive(); }
+  bool HasTime() const { return gateway_.host().clock.Now() < deadline_; }
+  bool MayReadMore() const {
+    return records_left_ > 0 && response_.read_bytes() <= request_.max_bytes() && HasTime();
+  }
+  PartitionId IdOf(int32_t index) const { return {dead_letters_.id, PartitionIndex(index)}; }
+
+  template <class Command>
+  auto AskCoordinator(Command command) const {
+    return host::Await<Answer<typename Command::Outcome>>(
+        [this, command = std::move(command)](auto done) {
+          desk_->Ask(position_group_, command, std::move(done));
+        });
+  }
+
+  // The request's ranges, or all partitions, without what is redriven or deleted already.
+  host::Task<Answer<std::vector<RedriveRange>>> FindRemaining() {
+    auto positions = co_await ReadPositions();
+    if (!positions) co_return std::unexpected(positions.error());
+    std::map<int32_t, RedriveRange> wanted;
+    for (const RedriveRange& range : request_.redrive().remaining()) {
+      wanted[range.partition()] = range;
+    }
+    const int32_t count = gateway_.image().PartitionCount(dead_letters_.id);
+    for (int32_t index = 0; request_.redrive().remaining().empty() && index < count; ++index) {
+      wanted[index].set_partition(index);
+      wanted[index].set_end_offset(kUnlimited);
+    }
+    std::set<PartitionId> ids;
+    for (const auto& [index, range] : wanted) ids.insert(IdOf(index));
+    const auto logs = co_await coordinator::FindLogRanges(peers_, std::move(ids));
+    std::vector<RedriveRange> ranges;
+    for (auto& [index, range] : wanted) {
+      const auto log = logs.find(IdOf(index));
+      if (log == logs.end()) {
+        co_return Refuse(ErrorCode::kLeaderNotAvailable,
+                         "the leader of " + PlaceOf(dead_letters_.name, index) + " is unavailable");
+      }
+      // A dry run stores no position, so its caller carries it.
+      const int64_t counted = is_dry_run_ ? range.next_offset() : 0;
+      range.set_next_offset(
+          std::max({(*positions)[index], log->second.log_start.value(), counted}));
+      range.set_end_offset(std::min(range.end_offset(), log->second.high_watermark.value()));
+      ranges.push_back(range);
+    }
+    co_return ranges;
+  }
+
+  // By partition. It also makes sure that a position could be stored, before anything is sent.
+  host::Task<Answer<std::map<int32_t, int64_t>>> ReadPositions() {
+    const auto writable = co_await Commit({});
+    if (!writable) co_return std::unexpected(writable.error());
+    coordinator::group::FetchOffsets fetch;
+    // A deposed coordinator then cannot respond with an old position.
+    fetch.wants_stable = !is_dry_run_;
+    const auto fetched = co_await AskCoordinator(std::move(fetch));
+    if (!fetched) co_return std::unexpected(fetched.error());
+    std::map<int32_t, int64_t> positions;
+    for (const coordinator::group::FetchedOffset& each : *fetched) {
+      if (each.partition.topic != dead_letters_.name) continue;
+      positions[each.partition.index] = each.committed.offset.value();
+    }
+    co_return positions;
+  }
+
+  host::Task<Answer<void>> Commit(coordinator::group::Commit commit) {
+    // If it expired before the dead letters do, they would be sent again.
+    if (!PLANTED_BUG("queues: a redrive's position expires")) commit.retention_ms = kUnlimited;
+    const auto verdicts = co_await AskCoordinator(std::move(commit));
+    Refusal refusal =
+        verdicts ? Refusal{ErrorCode::kNone, "the commit was refused"} : verdicts.error();
+    if (verdicts && !verdicts->empty()) refusal.code = verdicts->front();
+    if (refusal.code == ErrorCode::kNone) co_return Answer<void>();
+    if (refusal.code == ErrorCode::kUnknownMemberId) {
+      refusal = {ErrorCode::kNonEmptyGroup, "it has members; stop them first"};
+    }
+    co_return Refuse(refusal.code, "the redrive cannot store its position in the group " +
+                                       position_group_ + ": " + refusal.message);
+  }
+
+  // Reads once, sends what it finds, and stores the position.
+  host::Task<Answer<void>> RedriveSome(RedriveRange& range) {
+    const auto steps = co_await ReadSteps(range);
+    if (!steps) co_return std::unexpected(steps.error());
+    const int64_t from = range.next_offset();
+    Answer<void> outcome;
+    for (const RedriveStep& step : *steps) {
+      if (step.destination && !is_dry_run_) {
+        if (has_advanced_ && !HasTime()) break;
+        const Answer<void> sent = co_await Send(step);
+        if (!sent) outcome = Stuck(range, sent.error());
+        if (!sent) break;
+      }
+      Advance(step, range);
+    }
+    if (is_dry_run_ || range.next_offset() == from) co_return outcome;
+    coordinator::group::Commit commit;
+    commit.offsets.push_back({{dead_letters_.name, range.partition()}, {}});
+    commit.offsets.back().second.offset = Offset(range.next_offset());
+    commit.offsets.back().second.topic = dead_letters_.id;
+    const Answer<void> stored = co_await Commit(std::move(commit));
+    if (stored) co_return outcome;
+    // Reported as progress, it would make the caller repeat the call without end.
+    has_advanced_ = false;
+    co_return stored;
+  }
+
+  host::Task<Answer<std::vector<RedriveStep>>> ReadSteps(const RedriveRange& range) {
+    node::v1::ReadDeadLettersRequest request;
+    partition::PutId(IdOf(range.partition()), &request);
+    request.set_offset(range.next_offset());
+    auto read = co_await gateway_.Ask<node::v1::ReadDeadLettersResponse>(
+        peers_->LeaderOf(IdOf(range.partition())), kReadDeadLettersMethod, request,
+        coordinator::Peers::kPatience);
+    if (!read) {
+      co_return PartitionFailure(PlaceOf(dead_letters_.name, range.partition()), read.error());
+    }
+    response_.set_read_bytes(response_.read_bytes() + std::ssize(read->records()));
+    const Bytes batches = Bytes::FromString(std::move(*read->mutable_records()));
+    const Offset end(std::min(read->next_offset(), range.end_offset()));
+    auto steps = co_await host::Computed(gateway_.host().work, [&] {
+      return PlanRedrive(rules_, batches, Offset(range.next_offset()), end, records_left_);
+    });
+    if (!steps) co_return Stuck(range, steps.error());
+    co_return steps;
+  }
+
+  host::Task<Answer<void>> Send(const RedriveStep& step) {
+    node::v1::LeaderAppendRequest append;
+    partition::PutId(*step.destination, &append);
+    append.set_batch(step.batch.ToString());
+    const auto appended = co_await gateway_.Ask<admin::v1::ProduceRecordResponse>(
+        peers_->LeaderOf(*step.destination), record_service::kAppendMethod, std::move(append),
+        record_service::kLeaderTimeout);
+    if (!appended) co_return std::unexpected(appended.error());
+    response_.set_written_bytes(response_.written_bytes() + std::ssize(step.batch.view()));
+    co_return Answer<void>();
+  }
+
+  void Advance(const RedriveStep& step, RedriveRange& range) {
+    has_advanced_ = has_advanced_ || step.next.value() > range.next_offset();
+    range.set_next_offset(step.next.value());
+    records_left_ -= step.redriven_count;
+    result().set_redriven_count(result().redriven_count() + step.redriven_count);
+    result().set_skipped_count(result().skipped_count() + step.skipped_count);
+  }
+
+  std::unexpected<Refusal> Stuck(const RedriveRange& range, Refusal why) const {
+    if (!IsTransient(why.code)) {
+      why.message += "; to pass over it, run: weir group seek " + position_group_ + " --topic " +
+                     dead_letters_.name + " --partition " + std::to_string(range.partition()) +
+                     " --to " + std::to_string(range.next_offset() + 1);
+    }
+    return PartitionFailure("the dead letter at offset " + std::to_string(range.next_offset()) +
+                                " in " + PlaceOf(dead_letters_.name, range.partition()) +
+                                " cannot be sent",
+                            why);
+  }
+
+  const record_service::Gateway& gateway_;
+  coordinator::Peers* const peers_;
+  coordinator::Desk* const desk_;
+  const node::v1::NodeRedriveRequest& request_;
+  const bool is_dry_run_;
+  const metadata::Topic dead_letters_;
+  const std::string position_group_;
+  const RedriveRules rules_;
+  int64_t records_left_;
+  Instant deadline_;
+  bool has_advanced_ = false;
+  node::v1::NodeRedriveResponse response_;
+};
+
+host::Task<Answer<node::v1::NodeRedriveResponse>> Redriver::Redrive(
+    host::Caller /*caller*/, node::v1::NodeRedriveRequest request) {
+  const std::string& queue = request.group_id();
+  if (auto valid = CheckGroupId(RedriveGroupOf(queue)); !valid) {
+    co_return std::unexpected(valid.error());
+  }
+  const auto id = TopicId::FromBytes(request.dead_letter_topic_id());
+  const metadata::Topic* topic = id ? gateway_.image().topics.Find(*id) : nullptr;
+  if (topic == nullptr) {
+    co_return Refuse(ErrorCode::kUnknownTopicOrPartition, "the dead-letter topic does not exist");
+  }
+  std::shared_ptr<const void> lock;
+  if (!request.redrive().validate_only() && !PLANTED_BUG("queues: redrives overlap")) {
+    if (!running_->insert(queue).second) {
+      co_return Refuse(ErrorCode::kOperationNotAttempted,
+                       "another redrive of this queue is running; wait until it has ended");
+    }
+    lock = {nullptr, [running = running_, queue](const void*) { running->erase(queue); }};
+  }
+  Call call(*this, request, *topic);
+  co_return co_await call.Run();
+}
+
+}  // namespace weir::queues

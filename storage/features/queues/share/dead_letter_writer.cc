@@ -1,0 +1,246 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/queues/share/dead_letter_writer.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "common/base/planted_bug.h"
+#include "common/edge/methods.h"
+#include "common/edge/refusal_status.h"
+#include "common/metadata/topic_config.h"
+#include "common/records/limits.h"
+#include "proto/admin/admin.pb.h"
+#include "proto/node/leader_records.pb.h"
+#include "storage/features/queues/share/batch/fitted_batch.h"
+#include "storage/features/queues/share/log_read.h"
+#include "storage/features/search/calls.h"
+#include "storage/partition/proto_ids.h"
+
+namespace weir::share {
+namespace {
+
+constexpr size_t kJobRunsMax = 1024;
+constexpr size_t kSourceReadBytes = 512 << 10;
+constexpr Duration kDeadLetterPauseMin = std::chrono::milliseconds(20);
+constexpr Duration kDeadLetterPauseMax = std::chrono::seconds(5);
+constexpr Duration kHoldPauseMax = std::chrono::seconds(10);
+// Longer than the leader waits for its followers, so that a slow append is not repeated.
+constexpr Duration kAppendTimeout = record_service::kLeaderTimeout + std::chrono::seconds(5);
+// A topic that is created for dead letters takes this much more than their source, for the headers.
+constexpr int64_t kHeaderAllowanceBytes = 64 << 10;
+
+bool IsCausedByARecord(ErrorCode code) {
+  return code == ErrorCode::kMessageTooLarge || code == ErrorCode::kRecordListTooLarge ||
+         code == ErrorCode::kInvalidRecord;
+}
+
+}  // namespace
+
+Instant DeadLetterWriter::next_attempt() const {
+  // A job wakes the driver when it ends, or when its state is durable.
+  return retry_at_.value_or(job_ ? Instant::Never() : revisit_at_);
+}
+
+void DeadLetterWriter::ImageChanged(bool has_new_settings) {
+  retry_at_.reset();
+  if (has_new_settings && held_to_ > Offset(0)) revisit_at_ = now();
+}
+
+void DeadLetterWriter::Advance(SharePartition& state, partition::Partition& partition) {
+  if (retry_at_ && *retry_at_ <= tenure_.environment.host.clock.Now()) retry_at_.reset();
+  if (job_ && job_->written_to) Archive(state, *job_->written_to);
+  if (job_ && job_->is_running) return;
+  if (state.awaiting_dead_letter() == 0 || tenure_.config.dead_letter_topic.empty()) {
+    job_.reset();
+    error_.clear();
+    return ForgetHeld();
+  }
+  if (retry_at_ || state.is_sweeping()) return;
+  if (!job_) job_ = NextJob(state);
+  if (!job_) return;
+  if (state.durable() < job_->version) return state.RequestWrite();
+  if (PLANTED_BUG("share: archives before the dead letter is durable")) {
+    for (const Run& run : job_->runs) state.Archive(run);
+  }
+  Start(partition);
+}
+
+std::optional<DeadLetterWriter::Job> DeadLetterWriter::NextJob(const SharePartition& state) {
+  if (revisit_at_ <= now()) {
+    held_to_ = {};
+    revisit_at_ = Instant::Never();
+    hold_pause_ = std::min(hold_pause_ * 2, kHoldPauseMax);
+  }
+  std::vector<Run> runs = state.DeadLetters(kJobRunsMax, held_to_);
+  if (runs.empty()) return std::nullopt;
+  const Run first = runs.front();
+  if (first.first < singly_to_) runs = {first.Within(first.first, first.first + 1)};
+  return Job{std::move(runs), state.version()};
+}
+
+void DeadLetterWriter::Archive(SharePartition& state, Offset end) {
+  for (const Run& run : job_->runs) {
+    if (run.first < end) state.Archive(run.Within(run.first, end));
+  }
+  job_.reset();
+  error_.clear();
+  pause_ = {};
+  if (held_to_ == Offset(0)) ForgetHeld();
+}
+
+void DeadLetterWriter::ForgetHeld() {
+  held_to_ = {};
+  revisit_at_ = Instant::Never();
+  hold_pause_ = {};
+  held_error_.clear();
+  failing_since_.reset();
+}
+
+void DeadLetterWriter::Start(partition::Partition& partition) {
+  job_->is_running = true;
+  const metadata::Image& image = tenure_.environment.image();
+  const std::string& name = tenure_.config.dead_letter_topic;
+  const Answer<TopicId> topic = metadata::FindDeadLetterTopic(image, name);
+  if (!topic) {
+    const bool is_missing = topic.error().code == ErrorCode::kUnknownTopicOrPartition;
+    if (is_missing && metadata::CreatesDeadLetterTopics(image)) return CreateTopic(name);
+    return Fail(topic.error().message);
+  }
+  const Offset first = job_->runs.front().first;
+  const Offset log_start = partition.log_start();
+  if (!tenure_.config.copies_to_dead_letter) return Build({first, Offset::Max(), {}}, *topic);
+  if (first < log_start) return Build({first, log_start, {}}, *topic);
+  if (first >= partition.readable().end(partition::Isolation::kUncommitted)) {
+    return Fail("the partition's new leader is waiting for its followers");
+  }
+  Read(partition, *topic);
+}
+
+void DeadLetterWriter::Read(partition::Partition& partition, const TopicId& topic) {
+  const Offset first = job_->runs.front().first;
+  const Offset local_start = partition.log()->start();
+  auto read = [this, topic, first, local_start](Answer<BatchList> source) {
+    const bool is_remote = first < local_start;
+    if (!source) {
+      // Its neighbours would probably fail too.
+      const Offset page_end = BeginOf(PageOf(first) + 1);
+      return Hold(is_remote ? std::min(page_end, local_start) : page_end,
+                  "cannot read it: " + source.error().message);
+    }
+    if (source->end() > source->from()) return Build(std::move(*source), topic);
+    if (is_remote) return Hold(local_start, "the bucket has not sent it yet");
+    Fail("no memory is free to read the record");
+  };
+  ReadBatches(tenure_.environment, partition, {first, kSourceReadBytes}, lifetime_.Bind(read),
+              nullptr);
+}
+
+void DeadLetterWriter::CreateTopic(const std::string& name) {
+  const int64_t source_bytes_max =
+      metadata::TopicConfigOf(tenure_.environment.image(), tenure_.key.partition.topic)
+          .max_message_bytes;
+  const int64_t bytes_max = std::min(source_bytes_max + kHeaderAllowanceBytes,
+                                     static_cast<int64_t>(records::kBatchBytesMax));
+  admin::v1::CreateTopicRequest request;
+  request.set_topic(name);
+  const auto set = [&request](const std::string& key, const std::string& value) {
+    admin::v1::Config* config = request.add_configs();
+    config->set_key(key);
+    config->set_value(value);
+  };
+  set(metadata::kAcceptsDeadLetters, "true");
+  set("cleanup.policy", "delete");
+  set("max.message.bytes", std::to_string(bytes_max));
+  auto created = [this, name](const host::CallStatus& status, const Pieces&) {
+    if (!status.ok() && edge::ToRefusal(status).code != ErrorCode::kTopicAlreadyExists) {
+      return Fail("cannot create topic " + name + ": " + status.message);
+    }
+    job_.reset();
+    retry_at_ = tenure_.environment.host.clock.Now() + kDeadLetterPauseMin;
+    tenure_.wake();
+  };
+  tenure_.environment.ask_controllers("/weir.admin.v1.Topics/CreateTopic",
+                                      Join(edge::Encode(request)), lifetime_.Bind(created));
+}
+
+void DeadLetterWriter::Build(BatchList source, const TopicId& topic) {
+  const Environment& environment = tenure_.environment;
+  const int32_t partition_count = environment.image().PartitionCount(topic);
+  if (partition_count == 0) return Fail("the dead-letter topic was deleted");
+  const PartitionIndex index = tenure_.key.partition.index;
+  const PartitionId target{topic, PartitionIndex(index.value() % partition_count)};
+  DeadLetterOptions options{
+      .group = tenure_.key.group,
+      .topic = tenure_.topic_name,
+      .partition = index,
+      .copies_records = tenure_.config.copies_to_dead_letter,
+      .batch_bytes_max = BatchBytesMaxOf(metadata::TopicConfigOf(environment.image(), topic)),
+      .now = environment.host.clock.WallNow()};
+  auto letters = std::make_shared<DeadLetterBatch>();
+  environment.host.work.Run(
+      [letters, runs = job_->runs, source = std::move(source), options = std::move(options)] {
+        *letters = BuildDeadLetters(runs, source, options);
+      },
+      lifetime_.Bind([this, letters, target] { Append(*letters, target); }));
+}
+
+void DeadLetterWriter::Append(const DeadLetterBatch& letters, const PartitionId& target) {
+  if (!letters.batch) return Hold(letters.end, letters.batch.error());
+  node::v1::LeaderAppendRequest request;
+  partition::PutId(target, &request);
+  request.set_batch(letters.batch->ToString());
+  auto appended = [this, end = letters.end, target](const host::CallStatus& status, const Pieces&) {
+    if (!status.ok() && IsCausedByARecord(edge::ToRefusal(status).code)) {
+      return Refused(end, tenure_.config.dead_letter_topic + " refuses it: " + status.message);
+    }
+    if (!status.ok()) {
+      return Fail("cannot append to partition " + std::to_string(target.index.value()) + " of " +
+                  tenure_.config.dead_letter_topic + ": " + status.message);
+    }
+    job_->written_to = end;
+    tenure_.wake();
+  };
+  coordinator::Peers& peers = tenure_.environment.peers;
+  peers.Call(peers.LeaderOf(target), record_service::kAppendMethod, edge::Encode(request),
+             kAppendTimeout, lifetime_.Bind(appended));
+}
+
+void DeadLetterWriter::Refused(Offset end, const std::string& why) {
+  if (end == job_->runs.front().first + 1) return Hold(end, why);
+  singly_to_ = std::max(singly_to_, end);
+  job_.reset();
+  tenure_.wake();
+}
+
+void DeadLetterWriter::Hold(Offset end, const std::string& why) {
+  if (held_to_ == Offset(0)) {
+    held_error_ = "offset " + std::to_string(job_->runs.front().first.value()) + " is held: " + why;
+  }
+  job_.reset();
+  error_.clear();
+  held_to_ = end;
+  hold_pause_ = std::max(hold_pause_, kDeadLetterPauseMin);
+  revisit_at_ = now() + hold_pause_;
+  failing_since_ = failing_since_.value_or(now());
+  if (hold_pause_ == kHoldPauseMax) {
+    LOG_EVERY_T(WARNING, 60) << tenure_.Name() << " cannot write a dead letter: " << held_error_;
+  }
+  tenure_.wake();
+}
+
+void DeadLetterWriter::Fail(const std::string& why) {
+  job_.reset();
+  failing_since_ = failing_since_.value_or(now());
+  error_ = why;
+  pause_ = std::clamp(pause_ * 2, kDeadLetterPauseMin, kDeadLetterPauseMax);
+  retry_at_ = tenure_.environment.host.clock.Now() + pause_;
+  if (pause_ == kDeadLetterPauseMax) {
+    LOG_EVERY_T(WARNING, 10) << tenure_.Name() << " cannot write dead letters: " << why;
+  }
+  tenure_.wake();
+}
+
+}  // namespace weir::share

@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/base/planted_bug.h"
+#include "common/codec/crc32c.h"
+#include "common/metadata/route_records.h"
+#include "storage/features/routes/admin/methods.h"
+#include "storage/features/routes/progress.h"
+
+namespace weir::route_admin {
+namespace {
+
+using node::v1::ChangeRouteRequest;
+
+// For the leaders of a topic that was just created, or during a failover.
+constexpr Duration kLeaderWait = std::chrono::seconds(2);
+constexpr Duration kLeaderRetryDelay = std::chrono::milliseconds(50);
+
+template <class Response, class Request>
+Call<Response> Submit(const RouteDirectory& routes, const Request& request,
+                      ChangeRouteRequest change) {
+  change.set_request_id(request.request_id());
+  change.set_validate_only(request.validate_only());
+  change.set_request_fingerprint(
+      codec::Crc32c(request.SerializeAsString(), codec::Crc32c(request.GetTypeName())));
+  const auto index = co_await routes.Change(std::move(change));
+  if (!index) co_return std::unexpected(index.error());
+  Response response;
+  response.set_metadata_index(index->value());
+  co_return response;
+}
+
+// The high watermark of each partition.
+Call<std::vector<Offset>> FindEnds(const record_service::Gateway& gateway,
+                                   record_service::Selection source) {
+  const Instant deadline = gateway.host().clock.Now() + kLeaderWait;
+  auto found = co_await record_service::AskOffsets(gateway, source, std::nullopt);
+  while (!found.unavailable().empty() && gateway.host().clock.Now() < deadline) {
+    co_await gateway.Pause(kLeaderRetryDelay);
+    found = co_await record_service::AskOffsets(gateway, source, std::nullopt);
+  }
+  if (!found.unavailable().empty()) {
+    co_return Refuse(ErrorCode::kLeaderNotAvailable,
+                     "the route cannot start at the end of partition " +
+                         std::to_string(found.unavailable(0).partition()) +
+                         " of its source: " + found.unavailable(0).message());
+  }
+  std::vector<Offset> ends;
+  for (const auto& each : found.partitions()) ends.emplace_back(each.offsets().high_watermark());
+  co_return ends;
+}
+
+// The log start offset of each partition, so that what was deleted earlier does not count as
+// expired. 0 for one without a leader.
+host::Task<std::vector<Offset>> FindStarts(const record_service::Gateway& gateway,
+                                           record_service::Selection source) {
+  const auto found = co_await record_service::AskOffsets(gateway, source, std::nullopt);
+  std::vector<Offset> starts;
+  for (const auto& each : found.partitions()) {
+    const auto index = static_cast<size_t>(each.offsets().partition());
+    starts.resize(std::max(starts.size(), index + 1));
+    starts[index] = Offset(each.offsets().log_start_offset());
+  }
+  co_return starts;
+}
+
+metadata::Route RouteOf(std::string name, const host::Caller& caller,
+                        const v1::CreateRouteRequest& request) {
+  const security::Identity& identity = access::IdentityOf(caller);
+  metadata::Route route{.name = std::move(name),
+                        .source = request.source(),
+                        .invalid_target = request.invalid_target(),
+                        .owner = {.principal = identity.principal,
+                                  .groups = identity.groups,
+                                  .host = std::string(access::HostOf(caller)),
+                                  .user_created_at = identity.user_created_at}};
+  for (const auto& rule : request.rules()) route.rules.push_back({rule.pattern(), rule.target()});
+  return route;
+}
+
+Answer<void> AuthorizeChange(const RouteDirectory& routes, const host::Caller& caller,
+                             const char* method, const metadata::Route& route) {
+  if (IsOwner(caller, route)) return {};
+  return routes.access().Authorize(caller, method, security::Operation::kAlter,
+                                   security::Resource::Topic(route.source));
+}
+
+// The range must be what its caller has seen, so that nobody skips records unawares.
+Answer<metadata::RouteSkip> SkipOf(const v1::SkipRouteRecordsRequest::Range& range,
+                                   const metadata::Route& route, const TopicId& source,
+                                   const std::vector<node::v1::RouteProgress>& partitions) {
+  const std::string partition = "partition " + std::to_string(range.partition());
+  if (range.partition() < 0 || range.partition() >= std::ssize(partitions)) {
+    return Refuse(ErrorCode::kInvalidRequest, "topic " + route.source + " has no " + partition);
+  }
+  const node::v1::RouteProgress& progress = partitions[range.partition()];
+  const metadata::RouteSkip skip{.source = {source, PartitionIndex(range.partition())},
+                                 .end = Offset(range.end_offset()),
+                                 .leader_epoch = LeaderEpoch(progress.leader_epoch())};
+  if (!progress.is_held() || progress.position() != range.start_offset()) {
+    // The request is repeated, and the route has gone on meanwhile.
+    for (const metadata::RouteSkip& stored : route.skips) {
+      if (stored.source == skip.source && stored.end == skip.end) return stored;
+    }
+    return Refuse(ErrorCode::kInvalidRequest,
+                  "the route is not held at offset " + std::to_string(range.start_offset()) +
+                      " of " + partition + "; see weir route describe " + route.name);
+  }
+  const int64_t last = progress.position() + progress.lag();
+  if (range.end_offset() > range.start_offset() && range.end_offset() <= last) return skip;
+  return Refuse(ErrorCode::kInvalidRequest, "the end offset in " + partition + " must be " +
+                                                std::to_string(range.start_offset() + 1) + " to " +
+                                                std::to_string(last));
+}
+
+using ChangeField = ChangeRouteRequest::Existing* (ChangeRouteRequest::*)();
+
+template <class Response, class Request>
+Call<Response> ChangeExisting(RouteDirectory routes, host::Caller caller, Request request,
+                              const char* method, ChangeField field) {
+  const auto name = RouteIn(request.name());
+  if (!name) co_return std::unexpected(name.error());
+  const auto caught_up = co_await routes.CatchUp();
+  if (!caught_up) co_return std::unexpected(caught_up.error());
+  const auto route = routes.Find(caller, method, request.name());
+  if (!route && route.error().code != ErrorCode::kResourceNotFound) {
+    co_return std::unexpected(route.error());
+  }
+  if (route) {
+    const auto allowed = AuthorizeChange(routes, caller, method, *route);
+    if (!allowed) co_return std::unexpected(allowed.error());
+  }
+  // Without created_in the controller changes nothing, but it recognizes a repeated deletion.
+  ChangeRouteRequest change;
+  ChangeRouteRequest::Existing& existing = *(change.*field)();
+  existing.set_name(*name);
+  if (route) existing.set_created_in(route->created_in.value());
+  co_return co_await Submit<Response>(routes, request, std::move(change));
+}
+
+}  // namespace
+
+Call<v1::CreateRouteResponse> CreateRoute(RouteDirectory routes, host::Caller caller,
+                                          v1::CreateRouteRequest request) {
+  const auto name = RouteIn(request.name());
+  if (!name) co_return std::unexpected(name.error());
+  if (access::IdentityOf(caller).method == security::LoginMethod::kDelegationToken) {
+    co_return Refuse(ErrorCode::kPolicyViolation,
+                     "a route would outlive the delegation token; log in as its owner instead");
+  }
+  const auto caught_up = co_await routes.CatchUp();
+  if (!caught_up) co_return std::unexpected(caught_up.error());
+  metadata::Route route = RouteOf(*name, caller, request);
+  // The controller explains a source that does not exist.
+  const auto source = routes.gateway().Select("topics/" + request.source(), {});
+  if (source) route.source_id = source->topic;
+  if (source && !request.from_beginning()) {
+    auto ends = co_await FindEnds(routes.gateway(), *source);
+    if (!ends) co_return std::unexpected(ends.error());
+    route.start_offsets = *std::move(ends);
+  } else if (source && !PLANTED_BUG("route: what expired before it existed is counted")) {
+    route.start_offsets = co_await FindStarts(routes.gateway(), *source);
+  }
+  ChangeRouteRequest change;
+  *change.mutable_create() = metadata::ToRecord(route).route();
+  co_return co_await Submit<v1::CreateRouteResponse>(routes, request, std::move(change));
+}
+
+Call<v1::PauseRouteResponse> PauseRoute(RouteDirectory routes, host::Caller caller,
+                                        v1::PauseRouteRequest request) {
+  return ChangeExisting<v1::PauseRouteResponse>(std::move(routes), std::move(caller),
+                                                std::move(request), kPauseMethod,
+                                                &ChangeRouteRequest::mutable_pause);
+}
+
+Call<v1::ResumeRouteResponse> ResumeRoute(RouteDirectory routes, host::Caller caller,
+                                          v1::ResumeRouteRequest request) {
+  return ChangeExisting<v1::ResumeRouteResponse>(std::move(routes), std::move(caller),
+                                                 std::move(request), kResumeMethod,
+                                                 &ChangeRouteRequest::mutable_resume);
+}
+
+Call<v1::SkipRouteRecordsResponse> SkipRouteRecords(RouteDirectory routes, host::Caller caller,
+                                                    v1::SkipRouteRecordsRequest request) {
+  const auto caught_up = co_await routes.CatchUp();
+  if (!caught_up) co_return std::unexpected(caught_up.error());
+  const auto found = routes.Find(caller, kSkipMethod, request.name());
+  if (!found) co_return std::unexpected(found.error());
+  const auto allowed = AuthorizeChange(routes, caller, kSkipMethod, *found);
+  if (!allowed) co_return std::unexpected(allowed.error());
+  std::set<int32_t> named;
+  for (const auto& range : request.ranges()) named.insert(range.partition());
+  if (named.empty() || std::cmp_less(named.size(), request.ranges_size())) {
+    co_return Refuse(ErrorCode::kInvalidRequest,
+                     "give at least one range, and at most one for each partition");
+  }
+  const metadata::Topic* topic = routes.image().TopicNamed(found->source);
+  const TopicId source = topic == nullptr ? TopicId() : topic->id;
+  const auto partitions = co_await route::CollectProgress(routes.peers(), *found);
+  ChangeRouteRequest change;
+  change.mutable_skip()->set_name(found->name);
+  change.mutable_skip()->set_created_in(found->created_in.value());
+  for (const auto& range : request.ranges()) {
+    const auto skip = SkipOf(range, *found, source, partitions);
+    if (!skip) co_return std::unexpected(skip.error());
+    *change.add_skips() = metadata::ToRecord(*skip);
+  }
+  co_return co_await Submit<v1::SkipRouteRecordsResponse>(routes, request, std::move(change));
+}
+
+Call<v1::DeleteRouteResponse> DeleteRoute(RouteDirectory routes, host::Caller caller,
+                                          v1::DeleteRouteRequest request) {
+  return ChangeExisting<v1::DeleteRouteResponse>(std::move(routes), std::move(caller),
+                                                 std::move(request), kDeleteMethod,
+                                                 &ChangeRouteRequest::mutable_remove);
+}
+
+}  // namespace weir::route_admin

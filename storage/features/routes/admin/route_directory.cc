@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/routes/admin/route_directory.h"
+
+#include "common/base/excerpt.h"
+#include "common/metadata/topic_name.h"
+
+namespace weir::route_admin {
+namespace {
+
+// Of TestRoute, on one shard.
+constexpr int kConcurrentTestsMax = 4;
+
+}  // namespace
+
+Answer<std::string> RouteIn(const std::string& name) {
+  if (name.starts_with(kRouteCollection)) return name.substr(kRouteCollection.size());
+  return Refuse(ErrorCode::kInvalidRequest, "name must look like routes/big-orders");
+}
+
+RouteDirectory::RouteDirectory(Dependencies dependencies)
+    : with_(std::move(dependencies)),
+      gateway_(with_.peers, with_.quotas, record_service::ConcurrencyLimit(kConcurrentTestsMax)),
+      work_(std::make_shared<record_service::SerialWork>(gateway_.host().work)) {}
+
+host::Task<Answer<void>> RouteDirectory::CatchUp() const {
+  const auto index = co_await CallController("/weir.node.v1.RouteChanges/GetMetadataIndex", {});
+  if (!index) co_return std::unexpected(index.error());
+  if (*index <= image().index) co_return Answer<void>();
+  co_return co_await host::Await<Answer<void>>(
+      [&](auto done) { with_.catalog->Await(*index, std::move(done)); });
+}
+
+Answer<metadata::Route> RouteDirectory::Find(const host::Caller& caller, std::string_view action,
+                                             const std::string& name) const {
+  const auto short_name = RouteIn(name);
+  if (!short_name) return std::unexpected(short_name.error());
+  if (image().index == LogIndex(0)) {
+    return Refuse(ErrorCode::kBrokerNotAvailable, "this node has no cluster metadata yet");
+  }
+  const metadata::Route* route = image().routes.Find(*short_name);
+  if (route != nullptr &&
+      (IsOwner(caller, *route) || access().Authorize(caller, action, security::Operation::kDescribe,
+                                                     security::Resource::Topic(route->source)))) {
+    return *route;
+  }
+  return Refuse(ErrorCode::kResourceNotFound,
+                "route " + Excerpt(*short_name, metadata::kTopicNameMax) + " does not exist");
+}
+
+host::Task<Answer<LogIndex>> RouteDirectory::Change(node::v1::ChangeRouteRequest request) const {
+  // The node itself retries while controllers fail over.
+  if (request.request_id().empty()) {
+    request.set_request_id(RequestId(gateway_.host().random.NextUuid()).ToBytes());
+  }
+  co_return co_await CallController("/weir.node.v1.RouteChanges/ChangeRoute",
+                                    Join(edge::Encode(request)));
+}
+
+host::Task<Answer<LogIndex>> RouteDirectory::CallController(std::string method,
+                                                            Bytes request) const {
+  co_return co_await host::Await<Answer<LogIndex>>([&](auto done) {
+    auto read = [done = std::move(done)](const host::CallStatus& status,
+                                         const Pieces& bytes) mutable {
+      if (status.code == host::StatusCode::kUnimplemented) {
+        return done(Refuse(ErrorCode::kUnsupportedVersion,
+                           "the active controller runs a version without routes; upgrade all "
+                           "processes, then run weir cluster upgrade"));
+      }
+      if (edge::ReasonOf(status).reason == "NOT_ACTIVE_CONTROLLER") {
+        return done(Refuse(ErrorCode::kNotController, status.message));
+      }
+      if (!status.ok()) return done(std::unexpected(edge::ToRefusal(status)));
+      node::v1::RouteMetadataIndex response;
+      if (edge::Decode(Join(bytes), &response)) return done(LogIndex(response.metadata_index()));
+      done(Refuse(ErrorCode::kUnknownServerError, "the controller's response cannot be decoded"));
+    };
+    with_.call_controller(std::move(method), std::move(request), std::move(read));
+  });
+}
+
+}  // namespace weir::route_admin

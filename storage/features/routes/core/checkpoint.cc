@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/routes/core/checkpoint.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <string>
+
+#include "common/base/planted_bug.h"
+#include "common/records/key_partition.h"
+#include "common/records/routed_batch.h"
+
+namespace weir::route {
+namespace {
+
+constexpr size_t kTopicTagBytes = 8;
+// Bounds a checkpoint's size. A further change waits until the position has passed one.
+constexpr int kStepsMax = 8;
+
+bool UpdateLayout(Checkpoint::Layout& layout, const Target& target, Offset from) {
+  const std::string tag = target.id.ToBytes().substr(0, kTopicTagBytes);
+  // A topic has fewer partitions only when a lost metadata quorum was recovered.
+  if (layout.topic_tag() != tag || layout.steps().empty() ||
+      layout.steps().rbegin()->partition_count() > target.partition_count) {
+    layout.Clear();
+    layout.set_topic_tag(tag);
+  } else {
+    const auto& last = *layout.steps().rbegin();
+    if (last.partition_count() == target.partition_count) return false;
+    if (layout.steps_size() >= kStepsMax) return false;
+    // An earlier leader's log may have been longer than this one.
+    from = std::max(from, Offset(last.from_offset()));
+  }
+  Checkpoint::Layout::Step& step = *layout.add_steps();
+  step.set_from_offset(from.value());
+  step.set_partition_count(target.partition_count);
+  return true;
+}
+
+}  // namespace
+
+void AddCounts(const Counts& more, Counts& sum) {
+  sum.set_matched(sum.matched() + more.matched());
+  sum.set_unmatched(sum.unmatched() + more.unmatched());
+  sum.set_invalid(sum.invalid() + more.invalid());
+  sum.set_rejected(sum.rejected() + more.rejected());
+  sum.set_expired(sum.expired() + more.expired());
+}
+
+Offset StartOffset(const metadata::Route& route, const PartitionId& source) {
+  const auto index = static_cast<size_t>(source.index.value());
+  if (source.topic != route.source_id || index >= route.start_offsets.size()) return Offset(0);
+  return route.start_offsets[index];
+}
+
+void StartGeneration(Checkpoint& checkpoint, Offset position) {
+  checkpoint.set_position(position.value());
+  checkpoint.set_generation(checkpoint.generation() + 1);
+  if (checkpoint.all_json_from() > position.value()) checkpoint.set_all_json_from(position.value());
+}
+
+ProducerId ProducerOf(LogIndex route_created_in, const PartitionId& source,
+                      const Checkpoint& checkpoint) {
+  // The offsets of a recreated source start again, so it needs other producers too.
+  const uint32_t first =
+      records::Murmur2(std::to_string(route_created_in.value()) + source.topic.ToBytes() +
+                       std::to_string(checkpoint.generation()));
+  return records::RouteProducer(route_created_in,
+                                first + static_cast<uint32_t>(source.index.value()));
+}
+
+bool UpdateLayouts(Checkpoint& checkpoint, std::span<const Target> targets, Offset log_end) {
+  const Offset from = PLANTED_BUG("route: new partitions are used at once") ? Offset(0) : log_end;
+  while (checkpoint.layouts_size() < std::ssize(targets)) checkpoint.add_layouts();
+  bool has_changed = false;
+  for (int i = 0; i < std::ssize(targets); ++i) {
+    has_changed |= UpdateLayout(*checkpoint.mutable_layouts(i), targets[i], from);
+  }
+  return has_changed;
+}
+
+bool AcceptAllJson(Checkpoint& checkpoint, Offset log_end) {
+  if (checkpoint.has_all_json_from()) return false;
+  checkpoint.set_all_json_from(log_end.value());
+  return true;
+}
+
+void SetPosition(Checkpoint& checkpoint, Offset position, const Counts& counts) {
+  CHECK_GE(position.value(), checkpoint.position());
+  checkpoint.set_position(position.value());
+  *checkpoint.mutable_counts() = counts;
+  for (Checkpoint::Layout& layout : *checkpoint.mutable_layouts()) {
+    while (layout.steps_size() > 1 && layout.steps(1).from_offset() <= position.value()) {
+      layout.mutable_steps()->DeleteSubrange(0, 1);
+    }
+  }
+}
+
+int32_t PartitionCountAt(const Checkpoint::Layout& layout, Offset offset) {
+  int step = layout.steps_size() - 1;
+  CHECK_GE(step, 0);
+  while (step > 0 && layout.steps(step).from_offset() > offset.value()) --step;
+  return layout.steps(step).partition_count();
+}
+
+}  // namespace weir::route

@@ -1,0 +1,335 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/routes/pipeline.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <utility>
+
+#include "common/base/planted_bug.h"
+#include "common/codec/payload.h"
+#include "storage/features/routes/methods.h"
+#include "storage/partition/client_batches.h"
+#include "storage/partition/proto_ids.h"
+
+namespace weir::route {
+namespace {
+
+using node::v1::AppendRoutedRequest;
+using node::v1::AppendRoutedResponse;
+
+// It is divided among the targets, and each batch costs its target a sync.
+constexpr size_t kReadBytes = 2 << 20;
+// While it is stuck, it only finds out whether it still is.
+constexpr size_t kStuckReadBytes = 16 << 10;
+// A selection has the records and their copies in batches.
+constexpr size_t kSelectionPerRead = 2;
+constexpr size_t kOutboxBytesMax = 8 << 20;
+constexpr size_t kRequestBytesMax = 4 << 20;
+constexpr Duration kReadMemoryWait = std::chrono::seconds(5);
+// An attempt at a held record can mean compressing and sending many MiB.
+constexpr Duration kHoldRetryMin = std::chrono::milliseconds(500);
+constexpr Duration kHoldRetryMax = std::chrono::minutes(1);
+constexpr Duration kStalledAfter = std::chrono::seconds(30);
+
+Answer<AppendRoutedResponse> ResponseIn(const host::CallStatus& status, const Pieces& bytes,
+                                        size_t batches) {
+  if (!status.ok()) return std::unexpected(edge::ToRefusal(status));
+  AppendRoutedResponse response;
+  if (edge::Decode(Join(bytes), &response) && std::cmp_equal(response.results_size(), batches)) {
+    return response;
+  }
+  return Refuse(ErrorCode::kUnknownServerError, "its leader's response is malformed");
+}
+
+}  // namespace
+
+Pipeline::Pipeline(const Assignment& assignment, Outbox outbox,
+                   std::function<void(const Counts&)> progressed)
+    : assignment_(assignment),
+      progressed_(std::move(progressed)),
+      outbox_(std::move(outbox)),
+      reported_(outbox_.position()),
+      retry_timer_(assignment.shard.host.strand, [this] { Advance(); }),
+      advance_soon_(assignment.shard.host.strand, [this] { Advance(); }) {}
+
+void Pipeline::Start(Routing routing) {
+  CHECK(!is_running());
+  routing_ = std::make_shared<const Routing>(std::move(routing));
+  retries_.Succeed();
+  advance_soon_.Ask();
+}
+
+void Pipeline::Stop() {
+  routing_ = nullptr;
+  retries_.Succeed();
+  waiting_.reset();
+  behind_since_.reset();
+  outbox_.ForgetHold();
+  Rewind();
+}
+
+int64_t Pipeline::Lag() const {
+  const partition::Partition* source = assignment_.FindSource();
+  if (source == nullptr) return 0;
+  return std::max<int64_t>(0,
+                           source->readable().end(partition::Isolation::kCommitted) - position());
+}
+
+std::optional<Obstacle> Pipeline::obstacle() const {
+  const Instant now = assignment_.Now();
+  if (auto failure = retries_.Lasting(now)) return failure;
+  if (const auto& hold = outbox_.hold(); hold && waiting_) return Describe(*hold, waiting_->since);
+  if (!behind_since_ || now - *behind_since_ < kStalledAfter) return std::nullopt;
+  return Obstacle{
+      .reason = busy_leaders_.empty()
+                    ? "it waits for the source's records from the bucket, or for memory"
+                    : "it waits for node " + std::to_string(busy_leaders_.begin()->value()),
+      .since = *behind_since_};
+}
+
+Obstacle Pipeline::Describe(const Hold& hold, Instant since) const {
+  const std::string record = "the record at offset " + std::to_string(hold.offset.value());
+  const std::string skip = "go on without it with weir route skip " + assignment_.route;
+  if (!hold.refused_by) {
+    return {.reason = "cannot match " + record + ": " + hold.reason,
+            .since = since,
+            .next_step = "Copy the record yourself if you need it, and " + skip,
+            .is_hold = true};
+  }
+  return {.reason = NameOf(*hold.refused_by) + " refuses " + record + ": " + hold.reason,
+          .since = since,
+          .next_step = "Change the target's setting so that it accepts the record, or " + skip,
+          .is_hold = true};
+}
+
+void Pipeline::Advance() {
+  partition::Partition* source = assignment_.FindSource();
+  if (source == nullptr || !is_running()) return;
+  if (Lag() == 0) {
+    retries_.Succeed();
+  } else if (!behind_since_) {
+    behind_since_ = assignment_.Now();
+  }
+  if (assignment_.Now() < retries_.next()) return retry_timer_.Set(retries_.next());
+  Send();
+  if (outbox_.read_end() >= source->log_start() && WaitAtHold()) return;
+  Read(*source);
+}
+
+bool Pipeline::WaitAtHold() {
+  if (outbox_.read_limit() > position()) return false;
+  const Instant now = assignment_.Now();
+  const auto& configs = assignment_.shard.peers->image().configs;
+  retries_.Succeed();
+  if (!waiting_) waiting_ = {now, kHoldRetryMin, now + kHoldRetryMin, configs};
+  // The target's leader may learn of a new setting later, so the delay starts again.
+  if (std::exchange(waiting_->configs, configs) != configs) {
+    waiting_->retry_delay = kHoldRetryMin;
+  } else if (now < waiting_->retry_at) {
+    retry_timer_.Set(now + kHoldRetryMin);
+    return true;
+  }
+  waiting_->retry_at = now + waiting_->retry_delay;
+  waiting_->retry_delay = std::min(2 * waiting_->retry_delay, kHoldRetryMax);
+  outbox_.RetryHeld();
+  return false;
+}
+
+void Pipeline::ReportProgress() {
+  advance_soon_.Ask();
+  if (std::exchange(reported_, position()) == position()) return;
+  retries_.Succeed();
+  waiting_.reset();
+  behind_since_.reset();
+  progressed_(outbox_.TakeCounts());
+}
+
+void Pipeline::Fail(std::string reason) {
+  if (!is_running()) return;
+  retries_.Fail(std::move(reason), assignment_.Now());
+  if (IsFailing()) Rewind();
+  advance_soon_.Ask();
+}
+
+void Pipeline::Rewind() {
+  reading_.reset();
+  outbox_.Rewind();
+}
+
+void Pipeline::Read(partition::Partition& source) {
+  const bool is_stuck = IsFailing() || waiting_;
+  if (reading_ || outbox_.bytes() > (is_stuck ? 0 : kOutboxBytesMax)) return;
+  if (const Offset start = source.log_start(); outbox_.read_end() < start) {
+    LOG_EVERY_T(WARNING, 10) << assignment_.Name() << " skips offsets " << outbox_.read_end()
+                             << " to " << start << ", which were deleted before it read them";
+    outbox_.SkipTo(start);
+    return ReportProgress();
+  }
+  if (outbox_.read_end() >= outbox_.read_limit()) return;
+  const Lifetime& reading = reading_.emplace();
+  // While it waits for records or for the bucket, it holds none of the budget that routes share.
+  if (!source.readable().Prepare(outbox_.read_end(), partition::Isolation::kCommitted)) {
+    auto changed = [this] {
+      reading_.reset();
+      advance_soon_.Ask();
+    };
+    source.watches().Watch(outbox_.read_end(), reading.Bind(changed),
+                           partition::Isolation::kCommitted);
+    return;
+  }
+  const size_t bytes = is_stuck ? kStuckReadBytes : kReadBytes;
+  assignment_.budget->Reserve(
+      assignment_.route_created_in, bytes * kSelectionPerRead,
+      reading.Bind([this, bytes](Reservation granted) { Fetch(bytes, std::move(granted)); }));
+}
+
+void Pipeline::Fetch(size_t bytes, Reservation reservation) {
+  CHECK(reading_);
+  auto fetched = [this, bytes, reservation = std::move(reservation)](
+                     Answer<partition::FetchOutcome> outcome) mutable {
+    Match(std::move(outcome), bytes, std::move(reservation));
+  };
+  assignment_.shard.records->Fetch({.partition = assignment_.source,
+                                    .offset = outbox_.read_end(),
+                                    .max_bytes = bytes,
+                                    .max_wait = kReadMemoryWait,
+                                    .isolation = partition::Isolation::kCommitted},
+                                   reading_->Bind(std::move(fetched)), nullptr);
+}
+
+void Pipeline::Match(Answer<partition::FetchOutcome> fetched, size_t bytes,
+                     Reservation reservation) {
+  CHECK(reading_);
+  if (!fetched || fetched->next <= outbox_.read_end()) {
+    reading_.reset();
+    if (fetched && fetched->is_downloading) return advance_soon_.Ask();
+    return Fail("cannot read the source: " +
+                (fetched ? "the node's memory for reads is used up" : fetched.error().message));
+  }
+  if (PLANTED_BUG("route: aborted records are routed")) fetched->aborted.clear();
+  auto selection = std::make_shared<Selection>();
+  auto job = [selection, routing = routing_, outcome = std::move(*fetched), bytes,
+              index = assignment_.source.index, from = outbox_.read_end(),
+              limit = outbox_.read_limit()] {
+    const SourceRun run{
+        .partition = index,
+        .batches = Join(partition::WithoutAborted(outcome.records, outcome.aborted)),
+        .from = from,
+        .end = std::min(outcome.next, limit),
+        .skip = routing->skip};
+    *selection = Select(*routing->plan, routing->targets, routing->checkpoint, run,
+                        bytes * kSelectionPerRead);
+  };
+  auto done = [this, selection, reservation = std::move(reservation)] {
+    reading_.reset();
+    Reservation used = assignment_.budget->Charge(assignment_.route_created_in, selection->bytes);
+    outbox_.Add(std::move(*selection), std::move(used));
+    ReportProgress();
+  };
+  assignment_.budget->Run(std::move(job), reading_->Bind(std::move(done)));
+}
+
+void Pipeline::Send() {
+  std::map<NodeId, std::vector<PartitionId>> by_leader;
+  for (const PartitionId& target : outbox_.Ready()) {
+    by_leader[assignment_.shard.peers->LeaderOf(target)].push_back(target);
+  }
+  for (const auto& [leader, ready] : by_leader) {
+    if (busy_leaders_.insert(leader).second) SendTo(leader, ready);
+  }
+}
+
+void Pipeline::SendTo(NodeId leader, const std::vector<PartitionId>& ready) {
+  std::vector<PartitionId> targets;
+  std::vector<OutgoingBatch> batches;
+  size_t bytes = 0;
+  for (const PartitionId& target : ready) {
+    if (bytes >= kRequestBytesMax) break;
+    targets.push_back(target);
+    batches.push_back(outbox_.TakeBatch(target));
+    bytes += batches.back().plain.size();
+  }
+  const bool needs_worker = std::ranges::any_of(batches, &OutgoingBatch::is_compressed);
+  auto encoded = std::make_shared<Pieces>();
+  auto encode = [encoded, batches = std::move(batches)] {
+    for (const OutgoingBatch& batch : batches) encoded->push_back(batch.Encode());
+  };
+  auto post = [this, leader, targets = std::move(targets), encoded]() mutable {
+    Post(leader, std::move(targets), std::move(*encoded));
+  };
+  if (needs_worker) {
+    return assignment_.budget->Run(std::move(encode), lifetime_.Bind(std::move(post)));
+  }
+  encode();
+  post();
+}
+
+void Pipeline::Post(NodeId leader, std::vector<PartitionId> targets, Pieces batches) {
+  AppendRoutedRequest request;
+  request.set_route(assignment_.route);
+  request.set_route_created_in(assignment_.route_created_in.value());
+  for (size_t i = 0; i < targets.size(); ++i) {
+    AppendRoutedRequest::Batch* described = request.add_batches();
+    partition::PutId(targets[i], described);
+    described->set_size_bytes(static_cast<int64_t>(batches[i].size()));
+  }
+  auto responded = [this, leader, targets = std::move(targets)](const host::CallStatus& status,
+                                                                const Pieces& response) {
+    busy_leaders_.erase(leader);
+    HandleResponse(targets, ResponseIn(status, response, targets.size()));
+  };
+  assignment_.shard.peers->Call(
+      leader, kAppendRoutedMethod,
+      codec::WithPayload(request, AppendRoutedRequest::kRecordsFieldNumber, std::move(batches)),
+      coordinator::Peers::kPatience, lifetime_.Bind(std::move(responded)));
+}
+
+void Pipeline::HandleResponse(const std::vector<PartitionId>& targets,
+                              const Answer<AppendRoutedResponse>& response) {
+  std::optional<std::string> failure;
+  for (int i = 0; i < std::ssize(targets); ++i) {
+    if (response && HandleResult(targets[i], response->results(i))) continue;
+    outbox_.Failed(targets[i]);
+    if (failure) continue;
+    failure = "cannot append to " + NameOf(targets[i]) + ": " +
+              (response ? response->results(i).error_message() : response.error().message);
+  }
+  ReportProgress();
+  if (has_diverged_) {
+    Stop();
+    return progressed_({});
+  }
+  if (failure) Fail(std::move(*failure));
+}
+
+bool Pipeline::HandleResult(const PartitionId& target, const AppendResult& result) {
+  const auto code = static_cast<ErrorCode>(result.error_code());
+  if (code == ErrorCode::kNone && result.has_source_end()) {
+    has_diverged_ |= !outbox_.AlreadyServed(target, Offset(result.source_end()));
+    return true;
+  }
+  if (code == ErrorCode::kNone) {
+    outbox_.Appended(target);
+    return true;
+  }
+  const auto& invalid = result.invalid_records();
+  const bool is_too_large =
+      code == ErrorCode::kMessageTooLarge || code == ErrorCode::kRecordListTooLarge;
+  if (!is_too_large && invalid.empty()) return false;
+  if (outbox_.Refused(target, {invalid.data(), static_cast<size_t>(invalid.size())},
+                      result.error_message())) {
+    reading_.reset();
+  }
+  return true;
+}
+
+std::string Pipeline::NameOf(const PartitionId& target) const {
+  const metadata::Topic* topic = assignment_.shard.peers->image().topics.Find(target.topic);
+  return "partition " + std::to_string(target.index.value()) + " of " +
+         (topic == nullptr ? "a deleted topic" : topic->name);
+}
+
+}  // namespace weir::route

@@ -1,0 +1,261 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/search/records_service.h"
+
+#include <algorithm>
+#include <charconv>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/topic_config.h"
+#include "common/records/batch_builder.h"
+#include "common/records/key_partition.h"
+#include "proto/node/leader_records.pb.h"
+#include "storage/features/search/gateway.h"
+#include "storage/features/search/search_records.h"
+
+namespace weir::record_service {
+namespace {
+
+namespace v1 = admin::v1;
+using node::v1::LeaderOffsetsResponse;
+
+// A live tail holds a place while it waits.
+constexpr int kClientReadsPerNode = 64;
+constexpr int kClientReadsPerShardMin = 16;
+
+// Leaves the requested page in `partitions`, and returns the token of the next one.
+Answer<std::string> CutToPage(const v1::ListOffsetsRequest& request,
+                              std::vector<int32_t>& partitions) {
+  const std::string_view token = request.page_token();
+  int32_t first = 0;
+  const auto [stop, error] = std::from_chars(token.begin(), token.end(), first);
+  if (request.page_size() < 0 ||
+      (!token.empty() && (error != std::errc() || stop != token.end()))) {
+    return Refuse(ErrorCode::kInvalidRequest,
+                  "page_size must not be negative, and page_token must be a next_page_token");
+  }
+  partitions.erase(partitions.begin(), std::ranges::lower_bound(partitions, first));
+  const auto size =
+      static_cast<size_t>(request.page_size() == 0 ? 100 : std::min(request.page_size(), 1000));
+  if (partitions.size() <= size) return "";
+  std::string next = std::to_string(partitions[size]);
+  partitions.resize(size);
+  return next;
+}
+
+host::Task<Answer<v1::ListOffsetsResponse>> ListOffsets(Gateway gateway, host::Caller,
+                                                        v1::ListOffsetsRequest request) {
+  auto selection =
+      gateway.Select(request.name(), {request.partitions().begin(), request.partitions().end()});
+  if (!selection) co_return std::unexpected(selection.error());
+  const auto next_page_token = CutToPage(request, selection->partitions);
+  if (!next_page_token) co_return std::unexpected(next_page_token.error());
+  const LeaderOffsetsResponse found = co_await AskOffsets(gateway, *selection, std::nullopt);
+  v1::ListOffsetsResponse response;
+  for (const auto& each : found.partitions()) *response.add_partitions() = each.offsets();
+  *response.mutable_unavailable() = found.unavailable();
+  response.set_next_page_token(*next_page_token);
+  co_return response;
+}
+
+// The leader's response is passed on as it came, without a copy.
+host::Task<Answer<Pieces>> DownloadRecord(Gateway gateway, host::Caller caller,
+                                          v1::DownloadRecordRequest request) {
+  const auto selection = gateway.Select(request.name(), {request.partition()});
+  if (!selection) co_return std::unexpected(selection.error());
+  const auto slot = gateway.reads().Acquire();
+  if (!slot) co_return std::unexpected(slot.error());
+  const auto quota = co_await gateway.AwaitQuota(security::QuotaType::kFetch, caller);
+  if (!quota) co_return std::unexpected(quota.error());
+  node::v1::LeaderDownloadRequest download;
+  download.set_topic_id(selection->topic.ToBytes());
+  download.set_partition(request.partition());
+  download.set_offset(request.offset());
+  download.set_key(request.key());
+  auto response = co_await gateway.Call(gateway.LeaderOf(selection->topic, request.partition()),
+                                        kDownloadMethod, edge::Encode(download), kLeaderTimeout);
+  if (response) gateway.Charge(*quota, SizeOf(*response));
+  co_return response;
+}
+
+int32_t PartitionFor(const Gateway& gateway, const Selection& selection,
+                     const v1::ProduceRecordRequest& request) {
+  if (request.has_partition()) return request.partition();
+  if (request.has_key()) {
+    return records::PartitionOfKey(request.key(), selection.partition_count).value();
+  }
+  std::vector<int32_t> online = selection.partitions;
+  std::erase_if(online,
+                [&](int32_t each) { return gateway.LeaderOf(selection.topic, each) == kNoNode; });
+  return online.empty() ? 0 : online[gateway.host().random.Next() % online.size()];
+}
+
+std::optional<std::string_view> OrNull(bool is_present, const std::string& bytes) {
+  return is_present ? std::optional<std::string_view>(bytes) : std::nullopt;
+}
+
+std::string BatchOf(const v1::ProduceRecordRequest& request, WallTime now) {
+  std::vector<records::Header> headers;
+  for (const v1::RecordHeader& each : request.headers()) {
+    headers.push_back({each.key(), OrNull(each.has_value(), each.value())});
+  }
+  records::BatchBuilder builder;
+  builder.Add(now, OrNull(request.has_key(), request.key()),
+              OrNull(request.has_value(), request.value()), headers);
+  return builder.Build().ToString();
+}
+
+// The leader checks the same, but validate_only does not reach it.
+Answer<void> CheckProduce(const metadata::Image& image, const TopicId& id,
+                          const v1::ProduceRecordRequest& request, int64_t batch_bytes) {
+  const metadata::Topic* topic = image.topics.Find(id);
+  if (topic == nullptr) return Refuse(ErrorCode::kUnknownTopicOrPartition, "the topic was deleted");
+  if (metadata::IsInternalTopic(topic->name)) {
+    return Refuse(ErrorCode::kInvalidTopicException,
+                  topic->name + " is an internal topic, to which only coordinators write");
+  }
+  const metadata::TopicConfig config = metadata::TopicConfigOf(image, id);
+  if (config.is_compacted && !request.has_key()) {
+    return Refuse(ErrorCode::kInvalidRecord, "a record of a compacted topic needs a key");
+  }
+  if (batch_bytes > config.max_message_bytes) {
+    return Refuse(ErrorCode::kMessageTooLarge,
+                  "the record takes " + std::to_string(batch_bytes) + " bytes, but the topic's " +
+                      "max.message.bytes is " + std::to_string(config.max_message_bytes));
+  }
+  return {};
+}
+
+host::Task<Answer<v1::ProduceRecordResponse>> ProduceRecord(Gateway gateway, host::Caller caller,
+                                                            v1::ProduceRecordRequest request) {
+  std::vector<int32_t> named;
+  if (request.has_partition()) named.push_back(request.partition());
+  const auto selection = gateway.Select(request.name(), std::move(named));
+  if (!selection) co_return std::unexpected(selection.error());
+  const auto quota = co_await gateway.AwaitQuota(security::QuotaType::kProduce, caller);
+  if (!quota) co_return std::unexpected(quota.error());
+
+  node::v1::LeaderAppendRequest append;
+  append.set_topic_id(selection->topic.ToBytes());
+  append.set_partition(PartitionFor(gateway, *selection, request));
+  const WallTime now = gateway.host().clock.WallNow();
+  append.set_batch(
+      co_await host::Computed(gateway.host().work, [&] { return BatchOf(request, now); }));
+  const auto valid =
+      CheckProduce(gateway.image(), selection->topic, request, std::ssize(append.batch()));
+  if (!valid) co_return std::unexpected(valid.error());
+  if (request.validate_only()) {
+    v1::ProduceRecordResponse response;
+    response.set_partition(append.partition());
+    response.set_offset(-1);
+    co_return response;
+  }
+  gateway.Charge(*quota, append.batch().size());
+  const NodeId leader = gateway.LeaderOf(selection->topic, append.partition());
+  co_return co_await gateway.Ask<v1::ProduceRecordResponse>(leader, kAppendMethod,
+                                                            std::move(append), kLeaderTimeout);
+}
+
+Answer<void> CheckTrim(const metadata::Image& image, const TopicId& topic,
+                       const v1::TrimRecordsRequest& request) {
+  if (!request.has_offset() && !request.has_timestamp_ms() && !request.end()) {
+    return Refuse(ErrorCode::kInvalidRequest, "set one of offset, timestamp_ms and end=true");
+  }
+  if (request.offset() < 0 || request.timestamp_ms() < 0) {
+    return Refuse(ErrorCode::kInvalidRequest, "offset and timestamp_ms must not be negative");
+  }
+  if (!metadata::TopicConfigOf(image, topic).is_deleted_by_age) {
+    return Refuse(ErrorCode::kPolicyViolation,
+                  "a topic can be trimmed only if its cleanup.policy includes delete");
+  }
+  return {};
+}
+
+std::unexpected<Refusal> TrimFailure(const v1::PartitionError& error, std::string_view outcome) {
+  return Refuse(ErrorCodeNamed(error.reason()), "partition " + std::to_string(error.partition()) +
+                                                    ": " + error.message() + ". " +
+                                                    std::string(outcome));
+}
+
+Answer<v1::TrimRecordsResponse> PlanTrim(const v1::TrimRecordsRequest& request,
+                                         const LeaderOffsetsResponse& found) {
+  constexpr std::string_view kUnchanged = "Nothing was deleted.";
+  if (!found.unavailable().empty()) return TrimFailure(found.unavailable(0), kUnchanged);
+  v1::TrimRecordsResponse plan;
+  for (const auto& each : found.partitions()) {
+    const v1::PartitionOffsets& offsets = each.offsets();
+    if (request.offset() > offsets.high_watermark()) {
+      const Refusal beyond{ErrorCode::kOffsetOutOfRange,
+                           "offset " + std::to_string(request.offset()) +
+                               " is above its high watermark, " +
+                               std::to_string(offsets.high_watermark())};
+      return TrimFailure(ErrorOf(offsets.partition(), beyond), kUnchanged);
+    }
+    const int64_t before = request.has_offset() ? request.offset() : each.offset_for_time();
+    auto& added = *plan.add_partitions();
+    added.set_partition(offsets.partition());
+    added.set_old_log_start_offset(offsets.log_start_offset());
+    added.set_new_log_start_offset(std::max(before, offsets.log_start_offset()));
+    added.set_high_watermark(std::max(before, offsets.high_watermark()));
+  }
+  return plan;
+}
+
+host::Task<Answer<void>> ApplyTrim(const Gateway& gateway, const TopicId& topic,
+                                   const v1::TrimRecordsResponse& plan) {
+  constexpr std::string_view kPartly = "Other partitions may have been trimmed; try again.";
+  std::map<NodeId, node::v1::LeaderTrimRequest> by_leader;
+  for (const auto& each : plan.partitions()) {
+    *by_leader[gateway.LeaderOf(topic, each.partition())].add_partitions() = each;
+  }
+  std::vector<host::Task<Answer<node::v1::LeaderTrimResponse>>> calls;
+  for (auto& [leader, request] : by_leader) {
+    request.set_topic_id(topic.ToBytes());
+    calls.push_back(
+        gateway.Ask<node::v1::LeaderTrimResponse>(leader, kTrimMethod, request, kLeaderTimeout));
+  }
+  const auto responses = co_await host::All(std::move(calls));
+  auto next = responses.begin();
+  for (const auto& [leader, request] : by_leader) {
+    const auto& response = *next++;
+    if (!response) {
+      co_return TrimFailure(ErrorOf(request.partitions(0).partition(), response.error()), kPartly);
+    }
+    if (!response->unavailable().empty()) co_return TrimFailure(response->unavailable(0), kPartly);
+  }
+  co_return Answer<void>();
+}
+
+host::Task<Answer<v1::TrimRecordsResponse>> TrimRecords(Gateway gateway, host::Caller,
+                                                        v1::TrimRecordsRequest request) {
+  const auto selection =
+      gateway.Select(request.name(), {request.partitions().begin(), request.partitions().end()});
+  if (!selection) co_return std::unexpected(selection.error());
+  const auto valid = CheckTrim(gateway.image(), selection->topic, request);
+  if (!valid) co_return std::unexpected(valid.error());
+  std::optional<int64_t> timestamp_ms;
+  if (request.has_timestamp_ms()) timestamp_ms = request.timestamp_ms();
+  auto plan = PlanTrim(request, co_await AskOffsets(gateway, *selection, timestamp_ms));
+  if (!plan || request.validate_only()) co_return plan;
+  const auto applied = co_await ApplyTrim(gateway, selection->topic, *plan);
+  if (!applied) co_return std::unexpected(applied.error());
+  co_return plan;
+}
+
+}  // namespace
+
+host::Methods RecordsMethods(coordinator::Peers* peers, access::ClientQuotas* quotas,
+                             size_t shards) {
+  const int reads =
+      std::max(kClientReadsPerShardMin, kClientReadsPerNode / static_cast<int>(shards));
+  const Gateway gateway(peers, quotas, ConcurrencyLimit(reads));
+  return {{"/weir.admin.v1.Records/ListOffsets", MethodOf(gateway, ListOffsets)},
+          {"/weir.admin.v1.Records/SearchRecords", MethodOf(gateway, SearchRecords)},
+          {"/weir.admin.v1.Records/DownloadRecord", MethodOf(gateway, DownloadRecord)},
+          {"/weir.admin.v1.Records/ProduceRecord", MethodOf(gateway, ProduceRecord)},
+          {"/weir.admin.v1.Records/TrimRecords", MethodOf(gateway, TrimRecords)}};
+}
+
+}  // namespace weir::record_service

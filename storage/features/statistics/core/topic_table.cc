@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/statistics/core/topic_table.h"
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <utility>
+
+#include "common/metadata/internal_topics.h"
+
+namespace weir::statistics {
+namespace {
+
+constexpr std::array<std::string_view, 6> kTopicOrders = {"name",
+                                                          "partition_count",
+                                                          "size_bytes",
+                                                          "remote_size_bytes",
+                                                          "in_bytes_per_second",
+                                                          "out_bytes_per_second"};
+
+TopicRow RowOf(const metadata::Image& image, const PartitionLoads& loads,
+               const metadata::Topic& topic) {
+  TopicRow row{.name = topic.name};
+  image.ForEachPartition(topic.id, [&](const PartitionId& id, const metadata::Partition& each) {
+    if (row.partition_count++ == 0) {
+      row.replication_factor = static_cast<int32_t>(each.replicas.size() - each.adding.size());
+    }
+    row.under_replicated_count += each.is_under_replicated() ? 1 : 0;
+    row.offline_count += each.leader == kNoNode ? 1 : 0;
+    if (const Load* load = loads.Find(id)) row.load += *load;
+    if (const metadata::RemoteLog* remote = image.remote_logs.Find(id)) {
+      row.remote_size_bytes += remote->bytes;
+      row.is_tiered = row.is_tiered || remote->is_active;
+    }
+  });
+  return row;
+}
+
+TopicRow SumOf(const std::vector<TopicRow>& rows) {
+  TopicRow sum;
+  for (const TopicRow& row : rows) {
+    sum.partition_count += row.partition_count;
+    sum.under_replicated_count += row.under_replicated_count;
+    sum.offline_count += row.offline_count;
+    sum.load += row.load;
+    sum.remote_size_bytes += row.remote_size_bytes;
+    sum.is_tiered = sum.is_tiered || row.is_tiered;
+  }
+  return sum;
+}
+
+void PutTopic(const TopicRow& row, admin::v1::TopicStatistics* out) {
+  out->set_topic(std::string(row.name));
+  out->set_internal(metadata::IsInternalTopic(row.name));
+  out->set_partition_count(row.partition_count);
+  out->set_replication_factor(row.replication_factor);
+  out->set_under_replicated_partition_count(row.under_replicated_count);
+  out->set_offline_partition_count(row.offline_count);
+  out->set_size_bytes(row.load.size_bytes);
+  out->set_replicated_size_bytes(row.load.replicated_size_bytes);
+  out->set_remote_size_bytes(row.remote_size_bytes);
+  out->set_tiered(row.is_tiered);
+  out->set_in_bytes_per_second(row.load.in_bytes_per_second);
+  out->set_out_bytes_per_second(row.load.out_bytes_per_second);
+}
+
+std::vector<TopicRow> SortTopics(std::vector<TopicRow> rows, const Paging& paging) {
+  auto name = [](const TopicRow& row) { return row.name; };
+  auto by = [&](auto key) { return SortedPage(std::move(rows), paging, key, name); };
+  if (paging.field == "name") return by(name);
+  if (paging.field == "partition_count") {
+    return by([](const TopicRow& row) { return row.partition_count; });
+  }
+  if (paging.field == "remote_size_bytes") {
+    return by([](const TopicRow& row) { return row.remote_size_bytes; });
+  }
+  int64_t Load::* figure = &Load::size_bytes;
+  if (paging.field == "in_bytes_per_second") figure = &Load::in_bytes_per_second;
+  if (paging.field == "out_bytes_per_second") figure = &Load::out_bytes_per_second;
+  return by([figure](const TopicRow& row) { return row.load.*figure; });
+}
+
+}  // namespace
+
+Load& Load::operator+=(const Load& other) {
+  size_bytes += other.size_bytes;
+  replicated_size_bytes += other.replicated_size_bytes;
+  in_bytes_per_second += other.in_bytes_per_second;
+  out_bytes_per_second += other.out_bytes_per_second;
+  return *this;
+}
+
+PartitionLoads::PartitionLoads(const std::vector<node::v1::GetLoadResponse>& reports) {
+  std::vector<Entry> replicas;
+  for (const node::v1::GetLoadResponse& report : reports) {
+    for (const node::v1::ReplicaLoad& replica : report.replicas()) {
+      const auto topic = TopicId::FromBytes(replica.topic_id());
+      if (!topic) continue;
+      replicas.push_back({{*topic, PartitionIndex(replica.partition())},
+                          {replica.size_bytes(), replica.size_bytes(),
+                           replica.in_bytes_per_second(), replica.out_bytes_per_second()}});
+    }
+  }
+  std::ranges::sort(replicas, {}, &Entry::id);
+  for (const Entry& replica : replicas) {
+    if (entries_.empty() || entries_.back().id != replica.id) entries_.push_back({replica.id, {}});
+    Load& load = entries_.back().load;
+    // The largest replica stands for the partition, so the size is known while no node leads it.
+    const int64_t largest = std::max(load.size_bytes, replica.load.size_bytes);
+    load += replica.load;
+    load.size_bytes = largest;
+  }
+}
+
+const Load* PartitionLoads::Find(const PartitionId& id) const {
+  const auto found = std::ranges::lower_bound(entries_, id, {}, &Entry::id);
+  return found != entries_.end() && found->id == id ? &found->load : nullptr;
+}
+
+Answer<Paging> ParseTopicPaging(const admin::v1::ListTopicStatisticsRequest& request) {
+  return ParsePaging({.fields = kTopicOrders, .page_size_default = 100, .page_size_max = 1000},
+                     request.order_by(), request.skip(), request.page_size());
+}
+
+std::vector<TopicRow> SelectTopics(const metadata::Image& image, const PartitionLoads& loads,
+                                   const admin::v1::ListTopicStatisticsRequest& request) {
+  std::vector<TopicRow> rows;
+  auto add = [&](const metadata::Topic& topic) {
+    if (!ContainsIgnoringCase(topic.name, request.search())) return;
+    rows.push_back(RowOf(image, loads, topic));
+  };
+  if (!request.topic().empty()) {
+    if (const metadata::Topic* topic = image.TopicNamed(request.topic())) add(*topic);
+    return rows;
+  }
+  for (const auto& [id, topic] : image.topics) {
+    if (request.include_internal() || !metadata::IsInternalTopic(topic.name)) add(topic);
+  }
+  return rows;
+}
+
+admin::v1::ListTopicStatisticsResponse TopicPage(std::vector<TopicRow> rows, const Paging& paging) {
+  admin::v1::ListTopicStatisticsResponse response;
+  response.set_total_size(static_cast<int32_t>(rows.size()));
+  PutTopic(SumOf(rows), response.mutable_totals());
+  for (const TopicRow& row : SortTopics(std::move(rows), paging)) {
+    PutTopic(row, response.add_topics());
+  }
+  return response;
+}
+
+void AddPartitionLoads(const metadata::Image& image, const PartitionLoads& loads,
+                       admin::v1::TopicStatistics& topic) {
+  const TopicId* topic_id = image.topic_ids.Find(topic.topic());
+  if (topic_id == nullptr) return;
+  image.ForEachPartition(*topic_id, [&](const PartitionId& id, const metadata::Partition&) {
+    const Load* reported = loads.Find(id);
+    const Load load = reported != nullptr ? *reported : Load{.size_bytes = -1};
+    admin::v1::TopicStatistics::Partition* out = topic.add_partitions();
+    out->set_partition(id.index.value());
+    out->set_size_bytes(load.size_bytes);
+    if (const metadata::RemoteLog* remote = image.remote_logs.Find(id)) {
+      out->set_remote_size_bytes(remote->bytes);
+    }
+    out->set_in_bytes_per_second(load.in_bytes_per_second);
+    out->set_out_bytes_per_second(load.out_bytes_per_second);
+  });
+}
+
+}  // namespace weir::statistics

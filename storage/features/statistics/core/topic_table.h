@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// Joins the metadata of topics with the sizes and rates that the nodes report. Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "common/metadata/image.h"
+#include "proto/admin/statistics.pb.h"
+#include "proto/node/load.pb.h"
+#include "storage/features/statistics/core/listing.h"
+
+namespace weir::statistics {
+
+struct Load {
+  int64_t size_bytes = 0;
+  int64_t replicated_size_bytes = 0;
+  int64_t in_bytes_per_second = 0;
+  int64_t out_bytes_per_second = 0;
+
+  Load& operator+=(const Load& other);
+};
+
+// The load of each partition of which some node has reported a replica.
+class PartitionLoads {
+ public:
+  explicit PartitionLoads(const std::vector<node::v1::GetLoadResponse>& reports);
+
+  // Null if no replica was reported.
+  const Load* Find(const PartitionId& id) const;
+  size_t size() const { return entries_.size(); }
+
+ private:
+  struct Entry {
+    PartitionId id;
+    Load load;
+  };
+  // Invariant: sorted by id, one for each.
+  std::vector<Entry> entries_;
+};
+
+struct TopicRow {
+  // Points into the image.
+  std::string_view name;
+  int32_t partition_count = 0;
+  int32_t replication_factor = 0;
+  int32_t under_replicated_count = 0;
+  int32_t offline_count = 0;
+  Load load = {};
+  int64_t remote_size_bytes = 0;
+  bool is_tiered = false;
+};
+
+Answer<Paging> ParseTopicPaging(const admin::v1::ListTopicStatisticsRequest& request);
+
+// The topics that the request selects, in no order.
+std::vector<TopicRow> SelectTopics(const metadata::Image& image, const PartitionLoads& loads,
+                                   const admin::v1::ListTopicStatisticsRequest& request);
+
+// One page of `rows`, with the totals of all of them.
+admin::v1::ListTopicStatisticsResponse TopicPage(std::vector<TopicRow> rows, const Paging& paging);
+
+void AddPartitionLoads(const metadata::Image& image, const PartitionLoads& loads,
+                       admin::v1::TopicStatistics& topic);
+
+}  // namespace weir::statistics

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/statistics/group_list_service.h"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <utility>
+
+#include "common/metadata/internal_topics.h"
+
+namespace weir::statistics {
+namespace {
+
+using admin::v1::ListGroupStatisticsResponse;
+using node::v1::FindConsumerGroupsResponse;
+
+host::Task<Answer<std::vector<GroupRow>>> ListPartition(coordinator::Peers* peers, NodeId leader,
+                                                        int32_t partition) {
+  constexpr int kPageSize = 1000;
+  admin::v1::ListGroupsRequest request;
+  request.set_partition(partition);
+  request.set_page_size(kPageSize);
+  std::vector<GroupRow> rows;
+  while (true) {
+    const auto page = co_await CallNode<admin::v1::ListGroupsResponse>(
+        peers, leader, "/weir.admin.v1.Groups/ListGroups", edge::Encode(request));
+    if (!page) co_return std::unexpected(page.error());
+    std::ranges::transform(page->groups(), std::back_inserter(rows), GroupRowOf);
+    if (page->groups_size() < kPageSize) co_return rows;
+    request.set_page_token(page->groups().rbegin()->name());
+  }
+}
+
+// Coordinators list an id that is not UTF-8 with '?' for some bytes, and do not find it by that.
+bool WasDeleted(const GroupRow& row, const Refusal& refusal) {
+  return refusal.code == ErrorCode::kGroupIdNotFound && !row.id.contains('?');
+}
+
+}  // namespace
+
+GroupListService::GroupListService(const Sources& sources)
+    : sources_(sources), all_groups_(sources.host.clock, [this] { return ListAllGroups(); }) {}
+
+host::Task<GroupListService::AllGroups> GroupListService::ListAllGroups() {
+  std::vector<host::Task<Answer<std::vector<GroupRow>>>> calls;
+  for (const auto& [partition, leader] : CoordinatorsIn(sources_.image())) {
+    calls.push_back(ListPartition(sources_.peers, leader, partition.index.value()));
+  }
+  auto results = co_await host::All(std::move(calls));
+  auto merge = [results = std::move(results)]() mutable {
+    AllGroups all;
+    for (size_t partition = 0; partition < results.size(); ++partition) {
+      if (results[partition]) {
+        std::ranges::move(*results[partition], std::back_inserter(all.rows));
+      } else {
+        all.unavailable_partitions.insert(static_cast<int32_t>(partition));
+      }
+    }
+    return all;
+  };
+  co_return co_await host::Computed(sources_.host.work, std::move(merge));
+}
+
+host::Task<GroupListService::TopicReaders> GroupListService::FindReaders(std::string topic) {
+  TopicReaders readers;
+  std::set<NodeId> leaders;
+  for (const auto& [partition, leader] : CoordinatorsIn(sources_.image())) {
+    readers.unavailable_partitions.insert(partition.index.value());
+    leaders.insert(leader);
+  }
+  node::v1::FindConsumerGroupsRequest request;
+  request.set_topic(std::move(topic));
+  std::vector<host::Task<Answer<FindConsumerGroupsResponse>>> calls;
+  calls.reserve(leaders.size());
+  for (const NodeId leader : leaders) {
+    calls.push_back(CallNode<FindConsumerGroupsResponse>(
+        sources_.peers, leader, kFindConsumerGroupsMethod, edge::Encode(request)));
+  }
+  const auto results = co_await host::All(std::move(calls));
+  for (const auto& found : results) {
+    if (!found) continue;
+    readers.ids.insert(found->group_ids().begin(), found->group_ids().end());
+    for (const int32_t searched : found->partitions()) {
+      readers.unavailable_partitions.erase(searched);
+    }
+  }
+  co_return readers;
+}
+
+host::Task<Answer<FindConsumerGroupsResponse>> GroupListService::FindConsumerGroups(
+    host::Caller /*caller*/, node::v1::FindConsumerGroupsRequest request) {
+  using States = std::map<int32_t, coordinator::group::State>;
+  const auto topic = FindTopic(sources_.image(), request.topic());
+  if (!topic) co_return std::unexpected(topic.error());
+  // A copy of a state shares its contents, so a shard is held up only for a moment.
+  auto copy_states = [partitions = CoordinatorsIn(sources_.image())](const ShardSources& shard) {
+    States active;
+    for (const auto& [id, leader] : partitions) {
+      const auto* groups = shard.coordinators->FindGroups(id);
+      if (groups != nullptr && groups->is_active()) active[id.index.value()] = groups->committed();
+    }
+    return active;
+  };
+  States states;
+  for (const ShardSources& shard : sources_.shards) {
+    states.merge(co_await ReadShard(&sources_.host.strand, &shard, copy_states));
+  }
+  auto search = [states = std::move(states), wanted = *topic] {
+    FindConsumerGroupsResponse response;
+    for (const auto& [partition, state] : states) {
+      response.add_partitions(partition);
+      for (const std::string& id : GroupsReading(state, wanted)) response.add_group_ids(id);
+    }
+    return response;
+  };
+  co_return co_await host::Computed(sources_.host.work, std::move(search));
+}
+
+host::Task<void> GroupListService::DescribePage(std::vector<const GroupRow*> page,
+                                                TopicFilter shows,
+                                                ListGroupStatisticsResponse* response) {
+  std::vector<host::Task<Answer<admin::v1::Group>>> calls;
+  calls.reserve(page.size());
+  for (const GroupRow* row : page) {
+    calls.push_back(DescribeGroup(sources_.peers, row->id, kNodeTimeout));
+  }
+  const auto groups = co_await host::All(std::move(calls));
+  for (size_t i = 0; i < page.size(); ++i) {
+    if (groups[i]) {
+      *response->add_groups() = Summarize(*groups[i], shows);
+    } else if (WasDeleted(*page[i], groups[i].error())) {
+      response->set_total_size(response->total_size() - 1);
+    } else {
+      *response->add_groups() = WithUnknownLag(*page[i]);
+    }
+  }
+}
+
+host::Task<Answer<ListGroupStatisticsResponse>> GroupListService::List(
+    host::Caller caller, admin::v1::ListGroupStatisticsRequest request) {
+  const auto paging = ParseGroupPaging(request);
+  if (!paging) co_return std::unexpected(paging.error());
+  if (auto known = CheckHasMetadata(sources_.image()); !known) {
+    co_return std::unexpected(known.error());
+  }
+  const bool names_topic = !request.topic().empty();
+  TopicReaders readers;
+  if (names_topic) {
+    const auto topic = FindTopic(sources_.image(), request.topic());
+    if (!topic) co_return std::unexpected(topic.error());
+    readers = co_await FindReaders(request.topic());
+  }
+  const auto all = co_await all_groups_.Get();
+
+  std::vector<const GroupRow*> rows;
+  {
+    access::ListingFilter filter(*sources_.access, caller, kListGroupsMethod,
+                                 security::Operation::kDescribe, security::ResourceType::kGroup);
+    for (const GroupRow& row : all->rows) {
+      if (names_topic && !readers.ids.contains(row.id)) continue;
+      if (Matches(row, request) && filter.Shows(row.id)) rows.push_back(&row);
+    }
+  }
+  std::set<int32_t> unavailable = all->unavailable_partitions;
+  unavailable.merge(readers.unavailable_partitions);
+  ListGroupStatisticsResponse response;
+  response.set_total_size(static_cast<int32_t>(rows.size()));
+  response.set_unavailable_coordinator_count(static_cast<int32_t>(unavailable.size()));
+  const TopicFilter shows = [&](const std::string& topic) {
+    return (!names_topic || topic == request.topic()) && MayDescribeTopic(sources_, caller, topic);
+  };
+  co_await DescribePage(GroupPage(std::move(rows), *paging), shows, &response);
+  co_return response;
+}
+
+}  // namespace weir::statistics

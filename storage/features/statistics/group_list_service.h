@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lists consumer groups. It searches and sorts a cached list of all groups, and asks the
+// coordinators for the current state and lag of only those on the page. One strand.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "proto/node/statistics.pb.h"
+#include "storage/features/statistics/core/group_table.h"
+#include "storage/features/statistics/shared_snapshot.h"
+#include "storage/features/statistics/sources.h"
+
+namespace weir::statistics {
+
+inline constexpr char kListGroupsMethod[] = "/weir.admin.v1.Statistics/ListGroupStatistics";
+inline constexpr char kFindConsumerGroupsMethod[] =
+    "/weir.node.v1.NodeStatistics/FindConsumerGroups";
+
+class GroupListService {
+ public:
+  // `sources` outlives it.
+  explicit GroupListService(const Sources& sources);
+
+  host::Task<Answer<admin::v1::ListGroupStatisticsResponse>> List(
+      host::Caller caller, admin::v1::ListGroupStatisticsRequest request);
+  host::Task<Answer<node::v1::FindConsumerGroupsResponse>> FindConsumerGroups(
+      host::Caller caller, node::v1::FindConsumerGroupsRequest request);
+
+ private:
+  struct AllGroups {
+    std::vector<GroupRow> rows;
+    // Of __consumer_offsets.
+    std::set<int32_t> unavailable_partitions;
+
+    size_t size() const { return rows.size(); }
+  };
+  struct TopicReaders {
+    std::set<std::string> ids;
+    std::set<int32_t> unavailable_partitions;
+  };
+
+  host::Task<AllGroups> ListAllGroups();
+  host::Task<TopicReaders> FindReaders(std::string topic);
+  // Adds the groups of one page to `response`, and takes deleted ones off its total.
+  host::Task<void> DescribePage(std::vector<const GroupRow*> page, TopicFilter shows,
+                                admin::v1::ListGroupStatisticsResponse* response);
+
+  const Sources& sources_;
+  SharedSnapshot<AllGroups> all_groups_;
+};
+
+}  // namespace weir::statistics

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/statistics/sources.h"
+
+#include "common/base/excerpt.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/topic_name.h"
+#include "storage/features/statistics/core/group_table.h"
+
+namespace weir::statistics {
+
+Answer<void> CheckHasMetadata(const metadata::Image& image) {
+  if (image.index > LogIndex(0)) return {};
+  return Refuse(ErrorCode::kBrokerNotAvailable,
+                "this node has not received the cluster's metadata yet; try again");
+}
+
+Answer<metadata::Topic> FindTopic(const metadata::Image& image, const std::string& name) {
+  if (const metadata::Topic* topic = image.TopicNamed(name)) return *topic;
+  return Refuse(ErrorCode::kUnknownTopicOrPartition,
+                "there is no topic '" + Excerpt(name, metadata::kTopicNameMax) + "'");
+}
+
+std::map<PartitionId, NodeId> CoordinatorsIn(const metadata::Image& image) {
+  std::map<PartitionId, NodeId> leaders;
+  if (const TopicId* topic = image.topic_ids.Find(metadata::kOffsetsTopic)) {
+    image.ForEachPartition(*topic, [&](const PartitionId& id, const metadata::Partition& each) {
+      leaders.emplace(id, each.leader);
+    });
+  }
+  return leaders;
+}
+
+bool IsReachable(const Sources& sources, NodeId node) {
+  const metadata::Node* known = sources.image().nodes.Find(node);
+  return node == sources.peers->self() ||
+         (known != nullptr && known->state != metadata::NodeState::kFenced);
+}
+
+host::Task<Answer<Bytes>> CallNodeRaw(coordinator::Peers* peers, NodeId node, std::string method,
+                                      Pieces request, Duration timeout) {
+  co_return co_await host::Await<Answer<Bytes>>([&](auto done) {
+    peers->Call(
+        node, method, std::move(request), timeout,
+        [done = std::move(done)](const host::CallStatus& status, const Pieces& response) mutable {
+          done(status.ok() ? Answer<Bytes>(Join(response))
+                           : std::unexpected(edge::ToRefusal(status)));
+        });
+  });
+}
+
+host::Task<Answer<admin::v1::Group>> DescribeGroup(coordinator::Peers* peers, std::string id,
+                                                   Duration timeout) {
+  const auto partition = metadata::HomeOf(peers->image(), metadata::kOffsetsTopic, id);
+  if (!partition) {
+    // host::All needs each of its tasks to suspend.
+    co_await host::AwaitDone([&](auto done) { peers->host().strand.Post(std::move(done)); });
+    co_return Refuse(ErrorCode::kGroupIdNotFound, "the cluster has no groups");
+  }
+  admin::v1::GetGroupRequest request;
+  request.set_name(std::string(kGroupPrefix) + id);
+  co_return co_await CallNode<admin::v1::Group>(peers, peers->LeaderOf(*partition),
+                                                "/weir.admin.v1.Groups/GetGroup",
+                                                edge::Encode(request), timeout);
+}
+
+}  // namespace weir::statistics

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// weir.admin.v1.Statistics and weir.node.v1.NodeStatistics. A node has one instance, on its first
+// shard's strand, so that all of its connections share the histories and caches.
+#pragma once
+
+#include "common/host/network.h"
+#include "storage/features/statistics/group_list_service.h"
+#include "storage/features/statistics/history_service.h"
+#include "storage/features/statistics/lag_service.h"
+#include "storage/features/statistics/sources.h"
+#include "storage/features/statistics/timestamp_lookup.h"
+#include "storage/features/statistics/topic_list_service.h"
+
+namespace weir::statistics {
+
+class StatisticsService {
+ public:
+  explicit StatisticsService(Sources sources);
+
+  void StartSampling() { history_.StartSampling(); }
+
+  // For the network of the strand `here`; these two may be called there. The guard in front of the
+  // methods checks the permissions for what a request names.
+  host::Methods ClientMethods(host::Strand& here) const { return RelayedTo(here, client_methods_); }
+  host::Methods InternalMethods(host::Strand& here) const {
+    return RelayedTo(here, internal_methods_);
+  }
+
+ private:
+  host::Methods RelayedTo(host::Strand& here, const host::Methods& methods) const;
+
+  const Sources sources_;
+  HistoryService history_{sources_};
+  TopicListService topics_{sources_};
+  GroupListService groups_{sources_};
+  TimestampLookup timestamps_{sources_};
+  LagService lag_{sources_, timestamps_};
+  const host::Methods client_methods_;
+  const host::Methods internal_methods_;
+};
+
+}  // namespace weir::statistics

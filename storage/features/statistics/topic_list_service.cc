@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/statistics/topic_list_service.h"
+
+#include <utility>
+#include <vector>
+
+namespace weir::statistics {
+
+TopicListService::TopicListService(const Sources& sources)
+    : sources_(sources), survey_(sources.host.clock, [this] { return SurveyNodes(); }) {}
+
+host::Task<TopicListService::Survey> TopicListService::SurveyNodes() {
+  std::set<NodeId> nodes;
+  std::vector<host::Task<Answer<Bytes>>> calls;
+  for (const auto& [id, node] : sources_.image().nodes) {
+    nodes.insert(id);
+    if (!IsReachable(sources_, id)) continue;
+    calls.push_back(CallNodeRaw(sources_.peers, id, "/weir.node.v1.Load/GetLoad",
+                                edge::Encode(node::v1::GetLoadRequest())));
+  }
+  auto results = co_await host::All(std::move(calls));
+  auto merge = [unavailable = std::move(nodes), results = std::move(results)]() mutable {
+    std::vector<node::v1::GetLoadResponse> reports;
+    for (const Answer<Bytes>& result : results) {
+      node::v1::GetLoadResponse report;
+      if (!result || !edge::Decode(*result, &report)) continue;
+      unavailable.erase(NodeId(report.node_id()));
+      reports.push_back(std::move(report));
+    }
+    return Survey{PartitionLoads(reports), std::move(unavailable)};
+  };
+  co_return co_await host::Computed(sources_.host.work, std::move(merge));
+}
+
+host::Task<Answer<admin::v1::ListTopicStatisticsResponse>> TopicListService::List(
+    host::Caller caller, admin::v1::ListTopicStatisticsRequest request) {
+  const auto paging = ParseTopicPaging(request);
+  if (!paging) co_return std::unexpected(paging.error());
+  if (auto known = CheckHasMetadata(sources_.image()); !known) {
+    co_return std::unexpected(known.error());
+  }
+  const auto survey = co_await survey_.Get();
+  // The rows point into this copy.
+  const metadata::Image image = sources_.image();
+  const bool names_topic = !request.topic().empty();
+  if (const auto topic = FindTopic(image, request.topic()); names_topic && !topic) {
+    co_return std::unexpected(topic.error());
+  }
+  auto select = [image, survey, request] { return SelectTopics(image, survey->loads, request); };
+  std::vector<TopicRow> rows = co_await host::Computed(sources_.host.work, std::move(select));
+
+  access::ListingFilter filter(*sources_.access, caller, kListTopicsMethod,
+                               security::Operation::kDescribe, security::ResourceType::kTopic);
+  std::erase_if(rows, [&](const TopicRow& row) { return !filter.Shows(row.name); });
+  admin::v1::ListTopicStatisticsResponse response = TopicPage(std::move(rows), *paging);
+  if (names_topic && !response.topics().empty()) {
+    AddPartitionLoads(image, survey->loads, *response.mutable_topics(0));
+  }
+  for (const NodeId node : survey->unavailable_nodes) response.add_unavailable_nodes(node.value());
+  co_return response;
+}
+
+}  // namespace weir::statistics

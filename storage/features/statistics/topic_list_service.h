@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lists topics with their sizes and rates. The topics come from the current metadata, and their
+// figures from a cached survey of the nodes. One strand.
+#pragma once
+
+#include <cstddef>
+#include <set>
+
+#include "storage/features/statistics/core/topic_table.h"
+#include "storage/features/statistics/shared_snapshot.h"
+#include "storage/features/statistics/sources.h"
+
+namespace weir::statistics {
+
+inline constexpr char kListTopicsMethod[] = "/weir.admin.v1.Statistics/ListTopicStatistics";
+
+class TopicListService {
+ public:
+  // `sources` outlives it.
+  explicit TopicListService(const Sources& sources);
+
+  host::Task<Answer<admin::v1::ListTopicStatisticsResponse>> List(
+      host::Caller caller, admin::v1::ListTopicStatisticsRequest request);
+
+ private:
+  struct Survey {
+    PartitionLoads loads;
+    std::set<NodeId> unavailable_nodes;
+
+    size_t size() const { return loads.size(); }
+  };
+
+  host::Task<Survey> SurveyNodes();
+
+  const Sources& sources_;
+  SharedSnapshot<Survey> survey_;
+};
+
+}  // namespace weir::statistics

@@ -1,0 +1,255 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/tiering/admin/tiering_service.h"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "proto/node/node_tiering.pb.h"
+#include "storage/features/statistics/sources.h"
+#include "storage/features/tiering/admin/descriptions.h"
+#include "storage/features/tiering/admin/node_service.h"
+#include "storage/features/tiering/core/root.h"
+#include "storage/features/tiering/replicas/replica_services.h"
+#include "storage/partition/proto_ids.h"
+
+namespace weir::tier {
+namespace {
+
+constexpr std::string_view kTopicNamePrefix = "topics/";
+constexpr Duration kBucketCheckTimeout = std::chrono::minutes(2);
+constexpr Duration kDiscardTimeout = std::chrono::minutes(2);
+constexpr int kDamagedObjectsListedMax = 100;
+
+admin::v1::BucketCheck FailedCheck(NodeId node, const Refusal& refusal) {
+  admin::v1::BucketCheck check;
+  check.set_node_id(node.value());
+  admin::v1::BucketCheck::Step& step = *check.add_steps();
+  step.set_name("node");
+  step.set_error(refusal.message);
+  return check;
+}
+
+Answer<void> CheckDiscardRequest(const admin::v1::DiscardLostRecordsRequest& request) {
+  if (!request.name().starts_with(kTopicNamePrefix)) {
+    return Refuse(ErrorCode::kInvalidRequest, "name must be \"topics/{topic}\"");
+  }
+  if (request.ranges().empty() && !request.validate_only()) {
+    return Refuse(
+        ErrorCode::kInvalidRequest,
+        "ranges is empty: call with validate_only first, and pass the ranges that it lists");
+  }
+  for (const admin::v1::LostRecords& range : request.ranges()) {
+    if (range.start_offset() >= 0 && range.start_offset() < range.end_offset()) continue;
+    return Refuse(ErrorCode::kInvalidRequest, "each range needs 0 <= start_offset < end_offset");
+  }
+  return {};
+}
+
+// Only a partition with reported damage can have lost records.
+std::map<PartitionId, node::v1::RepairRequest> RepairRequestsOf(
+    const metadata::Image& image, const TopicId& topic,
+    const admin::v1::DiscardLostRecordsRequest& request) {
+  std::map<PartitionId, node::v1::RepairRequest> repairs;
+  auto at = image.remote_logs.LowerBound({topic, PartitionIndex(0)});
+  for (; at != image.remote_logs.end() && at->first.topic == topic; ++at) {
+    if (DecodeRoot(at->second.root).value_or(Root()).damaged.empty()) continue;
+    partition::PutId(at->first, &repairs[at->first]);
+  }
+  if (request.validate_only()) return repairs;
+  for (const admin::v1::LostRecords& range : request.ranges()) {
+    const auto repair = repairs.find({topic, PartitionIndex(range.partition())});
+    if (repair != repairs.end()) *repair->second.add_discarded() = range;
+  }
+  std::erase_if(repairs, [](const auto& each) { return each.second.discarded().empty(); });
+  return repairs;
+}
+
+class Tiering {
+ public:
+  explicit Tiering(statistics::Sources sources) : sources_(std::move(sources)) {}
+
+  host::Task<Answer<admin::v1::TopicTiering>> GetTopic(host::Caller /*caller*/,
+                                                       admin::v1::GetTopicTieringRequest request) {
+    if (!request.name().starts_with(kTopicNamePrefix)) {
+      co_return Refuse(ErrorCode::kInvalidRequest, "name must be \"topics/{topic}\"");
+    }
+    const auto topic = IdOfTopic(request.name().substr(kTopicNamePrefix.size()));
+    if (!topic) co_return std::unexpected(topic.error());
+    admin::v1::TopicTiering sum;
+    sum.set_state(TieringStateOf(sources_.image(), *topic));
+    if (sum.state() == admin::v1::TopicTiering::STATE_OFF) co_return sum;
+    node::v1::NodeTopicRequest of_topic;
+    of_topic.set_topic_id(topic->ToBytes());
+    const auto parts =
+        co_await CallNodes<admin::v1::TopicTiering>(kNodeTopicMethod, edge::Encode(of_topic));
+    for (const auto& [node, part] : parts) {
+      if (part) AddTopicPart(*part, sum);
+    }
+    admin::v1::TopicTiering response = DescribeTopic(sources_.image(), *topic, sum);
+    for (const auto& [node, part] : parts) {
+      if (!part) response.add_unavailable_nodes(node.value());
+    }
+    co_return response;
+  }
+
+  host::Task<Answer<admin::v1::Bucket>> GetBucket(host::Caller caller,
+                                                  admin::v1::GetBucketRequest /*request*/) {
+    auto sum = co_await CollectBucket();
+    if (!sum) co_return sum;
+    admin::v1::Bucket bucket = DescribeBucket(sources_.image(), *std::move(sum));
+    google::protobuf::RepeatedPtrField<admin::v1::Bucket::DamagedObject> damaged;
+    damaged.Swap(bucket.mutable_damaged_objects());
+    for (auto& object : damaged) {
+      if (bucket.damaged_objects_size() == kDamagedObjectsListedMax) break;
+      if (!statistics::MayDescribeTopic(sources_, caller, object.topic())) continue;
+      *bucket.add_damaged_objects() = std::move(object);
+    }
+    co_return bucket;
+  }
+
+  host::Task<Answer<admin::v1::CheckBucketResponse>> Check(host::Caller /*caller*/,
+                                                           admin::v1::CheckBucketRequest request) {
+    if (auto known = statistics::CheckHasMetadata(sources_.image()); !known) {
+      co_return std::unexpected(known.error());
+    }
+    if (request.validate_only()) co_return admin::v1::CheckBucketResponse();
+    const auto checks = co_await CallNodes<admin::v1::BucketCheck>(
+        kNodeCheckMethod, edge::Encode(request), kBucketCheckTimeout);
+    admin::v1::CheckBucketResponse response;
+    for (const auto& [node, check] : checks) {
+      *response.add_nodes() = check ? *check : FailedCheck(node, check.error());
+    }
+    co_return response;
+  }
+
+  host::Task<Answer<admin::v1::StartScrubResponse>> StartScrub(
+      host::Caller /*caller*/, admin::v1::StartScrubRequest request) {
+    node::v1::NodeTopicRequest of_topic;
+    if (!request.topic().empty()) {
+      const auto topic = IdOfTieredTopic(request.topic());
+      if (!topic) co_return std::unexpected(topic.error());
+      of_topic.set_topic_id(topic->ToBytes());
+    }
+    const auto bucket = co_await CollectBucket();
+    if (!bucket) co_return std::unexpected(bucket.error());
+    if (!bucket->has_maintenance()) co_return NoMaintenance();
+    admin::v1::StartScrubResponse preview;
+    preview.set_node_id(bucket->maintenance().node_id());
+    if (request.validate_only()) co_return preview;
+    const auto started =
+        co_await CallNodes<admin::v1::StartScrubResponse>(kNodeScrubMethod, edge::Encode(of_topic));
+    const auto found = started.find(NodeId(preview.node_id()));
+    if (found == started.end() || (found->second && found->second->started_at_ms() == 0)) {
+      co_return NoMaintenance();
+    }
+    co_return found->second;
+  }
+
+  host::Task<Answer<admin::v1::DiscardLostRecordsResponse>> Discard(
+      host::Caller /*caller*/, admin::v1::DiscardLostRecordsRequest request) {
+    if (auto valid = CheckDiscardRequest(request); !valid) co_return std::unexpected(valid.error());
+    const auto topic = IdOfTopic(request.name().substr(kTopicNamePrefix.size()));
+    if (!topic) co_return std::unexpected(topic.error());
+    admin::v1::DiscardLostRecordsResponse response;
+    std::set<int32_t> unavailable;
+    for (const auto& [id, repair] : RepairRequestsOf(sources_.image(), *topic, request)) {
+      const auto repaired = co_await statistics::CallNode<node::v1::RepairResponse>(
+          sources_.peers, sources_.peers->LeaderOf(id), kRepairMethod, edge::Encode(repair),
+          kDiscardTimeout);
+      if (!repaired) co_return std::unexpected(repaired.error());
+      for (const auto& range : request.validate_only() ? repaired->lost() : repaired->discarded()) {
+        *response.add_ranges() = range;
+        response.set_record_count(response.record_count() + range.end_offset() -
+                                  range.start_offset());
+      }
+      unavailable.insert(repaired->unavailable_nodes().begin(),
+                         repaired->unavailable_nodes().end());
+    }
+    response.mutable_unavailable_nodes()->Add(unavailable.begin(), unavailable.end());
+    co_return response;
+  }
+
+ private:
+  static std::unexpected<Refusal> NoMaintenance() {
+    return Refuse(ErrorCode::kOperationNotAttempted,
+                  "no node maintains a bucket that this cluster owns; weir bucket status shows "
+                  "each node's state");
+  }
+
+  Answer<TopicId> IdOfTopic(const std::string& name) const {
+    const auto known = statistics::CheckHasMetadata(sources_.image());
+    if (!known) return std::unexpected(known.error());
+    const auto topic = statistics::FindTopic(sources_.image(), name);
+    if (!topic) return std::unexpected(topic.error());
+    return topic->id;
+  }
+
+  Answer<TopicId> IdOfTieredTopic(const std::string& name) const {
+    auto topic = IdOfTopic(name);
+    if (!topic || TieringStateOf(sources_.image(), *topic) != admin::v1::TopicTiering::STATE_OFF) {
+      return topic;
+    }
+    return Refuse(ErrorCode::kInvalidRequest,
+                  "topic '" + name + "' is not tiered, so it has no objects to scrub");
+  }
+
+  // Has an entry for every node of the cluster.
+  template <class Response>
+  host::Task<std::map<NodeId, Answer<Response>>> CallNodes(
+      std::string method, Pieces request, Duration timeout = statistics::kNodeTimeout) const {
+    std::map<NodeId, Answer<Response>> responses;
+    std::vector<NodeId> called;
+    std::vector<host::Task<Answer<Response>>> calls;
+    for (const auto& [id, node] : sources_.image().nodes) {
+      if (!statistics::IsReachable(sources_, id)) {
+        responses.emplace(id, Refuse(ErrorCode::kBrokerNotAvailable, "the node is offline"));
+        continue;
+      }
+      called.push_back(id);
+      calls.push_back(statistics::CallNode<Response>(sources_.peers, id, method, request, timeout));
+    }
+    auto results = co_await host::All(std::move(calls));
+    for (size_t i = 0; i < called.size(); ++i) responses.emplace(called[i], std::move(results[i]));
+    co_return responses;
+  }
+
+  host::Task<Answer<admin::v1::Bucket>> CollectBucket() const {
+    if (auto known = statistics::CheckHasMetadata(sources_.image()); !known) {
+      co_return std::unexpected(known.error());
+    }
+    const auto parts = co_await CallNodes<admin::v1::Bucket>(
+        kNodeBucketMethod, edge::Encode(admin::v1::GetBucketRequest()));
+    admin::v1::Bucket sum;
+    for (const auto& [node, part] : parts) {
+      if (part) {
+        AddBucketPart(*part, sum);
+      } else {
+        sum.add_unavailable_nodes(node.value());
+      }
+    }
+    co_return sum;
+  }
+
+  const statistics::Sources sources_;
+};
+
+}  // namespace
+
+host::Methods TieringMethods(coordinator::Peers* peers, access::AccessControl* access) {
+  using statistics::MethodOf;
+  const auto service = std::make_shared<Tiering>(statistics::Sources{peers->host(), peers, access});
+  return {{"/weir.admin.v1.Tiering/GetTopicTiering", MethodOf(service, &Tiering::GetTopic)},
+          {"/weir.admin.v1.Tiering/GetBucket", MethodOf(service, &Tiering::GetBucket)},
+          {"/weir.admin.v1.Tiering/CheckBucket", MethodOf(service, &Tiering::Check)},
+          {"/weir.admin.v1.Tiering/StartScrub", MethodOf(service, &Tiering::StartScrub)},
+          {"/weir.admin.v1.Tiering/DiscardLostRecords", MethodOf(service, &Tiering::Discard)}};
+}
+
+}  // namespace weir::tier

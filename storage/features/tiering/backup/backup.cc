@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/tiering/backup/backup.h"
+
+#include <algorithm>
+#include <ranges>
+
+#include "common/base/planted_bug.h"
+#include "common/metadata/config_definition.h"
+#include "common/metadata/snapshot.h"
+#include "common/metadata/topic_config.h"
+#include "proto/tier/backup.pb.h"
+#include "storage/features/tiering/core/envelope.h"
+#include "storage/features/tiering/core/root.h"
+#include "storage/partition/proto_ids.h"
+
+namespace weir::tier {
+namespace {
+
+// Readers of an image rely on its settings being valid.
+Result<void> ValidateBackupConfigs(const metadata::Image& image) {
+  using metadata::ConfigScope;
+  for (const auto& [key, value] : image.configs) {
+    if (key.scope != ConfigScope::kCluster && key.scope != ConfigScope::kTopic) continue;
+    if (auto valid = metadata::ValidateTopicConfig(key.key, value, key.scope); !valid) {
+      return Fail(Error::Kind::kInvalid,
+                  "the backup needs a later version of Weir: " + valid.error().message);
+    }
+  }
+  return {};
+}
+
+std::string TextOf(const BackupName& name) {
+  return std::to_string(name.restore_count) + "-" + std::to_string(name.index.value()) + "-" +
+         std::to_string(name.taken_at.ms) + "-" + std::to_string(name.nonce);
+}
+
+Result<void> AddStoredCut(const node::v1::LogCut& stored, Backup& backup) {
+  auto cut = DecodeCut(stored);
+  if (!cut) return std::unexpected(cut.error());
+  const PartitionId id = partition::IdOf(stored).value_or(PartitionId());
+  const metadata::RemoteLog* log = backup.image.remote_logs.Find(id);
+  if (!cut->tail.empty() && (log == nullptr || !log->is_active || log->end != cut->tail[0].base)) {
+    return Malformed(EnvelopeKind::kBackup, "a tail does not continue its remote log");
+  }
+  backup.cuts[id] = *std::move(cut);
+  return {};
+}
+
+}  // namespace
+
+std::string BackupsFolder(const ClusterId& origin) { return origin.ToString() + "/backups/"; }
+
+std::string BackupKey(const ClusterId& origin, const BackupName& name) {
+  return BackupsFolder(origin) + TextOf(name);
+}
+
+std::optional<BackupName> ParseBackupKey(const ClusterId& origin, std::string_view key) {
+  std::vector<int64_t> fields;
+  for (const auto field : std::views::split(key.substr(key.rfind('/') + 1), '-')) {
+    const auto number = metadata::ParseNumber(std::string_view(field));
+    if (!number) return std::nullopt;
+    fields.push_back(*number);
+  }
+  if (fields.size() != 4) return std::nullopt;
+  const BackupName name{.restore_count = static_cast<int32_t>(fields[0]),
+                        .index = LogIndex(fields[1]),
+                        .taken_at = {fields[2]},
+                        .nonce = fields[3]};
+  if (BackupKey(origin, name) != key) return std::nullopt;
+  return name;
+}
+
+std::string TailsFolder(const ClusterId& origin) { return origin.ToString() + "/tails/"; }
+
+std::string TailFolder(const ClusterId& origin, const BackupName& name) {
+  return TailsFolder(origin) + TextOf(name) + "/";
+}
+
+std::optional<BackupName> BackupOfTail(const ClusterId& origin, std::string_view key) {
+  const std::string folder = TailsFolder(origin);
+  if (!key.starts_with(folder)) return std::nullopt;
+  key.remove_prefix(folder.size());
+  return ParseBackupKey(origin, BackupsFolder(origin) + std::string(key.substr(0, key.find('/'))));
+}
+
+std::string TailKey(const std::string& folder, const PartitionId& id, Offset base) {
+  return folder + id.topic.ToString() + "-" + std::to_string(id.index.value()) + "-" +
+         std::to_string(base.value());
+}
+
+node::v1::LogCut EncodeCut(const PartitionId& id, const LogCut& cut) {
+  node::v1::LogCut out;
+  partition::PutId(id, &out);
+  if (!cut.tail.empty()) out.set_tail(EncodeManifest({cut.tail}));
+  out.set_tail_epoch(cut.tail_epoch.value());
+  out.set_open_transaction_count(cut.open_transaction_count);
+  out.set_missing_count(cut.missing_count);
+  out.set_misses_transactions(cut.misses_transactions);
+  return out;
+}
+
+Result<LogCut> DecodeCut(const node::v1::LogCut& stored) {
+  LogCut cut{.tail_epoch = LeaderEpoch(stored.tail_epoch()),
+             .open_transaction_count = stored.open_transaction_count(),
+             .missing_count = stored.missing_count(),
+             .misses_transactions = stored.misses_transactions()};
+  if (stored.tail().empty()) return cut;
+  auto tail = DecodeManifest(stored.tail());
+  if (!tail) return std::unexpected(tail.error());
+  if (std::ranges::any_of(tail->entries, &ManifestEntry::is_page)) {
+    return Malformed(EnvelopeKind::kBackup, "a tail lists a page");
+  }
+  cut.tail = std::move(tail->entries);
+  return cut;
+}
+
+// No backup is registered while one of a lost history is in the bucket, so one that is older than
+// all of a full history is the cluster's own.
+bool IsOfLostHistory(const BackupName& name, const metadata::Image& image) {
+  if (!name.IsOf(image.bucket)) return false;
+  if (!name.is_registered() || PLANTED_BUG("tier: backups are compared by their index")) {
+    return name.index > image.index;
+  }
+  const metadata::BackupHistory& history = image.backups;
+  if (history.size() >= metadata::kBackupHistoryMax && name.index < history.front().index) {
+    return false;
+  }
+  return std::ranges::count(history, metadata::RegisteredBackup{name.index, name.nonce}) == 0;
+}
+
+Result<void> CheckHistory(std::span<const BackupName> backups, const metadata::Image& image) {
+  for (const BackupName& name : std::views::reverse(backups)) {
+    if (!IsOfLostHistory(name, image)) continue;
+    return Fail(Error::Kind::kInvalid,
+                "this cluster's metadata has gone back to before the backup " +
+                    BackupKey(image.bucket.origin, name) +
+                    "; stop this cluster and restore a new one from that backup, or run weir "
+                    "bucket discard-backups to give up the records that only it references");
+  }
+  return {};
+}
+
+std::string EncodeBackup(const Backup& backup) {
+  v1::Backup out;
+  out.set_taken_at_ms(backup.taken_at.ms);
+  out.set_metadata(metadata::WriteSnapshot(backup.image));
+  out.mutable_groups()->Add(backup.groups.begin(), backup.groups.end());
+  for (const auto& [source, position] : backup.route_positions) {
+    v1::Backup::RoutePosition& added = *out.add_route_positions();
+    added.set_route(source.first);
+    added.set_partition(source.second.value());
+    added.set_position(position.value());
+  }
+  for (const PartitionId& id : backup.fully_uploaded)
+    partition::PutId(id, out.add_fully_uploaded());
+  out.set_has_restore_point(backup.has_restore_point);
+  for (const auto& [id, cut] : backup.cuts) *out.add_cuts() = EncodeCut(id, cut);
+  return Seal(EnvelopeKind::kBackup, out.SerializeAsString());
+}
+
+Result<Backup> DecodeBackup(std::string_view bytes) {
+  v1::Backup stored;
+  if (auto read = UnsealMessage(EnvelopeKind::kBackup, bytes, stored); !read) {
+    return std::unexpected(read.error());
+  }
+  auto image = metadata::JudgeSnapshot(stored.metadata());
+  if (!image) return std::unexpected(image.error());
+  if (auto valid = ValidateBackupConfigs(*image); !valid) return std::unexpected(valid.error());
+  Backup backup{.taken_at = {stored.taken_at_ms()}, .image = *std::move(image)};
+  for (node::v1::GroupOffsets& group : *stored.mutable_groups()) {
+    backup.groups.push_back(std::move(group));
+  }
+  for (const v1::Backup::RoutePosition& each : stored.route_positions()) {
+    backup.route_positions[{each.route(), PartitionIndex(each.partition())}] =
+        Offset(each.position());
+  }
+  for (const v1::Backup::Partition& each : stored.fully_uploaded()) {
+    const auto id = partition::IdOf(each);
+    if (!id) return Malformed(EnvelopeKind::kBackup, "a topic id does not have 16 bytes");
+    backup.fully_uploaded.insert(*id);
+  }
+  backup.has_restore_point = stored.has_restore_point();
+  for (const node::v1::LogCut& each : stored.cuts()) {
+    if (auto added = AddStoredCut(each, backup); !added) return std::unexpected(added.error());
+  }
+  return backup;
+}
+
+std::optional<WallTime> CompleteUntil(const Backup& backup, const PartitionId& id) {
+  if (backup.fully_uploaded.contains(id)) return backup.taken_at;
+  const metadata::RemoteLog* log = backup.image.remote_logs.Find(id);
+  if (log == nullptr) return std::nullopt;
+  const auto root = DecodeRoot(log->root);
+  if (!root || root->complete_until == kNoTime) return std::nullopt;
+  return root->complete_until;
+}
+
+}  // namespace weir::tier

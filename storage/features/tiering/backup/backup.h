@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+// A backup: one object with all that a restore needs besides the partitions' own objects. It
+// contains the users' SCRAM keys. Pure.
+//
+//   ORIGIN/backups/RESTORE-COUNT-INDEX-TIME-NONCE
+//   ORIGIN/tails/RESTORE-COUNT-INDEX-TIME-NONCE/TOPIC-ID-PARTITION-BASE
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "common/base/error.h"
+#include "common/metadata/image.h"
+#include "proto/node/group_offsets.pb.h"
+#include "proto/node/restore_points.pb.h"
+#include "storage/features/tiering/core/manifest.h"
+
+namespace weir::tier {
+
+inline constexpr int64_t kBackupTokenMin = int64_t{1} << 32;
+
+// The newest backup has the greatest name.
+struct BackupName {
+  int32_t restore_count = 0;
+  // Of its metadata. 0: a restore's copy of the backup that it uses.
+  LogIndex index = {};
+  WallTime taken_at = {};
+  // Random. From kBackupTokenMin on, it is the token with which the backup was registered, and
+  // `index` is that of the registration.
+  int64_t nonce = 0;
+
+  bool is_registered() const { return nonce >= kBackupTokenMin; }
+  // Written by the cluster with this claim, and not by its predecessor or by its restore.
+  bool IsOf(const metadata::BucketClaim& claim) const {
+    return restore_count == claim.restore_count && index > LogIndex(0);
+  }
+  auto operator<=>(const BackupName&) const = default;
+};
+
+// Ends with '/'.
+std::string BackupsFolder(const ClusterId& origin);
+std::string BackupKey(const ClusterId& origin, const BackupName& name);
+// Nothing unless BackupKey returns exactly this text.
+std::optional<BackupName> ParseBackupKey(const ClusterId& origin, std::string_view key);
+
+// The folder of all backups' tails, that of one backup, and the backup that a key in it belongs to.
+std::string TailsFolder(const ClusterId& origin);
+std::string TailFolder(const ClusterId& origin, const BackupName& name);
+std::optional<BackupName> BackupOfTail(const ClusterId& origin, std::string_view key);
+std::string TailKey(const std::string& folder, const PartitionId& id, Offset base);
+
+// Whether another history of this cluster wrote it, which the metadata has lost by going back in
+// time. `image` is at least as new as the listing that showed `name`.
+bool IsOfLostHistory(const BackupName& name, const metadata::Image& image);
+// Fails, with the operator's choices, if one of `backups` is.
+Result<void> CheckHistory(std::span<const BackupName> backups, const metadata::Image& image);
+
+// How a partition at a restore point differs from its remote log (docs/design/restore.md).
+struct LogCut {
+  // Data objects with the records from the remote end on. They list the open transactions as
+  // aborted.
+  std::vector<ManifestEntry> tail = {};
+  // Of the tail's last batch.
+  LeaderEpoch tail_epoch = kNoLeaderEpoch;
+  int32_t open_transaction_count = 0;
+  // Offsets that are in neither the remote log nor the tail, and whether transactions have some.
+  int64_t missing_count = 0;
+  bool misses_transactions = false;
+
+  bool operator==(const LogCut&) const = default;
+};
+
+node::v1::LogCut EncodeCut(const PartitionId& id, const LogCut& cut);
+Result<LogCut> DecodeCut(const node::v1::LogCut& stored);
+
+struct Backup {
+  // Before the offsets and positions were read.
+  WallTime taken_at = {};
+  metadata::Image image = {};
+  // A group may have several entries.
+  std::vector<node::v1::GroupOffsets> groups = {};
+  // By route and source partition. One without a checkpoint is left out.
+  std::map<std::pair<std::string, PartitionIndex>, Offset> route_positions = {};
+  // The partitions whose remote log in `image`, with its tail, has all that was committed at
+  // `taken_at`.
+  std::set<PartitionId> fully_uploaded = {};
+  // The offsets, the remote logs and their cuts are from one moment between transactions.
+  bool has_restore_point = false;
+  // Only those that differ from their remote log. Invariant: a tail begins at the end of an active
+  // one.
+  std::map<PartitionId, LogCut> cuts = {};
+};
+
+std::string EncodeBackup(const Backup& backup);
+// kCorrupt, or kInvalid for a backup of a later version.
+Result<Backup> DecodeBackup(std::string_view bytes);
+
+// Each record that was committed before this time is in the partition's remote log. Nothing if that
+// is not known.
+std::optional<WallTime> CompleteUntil(const Backup& backup, const PartitionId& id);
+
+}  // namespace weir::tier

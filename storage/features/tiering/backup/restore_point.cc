@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/tiering/backup/restore_point.h"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <utility>
+
+#include "common/base/planted_bug.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/remote_log_records.h"
+#include "common/metadata/tiering.h"
+#include "storage/coordinator/peers.h"
+#include "storage/features/tiering/backup/restore_point_methods.h"
+#include "storage/partition/proto_ids.h"
+
+namespace weir::tier {
+namespace {
+
+using node::v1::RestorePointRequest;
+using node::v1::RestorePointResponse;
+
+// Commits wait this long if the node that takes the restore point stops meanwhile.
+constexpr int64_t kPauseLeaseMs = 2000;
+constexpr int kPartitionsPerCall = 1000;
+constexpr Duration kFirstPollDelay = std::chrono::milliseconds(20);
+constexpr Duration kPollDelayMax = std::chrono::milliseconds(500);
+constexpr Duration kUploadPatienceMin = std::chrono::seconds(3);
+
+std::set<PartitionId> PartitionsOfInternal(const metadata::Image& image, const std::string& name) {
+  std::set<PartitionId> partitions;
+  if (const metadata::Topic* topic = image.TopicNamed(name)) {
+    image.ForEachPartition(topic->id,
+                           [&](const PartitionId& id, const auto&) { partitions.insert(id); });
+  }
+  return partitions;
+}
+
+std::set<PartitionId> TieredPartitionsOf(const metadata::Image& image) {
+  std::set<PartitionId> partitions;
+  for (const auto& [topic_id, topic] : image.topics) {
+    if (!metadata::IsTiered(image, topic_id)) continue;
+    image.ForEachPartition(topic_id,
+                           [&](const PartitionId& id, const auto&) { partitions.insert(id); });
+  }
+  return partitions;
+}
+
+std::string PartitionName(const metadata::Image& image, const PartitionId& id) {
+  return image.topics.Find(id.topic)->name + "-" + std::to_string(id.index.value());
+}
+
+host::Task<Answer<RestorePointResponse>> CallPointMethod(coordinator::Peers* peers, NodeId node,
+                                                         std::string method,
+                                                         RestorePointRequest request) {
+  auto response = co_await host::Await<Answer<RestorePointResponse>>(
+      [&](auto done) { peers->Ask<RestorePointResponse>(node, method, request, std::move(done)); });
+  if (response) co_return response;
+  co_return Refuse(response.error().code,
+                   "node " + std::to_string(node.value()) + ": " + response.error().message);
+}
+
+template <class T>
+Result<void> Outcome(const Result<T>& result) {
+  return result ? Result<void>() : std::unexpected(result.error());
+}
+
+}  // namespace
+
+bool NeedsRestorePoint(const metadata::Image& image) {
+  if (PLANTED_BUG("restore: the remote end is the restore point")) return false;
+  return metadata::RegistersBackups(image) && !image.remote_logs.empty() &&
+         (image.TopicNamed(metadata::kTransactionsTopic) != nullptr || !image.routes.empty());
+}
+
+RestorePoint::RestorePoint(TaskScope& scope, const BackupSources& sources, Backup& backup)
+    : scope_(scope),
+      sources_(sources),
+      backup_(backup),
+      id_(scope.host().random.Next() | 1),
+      transaction_logs_(PartitionsOfInternal(backup.image, metadata::kTransactionsTopic)),
+      group_logs_(PartitionsOfInternal(backup.image, metadata::kOffsetsTopic)),
+      tiered_(TieredPartitionsOf(backup.image)) {}
+
+host::Task<Result<void>> RestorePoint::Take() {
+  if (auto led = CheckLeaders(backup_.image); !led) co_return led;
+  // A marker that cannot be delivered fails this call, before it could delay any other commit.
+  Result<void> step = Outcome(co_await CallLeaders(kPauseCommitsMethod, transaction_logs_));
+  if (!step) co_return step;
+  step = co_await NoteStateWhilePaused();
+  const auto resumed = co_await CallLeaders(kResumeCommitsMethod, transaction_logs_);
+  if (step) step = Outcome(resumed);
+  if (!step) co_return step;
+  // A deposed leader may have responded, while its successor went on.
+  step =
+      co_await scope_.Await<Result<void>>([&](auto done) { sources_.catch_up(std::move(done)); });
+  co_return step ? CheckLeaders(sources_.peers.image()) : step;
+}
+
+// The groups come first, so that no offset lies beyond the cut of its partition.
+host::Task<Result<void>> RestorePoint::NoteStateWhilePaused() {
+  Request pause;
+  pause.set_lease_ms(kPauseLeaseMs);
+  Result<Cuts> step = co_await CallLeaders(kPauseCommitsMethod, transaction_logs_, pause);
+  if (step) step = co_await CallLeaders(kSnapshotGroupsMethod, group_logs_);
+  if (step) step = co_await CallLeaders(kCutLogsMethod, tiered_);
+  co_return Outcome(step);
+}
+
+Result<void> RestorePoint::CheckLeaders(const metadata::Image& image) const {
+  if (PartitionsOfInternal(image, metadata::kTransactionsTopic) != transaction_logs_ ||
+      PartitionsOfInternal(image, metadata::kOffsetsTopic) != group_logs_ ||
+      TieredPartitionsOf(image) != tiered_) {
+    return Fail(Error::Kind::kUnavailable, "the topics changed meanwhile");
+  }
+  for (const Partitions* partitions : {&transaction_logs_, &group_logs_, &tiered_}) {
+    for (const PartitionId& id : *partitions) {
+      const metadata::Partition& now = *image.partitions.Find(id);
+      const LeaderEpoch epoch = backup_.image.partitions.Find(id)->leader_epoch;
+      if (now.leader != kNoNode && now.leader_epoch == epoch) continue;
+      return Fail(Error::Kind::kUnavailable, PartitionName(image, id) + " has lost its leader");
+    }
+  }
+  return {};
+}
+
+host::Task<Result<RestorePoint::Cuts>> RestorePoint::CallLeaders(std::string method,
+                                                                 const Partitions& partitions,
+                                                                 Request request) {
+  request.set_point_id(id_);
+  std::map<NodeId, std::vector<Request>> by_leader;
+  for (const PartitionId& id : partitions) {
+    const metadata::Partition& record = *backup_.image.partitions.Find(id);
+    std::vector<Request>& requests = by_leader[record.leader];
+    if (requests.empty() || requests.back().partitions_size() == kPartitionsPerCall) {
+      requests.push_back(request);
+    }
+    Request::Partition* added = requests.back().add_partitions();
+    partition::PutId(id, added);
+    added->set_leader_epoch(record.leader_epoch.value());
+  }
+  std::vector<host::Task<Answer<RestorePointResponse>>> calls;
+  for (auto& [node, requests] : by_leader) {
+    for (Request& each : requests) {
+      calls.push_back(CallPointMethod(&sources_.peers, node, method, std::move(each)));
+    }
+  }
+  Cuts cuts;
+  if (calls.empty()) co_return cuts;
+  using Responses = std::vector<Answer<RestorePointResponse>>;
+  const Responses responses = co_await scope_.Await<Responses>(
+      [&](auto done) { host::Spawn<Responses>(host::All(std::move(calls)), std::move(done)); });
+  for (const Answer<RestorePointResponse>& response : responses) {
+    if (!response) co_return Fail(Error::Kind::kUnavailable, response.error().message);
+    cuts.insert(cuts.end(), response->cuts().begin(), response->cuts().end());
+  }
+  co_return cuts;
+}
+
+// It waits for uploads less long than other nodes wait before they write a backup themselves.
+host::Task<Result<void>> RestorePoint::CollectCuts(std::string tail_folder) {
+  const host::Clock& clock = scope_.host().clock;
+  const Instant deadline =
+      clock.Now() +
+      std::max<Duration>(metadata::LossWindowOf(backup_.image) / 10, kUploadPatienceMin);
+  Request request;
+  request.set_tail_folder(std::move(tail_folder));
+  Partitions pending = tiered_;
+  Duration delay = kFirstPollDelay;
+  do {
+    co_await scope_.Sleep(std::exchange(delay, std::min(2 * delay, kPollDelayMax)));
+    request.set_is_overdue(clock.Now() >= deadline);
+    const auto cuts = co_await CallLeaders(kCollectCutsMethod, pending, request);
+    if (!cuts) co_return Outcome(cuts);
+    for (const node::v1::LogCut& cut : *cuts) {
+      if (pending.erase(partition::IdOf(cut).value_or(PartitionId())) == 0) continue;
+      if (auto added = AddCut(cut); !added) co_return added;
+    }
+  } while (!pending.empty());
+  backup_.has_restore_point = true;
+  co_return Result<void>();
+}
+
+Result<void> RestorePoint::AddCut(const node::v1::LogCut& collected) {
+  const PartitionId id = partition::IdOf(collected).value();
+  auto cut = DecodeCut(collected);
+  if (!cut) return std::unexpected(cut.error());
+  const metadata::RemoteLog log = metadata::FromRecord(collected.log());
+  const metadata::RemoteLog* known = backup_.image.remote_logs.Find(id);
+  // The sweep may delete what only an older version references.
+  if (known != nullptr && log.generation < known->generation) {
+    return Fail(Error::Kind::kUnavailable,
+                "the leader of " + PartitionName(backup_.image, id) + " has outdated metadata");
+  }
+  if (log.generation > 0) backup_.image.remote_logs.Set(id, log);
+  if (cut->missing_count == 0) backup_.fully_uploaded.insert(id);
+  if (*cut != LogCut()) backup_.cuts[id] = *std::move(cut);
+  return {};
+}
+
+}  // namespace weir::tier

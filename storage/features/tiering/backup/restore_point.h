@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// Takes a restore point for a backup: one moment of all tiered partitions and all groups, at which
+// no transaction is half committed (docs/design/restore.md). One strand.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "common/host/task.h"
+#include "proto/node/restore_points.pb.h"
+#include "storage/features/tiering/backup/backup.h"
+#include "storage/features/tiering/backup/backup_sources.h"
+#include "storage/features/tiering/tasks/task_scope.h"
+
+namespace weir::tier {
+
+// Only transactions and routes make the records of one partition depend on those of another.
+bool NeedsRestorePoint(const metadata::Image& image);
+
+class RestorePoint {
+ public:
+  // The references outlive it. `backup` has its image.
+  RestorePoint(TaskScope& scope, const BackupSources& sources, Backup& backup);
+
+  uint64_t id() const { return id_; }
+
+  // Pauses the commits of transactions, lets the coordinators and leaders note their state, and
+  // resumes the commits.
+  host::Task<Result<void>> Take();
+  // Waits until the leaders have uploaded what they noted, and puts that into the backup.
+  host::Task<Result<void>> CollectCuts(std::string tail_folder);
+
+ private:
+  using Partitions = std::set<PartitionId>;
+  using Request = node::v1::RestorePointRequest;
+  using Cuts = std::vector<node::v1::LogCut>;
+
+  host::Task<Result<void>> NoteStateWhilePaused();
+  host::Task<Result<Cuts>> CallLeaders(std::string method, const Partitions& partitions,
+                                       Request request = {});
+  Result<void> CheckLeaders(const metadata::Image& image) const;
+  Result<void> AddCut(const node::v1::LogCut& collected);
+
+  TaskScope& scope_;
+  const BackupSources& sources_;
+  Backup& backup_;
+  const uint64_t id_;
+  const Partitions transaction_logs_;
+  const Partitions group_logs_;
+  const Partitions tiered_;
+};
+
+}  // namespace weir::tier

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/tiering/backup/take_backup.h"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/base/planted_bug.h"
+#include "common/codec/message.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/tiering.h"
+#include "proto/node/routing.pb.h"
+#include "storage/coordinator/log_ranges.h"
+#include "storage/features/routes/methods.h"
+#include "storage/features/tiering/backup/backup_objects.h"
+#include "storage/features/tiering/backup/group_backup_service.h"
+#include "storage/features/tiering/backup/leader_calls.h"
+#include "storage/features/tiering/backup/restore_point.h"
+#include "storage/partition/proto_ids.h"
+
+namespace weir::tier {
+namespace {
+
+constexpr Duration kCoordinatorPatience = std::chrono::seconds(5);
+// Bounds the memory of a backup. It is about 8 million offsets.
+constexpr size_t kBackupOffsetBytesMax = size_t{256} << 20;
+
+// Fills in a backup that has its image.
+class BackupCollector {
+ public:
+  BackupCollector(TaskScope& scope, coordinator::Peers& peers, Backup& backup)
+      : scope_(scope), peers_(peers), backup_(backup) {}
+
+  // A leader that does not respond only makes its partitions look less complete than they are.
+  host::Task<void> FindFullyUploaded() {
+    std::set<PartitionId> tiered;
+    for (const auto& [id, log] : backup_.image.remote_logs) {
+      if (log.is_active) tiered.insert(tiered.end(), id);
+    }
+    if (tiered.empty()) co_return;
+    using Ranges = std::map<PartitionId, metrics::LogRange>;
+    const Ranges ranges = co_await scope_.Await<Ranges>([&](auto done) {
+      host::Spawn<Ranges>(coordinator::FindLogRanges(&peers_, std::move(tiered)), std::move(done));
+    });
+    for (const auto& [id, range] : ranges) {
+      if (range.high_watermark <= backup_.image.remote_logs.Find(id)->end) {
+        backup_.fully_uploaded.insert(id);
+      }
+    }
+  }
+
+  // With a `point_id` other than 0, they are those of that restore point.
+  host::Task<Result<void>> ReadGroups(uint64_t point_id) {
+    const metadata::Topic* topic = backup_.image.TopicNamed(metadata::kOffsetsTopic);
+    if (topic == nullptr) co_return Result<void>();
+    for (int32_t i = 0; i < backup_.image.PartitionCount(topic->id); ++i) {
+      const auto read = co_await ReadOffsets({topic->id, PartitionIndex(i)}, point_id);
+      if (read || PLANTED_BUG("tier: a backup skips an unavailable coordinator")) continue;
+      co_return std::unexpected(read.error().While("backing up the groups' offsets"));
+    }
+    co_return Result<void>();
+  }
+
+  host::Task<Result<void>> ReadRoutes() {
+    if (backup_.image.TopicNamed(metadata::kOffsetsTopic) == nullptr) co_return Result<void>();
+    for (const auto& [name, route] : backup_.image.routes) {
+      const auto read = co_await ReadPositions(route);
+      if (!read) co_return std::unexpected(read.error().While("backing up the routes' positions"));
+    }
+    co_return Result<void>();
+  }
+
+ private:
+  static std::unexpected<Error> CoordinatorFailed(const PartitionId& id, const Refusal& refusal) {
+    return Fail(Error::Kind::kUnavailable, "reading partition " + std::to_string(id.index.value()) +
+                                               " of " + metadata::kOffsetsTopic + ": " +
+                                               refusal.message);
+  }
+
+  host::Task<Result<void>> ReadOffsets(PartitionId id, uint64_t point_id) {
+    node::v1::ExportOffsetsRequest request;
+    request.set_point_id(point_id);
+    partition::PutId(id, &request);
+    while (true) {
+      auto page = co_await CallLeader<node::v1::ExportOffsetsResponse>(
+          scope_, peers_, id, kExportOffsetsMethod, request, kCoordinatorPatience);
+      if (!page) co_return CoordinatorFailed(id, page.error());
+      offset_bytes_ += page->ByteSizeLong();
+      if (offset_bytes_ > kBackupOffsetBytesMax) {
+        co_return Fail(Error::Kind::kFull,
+                       "the groups' offsets exceed the " +
+                           std::to_string(kBackupOffsetBytesMax >> 20) +
+                           " MiB that a backup can hold: delete groups that are not used");
+      }
+      for (auto& group : *page->mutable_groups()) backup_.groups.push_back(std::move(group));
+      if (!page->has_next()) co_return Result<void>();
+      *request.mutable_from() = page->next();
+    }
+  }
+
+  host::Task<Result<void>> ReadPositions(const metadata::Route& route) {
+    const metadata::Topic* source = backup_.image.TopicNamed(route.source);
+    if (source == nullptr) co_return Result<void>();
+    // Without a proposal it only reads.
+    node::v1::SwapCheckpointRequest request;
+    request.set_route(route.name);
+    request.set_route_created_in(route.created_in.value());
+    for (int32_t i = 0; i < backup_.image.PartitionCount(source->id); ++i) {
+      const PartitionIndex index(i);
+      partition::PutId({source->id, index}, &request);
+      const PartitionId stored_in =
+          route::CheckpointPartition(backup_.image, route.name, index).value_or(PartitionId());
+      const auto stored = co_await CallLeader<node::v1::VersionedCheckpoint>(
+          scope_, peers_, stored_in, route::kSwapCheckpointMethod, request, kCoordinatorPatience);
+      if (!stored) co_return CoordinatorFailed(stored_in, stored.error());
+      node::v1::RouteCheckpoint checkpoint;
+      if (stored->version() > 0 && codec::ParseMessage(stored->progress(), &checkpoint)) {
+        backup_.route_positions[{route.name, index}] = Offset(checkpoint.position());
+      }
+    }
+    co_return Result<void>();
+  }
+
+  TaskScope& scope_;
+  coordinator::Peers& peers_;
+  Backup& backup_;
+  size_t offset_bytes_ = 0;
+};
+
+// Each partition ends where its uploads happen to be.
+host::Task<Result<void>> CollectAsUploaded(TaskScope& scope, const BackupSources& sources,
+                                           Backup& backup) {
+  BackupCollector collector(scope, sources.peers, backup);
+  co_await collector.FindFullyUploaded();
+  Result<void> step = co_await collector.ReadGroups(0);
+  if (step) step = co_await collector.ReadRoutes();
+  if (step && NeedsRestorePoint(sources.peers.image())) {
+    co_return Fail(Error::Kind::kUnavailable, "the first transaction or route began meanwhile");
+  }
+  co_return step;
+}
+
+// The routes come first, so that the cuts include every copy below their positions.
+host::Task<Result<void>> CollectAtRestorePoint(TaskScope& scope, const BackupSources& sources,
+                                               Backup& backup, std::string tail_folder) {
+  BackupCollector collector(scope, sources.peers, backup);
+  if (auto read = co_await collector.ReadRoutes(); !read) co_return read;
+  RestorePoint point(scope, sources, backup);
+  if (auto taken = co_await point.Take(); !taken) {
+    co_return std::unexpected(taken.error().While("taking a restore point"));
+  }
+  // A leader forgets a cut that is not asked for, and a coordinator its snapshot.
+  std::vector<host::Task<Result<void>>> parts;
+  parts.push_back(point.CollectCuts(std::move(tail_folder)));
+  parts.push_back(collector.ReadGroups(point.id()));
+  for (const Result<void>& part : co_await host::All(std::move(parts))) {
+    if (!part) co_return part;
+  }
+  co_return Result<void>();
+}
+
+// Returns the backup's name without its time. The image of the peers then has the registration.
+host::Task<Result<BackupName>> Register(TaskScope& scope, const BackupSources& sources) {
+  const metadata::BucketClaim claim = sources.peers.image().bucket;
+  const auto backups = co_await ListBackups(scope.store(), claim.origin);
+  if (!backups) co_return std::unexpected(backups.error());
+  Result<void> step =
+      co_await scope.Await<Result<void>>([&](auto done) { sources.catch_up(std::move(done)); });
+  if (step) step = CheckHistory(*backups, sources.peers.image());
+  if (!step) co_return std::unexpected(step.error());
+  const int64_t token = kBackupTokenMin + static_cast<int64_t>(scope.host().random.Next() >> 2);
+  step = co_await scope.Await<Result<void>>(
+      [&](auto done) { sources.register_backup(token, std::move(done)); });
+  if (!step) co_return std::unexpected(step.error());
+  const metadata::BackupHistory& history = sources.peers.image().backups;
+  const auto found = std::ranges::find(history, token, &metadata::RegisteredBackup::token);
+  if (found == history.end())
+    co_return Fail(Error::Kind::kUnavailable, "later backups overtook it");
+  co_return BackupName{.restore_count = claim.restore_count, .index = found->index, .nonce = token};
+}
+
+}  // namespace
+
+host::Task<Result<BackupName>> WriteBackup(TaskScope& scope, BackupSources sources,
+                                           metadata::Image image) {
+  const ClusterId origin = image.bucket.origin;
+  BackupName name{.restore_count = image.bucket.restore_count, .index = image.index};
+  const WallTime taken_at = scope.host().clock.WallNow();
+  if (metadata::RegistersBackups(image)) {
+    const auto registered = co_await Register(scope, sources);
+    if (!registered) co_return std::unexpected(registered.error());
+    name = *registered;
+    image = sources.peers.image();
+  }
+  name.taken_at = taken_at;
+  Backup backup{.taken_at = name.taken_at, .image = std::move(image)};
+  backup.image.requests = {};
+  const Result<void> collected =
+      co_await (NeedsRestorePoint(backup.image)
+                    ? CollectAtRestorePoint(scope, sources, backup, TailFolder(origin, name))
+                    : CollectAsUploaded(scope, sources, backup));
+  if (!collected) co_return std::unexpected(collected.error());
+  co_return co_await StoreBackup(scope.host(), origin, name, std::move(backup));
+}
+
+}  // namespace weir::tier

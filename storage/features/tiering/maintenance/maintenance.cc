@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/tiering/maintenance/maintenance.h"
+
+#include <glog/logging.h>
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "common/base/planted_bug.h"
+#include "common/host/deadline_timer.h"
+#include "common/metadata/tiering.h"
+#include "storage/features/tiering/backup/backup_objects.h"
+#include "storage/features/tiering/maintenance/backup_guard.h"
+#include "storage/features/tiering/maintenance/core/schedule.h"
+#include "storage/features/tiering/maintenance/standby_backups.h"
+#include "storage/features/tiering/maintenance/sweeper.h"
+
+namespace weir::tier {
+namespace {
+
+// Logs a failure once, however often it is retried.
+void RecordOutcome(std::optional<Error>& last, const Result<void>& outcome, std::string_view what) {
+  if (!outcome && !last) LOG(WARNING) << what << ": " << outcome.error();
+  last = outcome ? std::nullopt : std::optional(outcome.error());
+}
+
+}  // namespace
+
+class Maintenance::Rounds {
+ public:
+  explicit Rounds(const Parts& parts);
+  ~Rounds() { parts_.status.maintenance.reset(); }
+
+  void FollowSettings();
+  RemoteScrubber& scrubber() { return scrubber_; }
+
+ private:
+  void Wake();
+  // Returns the time of the backup from which the next one is scheduled.
+  host::Task<Result<WallTime>> BackUpIfDue();
+  host::Task<Result<SweepRound>> PrepareSweep(std::vector<BackupName> backups);
+  host::Task<void> SweepAfterGrace(SweepRound round, BackupName written);
+  MaintenanceStatus& status() { return *parts_.status.maintenance; }
+
+  const Parts& parts_;
+  MaintenanceSchedule schedule_;
+  RemoteScrubber scrubber_;
+  Sweeper sweeper_;
+  bool is_backing_up_ = false;
+  bool is_sweeping_ = false;
+  host::DeadlineTimer timer_;
+  // Of the sweep alone, so that a shorter loss window can cut its grace period short.
+  std::unique_ptr<TaskScope> sweep_scope_;
+  TaskScope scope_;
+};
+
+Maintenance::Rounds::Rounds(const Parts& parts)
+    : parts_(parts),
+      schedule_(metadata::LossWindowOf(parts.metadata.image())),
+      scrubber_(parts.host, parts.metadata, parts.status),
+      sweeper_(std::bind_front(&ClaimMonitor::Verify, &parts.claim),
+               std::bind_front(&RemoteScrubber::Inspect, &scrubber_)),
+      timer_(parts.host.strand, [this] { Wake(); }),
+      scope_(parts.host) {
+  parts_.status.maintenance.emplace().since = parts_.host.clock.Now();
+  timer_.Set(parts_.host.clock.Now());
+}
+
+void Maintenance::Rounds::FollowSettings() {
+  const MaintenanceSchedule schedule(metadata::LossWindowOf(parts_.metadata.image()));
+  if (std::exchange(schedule_, schedule) == schedule) return;
+  sweep_scope_.reset();
+  is_sweeping_ = false;
+  timer_.Set(parts_.host.clock.Now());
+}
+
+void Maintenance::Rounds::Wake() {
+  if (std::exchange(is_backing_up_, true)) return;
+  host::Spawn<Result<WallTime>>(BackUpIfDue(), [this](Result<WallTime> last) {
+    is_backing_up_ = false;
+    RecordOutcome(status().backup_error, last ? Result<void>() : std::unexpected(last.error()),
+                  "cannot back up the metadata to the bucket");
+    const Duration delay =
+        last ? schedule_.UntilBackup(*last, parts_.host.clock.WallNow()) : schedule_.retry_delay;
+    timer_.Set(parts_.host.clock.Now() + delay);
+  });
+}
+
+// The schedule comes from the bucket, so it survives restarts and changes of the node.
+host::Task<Result<WallTime>> Maintenance::Rounds::BackUpIfDue() {
+  const metadata::BucketClaim claim = parts_.metadata.image().bucket;
+  auto backups = co_await ListBackups(scope_.store(), claim.origin);
+  if (!backups) co_return std::unexpected(backups.error());
+  if (!backups->empty()) {
+    const BackupName& newest = backups->back();
+    status().backed_up_at = newest.taken_at;
+    const Duration wait = schedule_.UntilBackup(newest.taken_at, parts_.host.clock.WallNow());
+    if (newest.IsOf(claim) && wait > Duration()) co_return newest.taken_at;
+  }
+  scrubber_.InspectDamaged();
+  scrubber_.StartIfDue(schedule_.listing_interval);
+  auto owned = co_await parts_.claim.Verify(scope_.store());
+  if (!owned) co_return std::unexpected(owned.error());
+  // Below the level that registers backups, one is written even if no sweep can follow it.
+  auto round = co_await PrepareSweep(*backups);
+  if (!round) {
+    RecordOutcome(status().sweep_error, std::unexpected(round.error()), "cannot sweep the bucket");
+  }
+  const auto written =
+      co_await parts_.write_backup(scope_, round ? round->image : parts_.metadata.image());
+  if (!written) co_return std::unexpected(written.error());
+  status().backed_up_at = written->taken_at;
+  if (round && !std::exchange(is_sweeping_, true)) {
+    for (const BackupName& backup : *backups) {
+      if (backup < *written) round->older_backups.push_back(BackupKey(claim.origin, backup));
+    }
+    sweep_scope_ = std::make_unique<TaskScope>(parts_.host);
+    host::Spawn(SweepAfterGrace(std::move(*round), *written));
+  }
+  co_return written->taken_at;
+}
+
+// Both listings precede the barrier, so the image is at least as new as what they show.
+host::Task<Result<SweepRound>> Maintenance::Rounds::PrepareSweep(std::vector<BackupName> backups) {
+  const ClusterId origin = parts_.metadata.image().bucket.origin;
+  auto topics = co_await ListTopicFolders(scope_.store(), origin);
+  if (!topics) co_return std::unexpected(topics.error());
+  const auto caught_up = co_await scope_.Await<Result<void>>(
+      [&](auto done) { parts_.metadata.catch_up(std::move(done)); });
+  if (!caught_up) co_return std::unexpected(caught_up.error());
+  const metadata::Image& image = parts_.metadata.image();
+  const auto allowed =
+      CheckSweepAllowed(backups, image, parts_.host.clock.WallNow(), schedule_.listing_interval);
+  if (!allowed) co_return std::unexpected(allowed.error());
+  co_return SweepRound{.image = image,
+                       .topics = std::move(*topics),
+                       .older_backups = {},
+                       .listing_interval = schedule_.listing_interval};
+}
+
+// Backups go on meanwhile, however long it takes.
+host::Task<void> Maintenance::Rounds::SweepAfterGrace(SweepRound round, BackupName written) {
+  co_await sweep_scope_->Sleep(schedule_.grace);
+  if (PLANTED_BUG("tiering: the sweep uses a newer image than the backup")) {
+    round.image = parts_.metadata.image();
+  }
+  Result<std::vector<std::string>> tails;
+  if (written.is_registered()) {
+    tails = co_await ListTailsBefore(sweep_scope_->store(), round.image.bucket.origin, written);
+  }
+  if (tails) round.older_backups.insert(round.older_backups.end(), tails->begin(), tails->end());
+  auto swept = co_await sweeper_.Sweep(*sweep_scope_, std::move(round));
+  if (swept && !tails) swept = std::unexpected(tails.error());
+  is_sweeping_ = false;
+  RecordOutcome(status().sweep_error, swept, "cannot sweep the bucket");
+  if (swept) status().swept_at = parts_.host.clock.WallNow();
+}
+
+Maintenance::Maintenance(Parts parts) : parts_(std::move(parts)) {}
+
+Maintenance::~Maintenance() = default;
+
+void Maintenance::Reconsider() {
+  const bool is_responsible =
+      parts_.claim.is_owned() && MaintenanceNode(parts_.metadata.image()) == parts_.self;
+  if (is_responsible || !parts_.claim.is_owned()) {
+    standby_.reset();
+  } else if (standby_) {
+    standby_->FollowSettings();
+  } else {
+    standby_ = std::make_unique<StandbyBackups>(parts_);
+  }
+  if (!is_responsible) return rounds_.reset();
+  if (rounds_) return rounds_->FollowSettings();
+  rounds_ = std::make_unique<Rounds>(parts_);
+}
+
+Result<void> Maintenance::StartScrub(std::optional<TopicId> topic) {
+  if (!parts_.claim.is_owned()) return std::unexpected(parts_.claim.WhyNotOwned());
+  if (!rounds_) return Fail(Error::Kind::kUnavailable, "another node maintains the bucket");
+  rounds_->scrubber().StartOnDemand(topic);
+  return {};
+}
+
+}  // namespace weir::tier

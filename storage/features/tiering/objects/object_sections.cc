@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/tiering/objects/object_sections.h"
+
+#include <string>
+#include <utility>
+
+#include "storage/features/tiering/core/root.h"
+#include "storage/features/tiering/objects/manifest_cursor.h"
+
+namespace weir::tier {
+namespace {
+
+template <class T>
+host::Task<Result<T>> LoadSection(host::ObjectStore& store, PartitionKeys keys,
+                                  ManifestEntry object, host::ByteRange range,
+                                  Result<T> (*decode)(const ManifestEntry&, std::string_view)) {
+  const std::string key = KeyOf(keys, object);
+  const auto section = co_await host::Await<Result<Bytes>>(
+      [&](auto done) { store.Get(key, range, std::move(done)); });
+  if (!section) co_return std::unexpected(section.error());
+  auto decoded = decode(object, section->view());
+  if (!decoded) co_return std::unexpected(decoded.error().While("reading " + key));
+  co_return decoded;
+}
+
+}  // namespace
+
+host::Task<Result<ObjectIndex>> LoadIndex(host::ObjectStore& store, PartitionKeys keys,
+                                          ManifestEntry object) {
+  const host::ByteRange range{static_cast<uint64_t>(object.bytes), object.index_bytes};
+  return LoadSection(store, keys, object, range, &DecodeIndex);
+}
+
+host::Task<Result<log::Producers>> LoadProducers(host::ObjectStore& store, PartitionKeys keys,
+                                                 metadata::RemoteLog remote) {
+  if (remote.is_empty()) co_return log::Producers();
+  const auto root = DecodeRoot(remote.root);
+  if (!root) co_return std::unexpected(root.error());
+  const auto last =
+      co_await FindObject(LoaderFor(store, keys), root->manifest, EndsAbove(remote.end - 1));
+  if (!last) co_return std::unexpected(last.error());
+  if (!*last) {
+    co_return Fail(Error::Kind::kCorrupt, "the manifest in " + keys.Folder() +
+                                              " has no object that ends at offset " +
+                                              std::to_string(remote.end.value()));
+  }
+  const ManifestEntry& object = **last;
+  const host::ByteRange range{object.object_bytes() - object.producers_bytes,
+                              object.producers_bytes};
+  co_return co_await LoadSection(store, keys, object, range, &DecodeProducers);
+}
+
+}  // namespace weir::tier

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the partitions of one shard use to reach the bucket. One strand; it outlives the partitions.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+
+#include "common/host/host.h"
+#include "storage/features/tiering/read/cached_objects.h"
+#include "storage/features/tiering/read/read_ahead.h"
+#include "storage/features/tiering/remote_log_writer.h"
+#include "storage/features/tiering/status/status.h"
+#include "storage/features/tiering/tasks/task_scope.h"
+#include "storage/partition/remote_tier.h"
+
+namespace weir::tier {
+
+class BucketAccess final : public partition::RemoteTier {
+ public:
+  // `host` has an object store. `origin` returns the current metadata::BucketClaim::origin.
+  // `writer` and `status` outlive this.
+  BucketAccess(host::Host host, int64_t cache_bytes, std::function<ClusterId()> origin,
+               RemoteLogWriter& writer, Status& status);
+
+  std::unique_ptr<partition::RemoteReader> OpenReader(const PartitionId& partition,
+                                                      std::function<void()> downloaded) override;
+  void LoadProducers(const PartitionId& partition, const metadata::RemoteLog& remote,
+                     Callback<void(Result<log::Producers>)> done) override;
+  void CommitStart(const PartitionId& partition, LeaderEpoch epoch, Offset start,
+                   Callback<void(Answer<void>)> done) override;
+
+ private:
+  const host::Host host_;
+  const std::function<ClusterId()> origin_;
+  RemoteLogWriter& writer_;
+  CachedObjects objects_;
+  ReadAheadBudget read_ahead_;
+  TaskScope scope_;
+};
+
+}  // namespace weir::tier

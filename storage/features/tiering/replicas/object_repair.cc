@@ -1,0 +1,276 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/tiering/replicas/object_repair.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "storage/features/tiering/objects/manifest_cursor.h"
+#include "storage/features/tiering/objects/object_sections.h"
+#include "storage/features/tiering/replicas/replica_reads.h"
+#include "storage/features/tiering/tasks/object_requests.h"
+#include "storage/features/tiering/tasks/verified_object.h"
+
+namespace weir::tier {
+namespace {
+
+// A data object, a page, or the manifest's root object.
+struct FailedEntry {
+  ManifestEntry entry;
+  Error error;
+};
+
+// A replica that has an object's records from `start` on.
+struct Holder {
+  NodeId node;
+  LeaderEpoch epoch;
+  Offset start;
+};
+
+// The batches of one new object.
+struct NewObject {
+  ObjectBuilder builder;
+  std::map<Offset, log::AbortedTransaction> aborted_by_marker = {};
+};
+
+// Lives in the frame of RepairObjects.
+class ObjectRepair {
+ public:
+  ObjectRepair(ReplicaServices& services, RepairJob job)
+      : services_(services), job_(std::move(job)), keys_(services.KeysOf(job_.partition)) {}
+
+  host::Task<Result<RepairReport>> Run();
+
+ private:
+  host::Task<Result<std::optional<FailedEntry>>> FindDamage(OffsetRange range);
+  host::Task<std::optional<FailedEntry>> FindFailure(OffsetRange range);
+  host::Task<void> Repair(FailedEntry damage);
+  host::Task<std::vector<Holder>> FindHolders(ManifestEntry entry, OffsetRange range);
+  host::Task<bool> MatchesBucket(Holder holder, ManifestEntry entry);
+  host::Task<LeaderEpoch> EpochAfter(ManifestEntry entry);
+  host::Task<Result<void>> Replace(ManifestEntry entry, std::optional<Holder> holder);
+  host::Task<Result<void>> Upload(Replacement& replacement, std::optional<Holder> holder);
+  host::Task<Result<void>> Put(NewObject object, Offset end, Replacement& replacement);
+
+  auto AcquireMemory(int64_t bytes) {
+    return services_.scope.Await<UploadBudget::Granted>([this, bytes](auto done) {
+      services_.env.uploader.memory().Acquire(bytes, std::move(done));
+    });
+  }
+  metadata::RemoteLog remote() const { return services_.RemoteLogOf(job_.partition); }
+
+  ReplicaServices& services_;
+  const RepairJob job_;
+  const PartitionKeys keys_;
+  RepairReport report_;
+};
+
+host::Task<Result<RepairReport>> ObjectRepair::Run() {
+  Offset position;
+  for (const OffsetRange& range : job_.suspected) {
+    while (true) {
+      const auto damage = co_await FindDamage({std::max(position, range.start), range.end});
+      if (!damage) co_return std::unexpected(damage.error());
+      if (!*damage) break;
+      position = (*damage)->entry.end;
+      co_await Repair(**damage);
+    }
+  }
+  co_return std::move(report_);
+}
+
+// An object has to fail twice, because it may have been replaced and swept during the first walk.
+host::Task<Result<std::optional<FailedEntry>>> ObjectRepair::FindDamage(OffsetRange range) {
+  std::optional<ObjectId> suspect;
+  while (const auto failure = co_await FindFailure(range)) {
+    if (!failure->error.is_missing_or_corrupt()) co_return std::unexpected(failure->error);
+    if (std::exchange(suspect, failure->entry.id) == failure->entry.id) co_return failure;
+    range.start = std::max(range.start, failure->entry.base);
+  }
+  co_return std::nullopt;
+}
+
+host::Task<std::optional<FailedEntry>> ObjectRepair::FindFailure(OffsetRange range) {
+  const metadata::RemoteLog log = remote();
+  range.start = std::max(range.start, log.start);
+  const auto root = DecodeRoot(log.root);
+  if (!root || !root->manifest || range.start >= std::min(range.end, log.end)) {
+    co_return std::nullopt;
+  }
+  // What the cursor loads next: the root object, or the page that it returned last.
+  ManifestEntry loading{.id = *root->manifest, .level = 1, .base = log.start, .end = log.end};
+  ManifestCursor cursor(
+      LoaderFor(services_.scope.store(), keys_), root->manifest,
+      [range](const ManifestEntry& entry) { return range.Overlaps({entry.base, entry.end}); });
+  while (true) {
+    const auto next = co_await cursor.NextEntry();
+    if (!next) co_return FailedEntry{loading, next.error()};
+    if (!*next) co_return std::nullopt;
+    if ((*next)->is_page()) {
+      loading = **next;
+      continue;
+    }
+    const auto memory = co_await AcquireMemory((*next)->bytes);
+    const auto object = co_await ReadVerifiedObject(services_.scope.host(), keys_, **next);
+    if (!object) co_return FailedEntry{**next, object.error()};
+  }
+}
+
+host::Task<void> ObjectRepair::Repair(FailedEntry damage) {
+  const ManifestEntry& entry = damage.entry;
+  const std::string key = KeyOf(keys_, entry);
+  const OffsetRange range{std::max(entry.base, remote().start), entry.end};
+  if (range.start >= range.end) co_return;
+  const std::vector<Holder> holders = co_await FindHolders(entry, range);
+  const OffsetRange lost{range.start, holders.empty() ? range.end : holders.front().start};
+  const bool is_whole = lost.start == lost.end;
+  // A part of the records does not replace an object that an operator may still put back.
+  Result<void> replaced = std::unexpected(damage.error);
+  if (is_whole || Covers(job_.given_up, lost)) {
+    if (holders.empty()) replaced = co_await Replace(entry, std::nullopt);
+    for (const Holder& holder : holders) {
+      if (!replaced && holder.start == lost.end) replaced = co_await Replace(entry, holder);
+    }
+    LOG_IF(WARNING, !replaced) << "cannot replace " << key << " yet: " << replaced.error();
+  }
+  AddRange(replaced ? report_.discarded : report_.lost, lost, SIZE_MAX);
+  if (!replaced) {
+    report_.damaged[key] = {job_.partition, entry.base, entry.end, damage.error};
+  } else if (is_whole) {
+    LOG(WARNING) << key << " was damaged, and its records are uploaded again from a replica";
+  } else {
+    LOG(ERROR) << "offsets " << lost.start << " to " << lost.end - 1 << " of " << job_.partition
+               << " are discarded, as an operator has requested";
+  }
+}
+
+// Those that have the most come first.
+host::Task<std::vector<Holder>> ObjectRepair::FindHolders(ManifestEntry entry, OffsetRange range) {
+  std::vector<Holder> holders;
+  for (const NodeId node : services_.ReplicasOf(job_.partition)) {
+    const auto extent = co_await GetReplicaExtent(services_, node, job_.partition);
+    if (!extent) {
+      report_.unavailable.insert(node);
+      continue;
+    }
+    const Holder holder{node, LeaderEpoch(extent->shared_epoch()),
+                        std::max(range.start, Offset(extent->log_start()))};
+    if (holder.start >= range.end || Offset(extent->stable_end()) < range.end) continue;
+    const partition::Partition* leader = services_.Leader(job_.partition);
+    const bool is_shared = leader != nullptr && leader->leading() == holder.epoch;
+    if (is_shared || co_await MatchesBucket(holder, entry)) holders.push_back(holder);
+  }
+  std::ranges::sort(holders, {},
+                    [](const Holder& each) { return std::pair(each.start, each.node); });
+  co_return holders;
+}
+
+// A replica that is out of sync may have records that an unclean election has replaced. It does not
+// if the bucket goes on in the epoch of its batches, or if they look just as the manifest says.
+host::Task<bool> ObjectRepair::MatchesBucket(Holder holder, ManifestEntry entry) {
+  ReplicaReader reader(services_, holder.node, job_.partition, holder.epoch,
+                       {holder.start, entry.end});
+  int64_t bytes = 0;
+  WallTime largest = kNoTime;
+  LeaderEpoch last_epoch = kNoLeaderEpoch;
+  while (true) {
+    const auto read = co_await reader.Next();
+    if (!read) {
+      report_.unavailable.insert(holder.node);
+      co_return false;
+    }
+    if (read->batches.empty()) break;
+    bytes += static_cast<int64_t>(read->batches.size());
+    largest = std::max(largest, read->largest_timestamp);
+    last_epoch = read->last_epoch;
+  }
+  if (bytes == 0) co_return false;
+  if (bytes == entry.bytes && largest == entry.largest_timestamp) co_return true;
+  co_return last_epoch == co_await EpochAfter(entry);
+}
+
+// Of the bucket's next batch, or of its last one. kNoLeaderEpoch if that cannot be read.
+host::Task<LeaderEpoch> ObjectRepair::EpochAfter(ManifestEntry entry) {
+  const metadata::RemoteLog log = remote();
+  if (entry.end >= log.end) co_return log.last_epoch;
+  host::ObjectStore& store = services_.scope.store();
+  const auto next =
+      co_await FindObject(LoaderFor(store, keys_), DecodeRoot(log.root).value_or(Root()).manifest,
+                          EndsAbove(entry.end));
+  if (!next || !*next) co_return kNoLeaderEpoch;
+  const auto index = co_await LoadIndex(store, keys_, **next);
+  if (!index || index->epochs.runs().empty()) co_return kNoLeaderEpoch;
+  co_return index->epochs.runs().front().epoch;
+}
+
+host::Task<Result<void>> ObjectRepair::Replace(ManifestEntry entry, std::optional<Holder> holder) {
+  job_.rewrite = services_.env.uploader.BeginRepair(job_.partition);
+  if (!job_.rewrite) co_return Fail(Error::Kind::kUnavailable, "the remote log cannot be changed");
+  Replacement replacement{.replaced = {entry}, .objects = {}, .clean_end = {}, .is_repair = true};
+  auto done = co_await Upload(replacement, holder);
+  if (done) {
+    const auto committed = co_await services_.scope.Await<Answer<void>>(
+        [&](auto answer) { job_.rewrite->Commit(std::move(replacement), std::move(answer)); });
+    if (!committed) done = Fail(Error::Kind::kUnavailable, committed.error().message);
+  }
+  job_.rewrite.reset();
+  co_return done;
+}
+
+// The new objects cover all of the old one's offsets, even if they have no batches.
+host::Task<Result<void>> ObjectRepair::Upload(Replacement& replacement,
+                                              std::optional<Holder> holder) {
+  const ManifestEntry entry = replacement.replaced.front();
+  const auto memory = co_await AcquireMemory(kObjectBytesMax);
+  std::optional<NewObject> object(std::in_place, ObjectBuilder(entry.base));
+  if (!holder) co_return co_await Put(*std::move(object), entry.end, replacement);
+  ReplicaReader reader(services_, holder->node, job_.partition, holder->epoch,
+                       {holder->start, entry.end});
+  while (true) {
+    const auto read = co_await reader.Next();
+    if (!read) co_return std::unexpected(read.error());
+    if (read->batches.empty()) break;
+    const int64_t bytes = object->builder.bytes();
+    if (bytes > 0 && bytes + static_cast<int64_t>(read->batches.size()) > memory->bytes()) {
+      const Offset end = object->builder.end();
+      NewObject full = std::exchange(*object, NewObject(ObjectBuilder(end)));
+      if (auto put = co_await Put(std::move(full), end, replacement); !put) co_return put;
+    }
+    if (auto added = object->builder.Add(read->batches); !added) co_return added;
+    for (const auto& each : read->aborted) object->aborted_by_marker.emplace(each.marker, each);
+  }
+  if (object->builder.end() > entry.end) {
+    co_return Fail(Error::Kind::kUnavailable, "the replica has a batch across the object's end");
+  }
+  co_return co_await Put(*std::move(object), entry.end, replacement);
+}
+
+host::Task<Result<void>> ObjectRepair::Put(NewObject object, Offset end, Replacement& replacement) {
+  const partition::Partition* leader = services_.Leader(job_.partition);
+  if (leader == nullptr) co_return Fail(Error::Kind::kUnavailable, "this node no longer leads");
+  std::vector<log::AbortedTransaction> aborted;
+  for (const auto& [marker, each] : object.aborted_by_marker) aborted.push_back(each);
+  // An object without timestamps expires by this time, so a repair must not renew it.
+  WallTime created_at = replacement.replaced.front().retention_time();
+  if (created_at == kNoTime) created_at = services_.env.host.clock.WallNow();
+  BuiltObject built =
+      std::move(object.builder)
+          .Finish(end, std::move(aborted), leader->log()->producers().Before(end), created_at);
+  built.entry.id = job_.rewrite->NextId();
+  replacement.objects.push_back(built.entry);
+  co_return co_await PutObject(services_.scope.store(), KeyOf(keys_, built.entry),
+                               std::move(built.content));
+}
+
+}  // namespace
+
+host::Task<Result<RepairReport>> RepairObjects(ReplicaServices& services, RepairJob job) {
+  ObjectRepair repair(services, std::move(job));
+  co_return co_await repair.Run();
+}
+
+}  // namespace weir::tier

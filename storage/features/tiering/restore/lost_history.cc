@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/tiering/restore/lost_history.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "storage/features/tiering/backup/backup_objects.h"
+#include "storage/features/tiering/core/root.h"
+#include "storage/features/tiering/objects/manifest_cursor.h"
+#include "storage/features/tiering/restore/restore_plan.h"
+
+namespace weir::tier {
+namespace {
+
+ManifestCursor CursorOf(host::ObjectStore& store, const metadata::Image& image,
+                        const PartitionId& id) {
+  const metadata::RemoteLog* log = image.remote_logs.Find(id);
+  const Root root = DecodeRoot(log != nullptr ? log->root : "").value_or(Root());
+  return {LoaderFor(store, {image.bucket.origin, id}), root.manifest};
+}
+
+// Both manifests are in the order of offsets. One of this cluster's may have been swept in the lost
+// history, and then shares nothing from there on.
+host::Task<Result<int64_t>> CountUnshared(host::ObjectStore& store, const Backup& lost,
+                                          const metadata::Image& image, PartitionId id) {
+  const metadata::RemoteLog log = *lost.image.remote_logs.Find(id);
+  ManifestCursor theirs = CursorOf(store, lost.image, id);
+  ManifestCursor ours = CursorOf(store, image, id);
+  int64_t count = RestoredEnd(lost, id) - log.start;
+  auto own = co_await ours.NextObject();
+  while (own && *own) {
+    const auto other = co_await theirs.NextObject();
+    if (!other && !other.error().is_missing_or_corrupt()) co_return std::unexpected(other.error());
+    if (!other || !*other) break;
+    const ManifestEntry& entry = **other;
+    while (own && *own && (*own)->base < entry.base) own = co_await ours.NextObject();
+    if (!own || !*own || (*own)->id != entry.id) continue;
+    count -= std::max(entry.end, log.start) - std::max(entry.base, log.start);
+  }
+  if (!own && !own.error().is_missing_or_corrupt()) co_return std::unexpected(own.error());
+  co_return count;
+}
+
+host::Task<Result<int64_t>> CountOfTopic(host::ObjectStore& store, const Backup& lost,
+                                         const metadata::Image& image, TopicId topic) {
+  int64_t sum = 0;
+  for (int32_t i = 0; i < lost.image.PartitionCount(topic); ++i) {
+    const PartitionId id{topic, PartitionIndex(i)};
+    if (RestoredLog(lost, id) == nullptr) continue;
+    const auto count = co_await CountUnshared(store, lost, image, id);
+    if (!count) co_return count;
+    sum += *count;
+  }
+  co_return sum;
+}
+
+}  // namespace
+
+host::Task<Result<admin::v1::DiscardBackupsResponse>> DescribeLostHistory(
+    host::Host host, metadata::Image image, std::vector<BackupName> backups) {
+  admin::v1::DiscardBackupsResponse out;
+  std::erase_if(backups, [&](const BackupName& name) { return !IsOfLostHistory(name, image); });
+  if (backups.empty()) co_return out;
+  for (const BackupName& name : backups) out.add_keys(BackupKey(image.bucket.origin, name));
+  out.set_backed_up_at_ms(backups.back().taken_at.ms);
+  const auto lost = co_await LoadBackup(host, image.bucket.origin, backups.back());
+  if (!lost) co_return std::unexpected(lost.error());
+  for (const auto& [name, topic] : lost->image.topic_ids) {
+    const auto count = co_await CountOfTopic(*host.objects, *lost, image, topic);
+    if (!count) co_return std::unexpected(count.error());
+    if (*count <= 0) continue;
+    admin::v1::DiscardBackupsResponse::Topic& added = *out.add_topics();
+    added.set_topic(name);
+    added.set_record_count(*count);
+  }
+  co_return out;
+}
+
+}  // namespace weir::tier

@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/tiering/restore/restore_plan.h"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <iterator>
+#include <string>
+#include <utility>
+
+#include "common/base/planted_bug.h"
+#include "common/metadata/apply.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/records.h"
+#include "common/metadata/remote_log_records.h"
+#include "common/metadata/route_records.h"
+#include "common/metadata/snapshot.h"
+#include "common/metadata/tiering.h"
+#include "common/metadata/topic_config.h"
+#include "storage/features/tiering/core/root.h"
+#include "storage/partition/proto_ids.h"
+
+namespace weir::tier {
+namespace {
+
+using metadata::ConfigScope;
+using metadata::Image;
+
+// A small part of what an entry may hold, so that no batch delays the controller or a node for
+// long.
+constexpr size_t kBatchBytes = size_t{256} << 10;
+constexpr size_t kBatchRecords = 1000;
+
+class BatchList {
+ public:
+  // `records` stay together in one batch.
+  void Add(MetadataBatch records) {
+    size_t bytes = 0;
+    for (const metadata::v1::Record& record : records) bytes += record.ByteSizeLong();
+    if (!is_open_ || bytes_ + bytes > kBatchBytes || batches_.back().size() >= kBatchRecords) {
+      batches_.emplace_back();
+      bytes_ = 0;
+      is_open_ = true;
+    }
+    std::ranges::move(records, std::back_inserter(batches_.back()));
+    bytes_ += bytes;
+  }
+  void EndBatch() { is_open_ = false; }
+  std::vector<MetadataBatch> Take() && { return std::move(batches_); }
+
+ private:
+  std::vector<MetadataBatch> batches_;
+  size_t bytes_ = 0;
+  bool is_open_ = false;
+};
+
+// The others name the old cluster's nodes.
+bool IsPortable(ConfigScope scope, const std::string& key) {
+  return scope != ConfigScope::kNode && !key.ends_with(".replication.throttled.replicas");
+}
+
+void AddSecurity(const Image& image, BatchList& batches) {
+  Image only_security;
+  only_security.security = image.security;
+  // They are short-lived, and one that was revoked after the backup would be valid again.
+  only_security.security.tokens = {};
+  metadata::SnapshotWriter writer(std::move(only_security));
+  while (auto record = writer.NextRecord()) batches.Add({*std::move(record)});
+}
+
+void AddTopic(const Backup& backup, const metadata::Topic& topic, const Image& cluster,
+              BatchList& batches) {
+  const std::string resource = topic.id.ToString();
+  // No image has the topic without its settings and a partition.
+  MetadataBatch together = {metadata::ToRecord(topic)};
+  backup.image.ForEachConfig(
+      ConfigScope::kTopic, resource, [&](const std::string& key, const std::string& value) {
+        if (!IsPortable(ConfigScope::kTopic, key)) return;
+        together.push_back(
+            metadata::ToRecord(metadata::ConfigKey{ConfigScope::kTopic, resource, key}, &value));
+      });
+  for (const auto& [key, value] : KeptDefaults(backup, topic.id, cluster)) {
+    together.push_back(
+        metadata::ToRecord(metadata::ConfigKey{ConfigScope::kTopic, resource, key}, &value));
+  }
+  backup.image.ForEachPartition(topic.id, [&](const PartitionId& id, const auto& partition) {
+    together.push_back(metadata::ToRecord(id, partition));
+    if (const auto* log = RestoredLog(backup, id)) together.push_back(metadata::ToRecord(id, *log));
+    batches.Add(std::exchange(together, {}));
+  });
+}
+
+// The new cluster keeps its own user of that name, who then owns the route.
+LogIndex OwnerCreatedAt(const metadata::RouteOwner& owner, const Image& old, const Image& cluster) {
+  const std::string name = owner.principal.substr(owner.principal.find(':') + 1);
+  const security::User* was = old.security.users.Find(name);
+  const security::User* kept = cluster.security.users.Find(name);
+  const bool is_replaced =
+      was != nullptr && was->created_at == owner.user_created_at && kept != nullptr;
+  return is_replaced ? kept->created_at : owner.user_created_at;
+}
+
+// It becomes a new route that starts where the old one had got to.
+metadata::Route RestoredRoute(const Backup& backup, const metadata::Route& old,
+                              const Image& cluster) {
+  metadata::Route route = old;
+  route.owner.user_created_at = OwnerCreatedAt(old.owner, backup.image, cluster);
+  route.start_offsets.clear();
+  const metadata::Topic* source = backup.image.TopicNamed(old.source);
+  if (source == nullptr) return route;
+  route.source_id = source->id;
+  backup.image.ForEachPartition(source->id, [&](const PartitionId& id, const auto&) {
+    const auto index = static_cast<size_t>(id.index.value());
+    const bool has_start = old.source_id == id.topic && index < old.start_offsets.size();
+    Offset position = has_start ? old.start_offsets[index] : Offset(0);
+    if (const auto saved = backup.route_positions.find({old.name, id.index});
+        saved != backup.route_positions.end()) {
+      position = saved->second;
+    }
+    route.start_offsets.push_back(std::min(position, RestoredEnd(backup, id)));
+  });
+  return route;
+}
+
+bool IsRestored(const Image& image, const PartitionId& id) {
+  return image.partitions.Contains(id) &&
+         !metadata::IsInternalTopic(image.topics.Find(id.topic)->name);
+}
+
+}  // namespace
+
+Answer<void> FitIntoCluster(Backup& backup, const Image& cluster, const std::string& audit_topic) {
+  const ProducerId next_id = cluster.producer_ids.next;
+  if (!cluster.bucket.is_restoring && next_id > ProducerId(0) &&
+      next_id <= metadata::FirstProducerId(cluster)) {
+    return Refuse(ErrorCode::kOperationNotAttempted,
+                  "an earlier release of this cluster has given out producer ids that the backup's "
+                  "partitions may know: restore into a new cluster");
+  }
+  for (const auto& [name, id] : cluster.topic_ids) {
+    if (metadata::IsInternalTopic(name) || backup.image.topics.Contains(id)) continue;
+    if (name != audit_topic) {
+      return Refuse(ErrorCode::kOperationNotAttempted,
+                    "this cluster already has topics, such as '" + name +
+                        "': delete them, or restore into a new cluster");
+    }
+    const metadata::Topic* saved = backup.image.TopicNamed(name);
+    if (saved == nullptr) continue;
+    if (IsRestoredFromBucket(backup, saved->id)) {
+      return Refuse(
+          ErrorCode::kOperationNotAttempted,
+          "the bucket has the records of the audit topic '" + name +
+              "': delete this cluster's topic of that name, so that they can be restored");
+    }
+    backup.image = metadata::Apply(backup.image, metadata::ToRemoveTopicRecord(saved->id));
+  }
+  return {};
+}
+
+std::map<std::string, std::string> KeptDefaults(const Backup& backup, const TopicId& topic,
+                                                const Image& cluster) {
+  constexpr std::array kDeletingKeys = {"cleanup.policy", "delete.retention.ms",
+                                        "min.compaction.lag.ms", "retention.bytes", "retention.ms"};
+  std::map<std::string, std::string> kept;
+  if (!IsRestoredFromBucket(backup, topic)) return kept;
+  for (const char* key : kDeletingKeys) {
+    const metadata::EffectiveConfig was = metadata::EffectiveTopicConfig(backup.image, topic, key);
+    const std::string* here = cluster.configs.Find({ConfigScope::kCluster, "", key});
+    if (was.is_default && here != nullptr && *here != was.value) kept[key] = was.value;
+  }
+  return kept;
+}
+
+const metadata::RemoteLog* RestoredLog(const Backup& backup, const PartitionId& id) {
+  const metadata::RemoteLog* log = backup.image.remote_logs.Find(id);
+  if (log == nullptr || !log->is_active) return nullptr;
+  if (metadata::IsTiered(backup.image, id.topic)) return log;
+  // Its tiering was being turned off, and the new replicas go on to download it.
+  return DecodeRoot(log->root).value_or(Root()).is_draining ? log : nullptr;
+}
+
+bool IsRestoredFromBucket(const Backup& backup, const TopicId& topic) {
+  bool is_restored = metadata::IsTiered(backup.image, topic);
+  backup.image.ForEachPartition(topic, [&](const PartitionId& id, const auto&) {
+    is_restored = is_restored || RestoredLog(backup, id) != nullptr;
+  });
+  return is_restored;
+}
+
+Offset RestoredEnd(const Backup& backup, const PartitionId& id) {
+  const metadata::RemoteLog* log = RestoredLog(backup, id);
+  if (log == nullptr) return Offset(0);
+  const auto cut = backup.cuts.find(id);
+  return cut == backup.cuts.end() || cut->second.tail.empty() ? log->end
+                                                              : cut->second.tail.back().end;
+}
+
+std::vector<MetadataBatch> MetadataBatches(const Backup& backup, const Image& cluster) {
+  const Image& image = backup.image;
+  BatchList batches;
+  batches.Add({metadata::ToRecord(image.producer_ids)});
+  AddSecurity(image, batches);
+  for (const auto& [key, value] : image.configs) {
+    if (key.scope == ConfigScope::kTopic || !IsPortable(key.scope, key.key)) continue;
+    batches.Add({metadata::ToRecord(key, &value)});
+  }
+  for (const auto& [id, topic] : image.topics) {
+    if (!metadata::IsInternalTopic(topic.name)) AddTopic(backup, topic, cluster, batches);
+  }
+  for (const auto& [name, route] : image.routes) {
+    // A route is identified by the index of its entry.
+    batches.EndBatch();
+    batches.Add({metadata::ToRecord(RestoredRoute(backup, route, cluster))});
+  }
+  return std::move(batches).Take();
+}
+
+std::vector<node::v1::GroupOffsets> RestoredOffsets(const Backup& backup) {
+  std::vector<node::v1::GroupOffsets> groups;
+  for (node::v1::GroupOffsets group : backup.groups) {
+    google::protobuf::RepeatedPtrField<node::v1::GroupOffsets::Offset> saved;
+    saved.Swap(group.mutable_offsets());
+    for (auto& each : saved) {
+      const PartitionId id = partition::IdOf(each).value_or(PartitionId());
+      if (!IsRestored(backup.image, id)) continue;
+      if (!PLANTED_BUG("tier: restored offsets lie beyond the end")) {
+        each.set_offset(std::min(each.offset(), RestoredEnd(backup, id).value()));
+      }
+      *group.add_offsets() = std::move(each);
+    }
+    if (!group.offsets().empty()) groups.push_back(std::move(group));
+  }
+  return groups;
+}
+
+}  // namespace weir::tier

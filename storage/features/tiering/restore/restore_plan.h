@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a restore writes into the new cluster, given a backup (docs/operations/restore.md). Pure.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "common/base/error_code.h"
+#include "proto/metadata/records.pb.h"
+#include "storage/features/tiering/backup/backup.h"
+
+namespace weir::tier {
+
+// The records of one RestoreMetadata request.
+using MetadataBatch = std::vector<metadata::v1::Record>;
+
+// Refuses unless the new cluster has only internal topics, those of an interrupted restore, and its
+// audit topic, which deployments create at once. It keeps that one, so the topic of the same name
+// is removed from `backup`.
+Answer<void> FitIntoCluster(Backup& backup, const metadata::Image& cluster,
+                            const std::string& audit_topic);
+
+// The built-in defaults that decided which of the topic's records are deleted, where the new
+// cluster has set another default. The topic gets them as its own settings.
+std::map<std::string, std::string> KeptDefaults(const Backup& backup, const TopicId& topic,
+                                                const metadata::Image& cluster);
+
+// The remote log with which the partition comes back. Null: it comes back empty, at offset 0.
+const metadata::RemoteLog* RestoredLog(const Backup& backup, const PartitionId& id);
+bool IsRestoredFromBucket(const Backup& backup, const TopicId& topic);
+// That of its tail, if it has one.
+Offset RestoredEnd(const Backup& backup, const PartitionId& id);
+
+// In the order in which they must be applied: users and ACLs come before the topics that they
+// protect. `cluster` is the new cluster's image.
+std::vector<MetadataBatch> MetadataBatches(const Backup& backup, const metadata::Image& cluster);
+
+// No offset is beyond the end of its restored partition, where a consumer would miss new records.
+std::vector<node::v1::GroupOffsets> RestoredOffsets(const Backup& backup);
+
+}  // namespace weir::tier

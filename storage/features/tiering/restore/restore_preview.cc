@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/tiering/restore/restore_preview.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/placement.h"
+#include "common/metadata/tiering.h"
+#include "storage/features/tiering/restore/restore_plan.h"
+
+namespace weir::tier {
+namespace {
+
+using admin::v1::RestoreClusterResponse;
+
+void DescribePartition(const Backup& backup, const PartitionId& id,
+                       RestoreClusterResponse::Partition& out) {
+  out.set_partition(id.index.value());
+  const auto found = backup.cuts.find(id);
+  const LogCut cut = found != backup.cuts.end() ? found->second : LogCut();
+  out.set_aborted_transaction_count(cut.open_transaction_count);
+  out.set_missing_count(cut.missing_count);
+  const metadata::RemoteLog* log = RestoredLog(backup, id);
+  if (log == nullptr) return;
+  out.set_start_offset(log->start.value());
+  out.set_end_offset(RestoredEnd(backup, id).value());
+  out.set_bytes(log->bytes);
+  for (const ManifestEntry& entry : cut.tail) out.set_bytes(out.bytes() + entry.bytes);
+  out.set_complete_until_ms(CompleteUntil(backup, id).value_or(WallTime{0}).ms);
+}
+
+void DescribeTopic(const Backup& backup, const TopicId& topic, int32_t node_count,
+                   RestoreClusterResponse::Topic& out) {
+  out.set_tiered(IsRestoredFromBucket(backup, topic));
+  out.set_partition_count(backup.image.PartitionCount(topic));
+  int32_t factor = 0;
+  backup.image.ForEachPartition(topic, [&](const PartitionId& id, const auto& partition) {
+    factor = std::max(factor, metadata::TargetReplicationFactor(partition));
+    if (out.tiered()) DescribePartition(backup, id, *out.add_partitions());
+  });
+  out.set_original_replication_factor(factor);
+  out.set_replication_factor(std::min(factor, node_count));
+}
+
+void AddSecurityWarnings(const security::State& saved, const security::State& current,
+                         bool enforces_acls, RestoreClusterResponse& out) {
+  if (!saved.acls.empty() && !enforces_acls) {
+    out.add_warnings(
+        "The backup has ACLs, but this cluster does not enforce them, so every client can read the "
+        "restored records. To prevent that, restart its processes with --authorization=enforce "
+        "first.");
+  }
+  for (const auto& [name, user] : current.users) {
+    const security::User* old = saved.users.Find(name);
+    if (old == nullptr || *old == user) continue;
+    out.add_warnings("User " + name + " already exists here, and keeps the password that it has.");
+  }
+  if (!saved.tokens.empty()) out.add_warnings("Delegation tokens are not restored.");
+}
+
+void AddTransactionWarnings(const Backup& backup, RestoreClusterResponse& out) {
+  const metadata::Image& image = backup.image;
+  if (!backup.has_restore_point && !image.remote_logs.empty() &&
+      image.TopicNamed(metadata::kTransactionsTopic) != nullptr) {
+    out.add_warnings(
+        "The backup has no restore point, because the old cluster was below level 8 of the feature "
+        "metadata. Transactions near the end of a partition can come back incomplete, and group "
+        "offsets can disagree with them.");
+  }
+  std::set<std::string> behind;
+  for (const auto& [id, cut] : backup.cuts) {
+    const metadata::Topic* topic = image.topics.Find(id.topic);
+    if (cut.misses_transactions && topic != nullptr) behind.insert(topic->name);
+  }
+  for (const auto& [id, topic] : image.topics) {
+    const bool was_draining = !metadata::IsTiered(image, id) && IsRestoredFromBucket(backup, id);
+    if (was_draining && backup.has_restore_point) behind.insert(topic.name);
+  }
+  for (const std::string& topic : behind) {
+    out.add_warnings("Topic " + topic +
+                     " is not in the bucket up to the restore point, so transactions that wrote to "
+                     "it can come back incomplete.");
+  }
+}
+
+void AddDefaultWarnings(const Backup& backup, const metadata::Image& cluster,
+                        RestoreClusterResponse& out) {
+  std::set<std::pair<std::string, std::string>> kept;
+  for (const auto& [id, topic] : backup.image.topics) {
+    for (const auto& setting : KeptDefaults(backup, id, cluster)) kept.insert(setting);
+  }
+  for (const auto& [key, value] : kept) {
+    out.add_warnings("This cluster has another default for " + key +
+                     ". Tiered topics that had the built-in default get " + key + "=" + value +
+                     " as their own setting, so that they keep their records.");
+  }
+}
+
+}  // namespace
+
+RestoreClusterResponse PreviewRestore(const Backup& backup, const metadata::Image& cluster,
+                                      bool enforces_acls) {
+  const metadata::Image& image = backup.image;
+  RestoreClusterResponse out;
+  out.set_source_cluster_id(image.cluster_id.ToBytes());
+  out.set_backed_up_at_ms(backup.taken_at.ms);
+  const auto node_count = static_cast<int32_t>(metadata::PlaceableOrAway(cluster).size());
+  for (const auto& [name, id] : image.topic_ids) {
+    if (metadata::IsInternalTopic(name)) continue;
+    RestoreClusterResponse::Topic& topic = *out.add_topics();
+    topic.set_topic(name);
+    DescribeTopic(backup, id, node_count, topic);
+  }
+  std::set<std::string> groups;
+  for (const auto& group : RestoredOffsets(backup)) groups.insert(group.group_id());
+  out.set_group_count(static_cast<int32_t>(groups.size()));
+  out.set_user_count(static_cast<int32_t>(image.security.users.size()));
+  out.set_acl_count(static_cast<int32_t>(image.security.acls.size()));
+  out.set_route_count(static_cast<int32_t>(image.routes.size()));
+  AddSecurityWarnings(image.security, cluster.security, enforces_acls, out);
+  out.set_has_restore_point(backup.has_restore_point);
+  AddTransactionWarnings(backup, out);
+  AddDefaultWarnings(backup, cluster, out);
+  return out;
+}
+
+}  // namespace weir::tier

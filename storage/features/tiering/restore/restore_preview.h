@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a restore brings back, for the operator who confirms it. Pure.
+#pragma once
+
+#include "proto/admin/restore.pb.h"
+#include "storage/features/tiering/backup/backup.h"
+
+namespace weir::tier {
+
+// All but the location. `cluster` is the new cluster's image.
+admin::v1::RestoreClusterResponse PreviewRestore(const Backup& backup,
+                                                 const metadata::Image& cluster,
+                                                 bool enforces_acls);
+
+}  // namespace weir::tier

@@ -1,0 +1,273 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/tiering/restore/restorer.h"
+
+#include <glog/logging.h>
+
+#include <chrono>
+#include <cstddef>
+#include <ranges>
+#include <vector>
+
+#include "common/base/excerpt.h"
+#include "common/edge/methods.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/remote_log_records.h"
+#include "common/metadata/tiering.h"
+#include "proto/node/remote_logs.pb.h"
+#include "storage/broker/catalog.h"
+#include "storage/coordinator/internal_topics.h"
+#include "storage/features/tiering/backup/backup_objects.h"
+#include "storage/features/tiering/backup/group_backup_service.h"
+#include "storage/features/tiering/backup/leader_calls.h"
+#include "storage/features/tiering/claim/ownership.h"
+#include "storage/features/tiering/restore/lost_history.h"
+#include "storage/features/tiering/restore/restore_plan.h"
+#include "storage/features/tiering/restore/restore_preview.h"
+#include "storage/features/tiering/restore/tail_adoption.h"
+#include "storage/features/tiering/tasks/object_requests.h"
+
+namespace weir::tier {
+namespace {
+
+using metadata::BucketClaim;
+
+constexpr Duration kControllerPatience = std::chrono::seconds(30);
+// Longer than the default session timeout, after which members that joined too early are removed.
+constexpr Duration kImportPatience = std::chrono::seconds(60);
+constexpr size_t kConcurrentImports = 64;
+
+std::unexpected<Refusal> NotAttempted(std::string why) {
+  return Refuse(ErrorCode::kOperationNotAttempted, std::move(why));
+}
+
+std::unexpected<Refusal> Interrupted(const std::string& why) {
+  return Refuse(ErrorCode::kUnknownServerError,
+                "the restore is incomplete: " + why + "; run it again to complete it");
+}
+
+bool IsFinal(ErrorCode code) {
+  return code == ErrorCode::kPolicyViolation || code == ErrorCode::kInvalidRequest ||
+         code == ErrorCode::kInvalidConfig || code == ErrorCode::kUnsupportedVersion;
+}
+
+}  // namespace
+
+const metadata::Image& Restorer::image() const { return with_.catalog->image(); }
+
+template <class Reply>
+host::Task<Answer<void>> Restorer::CallControllerOnce(std::string method, Bytes request) {
+  const auto index = co_await scope_.Await<Answer<LogIndex>>([&](auto done) {
+    auto read = [done = std::move(done)](const host::CallStatus& status,
+                                         const Pieces& bytes) mutable {
+      Reply reply;
+      if (!status.ok()) return done(std::unexpected(edge::ToRefusal(status)));
+      if (edge::Decode(Join(bytes), &reply)) return done(LogIndex(reply.metadata_index()));
+      done(Refuse(ErrorCode::kUnknownServerError, "the controller's response is malformed"));
+    };
+    with_.call_controller("/weir.node.v1.RemoteLogs/" + method, request, std::move(read));
+  });
+  if (!index) co_return std::unexpected(index.error());
+  if (*index <= image().index) co_return Answer<void>();
+  co_return co_await scope_.Await<Answer<void>>(
+      [&](auto done) { with_.catalog->Await(*index, std::move(done)); });
+}
+
+template <class Reply, class Request>
+host::Task<Answer<void>> Restorer::CallController(std::string method, Request request) {
+  const Bytes bytes = Join(edge::Encode(request));
+  const Instant deadline = with_.host.clock.Now() + kControllerPatience;
+  while (true) {
+    const Answer<void> done = co_await CallControllerOnce<Reply>(method, bytes);
+    if (done || IsFinal(done.error().code) || with_.host.clock.Now() >= deadline) co_return done;
+    co_await scope_.Sleep(std::chrono::milliseconds(100));
+  }
+}
+
+host::Task<Answer<void>> Restorer::CatchUp() {
+  return CallController<node::v1::CommitRemoteLogsResponse>("Commit",
+                                                            node::v1::CommitRemoteLogsRequest());
+}
+
+host::Task<Answer<void>> Restorer::Claim(BucketClaim claim) {
+  node::v1::ClaimBucketRequest request;
+  *request.mutable_claim() = metadata::ToRecord(claim).bucket_claim();
+  return CallController<node::v1::ClaimBucketResponse>("Claim", std::move(request));
+}
+
+host::Task<Answer<Restorer::Response>> Restorer::Run(bool validate_only) {
+  if (with_.host.objects == nullptr) {
+    co_return NotAttempted(
+        "this node has no bucket: start all storage nodes with the old cluster's --bucket flags");
+  }
+  if (auto current = co_await CatchUp(); !current) co_return NotAttempted(current.error().message);
+  if (image().bucket.restore_count > 0 && !image().bucket.is_restoring) {
+    Response response;
+    response.set_already_restored(true);
+    co_return response;
+  }
+  if (!image().bucket.is_restoring) {
+    if (auto fit = metadata::RequireRestorable(image()); !fit) {
+      co_return NotAttempted(fit.error().message);
+    }
+  }
+  const auto claim = co_await FindClaim();
+  if (!claim) co_return NotAttempted(claim.error().message);
+  {
+    // Also before a real restore: the old cluster is fenced only for a backup that can be used.
+    auto backup = co_await LoadNewestBackup(claim->origin);
+    if (!backup) co_return NotAttempted(backup.error().message);
+    if (auto fit = FitIntoCluster(backup->content, image(), with_.audit_topic); !fit) {
+      co_return std::unexpected(fit.error());
+    }
+    if (validate_only) co_return Describe(backup->content);
+  }
+  // From here on no topic can be created, and no consumer can start.
+  if (auto begun = co_await Claim(*claim); !begun) co_return NotAttempted(begun.error().message);
+  co_return co_await Restore(*claim);
+}
+
+host::Task<Answer<admin::v1::DiscardBackupsResponse>> Restorer::DiscardBackups(bool validate_only) {
+  const BucketClaim claim = image().bucket;
+  if (with_.host.objects == nullptr || claim.origin.is_nil()) {
+    co_return NotAttempted("this node has no bucket, or this cluster does not own its prefix");
+  }
+  auto backups = co_await ListBackups(scope_.store(), claim.origin);
+  if (!backups) co_return NotAttempted(backups.error().message);
+  if (auto current = co_await CatchUp(); !current) co_return NotAttempted(current.error().message);
+  const auto lost = co_await DescribeLostHistory(scope_.host(), image(), *std::move(backups));
+  if (!lost) co_return NotAttempted(lost.error().message);
+  if (validate_only) co_return *lost;
+  for (const std::string& key : lost->keys()) {
+    const auto deleted = co_await DeleteObject(scope_.store(), key);
+    if (!deleted) co_return Refuse(ErrorCode::kUnknownServerError, deleted.error().message);
+    LOG(WARNING) << "an operator has discarded the backup " << key;
+  }
+  co_return *lost;
+}
+
+host::Task<Answer<Restorer::Response>> Restorer::Restore(BucketClaim claim) {
+  auto backup = co_await TakeOverBucket(claim);
+  if (!backup && backup.error().kind == Error::Kind::kInUse) {
+    co_return NotAttempted(
+        backup.error().message +
+        ", which was also restored from it: use that cluster, or restore into another new one");
+  }
+  if (!backup) co_return Interrupted(backup.error().message);
+  if (auto fit = FitIntoCluster(*backup, image(), with_.audit_topic); !fit) {
+    co_return Interrupted(fit.error().message);
+  }
+  LOG(INFO) << "restoring cluster " << backup->image.cluster_id << " from "
+            << with_.host.objects->location();
+  const Response response = Describe(*backup);
+  Answer<void> step = co_await RestoreMetadata(claim, *backup);
+  if (step) step = co_await RestoreOffsets(*backup);
+  claim.is_restoring = false;
+  if (step) step = co_await Claim(claim);
+  if (!step) co_return Interrupted(step.error().message);
+  LOG(INFO) << "restored " << response.topics_size() << " topics and " << response.group_count()
+            << " groups";
+  co_return response;
+}
+
+host::Task<Result<BucketClaim>> Restorer::FindClaim() {
+  if (image().bucket.is_restoring) co_return image().bucket;
+  const auto owners = co_await ListOwners(scope_.store());
+  if (!owners) co_return std::unexpected(owners.error().While("listing the bucket's owners"));
+  // A cluster that lost the race for the prefix may have left a marker without backups.
+  for (const OwnerMarker& marker : std::views::reverse(owners->markers)) {
+    const auto backups = co_await ListBackups(scope_.store(), marker.origin);
+    if (!backups) co_return std::unexpected(backups.error());
+    if (backups->empty()) continue;
+    co_return BucketClaim{.origin = marker.origin,
+                          .restore_count = owners->markers.back().restore_count + 1,
+                          .is_restoring = true};
+  }
+  co_return Fail(
+      Error::Kind::kNotFound,
+      with_.host.objects->location() +
+          " has no backup: check that --bucket names the old cluster's bucket and prefix");
+}
+
+host::Task<Result<Restorer::NamedBackup>> Restorer::LoadNewestBackup(ClusterId origin) {
+  const auto names = co_await ListBackups(scope_.store(), origin);
+  if (!names) co_return std::unexpected(names.error());
+  if (names->empty()) co_return Fail(Error::Kind::kNotFound, "the bucket's backups were deleted");
+  auto backup = co_await LoadBackup(scope_.host(), origin, names->back());
+  if (!backup) co_return std::unexpected(backup.error());
+  co_return NamedBackup{names->back(), *std::move(backup)};
+}
+
+// The old cluster sweeps only if it still owns the prefix after writing a backup. So the backup
+// that is newest once the marker exists references nothing that it will delete.
+host::Task<Result<Backup>> Restorer::TakeOverBucket(BucketClaim claim) {
+  const OwnerMarker marker{claim.restore_count, claim.origin, image().cluster_id};
+  if (auto owned = co_await AcquirePrefix(scope_.host(), marker); !owned) {
+    co_return std::unexpected(owned.error());
+  }
+  auto backup = co_await LoadNewestBackup(claim.origin);
+  if (!backup) co_return std::unexpected(backup.error());
+  if (backup->name.restore_count < claim.restore_count) {
+    const auto adopted =
+        co_await AdoptTails(scope_.host(), TailFolder(claim.origin, backup->name), backup->content);
+    if (!adopted) co_return std::unexpected(adopted.error());
+    // The copy is newer than any backup that the old cluster may still write, so a repeated restore
+    // uses the same one.
+    const BackupName copy{.restore_count = claim.restore_count, .taken_at = backup->name.taken_at};
+    const auto stored = co_await StoreBackup(scope_.host(), claim.origin, copy, backup->content);
+    if (!stored) co_return std::unexpected(stored.error());
+  }
+  co_return std::move(backup->content);
+}
+
+host::Task<Answer<void>> Restorer::RestoreMetadata(BucketClaim claim, const Backup& backup) {
+  for (const MetadataBatch& batch : MetadataBatches(backup, image())) {
+    node::v1::RestoreMetadataRequest request;
+    *request.mutable_claim() = metadata::ToRecord(claim).bucket_claim();
+    request.mutable_records()->Add(batch.begin(), batch.end());
+    const Answer<void> restored = co_await CallController<node::v1::RestoreMetadataResponse>(
+        "RestoreMetadata", std::move(request));
+    if (!restored) co_return restored;
+  }
+  co_return Answer<void>();
+}
+
+host::Task<Answer<void>> Restorer::RestoreOffsets(const Backup& backup) {
+  std::vector<node::v1::GroupOffsets> groups = RestoredOffsets(backup);
+  if (!groups.empty() && image().TopicNamed(metadata::kOffsetsTopic) == nullptr) {
+    const Answer<void> created = co_await scope_.Await<Answer<void>>([&](auto done) {
+      with_.internal_topics->Ensure(metadata::kOffsetsTopic, std::move(done));
+    });
+    if (!created) co_return created;
+  }
+  while (!groups.empty()) {
+    std::vector<host::Task<Answer<void>>> imports;
+    for (; !groups.empty() && imports.size() < kConcurrentImports; groups.pop_back()) {
+      imports.push_back(ImportOffsets(std::move(groups.back())));
+    }
+    const std::vector<Answer<void>> results = co_await host::All(std::move(imports));
+    for (const Answer<void>& imported : results) {
+      if (!imported) co_return imported;
+    }
+  }
+  co_return Answer<void>();
+}
+
+host::Task<Answer<void>> Restorer::ImportOffsets(node::v1::GroupOffsets group) {
+  const PartitionId coordinator =
+      metadata::HomeOf(image(), metadata::kOffsetsTopic, group.group_id()).value_or(PartitionId());
+  const auto imported = co_await CallLeader<node::v1::ImportOffsetsResponse>(
+      scope_, *with_.peers, coordinator, kImportOffsetsMethod, group, kImportPatience);
+  if (imported) co_return Answer<void>();
+  co_return Refuse(imported.error().code,
+                   "the offsets of group " + Excerpt(group.group_id(), 100) +
+                       " cannot be committed (" + imported.error().message +
+                       "): stop its consumers, and delete it if it exists with another type");
+}
+
+Restorer::Response Restorer::Describe(const Backup& backup) const {
+  Response response = PreviewRestore(backup, image(), with_.enforces_acls);
+  response.set_location(with_.host.objects->location());
+  return response;
+}
+
+}  // namespace weir::tier

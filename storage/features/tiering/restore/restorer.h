@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// The steps of a restore (docs/design/tiered-storage.md). Each can be repeated, and all progress is
+// in the metadata and the bucket, so any node can complete a restore that another began. One
+// strand.
+#pragma once
+
+#include <string>
+#include <utility>
+
+#include "common/base/error_code.h"
+#include "common/host/task.h"
+#include "proto/admin/restore.pb.h"
+#include "storage/features/tiering/backup/backup.h"
+#include "storage/features/tiering/restore/restore_service.h"
+#include "storage/features/tiering/tasks/task_scope.h"
+
+namespace weir::tier {
+
+class Restorer {
+ public:
+  using Response = admin::v1::RestoreClusterResponse;
+
+  explicit Restorer(RestoreDependencies dependencies)
+      : with_(std::move(dependencies)), scope_(with_.host) {}
+
+  host::Task<Answer<Response>> Run(bool validate_only);
+  // The alternative to a restore, for a cluster whose metadata has gone back in time.
+  host::Task<Answer<admin::v1::DiscardBackupsResponse>> DiscardBackups(bool validate_only);
+
+ private:
+  struct NamedBackup {
+    BackupName name;
+    Backup content;
+  };
+
+  host::Task<Answer<Response>> Restore(metadata::BucketClaim claim);
+  // The claim of the restore that is in progress, or else of the one that would follow.
+  host::Task<Result<metadata::BucketClaim>> FindClaim();
+  host::Task<Result<NamedBackup>> LoadNewestBackup(ClusterId origin);
+  host::Task<Result<Backup>> TakeOverBucket(metadata::BucketClaim claim);
+  host::Task<Answer<void>> RestoreMetadata(metadata::BucketClaim claim, const Backup& backup);
+  host::Task<Answer<void>> RestoreOffsets(const Backup& backup);
+  host::Task<Answer<void>> ImportOffsets(node::v1::GroupOffsets group);
+  Response Describe(const Backup& backup) const;
+
+  // These three return once this node has applied what the controller had decided.
+  host::Task<Answer<void>> CatchUp();
+  host::Task<Answer<void>> Claim(metadata::BucketClaim claim);
+  template <class Reply, class Request>
+  host::Task<Answer<void>> CallController(std::string method, Request request);
+  template <class Reply>
+  host::Task<Answer<void>> CallControllerOnce(std::string method, Bytes request);
+
+  const metadata::Image& image() const;
+
+  const RestoreDependencies with_;
+  TaskScope scope_;
+};
+
+}  // namespace weir::tier

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tiered storage in one shard (docs/design/tiered-storage.md): it owns the parts, and passes the
+// shard's events on to them. It also exists on a node without a bucket. One strand. It is created
+// before the shard's partitions, and destroyed after them.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "common/base/ids.h"
+#include "common/host/agreed_clock.h"
+#include "common/host/host.h"
+#include "common/metadata/image.h"
+#include "storage/broker/catalog.h"
+#include "storage/compaction/driver/cleaner.h"
+#include "storage/features/tiering/config.h"
+#include "storage/features/tiering/remote_log_writer.h"
+#include "storage/features/tiering/status/status.h"
+#include "storage/sharding/turn_queue.h"
+
+namespace weir::broker {
+class Directory;
+}  // namespace weir::broker
+
+namespace weir::coordinator {
+class Peers;
+}  // namespace weir::coordinator
+
+namespace weir::partition {
+class Partition;
+class RemoteTier;
+}  // namespace weir::partition
+
+namespace weir::tier {
+
+class BackgroundWork;
+class BucketAccess;
+class ClaimMonitor;
+class LogCuts;
+class ReplicaWork;
+class Uploader;
+
+class ShardTier {
+ public:
+  // Whatever it refers to outlives the ShardTier.
+  struct Parts {
+    host::Host host;
+    const host::AgreedClock& clock;
+    NodeId self;
+    // The shard's number, and how many the node has.
+    size_t shard = 0;
+    size_t shard_count = 1;
+    // The shard's current image.
+    std::function<const metadata::Image&()> image;
+    // Null if the shard has no replica of it.
+    std::function<partition::Partition*(const PartitionId&)> find;
+    std::function<void(std::string method, Bytes request, host::Reply)> call_controller;
+    Status& status;
+    TierConfig config;
+  };
+
+  // What the maintenance and compaction need besides. The references stay valid for as long as the
+  // strand runs.
+  struct BackgroundParts {
+    broker::Catalog& catalog;
+    coordinator::Peers& peers;
+    compaction::CleanerOptions cleaning;
+    // Null if the shard has no replica of it.
+    std::function<broker::Directory*(const PartitionId&)> directory_of;
+  };
+
+  explicit ShardTier(Parts parts);
+  ~ShardTier();
+
+  // Once all shards of the node exist. `first` is the first shard's.
+  void StartBackgroundWork(const ShardTier& first, BackgroundParts background);
+  // As in Maintenance.
+  Result<void> StartScrub(std::optional<TopicId> topic);
+
+  // Null before StartBackgroundWork.
+  ReplicaWork* replica_work() const { return replica_work_.get(); }
+
+  // From any strand.
+  host::Strand& strand() const { return parts_.host.strand; }
+
+  // After the shard's catalog and partitions have `after`.
+  void Publish(const metadata::Image& before, const metadata::Image& after);
+  // As in partition::PartitionHooks.
+  void LeadershipChanged(const PartitionId& id);
+  void HighWatermarkRaised(const PartitionId& id, Offset high_watermark);
+  void Closing(const PartitionId& id);
+
+  RemoteLogWriter& writer();
+  // From any strand, for use on this one.
+  LogCuts* log_cuts() const { return log_cuts_.get(); }
+  // Null without a bucket.
+  partition::RemoteTier* access();
+
+ private:
+  void ClaimChanged();
+  void UpdateBan();
+
+  const Parts parts_;
+  // All shards use the first one's.
+  const std::shared_ptr<sharding::TurnQueue> compaction_turns_;
+  const std::unique_ptr<Uploader> uploader_;
+  const std::unique_ptr<LogCuts> log_cuts_;
+  // Null without a bucket.
+  std::unique_ptr<BucketAccess> access_;
+  std::unique_ptr<ClaimMonitor> claim_;
+  std::unique_ptr<BackgroundWork> background_;
+  // Also without a bucket, so that tiering can be turned off then.
+  std::unique_ptr<ReplicaWork> replica_work_;
+};
+
+}  // namespace weir::tier

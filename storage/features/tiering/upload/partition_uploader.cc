@@ -1,0 +1,428 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/tiering/upload/partition_uploader.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "common/base/planted_bug.h"
+#include "common/records/batch.h"
+#include "storage/partition/words.h"
+
+namespace weir::tier {
+namespace {
+
+// So that a busy partition is looked at a few times a second, and not after each append.
+constexpr Duration kAppendDelay = std::chrono::milliseconds(100);
+// So that a busy partition writes one manifest for several objects.
+constexpr Duration kDraftInterval = std::chrono::milliseconds(500);
+constexpr Duration kExpiryInterval = std::chrono::seconds(1);
+constexpr Duration kIdleAfter = std::chrono::seconds(30);
+// Nothing announces that the wall clock has jumped, or that the log has closed a segment.
+constexpr Duration kReviewInterval = std::chrono::seconds(60);
+// Nor that the clocks agree again, or that the log has deleted records.
+constexpr Duration kPollInterval = std::chrono::seconds(2);
+
+Refusal LeadershipLost() {
+  return {ErrorCode::kNotLeaderOrFollower,
+          "this node does not lead the partition any more, or its tiering was turned off"};
+}
+
+LocalLog LocalLogOf(partition::Partition& leader) {
+  const log::Log* log = leader.log();
+  // A log that was reopened takes every marker in it for committed, which holds only once the
+  // leader knows its high watermark.
+  const bool knows_stable_end =
+      !log->transactions().has_any() || leader.offsets().All().has_value();
+  const partition::Isolation isolation = PLANTED_BUG("tier: uploads pass the last stable offset")
+                                             ? partition::Isolation::kUncommitted
+                                             : partition::Isolation::kCommitted;
+  return {.start = log->start(),
+          .stable_end = knows_stable_end ? leader.readable().end(isolation) : log->start(),
+          .high_watermark = leader.high_watermark(),
+          .tail_from = [log](Offset from) {
+            const log::Suffix suffix = log->SuffixFrom(from);
+            return LogTail{suffix.bytes, suffix.bytes_min, suffix.closed_end, suffix.first};
+          }};
+}
+
+// Of the batch at `offset`, or kNoTime.
+host::Task<WallTime> ReadTimestamp(UploadServices& services, PartitionId id, LeaderEpoch epoch,
+                                   Offset offset) {
+  const auto slot = co_await services.scope.Await<UploadBudget::Granted>(
+      [&](auto done) { services.slots.Acquire(1, std::move(done)); });
+  const partition::Partition* leader = services.Leader(id, epoch);
+  if (leader == nullptr) co_return kNoTime;
+  log::Log& log = *leader->settled_log();
+  const auto front = co_await services.scope.Await<Result<Bytes>>([&](auto done) {
+    log.ReadWithin(offset, log.written(), records::kHeaderBytes, std::move(done));
+  });
+  if (!front) co_return kNoTime;
+  const auto header = records::ParseHeader(front->view());
+  co_return header ? header->max_timestamp : kNoTime;
+}
+
+}  // namespace
+
+class PartitionUploader::HeldRewrite final : public Rewrite {
+ public:
+  explicit HeldRewrite(PartitionUploader& uploader)
+      : host_(uploader.services_.env.host),
+        names_(uploader.names_),
+        hold_(std::make_shared<FloorHold>(names_)),
+        wake_(uploader.lifetime_.Bind([&uploader] { uploader.Wake(); })),
+        submit_(uploader.lifetime_.Bind([&uploader](std::optional<PendingReplacement>& pending) {
+          uploader.replacements_.push_back(*std::exchange(pending, std::nullopt));
+        })) {}
+  ~HeldRewrite() override {
+    // Unless a later commit was kept from raising the floor, an unused rewrite costs nothing.
+    if (!is_used_ && names_->Floor({hold_->serial()}) == hold_->serial()) hold_->MarkCommitted();
+    wake_();
+  }
+
+  ObjectId NextId() override {
+    is_used_ = true;
+    return names_->Next(host_.random.Next());
+  }
+
+  void Commit(Replacement replacement, Callback<void(Answer<void>)> done) override {
+    is_used_ = true;
+    std::optional pending(PendingReplacement{std::move(replacement), hold_, std::move(done)});
+    submit_(pending);
+    if (!pending) return wake_();
+    partition::AnswerLater<Answer<void>>(host_.strand, std::move(pending->done),
+                                         std::unexpected(LeadershipLost()));
+  }
+
+ private:
+  const host::Host host_;
+  const std::shared_ptr<ObjectNames> names_;
+  const std::shared_ptr<FloorHold> hold_;
+  // Both do nothing once the uploader is gone.
+  Callback<void()> wake_;
+  Callback<void(std::optional<PendingReplacement>&)> submit_;
+  bool is_used_ = false;
+};
+
+PartitionUploader::PartitionUploader(UploadServices& services, const partition::Partition& leader,
+                                     std::shared_ptr<const TopicPolicy> policy)
+    : services_(services),
+      id_(leader.id()),
+      epoch_(leader.leading().value()),
+      policy_(std::move(policy)),
+      names_(std::make_shared<ObjectNames>(epoch_)),
+      backlog_(leader.log()->end(), services.Now()),
+      pipeline_(services, id_, epoch_, names_, [this] { Wake(); }),
+      editor_(services, id_, epoch_, names_, pipeline_, [this] { Wake(); }),
+      timer_(services.env.host.strand, [this] { Run(); }) {
+  Wake();
+}
+
+PartitionUploader::~PartitionUploader() {
+  RefuseRequests(LeadershipLost());
+  services_.env.status.uploads.erase(id_);
+}
+
+void PartitionUploader::SetPolicy(std::shared_ptr<const TopicPolicy> policy) {
+  const auto deletes = [](const TopicPolicy& of) {
+    return !of.is_enabled && of.deletes_on_disable;
+  };
+  const partition::Partition* leader = services_.env.find(id_);
+  if (!deletes(*policy)) {
+    given_up_end_ = Offset(0);
+  } else if (!deletes(*policy_) && leader != nullptr && leader->is_open()) {
+    given_up_end_ = leader->log()->start();
+  }
+  policy_ = std::move(policy);
+  Wake();
+}
+
+void PartitionUploader::HighWatermarkRaised(Offset high_watermark) {
+  const Instant now = services_.Now();
+  backlog_.Observe(high_watermark, now);
+  WakeAt(now + kAppendDelay);
+}
+
+void PartitionUploader::Interrupt() {
+  RefuseRequests(LeadershipLost());
+  Wake();
+}
+
+void PartitionUploader::AdvanceStart(Offset start, Callback<void(Answer<void>)> done) {
+  start_requests_.emplace(start, std::move(done));
+  Wake();
+}
+
+std::unique_ptr<Rewrite> PartitionUploader::BeginRewrite() {
+  return policy_->uploads ? BeginRepair() : nullptr;
+}
+
+std::unique_ptr<Rewrite> PartitionUploader::BeginRepair() {
+  if (services_.ban || services_.Leader(id_, epoch_) == nullptr || !editor_.Sync() ||
+      !editor_.remote().is_active) {
+    return nullptr;
+  }
+  return std::make_unique<HeldRewrite>(*this);
+}
+
+std::shared_ptr<const void> PartitionUploader::UploadExactlyTo(Offset end) {
+  const auto limit = upload_limits_.insert(end);
+  planner_.FlushUntil(end);
+  Wake();
+  return {nullptr, lifetime_.Bind([this, limit](const void* /*nothing*/) {
+            upload_limits_.erase(limit);
+            Wake();
+          })};
+}
+
+void PartitionUploader::SetDamaged(OffsetRanges damaged) {
+  if (std::exchange(damaged_, damaged) != damaged) Wake();
+}
+
+void PartitionUploader::FinishDraining(int64_t generation) {
+  drained_generation_ = generation;
+  Wake();
+}
+
+void PartitionUploader::WakeAt(Instant at) {
+  if (at >= wake_at_) return;
+  wake_at_ = at;
+  timer_.Set(at);
+}
+
+void PartitionUploader::Run() {
+  wake_at_ = Instant::Never();
+  partition::Partition* leader = services_.Leader(id_, epoch_);
+  if (leader == nullptr) {
+    const partition::Partition* busy = services_.env.find(id_);
+    if (busy != nullptr && busy->leading() == epoch_) WakeAt(services_.Now() + kPollInterval);
+    services_.env.status.uploads.erase(id_);
+    return RefuseRequests(LeadershipLost());
+  }
+  const LocalLog log = LocalLogOf(*leader);
+  backlog_.Observe(log.high_watermark, services_.Now());
+  if (editor_.Sync()) {
+    AnswerStartRequests();
+    Advance(log);
+  } else {
+    RefuseRequests({ErrorCode::kKafkaStorageError, editor_.error()->message});
+  }
+  UpdateStatus(log);
+}
+
+void PartitionUploader::Advance(const LocalLog& log) {
+  const metadata::RemoteLog& remote = editor_.remote();
+  if (!remote.is_active) return StartCommit(log, log.start);
+  backlog_.DropBelow(remote.end);
+  DateInheritedRecords();
+  Offset start = start_requests_.empty() ? remote.start : start_requests_.rbegin()->first;
+  start = std::max(start, given_up_end_);
+  const bool has_gap = policy_->is_enabled && !remote.is_empty() && remote.end < log.start;
+  if (services_.ban || (!policy_->uploads && !has_gap)) DropUploads();
+  if (!services_.ban && !MustDeactivate()) {
+    const std::optional<WallTime> now = services_.env.clock.AgreedNow();
+    const ExpiryPlan expiry = PlanExpiry(policy_->retention, remote, editor_.root(), log, now);
+    if (expiry.expires_in) WakeAt(services_.Now() + std::min(*expiry.expires_in, kReviewInterval));
+    if (!now && policy_->retention.ms && remote.start < log.high_watermark) {
+      WakeAt(services_.Now() + kPollInterval);
+    }
+    if (expiry.start > remote.start && IsDue(next_expiry_at_)) {
+      start = std::max(start, expiry.start);
+    }
+    if (has_gap && pipeline_.next() < log.start) {
+      UploadGap(log.start);
+    } else if (std::max(log.start, expiry.start) <= pipeline_.next()) {
+      // Records that are about to expire are not worth an upload.
+      StartUpload(log);
+    }
+    StartDraft(expiry);
+  }
+  StartCommit(log, start);
+  ReleaseMemoryWhenIdle();
+}
+
+void PartitionUploader::DateInheritedRecords() {
+  if (std::exchange(has_dated_inherited_, true)) return;
+  const Offset first = editor_.remote().end;
+  if (first >= backlog_.inherited_end()) return;
+  auto date = [this, root = editor_.root()](WallTime timestamp) {
+    const WallTime now = services_.env.host.clock.WallNow();
+    backlog_.DateInherited(services_.Now() - InheritedAge(root, timestamp, now));
+    Wake();
+  };
+  host::Spawn<WallTime>(ReadTimestamp(services_, id_, epoch_, first), lifetime_.Bind(date));
+}
+
+void PartitionUploader::DropUploads() {
+  const Refusal refusal{ErrorCode::kKafkaStorageError, "uploads have been stopped"};
+  // Retention and repairs go on while copying is disabled.
+  const bool drops_all = services_.ban || MustDeactivate();
+  const auto is_repair = [](const auto& pending) { return pending.replacement.is_repair; };
+  if (drops_all || !std::ranges::all_of(replacements_, is_repair)) RefuseReplacements(refusal);
+  const bool drops_draft = editor_.has_draft() && drops_all;
+  if (!pipeline_.is_idle() || drops_draft) editor_.Discard(refusal);
+  pipeline_.backoff().Clear();
+}
+
+// Consumers can pass the lost records once an object without batches stands for them.
+void PartitionUploader::UploadGap(Offset end) {
+  if (!pipeline_.can_cut() || WaitsFor(pipeline_.backoff())) return;
+  LOG_IF(ERROR, !pipeline_.backoff().error())
+      << "offsets " << pipeline_.next() << " to " << end - 1 << " of " << services_.NameOf(id_)
+      << " are neither on disk nor in the remote log, as after a recovery of older metadata; "
+      << "consumers will skip them";
+  pipeline_.Cut(end, 0, 0, editor_.remote());
+}
+
+void PartitionUploader::StartUpload(LocalLog log) {
+  if (!upload_limits_.empty()) log.stable_end = std::min(log.stable_end, *upload_limits_.begin());
+  const metadata::Partition* record = services_.env.image().partitions.Find(id_);
+  is_moving_ = record != nullptr && !record->adding.empty();
+  planner_.SetMoving(is_moving_, log.high_watermark);
+  if (!pipeline_.can_cut()) return;
+  const Instant now = services_.Now();
+  const UploadPlan plan = planner_.Plan(*policy_, log, backlog_, pipeline_.next(),
+                                        {now, services_.env.host.clock.WallNow()});
+  if (!plan.limit) {
+    pipeline_.backoff().Clear();
+    if (plan.review_at != Instant::Never()) WakeAt(std::min(plan.review_at, now + kReviewInterval));
+    return;
+  }
+  if (WaitsFor(pipeline_.backoff())) return;
+  pipeline_.Cut(*plan.limit, plan.bytes, policy_->object_bytes, editor_.remote());
+}
+
+void PartitionUploader::StartDraft(const ExpiryPlan& expiry) {
+  if (editor_.has_draft()) return;
+  if (!pipeline_.has_uploaded() && !expiry.drops_objects && replacements_.empty()) {
+    return editor_.draft_backoff().Clear();
+  }
+  if (WaitsFor(editor_.draft_backoff())) return;
+  if (replacements_.empty() && !is_moving_ && !IsDue(next_draft_at_)) return;
+  next_draft_at_ = services_.Now() + kDraftInterval;
+  std::optional<PendingReplacement> replacement;
+  if (!replacements_.empty()) {
+    replacement.emplace(std::move(replacements_.front()));
+    replacements_.erase(replacements_.begin());
+  }
+  editor_.BeginDraft(expiry.expiry, std::move(replacement));
+  // It has refused the replacement.
+  if (!editor_.has_draft()) Wake();
+}
+
+bool PartitionUploader::MustDeactivate() const {
+  const metadata::RemoteLog& remote = editor_.remote();
+  if (policy_->is_enabled || !remote.is_active) return false;
+  return editor_.root().is_draining ? drained_generation_ == remote.generation : remote.is_empty();
+}
+
+Marks PartitionUploader::WantedMarks() const {
+  const metadata::RemoteLog& remote = editor_.remote();
+  return {Overlapping(damaged_.value_or(editor_.root().damaged), {remote.start, remote.end}),
+          !policy_->is_enabled};
+}
+
+void PartitionUploader::StartCommit(const LocalLog& log, Offset start) {
+  if (editor_.has_proposal()) return WakeAt(editor_.RepeatProposal());
+  const metadata::RemoteLog& remote = editor_.remote();
+  const bool is_off = !policy_->is_enabled && !remote.is_active;
+  if ((MustDeactivate() && start <= remote.start) || (is_off && names_->CanReportGarbage())) {
+    // The local log's start is about to count, and must not bring deleted records back.
+    if (log.start < remote.start) return WakeAt(services_.Now() + kPollInterval);
+    if (!WaitsFor(editor_.commit_backoff())) editor_.ProposeDeactivation();
+    return;
+  }
+  const bool has_new_marks =
+      WantedMarks() != Marks{editor_.root().damaged, editor_.root().is_draining};
+  const bool is_due = remote.is_active ? start > remote.start || has_new_marks ||
+                                             editor_.is_draft_written() || MustReportGarbage()
+                                       : policy_->is_enabled && !services_.ban;
+  if (!is_due) return editor_.commit_backoff().Clear();
+  if (WaitsFor(editor_.commit_backoff())) return;
+  if (start > remote.start) next_expiry_at_ = services_.Now() + kExpiryInterval;
+  editor_.Propose(start, CompleteUntil(std::max(start, editor_.next_end())), WantedMarks());
+}
+
+// Otherwise the next commit reports it.
+bool PartitionUploader::MustReportGarbage() const {
+  return names_->CanReportGarbage() && !services_.ban && pipeline_.is_idle() &&
+         !pipeline_.backoff().error() && !editor_.has_draft() && !editor_.draft_backoff().error();
+}
+
+WallTime PartitionUploader::CompleteUntil(Offset end) const {
+  const Instant now = services_.Now();
+  const std::optional<Instant> until = backlog_.CompleteUntil(end, now);
+  if (!until) return kNoTime;
+  const auto age = std::chrono::ceil<std::chrono::milliseconds>(now - *until);
+  return {services_.env.host.clock.WallNow().ms - age.count()};
+}
+
+bool PartitionUploader::IsDue(Instant at) {
+  if (at <= services_.Now()) return true;
+  WakeAt(at);
+  return false;
+}
+
+bool PartitionUploader::WaitsFor(const Backoff& backoff) {
+  return backoff.error() && !IsDue(backoff.retry_at());
+}
+
+void PartitionUploader::ReleaseMemoryWhenIdle() {
+  if (!pipeline_.is_idle() || editor_.has_draft()) {
+    idle_at_ = services_.Now() + kIdleAfter;
+  } else if (IsDue(idle_at_)) {
+    idle_at_ = Instant::Never();
+    pipeline_.ReleaseMemory();
+    editor_.ReleaseMemory();
+  }
+}
+
+void PartitionUploader::AnswerStartRequests() {
+  const metadata::RemoteLog& remote = editor_.remote();
+  while (!start_requests_.empty()) {
+    const auto first = start_requests_.begin();
+    if (remote.is_active && first->first > remote.start) return;
+    partition::AnswerLater(services_.env.host.strand, std::move(first->second),
+                           remote.is_active ? Answer<void>() : std::unexpected(LeadershipLost()));
+    start_requests_.erase(first);
+  }
+  if (!remote.is_active) RefuseReplacements(LeadershipLost());
+}
+
+void PartitionUploader::RefuseReplacements(const Refusal& refusal) {
+  for (PendingReplacement& pending : std::exchange(replacements_, {})) {
+    partition::AnswerLater<Answer<void>>(services_.env.host.strand, std::move(pending.done),
+                                         std::unexpected(refusal));
+  }
+}
+
+void PartitionUploader::RefuseRequests(const Refusal& refusal) {
+  editor_.Discard(refusal);
+  RefuseReplacements(refusal);
+  for (auto& [start, done] : std::exchange(start_requests_, {})) {
+    partition::AnswerLater<Answer<void>>(services_.env.host.strand, std::move(done),
+                                         std::unexpected(refusal));
+  }
+}
+
+void PartitionUploader::UpdateStatus(const LocalLog& log) {
+  const metadata::RemoteLog& remote = editor_.remote();
+  if (!policy_->is_enabled && !remote.is_active) {
+    services_.env.status.uploads.erase(id_);
+    return;
+  }
+  UploadStatus& status = services_.env.status.uploads[id_];
+  const Offset first = std::max(log.start, pipeline_.first());
+  status.pending_bytes = static_cast<int64_t>(log.tail_from(first).bytes);
+  status.pending_since.reset();
+  if (policy_->uploads && first < log.stable_end)
+    status.pending_since = backlog_.CommittedAt(first);
+  status.error = pipeline_.backoff().error() ? pipeline_.backoff().error() : editor_.error();
+  // It may be waiting for memory behind partitions whose uploads fail.
+  if (!status.error && !pipeline_.is_idle()) status.error = services_.bucket_error();
+  if (services_.ban) status.error = services_.ban;
+}
+
+}  // namespace weir::tier
