@@ -144,7 +144,8 @@ def weir_proto(name, srcs, deps = [], is_hot = True, visibility = None):
     """Protobuf messages as a C++ library.
 
     Services are written in the same files, for every gRPC client and for reflection. Weir's own
-    processes need no generated stubs: common/host carries every method as bytes.
+    processes need no generated stubs: common/host carries every method as bytes. The header has a
+    typed descriptor of each method (proto/rpc/method.h).
 
     Args:
       name: the library.
@@ -165,8 +166,10 @@ def weir_proto(name, srcs, deps = [], is_hot = True, visibility = None):
         name = name + "_generated",
         srcs = srcs + [_files_of(dep) for dep in deps],
         outs = headers + sources,
-        cmd = "/usr/bin/protoc -I. -I/usr/include --cpp_out=$(GENDIR) " +
+        cmd = "/usr/bin/protoc -I. -I/usr/include --cpp_out=$(GENDIR) --methods_out=$(GENDIR) " +
+              "--plugin=protoc-gen-methods=$(location //bazel:rpc_methods.py) " +
               " ".join(["$(location " + src + ")" for src in srcs]),
+        tools = ["//bazel:rpc_methods.py"],
     )
     cc_library(
         name = name,
@@ -178,5 +181,6 @@ def weir_proto(name, srcs, deps = [], is_hot = True, visibility = None):
         deps = deps + [
             "//bazel:headers" if is_hot else "//bazel:test_headers",
             "//bazel/libraries:protobuf",
+            "//proto/rpc:method",
         ],
     )
