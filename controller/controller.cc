@@ -13,6 +13,7 @@
 #include "common/access/security_services.h"
 #include "common/metadata/features.h"
 #include "common/metadata/records.h"
+#include "proto/node/forwarding.pb.h"
 
 namespace weir::controller {
 namespace {
@@ -107,9 +108,9 @@ host::Methods Controller::GuardedMethods() {
   methods.merge(peers_.Methods());
   methods.merge(health_->Methods());
   methods.merge(stop_calls_.Methods());
-  methods[whereabouts::kWatchMethod] = beacon_.Method();
+  methods[raft::v1::Whereabouts::kWatch] = beacon_.Method();
   methods.insert(config_.methods.begin(), config_.methods.end());
-  methods[service::kSessionMethod] = sessions_->Method();
+  methods[node::v1::Sessions::kOpen] = sessions_->Method();
   host::Methods guarded = GuardedAdminMethods();
   guarded.merge(guard_->Protect(Audited(std::move(methods)), access::Port::kController));
   return guarded;
@@ -118,7 +119,7 @@ host::Methods Controller::GuardedMethods() {
 host::Methods Controller::GuardedAdminMethods() {
   host::Methods methods = Audited(admin_->Methods());
   host::UnaryMethod envelopes = guard_->ServeEnvelopes(methods);
-  methods[access::kForwardMethod] = std::move(envelopes);
+  methods[node::v1::Forwarding::kForward] = std::move(envelopes);
   methods = guard_->Protect(std::move(methods), access::Port::kController);
   if (!guard_->is_secured()) return methods;
   // A standby's users and ACLs may be out of date, so it redirects before it checks them.

@@ -14,7 +14,6 @@ namespace {
 
 using node::v1::HealthReport;
 
-constexpr char kReportMethod[] = "/weir.node.v1.HealthReports/Report";
 constexpr Duration kTickInterval = std::chrono::seconds(1);
 // A third of the time for which the controller keeps a report.
 constexpr Duration kRepeatInterval = std::chrono::seconds(10);
@@ -61,7 +60,7 @@ void HealthReporter::Tick() {
   report.set_node_id(sources_.node.value());
   report.set_shard(static_cast<uint32_t>(sources_.shard));
   // A failure needs no handling: a lost report is repeated, and one that is not withdrawn expires.
-  ask_(kReportMethod, Join(edge::Encode(report)),
+  ask_(node::v1::HealthReports::kReport, Join(edge::Encode(report)),
        lifetime_.Bind([this](const host::CallStatus&, const Pieces&) { TickLater(); }));
 }
 

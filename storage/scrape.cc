@@ -225,7 +225,7 @@ host::Methods LoadMethods(host::Host host, NodeId self, std::vector<Shard*> shar
                                                       auto respond) {
     host::Spawn(TellLoad(host, self, shards, std::move(respond)));
   };
-  return {{"/weir.node.v1.Load/GetLoad",
+  return {{node::v1::Load::kGetLoad,
            edge::Unary<node::v1::GetLoadRequest, node::v1::GetLoadResponse>(get)}};
 }
 

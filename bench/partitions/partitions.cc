@@ -82,7 +82,7 @@ class Creation {
 
   void Ask(const admin::v1::CreateTopicRequest& request, Instant asked) {
     Call<admin::v1::CreateTopicResponse>(
-        plan_.admin_endpoint, "/weir.admin.v1.Topics/CreateTopic", request,
+        plan_.admin_endpoint, admin::v1::Topics::kCreateTopic, request,
         [this, request, asked](CallStatus status, const admin::v1::CreateTopicResponse& response) {
           if (!status.ok()) return AskAgain(request, asked, status);
           index_ = response.metadata_index();
@@ -111,7 +111,7 @@ class Creation {
     for (const std::string& name : names_) request.add_topics(name);
     request.set_min_metadata_index(index_);
     Call<log::v1::LocateResponse>(
-        plan_.endpoint, "/weir.log.v1.Log/Locate", request,
+        plan_.endpoint, log::v1::Log::kLocate, request,
         [this](CallStatus status, const log::v1::LocateResponse& response) {
           if (!status.ok()) {
             std::fprintf(stderr, "not located: %s\n", status.message.c_str());
@@ -142,7 +142,7 @@ class Creation {
     log::v1::OffsetsRequest request;
     request.set_topic_id(partition.topic_id);
     request.set_partition(partition.index);
-    Call<log::v1::OffsetsResponse>(partition.leader, "/weir.log.v1.Log/Offsets", request,
+    Call<log::v1::OffsetsResponse>(partition.leader, log::v1::Log::kOffsets, request,
                                    [this, partition](CallStatus status, const auto&) {
                                      --asked_;
                                      if (status.ok()) {

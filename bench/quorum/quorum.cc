@@ -47,8 +47,7 @@ Bytes PutOf(uint64_t number) {
 }
 
 Target FindWeir(Load& load, const std::vector<std::string>& endpoints) {
-  Target target{"weir, through the admin API", "", "/weir.admin.v1.Configs/UpdateConfigs",
-                UpdateOf};
+  Target target{"weir, through the admin API", "", admin::v1::Configs::kUpdateConfigs, UpdateOf};
   for (const std::string& endpoint : endpoints) {
     if (load.Ask(endpoint, target.method, UpdateOf(0)).first.ok()) target.leader = endpoint;
   }

@@ -12,7 +12,7 @@ constexpr Duration kNodeTimeout = std::chrono::seconds(2);
 
 host::Task<bool> AwaitNode(host::Host host, host::Endpoint node, std::string request) {
   co_return co_await host::Await<bool>([&](auto done) {
-    host.network.Call(node, "/weir.log.v1.Log/Locate", {Bytes::FromString(request)}, kNodeTimeout,
+    host.network.Call(node, log::v1::Log::kLocate, {Bytes::FromString(request)}, kNodeTimeout,
                       [done = std::move(done)](const host::CallStatus& status,
                                                const Bytes&) mutable { done(status.ok()); });
   });

@@ -21,7 +21,7 @@ Refusal RefusalOf(const weir::log::v1::AppendResponse& response) {
 
 void AppendLine::Open() {
   heard_at_ = host_.clock.Now();
-  stream_ = host_.network.Open(endpoint_, "/weir.log.v1.Log/AppendStream", shared_from_this());
+  stream_ = host_.network.Open(endpoint_, log::v1::Log::kAppendStream, shared_from_this());
 }
 
 void AppendLine::Send(const effect::Append& append) {

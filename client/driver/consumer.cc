@@ -40,7 +40,7 @@ class Consumer::FollowLine : public host::StreamEvents,
     request.set_max_bytes(kFetchBytes);
     request.set_rack(follow.rack);
     request.set_read_committed(consumer_->read_committed_);
-    stream_ = consumer_->host_.network.Open(to, "/weir.log.v1.Log/FetchStream", shared_from_this());
+    stream_ = consumer_->host_.network.Open(to, log::v1::Log::kFetchStream, shared_from_this());
     stream_->Send({Bytes::FromString(request.SerializeAsString())});
     stream_->Finish(host::CallStatus::Ok());
     if (paused) stream_->PauseReading();
@@ -163,7 +163,7 @@ void Consumer::CarryOut(effect::AskBounds& ask) {
   weir::log::v1::OffsetsRequest request;
   request.set_topic_id(ask.partition.topic.ToBytes());
   request.set_partition(ask.partition.index.value());
-  host_.network.Call(*endpoint, "/weir.log.v1.Log/Offsets",
+  host_.network.Call(*endpoint, log::v1::Log::kOffsets,
                      {Bytes::FromString(request.SerializeAsString())}, kBoundsTimeout,
                      std::move(heard));
 }

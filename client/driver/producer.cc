@@ -70,7 +70,7 @@ void Producer::CarryOut(effect::Locate& locate) {
 
 void Producer::CarryOut(effect::InitProducer&) {
   routing_.Call(
-      "/weir.log.v1.Log/InitProducer", {Bytes()}, kPatience,
+      log::v1::Log::kInitProducer, {Bytes()}, kPatience,
       lifetime_.Bind([this](Outcome<Bytes> answer) {
         weir::log::v1::InitProducerResponse response;
         if (!answer) {

@@ -92,7 +92,7 @@ void Routing::Locate(std::vector<std::string> topics, int64_t min_metadata_index
   weir::log::v1::LocateRequest request;
   for (std::string& topic : topics) request.add_topics(std::move(topic));
   request.set_min_metadata_index(std::max(min_metadata_index, newest_index_));
-  Call("/weir.log.v1.Log/Locate", {Bytes::FromString(request.SerializeAsString())}, patience,
+  Call(log::v1::Log::kLocate, {Bytes::FromString(request.SerializeAsString())}, patience,
        lifetime_.Bind([this, done = std::move(done)](Outcome<Bytes> answer) mutable {
          if (!answer) {
            done(std::unexpected(std::move(answer.error())));

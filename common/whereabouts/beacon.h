@@ -12,6 +12,7 @@
 
 #include "common/whereabouts/direct_network.h"
 #include "common/whereabouts/finder.h"
+#include "proto/raft/whereabouts.pb.h"
 
 namespace weir::whereabouts {
 
@@ -32,7 +33,7 @@ class Beacon {
   host::Host routed_host();
   host::Endpoint WayTo(const host::Endpoint& name) const { return network_.WayTo(name); }
 
-  // kWatchMethod; until Begin, it reports an empty controller.
+  // raft::v1::Whereabouts::kWatch; until Begin, it reports an empty controller.
   host::StreamMethod Method();
   // Makes an empty controller known to the members, which must reach it to add it to the quorum.
   void Announce();

@@ -104,7 +104,7 @@ void Finder::Ask(const host::Endpoint& at) {
   auto events = std::make_shared<StreamCallbacks>(
       lifetime_.Bind([this, number](const Bytes& bytes) { Heard(number, bytes); }),
       lifetime_.Bind([this, number] { Forget(number); }));
-  auto stream = host_.network.OpenDirect(at, kWatchMethod, std::move(events));
+  auto stream = host_.network.OpenDirect(at, raft::v1::Whereabouts::kWatch, std::move(events));
   raft::v1::Greeting greeting;
   greeting.set_address(config_.own_address);
   stream->Send(edge::Encode(greeting));

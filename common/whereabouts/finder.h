@@ -16,8 +16,6 @@
 
 namespace weir::whereabouts {
 
-inline constexpr char kWatchMethod[] = "/weir.raft.v1.Whereabouts/Watch";
-
 // What a controller says of itself, at its own address.
 struct Found {
   host::Endpoint name;

@@ -96,9 +96,9 @@ bool Birth::Join(ClusterId cluster) {
 
 host::Methods Birth::Methods() {
   host::Methods methods;
-  methods["/weir.raft.v1.Birth/Describe"] = host::UnaryMethod(
+  methods[raft::v1::Birth::kDescribe] = host::UnaryMethod(
       [this](const host::Caller&, Bytes, host::Reply reply) { Describe(std::move(reply)); });
-  methods["/weir.raft.v1.Birth/Found"] =
+  methods[raft::v1::Birth::kFound] =
       host::UnaryMethod([this](const host::Caller&, Bytes request, host::Reply reply) {
         TakeFound(std::move(request), std::move(reply));
       });

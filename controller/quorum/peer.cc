@@ -9,8 +9,6 @@
 namespace weir::quorum {
 namespace {
 
-constexpr char kExchange[] = "/weir.raft.v1.Peers/Exchange";
-
 // What may wait for a slow peer. Beyond it messages are dropped, and Raft sends them again.
 constexpr size_t kQueuedMessagesMax = 1024;
 constexpr size_t kQueuedBytesMax = size_t{8} << 20;
@@ -61,7 +59,8 @@ void Peer::Connect() {
   timer_ = 0;
   connected_at_ = host_.clock.Now();
   events_of_stream_ = std::make_shared<Outgoing>(this);
-  stream_ = host_.network.OpenDirect(voter_.endpoint, kExchange, events_of_stream_);
+  stream_ =
+      host_.network.OpenDirect(voter_.endpoint, raft::v1::Peers::kExchange, events_of_stream_);
 }
 
 void Peer::Ended(const host::CallStatus& status) {

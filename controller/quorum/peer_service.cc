@@ -64,13 +64,13 @@ void PeerService::AwaitInvitation(raft::VoterId self, Join join) {
 
 host::Methods PeerService::Methods() {
   host::Methods methods;
-  methods["/weir.raft.v1.Peers/Exchange"] = host::StreamMethod(
+  methods[raft::v1::Peers::kExchange] = host::StreamMethod(
       [this](const host::Caller&,
              std::shared_ptr<host::Stream> stream) -> std::shared_ptr<host::StreamEvents> {
         if (quorum_ != nullptr) return quorum_->Accept(std::move(stream));
         return std::make_shared<Uninvited>(address_, std::move(stream));
       });
-  methods["/weir.raft.v1.Peers/ReadSnapshot"] =
+  methods[raft::v1::Peers::kReadSnapshot] =
       host::UnaryMethod([this](const host::Caller&, Bytes request, host::Reply reply) {
         if (quorum_ != nullptr) return quorum_->ServeSnapshot(request, std::move(reply));
         reply(NoCluster(), {});

@@ -15,7 +15,6 @@ namespace {
 
 using weir::raft::v1::ReadSnapshotResponse;
 
-constexpr char kReadSnapshot[] = "/weir.raft.v1.Peers/ReadSnapshot";
 constexpr Duration kPatience = std::chrono::seconds(5);
 // What Protobuf can read.
 constexpr int64_t kStateBytesMax = std::numeric_limits<int32_t>::max();
@@ -46,8 +45,9 @@ void SnapshotFetch::Ask() {
   request.set_last_index(last_.index.value());
   request.set_last_term(last_.term.value());
   request.set_offset(static_cast<int64_t>(state_.size()));
-  host_.network.Call(from_, kReadSnapshot, {Bytes::FromString(request.SerializeAsString())},
-                     kPatience, lifetime_.Bind([this](host::CallStatus status, Bytes answer) {
+  host_.network.Call(from_, raft::v1::Peers::kReadSnapshot,
+                     {Bytes::FromString(request.SerializeAsString())}, kPatience,
+                     lifetime_.Bind([this](host::CallStatus status, Bytes answer) {
                        Answered(std::move(status), answer);
                      }));
 }

@@ -20,8 +20,6 @@ using host::Endpoint;
 using metadata::Image;
 using node::v1::Testimony;
 
-constexpr char kTestify[] = "/weir.node.v1.Witness/Testify";
-constexpr char kDescribe[] = "/weir.raft.v1.Birth/Describe";
 constexpr char kRole[] = "controller";
 constexpr Duration kPatience = std::chrono::seconds(3);
 constexpr Duration kSnapshotPatience = std::chrono::seconds(60);
@@ -35,7 +33,7 @@ bool IsRejection(const host::CallStatus& status) {
 
 // An empty response where none came.
 template <class Response>
-host::Task<Result<Response>> Ask(host::Network& network, Endpoint at, const char* method,
+host::Task<Result<Response>> Ask(host::Network& network, Endpoint at, rpc::MethodName method,
                                  Pieces request = {}, Duration patience = kPatience) {
   co_return co_await Await<Result<Response>>([&](auto done) {
     network.Call(
@@ -104,7 +102,8 @@ void AddNodes(const Image& image, std::vector<Endpoint>& endpoints) {
 host::Task<Result<void>> HearNodes(host::Host host, std::vector<Endpoint> nodes,
                                    Evidence& evidence) {
   std::vector<host::Task<Result<Testimony>>> questions;
-  for (const Endpoint& at : nodes) questions.push_back(Ask<Testimony>(host.network, at, kTestify));
+  for (const Endpoint& at : nodes)
+    questions.push_back(Ask<Testimony>(host.network, at, node::v1::Witness::kTestify));
   const auto answers = co_await host::All(std::move(questions));
   for (size_t i = 0; i < nodes.size(); ++i) {
     if (!answers[i]) co_return std::unexpected(answers[i].error());
@@ -125,8 +124,9 @@ host::Task<Result<void>> FetchNewestImage(host::Host host, Evidence& evidence) {
   const Witness& witness = newest->second;
   node::v1::TestifyRequest request;
   request.set_with_snapshot(true);
-  const auto said = co_await Ask<Testimony>(host.network, witness.endpoint, kTestify,
-                                            edge::Encode(request), kSnapshotPatience);
+  const auto said =
+      co_await Ask<Testimony>(host.network, witness.endpoint, node::v1::Witness::kTestify,
+                              edge::Encode(request), kSnapshotPatience);
   if (!said) co_return std::unexpected(said.error());
   auto image = metadata::JudgeSnapshot(said->snapshot());
   if (!image || image->index < witness.applied ||
@@ -146,7 +146,7 @@ host::Task<Result<void>> HearControllers(host::Network& network, Evidence& evide
     std::ranges::copy(evidence.nodes_image->voters, std::back_inserter(voters));
   std::vector<host::Task<Result<Described>>> questions;
   for (const metadata::Voter& voter : voters)
-    questions.push_back(Ask<Described>(network, voter.endpoint, kDescribe));
+    questions.push_back(Ask<Described>(network, voter.endpoint, raft::v1::Birth::kDescribe));
   const auto answers = co_await host::All(std::move(questions));
   for (size_t i = 0; i < voters.size(); ++i) {
     if (!answers[i]) co_return std::unexpected(answers[i].error());

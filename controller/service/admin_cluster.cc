@@ -134,29 +134,29 @@ void AddController(const AdminCalls& calls, const quorum::Quorum& quorum,
 host::Methods ClusterMethods(const AdminCalls* calls, std::function<quorum::Quorum*()> quorum,
                              Health* health, QuorumPages* pages) {
   host::Methods methods;
-  methods["/weir.admin.v1.Cluster/GetCluster"] =
+  methods[admin::v1::Cluster::kGetCluster] =
       calls->Read([](const Image& image, const admin::v1::GetClusterRequest&) {
         return Answer<admin::v1::GetClusterResponse>(DescribeCluster(image));
       });
-  methods["/weir.admin.v1.Cluster/GetHealth"] =
+  methods[admin::v1::Cluster::kGetHealth] =
       calls->Ask<admin::v1::GetHealthRequest, admin::v1::GetHealthResponse>(
           [calls, quorum, health](const auto&, auto respond) {
             GetHealth(calls->image(), *quorum(), health, std::move(respond));
           });
-  methods["/weir.admin.v1.Cluster/DescribeQuorum"] =
+  methods[admin::v1::Cluster::kDescribeQuorum] =
       calls->Read([quorum](const Image&, const admin::v1::DescribeQuorumRequest&) {
         return Answer<admin::v1::DescribeQuorumResponse>(ToProto(quorum()->Describe()));
       });
-  methods["/weir.admin.v1.Cluster/AddController"] = calls->Change<admin::v1::AddControllerResponse>(
+  methods[admin::v1::Cluster::kAddController] = calls->Change<admin::v1::AddControllerResponse>(
       [calls, quorum](const admin::v1::AddControllerRequest& request, AdminCalls::Commanded then) {
         AddController(*calls, *quorum(), request, std::move(then));
       });
-  methods["/weir.admin.v1.Cluster/RemoveController"] =
+  methods[admin::v1::Cluster::kRemoveController] =
       calls->Change<admin::v1::RemoveControllerResponse>(
           [quorum](const admin::v1::RemoveControllerRequest& request) -> Answer<decide::Command> {
             return RemoveFrom(quorum()->Describe(), request);
           });
-  methods["/weir.admin.v1.Cluster/TransferLeadership"] =
+  methods[admin::v1::Cluster::kTransferLeadership] =
       calls->AtOnce<admin::v1::TransferLeadershipRequest, admin::v1::TransferLeadershipResponse>(
           [calls, quorum](const auto& request, auto respond) {
             TransferLeadership(calls->active(), *quorum(), request, std::move(respond));
@@ -164,9 +164,9 @@ host::Methods ClusterMethods(const AdminCalls* calls, std::function<quorum::Quor
   auto print = [pages, quorum](auto request, auto respond) {
     pages->Give(*quorum(), std::move(request), std::move(respond));
   };
-  methods["/weir.admin.v1.Cluster/InspectLog"] =
+  methods[admin::v1::Cluster::kInspectLog] =
       calls->Ask<admin::v1::InspectLogRequest, admin::v1::InspectLogResponse>(print);
-  methods["/weir.admin.v1.Cluster/InspectSnapshot"] =
+  methods[admin::v1::Cluster::kInspectSnapshot] =
       calls->Ask<admin::v1::InspectSnapshotRequest, admin::v1::InspectSnapshotResponse>(print);
   return methods;
 }

@@ -169,8 +169,8 @@ Answer<decide::Command> UpdateConfigs(const admin::v1::UpdateConfigsRequest& req
 
 host::Methods ConfigMethods(const AdminCalls* calls) {
   host::Methods methods;
-  methods["/weir.admin.v1.Configs/GetConfigs"] = calls->Read(GetConfigs);
-  methods["/weir.admin.v1.Configs/UpdateConfigs"] =
+  methods[admin::v1::Configs::kGetConfigs] = calls->Read(GetConfigs);
+  methods[admin::v1::Configs::kUpdateConfigs] =
       calls->Change<admin::v1::UpdateConfigsResponse>(UpdateConfigs);
   return methods;
 }

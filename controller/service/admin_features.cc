@@ -65,14 +65,13 @@ void UpgradeFeature(const AdminCalls* calls, const admin::v1::UpgradeFeatureRequ
 
 host::Methods FeatureMethods(const AdminCalls* calls) {
   host::Methods methods;
-  methods["/weir.admin.v1.Features/ListFeatures"] =
+  methods[admin::v1::Features::kListFeatures] =
       calls->Ask<admin::v1::ListFeaturesRequest, admin::v1::ListFeaturesResponse>(
           [calls](const auto&, auto respond) { ListFeatures(calls, std::move(respond)); });
-  methods["/weir.admin.v1.Features/UpgradeFeature"] =
-      calls->Change<admin::v1::UpgradeFeatureResponse>(
-          [calls](const admin::v1::UpgradeFeatureRequest& request, AdminCalls::Commanded then) {
-            UpgradeFeature(calls, request, std::move(then));
-          });
+  methods[admin::v1::Features::kUpgradeFeature] = calls->Change<admin::v1::UpgradeFeatureResponse>(
+      [calls](const admin::v1::UpgradeFeatureRequest& request, AdminCalls::Commanded then) {
+        UpgradeFeature(calls, request, std::move(then));
+      });
   return methods;
 }
 

@@ -157,22 +157,20 @@ Answer<decide::Command> RemoveNode(const admin::v1::RemoveNodeRequest& request) 
 
 host::Methods NodeMethods(const AdminCalls* calls, const Health* health) {
   host::Methods methods;
-  methods["/weir.admin.v1.Nodes/ListNodes"] =
+  methods[admin::v1::Nodes::kListNodes] =
       calls->Read([health](const Image& image, const admin::v1::ListNodesRequest& request) {
         return ListNodes(image, request, health);
       });
-  methods["/weir.admin.v1.Nodes/GetNode"] =
+  methods[admin::v1::Nodes::kGetNode] =
       calls->Read([health](const Image& image, const admin::v1::GetNodeRequest& request) {
         return GetNode(image, request, health);
       });
-  methods["/weir.admin.v1.Nodes/DrainNode"] =
-      calls->Change<admin::v1::DrainNodeResponse>(DrainNode);
-  methods["/weir.admin.v1.Nodes/DecommissionNode"] =
+  methods[admin::v1::Nodes::kDrainNode] = calls->Change<admin::v1::DrainNodeResponse>(DrainNode);
+  methods[admin::v1::Nodes::kDecommissionNode] =
       calls->Change<admin::v1::DecommissionNodeResponse>(DecommissionNode);
-  methods["/weir.admin.v1.Nodes/UndrainNode"] =
+  methods[admin::v1::Nodes::kUndrainNode] =
       calls->Change<admin::v1::UndrainNodeResponse>(UndrainNode);
-  methods["/weir.admin.v1.Nodes/RemoveNode"] =
-      calls->Change<admin::v1::RemoveNodeResponse>(RemoveNode);
+  methods[admin::v1::Nodes::kRemoveNode] = calls->Change<admin::v1::RemoveNodeResponse>(RemoveNode);
   return methods;
 }
 

@@ -14,13 +14,10 @@ namespace {
 
 using metadata::Image;
 
-constexpr char kListTopicsMethod[] = "/weir.admin.v1.Topics/ListTopics";
-constexpr char kListPartitionsMethod[] = "/weir.admin.v1.Partitions/ListPartitions";
-
 // A listing of the topics that its caller may describe: `list(image, request, filter)`. Hidden
 // topics are skipped before a page is cut, so that no page token names one.
 template <class Request, class Response>
-host::UnaryMethod FilteredListing(const AdminCalls* calls, const char* method,
+host::UnaryMethod FilteredListing(const AdminCalls* calls, rpc::MethodName method,
                                   Answer<Response> (*list)(const Image&, const Request&,
                                                            access::ListingFilter&)) {
   return calls->ReadForCaller<Request, Response>([calls, method, list](const Image& image,
@@ -305,15 +302,16 @@ Answer<decide::Command> CancelReassignments(const admin::v1::CancelReassignments
 
 host::Methods TopicMethods(const AdminCalls* calls, host::Random* random) {
   host::Methods methods;
-  methods["/weir.admin.v1.Topics/GetTopic"] = calls->Read(GetTopic);
-  methods[kListTopicsMethod] = FilteredListing(calls, kListTopicsMethod, ListTopics);
-  methods["/weir.admin.v1.Topics/CreateTopic"] = calls->Change(
+  methods[admin::v1::Topics::kGetTopic] = calls->Read(GetTopic);
+  methods[admin::v1::Topics::kListTopics] =
+      FilteredListing(calls, admin::v1::Topics::kListTopics, ListTopics);
+  methods[admin::v1::Topics::kCreateTopic] = calls->Change(
       [random](const admin::v1::CreateTopicRequest& request) {
         return CreateTopic(request, *random);
       },
       TopicCreated);
-  methods["/weir.admin.v1.Topics/DeleteTopic"] = calls->Change(DeleteTopic, TopicDeleted);
-  methods["/weir.admin.v1.Topics/AddPartitions"] = calls->Change(
+  methods[admin::v1::Topics::kDeleteTopic] = calls->Change(DeleteTopic, TopicDeleted);
+  methods[admin::v1::Topics::kAddPartitions] = calls->Change(
       [random](const admin::v1::AddPartitionsRequest& request) {
         return AddPartitions(request, *random);
       },
@@ -323,11 +321,12 @@ host::Methods TopicMethods(const AdminCalls* calls, host::Random* random) {
 
 host::Methods PartitionMethods(const AdminCalls* calls) {
   host::Methods methods;
-  methods[kListPartitionsMethod] = FilteredListing(calls, kListPartitionsMethod, ListPartitions);
-  methods["/weir.admin.v1.Partitions/ElectLeaders"] = calls->Change(ElectLeaders, LeadersElected);
-  methods["/weir.admin.v1.Partitions/ReassignPartitions"] =
+  methods[admin::v1::Partitions::kListPartitions] =
+      FilteredListing(calls, admin::v1::Partitions::kListPartitions, ListPartitions);
+  methods[admin::v1::Partitions::kElectLeaders] = calls->Change(ElectLeaders, LeadersElected);
+  methods[admin::v1::Partitions::kReassignPartitions] =
       calls->Change<admin::v1::ReassignPartitionsResponse>(ReassignPartitions);
-  methods["/weir.admin.v1.Partitions/CancelReassignments"] =
+  methods[admin::v1::Partitions::kCancelReassignments] =
       calls->Change<admin::v1::CancelReassignmentsResponse>(CancelReassignments);
   return methods;
 }

@@ -10,7 +10,6 @@
 namespace weir::service {
 namespace {
 
-constexpr char kMethod[] = "/weir.raft.v1.Birth/Describe";
 constexpr Duration kPatience = std::chrono::seconds(1);
 
 struct Heard {
@@ -20,7 +19,7 @@ struct Heard {
 
 host::Task<decide::ControllerFeatures> AskOne(host::Host host, metadata::Voter asked) {
   Heard heard = co_await host::Await<Heard>([&](auto done) {
-    host.network.Call(asked.endpoint, kMethod, {}, kPatience,
+    host.network.Call(asked.endpoint, raft::v1::Birth::kDescribe, {}, kPatience,
                       [done = std::move(done)](host::CallStatus status, Bytes bytes) mutable {
                         done(Heard{std::move(status), std::move(bytes)});
                       });

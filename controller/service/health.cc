@@ -75,9 +75,9 @@ host::Methods Health::Methods() {
   auto report = [this](const host::Caller& caller, auto request, auto respond) {
     edge::RespondWith(respond, Receive(caller, std::move(request)));
   };
-  return {{"/weir.node.v1.HealthReports/Report",
+  return {{node::v1::HealthReports::kReport,
            edge::Unary<node::v1::HealthReport, node::v1::ReportResponse>(report)},
-          {"/weir.node.v1.HealthReports/ReportSecurity",
+          {node::v1::HealthReports::kReportSecurity,
            edge::Unary<node::v1::SecurityReport, node::v1::ReportResponse>(report)}};
 }
 

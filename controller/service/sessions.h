@@ -24,8 +24,6 @@
 
 namespace weir::service {
 
-inline constexpr char kSessionMethod[] = "/weir.node.v1.Sessions/Open";
-
 class Sessions : public machine::MachineObserver<metadata::Image> {
  public:
   // `active` outlives this.

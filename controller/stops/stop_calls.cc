@@ -14,7 +14,6 @@ namespace {
 using raft::v1::AskToStopRequest;
 using raft::v1::AskToStopResponse;
 
-constexpr char kMethod[] = "/weir.raft.v1.Stops/AskToStop";
 constexpr Duration kPause = std::chrono::milliseconds(250);
 constexpr Duration kCallPatience = std::chrono::seconds(1);
 // Time for several elections.
@@ -43,7 +42,7 @@ host::Methods StopCalls::Methods() {
     return response;
   };
   host::Methods methods;
-  methods[kMethod] = edge::Unary<AskToStopRequest, AskToStopResponse>(
+  methods[raft::v1::Stops::kAskToStop] = edge::Unary<AskToStopRequest, AskToStopResponse>(
       [answer](const host::Caller&, const AskToStopRequest& request, auto respond) {
         edge::RespondWith(respond, answer(request));
       });
@@ -77,8 +76,8 @@ void StopCalls::Ask() {
     if (!status.ok() || !edge::Decode(bytes, &response)) return AskLater();
     Answered(response.why_not());
   };
-  host_.network.Call(leader->endpoint, kMethod, edge::Encode(request), kCallPatience,
-                     lifetime_.Bind(heard));
+  host_.network.Call(leader->endpoint, raft::v1::Stops::kAskToStop, edge::Encode(request),
+                     kCallPatience, lifetime_.Bind(heard));
 }
 
 void StopCalls::Answered(const std::string& why_not) {

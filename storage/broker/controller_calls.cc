@@ -9,6 +9,7 @@
 #include "common/access/grpc/envelope.h"
 #include "common/edge/refusal_status.h"
 #include "common/edge/request_id.h"
+#include "proto/node/forwarding.pb.h"
 
 namespace weir::broker {
 namespace {
@@ -40,7 +41,7 @@ struct ControllerCalls::Forwarded : std::enable_shared_from_this<Forwarded> {
     named.clear();
     if (to.empty()) return TryLater({});
     if (envelope.empty()) return SendPlain(to);
-    host.network.Call(to, access::kForwardMethod, envelope, Timeout(),
+    host.network.Call(to, node::v1::Forwarding::kForward, envelope, Timeout(),
                       [self = shared_from_this(), to](CallStatus status, const Bytes& response) {
                         self->EnvelopeAnswered(to, std::move(status), response);
                       });

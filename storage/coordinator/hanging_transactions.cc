@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
+#include "proto/node/coordination.pb.h"
 
 namespace weir::coordinator {
 namespace {
@@ -38,7 +39,8 @@ std::map<NodeId, FindProducersRequest> RequestsFor(const metadata::Image& image,
 host::Task<Answer<FindProducersResponse>> AskCoordinator(Peers* peers, NodeId node,
                                                          FindProducersRequest request) {
   co_return co_await host::Await<Answer<FindProducersResponse>>([&](auto done) {
-    peers->Ask<FindProducersResponse>(node, kFindProducersMethod, request, std::move(done));
+    peers->Ask<FindProducersResponse>(node, node::v1::Coordination::kFindProducers, request,
+                                      std::move(done));
   });
 }
 

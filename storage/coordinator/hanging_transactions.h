@@ -13,8 +13,6 @@
 
 namespace weir::coordinator {
 
-inline constexpr char kFindProducersMethod[] = "/weir.node.v1.Coordination/FindProducers";
-
 // As a partition's leader sees it. It compares unequal once its producer has written again.
 struct OpenTransaction {
   PartitionId partition;

@@ -72,7 +72,7 @@ void InternalTopics::Make(const std::string& topic) {
       Finish(topic, "this node has not heard of it");
     }));
   };
-  ask_("/weir.admin.v1.Topics/CreateTopic", Join(edge::Encode(RequestFor(catalog_.image(), topic))),
+  ask_(admin::v1::Topics::kCreateTopic, Join(edge::Encode(RequestFor(catalog_.image(), topic))),
        lifetime_.Bind(std::move(answered)));
 }
 

@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include "proto/node/coordination.pb.h"
+
 namespace weir::coordinator {
 namespace {
 
@@ -17,7 +19,7 @@ host::Task<RangesById> FindRangesAt(Peers* peers, NodeId leader,
   for (const PartitionId& id : partitions) partition::PutId(id, request.add_partitions());
   // A failed call has no bytes, and so no offsets.
   const Bytes response = co_await host::Await<Bytes>([&](auto done) {
-    peers->Call(leader, kFindOffsetsMethod, edge::Encode(request), timeout,
+    peers->Call(leader, node::v1::Coordination::kFindOffsets, edge::Encode(request), timeout,
                 [done = std::move(done)](const host::CallStatus&, const Pieces& bytes) mutable {
                   done(Join(bytes));
                 });

@@ -16,12 +16,6 @@
 
 namespace weir::coordinator {
 
-inline constexpr char kEnlistMethod[] = "/weir.node.v1.Coordination/Enlist";
-inline constexpr char kWriteMarkersMethod[] = "/weir.node.v1.Coordination/WriteMarkers";
-inline constexpr char kFindOffsetsMethod[] = "/weir.node.v1.Coordination/FindOffsets";
-inline constexpr char kLoadShareStateMethod[] = "/weir.node.v1.ShareState/LoadShareState";
-inline constexpr char kWriteShareStateMethod[] = "/weir.node.v1.ShareState/WriteShareState";
-
 Sight SightOf(const node::v1::Sight& said);
 void PutSight(const Sight& sight, node::v1::Sight* out);
 

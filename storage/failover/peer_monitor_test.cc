@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/failover/peer_monitor.h"
+#include "proto/node/replication.pb.h"
 
 #include <gtest/gtest.h>
 
@@ -177,9 +178,10 @@ TEST_F(PeerMonitorTest, CallsAnOlderVersionOncePerEpoch) {
                                                     const std::shared_ptr<host::Stream>& stream) {
     ++calls;
     stream->Finish({host::StatusCode::kUnimplemented, "there is no such method", ""});
-    return std::get<host::StreamMethod>(WatchMethods(kPeer).at(kWatchMethod))(caller, stream);
+    return std::get<host::StreamMethod>(WatchMethods(kPeer).at(node::v1::Replication::kWatch.name))(
+        caller, stream);
   };
-  StartPeer({{kWatchMethod, unimplemented}});
+  StartPeer({{node::v1::Replication::kWatch.name, unimplemented}});
   world_.RunFor(seconds(10));
   EXPECT_EQ(calls, 1);
   EXPECT_TRUE(IsReleasedAtOnce());

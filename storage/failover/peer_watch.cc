@@ -60,8 +60,8 @@ bool PeerWatch::has_crashed() const {
 }
 
 void PeerWatch::Connect() {
-  stream_ =
-      host_.network.OpenDirect(endpoint_, kWatchMethod, std::make_shared<StreamListener>(*this));
+  stream_ = host_.network.OpenDirect(endpoint_, node::v1::Replication::kWatch,
+                                     std::make_shared<StreamListener>(*this));
   SendPing();
 }
 

@@ -44,7 +44,7 @@ host::Methods WatchMethods(NodeId self) {
                                           std::shared_ptr<host::Stream> stream) {
     return std::make_shared<PingResponder>(self, std::move(stream));
   };
-  return {{kWatchMethod, watch}};
+  return {{node::v1::Replication::kWatch, watch}};
 }
 
 }  // namespace weir::failover

@@ -8,8 +8,6 @@
 
 namespace weir::failover {
 
-inline constexpr char kWatchMethod[] = "/weir.node.v1.Replication/Watch";
-
 host::Methods WatchMethods(NodeId self);
 
 }  // namespace weir::failover

@@ -40,7 +40,7 @@ host::Methods AuditMethods(broker::Records* records, const broker::Catalog* cata
                               {});
                     });
   };
-  return {{"/weir.node.v1.Audit/Append",
+  return {{node::v1::Audit::kAppend,
            edge::Unary<AppendAuditRequest, AppendAuditResponse>(std::move(append))}};
 }
 

@@ -105,15 +105,15 @@ host::Methods CoordinationMethods(Coordination with) {
   host::Methods methods = GroupMethods(with);
   methods.merge(TransactionMethods(with));
   methods.merge(ShareStateMethods(with));
-  methods[coordinator::kEnlistMethod] =
+  methods[node::v1::Coordination::kEnlist] =
       edge::Unary<v1::EnlistRequest, v1::EnlistResponse>(std::bind_front(Enlist, with));
-  methods[coordinator::kWriteMarkersMethod] =
+  methods[node::v1::Coordination::kWriteMarkers] =
       edge::Unary<v1::WriteMarkersRequest, v1::WriteMarkersResponse>(
           std::bind_front(WriteMarkers, with));
-  methods[coordinator::kFindOffsetsMethod] =
+  methods[node::v1::Coordination::kFindOffsets] =
       edge::Unary<v1::FindOffsetsRequest, v1::FindOffsetsResponse>(
           std::bind_front(FindOffsets, with));
-  methods[coordinator::kFindProducersMethod] = Served(with.desk, coordinator::FindProducers);
+  methods[node::v1::Coordination::kFindProducers] = Served(with.desk, coordinator::FindProducers);
   return methods;
 }
 

@@ -153,8 +153,8 @@ void AddForwarded(host::Methods& methods, Peers* peers, const Collection& collec
 host::Methods CoordinatorForwardMethods(Peers* peers, coordinator::InternalTopics* topics,
                                         access::AccessControl* access) {
   host::Methods methods = {
-      {"/weir.admin.v1.Coordinators/ListCoordinators", Served(peers, ListCoordinators)},
-      {kAbortHangingMethod, Served(peers, RouteAbortHanging)},
+      {admin::v1::Coordinators::kListCoordinators, Served(peers, ListCoordinators)},
+      {admin::v1::Transactions::kAbortHangingTransactions, Served(peers, RouteAbortHanging)},
       {kGroups.Method("ListGroups"),
        ListMethod<kGroups, v1::ListGroupsRequest, v1::ListGroupsResponse>(peers, access)},
       {kTransactions.Method("ListTransactions"),

@@ -125,7 +125,8 @@ host::Task<Answer<Response>> RouteAbortHanging(coordinator::Peers* peers, Reques
   if (!command) co_return std::unexpected(command.error());
   std::vector<host::Task<Answer<Response>>> calls;
   for (const NodeId node : NodesFor(*command, *peers)) {
-    calls.push_back(AskNode<Response>(peers, node, kAbortHangingMethod, request));
+    calls.push_back(AskNode<Response>(peers, node,
+                                      admin::v1::Transactions::kAbortHangingTransactions, request));
   }
   const auto responses = co_await host::All(std::move(calls));
   Response all;
@@ -137,7 +138,8 @@ host::Task<Answer<Response>> RouteAbortHanging(coordinator::Peers* peers, Reques
 }
 
 host::Methods HangingTransactionMethods(Coordination with, std::vector<ShardMonitor> shards) {
-  return {{kAbortHangingMethod, Served(Node{with, std::move(shards)}, AbortOnNode)}};
+  return {{admin::v1::Transactions::kAbortHangingTransactions,
+           Served(Node{with, std::move(shards)}, AbortOnNode)}};
 }
 
 }  // namespace weir::grpc_edge

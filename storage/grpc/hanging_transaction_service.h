@@ -11,9 +11,6 @@
 
 namespace weir::grpc_edge {
 
-inline constexpr char kAbortHangingMethod[] =
-    "/weir.admin.v1.Transactions/AbortHangingTransactions";
-
 // Asks the leader of the partition, or all active nodes where the request names none.
 host::Task<Answer<admin::v1::AbortHangingTransactionsResponse>> RouteAbortHanging(
     coordinator::Peers* peers, admin::v1::AbortHangingTransactionsRequest request);

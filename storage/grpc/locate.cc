@@ -11,8 +11,6 @@
 namespace weir::grpc_edge {
 namespace {
 
-constexpr char kLocateAction[] = "/weir.log.v1.Log/Locate";
-
 void DescribeTopic(const metadata::Image& image, const metadata::Topic& topic,
                    log::v1::LocateResponse::Topic* out) {
   out->set_topic_id(topic.id.ToBytes());
@@ -47,7 +45,7 @@ log::v1::LocateResponse DescribeCluster(const metadata::Image& image,
     node->set_rack(known.rack);
   }
   if (topics.empty()) {
-    access::ListingFilter filter(access, caller, kLocateAction, kDescribe,
+    access::ListingFilter filter(access, caller, log::v1::Log::kLocate, kDescribe,
                                  security::ResourceType::kTopic);
     for (const auto& [id, topic] : image.topics) {
       if (!filter.Shows(topic.name)) continue;
@@ -60,7 +58,7 @@ log::v1::LocateResponse DescribeCluster(const metadata::Image& image,
     auto* out = response.add_topics();
     out->set_name(name);
     const auto needed = access::Requirement::On(security::Resource::Topic(name), kDescribe);
-    if (!access::Authorize(access, image, caller, kLocateAction, needed).ok()) {
+    if (!access::Authorize(access, image, caller, log::v1::Log::kLocate, needed).ok()) {
       out->set_error_code(static_cast<int32_t>(ErrorCode::kTopicAuthorizationFailed));
     } else if (const metadata::Topic* topic = image.TopicNamed(name)) {
       DescribeTopic(image, *topic, out);

@@ -24,7 +24,6 @@ using host::Caller;
 using host::CallStatus;
 using host::Stream;
 
-constexpr char kAppendStreamMethod[] = "/weir.log.v1.Log/AppendStream";
 // The field that carries record batches, in every message of weir.log.v1.
 constexpr int kRecordsField = 15;
 constexpr size_t kFetchDefault = 1 << 20;
@@ -171,7 +170,7 @@ class AppendStream : public host::StreamEvents, public std::enable_shared_from_t
   };
 
   CallStatus AuthorizeWrite(const TopicId& topic) {
-    return access::Authorize(*access_, catalog_->image(), caller_, kAppendStreamMethod,
+    return access::Authorize(*access_, catalog_->image(), caller_, log::v1::Log::kAppendStream,
                              access::Requirement::OnTopic(topic, security::Operation::kWrite));
   }
 
@@ -424,38 +423,37 @@ void DeleteRecords(broker::Records* records, const Caller& caller,
 
 host::Methods LogMethods(LogService service) {
   host::Methods methods;
-  methods["/weir.log.v1.Log/Locate"] = edge::Unary<log::v1::LocateRequest, log::v1::LocateResponse>(
+  methods[log::v1::Log::kLocate] = edge::Unary<log::v1::LocateRequest, log::v1::LocateResponse>(
       [service](const Caller& caller, auto request, auto respond) {
         Locate(service, caller, std::move(request), std::move(respond));
       });
-  methods["/weir.log.v1.Log/Offsets"] =
-      edge::Unary<log::v1::OffsetsRequest, log::v1::OffsetsResponse>(
-          [records = service.records](const Caller& caller, auto request, auto respond) {
-            Offsets(records, caller, request, std::move(respond));
-          });
-  methods["/weir.log.v1.Log/OffsetForTime"] =
+  methods[log::v1::Log::kOffsets] = edge::Unary<log::v1::OffsetsRequest, log::v1::OffsetsResponse>(
+      [records = service.records](const Caller& caller, auto request, auto respond) {
+        Offsets(records, caller, request, std::move(respond));
+      });
+  methods[log::v1::Log::kOffsetForTime] =
       edge::Unary<log::v1::OffsetForTimeRequest, log::v1::OffsetForTimeResponse>(
           [records = service.records](const Caller& caller, auto request, auto respond) {
             OffsetForTime(records, caller, request, std::move(respond));
           });
-  methods["/weir.log.v1.Log/DeleteRecords"] =
+  methods[log::v1::Log::kDeleteRecords] =
       edge::Unary<log::v1::DeleteRecordsRequest, log::v1::DeleteRecordsResponse>(
           [records = service.records](const Caller& caller, auto request, auto respond) {
             DeleteRecords(records, caller, request, std::move(respond));
           });
-  methods["/weir.log.v1.Log/Append"] = host::UnaryMethod(
+  methods[log::v1::Log::kAppend] = host::UnaryMethod(
       [records = service.records](const Caller& caller, Bytes message, host::Reply reply) {
         Append(records, caller, message, std::move(reply));
       });
-  methods["/weir.log.v1.Log/Fetch"] = host::UnaryMethod(
+  methods[log::v1::Log::kFetch] = host::UnaryMethod(
       [records = service.records](const Caller& caller, Bytes message, host::Reply reply) {
         Fetch(records, caller, message, std::move(reply));
       });
-  methods[kAppendStreamMethod] =
+  methods[log::v1::Log::kAppendStream] =
       host::StreamMethod([service](const Caller& caller, std::shared_ptr<Stream> stream) {
         return std::make_shared<AppendStream>(service, caller, std::move(stream));
       });
-  methods["/weir.log.v1.Log/FetchStream"] =
+  methods[log::v1::Log::kFetchStream] =
       host::StreamMethod([service](const Caller& caller, std::shared_ptr<Stream> stream) {
         return std::make_shared<FetchStream>(service, caller, std::move(stream));
       });
@@ -464,7 +462,7 @@ host::Methods LogMethods(LogService service) {
 
 host::Methods ProducerMethods(broker::ProducerIds* ids) {
   host::Methods methods;
-  methods["/weir.log.v1.Log/InitProducer"] =
+  methods[log::v1::Log::kInitProducer] =
       edge::Unary<log::v1::InitProducerRequest, log::v1::InitProducerResponse>(
           [ids](const Caller&, auto, auto respond) { InitProducer(ids, std::move(respond)); });
   return methods;

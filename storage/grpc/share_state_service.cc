@@ -80,10 +80,10 @@ void WriteShareState(coordinator::Desk* desk, const host::Caller&,
 
 host::Methods ShareStateMethods(Coordination with) {
   host::Methods methods;
-  methods[coordinator::kLoadShareStateMethod] =
+  methods[node::v1::ShareState::kLoadShareState] =
       edge::Unary<node::v1::LoadShareStateRequest, node::v1::LoadShareStateResponse>(
           std::bind_front(LoadShareState, with.desk));
-  methods[coordinator::kWriteShareStateMethod] =
+  methods[node::v1::ShareState::kWriteShareState] =
       edge::Unary<node::v1::WriteShareStateRequest, node::v1::WriteShareStateResponse>(
           std::bind_front(WriteShareState, with.desk));
   return methods;

@@ -13,6 +13,7 @@
 #include "common/access/quota/partition_mutations.h"
 #include "common/edge/methods.h"
 #include "common/edge/refusal_status.h"
+#include "proto/admin/admin.pb.h"
 #include "proto/log/log.pb.h"
 
 namespace weir::grpc_edge {
@@ -172,12 +173,11 @@ host::Methods WithQuotas(host::Methods methods, const host::Host& host,
     auto& method = std::get<host::UnaryMethod>(methods.at(name));
     method = std::bind_front(serve, throttle, std::move(method));
   };
-  wrap("/weir.log.v1.Log/Append", &UnaryThrottle::Append);
-  wrap("/weir.log.v1.Log/Fetch", &UnaryThrottle::Fetch);
-  wrap("/weir.admin.v1.Topics/CreateTopic", &UnaryThrottle::Mutate<admin::v1::CreateTopicRequest>);
-  wrap("/weir.admin.v1.Topics/AddPartitions",
-       &UnaryThrottle::Mutate<admin::v1::AddPartitionsRequest>);
-  wrap("/weir.admin.v1.Topics/DeleteTopic", &UnaryThrottle::Mutate<admin::v1::DeleteTopicRequest>);
+  wrap(log::v1::Log::kAppend, &UnaryThrottle::Append);
+  wrap(log::v1::Log::kFetch, &UnaryThrottle::Fetch);
+  wrap(admin::v1::Topics::kCreateTopic, &UnaryThrottle::Mutate<admin::v1::CreateTopicRequest>);
+  wrap(admin::v1::Topics::kAddPartitions, &UnaryThrottle::Mutate<admin::v1::AddPartitionsRequest>);
+  wrap(admin::v1::Topics::kDeleteTopic, &UnaryThrottle::Mutate<admin::v1::DeleteTopicRequest>);
   return methods;
 }
 

@@ -55,7 +55,8 @@ class LeadingNode : public PartitionHooks {
                                               &streams_);
       partition->Apply(state);
     }
-    CHECK(host.network.Listen("leader:9000", {{kFollowMethod, feeds_.Method()}}));
+    CHECK(host.network.Listen("leader:9000",
+                              {{node::v1::Replication::kFollow.name, feeds_.Method()}}));
   }
 
   void AskIsr(const node::v1::ChangeIsr&) override {}
@@ -127,7 +128,9 @@ class FeedCredit : public testing::Test {
     }
     world_.RunFor(seconds(5));
     follower_->stream =
-        world_.AddProcess("follower").host().network.Open("leader:9000", kFollowMethod, follower_);
+        world_.AddProcess("follower")
+            .host()
+            .network.Open("leader:9000", node::v1::Replication::kFollow.name, follower_);
   }
   void Follow(int index, int64_t credit) {
     FromFollower message;

@@ -65,7 +65,8 @@ void Feed(std::string_view bytes) {
         liar->stream = std::move(stream);
         return liar;
       });
-  CHECK(stranger.network.Listen("node-1:9000", {{partition::kFollowMethod, std::move(method)}}));
+  CHECK(stranger.network.Listen("node-1:9000",
+                                {{node::v1::Replication::kFollow.name, std::move(method)}}));
   cluster.world().RunFor(std::chrono::milliseconds(400));
   auto& follower = cluster.node(2);
   CHECK(!follower.failure) << *follower.failure;

@@ -142,7 +142,7 @@ void FollowerStreams::Open(Connection& connection) {
   connection.told_credit = 0;
   connection.is_paused = false;
   connection.stream = host_.network.OpenDirect(
-      *endpoint, kFollowMethod,
+      *endpoint, node::v1::Replication::kFollow,
       std::make_shared<Events>(
           lifetime_.Bind([this, key, generation](Bytes message) {
             Received(key, generation, std::move(message));

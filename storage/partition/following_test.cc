@@ -18,7 +18,7 @@ class FollowingTest : public LoneReplica, private host::StreamEvents {
  protected:
   FollowingTest() {
     host::Methods methods;
-    methods[kFollowMethod] =
+    methods[node::v1::Replication::kFollow.name] =
         host::StreamMethod([this](const host::Caller&, std::shared_ptr<host::Stream> stream) {
           leaders_end = std::move(stream);
           opened.push_back(leaders_end);

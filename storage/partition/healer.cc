@@ -108,7 +108,8 @@ void Healer::Ask(Partition& partition, const log::Damage& damage) {
   request.set_to(damage.to.value());
   request.set_max_bytes(static_cast<int32_t>(kCopyBytes));
   host_.network.Call(
-      *endpoint, kCopyMethod, {Bytes::FromString(request.SerializeAsString())}, kCopyTimeout,
+      *endpoint, node::v1::Replication::kCopy, {Bytes::FromString(request.SerializeAsString())},
+      kCopyTimeout,
       InRound([this, holder, epoch = *epoch](const host::CallStatus& status, const Bytes& message) {
         Copied(epoch, holder, status, message);
       }));

@@ -15,13 +15,12 @@
 #include "common/base/ids.h"
 #include "common/host/deadline_timer.h"
 #include "common/host/host.h"
+#include "proto/node/replication.pb.h"
 #include "storage/log/damage.h"
 
 namespace weir::partition {
 
 class Partition;
-
-inline constexpr char kCopyMethod[] = "/weir.node.v1.Replication/Copy";
 
 class Healer {
  public:
@@ -40,7 +39,7 @@ class Healer {
   // Bytes that were mended since the start.
   uint64_t mended_bytes() const { return mended_bytes_; }
 
-  // For kCopyMethod in host::Methods.
+  // For node::v1::Replication::kCopy in host::Methods.
   host::UnaryMethod Method();
 
  private:

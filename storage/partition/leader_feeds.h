@@ -12,12 +12,11 @@
 
 #include "common/base/ids.h"
 #include "common/host/host.h"
+#include "proto/node/replication.pb.h"
 
 namespace weir::partition {
 
 class Partition;
-
-inline constexpr char kFollowMethod[] = "/weir.node.v1.Replication/Follow";
 
 class LeaderFeeds {
  public:
@@ -36,7 +35,7 @@ class LeaderFeeds {
   void DeferFollowsIf(std::function<bool(const PartitionId&)> will_lead);
   void ResumeFollows(const PartitionId& id);
 
-  // For kFollowMethod in host::Methods.
+  // For node::v1::Replication::kFollow in host::Methods.
   host::StreamMethod Method();
 
   // Internal; shared with the streams.

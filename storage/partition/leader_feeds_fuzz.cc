@@ -30,7 +30,7 @@ void Feed(std::string_view bytes) {
   CHECK(cluster.Appended(1, "one record", 1));
   cluster.Unfence(2);
   sim::Process& stranger = cluster.world().AddProcess("stranger");
-  auto stream = stranger.host().network.Open("node-1:9000", partition::kFollowMethod,
+  auto stream = stranger.host().network.Open("node-1:9000", node::v1::Replication::kFollow.name,
                                              std::make_shared<Deaf>());
   for (std::string& message : Unframed(bytes)) {
     stream->Send({Bytes::FromString(std::move(message))});

@@ -61,7 +61,8 @@ class Feeds : public testing::Test {
 
   void Open() {
     heard = std::make_shared<Heard>();
-    stream = peer.host().network.Open("node-1:9000", kFollowMethod, std::make_shared<Ear>(heard));
+    stream = peer.host().network.Open("node-1:9000", node::v1::Replication::kFollow.name,
+                                      std::make_shared<Ear>(heard));
   }
   FromFollower Following(int64_t offset, int last_epoch) {
     FromFollower message;

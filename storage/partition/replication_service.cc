@@ -181,14 +181,16 @@ host::UnaryMethod CopyFrom(const std::shared_ptr<const Shards>& shards) {
 host::Methods ReplicationMethods(host::Strand& here, std::vector<ReplicationShard> shards,
                                  ShardOfPartition shard_of) {
   if (shards.size() == 1) {
-    return {{kFollowMethod, *shards.front().follow}, {kCopyMethod, *shards.front().copy}};
+    return {{node::v1::Replication::kFollow, *shards.front().follow},
+            {node::v1::Replication::kCopy, *shards.front().copy}};
   }
   auto shared = std::make_shared<const Shards>(here, std::move(shards), std::move(shard_of));
   host::StreamMethod follow = [shared](const host::Caller& caller,
                                        std::shared_ptr<host::Stream> stream) {
     return std::make_shared<FollowerArrival>(shared, caller, std::move(stream));
   };
-  return {{kFollowMethod, std::move(follow)}, {kCopyMethod, CopyFrom(shared)}};
+  return {{node::v1::Replication::kFollow, std::move(follow)},
+          {node::v1::Replication::kCopy, CopyFrom(shared)}};
 }
 
 }  // namespace weir::partition

@@ -65,7 +65,9 @@ class FollowerRouting : public testing::Test {
           return id.index.value() % kShards;
         })));
     follower_->stream =
-        world_.AddProcess("follower").host().network.Open("leader:1", kFollowMethod, follower_);
+        world_.AddProcess("follower")
+            .host()
+            .network.Open("leader:1", node::v1::Replication::kFollow.name, follower_);
   }
 
   void Follow(int partition, FromFollower message = {}) {

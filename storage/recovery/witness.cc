@@ -58,7 +58,7 @@ Witness::Witness(host::Host host, const session::Session& session, Config config
 
 host::Methods Witness::Methods() const {
   host::Methods methods;
-  methods["/weir.node.v1.Witness/Testify"] = edge::Unary<TestifyRequest, Testimony>(
+  methods[node::v1::Witness::kTestify] = edge::Unary<TestifyRequest, Testimony>(
       [this](const host::Caller&, const TestifyRequest& request, auto respond) {
         respond(host::CallStatus::Ok(), Testify(session_, request));
       });

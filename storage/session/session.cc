@@ -27,7 +27,6 @@ using host::Endpoint;
 using host::Stream;
 using metadata::Image;
 
-constexpr char kMethod[] = "/weir.node.v1.Sessions/Open";
 constexpr Duration kBackOffFirst = std::chrono::milliseconds(20);
 constexpr Duration kBackOffMost = std::chrono::milliseconds(250);
 // The back-off grows only after these. They outlast an election that follows a crash, during which
@@ -196,8 +195,9 @@ void Session::State::Connect() {
     endpoint_ = controllers[next_controller_ % controllers.size()];
     ++next_controller_;
   }
-  stream_ = host_.network.Open(
-      endpoint_, kMethod, std::make_shared<SessionStream<State>>(shared_from_this(), attempt_));
+  stream_ =
+      host_.network.Open(endpoint_, node::v1::Sessions::kOpen,
+                         std::make_shared<SessionStream<State>>(shared_from_this(), attempt_));
   Register();
   ArmSilence(kRegisterTimeout);
 }

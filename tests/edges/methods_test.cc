@@ -79,7 +79,7 @@ class Methods : public testing::Test {
     methods.merge(peers_.Methods());
     methods.merge(admin_.Methods());
     methods.merge(health_.Methods());
-    methods[service::kSessionMethod] = sessions_.Method();
+    methods[node::v1::Sessions::kOpen.name] = sessions_.Method();
     return methods;
   }
 
@@ -93,8 +93,8 @@ class Methods : public testing::Test {
 
   host::Methods OfNodeForNodes() {
     host::Methods methods = grpc_edge::CoordinationMethods({});
-    methods[partition::kFollowMethod] = feeds_.Method();
-    methods[partition::kCopyMethod] = healer_.Method();
+    methods[node::v1::Replication::kFollow.name] = feeds_.Method();
+    methods[node::v1::Replication::kCopy.name] = healer_.Method();
     methods.merge(failover::WatchMethods(NodeId(1)));
     methods.merge(route::RoutingMethods({}));
     methods.merge(tier::GroupBackupMethods(nullptr));

@@ -12,6 +12,7 @@
 #include "controller/controller.h"
 #include "proto/admin/admin.pb.h"
 #include "proto/log/log.pb.h"
+#include "proto/node/forwarding.pb.h"
 #include "proto/node/replication.pb.h"
 #include "proto/node/session.pb.h"
 #include "proto/raft/raft.pb.h"
@@ -49,7 +50,7 @@ constexpr Port kPorts[] = {
     {"node-1:9292", "/weir.admin.v1.Topics/DeleteTopic", false},
     {"node-1:9292", "/weir.admin.v1.Topics/ListTopics", false},
     {"node-1:9293", "/weir.node.v1.Replication/Copy", false},
-    {"controller-1:9190", access::kForwardMethod, false},
+    {"controller-1:9190", node::v1::Forwarding::kForward.name, false},
 };
 
 struct Deaf : host::StreamEvents {

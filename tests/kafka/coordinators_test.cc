@@ -503,8 +503,9 @@ TEST_F(CoordinatorsTest, AMarkerThatComesLateDoesNotEndTheNextTransaction) {
   const metadata::Listener& at = *image().nodes.Find(leader)->ListenerNamed("internal");
   node::v1::WriteMarkersResponse response;
   cluster_.client_process().host().network.Call(
-      at.host + ":" + std::to_string(at.port), coordinator::kWriteMarkersMethod, edge::Encode(late),
-      seconds(1), [&](const auto&, const Bytes& bytes) { edge::Decode(bytes, &response); });
+      at.host + ":" + std::to_string(at.port), node::v1::Coordination::kWriteMarkers.name,
+      edge::Encode(late), seconds(1),
+      [&](const auto&, const Bytes& bytes) { edge::Decode(bytes, &response); });
   EXPECT_EQ(StableEnd(), 2);
   ASSERT_EQ(response.error_codes_size(), 1);
   EXPECT_EQ(response.error_codes(0), 0);

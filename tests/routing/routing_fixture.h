@@ -131,8 +131,8 @@ class RoutingTest : public cluster::ClusterTest {
     batch->set_size_bytes(std::ssize(request.records()));
     bool is_answered = false;
     cluster_.client_process().host().network.Call(
-        NameOf(RecordOf("copies").leader) + ":9293", kAppendRoutedMethod, edge::Encode(request),
-        kPatience, [&](const host::CallStatus& status, const Bytes& bytes) {
+        NameOf(RecordOf("copies").leader) + ":9293", node::v1::Routing::kAppendRouted.name,
+        edge::Encode(request), kPatience, [&](const host::CallStatus& status, const Bytes& bytes) {
           node::v1::AppendRoutedResponse response;
           is_answered = true;
           ASSERT_TRUE(status.ok() && edge::Decode(bytes, &response)) << status.message;

@@ -11,8 +11,6 @@
 
 namespace weir::access {
 
-inline constexpr char kForwardMethod[] = "/weir.node.v1.Forwarding/Forward";
-
 struct Envelope {
   // Its certificate and its authorization header do not travel, and it never arrives as a process.
   host::Caller client;

@@ -52,7 +52,7 @@ void AppendToAuditTopic(host::Host host, const metadata::Image& image,
   request.set_topic(settings.audit.topic);
   request.set_partition(to->partition);
   request.set_batch(batch.Build().ToString());
-  host.network.Call(to->leader, "/weir.node.v1.Audit/Append", edge::Encode(request), kAppendTimeout,
+  host.network.Call(to->leader, node::v1::Audit::kAppend, edge::Encode(request), kAppendTimeout,
                     [done = std::move(done)](const host::CallStatus& status, const Bytes&) mutable {
                       if (status.ok()) return done({});
                       done(Fail(Error::Kind::kUnavailable, status.message));

@@ -18,7 +18,6 @@ namespace {
 
 using node::v1::SecurityReport;
 
-constexpr char kReportMethod[] = "/weir.node.v1.HealthReports/ReportSecurity";
 constexpr Duration kReportCheckInterval = std::chrono::seconds(1);
 // A third of the time for which the controller keeps a report.
 constexpr Duration kReportRepeatInterval = std::chrono::seconds(10);
@@ -190,7 +189,8 @@ void ProcessSecurity::Report() {
     }
     ReportLater();
   };
-  host_.network.Call(active, kReportMethod, {Bytes::FromString(std::move(report))}, kReportTimeout,
+  host_.network.Call(active, node::v1::HealthReports::kReportSecurity,
+                     {Bytes::FromString(std::move(report))}, kReportTimeout,
                      lifetime_.Bind(std::move(sent)));
 }
 

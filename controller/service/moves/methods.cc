@@ -38,7 +38,7 @@ void SubmitSwitch(const AdminCalls* calls, const SwitchDirectoryRequest& request
 
 host::Methods ReplicaMoveMethods(const AdminCalls* calls) {
   host::Methods methods;
-  methods["/weir.node.v1.ReplicaMoves/SwitchDirectory"] =
+  methods[node::v1::ReplicaMoves::kSwitchDirectory] =
       calls->Ask<SwitchDirectoryRequest, SwitchDirectoryResponse>(
           std::bind_front(SubmitSwitch, calls));
   return methods;

@@ -141,11 +141,11 @@ Answer<decide::Command> Update(const v1::UpdateOperationRequest& request) {
 
 host::Methods OperationMethods(const AdminCalls* calls) {
   host::Methods methods;
-  methods["/weir.admin.v1.Operations/ListOperations"] = calls->Read(List);
-  methods["/weir.admin.v1.Operations/GetOperation"] = calls->Read(Get);
-  methods["/weir.admin.v1.Operations/CancelOperation"] =
+  methods[admin::v1::Operations::kListOperations] = calls->Read(List);
+  methods[admin::v1::Operations::kGetOperation] = calls->Read(Get);
+  methods[admin::v1::Operations::kCancelOperation] =
       calls->Change<v1::CancelOperationResponse>(Cancel);
-  methods["/weir.admin.v1.Operations/UpdateOperation"] =
+  methods[admin::v1::Operations::kUpdateOperation] =
       calls->Change<v1::UpdateOperationResponse>(Update);
   return methods;
 }

@@ -14,6 +14,7 @@
 #include "controller/service/operations/methods.h"
 #include "controller/service/operations/proposal.h"
 #include "controller/service/operations/words.h"
+#include "proto/node/load.pb.h"
 
 namespace weir::service {
 namespace {
@@ -22,7 +23,6 @@ using admin::v1::RebalanceRequest;
 using admin::v1::RebalanceResponse;
 using Told = MetadataDriver::Told;
 
-constexpr char kLoadMethod[] = "/weir.node.v1.Load/GetLoad";
 // Less than a node waits for a call that it has forwarded.
 constexpr Duration kLoadPatience = std::chrono::seconds(2);
 constexpr Duration kBusyPause = std::chrono::milliseconds(100);
@@ -138,7 +138,7 @@ class Rebalances {
           auto heard = [done = std::move(done)](host::CallStatus how, Bytes bytes) mutable {
             done({std::move(how), std::move(bytes)});
           };
-          host_.network.Call(at, kLoadMethod, {}, kLoadPatience,
+          host_.network.Call(at, node::v1::Load::kGetLoad, {}, kLoadPatience,
                              calls_->lifetime().Bind(std::move(heard)));
         });
     if (status.ok()) co_return load;
@@ -218,8 +218,8 @@ host::Methods RebalanceMethods(const AdminCalls* calls, host::Host host, DiskOf 
           respond(host::CallStatus::Ok(), *std::move(answer));
         });
   };
-  return {{"/weir.admin.v1.Operations/Rebalance",
-           calls->Ask<RebalanceRequest, RebalanceResponse>(serve)}};
+  return {
+      {admin::v1::Operations::kRebalance, calls->Ask<RebalanceRequest, RebalanceResponse>(serve)}};
 }
 
 }  // namespace weir::service

@@ -64,9 +64,9 @@ Answer<RouteMetadataIndex> GetMetadataIndex(const metadata::Image& image,
 
 host::Methods RouteChangeMethods(const AdminCalls* calls) {
   host::Methods methods;
-  methods["/weir.node.v1.RouteChanges/ChangeRoute"] =
+  methods[node::v1::RouteChanges::kChangeRoute] =
       calls->Ask<ChangeRouteRequest, RouteMetadataIndex>(std::bind_front(SubmitRouteChange, calls));
-  methods["/weir.node.v1.RouteChanges/GetMetadataIndex"] = calls->Read(GetMetadataIndex);
+  methods[node::v1::RouteChanges::kGetMetadataIndex] = calls->Read(GetMetadataIndex);
   return methods;
 }
 

@@ -9,6 +9,7 @@
 #include "common/security/authorizer.h"
 #include "controller/service/security/methods.h"
 #include "controller/service/security/requests.h"
+#include "proto/admin/security.pb.h"
 
 namespace weir::service {
 namespace {
@@ -135,20 +136,20 @@ Answer<v1::ExplainAccessResponse> ExplainAccess(const AccessControl& access,
 
 host::Methods AclMethods(const AdminCalls* calls) {
   host::Methods methods;
-  methods["/weir.admin.v1.Acls/CreateAcls"] =
+  methods[admin::v1::Acls::kCreateAcls] =
       calls->Change<v1::CreateAclsResponse>([calls](const v1::CreateAclsRequest& request) {
         return CreateAclsCommand(calls->security().access, request);
       });
-  methods["/weir.admin.v1.Acls/DeleteAcls"] = calls->Change(
+  methods[admin::v1::Acls::kDeleteAcls] = calls->Change(
       [calls](const v1::DeleteAclsRequest& request) {
         return DeleteAclsCommand(calls->security().access, request);
       },
       RemovedAcls);
-  methods["/weir.admin.v1.Acls/ListAcls"] =
+  methods[admin::v1::Acls::kListAcls] =
       calls->Read([calls](const metadata::Image& image, const v1::ListAclsRequest& request) {
         return ListAcls(calls->security().access, image, request);
       });
-  methods["/weir.admin.v1.Acls/ExplainAccess"] =
+  methods[admin::v1::Acls::kExplainAccess] =
       calls->ReadForCaller<v1::ExplainAccessRequest, v1::ExplainAccessResponse>(
           [calls](const metadata::Image& image, const v1::ExplainAccessRequest& request,
                   const host::Caller& caller) {

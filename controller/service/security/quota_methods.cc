@@ -6,6 +6,7 @@
 #include "common/security/admin/quota_keys.h"
 #include "controller/service/security/methods.h"
 #include "controller/service/security/requests.h"
+#include "proto/admin/security.pb.h"
 
 namespace weir::service {
 namespace {
@@ -58,9 +59,9 @@ Answer<v1::ListQuotasResponse> ListQuotas(const metadata::Image& image,
 
 host::Methods QuotaMethods(const AdminCalls* calls) {
   host::Methods methods;
-  methods["/weir.admin.v1.Quotas/UpdateQuota"] =
+  methods[admin::v1::Quotas::kUpdateQuota] =
       calls->Change<v1::UpdateQuotaResponse>(UpdateQuotaCommand);
-  methods["/weir.admin.v1.Quotas/ListQuotas"] = calls->Read(ListQuotas);
+  methods[admin::v1::Quotas::kListQuotas] = calls->Read(ListQuotas);
   return methods;
 }
 

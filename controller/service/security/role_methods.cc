@@ -53,13 +53,10 @@ Answer<v1::ListRolesResponse> ListRoles(const metadata::Image& image,
 
 host::Methods RoleMethods(const AdminCalls* calls) {
   host::Methods methods;
-  methods["/weir.admin.v1.Roles/CreateRole"] =
-      calls->Change<v1::CreateRoleResponse>(CreateRoleCommand);
-  methods["/weir.admin.v1.Roles/UpdateRole"] =
-      calls->Change<v1::UpdateRoleResponse>(UpdateRoleCommand);
-  methods["/weir.admin.v1.Roles/DeleteRole"] =
-      calls->Change<v1::DeleteRoleResponse>(DeleteRoleCommand);
-  methods["/weir.admin.v1.Roles/ListRoles"] = calls->Read(ListRoles);
+  methods[admin::v1::Roles::kCreateRole] = calls->Change<v1::CreateRoleResponse>(CreateRoleCommand);
+  methods[admin::v1::Roles::kUpdateRole] = calls->Change<v1::UpdateRoleResponse>(UpdateRoleCommand);
+  methods[admin::v1::Roles::kDeleteRole] = calls->Change<v1::DeleteRoleResponse>(DeleteRoleCommand);
+  methods[admin::v1::Roles::kListRoles] = calls->Read(ListRoles);
   return methods;
 }
 

@@ -52,12 +52,9 @@ TokenResponse TokenTimes(const decide::Outcome& outcome) {
 
 host::Methods DelegationTokenMethods(const AdminCalls* calls) {
   host::Methods methods;
-  methods["/weir.node.v1.DelegationTokens/CreateToken"] =
-      calls->Change(CreateTokenCommand, TokenTimes);
-  methods["/weir.node.v1.DelegationTokens/RenewToken"] =
-      calls->Change(RenewTokenCommand, TokenTimes);
-  methods["/weir.node.v1.DelegationTokens/ExpireToken"] =
-      calls->Change(ExpireTokenCommand, TokenTimes);
+  methods[node::v1::DelegationTokens::kCreateToken] = calls->Change(CreateTokenCommand, TokenTimes);
+  methods[node::v1::DelegationTokens::kRenewToken] = calls->Change(RenewTokenCommand, TokenTimes);
+  methods[node::v1::DelegationTokens::kExpireToken] = calls->Change(ExpireTokenCommand, TokenTimes);
   return methods;
 }
 

@@ -157,23 +157,23 @@ Answer<v1::ListUsersResponse> ListUsers(const metadata::Image& image,
 host::Methods UserMethods(const AdminCalls* calls, host::Host host) {
   const PasswordChanges passwords(calls, host);
   host::Methods methods;
-  methods["/weir.admin.v1.Users/CreateUser"] = calls->Change<v1::CreateUserResponse>(
+  methods[admin::v1::Users::kCreateUser] = calls->Change<v1::CreateUserResponse>(
       [passwords](const v1::CreateUserRequest& request, AdminCalls::Commanded commanded) {
         passwords.Create(request, std::move(commanded));
       });
-  methods["/weir.admin.v1.Users/SetPassword"] = calls->Change<v1::SetPasswordResponse>(
+  methods[admin::v1::Users::kSetPassword] = calls->Change<v1::SetPasswordResponse>(
       [passwords](const v1::SetPasswordRequest& request, AdminCalls::Commanded commanded) {
         passwords.Set(request, std::move(commanded));
       });
-  methods["/weir.admin.v1.Users/RetirePassword"] = calls->Change<v1::RetirePasswordResponse>(
+  methods[admin::v1::Users::kRetirePassword] = calls->Change<v1::RetirePasswordResponse>(
       UserCommand<decide::RetirePassword, v1::RetirePasswordRequest>);
-  methods["/weir.admin.v1.Users/UpdateCredentials"] = calls->Change<v1::UpdateCredentialsResponse>(
+  methods[admin::v1::Users::kUpdateCredentials] = calls->Change<v1::UpdateCredentialsResponse>(
       [host](const v1::UpdateCredentialsRequest& request) {
         return UpdateCredentialsCommand(request, host.random);
       });
-  methods["/weir.admin.v1.Users/DeleteUser"] =
+  methods[admin::v1::Users::kDeleteUser] =
       calls->Change<v1::DeleteUserResponse>(UserCommand<decide::DeleteUser, v1::DeleteUserRequest>);
-  methods["/weir.admin.v1.Users/ListUsers"] = calls->Read(ListUsers);
+  methods[admin::v1::Users::kListUsers] = calls->Read(ListUsers);
   return methods;
 }
 

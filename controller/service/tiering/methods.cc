@@ -85,13 +85,13 @@ host::UnaryMethod Submitting(const AdminCalls* calls) {
 
 host::Methods RemoteLogMethods(const AdminCalls* calls) {
   host::Methods methods;
-  methods["/weir.node.v1.RemoteLogs/Commit"] =
+  methods[node::v1::RemoteLogs::kCommit] =
       Submitting<CommitRemoteLogsRequest, CommitRemoteLogsResponse>(calls);
-  methods["/weir.node.v1.RemoteLogs/Claim"] =
+  methods[node::v1::RemoteLogs::kClaim] =
       Submitting<ClaimBucketRequest, ClaimBucketResponse>(calls);
-  methods["/weir.node.v1.RemoteLogs/RegisterBackup"] =
+  methods[node::v1::RemoteLogs::kRegisterBackup] =
       Submitting<RegisterBackupRequest, RegisterBackupResponse>(calls);
-  methods["/weir.node.v1.RemoteLogs/RestoreMetadata"] =
+  methods[node::v1::RemoteLogs::kRestoreMetadata] =
       Submitting<RestoreMetadataRequest, RestoreMetadataResponse>(calls);
   return methods;
 }

@@ -159,7 +159,7 @@ void DirectoryMove::CallController(bool validate_only) {
   request.set_validate_only(validate_only);
   is_calling_ = true;
   environment_.call_controller(
-      "/weir.node.v1.ReplicaMoves/SwitchDirectory", Bytes::FromString(request.SerializeAsString()),
+      node::v1::ReplicaMoves::kSwitchDirectory, Bytes::FromString(request.SerializeAsString()),
       lifetime_.Bind([this](const host::CallStatus& status, const Pieces&) {
         is_calling_ = false;
         const Instant now = environment_.host.clock.Now();

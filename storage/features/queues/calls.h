@@ -19,22 +19,6 @@
 
 namespace weir::queues {
 
-inline constexpr char kListQueuesMethod[] = "/weir.admin.v1.Queues/ListQueues";
-inline constexpr char kPurgeQueueMethod[] = "/weir.admin.v1.Queues/PurgeQueue";
-inline constexpr char kRedriveQueueMethod[] = "/weir.admin.v1.Queues/RedriveQueue";
-
-inline constexpr char kListShareGroupsMethod[] = "/weir.node.v1.NodeQueues/ListShareGroups";
-inline constexpr char kMeasureMethod[] = "/weir.node.v1.NodeQueues/MeasureQueues";
-inline constexpr char kRedriveMethod[] = "/weir.node.v1.NodeQueues/Redrive";
-inline constexpr char kAcquireMethod[] = "/weir.node.v1.NodeQueues/Acquire";
-inline constexpr char kCancelMethod[] = "/weir.node.v1.NodeQueues/CancelAcquire";
-inline constexpr char kReturnMethod[] = "/weir.node.v1.NodeQueues/ReturnRecords";
-inline constexpr char kAcknowledgeMethod[] = "/weir.node.v1.NodeQueues/Acknowledge";
-inline constexpr char kPurgeMethod[] = "/weir.node.v1.NodeQueues/Purge";
-inline constexpr char kViewsMethod[] = "/weir.node.v1.NodeQueues/GetLeaderViews";
-inline constexpr char kWakeMethod[] = "/weir.node.v1.NodeQueues/WakeSharePartitions";
-inline constexpr char kReadDeadLettersMethod[] = "/weir.node.v1.NodeQueues/ReadDeadLetters";
-
 inline constexpr std::string_view kQueuePrefix = "queues/";
 
 // Of one call.

@@ -10,6 +10,7 @@
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/share_config.h"
 #include "common/metadata/topic_name.h"
+#include "proto/admin/queues.pb.h"
 #include "storage/features/queues/calls.h"
 #include "storage/features/queues/core/backlog.h"
 #include "storage/features/queues/redriver.h"
@@ -68,10 +69,10 @@ Answer<void> CheckRedrive(const v1::RedriveQueueRequest& request, int32_t partit
 
 host::Methods QueueAdmin::Methods() {
   using statistics::MethodOf;
-  return {{kListQueuesMethod, MethodOf(this, &QueueAdmin::List)},
-          {"/weir.admin.v1.Queues/GetQueue", MethodOf(this, &QueueAdmin::Get)},
-          {kPurgeQueueMethod, MethodOf(this, &QueueAdmin::Purge)},
-          {kRedriveQueueMethod, MethodOf(this, &QueueAdmin::Redrive)}};
+  return {{v1::Queues::kListQueues, MethodOf(this, &QueueAdmin::List)},
+          {v1::Queues::kGetQueue, MethodOf(this, &QueueAdmin::Get)},
+          {v1::Queues::kPurgeQueue, MethodOf(this, &QueueAdmin::Purge)},
+          {v1::Queues::kRedriveQueue, MethodOf(this, &QueueAdmin::Redrive)}};
 }
 
 NodeId QueueAdmin::CoordinatorOf(const std::string& group) const {
@@ -97,7 +98,7 @@ void QueueAdmin::Summarize(const host::Caller& caller, v1::Queue& queue) const {
   hide(*queue.mutable_partitions());
 }
 
-Answer<void> QueueAdmin::AuthorizeTopic(const host::Caller& caller, const char* method,
+Answer<void> QueueAdmin::AuthorizeTopic(const host::Caller& caller, rpc::MethodName method,
                                         Operation operation, const std::string& topic) const {
   auto allowed = sources_.access->Authorize(caller, method, operation, Resource::Topic(topic));
   if (allowed || statistics::MayDescribeTopic(sources_, caller, topic)) return allowed;
@@ -114,12 +115,12 @@ host::Task<QueueAdmin::Listed> QueueAdmin::ListGroups(const host::Caller& caller
     requests.try_emplace(leader);
   }
   const auto responses = co_await CallEach<node::v1::ListShareGroupsResponse>(
-      sources_.peers, kListShareGroupsMethod, requests, statistics::kNodeTimeout);
+      sources_.peers, node::v1::NodeQueues::kListShareGroups, requests, statistics::kNodeTimeout);
   // As in Kafka, DESCRIBE on the cluster shows all groups.
-  const bool shows_all = sources_.access->TryAuthorize(caller, kListQueuesMethod,
+  const bool shows_all = sources_.access->TryAuthorize(caller, v1::Queues::kListQueues,
                                                        Operation::kDescribe, Resource::Cluster());
-  access::ListingFilter filter(*sources_.access, caller, kListQueuesMethod, Operation::kDescribe,
-                               security::ResourceType::kGroup);
+  access::ListingFilter filter(*sources_.access, caller, v1::Queues::kListQueues,
+                               Operation::kDescribe, security::ResourceType::kGroup);
   for (const auto& [node, response] : responses) {
     if (!response) continue;
     for (const int32_t index : response->partitions()) listed.unavailable.erase(index);
@@ -148,8 +149,8 @@ host::Task<Answer<v1::ListQueuesResponse>> QueueAdmin::List(host::Caller caller,
     ++next;
   }
   if (next != listed.groups.end()) page.set_next_page_token(std::prev(next)->first);
-  auto responses = co_await CallEach<MeasureQueuesResponse>(sources_.peers, kMeasureMethod,
-                                                            requests, kMeasureTimeout);
+  auto responses = co_await CallEach<MeasureQueuesResponse>(
+      sources_.peers, node::v1::NodeQueues::kMeasureQueues, requests, kMeasureTimeout);
   for (auto& [node, response] : responses) {
     if (!response) co_return CoordinatorFailure(response.error());
     for (v1::Queue& queue : *response->mutable_queues()) {
@@ -167,7 +168,8 @@ host::Task<Answer<v1::Queue>> QueueAdmin::Describe(const std::string& group) {
   request.add_group_ids(group);
   request.set_wants_details(true);
   auto response = co_await statistics::CallNode<MeasureQueuesResponse>(
-      sources_.peers, CoordinatorOf(group), kMeasureMethod, edge::Encode(request), kMeasureTimeout);
+      sources_.peers, CoordinatorOf(group), node::v1::NodeQueues::kMeasureQueues,
+      edge::Encode(request), kMeasureTimeout);
   if (!response) co_return CoordinatorFailure(response.error());
   if (response->queues().empty()) co_return NoSuchQueue(group);
   co_return std::move(*response->mutable_queues(0));
@@ -199,7 +201,8 @@ Answer<v1::PurgeQueueResponse> QueueAdmin::PlanPurge(const host::Caller& caller,
   }
   for (const v1::Queue::Topic& each : queue.topics()) {
     if (!request.topics().empty()) break;
-    const auto allowed = AuthorizeTopic(caller, kPurgeQueueMethod, Operation::kRead, each.topic());
+    const auto allowed =
+        AuthorizeTopic(caller, v1::Queues::kPurgeQueue, Operation::kRead, each.topic());
     if (!allowed) return std::unexpected(allowed.error());
     topics.insert(each.topic());
   }
@@ -236,8 +239,8 @@ host::Task<Answer<v1::PurgeQueueResponse>> QueueAdmin::Purge(host::Caller caller
     at_leader.set_group_id(*group);
     *at_leader.add_partitions() = each;
   }
-  const auto responses =
-      co_await CallLeaders<v1::PurgeQueueResponse>(gateway_, kPurgeMethod, requests);
+  const auto responses = co_await CallLeaders<v1::PurgeQueueResponse>(
+      gateway_, node::v1::NodeQueues::kPurge, requests);
   v1::PurgeQueueResponse purged;
   for (const auto& [leader, response] : responses) {
     if (!response) {
@@ -262,7 +265,7 @@ Answer<node::v1::NodeRedriveRequest> QueueAdmin::PlanRedriveCall(
                   "the queue has no dead-letter topic: its errors.deadletterqueue.topic.name is "
                   "empty");
   }
-  if (auto allowed = AuthorizeTopic(caller, kRedriveQueueMethod, Operation::kRead, name);
+  if (auto allowed = AuthorizeTopic(caller, v1::Queues::kRedriveQueue, Operation::kRead, name);
       !allowed) {
     return std::unexpected(allowed.error());
   }
@@ -279,7 +282,7 @@ Answer<node::v1::NodeRedriveRequest> QueueAdmin::PlanRedriveCall(
     // Only coordinators write to an internal topic.
     if (metadata::IsInternalTopic(each.topic())) continue;
     const auto allowed =
-        AuthorizeTopic(caller, kRedriveQueueMethod, Operation::kWrite, each.topic());
+        AuthorizeTopic(caller, v1::Queues::kRedriveQueue, Operation::kWrite, each.topic());
     if (!allowed) return std::unexpected(allowed.error());
     call.add_topics(each.topic());
   }
@@ -300,8 +303,8 @@ host::Task<Answer<v1::RedriveQueueResponse>> QueueAdmin::Redrive(host::Caller ca
   if (!writing) co_return std::unexpected(writing.error());
   call->set_max_bytes(BytesWithinQuota(*reading, BytesWithinQuota(*writing, kRedriveBytesMax)));
   auto response = co_await statistics::CallNode<node::v1::NodeRedriveResponse>(
-      sources_.peers, CoordinatorOf(RedriveGroupOf(*group)), kRedriveMethod, edge::Encode(*call),
-      kRedriveTimeout);
+      sources_.peers, CoordinatorOf(RedriveGroupOf(*group)), node::v1::NodeQueues::kRedrive,
+      edge::Encode(*call), kRedriveTimeout);
   if (!response) co_return std::unexpected(response.error());
   gateway_.Charge(*reading, static_cast<size_t>(response->read_bytes()));
   gateway_.Charge(*writing, static_cast<size_t>(response->written_bytes()));

@@ -44,7 +44,7 @@ class QueueAdmin {
   NodeId CoordinatorOf(const std::string& group) const;
   // Removes the topics that the caller may not describe, and adds up the others.
   void Summarize(const host::Caller& caller, admin::v1::Queue& queue) const;
-  Answer<void> AuthorizeTopic(const host::Caller& caller, const char* method,
+  Answer<void> AuthorizeTopic(const host::Caller& caller, rpc::MethodName method,
                               security::Operation operation, const std::string& topic) const;
   Answer<admin::v1::PurgeQueueResponse> PlanPurge(const host::Caller& caller,
                                                   const admin::v1::PurgeQueueRequest& request,

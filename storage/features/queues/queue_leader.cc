@@ -72,14 +72,14 @@ void PutView(const share::LeaderView& view, node::v1::GetLeaderViewsResponse::Vi
 host::Methods QueueLeader::Methods(std::vector<QueueLeader*> shards) {
   using statistics::MethodOf;
   shards_ = std::move(shards);
-  return {{kAcquireMethod, MethodOf(this, &QueueLeader::Acquire)},
-          {kCancelMethod, MethodOf(this, &QueueLeader::Cancel)},
-          {kReturnMethod, MethodOf(this, &QueueLeader::Return)},
-          {kAcknowledgeMethod, MethodOf(this, &QueueLeader::Acknowledge)},
-          {kPurgeMethod, MethodOf(this, &QueueLeader::Purge)},
-          {kViewsMethod, MethodOf(this, &QueueLeader::GetViews)},
-          {kWakeMethod, MethodOf(this, &QueueLeader::Wake)},
-          {kReadDeadLettersMethod, MethodOf(this, &QueueLeader::ReadDeadLetters)}};
+  return {{node::v1::NodeQueues::kAcquire, MethodOf(this, &QueueLeader::Acquire)},
+          {node::v1::NodeQueues::kCancelAcquire, MethodOf(this, &QueueLeader::Cancel)},
+          {node::v1::NodeQueues::kReturnRecords, MethodOf(this, &QueueLeader::Return)},
+          {node::v1::NodeQueues::kAcknowledge, MethodOf(this, &QueueLeader::Acknowledge)},
+          {node::v1::NodeQueues::kPurge, MethodOf(this, &QueueLeader::Purge)},
+          {node::v1::NodeQueues::kGetLeaderViews, MethodOf(this, &QueueLeader::GetViews)},
+          {node::v1::NodeQueues::kWakeSharePartitions, MethodOf(this, &QueueLeader::Wake)},
+          {node::v1::NodeQueues::kReadDeadLetters, MethodOf(this, &QueueLeader::ReadDeadLetters)}};
 }
 
 host::Task<Answer<node::v1::AcquireResponse>> QueueLeader::Acquire(

@@ -61,8 +61,10 @@ host::Task<Timestamps> FindTimestamps(host::Strand* strand, TimestampLookup* loo
 }  // namespace
 
 host::Methods QueueMeter::Methods() {
-  return {{kListShareGroupsMethod, statistics::MethodOf(this, &QueueMeter::ListShareGroups)},
-          {kMeasureMethod, statistics::MethodOf(this, &QueueMeter::MeasureQueues)}};
+  return {{node::v1::NodeQueues::kListShareGroups,
+           statistics::MethodOf(this, &QueueMeter::ListShareGroups)},
+          {node::v1::NodeQueues::kMeasureQueues,
+           statistics::MethodOf(this, &QueueMeter::MeasureQueues)}};
 }
 
 host::Task<std::map<int32_t, coordinator::share::State>> QueueMeter::CopyStates() {
@@ -173,7 +175,7 @@ host::Task<void> QueueMeter::AddViews(const std::vector<StoredQueue>& queues, Du
   for (const auto& [id, range] : reports.ranges) led[sources_.peers->LeaderOf(id)].push_back(id);
   for (const auto& [leader, partitions] : led) requests[leader] = request;
   const auto responses = co_await CallEach<node::v1::GetLeaderViewsResponse>(
-      sources_.peers, kViewsMethod, requests, timeout);
+      sources_.peers, node::v1::NodeQueues::kGetLeaderViews, requests, timeout);
   for (const auto& [leader, response] : responses) {
     if (!response) continue;
     reports.viewed.insert(led[leader].begin(), led[leader].end());

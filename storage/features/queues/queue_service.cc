@@ -6,6 +6,7 @@
 
 #include "common/api/selection.h"
 #include "common/host/relay.h"
+#include "proto/node/node_queues.pb.h"
 #include "storage/features/queues/calls.h"
 #include "storage/features/queues/receivers.h"
 
@@ -44,9 +45,10 @@ host::Methods QueueService::InternalMethods(const std::vector<QueueService*>& sh
   host::Methods methods = leader_.Methods(std::move(leaders));
   methods.merge(meter_.Methods());
   const QueueService& first = *shards.front();
-  methods[kRedriveMethod] = &first == this ? redrive_
-                                           : host::ServedOn(first.sources_.host.strand,
-                                                            sources_.host.strand, &first.redrive_);
+  methods[node::v1::NodeQueues::kRedrive] =
+      &first == this
+          ? redrive_
+          : host::ServedOn(first.sources_.host.strand, sources_.host.strand, &first.redrive_);
   return methods;
 }
 

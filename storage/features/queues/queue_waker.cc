@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "common/base/planted_bug.h"
+#include "proto/node/node_queues.pb.h"
 #include "storage/features/queues/calls.h"
 
 namespace weir::queues {
@@ -33,8 +34,8 @@ void QueueWaker::Run() {
 
 void QueueWaker::Send(const WakePlan& plan) {
   for (const auto& [leader, request] : plan) {
-    peers_->Call(leader, kWakeMethod, edge::Encode(request), coordinator::Peers::kPatience,
-                 [](const host::CallStatus&, const Pieces&) {});
+    peers_->Call(leader, node::v1::NodeQueues::kWakeSharePartitions, edge::Encode(request),
+                 coordinator::Peers::kPatience, [](const host::CallStatus&, const Pieces&) {});
   }
 }
 

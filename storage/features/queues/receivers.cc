@@ -14,6 +14,7 @@
 #include "common/base/excerpt.h"
 #include "common/base/planted_bug.h"
 #include "common/metadata/share_config.h"
+#include "proto/admin/queues.pb.h"
 #include "proto/node/node_queues.pb.h"
 #include "storage/features/queues/calls.h"
 #include "storage/features/queues/core/receipt.h"
@@ -43,7 +44,8 @@ constexpr size_t kQuotedReceiptBytesMax = 100;
 host::Task<AcquireResponse> AcquireAt(Gateway gateway, NodeId leader, AcquireRequest request) {
   const Duration work_time =
       std::max<Duration>(std::chrono::milliseconds(request.wait_ms()), kLoadTime);
-  auto acquired = co_await gateway.Ask<AcquireResponse>(leader, kAcquireMethod, request, work_time);
+  auto acquired = co_await gateway.Ask<AcquireResponse>(leader, node::v1::NodeQueues::kAcquire,
+                                                        request, work_time);
   if (acquired) co_return std::move(*acquired);
   AcquireResponse failed;
   for (const int32_t index : request.partitions()) {
@@ -80,7 +82,8 @@ class LeaderRace {
     *cancel.mutable_receiver() = receiver_;
     for (const NodeId other : leaders_) {
       if (other != leader)
-        host::Spawn(Notify(gateway_, other, kCancelMethod, edge::Encode(cancel)));
+        host::Spawn(
+            Notify(gateway_, other, node::v1::NodeQueues::kCancelAcquire, edge::Encode(cancel)));
     }
     std::exchange(done_, nullptr)(std::move(response));
   }
@@ -95,7 +98,8 @@ class LeaderRace {
       record.clear_value();
       record.clear_headers();
     }
-    host::Spawn(Notify(gateway_, leader, kReturnMethod, edge::Encode(request)));
+    host::Spawn(
+        Notify(gateway_, leader, node::v1::NodeQueues::kReturnRecords, edge::Encode(request)));
   }
 
   const Gateway gateway_;
@@ -308,8 +312,8 @@ host::Task<Answer<AcknowledgeRecordsResponse>> AcknowledgeRecords(
                          std::to_string(count));
   }
   AcknowledgePlan plan = PlanAcknowledgements(gateway, *group, *selection, request);
-  const auto responses =
-      co_await CallLeaders<AcknowledgeRecordsResponse>(gateway, kAcknowledgeMethod, plan.requests);
+  const auto responses = co_await CallLeaders<AcknowledgeRecordsResponse>(
+      gateway, node::v1::NodeQueues::kAcknowledge, plan.requests);
   for (const auto& [leader, response] : responses) {
     int next = 0;
     for (const int index : plan.result_indexes[leader]) {
@@ -329,10 +333,9 @@ host::Task<Answer<AcknowledgeRecordsResponse>> AcknowledgeRecords(
 }  // namespace
 
 host::Methods ReceiverMethods(const Gateway& gateway) {
-  return {
-      {"/weir.admin.v1.Queues/ReceiveRecords", record_service::MethodOf(gateway, ReceiveRecords)},
-      {"/weir.admin.v1.Queues/AcknowledgeRecords",
-       record_service::MethodOf(gateway, AcknowledgeRecords)}};
+  return {{admin::v1::Queues::kReceiveRecords, record_service::MethodOf(gateway, ReceiveRecords)},
+          {admin::v1::Queues::kAcknowledgeRecords,
+           record_service::MethodOf(gateway, AcknowledgeRecords)}};
 }
 
 }  // namespace weir::queues

@@ -184,7 +184,7 @@ class Redriver::Call {
     partition::PutId(IdOf(range.partition()), &request);
     request.set_offset(range.next_offset());
     auto read = co_await gateway_.Ask<node::v1::ReadDeadLettersResponse>(
-        peers_->LeaderOf(IdOf(range.partition())), kReadDeadLettersMethod, request,
+        peers_->LeaderOf(IdOf(range.partition())), node::v1::NodeQueues::kReadDeadLetters, request,
         coordinator::Peers::kPatience);
     if (!read) {
       co_return PartitionFailure(PlaceOf(dead_letters_.name, range.partition()), read.error());
@@ -204,7 +204,7 @@ class Redriver::Call {
     partition::PutId(*step.destination, &append);
     append.set_batch(step.batch.ToString());
     const auto appended = co_await gateway_.Ask<admin::v1::ProduceRecordResponse>(
-        peers_->LeaderOf(*step.destination), record_service::kAppendMethod, std::move(append),
+        peers_->LeaderOf(*step.destination), node::v1::LeaderRecords::kAppend, std::move(append),
         record_service::kLeaderTimeout);
     if (!appended) co_return std::unexpected(appended.error());
     response_.set_written_bytes(response_.written_bytes() + std::ssize(step.batch.view()));

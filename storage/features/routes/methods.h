@@ -10,10 +10,6 @@
 
 namespace weir::route {
 
-inline constexpr char kAppendRoutedMethod[] = "/weir.node.v1.Routing/AppendRouted";
-inline constexpr char kSwapCheckpointMethod[] = "/weir.node.v1.Routing/SwapCheckpoint";
-inline constexpr char kGetRouteProgressMethod[] = "/weir.node.v1.Routing/GetRouteProgress";
-
 // How long a target's leader waits for its followers. Its caller waits a little longer.
 inline constexpr Duration kAppendTimeout = std::chrono::seconds(2);
 

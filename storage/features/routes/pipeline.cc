@@ -10,6 +10,7 @@
 
 #include "common/base/planted_bug.h"
 #include "common/codec/payload.h"
+#include "proto/node/routing.pb.h"
 #include "storage/features/routes/methods.h"
 #include "storage/partition/client_batches.h"
 #include "storage/partition/proto_ids.h"
@@ -282,7 +283,7 @@ void Pipeline::Post(NodeId leader, std::vector<PartitionId> targets, Pieces batc
     HandleResponse(targets, ResponseIn(status, response, targets.size()));
   };
   assignment_.shard.peers->Call(
-      leader, kAppendRoutedMethod,
+      leader, node::v1::Routing::kAppendRouted,
       codec::WithPayload(request, AppendRoutedRequest::kRecordsFieldNumber, std::move(batches)),
       coordinator::Peers::kPatience, lifetime_.Bind(std::move(responded)));
 }

@@ -17,7 +17,8 @@ host::Task<std::vector<RouteProgress>> AskLeader(coordinator::Peers* peers, Node
                                                  node::v1::GetRouteProgressRequest request,
                                                  std::vector<int32_t> partitions) {
   const auto response = co_await host::Await<Answer<GetRouteProgressResponse>>([&](auto done) {
-    peers->Ask<GetRouteProgressResponse>(leader, kGetRouteProgressMethod, request, std::move(done));
+    peers->Ask<GetRouteProgressResponse>(leader, node::v1::Routing::kGetRouteProgress, request,
+                                         std::move(done));
   });
   std::string reason = "the source partition has no leader";
   if (leader != kNoNode) {

@@ -9,6 +9,7 @@
 #include "common/codec/payload.h"
 #include "common/edge/methods.h"
 #include "common/host/homebound.h"
+#include "proto/node/routing.pb.h"
 #include "storage/features/routes/methods.h"
 #include "storage/partition/proto_ids.h"
 
@@ -129,10 +130,11 @@ void GetRouteProgress(const RoutingService& service, const host::Caller& /*calle
 }  // namespace
 
 host::Methods RoutingMethods(const RoutingService& service) {
-  return {{kAppendRoutedMethod, host::UnaryMethod(std::bind_front(AppendRouted, service))},
-          {kSwapCheckpointMethod, edge::Unary<v1::SwapCheckpointRequest, v1::VersionedCheckpoint>(
-                                      std::bind_front(SwapCheckpoint, service))},
-          {kGetRouteProgressMethod,
+  return {{v1::Routing::kAppendRouted, host::UnaryMethod(std::bind_front(AppendRouted, service))},
+          {v1::Routing::kSwapCheckpoint,
+           edge::Unary<v1::SwapCheckpointRequest, v1::VersionedCheckpoint>(
+               std::bind_front(SwapCheckpoint, service))},
+          {v1::Routing::kGetRouteProgress,
            edge::Unary<v1::GetRouteProgressRequest, v1::GetRouteProgressResponse>(
                std::bind_front(GetRouteProgress, service))}};
 }

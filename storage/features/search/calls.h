@@ -12,12 +12,6 @@
 
 namespace weir::record_service {
 
-inline constexpr char kOffsetsMethod[] = "/weir.node.v1.LeaderRecords/Offsets";
-inline constexpr char kScanMethod[] = "/weir.node.v1.LeaderRecords/Scan";
-inline constexpr char kDownloadMethod[] = "/weir.node.v1.LeaderRecords/Download";
-inline constexpr char kAppendMethod[] = "/weir.node.v1.LeaderRecords/Append";
-inline constexpr char kTrimMethod[] = "/weir.node.v1.LeaderRecords/Trim";
-
 // How long a leader waits for its followers or for memory. Its caller waits a little longer.
 inline constexpr Duration kLeaderTimeout = std::chrono::seconds(10);
 

@@ -118,7 +118,8 @@ host::Task<LeaderOffsetsResponse> AskOffsets(const Gateway& gateway, const Selec
     request.set_topic_id(selection.topic.ToBytes());
     request.mutable_partitions()->Add(partitions.begin(), partitions.end());
     if (timestamp_ms) request.set_timestamp_ms(*timestamp_ms);
-    calls.push_back(gateway.Ask<LeaderOffsetsResponse>(leader, kOffsetsMethod, std::move(request),
+    calls.push_back(gateway.Ask<LeaderOffsetsResponse>(leader, node::v1::LeaderRecords::kOffsets,
+                                                       std::move(request),
                                                        timestamp_ms ? kLeaderTimeout : Duration()));
   }
   const auto responses = co_await host::All(std::move(calls));

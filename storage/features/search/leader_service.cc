@@ -297,11 +297,11 @@ host::Methods LeaderMethods(const host::Host& host, broker::Records* records, si
   const Leader leader{
       host, records, std::make_shared<SerialWork>(host.work),
       ConcurrencyLimit(std::max(kReadsPerShardMin, kReadsPerNode / static_cast<int>(shards)))};
-  return {{kOffsetsMethod, MethodOf(leader, ServeOffsets)},
-          {kScanMethod, MethodOf(leader, ServeScan)},
-          {kDownloadMethod, MethodOf(leader, ServeDownload)},
-          {kAppendMethod, MethodOf(leader, ServeAppend)},
-          {kTrimMethod, MethodOf(leader, ServeTrim)}};
+  return {{node::v1::LeaderRecords::kOffsets, MethodOf(leader, ServeOffsets)},
+          {node::v1::LeaderRecords::kScan, MethodOf(leader, ServeScan)},
+          {node::v1::LeaderRecords::kDownload, MethodOf(leader, ServeDownload)},
+          {node::v1::LeaderRecords::kAppend, MethodOf(leader, ServeAppend)},
+          {node::v1::LeaderRecords::kTrim, MethodOf(leader, ServeTrim)}};
 }
 
 }  // namespace weir::record_service

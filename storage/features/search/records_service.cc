@@ -11,6 +11,7 @@
 #include "common/metadata/topic_config.h"
 #include "common/records/batch_builder.h"
 #include "common/records/key_partition.h"
+#include "proto/admin/records.pb.h"
 #include "proto/node/leader_records.pb.h"
 #include "storage/features/search/gateway.h"
 #include "storage/features/search/search_records.h"
@@ -75,7 +76,8 @@ host::Task<Answer<Pieces>> DownloadRecord(Gateway gateway, host::Caller caller,
   download.set_offset(request.offset());
   download.set_key(request.key());
   auto response = co_await gateway.Call(gateway.LeaderOf(selection->topic, request.partition()),
-                                        kDownloadMethod, edge::Encode(download), kLeaderTimeout);
+                                        node::v1::LeaderRecords::kDownload, edge::Encode(download),
+                                        kLeaderTimeout);
   if (response) gateway.Charge(*quota, SizeOf(*response));
   co_return response;
 }
@@ -154,8 +156,8 @@ host::Task<Answer<v1::ProduceRecordResponse>> ProduceRecord(Gateway gateway, hos
   }
   gateway.Charge(*quota, append.batch().size());
   const NodeId leader = gateway.LeaderOf(selection->topic, append.partition());
-  co_return co_await gateway.Ask<v1::ProduceRecordResponse>(leader, kAppendMethod,
-                                                            std::move(append), kLeaderTimeout);
+  co_return co_await gateway.Ask<v1::ProduceRecordResponse>(
+      leader, node::v1::LeaderRecords::kAppend, std::move(append), kLeaderTimeout);
 }
 
 Answer<void> CheckTrim(const metadata::Image& image, const TopicId& topic,
@@ -213,8 +215,8 @@ host::Task<Answer<void>> ApplyTrim(const Gateway& gateway, const TopicId& topic,
   std::vector<host::Task<Answer<node::v1::LeaderTrimResponse>>> calls;
   for (auto& [leader, request] : by_leader) {
     request.set_topic_id(topic.ToBytes());
-    calls.push_back(
-        gateway.Ask<node::v1::LeaderTrimResponse>(leader, kTrimMethod, request, kLeaderTimeout));
+    calls.push_back(gateway.Ask<node::v1::LeaderTrimResponse>(
+        leader, node::v1::LeaderRecords::kTrim, request, kLeaderTimeout));
   }
   const auto responses = co_await host::All(std::move(calls));
   auto next = responses.begin();
@@ -251,11 +253,11 @@ host::Methods RecordsMethods(coordinator::Peers* peers, access::ClientQuotas* qu
   const int reads =
       std::max(kClientReadsPerShardMin, kClientReadsPerNode / static_cast<int>(shards));
   const Gateway gateway(peers, quotas, ConcurrencyLimit(reads));
-  return {{"/weir.admin.v1.Records/ListOffsets", MethodOf(gateway, ListOffsets)},
-          {"/weir.admin.v1.Records/SearchRecords", MethodOf(gateway, SearchRecords)},
-          {"/weir.admin.v1.Records/DownloadRecord", MethodOf(gateway, DownloadRecord)},
-          {"/weir.admin.v1.Records/ProduceRecord", MethodOf(gateway, ProduceRecord)},
-          {"/weir.admin.v1.Records/TrimRecords", MethodOf(gateway, TrimRecords)}};
+  return {{v1::Records::kListOffsets, MethodOf(gateway, ListOffsets)},
+          {v1::Records::kSearchRecords, MethodOf(gateway, SearchRecords)},
+          {v1::Records::kDownloadRecord, MethodOf(gateway, DownloadRecord)},
+          {v1::Records::kProduceRecord, MethodOf(gateway, ProduceRecord)},
+          {v1::Records::kTrimRecords, MethodOf(gateway, TrimRecords)}};
 }
 
 }  // namespace weir::record_service

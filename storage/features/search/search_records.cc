@@ -71,7 +71,7 @@ host::Task<ScanResponse> ScanLeaders(const Gateway& gateway, const Search& searc
   calls.reserve(by_leader.size());
   for (const auto& [leader, partitions] : by_leader) {
     const int64_t share = left * std::ssize(partitions) / std::ssize(selection.partitions);
-    calls.push_back(gateway.Ask<ScanResponse>(leader, kScanMethod,
+    calls.push_back(gateway.Ask<ScanResponse>(leader, node::v1::LeaderRecords::kScan,
                                               ScanOf(search, cursor, partitions, share),
                                               std::chrono::milliseconds(search.max_scan_ms())));
   }

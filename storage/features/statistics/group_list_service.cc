@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "common/metadata/internal_topics.h"
+#include "proto/admin/coordinators.pb.h"
+#include "proto/admin/statistics.pb.h"
 
 namespace weir::statistics {
 namespace {
@@ -23,7 +25,7 @@ host::Task<Answer<std::vector<GroupRow>>> ListPartition(coordinator::Peers* peer
   std::vector<GroupRow> rows;
   while (true) {
     const auto page = co_await CallNode<admin::v1::ListGroupsResponse>(
-        peers, leader, "/weir.admin.v1.Groups/ListGroups", edge::Encode(request));
+        peers, leader, admin::v1::Groups::kListGroups, edge::Encode(request));
     if (!page) co_return std::unexpected(page.error());
     std::ranges::transform(page->groups(), std::back_inserter(rows), GroupRowOf);
     if (page->groups_size() < kPageSize) co_return rows;
@@ -74,7 +76,8 @@ host::Task<GroupListService::TopicReaders> GroupListService::FindReaders(std::st
   calls.reserve(leaders.size());
   for (const NodeId leader : leaders) {
     calls.push_back(CallNode<FindConsumerGroupsResponse>(
-        sources_.peers, leader, kFindConsumerGroupsMethod, edge::Encode(request)));
+        sources_.peers, leader, node::v1::NodeStatistics::kFindConsumerGroups,
+        edge::Encode(request)));
   }
   const auto results = co_await host::All(std::move(calls));
   for (const auto& found : results) {
@@ -154,7 +157,8 @@ host::Task<Answer<ListGroupStatisticsResponse>> GroupListService::List(
 
   std::vector<const GroupRow*> rows;
   {
-    access::ListingFilter filter(*sources_.access, caller, kListGroupsMethod,
+    access::ListingFilter filter(*sources_.access, caller,
+                                 admin::v1::Statistics::kListGroupStatistics,
                                  security::Operation::kDescribe, security::ResourceType::kGroup);
     for (const GroupRow& row : all->rows) {
       if (names_topic && !readers.ids.contains(row.id)) continue;

@@ -16,10 +16,6 @@
 
 namespace weir::statistics {
 
-inline constexpr char kListGroupsMethod[] = "/weir.admin.v1.Statistics/ListGroupStatistics";
-inline constexpr char kFindConsumerGroupsMethod[] =
-    "/weir.node.v1.NodeStatistics/FindConsumerGroups";
-
 class GroupListService {
  public:
   // `sources` outlives it.

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "proto/node/statistics.pb.h"
+
 namespace weir::statistics {
 namespace {
 
@@ -98,8 +100,8 @@ host::Task<Answer<admin::v1::GetHistoryResponse>> HistoryService::GetHistory(
   for (const NodeId node : *nodes) {
     if (!IsReachable(sources_, node)) continue;
     called.push_back(node);
-    calls.push_back(
-        CallNodeRaw(sources_.peers, node, kGetSamplesMethod, edge::Encode(samples_request)));
+    calls.push_back(CallNodeRaw(sources_.peers, node, node::v1::NodeStatistics::kGetSamples,
+                                edge::Encode(samples_request)));
   }
   auto results = co_await host::All(std::move(calls));
   std::map<NodeId, Bytes> responses;

@@ -8,8 +8,6 @@
 
 namespace weir::statistics {
 
-inline constexpr char kGetSamplesMethod[] = "/weir.node.v1.NodeStatistics/GetSamples";
-
 class HistoryService {
  public:
   // `sources` outlives it.

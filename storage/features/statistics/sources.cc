@@ -59,8 +59,8 @@ host::Task<Answer<admin::v1::Group>> DescribeGroup(coordinator::Peers* peers, st
   admin::v1::GetGroupRequest request;
   request.set_name(std::string(kGroupPrefix) + id);
   co_return co_await CallNode<admin::v1::Group>(peers, peers->LeaderOf(*partition),
-                                                "/weir.admin.v1.Groups/GetGroup",
-                                                edge::Encode(request), timeout);
+                                                admin::v1::Groups::kGetGroup, edge::Encode(request),
+                                                timeout);
 }
 
 }  // namespace weir::statistics

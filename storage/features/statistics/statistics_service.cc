@@ -5,21 +5,26 @@
 #include <variant>
 
 #include "common/host/relay.h"
+#include "proto/admin/statistics.pb.h"
+#include "proto/node/statistics.pb.h"
 
 namespace weir::statistics {
 
 StatisticsService::StatisticsService(Sources sources)
     : sources_(std::move(sources)),
       client_methods_{
-          {"/weir.admin.v1.Statistics/GetHistory",
-           MethodOf(&history_, &HistoryService::GetHistory)},
-          {kListTopicsMethod, MethodOf(&topics_, &TopicListService::List)},
-          {kListGroupsMethod, MethodOf(&groups_, &GroupListService::List)},
-          {"/weir.admin.v1.Statistics/GetGroupLag", MethodOf(&lag_, &LagService::GetGroupLag)}},
+          {admin::v1::Statistics::kGetHistory, MethodOf(&history_, &HistoryService::GetHistory)},
+          {admin::v1::Statistics::kListTopicStatistics,
+           MethodOf(&topics_, &TopicListService::List)},
+          {admin::v1::Statistics::kListGroupStatistics,
+           MethodOf(&groups_, &GroupListService::List)},
+          {admin::v1::Statistics::kGetGroupLag, MethodOf(&lag_, &LagService::GetGroupLag)}},
       internal_methods_{
-          {kGetSamplesMethod, MethodOf(&history_, &HistoryService::GetSamples)},
-          {kFindConsumerGroupsMethod, MethodOf(&groups_, &GroupListService::FindConsumerGroups)},
-          {kFindTimestampsMethod, MethodOf(&timestamps_, &TimestampLookup::FindTimestamps)}} {}
+          {node::v1::NodeStatistics::kGetSamples, MethodOf(&history_, &HistoryService::GetSamples)},
+          {node::v1::NodeStatistics::kFindConsumerGroups,
+           MethodOf(&groups_, &GroupListService::FindConsumerGroups)},
+          {node::v1::NodeStatistics::kFindTimestamps,
+           MethodOf(&timestamps_, &TimestampLookup::FindTimestamps)}} {}
 
 host::Methods StatisticsService::RelayedTo(host::Strand& here, const host::Methods& methods) const {
   if (&here == &sources_.host.strand) return methods;

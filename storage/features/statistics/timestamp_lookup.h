@@ -12,8 +12,6 @@
 
 namespace weir::statistics {
 
-inline constexpr char kFindTimestampsMethod[] = "/weir.node.v1.NodeStatistics/FindTimestamps";
-
 class TimestampLookup {
  public:
   struct Position {

@@ -4,6 +4,9 @@
 #include <utility>
 #include <vector>
 
+#include "proto/admin/statistics.pb.h"
+#include "proto/node/load.pb.h"
+
 namespace weir::statistics {
 
 TopicListService::TopicListService(const Sources& sources)
@@ -15,7 +18,7 @@ host::Task<TopicListService::Survey> TopicListService::SurveyNodes() {
   for (const auto& [id, node] : sources_.image().nodes) {
     nodes.insert(id);
     if (!IsReachable(sources_, id)) continue;
-    calls.push_back(CallNodeRaw(sources_.peers, id, "/weir.node.v1.Load/GetLoad",
+    calls.push_back(CallNodeRaw(sources_.peers, id, node::v1::Load::kGetLoad,
                                 edge::Encode(node::v1::GetLoadRequest())));
   }
   auto results = co_await host::All(std::move(calls));
@@ -49,7 +52,8 @@ host::Task<Answer<admin::v1::ListTopicStatisticsResponse>> TopicListService::Lis
   auto select = [image, survey, request] { return SelectTopics(image, survey->loads, request); };
   std::vector<TopicRow> rows = co_await host::Computed(sources_.host.work, std::move(select));
 
-  access::ListingFilter filter(*sources_.access, caller, kListTopicsMethod,
+  access::ListingFilter filter(*sources_.access, caller,
+                               admin::v1::Statistics::kListTopicStatistics,
                                security::Operation::kDescribe, security::ResourceType::kTopic);
   std::erase_if(rows, [&](const TopicRow& row) { return !filter.Shows(row.name); });
   admin::v1::ListTopicStatisticsResponse response = TopicPage(std::move(rows), *paging);

@@ -12,8 +12,6 @@
 
 namespace weir::statistics {
 
-inline constexpr char kListTopicsMethod[] = "/weir.admin.v1.Statistics/ListTopicStatistics";
-
 class TopicListService {
  public:
   // `sources` outlives it.

@@ -27,7 +27,7 @@ void RequestClaim(const CallController& call, const ClusterId& origin,
                   Callback<void(Result<void>)> done) {
   node::v1::ClaimBucketRequest request;
   *request.mutable_claim() = metadata::ToRecord(metadata::BucketClaim{origin}).bucket_claim();
-  call("/weir.node.v1.RemoteLogs/Claim", Bytes::FromString(request.SerializeAsString()),
+  call(node::v1::RemoteLogs::kClaim, Bytes::FromString(request.SerializeAsString()),
        [done = std::move(done)](const host::CallStatus& status, const Pieces&) mutable {
          if (status.ok()) return done({});
          done(Fail(Error::Kind::kUnavailable, "committing the claim: " + status.message));
@@ -38,13 +38,13 @@ void RequestBackupRegistration(const CallController& call, int64_t token,
                                Callback<void(Result<LogIndex>)> done) {
   node::v1::RegisterBackupRequest request;
   request.set_token(token);
-  call("/weir.node.v1.RemoteLogs/RegisterBackup", Bytes::FromString(request.SerializeAsString()),
+  call(node::v1::RemoteLogs::kRegisterBackup, Bytes::FromString(request.SerializeAsString()),
        IndexReply<node::v1::RegisterBackupResponse>("registering a backup", std::move(done)));
 }
 
 // A request without commits changes nothing.
 void RequestMetadataIndex(const CallController& call, Callback<void(Result<LogIndex>)> done) {
-  call("/weir.node.v1.RemoteLogs/Commit", {},
+  call(node::v1::RemoteLogs::kCommit, {},
        IndexReply<node::v1::CommitRemoteLogsResponse>("reading the controller's metadata index",
                                                       std::move(done)));
 }

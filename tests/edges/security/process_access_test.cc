@@ -9,6 +9,7 @@
 #include "controller/controller.h"
 #include "proto/admin/admin.pb.h"
 #include "proto/admin/security.pb.h"
+#include "proto/node/forwarding.pb.h"
 #include "proto/raft/raft.pb.h"
 #include "proto/raft/stops.pb.h"
 #include "tests/edges/security/secured_ports_fixture.h"
@@ -42,7 +43,7 @@ class ProcessAccess : public SecuredPortsTest {
   }
 
   Received Forward(const std::string& envelope) {
-    return Call("as-node-9", ControllerPort(), access::kForwardMethod, envelope);
+    return Call("as-node-9", ControllerPort(), node::v1::Forwarding::kForward.name, envelope);
   }
 };
 
@@ -140,7 +141,8 @@ TEST_F(ProcessAccess, AnEnvelopeHoldsOnlyAnAdminCallAndComesOnlyFromANode) {
   const security::Identity admin{"User:admin"};
   EXPECT_TRUE(
       Forward(EnvelopeOf(admin, "/weir.node.v1.DelegationTokens/CreateToken", "")).is_denied());
-  for (const char* method : {access::kForwardMethod, "/weir.raft.v1.Birth/Found", "/nothing"}) {
+  for (const char* method :
+       {node::v1::Forwarding::kForward.name, "/weir.raft.v1.Birth/Found", "/nothing"}) {
     // With a reason, so that a node does not take it for the answer of an older controller.
     EXPECT_EQ(Forward(EnvelopeOf(admin, method, "")).reason(), "UNSUPPORTED_VERSION") << method;
   }
@@ -150,9 +152,10 @@ TEST_F(ProcessAccess, AnEnvelopeHoldsOnlyAnAdminCallAndComesOnlyFromANode) {
   const std::string envelope = EnvelopeOf(admin, "/weir.admin.v1.Cluster/GetCluster", "");
   EXPECT_TRUE(Forward(envelope).status.ok());
   for (const char* caller : {kAdmin, "as-controller-3", "anonymous"}) {
-    EXPECT_FALSE(Call(caller, ControllerPort(), access::kForwardMethod, envelope).is_admitted());
+    EXPECT_FALSE(Call(caller, ControllerPort(), node::v1::Forwarding::kForward.name, envelope)
+                     .is_admitted());
   }
-  EXPECT_FALSE(served_.at(kClientPort).contains(access::kForwardMethod));
+  EXPECT_FALSE(served_.at(kClientPort).contains(node::v1::Forwarding::kForward.name));
 }
 
 TEST_F(ProcessAccess, AChangeIsAuditedOnceUnderItsClientAndWithoutSecrets) {
@@ -224,12 +227,12 @@ TEST_F(ProcessAccess, WithoutMetadataOnlySuperUsersAndRecoveryAreServed) {
 class OlderControllers : public SecuredPortsTest {
  protected:
   OlderControllers() : SecuredPortsTest(security::Settings()) {
-    missing_at_controllers_ = {access::kForwardMethod};
+    missing_at_controllers_ = {node::v1::Forwarding::kForward.name};
   }
 };
 
 TEST_F(OlderControllers, GetThePlainCall) {
-  ASSERT_FALSE(served_.at(ControllerPort()).contains(access::kForwardMethod));
+  ASSERT_FALSE(served_.at(ControllerPort()).contains(node::v1::Forwarding::kForward.name));
   const auto response = CallAdmin("anonymous", "Topics/GetTopic", "name: 'topics/orders'");
   EXPECT_EQ(response.As<admin::v1::GetTopicResponse>().topic().name(), "topics/orders");
 }

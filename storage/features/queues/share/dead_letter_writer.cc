@@ -162,8 +162,8 @@ void DeadLetterWriter::CreateTopic(const std::string& name) {
     retry_at_ = tenure_.environment.host.clock.Now() + kDeadLetterPauseMin;
     tenure_.wake();
   };
-  tenure_.environment.ask_controllers("/weir.admin.v1.Topics/CreateTopic",
-                                      Join(edge::Encode(request)), lifetime_.Bind(created));
+  tenure_.environment.ask_controllers(admin::v1::Topics::kCreateTopic, Join(edge::Encode(request)),
+                                      lifetime_.Bind(created));
 }
 
 void DeadLetterWriter::Build(BatchList source, const TopicId& topic) {
@@ -204,7 +204,7 @@ void DeadLetterWriter::Append(const DeadLetterBatch& letters, const PartitionId&
     tenure_.wake();
   };
   coordinator::Peers& peers = tenure_.environment.peers;
-  peers.Call(peers.LeaderOf(target), record_service::kAppendMethod, edge::Encode(request),
+  peers.Call(peers.LeaderOf(target), node::v1::LeaderRecords::kAppend, edge::Encode(request),
              kAppendTimeout, lifetime_.Bind(appended));
 }
 

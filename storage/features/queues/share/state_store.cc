@@ -95,7 +95,7 @@ void StateStore::Load(int64_t first_page) {
     request.set_first_page(first_page);
     return edge::Encode(request);
   };
-  call_.Start(coordinator::kLoadShareStateMethod, encode,
+  call_.Start(node::v1::ShareState::kLoadShareState, encode,
               [this, is_first](const Answer<Bytes>& bytes) { Loaded(bytes, is_first); });
 }
 
@@ -218,7 +218,7 @@ void StateStore::Write() {
     tenure_.wake();
   };
   call_.Start(
-      coordinator::kWriteShareStateMethod, [bytes = edge::Encode(request)] { return bytes; },
+      node::v1::ShareState::kWriteShareState, [bytes = edge::Encode(request)] { return bytes; },
       committed);
 }
 

@@ -9,6 +9,7 @@
 #include "common/base/planted_bug.h"
 #include "common/codec/crc32c.h"
 #include "common/metadata/route_records.h"
+#include "proto/admin/routes.pb.h"
 #include "storage/features/routes/admin/methods.h"
 #include "storage/features/routes/progress.h"
 
@@ -84,7 +85,7 @@ metadata::Route RouteOf(std::string name, const host::Caller& caller,
 }
 
 Answer<void> AuthorizeChange(const RouteDirectory& routes, const host::Caller& caller,
-                             const char* method, const metadata::Route& route) {
+                             rpc::MethodName method, const metadata::Route& route) {
   if (IsOwner(caller, route)) return {};
   return routes.access().Authorize(caller, method, security::Operation::kAlter,
                                    security::Resource::Topic(route.source));
@@ -122,7 +123,7 @@ using ChangeField = ChangeRouteRequest::Existing* (ChangeRouteRequest::*)();
 
 template <class Response, class Request>
 Call<Response> ChangeExisting(RouteDirectory routes, host::Caller caller, Request request,
-                              const char* method, ChangeField field) {
+                              rpc::MethodName method, ChangeField field) {
   const auto name = RouteIn(request.name());
   if (!name) co_return std::unexpected(name.error());
   const auto caught_up = co_await routes.CatchUp();
@@ -174,24 +175,25 @@ Call<v1::CreateRouteResponse> CreateRoute(RouteDirectory routes, host::Caller ca
 Call<v1::PauseRouteResponse> PauseRoute(RouteDirectory routes, host::Caller caller,
                                         v1::PauseRouteRequest request) {
   return ChangeExisting<v1::PauseRouteResponse>(std::move(routes), std::move(caller),
-                                                std::move(request), kPauseMethod,
+                                                std::move(request), admin::v1::Routes::kPauseRoute,
                                                 &ChangeRouteRequest::mutable_pause);
 }
 
 Call<v1::ResumeRouteResponse> ResumeRoute(RouteDirectory routes, host::Caller caller,
                                           v1::ResumeRouteRequest request) {
-  return ChangeExisting<v1::ResumeRouteResponse>(std::move(routes), std::move(caller),
-                                                 std::move(request), kResumeMethod,
-                                                 &ChangeRouteRequest::mutable_resume);
+  return ChangeExisting<v1::ResumeRouteResponse>(
+      std::move(routes), std::move(caller), std::move(request), admin::v1::Routes::kResumeRoute,
+      &ChangeRouteRequest::mutable_resume);
 }
 
 Call<v1::SkipRouteRecordsResponse> SkipRouteRecords(RouteDirectory routes, host::Caller caller,
                                                     v1::SkipRouteRecordsRequest request) {
   const auto caught_up = co_await routes.CatchUp();
   if (!caught_up) co_return std::unexpected(caught_up.error());
-  const auto found = routes.Find(caller, kSkipMethod, request.name());
+  const auto found = routes.Find(caller, admin::v1::Routes::kSkipRouteRecords, request.name());
   if (!found) co_return std::unexpected(found.error());
-  const auto allowed = AuthorizeChange(routes, caller, kSkipMethod, *found);
+  const auto allowed =
+      AuthorizeChange(routes, caller, admin::v1::Routes::kSkipRouteRecords, *found);
   if (!allowed) co_return std::unexpected(allowed.error());
   std::set<int32_t> named;
   for (const auto& range : request.ranges()) named.insert(range.partition());
@@ -215,9 +217,9 @@ Call<v1::SkipRouteRecordsResponse> SkipRouteRecords(RouteDirectory routes, host:
 
 Call<v1::DeleteRouteResponse> DeleteRoute(RouteDirectory routes, host::Caller caller,
                                           v1::DeleteRouteRequest request) {
-  return ChangeExisting<v1::DeleteRouteResponse>(std::move(routes), std::move(caller),
-                                                 std::move(request), kDeleteMethod,
-                                                 &ChangeRouteRequest::mutable_remove);
+  return ChangeExisting<v1::DeleteRouteResponse>(
+      std::move(routes), std::move(caller), std::move(request), admin::v1::Routes::kDeleteRoute,
+      &ChangeRouteRequest::mutable_remove);
 }
 
 }  // namespace weir::route_admin

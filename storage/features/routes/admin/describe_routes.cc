@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "proto/admin/routes.pb.h"
 #include "storage/features/routes/admin/methods.h"
 #include "storage/features/routes/progress.h"
 
@@ -80,8 +81,8 @@ v1::ListRoutesResponse SelectPage(const RouteDirectory& routes, const host::Call
                                   const v1::ListRoutesRequest& request) {
   const metadata::Image& image = routes.image();
   const int size = request.page_size() == 0 ? 100 : std::min(request.page_size(), 1000);
-  access::ListingFilter filter(routes.access(), caller, kListMethod, security::Operation::kDescribe,
-                               security::ResourceType::kTopic);
+  access::ListingFilter filter(routes.access(), caller, admin::v1::Routes::kListRoutes,
+                               security::Operation::kDescribe, security::ResourceType::kTopic);
   v1::ListRoutesResponse page;
   page.set_metadata_index(image.index.value());
   size_t bytes = 0;
@@ -107,7 +108,7 @@ v1::ListRoutesResponse SelectPage(const RouteDirectory& routes, const host::Call
 Call<v1::GetRouteResponse> GetRoute(RouteDirectory routes, host::Caller caller,
                                     v1::GetRouteRequest request) {
   std::ignore = co_await routes.CatchUp();
-  const auto found = routes.Find(caller, kGetMethod, request.name());
+  const auto found = routes.Find(caller, admin::v1::Routes::kGetRoute, request.name());
   if (!found) co_return std::unexpected(found.error());
   v1::GetRouteResponse response;
   response.set_metadata_index(routes.image().index.value());

@@ -31,13 +31,4 @@ Call<v1::ListRoutesResponse> ListRoutes(RouteDirectory routes, host::Caller call
 Call<v1::TestRouteResponse> TestRoute(RouteDirectory routes, host::Caller caller,
                                       v1::TestRouteRequest request);
 
-inline constexpr char kCreateMethod[] = "/weir.admin.v1.Routes/CreateRoute";
-inline constexpr char kPauseMethod[] = "/weir.admin.v1.Routes/PauseRoute";
-inline constexpr char kResumeMethod[] = "/weir.admin.v1.Routes/ResumeRoute";
-inline constexpr char kSkipMethod[] = "/weir.admin.v1.Routes/SkipRouteRecords";
-inline constexpr char kDeleteMethod[] = "/weir.admin.v1.Routes/DeleteRoute";
-inline constexpr char kGetMethod[] = "/weir.admin.v1.Routes/GetRoute";
-inline constexpr char kListMethod[] = "/weir.admin.v1.Routes/ListRoutes";
-inline constexpr char kTestMethod[] = "/weir.admin.v1.Routes/TestRoute";
-
 }  // namespace weir::route_admin

@@ -23,7 +23,7 @@ RouteDirectory::RouteDirectory(Dependencies dependencies)
       work_(std::make_shared<record_service::SerialWork>(gateway_.host().work)) {}
 
 host::Task<Answer<void>> RouteDirectory::CatchUp() const {
-  const auto index = co_await CallController("/weir.node.v1.RouteChanges/GetMetadataIndex", {});
+  const auto index = co_await CallController(node::v1::RouteChanges::kGetMetadataIndex, {});
   if (!index) co_return std::unexpected(index.error());
   if (*index <= image().index) co_return Answer<void>();
   co_return co_await host::Await<Answer<void>>(
@@ -52,7 +52,7 @@ host::Task<Answer<LogIndex>> RouteDirectory::Change(node::v1::ChangeRouteRequest
   if (request.request_id().empty()) {
     request.set_request_id(RequestId(gateway_.host().random.NextUuid()).ToBytes());
   }
-  co_return co_await CallController("/weir.node.v1.RouteChanges/ChangeRoute",
+  co_return co_await CallController(node::v1::RouteChanges::kChangeRoute,
                                     Join(edge::Encode(request)));
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/api/selection.h"
+#include "proto/admin/routes.pb.h"
 #include "storage/features/routes/admin/methods.h"
 #include "storage/features/search/calls.h"
 
@@ -12,14 +13,15 @@ namespace weir::route_admin {
 host::Methods RouteMethods(Dependencies dependencies) {
   using record_service::MethodOf;
   const RouteDirectory routes(std::move(dependencies));
-  return api::WithSelection({{kCreateMethod, MethodOf(routes, CreateRoute)},
-                             {kPauseMethod, MethodOf(routes, PauseRoute)},
-                             {kResumeMethod, MethodOf(routes, ResumeRoute)},
-                             {kSkipMethod, MethodOf(routes, SkipRouteRecords)},
-                             {kDeleteMethod, MethodOf(routes, DeleteRoute)},
-                             {kGetMethod, MethodOf(routes, GetRoute)},
-                             {kListMethod, MethodOf(routes, ListRoutes)},
-                             {kTestMethod, MethodOf(routes, TestRoute)}});
+  return api::WithSelection(
+      {{admin::v1::Routes::kCreateRoute, MethodOf(routes, CreateRoute)},
+       {admin::v1::Routes::kPauseRoute, MethodOf(routes, PauseRoute)},
+       {admin::v1::Routes::kResumeRoute, MethodOf(routes, ResumeRoute)},
+       {admin::v1::Routes::kSkipRouteRecords, MethodOf(routes, SkipRouteRecords)},
+       {admin::v1::Routes::kDeleteRoute, MethodOf(routes, DeleteRoute)},
+       {admin::v1::Routes::kGetRoute, MethodOf(routes, GetRoute)},
+       {admin::v1::Routes::kListRoutes, MethodOf(routes, ListRoutes)},
+       {admin::v1::Routes::kTestRoute, MethodOf(routes, TestRoute)}});
 }
 
 }  // namespace weir::route_admin

@@ -8,6 +8,7 @@
 
 #include "common/metadata/features.h"
 #include "common/pattern/rule_set.h"
+#include "proto/admin/routes.pb.h"
 #include "storage/features/routes/admin/methods.h"
 #include "storage/features/search/search_records.h"
 
@@ -111,7 +112,7 @@ Call<v1::TestRouteResponse> TestRoute(RouteDirectory routes, host::Caller caller
   for (const auto& rule : request.rules()) route.rules.push_back({rule.pattern(), rule.target()});
   if (!request.name().empty()) {
     std::ignore = co_await routes.CatchUp();
-    auto found = routes.Find(caller, kTestMethod, request.name());
+    auto found = routes.Find(caller, admin::v1::Routes::kTestRoute, request.name());
     if (!found) co_return std::unexpected(found.error());
     route = *std::move(found);
   }
@@ -121,8 +122,9 @@ Call<v1::TestRouteResponse> TestRoute(RouteDirectory routes, host::Caller caller
   const std::string topic = request.topic().empty() ? route.source : request.topic();
   if (records.empty() && !topic.empty()) {
     if (request.topic().empty()) {
-      const auto allowed = routes.access().Authorize(
-          caller, kTestMethod, security::Operation::kRead, security::Resource::Topic(topic));
+      const auto allowed =
+          routes.access().Authorize(caller, admin::v1::Routes::kTestRoute,
+                                    security::Operation::kRead, security::Resource::Topic(topic));
       if (!allowed) co_return std::unexpected(allowed.error());
     }
     auto recent = co_await ReadRecent(routes, caller, topic, request.max_records());

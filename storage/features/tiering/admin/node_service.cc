@@ -131,10 +131,13 @@ class NodeTiering {
 
 host::Methods NodeTieringMethods(host::Host host, NodeId self, std::vector<MonitoredShard> shards) {
   const auto service = std::make_shared<NodeTiering>(host, self, std::move(shards));
-  return {{kNodeTopicMethod, statistics::MethodOf(service, &NodeTiering::GetTopic)},
-          {kNodeBucketMethod, statistics::MethodOf(service, &NodeTiering::GetBucket)},
-          {kNodeCheckMethod, statistics::MethodOf(service, &NodeTiering::Check)},
-          {kNodeScrubMethod, statistics::MethodOf(service, &NodeTiering::StartScrub)}};
+  return {
+      {node::v1::NodeTiering::kGetTopicTiering,
+       statistics::MethodOf(service, &NodeTiering::GetTopic)},
+      {node::v1::NodeTiering::kGetBucket, statistics::MethodOf(service, &NodeTiering::GetBucket)},
+      {node::v1::NodeTiering::kCheckBucket, statistics::MethodOf(service, &NodeTiering::Check)},
+      {node::v1::NodeTiering::kStartScrub,
+       statistics::MethodOf(service, &NodeTiering::StartScrub)}};
 }
 
 }  // namespace weir::tier

@@ -14,11 +14,6 @@
 
 namespace weir::tier {
 
-inline constexpr const char* kNodeTopicMethod = "/weir.node.v1.NodeTiering/GetTopicTiering";
-inline constexpr const char* kNodeBucketMethod = "/weir.node.v1.NodeTiering/GetBucket";
-inline constexpr const char* kNodeCheckMethod = "/weir.node.v1.NodeTiering/CheckBucket";
-inline constexpr const char* kNodeScrubMethod = "/weir.node.v1.NodeTiering/StartScrub";
-
 // All but `strand` is used only on that strand.
 struct MonitoredShard {
   host::Strand* strand = nullptr;

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "proto/admin/tiering.pb.h"
 #include "proto/node/node_tiering.pb.h"
 #include "storage/features/statistics/sources.h"
 #include "storage/features/tiering/admin/descriptions.h"
@@ -87,8 +88,8 @@ class Tiering {
     if (sum.state() == admin::v1::TopicTiering::STATE_OFF) co_return sum;
     node::v1::NodeTopicRequest of_topic;
     of_topic.set_topic_id(topic->ToBytes());
-    const auto parts =
-        co_await CallNodes<admin::v1::TopicTiering>(kNodeTopicMethod, edge::Encode(of_topic));
+    const auto parts = co_await CallNodes<admin::v1::TopicTiering>(
+        node::v1::NodeTiering::kGetTopicTiering, edge::Encode(of_topic));
     for (const auto& [node, part] : parts) {
       if (part) AddTopicPart(*part, sum);
     }
@@ -121,7 +122,7 @@ class Tiering {
     }
     if (request.validate_only()) co_return admin::v1::CheckBucketResponse();
     const auto checks = co_await CallNodes<admin::v1::BucketCheck>(
-        kNodeCheckMethod, edge::Encode(request), kBucketCheckTimeout);
+        node::v1::NodeTiering::kCheckBucket, edge::Encode(request), kBucketCheckTimeout);
     admin::v1::CheckBucketResponse response;
     for (const auto& [node, check] : checks) {
       *response.add_nodes() = check ? *check : FailedCheck(node, check.error());
@@ -143,8 +144,8 @@ class Tiering {
     admin::v1::StartScrubResponse preview;
     preview.set_node_id(bucket->maintenance().node_id());
     if (request.validate_only()) co_return preview;
-    const auto started =
-        co_await CallNodes<admin::v1::StartScrubResponse>(kNodeScrubMethod, edge::Encode(of_topic));
+    const auto started = co_await CallNodes<admin::v1::StartScrubResponse>(
+        node::v1::NodeTiering::kStartScrub, edge::Encode(of_topic));
     const auto found = started.find(NodeId(preview.node_id()));
     if (found == started.end() || (found->second && found->second->started_at_ms() == 0)) {
       co_return NoMaintenance();
@@ -161,8 +162,8 @@ class Tiering {
     std::set<int32_t> unavailable;
     for (const auto& [id, repair] : RepairRequestsOf(sources_.image(), *topic, request)) {
       const auto repaired = co_await statistics::CallNode<node::v1::RepairResponse>(
-          sources_.peers, sources_.peers->LeaderOf(id), kRepairMethod, edge::Encode(repair),
-          kDiscardTimeout);
+          sources_.peers, sources_.peers->LeaderOf(id), node::v1::NodeTiering::kRepair,
+          edge::Encode(repair), kDiscardTimeout);
       if (!repaired) co_return std::unexpected(repaired.error());
       for (const auto& range : request.validate_only() ? repaired->lost() : repaired->discarded()) {
         *response.add_ranges() = range;
@@ -225,7 +226,7 @@ class Tiering {
       co_return std::unexpected(known.error());
     }
     const auto parts = co_await CallNodes<admin::v1::Bucket>(
-        kNodeBucketMethod, edge::Encode(admin::v1::GetBucketRequest()));
+        node::v1::NodeTiering::kGetBucket, edge::Encode(admin::v1::GetBucketRequest()));
     admin::v1::Bucket sum;
     for (const auto& [node, part] : parts) {
       if (part) {
@@ -245,11 +246,11 @@ class Tiering {
 host::Methods TieringMethods(coordinator::Peers* peers, access::AccessControl* access) {
   using statistics::MethodOf;
   const auto service = std::make_shared<Tiering>(statistics::Sources{peers->host(), peers, access});
-  return {{"/weir.admin.v1.Tiering/GetTopicTiering", MethodOf(service, &Tiering::GetTopic)},
-          {"/weir.admin.v1.Tiering/GetBucket", MethodOf(service, &Tiering::GetBucket)},
-          {"/weir.admin.v1.Tiering/CheckBucket", MethodOf(service, &Tiering::Check)},
-          {"/weir.admin.v1.Tiering/StartScrub", MethodOf(service, &Tiering::StartScrub)},
-          {"/weir.admin.v1.Tiering/DiscardLostRecords", MethodOf(service, &Tiering::Discard)}};
+  return {{admin::v1::Tiering::kGetTopicTiering, MethodOf(service, &Tiering::GetTopic)},
+          {admin::v1::Tiering::kGetBucket, MethodOf(service, &Tiering::GetBucket)},
+          {admin::v1::Tiering::kCheckBucket, MethodOf(service, &Tiering::Check)},
+          {admin::v1::Tiering::kStartScrub, MethodOf(service, &Tiering::StartScrub)},
+          {admin::v1::Tiering::kDiscardLostRecords, MethodOf(service, &Tiering::Discard)}};
 }
 
 }  // namespace weir::tier

@@ -7,6 +7,7 @@
 
 #include "common/edge/methods.h"
 #include "common/metadata/cluster_config.h"
+#include "proto/node/group_offsets.pb.h"
 #include "storage/coordinator/coordinators.h"
 #include "storage/features/tiering/backup/offset_pages.h"
 #include "storage/partition/proto_ids.h"
@@ -84,10 +85,12 @@ void ImportOffsets(coordinator::Coordinators* coordinators, const host::Caller& 
 }  // namespace
 
 host::Methods GroupBackupMethods(coordinator::Coordinators* coordinators) {
-  return {{kExportOffsetsMethod, edge::Unary<ExportOffsetsRequest, ExportOffsetsResponse>(
-                                     std::bind_front(ExportOffsets, coordinators))},
-          {kImportOffsetsMethod, edge::Unary<GroupOffsets, ImportOffsetsResponse>(
-                                     std::bind_front(ImportOffsets, coordinators))}};
+  return {
+      {node::v1::GroupBackup::kExportOffsets,
+       edge::Unary<ExportOffsetsRequest, ExportOffsetsResponse>(
+           std::bind_front(ExportOffsets, coordinators))},
+      {node::v1::GroupBackup::kImportOffsets, edge::Unary<GroupOffsets, ImportOffsetsResponse>(
+                                                  std::bind_front(ImportOffsets, coordinators))}};
 }
 
 }  // namespace weir::tier

@@ -10,9 +10,6 @@ class Coordinators;
 
 namespace weir::tier {
 
-inline constexpr const char* kExportOffsetsMethod = "/weir.node.v1.GroupBackup/ExportOffsets";
-inline constexpr const char* kImportOffsetsMethod = "/weir.node.v1.GroupBackup/ImportOffsets";
-
 // `coordinators` outlives the methods.
 host::Methods GroupBackupMethods(coordinator::Coordinators* coordinators);
 

@@ -11,7 +11,6 @@
 #include "common/metadata/remote_log_records.h"
 #include "common/metadata/tiering.h"
 #include "storage/coordinator/peers.h"
-#include "storage/features/tiering/backup/restore_point_methods.h"
 #include "storage/partition/proto_ids.h"
 
 namespace weir::tier {
@@ -85,10 +84,12 @@ RestorePoint::RestorePoint(TaskScope& scope, const BackupSources& sources, Backu
 host::Task<Result<void>> RestorePoint::Take() {
   if (auto led = CheckLeaders(backup_.image); !led) co_return led;
   // A marker that cannot be delivered fails this call, before it could delay any other commit.
-  Result<void> step = Outcome(co_await CallLeaders(kPauseCommitsMethod, transaction_logs_));
+  Result<void> step =
+      Outcome(co_await CallLeaders(node::v1::RestorePoints::kPauseCommits, transaction_logs_));
   if (!step) co_return step;
   step = co_await NoteStateWhilePaused();
-  const auto resumed = co_await CallLeaders(kResumeCommitsMethod, transaction_logs_);
+  const auto resumed =
+      co_await CallLeaders(node::v1::RestorePoints::kResumeCommits, transaction_logs_);
   if (step) step = Outcome(resumed);
   if (!step) co_return step;
   // A deposed leader may have responded, while its successor went on.
@@ -101,9 +102,10 @@ host::Task<Result<void>> RestorePoint::Take() {
 host::Task<Result<void>> RestorePoint::NoteStateWhilePaused() {
   Request pause;
   pause.set_lease_ms(kPauseLeaseMs);
-  Result<Cuts> step = co_await CallLeaders(kPauseCommitsMethod, transaction_logs_, pause);
-  if (step) step = co_await CallLeaders(kSnapshotGroupsMethod, group_logs_);
-  if (step) step = co_await CallLeaders(kCutLogsMethod, tiered_);
+  Result<Cuts> step =
+      co_await CallLeaders(node::v1::RestorePoints::kPauseCommits, transaction_logs_, pause);
+  if (step) step = co_await CallLeaders(node::v1::RestorePoints::kSnapshotGroups, group_logs_);
+  if (step) step = co_await CallLeaders(node::v1::RestorePoints::kCutLogs, tiered_);
   co_return Outcome(step);
 }
 
@@ -170,7 +172,7 @@ host::Task<Result<void>> RestorePoint::CollectCuts(std::string tail_folder) {
   do {
     co_await scope_.Sleep(std::exchange(delay, std::min(2 * delay, kPollDelayMax)));
     request.set_is_overdue(clock.Now() >= deadline);
-    const auto cuts = co_await CallLeaders(kCollectCutsMethod, pending, request);
+    const auto cuts = co_await CallLeaders(node::v1::RestorePoints::kCollectCuts, pending, request);
     if (!cuts) co_return Outcome(cuts);
     for (const node::v1::LogCut& cut : *cuts) {
       if (pending.erase(partition::IdOf(cut).value_or(PartitionId())) == 0) continue;

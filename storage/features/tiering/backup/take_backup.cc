@@ -13,6 +13,7 @@
 #include "common/codec/message.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/tiering.h"
+#include "proto/node/group_offsets.pb.h"
 #include "proto/node/routing.pb.h"
 #include "storage/coordinator/log_ranges.h"
 #include "storage/features/routes/methods.h"
@@ -87,7 +88,7 @@ class BackupCollector {
     partition::PutId(id, &request);
     while (true) {
       auto page = co_await CallLeader<node::v1::ExportOffsetsResponse>(
-          scope_, peers_, id, kExportOffsetsMethod, request, kCoordinatorPatience);
+          scope_, peers_, id, node::v1::GroupBackup::kExportOffsets, request, kCoordinatorPatience);
       if (!page) co_return CoordinatorFailed(id, page.error());
       offset_bytes_ += page->ByteSizeLong();
       if (offset_bytes_ > kBackupOffsetBytesMax) {
@@ -115,7 +116,8 @@ class BackupCollector {
       const PartitionId stored_in =
           route::CheckpointPartition(backup_.image, route.name, index).value_or(PartitionId());
       const auto stored = co_await CallLeader<node::v1::VersionedCheckpoint>(
-          scope_, peers_, stored_in, route::kSwapCheckpointMethod, request, kCoordinatorPatience);
+          scope_, peers_, stored_in, node::v1::Routing::kSwapCheckpoint, request,
+          kCoordinatorPatience);
       if (!stored) co_return CoordinatorFailed(stored_in, stored.error());
       node::v1::RouteCheckpoint checkpoint;
       if (stored->version() > 0 && codec::ParseMessage(stored->progress(), &checkpoint)) {

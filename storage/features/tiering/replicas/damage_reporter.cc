@@ -37,7 +37,8 @@ void DamageReporter::Report(const DamagedObject& object) {
   request.set_start_offset(object.start.value());
   request.set_end_offset(object.end.value());
   coordinator::Peers& peers = services_.env.peers;
-  peers.Call(peers.LeaderOf(object.partition), kRepairMethod, edge::Encode(request), kReportTimeout,
+  peers.Call(peers.LeaderOf(object.partition), node::v1::NodeTiering::kRepair,
+             edge::Encode(request), kReportTimeout,
              lifetime_.Bind([this, object](const host::CallStatus& status, const Pieces& bytes) {
                in_flight_.erase({object.partition, object.start});
                if (status.ok()) Answered(object, bytes);

@@ -120,7 +120,8 @@ host::Task<Result<node::v1::ReplicaExtent>> GetReplicaExtent(ReplicaServices& se
   node::v1::GetReplicaRequest request;
   partition::PutId(id, &request);
   request.set_offset(offset.value());
-  return services.Call<node::v1::ReplicaExtent>(node, kGetReplicaMethod, std::move(request));
+  return services.Call<node::v1::ReplicaExtent>(node, node::v1::NodeTiering::kGetReplica,
+                                                std::move(request));
 }
 
 host::Task<Result<ReplicaBatches>> ReplicaReader::Next() {
@@ -130,8 +131,8 @@ host::Task<Result<ReplicaBatches>> ReplicaReader::Next() {
   request.set_shared_epoch(epoch_.value());
   request.set_from(unread_.start.value());
   request.set_to(unread_.end.value());
-  auto response = co_await services_.Call<node::v1::ReadReplicaResponse>(node_, kReadReplicaMethod,
-                                                                         std::move(request));
+  auto response = co_await services_.Call<node::v1::ReadReplicaResponse>(
+      node_, node::v1::NodeTiering::kReadReplica, std::move(request));
   if (!response) {
     co_return std::unexpected(
         response.error().While("reading from node " + std::to_string(node_.value())));

@@ -19,10 +19,6 @@
 
 namespace weir::tier {
 
-inline constexpr const char* kRepairMethod = "/weir.node.v1.NodeTiering/Repair";
-inline constexpr const char* kGetReplicaMethod = "/weir.node.v1.NodeTiering/GetReplica";
-inline constexpr const char* kReadReplicaMethod = "/weir.node.v1.NodeTiering/ReadReplica";
-
 // Whatever it refers to outlives it.
 struct ReplicaEnvironment {
   // Its object store is null on a node without a bucket.

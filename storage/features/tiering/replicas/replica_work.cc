@@ -6,6 +6,7 @@
 
 #include "common/edge/methods.h"
 #include "common/host/homebound.h"
+#include "proto/node/node_tiering.pb.h"
 #include "storage/features/tiering/replicas/replica_reads.h"
 #include "storage/features/tiering/status/shard_monitor.h"
 #include "storage/partition/proto_ids.h"
@@ -95,9 +96,11 @@ void ReplicaWork::ReadReplica(node::v1::ReadReplicaRequest request,
 }
 
 host::Methods ReplicaMethods(host::Strand& home, const std::vector<ReplicaShard>& shards) {
-  return {{kRepairMethod, OnOwningShard(home, shards, &ReplicaWork::Repair)},
-          {kGetReplicaMethod, OnOwningShard(home, shards, &ReplicaWork::GetReplica)},
-          {kReadReplicaMethod, OnOwningShard(home, shards, &ReplicaWork::ReadReplica)}};
+  return {
+      {node::v1::NodeTiering::kRepair, OnOwningShard(home, shards, &ReplicaWork::Repair)},
+      {node::v1::NodeTiering::kGetReplica, OnOwningShard(home, shards, &ReplicaWork::GetReplica)},
+      {node::v1::NodeTiering::kReadReplica,
+       OnOwningShard(home, shards, &ReplicaWork::ReadReplica)}};
 }
 
 }  // namespace weir::tier

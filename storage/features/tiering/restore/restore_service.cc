@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/edge/methods.h"
+#include "proto/admin/restore.pb.h"
 #include "storage/features/tiering/restore/restorer.h"
 
 namespace weir::tier {
@@ -50,9 +51,9 @@ host::UnaryMethod RestorerMethod(std::shared_ptr<RestoreService> service,
 
 host::Methods RestoreMethods(RestoreDependencies dependencies) {
   const auto service = std::make_shared<RestoreService>(std::move(dependencies));
-  return {{"/weir.admin.v1.Restores/RestoreCluster",
+  return {{admin::v1::Restores::kRestoreCluster,
            RestorerMethod<admin::v1::RestoreClusterRequest>(service, &Restorer::Run)},
-          {"/weir.admin.v1.Restores/DiscardBackups",
+          {admin::v1::Restores::kDiscardBackups,
            RestorerMethod<admin::v1::DiscardBackupsRequest>(service, &Restorer::DiscardBackups)}};
 }
 

@@ -13,6 +13,7 @@
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/remote_log_records.h"
 #include "common/metadata/tiering.h"
+#include "proto/node/group_offsets.pb.h"
 #include "proto/node/remote_logs.pb.h"
 #include "storage/broker/catalog.h"
 #include "storage/coordinator/internal_topics.h"
@@ -64,7 +65,7 @@ host::Task<Answer<void>> Restorer::CallControllerOnce(std::string method, Bytes 
       if (edge::Decode(Join(bytes), &reply)) return done(LogIndex(reply.metadata_index()));
       done(Refuse(ErrorCode::kUnknownServerError, "the controller's response is malformed"));
     };
-    with_.call_controller("/weir.node.v1.RemoteLogs/" + method, request, std::move(read));
+    with_.call_controller(method, request, std::move(read));
   });
   if (!index) co_return std::unexpected(index.error());
   if (*index <= image().index) co_return Answer<void>();
@@ -84,14 +85,15 @@ host::Task<Answer<void>> Restorer::CallController(std::string method, Request re
 }
 
 host::Task<Answer<void>> Restorer::CatchUp() {
-  return CallController<node::v1::CommitRemoteLogsResponse>("Commit",
+  return CallController<node::v1::CommitRemoteLogsResponse>(node::v1::RemoteLogs::kCommit,
                                                             node::v1::CommitRemoteLogsRequest());
 }
 
 host::Task<Answer<void>> Restorer::Claim(BucketClaim claim) {
   node::v1::ClaimBucketRequest request;
   *request.mutable_claim() = metadata::ToRecord(claim).bucket_claim();
-  return CallController<node::v1::ClaimBucketResponse>("Claim", std::move(request));
+  return CallController<node::v1::ClaimBucketResponse>(node::v1::RemoteLogs::kClaim,
+                                                       std::move(request));
 }
 
 host::Task<Answer<Restorer::Response>> Restorer::Run(bool validate_only) {
@@ -225,7 +227,7 @@ host::Task<Answer<void>> Restorer::RestoreMetadata(BucketClaim claim, const Back
     *request.mutable_claim() = metadata::ToRecord(claim).bucket_claim();
     request.mutable_records()->Add(batch.begin(), batch.end());
     const Answer<void> restored = co_await CallController<node::v1::RestoreMetadataResponse>(
-        "RestoreMetadata", std::move(request));
+        node::v1::RemoteLogs::kRestoreMetadata, std::move(request));
     if (!restored) co_return restored;
   }
   co_return Answer<void>();
@@ -256,7 +258,8 @@ host::Task<Answer<void>> Restorer::ImportOffsets(node::v1::GroupOffsets group) {
   const PartitionId coordinator =
       metadata::HomeOf(image(), metadata::kOffsetsTopic, group.group_id()).value_or(PartitionId());
   const auto imported = co_await CallLeader<node::v1::ImportOffsetsResponse>(
-      scope_, *with_.peers, coordinator, kImportOffsetsMethod, group, kImportPatience);
+      scope_, *with_.peers, coordinator, node::v1::GroupBackup::kImportOffsets, group,
+      kImportPatience);
   if (imported) co_return Answer<void>();
   co_return Refuse(imported.error().code,
                    "the offsets of group " + Excerpt(group.group_id(), 100) +

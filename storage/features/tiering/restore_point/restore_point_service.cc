@@ -10,7 +10,6 @@
 #include "proto/node/restore_points.pb.h"
 #include "storage/coordinator/coordinators.h"
 #include "storage/features/statistics/sources.h"
-#include "storage/features/tiering/backup/restore_point_methods.h"
 #include "storage/features/tiering/restore_point/log_cuts.h"
 #include "storage/partition/proto_ids.h"
 
@@ -142,11 +141,15 @@ class RestorePoints {
 host::Methods RestorePointMethods(host::Strand* strand, coordinator::Coordinators* coordinators,
                                   std::vector<CuttingShard> shards) {
   const auto service = std::make_shared<RestorePoints>(strand, coordinators, std::move(shards));
-  return {{kPauseCommitsMethod, statistics::MethodOf(service, &RestorePoints::Pause)},
-          {kResumeCommitsMethod, statistics::MethodOf(service, &RestorePoints::Resume)},
-          {kSnapshotGroupsMethod, statistics::MethodOf(service, &RestorePoints::SnapshotGroups)},
-          {kCutLogsMethod, statistics::MethodOf(service, &RestorePoints::Cut)},
-          {kCollectCutsMethod, statistics::MethodOf(service, &RestorePoints::Collect)}};
+  return {{node::v1::RestorePoints::kPauseCommits,
+           statistics::MethodOf(service, &RestorePoints::Pause)},
+          {node::v1::RestorePoints::kResumeCommits,
+           statistics::MethodOf(service, &RestorePoints::Resume)},
+          {node::v1::RestorePoints::kSnapshotGroups,
+           statistics::MethodOf(service, &RestorePoints::SnapshotGroups)},
+          {node::v1::RestorePoints::kCutLogs, statistics::MethodOf(service, &RestorePoints::Cut)},
+          {node::v1::RestorePoints::kCollectCuts,
+           statistics::MethodOf(service, &RestorePoints::Collect)}};
 }
 
 }  // namespace weir::tier

@@ -11,7 +11,6 @@
 namespace weir::tier {
 namespace {
 
-constexpr const char* kCommitMethod = "/weir.node.v1.RemoteLogs/Commit";
 constexpr size_t kCommitsPerRequest = 1000;
 // Each request becomes an entry of the metadata log, which every shard of every node applies.
 constexpr Duration kRequestInterval = std::chrono::milliseconds(50);
@@ -50,7 +49,7 @@ void Committer::Send() {
     in_flight_.push_back(std::move(queued.done));
   }
   next_send_ = clock_.Now() + kRequestInterval;
-  call_(kCommitMethod, Bytes::FromString(request.SerializeAsString()),
+  call_(node::v1::RemoteLogs::kCommit, Bytes::FromString(request.SerializeAsString()),
         lifetime_.Bind([this](const host::CallStatus& status, const Pieces& response) {
           Answered(status, response);
         }));

@@ -31,7 +31,7 @@ void AddRaftVoterApi::Serve(Broker& broker, std::shared_ptr<Call<AddRaftVoterApi
   add.set_directory_id(request.voter_directory_id.ToBytes());
   add.set_endpoint(EndpointOf(request.listeners.front()));
   host::Spawn(ChangeQuorum<admin::v1::AddControllerResponse>(
-      broker, std::move(call), "/weir.admin.v1.Cluster/AddController", std::move(add)));
+      broker, std::move(call), admin::v1::Cluster::kAddController, std::move(add)));
 }
 
 }  // namespace weir::kafka

@@ -59,7 +59,7 @@ DescribeQuorumResponse::Node NodeOf(const DescribeQuorumResponse_Voter& voter) {
 
 host::Task<void> Respond(Broker& broker, std::shared_ptr<Call<DescribeQuorumApi>> call) {
   const auto quorum =
-      co_await AskFor<Described>(broker, call->caller(), "/weir.admin.v1.Cluster/DescribeQuorum",
+      co_await AskFor<Described>(broker, call->caller(), admin::v1::Cluster::kDescribeQuorum,
                                  admin::v1::DescribeQuorumRequest());
   DescribeQuorumResponse response{.error_message = std::nullopt};
   if (!quorum) {

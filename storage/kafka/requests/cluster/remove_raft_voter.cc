@@ -21,7 +21,7 @@ void RemoveRaftVoterApi::Serve(Broker& broker, std::shared_ptr<Call<RemoveRaftVo
   remove.set_controller_id(request.voter_id);
   remove.set_directory_id(request.voter_directory_id.ToBytes());
   host::Spawn(ChangeQuorum<admin::v1::RemoveControllerResponse>(
-      broker, std::move(call), "/weir.admin.v1.Cluster/RemoveController", std::move(remove)));
+      broker, std::move(call), admin::v1::Cluster::kRemoveController, std::move(remove)));
 }
 
 }  // namespace weir::kafka

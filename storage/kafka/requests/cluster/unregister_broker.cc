@@ -14,7 +14,7 @@ void UnregisterBrokerApi::Serve(Broker& broker, std::shared_ptr<Call<UnregisterB
   admin::v1::RemoveNodeRequest request;
   request.set_name("nodes/" + std::to_string(call->request().broker_id));
   using Removed = admin::v1::RemoveNodeResponse;
-  Ask<Removed>(broker, call->caller(), "/weir.admin.v1.Nodes/RemoveNode", request,
+  Ask<Removed>(broker, call->caller(), admin::v1::Nodes::kRemoveNode, request,
                [call](Answer<Removed> removed) {
                  UnregisterBrokerResponse response;
                  Tell(removed, response);

@@ -49,7 +49,7 @@ host::Task<weir::Answer<void>> Upgrade(Broker& broker, host::Caller caller, Upgr
   for (admin::v1::UpgradeFeatureRequest& upgrade : upgrades) {
     upgrade.set_validate_only(validate_only);
     auto done = co_await AskFor<admin::v1::UpgradeFeatureResponse>(
-        broker, caller, "/weir.admin.v1.Features/UpgradeFeature", upgrade);
+        broker, caller, admin::v1::Features::kUpgradeFeature, upgrade);
     if (!done) co_return std::unexpected(done.error());
   }
   co_return weir::Answer<void>();

@@ -55,7 +55,7 @@ Answer<std::string> ConfigsOf(const ConfigResource& resource) {
 host::Task<Refusal> Change(Broker& broker, host::Caller caller,
                            admin::v1::UpdateConfigsRequest request) {
   auto changed = co_await AskFor<admin::v1::UpdateConfigsResponse>(
-      broker, std::move(caller), "/weir.admin.v1.Configs/UpdateConfigs", std::move(request));
+      broker, std::move(caller), admin::v1::Configs::kUpdateConfigs, std::move(request));
   if (changed) co_return Refusal{ErrorCode::kNone, ""};
   Refusal refusal = changed.error();
   if (refusal.code == ErrorCode::kBrokerIdNotRegistered) refusal.code = ErrorCode::kInvalidRequest;

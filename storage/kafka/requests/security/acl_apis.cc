@@ -9,6 +9,7 @@
 #include "common/security/admin/acl_search.h"
 #include "common/security/admin/messages.h"
 #include "common/security/admin/names.h"
+#include "proto/admin/security.pb.h"
 #include "storage/kafka/requests/changes.h"
 #include "storage/kafka/requests/request_access.h"
 #include "storage/kafka/requests/security/refusals.h"
@@ -156,7 +157,7 @@ void CreateAclsApi::Serve(Broker& broker, std::shared_ptr<Call<CreateAclsApi>> c
   auto create = [&broker, call, read](size_t batch, Callback<void(Answer<Created>)> done) {
     admin::v1::CreateAclsRequest request;
     for (const size_t i : read->batches[batch]) *request.add_acls() = ToMessage(*read->items[i]);
-    Ask<Created>(broker, call->caller(), "/weir.admin.v1.Acls/CreateAcls", std::move(request),
+    Ask<Created>(broker, call->caller(), admin::v1::Acls::kCreateAcls, std::move(request),
                  std::move(done));
   };
   auto respond = [call, read](const std::vector<Answer<Created>>& answers) {
@@ -183,7 +184,7 @@ void DeleteAclsApi::Serve(Broker& broker, std::shared_ptr<Call<DeleteAclsApi>> c
   auto remove = [&broker, call, read](size_t batch, Callback<void(Answer<Deleted>)> done) {
     admin::v1::DeleteAclsRequest request;
     for (const size_t i : read->batches[batch]) *request.add_filters() = ToMessage(*read->items[i]);
-    Ask<Deleted>(broker, call->caller(), "/weir.admin.v1.Acls/DeleteAcls", std::move(request),
+    Ask<Deleted>(broker, call->caller(), admin::v1::Acls::kDeleteAcls, std::move(request),
                  std::move(done));
   };
   auto respond = [call, read](const std::vector<Answer<Deleted>>& answers) {

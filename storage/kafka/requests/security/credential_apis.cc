@@ -127,7 +127,7 @@ void AlterUserScramCredentialsApi::Serve(Broker& broker,
     if (change.times_named > 1) {
       return done(Refuse(ErrorCode::kDuplicateResource, std::string(kUserNamedTwice)));
     }
-    Ask<CredentialsUpdated>(broker, call->caller(), "/weir.admin.v1.Users/UpdateCredentials",
+    Ask<CredentialsUpdated>(broker, call->caller(), admin::v1::Users::kUpdateCredentials,
                             ToUpdateCredentials(change), std::move(done));
   };
   auto respond = [call, changes](const std::vector<Answer<CredentialsUpdated>>& answers) {

@@ -10,6 +10,7 @@
 #include "common/security/admin/messages.h"
 #include "common/security/admin/names.h"
 #include "common/security/admin/quota_keys.h"
+#include "proto/admin/security.pb.h"
 #include "storage/kafka/requests/changes.h"
 #include "storage/kafka/requests/request_access.h"
 #include "storage/kafka/requests/security/refusals.h"
@@ -200,7 +201,7 @@ void AlterClientQuotasApi::Serve(Broker& broker, std::shared_ptr<Call<AlterClien
     const auto entity = QuotaEntityIn(entry);
     if (!entity) return done(std::unexpected(entity.error()));
     if (twice.contains(*entity)) return done(RefuseTwice());
-    Ask<QuotaUpdated>(broker, call->caller(), "/weir.admin.v1.Quotas/UpdateQuota",
+    Ask<QuotaUpdated>(broker, call->caller(), admin::v1::Quotas::kUpdateQuota,
                       ToUpdateQuota(*entity, entry, call->request().validate_only),
                       std::move(done));
   };

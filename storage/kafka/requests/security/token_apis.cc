@@ -256,7 +256,7 @@ void CreateDelegationTokenApi::Serve(Broker& broker,
                      "token " + id + " owner " + security::Quoted(owner), created);
     AnswerCreation(broker, *call, owner, id, created);
   };
-  AskAsNode<TokenResponse>(broker, "/weir.node.v1.DelegationTokens/CreateToken", request,
+  AskAsNode<TokenResponse>(broker, node::v1::DelegationTokens::kCreateToken, request,
                            std::move(respond));
 }
 

@@ -170,7 +170,7 @@ void CreateTopicsAndRespond(Broker& broker, const std::shared_ptr<StreamsCall>& 
     const auto allowed = RequestAccess(broker, *call).CreateTopic(creations[place].topic());
     if (!allowed) return done(std::unexpected(allowed.error()));
     AskWithinQuota<CreatedTopic>(broker, *call, /*can_be_refused=*/true,
-                                 "/weir.admin.v1.Topics/CreateTopic", creations[place],
+                                 admin::v1::Topics::kCreateTopic, creations[place],
                                  std::move(done));
   };
   auto respond = [call, reconciled = std::move(reconciled)](

@@ -20,8 +20,6 @@ using Added = admin::v1::AddPartitionsResponse;
 // From this version on a client knows THROTTLING_QUOTA_EXCEEDED.
 constexpr int kAddKnowsQuota = 3;
 
-constexpr char kMethod[] = "/weir.admin.v1.Topics/AddPartitions";
-
 admin::v1::AddPartitionsRequest ToAdmin(const Asked& asked, bool validate_only) {
   admin::v1::AddPartitionsRequest request;
   request.set_name("topics/" + std::string(asked.name));
@@ -44,7 +42,8 @@ void RefuseEmptyAssignments(Broker& broker, const host::Caller& caller, const As
     done(Refuse(ErrorCode::kInvalidReplicaAssignment,
                 "the list of assignments is empty: give one for each new partition, or null"));
   };
-  Ask<Added>(broker, caller, kMethod, ToAdmin(asked, true), std::move(validated));
+  Ask<Added>(broker, caller, admin::v1::Topics::kAddPartitions, ToAdmin(asked, true),
+             std::move(validated));
 }
 
 void Respond(Call<CreatePartitionsApi>& call, const std::vector<Answer<Added>>& answers) {
@@ -72,7 +71,8 @@ void CreatePartitionsApi::Serve(Broker& broker, std::shared_ptr<Call<CreateParti
     if (asked.assignments && asked.assignments->empty()) {
       return RefuseEmptyAssignments(broker, call->caller(), asked, std::move(done));
     }
-    AskWithinQuota<Added>(broker, *call, call->version() >= kAddKnowsQuota, kMethod,
+    AskWithinQuota<Added>(broker, *call, call->version() >= kAddKnowsQuota,
+                          admin::v1::Topics::kAddPartitions,
                           ToAdmin(asked, call->request().validate_only), std::move(done));
   };
   ChangeEach<Added>(broker, request.topics.size(), request.timeout_ms, std::move(add),

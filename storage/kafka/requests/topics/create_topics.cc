@@ -146,8 +146,7 @@ void CreateTopicsApi::Serve(Broker& broker, std::shared_ptr<Call<CreateTopicsApi
     auto wanted = ToAdmin(asked, call->request().validate_only);
     if (!wanted) return done(std::unexpected(wanted.error()));
     AskWithinQuota<Created>(broker, *call, call->version() >= kCreateKnowsQuota,
-                            "/weir.admin.v1.Topics/CreateTopic", *std::move(wanted),
-                            std::move(done));
+                            admin::v1::Topics::kCreateTopic, *std::move(wanted), std::move(done));
   };
   ChangeEach<Created>(broker, request.topics.size(), request.timeout_ms, std::move(create),
                       [&broker, call](const std::vector<Answer<Created>>& answers) {

@@ -106,8 +106,7 @@ void DeleteTopicsApi::Serve(Broker& broker, std::shared_ptr<Call<DeleteTopicsApi
         AuthorizeDeletion(RequestAccess(broker, *call), broker.catalog->image(), asked[place]);
     if (!allowed) return done(std::unexpected(allowed.error()));
     AskWithinQuota<Deleted>(broker, *call, call->version() >= kDeleteKnowsQuota,
-                            "/weir.admin.v1.Topics/DeleteTopic", *std::move(wanted),
-                            std::move(done));
+                            admin::v1::Topics::kDeleteTopic, *std::move(wanted), std::move(done));
   };
   FillNames(RequestAccess(broker, *call), broker.catalog->image(), asked);
   ChangeEach<Deleted>(broker, asked.size(), call->request().timeout_ms, std::move(remove),

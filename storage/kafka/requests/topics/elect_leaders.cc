@@ -96,7 +96,7 @@ void Elect(Broker& broker, const host::Caller& caller, const std::string& name, 
   request.add_names(name);
   request.set_election(type == kUnclean ? Request::ELECTION_UNCLEAN : Request::ELECTION_PREFERRED);
   Ask<Elected>(
-      broker, caller, "/weir.admin.v1.Partitions/ElectLeaders", request,
+      broker, caller, admin::v1::Partitions::kElectLeaders, request,
       [done = std::move(done)](const Answer<Elected>& answer) mutable { done(OutcomeOf(answer)); });
 }
 

@@ -75,8 +75,7 @@ host::Task<NotMade> Make(Broker& broker, std::shared_ptr<Call<MetadataApi>> call
     using Created = admin::v1::CreateTopicResponse;
     auto created = co_await host::Await<Answer<Created>>([&](auto done) {
       AskWithinQuota<Created>(broker, *call, /*can_be_refused=*/false,
-                              "/weir.admin.v1.Topics/CreateTopic", std::move(create),
-                              std::move(done));
+                              admin::v1::Topics::kCreateTopic, std::move(create), std::move(done));
     });
     if (created) continue;
     not_made.emplace(name, ForClients(created.error()));
