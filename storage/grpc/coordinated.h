@@ -81,15 +81,4 @@ host::Task<Answer<Response>> AskNode(coordinator::Peers* peers, NodeId node, std
       [&](auto done) { peers->Ask<Response>(node, method, request, std::move(done)); });
 }
 
-template <class With, class Request, class Response>
-host::UnaryMethod Served(With with, host::Task<Answer<Response>> (*run)(With, Request)) {
-  return edge::Unary<Request, Response>([with, run](const host::Caller&, Request request,
-                                                    edge::Respond<Response> respond) {
-    host::Spawn<Answer<Response>>(run(with, std::move(request)),
-                                  [respond = std::move(respond)](Answer<Response> answer) mutable {
-                                    edge::RespondWith(respond, std::move(answer));
-                                  });
-  });
-}
-
 }  // namespace weir::grpc_edge

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/base/gathered.h"
+#include "common/edge/serve.h"
 #include "storage/coordinator/hanging_transactions.h"
 #include "storage/grpc/coordinated.h"
 
@@ -113,7 +114,8 @@ host::Methods CoordinationMethods(Coordination with) {
   methods[node::v1::Coordination::kFindOffsets] =
       edge::Unary<v1::FindOffsetsRequest, v1::FindOffsetsResponse>(
           std::bind_front(FindOffsets, with));
-  methods[node::v1::Coordination::kFindProducers] = Served(with.desk, coordinator::FindProducers);
+  methods.insert(
+      edge::Serve(v1::Coordination::kFindProducers, with.desk, coordinator::FindProducers));
   return methods;
 }
 

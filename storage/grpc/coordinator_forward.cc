@@ -9,6 +9,7 @@
 
 #include "common/access/grpc/rules/requirement.h"
 #include "common/api/selection.h"
+#include "common/edge/serve.h"
 #include "storage/grpc/coordinated.h"
 #include "storage/grpc/hanging_transaction_service.h"
 #include "storage/grpc/topic_acls.h"
@@ -78,23 +79,22 @@ host::Task<Answer<Response>> ListShown(Peers* peers, NodeId leader, std::string 
 struct Listing {
   Peers* peers;
   access::AccessControl* access;
-  host::Caller caller;
 };
 
 // Partition by partition, so that one that moves meanwhile is neither missed nor counted twice.
 template <const Collection& kOf, class Request, class Response>
-host::Task<Answer<Response>> List(Listing listing, Request request) {
+host::Task<Answer<Response>> List(Listing listing, host::Caller caller, Request request) {
   constexpr auto kDescribe = security::Operation::kDescribe;
   Peers* peers = listing.peers;
   if (auto known = CheckInformed(*peers); !known) co_return std::unexpected(known.error());
   const std::string method = kOf.Method("List" + std::string(kOf.service));
   // As in Kafka, DESCRIBE on the cluster shows all groups, but not all transactions.
-  const bool shows_all = kOf.resource_type == security::ResourceType::kGroup &&
-                         listing.access->TryAuthorize(listing.caller, method, kDescribe,
-                                                      security::Resource::Cluster());
+  const bool shows_all =
+      kOf.resource_type == security::ResourceType::kGroup &&
+      listing.access->TryAuthorize(caller, method, kDescribe, security::Resource::Cluster());
   const Shows shows = [&](const std::string& name) {
-    return shows_all || access::MayDescribe(*listing.access, listing.caller,
-                                            {kOf.resource_type, kOf.IdIn(name)});
+    return shows_all ||
+           access::MayDescribe(*listing.access, caller, {kOf.resource_type, kOf.IdIn(name)});
   };
   std::vector<host::Task<Answer<Response>>> parts;
   Request part = request;
@@ -112,20 +112,11 @@ host::Task<Answer<Response>> List(Listing listing, Request request) {
   }
   if (!shows_all) {
     // In the mode that only logs, this records a caller who would see nothing.
-    access::ListingFilter filter(*listing.access, listing.caller, method, kDescribe,
-                                 kOf.resource_type);
+    access::ListingFilter filter(*listing.access, caller, method, kDescribe, kOf.resource_type);
     for (const auto& item : *ItemsOf(all)) filter.Shows(kOf.IdIn(item.name()));
   }
   all.set_next_page_token(CutToPage(request, ItemsOf(all)));
   co_return all;
-}
-
-template <const Collection& kOf, class Request, class Response>
-host::UnaryMethod ListMethod(Peers* peers, access::AccessControl* access) {
-  return [peers, access](const host::Caller& caller, Bytes request, host::Reply reply) {
-    Served(Listing{peers, access, caller}, List<kOf, Request, Response>)(caller, std::move(request),
-                                                                         std::move(reply));
-  };
 }
 
 // `without_topic` says what to answer while nobody coordinates anything.
@@ -153,13 +144,12 @@ void AddForwarded(host::Methods& methods, Peers* peers, const Collection& collec
 host::Methods CoordinatorForwardMethods(Peers* peers, coordinator::InternalTopics* topics,
                                         access::AccessControl* access) {
   host::Methods methods = {
-      {admin::v1::Coordinators::kListCoordinators, Served(peers, ListCoordinators)},
-      {admin::v1::Transactions::kAbortHangingTransactions, Served(peers, RouteAbortHanging)},
-      {kGroups.Method("ListGroups"),
-       ListMethod<kGroups, v1::ListGroupsRequest, v1::ListGroupsResponse>(peers, access)},
-      {kTransactions.Method("ListTransactions"),
-       ListMethod<kTransactions, v1::ListTransactionsRequest, v1::ListTransactionsResponse>(
-           peers, access)}};
+      edge::Serve(admin::v1::Coordinators::kListCoordinators, peers, ListCoordinators),
+      edge::Serve(admin::v1::Transactions::kAbortHangingTransactions, peers, RouteAbortHanging),
+      edge::Serve(v1::Groups::kListGroups, Listing{peers, access},
+                  List<kGroups, v1::ListGroupsRequest, v1::ListGroupsResponse>),
+      edge::Serve(v1::Transactions::kListTransactions, Listing{peers, access},
+                  List<kTransactions, v1::ListTransactionsRequest, v1::ListTransactionsResponse>)};
   for (const char* verb : {"GetGroup", "DeleteGroup"}) {
     AddForwarded(methods, peers, kGroups, verb,
                  [] { return Refusal{ErrorCode::kGroupIdNotFound, "the cluster has no groups"}; });

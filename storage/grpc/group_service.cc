@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/edge/serve.h"
 #include "storage/coordinator/group/consumer_protocol.h"
 #include "storage/coordinator/log_ranges.h"
 #include "storage/grpc/coordinated.h"
@@ -264,10 +265,10 @@ host::Task<Answer<v1::DeleteGroupResponse>> Delete(Coordination with,
 }  // namespace
 
 host::Methods GroupMethods(Coordination with) {
-  return {{kGroups.Method("ListGroups"), Served(with, List)},
-          {kGroups.Method("GetGroup"), Served(with, Get)},
-          {kGroups.Method("SeekGroup"), Served(with, Seek)},
-          {kGroups.Method("DeleteGroup"), Served(with, Delete)}};
+  return {edge::Serve(admin::v1::Groups::kListGroups, with, List),
+          edge::Serve(admin::v1::Groups::kGetGroup, with, Get),
+          edge::Serve(admin::v1::Groups::kSeekGroup, with, Seek),
+          edge::Serve(admin::v1::Groups::kDeleteGroup, with, Delete)};
 }
 
 }  // namespace weir::grpc_edge

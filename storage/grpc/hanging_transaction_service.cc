@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
+#include "common/edge/serve.h"
 #include "common/host/homebound.h"
 #include "storage/grpc/coordinated.h"
 
@@ -138,8 +139,8 @@ host::Task<Answer<Response>> RouteAbortHanging(coordinator::Peers* peers, Reques
 }
 
 host::Methods HangingTransactionMethods(Coordination with, std::vector<ShardMonitor> shards) {
-  return {{admin::v1::Transactions::kAbortHangingTransactions,
-           Served(Node{with, std::move(shards)}, AbortOnNode)}};
+  return {edge::Serve(admin::v1::Transactions::kAbortHangingTransactions,
+                      Node{with, std::move(shards)}, AbortOnNode)};
 }
 
 }  // namespace weir::grpc_edge

@@ -2,6 +2,7 @@
 // weir.admin.v1.Transactions, for the transactional ids that this node coordinates.
 #include <string>
 
+#include "common/edge/serve.h"
 #include "storage/grpc/coordinated.h"
 #include "storage/grpc/hanging_transaction_service.h"
 
@@ -86,9 +87,9 @@ host::Task<Answer<v1::AbortTransactionResponse>> Abort(Coordination with,
 }  // namespace
 
 host::Methods TransactionMethods(Coordination with) {
-  return {{kTransactions.Method("ListTransactions"), Served(with, List)},
-          {kTransactions.Method("GetTransaction"), Served(with, Get)},
-          {kTransactions.Method("AbortTransaction"), Served(with, Abort)}};
+  return {edge::Serve(admin::v1::Transactions::kListTransactions, with, List),
+          edge::Serve(admin::v1::Transactions::kGetTransaction, with, Get),
+          edge::Serve(admin::v1::Transactions::kAbortTransaction, with, Abort)};
 }
 
 }  // namespace weir::grpc_edge

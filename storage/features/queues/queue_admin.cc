@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "common/base/excerpt.h"
+#include "common/edge/serve.h"
 #include "common/metadata/group_config.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/share_config.h"
@@ -68,11 +69,10 @@ Answer<void> CheckRedrive(const v1::RedriveQueueRequest& request, int32_t partit
 }  // namespace
 
 host::Methods QueueAdmin::Methods() {
-  using statistics::MethodOf;
-  return {{v1::Queues::kListQueues, MethodOf(this, &QueueAdmin::List)},
-          {v1::Queues::kGetQueue, MethodOf(this, &QueueAdmin::Get)},
-          {v1::Queues::kPurgeQueue, MethodOf(this, &QueueAdmin::Purge)},
-          {v1::Queues::kRedriveQueue, MethodOf(this, &QueueAdmin::Redrive)}};
+  return {edge::Serve(v1::Queues::kListQueues, this, &QueueAdmin::List),
+          edge::Serve(v1::Queues::kGetQueue, this, &QueueAdmin::Get),
+          edge::Serve(v1::Queues::kPurgeQueue, this, &QueueAdmin::Purge),
+          edge::Serve(v1::Queues::kRedriveQueue, this, &QueueAdmin::Redrive)};
 }
 
 NodeId QueueAdmin::CoordinatorOf(const std::string& group) const {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "common/edge/serve.h"
 #include "common/host/homebound.h"
 #include "storage/features/queues/calls.h"
 #include "storage/features/queues/core/delivery_decoder.h"
@@ -70,16 +71,15 @@ void PutView(const share::LeaderView& view, node::v1::GetLeaderViewsResponse::Vi
 }  // namespace
 
 host::Methods QueueLeader::Methods(std::vector<QueueLeader*> shards) {
-  using statistics::MethodOf;
   shards_ = std::move(shards);
-  return {{node::v1::NodeQueues::kAcquire, MethodOf(this, &QueueLeader::Acquire)},
-          {node::v1::NodeQueues::kCancelAcquire, MethodOf(this, &QueueLeader::Cancel)},
-          {node::v1::NodeQueues::kReturnRecords, MethodOf(this, &QueueLeader::Return)},
-          {node::v1::NodeQueues::kAcknowledge, MethodOf(this, &QueueLeader::Acknowledge)},
-          {node::v1::NodeQueues::kPurge, MethodOf(this, &QueueLeader::Purge)},
-          {node::v1::NodeQueues::kGetLeaderViews, MethodOf(this, &QueueLeader::GetViews)},
-          {node::v1::NodeQueues::kWakeSharePartitions, MethodOf(this, &QueueLeader::Wake)},
-          {node::v1::NodeQueues::kReadDeadLetters, MethodOf(this, &QueueLeader::ReadDeadLetters)}};
+  return {edge::Serve(node::v1::NodeQueues::kAcquire, this, &QueueLeader::Acquire),
+          edge::Serve(node::v1::NodeQueues::kCancelAcquire, this, &QueueLeader::Cancel),
+          edge::Serve(node::v1::NodeQueues::kReturnRecords, this, &QueueLeader::Return),
+          edge::Serve(node::v1::NodeQueues::kAcknowledge, this, &QueueLeader::Acknowledge),
+          edge::Serve(node::v1::NodeQueues::kPurge, this, &QueueLeader::Purge),
+          edge::Serve(node::v1::NodeQueues::kGetLeaderViews, this, &QueueLeader::GetViews),
+          edge::Serve(node::v1::NodeQueues::kWakeSharePartitions, this, &QueueLeader::Wake),
+          edge::Serve(node::v1::NodeQueues::kReadDeadLetters, this, &QueueLeader::ReadDeadLetters)};
 }
 
 host::Task<Answer<node::v1::AcquireResponse>> QueueLeader::Acquire(

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "common/edge/serve.h"
 #include "common/metadata/internal_topics.h"
 #include "storage/coordinator/log_ranges.h"
 #include "storage/features/queues/calls.h"
@@ -61,10 +62,8 @@ host::Task<Timestamps> FindTimestamps(host::Strand* strand, TimestampLookup* loo
 }  // namespace
 
 host::Methods QueueMeter::Methods() {
-  return {{node::v1::NodeQueues::kListShareGroups,
-           statistics::MethodOf(this, &QueueMeter::ListShareGroups)},
-          {node::v1::NodeQueues::kMeasureQueues,
-           statistics::MethodOf(this, &QueueMeter::MeasureQueues)}};
+  return {edge::Serve(node::v1::NodeQueues::kListShareGroups, this, &QueueMeter::ListShareGroups),
+          edge::Serve(node::v1::NodeQueues::kMeasureQueues, this, &QueueMeter::MeasureQueues)};
 }
 
 host::Task<std::map<int32_t, coordinator::share::State>> QueueMeter::CopyStates() {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/api/selection.h"
+#include "common/edge/serve.h"
 #include "common/host/relay.h"
 #include "proto/node/node_queues.pb.h"
 #include "storage/features/queues/calls.h"
@@ -30,7 +31,8 @@ QueueService::QueueService(statistics::Sources sources, const Parts& parts)
       leader_(sources_.peers, parts.share_partitions, parts.records),
       waker_(sources_.peers, parts.coordinators),
       redriver_(gateway_, sources_.peers, parts.coordinators),
-      redrive_(statistics::MethodOf(&redriver_, &Redriver::Redrive)) {}
+      redrive_(std::get<host::UnaryMethod>(
+          edge::Serve(node::v1::NodeQueues::kRedrive, &redriver_, &Redriver::Redrive).second)) {}
 
 host::Methods QueueService::ClientMethods() {
   host::Methods methods = api::WithSelection(admin_.Methods());

@@ -13,6 +13,7 @@
 
 #include "common/base/excerpt.h"
 #include "common/base/planted_bug.h"
+#include "common/edge/serve.h"
 #include "common/metadata/share_config.h"
 #include "proto/admin/queues.pb.h"
 #include "proto/node/node_queues.pb.h"
@@ -333,9 +334,8 @@ host::Task<Answer<AcknowledgeRecordsResponse>> AcknowledgeRecords(
 }  // namespace
 
 host::Methods ReceiverMethods(const Gateway& gateway) {
-  return {{admin::v1::Queues::kReceiveRecords, record_service::MethodOf(gateway, ReceiveRecords)},
-          {admin::v1::Queues::kAcknowledgeRecords,
-           record_service::MethodOf(gateway, AcknowledgeRecords)}};
+  return {edge::Serve(admin::v1::Queues::kReceiveRecords, gateway, ReceiveRecords),
+          edge::Serve(admin::v1::Queues::kAcknowledgeRecords, gateway, AcknowledgeRecords)};
 }
 
 }  // namespace weir::queues

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// What both sides of the records API share: the internal methods' names, and coroutines as methods.
+// What both sides of the records API share: a time limit, and errors of partitions.
 #pragma once
 
 #include <cstdint>
 #include <string>
 #include <utility>
 
-#include "common/edge/methods.h"
-#include "common/host/task.h"
+#include "common/base/error_code.h"
+#include "common/base/time.h"
 #include "proto/admin/records.pb.h"
 
 namespace weir::record_service {
@@ -21,30 +21,6 @@ inline admin::v1::PartitionError ErrorOf(int32_t partition, const Refusal& refus
   error.set_reason(std::string(NameOf(refusal.code)));
   error.set_message(refusal.message);
   return error;
-}
-
-// A method that runs `run(state, caller, request)`. Its Response is a message, or Pieces that are
-// one already.
-template <class State, class Request, class Response>
-host::UnaryMethod MethodOf(State state,
-                           host::Task<Answer<Response>> (*run)(State, host::Caller, Request)) {
-  return [state, run](const host::Caller& caller, const Bytes& bytes, host::Reply reply) {
-    Request request;
-    if (!edge::Decode(bytes, &request)) {
-      const std::string message = "the request is no valid " + request.GetTypeName();
-      return reply(edge::ToStatus({ErrorCode::kInvalidRequest, message}), {});
-    }
-    host::Spawn<Answer<Response>>(run(state, caller, std::move(request)),
-                                  [reply = std::move(reply)](Answer<Response> response) mutable {
-                                    if (!response)
-                                      return reply(edge::ToStatus(response.error()), {});
-                                    if constexpr (std::is_same_v<Response, Pieces>) {
-                                      reply(host::CallStatus::Ok(), std::move(*response));
-                                    } else {
-                                      reply(host::CallStatus::Ok(), edge::Encode(*response));
-                                    }
-                                  });
-  };
 }
 
 }  // namespace weir::record_service

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/codec/payload.h"
+#include "common/edge/serve.h"
 #include "common/host/homebound.h"
 #include "proto/node/leader_records.pb.h"
 #include "storage/features/search/calls.h"
@@ -297,11 +298,11 @@ host::Methods LeaderMethods(const host::Host& host, broker::Records* records, si
   const Leader leader{
       host, records, std::make_shared<SerialWork>(host.work),
       ConcurrencyLimit(std::max(kReadsPerShardMin, kReadsPerNode / static_cast<int>(shards)))};
-  return {{node::v1::LeaderRecords::kOffsets, MethodOf(leader, ServeOffsets)},
-          {node::v1::LeaderRecords::kScan, MethodOf(leader, ServeScan)},
-          {node::v1::LeaderRecords::kDownload, MethodOf(leader, ServeDownload)},
-          {node::v1::LeaderRecords::kAppend, MethodOf(leader, ServeAppend)},
-          {node::v1::LeaderRecords::kTrim, MethodOf(leader, ServeTrim)}};
+  return {edge::Serve(node::v1::LeaderRecords::kOffsets, leader, ServeOffsets),
+          edge::Serve(node::v1::LeaderRecords::kScan, leader, ServeScan),
+          edge::Serve(node::v1::LeaderRecords::kDownload, leader, ServeDownload),
+          edge::Serve(node::v1::LeaderRecords::kAppend, leader, ServeAppend),
+          edge::Serve(node::v1::LeaderRecords::kTrim, leader, ServeTrim)};
 }
 
 }  // namespace weir::record_service

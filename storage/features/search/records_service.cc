@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/edge/serve.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/topic_config.h"
 #include "common/records/batch_builder.h"
@@ -253,11 +254,11 @@ host::Methods RecordsMethods(coordinator::Peers* peers, access::ClientQuotas* qu
   const int reads =
       std::max(kClientReadsPerShardMin, kClientReadsPerNode / static_cast<int>(shards));
   const Gateway gateway(peers, quotas, ConcurrencyLimit(reads));
-  return {{v1::Records::kListOffsets, MethodOf(gateway, ListOffsets)},
-          {v1::Records::kSearchRecords, MethodOf(gateway, SearchRecords)},
-          {v1::Records::kDownloadRecord, MethodOf(gateway, DownloadRecord)},
-          {v1::Records::kProduceRecord, MethodOf(gateway, ProduceRecord)},
-          {v1::Records::kTrimRecords, MethodOf(gateway, TrimRecords)}};
+  return {edge::Serve(v1::Records::kListOffsets, gateway, ListOffsets),
+          edge::Serve(v1::Records::kSearchRecords, gateway, SearchRecords),
+          edge::Serve(v1::Records::kDownloadRecord, gateway, DownloadRecord),
+          edge::Serve(v1::Records::kProduceRecord, gateway, ProduceRecord),
+          edge::Serve(v1::Records::kTrimRecords, gateway, TrimRecords)};
 }
 
 }  // namespace weir::record_service

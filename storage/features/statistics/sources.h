@@ -91,17 +91,4 @@ host::Task<T> ReadShard(host::Strand* here, const Shard* shard, Read read) {
   });
 }
 
-// A gRPC method that runs a coroutine of `object`, which is a plain or a shared pointer.
-template <class Pointer, class Object, class Request, class Response>
-host::UnaryMethod MethodOf(Pointer object,
-                           host::Task<Answer<Response>> (Object::*run)(host::Caller, Request)) {
-  return edge::Unary<Request, Response>([object, run](const host::Caller& caller, Request request,
-                                                      edge::Respond<Response> respond) {
-    host::Spawn<Answer<Response>>(((*object).*run)(caller, std::move(request)),
-                                  [respond = std::move(respond)](Answer<Response> answer) mutable {
-                                    edge::RespondWith(respond, std::move(answer));
-                                  });
-  });
-}
-
 }  // namespace weir::statistics

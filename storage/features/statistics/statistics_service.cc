@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "common/edge/serve.h"
 #include "common/host/relay.h"
 #include "proto/admin/statistics.pb.h"
 #include "proto/node/statistics.pb.h"
@@ -13,18 +14,18 @@ namespace weir::statistics {
 StatisticsService::StatisticsService(Sources sources)
     : sources_(std::move(sources)),
       client_methods_{
-          {admin::v1::Statistics::kGetHistory, MethodOf(&history_, &HistoryService::GetHistory)},
-          {admin::v1::Statistics::kListTopicStatistics,
-           MethodOf(&topics_, &TopicListService::List)},
-          {admin::v1::Statistics::kListGroupStatistics,
-           MethodOf(&groups_, &GroupListService::List)},
-          {admin::v1::Statistics::kGetGroupLag, MethodOf(&lag_, &LagService::GetGroupLag)}},
-      internal_methods_{
-          {node::v1::NodeStatistics::kGetSamples, MethodOf(&history_, &HistoryService::GetSamples)},
-          {node::v1::NodeStatistics::kFindConsumerGroups,
-           MethodOf(&groups_, &GroupListService::FindConsumerGroups)},
-          {node::v1::NodeStatistics::kFindTimestamps,
-           MethodOf(&timestamps_, &TimestampLookup::FindTimestamps)}} {}
+          edge::Serve(admin::v1::Statistics::kGetHistory, &history_, &HistoryService::GetHistory),
+          edge::Serve(admin::v1::Statistics::kListTopicStatistics, &topics_,
+                      &TopicListService::List),
+          edge::Serve(admin::v1::Statistics::kListGroupStatistics, &groups_,
+                      &GroupListService::List),
+          edge::Serve(admin::v1::Statistics::kGetGroupLag, &lag_, &LagService::GetGroupLag)},
+      internal_methods_{edge::Serve(node::v1::NodeStatistics::kGetSamples, &history_,
+                                    &HistoryService::GetSamples),
+                        edge::Serve(node::v1::NodeStatistics::kFindConsumerGroups, &groups_,
+                                    &GroupListService::FindConsumerGroups),
+                        edge::Serve(node::v1::NodeStatistics::kFindTimestamps, &timestamps_,
+                                    &TimestampLookup::FindTimestamps)} {}
 
 host::Methods StatisticsService::RelayedTo(host::Strand& here, const host::Methods& methods) const {
   if (&here == &sources_.host.strand) return methods;

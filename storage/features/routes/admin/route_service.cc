@@ -4,24 +4,23 @@
 #include <utility>
 
 #include "common/api/selection.h"
+#include "common/edge/serve.h"
 #include "proto/admin/routes.pb.h"
 #include "storage/features/routes/admin/methods.h"
-#include "storage/features/search/calls.h"
 
 namespace weir::route_admin {
 
 host::Methods RouteMethods(Dependencies dependencies) {
-  using record_service::MethodOf;
   const RouteDirectory routes(std::move(dependencies));
   return api::WithSelection(
-      {{admin::v1::Routes::kCreateRoute, MethodOf(routes, CreateRoute)},
-       {admin::v1::Routes::kPauseRoute, MethodOf(routes, PauseRoute)},
-       {admin::v1::Routes::kResumeRoute, MethodOf(routes, ResumeRoute)},
-       {admin::v1::Routes::kSkipRouteRecords, MethodOf(routes, SkipRouteRecords)},
-       {admin::v1::Routes::kDeleteRoute, MethodOf(routes, DeleteRoute)},
-       {admin::v1::Routes::kGetRoute, MethodOf(routes, GetRoute)},
-       {admin::v1::Routes::kListRoutes, MethodOf(routes, ListRoutes)},
-       {admin::v1::Routes::kTestRoute, MethodOf(routes, TestRoute)}});
+      {edge::Serve(admin::v1::Routes::kCreateRoute, routes, CreateRoute),
+       edge::Serve(admin::v1::Routes::kPauseRoute, routes, PauseRoute),
+       edge::Serve(admin::v1::Routes::kResumeRoute, routes, ResumeRoute),
+       edge::Serve(admin::v1::Routes::kSkipRouteRecords, routes, SkipRouteRecords),
+       edge::Serve(admin::v1::Routes::kDeleteRoute, routes, DeleteRoute),
+       edge::Serve(admin::v1::Routes::kGetRoute, routes, GetRoute),
+       edge::Serve(admin::v1::Routes::kListRoutes, routes, ListRoutes),
+       edge::Serve(admin::v1::Routes::kTestRoute, routes, TestRoute)});
 }
 
 }  // namespace weir::route_admin

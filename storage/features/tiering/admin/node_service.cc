@@ -6,6 +6,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "common/edge/serve.h"
 #include "common/host/homebound.h"
 #include "common/host/task.h"
 #include "proto/node/node_tiering.pb.h"
@@ -131,13 +132,10 @@ class NodeTiering {
 
 host::Methods NodeTieringMethods(host::Host host, NodeId self, std::vector<MonitoredShard> shards) {
   const auto service = std::make_shared<NodeTiering>(host, self, std::move(shards));
-  return {
-      {node::v1::NodeTiering::kGetTopicTiering,
-       statistics::MethodOf(service, &NodeTiering::GetTopic)},
-      {node::v1::NodeTiering::kGetBucket, statistics::MethodOf(service, &NodeTiering::GetBucket)},
-      {node::v1::NodeTiering::kCheckBucket, statistics::MethodOf(service, &NodeTiering::Check)},
-      {node::v1::NodeTiering::kStartScrub,
-       statistics::MethodOf(service, &NodeTiering::StartScrub)}};
+  return {edge::Serve(node::v1::NodeTiering::kGetTopicTiering, service, &NodeTiering::GetTopic),
+          edge::Serve(node::v1::NodeTiering::kGetBucket, service, &NodeTiering::GetBucket),
+          edge::Serve(node::v1::NodeTiering::kCheckBucket, service, &NodeTiering::Check),
+          edge::Serve(node::v1::NodeTiering::kStartScrub, service, &NodeTiering::StartScrub)};
 }
 
 }  // namespace weir::tier

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/edge/serve.h"
 #include "proto/admin/tiering.pb.h"
 #include "proto/node/node_tiering.pb.h"
 #include "storage/features/statistics/sources.h"
@@ -244,13 +245,12 @@ class Tiering {
 }  // namespace
 
 host::Methods TieringMethods(coordinator::Peers* peers, access::AccessControl* access) {
-  using statistics::MethodOf;
   const auto service = std::make_shared<Tiering>(statistics::Sources{peers->host(), peers, access});
-  return {{admin::v1::Tiering::kGetTopicTiering, MethodOf(service, &Tiering::GetTopic)},
-          {admin::v1::Tiering::kGetBucket, MethodOf(service, &Tiering::GetBucket)},
-          {admin::v1::Tiering::kCheckBucket, MethodOf(service, &Tiering::Check)},
-          {admin::v1::Tiering::kStartScrub, MethodOf(service, &Tiering::StartScrub)},
-          {admin::v1::Tiering::kDiscardLostRecords, MethodOf(service, &Tiering::Discard)}};
+  return {edge::Serve(admin::v1::Tiering::kGetTopicTiering, service, &Tiering::GetTopic),
+          edge::Serve(admin::v1::Tiering::kGetBucket, service, &Tiering::GetBucket),
+          edge::Serve(admin::v1::Tiering::kCheckBucket, service, &Tiering::Check),
+          edge::Serve(admin::v1::Tiering::kStartScrub, service, &Tiering::StartScrub),
+          edge::Serve(admin::v1::Tiering::kDiscardLostRecords, service, &Tiering::Discard)};
 }
 
 }  // namespace weir::tier

@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "common/edge/serve.h"
 #include "proto/node/restore_points.pb.h"
 #include "storage/coordinator/coordinators.h"
 #include "storage/features/statistics/sources.h"
@@ -141,15 +142,12 @@ class RestorePoints {
 host::Methods RestorePointMethods(host::Strand* strand, coordinator::Coordinators* coordinators,
                                   std::vector<CuttingShard> shards) {
   const auto service = std::make_shared<RestorePoints>(strand, coordinators, std::move(shards));
-  return {{node::v1::RestorePoints::kPauseCommits,
-           statistics::MethodOf(service, &RestorePoints::Pause)},
-          {node::v1::RestorePoints::kResumeCommits,
-           statistics::MethodOf(service, &RestorePoints::Resume)},
-          {node::v1::RestorePoints::kSnapshotGroups,
-           statistics::MethodOf(service, &RestorePoints::SnapshotGroups)},
-          {node::v1::RestorePoints::kCutLogs, statistics::MethodOf(service, &RestorePoints::Cut)},
-          {node::v1::RestorePoints::kCollectCuts,
-           statistics::MethodOf(service, &RestorePoints::Collect)}};
+  return {edge::Serve(node::v1::RestorePoints::kPauseCommits, service, &RestorePoints::Pause),
+          edge::Serve(node::v1::RestorePoints::kResumeCommits, service, &RestorePoints::Resume),
+          edge::Serve(node::v1::RestorePoints::kSnapshotGroups, service,
+                      &RestorePoints::SnapshotGroups),
+          edge::Serve(node::v1::RestorePoints::kCutLogs, service, &RestorePoints::Cut),
+          edge::Serve(node::v1::RestorePoints::kCollectCuts, service, &RestorePoints::Collect)};
 }
 
 }  // namespace weir::tier
