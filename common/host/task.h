@@ -15,6 +15,7 @@
 
 #include <coroutine>
 #include <exception>
+#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -231,6 +232,18 @@ Task<std::vector<T>> All(std::vector<Task<T>> tasks) {
       });
     }
   });
+}
+
+// The same, with each value under the key of its task.
+template <class Key, class T>
+Task<std::map<Key, T>> AllByKey(std::map<Key, Task<T>> by_key) {
+  std::vector<Task<T>> tasks;
+  for (auto& [key, task] : by_key) tasks.push_back(std::move(task));
+  std::vector<T> values = co_await All(std::move(tasks));
+  std::map<Key, T> results;
+  auto value = values.begin();
+  for (const auto& [key, task] : by_key) results.emplace(key, std::move(*value++));
+  co_return results;
 }
 
 }  // namespace weir::host

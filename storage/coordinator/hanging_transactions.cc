@@ -36,14 +36,6 @@ std::map<NodeId, FindProducersRequest> RequestsFor(const metadata::Image& image,
   return requests;
 }
 
-host::Task<Answer<FindProducersResponse>> AskCoordinator(Peers* peers, NodeId node,
-                                                         FindProducersRequest request) {
-  co_return co_await host::Await<Answer<FindProducersResponse>>([&](auto done) {
-    peers->Ask<FindProducersResponse>(node, node::v1::Coordination::kFindProducers, request,
-                                      std::move(done));
-  });
-}
-
 bool WillGetMarker(const FindProducersResponse::Producer& producer, const PartitionId& id,
                    const metadata::Image& image) {
   return std::ranges::any_of(producer.partitions(), [&](const auto& each) {
@@ -84,7 +76,7 @@ host::Task<Answer<std::vector<HangingTransaction>>> FindHanging(Peers* peers,
                                                                 std::vector<OpenTransaction> open) {
   std::vector<host::Task<Answer<FindProducersResponse>>> calls;
   for (auto& [node, request] : RequestsFor(peers->image(), open)) {
-    calls.push_back(AskCoordinator(peers, node, std::move(request)));
+    calls.push_back(peers->Ask(node, node::v1::Coordination::kFindProducers, std::move(request)));
   }
   const auto responses = co_await host::All(std::move(calls));
   std::map<ProducerId, FindProducersResponse::Producer> known;

@@ -17,21 +17,13 @@ host::Task<RangesById> FindRangesAt(Peers* peers, NodeId leader,
   node::v1::FindOffsetsRequest request;
   request.set_timestamp_ms(timestamp_ms);
   for (const PartitionId& id : partitions) partition::PutId(id, request.add_partitions());
-  // A failed call has no bytes, and so no offsets.
-  const Bytes response = co_await host::Await<Bytes>([&](auto done) {
-    peers->Call(leader, node::v1::Coordination::kFindOffsets, edge::Encode(request), timeout,
-                [done = std::move(done)](const host::CallStatus&, const Pieces& bytes) mutable {
-                  done(Join(bytes));
-                });
-  });
+  const auto found = co_await peers->Ask(leader, node::v1::Coordination::kFindOffsets,
+                                         std::move(request), timeout);
   RangesById ranges;
-  node::v1::FindOffsetsResponse found;
-  if (!edge::Decode(response, &found) || found.offsets_size() != std::ssize(partitions)) {
-    co_return ranges;
-  }
+  if (!found || found->offsets_size() != std::ssize(partitions)) co_return ranges;
   int index = 0;
   for (const PartitionId& id : partitions) {
-    if (const auto range = metrics::RangeIn(found, index++)) ranges.emplace(id, *range);
+    if (const auto range = metrics::RangeIn(*found, index++)) ranges.emplace(id, *range);
   }
   co_return ranges;
 }

@@ -146,8 +146,8 @@ void MarkerDelivery::SendTo(NodeId leader, const std::string& id,
     delivery.pause = std::clamp(2 * delivery.pause, kPauseLeast, kPauseMost);
     Later(delivery.pause, [this, id] { Send(id); });
   };
-  peers_.Ask<Response>(leader, node::v1::Coordination::kWriteMarkers, request,
-                       lifetime_.Bind(std::move(heard)));
+  peers_.Ask(leader, node::v1::Coordination::kWriteMarkers, request,
+             lifetime_.Bind(std::move(heard)));
 }
 
 void MarkerDelivery::Complete(const std::string& id) {

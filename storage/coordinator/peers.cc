@@ -36,6 +36,22 @@ void Peers::Call(NodeId node, const std::string& method, Pieces request, Duratio
                      });
 }
 
+host::Task<Answer<Bytes>> Peers::AskForBytes(NodeId node, std::string method, Pieces request,
+                                             Duration timeout) {
+  co_return co_await host::Await<Answer<Bytes>>([&](auto done) {
+    Call(node, method, std::move(request), timeout,
+         [done = std::move(done)](const host::CallStatus& status, const Pieces& response) mutable {
+           if (!status.ok()) return done(std::unexpected(edge::ToRefusal(status)));
+           done(Join(response));
+         });
+  });
+}
+
+bool Peers::IsReachable(NodeId node) const {
+  const metadata::Node* known = image().nodes.Find(node);
+  return node == self_ || (known != nullptr && known->state != metadata::NodeState::kFenced);
+}
+
 NodeId Peers::LeaderOf(const PartitionId& partition) const {
   const metadata::Partition* known = image().partitions.Find(partition);
   return known ? known->leader : kNoNode;

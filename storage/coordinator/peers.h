@@ -4,11 +4,13 @@
 #pragma once
 
 #include <chrono>
+#include <map>
 #include <string>
 #include <utility>
 
 #include "common/edge/methods.h"
 #include "common/host/host.h"
+#include "common/host/task.h"
 #include "proto/node/coordination.pb.h"
 #include "storage/broker/catalog.h"
 #include "storage/coordinator/sight.h"
@@ -31,18 +33,47 @@ class Peers {
   void Call(NodeId node, const std::string& method, Pieces request, Duration timeout,
             host::Reply reply);
 
-  template <class Response>
-  void Ask(NodeId node, const std::string& method, const google::protobuf::MessageLite& request,
-           Callback<void(Answer<Response>)> done) {
+  template <class Request, class Response>
+  void Ask(NodeId node, rpc::Method<Request, Response> method, const Request& request,
+           std::type_identity_t<Callback<void(Answer<Response>)>> done,
+           Duration timeout = kPatience) {
     auto read = [done = std::move(done)](const host::CallStatus& status,
                                          const Pieces& bytes) mutable {
       if (!status.ok()) return done(std::unexpected(edge::ToRefusal(status)));
-      Response response;
-      if (edge::Decode(Join(bytes), &response)) return done(std::move(response));
-      done(Refuse(ErrorCode::kUnknownServerError, "a node's answer is garbled"));
+      done(Decoded<Response>(Join(bytes)));
     };
-    Call(node, method, edge::Encode(request), kPatience, std::move(read));
+    Call(node, method, edge::Encode(request), timeout, std::move(read));
   }
+  template <class Request, class Response>
+  host::Task<Answer<Response>> Ask(NodeId node, rpc::Method<Request, Response> method,
+                                   Request request, Duration timeout = kPatience) {
+    co_return co_await host::Await<Answer<Response>>(
+        [&](auto done) { Ask(node, method, request, std::move(done), timeout); });
+  }
+  // For a large response, which the caller decodes on a worker thread.
+  host::Task<Answer<Bytes>> AskForBytes(NodeId node, std::string method, Pieces request,
+                                        Duration timeout);
+  // Sends all requests at once.
+  template <class Request, class Response>
+  host::Task<std::map<NodeId, Answer<Response>>> AskEach(rpc::Method<Request, Response> method,
+                                                         std::map<NodeId, Request> requests,
+                                                         Duration timeout) {
+    std::map<NodeId, host::Task<Answer<Response>>> calls;
+    for (auto& [node, request] : requests) {
+      calls.emplace(node, Ask(node, method, std::move(request), timeout));
+    }
+    return host::AllByKey(std::move(calls));
+  }
+
+  template <class Response>
+  static Answer<Response> Decoded(const Bytes& bytes) {
+    Response response;
+    if (edge::Decode(bytes, &response)) return response;
+    return Refuse(ErrorCode::kUnknownServerError, "a node's response cannot be decoded");
+  }
+
+  // Whether it is worth calling: it is this node, or one that is not fenced.
+  bool IsReachable(NodeId node) const;
 
   // kNoNode: nobody, or there is no such partition.
   NodeId LeaderOf(const PartitionId& partition) const;
@@ -52,6 +83,9 @@ class Peers {
   const metadata::Image& image() const { return catalog_.image(); }
 
   static constexpr Duration kPatience = std::chrono::seconds(3);
+  // For calls that dashboards repeat. It is shorter than their polling interval, so that calls to a
+  // frozen node do not pile up.
+  static constexpr Duration kPollPatience = std::chrono::seconds(2);
 
  private:
   host::Host host_;

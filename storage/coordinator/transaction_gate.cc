@@ -77,9 +77,8 @@ void TransactionGate::Ask(const Key& key) {
   const auto home =
       metadata::HomeOf(peers_.image(), metadata::kTransactionsTopic, wish.transactional_id);
   const LeaderEpoch epoch = Led(key.first).value()->last_led();
-  peers_.Ask<node::v1::EnlistResponse>(
-      peers_.LeaderOf(home.value()), node::v1::Coordination::kEnlist, request,
-      lifetime_.Bind([this, key, epoch](const auto& answer) { Hear(key, epoch, answer); }));
+  peers_.Ask(peers_.LeaderOf(home.value()), node::v1::Coordination::kEnlist, request,
+             lifetime_.Bind([this, key, epoch](const auto& answer) { Hear(key, epoch, answer); }));
 }
 
 // No marker has overtaken the answer, here or at another leader.

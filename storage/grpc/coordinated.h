@@ -74,11 +74,4 @@ auto Ask(Coordination with, const std::string& id, Command command) {
   return AskAt(with, with.desk->HomeOf<Command>(id), id, std::move(command));
 }
 
-template <class Response, class Request>
-host::Task<Answer<Response>> AskNode(coordinator::Peers* peers, NodeId node, std::string method,
-                                     Request request) {
-  co_return co_await host::Await<Answer<Response>>(
-      [&](auto done) { peers->Ask<Response>(node, method, request, std::move(done)); });
-}
-
 }  // namespace weir::grpc_edge

@@ -58,12 +58,13 @@ using Shows = std::function<bool(const std::string& name)>;
 // A page of one coordinator partition. It reads on past hidden items, whose names must not reach
 // the client as a page token.
 template <class Response, class Request>
-host::Task<Answer<Response>> ListShown(Peers* peers, NodeId leader, std::string method,
-                                       Request request, Shows shows) {
+host::Task<Answer<Response>> ListShown(Peers* peers, NodeId leader,
+                                       rpc::Method<Request, Response> method, Request request,
+                                       Shows shows) {
   const int wanted = PageSizeOf(request);
   Response shown;
   while (true) {
-    auto page = co_await AskNode<Response>(peers, leader, method, request);
+    auto page = co_await peers->Ask(leader, method, request);
     if (!page) co_return page;
     auto& items = *ItemsOf(*page);
     const bool is_last = items.size() < PageSizeOf(request);
@@ -76,18 +77,21 @@ host::Task<Answer<Response>> ListShown(Peers* peers, NodeId leader, std::string 
   }
 }
 
+template <class Request, class Response>
 struct Listing {
+  rpc::Method<Request, Response> method;
   Peers* peers;
   access::AccessControl* access;
 };
 
 // Partition by partition, so that one that moves meanwhile is neither missed nor counted twice.
 template <const Collection& kOf, class Request, class Response>
-host::Task<Answer<Response>> List(Listing listing, host::Caller caller, Request request) {
+host::Task<Answer<Response>> List(Listing<Request, Response> listing, host::Caller caller,
+                                  Request request) {
   constexpr auto kDescribe = security::Operation::kDescribe;
   Peers* peers = listing.peers;
   if (auto known = CheckInformed(*peers); !known) co_return std::unexpected(known.error());
-  const std::string method = kOf.Method("List" + std::string(kOf.service));
+  const auto method = listing.method;
   // As in Kafka, DESCRIBE on the cluster shows all groups, but not all transactions.
   const bool shows_all =
       kOf.resource_type == security::ResourceType::kGroup &&
@@ -119,6 +123,12 @@ host::Task<Answer<Response>> List(Listing listing, host::Caller caller, Request 
   co_return all;
 }
 
+template <const Collection& kOf, class Request, class Response>
+auto ServeList(rpc::Method<Request, Response> method, Peers* peers, access::AccessControl* access) {
+  return edge::Serve(method, Listing<Request, Response>{method, peers, access},
+                     List<kOf, Request, Response>);
+}
+
 // `without_topic` says what to answer while nobody coordinates anything.
 void AddForwarded(host::Methods& methods, Peers* peers, const Collection& collection,
                   std::string_view verb, const std::function<Refusal()>& without_topic) {
@@ -146,10 +156,8 @@ host::Methods CoordinatorForwardMethods(Peers* peers, coordinator::InternalTopic
   host::Methods methods = {
       edge::Serve(admin::v1::Coordinators::kListCoordinators, peers, ListCoordinators),
       edge::Serve(admin::v1::Transactions::kAbortHangingTransactions, peers, RouteAbortHanging),
-      edge::Serve(v1::Groups::kListGroups, Listing{peers, access},
-                  List<kGroups, v1::ListGroupsRequest, v1::ListGroupsResponse>),
-      edge::Serve(v1::Transactions::kListTransactions, Listing{peers, access},
-                  List<kTransactions, v1::ListTransactionsRequest, v1::ListTransactionsResponse>)};
+      ServeList<kGroups>(v1::Groups::kListGroups, peers, access),
+      ServeList<kTransactions>(v1::Transactions::kListTransactions, peers, access)};
   for (const char* verb : {"GetGroup", "DeleteGroup"}) {
     AddForwarded(methods, peers, kGroups, verb,
                  [] { return Refusal{ErrorCode::kGroupIdNotFound, "the cluster has no groups"}; });

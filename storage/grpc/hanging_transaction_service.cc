@@ -126,8 +126,7 @@ host::Task<Answer<Response>> RouteAbortHanging(coordinator::Peers* peers, Reques
   if (!command) co_return std::unexpected(command.error());
   std::vector<host::Task<Answer<Response>>> calls;
   for (const NodeId node : NodesFor(*command, *peers)) {
-    calls.push_back(AskNode<Response>(peers, node,
-                                      admin::v1::Transactions::kAbortHangingTransactions, request));
+    calls.push_back(peers->Ask(node, admin::v1::Transactions::kAbortHangingTransactions, request));
   }
   const auto responses = co_await host::All(std::move(calls));
   Response all;

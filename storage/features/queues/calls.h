@@ -85,37 +85,16 @@ inline std::unexpected<Refusal> PartitionFailure(const std::string& where, const
                 where + ": " + refusal.message);
 }
 
-// Sends all requests at once. `ask(node, request)` returns a Task<Answer<Response>>.
-template <class Response, class Request, class Ask>
-host::Task<std::map<NodeId, Answer<Response>>> AskEach(const std::map<NodeId, Request>& requests,
-                                                       Ask ask) {
-  std::vector<host::Task<Answer<Response>>> calls;
-  calls.reserve(requests.size());
-  for (const auto& [node, request] : requests) calls.push_back(ask(node, request));
-  std::vector<Answer<Response>> responses = co_await host::All(std::move(calls));
-  std::map<NodeId, Answer<Response>> by_node;
-  for (const auto& [node, request] : requests) {
-    Answer<Response>& response = responses[by_node.size()];
-    by_node.emplace(node, std::move(response));
-  }
-  co_return by_node;
-}
-
-template <class Response, class Request>
-auto CallEach(coordinator::Peers* peers, const char* method,
-              const std::map<NodeId, Request>& requests, Duration timeout) {
-  return AskEach<Response>(requests, [=](NodeId node, const Request& request) {
-    return statistics::CallNode<Response>(peers, node, method, edge::Encode(request), timeout);
-  });
-}
-
-// The same for leaders that may wait for a coordinator, with errors that name the leader.
-template <class Response, class Request>
-auto CallLeaders(const record_service::Gateway& gateway, const char* method,
+// Sends all requests at once, to leaders that may wait for a coordinator.
+template <class Request, class Response>
+auto CallLeaders(const record_service::Gateway& gateway, rpc::Method<Request, Response> method,
                  const std::map<NodeId, Request>& requests) {
-  return AskEach<Response>(requests, [&gateway, method](NodeId node, const Request& request) {
-    return gateway.Ask<Response>(node, method, request, record_service::kLeaderTimeout);
-  });
+  std::map<NodeId, host::Task<Answer<Response>>> calls;
+  for (const auto& [node, request] : requests) {
+    calls.emplace(node,
+                  gateway.Ask<Response>(node, method, request, record_service::kLeaderTimeout));
+  }
+  return host::AllByKey(std::move(calls));
 }
 
 }  // namespace weir::queues

@@ -26,7 +26,7 @@ using security::Operation;
 using security::Resource;
 
 // The coordinator calls the leaders three times.
-constexpr Duration kMeasureTimeout = 4 * statistics::kNodeTimeout;
+constexpr Duration kMeasureTimeout = 4 * coordinator::Peers::kPollPatience;
 // A call's last read and write may both have to wait.
 constexpr Duration kRedriveTimeout = std::chrono::seconds(30);
 constexpr int64_t kRedriveBytesMax = 256 << 20;
@@ -114,8 +114,8 @@ host::Task<QueueAdmin::Listed> QueueAdmin::ListGroups(const host::Caller& caller
     listed.unavailable.insert(partition.index.value());
     requests.try_emplace(leader);
   }
-  const auto responses = co_await CallEach<node::v1::ListShareGroupsResponse>(
-      sources_.peers, node::v1::NodeQueues::kListShareGroups, requests, statistics::kNodeTimeout);
+  const auto responses = co_await sources_.peers->AskEach(
+      node::v1::NodeQueues::kListShareGroups, requests, coordinator::Peers::kPollPatience);
   // As in Kafka, DESCRIBE on the cluster shows all groups.
   const bool shows_all = sources_.access->TryAuthorize(caller, v1::Queues::kListQueues,
                                                        Operation::kDescribe, Resource::Cluster());
@@ -149,8 +149,8 @@ host::Task<Answer<v1::ListQueuesResponse>> QueueAdmin::List(host::Caller caller,
     ++next;
   }
   if (next != listed.groups.end()) page.set_next_page_token(std::prev(next)->first);
-  auto responses = co_await CallEach<MeasureQueuesResponse>(
-      sources_.peers, node::v1::NodeQueues::kMeasureQueues, requests, kMeasureTimeout);
+  auto responses = co_await sources_.peers->AskEach(node::v1::NodeQueues::kMeasureQueues, requests,
+                                                    kMeasureTimeout);
   for (auto& [node, response] : responses) {
     if (!response) co_return CoordinatorFailure(response.error());
     for (v1::Queue& queue : *response->mutable_queues()) {
@@ -167,9 +167,8 @@ host::Task<Answer<v1::Queue>> QueueAdmin::Describe(const std::string& group) {
   MeasureQueuesRequest request;
   request.add_group_ids(group);
   request.set_wants_details(true);
-  auto response = co_await statistics::CallNode<MeasureQueuesResponse>(
-      sources_.peers, CoordinatorOf(group), node::v1::NodeQueues::kMeasureQueues,
-      edge::Encode(request), kMeasureTimeout);
+  auto response = co_await sources_.peers->Ask(
+      CoordinatorOf(group), node::v1::NodeQueues::kMeasureQueues, request, kMeasureTimeout);
   if (!response) co_return CoordinatorFailure(response.error());
   if (response->queues().empty()) co_return NoSuchQueue(group);
   co_return std::move(*response->mutable_queues(0));
@@ -239,8 +238,7 @@ host::Task<Answer<v1::PurgeQueueResponse>> QueueAdmin::Purge(host::Caller caller
     at_leader.set_group_id(*group);
     *at_leader.add_partitions() = each;
   }
-  const auto responses = co_await CallLeaders<v1::PurgeQueueResponse>(
-      gateway_, node::v1::NodeQueues::kPurge, requests);
+  const auto responses = co_await CallLeaders(gateway_, node::v1::NodeQueues::kPurge, requests);
   v1::PurgeQueueResponse purged;
   for (const auto& [leader, response] : responses) {
     if (!response) {
@@ -302,9 +300,9 @@ host::Task<Answer<v1::RedriveQueueResponse>> QueueAdmin::Redrive(host::Caller ca
   const auto writing = co_await gateway_.AwaitQuota(security::QuotaType::kProduce, caller);
   if (!writing) co_return std::unexpected(writing.error());
   call->set_max_bytes(BytesWithinQuota(*reading, BytesWithinQuota(*writing, kRedriveBytesMax)));
-  auto response = co_await statistics::CallNode<node::v1::NodeRedriveResponse>(
-      sources_.peers, CoordinatorOf(RedriveGroupOf(*group)), node::v1::NodeQueues::kRedrive,
-      edge::Encode(*call), kRedriveTimeout);
+  auto response =
+      co_await sources_.peers->Ask(CoordinatorOf(RedriveGroupOf(*group)),
+                                   node::v1::NodeQueues::kRedrive, *call, kRedriveTimeout);
   if (!response) co_return std::unexpected(response.error());
   gateway_.Charge(*reading, static_cast<size_t>(response->read_bytes()));
   gateway_.Charge(*writing, static_cast<size_t>(response->written_bytes()));

@@ -112,8 +112,8 @@ host::Task<Answer<node::v1::MeasureQueuesResponse>> QueueMeter::MeasureQueues(
     }
     if (const auto* group = coordinator::share::FindGroup(state->second, id)) groups[id] = *group;
   }
-  auto queues =
-      co_await Measure(std::move(groups), request.wants_details(), statistics::kNodeTimeout);
+  auto queues = co_await Measure(std::move(groups), request.wants_details(),
+                                 coordinator::Peers::kPollPatience);
   node::v1::MeasureQueuesResponse response;
   for (admin::v1::Queue& queue : queues) {
     queue.set_coordinator(sources_.peers->self().value());
@@ -173,8 +173,8 @@ host::Task<void> QueueMeter::AddViews(const std::vector<StoredQueue>& queues, Du
   std::map<NodeId, std::vector<PartitionId>> led;
   for (const auto& [id, range] : reports.ranges) led[sources_.peers->LeaderOf(id)].push_back(id);
   for (const auto& [leader, partitions] : led) requests[leader] = request;
-  const auto responses = co_await CallEach<node::v1::GetLeaderViewsResponse>(
-      sources_.peers, node::v1::NodeQueues::kGetLeaderViews, requests, timeout);
+  const auto responses =
+      co_await sources_.peers->AskEach(node::v1::NodeQueues::kGetLeaderViews, requests, timeout);
   for (const auto& [leader, response] : responses) {
     if (!response) continue;
     reports.viewed.insert(led[leader].begin(), led[leader].end());

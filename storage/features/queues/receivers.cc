@@ -56,7 +56,7 @@ host::Task<AcquireResponse> AcquireAt(Gateway gateway, NodeId leader, AcquireReq
 }
 
 // If the call is lost, the wait or the locks time out instead.
-host::Task<void> Notify(Gateway gateway, NodeId leader, const char* method, Pieces request) {
+host::Task<void> Notify(Gateway gateway, NodeId leader, rpc::MethodName method, Pieces request) {
   [[maybe_unused]] const auto ignored =
       co_await gateway.Call(leader, method, std::move(request), {});
 }
@@ -313,8 +313,8 @@ host::Task<Answer<AcknowledgeRecordsResponse>> AcknowledgeRecords(
                          std::to_string(count));
   }
   AcknowledgePlan plan = PlanAcknowledgements(gateway, *group, *selection, request);
-  const auto responses = co_await CallLeaders<AcknowledgeRecordsResponse>(
-      gateway, node::v1::NodeQueues::kAcknowledge, plan.requests);
+  const auto responses =
+      co_await CallLeaders(gateway, node::v1::NodeQueues::kAcknowledge, plan.requests);
   for (const auto& [leader, response] : responses) {
     int next = 0;
     for (const int index : plan.result_indexes[leader]) {

@@ -37,13 +37,12 @@ void CheckpointClient::Send() {
   coordinator::Peers& peers = *assignment_.shard.peers;
   const auto stored_in =
       CheckpointPartition(peers.image(), assignment_.route, assignment_.source.index);
-  peers.Ask<Versioned>(peers.LeaderOf(stored_in.value_or(PartitionId())),
-                       node::v1::Routing::kSwapCheckpoint, request_,
-                       lifetime_.Bind([this](Answer<Versioned> stored) {
-                         if (!stored) return RetryLater(stored.error().message);
-                         retries_.Succeed();
-                         std::exchange(done_, nullptr)(std::move(*stored));
-                       }));
+  peers.Ask(peers.LeaderOf(stored_in.value_or(PartitionId())), node::v1::Routing::kSwapCheckpoint,
+            request_, lifetime_.Bind([this](Answer<Versioned> stored) {
+              if (!stored) return RetryLater(stored.error().message);
+              retries_.Succeed();
+              std::exchange(done_, nullptr)(std::move(*stored));
+            }));
 }
 
 void CheckpointClient::RetryLater(const std::string& why) {

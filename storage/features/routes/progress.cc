@@ -10,16 +10,12 @@
 namespace weir::route {
 namespace {
 
-using node::v1::GetRouteProgressResponse;
 using node::v1::RouteProgress;
 
 host::Task<std::vector<RouteProgress>> AskLeader(coordinator::Peers* peers, NodeId leader,
                                                  node::v1::GetRouteProgressRequest request,
                                                  std::vector<int32_t> partitions) {
-  const auto response = co_await host::Await<Answer<GetRouteProgressResponse>>([&](auto done) {
-    peers->Ask<GetRouteProgressResponse>(leader, node::v1::Routing::kGetRouteProgress, request,
-                                         std::move(done));
-  });
+  const auto response = co_await peers->Ask(leader, node::v1::Routing::kGetRouteProgress, request);
   std::string reason = "the source partition has no leader";
   if (leader != kNoNode) {
     reason = "the source partition's leader, node " + std::to_string(leader.value()) +

@@ -24,8 +24,8 @@ host::Task<Answer<std::vector<GroupRow>>> ListPartition(coordinator::Peers* peer
   request.set_page_size(kPageSize);
   std::vector<GroupRow> rows;
   while (true) {
-    const auto page = co_await CallNode<admin::v1::ListGroupsResponse>(
-        peers, leader, admin::v1::Groups::kListGroups, edge::Encode(request));
+    const auto page = co_await peers->Ask(leader, admin::v1::Groups::kListGroups, request,
+                                          coordinator::Peers::kPollPatience);
     if (!page) co_return std::unexpected(page.error());
     std::ranges::transform(page->groups(), std::back_inserter(rows), GroupRowOf);
     if (page->groups_size() < kPageSize) co_return rows;
@@ -75,9 +75,8 @@ host::Task<GroupListService::TopicReaders> GroupListService::FindReaders(std::st
   std::vector<host::Task<Answer<FindConsumerGroupsResponse>>> calls;
   calls.reserve(leaders.size());
   for (const NodeId leader : leaders) {
-    calls.push_back(CallNode<FindConsumerGroupsResponse>(
-        sources_.peers, leader, node::v1::NodeStatistics::kFindConsumerGroups,
-        edge::Encode(request)));
+    calls.push_back(sources_.peers->Ask(leader, node::v1::NodeStatistics::kFindConsumerGroups,
+                                        request, coordinator::Peers::kPollPatience));
   }
   const auto results = co_await host::All(std::move(calls));
   for (const auto& found : results) {
@@ -125,7 +124,7 @@ host::Task<void> GroupListService::DescribePage(std::vector<const GroupRow*> pag
   std::vector<host::Task<Answer<admin::v1::Group>>> calls;
   calls.reserve(page.size());
   for (const GroupRow* row : page) {
-    calls.push_back(DescribeGroup(sources_.peers, row->id, kNodeTimeout));
+    calls.push_back(DescribeGroup(sources_.peers, row->id, coordinator::Peers::kPollPatience));
   }
   const auto groups = co_await host::All(std::move(calls));
   for (size_t i = 0; i < page.size(); ++i) {

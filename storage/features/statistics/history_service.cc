@@ -98,10 +98,11 @@ host::Task<Answer<admin::v1::GetHistoryResponse>> HistoryService::GetHistory(
   std::vector<NodeId> called;
   std::vector<host::Task<Answer<Bytes>>> calls;
   for (const NodeId node : *nodes) {
-    if (!IsReachable(sources_, node)) continue;
+    if (!sources_.peers->IsReachable(node)) continue;
     called.push_back(node);
-    calls.push_back(CallNodeRaw(sources_.peers, node, node::v1::NodeStatistics::kGetSamples,
-                                edge::Encode(samples_request)));
+    calls.push_back(sources_.peers->AskForBytes(node, node::v1::NodeStatistics::kGetSamples,
+                                                edge::Encode(samples_request),
+                                                coordinator::Peers::kPollPatience));
   }
   auto results = co_await host::All(std::move(calls));
   std::map<NodeId, Bytes> responses;

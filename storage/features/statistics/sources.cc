@@ -30,24 +30,6 @@ std::map<PartitionId, NodeId> CoordinatorsIn(const metadata::Image& image) {
   return leaders;
 }
 
-bool IsReachable(const Sources& sources, NodeId node) {
-  const metadata::Node* known = sources.image().nodes.Find(node);
-  return node == sources.peers->self() ||
-         (known != nullptr && known->state != metadata::NodeState::kFenced);
-}
-
-host::Task<Answer<Bytes>> CallNodeRaw(coordinator::Peers* peers, NodeId node, std::string method,
-                                      Pieces request, Duration timeout) {
-  co_return co_await host::Await<Answer<Bytes>>([&](auto done) {
-    peers->Call(
-        node, method, std::move(request), timeout,
-        [done = std::move(done)](const host::CallStatus& status, const Pieces& response) mutable {
-          done(status.ok() ? Answer<Bytes>(Join(response))
-                           : std::unexpected(edge::ToRefusal(status)));
-        });
-  });
-}
-
 host::Task<Answer<admin::v1::Group>> DescribeGroup(coordinator::Peers* peers, std::string id,
                                                    Duration timeout) {
   const auto partition = metadata::HomeOf(peers->image(), metadata::kOffsetsTopic, id);
@@ -58,9 +40,8 @@ host::Task<Answer<admin::v1::Group>> DescribeGroup(coordinator::Peers* peers, st
   }
   admin::v1::GetGroupRequest request;
   request.set_name(std::string(kGroupPrefix) + id);
-  co_return co_await CallNode<admin::v1::Group>(peers, peers->LeaderOf(*partition),
-                                                admin::v1::Groups::kGetGroup, edge::Encode(request),
-                                                timeout);
+  co_return co_await peers->Ask(peers->LeaderOf(*partition), admin::v1::Groups::kGetGroup,
+                                std::move(request), timeout);
 }
 
 }  // namespace weir::statistics

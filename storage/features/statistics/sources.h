@@ -23,9 +23,6 @@
 
 namespace weir::statistics {
 
-// Shorter than a dashboard's polling interval, so that calls to a frozen node do not pile up.
-inline constexpr Duration kNodeTimeout = std::chrono::seconds(2);
-
 // What it points to is read only on `strand`.
 struct ShardSources {
   host::Strand* strand = nullptr;
@@ -57,24 +54,6 @@ inline bool MayDescribeTopic(const Sources& sources, const host::Caller& caller,
 
 // The leader of each partition of __consumer_offsets.
 std::map<PartitionId, NodeId> CoordinatorsIn(const metadata::Image& image);
-
-// The nodes that are worth calling: this one, and those that are not fenced.
-bool IsReachable(const Sources& sources, NodeId node);
-
-// Returns the serialized response, which a caller may prefer to parse on a work thread.
-host::Task<Answer<Bytes>> CallNodeRaw(coordinator::Peers* peers, NodeId node, std::string method,
-                                      Pieces request, Duration timeout = kNodeTimeout);
-
-template <class Response>
-host::Task<Answer<Response>> CallNode(coordinator::Peers* peers, NodeId node, std::string method,
-                                      Pieces request, Duration timeout = kNodeTimeout) {
-  const Answer<Bytes> bytes =
-      co_await CallNodeRaw(peers, node, std::move(method), std::move(request), timeout);
-  if (!bytes) co_return std::unexpected(bytes.error());
-  Response response;
-  if (edge::Decode(*bytes, &response)) co_return response;
-  co_return Refuse(ErrorCode::kUnknownServerError, "a node's response is invalid");
-}
 
 // Asks the group's coordinator for its members, offsets and lag in all topics.
 host::Task<Answer<admin::v1::Group>> DescribeGroup(coordinator::Peers* peers, std::string id,

@@ -80,9 +80,8 @@ host::Task<std::map<TimestampLookup::Position, WallTime>> TimestampLookup::Find(
   std::vector<host::Task<Answer<FindTimestampsResponse>>> calls;
   calls.reserve(by_leader.size());
   for (const auto& [leader, led] : by_leader) {
-    calls.push_back(CallNode<FindTimestampsResponse>(sources_.peers, leader,
-                                                     node::v1::NodeStatistics::kFindTimestamps,
-                                                     edge::Encode(RequestFor(led))));
+    calls.push_back(sources_.peers->Ask(leader, node::v1::NodeStatistics::kFindTimestamps,
+                                        RequestFor(led), coordinator::Peers::kPollPatience));
   }
   const auto responses = co_await host::All(std::move(calls));
   if (cache_.size() > kCachedPositionsMax) cache_.clear();

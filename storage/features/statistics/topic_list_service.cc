@@ -17,9 +17,10 @@ host::Task<TopicListService::Survey> TopicListService::SurveyNodes() {
   std::vector<host::Task<Answer<Bytes>>> calls;
   for (const auto& [id, node] : sources_.image().nodes) {
     nodes.insert(id);
-    if (!IsReachable(sources_, id)) continue;
-    calls.push_back(CallNodeRaw(sources_.peers, id, node::v1::Load::kGetLoad,
-                                edge::Encode(node::v1::GetLoadRequest())));
+    if (!sources_.peers->IsReachable(id)) continue;
+    calls.push_back(sources_.peers->AskForBytes(id, node::v1::Load::kGetLoad,
+                                                edge::Encode(node::v1::GetLoadRequest()),
+                                                coordinator::Peers::kPollPatience));
   }
   auto results = co_await host::All(std::move(calls));
   auto merge = [unavailable = std::move(nodes), results = std::move(results)]() mutable {

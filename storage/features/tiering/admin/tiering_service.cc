@@ -89,8 +89,7 @@ class Tiering {
     if (sum.state() == admin::v1::TopicTiering::STATE_OFF) co_return sum;
     node::v1::NodeTopicRequest of_topic;
     of_topic.set_topic_id(topic->ToBytes());
-    const auto parts = co_await CallNodes<admin::v1::TopicTiering>(
-        node::v1::NodeTiering::kGetTopicTiering, edge::Encode(of_topic));
+    const auto parts = co_await CallNodes(node::v1::NodeTiering::kGetTopicTiering, of_topic);
     for (const auto& [node, part] : parts) {
       if (part) AddTopicPart(*part, sum);
     }
@@ -122,8 +121,8 @@ class Tiering {
       co_return std::unexpected(known.error());
     }
     if (request.validate_only()) co_return admin::v1::CheckBucketResponse();
-    const auto checks = co_await CallNodes<admin::v1::BucketCheck>(
-        node::v1::NodeTiering::kCheckBucket, edge::Encode(request), kBucketCheckTimeout);
+    const auto checks =
+        co_await CallNodes(node::v1::NodeTiering::kCheckBucket, request, kBucketCheckTimeout);
     admin::v1::CheckBucketResponse response;
     for (const auto& [node, check] : checks) {
       *response.add_nodes() = check ? *check : FailedCheck(node, check.error());
@@ -145,8 +144,7 @@ class Tiering {
     admin::v1::StartScrubResponse preview;
     preview.set_node_id(bucket->maintenance().node_id());
     if (request.validate_only()) co_return preview;
-    const auto started = co_await CallNodes<admin::v1::StartScrubResponse>(
-        node::v1::NodeTiering::kStartScrub, edge::Encode(of_topic));
+    const auto started = co_await CallNodes(node::v1::NodeTiering::kStartScrub, of_topic);
     const auto found = started.find(NodeId(preview.node_id()));
     if (found == started.end() || (found->second && found->second->started_at_ms() == 0)) {
       co_return NoMaintenance();
@@ -162,9 +160,8 @@ class Tiering {
     admin::v1::DiscardLostRecordsResponse response;
     std::set<int32_t> unavailable;
     for (const auto& [id, repair] : RepairRequestsOf(sources_.image(), *topic, request)) {
-      const auto repaired = co_await statistics::CallNode<node::v1::RepairResponse>(
-          sources_.peers, sources_.peers->LeaderOf(id), node::v1::NodeTiering::kRepair,
-          edge::Encode(repair), kDiscardTimeout);
+      const auto repaired = co_await sources_.peers->Ask(
+          sources_.peers->LeaderOf(id), node::v1::NodeTiering::kRepair, repair, kDiscardTimeout);
       if (!repaired) co_return std::unexpected(repaired.error());
       for (const auto& range : request.validate_only() ? repaired->lost() : repaired->discarded()) {
         *response.add_ranges() = range;
@@ -203,22 +200,20 @@ class Tiering {
   }
 
   // Has an entry for every node of the cluster.
-  template <class Response>
+  template <class Request, class Response>
   host::Task<std::map<NodeId, Answer<Response>>> CallNodes(
-      std::string method, Pieces request, Duration timeout = statistics::kNodeTimeout) const {
+      rpc::Method<Request, Response> method, Request request,
+      Duration timeout = coordinator::Peers::kPollPatience) const {
     std::map<NodeId, Answer<Response>> responses;
-    std::vector<NodeId> called;
-    std::vector<host::Task<Answer<Response>>> calls;
+    std::map<NodeId, Request> requests;
     for (const auto& [id, node] : sources_.image().nodes) {
-      if (!statistics::IsReachable(sources_, id)) {
+      if (sources_.peers->IsReachable(id)) {
+        requests.emplace(id, request);
+      } else {
         responses.emplace(id, Refuse(ErrorCode::kBrokerNotAvailable, "the node is offline"));
-        continue;
       }
-      called.push_back(id);
-      calls.push_back(statistics::CallNode<Response>(sources_.peers, id, method, request, timeout));
     }
-    auto results = co_await host::All(std::move(calls));
-    for (size_t i = 0; i < called.size(); ++i) responses.emplace(called[i], std::move(results[i]));
+    responses.merge(co_await sources_.peers->AskEach(method, std::move(requests), timeout));
     co_return responses;
   }
 
@@ -226,8 +221,8 @@ class Tiering {
     if (auto known = statistics::CheckHasMetadata(sources_.image()); !known) {
       co_return std::unexpected(known.error());
     }
-    const auto parts = co_await CallNodes<admin::v1::Bucket>(
-        node::v1::NodeTiering::kGetBucket, edge::Encode(admin::v1::GetBucketRequest()));
+    const auto parts =
+        co_await CallNodes(node::v1::NodeTiering::kGetBucket, admin::v1::GetBucketRequest());
     admin::v1::Bucket sum;
     for (const auto& [node, part] : parts) {
       if (part) {

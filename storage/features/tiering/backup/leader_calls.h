@@ -16,13 +16,13 @@ namespace weir::tier {
 // loading. So the method must be idempotent. `scope` and `peers` outlive the task.
 template <class Response, class Request>
 host::Task<Answer<Response>> CallLeader(TaskScope& scope, coordinator::Peers& peers,
-                                        PartitionId partition, std::string method, Request request,
+                                        PartitionId partition,
+                                        rpc::Method<Request, Response> method, Request request,
                                         Duration patience) {
   const Instant deadline = peers.host().clock.Now() + patience;
   while (true) {
-    auto response = co_await scope.Await<Answer<Response>>([&](auto done) {
-      peers.Ask<Response>(peers.LeaderOf(partition), method, request, std::move(done));
-    });
+    auto response = co_await scope.Await<Answer<Response>>(
+        [&](auto done) { peers.Ask(peers.LeaderOf(partition), method, request, std::move(done)); });
     if (response || peers.host().clock.Now() >= deadline) co_return response;
     co_await scope.Sleep(std::chrono::milliseconds(100));
   }

@@ -18,6 +18,7 @@ namespace {
 
 using node::v1::RestorePointRequest;
 using node::v1::RestorePointResponse;
+using Method = rpc::Method<RestorePointRequest, RestorePointResponse>;
 
 // Commits wait this long if the node that takes the restore point stops meanwhile.
 constexpr int64_t kPauseLeaseMs = 2000;
@@ -50,10 +51,9 @@ std::string PartitionName(const metadata::Image& image, const PartitionId& id) {
 }
 
 host::Task<Answer<RestorePointResponse>> CallPointMethod(coordinator::Peers* peers, NodeId node,
-                                                         std::string method,
+                                                         Method method,
                                                          RestorePointRequest request) {
-  auto response = co_await host::Await<Answer<RestorePointResponse>>(
-      [&](auto done) { peers->Ask<RestorePointResponse>(node, method, request, std::move(done)); });
+  auto response = co_await peers->Ask(node, method, std::move(request));
   if (response) co_return response;
   co_return Refuse(response.error().code,
                    "node " + std::to_string(node.value()) + ": " + response.error().message);
@@ -126,7 +126,7 @@ Result<void> RestorePoint::CheckLeaders(const metadata::Image& image) const {
   return {};
 }
 
-host::Task<Result<RestorePoint::Cuts>> RestorePoint::CallLeaders(std::string method,
+host::Task<Result<RestorePoint::Cuts>> RestorePoint::CallLeaders(Method method,
                                                                  const Partitions& partitions,
                                                                  Request request) {
   request.set_point_id(id_);

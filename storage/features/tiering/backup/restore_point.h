@@ -38,8 +38,8 @@ class RestorePoint {
   using Cuts = std::vector<node::v1::LogCut>;
 
   host::Task<Result<void>> NoteStateWhilePaused();
-  host::Task<Result<Cuts>> CallLeaders(std::string method, const Partitions& partitions,
-                                       Request request = {});
+  host::Task<Result<Cuts>> CallLeaders(rpc::Method<Request, node::v1::RestorePointResponse> method,
+                                       const Partitions& partitions, Request request = {});
   Result<void> CheckLeaders(const metadata::Image& image) const;
   Result<void> AddCut(const node::v1::LogCut& collected);
 

@@ -65,13 +65,14 @@ class ReplicaServices {
   }
 
   template <class Response, class Request>
-  host::Task<Result<Response>> Call(NodeId node, const char* method, Request request) {
+  host::Task<Result<Response>> Call(NodeId node, rpc::Method<Request, Response> method,
+                                    Request request) {
     const metadata::Node* known = image().nodes.Find(node);
     if (known == nullptr || known->state == metadata::NodeState::kFenced) {
       co_return Fail(Error::Kind::kUnavailable, "it is offline");
     }
     auto response = co_await scope.Await<Answer<Response>>(
-        [&](auto done) { env.peers.Ask<Response>(node, method, request, std::move(done)); });
+        [&](auto done) { env.peers.Ask(node, method, request, std::move(done)); });
     if (!response) co_return Fail(Error::Kind::kUnavailable, response.error().message);
     co_return std::move(*response);
   }
