@@ -17,6 +17,7 @@
 #include "common/flags/values.h"
 #include "common/host/posix/s3/bucket.h"
 #include "common/host/posix/service.h"
+#include "common/host/sleep.h"
 #include "common/identity/data_folders.h"
 #include "common/identity/process_id.h"
 #include "common/telemetry/build_version.h"
@@ -396,18 +397,13 @@ constexpr weir::Duration kPatience = std::chrono::seconds(15);
 constexpr weir::Duration kAnswersWithin = std::chrono::seconds(5);
 constexpr weir::Duration kLookAgain = std::chrono::seconds(1);
 
-weir::host::Task<void> Pause(weir::host::Host host) {
-  co_await weir::host::AwaitDone(
-      [&](auto done) { host.strand.RunAt(host.clock.Now() + kLookAgain, std::move(done)); });
-}
-
 // Says whether Kafka's clients find the node where they are told that it is: where they do not,
 // nothing else of what they meet with says why.
 weir::host::Task<void> TellWhetherFound(weir::host::Host host,
                                         const weir::storage::StorageNode& node,
                                         weir::storage::KafkaListener told, bool uses_tls) {
   // Before, it cannot be told from others.
-  while (node.image().cluster_id.is_nil()) co_await Pause(host);
+  while (node.image().cluster_id.is_nil()) co_await weir::host::Sleep(host, kLookAgain);
   const weir::kafka::Sought self{node.image().cluster_id, node.id(), uses_tls};
   const weir::Instant until = host.clock.Now() + kPatience;
   while (true) {
@@ -421,7 +417,7 @@ weir::host::Task<void> TellWhetherFound(weir::host::Host host,
                    << "--advertise_kafka; weir cluster listeners tries it from elsewhere";
       co_return;
     }
-    co_await Pause(host);
+    co_await weir::host::Sleep(host, kLookAgain);
   }
 }
 

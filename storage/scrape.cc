@@ -12,6 +12,7 @@
 #include "common/access/security_services.h"
 #include "common/edge/methods.h"
 #include "common/host/homebound.h"
+#include "common/host/sleep.h"
 #include "proto/node/load.pb.h"
 #include "storage/coordinator/coordinators.h"
 #include "storage/coordinator/log_ranges.h"
@@ -120,7 +121,7 @@ std::optional<PartitionId> ReadReplicas(const Shard& shard, const broker::Direct
 template <class ReadSlice>
 host::Task<void> InSlices(host::Strand& strand, ReadSlice read_slice) {
   for (auto next = read_slice(PartitionId()); next; next = read_slice(*next)) {
-    co_await log::Turn(strand);
+    co_await host::Yield(strand);
   }
 }
 

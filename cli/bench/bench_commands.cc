@@ -10,6 +10,7 @@
 #include "cli/output/progress_bar.h"
 #include "cli/records/leader_call.h"
 #include "cli/words/quantity.h"
+#include "common/host/sleep.h"
 
 namespace weir::cli {
 namespace {
@@ -53,7 +54,7 @@ host::Task<client::Outcome<Extent>> ExtentOf(Cluster& cluster, std::string name)
 host::Task<void> Follow(host::Host at, Trial& trial, Schedule schedule) {
   ProgressBar bar("Measuring");
   while (true) {
-    co_await Pause(at, std::chrono::milliseconds(100));
+    co_await host::Sleep(at, std::chrono::milliseconds(100));
     if (is_interrupted) trial.Stop();
     if (trial.IsOver()) co_return;
     const Measurement& so_far = trial.measured();

@@ -8,6 +8,7 @@
 #include "cli/cluster/health.h"
 #include "cli/cluster/seeds_option.h"
 #include "cli/words/quantity.h"
+#include "common/host/sleep.h"
 #include "proto/admin/coordinators.pb.h"
 
 namespace weir::cli {
@@ -79,8 +80,7 @@ host::Task<int> Health(Cluster& cluster, Common common, int wait_seconds) {
     Instant next = cluster.host.clock.Now() + std::chrono::milliseconds(100);
     const bool is_final = !health && health.error().is_access_error();
     if (!is_healthy && !is_final && next < deadline) {
-      co_await host::AwaitDone(
-          [&](auto done) { cluster.host.strand.RunAt(next, std::move(done)); });
+      co_await host::SleepUntil(cluster.host.strand, next);
       continue;
     }
     if (!health) {

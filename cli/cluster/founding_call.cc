@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iostream>
 
+#include "common/host/sleep.h"
 #include "common/whereabouts/seeded_network.h"
 #include "controller/quorum/founding.h"
 #include "proto/raft/raft.pb.h"
@@ -49,7 +50,7 @@ host::Task<client::Outcome<Response>> CallController(host::Host host, std::strin
       failure.message = "controller at " + endpoint + ": " + failure.message;
       co_return std::unexpected(std::move(failure));
     }
-    co_await host::AwaitDone([&](auto done) { host.strand.RunAt(next, std::move(done)); });
+    co_await host::SleepUntil(host.strand, next);
   }
 }
 

@@ -10,6 +10,7 @@
 #include "cli/cluster/founding_call.h"
 #include "cli/words/moment.h"
 #include "cli/words/quantity.h"
+#include "common/host/sleep.h"
 #include "proto/admin/restore.pb.h"
 
 namespace weir::cli {
@@ -119,7 +120,7 @@ host::Task<int> AwaitActiveNodes(Cluster& cluster, Common common, int count) {
                          std::to_string(count) +
                          " storage nodes are active: start the others, or lower --nodes");
     }
-    co_await Pause(cluster.host, std::chrono::milliseconds(100));
+    co_await host::Sleep(cluster.host, std::chrono::milliseconds(100));
   }
 }
 

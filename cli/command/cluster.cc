@@ -100,11 +100,6 @@ int RunOnCluster(const Common& common, const Destination& destination,
   });
 }
 
-host::Task<void> Pause(host::Host at, Duration duration) {
-  co_await host::AwaitDone(
-      [&](auto done) { at.strand.RunAt(at.clock.Now() + duration, std::move(done)); });
-}
-
 int Complain(const std::string& what, int code) {
   std::cerr << Terminal::Errors().Painted(Colour::kRed, "weir:") << ' ' << what << std::endl;
   return code;

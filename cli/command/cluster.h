@@ -78,8 +78,6 @@ int RunOnCluster(const Common& common, const std::function<host::Task<int>(Clust
 int RunOnCluster(const Common& common, const Destination& destination,
                  const std::function<host::Task<int>(Cluster&)>& command);
 
-host::Task<void> Pause(host::Host at, Duration duration);
-
 // Says "weir: ..." on stderr.
 int Complain(const std::string& what, int code = kFailed);
 int Complain(const client::Failure& failure);

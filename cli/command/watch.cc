@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "cli/words/moment.h"
+#include "common/host/sleep.h"
 
 namespace weir::cli {
 namespace {
@@ -51,7 +52,7 @@ host::Task<int> Watch(host::Host at, Common common, std::function<host::Task<int
     }
     if (frame.code == kUsage || !std::cout.good()) co_return frame.code;
     last = std::move(frame);
-    co_await Pause(at, std::chrono::seconds(common.interval_seconds));
+    co_await host::Sleep(at, std::chrono::seconds(common.interval_seconds));
   }
 }
 

@@ -17,6 +17,7 @@
 #include "cli/dev/processes/dev_ports.h"
 #include "cli/dev/processes/dev_programs.h"
 #include "cli/words/joined.h"
+#include "common/host/sleep.h"
 
 namespace weir::cli {
 namespace {
@@ -152,7 +153,7 @@ host::Task<int> WaitForNodes(Cluster& cluster, int nodes, int seconds) {
     }
     Instant next = cluster.host.clock.Now() + std::chrono::milliseconds(100);
     if (next >= deadline) break;
-    co_await host::AwaitDone([&](auto done) { cluster.host.strand.RunAt(next, std::move(done)); });
+    co_await host::SleepUntil(cluster.host.strand, next);
   }
   co_return Complain("the cluster is not healthy after " + std::to_string(seconds) + " s: " + last);
 }

@@ -7,6 +7,7 @@
 #include "cli/placement/commands.h"
 #include "cli/placement/operations.h"
 #include "common/base/ids.h"
+#include "common/host/sleep.h"
 
 namespace weir::cli {
 namespace {
@@ -86,7 +87,7 @@ host::Task<int> ShowEmptying(Cluster& cluster, Common common, NodeOptions option
     total = std::max(total, node.replica_count());
     bar.Show(cluster.host.clock.Now(), total - node.replica_count(), total,
              std::to_string(node.replica_count()) + " replicas left");
-    co_await Pause(cluster.host, kLookAgain);
+    co_await host::Sleep(cluster.host, kLookAgain);
   }
 }
 

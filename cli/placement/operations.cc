@@ -7,6 +7,7 @@
 #include "cli/placement/partition_words.h"
 #include "cli/words/moment.h"
 #include "cli/words/quantity.h"
+#include "common/host/sleep.h"
 
 namespace weir::cli {
 namespace {
@@ -107,7 +108,7 @@ host::Task<client::Outcome<Operation>> Follow(Cluster& cluster, std::string name
       std::cerr << note << std::endl;
     }
     Show(bar, cluster.host.clock.Now(), operation);
-    co_await Pause(cluster.host, kLookAgain);
+    co_await host::Sleep(cluster.host, kLookAgain);
   }
 }
 

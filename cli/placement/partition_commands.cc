@@ -10,6 +10,7 @@
 #include "cli/placement/partition_words.h"
 #include "cli/placement/throttle.h"
 #include "cli/words/quantity.h"
+#include "common/host/sleep.h"
 
 namespace weir::cli {
 namespace {
@@ -88,7 +89,7 @@ host::Task<int> WaitForMoves(Cluster& cluster, std::vector<MoveWord> moves, int 
     }
     bar.Show(cluster.host.clock.Now(), std::ssize(moves) - *moving, std::ssize(moves),
              std::to_string(*moving) + " partitions are moving");
-    co_await Pause(cluster.host, kLookAgain);
+    co_await host::Sleep(cluster.host, kLookAgain);
   }
 }
 

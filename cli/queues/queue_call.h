@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "cli/command/cluster.h"
+#include "common/host/sleep.h"
 
 namespace weir::cli {
 
@@ -35,7 +36,7 @@ host::Task<client::Outcome<Response>> AskQueues(Cluster& cluster, std::string me
     const bool must_wait = !outcome && (outcome.error().reason == "THROTTLING_QUOTA_EXCEEDED" ||
                                         outcome.error().reason == "OPERATION_NOT_ATTEMPTED");
     if (!must_wait || cluster.host.clock.Now() >= deadline) co_return std::move(outcome);
-    co_await Pause(cluster.host, std::chrono::seconds(1));
+    co_await host::Sleep(cluster.host, std::chrono::seconds(1));
   }
 }
 

@@ -7,6 +7,7 @@
 #include "cli/cluster/seeds_option.h"
 #include "cli/quorum/commands.h"
 #include "cli/quorum/folder_program.h"
+#include "common/host/sleep.h"
 
 namespace weir::cli {
 namespace {
@@ -74,7 +75,7 @@ host::Task<std::string> AwaitVoter(Cluster& cluster, int32_t id, Instant deadlin
     }
     Instant next = cluster.host.clock.Now() + kLookAgain;
     if (next >= deadline) co_return last;
-    co_await host::AwaitDone([&](auto done) { cluster.host.strand.RunAt(next, std::move(done)); });
+    co_await host::SleepUntil(cluster.host.strand, next);
   }
 }
 

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "common/host/sleep.h"
+
 namespace weir::cli {
 namespace {
 
@@ -97,7 +99,7 @@ host::Task<client::Outcome<Bytes>> CallLeader(Cluster& cluster, std::string topi
     const Instant next = cluster.host.clock.Now() + kLookAgain;
     if (!IsWorthAnother(failure)) co_return std::unexpected(failure);
     if (next >= deadline) co_return std::unexpected(*heard);
-    co_await host::AwaitDone([&](auto done) { cluster.host.strand.RunAt(next, std::move(done)); });
+    co_await host::SleepUntil(cluster.host.strand, next);
   }
 }
 

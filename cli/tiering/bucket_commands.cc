@@ -10,6 +10,7 @@
 #include "cli/command/dry_run.h"
 #include "cli/tiering/commands.h"
 #include "cli/tiering/tiering_output.h"
+#include "common/host/sleep.h"
 
 namespace weir::cli {
 namespace {
@@ -62,7 +63,7 @@ host::Task<int> AwaitScrub(Cluster& cluster, Common common, admin::v1::StartScru
         co_return Complain("the scrub did not complete: " + scrub.error());
       co_return bucket->damaged_object_count() > 0 ? kUnhealthy : kOk;
     }
-    co_await Pause(cluster.host, kScrubPollInterval);
+    co_await host::Sleep(cluster.host, kScrubPollInterval);
   }
 }
 

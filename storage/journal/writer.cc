@@ -7,6 +7,7 @@
 
 #include "common/base/planted_bug.h"
 #include "common/codec/crc32c.h"
+#include "common/host/sleep.h"
 
 namespace weir::journal {
 namespace {
@@ -166,7 +167,7 @@ void Writer::Retry() {
 host::Task<void> Writer::CommitLoop(std::shared_ptr<Writer> self) {
   self->committing_ = true;
   // What else this turn of the strand brings goes along.
-  co_await log::Turn(self->host_.strand);
+  co_await host::Yield(self->host_.strand);
   while (!self->failed_ && !self->abandoned_) {
     auto frame = self->NextFrame();
     if (!frame) break;
@@ -391,7 +392,7 @@ bool Writer::MayGrowTowards(uint64_t end) {
 
 host::Task<void> Writer::Grow(std::shared_ptr<Writer> self, uint64_t end) {
   self->growing_ = true;
-  co_await log::Turn(self->host_.strand);
+  co_await host::Yield(self->host_.strand);
   bool may_go_on = true;
   while (may_go_on && self->may_grow_ && !self->failed_ && !self->abandoned_) {
     co_await GrowPiece(self, self->PieceTowards(end));

@@ -129,9 +129,4 @@ inline host::Task<Result<void>> WriteWholeFile(host::Disk& disk, std::string pat
   co_return Result<void>();
 }
 
-// Lets everything run that was posted before.
-inline host::Task<void> Turn(host::Strand& strand) {
-  co_await host::AwaitDone([&](auto done) { strand.Post(std::move(done)); });
-}
-
 }  // namespace weir::log

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/host/sleep.h"
 #include "common/metadata/placement.h"
 #include "controller/decide/operations/decisions.h"
 #include "controller/service/fingerprint.h"
@@ -185,10 +186,7 @@ class Rebalances {
       Told told = co_await Decide(part);
       while (!told.answer && told.answer.error().code != ErrorCode::kOperationNotAttempted &&
              calls_->is_active()) {
-        co_await host::AwaitDone([this](auto done) {
-          host_.strand.RunAt(host_.clock.Now() + kBusyPause,
-                             calls_->lifetime().Bind(std::move(done)));
-        });
+        co_await host::Sleep(host_, kBusyPause, &calls_->lifetime());
         told = co_await Decide(part);
       }
       if (!told.answer) co_return;

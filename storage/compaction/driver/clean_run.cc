@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/host/sleep.h"
 #include "storage/compaction/core/batch_filter.h"
 #include "storage/compaction/core/dirty_scan.h"
 #include "storage/compaction/core/offset_map.h"
@@ -298,7 +299,7 @@ host::Task<Result<void>> Run::Pay(uint64_t bytes) {
     Instant now = host_.clock.Now();
     if (now >= until) co_return Result<void>();
     Instant wake = std::min(until, now + kSleepMax);
-    co_await host::AwaitDone([&](auto done) { host_.strand.RunAt(wake, std::move(done)); });
+    co_await host::SleepUntil(host_.strand, wake);
   }
 }
 

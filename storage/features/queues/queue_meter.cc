@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/edge/serve.h"
+#include "common/host/sleep.h"
 #include "common/metadata/internal_topics.h"
 #include "storage/coordinator/log_ranges.h"
 #include "storage/features/queues/calls.h"
@@ -55,7 +56,7 @@ admin::v1::Queue QueueOf(const StoredQueue& queue, const LeaderReports& reports,
 // host::All needs each of its tasks to suspend, which a lookup in the cache does not.
 host::Task<Timestamps> FindTimestamps(host::Strand* strand, TimestampLookup* lookup,
                                       std::vector<TimestampLookup::Position> positions) {
-  co_await host::AwaitDone([&](auto done) { strand->Post(std::move(done)); });
+  co_await host::Yield(*strand);
   co_return co_await lookup->Find(std::move(positions));
 }
 

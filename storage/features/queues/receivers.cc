@@ -14,6 +14,7 @@
 #include "common/base/excerpt.h"
 #include "common/base/planted_bug.h"
 #include "common/edge/serve.h"
+#include "common/host/sleep.h"
 #include "common/metadata/share_config.h"
 #include "proto/admin/queues.pb.h"
 #include "proto/node/node_queues.pb.h"
@@ -212,7 +213,7 @@ host::Task<Answer<ReceiveRecordsResponse>> ReceiveUntil(const Gateway& gateway, 
       co_return pass.TakeResponse();
     }
     if (failure || pass.unavailable_count() > unavailable) {
-      co_await gateway.Pause(std::min(time_left(), kRetryPause));
+      co_await host::Sleep(gateway.host(), std::min(time_left(), kRetryPause));
     }
   }
 }

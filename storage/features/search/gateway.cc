@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
+#include "common/host/sleep.h"
 
 namespace weir::record_service {
 namespace {
@@ -95,18 +96,13 @@ host::Task<Answer<std::optional<security::Quota>>> Gateway::AwaitQuota(
   }
   if (delay > Duration::zero()) {
     quotas_->CountThrottled(type, delay);
-    co_await Pause(delay);
+    co_await host::Sleep(host(), delay);
   }
   co_return quota;
 }
 
 void Gateway::Charge(const std::optional<security::Quota>& quota, size_t bytes) const {
   if (quota) quotas_->Record(*quota, static_cast<double>(bytes));
-}
-
-host::Task<void> Gateway::Pause(Duration duration) const {
-  co_await host::AwaitDone(
-      [&](auto done) { host().strand.RunAt(host().clock.Now() + duration, std::move(done)); });
 }
 
 host::Task<LeaderOffsetsResponse> AskOffsets(const Gateway& gateway, const Selection& selection,

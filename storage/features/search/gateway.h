@@ -62,8 +62,6 @@ class Gateway {
                                                                 const host::Caller& caller) const;
   void Charge(const std::optional<security::Quota>& quota, size_t bytes) const;
 
-  host::Task<void> Pause(Duration duration) const;
-
  private:
   coordinator::Peers* peers_;
   access::ClientQuotas* quotas_;

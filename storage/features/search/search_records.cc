@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/host/sleep.h"
 #include "proto/node/leader_records.pb.h"
 #include "storage/features/search/core/cursor.h"
 #include "storage/features/search/core/merge.h"
@@ -137,7 +138,8 @@ host::Task<SearchRecordsResponse> FindPage(const Gateway& gateway, const Search&
                        response.reached_end() && clock.Now() < wait_until &&
                        response.scanned_bytes() < search.max_scan_bytes();
     if (!waits) break;
-    co_await gateway.Pause(std::min(TailIntervalOf(selection), wait_until - clock.Now()));
+    co_await host::Sleep(gateway.host(),
+                         std::min(TailIntervalOf(selection), wait_until - clock.Now()));
   }
   const bool is_last =
       cursor.is_newest_first && response.reached_end() && response.unavailable().empty();

@@ -2,6 +2,7 @@
 #include "storage/features/statistics/sources.h"
 
 #include "common/base/excerpt.h"
+#include "common/host/sleep.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/topic_name.h"
 #include "storage/features/statistics/core/group_table.h"
@@ -35,7 +36,7 @@ host::Task<Answer<admin::v1::Group>> DescribeGroup(coordinator::Peers* peers, st
   const auto partition = metadata::HomeOf(peers->image(), metadata::kOffsetsTopic, id);
   if (!partition) {
     // host::All needs each of its tasks to suspend.
-    co_await host::AwaitDone([&](auto done) { peers->host().strand.Post(std::move(done)); });
+    co_await host::Yield(peers->host().strand);
     co_return Refuse(ErrorCode::kGroupIdNotFound, "the cluster has no groups");
   }
   admin::v1::GetGroupRequest request;

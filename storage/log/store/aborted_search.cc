@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/log/store/aborted_search.h"
 
+#include "common/host/sleep.h"
 #include "storage/log/files.h"
 
 namespace weir::log {
@@ -15,7 +16,7 @@ host::Task<Result<std::vector<AbortedTransaction>>> FindAborted(LogState& log, O
   if (!found) co_await log.turns.BeforeArranging();
   const bool has_changed =
       !log.turns.MayRead() || log.transaction_indexes.generation() != generation;
-  co_await Turn(log.host.strand);
+  co_await host::Yield(log.host.strand);
   if (log.turns.is_abandoned() || has_changed) {
     co_return Fail(Error::Kind::kUnavailable, "the segments of " + log.folder + " have changed");
   }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/host/sleep.h"
 #include "storage/log/scan.h"
 
 namespace weir::log {
@@ -49,7 +50,7 @@ class OrderedScan {
 }  // namespace
 
 host::Task<Result<Scrubbed>> DamageSearch::Scrub(Offset from, size_t max_bytes) {
-  co_await Turn(log_.host.strand);
+  co_await host::Yield(log_.host.strand);
   while (true) {
     if (log_.turns.is_abandoned() || !log_.turns.MayRead()) co_return log_.Over();
     const Segments::Seen before = log_.segments.seen();
@@ -134,7 +135,7 @@ host::Task<Result<DamageSearch::OrderedEnd>> DamageSearch::ScanOrdered(SegmentPo
 }
 
 host::Task<Result<std::optional<Damage>>> DamageSearch::Diagnose() {
-  co_await Turn(log_.host.strand);
+  co_await host::Yield(log_.host.strand);
   const Segments& segments = log_.segments;
   while (true) {
     if (log_.turns.is_abandoned() || !log_.turns.MayRead()) co_return log_.Over();

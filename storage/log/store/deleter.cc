@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/host/sleep.h"
+
 namespace weir::log {
 namespace {
 
@@ -20,7 +22,7 @@ void EndDoubt(Transactions& transactions) {
 }  // namespace
 
 host::Task<Result<void>> Deleter::DeleteBefore(Offset start) {
-  co_await Turn(log_.host.strand);
+  co_await host::Yield(log_.host.strand);
   co_await log_.turns.BeforeArranging();
   if (log_.turns.IsOver()) co_return log_.Over();
   const Offset written = log_.ends.written;

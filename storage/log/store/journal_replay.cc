@@ -5,6 +5,8 @@
 
 #include <utility>
 
+#include "common/host/sleep.h"
+
 namespace weir::log {
 
 using records::BatchHeader;
@@ -23,7 +25,7 @@ host::Task<Result<void>> JournalReplay::Run(InDirectory journal) {
   if (joined && is_known) {
     // Offsets are given anew from here on: a start must not find what they were given to before.
     joined = co_await syncer_.Committed();
-    co_await Turn(log_.host.strand);
+    co_await host::Yield(log_.host.strand);
   }
   // What happens in `cache` is not told to the journal.
   if (joined && !log_.options.flush) syncer_.RelyOnFiles();

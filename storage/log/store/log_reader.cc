@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "common/host/sleep.h"
 
 namespace weir::log {
 namespace {
@@ -95,7 +96,7 @@ Result<void> LogReader::MayRead(Offset from, Offset limit) const {
 host::Task<Result<Bytes>> LogReader::Read(Offset from, Offset limit, ReadSize size) {
   const Segments& segments = log_.segments;
   const uint64_t cuts = segments.seen().cuts;
-  co_await Turn(log_.host.strand);
+  co_await host::Yield(log_.host.strand);
   while (true) {
     if (!log_.turns.MayRead() || segments.seen().cuts != cuts) {
       co_return weir::Fail(Error::Kind::kUnavailable,

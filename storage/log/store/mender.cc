@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "common/host/sleep.h"
 
 namespace weir::log {
 namespace {
@@ -67,7 +68,7 @@ host::Task<Result<std::optional<Damage>>> Mender::Diagnose() {
 }
 
 host::Task<Result<void>> Mender::Mend(Bytes batches) {
-  co_await Turn(log_.host.strand);
+  co_await host::Yield(log_.host.strand);
   co_await log_.turns.BeforeArranging();
   if (log_.turns.IsOver()) co_return log_.Over();
   auto end = EndOfMending(batches);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "common/host/sleep.h"
 #include "common/records/batch.h"
 #include "storage/log/files.h"
 #include "storage/log/format/names.h"
@@ -29,7 +30,7 @@ std::optional<LeaderEpochs> JoinedEpochs(LeaderEpochs prefix, const LeaderEpochs
 }  // namespace
 
 host::Task<Result<void>> Prepender::Prepend(Prefix prefix, std::string path) {
-  co_await Turn(log_.host.strand);
+  co_await host::Yield(log_.host.strand);
   Front front{.prefix = std::move(prefix), .path = std::move(path)};
   // The copy can take long, so it does without the turn that a roll needs.
   if (auto built = co_await Build(front); !built) co_return built;

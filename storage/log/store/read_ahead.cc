@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/host/sleep.h"
+
 namespace weir::log {
 namespace {
 
@@ -61,7 +63,7 @@ host::Task<Bytes> ReadAhead::BatchesOf(std::shared_ptr<Prefetch> prefetch) {
   if (prefetch->batches) {
     batches = *prefetch->batches;
     prefetch = nullptr;
-    co_await Turn(log_.host.strand);
+    co_await host::Yield(log_.host.strand);
   } else {
     // The waiter owns this coroutine, which therefore must not own the waiter.
     batches = co_await host::Await<Bytes>(

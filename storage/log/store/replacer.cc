@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/host/sleep.h"
 #include "common/records/marker.h"
 #include "storage/log/scan.h"
 #include "storage/log/store/aborted_search.h"
@@ -14,7 +15,7 @@ using records::BatchHeader;
 using records::BatchRun;
 
 host::Task<Result<void>> Replacer::Replace(std::vector<Offset> bases, Replacement fresh) {
-  co_await Turn(log_.host.strand);
+  co_await host::Yield(log_.host.strand);
   co_await log_.turns.BeforeArranging();
   if (log_.turns.IsOver()) co_return log_.Over();
   Turns::Busy busy(log_.turns, Work::kArrange);

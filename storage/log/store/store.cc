@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "common/host/sleep.h"
 #include "storage/log/admission.h"
 #include "storage/log/store/aborted_search.h"
 #include "storage/log/store/journal_replay.h"
@@ -206,7 +207,7 @@ void Store::Close(Callback<void(Result<void>)> done) {
 
 host::Task<Result<void>> Store::Change(host::Task<Result<void>> change, Then then) {
   Turns& turns = log_.turns;
-  co_await Turn(log_.host.strand);
+  co_await host::Yield(log_.host.strand);
   co_await turns.BeforeChange();
   Turns::Busy busy(turns, Work::kChange);
   Result<void> changed;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/host/sleep.h"
 #include "storage/log/batch_time.h"
 #include "storage/log/scan.h"
 
@@ -24,7 +25,7 @@ host::Task<Result<std::optional<TimedOffset>>> TimeSearch::Find(WallTime at, Off
 // By halves, since what is largest of all may be above the limit, or deleted: mostly it is neither,
 // and found at once, or little before.
 host::Task<Result<std::optional<TimedOffset>>> TimeSearch::FindLargest(Offset limit) {
-  co_await Turn(log_.host.strand);
+  co_await host::Yield(log_.host.strand);
   std::optional<TimedOffset> largest;
   int64_t least = 0;
   int64_t most = -1;
@@ -46,7 +47,7 @@ host::Task<Result<std::optional<TimedOffset>>> TimeSearch::FindLargest(Offset li
 }
 
 host::Task<Result<std::optional<TimedOffset>>> TimeSearch::FindFirst(WallTime at, Offset limit) {
-  co_await Turn(log_.host.strand);
+  co_await host::Yield(log_.host.strand);
   if (at == kEarliest) {
     const Offset start = log_.ends.start;
     co_return TimedOffset{start, {-1}, log_.folds.epochs.EpochAt(start).value_or(kNoLeaderEpoch)};

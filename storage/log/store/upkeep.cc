@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "common/host/sleep.h"
+
 namespace weir::log {
 
 void Upkeep::Start(Offset limit, std::optional<WallTime> now) {
@@ -12,7 +14,7 @@ void Upkeep::Start(Offset limit, std::optional<WallTime> now) {
 
 host::Task<void> Upkeep::Run(Offset limit, std::optional<WallTime> now) {
   Turns::Busy keeping(log_.turns, Work::kUpkeep);
-  co_await Turn(log_.host.strand);
+  co_await host::Yield(log_.host.strand);
   co_await log_.turns.BeforeArranging();
   if (!log_.turns.IsOver() && !log_.turns.HasChanges()) {
     Turns::Busy busy(log_.turns, Work::kArrange);

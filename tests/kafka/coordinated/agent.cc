@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 
 #include "client/core/retry.h"
+#include "common/host/sleep.h"
 #include "storage/kafka/schema/find_coordinator.h"
 #include "storage/kafka/schema/metadata.h"
 #include "tests/kafka/routing.h"
@@ -57,10 +58,7 @@ int32_t MillisecondsOf(Duration time) {
   return static_cast<int32_t>(time / std::chrono::milliseconds(1));
 }
 
-Task<void> Agent::Sleep(Duration time) {
-  co_await host::AwaitDone(
-      [&](auto done) { host_.strand.RunAt(now() + time, lifetime_.Bind(std::move(done))); });
-}
+Task<void> Agent::Sleep(Duration time) { co_await host::Sleep(host_, time, &lifetime_); }
 
 int Agent::Draw(int least, int most) {
   CHECK_LE(least, most);

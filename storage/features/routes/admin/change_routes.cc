@@ -8,6 +8,7 @@
 
 #include "common/base/planted_bug.h"
 #include "common/codec/crc32c.h"
+#include "common/host/sleep.h"
 #include "common/metadata/route_records.h"
 #include "proto/admin/routes.pb.h"
 #include "storage/features/routes/admin/methods.h"
@@ -42,7 +43,7 @@ Call<std::vector<Offset>> FindEnds(const record_service::Gateway& gateway,
   const Instant deadline = gateway.host().clock.Now() + kLeaderWait;
   auto found = co_await record_service::AskOffsets(gateway, source, std::nullopt);
   while (!found.unavailable().empty() && gateway.host().clock.Now() < deadline) {
-    co_await gateway.Pause(kLeaderRetryDelay);
+    co_await host::Sleep(gateway.host(), kLeaderRetryDelay);
     found = co_await record_service::AskOffsets(gateway, source, std::nullopt);
   }
   if (!found.unavailable().empty()) {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "common/host/sleep.h"
 #include "common/records/batch.h"
 
 namespace weir::tier {
@@ -171,8 +172,7 @@ host::Task<Result<ReadStream::Listing>> ReadStream::ListFrom(Offset from, size_t
   ManifestCursor cursor = view_.Cursor(filter, *pending_);
   // Without a manifest, the cursor would not suspend.
   if (!view_.root->manifest) {
-    co_await host::AwaitDone(
-        [this](auto done) { view_.host.strand.Post(pending_->Bind(std::move(done))); });
+    co_await host::Yield(view_.host.strand, &*pending_);
   }
   while (listing.objects.size() < count) {
     const auto object = co_await cursor.NextObject();

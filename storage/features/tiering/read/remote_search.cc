@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "common/host/sleep.h"
 #include "common/records/batch.h"
 #include "storage/log/batch_time.h"
 
@@ -33,8 +34,7 @@ auto RemoteSearch::Await(Start start) {
 
 template <class T, class Attempt>
 host::Task<T> RemoteSearch::Retried(Attempt attempt) {
-  co_await host::AwaitDone(
-      [this](auto done) { view_.host.strand.Post(lifetime_.Bind(std::move(done))); });
+  co_await host::Yield(view_.host.strand, &lifetime_);
   T result = co_await attempt();
   if (result || !result.error().is_missing_or_corrupt()) co_return result;
   co_return co_await attempt();

@@ -10,6 +10,7 @@
 
 #include "common/host/host.h"
 #include "common/host/object_store.h"
+#include "common/host/sleep.h"
 #include "common/host/task.h"
 
 namespace weir::tier {
@@ -40,11 +41,7 @@ class TaskScope final : private host::ObjectStore, private host::Work {
     });
   }
 
-  auto Sleep(Duration duration) {
-    return host::AwaitDone([this, duration](auto done) {
-      host_.strand.RunAt(host_.clock.Now() + duration, lifetime_.Bind(std::move(done)));
-    });
-  }
+  auto Sleep(Duration duration) { return host::Sleep(host_, duration, &lifetime_); }
 
  private:
   const std::string& location() const override { return host_.objects->location(); }
