@@ -3,12 +3,12 @@
 // argument.
 #pragma once
 
-#include <algorithm>
 #include <chrono>
 #include <optional>
 #include <string>
 #include <utility>
 
+#include "common/base/backoff.h"
 #include "common/base/time.h"
 
 namespace weir::route {
@@ -29,15 +29,16 @@ struct Obstacle {
 class Retries {
  public:
   void Fail(std::string reason, Instant now) {
-    obstacle_ = Obstacle{.reason = std::move(reason), .since = obstacle_ ? obstacle_->since : now};
-    next_ = now + std::clamp<Duration>((now - obstacle_->since) / 2, kDelayMin, kDelayMax);
+    backoff_.Fail(std::move(reason), now, kDelayMin, kDelayMax);
   }
-  void Succeed() { *this = {}; }
+  void Succeed() { backoff_.Clear(); }
 
-  Instant next() const { return next_; }
+  Instant next() const { return backoff_.retry_at(); }
   // Nothing while it may be just a change of leaders.
   std::optional<Obstacle> Lasting(Instant now) const {
-    return obstacle_ && now - obstacle_->since >= kLastingAfter ? obstacle_ : std::nullopt;
+    const std::optional<std::string>& reason = backoff_.error();
+    if (!reason || now - backoff_.since() < kLastingAfter) return std::nullopt;
+    return Obstacle{.reason = *reason, .since = backoff_.since()};
   }
 
  private:
@@ -45,8 +46,7 @@ class Retries {
   static constexpr Duration kDelayMax = std::chrono::milliseconds(500);
   static constexpr Duration kLastingAfter = std::chrono::seconds(2);
 
-  std::optional<Obstacle> obstacle_;
-  Instant next_;
+  Backoff<std::string> backoff_;
 };
 
 }  // namespace weir::route

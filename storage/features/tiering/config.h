@@ -10,6 +10,9 @@
 
 namespace weir::tier {
 
+// The shortest pause after a failed upload.
+inline constexpr Duration kRetryDelayMin = std::chrono::milliseconds(100);
+
 struct TierConfig {
   // Of the whole node: --upload_memory_mib and --remote_cache_mib.
   int64_t upload_bytes = 64 << 20;

@@ -7,7 +7,6 @@
 #include <memory>
 
 #include "storage/features/tiering/plan/backlog.h"
-#include "storage/features/tiering/plan/backoff.h"
 #include "storage/features/tiering/plan/commit_plan.h"
 #include "storage/features/tiering/plan/object_names.h"
 #include "storage/features/tiering/plan/retention_plan.h"
@@ -269,17 +268,6 @@ TEST(ObjectNames, GarbageIsReportedUntilAFloorHasPassedIt) {
   EXPECT_TRUE(names.has_garbage());
   names.Reported(names.ReportOf(names.Floor()));
   EXPECT_FALSE(names.has_garbage());
-}
-
-TEST(Backoff, GrowsWithTheOutageUpToItsLimit) {
-  Backoff backoff;
-  for (const auto& [now, retry_at] : {std::pair(0, 0), {4, 6}, {100, 110}}) {
-    backoff.Fail({}, Second(now), seconds(10));
-    EXPECT_EQ(backoff.retry_at().ns / 1'000'000'000, retry_at);
-  }
-  backoff.Clear();
-  backoff.Fail({}, Second(200), seconds(10));
-  EXPECT_LT(backoff.retry_at(), Second(201));
 }
 
 }  // namespace

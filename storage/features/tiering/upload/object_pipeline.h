@@ -11,8 +11,8 @@
 #include <set>
 #include <vector>
 
+#include "common/base/backoff.h"
 #include "common/metadata/remote_log.h"
-#include "storage/features/tiering/plan/backoff.h"
 #include "storage/features/tiering/upload/floor_hold.h"
 #include "storage/features/tiering/upload/object_cutter.h"
 #include "storage/features/tiering/upload/upload_services.h"
@@ -40,8 +40,8 @@ class ObjectPipeline {
   bool can_cut() const;
   bool has_uploaded() const { return !objects_.empty() && objects_.front().is_uploaded; }
   Uploaded uploaded() const;
-  Backoff& backoff() { return backoff_; }
-  const Backoff& backoff() const { return backoff_; }
+  Backoff<Error>& backoff() { return backoff_; }
+  const Backoff<Error>& backoff() const { return backoff_; }
 
   // `remote` is the committed remote log.
   void Cut(Offset limit, int64_t bytes, int64_t bytes_max, const metadata::RemoteLog& remote);
@@ -74,7 +74,7 @@ class ObjectPipeline {
   Offset next_;
   // The state at `next_`. Null only while `objects_` is empty.
   std::shared_ptr<const log::Producers> producers_;
-  Backoff backoff_;
+  Backoff<Error> backoff_;
   // Exists while a cut is under way. Destroying it cancels the cut.
   std::unique_ptr<Lifetime> cut_;
   Lifetime lifetime_;

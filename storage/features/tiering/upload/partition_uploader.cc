@@ -365,7 +365,7 @@ bool PartitionUploader::IsDue(Instant at) {
   return false;
 }
 
-bool PartitionUploader::WaitsFor(const Backoff& backoff) {
+bool PartitionUploader::WaitsFor(const Backoff<Error>& backoff) {
   return backoff.error() && !IsDue(backoff.retry_at());
 }
 

@@ -66,7 +66,7 @@ class PartitionUploader {
   WallTime CompleteUntil(Offset end) const;
   // If the time has not come, these two make it run again then.
   bool IsDue(Instant at);
-  bool WaitsFor(const Backoff& backoff);
+  bool WaitsFor(const Backoff<Error>& backoff);
   void ReleaseMemoryWhenIdle();
   void AnswerStartRequests();
   void RefuseReplacements(const Refusal& refusal);

@@ -11,12 +11,12 @@
 #include <optional>
 #include <set>
 
+#include "common/base/backoff.h"
 #include "common/base/callback.h"
 #include "common/base/error_code.h"
 #include "common/metadata/remote_log.h"
 #include "storage/features/tiering/core/manifest_edit.h"
 #include "storage/features/tiering/core/root.h"
-#include "storage/features/tiering/plan/backoff.h"
 #include "storage/features/tiering/plan/commit_plan.h"
 #include "storage/features/tiering/upload/floor_hold.h"
 #include "storage/features/tiering/upload/object_pipeline.h"
@@ -56,15 +56,15 @@ class RemoteLogEditor {
   bool is_draft_written() const { return has_draft() && draft_->change.manifest.has_value(); }
   // The end of the remote log after the next commit.
   Offset next_end() const;
-  Backoff& draft_backoff() { return draft_backoff_; }
-  const Backoff& draft_backoff() const { return draft_backoff_; }
+  Backoff<Error>& draft_backoff() { return draft_backoff_; }
+  const Backoff<Error>& draft_backoff() const { return draft_backoff_; }
   // Begins a manifest with the pipeline's uploaded objects.
   void BeginDraft(const Expiry& expiry, std::optional<PendingReplacement> replacement);
   // Abandons the proposal, the draft and the pipeline's objects.
   void Discard(const Refusal& why);
 
   bool has_proposal() const { return proposal_ != nullptr; }
-  Backoff& commit_backoff() { return commit_backoff_; }
+  Backoff<Error>& commit_backoff() { return commit_backoff_; }
   // Includes the draft if it is written. Activates a remote log that is not active.
   void Propose(Offset start, WallTime complete_until, Marks marks);
   // It also raises the floor of a remote log that is inactive already.
@@ -115,8 +115,8 @@ class RemoteLogEditor {
   // Tells the current draft from those that were abandoned.
   int64_t draft_count_ = 0;
   std::unique_ptr<Proposal> proposal_;
-  Backoff draft_backoff_;
-  Backoff commit_backoff_;
+  Backoff<Error> draft_backoff_;
+  Backoff<Error> commit_backoff_;
   Lifetime lifetime_;
 };
 

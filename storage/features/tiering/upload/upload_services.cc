@@ -31,13 +31,13 @@ std::string UploadServices::NameOf(const PartitionId& id) const {
          std::to_string(id.index.value());
 }
 
-void UploadServices::Failed(const PartitionId& id, Backoff& backoff, Error error) {
+void UploadServices::Failed(const PartitionId& id, Backoff<Error>& backoff, Error error) {
   // Messages differ in their keys, so only the kind tells a new cause from a repeated one.
   if (logged_.Add(std::to_string(std::to_underlying(error.kind)), Now())) {
     LOG(WARNING) << "tiering " << NameOf(id) << " failed and will be retried; its records stay on "
                  << "disk until then: " << error;
   }
-  backoff.Fail(std::move(error), Now(), env.config.retry_delay_max);
+  backoff.Fail(std::move(error), Now(), kRetryDelayMin, env.config.retry_delay_max);
 }
 
 void UploadServices::BucketAnswered(const Result<void>& outcome) {
@@ -45,7 +45,7 @@ void UploadServices::BucketAnswered(const Result<void>& outcome) {
     if (bucket_.error()) memory.PauseUntil(Now());
     return bucket_.Clear();
   }
-  bucket_.Fail(outcome.error(), Now(), env.config.retry_delay_max);
+  bucket_.Fail(outcome.error(), Now(), kRetryDelayMin, env.config.retry_delay_max);
   memory.PauseUntil(bucket_.retry_at());
 }
 

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "common/base/backoff.h"
 #include "common/base/error.h"
 #include "common/base/ids.h"
 #include "common/host/agreed_clock.h"
@@ -15,7 +16,6 @@
 #include "common/metadata/image.h"
 #include "storage/features/tiering/config.h"
 #include "storage/features/tiering/core/keys.h"
-#include "storage/features/tiering/plan/backoff.h"
 #include "storage/features/tiering/status/status.h"
 #include "storage/features/tiering/tasks/task_scope.h"
 #include "storage/features/tiering/upload/committer.h"
@@ -50,7 +50,7 @@ class UploadServices {
   std::string NameOf(const PartitionId& id) const;
 
   // Records a failure in `backoff`, and logs it unless the shard has logged one recently.
-  void Failed(const PartitionId& id, Backoff& backoff, Error error);
+  void Failed(const PartitionId& id, Backoff<Error>& backoff, Error error);
   // While every request fails, all partitions back off together. Otherwise thousands of them would
   // keep the disks busy with objects that go nowhere.
   void BucketAnswered(const Result<void>& outcome);
@@ -68,7 +68,7 @@ class UploadServices {
   TaskScope scope;
 
  private:
-  Backoff bucket_;
+  Backoff<Error> bucket_;
   host::RecentCauses logged_;
 };
 
