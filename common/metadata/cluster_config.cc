@@ -118,6 +118,11 @@ bool HasTransactions(const Image& image) {
   return level != nullptr && *level >= kTransactionsLevel;
 }
 
+bool HasLosslessLevel(const Image& image) {
+  const int32_t* level = image.features.Find(kMetadataFeature);
+  return level != nullptr && *level >= kLosslessLevel;
+}
+
 bool HasOperations(const Image& image) {
   const int32_t* level = image.features.Find(kMetadataFeature);
   return level != nullptr && *level >= kOperationsLevel;

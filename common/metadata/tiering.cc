@@ -86,11 +86,6 @@ Answer<void> RequireBuckets(const Image& image, std::string_view what) {
   return Refuse(ErrorCode::kInvalidConfig, need + "no node is active: start them with --bucket");
 }
 
-bool RegistersBackups(const Image& image) {
-  const int32_t* level = image.features.Find(kMetadataFeature);
-  return level != nullptr && *level >= kLosslessLevel;
-}
-
 // It lies in the first half of the ids that a cluster has before its first quorum recovery.
 ProducerId FirstProducerId(const Image& image) {
   constexpr uint64_t kBlocks = 500'000'000;

@@ -26,8 +26,7 @@ Answer<void> RequireTieringLevel(const Image& image, std::string_view what);
 Answer<void> RequireBuckets(const Image& image, std::string_view what);
 // Refuses unless a restore may begin as far as the bucket goes: the nodes have one, and no claim.
 Answer<void> RequireRestorable(const Image& image);
-// Whether the feature level lets backups have a history and a restore point.
-bool RegistersBackups(const Image& image);
+
 // The first producer id of a cluster. It follows from the cluster's random id, so that one that is
 // about to be restored gives out no id that the backup's partitions know. Clusters of earlier
 // releases began at 0.

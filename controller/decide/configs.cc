@@ -4,7 +4,7 @@
 #include <set>
 #include <string>
 
-#include "common/metadata/features.h"
+#include "common/metadata/cluster_config.h"
 #include "common/metadata/tiering.h"
 #include "common/metadata/topic_config.h"
 #include "controller/decide/limits.h"
@@ -37,8 +37,7 @@ Answer<void> CheckTurningOff(const metadata::Image& tip, const metadata::Image& 
   if (metadata::IsTiered(wanted, topic)) return {};
   if (metadata::TopicConfigOf(wanted, topic).tiering.deletes_on_disable) return {};
   // From this level on, the replicas download the records first.
-  const int32_t* level = tip.features.Find(metadata::kMetadataFeature);
-  if (level != nullptr && *level >= metadata::kLosslessLevel) return {};
+  if (metadata::HasLosslessLevel(tip)) return {};
   return Refuse(
       ErrorCode::kInvalidConfig,
       "topic '" + tip.topics.Find(topic)->name +

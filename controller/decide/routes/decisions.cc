@@ -9,7 +9,6 @@
 
 #include "common/base/excerpt.h"
 #include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/route_records.h"
 #include "common/metadata/topic_name.h"
@@ -22,11 +21,6 @@ namespace {
 
 using metadata::Image;
 using metadata::Route;
-
-bool HasLosslessLevel(const Image& tip) {
-  const int32_t* level = tip.features.Find(metadata::kMetadataFeature);
-  return level != nullptr && *level >= metadata::kLosslessLevel;
-}
 
 Answer<void> CheckName(const Image& tip, const Route& route) {
   const std::string& name = route.name;
@@ -119,8 +113,8 @@ Answer<void> AddRouteChange(Draft& draft, const CreateRoute& command, Now now) {
   const Image& tip = draft.image();
   Route route = command.route;
   if (auto allowed = metadata::RequireQueuesLevel(tip, "routes"); !allowed) return allowed;
-  route.pattern_version = std::to_underlying(HasLosslessLevel(tip) ? pattern::Version::kEventBridge
-                                                                   : pattern::Version::kFirst);
+  route.pattern_version = std::to_underlying(
+      metadata::HasLosslessLevel(tip) ? pattern::Version::kEventBridge : pattern::Version::kFirst);
   route.skips.clear();
   for (const auto check :
        {CheckName, CheckPatterns, CheckTopics, CheckClusterLimits, CheckAcyclic}) {
@@ -152,7 +146,7 @@ Answer<void> AddRouteChange(Draft& draft, const SkipRouteRecords& command, Now) 
   const Image& tip = draft.image();
   auto route = FindRoute(tip, command.name, command.created_in);
   if (!route) return std::unexpected(route.error());
-  if (!HasLosslessLevel(tip)) {
+  if (!metadata::HasLosslessLevel(tip)) {
     return Refuse(ErrorCode::kUnsupportedVersion,
                   "skipping records needs level 8 of the feature \"metadata\"; run weir cluster "
                   "upgrade first");

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/metadata/cluster_config.h"
 #include "common/metadata/remote_log_records.h"
 #include "common/metadata/tiering.h"
 #include "controller/decide/draft.h"
@@ -10,7 +11,7 @@
 namespace weir::decide {
 
 Decision Decide(const metadata::Image& tip, const RegisterBackup& command, Now /*now*/) {
-  if (!metadata::RegistersBackups(tip) || tip.bucket.origin.is_nil() || tip.bucket.is_restoring) {
+  if (!metadata::HasLosslessLevel(tip) || tip.bucket.origin.is_nil() || tip.bucket.is_restoring) {
     return RefuseDecision(ErrorCode::kPolicyViolation,
                           "a backup needs level 8 of the feature metadata, and a settled claim");
   }

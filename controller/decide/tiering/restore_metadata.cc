@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "common/metadata/client_metrics_config.h"
-#include "common/metadata/features.h"
+#include "common/metadata/cluster_config.h"
 #include "common/metadata/group_config.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/placement.h"
@@ -175,9 +175,7 @@ class Restoration {
   Answer<void> RestoreRoute(Record record) {
     if (command_.records.size() > 1) return RefuseRecord("a route needs a request of its own");
     if (draft_.image().routes.Contains(record.route().name())) return {};
-    const int32_t* level = draft_.image().features.Find(metadata::kMetadataFeature);
-    if (record.route().pattern_version() > 1 &&
-        (level == nullptr || *level < metadata::kLosslessLevel)) {
+    if (record.route().pattern_version() > 1 && !metadata::HasLosslessLevel(draft_.image())) {
       return RefuseRecord("its routes need level 8; run weir cluster upgrade first");
     }
     // New records will take the offsets that the restore leaves out.

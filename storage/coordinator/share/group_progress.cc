@@ -5,7 +5,7 @@
 #include <set>
 
 #include "common/base/planted_bug.h"
-#include "common/metadata/features.h"
+#include "common/metadata/cluster_config.h"
 #include "common/metadata/topic_name.h"
 #include "storage/coordinator/group/membership.h"
 #include "storage/coordinator/share/obsolete_records.h"
@@ -26,8 +26,7 @@ std::unexpected<Refusal> RefuseWriter() {
 
 // An earlier node would neither use nor erase the record.
 void RememberTopic(group::Turn& turn, const std::string& id, const std::string& topic) {
-  const int32_t* level = turn.image.features.Find(metadata::kMetadataFeature);
-  if (level == nullptr || *level < metadata::kLosslessLevel) return;
+  if (!metadata::HasLosslessLevel(turn.image)) return;
   if (At(turn.state().shares, id).topics.Contains(topic)) return;
   turn.Write(TopicRecord(id, topic, /*is_read=*/true));
 }

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
-#include "common/metadata/features.h"
+#include "common/metadata/cluster_config.h"
 #include "common/records/routed_batch.h"
 #include "common/security/authorizer.h"
 #include "storage/features/routes/partition_router.h"
@@ -41,11 +41,6 @@ std::set<std::string> ChangedTopics(const metadata::Image& before, const metadat
         if (topic != nullptr && (was == nullptr || is == nullptr)) names.insert(topic->name);
       });
   return names;
-}
-
-bool HasLosslessLevel(const metadata::Image& image) {
-  const int32_t* level = image.features.Find(metadata::kMetadataFeature);
-  return level != nullptr && *level >= metadata::kLosslessLevel;
 }
 
 bool HaveRightsChanged(const security::State& before, const security::State& after) {
@@ -159,7 +154,7 @@ void ShardRoutes::Refresh(Entry& entry) {
   RouteStatus& status = entry.status;
   status.is_paused = route.is_paused;
   status.targets = FindTargets(image(), entry.target_names);
-  status.may_accept_all_json = route.pattern_version == 1 && HasLosslessLevel(image());
+  status.may_accept_all_json = route.pattern_version == 1 && metadata::HasLosslessLevel(image());
   status.skips.clear();
   for (const metadata::RouteSkip& skip : route.skips) status.skips[skip.source] = skip;
   std::optional<Obstacle> obstacle = route.is_paused ? std::nullopt : WhyBlocked(route, entry);

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/metadata/features.h"
+#include "common/metadata/cluster_config.h"
 #include "common/pattern/rule_set.h"
 #include "proto/admin/routes.pb.h"
 #include "storage/features/routes/admin/methods.h"
@@ -103,8 +103,7 @@ Call<v1::SearchRecordsResponse> ReadRecent(const RouteDirectory& routes, host::C
 Call<v1::TestRouteResponse> TestRoute(RouteDirectory routes, host::Caller caller,
                                       v1::TestRouteRequest request) {
   if (const auto valid = CheckTest(request); !valid) co_return std::unexpected(valid.error());
-  const int32_t* level = routes.image().features.Find(metadata::kMetadataFeature);
-  const bool is_upgraded = level != nullptr && *level >= metadata::kLosslessLevel;
+  const bool is_upgraded = metadata::HasLosslessLevel(routes.image());
   const auto json = is_upgraded ? pattern::JsonSupport::kAll : pattern::JsonSupport::kCommon;
   metadata::Route route{.pattern_version =
                             std::to_underlying(is_upgraded ? pattern::Version::kEventBridge

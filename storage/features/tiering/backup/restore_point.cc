@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/remote_log_records.h"
 #include "common/metadata/tiering.h"
@@ -68,7 +69,7 @@ Result<void> Outcome(const Result<T>& result) {
 
 bool NeedsRestorePoint(const metadata::Image& image) {
   if (PLANTED_BUG("restore: the remote end is the restore point")) return false;
-  return metadata::RegistersBackups(image) && !image.remote_logs.empty() &&
+  return metadata::HasLosslessLevel(image) && !image.remote_logs.empty() &&
          (image.TopicNamed(metadata::kTransactionsTopic) != nullptr || !image.routes.empty());
 }
 

@@ -11,6 +11,7 @@
 
 #include "common/base/planted_bug.h"
 #include "common/codec/message.h"
+#include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/tiering.h"
 #include "proto/node/group_offsets.pb.h"
@@ -192,7 +193,7 @@ host::Task<Result<BackupName>> WriteBackup(TaskScope& scope, BackupSources sourc
   const ClusterId origin = image.bucket.origin;
   BackupName name{.restore_count = image.bucket.restore_count, .index = image.index};
   const WallTime taken_at = scope.host().clock.WallNow();
-  if (metadata::RegistersBackups(image)) {
+  if (metadata::HasLosslessLevel(image)) {
     const auto registered = co_await Register(scope, sources);
     if (!registered) co_return std::unexpected(registered.error());
     name = *registered;
