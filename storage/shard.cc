@@ -41,6 +41,7 @@
 #include "storage/grpc/log_service.h"
 #include "storage/grpc/throttling.h"
 #include "storage/health_reporter.h"
+#include "storage/internal_client/leader_service.h"
 #include "storage/partition/replication_service.h"
 #include "storage/scrape.h"
 #include "storage/sharding/shard_slot.h"
@@ -212,8 +213,10 @@ void Shard::MakeReplication() {
   kept_records_ = std::make_unique<broker::KeptRecords>(
       host_, partitions_.get(), config_.bounds.read_bytes / static_cast<int64_t>(node_.shards),
       [this](auto... asked) { coordinators_->gate().Admit(std::move(asked)...); });
+  client_ = std::make_unique<InternalClient>(InternalClient::Parts{
+      &coordinators_->peers(), kept_records_.get(), &security_->access, &security_->quotas});
   shard_share_partitions_ = std::make_shared<share::ShardSharePartitions>(
-      share::Environment{host_, *kept_records_, coordinators_->peers(), internal_topics_,
+      share::Environment{host_, *kept_records_, coordinators_->peers(), *client_, internal_topics_,
                          std::bind_front(&Shard::AskControllers, this),
                          share::QueueMemory(host_.strand, config_.queue_bytes)});
 }
@@ -223,7 +226,7 @@ void Shard::MakeRoutes() {
   const int64_t memory_bytes = config_.bounds.read_bytes / 4 / static_cast<int64_t>(node_.shards);
   routes_ = std::make_shared<route::ShardRoutes>(
       route::ShardParts{host_, &coordinators_->peers(), &internal_topics_, kept_records_.get()},
-      &security_->access, static_cast<size_t>(std::max<int64_t>(memory_bytes, 1)));
+      *client_, static_cast<size_t>(std::max<int64_t>(memory_bytes, 1)));
 }
 
 void Shard::MakeHealthChecks() {
@@ -266,7 +269,7 @@ void Shard::Meet(std::vector<Shard*> shards, Callback<void()> met) {
       BrokerForClients(), config_.request_bytes / static_cast<int64_t>(node_.shards));
   tier_->StartBackgroundWork(
       *shards_.front()->tier_,
-      {catalog_, coordinators_->peers(), config_.cleaning,
+      {catalog_, coordinators_->peers(), *client_, config_.cleaning,
        std::bind_front(&broker::Partitions::DirectoryOf, partitions_.get())});
   MakeStatistics();
   host::Spawn(JoinFolders(), std::move(met));
@@ -293,7 +296,7 @@ void Shard::MakeStatistics() {
   // Queues are measured from the same sources.
   queues_ = std::make_shared<queues::QueueService>(
       sources, queues::QueueService::Parts{records_.get(), share_partitions_.get(),
-                                           coordinators_.get(), &security_->quotas});
+                                           coordinators_.get(), client_.get()});
   if (number_ != 0) return;
   statistics_ = std::make_unique<statistics::StatisticsService>(std::move(sources));
   if (config_.keeps_history) statistics_->StartSampling();
@@ -401,16 +404,15 @@ host::Methods Shard::ClientMethods(host::Methods of_node) {
                                                      &security_->access));
   methods.merge(LoadMethods(host_, node_.id, shards_));
   methods.merge(shards_.front()->statistics_->ClientMethods(host_.strand));
+  methods.merge(record_service::RecordsMethods(*client_, node_.shards));
   methods.merge(
-      record_service::RecordsMethods(&coordinators_->peers(), &security_->quotas, node_.shards));
-  methods.merge(route_admin::RouteMethods({&coordinators_->peers(), &catalog_, &security_->access,
-                                           &security_->quotas,
-                                           std::bind_front(&Shard::AskControllers, this)}));
+      route_admin::RouteMethods({&coordinators_->peers(), &catalog_, &security_->access,
+                                 client_.get(), std::bind_front(&Shard::AskControllers, this)}));
   methods.merge(queues_->ClientMethods());
   methods.merge(tier::TieringMethods(&coordinators_->peers(), &security_->access));
   methods.merge(
-      tier::RestoreMethods({host_, &catalog_, &coordinators_->peers(), &internal_topics_,
-                            std::bind_front(&Shard::AskControllers, this),
+      tier::RestoreMethods({host_, &catalog_, &coordinators_->peers(), client_.get(),
+                            &internal_topics_, std::bind_front(&Shard::AskControllers, this),
                             security_->access.is_enforcing(), node_.security.audit_topic}));
   if (node_.security.audit_sink != nullptr) {
     methods = access::WithChangeAudit(std::move(methods), security_->audit);
@@ -443,6 +445,7 @@ host::Methods Shard::InternalMethods() {
   methods.merge(grpc_edge::HangingTransactionMethods(with, std::move(monitors)));
   methods.merge(LoadMethods(host_, node_.id, shards_));
   methods.merge(shards_.front()->statistics_->InternalMethods(host_.strand));
+  methods.merge(InternalClientMethods({host_.strand, *records_}));
   methods.merge(record_service::LeaderMethods(host_, records_.get(), node_.shards));
   route::RoutingService routing{&host_.strand, records_.get(), coordinators_.get()};
   for (const Shard* shard : shards_) routing.shards.push_back(shard->routes());

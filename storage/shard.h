@@ -82,6 +82,7 @@ class ShardTier;
 namespace weir::storage {
 
 class HealthReporter;
+class InternalClient;
 
 // How a node keeps its records.
 struct KeepingConfig {
@@ -290,6 +291,7 @@ class Shard final : public partition::PartitionHooks {
   std::unique_ptr<coordinator::Coordinators> coordinators_;
   std::unique_ptr<broker::KeptRecords> kept_records_;
   std::unique_ptr<broker::Records> records_;
+  std::unique_ptr<InternalClient> client_;
   // Those that this shard runs, and the way to those of all shards.
   std::shared_ptr<share::ShardSharePartitions> shard_share_partitions_;
   std::unique_ptr<share::SharePartitions> share_partitions_;

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "common/api/responses.h"
 #include "common/host/task.h"
 #include "common/security/acl.h"
 #include "proto/admin/coordinators.pb.h"
@@ -37,19 +38,9 @@ inline constexpr Collection kTransactions{"transactions/", "Transactions",
                                           metadata::kTransactionsTopic,
                                           security::ResourceType::kTransactionalId};
 
-// What a client has called itself need not be UTF-8, and a string of Protobuf must.
-inline std::string AsText(std::string bytes) {
-  if (google::protobuf::internal::IsStructurallyValidUTF8(bytes)) return bytes;
-  std::ranges::replace_if(bytes, [](unsigned char c) { return c > 127; }, '?');
-  return bytes;
-}
-
-inline constexpr int kPageSizeMax = 1000;
-
-template <class Request>
-int PageSizeOf(const Request& request) {
-  return request.page_size() <= 0 ? 100 : std::min(request.page_size(), kPageSizeMax);
-}
+using api::AsText;
+using api::kPageSizeMax;
+using api::PageSizeOf;
 
 // Leaves the page that is asked for. Returns the token of the next one, if this one is full.
 template <class Request, class Item>

@@ -85,6 +85,7 @@ const std::vector<std::string>& PureFolders() {
       "controller/decide",
       "controller/raft",
       "storage/compaction/core",
+      "storage/internal_client/batch",
       "storage/kafka/telemetry",
       "storage/kafka/wire",
       "storage/log/format",

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the parts of the Queues service share: names of methods and of queues, limits, and calls to
-// several nodes at once.
+// What the parts of the Queues service share: names of queues, limits and errors.
 #pragma once
 
 #include <algorithm>
@@ -12,10 +11,11 @@
 #include <utility>
 #include <vector>
 
+#include "common/api/responses.h"
 #include "common/metadata/cluster_config.h"
-#include "storage/features/search/gateway.h"
 #include "storage/features/statistics/sources.h"
-#include "storage/grpc/coordinated.h"
+#include "storage/internal_client/internal_client.h"
+#include "storage/internal_client/lookups.h"
 
 namespace weir::queues {
 
@@ -41,7 +41,7 @@ inline Answer<std::string> GroupNamed(const metadata::Image& image, const std::s
     return Refuse(ErrorCode::kInvalidRequest, "name must look like queues/workers");
   }
   std::string group = name.substr(kQueuePrefix.size());
-  for (const Answer<void>& check : {CheckGroupId(group), statistics::CheckHasMetadata(image),
+  for (const Answer<void>& check : {CheckGroupId(group), storage::CheckHasMetadata(image),
                                     metadata::RequireQueuesLevel(image, "queues")}) {
     if (!check) return std::unexpected(check.error());
   }
@@ -67,11 +67,11 @@ inline bool IsTransient(ErrorCode code) {
 template <class Message>
 void PutRefusal(const Refusal& refusal, Message* out) {
   out->set_reason(std::string(NameOf(refusal.code)));
-  out->set_message(grpc_edge::AsText(refusal.message));
+  out->set_message(api::AsText(refusal.message));
 }
 
 inline admin::v1::PartitionError PartitionErrorOf(PartitionIndex index, const Refusal& refusal) {
-  return record_service::ErrorOf(index.value(), {refusal.code, grpc_edge::AsText(refusal.message)});
+  return storage::PartitionErrorOf(index.value(), {refusal.code, api::AsText(refusal.message)});
 }
 
 inline std::string PlaceOf(const std::string& topic, int32_t partition) {
@@ -83,18 +83,6 @@ inline std::string PlaceOf(const std::string& topic, int32_t partition) {
 inline std::unexpected<Refusal> PartitionFailure(const std::string& where, const Refusal& refusal) {
   return Refuse(IsTransient(refusal.code) ? ErrorCode::kLeaderNotAvailable : refusal.code,
                 where + ": " + refusal.message);
-}
-
-// Sends all requests at once, to leaders that may wait for a coordinator.
-template <class Request, class Response>
-auto CallLeaders(const record_service::Gateway& gateway, rpc::Method<Request, Response> method,
-                 const std::map<NodeId, Request>& requests) {
-  std::map<NodeId, host::Task<Answer<Response>>> calls;
-  for (const auto& [node, request] : requests) {
-    calls.emplace(node,
-                  gateway.Ask<Response>(node, method, request, record_service::kLeaderTimeout));
-  }
-  return host::AllByKey(std::move(calls));
 }
 
 }  // namespace weir::queues

@@ -15,6 +15,7 @@
 #include "storage/features/queues/calls.h"
 #include "storage/features/queues/core/backlog.h"
 #include "storage/features/queues/redriver.h"
+#include "storage/internal_client/lookups.h"
 
 namespace weir::queues {
 namespace {
@@ -49,7 +50,7 @@ void PutSettings(const metadata::Image& image, const std::string& group, v1::Que
     const metadata::EffectiveConfig effective = metadata::EffectiveGroupConfig(image, group, each);
     v1::Queue::Setting& setting = *queue.add_settings();
     setting.set_key(std::string(each.key));
-    setting.set_value(grpc_edge::AsText(effective.value));
+    setting.set_value(api::AsText(effective.value));
     setting.set_is_default(effective.is_default);
   }
 }
@@ -110,7 +111,7 @@ Answer<void> QueueAdmin::AuthorizeTopic(const host::Caller& caller, rpc::MethodN
 host::Task<QueueAdmin::Listed> QueueAdmin::ListGroups(const host::Caller& caller) {
   Listed listed;
   std::map<NodeId, node::v1::ListShareGroupsRequest> requests;
-  for (const auto& [partition, leader] : statistics::CoordinatorsIn(sources_.image())) {
+  for (const auto& [partition, leader] : storage::CoordinatorsIn(sources_.image())) {
     listed.unavailable.insert(partition.index.value());
     requests.try_emplace(leader);
   }
@@ -126,7 +127,7 @@ host::Task<QueueAdmin::Listed> QueueAdmin::ListGroups(const host::Caller& caller
     for (const int32_t index : response->partitions()) listed.unavailable.erase(index);
     for (const std::string& id : response->group_ids()) {
       if (!shows_all && !filter.Shows(id)) continue;
-      listed.groups[std::string(kQueuePrefix) + grpc_edge::AsText(id)] = id;
+      listed.groups[std::string(kQueuePrefix) + api::AsText(id)] = id;
     }
   }
   co_return listed;
@@ -134,7 +135,7 @@ host::Task<QueueAdmin::Listed> QueueAdmin::ListGroups(const host::Caller& caller
 
 host::Task<Answer<v1::ListQueuesResponse>> QueueAdmin::List(host::Caller caller,
                                                             v1::ListQueuesRequest request) {
-  if (auto known = statistics::CheckHasMetadata(sources_.image()); !known) {
+  if (auto known = storage::CheckHasMetadata(sources_.image()); !known) {
     co_return std::unexpected(known.error());
   }
   v1::ListQueuesResponse page;
@@ -144,7 +145,7 @@ host::Task<Answer<v1::ListQueuesResponse>> QueueAdmin::List(host::Caller caller,
   page.set_unavailable_coordinator_count(static_cast<int32_t>(listed.unavailable.size()));
   std::map<NodeId, MeasureQueuesRequest> requests;
   auto next = listed.groups.upper_bound(request.page_token());
-  for (int left = grpc_edge::PageSizeOf(request); left > 0 && next != listed.groups.end(); --left) {
+  for (int left = api::PageSizeOf(request); left > 0 && next != listed.groups.end(); --left) {
     requests[CoordinatorOf(next->second)].add_group_ids(next->second);
     ++next;
   }
@@ -238,7 +239,7 @@ host::Task<Answer<v1::PurgeQueueResponse>> QueueAdmin::Purge(host::Caller caller
     at_leader.set_group_id(*group);
     *at_leader.add_partitions() = each;
   }
-  const auto responses = co_await CallLeaders(gateway_, node::v1::NodeQueues::kPurge, requests);
+  const auto responses = co_await client_.AskEach(node::v1::NodeQueues::kPurge, requests);
   v1::PurgeQueueResponse purged;
   for (const auto& [leader, response] : responses) {
     if (!response) {
@@ -267,7 +268,7 @@ Answer<node::v1::NodeRedriveRequest> QueueAdmin::PlanRedriveCall(
       !allowed) {
     return std::unexpected(allowed.error());
   }
-  const auto topic = statistics::FindTopic(image, name);
+  const auto topic = storage::FindTopic(image, name);
   if (!topic) return std::unexpected(topic.error());
   if (auto valid = CheckRedrive(request, image.PartitionCount(topic->id)); !valid) {
     return std::unexpected(valid.error());
@@ -295,17 +296,17 @@ host::Task<Answer<v1::RedriveQueueResponse>> QueueAdmin::Redrive(host::Caller ca
   if (!queue) co_return std::unexpected(queue.error());
   auto call = PlanRedriveCall(caller, *group, request, *queue);
   if (!call) co_return std::unexpected(call.error());
-  const auto reading = co_await gateway_.AwaitQuota(security::QuotaType::kFetch, caller);
+  const auto reading = co_await client_.As({caller}).AwaitQuota(security::QuotaType::kFetch);
   if (!reading) co_return std::unexpected(reading.error());
-  const auto writing = co_await gateway_.AwaitQuota(security::QuotaType::kProduce, caller);
+  const auto writing = co_await client_.As({caller}).AwaitQuota(security::QuotaType::kProduce);
   if (!writing) co_return std::unexpected(writing.error());
   call->set_max_bytes(BytesWithinQuota(*reading, BytesWithinQuota(*writing, kRedriveBytesMax)));
   auto response =
       co_await sources_.peers->Ask(CoordinatorOf(RedriveGroupOf(*group)),
                                    node::v1::NodeQueues::kRedrive, *call, kRedriveTimeout);
   if (!response) co_return std::unexpected(response.error());
-  gateway_.Charge(*reading, static_cast<size_t>(response->read_bytes()));
-  gateway_.Charge(*writing, static_cast<size_t>(response->written_bytes()));
+  client_.Charge(*reading, static_cast<size_t>(response->read_bytes()));
+  client_.Charge(*writing, static_cast<size_t>(response->written_bytes()));
   co_return std::move(*response->mutable_redrive());
 }
 

@@ -10,16 +10,16 @@
 #include <utility>
 
 #include "proto/node/node_queues.pb.h"
-#include "storage/features/search/gateway.h"
 #include "storage/features/statistics/sources.h"
+#include "storage/internal_client/internal_client.h"
 
 namespace weir::queues {
 
 class QueueAdmin {
  public:
   // `sources` outlives it.
-  QueueAdmin(const statistics::Sources& sources, record_service::Gateway gateway)
-      : sources_(sources), gateway_(std::move(gateway)) {}
+  QueueAdmin(const statistics::Sources& sources, storage::InternalClient client)
+      : sources_(sources), client_(std::move(client)) {}
 
   host::Methods Methods();
 
@@ -54,7 +54,7 @@ class QueueAdmin {
       const admin::v1::RedriveQueueRequest& request, const admin::v1::Queue& queue) const;
 
   const statistics::Sources& sources_;
-  const record_service::Gateway gateway_;
+  const storage::InternalClient client_;
 };
 
 }  // namespace weir::queues

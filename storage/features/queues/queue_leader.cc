@@ -4,11 +4,10 @@
 #include <algorithm>
 #include <chrono>
 
+#include "common/api/responses.h"
 #include "common/edge/serve.h"
-#include "common/host/homebound.h"
 #include "storage/features/queues/calls.h"
 #include "storage/features/queues/core/delivery_decoder.h"
-#include "storage/grpc/coordinated.h"
 #include "storage/partition/proto_ids.h"
 
 namespace weir::queues {
@@ -63,9 +62,9 @@ void PutView(const share::LeaderView& view, node::v1::GetLeaderViewsResponse::Vi
   backlog.set_in_flight(view.in_flight);
   backlog.set_delayed(view.delayed);
   backlog.set_awaiting_dead_letter(view.awaiting_dead_letter);
-  backlog.set_dead_letter_error(grpc_edge::AsText(view.dead_letter_error));
+  backlog.set_dead_letter_error(api::AsText(view.dead_letter_error));
   backlog.set_bad_header_count(view.bad_header_count);
-  backlog.set_bad_header_error(grpc_edge::AsText(view.bad_header_error));
+  backlog.set_bad_header_error(api::AsText(view.bad_header_error));
 }
 
 }  // namespace
@@ -265,16 +264,13 @@ host::Task<Answer<node::v1::WakeSharePartitionsResponse>> QueueLeader::Wake(
 
 host::Task<Answer<node::v1::ReadDeadLettersResponse>> QueueLeader::ReadDeadLetters(
     host::Caller /*caller*/, node::v1::ReadDeadLettersRequest request) {
-  using Outcome = Answer<partition::FetchOutcome>;
   const broker::FetchCommand command{.partition = partition::IdOf(request).value_or(PartitionId()),
                                      .offset = Offset(std::max<int64_t>(request.offset(), 0)),
                                      .max_bytes = kDeadLetterReadBytes,
                                      .max_wait = coordinator::Peers::kPatience,
                                      .rack = {}};
-  const Outcome fetched = co_await host::Await<Outcome>([&](auto done) {
-    records_->Fetch({}, command,
-                    host::Homebound(host_.strand, Callback<void(Outcome)>(std::move(done))));
-  });
+  const storage::LeaderRecords leader(host_.strand, *records_);
+  const auto fetched = co_await leader.Fetch(command);
   if (!fetched) co_return std::unexpected(fetched.error());
   if (fetched->next <= command.offset) {
     co_return Refuse(ErrorCode::kRequestTimedOut, "the leader could not read in time; try again");

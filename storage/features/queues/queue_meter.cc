@@ -10,21 +10,20 @@
 #include "common/metadata/internal_topics.h"
 #include "storage/coordinator/log_ranges.h"
 #include "storage/features/queues/calls.h"
-#include "storage/features/statistics/core/group_table.h"
+#include "storage/internal_client/lookups.h"
 #include "storage/partition/proto_ids.h"
 
 namespace weir::queues {
 namespace {
 
-using statistics::TimestampLookup;
-using Timestamps = std::map<TimestampLookup::Position, WallTime>;
+using Timestamps = std::map<storage::TimestampLookup::Position, WallTime>;
 
 void PutMembers(const coordinator::share::GroupState& state, admin::v1::Queue& out) {
   for (const auto& [id, subscription] : state.members) {
     admin::v1::Queue::Member& member = *out.add_members();
-    member.set_id(grpc_edge::AsText(id));
-    member.set_client_id(grpc_edge::AsText(subscription.client.id));
-    member.set_host(grpc_edge::AsText(subscription.client.host));
+    member.set_id(api::AsText(id));
+    member.set_client_id(api::AsText(subscription.client.id));
+    member.set_host(api::AsText(subscription.client.host));
     const auto& assigned = coordinator::group::At(state.assignments, id).partitions;
     member.set_partition_count(static_cast<int32_t>(assigned.size()));
   }
@@ -33,7 +32,7 @@ void PutMembers(const coordinator::share::GroupState& state, admin::v1::Queue& o
 admin::v1::Queue QueueOf(const StoredQueue& queue, const LeaderReports& reports, WallTime now,
                          bool wants_details) {
   admin::v1::Queue out;
-  out.set_name(std::string(kQueuePrefix) + grpc_edge::AsText(queue.group));
+  out.set_name(std::string(kQueuePrefix) + api::AsText(queue.group));
   out.set_member_count(static_cast<int32_t>(queue.state.members.size()));
   for (const StoredPartition& each : queue.partitions) {
     if (each.id.index == PartitionIndex(0)) out.add_topics()->set_topic(each.topic);
@@ -54,8 +53,8 @@ admin::v1::Queue QueueOf(const StoredQueue& queue, const LeaderReports& reports,
 }
 
 // host::All needs each of its tasks to suspend, which a lookup in the cache does not.
-host::Task<Timestamps> FindTimestamps(host::Strand* strand, TimestampLookup* lookup,
-                                      std::vector<TimestampLookup::Position> positions) {
+host::Task<Timestamps> FindTimestamps(host::Strand* strand, storage::TimestampLookup* lookup,
+                                      std::vector<storage::TimestampLookup::Position> positions) {
   co_await host::Yield(*strand);
   co_return co_await lookup->Find(std::move(positions));
 }
@@ -70,8 +69,8 @@ host::Methods QueueMeter::Methods() {
 host::Task<std::map<int32_t, coordinator::share::State>> QueueMeter::CopyStates() {
   using States = std::map<int32_t, coordinator::share::State>;
   // A copy of a state shares its contents, so a shard is held up only for a moment.
-  auto copy = [partitions = statistics::CoordinatorsIn(sources_.image())](
-                  const statistics::ShardSources& at) {
+  auto copy = [partitions =
+                   storage::CoordinatorsIn(sources_.image())](const statistics::ShardSources& at) {
     States active;
     for (const auto& [id, leader] : partitions) {
       const auto* groups = at.coordinators->FindGroups(id);
@@ -188,12 +187,13 @@ host::Task<void> QueueMeter::AddViews(const std::vector<StoredQueue>& queues, Du
 
 host::Task<void> QueueMeter::AddTimestamps(const std::vector<StoredQueue>& queues,
                                            LeaderReports& reports) {
-  std::vector<std::vector<TimestampLookup::Position>> requests;
+  std::vector<std::vector<storage::TimestampLookup::Position>> requests;
   for (const StoredQueue& queue : queues) {
     for (const StoredPartition& each : queue.partitions) {
       const std::optional<Offset> oldest = OldestOffsetOf(queue, each, reports);
       if (!oldest) continue;
-      if (requests.empty() || std::ssize(requests.back()) == statistics::kLagPageSizeMax) {
+      if (requests.empty() ||
+          std::ssize(requests.back()) == storage::TimestampLookup::kPositionsMax) {
         requests.emplace_back();
       }
       requests.back().push_back({each.id, *oldest});
@@ -207,7 +207,7 @@ host::Task<void> QueueMeter::AddTimestamps(const std::vector<StoredQueue>& queue
   for (const Timestamps& found : co_await host::All(std::move(lookups))) {
     for (const auto& [position, at] : found) {
       reports.timestamps[{position.partition, position.offset}] =
-          at == TimestampLookup::kNoRecord ? std::nullopt : std::optional(at);
+          at == storage::TimestampLookup::kNoRecord ? std::nullopt : std::optional(at);
     }
   }
 }

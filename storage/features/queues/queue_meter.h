@@ -11,7 +11,7 @@
 #include "proto/node/node_queues.pb.h"
 #include "storage/features/queues/core/backlog.h"
 #include "storage/features/statistics/sources.h"
-#include "storage/features/statistics/timestamp_lookup.h"
+#include "storage/internal_client/timestamp_lookup.h"
 
 namespace weir::queues {
 
@@ -43,7 +43,7 @@ class QueueMeter {
   host::Task<void> AddTimestamps(const std::vector<StoredQueue>& queues, LeaderReports& reports);
 
   const statistics::Sources& sources_;
-  statistics::TimestampLookup timestamps_{sources_};
+  storage::TimestampLookup timestamps_{sources_.peers};
 };
 
 }  // namespace weir::queues

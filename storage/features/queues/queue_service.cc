@@ -18,8 +18,8 @@ constexpr int kReceivesPerNode = 1024;
 // One client's calls share a connection, and so a shard.
 constexpr int kReceivesPerShardMin = 256;
 
-record_service::ConcurrencyLimit ReceiveLimit(size_t shards) {
-  return record_service::ConcurrencyLimit(
+storage::ConcurrencyLimit ReceiveLimit(size_t shards) {
+  return storage::ConcurrencyLimit(
       std::max(kReceivesPerShardMin, kReceivesPerNode / static_cast<int>(shards)));
 }
 
@@ -27,16 +27,16 @@ record_service::ConcurrencyLimit ReceiveLimit(size_t shards) {
 
 QueueService::QueueService(statistics::Sources sources, const Parts& parts)
     : sources_(std::move(sources)),
-      gateway_(sources_.peers, parts.quotas, ReceiveLimit(sources_.shards.size())),
+      client_(parts.client->With(ReceiveLimit(sources_.shards.size()))),
       leader_(sources_.peers, parts.share_partitions, parts.records),
       waker_(sources_.peers, parts.coordinators),
-      redriver_(gateway_, sources_.peers, parts.coordinators),
+      redriver_(client_, sources_.peers, parts.coordinators),
       redrive_(std::get<host::UnaryMethod>(
           edge::Serve(node::v1::NodeQueues::kRedrive, &redriver_, &Redriver::Redrive).second)) {}
 
 host::Methods QueueService::ClientMethods() {
   host::Methods methods = api::WithSelection(admin_.Methods());
-  methods.merge(ReceiverMethods(gateway_));
+  methods.merge(ReceiverMethods(client_));
   return methods;
 }
 

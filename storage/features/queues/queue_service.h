@@ -21,7 +21,7 @@ class QueueService {
     broker::Records* records = nullptr;
     share::SharePartitions* share_partitions = nullptr;
     coordinator::Coordinators* coordinators = nullptr;
-    access::ClientQuotas* quotas = nullptr;
+    const storage::InternalClient* client = nullptr;
   };
 
   QueueService(statistics::Sources sources, const Parts& parts);
@@ -35,8 +35,8 @@ class QueueService {
 
  private:
   const statistics::Sources sources_;
-  const record_service::Gateway gateway_;
-  QueueAdmin admin_{sources_, gateway_};
+  const storage::InternalClient client_;
+  QueueAdmin admin_{sources_, client_};
   QueueMeter meter_{sources_};
   QueueLeader leader_;
   QueueWaker waker_;

@@ -8,6 +8,7 @@
 #include "common/base/planted_bug.h"
 #include "proto/node/node_queues.pb.h"
 #include "storage/features/queues/calls.h"
+#include "storage/internal_client/lookups.h"
 
 namespace weir::queues {
 
@@ -15,7 +16,7 @@ void QueueWaker::Run() {
   if (is_planning_ || PLANTED_BUG("queues: only a fetch loads a partition")) return;
   // A copy of a state shares its contents.
   std::vector<coordinator::share::State> states;
-  for (const auto& [id, leader] : statistics::CoordinatorsIn(peers_->image())) {
+  for (const auto& [id, leader] : storage::CoordinatorsIn(peers_->image())) {
     const auto* groups = coordinators_->FindGroups(id);
     if (groups == nullptr || !groups->is_active() || groups->committed().shares.empty()) continue;
     states.push_back(groups->committed().shares);

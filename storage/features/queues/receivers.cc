@@ -31,8 +31,6 @@ using admin::v1::ReceiveRecordsRequest;
 using admin::v1::ReceiveRecordsResponse;
 using node::v1::AcquireRequest;
 using node::v1::AcquireResponse;
-using record_service::Gateway;
-using record_service::Selection;
 
 constexpr int32_t kReceiveBytesDefault = 1 << 20;
 constexpr Duration kRetryPause = std::chrono::milliseconds(100);
@@ -43,11 +41,11 @@ constexpr Duration kLoadTime = std::chrono::seconds(3);
 constexpr size_t kQuotedReceiptBytesMax = 100;
 
 // A leader that does not respond makes all of its partitions unavailable.
-host::Task<AcquireResponse> AcquireAt(Gateway gateway, NodeId leader, AcquireRequest request) {
+host::Task<AcquireResponse> AcquireAt(storage::InternalClient client, NodeId leader,
+                                      AcquireRequest request) {
   const Duration work_time =
       std::max<Duration>(std::chrono::milliseconds(request.wait_ms()), kLoadTime);
-  auto acquired = co_await gateway.Ask<AcquireResponse>(leader, node::v1::NodeQueues::kAcquire,
-                                                        request, work_time);
+  auto acquired = co_await client.Ask(leader, node::v1::NodeQueues::kAcquire, request, work_time);
   if (acquired) co_return std::move(*acquired);
   AcquireResponse failed;
   for (const int32_t index : request.partitions()) {
@@ -57,23 +55,25 @@ host::Task<AcquireResponse> AcquireAt(Gateway gateway, NodeId leader, AcquireReq
 }
 
 // If the call is lost, the wait or the locks time out instead.
-host::Task<void> Notify(Gateway gateway, NodeId leader, rpc::MethodName method, Pieces request) {
+host::Task<void> Notify(storage::InternalClient client, NodeId leader, rpc::MethodName method,
+                        Pieces request) {
   [[maybe_unused]] const auto ignored =
-      co_await gateway.Call(leader, method, std::move(request), {});
+      co_await client.Call(leader, method, std::move(request), {});
 }
 
 // Waits at several leaders at once. The first response wins. The other waits are cancelled, and
 // records that they have acquired meanwhile are returned.
 class LeaderRace {
  public:
-  LeaderRace(Gateway gateway, node::v1::Receiver receiver, Callback<void(AcquireResponse)> done)
-      : gateway_(std::move(gateway)), receiver_(std::move(receiver)), done_(std::move(done)) {}
+  LeaderRace(storage::InternalClient client, node::v1::Receiver receiver,
+             Callback<void(AcquireResponse)> done)
+      : client_(std::move(client)), receiver_(std::move(receiver)), done_(std::move(done)) {}
 
   static void Start(const std::shared_ptr<LeaderRace>& race, NodeId leader,
                     const AcquireRequest& request) {
     race->leaders_.push_back(leader);
     host::Spawn<AcquireResponse>(
-        AcquireAt(race->gateway_, leader, request),
+        AcquireAt(race->client_, leader, request),
         [race, leader](AcquireResponse response) { race->Finish(leader, std::move(response)); });
   }
 
@@ -85,7 +85,7 @@ class LeaderRace {
     for (const NodeId other : leaders_) {
       if (other != leader)
         host::Spawn(
-            Notify(gateway_, other, node::v1::NodeQueues::kCancelAcquire, edge::Encode(cancel)));
+            Notify(client_, other, node::v1::NodeQueues::kCancelAcquire, edge::Encode(cancel)));
     }
     std::exchange(done_, nullptr)(std::move(response));
   }
@@ -101,10 +101,10 @@ class LeaderRace {
       record.clear_headers();
     }
     host::Spawn(
-        Notify(gateway_, leader, node::v1::NodeQueues::kReturnRecords, edge::Encode(request)));
+        Notify(client_, leader, node::v1::NodeQueues::kReturnRecords, edge::Encode(request)));
   }
 
-  const Gateway gateway_;
+  const storage::InternalClient client_;
   const node::v1::Receiver receiver_;
   Callback<void(AcquireResponse)> done_;
   std::vector<NodeId> leaders_;
@@ -114,15 +114,16 @@ class LeaderRace {
 // return cannot affect the next pass.
 class ReceivePass {
  public:
-  ReceivePass(const Gateway& gateway, const Selection& selection, AcquireRequest request)
-      : gateway_(gateway), partition_count_(selection.partition_count) {
+  ReceivePass(const storage::InternalClient& client, const storage::Selection& selection,
+              AcquireRequest request)
+      : client_(client), partition_count_(selection.partition_count) {
     request.mutable_receiver()->set_topic_id(selection.topic.ToBytes());
-    request.mutable_receiver()->set_id(gateway.host().random.NextUuid().ToBytes());
-    for (const auto& [leader, partitions] : gateway.ByLeader(selection)) {
+    request.mutable_receiver()->set_id(client.host().random.NextUuid().ToBytes());
+    for (const auto& [leader, partitions] : client.ByLeader(selection)) {
       requests_.emplace_back(leader, request);
       requests_.back().second.mutable_partitions()->Add(partitions.begin(), partitions.end());
     }
-    const auto first = static_cast<int>(gateway.host().random.Next() % requests_.size());
+    const auto first = static_cast<int>(client.host().random.Next() % requests_.size());
     std::ranges::rotate(requests_, requests_.begin() + first);
   }
 
@@ -130,7 +131,7 @@ class ReceivePass {
   // and the others do no work.
   host::Task<void> Poll() {
     for (const auto& [leader, request] : requests_) {
-      Add(co_await AcquireAt(gateway_, leader, request));
+      Add(co_await AcquireAt(client_, leader, request));
       if (has_records()) break;
     }
   }
@@ -139,7 +140,7 @@ class ReceivePass {
   host::Task<void> Wait(Duration wait) {
     const auto wait_ms = std::chrono::ceil<std::chrono::milliseconds>(wait).count();
     Add(co_await host::Await<AcquireResponse>([&](auto done) {
-      const auto race = std::make_shared<LeaderRace>(gateway_, requests_.front().second.receiver(),
+      const auto race = std::make_shared<LeaderRace>(client_, requests_.front().second.receiver(),
                                                      std::move(done));
       for (const auto& [leader, polled] : requests_) {
         AcquireRequest request = polled;
@@ -175,28 +176,30 @@ class ReceivePass {
     for (const auto& error : acquired.unavailable()) unavailable_[error.partition()] = error;
   }
 
-  const Gateway& gateway_;
+  const storage::InternalClient& client_;
   const int32_t partition_count_;
   std::vector<std::pair<NodeId, AcquireRequest>> requests_;
   ReceiveRecordsResponse response_;
   std::map<int32_t, admin::v1::PartitionError> unavailable_;
 };
 
-Answer<Selection> SelectTopic(const Gateway& gateway, const std::string& topic) {
+Answer<storage::Selection> SelectTopic(const storage::InternalClient& client,
+                                       const std::string& topic) {
   if (topic.empty()) {
     return Refuse(ErrorCode::kInvalidRequest, "topic must name the topic that the queue reads");
   }
-  return gateway.Select("topics/" + topic, {});
+  return client.Select("topics/" + topic, {});
 }
 
 // Each pass looks up the leaders again, so a call waits through a failover.
-host::Task<Answer<ReceiveRecordsResponse>> ReceiveUntil(const Gateway& gateway, std::string topic,
-                                                        AcquireRequest request, Instant deadline) {
-  auto time_left = [&] { return deadline - gateway.host().clock.Now(); };
+host::Task<Answer<ReceiveRecordsResponse>> ReceiveUntil(const storage::InternalClient& client,
+                                                        std::string topic, AcquireRequest request,
+                                                        Instant deadline) {
+  auto time_left = [&] { return deadline - client.host().clock.Now(); };
   while (true) {
-    const auto selection = SelectTopic(gateway, topic);
+    const auto selection = SelectTopic(client, topic);
     if (!selection) co_return std::unexpected(selection.error());
-    ReceivePass pass(gateway, *selection, request);
+    ReceivePass pass(client, *selection, request);
     co_await pass.Poll();
     const size_t unavailable = pass.unavailable_count();
     if (!pass.has_records() && !pass.Failure() && time_left() > Duration::zero()) {
@@ -213,7 +216,7 @@ host::Task<Answer<ReceiveRecordsResponse>> ReceiveUntil(const Gateway& gateway, 
       co_return pass.TakeResponse();
     }
     if (failure || pass.unavailable_count() > unavailable) {
-      co_await host::Sleep(gateway.host(), std::min(time_left(), kRetryPause));
+      co_await host::Sleep(client.host(), std::min(time_left(), kRetryPause));
     }
   }
 }
@@ -232,18 +235,18 @@ Answer<void> CheckLimits(const ReceiveRecordsRequest& request) {
   return {};
 }
 
-host::Task<Answer<ReceiveRecordsResponse>> ReceiveRecords(Gateway gateway, host::Caller caller,
+host::Task<Answer<ReceiveRecordsResponse>> ReceiveRecords(storage::InternalClient client,
+                                                          host::Caller caller,
                                                           ReceiveRecordsRequest request) {
-  const Instant deadline =
-      gateway.host().clock.Now() + std::chrono::milliseconds(request.wait_ms());
-  const auto group = GroupNamed(gateway.image(), request.name());
+  const Instant deadline = client.host().clock.Now() + std::chrono::milliseconds(request.wait_ms());
+  const auto group = GroupNamed(client.image(), request.name());
   if (!group) co_return std::unexpected(group.error());
   if (auto valid = CheckLimits(request); !valid) co_return std::unexpected(valid.error());
-  const auto slot = gateway.reads().Acquire();
+  const auto slot = client.reads().Acquire();
   if (!slot) {
     co_return Refuse(slot.error().code, "too many calls are receiving at this node; try again");
   }
-  const auto quota = co_await gateway.AwaitQuota(security::QuotaType::kFetch, caller);
+  const auto quota = co_await client.As({caller}).AwaitQuota(security::QuotaType::kFetch);
   if (!quota) co_return std::unexpected(quota.error());
 
   AcquireRequest acquire;
@@ -251,11 +254,11 @@ host::Task<Answer<ReceiveRecordsResponse>> ReceiveRecords(Gateway gateway, host:
   acquire.set_max_records(std::max(request.max_records(), 1));
   const int32_t bytes_max = request.max_bytes() == 0 ? kReceiveBytesDefault : request.max_bytes();
   acquire.set_max_bytes(static_cast<int32_t>(BytesWithinQuota(*quota, bytes_max)));
-  auto response = co_await ReceiveUntil(gateway, request.topic(), std::move(acquire), deadline);
+  auto response = co_await ReceiveUntil(client, request.topic(), std::move(acquire), deadline);
   if (!response || response->records().empty()) co_return response;
-  const Duration lock = metadata::ShareGroupConfigOf(gateway.image(), *group).lock_duration;
+  const Duration lock = metadata::ShareGroupConfigOf(client.image(), *group).lock_duration;
   response->set_lock_duration_ms(static_cast<int32_t>(lock / std::chrono::milliseconds(1)));
-  gateway.Charge(*quota, response->ByteSizeLong());
+  client.Charge(*quota, response->ByteSizeLong());
   co_return response;
 }
 
@@ -267,8 +270,8 @@ struct AcknowledgePlan {
   std::map<NodeId, std::vector<int>> result_indexes;
 };
 
-AcknowledgePlan PlanAcknowledgements(const Gateway& gateway, const std::string& group,
-                                     const Selection& selection,
+AcknowledgePlan PlanAcknowledgements(const storage::InternalClient& client,
+                                     const std::string& group, const storage::Selection& selection,
                                      const AcknowledgeRecordsRequest& request) {
   using enum share::AckType;
   AcknowledgePlan plan;
@@ -286,7 +289,7 @@ AcknowledgePlan PlanAcknowledgements(const Gateway& gateway, const std::string& 
         PutRefusal(receipt.error(), result);
         continue;
       }
-      const NodeId leader = gateway.LeaderOf(selection.topic, receipt->partition.value());
+      const NodeId leader = client.LeaderOf(selection.topic, receipt->partition.value());
       node::v1::LeaderAcknowledgeRequest& at_leader = plan.requests[leader];
       at_leader.set_group_id(group);
       at_leader.set_topic_id(selection.topic.ToBytes());
@@ -300,10 +303,10 @@ AcknowledgePlan PlanAcknowledgements(const Gateway& gateway, const std::string& 
 }
 
 host::Task<Answer<AcknowledgeRecordsResponse>> AcknowledgeRecords(
-    Gateway gateway, host::Caller /*caller*/, AcknowledgeRecordsRequest request) {
-  const auto group = GroupNamed(gateway.image(), request.name());
+    storage::InternalClient client, host::Caller /*caller*/, AcknowledgeRecordsRequest request) {
+  const auto group = GroupNamed(client.image(), request.name());
   if (!group) co_return std::unexpected(group.error());
-  const auto selection = SelectTopic(gateway, request.topic());
+  const auto selection = SelectTopic(client, request.topic());
   if (!selection) co_return std::unexpected(selection.error());
   const int count =
       request.accept_size() + request.release_size() + request.reject_size() + request.renew_size();
@@ -313,9 +316,8 @@ host::Task<Answer<AcknowledgeRecordsResponse>> AcknowledgeRecords(
                      "not " +
                          std::to_string(count));
   }
-  AcknowledgePlan plan = PlanAcknowledgements(gateway, *group, *selection, request);
-  const auto responses =
-      co_await CallLeaders(gateway, node::v1::NodeQueues::kAcknowledge, plan.requests);
+  AcknowledgePlan plan = PlanAcknowledgements(client, *group, *selection, request);
+  const auto responses = co_await client.AskEach(node::v1::NodeQueues::kAcknowledge, plan.requests);
   for (const auto& [leader, response] : responses) {
     int next = 0;
     for (const int index : plan.result_indexes[leader]) {
@@ -334,9 +336,9 @@ host::Task<Answer<AcknowledgeRecordsResponse>> AcknowledgeRecords(
 
 }  // namespace
 
-host::Methods ReceiverMethods(const Gateway& gateway) {
-  return {edge::Serve(admin::v1::Queues::kReceiveRecords, gateway, ReceiveRecords),
-          edge::Serve(admin::v1::Queues::kAcknowledgeRecords, gateway, AcknowledgeRecords)};
+host::Methods ReceiverMethods(const storage::InternalClient& client) {
+  return {edge::Serve(admin::v1::Queues::kReceiveRecords, client, ReceiveRecords),
+          edge::Serve(admin::v1::Queues::kAcknowledgeRecords, client, AcknowledgeRecords)};
 }
 
 }  // namespace weir::queues

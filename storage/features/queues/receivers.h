@@ -4,11 +4,11 @@
 #pragma once
 
 #include "common/host/network.h"
-#include "storage/features/search/gateway.h"
+#include "storage/internal_client/internal_client.h"
 
 namespace weir::queues {
 
-// The gateway's limit bounds the concurrent receives.
-host::Methods ReceiverMethods(const record_service::Gateway& gateway);
+// The client's limit bounds the concurrent receives.
+host::Methods ReceiverMethods(const storage::InternalClient& client);
 
 }  // namespace weir::queues

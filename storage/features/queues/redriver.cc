@@ -11,11 +11,10 @@
 
 #include "common/base/planted_bug.h"
 #include "common/metadata/topic_config.h"
-#include "proto/node/leader_records.pb.h"
 #include "storage/coordinator/log_ranges.h"
 #include "storage/features/queues/calls.h"
 #include "storage/features/queues/core/redrive_plan.h"
-#include "storage/features/queues/share/batch/fitted_batch.h"
+#include "storage/internal_client/batch/fitted_batch.h"
 #include "storage/partition/proto_ids.h"
 
 namespace weir::queues {
@@ -33,7 +32,7 @@ RedriveRules RulesOf(const metadata::Image& image, const node::v1::NodeRedriveRe
     const TopicId* id = image.topic_ids.Find(name);
     if (id == nullptr || image.PartitionCount(*id) == 0) continue;
     rules.topics[name] = {*id, image.PartitionCount(*id),
-                          share::BatchBytesMaxOf(metadata::TopicConfigOf(image, *id))};
+                          storage::BatchBytesMaxOf(metadata::TopicConfigOf(image, *id))};
   }
   return rules;
 }
@@ -44,21 +43,21 @@ class Redriver::Call {
  public:
   Call(const Redriver& redriver, const node::v1::NodeRedriveRequest& request,
        const metadata::Topic& dead_letters)
-      : gateway_(redriver.gateway_),
+      : client_(redriver.client_),
         peers_(redriver.peers_),
         desk_(redriver.desk_),
         request_(request),
         is_dry_run_(request.redrive().validate_only()),
         dead_letters_(dead_letters),
         position_group_(RedriveGroupOf(request.group_id())),
-        rules_(RulesOf(gateway_.image(), request, gateway_.host().clock.WallNow())),
+        rules_(RulesOf(client_.image(), request, client_.host().clock.WallNow())),
         records_left_(request.redrive().max_records() > 0 ? request.redrive().max_records()
                                                           : kUnlimited) {}
 
   host::Task<Answer<node::v1::NodeRedriveResponse>> Run() {
     auto ranges = co_await FindRemaining();
     if (!ranges) co_return std::unexpected(ranges.error());
-    deadline_ = gateway_.host().clock.Now() + kRedriveCallTime;
+    deadline_ = client_.host().clock.Now() + kRedriveCallTime;
     Answer<void> outcome;
     for (RedriveRange& range : *ranges) {
       while (outcome && range.next_offset() < range.end_offset() && MayReadMore()) {
@@ -73,7 +72,7 @@ class Redriver::Call {
 
  private:
   admin::v1::RedriveQueueResponse& result() { return *response_.mutable_redrive(); }
-  bool HasTime() const { return gateway_.host().clock.Now() < deadline_; }
+  bool HasTime() const { return client_.host().clock.Now() < deadline_; }
   bool MayReadMore() const {
     return records_left_ > 0 && response_.read_bytes() <= request_.max_bytes() && HasTime();
   }
@@ -95,7 +94,7 @@ class Redriver::Call {
     for (const RedriveRange& range : request_.redrive().remaining()) {
       wanted[range.partition()] = range;
     }
-    const int32_t count = gateway_.image().PartitionCount(dead_letters_.id);
+    const int32_t count = client_.image().PartitionCount(dead_letters_.id);
     for (int32_t index = 0; request_.redrive().remaining().empty() && index < count; ++index) {
       wanted[index].set_partition(index);
       wanted[index].set_end_offset(kUnlimited);
@@ -183,16 +182,16 @@ class Redriver::Call {
     node::v1::ReadDeadLettersRequest request;
     partition::PutId(IdOf(range.partition()), &request);
     request.set_offset(range.next_offset());
-    auto read = co_await gateway_.Ask<node::v1::ReadDeadLettersResponse>(
-        peers_->LeaderOf(IdOf(range.partition())), node::v1::NodeQueues::kReadDeadLetters, request,
-        coordinator::Peers::kPatience);
+    auto read = co_await client_.Ask(peers_->LeaderOf(IdOf(range.partition())),
+                                     node::v1::NodeQueues::kReadDeadLetters, request,
+                                     coordinator::Peers::kPatience);
     if (!read) {
       co_return PartitionFailure(PlaceOf(dead_letters_.name, range.partition()), read.error());
     }
     response_.set_read_bytes(response_.read_bytes() + std::ssize(read->records()));
     const Bytes batches = Bytes::FromString(std::move(*read->mutable_records()));
     const Offset end(std::min(read->next_offset(), range.end_offset()));
-    auto steps = co_await host::Computed(gateway_.host().work, [&] {
+    auto steps = co_await host::Computed(client_.host().work, [&] {
       return PlanRedrive(rules_, batches, Offset(range.next_offset()), end, records_left_);
     });
     if (!steps) co_return Stuck(range, steps.error());
@@ -200,12 +199,7 @@ class Redriver::Call {
   }
 
   host::Task<Answer<void>> Send(const RedriveStep& step) {
-    node::v1::LeaderAppendRequest append;
-    partition::PutId(*step.destination, &append);
-    append.set_batch(step.batch.ToString());
-    const auto appended = co_await gateway_.Ask<admin::v1::ProduceRecordResponse>(
-        peers_->LeaderOf(*step.destination), node::v1::LeaderRecords::kAppend, std::move(append),
-        record_service::kLeaderTimeout);
+    const auto appended = co_await client_.Produce(*step.destination, step.batch);
     if (!appended) co_return std::unexpected(appended.error());
     response_.set_written_bytes(response_.written_bytes() + std::ssize(step.batch.view()));
     co_return Answer<void>();
@@ -231,7 +225,7 @@ class Redriver::Call {
                             why);
   }
 
-  const record_service::Gateway& gateway_;
+  const storage::InternalClient& client_;
   coordinator::Peers* const peers_;
   coordinator::Desk* const desk_;
   const node::v1::NodeRedriveRequest& request_;
@@ -252,7 +246,7 @@ host::Task<Answer<node::v1::NodeRedriveResponse>> Redriver::Redrive(
     co_return std::unexpected(valid.error());
   }
   const auto id = TopicId::FromBytes(request.dead_letter_topic_id());
-  const metadata::Topic* topic = id ? gateway_.image().topics.Find(*id) : nullptr;
+  const metadata::Topic* topic = id ? client_.image().topics.Find(*id) : nullptr;
   if (topic == nullptr) {
     co_return Refuse(ErrorCode::kUnknownTopicOrPartition, "the dead-letter topic does not exist");
   }

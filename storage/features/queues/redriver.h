@@ -10,7 +10,7 @@
 
 #include "proto/node/node_queues.pb.h"
 #include "storage/coordinator/desk.h"
-#include "storage/features/search/gateway.h"
+#include "storage/internal_client/internal_client.h"
 
 namespace weir::queues {
 
@@ -20,8 +20,8 @@ inline std::string RedriveGroupOf(const std::string& queue) { return "__redrive.
 class Redriver {
  public:
   // The pointers outlive it.
-  Redriver(record_service::Gateway gateway, coordinator::Peers* peers, coordinator::Desk* desk)
-      : gateway_(std::move(gateway)), peers_(peers), desk_(desk) {}
+  Redriver(storage::InternalClient client, coordinator::Peers* peers, coordinator::Desk* desk)
+      : client_(std::move(client)), peers_(peers), desk_(desk) {}
 
   // A call that fails after it has made progress reports the progress, and the next one the error.
   host::Task<Answer<node::v1::NodeRedriveResponse>> Redrive(host::Caller caller,
@@ -30,7 +30,7 @@ class Redriver {
  private:
   class Call;
 
-  const record_service::Gateway gateway_;
+  const storage::InternalClient client_;
   coordinator::Peers* const peers_;
   coordinator::Desk* const desk_;
   // The queues that are being redriven. A call may be destroyed after this object.

@@ -12,6 +12,7 @@
 #include "storage/coordinator/internal_topics.h"
 #include "storage/coordinator/peers.h"
 #include "storage/features/routes/match_budget.h"
+#include "storage/internal_client/internal_client.h"
 
 namespace weir::route {
 
@@ -24,6 +25,8 @@ struct ShardParts {
 
 struct Assignment {
   ShardParts shard;
+  // It acts as the route's owner.
+  storage::InternalClient client;
   MatchBudget* budget = nullptr;
   std::string route;
   LogIndex route_created_in;

@@ -9,9 +9,7 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
-#include "common/codec/payload.h"
 #include "proto/node/routing.pb.h"
-#include "storage/features/routes/methods.h"
 #include "storage/partition/client_batches.h"
 #include "storage/partition/proto_ids.h"
 
@@ -34,16 +32,6 @@ constexpr Duration kReadMemoryWait = std::chrono::seconds(5);
 constexpr Duration kHoldRetryMin = std::chrono::milliseconds(500);
 constexpr Duration kHoldRetryMax = std::chrono::minutes(1);
 constexpr Duration kStalledAfter = std::chrono::seconds(30);
-
-Answer<AppendRoutedResponse> ResponseIn(const host::CallStatus& status, const Pieces& bytes,
-                                        size_t batches) {
-  if (!status.ok()) return std::unexpected(edge::ToRefusal(status));
-  AppendRoutedResponse response;
-  if (edge::Decode(Join(bytes), &response) && std::cmp_equal(response.results_size(), batches)) {
-    return response;
-  }
-  return Refuse(ErrorCode::kUnknownServerError, "its leader's response is malformed");
-}
 
 }  // namespace
 
@@ -193,12 +181,12 @@ void Pipeline::Fetch(size_t bytes, Reservation reservation) {
                      Answer<partition::FetchOutcome> outcome) mutable {
     Match(std::move(outcome), bytes, std::move(reservation));
   };
-  assignment_.shard.records->Fetch({.partition = assignment_.source,
-                                    .offset = outbox_.read_end(),
-                                    .max_bytes = bytes,
-                                    .max_wait = kReadMemoryWait,
-                                    .isolation = partition::Isolation::kCommitted},
-                                   reading_->Bind(std::move(fetched)), nullptr);
+  assignment_.client.Fetch({.partition = assignment_.source,
+                            .offset = outbox_.read_end(),
+                            .max_bytes = bytes,
+                            .max_wait = kReadMemoryWait,
+                            .isolation = partition::Isolation::kCommitted},
+                           reading_->Bind(std::move(fetched)));
 }
 
 void Pipeline::Match(Answer<partition::FetchOutcome> fetched, size_t bytes,
@@ -236,7 +224,7 @@ void Pipeline::Match(Answer<partition::FetchOutcome> fetched, size_t bytes,
 void Pipeline::Send() {
   std::map<NodeId, std::vector<PartitionId>> by_leader;
   for (const PartitionId& target : outbox_.Ready()) {
-    by_leader[assignment_.shard.peers->LeaderOf(target)].push_back(target);
+    by_leader[assignment_.client.LeaderOf(target)].push_back(target);
   }
   for (const auto& [leader, ready] : by_leader) {
     if (busy_leaders_.insert(leader).second) SendTo(leader, ready);
@@ -277,15 +265,17 @@ void Pipeline::Post(NodeId leader, std::vector<PartitionId> targets, Pieces batc
     partition::PutId(targets[i], described);
     described->set_size_bytes(static_cast<int64_t>(batches[i].size()));
   }
-  auto responded = [this, leader, targets = std::move(targets)](const host::CallStatus& status,
-                                                                const Pieces& response) {
+  auto responded = [this, leader, targets](Answer<AppendRoutedResponse> response) {
     busy_leaders_.erase(leader);
-    HandleResponse(targets, ResponseIn(status, response, targets.size()));
+    if (response && std::cmp_not_equal(response->results_size(), targets.size())) {
+      response = Refuse(ErrorCode::kUnknownServerError, "its leader's response is malformed");
+    }
+    HandleResponse(targets, response);
   };
-  assignment_.shard.peers->Call(
-      leader, node::v1::Routing::kAppendRouted,
-      codec::WithPayload(request, AppendRoutedRequest::kRecordsFieldNumber, std::move(batches)),
-      coordinator::Peers::kPatience, lifetime_.Bind(std::move(responded)));
+  host::Spawn<Answer<AppendRoutedResponse>>(
+      assignment_.client.Produce(leader, node::v1::Routing::kAppendRouted, request,
+                                 std::move(targets), std::move(batches)),
+      lifetime_.Bind(std::move(responded)));
 }
 
 void Pipeline::HandleResponse(const std::vector<PartitionId>& targets,

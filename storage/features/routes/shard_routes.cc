@@ -11,7 +11,7 @@
 #include "common/base/excerpt.h"
 #include "common/metadata/cluster_config.h"
 #include "common/records/routed_batch.h"
-#include "common/security/authorizer.h"
+#include "common/security/identity.h"
 #include "storage/features/routes/partition_router.h"
 
 namespace weir::route {
@@ -66,25 +66,22 @@ bool IsDeleted(const metadata::RouteOwner& owner, const metadata::Image& image) 
   return user == nullptr || user->created_at != owner.user_created_at;
 }
 
-std::optional<std::string> FindMissingRight(const security::Authorizer& authorizer,
+// A route is not charged to its owner's quotas.
+storage::Principal PrincipalOf(const metadata::RouteOwner& owner) {
+  auto identity = std::make_shared<const security::Identity>(
+      security::Identity{.principal = owner.principal, .groups = owner.groups});
+  return {.caller = {.address = owner.host, .identity = std::move(identity)}, .has_quotas = false};
+}
+
+std::optional<std::string> FindMissingRight(const storage::InternalClient& client,
                                             const metadata::Route& route,
                                             const std::vector<std::string>& targets) {
-  const security::Identity identity{.principal = route.owner.principal,
-                                    .groups = route.owner.groups};
-  const auto allows = [&](security::Operation operation, const std::string& topic) {
-    return authorizer
-        .Decide({.identity = identity,
-                 .host = route.owner.host,
-                 .operation = operation,
-                 .resource = security::Resource::Topic(topic)})
-        .is_allowed();
-  };
   const std::string owner = "its owner " + route.owner.principal;
-  if (!allows(security::Operation::kRead, route.source)) {
+  if (!client.May(security::Operation::kRead, route.source)) {
     return owner + " needs READ on topic " + route.source;
   }
   const auto denied = std::ranges::find_if_not(targets, [&](const std::string& target) {
-    return allows(security::Operation::kWrite, target);
+    return client.May(security::Operation::kWrite, target);
   });
   if (denied != targets.end()) return owner + " needs WRITE on topic " + *denied;
   return std::nullopt;
@@ -109,8 +106,8 @@ struct ShardRoutes::Entry {
   Lifetime lifetime;
 };
 
-ShardRoutes::ShardRoutes(ShardParts shard, const access::AccessControl* access, size_t memory_bytes)
-    : shard_(shard), access_(access), budget_(shard.host, memory_bytes) {}
+ShardRoutes::ShardRoutes(ShardParts shard, storage::InternalClient client, size_t memory_bytes)
+    : shard_(shard), client_(std::move(client)), budget_(shard.host, memory_bytes) {}
 
 ShardRoutes::~ShardRoutes() = default;
 
@@ -190,8 +187,7 @@ std::optional<Obstacle> ShardRoutes::WhyBlocked(const metadata::Route& route,
         "its owner " + route.owner.principal + " was deleted, so it must be created again",
         "Replace it with a route of another user");
   }
-  if (!access_->is_enforcing()) return std::nullopt;
-  return FindMissingRight(access_->authorizer(), route, entry.target_names)
+  return FindMissingRight(client_.As(PrincipalOf(route.owner)), route, entry.target_names)
       .transform([&](std::string right) { return obstacle(std::move(right), "Add that ACL"); });
 }
 
@@ -205,6 +201,7 @@ void ShardRoutes::Assign(Entry& entry, const PartitionId& source) {
   if (!epoch) return;
   const metadata::Route& route = *image().routes.Find(entry.name);
   Assignment assignment{.shard = shard_,
+                        .client = client_.As(PrincipalOf(route.owner)),
                         .budget = &budget_,
                         .route = route.name,
                         .route_created_in = route.created_in,

@@ -10,7 +10,6 @@
 #include <string>
 #include <vector>
 
-#include "common/access/authorization/access_control.h"
 #include "common/metadata/image.h"
 #include "proto/node/health.pb.h"
 #include "storage/features/routes/assignment.h"
@@ -22,8 +21,8 @@ namespace weir::route {
 
 class ShardRoutes {
  public:
-  // `access` outlives it. Records on their way to targets take about `memory_bytes` at most.
-  ShardRoutes(ShardParts shard, const access::AccessControl* access, size_t memory_bytes);
+  // Records on their way to targets take about `memory_bytes` at most.
+  ShardRoutes(ShardParts shard, storage::InternalClient client, size_t memory_bytes);
   ~ShardRoutes();
 
   // From any strand.
@@ -54,7 +53,7 @@ class ShardRoutes {
   void ForgetDeletedRoutes(const PartitionId& id);
 
   const ShardParts shard_;
-  const access::AccessControl* const access_;
+  const storage::InternalClient client_;
   MatchBudget budget_;
   // By the metadata index at which each was created.
   std::map<LogIndex, std::unique_ptr<Entry>> routes_;

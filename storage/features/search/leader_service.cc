@@ -9,13 +9,12 @@
 
 #include "common/codec/payload.h"
 #include "common/edge/serve.h"
-#include "common/host/homebound.h"
 #include "proto/node/leader_records.pb.h"
-#include "storage/features/search/calls.h"
-#include "storage/features/search/core/batch_contents.h"
 #include "storage/features/search/core/merge.h"
 #include "storage/features/search/core/partition_scan.h"
-#include "storage/features/search/throttles.h"
+#include "storage/internal_client/batch/batch_contents.h"
+#include "storage/internal_client/leader_records.h"
+#include "storage/internal_client/throttles.h"
 #include "storage/partition/client_batches.h"
 
 namespace weir::record_service {
@@ -29,67 +28,10 @@ constexpr int kReadsPerShardMin = 8;
 
 struct Leader {
   host::Host host;
-  broker::Records* records;
-  std::shared_ptr<SerialWork> work;
-  ConcurrencyLimit reads;
-
-  // broker::Records may call back within the call, which a coroutine must not see.
-  template <class T, class Start>
-  auto Await(Start start) const {
-    return host::Await<T>([&strand = host.strand, start = std::move(start)](auto done) mutable {
-      start(host::Homebound(strand, Callback<void(T)>(std::move(done))));
-    });
-  }
+  storage::LeaderRecords records;
+  std::shared_ptr<storage::SerialWork> work;
+  storage::ConcurrencyLimit reads;
 };
-
-// An id that is not valid becomes one that no topic has.
-PartitionId IdOf(const std::string& topic_id, int32_t partition) {
-  return {TopicId::FromBytes(topic_id).value_or(TopicId()), PartitionIndex(partition)};
-}
-
-host::Task<Answer<partition::OffsetsOutcome>> OffsetsOf(const Leader& leader, PartitionId id) {
-  co_return co_await leader.Await<Answer<partition::OffsetsOutcome>>(
-      [&](auto done) { leader.records->Offsets({}, id, std::move(done)); });
-}
-
-host::Task<Answer<Offset>> OffsetForTime(const Leader& leader, PartitionId id, WallTime time,
-                                         Offset if_none) {
-  const auto found = co_await leader.Await<Answer<std::optional<log::TimedOffset>>>(
-      [&](auto done) { leader.records->OffsetForTime({}, id, time, std::move(done)); });
-  if (!found) co_return std::unexpected(found.error());
-  co_return found->has_value() ? (*found)->offset : if_none;
-}
-
-host::Task<Answer<partition::FetchOutcome>> Fetch(const Leader& leader,
-                                                  broker::FetchCommand command) {
-  co_return co_await leader.Await<Answer<partition::FetchOutcome>>(
-      [&](auto done) { leader.records->Fetch({}, command, std::move(done)); });
-}
-
-host::Task<Answer<node::v1::LeaderOffsetsResponse>> ServeOffsets(
-    Leader leader, host::Caller, node::v1::LeaderOffsetsRequest request) {
-  node::v1::LeaderOffsetsResponse response;
-  for (const int32_t index : request.partitions()) {
-    const PartitionId id = IdOf(request.topic_id(), index);
-    const auto offsets = co_await OffsetsOf(leader, id);
-    Answer<Offset> for_time =
-        offsets ? Answer<Offset>(offsets->high_watermark) : std::unexpected(offsets.error());
-    if (for_time && request.has_timestamp_ms()) {
-      for_time = co_await OffsetForTime(leader, id, {request.timestamp_ms()}, *for_time);
-    }
-    if (!for_time) {
-      *response.add_unavailable() = ErrorOf(index, for_time.error());
-      continue;
-    }
-    auto& added = *response.add_partitions();
-    added.set_offset_for_time(for_time->value());
-    added.mutable_offsets()->set_partition(index);
-    added.mutable_offsets()->set_log_start_offset(offsets->log_start.value());
-    added.mutable_offsets()->set_high_watermark(offsets->high_watermark.value());
-    added.mutable_offsets()->set_last_stable_offset(offsets->stable_end.value());
-  }
-  co_return response;
-}
 
 // Scans the partitions of one request one after the other, within one budget.
 class LeaderScan {
@@ -108,8 +50,11 @@ class LeaderScan {
       const auto& asked = request.partitions(static_cast<int>((first + done) % count));
       const int64_t left = search_.max_scan_bytes() - response_.scanned_bytes();
       const int64_t share = left <= 0 ? 0 : left / static_cast<int64_t>(count - done) + 1;
-      const auto scanned = co_await Scan(IdOf(request.topic_id(), asked.partition()), asked, share);
-      if (!scanned) *response_.add_unavailable() = ErrorOf(asked.partition(), scanned.error());
+      const auto scanned = co_await Scan(
+          storage::PartitionIdOf(request.topic_id(), asked.partition()), asked, share);
+      if (!scanned)
+        *response_.add_unavailable() =
+            storage::PartitionErrorOf(asked.partition(), scanned.error());
       DropSurplus();
     }
     search::MergePage(search_, response_);
@@ -122,7 +67,7 @@ class LeaderScan {
 
   host::Task<Answer<void>> Scan(PartitionId id, const node::v1::ScanRequest::Partition& asked,
                                 int64_t budget_bytes) {
-    const auto offsets = co_await OffsetsOf(leader_, id);
+    const auto offsets = co_await leader_.records.Offsets(id);
     if (!offsets) co_return std::unexpected(offsets.error());
     const PartitionScan::Range range{offsets->log_start, search_.read_uncommitted()
                                                              ? offsets->high_watermark
@@ -131,7 +76,7 @@ class LeaderScan {
     if (!asked.has_position() && search_.start() == Search::START_TIMESTAMP) {
       // The lookup reads the disk. The partition is left for the next call.
       if (!HasTime()) co_return Answer<void>();
-      position = co_await OffsetForTime(leader_, id, {search_.timestamp_ms()}, range.end);
+      position = co_await leader_.records.OffsetForTime(id, {search_.timestamp_ms()}, range.end);
       if (!position) co_return std::unexpected(position.error());
     }
     PartitionScan scan(search_, filter_, asked.partition(), range, *position, budget_bytes);
@@ -152,7 +97,7 @@ class LeaderScan {
           id, read->from, read->max_bytes, deadline_ - leader_.host.clock.Now(), {}};
       if (!search_.read_uncommitted()) command.isolation = partition::Isolation::kCommitted;
       if (is_first) command.download_wait = broker::kDownloadWait;
-      const auto fetched = co_await Fetch(leader_, command);
+      const auto fetched = co_await leader_.records.Fetch(command);
       // Retention has deleted it meanwhile. The next call starts at the new log start offset.
       if (!fetched && fetched.error().code == ErrorCode::kOffsetOutOfRange) break;
       if (!fetched) co_return std::unexpected(fetched.error());
@@ -208,7 +153,7 @@ Answer<Bytes> FieldIn(const Pieces& fetched, const node::v1::LeaderDownloadReque
   const auto missing = Refuse(ErrorCode::kResourceNotFound,
                               offset + " holds no record: it was compacted or marks a transaction");
   if (!*batch || (*batch)->header.is_control() || (*batch)->header.count == 0) return missing;
-  const auto contents = search::BoundedContents(**batch);
+  const auto contents = storage::BoundedContents(**batch);
   if (!contents) return std::unexpected(contents.error());
   for (records::RecordReader reader = contents->Records();;) {
     const auto record = reader.Next();
@@ -228,9 +173,9 @@ host::Task<Answer<Pieces>> ServeDownload(Leader leader, host::Caller,
                                          node::v1::LeaderDownloadRequest request) {
   const auto slot = leader.reads.Acquire();
   if (!slot) co_return std::unexpected(slot.error());
-  const PartitionId id = IdOf(request.topic_id(), request.partition());
+  const PartitionId id = storage::PartitionIdOf(request.topic_id(), request.partition());
   const Offset offset(request.offset());
-  const auto offsets = co_await OffsetsOf(leader, id);
+  const auto offsets = co_await leader.records.Offsets(id);
   if (!offsets) co_return std::unexpected(offsets.error());
   if (offset < offsets->log_start || offset >= offsets->high_watermark) {
     co_return Refuse(ErrorCode::kOffsetOutOfRange,
@@ -240,7 +185,7 @@ host::Task<Answer<Pieces>> ServeDownload(Leader leader, host::Caller,
                          std::to_string(offsets->high_watermark.value()));
   }
   // A fetch returns at least one whole batch.
-  const auto fetched = co_await Fetch(leader, {id, offset, 1, kLeaderTimeout, {}});
+  const auto fetched = co_await leader.records.Fetch({id, offset, 1, storage::kLeaderTimeout, {}});
   if (!fetched) co_return std::unexpected(fetched.error());
   if (fetched->next <= offset) {
     co_return Refuse(ErrorCode::kRequestTimedOut,
@@ -254,55 +199,16 @@ host::Task<Answer<Pieces>> ServeDownload(Leader leader, host::Caller,
   co_return codec::WithPayload(Response(), Response::kDataFieldNumber, *field);
 }
 
-host::Task<Answer<admin::v1::ProduceRecordResponse>> ServeAppend(
-    Leader leader, host::Caller, node::v1::LeaderAppendRequest request) {
-  const broker::AppendCommand command{
-      .partition = IdOf(request.topic_id(), request.partition()),
-      .timeout = kLeaderTimeout,
-      .batch = Bytes::FromString(std::move(*request.mutable_batch()))};
-  const auto appended = co_await leader.Await<partition::AppendAnswer>(
-      [&](auto done) { leader.records->Append({}, command, std::move(done)); });
-  if (!appended) co_return Refuse(appended.error().code, appended.error().message);
-  admin::v1::ProduceRecordResponse response;
-  response.set_partition(request.partition());
-  response.set_offset(appended->first.value());
-  co_return response;
-}
-
-host::Task<Answer<Offset>> DeleteBefore(const Leader& leader, PartitionId id, Offset before) {
-  co_return co_await leader.Await<Answer<Offset>>([&](auto done) {
-    leader.records->DeleteRecords({}, id, before, kLeaderTimeout, std::move(done));
-  });
-}
-
-host::Task<Answer<node::v1::LeaderTrimResponse>> ServeTrim(Leader leader, host::Caller,
-                                                           node::v1::LeaderTrimRequest request) {
-  std::vector<host::Task<Answer<Offset>>> deletions;
-  for (const auto& each : request.partitions()) {
-    deletions.push_back(DeleteBefore(leader, IdOf(request.topic_id(), each.partition()),
-                                     Offset(each.new_log_start_offset())));
-  }
-  const auto deleted = co_await host::All(std::move(deletions));
-  node::v1::LeaderTrimResponse response;
-  for (int i = 0; i < request.partitions_size(); ++i) {
-    const Answer<Offset>& each = deleted[static_cast<size_t>(i)];
-    if (!each)
-      *response.add_unavailable() = ErrorOf(request.partitions(i).partition(), each.error());
-  }
-  co_return response;
-}
-
 }  // namespace
 
 host::Methods LeaderMethods(const host::Host& host, broker::Records* records, size_t shards) {
-  const Leader leader{
-      host, records, std::make_shared<SerialWork>(host.work),
-      ConcurrencyLimit(std::max(kReadsPerShardMin, kReadsPerNode / static_cast<int>(shards)))};
-  return {edge::Serve(node::v1::LeaderRecords::kOffsets, leader, ServeOffsets),
-          edge::Serve(node::v1::LeaderRecords::kScan, leader, ServeScan),
-          edge::Serve(node::v1::LeaderRecords::kDownload, leader, ServeDownload),
-          edge::Serve(node::v1::LeaderRecords::kAppend, leader, ServeAppend),
-          edge::Serve(node::v1::LeaderRecords::kTrim, leader, ServeTrim)};
+  const Leader leader{host,
+                      {host.strand, *records},
+                      std::make_shared<storage::SerialWork>(host.work),
+                      storage::ConcurrencyLimit(
+                          std::max(kReadsPerShardMin, kReadsPerNode / static_cast<int>(shards)))};
+  return {edge::Serve(node::v1::LeaderRecords::kScan, leader, ServeScan),
+          edge::Serve(node::v1::LeaderRecords::kDownload, leader, ServeDownload)};
 }
 
 }  // namespace weir::record_service

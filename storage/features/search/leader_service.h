@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Serves weir.node.v1.LeaderRecords for the partitions that this node leads. It reads as a consumer
-// does, so its memory comes from the read budget. One strand.
+// Serves Scan and Download of weir.node.v1.LeaderRecords for the partitions that this node leads.
+// It reads as a consumer does, so its memory comes from the read budget. One strand.
 #pragma once
 
 #include "common/host/host.h"

@@ -14,8 +14,8 @@
 #include "common/records/key_partition.h"
 #include "proto/admin/records.pb.h"
 #include "proto/node/leader_records.pb.h"
-#include "storage/features/search/gateway.h"
 #include "storage/features/search/search_records.h"
+#include "storage/internal_client/internal_client.h"
 
 namespace weir::record_service {
 namespace {
@@ -47,14 +47,15 @@ Answer<std::string> CutToPage(const v1::ListOffsetsRequest& request,
   return next;
 }
 
-host::Task<Answer<v1::ListOffsetsResponse>> ListOffsets(Gateway gateway, host::Caller,
+host::Task<Answer<v1::ListOffsetsResponse>> ListOffsets(storage::InternalClient client,
+                                                        host::Caller,
                                                         v1::ListOffsetsRequest request) {
   auto selection =
-      gateway.Select(request.name(), {request.partitions().begin(), request.partitions().end()});
+      client.Select(request.name(), {request.partitions().begin(), request.partitions().end()});
   if (!selection) co_return std::unexpected(selection.error());
   const auto next_page_token = CutToPage(request, selection->partitions);
   if (!next_page_token) co_return std::unexpected(next_page_token.error());
-  const LeaderOffsetsResponse found = co_await AskOffsets(gateway, *selection, std::nullopt);
+  const LeaderOffsetsResponse found = co_await client.AskOffsets(*selection, std::nullopt);
   v1::ListOffsetsResponse response;
   for (const auto& each : found.partitions()) *response.add_partitions() = each.offsets();
   *response.mutable_unavailable() = found.unavailable();
@@ -63,27 +64,27 @@ host::Task<Answer<v1::ListOffsetsResponse>> ListOffsets(Gateway gateway, host::C
 }
 
 // The leader's response is passed on as it came, without a copy.
-host::Task<Answer<Pieces>> DownloadRecord(Gateway gateway, host::Caller caller,
+host::Task<Answer<Pieces>> DownloadRecord(storage::InternalClient client, host::Caller caller,
                                           v1::DownloadRecordRequest request) {
-  const auto selection = gateway.Select(request.name(), {request.partition()});
+  const auto selection = client.Select(request.name(), {request.partition()});
   if (!selection) co_return std::unexpected(selection.error());
-  const auto slot = gateway.reads().Acquire();
+  const auto slot = client.reads().Acquire();
   if (!slot) co_return std::unexpected(slot.error());
-  const auto quota = co_await gateway.AwaitQuota(security::QuotaType::kFetch, caller);
+  const auto quota = co_await client.As({caller}).AwaitQuota(security::QuotaType::kFetch);
   if (!quota) co_return std::unexpected(quota.error());
   node::v1::LeaderDownloadRequest download;
   download.set_topic_id(selection->topic.ToBytes());
   download.set_partition(request.partition());
   download.set_offset(request.offset());
   download.set_key(request.key());
-  auto response = co_await gateway.Call(gateway.LeaderOf(selection->topic, request.partition()),
-                                        node::v1::LeaderRecords::kDownload, edge::Encode(download),
-                                        kLeaderTimeout);
-  if (response) gateway.Charge(*quota, SizeOf(*response));
+  auto response = co_await client.Call(client.LeaderOf(selection->topic, request.partition()),
+                                       node::v1::LeaderRecords::kDownload, edge::Encode(download),
+                                       storage::kLeaderTimeout);
+  if (response) client.Charge(*quota, SizeOf(*response));
   co_return response;
 }
 
-int32_t PartitionFor(const Gateway& gateway, const Selection& selection,
+int32_t PartitionFor(const storage::InternalClient& client, const storage::Selection& selection,
                      const v1::ProduceRecordRequest& request) {
   if (request.has_partition()) return request.partition();
   if (request.has_key()) {
@@ -91,15 +92,15 @@ int32_t PartitionFor(const Gateway& gateway, const Selection& selection,
   }
   std::vector<int32_t> online = selection.partitions;
   std::erase_if(online,
-                [&](int32_t each) { return gateway.LeaderOf(selection.topic, each) == kNoNode; });
-  return online.empty() ? 0 : online[gateway.host().random.Next() % online.size()];
+                [&](int32_t each) { return client.LeaderOf(selection.topic, each) == kNoNode; });
+  return online.empty() ? 0 : online[client.host().random.Next() % online.size()];
 }
 
 std::optional<std::string_view> OrNull(bool is_present, const std::string& bytes) {
   return is_present ? std::optional<std::string_view>(bytes) : std::nullopt;
 }
 
-std::string BatchOf(const v1::ProduceRecordRequest& request, WallTime now) {
+Bytes BatchOf(const v1::ProduceRecordRequest& request, WallTime now) {
   std::vector<records::Header> headers;
   for (const v1::RecordHeader& each : request.headers()) {
     headers.push_back({each.key(), OrNull(each.has_value(), each.value())});
@@ -107,7 +108,7 @@ std::string BatchOf(const v1::ProduceRecordRequest& request, WallTime now) {
   records::BatchBuilder builder;
   builder.Add(now, OrNull(request.has_key(), request.key()),
               OrNull(request.has_value(), request.value()), headers);
-  return builder.Build().ToString();
+  return builder.Build();
 }
 
 // The leader checks the same, but validate_only does not reach it.
@@ -131,34 +132,33 @@ Answer<void> CheckProduce(const metadata::Image& image, const TopicId& id,
   return {};
 }
 
-host::Task<Answer<v1::ProduceRecordResponse>> ProduceRecord(Gateway gateway, host::Caller caller,
+host::Task<Answer<v1::ProduceRecordResponse>> ProduceRecord(storage::InternalClient client,
+                                                            host::Caller caller,
                                                             v1::ProduceRecordRequest request) {
   std::vector<int32_t> named;
   if (request.has_partition()) named.push_back(request.partition());
-  const auto selection = gateway.Select(request.name(), std::move(named));
+  const auto selection = client.Select(request.name(), std::move(named));
   if (!selection) co_return std::unexpected(selection.error());
-  const auto quota = co_await gateway.AwaitQuota(security::QuotaType::kProduce, caller);
-  if (!quota) co_return std::unexpected(quota.error());
-
-  node::v1::LeaderAppendRequest append;
-  append.set_topic_id(selection->topic.ToBytes());
-  append.set_partition(PartitionFor(gateway, *selection, request));
-  const WallTime now = gateway.host().clock.WallNow();
-  append.set_batch(
-      co_await host::Computed(gateway.host().work, [&] { return BatchOf(request, now); }));
+  const int32_t partition = PartitionFor(client, *selection, request);
+  const WallTime now = client.host().clock.WallNow();
+  Bytes batch = co_await host::Computed(client.host().work, [&] { return BatchOf(request, now); });
   const auto valid =
-      CheckProduce(gateway.image(), selection->topic, request, std::ssize(append.batch()));
+      CheckProduce(client.image(), selection->topic, request, std::ssize(batch.view()));
   if (!valid) co_return std::unexpected(valid.error());
+  const storage::InternalClient producer = client.As({caller});
+  v1::ProduceRecordResponse response;
+  response.set_partition(partition);
+  response.set_offset(-1);
   if (request.validate_only()) {
-    v1::ProduceRecordResponse response;
-    response.set_partition(append.partition());
-    response.set_offset(-1);
+    const auto quota = co_await producer.AwaitQuota(security::QuotaType::kProduce);
+    if (!quota) co_return std::unexpected(quota.error());
     co_return response;
   }
-  gateway.Charge(*quota, append.batch().size());
-  const NodeId leader = gateway.LeaderOf(selection->topic, append.partition());
-  co_return co_await gateway.Ask<v1::ProduceRecordResponse>(
-      leader, node::v1::LeaderRecords::kAppend, std::move(append), kLeaderTimeout);
+  const auto offset =
+      co_await producer.Produce({selection->topic, PartitionIndex(partition)}, std::move(batch));
+  if (!offset) co_return std::unexpected(offset.error());
+  response.set_offset(offset->value());
+  co_return response;
 }
 
 Answer<void> CheckTrim(const metadata::Image& image, const TopicId& topic,
@@ -194,7 +194,7 @@ Answer<v1::TrimRecordsResponse> PlanTrim(const v1::TrimRecordsRequest& request,
                            "offset " + std::to_string(request.offset()) +
                                " is above its high watermark, " +
                                std::to_string(offsets.high_watermark())};
-      return TrimFailure(ErrorOf(offsets.partition(), beyond), kUnchanged);
+      return TrimFailure(storage::PartitionErrorOf(offsets.partition(), beyond), kUnchanged);
     }
     const int64_t before = request.has_offset() ? request.offset() : each.offset_for_time();
     auto& added = *plan.add_partitions();
@@ -206,59 +206,60 @@ Answer<v1::TrimRecordsResponse> PlanTrim(const v1::TrimRecordsRequest& request,
   return plan;
 }
 
-host::Task<Answer<void>> ApplyTrim(const Gateway& gateway, const TopicId& topic,
+host::Task<Answer<void>> ApplyTrim(const storage::InternalClient& client, const TopicId& topic,
                                    const v1::TrimRecordsResponse& plan) {
   constexpr std::string_view kPartly = "Other partitions may have been trimmed; try again.";
   std::map<NodeId, node::v1::LeaderTrimRequest> by_leader;
   for (const auto& each : plan.partitions()) {
-    *by_leader[gateway.LeaderOf(topic, each.partition())].add_partitions() = each;
+    *by_leader[client.LeaderOf(topic, each.partition())].add_partitions() = each;
   }
   std::vector<host::Task<Answer<node::v1::LeaderTrimResponse>>> calls;
   for (auto& [leader, request] : by_leader) {
     request.set_topic_id(topic.ToBytes());
-    calls.push_back(gateway.Ask<node::v1::LeaderTrimResponse>(
-        leader, node::v1::LeaderRecords::kTrim, request, kLeaderTimeout));
+    calls.push_back(
+        client.Ask(leader, node::v1::LeaderRecords::kTrim, request, storage::kLeaderTimeout));
   }
   const auto responses = co_await host::All(std::move(calls));
   auto next = responses.begin();
   for (const auto& [leader, request] : by_leader) {
     const auto& response = *next++;
     if (!response) {
-      co_return TrimFailure(ErrorOf(request.partitions(0).partition(), response.error()), kPartly);
+      co_return TrimFailure(
+          storage::PartitionErrorOf(request.partitions(0).partition(), response.error()), kPartly);
     }
     if (!response->unavailable().empty()) co_return TrimFailure(response->unavailable(0), kPartly);
   }
   co_return Answer<void>();
 }
 
-host::Task<Answer<v1::TrimRecordsResponse>> TrimRecords(Gateway gateway, host::Caller,
+host::Task<Answer<v1::TrimRecordsResponse>> TrimRecords(storage::InternalClient client,
+                                                        host::Caller,
                                                         v1::TrimRecordsRequest request) {
   const auto selection =
-      gateway.Select(request.name(), {request.partitions().begin(), request.partitions().end()});
+      client.Select(request.name(), {request.partitions().begin(), request.partitions().end()});
   if (!selection) co_return std::unexpected(selection.error());
-  const auto valid = CheckTrim(gateway.image(), selection->topic, request);
+  const auto valid = CheckTrim(client.image(), selection->topic, request);
   if (!valid) co_return std::unexpected(valid.error());
   std::optional<int64_t> timestamp_ms;
   if (request.has_timestamp_ms()) timestamp_ms = request.timestamp_ms();
-  auto plan = PlanTrim(request, co_await AskOffsets(gateway, *selection, timestamp_ms));
+  auto plan = PlanTrim(request, co_await client.AskOffsets(*selection, timestamp_ms));
   if (!plan || request.validate_only()) co_return plan;
-  const auto applied = co_await ApplyTrim(gateway, selection->topic, *plan);
+  const auto applied = co_await ApplyTrim(client, selection->topic, *plan);
   if (!applied) co_return std::unexpected(applied.error());
   co_return plan;
 }
 
 }  // namespace
 
-host::Methods RecordsMethods(coordinator::Peers* peers, access::ClientQuotas* quotas,
-                             size_t shards) {
+host::Methods RecordsMethods(const storage::InternalClient& as_node, size_t shards) {
   const int reads =
       std::max(kClientReadsPerShardMin, kClientReadsPerNode / static_cast<int>(shards));
-  const Gateway gateway(peers, quotas, ConcurrencyLimit(reads));
-  return {edge::Serve(v1::Records::kListOffsets, gateway, ListOffsets),
-          edge::Serve(v1::Records::kSearchRecords, gateway, SearchRecords),
-          edge::Serve(v1::Records::kDownloadRecord, gateway, DownloadRecord),
-          edge::Serve(v1::Records::kProduceRecord, gateway, ProduceRecord),
-          edge::Serve(v1::Records::kTrimRecords, gateway, TrimRecords)};
+  const storage::InternalClient client = as_node.With(storage::ConcurrencyLimit(reads));
+  return {edge::Serve(v1::Records::kListOffsets, client, ListOffsets),
+          edge::Serve(v1::Records::kSearchRecords, client, SearchRecords),
+          edge::Serve(v1::Records::kDownloadRecord, client, DownloadRecord),
+          edge::Serve(v1::Records::kProduceRecord, client, ProduceRecord),
+          edge::Serve(v1::Records::kTrimRecords, client, TrimRecords)};
 }
 
 }  // namespace weir::record_service

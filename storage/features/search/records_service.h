@@ -3,13 +3,11 @@
 // access::Guard authorizes the calls. One strand.
 #pragma once
 
-#include "common/access/quota/client_quotas.h"
-#include "storage/coordinator/peers.h"
+#include "storage/internal_client/internal_client.h"
 
 namespace weir::record_service {
 
-// Both outlive the methods. `shards` threads share the node's limit of concurrent reads.
-host::Methods RecordsMethods(coordinator::Peers* peers, access::ClientQuotas* quotas,
-                             size_t shards);
+// `shards` threads share the node's limit of concurrent reads.
+host::Methods RecordsMethods(const storage::InternalClient& as_node, size_t shards);
 
 }  // namespace weir::record_service

@@ -22,11 +22,11 @@ using search::Search;
 
 // How often a waiting search asks the leaders. With nothing new they read no records, but they look
 // at every partition's offsets.
-Duration TailIntervalOf(const Selection& selection) {
+Duration TailIntervalOf(const storage::Selection& selection) {
   return std::chrono::milliseconds(250 + std::ssize(selection.partitions) / 2);
 }
 
-Answer<Cursor> CursorOf(const Search& search, const Selection& selection) {
+Answer<Cursor> CursorOf(const Search& search, const storage::Selection& selection) {
   const bool is_newest_first = search::IsNewestFirst(search);
   if (search.page_token().empty()) {
     return Cursor{selection.topic, is_newest_first, selection.partition_count, {}};
@@ -63,18 +63,18 @@ node::v1::ScanRequest ScanOf(const Search& search, const Cursor& cursor,
 }
 
 // Adds the bytes and records that are scanned to `totals`.
-host::Task<ScanResponse> ScanLeaders(const Gateway& gateway, const Search& search,
-                                     const Selection& selection, const Cursor& cursor,
+host::Task<ScanResponse> ScanLeaders(const storage::InternalClient& client, const Search& search,
+                                     const storage::Selection& selection, const Cursor& cursor,
                                      SearchRecordsResponse& totals) {
   const int64_t left = search.max_scan_bytes() - totals.scanned_bytes();
-  const auto by_leader = gateway.ByLeader(selection);
+  const auto by_leader = client.ByLeader(selection);
   std::vector<host::Task<Answer<ScanResponse>>> calls;
   calls.reserve(by_leader.size());
   for (const auto& [leader, partitions] : by_leader) {
     const int64_t share = left * std::ssize(partitions) / std::ssize(selection.partitions);
-    calls.push_back(gateway.Ask<ScanResponse>(leader, node::v1::LeaderRecords::kScan,
-                                              ScanOf(search, cursor, partitions, share),
-                                              std::chrono::milliseconds(search.max_scan_ms())));
+    calls.push_back(client.Ask(leader, node::v1::LeaderRecords::kScan,
+                               ScanOf(search, cursor, partitions, share),
+                               std::chrono::milliseconds(search.max_scan_ms())));
   }
   const auto responses = co_await host::All(std::move(calls));
   ScanResponse all;
@@ -82,7 +82,8 @@ host::Task<ScanResponse> ScanLeaders(const Gateway& gateway, const Search& searc
   for (const auto& [leader, partitions] : by_leader) {
     const Answer<ScanResponse>& scan = *response++;
     if (!scan) {
-      for (const int32_t each : partitions) *all.add_unavailable() = ErrorOf(each, scan.error());
+      for (const int32_t each : partitions)
+        *all.add_unavailable() = storage::PartitionErrorOf(each, scan.error());
       continue;
     }
     all.MergeFrom(*scan);
@@ -93,8 +94,8 @@ host::Task<ScanResponse> ScanLeaders(const Gateway& gateway, const Search& searc
 }
 
 // Moves the page from `scans` into `response`, and the cursor past it.
-void TakePage(const Search& search, const Selection& selection, ScanResponse& scans, Cursor& cursor,
-              SearchRecordsResponse& response) {
+void TakePage(const Search& search, const storage::Selection& selection, ScanResponse& scans,
+              Cursor& cursor, SearchRecordsResponse& response) {
   for (admin::v1::Record* record : search::MergePage(search, scans)) {
     *response.add_records() = std::move(*record);
   }
@@ -113,7 +114,7 @@ void TakePage(const Search& search, const Selection& selection, ScanResponse& sc
   std::ranges::sort(*response.mutable_unavailable(), {}, &admin::v1::PartitionError::partition);
 }
 
-std::string TailTokenOf(const Selection& selection, const ScanResponse& scans) {
+std::string TailTokenOf(const storage::Selection& selection, const ScanResponse& scans) {
   Cursor tail{selection.topic, false, selection.partition_count, {}};
   for (const auto& scan : scans.partitions()) {
     tail.positions[scan.partition()] = Offset(scan.first_position());
@@ -122,14 +123,15 @@ std::string TailTokenOf(const Selection& selection, const ScanResponse& scans) {
 }
 
 // Scans until there is something to return, or wait_ms is over.
-host::Task<SearchRecordsResponse> FindPage(const Gateway& gateway, const Search& search,
-                                           const Selection& selection, Cursor cursor) {
-  const host::Clock& clock = gateway.host().clock;
+host::Task<SearchRecordsResponse> FindPage(const storage::InternalClient& client,
+                                           const Search& search,
+                                           const storage::Selection& selection, Cursor cursor) {
+  const host::Clock& clock = client.host().clock;
   const Instant wait_until = clock.Now() + std::chrono::milliseconds(search.wait_ms());
   const bool is_first_page = cursor.positions.empty();
   SearchRecordsResponse response;
   while (true) {
-    ScanResponse scans = co_await ScanLeaders(gateway, search, selection, cursor, response);
+    ScanResponse scans = co_await ScanLeaders(client, search, selection, cursor, response);
     TakePage(search, selection, scans, cursor, response);
     if (cursor.is_newest_first && is_first_page) {
       response.set_tail_page_token(TailTokenOf(selection, scans));
@@ -138,7 +140,7 @@ host::Task<SearchRecordsResponse> FindPage(const Gateway& gateway, const Search&
                        response.reached_end() && clock.Now() < wait_until &&
                        response.scanned_bytes() < search.max_scan_bytes();
     if (!waits) break;
-    co_await host::Sleep(gateway.host(),
+    co_await host::Sleep(client.host(),
                          std::min(TailIntervalOf(selection), wait_until - clock.Now()));
   }
   const bool is_last =
@@ -149,21 +151,21 @@ host::Task<SearchRecordsResponse> FindPage(const Gateway& gateway, const Search&
 
 }  // namespace
 
-host::Task<Answer<SearchRecordsResponse>> SearchRecords(Gateway gateway, host::Caller caller,
-                                                        Search request) {
+host::Task<Answer<SearchRecordsResponse>> SearchRecords(storage::InternalClient client,
+                                                        host::Caller caller, Search request) {
   auto search = search::WithinLimits(std::move(request));
   if (!search) co_return std::unexpected(search.error());
   const auto selection =
-      gateway.Select(search->name(), {search->partitions().begin(), search->partitions().end()});
+      client.Select(search->name(), {search->partitions().begin(), search->partitions().end()});
   if (!selection) co_return std::unexpected(selection.error());
   auto cursor = CursorOf(*search, *selection);
   if (!cursor) co_return std::unexpected(cursor.error());
-  const auto slot = gateway.reads().Acquire();
+  const auto slot = client.reads().Acquire();
   if (!slot) co_return std::unexpected(slot.error());
   const auto filter = co_await host::Computed(
-      gateway.host().work, [&] { return search::RecordFilter::Compile(*search); });
+      client.host().work, [&] { return search::RecordFilter::Compile(*search); });
   if (!filter) co_return std::unexpected(filter.error());
-  const auto quota = co_await gateway.AwaitQuota(security::QuotaType::kFetch, caller);
+  const auto quota = co_await client.As({caller}).AwaitQuota(security::QuotaType::kFetch);
   if (!quota) co_return std::unexpected(quota.error());
 
   // A search is charged after it has read, so it reads no more than a second's worth.
@@ -173,8 +175,8 @@ host::Task<Answer<SearchRecordsResponse>> SearchRecords(Gateway gateway, host::C
   search->clear_name();
   search->clear_partitions();
   search->clear_page_token();
-  auto response = co_await FindPage(gateway, *search, *selection, std::move(*cursor));
-  gateway.Charge(*quota, static_cast<size_t>(response.scanned_bytes()));
+  auto response = co_await FindPage(client, *search, *selection, std::move(*cursor));
+  client.Charge(*quota, static_cast<size_t>(response.scanned_bytes()));
   co_return response;
 }
 

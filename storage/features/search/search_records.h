@@ -2,11 +2,11 @@
 // Records/SearchRecords: asks all leaders at once, and merges their matches into a page.
 #pragma once
 
-#include "storage/features/search/gateway.h"
+#include "storage/internal_client/internal_client.h"
 
 namespace weir::record_service {
 
 host::Task<Answer<admin::v1::SearchRecordsResponse>> SearchRecords(
-    Gateway gateway, host::Caller caller, admin::v1::SearchRecordsRequest request);
+    storage::InternalClient client, host::Caller caller, admin::v1::SearchRecordsRequest request);
 
 }  // namespace weir::record_service

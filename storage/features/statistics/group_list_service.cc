@@ -9,6 +9,7 @@
 #include "common/metadata/internal_topics.h"
 #include "proto/admin/coordinators.pb.h"
 #include "proto/admin/statistics.pb.h"
+#include "storage/internal_client/lookups.h"
 
 namespace weir::statistics {
 namespace {
@@ -45,7 +46,7 @@ GroupListService::GroupListService(const Sources& sources)
 
 host::Task<GroupListService::AllGroups> GroupListService::ListAllGroups() {
   std::vector<host::Task<Answer<std::vector<GroupRow>>>> calls;
-  for (const auto& [partition, leader] : CoordinatorsIn(sources_.image())) {
+  for (const auto& [partition, leader] : storage::CoordinatorsIn(sources_.image())) {
     calls.push_back(ListPartition(sources_.peers, leader, partition.index.value()));
   }
   auto results = co_await host::All(std::move(calls));
@@ -66,7 +67,7 @@ host::Task<GroupListService::AllGroups> GroupListService::ListAllGroups() {
 host::Task<GroupListService::TopicReaders> GroupListService::FindReaders(std::string topic) {
   TopicReaders readers;
   std::set<NodeId> leaders;
-  for (const auto& [partition, leader] : CoordinatorsIn(sources_.image())) {
+  for (const auto& [partition, leader] : storage::CoordinatorsIn(sources_.image())) {
     readers.unavailable_partitions.insert(partition.index.value());
     leaders.insert(leader);
   }
@@ -92,10 +93,11 @@ host::Task<GroupListService::TopicReaders> GroupListService::FindReaders(std::st
 host::Task<Answer<FindConsumerGroupsResponse>> GroupListService::FindConsumerGroups(
     host::Caller /*caller*/, node::v1::FindConsumerGroupsRequest request) {
   using States = std::map<int32_t, coordinator::group::State>;
-  const auto topic = FindTopic(sources_.image(), request.topic());
+  const auto topic = storage::FindTopic(sources_.image(), request.topic());
   if (!topic) co_return std::unexpected(topic.error());
   // A copy of a state shares its contents, so a shard is held up only for a moment.
-  auto copy_states = [partitions = CoordinatorsIn(sources_.image())](const ShardSources& shard) {
+  auto copy_states = [partitions =
+                          storage::CoordinatorsIn(sources_.image())](const ShardSources& shard) {
     States active;
     for (const auto& [id, leader] : partitions) {
       const auto* groups = shard.coordinators->FindGroups(id);
@@ -142,13 +144,13 @@ host::Task<Answer<ListGroupStatisticsResponse>> GroupListService::List(
     host::Caller caller, admin::v1::ListGroupStatisticsRequest request) {
   const auto paging = ParseGroupPaging(request);
   if (!paging) co_return std::unexpected(paging.error());
-  if (auto known = CheckHasMetadata(sources_.image()); !known) {
+  if (auto known = storage::CheckHasMetadata(sources_.image()); !known) {
     co_return std::unexpected(known.error());
   }
   const bool names_topic = !request.topic().empty();
   TopicReaders readers;
   if (names_topic) {
-    const auto topic = FindTopic(sources_.image(), request.topic());
+    const auto topic = storage::FindTopic(sources_.image(), request.topic());
     if (!topic) co_return std::unexpected(topic.error());
     readers = co_await FindReaders(request.topic());
   }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "proto/node/statistics.pb.h"
+#include "storage/internal_client/lookups.h"
 
 namespace weir::statistics {
 namespace {
@@ -36,7 +37,7 @@ Totals TotalsOf(const ShardSources& shard) {
 
 Answer<std::vector<NodeId>> RequestedNodes(const metadata::Image& image,
                                            const admin::v1::GetHistoryRequest& request) {
-  if (auto known = CheckHasMetadata(image); !known) return std::unexpected(known.error());
+  if (auto known = storage::CheckHasMetadata(image); !known) return std::unexpected(known.error());
   std::vector<NodeId> nodes;
   for (const auto& [id, node] : image.nodes) {
     if (!request.has_node_id() || request.node_id() == id.value()) nodes.push_back(id);

@@ -6,15 +6,19 @@
 #include <utility>
 #include <vector>
 
+#include "storage/internal_client/lookups.h"
+
 namespace weir::statistics {
 namespace {
+
+static_assert(kLagPageSizeMax <= storage::TimestampLookup::kPositionsMax);
 
 // The coordinator may have to wait for the leaders of the group's partitions.
 constexpr Duration kCoordinatorTimeout = 3 * coordinator::Peers::kPatience;
 
 }  // namespace
 
-LagService::LagService(const Sources& sources, TimestampLookup& timestamps)
+LagService::LagService(const Sources& sources, storage::TimestampLookup& timestamps)
     : sources_(sources),
       timestamps_(timestamps),
       timer_(sources.host.strand, [this] { SampleAll(); }) {}
@@ -26,7 +30,7 @@ host::Task<Answer<admin::v1::GetGroupLagResponse>> LagService::GetGroupLag(
   }
   const auto paging = ParseLagPaging(request);
   if (!paging) co_return std::unexpected(paging.error());
-  if (auto known = CheckHasMetadata(sources_.image()); !known) {
+  if (auto known = storage::CheckHasMetadata(sources_.image()); !known) {
     co_return std::unexpected(known.error());
   }
   const std::string id = request.name().substr(kGroupPrefix.size());
@@ -44,8 +48,8 @@ host::Task<Answer<admin::v1::GetGroupLagResponse>> LagService::GetGroupLag(
 }
 
 host::Task<void> LagService::AddTimeLag(LagPage* page) {
-  std::vector<TimestampLookup::Position> positions;
-  std::map<TimestampLookup::Position, admin::v1::GetGroupLagResponse::Partition*> lagging;
+  std::vector<storage::TimestampLookup::Position> positions;
+  std::map<storage::TimestampLookup::Position, admin::v1::GetGroupLagResponse::Partition*> lagging;
   size_t next = 0;
   for (auto& each : *page->response.mutable_partitions()) {
     const Offset offset = page->next_offsets[next++];

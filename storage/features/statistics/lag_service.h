@@ -9,14 +9,14 @@
 #include "storage/features/statistics/core/group_table.h"
 #include "storage/features/statistics/core/lag_history.h"
 #include "storage/features/statistics/sources.h"
-#include "storage/features/statistics/timestamp_lookup.h"
+#include "storage/internal_client/timestamp_lookup.h"
 
 namespace weir::statistics {
 
 class LagService {
  public:
   // Both outlive it.
-  LagService(const Sources& sources, TimestampLookup& timestamps);
+  LagService(const Sources& sources, storage::TimestampLookup& timestamps);
 
   host::Task<Answer<admin::v1::GetGroupLagResponse>> GetGroupLag(
       host::Caller caller, admin::v1::GetGroupLagRequest request);
@@ -32,7 +32,7 @@ class LagService {
                   admin::v1::GetGroupLagResponse& response) const;
 
   const Sources& sources_;
-  TimestampLookup& timestamps_;
+  storage::TimestampLookup& timestamps_;
   LagHistory history_;
   bool is_sampling_ = false;
   host::DeadlineTimer timer_;

@@ -42,18 +42,11 @@ struct Sources {
   const metadata::Image& image() const { return peers->image(); }
 };
 
-// Until its first image a node must not claim that there are no topics or groups.
-Answer<void> CheckHasMetadata(const metadata::Image& image);
-Answer<metadata::Topic> FindTopic(const metadata::Image& image, const std::string& name);
-
 inline bool MayDescribeTopic(const Sources& sources, const host::Caller& caller,
                              const std::string& topic) {
   return sources.access->Allows(caller, security::Operation::kDescribe,
                                 security::Resource::Topic(topic));
 }
-
-// The leader of each partition of __consumer_offsets.
-std::map<PartitionId, NodeId> CoordinatorsIn(const metadata::Image& image);
 
 // Asks the group's coordinator for its members, offsets and lag in all topics.
 host::Task<Answer<admin::v1::Group>> DescribeGroup(coordinator::Peers* peers, std::string id,

@@ -23,9 +23,7 @@ StatisticsService::StatisticsService(Sources sources)
       internal_methods_{edge::Serve(node::v1::NodeStatistics::kGetSamples, &history_,
                                     &HistoryService::GetSamples),
                         edge::Serve(node::v1::NodeStatistics::kFindConsumerGroups, &groups_,
-                                    &GroupListService::FindConsumerGroups),
-                        edge::Serve(node::v1::NodeStatistics::kFindTimestamps, &timestamps_,
-                                    &TimestampLookup::FindTimestamps)} {}
+                                    &GroupListService::FindConsumerGroups)} {}
 
 host::Methods StatisticsService::RelayedTo(host::Strand& here, const host::Methods& methods) const {
   if (&here == &sources_.host.strand) return methods;

@@ -8,8 +8,8 @@
 #include "storage/features/statistics/history_service.h"
 #include "storage/features/statistics/lag_service.h"
 #include "storage/features/statistics/sources.h"
-#include "storage/features/statistics/timestamp_lookup.h"
 #include "storage/features/statistics/topic_list_service.h"
+#include "storage/internal_client/timestamp_lookup.h"
 
 namespace weir::statistics {
 
@@ -33,7 +33,7 @@ class StatisticsService {
   HistoryService history_{sources_};
   TopicListService topics_{sources_};
   GroupListService groups_{sources_};
-  TimestampLookup timestamps_{sources_};
+  storage::TimestampLookup timestamps_{sources_.peers};
   LagService lag_{sources_, timestamps_};
   const host::Methods client_methods_;
   const host::Methods internal_methods_;

@@ -6,6 +6,7 @@
 
 #include "proto/admin/statistics.pb.h"
 #include "proto/node/load.pb.h"
+#include "storage/internal_client/lookups.h"
 
 namespace weir::statistics {
 
@@ -40,14 +41,14 @@ host::Task<Answer<admin::v1::ListTopicStatisticsResponse>> TopicListService::Lis
     host::Caller caller, admin::v1::ListTopicStatisticsRequest request) {
   const auto paging = ParseTopicPaging(request);
   if (!paging) co_return std::unexpected(paging.error());
-  if (auto known = CheckHasMetadata(sources_.image()); !known) {
+  if (auto known = storage::CheckHasMetadata(sources_.image()); !known) {
     co_return std::unexpected(known.error());
   }
   const auto survey = co_await survey_.Get();
   // The rows point into this copy.
   const metadata::Image image = sources_.image();
   const bool names_topic = !request.topic().empty();
-  if (const auto topic = FindTopic(image, request.topic()); names_topic && !topic) {
+  if (const auto topic = storage::FindTopic(image, request.topic()); names_topic && !topic) {
     co_return std::unexpected(topic.error());
   }
   auto select = [image, survey, request] { return SelectTopics(image, survey->loads, request); };

@@ -37,6 +37,7 @@ BackgroundWork::BackgroundWork(const ShardTier::Parts& parts, ShardTier::Backgro
   const auto write_backup = [this](TaskScope& scope, metadata::Image image) {
     return WriteBackup(scope,
                        {.peers = background_.peers,
+                        .client = background_.client,
                         .catch_up = std::bind_front(&BackgroundWork::CatchUp, this),
                         .register_backup = std::bind_front(&BackgroundWork::RegisterBackup, this)},
                        std::move(image));

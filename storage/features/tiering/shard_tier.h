@@ -29,6 +29,10 @@ namespace weir::coordinator {
 class Peers;
 }  // namespace weir::coordinator
 
+namespace weir::storage {
+class InternalClient;
+}  // namespace weir::storage
+
 namespace weir::partition {
 class Partition;
 class RemoteTier;
@@ -67,6 +71,7 @@ class ShardTier {
   struct BackgroundParts {
     broker::Catalog& catalog;
     coordinator::Peers& peers;
+    const storage::InternalClient& client;
     compaction::CleanerOptions cleaning;
     // Null if the shard has no replica of it.
     std::function<broker::Directory*(const PartitionId&)> directory_of;

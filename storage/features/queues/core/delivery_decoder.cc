@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "common/records/batch.h"
-#include "storage/features/search/core/batch_contents.h"
+#include "storage/internal_client/batch/batch_contents.h"
 
 namespace weir::queues {
 namespace {
@@ -70,7 +70,7 @@ class DeliveryDecoder::Pass {
  private:
   Answer<void> DecodeBatch(const records::BatchRun::Batch& batch) {
     if (batch.header.is_control() || batch.header.end_offset() <= pending_.front().first) return {};
-    const auto contents = search::BoundedContents(batch);
+    const auto contents = storage::BoundedContents(batch);
     if (!contents) return std::unexpected(contents.error());
     for (records::RecordReader reader = contents->Records(); !pending_.empty();) {
       const auto next = reader.Next();

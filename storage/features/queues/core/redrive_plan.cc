@@ -8,9 +8,9 @@
 
 #include "common/records/batch_builder.h"
 #include "storage/features/queues/core/decimal.h"
-#include "storage/features/queues/share/batch/fitted_batch.h"
 #include "storage/features/queues/share/core/headers.h"
-#include "storage/features/search/core/batch_contents.h"
+#include "storage/internal_client/batch/batch_contents.h"
+#include "storage/internal_client/batch/fitted_batch.h"
 
 namespace weir::queues {
 namespace {
@@ -70,7 +70,7 @@ class RedrivePlanner {
 
   Answer<void> ReadBatch(const records::BatchRun::Batch& batch) {
     if (batch.header.is_control()) return {};
-    const auto contents = search::BoundedContents(batch);
+    const auto contents = storage::BoundedContents(batch);
     if (!contents) return std::unexpected(contents.error());
     for (records::RecordReader reader = contents->Records(); !IsDone();) {
       const auto record = reader.Next();
@@ -123,7 +123,7 @@ class RedrivePlanner {
 
   void EndStep() {
     if (!builder_.empty()) {
-      step_.batch = share::FitBatch(builder_.Build(), compression_, batch_bytes_max_);
+      step_.batch = storage::FitBatch(builder_.Build(), compression_, batch_bytes_max_);
     }
     step_.next = position_;
     steps_.push_back(std::exchange(step_, {}));

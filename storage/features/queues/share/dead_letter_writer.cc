@@ -13,11 +13,8 @@
 #include "common/metadata/topic_config.h"
 #include "common/records/limits.h"
 #include "proto/admin/admin.pb.h"
-#include "proto/node/leader_records.pb.h"
-#include "storage/features/queues/share/batch/fitted_batch.h"
 #include "storage/features/queues/share/log_read.h"
-#include "storage/features/search/calls.h"
-#include "storage/partition/proto_ids.h"
+#include "storage/internal_client/batch/fitted_batch.h"
 
 namespace weir::share {
 namespace {
@@ -27,8 +24,7 @@ constexpr size_t kSourceReadBytes = 512 << 10;
 constexpr Duration kDeadLetterPauseMin = std::chrono::milliseconds(20);
 constexpr Duration kDeadLetterPauseMax = std::chrono::seconds(5);
 constexpr Duration kHoldPauseMax = std::chrono::seconds(10);
-// Longer than the leader waits for its followers, so that a slow append is not repeated.
-constexpr Duration kAppendTimeout = record_service::kLeaderTimeout + std::chrono::seconds(5);
+
 // A topic that is created for dead letters takes this much more than their source, for the headers.
 constexpr int64_t kHeaderAllowanceBytes = 64 << 10;
 
@@ -172,13 +168,13 @@ void DeadLetterWriter::Build(BatchList source, const TopicId& topic) {
   if (partition_count == 0) return Fail("the dead-letter topic was deleted");
   const PartitionIndex index = tenure_.key.partition.index;
   const PartitionId target{topic, PartitionIndex(index.value() % partition_count)};
-  DeadLetterOptions options{
-      .group = tenure_.key.group,
-      .topic = tenure_.topic_name,
-      .partition = index,
-      .copies_records = tenure_.config.copies_to_dead_letter,
-      .batch_bytes_max = BatchBytesMaxOf(metadata::TopicConfigOf(environment.image(), topic)),
-      .now = environment.host.clock.WallNow()};
+  DeadLetterOptions options{.group = tenure_.key.group,
+                            .topic = tenure_.topic_name,
+                            .partition = index,
+                            .copies_records = tenure_.config.copies_to_dead_letter,
+                            .batch_bytes_max = storage::BatchBytesMaxOf(
+                                metadata::TopicConfigOf(environment.image(), topic)),
+                            .now = environment.host.clock.WallNow()};
   auto letters = std::make_shared<DeadLetterBatch>();
   environment.host.work.Run(
       [letters, runs = job_->runs, source = std::move(source), options = std::move(options)] {
@@ -189,23 +185,20 @@ void DeadLetterWriter::Build(BatchList source, const TopicId& topic) {
 
 void DeadLetterWriter::Append(const DeadLetterBatch& letters, const PartitionId& target) {
   if (!letters.batch) return Hold(letters.end, letters.batch.error());
-  node::v1::LeaderAppendRequest request;
-  partition::PutId(target, &request);
-  request.set_batch(letters.batch->ToString());
-  auto appended = [this, end = letters.end, target](const host::CallStatus& status, const Pieces&) {
-    if (!status.ok() && IsCausedByARecord(edge::ToRefusal(status).code)) {
-      return Refused(end, tenure_.config.dead_letter_topic + " refuses it: " + status.message);
+  auto appended = [this, end = letters.end, target](const Answer<Offset>& first) {
+    const std::string& topic = tenure_.config.dead_letter_topic;
+    if (!first && IsCausedByARecord(first.error().code)) {
+      return Refused(end, topic + " refuses it: " + first.error().message);
     }
-    if (!status.ok()) {
+    if (!first) {
       return Fail("cannot append to partition " + std::to_string(target.index.value()) + " of " +
-                  tenure_.config.dead_letter_topic + ": " + status.message);
+                  topic + ": " + first.error().message);
     }
     job_->written_to = end;
     tenure_.wake();
   };
-  coordinator::Peers& peers = tenure_.environment.peers;
-  peers.Call(peers.LeaderOf(target), node::v1::LeaderRecords::kAppend, edge::Encode(request),
-             kAppendTimeout, lifetime_.Bind(appended));
+  host::Spawn<Answer<Offset>>(tenure_.environment.client.Produce(target, *letters.batch),
+                              lifetime_.Bind(appended));
 }
 
 void DeadLetterWriter::Refused(Offset end, const std::string& why) {

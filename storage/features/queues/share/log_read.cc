@@ -25,8 +25,7 @@ void ReadBatches(Environment& environment, partition::Partition& partition, LogR
     done(BatchList(from, is_hole ? readable_end : outcome->next,
                    partition::WithoutAborted(outcome->records, outcome->aborted)));
   };
-  environment.records.Read(partition,
-                           {.partition = partition.id(),
+  environment.client.Fetch({.partition = partition.id(),
                             .offset = read.from,
                             .max_bytes = read.bytes_max,
                             .max_wait = kMemoryWait,

@@ -14,6 +14,7 @@
 #include "storage/coordinator/peers.h"
 #include "storage/features/queues/share/core/share_partition.h"
 #include "storage/features/queues/share/queue_memory.h"
+#include "storage/internal_client/internal_client.h"
 
 namespace weir::share {
 
@@ -22,6 +23,8 @@ struct Environment {
   host::Host host;
   broker::KeptRecords& records;
   coordinator::Peers& peers;
+  // It acts as the node: the protocol adapters authorize consumers, and nobody owns a dead letter.
+  storage::InternalClient client;
   coordinator::InternalTopics& internal_topics;
   coordinator::InternalTopics::AskControllers ask_controllers;
   QueueMemory memory;

@@ -38,13 +38,13 @@ Call<Response> Submit(const RouteDirectory& routes, const Request& request,
 }
 
 // The high watermark of each partition.
-Call<std::vector<Offset>> FindEnds(const record_service::Gateway& gateway,
-                                   record_service::Selection source) {
-  const Instant deadline = gateway.host().clock.Now() + kLeaderWait;
-  auto found = co_await record_service::AskOffsets(gateway, source, std::nullopt);
-  while (!found.unavailable().empty() && gateway.host().clock.Now() < deadline) {
-    co_await host::Sleep(gateway.host(), kLeaderRetryDelay);
-    found = co_await record_service::AskOffsets(gateway, source, std::nullopt);
+Call<std::vector<Offset>> FindEnds(const storage::InternalClient& client,
+                                   storage::Selection source) {
+  const Instant deadline = client.host().clock.Now() + kLeaderWait;
+  auto found = co_await client.AskOffsets(source, std::nullopt);
+  while (!found.unavailable().empty() && client.host().clock.Now() < deadline) {
+    co_await host::Sleep(client.host(), kLeaderRetryDelay);
+    found = co_await client.AskOffsets(source, std::nullopt);
   }
   if (!found.unavailable().empty()) {
     co_return Refuse(ErrorCode::kLeaderNotAvailable,
@@ -59,9 +59,9 @@ Call<std::vector<Offset>> FindEnds(const record_service::Gateway& gateway,
 
 // The log start offset of each partition, so that what was deleted earlier does not count as
 // expired. 0 for one without a leader.
-host::Task<std::vector<Offset>> FindStarts(const record_service::Gateway& gateway,
-                                           record_service::Selection source) {
-  const auto found = co_await record_service::AskOffsets(gateway, source, std::nullopt);
+host::Task<std::vector<Offset>> FindStarts(const storage::InternalClient& client,
+                                           storage::Selection source) {
+  const auto found = co_await client.AskOffsets(source, std::nullopt);
   std::vector<Offset> starts;
   for (const auto& each : found.partitions()) {
     const auto index = static_cast<size_t>(each.offsets().partition());
@@ -159,14 +159,14 @@ Call<v1::CreateRouteResponse> CreateRoute(RouteDirectory routes, host::Caller ca
   if (!caught_up) co_return std::unexpected(caught_up.error());
   metadata::Route route = RouteOf(*name, caller, request);
   // The controller explains a source that does not exist.
-  const auto source = routes.gateway().Select("topics/" + request.source(), {});
+  const auto source = routes.client().Select("topics/" + request.source(), {});
   if (source) route.source_id = source->topic;
   if (source && !request.from_beginning()) {
-    auto ends = co_await FindEnds(routes.gateway(), *source);
+    auto ends = co_await FindEnds(routes.client(), *source);
     if (!ends) co_return std::unexpected(ends.error());
     route.start_offsets = *std::move(ends);
   } else if (source && !PLANTED_BUG("route: what expired before it existed is counted")) {
-    route.start_offsets = co_await FindStarts(routes.gateway(), *source);
+    route.start_offsets = co_await FindStarts(routes.client(), *source);
   }
   ChangeRouteRequest change;
   *change.mutable_create() = metadata::ToRecord(route).route();

@@ -19,8 +19,8 @@ Answer<std::string> RouteIn(const std::string& name) {
 
 RouteDirectory::RouteDirectory(Dependencies dependencies)
     : with_(std::move(dependencies)),
-      gateway_(with_.peers, with_.quotas, record_service::ConcurrencyLimit(kConcurrentTestsMax)),
-      work_(std::make_shared<record_service::SerialWork>(gateway_.host().work)) {}
+      client_(with_.client->With(storage::ConcurrencyLimit(kConcurrentTestsMax))),
+      work_(std::make_shared<storage::SerialWork>(client_.host().work)) {}
 
 host::Task<Answer<void>> RouteDirectory::CatchUp() const {
   const auto index = co_await CallController(node::v1::RouteChanges::kGetMetadataIndex, {});
@@ -50,7 +50,7 @@ Answer<metadata::Route> RouteDirectory::Find(const host::Caller& caller, std::st
 host::Task<Answer<LogIndex>> RouteDirectory::Change(node::v1::ChangeRouteRequest request) const {
   // The node itself retries while controllers fail over.
   if (request.request_id().empty()) {
-    request.set_request_id(RequestId(gateway_.host().random.NextUuid()).ToBytes());
+    request.set_request_id(RequestId(client_.host().random.NextUuid()).ToBytes());
   }
   co_return co_await CallController(node::v1::RouteChanges::kChangeRoute,
                                     Join(edge::Encode(request)));

@@ -12,7 +12,7 @@
 #include "common/security/identity.h"
 #include "proto/node/route_changes.pb.h"
 #include "storage/features/routes/admin/route_service.h"
-#include "storage/features/search/gateway.h"
+#include "storage/internal_client/internal_client.h"
 
 namespace weir::route_admin {
 
@@ -25,8 +25,8 @@ class RouteDirectory {
  public:
   explicit RouteDirectory(Dependencies dependencies);
 
-  const record_service::Gateway& gateway() const { return gateway_; }
-  const metadata::Image& image() const { return gateway_.image(); }
+  const storage::InternalClient& client() const { return client_; }
+  const metadata::Image& image() const { return client_.image(); }
   coordinator::Peers* peers() const { return with_.peers; }
   access::AccessControl& access() const { return *with_.access; }
   host::Work& work() const { return *work_; }
@@ -47,8 +47,8 @@ class RouteDirectory {
   host::Task<Answer<LogIndex>> CallController(std::string method, Bytes request) const;
 
   Dependencies with_;
-  record_service::Gateway gateway_;
-  std::shared_ptr<record_service::SerialWork> work_;
+  storage::InternalClient client_;
+  std::shared_ptr<storage::SerialWork> work_;
 };
 
 inline bool IsOwner(const host::Caller& caller, const metadata::Route& route) {

@@ -7,9 +7,9 @@
 #include <string>
 
 #include "common/access/authorization/access_control.h"
-#include "common/access/quota/client_quotas.h"
 #include "storage/broker/catalog.h"
 #include "storage/coordinator/peers.h"
+#include "storage/internal_client/internal_client.h"
 
 namespace weir::route_admin {
 
@@ -18,7 +18,7 @@ struct Dependencies {
   coordinator::Peers* peers = nullptr;
   broker::Catalog* catalog = nullptr;
   access::AccessControl* access = nullptr;
-  access::ClientQuotas* quotas = nullptr;
+  const storage::InternalClient* client = nullptr;
   // Calls the active controller as this node.
   std::function<void(std::string method, Bytes request, host::Reply reply)> call_controller;
 };

@@ -94,7 +94,7 @@ Call<v1::SearchRecordsResponse> ReadRecent(const RouteDirectory& routes, host::C
   search.set_name("topics/" + topic);
   search.set_page_size(count == 0 ? kRecordsDefault : count);
   search.set_max_field_bytes(kReadFieldBytes);
-  co_return co_await record_service::SearchRecords(routes.gateway(), std::move(caller),
+  co_return co_await record_service::SearchRecords(routes.client(), std::move(caller),
                                                    std::move(search));
 }
 
@@ -132,7 +132,7 @@ Call<v1::TestRouteResponse> TestRoute(RouteDirectory routes, host::Caller caller
     *response.mutable_unavailable() = recent->unavailable();
   }
 
-  const auto slot = routes.gateway().reads().Acquire();
+  const auto slot = routes.client().reads().Acquire();
   if (!slot) co_return std::unexpected(slot.error());
   co_return co_await host::Computed(routes.work(), [&]() -> Answer<v1::TestRouteResponse> {
     std::vector<std::string> patterns;

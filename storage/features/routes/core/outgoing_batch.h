@@ -5,8 +5,7 @@
 
 #include "common/base/bytes.h"
 #include "common/codec/compression.h"
-#include "common/records/batch.h"
-#include "common/records/contents.h"
+#include "storage/internal_client/batch/fitted_batch.h"
 
 namespace weir::route {
 
@@ -16,11 +15,7 @@ struct OutgoingBatch {
   int level = codec::kUsualLevel;
 
   bool is_compressed() const { return compression != codec::Compression::kNone; }
-  Bytes Encode() const {
-    if (!is_compressed()) return plain;
-    return records::Repacked(*records::ParseHeader(plain.view()),
-                             plain.view().substr(records::kHeaderBytes), compression, level);
-  }
+  Bytes Encode() const { return storage::Compressed(plain, compression, level); }
 };
 
 }  // namespace weir::route

@@ -7,8 +7,8 @@
 #include <string>
 #include <utility>
 
-#include "storage/features/search/core/batch_contents.h"
 #include "storage/features/search/core/merge.h"
+#include "storage/internal_client/batch/batch_contents.h"
 
 namespace weir::search {
 namespace {
@@ -159,7 +159,7 @@ void PartitionScan::ConsumeBackwards(const std::vector<Batch>& batches, Offset n
 void PartitionScan::ScanBatch(const Batch& batch, Range range) {
   has_seen_batch_ = true;
   if (batch.header.is_control() || batch.header.count == 0) return;
-  const auto contents = BoundedContents(batch);
+  const auto contents = storage::BoundedContents(batch);
   if (!contents) return Skip(batch.header, contents.error());
   const int64_t growth = std::ssize(contents->bytes()) - std::ssize(batch.bytes);
   totals_.set_scanned_bytes(totals_.scanned_bytes() + std::max<int64_t>(growth, 0));

@@ -19,6 +19,7 @@
 #include "storage/features/tiering/admin/node_service.h"
 #include "storage/features/tiering/core/root.h"
 #include "storage/features/tiering/replicas/replica_services.h"
+#include "storage/internal_client/lookups.h"
 #include "storage/partition/proto_ids.h"
 
 namespace weir::tier {
@@ -117,7 +118,7 @@ class Tiering {
 
   host::Task<Answer<admin::v1::CheckBucketResponse>> Check(host::Caller /*caller*/,
                                                            admin::v1::CheckBucketRequest request) {
-    if (auto known = statistics::CheckHasMetadata(sources_.image()); !known) {
+    if (auto known = storage::CheckHasMetadata(sources_.image()); !known) {
       co_return std::unexpected(known.error());
     }
     if (request.validate_only()) co_return admin::v1::CheckBucketResponse();
@@ -183,9 +184,9 @@ class Tiering {
   }
 
   Answer<TopicId> IdOfTopic(const std::string& name) const {
-    const auto known = statistics::CheckHasMetadata(sources_.image());
+    const auto known = storage::CheckHasMetadata(sources_.image());
     if (!known) return std::unexpected(known.error());
-    const auto topic = statistics::FindTopic(sources_.image(), name);
+    const auto topic = storage::FindTopic(sources_.image(), name);
     if (!topic) return std::unexpected(topic.error());
     return topic->id;
   }
@@ -218,7 +219,7 @@ class Tiering {
   }
 
   host::Task<Answer<admin::v1::Bucket>> CollectBucket() const {
-    if (auto known = statistics::CheckHasMetadata(sources_.image()); !known) {
+    if (auto known = storage::CheckHasMetadata(sources_.image()); !known) {
       co_return std::unexpected(known.error());
     }
     const auto parts =

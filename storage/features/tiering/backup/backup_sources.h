@@ -12,11 +12,16 @@ namespace weir::coordinator {
 class Peers;
 }  // namespace weir::coordinator
 
+namespace weir::storage {
+class InternalClient;
+}  // namespace weir::storage
+
 namespace weir::tier {
 
 // Whatever it refers to outlives the backup's task.
 struct BackupSources {
   coordinator::Peers& peers;
+  const storage::InternalClient& client;
   // Completes when the image of `peers` has all that the controller had committed before the call.
   std::function<void(Callback<void(Result<void>)>)> catch_up;
   // Completes when that image has the token in its history of backups.

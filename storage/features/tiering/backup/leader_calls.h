@@ -7,25 +7,21 @@
 #include <utility>
 
 #include "common/host/task.h"
-#include "storage/coordinator/peers.h"
 #include "storage/features/tiering/tasks/task_scope.h"
+#include "storage/internal_client/internal_client.h"
 
 namespace weir::tier {
 
-// Tries again for `patience` whatever the error, which covers a failover and a coordinator that is
-// loading. So the method must be idempotent. `scope` and `peers` outlive the task.
-template <class Response, class Request>
-host::Task<Answer<Response>> CallLeader(TaskScope& scope, coordinator::Peers& peers,
+// As InternalClient::AskWithRetries, within a scope that outlives the task.
+template <class Request, class Response>
+host::Task<Answer<Response>> CallLeader(TaskScope& scope, storage::InternalClient client,
                                         PartitionId partition,
                                         rpc::Method<Request, Response> method, Request request,
                                         Duration patience) {
-  const Instant deadline = peers.host().clock.Now() + patience;
-  while (true) {
-    auto response = co_await scope.Await<Answer<Response>>(
-        [&](auto done) { peers.Ask(peers.LeaderOf(partition), method, request, std::move(done)); });
-    if (response || peers.host().clock.Now() >= deadline) co_return response;
-    co_await scope.Sleep(std::chrono::milliseconds(100));
-  }
+  co_return co_await scope.Await<Answer<Response>>([&](auto done) {
+    host::Spawn<Answer<Response>>(client.AskWithRetries(partition, method, request, patience),
+                                  std::move(done));
+  });
 }
 
 }  // namespace weir::tier

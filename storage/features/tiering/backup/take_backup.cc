@@ -34,8 +34,8 @@ constexpr size_t kBackupOffsetBytesMax = size_t{256} << 20;
 // Fills in a backup that has its image.
 class BackupCollector {
  public:
-  BackupCollector(TaskScope& scope, coordinator::Peers& peers, Backup& backup)
-      : scope_(scope), peers_(peers), backup_(backup) {}
+  BackupCollector(TaskScope& scope, const BackupSources& sources, Backup& backup)
+      : scope_(scope), peers_(sources.peers), client_(sources.client), backup_(backup) {}
 
   // A leader that does not respond only makes its partitions look less complete than they are.
   host::Task<void> FindFullyUploaded() {
@@ -88,8 +88,8 @@ class BackupCollector {
     request.set_point_id(point_id);
     partition::PutId(id, &request);
     while (true) {
-      auto page = co_await CallLeader<node::v1::ExportOffsetsResponse>(
-          scope_, peers_, id, node::v1::GroupBackup::kExportOffsets, request, kCoordinatorPatience);
+      auto page = co_await CallLeader(scope_, client_, id, node::v1::GroupBackup::kExportOffsets,
+                                      request, kCoordinatorPatience);
       if (!page) co_return CoordinatorFailed(id, page.error());
       offset_bytes_ += page->ByteSizeLong();
       if (offset_bytes_ > kBackupOffsetBytesMax) {
@@ -116,9 +116,9 @@ class BackupCollector {
       partition::PutId({source->id, index}, &request);
       const PartitionId stored_in =
           route::CheckpointPartition(backup_.image, route.name, index).value_or(PartitionId());
-      const auto stored = co_await CallLeader<node::v1::VersionedCheckpoint>(
-          scope_, peers_, stored_in, node::v1::Routing::kSwapCheckpoint, request,
-          kCoordinatorPatience);
+      const auto stored =
+          co_await CallLeader(scope_, client_, stored_in, node::v1::Routing::kSwapCheckpoint,
+                              request, kCoordinatorPatience);
       if (!stored) co_return CoordinatorFailed(stored_in, stored.error());
       node::v1::RouteCheckpoint checkpoint;
       if (stored->version() > 0 && codec::ParseMessage(stored->progress(), &checkpoint)) {
@@ -130,6 +130,7 @@ class BackupCollector {
 
   TaskScope& scope_;
   coordinator::Peers& peers_;
+  const storage::InternalClient& client_;
   Backup& backup_;
   size_t offset_bytes_ = 0;
 };
@@ -137,7 +138,7 @@ class BackupCollector {
 // Each partition ends where its uploads happen to be.
 host::Task<Result<void>> CollectAsUploaded(TaskScope& scope, const BackupSources& sources,
                                            Backup& backup) {
-  BackupCollector collector(scope, sources.peers, backup);
+  BackupCollector collector(scope, sources, backup);
   co_await collector.FindFullyUploaded();
   Result<void> step = co_await collector.ReadGroups(0);
   if (step) step = co_await collector.ReadRoutes();
@@ -150,7 +151,7 @@ host::Task<Result<void>> CollectAsUploaded(TaskScope& scope, const BackupSources
 // The routes come first, so that the cuts include every copy below their positions.
 host::Task<Result<void>> CollectAtRestorePoint(TaskScope& scope, const BackupSources& sources,
                                                Backup& backup, std::string tail_folder) {
-  BackupCollector collector(scope, sources.peers, backup);
+  BackupCollector collector(scope, sources, backup);
   if (auto read = co_await collector.ReadRoutes(); !read) co_return read;
   RestorePoint point(scope, sources, backup);
   if (auto taken = co_await point.Take(); !taken) {

@@ -16,6 +16,10 @@ class InternalTopics;
 class Peers;
 }  // namespace weir::coordinator
 
+namespace weir::storage {
+class InternalClient;
+}  // namespace weir::storage
+
 namespace weir::tier {
 
 // Whatever it refers to outlives the methods.
@@ -23,6 +27,7 @@ struct RestoreDependencies {
   host::Host host;
   broker::Catalog* catalog = nullptr;
   coordinator::Peers* peers = nullptr;
+  const storage::InternalClient* client = nullptr;
   coordinator::InternalTopics* internal_topics = nullptr;
   std::function<void(std::string method, Bytes request, host::Reply)> call_controller;
   bool enforces_acls = false;

@@ -257,9 +257,9 @@ host::Task<Answer<void>> Restorer::RestoreOffsets(const Backup& backup) {
 host::Task<Answer<void>> Restorer::ImportOffsets(node::v1::GroupOffsets group) {
   const PartitionId coordinator =
       metadata::HomeOf(image(), metadata::kOffsetsTopic, group.group_id()).value_or(PartitionId());
-  const auto imported = co_await CallLeader<node::v1::ImportOffsetsResponse>(
-      scope_, *with_.peers, coordinator, node::v1::GroupBackup::kImportOffsets, group,
-      kImportPatience);
+  const auto imported =
+      co_await CallLeader(scope_, *with_.client, coordinator, node::v1::GroupBackup::kImportOffsets,
+                          group, kImportPatience);
   if (imported) co_return Answer<void>();
   co_return Refuse(imported.error().code,
                    "the offsets of group " + Excerpt(group.group_id(), 100) +

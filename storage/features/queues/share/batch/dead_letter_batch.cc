@@ -12,8 +12,8 @@
 #include "common/records/batch_builder.h"
 #include "common/records/contents.h"
 #include "common/records/limits.h"
-#include "storage/features/queues/share/batch/fitted_batch.h"
 #include "storage/features/queues/share/core/headers.h"
+#include "storage/internal_client/batch/fitted_batch.h"
 
 namespace weir::share {
 namespace {
@@ -109,7 +109,7 @@ class DeadLetterBuilder {
 
   // It can be too large only if it has a single dead letter.
   std::expected<Bytes, std::string> Build() {
-    Bytes batch = FitBatch(batch_.Build(), compression_, options_.batch_bytes_max);
+    Bytes batch = storage::FitBatch(batch_.Build(), compression_, options_.batch_bytes_max);
     if (batch.size() <= options_.batch_bytes_max) return batch;
     return std::unexpected("its dead letter has " + std::to_string(batch.size()) +
                            " bytes when compressed, and the dead-letter topic takes " +

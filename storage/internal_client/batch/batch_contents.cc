@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/features/search/core/batch_contents.h"
+#include "storage/internal_client/batch/batch_contents.h"
 
 #include <cstdint>
 
 #include "common/codec/reader.h"
 
-namespace weir::search {
+namespace weir::storage {
 namespace {
 
 constexpr int32_t kRecordHeadersMax = 10'000;
@@ -34,4 +34,4 @@ Answer<records::Contents> BoundedContents(const records::BatchRun::Batch& batch)
   return contents;
 }
 
-}  // namespace weir::search
+}  // namespace weir::storage

@@ -5,10 +5,14 @@
 #include <cstddef>
 
 #include "common/base/bytes.h"
+#include "common/codec/compression.h"
 #include "common/metadata/topic_config.h"
 #include "common/records/batch.h"
 
-namespace weir::share {
+namespace weir::storage {
+
+Bytes Compressed(const Bytes& plain, records::Compression compression,
+                 int level = codec::kUsualLevel);
 
 // The largest batch that such a topic takes.
 size_t BatchBytesMaxOf(const metadata::TopicConfig& config);
@@ -17,4 +21,4 @@ size_t BatchBytesMaxOf(const metadata::TopicConfig& config);
 // `bytes_max`, zstd is tried, which can take seconds. The result may still exceed it.
 Bytes FitBatch(const Bytes& plain, records::Compression preferred, size_t bytes_max);
 
-}  // namespace weir::share
+}  // namespace weir::storage

@@ -9,7 +9,7 @@
 #include "common/base/error_code.h"
 #include "common/host/work.h"
 
-namespace weir::record_service {
+namespace weir::storage {
 
 // Bounds how many calls run at once. Copies share the count.
 class ConcurrencyLimit {
@@ -46,4 +46,4 @@ class SerialWork final : public host::Work {
   std::weak_ptr<Queue> queue_;
 };
 
-}  // namespace weir::record_service
+}  // namespace weir::storage

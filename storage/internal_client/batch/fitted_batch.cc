@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/features/queues/share/batch/fitted_batch.h"
+#include "storage/internal_client/batch/fitted_batch.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -9,7 +9,7 @@
 #include "common/records/contents.h"
 #include "common/records/limits.h"
 
-namespace weir::share {
+namespace weir::storage {
 namespace {
 
 using records::Compression;
@@ -19,12 +19,13 @@ using records::Compression;
 constexpr int kStrongZstdLevel = 19;
 constexpr size_t kStrongZstdBytesMax = 16 << 20;
 
-Bytes Compressed(const Bytes& plain, Compression compression, int level = codec::kUsualLevel) {
+}  // namespace
+
+Bytes Compressed(const Bytes& plain, Compression compression, int level) {
+  if (compression == Compression::kNone) return plain;
   return records::Repacked(records::ParseHeader(plain.view()).value(),
                            plain.view().substr(records::kHeaderBytes), compression, level);
 }
-
-}  // namespace
 
 size_t BatchBytesMaxOf(const metadata::TopicConfig& config) {
   return static_cast<size_t>(
@@ -38,7 +39,7 @@ Bytes FitBatch(const Bytes& plain, Compression preferred, size_t bytes_max) {
     if (candidate.size() < best.size()) best = std::move(candidate);
     return best.size() <= bytes_max;
   };
-  if (fits(preferred == Compression::kNone ? plain : Compressed(plain, preferred))) return best;
+  if (fits(Compressed(plain, preferred))) return best;
   if (preferred != Compression::kZstd && fits(Compressed(plain, Compression::kZstd))) return best;
   if (plain.size() <= kStrongZstdBytesMax && best.size() <= 2 * bytes_max) {
     fits(Compressed(plain, Compression::kZstd, kStrongZstdLevel));
@@ -46,4 +47,4 @@ Bytes FitBatch(const Bytes& plain, Compression preferred, size_t bytes_max) {
   return best;
 }
 
-}  // namespace weir::share
+}  // namespace weir::storage

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/features/search/throttles.h"
+#include "storage/internal_client/throttles.h"
 
 #include <utility>
 
-namespace weir::record_service {
+namespace weir::storage {
 
 Answer<std::shared_ptr<const void>> ConcurrencyLimit::Acquire() const {
   if (*running_ >= limit_) {
@@ -30,4 +30,4 @@ void SerialWork::RunFront(host::Work& work, const std::shared_ptr<Queue>& queue)
   });
 }
 
-}  // namespace weir::record_service
+}  // namespace weir::storage

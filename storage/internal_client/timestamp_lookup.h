@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "proto/node/statistics.pb.h"
-#include "storage/features/statistics/sources.h"
+#include "storage/coordinator/peers.h"
 
-namespace weir::statistics {
+namespace weir::storage {
 
 class TimestampLookup {
  public:
@@ -23,20 +23,19 @@ class TimestampLookup {
   // Only transaction markers follow the offset.
   static constexpr WallTime kNoRecord{-2};
 
-  // `sources` outlives it.
-  explicit TimestampLookup(const Sources& sources) : sources_(sources) {}
+  // One call to a leader asks for at most so many.
+  static constexpr int32_t kPositionsMax = 100;
+
+  // `peers` outlives it.
+  explicit TimestampLookup(coordinator::Peers* peers) : peers_(peers) {}
 
   // Asks the partitions' leaders. Leaves out the positions whose timestamp is unknown.
   host::Task<std::map<Position, WallTime>> Find(std::vector<Position> positions);
 
-  // The leader's side.
-  host::Task<Answer<node::v1::FindTimestampsResponse>> FindTimestamps(
-      host::Caller caller, node::v1::FindTimestampsRequest request);
-
  private:
-  const Sources& sources_;
+  coordinator::Peers* const peers_;
   // A stalled group is at the same offsets on every poll.
   std::map<Position, WallTime> cache_;
 };
 
-}  // namespace weir::statistics
+}  // namespace weir::storage
