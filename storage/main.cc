@@ -27,6 +27,7 @@
 #include "common/telemetry/service_log.h"
 #include "storage/console/embedded_files.h"
 #include "storage/console/flags.h"
+#include "storage/features/feature_flags.h"
 #include "storage/kafka/connection/probe.h"
 #include "storage/kafka_listener.h"
 #include "storage/log/open_files.h"
@@ -92,9 +93,6 @@ DEFINE_int64(read_memory_mib, 128,
 DEFINE_int64(kafka_memory_mib, 192,
              "The memory budget for Kafka requests in progress, in MiB. When it is used up, the "
              "node stops reading from connections.");
-DEFINE_int64(queue_memory_mib, 256,
-             "The memory budget for tracking the records of queues that wait for a delay, a retry "
-             "or their key, in MiB. When it is used up, queues read no further.");
 DEFINE_int64(scrub_mib_per_s, 4,
              "How fast each data directory is scanned for checksum errors in the background, in "
              "MiB per second. Corrupt batches are repaired from other replicas. 0: no scanning.");
@@ -124,12 +122,6 @@ DEFINE_string(bucket_credentials, "",
 DEFINE_string(bucket_ca, "",
               "A PEM file of the authorities that sign the store's certificate. Empty: the "
               "system's.");
-DEFINE_int64(upload_memory_mib, 128,
-             "The memory budget for objects that are being uploaded to the bucket, in MiB. Uploads "
-             "wait when it is used up.");
-DEFINE_int64(remote_cache_mib, 256,
-             "The size of the cache for records that are read from the bucket, including "
-             "read-ahead, in MiB.");
 DEFINE_int64(
     sasl_session_max_s, 0,
     "A Kafka client must reauthenticate after this many seconds. 0: only when its token expires.");
@@ -232,7 +224,8 @@ std::optional<int64_t> MemoryLimit() {
   return FLAGS_memory_mib > 0 ? FLAGS_memory_mib << 20 : weir::telemetry::MemoryLimit();
 }
 
-weir::Result<void> ReadMemoryFlags(weir::storage::KeepingConfig* keeping) {
+weir::Result<void> ReadMemoryFlags(weir::storage::KeepingConfig* keeping,
+                                   const std::vector<weir::storage::MemoryFlag>& features) {
   using weir::flags::IsSet;
   using weir::storage::MemoryPlan;
   if (FLAGS_memory_mib < 0 || FLAGS_memory_mib > kMinFreeMibMost) {
@@ -245,10 +238,8 @@ weir::Result<void> ReadMemoryFlags(weir::storage::KeepingConfig* keeping) {
                   .kafka = {FLAGS_kafka_memory_mib, IsSet("kafka_memory_mib")},
                   .compaction = {FLAGS_compact_memory_mib * folders, IsSet("compact_memory_mib")},
                   .recent = {static_cast<int64_t>(keeping->recent_bytes >> 20)}};
-  plan.queues = {FLAGS_queue_memory_mib, IsSet("queue_memory_mib")};
-  if (!FLAGS_bucket.empty()) {
-    plan.upload = {FLAGS_upload_memory_mib, IsSet("upload_memory_mib")};
-    plan.remote_cache = {FLAGS_remote_cache_mib, IsSet("remote_cache_mib")};
+  for (const weir::storage::MemoryFlag& flag : features) {
+    plan.features.push_back({flag.is_used ? flag.mib : 0, IsSet(flag.name)});
   }
   plan.recent.mib =
       std::max(plan.recent.mib, kRecentMibPerThread * static_cast<int64_t>(ThreadsFor(plan)));
@@ -263,12 +254,11 @@ weir::Result<void> ReadMemoryFlags(weir::storage::KeepingConfig* keeping) {
   }
   keeping->bounds = {.append_bytes = plan.append.mib << 20, .read_bytes = plan.read.mib << 20};
   keeping->request_bytes = plan.kafka.mib << 20;
-  keeping->queue_bytes = plan.queues.mib << 20;
+
   keeping->cleaning.run.map_bytes = static_cast<size_t>((plan.compaction.mib << 20) / folders);
   keeping->recent_bytes = static_cast<size_t>(plan.recent.mib) << 20;
-  if (!FLAGS_bucket.empty()) {
-    keeping->tier.upload_bytes = plan.upload.mib << 20;
-    keeping->tier.cache_bytes = plan.remote_cache.mib << 20;
+  for (size_t i = 0; i < features.size(); ++i) {
+    if (features[i].is_used) *features[i].bytes = plan.features[i].mib << 20;
   }
   keeping->replication_divisor =
       static_cast<size_t>((MemoryPlan::kReplicationMib - 1) / plan.replication.mib + 1);
@@ -341,20 +331,22 @@ weir::Result<weir::storage::StorageNodeConfig> ConfigFromFlags(const weir::flags
   config.advertised = {FLAGS_advertise_client, FLAGS_advertise_internal};
   if (auto kafka = ReadKafkaFlags(&config); !kafka) return std::unexpected(kafka.error());
   config.rack = FLAGS_rack;
-  for (const auto& [flag, mib] : {std::pair("--append_memory_mib", FLAGS_append_memory_mib),
-                                  std::pair("--read_memory_mib", FLAGS_read_memory_mib),
-                                  std::pair("--kafka_memory_mib", FLAGS_kafka_memory_mib),
-                                  std::pair("--queue_memory_mib", FLAGS_queue_memory_mib),
-                                  std::pair("--upload_memory_mib", FLAGS_upload_memory_mib),
-                                  std::pair("--remote_cache_mib", FLAGS_remote_cache_mib),
-                                  std::pair("--journal_mib", FLAGS_journal_mib),
-                                  std::pair("--compact_memory_mib", FLAGS_compact_memory_mib)}) {
+  std::vector<std::pair<std::string, int64_t>> sizes = {
+      {"--append_memory_mib", FLAGS_append_memory_mib},
+      {"--read_memory_mib", FLAGS_read_memory_mib},
+      {"--kafka_memory_mib", FLAGS_kafka_memory_mib},
+      {"--journal_mib", FLAGS_journal_mib},
+      {"--compact_memory_mib", FLAGS_compact_memory_mib}};
+  const auto features = weir::storage::FeatureMemoryFlags(config.features, !FLAGS_bucket.empty());
+  for (const auto& flag : features) sizes.emplace_back(std::string("--") + flag.name, flag.mib);
+  for (const auto& [flag, mib] : sizes) {
     if (mib >= 1 && mib <= kMemoryMibMost) continue;
-    return invalid(std::string(flag) + " is from 1 to " + std::to_string(kMemoryMibMost) +
-                   ", not " + std::to_string(mib));
+    return invalid(flag + " is from 1 to " + std::to_string(kMemoryMibMost) + ", not " +
+                   std::to_string(mib));
   }
   weir::storage::KeepingConfig& keeping = config.keeping;
-  if (auto memory = ReadMemoryFlags(&keeping); !memory) return std::unexpected(memory.error());
+  if (auto memory = ReadMemoryFlags(&keeping, features); !memory)
+    return std::unexpected(memory.error());
   for (const auto& [flag, mib] : {std::pair("--scrub_mib_per_s", FLAGS_scrub_mib_per_s),
                                   std::pair("--compact_mib_per_s", FLAGS_compact_mib_per_s)}) {
     if (mib >= 0 && mib <= kRateMibMost) continue;

@@ -2,7 +2,6 @@
 #include "storage/memory_plan.h"
 
 #include <algorithm>
-#include <array>
 #include <string>
 
 namespace weir::storage {
@@ -17,9 +16,9 @@ constexpr int64_t kThreadMibMin = 8;
 }  // namespace
 
 Result<MemoryPlan> FitInto(int64_t limit_mib, MemoryPlan plan) {
-  const std::array all = {&plan.append,     &plan.read,         &plan.kafka,
-                          &plan.compaction, &plan.recent,       &plan.replication,
-                          &plan.upload,     &plan.remote_cache, &plan.queues};
+  std::vector all = {&plan.append,     &plan.read,   &plan.kafka,
+                     &plan.compaction, &plan.recent, &plan.replication};
+  for (Budget& budget : plan.features) all.push_back(&budget);
   int64_t fixed = 0;
   int64_t wished = 0;
   for (const Budget* budget : all) (budget->is_fixed ? fixed : wished) += budget->mib;

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <vector>
 
 #include "common/base/error.h"
 
@@ -26,10 +27,8 @@ struct MemoryPlan {
   Budget compaction;
   Budget recent;
   Budget replication = {kReplicationMib};
-  // Both are 0 without a bucket.
-  Budget upload = {};
-  Budget remote_cache = {};
-  Budget queues = {};
+  // That of a feature which is off is 0.
+  std::vector<Budget> features = {};
 };
 
 // Budgets take half of what is above 64 MiB: the rest is for partitions, connections, the allocator

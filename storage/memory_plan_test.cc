@@ -4,6 +4,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <functional>
+#include <numeric>
+
 namespace weir::storage {
 namespace {
 
@@ -11,7 +14,9 @@ constexpr MemoryPlan kUsual{{256}, {128}, {192}, {32}, {16}};
 
 int64_t SumOf(const MemoryPlan& plan) {
   return plan.append.mib + plan.read.mib + plan.kafka.mib + plan.compaction.mib + plan.recent.mib +
-         plan.replication.mib + plan.upload.mib + plan.remote_cache.mib;
+         plan.replication.mib +
+         std::transform_reduce(plan.features.begin(), plan.features.end(), int64_t{0}, std::plus(),
+                               std::mem_fn(&Budget::mib));
 }
 
 TEST(MemoryPlan, LeavesHalfOfAnyLimitAndNeverGrows) {
@@ -31,10 +36,10 @@ TEST(MemoryPlan, KeepsWhatWasAskedForOrSaysWhatThatNeeds) {
 
 TEST(MemoryPlan, ShrinksTheBudgetsOfTieredStorageWithTheOthers) {
   MemoryPlan plan = kUsual;
-  plan.upload = plan.remote_cache = {64};
+  plan.features = {{64}, {64}};
   const MemoryPlan fitted = FitInto(1008, plan).value();
-  EXPECT_EQ(fitted.upload.mib, 32);
-  EXPECT_EQ(fitted.remote_cache.mib, 32);
+  EXPECT_EQ(fitted.features[0].mib, 32);
+  EXPECT_EQ(fitted.features[1].mib, 32);
   EXPECT_EQ(fitted.append.mib, 128);
 }
 

@@ -15,7 +15,8 @@
 #include "storage/console/listener.h"
 #include "storage/grpc/admin_forward.h"
 #include "storage/grpc/log_service.h"
-#include "storage/scrape.h"
+#include "storage/shard/feature.h"
+#include "storage/shard/scrape.h"
 
 namespace weir::storage {
 namespace {
@@ -80,9 +81,9 @@ StorageNode::StorageNode(std::vector<host::Host> shards, std::vector<NodeFolder>
     opening_.insert(number);
     shards_.push_back(std::make_unique<Shard>(
         world, number,
-        Shard::Node{config_.id, host_.strand, this, &producer_ids_, &controller_calls_,
-                    &peer_monitor_, shards.size(), config_.security},
-        config_.keeping));
+        NodeParts{config_.id, host_.strand, this, &producer_ids_, &controller_calls_,
+                  &peer_monitor_, shards.size(), config_.security},
+        config_.keeping, std::bind_front(MakeFeatures, config_.features)));
   }
 }
 
@@ -410,7 +411,7 @@ void StorageNode::ThrottlingChanged(size_t shard, bool is_throttling) {
     throttling_.erase(shard);
   }
   const size_t sharing = std::max<size_t>(1, throttling_.size());
-  TellAll([sharing](Shard& each) { each.ShareThrottle(sharing); });
+  TellAll([sharing](Shard& each) { each.replicas().ShareThrottle(sharing); });
 }
 
 void StorageNode::JoinCluster(ClusterId cluster) {
@@ -463,7 +464,9 @@ host::Task<telemetry::Reading> StorageNode::ReadMetrics() const {
 
 void StorageNode::OnIsrRefused(PartitionId id, PartitionEpoch epoch, const Refusal& refusal) {
   VLOG(1) << "the controller refuses the ISR of " << id << ": " << refusal;
-  TellAll([id, epoch, code = refusal.code](Shard& shard) { shard.IsrRefused(id, epoch, code); });
+  TellAll([id, epoch, code = refusal.code](Shard& shard) {
+    shard.replicas().IsrRefused(id, epoch, code);
+  });
 }
 
 void StorageNode::OnClusterTime(const host::ClusterTime& time) {

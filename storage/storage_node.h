@@ -21,6 +21,7 @@
 #include "storage/broker/producer_ids.h"
 #include "storage/console/config.h"
 #include "storage/failover/peer_monitor.h"
+#include "storage/features/features.h"
 #include "storage/kafka/connection/door.h"
 #include "storage/marking.h"
 #include "storage/metrics/tally.h"
@@ -28,7 +29,7 @@
 #include "storage/participation.h"
 #include "storage/recovery/witness.h"
 #include "storage/session/session.h"
-#include "storage/shard.h"
+#include "storage/shard/shard.h"
 #include "storage/shard_pulses.h"
 
 namespace weir::console {
@@ -57,6 +58,7 @@ struct StorageNodeConfig {
   // And before that, while a partition would have too few in sync without this node.
   Duration stop_wait{};
   KeepingConfig keeping;
+  FeatureConfigs features;
   access::SecurityConfig security;
   // Unary, and served to clients beside its own.
   host::Methods methods;

@@ -33,6 +33,10 @@ Definitions OwnFlags() {
   std::erase_if(all, [main = Defined("config").filename](const auto& flag) {
     return flag.filename != main && !flag.filename.ends_with("_flags.cc");
   });
+  // Those that both programs have come first. It does not matter which file defines the others.
+  std::ranges::sort(all, {}, [](const auto& flag) {
+    return std::pair(!flag.filename.starts_with("common/"), flag.name);
+  });
   return all;
 }
 

@@ -12,8 +12,6 @@
 #include "storage/broker/directories/directory.h"
 #include "storage/coordinator/group/state.h"
 #include "storage/coordinator/txn/state.h"
-#include "storage/features/routes/route_reading.h"
-#include "storage/features/tiering/status/reading.h"
 #include "storage/kafka/telemetry/telemetry_clients.h"
 #include "storage/metrics/lag.h"
 #include "storage/metrics/tally.h"
@@ -53,9 +51,7 @@ struct ShardReading {
   // What is committed, of the coordinators that are active.
   std::vector<coordinator::group::State> groups;
   std::vector<coordinator::txn::State> transactions;
-  std::vector<route::RouteReading> routes;
-  // Empty on a node without a bucket.
-  std::optional<tier::Reading> tier;
+
   Rooms taken;
   uint64_t scrubbed_bytes = 0;
   uint64_t mended_bytes = 0;

@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 
+#include "common/telemetry/partition_label.h"
 #include "common/telemetry/sheet.h"
 #include "storage/metrics/readings.h"
 
@@ -17,19 +18,14 @@ using telemetry::Sheet;
 
 void PutNode(Sheet& sheet, const NodeReading& node);
 void PutClients(Sheet& sheet, const NodeReading& node);
-void PutRoutes(Sheet& sheet, const NodeReading& node);
+
 void PutTopics(Sheet& sheet, const NodeReading& node, Detail detail);
-void PutTiering(Sheet& sheet, const NodeReading& node, Detail detail);
+
 void PutCoordinators(Sheet& sheet, const NodeReading& node, Detail detail);
 
 // Whose log ranges the last of them needs, by who leads them.
 std::map<NodeId, std::set<PartitionId>> ReadByGroups(const NodeReading& node);
 
-// Without it, the partitions of a topic add up.
-inline Labels WithPartition(Labels labels, PartitionIndex index, Detail detail) {
-  if (detail == Detail::kPartitions)
-    labels.emplace_back("partition", std::to_string(index.value()));
-  return labels;
-}
+using telemetry::WithPartition;
 
 }  // namespace weir::metrics

@@ -175,7 +175,7 @@ void Cluster::StartNode(int number) {
     keeping.room = shape_.room;
     keeping.scrub = shape_.scrub;
     // Each timer draws from the seed, so this one would change every recorded run.
-    keeping.keeps_history = false;
+    config.features.statistics.keeps_history = false;
     // Small, so that a short run reads from its disks too.
     keeping.recent_bytes = 64 << 10;
     // And so that it is written round and round.

@@ -212,7 +212,7 @@ class Run {
     for (const std::string& name : cluster_.node_names()) {
       storage::StorageNode* node = cluster_.node(name);
       for (const auto& shard : node->shards()) {
-        if (shard->healer()->ailing() > 0) return name + " is not done";
+        if (shard->replicas().healer().ailing() > 0) return name + " is not done";
       }
     }
     return "";

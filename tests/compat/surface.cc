@@ -71,13 +71,14 @@ void AddCommand(const std::vector<std::string>& path, Lines& lines) {
   }
 }
 
-// Flags of its own main, as gflags prints them: "    -name (what it means) type: string ...".
+// Flags of its own main and of its features, as gflags prints them: "    -name (what it means)
+// ...".
 void AddService(const std::string& program, Lines& lines) {
   std::stringstream text(chaos::Run({chaos::PathOf(program), "--help"}).output);
   bool is_own = false;
   for (std::string line; std::getline(text, line);) {
     if (line.starts_with("  Flags from ")) {
-      is_own = line.find(program + "/main.cc") != std::string::npos;
+      is_own = line.contains(program + "/main.cc") || line.contains(" storage/features/");
     } else if (is_own && line.starts_with("    -")) {
       lines.insert(program + " " + line.substr(4, line.find(' ', 4) - 4));
     }

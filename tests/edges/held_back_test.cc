@@ -14,6 +14,7 @@
 #include "common/edge/refusal_status.h"
 #include "common/records/batch_builder.h"
 #include "proto/log/log.pb.h"
+#include "storage/shard/shard_core.h"
 #include "storage/storage_node.h"
 #include "tests/cluster/cluster.h"
 
@@ -114,7 +115,7 @@ class HeldBack : public testing::Test {
   }
   const storage::Shard& keeper() { return *cluster_.node(leader_)->shards().front(); }
   int64_t append_bytes() { return keeper().records()->append_bytes(); }
-  int64_t read_bytes() { return keeper().kept_records()->read_bytes(); }
+  int64_t read_bytes() { return keeper().core().kept_records->read_bytes(); }
 
   cluster::Cluster cluster_;
   std::map<std::string, std::string> topic_ids_;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The drivers of share partitions in a cluster whose nodes have two threads, called as the protocol
 // adapters call them: limits across partitions, fairness, failovers, dead letters and purges.
-#include "storage/features/queues/share/share_partitions.h"
+#include "storage/broker/share/share_partitions.h"
 
 #include <gtest/gtest.h>
 
@@ -90,7 +90,7 @@ class SharePartitionsTest : public KafkaTest {
   storage::Shard& ShardOf(const std::string& node) {
     return *cluster_.node(node)->shards().front();
   }
-  share::SharePartitions& shares() { return *ShardOf(node_).share_partitions(); }
+  share::SharePartitions& shares() { return *ShardOf(node_).clients()->broker().share_partitions; }
   broker::Records& RecordsOf(const std::string& node) {
     return const_cast<broker::Records&>(*ShardOf(node).records());
   }

@@ -34,7 +34,7 @@ class SharedDirectoryTest : public ReadingTest {
   const auto& shards() { return cluster_.node("node-1")->shards(); }
   int64_t ScrubbedBytes() {
     uint64_t bytes = 0;
-    for (const auto& shard : shards()) bytes += shard->scrubber()->bytes();
+    for (const auto& shard : shards()) bytes += shard->replicas().scrubber().bytes();
     return static_cast<int64_t>(bytes);
   }
 };
@@ -42,7 +42,7 @@ class SharedDirectoryTest : public ReadingTest {
 TEST_F(SharedDirectoryTest, ScrubbingVisitsEveryShardWithinTheDirectorysRate) {
   const int64_t before = ScrubbedBytes();
   cluster_.world().RunFor(std::chrono::seconds(20));
-  for (const auto& shard : shards()) EXPECT_GT(shard->scrubber()->bytes(), 0U);
+  for (const auto& shard : shards()) EXPECT_GT(shard->replicas().scrubber().bytes(), 0U);
   EXPECT_NEAR(ScrubbedBytes() - before, 20 * kScrubbedPerSecond, 2 * kScrubbedPerSecond);
 }
 

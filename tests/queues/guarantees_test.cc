@@ -11,7 +11,7 @@
 
 #include "client/driver/admin.h"
 #include "common/records/contents.h"
-#include "storage/features/queues/share/share_partitions.h"
+#include "storage/broker/share/share_partitions.h"
 #include "storage/storage_node.h"
 #include "tests/planted/bug_from_environment.h"
 #include "tests/queues/queues_fixture.h"
@@ -28,7 +28,7 @@ constexpr int64_t kQueueBudgetBytes = 1 << 20;
 
 host::Host WithSmallQueueBudget(const std::string&, host::Host host,
                                 storage::StorageNodeConfig& config) {
-  config.keeping.queue_bytes = kQueueBudgetBytes;
+  config.features.queues.memory_bytes = kQueueBudgetBytes;
   return host;
 }
 
@@ -99,7 +99,7 @@ class QueueGuarantees : public QueuesApi {
 
   // As the Kafka protocol's adapter calls them.
   share::SharePartitions& SharesOf(const std::string& node) {
-    return *cluster_.node(node)->shards().front()->share_partitions();
+    return *cluster_.node(node)->shards().front()->clients()->broker().share_partitions;
   }
   std::vector<share::FetchedPartition> Fetch(const std::vector<PartitionId>& partitions) {
     std::optional<std::vector<share::FetchedPartition>> fetched;

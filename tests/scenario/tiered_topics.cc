@@ -36,10 +36,10 @@ void TieredTopics::AddBucket(uint64_t seed, const Settings& settings,
   shape.bucket->SetPageSize(20);
   shape.place_node = [settings](const std::string& /*name*/, host::Host host,
                                 storage::StorageNodeConfig& config) {
-    config.keeping.tier.cache_bytes = NumberOr(settings, "cache", 1 << 20);
-    config.keeping.tier.upload_bytes = NumberOr(settings, "upload", 1 << 20);
-    config.keeping.tier.page_entries = 4;
-    config.keeping.tier.retry_delay_max = std::chrono::seconds(1);
+    config.features.tiering.cache_bytes = NumberOr(settings, "cache", 1 << 20);
+    config.features.tiering.upload_bytes = NumberOr(settings, "upload", 1 << 20);
+    config.features.tiering.page_entries = 4;
+    config.features.tiering.retry_delay_max = std::chrono::seconds(1);
     config.keeping.cleaning.pause = std::chrono::seconds(1);
     return host;
   };

@@ -53,7 +53,7 @@ double Total(const v1::GetHistoryResponse& history, double (v1::HistoryPoint::*r
 
 host::Host KeepHistory(const std::string& /*name*/, host::Host host,
                        storage::StorageNodeConfig& config) {
-  config.keeping.keeps_history = true;
+  config.features.statistics.keeps_history = true;
   return host;
 }
 

@@ -84,6 +84,7 @@ const std::vector<std::string>& PureFolders() {
       "controller/balance",
       "controller/decide",
       "controller/raft",
+      "storage/broker/share",
       "storage/compaction/core",
       "storage/internal_client/batch",
       "storage/kafka/telemetry",

@@ -101,6 +101,8 @@ Findings FlagsOnlyInMain(const Tree& tree) {
     if (!IsCpp(path) || NameOf(path) == "main.cc" || NameOf(path).ends_with("_main.cc")) continue;
     // Both services have these, and only their main.cc may link it.
     if (path == "common/access/process/security_flags.cc") continue;
+    // A feature declares its own, which only the storage program links.
+    if (IsWithin(path, "storage/features") && path.ends_with("_flags.cc")) continue;
     ForEachLine(path, CodeOnly(text), &findings, [](const std::string& line) {
       for (const char* verb : {"DEFINE_", "DECLARE_"}) {
         for (const char* type :

@@ -8,6 +8,8 @@
 #include <string>
 
 #include "storage/features/tiering/claim/markers.h"
+#include "storage/features/tiering/tiering_feature.h"
+#include "storage/shard/feature_list.h"
 #include "tests/tiering/tiering_fixture.h"
 
 namespace weir::tier {
@@ -126,7 +128,13 @@ TEST_F(BackgroundWorkTest, ASecondClusterWritesNothing) {
   ASSERT_TRUE(second.Boot());
   ASSERT_TRUE(second.CreateTopic("a", 1, 1, {{"remote.storage.enable", "true"}}));
   second.world().RunFor(kLossWindow);
-  const auto claim = second.node("node-2")->shards().front()->tier_status().claim;
+  const auto claim = second.node("node-2")
+                         ->shards()
+                         .front()
+                         ->features()
+                         .Get<tier::TieringFeature>()
+                         .status()
+                         .claim;
   ASSERT_EQ(claim.value().state, ClaimState::kForeign);
   EXPECT_THAT(claim->error->message, testing::HasSubstr(cluster_.metadata().cluster_id.ToString()));
   EXPECT_EQ(bucket_->requests(sim::BucketOperation::kPut), puts);

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "proto/admin/records.pb.h"
+#include "storage/features/tiering/tiering_feature.h"
+#include "storage/shard/feature_list.h"
 #include "tests/planted/bug_from_environment.h"
 
 namespace weir::tier {
@@ -15,8 +17,8 @@ cluster::ClusterShape TieringTest::DefaultShape() {
   cluster::ClusterShape shape{.controllers = 1, .threads = 2};
   shape.bucket = std::make_shared<sim::SimBucket>(1);
   shape.place_node = [](const std::string&, host::Host host, storage::StorageNodeConfig& config) {
-    config.keeping.tier.page_entries = 4;
-    config.keeping.tier.retry_delay_max = std::chrono::seconds(2);
+    config.features.tiering.page_entries = 4;
+    config.features.tiering.retry_delay_max = std::chrono::seconds(2);
     return host;
   };
   return shape;
@@ -149,7 +151,11 @@ partition::Partition& TieringTest::LeaderOf(const std::string& topic) {
 }
 
 UploadStatus TieringTest::UploadStatusOf(const std::string& topic) {
-  const auto& uploads = ShardOf(topic, RecordOf(topic).leader).tier_status().uploads;
+  const auto& uploads = ShardOf(topic, RecordOf(topic).leader)
+                            .features()
+                            .Get<tier::TieringFeature>()
+                            .status()
+                            .uploads;
   const auto found = uploads.find(FirstPartitionOf(topic));
   return found != uploads.end() ? found->second : UploadStatus();
 }

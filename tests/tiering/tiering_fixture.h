@@ -13,6 +13,7 @@
 #include "storage/features/tiering/core/keys.h"
 #include "storage/features/tiering/core/manifest.h"
 #include "storage/features/tiering/core/root.h"
+#include "storage/features/tiering/status/status.h"
 #include "storage/storage_node.h"
 #include "tests/cluster/cluster_fixture.h"
 #include "tests/sim/sim_bucket.h"

@@ -253,7 +253,7 @@ class TightUploadTest : public TieringTest {
   static cluster::ClusterShape TightShape() {
     cluster::ClusterShape shape = DefaultShape();
     shape.place_node = [](const std::string&, host::Host host, storage::StorageNodeConfig& config) {
-      config.keeping.tier.upload_bytes = 600;
+      config.features.tiering.upload_bytes = 600;
       return host;
     };
     return shape;

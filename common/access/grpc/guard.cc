@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/access/grpc/guard.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <iterator>
 #include <map>
@@ -10,7 +12,6 @@
 #include "common/access/grpc/envelope.h"
 #include "common/access/grpc/guarded_stream.h"
 #include "common/access/grpc/login.h"
-#include "common/access/grpc/rules/method_rules.h"
 #include "common/base/excerpt.h"
 #include "common/edge/refusal_status.h"
 #include "common/host/login_check.h"
@@ -45,12 +46,6 @@ bool SecuresAnything(const security::Settings& settings) {
   return settings.authorization.mode != security::AuthorizationMode::kOff ||
          settings.tls.internal_mode != security::InternalTls::kOff ||
          std::ranges::any_of(settings.protocols, is_secured);
-}
-
-// The default rule admits nobody.
-MethodRule RuleOf(const std::string& method) {
-  const auto found = MethodRules().find(method);
-  return found == MethodRules().end() ? MethodRule() : found->second;
 }
 
 const security::ProcessIdentity* ProcessOf(const Caller& caller) {
@@ -99,6 +94,17 @@ Guard::Guard(host::Host host, SecurityServices& security, CurrentImage image)
       image_(std::move(image)),
       is_secured_(SecuresAnything(security.settings)),
       open_calls_(host, security, image_) {}
+
+void Guard::AddRules(RuleTable rules) {
+  for (const auto& rule : rules)
+    CHECK(rules_.insert(rule).second) << rule.first << " has two rules";
+}
+
+// The default rule admits nobody.
+MethodRule Guard::RuleOf(const std::string& method) const {
+  const auto found = rules_.find(method);
+  return found == rules_.end() ? MethodRule() : found->second;
+}
 
 host::Methods Guard::Protect(host::Methods methods, Port port) {
   if (port == Port::kConsole) {

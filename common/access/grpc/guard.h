@@ -10,12 +10,11 @@
 #include <string>
 
 #include "common/access/grpc/open_calls.h"
+#include "common/access/grpc/rules/method_rules.h"
 #include "common/access/security_services.h"
 #include "common/host/host.h"
 
 namespace weir::access {
-
-struct MethodRule;
 
 enum class Port : uint8_t {
   // A node's port for clients. Only a certificate makes a caller a process here.
@@ -33,6 +32,10 @@ class Guard {
   // `security` outlives it, and it outlives the last call of its methods.
   Guard(host::Host host, SecurityServices& security, CurrentImage image);
 
+  // For methods that are not in MethodRules(), before they are protected.
+  void AddRules(RuleTable rules);
+  const std::map<std::string_view, MethodRule>& rules() const { return rules_; }
+
   host::Methods Protect(host::Methods methods, Port port);
   // For Network::InterceptBuiltInMethods.
   host::Interceptor BuiltInMethods();
@@ -49,6 +52,7 @@ class Guard {
   struct Route;
   using SharedRoute = std::shared_ptr<const Route>;
 
+  MethodRule RuleOf(const std::string& method) const;
   void Call(const SharedRoute& route, host::Caller caller, Bytes request, host::Reply reply);
   void CallFromConsole(const Route& route, const host::Caller& caller, Bytes request,
                        host::Reply reply);
@@ -75,6 +79,7 @@ class Guard {
   SecurityServices& security_;
   const CurrentImage image_;
   const bool is_secured_;
+  std::map<std::string_view, MethodRule> rules_ = MethodRules();
   OpenCalls open_calls_;
 };
 

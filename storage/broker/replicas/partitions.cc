@@ -11,7 +11,6 @@
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "storage/broker/replicas/partition_state.h"
-#include "storage/features/tiering/core/root.h"
 
 namespace weir::broker {
 namespace {
@@ -25,14 +24,6 @@ constexpr int kOpenedPerTurn = 32;
 constexpr int kUpkeepTurns = 10;
 constexpr Duration kUpkeepTurn = std::chrono::seconds(1);
 
-void AddRootTo(partition::PartitionState& state) {
-  const auto root = tier::DecodeRoot(state.remote_log->root);
-  if (!root) return;
-  state.is_draining = root->is_draining;
-  if (root->damaged.empty()) return;
-  state.damaged_start = root->damaged.front().start;
-  state.damaged_end = root->damaged.back().end;
-}
 // While replicas are being opened, it is said so often how far that is.
 constexpr Duration kOpeningToldEvery = std::chrono::seconds(5);
 
@@ -191,7 +182,7 @@ void Partitions::Reconcile(const PartitionId& id, Offset known_high_watermark) {
     const auto& known = here.state().remote_log;
     state.remote_log =
         known && *known == *remote ? known : std::make_shared<const metadata::RemoteLog>(*remote);
-    AddRootTo(state);
+    if (read_root_ != nullptr) read_root_(state);
   }
   const bool is_rebalancing = metadata::IsRebalancing(kept_.image(), id);
   state.throttled_as_leader =

@@ -37,8 +37,13 @@ class Partitions {
   Partitions(const Partitions&) = delete;
   Partitions& operator=(const Partitions&) = delete;
 
-  // Before the first Publish, on a node with a bucket. `tier` is used until Close.
-  void UseTier(partition::RemoteTier* tier) { tier_ = tier; }
+  // Adds to a state what the root of its remote log says, whose format only the tier knows.
+  using ReadRoot = void (*)(partition::PartitionState& state);
+  // Before the first Publish. `tier` is used until Close, and is null on a node without a bucket.
+  void UseTier(partition::RemoteTier* tier, ReadRoot read_root) {
+    tier_ = tier;
+    read_root_ = read_root;
+  }
 
   // Brings what is here in line with the image: a small change at once, a large one bit by bit. The
   // first one also removes folders of partitions that the cluster does not keep here any more.
@@ -132,6 +137,7 @@ class Partitions {
   partition::PartitionHooks* const hooks_;
   partition::FollowerStreams* const streams_;
   partition::RemoteTier* tier_ = nullptr;
+  ReadRoot read_root_ = nullptr;
   Callback<void()> settled_;
   KeptReplicas kept_;
   ReplicaFolders folders_;

@@ -13,9 +13,9 @@
 
 #include "common/api/responses.h"
 #include "common/metadata/cluster_config.h"
-#include "storage/features/statistics/sources.h"
 #include "storage/internal_client/internal_client.h"
 #include "storage/internal_client/lookups.h"
+#include "storage/shard/shard_core.h"
 
 namespace weir::queues {
 

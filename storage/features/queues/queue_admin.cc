@@ -5,6 +5,7 @@
 #include <chrono>
 #include <iterator>
 
+#include "common/access/grpc/rules/requirement.h"
 #include "common/base/excerpt.h"
 #include "common/edge/serve.h"
 #include "common/metadata/group_config.h"
@@ -77,15 +78,15 @@ host::Methods QueueAdmin::Methods() {
 }
 
 NodeId QueueAdmin::CoordinatorOf(const std::string& group) const {
-  const auto partition = metadata::HomeOf(sources_.image(), metadata::kOffsetsTopic, group);
-  return partition ? sources_.peers->LeaderOf(*partition) : kNoNode;
+  const auto partition = metadata::HomeOf(core_.image(), metadata::kOffsetsTopic, group);
+  return partition ? core_.peers->LeaderOf(*partition) : kNoNode;
 }
 
 void QueueAdmin::Summarize(const host::Caller& caller, v1::Queue& queue) const {
   std::set<std::string> hidden;
   v1::Backlog& total = *queue.mutable_backlog();
   for (const v1::Queue::Topic& each : queue.topics()) {
-    if (statistics::MayDescribeTopic(sources_, caller, each.topic())) {
+    if (access::MayDescribe(*core_.access, caller, security::Resource::Topic(each.topic()))) {
       AddBacklog(each.backlog(), total);
     } else {
       hidden.insert(each.topic());
@@ -101,8 +102,9 @@ void QueueAdmin::Summarize(const host::Caller& caller, v1::Queue& queue) const {
 
 Answer<void> QueueAdmin::AuthorizeTopic(const host::Caller& caller, rpc::MethodName method,
                                         Operation operation, const std::string& topic) const {
-  auto allowed = sources_.access->Authorize(caller, method, operation, Resource::Topic(topic));
-  if (allowed || statistics::MayDescribeTopic(sources_, caller, topic)) return allowed;
+  auto allowed = core_.access->Authorize(caller, method, operation, Resource::Topic(topic));
+  if (allowed || access::MayDescribe(*core_.access, caller, security::Resource::Topic(topic)))
+    return allowed;
   return Refuse(allowed.error().code, std::string("this user is not allowed to ") +
                                           (operation == Operation::kWrite ? "WRITE" : "READ") +
                                           " a topic that the queue uses");
@@ -111,17 +113,17 @@ Answer<void> QueueAdmin::AuthorizeTopic(const host::Caller& caller, rpc::MethodN
 host::Task<QueueAdmin::Listed> QueueAdmin::ListGroups(const host::Caller& caller) {
   Listed listed;
   std::map<NodeId, node::v1::ListShareGroupsRequest> requests;
-  for (const auto& [partition, leader] : storage::CoordinatorsIn(sources_.image())) {
+  for (const auto& [partition, leader] : storage::CoordinatorsIn(core_.image())) {
     listed.unavailable.insert(partition.index.value());
     requests.try_emplace(leader);
   }
-  const auto responses = co_await sources_.peers->AskEach(
-      node::v1::NodeQueues::kListShareGroups, requests, coordinator::Peers::kPollPatience);
+  const auto responses = co_await core_.peers->AskEach(node::v1::NodeQueues::kListShareGroups,
+                                                       requests, coordinator::Peers::kPollPatience);
   // As in Kafka, DESCRIBE on the cluster shows all groups.
-  const bool shows_all = sources_.access->TryAuthorize(caller, v1::Queues::kListQueues,
-                                                       Operation::kDescribe, Resource::Cluster());
-  access::ListingFilter filter(*sources_.access, caller, v1::Queues::kListQueues,
-                               Operation::kDescribe, security::ResourceType::kGroup);
+  const bool shows_all = core_.access->TryAuthorize(caller, v1::Queues::kListQueues,
+                                                    Operation::kDescribe, Resource::Cluster());
+  access::ListingFilter filter(*core_.access, caller, v1::Queues::kListQueues, Operation::kDescribe,
+                               security::ResourceType::kGroup);
   for (const auto& [node, response] : responses) {
     if (!response) continue;
     for (const int32_t index : response->partitions()) listed.unavailable.erase(index);
@@ -135,12 +137,12 @@ host::Task<QueueAdmin::Listed> QueueAdmin::ListGroups(const host::Caller& caller
 
 host::Task<Answer<v1::ListQueuesResponse>> QueueAdmin::List(host::Caller caller,
                                                             v1::ListQueuesRequest request) {
-  if (auto known = storage::CheckHasMetadata(sources_.image()); !known) {
+  if (auto known = storage::CheckHasMetadata(core_.image()); !known) {
     co_return std::unexpected(known.error());
   }
   v1::ListQueuesResponse page;
   // There are none, and older nodes could not say so.
-  if (!metadata::RequireQueuesLevel(sources_.image(), "queues")) co_return page;
+  if (!metadata::RequireQueuesLevel(core_.image(), "queues")) co_return page;
   const Listed listed = co_await ListGroups(caller);
   page.set_unavailable_coordinator_count(static_cast<int32_t>(listed.unavailable.size()));
   std::map<NodeId, MeasureQueuesRequest> requests;
@@ -150,8 +152,8 @@ host::Task<Answer<v1::ListQueuesResponse>> QueueAdmin::List(host::Caller caller,
     ++next;
   }
   if (next != listed.groups.end()) page.set_next_page_token(std::prev(next)->first);
-  auto responses = co_await sources_.peers->AskEach(node::v1::NodeQueues::kMeasureQueues, requests,
-                                                    kMeasureTimeout);
+  auto responses = co_await core_.peers->AskEach(node::v1::NodeQueues::kMeasureQueues, requests,
+                                                 kMeasureTimeout);
   for (auto& [node, response] : responses) {
     if (!response) co_return CoordinatorFailure(response.error());
     for (v1::Queue& queue : *response->mutable_queues()) {
@@ -164,11 +166,11 @@ host::Task<Answer<v1::ListQueuesResponse>> QueueAdmin::List(host::Caller caller,
 }
 
 host::Task<Answer<v1::Queue>> QueueAdmin::Describe(const std::string& group) {
-  if (!sources_.image().topic_ids.Contains(metadata::kOffsetsTopic)) co_return NoSuchQueue(group);
+  if (!core_.image().topic_ids.Contains(metadata::kOffsetsTopic)) co_return NoSuchQueue(group);
   MeasureQueuesRequest request;
   request.add_group_ids(group);
   request.set_wants_details(true);
-  auto response = co_await sources_.peers->Ask(
+  auto response = co_await core_.peers->Ask(
       CoordinatorOf(group), node::v1::NodeQueues::kMeasureQueues, request, kMeasureTimeout);
   if (!response) co_return CoordinatorFailure(response.error());
   if (response->queues().empty()) co_return NoSuchQueue(group);
@@ -176,13 +178,13 @@ host::Task<Answer<v1::Queue>> QueueAdmin::Describe(const std::string& group) {
 }
 
 host::Task<Answer<v1::Queue>> QueueAdmin::Get(host::Caller caller, v1::GetQueueRequest request) {
-  const auto group = GroupNamed(sources_.image(), request.name());
+  const auto group = GroupNamed(core_.image(), request.name());
   if (!group) co_return std::unexpected(group.error());
   auto queue = co_await Describe(*group);
   if (!queue) co_return queue;
   Summarize(caller, *queue);
-  if (sources_.access->Allows(caller, Operation::kDescribeConfigs, Resource::Group(*group))) {
-    PutSettings(sources_.image(), *group, *queue);
+  if (core_.access->Allows(caller, Operation::kDescribeConfigs, Resource::Group(*group))) {
+    PutSettings(core_.image(), *group, *queue);
   }
   co_return queue;
 }
@@ -224,7 +226,7 @@ Answer<v1::PurgeQueueResponse> QueueAdmin::PlanPurge(const host::Caller& caller,
 
 host::Task<Answer<v1::PurgeQueueResponse>> QueueAdmin::Purge(host::Caller caller,
                                                              v1::PurgeQueueRequest request) {
-  const auto group = GroupNamed(sources_.image(), request.name());
+  const auto group = GroupNamed(core_.image(), request.name());
   if (!group) co_return std::unexpected(group.error());
   const auto queue = co_await Describe(*group);
   if (!queue) co_return std::unexpected(queue.error());
@@ -232,10 +234,8 @@ host::Task<Answer<v1::PurgeQueueResponse>> QueueAdmin::Purge(host::Caller caller
   if (!plan || request.validate_only()) co_return plan;
   std::map<NodeId, node::v1::LeaderPurgeRequest> requests;
   for (const v1::PurgeQueueResponse::Partition& each : plan->partitions()) {
-    const auto id =
-        coordinator::TopicPartition{each.topic(), each.partition()}.IdIn(sources_.image());
-    node::v1::LeaderPurgeRequest& at_leader =
-        requests[id ? sources_.peers->LeaderOf(*id) : kNoNode];
+    const auto id = coordinator::TopicPartition{each.topic(), each.partition()}.IdIn(core_.image());
+    node::v1::LeaderPurgeRequest& at_leader = requests[id ? core_.peers->LeaderOf(*id) : kNoNode];
     at_leader.set_group_id(*group);
     *at_leader.add_partitions() = each;
   }
@@ -257,7 +257,7 @@ host::Task<Answer<v1::PurgeQueueResponse>> QueueAdmin::Purge(host::Caller caller
 Answer<node::v1::NodeRedriveRequest> QueueAdmin::PlanRedriveCall(
     const host::Caller& caller, const std::string& group, const v1::RedriveQueueRequest& request,
     const v1::Queue& queue) const {
-  const metadata::Image& image = sources_.image();
+  const metadata::Image& image = core_.image();
   const std::string name = metadata::ShareGroupConfigOf(image, group).dead_letter_topic;
   if (name.empty()) {
     return Refuse(ErrorCode::kInvalidConfig,
@@ -290,7 +290,7 @@ Answer<node::v1::NodeRedriveRequest> QueueAdmin::PlanRedriveCall(
 
 host::Task<Answer<v1::RedriveQueueResponse>> QueueAdmin::Redrive(host::Caller caller,
                                                                  v1::RedriveQueueRequest request) {
-  const auto group = GroupNamed(sources_.image(), request.name());
+  const auto group = GroupNamed(core_.image(), request.name());
   if (!group) co_return std::unexpected(group.error());
   const auto queue = co_await Describe(*group);
   if (!queue) co_return std::unexpected(queue.error());
@@ -301,9 +301,8 @@ host::Task<Answer<v1::RedriveQueueResponse>> QueueAdmin::Redrive(host::Caller ca
   const auto writing = co_await client_.As({caller}).AwaitQuota(security::QuotaType::kProduce);
   if (!writing) co_return std::unexpected(writing.error());
   call->set_max_bytes(BytesWithinQuota(*reading, BytesWithinQuota(*writing, kRedriveBytesMax)));
-  auto response =
-      co_await sources_.peers->Ask(CoordinatorOf(RedriveGroupOf(*group)),
-                                   node::v1::NodeQueues::kRedrive, *call, kRedriveTimeout);
+  auto response = co_await core_.peers->Ask(CoordinatorOf(RedriveGroupOf(*group)),
+                                            node::v1::NodeQueues::kRedrive, *call, kRedriveTimeout);
   if (!response) co_return std::unexpected(response.error());
   client_.Charge(*reading, static_cast<size_t>(response->read_bytes()));
   client_.Charge(*writing, static_cast<size_t>(response->written_bytes()));

@@ -10,16 +10,16 @@
 #include <utility>
 
 #include "proto/node/node_queues.pb.h"
-#include "storage/features/statistics/sources.h"
 #include "storage/internal_client/internal_client.h"
+#include "storage/shard/shard_core.h"
 
 namespace weir::queues {
 
 class QueueAdmin {
  public:
-  // `sources` outlives it.
-  QueueAdmin(const statistics::Sources& sources, storage::InternalClient client)
-      : sources_(sources), client_(std::move(client)) {}
+  // `core` outlives it.
+  QueueAdmin(const storage::ShardCore& core, storage::InternalClient client)
+      : core_(core), client_(std::move(client)) {}
 
   host::Methods Methods();
 
@@ -53,7 +53,7 @@ class QueueAdmin {
       const host::Caller& caller, const std::string& group,
       const admin::v1::RedriveQueueRequest& request, const admin::v1::Queue& queue) const;
 
-  const statistics::Sources& sources_;
+  const storage::ShardCore& core_;
   const storage::InternalClient client_;
 };
 

@@ -14,9 +14,9 @@
 #include "common/host/task.h"
 #include "proto/node/node_queues.pb.h"
 #include "storage/broker/records.h"
+#include "storage/broker/share/share_partitions.h"
 #include "storage/coordinator/peers.h"
 #include "storage/features/queues/core/receipt.h"
-#include "storage/features/queues/share/share_partitions.h"
 
 namespace weir::queues {
 

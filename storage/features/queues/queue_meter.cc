@@ -69,8 +69,7 @@ host::Methods QueueMeter::Methods() {
 host::Task<std::map<int32_t, coordinator::share::State>> QueueMeter::CopyStates() {
   using States = std::map<int32_t, coordinator::share::State>;
   // A copy of a state shares its contents, so a shard is held up only for a moment.
-  auto copy = [partitions =
-                   storage::CoordinatorsIn(sources_.image())](const statistics::ShardSources& at) {
+  auto copy = [partitions = storage::CoordinatorsIn(core_.image())](const storage::ShardCore& at) {
     States active;
     for (const auto& [id, leader] : partitions) {
       const auto* groups = at.coordinators->FindGroups(id);
@@ -80,9 +79,7 @@ host::Task<std::map<int32_t, coordinator::share::State>> QueueMeter::CopyStates(
     return active;
   };
   States states;
-  for (const statistics::ShardSources& shard : sources_.shards) {
-    states.merge(co_await statistics::ReadShard(&sources_.host.strand, &shard, copy));
-  }
+  for (States& some : co_await core_.ReadShards(copy)) states.merge(some);
   co_return states;
 }
 
@@ -104,7 +101,7 @@ host::Task<Answer<node::v1::MeasureQueuesResponse>> QueueMeter::MeasureQueues(
   const auto states = co_await CopyStates();
   Groups groups;
   for (const std::string& id : request.group_ids()) {
-    const auto partition = metadata::HomeOf(sources_.image(), metadata::kOffsetsTopic, id);
+    const auto partition = metadata::HomeOf(core_.image(), metadata::kOffsetsTopic, id);
     const auto state = partition ? states.find(partition->index.value()) : states.end();
     if (state == states.end()) {
       co_return Refuse(ErrorCode::kNotCoordinator,
@@ -116,16 +113,15 @@ host::Task<Answer<node::v1::MeasureQueuesResponse>> QueueMeter::MeasureQueues(
                                  coordinator::Peers::kPollPatience);
   node::v1::MeasureQueuesResponse response;
   for (admin::v1::Queue& queue : queues) {
-    queue.set_coordinator(sources_.peers->self().value());
+    queue.set_coordinator(core_.peers->self().value());
     *response.add_queues() = std::move(queue);
   }
   co_return response;
 }
 
-host::Task<std::vector<admin::v1::Queue>> QueueMeter::MeasureAll(
-    std::vector<coordinator::share::State> states, Duration timeout) {
+host::Task<std::vector<admin::v1::Queue>> QueueMeter::MeasureAll(Duration timeout) {
   Groups groups;
-  for (const coordinator::share::State& state : states) {
+  for (const auto& [index, state] : co_await CopyStates()) {
     for (const auto& [id, group] : state) {
       if (group.exists()) groups.emplace(id, group);
     }
@@ -137,7 +133,7 @@ host::Task<std::vector<admin::v1::Queue>> QueueMeter::Measure(Groups groups, boo
                                                               Duration timeout) {
   if (groups.empty()) co_return std::vector<admin::v1::Queue>();
   std::vector<StoredQueue> stored;
-  auto read = [&, image = sources_.image()] {
+  auto read = [&, image = core_.image()] {
     std::set<PartitionId> all;
     for (const auto& [id, state] : groups) {
       stored.push_back(StoredQueueOf(image, id, state));
@@ -145,17 +141,17 @@ host::Task<std::vector<admin::v1::Queue>> QueueMeter::Measure(Groups groups, boo
     }
     return all;
   };
-  std::set<PartitionId> partitions = co_await host::Computed(sources_.host.work, std::move(read));
+  std::set<PartitionId> partitions = co_await host::Computed(core_.host.work, std::move(read));
   // The later steps leave out the leaders that did not respond to the first.
   LeaderReports reports;
-  const auto ranges = co_await coordinator::FindLogRanges(sources_.peers, std::move(partitions),
+  const auto ranges = co_await coordinator::FindLogRanges(core_.peers, std::move(partitions),
                                                           /*timestamp_ms=*/-1, timeout);
   for (const auto& [id, range] : ranges)
     reports.ranges[id] = {range.log_start, range.high_watermark};
   co_await AddViews(stored, timeout, reports);
   co_await AddTimestamps(stored, reports);
-  const WallTime now = sources_.host.clock.WallNow();
-  co_return co_await host::Computed(sources_.host.work, [&] {
+  const WallTime now = core_.host.clock.WallNow();
+  co_return co_await host::Computed(core_.host.work, [&] {
     std::vector<admin::v1::Queue> queues;
     queues.reserve(stored.size());
     for (const StoredQueue& each : stored) {
@@ -171,10 +167,10 @@ host::Task<void> QueueMeter::AddViews(const std::vector<StoredQueue>& queues, Du
   for (const StoredQueue& queue : queues) request.add_group_ids(queue.group);
   std::map<NodeId, node::v1::GetLeaderViewsRequest> requests;
   std::map<NodeId, std::vector<PartitionId>> led;
-  for (const auto& [id, range] : reports.ranges) led[sources_.peers->LeaderOf(id)].push_back(id);
+  for (const auto& [id, range] : reports.ranges) led[core_.peers->LeaderOf(id)].push_back(id);
   for (const auto& [leader, partitions] : led) requests[leader] = request;
   const auto responses =
-      co_await sources_.peers->AskEach(node::v1::NodeQueues::kGetLeaderViews, requests, timeout);
+      co_await core_.peers->AskEach(node::v1::NodeQueues::kGetLeaderViews, requests, timeout);
   for (const auto& [leader, response] : responses) {
     if (!response) continue;
     reports.viewed.insert(led[leader].begin(), led[leader].end());
@@ -202,7 +198,7 @@ host::Task<void> QueueMeter::AddTimestamps(const std::vector<StoredQueue>& queue
   std::vector<host::Task<Timestamps>> lookups;
   lookups.reserve(requests.size());
   for (auto& positions : requests) {
-    lookups.push_back(FindTimestamps(&sources_.host.strand, &timestamps_, std::move(positions)));
+    lookups.push_back(FindTimestamps(&core_.host.strand, &timestamps_, std::move(positions)));
   }
   for (const Timestamps& found : co_await host::All(std::move(lookups))) {
     for (const auto& [position, at] : found) {

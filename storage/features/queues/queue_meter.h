@@ -10,21 +10,20 @@
 
 #include "proto/node/node_queues.pb.h"
 #include "storage/features/queues/core/backlog.h"
-#include "storage/features/statistics/sources.h"
 #include "storage/internal_client/timestamp_lookup.h"
+#include "storage/shard/shard_core.h"
 
 namespace weir::queues {
 
 class QueueMeter {
  public:
-  // `sources` outlives it.
-  explicit QueueMeter(const statistics::Sources& sources) : sources_(sources) {}
+  // `core` outlives it.
+  explicit QueueMeter(const storage::ShardCore& core) : core_(core) {}
 
   host::Methods Methods();
 
-  // All queues in `states`, with the backlog of each topic. Each leader has `timeout` to respond.
-  host::Task<std::vector<admin::v1::Queue>> MeasureAll(
-      std::vector<coordinator::share::State> states, Duration timeout);
+  // All of them, with the backlog of each topic. Each leader has `timeout` to respond.
+  host::Task<std::vector<admin::v1::Queue>> MeasureAll(Duration timeout);
 
  private:
   using Groups = std::map<std::string, coordinator::share::GroupState>;
@@ -42,8 +41,8 @@ class QueueMeter {
                             LeaderReports& reports);
   host::Task<void> AddTimestamps(const std::vector<StoredQueue>& queues, LeaderReports& reports);
 
-  const statistics::Sources& sources_;
-  storage::TimestampLookup timestamps_{sources_.peers};
+  const storage::ShardCore& core_;
+  storage::TimestampLookup timestamps_{core_.peers};
 };
 
 }  // namespace weir::queues

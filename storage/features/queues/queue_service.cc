@@ -25,12 +25,12 @@ storage::ConcurrencyLimit ReceiveLimit(size_t shards) {
 
 }  // namespace
 
-QueueService::QueueService(statistics::Sources sources, const Parts& parts)
-    : sources_(std::move(sources)),
-      client_(parts.client->With(ReceiveLimit(sources_.shards.size()))),
-      leader_(sources_.peers, parts.share_partitions, parts.records),
-      waker_(sources_.peers, parts.coordinators),
-      redriver_(client_, sources_.peers, parts.coordinators),
+QueueService::QueueService(const storage::ShardCore& core, share::SharePartitions* share_partitions)
+    : core_(core),
+      client_(core.client.With(ReceiveLimit(core_.shards.size()))),
+      leader_(core_.peers, share_partitions, core.records),
+      waker_(core_.peers, core.coordinators),
+      redriver_(client_, core_.peers, core.coordinators),
       redrive_(std::get<host::UnaryMethod>(
           edge::Serve(node::v1::NodeQueues::kRedrive, &redriver_, &Redriver::Redrive).second)) {}
 
@@ -48,9 +48,8 @@ host::Methods QueueService::InternalMethods(const std::vector<QueueService*>& sh
   methods.merge(meter_.Methods());
   const QueueService& first = *shards.front();
   methods[node::v1::NodeQueues::kRedrive] =
-      &first == this
-          ? redrive_
-          : host::ServedOn(first.sources_.host.strand, sources_.host.strand, &first.redrive_);
+      &first == this ? redrive_
+                     : host::ServedOn(first.core_.host.strand, core_.host.strand, &first.redrive_);
   return methods;
 }
 

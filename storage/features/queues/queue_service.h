@@ -4,7 +4,6 @@
 
 #include <vector>
 
-#include "common/access/quota/client_quotas.h"
 #include "common/host/network.h"
 #include "storage/features/queues/queue_admin.h"
 #include "storage/features/queues/queue_leader.h"
@@ -16,15 +15,8 @@ namespace weir::queues {
 
 class QueueService {
  public:
-  // Of this shard. They outlive the service.
-  struct Parts {
-    broker::Records* records = nullptr;
-    share::SharePartitions* share_partitions = nullptr;
-    coordinator::Coordinators* coordinators = nullptr;
-    const storage::InternalClient* client = nullptr;
-  };
-
-  QueueService(statistics::Sources sources, const Parts& parts);
+  // Both outlive it.
+  QueueService(const storage::ShardCore& core, share::SharePartitions* share_partitions);
 
   host::Methods ClientMethods();
   // `shards` are the services of the whole node, in the same order for each of them.
@@ -34,10 +26,10 @@ class QueueService {
   QueueWaker& waker() { return waker_; }
 
  private:
-  const statistics::Sources sources_;
+  const storage::ShardCore& core_;
   const storage::InternalClient client_;
-  QueueAdmin admin_{sources_, client_};
-  QueueMeter meter_{sources_};
+  QueueAdmin admin_{core_, client_};
+  QueueMeter meter_{core_};
   QueueLeader leader_;
   QueueWaker waker_;
   Redriver redriver_;

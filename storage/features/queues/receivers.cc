@@ -18,9 +18,9 @@
 #include "common/metadata/share_config.h"
 #include "proto/admin/queues.pb.h"
 #include "proto/node/node_queues.pb.h"
+#include "storage/broker/share/delivery.h"
 #include "storage/features/queues/calls.h"
 #include "storage/features/queues/core/receipt.h"
-#include "storage/features/queues/share/core/delivery.h"
 
 namespace weir::queues {
 namespace {

@@ -6,9 +6,11 @@
 #include <map>
 #include <utility>
 
+#include "common/access/grpc/rules/requirement.h"
 #include "common/metadata/internal_topics.h"
 #include "proto/admin/coordinators.pb.h"
 #include "proto/admin/statistics.pb.h"
+#include "storage/features/statistics/describe_group.h"
 #include "storage/internal_client/lookups.h"
 
 namespace weir::statistics {
@@ -41,13 +43,13 @@ bool WasDeleted(const GroupRow& row, const Refusal& refusal) {
 
 }  // namespace
 
-GroupListService::GroupListService(const Sources& sources)
-    : sources_(sources), all_groups_(sources.host.clock, [this] { return ListAllGroups(); }) {}
+GroupListService::GroupListService(const storage::ShardCore& core)
+    : core_(core), all_groups_(core.host.clock, [this] { return ListAllGroups(); }) {}
 
 host::Task<GroupListService::AllGroups> GroupListService::ListAllGroups() {
   std::vector<host::Task<Answer<std::vector<GroupRow>>>> calls;
-  for (const auto& [partition, leader] : storage::CoordinatorsIn(sources_.image())) {
-    calls.push_back(ListPartition(sources_.peers, leader, partition.index.value()));
+  for (const auto& [partition, leader] : storage::CoordinatorsIn(core_.image())) {
+    calls.push_back(ListPartition(core_.peers, leader, partition.index.value()));
   }
   auto results = co_await host::All(std::move(calls));
   auto merge = [results = std::move(results)]() mutable {
@@ -61,13 +63,13 @@ host::Task<GroupListService::AllGroups> GroupListService::ListAllGroups() {
     }
     return all;
   };
-  co_return co_await host::Computed(sources_.host.work, std::move(merge));
+  co_return co_await host::Computed(core_.host.work, std::move(merge));
 }
 
 host::Task<GroupListService::TopicReaders> GroupListService::FindReaders(std::string topic) {
   TopicReaders readers;
   std::set<NodeId> leaders;
-  for (const auto& [partition, leader] : storage::CoordinatorsIn(sources_.image())) {
+  for (const auto& [partition, leader] : storage::CoordinatorsIn(core_.image())) {
     readers.unavailable_partitions.insert(partition.index.value());
     leaders.insert(leader);
   }
@@ -76,8 +78,8 @@ host::Task<GroupListService::TopicReaders> GroupListService::FindReaders(std::st
   std::vector<host::Task<Answer<FindConsumerGroupsResponse>>> calls;
   calls.reserve(leaders.size());
   for (const NodeId leader : leaders) {
-    calls.push_back(sources_.peers->Ask(leader, node::v1::NodeStatistics::kFindConsumerGroups,
-                                        request, coordinator::Peers::kPollPatience));
+    calls.push_back(core_.peers->Ask(leader, node::v1::NodeStatistics::kFindConsumerGroups, request,
+                                     coordinator::Peers::kPollPatience));
   }
   const auto results = co_await host::All(std::move(calls));
   for (const auto& found : results) {
@@ -93,11 +95,11 @@ host::Task<GroupListService::TopicReaders> GroupListService::FindReaders(std::st
 host::Task<Answer<FindConsumerGroupsResponse>> GroupListService::FindConsumerGroups(
     host::Caller /*caller*/, node::v1::FindConsumerGroupsRequest request) {
   using States = std::map<int32_t, coordinator::group::State>;
-  const auto topic = storage::FindTopic(sources_.image(), request.topic());
+  const auto topic = storage::FindTopic(core_.image(), request.topic());
   if (!topic) co_return std::unexpected(topic.error());
   // A copy of a state shares its contents, so a shard is held up only for a moment.
   auto copy_states = [partitions =
-                          storage::CoordinatorsIn(sources_.image())](const ShardSources& shard) {
+                          storage::CoordinatorsIn(core_.image())](const storage::ShardCore& shard) {
     States active;
     for (const auto& [id, leader] : partitions) {
       const auto* groups = shard.coordinators->FindGroups(id);
@@ -106,9 +108,7 @@ host::Task<Answer<FindConsumerGroupsResponse>> GroupListService::FindConsumerGro
     return active;
   };
   States states;
-  for (const ShardSources& shard : sources_.shards) {
-    states.merge(co_await ReadShard(&sources_.host.strand, &shard, copy_states));
-  }
+  for (States& some : co_await core_.ReadShards(copy_states)) states.merge(some);
   auto search = [states = std::move(states), wanted = *topic] {
     FindConsumerGroupsResponse response;
     for (const auto& [partition, state] : states) {
@@ -117,7 +117,7 @@ host::Task<Answer<FindConsumerGroupsResponse>> GroupListService::FindConsumerGro
     }
     return response;
   };
-  co_return co_await host::Computed(sources_.host.work, std::move(search));
+  co_return co_await host::Computed(core_.host.work, std::move(search));
 }
 
 host::Task<void> GroupListService::DescribePage(std::vector<const GroupRow*> page,
@@ -126,7 +126,7 @@ host::Task<void> GroupListService::DescribePage(std::vector<const GroupRow*> pag
   std::vector<host::Task<Answer<admin::v1::Group>>> calls;
   calls.reserve(page.size());
   for (const GroupRow* row : page) {
-    calls.push_back(DescribeGroup(sources_.peers, row->id, coordinator::Peers::kPollPatience));
+    calls.push_back(DescribeGroup(core_.peers, row->id, coordinator::Peers::kPollPatience));
   }
   const auto groups = co_await host::All(std::move(calls));
   for (size_t i = 0; i < page.size(); ++i) {
@@ -144,13 +144,13 @@ host::Task<Answer<ListGroupStatisticsResponse>> GroupListService::List(
     host::Caller caller, admin::v1::ListGroupStatisticsRequest request) {
   const auto paging = ParseGroupPaging(request);
   if (!paging) co_return std::unexpected(paging.error());
-  if (auto known = storage::CheckHasMetadata(sources_.image()); !known) {
+  if (auto known = storage::CheckHasMetadata(core_.image()); !known) {
     co_return std::unexpected(known.error());
   }
   const bool names_topic = !request.topic().empty();
   TopicReaders readers;
   if (names_topic) {
-    const auto topic = storage::FindTopic(sources_.image(), request.topic());
+    const auto topic = storage::FindTopic(core_.image(), request.topic());
     if (!topic) co_return std::unexpected(topic.error());
     readers = co_await FindReaders(request.topic());
   }
@@ -158,8 +158,7 @@ host::Task<Answer<ListGroupStatisticsResponse>> GroupListService::List(
 
   std::vector<const GroupRow*> rows;
   {
-    access::ListingFilter filter(*sources_.access, caller,
-                                 admin::v1::Statistics::kListGroupStatistics,
+    access::ListingFilter filter(*core_.access, caller, admin::v1::Statistics::kListGroupStatistics,
                                  security::Operation::kDescribe, security::ResourceType::kGroup);
     for (const GroupRow& row : all->rows) {
       if (names_topic && !readers.ids.contains(row.id)) continue;
@@ -172,7 +171,8 @@ host::Task<Answer<ListGroupStatisticsResponse>> GroupListService::List(
   response.set_total_size(static_cast<int32_t>(rows.size()));
   response.set_unavailable_coordinator_count(static_cast<int32_t>(unavailable.size()));
   const TopicFilter shows = [&](const std::string& topic) {
-    return (!names_topic || topic == request.topic()) && MayDescribeTopic(sources_, caller, topic);
+    return (!names_topic || topic == request.topic()) &&
+           access::MayDescribe(*core_.access, caller, security::Resource::Topic(topic));
   };
   co_await DescribePage(GroupPage(std::move(rows), *paging), shows, &response);
   co_return response;

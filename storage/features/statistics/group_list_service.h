@@ -12,14 +12,14 @@
 #include "proto/node/statistics.pb.h"
 #include "storage/features/statistics/core/group_table.h"
 #include "storage/features/statistics/shared_snapshot.h"
-#include "storage/features/statistics/sources.h"
+#include "storage/shard/shard_core.h"
 
 namespace weir::statistics {
 
 class GroupListService {
  public:
-  // `sources` outlives it.
-  explicit GroupListService(const Sources& sources);
+  // `core` outlives it.
+  explicit GroupListService(const storage::ShardCore& core);
 
   host::Task<Answer<admin::v1::ListGroupStatisticsResponse>> List(
       host::Caller caller, admin::v1::ListGroupStatisticsRequest request);
@@ -45,7 +45,7 @@ class GroupListService {
   host::Task<void> DescribePage(std::vector<const GroupRow*> page, TopicFilter shows,
                                 admin::v1::ListGroupStatisticsResponse* response);
 
-  const Sources& sources_;
+  const storage::ShardCore& core_;
   SharedSnapshot<AllGroups> all_groups_;
 };
 

@@ -19,8 +19,8 @@ using node::v1::GetSamplesResponse;
 constexpr std::chrono::milliseconds kSettleTime(500);
 
 // Its cost does not depend on the number of partitions or groups.
-Totals TotalsOf(const ShardSources& shard) {
-  const traffic::Traffic& traffic = shard.traffic();
+Totals TotalsOf(const storage::ShardCore& shard) {
+  const traffic::Traffic& traffic = shard.records->traffic();
   Totals totals{.in_bytes = traffic.produced.bytes,
                 .out_bytes = traffic.fetched.bytes,
                 .in_records = traffic.produced.records,
@@ -62,22 +62,20 @@ Answer<WallTime> StartOf(const admin::v1::GetHistoryRequest& request, WallTime n
 
 }  // namespace
 
-HistoryService::HistoryService(const Sources& sources)
-    : sources_(sources),
-      history_(sources.host.clock.Now()),
-      timer_(sources.host.strand, [this] { host::Spawn(Sample()); }) {}
+HistoryService::HistoryService(const storage::ShardCore& core)
+    : core_(core),
+      history_(core.host.clock.Now()),
+      timer_(core.host.strand, [this] { host::Spawn(Sample()); }) {}
 
 void HistoryService::StartSampling() {
-  const host::Clock& clock = sources_.host.clock;
+  const host::Clock& clock = core_.host.clock;
   timer_.Set(clock.Now() + TimeToNextSample(clock.WallNow()));
 }
 
 host::Task<void> HistoryService::Sample() {
   Totals totals;
-  for (const ShardSources& shard : sources_.shards) {
-    totals += co_await ReadShard(&sources_.host.strand, &shard, TotalsOf);
-  }
-  history_.Record(totals, sources_.host.clock.Now(), sources_.host.clock.WallNow());
+  for (const Totals& shard : co_await core_.ReadShards(TotalsOf)) totals += shard;
+  history_.Record(totals, core_.host.clock.Now(), core_.host.clock.WallNow());
   StartSampling();
 }
 
@@ -88,10 +86,10 @@ host::Task<Answer<GetSamplesResponse>> HistoryService::GetSamples(
 
 host::Task<Answer<admin::v1::GetHistoryResponse>> HistoryService::GetHistory(
     host::Caller /*caller*/, admin::v1::GetHistoryRequest request) {
-  const WallTime now = sources_.host.clock.WallNow();
+  const WallTime now = core_.host.clock.WallNow();
   const auto start = StartOf(request, now);
   if (!start) co_return std::unexpected(start.error());
-  const auto nodes = RequestedNodes(sources_.image(), request);
+  const auto nodes = RequestedNodes(core_.image(), request);
   if (!nodes) co_return std::unexpected(nodes.error());
 
   node::v1::GetSamplesRequest samples_request;
@@ -99,11 +97,11 @@ host::Task<Answer<admin::v1::GetHistoryResponse>> HistoryService::GetHistory(
   std::vector<NodeId> called;
   std::vector<host::Task<Answer<Bytes>>> calls;
   for (const NodeId node : *nodes) {
-    if (!sources_.peers->IsReachable(node)) continue;
+    if (!core_.peers->IsReachable(node)) continue;
     called.push_back(node);
-    calls.push_back(sources_.peers->AskForBytes(node, node::v1::NodeStatistics::kGetSamples,
-                                                edge::Encode(samples_request),
-                                                coordinator::Peers::kPollPatience));
+    calls.push_back(core_.peers->AskForBytes(node, node::v1::NodeStatistics::kGetSamples,
+                                             edge::Encode(samples_request),
+                                             coordinator::Peers::kPollPatience));
   }
   auto results = co_await host::All(std::move(calls));
   std::map<NodeId, Bytes> responses;
@@ -127,7 +125,7 @@ host::Task<Answer<admin::v1::GetHistoryResponse>> HistoryService::GetHistory(
     response.set_now_ms(now.ms);
     return response;
   };
-  co_return co_await host::Computed(sources_.host.work, std::move(merge));
+  co_return co_await host::Computed(core_.host.work, std::move(merge));
 }
 
 }  // namespace weir::statistics

@@ -4,14 +4,14 @@
 
 #include "common/host/deadline_timer.h"
 #include "storage/features/statistics/core/traffic_history.h"
-#include "storage/features/statistics/sources.h"
+#include "storage/shard/shard_core.h"
 
 namespace weir::statistics {
 
 class HistoryService {
  public:
-  // `sources` outlives it.
-  explicit HistoryService(const Sources& sources);
+  // `core` outlives it.
+  explicit HistoryService(const storage::ShardCore& core);
 
   // The first sample is taken some seconds later.
   void StartSampling();
@@ -24,7 +24,7 @@ class HistoryService {
  private:
   host::Task<void> Sample();
 
-  const Sources& sources_;
+  const storage::ShardCore& core_;
   TrafficHistory history_;
   host::DeadlineTimer timer_;
 };

@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "common/access/grpc/rules/requirement.h"
+#include "storage/features/statistics/describe_group.h"
 #include "storage/internal_client/lookups.h"
 
 namespace weir::statistics {
@@ -18,10 +20,8 @@ constexpr Duration kCoordinatorTimeout = 3 * coordinator::Peers::kPatience;
 
 }  // namespace
 
-LagService::LagService(const Sources& sources, storage::TimestampLookup& timestamps)
-    : sources_(sources),
-      timestamps_(timestamps),
-      timer_(sources.host.strand, [this] { SampleAll(); }) {}
+LagService::LagService(const storage::ShardCore& core, storage::TimestampLookup& timestamps)
+    : core_(core), timestamps_(timestamps), timer_(core.host.strand, [this] { SampleAll(); }) {}
 
 host::Task<Answer<admin::v1::GetGroupLagResponse>> LagService::GetGroupLag(
     host::Caller caller, admin::v1::GetGroupLagRequest request) {
@@ -30,16 +30,16 @@ host::Task<Answer<admin::v1::GetGroupLagResponse>> LagService::GetGroupLag(
   }
   const auto paging = ParseLagPaging(request);
   if (!paging) co_return std::unexpected(paging.error());
-  if (auto known = storage::CheckHasMetadata(sources_.image()); !known) {
+  if (auto known = storage::CheckHasMetadata(core_.image()); !known) {
     co_return std::unexpected(known.error());
   }
   const std::string id = request.name().substr(kGroupPrefix.size());
-  const auto group = co_await DescribeGroup(sources_.peers, id, kCoordinatorTimeout);
+  const auto group = co_await DescribeGroup(core_.peers, id, kCoordinatorTimeout);
   if (!group) co_return std::unexpected(group.error());
   Track(id, *group);
 
   const TopicFilter shows = [&](const std::string& topic) {
-    return MayDescribeTopic(sources_, caller, topic);
+    return access::MayDescribe(*core_.access, caller, security::Resource::Topic(topic));
   };
   LagPage page = LagPageOf(*group, shows, *paging);
   co_await AddTimeLag(&page);
@@ -53,13 +53,13 @@ host::Task<void> LagService::AddTimeLag(LagPage* page) {
   size_t next = 0;
   for (auto& each : *page->response.mutable_partitions()) {
     const Offset offset = page->next_offsets[next++];
-    const TopicId* topic = sources_.image().topic_ids.Find(each.topic());
+    const TopicId* topic = core_.image().topic_ids.Find(each.topic());
     if (each.lag() <= 0 || topic == nullptr) continue;
     positions.push_back({{*topic, PartitionIndex(each.partition())}, offset});
     lagging[positions.back()] = &each;
   }
   const auto found = co_await timestamps_.Find(std::move(positions));
-  const WallTime now = sources_.host.clock.WallNow();
+  const WallTime now = core_.host.clock.WallNow();
   for (const auto& [position, at] : found) {
     const bool has_record = at.ms >= 0;
     lagging.at(position)->set_lag_ms(has_record ? std::max<int64_t>(0, now.ms - at.ms) : 0);
@@ -70,7 +70,7 @@ void LagService::AddHistory(const std::string& id, const TopicFilter& shows,
                             admin::v1::GetGroupLagResponse& response) const {
   // A deleted topic has no name to authorize, so it is left out.
   auto shows_id = [&](const TopicId& topic_id) {
-    const metadata::Topic* topic = sources_.image().topics.Find(topic_id);
+    const metadata::Topic* topic = core_.image().topics.Find(topic_id);
     return topic != nullptr && shows(topic->name);
   };
   for (const LagHistory::Point& point : history_.PointsOf(id, shows_id)) {
@@ -79,33 +79,33 @@ void LagService::AddHistory(const std::string& id, const TopicFilter& shows,
     out->set_lag(point.lag);
   }
   response.set_interval_ms(LagHistory::kInterval.count());
-  response.set_now_ms(sources_.host.clock.WallNow().ms);
+  response.set_now_ms(core_.host.clock.WallNow().ms);
 }
 
 void LagService::Track(const std::string& id, const admin::v1::Group& group) {
-  if (history_.Track(id, sources_.host.clock.Now())) Record(id, group);
+  if (history_.Track(id, core_.host.clock.Now())) Record(id, group);
   if (!std::exchange(is_sampling_, true)) SampleLater();
 }
 
 void LagService::Record(const std::string& id, const admin::v1::Group& group) {
   std::vector<LagHistory::TopicLag> lags;
   for (const auto& [name, lag] : LagByTopic(group)) {
-    if (const TopicId* topic = sources_.image().topic_ids.Find(name)) lags.push_back({*topic, lag});
+    if (const TopicId* topic = core_.image().topic_ids.Find(name)) lags.push_back({*topic, lag});
   }
-  history_.Record(id, sources_.host.clock.WallNow(), lags);
+  history_.Record(id, core_.host.clock.WallNow(), lags);
 }
 
-void LagService::SampleLater() { timer_.Set(sources_.host.clock.Now() + LagHistory::kInterval); }
+void LagService::SampleLater() { timer_.Set(core_.host.clock.Now() + LagHistory::kInterval); }
 
 void LagService::SampleAll() {
-  const std::vector<std::string> ids = history_.GroupsToSample(sources_.host.clock.Now());
+  const std::vector<std::string> ids = history_.GroupsToSample(core_.host.clock.Now());
   for (const std::string& id : ids) host::Spawn(Sample(id));
   is_sampling_ = !ids.empty();
   if (is_sampling_) SampleLater();
 }
 
 host::Task<void> LagService::Sample(std::string id) {
-  const auto group = co_await DescribeGroup(sources_.peers, id, kCoordinatorTimeout);
+  const auto group = co_await DescribeGroup(core_.peers, id, kCoordinatorTimeout);
   if (group) {
     Record(id, *group);
   } else if (group.error().code == ErrorCode::kGroupIdNotFound) {

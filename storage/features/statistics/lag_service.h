@@ -8,15 +8,15 @@
 #include "common/host/deadline_timer.h"
 #include "storage/features/statistics/core/group_table.h"
 #include "storage/features/statistics/core/lag_history.h"
-#include "storage/features/statistics/sources.h"
 #include "storage/internal_client/timestamp_lookup.h"
+#include "storage/shard/shard_core.h"
 
 namespace weir::statistics {
 
 class LagService {
  public:
   // Both outlive it.
-  LagService(const Sources& sources, storage::TimestampLookup& timestamps);
+  LagService(const storage::ShardCore& core, storage::TimestampLookup& timestamps);
 
   host::Task<Answer<admin::v1::GetGroupLagResponse>> GetGroupLag(
       host::Caller caller, admin::v1::GetGroupLagRequest request);
@@ -31,7 +31,7 @@ class LagService {
   void AddHistory(const std::string& id, const TopicFilter& shows,
                   admin::v1::GetGroupLagResponse& response) const;
 
-  const Sources& sources_;
+  const storage::ShardCore& core_;
   storage::TimestampLookup& timestamps_;
   LagHistory history_;
   bool is_sampling_ = false;

@@ -11,8 +11,8 @@
 
 namespace weir::statistics {
 
-StatisticsService::StatisticsService(Sources sources)
-    : sources_(std::move(sources)),
+StatisticsService::StatisticsService(const storage::ShardCore& core)
+    : core_(core),
       client_methods_{
           edge::Serve(admin::v1::Statistics::kGetHistory, &history_, &HistoryService::GetHistory),
           edge::Serve(admin::v1::Statistics::kListTopicStatistics, &topics_,
@@ -26,11 +26,10 @@ StatisticsService::StatisticsService(Sources sources)
                                     &GroupListService::FindConsumerGroups)} {}
 
 host::Methods StatisticsService::RelayedTo(host::Strand& here, const host::Methods& methods) const {
-  if (&here == &sources_.host.strand) return methods;
+  if (&here == &core_.host.strand) return methods;
   host::Methods relayed;
   for (const auto& [name, method] : methods) {
-    relayed[name] =
-        host::ServedOn(sources_.host.strand, here, &std::get<host::UnaryMethod>(method));
+    relayed[name] = host::ServedOn(core_.host.strand, here, &std::get<host::UnaryMethod>(method));
   }
   return relayed;
 }

@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// weir.admin.v1.Statistics and weir.node.v1.NodeStatistics. A node has one instance, on its first
-// shard's strand, so that all of its connections share the histories and caches.
+// weir.admin.v1.Statistics and weir.node.v1.NodeStatistics, on the first shard's strand.
 #pragma once
 
 #include "common/host/network.h"
 #include "storage/features/statistics/group_list_service.h"
 #include "storage/features/statistics/history_service.h"
 #include "storage/features/statistics/lag_service.h"
-#include "storage/features/statistics/sources.h"
 #include "storage/features/statistics/topic_list_service.h"
 #include "storage/internal_client/timestamp_lookup.h"
+#include "storage/shard/shard_core.h"
 
 namespace weir::statistics {
 
 class StatisticsService {
  public:
-  explicit StatisticsService(Sources sources);
+  explicit StatisticsService(const storage::ShardCore& core);
 
   void StartSampling() { history_.StartSampling(); }
 
@@ -29,12 +28,12 @@ class StatisticsService {
  private:
   host::Methods RelayedTo(host::Strand& here, const host::Methods& methods) const;
 
-  const Sources sources_;
-  HistoryService history_{sources_};
-  TopicListService topics_{sources_};
-  GroupListService groups_{sources_};
-  storage::TimestampLookup timestamps_{sources_.peers};
-  LagService lag_{sources_, timestamps_};
+  const storage::ShardCore& core_;
+  HistoryService history_{core_};
+  TopicListService topics_{core_};
+  GroupListService groups_{core_};
+  storage::TimestampLookup timestamps_{core_.peers};
+  LagService lag_{core_, timestamps_};
   const host::Methods client_methods_;
   const host::Methods internal_methods_;
 };

@@ -10,18 +10,18 @@
 
 namespace weir::statistics {
 
-TopicListService::TopicListService(const Sources& sources)
-    : sources_(sources), survey_(sources.host.clock, [this] { return SurveyNodes(); }) {}
+TopicListService::TopicListService(const storage::ShardCore& core)
+    : core_(core), survey_(core.host.clock, [this] { return SurveyNodes(); }) {}
 
 host::Task<TopicListService::Survey> TopicListService::SurveyNodes() {
   std::set<NodeId> nodes;
   std::vector<host::Task<Answer<Bytes>>> calls;
-  for (const auto& [id, node] : sources_.image().nodes) {
+  for (const auto& [id, node] : core_.image().nodes) {
     nodes.insert(id);
-    if (!sources_.peers->IsReachable(id)) continue;
-    calls.push_back(sources_.peers->AskForBytes(id, node::v1::Load::kGetLoad,
-                                                edge::Encode(node::v1::GetLoadRequest()),
-                                                coordinator::Peers::kPollPatience));
+    if (!core_.peers->IsReachable(id)) continue;
+    calls.push_back(core_.peers->AskForBytes(id, node::v1::Load::kGetLoad,
+                                             edge::Encode(node::v1::GetLoadRequest()),
+                                             coordinator::Peers::kPollPatience));
   }
   auto results = co_await host::All(std::move(calls));
   auto merge = [unavailable = std::move(nodes), results = std::move(results)]() mutable {
@@ -34,28 +34,27 @@ host::Task<TopicListService::Survey> TopicListService::SurveyNodes() {
     }
     return Survey{PartitionLoads(reports), std::move(unavailable)};
   };
-  co_return co_await host::Computed(sources_.host.work, std::move(merge));
+  co_return co_await host::Computed(core_.host.work, std::move(merge));
 }
 
 host::Task<Answer<admin::v1::ListTopicStatisticsResponse>> TopicListService::List(
     host::Caller caller, admin::v1::ListTopicStatisticsRequest request) {
   const auto paging = ParseTopicPaging(request);
   if (!paging) co_return std::unexpected(paging.error());
-  if (auto known = storage::CheckHasMetadata(sources_.image()); !known) {
+  if (auto known = storage::CheckHasMetadata(core_.image()); !known) {
     co_return std::unexpected(known.error());
   }
   const auto survey = co_await survey_.Get();
   // The rows point into this copy.
-  const metadata::Image image = sources_.image();
+  const metadata::Image image = core_.image();
   const bool names_topic = !request.topic().empty();
   if (const auto topic = storage::FindTopic(image, request.topic()); names_topic && !topic) {
     co_return std::unexpected(topic.error());
   }
   auto select = [image, survey, request] { return SelectTopics(image, survey->loads, request); };
-  std::vector<TopicRow> rows = co_await host::Computed(sources_.host.work, std::move(select));
+  std::vector<TopicRow> rows = co_await host::Computed(core_.host.work, std::move(select));
 
-  access::ListingFilter filter(*sources_.access, caller,
-                               admin::v1::Statistics::kListTopicStatistics,
+  access::ListingFilter filter(*core_.access, caller, admin::v1::Statistics::kListTopicStatistics,
                                security::Operation::kDescribe, security::ResourceType::kTopic);
   std::erase_if(rows, [&](const TopicRow& row) { return !filter.Shows(row.name); });
   admin::v1::ListTopicStatisticsResponse response = TopicPage(std::move(rows), *paging);

@@ -8,14 +8,14 @@
 
 #include "storage/features/statistics/core/topic_table.h"
 #include "storage/features/statistics/shared_snapshot.h"
-#include "storage/features/statistics/sources.h"
+#include "storage/shard/shard_core.h"
 
 namespace weir::statistics {
 
 class TopicListService {
  public:
-  // `sources` outlives it.
-  explicit TopicListService(const Sources& sources);
+  // `core` outlives it.
+  explicit TopicListService(const storage::ShardCore& core);
 
   host::Task<Answer<admin::v1::ListTopicStatisticsResponse>> List(
       host::Caller caller, admin::v1::ListTopicStatisticsRequest request);
@@ -30,7 +30,7 @@ class TopicListService {
 
   host::Task<Survey> SurveyNodes();
 
-  const Sources& sources_;
+  const storage::ShardCore& core_;
   SharedSnapshot<Survey> survey_;
 };
 

@@ -38,6 +38,7 @@ BackgroundWork::BackgroundWork(const ShardTier::Parts& parts, ShardTier::Backgro
     return WriteBackup(scope,
                        {.peers = background_.peers,
                         .client = background_.client,
+                        .back_up_features = background_.back_up_features,
                         .catch_up = std::bind_front(&BackgroundWork::CatchUp, this),
                         .register_backup = std::bind_front(&BackgroundWork::RegisterBackup, this)},
                        std::move(image));

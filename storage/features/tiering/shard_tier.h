@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tiered storage in one shard (docs/design/tiered-storage.md): it owns the parts, and passes the
-// shard's events on to them. It also exists on a node without a bucket. One strand. It is created
-// before the shard's partitions, and destroyed after them.
+// shard's events on to them. It also exists on a node without a bucket. One strand. It is destroyed
+// after the shard's partitions.
 #pragma once
 
 #include <cstddef>
@@ -13,7 +13,9 @@
 #include "common/base/ids.h"
 #include "common/host/agreed_clock.h"
 #include "common/host/host.h"
+#include "common/host/task.h"
 #include "common/metadata/image.h"
+#include "proto/tier/backup.pb.h"
 #include "storage/broker/catalog.h"
 #include "storage/compaction/driver/cleaner.h"
 #include "storage/features/tiering/config.h"
@@ -72,6 +74,7 @@ class ShardTier {
     broker::Catalog& catalog;
     coordinator::Peers& peers;
     const storage::InternalClient& client;
+    std::function<host::Task<Result<v1::Backup>>(metadata::Image)> back_up_features;
     compaction::CleanerOptions cleaning;
     // Null if the shard has no replica of it.
     std::function<broker::Directory*(const PartitionId&)> directory_of;

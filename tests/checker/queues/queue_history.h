@@ -12,7 +12,7 @@
 #include "common/base/ids.h"
 #include "common/base/time.h"
 #include "common/metadata/share_config.h"
-#include "storage/features/queues/share/core/delivery.h"
+#include "storage/broker/share/delivery.h"
 #include "tests/kafka/queues/message.h"
 
 namespace weir::checker {

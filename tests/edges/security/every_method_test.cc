@@ -64,7 +64,9 @@ TEST_F(EveryMethod, HasARuleAndEveryRuleHasAMethod) {
     for (const auto& [method, is_stream] : methods) served.insert(method);
   }
   Names ruled;
-  for (const auto& [method, rule] : access::MethodRules()) ruled.emplace(method);
+  // A node has the rules of its features too.
+  const access::Guard& guard = cluster_.node("node-1")->shards().front()->guard();
+  for (const auto& [method, rule] : guard.rules()) ruled.emplace(method);
   for (const std::string& method : served) EXPECT_TRUE(ruled.contains(method)) << method;
   for (const std::string& method : ruled) EXPECT_TRUE(served.contains(method)) << method;
 }

@@ -14,7 +14,7 @@
 
 #include "common/base/error_code.h"
 #include "common/host/task.h"
-#include "storage/features/queues/share/core/delivery.h"
+#include "storage/broker/share/delivery.h"
 #include "tests/kafka/line.h"
 #include "tests/kafka/queues/message.h"
 

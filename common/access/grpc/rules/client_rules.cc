@@ -7,16 +7,12 @@
 #include <string_view>
 #include <utility>
 
+#include "common/access/grpc/rules/request_rules.h"
 #include "common/codec/message.h"
 #include "common/codec/payload.h"
 #include "proto/admin/admin.pb.h"
 #include "proto/admin/coordinators.pb.h"
-#include "proto/admin/queues.pb.h"
-#include "proto/admin/records.pb.h"
-#include "proto/admin/routes.pb.h"
 #include "proto/admin/security.pb.h"
-#include "proto/admin/statistics.pb.h"
-#include "proto/admin/tiering.pb.h"
 #include "proto/log/log.pb.h"
 
 namespace weir::access::rules {
@@ -26,33 +22,6 @@ using security::Identity;
 using security::Operation;
 using security::Resource;
 using security::ResourceType;
-
-std::unexpected<Refusal> Malformed(const google::protobuf::MessageLite& request) {
-  return Refuse(ErrorCode::kInvalidRequest, "the request is no valid " + request.GetTypeName());
-}
-
-// Parses a Request, and returns `rule(request)`.
-template <class Request, class Rule>
-Answer<Requirements> Parsed(const Bytes& bytes, Rule rule) {
-  Request request;
-  if (!codec::ParseMessage(bytes.view(), &request)) return Malformed(request);
-  return rule(request);
-}
-
-// A name without its prefix is authorized as it stands. The method then refuses it, and explains.
-Resource ResourceNamed(ResourceType type, std::string_view name) {
-  const std::string_view prefix = type == ResourceType::kTopic   ? "topics/"
-                                  : type == ResourceType::kGroup ? "groups/"
-                                                                 : "transactions/";
-  return {type, name.starts_with(prefix) ? name.substr(prefix.size()) : name};
-}
-
-template <class Request>
-Answer<Requirements> ByName(const Bytes& bytes, ResourceType type, Operation operation) {
-  return Parsed<Request>(bytes, [&](const Request& request) {
-    return Requirements{Requirement::On(ResourceNamed(type, request.name()), operation)};
-  });
-}
 
 Answer<Requirements> OnTopicId(const std::string& topic_id, Operation operation) {
   if (const auto id = TopicId::FromBytes(topic_id)) {
@@ -80,29 +49,6 @@ template <class Request>
 Answer<Requirements> ByConfigName(const Bytes& bytes, Operation operation) {
   return Parsed<Request>(bytes, [&](const Request& request) {
     return Requirements{Requirement::On(ConfigResource(request.name()), operation)};
-  });
-}
-
-template <class Request>
-Answer<Requirements> DescribeTopicIfNamed(const Bytes& bytes) {
-  return Parsed<Request>(bytes, [](const Request& request) {
-    if (request.topic().empty()) return Requirements();
-    return Requirements{Requirement::On(Resource::Topic(request.topic()), Operation::kDescribe)};
-  });
-}
-
-Requirement OnQueue(std::string_view name, Operation operation) {
-  constexpr std::string_view kPrefix = "queues/";
-  if (name.starts_with(kPrefix)) name.remove_prefix(kPrefix.size());
-  return Requirement::On(Resource::Group(name), operation);
-}
-
-// As Kafka's ShareFetch and ShareAcknowledge.
-template <class Request>
-Answer<Requirements> ReadQueueAndTopic(const Bytes& bytes) {
-  return Parsed<Request>(bytes, [](const Request& request) {
-    return Requirements{OnQueue(request.name(), Operation::kRead),
-                        Requirement::On(Resource::Topic(request.topic()), Operation::kRead)};
   });
 }
 
@@ -148,26 +94,6 @@ Answer<Requirements> OffsetForTime(const Bytes& bytes, const Identity&) {
 
 Answer<Requirements> DeleteRecords(const Bytes& bytes, const Identity&) {
   return ByTopicId<log::v1::DeleteRecordsRequest>(bytes, Operation::kDelete);
-}
-
-Answer<Requirements> ListOffsets(const Bytes& bytes, const Identity&) {
-  return ByName<admin::v1::ListOffsetsRequest>(bytes, ResourceType::kTopic, Operation::kDescribe);
-}
-
-Answer<Requirements> SearchRecords(const Bytes& bytes, const Identity&) {
-  return ByName<admin::v1::SearchRecordsRequest>(bytes, ResourceType::kTopic, Operation::kRead);
-}
-
-Answer<Requirements> DownloadRecord(const Bytes& bytes, const Identity&) {
-  return ByName<admin::v1::DownloadRecordRequest>(bytes, ResourceType::kTopic, Operation::kRead);
-}
-
-Answer<Requirements> ProduceRecord(const Bytes& bytes, const Identity&) {
-  return ByName<admin::v1::ProduceRecordRequest>(bytes, ResourceType::kTopic, Operation::kWrite);
-}
-
-Answer<Requirements> TrimRecords(const Bytes& bytes, const Identity&) {
-  return ByName<admin::v1::TrimRecordsRequest>(bytes, ResourceType::kTopic, Operation::kDelete);
 }
 
 Answer<Requirements> CreateTopic(const Bytes& bytes, const Identity&) {
@@ -248,81 +174,6 @@ Answer<Requirements> AbortTransaction(const Bytes& bytes, const Identity&) {
 Answer<Requirements> AbortHangingTransactions(const Bytes&, const Identity&) {
   return OrOnCluster({Requirement::On(Resource::Cluster(), Operation::kAlter)},
                      Operation::kClusterAction);
-}
-
-Answer<Requirements> ListTopicStatistics(const Bytes& bytes, const Identity&) {
-  return DescribeTopicIfNamed<admin::v1::ListTopicStatisticsRequest>(bytes);
-}
-
-Answer<Requirements> ListGroupStatistics(const Bytes& bytes, const Identity&) {
-  return DescribeTopicIfNamed<admin::v1::ListGroupStatisticsRequest>(bytes);
-}
-
-Answer<Requirements> GetGroupLag(const Bytes& bytes, const Identity&) {
-  return ByName<admin::v1::GetGroupLagRequest>(bytes, ResourceType::kGroup, Operation::kDescribe);
-}
-
-Answer<Requirements> CreateRoute(const Bytes& bytes, const Identity&) {
-  return Parsed<admin::v1::CreateRouteRequest>(bytes, [](const auto& request) {
-    std::set<std::string_view> targets = {request.invalid_target()};
-    for (const auto& rule : request.rules()) targets.insert(rule.target());
-    targets.erase("");
-    Requirements needed = {Requirement::On(Resource::Topic(request.source()), Operation::kRead)};
-    for (const std::string_view target : targets) {
-      needed.push_back(Requirement::On(Resource::Topic(target), Operation::kWrite));
-    }
-    return needed;
-  });
-}
-
-// The method itself checks the source of a route that the request names.
-Answer<Requirements> TestRoute(const Bytes& bytes, const Identity&) {
-  return Parsed<admin::v1::TestRouteRequest>(bytes, [](const auto& request) {
-    if (request.topic().empty()) return Requirements();
-    return Requirements{Requirement::On(Resource::Topic(request.topic()), Operation::kRead)};
-  });
-}
-
-Answer<Requirements> GetTopicTiering(const Bytes& bytes, const Identity&) {
-  return ByName<admin::v1::GetTopicTieringRequest>(bytes, ResourceType::kTopic,
-                                                   Operation::kDescribe);
-}
-
-Answer<Requirements> DiscardLostRecords(const Bytes& bytes, const Identity&) {
-  return ByName<admin::v1::DiscardLostRecordsRequest>(bytes, ResourceType::kTopic,
-                                                      Operation::kDelete);
-}
-
-Answer<Requirements> GetQueue(const Bytes& bytes, const Identity&) {
-  return Parsed<admin::v1::GetQueueRequest>(bytes, [](const auto& request) {
-    return Requirements{OnQueue(request.name(), Operation::kDescribe)};
-  });
-}
-
-Answer<Requirements> ReceiveRecords(const Bytes& bytes, const Identity&) {
-  return ReadQueueAndTopic<admin::v1::ReceiveRecordsRequest>(bytes);
-}
-
-Answer<Requirements> AcknowledgeRecords(const Bytes& bytes, const Identity&) {
-  return ReadQueueAndTopic<admin::v1::AcknowledgeRecordsRequest>(bytes);
-}
-
-// As Kafka's AlterShareGroupOffsets. If the request names no topic, the method checks the queue's.
-Answer<Requirements> PurgeQueue(const Bytes& bytes, const Identity&) {
-  return Parsed<admin::v1::PurgeQueueRequest>(bytes, [](const auto& request) {
-    Requirements requirements = {OnQueue(request.name(), Operation::kRead)};
-    for (const std::string& topic : request.topics()) {
-      requirements.push_back(Requirement::On(Resource::Topic(topic), Operation::kRead));
-    }
-    return requirements;
-  });
-}
-
-// The method checks the dead-letter topic and the queue's topics.
-Answer<Requirements> RedriveQueue(const Bytes& bytes, const Identity&) {
-  return Parsed<admin::v1::RedriveQueueRequest>(bytes, [](const auto& request) {
-    return Requirements{OnQueue(request.name(), Operation::kRead)};
-  });
 }
 
 Answer<Requirements> ExplainAccess(const Bytes& bytes, const Identity& identity) {

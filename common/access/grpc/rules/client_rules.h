@@ -17,12 +17,6 @@ Answer<Requirements> Offsets(const Bytes& bytes, const security::Identity& ident
 Answer<Requirements> OffsetForTime(const Bytes& bytes, const security::Identity& identity);
 Answer<Requirements> DeleteRecords(const Bytes& bytes, const security::Identity& identity);
 
-Answer<Requirements> ListOffsets(const Bytes& bytes, const security::Identity& identity);
-Answer<Requirements> SearchRecords(const Bytes& bytes, const security::Identity& identity);
-Answer<Requirements> DownloadRecord(const Bytes& bytes, const security::Identity& identity);
-Answer<Requirements> ProduceRecord(const Bytes& bytes, const security::Identity& identity);
-Answer<Requirements> TrimRecords(const Bytes& bytes, const security::Identity& identity);
-
 Answer<Requirements> CreateTopic(const Bytes& bytes, const security::Identity& identity);
 Answer<Requirements> GetTopic(const Bytes& bytes, const security::Identity& identity);
 Answer<Requirements> DeleteTopic(const Bytes& bytes, const security::Identity& identity);
@@ -38,22 +32,6 @@ Answer<Requirements> GetTransaction(const Bytes& bytes, const security::Identity
 Answer<Requirements> AbortTransaction(const Bytes& bytes, const security::Identity& identity);
 Answer<Requirements> AbortHangingTransactions(const Bytes& bytes,
                                               const security::Identity& identity);
-
-Answer<Requirements> ListTopicStatistics(const Bytes& bytes, const security::Identity& identity);
-Answer<Requirements> ListGroupStatistics(const Bytes& bytes, const security::Identity& identity);
-Answer<Requirements> GetGroupLag(const Bytes& bytes, const security::Identity& identity);
-
-Answer<Requirements> GetTopicTiering(const Bytes& bytes, const security::Identity& identity);
-Answer<Requirements> DiscardLostRecords(const Bytes& bytes, const security::Identity& identity);
-
-Answer<Requirements> GetQueue(const Bytes& bytes, const security::Identity& identity);
-Answer<Requirements> ReceiveRecords(const Bytes& bytes, const security::Identity& identity);
-Answer<Requirements> AcknowledgeRecords(const Bytes& bytes, const security::Identity& identity);
-Answer<Requirements> PurgeQueue(const Bytes& bytes, const security::Identity& identity);
-Answer<Requirements> RedriveQueue(const Bytes& bytes, const security::Identity& identity);
-
-Answer<Requirements> CreateRoute(const Bytes& bytes, const security::Identity& identity);
-Answer<Requirements> TestRoute(const Bytes& bytes, const security::Identity& identity);
 
 Answer<Requirements> ExplainAccess(const Bytes& bytes, const security::Identity& identity);
 

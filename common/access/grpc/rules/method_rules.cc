@@ -7,34 +7,24 @@
 #include "common/access/grpc/envelope.h"
 #include "common/access/grpc/rules/client_rules.h"
 #include "common/access/grpc/rules/process_checks.h"
+#include "common/access/grpc/rules/rule_kinds.h"
 #include "proto/admin/admin.pb.h"
 #include "proto/admin/coordinators.pb.h"
 #include "proto/admin/operations.pb.h"
 #include "proto/admin/process.pb.h"
-#include "proto/admin/queues.pb.h"
-#include "proto/admin/records.pb.h"
-#include "proto/admin/restore.pb.h"
-#include "proto/admin/routes.pb.h"
 #include "proto/admin/security.pb.h"
-#include "proto/admin/statistics.pb.h"
-#include "proto/admin/tiering.pb.h"
 #include "proto/log/log.pb.h"
 #include "proto/node/audit.pb.h"
 #include "proto/node/coordination.pb.h"
 #include "proto/node/delegation_tokens.pb.h"
 #include "proto/node/forwarding.pb.h"
-#include "proto/node/group_offsets.pb.h"
 #include "proto/node/health.pb.h"
 #include "proto/node/leader_records.pb.h"
 #include "proto/node/load.pb.h"
-#include "proto/node/node_queues.pb.h"
-#include "proto/node/node_tiering.pb.h"
 #include "proto/node/remote_logs.pb.h"
 #include "proto/node/replica_moves.pb.h"
 #include "proto/node/replication.pb.h"
-#include "proto/node/restore_points.pb.h"
 #include "proto/node/route_changes.pb.h"
-#include "proto/node/routing.pb.h"
 #include "proto/node/session.pb.h"
 #include "proto/node/share_state.pb.h"
 #include "proto/node/statistics.pb.h"
@@ -48,40 +38,6 @@ namespace {
 
 using enum security::Operation;
 
-template <security::Operation kOperation>
-Answer<Requirements> OnCluster(const Bytes&, const security::Identity&) {
-  return Requirements{Requirement::On(security::Resource::Cluster(), kOperation)};
-}
-
-Answer<Requirements> OnlyLogin(const Bytes&, const security::Identity&) { return Requirements(); }
-
-constexpr MethodRule kOpen{.is_open = true};
-constexpr MethodRule kAnyUser{.clients = OnlyLogin};
-// The method itself checks each item: it leaves out or refuses what the caller may not access.
-constexpr MethodRule kCheckedPerItem{.clients = OnlyLogin};
-
-constexpr MethodRule kDescribeCluster{.clients = OnCluster<kDescribe>};
-constexpr MethodRule kAlterCluster{.clients = OnCluster<kAlter>};
-constexpr MethodRule kDescribeClusterConfigs{.clients = OnCluster<kDescribeConfigs>};
-constexpr MethodRule kAlterClusterConfigs{.clients = OnCluster<kAlterConfigs>};
-
-constexpr MethodRule kNodes{.admits_nodes = true};
-constexpr MethodRule kControllers{.admits_controllers = true};
-constexpr MethodRule kProcesses{.admits_nodes = true, .admits_controllers = true};
-
-constexpr MethodRule Clients(ClientRule rule) { return {.clients = rule}; }
-
-constexpr MethodRule AndNodes(MethodRule rule, MessageCheck check = nullptr) {
-  rule.admits_nodes = true;
-  rule.process_check = check;
-  return rule;
-}
-
-constexpr MethodRule AndControllers(MethodRule rule) {
-  rule.admits_controllers = true;
-  return rule;
-}
-
 constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     // Records.
     {log::v1::Log::kLocate, kCheckedPerItem},
@@ -93,11 +49,6 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {log::v1::Log::kOffsets, Clients(rules::Offsets)},
     {log::v1::Log::kOffsetForTime, Clients(rules::OffsetForTime)},
     {log::v1::Log::kDeleteRecords, Clients(rules::DeleteRecords)},
-    {admin::v1::Records::kListOffsets, Clients(rules::ListOffsets)},
-    {admin::v1::Records::kSearchRecords, {.clients = rules::SearchRecords, .is_long_poll = true}},
-    {admin::v1::Records::kDownloadRecord, Clients(rules::DownloadRecord)},
-    {admin::v1::Records::kProduceRecord, Clients(rules::ProduceRecord)},
-    {admin::v1::Records::kTrimRecords, Clients(rules::TrimRecords)},
 
     // Topics, partitions and configs.
     {admin::v1::Topics::kCreateTopic, AndNodes(Clients(rules::CreateTopic), CreatesInternalTopic)},
@@ -124,37 +75,6 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {admin::v1::Transactions::kAbortHangingTransactions,
      AndNodes(Clients(rules::AbortHangingTransactions))},
 
-    // Queues.
-    {admin::v1::Queues::kListQueues, kCheckedPerItem},
-    {admin::v1::Queues::kGetQueue, Clients(rules::GetQueue)},
-    {admin::v1::Queues::kReceiveRecords, {.clients = rules::ReceiveRecords, .is_long_poll = true}},
-    {admin::v1::Queues::kAcknowledgeRecords, Clients(rules::AcknowledgeRecords)},
-    {admin::v1::Queues::kPurgeQueue, Clients(rules::PurgeQueue)},
-    {admin::v1::Queues::kRedriveQueue, Clients(rules::RedriveQueue)},
-
-    // Statistics. The lists also leave out what the caller may not describe.
-    {admin::v1::Statistics::kGetHistory, kDescribeCluster},
-    {admin::v1::Statistics::kListTopicStatistics, Clients(rules::ListTopicStatistics)},
-    {admin::v1::Statistics::kListGroupStatistics, Clients(rules::ListGroupStatistics)},
-    {admin::v1::Statistics::kGetGroupLag, Clients(rules::GetGroupLag)},
-
-    // Tiered storage. A check and a scrub send requests to the bucket, which cost money.
-    {admin::v1::Tiering::kGetTopicTiering, Clients(rules::GetTopicTiering)},
-    {admin::v1::Tiering::kGetBucket, kDescribeCluster},
-    {admin::v1::Tiering::kCheckBucket, kAlterCluster},
-    {admin::v1::Tiering::kStartScrub, kAlterCluster},
-    {admin::v1::Tiering::kDiscardLostRecords, Clients(rules::DiscardLostRecords)},
-
-    // Routes. A route's source and owner are not in the requests that name it.
-    {admin::v1::Routes::kCreateRoute, Clients(rules::CreateRoute)},
-    {admin::v1::Routes::kGetRoute, kCheckedPerItem},
-    {admin::v1::Routes::kListRoutes, kCheckedPerItem},
-    {admin::v1::Routes::kPauseRoute, kCheckedPerItem},
-    {admin::v1::Routes::kResumeRoute, kCheckedPerItem},
-    {admin::v1::Routes::kSkipRouteRecords, kCheckedPerItem},
-    {admin::v1::Routes::kDeleteRoute, kCheckedPerItem},
-    {admin::v1::Routes::kTestRoute, Clients(rules::TestRoute)},
-
     // The cluster. Its metadata log shows every name and config, which DESCRIBE must not reveal.
     {admin::v1::Cluster::kGetCluster, kDescribeCluster},
     {admin::v1::Cluster::kGetHealth, kDescribeCluster},
@@ -164,8 +84,6 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {admin::v1::Cluster::kTransferLeadership, kAlterCluster},
     {admin::v1::Cluster::kInspectLog, kAlterCluster},
     {admin::v1::Cluster::kInspectSnapshot, kAlterCluster},
-    {admin::v1::Restores::kDiscardBackups, kAlterCluster},
-    {admin::v1::Restores::kRestoreCluster, kAlterCluster},
     {admin::v1::Nodes::kListNodes, kDescribeCluster},
     {admin::v1::Nodes::kGetNode, kDescribeCluster},
     {admin::v1::Nodes::kDrainNode, kAlterCluster},
@@ -234,33 +152,17 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {node::v1::DelegationTokens::kCreateToken, kNodes},
     {node::v1::DelegationTokens::kRenewToken, kNodes},
     {node::v1::DelegationTokens::kExpireToken, kNodes},
-    {node::v1::GroupBackup::kExportOffsets, kNodes},
-    {node::v1::GroupBackup::kImportOffsets, kNodes},
     {node::v1::RemoteLogs::kClaim, kNodes},
     {node::v1::RemoteLogs::kCommit, kNodes},
     {node::v1::RemoteLogs::kRegisterBackup, kNodes},
     {node::v1::RemoteLogs::kRestoreMetadata, kNodes},
-    {node::v1::RestorePoints::kCollectCuts, kNodes},
-    {node::v1::RestorePoints::kCutLogs, kNodes},
-    {node::v1::RestorePoints::kPauseCommits, kNodes},
-    {node::v1::RestorePoints::kResumeCommits, kNodes},
-    {node::v1::RestorePoints::kSnapshotGroups, kNodes},
     {node::v1::ReplicaMoves::kSwitchDirectory,
      {.admits_nodes = true, .process_check = IsOwnSwitch}},
     {node::v1::RouteChanges::kChangeRoute, kNodes},
     {node::v1::RouteChanges::kGetMetadataIndex, kNodes},
     {node::v1::Audit::kAppend, kProcesses},
     {node::v1::Load::kGetLoad, AndNodes(AndControllers(kDescribeCluster))},
-    {node::v1::NodeStatistics::kGetSamples, kNodes},
-    {node::v1::NodeStatistics::kFindConsumerGroups, kNodes},
     {node::v1::NodeStatistics::kFindTimestamps, kNodes},
-    {node::v1::NodeTiering::kGetTopicTiering, kNodes},
-    {node::v1::NodeTiering::kGetBucket, kNodes},
-    {node::v1::NodeTiering::kCheckBucket, kNodes},
-    {node::v1::NodeTiering::kStartScrub, kNodes},
-    {node::v1::NodeTiering::kRepair, kNodes},
-    {node::v1::NodeTiering::kGetReplica, kNodes},
-    {node::v1::NodeTiering::kReadReplica, kNodes},
     {node::v1::Replication::kFollow, {.admits_nodes = true, .process_check = IsOwnFollower}},
     {node::v1::Replication::kCopy, kNodes},
     {node::v1::Replication::kWatch, kNodes},
@@ -268,27 +170,11 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {node::v1::Coordination::kWriteMarkers, kNodes},
     {node::v1::Coordination::kFindOffsets, kNodes},
     {node::v1::Coordination::kFindProducers, kNodes},
-    {node::v1::Routing::kAppendRouted, kNodes},
-    {node::v1::Routing::kSwapCheckpoint, kNodes},
-    {node::v1::Routing::kGetRouteProgress, kNodes},
     {node::v1::ShareState::kLoadShareState, kNodes},
     {node::v1::ShareState::kWriteShareState, kNodes},
     {node::v1::LeaderRecords::kOffsets, kNodes},
-    {node::v1::LeaderRecords::kScan, kNodes},
-    {node::v1::LeaderRecords::kDownload, kNodes},
     {node::v1::LeaderRecords::kAppend, kNodes},
     {node::v1::LeaderRecords::kTrim, kNodes},
-    {node::v1::NodeQueues::kListShareGroups, kNodes},
-    {node::v1::NodeQueues::kMeasureQueues, kNodes},
-    {node::v1::NodeQueues::kRedrive, kNodes},
-    {node::v1::NodeQueues::kAcquire, kNodes},
-    {node::v1::NodeQueues::kCancelAcquire, kNodes},
-    {node::v1::NodeQueues::kReturnRecords, kNodes},
-    {node::v1::NodeQueues::kAcknowledge, kNodes},
-    {node::v1::NodeQueues::kPurge, kNodes},
-    {node::v1::NodeQueues::kGetLeaderViews, kNodes},
-    {node::v1::NodeQueues::kWakeSharePartitions, kNodes},
-    {node::v1::NodeQueues::kReadDeadLetters, kNodes},
 };
 
 }  // namespace

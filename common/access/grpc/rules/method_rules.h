@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who may call each gRPC method: one table for all ports. A client needs the ACLs that Kafka
-// requires for the same act. A process needs the right role, and is not subject to ACLs.
+// Who may call each gRPC method: one table for all ports, to which a node's features add their own.
+// A client needs the ACLs that Kafka requires for the same act. A process needs the right role, and
+// is not subject to ACLs.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string_view>
+#include <utility>
 
 #include "common/access/grpc/rules/requirement.h"
 #include "common/base/bytes.h"
@@ -42,6 +45,8 @@ struct MethodRule {
     return role == security::ProcessRole::kNode ? admits_nodes : admits_controllers;
   }
 };
+
+using RuleTable = std::span<const std::pair<std::string_view, MethodRule>>;
 
 // By the full name, "/package.Service/Method".
 const std::map<std::string_view, MethodRule>& MethodRules();

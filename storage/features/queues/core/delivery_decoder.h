@@ -10,8 +10,8 @@
 #include "common/base/bytes.h"
 #include "common/base/error_code.h"
 #include "proto/admin/queues.pb.h"
+#include "storage/broker/share/delivery.h"
 #include "storage/features/queues/core/receipt.h"
-#include "storage/features/queues/share/core/delivery.h"
 
 namespace weir::queues {
 

@@ -16,9 +16,9 @@
 #include "common/host/deadline_timer.h"
 #include "common/host/once_per_turn.h"
 #include "proto/node/health.pb.h"
+#include "storage/broker/share/share_partitions.h"
 #include "storage/features/queues/share/dead_letter_writer.h"
 #include "storage/features/queues/share/read_window.h"
-#include "storage/features/queues/share/share_partitions.h"
 #include "storage/features/queues/share/state_store.h"
 #include "storage/features/queues/share/tenure.h"
 

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "storage/broker/share/share_partitions.h"
 #include "storage/features/queues/share/partition_driver.h"
-#include "storage/features/queues/share/share_partitions.h"
 #include "storage/features/queues/share/tenure.h"
 
 namespace weir::share {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "common/host/host.h"
-#include "storage/features/queues/share/share_partitions.h"
+#include "storage/broker/share/share_partitions.h"
 
 namespace weir::share {
 

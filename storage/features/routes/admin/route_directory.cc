@@ -17,9 +17,9 @@ Answer<std::string> RouteIn(const std::string& name) {
   return Refuse(ErrorCode::kInvalidRequest, "name must look like routes/big-orders");
 }
 
-RouteDirectory::RouteDirectory(Dependencies dependencies)
-    : with_(std::move(dependencies)),
-      client_(with_.client->With(storage::ConcurrencyLimit(kConcurrentTestsMax))),
+RouteDirectory::RouteDirectory(const storage::ShardCore& core)
+    : core_(&core),
+      client_(core.client.With(storage::ConcurrencyLimit(kConcurrentTestsMax))),
       work_(std::make_shared<storage::SerialWork>(client_.host().work)) {}
 
 host::Task<Answer<void>> RouteDirectory::CatchUp() const {
@@ -27,7 +27,7 @@ host::Task<Answer<void>> RouteDirectory::CatchUp() const {
   if (!index) co_return std::unexpected(index.error());
   if (*index <= image().index) co_return Answer<void>();
   co_return co_await host::Await<Answer<void>>(
-      [&](auto done) { with_.catalog->Await(*index, std::move(done)); });
+      [&](auto done) { core_->catalog->Await(*index, std::move(done)); });
 }
 
 Answer<metadata::Route> RouteDirectory::Find(const host::Caller& caller, std::string_view action,
@@ -45,6 +45,22 @@ Answer<metadata::Route> RouteDirectory::Find(const host::Caller& caller, std::st
   }
   return Refuse(ErrorCode::kResourceNotFound,
                 "route " + Excerpt(*short_name, metadata::kTopicNameMax) + " does not exist");
+}
+
+host::Task<Answer<admin::v1::SearchRecordsResponse>> RouteDirectory::Search(
+    host::Caller caller, admin::v1::SearchRecordsRequest request) const {
+  using Response = admin::v1::SearchRecordsResponse;
+  const auto slot = client_.reads().Acquire();
+  if (!slot) co_return std::unexpected(slot.error());
+  co_return co_await host::Await<Answer<Response>>([&](auto done) {
+    host::Reply read = [done = std::move(done)](const host::CallStatus& status,
+                                                const Pieces& bytes) mutable {
+      if (!status.ok()) return done(std::unexpected(edge::ToRefusal(status)));
+      done(coordinator::Peers::Decoded<Response>(Join(bytes)));
+    };
+    core_->call_own(caller, admin::v1::Records::kSearchRecords, Join(edge::Encode(request)),
+                    host::Homebound(core_->host.strand, std::move(read)));
+  });
 }
 
 host::Task<Answer<LogIndex>> RouteDirectory::Change(node::v1::ChangeRouteRequest request) const {
@@ -74,7 +90,7 @@ host::Task<Answer<LogIndex>> RouteDirectory::CallController(std::string method,
       if (edge::Decode(Join(bytes), &response)) return done(LogIndex(response.metadata_index()));
       done(Refuse(ErrorCode::kUnknownServerError, "the controller's response cannot be decoded"));
     };
-    with_.call_controller(std::move(method), std::move(request), std::move(read));
+    core_->node->AsNode()(std::move(method), std::move(request), std::move(read));
   });
 }
 

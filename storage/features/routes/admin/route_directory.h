@@ -23,12 +23,12 @@ Answer<std::string> RouteIn(const std::string& name);
 
 class RouteDirectory {
  public:
-  explicit RouteDirectory(Dependencies dependencies);
+  explicit RouteDirectory(const storage::ShardCore& core);
 
   const storage::InternalClient& client() const { return client_; }
   const metadata::Image& image() const { return client_.image(); }
-  coordinator::Peers* peers() const { return with_.peers; }
-  access::AccessControl& access() const { return *with_.access; }
+  coordinator::Peers* peers() const { return core_->peers; }
+  access::AccessControl& access() const { return *core_->access; }
   host::Work& work() const { return *work_; }
 
   // Waits until this node knows the changes that were made through other nodes. If that fails, a
@@ -40,13 +40,16 @@ class RouteDirectory {
   Answer<metadata::Route> Find(const host::Caller& caller, std::string_view action,
                                const std::string& name) const;
 
+  // Records/SearchRecords, for a caller who may read the topic.
+  host::Task<Answer<admin::v1::SearchRecordsResponse>> Search(
+      host::Caller caller, admin::v1::SearchRecordsRequest request) const;
   // Returns the metadata index of the change.
   host::Task<Answer<LogIndex>> Change(node::v1::ChangeRouteRequest request) const;
 
  private:
   host::Task<Answer<LogIndex>> CallController(std::string method, Bytes request) const;
 
-  Dependencies with_;
+  const storage::ShardCore* core_;
   storage::InternalClient client_;
   std::shared_ptr<storage::SerialWork> work_;
 };

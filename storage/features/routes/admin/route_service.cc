@@ -10,8 +10,8 @@
 
 namespace weir::route_admin {
 
-host::Methods RouteMethods(Dependencies dependencies) {
-  const RouteDirectory routes(std::move(dependencies));
+host::Methods RouteMethods(const storage::ShardCore& core) {
+  const RouteDirectory routes(core);
   return api::WithSelection(
       {edge::Serve(admin::v1::Routes::kCreateRoute, routes, CreateRoute),
        edge::Serve(admin::v1::Routes::kPauseRoute, routes, PauseRoute),

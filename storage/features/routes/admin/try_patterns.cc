@@ -10,7 +10,6 @@
 #include "common/pattern/rule_set.h"
 #include "proto/admin/routes.pb.h"
 #include "storage/features/routes/admin/methods.h"
-#include "storage/features/search/search_records.h"
 
 namespace weir::route_admin {
 namespace {
@@ -94,8 +93,7 @@ Call<v1::SearchRecordsResponse> ReadRecent(const RouteDirectory& routes, host::C
   search.set_name("topics/" + topic);
   search.set_page_size(count == 0 ? kRecordsDefault : count);
   search.set_max_field_bytes(kReadFieldBytes);
-  co_return co_await record_service::SearchRecords(routes.client(), std::move(caller),
-                                                   std::move(search));
+  co_return co_await routes.Search(std::move(caller), std::move(search));
 }
 
 }  // namespace

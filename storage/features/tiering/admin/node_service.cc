@@ -10,9 +10,9 @@
 #include "common/host/homebound.h"
 #include "common/host/task.h"
 #include "proto/node/node_tiering.pb.h"
-#include "storage/features/statistics/sources.h"
 #include "storage/features/tiering/admin/descriptions.h"
 #include "storage/features/tiering/check/bucket_check.h"
+#include "storage/shard/read_shard.h"
 
 namespace weir::tier {
 namespace {
@@ -117,7 +117,7 @@ class NodeTiering {
   host::Task<std::vector<T>> OnEachShard(Visit visit) const {
     std::vector<T> results;
     for (const MonitoredShard& shard : shards_) {
-      T result = co_await statistics::ReadShard(&host_.strand, &shard, visit);
+      T result = co_await storage::ReadShard(&host_.strand, shard.strand, &shard, visit);
       results.push_back(std::move(result));
     }
     co_return results;

@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
+#include "common/access/grpc/rules/requirement.h"
 #include "common/edge/serve.h"
 #include "proto/admin/tiering.pb.h"
 #include "proto/node/node_tiering.pb.h"
-#include "storage/features/statistics/sources.h"
 #include "storage/features/tiering/admin/descriptions.h"
 #include "storage/features/tiering/admin/node_service.h"
 #include "storage/features/tiering/core/root.h"
@@ -76,7 +76,7 @@ std::map<PartitionId, node::v1::RepairRequest> RepairRequestsOf(
 
 class Tiering {
  public:
-  explicit Tiering(statistics::Sources sources) : sources_(std::move(sources)) {}
+  explicit Tiering(const storage::ShardCore& core) : core_(core) {}
 
   host::Task<Answer<admin::v1::TopicTiering>> GetTopic(host::Caller /*caller*/,
                                                        admin::v1::GetTopicTieringRequest request) {
@@ -86,7 +86,7 @@ class Tiering {
     const auto topic = IdOfTopic(request.name().substr(kTopicNamePrefix.size()));
     if (!topic) co_return std::unexpected(topic.error());
     admin::v1::TopicTiering sum;
-    sum.set_state(TieringStateOf(sources_.image(), *topic));
+    sum.set_state(TieringStateOf(core_.image(), *topic));
     if (sum.state() == admin::v1::TopicTiering::STATE_OFF) co_return sum;
     node::v1::NodeTopicRequest of_topic;
     of_topic.set_topic_id(topic->ToBytes());
@@ -94,7 +94,7 @@ class Tiering {
     for (const auto& [node, part] : parts) {
       if (part) AddTopicPart(*part, sum);
     }
-    admin::v1::TopicTiering response = DescribeTopic(sources_.image(), *topic, sum);
+    admin::v1::TopicTiering response = DescribeTopic(core_.image(), *topic, sum);
     for (const auto& [node, part] : parts) {
       if (!part) response.add_unavailable_nodes(node.value());
     }
@@ -105,12 +105,13 @@ class Tiering {
                                                   admin::v1::GetBucketRequest /*request*/) {
     auto sum = co_await CollectBucket();
     if (!sum) co_return sum;
-    admin::v1::Bucket bucket = DescribeBucket(sources_.image(), *std::move(sum));
+    admin::v1::Bucket bucket = DescribeBucket(core_.image(), *std::move(sum));
     google::protobuf::RepeatedPtrField<admin::v1::Bucket::DamagedObject> damaged;
     damaged.Swap(bucket.mutable_damaged_objects());
     for (auto& object : damaged) {
       if (bucket.damaged_objects_size() == kDamagedObjectsListedMax) break;
-      if (!statistics::MayDescribeTopic(sources_, caller, object.topic())) continue;
+      if (!access::MayDescribe(*core_.access, caller, security::Resource::Topic(object.topic())))
+        continue;
       *bucket.add_damaged_objects() = std::move(object);
     }
     co_return bucket;
@@ -118,7 +119,7 @@ class Tiering {
 
   host::Task<Answer<admin::v1::CheckBucketResponse>> Check(host::Caller /*caller*/,
                                                            admin::v1::CheckBucketRequest request) {
-    if (auto known = storage::CheckHasMetadata(sources_.image()); !known) {
+    if (auto known = storage::CheckHasMetadata(core_.image()); !known) {
       co_return std::unexpected(known.error());
     }
     if (request.validate_only()) co_return admin::v1::CheckBucketResponse();
@@ -160,9 +161,9 @@ class Tiering {
     if (!topic) co_return std::unexpected(topic.error());
     admin::v1::DiscardLostRecordsResponse response;
     std::set<int32_t> unavailable;
-    for (const auto& [id, repair] : RepairRequestsOf(sources_.image(), *topic, request)) {
-      const auto repaired = co_await sources_.peers->Ask(
-          sources_.peers->LeaderOf(id), node::v1::NodeTiering::kRepair, repair, kDiscardTimeout);
+    for (const auto& [id, repair] : RepairRequestsOf(core_.image(), *topic, request)) {
+      const auto repaired = co_await core_.peers->Ask(
+          core_.peers->LeaderOf(id), node::v1::NodeTiering::kRepair, repair, kDiscardTimeout);
       if (!repaired) co_return std::unexpected(repaired.error());
       for (const auto& range : request.validate_only() ? repaired->lost() : repaired->discarded()) {
         *response.add_ranges() = range;
@@ -184,16 +185,16 @@ class Tiering {
   }
 
   Answer<TopicId> IdOfTopic(const std::string& name) const {
-    const auto known = storage::CheckHasMetadata(sources_.image());
+    const auto known = storage::CheckHasMetadata(core_.image());
     if (!known) return std::unexpected(known.error());
-    const auto topic = storage::FindTopic(sources_.image(), name);
+    const auto topic = storage::FindTopic(core_.image(), name);
     if (!topic) return std::unexpected(topic.error());
     return topic->id;
   }
 
   Answer<TopicId> IdOfTieredTopic(const std::string& name) const {
     auto topic = IdOfTopic(name);
-    if (!topic || TieringStateOf(sources_.image(), *topic) != admin::v1::TopicTiering::STATE_OFF) {
+    if (!topic || TieringStateOf(core_.image(), *topic) != admin::v1::TopicTiering::STATE_OFF) {
       return topic;
     }
     return Refuse(ErrorCode::kInvalidRequest,
@@ -207,19 +208,19 @@ class Tiering {
       Duration timeout = coordinator::Peers::kPollPatience) const {
     std::map<NodeId, Answer<Response>> responses;
     std::map<NodeId, Request> requests;
-    for (const auto& [id, node] : sources_.image().nodes) {
-      if (sources_.peers->IsReachable(id)) {
+    for (const auto& [id, node] : core_.image().nodes) {
+      if (core_.peers->IsReachable(id)) {
         requests.emplace(id, request);
       } else {
         responses.emplace(id, Refuse(ErrorCode::kBrokerNotAvailable, "the node is offline"));
       }
     }
-    responses.merge(co_await sources_.peers->AskEach(method, std::move(requests), timeout));
+    responses.merge(co_await core_.peers->AskEach(method, std::move(requests), timeout));
     co_return responses;
   }
 
   host::Task<Answer<admin::v1::Bucket>> CollectBucket() const {
-    if (auto known = storage::CheckHasMetadata(sources_.image()); !known) {
+    if (auto known = storage::CheckHasMetadata(core_.image()); !known) {
       co_return std::unexpected(known.error());
     }
     const auto parts =
@@ -235,13 +236,13 @@ class Tiering {
     co_return sum;
   }
 
-  const statistics::Sources sources_;
+  const storage::ShardCore& core_;
 };
 
 }  // namespace
 
-host::Methods TieringMethods(coordinator::Peers* peers, access::AccessControl* access) {
-  const auto service = std::make_shared<Tiering>(statistics::Sources{peers->host(), peers, access});
+host::Methods TieringMethods(const storage::ShardCore& core) {
+  const auto service = std::make_shared<Tiering>(core);
   return {edge::Serve(admin::v1::Tiering::kGetTopicTiering, service, &Tiering::GetTopic),
           edge::Serve(admin::v1::Tiering::kGetBucket, service, &Tiering::GetBucket),
           edge::Serve(admin::v1::Tiering::kCheckBucket, service, &Tiering::Check),

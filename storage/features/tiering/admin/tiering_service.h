@@ -2,14 +2,13 @@
 // weir.admin.v1.Tiering. It keeps no state: each call collects from all nodes. One strand.
 #pragma once
 
-#include "common/access/authorization/access_control.h"
 #include "common/host/network.h"
-#include "storage/coordinator/peers.h"
+#include "storage/shard/shard_core.h"
 
 namespace weir::tier {
 
-// The guard in front of the methods checks the permissions for what a request names. `peers` and
-// `access` outlive them.
-host::Methods TieringMethods(coordinator::Peers* peers, access::AccessControl* access);
+// The guard in front of the methods checks the permissions for what a request names. `core`
+// outlives them.
+host::Methods TieringMethods(const storage::ShardCore& core);
 
 }  // namespace weir::tier

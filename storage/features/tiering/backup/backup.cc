@@ -8,7 +8,6 @@
 #include "common/metadata/config_definition.h"
 #include "common/metadata/snapshot.h"
 #include "common/metadata/topic_config.h"
-#include "proto/tier/backup.pb.h"
 #include "storage/features/tiering/core/envelope.h"
 #include "storage/features/tiering/core/root.h"
 #include "storage/partition/proto_ids.h"
@@ -140,6 +139,13 @@ Result<void> CheckHistory(std::span<const BackupName> backups, const metadata::I
   return {};
 }
 
+void AddFeatureParts(const v1::Backup& stored, Backup& backup) {
+  for (const v1::Backup::RoutePosition& each : stored.route_positions()) {
+    backup.route_positions[{each.route(), PartitionIndex(each.partition())}] =
+        Offset(each.position());
+  }
+}
+
 std::string EncodeBackup(const Backup& backup) {
   v1::Backup out;
   out.set_taken_at_ms(backup.taken_at.ms);
@@ -170,10 +176,7 @@ Result<Backup> DecodeBackup(std::string_view bytes) {
   for (node::v1::GroupOffsets& group : *stored.mutable_groups()) {
     backup.groups.push_back(std::move(group));
   }
-  for (const v1::Backup::RoutePosition& each : stored.route_positions()) {
-    backup.route_positions[{each.route(), PartitionIndex(each.partition())}] =
-        Offset(each.position());
-  }
+  AddFeatureParts(stored, backup);
   for (const v1::Backup::Partition& each : stored.fully_uploaded()) {
     const auto id = partition::IdOf(each);
     if (!id) return Malformed(EnvelopeKind::kBackup, "a topic id does not have 16 bytes");

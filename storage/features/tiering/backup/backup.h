@@ -21,6 +21,7 @@
 #include "common/metadata/image.h"
 #include "proto/node/group_offsets.pb.h"
 #include "proto/node/restore_points.pb.h"
+#include "proto/tier/backup.pb.h"
 #include "storage/features/tiering/core/manifest.h"
 
 namespace weir::tier {
@@ -98,6 +99,9 @@ struct Backup {
   // one.
   std::map<PartitionId, LogCut> cuts = {};
 };
+
+// Takes over the fields that other features fill in.
+void AddFeatureParts(const v1::Backup& stored, Backup& backup);
 
 std::string EncodeBackup(const Backup& backup);
 // kCorrupt, or kInvalid for a backup of a later version.

@@ -7,6 +7,9 @@
 
 #include "common/base/callback.h"
 #include "common/base/error.h"
+#include "common/host/task.h"
+#include "common/metadata/image.h"
+#include "proto/tier/backup.pb.h"
 
 namespace weir::coordinator {
 class Peers;
@@ -22,6 +25,8 @@ namespace weir::tier {
 struct BackupSources {
   coordinator::Peers& peers;
   const storage::InternalClient& client;
+  // As in storage::ShardCore.
+  std::function<host::Task<Result<v1::Backup>>(metadata::Image)> back_up_features;
   // Completes when the image of `peers` has all that the controller had committed before the call.
   std::function<void(Callback<void(Result<void>)>)> catch_up;
   // Completes when that image has the token in its history of backups.

@@ -10,14 +10,12 @@
 #include <vector>
 
 #include "common/base/planted_bug.h"
-#include "common/codec/message.h"
+#include "common/host/homebound.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/tiering.h"
 #include "proto/node/group_offsets.pb.h"
-#include "proto/node/routing.pb.h"
 #include "storage/coordinator/log_ranges.h"
-#include "storage/features/routes/methods.h"
 #include "storage/features/tiering/backup/backup_objects.h"
 #include "storage/features/tiering/backup/group_backup_service.h"
 #include "storage/features/tiering/backup/leader_calls.h"
@@ -35,7 +33,7 @@ constexpr size_t kBackupOffsetBytesMax = size_t{256} << 20;
 class BackupCollector {
  public:
   BackupCollector(TaskScope& scope, const BackupSources& sources, Backup& backup)
-      : scope_(scope), peers_(sources.peers), client_(sources.client), backup_(backup) {}
+      : scope_(scope), sources_(sources), peers_(sources.peers), backup_(backup) {}
 
   // A leader that does not respond only makes its partitions look less complete than they are.
   host::Task<void> FindFullyUploaded() {
@@ -67,12 +65,16 @@ class BackupCollector {
     co_return Result<void>();
   }
 
-  host::Task<Result<void>> ReadRoutes() {
-    if (backup_.image.TopicNamed(metadata::kOffsetsTopic) == nullptr) co_return Result<void>();
-    for (const auto& [name, route] : backup_.image.routes) {
-      const auto read = co_await ReadPositions(route);
-      if (!read) co_return std::unexpected(read.error().While("backing up the routes' positions"));
-    }
+  host::Task<Result<void>> ReadFeatures() {
+    // The task goes on if the scope ends. A feature without a part completes within the call.
+    using Part = Result<v1::Backup>;
+    const Part part = co_await scope_.Await<Part>([&](auto done) {
+      host::Spawn<Part>(
+          sources_.back_up_features(backup_.image),
+          host::Homebound(peers_.host().strand, Callback<void(Part)>(std::move(done))));
+    });
+    if (!part) co_return std::unexpected(part.error());
+    AddFeatureParts(*part, backup_);
     co_return Result<void>();
   }
 
@@ -88,8 +90,9 @@ class BackupCollector {
     request.set_point_id(point_id);
     partition::PutId(id, &request);
     while (true) {
-      auto page = co_await CallLeader(scope_, client_, id, node::v1::GroupBackup::kExportOffsets,
-                                      request, kCoordinatorPatience);
+      auto page =
+          co_await CallLeader(scope_, sources_.client, id, node::v1::GroupBackup::kExportOffsets,
+                              request, kCoordinatorPatience);
       if (!page) co_return CoordinatorFailed(id, page.error());
       offset_bytes_ += page->ByteSizeLong();
       if (offset_bytes_ > kBackupOffsetBytesMax) {
@@ -104,33 +107,10 @@ class BackupCollector {
     }
   }
 
-  host::Task<Result<void>> ReadPositions(const metadata::Route& route) {
-    const metadata::Topic* source = backup_.image.TopicNamed(route.source);
-    if (source == nullptr) co_return Result<void>();
-    // Without a proposal it only reads.
-    node::v1::SwapCheckpointRequest request;
-    request.set_route(route.name);
-    request.set_route_created_in(route.created_in.value());
-    for (int32_t i = 0; i < backup_.image.PartitionCount(source->id); ++i) {
-      const PartitionIndex index(i);
-      partition::PutId({source->id, index}, &request);
-      const PartitionId stored_in =
-          route::CheckpointPartition(backup_.image, route.name, index).value_or(PartitionId());
-      const auto stored =
-          co_await CallLeader(scope_, client_, stored_in, node::v1::Routing::kSwapCheckpoint,
-                              request, kCoordinatorPatience);
-      if (!stored) co_return CoordinatorFailed(stored_in, stored.error());
-      node::v1::RouteCheckpoint checkpoint;
-      if (stored->version() > 0 && codec::ParseMessage(stored->progress(), &checkpoint)) {
-        backup_.route_positions[{route.name, index}] = Offset(checkpoint.position());
-      }
-    }
-    co_return Result<void>();
-  }
-
   TaskScope& scope_;
+  const BackupSources& sources_;
   coordinator::Peers& peers_;
-  const storage::InternalClient& client_;
+
   Backup& backup_;
   size_t offset_bytes_ = 0;
 };
@@ -141,18 +121,18 @@ host::Task<Result<void>> CollectAsUploaded(TaskScope& scope, const BackupSources
   BackupCollector collector(scope, sources, backup);
   co_await collector.FindFullyUploaded();
   Result<void> step = co_await collector.ReadGroups(0);
-  if (step) step = co_await collector.ReadRoutes();
+  if (step) step = co_await collector.ReadFeatures();
   if (step && NeedsRestorePoint(sources.peers.image())) {
     co_return Fail(Error::Kind::kUnavailable, "the first transaction or route began meanwhile");
   }
   co_return step;
 }
 
-// The routes come first, so that the cuts include every copy below their positions.
+// The features come first, so that the cuts include every copy below a route's position.
 host::Task<Result<void>> CollectAtRestorePoint(TaskScope& scope, const BackupSources& sources,
                                                Backup& backup, std::string tail_folder) {
   BackupCollector collector(scope, sources, backup);
-  if (auto read = co_await collector.ReadRoutes(); !read) co_return read;
+  if (auto read = co_await collector.ReadFeatures(); !read) co_return read;
   RestorePoint point(scope, sources, backup);
   if (auto taken = co_await point.Take(); !taken) {
     co_return std::unexpected(taken.error().While("taking a restore point"));

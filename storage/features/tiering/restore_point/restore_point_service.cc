@@ -10,9 +10,9 @@
 #include "common/edge/serve.h"
 #include "proto/node/restore_points.pb.h"
 #include "storage/coordinator/coordinators.h"
-#include "storage/features/statistics/sources.h"
 #include "storage/features/tiering/restore_point/log_cuts.h"
 #include "storage/partition/proto_ids.h"
+#include "storage/shard/read_shard.h"
 
 namespace weir::tier {
 namespace {
@@ -119,7 +119,7 @@ class RestorePoints {
                         const CuttingShard& shard) { return AtShard(*shard.cuts, *shared, visit); };
     std::vector<host::Task<Answer<ShardPart>>> visits;
     for (const CuttingShard& shard : shards_) {
-      visits.push_back(statistics::ReadShard(strand_, &shard, at_shard));
+      visits.push_back(storage::ReadShard(strand_, shard.strand, &shard, at_shard));
     }
     Response response;
     int partition_count = 0;

@@ -12,7 +12,7 @@
 #include "common/base/callback.h"
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
-#include "storage/features/queues/share/share_partitions.h"
+#include "storage/broker/share/share_partitions.h"
 #include "storage/kafka/requests/share/session_requests.h"
 
 namespace weir::kafka {

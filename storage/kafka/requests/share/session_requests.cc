@@ -7,7 +7,7 @@
 
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/share_config.h"
-#include "storage/features/queues/share/share_partitions.h"
+#include "storage/broker/share/share_partitions.h"
 
 namespace weir::kafka {
 namespace {

@@ -16,7 +16,7 @@
 
 #include "common/base/planted_bug.h"
 #include "common/metadata/share_config.h"
-#include "storage/features/queues/share/share_partitions.h"
+#include "storage/broker/share/share_partitions.h"
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
 #include "storage/kafka/requests/cluster_view.h"

@@ -15,7 +15,7 @@
 
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
-#include "storage/features/queues/share/share_partitions.h"
+#include "storage/broker/share/share_partitions.h"
 #include "storage/kafka/requests/share/held_records.h"
 
 namespace weir::kafka {

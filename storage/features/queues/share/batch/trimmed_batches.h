@@ -7,7 +7,7 @@
 #include <span>
 
 #include "common/base/bytes.h"
-#include "storage/features/queues/share/core/delivery.h"
+#include "storage/broker/share/delivery.h"
 
 namespace weir::share {
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-#include "storage/features/queues/share/core/delivery.h"
+#include "storage/broker/share/delivery.h"
 #include "storage/features/queues/share/core/run_table.h"
 
 namespace weir::share {

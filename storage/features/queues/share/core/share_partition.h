@@ -13,8 +13,8 @@
 
 #include "common/base/error_code.h"
 #include "common/metadata/share_config.h"
+#include "storage/broker/share/delivery.h"
 #include "storage/features/queues/share/core/acquisition.h"
-#include "storage/features/queues/share/core/delivery.h"
 #include "storage/features/queues/share/core/dirty_pages.h"
 #include "storage/features/queues/share/core/key_order.h"
 #include "storage/features/queues/share/core/locks.h"

@@ -7,8 +7,8 @@
 #include "common/telemetry/sheet.h"
 #include "proto/admin/queues.pb.h"
 
-namespace weir::metrics {
+namespace weir::queues {
 
 void PutQueues(telemetry::Sheet& sheet, const std::vector<admin::v1::Queue>& queues);
 
-}  // namespace weir::metrics
+}  // namespace weir::queues

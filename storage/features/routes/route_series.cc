@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "storage/features/routes/route_series.h"
+
 #include <algorithm>
 #include <map>
 #include <string>
 #include <utility>
 
-#include "storage/metrics/series.h"
-
-namespace weir::metrics {
+namespace weir::route {
 namespace {
 
-void PutRouteSums(Sheet& sheet, const route::RouteReading& route) {
+using telemetry::Sheet;
+
+void PutRouteSums(Sheet& sheet, const RouteReading& route) {
   sheet.Gauge("weir_route_lag_records",
               "Offsets that a route has yet to copy, in the source partitions that it leads.",
               route.lag, {{"route", route.name}});
@@ -30,10 +32,10 @@ void PutRouteSums(Sheet& sheet, const route::RouteReading& route) {
 
 }  // namespace
 
-void PutRoutes(Sheet& sheet, const NodeReading& node) {
+void PutRoutes(Sheet& sheet, const std::vector<std::vector<RouteReading>>& shards) {
   std::map<std::string, Duration> stuck_for;
-  for (const ShardReading& shard : node.shards) {
-    for (const route::RouteReading& route : shard.routes) {
+  for (const std::vector<RouteReading>& shard : shards) {
+    for (const RouteReading& route : shard) {
       PutRouteSums(sheet, route);
       stuck_for[route.name] = std::max(stuck_for[route.name], route.stuck_for);
     }
@@ -45,4 +47,4 @@ void PutRoutes(Sheet& sheet, const NodeReading& node) {
   }
 }
 
-}  // namespace weir::metrics
+}  // namespace weir::route

@@ -8,7 +8,7 @@
 #include "common/host/task.h"
 #include "common/telemetry/sheet.h"
 #include "storage/metrics/tally.h"
-#include "storage/shard.h"
+#include "storage/shard/shard.h"
 
 namespace weir::storage {
 

@@ -15,7 +15,7 @@
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
 #include "common/base/time.h"
-#include "storage/features/queues/share/core/delivery.h"
+#include "storage/broker/share/delivery.h"
 
 namespace weir::share {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/health_reporter.h"
+#include "storage/shard/health_reporter.h"
 
 #include <chrono>
 #include <map>
@@ -67,8 +67,7 @@ void HealthReporter::Tick() {
 HealthReport HealthReporter::Collect() {
   HealthReport report;
   AddStableOffsets(sources_.stable_offsets, report);
-  sources_.routes.ReportStuck(report);
-  sources_.review_queues(report);
+  sources_.features.Review(report);
   auto exists = [this](const std::string& topic) {
     return sources_.catalog.image().topic_ids.Contains(topic);
   };
@@ -78,10 +77,7 @@ HealthReport HealthReporter::Collect() {
     out->set_client_id(request.client_id);
     out->set_client_host(request.client_host);
   }
-  if (sources_.tiering == nullptr) return report;
-  if (auto problems = sources_.tiering->FindProblems()) {
-    *report.mutable_tiering() = *std::move(problems);
-  }
+
   return report;
 }
 

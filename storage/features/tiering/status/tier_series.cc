@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "storage/features/tiering/status/tier_series.h"
+
 #include <algorithm>
 #include <map>
 #include <set>
 #include <string>
 
 #include "common/metadata/tiering.h"
-#include "storage/metrics/series.h"
+#include "common/telemetry/partition_label.h"
 
-namespace weir::metrics {
+namespace weir::tier {
 namespace {
 
-void PutStoreUsage(Sheet& sheet, const tier::TopicUsage& usage, const std::string& topic) {
-  for (size_t i = 0; i < tier::kStoreOperationNames.size(); ++i) {
-    const Labels labels = {{"topic", topic},
-                           {"operation", std::string(tier::kStoreOperationNames[i])}};
+using telemetry::Detail;
+using telemetry::Labels;
+using telemetry::Sheet;
+
+void PutStoreUsage(Sheet& sheet, const TopicUsage& usage, const std::string& topic) {
+  for (size_t i = 0; i < kStoreOperationNames.size(); ++i) {
+    const Labels labels = {{"topic", topic}, {"operation", std::string(kStoreOperationNames[i])}};
     sheet.Counter("weir_remote_requests_total",
                   "Requests to the bucket, without retries: put, get, list, delete. The topic is "
                   "empty for backups, checks and deleted topics.",
@@ -28,7 +33,7 @@ void PutStoreUsage(Sheet& sheet, const tier::TopicUsage& usage, const std::strin
                 usage.downloaded_bytes, {{"topic", topic}});
 }
 
-void PutCacheLookups(Sheet& sheet, const tier::ReadCounts& reads, const std::string& topic) {
+void PutCacheLookups(Sheet& sheet, const ReadCounts& reads, const std::string& topic) {
   for (const auto& [result, count] :
        {std::pair("hit", reads.cache_hits), std::pair("miss", reads.cache_misses)}) {
     sheet.Counter("weir_remote_cache_lookups_total",
@@ -37,7 +42,7 @@ void PutCacheLookups(Sheet& sheet, const tier::ReadCounts& reads, const std::str
   }
 }
 
-void PutTierTraffic(Sheet& sheet, const tier::Reading& shard, const metadata::Image& image) {
+void PutTierTraffic(Sheet& sheet, const Reading& shard, const metadata::Image& image) {
   PutStoreUsage(sheet, {}, "");
   for (const auto& [id, usage] : shard.usage.topics) {
     const metadata::Topic* topic = image.topics.Find(id);
@@ -49,10 +54,10 @@ void PutTierTraffic(Sheet& sheet, const tier::Reading& shard, const metadata::Im
   for (const auto& [id, reads] : topics) {
     if (const auto* topic = image.topics.Find(id)) PutCacheLookups(sheet, reads, topic->name);
   }
-  for (size_t i = 0; i < tier::kStoreOperationNames.size(); ++i) {
-    sheet.Latency(
-        "weir_remote_request_seconds", "How long requests to the bucket took, with their retries.",
-        shard.usage.latencies[i], {{"operation", std::string(tier::kStoreOperationNames[i])}});
+  for (size_t i = 0; i < kStoreOperationNames.size(); ++i) {
+    sheet.Latency("weir_remote_request_seconds",
+                  "How long requests to the bucket took, with their retries.",
+                  shard.usage.latencies[i], {{"operation", std::string(kStoreOperationNames[i])}});
   }
   for (const auto& [purpose, bytes] : {std::pair("cache", shard.status.cache_bytes),
                                        std::pair("upload", shard.status.upload_memory_bytes)}) {
@@ -68,23 +73,22 @@ struct UploadSums {
   Duration lag{};
 };
 
-void PutUploads(Sheet& sheet, const NodeReading& node, Detail detail) {
-  const metadata::Image& image = node.standing.image;
+void PutUploads(Sheet& sheet, const std::vector<Reading>& shards, const metadata::Image& image,
+                Detail detail) {
   std::map<PartitionId, UploadSums> sums;
-  for (const ShardReading& shard : node.shards) {
-    if (!shard.tier) continue;
-    for (const auto& [id, upload] : shard.tier->status.uploads) {
+  for (const Reading& shard : shards) {
+    for (const auto& [id, upload] : shard.status.uploads) {
       UploadSums& sum =
           sums[detail == Detail::kPartitions ? id : PartitionId{id.topic, PartitionIndex(0)}];
       if (const auto* remote = image.remote_logs.Find(id)) sum.remote_bytes += remote->bytes;
       sum.pending_bytes += upload.pending_bytes;
-      sum.lag = std::max(sum.lag, tier::UploadLag(upload, shard.tier->at));
+      sum.lag = std::max(sum.lag, UploadLag(upload, shard.at));
     }
   }
   for (const auto& [id, sum] : sums) {
     const metadata::Topic* topic = image.topics.Find(id.topic);
     if (topic == nullptr) continue;
-    const Labels labels = WithPartition({{"topic", topic->name}}, id.index, detail);
+    const Labels labels = telemetry::WithPartition({{"topic", topic->name}}, id.index, detail);
     sheet.Gauge("weir_remote_size_bytes",
                 "Bytes of batches in the bucket, of the partitions that it leads.",
                 sum.remote_bytes, labels);
@@ -99,30 +103,29 @@ void PutUploads(Sheet& sheet, const NodeReading& node, Detail detail) {
 
 }  // namespace
 
-void PutTiering(Sheet& sheet, const NodeReading& node, Detail detail) {
-  bool has_bucket = false;
+void PutTiering(Sheet& sheet, const std::vector<Reading>& shards, const metadata::Image& image,
+                Detail detail) {
   bool is_owned = false;
   std::set<std::string> damaged;
-  for (const ShardReading& shard : node.shards) {
-    if (!shard.tier) continue;
-    const tier::Status& status = shard.tier->status;
-    has_bucket = true;
-    is_owned = is_owned || (status.claim && status.claim->state == tier::ClaimState::kOwned);
+  for (const Reading& shard : shards) {
+    const Status& status = shard.status;
+
+    is_owned = is_owned || (status.claim && status.claim->state == ClaimState::kOwned);
     for (const auto& [key, object] : status.damaged) damaged.insert(key);
-    PutTierTraffic(sheet, *shard.tier, node.standing.image);
-    if (!shard.tier->backup_age) continue;
+    PutTierTraffic(sheet, shard, image);
+    if (!shard.backup_age) continue;
     sheet.Gauge("weir_remote_backup_age_seconds",
                 "The age of the newest backup in the bucket, on the node that makes backups.",
-                *shard.tier->backup_age);
+                *shard.backup_age);
   }
-  if (!has_bucket) return;
-  PutUploads(sheet, node, detail);
+
+  PutUploads(sheet, shards, image, detail);
   sheet.Gauge("weir_remote_bucket_owned", "1 if it has verified that its cluster owns the prefix.",
               is_owned);
   sheet.Gauge("weir_remote_damaged_objects",
               "Objects that its scrub or its reads have found missing or corrupt.", damaged.size());
   sheet.Gauge("weir_remote_loss_window_seconds", "The setting weir.remote.loss.window.ms.",
-              metadata::LossWindowOf(node.standing.image));
+              metadata::LossWindowOf(image));
 }
 
-}  // namespace weir::metrics
+}  // namespace weir::tier

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/scrape.h"
+#include "storage/shard/scrape.h"
 
 #include <chrono>
 #include <cmath>
@@ -16,13 +16,10 @@
 #include "proto/node/load.pb.h"
 #include "storage/coordinator/coordinators.h"
 #include "storage/coordinator/log_ranges.h"
-#include "storage/features/queues/queue_service.h"
-#include "storage/features/routes/shard_routes.h"
-#include "storage/features/tiering/status/shard_monitor.h"
 #include "storage/log/files.h"
-#include "storage/metrics/queue_series.h"
 #include "storage/metrics/series.h"
 #include "storage/partition/proto_ids.h"
+#include "storage/shard/feature_list.h"
 
 namespace weir::storage {
 namespace {
@@ -79,12 +76,11 @@ ShardReading ReadTotals(const Shard& shard) {
     out.telemetry = pushed->Read(shard.clients()->broker().host.clock.Now());
   }
   out.throttled = shard.security().quotas.counts();
-  out.taken = {shard.records()->append_bytes(), shard.kept_records()->read_bytes(),
+  out.taken = {shard.records()->append_bytes(), shard.core().kept_records->read_bytes(),
                shard.clients()->request_bytes()};
-  out.routes = shard.routes()->Readings();
-  if (shard.tier_monitor() != nullptr) out.tier = shard.tier_monitor()->Read();
-  out.scrubbed_bytes = shard.scrubber()->bytes();
-  out.mended_bytes = shard.healer()->mended_bytes();
+
+  out.scrubbed_bytes = shard.replicas().scrubber().bytes();
+  out.mended_bytes = shard.replicas().healer().mended_bytes();
   for (const auto& directory : shard.directories()) {
     const journal::Journal* journal = directory->journal();
     if (directory->is_owner()) {
@@ -127,7 +123,7 @@ host::Task<void> InSlices(host::Strand& strand, ReadSlice read_slice) {
 
 // On the shard's strand.
 host::Task<ShardReading> Read(Shard& shard) {
-  if (shard.records() == nullptr) co_return ShardReading();
+  if (shard.clients() == nullptr) co_return ShardReading();
   ShardReading out = ReadTotals(shard);
   out.replicas.reserve(shard.partitions()->size());
   co_await InSlices(shard.strand(),
@@ -152,16 +148,6 @@ host::Task<std::vector<ShardReading>> ReadAll(host::Strand& here, std::vector<Sh
     all.push_back(std::move(one));
   }
   co_return all;
-}
-
-host::Task<std::vector<admin::v1::Queue>> MeasureQueues(const Shard& first,
-                                                        const metrics::NodeReading& node) {
-  if (first.queues() == nullptr) co_return std::vector<admin::v1::Queue>();
-  std::vector<coordinator::share::State> states;
-  for (const ShardReading& shard : node.shards) {
-    for (const coordinator::group::State& state : shard.groups) states.push_back(state.shares);
-  }
-  co_return co_await first.queues()->meter().MeasureAll(std::move(states), kPatience);
 }
 
 node::v1::GetLoadResponse LoadIn(const std::vector<ShardReading>& shards, Instant now) {
@@ -209,15 +195,16 @@ host::Task<telemetry::Reading> Scrape(host::Host host, std::vector<Shard*> shard
     node->ranges = co_await coordinator::FindLogRanges(&shards.front()->coordinators()->peers(),
                                                        std::move(partitions), -1, kPatience);
   }
-  auto queues = co_await MeasureQueues(*shards.front(), *node);
-  co_return [node, queues = std::move(queues)](telemetry::Sheet& sheet, telemetry::Detail detail) {
+  std::vector<telemetry::Reading> features;
+  if (shards.front()->clients() != nullptr)
+    features = co_await shards.front()->features().ReadMetrics(kPatience);
+  co_return [node, features = std::move(features)](telemetry::Sheet& sheet,
+                                                   telemetry::Detail detail) mutable {
     metrics::PutNode(sheet, *node);
     metrics::PutClients(sheet, *node);
     metrics::PutTopics(sheet, *node, detail);
     metrics::PutCoordinators(sheet, *node, detail);
-    metrics::PutQueues(sheet, queues);
-    metrics::PutRoutes(sheet, *node);
-    metrics::PutTiering(sheet, *node, detail);
+    for (telemetry::Reading& feature : features) feature(sheet, detail);
   };
 }
 

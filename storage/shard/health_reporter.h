@@ -11,9 +11,8 @@
 #include "proto/node/health.pb.h"
 #include "storage/broker/catalog.h"
 #include "storage/coordinator/stable_offset_monitor.h"
-#include "storage/features/routes/shard_routes.h"
-#include "storage/features/tiering/status/shard_monitor.h"
 #include "storage/kafka/requests/topics/missing_topics.h"
+#include "storage/shard/feature_list.h"
 
 namespace weir::storage {
 
@@ -26,11 +25,7 @@ class HealthReporter {
     const broker::Catalog& catalog;
     const coordinator::StableOffsetMonitor& stable_offsets;
     kafka::MissingTopics& missing_topics;
-    const route::ShardRoutes& routes;
-    // Wakes the queues that have work and no consumer, and adds those that are stalled.
-    std::function<void(node::v1::HealthReport&)> review_queues;
-    // Null on a node without a bucket.
-    tier::ShardMonitor* tiering;
+    const FeatureList& features;
   };
   using AskControllers = std::function<void(std::string method, Bytes request, host::Reply reply)>;
 

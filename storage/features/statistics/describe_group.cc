@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/features/statistics/sources.h"
+#include "storage/features/statistics/describe_group.h"
 
 #include "common/host/sleep.h"
 #include "common/metadata/internal_topics.h"

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/metrics/queue_series.h"
+#include "storage/features/queues/queue_series.h"
 
 #include <chrono>
 #include <string>
 
-#include "storage/metrics/series.h"
-
-namespace weir::metrics {
+namespace weir::queues {
 namespace {
+
+using telemetry::Labels;
+using telemetry::Sheet;
 
 // A figure that is unknown has no series: 0 would tell an autoscaler that the queue is empty.
 void PutBacklog(Sheet& sheet, const admin::v1::Backlog& backlog, const Labels& labels) {
@@ -49,4 +50,4 @@ void PutQueues(Sheet& sheet, const std::vector<admin::v1::Queue>& queues) {
   }
 }
 
-}  // namespace weir::metrics
+}  // namespace weir::queues

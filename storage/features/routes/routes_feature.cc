@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/routes/routes_feature.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "storage/features/routes/access_rules.h"
+#include "storage/features/routes/admin/route_service.h"
+#include "storage/features/routes/route_backup.h"
+#include "storage/features/routes/route_series.h"
+#include "storage/features/routes/routing_service.h"
+#include "storage/features/routes/shard_routes.h"
+
+namespace weir::route {
+namespace {
+
+// For records between their source and their targets, beside the budgets of reads and appends.
+size_t MemoryBytesOf(const storage::ShardCore& core) {
+  const auto shards = static_cast<int64_t>(core.node->shard_count());
+  return static_cast<size_t>(std::max<int64_t>(core.config->bounds.read_bytes / 4 / shards, 1));
+}
+
+}  // namespace
+
+RoutesFeature::RoutesFeature(const storage::ShardCore& core)
+    : FeatureOf(core),
+      routes_(std::make_unique<ShardRoutes>(
+          ShardParts{core.host, core.peers, core.internal_topics, core.kept_records}, core.client,
+          MemoryBytesOf(core))) {}
+
+RoutesFeature::~RoutesFeature() = default;
+
+void RoutesFeature::ImageReceived(const metadata::Image& before, const metadata::Image& after) {
+  routes_->Publish(before, after);
+}
+
+void RoutesFeature::Opened(const PartitionId& id) { routes_->Opened(id); }
+
+void RoutesFeature::LeadershipChanged(const PartitionId& id) { routes_->LeadershipChanged(id); }
+
+void RoutesFeature::Closing(const PartitionId& id) { routes_->Closing(id); }
+
+host::Methods RoutesFeature::ClientMethods() { return route_admin::RouteMethods(core_); }
+
+host::Methods RoutesFeature::InternalMethods() {
+  RoutingService service{&core_.host.strand, core_.records, core_.coordinators};
+  for (const RoutesFeature* shard : shards_) service.shards.push_back(shard->routes_.get());
+  return RoutingMethods(service);
+}
+
+access::RuleTable RoutesFeature::AccessRules() const { return route::AccessRules(); }
+
+void RoutesFeature::ReportHealth(node::v1::HealthReport& report) { routes_->ReportStuck(report); }
+
+host::Task<telemetry::Reading> RoutesFeature::ReadMetrics(Duration /*patience*/) {
+  auto shards = co_await ReadShards([](RoutesFeature& shard) { return shard.routes_->Readings(); });
+  co_return [shards = std::move(shards)](telemetry::Sheet& sheet, telemetry::Detail) {
+    PutRoutes(sheet, shards);
+  };
+}
+
+host::Task<Result<storage::BackupPart>> RoutesFeature::BackUp(metadata::Image image) {
+  return BackUpPositions(core_.client, std::move(image));
+}
+
+}  // namespace weir::route

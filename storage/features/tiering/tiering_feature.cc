@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/tiering/tiering_feature.h"
+
+#include <functional>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "storage/features/tiering/access_rules.h"
+#include "storage/features/tiering/admin/node_service.h"
+#include "storage/features/tiering/admin/tiering_service.h"
+#include "storage/features/tiering/backup/group_backup_service.h"
+#include "storage/features/tiering/core/root.h"
+#include "storage/features/tiering/replicas/replica_work.h"
+#include "storage/features/tiering/restore/restore_service.h"
+#include "storage/features/tiering/restore_point/restore_point_service.h"
+#include "storage/features/tiering/shard_tier.h"
+#include "storage/features/tiering/status/shard_monitor.h"
+#include "storage/features/tiering/status/tier_series.h"
+
+namespace weir::tier {
+namespace {
+
+void AddRootTo(partition::PartitionState& state) {
+  const auto root = DecodeRoot(state.remote_log->root);
+  if (!root) return;
+  state.is_draining = root->is_draining;
+  if (root->damaged.empty()) return;
+  state.damaged_start = root->damaged.front().start;
+  state.damaged_end = root->damaged.back().end;
+}
+
+}  // namespace
+
+struct TieringFeature::State {
+  State(const storage::ShardCore& core, const TierConfig& config) : host(core.host) {
+    auto image = [catalog = core.catalog]() -> const metadata::Image& { return catalog->image(); };
+    if (host.objects != nullptr) host.objects = monitor.emplace(host, status, image).store();
+    tier.emplace(ShardTier::Parts{host, *core.clock, core.node->node_id(), core.node->shard(),
+                                  core.node->shard_count(), image,
+                                  std::bind_front(&broker::Partitions::Find, core.partitions),
+                                  core.node->AsNode(), status, config});
+  }
+
+  // Its object store is the monitor's, which counts the requests.
+  host::Host host;
+  Status status;
+  // Empty on a node without a bucket.
+  std::optional<ShardMonitor> monitor;
+  std::optional<ShardTier> tier;
+};
+
+TieringFeature::TieringFeature(const storage::ShardCore& core, const TierConfig& config)
+    : FeatureOf(core), state_(std::make_shared<State>(core, config)) {}
+
+ShardTier& TieringFeature::tier() const { return *state_->tier; }
+
+Status& TieringFeature::status() const { return state_->status; }
+
+void TieringFeature::Start(storage::FeaturePorts& ports) {
+  ports.remote_tier = {state_, tier().access()};
+  ports.read_root = AddRootTo;
+  tier().StartBackgroundWork(
+      shards_.front()->tier(),
+      {*core_.catalog, *core_.peers, core_.client, core_.back_up_features, core_.config->cleaning,
+       std::bind_front(&broker::Partitions::DirectoryOf, core_.partitions)});
+}
+
+void TieringFeature::ImageApplied(const metadata::Image& before, const metadata::Image& after) {
+  tier().Publish(before, after);
+  if (!state_->monitor) return;
+  decltype(after.topics)::Diff(
+      before.topics, after.topics,
+      [this](const TopicId& id, const metadata::Topic*, const metadata::Topic* left) {
+        if (left == nullptr) state_->monitor->TopicDeleted(id);
+      });
+}
+
+void TieringFeature::HighWatermarkRaised(const PartitionId& id, Offset high_watermark) {
+  tier().HighWatermarkRaised(id, high_watermark);
+}
+
+void TieringFeature::LeadershipChanged(const PartitionId& id) { tier().LeadershipChanged(id); }
+
+void TieringFeature::Closing(const PartitionId& id) { tier().Closing(id); }
+
+host::Methods TieringFeature::ClientMethods() {
+  host::Methods methods = TieringMethods(core_);
+  methods.merge(RestoreMethods({state_->host, core_.catalog, core_.peers, &core_.client,
+                                core_.internal_topics, core_.node->AsNode(),
+                                core_.access->is_enforcing(), core_.node->security().audit_topic}));
+  return methods;
+}
+
+host::Methods TieringFeature::InternalMethods() {
+  std::vector<MonitoredShard> monitored;
+  std::vector<CuttingShard> cutting;
+  std::vector<ReplicaShard> replicas;
+  for (const TieringFeature* shard : shards_) {
+    host::Strand* strand = &shard->core_.host.strand;
+    std::optional<ShardMonitor>& monitor = shard->state_->monitor;
+    monitored.push_back({strand, shard->core_.catalog, monitor ? &*monitor : nullptr,
+                         std::bind_front(&broker::Partitions::Find, shard->core_.partitions),
+                         std::bind_front(&ShardTier::StartScrub, &shard->tier())});
+    cutting.push_back({strand, shard->tier().log_cuts()});
+    replicas.push_back({strand, std::bind_front(&ShardTier::replica_work, &shard->tier())});
+  }
+  host::Methods methods = GroupBackupMethods(core_.coordinators);
+  methods.merge(RestorePointMethods(&core_.host.strand, core_.coordinators, std::move(cutting)));
+  methods.merge(NodeTieringMethods(state_->host, core_.node->node_id(), std::move(monitored)));
+  methods.merge(ReplicaMethods(core_.host.strand, replicas));
+  return methods;
+}
+
+access::RuleTable TieringFeature::AccessRules() const { return tier::AccessRules(); }
+
+void TieringFeature::ReportHealth(node::v1::HealthReport& report) {
+  if (!state_->monitor) return;
+  if (auto problems = state_->monitor->FindProblems())
+    *report.mutable_tiering() = *std::move(problems);
+}
+
+host::Task<telemetry::Reading> TieringFeature::ReadMetrics(Duration /*patience*/) {
+  if (!state_->monitor) co_return nullptr;
+  auto shards =
+      co_await ReadShards([](TieringFeature& shard) { return shard.state_->monitor->Read(); });
+  co_return [shards = std::move(shards), image = core_.image()](telemetry::Sheet& sheet,
+                                                                telemetry::Detail detail) {
+    PutTiering(sheet, shards, image, detail);
+  };
+}
+
+}  // namespace weir::tier
