@@ -22,6 +22,21 @@ std::string PercentEncoded(std::string_view text);
 
 std::string LowerCase(std::string_view text);
 
+// The parts of "scheme://host:port/path?query#fragment" as they are written. They point into the
+// text, and each caller decides which schemes and characters it accepts.
+struct UrlParts {
+  std::string_view scheme;
+  // It is never empty, and has no brackets.
+  std::string_view host;
+  bool has_brackets = false;
+  std::optional<uint16_t> port;
+  // The path and the query, without the fragment. It may be empty.
+  std::string_view target;
+};
+
+// Returns nothing if the URL has a user name, or a malformed host or port.
+std::optional<UrlParts> SplitUrl(std::string_view text);
+
 // An http or https URL without user, query or fragment.
 struct BaseUrl {
   bool is_https = false;
