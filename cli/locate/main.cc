@@ -2,15 +2,16 @@
 // Runs before a storage node in its pod, and writes down what only Kubernetes' API server knows.
 // A program of its own, so that the node holds no token and starts again without that server.
 #include <gflags/gflags.h>
-#include <httplib.h>
 
 #include <chrono>
 #include <cstdlib>
 #include <fstream>
 #include <iostream>
+#include <limits>
 #include <thread>
 
 #include "cli/locate/location.h"
+#include "common/host/posix/download/http_exchange.h"
 
 DEFINE_string(out, "", "The file to write, which the storage node reads as its --config.");
 DEFINE_string(account, "/var/run/secrets/kubernetes.io/serviceaccount",
@@ -41,16 +42,17 @@ Result<std::string> AskServer(const std::string& path) {
     return Fail(Error::Kind::kIo, "no token in " + FLAGS_account + ": mount the service account's");
   }
   const std::string host = Variable("KUBERNETES_SERVICE_HOST");
-  httplib::SSLClient server(host, gflags::Int32FromEnv("KUBERNETES_SERVICE_PORT", 443));
-  server.set_ca_cert_path(FLAGS_account + "/ca.crt");
-  server.enable_server_certificate_verification(true);
-  server.set_bearer_token_auth(token);
-  server.set_connection_timeout(kAnswersWithin);
-  server.set_read_timeout(kAnswersWithin);
-  const httplib::Result answer = server.Get(path);
+  const int port = gflags::Int32FromEnv("KUBERNETES_SERVICE_PORT", 443);
+  const auto answer =
+      host::ExchangeHttp({.scheme = "https", .host = host, .port = port, .path = path},
+                         {.authority = FLAGS_account + "/ca.crt",
+                          .bytes_max = std::numeric_limits<size_t>::max(),
+                          .timeout = Duration::max(),
+                          .authorization = "Bearer " + token,
+                          .step_timeout = kAnswersWithin});
   if (!answer) {
-    return Fail(Error::Kind::kUnavailable, "the API server at " + host + " cannot be asked: " +
-                                               httplib::to_string(answer.error()));
+    return Fail(Error::Kind::kUnavailable,
+                "the API server at " + host + " cannot be asked: " + answer.error().message);
   }
   if (answer->status == 200) return answer->body;
   return Fail(answer->status == 404 ? Error::Kind::kNotFound : Error::Kind::kUnavailable,

@@ -2,6 +2,7 @@
 // Reads a small document from a URL. It blocks, so no event loop may call it.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <stop_token>
 #include <string>
@@ -35,6 +36,8 @@ struct DownloadOptions {
   std::string form = {};
   // The Authorization header; may be empty.
   std::string authorization = {};
+  // It limits connecting, and each read and write.
+  Duration step_timeout = std::chrono::seconds(3);
 };
 
 // kInvalid unless `path` is a PEM file with a certificate.

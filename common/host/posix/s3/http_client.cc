@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/host/posix/s3/http_client.h"
 
-#include <curl/curl.h>
 #include <glog/logging.h>
 
 #include <algorithm>
-#include <array>
 #include <cstdio>
 #include <utility>
 #include <vector>
 
 #include "common/flags/values.h"
 #include "common/host/endpoint.h"
+#include "common/host/posix/curl/curl_request.h"
 #include "common/host/posix/s3/protocol/credentials.h"
 #include "common/host/posix/system_clock.h"
 #include "common/http/url.h"
@@ -44,23 +43,15 @@ class HttpClient::Transfer {
  public:
   Transfer(HttpRequest request, const Options& options, Done done)
       : request_(std::move(request)), done_(std::move(done)) {
-    CHECK(handle_ != nullptr);
     SetConnectionOptions(options);
     SetRequest();
-    Set(CURLOPT_ERRORBUFFER, error_.data());
-    Set(CURLOPT_HEADERFUNCTION, OnHeader);
-    Set(CURLOPT_HEADERDATA, this);
-    Set(CURLOPT_WRITEFUNCTION, OnBody);
-    Set(CURLOPT_WRITEDATA, this);
-  }
-  Transfer(const Transfer&) = delete;
-  Transfer& operator=(const Transfer&) = delete;
-  ~Transfer() {
-    curl_easy_cleanup(handle_);
-    curl_slist_free_all(headers_);
+    curl_.Set(CURLOPT_HEADERFUNCTION, OnHeader);
+    curl_.Set(CURLOPT_HEADERDATA, this);
+    curl_.Set(CURLOPT_WRITEFUNCTION, OnBody);
+    curl_.Set(CURLOPT_WRITEDATA, this);
   }
 
-  CURL* handle() const { return handle_; }
+  CURL* handle() const { return curl_.handle(); }
   Done TakeCallback() { return std::move(done_); }
 
   Duration IdleTime(Instant now) {
@@ -69,19 +60,17 @@ class HttpClient::Transfer {
   }
 
   Result<HttpResponse> TakeResult(CURLcode code) {
-    long status = 0;
-    curl_easy_getinfo(handle_, CURLINFO_RESPONSE_CODE, &status);
-    response_.status = static_cast<int>(status);
+    response_.status = curl_.status();
     // A store may refuse an upload and close the connection before it has read the body.
-    const bool is_refused_early = code == CURLE_SEND_ERROR && status >= 300;
+    const bool is_refused_early = code == CURLE_SEND_ERROR && response_.status >= 300;
     if (code == CURLE_OK || response_.is_too_large || is_refused_early) return std::move(response_);
-    std::string cause = error_[0] != '\0' ? error_.data() : curl_easy_strerror(code);
+    std::string cause(curl_.error().empty() ? curl_easy_strerror(code) : curl_.error());
     if (cause.contains('@')) {
       // libcurl quotes a malformed proxy URL, with its password.
       cause = "https_proxy or http_proxy is not a valid URL";
     } else if (code == CURLE_PEER_FAILED_VERIFICATION) {
       cause += "; check the host name, or name the certificate's authority in --bucket_ca";
-    } else if (code == CURLE_OPERATION_TIMEDOUT && error_[0] == '\0') {
+    } else if (code == CURLE_OPERATION_TIMEDOUT && curl_.error().empty()) {
       cause = "it timed out without progress";
     } else if (code == CURLE_SSL_CONNECT_ERROR) {
       cause += "; if the server does not use TLS, its URL begins with http://";
@@ -91,52 +80,31 @@ class HttpClient::Transfer {
   }
 
  private:
-  template <class Value>
-  void Set(CURLoption option, Value value) {
-    const CURLcode code = curl_easy_setopt(handle_, option, value);
-    CHECK_EQ(code, CURLE_OK) << "option " << option;
-  }
-
   void SetConnectionOptions(const Options& options) {
-    Set(CURLOPT_PROTOCOLS_STR, "http,https");
-    Set(CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
-    Set(CURLOPT_SSLVERSION, long{CURL_SSLVERSION_TLSv1_2});
-    // With a directory of authorities, libcurl would parse the whole bundle for each connection.
-    Set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));
-    if (!options.ca_file.empty()) Set(CURLOPT_CAINFO, options.ca_file.c_str());
-    if (!options.uses_proxy || host::IsLoopback(server_.host)) Set(CURLOPT_PROXY, "");
-    Set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
-    Set(CURLOPT_NOSIGNAL, 1L);
-    // Otherwise a timeout blocks this thread until a pending DNS lookup returns.
-    Set(CURLOPT_QUICK_EXIT, 1L);
-    Set(CURLOPT_MAXAGE_CONN, kIdleSecondsMax);
-    Set(CURLOPT_CONNECTTIMEOUT_MS, WholeMilliseconds(kConnectTimeout));
+    if (!options.ca_file.empty()) curl_.Set(CURLOPT_CAINFO, options.ca_file.c_str());
+    if (!options.uses_proxy || host::IsLoopback(server_.host)) curl_.Set(CURLOPT_PROXY, "");
+    curl_.Set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
+    curl_.Set(CURLOPT_MAXAGE_CONN, kIdleSecondsMax);
+    curl_.Set(CURLOPT_CONNECTTIMEOUT_MS, WholeMilliseconds(kConnectTimeout));
     const size_t bytes =
         SizeOf(request_.body) + std::min(request_.response_bytes_max, kAnnouncedBytesMax);
-    Set(CURLOPT_TIMEOUT_MS,
+    curl_.Set(
+        CURLOPT_TIMEOUT_MS,
         WholeMilliseconds(kTransferTimeout + std::chrono::seconds(bytes / kBytesPerSecondMin)));
-    Set(CURLOPT_BUFFERSIZE, kSocketChunkBytes);
-    Set(CURLOPT_UPLOAD_BUFFERSIZE, kSocketChunkBytes);
+    curl_.Set(CURLOPT_BUFFERSIZE, kSocketChunkBytes);
+    curl_.Set(CURLOPT_UPLOAD_BUFFERSIZE, kSocketChunkBytes);
   }
 
   void SetRequest() {
-    Set(CURLOPT_URL, request_.url.c_str());
-    Set(CURLOPT_PATH_AS_IS, 1L);
-    Set(CURLOPT_CUSTOMREQUEST, request_.method.c_str());
-    Set(CURLOPT_USERAGENT, "weir");
-    // An empty value removes the header, whose handshake would cost each upload a round trip.
-    headers_ = curl_slist_append(headers_, "Expect:");
-    for (const auto& [name, value] : request_.headers) {
-      headers_ = curl_slist_append(headers_, (name + ": " + value).c_str());
-    }
-    Set(CURLOPT_HTTPHEADER, headers_);
+    curl_.Set(CURLOPT_CUSTOMREQUEST, request_.method.c_str());
+    for (const auto& [name, value] : request_.headers) curl_.SetHeader(name, value);
     if (request_.method != "PUT" && request_.method != "POST") return;
-    Set(CURLOPT_UPLOAD, 1L);
-    Set(CURLOPT_INFILESIZE_LARGE, static_cast<curl_off_t>(SizeOf(request_.body)));
-    Set(CURLOPT_READFUNCTION, OnRead);
-    Set(CURLOPT_READDATA, this);
-    Set(CURLOPT_SEEKFUNCTION, OnSeek);
-    Set(CURLOPT_SEEKDATA, this);
+    curl_.Set(CURLOPT_UPLOAD, 1L);
+    curl_.Set(CURLOPT_INFILESIZE_LARGE, static_cast<curl_off_t>(SizeOf(request_.body)));
+    curl_.Set(CURLOPT_READFUNCTION, OnRead);
+    curl_.Set(CURLOPT_READDATA, this);
+    curl_.Set(CURLOPT_SEEKFUNCTION, OnSeek);
+    curl_.Set(CURLOPT_SEEKDATA, this);
   }
 
   static size_t OnRead(char* buffer, size_t /*one*/, size_t capacity, void* transfer) {
@@ -185,7 +153,7 @@ class HttpClient::Transfer {
     if (self.response_.is_too_large) return CURL_WRITEFUNC_ERROR;
     if (body.empty()) {
       curl_off_t announced = 0;
-      curl_easy_getinfo(self.handle_, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &announced);
+      curl_easy_getinfo(self.handle(), CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &announced);
       body.reserve(std::min({static_cast<size_t>(std::max<curl_off_t>(announced, 0)), bytes_max,
                              kAnnouncedBytesMax}));
     }
@@ -196,9 +164,7 @@ class HttpClient::Transfer {
   const HttpRequest request_;
   const http::BaseUrl server_ = ServerOf(request_.url).value_or(http::BaseUrl());
   Done done_;
-  CURL* const handle_ = curl_easy_init();
-  curl_slist* headers_ = nullptr;
-  std::array<char, CURL_ERROR_SIZE> error_{};
+  host::CurlRequest curl_{request_.url};
   // The next byte of the request's body.
   size_t piece_ = 0;
   size_t piece_position_ = 0;
@@ -207,11 +173,8 @@ class HttpClient::Transfer {
   Instant progressed_at_;
 };
 
-HttpClient::HttpClient(Options options) : options_(std::move(options)) {
-  static const CURLcode kInitialized = curl_global_init(CURL_GLOBAL_DEFAULT);
-  CHECK_EQ(kInitialized, CURLE_OK);
-  multi_ = curl_multi_init();
-  CHECK(multi_ != nullptr);
+HttpClient::HttpClient(Options options)
+    : options_(std::move(options)), multi_(host::NewCurlMulti()) {
   curl_multi_setopt(multi_, CURLMOPT_MAXCONNECTS, static_cast<long>(options_.idle_connections_max));
 }
 
