@@ -8,19 +8,12 @@
 
 #include "common/codec/big_endian.h"
 #include "common/codec/compression_stream.h"
+#include "common/text/hex.h"
 
 namespace weir::codec {
 namespace {
 
 constexpr size_t kPlenty = size_t{64} << 20;
-
-std::string FromHex(std::string_view hex) {
-  std::string bytes;
-  for (size_t at = 0; at < hex.size(); at += 2) {
-    bytes.push_back(static_cast<char>(std::stoi(std::string(hex.substr(at, 2)), nullptr, 16)));
-  }
-  return bytes;
-}
 
 // What was compressed in each of kAnswers.
 std::string Lines() {
@@ -144,7 +137,7 @@ ErrorCode CodeOf(const Answer<std::string>& answer) {
 
 TEST(Compression, ReadsWhatOthersWrite) {
   for (const Answered& answered : kAnswers) {
-    auto read = Decompress(answered.compression, FromHex(answered.hex), kPlenty);
+    auto read = Decompress(answered.compression, FromHex(answered.hex).value(), kPlenty);
     ASSERT_TRUE(read) << answered.by << ' ' << NameOf(answered.compression) << ": " << read.error();
     EXPECT_EQ(*read, Lines()) << answered.by << ' ' << NameOf(answered.compression);
   }
@@ -152,12 +145,12 @@ TEST(Compression, ReadsWhatOthersWrite) {
 
 TEST(Compression, WritesTheFramingOfKafkasClients) {
   // As others' readers need it, whatever the library chooses inside.
-  EXPECT_TRUE(Compress(Compression::kGzip, Lines()).starts_with(FromHex("1f8b08")));
+  EXPECT_TRUE(Compress(Compression::kGzip, Lines()).starts_with(FromHex("1f8b08").value()));
   EXPECT_TRUE(Compress(Compression::kSnappy, Lines())
-                  .starts_with(FromHex("82534e415050590000000001000000010000")));
+                  .starts_with(FromHex("82534e415050590000000001000000010000").value()));
   // Version 1, independent blocks of 64 KiB, no checksums; and the header's own sum.
-  EXPECT_TRUE(Compress(Compression::kLz4, Lines()).starts_with(FromHex("04224d18604082")));
-  EXPECT_TRUE(Compress(Compression::kZstd, Lines()).starts_with(FromHex("28b52ffd")));
+  EXPECT_TRUE(Compress(Compression::kLz4, Lines()).starts_with(FromHex("04224d18604082").value()));
+  EXPECT_TRUE(Compress(Compression::kZstd, Lines()).starts_with(FromHex("28b52ffd").value()));
 }
 
 TEST(Compression, ReadsBackWhatItWrote) {
@@ -223,7 +216,7 @@ TEST(Compression, RefusesOneByteBeyondTheLimit) {
 
 TEST(Compression, RefusesEveryShorterStream) {
   for (const Answered& answered : kAnswers) {
-    std::string bytes = FromHex(answered.hex);
+    std::string bytes = FromHex(answered.hex).value();
     for (size_t size = 0; size < bytes.size(); ++size) {
       auto read = Decompress(answered.compression, bytes.substr(0, size), kPlenty);
       // A chunked snappy stream may end behind its header, or within the length that follows, and
@@ -242,7 +235,7 @@ TEST(Compression, HoldsAFrameToItsChecksums) {
   for (const Answered& answered : kAnswers) {
     std::string by = answered.by;
     if (!by.contains("checksum") && answered.compression != Compression::kGzip) continue;
-    std::string bytes = FromHex(answered.hex);
+    std::string bytes = FromHex(answered.hex).value();
     bytes[bytes.size() - 1] = static_cast<char>(bytes.back() ^ 1);
     EXPECT_FALSE(Decompress(answered.compression, bytes, kPlenty)) << by;
   }
@@ -299,11 +292,11 @@ TEST(Compression, ReadsTheFramingsThatKafkaReadsAndTellsWhichAllClientsDo) {
   const std::string gzip = Compress(kGzip, lines);
   const std::string snappy = Compress(kSnappy, lines);
   auto versions = [&](const char* hex) {
-    return snappy.substr(0, 8) + FromHex(hex) + snappy.substr(16);
+    return snappy.substr(0, 8) + FromHex(hex).value() + snappy.substr(16);
   };
   const std::string lz4 = Compress(kLz4, lines);
   const std::string zstd = Compress(kZstd, lines);
-  const std::string skippable = FromHex("502a4d180100000078");
+  const std::string skippable = FromHex("502a4d180100000078").value();
   const struct {
     const char* what;
     Compression compression;
@@ -312,13 +305,15 @@ TEST(Compression, ReadsTheFramingsThatKafkaReadsAndTellsWhichAllClientsDo) {
   } table[] = {
       {"as written", kGzip, gzip, kPortable},
       {"a file name", kGzip,
-       gzip.substr(0, 3) + FromHex("08") + gzip.substr(4, 6) + FromHex("7800") + gzip.substr(10),
+       gzip.substr(0, 3) + FromHex("08").value() + gzip.substr(4, 6) + FromHex("7800").value() +
+           gzip.substr(10),
        kPortable},
       {"two members", kGzip, halves(kGzip), kReadable},
       {"a trailing byte", kGzip, gzip + "!", kReadable},
       {"trailing bytes", kGzip, gzip + junk, kReadable},
       {"a trailing header", kGzip, gzip + gzip.substr(0, 10), kReadable},
-      {"a reserved flag", kGzip, gzip.substr(0, 3) + FromHex("80") + gzip.substr(4), kReadable},
+      {"a reserved flag", kGzip, gzip.substr(0, 3) + FromHex("80").value() + gzip.substr(4),
+       kReadable},
       {"no trailer", kGzip, gzip.substr(0, gzip.size() - 8), kMalformed},
       {"half a second member", kGzip, gzip + gzip.substr(0, 60), kMalformed},
       {"as written", kSnappy, snappy, kPortable},
@@ -327,9 +322,9 @@ TEST(Compression, ReadsTheFramingsThatKafkaReadsAndTellsWhichAllClientsDo) {
       {"version 2", kSnappy, versions("0000000200000002"), kReadable},
       {"version 0", kSnappy, versions("0000000000000000"), kReadable},
       {"two streams", kSnappy, halves(kSnappy), kReadable},
-      {"an empty block", kSnappy, snappy + FromHex("0000000100"), kReadable},
+      {"an empty block", kSnappy, snappy + FromHex("0000000100").value(), kReadable},
       {"three trailing bytes", kSnappy, snappy + "!!!", kReadable},
-      {"an empty chunk", kSnappy, snappy + FromHex("00000000"), kMalformed},
+      {"an empty chunk", kSnappy, snappy + FromHex("00000000").value(), kMalformed},
       {"half a second header", kSnappy, snappy + snappy.substr(0, 9), kMalformed},
       {"a byte behind a bare block", kSnappy, snappy.substr(20) + "!", kMalformed},
       {"as written", kZstd, zstd, kPortable},
@@ -342,8 +337,9 @@ TEST(Compression, ReadsTheFramingsThatKafkaReadsAndTellsWhichAllClientsDo) {
       {"trailing bytes", kLz4, lz4 + junk, kReadable},
       {"a second frame", kLz4, lz4 + lz4, kReadable},
       {"no end mark", kLz4, lz4.substr(0, lz4.size() - 4), kMalformed},
-      {"linked blocks", kLz4, FromHex("04224d184040c0") + lz4.substr(7), kReadable},
-      {"an empty block", kLz4, lz4.substr(0, 7) + FromHex("00000080") + lz4.substr(7), kReadable},
+      {"linked blocks", kLz4, FromHex("04224d184040c0").value() + lz4.substr(7), kReadable},
+      {"an empty block", kLz4, lz4.substr(0, 7) + FromHex("00000080").value() + lz4.substr(7),
+       kReadable},
   };
   for (const auto& row : table) {
     EXPECT_EQ(FramingOf(row.compression, row.bytes), row.framing)
@@ -388,9 +384,9 @@ TEST(Compression, SaysWhatIsWrong) {
       {Compression::kSnappy, chunk_beyond, "ends within a chunk"},
       {Compression::kSnappy, promises, "promises 4294967295"},
       {Compression::kLz4, "plain text", "does not begin with a frame's magic"},
-      {Compression::kLz4, FromHex("04224d18"), "ends early"},
+      {Compression::kLz4, FromHex("04224d18").value(), "ends early"},
       {Compression::kZstd, "plain text", "Unknown frame descriptor"},
-      {Compression::kZstd, FromHex("28b52ffd"), "ends early"},
+      {Compression::kZstd, FromHex("28b52ffd").value(), "ends early"},
   };
   for (const auto& row : table) {
     auto read = Decompress(row.compression, row.bytes, kPlenty);

@@ -9,12 +9,11 @@
 #include <algorithm>
 #include <cctype>
 #include <chrono>
-#include <iomanip>
-#include <sstream>
 #include <utility>
 #include <variant>
 
 #include "common/edge/refusal_status.h"
+#include "common/text/hex.h"
 
 namespace weir::edge {
 namespace {
@@ -46,9 +45,7 @@ std::string IdIn(const Bytes& request, const protobuf::FieldDescriptor& field) {
 // As it is where that is one word, else in hexadecimal.
 std::string Shown(const std::string& id) {
   if (std::ranges::all_of(id, [](unsigned char c) { return std::isgraph(c) != 0; })) return id;
-  std::ostringstream hex;
-  for (char c : id) hex << std::hex << std::setw(2) << std::setfill('0') << (c & 0xff);
-  return hex.str();
+  return LowerHex(id);
 }
 
 }  // namespace

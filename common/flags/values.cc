@@ -4,6 +4,8 @@
 #include <cctype>
 #include <cstddef>
 
+#include "common/text/hex.h"
+
 namespace weir::flags {
 namespace {
 
@@ -15,13 +17,12 @@ std::string_view WithoutWhitespace(std::string_view text) {
 }
 
 std::string Escaped(char c) {
-  constexpr std::string_view kHex = "0123456789abcdef";
   const auto byte = static_cast<unsigned char>(c);
   if (c == '\r') return "\\r";
   if (c == '\n') return "\\n";
   if (c == '\t') return "\\t";
   if (std::iscntrl(byte) == 0) return {c};
-  return {'\\', 'x', kHex[byte / kHex.size()], kHex[byte % kHex.size()]};
+  return "\\x" + LowerHex({&c, 1});
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "common/codec/crc32c.h"
 #include "common/records/batch_builder.h"
 #include "common/records/record_reader.h"
+#include "common/text/hex.h"
 
 namespace weir::records {
 namespace {
@@ -33,23 +34,10 @@ std::string Resealed(std::string batch) {
   return batch;
 }
 
-std::string FromHex(std::string_view hex) {
-  std::string out;
-  std::string digits;
-  for (char c : hex) {
-    if (c == ' ') continue;
-    digits.push_back(c);
-    if (digits.size() < 2) continue;
-    out.push_back(static_cast<char>(std::stoi(digits, nullptr, 16)));
-    digits.clear();
-  }
-  return out;
-}
-
 TEST(Batch, HasTheBytesThatTheFormatDefines) {
   BatchBuilder builder;
   builder.Add({1}, "k", "v");
-  std::string golden = FromHex(
+  const auto golden = FromHex(
       "0000000000000000"  // Base offset.
       "0000003a"          // Length: 49 of header, 9 of record.
       "ffffffff"          // Leader epoch.
@@ -64,8 +52,8 @@ TEST(Batch, HasTheBytesThatTheFormatDefines) {
       "ffffffff"          // Base sequence.
       "00000001"          // Count.
       // Length 8, attributes, timestamp and offset delta, key of 1, value of 1, no headers.
-      "10 00 00 00 02 6b 02 76 00");
-  EXPECT_EQ(builder.Build().view(), Resealed(golden));
+      "10000000026b027600");
+  EXPECT_EQ(builder.Build().view(), Resealed(golden.value()));
 }
 
 TEST(Batch, ReadsBackWhatWasBuilt) {

@@ -9,6 +9,8 @@
 #include <limits>
 #include <sstream>
 
+#include "common/text/hex.h"
+
 namespace weir::telemetry {
 namespace {
 
@@ -24,8 +26,7 @@ Labels Legible(Labels labels) {
       if (byte > 0 && byte < 128) {
         spelt += c;
       } else {
-        constexpr std::string_view kDigits = "0123456789ABCDEF";
-        spelt += {'%', kDigits[byte / 16], kDigits[byte % 16]};
+        spelt += "%" + UpperHex({&c, 1});
       }
     }
     value = std::move(spelt);

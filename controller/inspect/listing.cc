@@ -11,6 +11,7 @@
 #include "common/metadata/record_text.h"
 #include "common/metadata/security_records.h"
 #include "common/metadata/snapshot.h"
+#include "common/text/hex.h"
 #include "proto/metadata/records.pb.h"
 
 namespace weir::inspect {
@@ -45,24 +46,14 @@ void TextOfAll(const Records& records, std::ostream& out) {
   for (const v1::Record& record : records) out << "  " << metadata::TextOf(record) << '\n';
 }
 
-std::string Hex(std::string_view bytes) {
-  constexpr char kDigits[] = "0123456789abcdef";
-  std::string hex;
-  for (unsigned char byte : bytes) {
-    hex.push_back(kDigits[byte >> 4]);
-    hex.push_back(kDigits[byte & 15]);
-  }
-  return hex;
-}
-
 // `known` is null where the payload is no v1::Entry.
 void ListAsJson(const quorum::LogEntry& entry, const v1::Entry* known, std::ostream& out) {
   out << R"({"kind":"entry","index":)" << entry.index << R"(,"term":)" << entry.term;
   if (known == nullptr) {
-    out << R"(,"payload":")" << Hex(entry.payload.view()) << '"';
+    out << R"(,"payload":")" << LowerHex(entry.payload.view()) << '"';
   } else {
     if (!known->request_id().empty()) {
-      out << R"(,"request_id":")" << Hex(known->request_id()) << '"';
+      out << R"(,"request_id":")" << LowerHex(known->request_id()) << '"';
     }
     JsonOfAll(known->records(), out);
   }

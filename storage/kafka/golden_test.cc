@@ -7,18 +7,11 @@
 #include <map>
 #include <sstream>
 
+#include "common/text/hex.h"
 #include "storage/kafka/testing/sample.h"
 
 namespace weir::kafka {
 namespace {
-
-std::string FromHex(const std::string& hex) {
-  std::string bytes;
-  for (size_t i = 0; i + 1 < hex.size(); i += 2) {
-    bytes += static_cast<char>(std::stoi(hex.substr(i, 2), nullptr, 16));
-  }
-  return bytes;
-}
 
 // "FetchRequest 12 full" and its bytes.
 std::map<std::string, std::string> ReadGolden() {
@@ -26,7 +19,8 @@ std::map<std::string, std::string> ReadGolden() {
   std::map<std::string, std::string> golden;
   for (std::string line; std::getline(in, line);) {
     size_t blank = line.rfind(' ');
-    if (!line.starts_with('#')) golden[line.substr(0, blank)] = FromHex(line.substr(blank + 1));
+    if (!line.starts_with('#'))
+      golden[line.substr(0, blank)] = FromHex(line.substr(blank + 1)).value();
   }
   return golden;
 }

@@ -9,6 +9,7 @@
 #include <cstring>
 #include <sstream>
 
+#include "common/text/hex.h"
 #include "tests/fuzz/memory_meter.h"
 #include "tests/fuzz/mutation.h"
 
@@ -30,13 +31,12 @@ std::string WordsFor(const Order& order, uint64_t number, const std::string& inp
   std::ostringstream words;
   words << "input " << number << ": give --seed=" << order.seed << " --only=" << number
         << " to have it alone; its " << input.size() << " bytes: ";
-  constexpr char kDigits[] = "0123456789abcdef";
-  for (unsigned char byte : input) {
+  for (const char byte : input) {
     if (words.tellp() > static_cast<std::streamoff>(last_words.size()) - 16) {
       words << "...";
       break;
     }
-    words << kDigits[byte >> 4] << kDigits[byte & 15];
+    words << LowerHex({&byte, 1});
   }
   return words.str();
 }

@@ -16,6 +16,7 @@
 #include "common/base/ids.h"
 #include "common/codec/message.h"
 #include "common/edge/refusal_status.h"
+#include "common/text/hex.h"
 
 namespace weir::access {
 namespace {
@@ -46,21 +47,14 @@ bool IsSecret(const Message& message, const FieldDescriptor& field) {
   return NamesSecret(field.name());
 }
 
-// As the service's log shows a request id, so that one search finds a change in both logs.
-std::string HexOf(std::string_view bytes) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string hex;
-  for (const unsigned char byte : bytes) hex += {kDigits[byte / 16], kDigits[byte % 16]};
-  return hex;
-}
-
 // `index` is -1 for a field that is not repeated.
 std::string ScalarText(const Message& message, const FieldDescriptor& field, int index) {
   if (IsSecret(message, field)) return kRedacted;
   if (field.type() == FieldDescriptor::TYPE_BYTES && index < 0) {
     const std::string bytes = message.GetReflection()->GetString(message, &field);
     const auto id = RequestId::FromBytes(bytes);
-    if (id) return field.name() == "request_id" ? HexOf(bytes) : id->ToString();
+    // As the service's log shows a request id, so that one search finds a change in both logs.
+    if (id) return field.name() == "request_id" ? LowerHex(bytes) : id->ToString();
   }
   protobuf::TextFormat::Printer printer;
   printer.SetTruncateStringFieldLongerThan(kValueBytesMax);

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
+#include "common/text/hex.h"
 
 namespace weir::host {
 namespace {
@@ -25,12 +26,6 @@ int NoPassphrase(char*, int, int, void*) { return -1; }
 std::string_view BytesOf(const ASN1_STRING* text) {
   return {reinterpret_cast<const char*>(ASN1_STRING_get0_data(text)),
           static_cast<size_t>(ASN1_STRING_length(text))};
-}
-
-void AppendHex(unsigned char byte, std::string& out) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  out += kDigits[byte >> 4];
-  out += kDigits[byte & 15];
 }
 
 // Empty for an attribute that RFC 2253 has no keyword for.
@@ -66,7 +61,7 @@ std::string EscapedAttribute(std::string_view value) {
   for (size_t i = 0; i < value.size(); ++i) {
     const auto byte = static_cast<unsigned char>(value[i]);
     if (byte < 0x20 || byte == 0x7f) {
-      AppendHex(byte, out += '\\');
+      out += "\\" + LowerHex(value.substr(i, 1));
       continue;
     }
     if (i < first || i > last || std::string_view(",=+<>#;\"\\").contains(value[i])) out += '\\';
@@ -80,7 +75,7 @@ std::string EncodedAttribute(const ASN1_STRING* value) {
   unsigned char* der = nullptr;
   const int size = i2d_ASN1_PRINTABLE(value, &der);
   std::string out = "#";
-  for (int i = 0; i < size; ++i) AppendHex(der[i], out);
+  if (size > 0) out += LowerHex({reinterpret_cast<const char*>(der), static_cast<size_t>(size)});
   OPENSSL_free(der);
   return out;
 }

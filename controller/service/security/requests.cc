@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "controller/service/security/requests.h"
 
-#include <charconv>
 #include <optional>
 #include <utility>
 
 #include "common/codec/message.h"
 #include "common/metadata/security_records.h"
 #include "common/security/admin/names.h"
+#include "common/text/hex.h"
 
 namespace weir::service {
 namespace {
@@ -15,27 +15,14 @@ namespace {
 using metadata::v1::SecurityRecord;
 
 std::string EncodeToken(const metadata::v1::Record& record) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string token;
-  for (const unsigned char byte : record.security().SerializeAsString()) {
-    token += kDigits[byte >> 4];
-    token += kDigits[byte & 15];
-  }
-  return token;
+  return LowerHex(record.security().SerializeAsString());
 }
 
 std::optional<SecurityRecord> DecodeToken(const std::string& token,
                                           SecurityRecord::RecordCase kind) {
-  if (token.size() % 2 != 0) return std::nullopt;
-  std::string bytes;
-  for (size_t at = 0; at < token.size(); at += 2) {
-    const char* digits = token.data() + at;
-    unsigned char byte = 0;
-    if (std::from_chars(digits, digits + 2, byte, 16).ptr != digits + 2) return std::nullopt;
-    bytes += static_cast<char>(byte);
-  }
+  const auto bytes = FromHex(token);
   SecurityRecord record;
-  if (!codec::ParseMessage(bytes, &record)) return std::nullopt;
+  if (!bytes || !codec::ParseMessage(*bytes, &record)) return std::nullopt;
   if (record.record_case() != kind || !metadata::IsWellFormed(record)) return std::nullopt;
   return record;
 }

@@ -7,6 +7,7 @@
 #include <random>
 #include <string>
 
+#include "common/text/hex.h"
 #include "storage/compaction/core/key_hash.h"
 #include "storage/compaction/core/throttle.h"
 
@@ -14,16 +15,11 @@ namespace weir::compaction {
 namespace {
 
 std::string HexOf(const KeyHash& hash) {
-  std::string hex;
+  std::string bytes;
   for (uint64_t half : {hash.first, hash.second}) {
-    for (int i = 0; i < 8; ++i) {
-      constexpr char kDigits[] = "0123456789ABCDEF";
-      auto byte = static_cast<uint8_t>(half >> (8 * i));
-      hex.push_back(kDigits[byte >> 4]);
-      hex.push_back(kDigits[byte & 15]);
-    }
+    for (int i = 0; i < 8; ++i) bytes.push_back(static_cast<char>(half >> (8 * i)));
   }
-  return hex;
+  return UpperHex(bytes);
 }
 
 // Made by: openssl mac -macopt hexkey:000102..0f -macopt size:16 -in <the bytes 0, 1, ...> SIPHASH

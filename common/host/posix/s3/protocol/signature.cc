@@ -7,18 +7,12 @@
 
 #include "common/http/url.h"
 #include "common/security/sasl/scram_keys.h"
+#include "common/text/hex.h"
 
 namespace weir::s3 {
 namespace {
 
 constexpr auto kSha256 = security::ScramMechanism::kSha256;
-
-std::string LowerHex(std::string_view bytes) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string hex;
-  for (const unsigned char byte : bytes) hex += {kDigits[byte / 16], kDigits[byte % 16]};
-  return hex;
-}
 
 std::string Sha256Hex(std::string_view text) { return LowerHex(security::Hash(kSha256, text)); }
 
