@@ -39,6 +39,10 @@ class Workload:
     # By the topic's name, as the operator has last seen them.
     partitions: dict[str, list[Partition]] = field(default_factory=dict)
     is_queue_paused: bool = False
+    # Producers soon learn of new partitions this way. By default they ask every five minutes.
+    producer_settings: dict[str, object] = field(
+        default_factory=lambda: {"topic.metadata.refresh.interval.ms": 500}
+    )
 
 
 class Writer:
@@ -47,7 +51,7 @@ class Writer:
         self._history = workload.history
         self._random = random
         own = {"transactional.id": transactional_id} if transactional_id else {}
-        settings = {"enable.idempotence": True, "topic.metadata.refresh.interval.ms": 500} | own
+        settings = {"enable.idempotence": True} | workload.producer_settings | own
         self._client = Producer(workload.processes.kafka_settings() | settings, logger=LOG)
 
     def produce(self, stopping: threading.Event) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A controller and three storage nodes with a bucket, which can be secured, killed and lost."""
+"""Controllers and three storage nodes with a bucket, which can be secured, killed and lost."""
 
 import json
 import shutil
@@ -15,12 +15,14 @@ NODES = tuple(f"node-{i}" for i in IDS)
 
 
 class Processes:
+    controllers: tuple[str, ...] = (CONTROLLER,)
+
     def __init__(self, stage: Stage, store: Store, features: set[str]) -> None:
         self.stage = stage
         self.store = store
         self.is_secured = "security" in features
         self._features = features
-        self._ports = {name: stage.free_ports() for name in (CONTROLLER, *NODES)}
+        self._ports = {name: stage.free_ports() for name in (*self.controllers, *NODES)}
         self._running: dict[str, subprocess.Popen[bytes]] = {}
         self._starts = 0
         self._certificates = stage.folder / "weir-certs"
@@ -63,7 +65,7 @@ class Processes:
         shutil.rmtree(self.stage.folder / "data", ignore_errors=True)
         (self.stage.folder / "data").mkdir()
         self.start(*self._ports)
-        init = ("--controllers", self._address(CONTROLLER, 0), "--wait", str(PATIENCE_S))
+        init = ("--controllers", self._quorum(), "--wait", str(PATIENCE_S))
         self.stage.run("weir", "cluster", "init", *init, *self._login("admin"))
 
         def all_nodes_are_active() -> None:
@@ -86,7 +88,7 @@ class Processes:
     def start(self, *names: str) -> None:
         for name in names:
             self._starts += 1
-            command = self._controller() if name == CONTROLLER else self._node(name)
+            command = self._node(name) if name in NODES else self._controller(name)
             log = f"{name}.{self._starts}.log"
             self._running[name] = self.stage.start(*command, *self._security(name), log=log)
 
@@ -97,9 +99,12 @@ class Processes:
     def _address(self, name: str, port: int) -> str:
         return f"127.0.0.1:{self._ports[name] + port}"
 
-    def _controller(self) -> list[str]:
-        listen = self._address(CONTROLLER, 0)
-        return ["weir-controller", "--id=1", f"--listen={listen}", f"--data=data/{CONTROLLER}"]
+    def _quorum(self) -> str:
+        return ",".join(self._address(name, 0) for name in self.controllers)
+
+    def _controller(self, name: str) -> list[str]:
+        listen = self._address(name, 0)
+        return ["weir-controller", f"--id={name[-1]}", f"--listen={listen}", f"--data=data/{name}"]
 
     def _node(self, name: str) -> list[str]:
         directories = "ab" if "directories" in self._features else "a"
@@ -109,7 +114,7 @@ class Processes:
             *(f"--{kind}_listen={self._address(name, port)}" for port, kind in listeners),
             "--data=" + ",".join(f"data/{name}{each}" for each in directories),
             f"--threads={3 if 'threads' in self._features else 1}",
-            f"--controllers={self._address(CONTROLLER, 0)}",
+            f"--controllers={self._quorum()}",
             *self.store.flags(),
         ]
 
@@ -123,7 +128,7 @@ class Processes:
             "--authorization=enforce",
             "--super_users=User:admin",
         ]
-        if name != CONTROLLER:
+        if name in NODES:
             flags.append("--listener_security=kafka=SSL,client=SASL_SSL")
         return flags if self.is_secured else []
 

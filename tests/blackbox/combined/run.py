@@ -37,6 +37,10 @@ def perform(run: Deployment, actions: int) -> None:
         print(f"  {time.strftime('%T')} {action.__name__}", flush=True)
         action(run)
     run.run_for(1, 2)
+    judge(run)
+
+
+def judge(run: Deployment) -> None:
     run.audit()
     records = run.history.records
     acknowledged = sum(record.offset is not None for record in records)
@@ -46,6 +50,14 @@ def perform(run: Deployment, actions: int) -> None:
         print(f"  {line}")
     assert acknowledged, "nothing was written"
     assert not violations, f"{len(violations)} violations"
+
+
+def keep_logs(run: Deployment, prefix: str) -> Path:
+    kept = Path(tempfile.mkdtemp(prefix=prefix))
+    for log in run.processes.stage.folder.glob("*.log"):
+        shutil.copy(log, kept)
+    (kept / "history.txt").write_text(run.history.text())
+    return kept
 
 
 def passes(seed: int, actions: int, store_kind: str) -> bool:
@@ -60,10 +72,7 @@ def passes(seed: int, actions: int, store_kind: str) -> bool:
             perform(run, actions)
         except Exception:  # noqa: BLE001 - reported with the logs, and the next seed runs
             traceback.print_exc(file=sys.stdout)
-            kept = Path(tempfile.mkdtemp(prefix=f"weir-combined-{seed}-"))
-            for log in stage.folder.glob("*.log"):
-                shutil.copy(log, kept)
-            (kept / "history.txt").write_text(run.history.text())
+            kept = keep_logs(run, f"weir-combined-{seed}-")
             print(f"seed {seed} has failed; the logs are in {kept}. To repeat its actions:")
             options = f"--seeds {seed} --actions {actions} --store {store_kind}"
             print(f"  tests/blackbox/combined/run.py {options}")
