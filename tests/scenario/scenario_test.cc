@@ -16,7 +16,7 @@ namespace weir::scenario {
 namespace {
 
 constexpr char kFolder[] = "tests/scenario";
-constexpr uint64_t kSeeds = 3;
+constexpr uint64_t kSeeds = 5;
 // The file that draws all it does goes deepest.
 constexpr char kSwarm[] = "swarm_of_faults";
 constexpr uint64_t kSwarmSeeds = 12;
@@ -46,7 +46,6 @@ TEST_P(ScenarioFile, Holds) {
   // The next test judges seed 1.
   plan.first = 2;
   plan.last = GetParam() == kSwarm ? kSwarmSeeds : kSeeds;
-  plan.jobs = 2;
   HuntTally tally = Hunt(plan, std::cerr);
   EXPECT_EQ(tally.failures, 0);
   EXPECT_EQ(tally.unjudged, 0) << "what is not judged is not known to hold";
