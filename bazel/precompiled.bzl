@@ -1,5 +1,7 @@
 """Precompiled headers: the system's for all sources, and Weir's own for those that include them."""
 
+load(":link_last.bzl", "linked_last")
+
 # Flags must be those of the sources that use the result.
 Precompiled = provider(fields = ["file", "copts"])
 
@@ -11,20 +13,26 @@ _Candidates = provider(fields = ["files"])
 _ROOTS = {
     "headers": [
         "common/host/host.h",
+        "common/host/posix/process.h",
         "common/metadata/image.h",
+        "common/metadata/records.h",
         "controller/controller.h",
         "controller/service/metadata_driver.h",
         "storage/broker/replicas/partitions.h",
         "storage/coordinator/coordinators.h",
         "storage/kafka/requests/broker.h",
         "storage/kafka/requests/coordinating.h",
+        "storage/log/log.h",
         "storage/partition/partition.h",
+        "storage/storage_node.h",
+        "tests/cluster/cluster.h",
     ],
     "test_headers": [
         "common/host/host.h",
         "common/metadata/image.h",
         "controller/controller.h",
         "controller/decide/commands.h",
+        "controller/quorum/quorum.h",
         "storage/log/log_fixture.h",
         "storage/partition/partition.h",
         "storage/storage_node.h",
@@ -39,7 +47,7 @@ _ROOTS = {
 
 _TOOLCHAIN = attr.label(default = "@bazel_tools//tools/cpp:current_cc_toolchain")
 
-def _run_compiler(ctx, output, includes, copts, extra_flags = [], inputs = []):
+def _compiler(ctx, copts):
     toolchain = ctx.attr._toolchain[cc_common.CcToolchainInfo]
     features = cc_common.configure_features(ctx = ctx, cc_toolchain = toolchain)
 
@@ -53,15 +61,17 @@ def _run_compiler(ctx, output, includes, copts, extra_flags = [], inputs = []):
             user_compile_flags = ctx.fragments.cpp.copts + ctx.fragments.cpp.cxxopts + copts,
         ),
     )
+    return [toolchain.compiler_executable] + flags
 
+def _run_compiler(ctx, output, lines, copts, extra_flags = [], inputs = []):
     # By standard input: clang would look for a file again, in a sandbox that is gone.
     ctx.actions.run_shell(
         inputs = inputs,
         outputs = [output],
-        command = "printf '#include %s\\n' '{}' | PWD=/proc/self/cwd \"$@\"".format(
-            "' '".join(includes),
+        command = "printf '%s\\n' '{}' | PWD=/proc/self/cwd \"$@\"".format(
+            "' '".join(lines),
         ),
-        arguments = [toolchain.compiler_executable] + flags + extra_flags + [
+        arguments = _compiler(ctx, copts) + extra_flags + [
             "-fpch-instantiate-templates",
             "-Xclang",
             "-fno-pch-timestamp",
@@ -74,12 +84,30 @@ def _run_compiler(ctx, output, includes, copts, extra_flags = [], inputs = []):
         use_default_shell_env = True,
     )
 
+def _compile_shared_code(ctx, precompiled):
+    output = ctx.actions.declare_file(ctx.label.name + ".o")
+    command = _compiler(ctx, ctx.attr.copts)
+    ctx.actions.run(
+        inputs = [precompiled],
+        outputs = [output],
+        executable = command[0],
+        arguments = command[1:] + ["-w", "-c", precompiled.path, "-o", output.path],
+        mnemonic = "CompilePrecompiled",
+        use_default_shell_env = True,
+    )
+    return linked_last(ctx, [output], ctx.attr.shared_code_linkopts)
+
 def _precompile_system(ctx):
     output = ctx.actions.declare_file(ctx.label.name + ".pch")
-    _run_compiler(ctx, output, ["<" + name + ">" for name in ctx.attr.headers], ctx.attr.copts)
+    lines = ["#include <" + name + ">" for name in ctx.attr.headers] + ctx.attr.code
+    shares_code = bool(ctx.attr.shared_code_linkopts)
+    _run_compiler(ctx, output, lines, ctx.attr.copts, ["-fpch-codegen"] if shares_code else [])
     return [
         DefaultInfo(files = depset([output])),
-        CcInfo(compilation_context = cc_common.create_compilation_context(headers = depset([output]))),
+        CcInfo(
+            compilation_context = cc_common.create_compilation_context(headers = depset([output])),
+            linking_context = _compile_shared_code(ctx, output) if shares_code else None,
+        ),
         Precompiled(file = output, copts = ctx.attr.copts),
     ]
 
@@ -87,23 +115,27 @@ precompiled_headers = rule(
     implementation = _precompile_system,
     attrs = {
         "headers": attr.string_list(doc = "As they stand between < and >."),
+        "code": attr.string_list(doc = "Lines that use templates, to instantiate them only once."),
+        "shared_code_linkopts": attr.string_list(
+            doc = "If set, the inline functions are compiled once, and need these libraries.",
+        ),
         "copts": attr.string_list(doc = "Those of the sources that use the result."),
         "_toolchain": _TOOLCHAIN,
     },
     fragments = ["cpp"],
 )
 
-def _precompile_root(ctx, library, root, system):
+def _precompile_root(ctx, context, root, system, own_headers = []):
     base = system[Precompiled]
     output = ctx.actions.declare_file("{}.{}.pch".format(root.basename, system.label.name))
-    context = library[CcInfo].compilation_context
     flags = ["-include-pch", base.file.path, "-iquote", ".", "-iquote", ctx.bin_dir.path, "-w"]
 
     # Relative paths in the result let Bazel see that a source depends on the headers in it.
     flags += ["-Xclang", "-relocatable-pch", "-Xclang", "-isysroot", "-Xclang", "/proc/self/cwd"]
     flags += ["-D" + define for define in context.defines.to_list()]
     headers = [file for file in context.headers.to_list() if file.extension == "h"]
-    _run_compiler(ctx, output, ['"' + root.short_path + '"'], base.copts, flags, headers + [base.file])
+    lines = ['#include "' + root.short_path + '"']
+    _run_compiler(ctx, output, lines, base.copts, flags, headers + own_headers + [base.file])
     return output
 
 def _merged(deps):
@@ -119,7 +151,8 @@ def _collect_candidates(library, ctx):
     for header in ctx.rule.files.hdrs if ctx.rule.kind == "cc_library" else []:
         for system in ctx.attr._systems:
             if header.short_path in _ROOTS[system.label.name]:
-                files[system.label.name][header.short_path] = _precompile_root(ctx, library, header, system)
+                context = library[CcInfo].compilation_context
+                files[system.label.name][header.short_path] = _precompile_root(ctx, context, header, system)
     return [_Candidates(files = files)]
 
 _candidates = aspect(
@@ -132,10 +165,18 @@ _candidates = aspect(
     fragments = ["cpp"],
 )
 
+def _candidates_of(ctx):
+    root = ctx.file.own_root
+    if not root:
+        return _merged(ctx.attr.deps)[ctx.attr.system.label.name] if ctx.files.srcs else {}
+    below = cc_common.merge_cc_infos(cc_infos = [dep[CcInfo] for dep in ctx.attr.deps])
+    file = _precompile_root(ctx, below.compilation_context, root, ctx.attr.system, ctx.files.hdrs)
+    return {root.short_path: file}
+
 def _choose(ctx):
     output = ctx.actions.declare_file(ctx.label.name)
     base = ctx.attr.system[Precompiled].file
-    candidates = _merged(ctx.attr.deps)[ctx.attr.system.label.name] if ctx.files.srcs else {}
+    candidates = _candidates_of(ctx)
     if candidates:
         headers = [dep[CcInfo].compilation_context.headers for dep in ctx.attr.deps]
         sources = [file for file in depset(transitive = headers).to_list() if file.extension == "h"]
@@ -153,7 +194,10 @@ def _choose(ctx):
     else:
         ctx.actions.write(output, "-include-pch " + base.path + "\n")
     files = depset([output, base] + candidates.values())
-    return [CcInfo(compilation_context = cc_common.create_compilation_context(headers = files))]
+    return [CcInfo(
+        compilation_context = cc_common.create_compilation_context(headers = files),
+        linking_context = ctx.attr.system[CcInfo].linking_context,
+    )]
 
 precompiled_flags = rule(
     doc = "A response file, named as the target, with the best precompiled header for `srcs`.",
@@ -163,6 +207,9 @@ precompiled_flags = rule(
         "hdrs": attr.label_list(allow_files = True),
         "deps": attr.label_list(aspects = [_candidates]),
         "system": attr.label(providers = [Precompiled]),
+        "own_root": attr.label(doc = "One of `hdrs`, and not in _ROOTS.", allow_single_file = True),
         "_script": attr.label(default = "//bazel:precompiled.py", allow_single_file = True),
+        "_toolchain": _TOOLCHAIN,
     },
+    fragments = ["cpp"],
 )

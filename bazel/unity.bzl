@@ -7,7 +7,8 @@ def _join_sources(ctx):
         inputs = ctx.files.srcs + [ctx.file._script],
         outputs = [units],
         executable = "/usr/bin/python3",
-        arguments = ["-IS", ctx.file._script.path, units.path] + [f.path for f in ctx.files.srcs],
+        arguments = ["-IS", ctx.file._script.path, units.path, ",".join(ctx.attr.local_names)] +
+                    [f.path for f in ctx.files.srcs],
         mnemonic = "JoinSources",
     )
     return [DefaultInfo(files = depset([units]))]
@@ -16,16 +17,17 @@ _joined_sources = rule(
     implementation = _join_sources,
     attrs = {
         "srcs": attr.label_list(allow_files = [".cc"]),
+        "local_names": attr.string_list(),
         "_script": attr.label(default = "//bazel:unity.py", allow_single_file = True),
     },
 )
 
-def unity_srcs(name, srcs):
+def unity_srcs(name, srcs, local_names):
     """What to compile in place of `srcs`. With --config=no-unity, that is `srcs` themselves."""
     sources = [src for src in srcs if src.endswith(".cc")]
     if len(sources) < 2:
         return srcs
-    _joined_sources(name = name + "_units", srcs = sources, tags = ["manual"])
+    _joined_sources(name = name + "_units", srcs = sources, local_names = local_names, tags = ["manual"])
     return [src for src in srcs if src not in sources] + select({
         "//bazel:no_unity": sources,
         "//conditions:default": [name + "_units"],

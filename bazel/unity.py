@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Joins the sources of a target into a few translation units: unity.py DIRECTORY SOURCE...
+"""Joins the sources of a target into a few translation units: unity.py DIRECTORY NAMES SOURCE...
 
 Most of a small source's compile time goes into its headers and the templates that they instantiate,
 which a unit pays once. Two sources share a unit only if the later one never mentions a name that is
 local to the earlier one, so joining changes neither name lookup nor overload resolution, and nobody
-has to keep file-local names unique.
+has to keep file-local names unique. NAMES, separated by commas, get a suffix in each source that
+defines them for itself, so they keep no sources apart.
 """
 
 import dataclasses
@@ -96,6 +97,19 @@ def parse(path: str, text: str) -> Source:
     return Source(path, includes, body, local_names, exported, mentioned)
 
 
+def with_suffix(source: Source, names: set[str], suffix: int) -> Source:
+    """`source` with those of `names` renamed that are local to it."""
+    renamed = sorted(names & source.local_names.keys())
+    before = "".join(f"#define {name} {name}_{suffix}\n" for name in renamed)
+    after = "".join(f"#undef {name}\n" for name in renamed)
+    return dataclasses.replace(
+        source,
+        body=before + source.body + after,
+        local_names={name: text for name, text in source.local_names.items() if name not in names},
+        mentioned_names=source.mentioned_names.difference(renamed),
+    )
+
+
 def may_follow(later: Source, earlier: Source) -> bool:
     # What a source exports is declared in a header, which the whole unit sees.
     if earlier.exported_names & later.local_names.keys():
@@ -135,8 +149,9 @@ def join(unit: list[Source]) -> str:
     return "\n".join([*includes, *(source.body for source in unit)])
 
 
-def main(directory: str, *paths: str) -> None:
+def main(directory: str, names: str, *paths: str) -> None:
     sources = [parse(path, pathlib.Path(path).read_text("utf-8")) for path in sorted(paths)]
+    sources = [with_suffix(each, set(names.split(",")), at) for at, each in enumerate(sources)]
     for number, unit in enumerate(group(sources)):
         pathlib.Path(directory, f"unit_{number}.cc").write_text(join(unit), "utf-8")
 

@@ -20,6 +20,13 @@ class UnityTest(unittest.TestCase):
     def test_joins_unrelated_sources(self):
         self.assertEqual(units_of(local("int F() { return 1; }"), local("int G();")), ["01"])
 
+    def test_joins_sources_whose_common_local_name_gets_a_suffix(self):
+        texts = local("void F() {}"), local("void F() {}"), local("void G() { x.F(); }")
+        sources = [unity.with_suffix(unity.parse("a", t), {"F"}, n) for n, t in enumerate(texts)]
+        (unit,) = unity.group(sources)
+        macros = [line for line in unity.join(unit).splitlines() if line[:2] in ("#d", "#u")]
+        self.assertEqual(macros, ["#define F F_0", "#undef F", "#define F F_1", "#undef F"])
+
     def test_separates_sources_with_the_same_local_name(self):
         for declaration in (
             "constexpr int kLimit = 1'000;",

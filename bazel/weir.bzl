@@ -1,6 +1,7 @@
 """The rules that every BUILD file of Weir loads: ours say warnings are errors, once."""
 
 load("@rules_cc//cc:defs.bzl", "cc_binary", "cc_library", "cc_test")
+load(":link_last.bzl", "link_last")
 load(":precompiled.bzl", "precompiled_flags")
 load(":unity.bzl", "unity_srcs")
 
@@ -15,20 +16,33 @@ _WARNINGS = [
     "-Werror",
 ]
 
+def in_default_build(values):
+    return select({"//bazel:fastbuild": values, "//conditions:default": []})
+
 # One kind of code in every mode, so that one set of precompiled headers fits: nothing of ours is a
 # shared library.
-CODE = ["-fPIE"]
+_PIE = ["-fPIE"]
+
+# Only the `weir` command catches exceptions. Elsewhere one ends the process, and needs no cleanup.
+CODE = _PIE + in_default_build(["-fignore-exceptions"])
+
+_UNOPTIMIZED = in_default_build(["-O0"])
 
 # A test's own sources are compiled for each change, and run for a moment.
-TEST_CODE = CODE + select({
-    "//bazel:fastbuild": ["-O0"],
-    "//conditions:default": [],
-})
+TEST_CODE = CODE + _UNOPTIMIZED
+
+COMMAND_CODE = _PIE + _UNOPTIMIZED
+
+# Clang refuses a precompiled header of other flags, even if they affect only the generated code.
+_OTHER_FLAGS = in_default_build(["-Xclang", "-fno-validate-pch"])
+
+def _code():
+    return _PIE + _OTHER_FLAGS if native.package_name().split("/")[0] == "cli" else CODE
 
 _COPTS = CODE + ["-include-pch", "$(BINDIR)/bazel/headers.pch"]
 _TEST_COPTS = TEST_CODE + ["-include-pch", "$(BINDIR)/bazel/test_headers.pch"]
 
-def _precompiled(name, system, srcs, deps, kwargs):
+def _precompiled(name, system, srcs, deps, kwargs, own_root = None):
     """The copts and deps that give a target its precompiled header."""
     flags = name + ".pch_flags"
     precompiled_flags(
@@ -38,31 +52,57 @@ def _precompiled(name, system, srcs, deps, kwargs):
         hdrs = kwargs.get("hdrs", []),
         deps = deps,
         system = system,
+        own_root = own_root,
         tags = ["manual"],
         visibility = ["//visibility:private"],
     )
     return ["@$(BINDIR)/{}/{}".format(native.package_name(), flags)], [flags]
 
-def _library(name, system, srcs, copts, deps, **kwargs):
+def _library(name, system, srcs, copts, deps, precompile = None, local_names = [], **kwargs):
     if srcs:
-        flags, precompiled = _precompiled(name, system, srcs, deps, kwargs)
+        flags, precompiled = _precompiled(name, system, srcs, deps, kwargs, precompile)
         copts, deps = copts + flags, deps + precompiled
     cc_library(
         name = name,
-        srcs = unity_srcs(name, srcs),
+        srcs = unity_srcs(name, srcs, local_names),
         copts = _WARNINGS + copts,
         deps = deps,
         linkstatic = True,
         **kwargs
     )
 
-def weir_library(name, srcs = [], copts = [], deps = [], **kwargs):
-    """A cc_library of ours. Readers are named by `visibility`; the default is the package itself."""
-    _library(name, "//bazel:headers", srcs, CODE + copts, deps, **kwargs)
+def _cold_library(name, srcs, copts, deps, visibility = None, **kwargs):
+    copts = copts + _UNOPTIMIZED + _OTHER_FLAGS
+    private = ["//visibility:private"]
+    _library(name + "_cold", "//bazel:headers", srcs, copts, deps, visibility = private, **kwargs)
+    link_last(
+        name = name,
+        testonly = kwargs.get("testonly", False),
+        visibility = visibility,
+        deps = [name + "_cold"],
+    )
+
+def weir_library(name, srcs = [], copts = [], deps = [], is_hot = True, **kwargs):
+    """A cc_library of ours. Readers are named by `visibility`; the default is the package itself.
+
+    Args:
+      name: the library.
+      srcs: its sources.
+      copts: further flags of the compiler.
+      deps: the libraries that it uses.
+      is_hot: whether the default build optimizes it. Administrative code does not need that.
+      **kwargs: those of cc_library, and two for a library of many translation units. `precompile`
+        is a header of its own that most sources include. `local_names` are names that several
+        sources define for themselves and that no header declares outside a class (unity.py).
+    """
+    if is_hot:
+        _library(name, "//bazel:headers", srcs, _code() + copts, deps, **kwargs)
+    else:
+        _cold_library(name, srcs, _code() + copts, deps, **kwargs)
 
 def weir_commands(name, srcs, deps = [], **kwargs):
     """A library of the `weir` command that runs for a moment, so it is not optimized by default."""
-    _library(name, "//bazel:command_headers", srcs, TEST_CODE, deps, **kwargs)
+    _library(name, "//bazel:command_headers", srcs, COMMAND_CODE, deps, **kwargs)
 
 def _program(rule, name, system, srcs, copts, deps, testonly, **kwargs):
     """A binary or a test.
@@ -101,13 +141,14 @@ def _program(rule, name, system, srcs, copts, deps, testonly, **kwargs):
         )
 
 def weir_binary(name, srcs = [], copts = [], deps = [], testonly = False, **kwargs):
-    _program(cc_binary, name, "//bazel:headers", srcs, CODE + copts, deps, testonly, **kwargs)
+    _program(cc_binary, name, "//bazel:headers", srcs, _code() + copts, deps, testonly, **kwargs)
 
 def weir_test(name, srcs = [], deps = [], copts = [], size = "small", **kwargs):
     """A GoogleTest; it comes with main()."""
     deps = deps + ["//bazel/libraries:gtest_main"]
     system = "//bazel:test_headers"
-    _program(cc_test, name, system, srcs, TEST_CODE + copts, deps, True, size = size, **kwargs)
+    copts = _code() + _UNOPTIMIZED + copts
+    _program(cc_test, name, system, srcs, copts, deps, True, size = size, **kwargs)
 
 def weir_fuzz_test(name, srcs, deps = [], copts = [], size = "small", **kwargs):
     """A parser fed with bytes that nobody meant: `srcs` define weir::fuzz::MakeTarget().

@@ -72,6 +72,7 @@ std::vector<Example> Sources() {
       {"TestsNeverSleep", "common/host/posix/a_test.cc", "  std::this_thread::sleep_for(1ms);\n",
        "  Log(\"sleep_for\");\n"},
       {"TestsNeverSleep", "tests/scenario/try.sh", "sleep 3\n", "# No sleep.\nkubectl wait\n"},
+      {"OnlyTheCommandCatches", "storage/log/a.cc", "  } catch (...) {\n", "  catch_up();\n"},
       {"FlagsOnlyInMain", "storage/log/a.cc", "DEFINE_int32(a, 1, \"\");\n",
        "#define DEFINE_NOTHING\n"},
       {"TodosAreFiled", "storage/log/a.cc", kTodo + ": later\n", kTodo + "(#12): Later.\n"},

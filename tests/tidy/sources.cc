@@ -95,6 +95,17 @@ Findings TestsNeverSleep(const Tree& tree) {
   return findings;
 }
 
+Findings OnlyTheCommandCatches(const Tree& tree) {
+  Findings findings;
+  for (const auto& [path, text] : tree) {
+    if (!IsCpp(path) || IsWithin(path, "cli")) continue;
+    ForEachLine(path, CodeOnly(text), &findings, [](const std::string& line) {
+      return FirstWord(line, {"catch", "EXPECT_THROW", "ASSERT_THROW"});
+    });
+  }
+  return findings;
+}
+
 Findings FlagsOnlyInMain(const Tree& tree) {
   Findings findings;
   for (const auto& [path, text] : tree) {
@@ -313,6 +324,10 @@ std::vector<Rule> SourceRules() {
        "a test that sleeps is slow when it passes and wrong when the machine is busy; wait for the "
        "event, or move the virtual clock. (Only tests of real processes poll.)",
        TestsNeverSleep},
+      {"OnlyTheCommandCatches",
+       "outside cli/, the default build has no exception handlers: call a function that returns "
+       "its error.",
+       OnlyTheCommandCatches},
       {"FlagsOnlyInMain",
        "a flag is a global; main.cc copies flags into a plain Config, and two nodes can live in "
        "one "
