@@ -2,6 +2,7 @@
 """Runs the linters on the files that were added after BASE. Start it through .ci/lint.
 
 Each linter is first given a planted finding, so that one that has stopped checking fails too.
+clang-tidy is slow, so without --all it reads only what has changed since it last passed.
 """
 
 import concurrent.futures
@@ -16,6 +17,7 @@ import tempfile
 from collections.abc import Callable
 from pathlib import Path
 
+import affected
 import unity
 
 # Files of this commit are exempt, wherever they move.
@@ -27,6 +29,9 @@ COMPILER_FLAGS.append("-DCPPHTTPLIB_OPENSSL_SUPPORT")
 ENTRY_POINTS = {"main", "MakeTarget"}
 # clang-tidy needs up to 2 GB for such a unit.
 FILES_PER_UNIT_MAX = 90
+# It names a commit in which clang-tidy finds nothing.
+PASSED = Path(".ci/clang-tidy-passed")
+CLANG_TIDY_SETTINGS = [".clang-tidy", ".ci/lint.py", "bazel/affected.py"]
 
 
 def git(*words: str) -> list[str]:
@@ -180,20 +185,33 @@ LINTERS = [
 ]
 
 
-def main() -> int:
+def record_pass() -> None:
+    if git("status", "--porcelain"):
+        print(f"{PASSED} stays as it is, because some changes are not committed")
+    else:
+        PASSED.write_text(git("rev-parse", "HEAD")[0] + "\n", "utf-8")
+        print(f"{PASSED} now names HEAD: commit it")
+
+
+def main(option: str = "") -> int:
     files = new_files()
     failed = 0
     for linter in LINTERS:
         name = linter.check.__name__.replace("_", "-")
         covered = list(filter(linter.covers, files))
+        if linter.check is clang_tidy and option != "--all":
+            passed = PASSED.read_text("utf-8").strip()
+            covered = affected.affected(covered, passed, CLANG_TIDY_SETTINGS)
         found = linter.check(covered) if covered else ""
         if linter.misses_planted_finding():
             found += f"{name} did not report its planted finding\n"
         print(f"{found}{name}: {len(covered)} files, {'FAILED' if found else 'clean'}", flush=True)
         failed += bool(found)
+    if option in ("--all", "--record") and not failed:
+        record_pass()
     print(f"{len(LINTERS) - failed} passed, {failed} failed")
     return int(failed > 0)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(*sys.argv[1:]))
