@@ -24,6 +24,7 @@ _ROOTS = {
         "storage/kafka/requests/coordinating.h",
         "storage/log/log.h",
         "storage/partition/partition.h",
+        "storage/shard/shard_core.h",
         "storage/storage_node.h",
         "tests/cluster/cluster.h",
     ],
