@@ -69,6 +69,25 @@ Findings Down(const Tree& tree) {
   });
 }
 
+// The feature's folder. It is empty for the core, and for the files that list the features.
+std::string FeatureOf(const std::string& path) {
+  const std::string all = "storage/features/";
+  if (!path.starts_with(all)) return "";
+  const size_t end = path.find('/', all.size());
+  return end == std::string::npos ? "" : path.substr(0, end);
+}
+
+Findings FeaturesStandApart(const Tree& tree) {
+  return ForEachInclude(tree, [](const std::string& path, const std::string& header) {
+    if (!IsWithin(path, "storage") || !IsWithin(header, "storage/features")) return std::string();
+    const std::string feature = FeatureOf(header);
+    const bool is_allowed =
+        FolderOf(path) == "storage/features" ||
+        (feature.empty() ? FolderOf(path) == "storage" : feature == FeatureOf(path));
+    return is_allowed ? std::string() : "it may not include " + header;
+  });
+}
+
 const std::vector<std::string>& PureFolders() {
   static const std::vector<std::string> kPure = {
       "client/core",
@@ -187,6 +206,10 @@ std::vector<Rule> LayerRules() {
        "common knows neither service, the services never see each other, and nobody below knows "
        "the client: so each can be read, built and replaced alone.",
        Down},
+      {"FeaturesStandApart",
+       "the core knows no feature and no feature knows another, so one can be added or read alone. "
+       "What two of them need belongs in the core.",
+       FeaturesStandApart},
       {"PureCodeSeesNoHost",
        "a core, a machine or a value is a function of its inputs; whatever of the world it needs, "
        "it is told. Only so can it be replayed from a seed.",
