@@ -22,8 +22,6 @@ using admin::v1::Finding;
 constexpr Finding::Severity kUnhealthy = Finding::SEVERITY_UNHEALTHY;
 constexpr Finding::Severity kWarning = Finding::SEVERITY_WARNING;
 
-// Longer than a controller that lives is ever silent.
-constexpr Duration kAway = std::chrono::seconds(1);
 // With less than this many times what is kept, a disk is soon full.
 constexpr int64_t kLowShare = 2;
 constexpr size_t kWordsMost = 200;
@@ -44,14 +42,22 @@ std::string Counted(size_t count, const std::string& noun) {
 
 std::string Megabytes(int64_t bytes) { return std::to_string(bytes >> 20) + " MiB"; }
 
+// A process that has just exited has not been silent for long, but it has failed to respond. A
+// rolling restart must not go on to the next one then.
+bool IsAway(const HealthFacts& facts, const quorum::Quorum::VoterDescription& known) {
+  const auto asked =
+      std::ranges::find(facts.others, known.voter.id.controller, &decide::ControllerFeatures::id);
+  return known.silence >= kAway || (asked != facts.others.end() && !asked->supported);
+}
+
 // How many voters may fail before nothing can be decided any more.
-int SpareVoters(const quorum::Quorum::Description& quorum) {
+int SpareVoters(const HealthFacts& facts) {
   int voters = 0;
   int answering = 0;
-  for (const auto& known : quorum.voters) {
+  for (const auto& known : facts.quorum.voters) {
     if (known.voter.is_learner) continue;
     ++voters;
-    answering += known.silence < kAway ? 1 : 0;
+    answering += IsAway(facts, known) ? 0 : 1;
   }
   return answering - (voters / 2 + 1);
 }
@@ -60,10 +66,13 @@ void FindAwayController(const HealthFacts& facts, const quorum::Quorum::VoterDes
                         const std::string& name, Findings& findings) {
   const std::string id = std::to_string(known.voter.id.controller.value());
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(known.silence).count();
-  std::string words = name + " has not responded for " + std::to_string(seconds) +
-                      " s. Start its process. If it is permanently lost, run weir quorum remove " +
+  const std::string silent = seconds == 0
+                                 ? " does not respond"
+                                 : " has not responded for " + std::to_string(seconds) + " s";
+  std::string words = name + silent +
+                      ". Start its process. If it is permanently lost, run weir quorum remove " +
                       id + " and add another controller";
-  if (!known.voter.is_learner && SpareVoters(facts.quorum) <= 0) {
+  if (!known.voter.is_learner && SpareVoters(facts) <= 0) {
     words += ". If one more fails, the quorum loses its majority";
   }
   Add(findings, kUnhealthy, "controller_away", "controllers/" + id, std::move(words));
@@ -78,7 +87,7 @@ void FindControllers(const HealthFacts& facts, Findings& findings) {
         "controller " + std::to_string(controller.value()) + " at " + known.voter.endpoint;
     // Of whom the active one has not heard in its term, nothing is known.
     const bool is_behind = known.match == LogIndex(0) || known.match < facts.settled;
-    if (known.silence >= kAway) {
+    if (IsAway(facts, known)) {
       FindAwayController(facts, known, name, findings);
     } else if (is_behind && known.voter.is_learner) {
       Add(findings, kWarning, "controller_joining", subject,

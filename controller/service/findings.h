@@ -21,6 +21,9 @@
 
 namespace weir::service {
 
+// Longer than a controller that lives is ever silent.
+inline constexpr Duration kAway = std::chrono::seconds(1);
+
 // As the active controller knows it.
 struct HealthFacts {
   metadata::Image image;
@@ -31,7 +34,7 @@ struct HealthFacts {
   std::map<NodeId, std::vector<node::v1::Disk>> disks;
   decide::DrainStepped draining;
   decide::Clocks::Comparison clocks;
-  // What this controller supports, and the others that answer.
+  // What this controller supports, and what each of the others that were asked has said.
   std::vector<metadata::FeatureRange> features;
   std::vector<decide::ControllerFeatures> others;
   std::vector<node::v1::HealthReport> reports = {};

@@ -23,7 +23,7 @@ std::vector<metadata::Voter> Answering(const metadata::Image& image,
       return described.voter.id.controller;
     });
     const bool leads = quorum.leader && quorum.leader->id == voter.id;
-    if (leads || known == quorum.voters.end() || !known->answers()) continue;
+    if (leads || known == quorum.voters.end() || known->silence >= kAway) continue;
     answering.push_back(voter);
   }
   return answering;

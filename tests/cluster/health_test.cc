@@ -62,6 +62,15 @@ TEST_F(Health, KnowsADeadControllerUntilItIsBack) {
   EXPECT_EQ(Reasons(), "");
 }
 
+TEST_F(Health, IsNotHealthyForAMomentAfterAControllerHasExited) {
+  const std::string active = *cluster_.Resolve("active controller");
+  cluster_.Kill(active == "controller-3" ? "controller-2" : "controller-3");
+  for (int check = 0; check < 12; ++check) {
+    EXPECT_EQ(Reasons(), "controller_away") << "check " << check;
+    cluster_.world().RunFor(std::chrono::milliseconds(100));
+  }
+}
+
 TEST_F(Health, DoesNotForgetWhoDiedWithTheActiveController) {
   const std::string active = *cluster_.Resolve("active controller");
   cluster_.Kill(active);
