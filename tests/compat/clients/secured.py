@@ -76,6 +76,10 @@ class SecuredWeir(clusters.Cluster):
     def delete(self, topic: str) -> None:
         self.weir.weir(f"topic delete {topic} --yes")
 
+    def paths_of(self, topic: str) -> list[pathlib.Path]:
+        topic_id = self.weir.weir_json(f"topic describe {topic}")["topic_id"]
+        return list(self.dir.glob(f"n*/*/partitions/{topic_id}-*"))
+
     def _kill(self, name: str) -> None:
         self.weir.running[name].kill()
         self.weir.running[name].wait()
@@ -91,6 +95,13 @@ class SecuredWeir(clusters.Cluster):
         controller = self.weir.weir_json("quorum status")["leader"]
         self._kill(f"n{leaders.most_common(1)[0][0]}")
         self._kill(f"c{controller}")
+
+    def kill_leader(self, topic: str, with_controller: bool) -> None:
+        leader = self.weir.weir_json(f"partition list {topic}")[0]["leader"]
+        controller = self.weir.weir_json("quorum status")["leader"]
+        self._kill(f"n{leader}")
+        if with_controller:
+            self._kill(f"c{controller}")
 
     def restart_killed(self) -> None:
         for name, process in list(self.weir.running.items()):
