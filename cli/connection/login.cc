@@ -35,6 +35,13 @@ Result<std::string> BearerHeader(const std::string& path) {
     return Fail(Error::Kind::kInvalid,
                 "cannot use " + path + ": it must hold the token alone, without 'Bearer' or JSON");
   }
+  // A server resets a call with more headers, and cannot say why.
+  constexpr size_t kTokenBytesMax = 60 << 10;
+  if (token.size() > kTokenBytesMax) {
+    return Fail(Error::Kind::kInvalid,
+                "cannot use " + path +
+                    ": a token may have 60 KiB; have its issuer put fewer groups into it");
+  }
   return "Bearer " + token;
 }
 

@@ -41,7 +41,9 @@ DEFINE_string(oauth_jwks_url, "",
 DEFINE_string(oauth_jwks_ca, "",
               "A PEM file with the authorities for --oauth_jwks_url. Empty: the system's.");
 DEFINE_string(oauth_issuer, "", "The iss claim that a token must have.");
-DEFINE_string(oauth_audience, "", "A token's aud claim must have one of these values.");
+DEFINE_string(
+    oauth_audience, "",
+    "A token's aud claim, or its client_id if it has no aud, must have one of these values.");
 DEFINE_string(oauth_principal_claim, "sub", "The claim of a token that is the user's name.");
 DEFINE_string(oauth_groups_claim, "groups", "The claim of a token that lists the user's groups.");
 DEFINE_string(authorization, "off",

@@ -29,5 +29,7 @@ CallStatus FromGrpcStatus(const grpc::Status& status);
 inline constexpr char kClientIdKey[] = "weir-client-id";
 inline constexpr char kAuthorizationKey[] = "authorization";
 inline constexpr int kMessageBytesMax = 128 << 20;
+// gRPC's default of 8 KiB is less than the token of a user in many groups.
+inline constexpr int kMetadataBytesMax = 64 << 10;
 
 }  // namespace weir::host

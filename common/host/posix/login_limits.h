@@ -11,8 +11,8 @@ namespace weir::host {
 
 struct LoginLimits {
   Duration timeout = std::chrono::seconds(30);
-  // Read from the peer. A call's headers come first, and gRPC allows them 8 KiB.
-  size_t bytes = 64 << 10;
+  // Read from the peer. A call's headers come first, and gRPC allows them 64 KiB.
+  size_t bytes = 80 << 10;
   // Under way at once.
   size_t health_calls = 16;
   // Of one thread; fewer if the process has few file descriptors.

@@ -51,6 +51,7 @@ grpc_server* MakeServer(const ServerWiring& wiring) {
   memory.value.pointer = {.p = quota, .vtable = grpc_resource_quota_arg_vtable()};
   grpc_arg args[] = {NumberArg(GRPC_ARG_MAX_RECEIVE_MESSAGE_LENGTH, kMessageBytesMax),
                      NumberArg(GRPC_ARG_MAX_SEND_MESSAGE_LENGTH, kMessageBytesMax),
+                     NumberArg(GRPC_ARG_MAX_METADATA_SIZE, kMetadataBytesMax),
                      NumberArg(GRPC_ARG_ENABLE_CHANNELZ, 1),
                      NumberArg(GRPC_ARG_KEEPALIVE_TIME_MS, wiring.keepalive.silence_ms),
                      NumberArg(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, wiring.keepalive.patience_ms),

@@ -79,7 +79,8 @@ Answer<void> CheckIssuerAndAudience(const Json& claims, const OAuthSettings& set
   if (issuer.empty() || issuer != settings.issuer) {
     return RejectLogin("the token's issuer " + QuotedForLog(issuer) + " is not --oauth_issuer");
   }
-  const auto audiences = StringsOf(MemberOf(claims, "aud"));
+  // Amazon Cognito's access tokens name only the client that they were issued to.
+  const auto audiences = StringsOf(MemberOf(claims, claims.contains("aud") ? "aud" : "client_id"));
   if (!audiences || audiences->empty()) return RejectLogin("the token has no audience");
   if (std::ranges::find_first_of(*audiences, settings.audiences) == audiences->end()) {
     return RejectLogin("the token's audience " + QuotedForLog(audiences->front()) +
@@ -88,8 +89,21 @@ Answer<void> CheckIssuerAndAudience(const Json& claims, const OAuthSettings& set
   return {};
 }
 
+// Entra ID does so for a user in many groups (OpenID Connect Core, section 5.6.2).
+bool OmitsGroups(const Json& claims, const std::string& claim) {
+  if (claim.empty() || ClaimAt(claims, claim) != nullptr) return false;
+  const Json* elsewhere = MemberOf(claims, "_claim_names");
+  return (elsewhere != nullptr && MemberOf(*elsewhere, claim) != nullptr) ||
+         (claim == "groups" && claims.contains("hasgroups"));
+}
+
 // A group that cannot be read rejects the token: ignoring it could evade a DENY rule.
 Answer<std::vector<std::string>> GroupsOf(const Json& claims, const std::string& claim) {
+  if (OmitsGroups(claims, claim)) {
+    return RejectLogin("the issuer has left the claim " + claim +
+                       " out, as it does for a user in many groups: have it send only the groups "
+                       "of this application, or use roles in --oauth_groups_claim");
+  }
   auto groups = StringsOf(claim.empty() ? nullptr : ClaimAt(claims, claim));
   if (!groups) return RejectLogin("the token's claim " + claim + " is not a list of strings");
   for (std::string& group : *groups) {

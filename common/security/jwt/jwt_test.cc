@@ -135,5 +135,20 @@ TEST_F(Jwt, RejectsCriticalExtensionsAndGarbage) {
   }
 }
 
+TEST_F(Jwt, RejectsATokenWhoseGroupsAreLeftOut) {
+  EXPECT_THAT(With(R"("_claim_names":{"groups":"src1"})"), HasSubstr("left the claim groups out"));
+  EXPECT_THAT(With(R"("hasgroups":true)"), HasSubstr("left the claim groups out"));
+  EXPECT_EQ(With(R"("_claim_names":{"address":"src1"})"), "User:alice");
+  settings_.groups_claim = "roles";
+  EXPECT_EQ(With(R"("_claim_names":{"groups":"src1"},"hasgroups":true)"), "User:alice");
+}
+
+TEST_F(Jwt, TakesTheClientIdForTheAudienceOnlyIfThereIsNone) {
+  const std::string claims = R"({"iss":"idp","sub":"alice","iat":900,"exp":2000,"client_id":)";
+  EXPECT_EQ(Outcome(signer_.Sign(claims + R"("weir"})")), "User:alice");
+  EXPECT_THAT(Outcome(signer_.Sign(claims + R"("shop"})")), HasSubstr("not in --oauth_audience"));
+  EXPECT_THAT(With(R"("aud":"shop","client_id":"weir")"), HasSubstr("not in --oauth_audience"));
+}
+
 }  // namespace
 }  // namespace weir::security
