@@ -3,7 +3,7 @@
 // nothing is readable before the handshake is complete, what is sent earlier waits for it, and a
 // handshake that fails or takes too long ends the connection with the cause in OnEnd: kReadOnly if
 // the peer refused our certificate, else kInvalid. A connection also ends when the peer's
-// certificate expires.
+// certificate expires, unless the peer is a process of the cluster.
 //
 // One strand: that of the Host.
 #pragma once

@@ -129,7 +129,8 @@ void TlsSocket::Establish() {
 }
 
 void TlsSocket::WatchExpiry() {
-  if (!peer_) return deadline_->Set(Instant::Never());
+  // Processes are renewed together, so all their connections would end in the same second.
+  if (!peer_ || peer_->process) return deadline_->Set(Instant::Never());
   const std::chrono::milliseconds left(peer_->not_after.ms - runtime_.clock.WallNow().ms);
   if (left.count() > 0) {
     return deadline_->Set(runtime_.clock.Now() + std::min(left, kExpiryCheckEvery));

@@ -90,6 +90,15 @@ TEST_F(TlsSocketTest, EndsAConnectionWhenThePeersCertificateExpires) {
   RunUntil([&] { return Visit(client).second->cause().contains("is refused: it expired on"); });
 }
 
+TEST_F(TlsSocketTest, KeepsAConnectionOfAProcessWhenItsCertificateExpires) {
+  Listen(ClientAuth::kRequired);
+  const Validity brief = ValidFor(std::chrono::seconds(4));
+  const End of_process = Visit(StartClient(authority_.Process("weir://test/node/2", brief))).second;
+  const End of_user = Visit(StartClient(authority_.User("alice", brief))).second;
+  RunUntil([&] { return of_user->end.has_value(); });
+  EXPECT_FALSE(of_process->end.has_value()) << of_process->cause();
+}
+
 TEST_F(TlsSocketTest, TakesNoProcessFromASeparateClientAuthority) {
   TestAuthority of_clients;
   Listen(ClientAuth::kRequired, NodeWith({.internal = authority_.Process("weir://test/node/1"),
