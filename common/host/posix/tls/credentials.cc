@@ -88,7 +88,7 @@ void ReloadingConfig::Reload() {
   auto config = MakeTlsConfig(source_, *texts);
   if (!config) return SetError(config.error().message);
   LOG(INFO) << "reloaded the TLS files; " << source_.certificate.path << " is valid until "
-            << UtcText(NotAfter((*config)->certificate.get()));
+            << UtcText((*config)->validity.not_after);
   texts_ = std::move(*texts);
   const std::lock_guard lock(mutex_);
   config_.swap(*config);
@@ -106,11 +106,11 @@ void ReloadingConfig::SetError(const std::string& error) {
 
 void ReloadingConfig::AddStatus(const std::string& use, std::vector<CertificateStatus>& all) const {
   const std::lock_guard lock(mutex_);
-  if (const X509* certificate = config_->certificate.get()) {
+  if (config_->certificate) {
     all.push_back({.use = use,
                    .path = source_.certificate.path,
-                   .not_before = NotBefore(certificate),
-                   .not_after = NotAfter(certificate),
+                   .not_before = config_->validity.not_before,
+                   .not_after = config_->validity.not_after,
                    .reload_error = error_});
   }
   // The internal authority is listed once.

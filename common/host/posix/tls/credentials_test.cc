@@ -59,6 +59,20 @@ TEST_F(CredentialsTest, NeedsCompleteFlags) {
   EXPECT_FALSE(LoadClientCredentials({.certificate = node_.certificate}));
 }
 
+TEST_F(CredentialsTest, JudgesACertificateForClientsByItsWholeChain) {
+  const auto signed_by = [&](Validity of_issuer) {
+    const CertifiedKey issuer = Valid(CreateAuthority("test", of_issuer));
+    const CertifiedKey leaf =
+        Valid(IssueProcessCertificate(issuer, {.cluster = "test"}, {"127.0.0.1"}, ValidFor()));
+    return TlsSettings{.client = {authority_.Save(leaf.certificate + issuer.certificate),
+                                  authority_.Save(leaf.key), ""}};
+  };
+  EXPECT_THAT(ErrorOf(signed_by(ValidFor(hours(-1)))), HasSubstr("its intermediate"));
+  const Validity soon = ValidFor(hours(1));
+  EXPECT_EQ(NodeWith(signed_by(soon))->Statuses().at(0).not_after.ms / 1000,
+            soon.not_after.ms / 1000);
+}
+
 TEST_F(CredentialsTest, SaysWhatIsWrongWithAFile) {
   const auto& [certificate, key, authority] = node_;
   auto error = [](const TlsFiles& files) { return ErrorOf({.internal = files}); };

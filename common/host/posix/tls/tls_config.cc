@@ -132,6 +132,39 @@ Result<void> CheckDatesAndUsage(const TlsSource& source, X509* certificate) {
   return {};
 }
 
+// The longest-lived of the certificate's issuers among `others`; null if there is none.
+X509* IssuerAmong(STACK_OF(X509) * others, X509* certificate) {
+  X509* best = nullptr;
+  for (int i = 0; i < sk_X509_num(others); ++i) {
+    X509* each = sk_X509_value(others, i);
+    if (each == certificate || X509_check_issued(each, certificate) != X509_V_OK) continue;
+    if (best == nullptr || NotAfter(each) > NotAfter(best)) best = each;
+  }
+  return best;
+}
+
+// A client rejects the certificate as soon as any link of its chain has expired.
+Result<void> CheckIntermediates(const TlsSource& source, TlsConfig& config) {
+  STACK_OF(X509)* intermediates = nullptr;
+  SSL_CTX_get0_chain_certs(config.ssl.get(), &intermediates);
+  const WallTime now = SystemClock().WallNow();
+  X509* link = config.certificate.get();
+  config.validity = {NotBefore(link), NotAfter(link)};
+  for (int left = sk_X509_num(intermediates); left > 0; --left) {
+    link = IssuerAmong(intermediates, link);
+    if (link == nullptr) break;
+    if (NotAfter(link) <= now || NotBefore(link) > now) {
+      return BadFile(source.certificate,
+                     "its intermediate \"" + DistinguishedName(X509_get_subject_name(link)) +
+                         "\" is valid only from " + UtcText(NotBefore(link)) + " to " +
+                         UtcText(NotAfter(link)) + ": put a current one into the file");
+    }
+    if (NotAfter(link) < config.validity.not_after)
+      config.validity = {NotBefore(link), NotAfter(link)};
+  }
+  return {};
+}
+
 Result<void> CheckHosts(const TlsSource& source, X509* certificate) {
   for (const auto& [advertised, flag] : source.hosts) {
     const std::string host =
@@ -205,6 +238,7 @@ Result<void> LoadAndValidate(const TlsSource& source, const PemTexts& texts, Tls
   if (!valid || source.certificate.path.empty()) return valid;
   valid = LoadCertificate(source, texts, config);
   if (valid) valid = CheckDatesAndUsage(source, config.certificate.get());
+  if (valid) valid = CheckIntermediates(source, config);
   if (source.process) {
     if (valid) valid = CheckProcess(source, config);
     if (valid) valid = CheckChain(source, X509_PURPOSE_SSL_SERVER, config);

@@ -50,6 +50,8 @@ struct TlsConfig {
   Owned<SSL_CTX, SSL_CTX_free> ssl;
   // Null for a client without one.
   OwnedCertificate certificate;
+  // Of the certificate or of one of its intermediates, whichever expires first.
+  Validity validity = {};
   // Empty unless this process has an internal certificate.
   std::string cluster;
   // Empty if no file names an authority. Of a bundle, it is about the one that matters.
