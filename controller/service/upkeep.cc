@@ -27,9 +27,18 @@ bool AnyDrains(const metadata::Image& image) {
 // Nobody asked for it perhaps, and somebody must know.
 void TellUnclean(const metadata::Image& image, const PartitionId& id,
                  const metadata::Partition* before, const metadata::Partition* after) {
-  if (!after || !after->recovering) return;
+  if (!after || !after->recovering || after->leader == kNoNode) return;
+  // The mark outlasts later elections until the ISR changes, which for one replica is never.
+  if (before && (before->IsInSync(after->leader) || before->IsEligible(after->leader))) return;
   if (before && before->leader_epoch == after->leader_epoch) return;
   const metadata::Topic* topic = image.topics.Find(id.topic);
+  if (before && before->last_known_leader == after->leader) {
+    LOG(WARNING) << "node " << after->leader << " leads "
+                 << (topic ? topic->name : id.topic.ToString()) << '/' << id.index
+                 << " again after an unclean shutdown; if its machine lost power, records that "
+                    "were only in the page cache are lost";
+    return;
+  }
   LOG(ERROR) << "UNCLEAN LEADER: node " << after->leader << " leads "
              << (topic ? topic->name : id.topic.ToString()) << '/' << id.index
              << " and was not in sync; what it lacks of what was acknowledged is lost";
