@@ -41,7 +41,7 @@ std::optional<JsonPath::Step> TakeStep(std::string_view& text, bool is_first) {
 class FieldFinder {
  public:
   FieldFinder(std::string_view document, const JsonPath::Test& test)
-      : reader_(pattern::WithoutByteOrderMark(document)), test_(test) {}
+      : reader_(JsonDocumentIn(document)), test_(test) {}
 
   bool Find(std::span<const JsonPath::Step> steps) {
     for (Token token = reader_.Next(); token != Token::kEnd && token != Token::kError;
@@ -93,6 +93,25 @@ class FieldFinder {
 };
 
 }  // namespace
+
+std::string_view JsonDocumentIn(std::string_view value) {
+  constexpr size_t kFramingBytes = 5;
+  if (value.size() > kFramingBytes && value.front() == '\0') value.remove_prefix(kFramingBytes);
+  return pattern::WithoutByteOrderMark(value);
+}
+
+bool AnyEscapedString(std::string_view value, const std::function<bool(std::string_view)>& test) {
+  using Token = pattern::JsonReader::Token;
+  if (!value.contains('\\')) return false;
+  pattern::JsonReader reader(JsonDocumentIn(value));
+  std::string buffer;
+  for (Token token = reader.Next(); token != Token::kEnd && token != Token::kError;
+       token = reader.Next()) {
+    const bool is_text = token == Token::kName || token == Token::kString;
+    if (is_text && reader.raw().contains('\\') && test(reader.Text(buffer))) return true;
+  }
+  return false;
+}
 
 Answer<JsonPath> JsonPath::Parse(std::string_view text) {
   JsonPath path;

@@ -22,6 +22,13 @@ struct JsonField {
   std::string_view text;
 };
 
+// Without a byte order mark, and without the five bytes that a schema registry's serializer puts
+// before a document.
+std::string_view JsonDocumentIn(std::string_view value);
+
+// Whether a name or a string that is written with escapes passes `test` once they are replaced.
+bool AnyEscapedString(std::string_view value, const std::function<bool(std::string_view)>& test);
+
 class JsonPath {
  public:
   struct AnyElement {};

@@ -99,7 +99,14 @@ class RecordFilter::Condition {
   }
 
   bool BytesPass(std::optional<std::string_view> bytes) const {
-    return bytes && Passes({JsonField::Kind::kText, *bytes});
+    if (!bytes) return false;
+    const auto passes = [this](std::string_view text) {
+      return Passes({JsonField::Kind::kText, text});
+    };
+    const bool is_substring = condition_.comparison() == RecordCondition::COMPARISON_UNSPECIFIED ||
+                              condition_.comparison() == RecordCondition::COMPARISON_REGEX;
+    // Python's json.dumps, for one, escapes every letter outside ASCII.
+    return passes(*bytes) || (is_substring && AnyEscapedString(*bytes, passes));
   }
 
   bool Passes(const JsonField& field) const {

@@ -139,5 +139,17 @@ TEST(RecordFilter, SaysWhatIsWrongWithACondition) {
   }
 }
 
+TEST(RecordFilter, FindsTextThatJsonHasEscaped) {
+  const records::Record record{.value = R"({"name": "J\u00fcrgen M\u00fcller", "url": "a\/b"})"};
+  EXPECT_TRUE(Finds("operand: 'MÜLLER' ignore_case: true", record));
+  EXPECT_TRUE(Finds("operand: 'a/b'", record));
+  EXPECT_FALSE(Finds("part: PART_VALUE comparison: COMPARISON_EQUAL operand: 'a/b'", record));
+}
+
+TEST(RecordFilter, ReadsJsonBehindTheFramingOfASchemaRegistry) {
+  const std::string framed = std::string("\0\0\0\0\x09", 5) + R"({"user": "u7"})";
+  EXPECT_TRUE(FindsJson("user", "EQUAL", "u7", framed));
+}
+
 }  // namespace
 }  // namespace weir::search
