@@ -66,6 +66,16 @@ class Transactions(ConsoleCase):
         browser.fill("Search transactional IDs", '"it\'s"')
         browser.see_column("Transactions", "Transactional ID", [MARKUP])
 
+    def test_records_and_groups_name_the_transaction_that_blocks_them(self) -> None:
+        topic = self.create_topic("blocked")
+        self.cluster.sh(f"weir group seek waiting --topic {topic} --to end")
+        producer = self.begin("slow", topic)
+        self.addCleanup(producer.abort_transaction, PATIENCE_S)
+        for page in (f"topics/{topic}?tab=records&q=anything", "groups/waiting"):
+            self.open(page)
+            self.browser.see(f"A transaction is open in {topic}/0 from offset 0")
+        self.cluster.sh("weir group delete waiting --yes")
+
     def test_a_hanging_transaction_is_found_and_aborted(self) -> None:
         browser = self.browser
         topic = self.create_topic("stuck")

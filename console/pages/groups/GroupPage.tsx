@@ -10,6 +10,7 @@ import { href, useParameter } from "../../ui/location";
 import { Empty, Loaded } from "../../ui/states";
 import { PAGE_SIZE, SkipPager, Table, useSkip } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
+import { OpenTransactionNotice } from "../transactions/OpenTransactionNotice";
 import { DeleteGroupButton } from "./DeleteGroup";
 import { GroupState, Lag } from "./GroupTable";
 import { Members } from "./Members";
@@ -94,6 +95,14 @@ function GroupStats({ group, lag }: { group: Group; lag: GetGroupLagResponse }):
   );
 }
 
+function laggingPartitions(lag: GetGroupLagResponse): Map<string, number[]> {
+  const byTopic = new Map<string, number[]>();
+  for (const { topic, partition } of lag.partitions.filter((each) => each.lag !== "0")) {
+    byTopic.set(topic, [...(byTopic.get(topic) ?? []), partition]);
+  }
+  return byTopic;
+}
+
 function LagChart({ lag }: { lag: GetGroupLagResponse }): JSX.Element {
   const hint = <small className="muted">Sampled from the first time this page is opened</small>;
   // The line ends at the current lag, which is newer than the last sample.
@@ -150,6 +159,10 @@ export function GroupPage({ id }: { id: string }): JSX.Element {
         {(data) =>
           group.data && (
             <>
+              <OpenTransactionNotice
+                partitions={laggingPartitions(data)}
+                consequence="Consumers with isolation.level=read_committed cannot read further until it ends."
+              />
               <GroupStats group={group.data} lag={data} />
               <LagChart lag={data} />
               <Tabs current={tab} tabs={tabs} />

@@ -3,7 +3,7 @@ import { useState } from "react";
 import type { PartitionError, Record as ApiRecord, SearchRecordsResponse } from "weir-api";
 
 import { refresh } from "../../api/query";
-import { bytes, count, plural, timestamp } from "../../text/format";
+import { bytes, count, idOf, plural, timestamp } from "../../text/format";
 import { Button } from "../../ui/controls";
 import { Badge } from "../../ui/layout";
 import { href, useLocation } from "../../ui/location";
@@ -11,6 +11,7 @@ import { Empty, Notice, WhyDenied } from "../../ui/states";
 import { Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
 import { formatPartitions } from "../groups/partitionLists";
+import { OpenTransactionNotice } from "../transactions/OpenTransactionNotice";
 import { ROWS_MAX, useListing } from "./listing";
 import type { Listing } from "./listing";
 import { payloadOf } from "./payload";
@@ -146,6 +147,14 @@ export function RecordList(props: ListProps): JSX.Element {
           </Notice>
         )}
         <Omissions listing={listing} />
+        {!request.read_uncommitted && (
+          <OpenTransactionNotice
+            partitions={
+              new Map([[idOf(request.name ?? ""), (request.partitions ?? []) as number[]]])
+            }
+            consequence="No record from there on is listed or searched, unless you include uncommitted ones."
+          />
+        )}
       </div>
       <div className="records">
         <Table
