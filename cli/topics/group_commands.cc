@@ -25,6 +25,7 @@ constexpr std::string_view kPrefix = "groups/";
 struct GroupOptions {
   std::string group;
   std::string to;
+  std::string to_time;
   std::vector<std::string> topics;
   std::vector<int32_t> partitions;
 
@@ -100,14 +101,15 @@ host::Task<int> Describe(Cluster& cluster, Common common, GroupOptions options) 
   co_return kOk;
 }
 
-Result<void> SetDestination(const std::string& to, WallTime now, admin::SeekGroupRequest& request) {
+Result<void> SetDestination(const std::string& to, bool is_time, WallTime now,
+                            admin::SeekGroupRequest& request) {
   int64_t offset = -1;
   const char* end = to.data() + to.size();
   if (to == "start" || to == "earliest") {
     request.set_timestamp_ms(-2);
   } else if (to == "end" || to == "latest") {
     request.set_timestamp_ms(-1);
-  } else if (std::from_chars(to.data(), end, offset).ptr == end && offset >= 0) {
+  } else if (std::from_chars(to.data(), end, offset).ptr == end && offset >= 0 && !is_time) {
     request.set_offset(offset);
   } else if (const auto moment = ParseMoment(to, now)) {
     request.set_timestamp_ms(std::max<int64_t>(moment->ms, 0));
@@ -122,7 +124,11 @@ Result<void> SetDestination(const std::string& to, WallTime now, admin::SeekGrou
 
 host::Task<int> Seek(Cluster& cluster, Common common, GroupOptions options) {
   auto request = options.Named<admin::SeekGroupRequest>();
-  if (auto set = SetDestination(options.to, cluster.host.clock.WallNow(), request); !set) {
+  const bool is_time = !options.to_time.empty();
+  if (!is_time && options.to.empty()) co_return Complain("give --to or --to-time", kUsage);
+  if (auto set = SetDestination(is_time ? options.to_time : options.to, is_time,
+                                cluster.host.clock.WallNow(), request);
+      !set) {
     co_return Complain(set.error().message, kUsage);
   }
   request.mutable_topics()->Add(options.topics.begin(), options.topics.end());
@@ -192,9 +198,11 @@ void AddGroupCommands(CLI::App& app, Invocation& invocation) {
                        "  weir group seek billing --to=-2h --topic orders --dry-run\n"
                        "  weir group seek billing --to 4711 --topic orders --partition 3",
                        Seek);
-  seek->add_option("--to", options->to,
-                   "start, end, an offset, or a time: 2026-05-01T13:45:00Z, -2h")
-      ->required();
+  CLI::Option* to = seek->add_option("--to", options->to,
+                                     "start, end, an offset, or a time: 2026-05-01T13:45:00Z, -2h");
+  seek->add_option("--to-time", options->to_time,
+                   "A time, where a number is milliseconds since 1970 and not an offset")
+      ->excludes(to);
   seek->add_option("-t,--topic", options->topics,
                    "Only these topics; default: all with committed offsets")
       ->delimiter(',');
