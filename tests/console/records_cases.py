@@ -2,7 +2,9 @@
 """Browsing, searching, producing and trimming records."""
 
 import base64
+import csv
 import hashlib
+import io
 import json
 from typing import Any
 
@@ -253,6 +255,19 @@ class Records(ConsoleCase):
         self.assertEqual(self.downloaded("binary-0-0.value"), bytes(range(256)))
         browser.click("Download the key")
         self.assertEqual(self.downloaded("binary-0-0.key"), b"\xff\0")
+
+    def test_an_export_has_whole_values_and_no_formula(self) -> None:
+        topic = self.topic("exported")
+        values = ["=1+1", 'say "hé",\nagain', "x" * 1000, "y" * 40_000]
+        for value in values:
+            self.produce(topic, value)
+        self.open(f"topics/{topic}?start=oldest")
+        self.browser.click("Export CSV")
+        self.browser.see("Exported 4 records.")
+        text = self.downloaded("exported.csv").decode("utf-8-sig")
+        rows = list(csv.DictReader(io.StringIO(text, newline="")))
+        self.assertEqual([row["value"] for row in rows[:3]], ["'=1+1", *values[1:3]])
+        self.assertEqual([row["complete"] for row in rows], ["true", "true", "true", "false"])
 
     def test_a_50_mb_record_is_truncated_searched_and_downloaded(self) -> None:
         browser = self.browser

@@ -12,6 +12,7 @@ import { Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
 import { formatPartitions } from "../groups/partitionLists";
 import { OpenTransactionNotice } from "../transactions/OpenTransactionNotice";
+import { ExportButton } from "./ExportButton";
 import { ROWS_MAX, useListing } from "./listing";
 import type { Listing } from "./listing";
 import { payloadOf } from "./payload";
@@ -168,6 +169,7 @@ export function RecordList(props: ListProps): JSX.Element {
       {(listing.records.length > 0 || isFiltered(request) || hasMore) && (
         <footer className="pager">
           <span className="muted">{summaryOf(request, listing)}</span>
+          {listing.records.length > 0 && <ExportButton request={request} />}
           {hasMore && (
             <Button aria-busy={isLoading} onClick={loadMore}>
               {isLoading ? "Searching…" : moreLabel}
