@@ -256,6 +256,17 @@ class Records(ConsoleCase):
         browser.click("Download the key")
         self.assertEqual(self.downloaded("binary-0-0.key"), b"\xff\0")
 
+    def test_a_record_is_produced_again_byte_for_byte(self) -> None:
+        topic = self.topic("again")
+        header = {"key": encoded("trace"), "value": encoded(b"\0\xfe")}
+        self.produce(topic, bytes(range(256)), key=encoded(b"\xff"), headers=[header])
+        self.open(f"topics/{topic}")
+        self.browser.click("0")
+        self.browser.click("Produce again")
+        self.browser.submit("Produce")
+        first, second = self.stored(topic)
+        self.assertEqual(first, second)
+
     def test_an_export_has_whole_values_and_no_formula(self) -> None:
         topic = self.topic("exported")
         values = ["=1+1", 'say "hé",\nagain', "x" * 1000, "y" * 40_000]

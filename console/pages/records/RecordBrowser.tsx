@@ -94,6 +94,7 @@ export function RecordBrowser({ topic, isReadOnly }: RecordBrowserProps): JSX.El
         <RecordDialog
           topic={topic}
           position={opened}
+          isReadOnly={isReadOnly}
           onClose={() => setParameters({ record: "" })}
         />
       )}

@@ -1,21 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 // One record. The URL names it, so it can be shared.
+import { useState } from "react";
 import type { Record as ApiRecord, RecordHeader } from "weir-api";
 
 import { ApiError, call, methodPath } from "../../api/client";
 import { useLoad } from "../../api/query";
+import { useSession } from "../../api/session";
 import { count, plural, timestamp } from "../../text/format";
 import { operands, weir } from "../../text/shell";
 import { Dialog } from "../../ui/actions";
 import { Command } from "../../ui/Command";
+import { Button } from "../../ui/controls";
 import { Details } from "../../ui/layout";
 import { Loaded, Notice } from "../../ui/states";
 import { Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
-import { payloadOf } from "./payload";
+import { isComplete, payloadOf } from "./payload";
 import { InlinePayload, PayloadView } from "./PayloadView";
 import { recordId } from "./positions";
 import type { RecordPosition } from "./positions";
+import { ProduceAgainDialog } from "./ProduceAgainDialog";
 
 // As much as a browser lays out without a noticeable delay.
 const SHOWN_BYTES = 64_000;
@@ -143,19 +147,31 @@ function RecordContents({ topic, record }: RecordProps): JSX.Element {
 interface RecordDialogProps {
   topic: string;
   position: RecordPosition;
+  isReadOnly?: boolean;
   onClose: () => void;
 }
 
-export function RecordDialog({ topic, position, onClose }: RecordDialogProps): JSX.Element {
+export function RecordDialog(props: RecordDialogProps): JSX.Element {
+  const { topic, position, isReadOnly, onClose } = props;
+  const mayProduce = !useSession().read_only && !isReadOnly;
+  const [again, setAgain] = useState<ApiRecord>();
   const key = `${topic}/${recordId(position)}`;
   const query = useLoad(key, (signal) => loadRecord(topic, position, signal), 0);
   const title = `Partition ${position.partition}, offset ${count(position.offset)}`;
+  if (again) {
+    return <ProduceAgainDialog topic={topic} record={again} onClose={() => setAgain(undefined)} />;
+  }
   return (
     <Dialog title={title} isWide onClose={onClose}>
       <div className="stack">
         <Loaded query={query}>
           {(record) => <RecordContents key={key} topic={topic} record={record} />}
         </Loaded>
+        {mayProduce && query.data && isComplete(query.data) && (
+          <div>
+            <Button onClick={() => setAgain(query.data)}>Produce again</Button>
+          </div>
+        )}
       </div>
     </Dialog>
   );

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The records of a list as a CSV file, which a spreadsheet reads as text.
 import type { Record as ApiRecord } from "weir-api";
-import { hexPairs, payloadOf } from "./payload";
+import { hexPairs, isComplete, payloadOf } from "./payload";
 
 const COLUMNS = ["partition", "offset", "time", "key", "value", "headers", "complete"];
 
@@ -15,15 +15,6 @@ function fieldText(encoded: string | undefined, size?: number): string {
   const payload = payloadOf(encoded, size);
   if (!payload) return "";
   return payload.text ?? `0x${hexPairs(payload.bytes).join("")}`;
-}
-
-function isComplete(record: ApiRecord): boolean {
-  const payloads = [
-    payloadOf(record.key, record.key_size),
-    payloadOf(record.value, record.value_size),
-    ...record.headers.map(({ value, value_size }) => payloadOf(value, value_size)),
-  ];
-  return record.header_count === record.headers.length && !payloads.some((p) => p?.isTruncated);
 }
 
 function timeText(milliseconds: string): string {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keys, values and headers are bytes, which the API sends as base64.
+import type { Record as ApiRecord } from "weir-api";
+
 const HEX_ROW_BYTES = 16;
 
 export interface Payload {
@@ -41,6 +43,16 @@ export function payloadOf(encoded: string | undefined, size?: number): Payload |
   const bytes = Uint8Array.from(atob(encoded), (character) => character.charCodeAt(0));
   const isTruncated = bytes.length < (size ?? 0);
   return { bytes, size: size ?? bytes.length, isTruncated, text: textOf(bytes, isTruncated) };
+}
+
+// Whether none of its fields was cut.
+export function isComplete(record: ApiRecord): boolean {
+  const payloads = [
+    payloadOf(record.key, record.key_size),
+    payloadOf(record.value, record.value_size),
+    ...record.headers.map(({ value, value_size }) => payloadOf(value, value_size)),
+  ];
+  return record.header_count === record.headers.length && !payloads.some((p) => p?.isTruncated);
 }
 
 export function hexPairs(bytes: Uint8Array): string[] {
