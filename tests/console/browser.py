@@ -183,6 +183,19 @@ class Browser(contextlib.ExitStack):
 
         self.until(attempt, f"a click on {name!r}")
 
+    def cancel(self) -> None:
+        """Closes the dialog. A click misses if a preview moves the button at that moment."""
+
+        def is_closed() -> bool:
+            if not self.driver.execute_script("return !!document.querySelector('dialog[open]')"):
+                return True
+            if button := self._button("Cancel", None):
+                button.click()
+            return False
+
+        self.button("Cancel")
+        self.until(is_closed, "the dialog to close")
+
     def field(self, label: str) -> WebElement:
         return self.until(
             lambda: self._locate("named", "input, select, textarea", label, None),

@@ -135,7 +135,7 @@ class Groups(ConsoleCase):
                 browser.click(action)
                 browser.see("This group has active members", "Stop all of its consumers")
                 self.assertFalse(browser.button(submit).is_enabled())
-                browser.click("Cancel")
+                browser.cancel()
 
     def test_the_list_is_searched_sorted_and_paged(self) -> None:
         browser = self.browser

@@ -158,7 +158,7 @@ class Topics(ConsoleCase):
         def run_command(*options: str) -> None:
             words = browser.command().split(" ", 3)
             self.cluster.sh(" ".join([*words[:3], *options, words[3]]))
-            browser.click("Cancel")
+            browser.cancel()
 
         self.open("topics?create=1")
         browser.fill("Name", name)
