@@ -111,12 +111,7 @@ host::Task<Result<void>> Tidying::ForgetSwaps() {
     has_swap = has_swap || std::exchange(file.is_swap, false);
   }
   if (!has_swap) co_return Result<void>();
-  std::string path = found_.Path(kCheckpointName);
-  auto wrote = co_await WriteWholeFile(disk_, path + ".new", found_.checkpoint->Encode(),
-                                       Durability::kSynced);
-  if (wrote) wrote = co_await RenamePath(disk_, path + ".new", path);
-  if (wrote) wrote = co_await SyncFolderNames(disk_, found_.path);
-  co_return wrote;
+  co_return co_await SaveCheckpoint(disk_, &found_);
 }
 
 host::Task<Result<void>> Tidying::FinishSwap(Offset base, Offset end) {
@@ -194,6 +189,15 @@ const Checkpoint::File* Folder::Listed(Offset base) const {
   auto at = std::ranges::lower_bound(checkpoint->files, base, {},
                                      [](const Checkpoint::File& file) { return file.fold.base; });
   return at != checkpoint->files.end() && at->fold.base == base ? &*at : nullptr;
+}
+
+host::Task<Result<void>> SaveCheckpoint(host::Disk& disk, const Folder* folder) {
+  const std::string path = folder->Path(kCheckpointName);
+  auto wrote = co_await WriteWholeFile(disk, path + ".new", folder->checkpoint->Encode(),
+                                       Durability::kSynced);
+  if (wrote) wrote = co_await RenamePath(disk, path + ".new", path);
+  if (wrote) wrote = co_await SyncFolderNames(disk, folder->path);
+  co_return wrote;
 }
 
 host::Task<Result<Folder>> TidyFolder(host::Disk& disk, std::string path) {

@@ -38,4 +38,7 @@ struct Folder {
 // there where the folder is not.
 host::Task<Result<Folder>> TidyFolder(host::Disk& disk, std::string path);
 
+// Replaces the checkpoint file by `folder->checkpoint`, durably.
+host::Task<Result<void>> SaveCheckpoint(host::Disk& disk, const Folder* folder);
+
 }  // namespace weir::log

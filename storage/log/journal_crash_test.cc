@@ -246,16 +246,21 @@ TEST(JournalCrash, AfterEveryStepLosesNothingDurable) {
   }
 }
 
-TEST(JournalCrash, LifeAfterLifeLosesNothingDurable) {
-  for (uint64_t seed = 1; seed <= 240; ++seed) {
-    Machine machine(seed, 1 + seed % 8);
-    for (int life = 0; life < 12; ++life) {
-      ASSERT_EQ(machine.Open(), "") << "seed " << seed << " life " << life;
-      machine.RunSteps(static_cast<int>(machine.random() % 900));
-      machine.Crash();
-    }
+void CrashLifeAfterLife(uint64_t seed) {
+  Machine machine(seed, 1 + seed % 8);
+  for (int life = 0; life < 12; ++life) {
+    ASSERT_EQ(machine.Open(), "") << "seed " << seed << " life " << life;
+    machine.RunSteps(static_cast<int>(machine.random() % 900));
+    machine.Crash();
   }
 }
+
+TEST(JournalCrash, LifeAfterLifeLosesNothingDurable) {
+  for (uint64_t seed = 1; seed <= 240; ++seed) ASSERT_NO_FATAL_FAILURE(CrashLifeAfterLife(seed));
+}
+
+// A crash leaves the log's files ending below its start, so that recovery removes them all.
+TEST(JournalCrash, DoesNotMissTheFilesThatAnEarlierRecoveryRemoved) { CrashLifeAfterLife(2893); }
 
 TEST(JournalCrash, WhileItOpensHarmsNothing) {
   for (uint64_t seed = 1; seed <= 4; ++seed) {

@@ -535,7 +535,12 @@ host::Task<Result<void>> Recovery::DropAll() {
   found_.damages.clear();
   found_.epochs.TruncateTo(found_.start);
   found_.end = found_.start;
-  co_return Result<void>();
+  if (!folder_.checkpoint || folder_.checkpoint->files.empty()) co_return Result<void>();
+  // Otherwise the next recovery would take the removed files for lost ones. This comes last, since
+  // the removal may free the space for it. After a crash in between, the log is dropped again.
+  folder_.checkpoint->files.clear();
+  folder_.checkpoint->damages.clear();
+  co_return co_await SaveCheckpoint(disk_, &folder_);
 }
 
 }  // namespace
