@@ -142,6 +142,7 @@ void Cluster::StartController(int number) {
     config.version = "simulated";
     config.compaction = shape_.compaction;
     config.security.settings = shape_.security;
+    config.security.audit_sink = shape_.audit.get();
     host::Host placed =
         shape_.place_controller ? shape_.place_controller(name, host, config) : host;
     auto program = std::make_shared<ControllerProgram>(
@@ -171,6 +172,7 @@ void Cluster::StartNode(int number) {
     }
     config.version = "simulated";
     config.security.settings = shape_.security;
+    config.security.audit_sink = shape_.audit.get();
     storage::KeepingConfig& keeping = config.keeping;
     keeping.room = shape_.room;
     keeping.scrub = shape_.scrub;

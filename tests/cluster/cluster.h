@@ -17,6 +17,7 @@
 #include "storage/broker/directories/directory.h"
 #include "storage/broker/memory/records_bounds.h"
 #include "storage/broker/replicas/scrubber.h"
+#include "tests/cluster/recorded_audit.h"
 #include "tests/sim/world.h"
 
 // Named alone: most of what uses a cluster never looks into its processes.
@@ -67,6 +68,8 @@ struct ClusterShape {
   // Of every controller and node. Unless its internal TLS is off, each has its own certificate, and
   // the client's process has that of the user CN=admin.
   security::Settings security = {};
+  // If set, it gets the audit log of every process.
+  std::shared_ptr<RecordedAudit> audit = {};
   // Asked at each start of a process: they may change its configuration, and the world that it
   // sees.
   std::function<host::Host(const std::string& name, host::Host, controller::ControllerConfig&)>

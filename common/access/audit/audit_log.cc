@@ -34,7 +34,7 @@ AuditCounts& AuditCounts::operator+=(const AuditCounts& other) {
 class AuditLog::Buffer {
  public:
   // Each kind has its own bounds, so that strangers who fail to log in cannot crowd out the rest.
-  enum Kind : uint8_t { kFailedLogin, kLogin, kDenial, kGrant, kKindCount };
+  enum Kind : uint8_t { kFailedLogin, kLogin, kDenial, kGrant, kChange, kKindCount };
 
   Buffer(host::Host host, AuditSink* sink)
       : host_(host),
@@ -59,7 +59,7 @@ class AuditLog::Buffer {
     FlushSoon();
   }
 
-  // A change is never folded, and does not wait.
+  // It is not folded, and does not wait.
   void Write(const AuditEntry& entry) {
     sink_->Write({.lines = {JsonLineOf(entry, sink_->process_name(), host_.clock.WallNow(), 1)}});
   }
@@ -67,7 +67,7 @@ class AuditLog::Buffer {
   void Flush(Instant now) {
     is_scheduled_ = false;
     warnings_ = {};
-    for (const Kind kind : {kFailedLogin, kLogin, kDenial, kGrant}) {
+    for (const Kind kind : {kFailedLogin, kLogin, kDenial, kGrant, kChange}) {
       for (const FoldedEntry& due : folded_.at(kind).TakeDue(now)) {
         if (IsWritten(kind)) AddLine(due);
       }
@@ -85,6 +85,7 @@ class AuditLog::Buffer {
  private:
   bool IsWritten(Kind kind) const {
     if (kind == kDenial) return events_.denials;
+    if (kind == kChange) return events_.changes;
     return kind == kGrant ? events_.grants : events_.logins;
   }
 
@@ -138,8 +139,11 @@ void AuditLog::Record(const LoginEvent& event) {
 }
 
 void AuditLog::Record(const ChangeEvent& event) {
-  if (buffer_->events().changes) buffer_->Write(EntryOf(event));
+  if (!records_changes()) return;
+  event.is_folded ? buffer_->Add(Buffer::kChange, EntryOf(event)) : buffer_->Write(EntryOf(event));
 }
+
+bool AuditLog::records_changes() const { return buffer_->events().changes; }
 
 void AuditLog::Flush() { buffer_->Flush(Instant::Never()); }
 

@@ -45,7 +45,7 @@ struct LoginEvent {
   std::string_view failure;
 };
 
-// A change of the cluster's metadata, as the active controller answered it.
+// A change that a client has asked for, as the process that makes it answered it.
 struct ChangeEvent {
   const host::Caller& caller;
   std::string_view action;
@@ -53,6 +53,8 @@ struct ChangeEvent {
   std::string_view request;
   // Empty if it succeeded.
   std::string_view failure;
+  // For what some clients do all the time: its repeats are folded.
+  bool is_folded = false;
 };
 
 // Since the process started, whether or not there is a sink.
@@ -77,6 +79,7 @@ class AuditLog {
   void Record(const AuthorizationEvent& event);
   void Record(const LoginEvent& event);
   void Record(const ChangeEvent& event);
+  bool records_changes() const;
 
   // Hands over what it holds at once; for a stop.
   void Flush();

@@ -90,6 +90,7 @@ class Call {
   Instant arrived() const { return incoming_.arrived; }
   const std::shared_ptr<RequestThrottle>& throttle() const { return incoming_.throttle; }
   void WhenSent(Callback<void(Instant)> sent) { sent_ = std::move(sent); }
+  void WhenAnswered(Callback<void(const Part&)> answered) { answered_ = std::move(answered); }
 
   // For one that waits for other clients, whose requests need the room.
   void ForgetRequest() {
@@ -134,6 +135,7 @@ class Call {
 
  private:
   void Write(const Response& response) {
+    if (answered_) answered_(PartOf(response, version()));
     if (throttle()) throttle()->StartTiming();
     auto frame = EncodeResponse(incoming_.frame.correlation_id, PartOf(response, version()));
     if (throttle()) throttle()->StopTiming();
@@ -151,6 +153,7 @@ class Call {
   Incoming incoming_;
   Request request_;
   Callback<void(Instant)> sent_;
+  Callback<void(const Part&)> answered_;
 };
 
 }  // namespace weir::kafka

@@ -7,6 +7,7 @@
 
 #include "common/access/authorization/access_control.h"
 #include "storage/kafka/requests/broker.h"
+#include "storage/kafka/requests/change_audit.h"
 #include "storage/kafka/schema/every_api.h"
 
 namespace weir::kafka {
@@ -21,6 +22,7 @@ void Begin(Broker& broker, Incoming incoming) {
       !broker.access->is_loaded()) {
     return call->HangUp({ErrorCode::kBrokerNotAvailable, "the ACLs are not loaded yet"});
   }
+  AuditIfChange(broker, *call);
   Api::Serve(broker, call);
   // Records that wait for the append budget stay where they are: that is the producers'
   // backpressure.

@@ -77,15 +77,6 @@ const protobuf::Descriptor* RequestTypeOf(std::string method) {
 
 }  // namespace
 
-std::vector<std::string> RecordedAudit::LinesWith(const std::vector<std::string>& parts) const {
-  std::vector<std::string> found;
-  for (const std::string& line : lines) {
-    auto is_there = [&](const std::string& part) { return line.contains(part); };
-    if (std::ranges::all_of(parts, is_there)) found.push_back(line);
-  }
-  return found;
-}
-
 SecuredPortsTest::SecuredPortsTest(security::Settings settings, size_t threads)
     : cluster_(/*seed=*/7, {.threads = threads,
                             .security = std::move(settings),

@@ -15,6 +15,7 @@
 #include "common/access/security_config.h"
 #include "common/edge/refusal_status.h"
 #include "common/telemetry/introspection.h"
+#include "tests/cluster/recorded_audit.h"
 #include "tests/cluster/security_admin.h"
 
 namespace weir::edges {
@@ -45,23 +46,6 @@ struct Received : host::StreamEvents {
   bool has_ended = false;
   // Null for a unary call. It lives as long as the result of Open.
   host::Stream* stream = nullptr;
-};
-
-class RecordedAudit final : public access::AuditSink {
- public:
-  const access::AuditEvents& events() const override { return events_; }
-  const std::string& process_name() const override { return name_; }
-  void Write(access::AuditBatch batch) override {
-    lines.insert(lines.end(), batch.lines.begin(), batch.lines.end());
-  }
-  // The lines that contain all of `parts`.
-  std::vector<std::string> LinesWith(const std::vector<std::string>& parts) const;
-
-  std::vector<std::string> lines;
-
- private:
-  const access::AuditEvents events_{.logins = true, .denials = true, .changes = true};
-  const std::string name_ = "simulated";
 };
 
 class SecuredPortsTest : public testing::Test {
@@ -108,7 +92,7 @@ class SecuredPortsTest : public testing::Test {
   // Controllers that start later do not serve these, as those of an earlier version.
   std::set<std::string> missing_at_controllers_;
   Served served_;
-  RecordedAudit audit_;
+  cluster::RecordedAudit audit_;
   std::map<std::string, std::unique_ptr<telemetry::Introspection>> introspections_;
 
  private:

@@ -18,8 +18,11 @@ class AclTest : public SecuredKafkaTest {
   using Operation = security::Operation;
   using Resource = security::Resource;
 
-  explicit AclTest(security::Settings settings = cluster::SecuredSettings())
-      : SecuredKafkaTest({.threads = 2, .security = std::move(settings)}) {}
+  explicit AclTest(security::Settings settings = cluster::SecuredSettings(),
+                   const std::shared_ptr<cluster::RecordedAudit>& audit =
+                       std::make_shared<cluster::RecordedAudit>())
+      : SecuredKafkaTest({.threads = 2, .security = std::move(settings), .audit = audit}),
+        audit_(audit) {}
 
   void SetUp() override {
     ASSERT_NO_FATAL_FAILURE(SecuredKafkaTest::SetUp());
@@ -91,6 +94,7 @@ class AclTest : public SecuredKafkaTest {
   }
 
   std::string principal_ = "User:bob";
+  const std::shared_ptr<cluster::RecordedAudit> audit_;
 
  private:
   std::string Home(const char* topic, std::string_view key) {

@@ -18,6 +18,29 @@ const std::set<std::string_view> kOpenApis = {
     "ApiVersions",   "DescribeCluster",  "GetTelemetrySubscriptions",
     "PushTelemetry", "SaslAuthenticate", "SaslHandshake"};
 
+// The everyday work of producers and consumers, which is not audited.
+const std::set<std::string_view> kEverydayApis = {"AddOffsetsToTxn",
+                                                  "AddPartitionsToTxn",
+                                                  "ConsumerGroupHeartbeat",
+                                                  "EndTxn",
+                                                  "Fetch",
+                                                  "FindCoordinator",
+                                                  "Heartbeat",
+                                                  "InitProducerId",
+                                                  "JoinGroup",
+                                                  "LeaveGroup",
+                                                  "Metadata",
+                                                  "OffsetFetch",
+                                                  "OffsetForLeaderEpoch",
+                                                  "Produce",
+                                                  "ShareAcknowledge",
+                                                  "ShareFetch",
+                                                  "ShareGroupHeartbeat",
+                                                  "StreamsGroupHeartbeat",
+                                                  "StreamsGroupTopologyDescriptionUpdate",
+                                                  "SyncGroup",
+                                                  "TxnOffsetCommit"};
+
 // The outcome of a listing without items. Other outcomes are names of error codes.
 constexpr std::string_view kEmpty = "empty";
 constexpr std::string_view kTopicDenied = "TOPIC_AUTHORIZATION_FAILED";
@@ -242,7 +265,7 @@ class EveryApiTest : public AclTest {
           Subject{kGroup, 32, "g", "consumer.session.timeout.ms"}}) {
       Add<DescribeConfigsApi>({{kDescribeConfigs, resource}}, "node-1", {{{type, name}}},
                               kOfResult);
-      Add<AlterConfigsApi>({{kAlterConfigs, resource}}, "node-1", {{{type, name, {}}}, true},
+      Add<AlterConfigsApi>({{kAlterConfigs, resource}}, "node-1", {{{type, name, {}}}},
                            kOfResponse);
       Add<IncrementalAlterConfigsApi>({{kAlterConfigs, resource}}, "node-1",
                                       {{{type, name, {{key, 1, std::nullopt}}}}}, kOfResponse);
@@ -272,8 +295,11 @@ class EveryApiTest : public AclTest {
         {alter}, "node-1", {{{"/nowhere", {{"orders", {0}}}}}},
         [](const auto& r) { return r.results.at(0).partitions.at(0).error_code; })
         .allowed = "LOG_DIR_NOT_FOUND";
-    Add<UpdateFeaturesApi>({alter}, "node-1", {.feature_updates = {{"metadata", 999}}}, kOwnCode)
-        .allowed = "INVALID_UPDATE_VERSION";
+    Add<UpdateFeaturesApi>(
+        {alter}, "node-1",
+        {.feature_updates = {{"metadata",
+                              static_cast<int16_t>(*image().features.Find("metadata"))}}},
+        kOwnCode);
     Add<UnregisterBrokerApi>({alter}, "node-1", {99}, kOwnCode).allowed =
         "BROKER_ID_NOT_REGISTERED";
     Add<AddRaftVoterApi>({alter}, "node-1",
@@ -474,6 +500,34 @@ TEST_F(EveryApiTest, NeedsExactlyTheAclsOfItsCase) {
     }
     EXPECT_EQ(AskWith(each.needs, each), each.allowed) << each.name();
   }
+}
+
+TEST_F(EveryApiTest, LeavesAnAuditEventIfItChangesSomething) {
+  // With the same client id, a commit would be folded with that of the set-up.
+  ActAs("bob", "another client");
+  const auto changes = [this] {
+    // The first of some folded events is written within half a second.
+    cluster_.world().RunFor(std::chrono::seconds(1));
+    return audit_->LinesWith({R"("event":"change")", R"("principal":"User:bob")"}).size();
+  };
+  for (const Case& each : cases_) {
+    const bool only_reads = each.name().contains("Describe") || each.name().starts_with("List");
+    if (only_reads || kEverydayApis.contains(each.name())) continue;
+    const size_t before = changes();
+    AskWith(each.needs, each);
+    EXPECT_GT(changes(), before) << each.name();
+  }
+  const std::string request = R"(name: \"orders\" partitions { partition_index: 0 offset: 1 })";
+  EXPECT_EQ(audit_->LinesWith({"DeleteRecords", R"("outcome":"allowed")", request}).size(), 1U);
+  EXPECT_EQ(audit_->LinesWith({"AlterReplicaLogDirs", "failed", "LOG_DIR_NOT_FOUND"}).size(), 1U);
+}
+
+TEST_F(EveryApiTest, AuditsTheRemovalOfAMemberButNotItsOwnLeaving) {
+  Grant(kRead, kGroup);
+  Ask<LeaveGroupApi>(GroupCoordinator("g"), {.group_id = "g", .members = {{"m"}}});
+  EXPECT_TRUE(audit_->LinesWith({"LeaveGroup"}).empty());
+  Ask<LeaveGroupApi>(GroupCoordinator("g"), {.group_id = "g", .members = {{"", "instance"}}});
+  EXPECT_EQ(audit_->LinesWith({"LeaveGroup", "instance"}).size(), 1U);
 }
 
 TEST_F(EveryApiTest, EndsAConnectionThatHasNotLoggedIn) {
