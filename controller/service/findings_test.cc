@@ -113,6 +113,13 @@ TEST_F(HealthOf, ACertificateIsDueInItsLastFortnightOrItsLastFifth) {
   EXPECT_THAT(told_with(24, 23), testing::StartsWith("? certificate_not_reloaded nodes/0"));
 }
 
+TEST_F(HealthOf, AnIssuerThatIsDownIsUnhealthyOnlyWithoutItsKeys) {
+  facts_.security.emplace_back().set_issuer_failure("connection refused");
+  EXPECT_THAT(Told(), testing::StartsWith("! issuer_keys_unavailable"));
+  facts_.security.back().set_has_issuer_keys(true);
+  EXPECT_THAT(Told(), testing::StartsWith("? issuer_keys_unavailable"));
+}
+
 TEST_F(HealthOf, OpenListenersOfManyProcessesAreOneWarning) {
   for (int id = 1; id <= 5; ++id) {
     facts_.security.emplace_back().set_id(id);

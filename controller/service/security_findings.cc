@@ -83,6 +83,23 @@ void FindCertificateProblems(const SecurityReport& report, WallTime now, Finding
   }
 }
 
+void FindUnavailableIssuer(const HealthFacts& facts, Findings& findings) {
+  std::vector<std::string> processes;
+  const SecurityReport* worst = nullptr;
+  for (const SecurityReport& report : facts.security) {
+    if (report.issuer_failure().empty()) continue;
+    processes.push_back(ProcessName(report));
+    if (worst == nullptr || !report.has_issuer_keys()) worst = &report;
+  }
+  if (worst == nullptr) return;
+  const bool has_keys = worst->has_issuer_keys();
+  AddFinding(findings, has_keys ? Finding::SEVERITY_WARNING : Finding::SEVERITY_UNHEALTHY,
+             "issuer_keys_unavailable", "",
+             Enumerated(processes, kProcessesNamedMax) + " cannot fetch --oauth_jwks_url, so " +
+                 (has_keys ? "a token with a new key" : "every token") +
+                 " is rejected: " + Legible(worst->issuer_failure()));
+}
+
 void FindExposedListeners(const HealthFacts& facts, Findings& findings) {
   std::vector<std::string> processes;
   std::set<std::string> listeners;
@@ -130,6 +147,7 @@ void FindAuthorizationProblems(const HealthFacts& facts, Findings& findings) {
 void FindSecurityProblems(const HealthFacts& facts, Findings& findings) {
   FindExposedListeners(facts, findings);
   FindAuthorizationProblems(facts, findings);
+  FindUnavailableIssuer(facts, findings);
   std::map<std::string, std::vector<std::string>> processes_by_audit_failure;
   for (const SecurityReport& report : facts.security) {
     FindCertificateProblems(report, facts.now, findings);

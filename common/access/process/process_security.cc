@@ -177,7 +177,13 @@ void ProcessSecurity::ReportLater() { timer_.Set(host_.clock.Now() + kReportChec
 
 void ProcessSecurity::Report() {
   const host::Endpoint active = service_.active_controller();
-  std::string report = ReportOf(settings_, Certificates(), audit_.failure()).SerializeAsString();
+  SecurityReport current = ReportOf(settings_, Certificates(), audit_.failure());
+  if (!settings_.security.authentication.oauth.jwks_url.empty()) {
+    const SigningKeys issuer = providers_->signing_keys();
+    current.set_issuer_failure(issuer.error);
+    current.set_has_issuer_keys(issuer.keys != nullptr);
+  }
+  std::string report = current.SerializeAsString();
   const bool is_known = active == reported_to_ && report == reported_;
   if (active.empty() || (is_known && host_.clock.Now() < repeat_at_)) return ReportLater();
   auto sent = [this, active, report](const host::CallStatus& status, const Bytes&) {
