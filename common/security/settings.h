@@ -67,6 +67,7 @@ struct OAuthSettings {
   std::vector<std::string> audiences;
   std::string principal_claim = "sub";
   std::string groups_claim = "groups";
+  std::string principal_prefix = {};
 };
 
 struct KerberosSettings {
@@ -74,6 +75,7 @@ struct KerberosSettings {
   std::string keytab;
   std::string service_name = "kafka";
   std::string principal_rules = "DEFAULT";
+  std::string principal_prefix = {};
 };
 
 struct DelegationTokenSettings {
@@ -92,6 +94,8 @@ struct AuthenticationSettings {
   OAuthSettings oauth;
   KerberosSettings kerberos;
   DelegationTokenSettings delegation_tokens;
+  // Like the prefixes of tokens and tickets, it comes before the user's name.
+  std::string certificate_prefix = {};
 };
 
 enum class AuthorizationMode : uint8_t {

@@ -154,8 +154,10 @@ struct Authenticator::Parts {
     const std::string name =
         certificate.process ? security::UriOf(*certificate.process) : certificate.subject;
     if (const auto* cached = cache.Find(name)) return VerifiedLogin{*cached, /*is_cached=*/true};
-    auto principal = certificate.process ? PrincipalOf(*certificate.process)
-                                         : verifiers.certificate_rules.PrincipalOf(name);
+    auto principal = certificate.process
+                         ? PrincipalOf(*certificate.process)
+                         : security::WithNamePrefix(verifiers.certificate_rules.PrincipalOf(name),
+                                                    verifiers.settings.certificate_prefix);
     if (!principal) return std::unexpected(principal.error());
     security::Identity identity{.principal = std::move(*principal),
                                 .method = security::LoginMethod::kCertificate,

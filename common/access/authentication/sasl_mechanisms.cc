@@ -137,9 +137,11 @@ class OAuthBearerExchange final : public Exchange {
     auto login = security::ParseOAuthBearer(message);
     if (!login) return done(std::unexpected(login.error()));
     claimed_name_ = login->authorization_id;
+    const std::string& prefix = verifiers_.settings.oauth.principal_prefix;
+    std::string name = claimed_name_.empty() ? "" : prefix + claimed_name_;
     verifiers_.tokens.Verify(
         address_, std::move(login->token),
-        [name = claimed_name_, done = std::move(done)](Answer<VerifiedLogin> verified) mutable {
+        [name = std::move(name), done = std::move(done)](Answer<VerifiedLogin> verified) mutable {
           done(Conclude(name, std::move(verified)));
         });
   }
@@ -184,6 +186,8 @@ class GssapiExchange final : public Exchange {
     claimed_name_ = step->principal;
     auto principal = verifiers_.kerberos_rules.PrincipalOf(step->principal,
                                                            verifiers_.providers->kerberos_realm());
+    principal = security::WithNamePrefix(std::move(principal),
+                                         verifiers_.settings.kerberos.principal_prefix);
     if (!principal) return std::unexpected(principal.error());
     return Completed(std::move(step->reply),
                      security::Identity{.principal = std::move(*principal),

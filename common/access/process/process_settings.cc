@@ -191,6 +191,27 @@ security::OAuthSettings ReadOAuth(FlagReader& flags) {
   return oauth;
 }
 
+void ReadPrincipalPrefixes(FlagReader& flags, security::AuthenticationSettings& out) {
+  std::vector<std::string> prefixes;
+  for (const std::string& item : flags.List("principal_prefixes")) {
+    const size_t equals = std::min(item.find('='), item.size());
+    std::string* prefix =
+        flags.Choose<std::string*>("principal_prefixes", flags::Unquoted(item.substr(0, equals)),
+                                   {{"oauth", &out.oauth.principal_prefix},
+                                    {"kerberos", &out.kerberos.principal_prefix},
+                                    {"certificate", &out.certificate_prefix}});
+    *prefix = flags::Unquoted(item.substr(std::min(equals + 1, item.size())));
+    const auto overlaps = [prefix](const std::string& other) {
+      return other.starts_with(*prefix) || prefix->starts_with(other);
+    };
+    if (prefix->empty() || std::ranges::any_of(prefixes, overlaps)) {
+      flags.Reject("--principal_prefixes: " + flags::Printable(item) +
+                   " needs a prefix that no other one begins with, as in oauth=idp/,kerberos=krb/");
+    }
+    prefixes.push_back(*prefix);
+  }
+}
+
 security::AuthenticationSettings ReadAuthentication(FlagReader& flags) {
   security::AuthenticationSettings out;
   out.session_max = flags.Seconds("sasl_session_max_s", out.session_max, 0);
@@ -203,6 +224,8 @@ security::AuthenticationSettings ReadAuthentication(FlagReader& flags) {
   security::DelegationTokenSettings& tokens = out.delegation_tokens;
   tokens.renewal_period = flags.Seconds("delegation_token_renewal_s", tokens.renewal_period, 1);
   tokens.lifetime_max = flags.Seconds("delegation_token_lifetime_s", tokens.lifetime_max, 1);
+
+  ReadPrincipalPrefixes(flags, out);
 
   if (!out.oauth.jwks_url.empty()) out.mechanisms.emplace_back("OAUTHBEARER");
   if (!kerberos.keytab.empty()) out.mechanisms.emplace_back("GSSAPI");

@@ -34,6 +34,16 @@ TEST(ProcessSettings, SecureNothingByDefault) {
   EXPECT_EQ(settings->audit.events, AuditEvents());
 }
 
+TEST(ProcessSettings, GiveEachLoginMethodAPrefixOfItsOwn) {
+  const auto settings = Parse({{"principal_prefixes", "oauth=idp/, Certificate=tls/"}});
+  ASSERT_TRUE(settings) << settings.error();
+  EXPECT_EQ(settings->security.authentication.oauth.principal_prefix, "idp/");
+  EXPECT_EQ(settings->security.authentication.certificate_prefix, "tls/");
+  for (const char* wrong : {"oauth", "oauth=", "ldap=a/", "oauth=a,kerberos=ab"}) {
+    EXPECT_FALSE(Parse({{"principal_prefixes", wrong}})) << wrong;
+  }
+}
+
 TEST(ProcessSettings, ACertificateTurnsMutualTlsOn) {
   const auto settings = Parse(WithCertificate({}));
   ASSERT_TRUE(settings) << settings.error();

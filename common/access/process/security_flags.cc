@@ -35,6 +35,9 @@ DEFINE_string(sasl_mechanisms, "",
               "OAUTHBEARER and GSSAPI if they are configured.");
 DEFINE_string(ssl_principal_mapping_rules, "DEFAULT",
               "How a certificate's subject becomes a user name, as in Kafka.");
+DEFINE_string(principal_prefixes, "",
+              "METHOD=PREFIX,... with oauth, kerberos or certificate. With oauth=idp/, the subject "
+              "admin of a token is User:idp/admin, so that it cannot name a local user.");
 DEFINE_string(oauth_jwks_url, "",
               "Where the token issuer's public keys are: an https or file URL. Empty: tokens are "
               "not accepted.");

@@ -131,7 +131,8 @@ Answer<Identity> IdentityFrom(const Json& claims, const OAuthSettings& settings,
     return RejectLogin("the token lacks the claim " + settings.principal_claim +
                        " (--oauth_principal_claim)");
   }
-  auto principal = UserPrincipal(name->get<std::string>());
+  auto principal =
+      WithNamePrefix(UserPrincipal(name->get<std::string>()), settings.principal_prefix);
   if (!principal) return std::unexpected(principal.error());
   auto groups = GroupsOf(claims, settings.groups_claim);
   if (!groups) return std::unexpected(groups.error());

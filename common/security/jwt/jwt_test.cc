@@ -135,6 +135,11 @@ TEST_F(Jwt, RejectsCriticalExtensionsAndGarbage) {
   }
 }
 
+TEST_F(Jwt, CannotNameALocalUserWithAPrefix) {
+  settings_.principal_prefix = "idp/";
+  EXPECT_EQ(With(R"("sub":"admin")"), "User:idp/admin");
+}
+
 TEST_F(Jwt, RejectsATokenWhoseGroupsAreLeftOut) {
   EXPECT_THAT(With(R"("_claim_names":{"groups":"src1"})"), HasSubstr("left the claim groups out"));
   EXPECT_THAT(With(R"("hasgroups":true)"), HasSubstr("left the claim groups out"));

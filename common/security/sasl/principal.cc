@@ -49,4 +49,9 @@ Answer<std::string> GroupPrincipal(std::string_view name) {
   return PrincipalWith(kGroupPrefix, name);
 }
 
+Answer<std::string> WithNamePrefix(Answer<std::string> user_principal, std::string_view prefix) {
+  if (!user_principal || prefix.empty()) return user_principal;
+  return UserPrincipal(std::string(prefix) + user_principal->substr(kUserPrefix.size()));
+}
+
 }  // namespace weir::security

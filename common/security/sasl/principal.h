@@ -19,5 +19,7 @@ std::string QuotedForLog(std::string_view text);
 // "*", or has control characters; and the user ANONYMOUS.
 Answer<std::string> UserPrincipal(std::string_view name);
 Answer<std::string> GroupPrincipal(std::string_view name);
+// "User:idp/alice" of "User:alice" and "idp/". An error is passed on.
+Answer<std::string> WithNamePrefix(Answer<std::string> user_principal, std::string_view prefix);
 
 }  // namespace weir::security
