@@ -51,8 +51,9 @@ Transport Transport::Of(const security::Settings& settings, std::string_view lis
   const bool is_required = settings.tls.client_auth == security::ClientAuth::kRequired;
   return {.accepts_plaintext = !uses_tls || settings.migrating.contains(listener),
           .accepts_tls = uses_tls,
-          .client_auth = is_required && admits_probes ? security::ClientAuth::kRequested
-                                                      : settings.tls.client_auth,
+          .client_auth = settings.tls.ClientAuthOf(listener, is_required && admits_probes
+                                                                 ? security::ClientAuth::kRequested
+                                                                 : settings.tls.client_auth),
           .listener = std::string(listener)};
 }
 

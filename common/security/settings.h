@@ -56,6 +56,16 @@ struct TlsSettings {
   TlsFiles client;
   InternalTls internal_mode = InternalTls::kOff;
   ClientAuth client_auth = ClientAuth::kRequested;
+  // By the listener's name. An entry replaces `client_auth`.
+  std::map<std::string, ClientAuth, std::less<>> listener_client_auth = {};
+
+  ClientAuth ClientAuthOf(std::string_view listener, ClientAuth otherwise) const {
+    const auto found = listener_client_auth.find(listener);
+    return found == listener_client_auth.end() ? otherwise : found->second;
+  }
+  ClientAuth ClientAuthOf(std::string_view listener) const {
+    return ClientAuthOf(listener, client_auth);
+  }
 };
 
 struct OAuthSettings {

@@ -52,6 +52,12 @@ void WarnOfExposure(const ProcessSettings& settings) {
   LOG_IF(WARNING, !names.empty())
       << "these listeners accept connections from other machines without authentication: " << names
       << ". See docs/operations/security.md";
+  for (const std::string& name : ListenersExemptFromClientAuth(settings)) {
+    LOG(WARNING) << "the SASL_SSL listener " << name
+                 << " serves clients without a certificate. To require one there too, write "
+                    "--tls_client_auth=required,"
+                 << name << "=required";
+  }
 }
 
 SecurityReport ReportOf(const ProcessSettings& settings,

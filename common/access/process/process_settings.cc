@@ -94,6 +94,25 @@ security::TlsFiles ReadTlsFiles(FlagReader& flags, const std::string& prefix) {
   return files;
 }
 
+// Returns whether any listener requires a certificate.
+bool ReadClientAuth(FlagReader& flags, security::TlsSettings& tls) {
+  bool is_required = false;
+  for (const std::string& item : flags.List("tls_client_auth")) {
+    const size_t equals = item.find('=');
+    const bool names_listener = equals != std::string::npos;
+    ClientAuth& setting = names_listener
+                              ? tls.listener_client_auth[flags::Unquoted(item.substr(0, equals))]
+                              : tls.client_auth;
+    setting = flags.Choose<ClientAuth>(
+        "tls_client_auth", flags::Unquoted(names_listener ? item.substr(equals + 1) : item),
+        {{"none", ClientAuth::kNone},
+         {"requested", ClientAuth::kRequested},
+         {"required", ClientAuth::kRequired}});
+    is_required |= setting == ClientAuth::kRequired;
+  }
+  return is_required;
+}
+
 security::TlsSettings ReadTls(FlagReader& flags) {
   security::TlsSettings tls{ReadTlsFiles(flags, "tls"), ReadTlsFiles(flags, "client_tls")};
   const bool has_certificate = !tls.internal.certificate.empty();
@@ -103,11 +122,7 @@ security::TlsSettings ReadTls(FlagReader& flags) {
        {"accept", InternalTls::kAccept},
        {"connect", InternalTls::kConnect},
        {"require", InternalTls::kRequire}});
-  tls.client_auth =
-      flags.Choose<ClientAuth>("tls_client_auth", flags.Text("tls_client_auth", "requested"),
-                               {{"none", ClientAuth::kNone},
-                                {"requested", ClientAuth::kRequested},
-                                {"required", ClientAuth::kRequired}});
+  const bool requires_certificates = ReadClientAuth(flags, tls);
   if (has_certificate == tls.internal.authority.empty()) {
     flags.Reject("--tls_cert, --tls_key and --tls_ca go together: give all three");
   }
@@ -115,8 +130,7 @@ security::TlsSettings ReadTls(FlagReader& flags) {
     flags.Reject(
         "--internal_tls needs --tls_cert, --tls_key and --tls_ca; weir cert creates these files");
   }
-  if (tls.client_auth == ClientAuth::kRequired && !has_certificate &&
-      tls.client.authority.empty()) {
+  if (requires_certificates && !has_certificate && tls.client.authority.empty()) {
     flags.Reject("--tls_client_auth=required needs the authority of clients in --client_tls_ca");
   }
   return tls;
@@ -165,6 +179,11 @@ void ReadProtocols(FlagReader& flags, ProcessSettings& out) {
                    " uses TLS, which needs --tls_cert, --tls_key and --tls_ca; weir cert creates "
                    "these files");
     }
+  }
+  for (const auto& [name, client_auth] : tls.listener_client_auth) {
+    if (UsesTls(out.security.ProtocolOf(name))) continue;
+    flags.Reject("--tls_client_auth: " + flags::Printable(name) +
+                 " is not a listener of this process with SSL or SASL_SSL in --listener_security");
   }
   for (const std::string& name : flags.List("migrating_listeners")) {
     out.security.migrating.emplace(flags.Choose<std::string_view>(
@@ -306,7 +325,7 @@ bool Authenticates(const security::Settings& settings, const std::string& listen
   if (settings.migrating.contains(listener)) return false;
   const Protocol protocol = settings.ProtocolOf(listener);
   return UsesSasl(protocol) ||
-         (UsesTls(protocol) && settings.tls.client_auth == ClientAuth::kRequired);
+         (UsesTls(protocol) && settings.tls.ClientAuthOf(listener) == ClientAuth::kRequired);
 }
 
 }  // namespace
@@ -335,6 +354,21 @@ std::vector<std::string> ExposedListeners(const ProcessSettings& settings) {
     if (!Authenticates(settings.security, listener.name)) exposed.push_back(listener.name);
   }
   return exposed;
+}
+
+std::vector<std::string> ListenersExemptFromClientAuth(const ProcessSettings& settings) {
+  const security::TlsSettings& tls = settings.security.tls;
+  std::vector<std::string> exempt;
+  if (tls.client_auth != ClientAuth::kRequired) return exempt;
+  for (const Listener& listener : settings.process.listeners) {
+    const std::string& name = listener.name;
+    const bool follows_default = name == security::kClientListener ||
+                                 !listener.protocol_from.empty() ||
+                                 tls.listener_client_auth.contains(name);
+    if (!follows_default && settings.security.ProtocolOf(name) == Protocol::kSaslSsl)
+      exempt.push_back(name);
+  }
+  return exempt;
 }
 
 }  // namespace weir::access

@@ -59,5 +59,7 @@ Result<ProcessSettings> ParseProcessSettings(ProcessDescription process, const F
 
 // The names of the listeners that other machines can use without authentication.
 std::vector<std::string> ExposedListeners(const ProcessSettings& settings);
+// Those that need no certificate in spite of --tls_client_auth=required, as in Kafka.
+std::vector<std::string> ListenersExemptFromClientAuth(const ProcessSettings& settings);
 
 }  // namespace weir::access

@@ -44,6 +44,18 @@ TEST(ProcessSettings, GiveEachLoginMethodAPrefixOfItsOwn) {
   }
 }
 
+TEST(ProcessSettings, SetClientAuthForEachListener) {
+  FlagValues flags = WithCertificate(
+      {{"listener_security", "kafka=SASL_SSL,client=SASL_SSL"}, {"tls_client_auth", "required"}});
+  EXPECT_THAT(ListenersExemptFromClientAuth(*Parse(flags)), ElementsAre("kafka"));
+  flags["tls_client_auth"] = "required,kafka=required,client=none";
+  EXPECT_THAT(ListenersExemptFromClientAuth(*Parse(flags)), IsEmpty());
+  EXPECT_EQ(Parse(flags)->security.tls.ClientAuthOf("client"), security::ClientAuth::kNone);
+  flags["tls_client_auth"] = "http=required";
+  EXPECT_THAT(Parse(flags).error().message,
+              HasSubstr("is not a listener of this process with SSL"));
+}
+
 TEST(ProcessSettings, ACertificateTurnsMutualTlsOn) {
   const auto settings = Parse(WithCertificate({}));
   ASSERT_TRUE(settings) << settings.error();

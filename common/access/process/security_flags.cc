@@ -22,7 +22,8 @@ DEFINE_string(client_tls_ca, "",
               "The authorities that sign the certificates of clients. Empty: --tls_ca.");
 DEFINE_string(tls_client_auth, "requested",
               "Whether a client of an SSL listener presents a certificate: none, requested or "
-              "required. Without one it is User:ANONYMOUS.");
+              "required. Without one it is User:ANONYMOUS. Add NAME=VALUE, with commas, for single "
+              "listeners; only that applies to a Kafka listener with SASL_SSL.");
 DEFINE_string(listener_security, "",
               "NAME=PROTOCOL,... with PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. NAME is http, "
               "and on a storage node also client or a Kafka listener. Other listeners are "

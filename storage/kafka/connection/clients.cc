@@ -63,14 +63,15 @@ void Clients::Welcome(Arrived arrived) {
                       .client_id = {},
                       .listener = std::move(arrived.listener)};
   const uint32_t number = ++welcomed_;
-  const security::Protocol protocol = broker_.security->ProtocolOf(caller.listener);
+  const std::string listener = caller.listener;
+  const security::Protocol protocol = broker_.security->ProtocolOf(listener);
   const bool is_secured = protocol != security::Protocol::kPlaintext;
   if (is_secured && !AdmitPendingLogin(number, caller, arrived.pending_logins_max)) return;
   auto connection = std::make_shared<Connection>(shared_from_this(), number, std::move(caller),
                                                  std::move(arrived.place));
   if (is_secured) secured_[number] = connection;
   if (security::UsesSasl(protocol)) WatchForRevocations();
-  connection->Begin(OpenSocket(std::move(arrived.connection), protocol, connection), protocol);
+  connection->Begin(OpenSocket(std::move(arrived.connection), listener, connection), protocol);
 }
 
 bool Clients::AdmitPendingLogin(uint32_t number, const host::Caller& caller, size_t limit) {
@@ -90,15 +91,16 @@ bool Clients::AdmitPendingLogin(uint32_t number, const host::Caller& caller, siz
 }
 
 std::shared_ptr<host::Socket> Clients::OpenSocket(std::unique_ptr<host::Arrival> arrival,
-                                                  security::Protocol protocol,
+                                                  const std::string& listener,
                                                   std::shared_ptr<Connection> connection) const {
+  const security::Protocol protocol = broker_.security->ProtocolOf(listener);
   if (!security::UsesTls(protocol)) {
     return broker_.host.sockets->Take(std::move(arrival), std::move(connection));
   }
   CHECK(broker_.host.tls != nullptr) << "a listener uses TLS, and the process has no certificate";
-  const security::ClientAuth client_auth = security::UsesSasl(protocol)
-                                               ? security::ClientAuth::kNone
-                                               : broker_.security->tls.client_auth;
+  const security::TlsSettings& tls = broker_.security->tls;
+  const security::ClientAuth client_auth = tls.ClientAuthOf(
+      listener, security::UsesSasl(protocol) ? security::ClientAuth::kNone : tls.client_auth);
   return broker_.host.tls->Accept(std::move(arrival), client_auth, std::move(connection));
 }
 

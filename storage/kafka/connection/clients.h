@@ -64,7 +64,7 @@ class Clients : public std::enable_shared_from_this<Clients> {
   // False if there is no place for one more connection that has not authenticated.
   bool AdmitPendingLogin(uint32_t number, const host::Caller& caller, size_t limit);
   std::shared_ptr<host::Socket> OpenSocket(std::unique_ptr<host::Arrival> arrival,
-                                           security::Protocol protocol,
+                                           const std::string& listener,
                                            std::shared_ptr<Connection> connection) const;
   void WatchForRevocations();
   void CloseRevoked();

@@ -101,7 +101,8 @@ std::shared_ptr<TlsSocket> PosixTls::AcceptCalls(Port port, std::unique_ptr<Arri
         ExpectedClient{requires_internal_tls() ? ClientAuth::kRequired : ClientAuth::kRequested};
   } else {
     policy.config = credentials_->external();
-    policy.peer = ExpectedClient{credentials_->settings().client_auth, credentials_->internal()};
+    policy.peer = ExpectedClient{credentials_->settings().ClientAuthOf(security::kClientListener),
+                                 credentials_->internal()};
   }
   return StartServer(std::move(policy), std::move(arrival), std::move(events));
 }
