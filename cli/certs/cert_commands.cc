@@ -25,6 +25,7 @@ struct CertOptions {
   std::string name;
   std::vector<std::string> hosts;
   std::string file;
+  std::vector<std::string> revoked_files;
 
   CertificateDirectory Open() const { return {directory, host::SystemClock().WallNow()}; }
 };
@@ -115,6 +116,18 @@ int IssueForProcess(const Common& common, const CertOptions& options) {
             << " --ssl_principal_mapping_rules=" << ShellWord(kPrincipalMappingRules) << '\n'
             << (is_node ? "  --listener_security=kafka=SASL_SSL,client=SASL_SSL\n" : "");
   return code;
+}
+
+int Revoke(const CertOptions& options) {
+  const CertificateDirectory directory = options.Open();
+  if (const auto revoked = directory.Revoke(options.revoked_files); !revoked)
+    return Report(revoked.error());
+  const std::string path = directory.RevocationListPath();
+  std::cout << "Wrote " << path << ".\n" << std::flush;
+  std::cerr << "Copy it to the machine of every process. A process reloads it if it was started "
+               "with:\n  --tls_crl="
+            << ShellWord(path) << '\n';
+  return kOk;
 }
 
 const char* StateAt(WallTime now, const host::Validity& validity) {
@@ -209,6 +222,18 @@ void AddIssue(CLI::App* noun, Invocation& invocation, std::shared_ptr<CertOption
   });
 }
 
+void AddRevoke(CLI::App* noun, Invocation& invocation, std::shared_ptr<CertOptions> options) {
+  CLI::App* revoke =
+      noun->add_subcommand("revoke", "Add certificates to the revocation list ca.crl");
+  revoke->add_option("FILE", options->revoked_files,
+                     "The certificates; without any, an empty list is created if there is none");
+  AddDirectory(revoke, *options);
+  revoke->footer(
+      "Revoke a certificate before you issue its successor, which replaces its file.\n"
+      "Examples:\n  weir cert revoke weir-certs/alice.crt");
+  OnNamed(revoke, invocation, [options](const Common&) { return Revoke(*options); });
+}
+
 }  // namespace
 
 void AddCertCommands(CLI::App& app, Invocation& invocation) {
@@ -217,6 +242,7 @@ void AddCertCommands(CLI::App& app, Invocation& invocation) {
   noun->require_subcommand(1);
   AddInit(noun, invocation, options);
   AddIssue(noun, invocation, options);
+  AddRevoke(noun, invocation, options);
   CLI::App* show = noun->add_subcommand("show", "Whom a certificate names, and when it expires");
   show->add_option("FILE", options->file, "A PEM file with one or more certificates")->required();
   show->footer("Examples:\n  weir cert show weir-certs/node-1.crt");

@@ -66,6 +66,10 @@ std::string CertificateDirectory::KeyPath(const std::string& name) const {
   return (fs::path(path_) / (name + ".key")).string();
 }
 
+std::string CertificateDirectory::RevocationListPath() const {
+  return (fs::path(path_) / (std::string(kAuthorityName) + ".crl")).string();
+}
+
 bool CertificateDirectory::HasAuthority() const {
   return IsPresent(CertificatePath(kAuthorityName)) || IsPresent(KeyPath(kAuthorityName));
 }
@@ -111,6 +115,24 @@ Result<void> CertificateDirectory::IssueUser(const std::string& name, int days) 
   if (!authority) return std::unexpected(authority.error());
   return Store(name, host::IssueUserCertificate(authority->files, name,
                                                 ValidityFor(days, authority->not_after)));
+}
+
+Result<void> CertificateDirectory::Revoke(const std::vector<std::string>& files) const {
+  const auto authority = ReadAuthority();
+  if (!authority) return std::unexpected(authority.error());
+  const std::string path = RevocationListPath();
+  const Result<std::string> earlier =
+      IsPresent(path) ? ReadWholeFile(path) : Result<std::string>("");
+  if (!earlier) return std::unexpected(earlier.error());
+  auto list = host::Revoke(authority->files, *earlier, {}, now_);
+  if (!list) return std::unexpected(list.error().While(path));
+  for (const std::string& file : files) {
+    const auto pem = ReadWholeFile(file);
+    if (!pem) return std::unexpected(pem.error());
+    list = host::Revoke(authority->files, *list, {*pem}, now_);
+    if (!list) return std::unexpected(list.error().While(file));
+  }
+  return WriteWholeFile(path, *list, Readers::kAll);
 }
 
 Result<CertificateDirectory::Authority> CertificateDirectory::ReadAuthority() const {

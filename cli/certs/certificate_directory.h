@@ -32,6 +32,7 @@ class CertificateDirectory {
 
   std::string CertificatePath(const std::string& name) const;
   std::string KeyPath(const std::string& name) const;
+  std::string RevocationListPath() const;
 
   bool HasAuthority() const;
   // kInUse if there is one: it is never replaced.
@@ -43,6 +44,8 @@ class CertificateDirectory {
   Result<void> IssueProcess(security::ProcessIdentity process, std::vector<std::string> hosts,
                             int days) const;
   Result<void> IssueUser(const std::string& name, int days) const;
+  // Adds the certificates in these files to ca.crl, which it creates if it is missing.
+  Result<void> Revoke(const std::vector<std::string>& files) const;
 
  private:
   struct Authority {

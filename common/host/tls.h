@@ -3,7 +3,7 @@
 // nothing is readable before the handshake is complete, what is sent earlier waits for it, and a
 // handshake that fails or takes too long ends the connection with the cause in OnEnd: kReadOnly if
 // the peer refused our certificate, else kInvalid. A connection also ends when the peer's
-// certificate expires, unless the peer is a process of the cluster.
+// certificate expires, unless the peer is a process of the cluster, and when it is revoked.
 //
 // One strand: that of the Host.
 #pragma once
@@ -28,6 +28,8 @@ struct PeerCertificate {
   WallTime not_after;
   // Only if the internal authority signed it, and it names a process of this cluster.
   std::optional<security::ProcessIdentity> process;
+  // What a revocation list would have for it and for each of its authorities.
+  std::vector<std::string> revocation_keys = {};
 };
 
 // A certificate that this process presents or trusts.

@@ -58,6 +58,8 @@ struct TlsSettings {
   ClientAuth client_auth = ClientAuth::kRequested;
   // By the listener's name. An entry replaces `client_auth`.
   std::map<std::string, ClientAuth, std::less<>> listener_client_auth = {};
+  // A file of certificate revocation lists. Empty: none.
+  std::string revocations = {};
 
   ClientAuth ClientAuthOf(std::string_view listener, ClientAuth otherwise) const {
     const auto found = listener_client_auth.find(listener);

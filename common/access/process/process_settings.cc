@@ -123,6 +123,11 @@ security::TlsSettings ReadTls(FlagReader& flags) {
        {"connect", InternalTls::kConnect},
        {"require", InternalTls::kRequire}});
   const bool requires_certificates = ReadClientAuth(flags, tls);
+  tls.revocations = flags.Text("tls_crl");
+  if (!tls.revocations.empty() && !has_certificate && tls.client.authority.empty()) {
+    flags.Reject(
+        "--tls_crl needs the authority of the certificates in --tls_ca or --client_tls_ca");
+  }
   if (has_certificate == tls.internal.authority.empty()) {
     flags.Reject("--tls_cert, --tls_key and --tls_ca go together: give all three");
   }

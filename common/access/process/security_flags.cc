@@ -13,6 +13,9 @@ DEFINE_string(tls_cert, "",
               "change. In a path, {id} stands for --id.");
 DEFINE_string(tls_key, "", "A PEM file with the private key of --tls_cert.");
 DEFINE_string(tls_ca, "", "A PEM file with the authorities that sign the cluster's certificates.");
+DEFINE_string(tls_crl, "",
+              "A file with certificate revocation lists, as PEM or DER (weir cert revoke). It is "
+              "reloaded when it changes, and applies to open connections too.");
 DEFINE_string(internal_tls, "",
               "Mutual TLS between Weir's processes: off, accept, connect or require, in the order "
               "of a migration. Empty: require if --tls_cert is set, else off.");
@@ -78,9 +81,9 @@ std::string WithId(std::string path, int32_t id) {
 Result<ProcessSettings> ReadSecurityFlags(ProcessDescription process, const flags::Loaded& loaded) {
   FlagValues values;
   for (const flags::Flag& flag : loaded.flags) values[flag.name] = flag.value;
-  for (const char* name :
-       {"tls_cert", "tls_key", "tls_ca", "client_tls_cert", "client_tls_key", "client_tls_ca",
-        "oauth_jwks_ca", "kerberos_keytab", "delegation_token_secret_file", "audit_log"}) {
+  for (const char* name : {"tls_cert", "tls_key", "tls_ca", "tls_crl", "client_tls_cert",
+                           "client_tls_key", "client_tls_ca", "oauth_jwks_ca", "kerberos_keytab",
+                           "delegation_token_secret_file", "audit_log"}) {
     const auto written = loaded.as_written.find(name);
     if (written == loaded.as_written.end()) continue;
     auto path = flags::PathIn(WithId(written->second, process.id));

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
+#include "common/host/certificates/revocation_list.h"
 #include "common/host/certificates/x509.h"
 
 namespace weir::host {
@@ -151,6 +152,36 @@ Result<CertifiedKey> IssueLeaf(const CertifiedKey& authority, const Fields& subj
   return Certify(&*signer, subject, std::move(extensions), validity);
 }
 
+Result<OwnedRevocationList> ListToExtend(std::string_view earlier_list, const Signer& signer) {
+  if (earlier_list.empty()) return OwnedRevocationList(X509_CRL_new());
+  auto lists = ParseRevocationLists(earlier_list);
+  if (!lists) return std::unexpected(lists.error());
+  if (lists->size() > 1 || X509_CRL_verify(lists->front().get(), signer.key.get()) != 1) {
+    return Fail(Error::Kind::kInvalid, "the revocation list is another authority's: move it away");
+  }
+  return std::move(lists->front());
+}
+
+Result<void> AddRevoked(X509_CRL* list, std::string_view pem, const Signer& signer,
+                        ASN1_TIME* now) {
+  const auto chain = ParseCertificates(pem);
+  if (!chain) return std::unexpected(chain.error());
+  X509* certificate = chain->front().get();
+  if (X509_verify(certificate, signer.key.get()) != 1 || X509_check_ca(certificate) != 0) {
+    return Fail(
+        Error::Kind::kInvalid,
+        "\"" + DistinguishedName(X509_get_subject_name(certificate)) +
+            "\" is not a certificate that this authority has issued to a user or a process");
+  }
+  X509_REVOKED* entry = nullptr;
+  if (X509_CRL_get0_by_serial(list, &entry, X509_get0_serialNumber(certificate)) != 0) return {};
+  entry = X509_REVOKED_new();
+  X509_REVOKED_set_serialNumber(entry, X509_get_serialNumber(certificate));
+  X509_REVOKED_set_revocationDate(entry, now);
+  X509_CRL_add0_revoked(list, entry);
+  return {};
+}
+
 std::string SubjectAttribute(const X509* certificate, int nid) {
   std::array<char, 128> text{};
   X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), nid, text.data(), text.size());
@@ -230,6 +261,30 @@ Result<CertifiedKey> IssueUserCertificate(const CertifiedKey& authority, std::st
   }
   return IssueLeaf(authority, {{NID_commonName, std::string(name)}},
                    {{NID_ext_key_usage, "clientAuth"}}, validity);
+}
+
+Result<std::string> Revoke(const CertifiedKey& authority, std::string_view earlier_list,
+                           const std::vector<std::string>& certificates, WallTime now) {
+  const auto signer = ParseSigner(authority);
+  if (!signer) return std::unexpected(signer.error());
+  const auto owned = ListToExtend(earlier_list, *signer);
+  if (!owned) return std::unexpected(owned.error());
+  X509_CRL* list = owned->get();
+  const Owned<ASN1_TIME, ASN1_TIME_free> time(ASN1_TIME_set(nullptr, now.ms / 1000));
+  for (const std::string& pem : certificates) {
+    if (auto added = AddRevoked(list, pem, *signer, time.get()); !added)
+      return std::unexpected(added.error());
+  }
+  const X509* issuer = signer->certificate.get();
+  const bool is_signed = X509_CRL_set_version(list, X509_CRL_VERSION_2) == 1 &&
+                         X509_CRL_set_issuer_name(list, X509_get_subject_name(issuer)) == 1 &&
+                         X509_CRL_set1_lastUpdate(list, time.get()) == 1 &&
+                         X509_CRL_set1_nextUpdate(list, X509_get0_notAfter(issuer)) == 1 &&
+                         X509_CRL_sort(list) == 1 &&
+                         X509_CRL_sign(list, signer->key.get(), nullptr) > 0;
+  if (!is_signed)
+    return Fail(Error::Kind::kInvalid, "cannot sign the revocation list: " + TakeOpenSslError());
+  return PemWrittenBy([list](BIO* to) { return PEM_write_bio_X509_CRL(to, list); });
 }
 
 Result<std::vector<CertificateDescription>> DescribeCertificates(std::string_view pem) {

@@ -40,6 +40,11 @@ Result<CertifiedKey> IssueProcessCertificate(const CertifiedKey& authority,
 Result<CertifiedKey> IssueUserCertificate(const CertifiedKey& authority, std::string_view name,
                                           Validity validity);
 
+// A revocation list as PEM, with the entries of `earlier_list` and the first certificate of each of
+// `certificates`, which the authority must have issued. `earlier_list` may be empty.
+Result<std::string> Revoke(const CertifiedKey& authority, std::string_view earlier_list,
+                           const std::vector<std::string>& certificates, WallTime now);
+
 struct CertificateDescription {
   // In the form of RFC 2253.
   std::string subject;

@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <csignal>
+#include <tuple>
 #include <utility>
 
 namespace weir::host {
@@ -127,11 +128,13 @@ TlsCredentials::TlsCredentials(std::shared_ptr<ReloadingConfig> config)
 
 TlsCredentials::TlsCredentials(security::TlsSettings settings,
                                std::shared_ptr<ReloadingConfig> internal,
-                               std::shared_ptr<ReloadingConfig> for_clients)
+                               std::shared_ptr<ReloadingConfig> for_clients,
+                               std::shared_ptr<Revocations> revocations)
     : is_service_(true),
       settings_(std::move(settings)),
       internal_(std::move(internal)),
-      external_(std::move(for_clients)) {
+      external_(std::move(for_clients)),
+      revocations_(std::move(revocations)) {
   // This runs before the service has blocked its stop signals, which the thread must not take.
   sigset_t all;
   sigset_t before;
@@ -160,6 +163,9 @@ std::vector<CertificateStatus> TlsCredentials::Statuses() const {
   std::vector<CertificateStatus> all;
   if (internal_) internal_->AddStatus("internal", all);
   if (external_ != internal_) external_->AddStatus("client", all);
+  if (revocations_ && !all.empty() && all.front().reload_error.empty()) {
+    all.front().reload_error = revocations_->error();
+  }
   return all;
 }
 
@@ -167,6 +173,8 @@ void TlsCredentials::Reload() {
   CHECK(is_service_);
   if (internal_) internal_->Reload();
   if (external_ != internal_) external_->Reload();
+  // It logs its own failure.
+  if (revocations_) std::ignore = revocations_->Reload();
 }
 
 void TlsCredentials::ReloadUntilStopped() {
@@ -184,24 +192,33 @@ Result<std::shared_ptr<TlsCredentials>> LoadServiceCredentials(
   if (auto valid = CheckTlsFlags(settings); !valid) return std::unexpected(valid.error());
   const bool has_client_files =
       !settings.client.certificate.empty() || !settings.client.authority.empty();
+  std::shared_ptr<Revocations> revocations;
+  if (!settings.revocations.empty()) {
+    revocations = std::make_shared<Revocations>(settings.revocations);
+    if (auto loaded = revocations->Reload(); !loaded) return std::unexpected(loaded.error());
+  }
   std::shared_ptr<ReloadingConfig> internal;
   if (!settings.internal.certificate.empty()) {
     TlsSource source = InternalSource(settings.internal);
     source.process = {.role = role, .id = id};
+    source.revocations = revocations;
     if (!has_client_files) source.hosts = hosts;
     auto loaded = ReloadingConfig::Load(std::move(source));
     if (!loaded) return std::unexpected(loaded.error());
     internal = std::move(*loaded);
   }
   if (!has_client_files) {
-    return internal ? std::make_shared<TlsCredentials>(settings, internal, internal) : nullptr;
+    return internal ? std::make_shared<TlsCredentials>(settings, internal, internal, revocations)
+                    : nullptr;
   }
   TlsSource source = SourceForClients(settings);
+  source.revocations = revocations;
   source.hosts = hosts;
   if (internal) source.cluster = internal->current()->cluster;
   auto for_clients = ReloadingConfig::Load(std::move(source));
   if (!for_clients) return std::unexpected(for_clients.error());
-  return std::make_shared<TlsCredentials>(settings, std::move(internal), std::move(*for_clients));
+  return std::make_shared<TlsCredentials>(settings, std::move(internal), std::move(*for_clients),
+                                          revocations);
 }
 
 Result<std::shared_ptr<TlsCredentials>> LoadClientCredentials(const security::TlsFiles& files) {

@@ -47,9 +47,10 @@ class TlsCredentials {
  public:
   // A client's.
   explicit TlsCredentials(std::shared_ptr<ReloadingConfig> config);
-  // A service's. `internal` may be null, or the same as `for_clients`.
+  // A service's. `internal` may be null, or the same as `for_clients`. `revocations` may be null.
   TlsCredentials(security::TlsSettings settings, std::shared_ptr<ReloadingConfig> internal,
-                 std::shared_ptr<ReloadingConfig> for_clients);
+                 std::shared_ptr<ReloadingConfig> for_clients,
+                 std::shared_ptr<Revocations> revocations);
   ~TlsCredentials();
   TlsCredentials(const TlsCredentials&) = delete;
   TlsCredentials& operator=(const TlsCredentials&) = delete;
@@ -72,6 +73,7 @@ class TlsCredentials {
   const security::TlsSettings settings_;
   const std::shared_ptr<ReloadingConfig> internal_;
   const std::shared_ptr<ReloadingConfig> external_;
+  const std::shared_ptr<Revocations> revocations_;
 
   std::mutex mutex_;
   std::condition_variable stopped_;

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "common/base/excerpt.h"
+#include "common/host/certificates/revocation_list.h"
 
 namespace weir::host {
 namespace {
@@ -71,6 +72,14 @@ Result<void> CheckExpectation(X509* certificate, const std::optional<ProcessIden
   return {};
 }
 
+std::vector<std::string> RevocationKeysOf(X509_STORE_CTX* check) {
+  std::vector<std::string> keys;
+  const STACK_OF(X509)* chain = X509_STORE_CTX_get0_chain(check);
+  for (int i = 0; i < sk_X509_num(chain); ++i)
+    keys.push_back(RevocationKeyOf(sk_X509_value(chain, i)));
+  return keys;
+}
+
 // The process that the certificate proves its holder to be, if any.
 Result<std::optional<ProcessIdentity>> VerifyCertificate(X509_STORE_CTX* check,
                                                          const HandshakePolicy& policy) {
@@ -95,10 +104,18 @@ Result<PeerCertificate> VerifyPeer(X509_STORE_CTX* check, const HandshakePolicy&
   const X509* certificate = X509_STORE_CTX_get0_cert(check);
   std::string subject = DistinguishedName(X509_get_subject_name(certificate));
   auto process = VerifyCertificate(check, policy);
+  const auto& revocations = policy.config->revocations;
+  std::vector<std::string> keys =
+      revocations ? RevocationKeysOf(check) : std::vector<std::string>();
+  if (process && revocations && revocations->IncludesAny(keys)) {
+    X509_STORE_CTX_set_error(check, X509_V_ERR_CERT_REVOKED);
+    process = Because("--tls_crl revokes it");
+  }
   if (process) {
     return PeerCertificate{.subject = std::move(subject),
                            .not_after = NotAfter(certificate),
-                           .process = std::move(*process)};
+                           .process = std::move(*process),
+                           .revocation_keys = std::move(keys)};
   }
   if (X509_STORE_CTX_get_error(check) == X509_V_OK) {
     X509_STORE_CTX_set_error(check, X509_V_ERR_CERT_REJECTED);

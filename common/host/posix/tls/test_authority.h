@@ -13,6 +13,7 @@
 
 #include "common/host/certificates/issuer.h"
 #include "common/host/posix/system_clock.h"
+#include "common/host/posix/tls/tls_config.h"
 #include "common/host/posix/transport_security.h"
 
 namespace weir::host {
@@ -64,6 +65,14 @@ class TestAuthority {
     return SaveAll(IssueUserCertificate(own_, name, validity));
   }
 
+  // A revocation list as PEM.
+  std::string Revoking(const std::vector<security::TlsFiles>& holders) const {
+    std::vector<std::string> certificates;
+    for (const security::TlsFiles& files : holders) {
+      certificates.push_back(Valid(ReadPemFile({files.certificate, ""})));
+    }
+    return Valid(Revoke(own_, "", certificates, SystemClock().WallNow()));
+  }
   // Of node `id` of the cluster "test", with TLS required between processes.
   std::shared_ptr<TlsCredentials> NodeCredentials(int32_t id) {
     return Valid(

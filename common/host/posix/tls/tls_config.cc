@@ -31,23 +31,6 @@ std::unexpected<Error> BadFile(const PemFile& file, const std::string& what) {
   return Fail(Error::Kind::kInvalid, file.flag + " " + file.path + ": " + what);
 }
 
-Result<std::string> ReadPemFile(const PemFile& file) {
-  if (file.path.empty()) return "";
-  const int fd = open(file.path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return BadFile(file, "cannot open it: " + std::generic_category().message(errno));
-  std::string text;
-  std::array<char, 4096> block;
-  ssize_t got = 0;
-  while (text.size() <= kPemBytesMax && (got = read(fd, block.data(), block.size())) > 0) {
-    text.append(block.data(), static_cast<size_t>(got));
-  }
-  const int error = errno;
-  close(fd);
-  if (got < 0) return BadFile(file, "cannot read it: " + std::generic_category().message(error));
-  if (text.size() > kPemBytesMax) return BadFile(file, "it is too large to be a PEM file");
-  return text;
-}
-
 Owned<SSL_CTX, SSL_CTX_free> MakeOpenSslConfig() {
   // A client may exit while a handshake runs on another thread.
   OPENSSL_init_ssl(OPENSSL_INIT_NO_ATEXIT, nullptr);
@@ -250,6 +233,23 @@ Result<void> LoadAndValidate(const TlsSource& source, const PemTexts& texts, Tls
 
 }  // namespace
 
+Result<std::string> ReadPemFile(const PemFile& file) {
+  if (file.path.empty()) return "";
+  const int fd = open(file.path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (fd < 0) return BadFile(file, "cannot open it: " + std::generic_category().message(errno));
+  std::string text;
+  std::array<char, 4096> block;
+  ssize_t got = 0;
+  while (text.size() <= kPemBytesMax && (got = read(fd, block.data(), block.size())) > 0) {
+    text.append(block.data(), static_cast<size_t>(got));
+  }
+  const int error = errno;
+  close(fd);
+  if (got < 0) return BadFile(file, "cannot read it: " + std::generic_category().message(error));
+  if (text.size() > kPemBytesMax) return BadFile(file, "it is too large to be a PEM file");
+  return text;
+}
+
 Result<PemTexts> ReadPemFiles(const TlsSource& source) {
   auto certificate = ReadPemFile(source.certificate);
   if (!certificate) return std::unexpected(certificate.error());
@@ -262,10 +262,11 @@ Result<PemTexts> ReadPemFiles(const TlsSource& source) {
 
 Result<std::shared_ptr<const TlsConfig>> MakeTlsConfig(const TlsSource& source,
                                                        const PemTexts& texts) {
-  auto config = std::make_shared<TlsConfig>(
-      TlsConfig{.ssl = MakeOpenSslConfig(),
-                .cluster = source.cluster,
-                .has_internal_authority = source.has_internal_authority});
+  auto config =
+      std::make_shared<TlsConfig>(TlsConfig{.ssl = MakeOpenSslConfig(),
+                                            .cluster = source.cluster,
+                                            .has_internal_authority = source.has_internal_authority,
+                                            .revocations = source.revocations});
   const Result<void> valid = LoadAndValidate(source, texts, *config);
   ERR_clear_error();
   if (!valid) return std::unexpected(valid.error());

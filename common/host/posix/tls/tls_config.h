@@ -12,6 +12,7 @@
 
 #include "common/host/certificates/issuer.h"
 #include "common/host/certificates/x509.h"
+#include "common/host/posix/tls/revocations.h"
 #include "common/host/posix/transport_security.h"
 
 namespace weir::host {
@@ -35,6 +36,8 @@ struct TlsSource {
   std::vector<AdvertisedHost> hosts;
   bool is_service = false;
   bool has_internal_authority = false;
+  // May be null.
+  std::shared_ptr<const Revocations> revocations = {};
 };
 
 // The contents of a source's files.
@@ -58,9 +61,12 @@ struct TlsConfig {
   std::optional<Validity> authority;
   // Only the internal authority vouches for processes.
   bool has_internal_authority = false;
+  // May be null.
+  std::shared_ptr<const Revocations> revocations = {};
 };
 
-// Blocks.
+// Both block.
+Result<std::string> ReadPemFile(const PemFile& file);
 Result<PemTexts> ReadPemFiles(const TlsSource& source);
 // kInvalid, with what to change.
 Result<std::shared_ptr<const TlsConfig>> MakeTlsConfig(const TlsSource& source,

@@ -32,11 +32,13 @@ Error AlertFromPeer(int alert, const std::string& peer, const std::string& self)
       return {Error::Kind::kReadOnly, peer + " requires a client certificate"};
     case SSL_AD_CERTIFICATE_EXPIRED:
       return {Error::Kind::kReadOnly, refused + " as expired"};
+    case SSL_AD_CERTIFICATE_REVOKED:
+      return {Error::Kind::kReadOnly, refused + " as revoked"};
     case SSL_AD_UNKNOWN_CA:
       return {Error::Kind::kReadOnly, refused + ": it does not trust its authority"};
     case SSL_AD_BAD_CERTIFICATE:
     case SSL_AD_UNSUPPORTED_CERTIFICATE:
-    case SSL_AD_CERTIFICATE_REVOKED:
+
     case SSL_AD_CERTIFICATE_UNKNOWN:
       return {Error::Kind::kReadOnly, refused + "; its log may say why"};
     default:

@@ -15,6 +15,7 @@ constexpr size_t kEncryptedAheadMax = 4 * kChunkBytes;
 constexpr Duration kLastAlertLinger = std::chrono::seconds(1);
 // The wall clock may jump.
 constexpr std::chrono::milliseconds kExpiryCheckEvery = std::chrono::hours(1);
+constexpr std::chrono::milliseconds kRevocationCheckEvery = std::chrono::seconds(2);
 
 std::unexpected<Error> HandshakeFailure(const std::string& cause) {
   return Fail(Error::Kind::kInvalid, "TLS handshake failed: " + cause);
@@ -50,6 +51,7 @@ TlsSocket::TlsSocket(Runtime runtime, HandshakePolicy policy)
     : runtime_(runtime),
       is_server_(policy.is_server()),
       handshake_timeout_(policy.timeout),
+      revocations_(policy.config->revocations),
       session_(std::make_shared<TlsSession>(std::move(policy))),
       flush_soon_(runtime.strand, [this] { Flush(); }),
       tell_readable_soon_(runtime.strand, [this] {
@@ -123,24 +125,29 @@ void TlsSocket::Establish() {
   protocol_ = session_->protocol();
   if (is_closing_) return FinishClose();
   is_paused_ ? PauseReading() : ResumeReading();
-  WatchExpiry();
+  WatchCertificate();
   Flush();
   if (established_ && state_ == State::kOpen) std::exchange(established_, nullptr)();
 }
 
-void TlsSocket::WatchExpiry() {
-  // Processes are renewed together, so all their connections would end in the same second.
-  if (!peer_ || peer_->process) return deadline_->Set(Instant::Never());
-  const std::chrono::milliseconds left(peer_->not_after.ms - runtime_.clock.WallNow().ms);
-  if (left.count() > 0) {
-    return deadline_->Set(runtime_.clock.Now() + std::min(left, kExpiryCheckEvery));
+void TlsSocket::WatchCertificate() {
+  if (!peer_) return deadline_->Set(Instant::Never());
+  if (revocations_ && revocations_->IncludesAny(peer_->revocation_keys)) {
+    return Terminate(Fail(Error::Kind::kInvalid, "--tls_crl revokes the peer's certificate"));
   }
+  std::chrono::milliseconds pause = revocations_ ? kRevocationCheckEvery : kExpiryCheckEvery;
+  // Processes are renewed together, so all their connections would end in the same second.
+  if (!peer_->process) {
+    pause = std::min(pause,
+                     std::chrono::milliseconds(peer_->not_after.ms - runtime_.clock.WallNow().ms));
+  }
+  if (pause.count() > 0) return deadline_->Set(runtime_.clock.Now() + pause);
   Terminate(Fail(Error::Kind::kInvalid,
                  "the peer's certificate expired on " + UtcText(peer_->not_after)));
 }
 
 void TlsSocket::OnDeadline() {
-  if (state_ == State::kOpen) return WatchExpiry();
+  if (state_ == State::kOpen) return WatchCertificate();
   if (state_ != State::kEnding) {
     const std::string within =
         " within " + std::to_string(handshake_timeout_ / std::chrono::seconds(1)) + " s";

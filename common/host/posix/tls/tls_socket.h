@@ -71,7 +71,7 @@ class TlsSocket final : public Socket, public std::enable_shared_from_this<TlsSo
   void StepHandshake();
   void OnHandshakeStep(const Result<bool>& is_complete);
   void Establish();
-  void WatchExpiry();
+  void WatchCertificate();
 
   void TellReadable();
   void Flush();
@@ -87,6 +87,8 @@ class TlsSocket final : public Socket, public std::enable_shared_from_this<TlsSo
   const Runtime runtime_;
   const bool is_server_;
   const Duration handshake_timeout_;
+  // May be null.
+  const std::shared_ptr<const Revocations> revocations_;
   std::shared_ptr<TlsSession> session_;
   std::shared_ptr<Socket> transport_;
   // The transport holds it, and it holds who hears this socket.

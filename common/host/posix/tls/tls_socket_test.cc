@@ -99,6 +99,29 @@ TEST_F(TlsSocketTest, KeepsAConnectionOfAProcessWhenItsCertificateExpires) {
   EXPECT_FALSE(of_process->end.has_value()) << of_process->cause();
 }
 
+TEST_F(TlsSocketTest, EndsAndRefusesTheConnectionsOfARevokedCertificate) {
+  const std::string list = authority_.Save(authority_.Revoking({}));
+  const auto node =
+      NodeWith({.internal = authority_.Process("weir://test/node/1"), .revocations = list});
+  Listen(ClientAuth::kRequired, node);
+  const security::TlsFiles alice = authority_.User("alice");
+  const security::TlsFiles process = authority_.Process("weir://test/node/2");
+  const End of_bob = Visit(StartClient(authority_.User("bob"))).second;
+  const End of_alice = Visit(StartClient(alice)).second;
+  const End of_process = Visit(StartClient(process)).second;
+
+  std::ofstream(list) << authority_.Revoking({alice, process});
+  node->Reload();
+  RunUntil([&] { return of_alice->end.has_value() && of_process->end.has_value(); });
+  EXPECT_THAT(of_alice->cause(), HasSubstr("--tls_crl revokes"));
+  EXPECT_FALSE(of_bob->end.has_value());
+
+  std::ofstream(list) << "";
+  node->Reload();
+  EXPECT_THAT(node->Statuses().at(0).reload_error, HasSubstr("no whole revocation list"));
+  EXPECT_THAT(RefusalOf(StartClient(alice)), HasSubstr("--tls_crl revokes it"));
+}
+
 TEST_F(TlsSocketTest, TakesNoProcessFromASeparateClientAuthority) {
   TestAuthority of_clients;
   Listen(ClientAuth::kRequired, NodeWith({.internal = authority_.Process("weir://test/node/1"),
