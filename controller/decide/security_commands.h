@@ -93,6 +93,8 @@ struct SetTokenExpiry {
   std::string id;
   std::string principal;
   int64_t period_ms = 0;
+  // The principal need not be the owner or a renewer.
+  bool is_forced = false;
 };
 
 struct RemoveExpiredTokens {};

@@ -181,6 +181,20 @@ TEST_F(SecurityDecisions, RefuseARotationWhoseSaltHasChangedMeanwhile) {
   EXPECT_EQ(Do(SetPassword{"alice", CredentialsFor("second"), true}), kOperationNotAttempted);
 }
 
+TEST_F(SecurityDecisions, EndTheTokensOfAUserAtAResetButNotAtARotation) {
+  ASSERT_EQ(AddUser("alice"), kNone);
+  CreateToken for_bob = TokenOf("for-bob", "User:bob");
+  for_bob.token.requester = "User:alice";
+  ASSERT_EQ(Do(for_bob), kNone);
+  ASSERT_EQ(Do(TokenOf("of-alice", "User:alice")), kNone);
+  ASSERT_EQ(Do(TokenOf("of-bob", "User:bob")), kNone);
+  ASSERT_EQ(Do(SetPassword{"alice", CredentialsFor("rotated"), true}), kNone);
+  EXPECT_EQ(state().tokens.size(), 3U);
+  ASSERT_EQ(Do(SetPassword{"alice", CredentialsFor("reset")}), kNone);
+  EXPECT_EQ(state().tokens.size(), 1U);
+  EXPECT_TRUE(state().tokens.Contains("of-bob"));
+}
+
 TEST_F(SecurityDecisions, DeleteAUserWithItsLastCredentialAndItsTokens) {
   ASSERT_EQ(AddUser("alice"), kNone);
   CreateToken token = TokenOf("of-alice", "User:alice");

@@ -83,7 +83,7 @@ Answer<Outcome> AddChange(Draft& draft, const SetTokenExpiry& change, WallTime n
     return Refuse(ErrorCode::kDelegationTokenNotFound, "there is no such delegation token");
   }
   DelegationToken token = *stored;
-  if (token.owner != change.principal &&
+  if (!change.is_forced && token.owner != change.principal &&
       std::ranges::count(token.renewers, change.principal) == 0) {
     return Refuse(ErrorCode::kDelegationTokenOwnerMismatch,
                   "only the owner and the renewers of a delegation token can change its expiry");

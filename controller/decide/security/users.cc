@@ -58,21 +58,35 @@ Answer<Outcome> AddUser(Draft& draft, const std::string& name, const ScramCreden
   return Decided{};
 }
 
-Outcome ReplaceCredentials(Draft& draft, const std::string& name, const User& user,
-                           const ScramCredentials& credentials) {
-  if (credentials != user.credentials) {
-    draft.Add(metadata::ToRecord(name, User{credentials, user.created_at}));
-  }
-  return Decided{};
-}
-
-// Its delegation tokens go too: they would let a deleted user log in for days.
-Outcome RemoveUser(Draft& draft, const std::string& name) {
+// They would let whoever had the user's password log in for days.
+void RemoveTokensOf(Draft& draft, const std::string& name) {
   const std::string principal = std::string(security::kUserPrefix) + name;
   const auto tokens = draft.image().security.tokens;
   for (const auto& [id, token] : tokens) {
-    if (token.owner == principal) draft.Add(metadata::ToRemoveTokenRecord(id));
+    if (token.owner == principal || token.requester == principal)
+      draft.Add(metadata::ToRemoveTokenRecord(id));
   }
+}
+
+bool ResetsPassword(const User& user, const ScramCredentials& credentials) {
+  return std::ranges::any_of(credentials, [&user](const auto& each) {
+    const auto before = user.credentials.find(each.first);
+    return before != user.credentials.end() && before->second.keys != each.second.keys &&
+           before->second.keys != each.second.previous_keys;
+  });
+}
+
+Outcome ReplaceCredentials(Draft& draft, const std::string& name, const User& user,
+                           const ScramCredentials& credentials) {
+  if (credentials == user.credentials) return Decided{};
+  const bool is_reset = ResetsPassword(user, credentials);
+  draft.Add(metadata::ToRecord(name, User{credentials, user.created_at}));
+  if (is_reset) RemoveTokensOf(draft, name);
+  return Decided{};
+}
+
+Outcome RemoveUser(Draft& draft, const std::string& name) {
+  RemoveTokensOf(draft, name);
   draft.Add(metadata::ToRemoveUserRecord(name));
   return Decided{};
 }

@@ -27,9 +27,9 @@ Answer<decide::Command> CreateTokenCommand(const CreateTokenRequest& request) {
 }
 
 Answer<decide::Command> ExpireTokenCommand(const TokenExpiryRequest& request) {
-  return SecurityCommand(
-      decide::SetTokenExpiry{request.token_id(), request.principal(), request.period_ms()},
-      request.request_id());
+  return SecurityCommand(decide::SetTokenExpiry{request.token_id(), request.principal(),
+                                                request.period_ms(), request.is_super_user()},
+                         request.request_id());
 }
 
 Answer<decide::Command> RenewTokenCommand(const TokenExpiryRequest& request) {

@@ -94,6 +94,7 @@ TEST_F(DelegationTokens, AreRenewedAndExpiredByOwnersAndRenewersOnly) {
   const auto created = Create();
   const std::string_view hmac = created.response.hmac;
   EXPECT_EQ(RenewAs("admin", hmac), 63);
+  ActAs("carol");
   EXPECT_EQ(Ask<ExpireDelegationTokenApi>("node-2", {hmac, -1}).response.error_code, 63);
   EXPECT_EQ(RenewAs("alice", "another hmac"), 62);
   cluster_.world().RunFor(std::chrono::seconds(50));
@@ -102,6 +103,14 @@ TEST_F(DelegationTokens, AreRenewedAndExpiredByOwnersAndRenewersOnly) {
             created.response.max_timestamp_ms);
   EXPECT_EQ(Ask<ExpireDelegationTokenApi>("node-2", {hmac, -1}).response.error_code, 0);
   EXPECT_EQ(RenewAs("alice", hmac), 62);
+}
+
+TEST_F(DelegationTokens, AreExpiredByASuperUser) {
+  const auto created = Create();
+  ActAs("admin");
+  EXPECT_EQ(
+      Ask<ExpireDelegationTokenApi>("node-2", {created.response.hmac, -1}).response.error_code, 0);
+  EXPECT_TRUE(image().security.tokens.empty());
 }
 
 TEST_F(DelegationTokens, AreRemovedAfterTheyExpire) {

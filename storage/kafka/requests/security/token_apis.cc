@@ -160,6 +160,11 @@ host::Task<Answer<TokenResponse>> SetTokenExpiry(Broker& broker, host::Caller ca
   request.set_token_id(*id);
   request.set_principal(access::IdentityOf(caller).principal);
   request.set_period_ms(period_ms);
+  const security::Decision decision =
+      broker.access->authorizer().Decide({access::IdentityOf(caller), access::HostOf(caller),
+                                          AclOperation::kAlter, AclResource::Cluster()});
+  request.set_is_super_user(verb == "Expire" &&
+                            decision.basis == security::Decision::Basis::kSuperUser);
   const auto answer = co_await host::Await<Answer<TokenResponse>>([&](auto done) {
     AskAsNode<TokenResponse>(broker, "/weir.node.v1.DelegationTokens/" + verb + "Token", request,
                              std::move(done));
