@@ -13,6 +13,7 @@
 #include "common/access/audit/audit_log.h"
 #include "common/access/authentication/identity_providers.h"
 #include "common/access/authentication/login_queue.h"
+#include "common/access/authentication/login_throttle.h"
 #include "common/access/authentication/sasl_exchange.h"
 #include "common/host/tls.h"
 #include "common/security/jwt/key_set.h"
@@ -213,6 +214,22 @@ TEST_F(AuthenticatorTest, AFloodTakesOneWorkThreadAndDoesNotDelayOtherAddresses)
   const auto& login = Begin(Basic("alice:secret", "other:1"));
   RunJobs(2);
   EXPECT_EQ(Outcome(login), "User:alice");
+}
+
+TEST_F(AuthenticatorTest, RepeatedFailuresDelayOnlyThatUserAtThatAddress) {
+  SetPassword("bob", "secret");
+  for (int i = 1; i < LoginThrottle::kFreeFailures; ++i)
+    ASSERT_EQ(Try(Basic("alice:guess")), kRejected);
+  ASSERT_EQ(Outcome(ScramLogin("alice", "guess", false)), kRejected);
+
+  const auto& right = Begin(Basic("alice:secret"));
+  for (int i = 1; i < LoginThrottle::kDelayedMax; ++i) Begin(Basic("alice:secret"));
+  EXPECT_EQ(Outcome(Begin(Basic("alice:guess"))), kRetry);
+  EXPECT_EQ(Try(Basic("alice:secret", "b:1")), "User:alice");
+  EXPECT_EQ(Try(Basic("bob:secret")), "User:bob");
+  EXPECT_EQ(Outcome(right), "pending");
+  EXPECT_EQ(Finish(right), "User:alice");
+  EXPECT_EQ(Outcome(Begin(Basic("alice:secret"))), "User:alice");
 }
 
 TEST_F(AuthenticatorTest, BeforeTheMetadataOnlyCertificatesWorkAndTheRestIsRetriable) {

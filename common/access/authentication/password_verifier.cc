@@ -17,6 +17,22 @@ std::string NewNonce(host::Random& random) {
 
 void PasswordVerifier::Verify(const std::string& address, security::PasswordLogin login,
                               Verified done) {
+  const std::string user = login.user;
+  Verified recorded = [this, address, user,
+                       done = std::move(done)](Answer<VerifiedLogin> verified) mutable {
+    throttle_.Record(address, user, verified);
+    done(std::move(verified));
+  };
+  throttle_.Await(address, user,
+                  [this, address, login = std::move(login),
+                   recorded = std::move(recorded)](Answer<void> turn) mutable {
+                    if (!turn) return recorded(std::unexpected(turn.error()));
+                    Check(address, std::move(login), std::move(recorded));
+                  });
+}
+
+void PasswordVerifier::Check(const std::string& address, security::PasswordLogin login,
+                             Verified done) {
   const std::string fingerprint = FingerprintOf(login);
   const std::string user = std::move(login.user);
   if (const auto match = Recall(user, fingerprint)) {

@@ -8,6 +8,7 @@
 
 #include "common/access/authentication/login_cache.h"
 #include "common/access/authentication/login_queue.h"
+#include "common/access/authentication/login_throttle.h"
 #include "common/access/authentication/verified_login.h"
 #include "common/host/random.h"
 #include "common/security/sasl/accounts.h"
@@ -20,9 +21,10 @@ std::string NewNonce(host::Random& random);
 
 class PasswordVerifier {
  public:
-  // All three outlive it.
-  PasswordVerifier(const security::Accounts& accounts, LoginQueue& queue, host::Random& random)
-      : accounts_(accounts), queue_(queue), random_(random) {}
+  // All four outlive it.
+  PasswordVerifier(const security::Accounts& accounts, LoginQueue& queue, LoginThrottle& throttle,
+                   host::Random& random)
+      : accounts_(accounts), queue_(queue), throttle_(throttle), random_(random) {}
 
   void Verify(const std::string& address, security::PasswordLogin login, Verified done);
 
@@ -34,6 +36,7 @@ class PasswordVerifier {
     bool is_cached = false;
   };
 
+  void Check(const std::string& address, security::PasswordLogin login, Verified done);
   static Match Derive(const std::string& password, const security::User& candidates);
   std::string FingerprintOf(const security::PasswordLogin& login);
   std::optional<Match> Recall(const std::string& user, const std::string& fingerprint);
@@ -42,6 +45,7 @@ class PasswordVerifier {
 
   const security::Accounts& accounts_;
   LoginQueue& queue_;
+  LoginThrottle& throttle_;
   host::Random& random_;
   // Keys the fingerprints, so that the cache holds no password.
   std::string fingerprint_key_;

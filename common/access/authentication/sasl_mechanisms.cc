@@ -68,7 +68,7 @@ class ScramExchange final : public Exchange {
 
  private:
   void Step(std::string_view message, Evaluated done) override {
-    if (server_) return done(Finish(*server_, message));
+    if (server_) return FinishInTurn(*server_, std::string(message), std::move(done));
     auto first = security::ParseScramClientFirst(message);
     if (!first) return done(std::unexpected(first.error()));
     first_ = std::move(*first);
@@ -109,6 +109,17 @@ class ScramExchange final : public Exchange {
       return RejectLogin("delegation tokens are off without --delegation_token_secret_file");
     }
     return verifiers_.accounts.OwnerOfToken(first_.user, verifiers_.host.clock.WallNow());
+  }
+
+  void FinishInTurn(const security::ScramServer& server, std::string message, Evaluated done) {
+    auto finish = [this, &server, message = std::move(message),
+                   done = std::move(done)](Answer<void> turn) mutable {
+      if (!turn) return done(std::unexpected(turn.error()));
+      Answer<SaslStep> step = Finish(server, message);
+      verifiers_.throttle.Record(address_, first_.user, step);
+      done(std::move(step));
+    };
+    verifiers_.throttle.Await(address_, first_.user, lifetime_.Bind(std::move(finish)));
   }
 
   // Against the current metadata: the user or the token may have changed since the challenge.

@@ -5,6 +5,7 @@
 #include "common/access/authentication/identity_providers.h"
 #include "common/access/authentication/login_cache.h"
 #include "common/access/authentication/login_queue.h"
+#include "common/access/authentication/login_throttle.h"
 #include "common/access/authentication/password_verifier.h"
 #include "common/access/authentication/token_verifier.h"
 #include "common/host/host.h"
@@ -31,7 +32,8 @@ struct Verifiers {
   bool is_loaded = false;
   security::Accounts accounts{};
   LoginQueue queue{host.work};
-  PasswordVerifier passwords{accounts, queue, host.random};
+  LoginThrottle throttle{host};
+  PasswordVerifier passwords{accounts, queue, throttle, host.random};
   TokenVerifier tokens{host, settings.oauth, providers, queue};
   // By the mechanism's name and the delegation token's id.
   LoginCache<security::ScramCredential> token_credentials{};

@@ -217,8 +217,9 @@ Received SecuredPortsTest::Call(const std::string& caller, const host::Endpoint&
                                 const std::string& method, const std::string& request) {
   const auto received = Open(caller, to, method, request);
   const bool is_stream = received->stream != nullptr;
+  // A wrong password may be refused only after the longest delay of a login.
   cluster_.world().RunUntil([&] { return received->has_ended; },
-                            std::chrono::seconds(is_stream ? 1 : 30));
+                            std::chrono::seconds(is_stream ? 5 : 30));
   EXPECT_TRUE(is_stream || received->has_ended) << method;
   return *received;
 }
