@@ -16,6 +16,7 @@ namespace {
 
 using node::v1::LeaderOffsetsResponse;
 
+constexpr Duration kQuotaDelayMin = std::chrono::milliseconds(1);
 constexpr Duration kQuotaDelayMax = std::chrono::seconds(5);
 constexpr Duration kRetryPause = std::chrono::milliseconds(100);
 constexpr size_t kQuotedNameBytesMax = 255;
@@ -135,6 +136,23 @@ bool InternalClient::May(security::Operation operation, std::string_view topic) 
          parts_.access->Allows(principal_->caller, operation, security::Resource::Topic(topic));
 }
 
+bool InternalClient::MayAudited(std::string_view action, security::Operation operation,
+                                std::string_view topic) const {
+  return !principal_ || parts_.access->Authorize(principal_->caller, action, operation,
+                                                 security::Resource::Topic(topic));
+}
+
+size_t InternalClient::BytesPerSecond() const {
+  size_t bytes = std::numeric_limits<size_t>::max();
+  if (!principal_) return bytes;
+  for (const auto type : {security::QuotaType::kProduce, security::QuotaType::kFetch}) {
+    const Quota quota = parts_.quotas->Find(type, principal_->caller);
+    if (quota && quota->rate < static_cast<double>(bytes))
+      bytes = static_cast<size_t>(std::max(quota->rate, 1.0));
+  }
+  return bytes;
+}
+
 Answer<void> InternalClient::Authorize(security::Operation operation, const TopicId& topic) const {
   if (!principal_ || !parts_.access->is_enforcing()) return {};
   const metadata::Topic* known = image().topics.Find(topic);
@@ -153,20 +171,23 @@ host::Task<Answer<InternalClient::Quota>> InternalClient::AwaitQuota(
 
 host::Task<Answer<InternalClient::Quota>> InternalClient::WaitWithin(InternalClient client,
                                                                      security::QuotaType type) {
-  if (!client.principal_ || !client.principal_->has_quotas) co_return Quota();
+  if (!client.principal_) co_return Quota();
   access::ClientQuotas& quotas = *client.parts_.quotas;
   const Quota quota = quotas.Find(type, client.principal_->caller);
-  const Duration delay = quota ? quotas.Delay(*quota) : Duration::zero();
-  if (delay > kQuotaDelayMax) {
-    quotas.CountThrottled(type, {});
-    const std::string key =
-        type == security::QuotaType::kProduce ? "producer_byte_rate" : "consumer_byte_rate";
-    co_return Refuse(ErrorCode::kThrottlingQuotaExceeded,
-                     "you have exceeded your quota " + key + "; try again in a few seconds");
-  }
-  if (delay > Duration::zero()) {
+  const Instant deadline = client.host().clock.Now() + kQuotaDelayMax;
+  // Others who waited for the same budget may have used it up again.
+  while (quota && quotas.Delay(*quota) > Duration::zero()) {
+    const Duration delay = quotas.Delay(*quota);
+    if (client.host().clock.Now() + delay > deadline) {
+      quotas.CountThrottled(type, {});
+      const char* key =
+          type == security::QuotaType::kProduce ? "producer_byte_rate" : "consumer_byte_rate";
+      co_return Refuse(ErrorCode::kThrottlingQuotaExceeded,
+                       access::IdentityOf(client.principal_->caller).principal +
+                           " has exceeded its quota " + key + "; try again in a few seconds");
+    }
     quotas.CountThrottled(type, delay);
-    co_await host::Sleep(client.host(), delay);
+    co_await host::Sleep(client.host(), std::max(delay, kQuotaDelayMin));
   }
   co_return quota;
 }
@@ -225,7 +246,7 @@ void InternalClient::Fetch(const broker::FetchCommand& command, broker::KeptReco
   if (auto allowed = Authorize(security::Operation::kRead, command.partition.topic); !allowed) {
     return host::Homebound(host().strand, std::move(done))(std::unexpected(allowed.error()));
   }
-  if (!principal_ || !principal_->has_quotas) {
+  if (!principal_ || parts_.quotas->empty()) {
     parts_.kept_records->Fetch(command, std::move(done), std::move(let_go));
     return;
   }

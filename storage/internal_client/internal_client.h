@@ -31,7 +31,6 @@ namespace weir::storage {
 
 struct Principal {
   host::Caller caller;
-  bool has_quotas = true;
 };
 
 // Some partitions of a topic.
@@ -49,7 +48,7 @@ class InternalClient {
   struct Parts {
     coordinator::Peers* peers = nullptr;
     broker::KeptRecords* kept_records = nullptr;
-    const access::AccessControl* access = nullptr;
+    access::AccessControl* access = nullptr;
     access::ClientQuotas* quotas = nullptr;
   };
   using Quota = std::optional<security::Quota>;
@@ -73,6 +72,12 @@ class InternalClient {
 
   // Whether the ACLs allow it. The decision is not audited.
   bool May(security::Operation operation, std::string_view topic) const;
+  // The same, recorded in the audit log under `action`, also if the ACLs are not enforced yet.
+  bool MayAudited(std::string_view action, security::Operation operation,
+                  std::string_view topic) const;
+
+  // The lower of the principal's byte rates, for one second. Without a quota it is SIZE_MAX.
+  size_t BytesPerSecond() const;
   // Waits until the principal is within its quota, which it returns if there is one. It rejects a
   // principal that would have to wait long.
   host::Task<Answer<Quota>> AwaitQuota(security::QuotaType type) const;

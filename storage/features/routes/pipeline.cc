@@ -150,7 +150,9 @@ void Pipeline::Rewind() {
 
 void Pipeline::Read(partition::Partition& source) {
   const bool is_stuck = IsFailing() || waiting_;
-  if (reading_ || outbox_.bytes() > (is_stuck ? 0 : kOutboxBytesMax)) return;
+  // Under a quota it takes small steps, so that it does not hold memory while it is throttled.
+  const size_t step = assignment_.client.BytesPerSecond();
+  if (reading_ || outbox_.bytes() > (is_stuck ? 0 : std::min(step, kOutboxBytesMax))) return;
   if (const Offset start = source.log_start(); outbox_.read_end() < start) {
     LOG_EVERY_T(WARNING, 10) << assignment_.Name() << " skips offsets " << outbox_.read_end()
                              << " to " << start << ", which were deleted before it read them";
@@ -169,7 +171,7 @@ void Pipeline::Read(partition::Partition& source) {
                            partition::Isolation::kCommitted);
     return;
   }
-  const size_t bytes = is_stuck ? kStuckReadBytes : kReadBytes;
+  const size_t bytes = is_stuck ? kStuckReadBytes : std::clamp(step, kStuckReadBytes, kReadBytes);
   assignment_.budget->Reserve(
       assignment_.route_created_in, bytes * kSelectionPerRead,
       reading.Bind([this, bytes](Reservation granted) { Fetch(bytes, std::move(granted)); }));

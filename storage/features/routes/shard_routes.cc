@@ -66,22 +66,22 @@ bool IsDeleted(const metadata::RouteOwner& owner, const metadata::Image& image) 
   return user == nullptr || user->created_at != owner.user_created_at;
 }
 
-// A route is not charged to its owner's quotas.
 storage::Principal PrincipalOf(const metadata::RouteOwner& owner) {
   auto identity = std::make_shared<const security::Identity>(
       security::Identity{.principal = owner.principal, .groups = owner.groups});
-  return {.caller = {.address = owner.host, .identity = std::move(identity)}, .has_quotas = false};
+  return {.caller = {.address = owner.host, .identity = std::move(identity)}};
 }
 
 std::optional<std::string> FindMissingRight(const storage::InternalClient& client,
                                             const metadata::Route& route,
                                             const std::vector<std::string>& targets) {
   const std::string owner = "its owner " + route.owner.principal;
-  if (!client.May(security::Operation::kRead, route.source)) {
+  const std::string action = "routes/" + route.name;
+  if (!client.MayAudited(action, security::Operation::kRead, route.source)) {
     return owner + " needs READ on topic " + route.source;
   }
   const auto denied = std::ranges::find_if_not(targets, [&](const std::string& target) {
-    return client.May(security::Operation::kWrite, target);
+    return client.MayAudited(action, security::Operation::kWrite, target);
   });
   if (denied != targets.end()) return owner + " needs WRITE on topic " + *denied;
   return std::nullopt;

@@ -30,11 +30,10 @@ class InternalClientTest : public SecuredPortsTest {
   InternalClient At(int node) {
     return cluster_.node("node-" + std::to_string(node))->shards().front()->core().client;
   }
-  InternalClient As(const std::string& user, int node, bool has_quotas = true) {
+  InternalClient As(const std::string& user, int node) {
     auto identity =
         std::make_shared<const security::Identity>(security::Identity{.principal = "User:" + user});
-    return At(node).As(
-        {.caller = {.address = "10.0.0.1", .identity = identity}, .has_quotas = has_quotas});
+    return At(node).As({.caller = {.address = "10.0.0.1", .identity = identity}});
   }
   void LimitTo1000BytesPerSecond(const std::string& user) {
     ASSERT_TRUE(security_.SetQuota({.user = {security::QuotaName::Kind::kExact, user}},
@@ -97,7 +96,7 @@ TEST_F(InternalClientTest, IsChargedToTheQuotasOfItsPrincipal) {
   EXPECT_EQ(CodeOf(Fetch(As("alice", leader()))), ErrorCode::kNone);
   EXPECT_EQ(CodeOf(Fetch(As("alice", leader()))), ErrorCode::kThrottlingQuotaExceeded);
 
-  const InternalClient exempt = As("alice", leader(), /*has_quotas=*/false);
+  const InternalClient exempt = At(leader());
   EXPECT_EQ(CodeOf(Produce(exempt)), ErrorCode::kNone);
   EXPECT_EQ(CodeOf(Fetch(exempt)), ErrorCode::kNone);
 }

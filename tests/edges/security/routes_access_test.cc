@@ -14,6 +14,9 @@ namespace {
 
 class RoutesAccess : public SecuredPortsTest {
  protected:
+  explicit RoutesAccess(security::Settings settings = cluster::SecuredSettings())
+      : SecuredPortsTest(std::move(settings)) {}
+
   using Operation = security::Operation;
 
   static constexpr char kDefinition[] =
@@ -28,6 +31,15 @@ class RoutesAccess : public SecuredPortsTest {
   }
   admin::v1::ListRoutesResponse List(const std::string& caller, const std::string& text = "") {
     return CallAdmin(caller, "Routes/ListRoutes", text).As<admin::v1::ListRoutesResponse>();
+  }
+  // Each of them matches kDefinition.
+  void Produce(int count, size_t padding) {
+    for (int i = 0; i < count; ++i) {
+      const std::string value = "1" + std::string(padding, ' ');
+      ASSERT_TRUE(CallAdmin(kAdmin, "Records/ProduceRecord",
+                            "name: 'topics/orders' partition: 0 value: '" + value + "'")
+                      .status.ok());
+    }
   }
   admin::v1::Route Get(const std::string& caller) {
     return CallRoutes(caller, "GetRoute").As<admin::v1::GetRouteResponse>().route();
@@ -74,6 +86,36 @@ TEST_F(RoutesAccess, TheOwnerAndTheAclsOfTheSourceDecideTheRest) {
   EXPECT_EQ(Get("viewer").state(), admin::v1::Route::STATE_PAUSED);
   EXPECT_TRUE(CallRoutes("owner", "DeleteRoute").status.ok());
   EXPECT_EQ(List(kAdmin).routes_size(), 0);
+}
+
+TEST_F(RoutesAccess, ARouteGoesAtTheRateOfItsOwnersQuota) {
+  AddUser("team", {On("orders", Operation::kRead), On("payroll", Operation::kWrite)});
+  ASSERT_TRUE(security_.SetQuota({.user = {security::QuotaName::Kind::kExact, "team"}},
+                                 {{"producer_byte_rate", 10'000}}));
+  ASSERT_TRUE(CallRoutes("team", "CreateRoute", kDefinition).status.ok());
+  Produce(100, 10'000);
+  Wait(std::chrono::seconds(20));
+  EXPECT_LT(Get(kAdmin).counts().matched(), 50);
+  Wait(std::chrono::seconds(150));
+  EXPECT_EQ(Get(kAdmin).counts().matched(), 100);
+}
+
+class RoutesInLogMode : public RoutesAccess {
+ protected:
+  RoutesInLogMode() : RoutesAccess(InLogMode()) {}
+
+  static security::Settings InLogMode() {
+    security::Settings settings = cluster::SecuredSettings();
+    settings.authorization.mode = security::AuthorizationMode::kLog;
+    return settings;
+  }
+};
+
+TEST_F(RoutesInLogMode, RecordWhatTheirOwnerLacks) {
+  AddUser("team", {On("orders", Operation::kRead)});
+  ASSERT_TRUE(CallRoutes("team", "CreateRoute", kDefinition).status.ok());
+  Wait(std::chrono::seconds(2));
+  EXPECT_FALSE(audit_.LinesWith({"would_deny", R"("action":"routes/copy")", "payroll"}).empty());
 }
 
 TEST_F(RoutesAccess, ARepeatedRequestGetsTheFirstResponse) {
