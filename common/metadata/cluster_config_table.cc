@@ -191,6 +191,14 @@ std::vector<Definition> OfBrokers() {
   };
 }
 
+std::vector<Definition> OfRoutes() {
+  return {
+      Number("weir.route.max.per.owner", "250", 1, 1000,
+             "How many of the cluster's 1,000 routes one user may own, with the same share of its "
+             "4 MiB of rules. User:ANONYMOUS has no such limit."),
+  };
+}
+
 std::vector<Definition> OfTieredStorage() {
   return {
       Number("weir.remote.loss.window.ms", "3600000", 1000, 31'536'000'000,
@@ -209,6 +217,7 @@ const std::vector<Definition>& Table() {
     std::ranges::move(OfCoordinators(), std::back_inserter(all));
     std::ranges::move(OfGroupOverrides(), std::back_inserter(all));
     std::ranges::move(ShareAndStreamsClusterConfigs(), std::back_inserter(all));
+    std::ranges::move(OfRoutes(), std::back_inserter(all));
     std::ranges::move(OfTieredStorage(), std::back_inserter(all));
     std::ranges::sort(all, {}, &Definition::key);
     return all;

@@ -9,10 +9,12 @@
 
 #include "common/base/excerpt.h"
 #include "common/metadata/cluster_config.h"
+#include "common/metadata/group_settings.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/route_records.h"
 #include "common/metadata/topic_name.h"
 #include "common/pattern/rule_set.h"
+#include "common/security/identity.h"
 #include "controller/decide/draft.h"
 #include "controller/decide/routes/cycles.h"
 
@@ -95,6 +97,28 @@ Answer<void> CheckClusterLimits(const Image& tip, const Route& added) {
                     " MiB of rules; delete some first");
 }
 
+Answer<void> CheckOwnerLimits(const Image& tip, const Route& added) {
+  const std::string& owner = added.owner.principal;
+  // On a cluster without logins, everybody is that user.
+  if (owner == security::kAnonymous) return {};
+  constexpr std::string_view kKey = "weir.route.max.per.owner";
+  const auto count_max = static_cast<size_t>(metadata::ClusterNumberOf(tip, kKey));
+  const size_t bytes_max =
+      std::max(kClusterRuleBytesMax * count_max / kClusterRoutesMax, RuleBytesOf(added));
+  size_t count = 1;
+  size_t bytes = RuleBytesOf(added);
+  for (const auto& [name, route] : tip.routes) {
+    if (route.owner.principal != owner || name == added.name) continue;
+    ++count;
+    bytes += RuleBytesOf(route);
+  }
+  if (count <= count_max && bytes <= bytes_max) return {};
+  return Refuse(ErrorCode::kPolicyViolation,
+                owner + " may own " + std::to_string(count_max) + " routes with " +
+                    std::to_string(bytes_max >> 10) +
+                    " KiB of rules; delete some, or raise the cluster's " + std::string(kKey));
+}
+
 Answer<void> CheckAcyclic(const Image& tip, const Route& added) {
   const auto cycle = FindCycle(tip, added);
   if (!cycle) return {};
@@ -116,8 +140,8 @@ Answer<void> AddRouteChange(Draft& draft, const CreateRoute& command, Now now) {
   route.pattern_version = std::to_underlying(
       metadata::HasLosslessLevel(tip) ? pattern::Version::kEventBridge : pattern::Version::kFirst);
   route.skips.clear();
-  for (const auto check :
-       {CheckName, CheckPatterns, CheckTopics, CheckClusterLimits, CheckAcyclic}) {
+  for (const auto check : {CheckName, CheckPatterns, CheckTopics, CheckClusterLimits,
+                           CheckOwnerLimits, CheckAcyclic}) {
     if (auto checked = check(tip, route); !checked) return checked;
   }
   route.created_in = metadata::NextIndex(tip);

@@ -51,7 +51,7 @@ class RouteDecisions : public testing::Test {
 
   metadata::Route RouteOf(std::string name, const std::string& source,
                           const std::vector<std::string>& targets) const {
-    metadata::Route route{.name = std::move(name), .source = source};
+    metadata::Route route{.name = std::move(name), .source = source, .owner = {"User:ANONYMOUS"}};
     if (const metadata::Topic* topic = image_.TopicNamed(source)) route.source_id = topic->id;
     for (const std::string& target : targets) route.rules.push_back({R"({"value":[1]})", target});
     return route;
@@ -152,6 +152,20 @@ TEST_F(RouteDecisions, LimitTheRulesOfACluster) {
   }
   route.name = "last";
   EXPECT_THAT(Create(route), StartsWith("POLICY_VIOLATION"));
+}
+
+TEST_F(RouteDecisions, LeaveRoutesForOthersWhenOneUserCreatesTooMany) {
+  const std::string two = "2";
+  Write(metadata::ToRecord(metadata::ConfigKey{.key = "weir.route.max.per.owner"}, &two));
+  const auto create = [this](const char* name, const char* owner) {
+    metadata::Route route = RouteOf(name, "a", {"b"});
+    route.owner.principal = owner;
+    return Create(route);
+  };
+  ASSERT_EQ(create("one", "User:alice"), "OK");
+  ASSERT_EQ(create("two", "User:alice"), "OK");
+  EXPECT_THAT(create("three", "User:alice"), HasSubstr("User:alice may own 2 routes"));
+  EXPECT_EQ(create("three", "User:bob"), "OK");
 }
 
 }  // namespace
