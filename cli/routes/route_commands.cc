@@ -24,6 +24,7 @@ struct RouteOptions {
   std::string invalid_target;
   bool from_beginning = false;
   bool if_not_exists = false;
+  std::string owner;
   // The records to skip.
   std::optional<int32_t> partition;
   bool to_end = false;
@@ -87,6 +88,14 @@ host::Task<int> ResumeRoute(Cluster& cluster, Common common, RouteOptions option
   return Change<admin::ResumeRouteResponse>(cluster, std::move(common), options,
                                             "Routes/ResumeRoute",
                                             options.Named<admin::ResumeRouteRequest>());
+}
+
+host::Task<int> SetRouteOwner(Cluster& cluster, Common common, RouteOptions options) {
+  auto request = options.Named<admin::SetRouteOwnerRequest>();
+  constexpr std::string_view kPrefix = "User:";
+  request.set_user(options.owner.substr(options.owner.starts_with(kPrefix) ? kPrefix.size() : 0));
+  return Change<admin::SetRouteOwnerResponse>(cluster, std::move(common), options,
+                                              "Routes/SetRouteOwner", std::move(request));
 }
 
 host::Task<int> DeleteRoute(Cluster& cluster, Common common, RouteOptions options) {
@@ -300,9 +309,15 @@ void AddRouteCommands(CLI::App& app, Invocation& invocation) {
   CLI::App* skip = add_named("skip", "Skip the records that a route cannot copy", SkipRecords);
   AddSkipOptions(skip, *options);
   AddYes(skip, invocation);
+  CLI::App* set_owner =
+      add_named("set-owner", "Change whose rights and quotas a route has, and keep its position",
+                SetRouteOwner);
+  set_owner->add_option("USER", options->owner, "The new owner; by default yourself")
+      ->check(NotEmpty());
   CLI::App* remove = add_named("delete", "Delete a route; its targets stay", DeleteRoute);
   AddYes(remove, invocation);
-  for (CLI::App* verb : {create, pause, resume, skip, remove}) AddDryRun(verb, invocation);
+  for (CLI::App* verb : {create, pause, resume, skip, set_owner, remove})
+    AddDryRun(verb, invocation);
 }
 
 }  // namespace weir::cli

@@ -262,7 +262,8 @@ class Application {
       Route expected = *known;
       expected.is_paused = route.is_paused;
       expected.skips = route.skips;
-      if (!Fits(route == expected, "a route is only paused, resumed or told to skip")) return;
+      expected.owner = route.owner;
+      if (!Fits(route == expected, "only a route's pause, skips and owner change")) return;
     }
     image_.routes.Set(record.name(), std::move(route));
   }

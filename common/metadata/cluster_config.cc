@@ -123,6 +123,11 @@ bool HasLosslessLevel(const Image& image) {
   return level != nullptr && *level >= kLosslessLevel;
 }
 
+bool HasDegradationLevel(const Image& image) {
+  const int32_t* level = image.features.Find(kMetadataFeature);
+  return level != nullptr && *level >= kDegradationLevel;
+}
+
 bool HasOperations(const Image& image) {
   const int32_t* level = image.features.Find(kMetadataFeature);
   return level != nullptr && *level >= kOperationsLevel;

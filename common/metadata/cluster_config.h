@@ -77,6 +77,7 @@ InternalTopicConfig InternalTopicConfigOf(const Image& image, std::string_view t
 bool HasTransactions(const Image& image);
 bool HasOperations(const Image& image);
 bool HasLosslessLevel(const Image& image);
+bool HasDegradationLevel(const Image& image);
 // Refuses with UNSUPPORTED_VERSION below kQueuesLevel. `what` is a plural, such as "routes".
 Answer<void> RequireQueuesLevel(const Image& image, std::string_view what);
 

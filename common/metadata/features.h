@@ -27,9 +27,12 @@ inline constexpr int32_t kTieringLevel = 7;
 // From this one on the bucket records what a consistent restore needs, and tiering can be turned
 // off without a loss. An earlier node would ignore both, and run new routes by the old rules.
 inline constexpr int32_t kLosslessLevel = 8;
+// From this one on a node can be marked as degraded, a route's owner can change, and dead letters
+// have an owner. An earlier process would reject the mark, and go on with the rights that it had.
+inline constexpr int32_t kDegradationLevel = 9;
 
 inline const std::vector<FeatureRange>& SupportedFeatures() {
-  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kLosslessLevel}};
+  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kDegradationLevel}};
   return supported;
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A route: rules that copy matching records of one topic to others. Only `is_paused` and `skips`
-// ever change, so every leader of a source partition selects the same records.
+// A route: rules that copy matching records of one topic to others. Only `is_paused`, `skips` and
+// `owner` ever change, so every leader of a source partition selects the same records.
 #pragma once
 
 #include <cstdint>

@@ -35,9 +35,16 @@ struct SkipRouteRecords {
   std::vector<metadata::RouteSkip> skips;
 };
 
+struct SetRouteOwner {
+  std::string name;
+  LogIndex created_in;
+  metadata::RouteOwner owner;
+};
+
 // One alternative of Command for all of them.
 struct ChangeRoute {
-  using Change = std::variant<CreateRoute, SetRoutePaused, DeleteRoute, SkipRouteRecords>;
+  using Change =
+      std::variant<CreateRoute, SetRoutePaused, DeleteRoute, SkipRouteRecords, SetRouteOwner>;
   Change change;
   std::optional<RequestKey> request_id = {};
   bool validate_only = false;

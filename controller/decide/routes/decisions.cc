@@ -159,6 +159,20 @@ Answer<void> AddRouteChange(Draft& draft, const SetRoutePaused& command, Now) {
   return {};
 }
 
+Answer<void> AddRouteChange(Draft& draft, const SetRouteOwner& command, Now) {
+  auto route = FindRoute(draft.image(), command.name, command.created_in);
+  if (!route) return std::unexpected(route.error());
+  if (!metadata::HasDegradationLevel(draft.image())) {
+    return Refuse(ErrorCode::kUnsupportedVersion,
+                  "changing a route's owner needs level 9 of the feature \"metadata\"; run weir "
+                  "cluster upgrade first");
+  }
+  if (std::exchange(route->owner, command.owner) == command.owner) return {};
+  if (auto fits = CheckOwnerLimits(draft.image(), *route); !fits) return fits;
+  draft.Add(metadata::ToRecord(*route));
+  return {};
+}
+
 Answer<void> AddRouteChange(Draft& draft, const DeleteRoute& command, Now) {
   const auto route = FindRoute(draft.image(), command.name, command.created_in);
   if (!route) return std::unexpected(route.error());

@@ -22,6 +22,10 @@ Answer<decide::ChangeRoute::Change> ChangeIn(const ChangeRouteRequest& request) 
     const auto& route = request.has_pause() ? request.pause() : request.resume();
     return decide::SetRoutePaused{route.name(), LogIndex(route.created_in()), request.has_pause()};
   }
+  if (request.has_set_owner() && metadata::IsWellFormed(request.set_owner())) {
+    const metadata::Route route = metadata::FromRecord(request.set_owner());
+    return decide::SetRouteOwner{route.name, route.created_in, route.owner};
+  }
   if (request.has_remove()) {
     return decide::DeleteRoute{request.remove().name(), LogIndex(request.remove().created_in())};
   }

@@ -48,6 +48,7 @@ constexpr std::pair<std::string_view, access::MethodRule> kRules[] = {
     {admin::v1::Routes::kPauseRoute, access::kCheckedPerItem},
     {admin::v1::Routes::kResumeRoute, access::kCheckedPerItem},
     {admin::v1::Routes::kSkipRouteRecords, access::kCheckedPerItem},
+    {admin::v1::Routes::kSetRouteOwner, access::kCheckedPerItem},
     {admin::v1::Routes::kDeleteRoute, access::kCheckedPerItem},
     {admin::v1::Routes::kTestRoute, access::Clients(TestRoute)},
     {node::v1::Routing::kAppendRouted, access::kNodes},

@@ -119,6 +119,9 @@ void ShardRoutes::Publish(const metadata::Image& before, const metadata::Image& 
         if (is == nullptr) return;
         std::unique_ptr<Entry>& entry = routes_[is->created_in];
         if (!entry) entry = std::make_unique<Entry>(name, is->source, TargetNames(*is));
+        // A router acts as the owner that it was created for. The next one resumes at the
+        // checkpoint.
+        if (was != nullptr && was->owner != is->owner) entry->routers.clear();
         Refresh(*entry);
       });
   if (routes_.empty()) return;
@@ -182,13 +185,15 @@ std::optional<Obstacle> ShardRoutes::WhyBlocked(const metadata::Route& route,
     if (!image().topic_ids.Contains(name)) return missing("target", name);
   }
   if (entry.compile_error) return obstacle(*entry.compile_error, "Upgrade the node");
+  const std::string set_owner = "weir route set-owner " + route.name;
   if (IsDeleted(route.owner, image())) {
-    return obstacle(
-        "its owner " + route.owner.principal + " was deleted, so it must be created again",
-        "Replace it with a route of another user");
+    return obstacle("its owner " + route.owner.principal + " was deleted",
+                    "Give it another owner with " + set_owner);
   }
   return FindMissingRight(client_.As(PrincipalOf(route.owner)), route, entry.target_names)
-      .transform([&](std::string right) { return obstacle(std::move(right), "Add that ACL"); });
+      .transform([&](std::string right) {
+        return obstacle(std::move(right), "Add that ACL, change the owner with " + set_owner);
+      });
 }
 
 void ShardRoutes::Assign(Entry& entry, const PartitionId& source) {

@@ -32,8 +32,9 @@ const Names kBuiltInForUsers = kOpenToAll + Names{"ServerReflection/ServerReflec
 const Names kAtControllerForUsers =
     kBuiltInForUsers + Names{"Features/ListFeatures", "Topics/ListTopics"};
 // These check the source topic or the owner of the route that they find.
-const Names kOfRoutes = {"Routes/GetRoute",    "Routes/ListRoutes",  "Routes/PauseRoute",
-                         "Routes/ResumeRoute", "Routes/DeleteRoute", "Routes/SkipRouteRecords"};
+const Names kOfRoutes = {"Routes/GetRoute",     "Routes/ListRoutes",  "Routes/PauseRoute",
+                         "Routes/ResumeRoute",  "Routes/DeleteRoute", "Routes/SkipRouteRecords",
+                         "Routes/SetRouteOwner"};
 const Names kAtClientPortForUsers = kAtControllerForUsers + kOfRoutes +
                                     Names{"Log/Locate", "Log/AppendStream", "Groups/ListGroups",
                                           "Queues/ListQueues", "Transactions/ListTransactions"};

@@ -69,14 +69,14 @@ TEST_F(RoutesAccess, TheOwnerAndTheAclsOfTheSourceDecideTheRest) {
   ASSERT_TRUE(CallRoutes("owner", "CreateRoute", kDefinition).status.ok());
 
   EXPECT_EQ(List("stranger").routes_size(), 0);
-  for (const char* method :
-       {"GetRoute", "TestRoute", "PauseRoute", "ResumeRoute", "SkipRouteRecords", "DeleteRoute"}) {
+  for (const char* method : {"GetRoute", "TestRoute", "PauseRoute", "ResumeRoute",
+                             "SkipRouteRecords", "SetRouteOwner", "DeleteRoute"}) {
     EXPECT_EQ(CallRoutes("stranger", method).reason(), "RESOURCE_NOT_FOUND") << method;
   }
   EXPECT_EQ(List("viewer").routes_size(), 1);
   EXPECT_TRUE(CallRoutes("viewer", "TestRoute", "records { value: '1' }").status.ok());
-  for (const char* method :
-       {"TestRoute", "PauseRoute", "ResumeRoute", "SkipRouteRecords", "DeleteRoute"}) {
+  for (const char* method : {"TestRoute", "PauseRoute", "ResumeRoute", "SkipRouteRecords",
+                             "SetRouteOwner", "DeleteRoute"}) {
     EXPECT_TRUE(CallRoutes("viewer", method).is_denied()) << method;
   }
   EXPECT_TRUE(CallRoutes("owner", "TestRoute").status.ok());
@@ -98,6 +98,28 @@ TEST_F(RoutesAccess, ARouteGoesAtTheRateOfItsOwnersQuota) {
   EXPECT_LT(Get(kAdmin).counts().matched(), 50);
   Wait(std::chrono::seconds(150));
   EXPECT_EQ(Get(kAdmin).counts().matched(), 100);
+}
+
+TEST_F(RoutesAccess, ANewOwnerContinuesAtThePosition) {
+  const std::vector rights = {On("orders", Operation::kRead), On("payroll", Operation::kWrite)};
+  AddUser("old", rights);
+  AddUser("new", rights);
+  AddUser("operator", {On("orders", Operation::kAlter), On("orders", Operation::kRead)});
+  ASSERT_TRUE(CallRoutes("old", "CreateRoute", kDefinition).status.ok());
+  Produce(3, 0);
+  Wait(std::chrono::seconds(2));
+  ASSERT_TRUE(security_.AddAcls(
+      {cluster::Deny("User:old", Operation::kAll, security::Resource::Topic("payroll"))}));
+  Produce(2, 0);
+  Wait(std::chrono::seconds(2));
+  ASSERT_EQ(Get(kAdmin).counts().matched(), 3);
+
+  EXPECT_TRUE(CallRoutes("operator", "SetRouteOwner").is_denied());
+  EXPECT_TRUE(CallRoutes("old", "SetRouteOwner", "user: 'admin'").is_denied());
+  ASSERT_TRUE(CallRoutes(kAdmin, "SetRouteOwner", "user: 'new'").status.ok());
+  Wait(std::chrono::seconds(2));
+  EXPECT_EQ(Get("new").owner(), "User:new");
+  EXPECT_EQ(Get("new").counts().matched(), 5);
 }
 
 class RoutesInLogMode : public RoutesAccess {

@@ -10,8 +10,10 @@
 #include "common/codec/crc32c.h"
 #include "common/host/sleep.h"
 #include "common/metadata/route_records.h"
+#include "common/security/sasl/principal.h"
 #include "proto/admin/routes.pb.h"
 #include "storage/features/routes/admin/methods.h"
+#include "storage/features/routes/core/plan.h"
 #include "storage/features/routes/progress.h"
 
 namespace weir::route_admin {
@@ -71,16 +73,24 @@ host::Task<std::vector<Offset>> FindStarts(const storage::InternalClient& client
   co_return starts;
 }
 
-metadata::Route RouteOf(std::string name, const host::Caller& caller,
-                        const v1::CreateRouteRequest& request) {
+Answer<metadata::RouteOwner> OwnerOf(const host::Caller& caller) {
   const security::Identity& identity = access::IdentityOf(caller);
+  if (identity.method == security::LoginMethod::kDelegationToken) {
+    return Refuse(ErrorCode::kPolicyViolation,
+                  "a route would outlive the delegation token; log in as its owner instead");
+  }
+  return metadata::RouteOwner{.principal = identity.principal,
+                              .groups = identity.groups,
+                              .host = std::string(access::HostOf(caller)),
+                              .user_created_at = identity.user_created_at};
+}
+
+metadata::Route RouteOf(std::string name, metadata::RouteOwner owner,
+                        const v1::CreateRouteRequest& request) {
   metadata::Route route{.name = std::move(name),
                         .source = request.source(),
                         .invalid_target = request.invalid_target(),
-                        .owner = {.principal = identity.principal,
-                                  .groups = identity.groups,
-                                  .host = std::string(access::HostOf(caller)),
-                                  .user_created_at = identity.user_created_at}};
+                        .owner = std::move(owner)};
   for (const auto& rule : request.rules()) route.rules.push_back({rule.pattern(), rule.target()});
   return route;
 }
@@ -90,6 +100,37 @@ Answer<void> AuthorizeChange(const RouteDirectory& routes, const host::Caller& c
   if (IsOwner(caller, route)) return {};
   return routes.access().Authorize(caller, method, security::Operation::kAlter,
                                    security::Resource::Topic(route.source));
+}
+
+Answer<metadata::RouteOwner> CallerAsOwner(const RouteDirectory& routes, const host::Caller& caller,
+                                           const metadata::Route& route) {
+  const auto needs = [&](security::Operation operation, const std::string& topic) {
+    return routes.access().Authorize(caller, v1::Routes::kSetRouteOwner, operation,
+                                     security::Resource::Topic(topic));
+  };
+  Answer<void> allowed = AuthorizeChange(routes, caller, v1::Routes::kSetRouteOwner, route);
+  if (allowed) allowed = needs(security::Operation::kRead, route.source);
+  for (const std::string& target : route::TargetNames(route)) {
+    if (allowed) allowed = needs(security::Operation::kWrite, target);
+  }
+  if (!allowed) return std::unexpected(allowed.error());
+  return OwnerOf(caller);
+}
+
+// Whoever may alter the cluster can give itself every right, so it gains nothing by this.
+Answer<metadata::RouteOwner> UserAsOwner(const RouteDirectory& routes, const host::Caller& caller,
+                                         const std::string& user) {
+  const auto allowed =
+      routes.access().Authorize(caller, v1::Routes::kSetRouteOwner, security::Operation::kAlter,
+                                security::Resource::Cluster());
+  if (!allowed) return std::unexpected(allowed.error());
+  const auto principal = security::UserPrincipal(user);
+  if (!principal) return Refuse(ErrorCode::kInvalidRequest, principal.error().message);
+  const security::User* known = routes.image().security.users.Find(user);
+  return metadata::RouteOwner{
+      .principal = *principal,
+      .host = std::string(access::HostOf(caller)),
+      .user_created_at = known != nullptr ? known->created_at : LogIndex(0)};
 }
 
 // The range must be what its caller has seen, so that nobody skips records unawares.
@@ -151,13 +192,11 @@ Call<v1::CreateRouteResponse> CreateRoute(RouteDirectory routes, host::Caller ca
                                           v1::CreateRouteRequest request) {
   const auto name = RouteIn(request.name());
   if (!name) co_return std::unexpected(name.error());
-  if (access::IdentityOf(caller).method == security::LoginMethod::kDelegationToken) {
-    co_return Refuse(ErrorCode::kPolicyViolation,
-                     "a route would outlive the delegation token; log in as its owner instead");
-  }
+  const auto owner = OwnerOf(caller);
+  if (!owner) co_return std::unexpected(owner.error());
   const auto caught_up = co_await routes.CatchUp();
   if (!caught_up) co_return std::unexpected(caught_up.error());
-  metadata::Route route = RouteOf(*name, caller, request);
+  metadata::Route route = RouteOf(*name, *owner, request);
   // The controller explains a source that does not exist.
   const auto source = routes.client().Select("topics/" + request.source(), {});
   if (source) route.source_id = source->topic;
@@ -214,6 +253,22 @@ Call<v1::SkipRouteRecordsResponse> SkipRouteRecords(RouteDirectory routes, host:
     *change.add_skips() = metadata::ToRecord(*skip);
   }
   co_return co_await Submit<v1::SkipRouteRecordsResponse>(routes, request, std::move(change));
+}
+
+Call<v1::SetRouteOwnerResponse> SetRouteOwner(RouteDirectory routes, host::Caller caller,
+                                              v1::SetRouteOwnerRequest request) {
+  const auto caught_up = co_await routes.CatchUp();
+  if (!caught_up) co_return std::unexpected(caught_up.error());
+  const auto found = routes.Find(caller, v1::Routes::kSetRouteOwner, request.name());
+  if (!found) co_return std::unexpected(found.error());
+  const auto owner = request.user().empty() ? CallerAsOwner(routes, caller, *found)
+                                            : UserAsOwner(routes, caller, request.user());
+  if (!owner) co_return std::unexpected(owner.error());
+  const metadata::Route changed{
+      .name = found->name, .created_in = found->created_in, .owner = *owner};
+  ChangeRouteRequest change;
+  *change.mutable_set_owner() = metadata::ToRecord(changed).route();
+  co_return co_await Submit<v1::SetRouteOwnerResponse>(routes, request, std::move(change));
 }
 
 Call<v1::DeleteRouteResponse> DeleteRoute(RouteDirectory routes, host::Caller caller,

@@ -20,6 +20,8 @@ Call<v1::ResumeRouteResponse> ResumeRoute(RouteDirectory routes, host::Caller ca
                                           v1::ResumeRouteRequest request);
 Call<v1::SkipRouteRecordsResponse> SkipRouteRecords(RouteDirectory routes, host::Caller caller,
                                                     v1::SkipRouteRecordsRequest request);
+Call<v1::SetRouteOwnerResponse> SetRouteOwner(RouteDirectory routes, host::Caller caller,
+                                              v1::SetRouteOwnerRequest request);
 Call<v1::DeleteRouteResponse> DeleteRoute(RouteDirectory routes, host::Caller caller,
                                           v1::DeleteRouteRequest request);
 

@@ -17,6 +17,7 @@ host::Methods RouteMethods(const storage::ShardCore& core) {
        edge::Serve(admin::v1::Routes::kPauseRoute, routes, PauseRoute),
        edge::Serve(admin::v1::Routes::kResumeRoute, routes, ResumeRoute),
        edge::Serve(admin::v1::Routes::kSkipRouteRecords, routes, SkipRouteRecords),
+       edge::Serve(admin::v1::Routes::kSetRouteOwner, routes, SetRouteOwner),
        edge::Serve(admin::v1::Routes::kDeleteRoute, routes, DeleteRoute),
        edge::Serve(admin::v1::Routes::kGetRoute, routes, GetRoute),
        edge::Serve(admin::v1::Routes::kListRoutes, routes, ListRoutes),
