@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/metadata/share_config.h"
 
+#include <ranges>
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/group_settings.h"
 #include "common/metadata/topic_name.h"
@@ -13,7 +14,23 @@ OffsetReset OffsetResetIn(const std::string& text) {
   return {text == "earliest" ? OffsetReset::Kind::kEarliest : OffsetReset::Kind::kLatest};
 }
 
+std::optional<DeadLetterOwner> DeadLetterOwnerOf(const Image& image, const std::string& group) {
+  const std::string* text = image.configs.Find({ConfigScope::kGroup, group, kDeadLetterOwnerKey});
+  if (text == nullptr) return std::nullopt;
+  std::vector<std::string> lines;
+  for (const auto line : std::views::split(*text, '\n'))
+    lines.emplace_back(line.begin(), line.end());
+  lines.resize(std::max<size_t>(lines.size(), 2));
+  return DeadLetterOwner{lines[0], lines[1], {lines.begin() + 2, lines.end()}};
+}
+
 }  // namespace
+
+std::string TextOf(const DeadLetterOwner& owner) {
+  std::string text = owner.principal + '\n' + owner.host;
+  for (const std::string& group : owner.groups) text += '\n' + group;
+  return text;
+}
 
 ShareGroupConfig ShareGroupConfigOf(const Image& image, const std::string& group) {
   const GroupSettings settings(image, group);
@@ -32,6 +49,7 @@ ShareGroupConfig ShareGroupConfigOf(const Image& image, const std::string& group
   config.orders_by_key = settings.Bool("weir.share.order.by.key");
   config.dead_letter_topic = settings.Text(kDeadLetterTopicKey);
   config.copies_to_dead_letter = settings.Bool("errors.deadletterqueue.copy.record.enable");
+  config.dead_letter_owner = DeadLetterOwnerOf(image, group);
   return config;
 }
 

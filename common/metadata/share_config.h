@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/base/error_code.h"
 #include "common/base/time.h"
@@ -33,6 +34,16 @@ struct RetryBackoff {
   bool operator==(const RetryBackoff&) const = default;
 };
 
+// The user who has named a group's dead-letter topic, with whose rights and quotas it is written.
+struct DeadLetterOwner {
+  std::string principal;
+  std::string host;
+  std::vector<std::string> groups;
+};
+
+// The value of kDeadLetterOwnerKey: one line for each name.
+std::string TextOf(const DeadLetterOwner& owner);
+
 struct ShareGroupConfig : GroupConfig {
   size_t members_max = 0;
   Duration lock_duration{};
@@ -49,6 +60,8 @@ struct ShareGroupConfig : GroupConfig {
   // Empty: records are archived without a dead letter.
   std::string dead_letter_topic;
   bool copies_to_dead_letter = true;
+  // None: the node itself writes them.
+  std::optional<DeadLetterOwner> dead_letter_owner = {};
 };
 
 // Costs about thirty lookups, so callers cache the result until the image's configs change.
@@ -59,11 +72,13 @@ int64_t ShareSessionsMaxOf(const Image& image);
 
 // Refuses with INVALID_CONFIG.
 Answer<void> ValidateDeadLetterTopicName(const Image& image, std::string_view name);
-// Nodes write dead letters with their own rights, so a topic must opt in. Refuses with
+// Dead letters may have no owner, so a topic must opt in. Refuses with
 // UNKNOWN_TOPIC_OR_PARTITION if only its creation is missing, and otherwise with INVALID_CONFIG.
 Answer<TopicId> FindDeadLetterTopic(const Image& image, const std::string& name);
 bool CreatesDeadLetterTopics(const Image& image);
 inline constexpr char kDeadLetterTopicKey[] = "errors.deadletterqueue.topic.name";
+// It is stored with a group's settings, and no user can set or see it.
+inline constexpr char kDeadLetterOwnerKey[] = "weir.errors.deadletterqueue.owner";
 inline constexpr char kAcceptsDeadLetters[] = "errors.deadletterqueue.group.enable";
 
 }  // namespace weir::metadata

@@ -16,6 +16,7 @@
 #include "common/base/ids.h"
 #include "common/machine/decision.h"
 #include "common/metadata/image.h"
+#include "common/metadata/share_config.h"
 #include "controller/decide/limits.h"
 #include "controller/decide/operation_commands.h"
 #include "controller/decide/outcomes.h"
@@ -140,6 +141,8 @@ struct UpdateConfigs {
   bool resets_others = false;
   bool validate_only = false;
   std::optional<RequestKey> request_id;
+  // For a change that names a group's dead-letter topic.
+  std::optional<metadata::DeadLetterOwner> dead_letter_owner = {};
 };
 
 struct AllocateProducerIds {

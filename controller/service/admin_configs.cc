@@ -4,10 +4,13 @@
 #include <string_view>
 #include <utility>
 
+#include "common/access/security_services.h"
 #include "common/metadata/client_metrics_config.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/cluster_config_table.h"
+#include "common/metadata/config_definition.h"
 #include "common/metadata/group_config.h"
+#include "common/metadata/share_config.h"
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_config_table.h"
 #include "controller/service/admin_methods.h"
@@ -134,7 +137,26 @@ Answer<admin::v1::GetConfigsResponse> GetConfigs(const Image& image,
   return response;
 }
 
-Answer<decide::Command> UpdateConfigs(const admin::v1::UpdateConfigsRequest& request) {
+// A queue must not write where the user who has set it up may not.
+Answer<void> SetDeadLetterOwner(access::AccessControl& access, const host::Caller& caller,
+                                decide::UpdateConfigs& command) {
+  for (const auto& [key, value] : command.set) {
+    const std::string_view topic = metadata::Trimmed(value);
+    if (key != metadata::kDeadLetterTopicKey || topic.empty()) continue;
+    auto allowed = access.Authorize(caller, admin::v1::Configs::kUpdateConfigs,
+                                    security::Operation::kWrite, security::Resource::Topic(topic));
+    if (!allowed) return allowed;
+    const security::Identity& identity = access::IdentityOf(caller);
+    // Securing the cluster later must not stop the queue.
+    if (!access.is_enforcing() && identity.principal == security::kAnonymous) continue;
+    command.dead_letter_owner = {identity.principal, std::string(access::HostOf(caller)),
+                                 identity.groups};
+  }
+  return {};
+}
+
+Answer<decide::Command> UpdateConfigs(const AdminCalls* calls, const host::Caller& caller,
+                                      const admin::v1::UpdateConfigsRequest& request) {
   auto request_id = RequestIdIn(request.request_id());
   if (!request_id) return std::unexpected(request_id.error());
   auto target = ConfigTargetIn(request.name());
@@ -162,6 +184,9 @@ Answer<decide::Command> UpdateConfigs(const admin::v1::UpdateConfigsRequest& req
   command.resets_others = request.reset_others();
   command.validate_only = request.validate_only();
   command.request_id = *request_id;
+  if (command.scope != metadata::ConfigScope::kGroup) return command;
+  const auto allowed = SetDeadLetterOwner(calls->security().access, caller, command);
+  if (!allowed) return std::unexpected(allowed.error());
   return command;
 }
 
@@ -171,7 +196,13 @@ host::Methods ConfigMethods(const AdminCalls* calls) {
   host::Methods methods;
   methods[admin::v1::Configs::kGetConfigs] = calls->Read(GetConfigs);
   methods[admin::v1::Configs::kUpdateConfigs] =
-      calls->Change<admin::v1::UpdateConfigsResponse>(UpdateConfigs);
+      host::UnaryMethod([calls](const host::Caller& caller, Bytes bytes, host::Reply reply) {
+        const auto command = [calls, caller](const admin::v1::UpdateConfigsRequest& request) {
+          return UpdateConfigs(calls, caller, request);
+        };
+        calls->Change<admin::v1::UpdateConfigsResponse>(command)(caller, std::move(bytes),
+                                                                 std::move(reply));
+      });
   return methods;
 }
 

@@ -15,6 +15,7 @@
 #include "common/metadata/placement.h"
 #include "common/metadata/remote_log_records.h"
 #include "common/metadata/security_records.h"
+#include "common/metadata/share_config.h"
 #include "common/metadata/tiering.h"
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_name.h"
@@ -34,6 +35,7 @@ std::unexpected<Refusal> RefuseRecord(const std::string& why) {
 }
 
 Answer<void> ValidateRestored(const metadata::ConfigKey& key, const std::string& value) {
+  if (key.scope == ConfigScope::kGroup && key.key == metadata::kDeadLetterOwnerKey) return {};
   // The cluster's bounds may have changed since a group's value was set.
   if (key.scope == ConfigScope::kGroup) return metadata::ValidateGroupConfigKey(key.key);
   if (key.scope == ConfigScope::kClientMetrics) {

@@ -40,6 +40,23 @@ class QueuesAccess : public SecuredPortsTest {
                           "name: 'topics/" + topic + "' value: '" + value + "'")
                     .status.ok());
   }
+  Received NameDeadLetterTopic(const std::string& caller, const std::string& topic) {
+    return CallAdmin(
+        caller, "Configs/UpdateConfigs",
+        "name: 'configs/groups/workers' set { key: 'errors.deadletterqueue.topic.name' value: '" +
+            topic + "' }");
+  }
+  // Returns the queue's backlog a few seconds later.
+  auto RejectOne() {
+    Produce("orders", "poison");
+    const auto received = CallQueue(kAdmin, "ReceiveRecords", "wait_ms: 5000 topic: 'orders'")
+                              .As<admin::v1::ReceiveRecordsResponse>();
+    for (const auto& record : received.records()) {
+      CallQueue(kAdmin, "AcknowledgeRecords", "topic: 'orders' reject: '" + record.receipt() + "'");
+    }
+    Wait(std::chrono::seconds(3));
+    return CallQueue(kAdmin, "GetQueue").As<admin::v1::Queue>().backlog();
+  }
   static security::Acl OnTopic(security::Operation operation, std::string_view topic) {
     return May(operation, security::Resource::Topic(topic));
   }
@@ -74,6 +91,21 @@ TEST_F(QueuesAccess, RedrivingNeedsReadOnTheDeadLettersAndWriteOnEveryTopic) {
   }
   AddUser("operator", needed);
   EXPECT_TRUE(CallQueue("operator", "RedriveQueue").status.ok());
+}
+
+TEST_F(QueuesAccess, DeadLettersHaveTheRightsOfWhoeverNamedTheirTopic) {
+  AddUser("team", {OnQueue(kAll), OnTopic(kWrite, "dlq.workers")});
+  EXPECT_TRUE(NameDeadLetterTopic("team", "dlq.others").is_denied());
+  ASSERT_TRUE(NameDeadLetterTopic("team", "dlq.workers").status.ok());
+  EXPECT_EQ(RejectOne().dead_letter_count(), 1);
+
+  ASSERT_TRUE(security_.AddAcls(
+      {cluster::Deny("User:team", kWrite, security::Resource::Topic("dlq.workers"))}));
+  const auto held = RejectOne();
+  EXPECT_EQ(held.awaiting_dead_letter(), 1);
+  EXPECT_TRUE(held.dead_letter_error().contains("User:team")) << held.dead_letter_error();
+  ASSERT_TRUE(NameDeadLetterTopic(kAdmin, "dlq.workers").status.ok());
+  EXPECT_EQ(RejectOne().dead_letter_count(), 3);
 }
 
 TEST_F(QueuesAccess, ShowsOnlyWhatTheCallerMayDescribe) {

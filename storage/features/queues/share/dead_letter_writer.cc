@@ -12,6 +12,7 @@
 #include "common/edge/refusal_status.h"
 #include "common/metadata/topic_config.h"
 #include "common/records/limits.h"
+#include "common/security/identity.h"
 #include "proto/admin/admin.pb.h"
 #include "storage/features/queues/share/log_read.h"
 #include "storage/internal_client/batch/fitted_batch.h"
@@ -31,6 +32,14 @@ constexpr int64_t kHeaderAllowanceBytes = 64 << 10;
 bool IsCausedByARecord(ErrorCode code) {
   return code == ErrorCode::kMessageTooLarge || code == ErrorCode::kRecordListTooLarge ||
          code == ErrorCode::kInvalidRecord;
+}
+
+storage::InternalClient WriterOf(const Tenure& tenure) {
+  const auto& owner = tenure.config.dead_letter_owner;
+  if (!owner) return tenure.environment.client;
+  auto identity = std::make_shared<const security::Identity>(
+      security::Identity{.principal = owner->principal, .groups = owner->groups});
+  return tenure.environment.client.As({{.address = owner->host, .identity = std::move(identity)}});
 }
 
 }  // namespace
@@ -99,6 +108,12 @@ void DeadLetterWriter::Start(partition::Partition& partition) {
   job_->is_running = true;
   const metadata::Image& image = tenure_.environment.image();
   const std::string& name = tenure_.config.dead_letter_topic;
+  if (const auto& owner = tenure_.config.dead_letter_owner;
+      owner && !WriterOf(tenure_).MayAudited("queues/" + tenure_.key.group,
+                                             security::Operation::kWrite, name)) {
+    return Fail(owner->principal + ", who has named the dead-letter topic, needs WRITE on " + name +
+                ": add that ACL, or set the topic's name again as another user");
+  }
   const Answer<TopicId> topic = metadata::FindDeadLetterTopic(image, name);
   if (!topic) {
     const bool is_missing = topic.error().code == ErrorCode::kUnknownTopicOrPartition;
@@ -197,7 +212,7 @@ void DeadLetterWriter::Append(const DeadLetterBatch& letters, const PartitionId&
     job_->written_to = end;
     tenure_.wake();
   };
-  host::Spawn<Answer<Offset>>(tenure_.environment.client.Produce(target, *letters.batch),
+  host::Spawn<Answer<Offset>>(WriterOf(tenure_).Produce(target, *letters.batch),
                               lifetime_.Bind(appended));
 }
 

@@ -23,7 +23,7 @@ struct Environment {
   host::Host host;
   broker::KeptRecords& records;
   coordinator::Peers& peers;
-  // It acts as the node: the protocol adapters authorize consumers, and nobody owns a dead letter.
+  // It acts as the node, because the protocol adapters authorize consumers.
   storage::InternalClient client;
   coordinator::InternalTopics& internal_topics;
   coordinator::InternalTopics::AskControllers ask_controllers;
