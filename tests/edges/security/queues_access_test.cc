@@ -108,6 +108,16 @@ TEST_F(QueuesAccess, DeadLettersHaveTheRightsOfWhoeverNamedTheirTopic) {
   EXPECT_EQ(RejectOne().dead_letter_count(), 3);
 }
 
+TEST_F(QueuesAccess, ANodeCreatesADeadLetterTopicIfTheClusterAllowsIt) {
+  ASSERT_TRUE(CallAdmin(kAdmin, "Configs/UpdateConfigs",
+                        "name: 'configs/cluster' set { key: "
+                        "'errors.deadletterqueue.auto.create.topics.enable' value: 'true' }")
+                  .status.ok());
+  ASSERT_TRUE(NameDeadLetterTopic(kAdmin, "dlq.new").status.ok());
+  const auto backlog = RejectOne();
+  EXPECT_EQ(backlog.dead_letter_count(), 1) << backlog.dead_letter_error();
+}
+
 TEST_F(QueuesAccess, ShowsOnlyWhatTheCallerMayDescribe) {
   Produce("orders", "a");
   Produce("payroll", "b");

@@ -51,7 +51,7 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {log::v1::Log::kDeleteRecords, Clients(rules::DeleteRecords)},
 
     // Topics, partitions and configs.
-    {admin::v1::Topics::kCreateTopic, AndNodes(Clients(rules::CreateTopic), CreatesInternalTopic)},
+    {admin::v1::Topics::kCreateTopic, AndNodes(Clients(rules::CreateTopic), CreatesOwnTopic)},
     {admin::v1::Topics::kGetTopic, Clients(rules::GetTopic)},
     {admin::v1::Topics::kListTopics, kCheckedPerItem},
     {admin::v1::Topics::kDeleteTopic, Clients(rules::DeleteTopic)},

@@ -5,6 +5,7 @@
 
 #include "common/codec/message.h"
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/share_config.h"
 #include "proto/admin/admin.pb.h"
 #include "proto/node/health.pb.h"
 #include "proto/node/replica_moves.pb.h"
@@ -62,9 +63,12 @@ bool IsOwnFollower(const Bytes& message, std::optional<int32_t> id, const metada
   return !id || ParsesAnd<node::v1::FromFollower>(message, is_own);
 }
 
-bool CreatesInternalTopic(const Bytes& message, std::optional<int32_t>, const metadata::Image&) {
-  return ParsesAnd<admin::v1::CreateTopicRequest>(
-      message, [](const auto& request) { return metadata::IsInternalTopic(request.topic()); });
+bool CreatesOwnTopic(const Bytes& message, std::optional<int32_t>, const metadata::Image& image) {
+  return ParsesAnd<admin::v1::CreateTopicRequest>(message, [&image](const auto& request) {
+    return metadata::IsInternalTopic(request.topic()) ||
+           (metadata::CreatesDeadLetterTopics(image) &&
+            metadata::ValidateDeadLetterTopicName(image, request.topic()));
+  });
 }
 
 }  // namespace weir::access

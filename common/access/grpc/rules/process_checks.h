@@ -21,7 +21,6 @@ bool IsOwnSwitch(const Bytes& message, std::optional<int32_t> id, const metadata
 bool IsOwnFollower(const Bytes& message, std::optional<int32_t> id, const metadata::Image& image);
 
 // The one admin call that a node makes as itself.
-bool CreatesInternalTopic(const Bytes& message, std::optional<int32_t> id,
-                          const metadata::Image& image);
+bool CreatesOwnTopic(const Bytes& message, std::optional<int32_t> id, const metadata::Image& image);
 
 }  // namespace weir::access
