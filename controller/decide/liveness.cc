@@ -24,6 +24,12 @@ void Liveness::Opened(NodeId node, uint64_t session, Instant now) {
   auto known = nodes_.find(node);
   if (known != nodes_.end() && session <= known->second.session) return;
   Put(node, Hold::kOpen, session, now);
+  // This controller can be reached again, so the others are judged as after an election.
+  for (auto& [id, other] : nodes_) {
+    if (other.hold != Hold::kCutOff) continue;
+    other.hold = Hold::kAwaited;
+    SetDeadline(id, std::min(other.deadline, now + config_.reconnect_window));
+  }
 }
 
 void Liveness::Heard(NodeId node, uint64_t session, Instant now) {
@@ -43,7 +49,18 @@ void Liveness::Broken(NodeId node, uint64_t session, Instant now) {
   if (known->second.hold != Hold::kOpen) return;
   const bool has_crashed = now < known->second.report_expiry;
   Put(node, Hold::kBroken, session, now);
-  if (has_crashed) SetDeadline(node, now);
+  if (has_crashed) return SetDeadline(node, now);
+  SuspectSelfIfAllBroke(now);
+}
+
+void Liveness::SuspectSelfIfAllBroke(Instant now) {
+  // One whose crash was reported is due already, and after a sleep the nodes have a window.
+  const auto is_in_grace = [this, now](const auto& each) {
+    const Instant deadline = each.second.deadline;
+    return each.second.hold == Hold::kBroken && now < deadline && deadline <= now + config_.grace;
+  };
+  if (nodes_.size() < 2 || !std::ranges::all_of(nodes_, is_in_grace)) return;
+  for (const auto& [id, known] : nodes_) Put(id, Hold::kCutOff, known.session, now);
 }
 
 void Liveness::ReportedCrashed(NodeId node, Instant now) {
@@ -103,6 +120,7 @@ void Liveness::Wake(Instant now) {
 
 Duration Liveness::TimeOf(Hold hold) const {
   if (hold == Hold::kOpen) return config_.lease;
+  if (hold == Hold::kCutOff) return config_.isolation_grace;
   return hold == Hold::kBroken ? config_.grace : config_.reconnect_window;
 }
 

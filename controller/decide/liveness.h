@@ -31,6 +31,9 @@ class Liveness {
     Duration pulse = std::chrono::milliseconds(500);
     // Called later than this after NextDeadline, the process did not run meanwhile.
     Duration slack = std::chrono::milliseconds(250);
+    // What the nodes have to come back when all their sessions broke together. Nobody could take
+    // over then, and the fault is more likely the controller's own.
+    Duration isolation_grace = std::chrono::seconds(9);
   };
 
   Liveness() : Liveness(Config()) {}
@@ -69,6 +72,7 @@ class Liveness {
     kAwaited,  // Known from the image, not heard of since.
     kOpen,
     kBroken,
+    kCutOff,  // Broken together with all others.
   };
   struct Known {
     Hold hold = Hold::kAwaited;
@@ -82,6 +86,7 @@ class Liveness {
   bool Slept(Instant now) const;
   // Begins every call: if the process slept, whatever runs out runs anew from here.
   void Wake(Instant now);
+  void SuspectSelfIfAllBroke(Instant now);
   Duration TimeOf(Hold hold) const;
   void Put(NodeId node, Hold hold, uint64_t session, Instant now);
   void SetDeadline(NodeId node, Instant deadline);

@@ -148,6 +148,7 @@ TEST(Liveness, TellsEachNodeThatIsGoneOnceAndInTime) {
        {{0, kFound},
         {10, kOpened, 2, 1},
         {10, kOpened, 1, 2},
+        {10, kOpened, 3, 3},
         {50, kBroken, 2, 1},
         {50, kBroken, 1, 2},
         {3000, kEnd}},
@@ -194,6 +195,22 @@ TEST(Liveness, ExpiresACrashedNodeAtOnceUnlessItHasASession) {
        "6000:1,2,3"},
   };
   for (const Case& one : cases) EXPECT_EQ(Play(one.events), one.expired) << one.claim;
+}
+
+TEST(Liveness, SuspectsItselfWhenAllSessionsBreakTogether) {
+  const auto after_the_break = [](const std::vector<Event>& later) {
+    std::vector<Event> events = {{0, kFound},
+                                 {10, kOpened, 1, 1},
+                                 {10, kOpened, 2, 2},
+                                 {50, kBroken, 1, 1},
+                                 {100, kBroken, 2, 2}};
+    events.insert(events.end(), later.begin(), later.end());
+    return Play(events);
+  };
+  EXPECT_EQ(after_the_break({{2000, kOpened, 1, 3}, {2500, kOpened, 2, 4}, {4000, kEnd}}), "");
+  EXPECT_EQ(after_the_break({{10'000, kEnd}}), "9100:1,2");
+  EXPECT_EQ(after_the_break({{400, kOpened, 1, 3}, {3000, kEnd}}), "1400:2");
+  EXPECT_EQ(after_the_break({{400, kOpened, 1, 3}, {410, kReported, 2}, {3000, kEnd}}), "410:2");
 }
 
 TEST(Liveness, DoesNotCountSilenceWhileTheProcessSlept) {

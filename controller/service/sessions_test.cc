@@ -186,6 +186,8 @@ TEST_F(NodeSessions, AnswerNodesThatAskForNoTimeAsEver) {
 
 TEST_F(NodeSessions, FenceOneNodeAfterTheOther) {
   std::vector<NodeEnd> nodes = {Join(1), Join(2), Join(3)};
+  // If all sessions broke, the controller would suspect itself.
+  const NodeEnd stays = Join(4);
   for (const NodeEnd& node : nodes) node.Break();
   world_.RunFor(milliseconds(200));
   for (int32_t fenced = 1; fenced <= 3; ++fenced) {
