@@ -28,6 +28,11 @@ void NodeDisks::RoomChanged(const DirectoryId& id, const broker::RoomLeft& left)
   are_told_ = false;
 }
 
+void NodeDisks::LatencyChanged(size_t shard, const DirectoryId& id, Duration latency) {
+  latencies_[id][shard] = latency;
+  are_told_ = false;
+}
+
 void NodeDisks::AddTo(node::v1::Heartbeat& heartbeat) {
   if (std::exchange(are_told_, true)) return;
   for (const identity::OpenFolder& folder : folders_.open) {
@@ -37,6 +42,10 @@ void NodeDisks::AddTo(node::v1::Heartbeat& heartbeat) {
     disk->set_path(folder.path);
     if (auto failed = failed_.find(id); failed != failed_.end()) {
       disk->set_failure(failed->second.message);
+    }
+    for (const auto& [shard, latency] : latencies_[id]) {
+      disk->set_latency_ms(
+          std::max<int64_t>(disk->latency_ms(), latency / std::chrono::milliseconds(1)));
     }
     auto room = room_.find(id);
     if (room == room_.end()) continue;

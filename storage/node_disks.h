@@ -32,6 +32,7 @@ class NodeDisks {
   bool FailuresAreKnownIn(const metadata::Node& self) const;
 
   void RoomChanged(const DirectoryId& id, const broker::RoomLeft& left);
+  void LatencyChanged(size_t shard, const DirectoryId& id, Duration latency);
 
   // A new session has heard of none of them.
   void SessionRenewed() { are_told_ = false; }
@@ -42,6 +43,8 @@ class NodeDisks {
   std::map<DirectoryId, Error> failed_;
   // Of those that work.
   std::map<DirectoryId, broker::RoomLeft> room_;
+  // By the shard that has measured it.
+  std::map<DirectoryId, std::map<size_t, Duration>> latencies_;
   // The open session has heard of all that is here.
   bool are_told_ = false;
 };

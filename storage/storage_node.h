@@ -159,6 +159,9 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   void RoomChanged(const DirectoryId& id, const broker::RoomLeft& left) override {
     disks_.RoomChanged(id, left);
   }
+  void LatencyChanged(size_t shard, const DirectoryId& id, Duration latency) override {
+    disks_.LatencyChanged(shard, id, latency);
+  }
   void DirectoryFailed(const DirectoryId& id, const Error& error) override;
   void OpeningChanged(size_t shard, bool all_open) override;
   void ThrottlingChanged(size_t shard, bool is_throttling) override;

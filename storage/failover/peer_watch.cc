@@ -43,7 +43,8 @@ PeerWatch::PeerWatch(host::Host host, NodeId peer, host::Endpoint endpoint, Even
       crash_report_expiry_(host.clock.Now()),
       backoff_(kReconnectBackoffMin),
       suspicion_timer_(host.strand, [this] { ClearSuspicion(); }),
-      connect_timer_(host.strand, [this] { Connect(); }) {
+      connect_timer_(host.strand, [this] { Connect(); }),
+      probe_timer_(host.strand, [this] { Probe(); }) {
   Connect();
 }
 
@@ -59,6 +60,15 @@ bool PeerWatch::has_crashed() const {
   return is_refused_ && host_.clock.Now() < crash_report_expiry_;
 }
 
+bool PeerWatch::is_unreachable() const {
+  return unanswered_since_ != Instant::Never() &&
+         host_.clock.Now() - unanswered_since_ >= kUnreachableAfter;
+}
+
+void PeerWatch::Probe() {
+  if (is_connected_ && !is_ping_in_flight_) SendPing();
+}
+
 void PeerWatch::Connect() {
   stream_ = host_.network.OpenDirect(endpoint_, node::v1::Replication::kWatch,
                                      std::make_shared<StreamListener>(*this));
@@ -67,6 +77,7 @@ void PeerWatch::Connect() {
 
 void PeerWatch::SendPing() {
   is_ping_in_flight_ = true;
+  unanswered_since_ = std::min(unanswered_since_, host_.clock.Now());
   stream_->Send(edge::Encode(node::v1::WatchRequest()));
 }
 
@@ -79,6 +90,8 @@ void PeerWatch::OnResponse(const Bytes& message) {
   is_connected_ = true;
   is_ping_in_flight_ = false;
   is_refused_ = false;
+  unanswered_since_ = Instant::Never();
+  probe_timer_.Set(host_.clock.Now() + kProbeInterval);
   backoff_ = kReconnectBackoffMin;
   ClearSuspicion();
 }

@@ -27,6 +27,10 @@ class PeerWatch {
   // and is still not fenced is alive behind a firewall.
   static constexpr Duration kCrashReportMax = std::chrono::seconds(3);
 
+  // A network that drops packets breaks no stream, so an idle one is pinged too.
+  static constexpr Duration kProbeInterval = std::chrono::milliseconds(500);
+  static constexpr Duration kUnreachableAfter = std::chrono::seconds(1);
+
   struct Events {
     // is_suspected() has become false.
     std::function<void()> cleared;
@@ -45,12 +49,14 @@ class PeerWatch {
   bool is_suspected() const { return is_suspected_; }
   // Its stream broke recently, and the latest attempt to reconnect was refused.
   bool has_crashed() const;
+  bool is_unreachable() const;
 
  private:
   class StreamListener;
 
   void Connect();
   void SendPing();
+  void Probe();
   void OnResponse(const Bytes& message);
   void OnEnd(const host::CallStatus& status);
   void SuspectFor(Duration duration);
@@ -66,11 +72,14 @@ class PeerWatch {
   bool is_ping_in_flight_ = false;
   bool is_suspected_ = false;
   bool is_refused_ = false;
+  // Since when a ping or a connection has been waiting for a response.
+  Instant unanswered_since_ = Instant::Never();
   Instant next_ping_;
   Instant crash_report_expiry_;
   Duration backoff_;
   host::DeadlineTimer suspicion_timer_;
   host::DeadlineTimer connect_timer_;
+  host::DeadlineTimer probe_timer_;
   Lifetime lifetime_;
 };
 

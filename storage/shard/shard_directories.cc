@@ -9,6 +9,8 @@
 namespace weir::storage {
 namespace {
 
+constexpr Duration kLatencyReportEvery = std::chrono::milliseconds(500);
+
 host::Task<Result<void>> OpenJournal(broker::Directory& directory,
                                      journal::JournalOptions options) {
   co_return co_await host::Await<Result<void>>(
@@ -48,7 +50,8 @@ ShardDirectories::ShardDirectories(host::Host host, const NodeLink& node,
       node_(node),
       config_(config),
       failed_(std::move(failed)),
-      recent_(config.recent_bytes / node.shard_count()) {}
+      recent_(config.recent_bytes / node.shard_count()),
+      latency_timer_(host.strand, [this] { ReportLatencies(); }) {}
 
 host::Task<void> ShardDirectories::Open(std::vector<Folder> folders, size_t files_max) {
   for (Folder& folder : folders) {
@@ -58,7 +61,19 @@ host::Task<void> ShardDirectories::Open(std::vector<Folder> folders, size_t file
         [this, id](const Error& error) { Fail(id, error); }, files_max, &recent_,
         broker::DirectoryShare{{node_.shard(), node_.shard_count()}, folder.owner}));
   }
+  ReportLatencies();
   return OpenJournals();
+}
+
+void ShardDirectories::ReportLatencies() {
+  for (const auto& directory : directories_) {
+    const Duration latency = directory->latency();
+    if (std::exchange(reported_latencies_[directory->id()], latency) == latency) continue;
+    node_.TellNode([shard = node_.shard(), id = directory->id(), latency](ShardEvents& node) {
+      node.LatencyChanged(shard, id, latency);
+    });
+  }
+  latency_timer_.Set(host_.clock.Now() + kLatencyReportEvery);
 }
 
 host::Task<void> ShardDirectories::OpenJournals() {
