@@ -83,6 +83,10 @@ struct Node {
   NodeState state = NodeState::kFenced;
   std::string version;
   NodeDuty duty = NodeDuty::kServing;
+  // Those that hang, or are far slower than the directories of the other replicas.
+  std::vector<DirectoryId> slow_directories = {};
+  // Most other nodes cannot reach it, although the controller can.
+  bool is_isolated = false;
 
   bool operator==(const Node&) const = default;
 
@@ -93,6 +97,10 @@ struct Node {
   const Listener* ListenerNamed(std::string_view listener) const {
     auto found = std::ranges::find(listeners, listener, &Listener::name);
     return found == listeners.end() ? nullptr : &*found;
+  }
+  // A replica in this directory leads, and is in sync, only where no other can take its place.
+  bool IsDegraded(const DirectoryId& directory) const {
+    return is_isolated || std::ranges::count(slow_directories, directory) > 0;
   }
   // It has this data folder, and the folder works.
   bool Offers(const DirectoryId& directory) const {

@@ -60,6 +60,10 @@ void Add(std::ostream& out, const v1::NodeRecord& record) {
   if (!node.failed_directories.empty()) {
     AddList(out, "failed", node.failed_directories, [&](const DirectoryId& id) { out << id; });
   }
+  if (!node.slow_directories.empty()) {
+    AddList(out, "slow", node.slow_directories, [&](const DirectoryId& id) { out << id; });
+  }
+  if (node.is_isolated) out << " isolated";
   if (!node.rack.empty()) out << " rack " << node.rack;
   if (!node.version.empty()) out << " version " << node.version;
 }

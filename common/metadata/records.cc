@@ -57,7 +57,8 @@ bool IsNode(const v1::NodeRecord& record) {
          AllOf(record.listeners(), [](const v1::Listener& part) { return IsWellFormed(part); }) &&
          AllOf(record.features(),
                [](const v1::FeatureRange& part) { return IsWellFormed(part); }) &&
-         AllOf(record.directories(), IsUuid) && AllOf(record.failed_directories(), IsUuid);
+         AllOf(record.directories(), IsUuid) && AllOf(record.failed_directories(), IsUuid) &&
+         AllOf(record.slow_directories(), IsUuid);
 }
 
 bool IsOperation(const v1::OperationRecord& record) {
@@ -286,6 +287,10 @@ v1::Record ToRecord(const Node& node) {
   for (const DirectoryId& directory : node.failed_directories) {
     out.add_failed_directories(directory.ToBytes());
   }
+  for (const DirectoryId& directory : node.slow_directories) {
+    out.add_slow_directories(directory.ToBytes());
+  }
+  out.set_isolated(node.is_isolated);
   for (const FeatureRange& range : node.features) *out.add_features() = ToProto(range);
   out.set_state(ToProto(node.state));
   out.set_version(node.version);
@@ -308,6 +313,10 @@ Node FromRecord(const v1::NodeRecord& record) {
   for (const std::string& id : record.failed_directories()) {
     node.failed_directories.push_back(DirectoryId(UuidOf(id)));
   }
+  for (const std::string& id : record.slow_directories()) {
+    node.slow_directories.push_back(DirectoryId(UuidOf(id)));
+  }
+  node.is_isolated = record.isolated();
   for (const auto& range : record.features()) node.features.push_back(FromProto(range));
   node.state = StateOf(record);
   node.version = record.version();

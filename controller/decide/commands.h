@@ -86,6 +86,14 @@ struct HandOver {
   std::set<NodeId> waiting;
 };
 
+// Replaces the node's marks, and moves leaders and the ISR away from what they name.
+struct MarkDegraded {
+  NodeId node;
+  NodeEpoch epoch;
+  std::vector<DirectoryId> slow_directories;
+  bool is_isolated = false;
+};
+
 struct ElectLongest {
   std::vector<std::pair<PartitionId, NodeId>> leaders;
 };
@@ -299,7 +307,8 @@ using Command =
                  RemoveNode, FailDirectory, FailReplica, UpgradeFeature, BalanceLeaders, DrainStep,
                  AddLearner, PromoteLearner, RemoveVoter, StartRebalance, ExtendRebalance,
                  PaceRebalance, CancelOperation, OperationStep, ChangeSecurity, ChangeRoute,
-                 CommitRemoteLogs, ClaimBucket, RegisterBackup, RestoreMetadata, SwitchDirectory>;
+                 CommitRemoteLogs, ClaimBucket, RegisterBackup, RestoreMetadata, SwitchDirectory,
+                 MarkDegraded>;
 
 // From then on it is judged, and nothing is written.
 inline void SetValidateOnly(Command& command) {

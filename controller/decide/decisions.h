@@ -26,6 +26,7 @@ Decision Decide(const metadata::Image& tip, const FenceNode& command, Now now);
 Decision Decide(const metadata::Image& tip, const StopNode& command, Now now);
 // The same for a node that cannot be spared yet: it stays active, and in sync.
 Decision Decide(const metadata::Image& tip, const HandOver& command, Now now);
+Decision Decide(const metadata::Image& tip, const MarkDegraded& command, Now now);
 // After a recovery of the quorum, the replicas lead whose logs were found to be the longest.
 Decision Decide(const metadata::Image& tip, const ElectLongest& command, Now now);
 Decision Decide(const metadata::Image& tip, const CreateTopic& command, Now now);

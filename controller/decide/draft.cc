@@ -25,9 +25,14 @@ ElectionRules RulesUnder(const metadata::ElectionConfig& config, const metadata:
     return node != nullptr && node->state != metadata::NodeState::kFenced &&
            node->Offers(replica.directory);
   };
-  rules.is_draining = [&image](NodeId id) {
+  std::vector<NodeId> degraded;
+  for (const metadata::Replica& replica : partition.replicas) {
+    const metadata::Node* node = image.nodes.Find(replica.node);
+    if (node != nullptr && node->IsDegraded(replica.directory)) degraded.push_back(replica.node);
+  }
+  rules.is_draining = [&image, degraded = std::move(degraded)](NodeId id) {
     const metadata::Node* node = image.nodes.Find(id);
-    return node != nullptr && node->is_draining();
+    return (node != nullptr && node->is_draining()) || std::ranges::count(degraded, id) > 0;
   };
   rules.min_insync = metadata::EffectiveMinInsync(config, partition);
   rules.may_be_unclean = config.unclean_leader_election;

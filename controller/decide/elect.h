@@ -16,7 +16,8 @@ struct ElectionRules {
   std::function<bool(const metadata::Replica&)> may_lead;
   // It is not wanted any more, but still does its work: a node that is stopping in order.
   std::function<bool(const metadata::Replica&)> may_stay;
-  // Its node is being emptied: it leads only what nobody else can. Not asked where it is null.
+  // Its node is being emptied, or is degraded: it leads only what nobody else can. Not asked where
+  // it is null.
   std::function<bool(NodeId)> is_draining;
   // min(min.insync.replicas, number of replicas).
   int32_t min_insync = 1;

@@ -2,6 +2,7 @@
 // Unfence, fence and stop: a node's way through its states, and its leaderships with it.
 #include <algorithm>
 
+#include "common/metadata/cluster_config.h"
 #include "controller/decide/decisions.h"
 #include "controller/decide/directory_marks.h"
 #include "controller/decide/draft.h"
@@ -115,6 +116,29 @@ Decision Decide(const metadata::Image& tip, const HandOver& command, Now) {
       return command.waiting.contains(node) || drains(node);
     };
     draft.Change(id, Elect(known, rules));
+  }
+  return std::move(draft).Finish(Decided{});
+}
+
+Decision Decide(const metadata::Image& tip, const MarkDegraded& command, Now) {
+  auto node = Registered(tip, command.node, command.epoch);
+  if (!node) return {std::nullopt, std::unexpected(node.error())};
+  if (!metadata::HasDegradationLevel(tip)) {
+    return RefuseDecision(ErrorCode::kUnsupportedVersion, "that needs level 9 of \"metadata\"");
+  }
+  Draft draft(tip);
+  node->slow_directories = command.slow_directories;
+  node->is_isolated = command.is_isolated;
+  SetState(draft, *node, node->state);
+  for (const auto& [id, known] : tip.partitions) {
+    const metadata::Replica* replica = known.ReplicaOn(node->id);
+    if (!replica || !known.IsInSync(node->id) || !node->IsDegraded(replica->directory)) continue;
+    if (draft.is_full()) return std::move(draft).Finish(DecidedInPart{});
+    const ElectionRules rules = draft.RulesFor(id, known);
+    // Slow writes are better than rejected ones, so the ISR never falls below its minimum.
+    const metadata::Partition left = WithoutInSync(known, node->id, rules.min_insync, true);
+    const bool can_leave = std::ssize(left.isr) >= rules.min_insync && HasSuccessor(left, rules);
+    draft.Change(id, Elect(can_leave ? left : known, rules));
   }
   return std::move(draft).Finish(Decided{});
 }

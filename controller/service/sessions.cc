@@ -129,6 +129,7 @@ Sessions::Sessions(host::Host host, const ActiveController* active)
       active_(active),
       fencing_(host),
       clocks_(host),
+      degradation_(host),
       snapshot_(host),
       timer_(host.strand, [this] { TimeReached(); }) {}
 
@@ -165,6 +166,7 @@ void Sessions::OnActive(int64_t epoch) {
   liveness_.Activate(machine_->committed(), host_.clock.Now());
   half_unfenced_ = decide::HalfUnfenced(machine_->committed());
   clocks_.Begin();
+  degradation_.Begin();
   SetTimer();
 }
 
@@ -172,6 +174,7 @@ void Sessions::OnInactive() {
   LOG(INFO) << "not the active controller any more";
   term_.reset();
   fencing_.Stop();
+  degradation_.Stop();
   marks_.clear();
   longest_logs_ = {};
   snapshot_.Forget();
@@ -343,6 +346,7 @@ void Sessions::Heard(Session& session, const node::v1::Heartbeat& heartbeat) {
   if (!heartbeat.disks().empty() && heartbeat.ByteSizeLong() <= kDisksBytesMost) {
     session.disks = {heartbeat.disks().begin(), heartbeat.disks().end()};
   }
+  degradation_.Heard(session.node, heartbeat, session.disks);
   session.mark = LogIndex(heartbeat.mark());
   marks_[session.node] = {session.epoch, session.mark};
   if (heartbeat.ready() && (WaitsForUnfencing(session) || WaitsForMarking(session))) {
@@ -529,6 +533,7 @@ void Sessions::Ended(Session& session) {
   // Not before its grace is over: the node may only have lost its connection.
   liveness_.Broken(session.node, session.number(), host_.clock.Now());
   clocks_.Gone(session.node);
+  degradation_.Gone(session.node);
   auto keep_alive = held->second;
   sessions_.erase(held);
   CheckStops();
@@ -549,6 +554,7 @@ void Sessions::TimeReached() {
       fencing_.Gone(node, marks_[node].ReachedBy(*known));
     }
     clocks_.Gone(node);
+    degradation_.Gone(node);
   }
   SetTimer();
 }

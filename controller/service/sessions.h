@@ -17,6 +17,7 @@
 #include "controller/recovery/longest_logs.h"
 #include "controller/service/active.h"
 #include "controller/service/clock_watch.h"
+#include "controller/service/degradation_watch.h"
 #include "controller/service/fencing.h"
 #include "controller/service/metadata_driver.h"
 #include "controller/service/shared_snapshot.h"
@@ -35,6 +36,7 @@ class Sessions : public machine::MachineObserver<metadata::Image> {
     machine_ = machine;
     fencing_.Serve(machine);
     clocks_.Serve(machine);
+    degradation_.Serve(machine);
   }
 
   host::StreamMethod Method();
@@ -100,6 +102,7 @@ class Sessions : public machine::MachineObserver<metadata::Image> {
   decide::Liveness liveness_;
   Fencing fencing_;
   ClockWatch clocks_;
+  DegradationWatch degradation_;
   recovery::LongestLogs longest_logs_;
   // Active, and yet to be given the rest of what nobody leads.
   std::set<NodeId> half_unfenced_;

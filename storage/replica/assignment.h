@@ -20,6 +20,8 @@ struct Member {
   NodeEpoch epoch = kNoNodeEpoch;
   // Registered, unfenced, not stopping, and with the replica's directory: it may join an ISR.
   bool active = false;
+  // It is slow or cut off, so it joins the ISR only if that is below its minimum.
+  bool is_degraded = false;
   bool operator==(const Member&) const = default;
 };
 

@@ -97,6 +97,7 @@ bool Followers::IsCaughtUp(const ReplicaState& state, const Progress& progress) 
 bool Followers::IsEligible(const ReplicaState& state, NodeId node, const Progress& progress) {
   auto member = state.assignment.replicas.find(node);
   if (member == state.assignment.replicas.end() || !member->second.active) return false;
+  if (member->second.is_degraded && !state.assignment.IsUnderMinIsr()) return false;
   return member->second.epoch == progress.epoch ||
          PLANTED_BUG("isr: who came back counts as who followed");
 }

@@ -94,6 +94,7 @@ partition::PartitionState StateOf(const metadata::Image& image, const metadata::
     if (!node) continue;
     member.epoch = node->epoch;
     member.active = node->is_active() && node->Offers(replica.directory);
+    member.is_degraded = node->IsDegraded(replica.directory);
   }
   assignment.min_isr = metadata::EffectiveMinInsync(config, record);
   assignment.flush = config.durability == metadata::Durability::kFlush;
