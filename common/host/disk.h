@@ -46,7 +46,14 @@ enum class OpenMode {
   kRead,    // Must exist; only Read and Size are allowed.
   kWrite,   // Read and write; must exist.
   kCreate,  // Read and write; made where it does not exist.
+  // The same, for a file whose bytes are overwritten. Where the file system offers it, that then
+  // needs no free space.
+  kCreateInPlace,
 };
+
+constexpr bool Creates(OpenMode mode) {
+  return mode == OpenMode::kCreate || mode == OpenMode::kCreateInPlace;
+}
 
 // Of the file system that a Disk lies on, in bytes.
 struct Space {

@@ -68,7 +68,7 @@ host::Task<Result<Opened>> Opening::Run() {
 // The name appears when all that belongs to a new file is on stable storage.
 host::Task<Result<void>> Opening::Make() {
   std::string fresh = path_ + ".new";
-  auto file = co_await log::OpenFile(host_.disk, fresh, host::OpenMode::kCreate);
+  auto file = co_await log::OpenFile(host_.disk, fresh, host::OpenMode::kCreateInPlace);
   if (!file) co_return std::unexpected(file.error());
   auto made = co_await FillNew(*file);
   if (!made) co_return std::unexpected(made.error().While("making " + fresh));

@@ -162,7 +162,7 @@ void MemoryWorld::Open(std::string path, host::OpenMode mode,
   Post([this, path, mode, done = std::move(done)]() mutable {
     auto found = names_.find(path);
     if (found == names_.end()) {
-      if (mode != host::OpenMode::kCreate || !names_.contains(FolderOf(path))) {
+      if (!Creates(mode) || !names_.contains(FolderOf(path))) {
         return done(Fail(Error::Kind::kNotFound, "no such file"));
       }
       auto node = std::make_shared<Node>();

@@ -60,7 +60,7 @@ class OpenFiles::Table : public std::enable_shared_from_this<OpenFiles::Table> {
     auto entry = std::make_shared<Entry>();
     entry->path = std::move(path);
     // It is there now, and is not to be made again.
-    entry->mode = mode == host::OpenMode::kCreate ? host::OpenMode::kWrite : mode;
+    entry->mode = Creates(mode) ? host::OpenMode::kWrite : mode;
     by_path_.emplace(entry->path, entry.get());
     Keep(*entry, std::move(file));
     return entry;

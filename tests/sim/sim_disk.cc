@@ -386,7 +386,7 @@ Result<std::shared_ptr<Node>> SimDisk::OpenNow(const std::string& path, host::Op
     return Fail(Error::Kind::kInvalid, '"' + path + "\" is a folder, not a file");
   }
   if (node != nullptr) return node;
-  if (mode == host::OpenMode::kCreate) return tree_.Create(path);
+  if (Creates(mode)) return tree_.Create(path);
   return Fail(Error::Kind::kNotFound, "no file \"" + path + '"');
 }
 

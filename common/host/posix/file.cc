@@ -12,6 +12,8 @@
 #include <cerrno>
 #include <system_error>
 
+#include <linux/fs.h>
+#include <sys/ioctl.h>
 #include "common/host/posix/stalls/stall_watchdog.h"
 #include "common/host/posix/system_error.h"
 
@@ -35,9 +37,18 @@ int FlagsOf(OpenMode mode) {
     case OpenMode::kWrite:
       return O_RDWR;
     case OpenMode::kCreate:
+    case OpenMode::kCreateInPlace:
       return O_RDWR | O_CREAT;
   }
   return O_RDONLY;
+}
+
+// As chattr +C. It works only on an empty file, and most file systems neither know nor need it.
+void TurnCopyOnWriteOff(int fd) {
+  int flags = 0;
+  if (ioctl(fd, FS_IOC_GETFLAGS, &flags) != 0) return;
+  flags |= FS_NOCOW_FL;
+  ioctl(fd, FS_IOC_SETFLAGS, &flags);
 }
 
 }  // namespace
@@ -54,6 +65,7 @@ Result<std::shared_ptr<OpenedFile>> OpenedFile::Open(const std::string& path, Op
   struct stat status{};
   if (fstat(fd, &status) != 0) return SystemFailure(errno, "open " + path);
   if (S_ISDIR(status.st_mode)) return SystemFailure(EISDIR, "open " + path);
+  if (mode == OpenMode::kCreateInPlace) TurnCopyOnWriteOff(fd);
   return file;
 }
 
