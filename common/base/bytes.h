@@ -16,7 +16,7 @@ class Bytes {
   Bytes() = default;
   // `owner` keeps `view` valid for as long as any Bytes made from this one lives.
   Bytes(std::shared_ptr<const void> owner, std::string_view view)
-      : owner_(std::move(owner)), view_(view) {}
+      : owner_(std::move(owner)), view_(view), pinned_bytes_(view.size()) {}
 
   static Bytes FromString(std::string text) {
     auto owner = std::make_shared<const std::string>(std::move(text));
@@ -28,8 +28,12 @@ class Bytes {
   const char* data() const { return view_.data(); }
   size_t size() const { return view_.size(); }
   bool empty() const { return view_.empty(); }
+  // What it keeps in memory: the size of the run that it was sliced from.
+  size_t pinned_bytes() const { return pinned_bytes_; }
   Bytes Slice(size_t from, size_t length = std::string_view::npos) const {
-    return Bytes(owner_, view_.substr(from, length));
+    Bytes slice = *this;
+    slice.view_ = view_.substr(from, length);
+    return slice;
   }
   std::string ToString() const { return std::string(view_); }
 
@@ -38,6 +42,7 @@ class Bytes {
  private:
   std::shared_ptr<const void> owner_;
   std::string_view view_;
+  size_t pinned_bytes_ = 0;
 };
 
 // One message or one write, in pieces that need not be joined.

@@ -20,7 +20,9 @@ constexpr size_t kOverhead = 256;
 
 constexpr size_t kReadAheadBytesMin = 64 << 10;
 
-Pieces Kept(const Pieces& batch, size_t came_in) {
+Pieces Kept(const Pieces& batch) {
+  size_t came_in = 0;
+  for (const Bytes& piece : batch) came_in = std::max(came_in, piece.pinned_bytes());
   const size_t size = SizeOf(batch);
   if (size >= kBorrowedLeast && size >= came_in / 2) return batch;
   // Join copies, unless there is just one.
@@ -62,14 +64,14 @@ void RecentRoom::EvictExcess() {
   while (bytes_ > available) owners_.front()->DropFirst();
 }
 
-void RecentBatches::Add(Offset base, Offset end, const Pieces& batch, size_t came_in) {
+void RecentBatches::Add(Offset base, Offset end, const Pieces& batch) {
   if (room_ == nullptr) return;
   CutTo(base);
   const size_t charge = ChargeOf(batch);
   // It would push all others out, and go itself.
   if (charge > room_->bytes_max_) return DropAll();
   auto turn = room_->owners_.insert(room_->owners_.end(), this);
-  batches_.push_back({base, end, Kept(batch, came_in), turn});
+  batches_.push_back({base, end, Kept(batch), turn});
   room_->bytes_ += charge;
   room_->EvictExcess();
 }

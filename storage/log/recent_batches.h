@@ -57,8 +57,8 @@ class RecentBatches {
   void Enter(RecentRoom* room) { room_ = room; }
   void Leave();
 
-  // The next batch of the log; its pieces keep `came_in` bytes in memory.
-  void Add(Offset base, Offset end, const Pieces& batch, size_t came_in);
+  // The next batch of the log.
+  void Add(Offset base, Offset end, const Pieces& batch);
   // Whole batches from the one that holds `from`, or the first above it, none that begins at or
   // after `limit`, up to `max_bytes` but at least one. Nothing where they are not all here.
   std::optional<Batches> Read(Offset from, Offset limit, size_t max_bytes) const;

@@ -11,7 +11,7 @@ namespace {
 Pieces Of(size_t size, char fill = 'x') { return {Bytes::FromString(std::string(size, fill))}; }
 
 void Add(RecentBatches& recent, int64_t base, int64_t end, const Pieces& batch) {
-  recent.Add(Offset(base), Offset(end), batch, SizeOf(batch));
+  recent.Add(Offset(base), Offset(end), batch);
 }
 
 std::string TextOf(const std::optional<Batches>& found) {
@@ -73,10 +73,10 @@ TEST(RecentBatches, HoldNoLargeMessageForALittleBatch) {
   recent.Enter(&room);
   auto message = std::make_shared<const std::string>(std::string(1 << 20, 'x'));
   const std::string_view text = *message;
-  recent.Add(Offset(0), Offset(1), {Bytes(message, text.substr(0, 100))}, text.size());
-  recent.Add(Offset(1), Offset(2), {Bytes(message, text.substr(0, 100'000))}, text.size());
+  recent.Add(Offset(0), Offset(1), {Bytes(message, text).Slice(0, 100)});
+  recent.Add(Offset(1), Offset(2), {Bytes(message, text).Slice(0, 100'000)});
   EXPECT_EQ(message.use_count(), 1);
-  recent.Add(Offset(2), Offset(3), {Bytes(message, text.substr(0, 600'000))}, text.size());
+  recent.Add(Offset(2), Offset(3), {Bytes(message, text).Slice(0, 600'000)});
   EXPECT_EQ(message.use_count(), 2) << "a large one is not copied";
 }
 

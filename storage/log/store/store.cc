@@ -92,7 +92,7 @@ Answer<Appended> Store::AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin or
   Pieces pieces = admitted->Stamped(header.base_offset, epoch);
   appender_.Add(header, pieces, now);
   first_sequences_.Erase(header.producer_id);
-  log_.recent.Add(header.base_offset, header.end_offset(), pieces, SizeOf(pieces));
+  log_.recent.Add(header.base_offset, header.end_offset(), pieces);
   appender_.Start();
   return Appended{header.base_offset, header.last_offset(), false,
                   append_time(header.max_timestamp), std::move(pieces)};
@@ -134,7 +134,7 @@ Answer<void> Store::AppendAsFollower(Bytes batches, LeaderEpoch epoch) {
   auto& [epochs, producers, transactions] = log_.folds;
   LeaderEpoch least = epochs.latest().value_or(LeaderEpoch(0));
   const Offset next = NextFromLeader(batches);
-  const size_t came_in = batches.size();
+
   auto admitted = AdmitFromLeader(std::move(batches), next, least, epoch);
   if (!admitted) return std::unexpected(admitted.error());
   const Producers before =
@@ -145,7 +145,7 @@ Answer<void> Store::AppendAsFollower(Bytes batches, LeaderEpoch epoch) {
   for (auto& [header, bytes] : *admitted) {
     appender_.Add(header, {bytes}, now);
     first_sequences_.Erase(header.producer_id);
-    log_.recent.Add(header.base_offset, header.end_offset(), {bytes}, came_in);
+    log_.recent.Add(header.base_offset, header.end_offset(), {bytes});
   }
   if (PLANTED_BUG("log: a follower forgets producers")) producers = before;
   if (next < log_.ends.start) epochs.DropBefore(log_.ends.start);
