@@ -203,5 +203,15 @@ TEST(TransactionIndex, HasKafkasEntriesAndAFooterShorterThanOne) {
   }
 }
 
+TEST(SegmentFold, SpacesTheEntriesOfALargeSegmentFurtherApart) {
+  SegmentFold fold(Offset(0));
+  Indexes indexes(Offset(0));
+  for (int64_t offset = 0; fold.bytes < 1 << 30; ++offset) {
+    fold.Add(Batch(offset, 1, offset, 2500), 4096, &indexes);
+  }
+  EXPECT_LT(indexes.offsets.size(), 12'000U);
+  EXPECT_LT(fold.bytes - indexes.offsets.Floor(fold.end), 520U << 10);
+}
+
 }  // namespace
 }  // namespace weir::log

@@ -2,8 +2,16 @@
 #include "storage/log/format/segment.h"
 
 #include <glog/logging.h>
+#include <algorithm>
 
 namespace weir::log {
+namespace {
+
+// Entries are at least this fraction of their position apart. A segment of 1 GiB then has 12,000 of
+// them at most, not 262,000, and a lookup reads up to 512 KiB.
+constexpr uint64_t kIndexResolution = 2048;
+
+}  // namespace
 
 void SegmentFold::Add(const records::BatchHeader& header, uint64_t interval, Indexes* indexes) {
   CHECK_GE(header.base_offset, end);
@@ -12,7 +20,7 @@ void SegmentFold::Add(const records::BatchHeader& header, uint64_t interval, Ind
     largest_at = header.last_offset();
   }
   if (bytes == 0) first_timestamp = header.max_timestamp;
-  if (bytes_since_entry > interval) {
+  if (bytes_since_entry > std::max(interval, bytes / kIndexResolution)) {
     ++offset_entries;
     if (largest > last_time_entry) {
       last_time_entry = largest;
