@@ -18,16 +18,22 @@ using records::BatchHeader;
 using records::BatchRun;
 
 // What is there is a shorter or an older version of it: nothing is lost in between.
-host::Task<Result<void>> Overwrite(host::Disk& disk, std::string path, std::string bytes) {
+host::Task<Result<void>> Overwrite(host::Disk& disk, std::string path, std::string bytes,
+                                   size_t from) {
   auto file = co_await OpenFile(disk, path, host::OpenMode::kCreate);
   if (!file) co_return std::unexpected(file.error());
   const uint64_t size = bytes.size();
   Result<void> wrote;
-  Pieces pieces = {Bytes::FromString(std::move(bytes))};
-  if (size > 0) wrote = co_await WriteFile(*file, 0, std::move(pieces));
+  Pieces pieces = {Bytes::FromString(std::move(bytes)).Slice(from)};
+  if (size > from) wrote = co_await WriteFile(*file, from, std::move(pieces));
   if (wrote) wrote = co_await TruncateFile(*file, size);
   if (!wrote) co_return std::unexpected(wrote.error().While("writing " + path));
   co_return Result<void>();
+}
+
+// `size` if that many bytes at the front of `bytes` have this checksum, and otherwise 0.
+size_t MatchingPrefix(std::string_view bytes, size_t size, uint32_t checksum) {
+  return size <= bytes.size() && codec::Crc32c(bytes.substr(0, size)) == checksum ? size : 0;
 }
 
 // The first `bytes` of a file; nothing where there are fewer, or no file.
@@ -93,15 +99,26 @@ void SetChecksums(const Indexes& indexes, Checkpoint::File* file) {
 }
 
 host::Task<Result<void>> SaveIndexes(host::Disk& disk, std::string folder,
-                                     std::shared_ptr<Indexes> indexes, Checkpoint::File* file) {
+                                     std::shared_ptr<Indexes> indexes, Checkpoint::File* file,
+                                     std::optional<Checkpoint::File> saved) {
   const Offset base = file->fold.base;
   std::string offsets = indexes->offsets.Encode(file->fold.offset_entries);
   std::string times = indexes->times.Encode(file->fold.time_entries);
   file->offsets_checksum = codec::Crc32c(offsets);
   file->times_checksum = codec::Crc32c(times);
-  auto wrote = co_await Overwrite(disk, folder + "/" + IndexName(base), std::move(offsets));
+  size_t saved_offsets = 0;
+  size_t saved_times = 0;
+  if (saved && saved->fold.base == base) {
+    saved_offsets = MatchingPrefix(offsets, saved->fold.offset_entries * OffsetIndex::kEntryBytes,
+                                   saved->offsets_checksum);
+    saved_times = MatchingPrefix(times, saved->fold.time_entries * TimeIndex::kEntryBytes,
+                                 saved->times_checksum);
+  }
+  auto wrote =
+      co_await Overwrite(disk, folder + "/" + IndexName(base), std::move(offsets), saved_offsets);
   if (wrote) {
-    wrote = co_await Overwrite(disk, folder + "/" + TimeIndexName(base), std::move(times));
+    wrote =
+        co_await Overwrite(disk, folder + "/" + TimeIndexName(base), std::move(times), saved_times);
   }
   co_return wrote;
 }

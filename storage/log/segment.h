@@ -37,9 +37,11 @@ struct Segment {
 using SegmentPointer = std::shared_ptr<Segment>;
 
 // Writes the first entries of the indexes, as many as `file.fold` says, and puts their checksums
-// into `file`. Unsynced: the checkpoint tells whether they came through.
+// into `file`. Unsynced: the checkpoint tells whether they came through. `saved` is what an earlier
+// call has written. As far as the indexes still begin with that, it is not written again.
 host::Task<Result<void>> SaveIndexes(host::Disk& disk, std::string folder,
-                                     std::shared_ptr<Indexes> indexes, Checkpoint::File* file);
+                                     std::shared_ptr<Indexes> indexes, Checkpoint::File* file,
+                                     std::optional<Checkpoint::File> saved = std::nullopt);
 
 // Puts the checksums of the first entries, as many as `file->fold` says, into `file`.
 void SetChecksums(const Indexes& indexes, Checkpoint::File* file);

@@ -87,7 +87,9 @@ host::Task<Result<void>> RecoveryPoint::Advance(Mark mark) {
   Checkpoint::File file = segment->file;
   file.fold = mark.fold;
   if (auto loaded = co_await files_.Load(segment); !loaded) co_return loaded;
-  auto done = co_await SaveIndexes(log_.host.disk, log_.folder, segment->indexes, &file);
+  std::optional<Checkpoint::File> saved;
+  if (checkpoint_ && !checkpoint_->files.empty()) saved = checkpoint_->files.back();
+  auto done = co_await SaveIndexes(log_.host.disk, log_.folder, segment->indexes, &file, saved);
   if (done) done = co_await WriteFolds(end, *mark.folds);
   if (!done) co_return done;
   Checkpoint checkpoint = CheckpointOf(end);
