@@ -72,7 +72,7 @@ void Show(const Common& common, const admin::Group& group) {
     positions.Add({each.topic(), each.partition(), Known(each.committed()), Known(each.log_start()),
                    Known(each.high_watermark()), Known(each.lag()), Known(each.member_id())});
     lag += std::max<int64_t>(each.lag(), 0);
-    is_lag_known &= each.high_watermark() >= 0;
+    is_lag_known &= each.lag() >= 0;
   }
   Json sheet = {{"group", group.name().substr(kPrefix.size())},
                 {"state", group.state()},
@@ -186,12 +186,12 @@ void AddGroupCommands(CLI::App& app, Invocation& invocation) {
     });
     return verb;
   };
-  CLI::App* describe =
-      add("describe", "Show a group's state, members, offsets and lag",
-          "LAG is in offsets, of the partitions that are assigned or have a committed offset.\n"
-          "It counts from LOG_START where that is higher, or nothing is committed.\n"
-          "Examples:\n  weir group describe billing\n  weir group describe billing --watch",
-          Describe);
+  CLI::App* describe = add(
+      "describe", "Show a group's state, members, offsets and lag",
+      "LAG is in offsets, of the partitions that are assigned or have a committed offset.\n"
+      "It counts from LOG_START where that is higher, and is unknown where nothing is committed.\n"
+      "Examples:\n  weir group describe billing\n  weir group describe billing --watch",
+      Describe);
   AddWatch(describe, invocation);
   CLI::App* seek = add("seek", "Reset the offsets of a group that has no members",
                        "Examples:\n  weir group seek billing --to start\n"

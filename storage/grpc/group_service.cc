@@ -60,7 +60,10 @@ struct GroupPositions {
   int64_t Lag(const TopicPartition& partition, const metrics::LogRange& range) const {
     const auto shared = progress.find(partition);
     if (shared != progress.end()) return shared->second.Lag(range.log_start, range.high_watermark);
-    return metrics::LagOf(Offset(committed.at(partition)), range);
+    const Offset offset(committed.at(partition));
+    // Without a commit its consumer may be anywhere, and by default it waits at the end.
+    if (offset < Offset(0) && range.log_start < range.high_watermark) return kUnknown;
+    return metrics::LagOf(offset, range);
   }
 };
 

@@ -74,7 +74,11 @@ function GroupStats({ group, lag }: { group: Group; lag: GetGroupLagResponse }):
       <Stat
         label="Lag"
         value={lag.lag === "-1" ? "Unknown" : count(lag.lag)}
-        detail={`Unread records in ${plural(lag.topics.length, "topic")}`}
+        detail={
+          lag.partitions.some((each) => each.lag === "-1" && each.committed === "-1")
+            ? "Some partitions have no committed offset"
+            : `Unread records in ${plural(lag.topics.length, "topic")}`
+        }
       />
       <Stat
         label="Time lag"
