@@ -104,7 +104,20 @@ void FindControllers(const HealthFacts& facts, Findings& findings) {
   }
 }
 
-void FindAwayNode(const metadata::Node& node, bool has_session, bool is_empty, Findings& findings) {
+// Whether each of the node's replicas could go to an active node that has none of its partition.
+bool HasReplacement(const metadata::Image& image, NodeId away) {
+  std::vector<NodeId> places;
+  for (const auto& [id, node] : image.nodes) {
+    if (id != away && node.is_active() && !node.is_draining()) places.push_back(id);
+  }
+  return std::ranges::all_of(image.partitions, [&](const auto& each) {
+    const auto is_free = [&](NodeId id) { return each.second.ReplicaOn(id) == nullptr; };
+    return each.second.ReplicaOn(away) == nullptr || std::ranges::any_of(places, is_free);
+  });
+}
+
+void FindAwayNode(const metadata::Image& image, const metadata::Node& node, bool has_session,
+                  bool is_empty, Findings& findings) {
   const std::string id = std::to_string(node.id.value());
   const std::string subject = "nodes/" + id;
   if (node.state == metadata::NodeState::kStopping && has_session) {
@@ -119,9 +132,9 @@ void FindAwayNode(const metadata::Node& node, bool has_session, bool is_empty, F
             id);
   } else {
     Add(findings, kUnhealthy, "nodes_down", subject,
-        "node " + id +
-            " is offline. Start its process. If it is permanently lost, rebuild its replicas " +
-            "on other nodes with weir node decommission " + id);
+        "node " + id + " is offline. Start its process. If it is permanently lost, " +
+            (HasReplacement(image, node.id) ? "" : "add a node first, and then ") +
+            "rebuild its replicas on other nodes with weir node decommission " + id);
   }
 }
 
@@ -138,7 +151,7 @@ void FindNodes(const HealthFacts& facts, Findings& findings) {
     const bool is_empty = !holding.contains(id);
     const std::string number = std::to_string(id.value());
     if (!has_session || !node.is_active()) {
-      FindAwayNode(node, has_session, is_empty, findings);
+      FindAwayNode(facts.image, node, has_session, is_empty, findings);
     } else if (node.is_isolated) {
       Add(findings, kUnhealthy, "node_isolated", "nodes/" + number,
           "most other nodes cannot reach node " + number +

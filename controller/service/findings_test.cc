@@ -174,7 +174,8 @@ TEST_F(HealthOf, ANodeThatIsAwayIsOneWithoutASession) {
   facts_.disks.erase(NodeId(2));
   EXPECT_EQ(Told(),
             "! nodes_down nodes/2: node 2 is offline. Start its process. If it is permanently "
-            "lost, rebuild its replicas on other nodes with weir node decommission 2\n");
+            "lost, add a node first, and then rebuild its replicas on other nodes with weir node "
+            "decommission 2\n");
   ChangeNode(2, [](auto& node) { node.state = metadata::NodeState::kFenced; });
   EXPECT_TRUE(Told().starts_with("! nodes_down nodes/2: node 2 is offline")) << Told();
   facts_.disks[NodeId(2)] = {};

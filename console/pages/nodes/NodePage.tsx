@@ -18,26 +18,29 @@ import { DiskUsage, NodeBadges } from "./nodeStatus";
 import { Operations } from "./Operations";
 import { PartitionLink, REPLICA_COLUMNS } from "./replicas";
 
-function DirectoryStatus({ directory }: { directory: Directory }): JSX.Element {
+function DirectoryStatus({ directory, node }: { directory: Directory; node: Node }): JSX.Element {
   if (directory.state === "gone") return <Badge tone="bad">Missing</Badge>;
   if (directory.state === "failed") return <Badge tone="bad">Failed</Badge>;
+  if (node.state === "fenced") return <Badge tone="neutral">Unknown</Badge>;
   return directory.full ? <Badge tone="bad">Full</Badge> : <Badge tone="good">Online</Badge>;
 }
 
-const DIRECTORY_COLUMNS: Column<Directory>[] = [
-  {
-    title: "Path",
-    cell: ({ path, failure }) => (
-      <div className="described">
-        <code>{path || NONE}</code>
-        {failure && <small>{failure}</small>}
-      </div>
-    ),
-  },
-  { title: "Status", cell: (directory) => <DirectoryStatus directory={directory} /> },
-  { title: "Disk", cell: (directory) => <DiskUsage directories={[directory]} /> },
-  { title: "Replicas", isNumeric: true, cell: ({ replica_count }) => count(replica_count) },
-];
+function directoryColumns(node: Node): Column<Directory>[] {
+  return [
+    {
+      title: "Path",
+      cell: ({ path, failure }) => (
+        <div className="described">
+          <code>{path || NONE}</code>
+          {failure && <small>{failure}</small>}
+        </div>
+      ),
+    },
+    { title: "Status", cell: (directory) => <DirectoryStatus directory={directory} node={node} /> },
+    { title: "Disk", cell: (directory) => <DiskUsage directories={[directory]} /> },
+    { title: "Replicas", isNumeric: true, cell: ({ replica_count }) => count(replica_count) },
+  ];
+}
 
 const PARTITION_COLUMNS: Column<Partition>[] = [
   { title: "Partition", cell: ({ name }) => <PartitionLink name={name} /> },
@@ -111,7 +114,7 @@ function NodeDetails({ node }: { node: Node }): JSX.Element {
       <Card flush title="Data directories">
         <Table
           label="Data directories"
-          columns={DIRECTORY_COLUMNS}
+          columns={directoryColumns(node)}
           rows={node.directories}
           rowKey={({ directory_id }) => directory_id}
         />

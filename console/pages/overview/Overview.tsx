@@ -35,18 +35,31 @@ function NodeStat({ cluster }: { cluster?: GetClusterResponse }): JSX.Element {
   );
 }
 
-function PartitionStat({ topics }: { topics?: ListTopicStatisticsResponse }): JSX.Element {
+interface ContentProps {
+  topics?: ListTopicStatisticsResponse;
+  // For a user who may describe the cluster.
+  cluster?: GetClusterResponse;
+}
+
+// The trouble is counted as in the findings above it, which include the internal topics.
+function PartitionStat({ topics, cluster }: ContentProps): JSX.Element {
   const totals = topics?.totals;
   if (!totals) return <Stat label="Partitions" value={NONE} />;
   const stat = { label: "Partitions", value: count(totals.partition_count) };
-  const { offline_partition_count: offline, under_replicated_partition_count: lagging } = totals;
-  if (offline > 0) return <Stat {...stat} tone="bad" detail={`${count(offline)} offline`} />;
+  const offline = cluster?.leaderless_partition_count ?? totals.offline_partition_count;
+  const lagging =
+    cluster?.under_replicated_partition_count ?? totals.under_replicated_partition_count;
+  const all = cluster?.partition_count ?? totals.partition_count;
+  const scope = all > totals.partition_count ? ` of ${count(all)} with internal ones` : "";
+  if (offline > 0) {
+    return <Stat {...stat} tone="bad" detail={`${count(offline)} offline${scope}`} />;
+  }
   if (lagging === 0) return <Stat {...stat} detail="All replicas in sync" />;
-  return <Stat {...stat} tone="warning" detail={`${count(lagging)} under-replicated`} />;
+  return <Stat {...stat} tone="warning" detail={`${count(lagging)} under-replicated${scope}`} />;
 }
 
 // These count only what the user may describe, and no internal topics.
-function ContentStats({ topics }: { topics?: ListTopicStatisticsResponse }): JSX.Element {
+function ContentStats({ topics, cluster }: ContentProps): JSX.Element {
   const groups = useQuery("Statistics/ListGroupStatistics", { page_size: 1 }).data;
   const totals = topics?.totals;
   return (
@@ -56,7 +69,7 @@ function ContentStats({ topics }: { topics?: ListTopicStatisticsResponse }): JSX
         value={topics ? count(topics.total_size) : NONE}
         detail={<a href={href(["topics"])}>Browse topics</a>}
       />
-      <PartitionStat topics={topics} />
+      <PartitionStat topics={topics} cluster={cluster} />
       <Stat
         label="Consumer groups"
         value={groups ? count(groups.total_size) : NONE}
@@ -115,7 +128,7 @@ function ClusterOverview({ onDenied }: { onDenied: (error: ApiError) => void }):
       {topics.data?.total_size === 0 && <Welcome />}
       <Stats>
         <NodeStat cluster={health?.cluster} />
-        <ContentStats topics={topics.data} />
+        <ContentStats topics={topics.data} cluster={health?.cluster} />
       </Stats>
       <HistoryCharts />
       <div className="summaries">
