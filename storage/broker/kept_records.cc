@@ -49,19 +49,17 @@ Answer<partition::Partition*> KeptRecords::LedForAppend(const AppendCommand& com
   return partition;
 }
 
-Answer<void> KeptRecords::MayAppend(const AppendCommand& command) const {
+Answer<void> KeptRecords::MayAppend(const AppendCommand& command) {
   auto led = LedForAppend(command);
-  if (!led) return std::unexpected(led.error());
-  return {};
+  if (led) return {};
+  ObserveSequence(command, nullptr);
+  return std::unexpected(led.error());
 }
 
 void KeptRecords::Append(AppendCommand command, AppendDone done, std::shared_ptr<const void> hold) {
   auto partition = LedForAppend(command);
+  ObserveSequence(command, partition ? (*partition)->settled_log() : nullptr);
   if (!partition) return done(std::unexpected(partition.error()));
-  if (log::Log* log = (*partition)->settled_log(); log && command.transaction) {
-    using enum log::TransactionProtocol;
-    log->ObserveTransactional(command.batch, command.transaction->enlists ? kV2 : kV1);
-  }
   auto admitted = partitions_->AdmitAppend(command.partition, command.batch.size());
   if (!admitted) return done(std::unexpected(admitted.error()));
   const Instant deadline = host_.clock.Now() + TimeoutWithinBounds(command.timeout);
@@ -85,6 +83,18 @@ void KeptRecords::Append(AppendCommand command, AppendDone done, std::shared_ptr
     AppendValidated(std::move(command), deadline, std::move(done), std::move(hold));
   };
   validation_.Submit(id, std::move(request), lifetime_.Bind(std::move(append)));
+}
+
+// `log` is null unless this node leads the partition.
+void KeptRecords::ObserveSequence(const AppendCommand& command, log::Log* log) {
+  using enum weir::log::TransactionProtocol;
+  if (!command.transaction && command.origin != weir::log::Origin::kKafkaClient) return;
+  const Instant now = host_.clock.Now();
+  if (log == nullptr) return early_batches_.Add(command.partition, command.batch, now);
+  for (const Bytes& early : early_batches_.Take(command.partition, now))
+    log->ObserveSequence(early, kV1);
+  log->ObserveSequence(command.batch,
+                       command.transaction && command.transaction->enlists ? kV2 : kV1);
 }
 
 partition::AppendRefusal KeptRecords::Rejected(const PartitionId& id,

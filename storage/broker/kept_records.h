@@ -16,6 +16,7 @@
 #include "common/base/ids.h"
 #include "common/base/time.h"
 #include "common/host/host.h"
+#include "storage/broker/early_batches.h"
 #include "storage/broker/memory/read_room.h"
 #include "storage/broker/transactional_write.h"
 #include "storage/broker/validation_queue.h"
@@ -71,8 +72,8 @@ class KeptRecords {
   KeptRecords(host::Host host, Partitions* partitions, int64_t read_bytes,
               AdmitTransactional admit_transactional);
 
-  // Whether an append may come in, as things stand.
-  Answer<void> MayAppend(const AppendCommand& command) const;
+  // Whether an append may come in, as things stand. It remembers the sequence of a refused one.
+  Answer<void> MayAppend(const AppendCommand& command);
   // `hold` is let go when the records are written.
   void Append(AppendCommand command, AppendDone done, std::shared_ptr<const void> hold);
 
@@ -111,6 +112,7 @@ class KeptRecords {
   Answer<partition::Partition*> Led(const PartitionId& id) const;
   Answer<partition::Partition*> LedForAppend(const AppendCommand& command) const;
   partition::AppendRefusal Rejected(const PartitionId& id, log::BatchRejection rejection) const;
+  void ObserveSequence(const AppendCommand& command, log::Log* log);
   // It has passed the validation queue, or need not. Its time is over at `deadline`.
   void AppendValidated(AppendCommand command, Instant deadline, AppendDone done,
                        std::shared_ptr<const void> hold);
@@ -121,6 +123,7 @@ class KeptRecords {
   Partitions* const partitions_;
   const AdmitTransactional admit_transactional_;
   ValidationQueue validation_;
+  EarlyBatches early_batches_;
   // Shared with what was fetched, which may outlive this.
   std::shared_ptr<ReadRoom> read_room_;
   bool sends_to_racks_ = true;

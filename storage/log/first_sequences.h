@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The sequence number with which a transactional producer must start in a log that has no state for
+// The sequence number with which an idempotent producer must start in a log that has no state for
 // it. Without it, a second batch would be accepted after the first was rejected, and no retry of
 // the first could ever succeed. A value, kept in the leader's memory only.
 #pragma once

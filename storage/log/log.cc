@@ -24,8 +24,8 @@ class FileLog final : public Log {
                                   WallTime now) override {
     return store_->AppendAsLeader(std::move(batch), epoch, origin, now);
   }
-  void ObserveTransactional(const Bytes& batch, TransactionProtocol protocol) override {
-    store_->ObserveTransactional(batch, protocol);
+  void ObserveSequence(const Bytes& batch, TransactionProtocol protocol) override {
+    store_->ObserveSequence(batch, protocol);
   }
   Answer<void> AppendAsFollower(Bytes batches, LeaderEpoch epoch) override {
     return store_->AppendAsFollower(std::move(batches), epoch);

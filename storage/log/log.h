@@ -174,9 +174,9 @@ class Log {
   virtual Answer<Appended> AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin origin,
                                           WallTime now) = 0;
 
-  // To be called for each transactional batch as it arrives at the leader, before anything can
+  // To be called for each batch of a producer as it arrives at the leader, before anything can
   // reject it. AppendAsLeader then does not let a later batch of a new producer overtake it.
-  virtual void ObserveTransactional(const Bytes& batch, TransactionProtocol protocol) = 0;
+  virtual void ObserveSequence(const Bytes& batch, TransactionProtocol protocol) = 0;
 
   // Appends whole batches as the leader stamped them; none may begin below end(). Batches of an
   // epoch above `epoch` are refused (KAFKA-18723), as are bad checksums.

@@ -46,7 +46,7 @@ class TransactionalLog : public testing::Test, public LogFixture {
     builder.SetProducer(ProducerId(producer), ProducerEpoch(epoch), sequence);
     builder.Add({0}, "key", std::string(value_bytes, 'v'));
     const Bytes batch = builder.Build();
-    log->ObserveTransactional(batch, protocol);
+    log->ObserveSequence(batch, protocol);
     const auto appended = log->AppendAsLeader(batch, LeaderEpoch(1), Origin::kKafkaClient, {0});
     world.RunAll();
     return appended ? ErrorCode::kNone : appended.error().code;

@@ -102,6 +102,28 @@ TEST_F(ProduceTest, WritesABatchOfAnIdempotentProducerOnce) {
   ExpectRefused(Produce(leader, 0, batch(7)), ErrorCode::kOutOfOrderSequenceNumber);
 }
 
+TEST_F(ProduceTest, ASecondBatchDoesNotOvertakeAFirstThatCameBeforeTheLeadership) {
+  auto batch = [&](int32_t sequence) {
+    records::BatchBuilder builder;
+    builder.Add(WallTime{1}, "key", "value");
+    builder.SetProducer(ProducerId(77), ProducerEpoch(0), sequence);
+    return builder.Build();
+  };
+  const std::string old_leader = LeaderOf("orders", 0);
+  for (const std::string& node : cluster_.node_names()) {
+    if (node != old_leader)
+      ExpectRefused(Produce(node, 0, batch(0)), ErrorCode::kNotLeaderOrFollower);
+  }
+  cluster_.Kill(old_leader);
+  cluster_.world().RunFor(std::chrono::seconds(2));
+  const std::string leader = LeaderOf("orders", 0);
+  ExpectRefused(Produce(leader, 0, batch(1)), ErrorCode::kOutOfOrderSequenceNumber);
+  EXPECT_EQ(OnlyOne(Produce(leader, 0, batch(0))).base_offset, 0);
+  EXPECT_EQ(OnlyOne(Produce(leader, 0, batch(1))).base_offset, 1);
+  cluster_.Restart(old_leader);
+  cluster_.world().RunFor(std::chrono::seconds(1));
+}
+
 TEST_F(ProduceTest, RejectsACompressedBatchWithAWrongCount) {
   const std::string leader = LeaderOf("orders", 0);
   for (codec::Compression compression : codec::kCompressions) {

@@ -114,9 +114,9 @@ Answer<std::optional<Producers::Batch>> Store::Judge(const BatchHeader& header,
                                                 : Producers::Strangers::kBeginWithZero);
 }
 
-void Store::ObserveTransactional(const Bytes& batch, TransactionProtocol protocol) {
+void Store::ObserveSequence(const Bytes& batch, TransactionProtocol protocol) {
   const auto header = records::ParseHeader(batch.view());
-  if (!header) return;
+  if (!header || header->base_sequence < 0) return;
   ExpireProducers();
   const ProducerId producer = header->producer_id;
   if (producers().by_id().contains(producer) || transactions().OpenOf(producer)) return;

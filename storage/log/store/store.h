@@ -51,7 +51,7 @@ class Store {
 
   // As in Log.
   Answer<Appended> AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin origin, WallTime now);
-  void ObserveTransactional(const Bytes& batch, TransactionProtocol protocol);
+  void ObserveSequence(const Bytes& batch, TransactionProtocol protocol);
   Answer<void> AppendAsFollower(Bytes batches, LeaderEpoch epoch);
   void Truncate(Offset end, Callback<void(Result<void>)> done);
   void Restart(Offset start, Producers inherited, Callback<void(Result<void>)> done);
