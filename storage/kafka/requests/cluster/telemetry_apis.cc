@@ -102,6 +102,12 @@ void GetTelemetrySubscriptionsApi::Serve(Broker& broker,
        {Compression::kZstd, Compression::kLz4, Compression::kGzip, Compression::kSnappy}) {
     response.accepted_compression_types.push_back(static_cast<int8_t>(preferred));
   }
+  // librdkafka prints a notice when it gets an id, and asks again for as long as it has none.
+  const std::string& software = call->peer()->software().name;
+  const bool is_librdkafka =
+      software.starts_with("librdkafka") || software.starts_with("confluent-kafka");
+  if (is_librdkafka && known.is_nil() && subscription.prefixes.empty())
+    response.client_instance_id = {};
   for (const std::string_view prefix : subscription.prefixes) {
     response.requested_metrics.push_back(prefix.empty() ? "*" : prefix);
   }
