@@ -178,6 +178,10 @@ constexpr int kThreadsMost = 256;
 
 // Each thread's cache of recent batches should hold a few large ones.
 constexpr int64_t kRecentMibPerThread = 4;
+constexpr int64_t kIoBuffersMib = 32;
+// The threads divide the budgets, so each keeps less freed memory when there are more of them.
+constexpr int64_t kFreedMibPerThread = 64;
+constexpr int64_t kFreedMibMax = 256;
 
 size_t ThreadsFor(const weir::storage::MemoryPlan& plan) {
   if (FLAGS_threads > 0) return static_cast<size_t>(FLAGS_threads);
@@ -239,10 +243,13 @@ weir::Result<void> ReadMemoryFlags(weir::storage::KeepingConfig* keeping,
                   .compaction = {FLAGS_compact_memory_mib * folders, IsSet("compact_memory_mib")},
                   .recent = {static_cast<int64_t>(keeping->recent_bytes >> 20)}};
   for (const weir::storage::MemoryFlag& flag : features) {
-    plan.features.push_back({flag.is_used ? flag.mib : 0, IsSet(flag.name)});
+    (flag.name != nullptr ? plan.features : plan.feature_overheads)
+        .push_back({flag.is_used ? flag.mib : 0, flag.name != nullptr && IsSet(flag.name)});
   }
-  plan.recent.mib =
-      std::max(plan.recent.mib, kRecentMibPerThread * static_cast<int64_t>(ThreadsFor(plan)));
+  const auto threads = static_cast<int64_t>(ThreadsFor(plan));
+  plan.recent.mib = std::max(plan.recent.mib, kRecentMibPerThread * threads);
+  plan.io_buffers = {kIoBuffersMib};
+  plan.freed = {std::min(kFreedMibPerThread * threads, kFreedMibMax)};
   if (const auto limit = MemoryLimit()) {
     const auto fitted = FitInto(*limit >> 20, plan);
     if (!fitted && FLAGS_memory_mib > 0)
@@ -257,8 +264,13 @@ weir::Result<void> ReadMemoryFlags(weir::storage::KeepingConfig* keeping,
 
   keeping->cleaning.run.map_bytes = static_cast<size_t>((plan.compaction.mib << 20) / folders);
   keeping->recent_bytes = static_cast<size_t>(plan.recent.mib) << 20;
-  for (size_t i = 0; i < features.size(); ++i) {
-    if (features[i].is_used) *features[i].bytes = plan.features[i].mib << 20;
+  keeping->io_buffer_bytes = static_cast<size_t>(plan.io_buffers.mib) << 20;
+  keeping->freed_memory_bytes = static_cast<size_t>(plan.freed.mib) << 20;
+  auto budget = plan.features.begin();
+  auto overhead = plan.feature_overheads.begin();
+  for (const weir::storage::MemoryFlag& flag : features) {
+    const int64_t mib = (flag.name != nullptr ? budget++ : overhead++)->mib;
+    if (flag.is_used) *flag.bytes = mib << 20;
   }
   keeping->replication_divisor =
       static_cast<size_t>((MemoryPlan::kReplicationMib - 1) / plan.replication.mib + 1);
@@ -338,7 +350,9 @@ weir::Result<weir::storage::StorageNodeConfig> ConfigFromFlags(const weir::flags
       {"--journal_mib", FLAGS_journal_mib},
       {"--compact_memory_mib", FLAGS_compact_memory_mib}};
   const auto features = weir::storage::FeatureMemoryFlags(config.features, !FLAGS_bucket.empty());
-  for (const auto& flag : features) sizes.emplace_back(std::string("--") + flag.name, flag.mib);
+  for (const auto& flag : features) {
+    if (flag.name != nullptr) sizes.emplace_back(std::string("--") + flag.name, flag.mib);
+  }
   for (const auto& [flag, mib] : sizes) {
     if (mib >= 1 && mib <= kMemoryMibMost) continue;
     return invalid(flag + " is from 1 to " + std::to_string(kMemoryMibMost) + ", not " +
@@ -462,7 +476,8 @@ int Run(const weir::flags::Loaded& loaded) {
                                  .threads = ThreadsWithin(config->keeping),
                                  .security = *transport,
                                  .direct_io = FLAGS_direct_io ? DirectIo::kOn : DirectIo::kOff,
-                                 .keeps_freed_memory = true});
+                                 .freed_memory_bytes = config->keeping.freed_memory_bytes,
+                                 .io_buffer_bytes = config->keeping.io_buffer_bytes});
   if (!service) return weir::host::Complain(kProgram, service.error());
   weir::host::Service& process = **service;
   const auto opened = weir::access::ProcessSecurity::Open(process.host(), *settings);

@@ -13,15 +13,27 @@ constexpr int64_t kLeastMib = 32;
 // A Kafka producer has up to five requests of 1 MiB in flight.
 constexpr int64_t kThreadMibMin = 8;
 
+int64_t SumOf(const std::vector<Budget*>& budgets, bool is_fixed) {
+  int64_t mib = 0;
+  for (const Budget* budget : budgets) mib += budget->is_fixed == is_fixed ? budget->mib : 0;
+  return mib;
+}
+
+void ShrinkTo(int64_t mib, const std::vector<Budget*>& budgets) {
+  const int64_t wished = SumOf(budgets, /*is_fixed=*/false);
+  for (Budget* budget : budgets) {
+    if (budget->is_fixed || budget->mib == 0) continue;
+    budget->mib = std::clamp<int64_t>(budget->mib * mib / wished, 1, budget->mib);
+  }
+}
+
 }  // namespace
 
 Result<MemoryPlan> FitInto(int64_t limit_mib, MemoryPlan plan) {
   std::vector all = {&plan.append,     &plan.read,   &plan.kafka,
                      &plan.compaction, &plan.recent, &plan.replication};
   for (Budget& budget : plan.features) all.push_back(&budget);
-  int64_t fixed = 0;
-  int64_t wished = 0;
-  for (const Budget* budget : all) (budget->is_fixed ? fixed : wished) += budget->mib;
+  const int64_t fixed = SumOf(all, /*is_fixed=*/true);
   const int64_t left = (limit_mib - kIdleMib) / 2 - fixed;
   if (left < kLeastMib) {
     return Fail(Error::Kind::kInvalid,
@@ -29,10 +41,10 @@ Result<MemoryPlan> FitInto(int64_t limit_mib, MemoryPlan plan) {
                     std::to_string(kIdleMib + 2 * (fixed + kLeastMib)) + " or more" +
                     (fixed > 0 ? ", or lower the --..._memory_mib that are set" : ""));
   }
-  for (Budget* budget : all) {
-    if (!budget->is_fixed && budget->mib > 0)
-      budget->mib = std::clamp<int64_t>(budget->mib * left / wished, 1, budget->mib);
-  }
+  ShrinkTo(left, all);
+  std::vector overheads = {&plan.io_buffers, &plan.freed};
+  for (Budget& overhead : plan.feature_overheads) overheads.push_back(&overhead);
+  ShrinkTo((limit_mib - kIdleMib) / 4, overheads);
   return plan;
 }
 

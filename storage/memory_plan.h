@@ -29,10 +29,17 @@ struct MemoryPlan {
   Budget replication = {kReplicationMib};
   // That of a feature which is off is 0.
   std::vector<Budget> features = {};
+
+  // Overheads hold no records that a client waits for.
+  Budget io_buffers = {};
+  // What the allocator keeps for the next requests.
+  Budget freed = {};
+  std::vector<Budget> feature_overheads = {};
 };
 
-// Budgets take half of what is above 64 MiB: the rest is for partitions, connections, the allocator
-// and the page cache. Those that are not fixed shrink by one factor, and none grows.
+// Of what is above 64 MiB, budgets take half and overheads a quarter. The rest is for partitions,
+// connections and groups. In each part, those that are not fixed shrink by one factor, and none
+// grows.
 Result<MemoryPlan> FitInto(int64_t limit_mib, MemoryPlan plan);
 
 // The default of --threads. One core is left to the disk's threads and the kernel. Each thread gets

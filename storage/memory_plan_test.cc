@@ -43,6 +43,19 @@ TEST(MemoryPlan, ShrinksTheBudgetsOfTieredStorageWithTheOthers) {
   EXPECT_EQ(fitted.append.mib, 128);
 }
 
+TEST(MemoryPlan, FitsOverheadsIntoAQuarterBesideTheBudgets) {
+  MemoryPlan plan = kUsual;
+  plan.io_buffers = {32};
+  plan.freed = {64};
+  plan.feature_overheads = {{96}, {0}};
+  const MemoryPlan fitted = FitInto(64 + 384, plan).value();
+  EXPECT_EQ(fitted.io_buffers.mib, 16);
+  EXPECT_EQ(fitted.freed.mib, 32);
+  EXPECT_EQ(fitted.feature_overheads[0].mib, 48);
+  EXPECT_EQ(fitted.feature_overheads[1].mib, 0);
+  EXPECT_EQ(SumOf(fitted), SumOf(FitInto(64 + 384, kUsual).value()));
+}
+
 TEST(DefaultThreads, LeavesOneCoreFreeAndEachThreadEnoughMemory) {
   MemoryPlan plan{.append = {256}, .read = {128}, .kafka = {192}};
   EXPECT_EQ(DefaultThreads(1, plan), 1U);

@@ -2,14 +2,15 @@
 #include "storage/features/feature_flags.h"
 
 #include "storage/features/queues/queue_flags.h"
+#include "storage/features/routes/route_flags.h"
 #include "storage/features/tiering/tiering_flags.h"
 
 namespace weir::storage {
 
 std::vector<MemoryFlag> FeatureMemoryFlags(FeatureConfigs& configs, bool has_bucket) {
   std::vector<MemoryFlag> all;
-  for (const auto& some :
-       {queues::MemoryFlags(configs.queues), tier::MemoryFlags(configs.tiering, has_bucket)}) {
+  for (const auto& some : {queues::MemoryFlags(configs.queues), route::MemoryFlags(configs.routes),
+                           tier::MemoryFlags(configs.tiering, has_bucket)}) {
     all.insert(all.end(), some.begin(), some.end());
   }
   return all;

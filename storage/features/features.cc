@@ -12,7 +12,7 @@ namespace weir::storage {
 std::vector<std::unique_ptr<Feature>> MakeFeatures(const FeatureConfigs& configs,
                                                    const ShardCore& core) {
   std::vector<std::unique_ptr<Feature>> features;
-  features.push_back(std::make_unique<route::RoutesFeature>(core));
+  features.push_back(std::make_unique<route::RoutesFeature>(core, configs.routes));
   features.push_back(std::make_unique<tier::TieringFeature>(core, configs.tiering));
   features.push_back(std::make_unique<queues::QueuesFeature>(core, configs.queues));
   features.push_back(std::make_unique<statistics::StatisticsFeature>(core, configs.statistics));

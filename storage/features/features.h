@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "storage/features/queues/config.h"
+#include "storage/features/routes/config.h"
 #include "storage/features/statistics/config.h"
 #include "storage/features/tiering/config.h"
 
@@ -17,6 +18,7 @@ struct ShardCore;
 struct FeatureConfigs {
   tier::TierConfig tiering;
   queues::Config queues;
+  route::Config routes;
   statistics::Config statistics;
 };
 

@@ -8,7 +8,7 @@
 namespace weir::storage {
 
 struct MemoryFlag {
-  // Without dashes.
+  // Without dashes. Null for an overhead of background work, which only --memory_mib changes.
   const char* name = nullptr;
   int64_t mib = 0;
   // A feature that is off takes nothing from the others.

@@ -22,6 +22,9 @@ struct KeepingConfig {
   broker::RecordsBounds bounds;
   // So many bytes of records stay in memory after they were written, on the whole node.
   size_t recent_bytes = 16 << 20;
+  // Of the process, as in host::Service::Config.
+  size_t freed_memory_bytes = 0;
+  size_t io_buffer_bytes = 0;
   // When a disk counts as full.
   broker::RoomConfig room;
   // So many files may be open at a time for what lies in all data folders together.

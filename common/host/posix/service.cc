@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/host/posix/service.h"
+#include "common/host/posix/direct_io/io_buffer.h"
 
 #include <glog/logging.h>
 #include <malloc.h>
@@ -73,14 +74,12 @@ Result<void> CheckApart(const std::vector<std::string>& folders) {
 
 // Each thread allocates from its own arena, which glibc shrinks whenever a few request buffers are
 // free at its top. The next requests would then pay for faulting in and zeroing those pages again.
-// The threads divide the memory budgets, so each keeps less when there are more of them.
-void KeepFreedMemoryInArenas(size_t threads) {
-  constexpr size_t kAllThreadsBytes = 256 << 20;
-  constexpr size_t kThreadBytesMax = 64 << 20;
+void KeepFreedMemoryInArenas(size_t thread_bytes) {
   // The highest that glibc accepts. It stops adjusting this itself once the others are set.
   constexpr int kMmapThresholdBytes = 32 << 20;
-  const auto kept = static_cast<int>(std::min(kAllThreadsBytes / threads, kThreadBytesMax));
-  mallopt(M_MMAP_THRESHOLD, kMmapThresholdBytes);
+  const auto kept = static_cast<int>(thread_bytes);
+  // A larger buffer would stay resident in the middle of an arena, beyond what the plan counts.
+  mallopt(M_MMAP_THRESHOLD, std::clamp(kept, 2 << 20, kMmapThresholdBytes));
   mallopt(M_TOP_PAD, kept);
   mallopt(M_TRIM_THRESHOLD, kept);
 }
@@ -104,7 +103,10 @@ size_t RaiseFilesMax() {
 Service::Service(Config config, std::vector<Result<FolderLock>> locks, const std::string& root)
     : config_(std::move(config)), files_max_(RaiseFilesMax()), locks_(std::move(locks)) {
   CHECK_GE(config_.threads, 1u);
-  if (config_.keeps_freed_memory) KeepFreedMemoryInArenas(config_.threads);
+  if (config_.freed_memory_bytes > 0) {
+    KeepFreedMemoryInArenas(config_.freed_memory_bytes / config_.threads);
+  }
+  if (config_.io_buffer_bytes > 0) LimitIoBufferPool(config_.io_buffer_bytes);
   const Ports ports = config_.threads > 1 ? Ports::kShared : Ports::kOwn;
   const auto root_direct_io = NewDirectIo(root);
   for (size_t i = 0; i < config_.threads; ++i) {

@@ -43,8 +43,10 @@ class Service {
     size_t threads = 1;
     TransportSecurity security = {};
     DirectIo direct_io = DirectIo::kOff;
-    // For a process that allocates and frees large buffers all the time.
-    bool keeps_freed_memory = false;
+    // For a process that allocates and frees large buffers all the time: how much its threads keep
+    // together for reuse, and how large its pool for direct I/O is. 0 leaves the defaults.
+    size_t freed_memory_bytes = 0;
+    size_t io_buffer_bytes = 0;
   };
 
   // One of them: a disk, or why there is none.

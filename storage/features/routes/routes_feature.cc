@@ -14,19 +14,18 @@
 namespace weir::route {
 namespace {
 
-// For records between their source and their targets, beside the budgets of reads and appends.
-size_t MemoryBytesOf(const storage::ShardCore& core) {
+size_t MemoryBytesOf(const storage::ShardCore& core, const Config& config) {
   const auto shards = static_cast<int64_t>(core.node->shard_count());
-  return static_cast<size_t>(std::max<int64_t>(core.config->bounds.read_bytes / 4 / shards, 1));
+  return static_cast<size_t>(std::max<int64_t>(config.memory_bytes / shards, 1));
 }
 
 }  // namespace
 
-RoutesFeature::RoutesFeature(const storage::ShardCore& core)
+RoutesFeature::RoutesFeature(const storage::ShardCore& core, const Config& config)
     : FeatureOf(core),
       routes_(std::make_unique<ShardRoutes>(
           ShardParts{core.host, core.peers, core.internal_topics, core.kept_records}, core.client,
-          MemoryBytesOf(core))) {}
+          MemoryBytesOf(core, config))) {}
 
 RoutesFeature::~RoutesFeature() = default;
 

@@ -5,6 +5,7 @@
 
 #include <memory>
 
+#include "storage/features/routes/config.h"
 #include "storage/shard/feature.h"
 
 namespace weir::route {
@@ -13,7 +14,7 @@ class ShardRoutes;
 
 class RoutesFeature final : public storage::FeatureOf<RoutesFeature> {
  public:
-  explicit RoutesFeature(const storage::ShardCore& core);
+  RoutesFeature(const storage::ShardCore& core, const Config& config);
   ~RoutesFeature() override;
 
   // The routes must know of a new one before a replica that opens forgets those that are unknown.

@@ -11,12 +11,6 @@
 #include "storage/partition/partition.h"
 
 namespace weir::tier {
-namespace {
-
-// A run also holds up to three objects.
-constexpr size_t kKeyMapBytesMax = 16 << 20;
-
-}  // namespace
 
 BackgroundWork::BackgroundWork(const ShardTier::Parts& parts, ShardTier::BackgroundParts background,
                                ClaimMonitor& claim, RemoteLogWriter& writer,
@@ -24,14 +18,17 @@ BackgroundWork::BackgroundWork(const ShardTier::Parts& parts, ShardTier::Backgro
     : parts_(parts),
       background_(std::move(background)),
       claim_(claim),
-      compactor_({.host = parts.host,
-                  .clock = parts.clock,
-                  .image = parts.image,
-                  .find = std::bind_front(&BackgroundWork::FindCompacted, this),
-                  .writer = writer,
-                  .map_bytes = std::min(background_.cleaning.run.map_bytes, kKeyMapBytesMax),
-                  .bytes_per_second = background_.cleaning.bytes_per_second,
-                  .pause = background_.cleaning.pause}) {
+      compactor_(
+          {.host = parts.host,
+           .clock = parts.clock,
+           .image = parts.image,
+           .find = std::bind_front(&BackgroundWork::FindCompacted, this),
+           .writer = writer,
+           .map_bytes = std::min(background_.cleaning.run.map_bytes,
+                                 static_cast<size_t>(parts.config.maintenance_share_bytes())),
+           .object_bytes = parts.config.maintenance_share_bytes(),
+           .bytes_per_second = background_.cleaning.bytes_per_second,
+           .pause = background_.cleaning.pause}) {
   compactor_.Share(std::move(compaction_turns));
   if (parts.shard != 0) return;
   const auto write_backup = [this](TaskScope& scope, metadata::Image image) {
@@ -40,7 +37,8 @@ BackgroundWork::BackgroundWork(const ShardTier::Parts& parts, ShardTier::Backgro
                         .client = background_.client,
                         .back_up_features = background_.back_up_features,
                         .catch_up = std::bind_front(&BackgroundWork::CatchUp, this),
-                        .register_backup = std::bind_front(&BackgroundWork::RegisterBackup, this)},
+                        .register_backup = std::bind_front(&BackgroundWork::RegisterBackup, this),
+                        .offset_bytes_max = parts_.config.backup_bytes},
                        std::move(image));
   };
   maintenance_.emplace(

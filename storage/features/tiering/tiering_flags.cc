@@ -14,7 +14,9 @@ namespace weir::tier {
 
 std::vector<storage::MemoryFlag> MemoryFlags(TierConfig& config, bool has_bucket) {
   return {{"upload_memory_mib", FLAGS_upload_memory_mib, has_bucket, &config.upload_bytes},
-          {"remote_cache_mib", FLAGS_remote_cache_mib, has_bucket, &config.cache_bytes}};
+          {"remote_cache_mib", FLAGS_remote_cache_mib, has_bucket, &config.cache_bytes},
+          {nullptr, config.maintenance_bytes >> 20, has_bucket, &config.maintenance_bytes},
+          {nullptr, config.backup_bytes >> 20, has_bucket, &config.backup_bytes}};
 }
 
 }  // namespace weir::tier

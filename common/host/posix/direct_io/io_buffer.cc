@@ -23,11 +23,11 @@ class BufferPool {
   // Null if too much is in use.
   char* Acquire(size_t size) {
     const std::lock_guard lock(mutex_);
-    if (used_bytes_ + size > kPoolBytesMax) return nullptr;
+    if (used_bytes_ + size > bytes_max_) return nullptr;
     used_bytes_ += size;
     const auto found = idle_.lower_bound(size);
     if (found != idle_.end() && found->first == size) return Remove(found);
-    while (used_bytes_ + idle_bytes_ > kPoolBytesMax) std::free(Remove(idle_.begin()));
+    while (used_bytes_ + idle_bytes_ > bytes_max_) std::free(Remove(idle_.begin()));
     char* buffer = AllocateAligned(size, kHugePageBytes);
     // Where huge pages are disabled, small ones work too.
     madvise(buffer, size, MADV_HUGEPAGE);
@@ -41,6 +41,11 @@ class BufferPool {
     idle_.emplace_hint(idle_.lower_bound(size), size, buffer);
   }
 
+  void Limit(size_t bytes) {
+    const std::lock_guard lock(mutex_);
+    bytes_max_ = bytes;
+  }
+
  private:
   using BySize = std::multimap<size_t, char*>;
 
@@ -50,19 +55,27 @@ class BufferPool {
   }
 
   std::mutex mutex_;
+  size_t bytes_max_ = kPoolBytesMax;
   BySize idle_;
   size_t idle_bytes_ = 0;
   size_t used_bytes_ = 0;
 };
 
-}  // namespace
-
-std::shared_ptr<char> AcquireIoBuffer(size_t size, size_t alignment) {
+BufferPool* ProcessPool() {
   // Never destroyed, because a buffer may be released after main has returned.
   static auto* const pool = new BufferPool;
+  return pool;
+}
+
+}  // namespace
+
+void LimitIoBufferPool(size_t bytes) { ProcessPool()->Limit(bytes); }
+
+std::shared_ptr<char> AcquireIoBuffer(size_t size, size_t alignment) {
+  BufferPool* const pool = ProcessPool();
   const size_t capacity = (size + kHugePageBytes - 1) / kHugePageBytes * kHugePageBytes;
   if (char* pooled = pool->Acquire(capacity)) {
-    return {pooled, [capacity](char* buffer) { pool->Release(buffer, capacity); }};
+    return {pooled, [pool, capacity](char* buffer) { pool->Release(buffer, capacity); }};
   }
   return {AllocateAligned(size, alignment), std::free};
 }

@@ -14,6 +14,9 @@ inline constexpr size_t kHugePageBytes = 2 << 20;
 // size that was asked for, which is what the memory budgets count.
 inline constexpr size_t kPoolBytesMax = 32 << 20;
 
+// Lowers that bound, for a process with little memory.
+void LimitIoBufferPool(size_t bytes);
+
 // At least `size` bytes, at a multiple of `alignment`, with any content.
 std::shared_ptr<char> AcquireIoBuffer(size_t size, size_t alignment);
 

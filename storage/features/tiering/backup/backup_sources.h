@@ -31,6 +31,7 @@ struct BackupSources {
   std::function<void(Callback<void(Result<void>)>)> catch_up;
   // Completes when that image has the token in its history of backups.
   std::function<void(int64_t token, Callback<void(Result<void>)>)> register_backup;
+  int64_t offset_bytes_max = 0;
 };
 
 }  // namespace weir::tier

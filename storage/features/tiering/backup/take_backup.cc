@@ -26,8 +26,6 @@ namespace weir::tier {
 namespace {
 
 constexpr Duration kCoordinatorPatience = std::chrono::seconds(5);
-// Bounds the memory of a backup. It is about 8 million offsets.
-constexpr size_t kBackupOffsetBytesMax = size_t{256} << 20;
 
 // Fills in a backup that has its image.
 class BackupCollector {
@@ -95,11 +93,12 @@ class BackupCollector {
                               request, kCoordinatorPatience);
       if (!page) co_return CoordinatorFailed(id, page.error());
       offset_bytes_ += page->ByteSizeLong();
-      if (offset_bytes_ > kBackupOffsetBytesMax) {
+      if (std::cmp_greater(offset_bytes_, sources_.offset_bytes_max)) {
         co_return Fail(Error::Kind::kFull,
                        "the groups' offsets exceed the " +
-                           std::to_string(kBackupOffsetBytesMax >> 20) +
-                           " MiB that a backup can hold: delete groups that are not used");
+                           std::to_string(sources_.offset_bytes_max >> 20) +
+                           " MiB that a backup can hold: delete groups that are not used. A memory "
+                           "limit lowers that from 256 MiB; see --memory_mib");
       }
       for (auto& group : *page->mutable_groups()) backup_.groups.push_back(std::move(group));
       if (!page->has_next()) co_return Result<void>();

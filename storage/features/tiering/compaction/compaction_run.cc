@@ -157,7 +157,7 @@ host::Task<Result<void>> RemoteCompaction::MapKeys(KeyScan& scan, Offset end) {
 
 host::Task<Result<void>> RemoteCompaction::FilterObjects(ObjectFilter& filter, Offset end) {
   const int64_t bytes_max =
-      std::min(static_cast<int64_t>(job_.config.segment_bytes), kObjectBytesMax);
+      std::min(static_cast<int64_t>(job_.config.segment_bytes), job_.object_bytes);
   ObjectWalk walk(job_, remote_.start);
   Remainder pending;
   while (true) {

@@ -35,6 +35,7 @@ struct CompactionJob {
   compaction::Throttle& throttle;
   compaction::CompactionConfig config;
   size_t map_bytes = 0;
+  int64_t object_bytes = 0;
   // The time that the cluster agrees on, and Partition::CleanOnReplicas.
   std::optional<WallTime> now;
   Offset clean_everywhere;

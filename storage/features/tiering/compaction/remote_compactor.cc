@@ -94,6 +94,7 @@ void RemoteCompactor::Begin(const PartitionId& id, sharding::TurnQueue::Turn tur
                     .throttle = throttle_,
                     .config = led.config,
                     .map_bytes = parts_.map_bytes,
+                    .object_bytes = parts_.object_bytes,
                     .now = parts_.clock.AgreedNow(),
                     .clean_everywhere = led.clean_everywhere};
   host::Spawn<Result<CompactionReport>>(CompactRemoteLog(std::move(job)),

@@ -16,6 +16,7 @@
 #include "storage/compaction/core/plan.h"
 #include "storage/compaction/core/throttle.h"
 #include "storage/features/tiering/compaction/compaction_run.h"
+#include "storage/features/tiering/core/data_object.h"
 #include "storage/features/tiering/remote_log_writer.h"
 #include "storage/features/tiering/tasks/task_scope.h"
 #include "storage/sharding/turn_queue.h"
@@ -40,6 +41,8 @@ class RemoteCompactor {
     std::function<std::optional<Led>(const PartitionId&)> find;
     RemoteLogWriter& writer;
     size_t map_bytes = 0;
+    // It merges objects up to this size.
+    int64_t object_bytes = kObjectBytesMax;
     // Read and written together; 0 is unlimited.
     uint64_t bytes_per_second = 0;
     // Between two searches for work, unless the loss window is very short.

@@ -108,7 +108,8 @@ host::Task<Answer<LogCut>> LogCuts::UploadTail(Key key, metadata::RemoteLog remo
                                                std::string folder) {
   const Pending& cut = cuts_.at(key);
   LogCut result{.open_transaction_count = static_cast<int32_t>(cut.open.size())};
-  const int64_t bytes_max = std::min(kObjectBytesMax, services_.memory.capacity());
+  const int64_t bytes_max =
+      std::min(services_.env.config.maintenance_share_bytes(), services_.memory.capacity());
   CutRequest request{.partition = key.partition,
                      .log = [this, key] { return LogOf(key); },
                      .from = remote.end,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/tiering/upload/uploader.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -54,7 +55,8 @@ std::shared_ptr<const TopicPolicy> Uploader::PolicyFor(const TopicId& topic) {
   std::shared_ptr<const TopicPolicy>& policy = policies_[topic];
   if (policy == nullptr) {
     policy = std::make_shared<const TopicPolicy>(PolicyOf(
-        metadata::TopicConfigOf(services_.env.image(), topic), services_.memory.capacity()));
+        metadata::TopicConfigOf(services_.env.image(), topic),
+        std::min(services_.memory.capacity(), services_.env.config.maintenance_share_bytes())));
   }
   return policy;
 }
