@@ -15,6 +15,7 @@
 #include "storage/console/listener.h"
 #include "storage/grpc/admin_forward.h"
 #include "storage/grpc/log_service.h"
+#include "storage/kafka/connection/client_descriptors.h"
 #include "storage/shard/feature.h"
 #include "storage/shard/scrape.h"
 
@@ -387,6 +388,8 @@ void StorageNode::OnImage(const metadata::Image& before, const metadata::Image& 
   }
   if (is_serving_) tally_.ImageChanged(config_.id, before, after);
   door_->SetBounds(metadata::ClientBoundsOf(after, config_.id));
+  door_->SetDescriptors(kafka::ClientDescriptors(
+      config_.client_descriptors, kafka::ReplicationStreamsMax(after, config_.id, shards_.size())));
   TellAll([before, after](Shard& shard) { shard.Publish(before, after); });
   peer_monitor_.Publish(before, after);
   // By its marks the next life of this node knows the lost quorum from the recovered one.

@@ -49,6 +49,7 @@ class Door {
   Result<host::Endpoint> Listen(const std::string& listener, const host::Endpoint& at);
   // For those who come from here on.
   void SetBounds(const metadata::ClientBounds& bounds) { bounds_ = bounds; }
+  void SetDescriptors(size_t descriptors) { descriptors_ = descriptors; }
   // For connection_creation_rate. They live on this strand, and outlive this.
   void SetQuotas(access::ClientQuotas& quotas) { quotas_ = &quotas; }
 
@@ -66,7 +67,7 @@ class Door {
   host::Host host_;
   const std::vector<Shard> shards_;
   metadata::ClientBounds bounds_;
-  const size_t descriptors_;
+  size_t descriptors_;
   // How many connections each shard has, and each address.
   std::vector<int> of_shard_;
   std::map<std::string, int> of_address_;
