@@ -60,7 +60,8 @@ Answer<OffsetsOutcome> LeaderOffsets::All() const {
                         .leader_epoch = *replica_.leading,
                         .damages = log.damages(),
                         .stable_end = Readable(replica_).end(Isolation::kCommitted),
-                        .local_start = std::max(log.start(), replica_.log_start())};
+                        .local_start = std::max(log.start(), replica_.log_start()),
+                        .has_transactions = log.transactions().has_any()};
 }
 
 // Whether some records are only in the bucket.

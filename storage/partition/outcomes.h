@@ -93,6 +93,7 @@ struct OffsetsOutcome {
   std::string uncompacted = {};
   // Records below it are only in the bucket. Invariant: log_start <= local_start.
   Offset local_start = {};
+  bool has_transactions = false;
 };
 
 // One of the idempotent producers that a log remembers.

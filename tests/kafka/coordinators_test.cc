@@ -539,6 +539,20 @@ TEST_F(CoordinatorsTest, AStringThatNoRecordCouldHoldEndsItsConnection) {
   EXPECT_TRUE(EndsWithin(*client, milliseconds(500)));
 }
 
+TEST_F(CoordinatorsTest, AGroupThatHasReadTheLastRecordDoesNotLagByItsMarker) {
+  Enlist();
+  EXPECT_EQ(Produce(0), "NONE");
+  EXPECT_EQ(End(true), "NONE");
+  ASSERT_EQ(StableEnd(), 2);
+  v1::GetGroupRequest named;
+  named.set_name("groups/g");
+  for (const int64_t committed : {0, 1, 2}) {
+    ASSERT_EQ(Commit(Find(kGroup), committed), "NONE");
+    EXPECT_EQ(Admin<v1::Group>("Groups/GetGroup", named).value().positions(0).lag(),
+              committed == 0 ? 1 : 0);
+  }
+}
+
 TEST_F(CoordinatorsTest, AnOperatorMovesListsAndDeletesGroups) {
   for (const char* value : {"a", "b", "c"}) Append("orders", 0, value);
   v1::SeekGroupRequest seek;
