@@ -8,6 +8,8 @@ import { createRoot } from "react-dom/client";
 
 import { App } from "./app/App";
 import { restoreTheme } from "./app/theme";
+import { restoreTimeZone } from "./text/timeZone";
 
 restoreTheme();
+restoreTimeZone();
 createRoot(document.getElementById("root") as HTMLElement).render(<App />);

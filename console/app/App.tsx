@@ -6,6 +6,7 @@ import { refresh, useLoad, useOutage } from "../api/query";
 import { CurrentSession } from "../api/session";
 import type { Session } from "../api/session";
 import { LoginPage, signOnFailure } from "../pages/login/LoginPage";
+import { useUtc } from "../text/timeZone";
 import { ErrorBoundary } from "../ui/ErrorBoundary";
 import { href, useLocation } from "../ui/location";
 import { Empty, Loaded, Notice } from "../ui/states";
@@ -32,6 +33,8 @@ function OutageNotice(): JSX.Element | null {
 
 function Console(): JSX.Element {
   const [id = "overview", ...path] = useLocation().path;
+  // Every view below is rendered again when the time zone changes.
+  const isUtc = useUtc();
   const main = useRef<HTMLElement>(null);
   const place = href([id, ...path]);
   useEffect(() => {
@@ -40,7 +43,7 @@ function Console(): JSX.Element {
   }, [place]);
   return (
     <div className="console">
-      <Sidebar current={id} />
+      <Sidebar current={id} isUtc={isUtc} />
       <main ref={main} tabIndex={-1}>
         <OutageNotice />
         <ErrorBoundary>

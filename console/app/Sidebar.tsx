@@ -3,14 +3,15 @@ import { useState } from "react";
 
 import { useSession } from "../api/session";
 import { Account } from "../pages/login/Account";
-import { Button } from "../ui/controls";
+import { setUtc } from "../text/timeZone";
+import { Button, Checkbox } from "../ui/controls";
 import { Icon } from "../ui/Icon";
 import { Badge } from "../ui/layout";
 import { href } from "../ui/location";
 import { ROUTES } from "./routes";
 import { toggleTheme } from "./theme";
 
-export function Sidebar({ current }: { current: string }): JSX.Element {
+export function Sidebar({ current, isUtc }: { current: string; isUtc: boolean }): JSX.Element {
   const session = useSession();
   // Only a narrow window hides the menu.
   const [isOpen, setOpen] = useState(false);
@@ -38,6 +39,7 @@ export function Sidebar({ current }: { current: string }): JSX.Element {
           </a>
         ))}
       </nav>
+      <Checkbox label="Show times in UTC" value={isUtc} onChange={setUtc} />
       <Account />
       <footer>
         <small className="muted">

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Numbers and times for people. A 64-bit integer arrives as a string, and only amounts that are
 // shown rounded anyway pass through Number.
+import { wallClock } from "./timeZone";
+
 export type Integer = string | number | bigint;
 
 export const NONE = "–";
@@ -50,11 +52,11 @@ export function duration(milliseconds: Integer): string {
   return scaled(ms / size, Infinity, [` ${unit}`]);
 }
 
-// In the browser's time zone, as in 2026-03-01 14:05:09.120.
+// In the chosen time zone, as in 2026-03-01 14:05:09.120.
 export function timestamp(milliseconds: Integer, precision: "s" | "ms" = "s"): string {
   const ms = Number(milliseconds);
   if (ms < 0) return NONE;
-  const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000);
+  const local = wallClock(ms);
   // A producer may set any timestamp.
   if (!(local.getUTCFullYear() <= 9999)) return String(milliseconds);
   return local

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The arithmetic of a chart: its ticks, and where its lines break.
+import { timestamp } from "../text/format";
+
 export interface ChartPoint {
   // Milliseconds since 1970.
   time: number;
@@ -23,7 +25,7 @@ const TIME_STEPS = [15, 30, 60, 120, 180, 300, 600, 900, 1200, 1800].map(
 );
 
 export function clockTime(time: number, withSeconds: boolean): string {
-  return new Date(time).toTimeString().slice(0, withSeconds ? 8 : 5);
+  return timestamp(time).slice(11, withSeconds ? 19 : 16);
 }
 
 // At most `limit` round times.

@@ -90,7 +90,7 @@ class Browser(contextlib.ExitStack):
         self.reset()
 
     def reset(self) -> None:
-        """Closes the page, and forgets logins, the theme and the window's size."""
+        """Closes the page, and forgets logins, the theme, the time zone and the window's size."""
         if self.script("return location.protocol").startswith("http"):
             self.script("localStorage.clear()")
             # Unlike about:blank, a file of the same server needs no new process.
@@ -99,6 +99,7 @@ class Browser(contextlib.ExitStack):
         self.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
         self.resize(*DESKTOP)
         self.prefer_theme("light")
+        self.set_time_zone("UTC")
 
     def open(self, url: str) -> None:
         """Loads the page anew, even if only the fragment differs."""
@@ -122,6 +123,9 @@ class Browser(contextlib.ExitStack):
     def prefer_theme(self, theme: str) -> None:
         features = [{"name": "prefers-color-scheme", "value": theme}]
         self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {"features": features})
+
+    def set_time_zone(self, zone: str) -> None:
+        self.driver.execute_cdp_cmd("Emulation.setTimezoneOverride", {"timezoneId": zone})
 
     def script(self, source: str, *arguments: object) -> Any:
         return self.driver.execute_script(source, *arguments)

@@ -75,6 +75,30 @@ class Records(ConsoleCase):
         self.cluster.sh(command)
         self.assertEqual(self.stored(topic), [*before, expected, expected], command)
 
+    def test_times_are_shown_and_typed_in_utc_once_that_is_chosen(self) -> None:
+        browser = self.browser
+        topic = self.topic("zoned", **FOREVER)
+        for hour in (10, 11):
+            self.cluster.sh(
+                f"echo {hour} | weir produce {topic} --timestamp=2026-01-01T{hour}:00:00Z"
+            )
+        browser.set_time_zone("Asia/Kolkata")
+        self.open(f"topics/{topic}?start=time&at=2026-01-01T10:30:00Z")
+        browser.see_column("Records", "Time", ["2026-01-01 16:30:00.000"])
+        self.assertEqual(browser.field("Time").get_property("value"), "2026-01-01T16:00")
+        browser.check("Show times in UTC")
+        browser.see_column("Records", "Time", ["2026-01-01 11:00:00.000"])
+        self.assertEqual(browser.field("Time").get_property("value"), "2026-01-01T10:30")
+
+        self.open(f"topics/{topic}")
+        browser.row("Records", {"Value": "10", "Time": "2026-01-01 10:00:00.000"})
+        browser.click("Trim")
+        browser.fill("Time", "2026-01-01T10:30")
+        browser.see("In UTC.", "--before=2026-01-01T10:30:00.000Z")
+        browser.fill(f"Type {topic} to confirm", topic)
+        browser.submit("Delete records")
+        self.assertEqual(self.stored(topic), [(None, b"11", [])])
+
     def test_a_newcomer_writes_and_finds_a_record(self) -> None:
         browser = self.browser
         topic = self.create_topic("-first-steps", 3)

@@ -6,11 +6,20 @@ import type { ReactNode } from "react";
 import { ApiError, call } from "../../api/client";
 import type { RequestOf, ResponseOf } from "../../api/client";
 import { useQuery } from "../../api/query";
-import { plural, timestamp } from "../../text/format";
+import { plural } from "../../text/format";
 import { operands, weir } from "../../text/shell";
+import { timeZoneHint } from "../../text/timeZone";
 import { ActionButton, ActionDialog } from "../../ui/actions";
 import { SelectField, TextField } from "../../ui/controls";
 import { href, navigate } from "../../ui/location";
+import {
+  OFFSET_ERROR,
+  TIME_ERROR,
+  anHourAgo,
+  localTime,
+  parseOffset,
+  parseTime,
+} from "../records/positions";
 import { parsePartitions } from "./partitionLists";
 import { explainMembers } from "./refusals";
 import { ResetPreview } from "./ResetPreview";
@@ -25,7 +34,6 @@ const TARGETS = {
 };
 type Target = keyof typeof TARGETS;
 
-const OFFSET_MAX = 2n ** 63n - 1n;
 const RETRIES = 40;
 const RETRY_MS = 500;
 
@@ -39,14 +47,11 @@ function destinationOf(target: Target, time: string, offset: string): Destinatio
   if (target === "earliest") return { fields: { timestamp_ms: "-2" }, word: "start" };
   if (target === "latest") return { fields: { timestamp_ms: "-1" }, word: "end" };
   if (target === "time") {
-    const at = new Date(time);
-    if (!(at.getTime() >= 0 && at.getUTCFullYear() <= 9999)) return undefined;
-    return { fields: { timestamp_ms: String(at.getTime()) }, word: at.toISOString() };
+    const at = parseTime(time);
+    return at && { fields: { timestamp_ms: String(at.getTime()) }, word: at.toISOString() };
   }
-  // The tables show offsets with thousands separators.
-  const digits = offset.trim().replace(/,(?=\d{3}(,|$))/g, "");
-  if (!/^\d+$/.test(digits) || BigInt(digits) > OFFSET_MAX) return undefined;
-  return { fields: { offset: String(BigInt(digits)) }, word: digits };
+  const digits = parseOffset(offset);
+  return digits === undefined ? undefined : { fields: { offset: digits }, word: digits };
 }
 
 // The first group of a cluster has to wait until __consumer_offsets has been created.
@@ -111,7 +116,7 @@ function ResetOffsetsDialog(props: DialogProps): JSX.Element {
   const [typedTopics, setTopics] = useState(props.initialTopic ?? "");
   const [typedPartitions, setPartitions] = useState("");
   const [target, setTarget] = useState<Target>("earliest");
-  const [time, setTime] = useState(() => timestamp(Date.now() - 3_600_000).replace(" ", "T"));
+  const [time, setTime] = useState(() => localTime(anHourAgo()));
   const [offset, setOffset] = useState("");
 
   const group = props.group ?? typedGroup.trim();
@@ -169,8 +174,8 @@ function ResetOffsetsDialog(props: DialogProps): JSX.Element {
             label="Time"
             type="datetime-local"
             step={1}
-            hint="In your time zone."
-            error={!destination && "Enter a date and time in 1970 or later."}
+            hint={timeZoneHint()}
+            error={!destination && TIME_ERROR}
             value={time}
             onChange={setTime}
           />
@@ -180,7 +185,7 @@ function ResetOffsetsDialog(props: DialogProps): JSX.Element {
             label="Offset"
             inputMode="numeric"
             hint="The next record to read."
-            error={offset !== "" && !destination && "Enter a whole number, 0 or more."}
+            error={offset !== "" && !destination && OFFSET_ERROR}
             value={offset}
             onChange={setOffset}
           />

@@ -8,6 +8,7 @@ import { call } from "../../api/client";
 import type { RequestOf } from "../../api/client";
 import { count, plural } from "../../text/format";
 import { operands, weir } from "../../text/shell";
+import { timeZoneHint } from "../../text/timeZone";
 import { ActionButton, ActionDialog } from "../../ui/actions";
 import { SelectField, TextField } from "../../ui/controls";
 import { Notice } from "../../ui/states";
@@ -134,7 +135,7 @@ function TrimDialog({ topic, onClose }: { topic: string; onClose: () => void }):
             label="Time"
             type="datetime-local"
             step={1}
-            hint="In your time zone."
+            hint={timeZoneHint()}
             error={!boundary && TIME_ERROR}
             value={time}
             onChange={setTime}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Partitions, offsets and times as people type them. Each is undefined if the text is none.
 import { timestamp } from "../../text/format";
+import { instantOf } from "../../text/timeZone";
 
 const OFFSET_MAX = 2n ** 63n - 1n;
 
@@ -19,7 +20,7 @@ export function parseOffset(text: string): string | undefined {
 }
 
 export function parseTime(text: string): Date | undefined {
-  const time = new Date(text);
+  const time = instantOf(text);
   return time.getTime() >= 0 && time.getUTCFullYear() <= 9999 ? time : undefined;
 }
 
