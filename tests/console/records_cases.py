@@ -280,6 +280,34 @@ class Records(ConsoleCase):
         browser.click("Download the key")
         self.assertEqual(self.downloaded("binary-0-0.key"), b"\xff\0")
 
+    def test_a_time_range_is_listed_and_exported(self) -> None:
+        browser = self.browser
+        topic = self.topic("ranged", 2, **FOREVER)
+        for values, partition, time in (
+            ("echo early", 0, "09:00"),
+            ("echo first", 0, "10:00"),
+            ("echo second", 1, "10:30"),
+            ("seq 60", 0, "11:00"),
+            ("echo late", 0, "10:45"),
+            ("echo stale", 0, "08:00"),
+        ):
+            options = f"-p {partition} --timestamp=2026-01-01T{time}:00Z"
+            self.cluster.sh(f"{values} | weir produce {topic} {options}")
+        self.open(f"topics/{topic}?start=time&at=2026-01-01T10:00:00Z")
+        browser.fill("Until (optional)", "2026-01-01T10:00")
+        browser.see("Enter a time after the start.")
+        browser.fill("Until (optional)", "2026-01-01T11:00")
+        self.see_values("first", "second")
+
+        self.open(browser.fragment())
+        self.see_values("first", "second")
+        browser.see("stopped at the first record after the range", "without the end time")
+        browser.click("Look for late records")
+        self.see_values("first", "second", "late")
+        browser.click("Export CSV")
+        rows = csv.DictReader(io.StringIO(self.downloaded("ranged.csv").decode("utf-8-sig")))
+        self.assertEqual([row["value"] for row in rows], ["first", "second", "late"])
+
     def test_a_record_is_produced_again_byte_for_byte(self) -> None:
         topic = self.topic("again")
         header = {"key": encoded("trace"), "value": encoded(b"\0\xfe")}

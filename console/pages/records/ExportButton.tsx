@@ -2,10 +2,11 @@
 // Saves the records that a search finds, from its start and with longer fields than its list has.
 import { useState } from "react";
 import type { Record as ApiRecord } from "weir-api";
-import { ApiError, call } from "../../api/client";
+import { ApiError } from "../../api/client";
 import { idOf, plural } from "../../text/format";
 import { Button } from "../../ui/controls";
 import { csvOf } from "./export";
+import { searchPage } from "./listing";
 import type { SearchRequest } from "./search";
 
 const RECORDS_MAX = 10_000;
@@ -17,16 +18,18 @@ const FIELD_BYTES = 32_000;
 interface Found {
   records: ApiRecord[];
   isAll: boolean;
+  isPastRange?: boolean;
 }
 
 async function findAll(request: SearchRequest): Promise<Found> {
   const found: Found = { records: [], isAll: true };
   const paging = { page_size: PAGE_SIZE, max_field_bytes: FIELD_BYTES, page_token: "" };
   for (let calls = 0; calls < CALLS_MAX && found.records.length < RECORDS_MAX; calls++) {
-    const page = await call("Records/SearchRecords", { ...request, ...paging });
+    const page = await searchPage({ ...request, ...paging });
     found.records.push(...page.records);
     found.isAll &&= page.unavailable.length === 0 && page.skipped.length === 0;
     if (page.reached_end) return found;
+    if (page.isPastRange) return { ...found, isPastRange: true };
     paging.page_token = page.next_page_token;
   }
   return { ...found, isAll: false };
@@ -47,9 +50,10 @@ export function ExportButton({ request }: { request: SearchRequest }): JSX.Eleme
     if (isBusy) return;
     setBusy(true);
     try {
-      const { records, isAll } = await findAll(request);
+      const { records, isAll, isPastRange } = await findAll(request);
       save(`${idOf(request.name ?? "")}.csv`, csvOf(records));
-      const rest = isAll ? "" : ", which are not all. Use weir consume for more";
+      const end = isPastRange ? ", without looking further for late ones" : "";
+      const rest = isAll ? end : ", which are not all. Use weir consume for more";
       setOutcome(`Exported ${plural(records.length, "record")}${rest}.`);
     } catch (thrown) {
       setOutcome(`Not exported: ${ApiError.from(thrown).message}`);

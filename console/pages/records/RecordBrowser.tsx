@@ -35,7 +35,7 @@ function Results({ request, isLive }: { request: SearchRequest; isLive: boolean 
 
 function LiveButton({ isLive }: { isLive: boolean }): JSX.Element {
   const toggle = (): void =>
-    setParameters(isLive ? { live: "" } : { live: "1", start: "", at: "", written: "" });
+    setParameters(isLive ? { live: "" } : { live: "1", start: "", at: "", until: "", written: "" });
   return (
     <Button icon={isLive ? "pause" : "play"} onClick={toggle}>
       {isLive ? "Pause" : "Live tail"}
@@ -85,6 +85,7 @@ export function RecordBrowser({ topic, isReadOnly }: RecordBrowserProps): JSX.El
         <div className="field record-command">
           <span className="muted">
             Equivalent command{isFiltered(request) && ", without the filter"}
+            {search.until && (isFiltered(request) ? " and the end time" : ", without the end time")}
             {search.start === "offset" && " (it fails for a partition that lacks this offset)"}
           </span>
           <Command line={consumeCommand(topic, search)} />

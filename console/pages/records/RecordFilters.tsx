@@ -14,7 +14,7 @@ import {
   parsePartition,
   parseTime,
 } from "./positions";
-import { COMPARISONS, PARTS, STARTS, needsOperand } from "./search";
+import { COMPARISONS, PARTS, STARTS, isUntilWrong, needsOperand } from "./search";
 import type { Search } from "./search";
 
 const TYPING_PAUSE_MS = 300;
@@ -50,8 +50,30 @@ function utcOf(typed: string): string {
   return parseTime(typed)?.toISOString() ?? "";
 }
 
+function TimeFields({ search }: { search: Search }): JSX.Element {
+  const [from, until] = [parseTime(search.at), parseTime(search.until)];
+  const shared = { type: "datetime-local", step: 1, toParameter: utcOf };
+  return (
+    <>
+      <ParameterField
+        {...shared}
+        name="at"
+        label="Time"
+        error={!from && TIME_ERROR}
+        value={from ? localTime(from) : ""}
+      />
+      <ParameterField
+        {...shared}
+        name="until"
+        label="Until (optional)"
+        error={isUntilWrong(search) && "Enter a time after the start."}
+        value={until ? localTime(until) : ""}
+      />
+    </>
+  );
+}
+
 function StartFields({ search }: { search: Search }): JSX.Element {
-  const time = parseTime(search.at);
   const isPartitionWrong =
     search.partition !== "" && parsePartition(search.partition) === undefined;
   return (
@@ -64,6 +86,7 @@ function StartFields({ search }: { search: Search }): JSX.Element {
           change({
             start,
             at: start === "time" ? anHourAgo().toISOString() : "",
+            until: "",
             live: "",
             // An offset belongs to one partition.
             partition: search.partition || (start === "offset" ? "0" : ""),
@@ -81,17 +104,7 @@ function StartFields({ search }: { search: Search }): JSX.Element {
           value={search.at}
         />
       )}
-      {search.start === "time" && (
-        <ParameterField
-          name="at"
-          label="Time"
-          type="datetime-local"
-          step={1}
-          error={!time && TIME_ERROR}
-          value={time ? localTime(time) : ""}
-          toParameter={utcOf}
-        />
-      )}
+      {search.start === "time" && <TimeFields search={search} />}
       <ParameterField
         name="partition"
         label="Partition"

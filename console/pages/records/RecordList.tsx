@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from "react";
-import type { PartitionError, Record as ApiRecord, SearchRecordsResponse } from "weir-api";
+import type { PartitionError, Record as ApiRecord } from "weir-api";
 
 import { refresh } from "../../api/query";
 import { bytes, count, idOf, plural, timestamp } from "../../text/format";
@@ -14,7 +14,7 @@ import { formatPartitions } from "../groups/partitionLists";
 import { OpenTransactionNotice } from "../transactions/OpenTransactionNotice";
 import { ExportButton } from "./ExportButton";
 import { ROWS_MAX, useListing } from "./listing";
-import type { Listing } from "./listing";
+import type { Listing, SearchPage } from "./listing";
 import { payloadOf } from "./payload";
 import { InlinePayload } from "./PayloadView";
 import { recordId } from "./positions";
@@ -93,11 +93,13 @@ function Omissions({ listing }: { listing: Listing }): JSX.Element {
 
 interface ListProps {
   request: SearchRequest;
-  first: SearchRecordsResponse;
+  first: SearchPage;
   isLive: boolean;
 }
 
 function NoRecords({ request, isLive, listing }: ListProps & { listing: Listing }): JSX.Element {
+  if (listing.page.isPastRange)
+    return <Empty icon="search" title="Nothing found in this time range" />;
   if (!listing.page.reached_end) {
     return (
       <Empty icon="search" title="No match so far">
@@ -117,9 +119,15 @@ function summaryOf(request: SearchRequest, listing: Listing): string {
   const shown = listing.dropped
     ? `${ROWS_MAX} records, the most that this list holds`
     : plural(listing.records.length, "record");
+  if (listing.page.isPastRange) return `${shown} · stopped at the first record after the range`;
   if (!isFiltered(request)) return shown;
   const scanned = `${plural(listing.scannedRecords, "record")} (${bytes(listing.scannedBytes)})`;
   return `${shown} · searched ${listing.page.reached_end ? "all " : ""}${scanned}`;
+}
+
+function moreLabelOf(page: SearchPage): string {
+  if (page.isPastRange) return "Look for late records";
+  return page.budget_exhausted ? "Keep searching" : "Load more";
 }
 
 export function RecordList(props: ListProps): JSX.Element {
@@ -133,7 +141,6 @@ export function RecordList(props: ListProps): JSX.Element {
   const isWrittenHidden = written && !first.records.some((each) => recordId(each) === written);
   // Once the tail has pushed rows out, the next page would not follow the last row.
   const hasMore = !listing.page.reached_end && listing.dropped !== "bottom";
-  const moreLabel = listing.page.budget_exhausted ? "Keep searching" : "Load more";
   return (
     <>
       <div className="record-notices stack">
@@ -172,7 +179,7 @@ export function RecordList(props: ListProps): JSX.Element {
           {listing.records.length > 0 && <ExportButton request={request} />}
           {hasMore && (
             <Button aria-busy={isLoading} onClick={loadMore}>
-              {isLoading ? "Searching…" : moreLabel}
+              {isLoading ? "Searching…" : moreLabelOf(listing.page)}
             </Button>
           )}
         </footer>

@@ -18,10 +18,16 @@ const STARTING_RETRY_MS = 200;
 // What a partition says while it is being created, or gets a new leader.
 const STARTING = /^(UNKNOWN_TOPIC|NOT_LEADER|OFFSET_NOT_AVAILABLE)/;
 
+export interface SearchPage extends SearchRecordsResponse {
+  // Every partition has reached a record after the time range. Producers choose the timestamps, so
+  // a record within the range can still follow.
+  isPastRange: boolean;
+}
+
 export interface Listing {
   records: ApiRecord[];
   // The latest page that was not the tail's.
-  page: SearchRecordsResponse;
+  page: SearchPage;
   scannedBytes: bigint;
   scannedRecords: bigint;
   unavailable: PartitionError[];
@@ -36,14 +42,28 @@ function pause(milliseconds: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, milliseconds));
 }
 
+export async function searchPage(
+  { until_ms, ...request }: SearchRequest,
+  signal?: AbortSignal,
+): Promise<SearchPage> {
+  const page = await call("Records/SearchRecords", request, signal);
+  if (until_ms === undefined) return { ...page, isPastRange: false };
+  const isAfter = (record: ApiRecord): boolean => BigInt(record.timestamp_ms) >= BigInt(until_ms);
+  const isBefore = (record: ApiRecord): boolean =>
+    BigInt(record.timestamp_ms) < BigInt(request.timestamp_ms ?? 0);
+  return {
+    ...page,
+    records: page.records.filter((record) => !isBefore(record) && !isAfter(record)),
+    // Only a page that stayed within its budget is merged by time over all partitions.
+    isPastRange: !page.reached_end && !page.budget_exhausted && page.records.some(isAfter),
+  };
+}
+
 // A topic that was created a moment ago may not have reached this node or its leaders.
-export async function firstPage(
-  request: SearchRequest,
-  signal: AbortSignal,
-): Promise<SearchRecordsResponse> {
+export async function firstPage(request: SearchRequest, signal: AbortSignal): Promise<SearchPage> {
   for (let retries = STARTING_RETRIES; ; retries--) {
     try {
-      const page = await call("Records/SearchRecords", request, signal);
+      const page = await searchPage(request, signal);
       if (retries === 0 || !page.unavailable.some(({ reason }) => STARTING.test(reason))) {
         return page;
       }
@@ -54,7 +74,7 @@ export async function firstPage(
   }
 }
 
-function withPage(old: Listing | undefined, page: SearchRecordsResponse): Listing {
+function withPage(old: Listing | undefined, page: SearchPage): Listing {
   const records = [...(old?.records ?? []), ...page.records];
   return {
     ...old,
@@ -96,7 +116,7 @@ interface LiveListing {
 // A component that uses this is mounted anew for each first page.
 export function useListing(
   firstRequest: SearchRequest,
-  first: SearchRecordsResponse,
+  first: SearchPage,
   isLive: boolean,
 ): LiveListing {
   const [request] = useState(firstRequest);
@@ -110,8 +130,7 @@ export function useListing(
     if (!isLive) return undefined;
     const cancel = new AbortController();
     const poll = async (): Promise<void> => {
-      const tail = await call(
-        "Records/SearchRecords",
+      const tail = await searchPage(
         {
           ...request,
           start: "START_TAIL",
@@ -150,7 +169,7 @@ export function useListing(
     setLoading(true);
     try {
       const page_token = listing.page.next_page_token;
-      const page = await call("Records/SearchRecords", { ...request, page_token });
+      const page = await searchPage({ ...request, page_token });
       setListing((old) => withPage(old, page));
       setError(undefined);
     } catch (thrown) {

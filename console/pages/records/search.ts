@@ -6,7 +6,10 @@ import type { RequestOf } from "../../api/client";
 import { operands, weir } from "../../text/shell";
 import { parseOffset, parsePartition, parseTime } from "./positions";
 
-export type SearchRequest = RequestOf<"Records/SearchRecords">;
+export type SearchRequest = RequestOf<"Records/SearchRecords"> & {
+  // The exclusive end of a time range. The API has none, so `searchPage` applies it.
+  until_ms?: string;
+};
 
 export const STARTS = {
   newest: "Newest",
@@ -62,6 +65,8 @@ export interface Search {
   start: keyof typeof STARTS;
   // The offset, or the time in UTC, so that a link means the same in every time zone.
   at: string;
+  // The end of a time range, also in UTC; empty if it has none.
+  until: string;
   partition: string;
   in: keyof typeof PARTS;
   path: string;
@@ -82,6 +87,7 @@ export function searchOf(parameters: URLSearchParams): Search {
   return {
     start,
     at: get("at"),
+    until: start === "time" ? get("until") : "",
     partition: get("partition").trim(),
     in: oneOf(PARTS, get("in")),
     path: get("path"),
@@ -106,6 +112,12 @@ function conditionsOf(search: Search): RecordCondition[] {
   return [{ part, path, comparison, operand, ignore_case: search.op === "contains" }];
 }
 
+export function isUntilWrong({ at, until }: Search): boolean {
+  if (until === "") return false;
+  const end = parseTime(until);
+  return !end || end <= (parseTime(at) ?? 0);
+}
+
 function startOf({ start, at }: Search): SearchRequest | undefined {
   if (start === "newest") return {};
   if (start === "oldest") return { start: "START_OLDEST" };
@@ -121,10 +133,12 @@ function startOf({ start, at }: Search): SearchRequest | undefined {
 export function requestOf(topic: string, search: Search): SearchRequest | undefined {
   const start = startOf(search);
   const partition = parsePartition(search.partition);
+  if (isUntilWrong(search)) return undefined;
   if (!start || (search.partition !== "" && partition === undefined)) return undefined;
   return {
     name: `topics/${topic}`,
     ...start,
+    until_ms: parseTime(search.until)?.getTime().toString(),
     partitions: partition === undefined ? [] : [partition],
     conditions: conditionsOf(search),
     read_uncommitted: search.uncommitted,
