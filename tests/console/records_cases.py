@@ -312,12 +312,15 @@ class Records(ConsoleCase):
         topic = self.topic("again")
         header = {"key": encoded("trace"), "value": encoded(b"\0\xfe")}
         self.produce(topic, bytes(range(256)), key=encoded(b"\xff"), headers=[header])
-        self.open(f"topics/{topic}")
+        self.open(f"topics/{topic}?live=1")
         self.browser.click("0")
         self.browser.click("Produce again")
         self.browser.submit("Produce")
         first, second = self.stored(topic)
         self.assertEqual(first, second)
+        self.produce(topic, "the tail goes on")
+        self.browser.row("Records", {"Offset": "2", "Value": "the tail goes on"})
+        self.assertIn("live=1", self.browser.fragment())
 
     def test_an_export_has_whole_values_and_no_formula(self) -> None:
         topic = self.topic("exported")

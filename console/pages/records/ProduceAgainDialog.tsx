@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Appends a copy of a record to its partition, byte for byte.
 import type { Record as ApiRecord } from "weir-api";
-import { call } from "../../api/client";
-import { count } from "../../text/format";
 import { ActionDialog } from "../../ui/actions";
-import { href, navigate } from "../../ui/location";
 import { produceCommand } from "./draft";
 import { payloadOf } from "./payload";
-import { recordId } from "./positions";
+import { useProduce } from "./useProduce";
 
 interface ProduceAgainDialogProps {
   topic: string;
@@ -18,6 +15,7 @@ interface ProduceAgainDialogProps {
 
 export function ProduceAgainDialog(props: ProduceAgainDialogProps): JSX.Element {
   const { topic, record, onClose } = props;
+  const produce = useProduce(topic);
   const { partition, key, value } = record;
   const headers = record.headers.map((header) => ({ key: header.key, value: header.value }));
   const command = produceCommand(topic, {
@@ -29,19 +27,13 @@ export function ProduceAgainDialog(props: ProduceAgainDialogProps): JSX.Element 
     })),
     partition,
   });
-  const submit = async (): Promise<string> => {
-    const request = { name: `topics/${topic}`, partition, key, value, headers };
-    const written = await call("Records/ProduceRecord", request);
-    navigate(href(["topics", topic], { tab: "records", written: recordId(written) }));
-    return `Wrote offset ${count(written.offset)} of partition ${written.partition}`;
-  };
   return (
     <ActionDialog
       title="Produce this record again"
       submitLabel="Produce"
       isWide
       command={command}
-      submit={submit}
+      submit={() => produce({ name: `topics/${topic}`, partition, key, value, headers })}
       onClose={onClose}
     >
       <p>

@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from "react";
 
-import { call } from "../../api/client";
-import { count } from "../../text/format";
 import { ActionButton, ActionDialog } from "../../ui/actions";
 import { Button, Checkbox, Field, SelectField, TextField } from "../../ui/controls";
-import { href, navigate, useParameter } from "../../ui/location";
 import { produceCommand, produceRequest } from "./draft";
 import type { Draft, DraftHeader } from "./draft";
 import { jsonTokens } from "./jsonTokens";
 import { parseHex, utf8 } from "./payload";
-import { PARTITION_ERROR, parsePartition, recordId } from "./positions";
+import { PARTITION_ERROR, parsePartition } from "./positions";
+import { useProduce } from "./useProduce";
 
 const KEY_FORMATS = { text: "Text", hex: "Hex" };
 const VALUE_FORMATS = { text: "Text", json: "JSON", hex: "Hex" };
@@ -80,7 +78,7 @@ function HeaderFields({ headers, onChange }: HeaderFieldsProps): JSX.Element {
 }
 
 function ProduceDialog({ topic, onClose }: { topic: string; onClose: () => void }): JSX.Element {
-  const live = useParameter("live");
+  const produce = useProduce(topic);
   const [typedKey, setKey] = useState("");
   const [keyFormat, setKeyFormat] = useState<keyof typeof KEY_FORMATS>("text");
   const [typedValue, setValue] = useState("");
@@ -101,13 +99,6 @@ function ProduceDialog({ topic, onClose }: { topic: string; onClose: () => void 
     partition,
   };
 
-  const submit = async (): Promise<string> => {
-    const written = await call("Records/ProduceRecord", produceRequest(topic, draft));
-    // Without the filters, which could hide the new record.
-    navigate(href(["topics", topic], { tab: "records", live, written: recordId(written) }));
-    return `Wrote offset ${count(written.offset)} of partition ${written.partition}`;
-  };
-
   return (
     <ActionDialog
       title="Produce a record"
@@ -115,7 +106,7 @@ function ProduceDialog({ topic, onClose }: { topic: string; onClose: () => void 
       isWide
       isReady={Boolean(key) && !isValueWrong && !isPartitionWrong && !headers.some(headerError)}
       command={produceCommand(topic, draft)}
-      submit={submit}
+      submit={() => produce(produceRequest(topic, draft))}
       onClose={onClose}
     >
       <div className="draft-key">
