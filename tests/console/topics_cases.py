@@ -93,6 +93,19 @@ class Topics(ConsoleCase):
         browser.click("Next")
         browser.see_column("Partitions", "Partition", ["50"])
 
+    def test_records_are_counted_from_the_log_start_offset(self) -> None:
+        browser = self.browser
+        self.create_topic("counted", 3)
+        self.cluster.sh(
+            "seq 1234 | weir produce counted -p 0 && seq 5 | weir produce counted -p 1"
+            " && weir topic trim counted --partition 0 --before 34 --yes"
+        )
+        self.open("topics?q=counted")
+        browser.row("Topics", {"Name": "counted", "Records": "≤ 1,205"})
+        browser.go("topics/counted?tab=partitions")
+        browser.see_stat("Records", "≤ 1,205")
+        browser.see_column("Partitions", "Records", ["≤ 1,200", "≤ 5", "0"])
+
     def test_settings_are_edited_and_reset(self) -> None:
         browser = self.browser
         self.create_topic("tuned")

@@ -11,6 +11,7 @@ import { Empty, Loaded, Notice } from "../../ui/states";
 import { PAGE_SIZE, SkipPager, Table, useSkip } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
 import { CreateTopicButton, CreateTopicDialog } from "./CreateTopicButton";
+import { atMost, useRecordCounts } from "./recordCounts";
 
 export function TopicBadges({ topic }: { topic: TopicStatistics }): JSX.Element {
   const offline = topic.offline_partition_count;
@@ -80,6 +81,18 @@ const TIERED_COLUMNS = COLUMNS.flatMap((column): Column<TopicStatistics>[] => {
   return [{ ...column, title: "On disk" }, inBucket];
 });
 
+function withRecords(
+  columns: Column<TopicStatistics>[],
+  counts?: Map<string, bigint>,
+): Column<TopicStatistics>[] {
+  const records: Column<TopicStatistics> = {
+    title: "Records",
+    isNumeric: true,
+    cell: ({ topic }) => atMost(counts?.get(topic)),
+  };
+  return columns.flatMap((column) => (column.sortBy === "size_bytes" ? [records, column] : column));
+}
+
 function NoTopics({ search, total }: { search: string; total: number }): JSX.Element {
   if (total > 0) return <Empty title="This page is past the end of the list" />;
   if (search) {
@@ -108,6 +121,7 @@ export function TopicList(): JSX.Element {
       skip: useSkip(),
     }),
   );
+  const counts = useRecordCounts(query.data?.topics ?? []);
   // The overview links here to create the first topic.
   const isCreating = useParameter("create") !== "";
   const isReadOnly = useSession().read_only;
@@ -150,7 +164,7 @@ export function TopicList(): JSX.Element {
             <>
               <Table
                 label="Topics"
-                columns={totals?.tiered ? TIERED_COLUMNS : COLUMNS}
+                columns={withRecords(totals?.tiered ? TIERED_COLUMNS : COLUMNS, counts)}
                 rows={topics}
                 rowKey={({ topic }) => topic}
                 defaultSort="name"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Topic, TopicStatistics } from "weir-api";
 
-import { useQuery } from "../../api/query";
+import { useLoad, useQuery } from "../../api/query";
 import { NONE, byteRate, bytes, count, idOf, timestamp } from "../../text/format";
 import { ActionButton } from "../../ui/actions";
 import { Page, Stat, Stats, Tabs } from "../../ui/layout";
@@ -11,6 +11,7 @@ import { TopicTiering } from "../bucket/TopicTiering";
 import { TopicConsumers } from "../groups/TopicConsumers";
 import { RecordBrowser } from "../records/RecordBrowser";
 import { TrimButton } from "../records/TrimButton";
+import { atMost, countRecords } from "./recordCounts";
 import { AddPartitionsDialog, DeleteTopicDialog } from "./topicActions";
 import { TopicBadges, TopicList } from "./TopicList";
 import { TopicPartitions } from "./TopicPartitions";
@@ -22,6 +23,7 @@ interface TopicProps {
 }
 
 function KeyFigures({ topic, figures }: TopicProps): JSX.Element {
+  const records = useLoad(topic.name, (signal) => countRecords(idOf(topic.name), signal));
   return (
     <Stats>
       <Stat label="Partitions" value={count(topic.partition_count)} />
@@ -29,6 +31,7 @@ function KeyFigures({ topic, figures }: TopicProps): JSX.Element {
         label="Replication factor"
         value={figures?.replication_factor ?? topic.replication_factor}
       />
+      <Stat label="Records" value={atMost(records.data)} detail="Counted by offsets" />
       <Stat
         label={figures?.tiered ? "On disk" : "Size"}
         value={figures ? bytes(figures.size_bytes) : NONE}

@@ -9,6 +9,7 @@ import { Loaded } from "../../ui/states";
 import { PAGE_SIZE, Pager, Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
 import { REPLICA_COLUMNS } from "../nodes/replicas";
+import { atMost, recordsIn } from "./recordCounts";
 
 interface PartitionsProps {
   topic: Topic;
@@ -41,6 +42,11 @@ function PartitionTable(props: PartitionsProps & { partitions: Partition[] }): J
     offsetColumn("Start offset", "log_start_offset"),
     offsetColumn("Last stable", "last_stable_offset"),
     offsetColumn("End offset", "high_watermark"),
+    {
+      title: "Records",
+      isNumeric: true,
+      cell: ({ partition }) => atMost(recordsIn(offsets.get(partition))),
+    },
     {
       title: figures?.tiered ? "On disk" : "Size",
       isNumeric: true,
