@@ -29,6 +29,7 @@ VIEWS = {
     "produce": ("topics/orders", "Produce record"),
     "trim": ("topics/orders?tab=partitions", "Trim"),
     "partitions": ("topics/orders?tab=partitions", ""),
+    "reassign": ("topics/orders?tab=partitions", "Reassign"),
     "consumers": ("topics/orders?tab=consumers", ""),
     "settings": ("topics/orders?tab=settings", ""),
     "topic-delete": ("topics/orders?tab=partitions", "Delete"),

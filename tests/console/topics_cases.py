@@ -106,6 +106,33 @@ class Topics(ConsoleCase):
         browser.see_stat("Records", "≤ 1,205")
         browser.see_column("Partitions", "Records", ["≤ 1,200", "≤ 5", "0"])
 
+    def test_a_partition_is_reassigned(self) -> None:
+        browser = self.browser
+        self.create_topic("-moved", 0, assignments=[{"replicas": [1, 2]}])
+
+        def replicas() -> Any:
+            topic = self.api("Topics/GetTopic", {"name": "topics/-moved"})
+            return topic["partitions"][0]["replicas"]
+
+        self.open("topics/-moved?tab=partitions")
+        browser.click("Reassign")
+        browser.fill("Replicas", "3, 99")
+        self.assertIn("99", browser.find("dialog [role=alert]").text)
+        self.assertFalse(browser.button("Reassign").is_enabled())
+        browser.fill("Replicas", "3, 2")
+        browser.see_stat("Copied to", "3")
+        browser.see_stat("Deleted from", "1")
+        self.assertEqual(replicas(), [1, 2])
+        browser.submit("Reassign")
+        browser.row("Partitions", {"Replicas": "3 2", "Status": "Healthy"})
+        self.assertEqual(replicas(), [3, 2])
+
+        browser.click("Reassign")
+        browser.fill("Replicas", "2")
+        browser.see("changes from 2 to 1")
+        self.cluster.sh(browser.command())
+        browser.until(lambda: replicas() == [2], "the reassignment")
+
     def test_settings_are_edited_and_reset(self) -> None:
         browser = self.browser
         self.create_topic("tuned")

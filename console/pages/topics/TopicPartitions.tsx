@@ -9,6 +9,7 @@ import { Loaded } from "../../ui/states";
 import { PAGE_SIZE, Pager, Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
 import { REPLICA_COLUMNS } from "../nodes/replicas";
+import { ReassignButton } from "./ReassignButton";
 import { atMost, recordsIn } from "./recordCounts";
 
 interface PartitionsProps {
@@ -57,6 +58,7 @@ function PartitionTable(props: PartitionsProps & { partitions: Partition[] }): J
       isNumeric: true,
       cell: ({ partition }) => byteRate(figures?.partitions[partition]?.in_bytes_per_second ?? -1),
     },
+    { title: "Actions", isNumeric: true, cell: (row) => <ReassignButton partition={row} /> },
   ];
   return (
     <Table label="Partitions" columns={columns} rows={partitions} rowKey={(row) => row.name} />
