@@ -43,6 +43,26 @@ class WithBucket(ConsoleCase):
             browser.settle()
             self.assertEqual(browser.overflow(), 0, view)
 
+    def test_turning_tiering_off_warns_where_the_command_does(self) -> None:
+        browser = self.browser
+        deletes = "remote.log.delete.on.disable"
+        self.open("topics/archive?tab=tiering")
+        browser.row("Tiered partitions", {"Offsets in bucket": "0–99"})
+        for value, destroys in (("true", True), ("false", False)):
+            self.cluster.sh(f"weir topic configure archive {deletes}={value}")
+            self.open("topics/archive?tab=settings")
+            browser.click("Edit", row="remote.storage.enable")
+            browser.select("Value", "false")
+            browser.see_stat("After the change", "false")
+            self.assertEqual("will be deleted" in browser.text(), destroys)
+            printed = self.cluster.sh(f"{browser.command()} --dry-run 2>&1")
+            self.assertEqual("destroys" in printed, destroys, printed)
+
+        self.open("topics/plain?tab=settings")
+        browser.click("Edit", row=deletes)
+        browser.select("Value", "true")
+        browser.see("Where tiering is being turned off", "Type plain to confirm")
+
     def test_a_check_says_what_fails(self) -> None:
         browser = self.browser
         self.open("bucket")

@@ -154,6 +154,16 @@ class Topics(ConsoleCase):
         browser.submit("Reset")
         self.assertEqual(self.setting("tuned", "retention.ms"), ("604800000", "default"))
 
+    def test_retention_threatens_no_records_of_a_compacted_topic(self) -> None:
+        self.create_topic("compacted", configs=[{"key": "cleanup.policy", "value": "compact"}])
+        self.open("topics/compacted?tab=settings")
+        self.browser.click("Edit", row="retention.ms")
+        self.browser.fill("Value", "1h")
+        self.browser.see("1 h (3600000)")
+        self.assertNotIn("will be deleted", self.browser.text())
+        self.browser.submit("Save")
+        self.assertEqual(self.setting("compacted", "retention.ms"), ("3600000", "topic"))
+
     def test_a_setting_keeps_all_64_bits(self) -> None:
         self.create_topic("exact")
         self.open("topics/exact?tab=settings")

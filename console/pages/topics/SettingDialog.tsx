@@ -25,6 +25,8 @@ export function SettingValue({ name, value }: { name: string; value: string }): 
 interface SettingProps {
   topic: string;
   config: Config;
+  // All settings of the topic, on which the effect of a change depends.
+  others?: Config[];
   onClose: () => void;
 }
 
@@ -38,7 +40,7 @@ interface ChangeProps extends SettingProps {
 function ChangeDialog(props: ChangeProps): JSX.Element {
   const { topic, after, isReset } = props;
   const { key, value: before } = props.config;
-  const loss = after === undefined ? undefined : dataLoss(key, before, after);
+  const loss = after === undefined ? undefined : dataLoss(key, before, after, props.others);
   const request = {
     name: `configs/topics/${topic}`,
     ...(isReset ? { reset: [key] } : { set: [{ key, value: after }] }),

@@ -25,7 +25,7 @@ function rank({ key }: Config): number {
   return COMMON.includes(key) ? COMMON.indexOf(key) : COMMON.length;
 }
 
-function columns(topic: string): Column<Config>[] {
+function columns(topic: string, all: Config[]): Column<Config>[] {
   return [
     {
       title: "Setting",
@@ -57,11 +57,15 @@ function columns(topic: string): Column<Config>[] {
         <div className="row">
           {isOverridden(config) && (
             <ActionButton label="Reset" kind="quiet">
-              {(close) => <ResetSettingDialog topic={topic} config={config} onClose={close} />}
+              {(close) => (
+                <ResetSettingDialog topic={topic} config={config} others={all} onClose={close} />
+              )}
             </ActionButton>
           )}
           <ActionButton label="Edit" kind="quiet">
-            {(close) => <EditSettingDialog topic={topic} config={config} onClose={close} />}
+            {(close) => (
+              <EditSettingDialog topic={topic} config={config} others={all} onClose={close} />
+            )}
           </ActionButton>
         </div>
       ),
@@ -95,7 +99,7 @@ export function TopicSettings({ topic }: { topic: string }): JSX.Element {
         {({ configs }) => (
           <Table
             label="Settings"
-            columns={columns(topic)}
+            columns={columns(topic, configs)}
             rows={configs.filter(isShown).sort((a, b) => rank(a) - rank(b))}
             rowKey={({ key }) => key}
             empty={<Empty icon="search" title="No setting matches" />}

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the console knows about topic settings beyond the API's descriptions: units and risks.
+import type { Config } from "weir-api";
+
 import { bytes, duration } from "../../text/format";
 import { parseBytes, parseDuration } from "../../text/parse";
 
@@ -68,8 +70,37 @@ function gains(policy: string, before: string, after: string): boolean {
   return after.includes(policy) && !before.includes(policy);
 }
 
+// `others` are the topic's settings. Without them, any topic may be affected.
+function mayBe(key: string, value: string, others?: Config[]): boolean {
+  const other = others?.find((each) => each.key === key);
+  return !other || other.value.toLowerCase().includes(value);
+}
+
+// Turning tiering off downloads the records, unless remote.log.delete.on.disable is true.
+function bucketLoss(
+  key: string,
+  before: string,
+  after: string,
+  others?: Config[],
+): string | undefined {
+  const [enable, deletes] = ["remote.storage.enable", "remote.log.delete.on.disable"];
+  if (key === enable && gains("false", before, after) && mayBe(deletes, "true", others)) {
+    return `Where ${deletes} is true, records that are only in the bucket will be deleted.`;
+  }
+  if (key === deletes && gains("true", before, after) && mayBe(enable, "false", others)) {
+    return "Where tiering is being turned off, records that are only in the bucket will be deleted.";
+  }
+  return undefined;
+}
+
 // Which records a change deletes, or can lose, if any.
-export function dataLoss(key: string, before: string, after: string): string | undefined {
+export function dataLoss(
+  key: string,
+  before: string,
+  after: string,
+  others?: Config[],
+): string | undefined {
+  if (key.startsWith("retention.") && !mayBe("cleanup.policy", "delete", others)) return undefined;
   const amount = readable(key, after) ?? after;
   if (key === "retention.ms" && isLower(before, after)) {
     return `Records older than ${amount} will be deleted.`;
@@ -88,11 +119,8 @@ export function dataLoss(key: string, before: string, after: string): string | u
   if (key === "unclean.leader.election.enable" && gains("true", before, after)) {
     return "A replica that is not in sync may become the leader, and the records it lacks are lost.";
   }
-  if (key === "remote.storage.enable" && gains("false", before, after)) {
-    return "Records that are only in the bucket will be deleted.";
-  }
   if (key === "weir.durability" && gains("cache", before, after)) {
     return "Acknowledged records can be lost if all replicas lose power at the same time.";
   }
-  return undefined;
+  return bucketLoss(key, before, after, others);
 }
