@@ -8,6 +8,7 @@ import { Overview } from "../pages/overview/Overview";
 import { Queues } from "../pages/queues/Queues";
 import { Routes } from "../pages/routes/Routes";
 import { Security } from "../pages/security/Security";
+import { ClusterSettings } from "../pages/settings/ClusterSettings";
 import { Topics } from "../pages/topics/TopicPage";
 import { Transactions } from "../pages/transactions/Transactions";
 import type { IconName } from "../ui/Icon";
@@ -30,4 +31,5 @@ export const ROUTES: Route[] = [
   { id: "bucket", label: "Tiered storage", View: BucketPage },
   { id: "quorum", label: "Quorum", View: Quorum },
   { id: "security", label: "Security", View: Security },
+  { id: "settings", label: "Cluster settings", View: ClusterSettings },
 ];

@@ -12,6 +12,7 @@ const PATHS = {
   bucket: "M4 6.5C4 5 7.5 4 12 4s8 1 8 2.5S16.5 9 12 9 4 8 4 6.5l2 12c.5 2 11.5 2 12 0l2-12",
   quorum: "M9 3h6v5H9zM3 16h6v5H3zM15 16h6v5h-6zM12 8v4M6 16v-4h12v4",
   security: "M12 3 4 6v6c0 4.5 3.5 7.5 8 9 4.5-1.5 8-4.5 8-9V6zM9 12l2 2 4-4",
+  settings: "M4 7h9M17 7h3M4 17h3M11 17h9M13 4.5h4v5h-4zM7 14.5h4v5H7z",
   search: "M11 18a7 7 0 1 0 0-14 7 7 0 0 0 0 14M20 20l-4-4",
   plus: "M12 5v14M5 12h14",
   close: "M6 6l12 12M18 6 6 18",

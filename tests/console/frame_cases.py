@@ -99,7 +99,7 @@ class Frame(ConsoleCase):
         sections = browser.script(
             "return [...document.querySelectorAll('.sidebar nav a')].map((a) => a.hash.slice(2))"
         )
-        self.assertEqual(len(sections), 10)
+        self.assertEqual(len(sections), 11)
         browser.click("Quorum")
         tabs = ("records", "partitions", "consumers", "settings")
         for view in (

@@ -53,6 +53,7 @@ VIEWS = {
     "node": ("nodes/1", ""),
     "bucket": ("bucket", ""),
     "quorum": ("quorum", ""),
+    "cluster-settings": ("settings", ""),
     "explain": (f"security/explain?{DENIED}", ""),
 } | {tab: (f"security/{tab}", "") for tab in ("users", "roles", "acls", "quotas", "audit")}
 LOOKS = {"light": ("light", DESKTOP), "dark": ("dark", DESKTOP), "phone": ("light", PHONE)}

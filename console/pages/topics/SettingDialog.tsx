@@ -9,7 +9,15 @@ import { ActionDialog } from "../../ui/actions";
 import { SelectField, TextField } from "../../ui/controls";
 import { Details } from "../../ui/layout";
 import { Notice } from "../../ui/states";
-import { INT64_MAX, choicesOf, dataLoss, parseSetting, readable, unitOf } from "./settings";
+import {
+  INT64_MAX,
+  choicesOf,
+  configsName,
+  dataLoss,
+  parseSetting,
+  readable,
+  unitOf,
+} from "./settings";
 
 export function SettingValue({ name, value }: { name: string; value: string }): JSX.Element {
   if (value === "") return <span className="muted">empty</span>;
@@ -23,7 +31,8 @@ export function SettingValue({ name, value }: { name: string; value: string }): 
 }
 
 interface SettingProps {
-  topic: string;
+  // Without a topic, the setting is the cluster's.
+  topic?: string;
   config: Config;
   // All settings of the topic, on which the effect of a change depends.
   others?: Config[];
@@ -37,26 +46,33 @@ interface ChangeProps extends SettingProps {
   children: ReactNode;
 }
 
+function commandOf({ topic, config, after, isReset }: ChangeProps): string {
+  const assignment = `${config.key}=${after ?? "VALUE"}`;
+  if (topic === undefined)
+    return weir("config", isReset ? ["reset", config.key] : ["set", assignment]);
+  const words = isReset
+    ? [`--reset=${config.key}`, ...operands(topic)]
+    : operands(topic, assignment);
+  return weir("topic", "configure", words);
+}
+
 function ChangeDialog(props: ChangeProps): JSX.Element {
   const { topic, after, isReset } = props;
   const { key, value: before } = props.config;
   const loss = after === undefined ? undefined : dataLoss(key, before, after, props.others);
   const request = {
-    name: `configs/topics/${topic}`,
+    name: configsName(topic),
     ...(isReset ? { reset: [key] } : { set: [{ key, value: after }] }),
   };
-  const words = isReset
-    ? [`--reset=${key}`, ...operands(topic)]
-    : operands(topic, `${key}=${after ?? "VALUE"}`);
   return (
     <ActionDialog
       title={`${isReset ? "Reset" : "Edit"} ${key}`}
       submitLabel={isReset ? "Reset" : "Save"}
       onClose={props.onClose}
-      command={weir("topic", "configure", words)}
+      command={commandOf(props)}
       isReady={after !== undefined && (isReset || after !== before)}
       isDestructive={loss !== undefined}
-      confirmation={loss && topic}
+      confirmation={loss && (topic ?? "cluster")}
       preview={async (signal) => {
         await call("Configs/UpdateConfigs", { ...request, validate_only: true }, signal);
         return (
@@ -67,7 +83,12 @@ function ChangeDialog(props: ChangeProps): JSX.Element {
                 "After the change": <SettingValue name={key} value={after ?? ""} />,
               }}
             />
-            {loss && <Notice tone="warning">{loss}</Notice>}
+            {loss && (
+              <Notice tone="warning">
+                {loss}
+                {topic === undefined && " This applies to every topic without a value of its own."}
+              </Notice>
+            )}
           </>
         );
       }}
@@ -90,7 +111,7 @@ export function EditSettingDialog(props: SettingProps): JSX.Element {
   const { key, value, description } = props.config;
   const [typed, setTyped] = useState(value);
   const after = parseSetting(key, typed);
-  const choices = choicesOf(key);
+  const choices = choicesOf(props.config);
   const unit = unitOf(key);
   const hint = unit && HINTS[unit];
   return (
@@ -119,7 +140,11 @@ export function EditSettingDialog(props: SettingProps): JSX.Element {
 export function ResetSettingDialog(props: SettingProps): JSX.Element {
   return (
     <ChangeDialog {...props} isReset after={props.config.default_value}>
-      <p className="muted">The topic will use the cluster’s default again.</p>
+      <p className="muted">
+        {props.topic === undefined
+          ? "The cluster will use the built-in default again."
+          : "The topic will use the cluster’s default again."}
+      </p>
     </ChangeDialog>
   );
 }

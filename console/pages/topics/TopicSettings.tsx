@@ -2,6 +2,7 @@
 import type { Config } from "weir-api";
 
 import { useQuery } from "../../api/query";
+import type { Query } from "../../api/query";
 import { ActionButton } from "../../ui/actions";
 import { Checkbox, Search } from "../../ui/controls";
 import { Badge, Card } from "../../ui/layout";
@@ -10,14 +11,15 @@ import { Empty, Loaded } from "../../ui/states";
 import { Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
 import { EditSettingDialog, ResetSettingDialog, SettingValue } from "./SettingDialog";
+import { configsName } from "./settings";
 
 const COMMON = ["cleanup.policy", "retention.ms", "retention.bytes", "min.insync.replicas"];
 
 // The API lists these for a topic, but only the cluster or a node can have them.
 const NOT_OF_TOPICS = /\.throttled\.rate$|^weir\.failed\.directory\./;
 
-function isOverridden(config: Config): boolean {
-  return config.source === "topic";
+function isOverridden(config: Config, topic?: string): boolean {
+  return config.source === (topic === undefined ? "cluster" : "topic");
 }
 
 // The order does not depend on the values, so a row stays in place when it is edited.
@@ -25,7 +27,7 @@ function rank({ key }: Config): number {
   return COMMON.includes(key) ? COMMON.indexOf(key) : COMMON.length;
 }
 
-function columns(topic: string, all: Config[]): Column<Config>[] {
+function columns(topic: string | undefined, all: Config[]): Column<Config>[] {
   return [
     {
       title: "Setting",
@@ -33,7 +35,7 @@ function columns(topic: string, all: Config[]): Column<Config>[] {
         <div className="described">
           <div className="row">
             <strong className="nowrap">{config.key}</strong>
-            {isOverridden(config) && <Badge tone="accent">Overridden</Badge>}
+            {isOverridden(config, topic) && <Badge tone="accent">Overridden</Badge>}
           </div>
           <small className="muted">{config.description}</small>
         </div>
@@ -55,16 +57,26 @@ function columns(topic: string, all: Config[]): Column<Config>[] {
       isNumeric: true,
       cell: (config) => (
         <div className="row">
-          {isOverridden(config) && (
+          {isOverridden(config, topic) && (
             <ActionButton label="Reset" kind="quiet">
               {(close) => (
-                <ResetSettingDialog topic={topic} config={config} others={all} onClose={close} />
+                <ResetSettingDialog
+                  topic={topic}
+                  config={config}
+                  others={topic === undefined ? undefined : all}
+                  onClose={close}
+                />
               )}
             </ActionButton>
           )}
           <ActionButton label="Edit" kind="quiet">
             {(close) => (
-              <EditSettingDialog topic={topic} config={config} others={all} onClose={close} />
+              <EditSettingDialog
+                topic={topic}
+                config={config}
+                others={topic === undefined ? undefined : all}
+                onClose={close}
+              />
             )}
           </ActionButton>
         </div>
@@ -73,14 +85,19 @@ function columns(topic: string, all: Config[]): Column<Config>[] {
   ];
 }
 
-export function TopicSettings({ topic }: { topic: string }): JSX.Element {
-  const query = useQuery("Configs/GetConfigs", { name: `configs/topics/${topic}` });
+interface SettingsCardProps {
+  // Without a topic, the settings are the cluster's.
+  topic?: string;
+  query: Query<{ configs: Config[] }>;
+}
+
+export function SettingsCard({ topic, query }: SettingsCardProps): JSX.Element {
   const search = useParameter("q").trim().toLowerCase();
   const onlyOverridden = useParameter("overridden") !== "";
   const isShown = (config: Config): boolean =>
-    !NOT_OF_TOPICS.test(config.key) &&
+    (topic === undefined || !NOT_OF_TOPICS.test(config.key)) &&
     `${config.key} ${config.description}`.toLowerCase().includes(search) &&
-    (isOverridden(config) || (!onlyOverridden && (!config.is_ignored || search !== "")));
+    (isOverridden(config, topic) || (!onlyOverridden && (!config.is_ignored || search !== "")));
   return (
     <Card
       flush
@@ -108,4 +125,9 @@ export function TopicSettings({ topic }: { topic: string }): JSX.Element {
       </Loaded>
     </Card>
   );
+}
+
+export function TopicSettings({ topic }: { topic: string }): JSX.Element {
+  const query = useQuery("Configs/GetConfigs", { name: configsName(topic) });
+  return <SettingsCard topic={topic} query={query} />;
 }

@@ -24,8 +24,12 @@ const CHOICES: Record<string, string[]> = {
   "weir.durability": ["flush", "cache"],
 };
 
-export function choicesOf(key: string): string[] | undefined {
-  return CHOICES[key];
+export function configsName(topic?: string): string {
+  return topic === undefined ? "configs/cluster" : `configs/topics/${topic}`;
+}
+
+export function choicesOf({ key, value }: Config): string[] | undefined {
+  return ["false", "true"].includes(value) ? ["false", "true"] : CHOICES[key];
 }
 
 export function unitOf(key: string): "ms" | "bytes" | undefined {
