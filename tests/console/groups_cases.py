@@ -89,6 +89,32 @@ class Groups(ConsoleCase):
         browser.submit("Reset offsets")
         self.assertEqual(self.offsets(group), [0, 0])
 
+    def test_offsets_are_shifted_within_the_log(self) -> None:
+        browser = self.browser
+        group = f"-shift {MARKUP}"
+        self.create_topic("shifted", 2)
+        self.cluster.sh("seq 100 | weir produce shifted -p 0 && seq 5 | weir produce shifted -p 1")
+        self.create_group(group, "shifted")
+        self.open(page_of(group))
+        browser.click("Shift offsets")
+        browser.fill("Shift by", "30")
+        browser.see_column("Preview", "New offset", ["30", "5"])
+        self.assertEqual(self.offsets(group), [0, 0])
+        browser.submit("Shift offsets")
+        self.assertEqual(self.offsets(group), [30, 5])
+
+        browser.click("Shift offsets")
+        browser.fill("Shift by", "-10")
+        browser.fill("Topics", "misspelt")
+        browser.see("no committed offset in these partitions of misspelt")
+        browser.fill("Topics", "shifted")
+        browser.see_column("Preview", "New offset", ["20", "0"])
+        self.cluster.sh(browser.command())
+        self.assertEqual(self.offsets(group), [20, 0])
+        browser.fill("Shift by", "-1")
+        browser.see("offsets have changed")
+        self.assertFalse(browser.button("Shift offsets").is_enabled())
+
     def test_a_group_is_created_and_deleted(self) -> None:
         browser = self.browser
         self.create_topic("fresh")
@@ -136,6 +162,10 @@ class Groups(ConsoleCase):
                 browser.see("This group has active members", "Stop all of its consumers")
                 self.assertFalse(browser.button(submit).is_enabled())
                 browser.cancel()
+            browser.click("Shift offsets")
+            browser.fill("Shift by", "1")
+            browser.see("This group has active members")
+            self.assertFalse(browser.button("Shift offsets").is_enabled())
 
     def test_the_list_is_searched_sorted_and_paged(self) -> None:
         browser = self.browser

@@ -36,6 +36,7 @@ VIEWS = {
     "groups": ("groups", ""),
     "group": ("groups/billing", ""),
     "group-reset": ("groups/nightly-export", "Reset offsets"),
+    "group-shift": ("groups/nightly-export", "Shift offsets"),
     "queues": ("queues", ""),
     "queue": ("queues/mailers", ""),
     "queue-settings": ("queues/mailers?tab=settings", ""),

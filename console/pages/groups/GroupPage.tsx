@@ -15,6 +15,7 @@ import { DeleteGroupButton } from "./DeleteGroup";
 import { GroupState, Lag } from "./GroupTable";
 import { Members } from "./Members";
 import { ResetOffsetsButton } from "./ResetOffsets";
+import { ShiftOffsetsButton } from "./ShiftOffsets";
 
 type Partition = GetGroupLagResponse_Partition;
 
@@ -149,6 +150,7 @@ export function GroupPage({ id }: { id: string }): JSX.Element {
   const actions = (
     <>
       <ResetOffsetsButton group={id} topics={lag.data?.topics ?? []} />
+      <ShiftOffsetsButton group={id} />
       <DeleteGroupButton group={id} />
     </>
   );

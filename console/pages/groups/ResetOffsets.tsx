@@ -77,7 +77,7 @@ interface TopicsFieldProps {
   current: string[];
 }
 
-function TopicsField({ value, onChange, current }: TopicsFieldProps): JSX.Element {
+export function TopicsField({ value, onChange, current }: TopicsFieldProps): JSX.Element {
   const list = useId();
   const search = value.trim();
   const found = useQuery("Statistics/ListTopicStatistics", { search, page_size: 20 }, 0).data;
