@@ -76,6 +76,18 @@ class Transactions(ConsoleCase):
             self.browser.see(f"A transaction is open in {topic}/0 from offset 0")
         self.cluster.sh("weir group delete waiting --yes")
 
+    def test_a_group_says_that_not_all_of_its_topics_were_checked(self) -> None:
+        topics = [self.create_topic(f"behind-{n}", replication_factor=1) for n in range(11)]
+        for topic in topics:
+            self.cluster.sh(f"echo unread | weir produce {topic}")
+        self.cluster.sh(f"weir group seek broad --topic {','.join(topics)} --to start")
+        self.addCleanup(self.cluster.sh, "weir group delete broad --yes")
+        self.open("groups/broad")
+        self.browser.see("Only the first 10 lagging topics on this page were checked")
+        self.cluster.sh(f"weir group seek broad --topic {topics[0]} --to end")
+        self.browser.see_stat("Lag", "10")
+        self.browser.see_no("were checked")
+
     def test_a_hanging_transaction_is_found_and_aborted(self) -> None:
         browser = self.browser
         topic = self.create_topic("stuck")

@@ -167,6 +167,7 @@ export function GroupPage({ id }: { id: string }): JSX.Element {
             <>
               <OpenTransactionNotice
                 partitions={laggingPartitions(data)}
+                isPartial={data.lag !== "0" && data.partitions.length < data.total_size}
                 consequence="Consumers with isolation.level=read_committed cannot read further until it ends."
               />
               <GroupStats group={group.data} lag={data} />

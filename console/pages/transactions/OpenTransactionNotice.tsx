@@ -30,10 +30,12 @@ async function blockedIn(
 interface OpenTransactionNoticeProps {
   // The partitions to look at, by topic. None means all.
   partitions: Map<string, number[]>;
+  // The page lists only some of the partitions that may be blocked.
+  isPartial?: boolean;
   consequence: string;
 }
 
-export function OpenTransactionNotice(props: OpenTransactionNoticeProps): JSX.Element | null {
+function BlockedNotice(props: OpenTransactionNoticeProps): JSX.Element | null {
   const topics = [...props.partitions].slice(0, TOPICS_MAX);
   const query = useLoad(JSON.stringify(topics), async (signal) => {
     // The page reports its own errors, and a topic may have been deleted.
@@ -48,5 +50,21 @@ export function OpenTransactionNotice(props: OpenTransactionNoticeProps): JSX.El
       {others.length > 0 && `, and in ${count(others.length)} more of the partitions`}.{" "}
       {props.consequence} <a href={href(["transactions"])}>See the transactions</a>
     </Notice>
+  );
+}
+
+export function OpenTransactionNotice(props: OpenTransactionNoticeProps): JSX.Element {
+  const hasMoreTopics = props.partitions.size > TOPICS_MAX;
+  return (
+    <>
+      <BlockedNotice {...props} />
+      {(hasMoreTopics || props.isPartial) && (
+        <small className="muted">
+          Only the {hasMoreTopics ? `first ${TOPICS_MAX} lagging topics` : "partitions"} on this
+          page were checked for open transactions.{" "}
+          <a href={href(["transactions"])}>See all transactions</a>
+        </small>
+      )}
+    </>
   );
 }
