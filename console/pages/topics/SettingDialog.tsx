@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import "./topics.css";
+
 import { useState } from "react";
 import type { ReactNode } from "react";
 import type { Config } from "weir-api";
@@ -22,7 +24,8 @@ import {
 export function SettingValue({ name, value }: { name: string; value: string }): JSX.Element {
   if (value === "") return <span className="muted">empty</span>;
   const meaning = readable(name, value);
-  if (!meaning || value === INT64_MAX) return <>{meaning ?? value}</>;
+  if (!meaning || value === INT64_MAX)
+    return <span className="setting-text">{meaning ?? value}</span>;
   return (
     <span className="nowrap">
       {meaning} <code className="muted">({value})</code>

@@ -39,7 +39,6 @@ function KeyFigures({ topic, figures }: TopicProps): JSX.Element {
       />
       <Stat label="Produced" value={figures ? byteRate(figures.in_bytes_per_second) : NONE} />
       <Stat label="Consumed" value={figures ? byteRate(figures.out_bytes_per_second) : NONE} />
-      <Stat label="Created" value={timestamp(topic.created_at_ms).slice(0, 10)} />
     </Stats>
   );
 }
@@ -95,6 +94,7 @@ function TopicPage({ name }: { name: string }): JSX.Element {
       title={name}
       parent={{ label: "Topics", href: href(["topics"]) }}
       status={figures && <TopicBadges topic={figures} />}
+      description={topic && `Created ${timestamp(topic.created_at_ms)}`}
       actions={topic && <TopicActions topic={topic} />}
     >
       <Loaded query={query}>

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import "./topics.css";
+
 import type { Partition, PartitionOffsets, Topic, TopicStatistics } from "weir-api";
 
 import { useQuery, useSteady } from "../../api/query";
@@ -61,7 +63,9 @@ function PartitionTable(props: PartitionsProps & { partitions: Partition[] }): J
     { title: "Actions", isNumeric: true, cell: (row) => <ReassignButton partition={row} /> },
   ];
   return (
-    <Table label="Partitions" columns={columns} rows={partitions} rowKey={(row) => row.name} />
+    <div className="partition-table">
+      <Table label="Partitions" columns={columns} rows={partitions} rowKey={(row) => row.name} />
+    </div>
   );
 }
 
