@@ -53,7 +53,7 @@ class Groups(ConsoleCase):
 
         browser.click("Reset offsets")
         browser.select("Reset to", "Latest offset")
-        browser.see("The group will skip 1,235 records.")
+        browser.see("The group will skip up to 1,235 records.")
         browser.see_column("Preview", "New offset", ["1,230", "5"])
         self.assertEqual(self.offsets(group), [0, 0])
         browser.submit("Reset offsets")

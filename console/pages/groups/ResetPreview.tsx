@@ -10,7 +10,8 @@ type Move = SeekGroupResponse_Move;
 
 const ROWS_MAX = 200;
 
-// How many records the group skips; negative if it reads some again.
+// How many offsets the group skips; negative if it reads some again. Not each has a record: it may
+// be deleted or compacted, or be a transaction marker.
 function distanceOf({ before, after }: Move): bigint {
   return before === "-1" ? 0n : BigInt(after) - BigInt(before);
 }
@@ -38,8 +39,8 @@ export function ResetPreview({ moves }: { moves: Move[] }): JSX.Element {
     <>
       <p>
         This sets the offsets of {plural(moves.length, "partition")}.
-        {reread > 0 && ` The group will read ${plural(reread, "record")} again.`}
-        {skipped > 0 && <strong> The group will skip {plural(skipped, "record")}.</strong>}
+        {reread > 0 && ` The group will read up to ${plural(reread, "record")} again.`}
+        {skipped > 0 && <strong> The group will skip up to {plural(skipped, "record")}.</strong>}
         {moves.length > ROWS_MAX && ` The table shows the first ${ROWS_MAX} partitions.`}
       </p>
       <Table
