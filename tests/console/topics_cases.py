@@ -133,6 +133,22 @@ class Topics(ConsoleCase):
         self.cluster.sh(browser.command())
         browser.until(lambda: replicas() == [2], "the reassignment")
 
+    def test_the_reassignment_of_an_offline_partition_is_said_to_wait(self) -> None:
+        browser = self.browser
+        with self.cluster.extra_node() as extra:
+            self.create_topic("stranded", 0, assignments=[{"replicas": [extra.id]}])
+            extra.process.kill()
+            self.open("topics/stranded?tab=partitions")
+            browser.see("1 offline")
+            browser.see_stat("Records", "–")
+            browser.click("Reassign")
+            browser.fill("Replicas", "1")
+            browser.see("nothing is copied until it has a leader again")
+            browser.submit("Reassign")
+            (partition,) = self.api("Topics/GetTopic", {"name": "topics/stranded"})["partitions"]
+            self.assertEqual((partition["leader"], partition["adding"]), (-1, [1]))
+            self.delete_topic("stranded")
+
     def test_settings_are_edited_and_reset(self) -> None:
         browser = self.browser
         self.create_topic("tuned")

@@ -36,6 +36,11 @@ function ReassignPreview(props: { partition: Partition; target: number[] }): JSX
       {added.length > 0 && (
         <p>The old replicas stay until the new ones are in sync. This sets no throttle.</p>
       )}
+      {partition.leader < 0 && added.length > 0 && (
+        <Notice tone="warning">
+          The partition is offline, so nothing is copied until it has a leader again.
+        </Notice>
+      )}
       {target.length !== original.length && (
         <Notice tone="warning">
           The replication factor of this partition changes from {original.length} to {target.length}
