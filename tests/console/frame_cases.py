@@ -32,6 +32,10 @@ class Outages(ConsoleCase):
         browser.see_column("Nodes", "Status", ["Active", "Active", "Offline"])
         browser.click("Quorum")
         browser.see_stat("Voters reachable", "2 of 3")
+        browser.click("Make leader", row=f"Controller {follower}")
+        browser.see(f"Controller {follower} is unreachable, and cannot take over.")
+        self.assertFalse(browser.button("Transfer leadership").is_enabled())
+        browser.cancel()
 
     def test_the_serving_node_is_killed_and_comes_back(self) -> None:
         browser = self.browser

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { DescribeQuorumResponse, DescribeQuorumResponse_Voter as Voter } from "weir-api";
 
-import { call } from "../../api/client";
+import { ApiError, call } from "../../api/client";
 import { useQuery } from "../../api/query";
 import { NONE, count, duration } from "../../text/format";
 import { weir } from "../../text/shell";
@@ -28,6 +28,14 @@ function TransferDialog({ id, onClose }: { id: number; onClose: () => void }): J
       command={weir("quorum", "transfer", id)}
       preview={async (signal) => {
         await call("Cluster/TransferLeadership", { ...request, validate_only: true }, signal);
+        // The controller's validation accepts a successor that is dead.
+        const { voters } = await call("Cluster/DescribeQuorum", {}, signal);
+        if (voters.some((voter) => voter.controller_id === id && !isReachable(voter))) {
+          throw new ApiError(
+            "unavailable",
+            `Controller ${id} is unreachable, and cannot take over.`,
+          );
+        }
         return <p>Metadata changes pause for a moment. Producers and consumers continue.</p>;
       }}
       submit={async () => {
