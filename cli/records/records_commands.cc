@@ -10,6 +10,7 @@
 #include "cli/records/commands.h"
 #include "cli/records/leader_call.h"
 #include "cli/words/moment.h"
+#include "proto/admin/records.pb.h"
 
 namespace weir::cli {
 namespace {
@@ -90,6 +91,14 @@ struct DeleteOptions {
 // Where the log would begin.
 host::Task<client::Outcome<int64_t>> Foresee(Cluster& cluster, std::string topic, int32_t partition,
                                              int64_t before) {
+  weir::admin::v1::TrimRecordsRequest request;
+  request.set_name("topics/" + topic);
+  request.add_partitions(partition);
+  request.set_end(true);
+  request.set_validate_only(true);
+  const auto allowed =
+      co_await Ask<weir::admin::v1::TrimRecordsResponse>(cluster, "Records/TrimRecords", request);
+  if (!allowed) co_return std::unexpected(allowed.error());
   const auto bounds = co_await AskLeader<logs::OffsetsResponse>(cluster, topic, partition,
                                                                 "Offsets", logs::OffsetsRequest());
   if (!bounds) co_return std::unexpected(bounds.error());

@@ -27,7 +27,7 @@ Answer<void> AddPartitions(const metadata::Image& image, balance::Layout& layout
                       "node " + number +
                           " holds replicas, and is away or has no disk that works: bring it back, "
                           "or run 'weir node decommission " +
-                          number + "', and rebalance then");
+                          number + "' once other nodes can take its replicas, and rebalance then");
       }
       partition.seats.push_back(static_cast<balance::Seat>(node - layout.nodes.begin()));
     }
