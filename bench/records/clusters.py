@@ -308,11 +308,16 @@ class Kafka(Cluster):
                 # What is deleted must not fill the disk for a minute.
                 "log.segment.delete.delay.ms=1000",
                 *settings,
+                *self.settings_of(i),
             ]))
             self.java("kafka.tools.StorageTool", "format", "-t", "AAAAAAAAQACAAAAAAAAAAA",
                       "-c", home / "server.properties")
         self.children = [self.start(i) for i in range(nodes)]
         self.healthy()
+
+    def settings_of(self, broker: int) -> list[str]:
+        """Settings of that broker alone, which override all others."""
+        return []
 
     def command(self, main: str, *words: object) -> list[str]:
         return ["java", "-cp", f"{self.jars}/*", "-Dlog4j2.level=WARN", main, *map(str, words)]
