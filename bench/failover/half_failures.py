@@ -188,7 +188,7 @@ def measure(cluster: Cluster, fault: Fault, seconds: float) -> tuple[list[object
     return [
         describe_pause(led, start, end),
         describe_pause(followed, start, end),
-        describe_latency(led, start - WARM_UP_S / 2, before),
+        describe_latency(led, before - WARM_UP_S / 2, before),
         describe_latency(led, max(start, end - LAST_S), end),
         changes,
         f"{len(acknowledged)} of {len(records)}",
