@@ -139,7 +139,10 @@ TEST_F(DirectoryMoveTest, AMovedReplicaKnowsTheProducersOfDeletedRecords) {
   builder.SetProducer(ProducerId(7), ProducerEpoch(0), 0);
   const Bytes batch = builder.Build();
   Append("events", 0, batch);
-  Leader()->DeleteRecords(Offset(1), std::chrono::seconds(10), [](const Answer<Offset>&) {});
+  bool is_deleted = false;
+  Leader()->DeleteRecords(Offset(1), std::chrono::seconds(10),
+                          [&](const Answer<Offset>& start) { is_deleted = start.has_value(); });
+  ASSERT_TRUE(RunUntil([&] { return is_deleted; }));
   const std::string node = LeaderOf("events", 0);
   const int target = 1 - AwaitRest(node);
   ASSERT_EQ(Move(node, target), 0);
