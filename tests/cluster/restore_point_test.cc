@@ -166,13 +166,20 @@ TEST_F(RestorePoint, KeepsAnOpenTransactionAbortedWhenTieringIsTurnedOff) {
 
 TEST_F(RestorePoint, LeavesAnExactlyOnceApplicationExact) {
   old_->Produce("orders", Numbers(10, 2000));
-  const Values names = {"a", "b", "c"};
+  // Uneven delays let the leaders see a restore point at different times.
+  for (const std::string& from : old_->cluster.node_names()) {
+    for (const std::string& to : old_->cluster.node_names()) {
+      old_->cluster.world().network().SetDelay(from, to, Duration(), std::chrono::milliseconds(20));
+    }
+  }
+  const Values names = {"a", "b", "c", "d", "e", "f"};
   for (const std::string& name : names) {
     host::Spawn(CopyForEver(clients_->Start(name), clients_->TopicNamed("orders"),
                             {clients_->TopicNamed("debits"), clients_->TopicNamed("credits")}));
   }
-  old_->cluster.world().RunFor(seconds(1));
-  for (uint64_t seed = 2; seed < 8 && !HasFailure(); ++seed) {
+  // The first backup that is restored must have a commit of each group.
+  old_->PassLossWindow();
+  for (uint64_t seed = 2; seed < 14 && !HasFailure(); ++seed) {
     old_->cluster.world().RunFor(kLossWindow / 2);
     Site site(seed, CopyOfBucket(), 1);
     site.Restore();
