@@ -189,8 +189,8 @@ void AddClusterCommands(CLI::App& app, Invocation& invocation) {
       "Safe to repeat: an interrupted bootstrap is completed, and a finished one is left alone.\n"
       "Controllers with TLS need --tls-ca, and --tls-cert and --tls-key of a super user.\n"
       "Examples:\n"
-      "  weir cluster init --controllers c1:9090,c2:9090,c3:9090\n"
-      "  weir cluster init --controllers c1:9090,c2:9090,c3:9090 --wait 120");
+      "  weir cluster init --controllers c1:9190,c2:9190,c3:9190\n"
+      "  weir cluster init --controllers c1:9190,c2:9190,c3:9190 --wait 120");
   AddFormat(init, invocation);
   init->callback([&invocation, controllers, wait, seeds] {
     invocation.run = [&invocation, controllers, wait, seeds] {

@@ -214,7 +214,7 @@ void AddRestoreCommand(CLI::App* cluster_noun, Invocation& invocation) {
       "Examples:\n"
       "  weir cluster restore --dry-run\n"
       "  weir cluster restore --nodes 3\n"
-      "  weir cluster restore --controllers c1:9090,c2:9090,c3:9090 --nodes 3 --yes");
+      "  weir cluster restore --controllers c1:9190,c2:9190,c3:9190 --nodes 3 --yes");
   AddDryRun(verb, invocation, "Only show what would be restored");
   AddYes(verb, invocation);
   AddFormat(verb, invocation);
