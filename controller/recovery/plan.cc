@@ -145,18 +145,17 @@ std::string Explain(const Evidence& evidence, const Plan& plan) {
       << (plan.is_from_nodes ? "the nodes'" : "its own") << " metadata\n  " << Contents(plan.known)
       << ".\n\n";
   if (all_remember) {
-    out << "No record is lost. A change after entry " << plan.known.index
-        << " that had reached no node is.\n";
+    out << "No record is lost. A metadata change after entry " << plan.known.index
+        << " is lost if no node received it.\n";
     return out.str();
   }
-  out << "MAY BE LOST: whatever was decided after entry " << plan.known.index << ".\n"
-      << "  - Topics and partitions made since are unknown, and so are moves. Their records are "
-         "not\n"
-         "    served: each node keeps them in set-aside/ of its data folder, and says so.\n"
-         "  - Settings are as they were then, and so is retention. Topics deleted since are back.\n"
-      << "  - Of " << plan.doubted
-      << " partitions it is not known who was in sync. The longest log of each will\n"
-         "    lead, once enough of its replicas are there; the others are made equal to it.\n";
+  out << "MAY BE LOST: all metadata changes after entry " << plan.known.index << ".\n"
+      << "  - Later topics, partitions and reassignments are unknown. Their records are not\n"
+         "    served: each node moves them to set-aside/ in its data directory, and logs that.\n"
+         "  - Settings revert to that entry, including retention. Topics deleted since return.\n"
+      << "  - The in-sync replicas of " << plan.doubted
+      << " partitions are unknown. In each, the replica with the\n"
+         "    longest log will lead once enough replicas are online, and the others copy it.\n";
   return out.str();
 }
 
