@@ -131,7 +131,7 @@ void AddWritingOptions(CLI::App* verb, BenchOptions& options) {
   verb->add_option("-s,--size", options.size, "The size of each record, as in 100 or 64KiB")
       ->capture_default_str();
   verb->add_option("--rate", options.rate,
-                   "Records a second, or bytes as 5MB; 0: as fast as it goes")
+                   "Records per second, or bytes per second as in 5MB; 0: no limit")
       ->capture_default_str();
   verb->add_option("--acks", options.acks,
                    "all: every in-sync replica has it; 1: the leader has it")
@@ -177,21 +177,27 @@ void AddVerb(CLI::App* verb, Invocation& invocation, const BenchOptions& usual,
 void AddBenchCommands(CLI::App& app, Invocation& invocation) {
   CLI::App* noun = app.add_subcommand("bench", "Measure throughput and latency");
   noun->require_subcommand(1);
-  AddVerb(noun->add_subcommand("produce", "Write records, and time their acknowledgements"),
-          invocation, {.kind = kProduce},
-          "Where no end is given, it is after 10 s or 1 GB; Ctrl-C reports what there is. At a "
-          "--rate,\n"
-          "latency counts from when a record was due, so a stall counts for all that it held up.\n"
-          "Examples:\n  weir bench produce\n  weir bench produce load --rate 5MB --duration 1m");
   AddVerb(
-      noun->add_subcommand("consume", "Read a topic as fast as it goes"), invocation,
-      {.kind = kConsume},
-      "It ends with the topic; where no other end is given, after 10 s at the latest.\n"
-      "Examples:\n  weir bench consume load\n  weir bench consume load -n 100000 --format json");
+      noun->add_subcommand("produce", "Write records, and time their acknowledgements"), invocation,
+      {.kind = kProduce},
+      "Without --records or --duration, it stops after 10 s or 1 GB. Ctrl-C stops it and prints\n"
+      "the report. With --rate, latency counts from the time that a record was scheduled, so a\n"
+      "stall counts for every record that it delayed.\n"
+      "Examples:\n"
+      "  weir bench produce\n"
+      "  weir bench produce load --rate 5MB --duration 1m");
+  AddVerb(
+      noun->add_subcommand("consume", "Read a topic at full speed"), invocation, {.kind = kConsume},
+      "It stops at the end of the topic. Without --records or --duration, it runs at most 10 s.\n"
+      "Examples:\n"
+      "  weir bench consume load\n"
+      "  weir bench consume load -n 100000 --format json");
   AddVerb(noun->add_subcommand("e2e", "Write records, and time them until they are read"),
           invocation, {.kind = kEndToEnd, .rate = "1000"},
-          "Ends and rates are as for weir bench produce.\n"
-          "Examples:\n  weir bench e2e\n  weir bench e2e --rate 20k --size 100 --partitions 12");
+          "--records, --duration and --rate work as in weir bench produce.\n"
+          "Examples:\n"
+          "  weir bench e2e\n"
+          "  weir bench e2e --rate 20k --size 100 --partitions 12");
 }
 
 }  // namespace weir::cli

@@ -198,7 +198,9 @@ void AddIssue(CLI::App* noun, Invocation& invocation, std::shared_ptr<CertOption
   issue->add_option("KIND", options->kind, "Whom it is for")
       ->required()
       ->check(CLI::IsMember({"node", "controller", "user"}));
-  issue->add_option("NAME", options->name, "A process's id, any for all of them, or a user's name")
+  issue
+      ->add_option("NAME", options->name,
+                   "A process's id, 'any' for all processes of that role, or a user's name")
       ->required();
   issue->add_option("--host", options->hosts, "The process's DNS names and IP addresses")
       ->delimiter(',');
@@ -206,8 +208,9 @@ void AddIssue(CLI::App* noun, Invocation& invocation, std::shared_ptr<CertOption
   issue->add_option("--days", options->days, "How long it is valid")
       ->check(CLI::Range(1, kDaysMax))
       ->capture_default_str();
-  issue->add_option("--cluster", options->cluster,
-                    "Only for an authority that weir cert init did not create");
+  issue->add_option(
+      "--cluster", options->cluster,
+      "The cluster's name; needed only if weir cert init did not create the authority");
   issue->footer(
       "Writes node-ID.crt, controller-ID.crt or NAME.crt, and its .key. Run it again to renew:\n"
       "both files are replaced, and the hosts are kept unless --host is given.\n"
@@ -243,7 +246,8 @@ void AddCertCommands(CLI::App& app, Invocation& invocation) {
   AddInit(noun, invocation, options);
   AddIssue(noun, invocation, options);
   AddRevoke(noun, invocation, options);
-  CLI::App* show = noun->add_subcommand("show", "Whom a certificate names, and when it expires");
+  CLI::App* show =
+      noun->add_subcommand("show", "Show whom a certificate names, and when it expires");
   show->add_option("FILE", options->file, "A PEM file with one or more certificates")->required();
   show->footer("Examples:\n  weir cert show weir-certs/node-1.crt");
   AddFormat(show, invocation);

@@ -139,16 +139,17 @@ void AddCheckCommand(CLI::App& app, Invocation& invocation) {
       ->allow_extra_args(false);
   check
       ->add_option("--listen", options->endpoints,
-                   "Its addresses, host:port,...; else those of --config, else the usual ones")
+                   "Its addresses, host:port,...; default: those of --config, or the default ports")
       ->delimiter(',')
       ->allow_extra_args(false);
   check->footer(
-      "Limits, memory, clock, disks and ports. Run it before the start, as the service's user: "
-      "the\n"
-      "limits are those of this command. A warning alone leaves the exit code 0.\n"
-      "With bucket, each storage node of a running cluster tries all that tiered storage needs.\n"
-      "Examples:\n  weir check --data /mnt/a,/mnt/b\n  weir check controller --config "
-      "/etc/weir/controller.conf\n  weir check bucket");
+      "Checks resource limits, memory, clock, disks and ports. Run it before the service starts,\n"
+      "as the service's user, because it sees only its own limits. Warnings alone exit with 0.\n"
+      "With bucket, each running storage node tries the operations that tiered storage needs.\n"
+      "Examples:\n"
+      "  weir check --data /mnt/a,/mnt/b\n"
+      "  weir check controller --config /etc/weir/controller.conf\n"
+      "  weir check bucket");
   AddFormat(check, invocation);
   OnNamed(check, invocation, [options](const Common& common) { return Check(common, *options); });
 }

@@ -143,8 +143,10 @@ void AddProfileCommands(CLI::App& app, Invocation& invocation) {
           "  weir profile create prod --bootstrap node-1:9292 --tls-ca ca.crt --user alice");
   CLI::App* set =
       add("set", "Change a profile's address or credentials",
-          "What is not given stays, but a new user, certificate or token replaces the old one.\n"
-          "Examples:\n  weir profile set prod --user alice --password-file alice.password\n"
+          "Options that you leave out keep their values, but a new user, certificate or token\n"
+          "replaces the old login.\n"
+          "Examples:\n"
+          "  weir profile set prod --user alice --password-file alice.password\n"
           "  weir profile set prod --tls-ca ca.crt --tls-cert admin.crt --tls-key admin.key");
   for (CLI::App* verb : {create, set}) {
     verb->add_option("-b,--bootstrap", invocation.common.bootstrap, "Storage nodes, host:port,...");
@@ -157,13 +159,13 @@ void AddProfileCommands(CLI::App& app, Invocation& invocation) {
   changes(create, Create);
   changes(add("use", "Make a profile the default", "Examples:\n  weir profile use prod"), Use);
   OnNamed(add("list", "List the profiles", "Examples:\n  weir profile list"), invocation, List);
-  OnNamed(
-      add("current", "Show which cluster and credentials are in use, and why",
-          "The first of: --bootstrap, --profile, $WEIR_BOOTSTRAP, $WEIR_PROFILE, the cluster of\n"
-          "weir dev in ./.weir, the profile in use. Credentials come from the options, from the\n"
-          "variables WEIR_CLI_*, and from the profile or the dev cluster that was chosen.\n"
-          "Examples:\n  weir profile current"),
-      invocation, Current);
+  OnNamed(add("current", "Show which cluster and credentials are in use, and why",
+              "The cluster is the first of: --bootstrap, --profile, $WEIR_BOOTSTRAP,\n"
+              "$WEIR_PROFILE, the dev cluster in ./.weir, the default profile. Credentials come\n"
+              "from the options, the variables WEIR_CLI_*, and the chosen profile or dev cluster.\n"
+              "Examples:\n"
+              "  weir profile current"),
+          invocation, Current);
   CLI::App* remove = add("delete", "Delete a profile; its cluster is not affected",
                          "Examples:\n  weir profile delete prod");
   AddYes(remove, invocation);

@@ -84,13 +84,16 @@ void AddDebugCommands(CLI::App& app, Invocation& invocation) {
   CLI::App* bundle = noun->add_subcommand(
       "bundle", "Write an archive of health, metadata, flags, metrics and logs");
   bundle->add_option("-o,--output", options->output,
-                     "The file; -: stdout; else weir-bundle-TIME.tar.gz");
-  bundle->add_option("--log", options->logs,
-                     "Also the last 4 MiB of these files, as of a process that has ended");
+                     "The file, or - for standard output; default: weir-bundle-TIME.tar.gz");
+  bundle->add_option(
+      "--log", options->logs,
+      "Add the last 4 MiB of these log files, for example of a process that has exited");
   bundle->footer(
-      "It has no records, and no value that is named like a secret. It has the names of topics,\n"
-      "groups and hosts. What does not answer is named in summary.json.\n"
-      "Examples:\n  weir debug bundle\n  weir debug bundle --log crashed.txt -o - > bundle.tar.gz");
+      "It contains the names of topics, groups and hosts, but no records. Values with a name\n"
+      "like password or token are redacted. summary.json lists what could not be collected.\n"
+      "Examples:\n"
+      "  weir debug bundle\n"
+      "  weir debug bundle --log crashed.txt -o - > bundle.tar.gz");
   AddFormat(bundle, invocation);
   OnNamed(bundle, invocation,
           [options](const Common& common) { return RunBundle(common, *options); });

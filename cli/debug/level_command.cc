@@ -51,7 +51,7 @@ host::Task<int> Level(Common common, LevelOptions options, Survey survey) {
 void AddLevelCommand(CLI::App* log_noun, Invocation& invocation) {
   auto options = std::make_shared<LevelOptions>();
   CLI::App* level = log_noun->add_subcommand("level", "Show or set how much the processes log");
-  level->add_option("LEVEL", options->level, "Without it, nothing is changed")
+  level->add_option("LEVEL", options->level, "The new level; omit it to show the current levels")
       ->check(CLI::IsMember({"debug", "info", "warning", "error"}));
   level->add_option("--node", options->nodes, "Only these storage nodes")
       ->delimiter(',')
@@ -60,8 +60,11 @@ void AddLevelCommand(CLI::App* log_noun, Invocation& invocation) {
       ->delimiter(',')
       ->allow_extra_args(false);
   level->footer(
-      "It holds until the process ends, and needs no quorum.\n"
-      "Examples:\n  weir log level\n  weir log level debug --node 2\n  weir log level info");
+      "A new level lasts until the process exits. The command works without a quorum.\n"
+      "Examples:\n"
+      "  weir log level\n"
+      "  weir log level debug --node 2\n"
+      "  weir log level info");
   AddFormat(level, invocation);
   OnNamed(level, invocation, [options](const Common& common) {
     return RunOnSurvey(common, std::bind_front(Level, common, *options));

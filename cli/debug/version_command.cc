@@ -66,8 +66,10 @@ void AddVersionCommand(CLI::App& app, Invocation& invocation) {
       "version", "Show the version of this program and of the cluster's processes");
   version->add_flag("--client", *alone, "Do not contact a cluster");
   version->footer(
-      "It succeeds whether a cluster answers or not.\nExamples:\n  weir version\n  weir version "
-      "--client");
+      "It succeeds even if no cluster responds.\n"
+      "Examples:\n"
+      "  weir version\n"
+      "  weir version --client");
   AddFormat(version, invocation);
   OnNamed(version, invocation,
           [alone](const Common& common) { return *alone ? Show(common, {}) : Version(common); });

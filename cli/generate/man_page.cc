@@ -20,14 +20,14 @@ weir \- manage Weir clusters, and write and read their records
 constexpr char kTail[] = R"(.SH ENVIRONMENT
 .TP
 .B WEIR_BOOTSTRAP, WEIR_PROFILE
-Which cluster is meant where no option says it; see \fBweir profile current\fR.
+The cluster to use if no option names one; see \fBweir profile current\fR.
 .TP
 .B NO_COLOR
-Unless empty: no colour, not even at a terminal.
+If not empty, turns off colour.
 .SH FILES
 .TP
 .I \(ti/.config/weir/profiles.yaml
-The profiles; under $XDG_CONFIG_HOME where that is set.
+The profiles. If $XDG_CONFIG_HOME is set, they are stored under it instead.
 .TP
 .I .weir
 The cluster of \fBweir dev\fR.

@@ -122,12 +122,15 @@ void AddDashboards(CLI::App* noun, Invocation& invocation) {
 
 void AddScraping(CLI::App* noun, Invocation& invocation) {
   auto options = std::make_shared<ScrapeOptions>();
-  CLI::App* verb =
-      noun->add_subcommand("prometheus-config", "A prometheus.yml for the cluster's processes");
-  verb->add_option("--controllers", options->targets["controller"],
-                   "Their HTTP ports, host:port,...; then no cluster is asked")
+  CLI::App* verb = noun->add_subcommand("prometheus-config",
+                                        "Print a prometheus.yml for the cluster's processes");
+  verb->add_option(
+          "--controllers", options->targets["controller"],
+          "The controllers' HTTP addresses, host:port,...; used instead of asking the cluster")
       ->delimiter(',');
-  verb->add_option("--nodes", options->targets["storage"], "The same of storage nodes")
+  verb->add_option(
+          "--nodes", options->targets["storage"],
+          "The storage nodes' HTTP addresses, host:port,...; used instead of asking the cluster")
       ->delimiter(',');
   verb->add_option("--rules", options->rules,
                    "Where Prometheus finds the file of weir generate alerts");

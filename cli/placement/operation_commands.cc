@@ -148,7 +148,7 @@ void AddOperationCommands(CLI::App& app, Invocation& invocation) {
       ->required();
   throttle
       ->add_option("--moves-per-node", options->moves_per_node,
-                   "Partitions that a node sends, and receives, at a time")
+                   "How many partitions a node may send, and how many it may receive, at a time")
       ->check(CLI::Range(1, 100));
 }
 

@@ -292,7 +292,7 @@ void AddElect(CLI::App* noun, Invocation& invocation) {
   AddYes(elect, invocation);
   AddDryRun(elect, invocation);
   elect->footer(
-      "Without it, leadership goes back a minute after a preferred replica is in sync again.\n"
+      "A preferred replica also becomes the leader automatically, a minute after it is in sync.\n"
       "Examples:\n"
       "  weir partition elect orders\n"
       "  weir partition elect orders/0 orders/3\n"

@@ -154,7 +154,7 @@ void AddRebalanceCommand(CLI::App& noun, Invocation& invocation) {
       ->capture_default_str();
   command
       ->add_option("--moves-per-node", options->moves_per_node,
-                   "Partitions that a node sends, and receives, at a time")
+                   "How many partitions a node may send, and how many it may receive, at a time")
       ->check(CLI::Range(1, 100))
       ->capture_default_str();
   command
@@ -171,10 +171,11 @@ void AddRebalanceCommand(CLI::App& noun, Invocation& invocation) {
   AddYes(command, invocation);
   AddFormat(command, invocation);
   command->footer(
-      "Shows its plan first, and asks at a terminal. The cluster carries it out: weir operation "
-      "list\n"
-      "Examples:\n  weir cluster rebalance --dry-run\n  weir cluster rebalance --throttle 100MB "
-      "--yes --wait 3600");
+      "Shows the plan first, and asks for confirmation at a terminal. The cluster then runs it\n"
+      "in the background; follow it with weir operation list.\n"
+      "Examples:\n"
+      "  weir cluster rebalance --dry-run\n"
+      "  weir cluster rebalance --throttle 100MB --yes --wait 3600");
   OnCluster(command, invocation, [options](Cluster& cluster, Common common) {
     return Rebalance(cluster, common, *options);
   });

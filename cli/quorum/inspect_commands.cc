@@ -103,8 +103,8 @@ void AddInspectCommands(CLI::App& app, Invocation& invocation) {
       ->check(CLI::NonNegativeNumber);
   command->add_option("--to", of_log->to, "The last entry to print")->check(CLI::PositiveNumber);
   command->footer(
-      "Changes nothing. Of a cluster it prints what is committed. A folder may be that of a\n"
-      "controller that runs, and also tells how it voted.\n"
+      "Changes nothing. Without a path, it prints the cluster's committed entries. With a data\n"
+      "directory, it also prints that controller's last vote; the controller may be running.\n"
       "Examples:\n"
       "  weir log inspect\n"
       "  weir log inspect --from 100 --to 120 --format json\n"
@@ -115,7 +115,7 @@ void AddInspectCommands(CLI::App& app, Invocation& invocation) {
   AddInspect(snapshot, "snapshot", "Print the latest snapshot, or the one in a directory or file",
              invocation, std::make_shared<InspectOptions>())
       ->footer(
-          "Changes nothing. A folder may be that of a controller that runs.\n"
+          "Changes nothing, so it is safe on the data directory of a running controller.\n"
           "Examples:\n"
           "  weir snapshot inspect\n"
           "  weir snapshot inspect /var/lib/weir\n"

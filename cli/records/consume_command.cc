@@ -169,16 +169,15 @@ void AddConsumeCommand(CLI::App& app, Invocation& invocation) {
   consume->add_option("TOPIC", options->topic, "The topic")->required();
   auto* beginning = consume->add_flag("--from-beginning", options->from_beginning,
                                       "From the oldest record; the default without --follow");
-  auto* offset =
-      consume
-          ->add_option("-o,--offset", options->offset,
-                       "From this offset, in every partition read; -10: the last 10 of each; "
-                       "beginning; end")
-          ->excludes(beginning);
+  auto* offset = consume
+                     ->add_option("-o,--offset", options->offset,
+                                  "From this offset in each partition: a number, beginning, end, "
+                                  "or -10 for the last 10")
+                     ->excludes(beginning);
   consume
       ->add_option("--from-time", options->from_time,
-                   "From the first record of this time or later: 2026-05-01T13:45:00Z, -90m, @ and "
-                   "seconds since 1970, or milliseconds")
+                   "From the first record of this time or later: 2026-05-01T13:45:00Z, -90m, "
+                   "milliseconds since 1970, or @SECONDS")
       ->excludes(beginning)
       ->excludes(offset);
   consume->add_option("-p,--partition", options->partition, "Only this partition")
@@ -204,12 +203,12 @@ void AddConsumeCommand(CLI::App& app, Invocation& invocation) {
       ->add_option("-f,--print", options->print,
                    "How a record is printed: %t topic, %p partition, %o offset, %k key, %v value, "
                    "%h headers, %T timestamp, %s size, \\n; %K and %S are the sizes of key and "
-                   "value, -1 where there is none")
+                   "value, -1 if null")
       ->capture_default_str();
-  consume->add_flag("-Z,--print-null", options->print_null,
-                    "Print NULL, and not nothing, where there is no key or value");
+  consume->add_flag("-Z,--print-null", options->print_null, "Print NULL for a null key or value");
   consume->footer(
-      "Without --follow it reads what is there and ends; with it, it begins at the end.\n"
+      "By default it reads the existing records and exits. With --follow it starts at the end\n"
+      "of the topic, and waits for new records.\n"
       "Examples:\n"
       "  weir consume orders\n"
       "  weir consume orders --partition 2 --offset 100 -n 10 -f '%p/%o %k %v\\n'\n"

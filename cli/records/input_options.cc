@@ -12,14 +12,16 @@ void AddInputOptions(CLI::App* command, InputShape& shape) {
   auto* separator = command->add_option("-K,--key-separator", shape.key_separator,
                                         "The separator between the key and the value in a line");
   command
-      ->add_option("--stanzas", shape.stanza_field,
-                   "The input is control stanzas between empty lines; this field is the key")
+      ->add_option(
+          "--stanzas", shape.stanza_field,
+          "Read one record per paragraph, as in Debian's control files; this field is the key")
       ->excludes(separator);
   command->add_flag("-Z,--empty-is-null", shape.empty_is_null,
                     "Treat an empty key or value as null; a null value is a tombstone");
-  command->add_flag("--binary", shape.binary,
-                    "Take every byte as it is. Otherwise \\r\\n ends a line as \\n does, so does "
-                    "\\r if the first line ends with it, and a byte-order mark is left out");
+  command->add_flag(
+      "--binary", shape.binary,
+      "Split lines only at LF, and keep all other bytes. By default CRLF also ends a line, as does "
+      "CR if the first line ends with it, and a byte-order mark is dropped");
 }
 
 Result<std::istream*> OpenInput(const std::string& file, std::ifstream& opened) {

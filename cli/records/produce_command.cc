@@ -107,8 +107,8 @@ void AddRecordOptions(CLI::App* produce, ProduceOptions& options) {
                    "A header of every record, name=value; may be repeated")
       ->allow_extra_args(false);
   produce->add_option("--timestamp", options.timestamp,
-                      "Of every record, instead of the time when it is read: 2026-05-01T13:45:00Z, "
-                      "-90m, @ and seconds since 1970, or milliseconds");
+                      "The timestamp of every record: 2026-05-01T13:45:00Z, -90m, milliseconds "
+                      "since 1970, or @SECONDS; default: the current time");
   std::vector<std::string> compressions;
   for (codec::Compression each : codec::kCompressions) {
     compressions.emplace_back(codec::NameOf(each));
@@ -124,7 +124,7 @@ void AddProduceCommand(CLI::App& app, Invocation& invocation) {
   auto options = std::make_shared<ProduceOptions>();
   CLI::App* produce = app.add_subcommand("produce", "Write records to a topic");
   produce->add_option("TOPIC", options->topic, "The topic")->required();
-  produce->add_option("FILE", options->file, "The input; - or none: stdin");
+  produce->add_option("FILE", options->file, "The input file; default or -: standard input");
   AddInputOptions(produce, options->shape);
   produce
       ->add_flag("--single-record", options->shape.single_record,
@@ -137,14 +137,13 @@ void AddProduceCommand(CLI::App& app, Invocation& invocation) {
       ->check(CLI::IsMember({"all", "0", "1"}))
       ->capture_default_str();
   produce->add_option("--rate", options->rate,
-                      "At most so many bytes a second, as 3MB; 0: as fast as it goes");
+                      "The maximum bytes per second, as in 3MB; 0: no limit");
   produce->add_flag("--progress", options->progress, "Print progress to stderr every second");
-  produce->add_option("--report", options->report, "Write what was measured to this file, as JSON");
+  produce->add_option("--report", options->report, "Write the measurements to this file, as JSON");
   produce->footer(
-      "Each line is a record; an empty one too, unless lines have keys. A line that cannot be "
-      "written\n"
-      "is named, and the others are; where none can be any more, it says from which line to go "
-      "on.\n"
+      "Each line is one record. With --key-separator, blank lines are skipped.\n"
+      "An invalid or rejected line is reported, and the other lines are still written. After an\n"
+      "error that affects all records, the command stops and prints the line to resume from.\n"
       "Examples:\n"
       "  echo hello | weir produce orders\n"
       "  weir produce orders orders.txt --key-separator : --acks all --progress\n"

@@ -233,8 +233,8 @@ void AddDeleting(CLI::App* verb, Invocation& invocation, const std::string& exam
                    "2026-05-01T13:45:00Z")
       ->required();
   verb->footer(
-      "It is done when all replicas in sync have done it; nothing brings the records "
-      "back.\nExamples:\n" +
+      "Returns when all in-sync replicas have deleted the records. This cannot be undone.\n"
+      "Examples:\n" +
       examples);
   AddYes(verb, invocation);
   AddDryRun(verb, invocation, "Only show the new log start offsets");

@@ -105,10 +105,10 @@ void AddVerifyCommand(CLI::App& app, Invocation& invocation) {
   verify->add_option("TOPIC", options->topic, "The topic")->required();
   verify->add_option("FILE", options->file, "The input; -: stdin")->required();
   AddInputOptions(verify, options->shape);
-  verify->add_option("--report", options->report, "Write what was found to this file, as JSON");
+  verify->add_option("--report", options->report, "Write the result to this file, as JSON");
   verify->footer(
-      "Reads the topic from its beginning to its end. Every key's values must be there, in order,\n"
-      "unchanged, once; otherwise the first differences are printed, and the exit code is 1.\n"
+      "Reads the topic from its beginning to its end. Each key's values must appear exactly\n"
+      "once, unchanged and in order. Otherwise it prints the first differences and exits with 1.\n"
       "Examples:\n"
       "  weir verify orders orders.txt --key-separator :\n"
       "  weir verify packages packages.txt --stanzas Package --report verdict.json");

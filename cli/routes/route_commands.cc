@@ -310,8 +310,7 @@ void AddRouteCommands(CLI::App& app, Invocation& invocation) {
   AddSkipOptions(skip, *options);
   AddYes(skip, invocation);
   CLI::App* set_owner =
-      add_named("set-owner", "Change whose rights and quotas a route has, and keep its position",
-                SetRouteOwner);
+      add_named("set-owner", "Change a route's owner, and keep its position", SetRouteOwner);
   set_owner->add_option("USER", options->owner, "The new owner; by default yourself")
       ->check(NotEmpty());
   CLI::App* remove = add_named("delete", "Delete a route; its targets stay", DeleteRoute);

@@ -249,15 +249,16 @@ void AddDeleteAcls(CLI::App* noun, Invocation& invocation) {
 
 void AddExplain(CLI::App* noun, Invocation& invocation) {
   auto arguments = std::make_shared<AclArguments>();
-  CLI::App* explain =
-      noun->add_subcommand("explain", "Whether a user may do something, and which rule decides");
+  CLI::App* explain = noun->add_subcommand(
+      "explain", "Show whether a user may do something, and which rule decides");
   explain->add_option("USER", arguments->principal, "The user")->required()->check(NotEmpty());
   explain->add_option("OPERATION", arguments->operations, "Such as read, write or describe")
       ->required()
       ->check(NotEmpty());
   explain->add_option("RESOURCE", arguments->resources, "Such as topic:orders, group:g or cluster")
       ->required();
-  AddHosts(explain, *arguments, "The client's IP address; without it, rules for one are ignored");
+  AddHosts(explain, *arguments,
+           "The client's IP address; without it, ACLs for specific hosts are ignored");
   explain->add_option("--group", arguments->groups, "A group in the user's token; may be repeated")
       ->allow_extra_args(false);
   explain->footer(

@@ -141,7 +141,7 @@ void AddQuotaCommands(CLI::App& app, Invocation& invocation) {
       "Examples:\n  weir quota delete user:alice\n"
       "  weir quota delete user:alice,client:app producer_byte_rate",
       RunDeleteQuota)
-      ->add_option("KEY", options->words, "Only these; without any, all of the entity")
+      ->add_option("KEY", options->words, "The quotas to delete; default: all of the entity's")
       ->delimiter(',');
   CLI::App* list = noun->add_subcommand("list", "List all quotas");
   list->footer("Examples:\n  weir quota list");

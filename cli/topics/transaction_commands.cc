@@ -119,9 +119,10 @@ void AddAbort(CLI::App* noun, Invocation& invocation) {
   auto partition = std::make_shared<std::string>();
   CLI::App* abort = noun->add_subcommand("abort", "Abort an open or hanging transaction");
   abort->footer(
-      "With an ID, its producer, if there still is one, cannot commit its open transaction.\n"
+      "After an abort by ID, a producer that is still running cannot commit that transaction.\n"
       "A transaction hangs when a partition has lost its marker; weir cluster health finds those.\n"
-      "Examples:\n  weir transaction abort billing-1\n"
+      "Examples:\n"
+      "  weir transaction abort billing-1\n"
       "  weir transaction abort --partition orders/3 --dry-run");
   CLI::Option* by_id = abort->add_option("ID", *id, "Its transactional.id");
   abort
