@@ -54,12 +54,11 @@ std::string SummaryOf(const v1::RebalancePlan& plan) {
   std::string words = "Partitions to copy: " + std::to_string(plan.copy_count());
   if (plan.copy_count() > 0) {
     words += " (" + FormatBytes(plan.copy_bytes()) + ", about " + Roughly(plan.duration_ms()) +
-             " at " + FormatBytes(plan.pace().bytes_per_second()) + "/s a node)";
+             " at " + FormatBytes(plan.pace().bytes_per_second()) + "/s per node)";
   }
   if (plan.rack_repair_count() > 0)
-    words += ", " + std::to_string(plan.rack_repair_count()) + " of them for their racks";
-  return words +
-         ". Only the leader changes: " + std::to_string(plan.move_count() - plan.copy_count()) +
+    words += ", " + std::to_string(plan.rack_repair_count()) + " of them to spread over racks";
+  return words + ". Leader-only changes: " + std::to_string(plan.move_count() - plan.copy_count()) +
          ".";
 }
 
