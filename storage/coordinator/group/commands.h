@@ -114,6 +114,7 @@ struct FetchOffsets {
 struct DeleteOffsets {
   using Outcome = Verdicts;
   std::vector<TopicPartition> partitions;
+  bool validate_only = false;
 };
 
 struct EndTransaction {

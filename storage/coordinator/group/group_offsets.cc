@@ -63,17 +63,18 @@ std::vector<FetchedOffset> GroupOffsets::Read(const FetchOffsets& fetch) {
   return all;
 }
 
-Verdicts GroupOffsets::Erase(const std::vector<TopicPartition>& partitions,
-                             const std::set<std::string>& subscribed) {
+Verdicts GroupOffsets::Erase(const DeleteOffsets& erase, const std::set<std::string>& subscribed) {
   std::set<TopicPartition> left = All();
   Verdicts verdicts;
-  for (const TopicPartition& partition : partitions) {
+  for (const TopicPartition& partition : erase.partitions) {
     if (!partition.IdIn(turn_.image)) {
       verdicts.push_back(ErrorCode::kUnknownTopicOrPartition);
     } else if (subscribed.contains(partition.topic)) {
       verdicts.push_back(ErrorCode::kGroupSubscribedToTopic);
     } else {
-      if (left.erase(partition) > 0) turn_.Write(OffsetRecord(group_, partition, nullptr));
+      if (!erase.validate_only && left.erase(partition) > 0) {
+        turn_.Write(OffsetRecord(group_, partition, nullptr));
+      }
       verdicts.push_back(ErrorCode::kNone);
     }
   }

@@ -17,8 +17,7 @@ class GroupOffsets {
 
   Verdicts Write(const Commit& commit);
   std::vector<FetchedOffset> Read(const FetchOffsets& fetch);
-  Verdicts Erase(const std::vector<TopicPartition>& partitions,
-                 const std::set<std::string>& subscribed);
+  Verdicts Erase(const DeleteOffsets& erase, const std::set<std::string>& subscribed);
   void EraseAll();
   // Those of topics that are gone, and those that nobody has used for their retention time.
   void Expire(const std::set<std::string>& subscribed, WallTime group_changed_at);

@@ -35,6 +35,17 @@ TEST_F(OffsetsTest, OnlyMembersChangeThoseOfAGroupThatHasAny) {
   EXPECT_EQ(Try(Delete{}), "GROUP_ID_NOT_FOUND");
 }
 
+TEST_F(OffsetsTest, ADryRunOfADeletionGetsTheSameVerdictsAndDeletesNothing) {
+  DeleteOffsets dry_run{{{"orders", 0}}};
+  dry_run.validate_only = true;
+  Ask(CommitOf({}, 3));
+  const Claim member = Found();
+  EXPECT_EQ(Ask(dry_run), Verdicts{ErrorCode::kGroupSubscribedToTopic});
+  Ask(Leave{{member}});
+  EXPECT_EQ(Ask(dry_run), Verdicts{ErrorCode::kNone});
+  EXPECT_EQ(Stored(), 3);
+}
+
 TEST_F(OffsetsTest, EachIsJudgedForItself) {
   Commit commit{{},
                 {{{"orders", 0}, {Offset(1), LeaderEpoch(2), "words"}},

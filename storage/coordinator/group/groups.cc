@@ -363,7 +363,7 @@ Answer<void> Groups::Run(const Case& at, const DeleteOffsets& erase) {
   if (auto takes = CheckTakesOffsets(at); !takes) return takes;
   const auto subscribed = SubscribedTopics(at.turn, at.group);
   if (!subscribed) return RefuseInUse();
-  return Reply(at, GroupOffsets(at.turn, at.id).Erase(erase.partitions, *subscribed));
+  return Reply(at, GroupOffsets(at.turn, at.id).Erase(erase, *subscribed));
 }
 
 Answer<void> Groups::Run(const Case& at, const EndTransaction& end) {
