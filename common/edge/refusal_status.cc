@@ -67,6 +67,7 @@ StatusCode StatusCodeOf(ErrorCode code) {
     case ErrorCode::kOperationNotAttempted:
     case ErrorCode::kFeatureUpdateFailed:
     case ErrorCode::kNonEmptyGroup:
+    case ErrorCode::kGroupSubscribedToTopic:
     case ErrorCode::kInvalidTxnState:
     case ErrorCode::kSecurityDisabled:
       return StatusCode::kFailedPrecondition;

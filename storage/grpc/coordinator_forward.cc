@@ -158,7 +158,7 @@ host::Methods CoordinatorForwardMethods(Peers* peers, coordinator::InternalTopic
       edge::Serve(admin::v1::Transactions::kAbortHangingTransactions, peers, RouteAbortHanging),
       ServeList<kGroups>(v1::Groups::kListGroups, peers, access),
       ServeList<kTransactions>(v1::Transactions::kListTransactions, peers, access)};
-  for (const char* verb : {"GetGroup", "DeleteGroup"}) {
+  for (const char* verb : {"GetGroup", "DeleteGroup", "DeleteGroupOffsets"}) {
     AddForwarded(methods, peers, kGroups, verb,
                  [] { return Refusal{ErrorCode::kGroupIdNotFound, "the cluster has no groups"}; });
   }

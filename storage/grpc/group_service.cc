@@ -152,6 +152,27 @@ host::Task<Answer<v1::Group>> Get(Coordination with, v1::GetGroupRequest request
   co_return out;
 }
 
+// Where the group stands in the partitions `only`, or in all of the topic's if that is empty.
+Answer<OffsetsOf> ChosenInTopic(const metadata::Image& image, const std::string& topic,
+                                const std::set<int32_t>& only, const OffsetsOf& committed) {
+  const TopicId* id = image.topic_ids.Find(topic);
+  if (id == nullptr) {
+    return Refuse(ErrorCode::kUnknownTopicOrPartition, "there is no topic '" + topic + "'");
+  }
+  const int32_t count = image.PartitionCount(*id);
+  if (!only.empty() && (*only.begin() < 0 || *only.rbegin() >= count)) {
+    return Refuse(ErrorCode::kUnknownTopicOrPartition,
+                  "topic '" + topic + "' has the partitions 0 to " + std::to_string(count - 1));
+  }
+  OffsetsOf chosen;
+  for (int32_t index = 0; index < count; ++index) {
+    if (!only.empty() && !only.contains(index)) continue;
+    const auto known = committed.find({topic, index});
+    chosen[{topic, index}] = known == committed.end() ? kUnknown : known->second;
+  }
+  return chosen;
+}
+
 // The partitions that are to be moved, and where the group stands there.
 Answer<OffsetsOf> Chosen(const metadata::Image& image, const v1::SeekGroupRequest& request,
                          const OffsetsOf& committed) {
@@ -164,20 +185,9 @@ Answer<OffsetsOf> Chosen(const metadata::Image& image, const v1::SeekGroupReques
   const std::set<int32_t> only(request.partitions().begin(), request.partitions().end());
   OffsetsOf chosen;
   for (const std::string& topic : topics) {
-    const TopicId* id = image.topic_ids.Find(topic);
-    if (id == nullptr) {
-      return Refuse(ErrorCode::kUnknownTopicOrPartition, "there is no topic '" + topic + "'");
-    }
-    const int32_t count = image.PartitionCount(*id);
-    if (!only.empty() && (*only.begin() < 0 || *only.rbegin() >= count)) {
-      return Refuse(ErrorCode::kUnknownTopicOrPartition,
-                    "topic '" + topic + "' has the partitions 0 to " + std::to_string(count - 1));
-    }
-    for (int32_t index = 0; index < count; ++index) {
-      if (!only.empty() && !only.contains(index)) continue;
-      const auto known = committed.find({topic, index});
-      chosen[{topic, index}] = known == committed.end() ? kUnknown : known->second;
-    }
+    auto in_topic = ChosenInTopic(image, topic, only, committed);
+    if (!in_topic) return in_topic;
+    chosen.merge(*in_topic);
   }
   return chosen;
 }
@@ -265,13 +275,61 @@ host::Task<Answer<v1::DeleteGroupResponse>> Delete(Coordination with,
   co_return v1::DeleteGroupResponse();
 }
 
+Answer<void> CheckOffsetsDeleted(const std::string& topic, const group::Verdicts& verdicts) {
+  for (const ErrorCode verdict : verdicts) {
+    if (verdict == ErrorCode::kGroupSubscribedToTopic) {
+      return Refuse(verdict, "members of the group subscribe to topic '" + topic +
+                                 "': stop them, or remove the topic from their subscriptions");
+    }
+    if (verdict != ErrorCode::kNone) {
+      return Refuse(verdict, "the offsets in topic '" + topic + "' cannot be deleted");
+    }
+  }
+  return {};
+}
+
+host::Task<Answer<v1::DeleteGroupOffsetsResponse>> DeleteGroupOffsets(
+    Coordination with, v1::DeleteGroupOffsetsRequest request) {
+  const std::string id = kGroups.IdIn(request.name());
+  const auto described = co_await Ask(with, id, group::Describe{});
+  if (!described) co_return std::unexpected(described.error());
+  if (described->type == group::GroupType::kShare) {
+    co_return Refuse(ErrorCode::kInvalidRequest,
+                     "a share group has no committed offsets: to delete its progress in a topic, "
+                     "use kafka-share-groups.sh --delete-offsets");
+  }
+  const auto positions = co_await FetchPositions(with, id, described->type);
+  if (!positions) co_return std::unexpected(positions.error());
+  const std::set<int32_t> only(request.partitions().begin(), request.partitions().end());
+  const auto chosen =
+      ChosenInTopic(with.desk->image(), request.topic(), only, positions->committed);
+  if (!chosen) co_return std::unexpected(chosen.error());
+  group::DeleteOffsets erase;
+  erase.validate_only = request.validate_only();
+  v1::DeleteGroupOffsetsResponse response;
+  for (const auto& [partition, offset] : *chosen) {
+    // One without a committed offset may have a pending one in an open transaction.
+    erase.partitions.push_back(partition);
+    if (offset < 0) continue;
+    v1::DeleteGroupOffsetsResponse::Partition* deleted = response.add_partitions();
+    deleted->set_partition(partition.index);
+    deleted->set_committed(offset);
+  }
+  const auto verdicts = co_await Ask(with, id, std::move(erase));
+  if (!verdicts) co_return std::unexpected(verdicts.error());
+  const auto checked = CheckOffsetsDeleted(request.topic(), *verdicts);
+  if (!checked) co_return std::unexpected(checked.error());
+  co_return response;
+}
+
 }  // namespace
 
 host::Methods GroupMethods(Coordination with) {
   return {edge::Serve(admin::v1::Groups::kListGroups, with, List),
           edge::Serve(admin::v1::Groups::kGetGroup, with, Get),
           edge::Serve(admin::v1::Groups::kSeekGroup, with, Seek),
-          edge::Serve(admin::v1::Groups::kDeleteGroup, with, Delete)};
+          edge::Serve(admin::v1::Groups::kDeleteGroup, with, Delete),
+          edge::Serve(admin::v1::Groups::kDeleteGroupOffsets, with, DeleteGroupOffsets)};
 }
 
 }  // namespace weir::grpc_edge

@@ -586,6 +586,38 @@ TEST_F(CoordinatorsTest, AnOperatorMovesListsAndDeletesGroups) {
   EXPECT_EQ(WhyNot("Groups/GetGroup", named), "GROUP_ID_NOT_FOUND");
 }
 
+TEST_F(CoordinatorsTest, AnOperatorDeletesOffsetsUnlessAMemberSubscribesToTheirTopic) {
+  const std::string method = "Groups/DeleteGroupOffsets";
+  v1::DeleteGroupOffsetsRequest request;
+  const auto expect_refusal = [&](const std::string& reason) {
+    for (const bool validate_only : {true, false}) {
+      request.set_validate_only(validate_only);
+      EXPECT_EQ(WhyNot(method, request), reason) << validate_only;
+    }
+  };
+  request.set_name("groups/g");
+  request.set_topic("missing");
+  expect_refusal("GROUP_ID_NOT_FOUND");
+  ASSERT_EQ(Commit(Find(kGroup), 7), "NONE");
+  expect_refusal("UNKNOWN_TOPIC_OR_PARTITION");
+  request.set_topic("orders");
+  request.add_partitions(9999);
+  expect_refusal("UNKNOWN_TOPIC_OR_PARTITION");
+  request.clear_partitions();
+  JoinAsConsumer();
+  expect_refusal("GROUP_SUBSCRIBED_TO_TOPIC");
+
+  const ConsumerGroupHeartbeatRequest leave{.group_id = "g", .member_id = "m", .member_epoch = -1};
+  ASSERT_EQ(Word(Ask<ConsumerGroupHeartbeatApi>(Find(kGroup), leave).response.error_code), "NONE");
+  for (const bool validate_only : {true, false}) {
+    request.set_validate_only(validate_only);
+    const auto deleted = Admin<v1::DeleteGroupOffsetsResponse>(method, request).value();
+    ASSERT_EQ(deleted.partitions_size(), 1);
+    EXPECT_EQ(deleted.partitions(0).committed(), 7);
+  }
+  EXPECT_EQ(Admin<v1::DeleteGroupOffsetsResponse>(method, request).value().partitions_size(), 0);
+}
+
 TEST_F(CoordinatorsTest, AShareGroupOutlivesAKillAndAnOperatorMovesAndDeletesIt) {
   for (const char* value : {"a", "b", "c"}) Append("orders", 0, value);
   const std::string first = Find(kGroup);
@@ -614,6 +646,10 @@ TEST_F(CoordinatorsTest, AShareGroupOutlivesAKillAndAnOperatorMovesAndDeletesIt)
   const v1::Group described = Admin<v1::Group>("Groups/GetGroup", named).value();
   EXPECT_EQ(described.protocol(), "share");
   EXPECT_EQ(described.positions(0).lag(), 3);
+  v1::DeleteGroupOffsetsRequest of_orders;
+  of_orders.set_name("groups/g");
+  of_orders.set_topic("orders");
+  EXPECT_EQ(WhyNot("Groups/DeleteGroupOffsets", of_orders), "INVALID_REQUEST");
   ASSERT_TRUE(Admin<v1::DeleteGroupResponse>("Groups/DeleteGroup", named));
   EXPECT_EQ(Commit(Find(kGroup), 1), "NONE");
 }

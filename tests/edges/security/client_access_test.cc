@@ -279,6 +279,22 @@ TEST_F(ClientAccess, AGroupShowsAndSeeksOnlyThePermittedTopics) {
       2);
 }
 
+TEST_F(ClientAccess, DeletingOffsetsNeedsDeleteOnTheGroupAndReadOnTheTopic) {
+  CreateGroups({"g"});
+  AddUser("alice", {May(Operation::kDelete, Resource::Group("g")), May(Operation::kRead, kOrders)});
+  AddUser("bob", {May(Operation::kRead, Resource::Group("g")), May(Operation::kRead, kOrders)});
+  const auto erase = [&](const std::string& user, const std::string& topic) {
+    return CallAdmin(user, "Groups/DeleteGroupOffsets", "name: 'groups/g' topic: '" + topic + "'");
+  };
+  EXPECT_EQ(erase("bob", "orders").reason(), "GROUP_AUTHORIZATION_FAILED");
+  EXPECT_EQ(erase("alice", "payroll").reason(), "TOPIC_AUTHORIZATION_FAILED");
+  EXPECT_TRUE(erase("alice", "orders").status.ok());
+  const auto group =
+      CallAdmin(kAdmin, "Groups/GetGroup", "name: 'groups/g'").As<admin::v1::Group>();
+  ASSERT_EQ(group.positions_size(), 1);
+  EXPECT_EQ(group.positions(0).topic(), "payroll");
+}
+
 TEST_F(ClientAccess, ATransactionShowsOnlyThePermittedTopics) {
   AddUser("alice", {May(Operation::kDescribe, kOrders)});
   admin::v1::Transaction transaction;

@@ -165,6 +165,7 @@ TEST_F(ProcessAccess, AChangeIsAuditedOnceUnderItsClientAndWithoutSecrets) {
   ASSERT_TRUE(CallAdmin("alice", "Users/CreateUser", create).status.ok());
   ASSERT_FALSE(CallAdmin("alice", "Users/DeleteUser", "name: 'users/carol'").status.ok());
   CallAdmin(kAdmin, "Groups/DeleteGroup", "name: 'groups/g'");
+  CallAdmin(kAdmin, "Groups/DeleteGroupOffsets", "name: 'groups/h' topic: 'orders'");
   // An orderly stop writes what is still buffered.
   ASSERT_TRUE(cluster_.Stop({"node-1", *cluster_.Resolve("active controller")}));
   EXPECT_EQ(audit_.LinesWith({"change", "Users/CreateUser"}).size(), 1);
@@ -174,6 +175,7 @@ TEST_F(ProcessAccess, AChangeIsAuditedOnceUnderItsClientAndWithoutSecrets) {
       1);
   EXPECT_EQ(audit_.LinesWith({"Users/DeleteUser", "RESOURCE_NOT_FOUND"}).size(), 1);
   EXPECT_EQ(audit_.LinesWith({"Groups/DeleteGroup", "User:admin", "groups/g"}).size(), 1);
+  EXPECT_EQ(audit_.LinesWith({"Groups/DeleteGroupOffsets", "User:admin", "groups/h"}).size(), 1);
   EXPECT_TRUE(audit_.LinesWith({"opensesame"}).empty());
 }
 

@@ -159,6 +159,14 @@ Answer<Requirements> DeleteGroup(const Bytes& bytes, const Identity&) {
   return ByName<admin::v1::DeleteGroupRequest>(bytes, ResourceType::kGroup, Operation::kDelete);
 }
 
+Answer<Requirements> DeleteGroupOffsets(const Bytes& bytes, const Identity&) {
+  return Parsed<admin::v1::DeleteGroupOffsetsRequest>(bytes, [](const auto& request) {
+    const Resource group = ResourceNamed(ResourceType::kGroup, request.name());
+    return Requirements{Requirement::On(group, Operation::kDelete),
+                        Requirement::On(Resource::Topic(request.topic()), Operation::kRead)};
+  });
+}
+
 Answer<Requirements> GetTransaction(const Bytes& bytes, const Identity&) {
   return ByName<admin::v1::GetTransactionRequest>(bytes, ResourceType::kTransactionalId,
                                                   Operation::kDescribe);

@@ -28,6 +28,7 @@ Answer<Requirements> UpdateConfigs(const Bytes& bytes, const security::Identity&
 Answer<Requirements> GetGroup(const Bytes& bytes, const security::Identity& identity);
 Answer<Requirements> SeekGroup(const Bytes& bytes, const security::Identity& identity);
 Answer<Requirements> DeleteGroup(const Bytes& bytes, const security::Identity& identity);
+Answer<Requirements> DeleteGroupOffsets(const Bytes& bytes, const security::Identity& identity);
 Answer<Requirements> GetTransaction(const Bytes& bytes, const security::Identity& identity);
 Answer<Requirements> AbortTransaction(const Bytes& bytes, const security::Identity& identity);
 Answer<Requirements> AbortHangingTransactions(const Bytes& bytes,

@@ -69,6 +69,7 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {admin::v1::Groups::kGetGroup, AndNodes(Clients(rules::GetGroup))},
     {admin::v1::Groups::kSeekGroup, AndNodes(Clients(rules::SeekGroup))},
     {admin::v1::Groups::kDeleteGroup, AndNodes(Clients(rules::DeleteGroup))},
+    {admin::v1::Groups::kDeleteGroupOffsets, AndNodes(Clients(rules::DeleteGroupOffsets))},
     {admin::v1::Transactions::kListTransactions, AndNodes(kCheckedPerItem)},
     {admin::v1::Transactions::kGetTransaction, AndNodes(Clients(rules::GetTransaction))},
     {admin::v1::Transactions::kAbortTransaction, AndNodes(Clients(rules::AbortTransaction))},
