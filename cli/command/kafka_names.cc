@@ -94,6 +94,7 @@ constexpr auto kKafkaNames = std::to_array<KafkaName>({
     {"topic", "--describe", "weir topic describe"},
     {"topic", "--list", "weir topic list"},
     {"group", "--delete", "weir group delete"},
+    {"group", "--delete-offsets", "weir group delete-offsets GROUP --topic TOPIC"},
     {"group", "--describe", "weir group describe"},
     {"group", "--list", "weir group list"},
     {"group", "reset-offsets", kSeek},

@@ -11,6 +11,7 @@
 
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
+#include "cli/output/terminal.h"
 #include "cli/topics/commands.h"
 #include "cli/words/moment.h"
 #include "proto/admin/coordinators.pb.h"
@@ -26,6 +27,7 @@ struct GroupOptions {
   std::string group;
   std::string to;
   std::string to_time;
+  std::string topic;
   std::vector<std::string> topics;
   std::vector<int32_t> partitions;
 
@@ -164,6 +166,44 @@ host::Task<int> Delete(Cluster& cluster, Common common, GroupOptions options) {
   co_return kOk;
 }
 
+host::Task<client::Outcome<admin::DeleteGroupOffsetsResponse>> AskToDeleteOffsets(
+    Cluster& cluster, GroupOptions options, bool validate_only) {
+  auto request = options.Named<admin::DeleteGroupOffsetsRequest>();
+  request.set_topic(options.topic);
+  request.mutable_partitions()->Add(options.partitions.begin(), options.partitions.end());
+  request.set_validate_only(validate_only);
+  co_return co_await Ask<admin::DeleteGroupOffsetsResponse>(cluster, "Groups/DeleteGroupOffsets",
+                                                            request);
+}
+
+host::Task<int> ConfirmOffsetDeletion(Cluster& cluster, Common common, GroupOptions options) {
+  if (common.yes || common.dry_run || !IsAttended()) co_return kOk;
+  const auto preview = co_await AskToDeleteOffsets(cluster, options, /*validate_only=*/true);
+  if (!preview) co_return ComplainOf(options, preview.error());
+  const int count = preview->partitions_size();
+  std::cerr << "This deletes the committed offsets of " << options.group << " in " << count
+            << (count == 1 ? " partition of " : " partitions of ") << options.topic
+            << ".\nA consumer that reads them later starts where its auto.offset.reset says.\n";
+  co_return ConfirmedIfAttended(common, "Delete these offsets?");
+}
+
+host::Task<int> DeleteOffsets(Cluster& cluster, Common common, GroupOptions options) {
+  const int code = co_await ConfirmOffsetDeletion(cluster, common, options);
+  if (code != kOk) co_return code;
+  const auto deleted = co_await AskToDeleteOffsets(cluster, options, common.dry_run);
+  if (!deleted) co_return ComplainOf(options, deleted.error());
+  if (deleted->partitions().empty()) {
+    std::cerr << "weir: " << options.group << " has no committed offsets in these partitions of "
+              << options.topic << '\n';
+  }
+  Listing listing({"topic", "partition", "status", "committed"});
+  for (const auto& each : deleted->partitions()) {
+    listing.Add({options.topic, each.partition(), StatusOf(common), each.committed()});
+  }
+  Print(common, listing);
+  co_return kOk;
+}
+
 }  // namespace
 
 void AddGroupCommands(CLI::App& app, Invocation& invocation) {
@@ -214,6 +254,17 @@ void AddGroupCommands(CLI::App& app, Invocation& invocation) {
                          "Examples:\n  weir group delete billing", Delete);
   AddDryRun(remove, invocation);
   AddYes(remove, invocation);
+  CLI::App* erase = add("delete-offsets", "Delete a group's committed offsets in one topic",
+                        "No member of the group may subscribe to the topic.\n"
+                        "Examples:\n  weir group delete-offsets billing --topic orders\n"
+                        "  weir group delete-offsets billing --topic orders -p 0,3 --dry-run",
+                        DeleteOffsets);
+  erase->add_option("-t,--topic", options->topic, "The topic whose offsets are deleted")
+      ->required();
+  erase->add_option("-p,--partition", options->partitions, "Only these partitions; default: all")
+      ->delimiter(',');
+  AddDryRun(erase, invocation, "Show the offsets without deleting them");
+  AddYes(erase, invocation);
 }
 
 }  // namespace weir::cli

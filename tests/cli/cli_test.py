@@ -257,6 +257,23 @@ class WithCluster(Case):
         Person(self.stage, "weir topic delete dear").sees("[y/N]").types("y\n").ends()
         self.assertNotIn("dear", self.topics())
 
+    def test_a_groups_offsets_are_deleted_in_one_topic(self) -> None:
+        self.sh("weir topic create left -p 3; weir topic create kept -p 1")
+        self.sh("seq 4 | weir produce left -p 1")
+        eventually(lambda: self.sh("weir group seek mover --topic left,kept --to end"))
+        self.addCleanup(self.sh, "weir group delete mover; weir topic delete left kept --yes")
+        delete = "weir group delete-offsets mover --topic left"
+        self.refused("weir group delete-offsets mover", 2, "--topic")
+        self.refused("weir group delete-offsets nobody --topic left", 1, "weir group list")
+        person = Person(self.stage, delete).sees("offsets of mover in 3 partitions of left")
+        person.sees("[y/N]").types("\n").ends(1)
+        self.assertEqual(self.column(f"{delete} --dry-run", "committed"), [0, 4, 0])
+        self.assertEqual(self.column(f"{delete} --partition 1", "committed"), [4])
+        self.assertEqual(self.column(delete, "partition"), [0, 2])
+        self.assertIn("has no committed offsets", self.sh(f"{delete} 2>&1"))
+        positions = self.value("weir group describe mover")["partitions"]
+        self.assertEqual([each["topic"] for each in positions], ["kept"])
+
     def test_dry_runs_change_nothing(self) -> None:
         self.sh("weir topic create dry -p 2; seq 3 | weir topic produce dry -p 1")
         state = "weir topic list; weir topic describe dry; weir topic consume dry"
