@@ -115,6 +115,31 @@ class Groups(ConsoleCase):
         browser.see("offsets have changed")
         self.assertFalse(browser.button("Shift offsets").is_enabled())
 
+    def test_offsets_are_deleted_topic_by_topic(self) -> None:
+        browser = self.browser
+        group = f"-forget {MARKUP}"
+        self.create_topic("still-read")
+        self.create_topic("unread", 3)
+        self.create_group(group, "still-read")
+        self.create_group(group, "unread")
+        self.open(page_of(group))
+        browser.click("Delete offsets")
+        browser.select("Topic", "unread")
+        browser.see_column("Preview", "Partition", ["0", "1", "2"])
+        browser.fill("Partitions", "1")
+        browser.see_column("Preview", "Partition", ["1"])
+        self.assertEqual(len(self.offsets(group)), 4)
+        self.cluster.sh(browser.command())
+        browser.fill("Partitions", "")
+        browser.see_column("Preview", "Partition", ["0", "2"])
+        browser.submit("Delete offsets")
+        browser.see_column("Partitions", "Topic", ["still-read"])
+
+        browser.click("Delete offsets")
+        browser.see("in 1 partition of still-read")
+        browser.submit("Delete offsets")
+        browser.field("Search groups")
+
     def test_a_group_is_created_and_deleted(self) -> None:
         browser = self.browser
         self.create_topic("fresh")
@@ -162,6 +187,10 @@ class Groups(ConsoleCase):
                 browser.see("This group has active members", "Stop all of its consumers")
                 self.assertFalse(browser.button(submit).is_enabled())
                 browser.cancel()
+            browser.click("Delete offsets")
+            browser.see("subscribe to topic 'joined': stop them")
+            self.assertFalse(browser.button("Delete offsets").is_enabled())
+            browser.cancel()
             browser.click("Shift offsets")
             browser.fill("Shift by", "1")
             browser.see("This group has active members")

@@ -12,6 +12,7 @@ import { PAGE_SIZE, SkipPager, Table, useSkip } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
 import { OpenTransactionNotice } from "../transactions/OpenTransactionNotice";
 import { DeleteGroupButton } from "./DeleteGroup";
+import { DeleteOffsetsButton } from "./DeleteOffsets";
 import { GroupState, Lag } from "./GroupTable";
 import { Members } from "./Members";
 import { ResetOffsetsButton } from "./ResetOffsets";
@@ -151,6 +152,9 @@ export function GroupPage({ id }: { id: string }): JSX.Element {
     <>
       <ResetOffsetsButton group={id} topics={lag.data?.topics ?? []} />
       <ShiftOffsetsButton group={id} />
+      {group.data?.protocol !== "share" && (
+        <DeleteOffsetsButton group={id} topics={lag.data?.topics ?? []} />
+      )}
       <DeleteGroupButton group={id} />
     </>
   );
