@@ -234,6 +234,8 @@ host::Task<Answer<v1::SeekGroupResponse>> Seek(Coordination with, v1::SeekGroupR
     co_return Refuse(ErrorCode::kInvalidRequest, "give an offset, or a timestamp_ms of -2 or more");
   }
   const std::string id = kGroups.IdIn(request.name());
+  // Kafka's OffsetCommit accepts an empty id, but no consumer could join that group.
+  if (id.empty()) co_return Refuse(ErrorCode::kInvalidGroupId, "a group.id has 1 to 32767 bytes");
   const auto described = co_await Ask(with, id, group::Describe{});
   // A group that does not exist is created as a classic one.
   if (!described && described.error().code != ErrorCode::kGroupIdNotFound) {

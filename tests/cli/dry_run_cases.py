@@ -47,6 +47,7 @@ class DryRuns(Case):
             "records delete a --partition 0 --before 1 --yes",
             "!group seek g --topic a --partition 0 --to 9",
             "group seek g --topic a --to end",
+            "!group seek '' --topic a --to end",
             "!group delete-offsets nobody --topic a --yes",
             "!group delete-offsets g --topic missing --yes",
             "!group delete-offsets g --topic a --partition 2 --yes",
