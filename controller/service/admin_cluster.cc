@@ -95,7 +95,12 @@ void TransferLeadership(const ActiveController& active, quorum::Quorum& quorum,
                    {});
   }
   const ControllerId leader = described.leader ? described.leader->id : kNoController;
-  if (request.validate_only() || (successor && successor->controller == leader)) {
+  const bool already_leads = successor && successor->controller == leader;
+  if (request.validate_only() && !already_leads) {
+    const auto possible = CheckSuccessor(described, leader, request);
+    if (!possible) return respond(edge::ToStatus(possible.error()), {});
+  }
+  if (request.validate_only() || already_leads) {
     Response leads;
     leads.set_leader(leader.value());
     return respond(host::CallStatus::Ok(), leads);

@@ -79,4 +79,21 @@ Answer<decide::RemoveVoter> RemoveFrom(const quorum::Quorum::Description& quorum
   return command;
 }
 
+Answer<void> CheckSuccessor(const quorum::Quorum::Description& quorum, ControllerId leader,
+                            const admin::v1::TransferLeadershipRequest& request) {
+  const bool is_named = request.controller_id() >= 0;
+  for (const auto& known : quorum.voters) {
+    const ControllerId id = known.voter.id.controller;
+    if (is_named && id.value() != request.controller_id()) continue;
+    if (id != leader && !known.voter.is_learner && known.answers()) return {};
+  }
+  if (!is_named) {
+    return Refuse(ErrorCode::kRequestTimedOut,
+                  "no other voter is reachable, so none can take over");
+  }
+  return Refuse(ErrorCode::kRequestTimedOut,
+                "controller " + std::to_string(request.controller_id()) +
+                    " is unreachable, and cannot take over: start it, or choose another voter");
+}
+
 }  // namespace weir::service

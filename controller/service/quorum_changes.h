@@ -15,4 +15,9 @@ Answer<decide::AddLearner> AddTo(const quorum::Quorum::Description& quorum,
 Answer<decide::RemoveVoter> RemoveFrom(const quorum::Quorum::Description& quorum,
                                        const admin::v1::RemoveControllerRequest& request);
 
+// Predicts whether the leader could transfer its leadership to another voter: the one that the
+// request names, or any. It fails with the error code of a transfer that nobody takes up.
+Answer<void> CheckSuccessor(const quorum::Quorum::Description& quorum, ControllerId leader,
+                            const admin::v1::TransferLeadershipRequest& request);
+
 }  // namespace weir::service

@@ -36,6 +36,22 @@ TEST(QuorumChanges, RemoveTheDeadAndNotWhoIsNeeded) {
   EXPECT_TRUE(RemoveFrom(WithOneDead(), forced));
 }
 
+TEST(QuorumChanges, TransferLeadershipOnlyToAReachableVoter) {
+  auto quorum = WithOneDead();
+  const auto check = [&](int32_t id) {
+    admin::v1::TransferLeadershipRequest request;
+    request.set_controller_id(id);
+    return CheckSuccessor(quorum, ControllerId(1), request);
+  };
+  EXPECT_TRUE(check(2));
+  EXPECT_TRUE(check(-1));
+  const auto dead = check(3);
+  ASSERT_FALSE(dead);
+  EXPECT_EQ(dead.error().code, ErrorCode::kRequestTimedOut);
+  quorum.voters[1].voter.is_learner = true;
+  EXPECT_FALSE(check(-1));
+}
+
 TEST(QuorumChanges, ComeOneAtATime) {
   auto quorum = WithOneDead();
   admin::v1::AddControllerRequest addition;

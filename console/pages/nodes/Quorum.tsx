@@ -27,8 +27,7 @@ function TransferDialog({ id, onClose }: { id: number; onClose: () => void }): J
       onClose={onClose}
       command={weir("quorum", "transfer", id)}
       preview={async (signal) => {
-        await call("Cluster/TransferLeadership", { ...request, validate_only: true }, signal);
-        // The controller's validation accepts a successor that is dead.
+        // The controller reports an unreachable successor as a timeout, so this check comes first.
         const { voters } = await call("Cluster/DescribeQuorum", {}, signal);
         if (voters.some((voter) => voter.controller_id === id && !isReachable(voter))) {
           throw new ApiError(
@@ -36,6 +35,7 @@ function TransferDialog({ id, onClose }: { id: number; onClose: () => void }): J
             `Controller ${id} is unreachable, and cannot take over.`,
           );
         }
+        await call("Cluster/TransferLeadership", { ...request, validate_only: true }, signal);
         return <p>Metadata changes pause for a moment. Producers and consumers continue.</p>;
       }}
       submit={async () => {
