@@ -46,6 +46,14 @@ host::Task<void> TellWhoIsAway(Cluster& cluster, std::string topic) {
   std::cerr << '\n';
 }
 
+void WarnOfOfflineNodes(const std::string& topic, const admin::CreateTopicResponse& dry_run) {
+  if (dry_run.offline_nodes().empty()) return;
+  std::cerr << "weir: replicas of '" << topic << "' on these nodes would not be in sync, because "
+            << "the nodes are offline; it would have fewer copies until they are back:";
+  for (int32_t node : dry_run.offline_nodes()) std::cerr << ' ' << node;
+  std::cerr << '\n';
+}
+
 // The next command must find it, whichever node it asks.
 host::Task<void> AwaitTopic(Cluster& cluster, std::string topic, int64_t metadata_index) {
   auto located =
@@ -84,6 +92,7 @@ host::Task<int> Create(Cluster& cluster, Common common, CreateOptions options) {
     co_return kOk;
   }
   if (!answer) co_return Complain(answer.error());
+  if (common.dry_run) WarnOfOfflineNodes(options.topic, *answer);
   if (!common.dry_run) co_await AwaitTopic(cluster, options.topic, answer->metadata_index());
   listing.Add({options.topic, StatusOf(common), answer->topic().partition_count(),
                answer->topic().replication_factor(),

@@ -36,6 +36,8 @@ struct TopicCreated {
   metadata::Topic topic;
   int32_t partition_count = 0;
   int32_t replication_factor = 0;
+  // Set only in a dry run, whose answer is not stored: the offline nodes that would get replicas.
+  std::vector<NodeId> offline_nodes;
   bool operator==(const TopicCreated&) const = default;
 };
 struct TopicDeleted {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Create and delete topics.
 #include <algorithm>
+#include <set>
+#include <vector>
 
 #include "common/base/planted_bug.h"
 #include "common/metadata/cluster_config.h"
@@ -96,6 +98,16 @@ Answer<Places> PlacesFor(const metadata::Image& tip, const CreateTopic& command,
                   static_cast<size_t>(shape.replicas));
 }
 
+std::vector<NodeId> OfflineNodesIn(const metadata::Image& tip, const Places& places) {
+  std::set<NodeId> offline;
+  for (const auto& replicas : places) {
+    for (const metadata::Replica& replica : replicas) {
+      if (!tip.nodes.Find(replica.node)->is_active()) offline.insert(replica.node);
+    }
+  }
+  return std::vector<NodeId>(offline.begin(), offline.end());
+}
+
 Answer<TopicId> TopicNamedIn(const metadata::Image& tip, const DeleteTopic& command) {
   if (command.id) {
     if (tip.topics.Find(*command.id) != nullptr) return *command.id;
@@ -144,7 +156,10 @@ Decision Decide(const metadata::Image& tip, const CreateTopic& command, Now now)
   if (auto allowed = CheckTieringChange(tip, draft.image(), topic.id); !allowed) {
     return {std::nullopt, std::unexpected(allowed.error())};
   }
-  if (command.validate_only) return {std::nullopt, std::move(created)};
+  if (command.validate_only) {
+    std::get<TopicCreated>(created).offline_nodes = OfflineNodesIn(tip, *places);
+    return {std::nullopt, std::move(created)};
+  }
 
   for (int32_t i = 0; i < shape.partitions; ++i) {
     metadata::Partition partition = NewPartition(tip, (*places)[static_cast<size_t>(i)]);

@@ -138,6 +138,7 @@ admin::v1::CreateTopicResponse TopicCreated(const decide::Outcome& outcome) {
     topic->set_partition_count(created->partition_count);
     topic->set_replication_factor(created->replication_factor);
     topic->set_created_at_ms(created->topic.created_at.ms);
+    for (NodeId node : created->offline_nodes) response.add_offline_nodes(node.value());
   }
   return response;
 }

@@ -88,3 +88,7 @@ class DryRuns(Case):
             "!partition reassign wide/7=1,2",
             "!operation cancel 999",
         )
+        for options in ("--dry-run", ""):
+            create = f"weir topic create degraded --replicas 3 {options} 2>&1"
+            self.assertRegex(self.sh(create), r"fewer copies until .*: 3\n")
+        self.assertNotIn("offline", self.sh("weir topic create two --replicas 2 --dry-run 2>&1"))
