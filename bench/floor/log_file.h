@@ -3,6 +3,7 @@
 // memory. Only one thread appends to a file. Any thread may read it, and use the index.
 #pragma once
 
+#include <condition_variable>
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
@@ -72,12 +73,21 @@ class BatchIndex {
 
   // Assigns offsets to a batch of `records` records, and returns the first.
   Offset Add(const PartitionName& partition, Entry batch, int32_t records);
-  // The batches from `offset` on: as many as fit into `max_bytes`, and at least one if any exists.
+  // Lets consumers read the partition up to `end`.
+  void Commit(const PartitionName& partition, Offset end);
+  // The committed batches from `offset` on: as many as fit into `max_bytes`, and at least one if
+  // any exists. At the committed end it waits for one, for up to half a second.
   Found Find(const PartitionName& partition, Offset offset, size_t max_bytes);
 
  private:
+  struct Partition {
+    std::vector<Entry> batches;
+    Offset committed_end = Offset(0);
+    std::condition_variable committed;
+  };
+
   std::mutex mutex_;
-  std::map<std::pair<std::string, int32_t>, std::vector<Entry>> partitions_;
+  std::map<std::pair<std::string, int32_t>, Partition> partitions_;
 };
 
 }  // namespace weir::bench

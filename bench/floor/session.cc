@@ -67,6 +67,7 @@ class Session {
       base_offset =
           index_.Add(request.partition, {file_, file_->end() + position, size}, header.count);
       records::Stamp(buffer_.Part(position, size).data(), base_offset, LeaderEpoch(0));
+      ends_.emplace_back(request.partition, base_offset + header.count);
       Forward(request);
     }
     responses_ += EncodeProduceResponse(request, base_offset);
@@ -97,6 +98,7 @@ class Session {
         CHECK_EQ(DecodeProduceResponse(follower.ReceiveFrame(follower_response_), id).error, 0);
       }
     }
+    for (const auto& [partition, end] : std::exchange(ends_, {})) index_.Commit(partition, end);
     socket_.Send(responses_);
     responses_.clear();
     correlation_ids_.clear();
@@ -129,6 +131,7 @@ class Session {
   size_t buffered_ = 0;
   std::string responses_;
   std::vector<int32_t> correlation_ids_;
+  std::vector<std::pair<PartitionName, Offset>> ends_;
 };
 
 }  // namespace

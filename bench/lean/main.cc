@@ -14,6 +14,7 @@
 
 #include "bench/lean/prebuilt_batch.h"
 #include "bench/lean/workload.h"
+#include "common/records/batch.h"
 
 DEFINE_string(bootstrap, "", "A broker, as host:port. Of a list, the first is used.");
 DEFINE_string(topic, "", "An existing topic.");
@@ -32,7 +33,11 @@ DEFINE_uint32(in_flight, 5, "With fill: requests in flight on each connection.")
 DEFINE_double(report_pauses_above, 0,
               "With fill: print a line of JSON whenever a connection has waited more than this "
               "many seconds for a response. 0 prints none.");
-DEFINE_uint32(rate, 2000, "With pace: records a second, each in a request of its own.");
+DEFINE_uint32(rate, 2000, "With pace: records a second.");
+DEFINE_uint32(batch_records, 1, "With pace: about so many records share a request.");
+DEFINE_uint32(consumers, 0,
+              "With pace: so many consumers follow each leader, and batches are timed until each "
+              "has them. Only one partition of each leader is used, and it must be empty.");
 DEFINE_double(warm_seconds, 1, "With pace: latencies are not counted for this part of --seconds.");
 DEFINE_int32(fetch_bytes, 4 << 20, "With read: the largest size of a response.");
 DEFINE_bool(repeat, true, "With read: start again at offset 0 until --seconds have passed.");
@@ -89,12 +94,15 @@ Tally RunFill(const Run& run, const Route& route, int64_t /*connection*/) {
 }
 
 Tally RunPace(const Run& run, const Route& route, int64_t connection) {
-  const auto step = FromSeconds(1.0 / FLAGS_rate);
-  return Pace(route, run.batch,
+  const auto step = FromSeconds(static_cast<double>(run.batch.records()) / FLAGS_rate);
+  Route used = route;
+  if (FLAGS_consumers > 0) used.partitions.resize(1);
+  return Pace(used, run.batch,
               {.first_due = run.start + step * connection,
                .interval = step * run.connections,
                .warm_up_end = run.start + FromSeconds(FLAGS_warm_seconds),
-               .end = run.end});
+               .end = run.end,
+               .consumers = FLAGS_consumers});
 }
 
 Tally RunRead(const Run& run, const Route& route, int64_t /*connection*/) {
@@ -118,14 +126,14 @@ void PrintField(const char* name, double value, const char* end = ", ") {
   std::printf("\"%s\": %.4f%s", name, value, end);
 }
 
-void PrintQuantiles(std::vector<SteadyClock::duration> latencies) {
+void PrintQuantiles(const std::string& prefix, std::vector<SteadyClock::duration> latencies) {
   if (latencies.empty()) return;
   std::ranges::sort(latencies);
   const std::map<std::string, double> quantiles = {
       {"p50_ms", 0.5}, {"p99_ms", 0.99}, {"p999_ms", 0.999}, {"max_ms", 1}};
   for (const auto& [name, quantile] : quantiles) {
     const auto rank = static_cast<size_t>(quantile * static_cast<double>(latencies.size() - 1));
-    PrintField(name.c_str(), Milliseconds(latencies[rank]));
+    PrintField((prefix + name).c_str(), Milliseconds(latencies[rank]));
   }
 }
 
@@ -139,8 +147,16 @@ void PrintTally(const Tally& tally, Seconds elapsed, double cpu_seconds) {
   PrintField("batch_bytes", static_cast<double>(tally.batch_bytes));
   PrintField("requests", static_cast<double>(tally.requests));
   PrintField("longest_gap_ms", Milliseconds(tally.longest_gap));
-  PrintQuantiles(tally.latencies);
+  PrintQuantiles("ack_", tally.latencies);
+  PrintQuantiles("", FLAGS_consumers > 0 ? tally.deliveries : tally.latencies);
   PrintField("client_cpu_s", cpu_seconds, "}\n");
+}
+
+size_t BatchBytes() {
+  // A record's own fields take about this much.
+  constexpr size_t kRecordOverhead = 10;
+  if (FLAGS_mode == "fill") return FLAGS_batch_bytes;
+  return records::kHeaderBytes + (FLAGS_batch_records * (FLAGS_record_bytes + kRecordOverhead));
 }
 
 void Measure() {
@@ -150,8 +166,8 @@ void Measure() {
   CHECK(!FLAGS_bootstrap.empty() && !FLAGS_topic.empty()) << "--bootstrap and --topic are needed";
   CHECK(FLAGS_record_bytes > 0 && FLAGS_connections > 0 && FLAGS_in_flight > 0 && FLAGS_rate > 0)
       << "--record_bytes, --connections, --in_flight and --rate must be at least 1";
-  const PrebuiltBatch batch(ChosenValues(), FLAGS_mode == "fill" ? FLAGS_batch_bytes : 0,
-                            ChosenCompression());
+  CHECK(FLAGS_consumers == 0 || FLAGS_connections == 1) << "--consumers needs --connections=1";
+  const PrebuiltBatch batch(ChosenValues(), BatchBytes(), ChosenCompression());
   const std::vector<Route> routes =
       FindRoutes(Address::Parse(FLAGS_bootstrap.substr(0, FLAGS_bootstrap.find(','))), FLAGS_topic,
                  {FLAGS_tls_ca, FLAGS_sasl_user, FLAGS_sasl_password});

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <future>
 #include <map>
 #include <thread>
 
@@ -113,6 +114,25 @@ void ReadPartition(Connection& connection, int32_t partition, const ReadPlan& pl
   }
 }
 
+// A batch's offset tells when it was due.
+Tally Follow(const Route& route, const PrebuiltBatch& batch, const PacePlan& plan) {
+  constexpr int32_t kFetchBytes = 4 << 20;
+  Connection connection(route.leader, route.topic, route.security);
+  Tally read;
+  Tally timed;
+  Offset next(0);
+  int64_t timed_records = 0;
+  for (auto due = plan.first_due; due < plan.end;) {
+    const FetchResult result = connection.Fetch(route.partitions.front(), next, kFetchBytes);
+    CHECK_EQ(result.error, 0) << "Fetch error code at " << next;
+    next = CountBatches(result.batches, next, read);
+    for (; timed_records < read.records; timed_records += batch.records(), due += plan.interval) {
+      if (due >= plan.warm_up_end) timed.deliveries.push_back(SteadyClock::now() - due);
+    }
+  }
+  return timed;
+}
+
 }  // namespace
 
 void Tally::Add(const Tally& other) {
@@ -121,6 +141,7 @@ void Tally::Add(const Tally& other) {
   batch_bytes += other.batch_bytes;
   longest_gap = std::max(longest_gap, other.longest_gap);
   latencies.insert(latencies.end(), other.latencies.begin(), other.latencies.end());
+  deliveries.insert(deliveries.end(), other.deliveries.begin(), other.deliveries.end());
 }
 
 std::vector<Route> FindRoutes(const Address& bootstrap, const std::string& topic,
@@ -150,6 +171,10 @@ Tally Fill(const Route& route, const PrebuiltBatch& batch, const FillPlan& plan)
 Tally Pace(const Route& route, const PrebuiltBatch& batch, const PacePlan& plan) {
   // The default timer slack of 50 microseconds would be added to every latency.
   PCHECK(prctl(PR_SET_TIMERSLACK, 1) == 0);
+  std::vector<std::future<Tally>> consumers(plan.consumers);
+  for (auto& consumer : consumers) {
+    consumer = std::async(std::launch::async, Follow, route, std::cref(batch), plan);
+  }
   Producer producer(route, batch);
   std::deque<SteadyClock::time_point> pending;
   std::vector<SteadyClock::duration> latencies;
@@ -166,6 +191,7 @@ Tally Pace(const Route& route, const PrebuiltBatch& batch, const PacePlan& plan)
   }
   Tally tally = producer.tally();
   tally.latencies = std::move(latencies);
+  for (auto& consumer : consumers) tally.Add(consumer.get());
   return tally;
 }
 

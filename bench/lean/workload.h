@@ -32,6 +32,8 @@ struct Tally {
   int64_t batch_bytes = 0;
   SteadyClock::duration longest_gap{};
   std::vector<SteadyClock::duration> latencies;
+  // Of consumers that follow a paced producer.
+  std::vector<SteadyClock::duration> deliveries;
 
   void Add(const Tally& other);
 };
@@ -57,6 +59,8 @@ struct PacePlan {
   // Latencies of batches that are due before this are not recorded.
   SteadyClock::time_point warm_up_end;
   SteadyClock::time_point end;
+  // With consumers, the route must have one partition, which is empty and has no other producer.
+  uint32_t consumers = 0;
 };
 
 // Produces on a schedule. A latency starts when its batch was due, even if it was sent later.

@@ -36,6 +36,8 @@ KAFKA_TUNING = (
     # The next round waits until the files of a deleted topic are gone.
     "log.segment.delete.delay.ms=100",
     "log.initial.task.delay.ms=100",
+    # Retention deletes segments within a round, as Weir's does.
+    "log.retention.check.interval.ms=1000",
 )
 
 
@@ -134,7 +136,8 @@ class Brokers(abc.ABC):
     def pids(self) -> list[int]: ...
 
     @abc.abstractmethod
-    def create(self, topic: str, partitions: int, replicas: int, flushes: bool) -> None: ...
+    def create(self, topic: str, partitions: int, replicas: int, flushes: bool,
+               configs: Mapping[str, object] | None = None) -> None: ...
 
     @abc.abstractmethod
     def delete(self, topic: str) -> None: ...
@@ -343,13 +346,14 @@ class Kafka(Cluster):
     def pids(self) -> list[int]:
         return [child.pid for child in self.children if child.poll() is None]
 
-    def create(self, topic: str, partitions: int, replicas: int, flushes: bool) -> None:
+    def create(self, topic: str, partitions: int, replicas: int, flushes: bool,
+               configs: Mapping[str, object] | None = None) -> None:
         endpoints = self.bootstrap.split(",")
-        configs = {"flush.messages": 1} if flushes else {}
+        settings = {**({"flush.messages": 1} if flushes else {}), **(configs or {})}
         # It refuses more than that at once.
         steps = [*range(5000, partitions, 5000), partitions]
         wait_for(f"creating {topic}", 60,
-                 lambda: kafka_admin.create_topic(endpoints[0], topic, steps[0], replicas, configs))
+                 lambda: kafka_admin.create_topic(endpoints[0], topic, steps[0], replicas, settings))
         for step in steps[1:]:
             if not kafka_admin.add_partitions(endpoints[0], topic, step):
                 raise SystemExit(f"Kafka does not grow {topic} to {step} partitions")

@@ -4,7 +4,7 @@
 import dataclasses
 import pathlib
 import subprocess
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 import clusters
 
@@ -50,8 +50,15 @@ class Floor(clusters.Brokers):
     def pids(self) -> list[int]:
         return [self.child.pid]
 
-    def create(self, topic: str, partitions: int, replicas: int, flushes: bool) -> None:
-        assert (partitions, replicas) == (self.partitions, self.nodes)
+    def create(
+        self,
+        topic: str,
+        partitions: int,
+        replicas: int,
+        flushes: bool,
+        configs: Mapping[str, object] | None = None,
+    ) -> None:
+        assert replicas == self.nodes
 
     def delete(self, topic: str) -> None:
         for path in self.paths_of(topic):

@@ -14,6 +14,7 @@ namespace weir::bench {
 namespace {
 
 constexpr int kWaitMs = 10'000;
+constexpr int kPollMs = 100;
 constexpr int16_t kProduceKey = 0;
 
 void Set(rd_kafka_conf_t* conf, const std::string& key, const std::string& value) {
@@ -74,16 +75,15 @@ class Consumer {
 
   int partitions() const { return partitions_; }
 
-  // Waits for one message, and takes all that are there with it.
+  // Waits for one message, and takes all that are there with it. Returns their number.
   template <class Take>
-  void Poll(Take take) {
+  int Poll(int wait_ms, Take take) {
     auto each = [](rd_kafka_message_t* message, void* taker) {
       CHECK(message->err == 0 || message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF)
           << rd_kafka_message_errstr(message);
       (*static_cast<Take*>(taker))(*message);
     };
-    CHECK_GT(rd_kafka_consume_callback_queue(queue_, kWaitMs, each, &take), 0)
-        << "nothing came for " << kWaitMs << " ms";
+    return rd_kafka_consume_callback_queue(queue_, wait_ms, each, &take);
   }
 
  private:
@@ -91,6 +91,61 @@ class Consumer {
   rd_kafka_topic_t* topic_ = nullptr;
   rd_kafka_queue_t* queue_ = nullptr;
   int partitions_ = 0;
+};
+
+std::string_view ValueOf(const rd_kafka_message_t& message) {
+  return {static_cast<const char*>(message.payload), message.len};
+}
+
+class LoneFollower : public Follower {
+ public:
+  explicit LoneFollower(const PeerConfig& config) : consumer_(config, false) {}
+
+  void Poll(const std::function<void(std::string_view)>& seen) override {
+    consumer_.Poll(kPollMs, [&](const rd_kafka_message_t& message) { seen(ValueOf(message)); });
+  }
+  int partitions() const override { return consumer_.partitions(); }
+
+ private:
+  Consumer consumer_;
+};
+
+// It commits its offsets when it closes, so the group's next load goes on from there.
+class GroupFollower : public Follower {
+ public:
+  GroupFollower(const PeerConfig& config, const std::string& group) {
+    rd_kafka_conf_t* conf = ConfOf(config);
+    Set(conf, "group.id", group);
+    Set(conf, "auto.offset.reset", "earliest");
+    client_ = Make(RD_KAFKA_CONSUMER, conf);
+    rd_kafka_poll_set_consumer(client_);
+    rd_kafka_topic_partition_list_t* topics = rd_kafka_topic_partition_list_new(1);
+    rd_kafka_topic_partition_list_add(topics, config.topic.c_str(), RD_KAFKA_PARTITION_UA);
+    CHECK_EQ(rd_kafka_subscribe(client_, topics), 0);
+    rd_kafka_topic_partition_list_destroy(topics);
+  }
+  ~GroupFollower() override {
+    rd_kafka_consumer_close(client_);
+    rd_kafka_destroy(client_);
+  }
+
+  void Poll(const std::function<void(std::string_view)>& seen) override {
+    rd_kafka_message_t* message = rd_kafka_consumer_poll(client_, kPollMs);
+    if (message == nullptr) return;
+    CHECK_EQ(message->err, 0) << rd_kafka_message_errstr(message);
+    seen(ValueOf(*message));
+    rd_kafka_message_destroy(message);
+  }
+  int partitions() const override {
+    rd_kafka_topic_partition_list_t* assigned = nullptr;
+    CHECK_EQ(rd_kafka_assignment(client_, &assigned), 0);
+    const int count = assigned->cnt;
+    rd_kafka_topic_partition_list_destroy(assigned);
+    return count;
+  }
+
+ private:
+  rd_kafka_t* client_ = nullptr;
 };
 
 void CountProduceRequests(rd_kafka_conf_t* conf, std::atomic<uint64_t>* count) {
@@ -167,7 +222,7 @@ class KafkaPeer : public Peer {
     for (int open = consumer.partitions(); open > 0;) {
       uint64_t records = 0;
       uint64_t bytes = 0;
-      consumer.Poll([&](const rd_kafka_message_t& message) {
+      const int count = consumer.Poll(kWaitMs, [&](const rd_kafka_message_t& message) {
         if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
           --open;
         } else {
@@ -175,6 +230,7 @@ class KafkaPeer : public Peer {
           bytes += message.len;
         }
       });
+      CHECK_GT(count, 0) << "nothing came for " << kWaitMs << " ms";
       if (records > 0) arrived(records, bytes);
       if (config_.read_seconds > 0 && std::chrono::steady_clock::now() > end) break;
     }
@@ -198,13 +254,9 @@ std::unique_ptr<Peer> MakeKafka(const PeerConfig& config, Peer::Settled settled)
   return std::make_unique<KafkaPeer>(config, std::move(settled));
 }
 
-void FollowByKafka(const PeerConfig& config, const std::function<bool(std::string_view)>& seen) {
-  Consumer consumer(config, false);
-  for (bool wants_more = true; wants_more;) {
-    consumer.Poll([&](const rd_kafka_message_t& message) {
-      wants_more = seen({static_cast<const char*>(message.payload), message.len});
-    });
-  }
+std::unique_ptr<Follower> MakeFollower(const PeerConfig& config, const std::string& group) {
+  if (group.empty()) return std::make_unique<LoneFollower>(config);
+  return std::make_unique<GroupFollower>(config, group);
 }
 
 }  // namespace weir::bench

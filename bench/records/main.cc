@@ -8,6 +8,8 @@
 #include <atomic>
 #include <cstdio>
 #include <cstring>
+#include <functional>
+#include <latch>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -36,7 +38,11 @@ DEFINE_string(settings, "", "With kafka: more settings of librdkafka, key=value,
 DEFINE_bool(client_defaults, false, "With kafka: give the producer no settings but --settings.");
 DEFINE_bool(json_values, false, "With fill: send JSON, which compresses, instead of random bytes.");
 DEFINE_double(read_seconds, 0, "With read and kafka: stop after this time; 0: at the end.");
-DEFINE_bool(end_to_end, false, "With pace and kafka: time records until a consumer has them.");
+DEFINE_uint32(consumers, 0,
+              "With pace and kafka: so many consumers follow, and records are timed until each "
+              "consumer has them.");
+DEFINE_string(group, "",
+              "The consumers share the partitions in this group. Empty: each reads all.");
 DEFINE_double(warm_seconds, 2, "With pace: what is sent before this is not counted.");
 
 namespace weir::bench {
@@ -195,11 +201,13 @@ void Read(const PeerConfig& config) {
   PrintTotals(records, bytes, seconds);
 }
 
-void PrintLatencies(Latencies& latencies) {
-  const uint64_t records = latencies.acknowledged();
-  const auto first = static_cast<uint64_t>(FLAGS_warm_seconds * static_cast<double>(FLAGS_rate));
+uint64_t FirstTimedRecord() {
+  return static_cast<uint64_t>(FLAGS_warm_seconds * static_cast<double>(FLAGS_rate));
+}
+
+void PrintLatencies(Latencies& latencies, uint64_t records) {
+  const uint64_t first = FirstTimedRecord();
   const auto third = (records - first) / 3;
-  Print("failed", static_cast<double>(latencies.failed()));
   Print("p50_ms", latencies.Quantile(0.5, first, records));
   Print("p99_ms", latencies.Quantile(0.99, first, records));
   Print("p999_ms", latencies.Quantile(0.999, first, records));
@@ -210,43 +218,76 @@ void PrintLatencies(Latencies& latencies) {
   Print("longest_gap_ms", latencies.longest_gap_ms());
 }
 
-// Each value begins with its record's tag.
-void Follow(const PeerConfig& config, Latencies& latencies, uint64_t total) {
-  FollowByKafka(config, [&](std::string_view value) {
+// The consumers, each on a thread of its own. Each value begins with its record's tag.
+class Consumers {
+ public:
+  // Returns when all have their partitions.
+  Consumers(const PeerConfig& config, Latencies& deliveries) : deliveries_(deliveries) {
+    std::latch ready(FLAGS_consumers);
+    for (uint32_t i = 0; i < FLAGS_consumers; ++i) {
+      threads_.emplace_back([this, &config, &ready](const std::stop_token& stop) {
+        const std::unique_ptr<Follower> follower = MakeFollower(config, FLAGS_group);
+        const auto seen = std::bind_front(&Consumers::Seen, this);
+        while (follower->partitions() == 0) follower->Poll(seen);
+        ready.count_down();
+        while (!stop.stop_requested()) follower->Poll(seen);
+      });
+    }
+    ready.wait();
+  }
+
+  void WaitFor(uint64_t records) {
+    const uint64_t copies = FLAGS_group.empty() ? threads_.size() : 1;
+    const auto start = Clock::now();
+    while (deliveries_.acknowledged() < records * copies) {
+      CHECK_LT(SecondsSince(start), 120) << "the consumers did not get all records";
+      std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    }
+  }
+
+ private:
+  void Seen(std::string_view value) {
     uint64_t tag = 0;
     std::memcpy(&tag, value.data(), sizeof(tag));
-    latencies.Settled(tag, true);
-    return latencies.acknowledged() < total;
-  });
-}
+    deliveries_.Settled(tag, true);
+  }
+
+  Latencies& deliveries_;
+  std::vector<std::jthread> threads_;
+};
 
 void Pace(const PeerConfig& config) {
+  // A sleep for each record would take a core at high rates.
+  constexpr std::chrono::microseconds kSleepMin(200);
   const auto total = static_cast<uint64_t>(FLAGS_seconds * static_cast<double>(FLAGS_rate));
-  Latencies latencies;
-  Producers peers(config, [&](uint64_t tag, bool acknowledged) {
-    if (!FLAGS_end_to_end) latencies.Settled(tag, acknowledged);
-  });
+  Latencies acks;
+  Latencies deliveries;
+  Consumers consumers(config, deliveries);
+  Producers peers(config, std::bind_front(&Latencies::Settled, &acks));
   std::string value = MakeValue();
   const auto start = Clock::now();
-  latencies.Start();
-  std::thread consumer([&] {
-    if (FLAGS_end_to_end) Follow(config, latencies, total);
-  });
+  acks.Start();
+  deliveries.Start();
   const std::chrono::nanoseconds step(1'000'000'000 / FLAGS_rate);
   for (uint64_t tag = 0; tag < total; ++tag) {
-    auto due = start + step * static_cast<int64_t>(tag);
-    if (due > Clock::now()) std::this_thread::sleep_until(due);
-    latencies.Due(due);
-    if (FLAGS_end_to_end) std::memcpy(value.data(), &tag, sizeof(tag));
+    const auto due = start + step * static_cast<int64_t>(tag);
+    if (due > Clock::now()) std::this_thread::sleep_until(step < kSleepMin ? due + kSleepMin : due);
+    acks.Due(due);
+    if (FLAGS_consumers > 0) {
+      deliveries.Due(due);
+      std::memcpy(value.data(), &tag, sizeof(tag));
+    }
     peers.Send(tag, value);
   }
   peers.Drain();
-  consumer.join();
-  const uint64_t records = latencies.acknowledged();
-  CHECK_EQ(total, records + latencies.failed());
+  const uint64_t records = acks.acknowledged();
+  CHECK_EQ(total, records + acks.failed());
+  consumers.WaitFor(records);
   PrintTotals(records, records * value.size(), SecondsSince(start));
   Print("requests", static_cast<double>(peers.requests()));
-  PrintLatencies(latencies);
+  Print("failed", static_cast<double>(acks.failed()));
+  Print("ack_p99_ms", acks.Quantile(0.99, FirstTimedRecord(), records));
+  PrintLatencies(FLAGS_consumers > 0 ? deliveries : acks, records);
 }
 
 void Run() {
@@ -255,8 +296,8 @@ void Run() {
   CHECK(modes.contains(FLAGS_mode)) << "--mode=" << FLAGS_mode;
   CHECK(FLAGS_peer == "weir" || FLAGS_peer == "kafka") << "--peer=" << FLAGS_peer;
   CHECK(!FLAGS_bootstrap.empty() && !FLAGS_topic.empty()) << "--bootstrap and --topic are needed";
-  CHECK(!FLAGS_end_to_end || (FLAGS_peer == "kafka" && FLAGS_record_bytes >= 8))
-      << "--end_to_end needs --peer=kafka, and records of 8 bytes or more";
+  CHECK(FLAGS_consumers == 0 || (FLAGS_peer == "kafka" && FLAGS_record_bytes >= 8))
+      << "--consumers needs --peer=kafka, and records of 8 bytes or more";
   CHECK_GE(FLAGS_producers, 1);
   std::printf("{");
   modes.at(FLAGS_mode)({.bootstrap = FLAGS_bootstrap,

@@ -50,7 +50,18 @@ class Peer {
 std::unique_ptr<Peer> MakeWeir(const PeerConfig& config, Peer::Settled settled);
 std::unique_ptr<Peer> MakeKafka(const PeerConfig& config, Peer::Settled settled);
 
-// Reads the topic by Kafka's protocol as it is written, until `seen` wants no more.
-void FollowByKafka(const PeerConfig& config, const std::function<bool(std::string_view)>& seen);
+// A consumer that reads the topic by Kafka's protocol as it is written. One thread uses it.
+class Follower {
+ public:
+  virtual ~Follower() = default;
+
+  // Waits up to 100 ms for records, and passes on the value of each.
+  virtual void Poll(const std::function<void(std::string_view)>& seen) = 0;
+  // How many partitions it reads. A member of a group has none until the group has formed.
+  virtual int partitions() const = 0;
+};
+
+// Without a group, it reads all partitions from their start.
+std::unique_ptr<Follower> MakeFollower(const PeerConfig& config, const std::string& group);
 
 }  // namespace weir::bench

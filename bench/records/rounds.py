@@ -10,7 +10,7 @@ import socket
 import subprocess
 import tempfile
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 
 import clusters
 
@@ -66,10 +66,11 @@ class Rounds:
         return self.cluster
 
     @contextlib.contextmanager
-    def topic(self, partitions: int, replicas: int, flushes: bool = False) -> Iterator[str]:
+    def topic(self, partitions: int, replicas: int, flushes: bool = False,
+              configs: Mapping[str, object] | None = None) -> Iterator[str]:
         self.topics += 1
         name = f"records-{self.topics}"
-        self.cluster.create(name, partitions, replicas, flushes)
+        self.cluster.create(name, partitions, replicas, flushes, configs)
         with followed_by(lambda: self.remove(name)):
             yield name
 
@@ -235,7 +236,7 @@ class Rounds:
     def pace(self, partitions: int, flushes: bool = False, rate: int = 2000,
              warm_seconds: int = 1, end_to_end: bool = False) -> Figures:
         flags = ({} if self.client == "lean"
-                 else {"linger_ms": self.options.linger_ms, "end_to_end": end_to_end})
+                 else {"linger_ms": self.options.linger_ms, "consumers": int(end_to_end)})
         with self.topic(partitions, 3, flushes) as topic:
             got = self.load(topic, "pace", seconds=self.seconds + warm_seconds, rate=rate,
                             warm_seconds=warm_seconds, **flags)

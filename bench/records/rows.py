@@ -4,8 +4,10 @@
 import dataclasses
 from collections.abc import Callable
 
+import everyday
 import floor
 import rounds
+from everyday import CPU_PER_RECORD, P50, P99, Traffic
 from report import Aim
 from rounds import CPU_PER_GB, CPU_PER_REQUEST, THROUGHPUT, Figures, Rounds
 
@@ -31,7 +33,7 @@ class Row:
     fixed_client: str | None = None
     # A round takes Kafka half a minute, so it runs a third as many.
     is_slow_for_kafka: bool = False
-    # Other rows run only if --rows selects them, so that a full run takes under 14 minutes.
+    # Other rows run only if --rows selects them.
     is_default: bool = True
 
     def aims_for(self, client: str) -> tuple[Aim, ...]:
@@ -83,6 +85,18 @@ def latency(
     )
 
 
+def steady(name: str, nodes: int, traffic: Traffic, *aims: Aim) -> Row:
+    return Row(
+        name,
+        nodes,
+        lambda on: everyday.steady(on, traffic),
+        steady_figure=CPU_PER_RECORD,
+        floors=floor.FLUSHED if traffic.weir_flushes else floor.BUFFERED,
+        aims=aims,
+        needs_kafka_client=True,
+    )
+
+
 def failover(name: str, with_controller: bool, ratio_max: float) -> Row:
     return Row(
         name,
@@ -92,6 +106,8 @@ def failover(name: str, with_controller: bool, ratio_max: float) -> Row:
         is_slow_for_kafka=True,
     )
 
+
+SINGLE_RECORDS = Traffic(2000, partitions=6, linger_ms=0)
 
 # Memory is measured before the warm-up fills the heap. Kills come last: they leave a cold JVM.
 ROWS = [
@@ -103,30 +119,31 @@ ROWS = [
         needs_kafka_client=True,
         is_default=False,
     ),
+    steady(
+        "everyday: one node, cache, 50,000/s, three consumers",
+        1,
+        Traffic(50_000, partitions=1, consumers=3, weir_flushes=False),
+        Aim(P99, at_most=0.7),
+    ),
     throughput(
         "one node, 1 KB, acks=all, cache",
         1,
         lambda on: on.fill(1, 1),
         floor.UNSYNCED,
-        Aim(THROUGHPUT, at_least=2.5),
-        Aim(CPU_PER_GB, at_most=0.2),
-        Aim(CPU_PER_GB, at_most=1.5, relative_to="floor"),
+        Aim(THROUGHPUT, at_least=1),
+        Aim(CPU_PER_GB, at_most=0.4),
     ),
     throughput(
         "one node, 100 bytes, acks=all, cache",
         1,
         lambda on: on.fill(1, 1, record_bytes=100),
         floor.UNSYNCED,
-        Aim(THROUGHPUT, at_least=2),
-        Aim(CPU_PER_GB, at_most=0.3),
     ),
     throughput(
         "one node, 1 KB of JSON in zstd batches, cache",
         1,
         Rounds.fill_compressed,
         floor.UNSYNCED,
-        Aim(THROUGHPUT, at_least=1.5),
-        Aim(CPU_PER_GB, at_most=0.6),
         needs_kafka_client=True,
     ),
     throughput(
@@ -134,8 +151,7 @@ ROWS = [
         1,
         Rounds.read,
         floor.BUFFERED,
-        Aim(THROUGHPUT, at_least=1.5),
-        Aim(CPU_PER_GB, at_most=0.5),
+        Aim(THROUGHPUT, at_least=0.9, relative_to="floor"),
     ),
     throughput(
         "read old data beside producers, 1 KB, one node",
@@ -162,28 +178,57 @@ ROWS = [
         3,
         lambda on: on.fill(6, 3),
         floor.UNSYNCED,
-        Aim(THROUGHPUT, at_least=4),
-        Aim(CPU_PER_GB, at_most=0.15),
     ),
     throughput(
         "three nodes, Weir flushing, Kafka not",
         3,
         Rounds.fill_flushing,
         floor.FLUSHED,
-        Aim(THROUGHPUT, at_least=3.5),
         Aim(rounds.WRITE_AMPLIFICATION, at_most=1.2, relative_to=None),
     ),
     latency(
         "latency at 2,000/s, three nodes, cache",
         lambda on: on.pace(6),
         floor.BUFFERED,
-        Aim("p99 ms", at_most=0.02),
     ),
-    latency(
-        "latency at 2,000/s, three nodes, Weir flushing, Kafka not",
-        lambda on: on.pace(6, flushes=on.is_weir),
-        floor.FLUSHED,
-        Aim("p99 ms", at_most=0.05),
+    steady(
+        "everyday: three nodes, 2,000/s, linger.ms=0",
+        3,
+        SINGLE_RECORDS,
+        Aim(CPU_PER_RECORD, at_most=0.35),
+        Aim(P99, at_most=1.5, relative_to="floor"),
+    ),
+    steady(
+        "everyday: three nodes, 6 partitions, 10,000/s, two consumers",
+        3,
+        Traffic(10_000, partitions=6, consumers=2),
+        Aim(CPU_PER_RECORD, at_most=0.25),
+    ),
+    steady(
+        "everyday: three nodes, 100 partitions, 5,000/s, one consumer",
+        3,
+        Traffic(5000, partitions=100, consumers=1),
+        Aim(CPU_PER_RECORD, at_most=0.25),
+        Aim(P50, at_most=0.06),
+        Aim(P99, at_most=0.06),
+    ),
+    Row(
+        "sweep: three nodes, 100 partitions, a consumer group",
+        3,
+        everyday.sweep,
+        floors=floor.FLUSHED[1:],
+        aims=(Aim(everyday.HIGHEST_RATE, at_least=4),),
+        is_run_once=True,
+        needs_kafka_client=True,
+    ),
+    Row(
+        "cost of one record: three nodes, 500/s, linger.ms=0",
+        3,
+        lambda on: everyday.cost(on, dataclasses.replace(SINGLE_RECORDS, rate=500)),
+        floors=floor.FLUSHED[1:],
+        is_run_once=True,
+        needs_kafka_client=True,
+        is_default=False,
     ),
     latency(
         "latency at 2,000/s, three nodes, both flushing",

@@ -1,0 +1,125 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Rounds of everyday traffic: small keyed batches at a fixed rate, which consumers follow."""
+
+import contextlib
+import dataclasses
+import signal
+import subprocess
+import tempfile
+from collections.abc import Iterator
+
+from rounds import Figures, Rounds
+
+CPU_PER_RECORD = "broker CPU-µs/record"
+P50, P99, ACK_P99 = "p50 ms", "p99 ms", "p99 ms to the acknowledgement"
+HIGHEST_RATE = "highest records/s with p99 below 50 ms"
+SWEEP_P99_MAX_MS = 50
+SWEEP_RATES = (500, 1000, 2000, 3000, 5000, 8000, 12_000, 20_000, 30_000, 50_000, 80_000)
+KEYS = 10_000
+WARM_SECONDS = 2
+# What `perf stat` counts for each figure.
+EVENTS = {
+    "system calls/record": ("raw_syscalls:sys_enter",),
+    "context switches/record": ("context-switches",),
+    "network sends/record": ("syscalls:sys_enter_sendmsg", "syscalls:sys_enter_sendto"),
+}
+
+
+@dataclasses.dataclass(frozen=True)
+class Traffic:
+    """Records of 1 KB. A latency lasts until delivery, or without consumers until the response."""
+
+    rate: int
+    partitions: int
+    consumers: int = 0
+    linger_ms: int = 5
+    # Kafka never flushes.
+    weir_flushes: bool = True
+    # Without a group, each consumer reads every record.
+    group: str = ""
+
+    @property
+    def batch_records(self) -> int:
+        return max(1, self.rate * self.linger_ms // (1000 * self.partitions))
+
+
+def _topic(on: Rounds, traffic: Traffic) -> contextlib.AbstractContextManager[str]:
+    """Its segments are small, so that they roll and are deleted within a round."""
+    segment_bytes = max(1 << 20, (64 << 20) // traffic.partitions**2)
+    configs = {"segment.bytes": segment_bytes, "retention.bytes": 2 * segment_bytes}
+    flushes = traffic.weir_flushes and on.is_weir
+    return on.topic(traffic.partitions, on.cluster.nodes, flushes, configs)
+
+
+def _load(on: Rounds, topic: str, traffic: Traffic) -> Figures:
+    flags: dict[str, object] = (
+        {"batch_records": traffic.batch_records}
+        if on.client == "lean"
+        else {"linger_ms": traffic.linger_ms, "keys": KEYS, "group": traffic.group}
+    )
+    # The lean client knows no groups, and a group reads each record once.
+    consumers = 1 if traffic.group and on.client == "lean" else traffic.consumers
+    return on.load(
+        topic,
+        "pace",
+        rate=traffic.rate,
+        seconds=on.seconds + WARM_SECONDS,
+        warm_seconds=WARM_SECONDS,
+        consumers=consumers,
+        **flags,
+    )
+
+
+def steady(on: Rounds, traffic: Traffic) -> Figures:
+    with _topic(on, traffic) as topic:
+        got = _load(on, topic, traffic)
+    return {
+        P50: got["p50_ms"],
+        P99: got["p99_ms"],
+        **({ACK_P99: got["ack_p99_ms"]} if traffic.consumers else {}),
+        CPU_PER_RECORD: got["broker_cpu_s"] * 1e6 / got["records"],
+    }
+
+
+def sweep(on: Rounds) -> Figures:
+    """Raises the rate until two steps in a row are too slow."""
+    first = Traffic(SWEEP_RATES[0], partitions=100, consumers=2, group="sweep")
+    highest = misses = 0
+    with contextlib.ExitStack() as stack:
+        topic = stack.enter_context(_topic(on, first))
+        for rate in SWEEP_RATES:
+            got = _load(on, topic, dataclasses.replace(first, rate=rate, group=topic))
+            highest, misses = (rate, 0) if got["p99_ms"] < SWEEP_P99_MAX_MS else (highest, misses + 1)
+            if misses == 2:
+                break
+            if on.client == "lean":
+                # Its consumers begin at offset 0.
+                topic = stack.enter_context(_topic(on, first))
+    return {HIGHEST_RATE: highest}
+
+
+@contextlib.contextmanager
+def _counting(pids: list[int]) -> Iterator[Figures]:
+    """Yields the counts of EVENTS, which are filled in when the block ends."""
+    counts: Figures = {}
+    events = ",".join(event for each in EVENTS.values() for event in each)
+    with tempfile.NamedTemporaryFile("r") as output:
+        command = ["perf", "stat", "-x,", "-o", output.name, "-e", events]
+        with subprocess.Popen([*command, "-p", ",".join(map(str, pids))]) as perf:
+            try:
+                yield counts
+            finally:
+                perf.send_signal(signal.SIGINT)
+        rows = [line.split(",") for line in output if line[0].isdigit()]
+    if not rows:
+        raise SystemExit("perf stat counted nothing: this row needs root")
+    counts.update({row[2]: float(row[0]) for row in rows})
+
+
+def cost(on: Rounds, traffic: Traffic) -> Figures:
+    with _topic(on, traffic) as topic, _counting(on.cluster.pids()) as counts:
+        got = _load(on, topic, traffic)
+    return {
+        figure: sum(counts.get(event, 0) for event in events) / got["records"]
+        for figure, events in EVENTS.items()
+    }
