@@ -19,6 +19,8 @@ constexpr Duration kLate = std::chrono::milliseconds(5);
 constexpr Duration kCatchUpMax = std::chrono::milliseconds(100);
 // What came while the process stood still is heard in so many turns.
 constexpr int kTurnsWhenLate = 4;
+// While tasks are waiting, the descriptors are polled only this often.
+constexpr Duration kBusyPollInterval = std::chrono::microseconds(100);
 constexpr std::string_view kTurn = "a turn of the event loop";
 
 }  // namespace
@@ -161,13 +163,16 @@ void EventLoop::RunTimers() {
 void EventLoop::Sleep() {
   DropCancelledAlarms();
   Instant until = alarms_.empty() ? Instant::Never() : alarms_.top().when;
+  const Instant now = clock_.Now();
   {
     std::lock_guard lock(mutex_);
     if (stopped_) return;
-    asleep_ = batch_.empty() && posted_.empty() && until > clock_.Now();
+    asleep_ = batch_.empty() && posted_.empty() && until > now;
+    if (!asleep_ && now - polled_at_ < kBusyPollInterval) return;
     if (!asleep_) until = Instant{};
   }
   poller_.Wait(until);
+  polled_at_ = clock_.Now();
   std::lock_guard lock(mutex_);
   asleep_ = false;
 }

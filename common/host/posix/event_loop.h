@@ -86,6 +86,7 @@ class EventLoop : public Strand {
   std::unordered_map<TimerId, Task> timers_;
   TimerId last_timer_ = 0;
   std::vector<Ear*> ears_;
+  Instant polled_at_;
 
   std::mutex mutex_;
   // Guarded by mutex_.

@@ -16,24 +16,28 @@ constexpr int kLettersPerTurn = 32;
 }  // namespace
 
 void Mailbox::Push(Letter letter) {
-  std::lock_guard lock(mutex_);
+  std::unique_lock lock(mutex_);
   letters_.push_back(std::move(letter));
   if (closed_) {
     arrived_.notify_one();
   } else {
-    PostDelivery();
+    PostDelivery(std::move(lock));
   }
 }
 
-// Within the lock, so that nothing is posted once Close has returned.
-void Mailbox::PostDelivery() {
+// The strand's thread may run as soon as it is woken, and would then block on `lock`.
+void Mailbox::PostDelivery(std::unique_lock<std::mutex> lock) {
   if (std::exchange(posted_, true)) return;
-  strand_.Post([self = shared_from_this()] { self->Deliver(); });
+  const std::shared_ptr<Mailbox> self = shared_from_this();
+  lock.unlock();
+  std::lock_guard posting(posting_mutex_);
+  if (may_post_) strand_.Post([self] { self->Deliver(); });
 }
 
 void Mailbox::Close() {
-  std::lock_guard lock(mutex_);
+  std::scoped_lock lock(mutex_, posting_mutex_);
   closed_ = true;
+  may_post_ = false;
 }
 
 void Mailbox::Discard() {
@@ -54,8 +58,8 @@ void Mailbox::Deliver() {
     if (taken_.empty()) taken_.swap(letters_);
   }
   for (int i = 0; i < kLettersPerTurn && !taken_.empty(); ++i) DeliverOne();
-  std::lock_guard lock(mutex_);
-  if (!closed_ && (!taken_.empty() || !letters_.empty())) PostDelivery();
+  std::unique_lock lock(mutex_);
+  if (!closed_ && (!taken_.empty() || !letters_.empty())) PostDelivery(std::move(lock));
 }
 
 // A letter may close the mailbox, and deliver the rest by hand.

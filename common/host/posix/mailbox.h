@@ -34,7 +34,7 @@ class Mailbox : public std::enable_shared_from_this<Mailbox> {
   void DeliverUntil(const std::function<bool()>& done);
 
  private:
-  void PostDelivery();
+  void PostDelivery(std::unique_lock<std::mutex> lock);
   void Deliver();
   void DeliverOne();
 
@@ -47,6 +47,10 @@ class Mailbox : public std::enable_shared_from_this<Mailbox> {
   std::deque<Letter> letters_;
   bool posted_ = false;
   bool closed_ = false;
+
+  // Held while posting, so that nothing is posted once Close has returned.
+  std::mutex posting_mutex_;
+  bool may_post_ = true;
 };
 
 }  // namespace weir::host

@@ -25,7 +25,8 @@ int MillisecondsUntil(Instant until, Instant now) {
 Poller::Poller() : epoll_(epoll_create1(EPOLL_CLOEXEC)), wake_(eventfd(0, EFD_CLOEXEC)) {
   PCHECK(epoll_ >= 0);
   PCHECK(wake_ >= 0);
-  Watch(wake_, EPOLLIN, nullptr);
+  // Every write is an edge, so the counter never has to be read.
+  Watch(wake_, EPOLLIN | EPOLLET, nullptr);
 }
 
 Poller::~Poller() {
@@ -62,10 +63,7 @@ bool Poller::DeliverOne() {
   if (ready_.empty()) return false;
   const epoll_event event = ready_.front();
   ready_ = ready_.subspan(1);
-  if (event.data.ptr == nullptr) {
-    uint64_t wakes = 0;
-    PCHECK(read(wake_, &wakes, sizeof(wakes)) == sizeof(wakes));
-  } else if (event.events != 0) {
+  if (event.data.ptr != nullptr && event.events != 0) {
     static_cast<Watcher*>(event.data.ptr)->OnReady(event.events);
   }
   return true;
