@@ -28,6 +28,7 @@ BUSIEST_THREAD = "busiest of 4 threads, % of the node's CPU"
 THREADS_CPU_RATIO = "CPU per GB, 4 threads / 1"
 PINNED_THREADS_CPU_RATIO = "the same with the node on one core"
 OLD_DATA_BYTES = 2_000_000_000
+JOURNAL_BYTES = 256 << 20
 
 
 def gigabytes(got: Figures) -> float:
@@ -131,6 +132,12 @@ class Rounds:
             self.load(topic, "read", read_seconds=seconds * 0.1,
                       settings="max.partition.fetch.bytes=8192")
 
+    def grow_journals(self) -> None:
+        """A journal is filled with zeros as it grows, once in the life of a data directory."""
+        with self.using("lean"), self.topic(self.cluster.nodes, self.cluster.nodes, True) as topic:
+            self.load(topic, "fill", bytes=JOURNAL_BYTES, batch_bytes=96 << 10, in_flight=1,
+                      connections=1)
+
     def fill(self, partitions: int, replicas: int, **flags: object) -> Figures:
         with self.topic(partitions, replicas) as topic:
             got = self.load(topic, "fill", seconds=self.seconds, **flags)
@@ -167,6 +174,12 @@ class Rounds:
     def read(self) -> Figures:
         """The lean client repeats the topic for a whole round, and the others read it once."""
         return self.throughput(self.load(self.old_data(), "read", seconds=self.seconds))
+
+    def replay_recent(self) -> Figures:
+        """The first replay of records that were produced at 80 MB/s."""
+        with self.topic(1, 1) as topic:
+            self.load(topic, "pace", rate=80_000, batch_records=500, seconds=2 * self.seconds)
+            return self.throughput(self.load(topic, "read", repeat=False))
 
     def read_from_disk(self, topic: str, seconds: float) -> list[Figures]:
         """Each pass starts with none of the topic in the page cache."""

@@ -153,6 +153,15 @@ ROWS = [
         floor.BUFFERED,
         Aim(THROUGHPUT, at_least=0.9, relative_to="floor"),
     ),
+    Row(
+        "first replay of recent records, one node",
+        1,
+        Rounds.replay_recent,
+        steady_figure=THROUGHPUT,
+        floors=floor.BUFFERED,
+        aims=(Aim(THROUGHPUT, at_least=0.9, relative_to="floor"),),
+        fixed_client="lean",
+    ),
     throughput(
         "read old data beside producers, 1 KB, one node",
         1,

@@ -115,6 +115,8 @@ class Turns:
         if on.is_warm or self.row.steady_figure is None:
             return
         on.is_warm = True
+        if on.is_weir:
+            on.grow_journals()
         if self.options.warm_up == 0:
             return
         if on.is_weir:
