@@ -81,6 +81,7 @@ struct Following : host::StreamEvents {
     FromLeader header;
     auto records = codec::SplitPayload(message, FromLeader::kRecordsFieldNumber, &header);
     ASSERT_TRUE(records);
+    if (header.has_high_watermark()) news.push_back(header.high_watermark().partition());
     if (!header.has_data()) return;
     const int index = header.data().partition();
     order.push_back(index);
@@ -105,6 +106,7 @@ struct Following : host::StreamEvents {
 
   std::set<int> acknowledges;
   std::vector<int> order;
+  std::vector<int> news;
   std::map<int, int64_t> bytes;
   std::map<int, Offset> end;
   std::shared_ptr<host::Stream> stream;
@@ -221,6 +223,28 @@ TEST_F(FeedCredit, PartitionsTakeTurns) {
     EXPECT_TRUE(HasAll(each, 40)) << each;
     EXPECT_GE(std::count(follower_->order.begin(), follower_->order.begin() + 9, each), 2) << each;
   }
+}
+
+TEST_F(FeedCredit, AHighWatermarkThatIsSoonDueTravelsWithOtherRecords) {
+  using std::chrono::milliseconds;
+  Lead(/*partitions=*/2, /*records=*/0);
+  Follow(0, kMiB);
+  Follow(1, kMiB);
+  world_.RunFor(seconds(1));
+  const auto append = [&](int index) {
+    records::BatchBuilder batch;
+    batch.Add(WallTime{1}, std::nullopt, "x");
+    ASSERT_TRUE(node_->Find(Id(index))->AppendNow(batch.Build(), log::Origin::kClient));
+  };
+  append(0);
+  ASSERT_TRUE(world_.RunUntil([&] { return node_->Find(Id(0))->high_watermark() == Offset(1); },
+                              seconds(1)));
+  follower_->news.clear();
+  world_.RunFor(milliseconds(3));
+  append(1);
+  ASSERT_TRUE(world_.RunUntil([&] { return HasAll(1, 1); }, seconds(1)));
+  world_.RunFor(std::chrono::microseconds(500));
+  EXPECT_EQ(follower_->news, std::vector<int>{0});
 }
 
 }  // namespace

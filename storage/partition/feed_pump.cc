@@ -172,6 +172,8 @@ void FeedPump::SendData(Feed& feed, const Partition& partition, Pieces records, 
   credit_.Sent(feed.share, end, SizeOf(records));
   stream_->Send(
       codec::WithPayload(header, node::v1::FromLeader::kRecordsFieldNumber, std::move(records)));
+  // News that would soon need a packet of their own travel with these records.
+  if (!to_be_told_.empty() && host_.clock.Now() >= news_since_ + kHighWatermarkWait / 2) TellNews();
 }
 
 bool FeedPump::HoldBack(Feed& feed, const Partition& partition) {
@@ -189,11 +191,15 @@ void FeedPump::PumpHeldBack() {
 
 // Once for all that moves meanwhile; what carries records tells it anyway.
 void FeedPump::TellNewsSoon(Feed& feed) {
-  if (to_be_told_.empty()) tell_timer_.Set(host_.clock.Now() + kHighWatermarkWait);
+  if (to_be_told_.empty()) {
+    news_since_ = host_.clock.Now();
+    tell_timer_.Set(news_since_ + kHighWatermarkWait);
+  }
   to_be_told_.Add(feed.shared_from_this());
 }
 
 void FeedPump::TellNews() {
+  tell_timer_.Set(Instant::Never());
   for (const std::shared_ptr<Feed>& feed : to_be_told_.TakeAll()) {
     Partition* partition = LeadingOf(*feed);
     if (!partition || feed->is_reading || feed->is_waiting_for_room) continue;

@@ -82,6 +82,7 @@ class FeedPump {
   // Invariant: each is set while somebody stands in its line.
   host::DeadlineTimer throttle_timer_;
   host::DeadlineTimer tell_timer_;
+  Instant news_since_;
   Lifetime lifetime_;
 };
 
