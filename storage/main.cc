@@ -67,8 +67,8 @@ DEFINE_int64(journal_mib, 256,
              "The maximum size of each data directory's journal, in MiB. The journal holds "
              "acknowledged records until their segment files are synced.");
 DEFINE_bool(direct_io, true,
-            "Large appends and reads bypass the page cache, which saves CPU. false: everything "
-            "goes through the page cache.");
+            "Large appends under heavy load, and large reads of old data, bypass the page cache, "
+            "which saves CPU. false: everything goes through the page cache.");
 DEFINE_string(controllers, "", "The addresses of the controllers: host:port,host:port,...");
 DEFINE_string(controller_seeds, "",
               "Stable addresses that reach any controller, such as a Kubernetes Service: "

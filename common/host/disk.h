@@ -12,6 +12,7 @@
 
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/base/bytes.h"
@@ -19,6 +20,15 @@
 #include "common/base/error.h"
 
 namespace weir::host {
+
+// What a writer knows of its bytes. It affects only how cheaply they are written.
+enum class WriteHint {
+  kNone,
+  // A synced write to another file carries them too, and nobody needs them sooner than that.
+  kJournaled,
+  // They are about to be synced, and will probably never be read.
+  kUnread,
+};
 
 // One open file; closed when the last reference and the last operation are gone.
 // Operations that do not overlap may complete in any order; a caller who needs an order waits.
@@ -30,6 +40,10 @@ class File {
   virtual void Read(uint64_t offset, size_t length, Callback<void(Result<Bytes>)> done) = 0;
   // All of `data`, or an error after which any part of it may be in the file.
   virtual void Write(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) = 0;
+  virtual void WriteHinted(uint64_t offset, Pieces data, WriteHint /*hint*/,
+                           Callback<void(Result<void>)> done) {
+    Write(offset, std::move(data), std::move(done));
+  }
   // Write; when it completes, these bytes are on stable storage. One operation, which waits for no
   // other that is under way. An error is that of a failed sync; says nothing of other writes.
   virtual void WriteSynced(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) = 0;

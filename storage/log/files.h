@@ -32,9 +32,10 @@ inline host::Task<Result<Bytes>> ReadFile(FilePointer file, uint64_t offset, siz
       [&](auto done) { file->Read(offset, length, std::move(done)); });
 }
 
-inline host::Task<Result<void>> WriteFile(FilePointer file, uint64_t offset, Pieces pieces) {
+inline host::Task<Result<void>> WriteFile(FilePointer file, uint64_t offset, Pieces pieces,
+                                          host::WriteHint hint = host::WriteHint::kNone) {
   co_return co_await host::Await<Result<void>>(
-      [&](auto done) { file->Write(offset, std::move(pieces), std::move(done)); });
+      [&](auto done) { file->WriteHinted(offset, std::move(pieces), hint, std::move(done)); });
 }
 
 inline host::Task<Result<void>> WriteFileSynced(FilePointer file, uint64_t offset, Pieces pieces) {

@@ -41,6 +41,8 @@ class Journaled final : public journal::StreamEvents {
   void Append(Offset base, Offset end, LeaderEpoch epoch, const Pieces& batch);
   // All below is on stable storage, in the journal or in the files.
   Offset committed() const { return committed_end_; }
+  // Whether some batch waits for a sync of the files.
+  bool is_bypassed() const { return !in_files_.empty(); }
 
   // The files have all below `written`.
   void Written(Offset written);

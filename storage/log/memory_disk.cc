@@ -47,6 +47,11 @@ class MemoryFile : public host::File {
       done({});
     });
   }
+  void WriteHinted(uint64_t offset, Pieces data, host::WriteHint hint,
+                   Callback<void(Result<void>)> done) override {
+    if (path_.ends_with(".log")) world_.segment_hint = hint;
+    Write(offset, std::move(data), std::move(done));
+  }
   // Two steps, so that a crash may come between them.
   void WriteSynced(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) override {
     Write(offset, std::move(data),

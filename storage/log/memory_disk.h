@@ -39,6 +39,8 @@ class MemoryWorld : public host::Strand,
 
   int writes = 0;
   int syncs = 0;
+  // Of the latest write to a segment.
+  host::WriteHint segment_hint = host::WriteHint::kNone;
   // All files together; a write that would make them more fails for want of room.
   std::optional<size_t> capacity;
   size_t TotalSize() const;

@@ -296,9 +296,13 @@ class OpenFiles::Named : public host::File {
     });
   }
   void Write(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) override {
-    Use<void>(std::move(done), [entry = entry_, offset, data = std::move(data)](host::File& file,
-                                                                                auto told) mutable {
-      file.Write(offset, std::move(data), Changed(std::move(entry), std::move(told)));
+    WriteHinted(offset, std::move(data), host::WriteHint::kNone, std::move(done));
+  }
+  void WriteHinted(uint64_t offset, Pieces data, host::WriteHint hint,
+                   Callback<void(Result<void>)> done) override {
+    Use<void>(std::move(done), [entry = entry_, offset, data = std::move(data), hint](
+                                   host::File& file, auto told) mutable {
+      file.WriteHinted(offset, std::move(data), hint, Changed(std::move(entry), std::move(told)));
     });
   }
   void WriteSynced(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) override {

@@ -105,6 +105,7 @@ PosixDisk::PosixDisk(Strand& strand, std::string root, std::shared_ptr<DirectIoS
 }
 
 PosixDisk::~PosixDisk() {
+  threads_->batcher.Flush();
   threads_->synced.End();
   threads_->slow.End();
   threads_->reading.End();

@@ -15,6 +15,7 @@
 #include <linux/fs.h>
 #include <sys/ioctl.h>
 #include "common/host/posix/stalls/stall_watchdog.h"
+#include "common/host/posix/system_clock.h"
 #include "common/host/posix/system_error.h"
 
 namespace weir::host {
@@ -109,9 +110,10 @@ Result<void> OpenedFile::Write(uint64_t offset, const Pieces& data) {
   return {};
 }
 
-bool OpenedFile::PrefersDirectWrite(size_t length) {
-  return has_direct_io() && mode_ != OpenMode::kRead && cache_policy_.OnWrite(length) &&
-         !direct_io_->DivertsToCache(length);
+bool OpenedFile::PrefersDirectWrite(size_t length, WriteHint hint) {
+  if (!has_direct_io() || mode_ == OpenMode::kRead || !cache_policy_.OnWrite(length)) return false;
+  const bool is_heavy = direct_io_->load().Add(length, SystemClock().Now());
+  return (is_heavy || hint == WriteHint::kUnread) && !direct_io_->DivertsToCache(length);
 }
 
 // The partial pages at both ends are cached, so the file needs no padding. The three parts go in
@@ -239,19 +241,25 @@ void PosixFile::Read(uint64_t offset, size_t length, Callback<void(Result<Bytes>
 }
 
 void PosixFile::Write(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) {
-  const bool is_direct = file_->PrefersDirectWrite(SizeOf(data));
-  IoThreads& threads = is_direct ? threads_->direct : threads_->writing;
-  threads.Submit(
-      [file = file_, offset, is_direct, data = std::move(data)] {
-        return is_direct ? file->WriteDirect(offset, data) : file->Write(offset, data);
-      },
-      std::move(done));
+  WriteHinted(offset, std::move(data), WriteHint::kNone, std::move(done));
+}
+
+void PosixFile::WriteHinted(uint64_t offset, Pieces data, WriteHint hint,
+                            Callback<void(Result<void>)> done) {
+  const bool is_direct = file_->PrefersDirectWrite(SizeOf(data), hint);
+  auto write = [file = file_, offset, is_direct, data = std::move(data)] {
+    return is_direct ? file->WriteDirect(offset, data) : file->Write(offset, data);
+  };
+  if (hint == WriteHint::kJournaled && !is_direct) {
+    return threads_->batcher.AddJournaled({std::move(write), std::move(done)});
+  }
+  (is_direct ? threads_->direct : threads_->writing).Submit(std::move(write), std::move(done));
 }
 
 void PosixFile::WriteSynced(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) {
-  threads_->synced.Submit(
-      [file = file_, offset, data = std::move(data)] { return file->WriteSynced(offset, data); },
-      std::move(done));
+  threads_->batcher.AddSynced(
+      {[file = file_, offset, data = std::move(data)] { return file->WriteSynced(offset, data); },
+       std::move(done)});
 }
 
 void PosixFile::Sync(Callback<void(Result<void>)> done) {

@@ -2,9 +2,9 @@
 // One open file of the machine, and the blocking calls behind it.
 #pragma once
 
-#include <atomic>
 
 #include "common/host/disk.h"
+#include "common/host/posix/batching/write_batcher.h"
 #include "common/host/posix/direct_io/cache_policy.h"
 #include "common/host/posix/direct_io/direct_file.h"
 #include "common/host/posix/io_threads.h"
@@ -24,7 +24,7 @@ class OpenedFile {
   Result<Bytes> Read(uint64_t offset, size_t length);
   Result<void> Write(uint64_t offset, const Pieces& data);
   // Asked once before each write, to choose between Write and WriteDirect. It does not block.
-  bool PrefersDirectWrite(size_t length);
+  bool PrefersDirectWrite(size_t length, WriteHint hint);
   // As Write. If it appends, its whole pages bypass the page cache.
   Result<void> WriteDirect(uint64_t offset, const Pieces& data);
   Result<void> WriteSynced(uint64_t offset, const Pieces& data);
@@ -66,7 +66,8 @@ struct FileThreads {
         direct(strand, 4, "weir-direct"),
         reading(strand, 4, "weir-read"),
         slow(strand, kSlowMax, "weir-sync"),
-        synced(strand, kSyncedMax, "weir-journal") {}
+        synced(strand, kSyncedMax, "weir-journal"),
+        batcher(strand, synced) {}
 
   // Into the page cache. One thread, which under load finds the next write when it is done with
   // one: to wake another costs more than most writes.
@@ -79,6 +80,7 @@ struct FileThreads {
   IoThreads slow;
   // Synced writes, for which somebody waits.
   IoThreads synced;
+  WriteBatcher batcher;
 };
 
 class PosixFile : public File {
@@ -89,6 +91,8 @@ class PosixFile : public File {
 
   void Read(uint64_t offset, size_t length, Callback<void(Result<Bytes>)> done) override;
   void Write(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) override;
+  void WriteHinted(uint64_t offset, Pieces data, WriteHint hint,
+                   Callback<void(Result<void>)> done) override;
   void WriteSynced(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) override;
   void Sync(Callback<void(Result<void>)> done) override;
   void Truncate(uint64_t size, Callback<void(Result<void>)> done) override;

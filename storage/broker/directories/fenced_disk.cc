@@ -83,9 +83,13 @@ class FencedDisk::GuardedFile final : public File {
     file_->Read(offset, length, std::move(done));
   }
   void Write(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) override {
+    WriteHinted(offset, std::move(data), host::WriteHint::kNone, std::move(done));
+  }
+  void WriteHinted(uint64_t offset, Pieces data, host::WriteHint hint,
+                   Callback<void(Result<void>)> done) override {
     unsynced_bytes_ += SizeOf(data);
     state_->Change<void>(std::move(done), [&](auto watched) {
-      file_->Write(offset, std::move(data), std::move(watched));
+      file_->WriteHinted(offset, std::move(data), hint, std::move(watched));
     });
   }
   void WriteSynced(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) override {

@@ -137,7 +137,7 @@ host::Task<Result<void>> Appender::WriteGroup(std::vector<Pending> group) {
     for (Bytes& piece : pending.pieces) pieces.push_back(std::move(piece));
   }
   SegmentPointer segment = log_.segments.back();
-  auto wrote = co_await WriteFile(*file, segment->bytes(), std::move(pieces));
+  auto wrote = co_await WriteFile(*file, segment->bytes(), std::move(pieces), NextHint());
   if (!wrote) {
     co_return std::unexpected(wrote.error().While("writing " + log_.RecordsPath(segment->base())));
   }
@@ -151,6 +151,11 @@ host::Task<Result<void>> Appender::WriteGroup(std::vector<Pending> group) {
   CHECK_LE(log_.ends.written, log_.ends.end);
   syncer_.Wrote(bytes);
   co_return Result<void>();
+}
+
+host::WriteHint Appender::NextHint() const {
+  if (syncer_.JournalsAll()) return host::WriteHint::kJournaled;
+  return log_.options.flush && is_follower_ ? host::WriteHint::kUnread : host::WriteHint::kNone;
 }
 
 bool Appender::LacksGapsMarker() const {

@@ -25,6 +25,8 @@ class Appender {
   // The log's start divides its first batch, which has an epoch of its own.
   void BeginBelowStart(Offset base);
   void Start();
+  // Whether the batches come from a leader, which is where consumers usually read them.
+  void set_is_follower(bool is_follower) { is_follower_ = is_follower; }
 
   bool is_empty() const { return pending_.empty(); }
   size_t pending() const { return pending_.size(); }
@@ -61,6 +63,7 @@ class Appender {
   host::Task<void> Loop();
   std::vector<Pending> TakeGroup();
   host::Task<Result<void>> WriteGroup(std::vector<Pending> group);
+  host::WriteHint NextHint() const;
   bool LacksGapsMarker() const;
   host::Task<Result<void>> StartSegment(Offset base, FoldsPointer rolls);
   host::Task<Result<void>> MakeSegment(Offset base, FoldsPointer rolls);
@@ -81,6 +84,7 @@ class Appender {
   uint64_t unmarked_bytes_;
   // Offsets are missing before a batch that was added.
   bool has_gap_ = false;
+  bool is_follower_ = false;
 };
 
 }  // namespace weir::log

@@ -90,6 +90,7 @@ Answer<Appended> Store::AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin or
   header.base_offset = log_.ends.end;
   header.leader_epoch = epoch;
   Pieces pieces = admitted->Stamped(header.base_offset, epoch);
+  appender_.set_is_follower(false);
   appender_.Add(header, pieces, now);
   first_sequences_.Erase(header.producer_id);
   log_.recent.Add(header.base_offset, header.end_offset(), pieces);
@@ -141,6 +142,7 @@ Answer<void> Store::AppendAsFollower(Bytes batches, LeaderEpoch epoch) {
       PLANTED_BUG("log: a follower forgets producers") ? producers : Producers();
   const WallTime now = log_.host.clock.WallNow();
   ExpireProducers();
+  appender_.set_is_follower(true);
   if (next < log_.ends.end) appender_.BeginBelowStart(next);
   for (auto& [header, bytes] : *admitted) {
     appender_.Add(header, {bytes}, now);

@@ -25,6 +25,8 @@ class Syncer {
 
   // A batch takes offsets from `base` on.
   void Append(Offset base, const records::BatchHeader& header, const Pieces& pieces);
+  // Whether every batch that is not yet durable has gone to the journal.
+  bool JournalsAll() const { return journaled_ && !journaled_->is_bypassed(); }
   // So many bytes more are in the files, up to ends.written.
   void Wrote(uint64_t bytes);
   // Begins to sync, if that is due.

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "common/base/bytes.h"
+#include "common/host/posix/direct_io/write_load.h"
 
 namespace weir::host {
 
@@ -29,6 +30,7 @@ class DirectIoSupport {
   explicit DirectIoSupport(std::string directory) : directory_(std::move(directory)) {}
 
   bool is_available() const { return is_available_; }
+  WriteLoad& load() { return load_; }
   // Gives it up for good if the error says that this kernel, sandbox or file system lacks it.
   void OnFailure(int error_number);
 
@@ -40,6 +42,7 @@ class DirectIoSupport {
 
  private:
   const std::string directory_;
+  WriteLoad load_;
   std::atomic<bool> is_available_ = true;
   std::atomic<int> long_syncs_ = 0;
   std::atomic<size_t> direct_bytes_ = 0;

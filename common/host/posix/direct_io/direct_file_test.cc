@@ -120,9 +120,9 @@ TEST_F(DirectFileTest, UsesThePageCacheWhereDirectIoIsRefused) {
   for (const int call : {SYS_openat, SYS_pwrite64}) {
     support_ = std::make_shared<DirectIoSupport>("test");
     const auto file = Open();
-    ASSERT_TRUE(file->PrefersDirectWrite(kLarge));
+    ASSERT_TRUE(file->PrefersDirectWrite(kLarge, WriteHint::kUnread));
     WhereRefused(call, EINVAL, [&] { EXPECT_TRUE(Append(*file, kLarge)); });
-    EXPECT_FALSE(file->PrefersDirectWrite(kLarge));
+    EXPECT_FALSE(file->PrefersDirectWrite(kLarge, WriteHint::kUnread));
     EXPECT_TRUE(Contents() == expected_);
   }
 }
@@ -130,11 +130,18 @@ TEST_F(DirectFileTest, UsesThePageCacheWhereDirectIoIsRefused) {
 TEST_F(DirectFileTest, UsesThePageCacheOnlyDuringALongSync) {
   const auto file = Open();
   support_->BeginLongSync();
-  EXPECT_FALSE(file->PrefersDirectWrite(DirectIoSupport::kBacklogBytesMin - 1));
-  EXPECT_TRUE(file->PrefersDirectWrite(CachePolicy::kLongSyncBytesMin)) << "a backlog";
+  EXPECT_FALSE(file->PrefersDirectWrite(DirectIoSupport::kBacklogBytesMin - 1, WriteHint::kUnread));
+  EXPECT_TRUE(file->PrefersDirectWrite(CachePolicy::kLongSyncBytesMin, WriteHint::kUnread))
+      << "a backlog";
   support_->EndLongSync();
   ASSERT_TRUE(file->Sync());
-  EXPECT_TRUE(file->PrefersDirectWrite(CachePolicy::kBypassBytesMin));
+  EXPECT_TRUE(file->PrefersDirectWrite(CachePolicy::kBypassBytesMin, WriteHint::kUnread));
+}
+
+TEST_F(DirectFileTest, CachesLargeAppendsThatMayBeReadUntilTheLoadIsHeavy) {
+  const auto file = Open();
+  EXPECT_FALSE(file->PrefersDirectWrite(kLarge, WriteHint::kNone));
+  EXPECT_TRUE(file->PrefersDirectWrite(size_t{1} << 30, WriteHint::kNone));
 }
 
 size_t DivertedMebibytes(DirectIoSupport& support) {
