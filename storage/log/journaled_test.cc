@@ -299,7 +299,9 @@ TEST_F(JournaledTest, SyncsItsFileBeforeMuchWaits) {
   Append({"a"});
   const int syncs = t_.world.syncs;
   for (int i = 0; i < 60; ++i) Append(std::string(20'000, 'x'));
-  EXPECT_EQ(t_.world.syncs, syncs + 60 + 1) << "one for each frame, and one after a mebibyte";
+  const int of_segment = t_.world.syncs - syncs - 60;
+  EXPECT_GE(of_segment, 1) << "at the latest after a mebibyte";
+  EXPECT_LE(of_segment, 4) << "at the earliest after a quarter of that";
 }
 
 TEST_F(JournaledTest, CutsWhileTheJournalIsFull) {

@@ -13,6 +13,8 @@ namespace {
 // The journal could wait for much more. But whoever syncs much at once holds up the disk, and so
 // the journal itself.
 constexpr uint64_t kUnsyncedBytesMax = 1 << 20;
+constexpr uint64_t kUnsyncedBytesMin = 256 << 10;
+constexpr uint64_t kNearRollBytesMax = 64 << 20;
 
 }  // namespace
 
@@ -39,6 +41,11 @@ void Syncer::Append(Offset base, const records::BatchHeader& header, const Piece
 
 void Syncer::Wrote(uint64_t bytes) {
   unsynced_bytes_ += bytes;
+  // Partitions that fill at the same rate would otherwise all sync at the same moment.
+  if (unsynced_bytes_ >= kUnsyncedBytesMin && !sync_at_bytes_) {
+    sync_at_bytes_ =
+        kUnsyncedBytesMin + (log_.host.random.Next() % (kUnsyncedBytesMax - kUnsyncedBytesMin));
+  }
   if (journaled_) journaled_->Written(log_.ends.written);
 }
 
@@ -49,8 +56,17 @@ void Syncer::Start() {
 bool Syncer::WantsSync() const {
   const Ends& ends = log_.ends;
   if (journaled_ && journaled_->wants_sync(ends.synced, ends.written)) return true;
-  if (!log_.options.flush || log_.turns.failed() || ends.synced == ends.written) return false;
-  return !journaled_ || unsynced_bytes_ >= kUnsyncedBytesMax;
+  if (log_.turns.failed() || ends.synced == ends.written) return false;
+  if (log_.options.flush && !journaled_) return true;
+  return sync_at_bytes_ && unsynced_bytes_ >= *sync_at_bytes_ &&
+         (log_.options.flush || IsNearRoll());
+}
+
+// Appends wait while a roll syncs the segment, so little may be left for it.
+bool Syncer::IsNearRoll() const {
+  const uint64_t full = log_.options.roll.bytes;
+  return log_.segments.has_active() &&
+         log_.segments.back()->bytes() + std::min(full / 4, kNearRollBytesMax) >= full;
 }
 
 host::Task<void> Syncer::Loop() {
@@ -72,6 +88,7 @@ host::Task<Result<void>> Syncer::SyncWritten() {
     auto file = co_await files_.Active();
     if (!file) co_return std::unexpected(file.error());
     unsynced_bytes_ = 0;
+    sync_at_bytes_.reset();
     Result<void> synced;
     if (!PLANTED_BUG("log: durable before the sync")) synced = co_await SyncFile(*file);
     if (!synced) {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 
 #include "storage/log/journaled.h"
 #include "storage/log/store/log_state.h"
@@ -50,6 +51,7 @@ class Syncer {
 
  private:
   bool WantsSync() const;
+  bool IsNearRoll() const;
   host::Task<void> Loop();
 
   LogState& log_;
@@ -58,6 +60,8 @@ class Syncer {
   std::unique_ptr<Journaled> journaled_;
   // Of what was written since the last sync began.
   uint64_t unsynced_bytes_ = 0;
+  // A background sync begins at this many. It is chosen anew for each.
+  std::optional<uint64_t> sync_at_bytes_;
 };
 
 }  // namespace weir::log
