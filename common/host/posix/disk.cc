@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <system_error>
 
+#include "common/host/posix/removal/doomed_file.h"
 #include "common/host/posix/stalls/stall_watchdog.h"
 #include "common/host/posix/system_error.h"
 
@@ -105,6 +106,8 @@ PosixDisk::PosixDisk(Strand& strand, std::string root, std::shared_ptr<DirectIoS
 }
 
 PosixDisk::~PosixDisk() {
+  is_ending_ = true;
+  threads_->freeing.End();
   threads_->batcher.Flush();
   threads_->synced.End();
   threads_->slow.End();
@@ -145,7 +148,18 @@ void PosixDisk::Rename(std::string from, std::string to, Callback<void(Result<vo
 
 void PosixDisk::Remove(std::string path, Callback<void(Result<void>)> done) {
   CHECK(!path.empty()) << "the disk's root stays";
-  threads_->slow.Submit([path = Whole(path)] { return RemovePath(path); }, std::move(done));
+  threads_->slow.Submit(
+      [path = Whole(path)] {
+        auto doomed = DoomedFile::Hold(path);
+        return std::pair(RemovePath(path), std::move(doomed));
+      },
+      [this, done = std::move(done)](auto removed) mutable {
+        if (removed.second) {
+          threads_->freeing.Enqueue(
+              [this, file = std::move(removed.second)] { file->Shrink(is_ending_); });
+        }
+        done(std::move(removed.first));
+      });
 }
 
 void PosixDisk::SyncFolder(std::string path, Callback<void(Result<void>)> done) {

@@ -3,6 +3,7 @@
 // comes on the strand that the disk was made for.
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <string>
@@ -47,6 +48,7 @@ class PosixDisk : public Disk {
   const std::shared_ptr<DirectIoSupport> direct_io_;
   // By whole path.
   std::map<std::string, FolderSync> folder_syncs_;
+  std::atomic<bool> is_ending_ = false;
   // Shared with the open files, the last of which may outlive the disk.
   const std::shared_ptr<FileThreads> threads_;
 };

@@ -2,6 +2,7 @@
 // One open file of the machine, and the blocking calls behind it.
 #pragma once
 
+#include <atomic>
 
 #include "common/host/disk.h"
 #include "common/host/posix/batching/write_batcher.h"
@@ -66,6 +67,7 @@ struct FileThreads {
         direct(strand, 4, "weir-direct"),
         reading(strand, 4, "weir-read"),
         slow(strand, kSlowMax, "weir-sync"),
+        freeing(strand, 1, "weir-free"),
         synced(strand, kSyncedMax, "weir-journal"),
         batcher(strand, synced) {}
 
@@ -78,6 +80,8 @@ struct FileThreads {
   IoThreads reading;
   // Syncs of all that a file or a folder has, and what frees blocks.
   IoThreads slow;
+  // Frees the blocks of large removed files, in steps.
+  IoThreads freeing;
   // Synced writes, for which somebody waits.
   IoThreads synced;
   WriteBatcher batcher;
