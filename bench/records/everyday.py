@@ -89,7 +89,9 @@ def sweep(on: Rounds) -> Figures:
         topic = stack.enter_context(_topic(on, first))
         for rate in SWEEP_RATES:
             got = _load(on, topic, dataclasses.replace(first, rate=rate, group=topic))
-            highest, misses = (rate, 0) if got["p99_ms"] < SWEEP_P99_MAX_MS else (highest, misses + 1)
+            highest, misses = (
+                (rate, 0) if got["p99_ms"] < SWEEP_P99_MAX_MS else (highest, misses + 1)
+            )
             if misses == 2:
                 break
             if on.client == "lean":
