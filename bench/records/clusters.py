@@ -36,7 +36,7 @@ KAFKA_TUNING = (
     # The next round waits until the files of a deleted topic are gone.
     "log.segment.delete.delay.ms=100",
     "log.initial.task.delay.ms=100",
-    # Retention deletes segments within a round, as Weir's does.
+    # The default of five minutes would keep retention out of every round.
     "log.retention.check.interval.ms=1000",
 )
 

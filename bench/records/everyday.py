@@ -44,7 +44,7 @@ class Traffic:
 
 
 def _topic(on: Rounds, traffic: Traffic) -> contextlib.AbstractContextManager[str]:
-    """Its segments are small, so that they roll and are deleted within a round."""
+    """Its segments are small, so that they roll within a round at 10,000 records/s and more."""
     segment_bytes = max(1 << 20, (64 << 20) // traffic.partitions)
     configs = {"segment.bytes": segment_bytes, "retention.bytes": 2 * segment_bytes}
     flushes = traffic.weir_flushes and on.is_weir
