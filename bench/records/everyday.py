@@ -3,6 +3,7 @@
 
 import contextlib
 import dataclasses
+import os
 import signal
 import subprocess
 import tempfile
@@ -14,8 +15,9 @@ CPU_PER_RECORD = "broker CPU-µs/record"
 P50, P99, ACK_P99 = "p50 ms", "p99 ms", "p99 ms to the acknowledgement"
 HIGHEST_RATE = "highest records/s with p99 below 50 ms"
 SWEEP_P99_MAX_MS = 50
-SWEEP_RATES = (500, 1000, 2000, 3000, 5000, 8000, 12_000, 20_000, 30_000, 50_000, 80_000)
+SWEEP_RATES = (250, 500, 1000, 2000, 3000, 5000, 8000, 12_000, 20_000, 30_000, 50_000, 80_000)
 KEYS = 10_000
+RECORD_BYTES = 1024
 WARM_SECONDS = 2
 # What `perf stat` counts for each figure.
 EVENTS = {
@@ -42,16 +44,27 @@ class Traffic:
     def batch_records(self) -> int:
         return max(1, self.rate * self.linger_ms // (1000 * self.partitions))
 
+    @property
+    def segment_bytes(self) -> int:
+        return max(1 << 20, (64 << 20) // self.partitions)
+
 
 def _topic(on: Rounds, traffic: Traffic) -> contextlib.AbstractContextManager[str]:
-    """Its segments are small, so that they roll within a round at 10,000 records/s and more."""
-    segment_bytes = max(1 << 20, (64 << 20) // traffic.partitions)
-    configs = {"segment.bytes": segment_bytes, "retention.bytes": 2 * segment_bytes}
+    """Retention deletes a segment as soon as the next one is full."""
+    configs = {"segment.bytes": traffic.segment_bytes, "retention.bytes": traffic.segment_bytes}
     flushes = traffic.weir_flushes and on.is_weir
     return on.topic(traffic.partitions, on.cluster.nodes, flushes, configs)
 
 
-def _load(on: Rounds, topic: str, traffic: Traffic) -> Figures:
+def _fill_until_retention(on: Rounds, topic: str, traffic: Traffic) -> None:
+    """Leaves the partitions so full that they roll and lose a segment early in the round."""
+    missing = traffic.rate * RECORD_BYTES * WARM_SECONDS
+    size = 2 * traffic.segment_bytes * traffic.partitions - missing
+    on.load(topic, "fill", bytes=size, keys=KEYS, batch_bytes=16 << 10)
+    os.sync()
+
+
+def _load(on: Rounds, topic: str, traffic: Traffic, seconds: float) -> Figures:
     flags: dict[str, object] = (
         {"batch_records": traffic.batch_records}
         if on.client == "lean"
@@ -63,7 +76,7 @@ def _load(on: Rounds, topic: str, traffic: Traffic) -> Figures:
         topic,
         "pace",
         rate=traffic.rate,
-        seconds=on.seconds + WARM_SECONDS,
+        seconds=seconds + WARM_SECONDS,
         warm_seconds=WARM_SECONDS,
         consumers=consumers,
         **flags,
@@ -72,7 +85,10 @@ def _load(on: Rounds, topic: str, traffic: Traffic) -> Figures:
 
 def steady(on: Rounds, traffic: Traffic) -> Figures:
     with _topic(on, traffic) as topic:
-        got = _load(on, topic, traffic)
+        # The floor, which the lean client loads, has no retention.
+        if on.client != "lean":
+            _fill_until_retention(on, topic, traffic)
+        got = _load(on, topic, traffic, 2 * on.seconds)
     return {
         P50: got["p50_ms"],
         P99: got["p99_ms"],
@@ -88,7 +104,7 @@ def sweep(on: Rounds) -> Figures:
     with contextlib.ExitStack() as stack:
         topic = stack.enter_context(_topic(on, first))
         for rate in SWEEP_RATES:
-            got = _load(on, topic, dataclasses.replace(first, rate=rate, group=topic))
+            got = _load(on, topic, dataclasses.replace(first, rate=rate, group=topic), on.seconds)
             highest, misses = (
                 (rate, 0) if got["p99_ms"] < SWEEP_P99_MAX_MS else (highest, misses + 1)
             )
@@ -120,7 +136,7 @@ def _counting(pids: list[int]) -> Iterator[Figures]:
 
 def cost(on: Rounds, traffic: Traffic) -> Figures:
     with _topic(on, traffic) as topic, _counting(on.cluster.pids()) as counts:
-        got = _load(on, topic, traffic)
+        got = _load(on, topic, traffic, on.seconds)
     return {
         figure: sum(counts.get(event, 0) for event in events) / got["records"]
         for figure, events in EVENTS.items()

@@ -42,13 +42,14 @@ rd_kafka_conf_t* ConfOf(const PeerConfig& config) {
   return conf;
 }
 
-// Of all partitions of a topic, from their start, and in no group.
+// Of all partitions of a topic, and in no group.
 class Consumer {
  public:
-  // `tells_ends`: a message without a record says that a partition's end is reached.
-  Consumer(const PeerConfig& config, bool tells_ends) {
+  // A replay begins at offset 0, and gets a message without a record at each partition's end.
+  // Any other consumer begins at the end.
+  Consumer(const PeerConfig& config, bool is_replay) {
     rd_kafka_conf_t* conf = ConfOf(config);
-    Set(conf, "enable.partition.eof", tells_ends ? "true" : "false");
+    Set(conf, "enable.partition.eof", is_replay ? "true" : "false");
     // With a full queue it would rest for a second, and that would be measured.
     Set(conf, "queued.min.messages", "10000000");
     Set(conf, "queued.max.messages.kbytes", "2097151");
@@ -61,7 +62,8 @@ class Consumer {
     partitions_ = metadata->topics[0].partition_cnt;
     rd_kafka_metadata_destroy(metadata);
     for (int i = 0; i < partitions_; ++i) {
-      CHECK_EQ(rd_kafka_consume_start_queue(topic_, i, 0, queue_), 0);
+      const int64_t from = is_replay ? 0 : EndOffset(config.topic, i);
+      CHECK_EQ(rd_kafka_consume_start_queue(topic_, i, from, queue_), 0);
     }
   }
   ~Consumer() {
@@ -87,6 +89,15 @@ class Consumer {
   }
 
  private:
+  int64_t EndOffset(const std::string& topic, int partition) {
+    int64_t start = 0;
+    int64_t end = 0;
+    const auto failed =
+        rd_kafka_query_watermark_offsets(client_, topic.c_str(), partition, &start, &end, kWaitMs);
+    CHECK_EQ(failed, 0) << rd_kafka_err2str(failed);
+    return end;
+  }
+
   rd_kafka_t* client_ = nullptr;
   rd_kafka_topic_t* topic_ = nullptr;
   rd_kafka_queue_t* queue_ = nullptr;

@@ -150,7 +150,7 @@ ROWS = [
         "read from the start, 1 KB, one node",
         1,
         Rounds.read,
-        floor.BUFFERED,
+        floor.UNSYNCED,
         Aim(THROUGHPUT, at_least=0.9, relative_to="floor"),
     ),
     Row(
