@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Draws the throughput rows of a run. `chart.py FILE > chart.svg` draws those of a --json file."""
+"""Draws the everyday rows of a run. `chart.py FILE > chart.svg` draws those of a --json file."""
 
 import html
 import pathlib
@@ -9,16 +9,12 @@ import textwrap
 from collections.abc import Iterator
 
 import report
-from rounds import CPU_PER_GB, THROUGHPUT
+from everyday import CPU_PER_RECORD, P50, P99
 
 PEERS = {"weir": "Weir", "kafka": "Kafka 4.4.0", "floor": "Floor: a plain program"}
-PANELS = [
-    ("lean", THROUGHPUT, "MB/s, lean client", "higher is better"),
-    ("lean", CPU_PER_GB, "Broker CPU-s/GB, lean client", "lower is better"),
-    ("kafka", THROUGHPUT, "MB/s, librdkafka", "higher is better"),
-]
+PANELS = {P50: "Median latency, ms", P99: "p99 latency, ms", CPU_PER_RECORD: "CPU for a record, µs"}
 MARGIN, LABEL_WIDTH, PANEL_WIDTH, LONGEST_BAR = 16, 200, 230, 165
-TOP, ROW_HEIGHT, BAR_PITCH, LEGEND_PITCH = 84, 66, 17, 115
+TOP, ROW_HEIGHT, BAR_PITCH, LEGEND_PITCH = 68, 66, 17, 115
 WIDTH = 2 * MARGIN + LABEL_WIDTH + len(PANELS) * PANEL_WIDTH
 # The chart has its own background, so it is readable on a page whose theme is not the system's.
 STYLE = """
@@ -51,15 +47,12 @@ def _heading() -> Iterator[str]:
         x = MARGIN + index * LEGEND_PITCH
         yield _bar(x, MARGIN, 13, peer)
         yield _text(x + 19, MARGIN + 11, name)
-    for index, (_, _, title, direction) in enumerate(PANELS):
-        yield _text(_panel_x(index), TOP - 26, title, "title")
-        yield _text(_panel_x(index), TOP - 10, direction, "note")
+    for index, title in enumerate(PANELS.values()):
+        yield _text(_panel_x(index), TOP - 10, title, "title")
 
 
 def _bars(result: report.Result, figure: str, x: int, top: int) -> Iterator[str]:
-    # Only the lean client can load the floor.
-    peers = [peer for peer in PEERS if peer != "floor" or result.client == "lean"]
-    values = {peer: value for peer in peers if (value := result.median(peer, figure))}
+    values = {peer: value for peer in PEERS if (value := result.median(peer, figure))}
     for index, (peer, value) in enumerate(values.items()):
         y = top + 9 + index * BAR_PITCH
         width = LONGEST_BAR * value / max(values.values())
@@ -67,30 +60,30 @@ def _bars(result: report.Result, figure: str, x: int, top: int) -> Iterator[str]
         yield _text(x + width + 6, y + 11, report.number(value))
 
 
-def _row(name: str, results: list[report.Result], top: int) -> Iterator[str]:
+def _row(result: report.Result, top: int) -> Iterator[str]:
+    name = result.row.removeprefix("everyday: ")
     yield f'<line x1="{MARGIN}" y1="{top}" x2="{WIDTH - MARGIN}" y2="{top}"/>'
     for index, words in enumerate(textwrap.wrap(name[0].upper() + name[1:], 26)):
         yield _text(MARGIN, top + 20 + index * BAR_PITCH, words)
-    for index, (client, figure, _, _) in enumerate(PANELS):
-        for result in results:
-            if (result.row, result.client) == (name, client):
-                yield from _bars(result, figure, _panel_x(index), top)
+    for index, figure in enumerate(PANELS):
+        yield from _bars(result, figure, _panel_x(index), top)
 
 
 def draw(results: list[report.Result]) -> str:
-    names = list(dict.fromkeys(each.row for each in results if THROUGHPUT in each.figures()))
-    bottom = TOP + len(names) * ROW_HEIGHT
+    drawn = [each for each in results if CPU_PER_RECORD in each.figures()]
+    bottom = TOP + len(drawn) * ROW_HEIGHT
     height = bottom + 2 * MARGIN
     parts = [
         f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {height}" width="{WIDTH}">',
-        "<title>Throughput and CPU use of Weir, Kafka and the floor</title>",
+        "<title>Latency and CPU use of Weir, Kafka and the floor</title>",
         f"<style>{STYLE}</style>",
         f'<rect width="{WIDTH}" height="{height}" rx="6" class="page"/>',
         *_heading(),
     ]
-    for index, name in enumerate(names):
-        parts += _row(name, results, TOP + index * ROW_HEIGHT)
-    parts.append(_text(MARGIN, bottom + MARGIN, "Each group of bars has its own scale.", "note"))
+    for index, result in enumerate(drawn):
+        parts += _row(result, TOP + index * ROW_HEIGHT)
+    note = "Lower is better. Each group of bars has its own scale."
+    parts.append(_text(MARGIN, bottom + MARGIN, note, "note"))
     return "\n".join([*parts, "</svg>\n"])
 
 
