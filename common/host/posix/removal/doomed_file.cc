@@ -2,6 +2,7 @@
 #include "common/host/posix/removal/doomed_file.h"
 
 #include <fcntl.h>
+#include <glog/logging.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
@@ -10,6 +11,8 @@
 #include <csignal>
 #include <filesystem>
 #include <thread>
+
+#include "common/host/posix/sync_names.h"
 
 namespace weir::host {
 namespace {
@@ -67,12 +70,9 @@ bool DoomedFile::HasOtherReader() const {
 
 // Otherwise a crash could bring the name back with a part of the contents.
 bool DoomedFile::SyncRemoval() const {
-  const std::filesystem::path directory = std::filesystem::path(path_).parent_path();
-  const int fd = open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (fd < 0) return false;
-  const bool is_synced = fsync(fd) == 0;
-  close(fd);
-  return is_synced;
+  const Result<void> synced = SyncNames(std::filesystem::path(path_).parent_path().string());
+  if (!synced) LOG(WARNING) << path_ << " is freed at once: " << synced.error().message;
+  return synced.has_value();
 }
 
 }  // namespace weir::host

@@ -2,11 +2,15 @@
 #include "common/host/posix/removal/doomed_file.h"
 
 #include <gtest/gtest.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <filesystem>
 #include <fstream>
 #include <vector>
+
+#include "common/host/posix/refused_call_fixture.h"
 
 namespace weir::host {
 namespace {
@@ -38,6 +42,14 @@ class DoomedFileTest : public testing::Test {
 };
 
 TEST_F(DoomedFileTest, FreesARemovedFileInSteps) { EXPECT_EQ(RemoveAndShrink(), 3); }
+
+TEST_F(DoomedFileTest, LeavesTheFileWholeWhileACrashCouldBringItsNameBack) {
+  WhereRefused(SYS_fsync, EIO, [&] { EXPECT_EQ(RemoveAndShrink(), 0); });
+}
+
+TEST_F(DoomedFileTest, FreesInStepsWhereDirectoriesCannotBeSynced) {
+  WhereRefused(SYS_fsync, EINVAL, [&] { EXPECT_EQ(RemoveAndShrink(), 3); });
+}
 
 TEST_F(DoomedFileTest, LeavesAHardLinkWhole) {
   fs::create_hard_link(path_, link_);
