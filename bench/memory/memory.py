@@ -3,6 +3,7 @@
 """The peak resident memory of three nodes with a tight --memory_mib and every feature in use.
 
 Each row has a new cluster and a test bucket, which keeps its objects in this process's memory.
+Floods of large requests (260 MB on top of the data) and stalled consumers fill the budgets.
 The exit status is 1 if a node's VmHWM exceeds the limit, or if a feature did no work.
 
 Needs python3-confluent-kafka.
@@ -34,7 +35,7 @@ from workloads import Workloads
 
 from tests.s3.store import Store
 
-OPTIONAL = ["following", "lagging", "replay", "queue", "search", "route"]
+OPTIONAL = ["following", "lagging", "replay", "queue", "search", "route", "flood", "stalled"]
 SAMPLE_INTERVAL_S = 0.05
 # Compaction looks for work every 15 s, so this covers a run over the last records.
 SETTLE_S = 20
@@ -63,7 +64,8 @@ def run_features(loads: Workloads, pool: ThreadPoolExecutor, without: list[str])
     if "route" in counters:
         loads.create_route()
     readers = {name: pool.submit(loads.repeat, name, step) for name, step in steps.items()}
-    writers = {name: pool.submit(produce) for name, produce in loads.producers().items()}
+    producers = {name: each for name, each in loads.producers().items() if name not in without}
+    writers = {name: pool.submit(produce) for name, produce in producers.items()}
     work = {name: writer.result() for name, writer in writers.items()}
     deadline = time.monotonic() + BACKGROUND_WITHIN_S
     time.sleep(SETTLE_S)

@@ -1,10 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """A load for each feature. Each returns how much work it did, as clients or the nodes report it."""
 
+import contextlib
+import itertools
 import json
 import pathlib
 import random
 import re
+import socket
+import struct
 import threading
 import time
 import urllib.request
@@ -23,12 +27,21 @@ RECORDS_PER_TRANSACTION = 500
 PATIENCE_S = 300
 BURSTS = 10
 BURST_INTERVAL_S = 4
+# A flood sends each node 43 MB at once, which is more than its append budget under 256 MiB.
+FLOOD_PRODUCERS = 24
+FLOOD_RECORDS_PER_PARTITION = 2
+FLOOD_RECORD_BYTES = 900_000
+FLOOD_BURSTS = (3, 8)
+STALLED_PER_NODE = 16
+STALLED_FETCH_BYTES = 50 << 20
+STALL_S = 2
 SMALL_SEGMENTS = {"segment.bytes": 4 << 20, "segment.ms": 5000}
 COMPACTED = {**SMALL_SEGMENTS, "cleanup.policy": "compact", "min.cleanable.dirty.ratio": 0.1}
 TIERED = {"remote.storage.enable": "true", "local.retention.ms": 1000}
 TOPICS: dict[str, dict[str, object]] = {
     "plain": {},
     "small": {},
+    "large": {},
     "compressed": {},
     "transactional": {},
     "routed": {},
@@ -38,6 +51,25 @@ TOPICS: dict[str, dict[str, object]] = {
 }
 # The nodes are on loopback, where no proxy of the environment applies.
 HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+
+def large_fetch(topic: str) -> bytes:
+    """A Fetch request of version 4, for all partitions from their first offset."""
+    header = struct.pack(">hhih", 1, 4, 0, -1)
+    limits = struct.pack(">iiiib", -1, 0, 1, STALLED_FETCH_BYTES, 0)
+    topics = struct.pack(">ih", 1, len(topic)) + topic.encode() + struct.pack(">i", PARTITIONS)
+    partitions = (struct.pack(">iqi", index, 0, STALLED_FETCH_BYTES) for index in range(PARTITIONS))
+    request = header + limits + topics + b"".join(partitions)
+    return struct.pack(">i", len(request)) + request
+
+
+def response_bytes(connection: socket.socket) -> int:
+    """The size of the response that has begun to arrive, or 0 if there is none."""
+    connection.setblocking(False)
+    try:
+        return int.from_bytes(connection.recv(4), "big")
+    except (BlockingIOError, ConnectionResetError):
+        return 0
 
 
 class Workloads:
@@ -66,6 +98,7 @@ class Workloads:
             "plain": lambda: self.produce("plain", 3 * self.tenth, {}),
             "small-batches": lambda: self.produce("small", self.tenth // 2, single, padding=10),
             "compressed": lambda: self.produce("compressed", self.tenth, zstd),
+            "flood": self.flood,
             "transactions": self.produce_transactions,
             "compacted": lambda: self.produce("compacted", self.tenth, {}),
             "tiered": lambda: self.produce("tiered", 3 * self.tenth, {}),
@@ -77,6 +110,7 @@ class Workloads:
         return {
             "following": self.follow,
             "lagging": lambda: self.read("plain", "--from-beginning"),
+            "stalled": self.stall,
             "replay": self.replay,
             "queue": self.receive,
             "search": self.search,
@@ -148,6 +182,41 @@ class Workloads:
                 producer.commit_transaction(PATIENCE_S)
                 committed += sent
         return committed
+
+    def flood(self) -> int:
+        """Many producers send requests of almost 1 MB, all at the same moment."""
+        producers = [self.new_producer({"linger.ms": 0}) for _ in range(FLOOD_PRODUCERS)]
+        large = random.Random(0).randbytes(FLOOD_RECORD_BYTES)
+        # Small records open the connections, so that the large ones arrive together.
+        self.send_from_all(producers, [b"connect"])
+        records = [large] * FLOOD_RECORDS_PER_PARTITION
+        floods = (burst for burst in self.bursts() if burst in FLOOD_BURSTS)
+        return sum(self.send_from_all(producers, records) for _ in floods)
+
+    def send_from_all(self, producers: list[Any], values: list[bytes]) -> int:
+        errors = []
+        for value, producer, index in itertools.product(values, producers, range(PARTITIONS)):
+            producer.produce(
+                "large", value, partition=index, callback=lambda error, _: errors.append(error)
+            )
+        if any(producer.flush(PATIENCE_S) for producer in producers) or any(errors):
+            raise SystemExit(f"producing to large failed: {next(filter(None, errors), 'late')}")
+        return len(errors)
+
+    def stall(self) -> int:
+        """Consumers send large fetches and do not read. Returns the responses that had records."""
+        with contextlib.ExitStack() as held:
+            connections = []
+            for node in self.nodes * STALLED_PER_NODE:
+                host, port = node["kafka"].rsplit(":", 1)
+                connection = socket.create_connection((host, int(port)), PATIENCE_S)
+                connections.append(held.enter_context(connection))
+                connection.sendall(large_fetch("plain"))
+            self.stop.wait(STALL_S)
+            stalled = sum(response_bytes(each) > RECORD_BYTES for each in connections)
+        # The other readers need the read budget too.
+        self.stop.wait(STALL_S)
+        return stalled
 
     def follow(self) -> int:
         if "following" not in self.progress:
