@@ -264,6 +264,7 @@ weir::Result<void> ReadMemoryFlags(weir::storage::KeepingConfig* keeping,
 
   keeping->cleaning.run.map_bytes = static_cast<size_t>((plan.compaction.mib << 20) / folders);
   keeping->recent_bytes = static_cast<size_t>(plan.recent.mib) << 20;
+  keeping->index_bytes = static_cast<size_t>(plan.index_mib) << 20;
   keeping->io_buffer_bytes = static_cast<size_t>(plan.io_buffers.mib) << 20;
   keeping->freed_memory_bytes = static_cast<size_t>(plan.freed.mib) << 20;
   auto budget = plan.features.begin();

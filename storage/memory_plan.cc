@@ -45,6 +45,7 @@ Result<MemoryPlan> FitInto(int64_t limit_mib, MemoryPlan plan) {
   std::vector overheads = {&plan.io_buffers, &plan.freed};
   for (Budget& overhead : plan.feature_overheads) overheads.push_back(&overhead);
   ShrinkTo((limit_mib - kIdleMib) / 4, overheads);
+  plan.index_mib = (limit_mib - kIdleMib) / 8;
   return plan;
 }
 

@@ -35,11 +35,14 @@ struct MemoryPlan {
   // What the allocator keeps for the next requests.
   Budget freed = {};
   std::vector<Budget> feature_overheads = {};
+
+  // For the indexes of segments. It is 0, which means no limit, until the plan is fitted.
+  int64_t index_mib = 0;
 };
 
-// Of what is above 64 MiB, budgets take half and overheads a quarter. The rest is for partitions,
-// connections and groups. In each part, those that are not fixed shrink by one factor, and none
-// grows.
+// Of what is above 64 MiB, budgets take half, overheads a quarter and indexes an eighth. The rest
+// is for partitions, connections and groups. In each part, those that are not fixed shrink by one
+// factor, and none grows.
 Result<MemoryPlan> FitInto(int64_t limit_mib, MemoryPlan plan);
 
 // The default of --threads. One core is left to the disk's threads and the kernel. Each thread gets

@@ -56,6 +56,11 @@ TEST(MemoryPlan, FitsOverheadsIntoAQuarterBesideTheBudgets) {
   EXPECT_EQ(SumOf(fitted), SumOf(FitInto(64 + 384, kUsual).value()));
 }
 
+TEST(MemoryPlan, GivesIndexesAnEighth) {
+  EXPECT_EQ(FitInto(128, kUsual).value().index_mib, 8);
+  EXPECT_EQ(FitInto(64 + 4096, kUsual).value().index_mib, 512);
+}
+
 TEST(DefaultThreads, LeavesOneCoreFreeAndEachThreadEnoughMemory) {
   MemoryPlan plan{.append = {256}, .read = {128}, .kafka = {192}};
   EXPECT_EQ(DefaultThreads(1, plan), 1U);

@@ -34,6 +34,8 @@
 
 namespace weir::log {
 
+class IndexBudget;
+
 struct LogOptions {
   // When a segment is followed by a new one.
   RollRules roll;
@@ -291,6 +293,8 @@ struct InDirectory {
   RecoveryTurns* recoveries = nullptr;
   // Without it, nothing stays in memory.
   RecentRoom* recent = nullptr;
+  // Without it, the memory for indexes has no limit.
+  std::shared_ptr<IndexBudget> index_budget = nullptr;
 };
 
 // Opens the log in `folder` of the host's disk, made with its first record; after a crash what lies

@@ -211,11 +211,12 @@ class LogFixture {
   const PartitionId id{TopicId(Uuid::FromRandom(1, 1)), PartitionIndex(0)};
   // Some batches only.
   RecentRoom recent{4 << 10};
+  std::shared_ptr<IndexBudget> index_budget;
   std::unique_ptr<journal::Journal> journal;
   std::unique_ptr<Log> log;
 
  private:
-  InDirectory Under() { return {journal.get(), id, nullptr, &recent}; }
+  InDirectory Under() { return {journal.get(), id, nullptr, &recent, index_budget}; }
   void OpenLog(InDirectory under, Callback<void(Result<std::unique_ptr<Log>>)> done) {
     log::OpenLog(world.host(), kFolder, options, &events, under, std::move(done));
   }

@@ -404,6 +404,8 @@ host::Task<Result<void>> Recovery::TakeGrown(Offset base, Offset next) {
     segment->file.fold.Finish(*segment->indexes);
     auto saved = co_await SaveIndexes(disk_, folder_.path, segment->indexes, &segment->file);
     if (!saved) co_return saved;
+    // A log without a checkpoint would otherwise open with the indexes of all its segments.
+    segment->indexes = nullptr;
   } else if (*size > clean_bytes || segment->bytes() == 0) {
     if (!end->fault.empty()) {
       LOG(WARNING) << path << " is cut at position " << segment->bytes() << " of " << *size << ": "

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 
 #include "storage/journal/journal.h"
+#include "storage/log/log.h"
 #include "storage/log/recent_batches.h"
 #include "storage/log/recovery_turns.h"
 #include "storage/partition/remote_tier.h"
@@ -28,6 +30,7 @@ struct Home {
   DiskRoom* room = nullptr;
   log::RecoveryTurns* recoveries = nullptr;
   log::RecentRoom* recent = nullptr;
+  std::shared_ptr<log::IndexBudget> index_budget = nullptr;
   // The shard's. Null on a node without a bucket.
   RemoteTier* tier = nullptr;
 };

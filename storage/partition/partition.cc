@@ -103,7 +103,7 @@ void Partition::OpenLog() {
   options_ = WantedOptions();
   const Home& home = replica_.home;
   log::OpenLog(replica_.host, folder_, options_, this,
-               {home.journal, id(), home.recoveries, home.recent},
+               {home.journal, id(), home.recoveries, home.recent, home.index_budget},
                lifetime_.Bind([this](Result<std::unique_ptr<log::Log>> opened) {
                  Opened(std::move(opened));
                }));

@@ -22,6 +22,8 @@ struct KeepingConfig {
   broker::RecordsBounds bounds;
   // So many bytes of records stay in memory after they were written, on the whole node.
   size_t recent_bytes = 16 << 20;
+  // For the indexes of segments, on the whole node. 0 means no limit.
+  size_t index_bytes = 0;
   // Of the process, as in host::Service::Config.
   size_t freed_memory_bytes = 0;
   size_t io_buffer_bytes = 0;

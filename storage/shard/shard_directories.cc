@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/log/index_budget.h"
+
 namespace weir::storage {
 namespace {
 
@@ -51,6 +53,9 @@ ShardDirectories::ShardDirectories(host::Host host, const NodeLink& node,
       config_(config),
       failed_(std::move(failed)),
       recent_(config.recent_bytes / node.shard_count()),
+      index_budget_(config.index_bytes == 0 ? nullptr
+                                            : std::make_shared<log::IndexBudget>(
+                                                  config.index_bytes / node.shard_count())),
       latency_timer_(host.strand, [this] { ReportLatencies(); }) {}
 
 host::Task<void> ShardDirectories::Open(std::vector<Folder> folders, size_t files_max) {
@@ -59,7 +64,7 @@ host::Task<void> ShardDirectories::Open(std::vector<Folder> folders, size_t file
     directories_.push_back(std::make_unique<broker::Directory>(
         host_, *folder.disk, std::move(folder.path), id, config_.room, config_.cleaning,
         [this, id](const Error& error) { Fail(id, error); }, files_max, &recent_,
-        broker::DirectoryShare{{node_.shard(), node_.shard_count()}, folder.owner}));
+        broker::DirectoryShare{{node_.shard(), node_.shard_count()}, folder.owner}, index_budget_));
   }
   ReportLatencies();
   return OpenJournals();

@@ -61,6 +61,7 @@ class ShardDirectories {
   const KeepingConfig& config_;
   const Failed failed_;
   log::RecentRoom recent_;
+  const std::shared_ptr<log::IndexBudget> index_budget_;
   std::vector<std::unique_ptr<broker::Directory>> directories_;
   std::set<DirectoryId> given_up_;
   std::map<DirectoryId, Duration> reported_latencies_;

@@ -30,7 +30,7 @@ std::string Megabytes(uint64_t bytes) {
 Directory::Directory(host::Host host, host::Disk& disk, std::string path, DirectoryId id,
                      RoomConfig config, compaction::CleanerOptions cleaning,
                      Callback<void(const Error&)> failed, size_t files_max, log::RecentRoom* recent,
-                     DirectoryShare share)
+                     DirectoryShare share, std::shared_ptr<log::IndexBudget> index_budget)
     : host_(host),
       path_(std::move(path)),
       id_(id),
@@ -45,6 +45,7 @@ Directory::Directory(host::Host host, host::Disk& disk, std::string path, Direct
       recoveries_(host.strand,
                   std::max(kRecoveriesMin, log::RecoveryTurns::kAtATime / share.shard.count)),
       recent_(recent),
+      index_budget_(std::move(index_budget)),
       high_watermarks_(this->host(), share.shard),
       cleaner_(this->host(), "", cleaning),
       timer_(host.strand, [this] { Measure(); }) {

@@ -67,7 +67,7 @@ class Directory final : private partition::DiskRoom {
   Directory(host::Host host, host::Disk& disk, std::string path, DirectoryId id, RoomConfig config,
             compaction::CleanerOptions cleaning, Callback<void(const Error&)> failed,
             size_t files_max = log::OpenFiles::kFilesMax, log::RecentRoom* recent = nullptr,
-            DirectoryShare share = {});
+            DirectoryShare share = {}, std::shared_ptr<log::IndexBudget> index_budget = nullptr);
   Directory(const Directory&) = delete;
   Directory& operator=(const Directory&) = delete;
 
@@ -92,7 +92,11 @@ class Directory final : private partition::DiskRoom {
   }
   // What each of them has of it.
   partition::Home home() {
-    return {.journal = journal(), .room = this, .recoveries = &recoveries_, .recent = recent_};
+    return {.journal = journal(),
+            .room = this,
+            .recoveries = &recoveries_,
+            .recent = recent_,
+            .index_budget = index_budget_};
   }
   const log::RecoveryTurns& recoveries() const { return recoveries_; }
 
@@ -148,6 +152,7 @@ class Directory final : private partition::DiskRoom {
   log::OpenFiles files_;
   log::RecoveryTurns recoveries_;
   log::RecentRoom* const recent_;
+  const std::shared_ptr<log::IndexBudget> index_budget_;
   HighWatermarks high_watermarks_;
   compaction::Cleaner cleaner_;
   std::optional<host::Space> space_;

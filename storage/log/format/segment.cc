@@ -3,6 +3,9 @@
 
 #include <glog/logging.h>
 #include <algorithm>
+#include <bit>
+#include <utility>
+#include <vector>
 
 namespace weir::log {
 namespace {
@@ -63,6 +66,37 @@ uint64_t SegmentFold::Rewind(uint64_t position, Indexes& indexes) {
   end = base;
   bytes_since_entry = 0;
   return *from;
+}
+
+void SegmentFold::Thin(uint32_t entries_max, Indexes& indexes) {
+  CHECK_GT(entries_max, 0U);
+  const OffsetIndex& dense = indexes.offsets;
+  if (dense.size() <= entries_max) return;
+  // The first entry of each stretch stays. With a power of two as its length, a later call keeps
+  // some of the same entries, and the gaps stay even.
+  const uint64_t stretch = std::bit_ceil(bytes / entries_max + 1);
+  const uint64_t newest = *dense.last_position();
+  Indexes thin(base);
+  std::vector<Offset> kept;
+  for (uint64_t position = 0; position < newest;) {
+    position = dense.PositionAfter(position | (stretch - 1)).value_or(newest);
+    kept.push_back(*dense.LastOf(position));
+    thin.offsets.Add(kept.back(), position);
+  }
+  // Rewind needs the largest timestamp up to each offset entry, and Add goes on from the last one.
+  TimeIndex& times = indexes.times;
+  std::vector<std::pair<WallTime, Offset>> peaks;
+  peaks.emplace_back(times.largest(), times.largest_at());
+  for (auto last = kept.rbegin(); last != kept.rend(); ++last) {
+    times.TruncateTo(*last);
+    peaks.emplace_back(times.largest(), times.largest_at());
+  }
+  for (auto peak = peaks.rbegin(); peak != peaks.rend(); ++peak) {
+    thin.times.MaybeAdd(peak->first, peak->second);
+  }
+  indexes = std::move(thin);
+  offset_entries = static_cast<uint32_t>(indexes.offsets.size());
+  time_entries = static_cast<uint32_t>(indexes.times.size());
 }
 
 }  // namespace weir::log

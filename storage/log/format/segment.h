@@ -52,6 +52,10 @@ struct SegmentFold {
   // from there to `position` are to be added again, and it says where they begin.
   uint64_t Rewind(uint64_t position, Indexes& indexes);
 
+  // Leaves at most `entries_max` entries in the offset index, evenly spread, and those of the time
+  // index that belong to them. Lookups find the same batches, but read more to get there.
+  void Thin(uint32_t entries_max, Indexes& indexes);
+
   bool operator==(const SegmentFold&) const = default;
 };
 

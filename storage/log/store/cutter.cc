@@ -58,10 +58,10 @@ host::Task<Result<SegmentPointer>> Cutter::PartBelow(SegmentPointer segment, Off
                                                      Offset* cut) {
   if (auto loaded = co_await files_.Load(segment); !loaded)
     co_return std::unexpected(loaded.error());
-  auto reader = co_await files_.Reader(segment);
-  if (!reader) co_return std::unexpected(reader.error());
   auto part = std::make_shared<Segment>(*segment);
   part->indexes = std::make_shared<Indexes>(*segment->indexes);
+  auto reader = co_await files_.Reader(segment);
+  if (!reader) co_return std::unexpected(reader.error());
   SegmentFold& fold = part->file.fold;
   const uint64_t from = fold.Rewind(part->indexes->offsets.Floor(end), *part->indexes);
   std::string path = log_.RecordsPath(segment->base());
@@ -181,9 +181,9 @@ host::Task<Result<ProducerSnapshot>> Cutter::FoldProducers(Offset cut, size_t se
     SegmentPointer at = all[i];
     if (at->end() <= from) continue;
     if (auto loaded = co_await files_.Load(at); !loaded) co_return std::unexpected(loaded.error());
+    const uint64_t begin = at->base() < from ? at->indexes->offsets.Floor(from) : 0;
     auto reader = co_await files_.Reader(at);
     if (!reader) co_return std::unexpected(reader.error());
-    const uint64_t begin = at->base() < from ? at->indexes->offsets.Floor(from) : 0;
     const uint64_t to = i == segment ? position : at->bytes();
     Offset next = at->base();
     auto end = co_await Scan(

@@ -209,6 +209,7 @@ host::Task<Result<void>> Prepender::Install(Front& front) {
   if (front.replaced) log_.segments.DropFront(1);
   if (front.segment) log_.segments.AddFront(front.segment);
   parts_.files.Forget();
+  if (front.segment) parts_.files.CountClosed(front.segment);
   // Batches from before the deletion may still be in memory, and differ from the prefix.
   log_.recent.DropBelow(front.join);
   log_.folds.epochs = *JoinedEpochs(front.epochs, log_.folds.epochs);

@@ -77,6 +77,7 @@ host::Task<Result<void>> Replacer::Swap(std::vector<Offset> bases, Replacement f
   log_.segments.Replace(*found, count, *segment);
   log_.recent.DropBelow(end);
   files_.Forget();
+  files_.CountClosed(*segment);
   if (fresh.mended.empty()) co_return Result<void>();
   co_return co_await TakeEpochsOf(std::move(fresh.mended));
 }

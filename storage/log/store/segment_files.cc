@@ -3,7 +3,43 @@
 
 #include <glog/logging.h>
 
+#include <optional>
+#include <utility>
+
 namespace weir::log {
+
+SegmentFiles::~SegmentFiles() {
+  if (budget_) budget_->RemoveLog(counted_entries_);
+}
+
+void SegmentFiles::Share(std::shared_ptr<IndexBudget> budget) {
+  CHECK(budget_ == nullptr);
+  budget_ = std::move(budget);
+  budget_->AddLog();
+  CountActive();
+}
+
+void SegmentFiles::CountClosed(const SegmentPointer& segment) {
+  if (budget_) budget_->AddClosed(segment);
+}
+
+void SegmentFiles::CountActive() {
+  const Segments& segments = log_.segments;
+  const uint32_t entries = segments.has_active() ? segments.back()->file.fold.offset_entries : 0;
+  budget_->CountActive(std::exchange(counted_entries_, entries), entries);
+}
+
+void SegmentFiles::FitActiveIndexes() {
+  if (!budget_) return;
+  CountActive();
+  const std::optional<uint32_t> entries_max = budget_->ActiveEntriesMax();
+  // A repair needs the index to find the batches behind corrupt ones.
+  if (!entries_max || !log_.segments.has_active() || !log_.damages.empty()) return;
+  Segment& active = *log_.segments.back();
+  if (!active.indexes) return;
+  active.file.fold.Thin(*entries_max, *active.indexes);
+  CountActive();
+}
 
 host::Task<Result<void>> SegmentFiles::Load(SegmentPointer segment) {
   // So many closed segments are read at a time in one log, or their indexes come and go.
@@ -19,6 +55,7 @@ host::Task<Result<void>> SegmentFiles::Load(SegmentPointer segment) {
     if (*loaded && seen == log_.segments.seen()) log_.Report(**loaded);
   }
   if (log_.segments.IsActive(segment)) co_return Result<void>();
+  CountClosed(segment);
   loaded_.push_back(segment);
   while (loaded_.size() > kLoadedMax) {
     if (loaded_.front() != segment) loaded_.front()->indexes = nullptr;
@@ -55,6 +92,7 @@ host::Task<Result<FilePointer>> SegmentFiles::Active() {
 
 void SegmentFiles::ActiveClosed() {
   active_ = nullptr;
+  CountClosed(log_.segments.back());
   loaded_.push_back(log_.segments.back());
 }
 

@@ -2,9 +2,12 @@
 // The files and indexes of segments that a log keeps open, because somebody writes or reads them.
 #pragma once
 
+#include <cstdint>
+#include <memory>
 #include <vector>
 
 #include "storage/log/files.h"
+#include "storage/log/index_budget.h"
 #include "storage/log/store/log_state.h"
 
 namespace weir::log {
@@ -13,6 +16,18 @@ class SegmentFiles {
  public:
   // `log` outlives it.
   explicit SegmentFiles(LogState& log) : log_(log) {}
+  SegmentFiles(const SegmentFiles&) = delete;
+  SegmentFiles& operator=(const SegmentFiles&) = delete;
+  ~SegmentFiles();
+
+  // From now on, the indexes count against `budget`. Any log that shares it may then evict those of
+  // a closed segment, so a caller of Load must use them before it waits for anything else.
+  void Share(std::shared_ptr<IndexBudget> budget);
+  // For a closed segment that joins the log with its indexes in memory.
+  void CountClosed(const SegmentPointer& segment);
+  // Makes the active segment's indexes sparser if they exceed their share of the budget. No
+  // checkpoint may be planned or under way, because it would count the entries as they were.
+  void FitActiveIndexes();
 
   // Brings the segment's indexes into memory, where they stay for a while.
   host::Task<Result<void>> Load(SegmentPointer segment);
@@ -36,7 +51,12 @@ class SegmentFiles {
   void ForgetActive();
 
  private:
+  void CountActive();
+
   LogState& log_;
+  std::shared_ptr<IndexBudget> budget_;
+  // The entries of the active segment, as the budget knows them.
+  uint32_t counted_entries_ = 0;
   // Opened with the first write.
   FilePointer active_;
   // Of the segment that was read last, which is not the active one.

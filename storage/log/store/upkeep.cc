@@ -18,6 +18,7 @@ host::Task<void> Upkeep::Run(Offset limit, std::optional<WallTime> now) {
   co_await log_.turns.BeforeArranging();
   if (!log_.turns.IsOver() && !log_.turns.HasChanges()) {
     Turns::Busy busy(log_.turns, Work::kArrange);
+    if (!recovery_point_.has_mark()) files_.FitActiveIndexes();
     auto kept = co_await Retain(limit, now);
     if (kept) kept = co_await retired_.RemoveDue();
     if (kept) kept = co_await ClearDoubt();
