@@ -79,7 +79,6 @@ Decision Decide(const metadata::Image& tip, const AddPartitions& command, Now) {
   if (!replication) return {std::nullopt, std::unexpected(replication.error())};
   auto places = PlacesFor(tip, command, {id, PartitionIndex(held)}, *replication);
   if (!places) return {std::nullopt, std::unexpected(places.error())};
-  if (command.validate_only) return {std::nullopt, std::move(added)};
 
   Draft draft(tip);
   for (int32_t i = held; i < command.partition_count; ++i) {

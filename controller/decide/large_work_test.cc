@@ -156,6 +156,31 @@ TEST_F(LargeWork, IsRefusedWhereItIsTooLargeForACluster) {
   EXPECT_LE(image_.partitions.size(), kClusterPartitionsMax);
 }
 
+TEST_F(LargeWork, IsRefusedInADryRunIfItDoesNotFitInOneEntry) {
+  constexpr int32_t kNodes = 12;
+  for (int32_t i = 4; i <= kNodes; ++i) {
+    RegisterNode command{.node = NodeId(i), .incarnation = Made<Incarnation>(1)};
+    command.directories = {Made<DirectoryId>(static_cast<uint64_t>(i))};
+    command.features = {{"metadata", 1, 1}};
+    Decide(command);
+  }
+  for (int32_t i = 3; i <= kNodes; ++i) Unfence(i);
+  const auto expect_refused = [&](Command command) {
+    SetValidateOnly(command);
+    const Decision dry_run = machine_.Decide(image_, command, {});
+    ASSERT_FALSE(dry_run.answer);
+    EXPECT_TRUE(dry_run.answer.error().message.contains("do not fit in one entry"))
+        << dry_run.answer.error();
+  };
+  CreateTopic create{.name = "wide", .partition_count = kPartitionsMax};
+  create.replication_factor = kNodes;
+  create.new_id = Made<TopicId>(200);
+  expect_refused(create);
+  create.partition_count = 1;
+  Decide(create);
+  expect_refused(AddPartitions{.topic = "wide", .partition_count = kPartitionsMax});
+}
+
 // Each of them is within its bounds, and there may be very many topics.
 TEST_F(LargeWork, IsRefusedWhereConfigsWouldBeTooLargeForACluster) {
   const std::string longest = "*" + std::string(metadata::kConfigListBytesMax - 1, ' ');

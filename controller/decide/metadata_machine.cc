@@ -69,6 +69,7 @@ Decision Unwritten(Answer<Outcome> answer) {
 }  // namespace
 
 Decision MetadataMachine::Decide(const State& tip, const Command& command, machine::Now now) const {
+  // A dry run is decided like the real command, so that it passes the same checks.
   if (IsValidateOnly(command)) return Unwritten(DecideAny(tip, command, now).answer);
   const auto key = RequestKeyOf(command);
   if (key && !PLANTED_BUG("decide: requests are forgotten")) {

@@ -86,7 +86,6 @@ Decision Decide(const Image& tip, const Reassign& command, Now) {
         ErrorCode::kPolicyViolation,
         "these reassignments do not fit in one entry of the metadata log: ask for fewer at a time");
   }
-  if (command.validate_only) return {std::nullopt, Decided{}};
   return std::move(draft).Finish(Decided{});
 }
 

@@ -158,7 +158,6 @@ Decision Decide(const metadata::Image& tip, const CreateTopic& command, Now now)
   }
   if (command.validate_only) {
     std::get<TopicCreated>(created).offline_nodes = OfflineNodesIn(tip, *places);
-    return {std::nullopt, std::move(created)};
   }
 
   for (int32_t i = 0; i < shape.partitions; ++i) {

@@ -148,7 +148,6 @@ Decision Decide(const metadata::Image& tip, const UpdateConfigs& command, Now) {
       return {std::nullopt, std::unexpected(fits.error())};
     }
   }
-  if (command.validate_only) return {std::nullopt, Decided{}};
   Draft draft(tip);
   if (ChangesElections(*change)) {
     bool is_ready = ForgetEligible(draft, wanted, topic) && HasRoomFor(draft, records);

@@ -66,7 +66,6 @@ Decision Decide(const metadata::Image& tip, const UpgradeFeature& command, Now) 
   if (auto fit = CheckReaders(tip, command); !fit) {
     return {std::nullopt, std::unexpected(fit.error())};
   }
-  if (command.validate_only) return {std::nullopt, Decided{}};
   Draft draft(tip);
   draft.Add(metadata::ToFeatureRecord(command.name, command.level));
   return std::move(draft).Finish(Decided{});
