@@ -215,13 +215,16 @@ host::Task<Answer<OffsetsOf>> Destinations(Coordination with, v1::SeekGroupReque
 }
 
 host::Task<Answer<group::Verdicts>> StorePositions(Coordination with, std::string id,
-                                                   bool is_share_group, OffsetsOf offsets) {
+                                                   bool is_share_group, OffsetsOf offsets,
+                                                   bool validate_only) {
   if (is_share_group) {
     coordinator::share::AlterOffsets alter;
+    alter.validate_only = validate_only;
     for (const auto& [partition, offset] : offsets) alter.offsets.emplace_back(partition, offset);
     co_return co_await Ask(with, id, std::move(alter));
   }
   group::Commit commit;
+  commit.validate_only = validate_only;
   for (const auto& [partition, offset] : offsets) {
     commit.offsets.push_back({partition, {Offset(offset)}});
   }
@@ -256,8 +259,8 @@ host::Task<Answer<v1::SeekGroupResponse>> Seek(Coordination with, v1::SeekGroupR
     move->set_before(before->at(partition));
     move->set_after(offset);
   }
-  const auto moved = co_await StorePositions(with, id, positions->is_share_group,
-                                             request.validate_only() ? OffsetsOf() : *after);
+  const auto moved =
+      co_await StorePositions(with, id, positions->is_share_group, *after, request.validate_only());
   if (moved) co_return response;
   if (moved.error().code != ErrorCode::kUnknownMemberId) co_return std::unexpected(moved.error());
   co_return Refuse(ErrorCode::kNonEmptyGroup, "the group has members: stop them first");

@@ -62,6 +62,14 @@ class DryRuns(Case):
             "!topic delete a --yes",
         )
 
+    def test_of_a_seek_that_is_too_large_for_one_commit(self):
+        self.sh("weir topic create many --partitions 130 --replicas 1")
+        self.addCleanup(self.sh, "weir topic delete many --yes")
+        seek = "group seek --topic many --to end"
+        eventually(lambda: self.assertTrue(self.succeeds(f"{seek} short --dry-run")))
+        # Each offset's record has the group's id, and together they exceed 4 MiB.
+        self.agree(f"!{seek} {'g' * 32_767}")
+
     def test_of_routes(self):
         self.sh("weir topic create source; weir topic create target")
         self.agree(

@@ -95,6 +95,8 @@ struct Commit {
   std::optional<int64_t> retention_ms;
   // Its version can carry the errors of the consumer protocol.
   bool knows_member_epochs = true;
+  // The commit is checked as a whole. Nothing is written, and there are no verdicts.
+  bool validate_only = false;
 };
 
 struct FetchedOffset {

@@ -46,6 +46,18 @@ TEST_F(OffsetsTest, ADryRunOfADeletionGetsTheSameVerdictsAndDeletesNothing) {
   EXPECT_EQ(Stored(), 3);
 }
 
+TEST_F(OffsetsTest, ADryRunOfACommitHasTheSameSizeLimitAndStoresNothing) {
+  Commit commit = CommitOf({}, 3);
+  commit.validate_only = true;
+  EXPECT_EQ(Try(commit), "NONE");
+  EXPECT_TRUE(log_.empty());
+  commit.offsets.resize(30'000);
+  for (auto& each : commit.offsets) each.first.topic = std::string(249, 't');
+  EXPECT_EQ(Try(commit), "INVALID_COMMIT_OFFSET_SIZE");
+  commit.validate_only = false;
+  EXPECT_EQ(Try(commit), "INVALID_COMMIT_OFFSET_SIZE");
+}
+
 TEST_F(OffsetsTest, EachIsJudgedForItself) {
   Commit commit{{},
                 {{{"orders", 0}, {Offset(1), LeaderEpoch(2), "words"}},

@@ -75,6 +75,19 @@ bool CanReadWhileStalled(const Command& command, const Stall& stall) {
          std::holds_alternative<streams::Describe>(command);
 }
 
+bool FitsInOneBatch(const std::string& id, const Commit& commit) {
+  // Each record has the group's id.
+  constexpr size_t kIdBytesMax = 4 << 20;
+  // The coordinator's log takes no larger batch.
+  constexpr size_t kCommitBytesMax = 2 * share::kDecisionBytesMax;
+  // An offset's record takes no more than this, apart from the names and the client's metadata.
+  constexpr size_t kOffsetRecordBytes = 80;
+  const size_t id_bytes = commit.offsets.size() * id.size();
+  size_t bytes = id_bytes;
+  for (const auto& each : commit.offsets) bytes += each.first.topic.size() + kOffsetRecordBytes;
+  return id_bytes <= kIdBytesMax && bytes <= kCommitBytesMax;
+}
+
 bool MakesRecordsObsolete(const Command& command) {
   return std::holds_alternative<Delete>(command) ||
          std::holds_alternative<share::AlterOffsets>(command) ||
@@ -339,11 +352,10 @@ Answer<void> Groups::Run(const Case& at, const Commit& commit) {
     auto may = std::visit([&](auto& kind) { return kind.MayCommit(at.turn, commit); }, at.group);
     if (!may) return may;
   }
-  // Each record has the group's id.
-  constexpr size_t kIdBytesMax = 4 << 20;
-  if (commit.offsets.size() * at.id.size() > kIdBytesMax) {
+  if (!FitsInOneBatch(at.id, commit)) {
     return Refuse(ErrorCode::kInvalidCommitOffsetSize, "commit fewer offsets at a time");
   }
+  if (commit.validate_only) return Reply(at, Verdicts());
   return Reply(at, GroupOffsets(at.turn, at.id).Write(commit));
 }
 

@@ -73,6 +73,8 @@ struct DescribeOffsets {
 struct AlterOffsets {
   using Outcome = group::Verdicts;
   std::vector<std::pair<TopicPartition, Offset>> offsets;
+  // The command is checked as a whole. Nothing is written, and there are no verdicts.
+  bool validate_only = false;
 };
 
 // The group forgets its progress in these topics. NON_EMPTY_GROUP: it has members. The verdict is

@@ -160,6 +160,7 @@ void GroupProgress::Reset(const PartitionId& partition, std::optional<Offset> st
 Answer<group::Verdicts> GroupProgress::Run(const AlterOffsets& alter) {
   if (!stored_.members.empty()) return group::RefuseInUse();
   group::Verdicts verdicts;
+  if (alter.validate_only) return verdicts;
   std::set<std::string> begun;
   for (const auto& [name, start] : alter.offsets) {
     const auto partition = name.IdIn(turn_.image);

@@ -192,6 +192,18 @@ TEST_F(ShareProgress, IsChangedByAnOperatorOnlyWhileTheGroupIsEmpty) {
   EXPECT_EQ(LoadAll(kSecond), Loaded());
 }
 
+TEST_F(ShareProgress, HasTheSameSizeLimitInADryRunOfAResetAndStoresNothing) {
+  AlterOffsets alter = ResetTo(3);
+  Ask(alter);
+  const size_t batch_count = log_.size();
+  alter = ResetTo(5);
+  alter.validate_only = true;
+  EXPECT_EQ(Try(alter), "NONE");
+  EXPECT_EQ(log_.size(), batch_count);
+  alter.offsets.resize(40'000);
+  EXPECT_EQ(Try(alter), "INVALID_REQUEST");
+}
+
 TEST_F(ShareProgress, FoldsToTheSameStateInAnyOrder) {
   ASSERT_EQ(FaultAmongDelayedRequests(1), "");
   Ask(Joining("a"));

@@ -31,7 +31,9 @@ inline bool CreatesGroup(const Heartbeat& heartbeat) { return heartbeat.epoch ==
 inline bool CreatesGroup(const LoadState& load) {
   return load.creates_group && load.first_page == 0;
 }
-inline bool CreatesGroup(const AlterOffsets& alter) { return !alter.offsets.empty(); }
+inline bool CreatesGroup(const AlterOffsets& alter) {
+  return !alter.offsets.empty() && !alter.validate_only;
+}
 inline bool CreatesGroup(const Command auto&) { return false; }
 
 // The error of a command that finds no share group. To a writer, its state was deleted.
