@@ -228,6 +228,10 @@ TEST_F(QueueOperations, StopsARedriveAtARecordThatItsTopicRefuses) {
     Pass(seconds(1));
   };
   limit("1000");
+  const v1::RedriveQueueResponse preview = Redrive("validate_only: true");
+  EXPECT_EQ(preview.redriven_count(), 1);
+  EXPECT_EQ(ReasonOf(Finish(StartRedrive("validate_only: true" + RemainingOf(preview)))),
+            "MESSAGE_TOO_LARGE");
   const v1::RedriveQueueResponse first = Redrive();
   EXPECT_EQ(first.redriven_count(), 1);
   const auto stuck = Finish(StartRedrive(RemainingOf(first)));
@@ -236,6 +240,17 @@ TEST_F(QueueOperations, StopsARedriveAtARecordThatItsTopicRefuses) {
   limit("100000");
   EXPECT_EQ(Redrive().redriven_count(), 2);
   EXPECT_EQ(Outline(ReceiveAll()), (Strings{"a#1", large + "#1", "c#1"}));
+}
+
+TEST_F(QueueOperations, RefusesInADryRunToRedriveARecordWithoutAKeyToACompactedTopic) {
+  Produce(0, "a");
+  RejectAll();
+  Ok(Call<v1::UpdateConfigsRequest, v1::UpdateConfigsResponse>(
+      "Configs/UpdateConfigs",
+      "name: 'configs/topics/orders' set { key: 'cleanup.policy' value: 'compact' }"));
+  Pass(seconds(1));
+  EXPECT_EQ(ReasonOf(Finish(StartRedrive("validate_only: true"))), "INVALID_RECORD");
+  EXPECT_EQ(ReasonOf(Finish(StartRedrive(""))), "INVALID_RECORD");
 }
 
 TEST_F(QueueOperations, SkipsDeadLettersWithoutACopy) {

@@ -6,15 +6,18 @@
 #include <cstdint>
 #include <limits>
 #include <map>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "common/base/planted_bug.h"
 #include "common/metadata/topic_config.h"
+#include "storage/broker/replicas/partition_state.h"
 #include "storage/coordinator/log_ranges.h"
 #include "storage/features/queues/calls.h"
 #include "storage/features/queues/core/redrive_plan.h"
 #include "storage/internal_client/batch/fitted_batch.h"
+#include "storage/log/admission.h"
 #include "storage/partition/proto_ids.h"
 
 namespace weir::queues {
@@ -35,6 +38,22 @@ RedriveRules RulesOf(const metadata::Image& image, const node::v1::NodeRedriveRe
                           storage::BatchBytesMaxOf(metadata::TopicConfigOf(image, *id))};
   }
   return rules;
+}
+
+// The checks of a leader whose partition is in the state `target`. They may decompress the batch.
+Answer<void> CheckAppend(const partition::PartitionState& target, const Bytes& batch,
+                         WallTime now) {
+  if (target.assignment.IsUnderMinIsr()) {
+    return Refuse(ErrorCode::kNotEnoughReplicas,
+                  "fewer replicas than min.insync.replicas are in sync");
+  }
+  const auto stored = log::Prevalidate(batch, log::Origin::kClient, target.log.admission,
+                                       target.log.max_batch_bytes, now);
+  if (!stored) return Refuse(stored.error().code, stored.error().message);
+  if (stored->size() <= target.log.roll.bytes) return {};
+  return Refuse(ErrorCode::kRecordListTooLarge, "the batch has " + std::to_string(stored->size()) +
+                                                    " bytes, but the topic's segment.bytes is " +
+                                                    std::to_string(target.log.roll.bytes));
 }
 
 }  // namespace
@@ -158,7 +177,7 @@ class Redriver::Call {
     const int64_t from = range.next_offset();
     Answer<void> outcome;
     for (const RedriveStep& step : *steps) {
-      if (step.destination && !is_dry_run_) {
+      if (step.destination) {
         if (has_advanced_ && !HasTime()) break;
         const Answer<void> sent = co_await Send(step);
         if (!sent) outcome = Stuck(range, sent.error());
@@ -198,7 +217,21 @@ class Redriver::Call {
     co_return steps;
   }
 
+  host::Task<Answer<void>> CheckSend(const RedriveStep& step) {
+    const metadata::Image& image = client_.image();
+    const metadata::Partition* record = image.partitions.Find(*step.destination);
+    if (record == nullptr || record->leader == kNoNode) {
+      co_return Refuse(ErrorCode::kLeaderNotAvailable, "the partition has no leader");
+    }
+    const partition::PartitionState target =
+        broker::StateOf(image, *record, metadata::TopicConfigOf(image, step.destination->topic));
+    const WallTime now = client_.host().clock.WallNow();
+    co_return co_await host::Computed(client_.host().work,
+                                      [&] { return CheckAppend(target, step.batch, now); });
+  }
+
   host::Task<Answer<void>> Send(const RedriveStep& step) {
+    if (is_dry_run_) co_return co_await CheckSend(step);
     const auto appended = co_await client_.Produce(*step.destination, step.batch);
     if (!appended) co_return std::unexpected(appended.error());
     response_.set_written_bytes(response_.written_bytes() + std::ssize(step.batch.view()));
@@ -251,11 +284,12 @@ host::Task<Answer<node::v1::NodeRedriveResponse>> Redriver::Redrive(
     co_return Refuse(ErrorCode::kUnknownTopicOrPartition, "the dead-letter topic does not exist");
   }
   std::shared_ptr<const void> lock;
+  if (running_->contains(queue)) {
+    co_return Refuse(ErrorCode::kOperationNotAttempted,
+                     "another redrive of this queue is running; wait until it has ended");
+  }
   if (!request.redrive().validate_only() && !PLANTED_BUG("queues: redrives overlap")) {
-    if (!running_->insert(queue).second) {
-      co_return Refuse(ErrorCode::kOperationNotAttempted,
-                       "another redrive of this queue is running; wait until it has ended");
-    }
+    running_->insert(queue);
     lock = {nullptr, [running = running_, queue](const void*) { running->erase(queue); }};
   }
   Call call(*this, request, *topic);
