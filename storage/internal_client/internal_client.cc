@@ -213,12 +213,14 @@ host::Task<Answer<void>> InternalClient::AdmitAppend(InternalClient client,
   co_return admitted;
 }
 
-host::Task<Answer<Offset>> InternalClient::Produce(PartitionId partition, Bytes batch) const {
-  return AdmitAndAppend(*this, partition, std::move(batch));
+host::Task<Answer<Offset>> InternalClient::Produce(PartitionId partition, Bytes batch,
+                                                   Duration work_time) const {
+  return AdmitAndAppend(*this, partition, std::move(batch), work_time);
 }
 
 host::Task<Answer<Offset>> InternalClient::AdmitAndAppend(InternalClient client,
-                                                          PartitionId partition, Bytes batch) {
+                                                          PartitionId partition, Bytes batch,
+                                                          Duration work_time) {
   const auto admitted = co_await AdmitAppend(client, std::vector(1, partition), batch.size());
   if (!admitted) co_return std::unexpected(admitted.error());
   node::v1::LeaderAppendRequest request;
@@ -226,7 +228,7 @@ host::Task<Answer<Offset>> InternalClient::AdmitAndAppend(InternalClient client,
   request.set_batch(std::exchange(batch, {}).ToString());
   // Only the encoded copy waits for the response.
   auto call = client.Ask(client.LeaderOf(partition), node::v1::LeaderRecords::kAppend,
-                         std::exchange(request, {}), kLeaderTimeout);
+                         std::exchange(request, {}), work_time);
   const auto appended = co_await call;
   if (!appended) co_return std::unexpected(appended.error());
   co_return Offset(appended->offset());

@@ -85,7 +85,9 @@ class InternalClient {
 
   // Returns the batch's first offset once it is committed. After an error it may have been appended
   // or not, so the caller decides whether to send it again. FitBatch compresses a batch for this.
-  host::Task<Answer<Offset>> Produce(PartitionId partition, Bytes batch) const;
+  // It waits for the response for `work_time` and Peers::kPatience.
+  host::Task<Answer<Offset>> Produce(PartitionId partition, Bytes batch,
+                                     Duration work_time = kLeaderTimeout) const;
   // The same for one batch for each of `partitions`, which `leader` leads, through a method of the
   // caller's own. The batches follow each other in the request's field `records`.
   template <class Request, class Response>
@@ -143,7 +145,7 @@ class InternalClient {
   static host::Task<Answer<void>> AdmitAppend(InternalClient client,
                                               std::vector<PartitionId> partitions, size_t bytes);
   static host::Task<Answer<Offset>> AdmitAndAppend(InternalClient client, PartitionId partition,
-                                                   Bytes batch);
+                                                   Bytes batch, Duration work_time);
   static host::Task<Answer<Pieces>> AdmitAndCall(InternalClient client,
                                                  std::vector<PartitionId> partitions, size_t bytes,
                                                  NodeId leader, std::string method, Pieces request);

@@ -16,6 +16,7 @@
 #include "proto/admin/admin.pb.h"
 #include "storage/features/queues/share/log_read.h"
 #include "storage/internal_client/batch/fitted_batch.h"
+#include "storage/internal_client/internal_client.h"
 
 namespace weir::share {
 namespace {
@@ -25,6 +26,7 @@ constexpr size_t kSourceReadBytes = 512 << 10;
 constexpr Duration kDeadLetterPauseMin = std::chrono::milliseconds(20);
 constexpr Duration kDeadLetterPauseMax = std::chrono::seconds(5);
 constexpr Duration kHoldPauseMax = std::chrono::seconds(10);
+constexpr Duration kDeadLetterTimeout = storage::kLeaderTimeout + std::chrono::seconds(5);
 
 // A topic that is created for dead letters takes this much more than their source, for the headers.
 constexpr int64_t kHeaderAllowanceBytes = 64 << 10;
@@ -212,7 +214,8 @@ void DeadLetterWriter::Append(const DeadLetterBatch& letters, const PartitionId&
     job_->written_to = end;
     tenure_.wake();
   };
-  host::Spawn<Answer<Offset>>(WriterOf(tenure_).Produce(target, *letters.batch),
+  const Duration work_time = kDeadLetterTimeout - coordinator::Peers::kPatience;
+  host::Spawn<Answer<Offset>>(WriterOf(tenure_).Produce(target, *letters.batch, work_time),
                               lifetime_.Bind(appended));
 }
 
