@@ -8,11 +8,12 @@ import { ApiError, call } from "../../api/client";
 import { count, plural } from "../../text/format";
 import { operands, weir } from "../../text/shell";
 import { ActionButton, ActionDialog } from "../../ui/actions";
-import { SelectField, TextField } from "../../ui/controls";
+import { SelectField } from "../../ui/controls";
 import { href, navigate } from "../../ui/location";
 import { Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
 import { parsePartitions } from "./partitionLists";
+import { PartitionsField } from "./PartitionsField";
 import { explainMembers } from "./refusals";
 
 const ROWS_MAX = 200;
@@ -100,14 +101,7 @@ function DeleteOffsetsDialog(props: Props & { onClose: () => void }): JSX.Elemen
         value={topic}
         onChange={setTopic}
       />
-      <TextField
-        label="Partitions"
-        placeholder="All partitions"
-        hint="For example 0, 2, 5-7."
-        error={!partitions && "Enter numbers or ranges, as in 0, 2, 5-7."}
-        value={typedPartitions}
-        onChange={setPartitions}
-      />
+      <PartitionsField value={typedPartitions} onChange={setPartitions} />
     </ActionDialog>
   );
 }

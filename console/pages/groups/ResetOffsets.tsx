@@ -21,6 +21,7 @@ import {
   parseTime,
 } from "../records/positions";
 import { parsePartitions } from "./partitionLists";
+import { PartitionsField } from "./PartitionsField";
 import { explainMembers } from "./refusals";
 import { ResetPreview } from "./ResetPreview";
 
@@ -193,14 +194,7 @@ function ResetOffsetsDialog(props: DialogProps): JSX.Element {
       </div>
       <div className="grid">
         <TopicsField value={typedTopics} onChange={setTopics} current={props.currentTopics} />
-        <TextField
-          label="Partitions"
-          placeholder="All partitions"
-          hint="For example 0, 2, 5-7."
-          error={!partitions && "Enter numbers or ranges, as in 0, 2, 5-7."}
-          value={typedPartitions}
-          onChange={setPartitions}
-        />
+        <PartitionsField value={typedPartitions} onChange={setPartitions} />
       </div>
     </ActionDialog>
   );
