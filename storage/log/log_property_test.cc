@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/log/index_budget.h"
 #include "storage/log/log_fixture.h"
 
 namespace weir::log {
@@ -78,6 +79,7 @@ class Play {
   Play(uint64_t seed, Flush flush)
       : random_(static_cast<unsigned>(seed)), t_(DrawOptions(), seed, flush) {
     t_.world.wall_now = WallTime{1'000'000};
+    if (seed % 2 == 0) t_.index_budget = std::make_shared<IndexBudget>(1);
     t_.Open();
   }
 

@@ -180,7 +180,9 @@ void Cluster::StartNode(int number) {
     config.features.statistics.keeps_history = false;
     // Small, so that a short run reads from its disks too.
     keeping.recent_bytes = 64 << 10;
-    // And so that it is written round and round.
+    // With a fifth of the seeds, the logs evict each other's indexes all the time.
+    if (seed_ % 5 == 0) keeping.index_bytes = 1 << 10;
+    // Small, so that it is written round and round.
     keeping.journal = {.bytes = 256 << 10, .step_bytes = 64 << 10};
     // With a third of the seeds, appends often become durable in their segments instead.
     if (seed_ % 3 == 0) keeping.journal.backlog_bytes_max = 600;
