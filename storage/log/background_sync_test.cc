@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 
+#include "common/base/planted_bug.h"
 #include "storage/log/log_fixture.h"
 
 namespace weir::log {
@@ -33,6 +34,36 @@ TEST(BackgroundSync, LeavesLittleOfACachedSegmentForItsRoll) {
   for (int i = 1; i < 47; ++i) ASSERT_EQ(AppendBytes(t, kLargeAppend), 0) << "far from the roll";
   for (int i = 47; i < 63; ++i) AppendBytes(t, kLargeAppend);
   EXPECT_GE(t.log->durable(), Offset(63 - 4));
+}
+
+// Crashes after each step of the appends around a roll. Returns how often that lost a batch which
+// had been reported as durable.
+int LossesInCrashesNearARoll() {
+  int losses = 0;
+  for (int steps = 0;; ++steps) {
+    LogFixture t({}, static_cast<uint64_t>(steps) + 1);
+    t.options.flush = false;
+    t.options.roll.bytes = 2 * kMebibyte;
+    t.Open();
+    int left = steps;
+    for (int i = 0; i < 9 && left > 0; ++i) {
+      EXPECT_TRUE(t.Append(BatchOf(std::string(kLargeAppend, 'x'))));
+      while (left > 0 && t.world.RunOne()) --left;
+    }
+    const Offset durable = t.log->durable();
+    t.Crash();
+    t.Open();
+    if (t.log->end() < durable || !t.log->damages().empty()) ++losses;
+    if (left > 0) return losses;
+  }
+}
+
+TEST(BackgroundSync, KeepsWhatItCalledDurableThroughACrashAtAnyStep) {
+  EXPECT_EQ(LossesInCrashesNearARoll(), 0);
+  if (!kHasPlantedBugs) return;
+  planted_bug = "log: durable before the sync";
+  EXPECT_GT(LossesInCrashesNearARoll(), 0);
+  planted_bug = {};
 }
 
 TEST(BackgroundSync, ComesAtDifferentTimesInLogsThatFillAlike) {
