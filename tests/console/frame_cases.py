@@ -33,7 +33,7 @@ class Outages(ConsoleCase):
         browser.click("Quorum")
         browser.see_stat("Voters reachable", "2 of 3")
         browser.click("Make leader", row=f"Controller {follower}")
-        browser.see(f"Controller {follower} is unreachable, and cannot take over.")
+        browser.see(f"controller {follower} is unreachable, and cannot take over")
         self.assertFalse(browser.button("Transfer leadership").is_enabled())
         browser.cancel()
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { DescribeQuorumResponse, DescribeQuorumResponse_Voter as Voter } from "weir-api";
 
-import { ApiError, call } from "../../api/client";
+import { call } from "../../api/client";
 import { useQuery } from "../../api/query";
 import { NONE, count, duration } from "../../text/format";
 import { weir } from "../../text/shell";
@@ -27,14 +27,6 @@ function TransferDialog({ id, onClose }: { id: number; onClose: () => void }): J
       onClose={onClose}
       command={weir("quorum", "transfer", id)}
       preview={async (signal) => {
-        // The controller reports an unreachable successor as a timeout, so this check comes first.
-        const { voters } = await call("Cluster/DescribeQuorum", {}, signal);
-        if (voters.some((voter) => voter.controller_id === id && !isReachable(voter))) {
-          throw new ApiError(
-            "unavailable",
-            `Controller ${id} is unreachable, and cannot take over.`,
-          );
-        }
         await call("Cluster/TransferLeadership", { ...request, validate_only: true }, signal);
         return <p>Metadata changes pause for a moment. Producers and consumers continue.</p>;
       }}
