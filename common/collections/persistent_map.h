@@ -24,7 +24,8 @@ class PersistentMap {
 
  private:
   struct Node;
-  using Tree = std::shared_ptr<const Node>;
+  // Invariant: a node that more than one map can reach never changes.
+  using Tree = std::shared_ptr<Node>;
   struct Node {
     std::shared_ptr<const Entry> entry;
     uint64_t priority;
@@ -95,7 +96,7 @@ class PersistentMap {
   void Set(K key, V value) {
     uint64_t priority = PriorityOf(key);
     auto entry = std::make_shared<const Entry>(std::move(key), std::move(value));
-    root_ = Insert(root_, entry, priority);
+    Insert(root_, std::move(entry), priority);
   }
 
   // Says whether there was one.
@@ -175,7 +176,7 @@ class PersistentMap {
 
   static Tree Make(std::shared_ptr<const Entry> entry, uint64_t priority, Tree left, Tree right) {
     size_t size = SizeOf(left) + SizeOf(right) + 1;
-    return std::make_shared<const Node>(
+    return std::make_shared<Node>(
         Node{std::move(entry), priority, size, std::move(left), std::move(right)});
   }
   static Tree With(const Node& node, Tree left, Tree right) {
@@ -211,22 +212,32 @@ class PersistentMap {
     return With(*right, Join(left, right->left), right->right);
   }
 
-  static Tree Insert(const Tree& tree, const std::shared_ptr<const Entry>& entry,
-                     uint64_t priority) {
+  // Copies the node unless `tree` alone has it. Dropping the temporary synchronizes with the thread
+  // that released the node last, which reading the count does not.
+  static Node& Unshare(Tree& tree) {
+    const bool is_shared = Tree(tree).use_count() > 2;
+    if (is_shared) tree = std::make_shared<Node>(*tree);
+    return *tree;
+  }
+
+  // No other map can reach `tree` itself. Returns whether the key is new.
+  static bool Insert(Tree& tree, std::shared_ptr<const Entry> entry, uint64_t priority) {
     const K& key = entry->first;
-    if (!tree) return Make(entry, priority, nullptr, nullptr);
-    if (key < tree->entry->first || tree->entry->first < key) {
-      if (Above(priority, key, *tree)) {
-        // A key that stands above this node is nowhere below it.
-        Parts parts = Split(tree, key);
-        return Make(entry, priority, std::move(parts.below), std::move(parts.above));
-      }
-      if (key < tree->entry->first) {
-        return With(*tree, Insert(tree->left, entry, priority), tree->right);
-      }
-      return With(*tree, tree->left, Insert(tree->right, entry, priority));
+    if (!tree || Above(priority, key, *tree)) {
+      // A key that stands above this node is nowhere below it.
+      Parts parts = Split(tree, key);
+      tree = Make(std::move(entry), priority, std::move(parts.below), std::move(parts.above));
+      return true;
     }
-    return Make(entry, priority, tree->left, tree->right);
+    Node& node = Unshare(tree);
+    const bool is_below = key < node.entry->first;
+    if (!is_below && !(node.entry->first < key)) {
+      node.entry = std::move(entry);
+      return false;
+    }
+    const bool is_new = Insert(is_below ? node.left : node.right, std::move(entry), priority);
+    if (is_new) ++node.size;
+    return is_new;
   }
 
   static Tree Remove(const Tree& tree, const K& key) {

@@ -68,6 +68,21 @@ void ExpectSame(const Map& map, const Model& model) {
   }
 }
 
+TEST(PersistentMap, ARunOfChangesLeavesEarlierCopiesAlone) {
+  std::mt19937 chance(11);
+  std::vector<std::pair<Map, Model>> copies;
+  Map map;
+  Model model;
+  for (int step = 0; step < 1000; ++step) {
+    const int key = static_cast<int>(chance() % 101);
+    map.Set(key, std::to_string(step));
+    model[key] = std::to_string(step);
+    if (step % 20 == 0) copies.emplace_back(map, model);
+  }
+  ExpectSame(map, model);
+  for (const auto& [copy, copied_model] : copies) ExpectSame(copy, copied_model);
+}
+
 TEST(PersistentMap, BehavesAsAStdMapWhoseOldCopiesStay) {
   std::mt19937 chance(7);
   std::vector<std::pair<Map, Model>> history(1);
