@@ -33,6 +33,9 @@ constexpr size_t kLowWaterMarkMin = 32 << 10;
 constexpr size_t kLowWaterMarkMax = 256 << 10;
 // A slow sender must still be seen to make progress.
 constexpr Duration kLowWaterWaitMax = std::chrono::milliseconds(50);
+// The kernel would queue megabytes, which leave the processor's cache before they are sent. This
+// does not limit the bytes in flight.
+constexpr int kUnsentBytesMax = 512 << 10;
 
 void Set(int fd, int level, int option, int value) {
   if (setsockopt(fd, level, option, &value, sizeof(value)) != 0) {
@@ -42,6 +45,7 @@ void Set(int fd, int level, int option, int value) {
 
 void SetUp(int fd) {
   Set(fd, IPPROTO_TCP, TCP_NODELAY, 1);
+  Set(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, kUnsentBytesMax);
   Set(fd, SOL_SOCKET, SO_KEEPALIVE, 1);
   Set(fd, IPPROTO_TCP, TCP_KEEPIDLE, kSilenceSeconds);
   Set(fd, IPPROTO_TCP, TCP_KEEPINTVL, kProbeSeconds);
