@@ -6,6 +6,7 @@ import contextlib
 import math
 import os
 import pathlib
+import statistics
 import sys
 import tempfile
 import time
@@ -97,10 +98,18 @@ class Turns:
                     on = rounds_on(program, self.options)
                     on.client = "lean"
                     on.seconds = min(on.seconds, FLOOR_SECONDS_MAX)
-                    self.result.floors.append((variant, self.row.one_round(on)))
+                    self.result.floors.append((variant, self._floor_figures(on)))
                 finally:
                     program.stop()
             os.sync()
+
+    def _floor_figures(self, on: Rounds) -> Figures:
+        """Where an aim depends on the floor, that gets as many rounds as Weir, and as long."""
+        if all(aim.relative_to != "floor" for aim in self.result.aims) or self.row.is_run_once:
+            return self.row.one_round(on)
+        on.seconds = self.options.seconds
+        taken = [self.row.one_round(on) for _ in range(self.options.rounds)]
+        return {name: statistics.median(each[name] for each in taken) for name in taken[0]}
 
     @contextlib.contextmanager
     def _recording_failure(self, peer: str) -> Iterator[None]:
