@@ -12,6 +12,7 @@ namespace weir::storage {
 namespace {
 
 constexpr Duration kLatencyReportEvery = std::chrono::milliseconds(500);
+constexpr Duration kCheckpointPatience = std::chrono::seconds(5);
 
 host::Task<Result<void>> OpenJournal(broker::Directory& directory,
                                      journal::JournalOptions options) {
@@ -39,8 +40,17 @@ host::Task<bool> Read(broker::HighWatermarks& marks) {
   co_return true;
 }
 
-host::Task<bool> Write(broker::HighWatermarks& marks) {
-  co_await host::AwaitDone([&marks](auto done) { marks.Write(std::move(done)); });
+// A stop does not wait for space on a full disk, because an older checkpoint is valid too.
+host::Task<bool> Write(host::Host host, broker::HighWatermarks& marks) {
+  host::Strand::TimerId timer = 0;
+  co_await host::AwaitDone([&](auto done) {
+    const auto finish = [first = std::make_shared<Callback<void()>>(std::move(done))] {
+      if (*first) std::exchange(*first, nullptr)();
+    };
+    timer = host.strand.RunAt(host.clock.Now() + kCheckpointPatience, finish);
+    marks.Write(finish);
+  });
+  host.strand.Cancel(timer);
   co_return true;
 }
 
@@ -155,7 +165,7 @@ host::Task<void> ShardDirectories::Close() {
   co_await CloseJournals(/*owned=*/true);
   std::vector<host::Task<bool>> writes;
   for (broker::Directory* directory : Working()) {
-    if (directory->is_owner()) writes.push_back(Write(directory->high_watermarks()));
+    if (directory->is_owner()) writes.push_back(Write(host_, directory->high_watermarks()));
   }
   co_await host::All(std::move(writes));
 }

@@ -15,6 +15,7 @@ namespace weir::broker {
 namespace {
 
 constexpr Duration kWrittenEvery = std::chrono::seconds(5);
+constexpr Duration kRetriedAfter = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -114,11 +115,14 @@ void HighWatermarks::WriteIfChanged(OffsetCheckpoint now, Callback<void()> done)
 
 void HighWatermarks::Written(const Result<void>& how, OffsetCheckpoint what,
                              Callback<void()> done) {
-  if (how) {
-    written_ = std::move(what);
-  } else {
-    LOG(ERROR) << "cannot write down the high watermarks: " << how.error();
+  // Compaction removes records once `done` has come, so a write is repeated until it succeeds.
+  if (!how) {
+    LOG_EVERY_T(ERROR, 5) << "cannot write down the high watermarks: " << how.error();
+    again_.push_back(std::move(done));
+    host_.strand.RunAt(host_.clock.Now() + kRetriedAfter, lifetime_.Bind([this] { WriteAgain(); }));
+    return;
   }
+  written_ = std::move(what);
   WriteAgain();
   done();
 }
@@ -127,6 +131,8 @@ void HighWatermarks::Written(const Result<void>& how, OffsetCheckpoint what,
 void HighWatermarks::WriteAgain() {
   is_writing_ = false;
   if (again_.empty()) return;
+  // Without this, each retry would wrap the callback once more.
+  if (again_.size() == 1) return Write(std::move(std::exchange(again_, {}).front()));
   Write([waiting = std::exchange(again_, {})]() mutable {
     for (Callback<void()>& done : waiting) done();
   });

@@ -82,6 +82,22 @@ TEST_F(OfADirectory, AStopWritesThemAtOnce) {
   EXPECT_EQ(marks_->Of(kOne), Offset(5));
 }
 
+TEST_F(OfADirectory, AWriteOnAFullDiskIsDoneOnlyWhenThereIsSpaceAgain) {
+  Start();
+  Watch();
+  now_ = {{kOne, Offset(5)}};
+  process_.disk().faults().capacity = 0;
+  bool done = false;
+  marks_->Write([&] { done = true; });
+  world_.RunFor(seconds(20));
+  EXPECT_FALSE(done);
+  process_.disk().faults().capacity.reset();
+  ASSERT_TRUE(world_.RunUntil([&] { return done; }, seconds(2)));
+  process_.PowerLoss();
+  Start();
+  EXPECT_EQ(marks_->Of(kOne), Offset(5));
+}
+
 TEST_F(OfADirectory, WhatWasNotOpenedYetIsNotForgotten) {
   Start();
   Watch();

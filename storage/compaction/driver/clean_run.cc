@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <chrono>
 #include <limits>
 #include <optional>
 #include <span>
@@ -25,6 +26,8 @@ namespace {
 
 using Group = std::span<const ClosedSegment>;
 using records::BatchRun;
+
+constexpr Duration kCheckpointPatience = std::chrono::seconds(30);
 
 // The map has a slot for every eight bytes that are dirty: more records than that would have keys
 // of no length.
@@ -74,6 +77,7 @@ class Run {
   using Batches = std::vector<BatchRun::Batch>;
   using Verdicts = std::vector<BatchFilter::Verdict>;
 
+  host::Task<bool> TrySaveStableEnd();
   host::Task<Result<void>> MapDirty();
   host::Task<Result<bool>> MapSegment(ClosedSegment segment);
   // These two run beside the strand. False where no more can be mapped.
@@ -129,10 +133,10 @@ host::Task<Result<RunReport>> Run::Go() {
   if (report_.clean_end == cleanable_.first_dirty) co_return report_;
   // Records are about to go in favour of the mapped ones. If an unclean election loses those, the
   // replica must know that they were committed, also after a crash in the middle of this run.
-  co_await host::AwaitDone([&](auto done) {
-    log_.SaveStableEnd(host::Homebound(host_.strand, Callback<void()>(std::move(done))));
-  });
+  const bool is_saved = co_await TrySaveStableEnd();
   if (stop_->is_asked) co_return RunStop::Stopped();
+  // Any other cause than a full disk takes the data directory offline.
+  if (!is_saved) co_return Fail(Error::Kind::kFull, "the high watermark cannot be checkpointed");
   scope.last_of_producers = scan_->last_of_producers();
   BatchFilter filter(std::move(scope));
   for (Group group : GroupSegments(closed_, report_.clean_end, config_)) {
@@ -143,6 +147,21 @@ host::Task<Result<RunReport>> Run::Go() {
   report_.records_after = filter.tally().records_kept;
   report_.unreadable = filter.tally().unreadable;
   co_return report_;
+}
+
+// It gives up after a while, so that the failure is reported and another log gets its turn.
+host::Task<bool> Run::TrySaveStableEnd() {
+  host::Strand::TimerId timer = 0;
+  const bool is_saved = co_await host::Await<bool>([&](auto done) {
+    const auto finish = [first = std::make_shared<Callback<void(bool)>>(std::move(done))](bool ok) {
+      if (*first) std::exchange(*first, nullptr)(ok);
+    };
+    timer =
+        host_.strand.RunAt(host_.clock.Now() + kCheckpointPatience, [finish] { finish(false); });
+    log_.SaveStableEnd(host::Homebound(host_.strand, Callback<void()>([finish] { finish(true); })));
+  });
+  host_.strand.Cancel(timer);
+  co_return is_saved;
 }
 
 host::Task<Result<void>> Run::MapDirty() {

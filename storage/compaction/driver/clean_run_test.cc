@@ -167,6 +167,20 @@ TEST(CleanRun, AFullDiskLeavesTheLogAsItIs) {
   EXPECT_EQ(t.log.segments[0].bytes, before);
 }
 
+TEST(CleanRun, RemovesNothingUntilTheHighWatermarkIsCheckpointed) {
+  RunFixture t;
+  for (int i = 0; i < 20; ++i) t.log.Append({{"a", std::to_string(i)}});
+  t.log.Roll();
+  t.log.can_checkpoint = false;
+  const auto report = t.Run();
+  ASSERT_FALSE(report);
+  EXPECT_EQ(report.error().kind, Error::Kind::kFull);
+  EXPECT_EQ(t.log.replaced, 0);
+  t.log.can_checkpoint = true;
+  EXPECT_TRUE(t.Run());
+  EXPECT_EQ(t.log.replaced, 1);
+}
+
 TEST(CleanRun, GoesNoFasterThanItMay) {
   RunFixture t;
   for (int i = 0; i < 100; ++i) t.log.Append({{"a", std::string(100, 'v')}});

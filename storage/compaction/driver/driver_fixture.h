@@ -30,6 +30,10 @@ class TimedWorld : public log::MemoryWorld {
   void Cancel(TimerId timer) override {
     std::erase_if(timers_, [&](const auto& entry) { return entry.first.second == timer; });
   }
+  void Crash() {
+    const auto dropped = std::exchange(timers_, {});
+    MemoryWorld::Crash();
+  }
   // Runs what is to be run until then.
   void Pass(Duration duration) {
     Instant until = now + duration;
@@ -92,6 +96,10 @@ class FakeLog : public CleanableLog {
   Offset start() const override { return segments.front().base; }
   Offset end() const override { return end_; }
   Offset stable_end() const override { return std::min(stable, end_); }
+  void SaveStableEnd(Callback<void()> done) override {
+    if (can_checkpoint) return done();
+    checkpoint_waiters_.push_back(std::move(done));
+  }
   Offset clean_everywhere() const override { return Offset::Max(); }
   std::optional<WallTime> now() const override {
     return has_time ? std::optional(world_.WallNow()) : std::nullopt;
@@ -144,6 +152,7 @@ class FakeLog : public CleanableLog {
   uint64_t bytes_read = 0;
   // Some time is agreed on.
   bool has_time = true;
+  bool can_checkpoint = true;
   int replaced = 0;
 
  private:
@@ -186,6 +195,7 @@ class FakeLog : public CleanableLog {
   }
 
   TimedWorld& world_;
+  std::vector<Callback<void()>> checkpoint_waiters_;
   Offset end_;
 };
 
