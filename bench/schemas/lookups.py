@@ -7,7 +7,6 @@ package of that name) and a build: bazel build --config=opt //tests/stage
 """
 
 import argparse
-import concurrent.futures
 import json
 import os
 import re
@@ -19,11 +18,11 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from tests.schemas.registry import PlainCluster, Registry
+from tests.schemas.registry import CONTENT_TYPE, PlainCluster, Registry
 from tests.stage.stage import PATIENCE_S, eventually
 
 NODE = 1
-WRITERS = 8
+WRITERS = 200
 CONNECTIONS = (1, 8, 64, 1000)
 STARTS = 5
 # The requests are formatted in advance, so that wrk leaves the node its core.
@@ -49,16 +48,23 @@ def schema_of(number: int) -> dict[str, object]:
 
 
 def register(cluster: PlainCluster, numbers: range) -> None:
-    """Each schema has a subject of its own, which takes the most memory."""
+    """Each schema has a subject of its own, which takes the most memory.
 
-    def register_some(first: int) -> None:
-        registry = Registry(cluster.port(NODE))
-        for number in numbers[first::WRITERS]:
-            registry.register(f"topic-{number}-value", schema_of(number))
-        registry.close()
-
-    with concurrent.futures.ThreadPoolExecutor(WRITERS) as pool:
-        list(pool.map(register_some, range(WRITERS)))
+    Every connection has a request in flight, so the node commits many with one flush.
+    """
+    connections = [Registry(cluster.port(NODE)).connection for _ in numbers[:WRITERS]]
+    for first in range(0, len(numbers), WRITERS):
+        in_flight = list(zip(connections, numbers[first:]))
+        for connection, number in in_flight:
+            body = json.dumps({"schema": json.dumps(schema_of(number))})
+            path = f"/subjects/topic-{number}-value/versions"
+            connection.request("POST", path, body, {"Content-Type": CONTENT_TYPE})
+        for connection, _ in in_flight:
+            response = connection.getresponse()
+            content = response.read()
+            assert response.status == 200, content
+    for connection in connections:
+        connection.close()
 
 
 def cpu_seconds(pid: int) -> float:

@@ -101,7 +101,13 @@ host::Task<Answer<void>> LogFollower::ReadOnce(uint64_t generation, NodeId leade
   }
 
   const Bytes batches = Bytes::FromString(std::move(*read->mutable_batches()));
-  auto advance = [snapshot = snapshot_, batches] { return Advanced(snapshot, batches); };
+  // Maps that nothing shares change in place, so the first reading keeps no copy. If it is
+  // interrupted here, it starts over.
+  Snapshot before = snapshot_;
+  if (!is_published_) StartOver(position.topic);
+  auto advance = [before = std::move(before), batches]() mutable {
+    return Advanced(std::move(before), batches);
+  };
   Answer<Snapshot> advanced;
   if (batches.size() <= kOnStrandBytesMax) {
     advanced = advance();
