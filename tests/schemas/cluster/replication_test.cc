@@ -292,6 +292,17 @@ TEST_F(SchemaLog, TakesNoRecordFromAClient) {
             ErrorCode::kInvalidTopicException);
 }
 
+TEST_F(SchemaLog, IsCreatedByNoReadAndFoundByANodeWhoseMetadataIsLate) {
+  DeleteTopic(kSchemasTopic);
+  EXPECT_EQ(Read("node-2", 1), ErrorCode::kResourceNotFound);
+  EXPECT_TRUE(Finish(Start("node-2", v1::Schemas::kListSubjects, v1::ListSubjectsRequest())));
+  EXPECT_EQ(cluster_.metadata().TopicNamed(kSchemasTopic), nullptr);
+  Configure("cluster", {{"offsets.topic.replication.factor", "1"}});
+  cluster_.world().network().SetDelay("controller-1", "node-2", milliseconds(300),
+                                      milliseconds(300));
+  EXPECT_EQ(Read("node-2", Register("node-1", "first", "a")), ErrorCode::kNone);
+}
+
 TEST_F(SchemaLog, IsServedButNotCreatedWhereTheRegistryIsOff) {
   config_.is_enabled = false;
   RestartAllNodes();

@@ -43,7 +43,6 @@ class Restoration {
 
   host::Task<Outcome<void>> Begin() {
     if (!options_.is_dry_run) co_return co_await Submit(PlanFirstId(options_.lost_cluster_count));
-    // Confirm would create a log that does not exist.
     if (registry_.has_log()) {
       if (auto confirmed = co_await registry_.Confirm(); !confirmed) co_return confirmed;
     }

@@ -5,10 +5,12 @@
 #include <string>
 
 #include "common/base/planted_bug.h"
+#include "common/edge/refusal_status.h"
 #include "common/host/homebound.h"
 #include "common/host/sleep.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/features.h"
+#include "proto/node/route_changes.pb.h"
 #include "storage/features/schemas/replica/log_leader.h"
 
 namespace weir::registry {
@@ -22,6 +24,24 @@ constexpr Duration kConfirmPatience = std::chrono::seconds(8);
 constexpr Duration kLeaderRetry = std::chrono::milliseconds(25);
 // A call is repeated after this, in case a new leader has replaced one that hangs.
 constexpr Duration kAttemptPatience = std::chrono::seconds(2);
+
+// Waits until the shard's image has all that the controllers had committed before the call.
+host::Task<Answer<void>> CatchUpWithController(const storage::ShardCore* core) {
+  using Response = node::v1::RouteMetadataIndex;
+  const auto committed = co_await host::Await<Answer<Response>>([&](auto done) {
+    core->node->AsNode()(
+        node::v1::RouteChanges::kGetMetadataIndex, {},
+        [done = std::move(done)](const host::CallStatus& status, const Pieces& bytes) mutable {
+          if (!status.ok()) return done(std::unexpected(edge::ToRefusal(status)));
+          done(coordinator::Peers::Decoded<Response>(Join(bytes)));
+        });
+  });
+  if (!committed) co_return std::unexpected(committed.error());
+  const LogIndex index(committed->metadata_index());
+  if (index <= core->image().index) co_return Answer<void>();
+  co_return co_await host::Await<Answer<void>>(
+      [&](auto done) { core->catalog->Await(index, std::move(done)); });
+}
 
 }  // namespace
 
@@ -124,7 +144,17 @@ host::Task<Outcome<void>> Registry::RefreshRound() {
 }
 
 host::Task<Outcome<void>> Registry::ConfirmRound() {
-  if (auto exists = co_await EnsureLog(); !exists) co_return exists;
+  if (!has_log()) {
+    if (auto usable = CheckMayCreateLog(); !usable) co_return usable;
+    // No change is acknowledged before the log's creation is committed.
+    const Answer<void> caught_up = co_await CatchUpWithController(&core_);
+    if (!caught_up) {
+      co_return Reject(
+          Code::kStoreError,
+          "this node cannot tell whether the cluster has schemas: " + caught_up.error().message);
+    }
+    if (!has_log()) co_return CheckMayCreateLog();
+  }
   const Instant deadline = core_.host.clock.Now() + kConfirmPatience;
   const auto result = co_await AskLeader(SchemaLog::kWrite, {}, deadline);
   if (!result) co_return std::unexpected(result.error());
@@ -133,16 +163,19 @@ host::Task<Outcome<void>> Registry::ConfirmRound() {
   co_return outcome;
 }
 
-host::Task<Outcome<void>> Registry::EnsureLog() {
-  if (has_log()) co_return Outcome<void>();
+Outcome<void> Registry::CheckMayCreateLog() const {
   if (!config_.is_enabled) {
-    co_return Reject(Code::kNotPermitted,
-                     "the schema registry is off: start the nodes with --schema_registry_listen");
+    return Reject(Code::kNotPermitted,
+                  "the schema registry is off: start the nodes with --schema_registry_listen");
   }
   const auto level = metadata::RequireLevel(core_.image(), metadata::kSchemasLevel, "schemas");
-  if (!level && core_.image().index > LogIndex(0)) {
-    co_return Reject(Code::kNotPermitted, level.error().message);
-  }
+  if (level || core_.image().index == LogIndex(0)) return {};
+  return Reject(Code::kNotPermitted, level.error().message);
+}
+
+host::Task<Outcome<void>> Registry::EnsureLog() {
+  if (has_log()) co_return Outcome<void>();
+  if (auto usable = CheckMayCreateLog(); !usable) co_return usable;
   const Answer<void> created = co_await host::Await<Answer<void>>([this](auto done) {
     core_.internal_topics->Ensure(
         metadata::kSchemasTopic,

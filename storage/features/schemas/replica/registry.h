@@ -49,6 +49,7 @@ class Registry {
   host::Task<Outcome<void>> Refresh();
   // Waits until the state has every change that was acknowledged before the call, which takes a
   // write through the log. Only after that is a miss certain. Concurrent calls share a write.
+  // While there is no log, it asks the active controller instead, and the state stays empty.
   host::Task<Outcome<void>> Confirm();
   // Has the leader decide a command, and repeats it after a failover. After a success, the state
   // has its effect unless this node cannot read the log.
@@ -89,6 +90,7 @@ class Registry {
   host::Task<void> RunRounds(Barrier& barrier);
   host::Task<Outcome<void>> RefreshRound();
   host::Task<Outcome<void>> ConfirmRound();
+  Outcome<void> CheckMayCreateLog() const;
   host::Task<Outcome<void>> EnsureLog();
   host::Task<Outcome<void>> Await(Position position, Instant deadline);
   template <class Request, class Response>
