@@ -66,6 +66,17 @@ TEST_F(SchemasAccess, TheRightsOnATopicCoverItsDefaultSubjects) {
       audit_.LinesWith({"RegisterSchema", "User:producer", "orders-value", "fixed"}).empty());
 }
 
+TEST_F(SchemasAccess, ADenialNamesTheMissingRightButNoOtherTeamsSubject) {
+  AddUser("stranger", {});
+  ASSERT_TRUE(Ask(kAdmin, "RegisterSchema", "parts", kPart).status.ok());
+  edge::Hints hints = {{"principal", "User:stranger"},
+                       {"operation", std::string(NameOf(Operation::kRead))},
+                       {"resource_type", std::string(NameOf(security::ResourceType::kSubject))}};
+  EXPECT_EQ(edge::ReasonOf(Ask("stranger", "GetSchema", "", "id: 1").status).hints, hints);
+  hints["resource"] = "parts";
+  EXPECT_EQ(edge::ReasonOf(Ask("stranger", "GetSchemaVersion", "parts").status).hints, hints);
+}
+
 TEST_F(SchemasAccess, AnAclOnTheSubjectGrantsOrDeniesBeyondTheTopic) {
   security::Acl frozen = OnSubject("orders-value", Operation::kWrite);
   frozen.permission = security::Permission::kDeny;

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "common/access/grpc/rules/rule_kinds.h"
-#include "common/edge/serve.h"
+#include "common/edge/methods.h"
 #include "storage/features/schemas/admin/schema_service.h"
 
 namespace weir::registry {
@@ -28,20 +28,18 @@ constexpr std::pair<std::string_view, access::MethodRule> kAdminRules[] = {
     {Schemas::kUpdateSchemaSettings, access::kCheckedPerItem},
 };
 
-template <class Response>
-host::Task<Answer<Response>> Answered(Call<Response> call) {
-  Outcome<Response> outcome = co_await call;
-  if (!outcome) co_return std::unexpected(RefusalOf(outcome.error()));
-  co_return *std::move(outcome);
-}
-
 template <class Request, class Response>
 host::Methods::value_type Served(rpc::Method<Request, Response> method, Registry& registry,
                                  Call<Response> (*run)(Registry*, host::Caller, Request)) {
-  return edge::Serve(method, &registry,
-                     [run](Registry* at, const host::Caller& caller, Request request) {
-                       return Answered(run(at, caller, std::move(request)));
-                     });
+  const auto serve = [&registry, run](const host::Caller& caller, Request request,
+                                      edge::Respond<Response> respond) {
+    auto finish = [respond = std::move(respond)](Outcome<Response> outcome) mutable {
+      if (outcome) return respond(host::CallStatus::Ok(), *std::move(outcome));
+      respond(edge::ToStatus(RefusalOf(outcome.error()), outcome.error().hints), {});
+    };
+    host::Spawn<Outcome<Response>>(run(&registry, caller, std::move(request)), std::move(finish));
+  };
+  return {method.name, edge::Unary<Request, Response>(serve)};
 }
 
 }  // namespace

@@ -13,6 +13,9 @@ namespace weir::registry {
 using security::Operation;
 using security::Resource;
 
+// A status travels in a header, whose size is limited.
+constexpr size_t kHintBytesMax = 256;
+
 security::Decision SubjectAccess::Decide(const Need& need) const {
   return control_.authorizer().Decide(
       {access::IdentityOf(caller_), access::HostOf(caller_), need.operation, need.resource});
@@ -35,8 +38,15 @@ SubjectAccess::Need SubjectAccess::NeedFor(Operation operation, const std::strin
 Outcome<void> SubjectAccess::Authorize(const Need& need) const {
   const Answer<void> allowed = control_.Authorize(caller_, action_, need.operation, need.resource);
   if (allowed) return {};
-  const bool is_loading = allowed.error().code == ErrorCode::kBrokerNotAvailable;
-  return Reject(is_loading ? Code::kStoreError : Code::kForbidden, allowed.error().message);
+  const auto& [code, message] = allowed.error();
+  if (code == ErrorCode::kBrokerNotAvailable) return Reject(Code::kStoreError, message);
+  return std::unexpected(Rejection{
+      .code = Code::kForbidden,
+      .message = message,
+      .hints = {{"principal", Excerpt(access::IdentityOf(caller_).principal, kHintBytesMax)},
+                {"operation", std::string(NameOf(need.operation))},
+                {"resource_type", std::string(NameOf(need.resource.type))},
+                {"resource", Excerpt(need.resource.name, kHintBytesMax)}}});
 }
 
 Outcome<void> SubjectAccess::Authorize(Operation operation, const std::string& subject) const {
@@ -69,10 +79,11 @@ Outcome<void> SubjectAccess::AuthorizeSchema(const State& state, const SchemaKey
   auto allowed =
       Authorize(Operation::kRead, FindReadable(state, uses).value_or(uses.front().subject));
   if (allowed || allowed.error().code != Code::kForbidden) return allowed;
-  // The message would otherwise name another team's subject.
-  return Reject(Code::kForbidden, "not authorized: " + access::IdentityOf(caller_).principal +
-                                      " may READ no subject that has the schema " +
-                                      std::to_string(key.id));
+  // The denial would otherwise name another team's subject.
+  allowed.error().hints.erase("resource");
+  allowed.error().message = "not authorized: " + access::IdentityOf(caller_).principal +
+                            " may READ no subject that has the schema " + std::to_string(key.id);
+  return allowed;
 }
 
 Outcome<void> SubjectAccess::AuthorizeVersion(const State& state, const VersionKey& key) const {

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <expected>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -58,6 +59,8 @@ struct Rejection {
   std::string message;
   // Something was not found that another node may have just registered.
   bool is_miss = false;
+  // Of a denial, as access::Authorize gives them.
+  std::map<std::string, std::string> hints = {};
 };
 
 template <class T>
