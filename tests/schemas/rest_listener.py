@@ -95,6 +95,20 @@ class Listener(unittest.TestCase):
         self.assertEqual(returned.call("GET /schemas"), entries)
 
 
+class Migrating(unittest.TestCase):
+    def test_the_listener_takes_plaintext_and_anonymous_callers_beside_tls(self):
+        flags = ["--migrating_listeners=schema-registry"]
+        cluster = SecuredCluster(self.enterContext(Stage()), nodes=1, node_flags=flags).start()
+        plain = Registry(cluster.registry_port("n1"))
+        self.addCleanup(plain.close)
+        for registry in (
+            plain,
+            cluster.registry("n1"),
+            cluster.registry("n1", certificate="admin"),
+        ):
+            self.assertEqual(registry.call("GET /"), {})
+
+
 class Secured(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

@@ -191,9 +191,11 @@ void ReadProtocols(FlagReader& flags, ProcessSettings& out) {
                  " is not a listener of this process with SSL or SASL_SSL in --listener_security");
   }
   for (const std::string& name : flags.List("migrating_listeners")) {
-    out.security.migrating.emplace(flags.Choose<std::string_view>(
-        "migrating_listeners", name,
-        {{"client", security::kClientListener}, {"http", security::kHttpListener}}));
+    out.security.migrating.emplace(
+        flags.Choose<std::string_view>("migrating_listeners", name,
+                                       {{"client", security::kClientListener},
+                                        {"http", security::kHttpListener},
+                                        {"schema-registry", "schema-registry"}}));
   }
 }
 

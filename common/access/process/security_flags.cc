@@ -32,8 +32,8 @@ DEFINE_string(listener_security, "",
               "and on a storage node also client, console, schema-registry or a Kafka listener. "
               "Other listeners are PLAINTEXT, unless a protocol is their name.");
 DEFINE_string(migrating_listeners, "",
-              "client, http or both: they still accept plaintext and anonymous callers, whatever "
-              "their protocol.");
+              "Any of client, http and schema-registry: they still accept plaintext and anonymous "
+              "callers, whatever their protocol.");
 DEFINE_string(sasl_mechanisms, "",
               "The SASL mechanisms to accept. Empty: SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN, with "
               "OAUTHBEARER and GSSAPI if they are configured.");
