@@ -36,6 +36,7 @@ from workloads import Workloads
 from tests.s3.store import Store
 
 OPTIONAL = ["following", "lagging", "replay", "queue", "search", "route", "flood", "stalled"]
+OPTIONAL += ["schemas"]
 SAMPLE_INTERVAL_S = 0.05
 # Compaction looks for work every 15 s, so this covers a run over the last records.
 SETTLE_S = 20

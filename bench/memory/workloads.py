@@ -11,6 +11,7 @@ import socket
 import struct
 import threading
 import time
+import urllib.error
 import urllib.request
 from collections.abc import Callable, Iterator
 from typing import Any
@@ -38,6 +39,12 @@ STALL_S = 2
 SMALL_SEGMENTS = {"segment.bytes": 4 << 20, "segment.ms": 5000}
 COMPACTED = {**SMALL_SEGMENTS, "cleanup.policy": "compact", "min.cleanable.dirty.ratio": 0.1}
 TIERED = {"remote.storage.enable": "true", "local.retention.ms": 1000}
+VALIDATED: dict[str, object] = {
+    "confluent.value.schema.validation": "true",
+    "weir.schema.validation.scope": "payload",
+}
+# Each schema is registered with a long doc, so that few of them fill the registry.
+SCHEMA_BYTES = 50_000
 TOPICS: dict[str, dict[str, object]] = {
     "plain": {},
     "small": {},
@@ -45,6 +52,8 @@ TOPICS: dict[str, dict[str, object]] = {
     "compressed": {},
     "transactional": {},
     "routed": {},
+    "enforced": VALIDATED,
+    "counted": {**VALIDATED, "weir.schema.validation.mode": "count"},
     "compacted": COMPACTED,
     "tiered": {**TIERED, "segment.bytes": 16 << 20, "segment.ms": 5000},
     "tiered-compacted": {**COMPACTED, **TIERED},
@@ -99,6 +108,7 @@ class Workloads:
             "small-batches": lambda: self.produce("small", self.tenth // 2, single, padding=10),
             "compressed": lambda: self.produce("compressed", self.tenth, zstd),
             "flood": self.flood,
+            "schemas": self.use_schemas,
             "transactions": self.produce_transactions,
             "compacted": lambda: self.produce("compacted", self.tenth, {}),
             "tiered": lambda: self.produce("tiered", 3 * self.tenth, {}),
@@ -201,6 +211,47 @@ class Workloads:
             )
         if any(producer.flush(PATIENCE_S) for producer in producers) or any(errors):
             raise SystemExit(f"producing to large failed: {next(filter(None, errors), 'late')}")
+        return len(errors)
+
+    def register(self, subject: str, schema: object) -> int:
+        request = urllib.request.Request(
+            f"{random.choice(self.nodes)['schema_registry']}/subjects/{subject}/versions",
+            json.dumps({"schema": json.dumps(schema)}).encode(),
+            {"Content-Type": "application/json"},
+        )
+        with HTTP.open(request, timeout=PATIENCE_S) as response:
+            return int(json.load(response)["id"])
+
+    def fill_registry(self) -> None:
+        for number in itertools.count():
+            schema = {"type": "enum", "name": f"E{number}", "symbols": ["A"]}
+            try:
+                self.register(f"filler-{number}", schema | {"doc": "x" * SCHEMA_BYTES})
+            except urllib.error.HTTPError as error:
+                if json.load(error)["error_code"] == 42209:
+                    return
+                raise
+
+    def use_schemas(self) -> int:
+        """Fills the registry, and has large compressed records validated in both modes."""
+        topics = ("enforced", "counted")
+        ids = {topic: self.register(f"{topic}-value", {"type": "string"}) for topic in topics}
+        self.fill_registry()
+        producer = self.new_producer({"compression.type": "lz4"})
+        text = random.Random(0).randbytes(1 << 18).hex().encode()
+        # Avro writes the length 2**19 as these three bytes.
+        payload = b"\x80\x80\x40" + text
+        errors = []
+        for _ in self.bursts():
+            for topic, index in itertools.product(topics, range(4 * PARTITIONS)):
+                producer.produce(
+                    topic,
+                    struct.pack(">bi", 0, ids[topic]) + payload,
+                    partition=index % PARTITIONS,
+                    callback=lambda error, _: errors.append(error),
+                )
+        if producer.flush(PATIENCE_S) or any(errors):
+            raise SystemExit(f"producing with schemas failed: {next(filter(None, errors), 'late')}")
         return len(errors)
 
     def stall(self) -> int:

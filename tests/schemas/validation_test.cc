@@ -72,6 +72,21 @@ TEST_F(ValidationTest, ARejectedBatchUsesNoSequencesAndThoseBehindItKeepTheirOrd
               ElementsAre(kInvalid, "OUT_OF_ORDER_SEQUENCE_NUMBER", "0", kInvalid, "300"));
 }
 
+TEST_F(ValidationTest, ShardsTakeTurnsWithLargeCompressedRecords) {
+  CreateTopic("large", {{kValidates, "true"}, {kScope, "payload"}});
+  ASSERT_EQ(Register("large-value", "a"), 1);
+  const Bytes batch = BatchOf({With(1), With(1, std::string(4 << 20, '\1'))}, {Compression::kLz4});
+  Configure("topics/orders", {{kScope, "payload"}});
+  std::vector<Pending<kafka::ProduceResponse>> pending;
+  for (const char* topic : {"orders", "large"}) {
+    for (int i = 0; i < kPartitions; ++i) pending.push_back(StartProduce(topic, i, batch));
+  }
+  for (const auto& each : pending) {
+    EXPECT_THAT(Result(each).error_message.value_or(""),
+                HasSubstr("record 1 of the batch has an invalid value"));
+  }
+}
+
 TEST_F(ValidationTest, ATransactionCommitsWhatWasValidUnderAClusterWideDefault) {
   Configure(
       "cluster",

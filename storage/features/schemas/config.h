@@ -21,6 +21,8 @@ struct Config {
   // For the connections of that listener, and their requests and responses.
   int64_t listener_bytes = 128 << 20;
   size_t connections_max = 4096;
+  // For what validation copies: batches that are only counted, and decompressed records.
+  int64_t validation_bytes = 128 << 20;
 
   size_t stored_bytes_max() const { return static_cast<size_t>(memory_bytes) / 4 * 3; }
   static int64_t MemoryToStore(size_t bytes) { return static_cast<int64_t>((bytes + 2) / 3 * 4); }

@@ -26,12 +26,14 @@ storage::ListenerFlag ListenerFlagOf(Config& config) {
 
 std::vector<storage::MemoryFlag> MemoryFlags(Config& config) {
   const bool is_used = !FLAGS_schema_registry_listen.empty();
-  return {
-      {.name = "schema_registry_memory_mib",
-       .mib = FLAGS_schema_registry_memory_mib,
-       .is_used = is_used,
-       .bytes = &config.memory_bytes},
-      {.mib = config.listener_bytes >> 20, .is_used = is_used, .bytes = &config.listener_bytes}};
+  return {{.name = "schema_registry_memory_mib",
+           .mib = FLAGS_schema_registry_memory_mib,
+           .is_used = is_used,
+           .bytes = &config.memory_bytes},
+          {.mib = config.listener_bytes >> 20, .is_used = is_used, .bytes = &config.listener_bytes},
+          {.mib = config.validation_bytes >> 20,
+           .is_used = is_used,
+           .bytes = &config.validation_bytes}};
 }
 
 }  // namespace weir::registry

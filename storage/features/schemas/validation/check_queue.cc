@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/schemas/validation/check_queue.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <ranges>
@@ -24,6 +25,20 @@ constexpr int64_t kCountedOverheadBytes = 512;
 constexpr Duration kConfirmationPause = std::chrono::milliseconds(20);
 // Longer than the Confirm that renews it takes to fail.
 constexpr Duration kOutageKnownFor = std::chrono::seconds(10);
+
+// Half of the node's memory for validation is for counted batches, a quarter for the checks' own
+// buffers, and a quarter for the shared one.
+size_t QuarterOfMemory(const Registry& registry) {
+  return static_cast<size_t>(registry.config().validation_bytes) / 4;
+}
+
+RecordBuffers BuffersOf(const Registry& registry) {
+  const size_t shared = std::min(QuarterOfMemory(registry), kSplitRecordBytesMax);
+  // Beside those that keep a decompressor, a check has a buffer during its first slice.
+  const size_t checks = registry.core().node->shard_count() * 2 * kDecompressorsMax;
+  return {.own_bytes = std::min(QuarterOfMemory(registry) / checks, shared),
+          .shared_bytes = shared};
+}
 
 std::unexpected<log::BatchRejection> Unconfirmed(const Rejection& cause) {
   // With this code every producer tries again, and knows that nothing was written.
@@ -52,11 +67,21 @@ std::unexpected<log::BatchRejection> InvalidBatch(const BatchCheck& check, std::
 
 }  // namespace
 
+CheckQueue::CheckQueue(Registry& registry, UsageTable& usage)
+    : registry_(registry),
+      host_(registry.core().host),
+      usage_(usage),
+      counted_bytes_max_(static_cast<int64_t>(2 * QuarterOfMemory(registry) /
+                                              registry.core().node->shard_count())),
+      buffers_(BuffersOf(registry)),
+      shared_buffer_(std::make_shared<sharding::TurnQueue>(host_.strand)) {}
+
 void CheckQueue::Hold(RulesPtr rules, broker::AppendGate::Request request,
                       broker::AppendGate::Done done) {
   ++held_[request.partition];
   const TopicId topic = request.partition.topic;
-  auto check = rules ? std::make_shared<BatchCheck>(std::move(rules), request.batch) : nullptr;
+  auto check =
+      rules ? std::make_shared<BatchCheck>(std::move(rules), request.batch, buffers_) : nullptr;
   Add(topic, {std::move(check), std::move(request), std::move(done)});
 }
 
@@ -65,14 +90,14 @@ void CheckQueue::Count(RulesPtr rules, const TopicId& topic, const Bytes& batch)
   const int64_t own = queue == topics_.end() ? 0 : queue->second.counted_bytes;
   const int64_t bytes = kCountedOverheadBytes + static_cast<int64_t>(batch.size());
   // A topic takes at most half of what the others leave, so that a slow one leaves them some.
-  if (own + bytes > kCountedBytesMax - counted_bytes_) {
+  if (own + bytes > counted_bytes_max_ - counted_bytes_) {
     const auto header = records::ParseHeader(batch.view());
     if (header) usage_.TallyOf(topic, /*only_counts=*/true).unchecked_records += header->count;
     return;
   }
   // The batch itself may keep the memory of a whole request.
   Bytes copy = Bytes::FromString(batch.ToString());
-  Add(topic, {.check = std::make_shared<BatchCheck>(std::move(rules), std::move(copy)),
+  Add(topic, {.check = std::make_shared<BatchCheck>(std::move(rules), std::move(copy), buffers_),
               .counted_bytes = bytes});
 }
 
@@ -114,7 +139,16 @@ host::Task<void> CheckQueue::CheckFront(Topic& topic) {
     if (decompressors_ >= kDecompressorsMax) check.Restart();
     co_await AcquireDecompressor();
   }
-  while (!check.is_done() && host_.clock.Now() < deadline) co_await RunSlice(topic);
+  sharding::TurnQueue::Turn turn;
+  while (!check.is_done() && host_.clock.Now() < deadline) {
+    if (check.needs_shared_buffer()) {
+      turn = co_await host::Await<sharding::TurnQueue::Turn>([this](auto done) {
+        shared_buffer_->Request(host_.strand, lifetime_.Bind(std::move(done)));
+      });
+      check.UseSharedBuffer();
+    }
+    co_await RunSlice(topic);
+  }
   if (check.is_compressed()) ReleaseDecompressor();
 }
 

@@ -13,17 +13,17 @@
 #include "storage/features/schemas/replica/registry.h"
 #include "storage/features/schemas/validation/core/batch_check.h"
 #include "storage/features/schemas/validation/core/usage_table.h"
+#include "storage/sharding/turn_queue.h"
 
 namespace weir::registry {
 
 class CheckQueue {
  public:
-  // A shard's memory for the copies of batches that are only counted.
-  static constexpr int64_t kCountedBytesMax = int64_t{8} << 20;
-
   // Both outlive it.
-  CheckQueue(Registry& registry, UsageTable& usage)
-      : registry_(registry), host_(registry.core().host), usage_(usage) {}
+  CheckQueue(Registry& registry, UsageTable& usage);
+
+  // The shards of a node take turns with one buffer for large records. This comes before any batch.
+  void ShareBufferWith(const CheckQueue& first) { shared_buffer_ = first.shared_buffer_; }
 
   // Whether a later batch of the partition has to queue, to keep its place.
   bool Holds(const PartitionId& partition) const { return held_.contains(partition); }
@@ -78,6 +78,10 @@ class CheckQueue {
   Registry& registry_;
   const host::Host host_;
   UsageTable& usage_;
+  // For this shard's copies of batches that are only counted.
+  const int64_t counted_bytes_max_;
+  const RecordBuffers buffers_;
+  std::shared_ptr<sharding::TurnQueue> shared_buffer_;
   std::map<TopicId, Topic> topics_;
   // How many batches of each partition wait for a verdict.
   std::map<PartitionId, int> held_;

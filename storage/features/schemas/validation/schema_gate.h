@@ -26,6 +26,7 @@ class SchemaGate final : public broker::AppendGate {
                const records::ContentsObserver* observer) override;
   void Submit(Request request, Done done) override;
 
+  void ShareBufferWith(const SchemaGate& first) { queue_.ShareBufferWith(first.queue_); }
   void ImageChanged(const metadata::Image& before, const metadata::Image& after);
   void Tick();
   const UsageTable& usage() const { return usage_; }

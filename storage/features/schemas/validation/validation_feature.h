@@ -16,7 +16,10 @@ class ValidationFeature final : public storage::FeatureOf<ValidationFeature> {
   explicit ValidationFeature(Registry& registry)
       : FeatureOf(registry.core()), registry_(registry), gate_(registry) {}
 
-  void Start(storage::FeaturePorts& ports) override { ports.append_gate = &gate_; }
+  void Start(storage::FeaturePorts& ports) override {
+    if (shards_.front() != this) gate_.ShareBufferWith(shards_.front()->gate_);
+    ports.append_gate = &gate_;
+  }
   void ImageReceived(const metadata::Image& before, const metadata::Image& after) override {
     gate_.ImageChanged(before, after);
   }

@@ -43,8 +43,11 @@ std::unexpected<schema::Problem> NoSchemaId(schema::Part part) {
 
 }  // namespace
 
-BatchCheck::BatchCheck(RulesPtr rules, Bytes batch)
-    : rules_(std::move(rules)), batch_(std::move(batch)), header_(HeaderToCheck(batch_)) {}
+BatchCheck::BatchCheck(RulesPtr rules, Bytes batch, RecordBuffers buffers)
+    : rules_(std::move(rules)),
+      batch_(std::move(batch)),
+      header_(HeaderToCheck(batch_)),
+      buffers_(buffers) {}
 
 bool BatchCheck::is_compressed() const {
   return header_ && header_->compression() != records::Compression::kNone;
@@ -52,9 +55,10 @@ bool BatchCheck::is_compressed() const {
 
 void BatchCheck::Advance(const State& state, ParsedSchemas& parsed, int64_t& budget) {
   if (!header_) return Finish();
+  if (needs_shared_buffer_) return;
   if (!reading_) {
-    reading_ = std::make_unique<Reading>(header_->compression(),
-                                         batch_.view().substr(records::kHeaderBytes));
+    reading_ = std::make_unique<Reading>(
+        header_->compression(), batch_.view().substr(records::kHeaderBytes), buffer_bytes_);
   }
   const auto parse = [&](const SchemaKey& key) -> schema::Checked<schema::SchemaPtr> {
     if (schema::SchemaPtr known = parsed.Find(state, key)) return known;
@@ -67,6 +71,7 @@ void BatchCheck::Advance(const State& state, ParsedSchemas& parsed, int64_t& bud
   while (has_more && budget > 0) has_more = Step(*reading_, sources, budget);
   // Otherwise it would keep parsed schemas beyond their memory budget.
   resolver_.Clear();
+  if (needs_shared_buffer_) return reading_.reset();
   if (!has_more) Finish();
 }
 
@@ -74,6 +79,13 @@ void BatchCheck::Restart() {
   reading_.reset();
   findings_ = {};
   is_done_ = false;
+  needs_shared_buffer_ = false;
+  buffer_bytes_ = buffers_.own_bytes;
+}
+
+void BatchCheck::UseSharedBuffer() {
+  Restart();
+  buffer_bytes_ = buffers_.shared_bytes;
 }
 
 bool BatchCheck::Step(Reading& reading, const SchemaResolver::Sources& sources, int64_t& budget) {
@@ -90,7 +102,9 @@ bool BatchCheck::Step(Reading& reading, const SchemaResolver::Sources& sources, 
       return true;
     }
   }
-  AddUnreadable(reading);
+  needs_shared_buffer_ = reading.splitter.failure() == RecordSplitter::Failure::kTooLarge &&
+                         buffer_bytes_ < buffers_.shared_bytes;
+  if (!needs_shared_buffer_) AddUnreadable(reading);
   return false;
 }
 
@@ -138,7 +152,7 @@ void BatchCheck::AddUnreadable(const Reading& reading) {
   findings_.unchecked_count = std::max(0, record_count() - index - 1);
   AddError(index, [&]() -> std::string {
     if (reading.splitter.failure() != RecordSplitter::Failure::kTooLarge) return "is malformed";
-    return "has more than " + std::to_string(kSplitRecordBytesMax) +
+    return "has more than " + std::to_string(buffer_bytes_) +
            " bytes, which is the most that schema validation decompresses; send it uncompressed, "
            "or send a smaller one";
   });

@@ -44,16 +44,27 @@ struct Findings {
   std::set<SchemaUse> uses;
 };
 
+// The largest record of a compressed batch that a check may copy.
+struct RecordBuffers {
+  size_t own_bytes = kSplitRecordBytesMax;
+  // After UseSharedBuffer. A larger record is invalid.
+  size_t shared_bytes = kSplitRecordBytesMax;
+};
+
 class BatchCheck {
  public:
   // A batch whose header or checksum is wrong has no findings, because the log rejects it with a
   // better error.
-  BatchCheck(RulesPtr rules, Bytes batch);
+  BatchCheck(RulesPtr rules, Bytes batch, RecordBuffers buffers = {});
 
   // Goes on until the batch ends or `budget` is used up, from which it takes what it has done.
   void Advance(const State& state, ParsedSchemas& parsed, int64_t& budget);
   // Forgets all progress, and frees its memory.
   void Restart();
+  // It has met a record that is too large for its own buffer, and advances no further.
+  bool needs_shared_buffer() const { return needs_shared_buffer_; }
+  // Begins again with the larger limit, which holds until it is done or restarted.
+  void UseSharedBuffer();
 
   bool is_done() const { return is_done_; }
   const Findings& findings() const { return findings_; }
@@ -64,8 +75,9 @@ class BatchCheck {
 
  private:
   struct Reading {
-    Reading(records::Compression compression, std::string_view bytes)
-        : decompressor(compression, bytes, records::kDecompressedBytesMax) {}
+    Reading(records::Compression compression, std::string_view bytes, size_t buffer_bytes)
+        : decompressor(compression, bytes, records::kDecompressedBytesMax),
+          splitter(buffer_bytes) {}
 
     codec::Decompressor decompressor;
     RecordSplitter splitter;
@@ -87,6 +99,9 @@ class BatchCheck {
   const Bytes batch_;
   // It is unset if there is nothing to check.
   const std::optional<records::BatchHeader> header_;
+  const RecordBuffers buffers_;
+  size_t buffer_bytes_ = buffers_.own_bytes;
+  bool needs_shared_buffer_ = false;
   std::unique_ptr<Reading> reading_;
   SchemaResolver resolver_;
   Findings findings_;

@@ -160,6 +160,22 @@ TEST_F(BatchChecking, DecompressesNoRecordBeyondTheLimit) {
   EXPECT_THAT(Errors(inputs), IsEmpty());
 }
 
+TEST_F(BatchChecking, CopiesALargeRecordOnlyIntoTheSharedBuffer) {
+  const auto invalid_records = [&](size_t bytes) {
+    const Checks checks = {std::make_shared<BatchCheck>(
+        rules(), BatchOf({{With(kAvro, std::string(bytes, 'x'))}}, codec::Compression::kGzip),
+        RecordBuffers{.own_bytes = 1 << 20, .shared_bytes = 4 << 20})};
+    for (int i = 0; i < 3; ++i) CheckSlice(checks, state_, parsed_);
+    EXPECT_TRUE(checks[0]->needs_shared_buffer());
+    EXPECT_FALSE(checks[0]->is_done());
+    checks[0]->UseSharedBuffer();
+    while (!checks[0]->is_done()) CheckSlice(checks, state_, parsed_);
+    return checks[0]->findings().errors;
+  };
+  EXPECT_THAT(invalid_records(3 << 20), IsEmpty());
+  EXPECT_THAT(invalid_records(5 << 20), ElementsAre(Pair(0, HasSubstr("more than 4194304"))));
+}
+
 TEST_F(BatchChecking, LeavesCorruptAndControlBatchesToTheLogButNoMalformedRecord) {
   const Bytes batch = BatchOf({{"plain"}});
   std::string corrupt = batch.ToString();

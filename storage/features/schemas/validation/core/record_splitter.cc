@@ -69,11 +69,13 @@ void RecordSplitter::CollectLength() {
   if (!length && collected_.size() < codec::kVarintBytesMax) return;
   if (!length || *length < 0) {
     failure_ = Failure::kMalformed;
-  } else if (std::cmp_greater(*length, kSplitRecordBytesMax)) {
+  } else if (std::cmp_greater(*length, bytes_max_)) {
     failure_ = Failure::kTooLarge;
   } else {
     length_ = static_cast<size_t>(*length);
     collected_.clear();
+    // A string that grows would double its capacity.
+    if (*length_ > collected_.capacity()) std::string().swap(collected_);
     collected_.reserve(*length_);
   }
 }

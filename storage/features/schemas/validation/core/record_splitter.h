@@ -37,6 +37,9 @@ class RecordSplitter {
  public:
   enum class Failure : uint8_t { kNone, kMalformed, kTooLarge };
 
+  // It copies no record that has more than `bytes_max`.
+  explicit RecordSplitter(size_t bytes_max = kSplitRecordBytesMax) : bytes_max_(bytes_max) {}
+
   // `piece` lives until Next has returned null.
   void Feed(std::string_view piece) { piece_ = piece; }
   // The record is valid until the next call. Null when the piece is used up, and after a failure.
@@ -54,6 +57,7 @@ class RecordSplitter {
   const SplitRecord* Parse(std::string_view bytes);
   bool ParseHeaders(std::string_view& bytes);
 
+  const size_t bytes_max_;
   std::string_view piece_;
   bool is_collecting_ = false;
   // The bytes of the record's length until that is known, and then those of the record.
