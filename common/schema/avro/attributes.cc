@@ -30,7 +30,7 @@ std::string CustomProperties(const JsonValue& json, std::span<const std::string_
   for (const JsonValue& member : json.children) {
     if (std::ranges::find(reserved, member.name) != reserved.end()) continue;
     object += object.empty() ? '{' : ',';
-    AppendString(member.name, object);
+    AppendJsonString(member.name, object);
     object += ':' + PrintJson(member);
   }
   return object.empty() ? "" : object + '}';

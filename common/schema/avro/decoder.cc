@@ -108,7 +108,7 @@ class JsonOutput {
   }
   void String(std::string_view text) {
     const bool is_plain = text.size() <= kPieceBytes && UnescapedPrefixLength(text) == text.size();
-    is_plain ? Name(text) : Escaped(text, AppendEscaped);
+    is_plain ? Name(text) : Escaped(text, AppendJsonEscaped);
   }
   void Bytes(std::string_view bytes) { Escaped(bytes, AppendEscapedBytes); }
   void Decimal(std::string_view unscaled, int scale) {

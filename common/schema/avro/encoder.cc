@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/codec/varint.h"
 #include "common/schema/avro/decoder.h"
 #include "common/schema/avro/json_value.h"
 #include "common/schema/avro/limits.h"
@@ -123,7 +124,7 @@ class Encoder {
 
   bool WriteCollection(const JsonValue& value, const Node& type, Spelling spelling) {
     const bool is_map = type.kind == Kind::kMap;
-    if (!value.children.empty()) AppendVarint(std::ssize(value.children), out_);
+    if (!value.children.empty()) codec::AppendVarlong(std::ssize(value.children), &out_);
     for (const JsonValue& child : value.children) {
       if (is_map) AppendWithLength(child.name, out_);
       if (Write(child, *type.element, spelling)) continue;
@@ -132,7 +133,7 @@ class Encoder {
       ++failure_.progress;
       return false;
     }
-    AppendVarint(0, out_);
+    codec::AppendVarlong(0, &out_);
     return true;
   }
 
@@ -222,7 +223,7 @@ class Encoder {
   }
 
   bool WriteChoice(const Choice& choice, const Node& type) {
-    AppendVarint(static_cast<int64_t>(choice.branch), out_);
+    codec::AppendVarlong(static_cast<int64_t>(choice.branch), &out_);
     return Write(*choice.value, *type.branches[choice.branch], choice.spelling);
   }
 

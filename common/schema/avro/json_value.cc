@@ -139,7 +139,7 @@ std::string JacksonNumberText(const JsonValue& number) {
 }
 
 void AppendJson(const JsonValue& value, std::string& out) {
-  if (value.is_string()) return AppendString(value.text, out);
+  if (value.is_string()) return AppendJsonString(value.text, out);
   if (!value.is_array() && !value.is_object()) {
     out += value.is_number() ? JacksonNumberText(value) : value.text;
     return;
@@ -148,7 +148,7 @@ void AppendJson(const JsonValue& value, std::string& out) {
   for (const JsonValue& child : value.children) {
     if (&child != value.children.data()) out += ',';
     if (value.is_object()) {
-      AppendString(child.name, out);
+      AppendJsonString(child.name, out);
       out += ':';
     }
     AppendJson(child, out);

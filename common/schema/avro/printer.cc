@@ -91,14 +91,14 @@ class Printer {
     } else if (undefined_.erase(&node) > 0) {
       Definition(node, space);
     } else {
-      AppendString(NameWithin(space, node.full_name), out_);
+      AppendJsonString(NameWithin(space, node.full_name), out_);
     }
     --depth_;
   }
 
   void UnnamedType(const Node& node, std::string_view space) {
     if (node.element == nullptr && node.properties.empty()) {
-      return AppendString(NameOf(node.kind), out_);
+      return AppendJsonString(NameOf(node.kind), out_);
     }
     Open("type", NameOf(node.kind));
     if (node.element != nullptr) {
@@ -129,7 +129,7 @@ class Printer {
       List(node.fields, [&](const Field& field) { RecordField(field, space); });
     } else if (node.kind == Kind::kEnum) {
       Key("symbols");
-      List(node.fields, [&](const Field& symbol) { AppendString(symbol.name, out_); });
+      List(node.fields, [&](const Field& symbol) { AppendJsonString(symbol.name, out_); });
       const bool has_default = !node.default_symbol.empty() && style_ != Style::kComparable;
       if (has_default) Member("default", node.default_symbol);
     } else {
@@ -171,7 +171,8 @@ class Printer {
     if (aliases.empty() || style_ == Style::kComparable) return;
     if (style_ == Style::kNormalized) std::ranges::sort(aliases);
     Key("aliases");
-    List(aliases, [&](const std::string& alias) { AppendString(NameWithin(space, alias), out_); });
+    List(aliases,
+         [&](const std::string& alias) { AppendJsonString(NameWithin(space, alias), out_); });
   }
 
   void Properties(const std::string& properties, bool is_decimal) {
@@ -200,14 +201,14 @@ class Printer {
 
   void Open(std::string_view key, std::string_view value) {
     out_.append("{\"").append(key).append("\":");
-    AppendString(value, out_);
+    AppendJsonString(value, out_);
   }
 
   void Key(std::string_view key) { out_.append(",\"").append(key).append("\":"); }
 
   void Member(std::string_view key, std::string_view value) {
     Key(key);
-    AppendString(value, out_);
+    AppendJsonString(value, out_);
   }
 
   template <class T>

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "common/codec/varint.h"
 #include "common/pattern/json_reader.h"
 #include "common/schema/avro/decimal.h"
 #include "common/schema/avro/json_scalars.h"
@@ -21,7 +22,7 @@ Misfit EncodeInteger(const JsonValue& value, Spelling spelling, std::string& out
   if (number.integer_digits() > std::numeric_limits<T>::digits10 + 1) return Misfit::kOutOfRange;
   const std::optional<T> integer = ParseNumber<T>(number.UnscaledText(0));
   if (!integer) return Misfit::kOutOfRange;
-  AppendVarint(*integer, out);
+  codec::AppendVarlong(*integer, &out);
   return Misfit::kNone;
 }
 
@@ -42,7 +43,7 @@ Misfit EncodeFloating(const JsonValue& value, Spelling spelling, std::string& ou
 Misfit EncodeEnum(const JsonValue& value, const Node& type, std::string& out) {
   const Field* symbol = type.FindField(value.text);
   if (symbol == nullptr) return Misfit::kUnknownSymbol;
-  AppendVarint(symbol - type.fields.data(), out);
+  codec::AppendVarlong(symbol - type.fields.data(), &out);
   return Misfit::kNone;
 }
 
@@ -83,7 +84,7 @@ Misfit EncodeBytes(const JsonValue& value, const Node& type, Spelling spelling, 
   if (!bytes) return Misfit::kNotBytes;
   if (type.kind == Kind::kFixed && std::ssize(*bytes) != type.size) return Misfit::kWrongSize;
   if (type.is_decimal() && !FitsPrecision(*bytes, type.precision)) return Misfit::kBeyondPrecision;
-  if (type.kind == Kind::kBytes) AppendVarint(std::ssize(*bytes), out);
+  if (type.kind == Kind::kBytes) codec::AppendVarlong(std::ssize(*bytes), &out);
   out += *bytes;
   return Misfit::kNone;
 }
@@ -127,14 +128,8 @@ std::string CureForRange(Kind kind) {
 
 }  // namespace
 
-void AppendVarint(int64_t value, std::string& out) {
-  uint64_t zigzag = (static_cast<uint64_t>(value) << 1) ^ static_cast<uint64_t>(value >> 63);
-  for (; zigzag >= 0x80; zigzag >>= 7) out.push_back(static_cast<char>(zigzag | 0x80));
-  out.push_back(static_cast<char>(zigzag));
-}
-
 void AppendWithLength(std::string_view bytes, std::string& out) {
-  AppendVarint(std::ssize(bytes), out);
+  codec::AppendVarlong(std::ssize(bytes), &out);
   out += bytes;
 }
 

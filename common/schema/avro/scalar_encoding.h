@@ -40,7 +40,6 @@ enum class Misfit : uint8_t {
   kMissingField,
 };
 
-void AppendVarint(int64_t value, std::string& out);
 void AppendWithLength(std::string_view bytes, std::string& out);
 
 // Whether `value` is of a JSON type that `type`, which is not a union, may be written as.

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "common/schema/limits.h"
-#include "common/schema/protobuf/payload/utf8.h"
+#include "common/schema/protobuf/payload/legible.h"
 #include "common/schema/protobuf/payload/validator.h"
 
 namespace weir::schema::protobuf {

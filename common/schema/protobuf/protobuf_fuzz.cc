@@ -5,7 +5,7 @@
 
 #include <array>
 
-#include "common/schema/protobuf/payload/utf8.h"
+#include "common/schema/protobuf/payload/legible.h"
 #include "common/schema/protobuf/schemas_fixture.h"
 #include "common/security/sasl/base64.h"
 #include "tests/fuzz/target.h"
@@ -42,7 +42,7 @@ constexpr std::string_view kOptionsSchema = R"(import "google/protobuf/descripto
 
 template <class T>
 bool IsAccepted(const schema::Checked<T>& checked) {
-  CHECK(checked || schema::protobuf::IsUtf8(checked.error().ToString()));
+  CHECK(checked || IsUtf8(checked.error().ToString()));
   return checked.has_value();
 }
 
@@ -51,7 +51,7 @@ void FeedPayload(const schema::Schema& type, std::string_view payload) {
   if (!json && json.error().is_over_limit) return;
   CHECK_EQ(IsAccepted(json), type.Validate(payload, {}).has_value());
   if (!json) return;
-  CHECK(schema::protobuf::IsUtf8(*json));
+  CHECK(IsUtf8(*json));
   const auto encoded = type.Encode(*json, "");
   // The default value of a map's entry may be one level too deep.
   if (!encoded && encoded.error().is_over_limit) return;

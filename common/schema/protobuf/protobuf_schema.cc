@@ -13,7 +13,7 @@
 #include "common/schema/protobuf/compatibility.h"
 #include "common/schema/protobuf/payload/json_decoder.h"
 #include "common/schema/protobuf/payload/json_encoder.h"
-#include "common/schema/protobuf/payload/utf8.h"
+#include "common/schema/protobuf/payload/legible.h"
 #include "common/schema/protobuf/payload/validator.h"
 #include "common/schema/protobuf/source/linker.h"
 #include "common/schema/protobuf/source/source_printer.h"

@@ -2,12 +2,12 @@
 #include "common/schema/json/document/parser.h"
 
 #include <algorithm>
-#include <cstring>
 #include <memory>
 #include <vector>
 
 #include "common/pattern/json_reader.h"
 #include "common/schema/limits.h"
+#include "common/text/utf8.h"
 
 namespace weir::schema::json {
 namespace {
@@ -21,41 +21,13 @@ std::string PlaceInText(std::string_view text, size_t offset) {
          std::to_string(before.size() - line_start + 1);
 }
 
-// Of the character at the start of `text`, or 0 if it is not well formed (Unicode, table 3-7).
-size_t Utf8Length(std::string_view text) {
-  const auto byte = [&](size_t at) { return static_cast<unsigned char>(text[at]); };
-  const unsigned lead = byte(0);
-  if (lead < 0x80) return 1;
-  const size_t length = lead < 0xE0 ? 2 : lead < 0xF0 ? 3 : 4;
-  if (lead < 0xC2 || lead > 0xF4 || text.size() < length) return 0;
-  if (byte(1) < (lead == 0xE0 ? 0xA0 : lead == 0xF0 ? 0x90 : 0x80)) return 0;
-  if (byte(1) > (lead == 0xED ? 0x9F : lead == 0xF4 ? 0x8F : 0xBF)) return 0;
-  for (size_t at = 2; at < length; ++at) {
-    if ((byte(at) & 0xC0) != 0x80) return 0;
-  }
-  return length;
-}
-
-bool StartsWithAsciiWord(std::string_view text) {
-  uint64_t word = 0;
-  if (text.size() < sizeof word) return false;
-  std::memcpy(&word, text.data(), sizeof word);
-  return (word & 0x8080808080808080) == 0;
-}
-
 Checked<void> CheckSizeAndEncoding(std::string_view text) {
   if (text.size() > kDecodedBytesMax) {
     return OverLimit("", "JSON may have at most " + std::to_string(kDecodedBytesMax) + " bytes");
   }
-  for (std::string_view rest = text; !rest.empty();) {
-    const size_t length = StartsWithAsciiWord(rest) ? sizeof(uint64_t) : Utf8Length(rest);
-    if (length == 0) {
-      return Reject(PlaceInText(text, text.size() - rest.size()), "this is not valid JSON",
-                    "encode it as UTF-8");
-    }
-    rest.remove_prefix(length);
-  }
-  return {};
+  const size_t length = Utf8PrefixLength(text);
+  if (length == text.size()) return {};
+  return Reject(PlaceInText(text, length), "this is not valid JSON", "encode it as UTF-8");
 }
 
 std::unexpected<Problem> SyntaxError(std::string_view text, size_t offset) {

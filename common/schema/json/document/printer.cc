@@ -5,6 +5,8 @@
 #include <vector>
 
 #include "common/base/excerpt.h"
+#include "common/text/json_string.h"
+#include "common/text/utf8.h"
 
 namespace weir::schema::json {
 namespace {
@@ -12,27 +14,16 @@ namespace {
 constexpr size_t kShownBytesMax = 100;
 constexpr size_t kPathBytesMax = 500;
 
-void AppendUnicodeEscape(unsigned code, std::string& out) {
-  out += "\\u";
-  for (int shift = 12; shift >= 0; shift -= 4) out += "0123456789ABCDEF"[(code >> shift) & 0xF];
-}
-
+// A surrogate without its partner has no UTF-8, so it becomes an escape again. The parser lets no
+// other malformed bytes into a value.
 void AppendEscapedText(std::string_view text, std::string& out) {
-  constexpr std::string_view kBytes = "\"\\\b\f\n\r\t";
-  constexpr std::string_view kLetters = "\"\\bfnrt";
-  const auto byte = [&](size_t at) { return static_cast<unsigned char>(text[at]); };
-  for (size_t at = 0; at < text.size(); ++at) {
-    if (byte(at) == 0xED && byte(at + 1) >= 0xA0) {
-      // A surrogate without its partner has no UTF-8, so it becomes an escape again.
-      AppendUnicodeEscape(0xD000 | (byte(at + 1) & 0x3F) << 6 | (byte(at + 2) & 0x3F), out);
-      at += 2;
-    } else if (byte(at) >= ' ' && text[at] != '"' && text[at] != '\\') {
-      out += text[at];
-    } else if (const size_t index = kBytes.find(text[at]); index != std::string_view::npos) {
-      out += {'\\', kLetters[index]};
-    } else {
-      AppendUnicodeEscape(byte(at), out);
-    }
+  while (true) {
+    const size_t length = Utf8PrefixLength(text);
+    if (text.size() - length < 3) return AppendJsonEscaped(text, out);
+    AppendJsonEscaped(text.substr(0, length), out);
+    const int unit = 0xD000 | (text[length + 1] & 0x3F) << 6 | (text[length + 2] & 0x3F);
+    AppendJsonEscape(static_cast<char16_t>(unit), out);
+    text.remove_prefix(length + 3);
   }
 }
 

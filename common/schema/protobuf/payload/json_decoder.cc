@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/schema/limits.h"
+#include "common/schema/protobuf/payload/legible.h"
 #include "common/schema/protobuf/payload/message_view.h"
 #include "common/schema/protobuf/payload/scalar_text.h"
 #include "common/schema/protobuf/payload/validator.h"
@@ -36,7 +37,7 @@ std::optional<std::string> WellKnownText(const MessageType& type, const MessageV
 std::string MapKeyText(const Field& key, Occurrences value) {
   std::string text;
   if (key.type == FieldType::kString) {
-    AppendJsonString(BytesOf(value), text);
+    AppendLegibleString(BytesOf(value), text);
     return text;
   }
   AppendInteger(key.type, BitsOf(value), text);
@@ -105,7 +106,7 @@ void JsonDecoder::WriteAny(std::string_view type_url, std::string_view bytes, in
     return;
   }
   out_ += R"({"@type":)";
-  AppendJsonString(type_url, out_);
+  AppendLegibleString(type_url, out_);
   const MessageType* type = table_.FindByUrl(type_url);
   const Occurrence packed = Occurrence::OfBytes(bytes);
   if (type == nullptr || depth >= kPayloadDepthMax ||
@@ -176,7 +177,7 @@ void JsonDecoder::WriteElement(const Field& field, Occurrences value, int depth)
 void JsonDecoder::WriteScalar(const Field& field, Occurrences value) {
   switch (field.type) {
     case FieldType::kString:
-      return AppendJsonString(BytesOf(value), out_);
+      return AppendLegibleString(BytesOf(value), out_);
     case FieldType::kBytes:
       return WriteQuoted(security::EncodeBase64(BytesOf(value)));
     case FieldType::kEnum:

@@ -9,8 +9,8 @@
 
 #include "common/pattern/json_reader.h"
 #include "common/schema/limits.h"
+#include "common/schema/protobuf/payload/legible.h"
 #include "common/schema/protobuf/payload/scalar_text.h"
-#include "common/schema/protobuf/payload/utf8.h"
 #include "common/schema/protobuf/payload/validator.h"
 #include "common/schema/protobuf/payload/well_known.h"
 #include "common/text/nearest.h"

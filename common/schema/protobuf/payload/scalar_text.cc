@@ -8,7 +8,6 @@
 #include <cmath>
 #include <limits>
 
-#include "common/schema/protobuf/payload/utf8.h"
 #include "common/security/sasl/base64.h"
 
 namespace weir::schema::protobuf {
@@ -28,17 +27,6 @@ void AppendShortest(T value, std::string& out) {
 
 int64_t FromZigZag(uint64_t bits) { return static_cast<int64_t>((bits >> 1) ^ -(bits & 1)); }
 uint64_t ToZigZag(uint64_t bits) { return (bits << 1) ^ -(bits >> 63); }
-
-void AppendEscape(char byte, std::string& out) {
-  constexpr std::string_view kBytes = "\"\\\b\f\n\r\t";
-  constexpr std::string_view kLetters = "\"\\bfnrt";
-  constexpr std::string_view kHex = "0123456789abcdef";
-  if (const size_t at = kBytes.find(byte); at != std::string_view::npos) {
-    out += {'\\', kLetters[at]};
-  } else {
-    out += {'\\', 'u', '0', '0', kHex[byte >> 4], kHex[byte & 15]};
-  }
-}
 
 template <class T>
 std::optional<T> ParseWhole(std::string_view text) {
@@ -118,29 +106,6 @@ void AppendFloating(FieldType type, uint64_t bits, std::string& out) {
   const double value = FloatingValue(type, bits);
   if (type == FieldType::kFloat) return AppendShortest(static_cast<float>(value), out);
   AppendShortest(value, out);
-}
-
-void AppendJsonString(std::string_view text, std::string& out) {
-  out += '"';
-  size_t copied = 0;
-  for (size_t at = 0; at < text.size();) {
-    const auto byte = static_cast<uint8_t>(text[at]);
-    const bool needs_escape = byte < ' ' || byte == '"' || byte == '\\';
-    const size_t bytes = byte < 0x80 ? 1 : CharacterBytes(text.substr(at));
-    if (!needs_escape && bytes > 0) {
-      at += bytes;
-      continue;
-    }
-    out.append(text.substr(copied, at - copied));
-    if (needs_escape) {
-      AppendEscape(text[at], out);
-    } else {
-      out += kReplacementCharacter;
-    }
-    copied = ++at;
-  }
-  out.append(text.substr(copied));
-  out += '"';
 }
 
 std::optional<uint64_t> ParseNumber(FieldType type, std::string_view text) {

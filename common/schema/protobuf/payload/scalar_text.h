@@ -17,8 +17,6 @@ void AppendInteger(FieldType type, uint64_t bits, std::string& out);
 double FloatingValue(FieldType type, uint64_t bits);
 // The shortest digits that give the same finite float or double.
 void AppendFloating(FieldType type, uint64_t bits, std::string& out);
-// With quotes. Bytes that are not UTF-8 become U+FFFD.
-void AppendJsonString(std::string_view text, std::string& out);
 
 // The bits for a numeric type or an enum's number. Nothing if the type cannot hold the number.
 std::optional<uint64_t> ParseNumber(FieldType type, std::string_view text);

@@ -4,8 +4,8 @@
 #include <optional>
 #include <utility>
 
+#include "common/schema/protobuf/payload/legible.h"
 #include "common/schema/protobuf/payload/message_view.h"
-#include "common/schema/protobuf/payload/utf8.h"
 
 namespace weir::schema::protobuf {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "common/schema/protobuf/payload/utf8.h"
+#include "common/schema/protobuf/payload/legible.h"
 
 namespace weir::schema::protobuf {
 namespace {

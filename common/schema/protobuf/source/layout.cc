@@ -9,7 +9,7 @@
 #include <tuple>
 #include <utility>
 
-#include "common/schema/protobuf/payload/utf8.h"
+#include "common/schema/protobuf/payload/legible.h"
 
 namespace weir::schema::protobuf {
 namespace {

@@ -7,7 +7,7 @@
 #include <tuple>
 
 #include "common/schema/limits.h"
-#include "common/schema/protobuf/payload/utf8.h"
+#include "common/schema/protobuf/payload/legible.h"
 #include "common/schema/protobuf/source/builtin_files.h"
 
 namespace weir::schema::protobuf {

@@ -6,8 +6,8 @@
 #include <limits>
 #include <map>
 
+#include "common/schema/protobuf/payload/legible.h"
 #include "common/schema/protobuf/payload/scalar_text.h"
-#include "common/schema/protobuf/payload/utf8.h"
 #include "common/schema/protobuf/payload/validator.h"
 
 namespace weir::schema::protobuf {

@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "common/schema/protobuf/payload/legible.h"
 #include "common/schema/protobuf/payload/scalar_text.h"
-#include "common/schema/protobuf/payload/utf8.h"
 
 namespace weir::schema::protobuf {
 namespace {

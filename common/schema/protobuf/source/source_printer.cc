@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/schema/protobuf/payload/utf8.h"
+#include "common/schema/protobuf/payload/legible.h"
 #include "common/schema/protobuf/source/option_printer.h"
 
 namespace weir::schema::protobuf {

@@ -8,6 +8,7 @@
 
 #include "common/schema/limits.h"
 #include "common/schema/parse.h"
+#include "common/text/utf8.h"
 #include "storage/features/schemas/core/annotations.h"
 #include "storage/features/schemas/core/digests.h"
 #include "storage/features/schemas/core/subject.h"

@@ -8,6 +8,7 @@
 #include <array>
 #include <vector>
 
+#include "common/codec/big_endian.h"
 #include "storage/features/schemas/core/queries.h"
 #include "storage/features/schemas/core/subject.h"
 
@@ -23,8 +24,8 @@ std::string Digested(const EVP_MD* algorithm, std::string_view bytes) {
 }
 
 std::string BigEndian(int64_t number) {
-  std::string bytes;
-  for (int shift = 24; shift >= 0; shift -= 8) bytes += static_cast<char>(number >> shift);
+  std::string bytes(sizeof(int32_t), 0);
+  codec::StoreBigEndian(static_cast<int32_t>(number), bytes.data());
   return bytes;
 }
 

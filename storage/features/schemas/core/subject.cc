@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/schemas/core/subject.h"
 
-#include <google/protobuf/stubs/common.h>
-
 #include <algorithm>
+
+#include "common/text/utf8.h"
 
 namespace weir::registry {
 
@@ -53,11 +53,6 @@ std::optional<std::string_view> TopicOf(std::string_view subject) {
     }
   }
   return std::nullopt;
-}
-
-bool IsUtf8(std::string_view text) {
-  return google::protobuf::internal::IsStructurallyValidUTF8(text.data(),
-                                                             static_cast<int>(text.size()));
 }
 
 }  // namespace weir::registry

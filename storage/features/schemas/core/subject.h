@@ -34,6 +34,4 @@ Outcome<std::string> CheckScope(std::string_view scope);
 // The topic of TOPIC-key or TOPIC-value, in any context.
 std::optional<std::string_view> TopicOf(std::string_view subject);
 
-bool IsUtf8(std::string_view text);
-
 }  // namespace weir::registry

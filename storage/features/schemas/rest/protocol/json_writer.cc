@@ -1,38 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/schemas/rest/protocol/json_writer.h"
 
-#include <algorithm>
 #include <utility>
 
-#include "common/text/hex.h"
+#include "common/text/json_string.h"
 
 namespace weir::registry::rest {
 namespace {
 
-bool NeedsEscape(unsigned char byte) { return byte < ' ' || byte == '"' || byte == '\\'; }
-
-void AppendEscape(char byte, std::string& out) {
-  out += '\\';
-  if (byte == '"' || byte == '\\') {
-    out += byte;
-  } else if (byte == '\n') {
-    out += 'n';
-  } else {
-    out += "u00" + LowerHex({&byte, 1});
-  }
-}
-
 void AppendString(std::string_view text, std::string& out) {
   // In a schema that is JSON itself, about every fifth byte is a quote.
   out.reserve(out.size() + text.size() + text.size() / 4 + 2);
-  out += '"';
-  for (const char* at = text.begin(); at != text.end();) {
-    const char* special = std::find_if(at, text.end(), [](char each) { return NeedsEscape(each); });
-    out += std::string_view(at, special);
-    if (special != text.end()) AppendEscape(*special++, out);
-    at = special;
-  }
-  out += '"';
+  AppendJsonString(text, out);
 }
 
 }  // namespace

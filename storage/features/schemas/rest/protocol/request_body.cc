@@ -8,6 +8,7 @@
 
 #include "common/pattern/json_reader.h"
 #include "common/schema/limits.h"
+#include "common/text/utf8.h"
 #include "storage/features/schemas/core/subject.h"
 #include "storage/features/schemas/rest/protocol/scalars.h"
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "common/text/utf8.h"
 #include "storage/features/schemas/core/candidate.h"
 #include "storage/features/schemas/core/subject.h"
 #include "storage/features/schemas/rest/protocol/scalars.h"

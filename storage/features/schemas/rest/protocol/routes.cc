@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/http/url.h"
+#include "common/text/utf8.h"
 #include "storage/features/schemas/core/subject.h"
 #include "storage/features/schemas/rest/protocol/arguments.h"
 #include "storage/features/schemas/rest/protocol/content_negotiation.h"

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/pattern/json_reader.h"
+#include "common/text/utf8.h"
 #include "storage/features/schemas/core/subject.h"
 #include "storage/features/schemas/rest/protocol/responses.h"
 #include "storage/features/schemas/rest/protocol/routes.h"
@@ -21,7 +22,7 @@ namespace rest = registry::rest;
 
 void CheckJson(const std::string& json) {
   pattern::JsonReader reader(json);
-  CHECK(registry::IsUtf8(json));
+  CHECK(IsUtf8(json));
   CHECK(reader.SkipValue(reader.Next())) << json;
   CHECK(reader.Next() == pattern::JsonReader::Token::kEnd) << json;
 }

@@ -7,6 +7,7 @@
 
 #include "common/base/excerpt.h"
 #include "common/schema/limits.h"
+#include "common/text/utf8.h"
 #include "storage/features/schemas/core/subject.h"
 
 namespace weir::registry {
