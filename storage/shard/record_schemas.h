@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <type_traits>
 
 #include "common/base/error_code.h"
 #include "common/host/network.h"
@@ -28,6 +29,18 @@ class Decoding {
   // counts. After an error none does.
   virtual host::Task<Answer<void>> Run(host::Work* work, Job job) = 0;
 };
+
+// Runs `job(decoder)`, which returns an Answer, as Decoding::Run does. Without a decoding it runs
+// once, with a null decoder.
+template <class Job, class Result = std::invoke_result_t<Job&, schema::FieldDecoder*>>
+host::Task<Result> RunDecoding(std::shared_ptr<Decoding> decoding, host::Work* work, Job job) {
+  if (!decoding) co_return co_await host::Computed(*work, [&] { return job(nullptr); });
+  Result result;
+  const Answer<void> ran =
+      co_await decoding->Run(work, [&](schema::FieldDecoder& decoder) { result = job(&decoder); });
+  if (!ran) co_return std::unexpected(ran.error());
+  co_return result;
+}
 
 struct TopicReader {
   host::Caller caller;

@@ -12,6 +12,7 @@
 #include "common/metadata/features.h"
 #include "common/metadata/group_settings.h"
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/pattern_version.h"
 #include "common/metadata/route_records.h"
 #include "common/metadata/topic_name.h"
 #include "common/pattern/rule_set.h"
@@ -134,18 +135,11 @@ Answer<Route> FindRoute(const Image& tip, const std::string& name, LogIndex crea
                 "route " + Excerpt(name, metadata::kTopicNameMax) + " does not exist");
 }
 
-// Every node knows it, and gives it the same meaning.
-pattern::Version NewestPatternVersion(const Image& tip) {
-  using enum pattern::Version;
-  if (metadata::RequireLevel(tip, metadata::kSchemasLevel, "schemas")) return kSchemas;
-  return metadata::HasLosslessLevel(tip) ? kEventBridge : kFirst;
-}
-
 Answer<void> AddRouteChange(Draft& draft, const CreateRoute& command, Now now) {
   const Image& tip = draft.image();
   Route route = command.route;
   if (auto allowed = metadata::RequireQueuesLevel(tip, "routes"); !allowed) return allowed;
-  route.pattern_version = std::to_underlying(NewestPatternVersion(tip));
+  route.pattern_version = std::to_underlying(metadata::NewestPatternVersion(tip));
   route.skips.clear();
   for (const auto check : {CheckName, CheckPatterns, CheckTopics, CheckClusterLimits,
                            CheckOwnerLimits, CheckAcyclic}) {

@@ -116,23 +116,18 @@ class LeaderScan {
 
   host::Task<Answer<void>> Consume(std::unique_ptr<PartitionScan>& scan,
                                    const partition::FetchOutcome& fetched) {
-    const auto feed = [&](PartitionScan& into, schema::FieldDecoder* decoder) {
-      into.Consume({Join(partition::WithoutAborted(fetched.records, fetched.aborted)), fetched.next,
-                    SizeOf(fetched.records)},
-                   decoder);
+    // Only the last run counts, so with a decoder each works on a copy.
+    std::unique_ptr<PartitionScan> copy;
+    const auto feed = [&](schema::FieldDecoder* decoder) {
+      if (decoder != nullptr) copy = std::make_unique<PartitionScan>(*scan);
+      (copy ? copy : scan)
+          ->Consume({Join(partition::WithoutAborted(fetched.records, fetched.aborted)),
+                     fetched.next, SizeOf(fetched.records)},
+                    decoder);
       return Answer<void>();
     };
-    if (!decoding_) {
-      co_return co_await host::Computed(*leader_.work, [&] { return feed(*scan, nullptr); });
-    }
-    // Only the last run counts, so each works on a copy.
-    std::unique_ptr<PartitionScan> copy;
-    const Answer<void> ran =
-        co_await decoding_->Run(leader_.work.get(), [&](schema::FieldDecoder& decoder) {
-          copy = std::make_unique<PartitionScan>(*scan);
-          std::ignore = feed(*copy, &decoder);
-        });
-    if (ran) scan = std::move(copy);
+    const Answer<void> ran = co_await storage::RunDecoding(decoding_, leader_.work.get(), feed);
+    if (ran && copy) scan = std::move(copy);
     co_return ran;
   }
 
@@ -217,17 +212,9 @@ Answer<Bytes> FieldIn(const Pieces& fetched, const node::v1::LeaderDownloadReque
 host::Task<Answer<Bytes>> FindField(const Leader& leader, const TopicId& topic,
                                     const Pieces& fetched,
                                     const node::v1::LeaderDownloadRequest& request) {
-  const auto decoding = OpenDecoding(*leader.core, request.client(), topic);
-  if (!decoding) {
-    co_return co_await host::Computed(*leader.work,
-                                      [&] { return FieldIn(fetched, request, nullptr); });
-  }
-  Answer<Bytes> field;
-  const Answer<void> ran = co_await decoding->Run(
-      leader.work.get(),
-      [&](schema::FieldDecoder& decoder) { field = FieldIn(fetched, request, &decoder); });
-  if (!ran) co_return std::unexpected(ran.error());
-  co_return field;
+  return storage::RunDecoding(
+      OpenDecoding(*leader.core, request.client(), topic), leader.work.get(),
+      [&](schema::FieldDecoder* decoder) { return FieldIn(fetched, request, decoder); });
 }
 
 host::Task<Answer<Pieces>> ServeDownload(Leader leader, host::Caller,

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
+#include "common/metadata/pattern_version.h"
 #include "common/pattern/rule_set.h"
 #include "proto/admin/routes.pb.h"
 #include "storage/features/routes/admin/methods.h"
@@ -39,12 +39,6 @@ Answer<void> CheckTest(const v1::TestRouteRequest& request) {
                   "a test takes 1 to " + std::to_string(kRecordsMax) + " records");
   }
   return {};
-}
-
-pattern::Version VersionOfNewRoutes(const metadata::Image& image) {
-  using enum pattern::Version;
-  if (metadata::RequireLevel(image, metadata::kSchemasLevel, "schemas")) return kSchemas;
-  return metadata::HasLosslessLevel(image) ? kEventBridge : kFirst;
 }
 
 bool IsTruncated(const v1::Record& record) {
@@ -116,16 +110,9 @@ Call<v1::TestRouteResponse> TryOnWorker(const RouteDirectory& routes, storage::T
   const auto json = metadata::HasLosslessLevel(routes.image()) ? pattern::JsonSupport::kAll
                                                                : pattern::JsonSupport::kCommon;
   const auto decoding = routes.schemas() == nullptr ? nullptr : routes.schemas()->Open(reader);
-  if (!decoding) {
-    co_return co_await host::Computed(routes.work(),
-                                      [&] { return TryRules(route, json, records, nullptr); });
-  }
-  Answer<v1::TestRouteResponse> response;
-  const Answer<void> ran = co_await decoding->Run(
-      &routes.work(),
-      [&](schema::FieldDecoder& decoder) { response = TryRules(route, json, records, &decoder); });
-  if (!ran) co_return std::unexpected(ran.error());
-  co_return response;
+  co_return co_await storage::RunDecoding(
+      decoding, &routes.work(),
+      [&](schema::FieldDecoder* decoder) { return TryRules(route, json, records, decoder); });
 }
 
 Call<v1::SearchRecordsResponse> ReadRecent(const RouteDirectory& routes, host::Caller caller,
@@ -142,7 +129,8 @@ Call<v1::SearchRecordsResponse> ReadRecent(const RouteDirectory& routes, host::C
 Call<v1::TestRouteResponse> TestRoute(RouteDirectory routes, host::Caller caller,
                                       v1::TestRouteRequest request) {
   if (const auto valid = CheckTest(request); !valid) co_return std::unexpected(valid.error());
-  metadata::Route route{.pattern_version = std::to_underlying(VersionOfNewRoutes(routes.image()))};
+  metadata::Route route{.pattern_version =
+                            std::to_underlying(metadata::NewestPatternVersion(routes.image()))};
   for (const auto& rule : request.rules()) route.rules.push_back({rule.pattern(), rule.target()});
   if (!request.name().empty()) {
     std::ignore = co_await routes.CatchUp();

@@ -38,6 +38,18 @@ Outcome<void> CheckWritable(const State& state, const std::string& scope) {
                                          ": set the mode to READWRITE first");
 }
 
+// Whether the subject's mode allows a new version, with an id of the client's or without one.
+Outcome<void> CheckMayRegister(const State& state, const Command::Register& command) {
+  const std::string& subject = command.subject();
+  if (auto may = CheckWritable(state, subject); !may) return may;
+  const bool is_import = EffectiveSettings(state, subject).mode() == Settings::MODE_IMPORT;
+  if (is_import == command.has_id() || (command.has_id() && command.is_forced())) return {};
+  return Reject(Code::kNotPermitted,
+                Quoted(subject) + (is_import ? " is in mode IMPORT: give the schema's id, or set "
+                                               "the mode to READWRITE"
+                                             : " is not in mode IMPORT, so it chooses the id"));
+}
+
 Decision Registered(const FoundVersion& found) {
   Decision decision;
   decision.result.set_id(found.version.id);
@@ -377,17 +389,6 @@ Outcome<Command> PlanUpdate(UpdateRequest request) {
   Command command;
   *command.mutable_settings() = std::move(request);
   return command;
-}
-
-Outcome<void> CheckMayRegister(const State& state, const Command::Register& command) {
-  const std::string& subject = command.subject();
-  if (auto may = CheckWritable(state, subject); !may) return may;
-  const bool is_import = EffectiveSettings(state, subject).mode() == Settings::MODE_IMPORT;
-  if (is_import == command.has_id() || (command.has_id() && command.is_forced())) return {};
-  return Reject(Code::kNotPermitted,
-                Quoted(subject) + (is_import ? " is in mode IMPORT: give the schema's id, or set "
-                                               "the mode to READWRITE"
-                                             : " is not in mode IMPORT, so it chooses the id"));
 }
 
 }  // namespace weir::registry

@@ -39,7 +39,4 @@ Outcome<Command> PlanDeletion(const State& state, const std::string& subject, in
 // Checks the values of a request, and puts its scope and its JSON into their canonical form.
 Outcome<Command> PlanUpdate(admin::v1::UpdateSchemaSettingsRequest request);
 
-// Whether the subject's mode allows a new version, with an id of the client's or without one.
-Outcome<void> CheckMayRegister(const State& state, const Command::Register& command);
-
 }  // namespace weir::registry
