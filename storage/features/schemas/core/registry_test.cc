@@ -372,6 +372,12 @@ TEST_F(RegistryCore, IsTheSameAfterCompactionAndNeverGivesAnIdTwice) {
     }
     if (step % 20 != 19) continue;
     const State read = Advanced({}, BatchOf(Compacted(log_), {})).value().state;
+    Snapshot loaded;
+    loaded.state.defers_digests = true;
+    loaded = Advanced(loaded, BatchOf(log_, {})).value();
+    IndexDigests(loaded.state);
+    EXPECT_TRUE(loaded.state.by_fingerprint == state_.by_fingerprint);
+    EXPECT_TRUE(loaded.state.by_guid == state_.by_guid);
     ASSERT_TRUE(read.uses == state_.uses && read.referrers == state_.referrers &&
                 read.by_guid == state_.by_guid && read.next_ids == state_.next_ids);
     ASSERT_EQ(read.bytes, state_.bytes);

@@ -37,8 +37,10 @@ void SetLink(Index<From, To>& index, const From& from, const To& to, bool is_lin
 
 void SetLinks(const SchemaKey& key, const node::v1::StoredSchema& stored, bool is_linked,
               State& state) {
-  SetLink(state.by_fingerprint, Digest::Of(stored.fingerprint()), key, is_linked);
-  SetLink(state.by_guid, Digest::Of(stored.guid()), key, is_linked);
+  if (!state.defers_digests) {
+    SetLink(state.by_fingerprint, Digest::Of(stored.fingerprint()), key, is_linked);
+    SetLink(state.by_guid, Digest::Of(stored.guid()), key, is_linked);
+  }
   for (const auto& reference : stored.schema().references()) {
     SetLink(state.referrers, TargetOf(reference, key.context), key, is_linked);
   }
@@ -86,6 +88,19 @@ void ApplyNextId(const std::string& context, const Value* value, State& state) {
   state.next_ids.Set(context, std::max(old == nullptr ? 0 : *old, value->next_id()));
 }
 
+template <class Field>
+Index<Digest, SchemaKey> IndexBy(const State& state, Field field) {
+  std::vector<std::pair<Digest, const SchemaKey*>> links;
+  links.reserve(state.schemas.size());
+  for (const auto& [key, stored] : state.schemas) {
+    links.emplace_back(Digest::Of(std::invoke(field, *stored)), &key);
+  }
+  std::ranges::sort(links, {}, [](const auto& link) { return link.first; });
+  Index<Digest, SchemaKey> index;
+  for (const auto& [digest, key] : links) index.Set({digest, *key}, {});
+  return index;
+}
+
 }  // namespace
 
 SchemaKey SchemaKeyOf(const VersionKey& key, const Version& version) {
@@ -123,6 +138,12 @@ bool Apply(Record record, State& state) {
       break;
   }
   return false;
+}
+
+void IndexDigests(State& state) {
+  if (!std::exchange(state.defers_digests, false)) return;
+  state.by_fingerprint = IndexBy(state, &node::v1::StoredSchema::fingerprint);
+  state.by_guid = IndexBy(state, &node::v1::StoredSchema::guid);
 }
 
 Record SchemaRecord(const SchemaKey& key, const node::v1::StoredSchema* schema) {

@@ -112,6 +112,8 @@ struct State {
   Index<VersionKey, SchemaKey> referrers;
   Index<Digest, SchemaKey> by_fingerprint;
   Index<Digest, SchemaKey> by_guid;
+  // Those two stay empty until IndexDigests.
+  bool defers_digests = false;
   // An upper estimate of the memory that all of it takes.
   size_t bytes = 0;
 };
@@ -122,6 +124,10 @@ VersionKey TargetOf(const admin::v1::SchemaReference& reference, std::string_vie
 
 // Returns false, and changes nothing, if the key and the value are not of one known kind.
 [[nodiscard]] bool Apply(Record record, State& state);
+
+// Digests come in random order, so each insertion misses the processor's cache at most levels of
+// the tree. Sorting all of them first halves the time to load a large registry.
+void IndexDigests(State& state);
 
 // A null or absent value makes a tombstone.
 Record SchemaRecord(const SchemaKey& key, const node::v1::StoredSchema* schema);

@@ -62,6 +62,7 @@ void LogFollower::ImageChanged() {
 
 void LogFollower::StartOver(TopicId topic) {
   snapshot_ = {.state = {}, .position = {.topic = topic}};
+  snapshot_.state.defers_digests = true;
   is_published_ = false;
 }
 
@@ -101,15 +102,19 @@ host::Task<Answer<void>> LogFollower::ReadOnce(uint64_t generation, NodeId leade
   }
 
   const Bytes batches = Bytes::FromString(std::move(*read->mutable_batches()));
+  const Offset next = std::max(position.offset, Offset(read->next_offset()));
+  const bool is_at_end = next >= Offset(read->high_watermark());
   // Maps that nothing shares change in place, so the first reading keeps no copy. If it is
   // interrupted here, it starts over.
   Snapshot before = snapshot_;
   if (!is_published_) StartOver(position.topic);
-  auto advance = [before = std::move(before), batches]() mutable {
-    return Advanced(std::move(before), batches);
+  auto advance = [before = std::move(before), batches, is_at_end]() mutable {
+    Answer<Snapshot> after = Advanced(std::move(before), batches);
+    if (after && is_at_end) IndexDigests(after->state);
+    return after;
   };
   Answer<Snapshot> advanced;
-  if (batches.size() <= kOnStrandBytesMax) {
+  if (is_published_ && batches.size() <= kOnStrandBytesMax) {
     advanced = advance();
   } else {
     advanced = co_await host::Computed(core_.host.work, std::move(advance));
@@ -117,8 +122,7 @@ host::Task<Answer<void>> LogFollower::ReadOnce(uint64_t generation, NodeId leade
   }
   if (!advanced) co_return std::unexpected(advanced.error());
   snapshot_ = *std::move(advanced);
-  snapshot_.position.offset = std::max(snapshot_.position.offset, Offset(read->next_offset()));
-  const bool is_at_end = snapshot_.position.offset >= Offset(read->high_watermark());
+  snapshot_.position.offset = std::max(snapshot_.position.offset, next);
   if (is_at_end && (!is_published_ || snapshot_.position.offset != position.offset)) {
     is_published_ = true;
     publish_(std::make_shared<const Snapshot>(snapshot_));
