@@ -55,6 +55,12 @@ void HighWatermarks::Watch(std::function<OffsetCheckpoint()> current) {
   CHECK(!current_);
   current_ = std::move(current);
   if (owner_ == this) WriteLater();
+  for (Callback<void()>& done : std::exchange(awaiting_watch_, {})) Write(std::move(done));
+}
+
+void HighWatermarks::WriteOwn(Callback<void()> done) {
+  if (current_) return Write(std::move(done));
+  awaiting_watch_.push_back(std::move(done));
 }
 
 void HighWatermarks::WriteLater() {

@@ -41,8 +41,11 @@ class HighWatermarks {
   // Nothing is written any more.
   void Unwatch() { current_ = nullptr; }
   // Writes them now, if they have moved. A shard's entries stay as they are until it calls Watch:
-  // what has not been opened yet must not be forgotten. `done` comes in any case.
+  // what has not been opened yet must not be forgotten. A failed write is repeated, and `done` comes
+  // when one has succeeded.
   void Write(Callback<void()> done);
+  // The same, but it waits for Watch, so that the file has this shard's current entries.
+  void WriteOwn(Callback<void()> done);
 
  private:
   // One shard's entries; nothing while it is not watched.
@@ -67,6 +70,7 @@ class HighWatermarks {
   bool is_writing_ = false;
   // Asked for while one was under way.
   std::vector<Callback<void()>> again_;
+  std::vector<Callback<void()>> awaiting_watch_;
   host::Strand::TimerId timer_ = 0;
   Lifetime lifetime_;
 };

@@ -70,6 +70,20 @@ TEST_F(OfADirectory, AreWrittenOnlyWhereTheyHaveMoved) {
   EXPECT_GT(process_.disk().operations(), before);
 }
 
+TEST_F(OfADirectory, CompactionWaitsUntilAllReplicasAreOpen) {
+  Start();
+  now_ = {{kOne, Offset(5)}};
+  bool is_written = false;
+  marks_->WriteOwn([&] { is_written = true; });
+  world_.RunFor(seconds(20));
+  EXPECT_FALSE(is_written);
+  Watch();
+  ASSERT_TRUE(world_.RunUntil([&] { return is_written; }, seconds(1)));
+  process_.PowerLoss();
+  Start();
+  EXPECT_EQ(marks_->Of(kOne), Offset(5));
+}
+
 TEST_F(OfADirectory, AStopWritesThemAtOnce) {
   Start();
   Watch();
