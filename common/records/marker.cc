@@ -14,6 +14,8 @@ namespace {
 constexpr int16_t kVersion = 0;
 constexpr int16_t kAbort = 0;
 constexpr int16_t kCommit = 1;
+// The last id below those of routes, which no controller reaches.
+constexpr ProducerId kResetProducer{(int64_t{1} << 62) - 1};
 
 template <class Number>
 std::string Versioned(Number number) {
@@ -41,6 +43,18 @@ Bytes BatchOf(const Marker& marker, WallTime now) {
   batch.Add(now, Versioned(marker.commits ? kCommit : kAbort),
             Versioned(marker.coordinator_epoch.value()));
   return batch.Build();
+}
+
+Bytes ProducerResetBatch(WallTime now) {
+  BatchBuilder batch;
+  batch.SetAttributes(kControlBit);
+  batch.SetProducer(kResetProducer, ProducerEpoch(0), kNoSequence);
+  batch.Add(now, Versioned(kAbort), Versioned(int32_t{0}));
+  return batch.Build();
+}
+
+bool IsProducerReset(const BatchHeader& header) {
+  return header.is_control() && !header.is_transactional() && header.producer_id == kResetProducer;
 }
 
 std::optional<Marker> MarkerIn(const BatchHeader& header, std::string_view records) {

@@ -30,6 +30,12 @@ struct Marker {
 
 Bytes BatchOf(const Marker& marker, WallTime now);
 
+// A control batch after which a log remembers none of its earlier producers, because their ids were
+// another cluster's (docs/design/mirroring.md). Clients take it for an abort marker that ends
+// nothing. It is not transactional, so compaction keeps it.
+Bytes ProducerResetBatch(WallTime now);
+bool IsProducerReset(const BatchHeader& header);
+
 // `records` is what follows the header. Nothing where the batch is no marker, or one that Kafka's
 // compaction has emptied.
 std::optional<Marker> MarkerIn(const BatchHeader& header, std::string_view records);

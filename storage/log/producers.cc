@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "common/records/marker.h"
 #include "common/records/routed_batch.h"
 
 namespace weir::log {
@@ -88,6 +89,11 @@ void Producers::Apply(const records::BatchHeader& header) {
   // An operator can write a marker for any producer id.
   if (records::IsRouteProducer(header.producer_id) && header.base_sequence < 0) return;
   changed_end_ = header.end_offset();
+  if (header.is_control() && records::IsProducerReset(header)) {
+    by_id_.clear();
+    by_last_.clear();
+    return;
+  }
   auto [found, is_new] = by_id_.try_emplace(header.producer_id);
   Producer& producer = found->second;
   if (is_new) producer.last = Offset(-1);

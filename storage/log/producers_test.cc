@@ -6,6 +6,7 @@
 #include <map>
 #include <random>
 
+#include "common/records/marker.h"
 #include "common/records/routed_batch.h"
 #include "storage/log/producers_model.h"
 
@@ -34,6 +35,19 @@ TEST(Producers, AreWhatTheirLogSaysWhateverBefalls) {
   for (uint64_t seed = 1; seed <= 400; ++seed) {
     ASSERT_EQ(FaultOfProducers(seed), "") << "seed " << seed;
   }
+}
+
+TEST(Producers, AreAllForgottenAtAReset) {
+  Producers producers;
+  producers.Apply(From(5, 0, 0, 0));
+  producers.Apply(From(records::RouteProducer(LogIndex(7), 0).value(), 0, 40, 1));
+  ASSERT_TRUE(producers.Judge(From(5, 0, 0, 0))->has_value());
+  BatchHeader reset = *records::ParseBatch(records::ProducerResetBatch({}).view());
+  reset.base_offset = Offset(2);
+  producers.Apply(reset);
+  EXPECT_EQ(producers.size(), 0u);
+  EXPECT_FALSE(producers.Judge(From(5, 0, 0, 0))->has_value());
+  EXPECT_EQ(producers.changed_end(), Offset(3));
 }
 
 TEST(Producers, OfRoutesOutlastExpiryTheBoundAndMarkers) {
