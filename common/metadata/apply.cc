@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "common/metadata/mirror_records.h"
 #include "common/metadata/records.h"
 #include "common/metadata/remote_log_records.h"
 #include "common/metadata/route_records.h"
@@ -76,6 +77,8 @@ class Application {
         return Apply(record_.bucket_claim());
       case v1::Record::kBackupHistory:
         return Apply(record_.backup_history());
+      case v1::Record::kMirroring:
+        return Apply(record_.mirroring());
       case v1::Record::RECORD_NOT_SET:
         CHECK(false) << "a record of no kind is not well-formed";
     }
@@ -132,6 +135,7 @@ class Application {
     if (!Fits(topic != nullptr, "the topic is there")) return;
     image_.topic_ids.Erase(std::string(topic->name));
     image_.topics.Erase(id);
+    ForgetMirroring(id);
     for (int32_t i = image_.PartitionCount(id); i-- > 0;) {
       image_.partitions.Erase({id, PartitionIndex(i)});
       image_.remote_logs.Erase({id, PartitionIndex(i)});
@@ -266,6 +270,42 @@ class Application {
       if (!Fits(route == expected, "only a route's pause, skips and owner change")) return;
     }
     image_.routes.Set(record.name(), std::move(route));
+  }
+
+  void Apply(const v1::MirroringRecord& record) {
+    if (record.has_mirror()) {
+      image_.mirrors.Set(record.mirror().name(), FromRecord(record.mirror()));
+    } else if (record.has_topic()) {
+      Apply(record.topic());
+    } else if (record.has_partition()) {
+      Apply(record.partition());
+    } else if (Fits(image_.mirrors.Erase(record.remove_mirror()), "the mirror is there")) {
+      const auto topics = image_.mirrored_topics;
+      for (const auto& [id, topic] : topics) {
+        if (topic.mirror == record.remove_mirror()) ForgetMirroring(id);
+      }
+    }
+  }
+
+  void Apply(const v1::MirroringRecord::Topic& record) {
+    const TopicId id(UuidOf(record.topic_id()));
+    if (!Fits(image_.topics.Contains(id), "the topic is there")) return;
+    if (!Fits(image_.mirrors.Contains(record.mirror()), "the mirror is there")) return;
+    image_.mirrored_topics.Set(id, FromRecord(record));
+  }
+
+  void Apply(const v1::MirroringRecord::Partition& record) {
+    const PartitionId id{TopicId(UuidOf(record.topic_id())), PartitionIndex(record.partition())};
+    if (!Fits(image_.partitions.Contains(id), "the partition is there")) return;
+    if (!Fits(image_.mirrored_topics.Contains(id.topic), "the topic is mirrored")) return;
+    image_.mirrored_partitions.Set(id, FromRecord(record));
+  }
+
+  void ForgetMirroring(const TopicId& id) {
+    if (!image_.mirrored_topics.Erase(id)) return;
+    for (int32_t i = image_.PartitionCount(id); i-- > 0;) {
+      image_.mirrored_partitions.Erase({id, PartitionIndex(i)});
+    }
   }
 
   void Apply(const v1::RemoveRouteRecord& record) {

@@ -33,9 +33,11 @@ inline constexpr int32_t kDegradationLevel = 9;
 // From this one on there is a schema registry. An earlier node that took over its log would let
 // clients write to it, and an earlier process would reject an ACL on a subject.
 inline constexpr int32_t kSchemasLevel = 10;
+// From this one on there are mirrors. An earlier node would let clients write to their topics.
+inline constexpr int32_t kMirroringLevel = 11;
 
 inline const std::vector<FeatureRange>& SupportedFeatures() {
-  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kSchemasLevel}};
+  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kMirroringLevel}};
   return supported;
 }
 

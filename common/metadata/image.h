@@ -11,6 +11,7 @@
 #include "common/base/ids.h"
 #include "common/base/time.h"
 #include "common/collections/persistent_map.h"
+#include "common/metadata/mirror.h"
 #include "common/metadata/node.h"
 #include "common/metadata/operation.h"
 #include "common/metadata/recent_requests.h"
@@ -94,6 +95,11 @@ struct Image {
   PersistentMap<PartitionId, RemoteLog> remote_logs;
   BucketClaim bucket;
   BackupHistory backups;
+  PersistentMap<std::string, Mirror> mirrors;
+  // Invariant: of topics and mirrors that exist.
+  PersistentMap<TopicId, MirroredTopic> mirrored_topics;
+  // Invariant: of some of the partitions of those topics.
+  PersistentMap<PartitionId, MirroredPartition> mirrored_partitions;
 
   bool operator==(const Image&) const = default;
 
@@ -101,6 +107,12 @@ struct Image {
   const Topic* TopicNamed(const std::string& name) const {
     const TopicId* id = topic_ids.Find(name);
     return id == nullptr ? nullptr : topics.Find(*id);
+  }
+
+  // Whether only a mirror may write to it.
+  bool IsMirrored(const TopicId& topic) const {
+    const MirroredTopic* mirrored = mirrored_topics.Find(topic);
+    return mirrored != nullptr && mirrored->is_read_only();
   }
 
   // Its number of partitions; 0 if there is no such topic.

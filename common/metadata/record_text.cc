@@ -103,6 +103,27 @@ void Add(std::ostream& out, const v1::ConfigRecord& record) {
   }
 }
 
+void Add(std::ostream& out, const v1::MirroringRecord& record) {
+  if (record.has_mirror()) {
+    const auto& mirror = record.mirror();
+    out << "mirror " << mirror.name() << " of cluster " << mirror.source_cluster_id()
+        << (mirror.paused() ? " paused" : "") << (mirror.finished() ? " finished" : "");
+  } else if (record.has_topic()) {
+    const auto& topic = record.topic();
+    out << "mirrored topic " << UuidOf(topic.topic_id()).ToString() << " of " << topic.mirror()
+        << ' ' << v1::MirroringRecord::Topic::Phase_Name(topic.phase());
+  } else if (record.has_partition()) {
+    auto partition = record.partition();
+    out << "mirrored partition " << UuidOf(partition.topic_id()).ToString() << '/'
+        << partition.partition();
+    partition.clear_topic_id();
+    partition.clear_partition();
+    out << ' ' << partition.ShortDebugString();
+  } else {
+    out << "remove mirror " << record.remove_mirror();
+  }
+}
+
 void Add(std::ostream& out, const v1::RouteRecord& record) {
   out << "route " << record.name() << (record.paused() ? " paused" : " running") << " from "
       << record.source() << " by " << record.owner_principal();
@@ -256,6 +277,9 @@ std::string TextOf(const v1::Record& record) {
       break;
     case v1::Record::kRemoveRoute:
       out << "remove route " << record.remove_route().name();
+      break;
+    case v1::Record::kMirroring:
+      Add(out, record.mirroring());
       break;
     case v1::Record::kRemoteLog:
       Add(out, record.remote_log());

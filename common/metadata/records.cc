@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/metadata/mirror_records.h"
 #include "common/metadata/remote_log_records.h"
 #include "common/metadata/route_records.h"
 #include "common/metadata/security_records.h"
@@ -172,6 +173,8 @@ bool IsWellFormed(const v1::Record& record) {
       return IsWellFormed(record.bucket_claim());
     case v1::Record::kBackupHistory:
       return IsWellFormed(record.backup_history());
+    case v1::Record::kMirroring:
+      return IsWellFormed(record.mirroring());
     case v1::Record::RECORD_NOT_SET:
       return false;
   }

@@ -297,6 +297,10 @@ Result<void> ApplyTo(security::State& state, const Stored& record) {
 }
 
 v1::Record WithoutSecrets(v1::Record record) {
+  if (record.mirroring().has_mirror()) {
+    record.mutable_mirroring()->DiscardUnknownFields();
+    record.mutable_mirroring()->mutable_mirror()->clear_secret();
+  }
   if (!record.has_security()) return record;
   // Nothing tells whether a field of a later version is a secret.
   record.mutable_security()->DiscardUnknownFields();

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "common/metadata/apply.h"
+#include "common/metadata/mirror_records.h"
 #include "common/metadata/records.h"
 #include "common/metadata/remote_log_records.h"
 #include "common/metadata/route_records.h"
@@ -129,6 +130,10 @@ SnapshotWriter::SnapshotWriter(Image image) : image_(std::move(image)) {
   if (!image_.bucket.origin.is_nil()) to.push_back(Once(ToRecord(image_.bucket)));
   if (!image_.backups.empty()) to.push_back(Once(ToRecord(image_.backups)));
   to.push_back(RecordsOf(image_.remote_logs, by_key));
+  to.push_back(RecordsOf(
+      image_.mirrors, [](const std::string&, const Mirror& mirror) { return ToRecord(mirror); }));
+  to.push_back(RecordsOf(image_.mirrored_topics, by_key));
+  to.push_back(RecordsOf(image_.mirrored_partitions, by_key));
   if (image_.producer_ids != ProducerIds{}) to.push_back(Once(ToRecord(image_.producer_ids)));
   to.push_back(RecordsOf(image_.requests.in_order(),
                          [](int64_t, const RecentRequests::Request& r) { return ToRecord(r); }));
