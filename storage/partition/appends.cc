@@ -19,6 +19,12 @@ void Appends::Append(Bytes batch, int acks, Duration timeout, Callback<void(Appe
   if (acks < -1 || acks > 1) {
     return refuse(Refusal{ErrorCode::kInvalidRequiredAcks, Text("acks is -1, 0 or 1, not ", acks)});
   }
+  // The transaction has written nothing here that the source's markers do not end.
+  if (replica_.wanted.is_mirrored && origin == log::Origin::kCoordinator) {
+    const AppendOutcome nothing{
+        .first = Offset(-1), .last = Offset(-1), .passage = Passage::At(replica_.Now())};
+    return AnswerLater<AppendAnswer>(strand, std::move(done), nothing);
+  }
   if (acks == -1 && replica_.rules->IsUnderMinIsr()) {
     const replica::Assignment& now = replica_.rules->assignment();
     return refuse(Refusal{ErrorCode::kNotEnoughReplicas,
@@ -48,6 +54,11 @@ void Appends::Append(Bytes batch, int acks, Duration timeout, Callback<void(Appe
 Answer<AppendOutcome> Appends::AppendNow(Bytes batch, log::Origin origin,
                                          std::shared_ptr<const void> hold) {
   if (!replica_.leading) return std::unexpected(replica_.NotLeader());
+  if (replica_.wanted.is_mirrored && !PLANTED_BUG("mirror: a mirrored topic is writable")) {
+    return Refuse(ErrorCode::kPolicyViolation,
+                  "the topic is a read-only mirror of another cluster's: write to that cluster, "
+                  "or run weir mirror promote");
+  }
   Answer<log::Appended> appended = replica_.log->AppendAsLeader(
       std::move(batch), *replica_.leading, origin, replica_.host.clock.WallNow());
   if (!appended) return std::unexpected(std::move(appended.error()));
@@ -68,6 +79,30 @@ Answer<AppendOutcome> Appends::AppendNow(Bytes batch, log::Origin origin,
                        .append_time = appended->append_time,
                        .passage = Passage::At(replica_.Now()),
                        .source_end = appended->source_end};
+}
+
+Answer<void> Appends::AppendMirrored(Bytes batches, std::shared_ptr<const void> hold) {
+  if (!replica_.leading) return std::unexpected(replica_.NotLeader());
+  if (!replica_.wanted.is_mirrored || replica_.wanted.truncate_to) {
+    return Refuse(ErrorCode::kFencedLeaderEpoch, "the partition takes no copied batches now");
+  }
+  Offset begin = replica_.log->end();
+  if (auto appended = replica_.log->AppendAsFollower(batches, *replica_.leading); !appended) {
+    return appended;
+  }
+  records::BatchRun run(std::move(batches), records::BatchRun::Check::kHeaders);
+  while (auto batch = run.Next().value()) {
+    // A follower asks for the end of the previous batch, also if offsets are missing after it.
+    const Offset end = batch->header.end_offset();
+    replica_.unwritten.Add({.begin = std::exchange(begin, end),
+                            .end = end,
+                            .stamped = {std::move(batch->bytes)},
+                            .hold = hold});
+  }
+  feeds_.TellSoon();
+  replica_.LocalMoved();
+  if (replica_.rules->has_effects()) replica_.settle();
+  return {};
 }
 
 // The marks may move with each answer.

@@ -21,6 +21,7 @@ class Appends {
               log::Origin origin, std::shared_ptr<const void> hold);
   Answer<AppendOutcome> AppendNow(Bytes batch, log::Origin origin,
                                   std::shared_ptr<const void> hold);
+  Answer<void> AppendMirrored(Bytes batches, std::shared_ptr<const void> hold);
 
   // Answers whose batches are safe.
   void AnswerSafe();

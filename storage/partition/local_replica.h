@@ -46,6 +46,10 @@ struct PartitionState {
   Offset damaged_end = {};
   // The leader has committed that the replicas download the remote log, to turn tiering off.
   bool is_draining = false;
+  // Only a mirror appends to it.
+  bool is_mirrored = false;
+  // As in metadata::MirroredPartition.
+  std::optional<Offset> truncate_to = {};
   bool operator==(const PartitionState&) const = default;
 };
 

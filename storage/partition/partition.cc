@@ -67,11 +67,14 @@ void Partition::ApplyWanted() {
   if (options != options_) replica_.log->SetOptions(options);
   options_ = options;
   const bool must_restart = remote_restart_.IsNeeded();
-  has_wanted_ = must_restart;
+  const Offset kept_end = state().truncate_to.value_or(Offset::Max());
+  const bool must_truncate = !must_restart && kept_end < log()->end();
+  has_wanted_ = must_restart || must_truncate;
   replica::Assignment assignment = WantedAssignment();
-  if (must_restart) assignment.leader = kNoNode;
+  if (must_restart || must_truncate) assignment.leader = kNoNode;
   replica_.rules->Apply(assignment, replica_.Now());
   if (must_restart && remote_restart_.Prepare()) replica_.rules->RestartAtRemoteEnd();
+  if (must_truncate) replica_.rules->Truncate(kept_end);
   Settle();
   following_.FollowPlace();
   following_.FollowStart();
@@ -220,7 +223,7 @@ void Partition::CarryOut(const replica::AskIsr& effect) {
 
 void Partition::CarryOut(const replica::TruncateTo& effect) {
   LOG(INFO) << id() << " cuts its log from " << log()->end() << " to " << effect.end
-            << ", where it parts from the leader's";
+            << (state().truncate_to ? ", for its mirror" : ", where it parts from the leader's");
   // Committed records are lost, and compaction may have removed earlier ones in their favour. The
   // leader still has those. While the log is uploaded, only what is in the bucket is compacted.
   const bool is_uploaded = remote_log() != nullptr && !state().is_copy_disabled;
@@ -236,8 +239,12 @@ void Partition::CarryOut(const replica::RestartAt& effect) {
             << log()->end();
   replica_.is_cut_under_way = true;
   const bool is_follower = replica_.rules->assignment().leader != kNoNode;
-  log::Producers producers =
-      is_follower ? following_.TakeInherited(effect.start) : remote_restart_.TakeProducers();
+  log::Producers producers;
+  if (is_follower) {
+    producers = following_.TakeInherited(effect.start);
+  } else if (state().truncate_to != effect.start) {
+    producers = remote_restart_.TakeProducers();
+  }
   replica_.log->Restart(effect.start, std::move(producers),
                         lifetime_.Bind([this](Result<void> cut) { CutDone(std::move(cut)); }));
 }

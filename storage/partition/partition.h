@@ -76,6 +76,14 @@ class Partition : private log::LogEvents {
     return appends_.AppendNow(std::move(batch), origin, std::move(hold));
   }
 
+  // For the leader of a mirrored partition: appends whole batches with the offsets and epochs that
+  // they have. `hold` is kept until they are written.
+  Answer<void> AppendMirrored(Bytes batches, std::shared_ptr<const void> hold = {}) {
+    return appends_.AppendMirrored(std::move(batches), std::move(hold));
+  }
+  // Of the leader: every replica has followed it in this epoch, so none has a record that it lacks.
+  bool IsFollowedByAll() const { return leads() && replica_.rules->IsFollowedByAll(); }
+
   // What is below the high watermark, from `offset`; waits up to `max_wait` for the first record.
   // A stream that follows the log calls it again with `next`. Returns an id for CancelFetch.
   // With `room`, that says instead how many bytes may be read: whoever waits for it waits no longer

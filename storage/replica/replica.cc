@@ -89,6 +89,16 @@ void Replica::RestartAtRemoteEnd() {
   state_.effects.push_back(RestartAt{state_.assignment.remote->end});
 }
 
+void Replica::Truncate(Offset end) {
+  CHECK(std::holds_alternative<Offline>(role_));
+  role_ = Offline{.is_cutting = true};
+  if (end < state_.positions.start) {
+    state_.effects.push_back(RestartAt{end});
+  } else {
+    state_.effects.push_back(TruncateTo{end});
+  }
+}
+
 void Replica::Tick(Instant now) {
   state_.now = now;
   if (leading()) leading()->Review(state_);
@@ -209,6 +219,12 @@ std::map<NodeId, Offset> Replica::InSyncWith(Offset offset) const {
 std::vector<NodeId> Replica::HoldersOf(Offset from, Offset to) const {
   if (!leads()) return {};
   return leading()->followers().HoldersOf(from, to);
+}
+
+bool Replica::IsFollowedByAll() const {
+  return leads() && std::ranges::all_of(state_.assignment.replicas, [this](const auto& replica) {
+           return replica.first == state_.self || leading()->followers().EpochOf(replica.first);
+         });
 }
 
 Offset Replica::LowWatermark() const {

@@ -39,6 +39,8 @@ class Replica {
   void LocalMoved(const Positions& positions, Instant now);
   // Asks for an empty log that starts at the remote end. The replica has no role.
   void RestartAtRemoteEnd();
+  // Asks for a log that ends at `end` or before, because the metadata says so. It has no role.
+  void Truncate(Offset end);
   // The cut that was asked for is done.
   void Cut(const Positions& positions, Instant now);
 
@@ -87,6 +89,8 @@ class Replica {
   std::map<NodeId, Offset> InSyncWith(Offset offset) const;
   // As leader: the followers whose logs hold all of [from, to), as it stands here.
   std::vector<NodeId> HoldersOf(Offset from, Offset to) const;
+  // As leader: all other replicas follow it now.
+  bool IsFollowedByAll() const;
   // As leader: no log of a replica in sync begins before it, its own included.
   Offset LowWatermark() const;
   // As leader: the logs of all replicas are compacted up to there, its own up to `own`. One that

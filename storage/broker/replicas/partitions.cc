@@ -145,13 +145,19 @@ std::set<PartitionId> Partitions::TouchedBy(const metadata::Image& before,
   decltype(after.remote_logs)::Diff(
       before.remote_logs, after.remote_logs,
       [&](const PartitionId& id, const auto&...) { touched.insert(id); });
+  decltype(after.mirrored_partitions)::Diff(
+      before.mirrored_partitions, after.mirrored_partitions,
+      [&](const PartitionId& id, const auto&...) { touched.insert(id); });
+  const auto touch_topic = [&](const TopicId& topic, const auto&...) {
+    auto at = kept_.here().lower_bound({topic, PartitionIndex(0)});
+    for (; at != kept_.here().end() && at->first.topic == topic; ++at) touched.insert(at->first);
+  };
+  decltype(after.mirrored_topics)::Diff(before.mirrored_topics, after.mirrored_topics, touch_topic);
   bool touches_all = before.nodes != after.nodes;
   auto touch_config = [&](const metadata::ConfigKey& key, const auto&...) {
     touches_all = touches_all || key.scope == metadata::ConfigScope::kCluster;
     auto topic = TopicId::Parse(key.resource);
-    if (key.scope != metadata::ConfigScope::kTopic || !topic) return;
-    auto at = kept_.here().lower_bound({*topic, PartitionIndex(0)});
-    for (; at != kept_.here().end() && at->first.topic == *topic; ++at) touched.insert(at->first);
+    if (key.scope == metadata::ConfigScope::kTopic && topic) touch_topic(*topic);
   };
   decltype(after.configs)::Diff(before.configs, after.configs, touch_config);
   if (touches_all) {
@@ -183,6 +189,10 @@ void Partitions::Reconcile(const PartitionId& id, Offset known_high_watermark) {
     state.remote_log =
         known && *known == *remote ? known : std::make_shared<const metadata::RemoteLog>(*remote);
     if (read_root_ != nullptr) read_root_(state);
+  }
+  state.is_mirrored = kept_.image().IsMirrored(id.topic);
+  if (const auto* mirrored = kept_.image().mirrored_partitions.Find(id)) {
+    state.truncate_to = mirrored->truncate_to;
   }
   const bool is_rebalancing = metadata::IsRebalancing(kept_.image(), id);
   state.throttled_as_leader =
