@@ -14,6 +14,7 @@
 namespace weir::host {
 
 class ObjectStore;
+class Outbound;
 class Tls;
 
 // References to what the process owns; all outlive whoever is handed a Host.
@@ -30,6 +31,8 @@ struct Host {
   Tls* tls = nullptr;
   // Null in a process without a bucket.
   ObjectStore* objects = nullptr;
+  // Null in a process that connects to no other cluster.
+  Outbound* outbound = nullptr;
 };
 
 }  // namespace weir::host
