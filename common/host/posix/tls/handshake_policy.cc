@@ -146,6 +146,9 @@ std::optional<ProcessRole> RoleThatServes(std::string_view method) {
                                    "/weir.node.v1.RestorePoints/",
                                    "/weir.node.v1.SchemaLog/",
                                    "/weir.node.v1.NodeSchemaUsage/",
+                                   "/weir.node.v1.MirrorStatus/",
+                                   "/weir.node.v1.MirrorComparison/",
+                                   "/weir.node.v1.MirrorOffsets/",
                                    "/weir.log."};
   if (!method.starts_with("/weir.") || method.starts_with("/weir.admin.v1.Processes/")) return {};
   const bool is_of_nodes =
