@@ -6,7 +6,7 @@
 #include <array>
 
 #include "common/codec/big_endian.h"
-#include "common/security/sasl/testing/scram_client.h"
+#include "common/security/sasl/testing/scram_passwords.h"
 #include "storage/kafka/schema/sasl_authenticate.h"
 #include "storage/kafka/schema/sasl_handshake.h"
 
@@ -63,11 +63,11 @@ struct Client::Wire : host::SocketEvents {
     });
   }
   void LogInWithScram(security::ScramMechanism mechanism, std::string nonce) {
-    auto scram = std::make_shared<security::ScramClient>(mechanism, options.login->user,
-                                                         options.login->password, std::move(nonce));
+    auto scram =
+        std::make_shared<security::ScramClient>(mechanism, options.login->user, std::move(nonce));
     LoginStep<SaslAuthenticateApi>(
         {.auth_bytes = scram->First()}, [this, scram](const auto& first) {
-          const std::optional<std::string> proof = scram->Final(first.auth_bytes);
+          const auto proof = ProvePassword(*scram, options.login->password, first.auth_bytes);
           CHECK(proof) << "the server's first SCRAM message is malformed";
           LoginStep<SaslAuthenticateApi>({.auth_bytes = *proof}, [this, scram](const auto& last) {
             CHECK(scram->Accepts(last.auth_bytes)) << "the server's SCRAM signature is wrong";

@@ -20,7 +20,7 @@
 #include "common/security/jwt/testing/token_signer.h"
 #include "common/security/sasl/base64.h"
 #include "common/security/sasl/scram_keys.h"
-#include "common/security/sasl/testing/scram_client.h"
+#include "common/security/sasl/testing/scram_passwords.h"
 #include "tests/sim/world.h"
 
 namespace weir::access {
@@ -119,11 +119,12 @@ class AuthenticatorTest : public testing::Test, private IdentityProviders, priva
       const std::string& name, const std::string& password, bool is_token,
       const std::function<void()>& meanwhile = [] {}) {
     const auto exchange = authenticator_.BeginSasl("SCRAM-SHA-512", {.address = "a:1"});
-    security::ScramClient client(ScramMechanism::kSha512, name, password, "nonce", is_token);
+    security::ScramClient client(ScramMechanism::kSha512, name, "nonce", is_token);
     const auto challenge = Step(*exchange, client.First());
     if (!challenge) return std::unexpected(challenge.error());
     meanwhile();
-    const auto last = Step(*exchange, client.Final(challenge->reply.value_or("")).value_or(""));
+    const auto proof = ProvePassword(client, password, challenge->reply.value_or(""));
+    const auto last = Step(*exchange, proof.value_or(""));
     if (!last) return std::unexpected(last.error());
     EXPECT_TRUE(client.Accepts(last->reply.value_or("")));
     return last->identity;

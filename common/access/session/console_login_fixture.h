@@ -19,7 +19,7 @@
 #include "common/security/jwt/key_set.h"
 #include "common/security/jwt/testing/token_signer.h"
 #include "common/security/sasl/scram_keys.h"
-#include "common/security/sasl/testing/scram_client.h"
+#include "common/security/sasl/testing/scram_passwords.h"
 #include "tests/sim/world.h"
 
 namespace weir::access {

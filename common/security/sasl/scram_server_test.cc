@@ -7,7 +7,7 @@
 
 #include "common/security/sasl/accounts.h"
 #include "common/security/sasl/base64.h"
-#include "common/security/sasl/testing/scram_client.h"
+#include "common/security/sasl/testing/scram_passwords.h"
 
 namespace weir::security {
 namespace {
@@ -40,12 +40,30 @@ TEST_F(Rfc7677, FailsWithAnotherNonceHeaderOrProof) {
   EXPECT_EQ(server_.Verify("c=biws,r=" + nonce_ + ",p=AAAA")->stored_key, "");
 }
 
+TEST_F(Rfc7677, IsReproducedByTheClient) {
+  ScramClient client(kSha256, "user", "rOprNGfwEbeRWgbNEkqO");
+  EXPECT_FALSE(client.Accepts("v="));
+  EXPECT_EQ(ProvePassword(client, "pencil", server_.server_first()), "c=biws,r=" + nonce_ + proof_);
+  EXPECT_TRUE(client.Accepts("v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4="));
+  EXPECT_FALSE(client.Accepts("v=7rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4="));
+}
+
+TEST(ScramClient, RefusesAMalformedWeakOrCostlyChallenge) {
+  const ScramClient client(kSha256, "user", "a");
+  EXPECT_TRUE(client.ReadChallenge("r=ab,s=AAAA,i=4096,extension=1"));
+  for (const char* challenge :
+       {"", "r=a,s=AAAA,i=4096", "r=ba,s=AAAA,i=4096", "r=ab,s=,i=4096", "r=ab,s=AAAA,i=4096x",
+        "r=ab,s=AAAA,i=4095", "r=ab,s=AAAA,i=100001", "m=must,r=ab,s=AAAA,i=4096"}) {
+    EXPECT_FALSE(client.ReadChallenge(challenge)) << challenge;
+  }
+}
+
 bool LogsIn(const ScramCredential& credential, const std::string& password,
             std::string_view nonce_prefix = "") {
-  ScramClient client(kSha512, "a,b=", password, "client");
+  ScramClient client(kSha512, "a,b=", "client");
   const ScramServer server(kSha512, *ParseScramClientFirst(client.First()), credential, "server");
-  const auto verdict =
-      server.Verify(client.Final(server.server_first(), nonce_prefix).value_or(""));
+  const auto proof = ProvePassword(client, password, server.server_first(), nonce_prefix);
+  const auto verdict = server.Verify(proof.value_or(""));
   return verdict && !verdict->stored_key.empty() && client.Accepts(verdict->server_final);
 }
 
