@@ -157,6 +157,7 @@ struct Process::Incarnation {
         network(process.network_.Attach(life)),
         random(process.timeline_.chance().Next()),
         sockets(*network, strand, clock, random.Next()),
+        outbound(process.timeline_, life.get(), sockets, process.http_),
         work(process.timeline_, life.get()) {
     for (const auto& disk : process.disks_) disks.push_back(disk->Attach(life.get()));
   }
@@ -171,14 +172,17 @@ struct Process::Incarnation {
   SimRandom random;
   SimSockets sockets;
   std::vector<std::unique_ptr<SimSockets>> more_sockets;
+  SimOutbound outbound;
+  std::vector<std::unique_ptr<SimOutbound>> more_outbounds;
   SimWork work;
   std::shared_ptr<void> program;
   // Whether what it left behind is gone.
   bool cleared = false;
 };
 
-Process::Process(std::string name, Timeline& timeline, SimNetwork& network, size_t disks)
-    : name_(std::move(name)), timeline_(timeline), network_(network) {
+Process::Process(std::string name, Timeline& timeline, SimNetwork& network,
+                 const HttpServers& http, size_t disks)
+    : name_(std::move(name)), timeline_(timeline), network_(network), http_(http) {
   CHECK_GE(disks, 1u);
   for (size_t i = 0; i < disks; ++i) disks_.push_back(std::make_unique<SimDisk>(timeline));
   Restart();
@@ -195,8 +199,8 @@ bool Process::serving() const { return alive() && network_.serving(*lives_.back(
 host::Host Process::host() {
   Incarnation& now = *lives_.back();
   host::Tls* tls = network_.CredentialsOf(name_).certificate ? &now.sockets : nullptr;
-  return {now.clock,  now.strand, *now.disks.front(), *now.network,
-          now.random, now.work,   &now.sockets,       tls};
+  return {now.clock, now.strand, *now.disks.front(), *now.network, now.random, now.work,
+          &now.sockets, tls, nullptr, &now.outbound};
 }
 
 host::Disk& Process::host_disk(size_t number) { return *lives_.back()->disks.at(number); }
@@ -210,8 +214,10 @@ host::Host Process::AddStrand() {
   now.more_sockets.push_back(
       std::make_unique<SimSockets>(seen.network, strand, now.clock, now.random.Next()));
   SimSockets* sockets = now.more_sockets.back().get();
-  return {seen.clock,  strand,    seen.disk, seen.network,
-          seen.random, seen.work, sockets,   seen.tls ? sockets : nullptr};
+  now.more_outbounds.push_back(
+      std::make_unique<SimOutbound>(timeline_, now.life.get(), *sockets, http_));
+  return {seen.clock, strand, seen.disk, seen.network, seen.random, seen.work, sockets,
+          seen.tls ? sockets : nullptr, nullptr, now.more_outbounds.back().get()};
 }
 
 host::Host Process::Restart() {

@@ -14,6 +14,7 @@
 #include "common/host/host.h"
 #include "tests/sim/sim_disk.h"
 #include "tests/sim/sim_network.h"
+#include "tests/sim/sim_outbound.h"
 #include "tests/sim/timeline.h"
 
 namespace weir::sim {
@@ -23,7 +24,8 @@ class Process {
   // Makes what runs in a process. It is destroyed when the process ends.
   using Program = std::function<std::shared_ptr<void>(host::Host)>;
 
-  Process(std::string name, Timeline& timeline, SimNetwork& network, size_t disks = 1);
+  Process(std::string name, Timeline& timeline, SimNetwork& network, const HttpServers& http,
+          size_t disks = 1);
   Process(const Process&) = delete;
   Process& operator=(const Process&) = delete;
   ~Process();
@@ -77,6 +79,7 @@ class Process {
   std::string name_;
   Timeline& timeline_;
   SimNetwork& network_;
+  const HttpServers& http_;
   std::vector<std::unique_ptr<SimDisk>> disks_;
   std::vector<std::unique_ptr<Incarnation>> lives_;
   // Invariant: when the world's clock showed `world_base_`, the monotonic clock showed

@@ -15,6 +15,7 @@
 
 #include "tests/sim/process.h"
 #include "tests/sim/sim_network.h"
+#include "tests/sim/sim_outbound.h"
 #include "tests/sim/timeline.h"
 
 namespace weir::sim {
@@ -32,6 +33,7 @@ class World {
   // CHECKs that there is one.
   Process& process(const std::string& name);
   SimNetwork& network() { return network_; }
+  HttpServers& http() { return http_; }
   Chance& chance() { return timeline_.chance(); }
 
   // The world's own time, from 0. No process sees it.
@@ -66,6 +68,7 @@ class World {
 
   Timeline timeline_;
   SimNetwork network_;
+  HttpServers http_;
   std::map<std::string, std::unique_ptr<Process>> processes_;
   std::function<void()> observer_;
 };

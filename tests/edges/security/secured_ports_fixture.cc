@@ -109,8 +109,8 @@ host::Host SecuredPortsTest::Place(const std::string& name, host::Host host, hos
     }
   };
   networks_.push_back(std::make_unique<ObservedNetwork>(host.network, observe));
-  return {host.clock,  host.strand, host.disk,    *networks_.back(),
-          host.random, host.work,   host.sockets, host.tls};
+  return {host.clock, host.strand,  host.disk, *networks_.back(), host.random,
+          host.work,  host.sockets, host.tls,  nullptr,           host.outbound};
 }
 
 void SecuredPortsTest::SetUp() {
