@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <deque>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,6 +16,7 @@
 #include "common/flags/flags.h"
 #include "common/flags/paths.h"
 #include "common/flags/values.h"
+#include "common/host/posix/outbound/posix_outbound.h"
 #include "common/host/posix/s3/bucket.h"
 #include "common/host/posix/service.h"
 #include "common/host/sleep.h"
@@ -534,6 +536,8 @@ int Run(const weir::flags::Loaded& loaded) {
   config->methods = introspection.Methods();
   std::vector<weir::host::Host> shards = process.hosts();
   const auto bucket = OpenBucket(*bucket_config, shards);
+  std::deque<weir::host::PosixOutbound> outbounds;
+  for (weir::host::Host& shard : shards) shard.outbound = &outbounds.emplace_back(shard);
   weir::storage::StorageNode node(std::move(shards), std::move(data), *config, process.Failure());
   security.Start({.image = [&]() -> auto& { return node.image(); },
                   .active_controller = [&] { return node.active_controller(); }});

@@ -31,7 +31,7 @@ Shard::Shard(host::Host host, size_t number, NodeParts node, KeepingConfig confi
              MakeFeatures make_features)
     : clock_(host.clock),
       host_{clock_,    host.strand,  host.disk, host.network, host.random,
-            host.work, host.sockets, host.tls,  host.objects},
+            host.work, host.sockets, host.tls,  host.objects, host.outbound},
       node_(node, host.strand, number),
       config_(std::move(config)),
       make_features_(std::move(make_features)),

@@ -44,7 +44,11 @@ CurlRequest::~CurlRequest() {
 }
 
 void CurlRequest::SetHeader(const std::string& name, const std::string& value) {
-  headers_ = curl_slist_append(headers_, (name + ": " + value).c_str());
+  AddHeaderLine(name + ": " + value);
+}
+
+void CurlRequest::AddHeaderLine(const std::string& line) {
+  headers_ = curl_slist_append(headers_, line.c_str());
   Set(CURLOPT_HTTPHEADER, headers_);
 }
 

@@ -30,6 +30,8 @@ class CurlRequest {
   }
   // An empty value removes a header that libcurl would send.
   void SetHeader(const std::string& name, const std::string& value);
+  // As "Name: value".
+  void AddHeaderLine(const std::string& line);
 
   CURL* handle() const { return handle_; }
   // It is 0 until a status line has arrived.

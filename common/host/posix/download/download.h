@@ -4,12 +4,16 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <stop_token>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/base/error.h"
 #include "common/base/time.h"
+
+struct ssl_ctx_st;
 
 namespace weir::host {
 
@@ -38,6 +42,13 @@ struct DownloadOptions {
   std::string authorization = {};
   // It limits connecting, and each read and write.
   Duration step_timeout = std::chrono::seconds(3);
+  // For a POST whose body is empty.
+  bool is_post = false;
+  // Further ones, each as "Name: value".
+  std::vector<std::string> headers = {};
+  // If set, it replaces `authority`: it gives OpenSSL's context its authorities, and perhaps a
+  // client certificate.
+  std::function<bool(ssl_ctx_st*)> load_certificates = nullptr;
 };
 
 // kInvalid unless `path` is a PEM file with a certificate.

@@ -23,11 +23,13 @@ std::string UrlText(const Url& url) {
 }
 
 // OpenSSL then verifies the chain and the name during the handshake.
-bool RequireCertificate(SSL_CTX* tls, const std::string& host, const std::string& authority) {
+bool RequireCertificate(SSL_CTX* tls, const std::string& host, const DownloadOptions& options) {
   X509_VERIFY_PARAM* checks = SSL_CTX_get0_param(tls);
   X509_VERIFY_PARAM_set_hostflags(checks, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
   const bool has_name = X509_VERIFY_PARAM_set1_ip_asc(checks, host.c_str()) == 1 ||
                         X509_VERIFY_PARAM_set1_host(checks, host.data(), host.size()) == 1;
+  if (options.load_certificates) return has_name && options.load_certificates(tls);
+  const std::string& authority = options.authority;
   // The new store drops any authorities that libcurl was built to trust.
   SSL_CTX_set_cert_store(tls, X509_STORE_new());
   const int has_authority = authority.empty() ? SSL_CTX_set_default_verify_paths(tls)
@@ -90,11 +92,12 @@ class Transfer {
   }
 
   void SetMessage() {
-    if (!options_.form.empty()) {
+    if (options_.is_post || !options_.form.empty()) {
       request_.Set(CURLOPT_POSTFIELDSIZE, static_cast<long>(options_.form.size()));
       request_.Set(CURLOPT_POSTFIELDS, options_.form.data());
     }
     request_.SetHeader("Authorization", options_.authorization);
+    for (const std::string& header : options_.headers) request_.AddHeaderLine(header);
     // A compressed response is decoded, though the request does not ask for one.
     request_.Set(CURLOPT_ACCEPT_ENCODING, "");
     request_.SetHeader("Accept-Encoding", "");
@@ -158,7 +161,7 @@ class Transfer {
   static CURLcode OnTls(CURL* /*handle*/, void* tls, void* transfer) {
     auto& self = *static_cast<Transfer*>(transfer);
     self.has_begun_tls_ = true;
-    return RequireCertificate(static_cast<SSL_CTX*>(tls), self.url_.host, self.options_.authority)
+    return RequireCertificate(static_cast<SSL_CTX*>(tls), self.url_.host, self.options_)
                ? CURLE_OK
                : CURLE_SSL_CACERT_BADFILE;
   }

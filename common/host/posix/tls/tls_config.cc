@@ -28,7 +28,8 @@ constexpr char kTls12Suites[] =
     "ECDHE-RSA-AES256-GCM-SHA384:ECDHE-ECDSA-CHACHA20-POLY1305:ECDHE-RSA-CHACHA20-POLY1305";
 
 std::unexpected<Error> BadFile(const PemFile& file, const std::string& what) {
-  return Fail(Error::Kind::kInvalid, file.flag + " " + file.path + ": " + what);
+  const std::string name = file.flag.empty() ? file.path : file.flag + " " + file.path;
+  return Fail(Error::Kind::kInvalid, name + ": " + what);
 }
 
 Owned<SSL_CTX, SSL_CTX_free> MakeOpenSslConfig() {
