@@ -68,6 +68,7 @@ struct Frame {
   Bytes body;
   int version = 0;
   std::shared_ptr<const void> reservation;
+  host::Endpoint from = {};
 };
 
 // The message's strings point into the frame.
@@ -107,7 +108,10 @@ class Connection {
     Answer<Frame> frame = co_await exchange;
     if (!frame) co_return std::unexpected(frame.error());
     Answer<Response> message = Decode<Response>(frame->body, frame->version);
-    if (!message) co_return Refuse(ErrorCode::kCorruptMessage, message.error().message);
+    if (!message) {
+      co_return Refuse(ErrorCode::kCorruptMessage,
+                       frame->from + " sent a malformed " + message.error().message);
+    }
     co_return Received<Response>{*std::move(frame), *std::move(message)};
   }
 };
