@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/features.h"
 
+#include "storage/features/mirroring/mirror_features.h"
 #include "storage/features/queues/queues_feature.h"
 #include "storage/features/routes/routes_feature.h"
 #include "storage/features/schemas/schema_features.h"
@@ -19,6 +20,7 @@ std::vector<std::unique_ptr<Feature>> MakeFeatures(const FeatureConfigs& configs
   features.push_back(std::make_unique<statistics::StatisticsFeature>(core, configs.statistics));
   features.push_back(std::make_unique<record_service::SearchFeature>(core));
   registry::AddFeatures(core, configs.schemas, features);
+  mirror::AddFeatures(core, configs.mirroring, features);
   return features;
 }
 

@@ -5,6 +5,7 @@
 #include <memory>
 #include <vector>
 
+#include "storage/features/mirroring/config.h"
 #include "storage/features/queues/config.h"
 #include "storage/features/routes/config.h"
 #include "storage/features/schemas/config.h"
@@ -22,6 +23,7 @@ struct FeatureConfigs {
   route::Config routes;
   statistics::Config statistics;
   registry::Config schemas;
+  mirror::Config mirroring;
 };
 
 // One instance of each, for the shard of `core`.

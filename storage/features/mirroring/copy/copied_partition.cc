@@ -1,0 +1,321 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/mirroring/copy/copied_partition.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <chrono>
+#include <variant>
+#include <vector>
+
+#include "common/metadata/topic_config.h"
+#include "storage/features/mirroring/core/control_batches.h"
+
+namespace weir::mirror {
+namespace {
+
+using metadata::MirrorPhase;
+
+// A leader that ran further ahead would push its followers out of the ISR.
+constexpr size_t kUncommittedBytesMax = 16 << 20;
+constexpr Duration kCopyRetryMin = std::chrono::milliseconds(50);
+constexpr Duration kCopyRetryMax = std::chrono::seconds(2);
+// Each try may fetch megabytes that cannot be used.
+constexpr Duration kStoppedRetryMax = std::chrono::seconds(15);
+constexpr Duration kControllerWait = std::chrono::seconds(1);
+constexpr Duration kDeletionTimeout = std::chrono::seconds(10);
+
+std::vector<records::ProducerLife> OpenTransactionsOf(const log::Log& log) {
+  std::vector<records::ProducerLife> open;
+  for (const auto& [producer, transaction] : log.transactions().facts().open) {
+    open.push_back({producer, transaction.epoch});
+  }
+  return open;
+}
+
+LeaderEpoch LastEpochOf(const partition::Partition& led) {
+  const metadata::RemoteLog* remote = led.remote_log();
+  return led.log()->epochs().latest().value_or(remote != nullptr ? remote->last_epoch
+                                                                 : kNoLeaderEpoch);
+}
+
+Offset CopiedEndOf(const log::Log& log, LeaderEpoch first_local_epoch) {
+  const auto& runs = log.epochs().runs();
+  const auto local =
+      std::ranges::lower_bound(runs, first_local_epoch, {}, &log::LeaderEpochs::Run::epoch);
+  return local == runs.end() ? log.end() : local->start;
+}
+
+}  // namespace
+
+CopiedPartition::CopiedPartition(const Link& link, FindingQueue& findings, const PartitionId& id)
+    : link_(link),
+      core_(*link.core),
+      findings_(findings),
+      id_(id),
+      name_{core_.image().topics.Find(id.topic)->name, id.index.value()},
+      untroubled_at_(core_.host.clock.Now()) {}
+
+partition::Partition* CopiedPartition::Led() const {
+  partition::Partition* held = core_.partitions->Find(id_);
+  const metadata::Partition* record = core_.image().partitions.Find(id_);
+  const bool leads = held != nullptr && record != nullptr && held->leading() == leader_epoch_ &&
+                     record->leader_epoch == leader_epoch_ && held->settled_log() != nullptr;
+  return leads && held->state().is_mirrored ? held : nullptr;
+}
+
+void CopiedPartition::Review(bool is_changed) {
+  const metadata::Image& image = core_.image();
+  const metadata::Mirror* mirror = link_.mirror();
+  const metadata::MirroredTopic* topic = image.mirrored_topics.Find(id_.topic);
+  const metadata::Partition* record = image.partitions.Find(id_);
+  is_copying_ = false;
+  if (mirror == nullptr || topic == nullptr || record == nullptr) return;
+  if (std::exchange(leader_epoch_, record->leader_epoch) != leader_epoch_) {
+    sealed_end_.reset();
+    has_diverged_ = false;
+    uncommitted_ = {};
+    uncommitted_bytes_ = 0;
+  }
+  topic_ = *topic;
+  const metadata::MirroredPartition* stored = image.mirrored_partitions.Find(id_);
+  rules_.stored = stored != nullptr ? *stored : metadata::MirroredPartition();
+  rules_.skips_expired = link_.spec.skip_expired();
+  is_copying_ = topic_.is_copied() && !mirror->is_paused && !rules_.stored.truncate_to &&
+                !rules_.stored.is_diverged && !has_diverged_;
+  copy_.recovery_point().RaiseTo(topic_.caught_up_at);
+  if (is_changed) {
+    const metadata::TopicConfig config = metadata::TopicConfigOf(image, id_.topic);
+    rules_.delete_retention_ms.reset();
+    if (config.is_compacted) rules_.delete_retention_ms = config.delete_retention_ms;
+    retry_at_ = {};
+  }
+  if (!is_copying_) trouble_.Clear();
+  if (!CurrentProblem()) untroubled_at_ = core_.host.clock.Now();
+  if (has_diverged_ && topic_.is_copied() && !rules_.stored.is_diverged) ReportDivergence();
+
+  partition::Partition* led = Led();
+  if (led == nullptr) return;
+  if (rules_.stored.truncate_to) return ReviewTruncation(*led);
+  if (topic_.phase == MirrorPhase::kSealing) return Seal(*led);
+  HighWatermarkRaised(led->high_watermark());
+  FollowLogStart(*led);
+}
+
+void CopiedPartition::ReviewTruncation(const partition::Partition& led) {
+  if (led.state().truncate_to != rules_.stored.truncate_to || !led.IsFollowedByAll()) return;
+  Finding finding;
+  finding.set_truncated(true);
+  findings_.Add(id_, leader_epoch_, std::move(finding));
+}
+
+// Each leader seals again, since it cannot know how far an earlier one came. No client writes until
+// the topic is promoted, so a second reset forgets nothing that matters.
+void CopiedPartition::Seal(partition::Partition& led) {
+  if (sealed_end_) return;
+  const log::Log& log = *led.log();
+  if (log.end() > Offset(0)) {
+    const Bytes batches = SealingBatches(OpenTransactionsOf(log), log.end(), leader_epoch_,
+                                         core_.host.clock.WallNow());
+    if (const auto appended = led.AppendMirrored(batches); !appended) {
+      return Fail({Causes::CAUSE_LOCAL, appended.error().message});
+    }
+  }
+  sealed_end_ = log.end();
+}
+
+void CopiedPartition::FollowLogStart(partition::Partition& led) {
+  if (is_deleting_ || !is_copying_) return;
+  Offset start = link_.spec.follow_deletions() ? copy_.source_start() : first_start_;
+  // An earlier leader may have copied the first batch, and not moved the start.
+  const auto& runs = led.log()->epochs().runs();
+  if (led.log()->start() == Offset(0) && !runs.empty()) {
+    start = std::max(start, std::min(runs.front().start, copy_.source_start()));
+  }
+  start = std::min(start, led.high_watermark());
+  if (start <= led.log_start()) return;
+  is_deleting_ = true;
+  led.DeleteRecords(start, kDeletionTimeout,
+                    lifetime_.Bind([this](const Answer<Offset>&) { is_deleting_ = false; }));
+}
+
+bool CopiedPartition::HighWatermarkRaised(Offset high_watermark) {
+  const bool has_waited = awaits_followers();
+  while (!uncommitted_.empty() && uncommitted_.front().first <= high_watermark) {
+    uncommitted_bytes_ -= uncommitted_.front().second;
+    uncommitted_.pop_front();
+  }
+  if (is_copying_) copy_.recovery_point().ObserveCommit(high_watermark);
+  return has_waited && !awaits_followers();
+}
+
+bool CopiedPartition::awaits_followers() const { return uncommitted_bytes_ > kUncommittedBytesMax; }
+
+Instant CopiedPartition::ready_at() const {
+  return is_copying_ && !awaits_followers() ? retry_at_ : Instant::Never();
+}
+
+std::optional<CopiedPartition::Position> CopiedPartition::position() const {
+  const partition::Partition* led = Led();
+  if (led == nullptr) return std::nullopt;
+  const Offset end = led->log()->end();
+  return Position{leader_epoch_, end, LastEpochOf(*led), copy_.FetchOffset(end)};
+}
+
+bool CopiedPartition::IsAt(const Position& from) const {
+  const std::optional<Position> now = position();
+  return is_copying_ && now && now->leader_epoch == from.leader_epoch &&
+         now->log_end == from.log_end;
+}
+
+void CopiedPartition::Take(const Position& from, const Inspection& inspection,
+                           const SourceLog& source, WallTime sent_at,
+                           const std::shared_ptr<const void>& memory) {
+  if (!IsAt(from)) return;
+  partition::Partition& led = *Led();
+  LocalLog log{from.log_end, leader_epoch_, from.last_epoch};
+  if (source.start > log.end) log.open_transactions = OpenTransactionsOf(*led.log());
+  const Step step = copy_.Decide(inspection, source, log, rules_, sent_at);
+  Finding finding;
+  if (const auto* append = std::get_if<Append>(&step)) {
+    if (log.end == Offset(0)) first_start_ = source.start;
+    AppendRuns(led, *append, memory);
+  } else if (const auto* raise = std::get_if<RaiseEpoch>(&step)) {
+    finding.set_source_epoch(raise->source_epoch.value());
+    AwaitController(std::move(finding), "raise the partition's leader epoch");
+  } else if (const auto* skip = std::get_if<Skip>(&step)) {
+    LOG(WARNING) << "mirror " << link_.name << " skips the offsets from " << skip->start
+                 << " up to " << skip->end << " of " << name_.topic << '-' << name_.partition
+                 << ", which the source has deleted";
+    finding.mutable_skip()->set_start(skip->start.value());
+    finding.mutable_skip()->set_end(skip->end.value());
+    AwaitController(std::move(finding), "record the skipped offsets");
+  } else if (const auto& problem = std::get<Problem>(step);
+             problem.cause == Causes::CAUSE_DIVERGED) {
+    Diverged(from, problem.message);
+  } else {
+    Fail(problem);
+  }
+}
+
+void CopiedPartition::AppendRuns(partition::Partition& led, const Append& append,
+                                 const std::shared_ptr<const void>& memory) {
+  for (const Bytes& run : append.runs) {
+    Answer<void> appended = core_.partitions->AdmitAppend(id_, run.size());
+    if (appended) appended = led.AppendMirrored(run, memory);
+    if (!appended) return Fail({Causes::CAUSE_LOCAL, appended.error().message});
+    uncommitted_.push_back({led.log()->end(), run.size()});
+    uncommitted_bytes_ += run.size();
+    served_at_ = core_.host.clock.Now();
+  }
+  trouble_.Clear();
+  HighWatermarkRaised(led.high_watermark());
+}
+
+void CopiedPartition::OutOfRange(const Position& from, Offset source_start, Offset source_end) {
+  if (!IsAt(from)) return;
+  if (source_end < from.log_end) {
+    return Diverged(from, "the source's log ends at offset " + std::to_string(source_end.value()) +
+                              ", and the copy at " + std::to_string(from.log_end.value()));
+  }
+  copy_.SetSourceStart(source_start);
+  if (copy_.FetchOffset(from.log_end) != from.fetch_offset) return;
+  Fail({Causes::CAUSE_SOURCE_UNAVAILABLE, "the source refuses offset " +
+                                              std::to_string(from.fetch_offset.value()) +
+                                              ", although it says that it has it"});
+}
+
+// It is stored, because a source without epochs may soon be long enough to look right again.
+void CopiedPartition::Diverged(const Position& from, const std::string& message) {
+  if (!IsAt(from)) return;
+  LOG(ERROR) << "mirror " << link_.name << " stops copying " << name_.topic << '-'
+             << name_.partition << ": " << message;
+  is_copying_ = false;
+  has_diverged_ = true;
+  ReportDivergence();
+}
+
+void CopiedPartition::ReportDivergence() {
+  Finding finding;
+  finding.set_diverged(true);
+  findings_.Add(id_, leader_epoch_, std::move(finding));
+}
+
+void CopiedPartition::AwaitController(Finding finding, const std::string& purpose) {
+  findings_.Add(id_, leader_epoch_, std::move(finding));
+  const std::string& error = findings_.error();
+  Fail({Causes::CAUSE_LOCAL,
+        "it waits for the controller to " + purpose + (error.empty() ? "" : ": " + error)});
+  retry_at_ = core_.host.clock.Now() + kControllerWait;
+}
+
+void CopiedPartition::Fail(Problem problem) {
+  const Duration delay_max = problem.needs_action() ? kStoppedRetryMax : kCopyRetryMax;
+  trouble_.Fail(std::move(problem), core_.host.clock.Now(), kCopyRetryMin, delay_max);
+  retry_at_ = trouble_.retry_at();
+}
+
+std::optional<Problem> CopiedPartition::CurrentProblem() const {
+  if (topic_.is_copied() && (has_diverged_ || rules_.stored.is_diverged)) {
+    return Problem{Causes::CAUSE_DIVERGED,
+                   "the source has lost records that the copy has, as after an unclean election"};
+  }
+  if (topic_.phase == MirrorPhase::kHeld) {
+    return Problem{Causes::CAUSE_DIVERGED, "a failback has made it read-only, and was not finished",
+                   "run weir mirror failback " + link_.name +
+                       " again, or make it writable with weir mirror failover " + link_.name};
+  }
+  if (rules_.stored.truncate_to) {
+    return Problem{Causes::CAUSE_LOCAL, "it waits until every replica has truncated its log",
+                   "start the nodes that have its replicas, or reassign it"};
+  }
+  if (trouble_.error()) return trouble_.error();
+  const partition::Partition* led = Led();
+  const bool is_waiting = topic_.phase == MirrorPhase::kSealing || !uncommitted_.empty();
+  if (led == nullptr || !is_waiting || !led->state().assignment.IsUnderMinIsr())
+    return std::nullopt;
+  return Problem{Causes::CAUSE_LOCAL, "fewer replicas are in sync than min.insync.replicas"};
+}
+
+std::optional<admin::v1::MirrorProblem> CopiedPartition::DescribeProblem() const {
+  const std::optional<Problem> problem = CurrentProblem();
+  if (!problem) return std::nullopt;
+  const Instant since = trouble_.error() ? trouble_.since() : untroubled_at_;
+  auto described = MessageOf(*problem, link_.name, core_.host.clock.Now() - since);
+  described.set_topic(name_.topic);
+  described.set_partition(name_.partition);
+  return described;
+}
+
+node::v1::CopyStatus CopiedPartition::Status() const {
+  node::v1::CopyStatus status;
+  status.set_topic_id(id_.topic.ToBytes());
+  admin::v1::MirrorPartition& out = *status.mutable_partition();
+  const partition::Partition* led = Led();
+  const Offset high_watermark = led != nullptr ? led->high_watermark() : Offset(-1);
+  const RecoveryPoint& point = copy_.recovery_point();
+  out.set_partition(id_.index.value());
+  out.set_high_watermark(high_watermark.value());
+  out.set_source_high_watermark(point.source_end().value_or(Offset(-1)).value());
+  out.set_lag(led != nullptr ? copy_.Lag(high_watermark).value_or(-1) : -1);
+  out.set_lag_ms(std::max<int64_t>(0, core_.host.clock.WallNow().ms - point.time().ms));
+  out.set_skipped_offsets(rules_.stored.skipped_offsets);
+  out.set_copied_end_offset(-1);
+  status.set_caught_up_at_ms(point.time().ms);
+  status.set_log_end(led != nullptr ? led->log()->end().value() : -1);
+  if (auto problem = DescribeProblem()) *out.mutable_problem() = *std::move(problem);
+  if (led == nullptr) return status;
+  const log::Log& log = *led->log();
+  out.set_open_transactions(static_cast<int32_t>(log.transactions().facts().open.size()));
+  if (!sealed_end_ || high_watermark < *sealed_end_) return status;
+
+  const Offset copied_end = CopiedEndOf(log, rules_.stored.first_local_epoch);
+  status.set_is_sealed(true);
+  out.set_copied_end_offset(copied_end.value());
+  out.set_lag(copy_.Lag(copied_end).value_or(-1));
+  out.set_open_transactions(
+      static_cast<int32_t>(log.transactions().AbortedIn(copied_end, log.end()).size()));
+  return status;
+}
+
+}  // namespace weir::mirror

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which topics and groups a mirror copies. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "proto/admin/mirrors.pb.h"
+
+namespace weir::mirror {
+
+using Filters = google::protobuf::RepeatedPtrField<std::string>;
+
+// '*' stands for any text.
+bool Matches(std::string_view filter, std::string_view name);
+bool MatchesAny(const Filters& filters, std::string_view name);
+
+// Topics that brokers, registries and MirrorMaker keep for one cluster are never copied.
+bool CopiesTopic(const admin::v1::MirrorSpec& spec, std::string_view topic);
+bool CopiesGroup(const admin::v1::MirrorSpec& spec, std::string_view group);
+
+}  // namespace weir::mirror

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/mirroring/link/cluster_calls.h"
+
+#include <set>
+#include <utility>
+
+#include "common/edge/methods.h"
+#include "common/edge/refusal_status.h"
+
+namespace weir::mirror {
+namespace {
+
+using node::v1::ChangeMirrorResponse;
+
+Answer<ChangeMirrorResponse> ChangeResponseOf(const host::CallStatus& status, const Pieces& bytes) {
+  if (status.code == host::StatusCode::kUnimplemented) {
+    return Refuse(ErrorCode::kUnsupportedVersion,
+                  "the active controller runs a version without mirrors; upgrade all processes, "
+                  "then run weir cluster upgrade");
+  }
+  if (edge::ReasonOf(status).reason == "NOT_ACTIVE_CONTROLLER") {
+    return Refuse(ErrorCode::kNotController, status.message);
+  }
+  if (!status.ok()) return std::unexpected(edge::ToRefusal(status));
+  return coordinator::Peers::Decoded<ChangeMirrorResponse>(Join(bytes));
+}
+
+std::set<NodeId> LeadersOf(const metadata::Image& image, const std::vector<TopicId>& topics) {
+  std::set<NodeId> leaders;
+  for (const TopicId& topic : topics) {
+    if (!image.IsMirrored(topic)) continue;
+    image.ForEachPartition(topic, [&](const PartitionId&, const metadata::Partition& partition) {
+      if (partition.leader != kNoNode) leaders.insert(partition.leader);
+    });
+  }
+  return leaders;
+}
+
+}  // namespace
+
+host::Task<Answer<ChangeMirrorResponse>> ChangeMirror(const storage::ShardCore* core,
+                                                      node::v1::ChangeMirrorRequest request) {
+  const auto response = co_await host::Await<Answer<ChangeMirrorResponse>>([&](auto done) {
+    core->node->AsNode()(
+        node::v1::MirrorChanges::kChangeMirror, Join(edge::Encode(request)),
+        [done = std::move(done)](const host::CallStatus& status, const Pieces& bytes) mutable {
+          done(ChangeResponseOf(status, bytes));
+        });
+  });
+  const LogIndex index(response ? response->metadata_index() : 0);
+  if (index <= core->image().index) co_return response;
+  const auto applied = co_await host::Await<Answer<void>>(
+      [&](auto done) { core->catalog->Await(index, std::move(done)); });
+  if (!applied) co_return std::unexpected(applied.error());
+  co_return response;
+}
+
+host::Task<std::map<PartitionId, node::v1::CopyStatus>> ReadCopies(const storage::ShardCore* core,
+                                                                   std::string mirror,
+                                                                   std::vector<TopicId> topics) {
+  node::v1::ReadCopiesRequest request;
+  request.set_mirror(mirror);
+  for (const TopicId& topic : topics) request.add_topic_ids(topic.ToBytes());
+  if (topics.empty()) topics = TopicsOf(core->image(), mirror);
+  std::map<NodeId, node::v1::ReadCopiesRequest> requests;
+  for (const NodeId leader : LeadersOf(core->image(), topics)) requests.emplace(leader, request);
+  auto responses = co_await core->peers->AskEach(
+      node::v1::MirrorStatus::kReadCopies, std::move(requests), coordinator::Peers::kPollPatience);
+  std::map<PartitionId, node::v1::CopyStatus> copies;
+  for (auto& [node, response] : responses) {
+    if (!response) continue;
+    for (node::v1::CopyStatus& copy : *response->mutable_copies()) {
+      const auto topic = TopicId::FromBytes(copy.topic_id());
+      if (!topic) continue;
+      const PartitionId id{*topic, PartitionIndex(copy.partition().partition())};
+      if (core->peers->LeaderOf(id) == node) copies[id] = std::move(copy);
+    }
+  }
+  co_return copies;
+}
+
+NodeId SyncNodeOf(const metadata::Image& image, const metadata::Mirror& mirror) {
+  std::vector<NodeId> active;
+  for (const auto& [id, node] : image.nodes) {
+    if (node.is_active()) active.push_back(id);
+  }
+  if (active.empty()) return kNoNode;
+  return active[static_cast<size_t>(mirror.created_in.value()) % active.size()];
+}
+
+std::vector<TopicId> TopicsOf(const metadata::Image& image, const std::string& mirror) {
+  std::vector<TopicId> topics;
+  for (const auto& [id, topic] : image.mirrored_topics) {
+    if (topic.mirror == mirror) topics.push_back(id);
+  }
+  return topics;
+}
+
+}  // namespace weir::mirror

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/mirroring/mirror_features.h"
+
+#include "storage/features/mirroring/copy/copy_feature.h"
+
+namespace weir::mirror {
+
+void AddFeatures(const storage::ShardCore& core, const Config& config,
+                 std::vector<std::unique_ptr<storage::Feature>>& features) {
+  features.push_back(std::make_unique<CopyFeature>(core, config));
+}
+
+}  // namespace weir::mirror
