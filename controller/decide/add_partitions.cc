@@ -60,6 +60,15 @@ Answer<Places> PlacesFor(const metadata::Image& tip, const AddPartitions& comman
 
 Decision Decide(const metadata::Image& tip, const AddPartitions& command, Now) {
   const metadata::Topic* topic = tip.TopicNamed(command.topic);
+  if (topic == nullptr || !tip.IsMirrored(topic->id)) return GrowTopic(tip, command);
+  return RefuseDecision(ErrorCode::kPolicyViolation,
+                        "topic '" + topic->name + "' is a read-only copy made by mirror " +
+                            tip.mirrored_topics.Find(topic->id)->mirror +
+                            ": add the partitions at the source, or run weir mirror promote first");
+}
+
+Decision GrowTopic(const metadata::Image& tip, const AddPartitions& command) {
+  const metadata::Topic* topic = tip.TopicNamed(command.topic);
   if (!topic) {
     return RefuseDecision(ErrorCode::kUnknownTopicOrPartition,
                           "there is no topic '" + command.topic + "'");

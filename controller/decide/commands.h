@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <ostream>
 #include <set>
@@ -18,6 +19,7 @@
 #include "common/metadata/image.h"
 #include "common/metadata/share_config.h"
 #include "controller/decide/limits.h"
+#include "controller/decide/mirror_commands.h"
 #include "controller/decide/operation_commands.h"
 #include "controller/decide/outcomes.h"
 #include "controller/decide/request_key.h"
@@ -96,6 +98,8 @@ struct MarkDegraded {
 
 struct ElectLongest {
   std::vector<std::pair<PartitionId, NodeId>> leaders;
+  // Of the last batch in each of those logs.
+  std::map<PartitionId, LeaderEpoch> last_epochs = {};
 };
 
 struct CreateTopic {
@@ -308,7 +312,7 @@ using Command =
                  AddLearner, PromoteLearner, RemoveVoter, StartRebalance, ExtendRebalance,
                  PaceRebalance, CancelOperation, OperationStep, ChangeSecurity, ChangeRoute,
                  CommitRemoteLogs, ClaimBucket, RegisterBackup, RestoreMetadata, SwitchDirectory,
-                 MarkDegraded>;
+                 MarkDegraded, ChangeMirror>;
 
 // From then on it is judged, and nothing is written.
 inline void SetValidateOnly(Command& command) {

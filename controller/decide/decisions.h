@@ -37,6 +37,8 @@ Decision Decide(const metadata::Image& tip, const UpdateConfigs& command, Now no
 Decision Decide(const metadata::Image& tip, const AllocateProducerIds& command, Now now);
 // More partitions of a topic, each with as many replicas as the first has.
 Decision Decide(const metadata::Image& tip, const AddPartitions& command, Now now);
+// The same for a mirrored topic too, which only its mirror may grow.
+Decision GrowTopic(const metadata::Image& tip, const AddPartitions& command);
 // Elections on demand; each partition is answered for itself.
 Decision Decide(const metadata::Image& tip, const ElectLeaders& command, Now now);
 // Partitions move to other nodes (Kafka's AlterPartitionReassignments), or back; all of them, or

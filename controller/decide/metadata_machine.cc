@@ -10,6 +10,7 @@
 #include "common/metadata/records.h"
 #include "common/metadata/snapshot.h"
 #include "controller/decide/decisions.h"
+#include "controller/decide/mirrors/decisions.h"
 #include "controller/decide/operations/decisions.h"
 #include "controller/decide/request_answers.h"
 #include "controller/decide/routes/decisions.h"

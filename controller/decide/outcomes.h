@@ -105,6 +105,18 @@ struct RemoteLogsCommitted {
   std::vector<Result> results;
   bool operator==(const RemoteLogsCommitted&) const = default;
 };
+struct MirrorSynced {
+  struct Omission {
+    // Empty for an ACL.
+    std::string topic;
+    std::string message;
+    bool operator==(const Omission&) const = default;
+  };
+  std::vector<Omission> omissions;
+  // One entry could not hold it all.
+  bool is_partial = false;
+  bool operator==(const MirrorSynced&) const = default;
+};
 // Decided as asked, or it was so already.
 struct Decided {
   // What carries it out, where that takes a while.
@@ -116,9 +128,10 @@ struct DecidedInPart {
   bool operator==(const DecidedInPart&) const = default;
 };
 
-using Outcome = std::variant<Decided, DecidedInPart, NodeRegistered, TopicCreated, TopicDeleted,
-                             IsrChanged, ProducerIdsAllocated, PartitionsAdded, LeadersElected,
-                             DrainStepped, AclsDeleted, TokenChanged, RemoteLogsCommitted>;
+using Outcome =
+    std::variant<Decided, DecidedInPart, NodeRegistered, TopicCreated, TopicDeleted, IsrChanged,
+                 ProducerIdsAllocated, PartitionsAdded, LeadersElected, DrainStepped, AclsDeleted,
+                 TokenChanged, RemoteLogsCommitted, MirrorSynced>;
 
 inline metadata::OperationId OperationOf(const Outcome& outcome) {
   const auto* decided = std::get_if<Decided>(&outcome);

@@ -6,6 +6,7 @@
 #include "common/api/selection.h"
 #include "common/edge/request_id.h"
 #include "controller/service/admin_methods.h"
+#include "controller/service/mirrors/methods.h"
 #include "controller/service/moves/methods.h"
 #include "controller/service/operations/methods.h"
 #include "controller/service/routes/methods.h"
@@ -41,6 +42,7 @@ host::Methods Admin::Methods() {
   methods.merge(DelegationTokenMethods(&calls_));
   methods.merge(ReplicaMoveMethods(&calls_));
   methods.merge(RouteChangeMethods(&calls_));
+  methods.merge(MirrorChangeMethods(&calls_, &host_.random));
   methods.merge(RemoteLogMethods(&calls_));
   return edge::Logged(api::WithSelection(std::move(methods)), host_.clock);
 }

@@ -22,6 +22,7 @@
 #include "proto/node/delegation_tokens.pb.h"
 #include "proto/node/group_offsets.pb.h"
 #include "proto/node/health.pb.h"
+#include "proto/node/mirror_changes.pb.h"
 #include "proto/node/remote_logs.pb.h"
 #include "proto/node/replica_moves.pb.h"
 #include "proto/node/replication.pb.h"
@@ -57,6 +58,7 @@ std::map<std::string, const MethodDescriptor*> Declared() {
         node::v1::HealthReport::descriptor()->file(), admin::v1::Acl::descriptor()->file(),
         node::v1::ShareWriter::descriptor()->file(), node::v1::RouteCounts::descriptor()->file(),
         node::v1::ChangeRouteRequest::descriptor()->file(),
+        node::v1::ChangeMirrorRequest::descriptor()->file(),
         node::v1::SwitchDirectoryRequest::descriptor()->file(),
         node::v1::ClaimBucketRequest::descriptor()->file(),
         node::v1::GroupOffsets::descriptor()->file(),

@@ -185,6 +185,7 @@ TEST_F(EveryMethod, AdmitsANodeOnlyIfNodesCallIt) {
                                "Forwarding/Forward",
                                "HealthReports/Report",
                                "HealthReports/ReportSecurity",
+                               "MirrorChanges/ChangeMirror",
                                "RemoteLogs/Claim",
                                "RemoteLogs/Commit",
                                "RemoteLogs/RegisterBackup",

@@ -21,6 +21,7 @@
 #include "proto/node/health.pb.h"
 #include "proto/node/leader_records.pb.h"
 #include "proto/node/load.pb.h"
+#include "proto/node/mirror_changes.pb.h"
 #include "proto/node/remote_logs.pb.h"
 #include "proto/node/replica_moves.pb.h"
 #include "proto/node/replication.pb.h"
@@ -161,6 +162,7 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
      {.admits_nodes = true, .process_check = IsOwnSwitch}},
     {node::v1::RouteChanges::kChangeRoute, kNodes},
     {node::v1::RouteChanges::kGetMetadataIndex, kNodes},
+    {node::v1::MirrorChanges::kChangeMirror, kNodes},
     {node::v1::Audit::kAppend, kProcesses},
     {node::v1::Load::kGetLoad, AndNodes(AndControllers(kDescribeCluster))},
     {node::v1::NodeStatistics::kFindTimestamps, kNodes},
