@@ -67,6 +67,13 @@ Election ElectUncleanly(Draft& draft, const PartitionName& name, const Partition
   return election;
 }
 
+// A mirror can raise an epoch by any amount, so the lost metadata may have had one beyond the era.
+LeaderEpoch EpochBeyond(LeaderEpoch last_in_log, LeaderEpoch elected) {
+  if (last_in_log < elected) return elected;
+  constexpr int32_t kRaise = 2 * metadata::kMirrorEpochMargin;
+  return std::min(last_in_log, LeaderEpoch::Max() - 2 * kRaise) + kRaise;
+}
+
 }  // namespace
 
 Decision Decide(const metadata::Image& tip, const ElectLeaders& command, Now) {
@@ -109,6 +116,10 @@ Decision Decide(const metadata::Image& tip, const ElectLongest& command, Now) {
     Partition elected = *known;
     elected.eligible_leaders = {leader};
     elected = Elect(std::move(elected), draft.RulesFor(id, *known));
+    const auto last = command.last_epochs.find(id);
+    if (elected.leader != kNoNode && last != command.last_epochs.end()) {
+      elected.leader_epoch = EpochBeyond(last->second, elected.leader_epoch);
+    }
     draft.Change(id, Rehomed(draft.image(), id, std::move(elected)));
   }
   return std::move(draft).Finish(Decided{});

@@ -12,8 +12,8 @@ constexpr Duration kPatience = std::chrono::seconds(10);
 
 }  // namespace
 
-std::optional<NodeId> LongestLogs::Heard(const metadata::Image& image, const PartitionId& id,
-                                         NodeId node, LogEnd end, Instant now) {
+std::optional<LongestLog> LongestLogs::Heard(const metadata::Image& image, const PartitionId& id,
+                                             NodeId node, LogEnd end, Instant now) {
   const metadata::Partition* partition = image.partitions.Find(id);
   const metadata::Node* speaker = image.nodes.Find(node);
   if (!partition || !speaker || !era::AwaitsLongestLog(image, *partition)) return std::nullopt;
@@ -33,8 +33,10 @@ std::optional<NodeId> LongestLogs::Heard(const metadata::Image& image, const Par
   }
   if (unknown >= metadata::EffectiveMinInsync(image, id, *partition)) return std::nullopt;
   if (unknown > 0 && now < comparison.begun + kPatience) return std::nullopt;
+  std::optional<LongestLog> found;
+  if (longest) found = {*longest, comparison.said.at(*longest).end.last_epoch};
   comparisons_.erase(id);
-  return longest;
+  return found;
 }
 
 }  // namespace weir::recovery

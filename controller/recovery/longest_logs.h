@@ -18,12 +18,17 @@ struct LogEnd {
   auto operator<=>(const LogEnd&) const = default;
 };
 
+struct LongestLog {
+  NodeId node;
+  LeaderEpoch last_epoch;
+};
+
 class LongestLogs {
  public:
   // The node that is to lead, once all replicas have spoken; or, after a while, once those that
   // have not are too few to have acknowledged anything among themselves.
-  std::optional<NodeId> Heard(const metadata::Image& image, const PartitionId& id, NodeId node,
-                              LogEnd end, Instant now);
+  std::optional<LongestLog> Heard(const metadata::Image& image, const PartitionId& id, NodeId node,
+                                  LogEnd end, Instant now);
 
  private:
   struct Said {

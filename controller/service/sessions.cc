@@ -455,8 +455,10 @@ void Sessions::CompareLogs(const Session& session, const node::v1::LogEnds& ends
     const PartitionId id{TopicId::FromBytes(said.topic_id()).value_or(TopicId()),
                          PartitionIndex(said.partition())};
     const recovery::LogEnd end{LeaderEpoch(said.last_epoch()), Offset(said.end_offset())};
-    auto leader = longest_logs_.Heard(machine_->tip(), id, session.node, end, host_.clock.Now());
-    if (leader) command.leaders.emplace_back(id, *leader);
+    auto longest = longest_logs_.Heard(machine_->tip(), id, session.node, end, host_.clock.Now());
+    if (!longest) continue;
+    command.leaders.emplace_back(id, longest->node);
+    command.last_epochs[id] = longest->last_epoch;
   }
   if (command.leaders.empty()) return;
   LOG(WARNING) << "after the recovery, the longest logs of " << command.leaders.size()
