@@ -15,6 +15,7 @@
 #include "cli/debug/commands.h"
 #include "cli/dev/commands.h"
 #include "cli/generate/commands.h"
+#include "cli/mirrors/commands.h"
 #include "cli/output/standard_output.h"
 #include "cli/placement/commands.h"
 #include "cli/queues/commands.h"
@@ -62,6 +63,7 @@ void AddCommands(CLI::App& app, Invocation& invocation) {
   AddGroupCommands(app, invocation);
   AddQueueCommands(app, invocation);
   AddRouteCommands(app, invocation);
+  AddMirrorCommands(app, invocation);
   AddSchemaCommands(app, invocation);
   AddSchemaImportCommand(app.get_subcommand("schema"), invocation);
   AddBucketCommands(app, invocation);

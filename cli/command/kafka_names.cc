@@ -25,6 +25,8 @@ constexpr std::string_view kDeny = "weir acl deny PRINCIPAL OPERATION RESOURCE";
 
 // The first row that fits is used.
 constexpr auto kKafkaNames = std::to_array<KafkaName>({
+    {"mirror", "--bootstrap-server", "--source, for the cluster to copy from"},
+    {"mirror", "--command-config", "--source-config, for the cluster to copy from"},
     {"", "--bootstrap-server", kBootstrap},
     {"", "--bootstrap-servers", kBootstrap},
     {"", "--broker-list", kBootstrap},

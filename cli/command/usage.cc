@@ -101,7 +101,8 @@ std::string FirstExampleOf(const CLI::App* command) {
 
 bool IsSecretOption(const std::string& word) {
   const std::string name = word.substr(0, word.find('='));
-  return name == "--password" || name == "--new-password" || name == "--token";
+  return name == "--password" || name == "--new-password" || name == "--token" ||
+         name == "--source-password" || name == "--source-registry-password";
 }
 
 }  // namespace
@@ -121,7 +122,9 @@ void TakeDecimalNumbers(CLI::App& app) {
 void TakePaths(CLI::App& app) {
   for (const char* name : {"--dir", "--output", "--tls-ca", "--tls-cert", "--tls-key",
                            "--password-file", "--token-file", "--new-password-file", "--source-ca",
-                           "--source-password-file", "--source-token-file"}) {
+                           "--source-password-file", "--source-token-file", "--source-config",
+                           "--source-cert", "--source-key", "--source-http-ca",
+                           "--source-registry-password-file"}) {
     CLI::Option* option = app.get_option_no_throw(name);
     if (option != nullptr) option->transform(CLI::Validator(MakePath, ""));
   }

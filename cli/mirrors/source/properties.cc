@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/mirrors/source/properties.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "common/text/utf8.h"
+
+namespace weir::cli {
+namespace {
+
+constexpr std::string_view kBlanks = " \t\f";
+constexpr std::string_view kWhitespace = " \t\f\r\n";
+
+void Skip(std::string_view& text, std::string_view characters) {
+  text.remove_prefix(std::min(text.find_first_not_of(characters), text.size()));
+}
+
+std::string_view TakeUntil(std::string_view& text, std::string_view characters) {
+  const std::string_view taken = text.substr(0, text.find_first_of(characters));
+  text.remove_prefix(taken.size());
+  return taken;
+}
+
+bool Take(std::string_view& text, std::string_view prefix) {
+  if (!text.starts_with(prefix)) return false;
+  text.remove_prefix(prefix.size());
+  return true;
+}
+
+std::string WithoutOuterWhitespace(std::string_view text) {
+  Skip(text, kWhitespace);
+  return std::string(text.substr(0, text.find_last_not_of(kWhitespace) + 1));
+}
+
+void AppendUtf8(std::string& text, uint32_t code) {
+  const int more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+  const uint32_t lead = more == 0 ? 0 : 0xFF80U >> more;
+  text += static_cast<char>(lead | code >> (6 * more));
+  for (int i = more - 1; i >= 0; --i) text += static_cast<char>(0x80 | (code >> (6 * i) & 0x3F));
+}
+
+std::string AsUtf8(std::string_view text) {
+  if (IsUtf8(text)) return std::string(text);
+  std::string converted;
+  for (const char byte : text) AppendUtf8(converted, static_cast<unsigned char>(byte));
+  return converted;
+}
+
+std::optional<uint32_t> TakeUtf16Unit(std::string_view& text) {
+  if (text.size() < 4) return std::nullopt;
+  uint32_t unit = 0;
+  const char* end = text.data() + 4;
+  if (std::from_chars(text.data(), end, unit, 16).ptr != end) return std::nullopt;
+  text.remove_prefix(4);
+  return unit;
+}
+
+// What follows "\u". A character beyond 16 bits is written as two surrogates.
+std::optional<uint32_t> TakeUnicodeEscape(std::string_view& text) {
+  const auto first = TakeUtf16Unit(text);
+  if (!first || *first < 0xD800 || *first > 0xDFFF) return first;
+  if (*first > 0xDBFF || !Take(text, "\\u")) return std::nullopt;
+  const auto second = TakeUtf16Unit(text);
+  if (!second || *second < 0xDC00 || *second > 0xDFFF) return std::nullopt;
+  return 0x10000 + ((*first - 0xD800) << 10) + (*second - 0xDC00);
+}
+
+// What follows a backslash, in a text that is not empty.
+char TakeEscaped(std::string_view& text) {
+  const char letter = text.front();
+  text.remove_prefix(1);
+  const size_t index = std::string_view("tnrf").find(letter);
+  return index == std::string_view::npos ? letter : "\t\n\r\f"[index];
+}
+
+bool TakeLineEnd(std::string_view& text) {
+  return Take(text, "\r\n") || Take(text, "\n") || Take(text, "\r");
+}
+
+// Reads up to one of `stops`, which include the backslash, across continued lines.
+std::optional<std::string> TakeUnescaped(std::string_view& text, std::string_view stops) {
+  std::string result(TakeUntil(text, stops));
+  while (Take(text, "\\") && !text.empty()) {
+    // Java does not continue a line with blanks after its backslash, but its writer meant that.
+    std::string_view after_blanks = text;
+    Skip(after_blanks, kBlanks);
+    if (TakeLineEnd(after_blanks)) {
+      text = after_blanks;
+      Skip(text, kBlanks);
+    } else if (Take(text, "u")) {
+      const auto code = TakeUnicodeEscape(text);
+      if (!code) return std::nullopt;
+      AppendUtf8(result, *code);
+    } else {
+      result += TakeEscaped(text);
+    }
+    result += TakeUntil(text, stops);
+  }
+  return result;
+}
+
+std::optional<std::string> TakeJaasValue(std::string_view& text) {
+  const bool is_double = Take(text, "\"");
+  if (!is_double && !Take(text, "'")) return std::string(TakeUntil(text, " \t\f\r\n;"));
+  const std::string_view stops = is_double ? "\"\\" : "'\\";
+  std::string value(TakeUntil(text, stops));
+  while (Take(text, "\\") && !text.empty()) {
+    value += TakeEscaped(text);
+    value += TakeUntil(text, stops);
+  }
+  if (!Take(text, stops.substr(0, 1))) return std::nullopt;
+  return value;
+}
+
+}  // namespace
+
+Result<Properties> ParseProperties(std::string_view text,
+                                   std::span<const std::string_view> literal_keys) {
+  if (text.contains('\0')) {
+    return Fail(Error::Kind::kInvalid, "it is UTF-16, or not text: save it as UTF-8");
+  }
+  Take(text, "\xEF\xBB\xBF");
+  const std::string whole = AsUtf8(text);
+  std::string_view rest = whole;
+  Properties properties;
+  for (Skip(rest, kWhitespace); !rest.empty(); Skip(rest, kWhitespace)) {
+    if (rest.starts_with('#') || rest.starts_with('!')) {
+      TakeUntil(rest, "\r\n");
+      continue;
+    }
+    const auto key = TakeUnescaped(rest, "\\=: \t\f\r\n");
+    Skip(rest, kBlanks);
+    if (!Take(rest, "=")) Take(rest, ":");
+    const bool is_literal = key && std::ranges::count(literal_keys, *key) > 0;
+    const auto value = is_literal ? std::optional(std::string(TakeUntil(rest, "\r\n")))
+                                  : TakeUnescaped(rest, "\\\r\n");
+    if (!key || !value) {
+      const auto line = std::count(whole.data(), rest.data(), '\n') + 1;
+      return Fail(Error::Kind::kInvalid,
+                  "line " + std::to_string(line) +
+                      " has a \\u without a character's four digits: write a backslash as \\\\");
+    }
+    properties[*key] = WithoutOuterWhitespace(*value);
+  }
+  return properties;
+}
+
+Result<JaasEntry> ParseJaas(std::string_view text) {
+  const auto malformed = [] {
+    return Fail(Error::Kind::kInvalid,
+                "sasl.jaas.config is malformed: write MODULE required username=\"...\" "
+                "password=\"...\"; and end each line but the last with a backslash");
+  };
+  Skip(text, kWhitespace);
+  JaasEntry entry{.login_module = std::string(TakeUntil(text, kWhitespace))};
+  Skip(text, kWhitespace);
+  const auto take_flag = [&](std::string_view flag) { return Take(text, flag); };
+  constexpr std::string_view kFlags[] = {"required", "requisite", "sufficient", "optional"};
+  if (std::ranges::none_of(kFlags, take_flag)) return malformed();
+  for (Skip(text, kWhitespace); !text.empty() && !text.starts_with(';'); Skip(text, kWhitespace)) {
+    const std::string name(TakeUntil(text, "= \t\f\r\n"));
+    Skip(text, kWhitespace);
+    if (name.empty() || !Take(text, "=")) return malformed();
+    Skip(text, kWhitespace);
+    auto value = TakeJaasValue(text);
+    if (!value) return malformed();
+    entry.options[name] = *std::move(value);
+  }
+  return entry;
+}
+
+}  // namespace weir::cli
