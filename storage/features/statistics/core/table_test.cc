@@ -120,6 +120,14 @@ TEST_F(TopicTable, GivesTheSizeInTheBucketBesideThatOnDisk) {
   EXPECT_EQ(page.totals().size_bytes(), 9);
 }
 
+TEST_F(TopicTable, NamesTheMirrorOfATopicUntilItIsPromoted) {
+  image_.mirrored_topics.Set(TopicCalled("audit").id, {.mirror = "east"});
+  image_.mirrored_topics.Set(TopicCalled("Orders").id,
+                             {.mirror = "east", .phase = metadata::MirrorPhase::kPromoted});
+  EXPECT_EQ(List("topic: 'audit'").topics(0).mirror(), "east");
+  EXPECT_EQ(List("topic: 'Orders'").topics(0).mirror(), "");
+}
+
 TEST_F(TopicTable, CountsUnderReplicatedAndOfflinePartitions) {
   SetPartition("Orders", 0, {NodeId(1)});
   SetPartition("Orders", 1, {});

@@ -21,6 +21,7 @@ constexpr std::array<std::string_view, 6> kTopicOrders = {"name",
 TopicRow RowOf(const metadata::Image& image, const PartitionLoads& loads,
                const metadata::Topic& topic) {
   TopicRow row{.name = topic.name};
+  if (image.IsMirrored(topic.id)) row.mirror = image.mirrored_topics.Find(topic.id)->mirror;
   image.ForEachPartition(topic.id, [&](const PartitionId& id, const metadata::Partition& each) {
     if (row.partition_count++ == 0) {
       row.replication_factor = static_cast<int32_t>(each.replicas.size() - each.adding.size());
@@ -60,6 +61,7 @@ void PutTopic(const TopicRow& row, admin::v1::TopicStatistics* out) {
   out->set_replicated_size_bytes(row.load.replicated_size_bytes);
   out->set_remote_size_bytes(row.remote_size_bytes);
   out->set_tiered(row.is_tiered);
+  out->set_mirror(std::string(row.mirror));
   out->set_in_bytes_per_second(row.load.in_bytes_per_second);
   out->set_out_bytes_per_second(row.load.out_bytes_per_second);
 }

@@ -51,6 +51,8 @@ struct TopicRow {
   Load load = {};
   int64_t remote_size_bytes = 0;
   bool is_tiered = false;
+  // Points into the image too. Empty unless the topic is read-only.
+  std::string_view mirror = {};
 };
 
 Answer<Paging> ParseTopicPaging(const admin::v1::ListTopicStatisticsRequest& request);
