@@ -2,12 +2,14 @@
 #include "storage/features/mirroring/mirror_features.h"
 
 #include "storage/features/mirroring/copy/copy_feature.h"
+#include "storage/features/mirroring/metrics/metrics_feature.h"
 
 namespace weir::mirror {
 
 void AddFeatures(const storage::ShardCore& core, const Config& config,
                  std::vector<std::unique_ptr<storage::Feature>>& features) {
   features.push_back(std::make_unique<CopyFeature>(core, config));
+  features.push_back(std::make_unique<MetricsFeature>(core));
 }
 
 }  // namespace weir::mirror
