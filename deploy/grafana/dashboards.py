@@ -134,6 +134,25 @@ OVERVIEW = [
         ),
         graph("Processes by version", "short", by("version", "weir_build_info")),
     ],
+    [
+        graph(
+            "Mirror lag in time",
+            "s",
+            {
+                "{{mirror}}": "max by (mirror) (weir_mirror_lag_seconds)",
+                "{{mirror}}, group offsets": "max by (mirror) (weir_mirror_group_sync_age_seconds)",
+            },
+            "What a failover would lose. It grows while the source is unreachable.",
+        ),
+        graph("Mirror lag in records", "short", by("mirror", "weir_mirror_lag_records")),
+        graph("Mirror throughput", "Bps", by("mirror", rate("weir_mirror_copied_bytes_total"))),
+        graph(
+            "Stuck mirror partitions",
+            "short",
+            by("mirror", "weir_mirror_stuck_partitions"),
+            "`weir mirror describe` says what to do.",
+        ),
+    ],
 ]
 
 NODE = [

@@ -272,6 +272,39 @@ groups:
           summary: "Route {{ $labels.route }} has not copied some records, which were {{ $labels.reason }}."
           runbook: docs/operations/alerts.md#weirrouteskippingrecords
 
+      - alert: WeirMirrorStuck
+        expr: sum by (namespace, mirror, cause) (weir_mirror_stuck_partitions) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Mirror {{ $labels.mirror }} cannot copy {{ $value }} partitions: {{ $labels.cause }}."
+          runbook: docs/operations/alerts.md#weirmirrorstuck
+
+      - alert: WeirMirrorLagging
+        expr: max by (namespace, mirror) (weir_mirror_lag_seconds) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Mirror {{ $labels.mirror }} is {{ $value | humanizeDuration }} behind its source."
+          runbook: docs/operations/alerts.md#weirmirrorlagging
+
+      - alert: WeirMirrorGroupOffsetsOld
+        expr: max by (namespace, mirror) (weir_mirror_group_sync_age_seconds) > 600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Mirror {{ $labels.mirror }} has not copied group offsets for more than 10 minutes."
+          runbook: docs/operations/alerts.md#weirmirrorgroupoffsetsold
+
+      - alert: WeirMirrorSkippingRecords
+        expr: |-
+          max by (namespace, mirror) (weir_mirror_skipped_offsets)
+            - min by (namespace, mirror) (min_over_time(weir_mirror_skipped_offsets[10m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Mirror {{ $labels.mirror }} has skipped {{ $value | humanize }} offsets that its source had deleted."
+          runbook: docs/operations/alerts.md#weirmirrorskippingrecords
+
       - alert: WeirQueueRecordsOld
         expr: |-
           max by (namespace, group, topic) (weir_queue_oldest_record_age_seconds) > 3600

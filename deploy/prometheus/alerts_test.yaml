@@ -392,6 +392,58 @@ tests:
         eval_time: 22m
         exp_samples: [{labels: '{reason="rejected", route="triage", severity="warning"}', value: 1}]
 
+  # A restart of one of the source's brokers does not raise it.
+  - name: WeirMirrorStuck
+    interval: 1m
+    input_series:
+      - {series: 'weir_mirror_stuck_partitions{instance="n1", mirror="east", cause="source_unavailable"}', values: 0x15 4x3 0x20}
+      - {series: 'weir_mirror_stuck_partitions{instance="n2", mirror="east", cause="diverged"}', values: 0x19 1x20}
+    alert_rule_test:
+      - {alertname: WeirMirrorStuck, eval_time: 19m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirMirrorStuck", alertstate="firing"})
+        eval_time: 26m
+        exp_samples: [{labels: '{cause="diverged", mirror="east", severity="warning"}', value: 1}]
+
+  # The times of several topics do not add up.
+  - name: WeirMirrorLagging
+    interval: 1m
+    input_series:
+      - {series: 'weir_mirror_lag_seconds{instance="n1", mirror="east", topic="a"}', values: 200x40}
+      - {series: 'weir_mirror_lag_seconds{instance="n2", mirror="east", topic="b"}', values: 200x19 260+60x20}
+    alert_rule_test:
+      - {alertname: WeirMirrorLagging, eval_time: 20m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirMirrorLagging", alertstate="firing"})
+        eval_time: 27m
+        exp_samples: [{labels: '{mirror="east", severity="warning"}', value: 1}]
+
+  # A node that takes the mirror over reports a high age until its first round.
+  - name: WeirMirrorGroupOffsetsOld
+    interval: 1m
+    input_series:
+      - {series: 'weir_mirror_group_sync_age_seconds{instance="n1", mirror="east"}', values: 3x17 stale}
+      - {series: 'weir_mirror_group_sync_age_seconds{instance="n2", mirror="east"}', values: _x18 86400 3 60+60x20}
+    alert_rule_test:
+      - {alertname: WeirMirrorGroupOffsetsOld, eval_time: 18m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirMirrorGroupOffsetsOld", alertstate="firing"})
+        eval_time: 36m
+        exp_samples: [{labels: '{mirror="east", severity="warning"}', value: 1}]
+
+  # Offsets that were skipped long ago do not raise it when another node exports them.
+  - name: WeirMirrorSkippingRecords
+    interval: 1m
+    input_series:
+      - {series: 'weir_mirror_skipped_offsets{instance="n1", mirror="east"}', values: 30x15 stale}
+      - {series: 'weir_mirror_skipped_offsets{instance="n2", mirror="east"}', values: _x16 30x4 45x20}
+    alert_rule_test:
+      - {alertname: WeirMirrorSkippingRecords, eval_time: 20m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirMirrorSkippingRecords", alertstate="firing"})
+        eval_time: 22m
+        exp_samples: [{labels: '{mirror="east", severity="warning"}', value: 1}]
+
   # A single failure does not raise it.
   - name: WeirBucketRequestsFailing
     interval: 1m

@@ -304,6 +304,43 @@ spec:
         > 0
       labels:
         severity: warning
+    - alert: WeirMirrorStuck
+      annotations:
+        runbook: docs/operations/alerts.md#weirmirrorstuck
+        summary: 'Mirror {{ $labels.mirror }} cannot copy {{ $value }} partitions: {{
+          $labels.cause }}.'
+      expr: sum by (namespace, mirror, cause) (weir_mirror_stuck_partitions) > 0
+      for: 5m
+      labels:
+        severity: warning
+    - alert: WeirMirrorLagging
+      annotations:
+        runbook: docs/operations/alerts.md#weirmirrorlagging
+        summary: Mirror {{ $labels.mirror }} is {{ $value | humanizeDuration }} behind
+          its source.
+      expr: max by (namespace, mirror) (weir_mirror_lag_seconds) > 300
+      for: 5m
+      labels:
+        severity: warning
+    - alert: WeirMirrorGroupOffsetsOld
+      annotations:
+        runbook: docs/operations/alerts.md#weirmirrorgroupoffsetsold
+        summary: Mirror {{ $labels.mirror }} has not copied group offsets for more than
+          10 minutes.
+      expr: max by (namespace, mirror) (weir_mirror_group_sync_age_seconds) > 600
+      for: 5m
+      labels:
+        severity: warning
+    - alert: WeirMirrorSkippingRecords
+      annotations:
+        runbook: docs/operations/alerts.md#weirmirrorskippingrecords
+        summary: Mirror {{ $labels.mirror }} has skipped {{ $value | humanize }} offsets
+          that its source had deleted.
+      expr: |-
+        max by (namespace, mirror) (weir_mirror_skipped_offsets)
+          - min by (namespace, mirror) (min_over_time(weir_mirror_skipped_offsets[10m])) > 0
+      labels:
+        severity: warning
     - alert: WeirQueueRecordsOld
       annotations:
         runbook: docs/operations/alerts.md#weirqueuerecordsold
