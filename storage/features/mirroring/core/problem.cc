@@ -41,14 +41,14 @@ std::string UsualNextStep(Cause cause, const std::string& mirror) {
   }
 }
 
+}  // namespace
+
 std::string Printable(std::string_view text) {
   std::string printable = Excerpt(text, kProblemBytesMax);
   std::ranges::replace_if(
       printable, [](unsigned char byte) { return byte < ' ' || byte > '~'; }, '?');
   return printable;
 }
-
-}  // namespace
 
 bool Problem::needs_action() const {
   return cause != Causes::CAUSE_SOURCE_UNAVAILABLE && cause != Causes::CAUSE_LOCAL;

@@ -24,6 +24,9 @@ struct Problem {
   bool needs_action() const;
 };
 
+// At most about 1,000 characters of printable ASCII, for a text that quotes somebody else.
+std::string Printable(std::string_view text);
+
 // For a failure of the Kafka client, or an error code of the source.
 Problem SourceProblem(const Refusal& refusal);
 
