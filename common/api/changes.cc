@@ -9,9 +9,10 @@ namespace {
 
 namespace protobuf = google::protobuf;
 
-constexpr std::string_view kOtherChanges[] = {"weir.admin.v1.Processes.SetLogLevel",
-                                              "weir.log.v1.Log.DeleteRecords",
-                                              "weir.raft.v1.Birth.Found"};
+// CheckMirror changes nothing, but it carries secrets and makes a node connect to any address.
+constexpr std::string_view kOtherChanges[] = {
+    "weir.admin.v1.Mirrors.CheckMirror", "weir.admin.v1.Processes.SetLogLevel",
+    "weir.log.v1.Log.DeleteRecords", "weir.raft.v1.Birth.Found"};
 
 // They change a queue, but as the everyday work of its consumers, like Fetch and OffsetCommit.
 constexpr std::string_view kUnauditedChanges[] = {"weir.admin.v1.Queues.ReceiveRecords",

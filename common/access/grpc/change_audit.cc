@@ -30,7 +30,8 @@ constexpr size_t kValueBytesMax = 256;
 constexpr char kRedacted[] = "[redacted]";
 
 // Parts of the name of a field, or of the key of a config, whose value is a secret.
-constexpr std::string_view kSecretWords[] = {"password", "secret", "jaas", "keystore"};
+constexpr std::string_view kSecretWords[] = {"password", "secret", "jaas", "keystore",
+                                             "private_key"};
 
 bool NamesSecret(std::string_view name) {
   return std::ranges::any_of(kSecretWords, [&](auto word) { return name.contains(word); });
@@ -47,9 +48,21 @@ bool IsSecret(const Message& message, const FieldDescriptor& field) {
   return NamesSecret(field.name());
 }
 
+// A request is recorded even if it is refused, as for a key among certificates or a password in a
+// URL.
+bool HasMisplacedSecret(const Message& message, const FieldDescriptor& field, int index) {
+  if (field.type() != FieldDescriptor::TYPE_STRING) return false;
+  if (field.name().ends_with("_pem")) return true;
+  if (!field.name().ends_with("_url") && !field.name().ends_with("_servers")) return false;
+  const protobuf::Reflection& reflection = *message.GetReflection();
+  const std::string address = index < 0 ? reflection.GetString(message, &field)
+                                        : reflection.GetRepeatedString(message, &field, index);
+  return address.find_first_of("@=") != std::string::npos;
+}
+
 // `index` is -1 for a field that is not repeated.
 std::string ScalarText(const Message& message, const FieldDescriptor& field, int index) {
-  if (IsSecret(message, field)) return kRedacted;
+  if (IsSecret(message, field) || HasMisplacedSecret(message, field, index)) return kRedacted;
   if (field.type() == FieldDescriptor::TYPE_BYTES && index < 0) {
     const std::string bytes = message.GetReflection()->GetString(message, &field);
     const auto id = RequestId::FromBytes(bytes);

@@ -15,8 +15,9 @@ using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
 using google::protobuf::Reflection;
 
-constexpr std::array<std::string_view, 6> kSecretFields = {
-    "password", "salted_password", "salt", "stored_key", "server_key", "secret"};
+constexpr std::array<std::string_view, 8> kSecretFields = {
+    "password",   "salted_password", "salt",        "stored_key",
+    "server_key", "secret",          "private_key", "schema_registry_password"};
 
 void RedactChildren(Message& message, const FieldDescriptor* field) {
   const Reflection& reflection = *message.GetReflection();
