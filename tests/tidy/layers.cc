@@ -115,6 +115,7 @@ const std::vector<std::string>& PureFolders() {
       "storage/log/producers.h",
       "storage/log/retention.h",
       "storage/log/transactions.h",
+      "storage/features/mirroring/admin/core",
       "storage/features/mirroring/core",
       "storage/features/queues/core",
       "storage/features/schemas/core",

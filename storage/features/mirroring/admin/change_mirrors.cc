@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "common/host/outbound.h"
+#include "storage/features/mirroring/admin/methods.h"
+#include "storage/features/mirroring/core/filters.h"
+
+namespace weir::mirror {
+namespace {
+
+using kafka::client::MetadataPtr;
+using node::v1::ChangeMirrorRequest;
+
+constexpr Duration kLoginTimeMax = std::chrono::seconds(25);
+constexpr int kExistingTopicsMax = 100;
+
+// Otherwise the first round of schemas would be the first to notice.
+Answer<void> CheckHttpAuthorities(const host::Host& host, const std::string& pem) {
+  if (pem.empty() || host.outbound == nullptr) return {};
+  const auto connector = host.outbound->NewTlsConnector({pem});
+  if (connector) return {};
+  return Refuse(ErrorCode::kInvalidRequest, "http_ca_pem: " + connector.error().message);
+}
+
+AdminCall<MetadataPtr> TryLogin(const MirrorDirectory& mirrors, Definition definition,
+                                std::string cluster_id) {
+  return mirrors.WithSource<MetadataPtr>(std::move(definition), std::move(cluster_id),
+                                         kLoginTimeMax,
+                                         std::bind_front(&MirrorDirectory::LogIn, &mirrors));
+}
+
+ChangeMirrorRequest::Definition RecordOf(const Definition& definition,
+                                         const std::string& cluster_id) {
+  ChangeMirrorRequest::Definition record;
+  record.set_spec(definition.spec.SerializeAsString());
+  record.set_secret(definition.secrets.SerializeAsString());
+  record.set_source_cluster_id(cluster_id);
+  return record;
+}
+
+v1::CreateMirrorResponse Preview(const metadata::Image& image, const std::string& mirror,
+                                 const v1::MirrorSpec& spec,
+                                 const kafka::client::ClusterMetadata& source) {
+  v1::CreateMirrorResponse response;
+  response.set_source_cluster_id(source.cluster_id);
+  for (const auto& [name, topic] : source.topics) {
+    if (topic.is_internal || topic.error != ErrorCode::kNone || !CopiesTopic(spec, name)) continue;
+    response.set_topic_count(response.topic_count() + 1);
+    const metadata::Topic* here = image.TopicNamed(name);
+    if (here == nullptr || response.existing_topics_size() == kExistingTopicsMax) continue;
+    const metadata::MirroredTopic* copy = image.mirrored_topics.Find(here->id);
+    if (copy == nullptr || copy->mirror != mirror) response.add_existing_topics(name);
+  }
+  return response;
+}
+
+template <class Response, class Request>
+AdminCall<Response> Respond(const MirrorDirectory& mirrors, const Request& request,
+                            ChangeMirrorRequest change, Response response = {}) {
+  const auto index = co_await mirrors.Submit(request, std::move(change));
+  if (!index) co_return std::unexpected(index.error());
+  response.set_metadata_index(index->value());
+  co_return response;
+}
+
+template <class Response, class Request>
+AdminCall<Response> SetPaused(MirrorDirectory mirrors, Request request, bool is_paused) {
+  const auto mirror = co_await mirrors.FindLatest(request.name());
+  if (!mirror) co_return std::unexpected(mirror.error());
+  ChangeMirrorRequest change = ChangeOf(*mirror);
+  change.set_set_paused(is_paused);
+  co_return co_await Respond<Response>(mirrors, request, std::move(change));
+}
+
+}  // namespace
+
+AdminCall<v1::CreateMirrorResponse> CreateMirror(MirrorDirectory mirrors,
+                                                 v1::CreateMirrorRequest request) {
+  const auto name = MirrorNameIn(request.name());
+  if (!name) co_return std::unexpected(name.error());
+  const auto definition = ValidDefinition({request.spec(), request.secrets()});
+  if (!definition) co_return std::unexpected(definition.error());
+  Answer<void> ready = co_await mirrors.CatchUp();
+  if (ready) ready = mirrors.CheckLevel();
+  if (ready) {
+    ready = CheckHttpAuthorities(mirrors.core().host, definition->spec.source().http_ca_pem());
+  }
+  if (!ready) co_return std::unexpected(ready.error());
+  const auto existing = mirrors.Find(request.name());
+  if (existing && !mirrors.IsRepeated(request.request_id())) {
+    co_return Refuse(ErrorCode::kDuplicateResource,
+                     "mirror " + *name + " exists already; change it with weir mirror update");
+  }
+  const auto source = co_await TryLogin(mirrors, *definition, "");
+  // A repeated request has succeeded, whether or not the source responds now.
+  if (!source && !existing) co_return std::unexpected(source.error());
+  v1::CreateMirrorResponse response;
+  if (source) response = Preview(mirrors.image(), *name, definition->spec, **source);
+  if (existing) response.set_source_cluster_id(existing->source_cluster_id);
+  ChangeMirrorRequest change;
+  change.set_name(*name);
+  *change.mutable_create() = RecordOf(*definition, response.source_cluster_id());
+  co_return co_await Respond(mirrors, request, std::move(change), std::move(response));
+}
+
+AdminCall<v1::UpdateMirrorResponse> UpdateMirror(MirrorDirectory mirrors,
+                                                 v1::UpdateMirrorRequest request) {
+  const auto mirror = co_await mirrors.FindLatest(request.name());
+  if (!mirror) co_return std::unexpected(mirror.error());
+  const auto stored = StoredDefinition(*mirror);
+  if (!stored) co_return std::unexpected(stored.error());
+  const auto spec = request.has_spec() ? std::optional(request.spec()) : std::nullopt;
+  const auto updated = UpdatedDefinition(*stored, spec, request.secrets());
+  if (!updated) co_return std::unexpected(updated.error());
+  const auto valid =
+      CheckHttpAuthorities(mirrors.core().host, updated->spec.source().http_ca_pem());
+  if (!valid) co_return std::unexpected(valid.error());
+  if (!HasSameLogin(*stored, *updated) && !mirrors.IsRepeated(request.request_id())) {
+    const auto source = co_await TryLogin(mirrors, *updated, mirror->source_cluster_id);
+    if (!source) co_return std::unexpected(source.error());
+  }
+  ChangeMirrorRequest change = ChangeOf(*mirror);
+  *change.mutable_update() = RecordOf(*updated, mirror->source_cluster_id);
+  co_return co_await Respond<v1::UpdateMirrorResponse>(mirrors, request, std::move(change));
+}
+
+AdminCall<v1::PauseMirrorResponse> PauseMirror(MirrorDirectory mirrors,
+                                               v1::PauseMirrorRequest request) {
+  return SetPaused<v1::PauseMirrorResponse>(std::move(mirrors), std::move(request), true);
+}
+
+AdminCall<v1::ResumeMirrorResponse> ResumeMirror(MirrorDirectory mirrors,
+                                                 v1::ResumeMirrorRequest request) {
+  return SetPaused<v1::ResumeMirrorResponse>(std::move(mirrors), std::move(request), false);
+}
+
+AdminCall<v1::DeleteMirrorResponse> DeleteMirror(MirrorDirectory mirrors,
+                                                 v1::DeleteMirrorRequest request) {
+  auto mirror = co_await mirrors.FindLatest(request.name());
+  const bool is_gone = !mirror && mirror.error().code == ErrorCode::kResourceNotFound;
+  // The controller responds to a repeated deletion as it did to the first.
+  if (is_gone && mirrors.IsRepeated(request.request_id())) {
+    mirror = metadata::Mirror{.name = *MirrorNameIn(request.name())};
+  }
+  if (!mirror) co_return std::unexpected(mirror.error());
+  ChangeMirrorRequest change = ChangeOf(*mirror);
+  change.set_remove(true);
+  co_return co_await Respond<v1::DeleteMirrorResponse>(mirrors, request, std::move(change));
+}
+
+}  // namespace weir::mirror

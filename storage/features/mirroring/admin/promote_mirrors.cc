@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <string>
+#include <utility>
+
+#include "storage/features/mirroring/admin/methods.h"
+
+namespace weir::mirror {
+namespace {
+
+using metadata::MirrorPhase;
+using TopicRecord = metadata::v1::MirroringRecord::Topic;
+
+enum class PhaseCommand { kPromote, kCancel, kFailOver };
+
+// Those of the selected topics that the command concerns.
+Answer<TopicsByName> ConcernedTopics(const metadata::Image& image, const metadata::Mirror& mirror,
+                                     const Filters& filters, PhaseCommand command) {
+  auto topics = SelectTopics(MirroredTopicsOf(image, mirror.name), filters,
+                             "the topics of mirror " + mirror.name);
+  if (!topics) return topics;
+  const bool promotes = command == PhaseCommand::kPromote;
+  if (promotes && topics->empty() && !mirror.is_finished) {
+    return Refuse(
+        ErrorCode::kPolicyViolation,
+        "mirror " + mirror.name + " has no topics yet; see weir mirror describe " + mirror.name);
+  }
+  TopicsByName concerned;
+  for (const auto& [name, id] : *topics) {
+    const metadata::MirroredTopic& topic = *image.mirrored_topics.Find(id);
+    if (promotes && topic.phase == MirrorPhase::kHeld) {
+      return Refuse(ErrorCode::kPolicyViolation,
+                    "topic " + name + " is held by a failback; run weir mirror failback " +
+                        mirror.name + " again, or make it writable with weir mirror failover");
+    }
+    const bool is_concerned = command == PhaseCommand::kCancel
+                                  ? topic.phase == MirrorPhase::kPromoting
+                                  : topic.is_read_only();
+    if (is_concerned) concerned.emplace(name, id);
+  }
+  return concerned;
+}
+
+node::v1::ChangeMirrorRequest PhaseChangeOf(const metadata::Mirror& mirror,
+                                            const TopicsByName& topics, PhaseCommand command,
+                                            bool is_of_all) {
+  node::v1::ChangeMirrorRequest change = ChangeOf(mirror);
+  auto& phase = *change.mutable_set_phase();
+  for (const auto& [name, id] : topics) phase.add_topic_ids(id.ToBytes());
+  phase.set_phase(command == PhaseCommand::kPromote  ? TopicRecord::PHASE_PROMOTING
+                  : command == PhaseCommand::kCancel ? TopicRecord::PHASE_COPYING
+                                                     : TopicRecord::PHASE_SEALING);
+  phase.set_failover(command == PhaseCommand::kFailOver);
+  phase.set_finishes(is_of_all);
+  return change;
+}
+
+template <class Response, class Request>
+AdminCall<Response> SetPhase(MirrorDirectory mirrors, Request request, PhaseCommand command) {
+  const auto mirror = co_await mirrors.FindLatest(request.name());
+  if (!mirror) co_return std::unexpected(mirror.error());
+  const MirrorObservation observed = co_await mirrors.Observe(*mirror);
+  const auto topics = ConcernedTopics(mirrors.image(), *mirror, request.topics(), command);
+  if (!topics) co_return std::unexpected(topics.error());
+  Response response;
+  const v1::GetMirrorResponse described = DescribeMirror(mirrors.image(), *mirror, observed);
+  for (const v1::MirrorTopic& topic : described.topics()) {
+    if (topics->contains(topic.topic())) *response.add_topics() = topic;
+  }
+  const auto index = co_await mirrors.Submit(
+      request, PhaseChangeOf(*mirror, *topics, command, request.topics().empty()));
+  if (!index) co_return std::unexpected(index.error());
+  response.set_metadata_index(index->value());
+  co_return response;
+}
+
+}  // namespace
+
+AdminCall<v1::PromoteMirrorResponse> PromoteMirror(MirrorDirectory mirrors,
+                                                   v1::PromoteMirrorRequest request) {
+  const PhaseCommand command = request.cancel() ? PhaseCommand::kCancel : PhaseCommand::kPromote;
+  return SetPhase<v1::PromoteMirrorResponse>(std::move(mirrors), std::move(request), command);
+}
+
+AdminCall<v1::FailOverMirrorResponse> FailOverMirror(MirrorDirectory mirrors,
+                                                     v1::FailOverMirrorRequest request) {
+  return SetPhase<v1::FailOverMirrorResponse>(std::move(mirrors), std::move(request),
+                                              PhaseCommand::kFailOver);
+}
+
+}  // namespace weir::mirror
