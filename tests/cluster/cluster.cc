@@ -26,12 +26,9 @@ constexpr char kClientPort[] = ":9292";
 constexpr char kInternalPort[] = ":9293";
 constexpr char kKafkaPort[] = ":9092";
 
-std::string ControllerName(int number) { return "controller-" + std::to_string(number); }
-std::string NodeName(int number) { return "node-" + std::to_string(number); }
-
 int NumberOf(const std::string& name) { return std::stoi(name.substr(name.rfind('-') + 1)); }
 
-bool IsController(const std::string& name) { return name.starts_with("controller-"); }
+bool IsController(const std::string& name) { return name.contains("controller-"); }
 
 sim::Credentials CertificateOf(const std::string& name,
                                std::optional<security::ProcessIdentity> process) {
@@ -70,7 +67,23 @@ struct Cluster::NodeProgram {
 };
 
 Cluster::Cluster(uint64_t seed, ClusterShape shape)
-    : world_(seed), seed_(seed), shape_(std::move(shape)) {
+    : own_world_(std::make_unique<sim::World>(seed)),
+      world_(*own_world_),
+      seed_(seed),
+      shape_(std::move(shape)) {
+  AddProcesses();
+}
+
+Cluster::Cluster(sim::World& world, std::string prefix, uint64_t seed, ClusterShape shape)
+    : world_(world), prefix_(std::move(prefix)), seed_(seed), shape_(std::move(shape)) {
+  AddProcesses();
+}
+
+std::string Cluster::ControllerName(int number) const {
+  return prefix_ + "controller-" + std::to_string(number);
+}
+
+void Cluster::AddProcesses() {
   if (shape_.security.tls.internal_mode != security::InternalTls::kOff) IssueCertificates();
   for (const std::string& name : controller_names()) world_.AddProcess(name);
   for (int i = 1; i <= shape_.nodes; ++i) {
@@ -79,7 +92,7 @@ Cluster::Cluster(uint64_t seed, ClusterShape shape)
       node.disk(disk).speed().sync_max = *shape_.sync_max;
     }
   }
-  client_ = &world_.AddProcess("client");
+  client_ = &world_.AddProcess(prefix_ + "client");
   routing_ = std::make_unique<client::Routing>(client_->host(), bootstrap());
   admin_ = std::make_unique<client::Admin>(client_->host(), *routing_);
 }
@@ -101,7 +114,7 @@ void Cluster::IssueCertificates() {
   for (const std::string& name : node_names()) {
     network.SetCredentials(name, ProcessCertificate(security::ProcessRole::kNode, NumberOf(name)));
   }
-  network.SetCredentials("client", UserCertificate("admin"));
+  network.SetCredentials(prefix_ + "client", UserCertificate("admin"));
 }
 
 sim::Process& Cluster::AddClient(const std::string& name, sim::Credentials credentials) {

@@ -88,6 +88,9 @@ sim::Credentials ProcessCertificate(security::ProcessRole role, std::optional<in
 class Cluster {
  public:
   Cluster(uint64_t seed, ClusterShape shape);
+  // One of several in a world, which outlives it and does not run after it. The names of its
+  // processes begin with `prefix`.
+  Cluster(sim::World& world, std::string prefix, uint64_t seed, ClusterShape shape);
   ~Cluster();
 
   // Starts every process and founds the cluster; false if it is not healthy after 30 s.
@@ -107,6 +110,7 @@ class Cluster {
   // "controller-1".."controller-n", the spares last; "node-1".."node-n".
   std::vector<std::string> controller_names() const;
   std::vector<std::string> node_names() const;
+  std::string NodeName(int number) const { return prefix_ + "node-" + std::to_string(number); }
   // Begins a new life of a process that was killed, with the same program.
   void Restart(const std::string& name);
   void Kill(const std::string& name);
@@ -145,6 +149,8 @@ class Cluster {
   struct ControllerProgram;
   struct NodeProgram;
 
+  std::string ControllerName(int number) const;
+  void AddProcesses();
   void StartController(int number);
   void StartNode(int number);
   size_t ThreadsAtStartOf(const sim::Process& process);
@@ -152,7 +158,9 @@ class Cluster {
   bool Found();
   void Failed(const std::string& name, const Error& error);
 
-  sim::World world_;
+  const std::unique_ptr<sim::World> own_world_;
+  sim::World& world_;
+  const std::string prefix_;
   const uint64_t seed_;
   const ClusterShape shape_;
   std::map<std::string, quorum::MemoryQuorumDisk> quorum_disks_;
