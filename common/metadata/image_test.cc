@@ -8,8 +8,10 @@
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/diff.h"
+#include "common/metadata/mirror_records.h"
 #include "common/metadata/placement.h"
 #include "common/metadata/records.h"
+#include "common/metadata/security_records.h"
 #include "common/metadata/snapshot.h"
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_config_table.h"
@@ -187,6 +189,50 @@ TEST(Snapshot, BytesThatEndWithinARecordAreRefused) {
   bytes += '\0';
   EXPECT_FALSE(ReadSnapshot(bytes));
   EXPECT_FALSE(ReadSnapshot("\x1a\xff\xff\xff\xff\x7f"));
+}
+
+// Every field has another value than its default.
+Image WithAMirror() {
+  Image image = Apply(Folded(Life()), ToFeatureRecord("metadata", 11));
+  const Mirror mirror{"old", LogIndex(2), {3}, "spec", "hunter2", "source", true, true, {4, 5}};
+  const PartitionId id{Made<TopicId>(50), PartitionIndex(0)};
+  const MirroredTopic topic{"old", Made<TopicId>(6), MirrorPhase::kPromoted, {7}, {8}, {9}, true};
+  const MirroredPartition partition{Offset(0), true,           Offset(10), Offset(11), {12},
+                                    13,        LeaderEpoch(1), Offset(14), -1,         15};
+  for (const v1::Record& record :
+       {ToRecord(mirror), ToRecord(id.topic, topic), ToRecord(id, partition)}) {
+    image = Apply(std::move(image), record);
+  }
+  EXPECT_TRUE(*image.mirrors.Find("old") == mirror);
+  EXPECT_TRUE(*image.mirrored_topics.Find(id.topic) == topic);
+  EXPECT_TRUE(*image.mirrored_partitions.Find(id) == partition);
+  return image;
+}
+
+TEST(Mirror, RoundTripsThroughRecordsAndSnapshots) {
+  const Image image = WithAMirror();
+  EXPECT_EQ(JudgeSnapshot(WriteSnapshot(image)).value(), image);
+}
+
+TEST(Mirror, IsPrintedWithoutItsSecrets) {
+  const v1::Record record = ToRecord(*WithAMirror().mirrors.Find("old"));
+  EXPECT_TRUE(record.ShortDebugString().contains("hunter2"));
+  EXPECT_FALSE(WithoutSecrets(record).ShortDebugString().contains("hunter2"));
+}
+
+TEST(Mirror, ForgetsATopicWhenEitherIsRemoved) {
+  for (const auto& record : {ToRemoveMirrorRecord("old"), ToRemoveTopicRecord(Made<TopicId>(50))}) {
+    const Image image = Apply(WithAMirror(), record);
+    EXPECT_TRUE(image.mirrored_topics.empty());
+    EXPECT_TRUE(image.mirrored_partitions.empty());
+  }
+}
+
+TEST(Mirror, CannotTruncateAPromotedTopic) {
+  const auto is_truncation = [](const std::string& line) {
+    return line.ends_with("is truncated, and not copied");
+  };
+  EXPECT_EQ(std::ranges::count_if(Violations(WithAMirror()), is_truncation), 1);
 }
 
 TEST(Diff, NamesWhatChangedAndNothingElse) {

@@ -6,6 +6,7 @@
 
 #include "common/metadata/features.h"
 #include "common/metadata/image.h"
+#include "common/metadata/internal_topics.h"
 
 namespace weir::metadata {
 namespace {
@@ -35,6 +36,7 @@ class Inspection {
     InspectSecurity();
     InspectRoutes();
     InspectRemoteLogs();
+    InspectMirrors();
     PartitionIndex next(0);
     TopicId topic;
     for (const auto& [id, partition] : image_.partitions) {
@@ -220,6 +222,51 @@ class Inspection {
       Expect(partition == nullptr || log.last_epoch <= partition->leader_epoch,
              "the remote log of ", id, " ends in a future leader epoch");
     }
+  }
+
+  void InspectMirrors() {
+    const int32_t* level = image_.features.Find(kMetadataFeature);
+    Expect(image_.mirrors.empty() || (level != nullptr && *level >= kMirroringLevel),
+           "there are mirrors below level ", kMirroringLevel);
+    for (const auto& [name, mirror] : image_.mirrors) {
+      const auto& acls = mirror.copied_acls;
+      Expect(std::ranges::adjacent_find(acls, std::ranges::greater_equal()) == acls.end(),
+             "the ACLs of mirror ", name, " do not ascend");
+    }
+    for (const auto& [id, topic] : image_.mirrored_topics) Inspect(id, topic);
+    for (const auto& [id, partition] : image_.mirrored_partitions) Inspect(id, partition);
+  }
+
+  void Inspect(const TopicId& id, const MirroredTopic& mirrored) {
+    const Topic* topic = image_.topics.Find(id);
+    Expect(topic != nullptr && !IsInternalTopic(topic->name), "mirrored topic ", id,
+           " is missing or internal");
+    Expect(image_.mirrors.Contains(mirrored.mirror), "mirrored topic ", id, " has no mirror");
+    Expect(!mirrored.is_failover || mirrored.phase >= MirrorPhase::kSealing, "mirrored topic ", id,
+           " has failed over, and is still copied");
+    if (mirrored.phase != MirrorPhase::kSealing) return;
+    image_.ForEachPartition(id, [&](const PartitionId& partition, const Partition&) {
+      const MirroredPartition* sealed = image_.mirrored_partitions.Find(partition);
+      Expect(sealed != nullptr && sealed->first_local_epoch > LeaderEpoch(0), "mirrored partition ",
+             partition, " is being sealed, and has no first local epoch");
+    });
+  }
+
+  void Inspect(const PartitionId& id, const MirroredPartition& mirrored) {
+    const Partition* partition = image_.partitions.Find(id);
+    const MirroredTopic* topic = image_.mirrored_topics.Find(id.topic);
+    Expect(partition != nullptr && topic != nullptr, "mirrored partition ", id,
+           " is missing, or its topic is not mirrored");
+    if (partition == nullptr || topic == nullptr) return;
+    Expect(mirrored.first_local_epoch <= partition->leader_epoch, "mirrored partition ", id,
+           " has its first local epoch in the future");
+    Expect(mirrored.gap_start <= mirrored.gap_end && mirrored.skipped_offsets >= 0,
+           "mirrored partition ", id, " has a negative gap");
+    if (!mirrored.truncate_to) return;
+    Expect(topic->is_copied(), "mirrored partition ", id, " is truncated, and not copied");
+    const RemoteLog* log = image_.remote_logs.Find(id);
+    Expect(log == nullptr || !log->is_active || log->end <= *mirrored.truncate_to,
+           "mirrored partition ", id, " is truncated below the end of its remote log");
   }
 
   void InspectInSync(const std::string& where, const Partition& partition, NodeId id) {
