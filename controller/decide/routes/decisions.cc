@@ -50,13 +50,23 @@ Answer<void> CheckTopic(const Image& tip, const std::string& topic, const std::s
   return Refuse(ErrorCode::kUnknownTopicOrPartition, subject + ", does not exist; create it first");
 }
 
+Answer<void> CheckTarget(const Image& tip, const std::string& topic, const std::string& role) {
+  if (auto checked = CheckTopic(tip, topic, role); !checked) return checked;
+  if (!tip.IsMirrored(tip.TopicNamed(topic)->id)) return {};
+  return Refuse(ErrorCode::kPolicyViolation,
+                "topic " + topic + ", " + role +
+                    ", is a mirror's read-only copy; choose another, or run weir mirror promote "
+                    "first");
+}
+
 Answer<void> CheckTopics(const Image& tip, const Route& route) {
   Answer<void> checked = CheckTopic(tip, route.source, "the source");
   for (size_t i = 0; checked && i < route.rules.size(); ++i) {
-    checked = CheckTopic(tip, route.rules[i].target, "the target of rule " + std::to_string(i + 1));
+    checked =
+        CheckTarget(tip, route.rules[i].target, "the target of rule " + std::to_string(i + 1));
   }
   if (checked && !route.invalid_target.empty()) {
-    checked = CheckTopic(tip, route.invalid_target, "the target for invalid records");
+    checked = CheckTarget(tip, route.invalid_target, "the target for invalid records");
   }
   if (checked && tip.TopicNamed(route.source)->id != route.source_id) {
     return Refuse(ErrorCode::kUnknownTopicId,
