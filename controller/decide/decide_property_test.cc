@@ -8,6 +8,7 @@
 #include <set>
 
 #include "common/metadata/apply.h"
+#include "common/metadata/features.h"
 #include "common/metadata/records.h"
 #include "common/metadata/snapshot.h"
 #include "common/metadata/topic_config.h"
@@ -19,6 +20,7 @@ namespace {
 using metadata::Image;
 using metadata::Partition;
 using metadata::Replica;
+using MirrorRequest = node::v1::ChangeMirrorRequest;
 
 constexpr int32_t kNodes = 6;
 constexpr int kTopics = 4;
@@ -97,11 +99,12 @@ class Copies {
 
 class World {
  public:
-  explicit World(uint64_t seed) : random_(seed) {}
+  explicit World(uint64_t seed, bool has_mirrors = false)
+      : random_(seed), has_mirrors_(has_mirrors) {}
 
   void Run(int steps) {
     metadata::v1::Entry born;
-    *born.add_records() = metadata::ToFeatureRecord("metadata", 1);
+    *born.add_records() = metadata::ToFeatureRecord("metadata", has_mirrors_ ? LevelMax() : 1);
     Write(born);
     for (int32_t i = 1; i <= kNodes; ++i) Do(Registration(NodeId(i), true));
     for (int i = 0; i < steps && !testing::Test::HasFailure(); ++i) Do(Next());
@@ -113,8 +116,11 @@ class World {
 
   const Image& image() const { return image_; }
   const std::map<size_t, int>& kinds() const { return kinds_; }
+  // The changes of mirrors that were decided.
+  const std::set<int>& mirror_changes() const { return mirror_changes_; }
 
  private:
+  int32_t LevelMax() const { return has_mirrors_ ? metadata::kMirroringLevel : 2; }
   uint64_t Draw(uint64_t below) { return random_() % below; }
   bool Chance(int percent) { return Draw(100) < static_cast<uint64_t>(percent); }
   NodeId AnyNode() { return NodeId(static_cast<int32_t>(1 + Draw(kNodes))); }
@@ -146,7 +152,7 @@ class World {
     auto own = static_cast<uint64_t>(1000 + node.value());
     command.directories = {Made<DirectoryId>(keeps_disk ? own : own + 1000 * (1 + Draw(3)))};
     if (Chance(30)) command.directories.push_back(Made<DirectoryId>(own + 500));
-    command.features = {{"metadata", 1, Chance(90) ? 2 : 1}};
+    command.features = {{"metadata", 1, Chance(90) ? LevelMax() : 1}};
     const metadata::Node* known = image_.nodes.Find(node);
     for (size_t i = 0; i < command.directories.size(); ++i) {
       // What it had when it told its mark last, or an older copy of that.
@@ -310,9 +316,88 @@ class World {
     }
   }
 
+  void AddAnySource(MirrorRequest::Topics& topics) {
+    MirrorRequest::Topic& topic = *topics.add_topics();
+    topic.set_name(AnyTopic());
+    topic.set_source_topic_id(Made<TopicId>(Chance(90) ? 1 : 2).ToBytes());
+    for (uint64_t i = 0, count = 1 + Draw(6); i < count; ++i) {
+      topic.add_source_epochs(static_cast<int32_t>(Draw(2000)) - 1);
+    }
+    topic.add_settings()->set_key("min.insync.replicas");
+    topic.mutable_settings(0)->set_value(std::to_string(Draw(3)));
+    topics.set_replication_factor(static_cast<int32_t>(Draw(4)));
+  }
+
+  void AddAnyFinding(const TopicId& topic, MirrorRequest::Findings& findings) {
+    const Partition& first = *image_.partitions.Find({topic, PartitionIndex(0)});
+    auto& finding = *findings.add_findings();
+    finding.set_topic_id(topic.ToBytes());
+    finding.set_leader_epoch(first.leader_epoch.value() - (Chance(10) ? 1 : 0));
+    finding.set_truncated(true);
+    if (Chance(20)) finding.set_diverged(true);
+    if (Chance(20)) finding.set_source_epoch(static_cast<int32_t>(Draw(5000)));
+    if (!Chance(40)) return;
+    finding.mutable_skip()->set_start(static_cast<int64_t>(Draw(50)));
+    finding.mutable_skip()->set_end(static_cast<int64_t>(Draw(200)));
+  }
+
+  // Mostly what the topic's phase calls for.
+  void SetAnyChangeOf(const TopicId& topic, metadata::MirrorPhase phase, MirrorRequest& request) {
+    if (phase == metadata::MirrorPhase::kHeld && Chance(80)) {
+      image_.ForEachPartition(topic, [&](const PartitionId& id, const Partition& partition) {
+        auto& end = *request.mutable_truncate()->add_partitions();
+        end.set_topic_id(topic.ToBytes());
+        end.set_partition(id.index.value());
+        end.set_leader_epoch(partition.leader_epoch.value());
+        if (Chance(50)) end.set_end(static_cast<int64_t>(Draw(100)));
+      });
+    } else if (phase == metadata::MirrorPhase::kSealing && Chance(80)) {
+      for (int32_t i = 0; i < image_.PartitionCount(topic); ++i) {
+        auto& sealed = *request.mutable_finish_promotion()->add_partitions();
+        sealed.set_topic_id(topic.ToBytes());
+        sealed.set_partition(i);
+      }
+    } else if (Chance(60)) {
+      AddAnyFinding(topic, *request.mutable_findings());
+    } else {
+      MirrorRequest::Phase& change = *request.mutable_set_phase();
+      change.add_topic_ids(topic.ToBytes());
+      change.set_phase(static_cast<metadata::v1::MirroringRecord::Topic::Phase>(2 + Draw(3)));
+      change.set_failover(Chance(50));
+      change.set_finishes(Chance(20));
+    }
+  }
+
+  Command NextOfMirrors() {
+    ChangeMirror command{.seed = ++drawn_};
+    MirrorRequest& request = command.request;
+    const metadata::Topic* topic = image_.TopicNamed(AnyTopic());
+    const auto* mirrored = topic != nullptr ? image_.mirrored_topics.Find(topic->id) : nullptr;
+    request.set_name(Chance(80) ? "one" : "other");
+    const metadata::Mirror* mirror = image_.mirrors.Find(request.name());
+    if (mirror == nullptr) {
+      request.mutable_create()->set_source_cluster_id("source");
+      return command;
+    }
+    request.set_created_in(mirror->created_in.value());
+    if (mirrored != nullptr && Chance(70)) {
+      SetAnyChangeOf(topic->id, mirrored->phase, request);
+    } else if (Chance(60)) {
+      AddAnySource(*request.mutable_sync_topics());
+    } else if (Chance(60)) {
+      AddAnySource(*request.mutable_hold_topics());
+    } else if (Chance(70)) {
+      request.set_set_paused(Chance(20));
+    } else {
+      request.set_remove(true);
+    }
+    return command;
+  }
+
   Command Next() {
     // A lost answer: the same request again.
     if (!requests_.empty() && Chance(3)) return requests_[Draw(requests_.size())];
+    if (has_mirrors_ && Chance(35)) return NextOfMirrors();
     uint64_t kind = Draw(100);
     if (kind < 40) return NextIsr();
     if (kind < 65) return NextOfNodes();
@@ -334,6 +419,9 @@ class World {
     EXPECT_EQ(machine_.Encode(*decision.entry), machine_.Encode(*again.entry));
     ++decided_;
     ++kinds_[command.index()];
+    if (const auto* change = std::get_if<ChangeMirror>(&command)) {
+      mirror_changes_.insert(change->request.change_case());
+    }
     if (const auto* registered = std::get_if<RegisterNode>(&command)) {
       bool is_clean = registered->previous_epoch == EpochOf(registered->node);
       if (!is_clean) copies_.Forget(image_, registered->node);
@@ -348,6 +436,7 @@ class World {
     Write(*decision.entry);
     CheckSteps(before);
     CheckDrains(before);
+    CheckMirrorFences(before);
     CheckConsent(before, command);
     EXPECT_EQ(copies_.Follow(before, image_), "") << "after command of kind " << command.index();
     if (!decision.entry->request_id().empty()) {
@@ -397,7 +486,7 @@ class World {
       const metadata::Node* node = image_.nodes.Find(NodeId(i));
       if (!node || !node->failed_directories.empty()) {
         RegisterNode command = Registration(NodeId(i), true);
-        command.features = {{"metadata", 1, 2}};
+        command.features = {{"metadata", 1, LevelMax()}};
         Do(command);
       }
       node = image_.nodes.Find(NodeId(i));
@@ -472,6 +561,27 @@ class World {
     }
   }
 
+  // No leader goes on in its epoch after its topic was held, or its truncation has changed. A topic
+  // becomes writable only after it was sealed.
+  void CheckMirrorFences(const Image& before) {
+    const auto truncation = [](const Image& image, const PartitionId& id) {
+      const auto* mirrored = image.mirrored_partitions.Find(id);
+      return mirrored != nullptr ? mirrored->truncate_to : std::nullopt;
+    };
+    for (const auto& [id, partition] : image_.partitions) {
+      const Partition* known = before.partitions.Find(id);
+      if (known == nullptr) continue;
+      const bool was_mirrored = before.IsMirrored(id.topic);
+      const bool is_mirrored = image_.IsMirrored(id.topic);
+      if ((is_mirrored && !was_mirrored) || truncation(before, id) != truncation(image_, id)) {
+        EXPECT_GT(partition.leader_epoch, known->leader_epoch) << id;
+      }
+      if (was_mirrored && !is_mirrored) {
+        EXPECT_EQ(before.mirrored_topics.Find(id.topic)->phase, metadata::MirrorPhase::kSealing);
+      }
+    }
+  }
+
   // Nobody leads who may lack something but by the word of the topic, which may be that page caches
   // are enough, or of an administrator: of all others it is known at any time who has everything.
   void CheckConsent(const Image& before, const Command& command) {
@@ -531,6 +641,8 @@ class World {
   }
 
   std::mt19937_64 random_;
+  const bool has_mirrors_;
+  std::set<int> mirror_changes_;
   MetadataMachine machine_{ControllerId(1)};
   Image image_;
   Copies copies_;
@@ -560,6 +672,18 @@ TEST(Decisions, OfAnyOrderLeaveLawfulImagesAndLeadersThatHaveEverything) {
     if (kind == Command(ElectLongest()).index()) continue;
     EXPECT_GT(kinds[kind], 0) << "no command of kind " << kind << " was ever decided";
   }
+}
+
+TEST(Decisions, OfMirrorsKeepThoseRulesAndFenceTheirLeaders) {
+  std::set<int> changes;
+  for (uint64_t seed = 1; seed <= 40 && !HasFailure(); ++seed) {
+    SCOPED_TRACE("seed " + std::to_string(seed));
+    World world(seed, /*has_mirrors=*/true);
+    world.Run(500);
+    changes.insert(world.mirror_changes().begin(), world.mirror_changes().end());
+  }
+  // All but updates, ACLs and recovery points, which touch no partition.
+  EXPECT_EQ(changes.size(), 9);
 }
 
 }  // namespace

@@ -43,8 +43,11 @@ class TieredMetadata {
     Write(entry);
   }
 
-  Answer<Outcome> Submit(const Command& command) {
-    const Decision decision = machine_.Decide(image_, command, {});
+  // As a recovery of the quorum does.
+  void Replace(metadata::Image image) { image_ = std::move(image); }
+
+  Answer<Outcome> Submit(const Command& command, WallTime now = {}) {
+    const Decision decision = machine_.Decide(image_, command, {.wall = now});
     if (decision.entry) Write(*decision.entry);
     return decision.answer;
   }
