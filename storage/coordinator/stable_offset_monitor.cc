@@ -39,7 +39,9 @@ std::optional<OpenTransaction> OpenTransactionOf(const partition::Partition& par
   return transaction;
 }
 
+// Those of a mirrored partition have their coordinators in the source cluster.
 void AddOpenTransactions(const partition::Partition& partition, std::vector<OpenTransaction>& all) {
+  if (partition.state().is_mirrored) return;
   for (const auto& [producer, open] : partition.log()->transactions().facts().open) {
     all.push_back(OpenTransactionOf(partition, producer).value());
   }
@@ -151,7 +153,8 @@ const partition::Partition* StableOffsetMonitor::FindLed(const PartitionId& id) 
 
 bool StableOffsetMonitor::IsStillOpen(const OpenTransaction& transaction) const {
   const partition::Partition* partition = FindLed(transaction.partition);
-  return partition && OpenTransactionOf(*partition, transaction.producer.id) == transaction;
+  return partition && !partition->state().is_mirrored &&
+         OpenTransactionOf(*partition, transaction.producer.id) == transaction;
 }
 
 }  // namespace weir::coordinator

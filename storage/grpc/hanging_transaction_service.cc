@@ -54,6 +54,12 @@ Answer<AbortCommand> CommandOf(const Request& request, const metadata::Image& im
                   "name a partition as topics/{topic}/partitions/{n}, or give only producer_ids");
   }
   command.partition = name->IdIn(image);
+  if (command.partition && image.IsMirrored(command.partition->topic)) {
+    return Refuse(ErrorCode::kPolicyViolation,
+                  "topic " + name->topic +
+                      " is a mirror's read-only copy: abort the transaction at the source, or run "
+                      "weir mirror failover, which aborts all that are open");
+  }
   if (command.partition) return command;
   return Refuse(ErrorCode::kUnknownTopicOrPartition,
                 "there is no partition " + Excerpt(name->topic, metadata::kTopicNameMax) + "/" +

@@ -28,6 +28,10 @@ void Write(Broker& broker, const Asked& asked, Callback<void(int16_t)> done) {
   if (marker.transaction_result || marker.producer_id < 0 || marker.producer_epoch < 0) {
     return done(static_cast<int16_t>(ErrorCode::kInvalidRequest));
   }
+  // Its leader would acknowledge the marker without appending it.
+  if (broker.catalog->image().IsMirrored(id->topic)) {
+    return done(static_cast<int16_t>(ErrorCode::kPolicyViolation));
+  }
   broker.coordinators->WriteMarker(
       {*id, {ProducerOf(marker), false, LeaderEpoch(marker.coordinator_epoch)}},
       [done = std::move(done)](const Answer<void>& written) mutable { done(CodeOf(written)); });
