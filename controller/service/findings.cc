@@ -361,7 +361,7 @@ size_t CharacterAt(std::string_view text) {
 
 }  // namespace
 
-std::string Legible(const std::string& bytes) {
+std::string Legible(const std::string& bytes, size_t bytes_max) {
   std::string legible;
   for (std::string_view rest = bytes; !rest.empty();) {
     const size_t length = CharacterAt(rest);
@@ -369,7 +369,7 @@ std::string Legible(const std::string& bytes) {
     legible += prints ? std::string(rest.substr(0, length)) : "?";
     rest.remove_prefix(std::max<size_t>(length, 1));
   }
-  return Excerpt(legible, kWordsMost);
+  return Excerpt(legible, bytes_max);
 }
 
 Findings Examine(const HealthFacts& facts) {
@@ -377,7 +377,7 @@ Findings Examine(const HealthFacts& facts) {
   for (auto* find : {FindControllers, FindNodes, FindDisks, FindClocks, FindPartitions,
                      FindStuckStableOffsets, FindStuckRoutes, FindStalledQueues, FindFeatures,
                      FindMissingTopics, FindSecurityProblems, FindTieringProblems,
-                     FindSchemaRegistryProblems}) {
+                     FindSchemaRegistryProblems, FindMirrorProblems}) {
     find(facts, found);
   }
   Findings findings;

@@ -49,6 +49,6 @@ Findings Examine(const HealthFacts& facts);
 
 // Words of another process as a message may carry them: what is no UTF-8, or does not print, is
 // '?'.
-std::string Legible(const std::string& bytes);
+std::string Legible(const std::string& bytes, size_t bytes_max = 200);
 
 }  // namespace weir::service

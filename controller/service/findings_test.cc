@@ -7,6 +7,7 @@
 
 #include "common/metadata/tiering.h"
 #include "controller/service/health.h"
+#include "proto/admin/mirrors.pb.h"
 
 namespace weir::service {
 namespace {
@@ -305,6 +306,41 @@ TEST_F(HealthOf, AStuckStableOffsetCountsOnlyAsItsLeaderReportsIt) {
       << Told();
   stuck->set_partition(1);
   EXPECT_EQ(Told(), "");
+}
+
+TEST_F(HealthOf, AStuckStableOffsetOfACopyPointsToItsMirror) {
+  facts_.image.mirrored_topics.Set(kOrders, {.mirror = "old"});
+  node::v1::HealthReport& report = facts_.reports.emplace_back();
+  report.set_node_id(1);
+  report.add_stuck_partitions()->set_topic_id(kOrders.ToBytes());
+  EXPECT_THAT(Told(), testing::HasSubstr("weir mirror describe old"));
+  EXPECT_THAT(Told(), testing::Not(testing::HasSubstr("weir transaction list")));
+}
+
+TEST_F(HealthOf, AMirrorHasOneFindingForEachCause) {
+  using Problem = admin::v1::MirrorProblem;
+  const auto report = [&](Problem::Cause cause, int32_t partition_count, const std::string& text) {
+    node::v1::MirrorReport& problem = *facts_.reports.emplace_back().add_mirrors();
+    problem.set_mirror("old");
+    problem.set_mirror_created_in(7);
+    problem.set_cause(cause);
+    problem.set_partition_count(partition_count);
+    problem.set_message(text);
+    problem.set_next_step("act");
+  };
+  report(Problem::CAUSE_SOURCE_WRITTEN, 1, "written");
+  report(Problem::CAUSE_NOT_COPIED, 0, "a\x1b");
+  report(Problem::CAUSE_DIVERGED, 2, "orders-0: lost");
+  report(Problem::CAUSE_DIVERGED, 1, "orders-1: lost");
+  EXPECT_EQ(Told(), "");
+  facts_.image.mirrors.Set("old", {.name = "old", .created_in = LogIndex(8)});
+  EXPECT_EQ(Told(), "");
+  facts_.image.mirrors.Set("old", {.name = "old", .created_in = LogIndex(7)});
+  EXPECT_EQ(Told(),
+            "! mirror_stuck mirrors/old: mirror old is stuck in 3 partitions: orders-0: lost. Next "
+            "step: act\n"
+            "? mirror_not_copied mirrors/old: mirror old: a?. Next step: act\n"
+            "? mirror_source_written mirrors/old: mirror old: written. Next step: act\n");
 }
 
 TEST_F(HealthOf, MissingTopicsAreBoundedAndTheirClientsQuoted) {

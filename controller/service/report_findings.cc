@@ -8,11 +8,13 @@
 #include <set>
 #include <sstream>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/topic_name.h"
+#include "proto/admin/mirrors.pb.h"
 
 namespace weir::service {
 namespace {
@@ -22,6 +24,8 @@ using node::v1::HealthReport;
 
 constexpr size_t kMissingTopicsMax = 20;
 constexpr size_t kClientsNamedMax = 3;
+// A mirror's problem names the source's error, and its next step has whole commands.
+constexpr size_t kMirrorWordsMax = 1000;
 
 void Add(Findings& findings, Finding::Severity severity, const char* reason,
          const std::string& subject, const std::ostringstream& message) {
@@ -69,13 +73,20 @@ void AddHanging(const decide::PartitionName& partition,
       message);
 }
 
-void AddStuck(const decide::PartitionName& partition, const HealthReport::StuckPartition& stuck,
-              Findings& findings) {
+void AddStuck(const metadata::Image& image, const decide::PartitionName& partition,
+              const HealthReport::StuckPartition& stuck, Findings& findings) {
   std::ostringstream message;
   message << "read_committed consumers of " << partition << " cannot read past offset "
           << stuck.last_stable_offset() << ": the last stable offset has not moved for longer than "
-          << "transaction.max.timeout.ms. Look for a transaction that cannot complete with weir "
-          << "transaction list, and for corrupt batches in the log of the partition's leader";
+          << "transaction.max.timeout.ms. ";
+  if (const TopicId topic = *TopicId::FromBytes(stuck.topic_id()); image.IsMirrored(topic)) {
+    const std::string& mirror = image.mirrored_topics.Find(topic)->mirror;
+    message << "Check with weir mirror describe " << mirror << " that the partition is being "
+            << "copied. If it is, end the transaction that is open at the source";
+  } else {
+    message << "Look for a transaction that cannot complete with weir transaction list, and for "
+            << "corrupt batches in the log of the partition's leader";
+  }
   Add(findings, Finding::SEVERITY_UNHEALTHY, "last_stable_offset_stuck", ResourceName(partition),
       message);
 }
@@ -116,6 +127,23 @@ void AddStalledQueue(const decide::PartitionName& partition, int32_t node_id,
       holds_dead_letters ? "dead_letters_held" : "queue_stalled", ResourceName(partition), message);
 }
 
+void AddMirrorProblem(const node::v1::MirrorReport& problem, Findings& findings) {
+  const int32_t count = problem.partition_count();
+  const bool is_written = problem.cause() == admin::v1::MirrorProblem::CAUSE_SOURCE_WRITTEN;
+  const bool is_stuck = count > 0 && !is_written;
+  std::ostringstream message;
+  message << "mirror " << problem.mirror();
+  if (is_stuck) message << " is stuck in " << count << (count == 1 ? " partition" : " partitions");
+  message << ": " << Legible(problem.message(), kMirrorWordsMax);
+  if (!problem.next_step().empty()) {
+    message << ". Next step: " << Legible(problem.next_step(), kMirrorWordsMax);
+  }
+  const std::string subject = "mirrors/" + problem.mirror();
+  if (is_stuck) return Add(findings, Finding::SEVERITY_UNHEALTHY, "mirror_stuck", subject, message);
+  Add(findings, Finding::SEVERITY_WARNING,
+      is_written ? "mirror_source_written" : "mirror_not_copied", subject, message);
+}
+
 void AddMissing(const std::string& topic, const std::set<std::string>& clients,
                 Findings& findings) {
   std::ostringstream message;
@@ -142,7 +170,7 @@ void FindStuckStableOffsets(const HealthFacts& facts, Findings& findings) {
     }
     for (const auto& stuck : report.stuck_partitions()) {
       if (const auto partition = LedPartition(facts.image, report, stuck)) {
-        AddStuck(*partition, stuck, findings);
+        AddStuck(facts.image, *partition, stuck, findings);
       }
     }
   }
@@ -196,6 +224,24 @@ void FindSchemaRegistryProblems(const HealthFacts& facts, Findings& findings) {
       Add(findings, Finding::SEVERITY_WARNING, "schema_registry_full", "nodes/" + node, message);
     }
   }
+}
+
+void FindMirrorProblems(const HealthFacts& facts, Findings& findings) {
+  // By mirror and cause, and by whether it holds up records.
+  std::map<std::tuple<std::string, int32_t, bool>, node::v1::MirrorReport> problems;
+  for (const HealthReport& report : facts.reports) {
+    for (const auto& problem : report.mirrors()) {
+      const metadata::Mirror* mirror = facts.image.mirrors.Find(problem.mirror());
+      if (mirror == nullptr || mirror->created_in != LogIndex(problem.mirror_created_in())) {
+        continue;
+      }
+      const int32_t count = problem.partition_count();
+      const auto [known, is_first] =
+          problems.try_emplace({mirror->name, problem.cause(), count > 0}, problem);
+      if (!is_first) known->second.set_partition_count(known->second.partition_count() + count);
+    }
+  }
+  for (const auto& [key, problem] : problems) AddMirrorProblem(problem, findings);
 }
 
 void FindMissingTopics(const HealthFacts& facts, Findings& findings) {

@@ -15,6 +15,8 @@ void FindStuckRoutes(const HealthFacts& facts, Findings& findings);
 void FindStalledQueues(const HealthFacts& facts, Findings& findings);
 // "schema_registry_unavailable" and "schema_registry_full".
 void FindSchemaRegistryProblems(const HealthFacts& facts, Findings& findings);
+// "mirror_stuck", "mirror_not_copied" and "mirror_source_written".
+void FindMirrorProblems(const HealthFacts& facts, Findings& findings);
 // "missing_topic".
 void FindMissingTopics(const HealthFacts& facts, Findings& findings);
 

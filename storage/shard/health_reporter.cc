@@ -19,6 +19,8 @@ constexpr Duration kTickInterval = std::chrono::seconds(1);
 constexpr Duration kRepeatInterval = std::chrono::seconds(10);
 // Of each kind. The others are reported when these are dealt with.
 constexpr size_t kPartitionsMax = 20;
+// Each can have 2 KiB of text, and the controller refuses a report above 64 KiB.
+constexpr int kMirrorReportsMax = 16;
 
 void AddStableOffsets(const coordinator::StableOffsetMonitor& monitor, HealthReport& report) {
   const auto hanging = monitor.Hanging();
@@ -68,6 +70,7 @@ HealthReport HealthReporter::Collect() {
   HealthReport report;
   AddStableOffsets(sources_.stable_offsets, report);
   sources_.features.Review(report);
+  while (report.mirrors_size() > kMirrorReportsMax) report.mutable_mirrors()->RemoveLast();
   auto exists = [this](const std::string& topic) {
     return sources_.catalog.image().topic_ids.Contains(topic);
   };
