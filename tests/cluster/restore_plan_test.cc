@@ -9,12 +9,14 @@
 #include <tuple>
 #include <vector>
 
+#include "common/metadata/mirror_records.h"
 #include "common/metadata/route_records.h"
 #include "common/metadata/security_records.h"
 #include "controller/decide/tiering/metadata_fixture.h"
 #include "storage/features/tiering/backup/offset_pages.h"
 #include "storage/features/tiering/core/root.h"
 #include "storage/features/tiering/restore/restore_preview.h"
+#include "storage/features/tiering/restore/restored_mirrors.h"
 
 namespace weir::tier {
 namespace {
@@ -116,6 +118,81 @@ TEST_F(RestorePlan, KeepsTheNewClustersUsersAndLetsThemOwnTheirRoutes) {
   EXPECT_EQ(route.owner.user_created_at, LogIndex(4));
   EXPECT_EQ(route.created_in, new_.image().index);
   EXPECT_EQ(route.start_offsets, (std::vector{Offset(5), Offset(0)}));
+}
+
+class RestoredMirror : public RestorePlan {
+ protected:
+  RestoredMirror() {
+    for (decide::TieredMetadata* each : {&old_, &new_}) {
+      each->Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kMirroringLevel));
+    }
+    old_.Write(metadata::ToRecord(
+        metadata::Mirror{.name = "old", .secrets = "hunter2", .source_cluster_id = "source"}));
+  }
+
+  // Its records up to offset 7 are in the bucket.
+  PartitionId Copy(const std::string& name, metadata::MirrorPhase phase, bool is_tiered = true) {
+    const PartitionId id = is_tiered ? old_.Create(name) : old_.Create(name, 1, {});
+    if (is_tiered) EXPECT_EQ(old_.Commit(id, old_.Successor(id, 0, 7)), ErrorCode::kNone);
+    const metadata::MirroredTopic topic{
+        .mirror = "old", .phase = phase, .mirrored_since = {1000}, .caught_up_at = {4000}};
+    old_.Write(metadata::ToRecord(id.topic, topic));
+    return id;
+  }
+};
+
+TEST_F(RestoredMirror, HasNoSecretInTheBucket) {
+  const std::string stored = EncodeBackup(TakeBackup());
+  EXPECT_FALSE(stored.contains("hunter2"));
+  EXPECT_EQ(DecodeBackup(stored).value().image.mirrors.Find("old")->secrets, "");
+}
+
+TEST_F(RestoredMirror, IsPausedAndItsTopicsAreNeverWritable) {
+  const PartitionId tiered = Copy("tiered", metadata::MirrorPhase::kCopying);
+  const PartitionId local = Copy("local", metadata::MirrorPhase::kCopying, /*is_tiered=*/false);
+  const PartitionId promoted = Copy("promoted", metadata::MirrorPhase::kPromoted);
+  for (const PartitionId& id : {tiered, local}) {
+    old_.Write(metadata::ToRecord(id, metadata::MirroredPartition{Offset(9), true}));
+  }
+  EXPECT_TRUE(PreviewRestore(TakeBackup(), new_.image(), true)
+                  .warnings(0)
+                  .starts_with("Mirror old comes back paused and without its secrets"));
+  Restore(TakeBackup(), [&](const metadata::Image& image) {
+    EXPECT_EQ(image.topics.Contains(tiered.topic), image.IsMirrored(tiered.topic));
+  });
+  const metadata::Image image = new_.image();
+  EXPECT_TRUE(image.mirrors.Find("old")->is_paused);
+  EXPECT_EQ(image.mirrors.Find("old")->secrets, "");
+  EXPECT_TRUE(image.IsMirrored(local.topic));
+  EXPECT_FALSE(image.IsMirrored(promoted.topic));
+  EXPECT_TRUE(*image.mirrored_partitions.Find(tiered) ==
+              metadata::MirroredPartition{.is_diverged = true});
+  EXPECT_EQ(image.mirrored_partitions.Find(local), nullptr);
+  EXPECT_EQ(image.mirrored_topics.Find(tiered.topic)->caught_up_at, WallTime{1000});
+  Restore(TakeBackup());
+  EXPECT_EQ(new_.image().mirrors, image.mirrors);
+}
+
+TEST_F(RestoredMirror, CopiesOpenTransactionsAgainInsteadOfAbortingThem) {
+  const PartitionId copied = Copy("copied", metadata::MirrorPhase::kCopying);
+  const PartitionId promoted = Copy("promoted", metadata::MirrorPhase::kPromoted);
+  Backup backup = TakeBackup();
+  for (const PartitionId& id : {copied, promoted}) {
+    backup.cuts[id] = {.tail = {{.base = Offset(7), .end = Offset(12)}},
+                       .open_transaction_count = 1};
+  }
+  DropMirroredTails(backup);
+  EXPECT_EQ(RestoredEnd(backup, copied), Offset(7));
+  EXPECT_TRUE(backup.cuts[copied] == (LogCut{.missing_count = 5, .misses_transactions = true}));
+  EXPECT_EQ(RestoredEnd(backup, promoted), Offset(12));
+}
+
+TEST_F(RestoredMirror, NeedsItsLevelAndItsName) {
+  Backup backup = TakeBackup();
+  EXPECT_TRUE(FitIntoCluster(backup, new_.image(), ""));
+  EXPECT_FALSE(FitIntoCluster(backup, decide::TieredMetadata(2, 3).image(), ""));
+  new_.Write(metadata::ToRecord(metadata::Mirror{.name = "old", .source_cluster_id = "other"}));
+  EXPECT_FALSE(FitIntoCluster(backup, new_.image(), ""));
 }
 
 TEST_F(RestorePlan, KeepsTheNewAuditTopicUnlessTheOldOneIsInTheBucket) {

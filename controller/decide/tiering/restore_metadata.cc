@@ -13,6 +13,7 @@
 #include "common/metadata/features.h"
 #include "common/metadata/group_config.h"
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/mirror_records.h"
 #include "common/metadata/placement.h"
 #include "common/metadata/remote_log_records.h"
 #include "common/metadata/security_records.h"
@@ -22,6 +23,7 @@
 #include "common/metadata/topic_name.h"
 #include "controller/decide/configs.h"
 #include "controller/decide/draft.h"
+#include "controller/decide/mirrors/decisions.h"
 #include "controller/decide/partitions.h"
 #include "controller/decide/tiering/decisions.h"
 
@@ -97,6 +99,7 @@ class Restoration {
     if (record.has_partition()) return RestorePartition(record.partition());
     if (record.has_remote_log()) return RestoreRemoteLog(record);
     if (record.has_route()) return RestoreRoute(record);
+    if (record.has_mirroring()) return RestoreMirroring(record);
     return RefuseRecord("it has a kind of record that is not restored");
   }
 
@@ -193,6 +196,38 @@ class Restoration {
     record.mutable_route()->clear_skips();
     record.mutable_route()->set_created_in(metadata::NextIndex(draft_.image()).value());
     return Add(record);
+  }
+
+  // Only in the entry of its topic or partition: later, an operator may have changed its phase.
+  Answer<void> RestoreMirroring(const Record& record) {
+    const metadata::v1::MirroringRecord& stored = record.mirroring();
+    if (stored.has_mirror()) return RestoreMirror(metadata::FromRecord(stored.mirror()));
+    if (stored.has_topic()) {
+      const TopicId id(metadata::UuidOf(stored.topic().topic_id()));
+      return std::ranges::count(new_topics_, id) > 0 ? Add(record) : Answer<void>();
+    }
+    if (!stored.has_partition()) return RefuseRecord("it removes a mirror");
+    const PartitionId id{TopicId(metadata::UuidOf(stored.partition().topic_id())),
+                         PartitionIndex(stored.partition().partition())};
+    return new_partitions_.contains(id) ? Add(record) : Answer<void>();
+  }
+
+  Answer<void> RestoreMirror(metadata::Mirror mirror) {
+    const Image& image = draft_.image();
+    if (auto allowed = metadata::RequireLevel(image, metadata::kMirroringLevel, "its mirrors");
+        !allowed) {
+      return RefuseRecord(allowed.error().message);
+    }
+    if (image.mirrors.Contains(mirror.name)) return {};
+    if (!metadata::ValidateTopicName(mirror.name) || mirror.copied_acls.size() > kMirrorAclsMax ||
+        mirror.spec.size() > kMirrorDefinitionBytesMax ||
+        mirror.source_cluster_id.size() > kWordBytesMax) {
+      return RefuseRecord("it has a mirror that is too large, or has an invalid name");
+    }
+    mirror.created_in = metadata::NextIndex(image);
+    mirror.secrets.clear();
+    mirror.is_paused = true;
+    return Add(metadata::ToRecord(mirror));
   }
 
   Draft draft_;

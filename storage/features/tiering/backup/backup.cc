@@ -28,6 +28,17 @@ Result<void> ValidateBackupConfigs(const metadata::Image& image) {
   return {};
 }
 
+// They would let whoever reads the bucket log in at another cluster.
+metadata::Image WithoutMirrorSecrets(const metadata::Image& image) {
+  metadata::Image stripped = image;
+  for (const auto& [name, stored] : image.mirrors) {
+    metadata::Mirror mirror = stored;
+    mirror.secrets.clear();
+    stripped.mirrors.Set(name, std::move(mirror));
+  }
+  return stripped;
+}
+
 std::string TextOf(const BackupName& name) {
   return std::to_string(name.restore_count) + "-" + std::to_string(name.index.value()) + "-" +
          std::to_string(name.taken_at.ms) + "-" + std::to_string(name.nonce);
@@ -161,7 +172,7 @@ void AddFeatureParts(const v1::Backup& stored, Backup& backup) {
 std::string EncodeBackup(const Backup& backup) {
   v1::Backup out;
   out.set_taken_at_ms(backup.taken_at.ms);
-  out.set_metadata(metadata::WriteSnapshot(backup.image));
+  out.set_metadata(metadata::WriteSnapshot(WithoutMirrorSecrets(backup.image)));
   out.mutable_groups()->Add(backup.groups.begin(), backup.groups.end());
   for (const auto& [source, position] : backup.route_positions) {
     v1::Backup::RoutePosition& added = *out.add_route_positions();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A backup: one object with all that a restore needs besides the partitions' own objects. It
-// contains the users' SCRAM keys. Pure.
+// contains the users' SCRAM keys, and no secret of a mirror. Pure.
 //
 //   ORIGIN/backups/RESTORE-COUNT-INDEX-TIME-NONCE
 //   ORIGIN/tails/RESTORE-COUNT-INDEX-TIME-NONCE/TOPIC-ID-PARTITION-BASE

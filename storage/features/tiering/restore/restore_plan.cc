@@ -11,6 +11,7 @@
 #include "common/base/planted_bug.h"
 #include "common/metadata/apply.h"
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/mirror_records.h"
 #include "common/metadata/records.h"
 #include "common/metadata/remote_log_records.h"
 #include "common/metadata/route_records.h"
@@ -18,6 +19,7 @@
 #include "common/metadata/tiering.h"
 #include "common/metadata/topic_config.h"
 #include "storage/features/tiering/core/root.h"
+#include "storage/features/tiering/restore/restored_mirrors.h"
 #include "storage/partition/proto_ids.h"
 
 namespace weir::tier {
@@ -71,8 +73,11 @@ void AddSecurity(const Image& image, BatchList& batches) {
 void AddTopic(const Backup& backup, const metadata::Topic& topic, const Image& cluster,
               BatchList& batches) {
   const std::string resource = topic.id.ToString();
-  // No image has the topic without its settings and a partition.
+  // No image has the topic without its settings, its mirror and a partition.
   MetadataBatch together = {metadata::ToRecord(topic)};
+  if (const auto mirrored = RestoredMirroring(backup, topic.id)) {
+    together.push_back(metadata::ToRecord(topic.id, *mirrored));
+  }
   backup.image.ForEachConfig(
       ConfigScope::kTopic, resource, [&](const std::string& key, const std::string& value) {
         if (!IsPortable(ConfigScope::kTopic, key)) return;
@@ -86,6 +91,9 @@ void AddTopic(const Backup& backup, const metadata::Topic& topic, const Image& c
   backup.image.ForEachPartition(topic.id, [&](const PartitionId& id, const auto& partition) {
     together.push_back(metadata::ToRecord(id, partition));
     if (const auto* log = RestoredLog(backup, id)) together.push_back(metadata::ToRecord(id, *log));
+    if (const auto mirrored = RestoredMirroring(backup, id)) {
+      together.push_back(metadata::ToRecord(id, *mirrored));
+    }
     batches.Add(std::exchange(together, {}));
   });
 }
@@ -137,6 +145,7 @@ Answer<void> FitIntoCluster(Backup& backup, const Image& cluster, const std::str
                   "an earlier release of this cluster has given out producer ids that the backup's "
                   "partitions may know: restore into a new cluster");
   }
+  if (auto fit = CheckMirrorsFit(backup, cluster); !fit) return fit;
   for (const auto& [name, id] : cluster.topic_ids) {
     if (metadata::IsInternalTopic(name) || backup.image.topics.Contains(id)) continue;
     if (name != audit_topic) {
@@ -204,6 +213,7 @@ std::vector<MetadataBatch> MetadataBatches(const Backup& backup, const Image& cl
     if (key.scope == ConfigScope::kTopic || !IsPortable(key.scope, key.key)) continue;
     batches.Add({metadata::ToRecord(key, &value)});
   }
+  for (const auto& [name, mirror] : image.mirrors) batches.Add({metadata::ToRecord(mirror)});
   batches.EndBatch();
   for (const auto& [id, topic] : image.topics) {
     if (!metadata::IsInternalTopic(topic.name)) AddTopic(backup, topic, cluster, batches);

@@ -11,6 +11,7 @@
 #include "common/metadata/placement.h"
 #include "common/metadata/tiering.h"
 #include "storage/features/tiering/restore/restore_plan.h"
+#include "storage/features/tiering/restore/restored_mirrors.h"
 
 namespace weir::tier {
 namespace {
@@ -126,6 +127,7 @@ RestoreClusterResponse PreviewRestore(const Backup& backup, const metadata::Imag
   out.set_has_restore_point(backup.has_restore_point);
   AddTransactionWarnings(backup, out);
   AddDefaultWarnings(backup, cluster, out);
+  for (const std::string& warning : MirrorWarnings(backup, cluster)) out.add_warnings(warning);
   return out;
 }
 

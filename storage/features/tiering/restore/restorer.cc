@@ -26,6 +26,7 @@
 #include "storage/features/tiering/restore/lost_history.h"
 #include "storage/features/tiering/restore/restore_plan.h"
 #include "storage/features/tiering/restore/restore_preview.h"
+#include "storage/features/tiering/restore/restored_mirrors.h"
 #include "storage/features/tiering/restore/tail_adoption.h"
 #include "storage/features/tiering/tasks/object_requests.h"
 
@@ -201,6 +202,7 @@ host::Task<Result<Restorer::NamedBackup>> Restorer::LoadNewestBackup(ClusterId o
   if (names->empty()) co_return Fail(Error::Kind::kNotFound, "the bucket's backups were deleted");
   auto backup = co_await LoadBackup(scope_.host(), origin, names->back());
   if (!backup) co_return std::unexpected(backup.error());
+  DropMirroredTails(*backup);
   co_return NamedBackup{names->back(), *std::move(backup)};
 }
 
