@@ -60,6 +60,12 @@ std::optional<M> ValueIn(std::string_view bytes) {
 using EachRecord = std::function<void(std::string_view key, std::optional<std::string_view> value)>;
 void ForEachRecord(const records::BatchHeader& header, const Bytes& batch, const EachRecord& each);
 
+// A record has -1 for a time that is absent.
+inline int64_t StoredTime(std::optional<WallTime> time) { return time ? time->ms : -1; }
+inline std::optional<WallTime> TimeIn(int64_t stored) {
+  return stored < 0 ? std::nullopt : std::optional(WallTime{stored});
+}
+
 inline int32_t MillisecondsOf(Duration time) {
   return static_cast<int32_t>(time / std::chrono::milliseconds(1));
 }

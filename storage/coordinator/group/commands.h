@@ -11,6 +11,7 @@
 #include <variant>
 #include <vector>
 
+#include "storage/coordinator/core/mirrored_offsets.h"
 #include "storage/coordinator/core/turn.h"
 #include "storage/coordinator/group/state.h"
 #include "storage/coordinator/share/commands.h"
@@ -99,6 +100,12 @@ struct Commit {
   bool validate_only = false;
 };
 
+// The verdicts are those of CheckCopy. NON_EMPTY_GROUP: the group has members.
+struct CopyOffsets {
+  using Outcome = Verdicts;
+  MirroredOffsets copy;
+};
+
 struct FetchedOffset {
   TopicPartition partition;
   Committed committed;
@@ -173,7 +180,8 @@ using Command = std::variant<Join, Sync, Heartbeat, Leave, ConsumerHeartbeat, Co
                              DeleteOffsets, EndTransaction, Delete, List, Describe,
                              share::Heartbeat, share::LoadState, share::WriteState,
                              share::DescribeOffsets, share::AlterOffsets, share::DeleteOffsets,
-                             streams::Heartbeat, streams::Describe, routing::SwapCheckpoint>;
+                             streams::Heartbeat, streams::Describe, routing::SwapCheckpoint,
+                             CopyOffsets, share::CopyOffsets>;
 using Outcome =
     std::variant<Done, Verdicts, Joined, Synced, Reconciled, FetchOffsets::Outcome, List::Outcome,
                  Description, share::LoadedState, share::DescribeOffsets::Outcome,

@@ -36,6 +36,38 @@ Verdicts GroupOffsets::Write(const Commit& commit) {
   return verdicts;
 }
 
+Verdicts GroupOffsets::Copy(const MirroredOffsets& copy) {
+  const std::set<TopicPartition> pending = Pending();
+  const Offsets before = committed();
+  auto write = [&](const MirroredOffsets::Entry& entry) {
+    const metadata::Topic* topic = turn_.image.topics.Find(entry.partition.topic);
+    if (topic == nullptr) return ErrorCode::kUnknownTopicId;
+    const TopicPartition partition{topic->name, entry.partition.index.value()};
+    const Committed* stored = before.Find(partition);
+    if (stored != nullptr && !IsOfLivingTopic(partition, *stored)) stored = nullptr;
+    OffsetOrigin origin;
+    if (stored != nullptr) origin.mirrored_at = stored->mirrored_at;
+    if (stored != nullptr && !origin.mirrored_at) origin.claimed_at = stored->at;
+    if (pending.contains(partition)) origin.claimed_at = WallTime{INT64_MAX};
+    const ErrorCode verdict = CheckCopy(turn_, copy, entry.partition, origin);
+    const bool is_unchanged = origin.mirrored_at && stored->offset == entry.offset &&
+                              stored->metadata == entry.metadata;
+    if (verdict != ErrorCode::kNone || (is_unchanged && !copy.is_last)) return verdict;
+    // A Java consumer reads nothing while its offset's epoch is above the partition's, so the
+    // offset gets none.
+    const Committed offset{.offset = entry.offset,
+                           .metadata = entry.metadata,
+                           .at = turn_.wall,
+                           .topic = topic->id,
+                           .mirrored_at = copy.read_at};
+    turn_.Write(OffsetRecord(group_, partition, &offset));
+    return verdict;
+  };
+  Verdicts verdicts;
+  for (const MirroredOffsets::Entry& entry : copy.entries) verdicts.push_back(write(entry));
+  return verdicts;
+}
+
 std::vector<FetchedOffset> GroupOffsets::Read(const FetchOffsets& fetch) {
   std::set<TopicPartition> unstable;
   if (fetch.wants_stable && !PLANTED_BUG("group: unstable offsets are told")) unstable = Pending();
@@ -96,6 +128,14 @@ void GroupOffsets::Expire(const std::set<std::string>& subscribed, WallTime grou
   int left = 10'000;
   const std::set<TopicPartition> pending = Pending();
   for (const auto& [partition, offset] : committed()) {
+    if (offset.mirrored_at && turn_.image.IsMirrored(offset.topic)) {
+      if (pending.contains(partition) || !IsDueForRenewal(offset)) continue;
+      Committed renewed = offset;
+      renewed.at = turn_.wall;
+      turn_.Write(OffsetRecord(group_, partition, &renewed));
+      if (--left == 0) return;
+      continue;
+    }
     const WallTime expires_at = offset.expires_at.value_or(
         ExpiryOf(std::max(offset.at, group_changed_at), turn_.config.offsets_retention_ms));
     const bool is_old =
@@ -104,6 +144,13 @@ void GroupOffsets::Expire(const std::set<std::string>& subscribed, WallTime grou
     turn_.Write(OffsetRecord(group_, partition, nullptr));
     if (--left == 0) return;
   }
+}
+
+// After a failover it then has most of its retention time left, even if the mirror is deleted.
+bool GroupOffsets::IsDueForRenewal(const Committed& offset) const {
+  constexpr int64_t kRetentionParts = 8;
+  return turn_.is_wall_agreed &&
+         turn_.wall >= ExpiryOf(offset.at, turn_.config.offsets_retention_ms / kRetentionParts);
 }
 
 std::set<TopicPartition> GroupOffsets::Pending() {

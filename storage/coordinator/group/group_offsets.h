@@ -16,10 +16,12 @@ class GroupOffsets {
   GroupOffsets(Turn& turn, const std::string& group) : turn_(turn), group_(group) {}
 
   Verdicts Write(const Commit& commit);
+  Verdicts Copy(const MirroredOffsets& copy);
   std::vector<FetchedOffset> Read(const FetchOffsets& fetch);
   Verdicts Erase(const DeleteOffsets& erase, const std::set<std::string>& subscribed);
   void EraseAll();
   // Those of topics that are gone, and those that nobody has used for their retention time.
+  // Those that a mirror wrote are renewed instead, for as long as their topic is read-only.
   void Expire(const std::set<std::string>& subscribed, WallTime group_changed_at);
 
   bool empty() { return committed().empty() && Pending().empty(); }
@@ -29,6 +31,7 @@ class GroupOffsets {
   std::set<TopicPartition> Pending();
   std::set<TopicPartition> All();
   bool IsOfLivingTopic(const TopicPartition& partition, const Committed& offset) const;
+  bool IsDueForRenewal(const Committed& offset) const;
 
   Turn& turn_;
   const std::string& group_;

@@ -88,9 +88,14 @@ bool FitsInOneBatch(const std::string& id, const Commit& commit) {
   return id_bytes <= kIdBytesMax && bytes <= kCommitBytesMax;
 }
 
+bool WritesOffsets(const Command& command) {
+  return std::holds_alternative<Commit>(command) || std::holds_alternative<CopyOffsets>(command);
+}
+
 bool MakesRecordsObsolete(const Command& command) {
   return std::holds_alternative<Delete>(command) ||
          std::holds_alternative<share::AlterOffsets>(command) ||
+         std::holds_alternative<share::CopyOffsets>(command) ||
          std::holds_alternative<share::DeleteOffsets>(command);
 }
 
@@ -145,7 +150,7 @@ void Groups::Decide(Turn& turn, const std::string& id, Ticket ticket, const Comm
   auto taken = std::visit([&](const auto& what) { return this->Run(at, what); }, command);
   if (!taken) turn.Reply(ticket, std::unexpected(std::move(taken.error())));
   if (!IsIdle(at.group) || std::holds_alternative<share::ShareGroup>(at.group) ||
-      (taken && std::holds_alternative<Commit>(command))) {
+      (taken && WritesOffsets(command))) {
     sweeps_.SetIfNone(id, turn.now + turn.config.offsets_checked_every);
   }
   if (taken && MakesRecordsObsolete(command)) ExpediteSweep(turn.state(), turn, id);
@@ -357,6 +362,14 @@ Answer<void> Groups::Run(const Case& at, const Commit& commit) {
   }
   if (commit.validate_only) return Reply(at, Verdicts());
   return Reply(at, GroupOffsets(at.turn, at.id).Write(commit));
+}
+
+Answer<void> Groups::Run(const Case& at, const CopyOffsets& command) {
+  if (auto takes = CheckTakesOffsets(at); !takes) return takes;
+  if (auto valid = CheckCopySize(at.id, command.copy); !valid) return valid;
+  const bool has_members = !IsIdle(at.group) || SummaryOf(at.turn, at.group).member_count > 0;
+  if (has_members && !OverwritesActiveGroups()) return RefuseInUse();
+  return Reply(at, GroupOffsets(at.turn, at.id).Copy(command.copy));
 }
 
 Answer<void> Groups::Run(const Case& at, const FetchOffsets& fetch) {

@@ -67,6 +67,7 @@ class Groups {
   static Answer<void> Run(const Case& at, const Leave& leave);
   static Answer<void> Run(const Case& at, const ConsumerHeartbeat& heartbeat);
   static Answer<void> Run(const Case& at, const Commit& commit);
+  static Answer<void> Run(const Case& at, const CopyOffsets& command);
   static Answer<void> Run(const Case& at, const FetchOffsets& fetch);
   static Answer<void> Run(const Case& at, const DeleteOffsets& erase);
   static Answer<void> Run(const Case& at, const EndTransaction& end);

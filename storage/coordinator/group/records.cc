@@ -69,6 +69,7 @@ Record OffsetRecord(std::string_view group, const TopicPartition& partition,
                                  .commit_timestamp = committed->at.ms,
                                  .topic_id = committed->topic};
   if (committed->expires_at) value.weir_expire_timestamp = committed->expires_at->ms;
+  value.weir_mirrored_timestamp = StoredTime(committed->mirrored_at);
   record.value = ValueBytes(kOffsetVersion, value);
   return record;
 }
@@ -82,7 +83,8 @@ std::optional<Committed> CommittedIn(std::string_view value) {
                    .metadata = std::string(read->metadata),
                    .at = {read->commit_timestamp},
                    .topic = TopicId(read->topic_id),
-                   .expires_at = expiry_ms < 0 ? std::nullopt : std::optional(WallTime{expiry_ms})};
+                   .expires_at = TimeIn(expiry_ms),
+                   .mirrored_at = TimeIn(read->weir_mirrored_timestamp)};
 }
 
 Record GenerationRecord(std::string_view group, const Generation* generation) {

@@ -127,6 +127,8 @@ struct Committed {
   Offset written;
   // Set where the commit named a retention time, which overrides offsets.retention.minutes.
   std::optional<WallTime> expires_at;
+  // No client committed it: a mirror read it from its source at this time.
+  std::optional<WallTime> mirrored_at;
   bool operator==(const Committed&) const = default;
 };
 using Offsets = PersistentMap<TopicPartition, Committed>;

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "storage/coordinator/core/mirrored_offsets.h"
 #include "storage/coordinator/core/topic_partition.h"
 #include "storage/coordinator/core/turn.h"
 #include "storage/coordinator/share/state.h"
@@ -84,9 +85,17 @@ struct DeleteOffsets {
   std::vector<std::string> topics;
 };
 
+// A mirror sets the start offsets, and creates the group if necessary. The verdicts are those of
+// CheckCopy. NON_EMPTY_GROUP: it has members.
+struct CopyOffsets {
+  using Outcome = group::Verdicts;
+  MirroredOffsets copy;
+};
+
 template <class T>
-concept Command = std::same_as<T, Heartbeat> || std::same_as<T, LoadState> ||
-                  std::same_as<T, WriteState> || std::same_as<T, DescribeOffsets> ||
-                  std::same_as<T, AlterOffsets> || std::same_as<T, DeleteOffsets>;
+concept Command =
+    std::same_as<T, Heartbeat> || std::same_as<T, LoadState> || std::same_as<T, WriteState> ||
+    std::same_as<T, DescribeOffsets> || std::same_as<T, AlterOffsets> ||
+    std::same_as<T, DeleteOffsets> || std::same_as<T, CopyOffsets>;
 
 }  // namespace weir::coordinator::share

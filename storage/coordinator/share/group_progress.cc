@@ -84,7 +84,8 @@ Answer<void> GroupProgress::TakeOver(const PartitionId& partition, const Writer&
     if (checkpoint.is_reset) return RefuseWriter();
   } else {
     if (HasVoidPages(At(stored_.partitions, partition))) return RefuseUntilErased();
-    checkpoint = {.writer = writer, .progress = checkpoint.progress};
+    checkpoint = {
+        .writer = writer, .progress = checkpoint.progress, .claimed_at = ClaimTime(partition)};
     if (IsAddedPartition(stored_, turn_.image, partition)) checkpoint.progress = Progress{};
     BeginTopic(partition);
   }
@@ -146,11 +147,18 @@ Answer<std::vector<PartitionProgress>> GroupProgress::Run(const DescribeOffsets&
   return all;
 }
 
-void GroupProgress::Reset(const PartitionId& partition, std::optional<Offset> start) {
+std::optional<WallTime> GroupProgress::ClaimTime(const PartitionId& partition) const {
+  return turn_.image.IsMirrored(partition.topic) ? std::optional(turn_.wall) : std::nullopt;
+}
+
+void GroupProgress::Reset(const PartitionId& partition, std::optional<Offset> start,
+                          std::optional<WallTime> mirrored_at) {
   // The writer stays, so that its delayed loads and those of its predecessors are still refused.
   Checkpoint checkpoint = CheckpointOf(partition);
   const int64_t dead_letters = checkpoint.progress.value_or(Progress{}).dead_letter_count;
   checkpoint.is_reset = true;
+  checkpoint.mirrored_at = mirrored_at;
+  checkpoint.claimed_at = start && !mirrored_at ? ClaimTime(partition) : std::nullopt;
   checkpoint.progress = start.transform([&](Offset offset) {
     return Progress{.start_offset = offset, .frontier = offset, .dead_letter_count = dead_letters};
   });
@@ -170,6 +178,26 @@ Answer<group::Verdicts> GroupProgress::Run(const AlterOffsets& alter) {
     verdicts.push_back(partition ? ErrorCode::kNone : ErrorCode::kUnknownTopicOrPartition);
   }
   for (const std::string& topic : begun) RememberTopic(turn_, id_, topic);
+  return verdicts;
+}
+
+Answer<group::Verdicts> GroupProgress::Run(const CopyOffsets& command) {
+  if (!stored_.members.empty() && !OverwritesActiveGroups()) return group::RefuseInUse();
+  const MirroredOffsets& copy = command.copy;
+  group::Verdicts verdicts;
+  std::set<TopicId> begun;
+  for (const MirroredOffsets::Entry& entry : copy.entries) {
+    const Checkpoint stored = CheckpointOf(entry.partition);
+    const OffsetOrigin origin{stored.mirrored_at, stored.claimed_at};
+    verdicts.push_back(CheckCopy(turn_, copy, entry.partition, origin));
+    const bool is_unchanged =
+        stored.mirrored_at && stored.progress && stored.progress->start_offset == entry.offset;
+    if (verdicts.back() != ErrorCode::kNone || (is_unchanged && !copy.is_last)) continue;
+    Reset(entry.partition, entry.offset, copy.read_at);
+    begun.insert(entry.partition.topic);
+  }
+  for (const TopicId& topic : begun)
+    RememberTopic(turn_, id_, turn_.image.topics.Find(topic)->name);
   return verdicts;
 }
 

@@ -27,6 +27,7 @@ class GroupProgress {
   Answer<std::vector<PartitionProgress>> Run(const DescribeOffsets&) const;
   Answer<group::Verdicts> Run(const AlterOffsets& alter);
   Answer<group::Verdicts> Run(const DeleteOffsets& erase);
+  Answer<group::Verdicts> Run(const CopyOffsets& command);
 
  private:
   Checkpoint CheckpointOf(const PartitionId& partition) const;
@@ -35,7 +36,10 @@ class GroupProgress {
   Answer<void> TakeOver(const PartitionId& partition, const Writer& writer);
   std::vector<PartitionId> PartitionsOf(const std::string& topic) const;
   // Nothing: the group has not begun the partition.
-  void Reset(const PartitionId& partition, std::optional<Offset> start);
+  void Reset(const PartitionId& partition, std::optional<Offset> start,
+             std::optional<WallTime> mirrored_at = std::nullopt);
+  // What the checkpoint records when a client uses the partition.
+  std::optional<WallTime> ClaimTime(const PartitionId& partition) const;
 
   group::Turn& turn_;
   const std::string& id_;

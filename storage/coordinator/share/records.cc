@@ -45,7 +45,9 @@ std::optional<Checkpoint> CheckpointIn(std::string_view value) {
   if (!read) return std::nullopt;
   Checkpoint checkpoint{.writer = {LeaderEpoch(read->leader_epoch), read->load_number},
                         .sequence = read->sequence,
-                        .is_reset = read->is_reset};
+                        .is_reset = read->is_reset,
+                        .mirrored_at = TimeIn(read->mirrored_timestamp),
+                        .claimed_at = TimeIn(read->claimed_timestamp)};
   if (const auto& stored = read->progress) {
     checkpoint.progress = {Offset(stored->start_offset), Offset(stored->frontier),
                            stored->unfinished_count,     stored->delayed_count,
@@ -150,7 +152,9 @@ Record CheckpointRecord(std::string_view id, const PartitionId& partition,
   CheckpointValue value{.leader_epoch = checkpoint->writer.leader_epoch.value(),
                         .load_number = checkpoint->writer.load_number,
                         .sequence = checkpoint->sequence,
-                        .is_reset = checkpoint->is_reset};
+                        .is_reset = checkpoint->is_reset,
+                        .mirrored_timestamp = StoredTime(checkpoint->mirrored_at),
+                        .claimed_timestamp = StoredTime(checkpoint->claimed_at)};
   if (const auto& progress = checkpoint->progress) {
     value.progress =
         CheckpointValue::Progress{progress->start_offset.value(), progress->frontier.value(),

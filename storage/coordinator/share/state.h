@@ -68,6 +68,9 @@ struct Checkpoint {
   bool is_reset = false;
   // Nothing: the group has not begun the partition.
   std::optional<Progress> progress;
+  // Only of a mirrored topic, as in OffsetOrigin.
+  std::optional<WallTime> mirrored_at;
+  std::optional<WallTime> claimed_at;
   bool operator==(const Checkpoint&) const = default;
 };
 

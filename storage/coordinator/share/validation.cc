@@ -95,6 +95,19 @@ Answer<void> Validate(const metadata::Image&, const std::string& id, const Delet
   return CheckGroupId(id);
 }
 
+Answer<void> Validate(const metadata::Image& image, const std::string& id,
+                      const CopyOffsets& command) {
+  if (auto valid = CheckGroupId(id); !valid) return valid;
+  const auto is_copied = [&](const MirroredOffsets::Entry& entry) {
+    return IsCopiedBy(image, command.copy.mirror, entry.partition);
+  };
+  // The group is not created for nothing.
+  if (std::ranges::none_of(command.copy.entries, is_copied)) {
+    return Refuse(ErrorCode::kUnknownTopicId, "the mirror copies none of these partitions");
+  }
+  return CheckCopySize(id, command.copy);
+}
+
 Answer<void> CheckPartitionCount(const std::string& id, size_t partitions) {
   const size_t most = kDecisionBytesMax / (id.size() + kCheckpointBytes);
   if (partitions <= most) return {};

@@ -22,6 +22,8 @@ Answer<void> Validate(const metadata::Image& image, const std::string& id, const
 Answer<void> Validate(const metadata::Image& image, const std::string& id,
                       const AlterOffsets& alter);
 Answer<void> Validate(const metadata::Image& image, const std::string& id, const DeleteOffsets&);
+Answer<void> Validate(const metadata::Image& image, const std::string& id,
+                      const CopyOffsets& command);
 
 // That one decision can write this many checkpoints.
 Answer<void> CheckPartitionCount(const std::string& id, size_t partitions);
@@ -34,6 +36,7 @@ inline bool CreatesGroup(const LoadState& load) {
 inline bool CreatesGroup(const AlterOffsets& alter) {
   return !alter.offsets.empty() && !alter.validate_only;
 }
+inline bool CreatesGroup(const CopyOffsets&) { return true; }
 inline bool CreatesGroup(const Command auto&) { return false; }
 
 // The error of a command that finds no share group. To a writer, its state was deleted.
