@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a source's responses say about its settings, groups and ACLs. Nothing in a response is
+// trusted, and no result points into one. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/base/error_code.h"
+#include "common/base/ids.h"
+#include "common/security/acl.h"
+#include "storage/features/mirroring/source/core/settings.h"
+#include "storage/kafka/schema/describe_acls.h"
+#include "storage/kafka/schema/describe_configs.h"
+#include "storage/kafka/schema/describe_share_group_offsets.h"
+#include "storage/kafka/schema/offset_fetch.h"
+
+namespace weir::mirror {
+
+// From this version on, an OffsetFetch names many groups.
+inline constexpr int kOffsetFetchBatchVersion = 8;
+
+// A committed offset, or a share group's start offset.
+struct SourceOffset {
+  std::string topic;
+  int32_t partition = 0;
+  // Invariant: 0 or more, unless there is an error.
+  Offset offset;
+  std::string metadata = {};
+  // UNSTABLE_OFFSET_COMMIT: an open transaction may change it.
+  ErrorCode error = ErrorCode::kNone;
+  bool operator==(const SourceOffset&) const = default;
+};
+using SourceOffsets = std::vector<SourceOffset>;
+
+struct SourceAcls {
+  // Without one the source has no ACLs, and allows everything.
+  bool has_authorizer = true;
+  // Those for topics, groups and transactional ids. Ascending, and each once.
+  std::vector<security::Acl> copied = {};
+  // Those for the cluster and other resources, which grant rights over the source itself.
+  int32_t other_count = 0;
+  // Why Weir cannot store some that would be copied: the first 100.
+  std::vector<std::string> refused = {};
+};
+
+// "the source responds to `what` with ERROR_NAME", and the source's own words.
+Refusal SourceRefusal(ErrorCode code, std::string_view what,
+                      std::optional<std::string_view> message = std::nullopt);
+
+// Each result has exactly the names that were asked for.
+std::map<std::string, Answer<SourceSettings>> SettingsIn(
+    const kafka::DescribeConfigsResponse& response, const std::vector<std::string>& topics);
+// Before kOffsetFetchBatchVersion, `groups` has one.
+std::map<std::string, Answer<SourceOffsets>> OffsetsIn(const kafka::OffsetFetchResponse& response,
+                                                       int version,
+                                                       const std::vector<std::string>& groups);
+std::map<std::string, Answer<SourceOffsets>> OffsetsIn(
+    const kafka::DescribeShareGroupOffsetsResponse& response,
+    const std::vector<std::string>& groups);
+
+Answer<SourceAcls> AclsIn(const kafka::DescribeAclsResponse& response);
+
+}  // namespace weir::mirror

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/mirroring/source/core/settings.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+#include "common/metadata/topic_config.h"
+#include "common/metadata/topic_config_table.h"
+#include "storage/features/mirroring/core/filters.h"
+
+namespace weir::mirror {
+namespace {
+
+// Replication, placement, tiering and validation depend on the cluster that stores the topic.
+constexpr std::array<std::string_view, 10> kClusterSpecificSettings = {
+    "min.insync.replicas",
+    "unclean.leader.election.enable",
+    "*.replication.throttled.*",
+    "confluent.placement.*",
+    "confluent.tier.*",
+    "remote.*",
+    "local.retention.*",
+    "weir.*",
+    "confluent.*.schema.validation",
+    "confluent.*.subject.name.strategy"};
+
+constexpr char kTimestampDifference[] = "message.timestamp.difference.max.ms";
+
+bool IsClusterSpecific(std::string_view name) {
+  return std::ranges::any_of(kClusterSpecificSettings,
+                             [&](std::string_view filter) { return Matches(filter, name); });
+}
+
+// Kafka 3.6 split one limit in two. Until 4.0, the old one holds wherever a new one is unlimited.
+SourceSettings WithCurrentNames(const admin::v1::MirrorSpec& spec, SourceSettings settings) {
+  const auto difference = settings.extract(kTimestampDifference);
+  if (!difference || MatchesAny(spec.excluded_settings(), kTimestampDifference)) return settings;
+  for (const char* name : {"message.timestamp.before.max.ms", "message.timestamp.after.max.ms"}) {
+    SourceSetting& limit = settings.try_emplace(name, difference.mapped()).first->second;
+    if (metadata::ParseNumber(limit.value) == INT64_MAX) limit = difference.mapped();
+  }
+  return settings;
+}
+
+}  // namespace
+
+SettingsPlan PlanSettings(const admin::v1::MirrorSpec& spec, const metadata::Image& image,
+                          const TopicId& topic, const SourceSettings& source) {
+  SettingsPlan plan;
+  for (const auto& [name, setting] : WithCurrentNames(spec, source)) {
+    if (MatchesAny(spec.excluded_settings(), name)) continue;
+    if (IsClusterSpecific(name)) {
+      if (setting.is_set_on_topic) plan.cluster_specific.push_back(name);
+      continue;
+    }
+    if (metadata::FindTopicConfig(name) == nullptr) {
+      if (setting.is_set_on_topic) plan.refused[name] = "Weir has no such setting";
+      continue;
+    }
+    const std::string here = metadata::EffectiveTopicConfig(image, topic, name).value;
+    if (metadata::Trimmed(here) == metadata::Trimmed(setting.value)) continue;
+    if (const auto valid = metadata::ValidateTopicConfig(name, setting.value); !valid) {
+      plan.refused[name] = valid.error().message;
+    } else {
+      plan.changes[name] = metadata::Trimmed(setting.value);
+    }
+  }
+  return plan;
+}
+
+}  // namespace weir::mirror
