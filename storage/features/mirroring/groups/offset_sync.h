@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Copies the offsets of a source's groups to their coordinators here. Each pass sends all of them,
+// and the coordinators write what has changed, so the node that runs it keeps no state. One strand.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "storage/features/mirroring/core/problem.h"
+#include "storage/features/mirroring/link/scope.h"
+
+namespace weir::mirror {
+
+struct CopiedGroups {
+  std::set<std::string> following;
+  // Left alone in some or all partitions, because they are in use in this cluster.
+  std::set<std::string> active;
+  // The first reason why an offset is not copied.
+  std::optional<Problem> problem;
+  // Nothing was missed that another pass could bring.
+  bool is_complete = true;
+};
+
+class OffsetSync {
+ public:
+  explicit OffsetSync(const Scope& scope) : scope_(scope) {}
+
+  // For all copied topics. No offset gets ahead of its partition's high watermark.
+  host::Task<CopiedGroups> Follow();
+  // For topics that have caught up, with their offsets as they are. Follow leaves these topics out
+  // until Release, because it would clamp them again.
+  host::Task<CopiedGroups> CopyLast(std::vector<TopicId> topics);
+  void Release() { held_.clear(); }
+
+ private:
+  class Pass;
+
+  const Scope& scope_;
+  std::set<TopicId> held_;
+};
+
+}  // namespace weir::mirror
