@@ -4,6 +4,7 @@
 #include "storage/features/mirroring/admin/admin_feature.h"
 #include "storage/features/mirroring/copy/copy_feature.h"
 #include "storage/features/mirroring/metrics/metrics_feature.h"
+#include "storage/features/mirroring/sync/sync_feature.h"
 
 namespace weir::mirror {
 
@@ -12,6 +13,7 @@ void AddFeatures(const storage::ShardCore& core, const Config& config,
   features.push_back(std::make_unique<CopyFeature>(core, config));
   features.push_back(std::make_unique<MetricsFeature>(core));
   features.push_back(std::make_unique<AdminFeature>(core));
+  features.push_back(std::make_unique<SyncFeature>(core));
 }
 
 }  // namespace weir::mirror

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/mirroring/sync/core/sync_status.h"
+
+#include <chrono>
+#include <string_view>
+
+#include "common/api/responses.h"
+#include "common/base/excerpt.h"
+#include "storage/features/mirroring/sync/core/local_topic.h"
+
+namespace weir::mirror {
+namespace {
+
+using metadata::MirrorPhase;
+
+constexpr size_t kActiveGroupsMax = 100;
+constexpr int kProblemsPerCauseMax = 20;
+constexpr size_t kStatusTextBytesMax = 1000;
+// What passes by itself is no finding before this, such as a failover at the source.
+constexpr Duration kTransientTime = std::chrono::seconds(15);
+// The source's metadata lags for a moment after it has created a topic or an ACL.
+constexpr Duration kPropagationTime = std::chrono::seconds(1);
+
+std::string StatusText(std::string_view bytes) {
+  return api::AsText(Excerpt(bytes, kStatusTextBytesMax));
+}
+
+int64_t AgeMsOf(std::optional<Instant> time, Instant now) {
+  return time ? (now - *time) / std::chrono::milliseconds(1) : -1;
+}
+
+const char* FirstWaitIn(MirrorPhase phase) {
+  return phase == MirrorPhase::kPromoting ? "the source has not told yet where the partitions end"
+                                          : "the partitions' leaders have not responded yet";
+}
+
+}  // namespace
+
+void SyncStatus::Record(SyncPart part, const RoundResult& result, Instant began, Instant now) {
+  Part& stored = parts_[part];
+  std::map<std::string, Lasting> problems;
+  for (const auto& [topic, problem] : result.problems) {
+    const auto old = stored.problems.find(topic);
+    const bool has_lasted =
+        old != stored.problems.end() && old->second.problem.cause == problem.cause;
+    problems.emplace(topic, Lasting{problem, has_lasted ? old->second.since : now});
+  }
+  stored.problems = std::move(problems);
+  if (!result.is_complete) return;
+  stored.synced_at = began;
+  stored.count = result.count;
+}
+
+bool SyncStatus::HasProblems(SyncPart part) const { return !PartOf(part).problems.empty(); }
+
+void SyncStatus::SetActiveGroups(const std::set<std::string>& groups) {
+  active_groups_.clear();
+  for (const std::string& group : groups) {
+    if (active_groups_.size() == kActiveGroupsMax) return;
+    active_groups_.push_back(StatusText(group));
+  }
+}
+
+const SyncStatus::Part& SyncStatus::PartOf(SyncPart part) const {
+  static const Part kNotRun;
+  const auto found = parts_.find(part);
+  return found == parts_.end() ? kNotRun : found->second;
+}
+
+template <class Visit>
+void SyncStatus::ForEachProblem(Visit visit) const {
+  std::set<std::pair<std::string_view, std::string_view>> seen;
+  for (const auto& [name, part] : parts_) {
+    for (const auto& [topic, lasting] : part.problems) {
+      if (seen.emplace(topic, lasting.problem.message).second) visit(topic, lasting);
+    }
+  }
+}
+
+node::v1::ReadSyncResponse SyncStatus::Describe(const metadata::Image& image,
+                                                const std::string& mirror, Instant now) const {
+  node::v1::ReadSyncResponse response;
+  admin::v1::MirrorSync& sync = *response.mutable_sync();
+  sync.set_topics_age_ms(AgeMsOf(PartOf(SyncPart::kTopics).synced_at, now));
+  sync.set_groups_age_ms(AgeMsOf(PartOf(SyncPart::kGroups).synced_at, now));
+  sync.set_acls_age_ms(AgeMsOf(PartOf(SyncPart::kAcls).synced_at, now));
+  sync.set_schemas_age_ms(AgeMsOf(PartOf(SyncPart::kSchemas).synced_at, now));
+  sync.set_group_count(PartOf(SyncPart::kGroups).count);
+  sync.set_acl_count(PartOf(SyncPart::kAcls).count);
+  sync.set_schema_count(PartOf(SyncPart::kSchemas).count);
+  for (const std::string& group : active_groups_) sync.add_active_groups(group);
+
+  std::map<Cause, int> counts;
+  ForEachProblem([&](const std::string& topic, const Lasting& lasting) {
+    if (++counts[lasting.problem.cause] > kProblemsPerCauseMax && !topic.empty()) return;
+    admin::v1::MirrorProblem& problem = *response.add_problems();
+    problem = MessageOf(lasting.problem, mirror, now - lasting.since);
+    problem.set_topic(topic);
+  });
+
+  for (const LocalTopic& topic :
+       TopicsInPhases(image, mirror, {MirrorPhase::kPromoting, MirrorPhase::kSealing})) {
+    const auto waits = waits_.find(topic.state.phase);
+    const bool is_known = waits != waits_.end() && waits->second.contains(topic.id);
+    node::v1::ReadSyncResponse::Promotion& promotion = *response.add_promotions();
+    promotion.set_topic_id(topic.id.ToBytes());
+    promotion.set_waiting_for(is_known ? StatusText(waits->second.at(topic.id))
+                                       : FirstWaitIn(topic.state.phase));
+  }
+  return response;
+}
+
+std::vector<node::v1::MirrorReport> SyncStatus::Reports(const metadata::Mirror& mirror,
+                                                        Instant now) const {
+  std::map<Cause, std::pair<node::v1::MirrorReport, int>> by_cause;
+  ForEachProblem([&](const std::string& topic, const Lasting& lasting) {
+    const Duration age = now - lasting.since;
+    if (age < (lasting.problem.needs_action() ? kPropagationTime : kTransientTime)) return;
+    auto& [report, count] = by_cause[lasting.problem.cause];
+    if (++count > 1) return;
+    const admin::v1::MirrorProblem problem = MessageOf(lasting.problem, mirror.name, age);
+    report.set_mirror(mirror.name);
+    report.set_mirror_created_in(mirror.created_in.value());
+    report.set_cause(problem.cause());
+    report.set_message((topic.empty() ? "" : topic + ": ") + problem.message());
+    report.set_next_step(problem.next_step());
+    report.set_needs_action(problem.needs_action());
+  });
+  std::vector<node::v1::MirrorReport> reports;
+  for (auto& [cause, counted] : by_cause) {
+    auto& [report, count] = counted;
+    if (count > 1) *report.mutable_message() += " (and " + std::to_string(count - 1) + " more)";
+    reports.push_back(std::move(report));
+  }
+  return reports;
+}
+
+}  // namespace weir::mirror
