@@ -76,6 +76,8 @@ struct AlterOffsets {
   std::vector<std::pair<TopicPartition, Offset>> offsets;
   // The command is checked as a whole. Nothing is written, and there are no verdicts.
   bool validate_only = false;
+  // In a restore: a mirror had set the offsets of these, and may go on changing them.
+  std::set<TopicPartition> mirrored = {};
 };
 
 // The group forgets its progress in these topics. NON_EMPTY_GROUP: it has members. The verdict is

@@ -138,5 +138,17 @@ TEST_F(CopyOffsetsTest, LeaveTheStartThatAnOperatorHasSetUntilItIsDeleted) {
   EXPECT_EQ(CopyStart(Read(9)), "NONE");
 }
 
+TEST_F(CopyOffsetsTest, GoOnFromWhatARestoreHasBroughtBack) {
+  group::Commit commit = CommitOf({}, 3);
+  commit.offsets[0].second.mirrored_at = WallTime();
+  Ask(commit);
+  EXPECT_EQ(Copy(Read(9)), "NONE");
+  Ask(group::Delete{});
+  AlterOffsets alter = ResetTo(3);
+  alter.mirrored.insert(alter.offsets[0].first);
+  Ask(alter);
+  EXPECT_EQ(CopyStart(Read(9)), "NONE");
+}
+
 }  // namespace
 }  // namespace weir::coordinator::share

@@ -173,7 +173,10 @@ Answer<group::Verdicts> GroupProgress::Run(const AlterOffsets& alter) {
   for (const auto& [name, start] : alter.offsets) {
     const auto partition = name.IdIn(turn_.image);
     // As in Kafka, a negative offset leaves the start to share.auto.offset.reset.
-    if (partition) Reset(*partition, start < Offset(0) ? std::nullopt : std::optional(start));
+    if (partition) {
+      Reset(*partition, start < Offset(0) ? std::nullopt : std::optional(start),
+            alter.mirrored.contains(name) ? std::optional(WallTime()) : std::nullopt);
+    }
     if (partition && start >= Offset(0)) begun.insert(name.topic);
     verdicts.push_back(partition ? ErrorCode::kNone : ErrorCode::kUnknownTopicOrPartition);
   }

@@ -53,6 +53,10 @@ Answer<coordinator::group::Commit> CommitOf(const metadata::Image& image,
     commit.offsets.emplace_back(
         coordinator::TopicPartition{image.topics.Find(id.topic)->name, id.index.value()},
         coordinator::group::Committed{.offset = Offset(each.offset()), .metadata = text});
+    // Whatever the mirror reads from now on is later.
+    if (each.is_mirrored() && image.IsMirrored(id.topic)) {
+      commit.offsets.back().second.mirrored_at = WallTime();
+    }
   }
   return commit;
 }
@@ -78,6 +82,7 @@ void ImportOffsets(coordinator::Coordinators* coordinators, const host::Caller& 
   coordinator::share::AlterOffsets alter;
   for (const auto& [name, committed] : commit->offsets) {
     alter.offsets.emplace_back(name, committed.offset);
+    if (committed.mirrored_at) alter.mirrored.insert(name);
   }
   coordinators->Ask(group.group_id(), std::move(alter), std::move(done));
 }

@@ -22,7 +22,7 @@ class OffsetPage {
   bool is_full() const { return bytes_ >= bytes_max_; }
 
   void Add(const std::string& group, bool is_share_group, const PartitionId& id, Offset offset,
-           const std::string& metadata) {
+           const std::string& metadata, bool is_mirrored) {
     auto& groups = *page_.mutable_groups();
     if (groups.empty() || groups.rbegin()->group_id() != group ||
         groups.rbegin()->is_share_group() != is_share_group ||
@@ -35,6 +35,7 @@ class OffsetPage {
     partition::PutId(id, &added);
     added.set_offset(offset.value());
     added.set_metadata(metadata);
+    added.set_is_mirrored(is_mirrored);
     bytes_ += kOffsetBytes + metadata.size();
   }
 
@@ -70,7 +71,7 @@ void AddConsumerGroups(const coordinator::group::OffsetsByGroup& groups,
           committed.topic.is_nil() ? image.topic_ids.Find(name.topic) : &committed.topic;
       if (topic == nullptr) continue;
       page.Add(id, false, {*topic, PartitionIndex(name.index)}, committed.offset,
-               committed.metadata);
+               committed.metadata, committed.mirrored_at.has_value());
     }
   }
 }
@@ -89,7 +90,8 @@ void AddShareGroups(const coordinator::share::State& groups, const OffsetsCursor
         return page.EndBefore(id, true, partition.topic.ToBytes(), partition.index.value());
       }
       if (!stored.checkpoint || !stored.checkpoint->progress) continue;
-      page.Add(id, true, partition, stored.checkpoint->progress->start_offset, "");
+      page.Add(id, true, partition, stored.checkpoint->progress->start_offset, "",
+               stored.checkpoint->mirrored_at.has_value());
     }
   }
 }
