@@ -71,7 +71,8 @@ Result<SourceAccess> AccessOf(const Common& common, const ImportOptions& options
                       std::chrono::seconds(common.timeout_seconds)};
 }
 
-Result<RegistryCopy> ReadWithProgress(const SourceAccess& access, const ImportOptions& options) {
+Result<schema::RegistryCopy> ReadWithProgress(const SourceAccess& access,
+                                              const ImportOptions& options) {
   SourceClient client(access);
   ProgressBar bar("Reading");
   const auto show = [&](size_t done, size_t total) {
@@ -84,7 +85,7 @@ Result<RegistryCopy> ReadWithProgress(const SourceAccess& access, const ImportOp
 void PrintImport(const Common& common, const ImportReport& report) {
   const auto number = [](std::optional<int32_t> each) { return each ? Json(*each) : Json(); };
   Listing conflicts({"subject", "version", "id", "reason"});
-  for (const ImportConflict& each : report.conflicts) {
+  for (const schema::ImportConflict& each : report.conflicts) {
     conflicts.Add({each.subject, number(each.version), number(each.id), each.reason});
   }
   const bool has_failed = report.failure || conflicts.size() > 0;
@@ -132,7 +133,7 @@ host::Task<int> Import(Cluster& cluster, Common common, ImportOptions options) {
     co_return Complain("cannot read " + access->url.ToString() + ": " + source.error().message +
                        "; nothing was changed");
   }
-  const RegistryCopy copy = MovedIntoContext(*std::move(source), *context);
+  const schema::RegistryCopy copy = schema::MovedIntoContext(*std::move(source), *context);
   Importer importer(cluster, copy, common.dry_run);
   co_return ConcludeImport(common, co_await importer.Run());
 }

@@ -7,7 +7,6 @@
 #include "cli/output/progress_bar.h"
 #include "cli/schemas/schema_words.h"
 #include "common/base/excerpt.h"
-#include "common/schema/limits.h"
 
 namespace weir::cli {
 namespace {
@@ -30,9 +29,9 @@ void ClearSetting(admin::SchemaSettings& settings, const std::string& key) {
 }  // namespace
 
 host::Task<ImportReport> Importer::Run() {
-  for (const ImportConflict& each : copy_.unreadable) Report(each);
+  for (const schema::ImportConflict& each : copy_.unreadable) Report(each);
   co_await ListTarget();
-  const std::vector<SubjectVersion> order = InDependencyOrder(copy_);
+  const std::vector<schema::SubjectVersion> order = schema::InDependencyOrder(copy_);
   ProgressBar bar(is_dry_run_ ? "Checking" : "Importing");
   for (size_t i = 0; i < order.size() && !report_.failure; ++i) {
     co_await ImportVersion(order[i]);
@@ -60,7 +59,7 @@ host::Task<void> Importer::ListTarget() {
   }
   for (const Version& each : all->versions()) {
     target_versions_[{each.subject(), each.version()}] = each;
-    target_ids_.emplace(ContextOfSubject(each.subject()), each.id());
+    target_ids_.emplace(schema::ContextOfSubject(each.subject()), each.id());
   }
 }
 
@@ -79,13 +78,14 @@ host::Task<const admin::GetSchemaSettingsResponse*> Importer::TargetSettings(std
   co_return &target_settings_[scope];
 }
 
-host::Task<void> Importer::ImportVersion(SubjectVersion key) {
+host::Task<void> Importer::ImportVersion(schema::SubjectVersion key) {
   if (co_await TargetSettings(key.subject) == nullptr) co_return;
   if (const auto obstacle = ObstacleTo(key)) {
     Report(ConflictOf(key, *obstacle));
   } else if (!is_dry_run_ || !ReferencesMissing(key)) {
     co_await Register(key);
-  } else if (target_ids_.contains({ContextOfSubject(key.subject), copy_.versions.at(key).id()})) {
+  } else if (target_ids_.contains(
+                 {schema::ContextOfSubject(key.subject), copy_.versions.at(key).id()})) {
     // The cluster cannot check it without its references. Nor can it have the same schema.
     Report(ConflictOf(key, "the id belongs to another schema: import into a context of its own"));
   } else {
@@ -94,48 +94,31 @@ host::Task<void> Importer::ImportVersion(SubjectVersion key) {
   }
 }
 
-std::optional<std::string> Importer::ObstacleTo(const SubjectVersion& key) const {
+std::optional<std::string> Importer::ObstacleTo(const schema::SubjectVersion& key) const {
   const Version& wanted = copy_.versions.at(key);
-  if (const std::string& alias = target_settings_.at(key.subject).own().alias(); !alias.empty()) {
-    return "the subject is an alias of " + alias + " here: reset that setting";
-  }
-  if (const auto present = target_versions_.find(key); present != target_versions_.end()) {
-    if (present->second.id() != wanted.id()) {
-      return "the version has the id " + std::to_string(present->second.id()) +
-             " here: delete it permanently, or import into a context of its own";
-    }
-    if (present->second.deleted() && !wanted.deleted()) {
-      return "the version is soft-deleted only here: delete it permanently to import it again";
-    }
-  }
+  const auto present = target_versions_.find(key);
+  auto obstacle =
+      schema::ObstacleTo(wanted, present == target_versions_.end() ? nullptr : &present->second,
+                         target_settings_.at(key.subject).own().alias());
+  if (obstacle) return obstacle;
   // The target may have another schema under that name and number.
   for (const auto& reference : wanted.schema().references()) {
-    const SubjectVersion target = ReferencedBy(key.subject, reference);
+    const schema::SubjectVersion target = schema::ReferencedBy(key.subject, reference);
     if (!matched_.contains(target)) return "it references " + target.ToString() + ", not imported";
   }
   return std::nullopt;
 }
 
-bool Importer::ReferencesMissing(const SubjectVersion& key) const {
+bool Importer::ReferencesMissing(const schema::SubjectVersion& key) const {
   return std::ranges::any_of(copy_.versions.at(key).schema().references(), [&](const auto& each) {
-    return !target_versions_.contains(ReferencedBy(key.subject, each));
+    return !target_versions_.contains(schema::ReferencedBy(key.subject, each));
   });
 }
 
-host::Task<void> Importer::Register(SubjectVersion key) {
+host::Task<void> Importer::Register(schema::SubjectVersion key) {
   const Version& wanted = copy_.versions.at(key);
-  admin::RegisterSchemaRequest request;
-  request.set_subject(key.subject);
-  request.set_version(key.version);
-  request.set_id(wanted.id());
-  *request.mutable_schema() = wanted.schema();
-  request.set_force(true);
+  admin::RegisterSchemaRequest request = schema::RegistrationOf(key, wanted);
   request.set_validate_only(is_dry_run_);
-  // The cluster would refuse a message that large as a whole, which says nothing of this schema.
-  if (request.ByteSizeLong() > 2 * schema::kSchemaBytesMax) {
-    co_return Report(ConflictOf(
-        key, "a schema may have at most " + std::to_string(schema::kSchemaBytesMax) + " bytes"));
-  }
   const auto registered =
       co_await Ask<admin::RegisterSchemaResponse>(cluster_, "Schemas/RegisterSchema", request);
   if (!registered) co_return Report(ConflictOf(key, ""), registered.error());
@@ -146,7 +129,7 @@ host::Task<void> Importer::Register(SubjectVersion key) {
   }
 }
 
-host::Task<void> Importer::SoftDelete(SubjectVersion key) {
+host::Task<void> Importer::SoftDelete(schema::SubjectVersion key) {
   const auto present = target_versions_.find(key);
   if (present != target_versions_.end() && present->second.deleted()) co_return;
   if (!is_dry_run_) {
@@ -209,16 +192,17 @@ host::Task<std::optional<admin::SchemaSettings>> Importer::Update(std::string sc
   co_return std::nullopt;
 }
 
-ImportConflict Importer::ConflictOf(const SubjectVersion& key, std::string reason) const {
+schema::ImportConflict Importer::ConflictOf(const schema::SubjectVersion& key,
+                                            std::string reason) const {
   return {key.subject, key.version, copy_.versions.at(key).id(), std::move(reason)};
 }
 
-void Importer::Report(ImportConflict conflict) {
+void Importer::Report(schema::ImportConflict conflict) {
   conflicting_subjects_.insert(conflict.subject);
   report_.conflicts.push_back(std::move(conflict));
 }
 
-void Importer::Report(ImportConflict conflict, const client::Failure& failure) {
+void Importer::Report(schema::ImportConflict conflict, const client::Failure& failure) {
   if (failure.reason != "INVALID_REQUEST" && failure.reason != "OPERATION_NOT_ATTEMPTED") {
     report_.failure = failure;
     return;

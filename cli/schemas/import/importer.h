@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "cli/command/cluster.h"
-#include "cli/schemas/import/registry_copy.h"
+#include "common/schema/import/registry_copy.h"
 
 namespace weir::cli {
 
@@ -23,7 +23,7 @@ struct ImportReport {
   int64_t settings = 0;
   // Versions whose GUID is not the source's.
   int64_t other_guids = 0;
-  std::vector<ImportConflict> conflicts;
+  std::vector<schema::ImportConflict> conflicts;
   // Why it stopped early.
   std::optional<client::Failure> failure;
 };
@@ -31,7 +31,7 @@ struct ImportReport {
 class Importer {
  public:
   // `cluster` and `copy` outlive it.
-  Importer(Cluster& cluster, const RegistryCopy& copy, bool is_dry_run)
+  Importer(Cluster& cluster, const schema::RegistryCopy& copy, bool is_dry_run)
       : cluster_(cluster), copy_(copy), is_dry_run_(is_dry_run) {}
 
   host::Task<ImportReport> Run();
@@ -44,28 +44,28 @@ class Importer {
   // It is null after a failure.
   host::Task<const weir::admin::v1::GetSchemaSettingsResponse*> TargetSettings(std::string scope);
 
-  host::Task<void> ImportVersion(SubjectVersion key);
-  std::optional<std::string> ObstacleTo(const SubjectVersion& key) const;
-  bool ReferencesMissing(const SubjectVersion& key) const;
-  host::Task<void> Register(SubjectVersion key);
-  host::Task<void> SoftDelete(SubjectVersion key);
+  host::Task<void> ImportVersion(schema::SubjectVersion key);
+  std::optional<std::string> ObstacleTo(const schema::SubjectVersion& key) const;
+  bool ReferencesMissing(const schema::SubjectVersion& key) const;
+  host::Task<void> Register(schema::SubjectVersion key);
+  host::Task<void> SoftDelete(schema::SubjectVersion key);
   host::Task<void> CopySettings(std::string scope, Settings wanted);
   host::Task<std::optional<Settings>> Update(std::string scope, Settings settings, bool is_dry_run);
 
-  ImportConflict ConflictOf(const SubjectVersion& key, std::string reason) const;
-  void Report(ImportConflict conflict);
+  schema::ImportConflict ConflictOf(const schema::SubjectVersion& key, std::string reason) const;
+  void Report(schema::ImportConflict conflict);
   // A refusal of this one item is a conflict. Any other failure ends the import.
-  void Report(ImportConflict conflict, const client::Failure& failure);
+  void Report(schema::ImportConflict conflict, const client::Failure& failure);
 
   Cluster& cluster_;
-  const RegistryCopy& copy_;
+  const schema::RegistryCopy& copy_;
   const bool is_dry_run_;
   // These three are what the target had before.
-  std::map<SubjectVersion, Version> target_versions_;
+  std::map<schema::SubjectVersion, Version> target_versions_;
   std::set<std::pair<std::string, int32_t>> target_ids_;
   std::map<std::string, weir::admin::v1::GetSchemaSettingsResponse> target_settings_;
   // The versions that the target has as the source does, or would have after a real run.
-  std::set<SubjectVersion> matched_;
+  std::set<schema::SubjectVersion> matched_;
   std::set<std::string> conflicting_subjects_;
   ImportReport report_;
 };

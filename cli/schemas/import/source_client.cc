@@ -5,11 +5,11 @@
 #include <thread>
 #include <utility>
 
+#include "common/schema/import/source_documents.h"
+
 namespace weir::cli {
 namespace {
 
-// A schema of 1 MiB fits even if each of its bytes is escaped.
-constexpr size_t kResponseBytesMax = 8 << 20;
 // Everything is held in memory until it is written.
 constexpr size_t kSourceBytesMax = 1 << 30;
 constexpr std::chrono::milliseconds kFirstPause(100);
@@ -50,7 +50,8 @@ Result<std::string> SourceClient::Get(const std::string& target) {
 bool SourceClient::MayPass(const Result<host::HttpReply>& reply) const {
   if (reply) return IsPassingStatus(reply->status);
   // If the first request gets no response, the URL or the authority is most likely wrong.
-  return received_bytes_ > 0 && reply.error() != host::DocumentTooLarge(kResponseBytesMax).error();
+  return received_bytes_ > 0 &&
+         reply.error() != host::DocumentTooLarge(schema::kSourceResponseBytesMax).error();
 }
 
 Result<host::HttpReply> SourceClient::ExchangeWithRetries(const std::string& target) {
@@ -59,7 +60,7 @@ Result<host::HttpReply> SourceClient::ExchangeWithRetries(const std::string& tar
                       .port = access_.url.port,
                       .path = access_.url.path + target};
   const host::DownloadOptions options{.authority = access_.authority,
-                                      .bytes_max = kResponseBytesMax,
+                                      .bytes_max = schema::kSourceResponseBytesMax,
                                       .timeout = access_.timeout,
                                       .authorization = access_.authorization,
                                       .step_timeout = access_.timeout};

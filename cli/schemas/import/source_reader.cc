@@ -6,8 +6,9 @@
 #include <set>
 #include <utility>
 
-#include "cli/schemas/import/source_documents.h"
+#include "cli/schemas/schema_words.h"
 #include "common/base/excerpt.h"
+#include "common/schema/import/source_documents.h"
 
 namespace weir::cli {
 namespace {
@@ -16,16 +17,21 @@ namespace admin = weir::admin::v1;
 
 // Of subjects, of contexts and of versions.
 constexpr size_t kSourceItemsMax = 1'000'000;
-constexpr size_t kSubjectsPerPage = 1'000;
-constexpr size_t kSourceNameBytesMax = 1'024;
 
 bool IsSelectedBy(const std::string& pattern, const std::string& subject) {
-  if (!pattern.ends_with('*')) return subject == QualifiedSubject(pattern);
+  if (!pattern.ends_with('*')) return subject == schema::QualifiedSubject(pattern);
   return subject.starts_with(std::string_view(pattern).substr(0, pattern.size() - 1));
 }
 
-std::string VersionsRoute(const std::string& subject) {
-  return "subjects/" + http::PercentEncoded(subject) + "/versions";
+Result<admin::SchemaSettings> ParseSettings(std::string_view body) {
+  const auto texts = schema::ParseSettingsDocument(body);
+  if (!texts) return std::unexpected(texts.error());
+  admin::SchemaSettings settings;
+  for (const auto& [key, value] : *texts) {
+    const auto set = SetSchemaSetting(settings, key, value);
+    if (!set) return Fail(Error::Kind::kCorrupt, set.error().message);
+  }
+  return settings;
 }
 
 class SourceWalk {
@@ -33,11 +39,11 @@ class SourceWalk {
   SourceWalk(SourceClient& client, const SourceSelection& selection)
       : client_(client), selection_(selection) {}
 
-  Result<RegistryCopy> Run(const SubjectsRead& progress) {
+  Result<schema::RegistryCopy> Run(const SubjectsRead& progress) {
     const std::set<std::string> contexts = ListContexts();
     const std::set<std::string> subjects = Selected(ListSubjects(contexts));
     if (selection_.subjects.empty() && selection_.has_settings) {
-      for (const std::string& context : contexts) ReadConfig(QualifiedSubject("", context));
+      for (const std::string& context : contexts) ReadConfig(schema::QualifiedSubject("", context));
     }
     size_t done = 0;
     for (auto at = subjects.begin(); at != subjects.end() && !failure_; ++at) {
@@ -66,7 +72,8 @@ class SourceWalk {
     const auto body = client_.Get(target);
     Result<Document> document = body ? parse(*body) : std::unexpected(body.error());
     if (document) return document;
-    const Error error = document.error().While("GET /" + Excerpt(target, kSourceNameBytesMax));
+    const Error error =
+        document.error().While("GET /" + Excerpt(target, schema::kSourceNameBytesMax));
     if (error.kind == Error::Kind::kUnavailable) Abort(error);
     return std::unexpected(error);
   }
@@ -85,7 +92,7 @@ class SourceWalk {
   // Older registries have no contexts.
   std::set<std::string> ListContexts() {
     std::set<std::string> contexts = {""};
-    const auto listed = Get("contexts", ParseNameList);
+    const auto listed = Get("contexts", schema::ParseNameList);
     if (!listed && listed.error().kind != Error::Kind::kNotFound) Abort(listed.error());
     for (const std::string& name : listed.value_or(std::vector<std::string>())) {
       if (name.starts_with('.') && name != ".") contexts.insert(name);
@@ -94,19 +101,16 @@ class SourceWalk {
     return contexts;
   }
 
-  // A registry may ignore the offset or lower the limit, so only a page with nothing new ends it.
-  std::set<std::string> ListPages(const std::string& query) {
+  std::set<std::string> ListPages(const std::string& context) {
     std::set<std::string> subjects;
     for (size_t offset = 0, known = SIZE_MAX; subjects.size() != known;) {
       known = subjects.size();
-      const auto page = Get(query + "&offset=" + std::to_string(offset) +
-                                "&limit=" + std::to_string(kSubjectsPerPage),
-                            ParseNameList);
+      const auto page = Get(schema::SubjectsRoute(context, offset), schema::ParseNameList);
       if (!page) {
         Abort(page.error());
         break;
       }
-      for (const std::string& subject : *page) subjects.insert(QualifiedSubject(subject));
+      for (const std::string& subject : *page) subjects.insert(schema::QualifiedSubject(subject));
       offset += page->size();
       CheckCount(subjects.size(), "subjects");
     }
@@ -116,9 +120,7 @@ class SourceWalk {
   std::set<std::string> ListSubjects(const std::set<std::string>& contexts) {
     std::set<std::string> subjects;
     for (const std::string& context : contexts) {
-      const std::string prefix = http::PercentEncoded(QualifiedSubject("", context));
-      subjects.merge(
-          ListPages("subjects?deleted=true" + (prefix.empty() ? "" : "&subjectPrefix=" + prefix)));
+      subjects.merge(ListPages(context));
       CheckCount(subjects.size(), "subjects");
     }
     return subjects;
@@ -140,9 +142,9 @@ class SourceWalk {
     const std::string target =
         scope.empty() ? "config" : "config/" + http::PercentEncoded(scope) + kOwnOnly;
     if (!selection_.has_settings) {
-      return Get(target, ParseSettingsDocument).value_or(admin::SchemaSettings());
+      return Get(target, ParseSettings).value_or(admin::SchemaSettings());
     }
-    const auto config = GetOf(scope, target, ParseSettingsDocument);
+    const auto config = GetOf(scope, target, ParseSettings);
     if (!config) return {};
     if (config->ByteSizeLong() > 0) {
       copy_.settings[scope] = *config;
@@ -155,7 +157,7 @@ class SourceWalk {
   // and a subject in READWRITE or IMPORT would escape the mode that the target has for it.
   void ReadMode(const std::string& subject) {
     const auto own =
-        GetOf(subject, "mode/" + http::PercentEncoded(subject) + kOwnOnly, ParseSettingsDocument);
+        GetOf(subject, "mode/" + http::PercentEncoded(subject) + kOwnOnly, ParseSettings);
     if (own && (own->mode() == admin::SchemaSettings::MODE_READONLY ||
                 own->mode() == admin::SchemaSettings::MODE_READONLY_OVERRIDE)) {
       copy_.settings[subject].set_mode(own->mode());
@@ -163,10 +165,11 @@ class SourceWalk {
   }
 
   void ReadSubject(const std::string& subject) {
-    if (subject.empty() || subject.size() > kSourceNameBytesMax) {
+    if (subject.empty() || subject.size() > schema::kSourceNameBytesMax) {
       copy_.unreadable.push_back(
-          {.subject = Excerpt(subject, kSourceNameBytesMax),
-           .reason = "a subject has 1 to " + std::to_string(kSourceNameBytesMax) + " bytes"});
+          {.subject = Excerpt(subject, schema::kSourceNameBytesMax),
+           .reason =
+               "a subject has 1 to " + std::to_string(schema::kSourceNameBytesMax) + " bytes"});
       return;
     }
     // The source would respond with the versions of the other subject.
@@ -179,38 +182,38 @@ class SourceWalk {
     }
     if (selection_.has_settings) ReadMode(subject);
     // In this order, a version that is registered in between is not taken for a deleted one.
-    const auto all = GetOf(subject, VersionsRoute(subject) + "?deleted=true", ParseVersionList);
+    const auto all = GetOf(subject, schema::VersionsRoute(subject, /*includes_deleted=*/true),
+                           schema::ParseVersionList);
     const auto live = all ? ListLive(subject) : std::nullopt;
     if (!live) return;
     for (const int32_t version : *all) ReadVersion({subject, version}, !live->contains(version));
   }
 
   std::optional<std::set<int32_t>> ListLive(const std::string& subject) {
-    const auto live = GetOf(subject, VersionsRoute(subject), ParseVersionList);
+    const auto live = GetOf(subject, schema::VersionsRoute(subject, /*includes_deleted=*/false),
+                            schema::ParseVersionList);
     if (!live) return std::nullopt;
     return std::set(live->begin(), live->end());
   }
 
-  void ReadVersion(const SubjectVersion& key, bool is_deleted) {
+  void ReadVersion(const schema::SubjectVersion& key, bool is_deleted) {
     if (failure_ || !tried_.insert(key).second) return;
     CheckCount(tried_.size(), "versions");
-    auto version =
-        Get(VersionsRoute(key.subject) + "/" + std::to_string(key.version) + "?deleted=true",
-            ParseVersionDocument);
+    auto version = Get(schema::VersionRoute(key), schema::ParseVersionDocument);
     if (!version) {
       copy_.unreadable.push_back({key.subject, key.version, {}, version.error().message});
       return;
     }
     version->set_deleted(is_deleted);
     for (const auto& reference : version->schema().references()) {
-      referenced_.insert(ReferencedBy(key.subject, reference));
+      referenced_.insert(schema::ReferencedBy(key.subject, reference));
     }
     copy_.versions[key] = *std::move(version);
   }
 
   void ReadReferenced() {
     while (!referenced_.empty() && !failure_) {
-      const SubjectVersion key = referenced_.extract(referenced_.begin()).value();
+      const schema::SubjectVersion key = referenced_.extract(referenced_.begin()).value();
       if (tried_.contains(key)) continue;
       if (const auto live = ListLive(key.subject)) ReadVersion(key, !live->contains(key.version));
     }
@@ -220,17 +223,17 @@ class SourceWalk {
 
   SourceClient& client_;
   const SourceSelection& selection_;
-  RegistryCopy copy_;
-  std::set<SubjectVersion> tried_;
-  std::set<SubjectVersion> referenced_;
+  schema::RegistryCopy copy_;
+  std::set<schema::SubjectVersion> tried_;
+  std::set<schema::SubjectVersion> referenced_;
   // After it, no request is sent.
   std::optional<Error> failure_;
 };
 
 }  // namespace
 
-Result<RegistryCopy> ReadSource(SourceClient& client, const SourceSelection& selection,
-                                const SubjectsRead& progress) {
+Result<schema::RegistryCopy> ReadSource(SourceClient& client, const SourceSelection& selection,
+                                        const SubjectsRead& progress) {
   return SourceWalk(client, selection).Run(progress);
 }
 

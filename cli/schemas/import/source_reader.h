@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "cli/schemas/import/registry_copy.h"
 #include "cli/schemas/import/source_client.h"
 #include "common/base/error.h"
+#include "common/schema/import/registry_copy.h"
 
 namespace weir::cli {
 
@@ -23,7 +23,7 @@ struct SourceSelection {
 
 using SubjectsRead = std::function<void(size_t done, size_t total)>;
 
-Result<RegistryCopy> ReadSource(SourceClient& client, const SourceSelection& selection,
-                                const SubjectsRead& progress);
+Result<schema::RegistryCopy> ReadSource(SourceClient& client, const SourceSelection& selection,
+                                        const SubjectsRead& progress);
 
 }  // namespace weir::cli

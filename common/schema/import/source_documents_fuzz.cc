@@ -2,17 +2,17 @@
 // Any bytes as each response of a source registry.
 #include <glog/logging.h>
 
-#include "cli/schemas/import/source_documents.h"
+#include "common/schema/import/source_documents.h"
 #include "tests/fuzz/target.h"
 
 namespace weir::fuzz {
 namespace {
 
 void Feed(std::string_view input) {
-  const bool is_list = cli::ParseNameList(input) || cli::ParseVersionList(input);
-  const bool is_object = cli::ParseSettingsDocument(input).has_value();
+  const bool is_list = schema::ParseNameList(input) || schema::ParseVersionList(input);
+  const bool is_object = schema::ParseSettingsDocument(input).has_value();
   CHECK(!is_list || !is_object);
-  const auto version = cli::ParseVersionDocument(input);
+  const auto version = schema::ParseVersionDocument(input);
   if (!version) return;
   CHECK_GE(version->id(), 0);
   // Protobuf rejects a string that is not UTF-8.

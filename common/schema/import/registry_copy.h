@@ -12,7 +12,7 @@
 
 #include "proto/admin/schemas.pb.h"
 
-namespace weir::cli {
+namespace weir::schema {
 
 struct SubjectVersion {
   // It names its context, unless that is the default one.
@@ -33,9 +33,9 @@ struct ImportConflict {
 };
 
 struct RegistryCopy {
-  std::map<SubjectVersion, weir::admin::v1::SchemaVersion> versions;
+  std::map<SubjectVersion, admin::v1::SchemaVersion> versions;
   // By subject, by ":.CONTEXT:", and under the empty name those of the registry.
-  std::map<std::string, weir::admin::v1::SchemaSettings> settings;
+  std::map<std::string, admin::v1::SchemaSettings> settings;
   // What the source lists, but does not give.
   std::vector<ImportConflict> unreadable;
 };
@@ -45,7 +45,16 @@ std::string ContextOfSubject(std::string_view subject);
 // A subject that does not name its context is put into `context`.
 std::string QualifiedSubject(std::string_view subject, std::string_view context = {});
 SubjectVersion ReferencedBy(const std::string& subject,
-                            const weir::admin::v1::SchemaReference& reference);
+                            const admin::v1::SchemaReference& reference);
+
+// Why a version of the source cannot be written, given the target's version of that subject and
+// number, which may be null, and the alias that the subject has there, which may be empty.
+std::optional<std::string> ObstacleTo(const admin::v1::SchemaVersion& wanted,
+                                      const admin::v1::SchemaVersion* present,
+                                      const std::string& alias);
+// It keeps the id in any mode, and changes nothing if the target has the version already.
+admin::v1::RegisterSchemaRequest RegistrationOf(const SubjectVersion& key,
+                                                const admin::v1::SchemaVersion& wanted);
 
 // The default context becomes `context`, and any other one is appended to that name, because each
 // has its own ids. The registry's settings become those of these contexts.
@@ -54,4 +63,4 @@ RegistryCopy MovedIntoContext(RegistryCopy copy, const std::string& context);
 // Each version comes after those that it references. The members of a cycle come last.
 std::vector<SubjectVersion> InDependencyOrder(const RegistryCopy& copy);
 
-}  // namespace weir::cli
+}  // namespace weir::schema

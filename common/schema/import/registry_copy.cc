@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/schemas/import/registry_copy.h"
+#include "common/schema/import/registry_copy.h"
 
 #include <algorithm>
 #include <set>
 #include <utility>
 
-namespace weir::cli {
+#include "common/schema/limits.h"
+
+namespace weir::schema {
 namespace {
 
 bool NamesContext(std::string_view subject) { return subject.starts_with(":."); }
@@ -33,7 +35,7 @@ void HandDownSettings(RegistryCopy& copy) {
     scopes.insert(QualifiedSubject("", ContextOfSubject(key.subject)));
   }
   for (const std::string& scope : scopes) {
-    weir::admin::v1::SchemaSettings merged = registry.mapped();
+    admin::v1::SchemaSettings merged = registry.mapped();
     merged.MergeFrom(copy.settings[scope]);
     copy.settings[scope] = std::move(merged);
   }
@@ -53,8 +55,38 @@ std::string QualifiedSubject(std::string_view subject, std::string_view context)
 }
 
 SubjectVersion ReferencedBy(const std::string& subject,
-                            const weir::admin::v1::SchemaReference& reference) {
+                            const admin::v1::SchemaReference& reference) {
   return {QualifiedSubject(reference.subject(), ContextOfSubject(subject)), reference.version()};
+}
+
+std::optional<std::string> ObstacleTo(const admin::v1::SchemaVersion& wanted,
+                                      const admin::v1::SchemaVersion* present,
+                                      const std::string& alias) {
+  if (!alias.empty()) return "the subject is an alias of " + alias + " here: reset that setting";
+  // The cluster would refuse a message that large as a whole, which says nothing of this schema.
+  if (wanted.schema().ByteSizeLong() > 2 * kSchemaBytesMax) {
+    return "a schema may have at most " + std::to_string(kSchemaBytesMax) + " bytes";
+  }
+  if (present == nullptr) return std::nullopt;
+  if (present->id() != wanted.id()) {
+    return "the version has the id " + std::to_string(present->id()) +
+           " here: delete it permanently, or import into a context of its own";
+  }
+  if (present->deleted() && !wanted.deleted()) {
+    return "the version is soft-deleted only here: delete it permanently to import it again";
+  }
+  return std::nullopt;
+}
+
+admin::v1::RegisterSchemaRequest RegistrationOf(const SubjectVersion& key,
+                                                const admin::v1::SchemaVersion& wanted) {
+  admin::v1::RegisterSchemaRequest request;
+  request.set_subject(key.subject);
+  request.set_version(key.version);
+  request.set_id(wanted.id());
+  *request.mutable_schema() = wanted.schema();
+  request.set_force(true);
+  return request;
 }
 
 RegistryCopy MovedIntoContext(RegistryCopy copy, const std::string& context) {
@@ -99,4 +131,4 @@ std::vector<SubjectVersion> InDependencyOrder(const RegistryCopy& copy) {
   return order;
 }
 
-}  // namespace weir::cli
+}  // namespace weir::schema

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/schemas/import/source_documents.h"
+#include "common/schema/import/source_documents.h"
 
 #include <optional>
 #include <utility>
 
-#include "cli/output/listing.h"
-#include "cli/schemas/schema_words.h"
+#include "common/http/url.h"
 #include "common/schema/schema_json.h"
 
-namespace weir::cli {
+namespace weir::schema {
 namespace {
 
-namespace admin = weir::admin::v1;
+namespace admin = admin::v1;
+
+constexpr size_t kSubjectsPerPage = 1'000;
 
 constexpr std::pair<const char*, const char*> kSettingMembers[] = {
     {"compatibilityLevel", "compatibility"},
@@ -30,7 +31,7 @@ std::unexpected<Error> NotA(const std::string& what) {
 }
 
 // It is null if the body is not JSON.
-Json DocumentIn(std::string_view body) { return schema::ParseJson(body).value_or(Json()); }
+Json DocumentIn(std::string_view body) { return ParseJson(body).value_or(Json()); }
 
 Json MemberOf(const Json& object, const char* name) {
   return object.contains(name) ? object.at(name) : Json();
@@ -42,7 +43,19 @@ std::optional<int32_t> NumberFrom(int32_t least, const Json& json) {
   return number >= least ? std::optional(number) : std::nullopt;
 }
 
-std::string TextOrEmpty(const Json& json) { return json.is_null() ? "" : TextOf(json); }
+std::string TextOrEmpty(const Json& json) {
+  if (json.is_null()) return "";
+  if (json.is_string()) return json.get<std::string>();
+  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+std::optional<admin::Schema::Type> TypeNamed(const Json& named) {
+  const std::string name = named.is_null() ? "avro" : http::LowerCase(TextOrEmpty(named));
+  if (name == "avro") return admin::Schema::TYPE_AVRO;
+  if (name == "protobuf") return admin::Schema::TYPE_PROTOBUF;
+  if (name == "json") return admin::Schema::TYPE_JSON;
+  return std::nullopt;
+}
 
 bool AddReferences(const Json& references, admin::Schema& schema) {
   if (!references.is_null() && !references.is_array()) return false;
@@ -60,6 +73,22 @@ bool AddReferences(const Json& references, admin::Schema& schema) {
 }
 
 }  // namespace
+
+std::string SubjectsRoute(const std::string& context, size_t offset) {
+  const std::string prefix = http::PercentEncoded(QualifiedSubject("", context));
+  return "subjects?deleted=true" + (prefix.empty() ? "" : "&subjectPrefix=" + prefix) +
+         "&offset=" + std::to_string(offset) + "&limit=" + std::to_string(kSubjectsPerPage);
+}
+
+std::string VersionsRoute(const std::string& subject, bool includes_deleted) {
+  return "subjects/" + http::PercentEncoded(subject) + "/versions" +
+         (includes_deleted ? "?deleted=true" : "");
+}
+
+std::string VersionRoute(const SubjectVersion& key) {
+  return VersionsRoute(key.subject, /*includes_deleted=*/false) + "/" +
+         std::to_string(key.version) + "?deleted=true";
+}
 
 Result<std::vector<std::string>> ParseNameList(std::string_view body) {
   const Json list = DocumentIn(body);
@@ -89,10 +118,10 @@ Result<admin::SchemaVersion> ParseVersionDocument(std::string_view body) {
   const auto id = NumberFrom(0, MemberOf(document, "id"));
   const Json text = MemberOf(document, "schema");
   if (!id || !text.is_string()) return NotA("a schema with an id of 32 bits");
-  const Json named = MemberOf(document, "schemaType");
-  const auto type = ParseSchemaType(named.is_null() ? "AVRO" : TextOf(named));
+  const auto type = TypeNamed(MemberOf(document, "schemaType"));
   if (!type) return NotA("a schema of the type AVRO, PROTOBUF or JSON");
   admin::SchemaVersion version;
+  version.set_subject(TextOrEmpty(MemberOf(document, "subject")));
   version.set_id(*id);
   version.set_guid(TextOrEmpty(MemberOf(document, "guid")));
   admin::Schema& schema = *version.mutable_schema();
@@ -104,17 +133,15 @@ Result<admin::SchemaVersion> ParseVersionDocument(std::string_view body) {
   return NotA("a schema whose references each have a name, a subject and a version from 1");
 }
 
-Result<admin::SchemaSettings> ParseSettingsDocument(std::string_view body) {
+Result<SettingTexts> ParseSettingsDocument(std::string_view body) {
   const Json document = DocumentIn(body);
   if (!document.is_object()) return NotA("a JSON object of settings");
-  admin::SchemaSettings settings;
+  SettingTexts settings;
   for (const auto& [member, key] : kSettingMembers) {
     const std::string value = TextOrEmpty(MemberOf(document, member));
-    if (value.empty()) continue;
-    const auto set = SetSchemaSetting(settings, key, value);
-    if (!set) return Fail(Error::Kind::kCorrupt, set.error().message);
+    if (!value.empty()) settings.emplace_back(key, value);
   }
   return settings;
 }
 
-}  // namespace weir::cli
+}  // namespace weir::schema
