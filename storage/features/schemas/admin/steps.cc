@@ -44,9 +44,7 @@ Call<node::v1::SchemaResult> CarryOut(Registry* registry, Command command, bool 
   if (!is_dry_run) co_return co_await registry->Submit(std::move(command), deadline);
   State state = registry->state();
   const node::v1::SchemaResult result =
-      Decide(command, {.bytes_max = registry->config().stored_bytes_max()},
-             registry->core().host.clock.WallNow(), state)
-          .result;
+      Decide(command, registry->limits(), registry->core().host.clock.WallNow(), state).result;
   if (result.error_code() == 0) co_return result;
   co_return Reject(static_cast<Code>(result.error_code()), result.error_message());
 }

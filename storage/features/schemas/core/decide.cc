@@ -50,6 +50,19 @@ Outcome<void> CheckMayRegister(const State& state, const Command::Register& comm
                                              : " is not in mode IMPORT, so it chooses the id"));
 }
 
+// The mirror's source may give the next id or version to another schema at any time. Only a cluster
+// administrator can set a context's mode, and so declare that the source does not use it.
+Outcome<void> CheckBesideMirror(const State& state, const std::string& subject,
+                                const std::string& mirror) {
+  const std::string context = Canonical("", PartsOf(subject).context);
+  const Settings* own = context.empty() ? nullptr : state.settings.Find(context);
+  if (own != nullptr && own->mode() == Settings::MODE_READWRITE) return {};
+  return Reject(Code::kNotPermitted,
+                "the mirror " + Quoted(mirror) +
+                    " copies the schemas of another registry: register it there, or here once the "
+                    "whole mirror is promoted, or in a context whose own mode is READWRITE");
+}
+
 Decision Registered(const FoundVersion& found) {
   Decision decision;
   decision.result.set_id(found.version.id);
@@ -115,10 +128,11 @@ Outcome<int32_t> ChooseVersion(const State& state, const Command::Register& comm
 }
 
 Outcome<Decision> DecideRegistration(const State& state, const Command::Register& command,
-                                     WallTime now) {
+                                     const std::string& mirror, WallTime now) {
   if (const auto repeated = Repeated(state, command)) return Registered(*repeated);
   const std::string& subject = command.subject();
-  const auto may = CheckMayRegister(state, command);
+  auto may = CheckMayRegister(state, command);
+  if (may && !mirror.empty() && !command.has_id()) may = CheckBesideMirror(state, subject, mirror);
   if (!may) return std::unexpected(may.error());
   if (BasisOf(state, subject, command.schema().schema()) != command.basis() &&
       !PLANTED_BUG("schemas: an outdated check counts")) {
@@ -259,18 +273,19 @@ Outcome<Decision> DecideRestoration(const State& state, const SchemaPage& page) 
   return Decision{{}, *std::move(records)};
 }
 
-Outcome<Decision> DecideAny(const State& state, const Command& command, bool is_restoring,
-                            WallTime now) {
+Outcome<Decision> DecideAny(const State& state, const Command& command,
+                            const DecisionLimits& limits, WallTime now) {
   switch (command.kind_case()) {
     case Command::kRegistration:
-      if (is_restoring) return Reject(Code::kStoreError, "the cluster is being restored: retry");
-      return DecideRegistration(state, command.registration(), now);
+      if (limits.is_restoring)
+        return Reject(Code::kStoreError, "the cluster is being restored: retry");
+      return DecideRegistration(state, command.registration(), limits.mirror, now);
     case Command::kDeletion:
       return DecideDeletion(state, command.deletion());
     case Command::kSettings:
       return DecideUpdate(state, command.settings());
     case Command::kRestoration:
-      if (!is_restoring) return Reject(Code::kStoreError, "no restore is in progress");
+      if (!limits.is_restoring) return Reject(Code::kStoreError, "no restore is in progress");
       return DecideRestoration(state, command.restoration());
     case Command::KIND_NOT_SET:
       break;
@@ -331,8 +346,8 @@ Outcome<void> CanonicalizeSettings(Settings& settings) {
 
 }  // namespace
 
-Decision Decide(const Command& command, DecisionLimits limits, WallTime now, State& state) {
-  Outcome<Decision> decision = DecideAny(state, command, limits.is_restoring, now);
+Decision Decide(const Command& command, const DecisionLimits& limits, WallTime now, State& state) {
+  Outcome<Decision> decision = DecideAny(state, command, limits, now);
   if (!decision) return Rejected(decision.error());
   State after = state;
   for (const Record& record : decision->records) CHECK(Apply(record, after));

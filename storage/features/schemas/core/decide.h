@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 #include <vector>
 
 #include "common/base/time.h"
@@ -27,10 +28,12 @@ struct DecisionLimits {
   size_t bytes_max = 0;
   // The cluster is being restored. Pages of a backup are taken only then, and new versions never.
   bool is_restoring = false;
+  // The name of a mirror that copies another registry, which then chooses all ids and versions.
+  std::string mirror = {};
 };
 
 // Applies the decision's records to `state`, which a rejected command leaves as it was.
-Decision Decide(const Command& command, DecisionLimits limits, WallTime now, State& state);
+Decision Decide(const Command& command, const DecisionLimits& limits, WallTime now, State& state);
 
 // Names the versions that a request deletes, so that repeating the command deletes no others.
 Outcome<Command> PlanDeletion(const State& state, const std::string& subject, int32_t version,

@@ -179,6 +179,21 @@ TEST_F(RegistryCore, DestroysASchemaWithItsLastVersionAndNeverReusesItsId) {
   EXPECT_EQ(Register("a", Avro("")).id(), 2);
 }
 
+TEST_F(RegistryCore, ChoosesNoIdOrVersionWhileAMirrorCopiesSchemas) {
+  Register("a", Avro(""));
+  limits_.mirror = "move";
+  EXPECT_EQ(Register("a", Avro("")).id(), 1);
+  EXPECT_THAT(Register("b", Avro("")).error_message(), HasSubstr("the mirror 'move' copies"));
+  for (const std::string scope : {"", "b", ":.own:"}) {
+    Update("subject: '" + scope + "' settings { mode: MODE_READWRITE }");
+  }
+  EXPECT_EQ(CodeOf(Register("b", Avro("", "B"))), Code::kNotPermitted);
+  EXPECT_EQ(CodeOf(Register(":.other:b", Avro("", "B"))), Code::kNotPermitted);
+  EXPECT_EQ(Register(":.own:b", Avro("", "B")).id(), 1);
+  Update("settings { mode: MODE_IMPORT } force: true");
+  EXPECT_EQ(Import("c", Avro("", "C"), 7, 1).id(), 7);
+}
+
 TEST_F(RegistryCore, RepeatsADeletionWithoutTouchingANewerVersion) {
   Register("a", Avro(""));
   Delete("a", 0);

@@ -15,7 +15,7 @@ namespace {
 
 using testing::HasSubstr;
 
-constexpr DecisionLimits kRestoring{.bytes_max = SIZE_MAX, .is_restoring = true};
+const DecisionLimits kRestoring{.bytes_max = SIZE_MAX, .is_restoring = true};
 
 void AddVersion(State& state, const VersionKey& key, int32_t id, const std::string& text) {
   node::v1::StoredSchema stored;

@@ -91,8 +91,7 @@ host::Task<Answer<std::vector<node::v1::SchemaResult>>> LogWriter::Commit(
   }
 
   State state = registry_.state();
-  const DecisionLimits limits{.bytes_max = registry_.config().stored_bytes_max(),
-                              .is_restoring = registry_.core().image().bucket.is_restoring};
+  const DecisionLimits limits = registry_.limits();
   const WallTime now = registry_.core().host.clock.WallNow();
   std::vector<Record> records;
   std::vector<node::v1::SchemaResult> results;

@@ -10,6 +10,7 @@
 #include "common/host/sleep.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/features.h"
+#include "proto/admin/mirrors.pb.h"
 #include "proto/node/route_changes.pb.h"
 #include "storage/features/schemas/replica/log_leader.h"
 
@@ -43,6 +44,15 @@ host::Task<Answer<void>> CatchUpWithController(const storage::ShardCore* core) {
       [&](auto done) { core->catalog->Await(index, std::move(done)); });
 }
 
+std::string MirrorThatCopiesSchemas(const metadata::Image& image) {
+  for (const auto& [name, mirror] : image.mirrors) {
+    admin::v1::MirrorSpec spec;
+    if (mirror.is_finished || !spec.ParseFromString(mirror.spec)) continue;
+    if (!spec.source().schema_registry_url().empty()) return name;
+  }
+  return "";
+}
+
 }  // namespace
 
 Registry::Registry(const storage::ShardCore& core, const Config& config)
@@ -56,6 +66,12 @@ bool Registry::has_log() const { return core_.image().topic_ids.Contains(metadat
 const State& Registry::state() const {
   static const State kEmpty;
   return snapshot_ ? snapshot_->state : kEmpty;
+}
+
+DecisionLimits Registry::limits() const {
+  return {.bytes_max = config_.stored_bytes_max(),
+          .is_restoring = core_.image().bucket.is_restoring,
+          .mirror = MirrorThatCopiesSchemas(core_.image())};
 }
 
 host::Task<Outcome<void>> Registry::Refresh() {

@@ -14,6 +14,7 @@
 
 #include "common/host/work.h"
 #include "storage/features/schemas/config.h"
+#include "storage/features/schemas/core/decide.h"
 #include "storage/features/schemas/core/log_format.h"
 #include "storage/features/schemas/core/parsed_schemas.h"
 #include "storage/features/schemas/core/rejection.h"
@@ -41,6 +42,7 @@ class Registry {
   const State& state() const;
   // It stays the same for as long as the state does.
   Position last_change() const { return snapshot_ ? snapshot_->last_change : Position(); }
+  DecisionLimits limits() const;
   // A job may take a copy to another thread, and have this one adopt it afterwards.
   ParsedSchemas& parsed() { return parsed_; }
 
