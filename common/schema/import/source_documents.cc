@@ -72,6 +72,10 @@ bool AddReferences(const Json& references, admin::Schema& schema) {
   return true;
 }
 
+std::string InContext(const std::string& context) {
+  return context.empty() ? "" : "&subject=" + http::PercentEncoded(QualifiedSubject("", context));
+}
+
 }  // namespace
 
 std::string SubjectsRoute(const std::string& context, size_t offset) {
@@ -88,6 +92,14 @@ std::string VersionsRoute(const std::string& subject, bool includes_deleted) {
 std::string VersionRoute(const SubjectVersion& key) {
   return VersionsRoute(key.subject, /*includes_deleted=*/false) + "/" +
          std::to_string(key.version) + "?deleted=true";
+}
+
+std::string MaxIdRoute(const std::string& context, int32_t any_id) {
+  return "schemas/ids/" + std::to_string(any_id) + "?fetchMaxId=true" + InContext(context);
+}
+
+std::string UsesRoute(const std::string& context, int32_t id) {
+  return "schemas/ids/" + std::to_string(id) + "/versions?deleted=true" + InContext(context);
 }
 
 Result<std::vector<std::string>> ParseNameList(std::string_view body) {
@@ -131,6 +143,25 @@ Result<admin::SchemaVersion> ParseVersionDocument(std::string_view body) {
   schema.set_rule_set(TextOrEmpty(MemberOf(document, "ruleSet")));
   if (AddReferences(MemberOf(document, "references"), schema)) return version;
   return NotA("a schema whose references each have a name, a subject and a version from 1");
+}
+
+Result<int32_t> ParseMaxId(std::string_view body) {
+  const auto id = NumberFrom(0, MemberOf(DocumentIn(body), "maxId"));
+  if (!id) return NotA("a schema with a maxId of 32 bits");
+  return *id;
+}
+
+Result<std::vector<SubjectVersion>> ParseUseList(std::string_view body) {
+  const Json list = DocumentIn(body);
+  if (!list.is_array()) return NotA("a JSON list of subjects and versions");
+  std::vector<SubjectVersion> uses;
+  for (const Json& each : list) {
+    const Json subject = MemberOf(each, "subject");
+    const auto version = NumberFrom(1, MemberOf(each, "version"));
+    if (!subject.is_string() || !version) return NotA("a JSON list of subjects and versions");
+    uses.push_back({subject.get<std::string>(), *version});
+  }
+  return uses;
 }
 
 Result<SettingTexts> ParseSettingsDocument(std::string_view body) {

@@ -25,6 +25,8 @@ inline constexpr size_t kSourceNameBytesMax = 1'024;
 std::string SubjectsRoute(const std::string& context, size_t offset);
 std::string VersionsRoute(const std::string& subject, bool includes_deleted);
 std::string VersionRoute(const SubjectVersion& key);
+std::string MaxIdRoute(const std::string& context, int32_t any_id);
+std::string UsesRoute(const std::string& context, int32_t id);
 
 // GET /subjects and GET /contexts.
 Result<std::vector<std::string>> ParseNameList(std::string_view body);
@@ -32,6 +34,10 @@ Result<std::vector<std::string>> ParseNameList(std::string_view body);
 Result<std::vector<int32_t>> ParseVersionList(std::string_view body);
 // GET /subjects/S/versions/V. It sets the subject, the id, the GUID and the schema.
 Result<admin::v1::SchemaVersion> ParseVersionDocument(std::string_view body);
+// GET /schemas/ids/N?fetchMaxId=true. Not every registry has it.
+Result<int32_t> ParseMaxId(std::string_view body);
+// GET /schemas/ids/N/versions.
+Result<std::vector<SubjectVersion>> ParseUseList(std::string_view body);
 // The names of fields of SchemaSettings, with their values.
 using SettingTexts = std::vector<std::pair<std::string, std::string>>;
 // GET /config and GET /mode. Members that Weir has no setting for are ignored.

@@ -9,8 +9,10 @@ namespace weir::fuzz {
 namespace {
 
 void Feed(std::string_view input) {
-  const bool is_list = schema::ParseNameList(input) || schema::ParseVersionList(input);
+  const bool is_list = schema::ParseNameList(input) || schema::ParseVersionList(input) ||
+                       schema::ParseUseList(input);
   const bool is_object = schema::ParseSettingsDocument(input).has_value();
+  CHECK_GE(schema::ParseMaxId(input).value_or(0), 0);
   CHECK(!is_list || !is_object);
   const auto version = schema::ParseVersionDocument(input);
   if (!version) return;
@@ -22,7 +24,8 @@ void Feed(std::string_view input) {
 }  // namespace
 
 Target MakeTarget() {
-  return {.seeds = {R"(["a", ":.b:c"])", "[1, 2147483647]",
+  return {.seeds = {R"(["a", ":.b:c"])", "[1, 2147483647]", R"([{"subject": "s", "version": 1}])",
+                    R"({"maxId": 9})",
                     R"({"compatibilityLevel": "FULL", "normalize": true, "defaultMetadata": {}})",
                     R"({"id": 7, "schemaType": "JSON", "schema": "{}", "ruleSet": {"a": []},)"
                     R"( "references": [{"name": "\u00e9", "subject": "s", "version": 1}]})"},

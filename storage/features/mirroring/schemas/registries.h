@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// The two registries between which schemas are copied. Their tasks keep their arguments.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "common/base/error_code.h"
+#include "common/host/task.h"
+#include "common/schema/import/registry_copy.h"
+
+namespace weir::mirror {
+
+class SourceRegistry {
+ public:
+  virtual ~SourceRegistry() = default;
+
+  // Returns the body of a route of source_documents.h. kResourceNotFound: there is no such item or
+  // route. kInvalidRequest: only this request is refused. After another error, so would be all.
+  virtual host::Task<Answer<std::string>> Get(std::string route) = 0;
+};
+
+// Its errors are those of weir.admin.v1.Schemas.
+class LocalRegistry {
+ public:
+  virtual ~LocalRegistry() = default;
+
+  // Empty if the subject is no alias.
+  virtual host::Task<Answer<std::string>> AliasOf(std::string subject) = 0;
+  // With the soft-deleted ones, and without their texts.
+  virtual host::Task<Answer<std::vector<admin::v1::SchemaVersion>>> VersionsOf(
+      std::string subject) = 0;
+  virtual host::Task<Answer<void>> Register(admin::v1::RegisterSchemaRequest request) = 0;
+  virtual host::Task<Answer<void>> SoftDelete(schema::SubjectVersion key) = 0;
+};
+
+}  // namespace weir::mirror

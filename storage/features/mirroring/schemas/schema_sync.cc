@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/mirroring/schemas/schema_sync.h"
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/edge/methods.h"
+#include "common/host/homebound.h"
+#include "common/host/outbound.h"
+#include "common/http/url.h"
+#include "common/schema/import/source_documents.h"
+#include "common/security/identity.h"
+#include "common/security/sasl/base64.h"
+#include "storage/features/mirroring/schemas/schema_copier.h"
+
+namespace weir::mirror {
+
+struct SchemaSyncState {
+  SchemaCopier::Progress progress;
+  // The topics that were being promoted in the last round.
+  std::set<TopicId> promoting;
+};
+
+namespace {
+
+namespace v1 = admin::v1;
+
+constexpr int kVersionsPerPage = 10'000;
+
+Refusal RefusalOfStatus(int status) {
+  const std::string what =
+      "the source's schema registry responds with status " + std::to_string(status);
+  if (status == 404 || status == 405 || status == 501) return {ErrorCode::kResourceNotFound, what};
+  if (status == 401) {
+    return {ErrorCode::kSaslAuthenticationFailed, what + ": give its user and the right password"};
+  }
+  if (status == 403) return {ErrorCode::kInvalidRequest, what + ": let the user read it"};
+  if (status / 100 == 3) {
+    return {ErrorCode::kNetworkException, what + ": give the URL that it redirects to"};
+  }
+  const bool is_passing = status == 429 || status >= 500;
+  return {is_passing ? ErrorCode::kNetworkException : ErrorCode::kInvalidRequest, what};
+}
+
+// A round that is under way must write nothing more once this cluster may choose ids again.
+Answer<void> CheckCopying(const Link& link) {
+  const metadata::Mirror* mirror = link.mirror();
+  if (mirror != nullptr && !mirror->is_finished && !mirror->is_paused) return {};
+  return Refuse(ErrorCode::kRequestTimedOut, "the mirror has stopped copying schemas");
+}
+
+class HttpRegistry final : public SourceRegistry {
+ public:
+  HttpRegistry(const Link& link, http::BaseUrl url) : link_(link), url_(std::move(url)) {}
+
+  host::Task<Answer<std::string>> Get(std::string route) override {
+    const v1::MirrorSource& source = link_.spec.source();
+    host::OutboundRequest request{.url = url_.ToString() + route,
+                                  .tls = {source.http_ca_pem()},
+                                  .response_bytes_max = schema::kSourceResponseBytesMax};
+    if (!source.schema_registry_user().empty()) {
+      const std::string login =
+          source.schema_registry_user() + ":" + link_.secrets.schema_registry_password();
+      request.headers.push_back("Authorization: Basic " + security::EncodeBase64(login));
+    }
+    auto response = co_await host::Await<Result<host::OutboundResponse>>(
+        [&](auto done) { link_.core->host.outbound->Send(std::move(request), std::move(done)); });
+    if (auto copying = CheckCopying(link_); !copying) co_return std::unexpected(copying.error());
+    if (!response) {
+      co_return Refuse(ErrorCode::kNetworkException,
+                       "cannot read the source's schema registry: " + response.error().message);
+    }
+    if (response->status != 200) co_return std::unexpected(RefusalOfStatus(response->status));
+    co_return std::move(response->body);
+  }
+
+ private:
+  const Link& link_;
+  const http::BaseUrl url_;
+};
+
+// A cluster administrator has created the mirror, so it acts with the node's own rights.
+host::Caller CallerFor(const Link& link) {
+  return {.identity = std::make_shared<const security::Identity>(security::Identity{
+              .principal = "Mirror:" + link.name,
+              .process = security::ProcessIdentity{.id = link.core->node->node_id().value()}})};
+}
+
+class OwnRegistry final : public LocalRegistry {
+ public:
+  explicit OwnRegistry(const Link& link) : core_(*link.core), caller_(CallerFor(link)) {}
+
+  // Unlike the other methods, it fails only if nothing can be copied.
+  host::Task<Answer<void>> CheckUsable() {
+    const auto settings = co_await Call(v1::Schemas::kGetSchemaSettings, {});
+    if (settings) co_return Answer<void>();
+    const auto& [code, message] = settings.error();
+    // A registry that is off needs an operator, as a conflict does.
+    co_return Refuse(code == ErrorCode::kOperationNotAttempted ? ErrorCode::kInvalidRequest : code,
+                     "this cluster cannot store schemas: " + message);
+  }
+
+  host::Task<Answer<std::string>> AliasOf(std::string subject) override {
+    v1::GetSchemaSettingsRequest request;
+    request.set_subject(subject);
+    const auto settings = co_await Call(v1::Schemas::kGetSchemaSettings, request);
+    if (!settings) co_return std::unexpected(settings.error());
+    co_return settings->own().alias();
+  }
+
+  host::Task<Answer<std::vector<v1::SchemaVersion>>> VersionsOf(std::string subject) override {
+    v1::ListSchemaVersionsRequest request;
+    request.set_subject(subject);
+    request.set_deleted(v1::DELETED_SCHEMAS_INCLUDED);
+    request.set_page_size(kVersionsPerPage);
+    std::vector<v1::SchemaVersion> versions;
+    do {
+      const auto page = co_await Call(v1::Schemas::kListSchemaVersions, request);
+      if (!page) co_return std::unexpected(page.error());
+      versions.insert(versions.end(), page->versions().begin(), page->versions().end());
+      request.set_page_token(page->next_page_token());
+    } while (!request.page_token().empty());
+    co_return versions;
+  }
+
+  host::Task<Answer<void>> Register(v1::RegisterSchemaRequest request) override {
+    const auto registered = co_await Call(v1::Schemas::kRegisterSchema, std::move(request));
+    if (!registered) co_return std::unexpected(registered.error());
+    co_return Answer<void>();
+  }
+
+  host::Task<Answer<void>> SoftDelete(schema::SubjectVersion key) override {
+    v1::DeleteSchemasRequest request;
+    request.set_subject(key.subject);
+    request.set_version(key.version);
+    const auto deleted = co_await Call(v1::Schemas::kDeleteSchemas, request);
+    if (!deleted) co_return std::unexpected(deleted.error());
+    co_return Answer<void>();
+  }
+
+ private:
+  template <class Request, class Response>
+  host::Task<Answer<Response>> Call(rpc::Method<Request, Response> method, Request request) {
+    co_return co_await host::Await<Answer<Response>>([&](auto done) {
+      host::Reply read = [done = std::move(done)](const host::CallStatus& status,
+                                                  const Pieces& bytes) mutable {
+        if (!status.ok()) return done(std::unexpected(edge::ToRefusal(status)));
+        done(coordinator::Peers::Decoded<Response>(Join(bytes)));
+      };
+      core_.call_own(caller_, method, Join(edge::Encode(request)),
+                     host::Homebound(core_.host.strand, std::move(read)));
+    });
+  }
+
+  const storage::ShardCore& core_;
+  const host::Caller caller_;
+};
+
+std::set<TopicId> PromotingTopics(const Link& link) {
+  std::set<TopicId> topics;
+  for (const auto& [id, topic] : link.core->image().mirrored_topics) {
+    if (topic.mirror == link.name && topic.phase == metadata::MirrorPhase::kPromoting) {
+      topics.insert(id);
+    }
+  }
+  return topics;
+}
+
+}  // namespace
+
+std::shared_ptr<SchemaSyncState> NewSchemaSyncState() {
+  return std::make_shared<SchemaSyncState>();
+}
+
+host::Task<Answer<int32_t>> SyncSchemas(Link link, std::shared_ptr<SchemaSyncState> state) {
+  OwnRegistry local(link);
+  if (auto usable = co_await local.CheckUsable(); !usable)
+    co_return std::unexpected(usable.error());
+  const auto url = http::ParseBaseUrl(link.spec.source().schema_registry_url());
+  if (!url) {
+    co_return Refuse(
+        ErrorCode::kInvalidRequest,
+        "write the schema registry's URL as https://HOST[:PORT][/PATH] or with http://");
+  }
+  // A promotion does not wait for each subject's turn.
+  std::set<TopicId> promoting = PromotingTopics(link);
+  if (!std::ranges::includes(state->promoting, promoting)) state->progress.ledger.MarkAllDue();
+  state->promoting = std::move(promoting);
+
+  HttpRegistry source(link, *url);
+  SchemaCopier copier(link.core->host, source, local, state->progress);
+  co_return co_await copier.Run();
+}
+
+}  // namespace weir::mirror
