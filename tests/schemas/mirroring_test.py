@@ -1,0 +1,94 @@
+#!/usr/bin/python3 -B
+# SPDX-License-Identifier: Apache-2.0
+"""A mirror copies schemas between clusters of real processes."""
+
+import sys
+import unittest
+import urllib.parse
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+
+from tests.schemas.registry import Registry, SecuredCluster
+from tests.stage.stage import Stage, eventually
+
+EVERYTHING = "GET /schemas?deleted=true&subjectPrefix=:*:"
+PART = {"type": "fixed", "name": "Part", "size": 1}
+WHOLE = {"type": "array", "items": "Part"}
+
+
+def contents(registry):
+    """The time of a registration is each registry's own."""
+    return [entry | {"ts": 0} for entry in registry.call(EVERYTHING)]
+
+
+class Mirroring(unittest.TestCase):
+    def start_cluster(self):
+        stage = self.enterContext(Stage())
+        stage.run("weir", "dev", "start", "--controllers", "1", "--nodes", "1")
+        node = stage.weir("dev", "status")[-1]
+        registry = Registry(urllib.parse.urlsplit(node["schema_registry"]).port)
+        self.addCleanup(registry.close)
+        return stage, node, registry
+
+    def test_ids_follow_the_source_until_the_promotion(self):
+        source, node, old = self.start_cluster()
+        target, _, new = self.start_cluster()
+        source.weir("topic", "create", "orders")
+        old.register("parts", PART)
+        reference = {"name": "Part", "subject": "parts", "version": 1}
+        old.register("orders-value", WHOLE, references=[reference])
+        old.register(
+            ":.test:orders-value", 'syntax = "proto3"; message A {}', schemaType="PROTOBUF"
+        )
+        for subject in ("orders-value", "parts"):
+            old.call(f"DELETE /subjects/{subject}")
+        self.assertEqual(len(contents(old)), 3)
+        options = ["--source", node["kafka"], "--source-registry", node["schema_registry"]]
+        target.weir("mirror", "create", "move", *options, "--sync-interval", "200ms")
+        code, message = new.error("POST /subjects/own/versions", {"schema": '"int"'})
+        self.assertEqual(code, 42205)
+        self.assertIn("the mirror 'move'", message)
+        eventually(lambda: self.assertEqual(contents(new), contents(old)))
+
+        later = old.register("orders-key", '"long"')["id"]
+        eventually(
+            lambda: self.assertEqual(target.weir("mirror", "describe", "move")["schemas"], 4)
+        )
+        self.assertEqual(new.register("orders-key", '"long"')["id"], later)
+
+        last = old.register(":.test:orders-key", '"int"')["id"]
+        target.weir("mirror", "promote", "move")
+        self.assertEqual(contents(new), contents(old))
+        self.assertEqual(new.register("own", '"int"')["id"], later + 1)
+        self.assertEqual(new.register(":.test:own", '"bytes"')["id"], last + 1)
+
+    def test_a_secured_source_is_read_with_its_login_and_a_conflict_is_named(self):
+        source, target = (SecuredCluster(self.enterContext(Stage())).start() for _ in range(2))
+        old, new = (each.registry("n1", certificate="admin") for each in (source, target))
+        eventually(lambda: old.register("orders-value", '"long"'))
+        old.register("orders-key", '"string"')
+        eventually(lambda: new.register("own", '"int"'))
+        (target.stage.folder / "password").write_text(source.create_user("mirror"))
+        source.weir("acl allow mirror read,describe-configs 'topic:*'")
+        source.weir("acl allow mirror describe 'group:*' cluster")
+        source.await_metadata()
+        target.weir(
+            f"mirror create move --source {source.bootstrap()} --source-ca {source.ca} "
+            "--source-mechanism SCRAM-SHA-512 --source-user mirror --source-password-file password "
+            f"--source-registry https://127.0.0.1:{source.registry_port('n1')} "
+            "--source-registry-user mirror --source-registry-password-file password "
+            f"--source-http-ca {source.ca} --sync-interval 200ms"
+        )
+        conflict = "version 1 of orders-value: the id 1 belongs to another schema"
+        eventually(
+            lambda: self.assertIn(conflict, target.weir("mirror describe move --format json"))
+        )
+        self.assertEqual(new.call("GET /subjects"), ["orders-key", "own"])
+        for permanent in ("false", "true"):
+            new.call(f"DELETE /subjects/own?permanent={permanent}")
+        eventually(lambda: self.assertEqual(contents(new), contents(old)))
+
+
+if __name__ == "__main__":
+    unittest.main()
