@@ -91,6 +91,8 @@ class SocketEnd final : public host::StreamEvents, public std::enable_shared_fro
     stream_->Finish(CallStatus::Ok());
   }
   void Abort() {
+    // The end would otherwise wait for bytes that nobody reads any more.
+    if (is_over_ && events_ && !inbox_.empty() && !std::exchange(is_closing_, true)) LookSoon();
     if (is_over_) return;
     is_closing_ = true;
     stream_->Abort({StatusCode::kCancelled, "reset by the peer", ""});
