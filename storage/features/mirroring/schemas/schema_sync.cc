@@ -9,11 +9,8 @@
 
 #include "common/edge/methods.h"
 #include "common/host/homebound.h"
-#include "common/host/outbound.h"
-#include "common/http/url.h"
-#include "common/schema/import/source_documents.h"
 #include "common/security/identity.h"
-#include "common/security/sasl/base64.h"
+#include "storage/features/mirroring/schemas/registry_request.h"
 #include "storage/features/mirroring/schemas/schema_copier.h"
 
 namespace weir::mirror {
@@ -30,21 +27,6 @@ namespace v1 = admin::v1;
 
 constexpr int kVersionsPerPage = 10'000;
 
-Refusal RefusalOfStatus(int status) {
-  const std::string what =
-      "the source's schema registry responds with status " + std::to_string(status);
-  if (status == 404 || status == 405 || status == 501) return {ErrorCode::kResourceNotFound, what};
-  if (status == 401) {
-    return {ErrorCode::kSaslAuthenticationFailed, what + ": give its user and the right password"};
-  }
-  if (status == 403) return {ErrorCode::kInvalidRequest, what + ": let the user read it"};
-  if (status / 100 == 3) {
-    return {ErrorCode::kNetworkException, what + ": give the URL that it redirects to"};
-  }
-  const bool is_passing = status == 429 || status >= 500;
-  return {is_passing ? ErrorCode::kNetworkException : ErrorCode::kInvalidRequest, what};
-}
-
 // A round that is under way must write nothing more once this cluster may choose ids again.
 Answer<void> CheckCopying(const Link& link) {
   const metadata::Mirror* mirror = link.mirror();
@@ -54,32 +36,17 @@ Answer<void> CheckCopying(const Link& link) {
 
 class HttpRegistry final : public SourceRegistry {
  public:
-  HttpRegistry(const Link& link, http::BaseUrl url) : link_(link), url_(std::move(url)) {}
+  explicit HttpRegistry(const Link& link) : link_(link) {}
 
   host::Task<Answer<std::string>> Get(std::string route) override {
-    const v1::MirrorSource& source = link_.spec.source();
-    host::OutboundRequest request{.url = url_.ToString() + route,
-                                  .tls = {source.http_ca_pem()},
-                                  .response_bytes_max = schema::kSourceResponseBytesMax};
-    if (!source.schema_registry_user().empty()) {
-      const std::string login =
-          source.schema_registry_user() + ":" + link_.secrets.schema_registry_password();
-      request.headers.push_back("Authorization: Basic " + security::EncodeBase64(login));
-    }
-    auto response = co_await host::Await<Result<host::OutboundResponse>>(
-        [&](auto done) { link_.core->host.outbound->Send(std::move(request), std::move(done)); });
+    auto body = co_await GetFromRegistry(link_.core->host, link_.spec.source(), link_.secrets,
+                                         std::move(route));
     if (auto copying = CheckCopying(link_); !copying) co_return std::unexpected(copying.error());
-    if (!response) {
-      co_return Refuse(ErrorCode::kNetworkException,
-                       "cannot read the source's schema registry: " + response.error().message);
-    }
-    if (response->status != 200) co_return std::unexpected(RefusalOfStatus(response->status));
-    co_return std::move(response->body);
+    co_return body;
   }
 
  private:
   const Link& link_;
-  const http::BaseUrl url_;
 };
 
 // A cluster administrator has created the mirror, so it acts with the node's own rights.
@@ -179,18 +146,12 @@ host::Task<Answer<int32_t>> SyncSchemas(Link link, std::shared_ptr<SchemaSyncSta
   OwnRegistry local(link);
   if (auto usable = co_await local.CheckUsable(); !usable)
     co_return std::unexpected(usable.error());
-  const auto url = http::ParseBaseUrl(link.spec.source().schema_registry_url());
-  if (!url) {
-    co_return Refuse(
-        ErrorCode::kInvalidRequest,
-        "write the schema registry's URL as https://HOST[:PORT][/PATH] or with http://");
-  }
   // A promotion does not wait for each subject's turn.
   std::set<TopicId> promoting = PromotingTopics(link);
   if (!std::ranges::includes(state->promoting, promoting)) state->progress.ledger.MarkAllDue();
   state->promoting = std::move(promoting);
 
-  HttpRegistry source(link, *url);
+  HttpRegistry source(link);
   SchemaCopier copier(link.core->host, source, local, state->progress);
   co_return co_await copier.Run();
 }

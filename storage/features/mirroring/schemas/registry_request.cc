@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/mirroring/schemas/registry_request.h"
+
+#include <utility>
+
+#include "common/host/outbound.h"
+#include "common/http/url.h"
+#include "common/schema/import/source_documents.h"
+#include "common/security/sasl/base64.h"
+
+namespace weir::mirror {
+namespace {
+
+Refusal RefusalOfStatus(int status) {
+  const std::string what =
+      "the source's schema registry responds with status " + std::to_string(status);
+  if (status == 404 || status == 405 || status == 501) return {ErrorCode::kResourceNotFound, what};
+  if (status == 401) {
+    return {ErrorCode::kSaslAuthenticationFailed, what + ": give its user and the right password"};
+  }
+  if (status == 403) return {ErrorCode::kInvalidRequest, what + ": let the user read it"};
+  if (status / 100 == 3) {
+    return {ErrorCode::kNetworkException, what + ": give the URL that it redirects to"};
+  }
+  const bool is_passing = status == 429 || status >= 500;
+  return {is_passing ? ErrorCode::kNetworkException : ErrorCode::kInvalidRequest, what};
+}
+
+}  // namespace
+
+host::Task<Answer<std::string>> GetFromRegistry(host::Host host, admin::v1::MirrorSource source,
+                                                admin::v1::MirrorSecrets secrets,
+                                                std::string route) {
+  const auto url = http::ParseBaseUrl(source.schema_registry_url());
+  if (!url) {
+    co_return Refuse(
+        ErrorCode::kInvalidRequest,
+        "write the schema registry's URL as https://HOST[:PORT][/PATH] or with http://");
+  }
+  host::OutboundRequest request{.url = url->ToString() + route,
+                                .tls = {source.http_ca_pem()},
+                                .response_bytes_max = schema::kSourceResponseBytesMax};
+  if (!source.schema_registry_user().empty()) {
+    const std::string login =
+        source.schema_registry_user() + ":" + secrets.schema_registry_password();
+    request.headers.push_back("Authorization: Basic " + security::EncodeBase64(login));
+  }
+  auto response = co_await host::Await<Result<host::OutboundResponse>>(
+      [&](auto done) { host.outbound->Send(std::move(request), std::move(done)); });
+  if (!response) {
+    co_return Refuse(ErrorCode::kNetworkException,
+                     "cannot read the source's schema registry: " + response.error().message);
+  }
+  if (response->status != 200) co_return std::unexpected(RefusalOfStatus(response->status));
+  co_return std::move(response->body);
+}
+
+}  // namespace weir::mirror
