@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/mirroring/compare/core/removal.h"
+
+#include <algorithm>
+#include <string>
+
+namespace weir::mirror {
+
+Answer<Removal> PlanRemoval(const RemovalInput& input) {
+  const LogBounds& local = input.local;
+  Removal removal{.start = std::clamp(input.shared_end, local.start, local.end), .end = local.end};
+  if (input.shared_end >= local.end) return removal;
+  removal.truncate_to = input.shared_end;
+  // Compaction may have dropped shared records in favour of those that go now, so the replicas drop
+  // their whole logs. While a log is uploaded, only what is in the bucket is compacted.
+  const bool is_uploaded = input.remote_log != nullptr && input.is_uploading;
+  if (input.is_compacted && !is_uploaded && removal.start > local.start) {
+    removal.is_copied_again = true;
+    const bool lacks_front = input.source_start > local.start;
+    if (lacks_front) removal.start = local.start;
+    // From 0, the copy begins wherever the source does, and does not stop for expired offsets.
+    if (lacks_front || input.remote_log == nullptr) removal.truncate_to = Offset(0);
+  }
+  if (input.remote_log == nullptr || *removal.truncate_to >= input.remote_log->end) return removal;
+  return Refuse(ErrorCode::kPolicyViolation,
+                "it would have to be truncated to offset " +
+                    std::to_string(removal.truncate_to->value()) + ", but its records up to " +
+                    std::to_string(input.remote_log->end.value()) +
+                    " are in the bucket, where a failback cannot remove them; save what you need "
+                    "of the topic and delete it here, so that the mirror copies it afresh");
+}
+
+}  // namespace weir::mirror

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a failback removes from one partition, once it knows what the two logs share. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "common/base/error_code.h"
+#include "common/base/ids.h"
+#include "common/metadata/remote_log.h"
+
+namespace weir::mirror {
+
+// As a partition's leader tells them.
+struct LogBounds {
+  Offset start;
+  Offset high_watermark;
+  // A source does not tell it, so there it is the high watermark.
+  Offset end;
+  // kNoLeaderEpoch if the source has none.
+  LeaderEpoch leader_epoch = kNoLeaderEpoch;
+};
+
+struct RemovalInput {
+  LogBounds local;
+  Offset source_start;
+  Offset shared_end;
+  bool is_compacted = false;
+  // Null unless it is active.
+  const metadata::RemoteLog* remote_log = nullptr;
+  bool is_uploading = false;
+};
+
+struct Removal {
+  // For the controller. Nothing: the log stays as it is.
+  std::optional<Offset> truncate_to;
+  // These offsets do not come back.
+  Offset start;
+  Offset end;
+  bool is_copied_again = false;
+
+  int64_t offset_count() const { return end - start; }
+};
+
+// POLICY_VIOLATION: some of it is in the bucket.
+Answer<Removal> PlanRemoval(const RemovalInput& input);
+
+}  // namespace weir::mirror

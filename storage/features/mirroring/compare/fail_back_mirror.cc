@@ -1,0 +1,294 @@
+// SPDX-License-Identifier: Apache-2.0
+// A failback plans twice. The first plan is the preview, while producers may still write. The
+// second is made when the topics are read-only, and only that one is carried out.
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "common/host/sleep.h"
+#include "common/metadata/internal_topics.h"
+#include "storage/features/mirroring/compare/failback_plan.h"
+#include "storage/features/mirroring/compare/methods.h"
+#include "storage/features/mirroring/link/cluster_calls.h"
+#include "storage/features/mirroring/source/topics.h"
+
+namespace weir::mirror {
+namespace {
+
+using admin::v1::FailBackMirrorRequest;
+using admin::v1::FailBackMirrorResponse;
+using kafka::client::ClusterMetadata;
+using node::v1::ChangeMirrorRequest;
+using FailbackPlan = std::vector<PlannedPartition>;
+
+constexpr Duration kFailbackTimeMax = std::chrono::minutes(10);
+constexpr int kRemovalsMax = 10'000;
+// Leaders may change on either side meanwhile.
+constexpr int kTruncationAttempts = 4;
+constexpr Duration kTruncationRetryDelay = std::chrono::milliseconds(500);
+
+// The topics on both sides that the mirror copies, or would copy if they did not exist here.
+TopicsByName TopicsOnBothSides(const metadata::Image& image, const std::string& mirror,
+                               const admin::v1::MirrorSpec& spec, const ClusterMetadata& source) {
+  TopicsByName topics;
+  for (const auto& [name, there] : source.topics) {
+    const metadata::Topic* here = image.TopicNamed(name);
+    if (here == nullptr || there.is_internal || metadata::IsInternalTopic(name)) continue;
+    const metadata::MirroredTopic* copy = image.mirrored_topics.Find(here->id);
+    const bool is_mirrored = copy != nullptr && copy->is_read_only();
+    if (is_mirrored ? copy->mirror == mirror : CopiesTopic(spec, name)) {
+      topics.emplace(name, here->id);
+    }
+  }
+  return topics;
+}
+
+bool HasDiverged(const metadata::Image& image, const TopicId& topic) {
+  bool has_diverged = false;
+  image.ForEachPartition(topic, [&](const PartitionId& id, const metadata::Partition&) {
+    const metadata::MirroredPartition* stored = image.mirrored_partitions.Find(id);
+    has_diverged |= stored != nullptr && stored->is_diverged;
+  });
+  return has_diverged;
+}
+
+FailbackTopic Classify(const metadata::Image& image, const std::string& mirror,
+                       const std::string& name, const TopicId& id, const Uuid& source_id) {
+  const metadata::MirroredTopic* copy = image.mirrored_topics.Find(id);
+  const bool is_copy = copy != nullptr && copy->mirror == mirror &&
+                       copy->phase != metadata::MirrorPhase::kHeld &&
+                       (copy->source_id.is_nil() || copy->source_id == source_id);
+  return {name, id, is_copy, is_copy && copy->is_copied() && !HasDiverged(image, id)};
+}
+
+Answer<void> CheckFailbackTopic(const metadata::Image& image, const FailbackTopic& topic,
+                                const kafka::client::TopicMetadata& there) {
+  if (there.error != ErrorCode::kNone) {
+    return std::unexpected(
+        AsSourceError({there.error, topic.name + ": " + std::string(NameOf(there.error))}));
+  }
+  const metadata::MirroredTopic* copy = image.mirrored_topics.Find(topic.id);
+  if (copy == nullptr || copy->phase != metadata::MirrorPhase::kSealing) return {};
+  return Refuse(ErrorCode::kPolicyViolation,
+                "topic " + topic.name + " is about to become writable; try again when it is");
+}
+
+// The controller remembers a refusal under its request id too, so the client's id goes with an
+// empty truncation, and not with one that may have to be planned again.
+AdminCall<LogIndex> NoteRequest(const MirrorDirectory& mirrors, const metadata::Mirror& mirror,
+                                const FailBackMirrorRequest& request) {
+  ChangeMirrorRequest change = ChangeOf(mirror);
+  change.mutable_truncate();
+  return mirrors.Submit(request, std::move(change));
+}
+
+class Failback {
+ public:
+  Failback(const MirrorDirectory& mirrors, metadata::Mirror mirror, admin::v1::MirrorSpec spec,
+           FailBackMirrorRequest request)
+      : mirrors_(mirrors),
+        core_(mirrors.core()),
+        mirror_(std::move(mirror)),
+        spec_(std::move(spec)),
+        request_(std::move(request)) {}
+
+  AdminCall<FailBackMirrorResponse> Run(kafka::client::Client client) {
+    const auto source = co_await mirrors_.LogIn(client);
+    if (!source) co_return std::unexpected(source.error());
+    Answer<void> ready = co_await Select(**source);
+    // The controller has reasons of its own to refuse a topic.
+    if (ready) ready = co_await Hold(**source, /*validate_only=*/true);
+    if (!ready) co_return std::unexpected(ready.error());
+    Answer<FailbackPlan> plan =
+        co_await PlanFailback(&core_, {core_.host, client, *source}, topics_);
+    if (!plan) co_return std::unexpected(plan.error());
+    DropUnchangedOptionalTopics(*plan);
+    const FailBackMirrorResponse preview = Describe(*plan);
+    if (request_.validate_only() || topics_.empty()) co_return preview;
+    ready = CheckLimit(preview);
+    if (ready) ready = co_await Hold(**source, /*validate_only=*/false);
+    if (!ready) co_return std::unexpected(ready.error());
+    co_return co_await TruncateWithRetries(client);
+  }
+
+ private:
+  AdminCall<void> Select(const ClusterMetadata& source) {
+    const auto copies = co_await ReadCopies(&core_, mirror_.name, {});
+    std::set<TopicId> troubled;
+    for (const auto& [id, copy] : copies) {
+      if (copy.partition().has_problem()) troubled.insert(id.topic);
+    }
+    const metadata::Image& image = core_.image();
+    const auto selected =
+        SelectTopics(TopicsOnBothSides(image, mirror_.name, spec_, source), request_.topics(),
+                     "the topics that exist on both sides of mirror " + mirror_.name);
+    if (!selected) co_return std::unexpected(selected.error());
+    for (const auto& [name, id] : *selected) {
+      const kafka::client::TopicMetadata& there = source.topics.at(name);
+      FailbackTopic topic = Classify(image, mirror_.name, name, id, there.id);
+      if (topic.is_optional && !troubled.contains(id)) continue;
+      const Answer<void> valid = CheckFailbackTopic(image, topic, there);
+      if (!valid) co_return valid;
+      source_ids_[name] = there.id;
+      topics_.push_back(std::move(topic));
+    }
+    co_return Answer<void>();
+  }
+
+  void DropUnchangedOptionalTopics(FailbackPlan& plan) {
+    std::set<TopicId> kept;
+    for (const PlannedPartition& partition : plan) {
+      if (partition.removal.truncate_to) kept.insert(partition.id.topic);
+    }
+    for (const FailbackTopic& topic : topics_) {
+      if (!topic.is_optional) kept.insert(topic.id);
+    }
+    std::erase_if(topics_, [&](const FailbackTopic& topic) { return !kept.contains(topic.id); });
+    std::erase_if(plan,
+                  [&](const PlannedPartition& each) { return !kept.contains(each.id.topic); });
+  }
+
+  FailBackMirrorResponse Describe(const FailbackPlan& plan) const {
+    FailBackMirrorResponse response;
+    response.set_metadata_index(core_.image().index.value());
+    for (const FailbackTopic& topic : topics_) response.add_topics(topic.name);
+    for (const auto& [id, name, leader_epoch, removal] : plan) {
+      response.set_removed_offsets(response.removed_offsets() + removal.offset_count());
+      if (removal.offset_count() == 0 || response.removals_size() == kRemovalsMax) continue;
+      FailBackMirrorResponse::Removal& added = *response.add_removals();
+      added.set_topic(name.topic);
+      added.set_partition(name.partition);
+      added.set_start_offset(removal.start.value());
+      added.set_end_offset(removal.end.value());
+      added.set_is_copied_again(removal.is_copied_again);
+    }
+    return response;
+  }
+
+  Answer<void> CheckLimit(const FailBackMirrorResponse& planned) const {
+    if (planned.removed_offsets() <= request_.max_removed_offsets()) return {};
+    return Refuse(ErrorCode::kPolicyViolation,
+                  "the failback would remove " + std::to_string(planned.removed_offsets()) +
+                      " offsets, and max_removed_offsets allows " +
+                      std::to_string(request_.max_removed_offsets()) +
+                      "; stop the producers here, and preview it again");
+  }
+
+  AdminCall<void> Hold(const ClusterMetadata& source, bool validate_only) const {
+    if (topics_.empty()) co_return Answer<void>();
+    ChangeMirrorRequest change = ChangeOf(mirror_);
+    change.set_validate_only(validate_only);
+    for (const FailbackTopic& topic : topics_) {
+      const kafka::client::TopicMetadata& there = source.topics.at(topic.name);
+      ChangeMirrorRequest::Topic& held = *change.mutable_hold_topics()->add_topics();
+      held.set_name(topic.name);
+      held.set_source_topic_id(there.id.ToBytes());
+      for (const auto& each : there.partitions) held.add_source_epochs(each.leader_epoch.value());
+    }
+    const auto index = co_await mirrors_.Change(std::move(change));
+    if (!index) co_return std::unexpected(index.error());
+    co_return Answer<void>();
+  }
+
+  AdminCall<FailBackMirrorResponse> TruncateWithRetries(kafka::client::Client client) {
+    for (int attempt = 1;; ++attempt) {
+      auto response = co_await Truncate(client);
+      if (response) co_return response;
+      const auto& [code, message] = response.error();
+      const bool may_pass = code == ErrorCode::kFencedLeaderEpoch ||
+                            code == ErrorCode::kUnknownLeaderEpoch ||
+                            code == ErrorCode::kOperationNotAttempted;
+      if (!may_pass || attempt == kTruncationAttempts) {
+        co_return Refuse(code, message +
+                                   ". The topics stay read-only and HELD until you run weir " +
+                                   "mirror failback " + mirror_.name +
+                                   " again, or make them writable with weir mirror failover");
+      }
+      co_await host::Sleep(core_.host, kTruncationRetryDelay);
+    }
+  }
+
+  bool HasSameTopics(const ClusterMetadata& source) const {
+    return std::ranges::all_of(topics_, [&](const FailbackTopic& topic) {
+      return FindSourceTopic(source, topic.name, source_ids_.at(topic.name)).has_value() &&
+             core_.image().topics.Contains(topic.id);
+    });
+  }
+
+  AdminCall<FailBackMirrorResponse> Truncate(kafka::client::Client client) {
+    const auto source = co_await mirrors_.LogIn(client);
+    if (!source) co_return std::unexpected(source.error());
+    if (!HasSameTopics(**source)) {
+      co_return Refuse(ErrorCode::kPolicyViolation, "a topic was deleted during the failback");
+    }
+    const auto plan = co_await PlanFailback(&core_, {core_.host, client, *source}, topics_);
+    if (!plan) co_return std::unexpected(plan.error());
+    FailBackMirrorResponse response = Describe(*plan);
+    if (const auto allowed = CheckLimit(response); !allowed) {
+      co_return std::unexpected(allowed.error());
+    }
+    const auto index = co_await mirrors_.Change(TruncationOf(*plan));
+    if (!index) co_return std::unexpected(index.error());
+    // Without this note, a repeated request finds nothing to do.
+    std::ignore = co_await NoteRequest(mirrors_, mirror_, request_);
+    response.set_metadata_index(index->value());
+    co_return response;
+  }
+
+  ChangeMirrorRequest TruncationOf(const FailbackPlan& plan) const {
+    ChangeMirrorRequest change = ChangeOf(mirror_);
+    for (const auto& [id, name, leader_epoch, removal] : plan) {
+      auto& added = *change.mutable_truncate()->add_partitions();
+      added.set_topic_id(id.topic.ToBytes());
+      added.set_partition(id.index.value());
+      added.set_leader_epoch(leader_epoch.value());
+      if (removal.truncate_to) added.set_end(removal.truncate_to->value());
+    }
+    return change;
+  }
+
+  const MirrorDirectory& mirrors_;
+  const storage::ShardCore& core_;
+  const metadata::Mirror mirror_;
+  const admin::v1::MirrorSpec spec_;
+  const FailBackMirrorRequest request_;
+  std::vector<FailbackTopic> topics_;
+  std::map<std::string, Uuid> source_ids_;
+};
+
+}  // namespace
+
+AdminCall<FailBackMirrorResponse> FailBackMirror(MirrorDirectory mirrors,
+                                                 FailBackMirrorRequest request) {
+  if (request.max_removed_offsets() < 0) {
+    co_return Refuse(ErrorCode::kInvalidRequest, "max_removed_offsets must be 0 or more");
+  }
+  // The controller would refuse it only after the topics are held.
+  if (!request.request_id().empty() && !RequestId::FromBytes(request.request_id())) {
+    co_return Refuse(ErrorCode::kInvalidRequest, "request_id must have 16 bytes");
+  }
+  const auto mirror = co_await mirrors.FindLatest(request.name());
+  if (!mirror) co_return std::unexpected(mirror.error());
+  // A late repetition must not remove what was written after a later promotion.
+  if (!request.validate_only() && mirrors.IsRepeated(request.request_id())) {
+    const auto index = co_await NoteRequest(mirrors, *mirror, request);
+    if (!index) co_return std::unexpected(index.error());
+    FailBackMirrorResponse response;
+    response.set_metadata_index(index->value());
+    co_return response;
+  }
+  const auto definition = StoredDefinition(*mirror);
+  if (!definition) co_return std::unexpected(definition.error());
+  Failback failback(mirrors, *mirror, definition->spec, std::move(request));
+  co_return co_await mirrors.WithSource<FailBackMirrorResponse>(
+      *definition, mirror->source_cluster_id, kFailbackTimeMax,
+      std::bind_front(&Failback::Run, &failback));
+}
+
+}  // namespace weir::mirror

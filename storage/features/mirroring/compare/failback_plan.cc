@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/mirroring/compare/failback_plan.h"
+
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "common/host/sleep.h"
+#include "common/metadata/topic_config.h"
+#include "storage/features/mirroring/compare/local_log.h"
+#include "storage/features/mirroring/compare/shared_end.h"
+
+namespace weir::mirror {
+namespace {
+
+// Each search waits for some round trips, and holds a batch of each side.
+constexpr int kParallelSearches = 4;
+constexpr size_t kSearchedSliceBytes = 16 << 10;
+
+class FailbackPlanner {
+ public:
+  FailbackPlanner(const storage::ShardCore& core, SourceCluster source,
+                  const std::vector<FailbackTopic>& topics)
+      : core_(core), source_(std::move(source)) {
+    for (const FailbackTopic& topic : topics) {
+      if (topic.is_copy) copies_.insert(topic.id);
+      for (int32_t i = 0, count = core.image().PartitionCount(topic.id); i < count; ++i) {
+        partitions_.push_back({{topic.id, PartitionIndex(i)}, {topic.name, i}});
+      }
+    }
+  }
+
+  host::Task<Answer<std::vector<PlannedPartition>>> Run() {
+    std::vector<PartitionId> ids;
+    std::vector<kafka::client::TopicPartition> names;
+    for (const PlannedPartition& partition : partitions_) {
+      ids.push_back(partition.id);
+      names.push_back(partition.name);
+    }
+    auto local = co_await ReadLocalBounds(&core_, std::move(ids));
+    if (!local) co_return std::unexpected(local.error());
+    local_bounds_ = *std::move(local);
+    source_bounds_ = co_await ReadSourceBounds(source_, std::move(names));
+    std::vector<host::Task<bool>> searches;
+    for (int i = 0; i < kParallelSearches; ++i) searches.push_back(PlanRemaining());
+    co_await host::All(std::move(searches));
+    if (error_) co_return std::unexpected(*error_);
+    co_return std::move(partitions_);
+  }
+
+ private:
+  host::Task<bool> PlanRemaining() {
+    co_await host::Yield(core_.host.strand);
+    while (!error_ && next_ < partitions_.size()) {
+      PlannedPartition& partition = partitions_[next_++];
+      const Answer<void> planned = co_await Plan(partition);
+      if (!planned && !error_) error_ = planned.error();
+    }
+    co_return !error_;
+  }
+
+  host::Task<Answer<void>> Plan(PlannedPartition& partition) {
+    const LogBounds here = local_bounds_.at(partition.id);
+    const Answer<LogBounds>& there = source_bounds_.at(partition.name);
+    if (!there) co_return std::unexpected(AsSourceError(partition.name, there.error()));
+    ComparisonRules rules = LocalRulesOf(core_.image(), partition.id);
+    rules.is_source_compacted = true;
+    // Otherwise the source would refuse the first fetch after the failback.
+    rules.compares_epochs = there->leader_epoch != kNoLeaderEpoch;
+    LocalLogReader local(core_, partition.id);
+    SourceLogReader remote(source_, partition.name);
+    LogComparison logs(local, remote, core_.host.work, rules, kSearchedSliceBytes);
+    const Answer<Offset> shared_end =
+        co_await FindSharedEnd(logs, {here, *there, copies_.contains(partition.id.topic)});
+    if (!shared_end) co_return std::unexpected(shared_end.error());
+    const Answer<Removal> removal = RemovalOf(partition, there->start, *shared_end);
+    if (!removal) co_return std::unexpected(removal.error());
+    partition.leader_epoch = here.leader_epoch;
+    partition.removal = *removal;
+    co_return Answer<void>();
+  }
+
+  Answer<Removal> RemovalOf(const PlannedPartition& partition, Offset source_start,
+                            Offset shared_end) const {
+    const metadata::TopicConfig config = metadata::TopicConfigOf(core_.image(), partition.id.topic);
+    const metadata::RemoteLog* remote = core_.image().remote_logs.Find(partition.id);
+    const Answer<Removal> removal =
+        PlanRemoval({.local = local_bounds_.at(partition.id),
+                     .source_start = source_start,
+                     .shared_end = shared_end,
+                     .is_compacted = config.is_compacted,
+                     .remote_log = remote != nullptr && remote->is_active ? remote : nullptr,
+                     .is_uploading = !config.tiering.is_copy_disabled});
+    if (removal) return removal;
+    return Refuse(removal.error().code,
+                  partition.name.topic + "-" + std::to_string(partition.name.partition) +
+                      " cannot follow the source: " + removal.error().message);
+  }
+
+  const storage::ShardCore& core_;
+  const SourceCluster source_;
+  std::set<TopicId> copies_;
+  std::vector<PlannedPartition> partitions_;
+  std::map<PartitionId, LogBounds> local_bounds_;
+  std::map<kafka::client::TopicPartition, Answer<LogBounds>> source_bounds_;
+  size_t next_ = 0;
+  std::optional<Refusal> error_;
+};
+
+}  // namespace
+
+host::Task<Answer<std::vector<PlannedPartition>>> PlanFailback(const storage::ShardCore* core,
+                                                               SourceCluster source,
+                                                               std::vector<FailbackTopic> topics) {
+  FailbackPlanner planner(*core, std::move(source), topics);
+  co_return co_await planner.Run();
+}
+
+}  // namespace weir::mirror
