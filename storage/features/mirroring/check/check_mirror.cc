@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/mirroring/check/check_mirror.h"
+
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/edge/methods.h"
+#include "common/host/sleep.h"
+#include "common/host/work.h"
+#include "common/metadata/config_definition.h"
+#include "proto/admin/admin.pb.h"
+#include "storage/features/mirroring/check/core/survey.h"
+#include "storage/features/mirroring/check/topic_survey.h"
+#include "storage/features/mirroring/schemas/registry_request.h"
+#include "storage/features/mirroring/source/acls.h"
+#include "storage/features/mirroring/source/groups.h"
+#include "storage/features/mirroring/source/topics.h"
+#include "storage/kafka/schema/describe_client_quotas.h"
+#include "storage/kafka/schema/describe_user_scram_credentials.h"
+
+namespace weir::mirror {
+namespace {
+
+using admin::v1::CheckMirrorResponse;
+using admin::v1::ListNodesResponse;
+using kafka::client::Client;
+
+constexpr Duration kCheckTimeMax = std::chrono::seconds(120);
+constexpr int32_t kNodesPerPage = 1000;
+
+// Both requests have an error for the whole response.
+template <class Api>
+host::Task<Answer<kafka::client::Received<typename Api::Response>>> AskAnyBroker(
+    Client client, typename Api::Request request, std::string what) {
+  const auto connection = co_await client.Any();
+  if (!connection) co_return std::unexpected(connection.error());
+  auto response = co_await (*connection)->template Call<Api>(request);
+  if (!response || response->message.error_code == 0) co_return response;
+  co_return std::unexpected(
+      SourceRefusal(static_cast<ErrorCode>(response->message.error_code), what));
+}
+
+host::Task<Answer<std::vector<std::string>>> ReadScramUsers(Client client) {
+  const auto response = co_await AskAnyBroker<kafka::DescribeUserScramCredentialsApi>(
+      std::move(client), {.users = std::nullopt}, "DescribeUserScramCredentials");
+  if (!response) co_return std::unexpected(response.error());
+  std::vector<std::string> users;
+  for (const auto& result : response->message.results) users.emplace_back(result.user);
+  co_return users;
+}
+
+host::Task<Answer<int32_t>> CountQuotas(Client client) {
+  const auto response = co_await AskAnyBroker<kafka::DescribeClientQuotasApi>(
+      std::move(client), {}, "DescribeClientQuotas");
+  if (!response) co_return std::unexpected(response.error());
+  const auto& entries = response->message.entries;
+  co_return static_cast<int32_t>(entries ? entries->size() : 0);
+}
+
+// Whoever may alter the cluster may also list its nodes.
+host::Task<Answer<int64_t>> ReadFreeBytes(const storage::ShardCore* core, host::Caller caller) {
+  admin::v1::ListNodesRequest request;
+  request.set_page_size(kNodesPerPage);
+  int64_t bytes = 0;
+  do {
+    const auto page = co_await host::Await<Answer<ListNodesResponse>>([&](auto done) {
+      core->node->ForwardToController(
+          caller, admin::v1::Nodes::kListNodes, Join(edge::Encode(request)),
+          [done = std::move(done)](const host::CallStatus& status, const Pieces& pieces) mutable {
+            if (!status.ok()) return done(std::unexpected(edge::ToRefusal(status)));
+            done(coordinator::Peers::Decoded<ListNodesResponse>(Join(pieces)));
+          });
+    });
+    if (!page) co_return std::unexpected(page.error());
+    for (const admin::v1::Node& node : page->nodes()) {
+      for (const admin::v1::Directory& directory : node.directories()) {
+        if (node.duty() != "serving" || directory.state() != "working") continue;
+        if (directory.total_bytes() == 0) {
+          co_return Refuse(ErrorCode::kBrokerNotAvailable, "a node has not reported it");
+        }
+        bytes += std::max<int64_t>(directory.free_bytes() - directory.reserved_bytes(), 0);
+      }
+    }
+    request.set_page_token(page->next_page_token());
+  } while (!request.page_token().empty());
+  co_return bytes;
+}
+
+class SourceCheck {
+ public:
+  SourceCheck(const MirrorDirectory& mirrors, host::Caller caller, Definition definition)
+      : mirrors_(mirrors), caller_(std::move(caller)), definition_(std::move(definition)) {}
+
+  AdminCall<CheckMirrorResponse> Run(Client client) {
+    const auto described = co_await mirrors_.LogIn(client);
+    if (!described) co_return std::unexpected(described.error());
+    const SourceCluster source{mirrors_.core().host, client, *described};
+    survey_.cluster_id = source.metadata->cluster_id;
+    survey_.broker_count = static_cast<int32_t>(source.metadata->brokers.size());
+    survey_.has_schemas_topic = source.metadata->topics.contains("_schemas");
+    for (const std::string& name : MatchingTopics(definition_.spec, *source.metadata)) {
+      survey_.topics.try_emplace(name);
+    }
+    // A broker or a registry that does not respond holds up only one of these.
+    std::vector<host::Task<bool>> parts;
+    parts.push_back(Beside(SurveyTopics(source, &survey_)));
+    parts.push_back(Beside(SurveyGroups(source)));
+    parts.push_back(Beside(SurveySecurity(client)));
+    parts.push_back(Beside(SurveyRegistry()));
+    co_await host::All(std::move(parts));
+    survey_.free_bytes = co_await ReadFreeBytes(&mirrors_.core(), caller_);
+    auto assess = [spec = definition_.spec, image = mirrors_.image(), survey = std::move(survey_)] {
+      return Assess(spec, image, survey);
+    };
+    co_return co_await host::Computed(source.host.work, std::move(assess));
+  }
+
+ private:
+  // host::All takes only tasks that wait, and that have a value.
+  host::Task<bool> Beside(host::Task<void> part) const {
+    co_await host::Yield(mirrors_.core().host.strand);
+    co_await part;
+    co_return true;
+  }
+
+  // The offsets of some groups show whether they can be read at all.
+  host::Task<void> SurveyGroups(SourceCluster source) {
+    GroupListing listing =
+        co_await ListSourceGroups(source.client, source.metadata, definition_.spec);
+    survey_.group_count = static_cast<int32_t>(listing.groups.size());
+    survey_.groups_error = listing.error;
+    if (listing.error || listing.groups.empty()) co_return;
+    listing.groups.resize(std::min(listing.groups.size(), kOffsetsPageGroups));
+    const auto offsets =
+        co_await ReadSourceOffsets(source.client, listing.groups, /*require_stable=*/false);
+    for (const auto& [group, read] : offsets) {
+      if (read || read.error().code != ErrorCode::kGroupAuthorizationFailed) continue;
+      survey_.groups_error = {read.error().code, group + ": " + read.error().message};
+    }
+  }
+
+  host::Task<void> SurveySecurity(Client client) {
+    if (!definition_.spec.exclude_acls()) survey_.acls = co_await ReadSourceAcls(client);
+    survey_.scram_users = co_await ReadScramUsers(client);
+    survey_.quota_count = co_await CountQuotas(client);
+  }
+
+  host::Task<void> SurveyRegistry() {
+    const admin::v1::MirrorSource& source = definition_.spec.source();
+    if (source.schema_registry_url().empty()) co_return;
+    const auto subjects =
+        co_await GetFromRegistry(mirrors_.core().host, source, definition_.secrets, "subjects");
+    if (!subjects) {
+      survey_.registry_error = subjects.error();
+    } else if (!metadata::Trimmed(*subjects).starts_with('[')) {
+      survey_.registry_error = {ErrorCode::kCorruptMessage,
+                                "what responds at the registry's URL does not list subjects"};
+    }
+  }
+
+  const MirrorDirectory& mirrors_;
+  const host::Caller caller_;
+  const Definition definition_;
+  SourceSurvey survey_;
+};
+
+}  // namespace
+
+AdminCall<CheckMirrorResponse> CheckMirror(MirrorDirectory mirrors, host::Caller caller,
+                                           admin::v1::CheckMirrorRequest request) {
+  const auto definition = ValidDefinition({request.spec(), request.secrets()});
+  if (!definition) co_return std::unexpected(definition.error());
+  Answer<void> ready = co_await mirrors.CatchUp();
+  if (ready) ready = mirrors.CheckLevel();
+  if (!ready) co_return std::unexpected(ready.error());
+  SourceCheck check(mirrors, std::move(caller), *definition);
+  co_return co_await mirrors.WithSource<CheckMirrorResponse>(
+      *definition, "", kCheckTimeMax, std::bind_front(&SourceCheck::Run, &check));
+}
+
+}  // namespace weir::mirror

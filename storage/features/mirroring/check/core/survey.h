@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// What CheckMirror has learned about a source, and the report that follows from it. Pure, so that
+// it can run on a work thread.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/base/error_code.h"
+#include "common/metadata/image.h"
+#include "proto/admin/mirrors.pb.h"
+#include "storage/features/mirroring/source/core/responses.h"
+#include "storage/features/mirroring/source/core/settings.h"
+
+namespace weir::mirror {
+
+// The first batches of one partition.
+struct TopicSample {
+  int64_t bytes = 0;
+  int64_t offsets = 0;
+};
+
+struct TopicSurvey {
+  int32_t partition_count = 0;
+  int32_t replication_factor = 0;
+  bool has_epochs = true;
+  // Of the partitions that told theirs.
+  int64_t offset_count = 0;
+  // Why one did not.
+  std::optional<Refusal> offsets_error = {};
+  Answer<SourceSettings> settings = {};
+  // Of one replica, on the brokers' disks. Nothing unless it is known for each partition.
+  std::optional<int64_t> stored_bytes = {};
+  // Nothing if there was no time for it.
+  std::optional<Answer<TopicSample>> sample = {};
+};
+
+struct SourceSurvey {
+  std::string cluster_id;
+  int32_t broker_count = 0;
+  // Those that would be copied.
+  std::map<std::string, TopicSurvey> topics = {};
+  // The source has the topic of Confluent's schema registry.
+  bool has_schemas_topic = false;
+  int64_t sample_bytes_per_second = 0;
+  int32_t group_count = 0;
+  std::optional<Refusal> groups_error = {};
+  // It is not read if the mirror would not copy it.
+  Answer<SourceAcls> acls = {};
+  Answer<std::vector<std::string>> scram_users = {};
+  Answer<int32_t> quota_count = 0;
+  std::optional<Refusal> registry_error = {};
+  // In this cluster.
+  Answer<int64_t> free_bytes = 0;
+};
+
+admin::v1::CheckMirrorResponse Assess(const admin::v1::MirrorSpec& spec,
+                                      const metadata::Image& image, const SourceSurvey& survey);
+
+}  // namespace weir::mirror
