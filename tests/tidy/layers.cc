@@ -116,6 +116,8 @@ const std::vector<std::string>& PureFolders() {
       "storage/log/retention.h",
       "storage/log/transactions.h",
       "storage/features/mirroring/admin/core",
+      "storage/features/mirroring/check/core",
+      "storage/features/mirroring/compare/core",
       "storage/features/mirroring/core",
       "storage/features/mirroring/groups/core",
       "storage/features/mirroring/source/core",

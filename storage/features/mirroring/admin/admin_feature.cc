@@ -7,7 +7,11 @@
 #include "common/access/grpc/rules/rule_kinds.h"
 #include "common/api/selection.h"
 #include "common/edge/serve.h"
+#include "proto/node/mirror_comparison.pb.h"
 #include "storage/features/mirroring/admin/methods.h"
+#include "storage/features/mirroring/check/check_mirror.h"
+#include "storage/features/mirroring/compare/leader_service.h"
+#include "storage/features/mirroring/compare/methods.h"
 
 namespace weir::mirror {
 namespace {
@@ -23,6 +27,12 @@ constexpr std::pair<std::string_view, access::MethodRule> kAdminRules[] = {
     {v1::Mirrors::kPromoteMirror, access::kAlterCluster},
     {v1::Mirrors::kFailOverMirror, access::kAlterCluster},
     {v1::Mirrors::kDeleteMirror, access::kAlterCluster},
+    {v1::Mirrors::kCheckMirror, access::kAlterCluster},
+    {v1::Mirrors::kVerifyMirror, access::kAlterCluster},
+    {v1::Mirrors::kFailBackMirror, access::kAlterCluster},
+    {node::v1::MirrorComparison::kReadLogBounds, access::kNodes},
+    {node::v1::MirrorComparison::kReadLogSlice, access::kNodes},
+    {node::v1::MirrorComparison::kFindEpochEnd, access::kNodes},
 };
 
 }  // namespace
@@ -37,8 +47,13 @@ host::Methods AdminFeature::ClientMethods() {
                              edge::Serve(v1::Mirrors::kResumeMirror, mirrors, ResumeMirror),
                              edge::Serve(v1::Mirrors::kPromoteMirror, mirrors, PromoteMirror),
                              edge::Serve(v1::Mirrors::kFailOverMirror, mirrors, FailOverMirror),
-                             edge::Serve(v1::Mirrors::kDeleteMirror, mirrors, DeleteMirror)});
+                             edge::Serve(v1::Mirrors::kDeleteMirror, mirrors, DeleteMirror),
+                             edge::Serve(v1::Mirrors::kCheckMirror, mirrors, CheckMirror),
+                             edge::Serve(v1::Mirrors::kVerifyMirror, mirrors, VerifyMirror),
+                             edge::Serve(v1::Mirrors::kFailBackMirror, mirrors, FailBackMirror)});
 }
+
+host::Methods AdminFeature::InternalMethods() { return ComparisonMethods(core_); }
 
 access::RuleTable AdminFeature::AccessRules() const { return kAdminRules; }
 
