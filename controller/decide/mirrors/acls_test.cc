@@ -74,9 +74,12 @@ TEST_F(MirroredAcls, LeaveOutTheClusterAndWhatIsInvalid) {
   EXPECT_EQ(image().security.acls.size(), 1);
 }
 
-TEST_F(MirroredAcls, StayAsTheyAreOnceTheMirrorIsFinished) {
-  SyncAcls({ReadBy("a")});
+TEST_F(MirroredAcls, StayAsTheyAreOnceTheLastPromotionHasCopiedThem) {
+  ASSERT_EQ(Sync({Source("orders", {0})}), "OK");
   ASSERT_EQ(SetPhase(Phase::PHASE_PROMOTING, {}), "OK");
+  SyncAcls({ReadBy("a")});
+  EXPECT_TRUE(Has(ReadBy("a")));
+  ASSERT_EQ(SetPhase(Phase::PHASE_SEALING, {"orders"}), "OK");
   SyncAcls({ReadBy("b")});
   EXPECT_EQ(entries_, 0);
 }
