@@ -27,10 +27,21 @@ namespace v1 = admin::v1;
 
 constexpr int kVersionsPerPage = 10'000;
 
+std::set<TopicId> PromotingTopics(const Link& link) {
+  std::set<TopicId> topics;
+  for (const auto& [id, topic] : link.core->image().mirrored_topics) {
+    if (topic.mirror == link.name && topic.phase == metadata::MirrorPhase::kPromoting) {
+      topics.insert(id);
+    }
+  }
+  return topics;
+}
+
 // A round that is under way must write nothing more once this cluster may choose ids again.
 Answer<void> CheckCopying(const Link& link) {
   const metadata::Mirror* mirror = link.mirror();
-  if (mirror != nullptr && !mirror->is_finished && !mirror->is_paused) return {};
+  const bool is_running = mirror != nullptr && !mirror->is_paused;
+  if (is_running && (!mirror->is_finished || !PromotingTopics(link).empty())) return {};
   return Refuse(ErrorCode::kRequestTimedOut, "the mirror has stopped copying schemas");
 }
 
@@ -125,16 +136,6 @@ class OwnRegistry final : public LocalRegistry {
   const storage::ShardCore& core_;
   const host::Caller caller_;
 };
-
-std::set<TopicId> PromotingTopics(const Link& link) {
-  std::set<TopicId> topics;
-  for (const auto& [id, topic] : link.core->image().mirrored_topics) {
-    if (topic.mirror == link.name && topic.phase == metadata::MirrorPhase::kPromoting) {
-      topics.insert(id);
-    }
-  }
-  return topics;
-}
 
 }  // namespace
 

@@ -44,10 +44,17 @@ host::Task<Answer<void>> CatchUpWithController(const storage::ShardCore* core) {
       [&](auto done) { core->catalog->Await(index, std::move(done)); });
 }
 
+// A promotion copies the schemas a last time, also one that has finished the mirror.
+bool StillCopies(const metadata::Image& image, const metadata::Mirror& mirror) {
+  return !mirror.is_finished || std::ranges::any_of(image.mirrored_topics, [&](const auto& entry) {
+    return entry.second.mirror == mirror.name && entry.second.is_copied();
+  });
+}
+
 std::string MirrorThatCopiesSchemas(const metadata::Image& image) {
   for (const auto& [name, mirror] : image.mirrors) {
     admin::v1::MirrorSpec spec;
-    if (mirror.is_finished || !spec.ParseFromString(mirror.spec)) continue;
+    if (!StillCopies(image, mirror) || !spec.ParseFromString(mirror.spec)) continue;
     if (!spec.source().schema_registry_url().empty()) return name;
   }
   return "";
