@@ -46,6 +46,11 @@ MirrorSync::MirrorSync(const storage::ShardCore& core, const metadata::Mirror& m
   } else {
     AddPart(SyncPart::kAcls, [this] { return parts_.acls.Follow(); });
   }
+  if (spec.source().schema_registry_url().empty()) {
+    status_.Forget(SyncPart::kSchemas);
+  } else {
+    AddPart(SyncPart::kSchemas, [this] { return parts_.schemas.Follow(); });
+  }
   AddPart(SyncPart::kWatch, [this] { return watch_.Check(); });
   loops_.emplace_back(scope_, [this] { return AdvancePromoting(&scope_, &parts_, &status_); });
   loops_.emplace_back(scope_, [this] { return AdvanceSealing(&scope_, &status_); });

@@ -137,6 +137,9 @@ class PromotionAttempt {
         if (!IsOmission(topic, problem)) co_return Fail(problem);
       }
     }
+    if (spec.source().schema_registry_url().empty()) co_return;
+    const RoundResult schemas = co_await parts_.schemas.Follow();
+    for (const auto& [topic, problem] : schemas.problems) Fail(problem);
   }
 
   host::Task<void> CopyOffsets() {

@@ -10,6 +10,7 @@
 #include "storage/features/mirroring/link/scope.h"
 #include "storage/features/mirroring/sync/acl_sync.h"
 #include "storage/features/mirroring/sync/core/sync_status.h"
+#include "storage/features/mirroring/sync/registry_sync.h"
 #include "storage/features/mirroring/sync/topic_sync.h"
 
 namespace weir::mirror {
@@ -17,11 +18,12 @@ namespace weir::mirror {
 // All that a mirror copies besides records.
 struct SyncParts {
   explicit SyncParts(const Scope& scope)
-      : topics(scope), offsets(scope), acls(scope) {}
+      : topics(scope), offsets(scope), acls(scope), schemas(scope) {}
 
   TopicSync topics;
   OffsetSync offsets;
   AclSync acls;
+  RegistrySync schemas;
 };
 
 // Both return the time until the next attempt, or nothing if no topic is in their phase. Their
