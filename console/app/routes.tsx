@@ -2,6 +2,7 @@
 // The sections of the console. Each gets the rest of the URL's path.
 import { BucketPage } from "../pages/bucket/BucketPage";
 import { Groups } from "../pages/groups/Groups";
+import { Mirrors } from "../pages/mirrors/Mirrors";
 import { Nodes } from "../pages/nodes/NodePage";
 import { Quorum } from "../pages/nodes/Quorum";
 import { Overview } from "../pages/overview/Overview";
@@ -28,6 +29,7 @@ export const ROUTES: Route[] = [
   { id: "groups", label: "Consumer groups", View: Groups },
   { id: "queues", label: "Queues", View: Queues },
   { id: "routes", label: "Routes", View: Routes },
+  { id: "mirrors", label: "Mirrors", View: Mirrors },
   { id: "transactions", label: "Transactions", View: Transactions },
   { id: "nodes", label: "Nodes", View: Nodes },
   { id: "bucket", label: "Tiered storage", View: BucketPage },

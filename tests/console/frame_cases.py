@@ -103,7 +103,7 @@ class Frame(ConsoleCase):
         sections = browser.script(
             "return [...document.querySelectorAll('.sidebar nav a')].map((a) => a.hash.slice(2))"
         )
-        self.assertEqual(len(sections), 12)
+        self.assertEqual(len(sections), 13)
         browser.click("Quorum")
         tabs = ("records", "partitions", "consumers", "schemas", "settings")
         for view in (

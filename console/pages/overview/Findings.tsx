@@ -15,6 +15,7 @@ export function HealthBadge({ health }: { health: GetHealthResponse }): JSX.Elem
 // The page on which the next step is taken, as a label and a URL.
 function linkOf({ subject, reason }: Finding): [string, string] | undefined {
   const [kind, id, partition] = subject.split("/");
+  if (kind === "mirrors") return [`Mirror ${id}`, href(["mirrors", id])];
   if (reason.includes("transaction")) return ["Transactions", href(["transactions"])];
   if (/bucket|upload|backup|sweep|restore|damaged_objects/.test(reason)) {
     return ["Tiered storage", href(["bucket"])];

@@ -25,6 +25,7 @@ export function TopicBadges({ topic }: { topic: TopicStatistics }): JSX.Element 
       {offline + underReplicated === 0 && <Badge tone="good">Healthy</Badge>}
       {topic.internal && <Badge>Internal</Badge>}
       {topic.tiered && <Badge>Tiered</Badge>}
+      {topic.mirror && <Badge>Mirrored</Badge>}
     </>
   );
 }

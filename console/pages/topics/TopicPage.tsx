@@ -6,7 +6,7 @@ import { NONE, byteRate, bytes, count, idOf, timestamp } from "../../text/format
 import { ActionButton } from "../../ui/actions";
 import { Page, Stat, Stats, Tabs } from "../../ui/layout";
 import { href, useParameter } from "../../ui/location";
-import { Loaded } from "../../ui/states";
+import { Loaded, Notice } from "../../ui/states";
 import { TopicTiering } from "../bucket/TopicTiering";
 import { TopicConsumers } from "../groups/TopicConsumers";
 import { RecordBrowser } from "../records/RecordBrowser";
@@ -21,6 +21,15 @@ import { TopicSettings } from "./TopicSettings";
 interface TopicProps {
   topic: Topic;
   figures?: TopicStatistics;
+}
+
+function MirrorNotice({ mirror, topic }: { mirror: string; topic: string }): JSX.Element {
+  return (
+    <Notice tone="neutral">
+      This topic is read-only until it is promoted. The mirror{" "}
+      <a href={href(["mirrors", mirror, topic])}>{mirror}</a> copies it from another cluster.
+    </Notice>
+  );
 }
 
 function KeyFigures({ topic, figures }: TopicProps): JSX.Element {
@@ -47,12 +56,13 @@ function KeyFigures({ topic, figures }: TopicProps): JSX.Element {
 function TopicTabs({ topic, figures }: TopicProps): JSX.Element {
   const name = idOf(topic.name);
   const requested = useParameter("tab");
+  const isReadOnly = figures?.internal || Boolean(figures?.mirror);
   const tiering = { id: "tiering", label: "Tiered storage", view: <TopicTiering topic={name} /> };
   const tabs = [
     {
       id: "records",
       label: "Records",
-      view: <RecordBrowser topic={name} isReadOnly={figures?.internal} />,
+      view: <RecordBrowser topic={name} isReadOnly={isReadOnly} />,
     },
     {
       id: "partitions",
@@ -103,6 +113,7 @@ function TopicPage({ name }: { name: string }): JSX.Element {
         {() =>
           topic && (
             <>
+              {figures?.mirror && <MirrorNotice mirror={figures.mirror} topic={name} />}
               <KeyFigures topic={topic} figures={figures} />
               <TopicTabs key={topic.topic_id} topic={topic} figures={figures} />
             </>
