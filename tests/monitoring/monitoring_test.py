@@ -14,6 +14,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from tests.monitoring import shipped
 from tests.monitoring.prometheus import Prometheus, get
 from tests.s3.store import Store
+from tests.stage.source_cluster import SourceCluster
 from tests.stage.stage import PATIENCE_S, Stage, eventually
 from tests.tiering.offload import TIERED, offload_and_replay
 
@@ -142,6 +143,12 @@ class Watched:
         self.stage.run("weir", "schema", "register", "orders-value", "-", given='"string"')
         self.await_values("weir_schemas", 1, 1, 1)
 
+    def a_mirror_catches_up_with_its_source(self) -> None:
+        source = self.stage.enter_context(SourceCluster("far"))
+        self.stage.weir("mirror", "create", "east", "--source", source.kafka)
+        self.await_values("sum(weir_mirror_copied_bytes_total) > bool 0", 1)
+        self.await_values('weir_mirror_lag_records{mirror="east", topic="far"}', 0)
+
     def promtool_finds_no_fault_of_ours(self) -> None:
         for address in self.controllers + self.nodes:
             for parameters in ({}, {"partitions": "true"}):
@@ -202,6 +209,7 @@ def main() -> None:
             cluster.a_queue_without_consumers_has_a_depth,
             cluster.a_tiered_topic_is_uploaded_and_read_back,
             cluster.every_node_counts_a_registered_schema,
+            cluster.a_mirror_catches_up_with_its_source,
             cluster.promtool_finds_no_fault_of_ours,
             cluster.no_alert_fires_while_all_is_well,
             cluster.a_killed_node_raises_its_alerts_and_changes_no_lag,

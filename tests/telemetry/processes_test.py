@@ -18,6 +18,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from tests.s3.store import Store
+from tests.stage.source_cluster import SourceCluster
 from tests.stage.stage import PATIENCE_S, ROOT, Stage, eventually
 from tests.telemetry import pushing_client
 from tests.tiering.offload import offload_and_replay
@@ -212,6 +213,21 @@ class Processes(unittest.TestCase):
         self.stage.run("weir", "produce", "jobs", given="no schema\n")
         self.assertIn("weir_schema_invalid_records_total", get(self.node, "/metrics")[1])
 
+    def mirror_a_topic_whose_source_is_then_lost(self) -> None:
+        def expect_lag(records: int, *, seconds_above: float) -> None:
+            series, labels = series_of(self.node), '{mirror="east",topic="far"}'
+            self.assertEqual(series.get(f"weir_mirror_lag_records{labels}"), records)
+            self.assertGreater(series[f"weir_mirror_lag_seconds{labels}"], seconds_above)
+            self.assertGreater(series['weir_mirror_copied_bytes_total{mirror="east"}'], 0)
+
+        with SourceCluster("far") as source:
+            self.stage.weir("mirror", "create", "east", "--source", source.kafka)
+            eventually(lambda: expect_lag(0, seconds_above=-1))
+        stuck = 'weir_mirror_stuck_partitions{mirror="east",cause="source_unavailable"}'
+        eventually(lambda: self.assertEqual(series_of(self.node)[stuck], 1))
+        self.stage.weir("mirror", "pause", "east")
+        eventually(lambda: expect_lag(0, seconds_above=2))
+
     def test_the_manual_has_every_metric(self) -> None:
         registry = "--schema_registry_listen=127.0.0.1:0"
         node = self.start_cluster(registry, *self.enterContext(Store()).flags())
@@ -234,6 +250,7 @@ class Processes(unittest.TestCase):
         counting = ("confluent.value.schema.validation=true", "weir.schema.validation.mode=count")
         self.stage.run("weir", "config", "set", "--topic=jobs", *counting)
         eventually(self.count_an_invalid_record)
+        self.mirror_a_topic_whose_source_is_then_lost()
         eventually(lambda: self.assertIn("weir_clock_offset_seconds", series_of(self.node)))
         of_node = rows_of(self.node)
         node.kill()
