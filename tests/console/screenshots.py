@@ -69,6 +69,17 @@ VIEWS = {
     "route-records": ("routes/order-triage?tab=records", ""),
     "route-test": (f"routes?tab=test&topic=orders&pattern={PATTERN}", ""),
     "route-create": (f"routes?tab=test&topic=orders&pattern={PATTERN}", "Create route"),
+    "mirrors": ("mirrors", ""),
+    "mirror-create": ("mirrors", "Create mirror"),
+    "mirror": ("mirrors/warehouse", ""),
+    "mirror-sync": ("mirrors/warehouse?tab=sync", ""),
+    "mirror-settings": ("mirrors/warehouse?tab=settings", ""),
+    "mirror-partitions": ("mirrors/warehouse/stock.levels", ""),
+    "mirror-verify": ("mirrors/warehouse/stock.levels", "Verify"),
+    "mirror-promote": ("mirrors/warehouse", "Promote"),
+    "mirror-failover": ("mirrors/warehouse", "Fail over"),
+    "mirror-failback": ("mirrors/warehouse/stock.returns", "Fail back"),
+    "topic-mirrored": ("topics/stock.levels", ""),
     "transactions": ("transactions", ""),
     "nodes": ("nodes", ""),
     "rebalance": ("nodes", "Rebalance"),
@@ -80,6 +91,9 @@ VIEWS = {
 } | {tab: (f"security/{tab}", "") for tab in ("users", "roles", "acls", "quotas", "audit")}
 # The options to select in a view's dialog.
 SELECTIONS = {"produce-encoded": {"Key format": "Schema", "Value format": "Schema"}}
+SELECTIONS["mirror-create"] = {"SASL mechanism": "SCRAM-SHA-512"}
+# A button to click in a view's dialog.
+SECOND_BUTTONS = {"mirror-verify": "Compare"}
 LOOKS = {"light": ("light", DESKTOP), "dark": ("dark", DESKTOP), "phone": ("light", PHONE)}
 MANUAL = {
     "overview": ("overview", "light"),
@@ -102,6 +116,8 @@ def show(browser: Browser, view: str) -> None:
         browser.click(button)
     for label, option in SELECTIONS.get(view, {}).items():
         browser.select(label, option)
+    if view in SECOND_BUTTONS:
+        browser.click(SECOND_BUTTONS[view])
     # Some figures arrive after the table that shows them.
     pause(0.5)
     browser.settle()
@@ -147,7 +163,7 @@ def main() -> None:
         parser.error("--manual needs: apt install pngquant fonts-inter fonts-jetbrains-mono")
     options.folder.mkdir(parents=True, exist_ok=True)
 
-    with DevCluster(secure=True) as cluster, Shop(cluster), Browser() as browser:
+    with DevCluster(secure=True) as cluster, Shop(cluster) as shop, Browser() as browser:
         browser.open(cluster.page_url())
         browser.field("Password")
         take_looks(browser, options.folder / "login")
@@ -157,6 +173,7 @@ def main() -> None:
         pause(options.warm_up)
         if options.manual:
             take_for_manual(browser)
+        shop.break_mirror()
         for view in filter(re.compile(options.only).search, VIEWS):
             show(browser, view)
             take_looks(browser, options.folder / view)

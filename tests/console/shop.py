@@ -13,7 +13,8 @@ from typing import Any
 from confluent_kafka import Consumer, Producer
 
 from tests.console.cluster import DevCluster
-from tests.stage.stage import PATIENCE_S
+from tests.stage.source_cluster import SourceCluster
+from tests.stage.stage import PATIENCE_S, eventually
 
 TICK_S = 0.25
 # Partitions, records in a tick, bytes of a record.
@@ -95,6 +96,19 @@ SCHEMAS_SETUP = r"""
 """
 
 
+def mirror_warehouse(cluster: DevCluster, source: SourceCluster) -> None:
+    """Two topics are copied, and one is failed over and written to."""
+    cluster.sh(f"weir mirror create warehouse --source {source.kafka} --topic 'stock.*'")
+
+    def is_copied() -> None:
+        found = cluster.api("Mirrors/GetMirror", {"name": "mirrors/warehouse"})["topics"]
+        assert [(each["lag"], each["unknown_partition_count"]) for each in found] == [("0", 0)] * 3
+
+    eventually(is_copied)
+    cluster.sh("weir mirror failover warehouse --topic stock.returns --yes")
+    cluster.sh("seq 12 | weir produce stock.returns")
+
+
 def register_schemas(cluster: DevCluster) -> None:
     def register(subject: str, text: str, **schema: Any) -> None:
         request = {"subject": subject, "schema": {"text": text} | schema}
@@ -125,6 +139,8 @@ class Shop(contextlib.ExitStack):
         cluster.sh(SETUP)
         register_schemas(cluster)
         cluster.sh(SCHEMAS_SETUP)
+        self._warehouse = SourceCluster("stock.counts", "stock.levels", "stock.returns")
+        mirror_warehouse(cluster, self.enter_context(self._warehouse))
 
         self._producer = Producer(self._settings)
         self._consumers = [
@@ -145,6 +161,10 @@ class Shop(contextlib.ExitStack):
         trading.start()
         self.callback(trading.join)
         self.callback(self._is_closed.set)
+
+    def break_mirror(self) -> None:
+        """One mirrored topic gets stuck, which makes the cluster unhealthy."""
+        self._warehouse.weir("topic", "delete", "stock.counts", "--yes")
 
     def _join(self, group: str, member: int, topics: list[str]) -> Consumer:
         own = {"group.id": group, "client.id": f"{group}-{member + 1}"}
