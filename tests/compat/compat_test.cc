@@ -20,8 +20,8 @@ namespace {
 
 // Each format version that a main has written has a folder.
 const std::vector<std::string>& Versions() {
-  static const std::vector<std::string> versions = {"v1", "v2", "v3", "v4", "v5",
-                                                    "v6", "v7", "v8", "v9", "v10"};
+  static const std::vector<std::string> versions = {"v1", "v2", "v3", "v4",  "v5", "v6",
+                                                    "v7", "v8", "v9", "v10", "v11"};
   return versions;
 }
 
@@ -109,6 +109,16 @@ void ExpectHasSchemas(PlainClient& client, const std::string& version, const std
   EXPECT_GT(added.version().id(), highest_id + 1);
 }
 
+constexpr int kFirstVersionWithMirrors = 11;
+constexpr char kMirroredTopic[] = "mirrored";
+
+void ExpectIsReadOnly(PlainClient& client, const log::v1::LocateResponse::Topic& topic) {
+  records::BatchBuilder builder;
+  builder.Add({1}, "another", "one");
+  const std::string trouble = client.Append(topic.topic_id(), 0, builder.Build()).trouble;
+  EXPECT_TRUE(trouble.contains("read-only")) << trouble;
+}
+
 class Stored : public testing::TestWithParam<std::string> {
  protected:
   static void SetUpTestSuite() { EnterOwnNetwork(); }
@@ -138,7 +148,11 @@ class Stored : public testing::TestWithParam<std::string> {
         const int64_t end = found.empty() ? 0 : found.back()[2].get<int64_t>() + 1;
         ExpectHolds(found, listing.at({name, partition}), was_killed);
         if (HasFatalFailure()) return;
-        ExpectTakesMore(client, topic, partition, end);
+        if (name == kMirroredTopic) {
+          ExpectIsReadOnly(client, topic);
+        } else {
+          ExpectTakesMore(client, topic, partition, end);
+        }
       }
     }
   }
@@ -221,6 +235,9 @@ TEST_P(Stored, InABucketIsRestoredWithoutItsCluster) {
     ExpectHolds(found, listing.at({topic, 0}), false);
   }
   ExpectHasSchemas(client, GetParam(), "killed-schemas.jsonl");
+  if (std::stoi(GetParam().substr(1)) >= kFirstVersionWithMirrors) {
+    ExpectIsReadOnly(client, client.Locate(kMirroredTopic));
+  }
 }
 
 INSTANTIATE_TEST_SUITE_P(Formats, Stored, testing::ValuesIn(Versions()),

@@ -87,8 +87,10 @@ read_all() {
 }
 # A log on a disk is mostly room for what comes. The programs' own logs and the sockets' are left out.
 pack() {
+  if grep -rqa mirror-password "$WEIR_FOLDER/logs"; then echo "a log has a secret" >&2; exit 1; fi
   rm -f "$WEIR_FOLDER"/logs/*
   stop_bucket
+  if grep -rqa mirror-password "$WEIR_FOLDER/bucket"; then echo "the bucket has a secret" >&2; exit 1; fi
   jq '.processes[].command |= map(select(startswith("--bucket") | not))' \
     "$WEIR_FOLDER/dev.json" > "$work/dev.json"
   mv "$work/dev.json" "$WEIR_FOLDER/dev.json"
@@ -206,11 +208,48 @@ tier() {
   # For a compaction, and a backup after it.
   sleep 10
 }
+fill_source() {
+  local topic
+  weir user create copier --new-password-file "$work/password"
+  for topic in mirrored promoted; do
+    weir topic create "$topic" -p 1 -c retention.ms=-1
+    write "$topic" 20 lz4
+  done
+}
+# A paused mirror with a read-only topic, in which a transaction is open, and a promoted one. Its
+# source is another cluster, which is gone afterwards.
+mirror() {
+  local source=$WEIR_FOLDER-source kafka producer
+  weir dev start --nodes 1 --controllers 1 --dir "$source" 2> /dev/null > "$work/source"
+  kafka=$(sed -n 's/.*bootstrap.servers=//p' "$work/source")
+  echo mirror-password > "$work/password"
+  WEIR_BOOTSTRAP=$(sed -n 's/^Bootstrap: *//p' "$work/source") fill_source
+  # With a login, so that the mirror has a secret.
+  weir dev stop --dir "$source" 2> /dev/null
+  jq '(.processes[] | select(.name == "node-1")).command += ["--listener_security=kafka=SASL_PLAINTEXT"]' \
+    "$source/dev.json" > "$work/dev.json"
+  mv "$work/dev.json" "$source/dev.json"
+  weir dev start --dir "$source" > /dev/null 2>&1
+  kcat -q -b "$kafka" -P -t mirrored -k key -X transactional.id=teller -X sasl.mechanism=PLAIN \
+    -X security.protocol=SASL_PLAINTEXT -X sasl.username=copier -X sasl.password=mirror-password \
+    < <(printf 'open%300s\n' 1 2 3 4 5 6 7 8; sleep 30) &
+  producer=$!
+  weir mirror create origin --source "$kafka" --sync-interval 200ms \
+    --source-mechanism SCRAM-SHA-256 --source-user copier --source-password-file "$work/password"
+  until weir consume mirrored 2> /dev/null | grep -a ^open; do sleep 0.1; done
+  kill -9 "$producer"
+  weir mirror promote origin --topic promoted --yes
+  weir mirror pause origin
+  kill_all "$source"
+  rm -r "$source"
+  write promoted 10 none
+}
 fill() {
   transact transacted
   admit alice
   enqueue
   register
+  mirror
   create plain -p 2 -c min.insync.replicas=2
   create cached -c weir.durability=cache -c min.insync.replicas=2
   create compacted "${small[@]}" -c cleanup.policy=compact -c min.cleanable.dirty.ratio=0.01 \

@@ -9,6 +9,7 @@
 
 #include "proto/admin/admin.pb.h"
 #include "proto/admin/coordinators.pb.h"
+#include "proto/admin/mirrors.pb.h"
 #include "proto/admin/schemas.pb.h"
 #include "proto/metadata/answers.pb.h"
 #include "proto/metadata/records.pb.h"
@@ -28,6 +29,7 @@ using google::protobuf::FileDescriptor;
 std::vector<const FileDescriptor*> Files() {
   return {admin::v1::GetClusterRequest::descriptor()->file(),
           admin::v1::Group::descriptor()->file(),
+          admin::v1::Mirror::descriptor()->file(),
           admin::v1::Schema::descriptor()->file(),
           node::v1::SchemaRecord::descriptor()->file(),
           node::v1::Sight::descriptor()->file(),
