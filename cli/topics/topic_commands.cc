@@ -13,6 +13,7 @@
 #include "cli/words/joined.h"
 #include "cli/words/moment.h"
 #include "cli/words/quantity.h"
+#include "proto/admin/statistics.pb.h"
 
 namespace weir::cli {
 namespace {
@@ -137,6 +138,20 @@ host::Task<std::optional<admin::TopicTiering>> TieringOf(Cluster& cluster, std::
   co_return std::nullopt;
 }
 
+// Null unless the topic is a read-only copy. Statistics wait for all nodes, and a description
+// must not, so it is also null if they are slow.
+host::Task<Json> MirrorOf(Cluster& cluster, std::string topic) {
+  using Response = admin::ListTopicStatisticsResponse;
+  admin::ListTopicStatisticsRequest request;
+  request.set_topic(topic);
+  client::Admin impatient(cluster.host, cluster.routing, {.overall = std::chrono::seconds(1)});
+  const auto listed = co_await host::Await<client::Outcome<Response>>([&](auto done) {
+    impatient.Call<Response>("Statistics/ListTopicStatistics", request, std::move(done));
+  });
+  if (!listed || listed->topics().empty() || listed->topics(0).mirror().empty()) co_return Json();
+  co_return Json(listed->topics(0).mirror());
+}
+
 host::Task<int> Describe(Cluster& cluster, Common common, std::string topic) {
   admin::GetTopicRequest request;
   request.set_name("topics/" + topic);
@@ -151,6 +166,7 @@ host::Task<int> Describe(Cluster& cluster, Common common, std::string topic) {
   }
   if (!configs) co_return Complain(configs.error());
   const auto tiering = co_await TieringOf(cluster, topic, *configs);
+  const Json mirror = co_await MirrorOf(cluster, topic);
 
   Listing partitions({"partition", "leader", "leader_epoch", "replicas", "isr", "why_leaderless",
                       "eligible_leaders", "adding", "removing"});
@@ -168,6 +184,7 @@ host::Task<int> Describe(Cluster& cluster, Common common, std::string topic) {
                  {"topic_id", IdText(answer->topic().topic_id())},
                  {"partition_count", answer->topic().partition_count()},
                  {"replication_factor", answer->topic().replication_factor()}};
+  if (!mirror.is_null()) object["read_only_mirror"] = mirror;
   if (common.for_programs()) {
     object["partitions"] = partitions.ToJson();
     object["configs"] = settings.ToJson();
