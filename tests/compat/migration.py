@@ -7,6 +7,7 @@ and about two minutes. With WEIR_TEST_LOGS=FOLDER it keeps what each step and Mi
 """
 
 import os
+import re
 import shlex
 import shutil
 import sys
@@ -47,13 +48,13 @@ weir.plugin.discovery = service_load
 """
 # What the applications do and check, just before the line of the page that begins so.
 APPLICATION_STEPS = {
-    "## Check compatibility": "run_on_kafka",
-    "## Verify the copy": "check_mirror",
-    "4. Stop MirrorMaker": "drain_kafka",
-    "## Roll back": "run_on_weir",
-    "## Flink": "check_rollback check_defaults_reject",
-    "## What was tested": "check_settings_accept",
+    "## 1. Check the source": "run_on_kafka",
+    "and compare both sides": "check_mirror",
+    "## 5. Move the producers": "move_consumers",
+    "Keep the mirror for a day": "run_on_weir",
 }
+# What tests/docs does unseen, where a second Weir cluster stands in for Kafka.
+HIDDEN_STEPS = re.compile(r"<!-- test(-with)?: .*?-->", re.DOTALL)
 
 
 def install_commands(stage: Stage) -> None:
@@ -61,7 +62,6 @@ def install_commands(stage: Stage) -> None:
     java = [str(shutil.which("java")), *programs.JAVA[1:], "-cp"]
     tools = [*java, f"{clusters.jars()}/*"]
     commands = {
-        "kafka-acls.sh": [*tools, "org.apache.kafka.tools.AclCommand"],
         "kafka-topics.sh": [*tools, "org.apache.kafka.tools.TopicCommand"],
         "connect-mirror-maker.sh": [
             *java,
@@ -80,25 +80,23 @@ def start_weir(stage: Stage) -> str:
     stage.run("weir", "dev", "start", "--secure", "--controllers", "1")
     stage.run("weir", "cluster", "health", "--wait", "90")
     shutil.copy(stage.folder / ".weir/certs/ca.crt", stage.folder)
-    for user in ("billing", "shop", "mirrormaker"):
+    for user in ("billing", "shop"):
         (stage.folder / f"{user}.password").write_text(PASSWORD)
     return ",".join(each["kafka"] for each in stage.weir("dev", "status") if each["kafka"])
 
 
 def steps_of_page(kafka: str, weir: str) -> list[Step]:
-    text = (ROOT / PAGE).read_text()
-    # tests/docs runs this section, which needs no Kafka and starts clusters of its own.
-    section = text[text.index("## Import the schema registry") : text.index("## Start MirrorMaker")]
-    text = text.replace(section, "\n" * section.count("\n"))
-    for shown, real in {"kafka-1:9092": kafka, "weir-1:9092": weir, "PASSWORD": PASSWORD}.items():
-        text = text.replace(shown, real)
+    text = HIDDEN_STEPS.sub(lambda mark: "\n" * mark[0].count("\n"), (ROOT / PAGE).read_text())
+    text = text.replace("kafka-1:9092", kafka).replace("weir-1:9092", weir)
     steps = Page(text, script="tests/compat/migration.py").steps
     for step in steps:
-        if step.command.endswith("> clusters.properties"):
-            step.command += f" && echo {shlex.quote(MIRROR_SETTINGS)} >> clusters.properties"
+        if step.command.endswith("> mm2.properties"):
+            step.command += f" && echo {shlex.quote(MIRROR_SETTINGS)} >> mm2.properties"
+            step.command += " && sed 's/^/weir./' .weir/client.properties >> mm2.properties"
     for start, names in APPLICATION_STEPS.items():
         line = text[: text.index(f"\n{start}")].count("\n") + 2
         steps.append(Step(line, f"shop {kafka} {weir} {names}"))
+    steps.append(Step(text.count("\n"), f"shop {kafka} {weir} check_rollback"))
     return sorted(steps, key=lambda step: step.line)
 
 

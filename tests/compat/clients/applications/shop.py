@@ -12,8 +12,16 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
-from confluent_kafka.admin import AdminClient, NewTopic
+from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
+from confluent_kafka.admin import (
+    AclBinding,
+    AclOperation,
+    AclPermissionType,
+    AdminClient,
+    NewTopic,
+    ResourcePatternType,
+    ResourceType,
+)
 
 Config = dict[str, Any]
 
@@ -23,14 +31,14 @@ PATIENCE_S = 90
 KAFKA: Config = {"bootstrap.servers": sys.argv[1]}
 
 
-def weir_as(user: str, password_file: str = "") -> Config:
+def weir_as(user: str) -> Config:
     return {
         "bootstrap.servers": sys.argv[2],
         "security.protocol": "SASL_SSL",
         "ssl.ca.location": "ca.crt",
         "sasl.mechanism": "SCRAM-SHA-512",
         "sasl.username": user,
-        "sasl.password": Path(password_file or f"{user}.password").read_text().strip(),
+        "sasl.password": Path(f"{user}.password").read_text().strip(),
     }
 
 
@@ -89,10 +97,22 @@ def offsets_in_weir() -> list[tuple[int, int]]:
     return [(each["committed"], each["high_watermark"]) for each in group["partitions"]]
 
 
+def allow(user: str, operation: AclOperation, kind: ResourceType, name: str) -> AclBinding:
+    literal, principal = ResourcePatternType.LITERAL, f"User:{user}"
+    return AclBinding(kind, name, literal, principal, "*", operation, AclPermissionType.ALLOW)
+
+
 def run_on_kafka() -> None:
     admin = AdminClient(KAFKA)
-    settings = {"segment.ms": "7200000", "min.insync.replicas": "1"}
+    settings = {"segment.ms": "7200000"}
     admin.create_topics([NewTopic("orders", len(PARTITIONS), config=settings)])["orders"].result()
+    acls = [
+        allow("shop", AclOperation.WRITE, ResourceType.TOPIC, "orders"),
+        allow("billing", AclOperation.READ, ResourceType.TOPIC, "orders"),
+        allow("billing", AclOperation.READ, ResourceType.GROUP, "billing"),
+    ]
+    for created in admin.create_acls(acls).values():
+        created.result()
     produce(KAFKA, range(50), transaction="commit")
     produce(KAFKA, range(-20, 0), transaction="abort")
     produce(KAFKA, range(50, 100))
@@ -104,30 +124,21 @@ def run_on_kafka() -> None:
 
 
 def check_mirror() -> None:
-    wait_until([200 - DELETED] * len(PARTITIONS), lambda: [end for _, end in offsets_in_weir()])
-    print("the group is at", 100 - DELETED, "and was translated to", offsets_in_weir())
-    assert all(committed <= 100 - DELETED for committed, _ in offsets_in_weir())
+    # The offsets are Kafka's, where 20 aborted records and two markers come before them.
+    wait_until([(122, 222)] * len(PARTITIONS), offsets_in_weir)
     settings = {each["key"]: each["value"] for each in weir("config", "get", "--topic", "orders")}
     assert settings["segment.ms"] == "7200000", "a topic's own setting is copied"
-    assert settings["min.insync.replicas"] == "2", "MirrorMaker excludes it"
-    # The topic follows Weir's default, so the broker's retention was not copied.
-    weir("config", "set", "log.retention.hours=721")
-    wait_until(
-        [str(721 * 3_600_000)],
-        lambda: [each["value"] for each in weir("config", "get", "-t", "orders", "retention.ms")],
-    )
+    assert settings["retention.ms"] == "2592000000", "so is what it inherits from its broker"
 
 
-def drain_kafka() -> None:
+def move_consumers() -> None:
+    consume(weir_as("billing"), range(100, 200))
     produce(KAFKA, range(200, 300), transaction="commit")
-    wait_until(True, lambda: all(end == 300 - DELETED for _, end in offsets_in_weir()))
-    consume(KAFKA, range(100, 300))
-    wait_until([(300 - DELETED, 300 - DELETED)] * len(PARTITIONS), offsets_in_weir)
 
 
 def run_on_weir() -> None:
     produce(weir_as("shop"), range(300, 400))
-    consume(weir_as("billing"), range(300, 400))
+    consume(weir_as("billing"), range(200, 400))
 
 
 def check_rollback() -> None:
@@ -140,36 +151,6 @@ def check_rollback() -> None:
     watcher.close()
     produce(KAFKA, range(400, 410))
     consume(KAFKA, range(400, 410))
-
-
-def admin_producer(settings: Config) -> Producer:
-    return Producer(weir_as("admin", ".weir/admin.password") | settings)
-
-
-def init_transactions_like_flink() -> None:
-    settings = {"transactional.id": "flink-0-1", "transaction.timeout.ms": 3_600_000}
-    admin_producer(settings).init_transactions(PATIENCE_S)
-
-
-def topic_appears_on_first_use() -> bool:
-    topics = admin_producer({}).list_topics("inventory.customers", PATIENCE_S).topics
-    return topics["inventory.customers"].error is None
-
-
-def check_defaults_reject() -> None:
-    assert not topic_appears_on_first_use()
-    assert weir("topic", "describe", "inventory.customers") is None
-    try:
-        init_transactions_like_flink()
-    except KafkaException as failure:
-        assert failure.args[0].code() == KafkaError.INVALID_TRANSACTION_TIMEOUT, failure
-    else:
-        raise AssertionError("a transaction timeout of one hour was accepted")
-
-
-def check_settings_accept() -> None:
-    wait_until(True, topic_appears_on_first_use)
-    init_transactions_like_flink()
 
 
 if __name__ == "__main__":
