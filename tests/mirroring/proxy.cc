@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/mirroring/proxy.h"
 
-#include <algorithm>
 #include <array>
 #include <deque>
 
@@ -48,8 +47,8 @@ struct Proxy::Connection {
   std::shared_ptr<host::Socket> client;
   std::shared_ptr<host::Socket> server;
   std::deque<kafka::RequestFrame> unanswered;
-  // Responses stay in order when the delay changes.
-  Instant last_response_at;
+  // Each timer sends the oldest, because timers that are due together fire in any order.
+  std::deque<Bytes> delayed;
 };
 
 Proxy::Proxy(host::Host host, std::vector<host::Endpoint> addresses,
@@ -117,11 +116,12 @@ void Proxy::Respond(uint64_t id, const Bytes& response) {
     corrupt->second(frame);
   }
   response_bytes_ += frame.size();
-  connection.last_response_at =
-      std::max(connection.last_response_at + Duration(1), host_.clock.Now() + delay_);
-  host_.strand.RunAt(connection.last_response_at, [client = std::weak_ptr(connection.client),
-                                                   bytes = Bytes::FromString(std::move(frame))] {
-    if (const auto socket = client.lock()) socket->Send({bytes});
+  connection.delayed.push_back(Bytes::FromString(std::move(frame)));
+  host_.strand.RunAt(host_.clock.Now() + delay_, [weak = std::weak_ptr(connections_.at(id))] {
+    const auto open = weak.lock();
+    if (!open) return;
+    open->client->Send({open->delayed.front()});
+    open->delayed.pop_front();
   });
 }
 
