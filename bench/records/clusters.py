@@ -302,7 +302,8 @@ class Kafka(Cluster):
                 f"controller.quorum.voters={voters}",
                 (f"listeners=PLAINTEXT://127.0.0.1:{ports[i]},"
                  f"CONTROLLER://127.0.0.1:{ports[nodes + i]}"
-                 + "".join(f",{listener}" for listener in more_listeners)),
+                 + "".join(f",{listener}"
+                           for listener in (*more_listeners, *self.listeners_of(i)))),
                 "controller.listener.names=CONTROLLER",
                 "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
                 f"log.dirs={home}/data",
@@ -320,6 +321,10 @@ class Kafka(Cluster):
 
     def settings_of(self, broker: int) -> list[str]:
         """Settings of that broker alone, which override all others."""
+        return []
+
+    def listeners_of(self, broker: int) -> list[str]:
+        """Further listeners of that broker alone."""
         return []
 
     def command(self, main: str, *words: object) -> list[str]:
@@ -410,14 +415,16 @@ class Kafka(Cluster):
         shutil.rmtree(self.dir, ignore_errors=True)
 
 
-def jars() -> pathlib.Path:
+def jars(other_version: str = "") -> pathlib.Path:
     """Kafka's, from Maven's registry, kept beside other caches of this user."""
-    version = re.findall("<kafka.version>(.+?)<", (HERE / "kafka-pom.xml").read_text())[0]
-    place = pathlib.Path.home() / ".cache" / "weir-bench" / "kafka"
+    usual = re.findall("<kafka.version>(.+?)<", (HERE / "kafka-pom.xml").read_text())[0]
+    version = other_version or usual
+    name = "kafka" if version == usual else f"kafka-{version}"
+    place = pathlib.Path.home() / ".cache" / "weir-bench" / name
     if not (place / f"kafka_2.13-{version}.jar").exists():
         shutil.rmtree(place, ignore_errors=True)
         place.mkdir(parents=True)
-        subprocess.run(["mvn", "-q", "-B", "-f", HERE / "kafka-pom.xml",
+        subprocess.run(["mvn", "-q", "-B", "-f", HERE / "kafka-pom.xml", f"-Dkafka.version={version}",
                         "dependency:copy-dependencies", f"-DoutputDirectory={place}"],
                        stdout=sys.stderr, check=True)
     return place
