@@ -172,6 +172,10 @@ void CopiedPartition::Take(const Position& from, const Inspection& inspection,
                            const SourceLog& source, WallTime sent_at,
                            const std::shared_ptr<const void>& memory) {
   if (!IsAt(from)) return;
+  // Another leader of the source may begin earlier. What the fetch has passed over is no gap.
+  if (from.fetch_offset > std::max(from.log_end, source.start)) {
+    return copy_.SetSourceStart(source.start);
+  }
   partition::Partition& led = *Led();
   LocalLog log{from.log_end, leader_epoch_, from.last_epoch};
   if (source.start > log.end) log.open_transactions = OpenTransactionsOf(*led.log());
