@@ -49,13 +49,16 @@ Step PartitionCopy::Decide(const Inspection& inspection, const SourceLog& source
   source_start_ = source.start;
   recovery_point_.ObserveSource(source.high_watermark, sent_at);
 
+  saw_empty_source_ =
+      log.end == Offset(0) && (saw_empty_source_ || source.high_watermark == log.end);
+
   const bool is_source_emptied = source.start == source.high_watermark && source.start > log.end;
   if (!has_batches && !is_source_emptied) return Append{};
   const Offset first = has_batches ? inspection.first : source.start;
   const bool needs_confirmation = inspection.is_unconfirmed || !has_batches;
   if (needs_confirmation && std::exchange(unconfirmed_, first) != first) return Append{};
 
-  const bool is_first_copy = log.end == Offset(0);
+  const bool is_first_copy = log.end == Offset(0) && !saw_empty_source_;
   const bool has_expired = !is_first_copy && source.start > log.end && first > log.end;
   const bool is_recorded = rules.stored.gap_start <= log.end && first <= rules.stored.gap_end;
   if (has_expired && !is_recorded && !PLANTED_BUG("mirror: expired offsets are passed over")) {

@@ -72,6 +72,8 @@ class PartitionCopy {
   bool MayHaveMissedTombstones(const CopyRules& rules, WallTime now) const;
 
   Offset source_start_;
+  // The log is empty, and so was the source's. Whatever that deletes from then on is a loss.
+  bool saw_empty_source_ = false;
   // Where the batch began that was not appended last time, because nothing confirmed its offset.
   std::optional<Offset> unconfirmed_;
   RecoveryPoint recovery_point_;
