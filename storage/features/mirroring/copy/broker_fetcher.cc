@@ -162,10 +162,38 @@ kafka::FetchRequest BrokerFetcher::RequestOf(const Plan& plan) const {
   return request;
 }
 
+// A fetch by name does not notice a topic that was recreated while there was no connection.
+host::Task<Answer<void>> BrokerFetcher::ConfirmTopicIds(const Plan& plan) {
+  std::map<std::string, Uuid> ids;
+  for (const Assigned& assigned : assigned_) {
+    const auto partition = assigned.partition.lock();
+    if (partition && !assigned.topic_id.is_nil()) ids[partition->name().topic] = assigned.topic_id;
+  }
+  for (const Item& item : plan.items) {
+    if (!item.assigned.topic_id.is_nil()) ids[item.name.topic] = item.assigned.topic_id;
+  }
+  if (ids.empty()) co_return Answer<void>();
+  std::vector<std::string> names;
+  names.reserve(ids.size());
+  for (const auto& [name, id] : ids) names.push_back(name);
+  const auto metadata = co_await Within(lifetime_, parts_.link.client.Metadata(std::move(names)));
+  if (!metadata) co_return std::unexpected(metadata.error());
+  for (const auto& [name, topic] : (*metadata)->topics) {
+    if (ids.contains(name) && topic.id != ids.at(name)) {
+      co_return Refuse(ErrorCode::kUnknownTopicId, "the source's topic " + name + " has changed");
+    }
+  }
+  co_return Answer<void>();
+}
+
 host::Task<Answer<BrokerFetcher::Response>> BrokerFetcher::Fetch(const Plan& plan) {
   if (!connection_ || !connection_->is_usable()) {
     auto connected = co_await Within(lifetime_, parts_.link.client.Connect(broker_));
     if (!connected) co_return std::unexpected(connected.error());
+    if ((*connected)->VersionOf(kafka::FetchRequest::kMessage) < kVersionWithIds) {
+      const Answer<void> confirmed = co_await ConfirmTopicIds(plan);
+      if (!confirmed) co_return std::unexpected(confirmed.error());
+    }
     connection_ = *std::move(connected);
   }
   kafka::FetchRequest request = RequestOf(plan);
