@@ -125,6 +125,7 @@ void CopiedPartition::Seal(partition::Partition& led) {
 }
 
 void CopiedPartition::FollowLogStart(partition::Partition& led) {
+  if (led.log_start() >= first_start_) first_start_ = Offset(0);
   if (is_deleting_ || !is_copying_) return;
   Offset start = link_.spec.follow_deletions() ? copy_.source_start() : first_start_;
   // An earlier leader may have copied the first batch, and not moved the start.
@@ -146,6 +147,8 @@ bool CopiedPartition::HighWatermarkRaised(Offset high_watermark) {
     uncommitted_.pop_front();
   }
   if (is_copying_) copy_.recovery_point().ObserveCommit(high_watermark);
+  // A promotion may follow before the next tick.
+  if (partition::Partition* led = first_start_ > Offset(0) ? Led() : nullptr) FollowLogStart(*led);
   return has_waited && !awaits_followers();
 }
 

@@ -97,7 +97,7 @@ class CopiedPartition {
   // The end and the size of each append that is not committed.
   CompactQueue<std::pair<Offset, size_t>> uncommitted_;
   size_t uncommitted_bytes_ = 0;
-  // The source's log start offset when the first batch was copied.
+  // The source's log start offset when the first batch was copied, until this log begins there.
   Offset first_start_;
   bool is_deleting_ = false;
   // Where this leader's sealing batches end.
