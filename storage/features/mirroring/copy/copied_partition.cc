@@ -73,6 +73,7 @@ void CopiedPartition::Review(bool is_changed) {
   if (mirror == nullptr || topic == nullptr || record == nullptr) return;
   if (std::exchange(leader_epoch_, record->leader_epoch) != leader_epoch_) {
     sealed_end_.reset();
+    aborted_count_.reset();
     has_diverged_ = false;
     uncommitted_ = {};
     uncommitted_bytes_ = 0;
@@ -97,7 +98,7 @@ void CopiedPartition::Review(bool is_changed) {
   partition::Partition* led = Led();
   if (led == nullptr) return;
   if (rules_.stored.truncate_to) return ReviewTruncation(*led);
-  if (topic_.phase == MirrorPhase::kSealing) return Seal(*led);
+  if (topic_.phase == MirrorPhase::kSealing) Seal(*led);
   HighWatermarkRaised(led->high_watermark());
   FollowLogStart(*led);
 }
@@ -124,6 +125,26 @@ void CopiedPartition::Seal(partition::Partition& led) {
   sealed_end_ = log.end();
 }
 
+// The markers may be an earlier leader's, and in a closed segment.
+void CopiedPartition::CountAborts() {
+  const partition::Partition* led = Led();
+  if (led == nullptr || aborted_count_ || is_counting_) return;
+  log::Log& log = *led->settled_log();
+  const Offset from = std::max(CopiedEndOf(log, rules_.stored.first_local_epoch), log.start());
+  if (from >= log.end()) {
+    aborted_count_ = 0;
+    return;
+  }
+  is_counting_ = true;
+  log.FindAborted(from, log.end(),
+                  lifetime_.Bind([this, epoch = leader_epoch_](
+                                     const Result<std::vector<log::AbortedTransaction>>& found) {
+                    is_counting_ = false;
+                    if (!found || epoch != leader_epoch_) return;
+                    aborted_count_ = static_cast<int32_t>(found->size());
+                  }));
+}
+
 void CopiedPartition::FollowLogStart(partition::Partition& led) {
   if (led.log_start() >= first_start_) first_start_ = Offset(0);
   if (is_deleting_ || !is_copying_) return;
@@ -147,6 +168,7 @@ bool CopiedPartition::HighWatermarkRaised(Offset high_watermark) {
     uncommitted_.pop_front();
   }
   if (is_copying_) copy_.recovery_point().ObserveCommit(high_watermark);
+  if (sealed_end_ && high_watermark >= *sealed_end_) CountAborts();
   // A promotion may follow before the next tick.
   if (partition::Partition* led = first_start_ > Offset(0) ? Led() : nullptr) FollowLogStart(*led);
   return has_waited && !awaits_followers();
@@ -314,14 +336,13 @@ node::v1::CopyStatus CopiedPartition::Status() const {
   if (led == nullptr) return status;
   const log::Log& log = *led->log();
   out.set_open_transactions(static_cast<int32_t>(log.transactions().facts().open.size()));
-  if (!sealed_end_ || high_watermark < *sealed_end_) return status;
+  if (!aborted_count_) return status;
 
   const Offset copied_end = CopiedEndOf(log, rules_.stored.first_local_epoch);
   status.set_is_sealed(true);
   out.set_copied_end_offset(copied_end.value());
   out.set_lag(copy_.Lag(copied_end).value_or(-1));
-  out.set_open_transactions(
-      static_cast<int32_t>(log.transactions().AbortedIn(copied_end, log.end()).size()));
+  out.set_open_transactions(*aborted_count_);
   return status;
 }
 

@@ -68,6 +68,7 @@ class CopiedPartition {
   bool IsAt(const Position& from) const;
   void ReviewTruncation(const partition::Partition& led);
   void Seal(partition::Partition& led);
+  void CountAborts();
   void FollowLogStart(partition::Partition& led);
   void AppendRuns(partition::Partition& led, const Append& append,
                   const std::shared_ptr<const void>& memory);
@@ -102,6 +103,9 @@ class CopiedPartition {
   bool is_deleting_ = false;
   // Where this leader's sealing batches end.
   std::optional<Offset> sealed_end_;
+  // Of the transactions that sealing has aborted. It is set once all of that is committed.
+  std::optional<int32_t> aborted_count_;
+  bool is_counting_ = false;
   Lifetime lifetime_;
 };
 
