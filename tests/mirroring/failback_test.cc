@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+// Failbacks, which make a topic with records of its own follow a source.
+#include "tests/mirroring/mirror_fixture.h"
+
+namespace weir::mirroring {
+namespace {
+
+using std::chrono::seconds;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+class Failback : public MirrorTest {
+ protected:
+  // The east then has `left_behind` after what both share, and the west a record of its own. The
+  // east has a mirror of the west, which does not copy orders yet.
+  void FailOverAndTurnAround(const Values& left_behind) {
+    StartMirror();
+    east_.proxy().Cut();
+    east_.Write(kOrders, left_behind);
+    FailOver(west_);
+    AwaitWritable(west_);
+    west_.Write(kOrders, {"west"});
+    EXPECT_THAT(CreateMirror(east_, SpecOf(west_)).existing_topics(), ElementsAre(kOrders));
+  }
+};
+
+TEST_F(Failback, PreviewsWhatItRemovesAndCopiesOnlyTheDifference) {
+  constexpr size_t kSharedBytes = 2'000'000;
+  east_.Write(kOrders, Values(100, std::string(kSharedBytes / 200, 's')));
+  FailOverAndTurnAround(Numbered("lost", 3));
+
+  const auto preview = FailBack(east_, 0, /*validate_only=*/true);
+  ASSERT_TRUE(preview) << preview.error().message;
+  EXPECT_EQ(preview->removed_offsets(), 3);
+  ASSERT_EQ(preview->removals_size(), 1);
+  EXPECT_EQ(preview->removals(0).start_offset(), 100);
+  const auto refused = FailBack(east_, 2);
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().reason, "POLICY_VIOLATION");
+  EXPECT_EQ(east_.Read(kOrders).size(), 103u);
+
+  const size_t bytes_before = west_.proxy().response_bytes();
+  ASSERT_TRUE(FailBack(east_, 3));
+  ExpectExactCopy(west_, east_);
+  EXPECT_LT(west_.proxy().response_bytes() - bytes_before, kSharedBytes / 4);
+
+  Promote(east_);
+  AwaitWritable(east_);
+  east_.Write(kOrders, {"east"});
+  const ValuesByOffset records = east_.Read(kOrders);
+  EXPECT_EQ(ValuesByOffset(records.find(101), records.end()),
+            (ValuesByOffset{{101, "west"}, {103, "east"}}));
+}
+
+TEST_F(Failback, WaitsForAReplicaThatIsDown) {
+  east_.Write(kOrders, {"shared"});
+  FailOverAndTurnAround(Numbered("lost", 5));
+  const std::string absent = east_.FollowerOf(kOrders);
+  east_.cluster().Kill(absent);
+  RunFor(seconds(10));
+  const auto response = FailBack(east_, 5);
+  ASSERT_TRUE(response) << response.error().message;
+  EXPECT_TRUE(Eventually([&] { return east_.Health().contains("every replica has truncated"); }))
+      << east_.Health();
+  EXPECT_THAT(ValuesOf(east_.Read(kOrders)), ElementsAre("shared"));
+
+  east_.Heal();
+  ExpectExactCopy(west_, east_);
+  while (east_.LeaderOf(kOrders) != absent) east_.MoveLeader(kOrders);
+  EXPECT_THAT(ValuesOf(east_.Read(kOrders)), ElementsAre("shared", "west"));
+}
+
+TEST_F(Failback, CanBeGivenUpByAFailoverWhileAReplicaIsDown) {
+  east_.Write(kOrders, {"shared"});
+  FailOverAndTurnAround(Numbered("lost", 5));
+  east_.cluster().Kill(east_.FollowerOf(kOrders));
+  RunFor(seconds(10));
+  ASSERT_TRUE(FailBack(east_, 5));
+  RunFor(seconds(1));
+  FailOver(east_);
+  AwaitWritable(east_);
+  east_.Write(kOrders, Numbered("east", 8));
+  ExpectEqualReplicas(east_);
+  EXPECT_EQ(east_.Read(kOrders).size(), 9u);
+}
+
+TEST_F(Failback, ComparesRecordsWhereBothSidesHaveTheSameEpoch) {
+  west_.CreateTopic(kOrders);
+  const Bytes shared = BatchOf({"s0", "s1"}, east_.now());
+  ASSERT_TRUE(east_.Produce(kOrders, shared));
+  ASSERT_TRUE(west_.Produce(kOrders, shared));
+  east_.Write(kOrders, Numbered("east", 6));
+  west_.Write(kOrders, Numbered("west", 4));
+  ASSERT_EQ(east_.PartitionOf(kOrders).leader_epoch, west_.PartitionOf(kOrders).leader_epoch);
+
+  CreateMirror(west_, SpecOf(east_));
+  const auto response = FailBack(west_, 6);
+  ASSERT_TRUE(response) << response.error().message;
+  EXPECT_GE(response->removed_offsets(), 4);
+  ExpectExactCopy();
+}
+
+TEST_F(Failback, CopiesACompactedTopicAgain) {
+  east_.Configure("topics/orders", {{"cleanup.policy", "compact,delete"},
+                                    {"internal.segment.bytes", "500"},
+                                    {"min.cleanable.dirty.ratio", "0.01"}});
+  ASSERT_TRUE(east_.Produce(kOrders, BatchOf({"gone", "kept"}, east_.now())));
+  east_.Trim(kOrders, 1);
+  east_.Write(kOrders, Numbered("key", 10));
+  // The east's compaction removes the shared records in favour of these, which the west never gets.
+  Values left_behind = Numbered("key", 10);
+  for (const std::string& value : Numbered("other", 10)) left_behind.push_back(value);
+  FailOverAndTurnAround(left_behind);
+  ASSERT_TRUE(Eventually([&] { return !east_.Read(kOrders).contains(2); }));
+
+  const auto response = FailBack(east_, 100);
+  ASSERT_TRUE(response) << response.error().message;
+  EXPECT_TRUE(response->removals(0).is_copied_again());
+  AwaitCopy(west_, east_);
+  EXPECT_EQ(east_.Read(kOrders), west_.Read(kOrders));
+  EXPECT_EQ(east_.Read(kOrders).size(), 12u);
+}
+
+TEST_F(Failback, EndsATransactionThatWasOpenAtTheOldSourceAsTheCopyDid) {
+  auto open = east_.Begin("open", kOrders, {"undecided"});
+  FailOverAndTurnAround({});
+  ASSERT_TRUE(east_.Run(open.Commit()));
+  EXPECT_TRUE(Eventually([&] { return east_.Read(kOrders).size() == 1; }));
+  ASSERT_TRUE(FailBack(east_, 1));
+  ExpectExactCopy(west_, east_);
+  EXPECT_THAT(ValuesOf(east_.Read(kOrders)), ElementsAre("west"));
+}
+
+TEST_F(Failback, SurvivesAPowerFailureWhileItTruncates) {
+  east_.Write(kOrders, {"shared"});
+  FailOverAndTurnAround(Numbered("lost", 5));
+  ASSERT_TRUE(FailBack(east_, 5));
+  for (const std::string& node : east_.cluster().node_names()) east_.cluster().PowerLoss(node);
+  east_.Heal();
+  ExpectExactCopy(west_, east_);
+  const auto refused = east_.Produce(kOrders, BatchOf({"east"}, east_.now()));
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("read-only"));
+}
+
+}  // namespace
+}  // namespace weir::mirroring

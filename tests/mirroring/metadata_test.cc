@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+// What follows the source beside its records: topics, partitions, settings, groups and ACLs.
+#include "proto/admin/security.pb.h"
+#include "tests/cluster/security_admin.h"
+#include "tests/mirroring/mirror_fixture.h"
+
+namespace weir::mirroring {
+namespace {
+
+using std::chrono::seconds;
+using testing::ElementsAre;
+using testing::UnorderedElementsAre;
+
+using Following = MirrorTest;
+
+Values PrincipalsWithAcls(Region& region) {
+  const auto listed = region.Call<v1::ListAclsResponse>("Acls/ListAcls", v1::ListAclsRequest());
+  Values principals;
+  for (const v1::Acl& acl : listed.acls()) principals.push_back(acl.principal());
+  return principals;
+}
+
+TEST_F(Following, TakesUpNewTopicsThatMatchAndNewPartitions) {
+  StartMirror([](v1::MirrorSpec& spec) { spec.add_excluded_topics("private.*"); });
+  east_.CreateTopic("private.keys");
+  east_.CreateTopic("invoices", 2);
+  east_.Write("invoices", {"a"}, 1);
+  ExpectExactCopy("invoices");
+  EXPECT_FALSE(west_.Has("private.keys"));
+
+  auto request = Named<v1::AddPartitionsRequest>("topics/invoices");
+  request.set_partition_count(4);
+  east_.Call<v1::AddPartitionsResponse>("Topics/AddPartitions", request);
+  east_.Write("invoices", {"b"}, 3);
+  ExpectExactCopy("invoices");
+  EXPECT_EQ(west_.Read("invoices", 3), (ValuesByOffset{{0, "b"}}));
+}
+
+TEST_F(Following, LeavesATopicAloneThatExistsHere) {
+  west_.CreateTopic(kOrders);
+  west_.Write(kOrders, {"local"});
+  east_.Write(kOrders, {"a", "b"});
+  EXPECT_THAT(CreateMirror(west_, SpecOf(east_)).existing_topics(), ElementsAre(kOrders));
+  RunFor(seconds(3));
+  west_.Write(kOrders, {"more"});
+  EXPECT_THAT(ValuesOf(west_.Read(kOrders)), ElementsAre("local", "more"));
+}
+
+TEST_F(Following, CopiesEffectiveSettingsButNotExcludedOnes) {
+  east_.Configure("cluster", {{"retention.ms", "123456789"}});
+  east_.Configure("topics/orders", {{"max.message.bytes", "5000"}});
+  StartMirror([](v1::MirrorSpec& spec) { spec.add_excluded_settings("max.message.bytes"); });
+  EXPECT_EQ(west_.SettingOf(kOrders, "retention.ms"), "123456789");
+  EXPECT_NE(west_.SettingOf(kOrders, "max.message.bytes"), "5000");
+
+  west_.Configure("topics/orders", {{"max.message.bytes", "7000"}});
+  east_.Configure("topics/orders", {{"cleanup.policy", "compact"}});
+  EXPECT_TRUE(Eventually([&] { return west_.SettingOf(kOrders, "cleanup.policy") == "compact"; }));
+  EXPECT_EQ(west_.SettingOf(kOrders, "max.message.bytes"), "7000");
+  east_.Write(kOrders, {"a"});
+  ExpectExactCopy();
+}
+
+TEST_F(Following, CopiesTheOffsetsOfGroupsThatMatchInBothDirections) {
+  east_.Write(kOrders, Numbered("a", 10));
+  east_.Commit("billing", kOrders, {7});
+  east_.Commit("scratch", kOrders, {7});
+  StartMirror([](v1::MirrorSpec& spec) { spec.add_excluded_groups("scratch"); });
+  EXPECT_TRUE(Eventually([&] { return west_.Committed("billing", kOrders).offset == 7; }));
+  east_.Commit("billing", kOrders, {2});
+  EXPECT_TRUE(Eventually([&] { return west_.Committed("billing", kOrders).offset == 2; }));
+  EXPECT_EQ(west_.Committed("scratch", kOrders).offset, -1);
+}
+
+TEST_F(Following, CopiesAclsAndDeletesOnlyItsOwn) {
+  security::Settings enforced;
+  enforced.authorization.mode = security::AuthorizationMode::kEnforce;
+  enforced.authorization.super_users = {"User:ANONYMOUS"};
+  Region& source = AddRegion("north", enforced);
+  Region& destination = AddRegion("south", enforced);
+  const auto reads = [](const char* principal) {
+    return cluster::Allow(principal, security::Operation::kRead,
+                          security::Resource::Topic(kOrders));
+  };
+  source.CreateTopic(kOrders);
+  cluster::SecurityAdmin at_source(source.cluster());
+  ASSERT_TRUE(at_source.AddAcls({reads("User:ann"), reads("User:both")}));
+  ASSERT_TRUE(cluster::SecurityAdmin(destination.cluster())
+                  .AddAcls({reads("User:local"), reads("User:both")}));
+  CreateMirror(destination, SpecOf(source));
+  EXPECT_TRUE(Eventually([&] { return PrincipalsWithAcls(destination).size() == 3; }));
+
+  ASSERT_TRUE(at_source.RemoveAcls({reads("User:ann"), reads("User:both")}));
+  RunFor(seconds(2));
+  EXPECT_THAT(PrincipalsWithAcls(destination), UnorderedElementsAre("User:both", "User:local"));
+}
+
+TEST_F(Following, KeepsRecordsThatTheSourceHasDeleted) {
+  east_.Write(kOrders, Numbered("a", 10));
+  StartMirror();
+  east_.Trim(kOrders, 8);
+  east_.Write(kOrders, {"b"});
+  AwaitCopy();
+  west_.MoveLeader(kOrders);
+  RunFor(seconds(3));
+  EXPECT_EQ(west_.Read(kOrders).size(), 11u);
+}
+
+}  // namespace
+}  // namespace weir::mirroring
