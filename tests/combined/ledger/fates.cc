@@ -96,7 +96,29 @@ bool Fates::MayBeCommitted(const Record& record) const {
          MayLackMarker(record, kNever);
 }
 
+const Cutover::Partition* Fates::CopyOf(const Record& record, WallTime at) const {
+  const Cutover& cutover = history_.cutover;
+  const auto found = cutover.partitions.find(record.partition);
+  const bool applies = record.sent_at < cutover.switched_at && cutover.switched_at <= at;
+  return applies && found != cutover.partitions.end() ? &found->second : nullptr;
+}
+
+bool Fates::IsBeyondCopy(const Record& record, WallTime at) const {
+  const Cutover::Partition* copy = CopyOf(record, at);
+  return copy != nullptr && record.offset >= copy->copied_end;
+}
+
+// A copy that has a transaction's record may still lack its marker.
+bool Fates::IsLeftBehind(const Record& record, WallTime at) const {
+  const Cutover::Partition* copy = CopyOf(record, at);
+  if (copy == nullptr) return false;
+  if (IsBeyondCopy(record, at)) return record.acknowledged_at >= copy->complete_until;
+  return record.transaction && copy->has_aborted_transactions &&
+         history_.transactions[*record.transaction].settled_at >= copy->complete_until;
+}
+
 bool Fates::IsLost(const Record& record, WallTime at) const {
+  if (IsLeftBehind(record, at)) return true;
   const auto covers = [&](const auto& command) {
     return command.period.from <= at && Covers(command, record);
   };

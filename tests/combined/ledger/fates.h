@@ -19,8 +19,10 @@ class Fates {
   bool IsCommitted(const Record& record, WallTime at) const;
   // A consumer may see it.
   bool MayBeCommitted(const Record& record) const;
-  // By a trim, an unclean election or a restore that began before `at`.
+  // By a trim, an unclean election, a restore or a cutover that began before `at`.
   bool IsLost(const Record& record, WallTime at) const;
+  // Whether the source has it after the end of a copy that clients use at `at`.
+  bool IsBeyondCopy(const Record& record, WallTime at) const;
   bool IsExpired(const Record& record, WallTime at) const;
 
   // Whether a command that takes the record's partition back in time overlaps `period`.
@@ -42,6 +44,9 @@ class Fates {
   void NoteSighting(RecordId id, WallTime at);
   // An unclean election may have lost its marker, so the partition can decide either way.
   bool MayLackMarker(const Record& record, WallTime at) const;
+  // Null unless it was written to the source, and clients have left that by `at`.
+  const Cutover::Partition* CopyOf(const Record& record, WallTime at) const;
+  bool IsLeftBehind(const Record& record, WallTime at) const;
   bool IsPromised(TransactionId transaction, const Restore& restore) const;
 
   const History& history_;

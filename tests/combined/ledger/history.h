@@ -118,6 +118,30 @@ struct Restore {
   WallTime backed_up_at = kNever;
 };
 
+// A promotion or a failover, as it reported itself. Until `switched_at` all clients use the source.
+// From then on they use the copy, or the source after a failback.
+struct Cutover {
+  struct Partition {
+    Offset copied_end;
+    // The copy has all that the source had at this time.
+    WallTime complete_until = {};
+    bool has_aborted_transactions = false;
+  };
+  std::map<PartitionId, Partition> partitions;
+  bool is_failover = false;
+  WallTime switched_at = kNever;
+};
+
+// A group's committed offset at the destination of a mirror.
+struct GroupPosition {
+  std::string group;
+  Offset offset;
+  // A moment later.
+  Offset high_watermark;
+  // Committed earlier, by a member that was in the group all the time.
+  Offset acknowledged{-1};
+};
+
 struct Retention {
   TopicId topic;
   int64_t ms = 0;
@@ -140,6 +164,7 @@ struct History {
   std::vector<Read> dead_letter_reads;
   std::deque<Delivery> deliveries;
   SchemaHistory schemas;
+  std::vector<GroupPosition> group_positions;
 
   std::vector<Retention> retentions;
   std::vector<Compaction> compactions;
@@ -148,6 +173,7 @@ struct History {
   std::vector<Period> purges;
   // In order.
   std::vector<Restore> restores;
+  Cutover cutover;
 };
 
 }  // namespace weir::combined

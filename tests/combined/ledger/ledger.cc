@@ -32,11 +32,11 @@ std::vector<std::string> Forgeries(const History& history) {
 }
 
 // How often each record is in the final reads. Of several of one partition, the first counts.
-std::map<RecordId, int> FinalCounts(const std::vector<Read>& reads) {
+std::map<RecordId, int> FinalCounts(const std::vector<Read>& reads, WallTime since = {}) {
   std::map<RecordId, int> counts;
   std::set<PartitionId> counted;
   for (const Read& read : reads) {
-    if (!read.is_final || !counted.insert(read.partition).second) continue;
+    if (!read.is_final || read.began_at < since || !counted.insert(read.partition).second) continue;
     for (const auto& [offset, seen] : read.records) ++counts[seen.id];
   }
   return counts;
@@ -60,7 +60,10 @@ class Ledger {
     CheckDeliveries();
     CheckQueueIsDrained();
     CheckRoute();
-    CheckCopier();
+    CheckCopier(kept_);
+    const Cutover& cutover = history_.cutover;
+    if (!cutover.is_failover) CheckCopier(FinalCounts(history_.reads, cutover.switched_at));
+    for (const GroupPosition& position : history_.group_positions) CheckGroup(position);
     return std::move(violations_);
   }
 
@@ -81,6 +84,9 @@ class Ledger {
         Report("moved", seen.id, "is read at offset " + std::to_string(offset.value()));
       }
       if (!fates_.MayBeCommitted(record)) Report("uncommitted", seen.id, "is read");
+      if (fates_.IsBeyondCopy(record, read.began_at)) {
+        Report("not removed", seen.id, "is read after a cutover that left it behind");
+      }
     }
   }
 
@@ -233,15 +239,29 @@ class Ledger {
     });
   }
 
-  void CheckCopier() {
+  void CheckCopier(const std::map<RecordId, int>& kept) {
     if (MaySplitCopier()) return;
     std::map<RecordId, int> copies;
-    for (const auto& [id, count] : kept_) {
+    for (const auto& [id, count] : kept) {
       if (const auto original = history_.records[id].copy_of) copies[*original] += count;
     }
-    for (const auto& [id, count] : kept_) {
+    for (const auto& [id, count] : kept) {
       if (!history_.records[id].is_copied || copies[id] == 1) continue;
       Report("inexact", id, "has " + std::to_string(copies[id]) + " committed copies");
+    }
+  }
+
+  void CheckGroup(const GroupPosition& position) {
+    const auto report = [&](const std::string& kind, const std::string& relation, Offset other) {
+      violations_.push_back(kind + ": group " + position.group + " is at offset " +
+                            std::to_string(position.offset.value()) + relation +
+                            std::to_string(other.value()));
+    };
+    if (position.offset > position.high_watermark) {
+      report("beyond the end", ", and the copy ends at ", position.high_watermark);
+    }
+    if (position.offset < position.acknowledged) {
+      report("rewound", ", and its member has committed ", position.acknowledged);
     }
   }
 

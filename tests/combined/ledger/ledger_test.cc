@@ -65,6 +65,12 @@ class LedgerTest : public testing::Test {
         {Tick(), {{events_, partition}, {orders_, partition}, {target_, partition}}});
   }
 
+  Cutover::Partition& CutOverAt(int64_t end, WallTime complete_until) {
+    history_.cutover.switched_at = Tick();
+    ends_[events_] = Offset(end);
+    return history_.cutover.partitions[events_] = {Offset(end), complete_until};
+  }
+
   Kinds Judge() const {
     Kinds kinds;
     for (const std::string& line : Violations(history_)) {
@@ -322,6 +328,72 @@ TEST_F(LedgerTest, TheCopierCopiesEachRecordOnce) {
   history_.reads.pop_back();
   Finds(events_, {first, Write(copy)});
   EXPECT_EQ(Judge(), Kinds{"inexact"});
+}
+
+TEST_F(LedgerTest, ACutoverLosesOnlyWhatIsBeyondTheCopyAndAfterItsRecoveryPoint) {
+  const RecordId copied = Put("a");
+  const WallTime recovery_point = Tick();
+  Put("b");
+  Cutover::Partition& copy = CutOverAt(1, recovery_point);
+  Finds(events_, {copied});
+  EXPECT_EQ(Judge(), Kinds{});
+  copy.complete_until = now_;
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+  copy = {Offset(2), recovery_point};
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+}
+
+TEST_F(LedgerTest, ACutoverCoversNeitherTheSourceNorLaterRecords) {
+  Put("left behind");
+  Finds(events_, {});
+  CutOverAt(0, {});
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+  history_.reads.clear();
+  Put("new");
+  Finds(events_, {});
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+}
+
+TEST_F(LedgerTest, AFailoverLosesACommittedTransactionOnlyIfItReportsAnAbort) {
+  const WallTime before = Tick();
+  Transact(true, true);
+  Cutover::Partition& copy = CutOverAt(1, before);
+  Finds(events_, {});
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+  copy.has_aborted_transactions = true;
+  EXPECT_EQ(Judge(), Kinds{});
+  copy.complete_until = now_;
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+}
+
+TEST_F(LedgerTest, AFailbackRemovesWhatWasLeftBehind) {
+  const RecordId left_behind = Put();
+  CutOverAt(0, {});
+  Finds(events_, {left_behind});
+  EXPECT_EQ(Judge(), Kinds{"not removed"});
+}
+
+TEST_F(LedgerTest, TheCopierStaysExactAfterAPromotion) {
+  const RecordId id = Write({.partition = orders_, .key = "k", .value = "v", .is_copied = true});
+  const Record copy{.partition = events_, .key = "k", .value = "v", .copy_of = id};
+  const RecordId first = Write(copy);
+  CutOverAt(1, {});
+  Finds(orders_, {id});
+  Finds(events_, {first});
+  for (Read& read : history_.reads) read.began_at = history_.records[first].acknowledged_at;
+  const RecordId second = Write(copy);
+  Finds(orders_, {id});
+  Finds(events_, {first, second});
+  EXPECT_EQ(Judge(), Kinds{"inexact"});
+  history_.cutover.is_failover = true;
+  EXPECT_EQ(Judge(), Kinds{});
+}
+
+TEST_F(LedgerTest, AMirrorNeitherPlacesAGroupBeyondTheEndNorRewindsAnActiveOne) {
+  history_.group_positions = {{"g", Offset(5), Offset(5), Offset(5)}};
+  EXPECT_EQ(Judge(), Kinds{});
+  history_.group_positions = {{"g", Offset(6), Offset(5)}, {"g", Offset(4), Offset(5), Offset(5)}};
+  EXPECT_EQ(Judge(), (Kinds{"beyond the end", "rewound"}));
 }
 
 }  // namespace
