@@ -125,7 +125,8 @@ void ReadEachReplica(Deployment& deployment, const Read& first) {
   Site& site = deployment.site();
   const PartitionIndex index = first.partition.index;
   std::vector<NodeId> nodes;
-  const metadata::Partition partition = *site.image().partitions.Find(first.partition);
+  const TopicId events(deployment.workload().topics.at(kEvents).id);
+  const metadata::Partition partition = *site.image().partitions.Find({events, index});
   for (const metadata::Replica& replica : partition.replicas) nodes.push_back(replica.node);
   std::ranges::rotate(nodes, std::ranges::find(nodes, partition.leader));
   for (size_t i = 1; i < nodes.size() && !deployment.stall(); ++i) {
@@ -184,6 +185,8 @@ void Squeeze(Deployment& deployment) {
 }  // namespace
 
 void AbortHangingTransactions(Deployment& deployment) {
+  // A cutover leaves none, whatever happened at the source.
+  if (deployment.history().cutover.switched_at != kNever) return;
   std::set<PartitionId> partitions;
   for (const UncleanElection& each : deployment.history().elections)
     partitions.insert(each.partition);
@@ -206,20 +209,26 @@ void ReadSchemas(Deployment& deployment, bool is_final) {
                      "the schemas cannot be read");
 }
 
+void ReadAllTopics(Deployment& deployment) {
+  const std::vector<Read>& reads = deployment.history().reads;
+  const auto earlier = std::ssize(reads);
+  for (const char* topic : {kEvents, kOrders, kInvoices, kRouteTarget, kDeadLetters}) {
+    ReadTopic(deployment, topic);
+  }
+  for (const Read& read : std::vector(reads.begin() + earlier, reads.end())) {
+    const bool is_of_events =
+        read.partition == deployment.workload().IdOf(kEvents, read.partition.index);
+    if (is_of_events) ReadEachReplica(deployment, read);
+  }
+}
+
 void Audit(Deployment& deployment) {
   deployment.Tell("audit");
   deployment.Configure({{"retention.ms", "-1"}});
   if (!deployment.Heal()) return;
   Drain(deployment);
   if (deployment.stall()) return;
-  for (const char* topic : {kEvents, kOrders, kInvoices, kRouteTarget, kDeadLetters}) {
-    ReadTopic(deployment, topic);
-  }
-  for (const Read& read : std::vector(deployment.history().reads)) {
-    const bool is_of_events =
-        read.partition == deployment.workload().IdOf(kEvents, read.partition.index);
-    if (read.is_final && is_of_events) ReadEachReplica(deployment, read);
-  }
+  ReadAllTopics(deployment);
   const metadata::TopicConfig config = deployment.events_config();
   if (config.is_compacted || config.tiering.is_enabled) Squeeze(deployment);
   ReadSchemas(deployment, true);

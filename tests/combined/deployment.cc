@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <iostream>
+#include <iterator>
 #include <utility>
 
 #include "proto/admin/routes.pb.h"
@@ -38,7 +39,8 @@ Deployment::Deployment(uint64_t seed, Plan plan, std::function<void(const std::s
 }
 
 void Deployment::Boot(SiteShape shape, std::optional<WallTime> start) {
-  site_ = std::make_unique<Site>(chance_.Next(), shape, bucket_, start);
+  primary_ = std::make_unique<Site>(chance_.Next(), shape, bucket_, start);
+  site_ = primary_.get();
   if (!start) booted_at_ = now();
   if (traces_) {
     site_->cluster().world().ListenToTrace(
@@ -50,11 +52,64 @@ void Deployment::Boot(SiteShape shape, std::optional<WallTime> start) {
                              .admin_nodes = site_->cluster().bootstrap(),
                              .has_queue = plan_.Has(Feature::kQueues),
                              .has_route = plan_.Has(Feature::kRoutes),
-                             .has_schemas = plan_.Has(Feature::kSchemas)});
+                             .has_schemas = plan_.Has(Feature::kSchemas),
+                             .has_mirror = plan_.Has(Feature::kMirroring)});
   Require(site_->cluster().Boot(), "the cluster does not boot");
-  Require(site_->Configure("cluster", {{"offsets.topic.num.partitions", "1"},
-                                       {"transaction.state.log.num.partitions", "1"}}),
+  ConfigureCoordinators(*site_);
+}
+
+void Deployment::ConfigureCoordinators(Site& site) {
+  Require(site.Configure("cluster", {{"offsets.topic.num.partitions", "1"},
+                                     {"transaction.state.log.num.partitions", "1"}}),
           "the cluster is not configured");
+}
+
+void Deployment::BootStandby() {
+  const SiteShape shape{.disks = primary_->shape().disks,
+                        .threads_max = primary_->shape().threads_max,
+                        .has_mirror_listener = true};
+  const uint64_t seed = chance_.Next();
+  standby_ = std::make_unique<Site>(seed, shape, std::make_shared<sim::SimBucket>(seed), now(),
+                                    primary_.get());
+  Require(standby_->cluster().Boot(), "the standby does not boot");
+  ConfigureCoordinators(*standby_);
+}
+
+void Deployment::WatchGroups() {
+  const metadata::Topic* orders = standby_->image().TopicNamed(kOrders);
+  if (group_watch_ || orders == nullptr) return;
+  group_watch_.emplace(history_, standby_->app_host(), standby_->cluster().kafka_bootstrap(),
+                       Topic{kOrders, orders->id, 1});
+}
+
+void Deployment::SwitchSites() {
+  applications_.reset();
+  group_watch_.reset();
+  std::map<std::string, TopicId> source_ids;
+  for (const auto& [name, topic] : workload_->topics) {
+    source_ids[name] = workload_->IdOf(name, PartitionIndex(0)).topic;
+  }
+  site_ = other_site();
+  workload_.emplace(Workload{.history = history_,
+                             .host = site_->app_host(),
+                             .nodes = site_->cluster().kafka_bootstrap(),
+                             .admin_nodes = site_->cluster().bootstrap(),
+                             .source_ids = std::move(source_ids)});
+  Describe(now());
+}
+
+void Deployment::WriteAsNewProducer() {
+  Writer writer(*workload_, "", {});
+  Require(site_->Finish(writer.WriteAsNewProducer(kEvents, PartitionIndex(0))),
+          "a new producer cannot write");
+}
+
+std::vector<std::string> Deployment::failures() {
+  std::vector<std::string> all = site_->cluster().failures();
+  if (Site* other = other_site()) {
+    std::ranges::copy(other->cluster().failures(), std::back_inserter(all));
+  }
+  return all;
 }
 
 void Deployment::Install() {
@@ -62,7 +117,8 @@ void Deployment::Install() {
         .disks = plan_.Has(Feature::kDirectories) ? 2 : 1,
         .threads_max = plan_.Has(Feature::kThreads) ? 3 : 1,
         .is_secured = plan_.Has(Feature::kSecurity),
-        .has_registry = plan_.Has(Feature::kSchemas)},
+        .has_registry = plan_.Has(Feature::kSchemas),
+        .has_mirror_listener = plan_.Has(Feature::kMirroring)},
        std::nullopt);
   Require(site_->Configure("cluster",
                            {{"weir.remote.loss.window.ms", std::to_string(kLossWindow.count())},
@@ -79,12 +135,17 @@ void Deployment::Install() {
   if (plan_.Has(Feature::kQueues)) CreateQueue();
   if (plan_.Has(Feature::kRoutes)) CreateRoute();
   Describe(booted_at_);
+  if (plan_.Has(Feature::kMirroring)) {
+    WriteAsNewProducer();
+    // The queue has not begun yet.
+    for (Record& record : history_.records) record.is_queued = false;
+  }
   StartApplications();
   installed_at_ = now();
 }
 
 void Deployment::ReplaceCluster() {
-  for (const std::string& failure : site_->cluster().failures()) Require(false, failure);
+  for (const std::string& failure : failures()) Require(false, failure);
   const SiteShape shape = site_->shape();
   const WallTime start{now().ms + chance_.Between(100, 1000)};
   applications_.reset();
@@ -93,7 +154,9 @@ void Deployment::ReplaceCluster() {
     each.settled_at = std::min(each.settled_at, now());
   }
   workload_.reset();
-  site_.reset();
+  group_watch_.reset();
+  standby_.reset();
+  primary_.reset();
   bucket_->faults().state = sim::BucketFaults::State::kUp;
   Boot(shape, start);
 }
@@ -190,12 +253,20 @@ void Deployment::Describe(WallTime at) {
     workload_->topics[name] = {name, id, image.PartitionCount(id)};
   }
   if (!Require(image.TopicNamed(kEvents) != nullptr, "the topic of events is gone")) return;
-  const TopicId topic = image.TopicNamed(kEvents)->id;
-  const metadata::TopicConfig config = metadata::TopicConfigOf(image, topic);
+  const TopicId topic = workload_->IdOf(kEvents, PartitionIndex(0)).topic;
+  const metadata::TopicConfig config = events_config();
+  const bool is_compacted = config.is_compacted || IsCompactedAtOtherSite();
   NotePeriod(history_.retentions, config.is_deleted_by_age && config.retention_ms >= 0,
              {topic, config.retention_ms, {at}}, now());
-  NotePeriod(history_.compactions, config.is_compacted, {topic, config.delete_retention_ms, {at}},
-             now());
+  NotePeriod(history_.compactions, is_compacted, {topic, config.delete_retention_ms, {at}}, now());
+}
+
+// A copy is compacted until its mirror has seen that the source no longer is.
+bool Deployment::IsCompactedAtOtherSite() {
+  if (other_site() == nullptr) return false;
+  const metadata::Image& image = other_site()->image();
+  const metadata::Topic* events = image.TopicNamed(kEvents);
+  return events != nullptr && metadata::TopicConfigOf(image, events->id).is_compacted;
 }
 
 metadata::TopicConfig Deployment::events_config() {

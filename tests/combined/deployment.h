@@ -12,6 +12,7 @@
 
 #include "common/metadata/topic_config.h"
 #include "tests/combined/clients/applications.h"
+#include "tests/combined/clients/group_watch.h"
 #include "tests/combined/plan.h"
 #include "tests/combined/site.h"
 
@@ -34,6 +35,14 @@ class Deployment {
   void Install();
   // Loses the cluster with all of its disks, and boots an empty one on the same bucket.
   void ReplaceCluster();
+  // An empty second cluster in the same world. It is lost when the first is replaced.
+  void BootStandby();
+  // Once the standby has the orders.
+  void WatchGroups();
+  // Crashes the applications. From now on, the site is the other of the two clusters.
+  void SwitchSites();
+  // As the first producer of a cluster, it gets the same id on both sides of a mirror.
+  void WriteAsNewProducer();
   void CreateEvents();
   // Grants the applications their rights, lets the queue find its topic, and starts them.
   void StartApplications();
@@ -44,7 +53,12 @@ class Deployment {
   const Plan& plan() const { return plan_; }
   sim::Chance& chance() { return chance_; }
   History& history() { return history_; }
+  // The one that the applications use.
   Site& site() { return *site_; }
+  // Null while there is only one.
+  Site* other_site() { return site_ == primary_.get() ? standby_.get() : primary_.get(); }
+  // What made processes of either cluster end by themselves.
+  std::vector<std::string> failures();
   Workload& workload() { return *workload_; }
   Applications& applications() { return applications_.value(); }
   WallTime now() { return site_->now(); }
@@ -72,6 +86,8 @@ class Deployment {
 
  private:
   void Boot(SiteShape shape, std::optional<WallTime> start);
+  void ConfigureCoordinators(Site& site);
+  bool IsCompactedAtOtherSite();
   void CreateTopic(const std::string& name, int partitions, int replicas, const Settings& settings);
   void CreateQueue();
   void CreateRoute();
@@ -87,7 +103,10 @@ class Deployment {
   std::optional<std::string> stall_;
   WallTime booted_at_;
   WallTime installed_at_;
-  std::unique_ptr<Site> site_;
+  std::unique_ptr<Site> primary_;
+  std::unique_ptr<Site> standby_;
+  Site* site_ = nullptr;
+  std::optional<GroupWatch> group_watch_;
   std::optional<Workload> workload_;
   std::optional<Applications> applications_;
 };

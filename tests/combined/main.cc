@@ -2,6 +2,7 @@
 // The combined simulation by hand: replays one seed, or runs many.
 #include <gflags/gflags.h>
 
+#include <algorithm>
 #include <charconv>
 #include <iostream>
 #include <optional>
@@ -16,6 +17,7 @@ DEFINE_string(seeds, "", "Seeds to run: 1..2000, or how many, from --seed on.");
 DEFINE_bool(trace, false, "With one seed: a line for each event, to the standard error.");
 DEFINE_uint64(failures, 1, "How many seeds may fail before the others are left out.");
 DEFINE_bool(pairs, false, "Print how many seeds reached each pair, and fail if none did.");
+DEFINE_string(feature, "", "With --seeds: only those that choose this feature, such as mirroring.");
 DEFINE_string(bug, "", "The planted bug that the cluster has.");
 
 namespace weir::combined {
@@ -55,16 +57,24 @@ int RunOne(uint64_t seed) {
   return outcome.violations.empty() ? 0 : 1;
 }
 
+bool IsSelected(uint64_t seed) {
+  const auto is_named = [](Feature feature) { return NameOf(feature) == FLAGS_feature; };
+  return FLAGS_feature.empty() || std::ranges::any_of(DrawPlan(seed).features, is_named);
+}
+
 int RunMany(SeedRange seeds) {
   Coverage coverage;
   uint64_t runs = 0;
   uint64_t failures = 0;
-  for (; runs < seeds.count && failures < FLAGS_failures; ++runs) {
-    const Outcome outcome = RunSeedApart(seeds.first + runs);
+  for (uint64_t i = 0; i < seeds.count && failures < FLAGS_failures; ++i) {
+    const uint64_t seed = seeds.first + i;
+    if (!IsSelected(seed)) continue;
+    ++runs;
+    const Outcome outcome = RunSeedApart(seed);
     coverage.Add(outcome.pairs);
     if (outcome.violations.empty()) continue;
     ++failures;
-    std::cout << DescribeFailure(seeds.first + runs, outcome) << std::endl;
+    std::cout << DescribeFailure(seed, outcome) << std::endl;
   }
   for (const auto& [pair, count] : coverage.counts()) {
     if (FLAGS_pairs) std::cout << count << '\t' << pair << '\n';
@@ -82,6 +92,9 @@ int Run() {
   planted_bug = FLAGS_bug;
   if (FLAGS_seeds.empty()) return RunOne(FLAGS_seed);
   if (FLAGS_trace) return Refuse("--trace goes with one --seed, not with --seeds");
+  if (!FLAGS_feature.empty() && std::ranges::count(kFeatureNames, FLAGS_feature) == 0) {
+    return Refuse("--feature is one of those in plan.h, such as mirroring, not " + FLAGS_feature);
+  }
   const std::optional<SeedRange> seeds = ParseSeeds(FLAGS_seeds);
   if (!seeds || seeds->count == 0) {
     return Refuse("--seeds is a range such as 1..2000, or a count above 0, not " + FLAGS_seeds);

@@ -10,6 +10,8 @@ namespace {
 
 constexpr int kActionsMin = 6;
 constexpr int kActionsMax = 9;
+// A second cluster doubles the time of a run.
+constexpr double kMirroringProbability = 0.15;
 
 // Most faults need several of the features that decide what is stored.
 double ProbabilityOf(Feature feature) { return feature <= Feature::kTiering ? 0.7 : 0.5; }
@@ -69,7 +71,7 @@ void Foresee(Action action, std::set<Feature>& features) {
 Plan DrawPlan(uint64_t seed) {
   sim::Chance chance(seed ^ 0x706c616e);
   Plan plan;
-  for (size_t i = 0; i < kFeatureNames.size(); ++i) {
+  for (size_t i = 0; i < static_cast<size_t>(Feature::kMirroring); ++i) {
     const auto feature = static_cast<Feature>(i);
     if (chance.Happens(ProbabilityOf(feature))) plan.features.insert(feature);
   }
@@ -77,6 +79,11 @@ Plan DrawPlan(uint64_t seed) {
   for (int64_t left = chance.Between(kActionsMin, kActionsMax); left > 0; --left) {
     plan.actions.push_back(DrawAction(chance, features, plan.actions));
     Foresee(plan.actions.back(), features);
+  }
+  if (chance.Happens(kMirroringProbability)) {
+    plan.features.insert(Feature::kMirroring);
+    plan.fails_over = chance.Happens(0.6);
+    plan.fails_back = chance.Happens(0.4);
   }
   return plan;
 }

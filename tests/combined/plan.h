@@ -20,11 +20,12 @@ enum class Feature : uint8_t {
   kThreads,
   kDirectories,
   kSchemas,
+  kMirroring,
 };
 
 inline constexpr auto kFeatureNames =
     std::to_array<std::string_view>({"transactions", "compaction", "tiering", "queues", "routes",
-                                     "security", "threads", "directories", "schemas"});
+                                     "security", "threads", "directories", "schemas", "mirroring"});
 
 enum class Action : uint8_t {
   kAddPartitions,
@@ -62,6 +63,9 @@ struct Plan {
   // At the start. Actions turn some of them on and off.
   std::set<Feature> features;
   std::vector<Action> actions;
+  // How a run with a mirror ends. Without a failover, the copy is promoted.
+  bool fails_over = false;
+  bool fails_back = false;
 
   bool Has(Feature feature) const { return features.contains(feature); }
 };

@@ -14,6 +14,7 @@
 #include "tests/combined/audit.h"
 #include "tests/combined/coverage.h"
 #include "tests/combined/ledger/ledger.h"
+#include "tests/combined/mirroring.h"
 
 namespace weir::combined {
 namespace {
@@ -31,6 +32,7 @@ std::string FeaturesOf(const Plan& plan) {
 void Operate(Deployment& deployment, ReachedPairs& pairs) {
   deployment.RunBetween(500, 1200);
   for (const Action action : deployment.plan().actions) {
+    if (deployment.plan().Has(Feature::kMirroring)) OperateMirror(deployment);
     if (deployment.stall()) return;
     deployment.Tell(std::string(NameOf(action)));
     std::set<Feature> features = deployment.FeaturesInUse();
@@ -105,14 +107,17 @@ Outcome RunSeed(uint64_t seed, const std::function<void(const std::string&)>& te
   deployment.Install();
   ReachedPairs pairs;
   Operate(deployment, pairs);
+  const bool has_mirror = deployment.plan().Has(Feature::kMirroring);
+  if (has_mirror && !deployment.stall()) CutOver(deployment);
   if (!deployment.stall()) Audit(deployment);
+  if (has_mirror && !deployment.stall()) AuditCopy(deployment);
   deployment.Tell("end");
   if (deployment.stall()) {
     outcome.violations.push_back("stalled: " + *deployment.stall());
     // Whoever had to pass records on may not have finished.
     for (Read& read : deployment.history().reads) read.is_final = false;
   }
-  for (const std::string& failure : deployment.site().cluster().failures()) {
+  for (const std::string& failure : deployment.failures()) {
     outcome.violations.push_back("crashed: " + failure);
   }
   for (std::string& line : Violations(deployment.history())) {

@@ -17,6 +17,8 @@ constexpr Duration kRetentionPause = std::chrono::milliseconds(400);
 constexpr Duration kPollPause = std::chrono::milliseconds(20);
 // Longer than a restore takes.
 constexpr Duration kAttemptTime = std::chrono::seconds(10);
+constexpr char kStandbyPrefix[] = "standby-";
+constexpr char kMirrorPort[] = ":9094";
 
 security::Settings SecurityOf(const SiteShape& shape) {
   if (!shape.is_secured) return {};
@@ -35,11 +37,13 @@ bool IsReassigning(const metadata::Image& image) {
 }  // namespace
 
 Site::Site(uint64_t seed, SiteShape shape, std::shared_ptr<sim::SimBucket> bucket,
-           std::optional<WallTime> start)
+           std::optional<WallTime> start, Site* primary)
     : shape_(shape),
       bucket_(*bucket),
-      cluster_(seed, ClusterShapeOf(std::move(bucket))),
-      app_(cluster_.AddClient("app")),
+      cluster_(primary == nullptr ? cluster::Cluster(seed, ClusterShapeOf(std::move(bucket)))
+                                  : cluster::Cluster(primary->cluster().world(), kStandbyPrefix,
+                                                     seed, ClusterShapeOf(std::move(bucket)))),
+      app_(cluster_.AddClient(std::string(primary == nullptr ? "" : kStandbyPrefix) + "app")),
       app_routing_(app_.host(), cluster_.bootstrap()),
       admin_(cluster_.client_process().host(), cluster_.routing(), {kPatience, kAttemptTime}) {
   IssueCertificates();
@@ -61,7 +65,11 @@ cluster::ClusterShape Site::ClusterShapeOf(std::shared_ptr<sim::SimBucket> bucke
     config.security.settings = SecurityOf(shape_);
     return host;
   };
-  shape.place_node = [this](const auto&, host::Host host, auto& config) {
+  shape.place_node = [this](const std::string& name, host::Host host, auto& config) {
+    if (shape_.has_mirror_listener) {
+      config.listen.kafka.push_back({"mirror", name + kMirrorPort});
+      config.advertised.kafka = config.listen.kafka;
+    }
     config.security.settings = SecurityOf(shape_);
     config.features.schemas.is_enabled = shape_.has_registry;
     config.features.tiering.page_entries = 4;
@@ -76,6 +84,12 @@ std::vector<std::string> Site::servers() const {
   std::vector<std::string> names = cluster_.controller_names();
   for (const std::string& name : cluster_.node_names()) names.push_back(name);
   return names;
+}
+
+std::vector<host::Endpoint> Site::mirror_bootstrap() const {
+  std::vector<host::Endpoint> endpoints;
+  for (const std::string& name : cluster_.node_names()) endpoints.push_back(name + kMirrorPort);
+  return endpoints;
 }
 
 void Site::IssueCertificates() {
@@ -159,8 +173,25 @@ void Site::BreakBucket(sim::BucketFaults::State state, Duration time) {
   After(time, [this] { bucket_.faults().state = sim::BucketFaults::State::kUp; });
 }
 
+void Site::CutFrom(Site& other, sim::CutKind kind, Duration time) {
+  for (const std::string& own : cluster_.node_names()) {
+    for (const std::string& theirs : other.cluster_.node_names()) {
+      cluster_.world().network().Cut(own, theirs, kind);
+      cuts_.emplace_back(own, theirs);
+    }
+  }
+  After(time, [this] { HealCuts(); });
+}
+
+void Site::HealCuts() {
+  for (const auto& [own, theirs] : std::exchange(cuts_, {})) {
+    cluster_.world().network().Heal(own, theirs);
+  }
+}
+
 void Site::EndFaults() {
   ++fault_generation_;
+  HealCuts();
   bucket_.faults().state = sim::BucketFaults::State::kUp;
   for (const std::string& name : servers()) {
     if (!cluster_.world().process(name).alive()) cluster_.Restart(name);

@@ -9,6 +9,8 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "client/driver/admin.h"
 #include "common/host/task.h"
@@ -31,6 +33,8 @@ struct SiteShape {
   int threads_max = 1;
   bool is_secured = false;
   bool has_registry = false;
+  // A listener without TLS, at which another cluster's mirror is User:ANONYMOUS.
+  bool has_mirror_listener = false;
 };
 
 template <class Request>
@@ -42,9 +46,10 @@ Request Named(const std::string& name) {
 
 class Site {
  public:
-  // Its clocks begin at `start`, if that is given.
+  // Its clocks begin at `start`, if that is given. With `primary`, it is a standby in that one's
+  // world, which does not run after it is destroyed.
   Site(uint64_t seed, SiteShape shape, std::shared_ptr<sim::SimBucket> bucket,
-       std::optional<WallTime> start);
+       std::optional<WallTime> start, Site* primary = nullptr);
 
   cluster::Cluster& cluster() { return cluster_; }
   const SiteShape& shape() const { return shape_; }
@@ -52,6 +57,7 @@ class Site {
   host::Host app_host() { return app_.host(); }
   client::Routing& app_routing() { return app_routing_; }
   WallTime now() { return app_host().clock.WallNow(); }
+  std::vector<host::Endpoint> mirror_bootstrap() const;
   // Waits for an active controller.
   const metadata::Image& image();
 
@@ -82,6 +88,7 @@ class Site {
   // These faults end by themselves, or with EndFaults.
   void Kill(const std::string& process, bool loses_power, Duration time);
   void BreakBucket(sim::BucketFaults::State state, Duration time);
+  void CutFrom(Site& other, sim::CutKind kind, Duration time);
   void EndFaults();
   // Also waits for reassignments. False if the cluster does not become healthy.
   bool Heal();
@@ -94,6 +101,7 @@ class Site {
   std::vector<std::string> servers() const;
   void IssueCertificates();
   void HurryRetention();
+  void HealCuts();
   void After(Duration time, std::function<void()> end_fault);
 
   SiteShape shape_;
@@ -102,6 +110,7 @@ class Site {
   sim::Process& app_;
   client::Routing app_routing_;
   client::Admin admin_;
+  std::vector<std::pair<std::string, std::string>> cuts_;
   // EndFaults raises it, which cancels the timers of earlier faults.
   int fault_generation_ = 0;
 };

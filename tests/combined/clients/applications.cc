@@ -39,6 +39,7 @@ Applications::Applications(Workload& workload, client::Routing& routing, bool ha
   host::Spawn(Transact(AddWriter("shop-1")));
   host::Spawn(Transact(AddWriter("shop-2")));
   host::Spawn(Copy(AddWriter("copier")));
+  if (workload.has_mirror) host::Spawn(CommitFirstOffsets());
 }
 
 Writer& Applications::AddWriter(const std::string& transactional_id) {
@@ -107,6 +108,16 @@ Task<void> Applications::Copy(Writer& writer) {
     if (!drafts.empty()) is_written = co_await writer.Write(kInvoices, only, std::move(drafts));
     if (is_written) is_written = co_await writer.CommitOffset(kCopierGroup, kOrders, fetched->next);
     co_await writer.End(is_written);
+  }
+}
+
+// A mirror that copied these would rewind the group's member at the standby.
+Task<void> Applications::CommitFirstOffsets() {
+  const auto consumer = kafka::coordinated::Member::Make(
+      agent_, {.group = kAuditGroup, .topic = workload_.topics.at(kOrders)});
+  for (int64_t offset = 0;; offset = 1 - offset) {
+    co_await consumer->Commit({.generation = -1}, {PartitionIndex(0), Offset(offset)});
+    co_await Rest(200, 600);
   }
 }
 

@@ -28,6 +28,7 @@ class Applications {
   Task<void> Produce(Writer& writer);
   Task<void> Transact(Writer& writer);
   Task<void> Copy(Writer& writer);
+  Task<void> CommitFirstOffsets();
   Task<void> ReplayTopics();
   Task<void> Work();
 

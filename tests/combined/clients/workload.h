@@ -29,6 +29,8 @@ inline constexpr char kDeadLetters[] = "dlq.workers";
 
 inline constexpr char kQueue[] = "queues/workers";
 inline constexpr char kCopierGroup[] = "billing";
+// It reads the orders on both sides of a mirror.
+inline constexpr char kAuditGroup[] = "audit";
 inline constexpr char kRoutePattern[] = R"({"value": {"routed": [true]}})";
 inline constexpr char kIdHeader[] = "id";
 inline constexpr int kDeliveryLimit = 4;
@@ -41,8 +43,11 @@ struct Workload {
   bool has_queue = false;
   bool has_route = false;
   bool has_schemas = false;
+  bool has_mirror = false;
   // As the operator has last seen them.
   std::map<std::string, Topic> topics = {};
+  // After a cutover, the history goes on with the ids that the topics had at the source.
+  std::map<std::string, TopicId> source_ids = {};
   // A client that is told to pause first ends its transaction, or acknowledges its records.
   bool are_writers_paused = false;
   bool is_queue_paused = false;
@@ -53,7 +58,8 @@ struct Workload {
 
   WallTime now() const { return host.clock.WallNow(); }
   PartitionId IdOf(const std::string& topic, PartitionIndex index) const {
-    return {TopicId(topics.at(topic).id), index};
+    const auto source = source_ids.find(topic);
+    return {source != source_ids.end() ? source->second : TopicId(topics.at(topic).id), index};
   }
 };
 

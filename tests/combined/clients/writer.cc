@@ -5,6 +5,8 @@
 
 #include <utility>
 
+#include "common/records/batch_builder.h"
+#include "storage/kafka/schema/init_producer_id.h"
 #include "storage/kafka/schema/produce.h"
 #include "tests/kafka/queues/topic_messages.h"
 
@@ -79,6 +81,26 @@ Task<bool> Writer::WriteNew(std::string topic, PartitionIndex partition, int bat
     if (!co_await Write(topic, partition, std::vector<Draft>(kNewRecordsPerBatch))) co_return false;
   }
   co_return true;
+}
+
+Task<void> Writer::WriteAsNewProducer(std::string topic, PartitionIndex partition) {
+  const auto producer = co_await agent_.Insist<kafka::InitProducerIdApi>(
+      {kafka::coordinated::Addressee::kLeader, topic, partition},
+      {.transactional_id = std::nullopt}, agent_.DrawVersion<kafka::InitProducerIdApi>());
+  const RecordId id = Note(topic, partition, {});
+  const Bytes batch = BatchOf({id});
+  records::BatchHeader header = records::ParseHeader(batch.view()).value();
+  header.producer_id = ProducerId(producer.response.producer_id);
+  header.producer_epoch = ProducerEpoch(producer.response.producer_epoch);
+  header.base_sequence = 0;
+  const Bytes sequenced =
+      records::AssembleBatch(header, batch.view().substr(records::kHeaderBytes));
+  Record& record = workload_.history.records[id];
+  while (!record.offset) {
+    co_await agent_.Sleep(std::chrono::milliseconds(10));
+    record.offset = co_await ProduceOnce(topic, partition, sequenced);
+  }
+  record.acknowledged_at = workload_.now();
 }
 
 Task<std::optional<Offset>> Writer::ProduceOnce(std::string topic, PartitionIndex partition,
