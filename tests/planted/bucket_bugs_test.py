@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: Apache-2.0
-"""Each planted bug of tiered storage, of moves between disks and of queues fails a test."""
+"""Each planted bug of tiered storage, moves between disks, queues and mirrors fails a test."""
 
 import os
 import subprocess
@@ -76,7 +76,19 @@ OF_QUEUES = {
     "share: sends whole batches": "SendsLessThanTwiceWhatAnOrderedQueueDelivers",
     "share: waiting records have no memory budget": "KeepsTheWaitingRecordsOfANode*",
 }
+OF_MIRRORS = {
+    "mirror: a mirrored topic is writable": "RefusesProducers",
+    "mirror: a recreated topic is copied on": "ARecreatedTopicIsCopiedOnlyAfter*",
+    "mirror: an active group is overwritten": "AnActiveGroupIsNotRewound",
+    "mirror: epochs are not compared": "ATruncatedLogIsNoticedAfterItHasGrownAgain",
+    "mirror: expired offsets are passed over": "RetentionStopsTheCopyUntilItMaySkip",
+    "mirror: failback trusts an equal epoch": "ComparesRecordsWhereBothSides*",
+    "mirror: open transactions are not aborted": "NoTransactionHangsAfterAFailover",
+    "mirror: producers are not reset": "CollidingProducerIds*",
+    "mirror: promotion does not wait for the lag": "WaitsForRecordsThatAreNotCopiedYet",
+}
 FOUND_BY = [
+    *(("tests/mirroring/mirroring_test", *found) for found in OF_MIRRORS.items()),
     *(("tests/queues/guarantees_test", *found) for found in OF_QUEUES.items()),
     *(("controller/decide/tiering/decisions_test", *found) for found in OF_COMMITS.items()),
     *(("tests/tiering/tiering_test", *found) for found in OF_UPLOADS.items()),

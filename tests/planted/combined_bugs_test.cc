@@ -96,7 +96,15 @@ INSTANTIATE_TEST_SUITE_P(
                     CombinedBug{"tier: outdated schemas are reused",
                                 {Feature::kSchemas, Feature::kTiering},
                                 Action::kRestore,
-                                "schema lost"}),
+                                "schema lost"},
+                    CombinedBug{"mirror: open transactions are not aborted",
+                                {Feature::kMirroring, Feature::kTransactions},
+                                Action::kKill,
+                                "stalled"},
+                    CombinedBug{"mirror: an active group is overwritten",
+                                {Feature::kMirroring, Feature::kTransactions},
+                                Action::kKill,
+                                "rewound"}),
     [](const auto& each) { return NameOfBug(each.param.bug); });
 
 }  // namespace
