@@ -19,7 +19,12 @@ Duration SyncIntervalOf(const admin::v1::MirrorSpec& spec) {
   return std::chrono::milliseconds(spec.sync_interval_ms());
 }
 
-bool RunsPart(const metadata::Mirror& mirror, SyncPart part) {
+bool RunsPart(const metadata::Image& image, const metadata::Mirror& mirror, SyncPart part) {
+  // A promotion may wait for long, and end in a failover.
+  if (mirror.is_finished && part == SyncPart::kGroups) {
+    return !mirror.is_paused &&
+           !TopicsInPhases(image, mirror.name, {metadata::MirrorPhase::kPromoting}).empty();
+  }
   // Nobody resumes a mirror that was failed over while it was paused.
   return mirror.is_finished ? part == SyncPart::kWatch : !mirror.is_paused;
 }
@@ -62,7 +67,7 @@ void MirrorSync::Wake() {
 
 host::Task<MirrorSync::Pause> MirrorSync::RunPart(SyncPart part, host::Task<RoundResult> round) {
   const metadata::Mirror* mirror = scope_.link().mirror();
-  if (mirror == nullptr || !RunsPart(*mirror, part)) {
+  if (mirror == nullptr || !RunsPart(scope_.image(), *mirror, part)) {
     status_.Suspend(part);
     co_return std::nullopt;
   }
