@@ -91,6 +91,7 @@ Findings FeaturesStandApart(const Tree& tree) {
 const std::vector<std::string>& PureFolders() {
   static const std::vector<std::string> kPure = {
       "client/core",
+      "common/api/responses.h",
       "common/codec",
       "common/collections",
       "common/era",
@@ -115,6 +116,7 @@ const std::vector<std::string>& PureFolders() {
       "storage/log/producers.h",
       "storage/log/retention.h",
       "storage/log/transactions.h",
+      "storage/partition/proto_ids.h",
       "storage/features/mirroring/admin/core",
       "storage/features/mirroring/check/core",
       "storage/features/mirroring/compare/core",
