@@ -25,8 +25,10 @@ WRONG_PASSWORD = "not-the-password-of-the-mirror"
 
 def start_cluster(stage, nodes):
     flags = ["--audit_log=audit-controller-{id}.jsonl", "--log_level=debug"]
-    node_flags = ["--audit_log=audit-node-{id}.jsonl"]
-    return SecureCluster(stage, nodes=nodes, flags=flags, node_flags=node_flags).start()
+    node_flags = ["--audit_log=audit-node-{id}.jsonl", "--audit_topic=audit"]
+    cluster = SecureCluster(stage, nodes=nodes, flags=flags, node_flags=node_flags).start()
+    cluster.weir("topic create audit")
+    return cluster
 
 
 def crash(cluster, name):
@@ -170,6 +172,12 @@ class Mirroring(unittest.TestCase):
         with self.assertRaises(kafka.errors.PolicyViolationError):
             producer.send(topic, b"x").get(PATIENCE_S)
         self.assertIn("mirror", self.target.attempt("weir", "produce", topic, stdin="x\n").stderr)
+
+    def test_a_failback_leaves_the_audit_topic_alone(self):
+        self.target.weir(f"mirror create back {self.scram()} --topic 'audit*'")
+        self.addCleanup(self.target.weir, "mirror delete back --yes")
+        self.assertIn("audit", self.refused("mirror failback back --topic audit --yes"))
+        self.assertEqual(self.target.weir_json("mirror describe back")["topics"], [])
 
     def test_clients_read_on_across_a_promotion(self):
         self.source.weir("topic create orders")

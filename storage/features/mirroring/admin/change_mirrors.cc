@@ -8,6 +8,7 @@
 #include "common/host/outbound.h"
 #include "storage/features/mirroring/admin/methods.h"
 #include "storage/features/mirroring/core/filters.h"
+#include "storage/features/mirroring/link/link.h"
 
 namespace weir::mirror {
 namespace {
@@ -42,9 +43,11 @@ ChangeMirrorRequest::Definition RecordOf(const Definition& definition,
   return record;
 }
 
-v1::CreateMirrorResponse Preview(const metadata::Image& image, const std::string& mirror,
-                                 const v1::MirrorSpec& spec,
+v1::CreateMirrorResponse Preview(const storage::ShardCore& core, const std::string& mirror,
+                                 v1::MirrorSpec spec,
                                  const kafka::client::ClusterMetadata& source) {
+  const metadata::Image& image = core.image();
+  ExcludeAuditTopic(core, spec);
   v1::CreateMirrorResponse response;
   response.set_source_cluster_id(source.cluster_id);
   for (const auto& [name, topic] : source.topics) {
@@ -99,7 +102,7 @@ AdminCall<v1::CreateMirrorResponse> CreateMirror(MirrorDirectory mirrors,
   // A repeated request has succeeded, whether or not the source responds now.
   if (!source && !existing) co_return std::unexpected(source.error());
   v1::CreateMirrorResponse response;
-  if (source) response = Preview(mirrors.image(), *name, definition->spec, **source);
+  if (source) response = Preview(mirrors.core(), *name, definition->spec, **source);
   if (existing) response.set_source_cluster_id(existing->source_cluster_id);
   ChangeMirrorRequest change;
   change.set_name(*name);

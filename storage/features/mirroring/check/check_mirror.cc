@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/mirroring/check/check_mirror.h"
+#include "storage/features/mirroring/link/link.h"
 
 #include <algorithm>
 #include <chrono>
@@ -93,7 +94,9 @@ host::Task<Answer<int64_t>> ReadFreeBytes(const storage::ShardCore* core, host::
 class SourceCheck {
  public:
   SourceCheck(const MirrorDirectory& mirrors, host::Caller caller, Definition definition)
-      : mirrors_(mirrors), caller_(std::move(caller)), definition_(std::move(definition)) {}
+      : mirrors_(mirrors), caller_(std::move(caller)), definition_(std::move(definition)) {
+    ExcludeAuditTopic(mirrors.core(), definition_.spec);
+  }
 
   AdminCall<CheckMirrorResponse> Run(Client client) {
     const auto described = co_await mirrors_.LogIn(client);
@@ -164,7 +167,7 @@ class SourceCheck {
 
   const MirrorDirectory& mirrors_;
   const host::Caller caller_;
-  const Definition definition_;
+  Definition definition_;
   SourceSurvey survey_;
 };
 

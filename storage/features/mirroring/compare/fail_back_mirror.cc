@@ -16,6 +16,7 @@
 #include "storage/features/mirroring/compare/failback_plan.h"
 #include "storage/features/mirroring/compare/methods.h"
 #include "storage/features/mirroring/link/cluster_calls.h"
+#include "storage/features/mirroring/link/link.h"
 #include "storage/features/mirroring/source/topics.h"
 
 namespace weir::mirror {
@@ -96,7 +97,9 @@ class Failback {
         core_(mirrors.core()),
         mirror_(std::move(mirror)),
         spec_(std::move(spec)),
-        request_(std::move(request)) {}
+        request_(std::move(request)) {
+    ExcludeAuditTopic(core_, spec_);
+  }
 
   AdminCall<FailBackMirrorResponse> Run(kafka::client::Client client) {
     const auto source = co_await mirrors_.LogIn(client);
@@ -256,7 +259,7 @@ class Failback {
   const MirrorDirectory& mirrors_;
   const storage::ShardCore& core_;
   const metadata::Mirror mirror_;
-  const admin::v1::MirrorSpec spec_;
+  admin::v1::MirrorSpec spec_;
   const FailBackMirrorRequest request_;
   std::vector<FailbackTopic> topics_;
   std::map<std::string, Uuid> source_ids_;

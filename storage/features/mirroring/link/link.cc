@@ -39,10 +39,16 @@ Link OpenLink(const storage::ShardCore& core, const metadata::Mirror& mirror) {
     LOG(ERROR) << "the definition of mirror " << mirror.name << " cannot be decoded";
     spec.Clear();
   }
+  ExcludeAuditTopic(core, spec);
   kafka::client::Client client(core.host,
                                ClientConfigOf(spec.source(), secrets, mirror.source_cluster_id));
   return {&core,           mirror.name,        mirror.created_in,
           std::move(spec), std::move(secrets), std::move(client)};
+}
+
+void ExcludeAuditTopic(const storage::ShardCore& core, admin::v1::MirrorSpec& spec) {
+  const std::string& topic = core.node->security().audit_topic;
+  if (!topic.empty()) spec.add_excluded_topics(topic);
 }
 
 bool HasSameDefinition(const metadata::Mirror& a, const metadata::Mirror& b) {

@@ -26,6 +26,9 @@ struct Link {
 
 Link OpenLink(const storage::ShardCore& core, const metadata::Mirror& mirror);
 
+// A source's topic of the same name must never replace this cluster's own audit log.
+void ExcludeAuditTopic(const storage::ShardCore& core, admin::v1::MirrorSpec& spec);
+
 // Whether a link that was opened for one serves for the other.
 bool HasSameDefinition(const metadata::Mirror& a, const metadata::Mirror& b);
 
