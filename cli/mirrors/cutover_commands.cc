@@ -195,6 +195,10 @@ std::string LossOf(const MirrorTopics& topics) {
   }
   std::string loss =
       "what the source received in the last " + std::to_string(lag_ms / 1000 + 1) + " s";
+  if (std::ranges::any_of(topics, &admin::MirrorTopic::never_caught_up)) {
+    loss = "records of any age, because the first copy is not known to be complete";
+    if (lag == 0) loss += ",";
+  }
   if (lag > 0) loss += ", at least " + CountOf(lag, "offset") + ",";
   loss += " may be lost";
   return open == 0 ? loss : loss + ", and " + CountOf(open, "transaction") + " would be aborted";

@@ -257,9 +257,10 @@ Listing PromotionListing(const MirrorTopics& topics) {
                    "aborted_transactions", "skipped_offsets"});
   for (const admin::MirrorTopic& each : topics) {
     const bool is_complete = each.state() == admin::MirrorTopic::STATE_PROMOTED;
-    listing.Add({each.topic(), StateNameOf(each), each.partition_count(), KnownLagOf(each),
-                 SecondsOf(is_complete ? 0 : each.lag_ms()), each.open_transactions(),
-                 each.skipped_offsets()});
+    const Json seconds =
+        each.never_caught_up() ? Json() : Json(SecondsOf(is_complete ? 0 : each.lag_ms()));
+    listing.Add({each.topic(), StateNameOf(each), each.partition_count(), KnownLagOf(each), seconds,
+                 each.open_transactions(), each.skipped_offsets()});
   }
   return listing;
 }

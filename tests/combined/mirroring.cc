@@ -252,7 +252,7 @@ RecoveryPoints FailOver(Deployment& deployment) {
   if (!deployment.Require(response, "the failover is refused")) return points;
   for (const v1::MirrorTopic& topic : response->topics()) {
     deployment.Tell("  " + topic.ShortDebugString());
-    points[topic.topic()] = {requested_at.ms - topic.lag_ms()};
+    points[topic.topic()] = {topic.never_caught_up() ? 0 : requested_at.ms - topic.lag_ms()};
   }
   if (deployment.chance().Coin()) KillOneOrAll(deployment, standby);
   AwaitMirror(deployment, "the failover does not end", [&] { return WhyReadOnly(deployment); });

@@ -95,6 +95,8 @@ function Loss({ topics }: { topics: MirrorTopic[] }): JSX.Element {
       {plural(topics.length, "topic")} will become writable at once, and may lack what the source
       received in the last {duration(longestMs)}. When it last responded, it was{" "}
       {plural(lag, "offset")} ahead.{" "}
+      {topics.some((topic) => topic.never_caught_up) &&
+        "The first copy is not known to be complete, so older records may be missing too. "}
       {unknown > 0 && `That leaves out ${plural(unknown, "partition")} whose lag is not known. `}
       {open > 0 && `${plural(open, "open transaction")} will be aborted. `}
     </>

@@ -71,6 +71,14 @@ MirrorPartition DescribePartition(const metadata::Image& image, const PartitionI
   return partition;
 }
 
+bool HasCaughtUpOnce(const MirroredTopic& topic, const PartitionId& id,
+                     const MirrorObservation& observed) {
+  if (!topic.is_read_only() && !topic.is_failover) return true;
+  if (topic.caught_up_at > topic.mirrored_since) return true;
+  const auto copy = observed.copies.find(id);
+  return copy != observed.copies.end() && copy->second.caught_up_at_ms() > topic.mirrored_since.ms;
+}
+
 MirrorTopic::State StateOf(const MirroredTopic& topic) {
   switch (topic.phase) {
     case MirrorPhase::kHeld:
@@ -213,6 +221,8 @@ admin::v1::GetMirrorResponse DescribeMirror(const metadata::Image& image,
     for (int32_t i = 0, count = image.PartitionCount(id); i < count; ++i) {
       MirrorPartition partition = DescribePartition(image, {id, PartitionIndex(i)}, observed);
       AddTo(sum, partition);
+      if (!HasCaughtUpOnce(stored, {id, PartitionIndex(i)}, observed))
+        sum.set_never_caught_up(true);
       if (partition.has_problem()) problems.Add(partition.problem());
       if (name == topic) *response.add_partitions() = std::move(partition);
     }

@@ -71,6 +71,19 @@ TEST_F(Description, SumsKnownLagAndTakesTheRestFromTheMetadata) {
   EXPECT_FALSE(described.SerializeAsString().contains("hunter2"));
 }
 
+TEST_F(Description, SaysThatTheTimeBoundsNoLossUntilEachPartitionHasCaughtUp) {
+  const TopicId topic = AddTopic("new");
+  EXPECT_FALSE(Describe().topics(0).never_caught_up());
+  metadata::MirroredTopic created = *image_.mirrored_topics.Find(topic);
+  created.mirrored_since = created.caught_up_at;
+  image_.mirrored_topics.Set(topic, created);
+  observed_.copies[{topic, PartitionIndex(0)}].set_caught_up_at_ms(9000);
+  observed_.copies[{topic, PartitionIndex(1)}].set_caught_up_at_ms(3000);
+  EXPECT_TRUE(Describe().topics(0).never_caught_up());
+  observed_.copies[{topic, PartitionIndex(1)}].set_caught_up_at_ms(9000);
+  EXPECT_FALSE(Describe().topics(0).never_caught_up());
+}
+
 TEST_F(Description, SaysWhatAFailoverLeftBehind) {
   const TopicId topic = AddTopic("failed", MirrorPhase::kPromoted);
   image_.mirrored_partitions.Set(
