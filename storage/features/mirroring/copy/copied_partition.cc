@@ -82,6 +82,7 @@ void CopiedPartition::Review(bool is_changed) {
   topic_ = *topic;
   const metadata::MirroredPartition* stored = image.mirrored_partitions.Find(id_);
   rules_.stored = stored != nullptr ? *stored : metadata::MirroredPartition();
+  rules_.mirrored_since = topic_.mirrored_since;
   rules_.skips_expired = link_.spec.skip_expired();
   is_copying_ = topic_.is_copied() && !mirror->is_paused && !rules_.stored.truncate_to &&
                 !rules_.stored.is_diverged && !has_diverged_;

@@ -35,6 +35,7 @@ struct CopyRules {
   // Only of a compacted topic.
   std::optional<int64_t> delete_retention_ms = {};
   metadata::MirroredPartition stored = {};
+  WallTime mirrored_since = {};
 };
 
 // Each of these is a run of batches, in the order in which they are appended.

@@ -134,6 +134,16 @@ TEST_F(PartitionCopyTest, EndsWhereAnEmptiedSourceDoes) {
   EXPECT_EQ(copy.Lag(Offset(100)), 0);
 }
 
+TEST_F(PartitionCopyTest, AnEmptyLogThatAnEarlierLeaderFoundCompleteMayNotBeginAnywhere) {
+  log = {Offset(0), LeaderEpoch(1005)};
+  source.start = Offset(50);
+  rules.mirrored_since = {10'000};
+  copy.recovery_point().RaiseTo({10'000});
+  EXPECT_EQ(Appended(Decide(Batch(50) + Batch(52))), "50@3 52@3 ");
+  copy.recovery_point().RaiseTo({20'000});
+  EXPECT_EQ(CauseOf(Decide(Batch(50) + Batch(52))), Causes::CAUSE_EXPIRED);
+}
+
 TEST_F(PartitionCopyTest, StopsAtAGapIfTombstonesMayHaveExpiredMeanwhile) {
   rules.delete_retention_ms = 10'000;
   copy.recovery_point().RaiseTo({39'000});
