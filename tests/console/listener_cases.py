@@ -115,7 +115,9 @@ class Listener(ConsoleCase):
         methods = fetch(self, f"{self.url}api").json()["methods"]
         self.assertGreater(len(methods), 60)
         # A method with any other verb has to be a change, whatever fields its request has.
-        reads = re.compile(r"/(Get|List|Describe|Inspect|Explain|Search|Download|Test|LookUp)")
+        reads = re.compile(
+            r"/(Get|List|Describe|Inspect|Explain|Search|Download|Test|LookUp|Verify)"
+        )
         for method in methods:
             self.assertEqual(method["changes"], not reads.search(method["name"]), method)
             if method["changes"]:
