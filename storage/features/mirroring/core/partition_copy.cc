@@ -59,8 +59,8 @@ Step PartitionCopy::Decide(const Inspection& inspection, const SourceLog& source
   if (needs_confirmation && std::exchange(unconfirmed_, first) != first) return Append{};
 
   // An empty log that has caught up, perhaps under an earlier leader, had an empty source.
-  const bool is_first_copy = log.end == Offset(0) && !saw_empty_source_ &&
-                             recovery_point_.time() <= rules.mirrored_since;
+  const bool is_first_copy =
+      log.end == Offset(0) && !saw_empty_source_ && recovery_point_.time() <= rules.mirrored_since;
   const bool has_expired = !is_first_copy && source.start > log.end && first > log.end;
   const bool is_recorded = rules.stored.gap_start <= log.end && first <= rules.stored.gap_end;
   if (has_expired && !is_recorded && !PLANTED_BUG("mirror: expired offsets are passed over")) {
