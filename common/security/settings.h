@@ -127,8 +127,8 @@ struct AuthorizationSettings {
 struct Settings {
   // By the listener's name. One that is missing is PLAINTEXT.
   std::map<std::string, Protocol, std::less<>> protocols;
-  // Of kClientListener and kHttpListener, those that still accept plaintext and anonymous callers
-  // during a migration, whatever their protocol.
+  // The listeners for clients that still accept plaintext and anonymous callers during a migration,
+  // whatever their protocol.
   std::set<std::string, std::less<>> migrating;
   TlsSettings tls;
   AuthenticationSettings authentication;

@@ -41,8 +41,8 @@ class HighWatermarks {
   // Nothing is written any more.
   void Unwatch() { current_ = nullptr; }
   // Writes them now, if they have moved. A shard's entries stay as they are until it calls Watch:
-  // what has not been opened yet must not be forgotten. A failed write is repeated, and `done` comes
-  // when one has succeeded.
+  // what has not been opened yet must not be forgotten. A failed write is repeated, and `done`
+  // comes when one has succeeded.
   void Write(Callback<void()> done);
   // The same, but it waits for Watch, so that the file has this shard's current entries.
   void WriteOwn(Callback<void()> done);
