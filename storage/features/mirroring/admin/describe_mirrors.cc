@@ -73,9 +73,9 @@ AdminCall<v1::GetMirrorResponse> GetMirror(MirrorDirectory mirrors, v1::GetMirro
                      "mirror " + mirror->name + " has no topic " + Printable(topic) +
                          "; weir mirror describe " + mirror->name + " lists its topics");
   }
-  const v1::MirrorTopic only = *found;
+  v1::MirrorTopic only = *found;
   topics.Clear();
-  *topics.Add() = only;
+  topics.Add(std::move(only));
   co_await AddHighWatermarks(mirrors.core(), topic, response);
   co_return response;
 }

@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "common/host/sleep.h"
@@ -285,7 +286,7 @@ TEST_F(SchemaCopying, ContinuesALongCopyInTheNextRounds) {
   AddSubjects(60);
   source_.latency = std::chrono::milliseconds(200);
   EXPECT_THAT(Problem(), HasSubstr("subjects left"));
-  for (int i = 0; i < 4; ++i) Round();
+  for (int i = 0; i < 4; ++i) std::ignore = Round();
   EXPECT_EQ(Round(), 60);
 }
 
