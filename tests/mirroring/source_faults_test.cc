@@ -227,6 +227,17 @@ TEST_F(SourceFault, RetentionOfAllRecordsOfAPartitionThatWasEmptyIsReported) {
   EXPECT_EQ(Status().skipped_offsets(), 4);
 }
 
+TEST_F(SourceFault, ANewLeaderKnowsThatTheSourceWasEmpty) {
+  Recreate(0);
+  StartMirror();
+  east_.proxy().Cut();
+  west_.MoveLeader(kOrders);
+  east_.Write(kOrders, Numbered("b", 6));
+  east_.Trim(kOrders, 4);
+  east_.proxy().Reset();
+  AwaitProblem(Causes::CAUSE_EXPIRED, "offsets from 0 to 3");
+}
+
 // Each of Kafka's replicas applies retention for itself, so a new leader may begin earlier.
 TEST_F(SourceFault, ALogStartThatFallsAgainLeavesNoGap) {
   StartMirror();

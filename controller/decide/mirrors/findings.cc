@@ -39,6 +39,11 @@ Answer<void> RecordFinding(Draft& step, const PartitionId& id, const CopyFinding
     partition.truncate_to.reset();
     BumpLeaderEpoch(step, id);
     SetMirrored(step, id, partition);
+  } else if (finding.has_skip() && finding.skip().start() == 0 && finding.skip().end() == 0) {
+    // The source is empty. This gap tells later leaders that whatever it deletes now is a loss.
+    if (partition.gap_at != WallTime{}) return {};
+    partition.gap_at = now;
+    SetMirrored(step, id, partition);
   } else if (finding.has_skip()) {
     return SkipGap(step, id, Offset(finding.skip().start()), Offset(finding.skip().end()), now);
   } else if (finding.diverged()) {

@@ -130,6 +130,16 @@ TEST_F(MirrorPhases, SkippedOffsetsCountOnce) {
   EXPECT_EQ(Mirrored("a", 0).skipped_offsets, 17);
 }
 
+TEST_F(MirrorPhases, AnEmptySourceIsRecordedOnceAndTruncatesNothing) {
+  now_ = {2000};
+  ASSERT_EQ(Skip("a", 0, 0), "OK");
+  EXPECT_TRUE(Mirrored("a", 0) == metadata::MirroredPartition{.gap_at = now_});
+  EXPECT_EQ(Epoch("a"), 1000);
+  now_ = {3000};
+  ASSERT_EQ(Skip("a", 0, 0), "OK");
+  EXPECT_EQ(entries_, 0);
+}
+
 TEST_F(MirrorPhases, OnlyTheCurrentLeaderReportsADivergence) {
   Finding finding = FindingOf("a");
   finding.set_diverged(true);

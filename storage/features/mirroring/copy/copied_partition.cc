@@ -169,11 +169,23 @@ bool CopiedPartition::HighWatermarkRaised(Offset high_watermark) {
     uncommitted_bytes_ -= uncommitted_.front().second;
     uncommitted_.pop_front();
   }
-  if (is_copying_) copy_.recovery_point().ObserveCommit(high_watermark);
+  if (is_copying_) AdvanceRecoveryPoint(high_watermark);
   if (sealed_end_ && high_watermark >= *sealed_end_) CountAborts();
   // A promotion may follow before the next tick.
   if (partition::Partition* led = first_start_ > Offset(0) ? Led() : nullptr) FollowLogStart(*led);
   return has_waited && !awaits_followers();
+}
+
+void CopiedPartition::AdvanceRecoveryPoint(Offset high_watermark) {
+  if (!copy_.MustRecordEmptySource(rules_)) {
+    return copy_.recovery_point().ObserveCommit(high_watermark);
+  }
+  const Instant now = core_.host.clock.Now();
+  if (now < report_empty_at_) return;
+  report_empty_at_ = now + kControllerWait;
+  Finding finding;
+  finding.mutable_skip();
+  findings_.Add(id_, leader_epoch_, std::move(finding));
 }
 
 bool CopiedPartition::awaits_followers() const { return uncommitted_bytes_ > kUncommittedBytesMax; }

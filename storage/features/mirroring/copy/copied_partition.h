@@ -70,6 +70,7 @@ class CopiedPartition {
   void Seal(partition::Partition& led);
   void CountAborts();
   void FollowLogStart(partition::Partition& led);
+  void AdvanceRecoveryPoint(Offset high_watermark);
   void AppendRuns(partition::Partition& led, const Append& append,
                   const std::shared_ptr<const void>& memory);
   void ReportDivergence();
@@ -93,6 +94,7 @@ class CopiedPartition {
   Instant retry_at_;
   Instant served_at_;
   Instant untroubled_at_;
+  Instant report_empty_at_;
   // In this leader epoch, whether or not the controller has stored it yet.
   bool has_diverged_ = false;
   // The end and the size of each append that is not committed.

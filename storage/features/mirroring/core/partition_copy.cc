@@ -37,6 +37,13 @@ std::optional<int64_t> PartitionCopy::Lag(Offset high_watermark) const {
   return std::max<int64_t>(*end - reached, is_unplaced ? 1 : 0);
 }
 
+// An empty log that has a gap or has caught up, perhaps under an earlier leader, had an empty
+// source.
+bool PartitionCopy::IsFirstCopy(const LocalLog& log, const CopyRules& rules) const {
+  return log.end == Offset(0) && !saw_empty_source_ && rules.stored.gap_at == WallTime{} &&
+         recovery_point_.time() <= rules.mirrored_since;
+}
+
 bool PartitionCopy::MayHaveMissedTombstones(const CopyRules& rules, WallTime now) const {
   return rules.delete_retention_ms &&
          now.ms - recovery_point_.time().ms > *rules.delete_retention_ms;
@@ -58,9 +65,7 @@ Step PartitionCopy::Decide(const Inspection& inspection, const SourceLog& source
   const bool needs_confirmation = inspection.is_unconfirmed || !has_batches;
   if (needs_confirmation && std::exchange(unconfirmed_, first) != first) return Append{};
 
-  // An empty log that has caught up, perhaps under an earlier leader, had an empty source.
-  const bool is_first_copy =
-      log.end == Offset(0) && !saw_empty_source_ && recovery_point_.time() <= rules.mirrored_since;
+  const bool is_first_copy = IsFirstCopy(log, rules);
   const bool has_expired = !is_first_copy && source.start > log.end && first > log.end;
   const bool is_recorded = rules.stored.gap_start <= log.end && first <= rules.stored.gap_end;
   if (has_expired && !is_recorded && !PLANTED_BUG("mirror: expired offsets are passed over")) {

@@ -65,11 +65,18 @@ class PartitionCopy {
   // The source's offsets above `high_watermark`, if it has told its own.
   std::optional<int64_t> Lag(Offset high_watermark) const;
 
+  // An empty log cannot tell a new leader that its first copy is over, so the metadata must: as an
+  // empty gap at offset 0. The copy has not caught up before that is stored.
+  bool MustRecordEmptySource(const CopyRules& rules) const {
+    return saw_empty_source_ && rules.stored.gap_at == WallTime{};
+  }
+
   // `inspection` is of a fetch that was sent at `sent_at`, with the log as it is now.
   Step Decide(const Inspection& inspection, const SourceLog& source, const LocalLog& log,
               const CopyRules& rules, WallTime sent_at);
 
  private:
+  bool IsFirstCopy(const LocalLog& log, const CopyRules& rules) const;
   bool MayHaveMissedTombstones(const CopyRules& rules, WallTime now) const;
 
   Offset source_start_;
