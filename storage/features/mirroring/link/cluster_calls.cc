@@ -4,26 +4,12 @@
 #include <set>
 #include <utility>
 
-#include "common/edge/methods.h"
-#include "common/edge/refusal_status.h"
+#include "storage/shard/ask_controller.h"
 
 namespace weir::mirror {
 namespace {
 
 using node::v1::ChangeMirrorResponse;
-
-Answer<ChangeMirrorResponse> ChangeResponseOf(const host::CallStatus& status, const Pieces& bytes) {
-  if (status.code == host::StatusCode::kUnimplemented) {
-    return Refuse(ErrorCode::kUnsupportedVersion,
-                  "the active controller runs a version without mirrors; upgrade all processes, "
-                  "then run weir cluster upgrade");
-  }
-  if (edge::ReasonOf(status).reason == "NOT_ACTIVE_CONTROLLER") {
-    return Refuse(ErrorCode::kNotController, status.message);
-  }
-  if (!status.ok()) return std::unexpected(edge::ToRefusal(status));
-  return coordinator::Peers::Decoded<ChangeMirrorResponse>(Join(bytes));
-}
 
 std::set<NodeId> LeadersOf(const metadata::Image& image, const std::vector<TopicId>& topics) {
   std::set<NodeId> leaders;
@@ -40,19 +26,8 @@ std::set<NodeId> LeadersOf(const metadata::Image& image, const std::vector<Topic
 
 host::Task<Answer<ChangeMirrorResponse>> ChangeMirror(const storage::ShardCore* core,
                                                       node::v1::ChangeMirrorRequest request) {
-  const auto response = co_await host::Await<Answer<ChangeMirrorResponse>>([&](auto done) {
-    core->node->AsNode()(
-        node::v1::MirrorChanges::kChangeMirror, Join(edge::Encode(request)),
-        [done = std::move(done)](const host::CallStatus& status, const Pieces& bytes) mutable {
-          done(ChangeResponseOf(status, bytes));
-        });
-  });
-  const LogIndex index(response ? response->metadata_index() : 0);
-  if (index <= core->image().index) co_return response;
-  const auto applied = co_await host::Await<Answer<void>>(
-      [&](auto done) { core->catalog->Await(index, std::move(done)); });
-  if (!applied) co_return std::unexpected(applied.error());
-  co_return response;
+  return storage::AskControllerAndCatchUp(core, node::v1::MirrorChanges::kChangeMirror,
+                                          std::move(request));
 }
 
 host::Task<std::map<PartitionId, node::v1::CopyStatus>> ReadCopies(const storage::ShardCore* core,

@@ -3,6 +3,7 @@
 
 #include "common/base/excerpt.h"
 #include "common/metadata/topic_name.h"
+#include "storage/shard/ask_controller.h"
 
 namespace weir::route_admin {
 namespace {
@@ -23,11 +24,7 @@ RouteDirectory::RouteDirectory(const storage::ShardCore& core)
       work_(std::make_shared<storage::SerialWork>(client_.host().work)) {}
 
 host::Task<Answer<void>> RouteDirectory::CatchUp() const {
-  const auto index = co_await CallController(node::v1::RouteChanges::kGetMetadataIndex, {});
-  if (!index) co_return std::unexpected(index.error());
-  if (*index <= image().index) co_return Answer<void>();
-  co_return co_await host::Await<Answer<void>>(
-      [&](auto done) { core_->catalog->Await(*index, std::move(done)); });
+  return storage::CatchUpWithController(core_);
 }
 
 Answer<metadata::Route> RouteDirectory::Find(const host::Caller& caller, std::string_view action,
@@ -68,30 +65,10 @@ host::Task<Answer<LogIndex>> RouteDirectory::Change(node::v1::ChangeRouteRequest
   if (request.request_id().empty()) {
     request.set_request_id(RequestId(client_.host().random.NextUuid()).ToBytes());
   }
-  co_return co_await CallController(node::v1::RouteChanges::kChangeRoute,
-                                    Join(edge::Encode(request)));
-}
-
-host::Task<Answer<LogIndex>> RouteDirectory::CallController(std::string method,
-                                                            Bytes request) const {
-  co_return co_await host::Await<Answer<LogIndex>>([&](auto done) {
-    auto read = [done = std::move(done)](const host::CallStatus& status,
-                                         const Pieces& bytes) mutable {
-      if (status.code == host::StatusCode::kUnimplemented) {
-        return done(Refuse(ErrorCode::kUnsupportedVersion,
-                           "the active controller runs a version without routes; upgrade all "
-                           "processes, then run weir cluster upgrade"));
-      }
-      if (edge::ReasonOf(status).reason == "NOT_ACTIVE_CONTROLLER") {
-        return done(Refuse(ErrorCode::kNotController, status.message));
-      }
-      if (!status.ok()) return done(std::unexpected(edge::ToRefusal(status)));
-      node::v1::RouteMetadataIndex response;
-      if (edge::Decode(Join(bytes), &response)) return done(LogIndex(response.metadata_index()));
-      done(Refuse(ErrorCode::kUnknownServerError, "the controller's response cannot be decoded"));
-    };
-    core_->node->AsNode()(std::move(method), std::move(request), std::move(read));
-  });
+  const auto response = co_await storage::AskController(core_, node::v1::RouteChanges::kChangeRoute,
+                                                        std::move(request));
+  if (!response) co_return std::unexpected(response.error());
+  co_return LogIndex(response->metadata_index());
 }
 
 }  // namespace weir::route_admin

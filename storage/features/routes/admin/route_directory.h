@@ -48,8 +48,6 @@ class RouteDirectory {
   host::Task<Answer<LogIndex>> Change(node::v1::ChangeRouteRequest request) const;
 
  private:
-  host::Task<Answer<LogIndex>> CallController(std::string method, Bytes request) const;
-
   const storage::ShardCore* core_;
   storage::InternalClient client_;
   std::shared_ptr<storage::SerialWork> work_;

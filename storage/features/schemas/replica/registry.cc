@@ -5,14 +5,13 @@
 #include <string>
 
 #include "common/base/planted_bug.h"
-#include "common/edge/refusal_status.h"
 #include "common/host/homebound.h"
 #include "common/host/sleep.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/features.h"
 #include "proto/admin/mirrors.pb.h"
-#include "proto/node/route_changes.pb.h"
 #include "storage/features/schemas/replica/log_leader.h"
+#include "storage/shard/ask_controller.h"
 
 namespace weir::registry {
 namespace {
@@ -25,24 +24,6 @@ constexpr Duration kConfirmPatience = std::chrono::seconds(8);
 constexpr Duration kLeaderRetry = std::chrono::milliseconds(25);
 // A call is repeated after this, in case a new leader has replaced one that hangs.
 constexpr Duration kAttemptPatience = std::chrono::seconds(2);
-
-// Waits until the shard's image has all that the controllers had committed before the call.
-host::Task<Answer<void>> CatchUpWithController(const storage::ShardCore* core) {
-  using Response = node::v1::RouteMetadataIndex;
-  const auto committed = co_await host::Await<Answer<Response>>([&](auto done) {
-    core->node->AsNode()(
-        node::v1::RouteChanges::kGetMetadataIndex, {},
-        [done = std::move(done)](const host::CallStatus& status, const Pieces& bytes) mutable {
-          if (!status.ok()) return done(std::unexpected(edge::ToRefusal(status)));
-          done(coordinator::Peers::Decoded<Response>(Join(bytes)));
-        });
-  });
-  if (!committed) co_return std::unexpected(committed.error());
-  const LogIndex index(committed->metadata_index());
-  if (index <= core->image().index) co_return Answer<void>();
-  co_return co_await host::Await<Answer<void>>(
-      [&](auto done) { core->catalog->Await(index, std::move(done)); });
-}
 
 // A promotion copies the schemas a last time, also one that has finished the mirror.
 bool StillCopies(const metadata::Image& image, const metadata::Mirror& mirror) {
@@ -170,7 +151,7 @@ host::Task<Outcome<void>> Registry::ConfirmRound() {
   if (!has_log()) {
     if (auto usable = CheckMayCreateLog(); !usable) co_return usable;
     // No change is acknowledged before the log's creation is committed.
-    const Answer<void> caught_up = co_await CatchUpWithController(&core_);
+    const Answer<void> caught_up = co_await storage::CatchUpWithController(&core_);
     if (!caught_up) {
       co_return Reject(
           Code::kStoreError,
