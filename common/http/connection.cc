@@ -26,9 +26,39 @@ std::string HeaderLine(const std::string& name, std::string value) {
 
 bool HasBody(const Response& response) { return response.status != 204 && response.status != 304; }
 
+// Clients go by the number, so another status can do without a phrase.
+std::string ReasonPhraseOf(int status) {
+  static constexpr std::pair<int, const char*> kPhrases[] = {
+      {200, "OK"},
+      {204, "No Content"},
+      {303, "See Other"},
+      {304, "Not Modified"},
+      {307, "Temporary Redirect"},
+      {400, "Bad Request"},
+      {401, "Unauthorized"},
+      {403, "Forbidden"},
+      {404, "Not Found"},
+      {405, "Method Not Allowed"},
+      {409, "Conflict"},
+      {413, "Payload Too Large"},
+      {415, "Unsupported Media Type"},
+      {422, "Unprocessable Entity"},
+      {429, "Too Many Requests"},
+      {431, "Request Header Fields Too Large"},
+      {500, "Internal Server Error"},
+      {501, "Not Implemented"},
+      {503, "Service Unavailable"},
+      {504, "Gateway Timeout"},
+  };
+  for (const auto& [known, phrase] : kPhrases) {
+    if (known == status) return phrase;
+  }
+  return "";
+}
+
 std::string HeadOf(const Response& response, bool stays_open) {
   std::string head = "HTTP/1.1 " + std::to_string(response.status) + " " +
-                     http_status_str(static_cast<http_status>(response.status)) + "\r\n";
+                     ReasonPhraseOf(response.status) + "\r\n";
   if (HasBody(response)) {
     head += HeaderLine("Content-Type", response.type);
     head += HeaderLine("Content-Length", std::to_string(response.body.size()));

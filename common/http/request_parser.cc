@@ -14,61 +14,35 @@ namespace {
 constexpr char kAmbiguousLength[] =
     "a request may have one Content-Length or one Transfer-Encoding, but not both";
 
-RequestParser& OwnerOf(http_parser* parser) { return *static_cast<RequestParser*>(parser->data); }
+std::string MessageOf(const Tokenizer::Failure& failure) {
+  switch (failure.kind) {
+    case Tokenizer::Failure::Kind::kOtherProtocol:
+      return "this port speaks plain HTTP/1; Kafka's clients and gRPC have others";
+    case Tokenizer::Failure::Kind::kAmbiguousLength:
+      return kAmbiguousLength;
+    case Tokenizer::Failure::Kind::kMalformed:
+      break;
+  }
+  return "the request is not valid HTTP/1: " + std::string(failure.reason);
+}
+
+// A request to a proxy names the scheme and the host too.
+std::string_view PathAndQueryOf(std::string_view target) {
+  if (target.starts_with('/') || target == "*") return target.substr(0, target.find('#'));
+  return SplitUrl(target).value_or(UrlParts()).target;
+}
 
 std::string KibText(size_t bytes) { return std::to_string(bytes >> 10) + " KiB"; }
 
 }  // namespace
 
 RequestParser::RequestParser(size_t head_bytes_max, size_t body_bytes_max)
-    : head_bytes_max_(head_bytes_max), body_bytes_max_(body_bytes_max) {
-  // http_parser_parse_url has offsets of 16 bits.
-  CHECK_LE(head_bytes_max, UINT16_MAX);
-  http_parser_init(&parser_, HTTP_REQUEST);
-  parser_.data = this;
-}
-
-const http_parser_settings& RequestParser::Callbacks() {
-  // A callback stops the parser by returning -1.
-  static constexpr http_parser_settings kCallbacks = {
-      .on_url =
-          [](http_parser* parser, const char* at, size_t size) {
-            OwnerOf(parser).target_.append(at, size);
-            return 0;
-          },
-      .on_header_field =
-          [](http_parser* parser, const char* at, size_t size) {
-            OwnerOf(parser).OnHeaderName({at, size});
-            return OwnerOf(parser).error_ ? -1 : 0;
-          },
-      .on_header_value =
-          [](http_parser* parser, const char* at, size_t size) {
-            OwnerOf(parser).OnHeaderValue({at, size});
-            return 0;
-          },
-      .on_headers_complete =
-          [](http_parser* parser) {
-            OwnerOf(parser).OnHeadComplete();
-            return OwnerOf(parser).error_ ? -1 : 0;
-          },
-      .on_body =
-          [](http_parser* parser, const char* at, size_t size) {
-            OwnerOf(parser).OnBody({at, size});
-            return OwnerOf(parser).error_ ? -1 : 0;
-          },
-      .on_message_complete =
-          [](http_parser* parser) {
-            OwnerOf(parser).is_complete_ = true;
-            http_parser_pause(parser, 1);
-            return 0;
-          }};
-  return kCallbacks;
-}
+    : head_bytes_max_(head_bytes_max), body_bytes_max_(body_bytes_max) {}
 
 size_t RequestParser::Feed(std::string_view bytes) {
   size_t used = 0;
   if (!has_head_) {
-    used = Execute(bytes.substr(0, head_bytes_max_ - head_bytes_));
+    used = FeedHead(bytes.substr(0, head_bytes_max_ - head_bytes_));
     head_bytes_ += used;
     if (!has_head_ && head_bytes_ == head_bytes_max_) {
       Reject(431, "the URL and headers of a request may have " + KibText(head_bytes_max_));
@@ -77,47 +51,61 @@ size_t RequestParser::Feed(std::string_view bytes) {
   return used + Execute(bytes.substr(used));
 }
 
-size_t RequestParser::Execute(std::string_view bytes) {
-  // To http_parser, no bytes mean the end of the connection.
-  if (bytes.empty() || is_complete_ || error_) return 0;
-  const size_t used = http_parser_execute(&parser_, &Callbacks(), bytes.data(), bytes.size());
-  if (parser_.http_errno == HPE_UNEXPECTED_CONTENT_LENGTH) Reject(400, kAmbiguousLength);
-  if (parser_.http_errno == HPE_INVALID_METHOD) {
-    Reject(400, "this port speaks plain HTTP/1; Kafka's clients and gRPC have others");
-  }
-  if (!is_complete_ && parser_.http_errno != HPE_OK) {
-    Reject(400, std::string("the request is not valid HTTP/1: ") +
-                    http_errno_description(HTTP_PARSER_ERRNO(&parser_)));
+// Requests that people type end their lines with a bare LF. RFC 9112 allows that in the head, and
+// llhttp does not.
+size_t RequestParser::FeedHead(std::string_view bytes) {
+  size_t used = 0;
+  while (used < bytes.size() && !has_head_ && !error_) {
+    const std::string_view rest = bytes.substr(used);
+    const std::string_view piece = rest.substr(0, std::max<size_t>(rest.find('\n'), 1));
+    if (piece == "\n" && !follows_cr_) Execute("\r");
+    follows_cr_ = piece.ends_with('\r');
+    used += Execute(piece);
   }
   return used;
 }
 
-// Names and values arrive in pieces. Trailers are dropped, so that none can pass for a header.
-void RequestParser::OnHeaderName(std::string_view piece) {
-  if (has_head_) return;
+size_t RequestParser::Execute(std::string_view bytes) {
+  if (bytes.empty() || is_complete() || error_) return 0;
+  const size_t used = tokenizer_.Feed(bytes);
+  if (const auto failure = tokenizer_.failure()) Reject(400, MessageOf(*failure));
+  return used;
+}
+
+bool RequestParser::OnTarget(std::string_view piece) {
+  target_ += piece;
+  return true;
+}
+
+// Trailers are dropped, so that none can pass for a header.
+bool RequestParser::OnHeaderName(std::string_view piece) {
+  if (has_head_) return true;
   if (!std::exchange(is_in_header_name_, true)) request_.headers.emplace_back();
   request_.headers.back().first += LowerCase(piece);
   if (request_.headers.size() > kHeadersMax) {
     Reject(431, "a request may have " + std::to_string(kHeadersMax) + " headers");
   }
+  return !error_;
 }
 
-void RequestParser::OnHeaderValue(std::string_view piece) {
-  if (has_head_) return;
+bool RequestParser::OnHeaderValue(std::string_view piece) {
+  if (has_head_) return true;
   CHECK(!request_.headers.empty());
   is_in_header_name_ = false;
   request_.headers.back().second += piece;
+  return true;
 }
 
-void RequestParser::OnHeadComplete() {
+bool RequestParser::OnHeadComplete() {
   for (auto& [name, value] : request_.headers) value.erase(value.find_last_not_of(" \t") + 1);
   CheckHeaders();
   CheckFraming();
   has_head_ = true;
-  const bool is_version_1_1 = parser_.http_major == 1 && parser_.http_minor >= 1;
+  const bool is_version_1_1 = tokenizer_.is_version_1_1();
   expects_continue_ = is_version_1_1 && LowerCase(request_.Header("expect")) == "100-continue";
-  wants_keep_alive_ = is_version_1_1 && http_should_keep_alive(&parser_) != 0;
-  is_head_method_ = parser_.method == HTTP_HEAD;
+  wants_keep_alive_ = is_version_1_1 && tokenizer_.should_keep_alive();
+  is_head_method_ = tokenizer_.method() == "HEAD";
+  return !error_;
 }
 
 void RequestParser::CheckHeaders() {
@@ -136,7 +124,7 @@ void RequestParser::CheckFraming() {
   if (encodings > 0 && LowerCase(request_.Header("transfer-encoding")) != "chunked") {
     Reject(501, "the only supported Transfer-Encoding is chunked");
   }
-  if (lengths > 0 && parser_.content_length > body_bytes_max_) RejectBodySize();
+  if (lengths > 0 && tokenizer_.content_length() > body_bytes_max_) RejectBodySize();
 }
 
 size_t RequestParser::CountOf(std::string_view header) const {
@@ -144,9 +132,10 @@ size_t RequestParser::CountOf(std::string_view header) const {
       std::ranges::count(request_.headers, header, &Headers::value_type::first));
 }
 
-void RequestParser::OnBody(std::string_view piece) {
-  if (piece.size() > body_bytes_max_ - body_.size()) return RejectBodySize();
-  body_ += piece;
+bool RequestParser::OnBody(std::string_view piece) {
+  if (piece.size() > body_bytes_max_ - body_.size()) RejectBodySize();
+  if (!error_) body_ += piece;
+  return !error_;
 }
 
 void RequestParser::RejectBodySize() {
@@ -158,13 +147,12 @@ void RequestParser::Reject(int status, std::string message) {
 }
 
 Request RequestParser::Take() {
-  CHECK(is_complete_);
-  request_.method =
-      is_head_method_ ? "GET" : http_method_str(static_cast<http_method>(parser_.method));
-  if (http_parser_url url{}; http_parser_parse_url(target_.data(), target_.size(), 0, &url) == 0) {
-    request_.path = target_.substr(url.field_data[UF_PATH].off, url.field_data[UF_PATH].len);
-    request_.query = target_.substr(url.field_data[UF_QUERY].off, url.field_data[UF_QUERY].len);
-  }
+  CHECK(is_complete());
+  request_.method = is_head_method_ ? "GET" : tokenizer_.method();
+  const std::string_view target = PathAndQueryOf(target_);
+  const size_t mark = target.find('?');
+  request_.path = target.substr(0, mark);
+  if (mark != std::string_view::npos) request_.query = target.substr(mark + 1);
   request_.caller.authorization = request_.Header("authorization");
   std::erase_if(request_.headers,
                 [](const auto& header) { return header.first == "authorization"; });

@@ -3,14 +3,13 @@
 // proxy might see elsewhere, such as one with both a length and a transfer encoding. Pure.
 #pragma once
 
-#include <http_parser.h>
-
 #include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "common/http/message.h"
+#include "common/http/tokenizer.h"
 
 namespace weir::http {
 
@@ -19,7 +18,7 @@ struct ProtocolError {
   std::string message;
 };
 
-class RequestParser {
+class RequestParser final : private Tokenizer::Listener {
  public:
   static constexpr size_t kHeadersMax = 100;
 
@@ -33,7 +32,7 @@ class RequestParser {
 
   const std::optional<ProtocolError>& error() const { return error_; }
   bool has_head() const { return has_head_; }
-  bool is_complete() const { return is_complete_; }
+  bool is_complete() const { return tokenizer_.is_complete(); }
   size_t body_bytes() const { return body_.size(); }
 
   // These three are false until the head is complete.
@@ -45,13 +44,13 @@ class RequestParser {
   Request Take();
 
  private:
-  static const http_parser_settings& Callbacks();
-
+  size_t FeedHead(std::string_view bytes);
   size_t Execute(std::string_view bytes);
-  void OnHeaderName(std::string_view piece);
-  void OnHeaderValue(std::string_view piece);
-  void OnHeadComplete();
-  void OnBody(std::string_view piece);
+  bool OnTarget(std::string_view piece) override;
+  bool OnHeaderName(std::string_view piece) override;
+  bool OnHeaderValue(std::string_view piece) override;
+  bool OnHeadComplete() override;
+  bool OnBody(std::string_view piece) override;
   void CheckHeaders();
   void CheckFraming();
   size_t CountOf(std::string_view header) const;
@@ -60,15 +59,15 @@ class RequestParser {
 
   const size_t head_bytes_max_;
   const size_t body_bytes_max_;
-  http_parser parser_{};
+  Tokenizer tokenizer_{*this};
   Request request_;
   std::string target_;
   std::string body_;
   std::optional<ProtocolError> error_;
   size_t head_bytes_ = 0;
+  bool follows_cr_ = false;
   bool is_in_header_name_ = false;
   bool has_head_ = false;
-  bool is_complete_ = false;
   bool expects_continue_ = false;
   bool wants_keep_alive_ = false;
   bool is_head_method_ = false;

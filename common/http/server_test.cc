@@ -83,6 +83,14 @@ TEST_F(HttpServer, AnswersOneRequestHoweverItIsCut) {
   EXPECT_THAT(Visit("HEAD /echo?a HTTP/1.0\r\n\r\n")->heard, EndsWith("close\r\n\r\n"));
 }
 
+TEST_F(HttpServer, ReadsEachFormOfATargetAndTypedLineEnds) {
+  for (const std::string request :
+       {"GET /echo?a#b HTTP/1.1\r\n\r\n", "GET http://x:80/echo?a HTTP/1.1\r\n\r\n",
+        "GET /echo?a HTTP/1.0\nHost: x\n\n"}) {
+    EXPECT_THAT(Visit(request)->heard, EndsWith("\r\n\r\na\n")) << request;
+  }
+}
+
 TEST(HttpTransport, WaivesARequiredCertificateOnlyForProbes) {
   security::Settings settings;
   settings.protocols = {{"http", security::Protocol::kSaslSsl},
