@@ -19,7 +19,7 @@ constexpr size_t kQuotedBytesMax = 128;
 Answer<std::string> PrincipalWith(std::string_view prefix, std::string_view name) {
   // Bytes that are not UTF-8 match no class.
   static const RE2 kPrintable(R"([^\p{Cc}\p{Cs}]+)");
-  if (name.size() > kNameBytesMax || !RE2::FullMatch(name, kPrintable)) {
+  if (name.size() > kNameBytesMax || !RE2::FullMatch({name.data(), name.size()}, kPrintable)) {
     return RejectLogin("the name " + QuotedForLog(name) + " is not 1 to " +
                        std::to_string(kNameBytesMax) +
                        " bytes of UTF-8 without control characters");

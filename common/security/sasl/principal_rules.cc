@@ -15,6 +15,9 @@ namespace {
 
 using Groups = std::vector<re2::StringPiece>;
 
+// Debian 13's RE2 takes Abseil's string view, to which the standard one does not convert.
+re2::StringPiece PieceOf(std::string_view text) { return {text.data(), text.size()}; }
+
 std::unexpected<Error> InvalidRule(std::string_view rest, std::string_view syntax) {
   return Fail(Error::Kind::kInvalid, "no valid rule begins at " + QuotedForLog(rest) +
                                          ": write DEFAULT or " + std::string(syntax) +
@@ -62,7 +65,7 @@ std::string Substitute(std::string_view text, const RE2& pattern, std::string_vi
   std::string result;
   size_t copied = 0;
   size_t from = 0;
-  while (from <= text.size() && pattern.Match(text, from, text.size(), RE2::UNANCHORED,
+  while (from <= text.size() && pattern.Match(PieceOf(text), from, text.size(), RE2::UNANCHORED,
                                               groups.data(), static_cast<int>(groups.size()))) {
     const auto begin = static_cast<size_t>(groups[0].data() - text.data());
     result += text.substr(copied, begin - copied);
@@ -97,7 +100,7 @@ Result<CertificateRules> CertificateRules::Parse(std::string_view text) {
   static const RE2 kRule(
       R"(\s*(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)/((?:\\.|[^\\/])*)/([LU]?))\s*(?:,\s*|$))");
   CertificateRules parsed;
-  re2::StringPiece rest = text;
+  re2::StringPiece rest = PieceOf(text);
   while (!rest.empty() || parsed.rules_.empty()) {
     auto rule = std::make_shared<Rule>();
     std::string keyword;
@@ -117,7 +120,7 @@ Result<CertificateRules> CertificateRules::Parse(std::string_view text) {
 Answer<std::string> CertificateRules::PrincipalOf(std::string_view subject) const {
   for (const auto& rule : rules_) {
     if (!rule->pattern) return UserPrincipal(subject);
-    if (!RE2::FullMatch(subject, *rule->pattern)) continue;
+    if (!RE2::FullMatch(PieceOf(subject), *rule->pattern)) continue;
     return UserPrincipal(
         InCase(rule->letter_case, Substitute(subject, *rule->pattern, rule->replacement, true)));
   }
@@ -154,7 +157,7 @@ Result<KerberosRules> KerberosRules::Parse(std::string_view text) {
   static const RE2 kRule(R"(\s*(?:DEFAULT|RULE:\[([1-9]):([^\]]*)\](?:\(([^)]+)\))?)"
                          R"((?:s/([^/]+)/([^/]*)/(g?))?/?([LU]?))\s*(?:,\s*|$))");
   KerberosRules parsed;
-  re2::StringPiece rest = text;
+  re2::StringPiece rest = PieceOf(text);
   while (!rest.empty() || parsed.rules_.empty()) {
     auto rule = std::make_shared<Rule>();
     std::string components;
@@ -184,7 +187,7 @@ Answer<std::string> KerberosRules::PrincipalOf(std::string_view kerberos_name,
   // A backslash would quote a separator, and let one name pass for another.
   static const RE2 kName(R"(([^/@\\]+)(?:/([^/@\\]+))?@([^/@\\]+))");
   Groups parts(3);
-  if (!RE2::FullMatch(kerberos_name, kName, &parts[1], &parts[2], parts.data())) {
+  if (!RE2::FullMatch(PieceOf(kerberos_name), kName, &parts[1], &parts[2], parts.data())) {
     return RejectLogin(QuotedForLog(kerberos_name) + " is not name@REALM or name/host@REALM");
   }
   if (parts[2].empty()) parts.pop_back();
