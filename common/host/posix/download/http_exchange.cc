@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "common/host/posix/curl/curl_request.h"
+#include "common/host/posix/trust/system_authorities.h"
 
 namespace weir::host {
 namespace {
@@ -32,9 +33,10 @@ bool RequireCertificate(SSL_CTX* tls, const std::string& host, const DownloadOpt
   const std::string& authority = options.authority;
   // The new store drops any authorities that libcurl was built to trust.
   SSL_CTX_set_cert_store(tls, X509_STORE_new());
-  const int has_authority = authority.empty() ? SSL_CTX_set_default_verify_paths(tls)
-                                              : SSL_CTX_load_verify_file(tls, authority.c_str());
-  return has_name && has_authority == 1;
+  const bool has_authority = authority.empty()
+                                 ? TrustSystemAuthorities(tls)
+                                 : SSL_CTX_load_verify_file(tls, authority.c_str()) == 1;
+  return has_name && has_authority;
 }
 
 // libcurl's text ends with OpenSSL's reason, as in "SSL routines::wrong version number".

@@ -13,6 +13,7 @@
 #include "common/host/posix/curl/curl_request.h"
 #include "common/host/posix/s3/protocol/credentials.h"
 #include "common/host/posix/system_clock.h"
+#include "common/host/posix/trust/system_authorities.h"
 #include "common/http/url.h"
 
 namespace weir::s3 {
@@ -80,8 +81,19 @@ class HttpClient::Transfer {
   }
 
  private:
+  void SetAuthorities(const std::string& ca_file) {
+    static const host::SystemAuthorities kSystem = host::FindSystemAuthorities();
+    if (kSystem.file) curl_.Set(CURLOPT_PROXY_CAINFO, kSystem.file->c_str());
+    if (!ca_file.empty()) {
+      curl_.Set(CURLOPT_CAINFO, ca_file.c_str());
+      return;
+    }
+    if (kSystem.file) curl_.Set(CURLOPT_CAINFO, kSystem.file->c_str());
+    if (kSystem.directory) curl_.Set(CURLOPT_CAPATH, kSystem.directory->c_str());
+  }
+
   void SetConnectionOptions(const Options& options) {
-    if (!options.ca_file.empty()) curl_.Set(CURLOPT_CAINFO, options.ca_file.c_str());
+    SetAuthorities(options.ca_file);
     if (!options.uses_proxy || host::IsLoopback(server_.host)) curl_.Set(CURLOPT_PROXY, "");
     curl_.Set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
     curl_.Set(CURLOPT_MAXAGE_CONN, kIdleSecondsMax);

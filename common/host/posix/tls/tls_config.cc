@@ -15,6 +15,7 @@
 
 #include "common/host/posix/system_clock.h"
 #include "common/host/posix/tls/tls_session.h"
+#include "common/host/posix/trust/system_authorities.h"
 
 namespace weir::host {
 namespace {
@@ -57,7 +58,7 @@ Owned<SSL_CTX, SSL_CTX_free> MakeOpenSslConfig() {
 Result<void> LoadAuthorities(const TlsSource& source, const PemTexts& texts, TlsConfig& config) {
   SSL_CTX* ssl = config.ssl.get();
   if (source.authority.path.empty()) {
-    if (!source.is_service) SSL_CTX_set_default_verify_paths(ssl);
+    if (!source.is_service) TrustSystemAuthorities(ssl);
     return {};
   }
   const auto authorities = ParseCertificates(texts.authority);
