@@ -119,10 +119,20 @@ struct Verb {
   bool changes;
 };
 
+// From version 2.4 on, CLI11 rejects a name such as KEY=VALUE, and it has no way to rename.
+CLI::Option* AddWords(CLI::App* verb, const char* name, ConfigOptions& options, const char* help) {
+  struct Positional : CLI::Option {
+    static void Rename(CLI::Option& option, const char* to) { option.*& Positional::pname_ = to; }
+  };
+  CLI::Option* words = verb->add_option("WORDS", options.words, help);
+  Positional::Rename(*words, name);
+  return words;
+}
+
 void AddVerb(CLI::App* noun, const Verb& verb, Invocation& invocation, ConfigCommand command) {
   auto options = std::make_shared<ConfigOptions>();
   CLI::App* added = noun->add_subcommand(verb.name, verb.help);
-  auto* words = added->add_option(verb.word, options->words, verb.word_help);
+  auto* words = AddWords(added, verb.word, *options, verb.word_help);
   auto* topic = added->add_option("-t,--topic", options->topic,
                                   "This topic's settings; default: the cluster's");
   auto* node = added->add_option("--node", options->node, "This node's settings")->excludes(topic);
@@ -223,7 +233,7 @@ void AddConfigureCommand(CLI::App* topic_noun, Invocation& invocation) {
   CLI::App* verb =
       topic_noun->add_subcommand("configure", "Change a topic's settings, or show them");
   verb->add_option("NAME", options->topic, "The topic")->required();
-  verb->add_option("KEY=VALUE", options->words, "The settings to change");
+  AddWords(verb, "KEY=VALUE", *options, "The settings to change");
   verb->add_option("--reset", options->resets, "Reset this setting to its default; may be repeated")
       ->allow_extra_args(false);
   verb->footer(
