@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Makes sure that this is Debian 12 and that all of debian-packages.txt is installed.
 # With --servers, also the servers and the browser that tests start; with --linters, the linters.
+# With --trial, only what the quickstart needs for programs that are already built.
 # Says nothing where nothing is missing. Exits 2 where this machine cannot do, 1 where apt fails.
 set -euo pipefail
 
@@ -56,7 +57,12 @@ missing_servers() {
   done
 }
 
-check_system
+if [ "${1:-}" = --trial ]; then
+  list=/dev/null
+  command -v kcat >/dev/null || browser=(kcat)
+else
+  check_system
+fi
 mapfile -t to_unpack < <(missing_servers)
 mapfile -t missing < <(missing_packages)
 [ ${#missing[@]} -gt 0 ] || [ ${#to_unpack[@]} -gt 0 ] || exit 0
