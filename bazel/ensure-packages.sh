@@ -188,13 +188,15 @@ build_fingerprint() {
 
 # Bazel does not notice that the system's compiler or headers have changed, and would reuse
 # precompiled headers and cached results that no longer fit. The fingerprint makes their versions
-# part of every action's key. The last variable makes Bazel inspect the compiler again.
+# part of every action's key. Links do not get the environment, and ignore a macro. The last
+# variable makes Bazel inspect the compiler again.
 write_bazelrc() {
   local file=$here/../system.bazelrc fingerprint text
   fingerprint=$(build_fingerprint)
   text="# Written by bazel/ensure-packages.sh, from the versions of the compiler and the libraries.
 build --action_env=WEIR_PACKAGES=$fingerprint
 build --host_action_env=WEIR_PACKAGES=$fingerprint
+build --linkopt=-DWEIR_PACKAGES=$fingerprint --host_linkopt=-DWEIR_PACKAGES=$fingerprint
 build --repo_env=ABI_LIBC_VERSION=$fingerprint"
   [ "$(cat "$file" 2>/dev/null)" != "$text" ] || return 0
   [ ! -s "$file" ] || echo "The compiler or a library has changed, so Weir will be built again." >&2
