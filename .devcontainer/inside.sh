@@ -9,7 +9,7 @@ commands=/run/weir-commands
 serve() { # PUBLISHED:LOOPBACK...
   local relay
   for relay; do
-    setpriv --reuid nobody --regid nogroup --clear-groups socat \
+    setpriv --reuid nobody --regid nogroup --clear-groups --no-new-privs socat \
       "TCP-LISTEN:${relay%:*},fork,reuseaddr,nodelay" "TCP:127.0.0.1:${relay#*:},nodelay" 2>/dev/null &
   done
   trap exit TERM
