@@ -4,10 +4,10 @@
 three controllers of Weir on this machine. Prints docs/reference/kafka-clients.md.
 
 On demand only; ./test has librdkafka and kcat. Needs Python 3, Java 17, Maven, Go 1.26 and Node 20
-with their registries, and some ten minutes.
+with their registries, OpenTofu, and some fifteen minutes.
 
   tests/compat/clients.py > docs/reference/kafka-clients.md     all of them, on what is built now
-  tests/compat/clients.py --only sarama,tools         some; there are also the applications
+  tests/compat/clients.py --only sarama,tools         some; also applications, terraform, topicctl
   tests/compat/clients.py --steps 'kill|gzip'         steps whose name has this in it (a regex)
   tests/compat/clients.py --logs FOLDER               keeps what every process has logged
   tests/compat/clients.py --secure                    over SASL_SSL with ACLs, and the security tools
@@ -50,6 +50,7 @@ import streams_group_steps
 import telemetry_steps
 import tools
 import transaction_steps
+from gitops import terraform_steps, topicctl_steps
 from secured import SecuredWeir
 from stage import Stage
 
@@ -77,6 +78,9 @@ prints this page; [what each step does](../../tests/compat/clients/README.md).
 "lacks": the client cannot do it, with Apache Kafka either; the step was not run.
 """
 
+# Their steps check the result with `weir`, so they cannot run against Kafka.
+GITOPS_TOOLS = {"terraform": terraform_steps, "topicctl": topicctl_steps}
+
 # Of a column: what was run, and how each step ended.
 Results = dict[str, dict[str, str]]
 
@@ -88,6 +92,8 @@ class Trial:
         self.jars = clusters.jars()
         self.cluster = self.start()
         self.troubles: list[str] = []
+        # What is printed below a table, by its title.
+        self.remarks: dict[str, str] = {}
 
     def start(self) -> clusters.Cluster:
         if self.options.against == "kafka":
@@ -188,11 +194,19 @@ class Trial:
             programs.of_maven("connect")
         return self.try_staged("applications", staged, at_once=2)
 
+    def try_gitops_tool(self, name: str) -> Results:
+        tool = GITOPS_TOOLS[name]
+        # This also builds the tool, before several steps want it at once.
+        title = tool.title()
+        self.remarks[title] = tool.REMARKS
+        return {title: self.try_staged(name, tool.STEPS, STEPS_AT_ONCE)}
+
     def stop(self) -> None:
         try:
             if self.options.logs:
                 shutil.copytree(self.folder, self.options.logs, dirs_exist_ok=True,
-                                ignore=shutil.ignore_patterns("data", "partitions", "journal"))
+                                ignore=shutil.ignore_patterns("data", "partitions", "journal",
+                                                              "programs"))
                 for log in self.cluster.dir.glob("*.log"):
                     shutil.copy(log, self.options.logs)
         finally:
@@ -219,6 +233,7 @@ def page(trial: Trial, of_clients: Results, of_others: Results) -> str:
                       [[step, *(each[step] for each in tried.values())] for step in done])
     for title, ended in of_others.items():
         text += table([title, ""], [list(each) for each in ended.items()])
+        text += trial.remarks.get(title, "") if ended else ""
     if trial.troubles:
         text += "\n## What failed\n\n" + "".join(f"- {each}\n" for each in trial.troubles)
     return text
@@ -227,7 +242,8 @@ def page(trial: Trial, of_clients: Results, of_others: Results) -> str:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--only", default="", help="clients, applications, tools; with commas")
+    parser.add_argument("--only", default="",
+                        help="clients, applications, tools, terraform, topicctl; with commas")
     parser.add_argument("--steps", default="", help="a regex")
     parser.add_argument("--against", choices=["weir", "kafka"], default="weir")
     parser.add_argument("--bin", default=ROOT / "bazel-bin", help="where Weir's programs are built")
@@ -236,8 +252,13 @@ def main() -> int:
     options = parser.parse_args()
     if options.secure and options.against == "kafka":
         parser.error("--secure works only against Weir")
-    trial = Trial(options)
     wanted = options.only.split(",") if options.only else []
+    if options.against == "kafka" and GITOPS_TOOLS.keys() & wanted:
+        parser.error("the steps of terraform and topicctl work only against Weir")
+    wants_terraform = options.against == "weir" and (not wanted or "terraform" in wanted)
+    if wants_terraform and not shutil.which("tofu"):
+        parser.error("tofu is not on the path: install OpenTofu, or leave terraform out with --only")
+    trial = Trial(options)
     of_clients: Results = {}
     of_others: Results = {}
     try:
@@ -249,6 +270,9 @@ def main() -> int:
             of_others["applications"] = trial.try_applications()
         if not wanted or "tools" in wanted:
             of_others["Kafka's tools, 4.4.0"] = trial.try_tools()
+        for name in GITOPS_TOOLS if options.against == "weir" else ():
+            if not wanted or name in wanted:
+                of_others |= trial.try_gitops_tool(name)
     finally:
         trial.stop()
     print(page(trial, of_clients, of_others), end="")

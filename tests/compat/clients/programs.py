@@ -75,6 +75,24 @@ def of_go(program: str, *shared: str) -> Command:
     return ["env", *trusting("SSL_CERT_FILE"), str(made)]
 
 
+@dataclasses.dataclass(frozen=True)
+class GoTool:
+    program: pathlib.Path
+    version: str
+
+
+@functools.cache
+def go_tool(module: str) -> GoTool:
+    """The tool that the go.mod in that folder names. Each has a go.mod of its own, so that it is
+    built with the libraries of its release."""
+    listed = subprocess.check_output(["go", "list", "-f", "{{.ImportPath}} {{.Module.Version}}",
+                                      "tool"], cwd=HERE / module, text=True)
+    package, version = listed.split()
+    program = CACHE / "go" / package.rsplit("/", 1)[1]
+    run("go", "build", "-o", program, package, cwd=HERE / module)
+    return GoTool(program, version.removeprefix("v"))
+
+
 def of_maven(name: str) -> pathlib.Path:
     folder, wanted = CACHE / "maven" / name, HERE / "applications" / f"{name}-pom.xml"
     bring(folder, wanted,
