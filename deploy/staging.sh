@@ -4,6 +4,8 @@
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 umask 022
+# shellcheck source=deploy/third_party.sh
+. "$root/deploy/third_party.sh"
 
 # The name under which a program is installed, and its path in bazel-bin.
 declare -A built_as=(
@@ -25,6 +27,22 @@ need() { # PROGRAM:PACKAGE...
   local pair missing=()
   for pair; do command -v "${pair%:*}" >/dev/null || missing+=("${pair#*:}"); done
   [ ${#missing[@]} -eq 0 ] || die "first: apt-get install --no-install-recommends ${missing[*]}"
+}
+
+check_image_tag() { # TAG
+  [[ $1 =~ ^[[:alnum:]_][[:alnum:]_.-]{0,127}$ ]] || die "\"$1\" is not a tag: a tag has letters, digits and _.-"
+}
+
+os_release() { # FIELD
+  # shellcheck source=/dev/null
+  (. /etc/os-release && echo "${!1:-}")
+}
+
+# Programs that are built already may be packed on a machine that has only gcc.
+compile() { # ARGUMENT...
+  local compiler
+  compiler=$(command -v clang-19 || command -v g++) || die "first: apt-get install --no-install-recommends clang-19"
+  "$compiler" "$@"
 }
 
 # Without BUILT, a folder laid out as bazel-bin, the programs are built first.
@@ -52,7 +70,7 @@ stage_programs() { # BUILT FOLDER PROGRAM...
 version_of() { # FOLDER
   local number commit
   number=$("$1/weir-storage" --version | grep -m1 -oE '[0-9]+\.[0-9]+\.[0-9]+')
-  commit=$(TZ=UTC git -C "$root" log -1 --date=format-local:%Y%m%d%H%M%S --format=+%cd.%h 2>/dev/null) || true
+  commit=$(TZ=UTC git -C "$root" log -1 --abbrev=10 --date=format-local:%Y%m%d%H%M%S --format=+%cd.%h 2>/dev/null) || true
   echo "$number$commit"
 }
 
@@ -63,17 +81,9 @@ libraries_of() { # PROGRAM...
   grep -oP '\s\K/\S+(?= \(0x)' <<<"$listing" | sort -u
 }
 
-packages_of() { # LIBRARY...
-  # dpkg knows some under /lib and some under /usr/lib, which are one folder.
-  realpath "$@" | sed 's|^/usr||; s|^|*|' | xargs dpkg-query --search | cut -d: -f1 | sort -u
-}
-
-copy_licences() { # SHARE-FOLDER PACKAGE...
-  local share=$1 package
-  shift
-  install -D -m 644 "$root/LICENSE" "$share/doc/weir/copyright"
-  cp -R /usr/share/common-licenses "$share/"
-  for package; do
-    install -D -m 644 "/usr/share/doc/$package/copyright" "$share/doc/$package/copyright"
-  done
+# For a file that brings its libraries along.
+copy_licences() { # SHARE-FOLDER COMPILED-IN-PACKAGES COPIED-PACKAGE...
+  install -D -m 644 "$root/LICENSE" "$1/doc/weir/copyright"
+  cp -R /usr/share/common-licenses "$1/"
+  write_third_party "$1/doc" "${@:2}"
 }

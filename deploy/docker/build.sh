@@ -8,7 +8,7 @@
 #
 #   --tag TAG       the images' tag (dev)
 #   --save FOLDER   also writes each as FOLDER/NAME.tar, for `docker load` or `ctr images import`
-#   --push PREFIX   also pushes each as PREFIX/NAME:TAG
+#   --push PREFIX   also pushes each as PREFIX/NAME:TAG; push.sh does so for several architectures
 #   --bin FOLDER    takes programs that are built already, laid out as in bazel-bin
 #
 # WEIR_BAZEL_FLAGS (--config=opt) goes to bazel.
@@ -31,7 +31,7 @@ while [ $# -gt 0 ]; do
   esac
   shift
 done
-[[ $tag =~ ^[[:alnum:]_][[:alnum:]_.-]{0,127}$ ]] || die "--tag \"$tag\": a tag has letters, digits and _.-"
+check_image_tag "$tag"
 
 # Scanners of vulnerabilities read these where there is no dpkg.
 record_packages() { # ROOT PACKAGE...
@@ -39,7 +39,7 @@ record_packages() { # ROOT PACKAGE...
   install -D -m 644 /etc/os-release /etc/debian_version -t "$1/etc"
   mkdir -p "$1/var/lib/dpkg/status.d"
   for package in "${@:2}"; do
-    dpkg-query --status "$package:$(dpkg --print-architecture)" >"$1/var/lib/dpkg/status.d/$package"
+    dpkg-query --status "$package" >"$1/var/lib/dpkg/status.d/${package%:*}"
   done
 }
 
@@ -54,9 +54,9 @@ stage_root() { # IMAGE PROGRAM...
   cp --dereference --parents "${libraries[@]}" "$to"
   listing=$(packages_of "${libraries[@]}")
   mapfile -t packages <<<"$listing"
-  copy_licences "$to/usr/share" "${packages[@]}"
-  record_packages "$to" "${packages[@]}"
   stage_authorities "$to"
+  copy_licences "$to/usr/share" "$compiled_in" "${packages[@]}" ca-certificates
+  record_packages "$to" "${packages[@]}"
   printf '%s\n' root:x:0:0::/:/sbin/nologin weir:x:10001:10001::/nonexistent:/sbin/nologin >"$to/etc/passwd"
   printf '%s\n' root:x:0: weir:x:10001: >"$to/etc/group"
   echo 'hosts: files dns' >"$to/etc/nsswitch.conf"
@@ -69,16 +69,18 @@ stage_authorities() { # ROOT
   awk 1 "${authorities[@]}" | install -D -m 644 /dev/stdin "$1/etc/ssl/certs/ca-certificates.crt"
   mkdir -p "$1/usr/lib/ssl"
   ln -s /etc/ssl/certs/ca-certificates.crt "$1/usr/lib/ssl/cert.pem"
-  copy_licences "$1/usr/share" ca-certificates
 }
 
 stage_context() {
   stage_programs "$bin" "$work/bin" "${!built_as[@]}"
+  compiled_in=$(compiled_in_packages)
   stage_root controller weir weir-controller weir-inspect
   stage_root storage weir weir-storage weir-locate
   stage_root weir weir
   mkdir -p "$work/context/volume/weir"
   cp "$root"/deploy/docker/*.Dockerfile "$work/context"
+  version_of "$work/bin" >"$work/context/version"
+  dpkg --print-architecture >"$work/context/architecture"
 }
 
 with_docker() { # NAME BUILD-ARGUMENT...
@@ -108,7 +110,7 @@ if [ -n "$stage" ]; then
 fi
 for name in weir-controller weir-storage weir; do
   [ -z "$save" ] || { mkdir -p "$save" && rm -f "$save/$name.tar"; }
-  "with_$way" "$name" --label "org.opencontainers.image.version=$(version_of "$work/bin")" \
+  "with_$way" "$name" --label "org.opencontainers.image.version=$(<"$work/context/version")" \
     -f "$work/context/${name#weir-}.Dockerfile" "$work/context"
   echo "localhost/$name:$tag"
 done

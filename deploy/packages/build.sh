@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Builds the Debian packages weir, weir-controller and weir-storage, and a tar ball of all three.
+# Builds the Debian packages weir, weir-controller and weir-storage, for the release of Debian that
+# it runs on, and a tarball of all three for any Linux.
 #
 #   deploy/packages/build.sh [--out FOLDER] [--bin FOLDER] [--fast]
 #
@@ -51,10 +52,19 @@ stage_share() {
   (cd "$root" && find README.md docs deploy -name '*.md' -exec cp --parents -t "$share/doc/weir" {} +)
 }
 
+# As +deb12 or +deb13, so that an upgrade of the system also upgrades the same commit of Weir.
+# Debian's usual ~ would not survive in the name of a release's file on GitHub.
+system_suffix() {
+  local id number
+  id=$(os_release ID) number=$(os_release VERSION_ID)
+  echo "+${id/#debian/deb}${number:-$(os_release VERSION_CODENAME)}"
+}
+
 make_packages() {
+  write_third_party "$work/source/third-party" "$compiled_in"
   cp -R "$root/deploy/packages/debian" "$work/source"
   cat >"$work/source/debian/changelog" <<TEXT
-weir ($version) bookworm; urgency=medium
+weir ($version$(system_suffix)) $(os_release VERSION_CODENAME); urgency=medium
 
   * Built from the commit that the version names.
 
@@ -68,35 +78,56 @@ TEXT
   cp "$work"/weir{,-controller,-storage}_*.deb "$out"
 }
 
-# It brings its libraries, but for glibc, which has to be that of the machine's loader.
+# tarball/launcher.c says how a program starts.
+stage_launchers() { # TARBALL-FOLDER
+  local sources=$root/deploy/packages/tarball flags=(-x c -O2 -s -Wall -Werror) loader program
+  loader=$(readelf --program-headers "$usr/bin/weir" | grep -oP 'interpreter: .*/\K[^]]+')
+  compile "${flags[@]}" -static "-DLOADER=\"$loader\"" -o "$work/launcher" "$sources/launcher.c"
+  compile "${flags[@]}" -shared -fPIC -ffreestanding -fno-stack-protector -nostdlib \
+    -o "$1/lib/weir/weir-audit.so" "$sources/audit.c"
+  compile "${flags[@]}" -shared -fPIC -o "$1/lib/weir/weir-startup.so" "$sources/startup.c" -lcrypto
+  chmod +x "$1/lib/weir/$loader"
+  for program in "${programs[@]}"; do
+    install -D "$work/launcher" "$1/bin/$program"
+    # A program looks for the others beside /proc/self/exe, which is the loader.
+    ln -s "../../bin/$program" "$1/lib/weir/$program"
+  done
+}
+
 make_tar_ball() {
   local to=$work/weir-$version listing libraries packages
-  cp -R "$usr" "$to"
-  listing=$(libraries_of "$to"/bin/* | grep -vxFf <(dpkg-query --listfiles "libc6:$architecture"))
+  mkdir "$to"
+  cp -R "$usr/share" "$to"
+  # They are not executable, because the system's loader cannot run them.
+  install -D -m 644 -t "$to/libexec/weir" "$usr"/bin/*
+  strip --strip-debug "$to"/libexec/weir/*
+  listing=$(libraries_of "$usr"/bin/*)
   mapfile -t libraries <<<"$listing"
   install -D -m 644 -t "$to/lib/weir" "${libraries[@]}"
+  stage_launchers "$to"
   listing=$(packages_of "${libraries[@]}")
   mapfile -t packages <<<"$listing"
-  copy_licences "$to/share" "${packages[@]}"
+  copy_licences "$to/share" "$compiled_in" "${packages[@]}"
+  cp "$to/share/doc/THIRD-PARTY.md" "$out/weir_${version}_$architecture.third-party.md"
   install -D -m 644 -t "$to/share/weir/systemd" "$root"/deploy/packages/debian/*.{service,conf,sysusers}
-  strip --strip-debug "$to"/bin/*
-  # Unlike a RUNPATH, an RPATH also holds for what the libraries load.
-  patchelf --force-rpath --set-rpath "\$ORIGIN/../lib/weir" "$to"/bin/*
   tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" \
     -c "weir-$version" | gzip -n "-$level" >"$out/weir_${version}_$architecture.tar.gz"
 }
 
-need dh:debhelper patchelf:patchelf
+need dh:debhelper
 mkdir -p "$out"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 usr=$work/source/usr
-stage_programs "$bin" "$usr/bin" weir weir-controller weir-inspect weir-storage
+programs=(weir weir-controller weir-inspect weir-storage)
+stage_programs "$bin" "$usr/bin" "${programs[@]}"
+compiled_in=$(compiled_in_packages)
 version=$(version_of "$usr/bin")
 architecture=$(dpkg --print-architecture)
 export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git -C "$root" log -1 --format=%ct 2>/dev/null || date +%s)}
 stage_share
 make_packages
 make_tar_ball
-(cd "$out" && sha256sum weir*_"${version}_$architecture".* >SHA256SUMS)
-ls "$out"/weir*_"${version}_$architecture".*
+# The folder may hold the same commit's files for another release of Debian, or another architecture.
+(cd "$out" && sha256sum weir*_"$version"* >SHA256SUMS)
+ls "$out"/weir*_"$version"*
