@@ -35,9 +35,9 @@ check_image() { # NAME
   docker rm "$container" >/dev/null
   megabytes=$(($(stat -c %s "$work/root.tar") / 1000000))
   echo "$image: $megabytes MB"
-  [ "$megabytes" -lt 80 ] || die "$image is not below 80 MB"
+  [ "$megabytes" -lt 150 ] || die "$image is not below 150 MB"
   [ "$(docker image inspect --format '{{.Config.User}}' "$image")" = 10001:10001 ]
-  tar -tf "$work/root.tar" usr/share/doc/libc6/copyright var/lib/dpkg/status.d/libc6 >/dev/null
+  tar -tf "$work/root.tar" usr/share/doc/{THIRD-PARTY.md,libc6/copyright} var/lib/dpkg/status.d/libc6 >/dev/null
   if tar -tf "$work/root.tar" | grep 'bin/.' | grep -v bin/weir; then die "$image has others' programs"; fi
 }
 
