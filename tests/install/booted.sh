@@ -3,6 +3,7 @@
 # The life of the installed packages under systemd. try.sh runs it in a machine of its own.
 set -euxo pipefail
 [ -f /srv/cluster ]
+[ $# -gt 0 ] || exec timeout 600 "$0" with-timeout
 cd /srv
 exec >log 2>&1
 units=(weir-controller.service weir-storage.service)
@@ -17,7 +18,6 @@ ls /usr/share/man/man{1/weir.1,8/weir-controller.8,8/weir-storage.8}.gz /usr/sha
 bash -c '. /usr/share/bash-completion/completions/weir && complete -p weir'
 
 systemctl start dbus
-useradd --create-home newcomer
 runuser --login newcomer -c 'bash -euo pipefail /srv/try'
 
 # Without its settings a service says so once, and is not started over and over.
@@ -34,7 +34,7 @@ weir produce kept input
 runuser -u weir -- weir log inspect /var/lib/weir/controller | grep kept
 
 # An upgrade restarts nothing; a crash does.
-dpkg --install dist/*.deb
+dpkg --install ./*.deb
 [ "$(of_units MainPID)" = "$pids" ]
 systemctl kill --signal KILL "${units[@]}"
 weir cluster health --wait 60
@@ -48,7 +48,18 @@ dpkg --purge weir-controller weir-storage
 [ ! -e /etc/weir ]
 [ "$(sums)" = "$before" ]
 
-dpkg --install dist/*.deb
+dpkg --install ./*.deb
 bash -euo pipefail cluster
 weir verify kept input
+
+# The tarball's units take over the same data, and stop as cleanly.
+bash -euo pipefail remove
+dpkg --purge weir-controller weir-storage
+bash -euo pipefail units
+export PATH=/opt/weir/bin:$PATH
+bash -euo pipefail cluster
+weir verify kept input
+[ "$(for pid in $(of_units MainPID); do cat "/proc/$pid/comm"; done | xargs)" = "weir-controller weir-storage" ]
+systemctl stop "${units[@]}"
+[ "$(of_units ExecMainCode) $(of_units ExecMainStatus)" = "1 1 0 0" ]
 touch passed
