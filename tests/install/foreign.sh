@@ -92,9 +92,10 @@ bucket() {
   weir --bootstrap "$node" check bucket >&2 || echo '^PUT /test/'
 }
 
-expect() { # trusts|rejects HOST
-  local client request outcome
-  for client in grpc download bucket; do
+expect() { # trusts|rejects HOST [CLIENT...]
+  local client request outcome clients=("${@:3}")
+  [ $# -gt 2 ] || clients=(grpc download bucket)
+  for client in "${clients[@]}"; do
     : >"$work/requests"
     request=$("$client" "$2" 2>"$work/log") || { cat "$work/log" >&2 && die "$client could not run"; }
     if grep -q "${request:-^$}" "$work/requests"; then
@@ -145,13 +146,14 @@ check_lookup_and_trust() {
   expect trusts in-dns
   passed "/etc/hosts, and the search domain"
   variables=(SSL_CERT_FILE=/etc/other.crt)
-  expect rejects in-dns.weir.test
+  expect rejects in-dns.weir.test grpc download
+  expect trusts in-dns.weir.test bucket
   write "$bundle" <"$work/other.crt"
   variables=(SSL_CERT_FILE=/etc/ca.crt)
-  expect trusts in-dns.weir.test
+  expect trusts in-dns.weir.test grpc download
   variables=()
   expect rejects in-dns.weir.test
-  passed "SSL_CERT_FILE replaces the system's bundle, and an unknown authority is rejected"
+  passed "SSL_CERT_FILE replaces the system's bundle but for the bucket, and an unknown authority is rejected"
 }
 
 # So the checks before this one would have failed if Weir read the system's file.

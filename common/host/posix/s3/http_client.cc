@@ -82,14 +82,13 @@ class HttpClient::Transfer {
 
  private:
   void SetAuthorities(const std::string& ca_file) {
-    static const host::SystemAuthorities kSystem = host::FindSystemAuthorities();
-    if (kSystem.file) curl_.Set(CURLOPT_PROXY_CAINFO, kSystem.file->c_str());
+    static const std::optional<std::string> kBundle = host::FindSystemBundle();
+    if (kBundle) curl_.Set(CURLOPT_PROXY_CAINFO, kBundle->c_str());
     if (!ca_file.empty()) {
       curl_.Set(CURLOPT_CAINFO, ca_file.c_str());
-      return;
+    } else if (kBundle) {
+      curl_.Set(CURLOPT_CAINFO, kBundle->c_str());
     }
-    if (kSystem.file) curl_.Set(CURLOPT_CAINFO, kSystem.file->c_str());
-    if (kSystem.directory) curl_.Set(CURLOPT_CAPATH, kSystem.directory->c_str());
   }
 
   void SetConnectionOptions(const Options& options) {

@@ -19,37 +19,27 @@ constexpr std::array kBundles = {
     "/etc/ssl/cert.pem",                                  // Alpine and others
 };
 
-std::optional<std::string> Variable(const char* name) {
-  const char* value = std::getenv(name);
-  if (value == nullptr || *value == '\0') return std::nullopt;
-  return value;
+bool IsSet(const char* variable) {
+  const char* value = std::getenv(variable);
+  return value != nullptr && *value != '\0';
 }
 
-std::optional<std::string> FindBundle(const std::string& root) {
+}  // namespace
+
+std::optional<std::string> FindSystemBundle(const std::string& root) {
   for (const char* bundle : kBundles) {
     if (access((root + bundle).c_str(), R_OK) == 0) return root + bundle;
   }
   return std::nullopt;
 }
 
-}  // namespace
-
-SystemAuthorities FindSystemAuthorities(const std::string& root) {
-  const auto directory = Variable(X509_get_default_cert_dir_env());
-  if (const auto file = Variable(X509_get_default_cert_file_env())) {
-    return {.file = file, .directory = directory.value_or(X509_get_default_cert_dir())};
-  }
-  return {.file = FindBundle(root), .directory = directory};
-}
-
 bool TrustSystemAuthorities(SSL_CTX* tls) {
   if (SSL_CTX_set_default_verify_paths(tls) != 1) return false;
   // OpenSSL has then read its bundle, and parsing one takes tens of milliseconds.
-  if (Variable(X509_get_default_cert_file_env()) ||
-      access(X509_get_default_cert_file(), R_OK) == 0) {
+  if (IsSet(X509_get_default_cert_file_env()) || access(X509_get_default_cert_file(), R_OK) == 0) {
     return true;
   }
-  const auto bundle = FindBundle("");
+  const auto bundle = FindSystemBundle();
   if (!bundle || SSL_CTX_load_verify_file(tls, bundle->c_str()) == 1) return true;
   ERR_clear_error();
   return false;

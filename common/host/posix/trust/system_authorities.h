@@ -11,18 +11,11 @@
 
 namespace weir::host {
 
-struct SystemAuthorities {
-  // A PEM bundle.
-  std::optional<std::string> file;
-  // Certificates that are named by their hashes.
-  std::optional<std::string> directory;
-};
+// The path of the distribution's PEM bundle. A test passes a `root` to search below.
+std::optional<std::string> FindSystemBundle(const std::string& root = "");
 
-// SSL_CERT_FILE replaces the distribution's bundle. As in OpenSSL, it does not replace the
-// directory, which is SSL_CERT_DIR or OpenSSL's own. A test passes a `root` to search below.
-SystemAuthorities FindSystemAuthorities(const std::string& root = "");
-
-// Adds them to the authorities of `tls`. It is not a failure if the system has none.
+// Adds that bundle to the authorities of `tls`, or SSL_CERT_FILE instead. It is not a failure if
+// the system has none.
 bool TrustSystemAuthorities(SSL_CTX* tls);
 
 }  // namespace weir::host

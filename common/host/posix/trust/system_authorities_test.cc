@@ -2,7 +2,6 @@
 #include "common/host/posix/trust/system_authorities.h"
 
 #include <gtest/gtest.h>
-#include <openssl/x509.h>
 
 #include <cstdlib>
 #include <filesystem>
@@ -13,11 +12,7 @@ namespace {
 
 class SystemAuthoritiesTest : public testing::Test {
  protected:
-  void SetUp() override {
-    unsetenv("SSL_CERT_FILE");
-    unsetenv("SSL_CERT_DIR");
-    ASSERT_NE(mkdtemp(root_.data()), nullptr);
-  }
+  void SetUp() override { ASSERT_NE(mkdtemp(root_.data()), nullptr); }
   void TearDown() override { std::filesystem::remove_all(root_); }
 
   std::string Create(const std::string& name) const {
@@ -34,10 +29,9 @@ TEST_F(SystemAuthoritiesTest, FindsTheBundleOfEachDistribution) {
   for (const char* name : {"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
                            "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
                            "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"}) {
-    EXPECT_EQ(FindSystemAuthorities(root_).file, std::nullopt);
+    EXPECT_EQ(FindSystemBundle(root_), std::nullopt);
     const std::string bundle = Create(name);
-    EXPECT_EQ(FindSystemAuthorities(root_).file, bundle);
-    EXPECT_EQ(FindSystemAuthorities(root_).directory, std::nullopt);
+    EXPECT_EQ(FindSystemBundle(root_), bundle);
     std::filesystem::remove(bundle);
   }
 }
@@ -46,18 +40,7 @@ TEST_F(SystemAuthoritiesTest, SkipsALinkThatLeadsNowhere) {
   std::filesystem::create_directories(root_ + "/etc/ssl/certs");
   std::filesystem::create_symlink("gone", root_ + "/etc/ssl/certs/ca-certificates.crt");
   const std::string bundle = Create("/etc/ssl/ca-bundle.pem");
-  EXPECT_EQ(FindSystemAuthorities(root_).file, bundle);
-}
-
-TEST_F(SystemAuthoritiesTest, PrefersTheVariablesOfOpenSslUnlessTheyAreEmpty) {
-  const std::string bundle = Create("/etc/pki/tls/certs/ca-bundle.crt");
-  setenv("SSL_CERT_FILE", "", 1);
-  EXPECT_EQ(FindSystemAuthorities(root_).file, bundle);
-  setenv("SSL_CERT_FILE", "/own.pem", 1);
-  EXPECT_EQ(FindSystemAuthorities(root_).file, "/own.pem");
-  EXPECT_EQ(FindSystemAuthorities(root_).directory, X509_get_default_cert_dir());
-  setenv("SSL_CERT_DIR", "/own", 1);
-  EXPECT_EQ(FindSystemAuthorities(root_).directory, "/own");
+  EXPECT_EQ(FindSystemBundle(root_), bundle);
 }
 
 }  // namespace
