@@ -81,9 +81,8 @@ only to parts that Weir does not contain. Where Weir is installed, that file is 
 next to this list.
 
 To get the source of a package, including those under the GPL or the LGPL such as glibc, run
-\`apt-get source NAME=VERSION\` on that system. Debian keeps every earlier version at
-\`https://snapshot.debian.org/package/NAME/VERSION/\`. The shared libraries are separate files, which
-you may replace with your own builds.
+\`apt-get source NAME=VERSION\` on that system. Debian's snapshot archive keeps every earlier
+version. The shared libraries are separate files, which you may replace with your own builds.
 
 ## Compiled into the programs
 
