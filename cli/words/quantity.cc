@@ -27,9 +27,11 @@ Result<int64_t> ParseBytes(std::string_view text) {
   if (unit == "k" || unit == "K") factor = 1e3;
   if (unit == "M" || unit == "m") factor = 1e6;
   if (unit == "G" || unit == "g") factor = 1e9;
+  if (unit == "T" || unit == "t") factor = 1e12;
   if (unit == "Ki") factor = 1 << 10;
   if (unit == "Mi") factor = 1 << 20;
   if (unit == "Gi") factor = 1 << 30;
+  if (unit == "Ti") factor = int64_t{1} << 40;
   if (factor == 0 || number * factor > 9e18) return invalid();
   return static_cast<int64_t>(std::llround(number * factor));
 }

@@ -19,6 +19,8 @@ TEST(ParseBytes, TakesWhatPeopleWrite) {
   EXPECT_EQ(ParseBytes("3MB").value_or(-1), 3000000);
   EXPECT_EQ(ParseBytes("3MB/s").value_or(-1), 3000000);
   EXPECT_EQ(ParseBytes("64KiB").value_or(-1), 65536);
+  EXPECT_EQ(ParseBytes("2TB").value_or(-1), 2000000000000);
+  EXPECT_EQ(ParseBytes("1TiB").value_or(-1), 1099511627776);
   EXPECT_EQ(ParseBytes("1.5M").value_or(-1), 1500000);
 }
 
