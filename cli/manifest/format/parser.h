@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads manifests, and reports every mistake that can be found without a cluster. Pure: it reads
+// files of certificates through a function, and no secret at all.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "cli/manifest/format/object.h"
+
+namespace weir::cli::manifest {
+
+struct Manifest {
+  Objects objects;
+  Diagnostics mistakes;
+};
+
+using FileReader = std::function<Result<std::string>(const std::string& path)>;
+
+// Adds the objects of one file. Paths in it are relative to the directory of `file`.
+void ParseInto(Manifest& manifest, const std::string& file, std::string_view bytes,
+               const FileReader& read_file);
+
+}  // namespace weir::cli::manifest

@@ -1,0 +1,246 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/manifest/format/yaml_tree.h"
+
+#include <yaml-cpp/eventhandler.h>
+#include <yaml-cpp/exceptions.h>
+#include <yaml-cpp/mark.h>
+#include <yaml-cpp/parser.h>
+
+#include <algorithm>
+#include <cctype>
+#include <map>
+#include <optional>
+#include <sstream>
+#include <utility>
+
+#include "cli/encoding/saved_text.h"
+#include "common/flags/values.h"
+#include "common/text/utf8.h"
+
+namespace weir::cli::manifest {
+namespace {
+
+using Shape = YamlNode::Shape;
+
+constexpr std::string_view kNoBreakSpace = "\u00A0";
+constexpr size_t kDepthMax = 100;
+// Aliases of aliases grow exponentially.
+constexpr size_t kAliasedBytesMax = size_t{256} << 20;
+
+// What yaml-cpp would misread without an error.
+std::optional<std::string> FlawOf(std::string_view line) {
+  const auto is_control = [](unsigned char c) { return std::iscntrl(c) != 0 && c != '\t'; };
+  if (!IsUtf8(line) || line.contains('\0')) return "this is not UTF-8: save the file as UTF-8";
+  if (std::ranges::any_of(line, is_control)) return "this line has a control character: remove it";
+  const size_t start = line.find_first_not_of(" \t");
+  if (start == std::string_view::npos || line[start] == '#') return std::nullopt;
+  if (line.substr(0, start).contains('\t')) return "this line is indented with a tab: use spaces";
+  const size_t after_key = std::min(line.find(':'), line.size() - 1) + 1;
+  if (line.substr(start).starts_with(kNoBreakSpace) ||
+      line.substr(after_key).starts_with(kNoBreakSpace)) {
+    return "this line has a no-break space: use an ordinary space";
+  }
+  return std::nullopt;
+}
+
+std::expected<std::string, Diagnostic> CleanText(const std::string& file, std::string_view bytes) {
+  std::istringstream lines(AsUtf8WithLf(bytes));
+  std::string text;
+  int number = 0;
+  for (std::string line; std::getline(lines, line);) {
+    ++number;
+    // Files that were concatenated have a byte-order mark each.
+    if (line.starts_with("\xEF\xBB\xBF")) line.erase(0, 3);
+    if (auto flaw = FlawOf(line)) return std::unexpected(Diagnostic{{file, number}, *flaw});
+    // Only a blank line or a comment can still begin with a tab, which yaml-cpp trips over.
+    const size_t start = std::min(line.find_first_not_of(" \t"), line.size());
+    text += std::string(start, ' ') + line.substr(start) + '\n';
+  }
+  // Without this, yaml-cpp lets an unclosed quote swallow the rest of the file.
+  return text + "---\n";
+}
+
+// Its bytes in memory, or more than any budget if it is too deep.
+size_t WeightOf(const YamlNode& node, size_t depth) {
+  if (depth > kDepthMax) return kAliasedBytesMax + 1;
+  size_t weight = sizeof(node) + node.key.size() + node.text.size();
+  for (const YamlNode& child : node.children) weight += WeightOf(child, depth + 1);
+  return weight;
+}
+
+class TreeBuilder final : public YAML::EventHandler {
+ public:
+  explicit TreeBuilder(std::string file) : file_(std::move(file)) {}
+
+  void OnDocumentStart(const YAML::Mark& mark) override {
+    // yaml-cpp reports a stray comma as documents without end.
+    if (mark.pos == document_start_) Reject(mark.line + 1, "this is not YAML: remove the comma");
+    document_start_ = mark.pos;
+    anchors_.clear();
+  }
+  void OnDocumentEnd() override {}
+  void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    Add({.line = mark.line + 1}, anchor);
+  }
+  void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    const int line = mark.line + 1;
+    const auto found = anchors_.find(anchor);
+    if (found == anchors_.end()) return Reject(line, "an alias cannot be inside its own anchor");
+    aliased_bytes_ += WeightOf(found->second, open_.size());
+    if (aliased_bytes_ > kAliasedBytesMax) return Reject(line, "the aliases expand to too much");
+    YamlNode copy = found->second;
+    copy.line = line;
+    Add(std::move(copy), YAML::NullAnchor);
+  }
+  void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
+                const std::string& value) override {
+    CheckTag(mark, tag);
+    last_line_ = mark.line + 1;
+    if (tag == "?" && (value.starts_with("\u201C") || value.starts_with("\u2018"))) {
+      Reject(last_line_, "this line has curly quotes: use straight ones");
+    }
+    Add({.shape = Shape::kScalar, .line = last_line_, .text = value, .is_plain = tag == "?"},
+        anchor);
+  }
+  void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
+                       YAML::EmitterStyle::value /*style*/) override {
+    Open(Shape::kList, mark, tag, anchor);
+  }
+  void OnSequenceEnd() override { Close(); }
+  void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
+                  YAML::EmitterStyle::value /*style*/) override {
+    Open(Shape::kMap, mark, tag, anchor);
+  }
+  void OnMapEnd() override { Close(); }
+
+  void Reject(int line, std::string message) {
+    if (!mistake_) mistake_ = Diagnostic{{file_, line}, std::move(message)};
+  }
+  const std::optional<Diagnostic>& mistake() const { return mistake_; }
+  int last_line() const { return last_line_; }
+  std::vector<YamlNode> TakeDocuments() { return std::move(documents_); }
+
+ private:
+  struct Collection {
+    YamlNode node;
+    YAML::anchor_t anchor = YAML::NullAnchor;
+    // It waits for its value.
+    std::optional<YamlNode> key;
+    std::map<std::string, int> key_lines;
+    std::vector<YamlNode> merged;
+  };
+
+  void CheckTag(const YAML::Mark& mark, const std::string& tag) {
+    if (tag.size() <= 1 || tag == "tag:yaml.org,2002:str") return;
+    Reject(mark.line + 1, "tags are not supported: put a value that begins with ! in quotes");
+  }
+
+  void Open(Shape shape, const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor) {
+    CheckTag(mark, tag);
+    if (open_.size() >= kDepthMax) Reject(mark.line + 1, "this is nested too deeply");
+    open_.push_back({.node = {.shape = shape, .line = mark.line + 1}, .anchor = anchor});
+  }
+
+  void Close() {
+    Collection closed = std::move(open_.back());
+    open_.pop_back();
+    // A map's own keys take precedence, and then those that were merged first.
+    for (YamlNode& member : closed.merged) {
+      if (!closed.key_lines.try_emplace(member.key, member.line).second) continue;
+      closed.node.children.push_back(std::move(member));
+    }
+    Add(std::move(closed.node), closed.anchor);
+  }
+
+  void Add(YamlNode node, YAML::anchor_t anchor) {
+    if (mistake_) return;
+    if (anchor != YAML::NullAnchor) anchors_[anchor] = node;
+    if (open_.empty()) {
+      if (node.shape != Shape::kNull) documents_.push_back(std::move(node));
+    } else if (open_.back().node.shape == Shape::kList) {
+      open_.back().node.children.push_back(std::move(node));
+    } else {
+      AddToMap(open_.back(), std::move(node));
+    }
+  }
+
+  void AddToMap(Collection& map, YamlNode node) {
+    if (!map.key) {
+      if (node.shape != Shape::kScalar) Reject(node.line, "a key must be text: put it in quotes");
+      map.key = std::move(node);
+      return;
+    }
+    const YamlNode key = std::move(*map.key);
+    map.key.reset();
+    node.line = key.line;
+    if (key.is_plain && key.text == "<<") return Merge(map, node);
+    if (const auto [first, is_new] = map.key_lines.try_emplace(key.text, key.line); !is_new) {
+      return Reject(key.line, "the key " + flags::Printable(key.text) + " is already in line " +
+                                  std::to_string(first->second) +
+                                  (key.text == "kind" ? ": put a line --- between two objects"
+                                                      : ": remove one of them"));
+    }
+    node.key = key.text;
+    map.node.children.push_back(std::move(node));
+  }
+
+  void Merge(Collection& map, const YamlNode& value) {
+    const bool is_list = value.shape == Shape::kList;
+    for (const YamlNode& source : is_list ? value.children : std::vector<YamlNode>(1, value)) {
+      if (source.shape != Shape::kMap) return Reject(value.line, "<< takes a map, as in <<: *base");
+      map.merged.insert(map.merged.end(), source.children.begin(), source.children.end());
+    }
+  }
+
+  const std::string file_;
+  std::vector<YamlNode> documents_;
+  std::vector<Collection> open_;
+  std::map<YAML::anchor_t, YamlNode> anchors_;
+  std::optional<Diagnostic> mistake_;
+  size_t aliased_bytes_ = 0;
+  int document_start_ = -1;
+  int last_line_ = 1;
+};
+
+std::string AdviceFor(const std::string& error) {
+  if (error.starts_with(YAML::ErrorMsg::UNKNOWN_ANCHOR)) {
+    return "this alias has no anchor in its document: put a value that begins with * in quotes, "
+           "and objects that share an anchor into one list";
+  }
+  if (error == YAML::ErrorMsg::ALIAS_NOT_FOUND) return "put a value that begins with * in quotes";
+  if (error.starts_with(YAML::ErrorMsg::INVALID_ESCAPE)) {
+    return "a backslash in double quotes begins an escape: use single quotes";
+  }
+  return "this is not YAML (" + error +
+         "): check the indentation, colons, brackets and quotes in this line and those before it";
+}
+
+}  // namespace
+
+const YamlNode* YamlNode::Find(std::string_view member) const {
+  const auto found = std::ranges::find(children, member, &YamlNode::key);
+  return found == children.end() ? nullptr : &*found;
+}
+
+std::expected<std::vector<YamlNode>, Diagnostic> ParseYaml(const std::string& file,
+                                                           std::string_view bytes) {
+  const auto text = CleanText(file, bytes);
+  if (!text) return std::unexpected(text.error());
+  std::istringstream input(*text);
+  TreeBuilder builder(file);
+  try {
+    YAML::Parser parser(input);
+    while (!builder.mistake() && parser.HandleNextDocument(builder)) continue;
+  } catch (const YAML::Exception& error) {
+    const int last_line = std::max(1, static_cast<int>(std::ranges::count(*text, '\n')) - 1);
+    if (error.msg == YAML::ErrorMsg::DOC_IN_SCALAR) {
+      builder.Reject(builder.last_line(), "a quote in this line or a later one is not closed");
+    } else {
+      builder.Reject(std::clamp(error.mark.line + 1, 1, last_line), AdviceFor(error.msg));
+    }
+  }
+  if (const auto& mistake = builder.mistake()) return std::unexpected(*mistake);
+  return builder.TakeDocuments();
+}
+
+}  // namespace weir::cli::manifest

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// YAML documents as trees that know their lines, with aliases and merge keys resolved. Scalars stay
+// text, so that `no` and `007` are names. Pure.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/manifest/format/object.h"
+
+namespace weir::cli::manifest {
+
+struct YamlNode {
+  enum class Shape : uint8_t { kNull, kScalar, kList, kMap };
+
+  Shape shape = Shape::kNull;
+  // From 1. For a member of a map, it is the line of the key.
+  int line = 0;
+  std::string key;
+  std::string text;
+  // The scalar has no quotes, so a pattern may take it for a number.
+  bool is_plain = false;
+  std::vector<YamlNode> children;
+
+  // Null if this map has no such member.
+  const YamlNode* Find(std::string_view member) const;
+};
+
+// Empty documents are left out. The error quotes no value.
+std::expected<std::vector<YamlNode>, Diagnostic> ParseYaml(const std::string& file,
+                                                           std::string_view bytes);
+
+}  // namespace weir::cli::manifest
