@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/manifest/plan/plan.h"
+
+#include <gtest/gtest.h>
+
+#include "cli/manifest/format/parser.h"
+#include "proto/admin/mirrors.pb.h"
+
+namespace weir::cli::manifest {
+namespace {
+
+Objects ObjectsIn(const std::string& list) {
+  Manifest manifest;
+  ParseInto(manifest, "f", "[" + list + "]", {});
+  for (const Diagnostic& each : manifest.mistakes) ADD_FAILURE() << each.ToString();
+  return manifest.objects;
+}
+
+class Planning : public testing::Test {
+ protected:
+  void Has(const std::string& list) {
+    state_.objects = ObjectsIn(list);
+    state_.topics.clear();
+    for (auto& [id, object] : state_.objects) {
+      object.place = {};
+      if (id.kind != Kind::kTopic) continue;
+      state_.topics[id.name].inherited = {{"cleanup.policy", "delete"},
+                                          {"remote.log.delete.on.disable", "false"},
+                                          {"remote.storage.enable", "false"},
+                                          {"retention.bytes", "-1"},
+                                          {"retention.ms", "604800000"}};
+    }
+  }
+
+  // The mistakes if there are any, and otherwise the changes and warnings.
+  std::string Apply(const std::string& list, const std::vector<std::string>& prune = {}) {
+    options_.prune.clear();
+    for (const std::string& word : prune) options_.prune.push_back(*ParseSelector(word));
+    options_.read_secret = [](const SecretReference& reference) -> Result<std::string> {
+      if (reference.name == "SET") return "hidden\r\n";
+      return Invalid("it is not set");
+    };
+    plan_ = PlanChanges(ObjectsIn(list), state_, options_);
+    std::string text = plan_.mistakes.empty() ? TextOfChanges(plan_.changes, {}) : "";
+    for (const Diagnostic& each : plan_.mistakes.empty() ? plan_.warnings : plan_.mistakes) {
+      text += each.ToString() + "\n";
+    }
+    return text;
+  }
+
+  std::string Methods() const {
+    std::string text;
+    for (const Change& each : plan_.changes) {
+      text += each.call.method.substr(each.call.method.find('/') + 1) + " ";
+    }
+    return text;
+  }
+
+  ClusterState state_;
+  PlanOptions options_;
+  Plan plan_;
+};
+
+#define EXPECT_SAYS(text, words) EXPECT_PRED_FORMAT2(testing::IsSubstring, words, text)
+
+TEST_F(Planning, CreatesInTheOrderOfDependenciesAndDeletesLast) {
+  Has("{kind: topic, name: old}");
+  Apply(R"({kind: route, name: r, source: a, owner: u, rules: {target: b, pattern: {}}},
+           {kind: topic, name: a}, {kind: topic, name: b}, {kind: user, name: u, password-env: SET},
+           {kind: acl, name: u, allow: {operations: all, resources: 'topic:*'},
+            deny: {operations: read, resources: 'topic:x'}},
+           {kind: cluster, config: {num.partitions: 2}})",
+        {"topic"});
+  EXPECT_EQ(Methods(),
+            "UpdateConfigs CreateAcls CreateAcls CreateUser CreateTopic CreateTopic CreateRoute "
+            "SetRouteOwner DeleteTopic ");
+  EXPECT_EQ(plan_.changes.at(1).differences.at(0).key, "deny read on topic:x");
+  EXPECT_FALSE(plan_.changes.at(6).can_be_validated);
+}
+
+TEST_F(Planning, KeepsWhatTheFilesLeaveOutUntilItIsPruned) {
+  Has("{kind: topic, name: a, config: {retention.ms: 30d,"
+      " leader.replication.throttled.replicas: '0:1'}}, {kind: topic, name: b}");
+  EXPECT_EQ(Apply("{kind: topic, name: a}"),
+            "f:1: topic a keeps what the file does not list: retention.ms; --prune config resets "
+            "that\n");
+  options_.prunes_settings = true;
+  EXPECT_EQ(Apply("{kind: topic, name: a}"),
+            "~ topic a\n    - retention.ms: 30d\n    ! destroys records of a older than 7d\n");
+}
+
+TEST_F(Planning, KeepsTheMinimumOfInSyncReplicasThatANewClusterHas) {
+  Has("{kind: cluster, config: {min.insync.replicas: 2, num.partitions: 2}}");
+  EXPECT_EQ(Apply("{kind: cluster}", {"cluster"}), "~ cluster\n    - num.partitions: 2\n");
+}
+
+TEST_F(Planning, NamesTheRecordsThatASettingDestroys) {
+  for (const auto& [before, after, lost] : std::vector<std::array<std::string, 3>>{
+           {"", "retention.ms: 1d", "older than 1d"},
+           {"", "retention.ms: -1", ""},
+           {"retention.ms: -1", "retention.ms: 900d", "older than 900d"},
+           {"", "retention.bytes: 1GiB", "beyond 1GiB in a partition"},
+           {"", "cleanup.policy: compact", "whose key has a later record"},
+           {"cleanup.policy: compact", "retention.ms: 1d", ""},
+           {"cleanup.policy: compact", "cleanup.policy: delete", "older than 7d"},
+           {"remote.storage.enable: true", "remote.storage.enable: false", ""},
+           {"", "remote.log.delete.on.disable: true", ""},
+           {"remote.storage.enable: true, remote.log.delete.on.disable: true",
+            "remote.storage.enable: false", "that are only in the bucket"}}) {
+    Has("{kind: topic, name: a, config: {" + before + "}}");
+    Apply("{kind: topic, name: a, config: {" + after + "}}");
+    const std::vector<Loss>& losses = plan_.changes.at(0).losses;
+    EXPECT_EQ(losses.empty() ? "" : losses[0].what, lost.empty() ? "" : "records of a " + lost)
+        << before << " to " << after;
+  }
+}
+
+TEST_F(Planning, OverridesADefaultBeforeItLowersIt) {
+  Has("{kind: topic, name: a}, {kind: topic, name: b},"
+      "{kind: topic, name: c, config: {retention.ms: 2d}}");
+  EXPECT_EQ(Apply("{kind: cluster, config: {retention.ms: 1d}},"
+                  "{kind: topic, name: a, config: {retention.ms: 7d}}"),
+            "~ topic a\n    + retention.ms: 7d\n"
+            "~ cluster\n    + retention.ms: 1d\n    ! destroys records of b older than 1d\n");
+  state_.partial_kinds = {Kind::kTopic};
+  EXPECT_SAYS(Apply("{kind: cluster, config: {retention.ms: 1d}}"), "that you may not describe");
+}
+
+TEST_F(Planning, RefusesWhatCannotBeChanged) {
+  const std::string route = "{kind: route, name: r, source: a, rules: [";
+  const std::string one = "{target: b, pattern: {key: [x]}}";
+  const std::string two = "{target: b, pattern: {key: [y]}}";
+  Has("{kind: topic, name: a, partitions: 3, replicas: 3}," + route + one + "," + two + "]}");
+  EXPECT_SAYS(Apply("{kind: topic, name: a,\npartitions: 2}"), "f:2: topic a has 3 partitions");
+  EXPECT_SAYS(Apply("{kind: topic, name: a,\nreplicas: 2}"), "f:2: topic a has a replication");
+  EXPECT_SAYS(Apply("{kind: topic, name: x.y},\n{kind: topic, name: x_y}"), "f:2: topic x_y coll");
+  EXPECT_EQ(Apply(route + two + "," + one + "]}"), "");
+  EXPECT_SAYS(Apply(route + one + "]}"), "f:1: route r exists with other topics or rules");
+  EXPECT_SAYS(Apply(route + one + ",\n{target: b, pattern: {}}]}"), "f:2: route r exists");
+}
+
+TEST_F(Planning, PrunesOnlyWithinAScopeThatTheFilesKnow) {
+  Has("{kind: topic, name: a-1}, {kind: topic, name: a-2}, {kind: topic, name: a-copy},"
+      "{kind: topic, name: b}, {kind: role, name: r}");
+  state_.topics["a-copy"].is_mirrored = true;
+  EXPECT_EQ(Apply("{kind: topic, name: a-1}", {"topic:a-*", "route"}),
+            "- topic a-2\n    ! destroys all records of a-2\n");
+  EXPECT_SAYS(Apply("{kind: role, name: r}", {"topic"}), "--prune topic would remove all");
+  EXPECT_SAYS(Apply("{kind: role, name: r}", {"topic:b"}), "- topic b\n");
+  EXPECT_SAYS(Apply("{kind: topic, name: a-1},"
+                    "{kind: route, name: r, source: a-1, rules: {target: b, pattern: {}}}",
+                    {"topic"}),
+              "would delete topic b, which route r uses");
+}
+
+TEST_F(Planning, DoesNotLockTheCallerOut) {
+  const std::string right =
+      "{kind: acl, name: 'Role:ops', allow: {operations: alter, resources: cluster}},";
+  const std::string other = "{kind: acl, name: bob, allow: {operations: all, resources: cluster}},";
+  const std::string denial = "{kind: acl, name: '*', deny: {operations: all, resources: cluster}}";
+  Has(right + "{kind: role, name: ops, members: ci}, {kind: user, name: ci}");
+  state_.caller = {"User:ci", true, "",
+                   state_.objects.at({Kind::kAcl, "Role:ops"}).acls.begin()->second};
+  EXPECT_SAYS(Apply(other, {"acl"}), "would lock you out");
+  EXPECT_SAYS(Apply(denial), "would lock you out");
+  EXPECT_SAYS(Apply("{kind: role, name: ops, members: bob}", {"role"}), "would lock you out");
+  EXPECT_SAYS(Apply("{kind: role, name: new}", {"role"}), "would lock you out");
+  EXPECT_SAYS(Apply(other, {"user:ci"}), "as whom you are logged in");
+  EXPECT_SAYS(
+      Apply(other + "{kind: acl, name: ci, allow: {operations: all, resources: cluster}}", {"acl"}),
+      "- acl Role:ops");
+  state_.caller.deciding_rule.reset();
+  EXPECT_SAYS(Apply("{kind: acl, name: ci, allow: {operations: all, resources: cluster}}"),
+              "would lock you out");
+  state_.caller = {"User:ci", true, "User:ci"};
+  EXPECT_SAYS(Apply(denial), "+ deny: all on cluster");
+}
+
+TEST_F(Planning, ReadsASecretOnlyWhereItMustBeSent) {
+  const std::string mirror =
+      "{kind: mirror, name: m, source-mechanism: plain, source-user: u, source: ";
+  Has("{kind: user, name: old}," + mirror + "'a:1'}");
+  EXPECT_EQ(Apply("{kind: user, name: old, password-env: UNSET}"), "");
+  EXPECT_EQ(Apply(mirror + "'a:1', throttle: 1MB, source-password-env: UNSET}"),
+            "~ mirror m\n    + throttle: 1MB\n");
+  EXPECT_SAYS(Apply(mirror + "'b:1', source-password-env: SET}"), "+ source-password: (secret)");
+  EXPECT_FALSE(JsonOfChanges(plan_.changes).dump().contains("hidden"));
+  const auto& update =
+      dynamic_cast<const admin::UpdateMirrorRequest&>(*plan_.changes.at(0).call.request);
+  EXPECT_EQ(update.secrets().password(), "hidden");
+  EXPECT_SAYS(Apply("{kind: user, name: new}"), "add password-file: FILE or password-env:");
+  EXPECT_SAYS(Apply("{kind: user, name: new,\npassword-env: UNSET}"), "f:2: the password of user");
+  EXPECT_EQ(plan_.mistakes.size(), 1U);
+  options_.mode = Mode::kDryRun;
+  EXPECT_SAYS(Apply("{kind: user, name: new, password-env: UNSET}"), "+ user new");
+  options_.mode = Mode::kCheck;
+  EXPECT_SAYS(Apply("{kind: user, name: new}"), "+ user new");
+}
+
+TEST(PlaceOfRefusal, IsTheLineOfTheKeyThatTheClusterNamesFirst) {
+  const Change change{.place = {"f", 1},
+                      .differences = {{.key = "rule 1", .line = 2},
+                                      {.key = "rule 12", .line = 3},
+                                      {.key = "retention.ms", .line = 4},
+                                      {.key = "local.retention.ms", .line = 5},
+                                      {.key = "replicas", .line = 6}}};
+  EXPECT_EQ(PlaceOfRefusal(change, "", "rule 12: at $.a").line, 3);
+  EXPECT_EQ(PlaceOfRefusal(change, "", "local.retention.ms is above retention.ms").line, 5);
+  EXPECT_EQ(PlaceOfRefusal(change, "INVALID_REPLICATION_FACTOR", "too few nodes").line, 6);
+  EXPECT_EQ(PlaceOfRefusal(change, "", "denied").line, 1);
+}
+
+}  // namespace
+}  // namespace weir::cli::manifest

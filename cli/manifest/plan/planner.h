@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the steps of PlanChanges share. Pure. A Planner borrows its inputs.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "cli/manifest/plan/plan.h"
+
+namespace weir::cli::manifest {
+
+struct Planner {
+  const Objects& wanted;
+  const ClusterState& state;
+  const PlanOptions& options;
+  Plan plan = {};
+
+  // The reference is valid until the next call.
+  Change& Add(Action action, const Object& object, Stage stage, Differences differences, Call call);
+  void Reject(Place place, std::string message);
+
+  // An entry that `object` lacks is removed if it is pruned, and otherwise gets a warning.
+  Differences DiffEntries(const Object& object, const Object* live);
+  // Nothing if it cannot be had. That is then reported, as the mode demands.
+  std::optional<std::string> SecretOf(const Object& object, const std::string& key);
+  bool Deletes(const Id& id) const;
+};
+
+Differences DiffValues(const Values& before, const Values& after);
+
+// For an object of the manifest. `live` is null if the cluster lacks it. An acl, a quota and
+// settings are pruned as an object without entries.
+void PlanSettings(Planner& planner, const Object& object, const Object* live);
+void PlanTopic(Planner& planner, const Object& object, const Object* live);
+void PlanUser(Planner& planner, const Object& object, const Object* live);
+void PlanRole(Planner& planner, const Object& object, const Object* live);
+void PlanAcl(Planner& planner, const Object& object, const Object* live);
+void PlanQuota(Planner& planner, const Object& object, const Object* live);
+void PlanMirror(Planner& planner, const Object& object, const Object* live);
+void PlanRoute(Planner& planner, const Object& object, const Object* live);
+
+void PruneTopic(Planner& planner, const Object& live);
+void PruneUser(Planner& planner, const Object& live);
+void PruneRole(Planner& planner, const Object& live);
+void PruneMirror(Planner& planner, const Object& live);
+void PruneRoute(Planner& planner, const Object& live);
+
+// These judge the changes together.
+void FindLostRecords(Planner& planner);
+void CheckTopicNames(Planner& planner);
+void CheckTopicsInUse(Planner& planner);
+void CheckOwnAccess(Planner& planner);
+
+}  // namespace weir::cli::manifest

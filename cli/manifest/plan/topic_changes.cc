@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+// Topics, and the settings of all kinds that have them.
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "cli/manifest/format/setting.h"
+#include "cli/manifest/plan/planner.h"
+#include "cli/manifest/plan/retention.h"
+#include "common/metadata/cluster_config_table.h"
+#include "proto/admin/admin.pb.h"
+
+namespace weir::cli::manifest {
+namespace {
+
+void SetConfig(admin::Config& config, const std::string& key, const Value& value) {
+  config.set_key(key);
+  config.set_value(value.text);
+}
+
+// 0 asks for the cluster's default.
+int32_t CountOf(const Object& topic, const std::string& key) {
+  return topic.fields.contains(key) ? topic.Field(key).get<int32_t>() : 0;
+}
+
+void CreateTopic(Planner& planner, const Object& object) {
+  admin::CreateTopicRequest request;
+  request.set_topic(object.id.name);
+  request.set_partition_count(CountOf(object, "partitions"));
+  request.set_replication_factor(CountOf(object, "replicas"));
+  for (const auto& [key, value] : object.entries) SetConfig(*request.add_configs(), key, value);
+  Differences differences = DiffValues({}, object.fields);
+  std::ranges::move(DiffValues({}, object.entries), std::back_inserter(differences));
+  planner.Add(Action::kCreate, object, Stage::kTopics, std::move(differences),
+              Call::Of("Topics/CreateTopic", std::move(request)));
+}
+
+void PlanPartitions(Planner& planner, const Object& object, const Object& live) {
+  const int32_t count = CountOf(object, "partitions");
+  const int32_t present = CountOf(live, "partitions");
+  const Place place = object.PlaceOf("partitions");
+  if (count == 0 || count == present) return;
+  if (count < present) {
+    return planner.Reject(place, object.id.ToString() + " has " + live.Text("partitions") +
+                                     " partitions, and a topic cannot lose any: write " +
+                                     live.Text("partitions") + " or more");
+  }
+  admin::AddPartitionsRequest request;
+  request.set_name("topics/" + object.id.name);
+  request.set_partition_count(count);
+  planner.Add(Action::kUpdate, object, Stage::kPartitions,
+              {Difference{"partitions", present, count, place.line}},
+              Call::Of("Topics/AddPartitions", std::move(request)));
+}
+
+bool IsRetentionKey(const std::string& key) { return std::ranges::count(kRetentionKeys, key) > 0; }
+
+// Null if the object's settings do not change.
+using SettingChanges = std::map<Id, Change*>;
+Change* Find(const SettingChanges& changes, const Id& id) {
+  const auto found = changes.find(id);
+  return found == changes.end() ? nullptr : found->second;
+}
+
+// The settings that `change` sets, and without a value those that it resets.
+std::map<std::string, std::optional<std::string>> NewValuesOf(const Change* change) {
+  std::map<std::string, std::optional<std::string>> values;
+  if (change == nullptr) return values;
+  const auto& request = dynamic_cast<const admin::UpdateConfigsRequest&>(*change->call.request);
+  for (const admin::Config& config : request.set()) values[config.key()] = config.value();
+  for (const std::string& key : request.reset()) values[key] = std::nullopt;
+  return values;
+}
+
+// What is in effect for a topic once the given changes are made. Either may be null.
+SettingTexts RetentionAfter(const Object& live, SettingTexts settings, const Change* of_cluster,
+                            const Change* of_topic) {
+  const auto defaults = NewValuesOf(of_cluster);
+  const auto own = NewValuesOf(of_topic);
+  for (auto& [key, value] : settings) {
+    if (const auto found = defaults.find(key); found != defaults.end()) {
+      value = found->second.value_or(std::string(metadata::FindConfig(key)->default_value));
+    }
+    if (const auto found = own.find(key); found != own.end()) {
+      value = found->second.value_or(value);
+    } else if (live.entries.contains(key)) {
+      value = live.entries.at(key).text;
+    }
+  }
+  return settings;
+}
+
+// The two changes are separate calls, so what holds between them must not destroy records either.
+void FindLostRecordsOf(const Object& live, const TopicState& topic, Change* of_cluster,
+                       Change* of_topic) {
+  const SettingTexts before = RetentionAfter(live, topic.inherited, nullptr, nullptr);
+  const auto lost_after = [&](const Change* cluster, const Change* own) {
+    return RecordsLost(before, RetentionAfter(live, topic.inherited, cluster, own),
+                       topic.is_tiered);
+  };
+  std::set<std::string> lost = lost_after(of_cluster, of_topic);
+  if (of_topic != nullptr && !std::ranges::includes(lost, lost_after(of_cluster, nullptr))) {
+    of_topic->stage = Stage::kTopicsBeforeCluster;
+    lost.merge(lost_after(nullptr, of_topic));
+  }
+  Change* cause = of_topic != nullptr ? of_topic : of_cluster;
+  for (const std::string& which : lost) {
+    cause->losses.push_back({"records of " + live.id.name + " " + which, live.id.name});
+  }
+}
+
+}  // namespace
+
+void PlanSettings(Planner& planner, const Object& object, const Object* live) {
+  Differences differences = planner.DiffEntries(object, live);
+  if (differences.empty()) return;
+  const Kind kind = object.id.kind;
+  admin::UpdateConfigsRequest request;
+  request.set_name(ConfigsNameOf(object.id));
+  for (const Difference& each : differences) {
+    if (each.after.is_null()) {
+      request.add_reset(each.key);
+    } else {
+      SetConfig(*request.add_set(), each.key, object.entries.at(each.key));
+    }
+  }
+  const Stage stage = kind == Kind::kCluster ? Stage::kCluster
+                      : kind == Kind::kTopic ? Stage::kTopics
+                                             : Stage::kGroupsAndMirrors;
+  planner.Add(Action::kUpdate, object, stage, std::move(differences),
+              Call::Of("Configs/UpdateConfigs", std::move(request)));
+}
+
+void PlanTopic(Planner& planner, const Object& object, const Object* live) {
+  if (live == nullptr) return CreateTopic(planner, object);
+  if (object.fields.contains("replicas") && object.Field("replicas") != live->Field("replicas")) {
+    planner.Reject(object.PlaceOf("replicas"),
+                   object.id.ToString() + " has a replication factor of " + live->Text("replicas") +
+                       ": write that, or change it first with weir partition reassign");
+  }
+  PlanSettings(planner, object, live);
+  PlanPartitions(planner, object, *live);
+}
+
+void PruneTopic(Planner& planner, const Object& live) {
+  // By id, so that a topic which was recreated since the question stays.
+  admin::DeleteTopicRequest request;
+  request.set_topic_id(planner.state.topics.at(live.id.name).topic_id);
+  Change& change = planner.Add(Action::kDelete, live, Stage::kPrunedTopicsAndQuotas, {},
+                               Call::Of("Topics/DeleteTopic", std::move(request)));
+  change.losses.push_back({"all records of " + live.id.name, live.id.name});
+}
+
+void FindLostRecords(Planner& planner) {
+  SettingChanges changes;
+  for (Change& change : planner.plan.changes) {
+    const bool matters = change.call.method == "Configs/UpdateConfigs" &&
+                         std::ranges::any_of(change.differences, IsRetentionKey, &Difference::key);
+    if (matters) changes[change.id] = &change;
+  }
+  Change* of_cluster = Find(changes, {Kind::kCluster, ""});
+  planner.plan.affects_all_topics = of_cluster != nullptr;
+  bool has_unread_topics = planner.state.partial_kinds.contains(Kind::kTopic);
+  for (const auto& [name, topic] : planner.state.topics) {
+    const Id id{Kind::kTopic, name};
+    Change* of_topic = Find(changes, id);
+    if ((of_cluster == nullptr && of_topic == nullptr) || planner.Deletes(id)) continue;
+    if (topic.inherited.empty()) {
+      has_unread_topics = true;
+    } else {
+      FindLostRecordsOf(*planner.state.Find(id), topic, of_cluster, of_topic);
+    }
+  }
+  if (of_cluster != nullptr && has_unread_topics) {
+    of_cluster->losses.push_back({"whatever this removes from topics that you may not describe"});
+  }
+}
+
+// The cluster would notice this only after it has created the first of the two.
+void CheckTopicNames(Planner& planner) {
+  std::map<std::string, std::string> names;
+  for (const auto& [id, object] : planner.wanted) {
+    if (id.kind != Kind::kTopic) continue;
+    std::string metric_name = id.name;
+    std::ranges::replace(metric_name, '.', '_');
+    const auto [first, is_new] = names.try_emplace(metric_name, id.name);
+    if (is_new) continue;
+    planner.Reject(object.place, id.ToString() + " collides with " + first->second +
+                                     ": names must differ in more than '.' and '_'");
+  }
+}
+
+}  // namespace weir::cli::manifest
