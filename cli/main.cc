@@ -15,6 +15,7 @@
 #include "cli/debug/commands.h"
 #include "cli/dev/commands.h"
 #include "cli/generate/commands.h"
+#include "cli/manifest/commands.h"
 #include "cli/mirrors/commands.h"
 #include "cli/output/standard_output.h"
 #include "cli/placement/commands.h"
@@ -74,6 +75,8 @@ void AddCommands(CLI::App& app, Invocation& invocation) {
   AddAclCommands(app, invocation);
   AddRoleCommands(app, invocation);
   AddQuotaCommands(app, invocation);
+  AddExportCommand(app, invocation);
+  AddApplyCommand(app, invocation);
   AddCertCommands(app, invocation);
   AddProduceCommand(app, invocation);
   AddConsumeCommand(app, invocation);

@@ -19,6 +19,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from tests.cli.case import Case
 from tests.cli.decoding_cases import Decoding  # noqa: F401
 from tests.cli.dry_run_cases import DryRuns  # noqa: F401
+from tests.cli.manifest_cases import Manifests, SecureManifests  # noqa: F401
 from tests.cli.person import CTRL_C, Person
 from tests.cli.queue_cases import Queues  # noqa: F401
 from tests.cli.route_cases import Routes  # noqa: F401

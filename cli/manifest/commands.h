@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+// The commands that write a cluster's configuration to a manifest, and apply one.
+#pragma once
+
+#include "cli/command/commands.h"
+
+namespace weir::cli {
+
+void AddExportCommand(CLI::App& app, Invocation& invocation);
+void AddApplyCommand(CLI::App& app, Invocation& invocation);
+
+}  // namespace weir::cli

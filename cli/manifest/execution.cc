@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/manifest/execution.h"
+
+#include <google/protobuf/empty.pb.h>
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "cli/command/access_errors.h"
+#include "cli/manifest/side_by_side.h"
+#include "cli/security/security_change.h"
+#include "common/host/sleep.h"
+
+namespace weir::cli::manifest {
+namespace {
+
+using google::protobuf::Empty;
+using google::protobuf::Message;
+
+// Changes of one stage that go into one request.
+using Batch = std::span<Change>;
+
+std::vector<Batch> BatchesOf(std::span<Change> changes) {
+  std::vector<Batch> batches;
+  size_t rule_count = 0;
+  for (size_t i = 0; i < changes.size(); ++i) {
+    const Change& change = changes[i];
+    rule_count += change.differences.size();
+    if (i > 0 && change.id.kind == Kind::kAcl && changes[i - 1].id.kind == Kind::kAcl &&
+        changes[i - 1].stage == change.stage && rule_count <= kAclBatchMax) {
+      batches.back() = Batch(batches.back().data(), batches.back().size() + 1);
+    } else {
+      batches.push_back(changes.subspan(i, 1));
+      rule_count = change.differences.size();
+    }
+  }
+  return batches;
+}
+
+host::Task<void> AwaitAllNodes(Cluster& cluster) {
+  const auto newest = co_await Ask<admin::ListFeaturesResponse>(cluster, "Features/ListFeatures",
+                                                                admin::ListFeaturesRequest());
+  if (newest) co_await AwaitNodes(cluster, newest->metadata_index());
+}
+
+class Execution {
+ public:
+  Execution(Cluster& cluster, Changes& changes, bool only_validates)
+      : cluster_(cluster), changes_(changes), only_validates_(only_validates) {
+    for (const Change& change : changes) {
+      changes_mirror_ |=
+          change.stage == Stage::kGroupsAndMirrors && change.id.kind == Kind::kMirror;
+      if (change.id.kind != Kind::kCluster) continue;
+      for (const Difference& each : change.differences) cluster_keys_.push_back(each.key);
+    }
+  }
+
+  host::Task<bool> Run(std::span<Change> changes) {
+    const std::vector<Batch> batches = BatchesOf(changes);
+    co_return co_await SideBySide(cluster_.host, batches.size(),
+                                  [&](size_t i) { return RunBatch(batches[i]); });
+  }
+
+  // In the order of the changes, whichever failed first.
+  Diagnostics Failures() const {
+    Diagnostics failures;
+    for (const Change& change : changes_) {
+      if (const auto found = failures_.find(&change); found != failures_.end()) {
+        failures.push_back(found->second);
+      }
+    }
+    return failures;
+  }
+
+ private:
+  const Call& CallOf(const Change& change) const {
+    return only_validates_ && !change.can_be_validated ? change.partial_check : change.call;
+  }
+
+  // Null if there is nothing to send.
+  std::shared_ptr<Message> RequestOf(Batch batch) const {
+    if (CallOf(batch.front()).request == nullptr) return nullptr;
+    std::shared_ptr<Message> request(CallOf(batch.front()).request->New());
+    for (const Change& change : batch) request->MergeFrom(*CallOf(change).request);
+    if (only_validates_ && !batch.front().can_be_validated) return request;
+    const auto* fields = request->GetDescriptor();
+    const auto* reflection = request->GetReflection();
+    reflection->SetBool(request.get(), fields->FindFieldByName("validate_only"), only_validates_);
+    reflection->SetString(request.get(), fields->FindFieldByName("request_id"),
+                          cluster_.host.random.NextUuid().ToBytes());
+    return request;
+  }
+
+  // A mirror creates its topics in its own time.
+  bool PassesByItself(const Change& change, const client::Failure& failure) const {
+    return failure.reason == "THROTTLING_QUOTA_EXCEEDED" ||
+           (!only_validates_ && changes_mirror_ && change.stage == Stage::kRoutes &&
+            (failure.reason == "UNKNOWN_TOPIC_OR_PARTITION" ||
+             failure.reason == "UNKNOWN_TOPIC_ID"));
+  }
+
+  host::Task<client::Outcome<Empty>> Send(Batch batch) {
+    client::Routing::Patience patience = cluster_.patience;
+    // The node talks to the mirror's source, which can take far longer than --timeout.
+    if (batch.front().id.kind == Kind::kMirror) {
+      patience.overall += std::chrono::minutes(10);
+      patience.attempt = patience.overall;
+    }
+    client::Admin calls(cluster_.host, cluster_.routing, patience);
+    const Instant deadline = cluster_.host.clock.Now() + cluster_.patience.overall;
+    while (const std::shared_ptr<Message> request = RequestOf(batch)) {
+      auto sent = co_await host::Await<client::Outcome<Empty>>([&](auto done) {
+        calls.Call<Empty>(CallOf(batch.front()).method, *request, std::move(done));
+      });
+      if (sent || !PassesByItself(batch.front(), sent.error()) ||
+          cluster_.host.clock.Now() >= deadline) {
+        co_return sent;
+      }
+      co_await host::Sleep(cluster_.host, std::chrono::milliseconds(500));
+    }
+    co_return Empty();
+  }
+
+  // The cluster judges a value by bounds and defaults that this very plan may change.
+  bool AwaitsClusterSettings(const Change& change, const client::Failure& failure) const {
+    const auto is_named = [&](const std::string& key) { return failure.message.contains(key); };
+    return only_validates_ && change.stage > Stage::kCluster && !failure.is_access_error() &&
+           std::ranges::any_of(cluster_keys_, is_named);
+  }
+
+  // Returns whether to go on.
+  host::Task<bool> RunBatch(Batch batch) {
+    const auto sent = co_await Send(batch);
+    if (sent) {
+      for (Change& change : batch) {
+        if (!only_validates_) change.status = Status::kOk;
+        if (only_validates_ && change.can_be_validated) change.status = Status::kPossible;
+      }
+      co_return true;
+    }
+    const client::Failure& failure = sent.error();
+    if (AwaitsClusterSettings(batch.front(), failure)) co_return true;
+    // The refusal of a batch does not say whose rule it is about.
+    if (only_validates_ && batch.size() > 1 && !failure.is_transient() &&
+        !failure.is_access_error() && failure.reason != "SECURITY_DISABLED") {
+      const size_t half = batch.size() / 2;
+      co_return co_await RunBatch(batch.first(half)) && co_await RunBatch(batch.subspan(half));
+    }
+    Fail(batch, failure);
+    co_return only_validates_ && !failure.is_transient();
+  }
+
+  void Fail(Batch batch, const client::Failure& failure) {
+    const std::string error =
+        failure.message + (failure.reason.empty() ? "" : " (" + failure.reason + ")");
+    for (Change& change : batch) {
+      change.status =
+          failure.is_transient() && !only_validates_ ? Status::kUnknown : Status::kFailed;
+      change.error = error;
+    }
+    const Change& first = batch.front();
+    failures_[&first] = {PlaceOfRefusal(first, failure.reason, failure.message),
+                         first.id.ToString() + ": " + error + AccessAdvice(failure)};
+  }
+
+  Cluster& cluster_;
+  Changes& changes_;
+  const bool only_validates_;
+  bool changes_mirror_ = false;
+  std::vector<std::string> cluster_keys_;
+  std::map<const Change*, Diagnostic> failures_;
+};
+
+}  // namespace
+
+host::Task<Diagnostics> Validate(Cluster& cluster, Changes& changes) {
+  Execution execution(cluster, changes, /*only_validates=*/true);
+  co_await execution.Run(changes);
+  co_return execution.Failures();
+}
+
+host::Task<Diagnostics> Execute(Cluster& cluster, Changes& changes) {
+  for (Change& change : changes) change.status = Status::kPending;
+  Execution execution(cluster, changes, /*only_validates=*/false);
+  for (auto first = changes.begin(); first != changes.end();) {
+    const Stage stage = first->stage;
+    const auto end =
+        std::find_if(first, changes.end(), [&](const Change& each) { return each.stage != stage; });
+    // Nodes serve routes, from their own copy of the metadata.
+    if (first->id.kind == Kind::kRoute) co_await AwaitAllNodes(cluster);
+    if (!co_await execution.Run({first, end})) co_return execution.Failures();
+    first = end;
+  }
+  // The next command must find the changes, whichever node it asks.
+  co_await AwaitAllNodes(cluster);
+  co_return Diagnostics();
+}
+
+}  // namespace weir::cli::manifest

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+// Sends the changes of a plan to the cluster, and notes in each what became of it.
+#pragma once
+
+#include "cli/command/cluster.h"
+#include "cli/manifest/plan/change.h"
+
+namespace weir::cli::manifest {
+
+// Changes nothing, and returns every refusal. The cluster must know validate_only (CheckDryRun).
+host::Task<Diagnostics> Validate(Cluster& cluster, Changes& changes);
+
+// Stage by stage. It stops at the first failure, and returns those of the calls under way.
+host::Task<Diagnostics> Execute(Cluster& cluster, Changes& changes);
+
+}  // namespace weir::cli::manifest

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/manifest/manifest_files.h"
+
+#include <algorithm>
+#include <cctype>
+#include <cstdlib>
+#include <filesystem>
+#include <iostream>
+#include <iterator>
+#include <set>
+
+#include "cli/encoding/saved_text.h"
+#include "cli/manifest/format/rendering.h"
+#include "cli/output/whole_file.h"
+
+namespace weir::cli::manifest {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr char kStandardInput[] = "<stdin>";
+
+bool IsYamlFile(const fs::path& path) {
+  std::string extension = path.extension().string();
+  for (char& c : extension) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return extension == ".yaml" || extension == ".yml";
+}
+
+// Hidden entries are those of git and editors, and Kubernetes' second copy of a ConfigMap.
+Result<std::set<std::string>> FilesBelow(const std::string& directory) {
+  std::set<std::string> files;
+  std::error_code failure;
+  fs::recursive_directory_iterator at(directory, fs::directory_options::follow_directory_symlink,
+                                      failure);
+  for (; !failure && at != fs::recursive_directory_iterator(); at.increment(failure)) {
+    std::error_code ignored;
+    if (at->path().filename().string().starts_with('.')) {
+      at.disable_recursion_pending();
+    } else if (IsYamlFile(at->path()) && !at->is_directory(ignored)) {
+      files.insert(at->path().string());
+    }
+  }
+  if (failure) return Invalid("cannot read all of " + directory + ": " + failure.message());
+  if (files.empty()) return Invalid(directory + " has no file that ends in .yaml or .yml");
+  return files;
+}
+
+void CheckForPruning(Manifest& manifest, const std::string& file, const std::string& bytes,
+                     bool defines_nothing) {
+  if (defines_nothing) {
+    manifest.mistakes.push_back({{file, 1},
+                                 "this file defines nothing, and --prune would delete what it "
+                                 "used to define: restore it, or remove it"});
+  }
+  const std::string text = "\n" + AsUtf8WithLf(bytes);
+  const size_t mark = text.find("\n" + std::string(kIncompleteMark));
+  if (mark == std::string::npos) return;
+  const auto line = static_cast<int>(std::ranges::count(text.substr(0, mark + 1), '\n'));
+  manifest.mistakes.push_back({{file, line},
+                               "this export is incomplete, and --prune could delete what it lacks: "
+                               "add that, and remove these comments"});
+}
+
+void AddFile(Manifest& manifest, const std::string& file, bool will_prune) {
+  const Result<std::string> bytes =
+      file == kStandardInput
+          ? Result<std::string>(std::string(std::istreambuf_iterator<char>(std::cin), {}))
+          : ReadWholeFile(file);
+  if (!bytes) return manifest.mistakes.push_back({{}, bytes.error().message});
+  const size_t before = manifest.objects.size() + manifest.mistakes.size();
+  ParseInto(manifest, file, *bytes, ReadWholeFile);
+  const bool defines_nothing = manifest.objects.size() + manifest.mistakes.size() == before;
+  if (will_prune) CheckForPruning(manifest, file, *bytes, defines_nothing);
+}
+
+}  // namespace
+
+Manifest ReadManifest(const std::vector<std::string>& paths, bool will_prune) {
+  Manifest manifest;
+  // A file may be named both by itself and through its directory.
+  std::set<std::string> seen;
+  for (const std::string& path : paths) {
+    std::error_code ignored;
+    Result<std::set<std::string>> files =
+        std::set<std::string>{path == "-" ? kStandardInput : path};
+    if (path != "-" && fs::is_directory(path, ignored)) files = FilesBelow(path);
+    if (!files) {
+      manifest.mistakes.push_back({{}, files.error().message});
+      continue;
+    }
+    for (const std::string& file : *files) {
+      const std::string real = fs::canonical(file, ignored).string();
+      if (seen.insert(real.empty() ? file : real).second) AddFile(manifest, file, will_prune);
+    }
+  }
+  // It is what a failed command leaves in a pipe.
+  if (manifest.objects.empty() && manifest.mistakes.empty()) {
+    manifest.mistakes.push_back({{}, "the input defines nothing; weir export shows the format"});
+  }
+  return manifest;
+}
+
+Result<std::string> ReadSecret(const SecretReference& reference) {
+  if (reference.is_file) return ReadWholeFile(reference.name);
+  const char* value = std::getenv(reference.name.c_str());
+  if (value != nullptr) return std::string(value);
+  // The name is left out, since it may be the secret itself, put there by a template.
+  return Invalid("the environment has no variable of this name; write the name without $");
+}
+
+}  // namespace weir::cli::manifest
