@@ -26,8 +26,14 @@ def load(path):
 
 def meta_schemas():
     folder = Path(jsonschema.__file__).parent / "schemas"
-    schemas = [load(folder / f"{draft}.json") for draft in DRAFTS]
-    schemas += load(folder / "vocabularies.json").values()
+    if folder.is_dir():
+        schemas = [load(folder / f"{draft}.json") for draft in DRAFTS]
+        schemas += load(folder / "vocabularies.json").values()
+    else:
+        # From version 4.18 on, they are in a package of their own.
+        from jsonschema_specifications import REGISTRY
+
+        schemas = [REGISTRY.contents(uri) for uri in sorted(REGISTRY) if "draft-03" not in uri]
     return {schema.get("$id", schema.get("id")): schema for schema in schemas}
 
 
