@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Failbacks, which make a topic with records of its own follow a source.
+#include "proto/admin/routes.pb.h"
 #include "tests/mirroring/mirror_fixture.h"
 
 namespace weir::mirroring {
@@ -50,6 +51,29 @@ TEST_F(Failback, PreviewsWhatItRemovesAndCopiesOnlyTheDifference) {
   const ValuesByOffset records = east_.Read(kOrders);
   EXPECT_EQ(ValuesByOffset(records.find(101), records.end()),
             (ValuesByOffset{{101, "west"}, {103, "east"}}));
+}
+
+TEST_F(Failback, IsRefusedWhileARouteWritesToTheTopic) {
+  FailOverAndTurnAround({"lost"});
+  east_.CreateTopic("inbox");
+  auto route = Named<v1::CreateRouteRequest>("routes/all");
+  route.set_source("inbox");
+  route.add_rules()->set_pattern("{}");
+  route.mutable_rules(0)->set_target(kOrders);
+  east_.Call<v1::CreateRouteResponse>("Routes/CreateRoute", route);
+  for (const bool validate_only : {true, false}) {
+    const auto refused = FailBack(east_, 100, validate_only);
+    ASSERT_FALSE(refused);
+    EXPECT_THAT(refused.error().message, HasSubstr("weir route delete all"));
+  }
+  east_.Write("inbox", {"routed"});
+  EXPECT_TRUE(Eventually([&] { return east_.Read(kOrders).size() == 2; }));
+
+  east_.Call<v1::DeleteRouteResponse>("Routes/DeleteRoute",
+                                      Named<v1::DeleteRouteRequest>("routes/all"));
+  ASSERT_TRUE(FailBack(east_, 100));
+  AwaitCopy(west_, east_);
+  EXPECT_THAT(ValuesOf(east_.Read(kOrders)), ElementsAre("west"));
 }
 
 TEST_F(Failback, WaitsForAReplicaThatIsDown) {

@@ -15,6 +15,7 @@
 #include "controller/decide/decisions.h"
 #include "controller/decide/mirrors/changes.h"
 #include "controller/decide/mirrors/epochs.h"
+#include "controller/decide/mirrors/local_writers.h"
 
 namespace weir::decide {
 namespace {
@@ -44,6 +45,12 @@ Answer<void> CheckSourceTopic(const SourceTopic& source) {
     return Refuse(ErrorCode::kInvalidPartitions, "the source's topic has no partitions");
   }
   return CheckSourceEpoch(LeaderEpoch(std::ranges::max(source.source_epochs())));
+}
+
+Answer<void> CheckUnwritten(const LocalWriters& writers, const std::string& topic) {
+  const auto writer = writers.find(topic);
+  if (writer == writers.end()) return {};
+  return Refuse(ErrorCode::kPolicyViolation, writer->second);
 }
 
 // Adds the records of an ordinary command. Its new partitions begin above the source's epochs.
@@ -111,7 +118,10 @@ std::vector<std::string> CopySettings(Draft& step, const TopicId& id, const Sour
 class TopicSync {
  public:
   TopicSync(MirrorDraft& draft, int32_t replication_factor, uint64_t seed)
-      : draft_(draft), replication_factor_(replication_factor), random_(seed) {}
+      : draft_(draft),
+        routes_(RouteWriters(draft.image())),
+        replication_factor_(replication_factor),
+        random_(seed) {}
 
   void Sync(const SourceTopic& source) {
     const size_t partition_count = draft_.image().partitions.size();
@@ -164,6 +174,8 @@ class TopicSync {
   }
 
   Answer<void> Create(Draft& step, const TopicId& id, const SourceTopic& source) {
+    // A route outlives its target. A standby's groups, though, may name a dead-letter topic early.
+    if (auto unused = CheckUnwritten(routes_, source.name()); !unused) return unused;
     const WallTime now = draft_.now();
     const CreateTopic command{.name = source.name(),
                               .partition_count = source.source_epochs_size(),
@@ -203,12 +215,14 @@ class TopicSync {
   }
 
   MirrorDraft& draft_;
+  const LocalWriters routes_;
   const int32_t replication_factor_;
   std::mt19937_64 random_;
   size_t partition_reads_ = 0;
 };
 
-Answer<void> CheckHoldable(const MirrorDraft& draft, const SourceTopic& source) {
+Answer<void> CheckHoldable(const MirrorDraft& draft, const LocalWriters& writers,
+                           const SourceTopic& source) {
   if (auto valid = CheckSourceTopic(source); !valid) return valid;
   const Image& image = draft.image();
   const metadata::Topic* local = image.TopicNamed(source.name());
@@ -220,6 +234,10 @@ Answer<void> CheckHoldable(const MirrorDraft& draft, const SourceTopic& source) 
     return Refuse(ErrorCode::kPolicyViolation, "mirror " +
                                                    image.mirrored_topics.Find(local->id)->mirror +
                                                    " copies it; promote it there first");
+  }
+  // Nothing writes to a topic that is read-only already.
+  if (!image.IsMirrored(local->id)) {
+    if (auto unused = CheckUnwritten(writers, source.name()); !unused) return unused;
   }
   const int32_t count = image.PartitionCount(local->id);
   if (count > source.source_epochs_size()) {
@@ -289,10 +307,13 @@ void SyncTopics(MirrorDraft& draft, const MirrorRequest::Topics& source, uint64_
 }
 
 Answer<void> HoldTopics(MirrorDraft& draft, const MirrorRequest::Topics& source, uint64_t seed) {
+  LocalWriters writers = RouteWriters(draft.image());
+  writers.merge(DeadLetterWriters(draft.image()));
   // All are checked before the first is held, because they may take several entries.
   std::set<std::string> names;
   for (const SourceTopic& topic : source.topics()) {
-    if (auto fits = CheckHoldable(draft, topic); !fits) return RefuseHolding(topic, fits.error());
+    const Answer<void> fits = CheckHoldable(draft, writers, topic);
+    if (!fits) return RefuseHolding(topic, fits.error());
     if (names.insert(topic.name()).second) continue;
     return RefuseHolding(topic, {ErrorCode::kInvalidRequest, "it is named twice"});
   }

@@ -5,6 +5,8 @@
 #include <vector>
 
 #include "common/era/era.h"
+#include "common/metadata/route_records.h"
+#include "common/metadata/share_config.h"
 #include "common/metadata/snapshot.h"
 #include "controller/decide/mirrors/mirrors_fixture.h"
 
@@ -204,6 +206,49 @@ TEST_F(Mirrors, HoldAllTopicsOrNone) {
   EXPECT_THAT(Hold({fits, Source("absent", {0})}), StartsWith("UNKNOWN_TOPIC_OR_PARTITION"));
   EXPECT_THAT(Hold({fits, fits}), HasSubstr("twice"));
   EXPECT_FALSE(image().IsMirrored(Id("fits")));
+}
+
+TEST_F(Mirrors, NeitherHoldNorCreateTheTargetOfARoute) {
+  for (const char* topic : {"in", "out", "invalid"}) cluster_.Create(topic, 1, {});
+  cluster_.Write(metadata::ToRecord(metadata::Route{.name = "sorter",
+                                                    .created_in = image().index + 1,
+                                                    .source = "in",
+                                                    .source_id = Id("in"),
+                                                    .rules = {{"{}", "out"}, {"{}", "deleted"}},
+                                                    .invalid_target = "invalid",
+                                                    .is_paused = true}));
+  for (const char* target : {"out", "invalid"}) {
+    EXPECT_THAT(Hold({Source("in", {0}), Source(target, {0})}),
+                AllOf(StartsWith("POLICY_VIOLATION"), HasSubstr("weir route delete sorter")));
+  }
+  EXPECT_TRUE(image().mirrored_topics.empty());
+  EXPECT_EQ(Hold({Source("in", {0})}), "OK");
+  ASSERT_EQ(Sync({Source("deleted", {0})}), "OK");
+  EXPECT_THAT(omissions_, ElementsAre(StartsWith("deleted: route sorter writes to it")));
+
+  cluster_.Write(metadata::ToRemoveRouteRecord("sorter"));
+  EXPECT_EQ(Hold({Source("out", {0})}), "OK");
+  ASSERT_EQ(Sync({Source("deleted", {0})}), "OK");
+  EXPECT_TRUE(image().IsMirrored(Id("deleted")));
+}
+
+TEST_F(Mirrors, HoldNoWritableTopicThatGetsDeadLetters) {
+  const TieredMetadata::Settings accepts = {{metadata::kAcceptsDeadLetters, "true"}};
+  const auto send_to = [&](const std::string& topic) {
+    return cluster_.Submit(UpdateConfigs{.scope = metadata::ConfigScope::kGroup,
+                                         .resource = "workers",
+                                         .set = {{metadata::kDeadLetterTopicKey, topic}}});
+  };
+  for (const char* topic : {"dlq.dead", "dlq.default"}) cluster_.Create(topic, 1, accepts);
+  ASSERT_TRUE(send_to("dlq.dead"));
+  ASSERT_TRUE(cluster_.Configure("", {{"group.errors.deadletterqueue.topic.name", "dlq.default"}}));
+  EXPECT_THAT(Hold({Source("dlq.dead", {0})}), HasSubstr("dead letters of group workers"));
+  EXPECT_THAT(Hold({Source("dlq.default", {0})}), HasSubstr("dead letters of the cluster"));
+
+  ASSERT_TRUE(send_to("dlq.copy"));
+  EXPECT_EQ(Hold({Source("dlq.dead", {0})}), "OK");
+  ASSERT_EQ(Sync({Source("dlq.copy", {0}, accepts)}), "OK");
+  EXPECT_EQ(Hold({Source("dlq.copy", {0})}), "OK");
 }
 
 TEST_F(Mirrors, AloneAddPartitionsToTheirTopics) {
