@@ -1,14 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // Failbacks, which make a topic with records of its own follow a source.
+#include <optional>
+#include <string>
+
 #include "proto/admin/routes.pb.h"
+#include "proto/admin/tiering.pb.h"
 #include "tests/mirroring/mirror_fixture.h"
 
 namespace weir::mirroring {
 namespace {
 
 using std::chrono::seconds;
+using testing::AllOf;
 using testing::ElementsAre;
+using testing::EndsWith;
 using testing::HasSubstr;
+using testing::StartsWith;
 
 class Failback : public MirrorTest {
  protected:
@@ -21,7 +28,44 @@ class Failback : public MirrorTest {
     FailOver(west_);
     AwaitWritable(west_);
     west_.Write(kOrders, {"west"});
-    EXPECT_THAT(CreateMirror(east_, SpecOf(west_)).existing_topics(), ElementsAre(kOrders));
+    EXPECT_THAT(CreateMirror(east_, SpecOf(west_)).existing_topics(), testing::Contains(kOrders));
+  }
+};
+
+class TieredFailback : public Failback {
+ protected:
+  TieredFailback() {
+    east_.Configure("cluster", {{"weir.remote.loss.window.ms", "2000"}});
+    east_.Configure("topics/orders", {{"remote.storage.enable", "true"}});
+    east_.Write(kOrders, {"shared"});
+  }
+
+  // Of the east. Nothing while no remote log is active.
+  std::optional<Offset> RemoteEnd(const std::string& topic = kOrders) {
+    const PartitionId id{TopicId(east_.topic(topic).id), PartitionIndex(0)};
+    const metadata::RemoteLog* log = east_.image().remote_logs.Find(id);
+    return log != nullptr && log->is_active ? std::optional(log->end) : std::nullopt;
+  }
+  bool AwaitUpload(const std::string& topic = kOrders) {
+    const Offset end(east_.ReadLog(topic).high_watermark);
+    return Eventually([&] { return RemoteEnd(topic) == end; });
+  }
+  std::string WhyRefused(bool validate_only = false) {
+    const auto response = FailBack(east_, 100, validate_only);
+    return response ? "it is not refused" : response.error().message;
+  }
+  // It reads when the leader has the records only in the bucket.
+  void ExpectOnlyTheWestsRecords() {
+    AwaitCopy(west_, east_);
+    east_.Configure("topics/orders",
+                    {{"remote.storage.enable", "true"}, {"local.retention.ms", "1"}});
+    ASSERT_TRUE(AwaitUpload());
+    ASSERT_TRUE(Eventually([&] {
+      const auto tiering = east_.Call<v1::TopicTiering>(
+          "Tiering/GetTopicTiering", Named<v1::GetTopicTieringRequest>("topics/orders"));
+      return Offset(tiering.partitions(0).local_start_offset()) == RemoteEnd();
+    }));
+    EXPECT_THAT(ValuesOf(east_.Read(kOrders)), ElementsAre("shared", "west"));
   }
 };
 
@@ -165,6 +209,79 @@ TEST_F(Failback, SurvivesAPowerFailureWhileItTruncates) {
   const auto refused = east_.Produce(kOrders, BatchOf({"east"}, east_.now()));
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message, HasSubstr("read-only"));
+}
+
+TEST_F(TieredFailback, NamesEachTopicThatDiffersInTheBucketAndChangesNone) {
+  east_.CreateTopic("payments", 1, {{"remote.storage.enable", "true"}});
+  east_.CreateTopic("local");
+  FailOverAndTurnAround({"lost"});
+  for (const char* topic : {"payments", "local"}) east_.Write(topic, {"lost"});
+  ASSERT_TRUE(AwaitUpload());
+  ASSERT_TRUE(AwaitUpload("payments"));
+  for (const bool validate_only : {true, false}) {
+    EXPECT_THAT(WhyRefused(validate_only),
+                AllOf(StartsWith("orders-0"), HasSubstr("remote.storage.enable=false"),
+                      EndsWith("The same holds for payments")));
+  }
+  EXPECT_TRUE(east_.image().mirrored_topics.empty());
+  EXPECT_THAT(ValuesOf(east_.Read("local")), ElementsAre("lost"));
+}
+
+TEST_F(TieredFailback, SucceedsOnceTieringIsOff) {
+  FailOverAndTurnAround(Numbered("lost", 2));
+  ASSERT_TRUE(AwaitUpload());
+  east_.Configure("topics/orders", {{"remote.storage.enable", "false"}});
+  ASSERT_TRUE(Eventually([&] { return !RemoteEnd(); }));
+  ASSERT_TRUE(FailBack(east_, 2));
+  ExpectOnlyTheWestsRecords();
+}
+
+TEST_F(TieredFailback, IsReplacedByAFreshCopyOfADeletedTopic) {
+  FailOverAndTurnAround(Numbered("lost", 2));
+  ASSERT_TRUE(AwaitUpload());
+  east_.DeleteTopic(kOrders);
+  ExpectOnlyTheWestsRecords();
+}
+
+TEST_F(TieredFailback, RemovesWhatIsNotUploadedYet) {
+  ASSERT_TRUE(AwaitUpload());
+  east_.Configure("topics/orders", {{"remote.log.copy.disable", "true"}});
+  FailOverAndTurnAround(Numbered("lost", 2));
+  const std::string absent = east_.FollowerOf(kOrders);
+  east_.cluster().Kill(absent);
+  ASSERT_TRUE(FailBack(east_, 2));
+  east_.Configure("topics/orders", {{"remote.log.copy.disable", "false"}});
+  RunFor(seconds(15));
+  EXPECT_EQ(RemoteEnd(), Offset(1));
+  east_.Heal();
+  ExpectOnlyTheWestsRecords();
+}
+
+TEST_F(TieredFailback, RemovesNothingIfAnUploadOvertakesItsPreview) {
+  ASSERT_TRUE(AwaitUpload());
+  east_.Configure("topics/orders", {{"remote.log.copy.disable", "true"}});
+  FailOverAndTurnAround(Numbered("lost", 2));
+  west_.proxy().Delay(seconds(2));
+  auto request = Named<v1::FailBackMirrorRequest>(kMirror);
+  request.set_max_removed_offsets(2);
+  std::optional<client::Outcome<v1::FailBackMirrorResponse>> outcome;
+  client::Admin other(east_.agent().host(), east_.cluster().routing(), {kPatience, kPatience});
+  other.Call<v1::FailBackMirrorResponse>("Mirrors/FailBackMirror", request,
+                                         [&](auto got) { outcome = std::move(got); });
+  ASSERT_TRUE(Eventually([&] { return !east_.image().mirrored_topics.empty(); }));
+  east_.Configure("topics/orders", {{"remote.log.copy.disable", "false"}});
+  ASSERT_TRUE(Eventually([&] { return outcome.has_value(); }));
+  ASSERT_FALSE(*outcome);
+  EXPECT_THAT(outcome->error().message, AllOf(HasSubstr("in the bucket"), HasSubstr("HELD")));
+  west_.proxy().Reset();
+  RunFor(seconds(5));
+  EXPECT_THAT(ValuesOf(east_.Read(kOrders)), ElementsAre("shared", "lost0", "lost1"));
+  EXPECT_EQ(Describe(east_).topics(0).state(), v1::MirrorTopic::STATE_HELD);
+
+  east_.Configure("topics/orders", {{"remote.storage.enable", "false"}});
+  ASSERT_TRUE(Eventually([&] { return !RemoteEnd(); }));
+  ASSERT_TRUE(FailBack(east_, 2));
+  ExpectOnlyTheWestsRecords();
 }
 
 }  // namespace

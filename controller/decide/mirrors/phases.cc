@@ -172,7 +172,8 @@ Answer<void> CheckTruncatable(const Image& image, const PartitionId& id, Offset 
                 PartitionNameIn(image, id) + " would be truncated to offset " +
                     std::to_string(end.value()) + ", but its records up to " +
                     std::to_string(remote->end.value()) +
-                    " are in the bucket; delete the topic here so that it is copied afresh");
+                    " are in the bucket; set remote.storage.enable=false on it and wait until they "
+                    "are downloaded, or delete the topic here so that it is copied afresh");
 }
 
 Answer<void> SetPhase(MirrorDraft& draft, const MirrorRequest::Phase& change) {

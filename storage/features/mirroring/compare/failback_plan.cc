@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/mirroring/compare/failback_plan.h"
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <utility>
 
 #include "common/host/sleep.h"
@@ -17,6 +19,21 @@ namespace {
 // Each search waits for some round trips, and holds a batch of each side.
 constexpr int kParallelSearches = 4;
 constexpr size_t kSearchedSliceBytes = 16 << 10;
+constexpr size_t kNamedTopicsMax = 10;
+
+// The first topic's refusal, with the names of the others.
+Refusal Summarize(const std::map<std::string, Refusal>& by_topic) {
+  Refusal summary = by_topic.begin()->second;
+  const size_t named = std::min(by_topic.size(), kNamedTopicsMax);
+  auto topic = by_topic.begin();
+  for (size_t i = 1; i < named; ++i) {
+    summary.message += (i == 1 ? ". The same holds for " : ", ") + (++topic)->first;
+  }
+  if (named < by_topic.size()) {
+    summary.message += " and " + std::to_string(by_topic.size() - named) + " more topics";
+  }
+  return summary;
+}
 
 class FailbackPlanner {
  public:
@@ -46,6 +63,7 @@ class FailbackPlanner {
     for (int i = 0; i < kParallelSearches; ++i) searches.push_back(PlanRemaining());
     co_await host::All(std::move(searches));
     if (error_) co_return std::unexpected(*error_);
+    if (!in_bucket_.empty()) co_return std::unexpected(Summarize(in_bucket_));
     co_return std::move(partitions_);
   }
 
@@ -75,9 +93,9 @@ class FailbackPlanner {
         co_await FindSharedEnd(logs, {here, *there, copies_.contains(partition.id.topic)});
     if (!shared_end) co_return std::unexpected(shared_end.error());
     const Answer<Removal> removal = RemovalOf(partition, there->start, *shared_end);
-    if (!removal) co_return std::unexpected(removal.error());
+    if (!removal) in_bucket_.try_emplace(partition.name.topic, removal.error());
     partition.leader_epoch = here.leader_epoch;
-    partition.removal = *removal;
+    partition.removal = removal.value_or(Removal());
     co_return Answer<void>();
   }
 
@@ -106,6 +124,8 @@ class FailbackPlanner {
   std::map<kafka::client::TopicPartition, Answer<LogBounds>> source_bounds_;
   size_t next_ = 0;
   std::optional<Refusal> error_;
+  // By topic. The search goes on, so that the operator learns of all of them at once.
+  std::map<std::string, Refusal> in_bucket_;
 };
 
 }  // namespace

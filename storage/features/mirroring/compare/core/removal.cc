@@ -26,8 +26,10 @@ Answer<Removal> PlanRemoval(const RemovalInput& input) {
                 "it would have to be truncated to offset " +
                     std::to_string(removal.truncate_to->value()) + ", but its records up to " +
                     std::to_string(input.remote_log->end.value()) +
-                    " are in the bucket, where a failback cannot remove them; save what you need "
-                    "of the topic and delete it here, so that the mirror copies it afresh");
+                    " are in the bucket, where a failback cannot remove them. Set "
+                    "remote.storage.enable=false on the topic, and fail back when its records are "
+                    "downloaded; or save what you need and delete it here, so that a running "
+                    "mirror copies it afresh");
 }
 
 }  // namespace weir::mirror
