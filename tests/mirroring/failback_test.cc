@@ -138,6 +138,24 @@ TEST_F(Failback, WaitsForAReplicaThatIsDown) {
   EXPECT_THAT(ValuesOf(east_.Read(kOrders)), ElementsAre("shared", "west"));
 }
 
+TEST_F(Failback, TruncatesAReplicaThatWasDownAlsoIfTheLeaderRemovesNothing) {
+  west_.CreateTopic(kOrders);
+  west_.Write(kOrders, Numbered("west", 3));
+  CreateMirror(west_, SpecOf(east_));
+  west_.cluster().Kill(west_.FollowerOf(kOrders));
+  RunFor(seconds(10));
+  ASSERT_TRUE(FailBack(west_, 3));
+  RunFor(seconds(1));
+  // The second failback replaces the truncation that still waits for the replica.
+  east_.DeleteTopic(kOrders);
+  east_.CreateTopic(kOrders);
+  east_.Write(kOrders, Numbered("east", 5));
+  ASSERT_TRUE(FailBack(west_, 0));
+  RunFor(seconds(5));
+  west_.Heal();
+  ExpectExactCopy();
+}
+
 TEST_F(Failback, CanBeGivenUpByAFailoverWhileAReplicaIsDown) {
   east_.Write(kOrders, {"shared"});
   FailOverAndTurnAround(Numbered("lost", 5));

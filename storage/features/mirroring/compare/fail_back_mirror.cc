@@ -251,7 +251,9 @@ class Failback {
       added.set_topic_id(id.topic.ToBytes());
       added.set_partition(id.index.value());
       added.set_leader_epoch(leader_epoch.value());
-      if (removal.truncate_to) added.set_end(removal.truncate_to->value());
+      // Even if the leader removes nothing, a replica that is down may have other records beyond
+      // its end, in an epoch that the source uses too.
+      added.set_end(removal.truncate_to.value_or(removal.end).value());
     }
     return change;
   }

@@ -32,7 +32,7 @@ struct RemovalInput {
 };
 
 struct Removal {
-  // For the controller. Nothing: the log stays as it is.
+  // Nothing: the leader's log stays as it is.
   std::optional<Offset> truncate_to;
   // These offsets do not come back.
   Offset start;
