@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -324,12 +323,7 @@ std::optional<admin::v1::MirrorProblem> CopiedPartition::DescribeProblem() const
   const std::optional<Problem> problem = CurrentProblem();
   if (!problem) return std::nullopt;
   const Instant since = trouble_.error() ? trouble_.since() : untroubled_at_;
-  auto described = MessageOf(*problem, link_.name, core_.host.clock.Now() - since);
-  constexpr std::string_view kPlaceholder = " TOPIC";
-  if (const size_t at = described.next_step().find(kPlaceholder); at != std::string::npos) {
-    described.mutable_next_step()->replace(at, kPlaceholder.size(), " " + name_.topic);
-  }
-  described.set_topic(name_.topic);
+  auto described = MessageOf(*problem, link_.name, name_.topic, core_.host.clock.Now() - since);
   described.set_partition(name_.partition);
   return described;
 }

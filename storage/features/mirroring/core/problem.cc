@@ -11,7 +11,7 @@ namespace {
 
 constexpr size_t kProblemBytesMax = 1000;
 
-std::string UsualNextStep(Cause cause, const std::string& mirror) {
+std::string UsualNextStep(Cause cause, const std::string& mirror, const std::string& topic) {
   switch (cause) {
     case Causes::CAUSE_SOURCE_UNAVAILABLE:
       return "check the source and the network to it; if it is lost, run weir mirror failover " +
@@ -23,12 +23,12 @@ std::string UsualNextStep(Cause cause, const std::string& mirror) {
       return "give the source's address with weir mirror update " + mirror +
              ", or keep the copy with weir mirror failover " + mirror;
     case Causes::CAUSE_TOPIC_GONE:
-      return "keep the copy with weir mirror failover " + mirror +
-             " --topic TOPIC, or delete the topic here so that a new one is copied";
+      return "keep the copy with weir mirror failover " + mirror + " --topic " + topic +
+             ", or delete the topic here so that a new one is copied";
     case Causes::CAUSE_DIVERGED:
       return "the copy may have the only one of these records: keep them with weir mirror "
              "failover " +
-             mirror + " --topic TOPIC, or remove them with weir mirror failback " + mirror;
+             mirror + " --topic " + topic + ", or remove them with weir mirror failback " + mirror;
     case Causes::CAUSE_EXPIRED:
       return "go on without them with weir mirror update " + mirror +
              " --skip-expired, or delete the topic here so that it is copied afresh";
@@ -69,15 +69,16 @@ Problem SourceProblem(const Refusal& refusal) {
   }
 }
 
-admin::v1::MirrorProblem MessageOf(const Problem& problem, std::string_view mirror, Duration age) {
+admin::v1::MirrorProblem MessageOf(const Problem& problem, const std::string& mirror,
+                                   const std::string& topic, Duration age) {
   admin::v1::MirrorProblem message;
   message.set_cause(problem.cause);
   message.set_message(Printable(problem.message));
-  message.set_next_step(problem.next_step.empty()
-                            ? UsualNextStep(problem.cause, std::string(mirror))
-                            : Printable(problem.next_step));
+  message.set_next_step(Printable(
+      problem.next_step.empty() ? UsualNextStep(problem.cause, mirror, topic) : problem.next_step));
   message.set_age_ms(std::chrono::duration_cast<std::chrono::milliseconds>(age).count());
   message.set_needs_action(problem.needs_action());
+  message.set_topic(topic);
   message.set_partition(-1);
   return message;
 }

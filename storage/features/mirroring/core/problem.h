@@ -30,7 +30,8 @@ std::string Printable(std::string_view text);
 // For a failure of the Kafka client, or an error code of the source.
 Problem SourceProblem(const Refusal& refusal);
 
-// It concerns the whole mirror until the caller sets a topic. Its texts are printable ASCII.
-admin::v1::MirrorProblem MessageOf(const Problem& problem, std::string_view mirror, Duration age);
+// Without a topic, it concerns the whole mirror. Its texts are printable ASCII.
+admin::v1::MirrorProblem MessageOf(const Problem& problem, const std::string& mirror,
+                                   const std::string& topic, Duration age);
 
 }  // namespace weir::mirror

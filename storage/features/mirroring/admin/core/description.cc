@@ -64,8 +64,7 @@ MirrorPartition DescribePartition(const metadata::Image& image, const PartitionI
   if (topic.is_read_only() && image.partitions.Find(id)->leader == kNoNode) {
     MirrorProblem& problem = *partition.mutable_problem();
     problem = MessageOf({Causes::CAUSE_LOCAL, "the partition has no leader in this cluster"},
-                        topic.mirror, {});
-    problem.set_topic(image.topics.Find(id.topic)->name);
+                        topic.mirror, image.topics.Find(id.topic)->name, {});
     problem.set_partition(id.index.value());
   }
   return partition;

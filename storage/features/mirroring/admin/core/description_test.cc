@@ -40,8 +40,7 @@ class Description : public testing::Test {
   void ReportProblem(const std::string& name, Cause cause) {
     const TopicId topic = AddTopic(name);
     for (const int index : {0, 1}) {
-      auto& problem = *Report(topic, index, 0).mutable_problem() = MessageOf({cause, ""}, "m", {});
-      problem.set_topic(name);
+      *Report(topic, index, 0).mutable_problem() = MessageOf({cause, ""}, "m", name, {});
     }
   }
   admin::v1::GetMirrorResponse Describe(const std::string& topic = "") const {

@@ -93,9 +93,7 @@ node::v1::ReadSyncResponse SyncStatus::Describe(const metadata::Image& image,
   std::map<Cause, int> counts;
   ForEachProblem([&](const std::string& topic, const Lasting& lasting) {
     if (++counts[lasting.problem.cause] > kProblemsPerCauseMax && !topic.empty()) return;
-    admin::v1::MirrorProblem& problem = *response.add_problems();
-    problem = MessageOf(lasting.problem, mirror, now - lasting.since);
-    problem.set_topic(topic);
+    *response.add_problems() = MessageOf(lasting.problem, mirror, topic, now - lasting.since);
   });
 
   for (const LocalTopic& topic :
@@ -118,7 +116,7 @@ std::vector<node::v1::MirrorReport> SyncStatus::Reports(const metadata::Mirror& 
     if (age < (lasting.problem.needs_action() ? kPropagationTime : kTransientTime)) return;
     auto& [report, count] = by_cause[lasting.problem.cause];
     if (++count > 1) return;
-    const admin::v1::MirrorProblem problem = MessageOf(lasting.problem, mirror.name, age);
+    const admin::v1::MirrorProblem problem = MessageOf(lasting.problem, mirror.name, topic, age);
     report.set_mirror(mirror.name);
     report.set_mirror_created_in(mirror.created_in.value());
     report.set_cause(problem.cause());

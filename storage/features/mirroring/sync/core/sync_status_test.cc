@@ -60,6 +60,15 @@ TEST_F(SyncStatusTest, SumsUpTheProblemsOfManyTopics) {
   EXPECT_TRUE(Reports(1).at(0).needs_action());
 }
 
+TEST_F(SyncStatusTest, NamesTheTopicInTheNextStep) {
+  RoundResult result;
+  result.problems.emplace("orders", Problem{Causes::CAUSE_TOPIC_GONE, "deleted"});
+  Record(SyncPart::kTopics, result, 0);
+  EXPECT_EQ(Describe(1).problems(0).topic(), "orders");
+  EXPECT_TRUE(Describe(1).problems(0).next_step().contains("failover m --topic orders,"));
+  EXPECT_TRUE(Reports(1).at(0).next_step().contains("failover m --topic orders,"));
+}
+
 TEST_F(SyncStatusTest, SaysWhatATopicWaitsForInItsCurrentPhase) {
   LocalTopic topic = AddTopic("orders", 1, metadata::MirrorPhase::kPromoting);
   AddTopic("other", 1);
