@@ -43,7 +43,7 @@ std::string UsualNextStep(Cause cause, const std::string& mirror, const std::str
 
 }  // namespace
 
-std::string Printable(std::string_view text) {
+std::string AsciiExcerpt(std::string_view text) {
   std::string printable = Excerpt(text, kProblemBytesMax);
   std::ranges::replace_if(
       printable, [](unsigned char byte) { return byte < ' ' || byte > '~'; }, '?');
@@ -73,8 +73,8 @@ admin::v1::MirrorProblem MessageOf(const Problem& problem, const std::string& mi
                                    const std::string& topic, Duration age) {
   admin::v1::MirrorProblem message;
   message.set_cause(problem.cause);
-  message.set_message(Printable(problem.message));
-  message.set_next_step(Printable(
+  message.set_message(AsciiExcerpt(problem.message));
+  message.set_next_step(AsciiExcerpt(
       problem.next_step.empty() ? UsualNextStep(problem.cause, mirror, topic) : problem.next_step));
   message.set_age_ms(std::chrono::duration_cast<std::chrono::milliseconds>(age).count());
   message.set_needs_action(problem.needs_action());

@@ -25,7 +25,7 @@ struct Problem {
 };
 
 // At most about 1,000 characters of printable ASCII, for a text that quotes somebody else.
-std::string Printable(std::string_view text);
+std::string AsciiExcerpt(std::string_view text);
 
 // For a failure of the Kafka client, or an error code of the source.
 Problem SourceProblem(const Refusal& refusal);

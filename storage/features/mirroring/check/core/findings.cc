@@ -29,12 +29,12 @@ void CheckFindings::PutInto(admin::v1::CheckMirrorResponse& response) const {
       added.set_next_step("check fewer topics at a time");
       return;
     }
-    std::string message = Printable(finding.message) + Printable(names.first);
+    std::string message = AsciiExcerpt(finding.message) + AsciiExcerpt(names.first);
     if (names.count > kShownNamesMax) {
       message += " and " + std::to_string(names.count - kShownNamesMax) + " more";
     }
     added.set_message(message);
-    added.set_next_step(Printable(finding.next_step));
+    added.set_next_step(AsciiExcerpt(finding.next_step));
   }
 }
 
