@@ -29,9 +29,9 @@ Answer<void> CheckHttpAuthorities(const host::Host& host, const std::string& pem
 
 AdminCall<MetadataPtr> TryLogin(const MirrorDirectory& mirrors, Definition definition,
                                 std::string cluster_id) {
-  return mirrors.WithSource<MetadataPtr>(std::move(definition), std::move(cluster_id),
-                                         kLoginTimeMax,
-                                         std::bind_front(&MirrorDirectory::LogIn, &mirrors));
+  return mirrors.WithSource<MetadataPtr>(
+      std::move(definition), std::move(cluster_id), kLoginTimeMax,
+      [&mirrors](const Link& link) { return mirrors.LogIn(link.client); });
 }
 
 ChangeMirrorRequest::Definition RecordOf(const Definition& definition,
@@ -43,22 +43,23 @@ ChangeMirrorRequest::Definition RecordOf(const Definition& definition,
   return record;
 }
 
-v1::CreateMirrorResponse Preview(const storage::ShardCore& core, const std::string& mirror,
-                                 v1::MirrorSpec spec,
-                                 const kafka::client::ClusterMetadata& source) {
-  const metadata::Image& image = core.image();
-  ExcludeAuditTopic(core, spec);
+AdminCall<v1::CreateMirrorResponse> Preview(const MirrorDirectory* mirrors, std::string mirror,
+                                            Link link) {
+  const auto source = co_await mirrors->LogIn(link.client);
+  if (!source) co_return std::unexpected(source.error());
+  const metadata::Image& image = mirrors->image();
   v1::CreateMirrorResponse response;
-  response.set_source_cluster_id(source.cluster_id);
-  for (const auto& [name, topic] : source.topics) {
-    if (topic.is_internal || topic.error != ErrorCode::kNone || !CopiesTopic(spec, name)) continue;
+  response.set_source_cluster_id((*source)->cluster_id);
+  for (const auto& [name, topic] : (*source)->topics) {
+    if (topic.is_internal || topic.error != ErrorCode::kNone) continue;
+    if (!CopiesTopic(link.spec, name)) continue;
     response.set_topic_count(response.topic_count() + 1);
     const metadata::Topic* here = image.TopicNamed(name);
     if (here == nullptr || response.existing_topics_size() == kExistingTopicsMax) continue;
     const metadata::MirroredTopic* copy = image.mirrored_topics.Find(here->id);
     if (copy == nullptr || copy->mirror != mirror) response.add_existing_topics(name);
   }
-  return response;
+  co_return response;
 }
 
 template <class Response, class Request>
@@ -98,11 +99,11 @@ AdminCall<v1::CreateMirrorResponse> CreateMirror(MirrorDirectory mirrors,
     co_return Refuse(ErrorCode::kDuplicateResource,
                      "mirror " + *name + " exists already; change it with weir mirror update");
   }
-  const auto source = co_await TryLogin(mirrors, *definition, "");
+  const auto preview = co_await mirrors.WithSource<v1::CreateMirrorResponse>(
+      *definition, "", kLoginTimeMax, std::bind_front(Preview, &mirrors, *name));
   // A repeated request has succeeded, whether or not the source responds now.
-  if (!source && !existing) co_return std::unexpected(source.error());
-  v1::CreateMirrorResponse response;
-  if (source) response = Preview(mirrors.core(), *name, definition->spec, **source);
+  if (!preview && !existing) co_return preview;
+  v1::CreateMirrorResponse response = preview.value_or(v1::CreateMirrorResponse());
   if (existing) response.set_source_cluster_id(existing->source_cluster_id);
   ChangeMirrorRequest change;
   change.set_name(*name);

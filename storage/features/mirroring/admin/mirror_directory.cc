@@ -11,7 +11,6 @@
 #include "common/security/admin/redaction.h"
 #include "storage/features/mirroring/core/problem.h"
 #include "storage/features/mirroring/link/cluster_calls.h"
-#include "storage/features/mirroring/link/link.h"
 #include "storage/internal_client/lookups.h"
 
 namespace weir::mirror {
@@ -180,15 +179,14 @@ Answer<std::shared_ptr<MirrorDirectory::Visit>> MirrorDirectory::BeginVisit(
                   "the node is serving too many calls that read a source; try again in a moment");
   }
   const host::Host& host = core_->host;
-  kafka::client::Client client(
-      host, ClientConfigOf(definition.spec.source(), definition.secrets, std::move(cluster_id)));
-  auto visit = std::make_shared<Visit>(Visit{*std::move(slot), std::move(client)});
+  Link link = OpenLink(*core_, definition.spec, definition.secrets, std::move(cluster_id));
+  auto visit = std::make_shared<Visit>(Visit{*std::move(slot), std::move(link)});
   // The client's own timeouts begin again with each byte, so a source could keep the slot for ever.
   host.strand.RunAt(host.clock.Now() + time_max, [weak = std::weak_ptr(visit)] {
     const auto running = weak.lock();
     if (!running) return;
     running->is_overdue = true;
-    running->client.Close();
+    running->link.client.Close();
   });
   return visit;
 }

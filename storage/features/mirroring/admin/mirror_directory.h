@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the methods of weir.admin.v1.Mirrors share: finding a mirror, changing it at the controller,
-// and a client of a source for one call. It is a value on the shard's strand, and its tasks borrow
+// and a link to a source for one call. It is a value on the shard's strand, and its tasks borrow
 // it.
 #pragma once
 
@@ -15,6 +15,7 @@
 #include "proto/node/mirror_changes.pb.h"
 #include "storage/features/mirroring/admin/core/definition.h"
 #include "storage/features/mirroring/admin/core/description.h"
+#include "storage/features/mirroring/link/link.h"
 #include "storage/kafka/client/client.h"
 #include "storage/shard/shard_core.h"
 
@@ -62,15 +63,15 @@ class MirrorDirectory {
     return Change(std::move(change));
   }
 
-  // Runs `use` with a client of its own, which is closed when `use` ends or `time_max` is over.
+  // Runs `use` with a link of its own, which is closed when `use` ends or `time_max` is over.
   // Only a few such calls run at once. Without a `cluster_id`, any cluster is accepted.
   template <class T>
   AdminCall<T> WithSource(Definition definition, std::string cluster_id, Duration time_max,
-                          std::function<AdminCall<T>(kafka::client::Client)> use) const {
+                          std::function<AdminCall<T>(Link)> use) const {
     const auto visit = BeginVisit(definition, std::move(cluster_id), time_max);
     if (!visit) co_return std::unexpected(visit.error());
-    Answer<T> result = co_await use((*visit)->client);
-    (*visit)->client.Close();
+    Answer<T> result = co_await use((*visit)->link);
+    (*visit)->link.client.Close();
     if (!result && (*visit)->is_overdue) co_return std::unexpected(Overdue(time_max));
     co_return result;
   }
@@ -81,7 +82,7 @@ class MirrorDirectory {
  private:
   struct Visit {
     std::shared_ptr<const void> slot;
-    kafka::client::Client client;
+    Link link;
     bool is_overdue = false;
   };
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/mirroring/check/check_mirror.h"
-#include "storage/features/mirroring/link/link.h"
 
 #include <algorithm>
 #include <chrono>
@@ -93,19 +92,18 @@ host::Task<Answer<int64_t>> ReadFreeBytes(const storage::ShardCore* core, host::
 
 class SourceCheck {
  public:
-  SourceCheck(const MirrorDirectory& mirrors, host::Caller caller, Definition definition)
-      : mirrors_(mirrors), caller_(std::move(caller)), definition_(std::move(definition)) {
-    ExcludeAuditTopic(mirrors.core(), definition_.spec);
-  }
+  SourceCheck(const MirrorDirectory& mirrors, host::Caller caller, Link link)
+      : mirrors_(mirrors), caller_(std::move(caller)), link_(std::move(link)) {}
 
-  AdminCall<CheckMirrorResponse> Run(Client client) {
+  AdminCall<CheckMirrorResponse> Run() {
+    const Client& client = link_.client;
     const auto described = co_await mirrors_.LogIn(client);
     if (!described) co_return std::unexpected(described.error());
     const SourceCluster source{mirrors_.core().host, client, *described};
     survey_.cluster_id = source.metadata->cluster_id;
     survey_.broker_count = static_cast<int32_t>(source.metadata->brokers.size());
     survey_.has_schemas_topic = source.metadata->topics.contains("_schemas");
-    for (const std::string& name : MatchingTopics(definition_.spec, *source.metadata)) {
+    for (const std::string& name : MatchingTopics(link_.spec, *source.metadata)) {
       survey_.topics.try_emplace(name);
     }
     // A broker or a registry that does not respond holds up only one of these.
@@ -116,7 +114,7 @@ class SourceCheck {
     parts.push_back(Beside(SurveyRegistry()));
     co_await host::All(std::move(parts));
     survey_.free_bytes = co_await ReadFreeBytes(&mirrors_.core(), caller_);
-    auto assess = [spec = definition_.spec, image = mirrors_.image(), survey = std::move(survey_)] {
+    auto assess = [spec = link_.spec, image = mirrors_.image(), survey = std::move(survey_)] {
       return Assess(spec, image, survey);
     };
     co_return co_await host::Computed(source.host.work, std::move(assess));
@@ -132,8 +130,7 @@ class SourceCheck {
 
   // The offsets of some groups show whether they can be read at all.
   host::Task<void> SurveyGroups(SourceCluster source) {
-    GroupListing listing =
-        co_await ListSourceGroups(source.client, source.metadata, definition_.spec);
+    GroupListing listing = co_await ListSourceGroups(source.client, source.metadata, link_.spec);
     survey_.group_count = static_cast<int32_t>(listing.groups.size());
     survey_.groups_error = listing.error;
     if (listing.error || listing.groups.empty()) co_return;
@@ -147,16 +144,16 @@ class SourceCheck {
   }
 
   host::Task<void> SurveySecurity(Client client) {
-    if (!definition_.spec.exclude_acls()) survey_.acls = co_await ReadSourceAcls(client);
+    if (!link_.spec.exclude_acls()) survey_.acls = co_await ReadSourceAcls(client);
     survey_.scram_users = co_await ReadScramUsers(client);
     survey_.quota_count = co_await CountQuotas(client);
   }
 
   host::Task<void> SurveyRegistry() {
-    const admin::v1::MirrorSource& source = definition_.spec.source();
+    const admin::v1::MirrorSource& source = link_.spec.source();
     if (source.schema_registry_url().empty()) co_return;
     const auto subjects =
-        co_await GetFromRegistry(mirrors_.core().host, source, definition_.secrets, "subjects");
+        co_await GetFromRegistry(mirrors_.core().host, source, link_.secrets, "subjects");
     if (!subjects) {
       survey_.registry_error = subjects.error();
     } else if (!metadata::Trimmed(*subjects).starts_with('[')) {
@@ -167,9 +164,15 @@ class SourceCheck {
 
   const MirrorDirectory& mirrors_;
   const host::Caller caller_;
-  Definition definition_;
+  const Link link_;
   SourceSurvey survey_;
 };
+
+AdminCall<CheckMirrorResponse> CheckSource(const MirrorDirectory* mirrors, host::Caller caller,
+                                           Link link) {
+  SourceCheck check(*mirrors, std::move(caller), std::move(link));
+  co_return co_await check.Run();
+}
 
 }  // namespace
 
@@ -180,9 +183,8 @@ AdminCall<CheckMirrorResponse> CheckMirror(MirrorDirectory mirrors, host::Caller
   Answer<void> ready = co_await mirrors.CatchUp();
   if (ready) ready = mirrors.CheckLevel();
   if (!ready) co_return std::unexpected(ready.error());
-  SourceCheck check(mirrors, std::move(caller), *definition);
   co_return co_await mirrors.WithSource<CheckMirrorResponse>(
-      *definition, "", kCheckTimeMax, std::bind_front(&SourceCheck::Run, &check));
+      *definition, "", kCheckTimeMax, std::bind_front(CheckSource, &mirrors, std::move(caller)));
 }
 
 }  // namespace weir::mirror

@@ -91,20 +91,17 @@ AdminCall<LogIndex> NoteRequest(const MirrorDirectory& mirrors, const metadata::
 
 class Failback {
  public:
-  Failback(const MirrorDirectory& mirrors, metadata::Mirror mirror, admin::v1::MirrorSpec spec,
-           FailBackMirrorRequest request)
+  Failback(const MirrorDirectory& mirrors, metadata::Mirror mirror, FailBackMirrorRequest request)
       : mirrors_(mirrors),
         core_(mirrors.core()),
         mirror_(std::move(mirror)),
-        spec_(std::move(spec)),
-        request_(std::move(request)) {
-    ExcludeAuditTopic(core_, spec_);
-  }
+        request_(std::move(request)) {}
 
-  AdminCall<FailBackMirrorResponse> Run(kafka::client::Client client) {
+  AdminCall<FailBackMirrorResponse> Run(Link link) {
+    const kafka::client::Client& client = link.client;
     const auto source = co_await mirrors_.LogIn(client);
     if (!source) co_return std::unexpected(source.error());
-    Answer<void> ready = co_await Select(**source);
+    Answer<void> ready = co_await Select(link.spec, **source);
     // The controller has reasons of its own to refuse a topic.
     if (ready) ready = co_await Hold(**source, /*validate_only=*/true);
     if (!ready) co_return std::unexpected(ready.error());
@@ -121,7 +118,7 @@ class Failback {
   }
 
  private:
-  AdminCall<void> Select(const ClusterMetadata& source) {
+  AdminCall<void> Select(const admin::v1::MirrorSpec& spec, const ClusterMetadata& source) {
     const auto copies = co_await ReadCopies(&core_, mirror_.name, {});
     std::set<TopicId> troubled;
     for (const auto& [id, copy] : copies) {
@@ -129,7 +126,7 @@ class Failback {
     }
     const metadata::Image& image = core_.image();
     const auto selected =
-        SelectTopics(TopicsOnBothSides(image, mirror_.name, spec_, source), request_.topics(),
+        SelectTopics(TopicsOnBothSides(image, mirror_.name, spec, source), request_.topics(),
                      "the topics that exist on both sides of mirror " + mirror_.name);
     if (!selected) co_return std::unexpected(selected.error());
     for (const auto& [name, id] : *selected) {
@@ -261,7 +258,6 @@ class Failback {
   const MirrorDirectory& mirrors_;
   const storage::ShardCore& core_;
   const metadata::Mirror mirror_;
-  admin::v1::MirrorSpec spec_;
   const FailBackMirrorRequest request_;
   std::vector<FailbackTopic> topics_;
   std::map<std::string, Uuid> source_ids_;
@@ -290,7 +286,7 @@ AdminCall<FailBackMirrorResponse> FailBackMirror(MirrorDirectory mirrors,
   }
   const auto definition = StoredDefinition(*mirror);
   if (!definition) co_return std::unexpected(definition.error());
-  Failback failback(mirrors, *mirror, definition->spec, std::move(request));
+  Failback failback(mirrors, *mirror, std::move(request));
   co_return co_await mirrors.WithSource<FailBackMirrorResponse>(
       *definition, mirror->source_cluster_id, kFailbackTimeMax,
       std::bind_front(&Failback::Run, &failback));

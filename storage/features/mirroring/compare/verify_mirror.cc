@@ -75,8 +75,8 @@ class VerifyPage {
         partitions_(std::move(partitions)),
         position_(std::move(from)) {}
 
-  AdminCall<VerifyMirrorResponse> Run(kafka::client::Client client) {
-    const auto source = co_await ReadBounds(std::move(client));
+  AdminCall<VerifyMirrorResponse> Run(Link link) {
+    const auto source = co_await ReadBounds(std::move(link.client));
     if (!source) co_return std::unexpected(source.error());
     deadline_ = core_.host.clock.Now() + kPageTime;
     for (size_t i = 0; i < partitions_.size(); ++i) {

@@ -25,36 +25,6 @@ std::string MechanismName(MirrorSource::Mechanism mechanism) {
   }
 }
 
-}  // namespace
-
-const metadata::Mirror* Link::mirror() const {
-  const metadata::Mirror* found = core->image().mirrors.Find(name);
-  return found != nullptr && found->created_in == created_in ? found : nullptr;
-}
-
-Link OpenLink(const storage::ShardCore& core, const metadata::Mirror& mirror) {
-  admin::v1::MirrorSpec spec;
-  admin::v1::MirrorSecrets secrets;
-  if (!spec.ParseFromString(mirror.spec) || !secrets.ParseFromString(mirror.secrets)) {
-    LOG(ERROR) << "the definition of mirror " << mirror.name << " cannot be decoded";
-    spec.Clear();
-  }
-  ExcludeAuditTopic(core, spec);
-  kafka::client::Client client(core.host,
-                               ClientConfigOf(spec.source(), secrets, mirror.source_cluster_id));
-  return {&core,           mirror.name,        mirror.created_in,
-          std::move(spec), std::move(secrets), std::move(client)};
-}
-
-void ExcludeAuditTopic(const storage::ShardCore& core, admin::v1::MirrorSpec& spec) {
-  const std::string& topic = core.node->security().audit_topic;
-  if (!topic.empty()) spec.add_excluded_topics(topic);
-}
-
-bool HasSameDefinition(const metadata::Mirror& a, const metadata::Mirror& b) {
-  return a.created_in == b.created_in && a.spec == b.spec && a.secrets == b.secrets;
-}
-
 kafka::client::Config ClientConfigOf(const MirrorSource& source,
                                      const admin::v1::MirrorSecrets& secrets,
                                      std::string cluster_id) {
@@ -72,6 +42,40 @@ kafka::client::Config ClientConfigOf(const MirrorSource& source,
                     .token_tls = {source.http_ca_pem()}};
   }
   return config;
+}
+
+}  // namespace
+
+const metadata::Mirror* Link::mirror() const {
+  const metadata::Mirror* found = core->image().mirrors.Find(name);
+  return found != nullptr && found->created_in == created_in ? found : nullptr;
+}
+
+Link OpenLink(const storage::ShardCore& core, const metadata::Mirror& mirror) {
+  admin::v1::MirrorSpec spec;
+  admin::v1::MirrorSecrets secrets;
+  if (!spec.ParseFromString(mirror.spec) || !secrets.ParseFromString(mirror.secrets)) {
+    LOG(ERROR) << "the definition of mirror " << mirror.name << " cannot be decoded";
+    spec.Clear();
+  }
+  Link link = OpenLink(core, std::move(spec), std::move(secrets), mirror.source_cluster_id);
+  link.name = mirror.name;
+  link.created_in = mirror.created_in;
+  return link;
+}
+
+Link OpenLink(const storage::ShardCore& core, admin::v1::MirrorSpec spec,
+              admin::v1::MirrorSecrets secrets, std::string cluster_id) {
+  // A source's topic of the same name must never replace this cluster's own audit log.
+  const std::string& audit_topic = core.node->security().audit_topic;
+  if (!audit_topic.empty()) spec.add_excluded_topics(audit_topic);
+  kafka::client::Client client(core.host,
+                               ClientConfigOf(spec.source(), secrets, std::move(cluster_id)));
+  return {&core, "", LogIndex(), std::move(spec), std::move(secrets), std::move(client)};
+}
+
+bool HasSameDefinition(const metadata::Mirror& a, const metadata::Mirror& b) {
+  return a.created_in == b.created_in && a.spec == b.spec && a.secrets == b.secrets;
 }
 
 }  // namespace weir::mirror

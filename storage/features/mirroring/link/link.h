@@ -16,6 +16,7 @@ struct Link {
   const storage::ShardCore* core = nullptr;
   std::string name;
   LogIndex created_in;
+  // It also excludes this cluster's audit topic, so it is not what is stored or shown.
   admin::v1::MirrorSpec spec;
   admin::v1::MirrorSecrets secrets;
   kafka::client::Client client;
@@ -25,16 +26,12 @@ struct Link {
 };
 
 Link OpenLink(const storage::ShardCore& core, const metadata::Mirror& mirror);
-
-// A source's topic of the same name must never replace this cluster's own audit log.
-void ExcludeAuditTopic(const storage::ShardCore& core, admin::v1::MirrorSpec& spec);
+// For a definition that need not be stored, so the link has no name. Without a `cluster_id`, any
+// cluster is accepted.
+Link OpenLink(const storage::ShardCore& core, admin::v1::MirrorSpec spec,
+              admin::v1::MirrorSecrets secrets, std::string cluster_id);
 
 // Whether a link that was opened for one serves for the other.
 bool HasSameDefinition(const metadata::Mirror& a, const metadata::Mirror& b);
-
-// Without a `cluster_id`, any cluster is accepted.
-kafka::client::Config ClientConfigOf(const admin::v1::MirrorSource& source,
-                                     const admin::v1::MirrorSecrets& secrets,
-                                     std::string cluster_id);
 
 }  // namespace weir::mirror
