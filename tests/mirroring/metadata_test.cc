@@ -9,6 +9,7 @@ namespace {
 
 using std::chrono::seconds;
 using testing::ElementsAre;
+using testing::HasSubstr;
 using testing::UnorderedElementsAre;
 
 using Following = MirrorTest;
@@ -93,6 +94,50 @@ TEST_F(Following, CopiesAclsAndDeletesOnlyItsOwn) {
   ASSERT_TRUE(at_source.RemoveAcls({reads("User:ann"), reads("User:both")}));
   RunFor(seconds(2));
   EXPECT_THAT(PrincipalsWithAcls(destination), UnorderedElementsAre("User:both", "User:local"));
+}
+
+TEST_F(Following, ConfinesAclsToItsFilters) {
+  using security::Resource;
+  security::Settings enforced;
+  enforced.authorization.mode = security::AuthorizationMode::kEnforce;
+  enforced.authorization.super_users = {"User:ANONYMOUS"};
+  Region& source = AddRegion("north", enforced);
+  Region& destination = AddRegion("south", enforced);
+  const auto reads = [](const Resource& resource) {
+    return cluster::Allow("User:ann", security::Operation::kRead, resource);
+  };
+  const auto copied = [&] {
+    Values texts;
+    for (const auto& stored : destination.image().security.acls) {
+      texts.push_back(TextOf(stored.first));
+    }
+    return texts;
+  };
+  security::Acl denial = reads(Resource::Topic("orders.secret"));
+  denial.permission = security::Permission::kDeny;
+  for (const char* topic : {"orders.eu", "stock.eu"}) source.CreateTopic(topic);
+  ASSERT_TRUE(cluster::SecurityAdmin(source.cluster())
+                  .AddAcls({reads(Resource::Topic("*")), reads(Resource::Topic("payroll")), denial,
+                            reads(Resource::Group("*"))}));
+  v1::MirrorSpec spec = SpecOf(source);
+  for (const char* filter : {"orders.*", "*.eu"}) spec.add_topics(filter);
+  spec.add_excluded_groups("local-*");
+  v1::CheckMirrorRequest check;
+  *check.mutable_spec() = spec;
+  const auto report = destination.Call<v1::CheckMirrorResponse>("Mirrors/CheckMirror", check);
+  EXPECT_EQ(report.acl_count(), 3);
+  EXPECT_THAT(report.DebugString(), HasSubstr("cannot be confined"));
+
+  CreateMirror(destination, spec);
+  RunFor(seconds(5));
+  security::Acl on_orders = reads(Resource::Topic("orders."));
+  on_orders.pattern_type = security::PatternType::kPrefixed;
+  EXPECT_THAT(copied(), UnorderedElementsAre(TextOf(on_orders), TextOf(denial),
+                                             TextOf(reads(Resource::Topic("stock.eu")))));
+  EXPECT_THAT(destination.Health(), HasSubstr("cannot be confined"));
+  ASSERT_TRUE(cluster::SecurityAdmin(destination.cluster()).AddAcls({reads(Resource::Group("*"))}));
+  EXPECT_TRUE(Eventually([&] { return !destination.Health().contains("cannot be confined"); }));
+  EXPECT_EQ(copied().size(), 4U);
 }
 
 TEST_F(Following, KeepsRecordsThatTheSourceHasDeleted) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -144,7 +145,9 @@ class SourceCheck {
   }
 
   host::Task<void> SurveySecurity(Client client) {
-    if (!link_.spec.exclude_acls()) survey_.acls = co_await ReadSourceAcls(client);
+    std::set<std::string> topics;
+    for (const auto& [name, topic] : survey_.topics) topics.insert(name);
+    if (!link_.spec.exclude_acls()) survey_.acls = co_await ReadSourceAcls(link_, topics);
     survey_.scram_users = co_await ReadScramUsers(client);
     survey_.quota_count = co_await CountQuotas(client);
   }

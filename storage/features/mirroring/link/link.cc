@@ -66,12 +66,19 @@ Link OpenLink(const storage::ShardCore& core, const metadata::Mirror& mirror) {
 
 Link OpenLink(const storage::ShardCore& core, admin::v1::MirrorSpec spec,
               admin::v1::MirrorSecrets secrets, std::string cluster_id) {
+  auto stated = spec.excluded_topics();
   // A source's topic of the same name must never replace this cluster's own audit log.
   const std::string& audit_topic = core.node->security().audit_topic;
   if (!audit_topic.empty()) spec.add_excluded_topics(audit_topic);
   kafka::client::Client client(core.host,
                                ClientConfigOf(spec.source(), secrets, std::move(cluster_id)));
-  return {&core, "", LogIndex(), std::move(spec), std::move(secrets), std::move(client)};
+  return {&core,
+          "",
+          LogIndex(),
+          std::move(spec),
+          std::move(secrets),
+          std::move(client),
+          std::move(stated)};
 }
 
 bool HasSameDefinition(const metadata::Mirror& a, const metadata::Mirror& b) {

@@ -20,6 +20,8 @@ struct Link {
   admin::v1::MirrorSpec spec;
   admin::v1::MirrorSecrets secrets;
   kafka::client::Client client;
+  // As the operator has written them.
+  google::protobuf::RepeatedPtrField<std::string> stated_excluded_topics;
 
   // Null once it is deleted. It is valid until the next wait.
   const metadata::Mirror* mirror() const;

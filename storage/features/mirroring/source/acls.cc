@@ -3,12 +3,16 @@
 
 #include <cstdint>
 #include <optional>
+#include <utility>
 
+#include "common/host/work.h"
+#include "storage/features/mirroring/source/core/acl_filter.h"
 #include "storage/kafka/schema/describe_acls.h"
 
 namespace weir::mirror {
+namespace {
 
-host::Task<Answer<SourceAcls>> ReadSourceAcls(kafka::client::Client client) {
+host::Task<Answer<SourceAcls>> ReadAllAcls(kafka::client::Client client) {
   constexpr int8_t kAny = 1;
   const auto connection = co_await client.Any();
   if (!connection) co_return std::unexpected(connection.error());
@@ -25,6 +29,20 @@ host::Task<Answer<SourceAcls>> ReadSourceAcls(kafka::client::Client client) {
   const auto response = co_await (*connection)->Call<kafka::DescribeAclsApi>(request);
   if (!response) co_return std::unexpected(response.error());
   co_return AclsIn(response->message);
+}
+
+}  // namespace
+
+host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> topics) {
+  Answer<SourceAcls> all = co_await ReadAllAcls(link.client);
+  if (!all) co_return all;
+  // The audit topic does not count as a filter: without any, a wildcard stays one.
+  *link.spec.mutable_excluded_topics() = std::move(link.stated_excluded_topics);
+  auto filter = [all = *std::move(all), spec = std::move(link.spec), topics = std::move(topics),
+                 here = link.core->image().security] {
+    return FilterAcls(all, spec, topics, here);
+  };
+  co_return co_await host::Computed(link.core->host.work, std::move(filter));
 }
 
 }  // namespace weir::mirror

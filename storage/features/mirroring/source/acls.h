@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads a source's ACLs. On the client's strand.
+// Reads a source's ACLs, and confines them to what the mirror copies. On the link's strand.
 #pragma once
 
+#include <set>
+#include <string>
+
+#include "storage/features/mirroring/link/link.h"
 #include "storage/features/mirroring/source/core/responses.h"
-#include "storage/kafka/client/client.h"
 
 namespace weir::mirror {
 
-// CLUSTER_AUTHORIZATION_FAILED: the login lacks DESCRIBE on the cluster. It always waits.
-host::Task<Answer<SourceAcls>> ReadSourceAcls(kafka::client::Client client);
+// `topics` are those that the mirror has, or would have. CLUSTER_AUTHORIZATION_FAILED: the login
+// lacks DESCRIBE on the cluster. It always waits.
+host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> topics);
 
 }  // namespace weir::mirror

@@ -302,7 +302,7 @@ class Assessment {
                      "create those here that you need"});
     }
     for (const std::string& reason : acls->refused) {
-      findings_.Add({kAdvice, "acls", "some ACLs cannot be stored here"}, reason);
+      findings_.Add({kAdvice, "acls", "some ACLs are not copied"}, reason);
     }
   }
 

@@ -15,7 +15,6 @@ namespace {
 // Kafka's DYNAMIC_TOPIC_CONFIG.
 constexpr int8_t kSetOnTopic = 1;
 constexpr size_t kSourceWordsBytesMax = 300;
-constexpr size_t kRefusedAclsMax = 100;
 
 // Each name has an error until the response says more of it.
 template <class T>

@@ -37,6 +37,8 @@ struct SourceOffset {
 };
 using SourceOffsets = std::vector<SourceOffset>;
 
+inline constexpr size_t kRefusedAclsMax = 100;
+
 struct SourceAcls {
   // Without one the source has no ACLs, and allows everything.
   bool has_authorizer = true;
@@ -44,7 +46,7 @@ struct SourceAcls {
   std::vector<security::Acl> copied = {};
   // Those for the cluster and other resources, which grant rights over the source itself.
   int32_t other_count = 0;
-  // Why Weir cannot store some that would be copied: the first 100.
+  // Why some that would be copied are not: the first kRefusedAclsMax.
   std::vector<std::string> refused = {};
 };
 

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/mirroring/source/core/acl_filter.h"
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
+#include "storage/features/mirroring/core/filters.h"
+
+namespace weir::mirror {
+namespace {
+
+using security::Acl;
+
+// What one ACL can apply to. The wildcard is the empty prefix.
+struct NamePattern {
+  std::string text;
+  bool is_prefix = false;
+  auto operator<=>(const NamePattern&) const = default;
+
+  bool Contains(const NamePattern& other) const {
+    return is_prefix ? other.text.starts_with(text) : *this == other;
+  }
+};
+
+NamePattern PatternOf(const Acl& acl) {
+  if (acl.pattern_type == security::PatternType::kPrefixed) return {acl.resource_name, true};
+  return acl.resource_name == security::kWildcard ? NamePattern{"", true}
+                                                  : NamePattern{acl.resource_name, false};
+}
+
+Acl WithPattern(Acl acl, const NamePattern& pattern) {
+  using enum security::PatternType;
+  acl.pattern_type = pattern.is_prefix && !pattern.text.empty() ? kPrefixed : kLiteral;
+  acl.resource_name = pattern.text.empty() ? std::string(security::kWildcard) : pattern.text;
+  return acl;
+}
+
+// A part of `pattern` that has all the names that `filter` matches in it. Nothing if there is none.
+std::optional<NamePattern> PartMatching(const NamePattern& pattern, const std::string& filter) {
+  if (!pattern.is_prefix) {
+    return Matches(filter, pattern.text) ? std::optional(pattern) : std::nullopt;
+  }
+  const NamePattern stem{filter.substr(0, filter.find('*')), filter.contains('*')};
+  if (pattern.Contains(stem)) return stem;
+  return stem.Contains(pattern) ? std::optional(pattern) : std::nullopt;
+}
+
+bool MatchesAll(const std::string& filter, const NamePattern& pattern) {
+  return Matches(filter, pattern.text) && (!pattern.is_prefix || filter.ends_with('*'));
+}
+
+struct Confined {
+  std::set<NamePattern> parts;
+  // False if some selected names are in no part.
+  bool is_complete = true;
+};
+
+// A part of a DENY may have names that are not selected, and a part of an ALLOW may not.
+Confined Confine(const Acl& acl, const Filters& included, const Filters& excluded) {
+  const NamePattern pattern = PatternOf(acl);
+  Confined confined;
+  const auto add_part = [&](const std::string& filter) {
+    const std::optional<NamePattern> part = PartMatching(pattern, filter);
+    const auto has_all = [&](const std::string& each) { return MatchesAll(each, *part); };
+    const auto has_some = [&](const std::string& each) {
+      return PartMatching(*part, each).has_value();
+    };
+    if (!part || std::ranges::any_of(excluded, has_all)) return;
+    const bool is_exact = has_all(filter) && std::ranges::none_of(excluded, has_some);
+    if (is_exact || acl.permission == security::Permission::kDeny) {
+      confined.parts.insert(*part);
+    } else {
+      confined.is_complete = false;
+    }
+  };
+  if (included.empty()) add_part("*");
+  std::ranges::for_each(included, add_part);
+  if (confined.parts.contains(pattern)) return {{pattern}};
+  return confined;
+}
+
+// The topics that `acl` applies to, and none of its parts does.
+std::vector<NamePattern> TopicsBeyond(const Acl& acl, const Confined& confined,
+                                      const std::set<std::string>& topics) {
+  const NamePattern pattern = PatternOf(acl);
+  std::vector<NamePattern> beyond;
+  if (confined.parts.contains(pattern)) return beyond;
+  for (auto name = topics.lower_bound(pattern.text); name != topics.end(); ++name) {
+    const NamePattern topic{*name, false};
+    if (!pattern.Contains(topic)) break;
+    const auto has_topic = [&](const NamePattern& part) { return part.Contains(topic); };
+    if (std::ranges::none_of(confined.parts, has_topic)) beyond.push_back(topic);
+  }
+  return beyond;
+}
+
+class AclConfiner {
+ public:
+  AclConfiner(const admin::v1::MirrorSpec& spec, const std::set<std::string>& topics)
+      : spec_(spec), topics_(topics) {}
+
+  Confined Apply(const Acl& acl) {
+    if (acl.resource_type == security::ResourceType::kTopic) return ApplyToTopics(acl);
+    if (acl.resource_type != security::ResourceType::kGroup) return {{PatternOf(acl)}};
+    return Confine(acl, spec_.groups(), spec_.excluded_groups());
+  }
+
+ private:
+  // Unlike its groups, a mirror's topics are known and last, so ACLs can name each of them.
+  Confined ApplyToTopics(const Acl& acl) {
+    Confined confined = Confine(acl, spec_.topics(), spec_.excluded_topics());
+    const std::vector<NamePattern> named = TopicsBeyond(acl, confined, topics_);
+    confined.is_complete = named_count_ + named.size() <= kNamingAclsMax;
+    if (confined.is_complete) {
+      named_count_ += named.size();
+      confined.parts.insert(named.begin(), named.end());
+    } else if (acl.permission == security::Permission::kDeny) {
+      return {{PatternOf(acl)}};
+    }
+    return confined;
+  }
+
+  const admin::v1::MirrorSpec& spec_;
+  const std::set<std::string>& topics_;
+  size_t named_count_ = 0;
+};
+
+}  // namespace
+
+SourceAcls FilterAcls(SourceAcls source, const admin::v1::MirrorSpec& spec,
+                      const std::set<std::string>& topics, const security::State& here) {
+  AclConfiner confiner(spec, topics);
+  std::set<Acl> copied;
+  for (const Acl& acl : source.copied) {
+    const Confined confined = confiner.Apply(acl);
+    for (const NamePattern& part : confined.parts) copied.insert(WithPattern(acl, part));
+    if (confined.is_complete || here.acls.Contains(acl)) continue;
+    if (source.refused.size() == kRefusedAclsMax) continue;
+    source.refused.push_back("the ACL " + TextOf(acl) +
+                             " cannot be confined to what the mirror's filters select: create it "
+                             "here with weir acl if it may apply to the rest too");
+  }
+  source.copied.assign(copied.begin(), copied.end());
+  return source;
+}
+
+}  // namespace weir::mirror

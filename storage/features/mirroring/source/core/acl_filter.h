@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// Confines a source's ACLs to the topics and groups that a mirror copies. No ALLOW of the result
+// reaches a name that the filters leave out, and each DENY still reaches all that they select.
+// Pure.
+#pragma once
+
+#include <cstddef>
+#include <set>
+#include <string>
+
+#include "common/security/state.h"
+#include "proto/admin/mirrors.pb.h"
+#include "storage/features/mirroring/source/core/responses.h"
+
+namespace weir::mirror {
+
+// Of the ACLs that stand in for a pattern by naming its topics.
+inline constexpr size_t kNamingAclsMax = 50'000;
+
+// `topics` are the mirror's own, which count whatever the filters. An ALLOW that cannot be confined
+// is added to `refused`, unless `here` has it already.
+SourceAcls FilterAcls(SourceAcls source, const admin::v1::MirrorSpec& spec,
+                      const std::set<std::string>& topics, const security::State& here);
+
+}  // namespace weir::mirror
