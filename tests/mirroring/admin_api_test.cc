@@ -84,6 +84,35 @@ TEST_F(MirrorApi, LogsInBeforeItStoresASource) {
               HasSubstr("did you mean orders?"));
 }
 
+TEST_F(MirrorApi, TriesASchemaRegistryBeforeItStoresItsUrl) {
+  const auto serve = [&](const std::string& url, int status, const std::string& body) {
+    world_.http().Serve(url, [status, body](const host::OutboundRequest&, auto respond) {
+      respond(host::OutboundResponse{status, body});
+    });
+  };
+  const auto with_registry = [&](const std::string& url) {
+    v1::MirrorSpec spec = SpecOf(east_);
+    spec.mutable_source()->set_schema_registry_url(url);
+    return spec;
+  };
+  serve("http://registry", 200, "[]");
+  serve("http://website", 200, "<html>");
+  serve("http://secured", 401, "");
+  EXPECT_THAT(ErrorOfCreating(with_registry("http://absent")),
+              HasSubstr("INVALID_CONFIG: schema_registry_url: cannot read"));
+  EXPECT_THAT(ErrorOfCreating(with_registry("http://website")), HasSubstr("not list subjects"));
+  EXPECT_TRUE(west_.image().mirrors.empty());
+  ASSERT_EQ(ErrorOfCreating(with_registry("http://registry")), "none");
+  EXPECT_THAT(ErrorOfUpdating(with_registry("http://secured")), HasSubstr("the right password"));
+
+  world_.http().Stop("http://registry");
+  east_.proxy().Cut();
+  v1::MirrorSpec throttled = with_registry("http://registry");
+  throttled.set_bytes_per_second(2048);
+  EXPECT_EQ(ErrorOfUpdating(throttled), "none");
+  EXPECT_EQ(ErrorOfUpdating(SpecOf(east_)), "none");
+}
+
 TEST_F(MirrorApi, ChecksASourceAndChangesNothing) {
   east_.Write(kOrders, Values(12, std::string(100'000, 'v')));
   east_.CreateTopic("both", 2);

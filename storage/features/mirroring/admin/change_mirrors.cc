@@ -8,12 +8,13 @@
 #include "common/host/outbound.h"
 #include "storage/features/mirroring/admin/methods.h"
 #include "storage/features/mirroring/core/filters.h"
+#include "storage/features/mirroring/core/problem.h"
 #include "storage/features/mirroring/link/link.h"
+#include "storage/features/mirroring/schemas/registry_request.h"
 
 namespace weir::mirror {
 namespace {
 
-using kafka::client::MetadataPtr;
 using node::v1::ChangeMirrorRequest;
 
 constexpr Duration kLoginTimeMax = std::chrono::seconds(25);
@@ -27,11 +28,24 @@ Answer<void> CheckHttpAuthorities(const host::Host& host, const std::string& pem
   return Refuse(ErrorCode::kInvalidRequest, "http_ca_pem: " + connector.error().message);
 }
 
-AdminCall<MetadataPtr> TryLogin(const MirrorDirectory& mirrors, Definition definition,
-                                std::string cluster_id) {
-  return mirrors.WithSource<MetadataPtr>(
-      std::move(definition), std::move(cluster_id), kLoginTimeMax,
-      [&mirrors](const Link& link) { return mirrors.LogIn(link.client); });
+AdminCall<void> TryRegistry(Link link) {
+  const v1::MirrorSource& source = link.spec.source();
+  if (source.schema_registry_url().empty()) co_return Answer<void>();
+  const Answer<void> probed = co_await ProbeRegistry(link.core->host, source, link.secrets);
+  if (probed) co_return probed;
+  co_return Refuse(ErrorCode::kInvalidConfig,
+                   "schema_registry_url: " + AsciiExcerpt(probed.error().message));
+}
+
+// Only what has changed is tried, so that other options can be set while the source is down.
+AdminCall<void> TryChangedLogins(const MirrorDirectory* mirrors, Definition stored, Link link) {
+  const Definition updated{link.spec, link.secrets};
+  if (!HasSameLogin(stored, updated)) {
+    const auto source = co_await mirrors->LogIn(link.client);
+    if (!source) co_return std::unexpected(source.error());
+  }
+  if (HasSameRegistryLogin(stored, updated)) co_return Answer<void>();
+  co_return co_await TryRegistry(std::move(link));
 }
 
 ChangeMirrorRequest::Definition RecordOf(const Definition& definition,
@@ -47,6 +61,8 @@ AdminCall<v1::CreateMirrorResponse> Preview(const MirrorDirectory* mirrors, std:
                                             Link link) {
   const auto source = co_await mirrors->LogIn(link.client);
   if (!source) co_return std::unexpected(source.error());
+  const Answer<void> registry = co_await TryRegistry(link);
+  if (!registry) co_return std::unexpected(registry.error());
   const metadata::Image& image = mirrors->image();
   v1::CreateMirrorResponse response;
   response.set_source_cluster_id((*source)->cluster_id);
@@ -123,9 +139,13 @@ AdminCall<v1::UpdateMirrorResponse> UpdateMirror(MirrorDirectory mirrors,
   const auto valid =
       CheckHttpAuthorities(mirrors.core().host, updated->spec.source().http_ca_pem());
   if (!valid) co_return std::unexpected(valid.error());
-  if (!HasSameLogin(*stored, *updated) && !mirrors.IsRepeated(request.request_id())) {
-    const auto source = co_await TryLogin(mirrors, *updated, mirror->source_cluster_id);
-    if (!source) co_return std::unexpected(source.error());
+  const bool has_same_logins =
+      HasSameLogin(*stored, *updated) && HasSameRegistryLogin(*stored, *updated);
+  if (!has_same_logins && !mirrors.IsRepeated(request.request_id())) {
+    const Answer<void> tried =
+        co_await mirrors.WithSource<void>(*updated, mirror->source_cluster_id, kLoginTimeMax,
+                                          std::bind_front(TryChangedLogins, &mirrors, *stored));
+    if (!tried) co_return std::unexpected(tried.error());
   }
   ChangeMirrorRequest change = ChangeOf(*mirror);
   *change.mutable_update() = RecordOf(*updated, mirror->source_cluster_id);

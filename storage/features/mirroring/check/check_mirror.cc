@@ -12,7 +12,6 @@
 #include "common/edge/methods.h"
 #include "common/host/sleep.h"
 #include "common/host/work.h"
-#include "common/metadata/config_definition.h"
 #include "proto/admin/admin.pb.h"
 #include "storage/features/mirroring/check/core/survey.h"
 #include "storage/features/mirroring/check/topic_survey.h"
@@ -155,14 +154,8 @@ class SourceCheck {
   host::Task<void> SurveyRegistry() {
     const admin::v1::MirrorSource& source = link_.spec.source();
     if (source.schema_registry_url().empty()) co_return;
-    const auto subjects =
-        co_await GetFromRegistry(mirrors_.core().host, source, link_.secrets, "subjects");
-    if (!subjects) {
-      survey_.registry_error = subjects.error();
-    } else if (!metadata::Trimmed(*subjects).starts_with('[')) {
-      survey_.registry_error = {ErrorCode::kCorruptMessage,
-                                "what responds at the registry's URL does not list subjects"};
-    }
+    const Answer<void> probed = co_await ProbeRegistry(mirrors_.core().host, source, link_.secrets);
+    if (!probed) survey_.registry_error = probed.error();
   }
 
   const MirrorDirectory& mirrors_;

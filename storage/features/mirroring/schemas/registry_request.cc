@@ -5,6 +5,7 @@
 
 #include "common/host/outbound.h"
 #include "common/http/url.h"
+#include "common/metadata/config_definition.h"
 #include "common/schema/import/source_documents.h"
 #include "common/security/sasl/base64.h"
 
@@ -53,6 +54,16 @@ host::Task<Answer<std::string>> GetFromRegistry(host::Host host, admin::v1::Mirr
   }
   if (response->status != 200) co_return std::unexpected(RefusalOfStatus(response->status));
   co_return std::move(response->body);
+}
+
+host::Task<Answer<void>> ProbeRegistry(host::Host host, admin::v1::MirrorSource source,
+                                       admin::v1::MirrorSecrets secrets) {
+  const auto subjects =
+      co_await GetFromRegistry(host, std::move(source), std::move(secrets), "subjects");
+  if (!subjects) co_return std::unexpected(subjects.error());
+  if (metadata::Trimmed(*subjects).starts_with('[')) co_return Answer<void>();
+  co_return Refuse(ErrorCode::kCorruptMessage,
+                   "what responds at the registry's URL does not list subjects");
 }
 
 }  // namespace weir::mirror

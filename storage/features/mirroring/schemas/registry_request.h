@@ -17,4 +17,8 @@ host::Task<Answer<std::string>> GetFromRegistry(host::Host host, admin::v1::Mirr
                                                 admin::v1::MirrorSecrets secrets,
                                                 std::string route);
 
+// Whether a registry responds at the URL, and accepts the login.
+host::Task<Answer<void>> ProbeRegistry(host::Host host, admin::v1::MirrorSource source,
+                                       admin::v1::MirrorSecrets secrets);
+
 }  // namespace weir::mirror

@@ -236,4 +236,10 @@ bool HasSameLogin(const Definition& a, const Definition& b) {
              BrokerLoginOf(b.spec.source()).SerializeAsString();
 }
 
+bool HasSameRegistryLogin(const Definition& a, const Definition& b) {
+  return MayKeepRegistryPassword(a.spec.source(), b.spec.source()) &&
+         a.spec.source().schema_registry_user() == b.spec.source().schema_registry_user() &&
+         a.secrets.schema_registry_password() == b.secrets.schema_registry_password();
+}
+
 }  // namespace weir::mirror

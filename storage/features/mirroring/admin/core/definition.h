@@ -28,5 +28,7 @@ Answer<Definition> UpdatedDefinition(const Definition& stored,
 
 // Whether both reach the same brokers with the same login.
 bool HasSameLogin(const Definition& a, const Definition& b);
+// The same for the schema registry.
+bool HasSameRegistryLogin(const Definition& a, const Definition& b);
 
 }  // namespace weir::mirror
