@@ -45,13 +45,14 @@ void MirrorTest::TearDown() {
   for (Region& region : regions_) EXPECT_THAT(region.cluster().failures(), testing::IsEmpty());
 }
 
-Region& MirrorTest::AddRegion(const std::string& name, security::Settings security) {
+Region& MirrorTest::AddRegion(const std::string& name, security::Settings security,
+                              std::shared_ptr<sim::SimBucket> bucket) {
   const uint64_t seed = world_.chance().Next();
+  if (!bucket) bucket = std::make_shared<sim::SimBucket>(seed);
   return regions_.emplace_back(
       world_, name, seed,
-      cluster::ClusterShape{.controllers = 1,
-                            .security = std::move(security),
-                            .bucket = std::make_shared<sim::SimBucket>(seed)});
+      cluster::ClusterShape{
+          .controllers = 1, .security = std::move(security), .bucket = std::move(bucket)});
 }
 
 bool MirrorTest::Eventually(const std::function<bool()>& holds, Duration within) {

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <memory>
 #include <string>
 
 #include "proto/admin/mirrors.pb.h"
@@ -41,7 +42,9 @@ class MirrorTest : public testing::Test {
   explicit MirrorTest(uint64_t seed = 1);
   void TearDown() override;
 
-  Region& AddRegion(const std::string& name, security::Settings security = {});
+  // Without a bucket, it gets a new one.
+  Region& AddRegion(const std::string& name, security::Settings security = {},
+                    std::shared_ptr<sim::SimBucket> bucket = nullptr);
   void RunFor(Duration time) { world_.RunFor(time); }
   // Asks every 50 ms.
   bool Eventually(const std::function<bool()>& holds, Duration within = kPatience);
