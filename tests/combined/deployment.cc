@@ -8,6 +8,7 @@
 
 #include "proto/admin/routes.pb.h"
 #include "proto/admin/security.pb.h"
+#include "storage/kafka/schema/init_producer_id.h"
 #include "tests/cluster/security_admin.h"
 
 namespace weir::combined {
@@ -23,6 +24,13 @@ void NotePeriod(std::vector<Setting>& periods, bool applies, Setting setting, Wa
   });
   if (open != periods.end() && !applies) open->period.until = now;
   if (open == periods.end() && applies) periods.push_back(setting);
+}
+
+Task<void> InitProducerId(Agent* agent, std::optional<ProducerId>* id) {
+  const auto reply = co_await agent->Insist<kafka::InitProducerIdApi>(
+      {kafka::coordinated::Addressee::kLeader, kEvents, PartitionIndex(0)},
+      {.transactional_id = std::nullopt}, agent->DrawVersion<kafka::InitProducerIdApi>());
+  *id = ProducerId(reply.response.producer_id);
 }
 
 }  // namespace
@@ -98,9 +106,16 @@ void Deployment::SwitchSites() {
   Describe(now());
 }
 
-void Deployment::WriteAsNewProducer() {
+std::optional<ProducerId> Deployment::TakeStandbyProducerId() {
+  Agent agent(standby_->app_host(), standby_->cluster().kafka_bootstrap());
+  std::optional<ProducerId> id;
+  Require(standby_->Finish(InitProducerId(&agent, &id)), "the standby gives out no producer id");
+  return id;
+}
+
+void Deployment::WriteAsNewProducer(ProducerId producer) {
   Writer writer(*workload_, "", {});
-  Require(site_->Finish(writer.WriteAsNewProducer(kEvents, PartitionIndex(0))),
+  Require(site_->Finish(writer.WriteAsNewProducer(producer, kEvents, PartitionIndex(0))),
           "a new producer cannot write");
 }
 
@@ -135,11 +150,6 @@ void Deployment::Install() {
   if (plan_.Has(Feature::kQueues)) CreateQueue();
   if (plan_.Has(Feature::kRoutes)) CreateRoute();
   Describe(booted_at_);
-  if (plan_.Has(Feature::kMirroring)) {
-    WriteAsNewProducer();
-    // The queue has not begun yet.
-    for (Record& record : history_.records) record.is_queued = false;
-  }
   StartApplications();
   installed_at_ = now();
 }

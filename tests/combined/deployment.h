@@ -41,8 +41,9 @@ class Deployment {
   void WatchGroups();
   // Crashes the applications. From now on, the site is the other of the two clusters.
   void SwitchSites();
-  // As the first producer of a cluster, it gets the same id on both sides of a mirror.
-  void WriteAsNewProducer();
+  // A new id of the standby, which has the events. Nothing if the run has stalled.
+  std::optional<ProducerId> TakeStandbyProducerId();
+  void WriteAsNewProducer(ProducerId producer);
   void CreateEvents();
   // Grants the applications their rights, lets the queue find its topic, and starts them.
   void StartApplications();

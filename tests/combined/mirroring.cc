@@ -180,6 +180,14 @@ std::string WhyBehind(Deployment& deployment, WallTime since) {
   return "";
 }
 
+bool AwaitCatchUp(Deployment& deployment, const std::string& who) {
+  const WallTime since = deployment.now();
+  return AwaitMirror(deployment, who + " does not catch up", [&] {
+    TendMirror(deployment);
+    return WhyBehind(deployment, since);
+  });
+}
+
 void KillOneOrAll(Deployment& deployment, Site& site) {
   sim::Chance& chance = deployment.chance();
   std::vector<std::string> victims =
@@ -284,13 +292,7 @@ void FailBack(Deployment& deployment) {
     if (!AwaitMirror(deployment, "the failback is refused", fail_back)) return;
   }
   if (deployment.chance().Coin()) KillOneOrAll(deployment, *deployment.other_site());
-  const WallTime since = deployment.now();
-  if (!AwaitMirror(deployment, "the old source does not catch up", [&] {
-        TendMirror(deployment);
-        return WhyBehind(deployment, since);
-      })) {
-    return;
-  }
+  if (!AwaitCatchUp(deployment, "the old source")) return;
   if (!deployment.Require(deployment.other_site()->Heal(), "the old source does not heal")) return;
   deployment.SwitchSites();
   ReadAllTopics(deployment);
@@ -312,15 +314,14 @@ void OperateMirror(Deployment& deployment) {
   if (deployment.chance().Happens(0.25)) CutLink(deployment);
 }
 
-void CutOver(Deployment& deployment) {
+std::optional<ProducerId> CutOver(Deployment& deployment) {
   OperateMirror(deployment);
-  const WallTime since = deployment.now();
-  if (!AwaitMirror(deployment, "the mirror does not catch up", [&] {
-        TendMirror(deployment);
-        return WhyBehind(deployment, since);
-      })) {
-    return;
-  }
+  if (!AwaitCatchUp(deployment, "the mirror")) return std::nullopt;
+  // Two Weir clusters count producer ids from different numbers. Kafka clusters, and clusters that
+  // earlier releases created, all count from 0. So a producer of the source takes the standby's id.
+  const std::optional<ProducerId> producer = deployment.TakeStandbyProducerId();
+  if (producer) deployment.WriteAsNewProducer(*producer);
+  if (!AwaitCatchUp(deployment, "the mirror")) return std::nullopt;
   deployment.Tell("the mirror has caught up");
   if (deployment.chance().Happens(0.7)) CutLink(deployment);
   if (deployment.chance().Happens(0.3)) KillOneOrAll(deployment, deployment.site());
@@ -329,15 +330,16 @@ void CutOver(Deployment& deployment) {
   const RecoveryPoints points =
       deployment.plan().fails_over ? FailOver(deployment) : Promote(deployment);
   if (!deployment.stall()) NoteCutover(deployment, points);
+  return producer;
 }
 
-void AuditCopy(Deployment& deployment) {
+void AuditCopy(Deployment& deployment, ProducerId producer) {
   deployment.Tell("the applications move to the standby");
   // No read of the source ends in the millisecond of the switch.
   deployment.RunBetween(1, 1);
   deployment.history().cutover.switched_at = deployment.now();
   deployment.SwitchSites();
-  deployment.WriteAsNewProducer();
+  deployment.WriteAsNewProducer(producer);
   deployment.StartApplications();
   deployment.RunBetween(200, 600);
   Audit(deployment);

@@ -7,6 +7,7 @@
 
 #include <array>
 #include <iostream>
+#include <optional>
 #include <sstream>
 
 #include "common/base/planted_bug.h"
@@ -108,9 +109,10 @@ Outcome RunSeed(uint64_t seed, const std::function<void(const std::string&)>& te
   ReachedPairs pairs;
   Operate(deployment, pairs);
   const bool has_mirror = deployment.plan().Has(Feature::kMirroring);
-  if (has_mirror && !deployment.stall()) CutOver(deployment);
+  std::optional<ProducerId> copied_producer;
+  if (has_mirror && !deployment.stall()) copied_producer = CutOver(deployment);
   if (!deployment.stall()) Audit(deployment);
-  if (has_mirror && !deployment.stall()) AuditCopy(deployment);
+  if (copied_producer && !deployment.stall()) AuditCopy(deployment, *copied_producer);
   deployment.Tell("end");
   if (deployment.stall()) {
     outcome.violations.push_back("stalled: " + *deployment.stall());

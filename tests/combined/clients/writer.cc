@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "common/records/batch_builder.h"
-#include "storage/kafka/schema/init_producer_id.h"
 #include "storage/kafka/schema/produce.h"
 #include "tests/kafka/queues/topic_messages.h"
 
@@ -83,15 +82,13 @@ Task<bool> Writer::WriteNew(std::string topic, PartitionIndex partition, int bat
   co_return true;
 }
 
-Task<void> Writer::WriteAsNewProducer(std::string topic, PartitionIndex partition) {
-  const auto producer = co_await agent_.Insist<kafka::InitProducerIdApi>(
-      {kafka::coordinated::Addressee::kLeader, topic, partition},
-      {.transactional_id = std::nullopt}, agent_.DrawVersion<kafka::InitProducerIdApi>());
+Task<void> Writer::WriteAsNewProducer(ProducerId producer, std::string topic,
+                                      PartitionIndex partition) {
   const RecordId id = Note(topic, partition, {});
   const Bytes batch = BatchOf({id});
   records::BatchHeader header = records::ParseHeader(batch.view()).value();
-  header.producer_id = ProducerId(producer.response.producer_id);
-  header.producer_epoch = ProducerEpoch(producer.response.producer_epoch);
+  header.producer_id = producer;
+  header.producer_epoch = ProducerEpoch(0);
   header.base_sequence = 0;
   const Bytes sequenced =
       records::AssembleBatch(header, batch.view().substr(records::kHeaderBytes));

@@ -28,8 +28,8 @@ class Writer {
   // Records of new keys, in batches that fit a small segment.
   Task<bool> WriteNew(std::string topic, PartitionIndex partition, int batches);
 
-  // One record, as an idempotent producer with a new id. It retries until that is acknowledged.
-  Task<void> WriteAsNewProducer(std::string topic, PartitionIndex partition);
+  // An idempotent producer's first record. It retries until that is acknowledged.
+  Task<void> WriteAsNewProducer(ProducerId producer, std::string topic, PartitionIndex partition);
 
   // Ends whatever this transactional id has left open.
   Task<void> Init();
