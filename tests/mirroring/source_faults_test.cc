@@ -142,6 +142,24 @@ TEST_F(SourceFault, ARecreatedTopicIsCopiedOnlyAfterTheOldCopyIsDeleted) {
   ExpectRecovery();
 }
 
+TEST_F(SourceFault, AFreshCopyIsNotTakenForThatOfTheDeletedTopic) {
+  // Each node leads a partition of the old copy and of the new one.
+  east_.CreateTopic("events", 3);
+  StartMirror();
+  AwaitCopy("events");
+  const auto is_gone = [&] { return Describe(west_, "events").DebugString().contains("_GONE"); };
+  for (int round = 0; round < 3; ++round) {
+    east_.DeleteTopic("events");
+    ASSERT_TRUE(Eventually(is_gone));
+    RunFor(std::chrono::seconds(5));
+    west_.DeleteTopic("events");
+    east_.CreateTopic("events", 3);
+    ASSERT_FALSE(Eventually(is_gone, std::chrono::seconds(3)));
+    east_.Write("events", {"a"});
+    AwaitCopy("events");
+  }
+}
+
 // Kafka 2.8 and 3.0 have topic ids in their metadata, but not in their fetches.
 TEST_F(SourceFault, ARecreatedTopicIsNoticedWhereFetchesHaveNoTopicIds) {
   LimitFetchVersion(12);

@@ -148,16 +148,18 @@ host::Task<void> Copier::FollowMetadata() {
     }
     wants_metadata_ = false;
     std::vector<std::string> topics;
+    std::set<std::pair<TopicId, Uuid>> copies;
     for (const auto& [id, partition] : partitions_) {
-      const std::string& topic = partition->name().topic;
-      const bool is_listed = !topics.empty() && topics.back() == topic;
-      if (partition->is_copying() && !is_listed) topics.push_back(topic);
+      if (partition->is_copying() && copies.emplace(id.topic, partition->source_id()).second) {
+        topics.push_back(partition->name().topic);
+      }
     }
     if (topics.empty()) continue;
     auto metadata = co_await Within(lifetime_, link_.client.Metadata(std::move(topics)));
     metadata_error_.reset();
     if (metadata) {
       parts_.metadata = *std::move(metadata);
+      described_ = std::move(copies);
     } else {
       metadata_error_ = std::move(metadata.error());
       wants_metadata_ = true;
@@ -182,7 +184,8 @@ void Copier::Route() {
   for (const auto& [id, partition] : partitions_) {
     if (!partition->is_copying()) continue;
     const auto& [name, index] = partition->name();
-    const bool is_known = source != nullptr && source->topics.contains(name);
+    const bool is_known = source != nullptr && source->topics.contains(name) &&
+                          described_.contains({id.topic, partition->source_id()});
     const std::optional<Problem> problem =
         is_known ? WhyNotFetched(*partition, source->topics.at(name)) : std::nullopt;
     if (is_known && !problem) {

@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "common/host/deadline_timer.h"
@@ -55,6 +56,9 @@ class Copier {
   FetchParts parts_;
   std::map<PartitionId, std::shared_ptr<CopiedPartition>> partitions_;
   std::map<host::Endpoint, std::unique_ptr<BrokerFetcher>> fetchers_;
+  // The copies, each with its source's topic id, for which that metadata was requested. For a later
+  // copy of the same name it is too old, and would say that the topic is gone.
+  std::set<std::pair<TopicId, Uuid>> described_;
   // Why the source's metadata could not be read last time.
   std::optional<Refusal> metadata_error_;
   bool wants_metadata_ = true;
