@@ -23,21 +23,30 @@ def in_default_build(values):
 # shared library.
 _PIE = ["-fPIE"]
 
+# On arm64, char is unsigned by default, and a * b + c is rounded once instead of twice. With these
+# flags, code computes the same there as on amd64, so that a seed replays on both.
+_AS_ON_AMD64 = select({
+    "//bazel:aarch64": ["-fsigned-char", "-ffp-contract=off"],
+    "//conditions:default": [],
+})
+
+_ALL_CODE = _PIE + _AS_ON_AMD64
+
 # Only the `weir` command catches exceptions. Elsewhere one ends the process, and needs no cleanup.
-CODE = _PIE + in_default_build(["-fignore-exceptions"])
+CODE = _ALL_CODE + in_default_build(["-fignore-exceptions"])
 
 _UNOPTIMIZED = in_default_build(["-O0"])
 
 # A test's own sources are compiled for each change, and run for a moment.
 TEST_CODE = CODE + _UNOPTIMIZED
 
-COMMAND_CODE = _PIE + _UNOPTIMIZED
+COMMAND_CODE = _ALL_CODE + _UNOPTIMIZED
 
 # Clang refuses a precompiled header of other flags, even if they affect only the generated code.
 _OTHER_FLAGS = in_default_build(["-Xclang", "-fno-validate-pch"])
 
 def _code():
-    return _PIE + _OTHER_FLAGS if native.package_name().split("/")[0] == "cli" else CODE
+    return _ALL_CODE + _OTHER_FLAGS if native.package_name().split("/")[0] == "cli" else CODE
 
 _COPTS = CODE + ["-include-pch", "$(BINDIR)/bazel/headers.pch"]
 _TEST_COPTS = TEST_CODE + ["-include-pch", "$(BINDIR)/bazel/test_headers.pch"]
