@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <limits>
+#include <random>
 #include <string>
 
 #include "common/codec/big_endian.h"
@@ -26,6 +27,31 @@ TEST(Crc32c, CanBeTakenPieceByPiece) {
   for (size_t cut = 0; cut <= text.size(); ++cut) {
     std::string_view view = text;
     EXPECT_EQ(Crc32c(view.substr(cut), Crc32c(view.substr(0, cut))), Crc32c(text));
+  }
+}
+
+uint32_t Crc32cBitByBit(std::string_view bytes, uint32_t before) {
+  constexpr uint32_t kPolynomial = 0x82f63b78;
+  uint32_t state = ~before;
+  for (const char byte : bytes) {
+    state ^= static_cast<uint8_t>(byte);
+    for (int bit = 0; bit < 8; ++bit) state = (state >> 1) ^ ((state & 1) * kPolynomial);
+  }
+  return ~state;
+}
+
+// The library chooses its code by the processor, and takes other paths for long or unaligned input.
+TEST(Crc32c, AgreesWithTheDefinitionAtEveryLengthAndAlignment) {
+  std::mt19937 random(1);
+  std::string bytes(5000, '\0');
+  for (char& byte : bytes) byte = static_cast<char>(random());
+  for (size_t start = 0; start < 16; ++start) {
+    const std::string_view rest = std::string_view(bytes).substr(start);
+    uint32_t expected = 0;
+    for (size_t length = 1; length <= rest.size(); ++length) {
+      expected = Crc32cBitByBit(rest.substr(length - 1, 1), expected);
+      ASSERT_EQ(Crc32c(rest.substr(0, length)), expected) << length << " bytes at " << start;
+    }
   }
 }
 
