@@ -75,7 +75,11 @@ class Stage(contextlib.ExitStack):
             "HOME": str(self.folder),
             "STAGE": str(self.folder),
             "LANG": "C.UTF-8",
-        } | {name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")}
+        } | {
+            name: value
+            for name, value in os.environ.items()
+            if name.endswith("SAN_OPTIONS") or name.startswith("QEMU_")
+        }
 
     def free_ports(self) -> int:
         """The first of ten, below those that `weir dev` and the kernel hand out."""

@@ -44,7 +44,9 @@ class MixedProcesses(Processes):
 
     def runs(self, name: str, release: Path) -> bool:
         program = PROGRAMS["weir-controller" if name in CONTROLLERS else "weir-storage"]
-        return Path(f"/proc/{self._running[name].pid}/exe").samefile(release / program)
+        # For a program of another architecture, /proc/PID/exe is the emulator.
+        mapped = Path(f"/proc/{self._running[name].pid}/maps").read_text()
+        return f" {(release / program).resolve()}\n" in mapped
 
     def call(self, node: str, method: str, **request: object) -> Any:
         """Calls the admin API through this node. `weir` would choose a node by itself."""
