@@ -29,15 +29,15 @@ chroot=$(command -v chroot)
 variables=()
 
 # The user has no entry in /etc/passwd, so a lookup goes on to the next NSS module.
-inside() { env -i HOME=/work "${variables[@]}" "$chroot" --userspec=4242:4242 "$machine" "$@"; }
+inside() { env -i HOME=/srv "${variables[@]}" "$chroot" --userspec=4242:4242 "$machine" "$@"; }
 weir() { inside /usr/local/bin/weir "$@"; }
-dev() { weir dev "$@" --dir /work/cluster 2>"$work/dev.log" || { cat "$work/dev.log" >&2 && return 1; }; }
+dev() { weir dev "$@" --dir /srv/cluster 2>"$work/dev.log" || { cat "$work/dev.log" >&2 && return 1; }; }
 write() { install -D -m 644 /dev/stdin "$machine$1"; }
 passed() { echo "ok: $*"; }
 
 make_root() {
   mkdir -p "$machine"{"$top",/usr/local/bin,/proc,/dev}
-  install -d -o 4242 "$machine"/{work,tmp}
+  install -d -o 4242 "$machine"/{srv,tmp}
   mount -t proc proc "$machine/proc"
   for device in null urandom; do
     touch "$machine/dev/$device" && mount --bind "/dev/$device" "$machine/dev/$device"
@@ -123,12 +123,12 @@ check_processes() {
   dev start --controllers 1 --nodes 1 >/dev/null
   node=$(dev status --format json | grep -oP '"endpoint": "\K[^"]+' | tail -1)
   pid=$(pgrep --exact weir-storage) || die "no process is named weir-storage"
-  [ "$(tr '\0' ' ' <"/proc/$pid/environ")" = "HOME=/work " ] || die "the node's environment has changed"
+  [ "$(tr '\0' ' ' <"/proc/$pid/environ")" = "HOME=/srv " ] || die "the node's environment has changed"
   kill -ABRT "$pid"
   timeout 30 tail --pid "$pid" --sleep-interval 0.1 -f /dev/null
-  grep -q '@ .* main$' "$machine"/work/cluster/logs/node-1.log || die "a crash prints no names of functions"
+  grep -q '@ .* main$' "$machine"/srv/cluster/logs/node-1.log || die "a crash prints no names of functions"
   dev stop >/dev/null
-  weir log inspect /work/cluster/controller-1 >/dev/null
+  weir log inspect /srv/cluster/controller-1 >/dev/null
   dev start >/dev/null
   passed "programs find each other, and keep their names, environment and stack traces"
 }

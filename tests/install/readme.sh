@@ -38,14 +38,14 @@ if [ -z "$folder" ]; then
   trap 'root_remove "$folder"' EXIT
 fi
 user=newcomer
-clone=/home/$user/weir
+clone=/srv/$user/weir
 # Names the release, and shows that this script has finished making the root.
 stamp=$folder/etc/weir-readme-root
 
 make_root() {
   say "Making a root of $codename in $folder"
   root_make "$folder" "$codename" sudo
-  root_run "$folder" -- useradd --create-home --shell /bin/bash "$user"
+  root_run "$folder" -- useradd --create-home --base-dir /srv --shell /bin/bash "$user"
   echo "$user ALL=(ALL) NOPASSWD: ALL" >"$folder/etc/sudoers.d/$user"
   git init --quiet "$folder$clone"
   echo "$codename" >"$stamp"
@@ -57,7 +57,7 @@ update_clone() {
   say "Cloning $(git -C "$repository" log -1 --format='%h %s')"
   "${git[@]}" fetch --quiet --update-shallow "$repository" HEAD
   "${git[@]}" checkout --quiet --force --detach FETCH_HEAD
-  chown -R --from=0 --reference="$folder/home/$user" "$folder$clone"
+  chown -R --from=0 --reference="$folder/srv/$user" "$folder$clone"
 }
 
 readme_commands() {

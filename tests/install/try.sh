@@ -42,18 +42,18 @@ make_debian() { # RELEASE PACKAGE...
   root_remove "$machine"
   root_make "$machine" "$@"
   echo "127.0.0.1 c1 n1" >>"$machine/etc/hosts"
-  inside useradd --create-home --home-dir '/home/new comer' newcomer
+  inside useradd --create-home --home-dir '/srv/new comer' newcomer
 }
 
 make_busybox() {
   root_remove "$machine"
-  mkdir -p "$machine"/{bin,etc,srv,usr,'home/new comer'}
+  mkdir -p "$machine"/{bin,etc,usr,'srv/new comer'}
   (cd "$work" && apt-get download -qq busybox-static 2>/dev/null && dpkg-deb --extract busybox-static_*.deb busybox) ||
     die "apt could not download busybox-static; first: apt-get update"
   find "$work/busybox" -type f -path '*/bin/busybox' -exec cp {} "$machine/bin" \;
   chroot "$machine" /bin/busybox --install -s /bin
-  printf '%s\n' root:x:0:0::/:/bin/sh 'newcomer:x:1000:1000::/home/new comer:/bin/sh' >"$machine/etc/passwd"
-  chown 1000:1000 "$machine/home/new comer"
+  printf '%s\n' root:x:0:0::/:/bin/sh 'newcomer:x:1000:1000::/srv/new comer:/bin/sh' >"$machine/etc/passwd"
+  chown 1000:1000 "$machine/srv/new comer"
 }
 
 as_newcomer() { # SCRIPT
@@ -96,7 +96,7 @@ try_tar_ball() { # FOLDER [SYSTEM...]
   for system in "${systems[@]}"; do
     echo "== The tarball on $system"
     if [ "$system" = busybox ]; then make_busybox; else make_debian "$system"; fi
-    cp "${tarball[0]}" "$machine/home/new comer"
+    cp "${tarball[0]}" "$machine/srv/new comer"
     as_newcomer "$(words "The tarball" "Try it" || echo false)"
     case $system in
     busybox) "$root/tests/install/foreign.sh" "${tarball[0]}" ;;
@@ -107,7 +107,7 @@ try_tar_ball() { # FOLDER [SYSTEM...]
 
 run_trial() {
   root_install "$machine" kcat
-  (cd "$root" && cp --parents quickstart bazel/*.{sh,txt} "$machine/home/new comer")
+  (cd "$root" && cp --parents quickstart bazel/*.{sh,txt} "$machine/srv/new comer")
   as_newcomer 'bash quickstart --bin weir/bin --stop'
 }
 
