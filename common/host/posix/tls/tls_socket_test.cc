@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What TLS adds to a socket. The contract of all sockets runs over TLS in contract_test.cc.
 #include <malloc.h>
+#include <openssl/opensslv.h>
 
 #include "common/host/posix/process.h"
 #include "common/host/posix/tls/credentials.h"
@@ -233,7 +234,8 @@ TEST_F(TlsSocketTest, HoldsLittleMemoryWhileIdle) {
   }
   const size_t each = (mallinfo2().uordblks - before) / (2 * kConnections);
   RecordProperty("bytes", std::to_string(each));
-  EXPECT_LT(each, 32'000u);
+  // OpenSSL 3.5 keeps the keys of its post-quantum key exchange. A record's buffer would be 16 KiB.
+  EXPECT_LT(each, OPENSSL_VERSION_PREREQ(3, 5) ? 42'000u : 32'000u);
 }
 
 TEST(HttpOverTls, AcceptsPlaintextOnlyDuringAMigration) {
