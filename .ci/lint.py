@@ -144,6 +144,10 @@ def is_cpp(file: Path) -> bool:
     return file.suffix in (".cc", ".h")
 
 
+def is_c_or_cpp(file: Path) -> bool:
+    return is_cpp(file) or file.suffix == ".c"
+
+
 def is_python(file: Path) -> bool:
     return file.suffix == ".py"
 
@@ -174,7 +178,7 @@ class Linter:
 
 
 LINTERS = [
-    Linter(clang_format, is_cpp, "a.cc", "int  x ;\n", "clang-format-violations"),
+    Linter(clang_format, is_c_or_cpp, "a.cc", "int  x ;\n", "clang-format-violations"),
     Linter(clang_tidy, is_cpp, "a.h", "bool F(int x) { return x == x; }\n", "misc-redundant"),
     Linter(ruff, is_python, "a.py", "import os\n", "F401"),
     Linter(mypy, is_python_source, "a.py", "def f(x):\n    return x\n", "no-untyped-def"),
