@@ -140,7 +140,9 @@ class Listener(ConsoleCase):
         self.assertEqual((too_large.status, too_large.json()["code"]), (413, "resource_exhausted"))
         self.assertEqual(fetch(self, url, headers={"Padding": "x" * 33_000}).status, 431)
         ambiguous = b"POST /api HTTP/1.1\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n"
-        self.assertRegex(send_raw(self.url, ambiguous), rb"(?s)^HTTP/1.1 400.*but not both")
+        # The second wording is llhttp's.
+        reason = rb"(but not both|be present with Content-Length)"
+        self.assertRegex(send_raw(self.url, ambiguous), rb"(?s)^HTTP/1.1 400.*" + reason)
 
     def test_idle_connections_keep_nobody_out(self) -> None:
         with contextlib.ExitStack() as stack:
