@@ -4,6 +4,8 @@
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 umask 022
+# shellcheck source=bazel/system.sh
+. "$root/bazel/system.sh"
 # shellcheck source=deploy/third_party.sh
 . "$root/deploy/third_party.sh"
 
@@ -31,11 +33,6 @@ need() { # PROGRAM:PACKAGE...
 
 check_image_tag() { # TAG
   [[ $1 =~ ^[[:alnum:]_][[:alnum:]_.-]{0,127}$ ]] || die "\"$1\" is not a tag: a tag has letters, digits and _.-"
-}
-
-os_release() { # FIELD
-  # shellcheck source=/dev/null
-  (. /etc/os-release && echo "${!1:-}")
 }
 
 # Programs that are built already may be packed on a machine that has only gcc.
