@@ -71,6 +71,10 @@ DEFINE_int64(journal_mib, 256,
 DEFINE_bool(direct_io, true,
             "Large appends under heavy load, and large reads of old data, bypass the page cache, "
             "which saves CPU. false: everything goes through the page cache.");
+DEFINE_uint32(background_io_ms, 2,
+              "How long reads, reassignments and compaction may delay a sync that producers wait "
+              "for, in milliseconds. More favours replays on a disk with a high latency. 0: no "
+              "limit.");
 DEFINE_string(controllers, "", "The addresses of the controllers: host:port,host:port,...");
 DEFINE_string(controller_seeds, "",
               "Stable addresses that reach any controller, such as a Kubernetes Service: "
@@ -503,15 +507,16 @@ int Run(const weir::flags::Loaded& loaded) {
   if (!bucket_config) return weir::host::Complain(kProgram, bucket_config.error());
   const std::vector<std::string>& folders = directories->paths;
   using weir::host::DirectIo;
-  auto service =
-      weir::host::Service::Open({.program = kProgram,
-                                 .data = folders,
-                                 .client_id = "node-" + std::to_string(config->id.value()),
-                                 .threads = ThreadsWithin(config->keeping),
-                                 .security = *transport,
-                                 .direct_io = FLAGS_direct_io ? DirectIo::kOn : DirectIo::kOff,
-                                 .freed_memory_bytes = config->keeping.freed_memory_bytes,
-                                 .io_buffer_bytes = config->keeping.io_buffer_bytes});
+  auto service = weir::host::Service::Open(
+      {.program = kProgram,
+       .data = folders,
+       .client_id = "node-" + std::to_string(config->id.value()),
+       .threads = ThreadsWithin(config->keeping),
+       .security = *transport,
+       .direct_io = FLAGS_direct_io ? DirectIo::kOn : DirectIo::kOff,
+       .freed_memory_bytes = config->keeping.freed_memory_bytes,
+       .io_buffer_bytes = config->keeping.io_buffer_bytes,
+       .background_delay = std::chrono::milliseconds(FLAGS_background_io_ms)});
   if (!service) return weir::host::Complain(kProgram, service.error());
   weir::host::Service& process = **service;
   const auto opened = weir::access::ProcessSecurity::Open(process.host(), *settings);

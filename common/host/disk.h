@@ -11,6 +11,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,6 +19,7 @@
 #include "common/base/bytes.h"
 #include "common/base/callback.h"
 #include "common/base/error.h"
+#include "common/base/time.h"
 
 namespace weir::host {
 
@@ -28,6 +30,10 @@ enum class WriteHint {
   kJournaled,
   // They are about to be synced, and will probably never be read.
   kUnread,
+  // No sync follows soon, so the kernel writes them back when it chooses.
+  kLazy,
+  // No producer waits for them, so they yield the device to the syncs that producers wait for.
+  kBackground,
 };
 
 // One open file; closed when the last reference and the last operation are gone.
@@ -76,6 +82,30 @@ struct Space {
   uint64_t free = 0;
 };
 
+// What the device under a Disk is doing, for all threads and directories that use it.
+struct DiskActivity {
+  // The fastest of the last few syncs, or longer while one waits. Nothing without a recent sync.
+  std::optional<Duration> latency;
+  // For how long writes, or syncs, have been running without any of them completing.
+  Duration stall{};
+  // What the device may have to read and write before it gets to a new sync.
+  uint64_t pending_bytes = 0;
+  uint64_t bytes_per_second = 0;
+
+  bool operator==(const DiskActivity&) const = default;
+};
+
+// Tells a slow device from a busy one.
+class DiskSensor {
+ public:
+  virtual ~DiskSensor() = default;
+
+  virtual DiskActivity Activity() = 0;
+  // Lets the running operations end, holds new ones back, and times a small synced write. If that
+  // takes `fast` or longer, the faster of two counts. Fails if the device does not become idle.
+  virtual void Probe(Duration fast, Callback<void(Result<Duration>)> done) = 0;
+};
+
 // Paths are relative to the Disk's root folder, with '/' between names; "" is the root.
 class Disk {
  public:
@@ -95,6 +125,8 @@ class Disk {
   virtual void SyncFolder(std::string path, Callback<void(Result<void>)> done) = 0;
   // How much room there is; old news as soon as it is told.
   virtual void Measure(Callback<void(Result<Space>)> done) = 0;
+  // Null for a Disk that is only a view of another.
+  virtual DiskSensor* sensor() { return nullptr; }
 };
 
 }  // namespace weir::host

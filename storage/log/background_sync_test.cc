@@ -101,10 +101,19 @@ TEST(WriteHints, CallALargeAppendUnreadOnlyAtAFollowerThatFlushes) {
     follower.Open();
     ASSERT_TRUE(follower.log->AppendAsFollower(leader.Read(0, 1).value(), LeaderEpoch(1)));
     follower.world.RunAll();
-    EXPECT_EQ(follower.world.segment_hint, flush ? WriteHint::kUnread : WriteHint::kNone);
+    EXPECT_EQ(follower.world.segment_hint, flush ? WriteHint::kUnread : WriteHint::kLazy);
     AppendBytes(follower, kLargeAppend);
-    EXPECT_EQ(follower.world.segment_hint, WriteHint::kNone) << "it has become the leader";
+    EXPECT_EQ(follower.world.segment_hint, flush ? WriteHint::kNone : WriteHint::kLazy)
+        << "it has become the leader";
   }
+}
+
+TEST(WriteHints, LetTheLargeAppendsOfABackgroundLogYield) {
+  LogFixture t({}, 1, Flush::kJournal);
+  t.options.is_background = true;
+  t.Open();
+  AppendBytes(t, kLargeAppend);
+  EXPECT_EQ(t.world.segment_hint, WriteHint::kBackground);
 }
 
 }  // namespace

@@ -51,6 +51,8 @@ struct LogOptions {
   AdmissionRules admission;
   // Whether what is written is also synced, group by group, and told by OnDurable.
   bool flush = true;
+  // No producer waits for it, as for a replica that is catching up. Its large writes then yield.
+  bool is_background = false;
   // The topic is compacted now. Whether offsets are missing is a property of the log: see
   // offset_gaps.h.
   bool compacted = false;

@@ -133,6 +133,7 @@ void Partition::Opened(Result<std::unique_ptr<log::Log>> opened) {
 log::LogOptions Partition::WantedOptions() const {
   log::LogOptions options = state().log;
   options.flush = state().assignment.flush;
+  options.is_background = !state().assignment.isr.contains(replica_.self);
   options.topic = id().topic;
   if (remote_log()) {
     // A follower only removes the files below the start that its leader has chosen. Its records may

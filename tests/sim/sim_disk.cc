@@ -10,6 +10,8 @@ namespace weir::sim {
 
 namespace {
 
+using Load = host::DiskOperation;
+
 constexpr std::string_view NameOf(DiskOperation operation) {
   switch (operation) {
     case DiskOperation::kOpen:
@@ -59,37 +61,44 @@ class SimFile final : public host::File {
       std::string_view read = offset < now.size() ? now.substr(offset, length) : "";
       return Tell<Bytes>(std::move(done), Bytes::FromString(std::string(read)));
     };
-    Begin(DiskOperation::kRead, offset, offset + length, std::move(happen));
+    const uint64_t size = node_->content.now().size();
+    const uint64_t bytes = std::min<uint64_t>(length, size - std::min(size, offset));
+    Begin(DiskOperation::kRead, offset, offset + length, std::move(happen),
+          Load{Load::Kind::kBackground, bytes});
   }
 
   void Write(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) override {
-    CHECK(writable_) << path_ << " was opened for reading only";
-    uint64_t end = offset + SizeOf(data);
-    auto happen = [node = node_, &disk = disk_, path = path_, offset, data = std::move(data),
-                   done = std::move(done)]() mutable {
-      return Tell<void>(std::move(done), disk.WriteNow(*node, path, offset, data));
-    };
-    Begin(DiskOperation::kWrite, offset, end, std::move(happen));
+    WriteHinted(offset, std::move(data), host::WriteHint::kNone, std::move(done));
+  }
+
+  void WriteHinted(uint64_t offset, Pieces data, host::WriteHint hint,
+                   Callback<void(Result<void>)> done) override {
+    const bool yields =
+        hint == host::WriteHint::kBackground && disk_.scheduler_.IsPacing(disk_.timeline_.now());
+    const Load load =
+        yields ? Load{Load::Kind::kBackground, SizeOf(data)} : unsynced_.Write(SizeOf(data), hint);
+    WriteAs(load, offset, std::move(data), std::move(done));
   }
 
   // Two operations, so that a crash may come between them.
   void WriteSynced(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) override {
     uint64_t end = offset + SizeOf(data);
-    Write(offset, std::move(data),
-          [node = node_, &disk = disk_, life = life_, path = path_, offset, end,
-           done = std::move(done)](Result<void> wrote) mutable {
-            if (!wrote) return done(std::move(wrote));
-            auto happen = [node, &disk, path, offset, end, mark = node->content.mark(),
-                           done = std::move(done)]() mutable {
-              if (auto failure = disk.DrawFailure(DiskOperation::kSync, path, false)) {
-                node->content.Forget(mark, disk.timeline_.chance());
-                return Tell<void>(std::move(done), std::unexpected(*failure));
-              }
-              node->content.SyncRange(offset, end, mark);
-              return Tell<void>(std::move(done), {});
-            };
-            disk.Begin(life, DiskOperation::kSync, {node.get(), offset, end}, std::move(happen));
-          });
+    WriteAs({Load::Kind::kWrite, end - offset}, offset, std::move(data),
+            [node = node_, &disk = disk_, life = life_, path = path_, offset, end,
+             done = std::move(done)](Result<void> wrote) mutable {
+              if (!wrote) return done(std::move(wrote));
+              auto happen = [node, &disk, path, offset, end, mark = node->content.mark(),
+                             done = std::move(done)]() mutable {
+                if (auto failure = disk.DrawFailure(DiskOperation::kSync, path, false)) {
+                  node->content.Forget(mark, disk.timeline_.chance());
+                  return Tell<void>(std::move(done), std::unexpected(*failure));
+                }
+                node->content.SyncRange(offset, end, mark);
+                return Tell<void>(std::move(done), {});
+              };
+              disk.Begin(life, DiskOperation::kSync, {node.get(), offset, end}, std::move(happen),
+                         Load{Load::Kind::kSync, end - offset});
+            });
   }
 
   void Sync(Callback<void(Result<void>)> done) override {
@@ -103,7 +112,7 @@ class SimFile final : public host::File {
       node->content.Sync(mark);
       return Tell<void>(std::move(done), {});
     };
-    Begin(DiskOperation::kSync, 0, 0, std::move(happen));
+    Begin(DiskOperation::kSync, 0, 0, std::move(happen), unsynced_.Sync());
   }
 
   void Truncate(uint64_t size, Callback<void(Result<void>)> done) override {
@@ -116,7 +125,7 @@ class SimFile final : public host::File {
       node->content.Truncate(size);
       return Tell<void>(std::move(done), {});
     };
-    Begin(DiskOperation::kTruncate, 0, UINT64_MAX, std::move(happen));
+    Begin(DiskOperation::kTruncate, 0, UINT64_MAX, std::move(happen), Load{Load::Kind::kFree});
   }
 
   void Size(Callback<void(Result<uint64_t>)> done) override {
@@ -127,8 +136,19 @@ class SimFile final : public host::File {
   }
 
  private:
-  void Begin(DiskOperation kind, uint64_t from, uint64_t to, Callback<Task0()> happen) {
-    disk_.Begin(life_, kind, {node_.get(), from, to}, std::move(happen));
+  void WriteAs(Load load, uint64_t offset, Pieces data, Callback<void(Result<void>)> done) {
+    CHECK(writable_) << path_ << " was opened for reading only";
+    uint64_t end = offset + SizeOf(data);
+    auto happen = [node = node_, &disk = disk_, path = path_, offset, data = std::move(data),
+                   done = std::move(done)]() mutable {
+      return Tell<void>(std::move(done), disk.WriteNow(*node, path, offset, data));
+    };
+    Begin(DiskOperation::kWrite, offset, end, std::move(happen), load);
+  }
+
+  void Begin(DiskOperation kind, uint64_t from, uint64_t to, Callback<Task0()> happen,
+             std::optional<Load> load = {}) {
+    disk_.Begin(life_, kind, {node_.get(), from, to}, std::move(happen), load);
   }
 
   SimDisk& disk_;
@@ -136,10 +156,11 @@ class SimFile final : public host::File {
   std::shared_ptr<Node> node_;
   std::string path_;
   bool writable_;
+  host::UnsyncedWrites unsynced_;
 };
 
 // The disk as one life sees it.
-class DiskPort final : public host::Disk {
+class DiskPort final : public host::Disk, private host::DiskSensor {
  public:
   DiskPort(SimDisk& disk, Life* life) : disk_(disk), life_(life) {}
 
@@ -153,7 +174,8 @@ class DiskPort final : public host::Disk {
       Opened file = std::make_shared<SimFile>(disk_, life_, *node, std::move(path), writable);
       return Tell<Opened>(std::move(done), std::move(file));
     };
-    disk_.Begin(life_, DiskOperation::kOpen, {}, std::move(happen));
+    const auto load = Creates(mode) ? std::optional(Load()) : std::nullopt;
+    disk_.Begin(life_, DiskOperation::kOpen, {}, std::move(happen), load);
   }
 
   void MakeFolder(std::string path, Callback<void(Result<void>)> done) override {
@@ -197,7 +219,7 @@ class DiskPort final : public host::Disk {
       disk_.tree_.SyncFolder(*folder, mark);
       return Tell<void>(std::move(done), {});
     };
-    disk_.Begin(life_, DiskOperation::kSync, {}, std::move(happen));
+    disk_.Begin(life_, DiskOperation::kSync, {}, std::move(happen), Load{Load::Kind::kLazySync});
   }
 
   void Measure(Callback<void(Result<host::Space>)> done) override {
@@ -207,7 +229,22 @@ class DiskPort final : public host::Disk {
     disk_.Begin(life_, DiskOperation::kSize, {}, std::move(happen));
   }
 
+  host::DiskSensor* sensor() override { return this; }
+
  private:
+  host::DiskActivity Activity() override {
+    return disk_.scheduler_.Activity(disk_.timeline_.now());
+  }
+
+  void Probe(Duration /*fast*/, Callback<void(Result<Duration>)> done) override {
+    auto happen = [this, done = std::move(done)]() mutable {
+      if (disk_.probed_) return Tell<Duration>(std::move(done), *disk_.probed_);
+      return Tell<Duration>(std::move(done), Fail(Error::Kind::kUnavailable, "it is not idle"));
+    };
+    disk_.Begin(life_, DiskOperation::kSync, {}, std::move(happen),
+                Load{Load::Kind::kProbe, Load::kProbeBytes});
+  }
+
   template <class F>
   void Change(std::string path, Callback<void(Result<void>)> done, F change) {
     auto happen = [this, path = std::move(path), done = std::move(done),
@@ -217,7 +254,7 @@ class DiskPort final : public host::Disk {
       }
       return Tell<void>(std::move(done), change(path));
     };
-    disk_.Begin(life_, DiskOperation::kFolder, {}, std::move(happen));
+    disk_.Begin(life_, DiskOperation::kFolder, {}, std::move(happen), Load());
   }
 
   SimDisk& disk_;
@@ -275,31 +312,69 @@ Duration SimDisk::DrawLatency(DiskOperation kind) {
   return drawn * faults_.slowness;
 }
 
-void SimDisk::Begin(Life* life, DiskOperation kind, Range range, Callback<Task0()> happen) {
+void SimDisk::Begin(Life* life, DiskOperation kind, Range range, Callback<Task0()> happen,
+                    std::optional<Load> load) {
   if (!life->alive) {
     timeline_.Discard([happen = std::move(happen)] {});
     return;
   }
-  Instant due = timeline_.now() + DrawLatency(kind);
+  Enqueue(pending_.insert(pending_.end(), {life, kind, range, load, std::move(happen)}));
+}
+
+void SimDisk::Enqueue(Operations::iterator operation) {
+  operation->due.reset();
+  if (operation->load) operation->ticket = scheduler_.Add(*operation->load, timeline_.now());
+  if (TryStart(operation)) return;
+  waiting_.push_back(operation);
+  if (retry_ == 0) StartWaiting();
+}
+
+bool SimDisk::TryStart(Operations::iterator operation) {
+  const Instant now = timeline_.now();
+  const std::optional<Load>& load = operation->load;
+  const auto bytes = load ? scheduler_.TryStart(operation->ticket, now) : 0;
+  if (!bytes) return false;
+  operation->started_bytes = *bytes;
+  Instant served = now;
+  if (speed_.bytes_per_second && load && load->uses_device()) {
+    const auto blocks = static_cast<int64_t>(std::max(*bytes, Load::kProbeBytes));
+    served = busy_until_ = std::max(now, busy_until_) +
+                           Duration(std::chrono::seconds(1)) * blocks / *speed_.bytes_per_second;
+  }
+  Instant due = served + DrawLatency(operation->kind);
+  if (load && load->kind == Load::Kind::kProbe) {
+    probed_ = *bytes > 0 ? std::optional(due - now) : std::nullopt;
+  }
+  const Range& range = operation->range;
   for (const Operation& earlier : pending_) {
     bool overlaps = range.node != nullptr && earlier.range.node == range.node &&
                     range.from < earlier.range.to && earlier.range.from < range.to;
-    if (overlaps && earlier.due >= due) due = earlier.due + Duration(1);
+    if (overlaps && earlier.due >= due) due = *earlier.due + Duration(1);
   }
-  pending_.push_back({life, kind, range, due, std::move(happen)});
-  if (!stalled_) Schedule(std::prev(pending_.end()));
+  operation->due = due;
+  if (!stalled_) Schedule(operation);
+  return true;
+}
+
+void SimDisk::StartWaiting() {
+  waiting_.remove_if([this](Operations::iterator operation) { return TryStart(operation); });
+  if (waiting_.empty() || retry_ != 0) return;
+  retry_ = timeline_.After(host::DiskScheduler::kRetryEvery, nullptr, "disk", [this] {
+    retry_ = 0;
+    StartWaiting();
+  });
 }
 
 void SimDisk::Schedule(Operations::iterator operation) {
   operation->scheduled = true;
-  operation->event = timeline_.At(operation->due, nullptr, NameOf(operation->kind),
+  operation->event = timeline_.At(*operation->due, nullptr, NameOf(operation->kind),
                                   [this, operation] { Complete(operation); });
 }
 
 void SimDisk::Unstall() {
   stalled_ = false;
   for (auto operation = pending_.begin(); operation != pending_.end(); ++operation) {
-    if (!operation->scheduled) Schedule(operation);
+    if (operation->due && !operation->scheduled) Schedule(operation);
   }
 }
 
@@ -308,11 +383,21 @@ void SimDisk::Complete(Operations::iterator operation) {
     operation->scheduled = false;
     return;
   }
+  if (std::optional<Load>& load = operation->load) {
+    scheduler_.End(operation->ticket, timeline_.now());
+    load->bytes -= operation->started_bytes;
+    if (load->kind == Load::Kind::kBackground && load->bytes > 0) {
+      operation->scheduled = false;
+      StartWaiting();
+      return Enqueue(operation);
+    }
+  }
   Life* life = operation->life;
   std::string_view kind = NameOf(operation->kind);
   Task0 tell = operation->happen();
   timeline_.Discard([happened = std::move(operation->happen)] {});
   pending_.erase(operation);
+  StartWaiting();
   ++operations_;
   if (operations_ == call_after_ && crash_) std::exchange(crash_, {})();
   timeline_.RunIn(*life, kind, std::move(tell));
@@ -320,6 +405,8 @@ void SimDisk::Complete(Operations::iterator operation) {
 
 void SimDisk::LifeEnded() {
   Operations under_way = std::exchange(pending_, {});
+  waiting_.clear();
+  scheduler_ = host::DiskScheduler();
   for (Operation& operation : under_way) {
     timeline_.Cancel(operation.event);
     if (timeline_.chance().Coin()) timeline_.Discard(operation.happen());

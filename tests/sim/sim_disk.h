@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "common/host/disk.h"
+#include "common/host/scheduling/disk_scheduler.h"
 #include "tests/sim/file_tree.h"
 #include "tests/sim/timeline.h"
 
@@ -38,6 +39,8 @@ struct DiskSpeed {
   Duration write_min = std::chrono::microseconds(5), write_max = std::chrono::microseconds(60);
   Duration sync_min = std::chrono::microseconds(150), sync_max = std::chrono::microseconds(1500);
   Duration name_min = std::chrono::microseconds(5), name_max = std::chrono::microseconds(80);
+  // If set, reads and syncs also wait in one queue, which the device serves at this rate.
+  std::optional<int64_t> bytes_per_second = {};
 };
 
 class SimDisk {
@@ -95,11 +98,16 @@ class SimDisk {
     Life* life;
     DiskOperation kind;
     Range range;
-    Instant due;
+    // What is left of it, if the scheduler needs to know of it.
+    std::optional<host::DiskOperation> load;
     // Does it, and returns what tells the process.
     Callback<Task0()> happen;
     // What a crash destroys instead of calling.
     bool scheduled = false;
+    // Set once the scheduler has let it start.
+    std::optional<Instant> due = {};
+    host::DiskScheduler::Ticket ticket = {};
+    uint64_t started_bytes = 0;
     Timeline::EventId event = 0;
   };
   using Operations = std::list<Operation>;
@@ -109,7 +117,11 @@ class SimDisk {
     int count;
   };
 
-  void Begin(Life* life, DiskOperation kind, Range range, Callback<Task0()> happen);
+  void Begin(Life* life, DiskOperation kind, Range range, Callback<Task0()> happen,
+             std::optional<host::DiskOperation> load = {});
+  void Enqueue(Operations::iterator operation);
+  bool TryStart(Operations::iterator operation);
+  void StartWaiting();
   void Schedule(Operations::iterator operation);
   void Complete(Operations::iterator operation);
   Duration DrawLatency(DiskOperation kind);
@@ -129,6 +141,12 @@ class SimDisk {
   std::function<void()> crash_;
   // Asked for and not yet happened, in the order asked.
   Operations pending_;
+  host::DiskScheduler scheduler_;
+  std::list<Operations::iterator> waiting_;
+  Timeline::EventId retry_ = 0;
+  Instant busy_until_;
+  // The latest probe's latency, if the scheduler let it run.
+  std::optional<Duration> probed_;
 };
 
 }  // namespace weir::sim

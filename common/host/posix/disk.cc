@@ -10,11 +10,13 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
+#include <optional>
 #include <system_error>
 
 #include "common/host/posix/removal/doomed_file.h"
 #include "common/host/posix/stalls/stall_watchdog.h"
 #include "common/host/posix/sync_names.h"
+#include "common/host/posix/system_clock.h"
 #include "common/host/posix/system_error.h"
 
 namespace weir::host {
@@ -22,6 +24,7 @@ namespace weir::host {
 namespace {
 
 constexpr uint64_t kEndless = uint64_t{1} << 60;
+constexpr DiskOperation kNameChange{DiskOperation::Kind::kWrite};
 
 bool StaysBelow(const std::string& path) {
   if (path.starts_with('/')) return false;
@@ -80,12 +83,30 @@ Result<Space> SpaceAt(const std::string& path) {
   return Space{status.f_blocks * status.f_frsize, status.f_bavail * status.f_frsize};
 }
 
+// The first write also allocates the block, which can make it slower than the second.
+Result<Duration> TimeSyncedWrite(const std::string& path, Duration fast, DiskGate& gate) {
+  const auto file = OpenedFile::Open(path, OpenMode::kCreateInPlace);
+  if (!file) return std::unexpected(file.error());
+  if (auto removed = RemovePath(path); !removed) return std::unexpected(removed.error());
+  const Pieces block = {Bytes::FromString(std::string(DiskOperation::kProbeBytes, '\0'))};
+  const DiskGate::Turn turn(gate, {DiskOperation::Kind::kProbe, DiskOperation::kProbeBytes});
+  if (turn.bytes() == 0) return Fail(Error::Kind::kUnavailable, "the disk is not idle");
+  Duration fastest = Duration::max();
+  for (int writes = 0; writes < 2 && fastest >= fast; ++writes) {
+    const Instant began = SystemClock().Now();
+    if (auto wrote = (*file)->WriteSynced(0, block); !wrote) return std::unexpected(wrote.error());
+    fastest = std::min(fastest, SystemClock().Now() - began);
+  }
+  return fastest;
+}
+
 }  // namespace
 
-PosixDisk::PosixDisk(Strand& strand, std::string root, std::shared_ptr<DirectIoSupport> direct_io)
+PosixDisk::PosixDisk(Strand& strand, std::string root, std::shared_ptr<DirectIoSupport> direct_io,
+                     std::shared_ptr<DiskGate> gate)
     : root_(std::move(root)),
       direct_io_(std::move(direct_io)),
-      threads_(std::make_shared<FileThreads>(strand)) {
+      threads_(std::make_shared<FileThreads>(strand, std::move(gate))) {
   CHECK(!root_.empty());
 }
 
@@ -95,7 +116,9 @@ PosixDisk::~PosixDisk() {
   threads_->batcher.Flush();
   threads_->synced.End();
   threads_->slow.End();
-  threads_->reading.End();
+  threads_->probing.End();
+  threads_->background.End();
+  threads_->naming.End();
   threads_->direct.End();
   threads_->writing.End();
 }
@@ -107,8 +130,10 @@ std::string PosixDisk::Whole(const std::string& path) const {
 
 void PosixDisk::Open(std::string path, OpenMode mode,
                      Callback<void(Result<std::shared_ptr<File>>)> done) {
-  threads_->reading.Submit(
-      [path = Whole(path), mode, direct_io = direct_io_] {
+  threads_->naming.Submit(
+      [path = Whole(path), mode, direct_io = direct_io_, gate = threads_->gate.get()] {
+        std::optional<DiskGate::Turn> turn;
+        if (Creates(mode)) turn.emplace(*gate, kNameChange);
         return OpenedFile::Open(path, mode, direct_io);
       },
       [this, done = std::move(done)](Result<std::shared_ptr<OpenedFile>> opened) mutable {
@@ -118,32 +143,37 @@ void PosixDisk::Open(std::string path, OpenMode mode,
 }
 
 void PosixDisk::MakeFolder(std::string path, Callback<void(Result<void>)> done) {
-  threads_->reading.Submit([path = Whole(path)] { return MakeFolders(path); }, std::move(done));
+  threads_->naming.Submit(
+      threads_->Gated(kNameChange, [path = Whole(path)] { return MakeFolders(path); }),
+      std::move(done));
 }
 
 void PosixDisk::List(std::string path, Callback<void(Result<std::vector<std::string>>)> done) {
-  threads_->reading.Submit([path = Whole(path)] { return NamesIn(path); }, std::move(done));
+  threads_->naming.Submit([path = Whole(path)] { return NamesIn(path); }, std::move(done));
 }
 
 void PosixDisk::Rename(std::string from, std::string to, Callback<void(Result<void>)> done) {
-  threads_->reading.Submit([from = Whole(from), to = Whole(to)] { return RenamePath(from, to); },
-                           std::move(done));
+  threads_->naming.Submit(
+      threads_->Gated(kNameChange,
+                      [from = Whole(from), to = Whole(to)] { return RenamePath(from, to); }),
+      std::move(done));
 }
 
 void PosixDisk::Remove(std::string path, Callback<void(Result<void>)> done) {
   CHECK(!path.empty()) << "the disk's root stays";
-  threads_->slow.Submit(
-      [path = Whole(path)] {
-        auto doomed = DoomedFile::Hold(path);
-        return std::pair(RemovePath(path), std::move(doomed));
-      },
-      [this, done = std::move(done)](auto removed) mutable {
-        if (removed.second) {
-          threads_->freeing.Enqueue(
-              [this, file = std::move(removed.second)] { file->Shrink(is_ending_); });
-        }
-        done(std::move(removed.first));
-      });
+  threads_->slow.Submit(threads_->Gated({DiskOperation::Kind::kFree},
+                                        [path = Whole(path)] {
+                                          auto doomed = DoomedFile::Hold(path);
+                                          return std::pair(RemovePath(path), std::move(doomed));
+                                        }),
+                        [this, done = std::move(done)](auto removed) mutable {
+                          if (removed.second) {
+                            threads_->freeing.Enqueue([this, file = std::move(removed.second)] {
+                              file->Shrink(is_ending_);
+                            });
+                          }
+                          done(std::move(removed.first));
+                        });
 }
 
 void PosixDisk::SyncFolder(std::string path, Callback<void(Result<void>)> done) {
@@ -157,7 +187,7 @@ void PosixDisk::StartSyncOf(std::string whole) {
   FolderSync& sync = folder_syncs_[whole];
   sync.is_under_way = true;
   threads_->slow.Submit(
-      [whole] { return SyncNames(whole); },
+      threads_->Gated({DiskOperation::Kind::kLazySync}, [whole] { return SyncNames(whole); }),
       [this, whole, callers = std::exchange(sync.waiting, {})](const Result<void>& synced) mutable {
         auto ended = folder_syncs_.find(whole);
         ended->second.is_under_way = false;
@@ -171,7 +201,15 @@ void PosixDisk::StartSyncOf(std::string whole) {
 }
 
 void PosixDisk::Measure(Callback<void(Result<Space>)> done) {
-  threads_->reading.Submit([path = root_] { return SpaceAt(path); }, std::move(done));
+  threads_->naming.Submit([path = root_] { return SpaceAt(path); }, std::move(done));
+}
+
+void PosixDisk::Probe(Duration fast, Callback<void(Result<Duration>)> done) {
+  threads_->probing.Submit(
+      [path = Whole("latency-probe"), fast, gate = threads_->gate.get()] {
+        return TimeSyncedWrite(path, fast, *gate);
+      },
+      std::move(done));
 }
 
 }  // namespace weir::host

@@ -14,11 +14,13 @@
 
 namespace weir::host {
 
-class PosixDisk : public Disk {
+class PosixDisk : public Disk, private DiskSensor {
  public:
   // The root need not exist yet: MakeFolder("") makes it. All disks with one root share their
-  // `direct_io`. Without it everything goes through the page cache.
-  PosixDisk(Strand& strand, std::string root, std::shared_ptr<DirectIoSupport> direct_io = nullptr);
+  // `direct_io`. Without it everything goes through the page cache. All on one device share their
+  // `gate`.
+  PosixDisk(Strand& strand, std::string root, std::shared_ptr<DirectIoSupport> direct_io = nullptr,
+            std::shared_ptr<DiskGate> gate = std::make_shared<DiskGate>());
   ~PosixDisk() override;
   PosixDisk(const PosixDisk&) = delete;
   PosixDisk& operator=(const PosixDisk&) = delete;
@@ -31,8 +33,12 @@ class PosixDisk : public Disk {
   void Remove(std::string path, Callback<void(Result<void>)> done) override;
   void SyncFolder(std::string path, Callback<void(Result<void>)> done) override;
   void Measure(Callback<void(Result<Space>)> done) override;
+  DiskSensor* sensor() override { return this; }
 
  private:
+  DiskActivity Activity() override { return threads_->gate->Activity(); }
+  void Probe(Duration fast, Callback<void(Result<Duration>)> done) override;
+
   // The path in the file system. A path that leaves the root is a bug of ours.
   std::string Whole(const std::string& path) const;
 

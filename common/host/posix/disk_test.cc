@@ -135,7 +135,8 @@ TEST_F(PosixDiskTest, SyncsWhatItWritesWhereSyncedWritesAreRefused) {
       for (const std::string text : {"first", "again"}) {
         auto wrote = (*file)->WriteSynced(2, {Bytes::FromString(text)});
         ASSERT_TRUE(wrote) << wrote.error();
-        EXPECT_EQ((*file)->Read(2, 100)->view(), text);
+        DiskGate gate;
+        EXPECT_EQ((*file)->Read(2, 100, gate)->view(), text);
       }
       EXPECT_TRUE((*file)->Write(0, {Bytes::FromString("plain")}));
     });
@@ -294,6 +295,38 @@ TEST(FolderLock, IsGoneWithItsProcess) {
   kill(child, SIGKILL);
   waitpid(child, nullptr, 0);
   EXPECT_TRUE(LockFolder(folder));
+}
+
+TEST_F(PosixDiskTest, ReadsAndWritesInSlicesWhileAProducerWaits) {
+  const auto gate = std::make_shared<DiskGate>(std::chrono::nanoseconds(1));
+  std::string bytes((1 << 20) + 7, '\0');
+  for (size_t i = 0; i < bytes.size(); ++i) bytes[i] = static_cast<char>(i % 251);
+  for (const bool is_direct : {false, true}) {
+    const std::string folder = FreshFolder("slices");
+    const auto file =
+        OpenedFile::Open(folder + "/a", OpenMode::kCreate,
+                         is_direct ? std::make_shared<DirectIoSupport>(folder) : nullptr)
+            .value();
+    const DiskGate::Turn sync(*gate, {DiskOperation::Kind::kSync, 4096});
+    ASSERT_TRUE(file->Write(0, {Bytes::FromString("abc")}));
+    ASSERT_TRUE(file->WriteInBackground(3, {Bytes::FromString(bytes)}, is_direct, *gate));
+    EXPECT_TRUE(file->Read(3, 2 << 20, *gate).value().view() == bytes);
+  }
+}
+
+TEST_F(PosixDiskTest, ProbesWithoutLeavingAFile) {
+  auto file = Open("a", OpenMode::kCreate).value();
+  EXPECT_EQ(disk_.sensor()->Activity().latency, std::nullopt);
+  ASSERT_TRUE(Wait<Result<void>>(
+      [&](auto done) { file->WriteSynced(0, {Bytes::FromString("a")}, std::move(done)); }));
+  EXPECT_NE(disk_.sensor()->Activity().latency, std::nullopt);
+  const auto took = Wait<Result<Duration>>(
+      [&](auto done) { disk_.sensor()->Probe(Duration(), std::move(done)); });
+  EXPECT_GT(took.value(), Duration());
+  EXPECT_EQ(Wait<Result<std::vector<std::string>>>([&](auto done) {
+              disk_.List("", std::move(done));
+            }).value(),
+            std::vector<std::string>{"a"});
 }
 
 }  // namespace

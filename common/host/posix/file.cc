@@ -22,6 +22,8 @@ namespace weir::host {
 
 namespace {
 
+using Kind = DiskOperation::Kind;
+
 constexpr size_t kPiecesPerCall = 256;
 
 // What kernels, containers and file systems say that know no synced write. A file that takes none
@@ -75,7 +77,7 @@ OpenedFile::~OpenedFile() {
   close(fd_);
 }
 
-Result<Bytes> OpenedFile::Read(uint64_t offset, size_t length) {
+Result<Bytes> OpenedFile::Read(uint64_t offset, size_t length, DiskGate& gate) {
   const WatchedOperation watched("read", path_);
   // A large read looks at the file's size first, and takes no more memory than that.
   if (length >= CachePolicy::kBypassBytesMin) {
@@ -86,20 +88,32 @@ Result<Bytes> OpenedFile::Read(uint64_t offset, size_t length) {
   if (length == 0) return Bytes();
   if (has_direct_io() && cache_policy_.OnRead(offset, length) &&
       !DirectFile::IsCached(fd_, offset, length)) {
-    if (auto read = DirectFile(fd_, O_RDONLY, *direct_io_).Read(offset, length)) return *read;
+    if (auto read = DirectFile(fd_, O_RDONLY, *direct_io_).Read(offset, length, gate)) return *read;
   }
+  SetReadAhead(length < DiskScheduler::kSliceBytes || !gate.IsPacing());
   auto buffer = std::make_shared_for_overwrite<char[]>(length);
   size_t filled = 0;
-  while (filled < length) {
-    ssize_t size =
-        pread(fd_, buffer.get() + filled, length - filled, static_cast<off_t>(offset + filled));
-    if (size < 0 && errno == EINTR) continue;
-    if (size < 0) return SystemFailure(errno, "read " + path_);
-    if (size == 0) break;
-    filled += static_cast<size_t>(size);
-  }
+  int failure = 0;
+  gate.RunInBackground(length, [&](size_t from, size_t slice) {
+    while (filled < from + slice) {
+      const ssize_t size = pread(fd_, buffer.get() + filled, from + slice - filled,
+                                 static_cast<off_t>(offset + filled));
+      if (size < 0 && errno == EINTR) continue;
+      if (size < 0) failure = errno;
+      if (size <= 0) return false;
+      filled += static_cast<size_t>(size);
+    }
+    return true;
+  });
+  if (failure != 0) return SystemFailure(failure, "read " + path_);
   std::string_view view(buffer.get(), filled);
   return Bytes(std::move(buffer), view);
+}
+
+// The kernel's read-ahead would queue more on the device than the gate has allowed.
+void OpenedFile::SetReadAhead(bool reads_ahead) {
+  if (reads_ahead_.exchange(reads_ahead) == reads_ahead) return;
+  posix_fadvise(fd_, 0, 0, reads_ahead ? POSIX_FADV_NORMAL : POSIX_FADV_RANDOM);
 }
 
 Result<void> OpenedFile::Write(uint64_t offset, const Pieces& data) {
@@ -129,6 +143,29 @@ Result<void> OpenedFile::WriteDirect(uint64_t offset, const Pieces& data) {
   const Pieces pages = SliceOfPieces(data, head, (size - head) / page * page);
   const size_t written = head + DirectFile(fd_, O_WRONLY, *direct_io_).Write(offset + head, pages);
   return Write(offset + written, SliceOfPieces(data, written));
+}
+
+Result<void> OpenedFile::WriteInBackground(uint64_t offset, const Pieces& data, bool is_direct,
+                                           DiskGate& gate) {
+  Result<void> wrote;
+  gate.RunInBackground(SizeOf(data), [&](size_t from, size_t slice) {
+    const Pieces part = SliceOfPieces(data, from, slice);
+    wrote = is_direct ? WriteDirect(offset + from, part) : Write(offset + from, part);
+    if (wrote && !is_direct) wrote = WriteBack(offset + from, slice);
+    return wrote.has_value();
+  });
+  return wrote;
+}
+
+// The kernel reports a failed writeback once, so the next sync would succeed without the bytes.
+Result<void> OpenedFile::WriteBack(uint64_t offset, size_t length) {
+  const WatchedOperation watched("write back", path_);
+  constexpr unsigned kWriteAndWait =
+      SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;
+  const auto at = static_cast<off_t>(offset);
+  if (sync_file_range(fd_, at, static_cast<off_t>(length), kWriteAndWait) == 0) return {};
+  if (IsUnknownHere(errno) || errno == EINTR) return {};
+  return Lost(WriteFailure(errno).error());
 }
 
 Result<void> OpenedFile::WriteSynced(uint64_t offset, const Pieces& data) {
@@ -232,12 +269,13 @@ Result<uint64_t> OpenedFile::Size() const {
 PosixFile::~PosixFile() {
   // Closing the last name of a large file frees its blocks: that waits for the disk too. But who
   // opens files in its place, up to a number, relies on it that this comes before them.
-  threads_->reading.Enqueue([file = std::move(file_)]() mutable { file.reset(); });
+  threads_->naming.Enqueue([file = std::move(file_)]() mutable { file.reset(); });
 }
 
 void PosixFile::Read(uint64_t offset, size_t length, Callback<void(Result<Bytes>)> done) {
-  threads_->reading.Submit([file = file_, offset, length] { return file->Read(offset, length); },
-                           std::move(done));
+  threads_->background.Submit([file = file_, gate = threads_->gate.get(), offset,
+                               length] { return file->Read(offset, length, *gate); },
+                              std::move(done));
 }
 
 void PosixFile::Write(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) {
@@ -246,10 +284,21 @@ void PosixFile::Write(uint64_t offset, Pieces data, Callback<void(Result<void>)>
 
 void PosixFile::WriteHinted(uint64_t offset, Pieces data, WriteHint hint,
                             Callback<void(Result<void>)> done) {
-  const bool is_direct = file_->PrefersDirectWrite(SizeOf(data), hint);
-  auto write = [file = file_, offset, is_direct, data = std::move(data)] {
-    return is_direct ? file->WriteDirect(offset, data) : file->Write(offset, data);
-  };
+  const size_t size = SizeOf(data);
+  DiskOperation operation = unsynced_.Write(size, hint);
+  const bool is_direct = file_->PrefersDirectWrite(size, hint);
+  if (hint == WriteHint::kBackground && (is_direct || threads_->gate->IsPacing())) {
+    return threads_->background.Submit(
+        [file = file_, gate = threads_->gate.get(), offset, is_direct, data = std::move(data)] {
+          return file->WriteInBackground(offset, data, is_direct, *gate);
+        },
+        std::move(done));
+  }
+  if (is_direct) operation.kind = Kind::kDirectWrite;
+  auto write =
+      threads_->Gated(operation, [file = file_, offset, is_direct, data = std::move(data)] {
+        return is_direct ? file->WriteDirect(offset, data) : file->Write(offset, data);
+      });
   if (hint == WriteHint::kJournaled && !is_direct) {
     return threads_->batcher.AddJournaled({std::move(write), std::move(done)});
   }
@@ -257,21 +306,26 @@ void PosixFile::WriteHinted(uint64_t offset, Pieces data, WriteHint hint,
 }
 
 void PosixFile::WriteSynced(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) {
-  threads_->batcher.AddSynced(
-      {[file = file_, offset, data = std::move(data)] { return file->WriteSynced(offset, data); },
-       std::move(done)});
+  const DiskOperation operation{Kind::kSync, SizeOf(data)};
+  auto write = [file = file_, offset, data = std::move(data)] {
+    return file->WriteSynced(offset, data);
+  };
+  threads_->batcher.AddSynced({threads_->Gated(operation, std::move(write)), std::move(done)});
 }
 
 void PosixFile::Sync(Callback<void(Result<void>)> done) {
-  threads_->slow.Submit([file = file_] { return file->Sync(); }, std::move(done));
+  threads_->slow.Submit(threads_->Gated(unsynced_.Sync(), [file = file_] { return file->Sync(); }),
+                        std::move(done));
 }
 
 void PosixFile::Truncate(uint64_t size, Callback<void(Result<void>)> done) {
-  threads_->slow.Submit([file = file_, size] { return file->Truncate(size); }, std::move(done));
+  threads_->slow.Submit(
+      threads_->Gated({Kind::kFree}, [file = file_, size] { return file->Truncate(size); }),
+      std::move(done));
 }
 
 void PosixFile::Size(Callback<void(Result<uint64_t>)> done) {
-  threads_->reading.Submit([file = file_] { return file->Size(); }, std::move(done));
+  threads_->naming.Submit([file = file_] { return file->Size(); }, std::move(done));
 }
 
 }  // namespace weir::host

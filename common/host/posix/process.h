@@ -37,11 +37,12 @@ class PosixHost {
     Ports ports = Ports::kOwn;
     TransportSecurity security = {};
     std::shared_ptr<DirectIoSupport> direct_io = nullptr;
+    std::shared_ptr<DiskGate> gate = std::make_shared<DiskGate>();
   };
 
   explicit PosixHost(const Config& config) {
     work_.emplace(loop_);
-    disk_.emplace(loop_, config.root, config.direct_io);
+    disk_.emplace(loop_, config.root, config.direct_io, config.gate);
     network_.emplace(loop_, config.client_id, Keepalive(), config.ports, kKeepaliveOfClients,
                      config.security);
     sockets_.emplace(loop_);

@@ -6,6 +6,7 @@
 #include <malloc.h>
 #include <sched.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -114,7 +115,8 @@ Service::Service(Config config, std::vector<Result<FolderLock>> locks, const std
                                                                     .client_id = config_.client_id,
                                                                     .ports = ports,
                                                                     .security = config_.security,
-                                                                    .direct_io = root_direct_io}));
+                                                                    .direct_io = root_direct_io,
+                                                                    .gate = GateOf(root)}));
   }
   for (size_t i = 0; i < config_.data.size(); ++i) {
     const std::string& path = config_.data[i];
@@ -137,10 +139,19 @@ std::shared_ptr<DirectIoSupport> Service::NewDirectIo(const std::string& path) c
   return config_.direct_io == DirectIo::kOn ? std::make_shared<DirectIoSupport>(path) : nullptr;
 }
 
+// The load of one directory delays every other one on its device.
+std::shared_ptr<DiskGate> Service::GateOf(const std::string& path) {
+  struct stat status{};
+  const uint64_t device = stat(path.c_str(), &status) == 0 ? status.st_dev : 0;
+  std::shared_ptr<DiskGate>& gate = gates_[device];
+  if (!gate) gate = std::make_shared<DiskGate>(config_.background_delay);
+  return gate;
+}
+
 Disk* Service::MakeDisk(size_t thread, const std::string& path,
                         std::shared_ptr<DirectIoSupport> direct_io) {
-  disks_.push_back(
-      std::make_unique<PosixDisk>(worlds_[thread]->loop(), path, std::move(direct_io)));
+  disks_.push_back(std::make_unique<PosixDisk>(worlds_[thread]->loop(), path, std::move(direct_io),
+                                               GateOf(path)));
   return disks_.back().get();
 }
 

@@ -11,6 +11,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -47,6 +48,8 @@ class Service {
     // together for reuse, and how large its pool for direct I/O is. 0 leaves the defaults.
     size_t freed_memory_bytes = 0;
     size_t io_buffer_bytes = 0;
+    // As in DiskScheduler.
+    Duration background_delay = DiskScheduler::kDefaultBackgroundDelay;
   };
 
   // One of them: a disk, or why there is none.
@@ -91,6 +94,7 @@ class Service {
   Service(Config config, std::vector<Result<FolderLock>> locks, const std::string& root);
 
   std::shared_ptr<DirectIoSupport> NewDirectIo(const std::string& path) const;
+  std::shared_ptr<DiskGate> GateOf(const std::string& path);
   Disk* MakeDisk(size_t thread, const std::string& path,
                  std::shared_ptr<DirectIoSupport> direct_io);
   void SetReady(bool ready);
@@ -100,6 +104,8 @@ class Service {
   StopSignals signals_;
   StallWatchdog watchdog_;
   std::vector<Result<FolderLock>> locks_;
+  // By the number of the device.
+  std::map<uint64_t, std::shared_ptr<DiskGate>> gates_;
   // One for each thread.
   std::vector<std::unique_ptr<PosixHost>> worlds_;
   // All but the first that can be used, which each world has itself.

@@ -67,6 +67,7 @@ void FutureReplica::Advance() {
 void FutureReplica::Open(const partition::Partition& source) {
   log::LogOptions options = source.state().log;
   options.flush = true;
+  options.is_background = true;
   options.topic = id_.topic;
   options.retention = {.end = source.remote_log() == nullptr ? Offset::Max() : Offset(0)};
   is_working_ = true;

@@ -309,8 +309,8 @@ host::Task<Result<void>> Run::Replace(Group group, Output& output) {
 host::Task<Result<void>> Run::Flush(Output& output) {
   if (output.pieces.empty()) co_return Result<void>();
   uint64_t bytes = std::exchange(output.pieces_bytes, 0);
-  auto wrote =
-      co_await log::WriteFile(output.file, output.written, std::exchange(output.pieces, {}));
+  auto wrote = co_await log::WriteFile(
+      output.file, output.written, std::exchange(output.pieces, {}), host::WriteHint::kBackground);
   output.written += bytes;
   if (!wrote) co_return std::unexpected(wrote.error().While("writing a cleaned segment"));
   co_return co_await Pay(bytes);

@@ -155,7 +155,9 @@ host::Task<Result<void>> Appender::WriteGroup(std::vector<Pending> group) {
 
 host::WriteHint Appender::NextHint() const {
   if (syncer_.JournalsAll()) return host::WriteHint::kJournaled;
-  return log_.options.flush && is_follower_ ? host::WriteHint::kUnread : host::WriteHint::kNone;
+  if (log_.options.is_background) return host::WriteHint::kBackground;
+  if (!log_.options.flush) return host::WriteHint::kLazy;
+  return is_follower_ ? host::WriteHint::kUnread : host::WriteHint::kNone;
 }
 
 bool Appender::LacksGapsMarker() const {

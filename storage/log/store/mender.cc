@@ -49,7 +49,8 @@ host::Task<Result<void>> CopyTo(FilePointer target, uint64_t* end, FilePointer s
     if (!piece) co_return std::unexpected(piece.error());
     const uint64_t size = piece->size();
     if (size == 0) co_return weir::Fail(Error::Kind::kCorrupt, "the file ends too early");
-    auto wrote = co_await WriteFile(target, *end, Pieces(1, std::move(*piece)));
+    auto wrote = co_await WriteFile(target, *end, Pieces(1, std::move(*piece)),
+                                    host::WriteHint::kBackground);
     if (!wrote) co_return wrote;
     from += size;
     *end += size;

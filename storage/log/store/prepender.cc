@@ -148,7 +148,8 @@ host::Task<Result<void>> Prepender::CopyRest(Front& front) {
     if (batches->empty()) break;
     records::BatchRun run(*batches, records::BatchRun::Check::kHeaders);
     while (const auto batch = *run.Next()) next = batch->header.end_offset();
-    done = co_await WriteFile(front.file, position, Pieces(1, *batches));
+    done =
+        co_await WriteFile(front.file, position, Pieces(1, *batches), host::WriteHint::kBackground);
     position += batches->size();
   }
   if (done) done = co_await SyncFile(front.file);

@@ -97,14 +97,20 @@ size_t DirectFile::Write(uint64_t offset, const Pieces& data) {
   return written;
 }
 
-std::optional<Bytes> DirectFile::Read(uint64_t offset, size_t length) {
+std::optional<Bytes> DirectFile::Read(uint64_t offset, size_t length, DiskGate& gate) {
   if (fd_ < 0) return std::nullopt;
   const size_t lead = offset % Alignment();
   const size_t size = (lead + length + Alignment() - 1) / Alignment() * Alignment();
   const auto buffer = AcquireIoBuffer(size, Alignment());
-  const ssize_t count = pread(fd_, buffer.get(), size, static_cast<off_t>(offset - lead));
-  if (count < 0) support_.OnFailure(errno);
-  if (std::cmp_less(count, lead + length)) return std::nullopt;
+  size_t filled = 0;
+  gate.RunInBackground(size, [&](size_t from, size_t slice) {
+    const ssize_t count =
+        pread(fd_, buffer.get() + from, slice, static_cast<off_t>(offset - lead + from));
+    if (count < 0) support_.OnFailure(errno);
+    if (count > 0) filled += static_cast<size_t>(count);
+    return std::cmp_equal(count, slice);
+  });
+  if (filled < lead + length) return std::nullopt;
   return Bytes(buffer, {buffer.get() + lead, length});
 }
 

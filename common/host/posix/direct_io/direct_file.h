@@ -15,6 +15,7 @@
 
 #include "common/base/bytes.h"
 #include "common/host/posix/direct_io/write_load.h"
+#include "common/host/posix/gate/disk_gate.h"
 
 namespace weir::host {
 
@@ -66,7 +67,7 @@ class DirectFile {
   // Returns how many bytes were written.
   size_t Write(uint64_t offset, const Pieces& data);
   // Any range within the file. Nothing unless all of it was read.
-  std::optional<Bytes> Read(uint64_t offset, size_t length);
+  std::optional<Bytes> Read(uint64_t offset, size_t length, DiskGate& gate);
 
  private:
   DirectIoSupport& support_;

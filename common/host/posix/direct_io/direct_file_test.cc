@@ -65,6 +65,7 @@ class DirectFileTest : public testing::Test {
 
   std::string path_ = testing::TempDir() + "/direct." + std::to_string(getpid());
   std::shared_ptr<DirectIoSupport> support_ = std::make_shared<DirectIoSupport>("test");
+  DiskGate gate_;
   std::mt19937_64 random_{1};
   std::string expected_;
 };
@@ -77,7 +78,8 @@ TEST_F(DirectFileTest, AppendsAndReadsAtAnyAlignment) {
     ASSERT_EQ(file->Size(), expected_.size()) << "the file has no padding";
   }
   for (size_t offset = 0; offset < expected_.size(); offset += kLarge - 5000) {
-    ASSERT_TRUE(file->Read(offset, kLarge).value().view() == expected_.substr(offset, kLarge))
+    ASSERT_TRUE(file->Read(offset, kLarge, gate_).value().view() ==
+                expected_.substr(offset, kLarge))
         << offset;
   }
   EXPECT_TRUE(Contents() == expected_);
@@ -88,9 +90,9 @@ TEST_F(DirectFileTest, CachesOnlyWhatIsReadTwice) {
   const auto file = Open();
   ASSERT_TRUE(Append(*file, kLarge));
   EXPECT_NE(IsCached(0, kLarge), bypasses);
-  ASSERT_TRUE(file->Read(0, kLarge));
+  ASSERT_TRUE(file->Read(0, kLarge, gate_));
   EXPECT_NE(IsCached(0, kLarge), bypasses);
-  ASSERT_TRUE(file->Read(0, kLarge));
+  ASSERT_TRUE(file->Read(0, kLarge, gate_));
   EXPECT_TRUE(IsCached(0, kLarge));
 }
 
@@ -111,7 +113,7 @@ TEST_F(DirectFileTest, WritesToTheOpenFileWhenItsNameIsTakenByAnother) {
   std::filesystem::remove(path_);
   std::ofstream(path_) << "another";
   ASSERT_TRUE(Append(*file, kLarge));
-  EXPECT_TRUE(file->Read(0, kLarge).value().view() == expected_);
+  EXPECT_TRUE(file->Read(0, kLarge, gate_).value().view() == expected_);
   EXPECT_EQ(Contents(), "another");
 }
 
@@ -174,7 +176,7 @@ TEST_F(DirectFileTest, KeepsDirectIoAfterAShortageOfDescriptors) {
   const auto file = Open();
   WhereRefused(SYS_openat, EMFILE, [&] {
     EXPECT_TRUE(Append(*file, kLarge));
-    EXPECT_TRUE(file->Read(0, kLarge).value().view() == expected_);
+    EXPECT_TRUE(file->Read(0, kLarge, gate_).value().view() == expected_);
   });
   EXPECT_TRUE(support_->is_available());
 }

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "common/host/posix/gate/disk_gate.h"
+
+#include <optional>
+
+#include "common/host/posix/system_clock.h"
+
+namespace weir::host {
+
+DiskGate::Turn::Turn(DiskGate& gate, DiskOperation operation) : gate_(gate) {
+  std::unique_lock lock(gate_.mutex_);
+  const Instant now = SystemClock().Now();
+  ticket_ = gate_.scheduler_.Add(operation, now);
+  std::optional<uint64_t> bytes = gate_.scheduler_.TryStart(ticket_, now);
+  while (!bytes) {
+    gate_.changed_.wait_for(lock, DiskScheduler::kRetryEvery);
+    bytes = gate_.scheduler_.TryStart(ticket_, SystemClock().Now());
+    // The next in line may fit too.
+    if (bytes) gate_.changed_.notify_all();
+  }
+  bytes_ = *bytes;
+}
+
+DiskGate::Turn::~Turn() {
+  std::unique_lock lock(gate_.mutex_);
+  const bool frees_device = ticket_->operation.uses_device();
+  gate_.scheduler_.End(ticket_, SystemClock().Now());
+  lock.unlock();
+  if (frees_device) gate_.changed_.notify_all();
+}
+
+bool DiskGate::IsPacing() {
+  const std::lock_guard lock(mutex_);
+  return scheduler_.IsPacing(SystemClock().Now());
+}
+
+DiskActivity DiskGate::Activity() {
+  const std::lock_guard lock(mutex_);
+  return scheduler_.Activity(SystemClock().Now());
+}
+
+}  // namespace weir::host
