@@ -33,6 +33,10 @@ int64_t NumberOf(const Image& image, NodeId node, std::string_view key) {
   return own != nullptr ? NumberOf(key, *own) : NumberOf(image, key);
 }
 
+bool IsOn(const Image& image, std::string_view key) {
+  return ParseBool(EffectiveClusterConfig(image, key).value) == true;
+}
+
 }  // namespace
 
 EffectiveConfig EffectiveClusterConfig(const Image& image, std::string_view key) {
@@ -50,7 +54,7 @@ NewTopicConfig NewTopicConfigOf(const Image& image) {
 }
 
 bool CreatesTopicsOnFirstUse(const Image& image) {
-  return ParseBool(EffectiveClusterConfig(image, "auto.create.topics.enable").value) == true;
+  return IsOn(image, "auto.create.topics.enable");
 }
 
 bool SendsReadersToTheirRack(const Image& image) {
@@ -149,6 +153,25 @@ Answer<void> RequireLevel(const Image& image, int32_t needed, std::string_view w
                 std::string(what) + " need level " + std::to_string(needed) +
                     " of the feature metadata: when all processes run this version, run weir "
                     "cluster upgrade");
+}
+
+bool ReturnsToPreferredLeaders(const Image& image) {
+  return IsOn(image, "auto.leader.rebalance.enable");
+}
+
+SelfHealingConfig SelfHealingConfigOf(const Image& image) {
+  using std::chrono::milliseconds;
+  return {.is_enabled = IsOn(image, "weir.self.healing.enable"),
+          .after = milliseconds(NumberOf(image, "weir.self.healing.after.ms")),
+          .disk_latency = milliseconds(NumberOf(image, "weir.self.healing.disk.latency.ms")),
+          .disk_latency_factor = NumberOf(image, "weir.self.healing.disk.latency.factor"),
+          .disk_bytes_per_second = NumberOf(image, "weir.self.healing.disk.bytes.per.second"),
+          .nodes_percent_max = NumberOf(image, "weir.self.healing.max.nodes.percent"),
+          .marks_per_hour_max = NumberOf(image, "weir.self.healing.max.marks.per.hour")};
+}
+
+Duration FollowerWaitOf(const Image& image) {
+  return std::chrono::milliseconds(NumberOf(image, "weir.acks.follower.wait.ms"));
 }
 
 std::optional<Duration> FailedDirectoryGraceOf(const Image& image) {

@@ -83,6 +83,23 @@ Answer<void> RequireQueuesLevel(const Image& image, std::string_view what);
 // The same for any level of features.h.
 Answer<void> RequireLevel(const Image& image, int32_t needed, std::string_view what);
 
+bool ReturnsToPreferredLeaders(const Image& image);
+
+// When other replicas take over from a half-failed node.
+struct SelfHealingConfig {
+  bool is_enabled = true;
+  Duration after{};
+  Duration disk_latency{};
+  int64_t disk_latency_factor = 1;
+  int64_t disk_bytes_per_second = 1;
+  int64_t nodes_percent_max = 0;
+  int64_t marks_per_hour_max = 0;
+};
+SelfHealingConfig SelfHealingConfigOf(const Image& image);
+
+// weir.acks.follower.wait.ms.
+Duration FollowerWaitOf(const Image& image);
+
 // How long a data folder that has failed is waited for; nothing: for ever.
 std::optional<Duration> FailedDirectoryGraceOf(const Image& image);
 

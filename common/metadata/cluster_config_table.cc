@@ -133,8 +133,11 @@ std::vector<Definition> OfBrokers() {
        .kind = Kind::kBool,
        .description =
            "Whether a topic that does not exist is created when a client first requests it."},
-      Fixed("auto.leader.rebalance.enable", "true", Kind::kBool,
-            "Leadership returns to the preferred replica a minute after it is in sync."),
+      {.key = "auto.leader.rebalance.enable",
+       .default_value = "true",
+       .kind = Kind::kBool,
+       .description =
+           "Whether leadership returns to the preferred replica a minute after it is in sync."},
       Ignored("background.threads", "10", 1, kThreads),
       Fixed("broker.rack", "", Kind::kOneOf,
             "The node's rack, from its flag --rack. Replicas are spread across racks."),
@@ -199,6 +202,40 @@ std::vector<Definition> OfRoutes() {
   };
 }
 
+std::vector<Definition> OfSelfHealing() {
+  return {
+      Number("weir.acks.follower.wait.ms", "50", 0, 60'000,
+             "With acks=1, a leader responds when its in-sync followers have received the records. "
+             "After this many milliseconds, one of them is enough. 0: it waits for none, as in "
+             "Kafka, and every change of leader can lose acknowledged records. Up to 60000."),
+      Number("weir.self.healing.after.ms", "2500", 2500, 3'600'000,
+             "How long a disk must hang or be slow, or a node be unreachable, before other "
+             "replicas take over. Milliseconds, from 2500 to an hour."),
+      Number("weir.self.healing.disk.bytes.per.second", "8388608", 1024, int64_t{1} << 40,
+             "The lowest throughput of a healthy disk. A disk does not count as hung for as long "
+             "as its pending bytes would take at this rate. 1024 or more."),
+      Number("weir.self.healing.disk.latency.factor", "10", 2, 1'000'000,
+             "A slow disk takes at least this many times as long for a sync as the disks of the "
+             "other replicas. 2 to 1000000."),
+      Number("weir.self.healing.disk.latency.ms", "100", 10, 60'000,
+             "A slow disk takes at least this many milliseconds for a small sync while it does "
+             "nothing else. 10 to 60000."),
+      {.key = "weir.self.healing.enable",
+       .default_value = "true",
+       .kind = Kind::kBool,
+       .description =
+           "Whether other replicas take over from a node whose disk hangs or is slow, or "
+           "that its peers cannot reach. Health reports such a node in either case."},
+      Number(
+          "weir.self.healing.max.marks.per.hour", "20", 1, 10'000,
+          "How often in an hour other replicas may take over from a slow disk, and as often from "
+          "a hung disk or an unreachable node. 1 to 10000."),
+      Number("weir.self.healing.max.nodes.percent", "49", 0, 100,
+             "From how many of the active nodes other replicas may take over at one time. One is "
+             "always allowed. 0 to 100."),
+  };
+}
+
 std::vector<Definition> OfTieredStorage() {
   return {
       Number("weir.remote.loss.window.ms", "3600000", 1000, 31'536'000'000,
@@ -218,6 +255,7 @@ const std::vector<Definition>& Table() {
     std::ranges::move(OfGroupOverrides(), std::back_inserter(all));
     std::ranges::move(ShareAndStreamsClusterConfigs(), std::back_inserter(all));
     std::ranges::move(OfRoutes(), std::back_inserter(all));
+    std::ranges::move(OfSelfHealing(), std::back_inserter(all));
     std::ranges::move(OfTieredStorage(), std::back_inserter(all));
     std::ranges::sort(all, {}, &Definition::key);
     return all;

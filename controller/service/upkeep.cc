@@ -112,7 +112,7 @@ void Upkeep::Balance() {
     const metadata::Partition* partition = machine_->committed().partitions.Find(id);
     return partition && wants_to_stop_(partition->replicas.front().node);
   });
-  if (due.empty()) return;
+  if (due.empty() || !metadata::ReturnsToPreferredLeaders(machine_->committed())) return;
   LOG(INFO) << "leadership of " << due.size() << " partitions goes back to preferred replicas";
   SubmitWhole(machine_, host_, decide::BalanceLeaders{std::move(due)},
               [](MetadataDriver::Told told) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/partition/appends.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "common/base/planted_bug.h"
@@ -117,7 +118,26 @@ void Appends::AnswerSafe() {
   for_all_.ForEachBetween(before, stored_, stamp);
   for_local_.ForEachBetween(before, stored_, stamp);
   while (auto wait = for_all_.TakeFirst(replica_.rules->high_watermark())) Acknowledge(*wait);
-  while (auto wait = for_local_.TakeFirst(replica_.rules->counted())) Acknowledge(*wait);
+  while (auto wait = for_local_.TakeFirst(SafeForAcksOne())) {
+    acknowledged_ = std::max(acknowledged_, wait->outcome.last + 1);
+    Acknowledge(*wait);
+  }
+}
+
+// A leader cannot know that it is about to be replaced, and its successor is an in-sync follower.
+// So it waits for them to receive the batch, but only once for one that falls behind another.
+Offset Appends::SafeForAcksOne() {
+  const Offset local = replica_.rules->counted();
+  const Duration patience = replica_.wanted.follower_wait;
+  if (for_local_.empty() || patience == Duration() || !replica_.rules->leads() ||
+      PLANTED_BUG("partition: acks=1 waits for no follower")) {
+    return local;
+  }
+  const replica::Received received = replica_.rules->ReceivedByFollowers();
+  const Instant patience_ends = for_local_.first().outcome.passage.ready + patience;
+  const bool waits_for_all = received.by_all >= acknowledged_ && replica_.Now() < patience_ends;
+  if (waits_for_all) replica_.look_at(patience_ends);
+  return std::min(local, waits_for_all ? received.by_all : received.by_any);
 }
 
 void Appends::Acknowledge(Wait& wait) {
@@ -137,6 +157,7 @@ void Appends::TimeOut(Wait& wait, const Refusal& refusal) {
 
 void Appends::RefuseAll(const Refusal& refusal) {
   timed_out_.clear();
+  acknowledged_ = Offset(0);
   auto all = for_all_.TakeAll();
   auto local = for_local_.TakeAll();
   for (Wait& wait : all) {

@@ -40,16 +40,19 @@ class Appends {
     }
   };
 
+  Offset SafeForAcksOne();
   void Acknowledge(Wait& wait);
   void TimeOut(Wait& wait, const Refusal& refusal);
 
   LocalReplica& replica_;
   Feeds& feeds_;
-  // Until the high watermark is there, or until it is safe here.
+  // Until the high watermark is there, or until SafeForAcksOne is.
   OffsetWaits<Wait> for_all_;
   OffsetWaits<Wait> for_local_;
   // Up to there, those who wait know since when they are safe here.
   Offset stored_;
+  // The end of the latest batch that was acknowledged with acks=1.
+  Offset acknowledged_;
   // Where the last batches begin that are in the log, and were not safe in time.
   std::set<Offset> timed_out_;
   Lifetime lifetime_;

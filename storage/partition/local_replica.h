@@ -25,6 +25,8 @@ struct PartitionState {
   replica::Assignment assignment;
   // `flush` is the assignment's, and `topic` the partition's own.
   log::LogOptions log;
+  // How long a response for acks=1 waits for the slower of the in-sync followers. 0: for none.
+  Duration follower_wait{};
   // While it is not in sync, a follower gets what this node's rate for throttled replicas allows,
   // and this node as a follower takes as much.
   bool throttled_as_leader = false;

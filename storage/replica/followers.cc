@@ -117,6 +117,17 @@ Offset Followers::HeldBy(const ReplicaState& state, const std::set<NodeId>& isr,
   return least;
 }
 
+Received Followers::ReceivedBy(const std::set<NodeId>& isr) const {
+  std::optional<Received> received;
+  for (const auto& [node, progress] : followers_) {
+    if (!isr.contains(node)) continue;
+    const Received before = received.value_or(Received{progress.appended, progress.appended});
+    received = {std::min(before.by_all, progress.appended),
+                std::max(before.by_any, progress.appended)};
+  }
+  return received.value_or(Received());
+}
+
 std::set<NodeId> Followers::InSync(const ReplicaState& state, Offset committed) const {
   std::set<NodeId> in_sync = {state.self};
   for (const auto& [node, progress] : followers_) {

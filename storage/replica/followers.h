@@ -16,6 +16,12 @@
 
 namespace weir::replica {
 
+// How far the in-sync followers have received the log. Offset::Max() if there are none.
+struct Received {
+  Offset by_all = Offset::Max();
+  Offset by_any = Offset::Max();
+};
+
 class Followers {
  public:
   // The partition's record has changed.
@@ -39,6 +45,7 @@ class Followers {
   // Up to where all of `isr` have the log, its own up to `own`, and so does who is about to join:
   // if it were not waited for, it could never reach the high watermark.
   Offset HeldBy(const ReplicaState& state, const std::set<NodeId>& isr, Offset own) const;
+  Received ReceivedBy(const std::set<NodeId>& isr) const;
   // This replica, and who of the others keeps up with it. Who is not in the ISR yet must have all
   // up to `committed` as well.
   std::set<NodeId> InSync(const ReplicaState& state, Offset committed) const;

@@ -216,6 +216,11 @@ std::map<NodeId, Offset> Replica::InSyncWith(Offset offset) const {
   return leading()->followers().InSyncWith(state_.assignment.isr, offset);
 }
 
+Received Replica::ReceivedByFollowers() const {
+  CHECK(leads());
+  return leading()->followers().ReceivedBy(state_.assignment.isr);
+}
+
 std::vector<NodeId> Replica::HoldersOf(Offset from, Offset to) const {
   if (!leads()) return {};
   return leading()->followers().HoldersOf(from, to);

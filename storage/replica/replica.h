@@ -87,6 +87,8 @@ class Replica {
   bool MayShow() const;
   // As leader: who else is in sync and holds `offset`, and how far its log goes.
   std::map<NodeId, Offset> InSyncWith(Offset offset) const;
+  // It must be the leader.
+  Received ReceivedByFollowers() const;
   // As leader: the followers whose logs hold all of [from, to), as it stands here.
   std::vector<NodeId> HoldersOf(Offset from, Offset to) const;
   // As leader: all other replicas follow it now.

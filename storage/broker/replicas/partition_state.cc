@@ -100,6 +100,7 @@ partition::PartitionState StateOf(const metadata::Image& image, const metadata::
   assignment.flush = config.durability == metadata::Durability::kFlush;
   state.log = LogOptionsOf(config);
   state.log.admission.forgets_producers_after = ProducerIdExpirationOf(image);
+  state.follower_wait = metadata::FollowerWaitOf(image);
   state.is_tiered = config.tiering.is_enabled;
   state.is_copy_disabled = config.tiering.is_copy_disabled;
   state.local_retention =

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <gtest/gtest.h>
+
+#include <chrono>
+
+#include "storage/partition/cluster_fixture.h"
+
+namespace weir::partition {
+namespace {
+
+using std::chrono::milliseconds;
+
+// Node 1 leads.
+class AcksOne : public testing::Test {
+ protected:
+  AcksOne() {
+    EXPECT_TRUE(cluster_.Settle());
+    SetWait(milliseconds(50));
+    EXPECT_TRUE(cluster_.Appended(1, "first", -1));
+  }
+  void SetWait(Duration wait) {
+    cluster_.Change([wait](PartitionState& state) { state.follower_wait = wait; });
+  }
+  Duration TimeOfAppend() {
+    const Instant began = cluster_.world().now();
+    EXPECT_TRUE(cluster_.Appended(1, "next", 1));
+    return cluster_.world().now() - began;
+  }
+
+  PartitionCluster cluster_;
+};
+
+TEST_F(AcksOne, IsNotAcknowledgedByALeaderThatNoFollowerHears) {
+  cluster_.process(2).Pause();
+  cluster_.process(3).Pause();
+  const auto answer = cluster_.Append(1, "next", 1);
+  cluster_.world().RunFor(milliseconds(1000));
+  ASSERT_FALSE(answer->has_value());
+  cluster_.Lead(2);
+  cluster_.world().RunFor(milliseconds(100));
+  ASSERT_TRUE(answer->has_value());
+  EXPECT_EQ((*answer)->error().code, ErrorCode::kNotLeaderOrFollower);
+}
+
+TEST_F(AcksOne, WaitsOnceForAFollowerThatFallsBehind) {
+  EXPECT_LT(TimeOfAppend(), milliseconds(20));
+  for (int stalls = 0; stalls < 2; ++stalls) {
+    cluster_.process(2).Pause();
+    const Duration first = TimeOfAppend();
+    EXPECT_GE(first, milliseconds(50));
+    EXPECT_LT(first, milliseconds(70));
+    EXPECT_LT(TimeOfAppend(), milliseconds(20));
+    cluster_.process(2).Resume();
+    cluster_.world().RunFor(milliseconds(100));
+  }
+}
+
+TEST_F(AcksOne, GoesOnWhenTheLeaderIsAloneInSync) {
+  cluster_.process(2).Pause();
+  cluster_.process(3).Pause();
+  TimeOfAppend();
+  EXPECT_EQ(cluster_.record().isr.size(), 1U);
+  EXPECT_LT(TimeOfAppend(), milliseconds(20));
+}
+
+TEST_F(AcksOne, WaitsForNoFollowerWhereThatIsTurnedOff) {
+  SetWait(Duration());
+  cluster_.process(2).Pause();
+  cluster_.process(3).Pause();
+  EXPECT_LT(TimeOfAppend(), milliseconds(20));
+}
+
+}  // namespace
+}  // namespace weir::partition
