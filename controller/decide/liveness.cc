@@ -14,6 +14,7 @@ void Liveness::Activate(const metadata::Image& image, Instant now) {
   deadlines_.clear();
   called_ = now;
   earliest_ = now;
+  suspects_self_until_ = now;
   for (const auto& [id, node] : image.nodes) {
     if (node.state != metadata::NodeState::kFenced) Put(id, Hold::kAwaited, 0, now);
   }
@@ -48,19 +49,44 @@ void Liveness::Broken(NodeId node, uint64_t session, Instant now) {
   // Where nothing is open there is nothing to lose: what is granted to come back goes on.
   if (known->second.hold != Hold::kOpen) return;
   const bool has_crashed = now < known->second.report_expiry;
+  const Instant lease_end = known->second.deadline;
   Put(node, Hold::kBroken, session, now);
   if (has_crashed) return SetDeadline(node, now);
-  SuspectSelfIfAllBroke(now);
+  const bool has_witness =
+      std::ranges::any_of(nodes_, [](const auto& each) { return each.second.hold == Hold::kOpen; });
+  const bool is_reached = has_witness && now >= known->second.lost_until;
+  if (is_reached && now >= earliest_) SetDeadline(node, lease_end);
+  SuspectSelfIfMostBroke(now);
 }
 
-void Liveness::SuspectSelfIfAllBroke(Instant now) {
+void Liveness::SuspectSelfIfMostBroke(Instant now) {
   // One whose crash was reported is due already, and after a sleep the nodes have a window.
-  const auto is_in_grace = [this, now](const auto& each) {
-    const Instant deadline = each.second.deadline;
-    return each.second.hold == Hold::kBroken && now < deadline && deadline <= now + config_.grace;
+  const auto has_broken = [this, now](const auto& each) {
+    const Known& known = each.second;
+    return known.hold == Hold::kCutOff ||
+           (known.hold == Hold::kBroken && now < known.deadline && now >= earliest_);
   };
-  if (nodes_.size() < 2 || !std::ranges::all_of(nodes_, is_in_grace)) return;
-  for (const auto& [id, known] : nodes_) Put(id, Hold::kCutOff, known.session, now);
+  if (!IsMost(std::ranges::count_if(nodes_, has_broken))) return;
+  for (const auto& each : nodes_) {
+    if (each.second.hold != Hold::kBroken || !has_broken(each)) continue;
+    Put(each.first, Hold::kCutOff, each.second.session, now);
+  }
+}
+
+bool Liveness::AreMostMissing(Instant now) const {
+  return IsMost(std::ranges::count_if(nodes_, [this, now](const auto& each) {
+    return each.second.hold != Hold::kOpen || now - each.second.since > config_.lease / 2;
+  }));
+}
+
+void Liveness::ReportedLost(NodeId node, Instant now) {
+  Wake(now);
+  const auto found = nodes_.find(node);
+  if (found == nodes_.end()) return;
+  Known& known = found->second;
+  known.lost_until = now + config_.reconnect_window;
+  if (known.hold != Hold::kBroken) return;
+  SetDeadline(node, std::min(known.deadline, std::max(now, known.since + config_.grace)));
 }
 
 void Liveness::ReportedCrashed(NodeId node, Instant now) {
@@ -77,15 +103,24 @@ void Liveness::ReportedCrashed(NodeId node, Instant now) {
 bool Liveness::IsAlive(NodeId node, Instant now) const {
   auto known = nodes_.find(node);
   if (known == nodes_.end() || known->second.hold != Hold::kOpen) return false;
-  return now < known->second.deadline || Slept(now);
+  return now < known->second.since + config_.lease || Slept(now);
 }
 
 std::vector<NodeId> Liveness::Expire(Instant now) {
   Wake(now);
   std::vector<NodeId> over;
+  if (AreMostMissing(now)) suspects_self_until_ = now + config_.reconnect_window;
   while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
-    over.push_back(deadlines_.begin()->second);
-    nodes_.erase(over.back());
+    const NodeId node = deadlines_.begin()->second;
+    const Known& known = nodes_.at(node);
+    const Instant excused_until =
+        std::min(suspects_self_until_, known.since + config_.isolation_grace);
+    if (known.hold == Hold::kOpen && now >= known.lost_until && now < excused_until) {
+      SetDeadline(node, excused_until);
+      continue;
+    }
+    over.push_back(node);
+    nodes_.erase(node);
     deadlines_.erase(deadlines_.begin());
   }
   CHECK_EQ(nodes_.size(), deadlines_.size());
@@ -113,6 +148,7 @@ void Liveness::Wake(Instant now) {
   earliest_ = now + config_.reconnect_window;
   deadlines_.clear();
   for (auto& [id, known] : nodes_) {
+    known.since = now;
     known.deadline = std::max(now + TimeOf(known.hold), earliest_);
     deadlines_.insert({known.deadline, id});
   }
@@ -126,7 +162,8 @@ Duration Liveness::TimeOf(Hold hold) const {
 
 void Liveness::Put(NodeId node, Hold hold, uint64_t session, Instant now) {
   Known& known = nodes_[node];
-  if (known.session != session) known.report_expiry = now;
+  if (known.session != session) known.report_expiry = known.lost_until = now;
+  known.since = now;
   known.hold = hold;
   known.session = session;
   SetDeadline(node, now + TimeOf(hold));

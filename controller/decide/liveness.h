@@ -22,7 +22,7 @@ class Liveness {
   struct Config {
     // A session that is silent so long is over.
     Duration lease = std::chrono::seconds(3);
-    // What a node has to come back after its session broke.
+    // What a node has to come back after its session broke, unless its peers still reach it.
     Duration grace = std::chrono::milliseconds(150);
     // What every unfenced node has to find a new active controller, or one that slept.
     Duration reconnect_window = std::chrono::seconds(1);
@@ -31,8 +31,8 @@ class Liveness {
     Duration pulse = std::chrono::milliseconds(500);
     // Called later than this after NextDeadline, the process did not run meanwhile.
     Duration slack = std::chrono::milliseconds(250);
-    // What the nodes have to come back when all their sessions broke together. Nobody could take
-    // over then, and the fault is more likely the controller's own.
+    // What the nodes have to come back when most of them went missing together. The fault is then
+    // more likely the controller's own.
     Duration isolation_grace = std::chrono::seconds(9);
   };
 
@@ -47,14 +47,18 @@ class Liveness {
   // which nothing means anything from then on.
   void Opened(NodeId node, uint64_t session, Instant now);
   void Heard(NodeId node, uint64_t session, Instant now);
-  // The grace begins. Of a session that was superseded, or is newer than the open one and broke
-  // before it was admitted (it had ended the open one), too.
+  // Of a session that was superseded, or is newer than the open one and broke before it was
+  // admitted (it had ended the open one), too.
   void Broken(NodeId node, uint64_t session, Instant now);
 
   // Another node saw its connection to `node` break, and is refused at its port. A node without a
   // session then gets no grace period or reconnect window. An open session outweighs the report,
   // unless it breaks within one grace period: the two signs of a crash arrive in either order.
   void ReportedCrashed(NodeId node, Instant now);
+
+  // Another node cannot reach `node` either. Without such a report, a session that breaks may be
+  // the fault of the path to this controller, so the node keeps its lease.
+  void ReportedLost(NodeId node, Instant now);
 
   // Its session is open and was heard within the lease.
   bool IsAlive(NodeId node, Instant now) const;
@@ -72,7 +76,7 @@ class Liveness {
     kAwaited,  // Known from the image, not heard of since.
     kOpen,
     kBroken,
-    kCutOff,  // Broken together with all others.
+    kCutOff,  // Broken together with most others.
   };
   struct Known {
     Hold hold = Hold::kAwaited;
@@ -81,12 +85,18 @@ class Liveness {
     Instant deadline;
     // Until then, a break of this session confirms a reported crash.
     Instant report_expiry;
+    // When it came to its hold, or was last heard.
+    Instant since;
+    // Until then, another node counts as having lost it.
+    Instant lost_until;
   };
 
   bool Slept(Instant now) const;
   // Begins every call: if the process slept, whatever runs out runs anew from here.
   void Wake(Instant now);
-  void SuspectSelfIfAllBroke(Instant now);
+  void SuspectSelfIfMostBroke(Instant now);
+  bool AreMostMissing(Instant now) const;
+  bool IsMost(ptrdiff_t count) const { return count >= 2 && 2 * count > std::ssize(nodes_); }
   Duration TimeOf(Hold hold) const;
   void Put(NodeId node, Hold hold, uint64_t session, Instant now);
   void SetDeadline(NodeId node, Instant deadline);
@@ -99,6 +109,8 @@ class Liveness {
   Instant called_;
   // Nothing runs out before this: after a sleep the nodes have yet to find this process again.
   Instant earliest_;
+  // Until then, the silence of a node that no other has lost may be this controller's own fault.
+  Instant suspects_self_until_;
 };
 
 }  // namespace weir::decide

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -37,6 +38,7 @@ enum Kind {
   kHeard,
   kBroken,
   kReported,
+  kLost,
   kSleep,  // The process does not run until the moment of the next event.
   kEnd,
 };
@@ -82,6 +84,7 @@ std::string Play(const std::vector<Event>& events) {
     if (event.kind == kHeard) liveness.Heard(node, event.session, now);
     if (event.kind == kBroken) liveness.Broken(node, event.session, now);
     if (event.kind == kReported) liveness.ReportedCrashed(node, now);
+    if (event.kind == kLost) liveness.ReportedLost(node, now);
     // The timer that was missed fires late.
     if (event.kind == kEnd) expire(now);
   }
@@ -149,6 +152,9 @@ TEST(Liveness, TellsEachNodeThatIsGoneOnceAndInTime) {
         {10, kOpened, 2, 1},
         {10, kOpened, 1, 2},
         {10, kOpened, 3, 3},
+        {10, kOpened, 4, 4},
+        {40, kLost, 1},
+        {40, kLost, 2},
         {50, kBroken, 2, 1},
         {50, kBroken, 1, 2},
         {3000, kEnd}},
@@ -213,6 +219,31 @@ TEST(Liveness, SuspectsItselfWhenAllSessionsBreakTogether) {
   EXPECT_EQ(after_the_break({{400, kOpened, 1, 3}, {410, kReported, 2}, {3000, kEnd}}), "410:2");
 }
 
+TEST(Liveness, FencesNoNodeEarlyThatMayHaveLostOnlyItsPathToTheController) {
+  const auto of_three = [](const std::vector<Event>& later) {
+    std::vector<Event> events = {
+        {0, kFound}, {10, kOpened, 1, 1}, {10, kOpened, 2, 2}, {10, kOpened, 3, 3}};
+    events.insert(events.end(), later.begin(), later.end());
+    for (int ms = 500; ms < later.back().at_ms; ms += 500) events.push_back({ms, kHeard, 3, 3});
+    std::ranges::sort(events, {}, &Event::at_ms);
+    return Play(events);
+  };
+  EXPECT_EQ(of_three({{50, kBroken, 1, 1}, {900, kOpened, 1, 4}, {2000, kEnd}}), "");
+  EXPECT_EQ(of_three({{50, kBroken, 1, 1}, {2000, kHeard, 2, 2}, {4000, kEnd}}), "3010:1");
+  EXPECT_EQ(of_three({{50, kBroken, 1, 1}, {70, kLost, 1}, {2000, kEnd}}), "200:1");
+  EXPECT_EQ(of_three({{50, kBroken, 1, 1}, {900, kLost, 1}, {2000, kEnd}}), "900:1");
+
+  // The one that is left may be on the controller's side of a partition.
+  EXPECT_EQ(of_three({{50, kBroken, 1, 1},
+                      {60, kBroken, 2, 2},
+                      {70, kLost, 1},
+                      {70, kLost, 2},
+                      {10'000, kEnd}}),
+            "9060:1,2");
+  EXPECT_EQ(of_three({{10'000, kEnd}}), "9010:1,2");
+  EXPECT_EQ(of_three({{2900, kLost, 1}, {2900, kLost, 2}, {4000, kEnd}}), "3010:1,2");
+}
+
 TEST(Liveness, DoesNotCountSilenceWhileTheProcessSlept) {
   const std::vector<Case> cases = {
       {"a lease begins anew on waking, and is over if the silence goes on",
@@ -225,6 +256,7 @@ TEST(Liveness, DoesNotCountSilenceWhileTheProcessSlept) {
         {500, kSleep},
         {20000, kHeard, 1, 1},
         {20010, kHeard, 2, 2},
+        {21400, kHeard, 1, 1},
         {22900, kHeard, 1, 1},
         {24000, kEnd}},
        "23010:2"},

@@ -342,6 +342,9 @@ void Sessions::Heard(Session& session, const node::v1::Heartbeat& heartbeat) {
       liveness_.ReportedCrashed(node->id, now);
     }
   }
+  for (const auto* lost : {&heartbeat.unreachable_nodes(), &heartbeat.disconnected_nodes()}) {
+    for (const int32_t node : *lost) liveness_.ReportedLost(NodeId(node), now);
+  }
   session.applied = applied;
   if (!heartbeat.disks().empty() && heartbeat.ByteSizeLong() <= kDisksBytesMost) {
     session.disks = {heartbeat.disks().begin(), heartbeat.disks().end()};

@@ -186,9 +186,12 @@ TEST_F(NodeSessions, AnswerNodesThatAskForNoTimeAsEver) {
 
 TEST_F(NodeSessions, FenceOneNodeAfterTheOther) {
   std::vector<NodeEnd> nodes = {Join(1), Join(2), Join(3)};
-  // If all sessions broke, the controller would suspect itself.
-  const NodeEnd stays = Join(4);
+  // If most sessions broke, the controller would suspect itself.
+  const std::vector<NodeEnd> stay = {Join(4), Join(5), Join(6)};
   for (const NodeEnd& node : nodes) node.Break();
+  node::v1::FromNode lost;
+  for (const int32_t id : {1, 2, 3}) lost.mutable_heartbeat()->add_disconnected_nodes(id);
+  stay.front().Send(lost);
   world_.RunFor(milliseconds(200));
   for (int32_t fenced = 1; fenced <= 3; ++fenced) {
     EXPECT_EQ(log_.waiting(), 1u) << "the next is decided when the one before is answered";

@@ -42,6 +42,7 @@ void PeerMonitor::Watch(const metadata::Node& node) {
 void PeerMonitor::AddTo(node::v1::Heartbeat& heartbeat) const {
   for (const auto& [id, peer] : peers_) {
     if (peer.watch->is_unreachable()) heartbeat.add_unreachable_nodes(id.value());
+    if (peer.watch->is_disconnected()) heartbeat.add_disconnected_nodes(id.value());
     if (!peer.watch->has_crashed()) continue;
     node::v1::CrashedNode* crashed = heartbeat.add_crashed_nodes();
     crashed->set_node_id(id.value());

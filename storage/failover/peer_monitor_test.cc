@@ -121,7 +121,7 @@ TEST_F(PeerMonitorTest, ReleasesWhenABrokenStreamIsReplaced) {
   EXPECT_EQ(heartbeats_, 0);
 }
 
-TEST_F(PeerMonitorTest, SuspectsAnUnreachablePeerOnceAndDoesNotReportIt) {
+TEST_F(PeerMonitorTest, SuspectsAnUnreachablePeerOnceAndReportsNoCrash) {
   StartPeer();
   world_.network().Cut("node-1", "node-2", sim::CutKind::kBreaks);
   world_.RunFor(world_.network().speed().detection_max);
@@ -130,8 +130,13 @@ TEST_F(PeerMonitorTest, SuspectsAnUnreachablePeerOnceAndDoesNotReportIt) {
   for (int i = 0; i < 200; ++i) {
     ASSERT_TRUE(IsReleasedAtOnce()) << i;
     world_.RunFor(milliseconds(50));
+    ASSERT_TRUE(Heartbeat().crashed_nodes().empty());
   }
-  EXPECT_EQ(heartbeats_, 0);
+  EXPECT_EQ(heartbeats_, 1);
+  EXPECT_EQ(Heartbeat().disconnected_nodes_size(), 1);
+  world_.network().HealAll();
+  world_.RunFor(seconds(3));
+  EXPECT_EQ(Heartbeat().disconnected_nodes_size(), 0);
 }
 
 TEST_F(PeerMonitorTest, WaitsForASilentPeerOnceAndDoesNotCallItCrashed) {

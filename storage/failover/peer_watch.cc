@@ -90,6 +90,7 @@ void PeerWatch::OnResponse(const Bytes& message) {
   is_connected_ = true;
   is_ping_in_flight_ = false;
   is_refused_ = false;
+  is_disconnected_ = false;
   unanswered_since_ = Instant::Never();
   probe_timer_.Set(host_.clock.Now() + kProbeInterval);
   backoff_ = kReconnectBackoffMin;
@@ -99,6 +100,8 @@ void PeerWatch::OnResponse(const Bytes& message) {
 void PeerWatch::OnEnd(const host::CallStatus& status) {
   stream_.reset();
   const Instant now = host_.clock.Now();
+  const bool is_news = !is_connected_ && now < crash_report_expiry_ && !is_disconnected_;
+  is_disconnected_ = is_disconnected_ || is_news;
   // Failures to connect are no news, so a peer that stays unreachable is suspected only once.
   if (std::exchange(is_connected_, false)) {
     VLOG(1) << "the connection to node " << peer_ << " broke: " << status;
@@ -109,9 +112,9 @@ void PeerWatch::OnEnd(const host::CallStatus& status) {
   if (status.code != host::StatusCode::kUnimplemented) connect_timer_.Set(now + backoff_);
   backoff_ = std::min(2 * backoff_, kReconnectBackoffMax);
   const bool was_refused = std::exchange(is_refused_, host::IsConnectionRefused(status));
-  if (was_refused || !has_crashed()) return;
-  LOG(INFO) << "node " << peer_ << " refuses connections at " << endpoint_;
-  events_.crashed();
+  const bool is_crash = !was_refused && has_crashed();
+  LOG_IF(INFO, is_crash) << "node " << peer_ << " refuses connections at " << endpoint_;
+  if (is_crash || is_news) events_.crashed();
 }
 
 void PeerWatch::SuspectFor(Duration duration) {

@@ -34,7 +34,7 @@ class PeerWatch {
   struct Events {
     // is_suspected() has become false.
     std::function<void()> cleared;
-    // has_crashed() has become true.
+    // has_crashed() or is_disconnected() has become true.
     std::function<void()> crashed;
   };
 
@@ -50,6 +50,8 @@ class PeerWatch {
   // Its stream broke recently, and the latest attempt to reconnect was refused.
   bool has_crashed() const;
   bool is_unreachable() const;
+  // Its stream broke, and an attempt to reconnect has failed too.
+  bool is_disconnected() const { return is_disconnected_; }
 
  private:
   class StreamListener;
@@ -72,6 +74,7 @@ class PeerWatch {
   bool is_ping_in_flight_ = false;
   bool is_suspected_ = false;
   bool is_refused_ = false;
+  bool is_disconnected_ = false;
   // Since when a ping or a connection has been waiting for a response.
   Instant unanswered_since_ = Instant::Never();
   Instant next_ping_;
