@@ -28,9 +28,8 @@ void NodeDisks::RoomChanged(const DirectoryId& id, const broker::RoomLeft& left)
   are_told_ = false;
 }
 
-void NodeDisks::LatencyChanged(size_t shard, const DirectoryId& id, Duration latency) {
-  latencies_[id][shard] = latency;
-  are_told_ = false;
+void NodeDisks::Measured(const DirectoryId& id, const failover::DiskReading& reading) {
+  if (std::exchange(readings_[id], reading) != reading) are_told_ = false;
 }
 
 void NodeDisks::AddTo(node::v1::Heartbeat& heartbeat) {
@@ -43,10 +42,7 @@ void NodeDisks::AddTo(node::v1::Heartbeat& heartbeat) {
     if (auto failed = failed_.find(id); failed != failed_.end()) {
       disk->set_failure(failed->second.message);
     }
-    for (const auto& [shard, latency] : latencies_[id]) {
-      disk->set_latency_ms(
-          std::max<int64_t>(disk->latency_ms(), latency / std::chrono::milliseconds(1)));
-    }
+    readings_[id].AddTo(*disk);
     auto room = room_.find(id);
     if (room == room_.end()) continue;
     disk->set_total_bytes(static_cast<int64_t>(room->second.total));

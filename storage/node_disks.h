@@ -12,6 +12,7 @@
 #include "common/metadata/node.h"
 #include "proto/node/session.pb.h"
 #include "storage/broker/directories/directory.h"
+#include "storage/failover/disk_monitor.h"
 
 namespace weir::storage {
 
@@ -32,7 +33,7 @@ class NodeDisks {
   bool FailuresAreKnownIn(const metadata::Node& self) const;
 
   void RoomChanged(const DirectoryId& id, const broker::RoomLeft& left);
-  void LatencyChanged(size_t shard, const DirectoryId& id, Duration latency);
+  void Measured(const DirectoryId& id, const failover::DiskReading& reading);
 
   // A new session has heard of none of them.
   void SessionRenewed() { are_told_ = false; }
@@ -43,8 +44,7 @@ class NodeDisks {
   std::map<DirectoryId, Error> failed_;
   // Of those that work.
   std::map<DirectoryId, broker::RoomLeft> room_;
-  // By the shard that has measured it.
-  std::map<DirectoryId, std::map<size_t, Duration>> latencies_;
+  std::map<DirectoryId, failover::DiskReading> readings_;
   // The open session has heard of all that is here.
   bool are_told_ = false;
 };

@@ -152,6 +152,10 @@ host::Task<Result<void>> StorageNode::OpenFolders() {
   for (const identity::OpenFolder& folder : disks_.folders().open) {
     LOG(INFO) << "data folder " << folder.path << " is directory " << folder.identity.directory
               << (folder.is_new ? ", a new one" : "");
+    if (host::DiskSensor* sensor = folder.disk->sensor()) {
+      disk_monitors_[folder.identity.directory] =
+          std::make_unique<failover::DiskMonitor>(host_.clock, *sensor);
+    }
   }
   co_return Result<void>();
 }

@@ -20,6 +20,7 @@
 #include "storage/broker/controller_calls.h"
 #include "storage/broker/producer_ids.h"
 #include "storage/console/config.h"
+#include "storage/failover/disk_monitor.h"
 #include "storage/failover/peer_monitor.h"
 #include "storage/features/features.h"
 #include "storage/kafka/connection/door.h"
@@ -149,6 +150,7 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   void OnRefused(const Refusal& refusal) override;
   std::optional<LogIndex> AppliedIndex(const metadata::Image& image) const override;
   void AddTo(node::v1::Heartbeat& heartbeat) override {
+    for (const auto& [id, monitor] : disk_monitors_) disks_.Measured(id, monitor->Read(image()));
     disks_.AddTo(heartbeat);
     peer_monitor_.AddTo(heartbeat);
   }
@@ -158,9 +160,6 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   void FailReplica(const PartitionId& partition, LeaderEpoch epoch, bool is_lost) override;
   void RoomChanged(const DirectoryId& id, const broker::RoomLeft& left) override {
     disks_.RoomChanged(id, left);
-  }
-  void LatencyChanged(size_t shard, const DirectoryId& id, Duration latency) override {
-    disks_.LatencyChanged(shard, id, latency);
   }
   void DirectoryFailed(const DirectoryId& id, const Error& error) override;
   void OpeningChanged(size_t shard, bool all_open) override;
@@ -178,6 +177,7 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   std::vector<std::unique_ptr<Shard>> shards_;
   std::vector<NodeFolder> data_;
   NodeDisks disks_;
+  std::map<DirectoryId, std::unique_ptr<failover::DiskMonitor>> disk_monitors_;
   NodeEpoch previous_epoch_;
   identity::FolderMarks marks_;
 

@@ -115,7 +115,10 @@ Decision Decide(const metadata::Image& tip, const ChangeIsr& command, Now) {
     changed = Elect(std::move(changed), without);
   }
   const ElectionRules rules = draft.RulesFor(command.partition, changed);
-  changed = Elect(std::move(changed), rules);
+  // A marked leader hands over at the next review. A follower that joins now may still lack records
+  // that were acknowledged with acks=1.
+  const bool is_marked = asker->IsDegraded(known->ReplicaOn(command.node)->directory);
+  if (!is_marked) changed = Elect(std::move(changed), rules);
   changed = Settled(tip, command.partition, std::move(changed));
   draft.Change(command.partition, std::move(changed));
   PartitionEpoch epoch = draft.image().partitions.Find(command.partition)->partition_epoch;

@@ -2,105 +2,142 @@
 #include "controller/decide/degradation.h"
 
 #include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "common/metadata/topic_config.h"
 
 namespace weir::decide {
 namespace {
 
-using Reports = Degradation::Reports;
-using Place = std::pair<NodeId, DirectoryId>;
+using Action = Diagnosis::Action;
+using Kind = Evidence::Kind;
 
-// The latencies of the directories that hold another replica of one of its partitions. They take
-// the same writes, unlike an idle disk elsewhere.
-std::vector<Duration> PeerLatencies(const metadata::Image& image, const Reports& reports,
-                                    const Place& place) {
-  std::set<Place> peers;
-  for (const auto& [id, partition] : image.partitions) {
-    const metadata::Replica* own = partition.ReplicaOn(place.first);
-    if (own == nullptr || own->directory != place.second) continue;
+// A node reports a peer only when that has been unreachable for this long.
+constexpr Duration kUnreachableAfter = std::chrono::seconds(1);
+
+// Returns for how long `holds` has been true.
+Duration Lasted(std::optional<Instant>& since, bool holds, Instant now) {
+  since = holds ? std::optional(since.value_or(now)) : std::nullopt;
+  return now - since.value_or(now);
+}
+
+bool IsAtAStandstill(const Diagnosis& diagnosis) {
+  return diagnosis.action == Action::kMarked && diagnosis.evidence.kind < Kind::kSlow;
+}
+
+// Whether a replica in `leaving` can leave some ISR only if the one at `place` is in it.
+bool IsNeeded(const metadata::Image& image, const Place& place, const std::vector<Place>& leaving) {
+  if (leaving.empty()) return false;
+  return std::ranges::any_of(image.partitions, [&](const auto& each) {
+    const metadata::Partition& partition = each.second;
+    const metadata::Replica* own = partition.ReplicaOn(place.node);
+    if (own == nullptr || !place.Holds(*own)) return false;
+    int staying = 0;
+    bool has_leaving = false;
     for (const metadata::Replica& other : partition.replicas) {
-      if (&other != own) peers.emplace(other.node, other.directory);
+      if (&other == own || !partition.IsInSync(other.node)) continue;
+      const bool leaves = std::ranges::any_of(leaving, [&](auto at) { return at.Holds(other); });
+      has_leaving = has_leaving || leaves;
+      staying += leaves ? 0 : 1;
     }
-  }
-  std::vector<Duration> latencies;
-  for (const auto& [node, directory] : peers) {
-    const auto report = reports.find(node);
-    if (report == reports.end()) continue;
-    const auto latency = report->second.latencies.find(directory);
-    if (latency != report->second.latencies.end()) latencies.push_back(latency->second);
-  }
-  return latencies;
-}
-
-bool IsSlow(const metadata::Image& image, const Reports& reports, const Place& place,
-            Duration latency) {
-  if (latency < Degradation::kSlowLatencyMin) return false;
-  std::vector<Duration> peers = PeerLatencies(image, reports, place);
-  if (peers.empty()) return false;
-  std::ranges::sort(peers);
-  return latency / Degradation::kSlowFactor >= peers[(peers.size() - 1) / 2];
-}
-
-// A node that is cut off cannot reach the others either, so its own reports prove nothing.
-std::set<NodeId> IsolatedNodes(const Reports& reports) {
-  std::map<NodeId, size_t> accusers;
-  for (const auto& [node, report] : reports) {
-    for (const NodeId accused : report.unreachable) accusers[accused] += accused != node ? 1 : 0;
-  }
-  const auto is_accused_by_most = [&](NodeId node) {
-    return 2 * accusers[node] > reports.size() - 1;
-  };
-  std::set<NodeId> isolated;
-  for (const auto& [node, report] : reports) {
-    if (is_accused_by_most(node)) continue;
-    for (const NodeId accused : report.unreachable) {
-      if (is_accused_by_most(accused)) isolated.insert(accused);
-    }
-  }
-  return isolated;
+    return has_leaving &&
+           staying < metadata::EffectiveMinInsync(
+                         metadata::ElectionConfigOf(image, each.first.topic), partition);
+  });
 }
 
 }  // namespace
 
-std::map<NodeId, Degradation::Marks> Degradation::Review(const metadata::Image& image,
-                                                         const Reports& reports, Instant now) {
-  std::erase_if(histories_, [&](const auto& each) { return !reports.contains(each.first.first); });
-  const std::set<NodeId> isolated = IsolatedNodes(reports);
-  std::map<NodeId, Marks> wanted;
-  for (const auto& [id, report] : reports) {
-    const metadata::Node* node = image.nodes.Find(id);
-    if (node == nullptr || !node->is_active()) continue;
-    Marks marks{.is_isolated =
-                    NeedsMark({id, DirectoryId()}, node->is_isolated, isolated.contains(id), now)};
-    for (const auto& [directory, latency] : report.latencies) {
-      if (!node->Offers(directory)) continue;
-      const bool is_marked = std::ranges::count(node->slow_directories, directory) > 0;
-      const Subject subject{id, directory};
-      if (NeedsMark(subject, is_marked, IsSlow(image, reports, subject, latency), now)) {
-        marks.slow_directories.push_back(directory);
-      }
-    }
-    const bool has_marks = node->is_isolated || !node->slow_directories.empty();
-    if (has_marks || marks.is_isolated || !marks.slow_directories.empty())
-      wanted[id] = std::move(marks);
+std::vector<Diagnosis> Degradation::Review(const metadata::Image& image,
+                                           const NodeSymptoms& reports, Instant now) {
+  const metadata::SelfHealingConfig config = metadata::SelfHealingConfigOf(image);
+  std::erase_if(histories_, [&](const auto& each) { return !reports.contains(each.first.node); });
+  for (std::deque<Instant>* marks : {&slow_marks_, &other_marks_}) {
+    std::erase_if(*marks, [now](Instant at) { return now - at >= std::chrono::hours(1); });
   }
-  return wanted;
+  std::vector<Diagnosis> diagnoses;
+  for (const auto& [place, evidence] : examiner_.Examine(image, reports, config)) {
+    // A disk's symptom lasts only as far as its own node has confirmed it.
+    const Instant heard = place.is_network() ? now : reports.at(place.node).heard;
+    const auto diagnosis = Diagnose(place, evidence, place.IsMarkedIn(image), config, heard, now);
+    if (diagnosis) diagnoses.push_back(*diagnosis);
+  }
+  std::ranges::sort(diagnoses, {}, [&image](const Diagnosis& each) {
+    return std::tuple(each.action, !IsAtAStandstill(each), !each.place.IsMarkedIn(image),
+                      each.place);
+  });
+  Limit(image, reports, config, diagnoses);
+  return diagnoses;
 }
 
-bool Degradation::NeedsMark(const Subject& subject, bool is_marked, bool is_bad, Instant now) {
-  History& history = histories_.try_emplace(subject, is_bad, now, is_marked).first->second;
-  if (std::exchange(history.is_bad, is_bad) != is_bad) history.since = now;
-  if (std::exchange(history.was_marked, is_marked) != is_marked) {
-    const bool is_recent = history.released_at && now - *history.released_at < kRelapseWithin;
-    if (is_marked) {
-      history.probation =
-          is_recent ? std::min(2 * history.probation, kProbationMax) : kProbationMin;
+std::optional<Diagnosis> Degradation::Diagnose(const Place& place, const Evidence& evidence,
+                                               bool is_marked,
+                                               const metadata::SelfHealingConfig& config,
+                                               Instant heard, Instant now) {
+  History& history =
+      histories_.try_emplace(place, History{.fault_at = now, .was_marked = is_marked})
+          .first->second;
+  NoteMark(history, is_marked, now);
+  const Duration lasted = Lasted(history.since, evidence.kind != Kind::kNone, heard);
+  const Duration worse_for = Lasted(history.worse_since, evidence.is_worse_than_peers, heard);
+  const Duration needed = place.is_network() ? config.after - kUnreachableAfter : config.after;
+  if (evidence.is_fault() && (is_marked || worse_for >= needed)) {
+    history.fault = evidence;
+    history.fault_at = now;
+    return Diagnosis{place, evidence, Action::kMarked};
+  }
+  if (is_marked && now - history.fault_at < history.probation) {
+    return Diagnosis{place, history.fault, Action::kOnProbation};
+  }
+  const bool is_hung = evidence.kind == Kind::kHung && lasted >= 2 * config.after;
+  if (!is_hung && (place.is_network() || lasted < kBusyFor)) return std::nullopt;
+  return Diagnosis{place, evidence, Action::kNoEvidence};
+}
+
+void Degradation::NoteMark(History& history, bool is_marked, Instant now) {
+  if (std::exchange(history.was_marked, is_marked) == is_marked) return;
+  if (!is_marked) {
+    history.released_at = now;
+    return;
+  }
+  const bool is_recent = history.released_at && now - *history.released_at < kRelapseWithin;
+  history.probation = is_recent ? std::min(2 * history.probation, kProbationMax) : kProbationMin;
+  (history.fault.kind == Kind::kSlow ? slow_marks_ : other_marks_).push_back(now);
+}
+
+// The diagnoses come with the worst first, so a lesser fault gives its mark up to a worse one.
+void Degradation::Limit(const metadata::Image& image, const NodeSymptoms& reports,
+                        const metadata::SelfHealingConfig& config,
+                        std::vector<Diagnosis>& diagnoses) const {
+  const int64_t active =
+      std::ranges::count_if(image.nodes, [](const auto& each) { return each.second.is_active(); });
+  const int64_t nodes_max = std::max<int64_t>(1, active * config.nodes_percent_max / 100);
+  std::vector<Place> leaving;
+  for (const auto& [node, report] : reports) {
+    if (report.wants_to_stop) leaving.push_back({node, DirectoryId()});
+  }
+  std::set<NodeId> marked;
+  int64_t slow_marks = std::ssize(slow_marks_);
+  int64_t other_marks = std::ssize(other_marks_);
+  for (Diagnosis& each : diagnoses) {
+    if (!each.has_mark()) continue;
+    const bool is_new = !each.place.IsMarkedIn(image);
+    int64_t& marks = each.evidence.kind == Kind::kSlow ? slow_marks : other_marks;
+    if (!config.is_enabled || !metadata::HasDegradationLevel(image)) {
+      each.action = Action::kTurnedOff;
+    } else if (!IsAtAStandstill(each) && IsNeeded(image, each.place, leaving)) {
+      each.action = Action::kNeeded;
+    } else if (!marked.contains(each.place.node) && std::ssize(marked) >= nodes_max) {
+      each.action = Action::kNodeLimit;
+    } else if (is_new && marks >= config.marks_per_hour_max) {
+      each.action = Action::kRateLimit;
     } else {
-      history.released_at = now;
+      marked.insert(each.place.node);
+      marks += is_new ? 1 : 0;
+      if (IsAtAStandstill(each)) leaving.push_back(each.place);
     }
   }
-  const Duration lasted = now - history.since;
-  if (is_marked) return is_bad || lasted < history.probation;
-  return is_bad && lasted >= (subject.second.is_nil() ? kIsolatedFor : kSlowFor);
 }
 
 }  // namespace weir::decide

@@ -1,63 +1,82 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which nodes are half failed, by what all of them report (docs/design/failover.md). It is soft
-// state of the active controller. Pure.
+// Which nodes are half failed, by what all of them report, and which of those may be marked
+// (docs/design/failover.md). It is soft state of the active controller. Pure.
 #pragma once
 
 #include <chrono>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
-#include <utility>
 #include <vector>
 
 #include "common/base/time.h"
+#include "common/metadata/cluster_config.h"
 #include "common/metadata/image.h"
+#include "controller/decide/symptoms.h"
 
 namespace weir::decide {
 
+struct Diagnosis {
+  enum class Action : uint8_t {
+    kMarked,
+    // The symptom is gone, and the mark stays for a while.
+    kOnProbation,
+    // Load may explain it, or no other replica is better off.
+    kNoEvidence,
+    kTurnedOff,
+    kNodeLimit,
+    kRateLimit,
+    // Its replicas are needed in the place of worse ones.
+    kNeeded,
+  };
+
+  Place place;
+  Evidence evidence;
+  Action action = Action::kNoEvidence;
+
+  bool has_mark() const { return action == Action::kMarked || action == Action::kOnProbation; }
+};
+
 class Degradation {
  public:
-  static constexpr Duration kSlowLatencyMin = std::chrono::milliseconds(100);
-  // A slow directory takes this many times as long as those of the other replicas.
-  static constexpr int kSlowFactor = 10;
-  static constexpr Duration kSlowFor = std::chrono::milliseconds(2500);
-  // It is in addition to the second after which a node reports a peer.
-  static constexpr Duration kIsolatedFor = std::chrono::milliseconds(1500);
   // How long a mark outlasts its cause. It doubles with each relapse.
   static constexpr Duration kProbationMin = std::chrono::seconds(10);
   static constexpr Duration kProbationMax = std::chrono::minutes(5);
   static constexpr Duration kRelapseWithin = std::chrono::minutes(10);
+  // A disk that is only busy is not worth a diagnosis before then.
+  static constexpr Duration kBusyFor = std::chrono::seconds(10);
 
-  struct Report {
-    std::map<DirectoryId, Duration> latencies;
-    std::set<NodeId> unreachable;
-  };
-  // Of the nodes that have a session.
-  using Reports = std::map<NodeId, Report>;
-
-  struct Marks {
-    std::vector<DirectoryId> slow_directories;
-    bool is_isolated = false;
-  };
-
-  // Returns the marks that each node should have, for the nodes that have or need one.
-  std::map<NodeId, Marks> Review(const metadata::Image& image, const Reports& reports, Instant now);
+  // Returns what is wrong with the nodes that report, the worst first. A place without a diagnosis
+  // that has_mark() should have no mark.
+  std::vector<Diagnosis> Review(const metadata::Image& image, const NodeSymptoms& reports,
+                                Instant now);
 
  private:
-  // A directory, or with a nil one the node's network.
-  using Subject = std::pair<NodeId, DirectoryId>;
-
   struct History {
-    bool is_bad = false;
-    Instant since;
+    // Since when the symptom has lasted, and since when it has also been worse than the peers'.
+    std::optional<Instant> since = {};
+    std::optional<Instant> worse_since = {};
+    // The latest evidence of a fault, and when it was seen.
+    Evidence fault = {};
+    Instant fault_at = {};
     bool was_marked = false;
     Duration probation = kProbationMin;
     std::optional<Instant> released_at = {};
   };
 
-  bool NeedsMark(const Subject& subject, bool is_marked, bool is_bad, Instant now);
+  std::optional<Diagnosis> Diagnose(const Place& place, const Evidence& evidence, bool is_marked,
+                                    const metadata::SelfHealingConfig& config, Instant heard,
+                                    Instant now);
+  void NoteMark(History& history, bool is_marked, Instant now);
+  void Limit(const metadata::Image& image, const NodeSymptoms& reports,
+             const metadata::SelfHealingConfig& config, std::vector<Diagnosis>& diagnoses) const;
 
-  std::map<Subject, History> histories_;
+  Examiner examiner_;
+  std::map<Place, History> histories_;
+  // When marks were set during the last hour, for slow disks and for all other causes.
+  std::deque<Instant> slow_marks_;
+  std::deque<Instant> other_marks_;
 };
 
 }  // namespace weir::decide

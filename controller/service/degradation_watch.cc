@@ -5,9 +5,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <string>
 #include <utility>
 
-#include "common/metadata/cluster_config.h"
+#include "controller/service/half_failure_findings.h"
 
 namespace weir::service {
 namespace {
@@ -15,6 +16,22 @@ namespace {
 constexpr Duration kDegradationReviewEvery = std::chrono::milliseconds(250);
 // A peer's number must not overflow a Duration.
 constexpr int64_t kReportedLatencyMsMax = int64_t{365} * 24 * 3600 * 1000;
+
+Duration Reported(int64_t ms) {
+  return std::chrono::milliseconds(std::clamp<int64_t>(ms, 0, kReportedLatencyMsMax));
+}
+
+decide::DiskSymptoms SymptomsOf(const node::v1::Disk& disk) {
+  // An older node cannot tell a slow disk from a busy one, but a hang shows in its latency.
+  if (!disk.has_activity()) return {.stall = Reported(disk.latency_ms())};
+  const node::v1::DiskActivity& activity = disk.activity();
+  decide::DiskSymptoms symptoms{.stall = Reported(activity.stall_ms()),
+                                .pending_bytes = std::max<int64_t>(activity.pending_bytes(), 0),
+                                .bytes_per_second = activity.bytes_per_second()};
+  if (activity.has_latency_ms()) symptoms.latency = Reported(activity.latency_ms());
+  if (activity.has_probe_ms()) symptoms.probe = Reported(activity.probe_ms());
+  return symptoms;
+}
 
 }  // namespace
 
@@ -24,48 +41,51 @@ void DegradationWatch::Stop() {
   timer_.Set(Instant::Never());
   degradation_ = {};
   reports_.clear();
+  diagnoses_.clear();
   deciding_.clear();
 }
 
 void DegradationWatch::Heard(NodeId node, const node::v1::Heartbeat& heartbeat,
                              const std::vector<node::v1::Disk>& disks) {
-  decide::Degradation::Report& report = reports_[node] = {};
+  decide::Symptoms& report = reports_[node];
+  report = {.heard = host_.clock.Now(), .wants_to_stop = report.wants_to_stop};
   for (const int32_t peer : heartbeat.unreachable_nodes()) {
     if (reports_.contains(NodeId(peer))) report.unreachable.emplace(peer);
   }
   for (const node::v1::Disk& disk : disks) {
     const auto directory = DirectoryId::FromBytes(disk.directory_id());
     if (!directory || !disk.failure().empty()) continue;
-    report.latencies[*directory] =
-        std::chrono::milliseconds(std::clamp<int64_t>(disk.latency_ms(), 0, kReportedLatencyMsMax));
+    report.disks[*directory] = SymptomsOf(disk);
   }
 }
 
 void DegradationWatch::Review() {
   Begin();
   const metadata::Image image = machine_->committed();
-  if (!metadata::HasDegradationLevel(image)) return;
-  for (auto& [id, marks] : degradation_.Review(image, reports_, host_.clock.Now())) {
-    Mark(*image.nodes.Find(id), std::move(marks));
+  diagnoses_ = degradation_.Review(image, reports_, host_.clock.Now());
+  for (const auto& [id, node] : image.nodes) {
+    if (node.is_active() && reports_.contains(id)) Mark(node);
   }
 }
 
 // A mark that stays is decided again: a new topic or a returning follower may allow more by then.
-void DegradationWatch::Mark(const metadata::Node& node, decide::Degradation::Marks marks) {
-  if (!deciding_.insert(node.id).second) return;
-  if (marks.is_isolated != node.is_isolated || marks.slow_directories != node.slow_directories) {
-    const bool has_slow = !marks.slow_directories.empty();
-    LOG(WARNING) << "node " << node.id
-                 << (marks.is_isolated ? " cannot be reached by most other nodes" : "")
-                 << (marks.is_isolated && has_slow ? ", and" : "")
-                 << (has_slow ? " has a slow disk" : "")
-                 << (marks.is_isolated || has_slow ? ": other replicas take over"
-                                                   : " has recovered");
+void DegradationWatch::Mark(const metadata::Node& node) {
+  decide::MarkDegraded marks{node.id, node.epoch, {}};
+  std::string why;
+  for (const decide::Diagnosis& each : diagnoses_) {
+    if (each.place.node != node.id || !each.has_mark()) continue;
+    marks.is_isolated = marks.is_isolated || each.place.is_network();
+    if (!each.place.is_network()) marks.slow_directories.push_back(each.place.directory);
+    why += (why.empty() ? "" : "; ") + DescribeDiagnosis(each, "");
   }
+  std::ranges::sort(marks.slow_directories);
+  const bool is_news =
+      marks.is_isolated != node.is_isolated || marks.slow_directories != node.slow_directories;
+  if ((why.empty() && !is_news) || !deciding_.insert(node.id).second) return;
+  LOG_IF(WARNING, is_news && !why.empty()) << why;
+  LOG_IF(WARNING, why.empty()) << "node " << node.id << " is not marked as half failed any more";
   machine_->Submit(
-      decide::MarkDegraded{node.id, node.epoch, std::move(marks.slow_directories),
-                           marks.is_isolated},
-      {host_.clock.Now(), host_.clock.WallNow()},
+      std::move(marks), {host_.clock.Now(), host_.clock.WallNow()},
       lifetime_.Bind([this, id = node.id](const MetadataDriver::Told&) { deciding_.erase(id); }));
 }
 

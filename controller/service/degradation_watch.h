@@ -4,6 +4,7 @@
 #pragma once
 
 #include <set>
+#include <vector>
 
 #include "common/base/callback.h"
 #include "common/host/deadline_timer.h"
@@ -27,16 +28,21 @@ class DegradationWatch {
 
   void Heard(NodeId node, const node::v1::Heartbeat& heartbeat,
              const std::vector<node::v1::Disk>& disks);
+  void WantsToStop(NodeId node) { reports_[node].wants_to_stop = true; }
   void Gone(NodeId node) { reports_.erase(node); }
+
+  // As of the latest review.
+  const std::vector<decide::Diagnosis>& diagnoses() const { return diagnoses_; }
 
  private:
   void Review();
-  void Mark(const metadata::Node& node, decide::Degradation::Marks marks);
+  void Mark(const metadata::Node& node);
 
   host::Host host_;
   MetadataDriver* machine_ = nullptr;
   decide::Degradation degradation_;
-  decide::Degradation::Reports reports_;
+  decide::NodeSymptoms reports_;
+  std::vector<decide::Diagnosis> diagnoses_;
   // The nodes about which a decision is under way.
   std::set<NodeId> deciding_;
   host::DeadlineTimer timer_;

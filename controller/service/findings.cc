@@ -10,6 +10,7 @@
 #include "common/metadata/topic_config.h"
 #include "controller/decide/leaderless.h"
 #include "controller/decide/levels.h"
+#include "controller/service/half_failure_findings.h"
 #include "controller/service/report_findings.h"
 #include "controller/service/security_findings.h"
 #include "controller/service/tiering_findings.h"
@@ -24,7 +25,6 @@ constexpr Finding::Severity kWarning = Finding::SEVERITY_WARNING;
 
 // With less than this many times what is kept, a disk is soon full.
 constexpr int64_t kLowShare = 2;
-constexpr int64_t kStalledAfterMs = 5000;
 constexpr size_t kWordsMost = 200;
 constexpr size_t kFindingsMost = 1000;
 
@@ -152,11 +152,6 @@ void FindNodes(const HealthFacts& facts, Findings& findings) {
     const std::string number = std::to_string(id.value());
     if (!has_session || !node.is_active()) {
       FindAwayNode(facts.image, node, has_session, is_empty, findings);
-    } else if (node.is_isolated) {
-      Add(findings, kUnhealthy, "node_isolated", "nodes/" + number,
-          "most other nodes cannot reach node " + number +
-              " at its internal listener, or could not until recently, so other replicas have "
-              "taken over. Check its network and firewall");
     } else if (node.is_draining() && is_empty) {
       const bool returns = node.duty == metadata::NodeDuty::kDraining;
       Add(findings, kWarning, "node_drained", "nodes/" + number,
@@ -173,10 +168,6 @@ void FindNodes(const HealthFacts& facts, Findings& findings) {
   }
 }
 
-bool IsMarkedSlow(const metadata::Node& node, const node::v1::Disk& disk) {
-  return std::ranges::count(node.slow_directories, disk.directory_id(), &DirectoryId::ToBytes) > 0;
-}
-
 void FindDisk(const metadata::Node& node, const node::v1::Disk& disk, Findings& findings) {
   const std::string id = std::to_string(node.id.value());
   const std::string subject = "nodes/" + id;
@@ -190,15 +181,6 @@ void FindDisk(const metadata::Node& node, const node::v1::Disk& disk, Findings& 
             "). If the disk is healthy, restart the node. Otherwise replace the disk or remove it "
             "from " +
             "--data");
-  } else if (const bool is_marked = IsMarkedSlow(node, disk);
-             is_marked || disk.latency_ms() >= kStalledAfterMs) {
-    const std::string how = disk.latency_ms() > 0 ? " takes " + std::to_string(disk.latency_ms()) +
-                                                        " ms or more for a write"
-                                                  : " was slow until recently";
-    Add(findings, kUnhealthy, "disk_slow", subject,
-        folder + " of node " + id + how +
-            (is_marked ? ", so other replicas have taken over" : ", and producers wait for it") +
-            ". Check the disk");
   } else if (disk.full()) {
     Add(findings, kUnhealthy, "disk_full", subject,
         folder + " of node " + id + " is full: " + room +
@@ -374,9 +356,9 @@ std::string Legible(const std::string& bytes, size_t bytes_max) {
 
 Findings Examine(const HealthFacts& facts) {
   Findings found;
-  for (auto* find : {FindControllers, FindNodes, FindDisks, FindClocks, FindPartitions,
-                     FindStuckStableOffsets, FindStuckRoutes, FindStalledQueues, FindFeatures,
-                     FindMissingTopics, FindSecurityProblems, FindTieringProblems,
+  for (auto* find : {FindControllers, FindNodes, FindHalfFailures, FindDisks, FindClocks,
+                     FindPartitions, FindStuckStableOffsets, FindStuckRoutes, FindStalledQueues,
+                     FindFeatures, FindMissingTopics, FindSecurityProblems, FindTieringProblems,
                      FindSchemaRegistryProblems, FindMirrorProblems}) {
     find(facts, found);
   }

@@ -13,6 +13,7 @@
 #include "common/metadata/image.h"
 #include "controller/decide/clocks.h"
 #include "controller/decide/commands.h"
+#include "controller/decide/degradation.h"
 #include "controller/decide/outcomes.h"
 #include "controller/quorum/quorum.h"
 #include "proto/admin/admin.pb.h"
@@ -40,6 +41,7 @@ struct HealthFacts {
   std::vector<node::v1::HealthReport> reports = {};
   std::vector<node::v1::SecurityReport> security = {};
   WallTime now = {};
+  std::vector<decide::Diagnosis> diagnoses = {};
 };
 
 using Findings = std::vector<admin::v1::Finding>;

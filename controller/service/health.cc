@@ -122,7 +122,8 @@ void Health::Find(const metadata::Image& image, const quorum::Quorum& quorum,
                     .others = {},
                     .reports = reports_.Current(host_.clock.Now()),
                     .security = reports_.CurrentSecurity(host_.clock.Now()),
-                    .now = host_.clock.WallNow()};
+                    .now = host_.clock.WallNow(),
+                    .diagnoses = sessions_->degradation().diagnoses()};
   for (const auto& [id, node] : image.nodes) {
     if (const auto* disks = sessions_->DisksOf(id)) facts.disks.emplace(id, *disks);
   }

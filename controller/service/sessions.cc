@@ -484,6 +484,7 @@ bool Sessions::AllWantToStop() const {
 
 void Sessions::AskedToStop(const std::shared_ptr<Session>& session, const node::v1::Stop& stop) {
   session->wants_to_stop = true;
+  degradation_.WantsToStop(session->node);
   if (!stop.can_wait() || AllWantToStop()) return StopNode(session);
   auto why = stops::WhyNodeStays(machine_->tip(), session->node);
   if (!why) return StopNode(session);

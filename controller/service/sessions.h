@@ -53,6 +53,7 @@ class Sessions : public machine::MachineObserver<metadata::Image> {
 
   size_t size() const { return sessions_.size(); }
   const ClockWatch& clocks() const { return clocks_; }
+  const DegradationWatch& degradation() const { return degradation_; }
 
   // What a node that has a session says of its disks; null: it has none.
   const std::vector<node::v1::Disk>* DisksOf(NodeId node) const;

@@ -32,7 +32,6 @@ class ShardEvents {
   virtual void AskIsr(uint64_t session, const node::v1::ChangeIsr& ask) = 0;
   virtual void FailReplica(const PartitionId& partition, LeaderEpoch epoch, bool is_lost) = 0;
   virtual void RoomChanged(const DirectoryId& directory, const broker::RoomLeft& left) = 0;
-  virtual void LatencyChanged(size_t shard, const DirectoryId& directory, Duration latency) = 0;
   // It works no more, and nothing is written there until the process starts again.
   virtual void DirectoryFailed(const DirectoryId& directory, const Error& error) = 0;
   // Each replica that the image puts there is open, or has failed; or some are yet to come.

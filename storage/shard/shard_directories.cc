@@ -11,7 +11,6 @@
 namespace weir::storage {
 namespace {
 
-constexpr Duration kLatencyReportEvery = std::chrono::milliseconds(500);
 constexpr Duration kCheckpointPatience = std::chrono::seconds(5);
 
 host::Task<Result<void>> OpenJournal(broker::Directory& directory,
@@ -65,8 +64,7 @@ ShardDirectories::ShardDirectories(host::Host host, const NodeLink& node,
       recent_(config.recent_bytes / node.shard_count()),
       index_budget_(config.index_bytes == 0 ? nullptr
                                             : std::make_shared<log::IndexBudget>(
-                                                  config.index_bytes / node.shard_count())),
-      latency_timer_(host.strand, [this] { ReportLatencies(); }) {}
+                                                  config.index_bytes / node.shard_count())) {}
 
 host::Task<void> ShardDirectories::Open(std::vector<Folder> folders, size_t files_max) {
   for (Folder& folder : folders) {
@@ -76,19 +74,7 @@ host::Task<void> ShardDirectories::Open(std::vector<Folder> folders, size_t file
         [this, id](const Error& error) { Fail(id, error); }, files_max, &recent_,
         broker::DirectoryShare{{node_.shard(), node_.shard_count()}, folder.owner}, index_budget_));
   }
-  ReportLatencies();
   return OpenJournals();
-}
-
-void ShardDirectories::ReportLatencies() {
-  for (const auto& directory : directories_) {
-    const Duration latency = directory->latency();
-    if (std::exchange(reported_latencies_[directory->id()], latency) == latency) continue;
-    node_.TellNode([shard = node_.shard(), id = directory->id(), latency](ShardEvents& node) {
-      node.LatencyChanged(shard, id, latency);
-    });
-  }
-  latency_timer_.Set(host_.clock.Now() + kLatencyReportEvery);
 }
 
 host::Task<void> ShardDirectories::OpenJournals() {

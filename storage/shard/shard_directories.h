@@ -5,13 +5,11 @@
 
 #include <cstddef>
 #include <functional>
-#include <map>
 #include <memory>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "common/host/deadline_timer.h"
 #include "common/host/host.h"
 #include "common/host/task.h"
 #include "storage/broker/directories/directory.h"
@@ -54,7 +52,6 @@ class ShardDirectories {
  private:
   host::Task<void> OpenJournals();
   host::Task<void> CloseJournals(bool owned);
-  void ReportLatencies();
 
   const host::Host host_;
   const NodeLink& node_;
@@ -64,8 +61,6 @@ class ShardDirectories {
   const std::shared_ptr<log::IndexBudget> index_budget_;
   std::vector<std::unique_ptr<broker::Directory>> directories_;
   std::set<DirectoryId> given_up_;
-  std::map<DirectoryId, Duration> reported_latencies_;
-  host::DeadlineTimer latency_timer_;
 };
 
 }  // namespace weir::storage

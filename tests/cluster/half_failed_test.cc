@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <string>
@@ -12,6 +13,7 @@
 
 #include "tests/checker/history.h"
 #include "tests/cluster/cluster_fixture.h"
+#include "tests/workload/load.h"
 #include "tests/workload/producing.h"
 
 namespace weir::cluster {
@@ -146,6 +148,92 @@ TEST_P(HalfFailed, NoNodeIsFencedWhenTheControllerIsCutOffForAMoment) {
   cluster_.world().network().HealAll();
   Wait(seconds(5));
   EXPECT_TRUE(cluster_.metadata().partitions == before.partitions);
+}
+
+TEST_P(HalfFailed, NoNodeIsFencedWhenSomeSessionsBreakForAMoment) {
+  Begin();
+  const metadata::Image before = cluster_.metadata();
+  const std::string controller = cluster_.Resolve("active controller").value_or("");
+  for (const Values& nodes : {Values{"node-1"}, Values{"node-2", "node-3"}}) {
+    for (const std::string& node : nodes)
+      cluster_.world().network().Cut(controller, node, sim::CutKind::kBreaks);
+    Wait(milliseconds(300));
+    cluster_.world().network().HealAll();
+    Wait(seconds(5));
+    EXPECT_TRUE(cluster_.metadata().partitions == before.partitions) << nodes.size();
+  }
+}
+
+TEST_P(HalfFailed, ASlowReplicaTakesThePlaceOfOneThatHangs) {
+  Begin();
+  Configure("cluster",
+            {{"weir.self.healing.max.nodes.percent", std::get<1>(GetParam()) ? "49" : "100"}});
+  const NodeId slow(sick_.value() % 3 + 1);
+  SetSyncTime(NameOf(slow), milliseconds(110));
+  ASSERT_TRUE(
+      cluster_.world().RunUntil([&] { return !RecordOf("orders").IsInSync(slow); }, seconds(5)));
+  Wait(seconds(1));
+  DiskOf(NameOf(sick_)).Stall();
+  Wait(seconds(20));
+  EXPECT_FALSE(RecordOf("orders").IsInSync(sick_));
+  EXPECT_TRUE(RecordOf("orders").IsInSync(slow));
+  EXPECT_EQ(producing_->failed(), 0U) << producing_->failure();
+  EXPECT_LT(producing_->longest_pause(), seconds(5));
+}
+
+TEST_P(HalfFailed, ADiskThatIsSlowUnderHeavyLoadHandsOver) {
+  Begin();
+  const workload::Flooding flood(cluster_, "orders", 2 << 20, -1);
+  SetSyncTime(NameOf(sick_), milliseconds(200));
+  EXPECT_TRUE(
+      cluster_.world().RunUntil([&] { return RecordOf("orders").leader != sick_; }, seconds(5)));
+}
+
+TEST_P(HalfFailed, AReplayYieldsTheDiskToProducers) {
+  Begin();
+  ASSERT_TRUE(cluster_.CreateTopic("old", 6, 3, {}));
+  {
+    const workload::Flooding flood(cluster_, "old", 8 << 20, -1);
+    Wait(milliseconds(500));
+  }
+  for (const std::string& node : cluster_.node_names())
+    DiskOf(node).speed().bytes_per_second = 10'000'000;
+  std::deque<workload::Rereading> replays;
+  for (int i = 0; i < 4; ++i) replays.emplace_back(cluster_, "old");
+  Wait(seconds(1));
+  for (int i = 0; i < 20; ++i) {
+    const Instant began = cluster_.world().now();
+    Send("orders", {"record"});
+    EXPECT_LT(cluster_.world().now() - began, milliseconds(40));
+  }
+  for (const workload::Rereading& replay : replays) EXPECT_GT(replay.records(), 0U);
+}
+
+TEST_P(HalfFailed, NothingMovesWhereSelfHealingIsOffAndHealthSaysWhy) {
+  Begin();
+  Configure("cluster", {{"weir.self.healing.enable", "false"}});
+  DiskOf(NameOf(sick_)).Stall();
+  Wait(seconds(8));
+  EXPECT_EQ(RecordOf("orders").leader, sick_);
+  const auto health = Call<admin::v1::GetHealthResponse>(cluster_.admin(), "Cluster/GetHealth",
+                                                         admin::v1::GetHealthRequest());
+  ASSERT_FALSE(health.findings().empty());
+  EXPECT_THAT(health.findings(0).message(),
+              testing::ContainsRegex("no write or sync for [0-9]{4} ms.*weir.self.healing.enable"));
+}
+
+TEST_P(HalfFailed, LeadershipStaysAwayWhereItsReturnIsTurnedOff) {
+  Begin();
+  producing_->End();
+  Configure("cluster", {{"auto.leader.rebalance.enable", "false"}});
+  cluster_.Kill(NameOf(sick_));
+  Wait(seconds(1));
+  cluster_.Restart(NameOf(sick_));
+  Wait(seconds(70));
+  EXPECT_NE(RecordOf("orders").leader, sick_);
+  Configure("cluster", {{"auto.leader.rebalance.enable", "true"}});
+  Wait(seconds(61));
+  EXPECT_EQ(RecordOf("orders").leader, sick_);
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, HalfFailed,

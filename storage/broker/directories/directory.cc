@@ -36,7 +36,7 @@ Directory::Directory(host::Host host, host::Disk& disk, std::string path, Direct
       id_(id),
       config_(config),
       share_(share),
-      disk_(disk, host.strand, host.clock,
+      disk_(disk, host.strand,
             [this, failed = std::move(failed)](const Error& error) mutable {
               host_.strand.Post(
                   lifetime_.Bind([failed = std::move(failed), error]() mutable { failed(error); }));

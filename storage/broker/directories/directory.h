@@ -103,8 +103,6 @@ class Directory final : private partition::DiskRoom {
   bool works() const { return !disk_.fence(); }
   // Why it does not work any more.
   const std::optional<Error>& failure() const { return disk_.fence(); }
-  // Of this shard's changes, as DiskLatency::At.
-  Duration latency() const { return disk_.latency(); }
   // Gives it up; nothing is written here from now on.
   void Fail(const Error& error);
 

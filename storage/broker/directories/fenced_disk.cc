@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/broker/directories/fenced_disk.h"
-#include "storage/broker/directories/disk_latency.h"
 
 #include <utility>
 
@@ -15,22 +14,12 @@ bool IsOfTheDevice(const Error& error) {
   return error.kind == Error::Kind::kIo || error.kind == Error::Kind::kReadOnly;
 }
 
-// What a change says about the disk's latency.
-enum class Timing : uint8_t {
-  kQuick,
-  kSync,
-  // It takes longer for a larger file, also on a healthy disk.
-  kUntimed,
-};
-
-constexpr uint64_t kTimedSyncBytesMax = 16 << 20;
-
 }  // namespace
 
 class FencedDisk::State : public std::enable_shared_from_this<State> {
  public:
-  State(host::Strand& strand, const host::Clock& clock, Callback<void(const Error&)> failed)
-      : strand_(strand), clock_(clock), failed_(std::move(failed)) {}
+  State(host::Strand& strand, Callback<void(const Error&)> failed)
+      : strand_(strand), failed_(std::move(failed)) {}
 
   void Fence(const Error& why) {
     failed_ = nullptr;
@@ -38,22 +27,17 @@ class FencedDisk::State : public std::enable_shared_from_this<State> {
   }
   void Orphan() { failed_ = nullptr; }
   const std::optional<Error>& why() const { return why_; }
-  Duration latency() const { return latency_.At(clock_.Now()); }
 
   // A change: `begin` is handed what to call, unless nothing may be changed any more.
   template <class T, class Begin>
-  void Change(Callback<void(Result<T>)> done, Begin begin, Timing timing = Timing::kQuick) {
+  void Change(Callback<void(Result<T>)> done, Begin begin) {
     if (why_) {
       strand_.Post([done = std::move(done), why = *why_]() mutable {
         done(std::unexpected(std::move(why)));
       });
       return;
     }
-    std::optional<DiskLatency::Ticket> ticket;
-    if (timing != Timing::kUntimed) ticket = latency_.Begin(clock_.Now());
-    begin([self = shared_from_this(), ticket, timing,
-           done = std::move(done)](Result<T> result) mutable {
-      if (ticket) self->latency_.End(*ticket, timing == Timing::kSync, self->clock_.Now());
+    begin([self = shared_from_this(), done = std::move(done)](Result<T> result) mutable {
       if (!result && IsOfTheDevice(result.error())) self->Failed(result.error());
       // What went well beside a failure may be lost with what did not.
       if (result && self->why_) result = std::unexpected(*self->why_);
@@ -68,8 +52,6 @@ class FencedDisk::State : public std::enable_shared_from_this<State> {
   }
 
   host::Strand& strand_;
-  const host::Clock& clock_;
-  DiskLatency latency_;
   Callback<void(const Error&)> failed_;
   std::optional<Error> why_;
 };
@@ -87,47 +69,37 @@ class FencedDisk::GuardedFile final : public File {
   }
   void WriteHinted(uint64_t offset, Pieces data, host::WriteHint hint,
                    Callback<void(Result<void>)> done) override {
-    unsynced_bytes_ += SizeOf(data);
     state_->Change<void>(std::move(done), [&](auto watched) {
       file_->WriteHinted(offset, std::move(data), hint, std::move(watched));
     });
   }
   void WriteSynced(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) override {
-    state_->Change<void>(
-        std::move(done),
-        [&](auto watched) { file_->WriteSynced(offset, std::move(data), std::move(watched)); },
-        Timing::kSync);
+    state_->Change<void>(std::move(done), [&](auto watched) {
+      file_->WriteSynced(offset, std::move(data), std::move(watched));
+    });
   }
   void Sync(Callback<void(Result<void>)> done) override {
-    const bool is_large = std::exchange(unsynced_bytes_, 0) > kTimedSyncBytesMax;
-    state_->Change<void>(
-        std::move(done), [&](auto watched) { file_->Sync(std::move(watched)); },
-        is_large ? Timing::kUntimed : Timing::kSync);
+    state_->Change<void>(std::move(done), [&](auto watched) { file_->Sync(std::move(watched)); });
   }
   void Truncate(uint64_t size, Callback<void(Result<void>)> done) override {
-    state_->Change<void>(
-        std::move(done), [&](auto watched) { file_->Truncate(size, std::move(watched)); },
-        Timing::kUntimed);
+    state_->Change<void>(std::move(done),
+                         [&](auto watched) { file_->Truncate(size, std::move(watched)); });
   }
   void Size(Callback<void(Result<uint64_t>)> done) override { file_->Size(std::move(done)); }
 
  private:
   std::shared_ptr<State> state_;
   std::shared_ptr<File> file_;
-  uint64_t unsynced_bytes_ = 0;
 };
 
-FencedDisk::FencedDisk(host::Disk& disk, host::Strand& strand, const host::Clock& clock,
-                       Callback<void(const Error&)> failed)
-    : disk_(disk), state_(std::make_shared<State>(strand, clock, std::move(failed))) {}
+FencedDisk::FencedDisk(host::Disk& disk, host::Strand& strand, Callback<void(const Error&)> failed)
+    : disk_(disk), state_(std::make_shared<State>(strand, std::move(failed))) {}
 
 FencedDisk::~FencedDisk() { state_->Orphan(); }
 
 void FencedDisk::Fence(const Error& why) { state_->Fence(why); }
 
 const std::optional<Error>& FencedDisk::fence() const { return state_->why(); }
-
-Duration FencedDisk::latency() const { return state_->latency(); }
 
 void FencedDisk::Open(std::string path, OpenMode mode,
                       Callback<void(Result<std::shared_ptr<File>>)> done) {
@@ -157,9 +129,8 @@ void FencedDisk::Rename(std::string from, std::string to, Callback<void(Result<v
 }
 
 void FencedDisk::Remove(std::string path, Callback<void(Result<void>)> done) {
-  state_->Change<void>(
-      std::move(done), [&](auto watched) { disk_.Remove(std::move(path), std::move(watched)); },
-      Timing::kUntimed);
+  state_->Change<void>(std::move(done),
+                       [&](auto watched) { disk_.Remove(std::move(path), std::move(watched)); });
 }
 
 void FencedDisk::SyncFolder(std::string path, Callback<void(Result<void>)> done) {

@@ -11,7 +11,6 @@
 #include <string>
 #include <vector>
 
-#include "common/host/clock.h"
 #include "common/host/disk.h"
 #include "common/host/strand.h"
 
@@ -19,18 +18,15 @@ namespace weir::broker {
 
 class FencedDisk final : public host::Disk {
  public:
-  // `disk`, its strand and `clock` outlive this. `failed` is called once, within the completion of
+  // `disk` and its strand outlive this. `failed` is called once, within the completion of
   // what failed.
-  FencedDisk(host::Disk& disk, host::Strand& strand, const host::Clock& clock,
-             Callback<void(const Error&)> failed);
+  FencedDisk(host::Disk& disk, host::Strand& strand, Callback<void(const Error&)> failed);
   ~FencedDisk() override;
 
   // Nothing is changed there from here on. `failed` is not called for it.
   void Fence(const Error& why);
   // Why nothing is changed there any more, if so.
   const std::optional<Error>& fence() const;
-  // As DiskLatency::At.
-  Duration latency() const;
 
   void Open(std::string path, host::OpenMode mode,
             Callback<void(Result<std::shared_ptr<host::File>>)> done) override;

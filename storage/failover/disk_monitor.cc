@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/failover/disk_monitor.h"
+
+#include <algorithm>
+#include <cstdint>
+
+#include "common/metadata/cluster_config.h"
+
+namespace weir::failover {
+namespace {
+
+// It is the lowest value of weir.self.healing.disk.latency.ms.
+constexpr Duration kNoticeable = std::chrono::milliseconds(10);
+
+int64_t Milliseconds(Duration duration) { return duration / std::chrono::milliseconds(1); }
+
+Duration DelayOf(const host::DiskActivity& activity) {
+  return std::max(activity.latency.value_or(Duration()), activity.stall);
+}
+
+}  // namespace
+
+void DiskReading::AddTo(node::v1::Disk& disk) const {
+  if (DelayOf(activity) >= kNoticeable) disk.set_latency_ms(Milliseconds(DelayOf(activity)));
+  node::v1::DiskActivity& out = *disk.mutable_activity();
+  if (activity.latency) out.set_latency_ms(Milliseconds(*activity.latency));
+  if (probe) out.set_probe_ms(Milliseconds(*probe));
+  out.set_stall_ms(Milliseconds(activity.stall));
+  out.set_pending_bytes(static_cast<int64_t>(activity.pending_bytes));
+  out.set_bytes_per_second(static_cast<int64_t>(activity.bytes_per_second));
+}
+
+DiskReading DiskMonitor::Read(const metadata::Image& image) {
+  const host::DiskActivity activity = sensor_.Activity();
+  const Duration delay = DelayOf(activity);
+  const auto config =
+      delay < kNoticeable ? std::nullopt : std::optional(metadata::SelfHealingConfigOf(image));
+  if (!config || !config->is_enabled || delay < config->disk_latency) {
+    episode_.reset();
+    return {activity, std::nullopt};
+  }
+  if (!episode_) episode_ = Episode{.probe_at = clock_.Now() + kProbeAfter};
+  if (!is_probing_ && clock_.Now() >= episode_->probe_at) {
+    is_probing_ = true;
+    sensor_.Probe(config->disk_latency,
+                  lifetime_.Bind([this, slow = config->disk_latency](const Result<Duration>& took) {
+                    Probed(took, slow);
+                  }));
+  }
+  return {activity, episode_->probe};
+}
+
+void DiskMonitor::Probed(const Result<Duration>& took, Duration slow) {
+  is_probing_ = false;
+  if (!episode_) return;
+  if (took) episode_->probe = *took;
+  const bool was_fast = took && *took < slow;
+  episode_->pause = was_fast ? kProbePauseMin : std::min(2 * episode_->pause, kProbePauseMax);
+  episode_->probe_at = clock_.Now() + episode_->pause;
+}
+
+}  // namespace weir::failover
