@@ -58,6 +58,7 @@ Verdict Scenario::Run() {
     for (std::string word; split >> word;) words.push_back(word);
     Do(words);
     if (everything_) Wrong(everything_->findings());
+    if (no_harm_) Wrong(no_harm_->findings());
     if (pipeline_) Wrong(pipeline_->stage().findings);
     if (queue_) Wrong(queue_->findings());
     if (route_) Wrong(route_->findings());
@@ -90,6 +91,9 @@ Verdict Scenario::Run() {
     verdict_.sent += tiered_->updates();
     verdict_.acknowledged += tiered_->updates();
   }
+  flooding_.clear();
+  rereading_.clear();
+  no_harm_.reset();
   route_.reset();
   queue_.reset();
   tenancy_.reset();
@@ -118,6 +122,11 @@ void Scenario::Do(const Words& words) {
   if (verb == "produce") return Produce(words);
   if (verb == "burst") return Burst(words);
   if (verb == "consume") return Consume(words);
+  if (verb == "flood" || verb == "reread") return AddLoad(words);
+  if (Join(words, 0) == "expect no harm") {
+    no_harm_ = std::make_unique<checker::NoHarm>(*cluster_);
+    return;
+  }
   if (verb == "configure") {
     return workload::Configure(*cluster_, words.at(1), DrawSettings(words, shape_));
   }
@@ -159,7 +168,9 @@ void Scenario::MakeCluster(const Words& words) {
   if (settings.contains("sync")) shape.sync_max = ParseDuration(settings["sync"]);
   if (settings.contains("security")) shape.security = SecurityNamed(settings["security"]);
   if (settings.contains("bucket")) TieredTopics::AddBucket(seed_, settings, shape);
+  if (settings.contains("scrub")) shape.scrub.bytes_per_second = NumberOr(settings, "scrub", 0);
   cluster_ = std::make_unique<cluster::Cluster>(seed_, shape);
+  ShapeDisks(settings);
   if (shape.bucket) tiered_ = std::make_unique<TieredTopics>(*cluster_, *shape.bucket);
   if (options_.trace) {
     cluster_->world().ListenToTrace(
@@ -168,6 +179,7 @@ void Scenario::MakeCluster(const Words& words) {
   everything_ = std::make_unique<checker::Everything>(*cluster_);
   cluster_->world().Observe([this] {
     everything_->Look();
+    if (no_harm_) no_harm_->Look(everything_->newest());
     if (tenancy_) tenancy_->Look();
     if (queue_) queue_->Look();
     if (tiered_) tiered_->Look(everything_->newest());
@@ -177,6 +189,42 @@ void Scenario::MakeCluster(const Words& words) {
     Wrong(Checker::kProcesses, cluster_->failures());
   } else if (tiered_) {
     tiered_->SetLossWindow(ParseDuration(settings["bucket"]));
+  }
+}
+
+void Scenario::ShapeDisks(const Settings& settings) {
+  for (const std::string& name : cluster_->node_names()) {
+    sim::Process& node = cluster_->world().process(name);
+    for (size_t number = 0; number < node.disk_count(); ++number) {
+      sim::SimDisk& disk = node.disk(number);
+      if (const int rate = NumberOr(settings, "disk_rate", 0)) disk.speed().bytes_per_second = rate;
+      if (const int bytes = NumberOr(settings, "disk_bytes", 0)) disk.faults().capacity = bytes;
+      if (settings.contains("sync_min"))
+        disk.speed().sync_min = ParseDuration(settings.at("sync_min"));
+    }
+  }
+}
+
+void Scenario::AddLoad(const Words& words) {
+  Settings settings = DrawSettings(words, shape_);
+  const std::string& topic = words.at(1);
+  judged_elsewhere_.insert(topic);
+  if (words[0] == "flood") {
+    flooding_.push_back(std::make_unique<workload::Flooding>(
+        *cluster_, topic, NumberOr(settings, "bytes", 1 << 20), settings["acks"] == "1" ? 1 : -1));
+    return;
+  }
+  for (int i = 0; i < NumberOr(settings, "clients", 1); ++i) {
+    rereading_.push_back(std::make_unique<workload::Rereading>(*cluster_, topic));
+  }
+}
+
+void Scenario::EndLoad() {
+  for (const auto& flood : std::exchange(flooding_, {})) {
+    if (flood->acknowledged() == 0) Wrong(Checker::kProgress, "nothing of a flood was taken");
+  }
+  for (const auto& reader : std::exchange(rereading_, {})) {
+    if (reader->records() == 0) Wrong(Checker::kProgress, "a replay has starved");
   }
 }
 
@@ -277,6 +325,12 @@ void Scenario::Fault(const Words& words) {
                              std::chrono::seconds(10));
   auto name = cluster_->Resolve(who);
   if (!name) return Wrong(Checker::kProgress, "there is no " + who);
+  if (verb == "isolate") {
+    for (const std::string& other : cluster_->node_names()) {
+      if (other != *name) cluster_->world().network().Cut(other, *name, sim::CutKind::kStalls);
+    }
+    return;
+  }
   if (verb == "pause") return cluster_->world().process(*name).Pause();
   if (verb == "resume") return cluster_->world().process(*name).Resume();
   if (verb == "jump") {
@@ -450,6 +504,7 @@ void Scenario::Move(const Words& words) {
 
 void Scenario::EndProducing() {
   has_ended_producing_ = true;
+  EndLoad();
   for (auto& replacing : replacing_) replacing->End();
   if (recreating_) recreating_->End();
   if (moving_) moving_->End();

@@ -26,6 +26,15 @@
 //
 //   burst orders requests=2000 pause=1s
 //
+// Load on disks that have a throughput, and a check that the cluster takes it for no fault:
+//
+//   cluster disk_rate=2000000 disk_bytes=200000000 scrub=1000000 sync_min=1ms sync=2ms
+//   expect no harm
+//   flood clicks bytes=3000000 acks=1
+//   reread clicks clients=4
+//
+// "isolate busiest node" cuts it off from the other nodes, and leaves its session alone.
+//
 // Groups and transactions (tests/workload/coordinated/pipeline.h), after configs of the cluster:
 //
 //   configure cluster offsets.topic.num.partitions=2
@@ -66,6 +75,7 @@
 #include "tests/checker/everything.h"
 #include "tests/checker/findings.h"
 #include "tests/checker/history.h"
+#include "tests/checker/no_harm.h"
 #include "tests/checker/replicas.h"
 #include "tests/cluster/cluster.h"
 #include "tests/scenario/settings.h"
@@ -76,6 +86,7 @@
 #include "tests/workload/consuming.h"
 #include "tests/workload/coordinated/pipeline.h"
 #include "tests/workload/creating.h"
+#include "tests/workload/load.h"
 #include "tests/workload/moving.h"
 #include "tests/workload/producing.h"
 #include "tests/workload/queues/queue.h"
@@ -129,6 +140,8 @@ class Scenario {
   void Produce(const Words& words);
   void Burst(const Words& words);
   void Consume(const Words& words);
+  void AddLoad(const Words& words);
+  void ShapeDisks(const Settings& settings);
   void Transact(const Words& words);
   void AddGroup(const Words& words);
   void GiveToPipeline(const std::string& topic);
@@ -146,6 +159,7 @@ class Scenario {
   void CutOff(const std::string& name);
   void Restart(const Words& words);
   void EndProducing();
+  void EndLoad();
   void Heal(Duration within);
   void ExpectAll();
   void ExpectOfWorkloads();
@@ -170,6 +184,9 @@ class Scenario {
   Verdict verdict_;
   std::unique_ptr<cluster::Cluster> cluster_;
   std::unique_ptr<checker::Everything> everything_;
+  std::unique_ptr<checker::NoHarm> no_harm_;
+  std::vector<std::unique_ptr<workload::Flooding>> flooding_;
+  std::vector<std::unique_ptr<workload::Rereading>> rereading_;
   std::vector<std::unique_ptr<workload::ReplacingVoters>> replacing_;
   std::unique_ptr<workload::Recreating> recreating_;
   std::unique_ptr<workload::Moving> moving_;
