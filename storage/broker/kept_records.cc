@@ -58,7 +58,9 @@ Answer<void> KeptRecords::MayAppend(const AppendCommand& command) {
 
 void KeptRecords::Append(AppendCommand command, AppendDone done, std::shared_ptr<const void> hold) {
   auto partition = LedForAppend(command);
-  ObserveSequence(command, partition ? (*partition)->settled_log() : nullptr);
+  if (auto first = ObserveSequence(command, partition ? (*partition)->settled_log() : nullptr)) {
+    done = ObservingRejection(command.partition, *first, std::move(done));
+  }
   if (!partition) return done(std::unexpected(partition.error()));
   if (command.origin != log::Origin::kCoordinator) {
     auto admitted = partitions_->AdmitAppend(command.partition, command.batch.size());
@@ -118,15 +120,32 @@ void KeptRecords::AskGate(const PartitionId& partition, Bytes batch, AppendGate:
 }
 
 // `log` is null unless this node leads the partition.
-void KeptRecords::ObserveSequence(const AppendCommand& command, log::Log* log) {
+std::optional<records::BatchHeader> KeptRecords::ObserveSequence(const AppendCommand& command,
+                                                                 log::Log* log) {
   using enum weir::log::TransactionProtocol;
-  if (!command.transaction && command.origin != weir::log::Origin::kKafkaClient) return;
+  if (!command.transaction && command.origin != weir::log::Origin::kKafkaClient)
+    return std::nullopt;
   const Instant now = host_.clock.Now();
-  if (log == nullptr) return early_batches_.Add(command.partition, command.batch, now);
+  if (log == nullptr) {
+    early_batches_.Add(command.partition, command.batch, now);
+    return std::nullopt;
+  }
   for (const Bytes& early : early_batches_.Take(command.partition, now))
     log->ObserveSequence(early, kV1);
-  log->ObserveSequence(command.batch,
-                       command.transaction && command.transaction->enlists ? kV2 : kV1);
+  return log->ObserveSequence(command.batch,
+                              command.transaction && command.transaction->enlists ? kV2 : kV1);
+}
+
+KeptRecords::AppendDone KeptRecords::ObservingRejection(PartitionId id, records::BatchHeader header,
+                                                        AppendDone done) {
+  return lifetime_.Bind(
+      [this, id, header, done = std::move(done)](partition::AppendAnswer answer) mutable {
+        const partition::Partition* rejecting = answer ? nullptr : partitions_->Find(id);
+        if (log::Log* log = rejecting ? rejecting->settled_log() : nullptr) {
+          log->ObserveRejection(header, answer.error().code);
+        }
+        done(std::move(answer));
+      });
 }
 
 partition::AppendRefusal KeptRecords::Rejected(const PartitionId& id,

@@ -119,7 +119,8 @@ class KeptRecords {
   Answer<partition::Partition*> Led(const PartitionId& id) const;
   Answer<partition::Partition*> LedForAppend(const AppendCommand& command) const;
   partition::AppendRefusal Rejected(const PartitionId& id, log::BatchRejection rejection) const;
-  void ObserveSequence(const AppendCommand& command, log::Log* log);
+  std::optional<records::BatchHeader> ObserveSequence(const AppendCommand& command, log::Log* log);
+  AppendDone ObservingRejection(PartitionId id, records::BatchHeader header, AppendDone done);
   // It has passed the validation queue, or need not. Its time is over at `deadline`.
   void AppendThroughGate(AppendCommand&& command, const records::ContentsObserver* observer,
                          Instant deadline, AppendDone done, std::shared_ptr<const void> hold);

@@ -22,10 +22,20 @@ class FileLog final : public Log {
 
   Answer<Appended> AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin origin,
                                   WallTime now) override {
-    return store_->AppendAsLeader(std::move(batch), epoch, origin, now);
+    auto appended = store_->AppendAsLeader(batch, epoch, origin, now);
+    if (appended) return appended;
+    // The next batch may be appended before whoever observed this one hears of its rejection.
+    if (const auto header = records::ParseHeader(batch.view())) {
+      ObserveRejection(*header, appended.error().code);
+    }
+    return appended;
   }
-  void ObserveSequence(const Bytes& batch, TransactionProtocol protocol) override {
-    store_->ObserveSequence(batch, protocol);
+  std::optional<records::BatchHeader> ObserveSequence(const Bytes& batch,
+                                                      TransactionProtocol protocol) override {
+    return store_->ObserveSequence(batch, protocol);
+  }
+  void ObserveRejection(const records::BatchHeader& header, ErrorCode code) override {
+    store_->ObserveRejection(header, code);
   }
   Answer<void> AppendAsFollower(Bytes batches, LeaderEpoch epoch) override {
     return store_->AppendAsFollower(std::move(batches), epoch);

@@ -180,7 +180,10 @@ class Log {
 
   // To be called for each batch of a producer as it arrives at the leader, before anything can
   // reject it. AppendAsLeader then does not let a later batch of a new producer overtake it.
-  virtual void ObserveSequence(const Bytes& batch, TransactionProtocol protocol) = 0;
+  // Returns the header if the producer is new, and ObserveRejection must then hear of a rejection.
+  virtual std::optional<records::BatchHeader> ObserveSequence(const Bytes& batch,
+                                                              TransactionProtocol protocol) = 0;
+  virtual void ObserveRejection(const records::BatchHeader& header, ErrorCode code) = 0;
 
   // Appends whole batches as the leader stamped them; none may begin below end(). Batches of an
   // epoch above `epoch` are refused (KAFKA-18723), as are bad checksums.

@@ -139,6 +139,23 @@ def idempotence(t):
 
 
 @case
+def rejected_batches(t):
+    """What a producer may send after one of its batches was rejected for good."""
+    rejected = {
+        "too large": {"keys": (b"k" * 2000,)},
+        "without a key": {"keys": (None,)},
+        "far ahead": {"at": 100 * 365 * 86_400_000},
+    }
+    topic = t.create_topic("t", cleanup_policy="compact", max_message_bytes="1000")
+    produce(t, "another producer", topic, batch())
+    for why, fields in rejected.items():
+        producer = (t.ask("InitProducerId", why, TransactionalId=None)["ProducerId"], 0)
+        for sequence, wrong in enumerate((fields, fields, {}, fields, {})):
+            records = batch(producer=producer, sequence=sequence, **wrong)
+            produce(t, f"{why}, sequence {sequence}", topic, records)
+
+
+@case
 def fetch_limits(t):
     topic = filled_topic(t)
     both = [{"Partition": 0}, {"Partition": 1}]

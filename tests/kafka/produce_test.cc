@@ -124,6 +124,83 @@ TEST_F(ProduceTest, ASecondBatchDoesNotOvertakeAFirstThatCameBeforeTheLeadership
   cluster_.world().RunFor(std::chrono::seconds(1));
 }
 
+// A producer that the partition does not know, and that numbers its batches on after a rejection.
+class NewProducer : public ProduceTest {
+ protected:
+  using Codes = std::vector<std::string>;
+  enum class Flaw : uint8_t { kNone, kTooLarge, kNoKey, kNoKeyCompressed, kFarAhead, kChecksum };
+
+  void SetUp() override {
+    ProduceTest::SetUp();
+    ASSERT_TRUE(cluster_.CreateTopic(
+        "strict", 1, 3, {{"cleanup.policy", "compact"}, {"max.message.bytes", "1000"}}));
+    ASSERT_TRUE(cluster_.RunUntilHealthy(std::chrono::seconds(10)));
+    client_ = Connect(LeaderOf("strict", 0));
+  }
+  Bytes Batch(int32_t sequence, Flaw flaw = Flaw::kNone) const {
+    const bool has_key = flaw != Flaw::kNoKey && flaw != Flaw::kNoKeyCompressed;
+    records::BatchBuilder builder;
+    builder.Add(WallTime{flaw == Flaw::kFarAhead ? int64_t{1} << 50 : 1},
+                has_key ? std::optional<std::string_view>("key") : std::nullopt,
+                std::string(flaw == Flaw::kTooLarge ? 2000 : 1, 'v'));
+    builder.SetProducer(ProducerId(producer_), ProducerEpoch(0), sequence);
+    if (flaw == Flaw::kNoKeyCompressed) {
+      return Compressed(builder.Build(), codec::Compression::kGzip, 1);
+    }
+    std::string bytes = builder.Build().ToString();
+    if (flaw == Flaw::kChecksum) bytes[bytes.size() - 2] = 'w';
+    return Bytes::FromString(std::move(bytes));
+  }
+  // Sends them all before it reads a response.
+  Codes Send(const std::vector<Bytes>& batches) {
+    Codes codes;
+    for (const Bytes& batch : batches) {
+      client_->Send<ProduceApi>(RequestOf(TopicNamed("strict"), 0, batch), 13, [&](auto answer) {
+        codes.emplace_back(NameOf(static_cast<ErrorCode>(OnlyOne(answer).error_code)));
+      });
+    }
+    EXPECT_TRUE(cluster_.world().RunUntil([&] { return codes.size() == batches.size(); },
+                                          std::chrono::seconds(20)));
+    return codes;
+  }
+
+  static constexpr char kOutOfOrder[] = "OUT_OF_ORDER_SEQUENCE_NUMBER";
+  int64_t producer_ = 77;
+  std::unique_ptr<Client> client_;
+};
+
+TEST_F(NewProducer, GoesOnAfterFirstBatchesThatAreRejectedForGood) {
+  for (const auto& [flaw, code] : {std::pair(Flaw::kTooLarge, "MESSAGE_TOO_LARGE"),
+                                   {Flaw::kNoKey, "INVALID_RECORD"},
+                                   {Flaw::kNoKeyCompressed, "INVALID_RECORD"},
+                                   {Flaw::kFarAhead, "INVALID_TIMESTAMP"}}) {
+    SCOPED_TRACE(static_cast<int>(flaw));
+    ++producer_;
+    EXPECT_EQ(Send({Batch(0, flaw)}), Codes{code});
+    EXPECT_EQ(Send({Batch(1)}), Codes{"NONE"});
+    ++producer_;
+    EXPECT_EQ(Send({Batch(0, flaw), Batch(1, flaw), Batch(2), Batch(3)}),
+              (Codes{code, code, "NONE", "NONE"}));
+    EXPECT_EQ(Send({Batch(4, flaw), Batch(5)}), (Codes{code, kOutOfOrder})) << "it is known now";
+  }
+}
+
+TEST_F(NewProducer, StaysBehindABatchThatItWillRetry) {
+  EXPECT_EQ(Send({Batch(0, Flaw::kNoKeyCompressed), Batch(1, Flaw::kChecksum), Batch(2)}),
+            (Codes{"INVALID_RECORD", "CORRUPT_MESSAGE", kOutOfOrder}));
+  EXPECT_EQ(Send({Batch(1), Batch(2)}), (Codes{"NONE", "NONE"}));
+}
+
+TEST_F(NewProducer, GoesOnAMinuteAfterItsLastRetry) {
+  for (int retry = 0; retry < 2; ++retry) {
+    EXPECT_EQ(Send({Batch(0, Flaw::kChecksum)}), Codes{"CORRUPT_MESSAGE"});
+    cluster_.world().RunFor(std::chrono::seconds(40));
+  }
+  EXPECT_EQ(Send({Batch(1)}), Codes{kOutOfOrder});
+  cluster_.world().RunFor(std::chrono::seconds(21));
+  EXPECT_EQ(Send({Batch(2)}), Codes{"NONE"});
+}
+
 TEST_F(ProduceTest, RejectsACompressedBatchWithAWrongCount) {
   const std::string leader = LeaderOf("orders", 0);
   for (codec::Compression compression : codec::kCompressions) {

@@ -115,13 +115,16 @@ Answer<std::optional<Producers::Batch>> Store::Judge(const BatchHeader& header,
                                                 : Producers::Strangers::kBeginWithZero);
 }
 
-void Store::ObserveSequence(const Bytes& batch, TransactionProtocol protocol) {
+std::optional<BatchHeader> Store::ObserveSequence(const Bytes& batch,
+                                                  TransactionProtocol protocol) {
   const auto header = records::ParseHeader(batch.view());
-  if (!header || header->base_sequence < 0) return;
+  if (!header || header->base_sequence < 0) return std::nullopt;
   ExpireProducers();
   const ProducerId producer = header->producer_id;
-  if (producers().by_id().contains(producer) || transactions().OpenOf(producer)) return;
-  first_sequences_.Observe(*header, protocol);
+  if (producers().by_id().contains(producer) || transactions().OpenOf(producer))
+    return std::nullopt;
+  first_sequences_.Observe(*header, protocol, log_.host.clock.Now());
+  return *header;
 }
 
 void Store::ExpireProducers() {

@@ -52,7 +52,11 @@ class Store {
 
   // As in Log.
   Answer<Appended> AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin origin, WallTime now);
-  void ObserveSequence(const Bytes& batch, TransactionProtocol protocol);
+  std::optional<records::BatchHeader> ObserveSequence(const Bytes& batch,
+                                                      TransactionProtocol protocol);
+  void ObserveRejection(const records::BatchHeader& header, ErrorCode code) {
+    first_sequences_.ObserveRejection(header, code);
+  }
   Answer<void> AppendAsFollower(Bytes batches, LeaderEpoch epoch);
   void Truncate(Offset end, Callback<void(Result<void>)> done);
   void Restart(Offset start, Producers inherited, Callback<void(Result<void>)> done);
