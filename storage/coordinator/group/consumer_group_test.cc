@@ -136,6 +136,20 @@ TEST_F(Consumer, AGroupChangesItsProtocolAndBackWhileAMemberLives) {
   EXPECT_TRUE(state_.consumers.empty());
 }
 
+TEST_F(Consumer, GivesClassicClientsEmptyUserDataRatherThanNull) {
+  const std::string empty(4, '\0');
+  Claim classic = Found();
+  Ask(Arrival("a"));
+  classic = As(Ask(JoinOf(classic.member)));
+  EXPECT_TRUE(Ask(Sync{classic}).assignment.ends_with(empty));
+  const Description described = Ask(Describe{});
+  ASSERT_EQ(described.members.size(), 2U);
+  for (const Description::Member& member : described.members) {
+    EXPECT_TRUE(member.metadata.ends_with(empty));
+    EXPECT_TRUE(member.assignment.ends_with(empty));
+  }
+}
+
 TEST_F(Consumer, LeavesAGroupOfOthersThanConsumersAlone) {
   Join worker = JoinOf();
   worker.protocol_type = "connect";

@@ -9,6 +9,9 @@ namespace weir::coordinator::group {
 using kafka::ConsumerProtocolAssignment;
 using kafka::ConsumerProtocolSubscription;
 
+// Empty, because some clients cannot read a null there. @platformatic/kafka ends its process.
+constexpr std::string_view kNoUserData = "";
+
 std::optional<ClassicSubscription> ReadSubscription(std::string_view metadata) {
   auto read = ValueIn<ConsumerProtocolSubscription>(metadata);
   // Some clients name a later version, and write the first.
@@ -20,7 +23,8 @@ std::optional<ClassicSubscription> ReadSubscription(std::string_view metadata) {
 }
 
 std::string WriteSubscription(const std::set<std::string>& topics) {
-  return ValueBytes(0, ConsumerProtocolSubscription{.topics = {topics.begin(), topics.end()}});
+  return ValueBytes(0, ConsumerProtocolSubscription{.topics = {topics.begin(), topics.end()},
+                                                    .user_data = kNoUserData});
 }
 
 std::optional<ClassicAssignment> ReadAssignment(std::string_view assignment) {
@@ -32,8 +36,8 @@ std::optional<ClassicAssignment> ReadAssignment(std::string_view assignment) {
 }
 
 std::string WriteAssignment(const std::set<TopicPartition>& partitions) {
-  return ValueBytes(
-      0, ConsumerProtocolAssignment{ByTopic<ConsumerProtocolAssignment::Topic>(partitions)});
+  return ValueBytes(0, ConsumerProtocolAssignment{
+                           ByTopic<ConsumerProtocolAssignment::Topic>(partitions), kNoUserData});
 }
 
 Partitions IdsOf(const metadata::Image& image, const std::set<TopicPartition>& partitions) {
