@@ -18,7 +18,8 @@ constexpr int64_t kUnlimited = int64_t{1} << 60;
 std::optional<int64_t> MemoryLimit(const std::string& root) {
   int64_t least = kUnlimited;
   for (const std::filesystem::path& group : ControlGroups(root, "memory")) {
-    for (const char* file : {"memory.max", "memory.limit_in_bytes"}) {
+    // Above memory.high the kernel stalls the process instead of killing it.
+    for (const char* file : {"memory.max", "memory.high", "memory.limit_in_bytes"}) {
       int64_t bytes = 0;
       if (std::ifstream(group / file) >> bytes) least = std::min(least, bytes);
     }

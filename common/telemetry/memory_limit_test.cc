@@ -39,6 +39,12 @@ TEST(MemoryLimit, IsTheLeastOfTheGroupsAbove) {
       100);
 }
 
+TEST(MemoryLimit, IsTheLowerOfHighAndMax) {
+  EXPECT_EQ(LimitWith("0::/a", {{"a/memory.high", "100"}, {"a/memory.max", "max"}}), 100);
+  EXPECT_EQ(LimitWith("0::/a/b", {{"a/memory.high", "100"}, {"a/b/memory.max", "200"}}), 100);
+  EXPECT_EQ(LimitWith("0::/a", {{"a/memory.high", "max"}, {"a/memory.max", "200"}}), 200);
+}
+
 TEST(MemoryLimit, IsAtTheTopInAContainer) {
   EXPECT_EQ(LimitWith("0::/", {{"memory.max", "100"}}), 100);
   EXPECT_EQ(LimitWith("4:memory:/kubepods/x\n0::/", {{"memory/memory.limit_in_bytes", "100"}}),
