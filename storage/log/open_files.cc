@@ -49,6 +49,11 @@ class OpenFiles::Table : public std::enable_shared_from_this<OpenFiles::Table> {
 
   size_t size() const { return counted() + gone_.size(); }
 
+  void SetFilesMax(size_t files_max) {
+    files_max_ = files_max;
+    ServeLine();
+  }
+
   // A file that is not known here yet; where it can be opened, Add follows.
   void Open(std::string path, host::OpenMode mode, OpenDone done) {
     StandInLine([this, path = std::move(path), mode, done = std::move(done)]() mutable {
@@ -193,9 +198,12 @@ class OpenFiles::Table : public std::enable_shared_from_this<OpenFiles::Table> {
     return true;
   }
 
-  // One for each that waits.
+  // Above zero only after the limit was lowered.
+  size_t excess() const { return counted() - std::min(counted(), files_max_); }
+
+  // One for each that waits, and for each that is too many.
   void SyncForRoom() {
-    while (!unsynced_.empty() && syncing_for_room_ < line_.size()) {
+    while (!unsynced_.empty() && syncing_for_room_ < line_.size() + excess()) {
       const std::shared_ptr<Entry> entry = unsynced_.front()->shared_from_this();
       ++syncing_for_room_;
       FilePointer held = InUse(entry);
@@ -215,6 +223,8 @@ class OpenFiles::Table : public std::enable_shared_from_this<OpenFiles::Table> {
   }
 
   void ServeLine() {
+    while (excess() > 0 && !idle_.empty()) Close(*idle_.front());
+    if (excess() > 0 && !has_left_) SyncForRoom();
     while (!line_.empty() && MakeRoom()) {
       Callback<void()> open = std::move(line_.front());
       line_.pop_front();
@@ -267,7 +277,7 @@ class OpenFiles::Table : public std::enable_shared_from_this<OpenFiles::Table> {
 
   host::Disk& disk_;
   host::Strand& strand_;
-  const size_t files_max_;
+  size_t files_max_;
   std::multimap<std::string, Entry*> by_path_;
   // Open files: that nobody uses now, the one that rests longest first, and those among them that
   // must be synced before they are closed; in use; and without a name.
@@ -360,6 +370,11 @@ OpenFiles::OpenFiles(host::Disk& disk, host::Strand& strand, size_t files_max)
 OpenFiles::~OpenFiles() { table_->Leave(); }
 
 size_t OpenFiles::size() const { return table_->size(); }
+
+void OpenFiles::SetFilesMax(size_t files_max) {
+  CHECK_GT(files_max, 0u);
+  table_->SetFilesMax(files_max);
+}
 
 void OpenFiles::Open(std::string path, host::OpenMode mode,
                      Callback<void(Result<std::shared_ptr<host::File>>)> done) {

@@ -32,6 +32,8 @@ class OpenFiles : public host::Disk {
   // How many of the disk's files are open now, or being opened. Never more than `files_max`, but
   // for those that were removed and are still held.
   size_t size() const;
+  // Files beyond a lower limit are closed as soon as they are idle and synced.
+  void SetFilesMax(size_t files_max);
 
   void Open(std::string path, host::OpenMode mode,
             Callback<void(Result<std::shared_ptr<host::File>>)> done) override;

@@ -70,6 +70,21 @@ TEST_F(OpenFilesTest, KeepsOnlyTheLastUsedOpenAndAllUsable) {
   EXPECT_EQ(files_.size(), 0u);
 }
 
+TEST_F(OpenFilesTest, FollowsALimitThatChanges) {
+  files_.SetFilesMax(10);
+  std::vector<FilePointer> held;
+  for (int i = 0; i < 10; ++i) {
+    held.push_back(Open("f/" + std::to_string(i)));
+    if (i >= 2) ASSERT_TRUE(Write(held.back(), "text"));
+  }
+  EXPECT_EQ(files_.size(), 10u);
+  files_.SetFilesMax(2);
+  EXPECT_EQ(files_.size(), 8u) << "the others must be synced first";
+  world_.RunAll();
+  EXPECT_EQ(files_.size(), 2u);
+  EXPECT_EQ(Read(held[2]), "text");
+}
+
 // However many are wanted at once: a process has no more descriptors than it has.
 TEST_F(OpenFilesTest, ThoseForWhomThereIsNoRoomWait) {
   std::vector<FilePointer> held;
