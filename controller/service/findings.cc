@@ -359,7 +359,7 @@ Findings Examine(const HealthFacts& facts) {
   for (auto* find : {FindControllers, FindNodes, FindHalfFailures, FindDisks, FindClocks,
                      FindPartitions, FindStuckStableOffsets, FindStuckRoutes, FindStalledQueues,
                      FindFeatures, FindMissingTopics, FindSecurityProblems, FindTieringProblems,
-                     FindSchemaRegistryProblems, FindMirrorProblems}) {
+                     FindSchemaRegistryProblems, FindMirrorProblems, FindOutdatedClients}) {
     find(facts, found);
   }
   Findings findings;

@@ -364,6 +364,27 @@ TEST_F(HealthOf, MissingTopicsAreBoundedAndTheirClientsQuoted) {
   EXPECT_EQ(Examine(facts_).size(), 21u);
 }
 
+TEST_F(HealthOf, OutdatedClientsAreBoundedAndQuoted) {
+  node::v1::HealthReport& report = facts_.reports.emplace_back();
+  auto add = [&](const std::string& client, const std::string& host, int version) {
+    auto* outdated = report.add_outdated_clients();
+    outdated->set_client_id(client);
+    outdated->set_client_host(host);
+    outdated->set_api("Fetch");
+    outdated->set_version(version);
+    outdated->set_version_min(4);
+  };
+  for (const char* host : {"a", "b", "c", "d"}) add("x\"\x1b[2J\xff", host, *host == 'a' ? 2 : 3);
+  EXPECT_EQ(
+      Told(),
+      "? outdated_client : client \"x\\\"?[2J?\" at a, b, c and others is disconnected, because "
+      "it uses protocol versions that Kafka 4 has removed: Fetch 2 (the oldest is 4), Fetch 3 "
+      "(the oldest is 4). Set the Kafka version in its configuration to 2.1.0 or later, or "
+      "upgrade its client library\n");
+  for (int i = 0; i < 100; ++i) add(std::to_string(i), "a", 3);
+  EXPECT_EQ(Examine(facts_).size(), 21u);
+}
+
 class TieredHealthOf : public HealthOf {
  protected:
   TieredHealthOf() {

@@ -23,6 +23,7 @@ using admin::v1::Finding;
 using node::v1::HealthReport;
 
 constexpr size_t kMissingTopicsMax = 20;
+constexpr size_t kOutdatedClientsMax = 20;
 constexpr size_t kClientsNamedMax = 3;
 // A mirror's problem names the source's error, and its next step has whole commands.
 constexpr size_t kMirrorWordsMax = 1000;
@@ -144,16 +145,38 @@ void AddMirrorProblem(const node::v1::MirrorReport& problem, Findings& findings)
       is_written ? "mirror_source_written" : "mirror_not_copied", subject, message);
 }
 
+void PutFirstFew(const std::set<std::string>& items, std::ostringstream& message) {
+  const char* separator = " ";
+  for (const std::string& item : items | std::views::take(kClientsNamedMax)) {
+    message << std::exchange(separator, ", ") << item;
+  }
+  if (items.size() > kClientsNamedMax) message << " and others";
+}
+
+// What the clients with one client.id have sent, and from where.
+struct OutdatedRequests {
+  std::set<std::string> hosts;
+  std::set<std::string> versions;
+};
+
+void AddOutdated(const std::string& client_id, const OutdatedRequests& requests,
+                 Findings& findings) {
+  std::ostringstream message;
+  message << "client " << Quoted(client_id) << " at";
+  PutFirstFew(requests.hosts, message);
+  message << " is disconnected, because it uses protocol versions that Kafka 4 has removed:";
+  PutFirstFew(requests.versions, message);
+  message << ". Set the Kafka version in its configuration to 2.1.0 or later, or upgrade its "
+          << "client library";
+  Add(findings, Finding::SEVERITY_WARNING, "outdated_client", "", message);
+}
+
 void AddMissing(const std::string& topic, const std::set<std::string>& clients,
                 Findings& findings) {
   std::ostringstream message;
   message << "topic " << topic << " does not exist, and automatic creation is off; it was "
           << "requested by";
-  const char* separator = " ";
-  for (const std::string& client : clients | std::views::take(kClientsNamedMax)) {
-    message << std::exchange(separator, ", ") << client;
-  }
-  if (clients.size() > kClientsNamedMax) message << " and others";
+  PutFirstFew(clients, message);
   message << ". Create it with weir topic create " << topic
           << ", or let clients create topics with weir config set auto.create.topics.enable=true";
   Add(findings, Finding::SEVERITY_WARNING, "missing_topic", "topics/" + topic, message);
@@ -264,6 +287,26 @@ void FindMissingTopics(const HealthFacts& facts, Findings& findings) {
   message << "clients have requested more topics that do not exist; only the first "
           << kMissingTopicsMax << " are listed";
   Add(findings, Finding::SEVERITY_WARNING, "missing_topic", "", message);
+}
+
+void FindOutdatedClients(const HealthFacts& facts, Findings& findings) {
+  std::map<std::string, OutdatedRequests> by_client_id;
+  for (const HealthReport& report : facts.reports) {
+    for (const auto& client : report.outdated_clients()) {
+      OutdatedRequests& requests = by_client_id[client.client_id()];
+      requests.hosts.insert(Legible(client.client_host()));
+      requests.versions.insert(Legible(client.api()) + " " + std::to_string(client.version()) +
+                               " (the oldest is " + std::to_string(client.version_min()) + ")");
+    }
+  }
+  for (const auto& [id, requests] : by_client_id | std::views::take(kOutdatedClientsMax)) {
+    AddOutdated(id, requests, findings);
+  }
+  if (by_client_id.size() <= kOutdatedClientsMax) return;
+  std::ostringstream message;
+  message << "more clients use protocol versions that Kafka 4 has removed; only the first "
+          << kOutdatedClientsMax << " are listed";
+  Add(findings, Finding::SEVERITY_WARNING, "outdated_client", "", message);
 }
 
 }  // namespace weir::service

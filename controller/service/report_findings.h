@@ -19,5 +19,7 @@ void FindSchemaRegistryProblems(const HealthFacts& facts, Findings& findings);
 void FindMirrorProblems(const HealthFacts& facts, Findings& findings);
 // "missing_topic".
 void FindMissingTopics(const HealthFacts& facts, Findings& findings);
+// "outdated_client".
+void FindOutdatedClients(const HealthFacts& facts, Findings& findings);
 
 }  // namespace weir::service

@@ -25,6 +25,19 @@ ApiVersionsResponse::ApiVersion OfferOf(const Api& api) {
   return {.api_key = api.key, .min_version = api.offered.first, .max_version = api.offered.last};
 }
 
+Answer<RequestFrame> ReadHeader(const Api& api, int16_t version, const Bytes& frame) {
+  RequestHeader header;
+  auto taken = DecodeInto(RequestHeader::kMessage, RequestHeaderVersion(*api.request, version),
+                          frame, &header);
+  if (!taken) return std::unexpected(taken.error());
+  return RequestFrame{.api = &api,
+                      .version = version,
+                      .correlation_id = header.correlation_id,
+                      .client_id = header.client_id,
+                      .body = frame.Slice(*taken),
+                      .is_version_served = api.served().Has(version)};
+}
+
 }  // namespace
 
 const Api* ApiWithKey(int16_t key) {
@@ -52,16 +65,16 @@ Answer<RequestFrame> ReadRequest(const Bytes& frame) {
                                                       std::to_string(api->served().first) + " to " +
                                                       std::to_string(api->served().last));
   }
-  RequestHeader header;
-  auto taken = DecodeInto(RequestHeader::kMessage, RequestHeaderVersion(*api->request, version),
-                          frame, &header);
-  if (!taken) return std::unexpected(taken.error());
-  return RequestFrame{.api = api,
-                      .version = version,
-                      .correlation_id = header.correlation_id,
-                      .client_id = header.client_id,
-                      .body = frame.Slice(*taken),
-                      .is_version_served = is_served};
+  return ReadHeader(*api, version, frame);
+}
+
+std::optional<RequestFrame> ReadOutdatedRequest(const Bytes& frame) {
+  if (frame.size() < 4) return std::nullopt;
+  const Api* api = ApiWithKey(codec::LoadBigEndian<int16_t>(frame.data()));
+  const auto version = codec::LoadBigEndian<int16_t>(frame.data() + 2);
+  if (api == nullptr || version < 0 || version >= api->served().first) return std::nullopt;
+  auto request = ReadHeader(*api, version, frame);
+  return request ? std::optional(*std::move(request)) : std::nullopt;
 }
 
 Answer<ResponseFrame> ReadResponse(const Api& api, int version, const Bytes& frame) {

@@ -30,6 +30,10 @@ struct RequestFrame {
 // to: Kafka closes the connection then.
 Answer<RequestFrame> ReadRequest(const Bytes& frame);
 
+// The header of a request that ReadRequest refuses because its version is older than those served.
+// Nothing for any other frame.
+std::optional<RequestFrame> ReadOutdatedRequest(const Bytes& frame);
+
 struct ResponseFrame {
   int32_t correlation_id = 0;
   Bytes body;

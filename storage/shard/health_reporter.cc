@@ -40,6 +40,18 @@ void AddStableOffsets(const coordinator::StableOffsetMonitor& monitor, HealthRep
   }
 }
 
+void AddOutdatedClients(kafka::OutdatedClients& clients, Instant now, HealthReport& report) {
+  for (const auto& request : clients.Current(now)) {
+    const kafka::Api& api = *kafka::ApiWithKey(request.api_key);
+    HealthReport::OutdatedClient* out = report.add_outdated_clients();
+    out->set_client_id(request.client_id);
+    out->set_client_host(request.client_host);
+    out->set_api(api.name);
+    out->set_version(request.version);
+    out->set_version_min(api.served().first);
+  }
+}
+
 }  // namespace
 
 HealthReporter::HealthReporter(host::Host host, Sources sources, AskControllers ask)
@@ -80,7 +92,7 @@ HealthReport HealthReporter::Collect() {
     out->set_client_id(request.client_id);
     out->set_client_host(request.client_host);
   }
-
+  if (sources_.clients) AddOutdatedClients(sources_.clients->outdated(), host_.clock.Now(), report);
   return report;
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <string>
 
 #include "common/host/deadline_timer.h"
@@ -11,6 +12,7 @@
 #include "proto/node/health.pb.h"
 #include "storage/broker/catalog.h"
 #include "storage/coordinator/stable_offset_monitor.h"
+#include "storage/kafka/connection/clients.h"
 #include "storage/kafka/requests/topics/missing_topics.h"
 #include "storage/shard/feature_list.h"
 
@@ -26,6 +28,8 @@ class HealthReporter {
     const coordinator::StableOffsetMonitor& stable_offsets;
     kafka::MissingTopics& missing_topics;
     const FeatureList& features;
+    // Null until the shard accepts clients.
+    const std::shared_ptr<kafka::Clients>& clients;
   };
   using AskControllers = std::function<void(std::string method, Bytes request, host::Reply reply)>;
 

@@ -119,7 +119,7 @@ void Shard::MakeFeatureList() {
   health_reporter_ = std::make_unique<HealthReporter>(
       host_,
       HealthReporter::Sources{node_.node_id(), node_.shard(), catalog_, *stable_offsets_,
-                              missing_topics_, *features_},
+                              missing_topics_, *features_, clients_},
       node_.AsNode());
 }
 

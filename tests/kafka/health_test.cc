@@ -15,6 +15,7 @@
 #include "common/metadata/internal_topics.h"
 #include "common/records/marker.h"
 #include "proto/admin/coordinators.pb.h"
+#include "storage/kafka/connection/outdated_clients.h"
 #include "storage/kafka/requests/topics/missing_topics.h"
 #include "storage/kafka/schema/every_api.h"
 #include "tests/kafka/reading_fixture.h"
@@ -306,6 +307,41 @@ TEST(MissingTopics, KeepsTheLatestRequestsForAWhile) {
   EXPECT_NE(current(seconds(1)).front().topic, "a");
   EXPECT_EQ(current(MissingTopics::kLifetime).size(), MissingTopics::kRequestsMax);
   EXPECT_EQ(current(MissingTopics::kLifetime + seconds(1)).size(), 0u);
+}
+
+TEST_F(HealthTest, AClientWithARemovedVersionIsNamedForTenMinutes) {
+  auto send = [this](char api_key, char version) {
+    const auto client = Connect("node-2");
+    client->SendBytes(std::string{0, 0, 0, 13, 0, api_key, 0, version, 0, 0, 0, 1, 0, 3} + "old");
+    EXPECT_TRUE(EndsWithin(*client, seconds(1)));
+    Run(seconds(2));
+  };
+  send(FetchRequest::kMessage.api_key, 99);
+  EXPECT_EQ(Findings(), "");
+  send(FetchRequest::kMessage.api_key, 3);
+  send(ProduceRequest::kMessage.api_key, 2);
+  Run(minutes(9));
+  EXPECT_THAT(Findings(),
+              testing::MatchesRegex("outdated_client : client \"old\" at [a-z][^\n]*\n"));
+  EXPECT_THAT(Findings(), HasSubstr("Fetch 3 (the oldest is 4), Produce 2 (the oldest is 3)"));
+  Run(minutes(1));
+  EXPECT_EQ(Findings(), "");
+}
+
+TEST(OutdatedClients, KeepsTheLatestFew) {
+  OutdatedClients outdated;
+  const Instant start;
+  auto record = [&](const std::string& id, const std::string& address, Duration after) {
+    outdated.Record({.api = ApiWithKey(1), .version = 3, .client_id = id, .body = {}}, address,
+                    start + after);
+  };
+  record(std::string(1000, '!'), "host:1", {});
+  record(std::string(1000, '!'), "host:2", {});
+  ASSERT_EQ(outdated.Current(start).size(), 1u);
+  EXPECT_EQ(outdated.Current(start).front().client_id.size(), 131u);
+  for (int i = 0; i < 100; ++i) record(std::to_string(i), "host:1", seconds(1));
+  EXPECT_EQ(outdated.Current(start).size(), OutdatedClients::kRequestsMax);
+  EXPECT_NE(outdated.Current(start).front().client_id.front(), '!');
 }
 
 // Node 1 is the only one when both internal topics are created.

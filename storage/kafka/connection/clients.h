@@ -13,6 +13,7 @@
 #include "common/security/settings.h"
 #include "storage/broker/memory/waiting_room.h"
 #include "storage/kafka/connection/door.h"
+#include "storage/kafka/connection/outdated_clients.h"
 #include "storage/kafka/requests/broker.h"
 
 namespace weir::kafka {
@@ -34,6 +35,8 @@ class Clients : public std::enable_shared_from_this<Clients> {
   int64_t request_bytes() const {
     return light_room_.taken() + heavy_room_.taken() + parked_budget_.taken();
   }
+
+  OutdatedClients& outdated() { return outdated_; }
 
   // For the connections.
   void Count(const char* api) { ++requests_[api]; }
@@ -78,6 +81,7 @@ class Clients : public std::enable_shared_from_this<Clients> {
   int64_t produce_in_flight_ = 0;
   bool is_watching_appends_ = false;
   std::map<const char*, int64_t> requests_;
+  OutdatedClients outdated_;
   uint32_t welcomed_ = 0;
   // The connections of listeners with TLS or SASL, by number.
   std::map<uint32_t, std::weak_ptr<Connection>> secured_;

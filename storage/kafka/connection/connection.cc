@@ -261,7 +261,13 @@ void Connection::OnFrame(Bytes frame) {
   };
   if (sasl_ && sasl_->expects_bare_token()) return sasl_->ServeBareToken(frame, std::move(done));
   auto request = ReadRequest(frame);
-  if (!request) return done({{}, request.error()});
+  if (!request) {
+    if (const auto outdated = ReadOutdatedRequest(frame)) {
+      caller_.client_id = NameOfClient(outdated->client_id.value_or(""));
+      clients_->outdated().Record(*outdated, caller_.address, host().clock.Now());
+    }
+    return done({{}, request.error()});
+  }
   caller_.client_id = NameOfClient(request->client_id.value_or(""));
   clients_->Count(request->api->name);
   const Instant arrived = host().clock.Now() - std::exchange(waited_for_room_, {});
