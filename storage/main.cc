@@ -29,10 +29,10 @@
 #include "common/telemetry/service_log.h"
 #include "storage/console/embedded_files.h"
 #include "storage/console/flags.h"
+#include "storage/descriptor_plan.h"
 #include "storage/features/feature_flags.h"
 #include "storage/kafka/connection/probe.h"
 #include "storage/kafka_listener.h"
-#include "storage/log/open_files.h"
 #include "storage/memory_plan.h"
 #include "storage/storage_node.h"
 
@@ -480,16 +480,13 @@ std::unique_ptr<weir::s3::Bucket> OpenBucket(const std::optional<weir::s3::Bucke
 }
 
 void DivideDescriptors(size_t files_max, size_t folders, weir::storage::StorageNodeConfig* config) {
-  // The other half is for connections.
-  config->keeping.files_max = files_max / 2;
-  const size_t of_logs =
-      std::min(config->keeping.files_max, folders * weir::log::OpenFiles::kFilesMax);
-  // However many clients come, logs open their files and peers connect.
-  config->client_descriptors = (files_max - of_logs) / 4 * 3;
+  weir::storage::DescriptorConfig& descriptors = config->descriptors;
+  descriptors.limit = files_max;
   for (const weir::storage::ListenerFlag& flag : FeatureListenerFlags(config->features)) {
     if (flag.endpoint->empty()) continue;
-    *flag.connections_max = std::min(*flag.connections_max, config->client_descriptors / 3);
-    config->client_descriptors -= *flag.connections_max;
+    const size_t taken = FeatureConnections(descriptors, folders);
+    descriptors.feature_connections += *flag.connections_max;
+    *flag.connections_max = FeatureConnections(descriptors, folders) - taken;
   }
 }
 
@@ -524,6 +521,10 @@ int Run(const weir::flags::Loaded& loaded) {
   weir::access::ProcessSecurity& security = **opened;
   config->security = security.config();
   DivideDescriptors(process.files_max(), folders.size(), &*config);
+  config->descriptors.has_internal_tls =
+      settings->security.tls.internal_mode != weir::security::InternalTls::kOff;
+  if (*bucket_config)
+    config->descriptors.bucket_connections = weir::s3::ClientLimits().connections();
 
   std::vector<weir::storage::NodeFolder> data;
   for (const auto& folder : process.folders()) {

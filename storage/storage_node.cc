@@ -15,8 +15,8 @@
 #include "storage/console/listener.h"
 #include "storage/grpc/admin_forward.h"
 #include "storage/grpc/log_service.h"
-#include "storage/kafka/connection/client_descriptors.h"
 #include "storage/shard/feature_list.h"
+#include "storage/shard/health_reporter.h"
 #include "storage/shard/scrape.h"
 
 namespace weir::storage {
@@ -25,9 +25,6 @@ namespace {
 // Holds the node epoch that a clean stop leaves behind. It goes when the process starts, so that a
 // crash later on is never taken for a clean stop.
 constexpr char kCleanStopFile[] = "clean-stop";
-
-// With fewer, logs spend their time opening and closing them.
-constexpr size_t kFilesLeast = 256;
 
 metadata::v1::Listener ListenerOf(const std::string& name, const host::Endpoint& endpoint) {
   metadata::v1::Listener listener;
@@ -161,19 +158,14 @@ host::Task<Result<void>> StorageNode::OpenFolders() {
 }
 
 host::Task<Result<void>> StorageNode::OpenShards() {
-  const size_t files = std::clamp<size_t>(config_.keeping.files_max / disks_.folders().open.size(),
-                                          1, log::OpenFiles::kFilesMax);
+  descriptor_planner_.emplace(config_.descriptors, config_.id, shards_.size(),
+                              disks_.folders().open.size());
+  const size_t files_max = descriptor_planner_->Plan(0).log_files;
   LOG(INFO) << "threads that share the partitions (--threads): " << shards_.size();
-  LOG(INFO) << "in each data folder up to " << files << " files are open at a time";
-  if (files < kFilesLeast) {
-    LOG(WARNING) << "that is few, and makes busy partitions slow: let this process have more "
-                 << "(ulimit -Hn, or LimitNOFILE of its unit)";
-  }
   std::vector<std::vector<Shard::Folder>> folders;
   for (size_t i = 0; i < shards_.size(); ++i) folders.push_back(FoldersOf(i));
-  ShardStep open = [folders, files_max = std::max<size_t>(1, files / shards_.size()),
-                    cluster = disks_.folders().cluster](Shard& shard, size_t number,
-                                                        Callback<void()> done) {
+  ShardStep open = [folders, files_max, cluster = disks_.folders().cluster](
+                       Shard& shard, size_t number, Callback<void()> done) {
     shard.Open(folders[number], files_max, cluster, std::move(done));
   };
   co_await OnAllShards(std::move(open));
@@ -320,13 +312,15 @@ host::Endpoint StorageNode::console_endpoint() const {
 Result<void> StorageNode::ListenForKafka(Listening* listening) {
   std::vector<kafka::Door::Shard> shards;
   for (const auto& shard : shards_) {
-    shards.push_back({&shard->strand(), [&there = *shard](kafka::Arrived arrived) {
-                        there.Welcome(std::move(arrived));
-                      }});
+    Shard& there = *shard;
+    shards.push_back({&there.strand(),
+                      [&there](kafka::Arrived arrived) { there.Welcome(std::move(arrived)); },
+                      [&there](size_t count) { there.clients()->CloseBeyond(count); }});
   }
   door_ = std::make_unique<kafka::Door>(host_, std::move(shards),
                                         metadata::ClientBoundsOf(image(), config_.id),
-                                        config_.client_descriptors);
+                                        descriptor_planner_->Plan(0).clients);
+  PlanDescriptors();
   door_->SetQuotas(security().quotas);
   for (const KafkaListener& listener : config_.listen.kafka) {
     auto at = door_->Listen(listener.name, listener.endpoint);
@@ -394,13 +388,37 @@ void StorageNode::OnImage(const metadata::Image& before, const metadata::Image& 
   }
   if (is_serving_) tally_.ImageChanged(config_.id, before, after);
   door_->SetBounds(metadata::ClientBoundsOf(after, config_.id));
-  door_->SetDescriptors(kafka::ClientDescriptors(
-      config_.client_descriptors, kafka::ReplicationStreamsMax(after, config_.id, shards_.size())));
+  descriptor_planner_->ImageChanged(before, after);
+  PlanDescriptors();
   TellAll([before, after](Shard& shard) { shard.Publish(before, after); });
   peer_monitor_.Publish(before, after);
   // By its marks the next life of this node knows the lost quorum from the recovered one.
   if (era::Of(after.index) > era::Of(before.index)) marking_->Mark();
   LetIn();
+}
+
+void StorageNode::PlanDescriptors() {
+  const DescriptorPlan plan = descriptor_planner_->Plan(static_cast<size_t>(door_->connections()));
+  const DescriptorPlan before = std::exchange(descriptor_plan_, plan);
+  door_->SetDescriptors(plan.clients);
+  const size_t limit = config_.descriptors.limit;
+  if (plan.log_files != before.log_files) {
+    LOG(INFO) << "in each data folder up to " << plan.log_files * shards_.size()
+              << " files are open at a time, and " << plan.clients << " Kafka clients may connect";
+    TellAll([files = plan.log_files](Shard& shard) { shard.SetFilesMax(files); });
+  }
+  if (plan.is_enough == before.is_enough && plan.limit_advised == before.limit_advised) return;
+  LOG_IF(WARNING, plan.limit_advised > 0)
+      << "a limit of " << limit << " open files "
+      << (plan.is_enough ? "makes busy partitions slow"
+                         : "is too low for this node's threads, data directories and peers")
+      << ": raise ulimit -Hn, or LimitNOFILE of its unit, to " << plan.limit_advised << " or more";
+  std::optional<HealthReporter::DescriptorShortage> shortage;
+  if (!plan.is_enough) {
+    shortage.emplace().set_limit(limit);
+    shortage->set_limit_advised(plan.limit_advised);
+  }
+  shards_.front()->health_reporter().SetDescriptorShortage(std::move(shortage));
 }
 
 void StorageNode::ImageApplied(size_t shard, LogIndex index) {

@@ -20,6 +20,7 @@
 #include "storage/broker/controller_calls.h"
 #include "storage/broker/producer_ids.h"
 #include "storage/console/config.h"
+#include "storage/descriptor_plan.h"
 #include "storage/failover/disk_monitor.h"
 #include "storage/failover/peer_monitor.h"
 #include "storage/features/features.h"
@@ -47,8 +48,7 @@ struct StorageNodeConfig {
   Listening advertised;
   // Nobody has asked for Kafka's listeners: where their ports are taken, the node does without.
   bool may_lack_kafka = false;
-  // So many of the process's descriptors may go to Kafka's clients.
-  size_t client_descriptors = SIZE_MAX;
+  DescriptorConfig descriptors;
   std::vector<host::Endpoint> controllers;
   // Addresses that stay, and lead to any of them.
   std::vector<host::Endpoint> controller_seeds;
@@ -165,6 +165,7 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   void OpeningChanged(size_t shard, bool all_open) override;
   void ThrottlingChanged(size_t shard, bool is_throttling) override;
 
+  void PlanDescriptors();
   void JoinCluster(ClusterId cluster);
   // Serves, once all that lies here is open and marked, and the controller knows what does not
   // work.
@@ -185,6 +186,8 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   broker::ControllerCalls controller_calls_;
   failover::PeerMonitor peer_monitor_;
   host::Methods own_methods_;
+  std::optional<DescriptorPlanner> descriptor_planner_;
+  DescriptorPlan descriptor_plan_;
   std::unique_ptr<kafka::Door> door_;
   std::unique_ptr<console::Listener> console_;
   std::unique_ptr<session::Session> session_;

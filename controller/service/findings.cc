@@ -356,10 +356,11 @@ std::string Legible(const std::string& bytes, size_t bytes_max) {
 
 Findings Examine(const HealthFacts& facts) {
   Findings found;
-  for (auto* find : {FindControllers, FindNodes, FindHalfFailures, FindDisks, FindClocks,
-                     FindPartitions, FindStuckStableOffsets, FindStuckRoutes, FindStalledQueues,
-                     FindFeatures, FindMissingTopics, FindSecurityProblems, FindTieringProblems,
-                     FindSchemaRegistryProblems, FindMirrorProblems, FindOutdatedClients}) {
+  for (auto* find :
+       {FindControllers, FindNodes, FindHalfFailures, FindDisks, FindClocks, FindPartitions,
+        FindStuckStableOffsets, FindStuckRoutes, FindStalledQueues, FindFeatures, FindMissingTopics,
+        FindSecurityProblems, FindTieringProblems, FindSchemaRegistryProblems, FindMirrorProblems,
+        FindOutdatedClients, FindDescriptorShortages}) {
     find(facts, found);
   }
   Findings findings;

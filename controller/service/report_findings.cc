@@ -309,4 +309,17 @@ void FindOutdatedClients(const HealthFacts& facts, Findings& findings) {
   Add(findings, Finding::SEVERITY_WARNING, "outdated_client", "", message);
 }
 
+void FindDescriptorShortages(const HealthFacts& facts, Findings& findings) {
+  for (const HealthReport& report : facts.reports) {
+    if (!report.has_descriptor_shortage()) continue;
+    const std::string node = std::to_string(report.node_id());
+    std::ostringstream message;
+    message << "node " << node << " may open " << report.descriptor_shortage().limit()
+            << " files, which is too few for its threads, data directories and peers. It accepts "
+            << "few clients, and writes may fail. Raise ulimit -Hn or LimitNOFILE to "
+            << report.descriptor_shortage().limit_advised() << " or more, and restart it";
+    Add(findings, Finding::SEVERITY_WARNING, "open_files_low", "nodes/" + node, message);
+  }
+}
+
 }  // namespace weir::service

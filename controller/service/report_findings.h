@@ -21,5 +21,7 @@ void FindMirrorProblems(const HealthFacts& facts, Findings& findings);
 void FindMissingTopics(const HealthFacts& facts, Findings& findings);
 // "outdated_client".
 void FindOutdatedClients(const HealthFacts& facts, Findings& findings);
+// "open_files_low".
+void FindDescriptorShortages(const HealthFacts& facts, Findings& findings);
 
 }  // namespace weir::service

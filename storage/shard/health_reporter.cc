@@ -93,6 +93,7 @@ HealthReport HealthReporter::Collect() {
     out->set_client_host(request.client_host);
   }
   if (sources_.clients) AddOutdatedClients(sources_.clients->outdated(), host_.clock.Now(), report);
+  if (descriptor_shortage_) *report.mutable_descriptor_shortage() = *descriptor_shortage_;
   return report;
 }
 

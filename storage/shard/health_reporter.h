@@ -5,7 +5,9 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "common/host/deadline_timer.h"
 #include "common/host/host.h"
@@ -37,6 +39,10 @@ class HealthReporter {
 
   // The controller may be another one, which has no report yet.
   void SessionRenewed() { repeat_at_ = host_.clock.Now(); }
+  using DescriptorShortage = node::v1::HealthReport::DescriptorShortage;
+  void SetDescriptorShortage(std::optional<DescriptorShortage> shortage) {
+    descriptor_shortage_ = std::move(shortage);
+  }
 
  private:
   void Tick();
@@ -47,6 +53,7 @@ class HealthReporter {
   host::Host host_;
   const Sources sources_;
   const AskControllers ask_;
+  std::optional<DescriptorShortage> descriptor_shortage_;
   // The entries of the last report, serialized.
   std::string sent_;
   Instant repeat_at_;

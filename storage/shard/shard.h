@@ -72,6 +72,8 @@ class Shard final {
   void SessionRenewed(uint64_t session);
   // What is known of the time that the cluster's clocks show.
   void LearnTime(const host::ClusterTime& time) { clock_.Learn(time); }
+  // Replaces what Open was given.
+  void SetFilesMax(size_t files_max) { directories_.SetFilesMax(files_max); }
   // Gives it up, once.
   void FailDirectory(const DirectoryId& id, const Error& error) { directories_.Fail(id, error); }
 
@@ -89,6 +91,7 @@ class Shard final {
   const ShardCore& core() const { return *core_; }
   const FeatureList& features() const { return *features_; }
   coordinator::StableOffsetMonitor& stable_offsets() const { return *stable_offsets_; }
+  HealthReporter& health_reporter() const { return *health_reporter_; }
   // Null before Meet.
   kafka::Clients* clients() const { return clients_.get(); }
   access::SecurityServices& security() const { return *security_; }

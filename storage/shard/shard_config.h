@@ -29,8 +29,6 @@ struct KeepingConfig {
   size_t io_buffer_bytes = 0;
   // When a disk counts as full.
   broker::RoomConfig room;
-  // So many files may be open at a time for what lies in all data folders together.
-  size_t files_max = std::numeric_limits<size_t>::max();
   // How fast what lies on the disks is compared with its checksums.
   broker::ScrubConfig scrub;
   // Of each data folder.

@@ -77,6 +77,10 @@ host::Task<void> ShardDirectories::Open(std::vector<Folder> folders, size_t file
   return OpenJournals();
 }
 
+void ShardDirectories::SetFilesMax(size_t files_max) {
+  for (const auto& directory : directories_) directory->SetFilesMax(files_max);
+}
+
 host::Task<void> ShardDirectories::OpenJournals() {
   std::vector<DirectoryId> owned;
   std::vector<host::Task<Result<void>>> openings;

@@ -35,6 +35,7 @@ class ShardDirectories {
 
   // Opens the journals of the folders that this shard owns. In each, `files_max` files may be open.
   host::Task<void> Open(std::vector<Folder> folders, size_t files_max);
+  void SetFilesMax(size_t files_max);
   // Reaches the journals of the others. `shards` are all of the node, and are open.
   host::Task<void> Join(std::vector<const ShardDirectories*> shards);
   // It does nothing for a directory that has been given up already.

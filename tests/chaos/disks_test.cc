@@ -169,7 +169,8 @@ TEST(Disks, HaveRecordsInMorePartitionsThanFilesMayBeOpen) {
   std::vector<std::string> limited = {"/bin/sh", "-c", "ulimit -n 200 && exec \"$0\" \"$@\""};
   limited.insert(limited.end(), cluster.node_command.begin(), cluster.node_command.end());
   cluster.node = std::make_unique<Child>(limited);
-  ASSERT_TRUE(cluster.node->Says("up to 100 files are open")) << cluster.node->Output();
+  ASSERT_TRUE(cluster.node->Says("200 open files makes busy partitions slow"))
+      << cluster.node->Output();
 
   std::string lines;
   for (int i = 0; i < 6000; ++i) lines += std::to_string(i) + ":record\n";

@@ -11,6 +11,9 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
+#include <functional>
+#include <iterator>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -123,6 +126,79 @@ TEST_F(ManyConnections, LeaveDescriptorsToLogsAndPeers) {
   // The partition's first record makes its files.
   const Ended produced = cluster_.Weir({"produce", "orders"}, "still here\n");
   EXPECT_EQ(produced.code, 0) << produced.output;
+}
+
+// Each node has eight threads and two data directories, and node 1 has few descriptors.
+class ManyStreams : public testing::Test {
+ protected:
+  void Start(int limit) {
+    cluster_.node = nullptr;
+    std::vector<std::string> limited = {
+        "/bin/sh", "-c", "ulimit -n " + std::to_string(limit) + " && exec \"$0\" \"$@\""};
+    std::ranges::copy(CommandOf(1, port_), std::back_inserter(limited));
+    cluster_.node_command = {limited.begin() + 3, limited.end()};
+    cluster_.node = std::make_unique<Child>(limited);
+    cluster_.Found("300");
+  }
+  void GrowTo(int nodes) {
+    for (int id = 2; id <= nodes; ++id) {
+      peers_.push_back(std::make_unique<Child>(CommandOf(id, FreePort())));
+    }
+    const std::vector<std::string> create = {"topic", "create", "wide", "--partitions=300",
+                                             "--replicas=" + std::to_string(nodes)};
+    ASSERT_TRUE(Eventually([&] { return cluster_.Weir(create).code == 0; }));
+  }
+  static bool Eventually(const std::function<bool()>& holds) {
+    for (int tries = 0; tries < 200; ++tries) {
+      if (holds()) return true;
+      usleep(100'000);
+    }
+    return false;
+  }
+  Ended WriteToEveryPartition(const std::string& topic) {
+    std::string lines;
+    for (int i = 0; i < 3000; ++i) lines += std::to_string(i) + ":record\n";
+    return cluster_.Weir({"produce", topic, "--key-separator", ":"}, lines);
+  }
+
+  const int port_ = FreePort();
+  SmallCluster cluster_;
+
+ private:
+  std::vector<std::string> CommandOf(int id, int kafka_port) {
+    std::vector<std::string> command = cluster_.NodeCommand(NewFolder() + "," + NewFolder());
+    command[1] = "--id=" + std::to_string(id);
+    command.insert(command.end(),
+                   {"--threads=8", "--journal_mib=8", "--kafka_listen=" + At(kafka_port)});
+    return command;
+  }
+
+  std::vector<std::unique_ptr<Child>> peers_;
+};
+
+TEST_F(ManyStreams, TakeDescriptorsFromLogsAndClientsWhenTheClusterGrows) {
+  // At this limit the logs cannot spare enough, however the replicas are placed.
+  ASSERT_NO_FATAL_FAILURE(Start(470));
+  std::vector<Client> clients;
+  for (int i = 0; i < 400; ++i) clients.emplace_back(port_);
+  ASSERT_TRUE(cluster_.node->Says("turned away by the limit on open files"));
+  EXPECT_EQ(WriteToEveryPartition("orders").code, 0);
+  ASSERT_NO_FATAL_FAILURE(GrowTo(4));
+  EXPECT_EQ(WriteToEveryPartition("wide").code, 0);
+  EXPECT_TRUE(cluster_.node->Says("replication needs its file descriptor"));
+  EXPECT_FALSE(cluster_.node->Output().contains("Too many open files"));
+  clients.front().Ask();
+  EXPECT_TRUE(clients.front().IsAnswered(seconds(20)));
+}
+
+TEST_F(ManyStreams, MakeHealthNameTheLimitThatTheyNeed) {
+  ASSERT_NO_FATAL_FAILURE(Start(400));
+  EXPECT_FALSE(cluster_.node->Output().contains("is too low"));
+  ASSERT_NO_FATAL_FAILURE(GrowTo(3));
+  EXPECT_TRUE(cluster_.node->Says("a limit of 400 open files is too low"));
+  EXPECT_TRUE(Eventually([&] {
+    return cluster_.Weir({"cluster", "health"}).output.contains("LimitNOFILE to 2048 or more");
+  }));
 }
 
 TEST_F(ManyConnections, WaitWhereTheNodeHasNoDescriptorLeft) {

@@ -38,7 +38,8 @@ cluster::ClusterShape Shape() {
     security::Settings& settings = config.security.settings;
     settings.protocols["kafka"] = name == "node-3" ? Protocol::kSsl : Protocol::kSaslPlaintext;
     if (name == "node-2") settings.authentication.session_max = seconds(10);
-    config.client_descriptors = 4 * kPendingPerAddress;
+    // So low a limit leaves 64 for clients, of which one address may have a quarter pending.
+    config.descriptors.limit = 128;
     return host;
   };
   return shape;

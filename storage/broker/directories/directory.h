@@ -99,6 +99,7 @@ class Directory final : private partition::DiskRoom {
             .index_budget = index_budget_};
   }
   const log::RecoveryTurns& recoveries() const { return recoveries_; }
+  void SetFilesMax(size_t files_max) { files_.SetFilesMax(files_max); }
 
   bool works() const { return !disk_.fence(); }
   // Why it does not work any more.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <string>
 #include <utility>
 #include <vector>
@@ -69,9 +70,19 @@ void Clients::Welcome(Arrived arrived) {
   if (is_secured && !AdmitPendingLogin(number, caller, arrived.pending_logins_max)) return;
   auto connection = std::make_shared<Connection>(shared_from_this(), number, std::move(caller),
                                                  std::move(arrived.place));
-  if (is_secured) secured_[number] = connection;
+  connections_[number] = connection;
   if (security::UsesSasl(protocol)) WatchForRevocations();
   connection->Begin(OpenSocket(std::move(arrived.connection), listener, connection), protocol);
+}
+
+void Clients::CloseBeyond(size_t count) {
+  while (connections_.size() > count) {
+    const auto newest = connections_.extract(std::prev(connections_.end())).mapped().lock();
+    if (!newest) continue;
+    newest->Terminate({ErrorCode::kBrokerNotAvailable,
+                       "replication needs its file descriptor; raise the limit on open files "
+                       "(ulimit -Hn, or LimitNOFILE of the unit)"});
+  }
 }
 
 bool Clients::AdmitPendingLogin(uint32_t number, const host::Caller& caller, size_t limit) {
@@ -83,7 +94,7 @@ bool Clients::AdmitPendingLogin(uint32_t number, const host::Caller& caller, siz
     return false;
   }
   if (const auto displaced =
-          admission.displaced ? secured_.at(*admission.displaced).lock() : nullptr) {
+          admission.displaced ? connections_.at(*admission.displaced).lock() : nullptr) {
     displaced->Terminate(
         {ErrorCode::kRequestTimedOut, "it has not authenticated, and others need its place"});
   }
@@ -105,7 +116,7 @@ std::shared_ptr<host::Socket> Clients::OpenSocket(std::unique_ptr<host::Arrival>
 }
 
 void Clients::Forget(uint32_t number) {
-  secured_.erase(number);
+  connections_.erase(number);
   pending_logins_.Remove(number);
 }
 
@@ -123,7 +134,7 @@ void Clients::WatchForRevocations() {
 void Clients::CloseRevoked() {
   if (PLANTED_BUG("login: a deleted user stays connected")) return;
   std::vector<std::shared_ptr<Connection>> revoked;
-  for (const auto& [number, weak] : secured_) {
+  for (const auto& [number, weak] : connections_) {
     auto connection = weak.lock();
     if (!connection || !connection->caller().identity) continue;
     if (broker_.authenticator->IsCurrent(*connection->caller().identity)) continue;

@@ -29,6 +29,8 @@ class Clients : public std::enable_shared_from_this<Clients> {
   // Hears it. Its place is let go when it has ended.
   void Welcome(Arrived arrived);
   void SetBounds(const metadata::ClientBounds& bounds) { bounds_ = bounds; }
+  // Closes the newest connections, until no more than `count` are left.
+  void CloseBeyond(size_t count);
 
   // How many have come, by the names of their APIs.
   const std::map<const char*, int64_t>& requests() const { return requests_; }
@@ -83,8 +85,8 @@ class Clients : public std::enable_shared_from_this<Clients> {
   std::map<const char*, int64_t> requests_;
   OutdatedClients outdated_;
   uint32_t welcomed_ = 0;
-  // The connections of listeners with TLS or SASL, by number.
-  std::map<uint32_t, std::weak_ptr<Connection>> secured_;
+  // By number.
+  std::map<uint32_t, std::weak_ptr<Connection>> connections_;
   security::PendingLogins pending_logins_;
   std::shared_ptr<const void> revocation_watch_;
   std::array<char, 64 << 10> desk_;

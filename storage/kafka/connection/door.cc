@@ -28,6 +28,15 @@ Result<host::Endpoint> Door::Listen(const std::string& listener, const host::End
       }));
 }
 
+void Door::SetDescriptors(size_t descriptors) {
+  descriptors_ = descriptors;
+  if (std::cmp_less_equal(connections_, descriptors)) return;
+  for (size_t i = 0; i < shards_.size(); ++i) {
+    const size_t share = (descriptors + i) / shards_.size();
+    shards_[i].strand->Post([&close = shards_[i].close_beyond, share] { close(share); });
+  }
+}
+
 // One that is not let in is closed where it is dropped.
 void Door::LetIn(std::unique_ptr<host::Arrival> connection, const std::string& listener) {
   const std::string address = connection->peer().substr(0, connection->peer().rfind(':'));

@@ -36,6 +36,8 @@ class Door {
   struct Shard {
     host::Strand* strand = nullptr;
     std::function<void(Arrived arrived)> welcome;
+    // Closes its newest connections, until it has no more than that.
+    std::function<void(size_t count)> close_beyond;
   };
 
   // There is one shard at least; their strands outlive this. Whatever the bounds say, there are no
@@ -49,7 +51,8 @@ class Door {
   Result<host::Endpoint> Listen(const std::string& listener, const host::Endpoint& at);
   // For those who come from here on.
   void SetBounds(const metadata::ClientBounds& bounds) { bounds_ = bounds; }
-  void SetDescriptors(size_t descriptors) { descriptors_ = descriptors; }
+  // Connections beyond a lower number are closed.
+  void SetDescriptors(size_t descriptors);
   // For connection_creation_rate. They live on this strand, and outlive this.
   void SetQuotas(access::ClientQuotas& quotas) { quotas_ = &quotas; }
 
