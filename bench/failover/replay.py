@@ -108,10 +108,12 @@ def measure(cluster: clusters.Cluster, seconds: float, rounds: int) -> list[str]
     alone: list[float] = []
     beside: list[float] = []
     read = 0
+    replay_s = 0.0
     for _ in range(rounds):
         alone += latencies_ms(producer, seconds)
         stop = threading.Event()
         read -= clusters.disk_bytes(pids, "read_bytes")
+        began = time.monotonic()
         with ThreadPoolExecutor(1) as pool:
             replaying = pool.submit(replay, cluster, stop)
             try:
@@ -119,10 +121,11 @@ def measure(cluster: clusters.Cluster, seconds: float, rounds: int) -> list[str]
             finally:
                 stop.set()
         replaying.result()
+        replay_s += time.monotonic() - began
         read += clusters.disk_bytes(pids, "read_bytes")
         latencies_ms(producer, 1)
     before, during = (statistics.quantiles(each, n=100)[98] for each in (alone, beside))
-    rate = read / 1e6 / seconds / rounds
+    rate = read / 1e6 / replay_s
     return [f"{before:.1f}", f"{during:.1f}", f"{during / before:.1f}", f"{rate:.0f}"]
 
 
