@@ -45,10 +45,11 @@ void FirstSequences::Observe(const records::BatchHeader& header, TransactionProt
   if (header.producer_epoch > pending.epoch) pending = none;
   auto& arrivals = pending.arrivals;
   if (!header.is_transactional()) {
-    std::erase_if(arrivals,
-                  [now](const auto& each) { return now - each.second >= kRetriedWithin; });
+    std::erase_if(arrivals, [now](const auto& each) {
+      return now - each.second.at >= each.second.awaited_for;
+    });
   }
-  arrivals[protocol == TransactionProtocol::kV2 ? 0 : header.base_sequence] = now;
+  arrivals[protocol == TransactionProtocol::kV2 ? 0 : header.base_sequence] = {now};
   if (arrivals.size() > kInFlightMax) arrivals.erase(std::prev(arrivals.end()));
 }
 
@@ -56,8 +57,15 @@ void FirstSequences::ObserveRejection(const records::BatchHeader& header, ErrorC
   if (header.is_transactional() || !IsFinal(code)) return;
   const auto found = by_producer_.find(header.producer_id);
   if (found == by_producer_.end() || found->second.epoch != header.producer_epoch) return;
-  found->second.arrivals.erase(header.base_sequence);
-  if (found->second.arrivals.empty()) by_producer_.erase(found);
+  auto& arrivals = found->second.arrivals;
+  const auto arrival = arrivals.find(header.base_sequence);
+  if (arrival == arrivals.end()) return;
+  if (code == ErrorCode::kMessageTooLarge && header.count > 1) {
+    arrival->second.awaited_for = kSplitWithin;
+    return;
+  }
+  arrivals.erase(arrival);
+  if (arrivals.empty()) by_producer_.erase(found);
 }
 
 Answer<void> FirstSequences::Check(const records::BatchHeader& header) const {

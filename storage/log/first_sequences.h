@@ -28,6 +28,9 @@ class FirstSequences {
   // A batch that has not come again for so long is given up, or is rejected before it gets here, as
   // by an ACL. It is twice the default of request.timeout.ms.
   static constexpr Duration kRetriedWithin = std::chrono::minutes(1);
+  // Java splits a batch of several records that is too large, and sends the parts at once. Other
+  // clients give it up.
+  static constexpr Duration kSplitWithin = std::chrono::seconds(5);
 
   // The batch has arrived, whether or not it will be accepted.
   void Observe(const records::BatchHeader& header, TransactionProtocol protocol, Instant now);
@@ -40,10 +43,15 @@ class FirstSequences {
   void Erase(ProducerId producer) { by_producer_.erase(producer); }
 
  private:
+  struct Arrival {
+    Instant at;
+    Duration awaited_for = kRetriedWithin;
+  };
+
   struct Pending {
     ProducerEpoch epoch;
-    // When each batch last arrived, by its sequence. Invariant: not empty.
-    std::map<int32_t, Instant> arrivals = {};
+    // By sequence. Invariant: not empty.
+    std::map<int32_t, Arrival> arrivals = {};
   };
 
   std::map<ProducerId, Pending> by_producer_;
