@@ -86,7 +86,8 @@ struct Space {
 struct DiskActivity {
   // The fastest of the last few syncs, or longer while one waits. Nothing without a recent sync.
   std::optional<Duration> latency;
-  // For how long writes, or syncs, have been running without any of them completing.
+  // For how long writes, or syncs, have been running without any of them completing. Also for how
+  // long a single one has been passed by later ones.
   Duration stall{};
   // What the device may have to read and write before it gets to a new sync.
   uint64_t pending_bytes = 0;

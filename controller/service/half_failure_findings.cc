@@ -18,11 +18,12 @@ int64_t Milliseconds(Duration duration) { return duration / std::chrono::millise
 
 std::string DiskMeasurements(const decide::Evidence& evidence) {
   const decide::DiskSymptoms& disk = evidence.disk;
-  std::string text = evidence.kind == Kind::kHung
-                         ? Concat("has completed no write or sync for ", Milliseconds(disk.stall),
-                                  " ms, with ", disk.pending_bytes >> 10, " KiB pending")
-                         : Concat("takes ", Milliseconds(disk.delay()), " ms for a sync at ",
-                                  disk.bytes_per_second >> 10, " KiB/s");
+  std::string text =
+      evidence.kind == Kind::kHung
+          ? Concat("has made no progress with a write or sync for ", Milliseconds(disk.stall),
+                   " ms, with ", disk.pending_bytes >> 10, " KiB pending")
+          : Concat("takes ", Milliseconds(disk.delay()), " ms for a sync at ",
+                   disk.bytes_per_second >> 10, " KiB/s");
   if (disk.probe && evidence.kind != Kind::kHung) {
     text += Concat(", and ", Milliseconds(*disk.probe), " ms without load");
   }

@@ -15,6 +15,16 @@ constexpr int64_t kWritebackSeconds = 30;
 // The kernel queues no more writeback than this ahead of another request.
 constexpr uint64_t kQueuedWritebackBytesMax = 128 << 20;
 
+// Devices reorder operations, but not for this long.
+constexpr Duration kOvertakenMax = std::chrono::seconds(1);
+// An operation may have to share the device with about this many others.
+constexpr uint64_t kSharersMax = 8;
+
+// No producer waits for a lazy sync, and one without data waits for the file system's journal.
+bool MayBeStuck(const DiskOperation& operation) {
+  return operation.bytes > 0 && (operation.is_write() || operation.kind == Kind::kSync);
+}
+
 bool IsTimed(const DiskOperation& operation) {
   return (operation.is_write() || operation.is_sync()) &&
          operation.bytes <= DiskOperation::kTimedBytesMax;
@@ -23,11 +33,28 @@ bool IsTimed(const DiskOperation& operation) {
 }  // namespace
 
 DiskMeter::Ticket DiskMeter::Start(DiskOperation operation, Instant now) {
-  return running_.insert(running_.end(), {operation, now});
+  return running_.insert(running_.end(), {operation, now, now});
+}
+
+void DiskMeter::NoteEnd(Ticket ticket, Instant now) {
+  const DiskOperation& ended = ticket->operation;
+  bool is_behind = false;
+  for (Running& other : running_) {
+    if (&other == &*ticket) {
+      is_behind = true;
+    } else if (is_behind) {
+      other.advanced = now;
+      other.overtaken_bytes = 0;
+    } else if (ended.uses_device()) {
+      other.overtaken_bytes += ended.bytes;
+    }
+  }
 }
 
 void DiskMeter::End(Ticket ticket, Instant now) {
-  const auto [operation, started] = *ticket;
+  const DiskOperation operation = ticket->operation;
+  const Instant started = ticket->started;
+  NoteEnd(ticket, now);
   running_.erase(ticket);
   AdvanceTo(now);
   if (operation.uses_device()) bytes_this_second_ += operation.bytes;
@@ -52,12 +79,16 @@ DiskActivity DiskMeter::Read(Instant now) {
   activity.bytes_per_second = bytes_last_second_;
   std::erase_if(samples_, [now](const Sample& each) { return now - each.ended >= kSampleLife; });
   if (!samples_.empty()) activity.latency = std::ranges::min(samples_, {}, &Sample::took).took;
-  for (const auto& [operation, started] : running_) {
+  for (const auto& [operation, started, advanced, overtaken_bytes] : running_) {
     if (operation.uses_device()) activity.pending_bytes += operation.bytes;
     if (!operation.is_write() && !operation.is_sync()) continue;
     const Instant progress = operation.is_sync() ? sync_ended_ : write_ended_;
     const Duration waited = now - std::max(started, progress);
     activity.stall = std::max(activity.stall, waited);
+    if (MayBeStuck(operation) && now - advanced > std::max(kOvertakenMax, waited)) {
+      activity.stall = std::max(activity.stall, now - advanced);
+      activity.pending_bytes += std::min(overtaken_bytes, kSharersMax * operation.bytes);
+    }
     // A sync that has only just started would make a slow disk look fast.
     if (IsTimed(operation) && activity.latency) {
       activity.latency = std::max(*activity.latency, waited);

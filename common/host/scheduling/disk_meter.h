@@ -22,6 +22,9 @@ class DiskMeter {
   struct Running {
     DiskOperation operation;
     Instant started;
+    // When an operation that was ahead of it last ended, and the bytes that have passed it since.
+    Instant advanced;
+    uint64_t overtaken_bytes = 0;
   };
   using Ticket = std::list<Running>::const_iterator;
 
@@ -40,6 +43,7 @@ class DiskMeter {
     Duration took;
   };
 
+  void NoteEnd(Ticket ticket, Instant now);
   void AdvanceTo(Instant now);
 
   // Invariant: in the order of their starts.

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <vector>
 
 namespace weir::host {
 namespace {
@@ -50,12 +51,30 @@ TEST_F(DiskMeterTest, EmptySyncsLargeSyncsAndReadsSayNothingOfTheLatency) {
 }
 
 TEST_F(DiskMeterTest, AStallEndsOnlyWithProgressOfTheSameKind) {
-  meter_.Start({Kind::kSync, 4096}, now_);
+  meter_.Start({Kind::kLazySync, 4096}, now_);
   Run({Kind::kWrite, 4096}, 1000);
   Run({Kind::kBackground, 4096}, 1000);
   Run({Kind::kLazySync, 0}, 1000);
   EXPECT_EQ(Read().stall, milliseconds(3000));
   Run({Kind::kLazySync, 4096}, 1000);
+  EXPECT_EQ(Read().stall, milliseconds(0));
+}
+
+TEST_F(DiskMeterTest, ASyncThatOnlyLaterOnesPassIsStuck) {
+  meter_.Start({Kind::kSync, 4096}, now_);
+  for (int i = 0; i < 300; ++i) Run({Kind::kSync, 1 << 20}, 10);
+  EXPECT_EQ(Read().stall, milliseconds(3000));
+  EXPECT_EQ(Read().pending_bytes, 9U * 4096);
+}
+
+TEST_F(DiskMeterTest, ASyncAtTheEndOfAMovingQueueIsNotStuck) {
+  std::vector<DiskMeter::Ticket> ahead(10);
+  for (DiskMeter::Ticket& each : ahead) each = meter_.Start({Kind::kSync, 4096}, now_);
+  meter_.Start({Kind::kSync, 4096}, now_);
+  for (const DiskMeter::Ticket& each : ahead) {
+    Wait(500);
+    meter_.End(each, now_);
+  }
   EXPECT_EQ(Read().stall, milliseconds(0));
 }
 
