@@ -44,11 +44,11 @@ std::optional<uint64_t> DiskScheduler::TryStart(Ticket ticket, Instant now) {
   } else if (operation.kind == Kind::kBackground) {
     entries_.splice(entries_.end(), line_, ticket);
     background_bytes_ += CostOf(*bytes);
-    ticket->background_bytes = background_bytes_;
     background_started_ = now;
   } else if (operation.kind == Kind::kProbe) {
     probe_holds_until_ = now + kProbeHoldMax;
   }
+  ticket->background_bytes = background_bytes_;
   return bytes;
 }
 
@@ -58,9 +58,11 @@ void DiskScheduler::End(Ticket ticket, Instant now) {
   if (ticket->running) {
     device_operations_ -= operation.uses_device() ? 1 : 0;
     if (operation.is_foreground()) foreground_bytes_ -= operation.bytes;
+    const Duration took = now - (*ticket->running)->started;
+    if (operation.kind == Kind::kSync) NoteSync(ticket->background_bytes, took, now);
     if (operation.kind == Kind::kBackground) {
       background_bytes_ -= CostOf(operation.bytes);
-      AdjustWindow(ticket->background_bytes, now - (*ticket->running)->started, now);
+      AdjustWindow(ticket->background_bytes, took, now);
     }
     meter_.End(*ticket->running, now);
   } else {
@@ -95,15 +97,27 @@ std::optional<uint64_t> DiskScheduler::SliceAllowed(uint64_t bytes, Instant now)
   return bytes <= left ? bytes : std::min(bytes, CostOf(left / kSliceBytes * kSliceBytes));
 }
 
+// A sync behind a full window would count that queue as the device's latency, and make it longer.
+void DiskScheduler::NoteSync(uint64_t in_flight, Duration took, Instant now) {
+  const bool is_due = now >= own_latency_until_ && in_flight <= kSliceBytes;
+  if (!is_due && took > own_latency_) return;
+  own_latency_ = took;
+  own_latency_until_ = now + kOwnLatencyLasts;
+}
+
 // A sync that arrives behind the background's operations waits as long as the last of them does.
 void DiskScheduler::AdjustWindow(uint64_t in_flight, Duration took, Instant now) {
-  const double ratio = static_cast<double>(background_delay_.count()) /
-                       static_cast<double>(std::max(took, Duration(1)).count());
+  const Duration own = now < own_latency_until_ ? own_latency_ : Duration();
+  const Duration allowed = std::max(background_delay_, own);
+  const Duration queued = std::max(took - own, Duration(1));
+  const double ratio = static_cast<double>(allowed.count()) / static_cast<double>(queued.count());
   const auto fitting = static_cast<uint64_t>(
       std::min(static_cast<double>(in_flight) * ratio, static_cast<double>(kWindowBytesMax)));
-  if (took > background_delay_ && fitting < window_) {
-    window_ = std::max({fitting, window_ / 2, kSliceBytes});
-  } else if (fitting > window_ && now >= window_grows_at_) {
+  // With steps of the same size in both directions, a latency that varies does not close it.
+  if (queued > allowed && fitting < window_) {
+    const uint64_t least = fitting < window_ / 4 ? window_ / 2 : window_ - (window_ / 5);
+    window_ = std::max({fitting, least, kSliceBytes});
+  } else if (fitting > window_ && (now >= window_grows_at_ || took >= allowed)) {
     window_ = std::min(fitting, window_ + (window_ / 4));
     window_grows_at_ = now + kWindowGrowsEvery;
   }

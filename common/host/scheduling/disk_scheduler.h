@@ -23,6 +23,8 @@ class DiskScheduler {
   static constexpr uint64_t kSliceBytes = 128 << 10;
   // Background work yields for this long after an operation that producers waited for.
   static constexpr Duration kForegroundLasts = std::chrono::seconds(2);
+  // The device's own latency is measured anew after this time, behind a single slice.
+  static constexpr Duration kOwnLatencyLasts = std::chrono::seconds(10);
   // How long one operation that hangs can hold up the background work behind it.
   static constexpr Duration kBackgroundWaitMax = std::chrono::seconds(1);
   // How long a probe holds other operations back while it waits, and again while it runs.
@@ -36,7 +38,7 @@ class DiskScheduler {
   struct Entry {
     DiskOperation operation;
     std::optional<DiskMeter::Ticket> running = {};
-    // What the background had in flight when this started, with itself.
+    // What the background had in flight when this started, including this.
     uint64_t background_bytes = 0;
   };
 
@@ -60,6 +62,7 @@ class DiskScheduler {
  private:
   std::optional<uint64_t> BytesAllowed(Ticket ticket, Instant now);
   std::optional<uint64_t> SliceAllowed(uint64_t bytes, Instant now) const;
+  void NoteSync(uint64_t in_flight, Duration took, Instant now);
   void AdjustWindow(uint64_t in_flight, Duration took, Instant now);
 
   Duration background_delay_;
@@ -71,7 +74,10 @@ class DiskScheduler {
   size_t device_operations_ = 0;
   uint64_t foreground_bytes_ = 0;
   uint64_t background_bytes_ = 0;
-  // How many bytes the device moves in `background_delay_`.
+  // Of the fastest recent sync.
+  Duration own_latency_{};
+  Instant own_latency_until_;
+  // How many bytes in flight add `background_delay_` to that, or double it.
   uint64_t window_ = 4 * kSliceBytes;
   Instant window_grows_at_;
   Instant foreground_until_;

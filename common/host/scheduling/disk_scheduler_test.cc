@@ -30,13 +30,15 @@ class DiskSchedulerTest : public testing::Test {
   }
   void End(DiskScheduler::Ticket ticket) { scheduler_.End(ticket, now_); }
   // Replays beside a producer for a second, and returns the size of the last slice.
-  uint64_t SliceAt(uint64_t megabytes_per_second) {
+  uint64_t SliceAt(uint64_t megabytes_per_second, Duration latency = {}) {
     uint64_t slice = 0;
     for (const Instant end = now_ + seconds(1); now_ < end;) {
-      End(Start(Kind::kSync));
+      const auto sync = Start(Kind::kSync);
+      now_ = now_ + latency;
+      End(sync);
       const auto read = Add(Kind::kBackground, kLarge);
       slice = Try(read).value_or(0);
-      now_ = now_ + microseconds(1 + (slice / megabytes_per_second));
+      now_ = now_ + latency + microseconds(1 + (slice / megabytes_per_second));
       End(read);
     }
     return slice;
@@ -63,6 +65,37 @@ TEST_F(DiskSchedulerTest, ASliceIsWhatTheDeviceMovesInTheAllowedDelay) {
   EXPECT_EQ(SliceAt(20), kSlice);
   EXPECT_NEAR(SliceAt(2000), 4'000'000, kSlice);
   EXPECT_NEAR(SliceAt(300), 600'000, kSlice);
+}
+
+TEST_F(DiskSchedulerTest, TheDevicesOwnLatencyIsNoQueue) {
+  SliceAt(500, microseconds(5000));
+  EXPECT_NEAR(SliceAt(500, microseconds(5000)), 2'500'000, kSlice);
+  EXPECT_NEAR(SliceAt(500), 1'000'000, kSlice);
+}
+
+TEST_F(DiskSchedulerTest, ALatencyThatVariesDoesNotCloseTheWindow) {
+  SliceAt(500, microseconds(5000));
+  uint64_t slice = 0;
+  for (int i = 0; i < 150; ++i) {
+    const auto write = Add(Kind::kBackground, kLarge);
+    slice = Try(write).value_or(0);
+    now_ = now_ + microseconds((i % 3 == 0 ? 15'000 : 5000) + (slice / 500));
+    End(write);
+  }
+  EXPECT_GT(slice, 1'000'000U);
+}
+
+TEST_F(DiskSchedulerTest, TheBackgroundsQueueIsNotTakenForTheDevicesLatency) {
+  uint64_t slice = 0;
+  for (const Instant end = now_ + seconds(300); now_ < end;) {
+    const auto read = Add(Kind::kBackground, kLarge);
+    slice = Try(read).value_or(0);
+    const auto sync = Start(Kind::kSync);
+    now_ = now_ + microseconds(slice / 500);
+    End(read);
+    End(sync);
+  }
+  EXPECT_LT(slice, 1'500'000U);
 }
 
 TEST_F(DiskSchedulerTest, BackgroundOperationsTakeTurnsAndSyncsPassThem) {
