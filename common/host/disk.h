@@ -103,7 +103,8 @@ class DiskSensor {
 
   virtual DiskActivity Activity() = 0;
   // Lets the running operations end, holds new ones back, and times a small synced write. If that
-  // takes `fast` or longer, the faster of two counts. Fails if the device does not become idle.
+  // takes `fast` or longer, the faster of two counts. Fails if the device does not become idle,
+  // with kInUse if that is because of writeback.
   virtual void Probe(Duration fast, Callback<void(Result<Duration>)> done) = 0;
 };
 

@@ -40,9 +40,12 @@ std::string_view Consequence(const decide::Diagnosis& diagnosis) {
     case Action::kOnProbation:
       return "That has ended, and it gets its partitions back unless it happens again";
     case Action::kNoEvidence:
-      return diagnosis.evidence.kind == Kind::kHung
-                 ? "Nothing is moved, because no other replica is known to be better off"
-                 : "Nothing is moved, because this does not show a fault";
+      if (diagnosis.evidence.kind == Kind::kHung) {
+        return "Nothing is moved, because no other replica is known to be better off";
+      }
+      return diagnosis.evidence.disk.probe ? "Nothing is moved, because this does not show a fault"
+                                           : "Nothing is moved, because it is never idle, so a "
+                                             "fault cannot be told from load";
     case Action::kTurnedOff:
       return "Nothing is moved, because that needs weir.self.healing.enable and level 9 of the "
              "feature metadata";
@@ -97,7 +100,10 @@ void FindHalfFailures(const HealthFacts& facts, Findings& findings) {
       finding.set_message(text + ". Check its network and firewall");
     } else if (is_busy) {
       finding.set_reason("disk_busy");
-      finding.set_message(text + ". To lower the latency, spread the load or use faster disks");
+      finding.set_message(text +
+                          (diagnosis.evidence.disk.probe
+                               ? ". To lower the latency, spread the load or use faster disks"
+                               : ". Check the disk, and spread the load"));
     } else {
       finding.set_reason("disk_slow");
       finding.set_message(text + ". Check the disk");

@@ -35,7 +35,7 @@ DiskReading DiskMonitor::Read(const metadata::Image& image) {
   const Duration delay = DelayOf(activity);
   const auto config =
       delay < kNoticeable ? std::nullopt : std::optional(metadata::SelfHealingConfigOf(image));
-  if (!config || !config->is_enabled || delay < config->disk_latency) {
+  if (!config || delay < config->disk_latency) {
     episode_.reset();
     return {activity, std::nullopt};
   }
@@ -53,9 +53,11 @@ DiskReading DiskMonitor::Read(const metadata::Image& image) {
 void DiskMonitor::Probed(const Result<Duration>& took, Duration slow) {
   is_probing_ = false;
   if (!episode_) return;
-  if (took) episode_->probe = *took;
-  const bool was_fast = took && *took < slow;
-  episode_->pause = was_fast ? kProbePauseMin : std::min(2 * episode_->pause, kProbePauseMax);
+  // Writeback comes in bursts, and says nothing against the previous result.
+  const bool has_met_writeback = !took && took.error().kind == Error::Kind::kInUse;
+  if (!has_met_writeback) episode_->probe = took ? std::optional(*took) : std::nullopt;
+  const bool was_cheap = has_met_writeback || (took && *took < slow);
+  episode_->pause = was_cheap ? kProbePauseMin : std::min(2 * episode_->pause, kProbePauseMax);
   episode_->probe_at = clock_.Now() + episode_->pause;
 }
 

@@ -28,7 +28,7 @@ class DiskMonitorTest : public testing::Test, private host::DiskSensor {
   }
 
   host::DiskActivity activity_{.latency = milliseconds(150)};
-  Duration unloaded_ = milliseconds(140);
+  Result<Duration> unloaded_ = milliseconds(140);
   metadata::Image image_;
   int probes_ = 0;
 
@@ -52,10 +52,22 @@ TEST_F(DiskMonitorTest, NeverProbesADiskThatIsFastOrIdle) {
   EXPECT_EQ(probes_, 0);
 }
 
-TEST_F(DiskMonitorTest, NeverProbesWhereSelfHealingIsOff) {
+TEST_F(DiskMonitorTest, ProbesForHealthWhereSelfHealingIsOff) {
   image_.configs.Set({metadata::ConfigScope::kCluster, "", "weir.self.healing.enable"}, "false");
-  ReadFor(10);
-  EXPECT_EQ(probes_, 0);
+  EXPECT_EQ(ReadFor(2).probe, milliseconds(140));
+}
+
+TEST_F(DiskMonitorTest, TriesAgainSoonAfterABurstOfWriteback) {
+  unloaded_ = Fail(Error::Kind::kInUse, "writeback");
+  EXPECT_EQ(ReadFor(60).probe, std::nullopt);
+  unloaded_ = milliseconds(140);
+  EXPECT_EQ(ReadFor(3).probe, milliseconds(140));
+}
+
+TEST_F(DiskMonitorTest, ForgetsAProbeWhenTheDiskNoLongerBecomesIdle) {
+  ReadFor(2);
+  unloaded_ = Fail(Error::Kind::kUnavailable, "not idle");
+  EXPECT_EQ(ReadFor(10).probe, std::nullopt);
 }
 
 TEST_F(DiskMonitorTest, ForgetsAProbeWhenTheDiskIsFastAgain) {

@@ -10,9 +10,11 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
+#include <fstream>
 #include <optional>
 #include <system_error>
 
+#include "common/host/posix/gate/writeback.h"
 #include "common/host/posix/removal/doomed_file.h"
 #include "common/host/posix/stalls/stall_watchdog.h"
 #include "common/host/posix/sync_names.h"
@@ -83,16 +85,25 @@ Result<Space> SpaceAt(const std::string& path) {
   return Space{status.f_blocks * status.f_frsize, status.f_bavail * status.f_frsize};
 }
 
+Result<void> CheckNoWriteback(DiskGate& gate) {
+  if (!gate.MayBeWritingBack()) return {};
+  std::ifstream meminfo("/proc/meminfo");
+  if (!IsWritingBack(meminfo)) return {};
+  return Fail(Error::Kind::kInUse, "the kernel is writing pages back");
+}
+
 // The first write also allocates the block, which can make it slower than the second.
 Result<Duration> TimeSyncedWrite(const std::string& path, Duration fast, DiskGate& gate) {
   const auto file = OpenedFile::Open(path, OpenMode::kCreateInPlace);
   if (!file) return std::unexpected(file.error());
   if (auto removed = RemovePath(path); !removed) return std::unexpected(removed.error());
   const Pieces block = {Bytes::FromString(std::string(DiskOperation::kProbeBytes, '\0'))};
+  if (auto idle = CheckNoWriteback(gate); !idle) return std::unexpected(idle.error());
   const DiskGate::Turn turn(gate, {DiskOperation::Kind::kProbe, DiskOperation::kProbeBytes});
   if (turn.bytes() == 0) return Fail(Error::Kind::kUnavailable, "the disk is not idle");
   Duration fastest = Duration::max();
   for (int writes = 0; writes < 2 && fastest >= fast; ++writes) {
+    if (auto idle = CheckNoWriteback(gate); !idle) return std::unexpected(idle.error());
     const Instant began = SystemClock().Now();
     if (auto wrote = (*file)->WriteSynced(0, block); !wrote) return std::unexpected(wrote.error());
     fastest = std::min(fastest, SystemClock().Now() - began);

@@ -22,8 +22,7 @@ uint64_t CostOf(uint64_t bytes) { return std::max(bytes, DiskScheduler::kSliceBy
 DiskScheduler::Ticket DiskScheduler::Add(DiskOperation operation, Instant now) {
   std::list<Entry>& list = operation.kind == Kind::kBackground ? line_ : entries_;
   const auto ticket = list.insert(list.end(), {operation});
-  if (operation.kind == Kind::kProbe && !probe_ && !meter_.HasLargeOperation() &&
-      meter_.WritebackBytes(now) <= kProbeWritebackBytesMax) {
+  if (operation.kind == Kind::kProbe && !probe_ && !meter_.HasLargeOperation()) {
     probe_ = ticket;
     probe_holds_until_ = now + kProbeHoldMax;
   }

@@ -29,7 +29,7 @@ class DiskScheduler {
   static constexpr Duration kBackgroundWaitMax = std::chrono::seconds(1);
   // How long a probe holds other operations back while it waits, and again while it runs.
   static constexpr Duration kProbeHoldMax = std::chrono::seconds(2);
-  // With more writeback than this, the disk is not idle when Weir's own operations have ended.
+  // With more recent lazy writes, the disk may not be idle when Weir's own operations have ended.
   static constexpr uint64_t kProbeWritebackBytesMax = 64 << 20;
   // An operation that waits must be tried again after each End, and at least this often.
   static constexpr Duration kRetryEvery = std::chrono::milliseconds(100);
@@ -57,6 +57,9 @@ class DiskScheduler {
   void End(Ticket ticket, Instant now);
 
   bool IsPacing(Instant now) const;
+  bool MayBeWritingBack(Instant now) {
+    return meter_.WritebackBytes(now) > kProbeWritebackBytesMax;
+  }
   DiskActivity Activity(Instant now) { return meter_.Read(now); }
 
  private:

@@ -149,13 +149,18 @@ TEST_F(DiskSchedulerTest, AProbeGivesUpWhereTheDiskDoesNotBecomeIdle) {
   End(probe);
 }
 
-TEST_F(DiskSchedulerTest, AProbeDoesNotWaitForALargeSyncOrRunBesideWriteback) {
+TEST_F(DiskSchedulerTest, AProbeDoesNotWaitForALargeSync) {
   const auto large = Start(Kind::kLazySync, kLarge);
   EXPECT_EQ(Try(Add(Kind::kProbe)), 0U);
   End(large);
-  End(Start(Kind::kLazyWrite, 2 * kLarge));
-  EXPECT_EQ(Try(Add(Kind::kProbe)), 0U);
   EXPECT_TRUE(Try(Add(Kind::kSync)));
+}
+
+TEST_F(DiskSchedulerTest, ManyLazyWritesMayKeepTheDiskBusy) {
+  End(Start(Kind::kLazyWrite, kLarge / 2));
+  EXPECT_FALSE(scheduler_.MayBeWritingBack(now_));
+  End(Start(Kind::kLazyWrite, kLarge));
+  EXPECT_TRUE(scheduler_.MayBeWritingBack(now_));
 }
 
 }  // namespace

@@ -34,6 +34,11 @@ bool DiskGate::IsPacing() {
   return scheduler_.IsPacing(SystemClock().Now());
 }
 
+bool DiskGate::MayBeWritingBack() {
+  const std::lock_guard lock(mutex_);
+  return scheduler_.MayBeWritingBack(SystemClock().Now());
+}
+
 DiskActivity DiskGate::Activity() {
   const std::lock_guard lock(mutex_);
   return scheduler_.Activity(SystemClock().Now());

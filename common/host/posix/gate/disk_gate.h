@@ -45,8 +45,9 @@ class DiskGate {
     }
   }
 
-  // These two do not wait for the disk.
+  // These three do not wait for the disk.
   bool IsPacing();
+  bool MayBeWritingBack();
   DiskActivity Activity();
 
  private:
