@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "storage/partition/cluster_fixture.h"
+#include "storage/partition/follower_spread.h"
 
 namespace weir::partition {
 namespace {
@@ -53,6 +54,30 @@ TEST_F(AcksOne, WaitsOnceForAFollowerThatFallsBehind) {
     cluster_.process(2).Resume();
     cluster_.world().RunFor(milliseconds(100));
   }
+}
+
+TEST_F(AcksOne, CountsTheWaitFromTheFirstFollowersResponse) {
+  cluster_.process(2).Pause();
+  cluster_.process(3).Pause();
+  const auto answer = cluster_.Append(1, "next", 1);
+  cluster_.world().RunFor(milliseconds(60));
+  cluster_.process(2).Resume();
+  cluster_.world().RunFor(milliseconds(30));
+  EXPECT_FALSE(answer->has_value());
+  cluster_.process(3).Resume();
+  cluster_.world().RunFor(milliseconds(10));
+  EXPECT_TRUE(answer->has_value());
+}
+
+TEST(FollowerSpread, AFollowerIsAwaitedAgainAsSoonAsItIsCloseBehind) {
+  FollowerSpread spread;
+  const auto is_awaited = [&](int ms, int slowest) {
+    const Instant now = Instant() + milliseconds(ms);
+    return now < spread.Observe({Offset(slowest), Offset(ms)}, milliseconds(50), now);
+  };
+  for (int ms = 1; ms <= 50; ++ms) EXPECT_TRUE(is_awaited(ms, 0));
+  for (int ms = 51; ms <= 200; ++ms) EXPECT_FALSE(is_awaited(ms, 0));
+  for (int ms = 201; ms <= 400; ++ms) EXPECT_TRUE(is_awaited(ms, ms - 30));
 }
 
 TEST_F(AcksOne, GoesOnWhenTheLeaderIsAloneInSync) {

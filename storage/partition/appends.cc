@@ -118,14 +118,11 @@ void Appends::AnswerSafe() {
   for_all_.ForEachBetween(before, stored_, stamp);
   for_local_.ForEachBetween(before, stored_, stamp);
   while (auto wait = for_all_.TakeFirst(replica_.rules->high_watermark())) Acknowledge(*wait);
-  while (auto wait = for_local_.TakeFirst(SafeForAcksOne())) {
-    acknowledged_ = std::max(acknowledged_, wait->outcome.last + 1);
-    Acknowledge(*wait);
-  }
+  while (auto wait = for_local_.TakeFirst(SafeForAcksOne())) Acknowledge(*wait);
 }
 
 // A leader cannot know that it is about to be replaced, and its successor is an in-sync follower.
-// So it waits for them to receive the batch, but only once for one that falls behind another.
+// So it waits for them to receive the batch, except for one that is far behind another.
 Offset Appends::SafeForAcksOne() {
   const Offset local = replica_.rules->counted();
   const Duration patience = replica_.wanted.follower_wait;
@@ -134,9 +131,9 @@ Offset Appends::SafeForAcksOne() {
     return local;
   }
   const replica::Received received = replica_.rules->ReceivedByFollowers();
-  const Instant patience_ends = for_local_.first().outcome.passage.ready + patience;
-  const bool waits_for_all = received.by_all >= acknowledged_ && replica_.Now() < patience_ends;
-  if (waits_for_all) replica_.look_at(patience_ends);
+  const Instant patience_ends = spread_.Observe(received, patience, replica_.Now());
+  const bool waits_for_all = replica_.Now() < patience_ends;
+  if (waits_for_all && patience_ends != Instant::Never()) replica_.look_at(patience_ends);
   return std::min(local, waits_for_all ? received.by_all : received.by_any);
 }
 
@@ -157,7 +154,7 @@ void Appends::TimeOut(Wait& wait, const Refusal& refusal) {
 
 void Appends::RefuseAll(const Refusal& refusal) {
   timed_out_.clear();
-  acknowledged_ = Offset(0);
+  spread_ = {};
   auto all = for_all_.TakeAll();
   auto local = for_local_.TakeAll();
   for (Wait& wait : all) {

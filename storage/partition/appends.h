@@ -6,6 +6,7 @@
 #include <set>
 
 #include "storage/partition/feeds.h"
+#include "storage/partition/follower_spread.h"
 #include "storage/partition/local_replica.h"
 #include "storage/partition/offset_waits.h"
 #include "storage/partition/outcomes.h"
@@ -51,8 +52,7 @@ class Appends {
   OffsetWaits<Wait> for_local_;
   // Up to there, those who wait know since when they are safe here.
   Offset stored_;
-  // The end of the latest batch that was acknowledged with acks=1.
-  Offset acknowledged_;
+  FollowerSpread spread_;
   // Where the last batches begin that are in the log, and were not safe in time.
   std::set<Offset> timed_out_;
   Lifetime lifetime_;

@@ -21,8 +21,6 @@ class OffsetWaits {
   void Add(Offset until, Instant deadline, Who who) {
     waits_.emplace(until, Wait{deadline, std::move(who)});
   }
-  // Who waits for the least. There must be one.
-  const Who& first() const { return waits_.begin()->second.who; }
   // Who waits for the least, if that is reached.
   std::optional<Who> TakeFirst(Offset reached) {
     if (waits_.empty() || waits_.begin()->first > reached) return std::nullopt;
