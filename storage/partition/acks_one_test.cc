@@ -69,6 +69,15 @@ TEST_F(AcksOne, CountsTheWaitFromTheFirstFollowersResponse) {
   EXPECT_TRUE(answer->has_value());
 }
 
+TEST_F(AcksOne, IsNotAcknowledgedIfOnlyOneFollowerRespondedBeforeTheLeaderWasCutOff) {
+  cluster_.process(3).Pause();
+  const auto answer = cluster_.Append(1, "next", 1);
+  cluster_.world().RunFor(milliseconds(30));
+  cluster_.process(2).Pause();
+  cluster_.world().RunFor(milliseconds(1000));
+  EXPECT_FALSE(answer->has_value());
+}
+
 TEST(FollowerSpread, AFollowerIsAwaitedAgainAsSoonAsItIsCloseBehind) {
   FollowerSpread spread;
   const auto is_awaited = [&](int ms, int slowest) {

@@ -131,10 +131,15 @@ Offset Appends::SafeForAcksOne() {
     return local;
   }
   const replica::Received received = replica_.rules->ReceivedByFollowers();
-  const Instant patience_ends = spread_.Observe(received, patience, replica_.Now());
-  const bool waits_for_all = replica_.Now() < patience_ends;
-  if (waits_for_all && patience_ends != Instant::Never()) replica_.look_at(patience_ends);
-  return std::min(local, waits_for_all ? received.by_all : received.by_any);
+  const Instant behind_at = spread_.Observe(received, patience, feeds_.heard_at());
+  // Without a later response from any follower, it may be this leader that is cut off.
+  if (feeds_.heard_at() >= behind_at) return std::min(local, received.by_any);
+  if (replica_.Now() >= std::max(behind_at, next_question_at_)) {
+    next_question_at_ = replica_.Now() + patience;
+    feeds_.AskForAcks();
+  }
+  if (behind_at != Instant::Never()) replica_.look_at(std::max(behind_at, next_question_at_));
+  return std::min(local, received.by_all);
 }
 
 void Appends::Acknowledge(Wait& wait) {

@@ -53,6 +53,7 @@ class Appends {
   // Up to there, those who wait know since when they are safe here.
   Offset stored_;
   FollowerSpread spread_;
+  Instant next_question_at_;
   // Where the last batches begin that are in the log, and were not safe in time.
   std::set<Offset> timed_out_;
   Lifetime lifetime_;

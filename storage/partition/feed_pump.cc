@@ -61,6 +61,13 @@ void FeedPump::Moved(Feed& feed) {
   if (Partition* partition = LeadingOf(feed)) Pump(feed, *partition);
 }
 
+void FeedPump::AskForAck(Feed& feed) {
+  if (LeadingOf(feed) == nullptr) return;
+  node::v1::FromLeader message = NewsMessage(feed.name, feed.told);
+  message.mutable_high_watermark()->set_asks_for_ack(true);
+  stream_->Send({Bytes::FromString(message.SerializeAsString())});
+}
+
 void FeedPump::Acknowledged(Feed& feed, Offset end) {
   credit_.Acknowledged(feed.share, end);
   Moved(feed);

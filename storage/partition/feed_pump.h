@@ -35,6 +35,7 @@ class FeedPump {
   void Begin(Feed& feed, Partition& partition);
   // Its partition has more for it.
   void Moved(Feed& feed);
+  void AskForAck(Feed& feed);
   // The follower has all before `end`.
   void Acknowledged(Feed& feed, Offset end);
   // Nobody follows it any more.

@@ -28,6 +28,7 @@ void Feeds::Acked(NodeId node, const FeedEvents* feed, Offset appended, Offset f
                   Offset start, Offset clean_end) {
   auto known = feeds_.find(node);
   if (!replica_.leading || known == feeds_.end() || known->second.lock().get() != feed) return;
+  heard_at_ = replica_.Now();
   replica_.rules->FollowerStartsAt(node, start);
   replica_.rules->FollowerIsCleanTo(node, clean_end);
   replica_.rules->FollowerAcked(node, appended, flushed, replica_.Now());
@@ -62,11 +63,11 @@ void Feeds::Read(Offset offset, size_t max_bytes, Callback<void(Result<Bytes>)> 
   replica_.log->Read(offset, replica_.log->written(), max_bytes, std::move(done));
 }
 
-void Feeds::Tell() {
+void Feeds::TellAll(void (FeedEvents::*event)()) {
   std::vector<std::shared_ptr<FeedEvents>> feeds;
   for (const auto& [node, feed] : feeds_) feeds.push_back(feed.lock());
   for (const auto& feed : feeds) {
-    if (feed) feed->OnMoved();
+    if (feed) (*feed.*event)();
   }
 }
 

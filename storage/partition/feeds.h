@@ -18,6 +18,7 @@ class FeedEvents {
   virtual ~FeedEvents() = default;
   // More is written, or the high watermark is higher.
   virtual void OnMoved() = 0;
+  virtual void OnAckWanted() = 0;
   // This partition leads no longer, or in another epoch. The feed is forgotten by then.
   virtual void OnStopped() = 0;
 };
@@ -42,7 +43,11 @@ class Feeds {
   // Whole batches from `offset` up to what is written, whatever the role.
   void Read(Offset offset, size_t max_bytes, Callback<void(Result<Bytes>)> done);
 
-  void Tell();
+  // When any follower last acknowledged something.
+  Instant heard_at() const { return heard_at_; }
+  void AskForAcks() { TellAll(&FeedEvents::OnAckWanted); }
+
+  void Tell() { TellAll(&FeedEvents::OnMoved); }
   // Once for all that is appended in this turn.
   void TellSoon() {
     if (!feeds_.empty()) tell_soon_.Ask();
@@ -50,8 +55,11 @@ class Feeds {
   void Stop();
 
  private:
+  void TellAll(void (FeedEvents::*event)());
+
   LocalReplica& replica_;
   std::map<NodeId, std::weak_ptr<FeedEvents>> feeds_;
+  Instant heard_at_;
   host::OncePerTurn tell_soon_;
 };
 

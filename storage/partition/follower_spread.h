@@ -12,13 +12,14 @@ namespace weir::partition {
 
 class FollowerSpread {
  public:
-  // Returns when the slowest follower will be `patience` behind. That may be in the past.
-  Instant Observe(const replica::Received& received, Duration patience, Instant now) {
+  // `received` is as of `heard_at`. Returns when the slowest follower is `patience` behind, unless
+  // it catches up. That may be in the past.
+  Instant Observe(const replica::Received& received, Duration patience, Instant heard_at) {
     while (!leads_.empty() && leads_.front().end <= received.by_all) leads_.pop_front();
     if (received.by_any > (leads_.empty() ? received.by_all : leads_.back().end)) {
-      leads_.push_back({received.by_any, now});
+      leads_.push_back({received.by_any, heard_at});
     }
-    while (leads_.size() > 1 && std::next(leads_.begin())->since + patience <= now)
+    while (leads_.size() > 1 && std::next(leads_.begin())->since + patience <= heard_at)
       leads_.pop_front();
     return leads_.empty() ? Instant::Never() : leads_.front().since + patience;
   }

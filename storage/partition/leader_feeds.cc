@@ -72,6 +72,7 @@ class StreamFeed : public Feed {
   StreamFeed(std::weak_ptr<FeedStream> stream, NodeId follower, const FollowName& name, Offset from)
       : Feed(follower, name, from), stream_(std::move(stream)) {}
   void OnMoved() override;
+  void OnAckWanted() override;
   void OnStopped() override;
 
  private:
@@ -97,6 +98,7 @@ class FeedStream : public host::StreamEvents, public std::enable_shared_from_thi
   void OnEnd(host::CallStatus status) override;
 
   void Moved(Feed& feed) { pump_.Moved(feed); }
+  void AskForAck(Feed& feed) { pump_.AskForAck(feed); }
   void Stopped(const Feed& feed);
   void Resume(const PartitionId& id);
 
@@ -120,6 +122,10 @@ class FeedStream : public host::StreamEvents, public std::enable_shared_from_thi
   std::map<PartitionId, DeferredFollow> deferred_;
   FeedPump pump_{shared_->host, stream_, shared_->find, &shared_->streams, &shared_->throttle};
 };
+
+void StreamFeed::OnAckWanted() {
+  if (auto stream = stream_.lock()) stream->AskForAck(*this);
+}
 
 void StreamFeed::OnMoved() {
   if (auto stream = stream_.lock()) stream->Moved(*this);
