@@ -219,7 +219,7 @@ TEST_P(HalfFailed, NothingMovesWhereSelfHealingIsOffAndHealthSaysWhy) {
                                                          admin::v1::GetHealthRequest());
   ASSERT_FALSE(health.findings().empty());
   EXPECT_THAT(health.findings(0).message(),
-              testing::ContainsRegex("no write or sync for [0-9]{4} ms.*weir.self.healing.enable"));
+              testing::ContainsRegex("no progress .* for [0-9]{4} ms.*weir.self.healing.enable"));
 }
 
 TEST_P(HalfFailed, LeadershipStaysAwayWhereItsReturnIsTurnedOff) {
