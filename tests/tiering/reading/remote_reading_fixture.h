@@ -50,7 +50,11 @@ class RemoteReadingTest : public ReadingTest {
 
   // Batches of one record, whose timestamp is its offset in milliseconds after `began_`.
   void Fill(int count, int index = 0) {
-    ASSERT_TRUE(cluster_.world().RunUntil([&] { return Replica(Leader(index), index).leads(); }));
+    ASSERT_TRUE(cluster_.world().RunUntil([&] {
+      const partition::Partition* leader =
+          cluster_.node(Leader(index))->Find({TopicNamed(kTopic), PartitionIndex(index)});
+      return leader != nullptr && leader->leads();
+    }));
     for (int i = 0; i < count; ++i) {
       const int64_t offset = Replica(Leader(index), index).log()->end().value();
       records::BatchBuilder batch;
