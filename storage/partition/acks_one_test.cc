@@ -97,6 +97,24 @@ TEST_F(AcksOne, GoesOnWhenTheLeaderIsAloneInSync) {
   EXPECT_LT(TimeOfAppend(), milliseconds(20));
 }
 
+TEST_F(AcksOne, AFollowerJoinsOnlyWithAllThatWasAcknowledged) {
+  cluster_.process(2).Pause();
+  cluster_.process(3).Pause();
+  TimeOfAppend();
+  ASSERT_EQ(cluster_.record().isr.size(), 1U);
+  // The high watermark stands still below the minimum, and the backlog takes many round trips.
+  for (int i = 0; i < 100; ++i) ASSERT_TRUE(cluster_.Appended(1, std::string(100'000, 'x'), 1));
+  cluster_.process(2).disk().speed().bytes_per_second = 10'000'000;
+  cluster_.process(2).Resume();
+  Offset acknowledged = cluster_.node(1).partition.log()->end();
+  for (int i = 0; i < 2000 && cluster_.record().isr.size() == 1; ++i) {
+    acknowledged = cluster_.node(1).partition.log()->end();
+    EXPECT_LT(TimeOfAppend(), milliseconds(1100));
+  }
+  ASSERT_EQ(cluster_.record().isr.size(), 2U);
+  EXPECT_GE(cluster_.node(2).partition.log()->end(), acknowledged);
+}
+
 TEST_F(AcksOne, WaitsForNoFollowerWhereThatIsTurnedOff) {
   SetWait(Duration());
   cluster_.process(2).Pause();

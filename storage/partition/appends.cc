@@ -118,19 +118,27 @@ void Appends::AnswerSafe() {
   for_all_.ForEachBetween(before, stored_, stamp);
   for_local_.ForEachBetween(before, stored_, stamp);
   while (auto wait = for_all_.TakeFirst(replica_.rules->high_watermark())) Acknowledge(*wait);
-  while (auto wait = for_local_.TakeFirst(SafeForAcksOne())) Acknowledge(*wait);
+  while (auto wait = for_local_.TakeFirst(SafeForAcksOne())) {
+    if (replica_.wanted.follower_wait > Duration())
+      replica_.rules->Promised(wait->outcome.last + 1);
+    Acknowledge(*wait);
+  }
 }
 
 // A leader cannot know that it is about to be replaced, and its successor is an in-sync follower.
 // So it waits for them to receive the batch, except for one that is far behind another.
 Offset Appends::SafeForAcksOne() {
-  const Offset local = replica_.rules->counted();
+  Offset local = replica_.rules->counted();
   const Duration patience = replica_.wanted.follower_wait;
   if (for_local_.empty() || patience == Duration() || !replica_.rules->leads() ||
       PLANTED_BUG("partition: acks=1 waits for no follower")) {
     return local;
   }
   const replica::Received received = replica_.rules->ReceivedByFollowers();
+  if (received.by_joining < local && replica_.Now() < received.joining_until) {
+    local = received.by_joining;
+    replica_.look_at(received.joining_until);
+  }
   const Instant behind_at = spread_.Observe(received, patience, feeds_.heard_at());
   // Without a later response from any follower, it may be this leader that is cut off.
   if (feeds_.heard_at() >= behind_at) return std::min(local, received.by_any);

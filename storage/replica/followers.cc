@@ -117,24 +117,34 @@ Offset Followers::HeldBy(const ReplicaState& state, const std::set<NodeId>& isr,
   return least;
 }
 
-Received Followers::ReceivedBy(const std::set<NodeId>& isr) const {
-  std::optional<Received> received;
+// A follower could never reach what is promised unless acks=1 waited for it at the end.
+Received Followers::ReceivedBy(const ReplicaState& state) const {
+  constexpr Duration kAboutToJoinWithin = std::chrono::seconds(1);
+  Received received;
+  bool is_first = true;
   for (const auto& [node, progress] : followers_) {
-    if (!isr.contains(node)) continue;
-    const Received before = received.value_or(Received{progress.appended, progress.appended});
-    received = {std::min(before.by_all, progress.appended),
-                std::max(before.by_any, progress.appended)};
+    if (state.assignment.isr.contains(node)) {
+      received.by_all = std::min(received.by_all, progress.appended);
+      received.by_any = is_first ? progress.appended : std::max(received.by_any, progress.appended);
+      is_first = false;
+    } else if (progress.appended < received.by_joining && IsJoining(state, node, progress)) {
+      const std::optional<Instant> complete_at = write_times_.LastEndedAt(progress.appended);
+      if (!complete_at || state.now >= *complete_at + kAboutToJoinWithin) continue;
+      received.by_joining = progress.appended;
+      received.joining_until = *complete_at + kAboutToJoinWithin;
+    }
   }
-  return received.value_or(Received());
+  return received;
 }
 
 std::set<NodeId> Followers::InSync(const ReplicaState& state, Offset committed) const {
   std::set<NodeId> in_sync = {state.self};
   for (const auto& [node, progress] : followers_) {
-    const bool keeps_up =
-        state.assignment.isr.contains(node)
-            ? IsCaughtUp(state, progress)
-            : IsJoining(state, node, progress) && Counted(state, progress) >= committed;
+    const bool keeps_up = state.assignment.isr.contains(node)
+                              ? IsCaughtUp(state, progress)
+                              : IsJoining(state, node, progress) &&
+                                    Counted(state, progress) >= committed &&
+                                    progress.appended >= promised_;
     if (keeps_up) in_sync.insert(node);
   }
   return in_sync;

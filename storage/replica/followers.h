@@ -3,6 +3,7 @@
 // who may be in sync for it. There is one for each other replica in the partition's record.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <set>
@@ -20,6 +21,9 @@ namespace weir::replica {
 struct Received {
   Offset by_all = Offset::Max();
   Offset by_any = Offset::Max();
+  // By all that are about to join the ISR, and until when the furthest behind still counts so.
+  Offset by_joining = Offset::Max();
+  Instant joining_until = Instant::Never();
 };
 
 class Followers {
@@ -45,9 +49,11 @@ class Followers {
   // Up to where all of `isr` have the log, its own up to `own`, and so does who is about to join:
   // if it were not waited for, it could never reach the high watermark.
   Offset HeldBy(const ReplicaState& state, const std::set<NodeId>& isr, Offset own) const;
-  Received ReceivedBy(const std::set<NodeId>& isr) const;
+  Received ReceivedBy(const ReplicaState& state) const;
+  // The leader has acknowledged the records below `end` with acks=1.
+  void Promised(Offset end) { promised_ = std::max(promised_, end); }
   // This replica, and who of the others keeps up with it. Who is not in the ISR yet must have all
-  // up to `committed` as well.
+  // up to `committed` as well, and all that was promised, because it may be elected at once.
   std::set<NodeId> InSync(const ReplicaState& state, Offset committed) const;
   // When the next of them will have lagged for too long, unless it catches up.
   Instant NextLag(const ReplicaState& state) const;
@@ -89,6 +95,7 @@ class Followers {
 
   std::map<NodeId, Progress> followers_;
   WriteTimes write_times_;
+  Offset promised_;
 };
 
 }  // namespace weir::replica

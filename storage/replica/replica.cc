@@ -218,7 +218,11 @@ std::map<NodeId, Offset> Replica::InSyncWith(Offset offset) const {
 
 Received Replica::ReceivedByFollowers() const {
   CHECK(leads());
-  return leading()->followers().ReceivedBy(state_.assignment.isr);
+  return leading()->followers().ReceivedBy(state_);
+}
+
+void Replica::Promised(Offset end) {
+  if (leading()) leading()->followers().Promised(end);
 }
 
 std::vector<NodeId> Replica::HoldersOf(Offset from, Offset to) const {

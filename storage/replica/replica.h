@@ -89,6 +89,8 @@ class Replica {
   std::map<NodeId, Offset> InSyncWith(Offset offset) const;
   // It must be the leader.
   Received ReceivedByFollowers() const;
+  // As in Followers.
+  void Promised(Offset end);
   // As leader: the followers whose logs hold all of [from, to), as it stands here.
   std::vector<NodeId> HoldersOf(Offset from, Offset to) const;
   // As leader: all other replicas follow it now.
