@@ -115,6 +115,17 @@ TEST_F(AcksOne, AFollowerJoinsOnlyWithAllThatWasAcknowledged) {
   EXPECT_GE(cluster_.node(2).partition.log()->end(), acknowledged);
 }
 
+TEST_F(AcksOne, DoesNotWaitForTheFollowersSyncs) {
+  for (const int node : {2, 3}) {
+    auto& speed = cluster_.process(node).disk().speed();
+    speed.sync_min = speed.sync_max = milliseconds(400);
+  }
+  for (int i = 0; i < 10; ++i) {
+    EXPECT_LT(TimeOfAppend(), milliseconds(50));
+    cluster_.world().RunFor(milliseconds(100 * i * i));
+  }
+}
+
 TEST_F(AcksOne, WaitsForNoFollowerWhereThatIsTurnedOff) {
   SetWait(Duration());
   cluster_.process(2).Pause();

@@ -134,6 +134,11 @@ Offset Appends::SafeForAcksOne() {
       PLANTED_BUG("partition: acks=1 waits for no follower")) {
     return local;
   }
+  if (replica_.Now() >= next_reminder_at_) {
+    // Otherwise a follower acknowledges only what it has synced.
+    next_reminder_at_ = replica_.Now() + replica::kAcksWantedEvery;
+    feeds_.AskForAcks();
+  }
   const replica::Received received = replica_.rules->ReceivedByFollowers();
   if (received.by_joining < local && replica_.Now() < received.joining_until) {
     local = received.by_joining;

@@ -54,6 +54,7 @@ class Appends {
   Offset stored_;
   FollowerSpread spread_;
   Instant next_question_at_;
+  Instant next_reminder_at_;
   // Where the last batches begin that are in the log, and were not safe in time.
   std::set<Offset> timed_out_;
   Lifetime lifetime_;

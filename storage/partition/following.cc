@@ -163,7 +163,10 @@ void Following::OnLeaderMessage(const node::v1::FromLeader& message, Bytes recor
       rules.LeaderHighWatermark(LeaderEpoch(told.leader_epoch()), told.follow_id(),
                                 Offset(told.high_watermark()));
       HearNews(told);
-      if (told.asks_for_ack()) AckAnew();
+      if (told.asks_for_ack()) {
+        rules.AcksWanted(now);
+        AckAnew();
+      }
       break;
     }
     case FromLeader::kDiverging: {

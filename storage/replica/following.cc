@@ -110,13 +110,18 @@ void Following::RaiseHighWatermark(ReplicaState& state) const {
   state.RaiseTo(std::min(leader_high_watermark_, state.counted()));
 }
 
+void Following::AcksWanted(const ReplicaState& state) {
+  acks_writes_until_ = state.now + 2 * kAcksWantedEvery;
+}
+
 void Following::AcknowledgeIfMoved(ReplicaState& state) {
   if (phase_ != Phase::kReconciled) return;
   const Assignment& record = state.assignment;
   const Positions& log = state.positions;
   Offset counts = state.counted();
   if (PLANTED_BUG("replica: a follower says synced for written")) counts = log.written;
-  if (counts <= record.Counted(acked_appended_, acked_flushed_)) return;
+  const bool reports_write = state.now < acks_writes_until_ && log.written > acked_appended_;
+  if (counts <= record.Counted(acked_appended_, acked_flushed_) && !reports_write) return;
   acked_appended_ = log.written;
   acked_flushed_ = log.durable;
   Offset flushed = log.durable;

@@ -13,6 +13,9 @@
 
 namespace weir::replica {
 
+// A leader asks for acknowledgements at least this often while acks=1 waits for them.
+inline constexpr Duration kAcksWantedEvery = std::chrono::milliseconds(500);
+
 class Following {
  public:
   // Follows the leader of the partition's record, at once if there is a stream to it already.
@@ -31,6 +34,8 @@ class Following {
   // Whether records that begin at `offset` are to be appended.
   bool TakesData(const ReplicaState& state, Offset offset);
   void LeaderHighWatermark(ReplicaState& state, Offset high_watermark);
+  // For a while, it also acknowledges records that are written and not yet synced.
+  void AcksWanted(const ReplicaState& state);
   void LeaderDiverges(ReplicaState& state, Diverging where, const LeaderEpochs& own);
   void LeaderRefuses(ReplicaState& state, ErrorCode code, Offset leader_start);
 
@@ -68,6 +73,7 @@ class Following {
   // What the leader was told last.
   Offset acked_appended_;
   Offset acked_flushed_;
+  Instant acks_writes_until_;
 };
 
 }  // namespace weir::replica

@@ -221,6 +221,11 @@ Received Replica::ReceivedByFollowers() const {
   return leading()->followers().ReceivedBy(state_);
 }
 
+void Replica::AcksWanted(Instant now) {
+  state_.now = now;
+  if (following()) following()->AcksWanted(state_);
+}
+
 void Replica::Promised(Offset end) {
   if (leading()) leading()->followers().Promised(end);
 }

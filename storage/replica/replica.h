@@ -91,6 +91,8 @@ class Replica {
   Received ReceivedByFollowers() const;
   // As in Followers.
   void Promised(Offset end);
+  // As in Following.
+  void AcksWanted(Instant now);
   // As leader: the followers whose logs hold all of [from, to), as it stands here.
   std::vector<NodeId> HoldersOf(Offset from, Offset to) const;
   // As leader: all other replicas follow it now.
