@@ -82,7 +82,9 @@ std::optional<Diagnosis> Degradation::Diagnose(const Place& place, const Evidenc
   const Duration lasted = Lasted(history.since, evidence.kind != Kind::kNone, heard);
   const Duration worse_for = Lasted(history.worse_since, evidence.is_worse_than_peers, heard);
   const Duration needed = place.is_network() ? config.after - kUnreachableAfter : config.after;
-  if (evidence.is_fault() && (is_marked || worse_for >= needed)) {
+  // A slow peer that has to take over makes the hang no better.
+  const bool still_hangs = is_marked && evidence.kind == Kind::kHung;
+  if (still_hangs || (evidence.is_fault() && (is_marked || worse_for >= needed))) {
     history.fault = evidence;
     history.fault_at = now;
     return Diagnosis{place, evidence, Action::kMarked};
@@ -90,8 +92,8 @@ std::optional<Diagnosis> Degradation::Diagnose(const Place& place, const Evidenc
   if (is_marked && now - history.fault_at < history.probation) {
     return Diagnosis{place, history.fault, Action::kOnProbation};
   }
-  const bool is_hung = evidence.kind == Kind::kHung && lasted >= 2 * config.after;
-  if (!is_hung && (place.is_network() || lasted < kBusyFor)) return std::nullopt;
+  const bool stands_still = evidence.kind == Kind::kHung || evidence.kind == Kind::kIsolated;
+  if (lasted < (stands_still ? kStandstillFor : kBusyFor)) return std::nullopt;
   return Diagnosis{place, evidence, Action::kNoEvidence};
 }
 

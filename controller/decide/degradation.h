@@ -22,7 +22,7 @@ struct Diagnosis {
     kMarked,
     // The symptom is gone, and the mark stays for a while.
     kOnProbation,
-    // Load may explain it, or no other replica is better off.
+    // Load may explain it, no other replica is better off, or it has not lasted long enough.
     kNoEvidence,
     kTurnedOff,
     kNodeLimit,
@@ -46,6 +46,8 @@ class Degradation {
   static constexpr Duration kRelapseWithin = std::chrono::minutes(10);
   // A disk that is only busy is not worth a diagnosis before then.
   static constexpr Duration kBusyFor = std::chrono::seconds(10);
+  // Nor is a hang or an isolation that leads to no mark.
+  static constexpr Duration kStandstillFor = std::chrono::seconds(5);
 
   // Returns what is wrong with the nodes that report, the worst first. A place without a diagnosis
   // that has_mark() should have no mark.

@@ -122,6 +122,21 @@ TEST_F(DegradationTest, MarksAHungDiskBesideIdlePeersButNotBesideHungOnes) {
   EXPECT_EQ(After(seconds(3)), (Actions{{1, Action::kMarked}}));
 }
 
+TEST_F(DegradationTest, AHungDiskKeepsItsMarkWhenASlowPeerLosesIts) {
+  Set("weir.self.healing.max.nodes.percent", "20");
+  Report(3, {.latency = seconds(1), .probe = seconds(1)});
+  After(seconds(3));
+  Report(1, kHung);
+  After(seconds(3));
+  for (int i = 0; i < 40; ++i) ASSERT_EQ(After(milliseconds(250)).at(1), Action::kMarked);
+}
+
+TEST_F(DegradationTest, ReportsAHangThatHasNotLastedLongEnoughForAMark) {
+  Set("weir.self.healing.after.ms", "60000");
+  Report(1, kHung);
+  EXPECT_EQ(After(seconds(6)), (Actions{{1, Action::kNoEvidence}}));
+}
+
 TEST_F(DegradationTest, OneReportIsNoEvidenceHoweverOldItGets) {
   Report(1, kHung);
   After(milliseconds(250));

@@ -40,6 +40,9 @@ std::string_view Consequence(const decide::Diagnosis& diagnosis) {
     case Action::kOnProbation:
       return "That has ended, and it gets its partitions back unless it happens again";
     case Action::kNoEvidence:
+      if (diagnosis.evidence.is_fault()) {
+        return "Nothing is moved until that has lasted for weir.self.healing.after.ms";
+      }
       if (diagnosis.evidence.kind == Kind::kHung) {
         return "Nothing is moved, because no other replica is known to be better off";
       }
