@@ -10,7 +10,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
-#include <fstream>
 #include <optional>
 #include <system_error>
 
@@ -86,9 +85,7 @@ Result<Space> SpaceAt(const std::string& path) {
 }
 
 Result<void> CheckNoWriteback(DiskGate& gate) {
-  if (!gate.MayBeWritingBack()) return {};
-  std::ifstream meminfo("/proc/meminfo");
-  if (!IsWritingBack(meminfo)) return {};
+  if (!gate.MayBeWritingBack() || !KernelIsWritingBack()) return {};
   return Fail(Error::Kind::kInUse, "the kernel is writing pages back");
 }
 

@@ -73,9 +73,10 @@ void DiskMeter::End(Ticket ticket, Instant now) {
   }
 }
 
-DiskActivity DiskMeter::Read(Instant now) {
+DiskActivity DiskMeter::Read(Instant now, bool counts_writeback) {
   DiskActivity activity;
-  activity.pending_bytes = std::min(WritebackBytes(now), kQueuedWritebackBytesMax);
+  const uint64_t writeback = std::min(WritebackBytes(now), kQueuedWritebackBytesMax);
+  activity.pending_bytes = counts_writeback ? writeback : 0;
   activity.bytes_per_second = bytes_last_second_;
   std::erase_if(samples_, [now](const Sample& each) { return now - each.ended >= kSampleLife; });
   if (!samples_.empty()) activity.latency = std::ranges::min(samples_, {}, &Sample::took).took;

@@ -31,7 +31,8 @@ class DiskMeter {
   Ticket Start(DiskOperation operation, Instant now);
   void End(Ticket ticket, Instant now);
 
-  DiskActivity Read(Instant now);
+  // Lazy writes count as pending only if the kernel may be writing them back.
+  DiskActivity Read(Instant now, bool counts_writeback = true);
   // An estimate of the lazy writes that the kernel may still be writing back.
   uint64_t WritebackBytes(Instant now);
   // Whether an operation is running that may take long on a healthy disk.

@@ -60,7 +60,9 @@ class DiskScheduler {
   bool MayBeWritingBack(Instant now) {
     return meter_.WritebackBytes(now) > kProbeWritebackBytesMax;
   }
-  DiskActivity Activity(Instant now) { return meter_.Read(now); }
+  DiskActivity Activity(Instant now, bool counts_writeback = true) {
+    return meter_.Read(now, counts_writeback);
+  }
 
  private:
   std::optional<uint64_t> BytesAllowed(Ticket ticket, Instant now);

@@ -6,6 +6,11 @@
 #include "common/host/posix/system_clock.h"
 
 namespace weir::host {
+namespace {
+
+constexpr Duration kStallWorthALook = std::chrono::milliseconds(100);
+
+}  // namespace
 
 DiskGate::Turn::Turn(DiskGate& gate, DiskOperation operation) : gate_(gate) {
   std::unique_lock lock(gate_.mutex_);
@@ -41,7 +46,12 @@ bool DiskGate::MayBeWritingBack() {
 
 DiskActivity DiskGate::Activity() {
   const std::lock_guard lock(mutex_);
-  return scheduler_.Activity(SystemClock().Now());
+  const Instant now = SystemClock().Now();
+  const Duration stall = scheduler_.Activity(now).stall;
+  // Writeback that has delayed a sync explains that delay also after it has ended.
+  if (stall >= kStallWorthALook && is_writing_back_()) writeback_seen_at_ = now;
+  const bool counts_writeback = stall < kStallWorthALook || writeback_seen_at_ + stall >= now;
+  return scheduler_.Activity(now, counts_writeback);
 }
 
 }  // namespace weir::host

@@ -9,6 +9,7 @@
 #include <mutex>
 
 #include "common/base/time.h"
+#include "common/host/posix/gate/writeback.h"
 #include "common/host/scheduling/disk_scheduler.h"
 
 namespace weir::host {
@@ -32,8 +33,9 @@ class DiskGate {
     uint64_t bytes_ = 0;
   };
 
-  explicit DiskGate(Duration background_delay = DiskScheduler::kDefaultBackgroundDelay)
-      : scheduler_(background_delay) {}
+  explicit DiskGate(Duration background_delay = DiskScheduler::kDefaultBackgroundDelay,
+                    bool (*is_writing_back)() = KernelIsWritingBack)
+      : is_writing_back_(is_writing_back), scheduler_(background_delay) {}
 
   // Calls `slice(from, count)` for consecutive parts of `bytes`, until it returns false.
   template <class Slice>
@@ -51,10 +53,12 @@ class DiskGate {
   DiskActivity Activity();
 
  private:
+  bool (*const is_writing_back_)();
   std::mutex mutex_;
   std::condition_variable changed_;
   // Guarded by mutex_.
   DiskScheduler scheduler_;
+  Instant writeback_seen_at_;
 };
 
 }  // namespace weir::host

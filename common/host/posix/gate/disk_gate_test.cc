@@ -29,6 +29,22 @@ TEST(DiskGate, CoversABackgroundOperationWithSlicesWhileAProducerWaits) {
   EXPECT_GT(slices, 8);
 }
 
+TEST(DiskGate, EarlierLazyWritesExplainAStallOnlyIfTheKernelWritesBackDuringIt) {
+  static bool is_writing_back = false;
+  is_writing_back = false;
+  DiskGate gate(DiskScheduler::kDefaultBackgroundDelay, [] { return is_writing_back; });
+  {
+    const DiskGate::Turn burst(gate, {Kind::kLazyWrite, 100 << 20});
+  }
+  const DiskGate::Turn sync(gate, {Kind::kSync, 4096});
+  std::this_thread::sleep_for(std::chrono::milliseconds(150));
+  EXPECT_EQ(gate.Activity().pending_bytes, 4096U);
+  for (const bool now : {true, false}) {
+    is_writing_back = now;
+    EXPECT_GT(gate.Activity().pending_bytes, 4096U);
+  }
+}
+
 TEST(DiskGate, LetsNothingRunBesideAProbe) {
   DiskGate gate;
   std::atomic<int> running = 0;

@@ -2,6 +2,7 @@
 #include "common/host/posix/gate/writeback.h"
 
 #include <cstdint>
+#include <fstream>
 #include <string>
 
 namespace weir::host {
@@ -14,6 +15,11 @@ bool IsWritingBack(std::istream& meminfo) {
     if (word == "Writeback:") return !(meminfo >> kib) || kib > kHarmlessKib;
   }
   return true;
+}
+
+bool KernelIsWritingBack() {
+  std::ifstream meminfo("/proc/meminfo");
+  return IsWritingBack(meminfo);
 }
 
 }  // namespace weir::host

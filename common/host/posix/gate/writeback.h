@@ -8,5 +8,6 @@ namespace weir::host {
 
 // `meminfo` has the text of /proc/meminfo. True if it does not tell.
 bool IsWritingBack(std::istream& meminfo);
+bool KernelIsWritingBack();
 
 }  // namespace weir::host
