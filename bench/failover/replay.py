@@ -41,6 +41,8 @@ CONSUMERS = 4
 OLD_MEGABYTES = 600
 RECORDS_PER_S = 200
 WARM_UP_S = 10
+WARM_UP_MEGABYTES = 280
+WARM_UP_RECORD_BYTES = 30_000
 
 Starter = Callable[[pathlib.Path, pathlib.Path], clusters.Cluster]
 
@@ -69,6 +71,17 @@ def fill(cluster: clusters.Cluster) -> None:
         if number % 2000 == 0:
             producer.flush()
     producer.flush()
+    os.sync()
+
+
+def warm_up(cluster: clusters.Cluster) -> None:
+    """Sends enough small requests for Weir's journal to reach its full size."""
+    settings = {"bootstrap.servers": cluster.kafka_bootstrap, "linger.ms": 0}
+    producer = confluent_kafka.Producer(settings)
+    value = os.urandom(WARM_UP_RECORD_BYTES)
+    for _ in range(WARM_UP_MEGABYTES * 10**6 // WARM_UP_RECORD_BYTES):
+        producer.produce("live", value)
+        producer.flush()
     os.sync()
 
 
@@ -137,6 +150,7 @@ def main() -> None:
     parser.add_argument("--disk-mb-per-s", type=float, default=125)
     parser.add_argument("--seconds", type=float, default=15, help="the length of each period")
     parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--cold", action="store_true", help="measure while the journal still grows")
     parser.add_argument("--bin", type=pathlib.Path, default=clusters.ROOT / "bazel-bin")
     options = parser.parse_args()
     if os.geteuid() != 0:
@@ -156,6 +170,8 @@ def main() -> None:
             cluster.create("old", CONSUMERS, 1, flushes)
             cluster.create("live", 1, 1, flushes)
             fill(cluster)
+            if not options.cold:
+                warm_up(cluster)
             print_row([system, *measure(cluster, options.seconds, options.rounds)])
 
 
