@@ -18,7 +18,9 @@ extern "C" const char* __tsan_default_suppressions() {
          "race:libglog\n"
          "race:librdkafka\n"
          "mutex:libgrpc\n"
-         "deadlock:libgrpc\n";
+         "deadlock:libgrpc\n"
+         // gRPC joins its own threads in the background, and a process may exit before that.
+         "thread:libgpr\n";
 }
 
 #endif
