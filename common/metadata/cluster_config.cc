@@ -146,6 +146,10 @@ Answer<void> RequireQueuesLevel(const Image& image, std::string_view what) {
   return RequireLevel(image, kQueuesLevel, what);
 }
 
+bool HasRecoveryLevel(const Image& image) {
+  return RequireLevel(image, kRecoveryLevel, "").has_value();
+}
+
 Answer<void> RequireLevel(const Image& image, int32_t needed, std::string_view what) {
   const int32_t* level = image.features.Find(kMetadataFeature);
   if (level != nullptr && *level >= needed) return {};

@@ -78,6 +78,7 @@ bool HasTransactions(const Image& image);
 bool HasOperations(const Image& image);
 bool HasLosslessLevel(const Image& image);
 bool HasDegradationLevel(const Image& image);
+bool HasRecoveryLevel(const Image& image);
 // Refuses with UNSUPPORTED_VERSION below kQueuesLevel. `what` is a plural, such as "routes".
 Answer<void> RequireQueuesLevel(const Image& image, std::string_view what);
 // The same for any level of features.h.

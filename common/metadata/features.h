@@ -35,9 +35,12 @@ inline constexpr int32_t kDegradationLevel = 9;
 inline constexpr int32_t kSchemasLevel = 10;
 // From this one on there are mirrors. An earlier node would let clients write to their topics.
 inline constexpr int32_t kMirroringLevel = 11;
+// From this one on the bucket keeps several backups, and restored routes inherit producer ids. An
+// earlier node would delete all but the newest backup.
+inline constexpr int32_t kRecoveryLevel = 12;
 
 inline const std::vector<FeatureRange>& SupportedFeatures() {
-  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kMirroringLevel}};
+  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kRecoveryLevel}};
   return supported;
 }
 
