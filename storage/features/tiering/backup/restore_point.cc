@@ -44,6 +44,11 @@ std::set<PartitionId> TieredPartitionsOf(const metadata::Image& image) {
     image.ForEachPartition(topic_id,
                            [&](const PartitionId& id, const auto&) { partitions.insert(id); });
   }
+  // An earlier leader would wait for the uploads of a partition whose tiering is being turned off.
+  if (!metadata::HasRecoveryLevel(image)) return partitions;
+  for (const auto& [id, log] : image.remote_logs) {
+    if (log.is_active) partitions.insert(id);
+  }
   return partitions;
 }
 
@@ -69,8 +74,7 @@ Result<void> Outcome(const Result<T>& result) {
 
 bool NeedsRestorePoint(const metadata::Image& image) {
   if (PLANTED_BUG("restore: the remote end is the restore point")) return false;
-  return metadata::HasLosslessLevel(image) && !image.remote_logs.empty() &&
-         (image.TopicNamed(metadata::kTransactionsTopic) != nullptr || !image.routes.empty());
+  return metadata::HasLosslessLevel(image) && !image.remote_logs.empty();
 }
 
 RestorePoint::RestorePoint(TaskScope& scope, const BackupSources& sources, Backup& backup)

@@ -16,7 +16,7 @@
 
 namespace weir::tier {
 
-// Only transactions and routes make the records of one partition depend on those of another.
+// False if no records would be restored, or if some nodes may be too old to take part.
 bool NeedsRestorePoint(const metadata::Image& image);
 
 class RestorePoint {

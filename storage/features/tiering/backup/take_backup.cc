@@ -114,9 +114,6 @@ host::Task<Result<void>> CollectAsUploaded(TaskScope& scope, const BackupSources
   co_await collector.FindFullyUploaded();
   Result<void> step = co_await collector.ReadGroups(0);
   if (step) step = co_await collector.ReadFeatures();
-  if (step && NeedsRestorePoint(sources.peers.image())) {
-    co_return Fail(Error::Kind::kUnavailable, "the first transaction or route began meanwhile");
-  }
   co_return step;
 }
 

@@ -151,7 +151,8 @@ log::Log* LogCuts::LogOf(const Key& key) const {
 }
 
 bool LogCuts::IsCopyDisabled(const PartitionId& id) const {
-  return metadata::TopicConfigOf(services_.env.image(), id.topic).tiering.is_copy_disabled;
+  const auto tiering = metadata::TopicConfigOf(services_.env.image(), id.topic).tiering;
+  return tiering.is_copy_disabled || !tiering.is_enabled;
 }
 
 void LogCuts::Finish(const Key& key, const metadata::RemoteLog& remote,
