@@ -43,6 +43,7 @@ constexpr std::pair<std::string_view, access::MethodRule> kRules[] = {
     {node::v1::GroupBackup::kImportOffsets, access::kNodes},
     {node::v1::RestorePoints::kCollectCuts, access::kNodes},
     {node::v1::RestorePoints::kCutLogs, access::kNodes},
+    {node::v1::RestorePoints::kHoldLogStarts, access::kNodes},
     {node::v1::RestorePoints::kPauseCommits, access::kNodes},
     {node::v1::RestorePoints::kResumeCommits, access::kNodes},
     {node::v1::RestorePoints::kSnapshotGroups, access::kNodes},

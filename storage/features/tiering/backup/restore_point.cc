@@ -91,6 +91,10 @@ host::Task<Result<void>> RestorePoint::Take() {
   // A marker that cannot be delivered fails this call, before it could delay any other commit.
   Result<void> step =
       Outcome(co_await CallLeaders(node::v1::RestorePoints::kPauseCommits, transaction_logs_));
+  // An application may delete its input as soon as a commit is acknowledged, also a withheld one.
+  if (step && metadata::HasRecoveryLevel(backup_.image)) {
+    step = Outcome(co_await CallLeaders(node::v1::RestorePoints::kHoldLogStarts, tiered_));
+  }
   if (!step) co_return step;
   step = co_await NoteStateWhilePaused();
   const auto resumed =
@@ -110,7 +114,9 @@ host::Task<Result<void>> RestorePoint::NoteStateWhilePaused() {
   Result<Cuts> step =
       co_await CallLeaders(node::v1::RestorePoints::kPauseCommits, transaction_logs_, pause);
   if (step) step = co_await CallLeaders(node::v1::RestorePoints::kSnapshotGroups, group_logs_);
-  if (step) step = co_await CallLeaders(node::v1::RestorePoints::kCutLogs, tiered_);
+  Request cut;
+  cut.set_needs_hold(metadata::HasRecoveryLevel(backup_.image));
+  if (step) step = co_await CallLeaders(node::v1::RestorePoints::kCutLogs, tiered_, cut);
   co_return Outcome(step);
 }
 

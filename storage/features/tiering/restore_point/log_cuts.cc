@@ -20,14 +20,27 @@ constexpr Duration kCutExpiryInterval = std::chrono::seconds(1);
 
 }  // namespace
 
+std::unexpected<Refusal> LogCuts::NotLeading(const PartitionId& id) const {
+  return Refuse(ErrorCode::kNotLeaderOrFollower,
+                "it does not lead " + services_.NameOf(id) + " yet, or any more");
+}
+
+Answer<void> LogCuts::HoldStart(const Key& key, LeaderEpoch epoch) {
+  if (services_.Leader(key.partition, epoch) == nullptr) return NotLeading(key.partition);
+  Hold& hold = holds_[key];
+  if (!PLANTED_BUG("restore: the log start passes the restore point")) {
+    hold.start_limit = uploader_.HoldStart(key.partition);
+  }
+  hold.expires_at = services_.Now() + kCutLease;
+  if (!std::exchange(is_expiry_scheduled_, true)) ExpireLater();
+  return {};
+}
+
 // It cuts at the log end offset, because a new leader's high watermark may be below what its
 // predecessor committed.
 Answer<void> LogCuts::Cut(const Key& key, LeaderEpoch epoch) {
   const partition::Partition* leader = services_.Leader(key.partition, epoch);
-  if (leader == nullptr) {
-    return Refuse(ErrorCode::kNotLeaderOrFollower,
-                  "it does not lead " + services_.NameOf(key.partition) + " yet, or any more");
-  }
+  if (leader == nullptr) return NotLeading(key.partition);
   const log::Log& log = *leader->log();
   const log::Transactions::Facts& transactions = log.transactions().facts();
   Pending cut{epoch, log.end(), log.end(), transactions.changed_end};
@@ -35,6 +48,7 @@ Answer<void> LogCuts::Cut(const Key& key, LeaderEpoch epoch) {
     cut.open.push_back({producer, open.first, cut.end, open.first});
     cut.stable_end = std::min(cut.stable_end, open.first);
   }
+  if (auto held = holds_.extract(key)) cut.start_limit = std::move(held.mapped().start_limit);
   cut.upload_limit = uploader_.UploadExactlyTo(key.partition, cut.stable_end);
   cut.expires_at = services_.Now() + kCutLease;
   if (!std::exchange(is_expiry_scheduled_, true)) ExpireLater();
@@ -44,9 +58,12 @@ Answer<void> LogCuts::Cut(const Key& key, LeaderEpoch epoch) {
 
 void LogCuts::ExpireLater() {
   auto expire = [this] {
-    std::erase_if(cuts_,
-                  [&](const auto& each) { return each.second.expires_at <= services_.Now(); });
-    is_expiry_scheduled_ = !cuts_.empty();
+    const auto has_expired = [&](const auto& each) {
+      return each.second.expires_at <= services_.Now();
+    };
+    std::erase_if(holds_, has_expired);
+    std::erase_if(cuts_, has_expired);
+    is_expiry_scheduled_ = !holds_.empty() || !cuts_.empty();
     if (is_expiry_scheduled_) ExpireLater();
   };
   services_.env.host.strand.RunAt(services_.Now() + kCutExpiryInterval, lifetime_.Bind(expire));
@@ -159,6 +176,7 @@ void LogCuts::Finish(const Key& key, const metadata::RemoteLog& remote,
                      const Answer<LogCut>& outcome) {
   const auto cut = cuts_.find(key);
   if (cut == cuts_.end()) return;
+  cut->second.start_limit.reset();
   cut->second.upload_limit.reset();
   if (!outcome) {
     cut->second.outcome = std::unexpected(outcome.error());

@@ -31,15 +31,22 @@ class LogCuts {
 
   bool Hosts(const PartitionId& id) const { return services_.env.find(id) != nullptr; }
 
-  // Refuses unless this node leads the partition in `epoch`. The cut is forgotten a few seconds
-  // after the last call that names it.
+  // These two refuse unless this node leads the partition in `epoch`. A hold or a cut is forgotten
+  // a few seconds after the last call that names it.
+  Answer<void> HoldStart(const Key& key, LeaderEpoch epoch);
   Answer<void> Cut(const Key& key, LeaderEpoch epoch);
+  bool IsHeld(const Key& key) const { return holds_.contains(key); }
   // Nothing while uploads are in progress. If `is_overdue`, it waits only for a tail, and otherwise
   // says what the remote log lacks.
   Answer<std::optional<node::v1::LogCut>> Collect(const Key& key, const std::string& tail_folder,
                                                   bool is_overdue);
 
  private:
+  struct Hold {
+    std::shared_ptr<const void> start_limit;
+    Instant expires_at;
+  };
+
   struct Pending {
     LeaderEpoch epoch;
     // Where the first open transaction begins, or else `end`.
@@ -49,6 +56,7 @@ class LogCuts {
     Offset transactions_end;
     // With their markers at `end`.
     std::vector<log::AbortedTransaction> open = {};
+    std::shared_ptr<const void> start_limit = {};
     std::shared_ptr<const void> upload_limit = {};
     Instant expires_at = {};
     // It expires if the log closes during a read, which destroys the task.
@@ -56,6 +64,7 @@ class LogCuts {
     std::optional<Answer<node::v1::LogCut>> outcome = {};
   };
 
+  std::unexpected<Refusal> NotLeading(const PartitionId& id) const;
   void Advance(const Key& key, Pending& cut, const std::string& tail_folder, bool is_overdue);
   Answer<LogCut> WithoutBacklog(const PartitionId& id, const Pending& cut,
                                 const metadata::RemoteLog& remote) const;
@@ -68,6 +77,7 @@ class LogCuts {
 
   Uploader& uploader_;
   UploadServices& services_;
+  std::map<Key, Hold> holds_;
   std::map<Key, Pending> cuts_;
   bool is_expiry_scheduled_ = false;
   Lifetime lifetime_;

@@ -28,6 +28,11 @@ struct ShardPart {
   std::vector<node::v1::LogCut> cuts;
 };
 
+Answer<std::optional<node::v1::LogCut>> WithoutCut(const Answer<void>& outcome) {
+  if (!outcome) return std::unexpected(outcome.error());
+  return std::nullopt;
+}
+
 template <class Start>
 host::Task<Answer<void>> AwaitCoordinator(PartitionId id, Start start) {
   co_return co_await host::Await<Answer<void>>([&](auto done) { start(id, std::move(done)); });
@@ -65,12 +70,21 @@ class RestorePoints {
         });
   }
 
+  host::Task<Answer<Response>> Hold(host::Caller /*caller*/, Request request) {
+    return AtLeaders(std::move(request),
+                     [](LogCuts& cuts, const LogCuts::Key& key, LeaderEpoch epoch) {
+                       return WithoutCut(cuts.HoldStart(key, epoch));
+                     });
+  }
+
   host::Task<Answer<Response>> Cut(host::Caller /*caller*/, Request request) {
-    return AtLeaders(
-        std::move(request), [](LogCuts& cuts, const LogCuts::Key& key, LeaderEpoch epoch) {
-          const Answer<void> cut = cuts.Cut(key, epoch);
-          return cut ? Answer<std::optional<node::v1::LogCut>>() : std::unexpected(cut.error());
-        });
+    auto cut = [needs_hold = request.needs_hold()](LogCuts& cuts, const LogCuts::Key& key,
+                                                   LeaderEpoch epoch) {
+      if (!needs_hold || cuts.IsHeld(key)) return WithoutCut(cuts.Cut(key, epoch));
+      return WithoutCut(Refuse(ErrorCode::kRequestTimedOut,
+                               "it went on deleting records before the backup was ready"));
+    };
+    return AtLeaders(std::move(request), cut);
   }
 
   host::Task<Answer<Response>> Collect(host::Caller /*caller*/, Request request) {
@@ -142,7 +156,8 @@ class RestorePoints {
 host::Methods RestorePointMethods(host::Strand* strand, coordinator::Coordinators* coordinators,
                                   std::vector<CuttingShard> shards) {
   const auto service = std::make_shared<RestorePoints>(strand, coordinators, std::move(shards));
-  return {edge::Serve(node::v1::RestorePoints::kPauseCommits, service, &RestorePoints::Pause),
+  return {edge::Serve(node::v1::RestorePoints::kHoldLogStarts, service, &RestorePoints::Hold),
+          edge::Serve(node::v1::RestorePoints::kPauseCommits, service, &RestorePoints::Pause),
           edge::Serve(node::v1::RestorePoints::kResumeCommits, service, &RestorePoints::Resume),
           edge::Serve(node::v1::RestorePoints::kSnapshotGroups, service,
                       &RestorePoints::SnapshotGroups),

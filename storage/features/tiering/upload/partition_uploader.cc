@@ -168,13 +168,26 @@ std::unique_ptr<Rewrite> PartitionUploader::BeginRepair() {
 }
 
 std::shared_ptr<const void> PartitionUploader::UploadExactlyTo(Offset end) {
-  const auto limit = upload_limits_.insert(end);
   planner_.FlushUntil(end);
   Wake();
-  return {nullptr, lifetime_.Bind([this, limit](const void* /*nothing*/) {
-            upload_limits_.erase(limit);
-            Wake();
-          })};
+  return HoldLimit(upload_limits_, end);
+}
+
+std::shared_ptr<const void> PartitionUploader::HoldStart() {
+  return HoldLimit(start_limits_, RequestedStart());
+}
+
+std::shared_ptr<const void> PartitionUploader::HoldLimit(std::multiset<Offset>& limits,
+                                                         Offset limit) {
+  auto release = [this, &limits, held = limits.insert(limit)](const void* /*nothing*/) {
+    limits.erase(held);
+    Wake();
+  };
+  return {nullptr, lifetime_.Bind(release)};
+}
+
+Offset PartitionUploader::RequestedStart() const {
+  return start_requests_.empty() ? Offset(0) : start_requests_.rbegin()->first;
 }
 
 void PartitionUploader::SetDamaged(OffsetRanges damaged) {
@@ -217,8 +230,9 @@ void PartitionUploader::Advance(const LocalLog& log) {
   if (!remote.is_active) return StartCommit(log, log.start);
   backlog_.DropBelow(remote.end);
   DateInheritedRecords();
-  Offset start = start_requests_.empty() ? remote.start : start_requests_.rbegin()->first;
-  start = std::max(start, given_up_end_);
+  Offset start = RequestedStart();
+  if (!start_limits_.empty()) start = std::min(start, *start_limits_.begin());
+  start = std::max({start, remote.start, given_up_end_});
   const bool has_gap = policy_->is_enabled && !remote.is_empty() && remote.end < log.start;
   if (services_.ban || (!policy_->uploads && !has_gap)) DropUploads();
   if (!services_.ban && !MustDeactivate()) {

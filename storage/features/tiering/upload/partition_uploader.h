@@ -47,10 +47,14 @@ class PartitionUploader {
 
   // Until the result is released, all records below `end` are due, and no later one is uploaded.
   std::shared_ptr<const void> UploadExactlyTo(Offset end);
+  // Until the result is released, later calls of AdvanceStart wait.
+  std::shared_ptr<const void> HoldStart();
 
  private:
   class HeldRewrite;
 
+  std::shared_ptr<const void> HoldLimit(std::multiset<Offset>& limits, Offset limit);
+  Offset RequestedStart() const;
   void WakeAt(Instant at);
   void Run();
   void Advance(const LocalLog& log);
@@ -85,6 +89,7 @@ class PartitionUploader {
   std::multimap<Offset, Callback<void(Answer<void>)>> start_requests_;
   std::vector<PendingReplacement> replacements_;
   std::multiset<Offset> upload_limits_;
+  std::multiset<Offset> start_limits_;
   // Nothing: as the root has them.
   std::optional<OffsetRanges> damaged_;
   // The local start at the moment when an operator gave up what is only in the bucket. A later

@@ -112,6 +112,11 @@ std::shared_ptr<const void> Uploader::UploadExactlyTo(const PartitionId& id, Off
   return uploader != nullptr ? uploader->UploadExactlyTo(end) : nullptr;
 }
 
+std::shared_ptr<const void> Uploader::HoldStart(const PartitionId& id) {
+  PartitionUploader* uploader = Reconcile(id);
+  return uploader != nullptr ? uploader->HoldStart() : nullptr;
+}
+
 std::unique_ptr<Rewrite> Uploader::BeginRewrite(const PartitionId& id) {
   PartitionUploader* uploader = Reconcile(id);
   return uploader != nullptr ? uploader->BeginRewrite() : nullptr;
