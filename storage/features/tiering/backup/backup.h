@@ -121,6 +121,11 @@ struct Backup {
   std::map<PartitionId, LogCut> cuts = {};
   // They were read after all records of the backup were written.
   SchemaPages schemas = {};
+
+  LogCut CutOf(const PartitionId& id) const {
+    const auto found = cuts.find(id);
+    return found != cuts.end() ? found->second : LogCut();
+  }
 };
 
 // Takes over the fields that other features fill in.

@@ -199,9 +199,8 @@ bool IsRestoredFromBucket(const Backup& backup, const TopicId& topic) {
 Offset RestoredEnd(const Backup& backup, const PartitionId& id) {
   const metadata::RemoteLog* log = RestoredLog(backup, id);
   if (log == nullptr) return Offset(0);
-  const auto cut = backup.cuts.find(id);
-  return cut == backup.cuts.end() || cut->second.tail.empty() ? log->end
-                                                              : cut->second.tail.back().end;
+  const LogCut cut = backup.CutOf(id);
+  return cut.tail.empty() ? log->end : cut.tail.back().end + cut.open_transaction_count;
 }
 
 std::vector<MetadataBatch> MetadataBatches(const Backup& backup, const Image& cluster) {

@@ -29,7 +29,7 @@ std::map<std::string, std::string> KeptDefaults(const Backup& backup, const Topi
 // The remote log with which the partition comes back. Null: it comes back empty, at offset 0.
 const metadata::RemoteLog* RestoredLog(const Backup& backup, const PartitionId& id);
 bool IsRestoredFromBucket(const Backup& backup, const TopicId& topic);
-// That of its tail, if it has one.
+// That of its tail and the abort markers that follow it, if it has one.
 Offset RestoredEnd(const Backup& backup, const PartitionId& id);
 
 // In the order in which they must be applied: users and ACLs come before the topics that they

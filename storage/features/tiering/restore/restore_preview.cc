@@ -21,8 +21,7 @@ using admin::v1::RestoreClusterResponse;
 void DescribePartition(const Backup& backup, const PartitionId& id,
                        RestoreClusterResponse::Partition& out) {
   out.set_partition(id.index.value());
-  const auto found = backup.cuts.find(id);
-  const LogCut cut = found != backup.cuts.end() ? found->second : LogCut();
+  const LogCut cut = backup.CutOf(id);
   out.set_aborted_transaction_count(cut.open_transaction_count);
   out.set_missing_count(cut.missing_count);
   const metadata::RemoteLog* log = RestoredLog(backup, id);

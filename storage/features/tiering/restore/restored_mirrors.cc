@@ -8,14 +8,11 @@
 #include "storage/features/tiering/restore/restore_plan.h"
 
 namespace weir::tier {
-namespace {
 
 bool CanFollowSource(const Backup& backup, const TopicId& id) {
   const metadata::MirroredTopic* topic = backup.image.mirrored_topics.Find(id);
   return topic != nullptr && topic->phase < metadata::MirrorPhase::kSealing;
 }
-
-}  // namespace
 
 void DropMirroredTails(Backup& backup) {
   for (auto& [id, cut] : backup.cuts) {

@@ -11,6 +11,8 @@
 
 namespace weir::tier {
 
+bool CanFollowSource(const Backup& backup, const TopicId& id);
+
 // A tail lists open transactions as aborted, but the source may commit them. So a topic that can
 // follow its source again ends before them, and copies them anew.
 void DropMirroredTails(Backup& backup);

@@ -3,15 +3,23 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
+#include "common/base/planted_bug.h"
+#include "common/metadata/internal_topics.h"
 #include "storage/features/tiering/config.h"
 #include "storage/features/tiering/core/data_object.h"
 #include "storage/features/tiering/core/root.h"
+#include "storage/features/tiering/objects/manifest_cursor.h"
 #include "storage/features/tiering/plan/commit_plan.h"
 #include "storage/features/tiering/plan/object_names.h"
+#include "storage/features/tiering/restore/closing_object.h"
+#include "storage/features/tiering/restore/restore_plan.h"
+#include "storage/features/tiering/restore/restored_mirrors.h"
 #include "storage/features/tiering/tasks/object_requests.h"
 #include "storage/features/tiering/upload/manifest_writer.h"
 
@@ -21,77 +29,140 @@ namespace {
 // Each holds one object in memory.
 constexpr size_t kConcurrentAdoptions = 4;
 
-host::Task<Result<void>> CopyVerified(host::Host host, std::string from, ManifestEntry entry,
-                                      std::string to) {
-  const auto content = co_await GetObject(*host.objects, from);
-  if (!content) co_return std::unexpected(content.error());
-  const auto object = co_await host::Computed(
-      host.work, [entry, bytes = *content] { return DecodeObject(entry, bytes); });
-  if (!object) co_return std::unexpected(object.error().While("verifying " + from));
-  Pieces pieces{*content};
-  co_return co_await PutObject(*host.objects, std::move(to), std::move(pieces));
+bool MayLackMarkers(const Backup& backup, const PartitionId& id) {
+  if (RestoredLog(backup, id) == nullptr || CanFollowSource(backup, id.topic)) return false;
+  if (backup.has_restore_point) return backup.CutOf(id).misses_transactions;
+  return backup.image.TopicNamed(metadata::kTransactionsTopic) != nullptr;
 }
 
 // The objects get a leader epoch between the old cluster's and the new one's, so the sweep deletes
 // those of a restore that was interrupted.
-host::Task<Result<metadata::RemoteLog>> WithTail(host::Host host, std::string folder,
-                                                 const Backup& backup, PartitionId id) {
-  const metadata::RemoteLog log = *backup.image.remote_logs.Find(id);
-  const LogCut& cut = backup.cuts.at(id);
-  const auto root = DecodeRoot(log.root);
-  if (!root) co_return std::unexpected(root.error());
-  const PartitionKeys keys{backup.image.bucket.origin, id};
-  ManifestRequest request{
-      .partition = id,
-      .names = std::make_shared<ObjectNames>(backup.image.partitions.Find(id)->leader_epoch + 1),
-      .current = root->manifest,
-      .end = log.end,
-      .edit = {.appended = cut.tail, .clean_end = log.clean_end}};
-  for (ManifestEntry& entry : request.edit.appended) {
-    entry.id = request.names->Next(host.random.Next());
-    const auto copied =
-        co_await CopyVerified(host, TailKey(folder, id, entry.base), entry, KeyOf(keys, entry));
-    if (!copied) co_return std::unexpected(copied.error());
-  }
-  auto manifest = co_await StoreManifest(host, keys, std::move(request), TierConfig().page_entries);
-  if (!manifest) co_return std::unexpected(manifest.error());
-  co_return ChangedLog(
-      log, *root,
-      {.end = cut.tail.back().end, .last_epoch = cut.tail_epoch, .manifest = *std::move(manifest)});
+class Adoption {
+ public:
+  Adoption(host::Host host, const Backup& backup, PartitionId id, TopicId copy)
+      : host_(host),
+        backup_(backup),
+        id_(id),
+        keys_{backup.image.bucket.origin, {copy, id.index}},
+        log_(*backup.image.remote_logs.Find(id)),
+        names_(std::make_shared<ObjectNames>(backup.image.partitions.Find(id)->leader_epoch + 1)) {}
+
+  host::Task<Result<metadata::RemoteLog>> Run(std::string folder);
+
+ private:
+  host::Task<Result<Bytes>> ReadLast(std::string key, ManifestEntry entry);
+  host::Task<Result<void>> ReadEndOfLog(std::optional<ObjectId> manifest);
+  host::Task<Result<void>> Append(ManifestEntry entry, Pieces content);
+
+  const host::Host host_;
+  const Backup& backup_;
+  const PartitionId id_;
+  const PartitionKeys keys_;
+  const metadata::RemoteLog log_;
+  const std::shared_ptr<ObjectNames> names_;
+  std::vector<ManifestEntry> appended_;
+  DataObject last_;
+};
+
+host::Task<Result<Bytes>> Adoption::ReadLast(std::string key, ManifestEntry entry) {
+  const auto content = co_await GetObject(*host_.objects, key);
+  if (!content) co_return content;
+  auto object = co_await host::Computed(
+      host_.work, [entry, bytes = *content] { return DecodeObject(entry, bytes); });
+  if (!object) co_return std::unexpected(object.error().While("verifying " + key));
+  last_ = *std::move(object);
+  co_return content;
 }
 
-host::Task<Result<void>> AdoptTail(host::Host host, std::string folder, Backup& backup,
-                                   PartitionId id) {
-  const auto log = co_await WithTail(host, std::move(folder), backup, id);
-  if (!log && !log.error().is_missing_or_corrupt()) co_return std::unexpected(log.error());
-  LogCut& cut = backup.cuts.at(id);
-  if (log) {
-    backup.image.remote_logs.Set(id, *log);
-  } else {
-    LOG(ERROR) << "the restore leaves out a partition's tail: " << log.error();
-    cut.missing_count = cut.tail.back().end - cut.tail.front().base;
-    cut.misses_transactions = true;
-    backup.fully_uploaded.erase(id);
+host::Task<Result<void>> Adoption::ReadEndOfLog(std::optional<ObjectId> manifest) {
+  const auto found =
+      co_await FindObject(LoaderFor(*host_.objects, keys_), manifest, EndsAbove(log_.end - 1));
+  Result<Bytes> read = found ? Result<Bytes>() : std::unexpected(found.error());
+  if (found && *found) read = co_await ReadLast(KeyOf(keys_, **found), **found);
+  // The restored partition reports the object, and nobody can read past it until that is settled.
+  if (read || read.error().is_missing_or_corrupt()) co_return Result<void>();
+  co_return std::unexpected(read.error());
+}
+
+host::Task<Result<void>> Adoption::Append(ManifestEntry entry, Pieces content) {
+  entry.id = names_->Next(host_.random.Next());
+  appended_.push_back(entry);
+  co_return co_await PutObject(*host_.objects, KeyOf(keys_, entry), std::move(content));
+}
+
+host::Task<Result<metadata::RemoteLog>> Adoption::Run(std::string folder) {
+  const auto root = DecodeRoot(log_.root);
+  if (!root) co_return std::unexpected(root.error());
+  const LogCut cut = backup_.CutOf(id_);
+  if (cut.tail.empty() && log_.is_empty()) co_return log_;
+  Result<void> step;
+  if (cut.tail.empty()) step = co_await ReadEndOfLog(root->manifest);
+  for (size_t i = 0; step && i < cut.tail.size(); ++i) {
+    const auto content = co_await ReadLast(TailKey(folder, id_, cut.tail[i].base), cut.tail[i]);
+    if (!content) co_return std::unexpected(content.error());
+    Pieces pieces{*content};
+    step = co_await Append(cut.tail[i], std::move(pieces));
   }
-  cut.tail.clear();
-  co_return Result<void>();
+  if (!step) co_return std::unexpected(step.error());
+  const Closing closing{.end = cut.tail.empty() ? log_.end : cut.tail.back().end,
+                        .epoch = cut.tail.empty() ? log_.last_epoch : cut.tail_epoch,
+                        .is_short = cut.tail.empty() && MayLackMarkers(backup_, id_),
+                        .resets_producers = keys_.partition != id_,
+                        .now = backup_.taken_at};
+  auto markers = BuildClosingObject(last_, closing);
+  if (markers && !PLANTED_BUG("restore: open transactions get no markers")) {
+    step = co_await Append(markers->entry, std::move(markers->content));
+  }
+  if (!step) co_return std::unexpected(step.error());
+  if (appended_.empty()) co_return log_;
+  ManifestRequest request{.partition = keys_.partition,
+                          .names = names_,
+                          .current = root->manifest,
+                          .end = log_.end,
+                          .edit = {.appended = appended_, .clean_end = log_.clean_end}};
+  auto manifest =
+      co_await StoreManifest(host_, keys_, std::move(request), TierConfig().page_entries);
+  if (!manifest) co_return std::unexpected(manifest.error());
+  co_return ChangedLog(log_, *root,
+                       {.end = appended_.back().end,
+                        .last_epoch = std::max(closing.epoch, LeaderEpoch(0)),
+                        .manifest = *std::move(manifest)});
 }
 
 host::Task<Result<void>> AdoptEach(host::Host host, std::string folder, Backup& backup,
                                    std::vector<PartitionId> partitions) {
   for (const PartitionId& id : partitions) {
-    if (auto adopted = co_await AdoptTail(host, folder, backup, id); !adopted) co_return adopted;
+    const auto adopted = co_await AdoptTail(host, folder, backup, id, id.topic);
+    if (!adopted) co_return adopted;
   }
   co_return Result<void>();
 }
 
 }  // namespace
 
+host::Task<Result<void>> AdoptTail(host::Host host, std::string folder, Backup& backup,
+                                   PartitionId id, TopicId copy) {
+  Adoption adoption(host, backup, id, copy);
+  const auto log = co_await adoption.Run(folder);
+  if (!log && !log.error().is_missing_or_corrupt()) co_return std::unexpected(log.error());
+  if (log) backup.image.remote_logs.Set(id, *log);
+  const auto cut = backup.cuts.find(id);
+  if (cut == backup.cuts.end() || cut->second.tail.empty()) co_return Result<void>();
+  const std::vector<ManifestEntry> tail = std::exchange(cut->second.tail, {});
+  if (log) co_return Result<void>();
+  LOG(ERROR) << "the restore leaves out a partition's tail: " << log.error();
+  cut->second.missing_count = tail.back().end - tail.front().base;
+  cut->second.misses_transactions = true;
+  backup.fully_uploaded.erase(id);
+  co_return co_await AdoptTail(host, std::move(folder), backup, id, copy);
+}
+
 host::Task<Result<void>> AdoptTails(host::Host host, std::string folder, Backup& backup) {
   std::vector<std::vector<PartitionId>> shares(kConcurrentAdoptions);
   size_t count = 0;
-  for (const auto& [id, cut] : backup.cuts) {
-    if (!cut.tail.empty()) shares[count++ % shares.size()].push_back(id);
+  for (const auto& [id, log] : backup.image.remote_logs) {
+    if (backup.CutOf(id).tail.empty() && !MayLackMarkers(backup, id)) continue;
+    shares[count++ % shares.size()].push_back(id);
   }
   std::vector<host::Task<Result<void>>> workers;
   for (std::vector<PartitionId>& share : shares) {

@@ -1,18 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes the tails of a backup part of their remote logs. One strand.
+// Makes ordinary remote logs of a backup's partitions, by appending their tails and the markers
+// that their transactions lack. One strand. `backup` outlives each task, and `folder` has its
+// tails.
 #pragma once
 
 #include <string>
 
-#include "common/base/error.h"
 #include "common/host/host.h"
 #include "common/host/task.h"
 #include "storage/features/tiering/backup/backup.h"
 
 namespace weir::tier {
 
-// Copies each tail from `folder` to its partition's objects, and writes a manifest with it. A tail
-// that is missing or corrupt is left out, which its cut then says. `backup` outlives the task.
+// Afterwards no cut of `backup` has a tail. One whose objects are missing or corrupt is left out,
+// and its cut says so.
 host::Task<Result<void>> AdoptTails(host::Host host, std::string folder, Backup& backup);
+
+// The same for one partition, whose remote log has been copied to the topic `copy`.
+host::Task<Result<void>> AdoptTail(host::Host host, std::string folder, Backup& backup,
+                                   PartitionId id, TopicId copy);
 
 }  // namespace weir::tier

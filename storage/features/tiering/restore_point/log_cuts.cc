@@ -45,8 +45,10 @@ Answer<void> LogCuts::Cut(const Key& key, LeaderEpoch epoch) {
   const log::Transactions::Facts& transactions = log.transactions().facts();
   Pending cut{epoch, log.end(), log.end(), transactions.changed_end};
   for (const auto& [producer, open] : transactions.open) {
-    cut.open.push_back({producer, open.first, cut.end, open.first});
     cut.stable_end = std::min(cut.stable_end, open.first);
+  }
+  for (const auto& [producer, open] : transactions.open) {
+    cut.open.push_back({producer, open.first, cut.end + std::ssize(cut.open), cut.stable_end});
   }
   if (auto held = holds_.extract(key)) cut.start_limit = std::move(held.mapped().start_limit);
   cut.upload_limit = uploader_.UploadExactlyTo(key.partition, cut.stable_end);

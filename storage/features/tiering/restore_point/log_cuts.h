@@ -54,7 +54,7 @@ class LogCuts {
     Offset end;
     // One past the last batch of any transaction.
     Offset transactions_end;
-    // With their markers at `end`.
+    // With the markers that a restore appends from `end` on.
     std::vector<log::AbortedTransaction> open = {};
     std::shared_ptr<const void> start_limit = {};
     std::shared_ptr<const void> upload_limit = {};
