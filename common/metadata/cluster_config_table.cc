@@ -242,6 +242,9 @@ std::vector<Definition> OfTieredStorage() {
              "How much of the most recent history a restore from the bucket may lack. Records of "
              "tiered topics are uploaded, and the metadata and group offsets are backed up, at "
              "least twice in this time. Milliseconds, from a second to a year."),
+      Number("weir.remote.backup.retention.ms", "-1", -1, 31'536'000'000,
+             "How long the bucket keeps a backup, and with it the records that have been deleted "
+             "since. Milliseconds, up to a year. -1 is 24 times weir.remote.loss.window.ms."),
       Number("weir.remote.scrub.bytes.per.second", "1048576", 0, int64_t{1} << 40,
              "How fast one node reads the objects in the bucket in the background, to verify their "
              "checksums. 0 turns that off. Missing objects are found in any case."),

@@ -119,6 +119,12 @@ Duration LossWindowOf(const Image& image) {
   return std::chrono::milliseconds(NumberIn(EffectiveClusterConfig(image, kLossWindow)));
 }
 
+Duration BackupRetentionOf(const Image& image) {
+  constexpr int kLossWindowsByDefault = 24;
+  const int64_t ms = NumberIn(EffectiveClusterConfig(image, kBackupRetention));
+  return ms < 0 ? LossWindowOf(image) * kLossWindowsByDefault : std::chrono::milliseconds(ms);
+}
+
 Answer<void> ValidateTiering(const Image& image, const TopicId& topic) {
   if (!IsTiered(image, topic)) return {};
   const Topic* named = image.topics.Find(topic);

@@ -12,6 +12,7 @@ namespace weir::metadata {
 
 inline constexpr std::string_view kRemoteStorageEnable = "remote.storage.enable";
 inline constexpr std::string_view kLossWindow = "weir.remote.loss.window.ms";
+inline constexpr std::string_view kBackupRetention = "weir.remote.backup.retention.ms";
 
 // A node that has a bucket lists this among its features when it registers. No cluster has a level
 // of it, so upgrades and Kafka's clients never see it.
@@ -37,6 +38,7 @@ int32_t TargetReplicationFactor(const Partition& partition);
 // TopicConfig::tiering.is_enabled, without reading the other settings.
 bool IsTiered(const Image& image, const TopicId& topic);
 Duration LossWindowOf(const Image& image);
+Duration BackupRetentionOf(const Image& image);
 
 // INVALID_CONFIG if `topic` is tiered and its settings contradict each other.
 Answer<void> ValidateTiering(const Image& image, const TopicId& topic);

@@ -39,11 +39,6 @@ metadata::Image WithoutMirrorSecrets(const metadata::Image& image) {
   return stripped;
 }
 
-std::string TextOf(const BackupName& name) {
-  return std::to_string(name.restore_count) + "-" + std::to_string(name.index.value()) + "-" +
-         std::to_string(name.taken_at.ms) + "-" + std::to_string(name.nonce);
-}
-
 Result<void> AddStoredCut(const node::v1::LogCut& stored, Backup& backup) {
   auto cut = DecodeCut(stored);
   if (!cut) return std::unexpected(cut.error());
@@ -70,15 +65,14 @@ SchemaPages SchemaPagesOf(const v1::Backup::SchemaPages& stored) {
 
 }  // namespace
 
-std::string BackupsFolder(const ClusterId& origin) { return origin.ToString() + "/backups/"; }
-
-std::string BackupKey(const ClusterId& origin, const BackupName& name) {
-  return BackupsFolder(origin) + TextOf(name);
+std::string TextOf(const BackupName& name) {
+  return std::to_string(name.restore_count) + "-" + std::to_string(name.index.value()) + "-" +
+         std::to_string(name.taken_at.ms) + "-" + std::to_string(name.nonce);
 }
 
-std::optional<BackupName> ParseBackupKey(const ClusterId& origin, std::string_view key) {
+std::optional<BackupName> ParseBackupName(std::string_view text) {
   std::vector<int64_t> fields;
-  for (const auto field : std::views::split(key.substr(key.rfind('/') + 1), '-')) {
+  for (const auto field : std::views::split(text, '-')) {
     const auto number = metadata::ParseNumber(std::string_view(field));
     if (!number) return std::nullopt;
     fields.push_back(*number);
@@ -88,8 +82,19 @@ std::optional<BackupName> ParseBackupKey(const ClusterId& origin, std::string_vi
                         .index = LogIndex(fields[1]),
                         .taken_at = {fields[2]},
                         .nonce = fields[3]};
-  if (BackupKey(origin, name) != key) return std::nullopt;
+  if (TextOf(name) != text) return std::nullopt;
   return name;
+}
+
+std::string BackupsFolder(const ClusterId& origin) { return origin.ToString() + "/backups/"; }
+
+std::string BackupKey(const ClusterId& origin, const BackupName& name) {
+  return BackupsFolder(origin) + TextOf(name);
+}
+
+std::optional<BackupName> ParseBackupKey(const ClusterId& origin, std::string_view key) {
+  const std::string folder = BackupsFolder(origin);
+  return key.starts_with(folder) ? ParseBackupName(key.substr(folder.size())) : std::nullopt;
 }
 
 std::string TailsFolder(const ClusterId& origin) { return origin.ToString() + "/tails/"; }
@@ -102,7 +107,7 @@ std::optional<BackupName> BackupOfTail(const ClusterId& origin, std::string_view
   const std::string folder = TailsFolder(origin);
   if (!key.starts_with(folder)) return std::nullopt;
   key.remove_prefix(folder.size());
-  return ParseBackupKey(origin, BackupsFolder(origin) + std::string(key.substr(0, key.find('/'))));
+  return ParseBackupName(key.substr(0, key.find('/')));
 }
 
 std::string TailKey(const std::string& folder, const PartitionId& id, Offset base) {
@@ -185,6 +190,7 @@ std::string EncodeBackup(const Backup& backup) {
   out.set_has_restore_point(backup.has_restore_point);
   for (const auto& [id, cut] : backup.cuts) *out.add_cuts() = EncodeCut(id, cut);
   if (backup.schemas.count > 0) PutSchemaPages(backup.schemas, *out.mutable_schemas());
+  if (backup.follows) out.set_follows(TextOf(*backup.follows));
   return Seal(EnvelopeKind::kBackup, out.SerializeAsString());
 }
 
@@ -207,6 +213,7 @@ Result<Backup> DecodeBackup(std::string_view bytes) {
     backup.fully_uploaded.insert(*id);
   }
   backup.schemas = SchemaPagesOf(stored.schemas());
+  backup.follows = ParseBackupName(stored.follows());
   backup.has_restore_point = stored.has_restore_point();
   for (const node::v1::LogCut& each : stored.cuts()) {
     if (auto added = AddStoredCut(each, backup); !added) return std::unexpected(added.error());

@@ -47,6 +47,11 @@ struct BackupName {
   auto operator<=>(const BackupName&) const = default;
 };
 
+// The last part of its key, by which operators choose it.
+std::string TextOf(const BackupName& name);
+// Nothing unless TextOf returns exactly this text.
+std::optional<BackupName> ParseBackupName(std::string_view text);
+
 // Ends with '/'.
 std::string BackupsFolder(const ClusterId& origin);
 std::string BackupKey(const ClusterId& origin, const BackupName& name);
@@ -121,6 +126,9 @@ struct Backup {
   std::map<PartitionId, LogCut> cuts = {};
   // They were read after all records of the backup were written.
   SchemaPages schemas = {};
+  // The newest backup that was complete before this one was registered. No backup from this one on
+  // has an older version of a remote log than that.
+  std::optional<BackupName> follows = {};
 
   LogCut CutOf(const PartitionId& id) const {
     const auto found = cuts.find(id);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "storage/features/tiering/tasks/object_requests.h"
@@ -52,13 +53,19 @@ host::Task<Result<Backup>> LoadBackup(host::Host host, ClusterId origin, BackupN
 host::Task<Result<BackupName>> StoreBackup(host::Host host, ClusterId origin, BackupName name,
                                            Backup backup) {
   if (!name.is_registered()) name.nonce = static_cast<uint32_t>(host.random.Next());
-  auto encode = [whole = std::move(backup)] {
-    return Pieces{Bytes::FromString(EncodeBackup(whole))};
-  };
-  Pieces content = co_await host::Computed(host.work, std::move(encode));
-  const auto stored =
-      co_await PutObject(*host.objects, BackupKey(origin, name), std::move(content));
+  auto encode = [whole = std::move(backup)] { return Bytes::FromString(EncodeBackup(whole)); };
+  const Bytes content = co_await host::Computed(host.work, std::move(encode));
+  const std::string key = BackupKey(origin, name);
+  Pieces pieces{content};
+  const auto stored = co_await PutObject(*host.objects, key, std::move(pieces));
   if (!stored) co_return std::unexpected(stored.error().While("writing a backup"));
+  const auto read = co_await GetObject(*host.objects, key);
+  if (!read) co_return std::unexpected(read.error().While("reading a new backup back"));
+  auto compare = [content, bytes = *read] { return content.view() == bytes.view(); };
+  if (!co_await host::Computed(host.work, std::move(compare))) {
+    std::ignore = co_await DeleteObject(*host.objects, key);
+    co_return Fail(Error::Kind::kCorrupt, "the bucket returns other bytes than were put in " + key);
+  }
   co_return name;
 }
 

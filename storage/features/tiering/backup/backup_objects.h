@@ -21,7 +21,8 @@ host::Task<Result<std::vector<std::string>>> ListTailsBefore(host::ObjectStore& 
 
 host::Task<Result<Backup>> LoadBackup(host::Host host, ClusterId origin, BackupName name);
 
-// Under `name`, which gets a new nonce unless it is registered. Returns the name.
+// Under `name`, which gets a new nonce unless it is registered. Reads it back, and returns the
+// name.
 host::Task<Result<BackupName>> StoreBackup(host::Host host, ClusterId origin, BackupName name,
                                            Backup backup);
 

@@ -152,8 +152,14 @@ host::Task<Result<void>> CollectSchemas(TaskScope& scope, const BackupSources& s
   co_return Result<void>();
 }
 
-// Returns the backup's name without its time. The image of the peers then has the registration.
-host::Task<Result<BackupName>> Register(TaskScope& scope, const BackupSources& sources) {
+struct Registration {
+  // Without its time.
+  BackupName name;
+  std::optional<BackupName> follows;
+};
+
+// Afterwards the image of the peers has the registration.
+host::Task<Result<Registration>> Register(TaskScope& scope, const BackupSources& sources) {
   const metadata::BucketClaim claim = sources.peers.image().bucket;
   const auto backups = co_await ListBackups(scope.store(), claim.origin);
   if (!backups) co_return std::unexpected(backups.error());
@@ -170,7 +176,9 @@ host::Task<Result<BackupName>> Register(TaskScope& scope, const BackupSources& s
   if (found == history.end())
     co_return Fail(Error::Kind::kUnavailable, "later backups overtook it");
   sources.schema_pages.NoteRegistration(history, token);
-  co_return BackupName{.restore_count = claim.restore_count, .index = found->index, .nonce = token};
+  co_return Registration{
+      .name = {.restore_count = claim.restore_count, .index = found->index, .nonce = token},
+      .follows = backups->empty() ? std::nullopt : std::optional(backups->back())};
 }
 
 }  // namespace
@@ -180,14 +188,16 @@ host::Task<Result<WrittenBackup>> WriteBackup(TaskScope& scope, BackupSources so
   const ClusterId origin = image.bucket.origin;
   BackupName name{.restore_count = image.bucket.restore_count, .index = image.index};
   const WallTime taken_at = scope.host().clock.WallNow();
+  std::optional<BackupName> follows;
   if (metadata::HasLosslessLevel(image)) {
     const auto registered = co_await Register(scope, sources);
     if (!registered) co_return std::unexpected(registered.error());
-    name = *registered;
+    name = registered->name;
+    follows = registered->follows;
     image = sources.peers.image();
   }
   name.taken_at = taken_at;
-  Backup backup{.taken_at = name.taken_at, .image = std::move(image)};
+  Backup backup{.taken_at = name.taken_at, .image = std::move(image), .follows = follows};
   backup.image.requests = {};
   Result<void> collected =
       co_await (NeedsRestorePoint(backup.image)

@@ -13,6 +13,7 @@
 #include "common/metadata/tiering.h"
 #include "storage/features/tiering/backup/backup_objects.h"
 #include "storage/features/tiering/maintenance/backup_guard.h"
+#include "storage/features/tiering/maintenance/backup_retention.h"
 #include "storage/features/tiering/maintenance/core/schedule.h"
 #include "storage/features/tiering/maintenance/standby_backups.h"
 #include "storage/features/tiering/maintenance/sweeper.h"
@@ -47,6 +48,7 @@ class Maintenance::Rounds {
   const Parts& parts_;
   MaintenanceSchedule schedule_;
   RemoteScrubber scrubber_;
+  BackupRetention retention_;
   Sweeper sweeper_;
   bool is_backing_up_ = false;
   bool is_sweeping_ = false;
@@ -113,9 +115,6 @@ host::Task<Result<WallTime>> Maintenance::Rounds::BackUpIfDue() {
   if (!written) co_return std::unexpected(written.error());
   status().backed_up_at = written->name.taken_at;
   if (round && !std::exchange(is_sweeping_, true)) {
-    for (const BackupName& backup : *backups) {
-      if (backup < written->name) round->older_backups.push_back(BackupKey(claim.origin, backup));
-    }
     sweep_scope_ = std::make_unique<TaskScope>(parts_.host);
     host::Spawn(SweepAfterGrace(std::move(*round), *written));
   }
@@ -134,29 +133,18 @@ host::Task<Result<SweepRound>> Maintenance::Rounds::PrepareSweep(std::vector<Bac
   const auto allowed =
       CheckSweepAllowed(backups, image, parts_.host.clock.WallNow(), schedule_.listing_interval);
   if (!allowed) co_return std::unexpected(allowed.error());
-  co_return SweepRound{.image = image,
-                       .topics = std::move(*topics),
-                       .older_backups = {},
-                       .listing_interval = schedule_.listing_interval};
+  co_return SweepRound{
+      .image = image, .topics = std::move(*topics), .listing_interval = schedule_.listing_interval};
 }
 
 // Backups go on meanwhile, however long it takes.
 host::Task<void> Maintenance::Rounds::SweepAfterGrace(SweepRound round, WrittenBackup written) {
   co_await sweep_scope_->Sleep(schedule_.grace);
+  Result<void> swept = co_await retention_.Plan(*sweep_scope_, std::move(written), round);
   if (PLANTED_BUG("tiering: the sweep uses a newer image than the backup")) {
-    round.image = parts_.metadata.image();
+    round.kept = round.image = parts_.metadata.image();
   }
-  Result<std::vector<std::string>> tails;
-  if (written.name.is_registered()) {
-    tails =
-        co_await ListTailsBefore(sweep_scope_->store(), round.image.bucket.origin, written.name);
-  }
-  if (tails) {
-    std::erase_if(*tails, [&](const std::string& key) { return written.schemas.HasKey(key); });
-    round.older_backups.insert(round.older_backups.end(), tails->begin(), tails->end());
-  }
-  auto swept = co_await sweeper_.Sweep(*sweep_scope_, std::move(round));
-  if (swept && !tails) swept = std::unexpected(tails.error());
+  if (swept) swept = co_await sweeper_.Sweep(*sweep_scope_, std::move(round));
   is_sweeping_ = false;
   RecordOutcome(status().sweep_error, swept, "cannot sweep the bucket");
   if (swept) status().swept_at = parts_.host.clock.WallNow();

@@ -50,31 +50,30 @@ class ListedKeys {
   size_t next_ = 0;
 };
 
-// Lives in the frame of SweepPartition.
-class PartitionSweep {
+// What one version of a partition's manifest references.
+class References {
  public:
-  PartitionSweep(host::ObjectStore& store, DeletionQueue& queue, const ReportSuspect& report,
-                 SweepTarget target)
-      : store_(store),
-        queue_(queue),
-        report_(report),
-        target_(std::move(target)),
-        loader_(LoaderFor(store, target_.keys)),
-        cursor_(loader_, target_.manifest) {}
+  References(host::ObjectStore& store, const PartitionKeys& keys, std::optional<ObjectId> manifest,
+             ReportSuspect report)
+      : partition_(keys.partition),
+        manifest_(manifest),
+        report_(std::move(report)),
+        loader_(LoaderFor(store, keys)),
+        cursor_(loader_, manifest) {}
 
-  host::Task<Result<bool>> Run(SweepScope scope);
-
- private:
   host::Task<Result<void>> ReadManifest(int32_t lowest_level);
-  host::Task<Result<void>> SweepManifests();
-  host::Task<Result<void>> SweepExpired();
-  host::Task<Result<void>> SweepData();
+  bool HasManifest(const ObjectId& id) const { return manifests_.contains(id); }
+  Offset first_base() const { return first_base_; }
+
+  // For each data object of a listing, in its order.
+  host::Task<Result<bool>> HasData(const ListedKeys::Entry& listed);
+  // Moves to the first referenced object that does not begin below `base`.
   host::Task<Result<void>> AdvanceTo(Offset base);
 
-  host::ObjectStore& store_;
-  DeletionQueue& queue_;
-  const ReportSuspect& report_;
-  const SweepTarget target_;
+ private:
+  const PartitionId partition_;
+  const std::optional<ObjectId> manifest_;
+  const ReportSuspect report_;
   const ManifestLoader loader_;
   // The root object and the pages.
   std::set<ObjectId> manifests_;
@@ -85,27 +84,12 @@ class PartitionSweep {
   // The referenced object that the listing has reached, and whether it was listed intact.
   std::optional<ManifestEntry> expected_;
   bool is_expected_listed_ = false;
-  bool has_unsettled_ = false;
 };
 
-host::Task<Result<bool>> PartitionSweep::Run(SweepScope scope) {
-  // The lowest pages list only data objects, which matter only for a complete listing.
-  auto done = co_await ReadManifest(scope == SweepScope::kEverything ? 1 : 2);
-  if (!done && done.error().kind != Error::Kind::kUnavailable) {
-    report_({.partition = target_.keys.partition, .reads_data = false});
-  }
-  if (PLANTED_BUG("tiering: the sweep goes on without the manifest")) done = {};
-  if (done) done = co_await SweepManifests();
-  if (done && scope == SweepScope::kExpired) done = co_await SweepExpired();
-  if (done && scope == SweepScope::kEverything) done = co_await SweepData();
-  if (!done) co_return std::unexpected(done.error());
-  co_return has_unsettled_;
-}
-
-host::Task<Result<void>> PartitionSweep::ReadManifest(int32_t lowest_level) {
-  if (!target_.manifest) co_return Result<void>();
-  manifests_ = {*target_.manifest};
-  std::vector<ObjectId> unread = {*target_.manifest};
+host::Task<Result<void>> References::ReadManifest(int32_t lowest_level) {
+  if (!manifest_) co_return Result<void>();
+  manifests_ = {*manifest_};
+  std::vector<ObjectId> unread = {*manifest_};
   while (!unread.empty()) {
     const ObjectId id = unread.back();
     unread.pop_back();
@@ -121,67 +105,17 @@ host::Task<Result<void>> PartitionSweep::ReadManifest(int32_t lowest_level) {
   co_return Result<void>();
 }
 
-host::Task<Result<void>> PartitionSweep::SweepManifests() {
-  ListedKeys listing(store_, target_.keys.ManifestFolder());
-  while (!queue_.has_given_up()) {
-    auto listed = co_await listing.Next();
-    if (!listed) co_return std::unexpected(listed.error());
-    if (!*listed) break;
-    const ObjectId& id = (*listed)->name.id;
-    if (manifests_.contains(id) || !target_.IsSettled(id)) continue;
-    co_await queue_.Add(std::move((*listed)->object.key));
-  }
-  co_return Result<void>();
+host::Task<Result<bool>> References::HasData(const ListedKeys::Entry& listed) {
+  const Offset base = listed.name.base.value_or(Offset());
+  if (auto moved = co_await AdvanceTo(base); !moved) co_return std::unexpected(moved.error());
+  if (!expected_ || expected_->base != base || expected_->id != listed.name.id) co_return false;
+  is_expected_listed_ = listed.object.size == expected_->object_bytes();
+  co_return true;
 }
 
-host::Task<Result<void>> PartitionSweep::SweepExpired() {
-  ListedKeys listing(store_, target_.keys.DataFolder());
-  while (!queue_.has_given_up()) {
-    auto listed = co_await listing.Next();
-    if (!listed) co_return std::unexpected(listed.error());
-    if (!*listed || (*listed)->name.base >= first_base_) break;
-    if (target_.IsSettled((*listed)->name.id)) {
-      co_await queue_.Add(std::move((*listed)->object.key));
-    } else {
-      has_unsettled_ = true;
-    }
-  }
-  co_return Result<void>();
-}
-
-host::Task<Result<void>> PartitionSweep::SweepData() {
-  ListedKeys listing(store_, target_.keys.DataFolder());
-  Offset reached;
-  while (!queue_.has_given_up()) {
-    auto listed = co_await listing.Next();
-    if (!listed) co_return std::unexpected(listed.error());
-    if (!*listed) co_return co_await AdvanceTo(Offset::Max());
-    auto& [object, name] = **listed;
-    // The manifest has moved on, so a key that comes late would seem unreferenced.
-    if (*name.base < reached) {
-      co_return Fail(Error::Kind::kInvalid, "the store listed " + object.key +
-                                                " out of order; it must list keys in ascending "
-                                                "order, as S3 does in general purpose buckets");
-    }
-    reached = *name.base;
-    if (auto advanced = co_await AdvanceTo(reached); !advanced) co_return advanced;
-    if (expected_ && expected_->base == reached && expected_->id == name.id) {
-      is_expected_listed_ = object.size == expected_->object_bytes();
-    } else if (target_.IsSettled(name.id)) {
-      co_await queue_.Add(std::move(object.key));
-    } else if (reached < target_.end) {
-      has_unsettled_ = true;
-    }
-  }
-  co_return Result<void>();
-}
-
-// Moves to the first referenced object that does not begin below `base`.
-host::Task<Result<void>> PartitionSweep::AdvanceTo(Offset base) {
+host::Task<Result<void>> References::AdvanceTo(Offset base) {
   while (!has_cursor_ended_ && (!expected_ || expected_->base < base)) {
-    if (expected_ && !is_expected_listed_) {
-      report_({target_.keys.partition, expected_->base, expected_->end});
-    }
+    if (expected_ && !is_expected_listed_) report_({partition_, expected_->base, expected_->end});
     const auto next = co_await cursor_.NextObject();
     if (!next) co_return std::unexpected(next.error());
     expected_ = *next;
@@ -191,12 +125,132 @@ host::Task<Result<void>> PartitionSweep::AdvanceTo(Offset base) {
   co_return Result<void>();
 }
 
+// Lives in the frame of SweepPartition.
+class PartitionSweep {
+ public:
+  PartitionSweep(host::ObjectStore& store, DeletionQueue& queue, const ReportSuspect& report,
+                 const SweepTargets& targets)
+      : store_(store),
+        queue_(queue),
+        report_(report),
+        targets_(targets),
+        keys_(targets.current.keys),
+        current_(store, keys_, targets.current.manifest, report),
+        kept_(store, keys_,
+              targets.kept.manifest != targets.current.manifest ? targets.kept.manifest
+                                                                : std::nullopt,
+              [](const ScrubRange& /*range*/) {}) {}
+
+  host::Task<Result<bool>> Run(SweepScope scope);
+
+ private:
+  host::Task<Result<void>> SweepManifests();
+  host::Task<Result<void>> SweepExpired();
+  host::Task<Result<void>> SweepData();
+  Result<void> UnlessKeptIsLost(const Error& error);
+  bool IsSettled(const ObjectId& id) const {
+    return !is_kept_lost_ && targets_.current.IsSettled(id) && targets_.kept.IsSettled(id);
+  }
+
+  host::ObjectStore& store_;
+  DeletionQueue& queue_;
+  const ReportSuspect& report_;
+  const SweepTargets targets_;
+  const PartitionKeys keys_;
+  References current_;
+  References kept_;
+  bool is_kept_lost_ = false;
+  bool has_unsettled_ = false;
+};
+
+host::Task<Result<bool>> PartitionSweep::Run(SweepScope scope) {
+  // The lowest pages list only data objects, which matter only for a complete listing.
+  const int32_t lowest_level = scope == SweepScope::kEverything ? 1 : 2;
+  auto done = co_await current_.ReadManifest(lowest_level);
+  if (!done && done.error().kind != Error::Kind::kUnavailable) {
+    report_({.partition = keys_.partition, .reads_data = false});
+  }
+  if (PLANTED_BUG("tiering: the sweep goes on without the manifest")) done = {};
+  if (!done) co_return std::unexpected(done.error());
+  done = co_await kept_.ReadManifest(lowest_level);
+  if (!done) done = UnlessKeptIsLost(done.error());
+  if (done) done = co_await SweepManifests();
+  if (done && scope == SweepScope::kExpired) done = co_await SweepExpired();
+  if (done && scope == SweepScope::kEverything) done = co_await SweepData();
+  if (!done) co_return std::unexpected(done.error());
+  co_return has_unsettled_;
+}
+
+// A later backup may need any object then, so nothing is deleted until this one has expired.
+Result<void> PartitionSweep::UnlessKeptIsLost(const Error& error) {
+  if (!error.is_missing_or_corrupt()) return std::unexpected(error);
+  is_kept_lost_ = has_unsettled_ = true;
+  return {};
+}
+
+host::Task<Result<void>> PartitionSweep::SweepManifests() {
+  ListedKeys listing(store_, keys_.ManifestFolder());
+  while (!queue_.has_given_up()) {
+    auto listed = co_await listing.Next();
+    if (!listed) co_return std::unexpected(listed.error());
+    if (!*listed) break;
+    const ObjectId& id = (*listed)->name.id;
+    if (current_.HasManifest(id) || kept_.HasManifest(id) || !IsSettled(id)) continue;
+    co_await queue_.Add(std::move((*listed)->object.key));
+  }
+  co_return Result<void>();
+}
+
+host::Task<Result<void>> PartitionSweep::SweepExpired() {
+  const Offset first_base = std::min(current_.first_base(), kept_.first_base());
+  ListedKeys listing(store_, keys_.DataFolder());
+  while (!queue_.has_given_up()) {
+    auto listed = co_await listing.Next();
+    if (!listed) co_return std::unexpected(listed.error());
+    if (!*listed || (*listed)->name.base >= first_base) break;
+    if (IsSettled((*listed)->name.id)) {
+      co_await queue_.Add(std::move((*listed)->object.key));
+    } else {
+      has_unsettled_ = true;
+    }
+  }
+  co_return Result<void>();
+}
+
+host::Task<Result<void>> PartitionSweep::SweepData() {
+  ListedKeys listing(store_, keys_.DataFolder());
+  Offset reached;
+  while (!queue_.has_given_up()) {
+    auto listed = co_await listing.Next();
+    if (!listed) co_return std::unexpected(listed.error());
+    if (!*listed) co_return co_await current_.AdvanceTo(Offset::Max());
+    auto& [object, name] = **listed;
+    // The manifest has moved on, so a key that comes late would seem unreferenced.
+    if (*name.base < reached) {
+      co_return Fail(Error::Kind::kInvalid, "the store listed " + object.key +
+                                                " out of order; it must list keys in ascending "
+                                                "order, as S3 does in general purpose buckets");
+    }
+    reached = *name.base;
+    Result<bool> is_referenced = co_await current_.HasData(**listed);
+    if (is_referenced == false && !is_kept_lost_) is_referenced = co_await kept_.HasData(**listed);
+    if (!is_referenced) co_return std::unexpected(is_referenced.error());
+    if (*is_referenced) continue;
+    if (IsSettled(name.id)) {
+      co_await queue_.Add(std::move(object.key));
+    } else if (reached < targets_.kept.end) {
+      has_unsettled_ = true;
+    }
+  }
+  co_return Result<void>();
+}
+
 }  // namespace
 
 host::Task<Result<bool>> SweepPartition(host::ObjectStore& store, DeletionQueue& queue,
-                                        const ReportSuspect& report, SweepTarget target,
+                                        const ReportSuspect& report, SweepTargets targets,
                                         SweepScope scope) {
-  PartitionSweep sweep(store, queue, report, std::move(target));
+  PartitionSweep sweep(store, queue, report, targets);
   co_return co_await sweep.Run(scope);
 }
 

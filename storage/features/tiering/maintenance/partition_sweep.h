@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the garbage of one partition, by comparing listings with its manifest. It holds one page of
-// each, and the names of the manifest's pages. One strand.
+// Finds the garbage of one partition, by comparing listings with its manifests. It holds one page
+// of each, and the names of the manifests' pages. One strand.
 #pragma once
 
 #include <functional>
@@ -25,10 +25,10 @@ struct ScrubRange {
 // Hears of referenced objects that seem to be missing or to have the wrong size.
 using ReportSuspect = std::function<void(const ScrubRange&)>;
 
-// Adds the garbage to `queue`, but nothing if the manifest cannot be read. Returns
+// Adds the garbage to `queue`, but nothing if a manifest cannot be read. Returns
 // SweptPartition::has_unsettled. The references outlive the task.
 host::Task<Result<bool>> SweepPartition(host::ObjectStore& store, DeletionQueue& queue,
-                                        const ReportSuspect& report, SweepTarget target,
+                                        const ReportSuspect& report, SweepTargets targets,
                                         SweepScope scope);
 
 // Adds every object of a deleted topic to `queue`.

@@ -44,6 +44,8 @@ host::Task<Result<void>> Sweeper::Sweep(TaskScope& scope, SweepRound round) {
   // First, because the rest of the round makes them incomplete.
   for (const std::string& key : round.older_backups) co_await pass.queue.Add(key);
   co_await pass.queue.Flush();
+  if (pass.queue.error()) co_return std::unexpected(*pass.queue.error());
+  for (const std::string& key : round.older_tails) co_await pass.queue.Add(key);
   Result<void> result;
   for (const TopicId& topic : round.topics) {
     round.image.ForEachPartition(
@@ -85,18 +87,21 @@ host::Task<Result<void>> Sweeper::SweepPartitions(Pass& pass) {
 host::Task<Result<void>> Sweeper::SweepIfChanged(Pass& pass, PartitionId id) {
   const auto target = SweepTarget::Of(pass.round.image, id);
   if (!target) co_return std::unexpected(target.error());
+  const auto kept = SweepTarget::Of(pass.round.kept, id);
+  if (!kept) co_return std::unexpected(kept.error());
+  const SweepTargets targets{*target, *kept};
   const auto found = swept_.find(id);
   const SweptPartition* last = found == swept_.end() ? nullptr : &found->second;
   const Instant now = pass.scope.host().clock.Now();
-  const SweepScope scope = ChooseSweepScope(*target, last, now, pass.round.listing_interval);
+  const SweepScope scope = ChooseSweepScope(targets, last, now, pass.round.listing_interval);
   if (scope == SweepScope::kNothing) {
     pass.swept[id] = *last;
     co_return Result<void>();
   }
   const auto has_unsettled =
-      co_await SweepPartition(pass.scope.store(), pass.queue, report_, *target, scope);
+      co_await SweepPartition(pass.scope.store(), pass.queue, report_, targets, scope);
   if (!has_unsettled) co_return std::unexpected(has_unsettled.error());
-  pass.swept[id] = {*target, scope == SweepScope::kEverything ? now : last->listed_at,
+  pass.swept[id] = {targets, scope == SweepScope::kEverything ? now : last->listed_at,
                     *has_unsettled};
   co_return Result<void>();
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Deletes what a backup does not reference, and what no later commit can. It remembers what it has
+// Deletes what no kept backup references, and what no later commit can. It remembers what it has
 // swept, so that a round costs requests only for the partitions that changed. One strand.
 #pragma once
 
@@ -23,8 +23,12 @@ struct SweepRound {
   // The topics that had a folder before `image` was the controller's latest. One that the image
   // lacks was deleted, so no later backup has it either.
   std::vector<TopicId> topics;
-  // Their keys, and those of their tails.
-  std::vector<std::string> older_backups;
+  // No backup that stays has an older version of a remote log. Nothing is deleted of a partition
+  // that it lacks.
+  metadata::Image kept = {};
+  // The keys of the backups that go, and those of their tails.
+  std::vector<std::string> older_backups = {};
+  std::vector<std::string> older_tails = {};
   Duration listing_interval{};
 };
 

@@ -1,30 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/tiering/maintenance/core/garbage.h"
 
-#include <glog/logging.h>
-
 #include <algorithm>
 
 #include "common/base/planted_bug.h"
 #include "storage/features/tiering/core/root.h"
 
 namespace weir::tier {
+namespace {
+
+SweepScope ScopeOfChange(const SweepTarget& last, const SweepTarget& target, bool has_unsettled) {
+  if (target.leader_epoch != last.leader_epoch) return SweepScope::kEverything;
+  if (target.generation == last.generation) return SweepScope::kNothing;
+  if (target.discard_count != last.discard_count || has_unsettled || !target.manifest) {
+    return SweepScope::kEverything;
+  }
+  // Objects may also have come and expired since the partition was empty.
+  const bool has_expired = !last.manifest || target.oldest_end != last.oldest_end;
+  return has_expired ? SweepScope::kExpired : SweepScope::kManifests;
+}
+
+}  // namespace
 
 Result<SweepTarget> SweepTarget::Of(const metadata::Image& image, const PartitionId& id) {
   const metadata::Partition* partition = image.partitions.Find(id);
-  CHECK(partition != nullptr) << id;
   const metadata::RemoteLog* found = image.remote_logs.Find(id);
   const metadata::RemoteLog remote = found == nullptr ? metadata::RemoteLog() : *found;
   const auto root = DecodeRoot(remote.root);
   if (!root) return std::unexpected(root.error());
-  return SweepTarget{.keys = {image.bucket.origin, id},
-                     .generation = remote.generation,
-                     .leader_epoch = partition->leader_epoch,
-                     .manifest = root->manifest,
-                     .floor = root->floor,
-                     .discard_count = root->discard_count,
-                     .oldest_end = root->oldest.end,
-                     .end = remote.end};
+  return SweepTarget{
+      .keys = {image.bucket.origin, id},
+      .generation = remote.generation,
+      .leader_epoch = partition != nullptr ? partition->leader_epoch : LeaderEpoch(0),
+      .manifest = root->manifest,
+      .floor = root->floor,
+      .discard_count = root->discard_count,
+      .oldest_end = root->oldest.end,
+      .end = remote.end};
 }
 
 // The controller accepts no commit from an earlier leader epoch.
@@ -36,18 +48,11 @@ bool SweepTarget::IsSettled(const ObjectId& id) const {
   return id.serial < std::max(floor, Serial{leader_epoch, 0});
 }
 
-SweepScope ChooseSweepScope(const SweepTarget& target, const SweptPartition* last, Instant now,
+SweepScope ChooseSweepScope(const SweepTargets& targets, const SweptPartition* last, Instant now,
                             Duration listing_interval) {
   if (last == nullptr || now - last->listed_at >= listing_interval) return SweepScope::kEverything;
-  if (target.leader_epoch != last->target.leader_epoch) return SweepScope::kEverything;
-  if (target.generation == last->target.generation) return SweepScope::kNothing;
-  if (target.discard_count != last->target.discard_count || last->has_unsettled ||
-      !target.manifest) {
-    return SweepScope::kEverything;
-  }
-  // Objects may also have come and expired since the partition was empty.
-  const bool has_expired = !last->target.manifest || target.oldest_end != last->target.oldest_end;
-  return has_expired ? SweepScope::kExpired : SweepScope::kManifests;
+  return std::max(ScopeOfChange(last->targets.current, targets.current, last->has_unsettled),
+                  ScopeOfChange(last->targets.kept, targets.kept, last->has_unsettled));
 }
 
 }  // namespace weir::tier

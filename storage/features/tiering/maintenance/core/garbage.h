@@ -15,7 +15,7 @@ namespace weir::tier {
 
 // A partition as the image of a backup describes it.
 struct SweepTarget {
-  // The partition exists. One that was never tiered references nothing.
+  // One that was never tiered references nothing. Of one that does not exist, nothing is settled.
   static Result<SweepTarget> Of(const metadata::Image& image, const PartitionId& id);
 
   // Whether an object that the manifest does not reference can never be committed any more.
@@ -32,9 +32,16 @@ struct SweepTarget {
   Offset end;
 };
 
+// An object is garbage only if it is for both: a rebuilt manifest can reference one anew.
+struct SweepTargets {
+  SweepTarget current;
+  // As of the oldest backup that is kept.
+  SweepTarget kept;
+};
+
 // What the last successful sweep of a partition left.
 struct SweptPartition {
-  SweepTarget target;
+  SweepTargets targets;
   // When its data objects were last listed completely.
   Instant listed_at;
   // It had unreferenced objects below its end that were not settled.
@@ -51,7 +58,7 @@ enum class SweepScope {
 };
 
 // `last` is null if the partition has not been swept by this process, or if that failed.
-SweepScope ChooseSweepScope(const SweepTarget& target, const SweptPartition* last, Instant now,
+SweepScope ChooseSweepScope(const SweepTargets& targets, const SweptPartition* last, Instant now,
                             Duration listing_interval);
 
 }  // namespace weir::tier

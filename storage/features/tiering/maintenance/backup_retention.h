@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides which backups a sweep deletes, and keeps it away from all that the others reference
+// (docs/design/restore.md#several-backups). One strand.
+#pragma once
+
+#include <map>
+#include <set>
+#include <span>
+#include <vector>
+
+#include "common/host/task.h"
+#include "storage/features/tiering/backup/backup.h"
+#include "storage/features/tiering/maintenance/sweeper.h"
+#include "storage/features/tiering/tasks/task_scope.h"
+
+namespace weir::tier {
+
+// The first of `backups` that was taken within `retention` before `written`, or else that one. A
+// backup from the future keeps nothing, or one wrong clock could stop the sweep for good.
+BackupName OldestKept(std::span<const BackupName> backups, const BackupName& written,
+                      Duration retention);
+
+class BackupRetention {
+ public:
+  // Completes `round`, which has the image and the topics from before the backup `written`.
+  host::Task<Result<void>> Plan(TaskScope& scope, WrittenBackup written, SweepRound& round);
+
+ private:
+  host::Task<Result<void>> SpareDeletedTopics(TaskScope& scope, std::vector<BackupName> kept,
+                                              SweepRound& round);
+
+  // Of the kept backups that it has had to read.
+  std::map<BackupName, std::set<TopicId>> topics_;
+};
+
+}  // namespace weir::tier
