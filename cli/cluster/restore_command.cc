@@ -58,7 +58,8 @@ Json RestoreAsJson(const RestoreReport& report, const std::string& status) {
                             {"bytes", partition.bytes()},
                             {"complete_until", CompleteUntil(partition, nullptr)},
                             {"aborted_transactions", partition.aborted_transaction_count()},
-                            {"missing_offsets", partition.missing_count()}});
+                            {"missing_offsets", partition.missing_count()},
+                            {"unavailable", partition.unavailable()}});
     }
     out["topics"].push_back({{"topic", topic.topic()},
                              {"tiered", topic.tiered()},
@@ -87,9 +88,11 @@ void PrintRestore(const Common& common, const RestoreReport& report) {
       restored.Add({topic.topic(), partition.partition(), partition.start_offset(),
                     partition.end_offset(), FormatBytes(partition.bytes()),
                     CompleteUntil(partition, "unknown")});
-      if (partition.aborted_transaction_count() == 0 && partition.missing_count() == 0) continue;
-      left_out.Add({topic.topic(), partition.partition(), partition.aborted_transaction_count(),
-                    partition.missing_count()});
+      const Json missing =
+          partition.unavailable() ? Json("unknown") : Json(partition.missing_count());
+      if (partition.aborted_transaction_count() == 0 && missing == 0) continue;
+      left_out.Add(
+          {topic.topic(), partition.partition(), partition.aborted_transaction_count(), missing});
     }
     if (!topic.tiered()) empty.Add({topic.topic(), topic.partition_count()});
     if (topic.replication_factor() < topic.original_replication_factor()) {

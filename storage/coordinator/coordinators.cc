@@ -163,12 +163,11 @@ void Coordinators::ReadGroupsSnapshot(const PartitionId& id, uint64_t snapshot, 
            });
 }
 
-void Coordinators::PauseCommits(const PartitionId& id, uint64_t pause, Duration lease,
-                                Callback<void(Answer<void>)> done) {
+void Coordinators::PauseCommits(const PartitionId& id, PauseRequest request, PauseCallback done) {
   AtKeeper(id, std::move(done), [=](Coordinators& there, auto back) {
     MarkerDelivery* delivery = Find(there.deliveries_, id);
     if (delivery == nullptr) return back(std::unexpected(there.WhyNotActive(id)));
-    delivery->Pause(pause, lease, std::move(back));
+    delivery->Pause(request, std::move(back));
   });
 }
 

@@ -59,8 +59,7 @@ class Coordinators final : public Desk {
   void ReadGroupsSnapshot(const PartitionId& id, uint64_t snapshot, bool is_first,
                           Callback<void(Answer<group::State>)> done);
   // As in MarkerDelivery, for a partition of __transaction_state that this node coordinates.
-  void PauseCommits(const PartitionId& id, uint64_t pause, Duration lease,
-                    Callback<void(Answer<void>)> done);
+  void PauseCommits(const PartitionId& id, PauseRequest request, PauseCallback done);
   void ResumeCommits(const PartitionId& id, uint64_t pause, Callback<void(Answer<void>)> done);
 
   TransactionGate& gate() { return gate_; }

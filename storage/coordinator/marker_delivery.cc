@@ -41,15 +41,16 @@ bool MarkerDelivery::Leads() const {
          home->leader_epoch.value() == coordinator_.position().epoch;
 }
 
-void MarkerDelivery::Pause(uint64_t id, Duration lease, Callback<void(Answer<void>)> done) {
+void MarkerDelivery::Pause(PauseRequest request, PauseCallback done) {
   if (!Leads()) return done(Refuse(ErrorCode::kNotCoordinator, "its coordinator is changing"));
   if (pause_) return done(Refuse(ErrorCode::kConcurrentTransactions, "another backup is running"));
-  const bool withholds = lease > Duration();
-  pause_.emplace(id, coordinator_.position().epoch, withholds, std::move(done));
+  const bool withholds = request.lease > Duration();
+  pause_.emplace(request.id, coordinator_.position().epoch, withholds, request.is_partial,
+                 std::move(done));
   for (const auto& [each, delivery] : deliveries_) {
     if (delivery.request.commits()) pause_->awaited.insert(each);
   }
-  Later(withholds ? lease : kDrainPatience, [this, id, withholds] {
+  Later(withholds ? request.lease : kDrainPatience, [this, id = request.id, withholds] {
     if (pause_ && pause_->withholds == withholds) Resume(id);
   });
   CheckDrained();
@@ -74,18 +75,22 @@ bool MarkerDelivery::IsPaused() const {
 
 void MarkerDelivery::CheckDrained() {
   if (!pause_ || !pause_->drained) return;
-  auto is_restorable = [&](const TopicPartition& each) {
-    return IsRestorable(peers_.image(), each);
-  };
   std::erase_if(pause_->awaited, [&](const std::string& id) {
     const auto delivery = deliveries_.find(id);
-    return delivery != deliveries_.end() &&
-           std::ranges::none_of(delivery->second.left, is_restorable);
+    if (delivery == deliveries_.end()) return false;
+    const bool is_stuck = pause_->is_partial && delivery->second.pause > Duration();
+    for (const TopicPartition& each : delivery->second.left) {
+      if (!IsRestorable(peers_.image(), each)) continue;
+      if (!is_stuck) return false;
+      pause_->unmarked.insert(each.IdIn(peers_.image()).value_or(PartitionId()));
+    }
+    return true;
   });
   if (!pause_->awaited.empty()) return;
   auto drained = std::exchange(pause_->drained, nullptr);
+  std::set<PartitionId> unmarked = std::move(pause_->unmarked);
   if (!pause_->withholds) pause_.reset();
-  drained({});
+  drained(std::move(unmarked));
 }
 
 void MarkerDelivery::Begin(const std::string& id) {

@@ -16,6 +16,16 @@
 
 namespace weir::coordinator {
 
+struct PauseRequest {
+  uint64_t id = 0;
+  Duration lease{};
+  // It does not wait for a partition that has already failed to take its marker.
+  bool is_partial = false;
+};
+
+// Gets the partitions for which a partial pause has not waited.
+using PauseCallback = Callback<void(Answer<std::set<PartitionId>>)>;
+
 class MarkerDelivery {
  public:
   // Both outlive it.
@@ -24,7 +34,7 @@ class MarkerDelivery {
   // Withholds the markers of later commits for at most `lease`. `done` comes when the earlier ones
   // are in all partitions that a restore brings back, so no transaction is half committed there.
   // Without a lease it withholds nothing, and only waits for those for a second.
-  void Pause(uint64_t id, Duration lease, Callback<void(Answer<void>)> done);
+  void Pause(PauseRequest request, PauseCallback done);
   // Returns whether that pause has lasted until now.
   bool Resume(uint64_t id);
 
@@ -41,11 +51,13 @@ class MarkerDelivery {
     uint64_t id = 0;
     int64_t epoch = 0;
     bool withholds = false;
+    bool is_partial = false;
     // Empty once it has been called.
-    Callback<void(Answer<void>)> drained;
+    PauseCallback drained;
     // The transactional ids whose markers it waits for, and those that wait for it.
     std::set<std::string> awaited;
     std::set<std::string> withheld;
+    std::set<PartitionId> unmarked;
   };
 
   bool IsPaused() const;

@@ -38,6 +38,7 @@ BackgroundWork::BackgroundWork(const ShardTier::Parts& parts, ShardTier::Backgro
                         .back_up_features = background_.back_up_features,
                         .schema_archive = background_.schema_archive(),
                         .schema_pages = schema_pages_,
+                        .failures = backup_failures_,
                         .catch_up = std::bind_front(&BackgroundWork::CatchUp, this),
                         .register_backup = std::bind_front(&BackgroundWork::RegisterBackup, this),
                         .offset_bytes_max = parts_.config.backup_bytes},

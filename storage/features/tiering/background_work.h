@@ -6,7 +6,7 @@
 #include <memory>
 #include <optional>
 
-#include "storage/features/tiering/backup/schema_pages.h"
+#include "storage/features/tiering/backup/backup_sources.h"
 #include "storage/features/tiering/claim/claim_monitor.h"
 #include "storage/features/tiering/compaction/remote_compactor.h"
 #include "storage/features/tiering/maintenance/maintenance.h"
@@ -39,6 +39,7 @@ class BackgroundWork {
   const ClaimMonitor& claim_;
   RemoteCompactor compactor_;
   SchemaPageWriter schema_pages_;
+  BackupFailures backup_failures_;
   std::optional<Maintenance> maintenance_;
   Lifetime lifetime_;
 };

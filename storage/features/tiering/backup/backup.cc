@@ -123,6 +123,7 @@ node::v1::LogCut EncodeCut(const PartitionId& id, const LogCut& cut) {
   out.set_open_transaction_count(cut.open_transaction_count);
   out.set_missing_count(cut.missing_count);
   out.set_misses_transactions(cut.misses_transactions);
+  out.set_is_unavailable(cut.is_unavailable);
   return out;
 }
 
@@ -130,7 +131,8 @@ Result<LogCut> DecodeCut(const node::v1::LogCut& stored) {
   LogCut cut{.tail_epoch = LeaderEpoch(stored.tail_epoch()),
              .open_transaction_count = stored.open_transaction_count(),
              .missing_count = stored.missing_count(),
-             .misses_transactions = stored.misses_transactions()};
+             .misses_transactions = stored.misses_transactions(),
+             .is_unavailable = stored.is_unavailable()};
   if (stored.tail().empty()) return cut;
   auto tail = DecodeManifest(stored.tail());
   if (!tail) return std::unexpected(tail.error());
@@ -190,6 +192,7 @@ std::string EncodeBackup(const Backup& backup) {
   out.set_has_restore_point(backup.has_restore_point);
   for (const auto& [id, cut] : backup.cuts) *out.add_cuts() = EncodeCut(id, cut);
   if (backup.schemas.count > 0) PutSchemaPages(backup.schemas, *out.mutable_schemas());
+  for (const PartitionId& id : backup.unavailable) partition::PutId(id, out.add_unavailable());
   if (backup.follows) out.set_follows(TextOf(*backup.follows));
   return Seal(EnvelopeKind::kBackup, out.SerializeAsString());
 }
@@ -211,6 +214,9 @@ Result<Backup> DecodeBackup(std::string_view bytes) {
     const auto id = partition::IdOf(each);
     if (!id) return Malformed(EnvelopeKind::kBackup, "a topic id does not have 16 bytes");
     backup.fully_uploaded.insert(*id);
+  }
+  for (const v1::Backup::Partition& each : stored.unavailable()) {
+    backup.unavailable.insert(partition::IdOf(each).value_or(PartitionId()));
   }
   backup.schemas = SchemaPagesOf(stored.schemas());
   backup.follows = ParseBackupName(stored.follows());

@@ -81,7 +81,10 @@ struct LogCut {
   // Offsets that are in neither the remote log nor the tail, and whether transactions have some.
   int64_t missing_count = 0;
   bool misses_transactions = false;
+  // It had no working leader, so it is not known how many offsets it lacks.
+  bool is_unavailable = false;
 
+  bool is_short() const { return missing_count > 0 || is_unavailable; }
   bool operator==(const LogCut&) const = default;
 };
 
@@ -129,6 +132,8 @@ struct Backup {
   // The newest backup that was complete before this one was registered. No backup from this one on
   // has an older version of a remote log than that.
   std::optional<BackupName> follows = {};
+  // Partitions of internal topics. What they store is as in an earlier backup.
+  std::set<PartitionId> unavailable = {};
 
   LogCut CutOf(const PartitionId& id) const {
     const auto found = cuts.find(id);

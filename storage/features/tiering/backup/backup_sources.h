@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 
 #include "common/base/callback.h"
 #include "common/base/error.h"
@@ -22,6 +23,12 @@ class InternalClient;
 
 namespace weir::tier {
 
+// Since when a node has failed to write the successor of one backup.
+struct BackupFailures {
+  std::optional<BackupName> after;
+  std::optional<Instant> since;
+};
+
 // Whatever it refers to outlives the backup's task.
 struct BackupSources {
   coordinator::Peers& peers;
@@ -30,6 +37,7 @@ struct BackupSources {
   std::function<host::Task<Result<v1::Backup>>(metadata::Image)> back_up_features;
   storage::SchemaArchive& schema_archive;
   SchemaPageWriter& schema_pages;
+  BackupFailures& failures;
   // Completes when the image of `peers` has all that the controller had committed before the call.
   std::function<void(Callback<void(Result<void>)>)> catch_up;
   // Completes when that image has the token in its history of backups.

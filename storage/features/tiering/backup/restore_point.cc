@@ -52,6 +52,29 @@ std::set<PartitionId> TieredPartitionsOf(const metadata::Image& image) {
   return partitions;
 }
 
+// A route's target then has no copy of an offset that the restored source gives out anew.
+std::vector<std::set<PartitionId>> TargetsBeforeSources(const metadata::Image& image,
+                                                        const std::set<PartitionId>& tiered) {
+  std::map<std::string, size_t> waves_by_topic;
+  // Routes form no cycle, so each round settles one more link of the longest chain.
+  for (bool has_changed = true; std::exchange(has_changed, false);) {
+    for (const auto& [name, route] : image.routes) {
+      size_t wave = waves_by_topic[route.invalid_target] + 1;
+      for (const auto& rule : route.rules) wave = std::max(wave, waves_by_topic[rule.target] + 1);
+      if (wave <= waves_by_topic[route.source] || wave > image.routes.size()) continue;
+      waves_by_topic[route.source] = wave;
+      has_changed = true;
+    }
+  }
+  std::vector<std::set<PartitionId>> waves;
+  for (const PartitionId& id : tiered) {
+    const size_t wave = waves_by_topic[image.topics.Find(id.topic)->name];
+    waves.resize(std::max(waves.size(), wave + 1));
+    waves[wave].insert(id);
+  }
+  return waves;
+}
+
 std::string PartitionName(const metadata::Image& image, const PartitionId& id) {
   return image.topics.Find(id.topic)->name + "-" + std::to_string(id.index.value());
 }
@@ -77,16 +100,24 @@ bool NeedsRestorePoint(const metadata::Image& image) {
   return metadata::HasLosslessLevel(image) && !image.remote_logs.empty();
 }
 
-RestorePoint::RestorePoint(TaskScope& scope, const BackupSources& sources, Backup& backup)
+RestorePoint::RestorePoint(TaskScope& scope, const BackupSources& sources, Backup& backup,
+                           bool is_partial)
     : scope_(scope),
       sources_(sources),
       backup_(backup),
       id_(scope.host().random.Next() | 1),
+      is_partial_(is_partial),
       transaction_logs_(PartitionsOfInternal(backup.image, metadata::kTransactionsTopic)),
       group_logs_(PartitionsOfInternal(backup.image, metadata::kOffsetsTopic)),
-      tiered_(TieredPartitionsOf(backup.image)) {}
+      tiered_(TieredPartitionsOf(backup.image)),
+      waves_(TargetsBeforeSources(backup.image, tiered_)) {}
 
 host::Task<Result<void>> RestorePoint::Take() {
+  for (const Partitions* partitions : {&transaction_logs_, &group_logs_, &tiered_}) {
+    for (const PartitionId& id : *partitions) {
+      if (is_partial_ && backup_.image.partitions.Find(id)->leader == kNoNode) Skip(id);
+    }
+  }
   if (auto led = CheckLeaders(backup_.image); !led) co_return led;
   // A marker that cannot be delivered fails this call, before it could delay any other commit.
   Result<void> step =
@@ -116,8 +147,20 @@ host::Task<Result<void>> RestorePoint::NoteStateWhilePaused() {
   if (step) step = co_await CallLeaders(node::v1::RestorePoints::kSnapshotGroups, group_logs_);
   Request cut;
   cut.set_needs_hold(metadata::HasRecoveryLevel(backup_.image));
-  if (step) step = co_await CallLeaders(node::v1::RestorePoints::kCutLogs, tiered_, cut);
+  for (const Partitions& wave : waves_) {
+    if (step) step = co_await CallLeaders(node::v1::RestorePoints::kCutLogs, wave, cut);
+  }
   co_return Outcome(step);
+}
+
+// A tiered partition then ends at the remote log of the backup's image.
+void RestorePoint::Skip(const PartitionId& id) {
+  skipped_.insert(id);
+  if (tiered_.contains(id)) {
+    backup_.cuts[id] = {.misses_transactions = !transaction_logs_.empty(), .is_unavailable = true};
+  } else {
+    backup_.unavailable.insert(id);
+  }
 }
 
 Result<void> RestorePoint::CheckLeaders(const metadata::Image& image) const {
@@ -130,7 +173,7 @@ Result<void> RestorePoint::CheckLeaders(const metadata::Image& image) const {
     for (const PartitionId& id : *partitions) {
       const metadata::Partition& now = *image.partitions.Find(id);
       const LeaderEpoch epoch = backup_.image.partitions.Find(id)->leader_epoch;
-      if (now.leader != kNoNode && now.leader_epoch == epoch) continue;
+      if (skipped_.contains(id) || (now.leader != kNoNode && now.leader_epoch == epoch)) continue;
       return Fail(Error::Kind::kUnavailable, PartitionName(image, id) + " has lost its leader");
     }
   }
@@ -141,8 +184,10 @@ host::Task<Result<RestorePoint::Cuts>> RestorePoint::CallLeaders(Method method,
                                                                  const Partitions& partitions,
                                                                  Request request) {
   request.set_point_id(id_);
+  request.set_is_partial(is_partial_);
   std::map<NodeId, std::vector<Request>> by_leader;
   for (const PartitionId& id : partitions) {
+    if (skipped_.contains(id)) continue;
     const metadata::Partition& record = *backup_.image.partitions.Find(id);
     std::vector<Request>& requests = by_leader[record.leader];
     if (requests.empty() || requests.back().partitions_size() == kPartitionsPerCall) {
@@ -166,6 +211,9 @@ host::Task<Result<RestorePoint::Cuts>> RestorePoint::CallLeaders(Method method,
   for (const Answer<RestorePointResponse>& response : responses) {
     if (!response) co_return Fail(Error::Kind::kUnavailable, response.error().message);
     cuts.insert(cuts.end(), response->cuts().begin(), response->cuts().end());
+    for (const auto* listed : {&response->unavailable(), &response->unmarked()}) {
+      for (const auto& each : *listed) Skip(partition::IdOf(each).value_or(PartitionId()));
+    }
   }
   co_return cuts;
 }
@@ -189,6 +237,7 @@ host::Task<Result<void>> RestorePoint::CollectCuts(std::string tail_folder) {
       if (pending.erase(partition::IdOf(cut).value_or(PartitionId())) == 0) continue;
       if (auto added = AddCut(cut); !added) co_return added;
     }
+    std::erase_if(pending, [&](const PartitionId& id) { return skipped_.contains(id); });
   } while (!pending.empty());
   backup_.has_restore_point = true;
   co_return Result<void>();

@@ -21,8 +21,9 @@ bool NeedsRestorePoint(const metadata::Image& image);
 
 class RestorePoint {
  public:
-  // The references outlive it. `backup` has its image.
-  RestorePoint(TaskScope& scope, const BackupSources& sources, Backup& backup);
+  // The references outlive it. `backup` has its image. If `is_partial`, it goes on without the
+  // partitions that are unavailable, and notes them in `backup`.
+  RestorePoint(TaskScope& scope, const BackupSources& sources, Backup& backup, bool is_partial);
 
   uint64_t id() const { return id_; }
 
@@ -38,6 +39,7 @@ class RestorePoint {
   using Cuts = std::vector<node::v1::LogCut>;
 
   host::Task<Result<void>> NoteStateWhilePaused();
+  void Skip(const PartitionId& id);
   host::Task<Result<Cuts>> CallLeaders(rpc::Method<Request, node::v1::RestorePointResponse> method,
                                        const Partitions& partitions, Request request = {});
   Result<void> CheckLeaders(const metadata::Image& image) const;
@@ -47,9 +49,13 @@ class RestorePoint {
   const BackupSources& sources_;
   Backup& backup_;
   const uint64_t id_;
+  const bool is_partial_;
   const Partitions transaction_logs_;
   const Partitions group_logs_;
   const Partitions tiered_;
+  // The tiered partitions in the order in which they are cut.
+  const std::vector<Partitions> waves_;
+  Partitions skipped_;
 };
 
 }  // namespace weir::tier

@@ -96,6 +96,20 @@ host::Task<Result<SchemaPages>> SchemaPageWriter::Write(TaskScope& scope, Schema
   co_return pages;
 }
 
+host::Task<Result<SchemaPages>> CopySchemaPages(TaskScope& scope, SchemaPages pages,
+                                                std::string folder) {
+  SchemaPages copy = pages;
+  copy.prefix = std::move(folder) + "schemas-";
+  for (int32_t index = 0; index < pages.count; ++index) {
+    const auto page = co_await GetObject(scope.store(), pages.KeyOf(index));
+    if (!page) co_return std::unexpected(page.error());
+    Pieces content{*page};
+    const auto put = co_await PutObject(scope.store(), copy.KeyOf(index), std::move(content));
+    if (!put) co_return std::unexpected(put.error());
+  }
+  co_return copy;
+}
+
 host::Task<Answer<void>> RestoreSchemas(TaskScope& scope, SchemaArchive& archive,
                                         const Backup& backup, int32_t restore_count,
                                         bool is_dry_run) {

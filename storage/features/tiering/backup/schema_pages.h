@@ -37,6 +37,10 @@ class SchemaPageWriter {
   std::optional<Written> written_;
 };
 
+// Copies the pages of an earlier backup into `folder`.
+host::Task<Result<SchemaPages>> CopySchemaPages(TaskScope& scope, SchemaPages pages,
+                                                std::string folder);
+
 // Passes the backup's pages to the registry of the cluster that makes restore `restore_count`.
 // `backup` outlives the task.
 host::Task<Answer<void>> RestoreSchemas(TaskScope& scope, storage::SchemaArchive& archive,

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/tiering/backup/take_backup.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -16,6 +19,7 @@
 #include "proto/node/group_offsets.pb.h"
 #include "storage/coordinator/log_ranges.h"
 #include "storage/features/tiering/backup/backup_objects.h"
+#include "storage/features/tiering/backup/earlier_positions.h"
 #include "storage/features/tiering/backup/group_backup_service.h"
 #include "storage/features/tiering/backup/leader_calls.h"
 #include "storage/features/tiering/backup/restore_point.h"
@@ -25,13 +29,69 @@ namespace weir::tier {
 namespace {
 
 constexpr Duration kCoordinatorPatience = std::chrono::seconds(5);
+// Longer than a failover.
+constexpr Duration kPartialAfterMin = std::chrono::seconds(10);
 
 // Fills in a backup that has its image.
 class BackupCollector {
  public:
-  BackupCollector(TaskScope& scope, const BackupSources& sources, Backup& backup)
-      : scope_(scope), sources_(sources), peers_(sources.peers), backup_(backup) {}
+  // If `is_partial`, it takes what an unavailable partition stores from the previous backup.
+  BackupCollector(TaskScope& scope, const BackupSources& sources, Backup& backup, bool is_partial)
+      : scope_(scope), sources_(sources), backup_(backup), is_partial_(is_partial) {}
 
+  // Each partition ends where its uploads happen to be.
+  host::Task<Result<void>> CollectAsUploaded() {
+    co_await FindFullyUploaded();
+    const Result<void> read = co_await ReadGroups(0);
+    co_return read ? co_await ReadFeatures() : read;
+  }
+
+  // The features come first, so that the cuts include every copy below a route's position.
+  host::Task<Result<void>> CollectAtRestorePoint(std::string tail_folder) {
+    if (auto read = co_await ReadFeatures(); !read) co_return read;
+    RestorePoint point(scope_, sources_, backup_, is_partial_);
+    if (auto taken = co_await point.Take(); !taken) {
+      co_return std::unexpected(taken.error().While("taking a restore point"));
+    }
+    // A leader forgets a cut that is not asked for, and a coordinator its snapshot.
+    std::vector<host::Task<Result<void>>> parts;
+    parts.push_back(point.CollectCuts(std::move(tail_folder)));
+    parts.push_back(ReadGroups(point.id()));
+    for (const Result<void>& part : co_await host::All(std::move(parts))) {
+      if (!part) co_return part;
+    }
+    co_return Result<void>();
+  }
+
+  // A schema is registered before a record uses it, so the schemas are read last.
+  host::Task<Result<void>> CollectSchemas(std::string folder) {
+    // The leaders' uploads can be later than this node's metadata, and so can the first schema.
+    if (backup_.has_restore_point && !sources_.schema_archive.has_log()) {
+      const auto caught_up = co_await scope_.Await<Result<void>>(
+          [&](auto done) { sources_.catch_up(std::move(done)); });
+      if (!caught_up) co_return caught_up;
+    }
+    auto pages = co_await sources_.schema_pages.Write(scope_, sources_.schema_archive, folder,
+                                                      metadata::LossWindowOf(backup_.image));
+    const metadata::Topic* log = backup_.image.TopicNamed(metadata::kSchemasTopic);
+    if (!pages && is_partial_ && log != nullptr) {
+      if (auto loaded = co_await LoadPrevious(); !loaded) co_return loaded;
+      backup_.unavailable.insert({log->id, PartitionIndex(0)});
+      pages = co_await CopySchemaPages(scope_, previous_->schemas, std::move(folder));
+    }
+    if (!pages) co_return std::unexpected(pages.error().While("backing up the schemas"));
+    backup_.schemas = *std::move(pages);
+    co_return Result<void>();
+  }
+
+  host::Task<Result<void>> CollectEarlierPositions() {
+    if (backup_.unavailable.empty()) co_return Result<void>();
+    if (auto loaded = co_await LoadPrevious(); !loaded) co_return loaded;
+    TakeOverUnavailableGroups(*previous_, backup_);
+    co_return Result<void>();
+  }
+
+ private:
   // A leader that does not respond only makes its partitions look less complete than they are.
   host::Task<void> FindFullyUploaded() {
     std::set<PartitionId> tiered;
@@ -41,7 +101,8 @@ class BackupCollector {
     if (tiered.empty()) co_return;
     using Ranges = std::map<PartitionId, metrics::LogRange>;
     const Ranges ranges = co_await scope_.Await<Ranges>([&](auto done) {
-      host::Spawn<Ranges>(coordinator::FindLogRanges(&peers_, std::move(tiered)), std::move(done));
+      host::Spawn<Ranges>(coordinator::FindLogRanges(&sources_.peers, std::move(tiered)),
+                          std::move(done));
     });
     for (const auto& [id, range] : ranges) {
       if (range.high_watermark <= backup_.image.remote_logs.Find(id)->end) {
@@ -55,21 +116,42 @@ class BackupCollector {
     const metadata::Topic* topic = backup_.image.TopicNamed(metadata::kOffsetsTopic);
     if (topic == nullptr) co_return Result<void>();
     for (int32_t i = 0; i < backup_.image.PartitionCount(topic->id); ++i) {
-      const auto read = co_await ReadOffsets({topic->id, PartitionIndex(i)}, point_id);
+      const PartitionId id{topic->id, PartitionIndex(i)};
+      if (backup_.unavailable.contains(id)) continue;
+      const auto read = co_await ReadOffsets(id, point_id);
       if (read || PLANTED_BUG("tier: a backup skips an unavailable coordinator")) continue;
-      co_return std::unexpected(read.error().While("backing up the groups' offsets"));
+      if (!is_partial_ || read.error().kind != Error::Kind::kUnavailable) {
+        co_return std::unexpected(read.error().While("backing up the groups' offsets"));
+      }
+      backup_.unavailable.insert(id);
     }
     co_return Result<void>();
   }
 
   host::Task<Result<void>> ReadFeatures() {
     const auto part = co_await scope_.Detached(sources_.back_up_features(backup_.image));
-    if (!part) co_return std::unexpected(part.error());
-    AddFeatureParts(*part, backup_);
+    if (part) AddFeatureParts(*part, backup_);
+    if (part) co_return Result<void>();
+    if (!is_partial_) co_return std::unexpected(part.error());
+    const Result<void> loaded = co_await LoadPrevious();
+    if (loaded) backup_.route_positions = previous_->route_positions;
+    co_return loaded;
+  }
+
+  // One that is gone or corrupt counts as empty.
+  host::Task<Result<void>> LoadPrevious() {
+    if (previous_) co_return Result<void>();
+    Result<Backup> loaded;
+    if (backup_.follows) {
+      loaded = co_await LoadBackup(scope_.host(), backup_.image.bucket.origin, *backup_.follows);
+    }
+    if (!loaded && !loaded.error().is_missing_or_corrupt()) {
+      co_return std::unexpected(loaded.error());
+    }
+    previous_ = std::move(loaded).value_or(Backup());
     co_return Result<void>();
   }
 
- private:
   static std::unexpected<Error> CoordinatorFailed(const PartitionId& id, const Refusal& refusal) {
     return Fail(Error::Kind::kUnavailable, "reading partition " + std::to_string(id.index.value()) +
                                                " of " + metadata::kOffsetsTopic + ": " +
@@ -101,55 +183,17 @@ class BackupCollector {
 
   TaskScope& scope_;
   const BackupSources& sources_;
-  coordinator::Peers& peers_;
-
   Backup& backup_;
+  const bool is_partial_;
+  std::optional<Backup> previous_;
   size_t offset_bytes_ = 0;
 };
 
-// Each partition ends where its uploads happen to be.
-host::Task<Result<void>> CollectAsUploaded(TaskScope& scope, const BackupSources& sources,
-                                           Backup& backup) {
-  BackupCollector collector(scope, sources, backup);
-  co_await collector.FindFullyUploaded();
-  Result<void> step = co_await collector.ReadGroups(0);
-  if (step) step = co_await collector.ReadFeatures();
-  co_return step;
-}
-
-// The features come first, so that the cuts include every copy below a route's position.
-host::Task<Result<void>> CollectAtRestorePoint(TaskScope& scope, const BackupSources& sources,
-                                               Backup& backup, std::string tail_folder) {
-  BackupCollector collector(scope, sources, backup);
-  if (auto read = co_await collector.ReadFeatures(); !read) co_return read;
-  RestorePoint point(scope, sources, backup);
-  if (auto taken = co_await point.Take(); !taken) {
-    co_return std::unexpected(taken.error().While("taking a restore point"));
-  }
-  // A leader forgets a cut that is not asked for, and a coordinator its snapshot.
-  std::vector<host::Task<Result<void>>> parts;
-  parts.push_back(point.CollectCuts(std::move(tail_folder)));
-  parts.push_back(collector.ReadGroups(point.id()));
-  for (const Result<void>& part : co_await host::All(std::move(parts))) {
-    if (!part) co_return part;
-  }
-  co_return Result<void>();
-}
-
-// A schema is registered before a record uses it, so the schemas are read last.
-host::Task<Result<void>> CollectSchemas(TaskScope& scope, const BackupSources& sources,
-                                        Backup& backup, std::string folder) {
-  // The leaders' uploads can be later than this node's metadata, and so can the first schema.
-  if (backup.has_restore_point && !sources.schema_archive.has_log()) {
-    const auto caught_up =
-        co_await scope.Await<Result<void>>([&](auto done) { sources.catch_up(std::move(done)); });
-    if (!caught_up) co_return caught_up;
-  }
-  auto pages = co_await sources.schema_pages.Write(scope, sources.schema_archive, std::move(folder),
-                                                   metadata::LossWindowOf(backup.image));
-  if (!pages) co_return std::unexpected(pages.error().While("backing up the schemas"));
-  backup.schemas = *std::move(pages);
-  co_return Result<void>();
+// A complete backup is worth the wait for as long as the previous one keeps the loss window.
+bool MayBePartial(BackupFailures& failures, const Backup& backup, Instant now) {
+  if (!failures.since || failures.after != backup.follows) failures = {backup.follows, now};
+  const Duration patience = std::max(metadata::LossWindowOf(backup.image) / 4, kPartialAfterMin);
+  return metadata::HasRecoveryLevel(backup.image) && now - failures.since.value_or(now) >= patience;
 }
 
 struct Registration {
@@ -199,15 +243,18 @@ host::Task<Result<WrittenBackup>> WriteBackup(TaskScope& scope, BackupSources so
   name.taken_at = taken_at;
   Backup backup{.taken_at = name.taken_at, .image = std::move(image), .follows = follows};
   backup.image.requests = {};
-  Result<void> collected =
-      co_await (NeedsRestorePoint(backup.image)
-                    ? CollectAtRestorePoint(scope, sources, backup, TailFolder(origin, name))
-                    : CollectAsUploaded(scope, sources, backup));
+  const bool is_partial = MayBePartial(sources.failures, backup, scope.host().clock.Now());
+  BackupCollector collector(scope, sources, backup, is_partial);
+  const std::string folder = TailFolder(origin, name);
+  Result<void> step =
+      co_await (NeedsRestorePoint(backup.image) ? collector.CollectAtRestorePoint(folder)
+                                                : collector.CollectAsUploaded());
   // A backup that is not registered is of a level without schemas.
-  if (collected && name.is_registered()) {
-    collected = co_await CollectSchemas(scope, sources, backup, TailFolder(origin, name));
-  }
-  if (!collected) co_return std::unexpected(collected.error());
+  if (step && name.is_registered()) step = co_await collector.CollectSchemas(folder);
+  if (step) step = co_await collector.CollectEarlierPositions();
+  if (!step) co_return std::unexpected(step.error());
+  LOG_IF(WARNING, is_partial) << "the backup " << TextOf(name)
+                              << " does without the partitions that are unavailable";
   SchemaPages schemas = backup.schemas;
   const auto stored = co_await StoreBackup(scope.host(), origin, name, std::move(backup));
   if (!stored) co_return std::unexpected(stored.error());

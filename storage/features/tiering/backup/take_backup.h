@@ -9,9 +9,9 @@
 
 namespace weir::tier {
 
-// `image` has a claim, and the backup has that image or a later one. Nothing is written if a group
-// coordinator or the schema registry stays unavailable, or no restore point can be taken: such a
-// backup would replace a better one. `scope` outlives the task.
+// `image` has a claim, and the backup has that image or a later one. It fails if a partition that
+// it needs is unavailable, and does without that one only when it has failed for some time. `scope`
+// outlives the task.
 host::Task<Result<WrittenBackup>> WriteBackup(TaskScope& scope, BackupSources sources,
                                               metadata::Image image);
 

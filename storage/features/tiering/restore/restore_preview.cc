@@ -3,10 +3,12 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
 
+#include "common/base/concat.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/placement.h"
 #include "common/metadata/tiering.h"
@@ -24,6 +26,7 @@ void DescribePartition(const Backup& backup, const PartitionId& id,
   const LogCut cut = backup.CutOf(id);
   out.set_aborted_transaction_count(cut.open_transaction_count);
   out.set_missing_count(cut.missing_count);
+  out.set_unavailable(cut.is_unavailable);
   const metadata::RemoteLog* log = RestoredLog(backup, id);
   if (log == nullptr) return;
   out.set_start_offset(log->start.value());
@@ -87,6 +90,24 @@ void AddTransactionWarnings(const Backup& backup, RestoreClusterResponse& out) {
   }
 }
 
+void AddUnavailableWarnings(const Backup& backup, RestoreClusterResponse& out) {
+  const std::map<std::string, std::string> consequences = {
+      {metadata::kOffsetsTopic,
+       "The groups and routes that they coordinate come back as in an earlier backup, and repeat "
+       "what they have processed since."},
+      {metadata::kTransactionsTopic, "Transactions that they coordinate can come back incomplete."},
+      {metadata::kSchemasTopic,
+       "The schemas come back as in an earlier backup, so recent records may lack theirs."}};
+  for (const auto& [name, consequence] : consequences) {
+    const metadata::Topic* topic = backup.image.TopicNamed(name);
+    if (topic == nullptr) continue;
+    const auto count = std::ranges::count(backup.unavailable, topic->id, &PartitionId::topic);
+    if (count == 0) continue;
+    out.add_warnings(Concat("Partitions of ", name, " were unavailable for this backup (", count,
+                            " of ", backup.image.PartitionCount(topic->id), "). ", consequence));
+  }
+}
+
 void AddDefaultWarnings(const Backup& backup, const metadata::Image& cluster,
                         RestoreClusterResponse& out) {
   std::set<std::pair<std::string, std::string>> kept;
@@ -125,6 +146,7 @@ RestoreClusterResponse PreviewRestore(const Backup& backup, const metadata::Imag
   AddSecurityWarnings(image.security, cluster.security, enforces_acls, out);
   out.set_has_restore_point(backup.has_restore_point);
   AddTransactionWarnings(backup, out);
+  AddUnavailableWarnings(backup, out);
   AddDefaultWarnings(backup, cluster, out);
   for (const std::string& warning : MirrorWarnings(backup, cluster)) out.add_warnings(warning);
   return out;

@@ -71,9 +71,8 @@ void LogCuts::ExpireLater() {
   services_.env.host.strand.RunAt(services_.Now() + kCutExpiryInterval, lifetime_.Bind(expire));
 }
 
-Answer<std::optional<node::v1::LogCut>> LogCuts::Collect(const Key& key,
-                                                         const std::string& tail_folder,
-                                                         bool is_overdue) {
+Answer<std::optional<node::v1::LogCut>> LogCuts::Collect(
+    const Key& key, const node::v1::RestorePointRequest& request) {
   const auto found = cuts_.find(key);
   auto is_interrupted = [&](const Pending& cut) {
     return !cut.outcome && (LogOf(key) == nullptr || (cut.tail_task && cut.tail_task->expired()));
@@ -84,13 +83,12 @@ Answer<std::optional<node::v1::LogCut>> LogCuts::Collect(const Key& key,
   }
   Pending& cut = found->second;
   cut.expires_at = services_.Now() + kCutLease;
-  if (!cut.outcome && !cut.tail_task) Advance(key, cut, tail_folder, is_overdue);
+  if (!cut.outcome && !cut.tail_task) Advance(key, cut, request);
   if (!cut.outcome) return std::nullopt;
   return *cut.outcome;
 }
 
-void LogCuts::Advance(const Key& key, Pending& cut, const std::string& tail_folder,
-                      bool is_overdue) {
+void LogCuts::Advance(const Key& key, Pending& cut, const node::v1::RestorePointRequest& request) {
   const metadata::RemoteLog* stored = services_.env.image().remote_logs.Find(key.partition);
   const metadata::RemoteLog remote = stored != nullptr ? *stored : metadata::RemoteLog();
   if (remote.is_active && remote.end >= cut.end) return Finish(key, remote, LogCut());
@@ -99,23 +97,24 @@ void LogCuts::Advance(const Key& key, Pending& cut, const std::string& tail_fold
       LogOf(key)->written() >= cut.end) {
     const auto running = std::make_shared<char>();
     cut.tail_task = running;
-    host::Spawn<Answer<LogCut>>(UploadTail(key, remote, tail_folder),
+    host::Spawn<Answer<LogCut>>(UploadTail(key, remote, request.tail_folder()),
                                 [this, key, remote, running](const Answer<LogCut>& outcome) {
                                   Finish(key, remote, outcome);
                                 });
-  } else if (is_overdue || is_copy_disabled) {
-    Finish(key, remote, WithoutBacklog(key.partition, cut, remote));
+  } else if (request.is_overdue() || is_copy_disabled) {
+    Finish(key, remote, WithoutBacklog(key.partition, cut, remote, request.is_partial()));
   }
 }
 
 // The previous backup is better than one with incomplete transactions, unless the partition was
 // incomplete in that one too.
 Answer<LogCut> LogCuts::WithoutBacklog(const PartitionId& id, const Pending& cut,
-                                       const metadata::RemoteLog& remote) const {
+                                       const metadata::RemoteLog& remote, bool is_partial) const {
   const LogCut behind{.missing_count = cut.end - remote.end,
                       .misses_transactions = cut.transactions_end > remote.end};
   const bool has_caught_up = DecodeRoot(remote.root).value_or(Root()).complete_until != kNoTime;
-  if (!behind.misses_transactions || !has_caught_up || IsCopyDisabled(id)) return behind;
+  if (is_partial || !behind.misses_transactions || !has_caught_up || IsCopyDisabled(id))
+    return behind;
   return Refuse(ErrorCode::kRequestTimedOut,
                 "the uploads of " + services_.NameOf(id) + " are " +
                     std::to_string(behind.missing_count) +

@@ -36,10 +36,10 @@ class LogCuts {
   Answer<void> HoldStart(const Key& key, LeaderEpoch epoch);
   Answer<void> Cut(const Key& key, LeaderEpoch epoch);
   bool IsHeld(const Key& key) const { return holds_.contains(key); }
-  // Nothing while uploads are in progress. If `is_overdue`, it waits only for a tail, and otherwise
-  // says what the remote log lacks.
-  Answer<std::optional<node::v1::LogCut>> Collect(const Key& key, const std::string& tail_folder,
-                                                  bool is_overdue);
+  // Nothing while uploads are in progress. If the request is overdue, it waits only for a tail, and
+  // otherwise says what the remote log lacks.
+  Answer<std::optional<node::v1::LogCut>> Collect(const Key& key,
+                                                  const node::v1::RestorePointRequest& request);
 
  private:
   struct Hold {
@@ -65,9 +65,9 @@ class LogCuts {
   };
 
   std::unexpected<Refusal> NotLeading(const PartitionId& id) const;
-  void Advance(const Key& key, Pending& cut, const std::string& tail_folder, bool is_overdue);
+  void Advance(const Key& key, Pending& cut, const node::v1::RestorePointRequest& request);
   Answer<LogCut> WithoutBacklog(const PartitionId& id, const Pending& cut,
-                                const metadata::RemoteLog& remote) const;
+                                const metadata::RemoteLog& remote, bool is_partial) const;
   host::Task<Answer<LogCut>> UploadTail(Key key, metadata::RemoteLog remote, std::string folder);
   // Null once the cut is forgotten, or this node does not lead in its epoch.
   log::Log* LogOf(const Key& key) const;

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a backup takes over from the one before it: positions that it cannot read, and those to
+// which a restore can move back (docs/design/restore.md#short-partitions). Pure.
+#pragma once
+
+#include "storage/features/tiering/backup/backup.h"
+
+namespace weir::tier {
+
+// For the groups whose coordinator was unavailable.
+void TakeOverUnavailableGroups(const Backup& previous, Backup& backup);
+
+}  // namespace weir::tier
