@@ -10,12 +10,9 @@
 #include <vector>
 
 #include "common/base/excerpt.h"
-#include "common/edge/methods.h"
 #include "common/metadata/internal_topics.h"
-#include "common/metadata/remote_log_records.h"
 #include "common/metadata/tiering.h"
 #include "proto/node/group_offsets.pb.h"
-#include "proto/node/remote_logs.pb.h"
 #include "storage/broker/catalog.h"
 #include "storage/coordinator/internal_topics.h"
 #include "storage/features/tiering/backup/backup_objects.h"
@@ -35,7 +32,6 @@ namespace {
 
 using metadata::BucketClaim;
 
-constexpr Duration kControllerPatience = std::chrono::seconds(30);
 // Longer than the default session timeout, after which members that joined too early are removed.
 constexpr Duration kImportPatience = std::chrono::seconds(60);
 constexpr size_t kConcurrentImports = 64;
@@ -49,62 +45,17 @@ std::unexpected<Refusal> Interrupted(const std::string& why) {
                 "the restore is incomplete: " + why + "; run it again to complete it");
 }
 
-bool IsFinal(ErrorCode code) {
-  return code == ErrorCode::kPolicyViolation || code == ErrorCode::kInvalidRequest ||
-         code == ErrorCode::kInvalidConfig || code == ErrorCode::kUnsupportedVersion;
-}
-
 }  // namespace
 
 const metadata::Image& Restorer::image() const { return with_.catalog->image(); }
-
-template <class Reply>
-host::Task<Answer<void>> Restorer::CallControllerOnce(std::string method, Bytes request) {
-  const auto index = co_await scope_.Await<Answer<LogIndex>>([&](auto done) {
-    auto read = [done = std::move(done)](const host::CallStatus& status,
-                                         const Pieces& bytes) mutable {
-      Reply reply;
-      if (!status.ok()) return done(std::unexpected(edge::ToRefusal(status)));
-      if (edge::Decode(Join(bytes), &reply)) return done(LogIndex(reply.metadata_index()));
-      done(Refuse(ErrorCode::kUnknownServerError, "the controller's response is malformed"));
-    };
-    with_.call_controller(method, request, std::move(read));
-  });
-  if (!index) co_return std::unexpected(index.error());
-  if (*index <= image().index) co_return Answer<void>();
-  co_return co_await scope_.Await<Answer<void>>(
-      [&](auto done) { with_.catalog->Await(*index, std::move(done)); });
-}
-
-template <class Reply, class Request>
-host::Task<Answer<void>> Restorer::CallController(std::string method, Request request) {
-  const Bytes bytes = Join(edge::Encode(request));
-  const Instant deadline = with_.host.clock.Now() + kControllerPatience;
-  while (true) {
-    const Answer<void> done = co_await CallControllerOnce<Reply>(method, bytes);
-    if (done || IsFinal(done.error().code) || with_.host.clock.Now() >= deadline) co_return done;
-    co_await scope_.Sleep(std::chrono::milliseconds(100));
-  }
-}
-
-host::Task<Answer<void>> Restorer::CatchUp() {
-  return CallController<node::v1::CommitRemoteLogsResponse>(node::v1::RemoteLogs::kCommit,
-                                                            node::v1::CommitRemoteLogsRequest());
-}
-
-host::Task<Answer<void>> Restorer::Claim(BucketClaim claim) {
-  node::v1::ClaimBucketRequest request;
-  *request.mutable_claim() = metadata::ToRecord(claim).bucket_claim();
-  return CallController<node::v1::ClaimBucketResponse>(node::v1::RemoteLogs::kClaim,
-                                                       std::move(request));
-}
 
 host::Task<Answer<Restorer::Response>> Restorer::Run(bool validate_only) {
   if (with_.host.objects == nullptr) {
     co_return NotAttempted(
         "this node has no bucket: start all storage nodes with the old cluster's --bucket flags");
   }
-  if (auto current = co_await CatchUp(); !current) co_return NotAttempted(current.error().message);
+  if (auto current = co_await controller_.CatchUp(); !current)
+    co_return NotAttempted(current.error().message);
   if (image().bucket.restore_count > 0 && !image().bucket.is_restoring) {
     Response response;
     response.set_already_restored(true);
@@ -130,7 +81,8 @@ host::Task<Answer<Restorer::Response>> Restorer::Run(bool validate_only) {
     if (validate_only) co_return Describe(backup->content);
   }
   // From here on no topic can be created, no schema registered, and no consumer can start.
-  if (auto begun = co_await Claim(*claim); !begun) co_return NotAttempted(begun.error().message);
+  if (auto begun = co_await controller_.Claim(*claim); !begun)
+    co_return NotAttempted(begun.error().message);
   co_return co_await Restore(*claim);
 }
 
@@ -141,7 +93,8 @@ host::Task<Answer<admin::v1::DiscardBackupsResponse>> Restorer::DiscardBackups(b
   }
   auto backups = co_await ListBackups(scope_.store(), claim.origin);
   if (!backups) co_return NotAttempted(backups.error().message);
-  if (auto current = co_await CatchUp(); !current) co_return NotAttempted(current.error().message);
+  if (auto current = co_await controller_.CatchUp(); !current)
+    co_return NotAttempted(current.error().message);
   const auto lost = co_await DescribeLostHistory(scope_.host(), image(), *std::move(backups));
   if (!lost) co_return NotAttempted(lost.error().message);
   if (validate_only) co_return *lost;
@@ -170,7 +123,7 @@ host::Task<Answer<Restorer::Response>> Restorer::Restore(BucketClaim claim) {
   Answer<void> step = co_await RestoreMetadataAndSchemas(claim, *backup);
   if (step) step = co_await RestoreOffsets(*backup);
   claim.is_restoring = false;
-  if (step) step = co_await Claim(claim);
+  if (step) step = co_await controller_.Claim(claim);
   if (!step) co_return Interrupted(step.error().message);
   LOG(INFO) << "restored " << response.topics_size() << " topics and " << response.group_count()
             << " groups";
@@ -234,26 +187,13 @@ host::Task<Answer<void>> Restorer::RestoreMetadataAndSchemas(BucketClaim claim,
   const std::vector<MetadataBatch> batches = MetadataBatches(backup, image());
   const auto topics = std::ranges::find_if(
       batches, [](const MetadataBatch& batch) { return batch.front().has_topic(); });
-  Answer<void> step = co_await RestoreMetadata(claim, {batches.begin(), topics});
+  Answer<void> step = co_await controller_.RestoreMetadata(claim, {batches.begin(), topics});
   if (step) {
     step = co_await RestoreSchemas(scope_, *with_.schema_archive, backup, claim.restore_count,
                                    /*is_dry_run=*/false);
   }
-  if (step) step = co_await RestoreMetadata(claim, {topics, batches.end()});
+  if (step) step = co_await controller_.RestoreMetadata(claim, {topics, batches.end()});
   co_return step;
-}
-
-host::Task<Answer<void>> Restorer::RestoreMetadata(BucketClaim claim,
-                                                   std::span<const MetadataBatch> batches) {
-  for (const MetadataBatch& batch : batches) {
-    node::v1::RestoreMetadataRequest request;
-    *request.mutable_claim() = metadata::ToRecord(claim).bucket_claim();
-    request.mutable_records()->Add(batch.begin(), batch.end());
-    const Answer<void> restored = co_await CallController<node::v1::RestoreMetadataResponse>(
-        node::v1::RemoteLogs::kRestoreMetadata, std::move(request));
-    if (!restored) co_return restored;
-  }
-  co_return Answer<void>();
 }
 
 host::Task<Answer<void>> Restorer::RestoreOffsets(const Backup& backup) {

@@ -4,15 +4,13 @@
 // strand.
 #pragma once
 
-#include <span>
-#include <string>
 #include <utility>
 
 #include "common/base/error_code.h"
 #include "common/host/task.h"
 #include "proto/admin/restore.pb.h"
 #include "storage/features/tiering/backup/backup.h"
-#include "storage/features/tiering/restore/restore_plan.h"
+#include "storage/features/tiering/restore/controller_calls.h"
 #include "storage/features/tiering/restore/restore_service.h"
 #include "storage/features/tiering/tasks/task_scope.h"
 
@@ -42,24 +40,15 @@ class Restorer {
   host::Task<Result<Backup>> TakeOverBucket(metadata::BucketClaim claim);
   host::Task<Answer<void>> RestoreMetadataAndSchemas(metadata::BucketClaim claim,
                                                      const Backup& backup);
-  host::Task<Answer<void>> RestoreMetadata(metadata::BucketClaim claim,
-                                           std::span<const MetadataBatch> batches);
   host::Task<Answer<void>> RestoreOffsets(const Backup& backup);
   host::Task<Answer<void>> ImportOffsets(node::v1::GroupOffsets group);
   Response Describe(const Backup& backup) const;
-
-  // These three return once this node has applied what the controller had decided.
-  host::Task<Answer<void>> CatchUp();
-  host::Task<Answer<void>> Claim(metadata::BucketClaim claim);
-  template <class Reply, class Request>
-  host::Task<Answer<void>> CallController(std::string method, Request request);
-  template <class Reply>
-  host::Task<Answer<void>> CallControllerOnce(std::string method, Bytes request);
 
   const metadata::Image& image() const;
 
   const RestoreDependencies with_;
   TaskScope scope_;
+  ControllerCalls controller_{with_, scope_};
 };
 
 }  // namespace weir::tier
