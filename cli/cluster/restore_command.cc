@@ -8,6 +8,7 @@
 
 #include "cli/cluster/commands.h"
 #include "cli/cluster/founding_call.h"
+#include "cli/tiering/backup_options.h"
 #include "cli/words/moment.h"
 #include "cli/words/quantity.h"
 #include "common/host/sleep.h"
@@ -16,6 +17,7 @@
 namespace weir::cli {
 namespace {
 
+using RestoreRequest = weir::admin::v1::RestoreClusterRequest;
 using RestoreReport = weir::admin::v1::RestoreClusterResponse;
 
 // A restore of the largest cluster creates 200,000 partitions within one call.
@@ -24,11 +26,13 @@ constexpr Duration kRestoreCallTimeout = std::chrono::minutes(30);
 struct RestoreOptions {
   std::string controllers;
   int nodes = 1;
+  BackupOptions backup;
 };
 
 Json RestoreSummary(const RestoreReport& report) {
   return {{"bucket", report.location()},
           {"source_cluster_id", IdText(report.source_cluster_id())},
+          {"backup", report.backup()},
           {"backed_up_at", FormatMoment({report.backed_up_at_ms()})},
           {"topic_count", report.topics_size()},
           {"group_count", report.group_count()},
@@ -128,9 +132,9 @@ host::Task<int> AwaitActiveNodes(Cluster& cluster, Common common, int count) {
   }
 }
 
-host::Task<client::Outcome<RestoreReport>> CallRestore(Cluster& cluster, bool validate_only) {
+host::Task<client::Outcome<RestoreReport>> CallRestore(Cluster& cluster, RestoreRequest request,
+                                                       bool validate_only) {
   client::Admin patient(cluster.host, cluster.routing, {kRestoreCallTimeout, kRestoreCallTimeout});
-  weir::admin::v1::RestoreClusterRequest request;
   request.set_validate_only(validate_only);
   co_return co_await host::Await<client::Outcome<RestoreReport>>([&](auto done) {
     patient.Call<RestoreReport>("Restores/RestoreCluster", request, std::move(done));
@@ -166,13 +170,20 @@ int ReportRestored(const Common& common, const RestoreReport& preview,
   return kOk;
 }
 
-host::Task<int> RestoreCluster(Cluster& cluster, Common common, int nodes) {
-  if (const int code = co_await AwaitActiveNodes(cluster, common, nodes); code != kOk) {
+host::Task<int> RestoreCluster(Cluster& cluster, Common common, RestoreOptions options) {
+  const auto choice = options.backup.ToChoice(cluster.host.clock.WallNow());
+  if (!choice) co_return Complain(choice.error().message, kUsage);
+  if (const int code = co_await AwaitActiveNodes(cluster, common, options.nodes); code != kOk) {
     co_return code;
   }
-  const auto preview = co_await CallRestore(cluster, true);
+  RestoreRequest request;
+  *request.mutable_backup() = *choice;
+  const auto preview = co_await CallRestore(cluster, request, true);
   if (!preview) co_return Complain(preview.error());
   if (preview->already_restored()) co_return ReportAlreadyRestored(common);
+  if (options.backup.has_choice() && preview->backup().empty()) {
+    co_return Complain("this cluster's version can restore only the newest backup: upgrade it");
+  }
   if (common.for_programs() && common.dry_run) {
     PrintObject(common, RestoreAsJson(*preview, "possible"));
   } else if (!common.for_programs()) {
@@ -184,7 +195,7 @@ host::Task<int> RestoreCluster(Cluster& cluster, Common common, int nodes) {
                 "Take the bucket away from the old cluster, and restore its backup of " +
                     FormatMoment({preview->backed_up_at_ms()}) + "?");
   if (answer != kOk) co_return answer;
-  const auto restored = co_await CallRestore(cluster, false);
+  const auto restored = co_await CallRestore(cluster, request, false);
   if (!restored) co_return Complain(restored.error());
   co_return ReportRestored(common, *preview, *restored);
 }
@@ -211,6 +222,7 @@ void AddRestoreCommand(CLI::App* cluster_noun, Invocation& invocation) {
   verb->add_option("--controllers", options->controllers,
                    "Bootstrap these empty controllers first, also in a dry run: host:port,...")
       ->needs(nodes);
+  options->backup.AddTo(verb);
   verb->footer(
       "Run it on a new, empty cluster whose storage nodes have the old cluster's --bucket flags.\n"
       "It shows up to which time each partition is complete, and asks before it changes anything.\n"
@@ -218,6 +230,7 @@ void AddRestoreCommand(CLI::App* cluster_noun, Invocation& invocation) {
       "Examples:\n"
       "  weir cluster restore --dry-run\n"
       "  weir cluster restore --nodes 3\n"
+      "  weir cluster restore --nodes 3 --before 2026-05-01T13:45:00Z\n"
       "  weir cluster restore --controllers c1:9190,c2:9190,c3:9190 --nodes 3 --yes");
   AddDryRun(verb, invocation, "Only show what would be restored");
   AddYes(verb, invocation);
@@ -228,7 +241,7 @@ void AddRestoreCommand(CLI::App* cluster_noun, Invocation& invocation) {
         return code;
     }
     return RunOnCluster(
-        common, [&](Cluster& cluster) { return RestoreCluster(cluster, common, options->nodes); });
+        common, [&](Cluster& cluster) { return RestoreCluster(cluster, common, *options); });
   });
 }
 

@@ -83,6 +83,18 @@ host::Task<int> Scrub(Cluster& cluster, Common common, ScrubOptions options) {
   co_return kOk;
 }
 
+host::Task<int> ListBackups(Cluster& cluster, Common common) {
+  const auto found = co_await Ask<admin::v1::GetBackupsResponse>(cluster, "Restores/GetBackups",
+                                                                 admin::v1::GetBackupsRequest());
+  if (!found) co_return Complain(found.error());
+  Listing listing({"backup", "backed_up_at"});
+  for (const admin::v1::GetBackupsResponse::Backup& each : found->backups()) {
+    listing.Add({each.id(), FormatMoment({each.backed_up_at_ms()})});
+  }
+  Print(common, listing);
+  co_return kOk;
+}
+
 void AddScrub(CLI::App* noun, Invocation& invocation) {
   auto options = std::make_shared<ScrubOptions>();
   CLI::App* scrub =
@@ -209,6 +221,12 @@ void AddBucketCommands(CLI::App& app, Invocation& invocation) {
   AddFormat(status, invocation);
   AddWatch(status, invocation);
   OnCluster(status, invocation, ShowBucket);
+  CLI::App* backups = noun->add_subcommand("backups", "List the backups that can be restored");
+  backups->footer(
+      "A backup stays for weir.remote.backup.retention.ms, which is a day by default.\n"
+      "Examples:\n  weir bucket backups\n  weir bucket backups --format json");
+  AddFormat(backups, invocation);
+  OnCluster(backups, invocation, ListBackups);
   AddScrub(noun, invocation);
   AddDiscardBackupsCommand(noun, invocation);
   AddDiscard(noun, invocation);

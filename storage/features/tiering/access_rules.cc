@@ -38,6 +38,7 @@ constexpr std::pair<std::string_view, access::MethodRule> kRules[] = {
     {admin::v1::Tiering::kStartScrub, access::kAlterCluster},
     {admin::v1::Tiering::kDiscardLostRecords, access::Clients(DiscardLostRecords)},
     {admin::v1::Restores::kDiscardBackups, access::kAlterCluster},
+    {admin::v1::Restores::kGetBackups, access::kDescribeCluster},
     {admin::v1::Restores::kRestoreCluster, access::kAlterCluster},
     {node::v1::GroupBackup::kExportOffsets, access::kNodes},
     {node::v1::GroupBackup::kImportOffsets, access::kNodes},

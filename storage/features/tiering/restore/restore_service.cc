@@ -11,50 +11,43 @@
 namespace weir::tier {
 namespace {
 
-// One call at a time, because each holds a whole backup in memory.
-class RestoreService {
- public:
-  explicit RestoreService(RestoreDependencies dependencies) : restorer_(std::move(dependencies)) {}
+struct RestoreService {
+  explicit RestoreService(RestoreDependencies dependencies) : cluster(std::move(dependencies)) {}
 
-  template <class Response>
-  void Serve(host::Task<Answer<Response>> (Restorer::*run)(bool), bool validate_only,
-             edge::Respond<Response> respond) {
-    if (std::exchange(is_busy_, true)) {
+  Restorer cluster;
+  bool is_busy = false;
+};
+
+// One call at a time, because most hold a whole backup in memory.
+template <class Part, class Request, class Response>
+host::UnaryMethod RestoreMethod(std::shared_ptr<RestoreService> service, Part& part,
+                                host::Task<Answer<Response>> (Part::*run)(Request)) {
+  return edge::Unary<Request, Response>([service = std::move(service), &part, run](
+                                            const host::Caller& /*caller*/, const Request& request,
+                                            edge::Respond<Response> respond) {
+    if (std::exchange(service->is_busy, true)) {
       return respond(edge::ToStatus({ErrorCode::kBrokerNotAvailable,
                                      "this node is working on another restore request; try again"}),
                      {});
     }
-    host::Spawn<Answer<Response>>(
-        (restorer_.*run)(validate_only),
-        [this, respond = std::move(respond)](Answer<Response> response) mutable {
-          is_busy_ = false;
-          edge::RespondWith(respond, std::move(response));
-        });
-  }
-
- private:
-  Restorer restorer_;
-  bool is_busy_ = false;
-};
-
-template <class Request, class Response>
-host::UnaryMethod RestorerMethod(std::shared_ptr<RestoreService> service,
-                                 host::Task<Answer<Response>> (Restorer::*run)(bool)) {
-  return edge::Unary<Request, Response>(
-      [service = std::move(service), run](const host::Caller& /*caller*/, const Request& request,
-                                          edge::Respond<Response> respond) {
-        service->Serve(run, request.validate_only(), std::move(respond));
-      });
+    auto done = [&is_busy = service->is_busy,
+                 respond = std::move(respond)](Answer<Response> response) mutable {
+      is_busy = false;
+      edge::RespondWith(respond, std::move(response));
+    };
+    host::Spawn<Answer<Response>>((part.*run)(request), std::move(done));
+  });
 }
 
 }  // namespace
 
 host::Methods RestoreMethods(RestoreDependencies dependencies) {
+  using admin::v1::Restores;
   const auto service = std::make_shared<RestoreService>(std::move(dependencies));
-  return {{admin::v1::Restores::kRestoreCluster,
-           RestorerMethod<admin::v1::RestoreClusterRequest>(service, &Restorer::Run)},
-          {admin::v1::Restores::kDiscardBackups,
-           RestorerMethod<admin::v1::DiscardBackupsRequest>(service, &Restorer::DiscardBackups)}};
+  Restorer& cluster = service->cluster;
+  return {{Restores::kRestoreCluster, RestoreMethod(service, cluster, &Restorer::Run)},
+          {Restores::kGetBackups, RestoreMethod(service, cluster, &Restorer::GetBackups)},
+          {Restores::kDiscardBackups, RestoreMethod(service, cluster, &Restorer::DiscardBackups)}};
 }
 
 }  // namespace weir::tier

@@ -20,6 +20,7 @@
 #include "storage/features/tiering/backup/leader_calls.h"
 #include "storage/features/tiering/backup/schema_pages.h"
 #include "storage/features/tiering/claim/ownership.h"
+#include "storage/features/tiering/restore/backup_choice.h"
 #include "storage/features/tiering/restore/lost_history.h"
 #include "storage/features/tiering/restore/restore_plan.h"
 #include "storage/features/tiering/restore/restore_preview.h"
@@ -40,6 +41,11 @@ std::unexpected<Refusal> NotAttempted(std::string why) {
   return Refuse(ErrorCode::kOperationNotAttempted, std::move(why));
 }
 
+std::unexpected<Refusal> NoBucket() {
+  return NotAttempted(
+      "this node has no bucket: start all storage nodes with the old cluster's --bucket flags");
+}
+
 std::unexpected<Refusal> Interrupted(const std::string& why) {
   return Refuse(ErrorCode::kUnknownServerError,
                 "the restore is incomplete: " + why + "; run it again to complete it");
@@ -49,11 +55,8 @@ std::unexpected<Refusal> Interrupted(const std::string& why) {
 
 const metadata::Image& Restorer::image() const { return with_.catalog->image(); }
 
-host::Task<Answer<Restorer::Response>> Restorer::Run(bool validate_only) {
-  if (with_.host.objects == nullptr) {
-    co_return NotAttempted(
-        "this node has no bucket: start all storage nodes with the old cluster's --bucket flags");
-  }
+host::Task<Answer<Restorer::Response>> Restorer::Run(Request request) {
+  if (with_.host.objects == nullptr) co_return NoBucket();
   if (auto current = co_await controller_.CatchUp(); !current)
     co_return NotAttempted(current.error().message);
   if (image().bucket.restore_count > 0 && !image().bucket.is_restoring) {
@@ -70,7 +73,7 @@ host::Task<Answer<Restorer::Response>> Restorer::Run(bool validate_only) {
   if (!claim) co_return NotAttempted(claim.error().message);
   {
     // Also before a real restore: the old cluster is fenced only for a backup that can be used.
-    auto backup = co_await LoadNewestBackup(claim->origin);
+    auto backup = co_await LoadChosenBackup(*claim, request.backup());
     if (!backup) co_return NotAttempted(backup.error().message);
     if (auto fit = FitIntoCluster(backup->content, image(), with_.audit_topic); !fit) {
       co_return std::unexpected(fit.error());
@@ -78,15 +81,33 @@ host::Task<Answer<Restorer::Response>> Restorer::Run(bool validate_only) {
     const auto rehearsed = co_await RestoreSchemas(scope_, *with_.schema_archive, backup->content,
                                                    claim->restore_count, /*is_dry_run=*/true);
     if (!rehearsed) co_return std::unexpected(rehearsed.error());
-    if (validate_only) co_return Describe(backup->content);
+    if (request.validate_only()) co_return Describe(*backup);
   }
   // From here on no topic can be created, no schema registered, and no consumer can start.
   if (auto begun = co_await controller_.Claim(*claim); !begun)
     co_return NotAttempted(begun.error().message);
-  co_return co_await Restore(*claim);
+  co_return co_await Restore(*claim, std::move(request));
 }
 
-host::Task<Answer<admin::v1::DiscardBackupsResponse>> Restorer::DiscardBackups(bool validate_only) {
+host::Task<Answer<admin::v1::GetBackupsResponse>> Restorer::GetBackups(
+    admin::v1::GetBackupsRequest /*request*/) {
+  if (with_.host.objects == nullptr) co_return NoBucket();
+  Result<BucketClaim> claim = image().bucket;
+  if (claim->origin.is_nil()) claim = co_await FindClaim();
+  if (!claim) co_return NotAttempted(claim.error().message);
+  const auto names = co_await ListBackups(scope_.store(), claim->origin);
+  if (!names) co_return NotAttempted(names.error().message);
+  admin::v1::GetBackupsResponse response;
+  for (const BackupName& name : *names) {
+    admin::v1::GetBackupsResponse::Backup& added = *response.add_backups();
+    added.set_id(TextOf(name));
+    added.set_backed_up_at_ms(name.taken_at.ms);
+  }
+  co_return response;
+}
+
+host::Task<Answer<admin::v1::DiscardBackupsResponse>> Restorer::DiscardBackups(
+    admin::v1::DiscardBackupsRequest request) {
   const BucketClaim claim = image().bucket;
   if (with_.host.objects == nullptr || claim.origin.is_nil()) {
     co_return NotAttempted("this node has no bucket, or this cluster does not own its prefix");
@@ -97,7 +118,7 @@ host::Task<Answer<admin::v1::DiscardBackupsResponse>> Restorer::DiscardBackups(b
     co_return NotAttempted(current.error().message);
   const auto lost = co_await DescribeLostHistory(scope_.host(), image(), *std::move(backups));
   if (!lost) co_return NotAttempted(lost.error().message);
-  if (validate_only) co_return *lost;
+  if (request.validate_only()) co_return *lost;
   for (const std::string& key : lost->keys()) {
     const auto deleted = co_await DeleteObject(scope_.store(), key);
     if (!deleted) co_return Refuse(ErrorCode::kUnknownServerError, deleted.error().message);
@@ -106,22 +127,22 @@ host::Task<Answer<admin::v1::DiscardBackupsResponse>> Restorer::DiscardBackups(b
   co_return *lost;
 }
 
-host::Task<Answer<Restorer::Response>> Restorer::Restore(BucketClaim claim) {
-  auto backup = co_await TakeOverBucket(claim);
+host::Task<Answer<Restorer::Response>> Restorer::Restore(BucketClaim claim, Request request) {
+  auto backup = co_await TakeOverBucket(claim, request.backup());
   if (!backup && backup.error().kind == Error::Kind::kInUse) {
     co_return NotAttempted(
         backup.error().message +
         ", which was also restored from it: use that cluster, or restore into another new one");
   }
   if (!backup) co_return Interrupted(backup.error().message);
-  if (auto fit = FitIntoCluster(*backup, image(), with_.audit_topic); !fit) {
+  if (auto fit = FitIntoCluster(backup->content, image(), with_.audit_topic); !fit) {
     co_return Interrupted(fit.error().message);
   }
-  LOG(INFO) << "restoring cluster " << backup->image.cluster_id << " from "
+  LOG(INFO) << "restoring cluster " << backup->content.image.cluster_id << " from "
             << with_.host.objects->location();
   const Response response = Describe(*backup);
-  Answer<void> step = co_await RestoreMetadataAndSchemas(claim, *backup);
-  if (step) step = co_await RestoreOffsets(*backup);
+  Answer<void> step = co_await RestoreMetadataAndSchemas(claim, backup->content);
+  if (step) step = co_await RestoreOffsets(backup->content);
   claim.is_restoring = false;
   if (step) step = co_await controller_.Claim(claim);
   if (!step) co_return Interrupted(step.error().message);
@@ -149,24 +170,37 @@ host::Task<Result<BucketClaim>> Restorer::FindClaim() {
           " has no backup: check that --bucket names the old cluster's bucket and prefix");
 }
 
-host::Task<Result<Restorer::NamedBackup>> Restorer::LoadNewestBackup(ClusterId origin) {
-  const auto names = co_await ListBackups(scope_.store(), origin);
+host::Task<Result<Restorer::NamedBackup>> Restorer::LoadChosenBackup(
+    BucketClaim claim, admin::v1::BackupChoice choice) {
+  const auto names = co_await ListBackups(scope_.store(), claim.origin);
   if (!names) co_return std::unexpected(names.error());
-  if (names->empty()) co_return Fail(Error::Kind::kNotFound, "the bucket's backups were deleted");
-  auto backup = co_await LoadBackup(scope_.host(), origin, names->back());
+  const auto chosen = ChosenBackups(*names, choice);
+  if (!chosen) co_return std::unexpected(chosen.error());
+  const bool has_begun = names->back().restore_count == claim.restore_count;
+  const BackupName name = has_begun ? names->back() : chosen->front();
+  if (name.taken_at != chosen->front().taken_at) {
+    co_return Fail(Error::Kind::kInvalid,
+                   "this cluster has begun to restore the backup " + TextOf(name) +
+                       ": complete that, or restore the other one into another new cluster");
+  }
+  auto backup = co_await LoadBackup(scope_.host(), claim.origin, name);
+  if (!backup && backup.error().is_missing_or_corrupt() && !has_begun && names->size() > 1) {
+    backup.error().message += "; choose another of weir bucket backups with --backup";
+  }
   if (!backup) co_return std::unexpected(backup.error());
   DropMirroredTails(*backup);
-  co_return NamedBackup{names->back(), *std::move(backup)};
+  co_return NamedBackup{name, *std::move(backup)};
 }
 
-// The old cluster sweeps only if it still owns the prefix after writing a backup. So the backup
-// that is newest once the marker exists references nothing that it will delete.
-host::Task<Result<Backup>> Restorer::TakeOverBucket(BucketClaim claim) {
+// The old cluster deletes a backup before its objects, and checks in between that it still owns the
+// prefix. So a backup that can be read once the marker exists stays complete.
+host::Task<Result<Restorer::NamedBackup>> Restorer::TakeOverBucket(BucketClaim claim,
+                                                                   admin::v1::BackupChoice choice) {
   const OwnerMarker marker{claim.restore_count, claim.origin, image().cluster_id};
   if (auto owned = co_await AcquirePrefix(scope_.host(), marker); !owned) {
     co_return std::unexpected(owned.error());
   }
-  auto backup = co_await LoadNewestBackup(claim.origin);
+  auto backup = co_await LoadChosenBackup(claim, std::move(choice));
   if (!backup) co_return std::unexpected(backup.error());
   if (backup->name.restore_count < claim.restore_count) {
     const auto adopted =
@@ -178,7 +212,7 @@ host::Task<Result<Backup>> Restorer::TakeOverBucket(BucketClaim claim) {
     const auto stored = co_await StoreBackup(scope_.host(), claim.origin, copy, backup->content);
     if (!stored) co_return std::unexpected(stored.error());
   }
-  co_return std::move(backup->content);
+  co_return backup;
 }
 
 // The schemas come after the ACLs that protect them, and before the topics that need them.
@@ -230,8 +264,9 @@ host::Task<Answer<void>> Restorer::ImportOffsets(node::v1::GroupOffsets group) {
                        "): stop its consumers, and delete it if it exists with another type");
 }
 
-Restorer::Response Restorer::Describe(const Backup& backup) const {
-  Response response = PreviewRestore(backup, image(), with_.enforces_acls);
+Restorer::Response Restorer::Describe(const NamedBackup& backup) const {
+  Response response = PreviewRestore(backup.content, image(), with_.enforces_acls);
+  response.set_backup(TextOf(backup.name));
   response.set_location(with_.host.objects->location());
   return response;
 }

@@ -18,14 +18,18 @@ namespace weir::tier {
 
 class Restorer {
  public:
+  using Request = admin::v1::RestoreClusterRequest;
   using Response = admin::v1::RestoreClusterResponse;
 
   explicit Restorer(RestoreDependencies dependencies)
       : with_(std::move(dependencies)), scope_(with_.host) {}
 
-  host::Task<Answer<Response>> Run(bool validate_only);
+  host::Task<Answer<Response>> Run(Request request);
+  host::Task<Answer<admin::v1::GetBackupsResponse>> GetBackups(
+      admin::v1::GetBackupsRequest request);
   // The alternative to a restore, for a cluster whose metadata has gone back in time.
-  host::Task<Answer<admin::v1::DiscardBackupsResponse>> DiscardBackups(bool validate_only);
+  host::Task<Answer<admin::v1::DiscardBackupsResponse>> DiscardBackups(
+      admin::v1::DiscardBackupsRequest request);
 
  private:
   struct NamedBackup {
@@ -33,16 +37,18 @@ class Restorer {
     Backup content;
   };
 
-  host::Task<Answer<Response>> Restore(metadata::BucketClaim claim);
+  host::Task<Answer<Response>> Restore(metadata::BucketClaim claim, Request request);
   // The claim of the restore that is in progress, or else of the one that would follow.
   host::Task<Result<metadata::BucketClaim>> FindClaim();
-  host::Task<Result<NamedBackup>> LoadNewestBackup(ClusterId origin);
-  host::Task<Result<Backup>> TakeOverBucket(metadata::BucketClaim claim);
+  host::Task<Result<NamedBackup>> LoadChosenBackup(metadata::BucketClaim claim,
+                                                   admin::v1::BackupChoice choice);
+  host::Task<Result<NamedBackup>> TakeOverBucket(metadata::BucketClaim claim,
+                                                 admin::v1::BackupChoice choice);
   host::Task<Answer<void>> RestoreMetadataAndSchemas(metadata::BucketClaim claim,
                                                      const Backup& backup);
   host::Task<Answer<void>> RestoreOffsets(const Backup& backup);
   host::Task<Answer<void>> ImportOffsets(node::v1::GroupOffsets group);
-  Response Describe(const Backup& backup) const;
+  Response Describe(const NamedBackup& backup) const;
 
   const metadata::Image& image() const;
 

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/tiering/backup_options.h"
+
+#include <algorithm>
+#include <cstdint>
+
+#include "cli/words/moment.h"
+
+namespace weir::cli {
+
+void BackupOptions::AddTo(CLI::App* verb) {
+  // An unset variable of a script must not select the newest backup.
+  const auto is_given = [](const std::string& text) {
+    return std::string(text.empty() ? "it is empty; leave it out for the newest backup" : "");
+  };
+  CLI::Option* by_id =
+      verb->add_option("--backup", id, "The backup's id, as weir bucket backups shows it")
+          ->check(is_given);
+  verb->add_option("--before", before,
+                   "Use the newest backup from before this time: 2026-05-01T13:45:00Z, or -2h")
+      ->check(is_given)
+      ->excludes(by_id);
+}
+
+Result<admin::v1::BackupChoice> BackupOptions::ToChoice(WallTime now) const {
+  admin::v1::BackupChoice choice;
+  choice.set_id(id);
+  if (before.empty()) return choice;
+  const auto time = ParseMoment(before, now);
+  if (!time) return std::unexpected(time.error().While("--before"));
+  choice.set_before_ms(std::max<int64_t>(time->ms, 1));
+  return choice;
+}
+
+}  // namespace weir::cli

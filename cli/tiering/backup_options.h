@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// The options with which the commands that restore choose a backup.
+#pragma once
+
+#include <string>
+
+#include "cli/command/commands.h"
+#include "proto/admin/restore.pb.h"
+
+namespace weir::cli {
+
+struct BackupOptions {
+  std::string id;
+  std::string before;
+
+  // It must outlive `verb`.
+  void AddTo(CLI::App* verb);
+  bool has_choice() const { return !id.empty() || !before.empty(); }
+  Result<admin::v1::BackupChoice> ToChoice(WallTime now) const;
+};
+
+}  // namespace weir::cli
