@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "cli/cluster/commands.h"
 #include "cli/cluster/founding_call.h"
@@ -27,6 +28,8 @@ struct RestoreOptions {
   std::string controllers;
   int nodes = 1;
   BackupOptions backup;
+  std::vector<std::string> rewind;
+  bool rewind_all = false;
 };
 
 Json RestoreSummary(const RestoreReport& report) {
@@ -47,11 +50,20 @@ Json CompleteUntil(const RestoreReport::Partition& partition, const Json& unknow
   return FormatMoment({partition.complete_until_ms()});
 }
 
+Listing RewindListing(const RestoreReport& report) {
+  Listing listing({"group", "offsets_read_again", "moved_back"});
+  for (const RestoreReport::Rewind& each : report.rewinds()) {
+    listing.Add({each.group(), each.offset_count(), each.requested()});
+  }
+  return listing;
+}
+
 Json RestoreAsJson(const RestoreReport& report, const std::string& status) {
   Json out = {{"status", status}};
   out.update(RestoreSummary(report));
   out["warnings"] = ListOf(report.warnings());
   out["has_restore_point"] = report.has_restore_point();
+  out["rewinds"] = RewindListing(report).ToJson();
   out["topics"] = Json::array();
   for (const RestoreReport::Topic& topic : report.topics()) {
     Json partitions = Json::array();
@@ -106,6 +118,12 @@ void PrintRestore(const Common& common, const RestoreReport& report) {
   PrintObject(common, RestoreSummary(report));
   PrintRestoreSection(common, "RECORDS IN THE BUCKET", restored);
   PrintRestoreSection(common, "LEFT OUT AT THE RESTORE POINT", left_out);
+  PrintRestoreSection(common, "GROUPS THAT MAY HAVE WRITTEN THE OFFSETS THAT WERE NOT UPLOADED",
+                      RewindListing(report));
+  if (!report.rewinds().empty()) {
+    std::cout << "\nA group that is not moved back does not write that output again. One that is\n"
+                 "repeats its other output. Choose with --rewind GROUP, or --rewind-all.\n";
+  }
   PrintRestoreSection(common, "TOPICS THAT COME BACK EMPTY, BECAUSE THEY WERE NOT TIERED", empty);
   PrintRestoreSection(common, "LOWERED REPLICATION FACTORS, BECAUSE THERE ARE TOO FEW NODES",
                       lowered);
@@ -178,11 +196,15 @@ host::Task<int> RestoreCluster(Cluster& cluster, Common common, RestoreOptions o
   }
   RestoreRequest request;
   *request.mutable_backup() = *choice;
+  request.mutable_rewind_groups()->Add(options.rewind.begin(), options.rewind.end());
+  request.set_rewind_all_groups(options.rewind_all);
   const auto preview = co_await CallRestore(cluster, request, true);
   if (!preview) co_return Complain(preview.error());
   if (preview->already_restored()) co_return ReportAlreadyRestored(common);
-  if (options.backup.has_choice() && preview->backup().empty()) {
-    co_return Complain("this cluster's version can restore only the newest backup: upgrade it");
+  const bool has_choice =
+      options.backup.has_choice() || options.rewind_all || !options.rewind.empty();
+  if (has_choice && preview->backup().empty()) {
+    co_return Complain("this cluster's version can only restore the newest backup as it is");
   }
   if (common.for_programs() && common.dry_run) {
     PrintObject(common, RestoreAsJson(*preview, "possible"));
@@ -223,6 +245,11 @@ void AddRestoreCommand(CLI::App* cluster_noun, Invocation& invocation) {
                    "Bootstrap these empty controllers first, also in a dry run: host:port,...")
       ->needs(nodes);
   options->backup.AddTo(verb);
+  verb->add_option("--rewind", options->rewind,
+                   "Move this group back, so that it writes what a topic lacks again; repeatable")
+      ->allow_extra_args(false);
+  verb->add_flag("--rewind-all", options->rewind_all,
+                 "Move back all groups that the preview lists");
   verb->footer(
       "Run it on a new, empty cluster whose storage nodes have the old cluster's --bucket flags.\n"
       "It shows up to which time each partition is complete, and asks before it changes anything.\n"

@@ -51,6 +51,25 @@ Result<void> AddStoredCut(const node::v1::LogCut& stored, Backup& backup) {
   return {};
 }
 
+using StoredPositions = google::protobuf::RepeatedPtrField<v1::Backup::RoutePosition>;
+
+void PutRoutePositions(const RoutePositions& positions, StoredPositions& out) {
+  for (const auto& [source, position] : positions) {
+    v1::Backup::RoutePosition& added = *out.Add();
+    added.set_route(source.first);
+    added.set_partition(source.second.value());
+    added.set_position(position.value());
+  }
+}
+
+RoutePositions RoutePositionsOf(const StoredPositions& stored) {
+  RoutePositions positions;
+  for (const v1::Backup::RoutePosition& each : stored) {
+    positions[{each.route(), PartitionIndex(each.partition())}] = Offset(each.position());
+  }
+  return positions;
+}
+
 void PutSchemaPages(const SchemaPages& pages, v1::Backup::SchemaPages& out) {
   out.set_prefix(pages.prefix);
   out.set_count(pages.count);
@@ -169,11 +188,18 @@ Result<void> CheckHistory(std::span<const BackupName> backups, const metadata::I
   return {};
 }
 
-void AddFeatureParts(const v1::Backup& stored, Backup& backup) {
-  for (const v1::Backup::RoutePosition& each : stored.route_positions()) {
-    backup.route_positions[{each.route(), PartitionIndex(each.partition())}] =
-        Offset(each.position());
+std::set<PartitionId> Backup::ShortPartitions() const {
+  std::set<PartitionId> partitions;
+  for (const auto& [id, cut] : cuts) {
+    if (cut.is_short() && image.partitions.Contains(id) && !image.IsMirrored(id.topic)) {
+      partitions.insert(id);
+    }
   }
+  return partitions;
+}
+
+void AddFeatureParts(const v1::Backup& stored, Backup& backup) {
+  backup.route_positions = RoutePositionsOf(stored.route_positions());
 }
 
 std::string EncodeBackup(const Backup& backup) {
@@ -181,12 +207,9 @@ std::string EncodeBackup(const Backup& backup) {
   out.set_taken_at_ms(backup.taken_at.ms);
   out.set_metadata(metadata::WriteSnapshot(WithoutMirrorSecrets(backup.image)));
   out.mutable_groups()->Add(backup.groups.begin(), backup.groups.end());
-  for (const auto& [source, position] : backup.route_positions) {
-    v1::Backup::RoutePosition& added = *out.add_route_positions();
-    added.set_route(source.first);
-    added.set_partition(source.second.value());
-    added.set_position(position.value());
-  }
+  PutRoutePositions(backup.route_positions, *out.mutable_route_positions());
+  out.mutable_safe()->mutable_groups()->Add(backup.safe.groups.begin(), backup.safe.groups.end());
+  PutRoutePositions(backup.safe.routes, *out.mutable_safe()->mutable_routes());
   for (const PartitionId& id : backup.fully_uploaded)
     partition::PutId(id, out.add_fully_uploaded());
   out.set_has_restore_point(backup.has_restore_point);
@@ -210,6 +233,8 @@ Result<Backup> DecodeBackup(std::string_view bytes) {
     backup.groups.push_back(std::move(group));
   }
   AddFeatureParts(stored, backup);
+  backup.safe = {{stored.safe().groups().begin(), stored.safe().groups().end()},
+                 RoutePositionsOf(stored.safe().routes())};
   for (const v1::Backup::Partition& each : stored.fully_uploaded()) {
     const auto id = partition::IdOf(each);
     if (!id) return Malformed(EnvelopeKind::kBackup, "a topic id does not have 16 bytes");

@@ -111,14 +111,22 @@ struct WrittenBackup {
   SchemaPages schemas = {};
 };
 
+// By route and source partition.
+using RoutePositions = std::map<std::pair<std::string, PartitionIndex>, Offset>;
+
+struct Positions {
+  std::vector<node::v1::GroupOffsets> groups = {};
+  RoutePositions routes = {};
+};
+
 struct Backup {
   // Before the offsets and positions were read.
   WallTime taken_at = {};
   metadata::Image image = {};
   // A group may have several entries.
   std::vector<node::v1::GroupOffsets> groups = {};
-  // By route and source partition. One without a checkpoint is left out.
-  std::map<std::pair<std::string, PartitionIndex>, Offset> route_positions = {};
+  // One without a checkpoint is left out.
+  RoutePositions route_positions = {};
   // The partitions whose remote log in `image`, with its tail, has all that was committed at
   // `taken_at`.
   std::set<PartitionId> fully_uploaded = {};
@@ -134,11 +142,16 @@ struct Backup {
   std::optional<BackupName> follows = {};
   // Partitions of internal topics. What they store is as in an earlier backup.
   std::set<PartitionId> unavailable = {};
+  // If a cut is short: earlier positions, up to which all output is in the backup. One that is left
+  // out stands for the log start.
+  Positions safe = {};
 
   LogCut CutOf(const PartitionId& id) const {
     const auto found = cuts.find(id);
     return found != cuts.end() ? found->second : LogCut();
   }
+  // Without a mirror's partitions, which no group writes to.
+  std::set<PartitionId> ShortPartitions() const;
 };
 
 // Takes over the fields that other features fill in.

@@ -2,12 +2,24 @@
 #include "storage/features/tiering/backup/earlier_positions.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "common/metadata/internal_topics.h"
 #include "storage/partition/proto_ids.h"
 
 namespace weir::tier {
+namespace {
+
+// Nothing if the backup has none of the partition's records.
+std::optional<Offset> EndIn(const Backup& backup, const PartitionId& id) {
+  const metadata::RemoteLog* log = backup.image.remote_logs.Find(id);
+  if (log == nullptr || !log->is_active) return std::nullopt;
+  const LogCut cut = backup.CutOf(id);
+  return cut.tail.empty() ? log->end : cut.tail.back().end;
+}
+
+}  // namespace
 
 void TakeOverUnavailableGroups(const Backup& previous, Backup& backup) {
   const auto is_unavailable = [&](const node::v1::GroupOffsets& group) {
@@ -26,6 +38,17 @@ void TakeOverUnavailableGroups(const Backup& previous, Backup& backup) {
     }
     backup.groups.push_back(std::move(group));
   }
+}
+
+Positions SafePositions(const Backup& previous, const Backup& backup) {
+  if (!previous.has_restore_point) return {};
+  for (const PartitionId& id : backup.ShortPartitions()) {
+    if (!previous.image.partitions.Contains(id)) continue;
+    const std::optional<Offset> before = EndIn(previous, id);
+    if (!before || before > EndIn(backup, id)) return {};
+  }
+  if (!previous.ShortPartitions().empty()) return previous.safe;
+  return {previous.groups, previous.route_positions};
 }
 
 }  // namespace weir::tier

@@ -10,4 +10,7 @@ namespace weir::tier {
 // For the groups whose coordinator was unavailable.
 void TakeOverUnavailableGroups(const Backup& previous, Backup& backup);
 
+// For Backup::safe.
+Positions SafePositions(const Backup& previous, const Backup& backup);
+
 }  // namespace weir::tier

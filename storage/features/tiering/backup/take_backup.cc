@@ -85,9 +85,11 @@ class BackupCollector {
   }
 
   host::Task<Result<void>> CollectEarlierPositions() {
-    if (backup_.unavailable.empty()) co_return Result<void>();
+    const bool is_short = !backup_.ShortPartitions().empty();
+    if (!is_short && backup_.unavailable.empty()) co_return Result<void>();
     if (auto loaded = co_await LoadPrevious(); !loaded) co_return loaded;
     TakeOverUnavailableGroups(*previous_, backup_);
+    if (is_short) backup_.safe = SafePositions(*previous_, backup_);
     co_return Result<void>();
   }
 

@@ -25,6 +25,7 @@
 #include "storage/features/tiering/restore/restore_plan.h"
 #include "storage/features/tiering/restore/restore_preview.h"
 #include "storage/features/tiering/restore/restored_mirrors.h"
+#include "storage/features/tiering/restore/rewind.h"
 #include "storage/features/tiering/restore/tail_adoption.h"
 #include "storage/features/tiering/tasks/object_requests.h"
 
@@ -75,13 +76,12 @@ host::Task<Answer<Restorer::Response>> Restorer::Run(Request request) {
     // Also before a real restore: the old cluster is fenced only for a backup that can be used.
     auto backup = co_await LoadChosenBackup(*claim, request.backup());
     if (!backup) co_return NotAttempted(backup.error().message);
-    if (auto fit = FitIntoCluster(backup->content, image(), with_.audit_topic); !fit) {
-      co_return std::unexpected(fit.error());
-    }
+    const Answer<Response> preview = Prepare(request, *backup);
+    if (!preview) co_return preview;
     const auto rehearsed = co_await RestoreSchemas(scope_, *with_.schema_archive, backup->content,
                                                    claim->restore_count, /*is_dry_run=*/true);
     if (!rehearsed) co_return std::unexpected(rehearsed.error());
-    if (request.validate_only()) co_return Describe(*backup);
+    if (request.validate_only()) co_return preview;
   }
   // From here on no topic can be created, no schema registered, and no consumer can start.
   if (auto begun = co_await controller_.Claim(*claim); !begun)
@@ -135,18 +135,16 @@ host::Task<Answer<Restorer::Response>> Restorer::Restore(BucketClaim claim, Requ
         ", which was also restored from it: use that cluster, or restore into another new one");
   }
   if (!backup) co_return Interrupted(backup.error().message);
-  if (auto fit = FitIntoCluster(backup->content, image(), with_.audit_topic); !fit) {
-    co_return Interrupted(fit.error().message);
-  }
+  const Answer<Response> response = Prepare(request, *backup);
+  if (!response) co_return Interrupted(response.error().message);
   LOG(INFO) << "restoring cluster " << backup->content.image.cluster_id << " from "
             << with_.host.objects->location();
-  const Response response = Describe(*backup);
   Answer<void> step = co_await RestoreMetadataAndSchemas(claim, backup->content);
   if (step) step = co_await RestoreOffsets(backup->content);
   claim.is_restoring = false;
   if (step) step = co_await controller_.Claim(claim);
   if (!step) co_return Interrupted(step.error().message);
-  LOG(INFO) << "restored " << response.topics_size() << " topics and " << response.group_count()
+  LOG(INFO) << "restored " << response->topics_size() << " topics and " << response->group_count()
             << " groups";
   co_return response;
 }
@@ -264,8 +262,12 @@ host::Task<Answer<void>> Restorer::ImportOffsets(node::v1::GroupOffsets group) {
                        "): stop its consumers, and delete it if it exists with another type");
 }
 
-Restorer::Response Restorer::Describe(const NamedBackup& backup) const {
+Answer<Restorer::Response> Restorer::Prepare(const Request& request, NamedBackup& backup) const {
+  const Answer<void> fit = FitIntoCluster(backup.content, image(), with_.audit_topic);
+  if (!fit) return std::unexpected(fit.error());
   Response response = PreviewRestore(backup.content, image(), with_.enforces_acls);
+  const Answer<void> rewound = Rewind(request, backup.content, response);
+  if (!rewound) return std::unexpected(rewound.error());
   response.set_backup(TextOf(backup.name));
   response.set_location(with_.host.objects->location());
   return response;

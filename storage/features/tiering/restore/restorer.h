@@ -48,7 +48,8 @@ class Restorer {
                                                      const Backup& backup);
   host::Task<Answer<void>> RestoreOffsets(const Backup& backup);
   host::Task<Answer<void>> ImportOffsets(node::v1::GroupOffsets group);
-  Response Describe(const NamedBackup& backup) const;
+  // Fits the backup to this cluster and to the request, and describes the result.
+  Answer<Response> Prepare(const Request& request, NamedBackup& backup) const;
 
   const metadata::Image& image() const;
 

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/tiering/restore/rewind.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "common/base/concat.h"
+#include "common/base/excerpt.h"
+#include "storage/features/tiering/restore/restore_plan.h"
+#include "storage/partition/proto_ids.h"
+
+namespace weir::tier {
+namespace {
+
+using admin::v1::RestoreClusterRequest;
+using admin::v1::RestoreClusterResponse;
+using node::v1::GroupOffsets;
+
+// Only records that come back can be read again.
+Offset WithinRestored(const Backup& backup, const PartitionId& id, Offset offset) {
+  const metadata::RemoteLog* log = RestoredLog(backup, id);
+  if (log == nullptr) return Offset(0);
+  return std::min(std::max(offset, log->start), RestoredEnd(backup, id));
+}
+
+bool IsRequested(const RestoreClusterRequest& request, const std::string& group) {
+  return request.rewind_all_groups() || std::ranges::count(request.rewind_groups(), group) > 0;
+}
+
+// Returns how many offsets lie between each group and its safe positions.
+std::map<std::string, int64_t> RewindGroups(const RestoreClusterRequest& request, Backup& backup) {
+  std::map<std::pair<std::string, PartitionId>, const GroupOffsets::Offset*> safe;
+  for (const GroupOffsets& group : backup.safe.groups) {
+    for (const GroupOffsets::Offset& each : group.offsets()) {
+      safe[{group.group_id(), partition::IdOf(each).value_or(PartitionId())}] = &each;
+    }
+  }
+  std::map<std::string, int64_t> distances;
+  for (GroupOffsets& group : backup.groups) {
+    for (GroupOffsets::Offset& each : *group.mutable_offsets()) {
+      const PartitionId id = partition::IdOf(each).value_or(PartitionId());
+      const auto found = safe.find({group.group_id(), id});
+      GroupOffsets::Offset earlier = found != safe.end() ? *found->second : GroupOffsets::Offset();
+      partition::PutId(id, &earlier);
+      earlier.set_offset(WithinRestored(backup, id, Offset(earlier.offset())).value());
+      const int64_t distance =
+          WithinRestored(backup, id, Offset(each.offset())) - Offset(earlier.offset());
+      if (distance <= 0) continue;
+      distances[group.group_id()] += distance;
+      if (IsRequested(request, group.group_id())) each = std::move(earlier);
+    }
+  }
+  return distances;
+}
+
+bool WritesTo(const metadata::Route& route, const std::set<std::string>& topics) {
+  return topics.contains(route.invalid_target) ||
+         std::ranges::any_of(route.rules,
+                             [&](const auto& rule) { return topics.contains(rule.target); });
+}
+
+void RewindRoutes(const std::set<std::string>& short_topics, Backup& backup,
+                  RestoreClusterResponse& out) {
+  for (const auto& [name, route] : backup.image.routes) {
+    if (!WritesTo(route, short_topics)) continue;
+    const auto is_own = [&](const auto& position) { return position.first.first == name; };
+    std::erase_if(backup.route_positions, is_own);
+    for (const auto& position : backup.safe.routes) {
+      if (is_own(position)) backup.route_positions.insert(position);
+    }
+    out.add_warnings(Concat("Route ", name, " starts at an earlier position, because one of its ",
+                            "targets comes back short. It can repeat copies."));
+  }
+}
+
+}  // namespace
+
+Answer<void> Rewind(const RestoreClusterRequest& request, Backup& backup,
+                    RestoreClusterResponse& out) {
+  for (const std::string& name : request.rewind_groups()) {
+    if (std::ranges::count(backup.groups, name, &GroupOffsets::group_id) > 0) continue;
+    return Refuse(ErrorCode::kOperationNotAttempted,
+                  "the backup has no group " + Excerpt(name, 100) +
+                      "; a dry run lists the groups that can be moved back");
+  }
+  std::set<std::string> short_topics;
+  for (const PartitionId& id : backup.ShortPartitions()) {
+    short_topics.insert(backup.image.topics.Find(id.topic)->name);
+  }
+  if (short_topics.empty()) return {};
+  for (const auto& [group, distance] : RewindGroups(request, backup)) {
+    RestoreClusterResponse::Rewind& added = *out.add_rewinds();
+    added.set_group(group);
+    added.set_offset_count(distance);
+    added.set_requested(IsRequested(request, group));
+  }
+  RewindRoutes(short_topics, backup, out);
+  return {};
+}
+
+}  // namespace weir::tier
