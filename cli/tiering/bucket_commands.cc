@@ -10,7 +10,9 @@
 #include "cli/command/dry_run.h"
 #include "cli/tiering/commands.h"
 #include "cli/tiering/tiering_output.h"
+#include "cli/words/moment.h"
 #include "common/host/sleep.h"
+#include "proto/admin/restore.pb.h"
 
 namespace weir::cli {
 namespace {

@@ -8,6 +8,7 @@
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
 #include "cli/records/commands.h"
+#include "cli/tiering/commands.h"
 #include "cli/tiering/tiering_output.h"
 #include "cli/topics/commands.h"
 #include "cli/words/joined.h"
@@ -335,6 +336,7 @@ void AddTopicCommands(CLI::App& app, Invocation& invocation) {
   AddConfigureCommand(noun, invocation);
   AddDelete(noun, invocation);
   AddTrimCommand(noun, invocation);
+  AddTopicRestoreCommand(noun, invocation);
   AddProduceCommand(*noun, invocation);
   AddConsumeCommand(*noun, invocation);
 }

@@ -163,7 +163,9 @@ class Restoration {
     const PartitionId id = metadata::IdOf(record);
     if (draft_.image().partitions.Contains(id)) return {};
     if (auto fits = CheckRoom(draft_.image(), 1); !fits) return fits;
-    const int64_t epoch = record.leader_epoch() + (kRestoreEpochGap * command_.claim.restore_count);
+    // Running clients may also remember the epochs of a deleted topic of this name.
+    const int32_t gaps = command_.claim.restore_count + (command_.claim.is_restoring ? 0 : 1);
+    const int64_t epoch = record.leader_epoch() + (kRestoreEpochGap * gaps);
     if (epoch > std::numeric_limits<int32_t>::max() - kRestoreEpochGap) {
       return RefuseRecord("the leader epochs of a partition are used up");
     }
@@ -239,10 +241,17 @@ class Restoration {
   std::set<PartitionId> new_partitions_;
 };
 
+bool IsPartOfTopic(const Record& record) {
+  return record.has_topic() || record.has_partition() || record.has_remote_log() ||
+         (record.has_config() && metadata::KeyOf(record.config()).scope == ConfigScope::kTopic);
+}
+
 }  // namespace
 
 Decision Decide(const Image& tip, const RestoreMetadata& command, Now) {
-  if (!tip.bucket.is_restoring || tip.bucket != command.claim) {
+  const bool is_topic_restore = metadata::HasRecoveryLevel(tip) && !tip.bucket.origin.is_nil() &&
+                                std::ranges::all_of(command.records, IsPartOfTopic);
+  if (!(tip.bucket.is_restoring || is_topic_restore) || tip.bucket != command.claim) {
     return RefuseDecision(ErrorCode::kPolicyViolation, "this restore is not in progress");
   }
   auto decision = Restoration(tip, command).Run();

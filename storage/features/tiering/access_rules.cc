@@ -40,6 +40,7 @@ constexpr std::pair<std::string_view, access::MethodRule> kRules[] = {
     {admin::v1::Restores::kDiscardBackups, access::kAlterCluster},
     {admin::v1::Restores::kGetBackups, access::kDescribeCluster},
     {admin::v1::Restores::kRestoreCluster, access::kAlterCluster},
+    {admin::v1::Restores::kRestoreTopic, access::kAlterCluster},
     {node::v1::GroupBackup::kExportOffsets, access::kNodes},
     {node::v1::GroupBackup::kImportOffsets, access::kNodes},
     {node::v1::RestorePoints::kCollectCuts, access::kNodes},

@@ -33,7 +33,8 @@ void AddRootTo(partition::PartitionState& state) {
 }  // namespace
 
 struct TieringFeature::State {
-  State(const storage::ShardCore& core, const TierConfig& config) : host(core.host) {
+  State(const storage::ShardCore& core, const TierConfig& config)
+      : host(core.host), copy_bytes(config.maintenance_bytes / 2) {
     auto image = [catalog = core.catalog]() -> const metadata::Image& { return catalog->image(); };
     if (host.objects != nullptr) host.objects = monitor.emplace(host, status, image).store();
     tier.emplace(ShardTier::Parts{host, *core.clock, core.node->node_id(), core.node->shard(),
@@ -44,6 +45,7 @@ struct TieringFeature::State {
 
   // Its object store is the monitor's, which counts the requests.
   host::Host host;
+  const int64_t copy_bytes;
   Status status;
   // Empty on a node without a bucket.
   std::optional<ShardMonitor> monitor;
@@ -89,7 +91,8 @@ host::Methods TieringFeature::ClientMethods() {
   host::Methods methods = TieringMethods(core_);
   methods.merge(RestoreMethods({state_->host, core_.catalog, core_.peers, &core_.client,
                                 core_.internal_topics, core_.schema_archive, core_.node->AsNode(),
-                                core_.access->is_enforcing(), core_.node->security().audit_topic}));
+                                core_.access->is_enforcing(), core_.node->security().audit_topic,
+                                state_->copy_bytes}));
   return methods;
 }
 

@@ -14,6 +14,7 @@
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/tiering.h"
 #include "storage/features/tiering/backup/backup_objects.h"
+#include "storage/features/tiering/backup/topic_restore_marker.h"
 
 namespace weir::tier {
 namespace {
@@ -88,8 +89,17 @@ host::Task<Result<void>> BackupRetention::Plan(TaskScope& scope, WrittenBackup w
   const bool keeps_several = metadata::HasRecoveryLevel(round.image);
   Result<Kept> kept = Kept{written.name, std::nullopt, round.image, {written.schemas}};
   if (keeps_several) {
-    const Duration retention = metadata::BackupRetentionOf(round.image);
-    kept = co_await FindKept(scope, claim, *backups, OldestKept(*backups, written.name, retention));
+    BackupName first = OldestKept(*backups, written.name, metadata::BackupRetentionOf(round.image));
+    const auto restores = co_await ListTopicRestores(scope.store(), claim.origin);
+    if (!restores) co_return std::unexpected(restores.error());
+    for (const TopicRestoreMarker& marker : *restores) {
+      if (marker.IsFresh(written.name.taken_at)) {
+        first = std::min(first, marker.backup);
+      } else {
+        round.older_backups.push_back(marker.Key(claim.origin));
+      }
+    }
+    kept = co_await FindKept(scope, claim, *backups, first);
   }
   if (!kept) co_return std::unexpected(kept.error());
   round.kept =

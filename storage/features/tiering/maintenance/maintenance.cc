@@ -12,6 +12,7 @@
 #include "common/host/deadline_timer.h"
 #include "common/metadata/tiering.h"
 #include "storage/features/tiering/backup/backup_objects.h"
+#include "storage/features/tiering/backup/topic_restore_marker.h"
 #include "storage/features/tiering/maintenance/backup_guard.h"
 #include "storage/features/tiering/maintenance/backup_retention.h"
 #include "storage/features/tiering/maintenance/core/schedule.h"
@@ -121,11 +122,15 @@ host::Task<Result<WallTime>> Maintenance::Rounds::BackUpIfDue() {
   co_return written->name.taken_at;
 }
 
-// Both listings precede the barrier, so the image is at least as new as what they show.
+// All listings precede the barrier, so the image is at least as new as what they show.
 host::Task<Result<SweepRound>> Maintenance::Rounds::PrepareSweep(std::vector<BackupName> backups) {
   const ClusterId origin = parts_.metadata.image().bucket.origin;
   auto topics = co_await ListTopicFolders(scope_.store(), origin);
   if (!topics) co_return std::unexpected(topics.error());
+  // A restore writes its marker before it fills a folder, and deletes it after the topic exists.
+  const auto restores = co_await ListTopicRestores(scope_.store(), origin);
+  if (!restores) co_return std::unexpected(restores.error());
+  for (const TopicRestoreMarker& marker : *restores) std::erase(*topics, marker.copy);
   const auto caught_up = co_await scope_.Await<Result<void>>(
       [&](auto done) { parts_.metadata.catch_up(std::move(done)); });
   if (!caught_up) co_return std::unexpected(caught_up.error());

@@ -70,8 +70,8 @@ void AddSecurity(const Image& image, BatchList& batches) {
   while (auto record = writer.NextRecord()) batches.Add({*std::move(record)});
 }
 
-void AddTopic(const Backup& backup, const metadata::Topic& topic, const Image& cluster,
-              BatchList& batches) {
+void AddTopic(const Backup& backup, const TopicId& saved, const metadata::Topic& topic,
+              const Image& cluster, BatchList& batches) {
   const std::string resource = topic.id.ToString();
   // No image has the topic without its settings, its mirror and a partition.
   MetadataBatch together = {metadata::ToRecord(topic)};
@@ -79,18 +79,20 @@ void AddTopic(const Backup& backup, const metadata::Topic& topic, const Image& c
     together.push_back(metadata::ToRecord(topic.id, *mirrored));
   }
   backup.image.ForEachConfig(
-      ConfigScope::kTopic, resource, [&](const std::string& key, const std::string& value) {
+      ConfigScope::kTopic, saved.ToString(), [&](const std::string& key, const std::string& value) {
         if (!IsPortable(ConfigScope::kTopic, key)) return;
         together.push_back(
             metadata::ToRecord(metadata::ConfigKey{ConfigScope::kTopic, resource, key}, &value));
       });
-  for (const auto& [key, value] : KeptDefaults(backup, topic.id, cluster)) {
+  for (const auto& [key, value] : KeptDefaults(backup, saved, cluster)) {
     together.push_back(
         metadata::ToRecord(metadata::ConfigKey{ConfigScope::kTopic, resource, key}, &value));
   }
-  backup.image.ForEachPartition(topic.id, [&](const PartitionId& id, const auto& partition) {
+  backup.image.ForEachPartition(saved, [&](const PartitionId& was, const auto& partition) {
+    const PartitionId id{topic.id, was.index};
     together.push_back(metadata::ToRecord(id, partition));
-    if (const auto* log = RestoredLog(backup, id)) together.push_back(metadata::ToRecord(id, *log));
+    if (const auto* log = RestoredLog(backup, was))
+      together.push_back(metadata::ToRecord(id, *log));
     if (const auto mirrored = RestoredMirroring(backup, id)) {
       together.push_back(metadata::ToRecord(id, *mirrored));
     }
@@ -215,13 +217,20 @@ std::vector<MetadataBatch> MetadataBatches(const Backup& backup, const Image& cl
   for (const auto& [name, mirror] : image.mirrors) batches.Add({metadata::ToRecord(mirror)});
   batches.EndBatch();
   for (const auto& [id, topic] : image.topics) {
-    if (!metadata::IsInternalTopic(topic.name)) AddTopic(backup, topic, cluster, batches);
+    if (!metadata::IsInternalTopic(topic.name)) AddTopic(backup, id, topic, cluster, batches);
   }
   for (const auto& [name, route] : image.routes) {
     // A route is identified by the index of its entry.
     batches.EndBatch();
     batches.Add({metadata::ToRecord(RestoredRoute(backup, route, cluster))});
   }
+  return std::move(batches).Take();
+}
+
+std::vector<MetadataBatch> TopicBatches(const Backup& backup, const TopicId& saved,
+                                        const metadata::Topic& copy, const Image& cluster) {
+  BatchList batches;
+  AddTopic(backup, saved, copy, cluster, batches);
   return std::move(batches).Take();
 }
 

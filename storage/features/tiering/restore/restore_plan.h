@@ -36,6 +36,11 @@ Offset RestoredEnd(const Backup& backup, const PartitionId& id);
 // protect, and in other batches. `cluster` is the new cluster's image.
 std::vector<MetadataBatch> MetadataBatches(const Backup& backup, const metadata::Image& cluster);
 
+// The same for one topic, which comes back as `copy`. No mirror follows that.
+std::vector<MetadataBatch> TopicBatches(const Backup& backup, const TopicId& saved,
+                                        const metadata::Topic& copy,
+                                        const metadata::Image& cluster);
+
 // No offset is beyond the end of its restored partition, where a consumer would miss new records.
 std::vector<node::v1::GroupOffsets> RestoredOffsets(const Backup& backup);
 

@@ -152,4 +152,22 @@ RestoreClusterResponse PreviewRestore(const Backup& backup, const metadata::Imag
   return out;
 }
 
+admin::v1::RestoreTopicResponse PreviewTopicRestore(const Backup& backup, const TopicId& topic,
+                                                    const metadata::Image& cluster) {
+  admin::v1::RestoreTopicResponse out;
+  out.set_backed_up_at_ms(backup.taken_at.ms);
+  const auto node_count = static_cast<int32_t>(metadata::PlaceableOrAway(cluster).size());
+  DescribeTopic(backup, topic, node_count, *out.mutable_topic());
+  for (const node::v1::GroupOffsets& group : RestoredOffsets(backup)) {
+    for (const node::v1::GroupOffsets::Offset& each : group.offsets()) {
+      if (each.topic_id() != topic.ToBytes()) continue;
+      admin::v1::RestoreTopicResponse::Position& added = *out.add_positions();
+      added.set_group(group.group_id());
+      added.set_partition(each.partition());
+      added.set_offset(each.offset());
+    }
+  }
+  return out;
+}
+
 }  // namespace weir::tier

@@ -12,4 +12,7 @@ admin::v1::RestoreClusterResponse PreviewRestore(const Backup& backup,
                                                  const metadata::Image& cluster,
                                                  bool enforces_acls);
 
+admin::v1::RestoreTopicResponse PreviewTopicRestore(const Backup& backup, const TopicId& topic,
+                                                    const metadata::Image& cluster);
+
 }  // namespace weir::tier

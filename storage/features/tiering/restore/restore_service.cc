@@ -7,14 +7,17 @@
 #include "common/edge/methods.h"
 #include "proto/admin/restore.pb.h"
 #include "storage/features/tiering/restore/restorer.h"
+#include "storage/features/tiering/restore/topic_restorer.h"
 
 namespace weir::tier {
 namespace {
 
 struct RestoreService {
-  explicit RestoreService(RestoreDependencies dependencies) : cluster(std::move(dependencies)) {}
+  explicit RestoreService(const RestoreDependencies& dependencies)
+      : cluster(dependencies), topic(dependencies) {}
 
   Restorer cluster;
+  TopicRestorer topic;
   bool is_busy = false;
 };
 
@@ -41,11 +44,12 @@ host::UnaryMethod RestoreMethod(std::shared_ptr<RestoreService> service, Part& p
 
 }  // namespace
 
-host::Methods RestoreMethods(RestoreDependencies dependencies) {
+host::Methods RestoreMethods(const RestoreDependencies& dependencies) {
   using admin::v1::Restores;
-  const auto service = std::make_shared<RestoreService>(std::move(dependencies));
+  const auto service = std::make_shared<RestoreService>(dependencies);
   Restorer& cluster = service->cluster;
   return {{Restores::kRestoreCluster, RestoreMethod(service, cluster, &Restorer::Run)},
+          {Restores::kRestoreTopic, RestoreMethod(service, service->topic, &TopicRestorer::Run)},
           {Restores::kGetBackups, RestoreMethod(service, cluster, &Restorer::GetBackups)},
           {Restores::kDiscardBackups, RestoreMethod(service, cluster, &Restorer::DiscardBackups)}};
 }

@@ -2,6 +2,7 @@
 // The service weir.admin.v1.Restores, at a shard's client port. One strand.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <string>
 
@@ -34,8 +35,10 @@ struct RestoreDependencies {
   std::function<void(std::string method, Bytes request, host::Reply)> call_controller;
   bool enforces_acls = false;
   std::string audit_topic;
+  // For the objects that are being copied.
+  int64_t copy_bytes = 0;
 };
 
-host::Methods RestoreMethods(RestoreDependencies dependencies);
+host::Methods RestoreMethods(const RestoreDependencies& dependencies);
 
 }  // namespace weir::tier
