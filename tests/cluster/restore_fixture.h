@@ -19,6 +19,7 @@
 #include "client/driver/producer.h"
 #include "common/metadata/image.h"
 #include "proto/admin/coordinators.pb.h"
+#include "proto/admin/records.pb.h"
 #include "proto/admin/restore.pb.h"
 #include "proto/log/log.pb.h"
 #include "tests/cluster/cluster.h"
@@ -98,16 +99,15 @@ class Site {
     return outcome.value_or(Response());
   }
 
-  RestoreClusterResponse Restore(bool validate_only = false) {
-    admin::v1::RestoreClusterRequest request;
+  RestoreClusterResponse Restore(bool validate_only = false,
+                                 admin::v1::RestoreClusterRequest request = {}) {
     request.set_validate_only(validate_only);
     const auto response = Call<RestoreClusterResponse>("Restores/RestoreCluster", request);
     EXPECT_TRUE(changes.AwaitNodes());
     return response;
   }
-  std::string WhyNotRestored() {
-    const auto outcome =
-        Try<RestoreClusterResponse>("Restores/RestoreCluster", admin::v1::RestoreClusterRequest());
+  std::string WhyNotRestored(const admin::v1::RestoreClusterRequest& request = {}) {
+    const auto outcome = Try<RestoreClusterResponse>("Restores/RestoreCluster", request);
     return outcome ? "it was restored" : outcome.error().message;
   }
 
@@ -137,6 +137,22 @@ class Site {
     consumer.Start();
     EXPECT_TRUE(cluster.world().RunUntil([&] { return has_ended; }, seconds(60)));
     return values;
+  }
+
+  std::string LeaderOf(const std::string& topic) {
+    const metadata::Image& image = cluster.metadata();
+    const PartitionId id{image.TopicNamed(topic)->id, PartitionIndex(0)};
+    return cluster.NodeName(image.partitions.Find(id)->leader.value());
+  }
+  WallTime Now() { return cluster.client_process().host().clock.WallNow(); }
+  void DeleteTopic(const std::string& topic) {
+    EXPECT_TRUE(changes.Change("Topics/DeleteTopic",
+                               Named<admin::v1::DeleteTopicRequest>("topics/" + topic)));
+  }
+  void Trim(const std::string& topic, int64_t before) {
+    auto request = Named<admin::v1::TrimRecordsRequest>("topics/" + topic);
+    request.set_offset(before);
+    Call<admin::v1::TrimRecordsResponse>("Records/TrimRecords", request);
   }
 
   ProducerId NextProducerId() {
@@ -190,6 +206,13 @@ class Restore : public testing::Test {
       return is_denied ? std::optional(sim::BucketOutcome::kDenied) : std::nullopt;
     });
   }
+  // The old cluster goes on, so one run gives many moments of loss.
+  std::shared_ptr<sim::SimBucket> CopyOfBucket() const {
+    auto copy = std::make_shared<sim::SimBucket>(1);
+    copy->objects() = bucket_->objects();
+    return copy;
+  }
+
   void LoseOldCluster() {
     old_.reset();
     bucket_->Intercept({});

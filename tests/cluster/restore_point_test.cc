@@ -1,69 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a restore makes of transactions, and of the offsets that they commit.
 #include <algorithm>
-#include <deque>
 
-#include "tests/cluster/restore_fixture.h"
-#include "tests/kafka/coordinated/transactor.h"
+#include "common/records/marker.h"
+#include "tests/cluster/restore_clients.h"
 
 namespace weir::cluster {
 namespace {
 
-using kafka::coordinated::Agent;
-using kafka::coordinated::Transactor;
 using std::chrono::milliseconds;
 using testing::ElementsAre;
 using testing::IsEmpty;
-using KafkaTopic = kafka::coordinated::Topic;
-
-constexpr PartitionIndex kOnly(0);
-
-// A process with clients of Kafka's protocol.
-class Clients {
- public:
-  explicit Clients(Site& site)
-      : site_(site), agent_(site.cluster.client_process().host(), site.cluster.kafka_bootstrap()) {}
-
-  template <class T>
-  T Run(host::Task<T> task) {
-    std::optional<T> result;
-    host::Spawn<T>(std::move(task), [&](T value) { result = std::move(value); });
-    site_.cluster.world().RunUntil([&] { return result.has_value(); }, seconds(60));
-    return result.value();
-  }
-
-  KafkaTopic TopicNamed(const std::string& name) {
-    return {name, site_.cluster.metadata().TopicNamed(name)->id, 1};
-  }
-  Transactor& Start(const std::string& id) {
-    Transactor& producer = producers_.emplace_back(agent_, id, seconds(600));
-    host::Spawn(producer.Init());
-    EXPECT_TRUE(site_.cluster.world().RunUntil([&] { return producer.is_ready(); }, seconds(60)));
-    return producer;
-  }
-  void Write(Transactor& producer, const std::string& topic, const std::string& value) {
-    EXPECT_TRUE(Run(producer.Produce(TopicNamed(topic), kOnly, {{value, value}})));
-  }
-
-  Values ReadCommitted(const std::string& topic) {
-    Values values;
-    Offset next(0);
-    for (int attempt = 0; attempt < 1000; ++attempt) {
-      const auto fetched = Run(FetchCommitted(agent_, TopicNamed(topic), kOnly, next));
-      if (!fetched) continue;
-      for (const auto& [offset, value] : fetched->values) values.push_back(value);
-      next = fetched->next;
-      if (next >= fetched->high_watermark) return values;
-    }
-    ADD_FAILURE() << topic << " cannot be read beyond offset " << next;
-    return values;
-  }
-
- private:
-  Site& site_;
-  Agent agent_;
-  std::deque<Transactor> producers_;
-};
 
 // Copies each offset of `input` to all outputs, and commits it in the same transaction.
 host::Task<void> CopyForEver(Transactor& producer, KafkaTopic input,
@@ -104,11 +51,20 @@ class RestorePoint : public Restore {
     return b;
   }
 
-  // The old cluster goes on, so one run gives many moments of loss.
-  std::shared_ptr<sim::SimBucket> CopyOfBucket() const {
-    auto copy = std::make_shared<sim::SimBucket>(1);
-    copy->objects() = bucket_->objects();
-    return copy;
+  // Those at the front of the topic's last object.
+  Values LastMarkers(const sim::SimBucket& bucket, const std::string& topic) const {
+    const std::string folder =
+        old_->cluster.metadata().TopicNamed(topic)->id.ToString() + "/0/data/";
+    Values markers;
+    std::string_view rest = bucket.objects().at(bucket.KeysContaining(folder).back()).view();
+    for (auto header = records::ParseHeader(rest); header; header = records::ParseHeader(rest)) {
+      const std::string_view batch = rest.substr(0, header->size());
+      const auto marker = records::MarkerIn(*header, batch.substr(records::kHeaderBytes));
+      if (!marker) break;
+      markers.emplace_back(marker->commits ? "commit" : "abort");
+      rest.remove_prefix(batch.size());
+    }
+    return markers;
   }
 
   std::optional<Clients> clients_;
@@ -121,7 +77,7 @@ TEST_F(RestorePoint, HasAllOfATransactionThatOverlapsAnOpenOne) {
   EXPECT_TRUE(preview.has_restore_point());
   EXPECT_THAT(preview.warnings(), IsEmpty());
   ASSERT_EQ(preview.topics(1).topic(), "debits");
-  EXPECT_EQ(preview.topics(1).partitions(0).end_offset(), 4);
+  EXPECT_EQ(preview.topics(1).partitions(0).end_offset(), 5);
   EXPECT_EQ(preview.topics(1).partitions(0).aborted_transaction_count(), 1);
   EXPECT_EQ(site.Restore().DebugString(), preview.DebugString());
 
@@ -134,17 +90,37 @@ TEST_F(RestorePoint, HasAllOfATransactionThatOverlapsAnOpenOne) {
   EXPECT_THAT(clients.ReadCommitted("credits"), ElementsAre("third"));
 }
 
+TEST_F(RestorePoint, EndsAnOpenTransactionWithAMarker) {
+  OverlapTransactions();
+  const auto bucket = CopyOfBucket();
+  Site(2, bucket).Restore();
+  EXPECT_THAT(LastMarkers(*bucket, "debits"), ElementsAre("abort"));
+}
+
+TEST_F(RestorePoint, EndsATransactionWhoseMarkerWasNotUploaded) {
+  // The open transaction keeps the other's marker out of the remote log.
+  OverlapTransactions();
+  old_->Configure({{"remote.log.copy.disable", "true"}}, "configs/topics/debits");
+  old_->PassLossWindow();
+  const auto bucket = CopyOfBucket();
+  Site site(2, bucket);
+  EXPECT_THAT(site.Restore().warnings(), ElementsAre(HasSubstr("Topic debits")));
+  EXPECT_THAT(LastMarkers(*bucket, "debits"), ElementsAre("commit"));
+  EXPECT_THAT(Clients(site).ReadCommitted("debits"), ElementsAre("first"));
+}
+
 TEST_F(RestorePoint, KeepsAnOpenTransactionAbortedThroughCompactionAndAnotherRestore) {
   OverlapTransactions();
   const auto bucket = CopyOfBucket();
   {
     Site site(2, bucket);
     site.Restore();
+    site.Configure({{"weir.remote.backup.retention.ms", "0"}});
     site.Configure({{"cleanup.policy", "compact"}, {"min.cleanable.dirty.ratio", "0"}});
     site.cluster.world().RunFor(seconds(60));
     const metadata::Image& image = site.cluster.metadata();
     EXPECT_EQ(image.remote_logs.Find({image.TopicNamed("debits")->id, kOnly})->clean_end,
-              Offset(4));
+              Offset(5));
     EXPECT_THAT(bucket->KeysContaining("/tails/"), IsEmpty());
   }
   Site site(3, bucket);
@@ -157,6 +133,7 @@ TEST_F(RestorePoint, KeepsAnOpenTransactionAbortedWhenTieringIsTurnedOff) {
   const auto bucket = CopyOfBucket();
   Site site(2, bucket);
   site.Restore();
+  site.Configure({{"weir.remote.backup.retention.ms", "0"}});
   site.Configure({{"remote.storage.enable", "false"}}, "configs/topics/debits");
   site.cluster.world().RunFor(seconds(30));
   const std::string debits = site.cluster.metadata().TopicNamed("debits")->id.ToString();
@@ -237,6 +214,23 @@ TEST_F(RestorePoint, DelaysNoCommitWhileAMarkerCannotBeDelivered) {
     clients_->Write(other, "debits", "next");
     ASSERT_LT(old_->cluster.world().now() - began, milliseconds(500));
   }
+}
+
+TEST_F(RestorePoint, HasTheOtherTransactionsWhileAMarkerCannotBeDelivered) {
+  ASSERT_TRUE(old_->cluster.CreateTopic("lonely", 1, 1, {{"remote.storage.enable", "true"}}));
+  Transactor& stuck = clients_->Start("stuck");
+  Transactor& other = clients_->Start("other");
+  clients_->Write(stuck, "lonely", "never");
+  old_->cluster.Kill(old_->LeaderOf("lonely"));
+  old_->cluster.world().RunFor(seconds(15));
+  EXPECT_TRUE(clients_->Run(stuck.Commit()));
+  clients_->Write(other, "debits", "later");
+  EXPECT_TRUE(clients_->Run(other.Commit()));
+  old_->cluster.world().RunFor(seconds(20));
+
+  Site site(2, CopyOfBucket());
+  EXPECT_THAT(site.Restore().warnings(), ElementsAre(HasSubstr("Topic lonely")));
+  EXPECT_THAT(Clients(site).ReadCommitted("debits"), ElementsAre("later"));
 }
 
 TEST_F(RestorePoint, SaysWhichTopicLacksItsTail) {

@@ -141,6 +141,7 @@ TEST_F(Restore, HasATopicWhoseTieringWasBeingTurnedOff) {
 
   Site site(2, bucket_);
   EXPECT_EQ(site.Restore().topics(0).partitions_size(), 1);
+  site.Configure({{"weir.remote.backup.retention.ms", "0"}});
   site.cluster.world().RunFor(seconds(30));
   EXPECT_THAT(bucket_->KeysContaining("/data/"), testing::IsEmpty());
   EXPECT_EQ(site.Read("orders"), Numbers(0, 10));

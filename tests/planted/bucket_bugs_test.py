@@ -52,6 +52,9 @@ OF_RESTORES = {
     "restore: the remote end is the restore point": "HasAllOfATransactionThatOverlaps*",
     "restore: open transactions count as committed": "HasAllOfATransactionThatOverlaps*",
     "restore: commits go on during a restore point": "LeavesAnExactlyOnceApplicationExact",
+    "restore: the log start passes the restore point": "AreNotBelowTheLogStart",
+    "restore: open transactions get no markers": "EndsAnOpenTransactionWithAMarker",
+    "tiering: the sweep spares only the newest backup": "AreAllCompleteWhileRecordsAreDeleted",
     "tier: backups are compared by their index": "CanBeRestoredHoweverLong*",
 }
 OF_UPLOADS = {

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+// The bucket keeps several backups, and a restore can use any of them.
+#include <algorithm>
+
+#include "storage/features/tiering/maintenance/backup_retention.h"
+#include "tests/cluster/restore_fixture.h"
+
+namespace weir::cluster {
+namespace {
+
+using admin::v1::GetBackupsResponse;
+using admin::v1::RestoreClusterRequest;
+using testing::IsEmpty;
+using testing::Not;
+
+class KeptBackups : public Restore {
+ protected:
+  static std::vector<GetBackupsResponse::Backup> BackupsOf(Site& site) {
+    const auto listed =
+        site.Call<GetBackupsResponse>("Restores/GetBackups", admin::v1::GetBackupsRequest());
+    return {listed.backups().begin(), listed.backups().end()};
+  }
+  static RestoreClusterRequest Before(WallTime time) {
+    RestoreClusterRequest request;
+    request.mutable_backup()->set_before_ms(time.ms);
+    return request;
+  }
+  static RestoreClusterRequest WithId(const std::string& id) {
+    RestoreClusterRequest request;
+    request.mutable_backup()->set_id(id);
+    return request;
+  }
+};
+
+TEST_F(KeptBackups, UndoADeletionUntilTheyExpire) {
+  old_->Configure({{"weir.remote.backup.retention.ms", "30000"}});
+  const std::string folder = old_->cluster.metadata().TopicNamed("orders")->id.ToString();
+  const WallTime deleted_at = old_->Now();
+  old_->DeleteTopic("orders");
+  old_->cluster.world().RunFor(seconds(25));
+  Site site(2, CopyOfBucket());
+  site.Restore(/*validate_only=*/false, Before(deleted_at));
+  EXPECT_EQ(site.Read("orders"), Numbers(0, 10));
+  EXPECT_EQ(site.PositionOf("billing"), "classic 4");
+
+  old_->cluster.world().RunFor(seconds(15));
+  EXPECT_THAT(bucket_->KeysContaining(folder), IsEmpty());
+  EXPECT_LE(BackupsOf(*old_).size(), 18U);
+  EXPECT_THAT(Site(3, CopyOfBucket(), 1).WhyNotRestored(Before(deleted_at)),
+              HasSubstr("no backup from before that time"));
+}
+
+TEST_F(KeptBackups, AreAllCompleteWhileRecordsAreDeleted) {
+  old_->Configure({{"weir.remote.backup.retention.ms", "10000"}});
+  for (int end = 20; end <= 200; end += 10) {
+    old_->Produce("orders", Numbers(end - 10, end));
+    old_->Trim("orders", end - 10);
+    old_->cluster.world().RunFor(kLossWindow / 2);
+  }
+  EXPECT_LE(bucket_->KeysContaining("/data/").size(), 12U);
+  const auto backups = BackupsOf(*old_);
+  EXPECT_GE(backups.size(), 5U);
+  const auto objects = CopyOfBucket()->objects();
+  for (const auto& backup : backups) {
+    const auto copy = CopyOfBucket();
+    copy->objects() = objects;
+    Site site(2, copy, 1);
+    const auto restored = site.Restore(/*validate_only=*/false, WithId(backup.id()));
+    EXPECT_EQ(restored.backed_up_at_ms(), backup.backed_up_at_ms());
+    const auto& partition = restored.topics(0).partitions(0);
+    EXPECT_EQ(site.Read("orders"), Numbers(static_cast<int>(partition.start_offset()),
+                                           static_cast<int>(partition.end_offset())));
+  }
+}
+
+TEST_F(KeptBackups, ReplaceANewestOneThatIsCorrupt) {
+  old_->PassLossWindow();
+  LoseOldCluster();
+  Site site(2, bucket_);
+  const auto backups = BackupsOf(site);
+  bucket_->Corrupt(bucket_->KeysContaining("/backups/" + backups.back().id()).at(0), 20);
+  EXPECT_THAT(site.WhyNotRestored(), HasSubstr("choose another of weir bucket backups"));
+  EXPECT_THAT(site.WhyNotRestored(WithId("yesterday")), HasSubstr("no backup with the id"));
+  site.Restore(/*validate_only=*/false, WithId(backups.at(backups.size() - 2).id()));
+  EXPECT_EQ(site.Read("orders"), Numbers(0, 10));
+}
+
+TEST_F(KeptBackups, StayWhileNoNewOneCanBeReadBack) {
+  old_->Configure({{"weir.remote.backup.retention.ms", "0"}});
+  old_->PassLossWindow();
+  const auto before = bucket_->KeysContaining("/backups/");
+  bucket_->Intercept([&](const sim::BucketRequest& request) {
+    if (request.operation == sim::BucketOperation::kGet && request.key.contains("/backups/") &&
+        std::ranges::count(before, request.key) == 0 && bucket_->objects().contains(request.key)) {
+      bucket_->Corrupt(request.key, 20);
+    }
+    return std::nullopt;
+  });
+  old_->cluster.world().RunFor(seconds(30));
+  ASSERT_TRUE(old_->cluster.world().RunUntil(
+      [&] { return bucket_->KeysContaining("/backups/").size() <= before.size(); }, seconds(10)));
+  LoseOldCluster();
+  Site site(2, bucket_);
+  site.Restore();
+  EXPECT_EQ(site.Read("orders"), Numbers(0, 10));
+}
+
+TEST_F(KeptBackups, OfTheOldClusterOutliveTheRestoreOfAnEarlierOne) {
+  old_->Configure({{"weir.remote.backup.retention.ms", "20000"}});
+  old_->PassLossWindow();
+  const WallTime early = old_->Now();
+  old_->Produce("orders", Numbers(10, 20));
+  old_->PassLossWindow();
+  const std::string newest = BackupsOf(*old_).back().id();
+  LoseOldCluster();
+  Site wrong(2, bucket_);
+  wrong.cluster.world().RunFor(seconds(120));
+  wrong.Restore(/*validate_only=*/false, Before(early));
+  EXPECT_EQ(wrong.Read("orders"), Numbers(0, 10));
+  wrong.cluster.world().RunFor(seconds(15));
+
+  Site right(3, CopyOfBucket());
+  right.Restore(/*validate_only=*/false, WithId(newest));
+  EXPECT_EQ(right.Read("orders"), Numbers(0, 20));
+  wrong.cluster.world().RunFor(seconds(20));
+  EXPECT_THAT(bucket_->KeysContaining(newest), IsEmpty());
+}
+
+TEST_F(KeptBackups, CannotBeMixedInAnInterruptedRestore) {
+  old_->PassLossWindow();
+  const auto backups = BackupsOf(*old_);
+  LoseOldCluster();
+  Site site(2, bucket_);
+  bucket_->Intercept([&](const sim::BucketRequest& request) {
+    const bool is_copy = request.key.contains("/backups/1-0-");
+    return is_copy && request.operation == sim::BucketOperation::kGet
+               ? std::optional(sim::BucketOutcome::kDenied)
+               : std::nullopt;
+  });
+  const RestoreClusterRequest earlier = WithId(backups.at(backups.size() - 2).id());
+  EXPECT_THAT(site.WhyNotRestored(earlier), HasSubstr("the restore is incomplete"));
+  bucket_->Intercept({});
+  EXPECT_THAT(site.WhyNotRestored(WithId(backups.back().id())), HasSubstr("has begun to restore"));
+  EXPECT_THAT(site.Restore(/*validate_only=*/false, earlier).topics(), Not(IsEmpty()));
+}
+
+TEST(OldestKept, IsNotMisledByOneWrongClock) {
+  const auto at = [](int index, int64_t ms) {
+    return tier::BackupName{.index = LogIndex(index), .taken_at = {ms}};
+  };
+  const std::vector backups = {at(1, 999'000), at(2, 1000), at(3, 8000), at(4, 0), at(5, 10'000)};
+  EXPECT_EQ(tier::OldestKept(backups, backups.back(), seconds(5)), backups[2]);
+  EXPECT_EQ(tier::OldestKept(backups, backups.back(), Duration()), backups.back());
+}
+
+}  // namespace
+}  // namespace weir::cluster

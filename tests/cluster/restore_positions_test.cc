@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+// No restored consumer skips input whose output the restore lacks, unless the preview says so.
+#include <algorithm>
+
+#include "tests/cluster/restore_fixture.h"
+
+namespace weir::cluster {
+namespace {
+
+using admin::v1::RestoreClusterRequest;
+using testing::Contains;
+using testing::IsEmpty;
+
+// The group billing turns orders into invoices, and commits without a transaction.
+class RestoredPositions : public Restore {
+ protected:
+  void SetUp() override {
+    Restore::SetUp();
+    ASSERT_TRUE(old_->cluster.CreateTopic("invoices", 1, 1, {{"remote.storage.enable", "true"}}));
+    old_->Produce("orders", Numbers(10, 100));
+    Process(0, 4);
+    old_->PassLossWindow();
+  }
+
+  void Process(int from, int to) {
+    old_->Produce("invoices", Numbers(from, to));
+    old_->Seek("billing", "orders", to);
+  }
+  static int PositionIn(Site& site) {
+    return std::stoi(site.PositionOf("billing").substr(std::string("classic ").size()));
+  }
+  static RestoreClusterRequest Rewinding(const std::string& group) {
+    RestoreClusterRequest request;
+    request.add_rewind_groups(group);
+    return request;
+  }
+};
+
+TEST_F(RestoredPositions, AreNotAheadOfTheirOutput) {
+  for (int end = 5; end < 17 && !HasFailure(); ++end) {
+    Process(end - 1, end);
+    old_->cluster.world().RunFor(std::chrono::milliseconds(700));
+    Site site(2, CopyOfBucket(), 1);
+    EXPECT_THAT(site.Restore().rewinds(), IsEmpty());
+    EXPECT_GE(std::ssize(site.Read("invoices")), PositionIn(site));
+  }
+}
+
+TEST_F(RestoredPositions, AreNotBelowTheLogStart) {
+  // The input has records to upload at each restore point, and that takes a while.
+  bucket_->faults().latency_min = bucket_->faults().latency_max = std::chrono::milliseconds(200);
+  for (int end = 5; end < 60 && !HasFailure(); ++end) {
+    old_->Produce("orders", {"more"});
+    Process(end - 1, end);
+    old_->Trim("orders", end);
+    old_->cluster.world().RunFor(std::chrono::milliseconds(100));
+    if (end % 10 != 9) continue;
+    Site site(2, CopyOfBucket(), 1);
+    const int64_t start = site.Restore().topics(1).partitions(0).start_offset();
+    EXPECT_LE(start, PositionIn(site));
+  }
+}
+
+TEST_F(RestoredPositions, CanMoveBackToWhereAShortTopicWasComplete) {
+  old_->Configure({{"remote.log.copy.disable", "true"}}, "configs/topics/invoices");
+  old_->Seek("idle", "orders", 0);
+  for (int end = 20; end <= 60; end += 20) {
+    Process(std::max(4, end - 20), end);
+    old_->PassLossWindow();
+  }
+  Site stays(2, CopyOfBucket(), 1);
+  const RestoreClusterResponse preview = stays.Restore();
+  EXPECT_EQ(preview.topics(0).partitions(0).missing_count(), 56);
+  ASSERT_EQ(preview.rewinds_size(), 1);
+  EXPECT_EQ(preview.rewinds(0).group(), "billing");
+  EXPECT_EQ(preview.rewinds(0).offset_count(), 56);
+  EXPECT_EQ(PositionIn(stays), 60);
+
+  Site moves(3, CopyOfBucket(), 1);
+  EXPECT_THAT(moves.WhyNotRestored(Rewinding("biling")), HasSubstr("has no group"));
+  EXPECT_TRUE(moves.Restore(/*validate_only=*/false, Rewinding("billing")).rewinds(0).requested());
+  EXPECT_EQ(PositionIn(moves), 4);
+}
+
+TEST_F(RestoredPositions, CountWhatATopicLacksWhoseTieringIsBeingTurnedOff) {
+  // The download waits for this replica.
+  old_->cluster.Kill(old_->LeaderOf("invoices") == "node-3" ? "node-2" : "node-3");
+  old_->cluster.world().RunFor(seconds(10));
+  old_->Configure({{"remote.storage.enable", "false"}}, "configs/topics/orders");
+  old_->cluster.world().RunFor(seconds(1));
+  old_->Produce("orders", Numbers(100, 130));
+  old_->PassLossWindow();
+  const auto preview = Site(2, CopyOfBucket(), 1).Restore(/*validate_only=*/true);
+  EXPECT_EQ(preview.topics(1).partitions(0).missing_count(), 30);
+}
+
+TEST_F(RestoredPositions, AreBackedUpWhileOnePartitionHasNoLeader) {
+  old_->cluster.Kill(old_->LeaderOf("invoices"));
+  old_->cluster.world().RunFor(seconds(10));
+  old_->Produce("orders", Numbers(100, 110));
+  old_->Seek("billing", "orders", 7);
+  old_->cluster.world().RunFor(seconds(20));
+
+  Site site(2, CopyOfBucket(), 1);
+  const RestoreClusterResponse restored = site.Restore();
+  EXPECT_TRUE(restored.topics(0).partitions(0).unavailable());
+  ASSERT_EQ(restored.rewinds_size(), 1);
+  EXPECT_EQ(restored.rewinds(0).offset_count(), 3);
+  EXPECT_EQ(site.Read("orders"), Numbers(0, 110));
+  EXPECT_EQ(site.Read("invoices"), Numbers(0, 4));
+}
+
+TEST_F(RestoredPositions, OfAnUnavailableCoordinatorDoNotStopTheBackups) {
+  admin::v1::ReassignPartitionsRequest move;
+  for (const std::string partition : {"0", "1"}) {
+    auto* each = move.add_moves();
+    each->set_name("topics/__consumer_offsets/partitions/" + partition);
+    each->add_replicas(3);
+  }
+  old_->Configure({{"offsets.topic.replication.factor", "1"}});
+  ASSERT_TRUE(old_->changes.Change("Partitions/ReassignPartitions", move));
+  old_->PassLossWindow();
+  old_->cluster.Kill("node-3");
+  old_->cluster.world().RunFor(seconds(10));
+  old_->Produce("orders", Numbers(100, 110));
+  old_->cluster.world().RunFor(seconds(30));
+
+  Site site(2, CopyOfBucket(), 1);
+  EXPECT_THAT(site.Restore().warnings(), Contains(HasSubstr("__consumer_offsets were unavail")));
+  EXPECT_EQ(site.Read("orders"), Numbers(0, 110));
+  EXPECT_EQ(PositionIn(site), 4);
+}
+
+}  // namespace
+}  // namespace weir::cluster

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+// One topic comes back from a backup into the running cluster.
+#include "common/metadata/topic_config.h"
+#include "tests/cluster/restore_clients.h"
+
+namespace weir::cluster {
+namespace {
+
+using admin::v1::RestoreTopicRequest;
+using admin::v1::RestoreTopicResponse;
+using testing::IsEmpty;
+
+class TopicRestore : public Restore {
+ protected:
+  static RestoreTopicRequest RequestFor(const std::string& topic, const std::string& as = "",
+                                        WallTime before = {}) {
+    RestoreTopicRequest request;
+    request.set_topic(topic);
+    request.set_new_topic(as);
+    request.mutable_backup()->set_before_ms(before.ms);
+    return request;
+  }
+
+  client::Outcome<RestoreTopicResponse> Call(const RestoreTopicRequest& request) {
+    return old_->Try<RestoreTopicResponse>("Restores/RestoreTopic", request);
+  }
+  RestoreTopicResponse Complete(RestoreTopicRequest request) {
+    for (int call = 0; call < 200; ++call) {
+      const auto response = Call(request);
+      EXPECT_TRUE(response) << response.error().message;
+      if (!response) return {};
+      if (response->done()) {
+        EXPECT_TRUE(old_->changes.AwaitNodes());
+        return *response;
+      }
+      request.set_topic_id(response->topic_id());
+    }
+    ADD_FAILURE() << "the restore does not end";
+    return {};
+  }
+  std::string WhyNot(const RestoreTopicRequest& request) {
+    const auto response = Call(request);
+    return response ? "it was accepted" : response.error().message;
+  }
+  void ProduceObjects(int count) {
+    for (int i = 1; i <= count; ++i) {
+      old_->Produce("orders", Numbers(10 * i, 10 * (i + 1)));
+      old_->PassLossWindow();
+    }
+  }
+};
+
+TEST_F(TopicRestore, BringsADeletedTopicBackForGood) {
+  old_->Configure({{"retention.ms", "123456789"}}, "configs/topics/orders");
+  ProduceObjects(2);
+  old_->DeleteTopic("orders");
+  old_->cluster.world().RunFor(5 * kLossWindow);
+  const RestoreTopicResponse restored = Complete(RequestFor("orders"));
+  ASSERT_EQ(restored.positions_size(), 1);
+  EXPECT_EQ(restored.positions(0).offset(), 4);
+  EXPECT_EQ(
+      metadata::EffectiveTopicConfig(
+          old_->cluster.metadata(), TopicId::FromBytes(restored.topic_id()).value(), "retention.ms")
+          .value,
+      "123456789");
+  old_->Produce("orders", Numbers(30, 40));
+  old_->Configure({{"weir.remote.backup.retention.ms", "0"}});
+  old_->cluster.world().RunFor(5 * kLossWindow);
+  EXPECT_EQ(old_->Read("orders"), Numbers(0, 40));
+  EXPECT_THAT(bucket_->KeysContaining("/topic-restores/"), IsEmpty());
+
+  Site site(2, CopyOfBucket());
+  site.Restore();
+  EXPECT_EQ(site.Read("orders"), Numbers(0, 40));
+}
+
+TEST_F(TopicRestore, BringsAnEmptiedTopicBackUnderAnotherName) {
+  const WallTime emptied_at = old_->Now();
+  old_->Trim("orders", 10);
+  old_->cluster.world().RunFor(5 * kLossWindow);
+  EXPECT_THAT(WhyNot(RequestFor("orders")), HasSubstr("under another name"));
+  Complete(RequestFor("orders", "saved", emptied_at));
+  EXPECT_EQ(old_->Read("saved"), Numbers(0, 10));
+  EXPECT_THAT(old_->Read("orders"), IsEmpty());
+}
+
+TEST_F(TopicRestore, ForgetsTheProducersThatAreStillRunning) {
+  old_->Configure({{"transaction.state.log.num.partitions", "2"}});
+  Clients clients(*old_);
+  Transactor& producer = clients.Start("shop");
+  clients.Write(producer, "orders", "open");
+  old_->PassLossWindow();
+  Complete(RequestFor("orders", "copy"));
+  // It has the same id, epoch and sequence number as the copy's aborted batch.
+  clients.Write(producer, "copy", "new");
+  EXPECT_TRUE(clients.Run(producer.Commit()));
+  old_->PassLossWindow();
+  Values expected = Numbers(0, 10);
+  expected.emplace_back("new");
+  EXPECT_EQ(clients.ReadCommitted("copy"), expected);
+}
+
+TEST_F(TopicRestore, GoesOnAfterAnInterruptionThatOutlastsTheRetention) {
+  ProduceObjects(3);
+  old_->DeleteTopic("orders");
+  const auto before = bucket_->KeysContaining("/data/");
+  bucket_->Intercept([&](const sim::BucketRequest& request) {
+    const bool has_copied_two = bucket_->KeysContaining("/data/").size() >= before.size() + 2;
+    return has_copied_two && request.operation == sim::BucketOperation::kPut &&
+                   request.key.contains("/data/")
+               ? std::optional(sim::BucketOutcome::kDenied)
+               : std::nullopt;
+  });
+  EXPECT_THAT(WhyNot(RequestFor("orders")), HasSubstr("run it again"));
+  EXPECT_EQ(old_->cluster.metadata().TopicNamed("orders"), nullptr);
+  old_->Configure({{"weir.remote.backup.retention.ms", "0"}});
+  old_->cluster.world().RunFor(5 * kLossWindow);
+
+  int copies = 0;
+  bucket_->Intercept([&](const sim::BucketRequest& request) {
+    copies += request.operation == sim::BucketOperation::kPut && request.key.contains("/data/");
+    return std::nullopt;
+  });
+  Complete(RequestFor("orders"));
+  EXPECT_EQ(copies, std::ssize(before) - 2 + 1) << "with the closing object";
+  bucket_->Intercept({});
+  EXPECT_EQ(old_->Read("orders"), Numbers(0, 40));
+}
+
+TEST_F(TopicRestore, CountsTheOffsetsOfADamagedObject) {
+  ProduceObjects(2);
+  old_->DeleteTopic("orders");
+  bucket_->Corrupt(bucket_->KeysContaining("/data/").at(1), 70);
+  EXPECT_EQ(Complete(RequestFor("orders")).damaged_count(), 10);
+}
+
+TEST_F(TopicRestore, SaysWhyThereIsNothingToRestore) {
+  ASSERT_TRUE(old_->cluster.CreateTopic("plain", 1, 1, {}));
+  old_->PassLossWindow();
+  EXPECT_THAT(WhyNot(RequestFor("plain", "again")), HasSubstr("was not tiered"));
+  EXPECT_THAT(WhyNot(RequestFor("ordres")), HasSubstr("is in no backup"));
+  EXPECT_THAT(WhyNot(RequestFor("orders", "a/b")), HasSubstr("a/b"));
+  EXPECT_THAT(WhyNot(RequestFor("orders", "__consumer_offsets")), HasSubstr("internal"));
+  RestoreTopicRequest preview = RequestFor("orders", "copy");
+  preview.set_validate_only(true);
+  EXPECT_EQ(Call(preview).value().topic().partitions(0).end_offset(), 10);
+  EXPECT_THAT(bucket_->KeysContaining("/topic-restores/"), IsEmpty());
+}
+
+}  // namespace
+}  // namespace weir::cluster
