@@ -16,6 +16,8 @@ constexpr Duration kComparePause = std::chrono::seconds(1);
 constexpr Duration kReplayTimeMax = std::chrono::seconds(30);
 // An orphan that lands late, or that a listing hides, waits for the next complete listing.
 constexpr int kLossWindowsToSettle = 40;
+// Few, so that the sweep deletes objects during the faults.
+constexpr int kLossWindowsKept = 1;
 
 using MakeClient = std::unique_ptr<workload::TieredClient> (*)(workload::TieredTopic, Duration);
 
@@ -51,9 +53,11 @@ bool TieredTopics::IsVerb(const std::string& word) {
 
 void TieredTopics::SetLossWindow(Duration window) {
   loss_window_ = window;
-  workload::Configure(cluster_, "cluster",
-                      {{std::string(metadata::kLossWindow),
-                        std::to_string(window / std::chrono::milliseconds(1))}});
+  const int64_t ms = window / std::chrono::milliseconds(1);
+  workload::Configure(
+      cluster_, "cluster",
+      {{std::string(metadata::kLossWindow), std::to_string(ms)},
+       {std::string(metadata::kBackupRetention), std::to_string(kLossWindowsKept * ms)}});
 }
 
 void TieredTopics::AddClient(const std::string& verb, const std::string& topic,

@@ -33,7 +33,8 @@ class BackgroundWorkTest : public TieringTest {
 
   void SetUp() override {
     TieringTest::SetUp();
-    Configure("cluster", {{"weir.remote.loss.window.ms", "4000"}});
+    Configure("cluster",
+              {{"weir.remote.loss.window.ms", "4000"}, {"weir.remote.backup.retention.ms", "0"}});
   }
 
   // Checks once a second, because these conditions are expensive.

@@ -39,7 +39,8 @@ class Cluster(Stage):
         self.run("weir", "cluster", "init", "--controllers", self._quorum)
         eventually(lambda: expect(self.weir("cluster", "info")["active_nodes"], len(nodes)))
         self.run(
-            "weir", "config", "set", "weir.remote.loss.window.ms=1000", "min.insync.replicas=1"
+            *("weir", "config", "set", "weir.remote.loss.window.ms=1000", "min.insync.replicas=1"),
+            "weir.remote.backup.retention.ms=0",
         )
 
     def _addresses(self, offset: int) -> str:

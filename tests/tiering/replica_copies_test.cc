@@ -19,7 +19,8 @@ class ReplicaCopiesTest : public TieringTest {
  protected:
   void SetUp() override {
     TieringTest::SetUp();
-    Configure("cluster", {{"weir.remote.loss.window.ms", "4000"}});
+    Configure("cluster",
+              {{"weir.remote.loss.window.ms", "4000"}, {"weir.remote.backup.retention.ms", "0"}});
   }
 
   Values Upload(int count) {

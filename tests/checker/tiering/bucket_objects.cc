@@ -2,6 +2,8 @@
 #include "tests/checker/tiering/bucket_objects.h"
 
 #include <algorithm>
+#include <iterator>
+#include <ranges>
 #include <utility>
 
 namespace weir::checker {
@@ -15,8 +17,14 @@ void BucketObjects::Deleted(const std::string& key) {
   stored_.erase(key);
   if (IsInRoot(key)) {
     findings_.Add(Checker::kObjects, key, " is deleted, but its partition's root references it");
-  } else if (backup_.contains(key)) {
-    findings_.Add(Checker::kObjects, key, " is deleted, but the newest backup needs it");
+  }
+  if (!backups_.empty() && backups_.rbegin()->second.key == key) {
+    findings_.Add(Checker::kObjects, key, " is deleted, but it is the newest backup");
+  }
+  std::erase_if(backups_, [&](const auto& each) { return each.second.key == key; });
+  for (const auto& [name, backup] : backups_) {
+    if (!backup.referenced.contains(key)) continue;
+    return findings_.Add(Checker::kObjects, key, " is deleted, but ", backup.key, " needs it");
   }
 }
 
@@ -25,17 +33,24 @@ void BucketObjects::Committed(const PartitionId& id, Keys referenced) {
   roots_[id] = std::move(referenced);
 }
 
-void BucketObjects::BackedUp(const tier::BackupName& name, Keys referenced) {
-  if (name < backup_name_) return;
-  CheckExist(referenced, "the newest backup");
-  backup_name_ = name;
-  backup_ = std::move(referenced);
+void BucketObjects::BackedUp(const tier::BackupName& name, std::string key, Keys referenced) {
+  // A late write can store a backup that has expired. The oldest that is kept is the second one.
+  const auto later = backups_.upper_bound(name);
+  if (later != backups_.end() && std::distance(backups_.begin(), later) < 2) return;
+  CheckExist(referenced, key);
+  backups_[name] = {std::move(key), std::move(referenced)};
 }
 
 std::vector<std::string> BucketObjects::Orphans() const {
+  const auto recent = backups_ | std::views::values | std::views::reverse;
   std::vector<std::string> orphans;
   for (const std::string& key : stored_) {
-    if (!IsInRoot(key) && !backup_.contains(key)) orphans.push_back(key);
+    const auto needs = [&](const Backup& each) {
+      return each.key == key || each.referenced.contains(key);
+    };
+    if (!IsInRoot(key) && std::ranges::none_of(recent | std::views::take(kBackupsMax), needs)) {
+      orphans.push_back(key);
+    }
   }
   return orphans;
 }

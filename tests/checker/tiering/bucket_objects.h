@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The life of the objects in a bucket. A key is written once, and an object exists for as long as a
-// partition's current root or the newest backup references it. Pure.
+// partition's current root or a backup references it. The newest backup stays. Pure.
 #pragma once
 
 #include <map>
@@ -17,6 +17,7 @@ namespace weir::checker {
 class BucketObjects {
  public:
   using Keys = std::set<std::string>;
+  static constexpr size_t kBackupsMax = 16;
 
   // `findings` outlives this.
   explicit BucketObjects(Findings& findings) : findings_(findings) {}
@@ -25,13 +26,17 @@ class BucketObjects {
   void Deleted(const std::string& key);
   // A partition's root has changed. That of a deleted partition references nothing.
   void Committed(const PartitionId& id, Keys referenced);
-  // A backup is complete. `referenced` includes its own key.
-  void BackedUp(const tier::BackupName& name, Keys referenced);
+  void BackedUp(const tier::BackupName& name, std::string key, Keys referenced);
 
-  // The objects that neither a root nor the newest backup references.
+  // The objects that neither a root nor one of the last kBackupsMax backups references.
   std::vector<std::string> Orphans() const;
 
  private:
+  struct Backup {
+    std::string key;
+    Keys referenced;
+  };
+
   void CheckExist(const Keys& keys, const std::string& referrer);
   bool IsInRoot(const std::string& key) const;
 
@@ -39,8 +44,7 @@ class BucketObjects {
   Keys ever_written_;
   Keys stored_;
   std::map<PartitionId, Keys> roots_;
-  tier::BackupName backup_name_;
-  Keys backup_;
+  std::map<tier::BackupName, Backup> backups_;
 };
 
 }  // namespace weir::checker

@@ -206,7 +206,7 @@ class ObjectRules : public TieringRules {
  protected:
   ObjectRules() {
     for (const char* key : {"old", "new", "backup", "orphan"}) objects_.Written(key);
-    objects_.BackedUp({.index = LogIndex(10)}, {"backup", "old"});
+    objects_.BackedUp({.index = LogIndex(10)}, "backup", {"old"});
     objects_.Committed({}, {"new"});
   }
 
@@ -227,10 +227,20 @@ TEST_F(ObjectRules, WhatARootReferencesStays) {
   EXPECT_THAT(found(), Reports(Checker::kObjects, "root references it"));
 }
 
-TEST_F(ObjectRules, WhatTheNewestBackupReferencesStays) {
-  objects_.BackedUp({.index = LogIndex(9)}, {"long gone"});
+TEST_F(ObjectRules, WhatAnyBackupReferencesStays) {
+  objects_.BackedUp({.index = LogIndex(9)}, "late", {"long gone"});
+  objects_.BackedUp({.index = LogIndex(11)}, "newer", {"new"});
   objects_.Deleted("old");
-  EXPECT_THAT(found(), Reports(Checker::kObjects, "the newest backup needs it"));
+  EXPECT_THAT(found(), Reports(Checker::kObjects, "backup needs it"));
+}
+
+TEST_F(ObjectRules, ABackupGoesBeforeItsObjectsAndTheNewestStays) {
+  objects_.BackedUp({.index = LogIndex(11)}, "newer", {"new"});
+  objects_.Deleted("backup");
+  objects_.Deleted("old");
+  EXPECT_THAT(found(), IsEmpty());
+  objects_.Deleted("newer");
+  EXPECT_THAT(found(), Reports(Checker::kObjects, "it is the newest backup"));
 }
 
 TEST_F(ObjectRules, ACommitReferencesOnlyObjectsThatExist) {

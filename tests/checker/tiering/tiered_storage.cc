@@ -66,7 +66,7 @@ void TieredStorage::SawRequest(const sim::BucketRequest& request) {
 void TieredStorage::SawBackup(const std::string& key) {
   const auto backup = tier::DecodeBackup(bucket_.objects().at(key).view());
   if (!backup) return findings_.Add(Checker::kContents, key, ": ", backup.error().message);
-  BucketObjects::Keys referenced = {key};
+  BucketObjects::Keys referenced;
   for (const auto& [id, remote] : backup->image.remote_logs) {
     referenced.merge(BucketObjects::Keys(StoredLogOf(id, remote).keys()));
   }
@@ -77,7 +77,7 @@ void TieredStorage::SawBackup(const std::string& key) {
           tier::TailKey(tier::TailFolder(image_.bucket.origin, name), id, entry.base));
     }
   }
-  objects_.BackedUp(name, std::move(referenced));
+  objects_.BackedUp(name, key, std::move(referenced));
 }
 
 void TieredStorage::SawImage(const metadata::Image& image) {
