@@ -39,7 +39,7 @@ Call<Response> Submit(const RouteDirectory& routes, const Request& request,
   co_return response;
 }
 
-// The high watermark of each partition.
+// The last stable offset of each partition, so that a transaction is copied whole or not at all.
 Call<std::vector<Offset>> FindEnds(const storage::InternalClient& client,
                                    storage::Selection source) {
   const Instant deadline = client.host().clock.Now() + kLeaderWait;
@@ -55,7 +55,9 @@ Call<std::vector<Offset>> FindEnds(const storage::InternalClient& client,
                          " of its source: " + found.unavailable(0).message());
   }
   std::vector<Offset> ends;
-  for (const auto& each : found.partitions()) ends.emplace_back(each.offsets().high_watermark());
+  for (const auto& each : found.partitions()) {
+    ends.emplace_back(each.offsets().last_stable_offset());
+  }
   co_return ends;
 }
 
