@@ -58,6 +58,10 @@ struct Route {
   int32_t pattern_version = 1;
   // Invariant: at most one for each partition, ascending.
   std::vector<RouteSkip> skips = {};
+  // Of a restored route, by source partition: the producer under which the targets know how far its
+  // predecessor had come, or kNoProducer. They hold while the targets have this many partitions.
+  std::vector<ProducerId> inherited_producers = {};
+  int32_t inherited_target_partitions = 0;
   bool operator==(const Route&) const = default;
 };
 

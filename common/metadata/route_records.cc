@@ -49,6 +49,8 @@ v1::Record ToRecord(const Route& route) {
   // A process from before level 8 rejects a record that has the field.
   if (route.pattern_version > 1) out.set_pattern_version(route.pattern_version);
   for (const RouteSkip& skip : route.skips) *out.add_skips() = ToRecord(skip);
+  for (ProducerId id : route.inherited_producers) out.add_inherited_producers(id.value());
+  out.set_inherited_target_partitions(route.inherited_target_partitions);
   return record;
 }
 
@@ -74,6 +76,8 @@ Route FromRecord(const v1::RouteRecord& record) {
   for (int64_t offset : record.start_offsets()) route.start_offsets.emplace_back(offset);
   for (const auto& rule : record.rules()) route.rules.push_back({rule.pattern(), rule.target()});
   for (const auto& skip : record.skips()) route.skips.push_back(FromRecord(skip));
+  for (int64_t id : record.inherited_producers()) route.inherited_producers.emplace_back(id);
+  route.inherited_target_partitions = record.inherited_target_partitions();
   return route;
 }
 

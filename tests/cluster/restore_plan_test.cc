@@ -108,7 +108,7 @@ TEST_F(RestorePlan, KeepsTheNewClustersUsersAndLetsThemOwnTheirRoutes) {
                       .rules = {{"{}", "copies"}},
                       .owner = {.principal = "User:ops", .user_created_at = LogIndex(40)}}));
   Backup backup = TakeBackup();
-  backup.route_positions[{"copies", PartitionIndex(0)}] = Offset(5);
+  backup.route_positions[{"copies", PartitionIndex(0)}] = {Offset(5)};
   EXPECT_EQ(PreviewRestore(backup, new_.image(), true).warnings_size(), 1);
   Restore(backup);
   EXPECT_EQ(new_.image().security.users.Find("ops")->created_at, LogIndex(4));

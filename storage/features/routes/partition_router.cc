@@ -27,10 +27,10 @@ bool IsElectedUncleanly(const Assignment& assignment) {
 
 }  // namespace
 
-PartitionRouter::PartitionRouter(Assignment assignment, RouteStatus& status, Offset start)
+PartitionRouter::PartitionRouter(Assignment assignment, RouteStatus& status, Checkpoint first)
     : assignment_(std::move(assignment)),
       status_(status),
-      start_(start),
+      first_(std::move(first)),
       may_lack_routed_records_(IsElectedUncleanly(assignment_)),
       client_(assignment_),
       timer_(assignment_.shard.host.strand, [this] { Review(); }) {
@@ -58,6 +58,12 @@ void PartitionRouter::Review() {
   }
   if (!pipeline_) return;
   if (pipeline_->has_diverged()) RestartAfterLoss(pipeline_->position());
+  if (checkpoint_.has_inherited_producer() && checkpoint_.layouts().empty() &&
+      status_.differs_from_predecessor) {
+    // A partition would drop records that the predecessor had meant for another one.
+    StartGeneration(checkpoint_, pipeline_->position());
+    CreatePipeline(pipeline_->position());
+  }
   if (UpdateLayouts(checkpoint_, status_.targets, source->log()->end())) {
     durability_ = Durability::kUnsent;
   }
@@ -84,12 +90,11 @@ void PartitionRouter::StartOrStop(Pipeline& pipeline) {
 bool PartitionRouter::TakeOverFrom(const Versioned& loaded, partition::Partition& source) {
   version_ = loaded.version();
   if (version_ == 0 || !codec::ParseMessage(loaded.progress(), &checkpoint_)) {
-    checkpoint_.Clear();
+    checkpoint_ = first_;
     // A restored route can get the metadata index, and so the producer ids, that it had before.
     const auto restores =
         static_cast<uint32_t>(assignment_.shard.peers->image().bucket.restore_count);
     checkpoint_.set_generation(restores * kGenerationsPerRestore);
-    checkpoint_.set_position(start_.value());
     checkpoint_.set_leader_epoch(assignment_.epoch.value());
   }
   const auto writer = source.offsets().EndOf(LeaderEpoch(checkpoint_.leader_epoch()));
@@ -100,7 +105,7 @@ bool PartitionRouter::TakeOverFrom(const Versioned& loaded, partition::Partition
   checkpoint_.set_leader_epoch(assignment_.epoch.value());
   counts_ = checkpoint_.counts();
   const bool ignores_loss = PLANTED_BUG("route: a loss below its start is ignored") &&
-                            checkpoint_.position() == start_.value();
+                            checkpoint_.position() == first_.position();
   if (Offset(checkpoint_.position()) > writer_end && !ignores_loss) {
     RestartAfterLoss(writer_end);
   } else if (may_lack_routed_records_ && version_ > 0) {

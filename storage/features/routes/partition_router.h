@@ -22,6 +22,8 @@ struct RouteStatus {
   std::shared_ptr<const Plan> plan;
   // Empty while one of them does not exist.
   std::vector<Target> targets;
+  // They have other partition counts than the restored route's predecessor had.
+  bool differs_from_predecessor = false;
   bool is_paused = false;
   // Its patterns have the first version, and all nodes can read all JSON.
   bool may_accept_all_json = false;
@@ -34,8 +36,8 @@ struct RouteStatus {
 
 class PartitionRouter {
  public:
-  // `status` outlives it. The route begins at `start` unless there is a checkpoint.
-  PartitionRouter(Assignment assignment, RouteStatus& status, Offset start);
+  // `status` outlives it. The route begins with `first` unless a checkpoint is stored.
+  PartitionRouter(Assignment assignment, RouteStatus& status, Checkpoint first);
 
   // To be called when the status has changed.
   void Review();
@@ -60,7 +62,7 @@ class PartitionRouter {
 
   const Assignment assignment_;
   RouteStatus& status_;
-  const Offset start_;
+  const Checkpoint first_;
   const bool may_lack_routed_records_;
   CheckpointClient client_;
   // Another leader's, until this node's metadata is as new as that leader's was.

@@ -3,9 +3,12 @@
 
 #include <chrono>
 #include <string>
+#include <vector>
 
 #include "common/codec/message.h"
 #include "proto/node/routing.pb.h"
+#include "storage/features/routes/core/checkpoint.h"
+#include "storage/features/routes/core/plan.h"
 #include "storage/features/routes/methods.h"
 #include "storage/partition/proto_ids.h"
 
@@ -19,6 +22,7 @@ host::Task<Result<void>> AddPositions(const storage::InternalClient& client,
                                       storage::BackupPart& part) {
   const metadata::Topic* source = image.TopicNamed(route.source);
   if (source == nullptr) co_return Result<void>();
+  const std::vector<Target> targets = FindTargets(image, TargetNames(route));
   // Without a proposal it only reads.
   node::v1::SwapCheckpointRequest request;
   request.set_route(route.name);
@@ -41,6 +45,12 @@ host::Task<Result<void>> AddPositions(const storage::InternalClient& client,
     added.set_route(route.name);
     added.set_partition(i);
     added.set_position(checkpoint.position());
+    // An earlier leader's producer may have copied records that the source has lost since.
+    const PartitionId id{source->id, index};
+    if (LeaderEpoch(checkpoint.leader_epoch()) == image.partitions.Find(id)->leader_epoch &&
+        CanBeInherited(checkpoint, route, targets)) {
+      added.set_producer(ProducerOf(route.created_in, id, checkpoint).value());
+    }
   }
   co_return Result<void>();
 }

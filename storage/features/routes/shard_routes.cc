@@ -47,17 +47,6 @@ bool HaveRightsChanged(const security::State& before, const security::State& aft
   return before.users != after.users || before.acls != after.acls || before.roles != after.roles;
 }
 
-std::vector<Target> FindTargets(const metadata::Image& image,
-                                const std::vector<std::string>& names) {
-  std::vector<Target> targets;
-  for (const std::string& name : names) {
-    const TopicId* id = image.topic_ids.Find(name);
-    if (id == nullptr) return {};
-    targets.push_back({.id = *id, .partition_count = image.PartitionCount(*id)});
-  }
-  return targets;
-}
-
 bool IsDeleted(const metadata::RouteOwner& owner, const metadata::Image& image) {
   if (owner.user_created_at == LogIndex(0)) return false;
   if (!owner.principal.starts_with(security::kUserPrefix)) return true;
@@ -154,6 +143,10 @@ void ShardRoutes::Refresh(Entry& entry) {
   RouteStatus& status = entry.status;
   status.is_paused = route.is_paused;
   status.targets = FindTargets(image(), entry.target_names);
+  int32_t target_partitions = 0;
+  for (const Target& target : status.targets) target_partitions += target.partition_count;
+  status.differs_from_predecessor =
+      !status.targets.empty() && target_partitions != route.inherited_target_partitions;
   status.may_accept_all_json = route.pattern_version == 1 && metadata::HasLosslessLevel(image());
   status.skips.clear();
   for (const metadata::RouteSkip& skip : route.skips) status.skips[skip.source] = skip;
@@ -216,7 +209,7 @@ void ShardRoutes::Assign(Entry& entry, const PartitionId& source) {
                                    .topic = route.source,
                                    .needs_certainty = true}};
   entry.routers.try_emplace(source, std::move(assignment), entry.status,
-                            StartOffset(route, source));
+                            FirstCheckpoint(route, source));
   if (!std::exchange(entry.is_compiling, true)) Compile(entry);
 }
 
@@ -256,6 +249,11 @@ void ShardRoutes::ForgetDeletedRoutes(const PartitionId& id) {
   if (log == nullptr || !log->producers().has_routes()) return;
   std::set<LogIndex> live;
   for (const auto& [created_in, entry] : routes_) live.insert(records::RouteTag(created_in));
+  for (const auto& [name, route] : image().routes) {
+    for (const ProducerId inherited : route.inherited_producers) {
+      if (inherited != kNoProducer) live.insert(records::RouteTagOf(inherited));
+    }
+  }
   log->ForgetRoutes([&](LogIndex tag) {
     const LogIndex ahead = records::RouteTag(LogIndex(tag - image().index));
     return !live.contains(tag) && (ahead == LogIndex(0) || ahead > kMetadataLagMax);

@@ -39,6 +39,17 @@ bool UpdateLayout(Checkpoint::Layout& layout, const Target& target, Offset from)
 
 }  // namespace
 
+std::vector<Target> FindTargets(const metadata::Image& image,
+                                const std::vector<std::string>& names) {
+  std::vector<Target> targets;
+  for (const std::string& name : names) {
+    const TopicId* id = image.topic_ids.Find(name);
+    if (id == nullptr) return {};
+    targets.push_back({.id = *id, .partition_count = image.PartitionCount(*id)});
+  }
+  return targets;
+}
+
 void AddCounts(const Counts& more, Counts& sum) {
   sum.set_matched(sum.matched() + more.matched());
   sum.set_unmatched(sum.unmatched() + more.unmatched());
@@ -47,20 +58,39 @@ void AddCounts(const Counts& more, Counts& sum) {
   sum.set_expired(sum.expired() + more.expired());
 }
 
-Offset StartOffset(const metadata::Route& route, const PartitionId& source) {
+Checkpoint FirstCheckpoint(const metadata::Route& route, const PartitionId& source) {
+  Checkpoint first;
+  if (source.topic != route.source_id) return first;
   const auto index = static_cast<size_t>(source.index.value());
-  if (source.topic != route.source_id || index >= route.start_offsets.size()) return Offset(0);
-  return route.start_offsets[index];
+  if (index < route.start_offsets.size()) first.set_position(route.start_offsets[index].value());
+  if (index < route.inherited_producers.size() && route.inherited_producers[index] != kNoProducer) {
+    first.set_inherited_producer(route.inherited_producers[index].value());
+  }
+  return first;
+}
+
+bool CanBeInherited(Checkpoint checkpoint, const metadata::Route& route,
+                    std::span<const Target> targets) {
+  const bool reads_all_json =
+      route.pattern_version > 1 ||
+      (checkpoint.has_all_json_from() && checkpoint.all_json_from() <= checkpoint.position());
+  if (!reads_all_json || targets.empty() || UpdateLayouts(checkpoint, targets, Offset(0))) {
+    return false;
+  }
+  return std::ranges::all_of(checkpoint.layouts(),
+                             [](const auto& layout) { return layout.steps_size() == 1; });
 }
 
 void StartGeneration(Checkpoint& checkpoint, Offset position) {
   checkpoint.set_position(position.value());
   checkpoint.set_generation(checkpoint.generation() + 1);
+  checkpoint.clear_inherited_producer();
   if (checkpoint.all_json_from() > position.value()) checkpoint.set_all_json_from(position.value());
 }
 
 ProducerId ProducerOf(LogIndex route_created_in, const PartitionId& source,
                       const Checkpoint& checkpoint) {
+  if (checkpoint.has_inherited_producer()) return ProducerId(checkpoint.inherited_producer());
   // The offsets of a recreated source start again, so it needs other producers too.
   const uint32_t first =
       records::Murmur2(std::to_string(route_created_in.value()) + source.topic.ToBytes() +

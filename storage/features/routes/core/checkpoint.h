@@ -5,8 +5,11 @@
 
 #include <cstdint>
 #include <span>
+#include <string>
+#include <vector>
 
 #include "common/base/ids.h"
+#include "common/metadata/image.h"
 #include "common/metadata/route.h"
 #include "proto/node/routing.pb.h"
 
@@ -22,10 +25,18 @@ struct Target {
   bool operator==(const Target&) const = default;
 };
 
+// Empty while one of them does not exist.
+std::vector<Target> FindTargets(const metadata::Image& image,
+                                const std::vector<std::string>& names);
+
 void AddCounts(const Counts& more, Counts& sum);
 
-// Where the route begins in this partition.
-Offset StartOffset(const metadata::Route& route, const PartitionId& source);
+// How the route begins in this partition.
+Checkpoint FirstCheckpoint(const metadata::Route& route, const PartitionId& source);
+
+// Whether a new route that starts at its position would choose the same target partitions.
+bool CanBeInherited(Checkpoint checkpoint, const metadata::Route& route,
+                    std::span<const Target> targets);
 
 // For a source that has lost routed records. Targets would take the new records at those offsets
 // for duplicates, so they come from another producer.

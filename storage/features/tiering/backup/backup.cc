@@ -58,14 +58,16 @@ void PutRoutePositions(const RoutePositions& positions, StoredPositions& out) {
     v1::Backup::RoutePosition& added = *out.Add();
     added.set_route(source.first);
     added.set_partition(source.second.value());
-    added.set_position(position.value());
+    added.set_position(position.offset.value());
+    if (position.producer != kNoProducer) added.set_producer(position.producer.value());
   }
 }
 
 RoutePositions RoutePositionsOf(const StoredPositions& stored) {
   RoutePositions positions;
   for (const v1::Backup::RoutePosition& each : stored) {
-    positions[{each.route(), PartitionIndex(each.partition())}] = Offset(each.position());
+    positions[{each.route(), PartitionIndex(each.partition())}] = {
+        Offset(each.position()), each.has_producer() ? ProducerId(each.producer()) : kNoProducer};
   }
   return positions;
 }

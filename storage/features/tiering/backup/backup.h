@@ -111,8 +111,15 @@ struct WrittenBackup {
   SchemaPages schemas = {};
 };
 
+struct RoutePosition {
+  Offset offset;
+  // Under it, the targets know which later records they have. kNoProducer: it must not be reused.
+  ProducerId producer = kNoProducer;
+  bool operator==(const RoutePosition&) const = default;
+};
+
 // By route and source partition.
-using RoutePositions = std::map<std::pair<std::string, PartitionIndex>, Offset>;
+using RoutePositions = std::map<std::pair<std::string, PartitionIndex>, RoutePosition>;
 
 struct Positions {
   std::vector<node::v1::GroupOffsets> groups = {};

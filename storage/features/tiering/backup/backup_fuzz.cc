@@ -34,7 +34,7 @@ tier::Backup SmallBackup() {
   }
   backup.groups.emplace_back().set_group_id("billing");
   backup.groups.back().add_offsets()->set_topic_id(id.topic.ToBytes());
-  backup.route_positions[{"copies", id.index}] = Offset(3);
+  backup.route_positions[{"copies", id.index}] = {Offset(3)};
   backup.has_restore_point = true;
   backup.schemas = {.prefix = "schemas-", .count = 2, .schema_count = 3, .memory_bytes = 4000};
   backup.cuts[id] = {.tail = {{.base = Offset(9), .end = Offset(12), .bytes = 100}},

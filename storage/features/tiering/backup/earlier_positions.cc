@@ -21,6 +21,11 @@ std::optional<Offset> EndIn(const Backup& backup, const PartitionId& id) {
 
 }  // namespace
 
+RoutePositions WithoutProducers(RoutePositions positions) {
+  for (auto& [source, position] : positions) position.producer = kNoProducer;
+  return positions;
+}
+
 void TakeOverUnavailableGroups(const Backup& previous, Backup& backup) {
   const auto is_unavailable = [&](const node::v1::GroupOffsets& group) {
     const auto home = metadata::HomeOf(backup.image, metadata::kOffsetsTopic, group.group_id());
@@ -48,7 +53,7 @@ Positions SafePositions(const Backup& previous, const Backup& backup) {
     if (!before || before > EndIn(backup, id)) return {};
   }
   if (!previous.ShortPartitions().empty()) return previous.safe;
-  return {previous.groups, previous.route_positions};
+  return {previous.groups, WithoutProducers(previous.route_positions)};
 }
 
 }  // namespace weir::tier

@@ -7,6 +7,9 @@
 
 namespace weir::tier {
 
+// The targets' partitions may have changed since an earlier backup.
+RoutePositions WithoutProducers(RoutePositions positions);
+
 // For the groups whose coordinator was unavailable.
 void TakeOverUnavailableGroups(const Backup& previous, Backup& backup);
 

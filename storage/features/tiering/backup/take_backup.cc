@@ -136,7 +136,7 @@ class BackupCollector {
     if (part) co_return Result<void>();
     if (!is_partial_) co_return std::unexpected(part.error());
     const Result<void> loaded = co_await LoadPrevious();
-    if (loaded) backup_.route_positions = previous_->route_positions;
+    if (loaded) backup_.route_positions = WithoutProducers(previous_->route_positions);
     co_return loaded;
   }
 

@@ -5,11 +5,13 @@
 #include <array>
 #include <cstddef>
 #include <iterator>
+#include <set>
 #include <string>
 #include <utility>
 
 #include "common/base/planted_bug.h"
 #include "common/metadata/apply.h"
+#include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/mirror_records.h"
 #include "common/metadata/records.h"
@@ -110,24 +112,48 @@ LogIndex OwnerCreatedAt(const metadata::RouteOwner& owner, const Image& old, con
   return is_replaced ? kept->created_at : owner.user_created_at;
 }
 
+int32_t TargetPartitionCount(const Image& image, const metadata::Route& route) {
+  std::set<std::string> names = {route.invalid_target};
+  for (const metadata::RouteRule& rule : route.rules) names.insert(rule.target);
+  int32_t count = 0;
+  for (const std::string& name : names) {
+    if (const TopicId* id = image.topic_ids.Find(name)) count += image.PartitionCount(*id);
+  }
+  return count;
+}
+
+// A source that comes back short gives out offsets again that the targets have.
+bool MayInheritProducer(const Backup& backup, const PartitionId& source) {
+  return backup.has_restore_point && RestoredLog(backup, source) != nullptr &&
+         !backup.CutOf(source).is_short() && !backup.image.IsMirrored(source.topic) &&
+         !PLANTED_BUG("restore: a route gets a new producer");
+}
+
 // It becomes a new route that starts where the old one had got to.
 metadata::Route RestoredRoute(const Backup& backup, const metadata::Route& old,
                               const Image& cluster) {
   metadata::Route route = old;
   route.owner.user_created_at = OwnerCreatedAt(old.owner, backup.image, cluster);
   route.start_offsets.clear();
+  route.inherited_producers.clear();
+  route.inherited_target_partitions = 0;
   const metadata::Topic* source = backup.image.TopicNamed(old.source);
   if (source == nullptr) return route;
   route.source_id = source->id;
+  const bool inherits = metadata::HasRecoveryLevel(cluster);
+  if (inherits) route.inherited_target_partitions = TargetPartitionCount(backup.image, old);
   backup.image.ForEachPartition(source->id, [&](const PartitionId& id, const auto&) {
     const auto index = static_cast<size_t>(id.index.value());
     const bool has_start = old.source_id == id.topic && index < old.start_offsets.size();
-    Offset position = has_start ? old.start_offsets[index] : Offset(0);
+    RoutePosition position{has_start ? old.start_offsets[index] : Offset(0)};
     if (const auto saved = backup.route_positions.find({old.name, id.index});
         saved != backup.route_positions.end()) {
       position = saved->second;
     }
-    route.start_offsets.push_back(std::min(position, RestoredEnd(backup, id)));
+    route.start_offsets.push_back(std::min(position.offset, RestoredEnd(backup, id)));
+    if (!inherits) return;
+    route.inherited_producers.push_back(MayInheritProducer(backup, id) ? position.producer
+                                                                       : kNoProducer);
   });
   return route;
 }
