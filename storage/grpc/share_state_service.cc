@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "proto/node/share_state.pb.h"
+#include "storage/coordinator/share_summary.h"
 #include "storage/grpc/coordination_service.h"
 
 namespace weir::grpc_edge {
@@ -18,25 +19,6 @@ coordinator::share::Writer ShareWriterOf(const node::v1::ShareWriter& writer) {
   return {LeaderEpoch(writer.partition().leader_epoch()), writer.load_number()};
 }
 
-coordinator::share::Progress ShareProgressOf(const node::v1::ShareSummary& summary) {
-  return {.start_offset = Offset(summary.start_offset()),
-          .frontier = Offset(summary.frontier()),
-          .unfinished_count = summary.unfinished_count(),
-          .delayed_count = summary.delayed_count(),
-          .dead_letter_count = summary.dead_letter_count(),
-          .leader_epoch =
-              summary.has_leader_epoch() ? LeaderEpoch(summary.leader_epoch()) : kNoLeaderEpoch};
-}
-
-void PutShareProgress(const coordinator::share::Progress& progress, node::v1::ShareSummary* out) {
-  out->set_start_offset(progress.start_offset.value());
-  out->set_frontier(progress.frontier.value());
-  out->set_unfinished_count(progress.unfinished_count);
-  out->set_delayed_count(progress.delayed_count);
-  out->set_dead_letter_count(progress.dead_letter_count);
-  if (progress.leader_epoch != kNoLeaderEpoch) out->set_leader_epoch(progress.leader_epoch.value());
-}
-
 void LoadShareState(coordinator::Desk* desk, const host::Caller&,
                     const node::v1::LoadShareStateRequest& request,
                     edge::Respond<node::v1::LoadShareStateResponse> respond) {
@@ -48,7 +30,8 @@ void LoadShareState(coordinator::Desk* desk, const host::Caller&,
                    std::move(respond)](Answer<coordinator::share::LoadedState> state) mutable {
     if (!state) return respond(edge::ToStatus(state.error()), {});
     node::v1::LoadShareStateResponse response;
-    if (state->progress) PutShareProgress(*state->progress, response.mutable_summary());
+    if (state->progress)
+      coordinator::PutShareProgress(*state->progress, response.mutable_summary());
     for (auto& [index, records] : state->pages) {
       node::v1::SharePage* page = response.add_pages();
       page->set_index(index);
@@ -66,7 +49,7 @@ void WriteShareState(coordinator::Desk* desk, const host::Caller&,
   coordinator::share::WriteState write{.partition = SharePartitionOf(request.writer()),
                                        .writer = ShareWriterOf(request.writer()),
                                        .sequence = request.sequence()};
-  if (request.has_summary()) write.progress = ShareProgressOf(request.summary());
+  if (request.has_summary()) write.progress = coordinator::ShareProgressOf(request.summary());
   for (node::v1::SharePage& page : *request.mutable_pages()) {
     write.pages.push_back({page.index(), std::move(*page.mutable_records())});
   }

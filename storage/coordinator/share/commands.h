@@ -78,6 +78,13 @@ struct AlterOffsets {
   bool validate_only = false;
   // In a restore: a mirror had set the offsets of these, and may go on changing them.
   std::set<TopicPartition> mirrored = {};
+  // In a restore, after all offsets: the whole progress of partitions, or some of its pages.
+  struct State {
+    PartitionId partition;
+    Progress progress;
+    std::vector<Page> pages;
+  };
+  std::vector<State> states = {};
 };
 
 // The group forgets its progress in these topics. NON_EMPTY_GROUP: it has members. The verdict is

@@ -181,6 +181,14 @@ Answer<group::Verdicts> GroupProgress::Run(const AlterOffsets& alter) {
     verdicts.push_back(partition ? ErrorCode::kNone : ErrorCode::kUnknownTopicOrPartition);
   }
   for (const std::string& topic : begun) RememberTopic(turn_, id_, topic);
+  for (const AlterOffsets::State& state : alter.states) {
+    // A leader's first load has a later writer than this one.
+    const Checkpoint checkpoint{.progress = state.progress};
+    turn_.Write(CheckpointRecord(id_, state.partition, &checkpoint));
+    for (const auto& [index, records] : state.pages) {
+      turn_.Write(PageRecord(id_, state.partition, index, records));
+    }
+  }
   return verdicts;
 }
 

@@ -53,7 +53,9 @@ Positions SafePositions(const Backup& previous, const Backup& backup) {
     if (!before || before > EndIn(backup, id)) return {};
   }
   if (!previous.ShortPartitions().empty()) return previous.safe;
-  return {previous.groups, WithoutProducers(previous.route_positions)};
+  Positions safe{previous.groups, WithoutProducers(previous.route_positions)};
+  for (node::v1::GroupOffsets& group : safe.groups) group.clear_states();
+  return safe;
 }
 
 }  // namespace weir::tier

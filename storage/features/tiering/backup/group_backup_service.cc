@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/tiering/backup/group_backup_service.h"
 
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <utility>
@@ -9,6 +10,7 @@
 #include "common/metadata/cluster_config.h"
 #include "proto/node/group_offsets.pb.h"
 #include "storage/coordinator/coordinators.h"
+#include "storage/coordinator/share_summary.h"
 #include "storage/features/tiering/backup/offset_pages.h"
 #include "storage/partition/proto_ids.h"
 
@@ -26,11 +28,13 @@ constexpr size_t kExportPageBytes = size_t{256} << 10;
 void ExportOffsets(coordinator::Coordinators* coordinators, const host::Caller& /*caller*/,
                    const ExportOffsetsRequest& request,
                    edge::Respond<ExportOffsetsResponse> respond) {
-  auto read = [image = coordinators->image(), from = request.from(), respond = std::move(respond)](
-                  const Answer<coordinator::group::State>& state) mutable {
-    if (!state) return respond(edge::ToStatus(state.error()), {});
-    respond(host::CallStatus::Ok(), PageOfOffsets(*state, image, from, kExportPageBytes));
-  };
+  auto read =
+      [image = coordinators->image(), from = request.from(), is_snapshot = request.point_id() != 0,
+       respond = std::move(respond)](const Answer<coordinator::group::State>& state) mutable {
+        if (!state) return respond(edge::ToStatus(state.error()), {});
+        respond(host::CallStatus::Ok(),
+                PageOfOffsets(*state, image, from, kExportPageBytes, is_snapshot));
+      };
   const PartitionId id = partition::IdOf(request).value_or(PartitionId());
   if (request.point_id() == 0) return coordinators->ReadGroups(id, std::move(read));
   coordinators->ReadGroupsSnapshot(id, request.point_id(), /*is_first=*/false, std::move(read));
@@ -43,6 +47,7 @@ Answer<coordinator::group::Commit> CommitOf(const metadata::Image& image,
   }
   const size_t metadata_max = metadata::CoordinatorConfigOf(image).offset_metadata_max;
   coordinator::group::Commit commit;
+  if (group.never_expires()) commit.retention_ms = INT64_MAX;
   for (const GroupOffsets::Offset& each : group.offsets()) {
     const PartitionId id = partition::IdOf(each).value_or(PartitionId());
     if (!image.partitions.Contains(id)) {
@@ -57,6 +62,10 @@ Answer<coordinator::group::Commit> CommitOf(const metadata::Image& image,
     if (each.is_mirrored() && image.IsMirrored(id.topic)) {
       commit.offsets.back().second.mirrored_at = WallTime();
     }
+  }
+  for (const GroupOffsets::QueueState& state : group.states()) {
+    if (image.partitions.Contains(partition::IdOf(state).value_or(PartitionId()))) continue;
+    return Refuse(ErrorCode::kUnknownTopicId, "the coordinator does not know a partition yet");
   }
   return commit;
 }
@@ -83,6 +92,14 @@ void ImportOffsets(coordinator::Coordinators* coordinators, const host::Caller& 
   for (const auto& [name, committed] : commit->offsets) {
     alter.offsets.emplace_back(name, committed.offset);
     if (committed.mirrored_at) alter.mirrored.insert(name);
+  }
+  for (const GroupOffsets::QueueState& state : group.states()) {
+    alter.states.push_back({.partition = partition::IdOf(state).value_or(PartitionId()),
+                            .progress = coordinator::ShareProgressOf(state.summary()),
+                            .pages = {}});
+    for (const node::v1::SharePage& page : state.pages()) {
+      alter.states.back().pages.push_back({page.index(), page.records()});
+    }
   }
   coordinators->Ask(group.group_id(), std::move(alter), std::move(done));
 }

@@ -11,9 +11,10 @@
 namespace weir::tier {
 
 // A page ends with the offset that takes it to about `bytes`. Offsets of open transactions are
-// left out.
+// left out. The states of share groups span pages, so `with_states` needs a snapshot.
 node::v1::ExportOffsetsResponse PageOfOffsets(const coordinator::group::State& state,
                                               const metadata::Image& image,
-                                              const node::v1::OffsetsCursor& from, size_t bytes);
+                                              const node::v1::OffsetsCursor& from, size_t bytes,
+                                              bool with_states = false);
 
 }  // namespace weir::tier

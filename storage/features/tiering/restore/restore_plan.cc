@@ -265,6 +265,7 @@ std::vector<node::v1::GroupOffsets> RestoredOffsets(const Backup& backup) {
   for (node::v1::GroupOffsets group : backup.groups) {
     google::protobuf::RepeatedPtrField<node::v1::GroupOffsets::Offset> saved;
     saved.Swap(group.mutable_offsets());
+    group.clear_states();
     for (auto& each : saved) {
       const PartitionId id = partition::IdOf(each).value_or(PartitionId());
       if (!IsRestored(backup.image, id)) continue;
@@ -274,6 +275,32 @@ std::vector<node::v1::GroupOffsets> RestoredOffsets(const Backup& backup) {
       *group.add_offsets() = std::move(each);
     }
     if (!group.offsets().empty()) groups.push_back(std::move(group));
+  }
+  return groups;
+}
+
+std::vector<node::v1::GroupOffsets> RestoredQueueStates(const Backup& backup) {
+  std::map<std::pair<std::string, PartitionId>, int64_t> starts;
+  for (const node::v1::GroupOffsets& group : RestoredOffsets(backup)) {
+    for (const auto& each : group.offsets()) {
+      starts[{group.group_id(), partition::IdOf(each).value_or(PartitionId())}] = each.offset();
+    }
+  }
+  std::vector<node::v1::GroupOffsets> groups;
+  if (PLANTED_BUG("restore: a queue has only its start offsets")) return groups;
+  for (const node::v1::GroupOffsets& group : backup.groups) {
+    node::v1::GroupOffsets kept;
+    kept.set_group_id(group.group_id());
+    kept.set_is_share_group(true);
+    for (const node::v1::GroupOffsets::QueueState& state : group.states()) {
+      const PartitionId id = partition::IdOf(state).value_or(PartitionId());
+      const auto start = starts.find({group.group_id(), id});
+      if (start != starts.end() && start->second == state.summary().start_offset() &&
+          Offset(state.summary().frontier()) <= RestoredEnd(backup, id)) {
+        *kept.add_states() = state;
+      }
+    }
+    if (!kept.states().empty()) groups.push_back(std::move(kept));
   }
   return groups;
 }

@@ -44,4 +44,8 @@ std::vector<MetadataBatch> TopicBatches(const Backup& backup, const TopicId& sav
 // No offset is beyond the end of its restored partition, where a consumer would miss new records.
 std::vector<node::v1::GroupOffsets> RestoredOffsets(const Backup& backup);
 
+// Entries with states alone. A share group has none in a partition that ends below its frontier, or
+// where its offset has been changed. It then starts over at its offset.
+std::vector<node::v1::GroupOffsets> RestoredQueueStates(const Backup& backup);
+
 }  // namespace weir::tier

@@ -140,7 +140,8 @@ host::Task<Answer<Restorer::Response>> Restorer::Restore(BucketClaim claim, Requ
   LOG(INFO) << "restoring cluster " << backup->content.image.cluster_id << " from "
             << with_.host.objects->location();
   Answer<void> step = co_await RestoreMetadataAndSchemas(claim, backup->content);
-  if (step) step = co_await RestoreOffsets(backup->content);
+  if (step) step = co_await RestoreOffsets(RestoredOffsets(backup->content));
+  if (step) step = co_await RestoreOffsets(RestoredQueueStates(backup->content));
   claim.is_restoring = false;
   if (step) step = co_await controller_.Claim(claim);
   if (!step) co_return Interrupted(step.error().message);
@@ -228,8 +229,7 @@ host::Task<Answer<void>> Restorer::RestoreMetadataAndSchemas(BucketClaim claim,
   co_return step;
 }
 
-host::Task<Answer<void>> Restorer::RestoreOffsets(const Backup& backup) {
-  std::vector<node::v1::GroupOffsets> groups = RestoredOffsets(backup);
+host::Task<Answer<void>> Restorer::RestoreOffsets(std::vector<node::v1::GroupOffsets> groups) {
   if (!groups.empty() && image().TopicNamed(metadata::kOffsetsTopic) == nullptr) {
     const Answer<void> created = co_await scope_.Await<Answer<void>>([&](auto done) {
       with_.internal_topics->Ensure(metadata::kOffsetsTopic, std::move(done));

@@ -46,7 +46,7 @@ class Restorer {
                                                  admin::v1::BackupChoice choice);
   host::Task<Answer<void>> RestoreMetadataAndSchemas(metadata::BucketClaim claim,
                                                      const Backup& backup);
-  host::Task<Answer<void>> RestoreOffsets(const Backup& backup);
+  host::Task<Answer<void>> RestoreOffsets(std::vector<node::v1::GroupOffsets> groups);
   host::Task<Answer<void>> ImportOffsets(node::v1::GroupOffsets group);
   // Fits the backup to this cluster and to the request, and describes the result.
   Answer<Response> Prepare(const Request& request, NamedBackup& backup) const;

@@ -39,6 +39,15 @@ std::map<std::string, int64_t> RewindGroups(const RestoreClusterRequest& request
       safe[{group.group_id(), partition::IdOf(each).value_or(PartitionId())}] = &each;
     }
   }
+  // A queue has finished records up to its frontier.
+  std::map<std::pair<std::string, PartitionId>, int64_t> frontiers;
+  for (GroupOffsets& group : backup.groups) {
+    for (const GroupOffsets::QueueState& state : group.states()) {
+      const PartitionId id = partition::IdOf(state).value_or(PartitionId());
+      frontiers[{group.group_id(), id}] = state.summary().frontier();
+    }
+    if (IsRequested(request, group.group_id())) group.clear_states();
+  }
   std::map<std::string, int64_t> distances;
   for (GroupOffsets& group : backup.groups) {
     for (GroupOffsets::Offset& each : *group.mutable_offsets()) {
@@ -47,8 +56,8 @@ std::map<std::string, int64_t> RewindGroups(const RestoreClusterRequest& request
       GroupOffsets::Offset earlier = found != safe.end() ? *found->second : GroupOffsets::Offset();
       partition::PutId(id, &earlier);
       earlier.set_offset(WithinRestored(backup, id, Offset(earlier.offset())).value());
-      const int64_t distance =
-          WithinRestored(backup, id, Offset(each.offset())) - Offset(earlier.offset());
+      const Offset reached(std::max(each.offset(), frontiers[{group.group_id(), id}]));
+      const int64_t distance = WithinRestored(backup, id, reached) - Offset(earlier.offset());
       if (distance <= 0) continue;
       distances[group.group_id()] += distance;
       if (IsRequested(request, group.group_id())) each = std::move(earlier);
