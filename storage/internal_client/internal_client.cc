@@ -74,6 +74,11 @@ host::Task<LeaderOffsetsResponse> CollectOffsets(InternalClient client, Selectio
   co_return all;
 }
 
+host::Task<Answer<ProducerId>> AwaitProducerId(InternalClient::Parts parts) {
+  co_return co_await host::Await<Answer<ProducerId>>(
+      [&](auto done) { parts.next_producer_id(std::move(done)); });
+}
+
 host::Task<Answer<void>> AskGate(broker::KeptRecords* records, PartitionId partition, Bytes batch) {
   const auto verdict = co_await host::Await<broker::AppendGate::Verdict>(
       [&](auto done) { records->AskGate(partition, std::move(batch), std::move(done)); });
@@ -248,6 +253,10 @@ host::Task<Answer<Pieces>> InternalClient::AdmitAndCall(InternalClient client,
   const auto admitted = co_await AdmitAppend(client, std::move(partitions), bytes);
   if (!admitted) co_return std::unexpected(admitted.error());
   co_return co_await client.Call(leader, std::move(method), std::move(request), {});
+}
+
+host::Task<Answer<ProducerId>> InternalClient::NextProducerId() const {
+  return AwaitProducerId(parts_);
 }
 
 host::Task<Answer<void>> InternalClient::CheckRecords(PartitionId partition, Bytes batch) const {

@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <map>
 #include <memory>
@@ -50,11 +51,12 @@ class InternalClient {
     broker::KeptRecords* kept_records = nullptr;
     access::AccessControl* access = nullptr;
     access::ClientQuotas* quotas = nullptr;
+    std::function<void(Callback<void(Answer<ProducerId>)>)> next_producer_id;
   };
   using Quota = std::optional<security::Quota>;
 
   // It acts as the node itself, which no ACL or quota limits.
-  explicit InternalClient(Parts parts) : parts_(parts) {}
+  explicit InternalClient(Parts parts) : parts_(std::move(parts)) {}
   InternalClient As(Principal principal) const;
   // The copy's users share `reads` to bound how many of their calls run at once.
   InternalClient With(ConcurrencyLimit reads) const;
@@ -84,7 +86,7 @@ class InternalClient {
   void Charge(const Quota& quota, size_t bytes) const;
 
   // Returns the batch's first offset once it is committed. After an error it may have been appended
-  // or not, so the caller decides whether to send it again. FitBatch compresses a batch for this.
+  // or not, so a caller that repeats it uses an IdempotentProducer. FitBatch compresses a batch.
   // It waits for the response for `work_time` and Peers::kPatience.
   host::Task<Answer<Offset>> Produce(PartitionId partition, Bytes batch,
                                      Duration work_time = kLeaderTimeout) const;
@@ -99,6 +101,8 @@ class InternalClient {
     return Decoded<Response>(
         AdmitAndCall(*this, std::move(partitions), bytes, leader, method, std::move(message)));
   }
+  // It waits for the controller if the node has none left.
+  host::Task<Answer<ProducerId>> NextProducerId() const;
   // For a dry run of Produce: the error with which a feature of the leader would reject the batch.
   host::Task<Answer<void>> CheckRecords(PartitionId partition, Bytes batch) const;
   // As KeptRecords::Fetch, from a partition that this shard leads.

@@ -105,8 +105,8 @@ void Shard::MakeFeatureList() {
       .coordinators = coordinators_.get(),
       .internal_topics = &internal_topics_,
       .peers = peers,
-      .client =
-          InternalClient({peers, kept_records_.get(), &security_->access, &security_->quotas}),
+      .client = InternalClient({peers, kept_records_.get(), &security_->access, &security_->quotas,
+                                [this](auto done) { node_.NextProducerId(std::move(done)); }}),
       .call_own = call_own,
       .back_up_features = [this](metadata::Image image) {
         return features_->BackUp(std::move(image));

@@ -17,6 +17,7 @@
 #include "storage/features/queues/calls.h"
 #include "storage/features/queues/core/redrive_plan.h"
 #include "storage/internal_client/batch/fitted_batch.h"
+#include "storage/internal_client/idempotent_producer.h"
 #include "storage/log/admission.h"
 #include "storage/partition/proto_ids.h"
 
@@ -65,6 +66,7 @@ class Redriver::Call {
       : client_(redriver.client_),
         peers_(redriver.peers_),
         desk_(redriver.desk_),
+        unsettled_(redriver.unsettled_),
         request_(request),
         is_dry_run_(request.redrive().validate_only()),
         dead_letters_(dead_letters),
@@ -179,7 +181,7 @@ class Redriver::Call {
     for (const RedriveStep& step : *steps) {
       if (step.destination) {
         if (has_advanced_ && !HasTime()) break;
-        const Answer<void> sent = co_await Send(step);
+        const Answer<void> sent = co_await Send(step, range);
         if (!sent) outcome = Stuck(range, sent.error());
         if (!sent) break;
       }
@@ -197,7 +199,20 @@ class Redriver::Call {
     co_return stored;
   }
 
+  // Null unless an earlier call has left one at the range's next offset.
+  const Unsettled* FindUnsettled(const RedriveRange& range) const {
+    const auto found = unsettled_->find(request_.group_id());
+    if (is_dry_run_ || found == unsettled_->end()) return nullptr;
+    const Unsettled& earlier = found->second;
+    const bool is_next =
+        earlier.source == IdOf(range.partition()) && earlier.from == range.next_offset();
+    const bool has_target =
+        client_.image().partitions.Contains(earlier.step.destination.value_or(PartitionId()));
+    return is_next && has_target ? &earlier : nullptr;
+  }
+
   host::Task<Answer<std::vector<RedriveStep>>> ReadSteps(const RedriveRange& range) {
+    if (const Unsettled* earlier = FindUnsettled(range)) co_return std::vector(1, earlier->step);
     node::v1::ReadDeadLettersRequest request;
     partition::PutId(IdOf(range.partition()), &request);
     request.set_offset(range.next_offset());
@@ -232,9 +247,18 @@ class Redriver::Call {
     co_return co_await client_.CheckRecords(*step.destination, step.batch);
   }
 
-  host::Task<Answer<void>> Send(const RedriveStep& step) {
+  host::Task<Answer<void>> Send(RedriveStep step, const RedriveRange& range) {
     if (is_dry_run_) co_return co_await CheckSend(step);
+    if (FindUnsettled(range) == nullptr) {
+      const Answer<Bytes> batch = co_await producer_.Identify(client_, step.batch);
+      if (!batch) co_return std::unexpected(batch.error());
+      step.batch = *batch;
+      (*unsettled_)[request_.group_id()] = {IdOf(range.partition()), range.next_offset(), step};
+    }
     const auto appended = co_await client_.Produce(*step.destination, step.batch);
+    if (appended || !storage::IdempotentProducer::IsWorthRepeating(appended.error().code)) {
+      unsettled_->erase(request_.group_id());
+    }
     if (!appended) co_return std::unexpected(appended.error());
     response_.set_written_bytes(response_.written_bytes() + std::ssize(step.batch.view()));
     co_return Answer<void>();
@@ -263,6 +287,8 @@ class Redriver::Call {
   const storage::InternalClient& client_;
   coordinator::Peers* const peers_;
   coordinator::Desk* const desk_;
+  const std::shared_ptr<UnsettledByQueue> unsettled_;
+  const storage::IdempotentProducer producer_;
   const node::v1::NodeRedriveRequest& request_;
   const bool is_dry_run_;
   const metadata::Topic dead_letters_;

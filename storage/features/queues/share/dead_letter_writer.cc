@@ -62,6 +62,7 @@ void DeadLetterWriter::Advance(SharePartition& state, partition::Partition& part
   if (job_ && job_->is_running) return;
   if (state.awaiting_dead_letter() == 0 || tenure_.config.dead_letter_topic.empty()) {
     job_.reset();
+    unsettled_.reset();
     error_.clear();
     return ForgetHeld();
   }
@@ -76,6 +77,7 @@ void DeadLetterWriter::Advance(SharePartition& state, partition::Partition& part
 }
 
 std::optional<DeadLetterWriter::Job> DeadLetterWriter::NextJob(const SharePartition& state) {
+  if (unsettled_) return Job{unsettled_->runs, state.version()};
   if (revisit_at_ <= now()) {
     held_to_ = {};
     revisit_at_ = Instant::Never();
@@ -121,6 +123,11 @@ void DeadLetterWriter::Start(partition::Partition& partition) {
     const bool is_missing = topic.error().code == ErrorCode::kUnknownTopicOrPartition;
     if (is_missing && metadata::CreatesDeadLetterTopics(image)) return CreateTopic(name);
     return Fail(topic.error().message);
+  }
+  if (unsettled_ && unsettled_->target.topic == *topic) return Append(*unsettled_);
+  if (unsettled_) {
+    unsettled_.reset();
+    return Fail("the dead-letter topic has changed");
   }
   const Offset first = job_->runs.front().first;
   const Offset log_start = partition.log_start();
@@ -197,12 +204,25 @@ void DeadLetterWriter::Build(BatchList source, const TopicId& topic) {
       [letters, runs = job_->runs, source = std::move(source), options = std::move(options)] {
         *letters = BuildDeadLetters(runs, source, options);
       },
-      lifetime_.Bind([this, letters, target] { Append(*letters, target); }));
+      lifetime_.Bind([this, letters, target] { Identify(*letters, target); }));
 }
 
-void DeadLetterWriter::Append(const DeadLetterBatch& letters, const PartitionId& target) {
+void DeadLetterWriter::Identify(const DeadLetterBatch& letters, const PartitionId& target) {
   if (!letters.batch) return Hold(letters.end, letters.batch.error());
+  auto identified = [this, end = letters.end, target](const Answer<Bytes>& batch) {
+    if (!batch) return Fail("cannot get a producer id: " + batch.error().message);
+    Append(unsettled_.emplace(Unsettled{target, *batch, job_->runs, end}));
+  };
+  host::Spawn<Answer<Bytes>>(producer_.Identify(tenure_.environment.client, *letters.batch),
+                             lifetime_.Bind(identified));
+}
+
+void DeadLetterWriter::Append(const Unsettled& letters) {
+  const PartitionId target = letters.target;
   auto appended = [this, end = letters.end, target](const Answer<Offset>& first) {
+    if (first || !storage::IdempotentProducer::IsWorthRepeating(first.error().code)) {
+      unsettled_.reset();
+    }
     const std::string& topic = tenure_.config.dead_letter_topic;
     if (!first && IsCausedByARecord(first.error().code)) {
       return Refused(end, topic + " refuses it: " + first.error().message);
@@ -215,7 +235,7 @@ void DeadLetterWriter::Append(const DeadLetterBatch& letters, const PartitionId&
     tenure_.wake();
   };
   const Duration work_time = kDeadLetterTimeout - coordinator::Peers::kPatience;
-  host::Spawn<Answer<Offset>>(WriterOf(tenure_).Produce(target, *letters.batch, work_time),
+  host::Spawn<Answer<Offset>>(WriterOf(tenure_).Produce(target, letters.batch, work_time),
                               lifetime_.Bind(appended));
 }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Copies a share partition's dead records to the group's dead-letter topic, one batch at a time.
-// A record is copied once its state is durable, and archived once its copy is. After any failure it
-// tries again, so a dead letter can be repeated and is never lost. A record that cannot be copied
-// is held, and those after it are written meanwhile. One strand.
+// A record is copied once its state is durable, and archived once its copy is. After a failed
+// append it sends the same batch again, so only a new leader can repeat a dead letter. A record
+// that cannot be copied is held, and those after it are written meanwhile. One strand.
 #pragma once
 
 #include <memory>
@@ -12,6 +12,7 @@
 
 #include "storage/features/queues/share/batch/dead_letter_batch.h"
 #include "storage/features/queues/share/tenure.h"
+#include "storage/internal_client/idempotent_producer.h"
 
 namespace weir::share {
 
@@ -41,6 +42,15 @@ class DeadLetterWriter {
     std::optional<Offset> written_to;
   };
 
+  // A batch that may have been appended.
+  struct Unsettled {
+    PartitionId target;
+    Bytes batch;
+    // It has the dead letters of these runs below `end`.
+    std::vector<Run> runs;
+    Offset end;
+  };
+
   Instant now() const { return tenure_.environment.host.clock.Now(); }
   std::optional<Job> NextJob(const SharePartition& state);
   void Archive(SharePartition& state, Offset end);
@@ -48,7 +58,8 @@ class DeadLetterWriter {
   void Read(partition::Partition& partition, const TopicId& topic);
   void CreateTopic(const std::string& name);
   void Build(BatchList source, const TopicId& topic);
-  void Append(const DeadLetterBatch& letters, const PartitionId& target);
+  void Identify(const DeadLetterBatch& letters, const PartitionId& target);
+  void Append(const Unsettled& letters);
   // The topic has refused the batch for the records below `end` because of one of them.
   void Refused(Offset end, const std::string& why);
   // Passes over the job's records below `end` for now.
@@ -58,6 +69,8 @@ class DeadLetterWriter {
 
   const Tenure& tenure_;
   std::optional<Job> job_;
+  storage::IdempotentProducer producer_;
+  std::optional<Unsettled> unsettled_;
   std::optional<Instant> retry_at_;
   Duration pause_{};
   std::string error_;
