@@ -156,7 +156,7 @@ void PartitionUploader::AdvanceStart(Offset start, Callback<void(Answer<void>)> 
 }
 
 std::unique_ptr<Rewrite> PartitionUploader::BeginRewrite() {
-  return policy_->uploads ? BeginRepair() : nullptr;
+  return policy_->is_enabled ? BeginRepair() : nullptr;
 }
 
 std::unique_ptr<Rewrite> PartitionUploader::BeginRepair() {
@@ -271,10 +271,12 @@ void PartitionUploader::DateInheritedRecords() {
 
 void PartitionUploader::DropUploads() {
   const Refusal refusal{ErrorCode::kKafkaStorageError, "uploads have been stopped"};
-  // Retention and repairs go on while copying is disabled.
+  // Retention, compaction and repairs go on while copying is disabled.
   const bool drops_all = services_.ban || MustDeactivate();
   const auto is_repair = [](const auto& pending) { return pending.replacement.is_repair; };
-  if (drops_all || !std::ranges::all_of(replacements_, is_repair)) RefuseReplacements(refusal);
+  if (drops_all || !(policy_->is_enabled || std::ranges::all_of(replacements_, is_repair))) {
+    RefuseReplacements(refusal);
+  }
   const bool drops_draft = editor_.has_draft() && drops_all;
   if (!pipeline_.is_idle() || drops_draft) editor_.Discard(refusal);
   pipeline_.backoff().Clear();
