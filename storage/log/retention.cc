@@ -12,7 +12,10 @@ namespace weir::log {
 namespace {
 
 bool IsTooOld(const SegmentAge& segment, const RetentionRules& rules, std::optional<WallTime> now) {
-  return rules.ms && now && now->ms - segment.largest.ms > *rules.ms;
+  if (!rules.ms || !now) return false;
+  const WallTime from =
+      rules.is_local && segment.largest > *now ? segment.written_at : segment.largest;
+  return now->ms - from.ms > *rules.ms;
 }
 
 // For a record of `next`, which comes at `now`.

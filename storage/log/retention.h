@@ -21,6 +21,8 @@ struct RetentionRules {
   std::optional<uint64_t> bytes;
   // They apply only below this offset, or below the log's start if that is later.
   Offset end = Offset::Max();
+  // The records stay in the bucket, so a timestamp in the future need not keep them on disk.
+  bool is_local = false;
   bool operator==(const RetentionRules&) const = default;
 };
 
@@ -31,6 +33,7 @@ struct SegmentAge {
   uint64_t bytes = 0;
   // Its largest timestamp, or when it was written last where its records have none.
   WallTime largest;
+  WallTime written_at = {};
 };
 
 struct RetentionPlan {

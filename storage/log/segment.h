@@ -23,8 +23,8 @@ struct Segment {
   Offset end() const { return file.fold.end; }
   uint64_t bytes() const { return file.fold.bytes; }
   SegmentAge age() const {
-    return {base(), end(), bytes(),
-            file.fold.largest.ms >= 0 ? file.fold.largest : file.written_at};
+    return {base(), end(), bytes(), file.fold.largest.ms >= 0 ? file.fold.largest : file.written_at,
+            file.written_at};
   }
 
   Checkpoint::File file;

@@ -141,6 +141,7 @@ log::LogOptions Partition::WantedOptions() const {
     const bool is_leader =
         state().assignment.leader == replica_.self && is_open() && !remote_restart_.IsNeeded();
     options.retention = state().local_retention;
+    options.retention.is_local = true;
     options.retention.end =
         is_leader ? std::min(remote_log()->end, replica_.KeptFrom()) : Offset(0);
   }
