@@ -16,6 +16,7 @@ std::string EncodeRoot(const Root& root) {
   out.mutable_oldest()->set_bytes(root.oldest.bytes);
   out.mutable_oldest()->set_retention_time(root.oldest.retention_time.ms);
   out.set_largest_timestamp(root.largest_timestamp.ms);
+  if (root.retention_time) out.set_retention_time(root.retention_time->ms);
   out.set_activated_at(root.activated_at.ms);
   out.set_complete_until(root.complete_until.ms);
   out.set_dirty_bytes(root.dirty_bytes);
@@ -46,6 +47,7 @@ Result<Root> DecodeRoot(std::string_view bytes) {
   root.object_count = in.object_count();
   root.oldest = {Offset(in.oldest().end()), in.oldest().bytes(), {in.oldest().retention_time()}};
   root.largest_timestamp = {in.largest_timestamp()};
+  if (in.has_retention_time()) root.retention_time = WallTime{in.retention_time()};
   root.activated_at = {in.activated_at()};
   root.complete_until = {in.complete_until()};
   root.dirty_bytes = in.dirty_bytes();

@@ -33,6 +33,8 @@ struct Root {
   int64_t object_count = 0;
   OldestObject oldest = {};
   WallTime largest_timestamp = kNoTime;
+  // The latest of all objects. Nothing if an earlier release has written the root.
+  std::optional<WallTime> retention_time = {};
 
   // When tiering was turned on.
   WallTime activated_at = kNoTime;

@@ -27,6 +27,7 @@ void SetManifest(const WrittenManifest& manifest, metadata::RemoteLog& log, Root
   root.object_count = totals.object_count;
   root.oldest = {oldest.end, oldest.bytes, oldest.retention_time()};
   root.largest_timestamp = totals.largest_timestamp;
+  root.retention_time = totals.retention_time();
   root.dirty_bytes = manifest.dirty_bytes;
   root.dirty_since = manifest.dirty_since;
   root.tombstone_deadline = totals.tombstone_deadline;

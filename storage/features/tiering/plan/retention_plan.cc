@@ -53,7 +53,13 @@ ExpiryPlan PlanExpiry(const log::RetentionRules& rules, const metadata::RemoteLo
   ExpiryPlan plan{.expiry = {.start = remote.start}, .start = remote.start};
   if (rules.ms && now) plan.expiry.before = WallTime{std::max<int64_t>(now->ms, 0) - *rules.ms};
   if (rules.bytes) plan.expiry.excess_bytes = ExcessBytes(*rules.bytes, remote, log);
-  if (root.manifest) {
+  // That needs no manifest, so it also works while the bucket is down.
+  const bool drops_all = root.manifest && root.retention_time &&
+                         plan.expiry.Covers(remote.end, remote.bytes, *root.retention_time);
+  if (drops_all) {
+    plan.start = remote.end;
+    plan.expiry.excess_bytes -= remote.bytes;
+  } else if (root.manifest) {
     const Root::OldestObject& oldest = root.oldest;
     plan.drops_objects = plan.expiry.Covers(oldest.end, oldest.bytes, oldest.retention_time);
     if (!plan.drops_objects) plan.expires_in = TimeToLive(plan.expiry, oldest.retention_time);

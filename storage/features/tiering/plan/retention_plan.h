@@ -20,7 +20,7 @@ struct ExpiryPlan {
   Expiry expiry;
   // The oldest object has expired, so an edit is due.
   bool drops_objects = false;
-  // The log start offset. It rises here only while there is no object.
+  // The log start offset. It rises here only if no object is left.
   Offset start;
   // How long until the oldest object or segment reaches retention.ms.
   std::optional<Duration> expires_in = {};

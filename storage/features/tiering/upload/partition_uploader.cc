@@ -235,7 +235,7 @@ void PartitionUploader::Advance(const LocalLog& log) {
   start = std::max({start, remote.start, given_up_end_});
   const bool has_gap = policy_->is_enabled && !remote.is_empty() && remote.end < log.start;
   if (services_.ban || (!policy_->uploads && !has_gap)) DropUploads();
-  if (!services_.ban && !MustDeactivate()) {
+  if (!MustDeactivate()) {
     const std::optional<WallTime> now = services_.env.clock.AgreedNow();
     const ExpiryPlan expiry = PlanExpiry(policy_->retention, remote, editor_.root(), log, now);
     if (expiry.expires_in) WakeAt(services_.Now() + std::min(*expiry.expires_in, kReviewInterval));
@@ -245,16 +245,20 @@ void PartitionUploader::Advance(const LocalLog& log) {
     if (expiry.start > remote.start && IsDue(next_expiry_at_)) {
       start = std::max(start, expiry.start);
     }
-    if (has_gap && pipeline_.next() < log.start) {
-      UploadGap(log.start);
-    } else if (std::max(log.start, expiry.start) <= pipeline_.next()) {
-      // Records that are about to expire are not worth an upload.
-      StartUpload(log);
-    }
-    StartDraft(expiry);
+    if (!services_.ban) WriteToBucket(log, expiry, has_gap);
   }
   StartCommit(log, start);
   ReleaseMemoryWhenIdle();
+}
+
+void PartitionUploader::WriteToBucket(const LocalLog& log, const ExpiryPlan& expiry, bool has_gap) {
+  if (has_gap && pipeline_.next() < log.start) {
+    UploadGap(log.start);
+  } else if (std::max(log.start, expiry.start) <= pipeline_.next()) {
+    // Records that are about to expire are not worth an upload.
+    StartUpload(log);
+  }
+  StartDraft(expiry);
 }
 
 void PartitionUploader::DateInheritedRecords() {

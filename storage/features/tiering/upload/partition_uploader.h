@@ -58,6 +58,7 @@ class PartitionUploader {
   void WakeAt(Instant at);
   void Run();
   void Advance(const LocalLog& log);
+  void WriteToBucket(const LocalLog& log, const ExpiryPlan& expiry, bool has_gap);
   void DateInheritedRecords();
   void DropUploads();
   void UploadGap(Offset end);
