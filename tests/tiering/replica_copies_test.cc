@@ -172,6 +172,44 @@ TEST_F(RepairTest, ReplacesAManifestsPageAndItsRootObject) {
   EXPECT_EQ(Consume("a"), values);
 }
 
+TEST_F(RepairTest, RebuildsAManifestFromTheObjects) {
+  CreateTopic("a");
+  const Values values = Upload(80);
+  Offload(70);
+  const auto keys = [&] {
+    Values all;
+    for (const ManifestEntry& object : ObjectsOf("a")) all.push_back(KeyOf(KeysOf("a"), object));
+    return all;
+  };
+  const Values before = keys();
+  for (const bool loses_root : {false, true}) {
+    const std::string root = KeysOf("a").ManifestKey(RootOf("a").manifest.value());
+    const auto entries = DecodeManifest(bucket_->objects().at(root).view()).value().entries;
+    const auto page = std::ranges::find_if(entries, &ManifestEntry::is_page);
+    ASSERT_TRUE(loses_root || page != entries.end());
+    bucket_->objects().erase(loses_root ? root : KeyOf(KeysOf("a"), *page));
+    Scrub();
+    ASSERT_NO_FATAL_FAILURE(AwaitRepaired());
+  }
+  EXPECT_EQ(keys(), before);
+  EXPECT_EQ(Consume("a"), values);
+}
+
+TEST_F(RepairTest, GivesUpOnlyTheObjectThatWasLostWithTheManifest) {
+  CreateTopic("a");
+  Values values = Upload(40);
+  Offload(30);
+  const ManifestEntry lost = Lose(1);
+  bucket_->objects().erase(KeysOf("a").ManifestKey(RootOf("a").manifest.value()));
+  Scrub();
+  RunFor(seconds(10));
+  EXPECT_THAT(Finding("damaged_objects"), testing::HasSubstr("weir bucket discard a"));
+  EXPECT_EQ(Discard(false).record_count(), lost.end - lost.base);
+  AwaitRepaired();
+  values.erase(values.begin() + lost.base.value(), values.begin() + lost.end.value());
+  EXPECT_EQ(Consume("a"), values);
+}
+
 TEST_F(RepairTest, AnOperatorGivesUpOnlyWhatNoReplicaHasOfACompactedTopic) {
   CreateTopic("a", {{"cleanup.policy", "compact"}, {"min.compaction.lag.ms", "3600000"}});
   Values values = Upload(40);

@@ -185,4 +185,44 @@ Result<DataObject> DecodeObject(const ManifestEntry& entry, const Bytes& content
   return DataObject{content.Slice(0, batch_bytes), std::move(*index), std::move(*producers)};
 }
 
+Result<ManifestEntry> EntryOfObject(const Bytes& content, WallTime now) {
+  std::string_view rest = content.view();
+  while (const auto header = records::ParseBatch(rest)) rest.remove_prefix(header->size());
+  // An envelope has no length, so the producer state begins where its checksum fits.
+  size_t index_bytes = 1;
+  while (index_bytes < rest.size() &&
+         !IsSealed(EnvelopeKind::kProducers, rest.substr(index_bytes))) {
+    ++index_bytes;
+  }
+  v1::ObjectIndex index;
+  if (auto parsed = UnsealMessage(EnvelopeKind::kIndex, rest.substr(0, index_bytes), index);
+      !parsed) {
+    return std::unexpected(parsed.error());
+  }
+  ObjectBuilder builder((Offset(index.base())));
+  if (auto added = builder.Add(content.Slice(0, content.size() - rest.size())); !added) {
+    return std::unexpected(added.error());
+  }
+  const Offset end(index.end());
+  if (index.base() < 0 || end <= Offset(index.base()) || end < builder.end() ||
+      index_bytes >= rest.size()) {
+    return Malformed(EnvelopeKind::kIndex, "it does not fit the object");
+  }
+  ManifestEntry entry = std::move(builder).Finish(end, {}, {}, now).entry;
+  entry.index_bytes = static_cast<uint32_t>(index_bytes);
+  entry.producers_bytes = static_cast<uint32_t>(rest.size() - index_bytes);
+  return entry;
+}
+
+ManifestEntry MissingEntry(Offset base, Offset end, WallTime now) {
+  // Readers pass over an object without batches, and never ask for it.
+  return {.id = {},
+          .base = base,
+          .end = end,
+          .bytes = 1,
+          .created_at = now,
+          .index_bytes = 1,
+          .producers_bytes = 1};
+}
+
 }  // namespace weir::tier

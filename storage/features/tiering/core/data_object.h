@@ -105,4 +105,12 @@ struct DataObject {
 // Verifies all of an object, including each block.
 Result<DataObject> DecodeObject(const ManifestEntry& entry, const Bytes& content);
 
+// The entry, without an id, of an object that no manifest describes. If it has no timestamps, its
+// age counts from `now`. kCorrupt unless its sections can be told apart.
+Result<ManifestEntry> EntryOfObject(const Bytes& content, WallTime now);
+
+// Stands for records whose object is not known. No object is written under its id, so it is
+// reported and repaired like any other missing one.
+ManifestEntry MissingEntry(Offset base, Offset end, WallTime now);
+
 }  // namespace weir::tier

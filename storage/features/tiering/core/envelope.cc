@@ -58,6 +58,12 @@ Result<std::string_view> Unseal(EnvelopeKind kind, std::string_view sealed) {
   return in.rest();
 }
 
+bool IsSealed(EnvelopeKind kind, std::string_view bytes) {
+  const std::string header{static_cast<char>(kind), static_cast<char>(kFormatVersion)};
+  return bytes.size() >= sizeof(uint32_t) && bytes.substr(sizeof(uint32_t)).starts_with(header) &&
+         Unseal(kind, bytes);
+}
+
 Result<void> UnsealMessage(EnvelopeKind kind, std::string_view sealed,
                            google::protobuf::MessageLite& message) {
   const auto body = Unseal(kind, sealed);

@@ -26,6 +26,8 @@ enum class EnvelopeKind : uint8_t {
 std::string Seal(EnvelopeKind kind, std::string_view body);
 // The body. kCorrupt, or kInvalid for a later version.
 Result<std::string_view> Unseal(EnvelopeKind kind, std::string_view sealed);
+// Cheap for bytes that are no envelope of that kind.
+bool IsSealed(EnvelopeKind kind, std::string_view bytes);
 Result<void> UnsealMessage(EnvelopeKind kind, std::string_view sealed,
                            google::protobuf::MessageLite& message);
 

@@ -9,8 +9,10 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/planted_bug.h"
 #include "storage/features/tiering/objects/manifest_cursor.h"
 #include "storage/features/tiering/objects/object_sections.h"
+#include "storage/features/tiering/replicas/manifest_rebuild.h"
 #include "storage/features/tiering/replicas/replica_reads.h"
 #include "storage/features/tiering/tasks/object_requests.h"
 #include "storage/features/tiering/tasks/verified_object.h"
@@ -48,11 +50,14 @@ class ObjectRepair {
  private:
   host::Task<Result<std::optional<FailedEntry>>> FindDamage(OffsetRange range);
   host::Task<std::optional<FailedEntry>> FindFailure(OffsetRange range);
-  host::Task<void> Repair(FailedEntry damage);
+  // Both return the offset at which to go on.
+  host::Task<Result<Offset>> Repair(FailedEntry damage);
+  host::Task<Result<std::optional<Offset>>> Rebuild(ManifestEntry page);
   host::Task<std::vector<Holder>> FindHolders(ManifestEntry entry, OffsetRange range);
   host::Task<bool> MatchesBucket(Holder holder, ManifestEntry entry);
   host::Task<LeaderEpoch> EpochAfter(ManifestEntry entry);
   host::Task<Result<void>> Replace(ManifestEntry entry, std::optional<Holder> holder);
+  host::Task<Result<void>> Commit(Replacement replacement);
   host::Task<Result<void>> Upload(Replacement& replacement, std::optional<Holder> holder);
   host::Task<Result<void>> Put(NewObject object, Offset end, Replacement& replacement);
 
@@ -76,8 +81,9 @@ host::Task<Result<RepairReport>> ObjectRepair::Run() {
       const auto damage = co_await FindDamage({std::max(position, range.start), range.end});
       if (!damage) co_return std::unexpected(damage.error());
       if (!*damage) break;
-      position = (*damage)->entry.end;
-      co_await Repair(**damage);
+      const Result<Offset> next = co_await Repair(**damage);
+      if (!next) co_return std::unexpected(next.error());
+      position = *next;
     }
   }
   co_return std::move(report_);
@@ -120,14 +126,19 @@ host::Task<std::optional<FailedEntry>> ObjectRepair::FindFailure(OffsetRange ran
   }
 }
 
-host::Task<void> ObjectRepair::Repair(FailedEntry damage) {
+host::Task<Result<Offset>> ObjectRepair::Repair(FailedEntry damage) {
   const ManifestEntry& entry = damage.entry;
   const std::string key = KeyOf(keys_, entry);
   const OffsetRange range{std::max(entry.base, remote().start), entry.end};
-  if (range.start >= range.end) co_return;
+  if (range.start >= range.end) co_return entry.end;
   const std::vector<Holder> holders = co_await FindHolders(entry, range);
   const OffsetRange lost{range.start, holders.empty() ? range.end : holders.front().start};
   const bool is_whole = lost.start == lost.end;
+  if (!is_whole && entry.is_page()) {
+    const auto next = co_await Rebuild(entry);
+    if (!next) co_return std::unexpected(next.error());
+    if (*next) co_return **next;
+  }
   // A part of the records does not replace an object that an operator may still put back.
   Result<void> replaced = std::unexpected(damage.error);
   if (is_whole || Covers(job_.given_up, lost)) {
@@ -146,6 +157,34 @@ host::Task<void> ObjectRepair::Repair(FailedEntry damage) {
     LOG(ERROR) << "offsets " << lost.start << " to " << lost.end - 1 << " of " << job_.partition
                << " are discarded, as an operator has requested";
   }
+  co_return entry.end;
+}
+
+// Nothing if the page stays damaged.
+host::Task<Result<std::optional<Offset>>> ObjectRepair::Rebuild(ManifestEntry page) {
+  if (PLANTED_BUG("tier: a lost manifest is not rebuilt")) co_return std::nullopt;
+  Result<std::optional<RebuiltEntries>> found;
+  {
+    const auto memory = co_await AcquireMemory(kObjectBytesMax);
+    found = co_await RebuildEntries(services_.scope.host(), keys_, remote(), page);
+  }
+  if (!found) co_return std::unexpected(found.error());
+  if (!*found) co_return std::nullopt;
+  job_.rewrite = services_.env.uploader.BeginRepair(job_.partition);
+  if (!job_.rewrite) co_return Fail(Error::Kind::kUnavailable, "the remote log cannot be changed");
+  std::vector<ManifestEntry> objects = std::move((*found)->objects);
+  Offset next = page.end;
+  for (ManifestEntry& each : objects) {
+    if (each.id != ObjectId()) continue;
+    each.id = job_.rewrite->NextId();
+    next = std::min(next, each.base);
+  }
+  page.base = std::min(page.base, objects.front().base);
+  const auto done = co_await Commit(
+      {.replaced = {page}, .objects = std::move(objects), .clean_end = {}, .is_repair = true});
+  if (!done) co_return std::unexpected(done.error());
+  LOG(WARNING) << KeyOf(keys_, page) << " was damaged, and is rebuilt from the data objects";
+  co_return next;
 }
 
 // Those that have the most come first.
@@ -211,14 +250,19 @@ host::Task<Result<void>> ObjectRepair::Replace(ManifestEntry entry, std::optiona
   job_.rewrite = services_.env.uploader.BeginRepair(job_.partition);
   if (!job_.rewrite) co_return Fail(Error::Kind::kUnavailable, "the remote log cannot be changed");
   Replacement replacement{.replaced = {entry}, .objects = {}, .clean_end = {}, .is_repair = true};
-  auto done = co_await Upload(replacement, holder);
-  if (done) {
-    const auto committed = co_await services_.scope.Await<Answer<void>>(
-        [&](auto answer) { job_.rewrite->Commit(std::move(replacement), std::move(answer)); });
-    if (!committed) done = Fail(Error::Kind::kUnavailable, committed.error().message);
-  }
+  const auto uploaded = co_await Upload(replacement, holder);
+  if (uploaded) co_return co_await Commit(std::move(replacement));
   job_.rewrite.reset();
-  co_return done;
+  co_return uploaded;
+}
+
+// It ends the rewrite.
+host::Task<Result<void>> ObjectRepair::Commit(Replacement replacement) {
+  const auto committed = co_await services_.scope.Await<Answer<void>>(
+      [&](auto answer) { job_.rewrite->Commit(std::move(replacement), std::move(answer)); });
+  job_.rewrite.reset();
+  if (committed) co_return Result<void>();
+  co_return Fail(Error::Kind::kUnavailable, committed.error().message);
 }
 
 // The new objects cover all of the old one's offsets, even if they have no batches.

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/tiering/objects/unlisted_objects.h"
+
+#include <algorithm>
+#include <functional>
+#include <string>
+#include <utility>
+
+#include "storage/features/tiering/tasks/object_requests.h"
+
+namespace weir::tier {
+namespace {
+
+std::optional<UnlistedObject> DecodeUnlisted(const UnlistedKey& key, const Bytes& bytes,
+                                             WallTime now) {
+  auto entry = EntryOfObject(bytes, now);
+  if (!entry || entry->base != key.base) return std::nullopt;
+  entry->id = key.id;
+  auto content = DecodeObject(*entry, bytes);
+  if (!content) return std::nullopt;
+  return UnlistedObject{*entry, *std::move(content)};
+}
+
+}  // namespace
+
+host::Task<Result<std::vector<UnlistedKey>>> ListDataObjects(host::Host host, PartitionKeys keys,
+                                                             std::optional<Offset> base) {
+  std::string prefix = keys.DataFolder();
+  if (base) {
+    const std::string key = keys.DataKey(*base, {});
+    prefix = key.substr(0, key.find('-', prefix.size()));
+  }
+  std::vector<UnlistedKey> found;
+  for (ListingPages pages(*host.objects, {.prefix = prefix}); pages.has_more();) {
+    const auto page = co_await pages.Next();
+    if (!page) co_return std::unexpected(page.error());
+    for (const host::ListedObject& each : page->objects) {
+      const auto parsed = ParseKey(each.key);
+      if (parsed && parsed->base) found.push_back({*parsed->base, parsed->id});
+    }
+  }
+  std::ranges::sort(found, std::greater(), &UnlistedKey::id);
+  co_return found;
+}
+
+host::Task<Result<std::optional<UnlistedObject>>> ReadUnlisted(host::Host host, PartitionKeys keys,
+                                                               UnlistedKey key) {
+  const auto bytes = co_await GetObject(*host.objects, keys.DataKey(key.base, key.id));
+  if (!bytes && bytes.error().is_missing_or_corrupt()) co_return std::nullopt;
+  if (!bytes) co_return std::unexpected(bytes.error());
+  const WallTime now = host.clock.WallNow();
+  co_return co_await host::Computed(host.work, [&] { return DecodeUnlisted(key, *bytes, now); });
+}
+
+}  // namespace weir::tier

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds and reads a partition's data objects without a manifest. Some of them may be garbage. One
+// strand.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "common/base/result.h"
+#include "common/host/host.h"
+#include "common/host/task.h"
+#include "storage/features/tiering/core/data_object.h"
+
+namespace weir::tier {
+
+struct UnlistedKey {
+  Offset base;
+  ObjectId id;
+};
+
+struct UnlistedObject {
+  ManifestEntry entry;
+  DataObject content;
+};
+
+// All of the partition's, or those that begin at `base`. The last that was written comes first.
+host::Task<Result<std::vector<UnlistedKey>>> ListDataObjects(host::Host host, PartitionKeys keys,
+                                                             std::optional<Offset> base);
+
+// It is verified. Nothing if it is gone or corrupt.
+host::Task<Result<std::optional<UnlistedObject>>> ReadUnlisted(host::Host host, PartitionKeys keys,
+                                                               UnlistedKey key);
+
+}  // namespace weir::tier
