@@ -153,6 +153,11 @@ std::string Explain(const Evidence& evidence, const Plan& plan) {
       << "  - Later topics, partitions and reassignments are unknown. Their records are not\n"
          "    served: each node moves them to set-aside/ in its data directory, and logs that.\n"
          "  - Settings revert to that entry, including retention. Topics deleted since return.\n"
+         "  - Users, passwords, ACLs and quotas revert too. A user deleted since can log in "
+         "again.\n"
+         "  - Tiered topics take their later records back from the bucket. One that had no "
+         "uploads\n"
+         "    yet starts at what its leader has on disk: see weir topic restore for the rest.\n"
       << "  - The in-sync replicas of " << plan.doubted
       << " partitions are unknown. In each, the replica with the\n"
          "    longest log will lead once enough replicas are online, and the others copy it.\n";

@@ -68,6 +68,8 @@ OF_UPLOADS = {
     "tier: aborted transactions are not indexed": "StopsAtAnOpenTransaction*",
     "tier: a tombstone's time starts on disk": "ATombstonesTimeDoesNotStartOnDisk*",
     "tier: the last good copy is deleted": "KeepsTheLastCopyUntil*",
+    "tier: a lost manifest is not rebuilt": "GivesUpOnlyTheObjectThatWasLost*",
+    "tier: a gap is not looked for in the bucket": "IsClosedWithTheObjects*",
     "tier: turning off does not download": "DeletionKeepsWhatTheLeaderHasOnDisk*",
 }
 OF_COMMITS = {"tier: a deposed leader commits": "*RefusesADeposedLeader"}

@@ -2,11 +2,13 @@
 // What leaders upload and commit, judged by the bucket and the metadata.
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <set>
 #include <string>
 
 #include "common/records/batch_builder.h"
 #include "common/records/marker.h"
+#include "proto/admin/tiering.pb.h"
 #include "tests/tiering/tiering_fixture.h"
 
 namespace weir::tier {
@@ -355,21 +357,68 @@ TEST_F(UploadTest, GoesOnAfterDeleteRecordsHasPassedUploadsInFlight) {
   ExpectIntact("events");
 }
 
-TEST_F(UploadTest, ClosesAGapBetweenTheBucketAndTheDisk) {
-  CreateTopic("events", {}, 1);
-  Values values = Produce("events", 15);
-  ASSERT_TRUE(AwaitUploaded("events", 14));
-  Configure("topics/events", {{"remote.log.copy.disable", "true"}});
-  const Values later = Produce("events", 15);
-  partition::Partition& leader = LeaderOf("events");
-  ShardOf("events", RecordOf("events").leader).strand().Post([&leader] {
-    leader.settled_log()->DeleteBefore(Offset(28), [](const Result<void>&) {});
-  });
-  ASSERT_TRUE(AwaitUploaded("events", 28, std::chrono::seconds(90)));
-  EXPECT_EQ(RemoteLogOf("events").last_epoch, kNoLeaderEpoch);
-  values.resize(14);
-  values.insert(values.end(), later.end() - 2, later.end());
-  EXPECT_EQ(Consume("events"), values);
+class GapTest : public UploadTest {
+ protected:
+  // The remote log ends at 14, and the disk begins at 28.
+  void OpenGap(bool leaves_objects) {
+    CreateTopic("events", {}, 1);
+    values_ = Produce("events", 15);
+    ASSERT_TRUE(AwaitUploaded("events", 14));
+    Configure("topics/events", {{"remote.log.copy.disable", "true"}});
+    std::ranges::copy(Produce("events", 15), std::back_inserter(values_));
+    if (leaves_objects) {
+      // As compaction would leave them: one begins below the gap, and one ends beyond it.
+      PutUnlisted(10, 20);
+      PutUnlisted(20, 29);
+    }
+    partition::Partition& leader = LeaderOf("events");
+    ShardOf("events", RecordOf("events").leader).strand().Post([&leader] {
+      leader.settled_log()->DeleteBefore(Offset(28), [](const Result<void>&) {});
+    });
+    ASSERT_TRUE(AwaitUploaded("events", 28, std::chrono::seconds(90)));
+  }
+
+  void PutUnlisted(int64_t base, int64_t end) {
+    ObjectBuilder builder((Offset(base)));
+    for (int64_t offset = base; offset < end; ++offset) {
+      records::BatchBuilder batch;
+      batch.Add({1}, std::nullopt, values_[offset]);
+      std::string stamped = batch.Build().ToString();
+      records::Stamp(stamped.data(), Offset(offset), LeaderEpoch(0));
+      ASSERT_TRUE(builder.Add(Bytes::FromString(stamped)));
+    }
+    const BuiltObject built = std::move(builder).Finish(Offset(end), {}, {}, {1});
+    const ObjectId id{{LeaderEpoch(0), 1000 + base}, 1};
+    bucket_->objects()[KeysOf("events").DataKey(Offset(base), id)] = Join(built.content);
+  }
+
+  Values values_;
+};
+
+TEST_F(GapTest, IsClosedWithTheObjectsThatNoManifestLists) {
+  OpenGap(true);
+  ASSERT_TRUE(RootOf("events").damaged.empty());
+  for (const ManifestEntry& object : ObjectsOf("events")) {
+    ASSERT_TRUE(bucket_->objects().contains(KeyOf(KeysOf("events"), object)));
+  }
+  EXPECT_EQ(Consume("events"), values_);
+}
+
+TEST_F(GapTest, StaysDamagedUntilAnOperatorDiscardsIt) {
+  OpenGap(false);
+  RunFor(std::chrono::seconds(20));
+  EXPECT_THAT(RootOf("events").damaged, testing::ElementsAre(OffsetRange{Offset(14), Offset(28)}));
+  admin::v1::DiscardLostRecordsRequest request;
+  request.set_name("topics/events");
+  request.set_validate_only(true);
+  using Response = admin::v1::DiscardLostRecordsResponse;
+  const auto lost = Call<Response>(cluster_.admin(), "Tiering/DiscardLostRecords", request);
+  EXPECT_EQ(lost.record_count(), 14);
+  request.set_validate_only(false);
+  *request.mutable_ranges() = lost.ranges();
+  Call<Response>(cluster_.admin(), "Tiering/DiscardLostRecords", request);
+  values_.erase(values_.begin() + 14, values_.begin() + 28);
+  EXPECT_EQ(Consume("events"), values_);
 }
 
 TEST_F(UploadTest, DelaysASegmentByTheCopyLag) {

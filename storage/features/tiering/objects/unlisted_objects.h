@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "common/base/result.h"
+#include "common/base/error.h"
 #include "common/host/host.h"
 #include "common/host/task.h"
 #include "storage/features/tiering/core/data_object.h"

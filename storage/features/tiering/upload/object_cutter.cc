@@ -12,6 +12,7 @@
 #include "common/base/planted_bug.h"
 #include "common/records/batch.h"
 #include "storage/features/tiering/objects/object_sections.h"
+#include "storage/features/tiering/upload/gap_object.h"
 #include "storage/partition/batch_end.h"
 
 namespace weir::tier {
@@ -138,13 +139,6 @@ Result<CutObject> BuildObject(Offset base, const ReadBatches& read, const Aborte
   return cut;
 }
 
-CutObject GapObject(const CutRequest& request, const log::Log& log, WallTime now) {
-  CutObject gap;
-  gap.producers = std::make_shared<const log::Producers>(log.producers().Before(request.limit));
-  gap.object = ObjectBuilder(request.from).Finish(request.limit, {}, *gap.producers, now);
-  return gap;
-}
-
 }  // namespace
 
 host::Task<Result<CutObject>> CutNextObject(UploadServices& services, CutRequest request) {
@@ -152,8 +146,10 @@ host::Task<Result<CutObject>> CutNextObject(UploadServices& services, CutRequest
       [&](auto done) { services.memory.Acquire(request.bytes, std::move(done)); });
   if (request.log() == nullptr) co_return NotLeading();
   if (request.limit <= request.log()->start()) {
-    CutObject gap = GapObject(request, *request.log(), services.env.host.clock.WallNow());
-    gap.memory = std::move(memory);
+    auto gap = co_await CutGapObject(services.scope.host(), services.KeysOf(request.partition),
+                                     {request.from, request.limit},
+                                     request.log()->producers().Before(request.limit));
+    if (gap) gap->memory = std::move(memory);
     co_return gap;
   }
   request.bytes_max = std::min(request.bytes_max, memory->bytes());

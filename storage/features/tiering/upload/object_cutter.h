@@ -23,7 +23,7 @@ struct CutRequest {
   // The leader's log. Null once it is deposed or the object is not wanted any more.
   std::function<log::Log*()> log;
   Offset from;
-  // At most the last stable offset. If the log begins there or later, the object has no batches.
+  // At most the last stable offset. If the log begins there or later, this is a gap.
   Offset limit;
   // The expected size, and the largest.
   int64_t bytes = 0;
@@ -37,7 +37,7 @@ struct CutRequest {
 };
 
 struct CutObject {
-  // Nothing if compaction has left no batch below the limit.
+  // Nothing if compaction has left no batch below the limit. A MissingEntry has no content.
   std::optional<BuiltObject> object;
   // The state after the object.
   std::shared_ptr<const log::Producers> producers;

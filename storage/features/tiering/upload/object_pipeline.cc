@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "common/base/planted_bug.h"
@@ -80,6 +81,10 @@ void ObjectPipeline::CutDone(Offset limit, Result<CutObject> cut) {
   next_ = entry.end;
   objects_.push_back({entry, cut->object->last_epoch, std::move(hold), std::move(before),
                       PLANTED_BUG("tier: an object is committed before it is uploaded")});
+  if (cut->object->content.empty()) {
+    objects_.back().is_uploaded = objects_.back().is_missing = true;
+    return;
+  }
   auto done = [this, id = entry.id, memory = std::move(cut->memory)](const Result<void>& outcome) {
     PutDone(id, outcome);
     changed_();
@@ -108,8 +113,22 @@ void ObjectPipeline::PutDone(const ObjectId& id, const Result<void>& outcome) {
 
 void ObjectPipeline::Committed(size_t count) {
   CHECK_LE(count, objects_.size());
-  for (size_t i = 0; i < count; ++i) objects_[i].hold.MarkCommitted();
+  for (Object& object : std::span(objects_).first(count)) {
+    object.hold.MarkCommitted();
+    if (object.is_missing) ReportMissing(object.entry);
+  }
   objects_.erase(objects_.begin(), objects_.begin() + static_cast<ptrdiff_t>(count));
+}
+
+void ObjectPipeline::ReportMissing(const ManifestEntry& entry) {
+  const Error error{Error::Kind::kNotFound,
+                    "its records are neither on disk nor in the bucket, as after a recovery of "
+                    "older metadata"};
+  const DamagedObject damaged{id_, entry.base, entry.end, error};
+  services_.env.host.strand.Post(
+      lifetime_.Bind([this, key = KeyOf(services_.KeysOf(id_), entry), damaged] {
+        services_.env.status.AddDamaged(key, damaged);
+      }));
 }
 
 void ObjectPipeline::Reset(Offset next) {

@@ -59,9 +59,11 @@ class ObjectPipeline {
     // For cutting it again. Null once it is uploaded, or if the state is that of the remote log.
     std::shared_ptr<const log::Producers> producers_before;
     bool is_uploaded = false;
+    bool is_missing = false;
   };
 
   void CutDone(Offset limit, Result<CutObject> cut);
+  void ReportMissing(const ManifestEntry& entry);
   void PutDone(const ObjectId& id, const Result<void>& outcome);
 
   UploadServices& services_;

@@ -286,14 +286,13 @@ void PartitionUploader::DropUploads() {
   pipeline_.backoff().Clear();
 }
 
-// Consumers can pass the lost records once an object without batches stands for them.
 void PartitionUploader::UploadGap(Offset end) {
   if (!pipeline_.can_cut() || WaitsFor(pipeline_.backoff())) return;
-  LOG_IF(ERROR, !pipeline_.backoff().error())
-      << "offsets " << pipeline_.next() << " to " << end - 1 << " of " << services_.NameOf(id_)
-      << " are neither on disk nor in the remote log, as after a recovery of older metadata; "
-      << "consumers will skip them";
-  pipeline_.Cut(end, 0, 0, editor_.remote());
+  LOG_EVERY_T(WARNING, 10) << "offsets " << pipeline_.next() << " to " << end - 1 << " of "
+                           << services_.NameOf(id_)
+                           << " are neither on disk nor in the remote log, as after a recovery of "
+                           << "older metadata; looking for them in the bucket";
+  pipeline_.Cut(end, policy_->object_bytes, policy_->object_bytes, editor_.remote());
 }
 
 void PartitionUploader::StartUpload(LocalLog log) {
