@@ -43,8 +43,11 @@ class KnownEndpoints {
   host::Endpoint Of(const raft::VoterId& id) const {
     auto said = said_.find(id);
     if (said == said_.end() || said->second.empty()) return "";
-    auto moved = moved_.find(said->second.back().endpoint);
-    return moved == moved_.end() ? said->second.back().endpoint : moved->second;
+    return Moved(said->second.back().endpoint);
+  }
+  host::Endpoint Moved(const host::Endpoint& endpoint) const {
+    auto moved = moved_.find(endpoint);
+    return moved == moved_.end() ? endpoint : moved->second;
   }
 
  private:

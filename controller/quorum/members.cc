@@ -56,15 +56,24 @@ void Members::LearnAnew(LogIndex last, const std::vector<Voter>& voters) {
   endpoints_.Learn(last, voters);
 }
 
+void Members::MeetLeader(Voter leader) {
+  leader.endpoint = endpoints_.Moved(leader.endpoint);
+  if (leader.endpoint == EndpointOf(leader.id)) return;
+  leader_met_ = std::move(leader);
+  Follow();
+}
+
 void Members::Follow() {
+  if (leader_met_ && leader_met_->endpoint == endpoints_.Of(leader_met_->id)) leader_met_.reset();
   const QuorumConfig& config = voter_.config;
   const raft::Membership& membership = voter_.raft->membership();
   LOG(INFO) << "controller " << config.self.controller << ": the quorum is " << membership;
   std::erase_if(peers_, [&](const auto& peer) {
-    return !membership.Has(peer.first) || peer.second->endpoint() != endpoints_.Of(peer.first);
+    return !membership.Has(peer.first) || peer.second->endpoint() != EndpointOf(peer.first);
   });
-  for (const Voter& member : All()) {
+  for (Voter member : All()) {
     if (member.id == config.self || peers_.contains(member.id)) continue;
+    member.endpoint = EndpointOf(member.id);
     peers_[member.id] = std::make_unique<Peer>(voter_.host, config.cluster, member,
                                                config.reconnect_min, config.reconnect_max, events_);
   }
@@ -76,8 +85,7 @@ Peer* Members::Find(const raft::VoterId& id) const {
 }
 
 host::Endpoint Members::EndpointOf(const raft::VoterId& id) const {
-  host::Endpoint known = endpoints_.Of(id);
-  return known.empty() && leader_met_ && leader_met_->id == id ? leader_met_->endpoint : known;
+  return leader_met_ && leader_met_->id == id ? leader_met_->endpoint : endpoints_.Of(id);
 }
 
 std::vector<Voter> Members::All() const {

@@ -26,8 +26,8 @@ class Members {
   void Learn(const raft::Save& save, const std::vector<LogEntry>& payloads);
   // A snapshot that ends at `last` has taken the place of the log.
   void LearnAnew(LogIndex last, const std::vector<Voter>& voters);
-  // It leads, and says itself where it is reached: the log may say nothing of it yet.
-  void MeetLeader(Voter leader) { leader_met_ = std::move(leader); }
+  // It leads, and says itself where it is reached: the log may not say that yet.
+  void MeetLeader(Voter leader);
 
   // Peers for those who are members now, where they are reached now.
   void Follow();
@@ -50,6 +50,7 @@ class Members {
   const LocalVoter& voter_;
   PeerEvents& events_;
   KnownEndpoints endpoints_;
+  // Until the log says the same.
   std::optional<Voter> leader_met_;
   std::map<raft::VoterId, std::unique_ptr<Peer>> peers_;
   Instant caught_up_told_;

@@ -142,7 +142,8 @@ bool Peer::SendFront() {
   auto* request = std::get_if<raft::AppendRequest>(&front.body);
   if (request == nullptr || request->last == request->previous.index) {
     bool is_offer = std::holds_alternative<raft::SnapshotOffer>(front.body);
-    Give({cluster_, std::move(front), {}, is_offer ? events_.OwnEndpoint() : ""});
+    const bool is_of_leader = is_offer || request != nullptr;
+    Give({cluster_, std::move(front), {}, is_of_leader ? events_.OwnEndpoint() : ""});
     queue_.pop_front();
     return true;
   }

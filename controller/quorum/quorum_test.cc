@@ -153,6 +153,21 @@ TEST_F(QuorumTest, MeetsAgainAfterAllHaveMovedAtOnce) {
   EXPECT_TRUE(AwaitEverywhere(*index));
 }
 
+TEST_F(QuorumTest, AnswersALeaderWhoseNewAddressIsNotInTheLogYet) {
+  Found(3);
+  AwaitLeader();
+  for (int i = 1; i <= 3; ++i) Kill(i);
+  for (int i = 0; i < 2; ++i) config_.moved[voters_[i].endpoint] = MovedFrom(voters_[i].endpoint);
+  for (int i = 1; i <= 2; ++i) Start(i);
+  Process& leader = AwaitLeader();
+  for (int i = 0; i < 3; ++i) ASSERT_TRUE(Append(leader, "missed"));
+  const MovedEndpoints moved = std::exchange(config_.moved, {});
+  Start(3);
+  config_.moved = moved;
+  Kill(3 - NumberOf(leader));
+  EXPECT_TRUE(AwaitEverywhere(Append(leader, "needs the third").value()));
+}
+
 TEST_F(QuorumTest, OneVoterIsAQuorumOfItsOwn) {
   Found(1);
   Process& leader = AwaitLeader(milliseconds(100));

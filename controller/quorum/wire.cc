@@ -160,6 +160,7 @@ Result<void> ReadBody(const proto::Message& from, WireMessage& to) {
       auto request = ReadAppend(from.append_request(), to.entries);
       if (!request) return std::unexpected(request.error());
       to.message.body = std::move(*request);
+      to.endpoint = from.append_request().endpoint();
       return {};
     }
     case proto::Message::kAppendResponse: {
@@ -205,6 +206,7 @@ Pieces Encode(const WireMessage& message) {
   to.set_term(message.message.term.value());
   std::visit([&](const auto& body) { Fill(body, message.entries, to); }, message.message.body);
   if (to.has_snapshot_offer()) to.mutable_snapshot_offer()->set_endpoint(message.endpoint);
+  if (to.has_append_request()) to.mutable_append_request()->set_endpoint(message.endpoint);
   if (message.writes.start != 0) Fill(message.writes, to.mutable_writes());
   if (message.receivers_writes.start != 0) {
     Fill(message.receivers_writes, to.mutable_receivers_writes());

@@ -18,7 +18,7 @@ struct WireMessage {
   ClusterId cluster;
   raft::Message message;
   std::vector<LogEntry> entries;
-  // With a SnapshotOffer: where its sender is reached.
+  // With a SnapshotOffer, or an AppendRequest without entries: where its sender is reached.
   host::Endpoint endpoint = {};
   // Of the sender's log; of the receiver's and of others', as the sender knows.
   WriteCount writes = {};
