@@ -212,6 +212,21 @@ void FindDisks(const HealthFacts& facts, Findings& findings) {
   }
 }
 
+void FindOutdatedControllers(const HealthFacts& facts, Findings& findings) {
+  std::string current;
+  for (const metadata::Voter& voter : facts.image.voters) {
+    current += (current.empty() ? "" : ",") + voter.endpoint;
+  }
+  for (const NodeId id : facts.with_outdated_controllers) {
+    const std::string number = std::to_string(id.value());
+    Add(findings, kWarning, "controllers_outdated", "nodes/" + number,
+        "node " + number +
+            " would not find the quorum after a restart, because all of its --controllers have "
+            "been replaced. Start it with --controllers=" +
+            current);
+  }
+}
+
 void FindClocks(const HealthFacts& facts, Findings& findings) {
   if (!facts.clocks.differ) return;
   // Without a time that is agreed on, nobody deletes.
@@ -360,7 +375,7 @@ Findings Examine(const HealthFacts& facts) {
        {FindControllers, FindNodes, FindHalfFailures, FindDisks, FindClocks, FindPartitions,
         FindStuckStableOffsets, FindStuckRoutes, FindStalledQueues, FindFeatures, FindMissingTopics,
         FindSecurityProblems, FindTieringProblems, FindSchemaRegistryProblems, FindMirrorProblems,
-        FindOutdatedClients, FindDescriptorShortages}) {
+        FindOutdatedClients, FindDescriptorShortages, FindOutdatedControllers}) {
     find(facts, found);
   }
   Findings findings;

@@ -42,6 +42,7 @@ struct HealthFacts {
   std::vector<node::v1::SecurityReport> security = {};
   WallTime now = {};
   std::vector<decide::Diagnosis> diagnoses = {};
+  std::vector<NodeId> with_outdated_controllers = {};
 };
 
 using Findings = std::vector<admin::v1::Finding>;

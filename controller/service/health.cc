@@ -126,6 +126,7 @@ void Health::Find(const metadata::Image& image, const quorum::Quorum& quorum,
                     .diagnoses = sessions_->degradation().diagnoses()};
   for (const auto& [id, node] : image.nodes) {
     if (const auto* disks = sessions_->DisksOf(id)) facts.disks.emplace(id, *disks);
+    if (sessions_->HasOutdatedControllers(id)) facts.with_outdated_controllers.push_back(id);
   }
   host::Spawn<Findings>(Examined(host_, std::move(facts)), lifetime_.Bind(std::move(found)));
 }

@@ -85,6 +85,7 @@ class Sessions::Session : public host::StreamEvents,
   LogIndex applied;
   LogIndex sent;
   std::vector<node::v1::Disk> disks;
+  bool has_outdated_controllers = false;
   // How far its directories have come, and when that was written into the metadata log last.
   LogIndex mark;
   Instant marked_at;
@@ -346,6 +347,7 @@ void Sessions::Heard(Session& session, const node::v1::Heartbeat& heartbeat) {
     for (const int32_t node : *lost) liveness_.ReportedLost(NodeId(node), now);
   }
   session.applied = applied;
+  session.has_outdated_controllers = heartbeat.has_outdated_controllers();
   if (!heartbeat.disks().empty() && heartbeat.ByteSizeLong() <= kDisksBytesMost) {
     session.disks = {heartbeat.disks().begin(), heartbeat.disks().end()};
   }
@@ -362,6 +364,11 @@ void Sessions::Heard(Session& session, const node::v1::Heartbeat& heartbeat) {
   session.Send(alive);
   CheckStops();
   SetTimer();
+}
+
+bool Sessions::HasOutdatedControllers(NodeId node) const {
+  auto session = sessions_.find(node);
+  return session != sessions_.end() && session->second->has_outdated_controllers;
 }
 
 const std::vector<node::v1::Disk>* Sessions::DisksOf(NodeId node) const {

@@ -100,6 +100,7 @@ class Session::State : public std::enable_shared_from_this<Session::State> {
   void Disconnect();
   void ArmSilence(Duration allowed);
   void ArmHeartbeat();
+  bool HasOutdatedControllers();
 
   std::optional<whereabouts::Finder> finder_;
   std::shared_ptr<Stream> stream_;
@@ -113,6 +114,8 @@ class Session::State : public std::enable_shared_from_this<Session::State> {
   // Did not answer in time, or is of a lost quorum, and is left out for a while.
   Endpoint silent_;
   Instant silent_until_;
+  // Of the configured controllers.
+  std::set<Endpoint> seen_as_voters_;
   // Of all controllers.
   host::Absence absence_;
   Term term_;
@@ -231,6 +234,18 @@ void Session::State::Send(const node::v1::FromNode& message) {
   if (stream_) stream_->Send(edge::Encode(message));
 }
 
+// An address that was never a voter's can be another name of one, or a load balancer.
+bool Session::State::HasOutdatedControllers() {
+  bool is_outdated = config_.seeds.empty();
+  for (const Endpoint& endpoint : config_.controllers) {
+    const bool is_voter =
+        std::ranges::count(image_.voters, endpoint, &metadata::Voter::endpoint) > 0;
+    if (is_voter) seen_as_voters_.insert(endpoint);
+    is_outdated = is_outdated && !is_voter && seen_as_voters_.contains(endpoint);
+  }
+  return is_outdated;
+}
+
 void Session::State::SendHeartbeat() {
   if (!registered_) return;
   const auto applied = events_->AppliedIndex(image_);
@@ -238,6 +253,7 @@ void Session::State::SendHeartbeat() {
   node::v1::FromNode message;
   message.mutable_heartbeat()->set_applied_index(applied->value());
   message.mutable_heartbeat()->set_ready(ready_);
+  message.mutable_heartbeat()->set_has_outdated_controllers(HasOutdatedControllers());
   events_->AddTo(*message.mutable_heartbeat());
   clocks_.Ask(message.mutable_heartbeat());
   message.mutable_heartbeat()->set_mark(mark_.value());

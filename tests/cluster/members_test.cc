@@ -103,6 +103,26 @@ TEST_P(Members, AllAreReplacedOneByOne) {
   for (const std::string& failure : cluster_.failures()) ADD_FAILURE() << failure;
 }
 
+TEST_P(Members, HealthNamesTheNodesThatKnowOnlyFormerControllers) {
+  const auto warnings = [&] {
+    cluster_.world().RunFor(std::chrono::seconds(3));
+    const auto health =
+        Ask<admin::v1::GetHealthResponse>("Cluster/GetHealth", admin::v1::GetHealthRequest());
+    return std::ranges::count(health.value().findings(), "controllers_outdated",
+                              &admin::v1::Finding::reason);
+  };
+  for (const int added : {4, 5}) {
+    ASSERT_TRUE(Add(added));
+    ASSERT_TRUE(Await([&] { return Votes(added); }));
+  }
+  for (const int removed : {1, 2, 3}) {
+    EXPECT_EQ(warnings(), 0);
+    ASSERT_TRUE(Remove(removed));
+    ASSERT_TRUE(Await([&] { return Votes(5); }));
+  }
+  EXPECT_EQ(warnings(), 3);
+}
+
 TEST_P(Members, ARemovedLeaderHandsOverAndDisturbsNobody) {
   CreateTopics(1);
   auto leader = cluster_.active()->quorum()->Describe().leader->id;
