@@ -8,6 +8,7 @@
 #include "controller/controller.h"
 #include "controller/service/controller_features.h"
 #include "proto/raft/raft.pb.h"
+#include "storage/storage_node.h"
 #include "tests/cluster/cluster.h"
 
 namespace weir::cluster {
@@ -20,6 +21,10 @@ class Members : public testing::TestWithParam<int> {
     ClusterShape shape;
     shape.spares = 2;
     shape.compaction = {.after_entries = 20, .kept_entries = 5};
+    shape.place_node = [](const std::string&, host::Host host, storage::StorageNodeConfig& config) {
+      config.controllers.resize(3);
+      return host;
+    };
     return shape;
   }
 

@@ -265,5 +265,51 @@ TEST_F(RestorePlan, PagesOfOffsetsHaveEachOffsetOnce) {
   }
 }
 
+TEST_F(RestorePlan, PagesOfOffsetsHaveEachPageOfAQueueOnce) {
+  const TopicId topic = old_.Create("orders").topic;
+  coordinator::share::PartitionState stored{
+      coordinator::share::Checkpoint{.progress = {{Offset(0), Offset(100'000)}}}};
+  std::vector<int64_t> wanted;
+  for (int64_t index = 0; index < 90; ++index) stored.pages.Set(index, "page");
+  coordinator::share::GroupState shared{.epoch = 1};
+  for (int32_t i = 0; i < 2; ++i) {
+    shared.partitions.Set({topic, PartitionIndex(i)}, stored);
+    for (const auto& [index, page] : stored.pages) wanted.push_back((100 * i) + index);
+  }
+  coordinator::group::State state;
+  state.shares.Set("workers", shared);
+  for (const size_t bytes : {1, 2000, 100'000}) {
+    std::vector<int64_t> found;
+    int offsets = 0;
+    node::v1::ExportOffsetsResponse page;
+    do {
+      page = PageOfOffsets(state, old_.image(), page.next(), bytes, /*with_states=*/true);
+      for (const auto& group : page.groups()) {
+        offsets += group.offsets_size();
+        for (const auto& part : group.states()) {
+          for (const auto& each : part.pages()) {
+            found.push_back((int64_t{100} * part.partition()) + each.index());
+          }
+        }
+      }
+    } while (page.has_next());
+    EXPECT_EQ(found, wanted) << bytes;
+    EXPECT_EQ(offsets, 2) << bytes;
+  }
+}
+
+TEST_F(RestorePlan, PagesOfOffsetsSayWhichNeverExpire) {
+  old_.Create("orders");
+  coordinator::group::Offsets offsets;
+  offsets.Set({"orders", 0}, {.offset = Offset(1), .expires_at = WallTime{INT64_MAX}});
+  offsets.Set({"orders", 1}, {.offset = Offset(1)});
+  coordinator::group::State state;
+  state.offsets.Set("__redrive.workers", offsets);
+  const auto page = PageOfOffsets(state, old_.image(), {}, 1000);
+  ASSERT_EQ(page.groups_size(), 2);
+  EXPECT_TRUE(page.groups(0).never_expires());
+  EXPECT_FALSE(page.groups(1).never_expires());
+}
+
 }  // namespace
 }  // namespace weir::tier

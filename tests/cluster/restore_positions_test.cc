@@ -2,6 +2,8 @@
 // No restored consumer skips input whose output the restore lacks, unless the preview says so.
 #include <algorithm>
 
+#include "proto/admin/queues.pb.h"
+#include "proto/admin/routes.pb.h"
 #include "tests/cluster/restore_fixture.h"
 
 namespace weir::cluster {
@@ -129,6 +131,57 @@ TEST_F(RestoredPositions, OfAnUnavailableCoordinatorDoNotStopTheBackups) {
   EXPECT_THAT(site.Restore().warnings(), Contains(HasSubstr("__consumer_offsets were unavail")));
   EXPECT_EQ(site.Read("orders"), Numbers(0, 110));
   EXPECT_EQ(PositionIn(site), 4);
+}
+
+TEST_F(RestoredPositions, OfARouteRepeatNoCopy) {
+  ASSERT_TRUE(old_->cluster.CreateTopic("copies", 1, 3, {{"remote.storage.enable", "true"}}));
+  auto route = Named<admin::v1::CreateRouteRequest>("routes/copies");
+  route.set_source("orders");
+  route.set_from_beginning(true);
+  route.add_rules()->set_pattern("{}");
+  route.mutable_rules(0)->set_target("copies");
+  ASSERT_TRUE(old_->changes.Change("Routes/CreateRoute", route));
+  const auto keep_producing = [](Site& site) {
+    const auto first = static_cast<int>(site.Read("orders").size());
+    for (int next = first; next < first + 100; ++next) {
+      site.Produce("orders", Numbers(next, next + 1));
+      site.cluster.world().RunFor(std::chrono::milliseconds(50));
+    }
+  };
+  keep_producing(*old_);
+  LoseOldCluster();
+  for (const int generation : {2, 3}) {
+    Site site(generation, bucket_);
+    site.Restore();
+    site.cluster.world().RunFor(seconds(3));
+    ASSERT_EQ(site.Read("copies"), site.Read("orders"));
+    keep_producing(site);
+  }
+}
+
+TEST_F(RestoredPositions, OfAQueueHaveWhatItFinishedAfterAnUnfinishedRecord) {
+  old_->Configure({{"share.auto.offset.reset", "earliest"}}, "configs/groups/workers");
+  auto receive = Named<admin::v1::ReceiveRecordsRequest>("queues/workers");
+  receive.set_topic("orders");
+  receive.set_max_records(100);
+  receive.set_wait_ms(2000);
+  using Received = admin::v1::ReceiveRecordsResponse;
+  const auto all = old_->Call<Received>("Queues/ReceiveRecords", receive);
+  ASSERT_EQ(all.records_size(), 100);
+  auto acknowledge = Named<admin::v1::AcknowledgeRecordsRequest>("queues/workers");
+  acknowledge.set_topic("orders");
+  for (const admin::v1::ReceivedRecord& each : all.records()) {
+    *(each.value() == "3" ? acknowledge.add_release() : acknowledge.add_accept()) = each.receipt();
+  }
+  old_->Call<admin::v1::AcknowledgeRecordsResponse>("Queues/AcknowledgeRecords", acknowledge);
+  old_->PassLossWindow();
+
+  Site site(2, CopyOfBucket());
+  site.Restore();
+  const auto again = site.Call<Received>("Queues/ReceiveRecords", receive);
+  ASSERT_EQ(again.records_size(), 1);
+  EXPECT_EQ(again.records(0).value(), "3");
+  EXPECT_EQ(again.records(0).delivery_count(), 2);
 }
 
 }  // namespace

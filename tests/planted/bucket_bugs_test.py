@@ -55,6 +55,8 @@ OF_RESTORES = {
     "restore: the log start passes the restore point": "AreNotBelowTheLogStart",
     "restore: open transactions get no markers": "EndsAnOpenTransactionWithAMarker",
     "tiering: the sweep spares only the newest backup": "AreAllCompleteWhileRecordsAreDeleted",
+    "restore: a route gets a new producer": "OfARouteRepeatNoCopy",
+    "restore: a queue has only its start offsets": "OfAQueueHaveWhatItFinished*",
     "tier: backups are compared by their index": "CanBeRestoredHoweverLong*",
 }
 OF_UPLOADS = {
@@ -76,6 +78,7 @@ OF_COMMITS = {"tier: a deposed leader commits": "*RefusesADeposedLeader"}
 OF_QUEUES = {
     "share: an added partition starts at its end": "DeliversWhatIsProducedToAnAdded*",
     "queues: only a fetch loads a partition": "WritesDeadLettersAfterAFailoverWithoutAFetch",
+    "queues: an append is built anew after a time-out": "WritesOneCopyAfterTimeOuts",
     "share: copies are not compressed": "CompressesDeadLettersAndRedrivenRecords",
     "share: a last delivery has company": "LetsAPoisonRecordTakeNoOtherAlong",
     "share: sends whole batches": "SendsLessThanTwiceWhatAnOrderedQueueDelivers",

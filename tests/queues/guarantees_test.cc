@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -191,6 +192,40 @@ TEST_F(QueueGuarantees, WritesDeadLettersAfterAFailoverWithoutAFetch) {
   ConfigureTopic("dlq.orders", "errors.deadletterqueue.group.enable", "true");
   EXPECT_EQ(Get().backlog().dead_letter_count(), 1);
   EXPECT_EQ(Get().backlog().depth(), 0);
+}
+
+TEST_F(QueueGuarantees, WritesOneCopyAfterTimeOuts) {
+  const auto log_end = [&](const std::string& topic) {
+    const PartitionId id{TopicNamed(topic), PartitionIndex(0)};
+    return cluster_.node(LeaderOf(topic, 0))->Find(id)->log()->end().value();
+  };
+  // A minimum of three keeps a stalled follower in the ISR, so appends time out.
+  for (const char* topic : {"orders", "dlq.orders"}) {
+    ConfigureTopic(topic, "min.insync.replicas", "3");
+  }
+  const auto while_stalled = [&](const std::function<void()>& action) {
+    std::vector<std::string> followers = cluster_.node_names();
+    for (const char* topic : {"orders", "dlq.orders"}) std::erase(followers, LeaderOf(topic, 0));
+    auto& follower = cluster_.world().process(followers.front());
+    for (const int disk : {0, 1}) follower.disk(disk).Stall();
+    Pass(seconds(5));
+    action();
+    for (const int disk : {0, 1}) follower.disk(disk).Unstall();
+    Pass(seconds(2));
+  };
+  ConfigureTopic("dlq.orders", "errors.deadletterqueue.group.enable", "false");
+  Produce(0, "a");
+  RejectAll();
+  while_stalled([&] {
+    ConfigureTopic("dlq.orders", "errors.deadletterqueue.group.enable", "true");
+    Pass(seconds(25));
+  });
+  Pass(seconds(90));
+  EXPECT_EQ(Get().backlog().depth(), 0);
+  ASSERT_EQ(log_end("dlq.orders"), 1);
+  while_stalled([&] { EXPECT_FALSE(Finish(StartRedrive(""))); });
+  EXPECT_EQ(Redrive().redriven_count(), 1);
+  EXPECT_EQ(log_end("orders"), 2);
 }
 
 TEST_F(QueueGuarantees, CompressesDeadLettersAndRedrivenRecords) {

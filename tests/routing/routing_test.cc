@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a running route does when its topics, its owner and its records are not as they should be.
 // The scenarios in tests/scenario cover failures of processes, disks and networks.
+#include "common/records/marker.h"
 #include "storage/coordinator/coordinators.h"
 #include "tests/routing/routing_fixture.h"
 
@@ -24,6 +25,33 @@ TEST_F(RoutingTest, APausedRouteKeepsItsPositionThroughARestart) {
   Change("Routes/ResumeRoute", Named<admin::v1::ResumeRouteRequest>("routes/copies"));
   EXPECT_EQ(AwaitCaughtUp().matched(), 3);
   EXPECT_THAT(Read(), ElementsAre("1", "2", "3"));
+}
+
+TEST_F(RoutingTest, ANewRouteCopiesAllOfATransactionThatIsOpen) {
+  Produce({"earlier"});
+  constexpr ProducerId kProducer{4711};
+  const WallTime now = cluster_.client_process().host().clock.WallNow();
+  const auto append = [&](Bytes batch) {
+    bool is_stored = false;
+    cluster_.node(NameOf(RecordOf("events").leader))
+        ->Find(FirstPartitionOf("events"))
+        ->Append(
+            std::move(batch), -1, kPatience,
+            [&](const partition::AppendAnswer& answer) { is_stored = answer.has_value(); },
+            log::Origin::kCoordinator);
+    ASSERT_TRUE(cluster_.world().RunUntil([&] { return is_stored; }));
+  };
+  records::BatchBuilder debit;
+  debit.Add(now, "key", "debit");
+  debit.SetProducer(kProducer, ProducerEpoch(0), 0);
+  debit.SetAttributes(records::kTransactionalBit);
+  append(debit.Build());
+  auto request = RouteTo("copies");
+  request.set_from_beginning(false);
+  Change("Routes/CreateRoute", request);
+  append(records::BatchOf({{kProducer, ProducerEpoch(0)}, true}, now));
+  AwaitCaughtUp();
+  EXPECT_THAT(Read(), ElementsAre("debit"));
 }
 
 TEST_F(RoutingTest, ANewReplicaKnowsWhatWasRoutedBeforeItsLogStart) {

@@ -175,6 +175,16 @@ TEST_F(BackgroundWorkTest, ACompactedTopicStaysCompactedInTheBucket) {
   EXPECT_EQ(values.back(), last);
 }
 
+TEST_F(BackgroundWorkTest, CompactsTheBucketWhileUploadsAreDisabled) {
+  CreateTopic("a", {{"cleanup.policy", "compact"},
+                    {"min.cleanable.dirty.ratio", "0.01"},
+                    {"min.compaction.lag.ms", "3600000"}});
+  Produce("a", 30);
+  ASSERT_TRUE(AwaitUploaded("a", 30));
+  Configure("topics/a", {{"remote.log.copy.disable", "true"}, {"min.compaction.lag.ms", "0"}});
+  EXPECT_TRUE(Eventually([&] { return RecordsInBucket("a") == 1; }));
+}
+
 TEST_F(BackgroundWorkTest, ATombstoneStaysInTheBucketWhileAReplicaIsOffline) {
   CreateTopic("a",
               {{"cleanup.policy", "compact"},

@@ -144,6 +144,7 @@ TEST_F(RepairTest, TakesRecordsAndAbortedTransactionsFromAFollower) {
   const DataObject before = ContentOf("a", ObjectsOf("a").front());
   Lose(0);
   ASSERT_TRUE(Await([&] { return !RootOf("a").damaged.empty(); }, seconds(120)));
+  RunFor(seconds(1));
   EXPECT_THAT(Discard(true).unavailable_nodes(), testing::ElementsAre(holder.value()));
   // The holder falls so far behind that it has to restart its log.
   Upload(30);
@@ -175,7 +176,7 @@ TEST_F(RepairTest, ReplacesAManifestsPageAndItsRootObject) {
 TEST_F(RepairTest, RebuildsAManifestFromTheObjects) {
   CreateTopic("a");
   const Values values = Upload(80);
-  Offload(70);
+  Offload(60);
   const auto keys = [&] {
     Values all;
     for (const ManifestEntry& object : ObjectsOf("a")) all.push_back(KeyOf(KeysOf("a"), object));
@@ -198,7 +199,7 @@ TEST_F(RepairTest, RebuildsAManifestFromTheObjects) {
 TEST_F(RepairTest, GivesUpOnlyTheObjectThatWasLostWithTheManifest) {
   CreateTopic("a");
   Values values = Upload(40);
-  Offload(30);
+  Offload(20);
   const ManifestEntry lost = Lose(1);
   bucket_->objects().erase(KeysOf("a").ManifestKey(RootOf("a").manifest.value()));
   Scrub();

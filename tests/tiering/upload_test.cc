@@ -20,6 +20,14 @@ class UploadTest : public TieringTest {
 
   static constexpr const char* kLossWindow = "weir.remote.loss.window.ms";
 
+  // A backup's restore point makes all records due at once.
+  void PreventBackups() {
+    bucket_->Intercept([](const sim::BucketRequest& request) {
+      return request.key.contains("/backups/") ? std::optional(sim::BucketOutcome::kDenied)
+                                               : std::nullopt;
+    });
+  }
+
   // The objects hold each offset of the remote log once, and the totals in the metadata are theirs.
   void ExpectIntact(const std::string& topic) {
     const metadata::RemoteLog remote = RemoteLogOf(topic);
@@ -58,6 +66,7 @@ class UploadTest : public TieringTest {
 };
 
 TEST_F(UploadTest, UploadsClosedSegmentsAndLeavesTheActiveOne) {
+  PreventBackups();
   CreateTopic("events");
   Produce("events", 100);
   const std::vector<log::ClosedSegment> closed = LeaderOf("events").log()->ClosedSegments();
@@ -74,6 +83,7 @@ TEST_F(UploadTest, UploadsClosedSegmentsAndLeavesTheActiveOne) {
 }
 
 TEST_F(UploadTest, UploadsTheRestWithinTheLossWindowAndIsThenIdle) {
+  PreventBackups();
   Configure("cluster", {{kLossWindow, "20000"}});
   CreateTopic("events");
   Produce("events", 2);
@@ -94,6 +104,7 @@ TEST_F(UploadTest, UploadsTheRestWithinTheLossWindowAndIsThenIdle) {
 }
 
 TEST_F(UploadTest, ANewLeaderKnowsHowLongRecordsHaveWaited) {
+  PreventBackups();
   Configure("cluster", {{kLossWindow, "60000"}});
   CreateTopic("events");
   RunFor(std::chrono::seconds(20));
@@ -328,6 +339,24 @@ TEST_F(UploadTest, DeletesRecordsWithoutTheBucketAndTrimsTheManifestLater) {
   ExpectIntact("events");
 }
 
+TEST_F(UploadTest, RetentionGoesOnAfterARestartWhileTheBucketIsDown) {
+  CreateTopic("events", {{"retention.ms", "30000"}});
+  ProduceAndUpload("events", 20);
+  bucket_->faults().state = State::kDown;
+  Produce("events", 30);
+  const Offset end = LeaderOf("events").high_watermark();
+  RestartAllNodes();
+  EXPECT_TRUE(Await([&] { return RemoteLogOf("events").start == end; }, std::chrono::seconds(120)));
+  EXPECT_TRUE(Await([&] { return LeaderOf("events").log()->start() == end; }));
+}
+
+TEST_F(UploadTest, ASegmentWithAFutureTimestampLeavesTheDisk) {
+  CreateTopic("events", {{"local.retention.ms", "2000"}});
+  Send("events", {"early"}, "key", -3'000'000);
+  ProduceAndUpload("events", 30);
+  EXPECT_TRUE(Await([&] { return LeaderOf("events").log()->start() >= Offset(28); }));
+}
+
 TEST_F(UploadTest, WaitsAtAMissingManifestUntilItsRecordsAreDeleted) {
   CreateTopic("events");
   ProduceAndUpload("events", 30);
@@ -361,6 +390,7 @@ class GapTest : public UploadTest {
  protected:
   // The remote log ends at 14, and the disk begins at 28.
   void OpenGap(bool leaves_objects) {
+    PreventBackups();
     CreateTopic("events", {}, 1);
     values_ = Produce("events", 15);
     ASSERT_TRUE(AwaitUploaded("events", 14));
@@ -422,6 +452,7 @@ TEST_F(GapTest, StaysDamagedUntilAnOperatorDiscardsIt) {
 }
 
 TEST_F(UploadTest, DelaysASegmentByTheCopyLag) {
+  PreventBackups();
   CreateTopic("events", {{"remote.copy.lag.ms", "20000"}});
   Produce("events", 10);
   EXPECT_FALSE(AwaitUploaded("events", 1, std::chrono::seconds(18)));
