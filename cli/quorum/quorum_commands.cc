@@ -215,10 +215,17 @@ void AddTransfer(CLI::App* noun, Invocation& invocation) {
             [id](Cluster& cluster, Common common) { return Transfer(cluster, common, *id); });
 }
 
-int RunRecover(const Common& common, const std::string& folder, const std::string& nodes) {
+struct RecoverOptions {
+  std::string folder;
+  std::string nodes;
+  int id = 0;
+  std::string advertise;
+};
+
+int RunRecover(const Common& common, const RecoverOptions& options) {
   auto credentials = ExplicitCredentials(common.profile, common.credentials);
   if (!credentials) return Complain(credentials.error().message, kUsage);
-  if (const auto dev = LoadDevState(folder + "/..")) {
+  if (const auto dev = LoadDevState(options.folder + "/..")) {
     *credentials = Merged(*credentials, DestinationOf(*dev).credentials);
   }
   const auto login = LoadLogin(*credentials);
@@ -226,7 +233,11 @@ int RunRecover(const Common& common, const std::string& folder, const std::strin
   if (login->sends_secret() && !login->uses_tls()) {
     WarnOfPlaintext("the password or token", {"the nodes"});
   }
-  std::vector<std::string> words = {"recover", folder, "--nodes=" + nodes};
+  std::vector<std::string> words = {"recover", options.folder, "--nodes=" + options.nodes};
+  if (!options.advertise.empty()) {
+    words.insert(words.end(),
+                 {"--id=" + std::to_string(options.id), "--advertise=" + options.advertise});
+  }
   if (common.dry_run) words.emplace_back("--dry_run");
   if (common.yes) words.emplace_back("--yes");
   if (login->uses_tls()) {
@@ -240,16 +251,21 @@ int RunRecover(const Common& common, const std::string& folder, const std::strin
 }
 
 void AddRecover(CLI::App* noun, Invocation& invocation) {
-  auto folder = std::make_shared<std::string>();
-  auto nodes = std::make_shared<std::string>();
-  CLI::App* recover =
-      noun->add_subcommand("recover", "Recover a lost quorum from one controller's data directory");
+  auto options = std::make_shared<RecoverOptions>();
+  CLI::App* recover = noun->add_subcommand(
+      "recover", "Recover a lost quorum from the nodes and one controller's data directory");
   recover
-      ->add_option("FOLDER", *folder,
+      ->add_option("FOLDER", options->folder,
                    "The data directory of the surviving controller, which must be stopped")
       ->required();
-  recover->add_option("--nodes", *nodes,
-                      "Storage nodes to query besides those in its metadata, host:port,...");
+  CLI::Option* nodes =
+      recover->add_option("--nodes", options->nodes,
+                          "Storage nodes to query besides those in its metadata, host:port,...");
+  CLI::Option* id = recover->add_option(
+      "--id", options->id, "If no controller is left: the id that the empty FOLDER gets");
+  recover->add_option("--advertise", options->advertise, "That controller's address, host:port")
+      ->needs(id, nodes);
+  id->needs("--advertise");
   recover->footer(
       "Use it only if a majority of the controllers is permanently lost. Leave the storage nodes\n"
       "running: they may have newer metadata. It shows what may be lost, asks, and keeps a "
@@ -257,11 +273,12 @@ void AddRecover(CLI::App* noun, Invocation& invocation) {
       "On a secured cluster, give --tls-ca, and --tls-cert and --tls-key of a super user.\n"
       "Examples:\n"
       "  weir quorum recover /var/lib/weir/controller --dry-run\n"
-      "  weir quorum recover /var/lib/weir/controller --nodes n1:9292");
+      "  weir quorum recover /var/lib/weir/controller --nodes n1:9292\n"
+      "  weir quorum recover /var/lib/weir/empty --id 1 --advertise c1:9190 --nodes n1:9292");
   AddDryRun(recover, invocation, "Only show what the directory holds, and what may be lost");
   AddYes(recover, invocation);
   OnNamed(recover, invocation,
-          [folder, nodes](const Common& common) { return RunRecover(common, *folder, *nodes); });
+          [options](const Common& common) { return RunRecover(common, *options); });
 }
 
 }  // namespace

@@ -22,6 +22,8 @@ DEFINE_int64(from, 0, "The first entry to print.");
 DEFINE_int64(to, INT64_MAX, "The last entry to print.");
 DEFINE_string(format, "text", "text or json");
 DEFINE_string(nodes, "", "recover: more storage nodes to ask, host:port,...");
+DEFINE_int32(id, 0, "recover: the id of a new controller, if no directory is left.");
+DEFINE_string(advertise, "", "recover: that controller's address, host:port.");
 DEFINE_bool(dry_run, false, "recover: say what would be done, and change nothing.");
 DEFINE_bool(yes, false, "recover: do not ask.");
 DEFINE_bool(tls, false, "recover: connect with TLS.");
@@ -100,6 +102,12 @@ int Recover(const std::string& path) {
   for (std::string node; std::getline(nodes, node, ',');) {
     if (!node.contains(':')) return Complain("--nodes: '" + node + "' is not host:port", kUsage);
     options.nodes.push_back(node);
+  }
+  if (!FLAGS_advertise.empty()) {
+    if (!FLAGS_advertise.contains(':') || FLAGS_id < 0) {
+      return Complain("--id is 0 or more, and --advertise is host:port", kUsage);
+    }
+    options.newcomer = {ControllerId(FLAGS_id), FLAGS_advertise};
   }
   if (FLAGS_tls) {
     auto loaded = host::LoadClientCredentials({FLAGS_tls_cert, FLAGS_tls_key, FLAGS_tls_ca});

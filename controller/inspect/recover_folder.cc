@@ -87,17 +87,23 @@ host::Task<Result<void>> Rewrite(host::Host host, quorum::QuorumLog& log, recove
 
 Result<void> RecoverFolder(const RecoverOptions& options) {
   const std::string& folder = options.folder;
-  if (std::error_code error; !fs::exists(folder + "/quorum/CURRENT", error)) {
+  if (std::error_code error;
+      !fs::exists(options.newcomer ? folder : folder + "/quorum/CURRENT", error)) {
     if (error) return Fail(Error::Kind::kIo, "cannot read " + folder + ": " + error.message());
+    if (options.newcomer) {
+      return Fail(Error::Kind::kInvalid, folder + " does not exist: create it, empty");
+    }
     return Fail(Error::Kind::kInvalid,
-                folder + " holds no quorum's log: name the --data of a controller");
+                folder +
+                    " holds no quorum's log: name the --data of a controller, or give --id, "
+                    "--advertise and --nodes to recover from the nodes alone");
   }
   const auto lock = host::LockFolder(folder);
   if (!lock) return std::unexpected(lock.error());
-  const auto evidence =
-      RunOn<recovery::Evidence>(options, [&](host::Host host, auto& log, auto& to_controllers) {
-        return recovery::GatherEvidence(host, log, options.nodes, &to_controllers);
-      });
+  const auto evidence = RunOn<recovery::Evidence>(options, [&](host::Host host, auto& log,
+                                                               auto& to_controllers) {
+    return recovery::GatherEvidence(host, log, options.nodes, &to_controllers, options.newcomer);
+  });
   if (!evidence) return std::unexpected(evidence.error());
   const auto plan = recovery::PlanRecovery(*evidence, DirectoryId(host::KernelRandom().NextUuid()));
   if (!plan) return std::unexpected(plan.error());
@@ -107,13 +113,14 @@ Result<void> RecoverFolder(const RecoverOptions& options) {
     return {};
   }
   if (auto consent = options.has_consent ? Result<void>() : AskConsent(); !consent) return consent;
-  const auto copy = KeepCopy(folder);
+  const Result<fs::path> copy = options.newcomer ? fs::path() : KeepCopy(folder);
   if (!copy) return std::unexpected(copy.error());
   auto done = RunOn<void>(
       options, [&](host::Host host, auto& log, auto&) { return Rewrite(host, log, *plan); });
   if (!done) return done;
-  std::cout << "\nRecovered. The folder as it was is kept in " << copy->string()
-            << ".\nStart this controller. Then start the others with EMPTY folders, and 'weir "
+  std::cout << "\nRecovered.";
+  if (!copy->empty()) std::cout << " The folder as it was is kept in " << copy->string() << ".";
+  std::cout << "\nStart this controller. Then start the others with EMPTY folders, and 'weir "
                "quorum add' each.\n";
   return {};
 }

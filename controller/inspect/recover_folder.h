@@ -2,11 +2,13 @@
 // `weir quorum recover`, on a real folder and with a person to ask. Blocks.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "common/base/error.h"
 #include "common/host/posix/transport_security.h"
+#include "controller/recovery/recovery.h"
 
 namespace weir::inspect {
 
@@ -17,6 +19,7 @@ struct RecoverOptions {
   bool is_dry_run = false;
   bool has_consent = false;
   host::TransportSecurity security = {};
+  std::optional<recovery::NewController> newcomer = {};
 };
 
 Result<void> RecoverFolder(const RecoverOptions& options);

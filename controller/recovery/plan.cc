@@ -103,11 +103,20 @@ std::string Standing(const Evidence& evidence, NodeId node) {
 Result<Plan> PlanRecovery(const Evidence& evidence, DirectoryId directory) {
   if (auto lost = CheckLost(evidence); !lost) return std::unexpected(lost.error());
   const Survivor& survivor = evidence.survivor;
+  const bool is_new = !survivor.new_endpoint.empty();
+  if (is_new && !evidence.nodes_image) {
+    return Fail(
+        Error::Kind::kUnavailable,
+        "no node that answers knows the metadata, because each has started since the quorum "
+        "was lost: name others with --nodes, recover a copy of a controller's directory, "
+        "or restore the cluster from its bucket");
+  }
   Plan plan;
   plan.is_from_nodes = evidence.nodes_image && !Covers(survivor, *evidence.nodes_image);
   plan.known = plan.is_from_nodes ? *evidence.nodes_image : survivor.image;
   auto self = VoterIn(plan.known, survivor.id);
   if (!self) self = VoterIn(survivor.image, survivor.id);
+  if (is_new) self = metadata::Voter{survivor.id, directory, survivor.new_endpoint};
   if (!self) {
     return Fail(Error::Kind::kInvalid,
                 "controller " + std::to_string(survivor.id.value()) +
@@ -134,8 +143,12 @@ Result<Plan> PlanRecovery(const Evidence& evidence, DirectoryId directory) {
 
 std::string Explain(const Evidence& evidence, const Plan& plan) {
   std::ostringstream out;
-  out << "Controller " << evidence.survivor.id << " of cluster " << plan.known.cluster_id
-      << "\n  holds the metadata " << Contents(evidence.survivor.image) << ".\n";
+  out << "Controller " << evidence.survivor.id << " of cluster " << plan.known.cluster_id;
+  if (evidence.survivor.new_endpoint.empty()) {
+    out << "\n  holds the metadata " << Contents(evidence.survivor.image) << ".\n";
+  } else {
+    out << " is new, and holds no metadata.\n";
+  }
   bool all_remember = !plan.known.nodes.empty();
   for (const auto& [id, node] : plan.known.nodes) {
     out << "Node " << id << ' ' << Standing(evidence, id) << ".\n";

@@ -22,6 +22,8 @@ struct Survivor {
   std::map<LogIndex, Term> terms;
   // The latest that it has heard of.
   Term term;
+  // Only if no controller is left, and a new one takes the nodes' metadata: its address.
+  std::string new_endpoint = {};
 };
 
 // A storage node that has answered.

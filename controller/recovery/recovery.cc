@@ -73,7 +73,8 @@ host::Task<Result<Survivor>> ReadSurvivor(ControllerId id, quorum::QuorumLog& lo
   if (!snapshot) co_return std::unexpected(snapshot.error());
   if (!*snapshot)
     co_return Fail(Error::Kind::kInvalid,
-                   "this controller never had a cluster: name the folder of one that had");
+                   "this controller never had a cluster: name the folder of one that had, or give "
+                   "--id, --advertise and --nodes to recover from the nodes alone");
   auto image = metadata::JudgeSnapshot((*snapshot)->state.view());
   if (!image) co_return std::unexpected(image.error());
   image->index = (*snapshot)->last.index;
@@ -90,6 +91,47 @@ host::Task<Result<Survivor>> ReadSurvivor(ControllerId id, quorum::QuorumLog& lo
     }
   }
   co_return survivor;
+}
+
+host::Task<Result<Survivor>> ReadFolder(host::Disk& disk, quorum::QuorumLog& log,
+                                        std::optional<NewController> newcomer) {
+  auto folder = co_await identity::ReadIdentity(disk);
+  if (!folder) co_return std::unexpected(folder.error());
+  if (*folder ? (*folder)->role != kRole : !newcomer) {
+    co_return Fail(Error::Kind::kInvalid,
+                   "this is no controller's data folder: name the --data of one");
+  }
+  if (!newcomer) co_return co_await ReadSurvivor(ControllerId((*folder)->id), log);
+  if (*folder) {
+    const auto held = co_await ReadSurvivor(ControllerId((*folder)->id), log);
+    if (!held && held.error().kind != Error::Kind::kInvalid) co_return held;
+    if (held) {
+      co_return Fail(Error::Kind::kInvalid,
+                     "this directory has a cluster's metadata: recover it without --id and "
+                     "--advertise, or name an empty one");
+    }
+  }
+  co_return Survivor{.id = newcomer->id, .new_endpoint = newcomer->endpoint};
+}
+
+// The first node that answers says which cluster it is, and all others must agree.
+host::Task<Result<ClusterId>> FindCluster(host::Network& network, std::vector<Endpoint> nodes) {
+  std::optional<ClusterId> found;
+  for (const Endpoint& at : nodes) {
+    const auto said = co_await Ask<Testimony>(network, at, node::v1::Witness::kTestify);
+    if (!said) co_return std::unexpected(said.error());
+    const auto cluster = ClusterId::FromBytes(said->cluster_id());
+    if (!cluster || cluster->is_nil()) continue;
+    if (found.value_or(*cluster) != *cluster) {
+      co_return Fail(Error::Kind::kInvalid, at +
+                                                " belongs to another cluster than the nodes before "
+                                                "it in --nodes");
+    }
+    found = cluster;
+  }
+  if (found) co_return *found;
+  co_return Fail(Error::Kind::kUnavailable,
+                 "none of --nodes answers: give the client address of a running storage node");
 }
 
 void AddNodes(const Image& image, std::vector<Endpoint>& endpoints) {
@@ -160,16 +202,16 @@ host::Task<Result<void>> HearControllers(host::Network& network, Evidence& evide
 
 host::Task<Result<Evidence>> GatherEvidence(host::Host host, quorum::QuorumLog& log,
                                             std::vector<Endpoint> nodes,
-                                            host::Network* to_controllers) {
-  auto folder = co_await identity::ReadIdentity(host.disk);
-  if (!folder) co_return std::unexpected(folder.error());
-  if (!*folder || (*folder)->role != kRole) {
-    co_return Fail(Error::Kind::kInvalid,
-                   "this is no controller's data folder: name the --data of one");
-  }
-  auto survivor = co_await ReadSurvivor(ControllerId((*folder)->id), log);
+                                            host::Network* to_controllers,
+                                            std::optional<NewController> newcomer) {
+  auto survivor = co_await ReadFolder(host.disk, log, newcomer);
   if (!survivor) co_return std::unexpected(survivor.error());
   Evidence evidence{.survivor = *std::move(survivor)};
+  if (newcomer) {
+    const auto cluster = co_await FindCluster(host.network, nodes);
+    if (!cluster) co_return std::unexpected(cluster.error());
+    evidence.survivor.image.cluster_id = *cluster;
+  }
   AddNodes(evidence.survivor.image, nodes);
   // A newer image may know of other nodes, or of other addresses.
   for (std::set<Endpoint> asked; !nodes.empty();) {

@@ -201,6 +201,25 @@ class Processes(unittest.TestCase):
         self.await_words("SET ASIDE", "n2")
         self.assertTrue(any(log.stat().st_size for log in folder.glob("n2/set-aside/1/*/*.log")))
 
+    def test_the_nodes_alone_bring_the_quorum_back(self) -> None:
+        self.weir("produce orders lines")
+        self.kill("c1", "c2", "c3")
+        recover = ["weir", "quorum", "recover", "c1"]
+        new = ["--id", "1", "--advertise", self.at("c1"), "--nodes", self.at("n1")]
+        self.ends([*recover, *new, "--yes"], 2, "has a cluster's metadata")
+        for name in ("c1", "c2", "c3"):
+            shutil.rmtree(self.stage.folder / name)
+        self.ends([*recover, *new, "--yes"], 2, "does not exist")
+        (self.stage.folder / "c1").mkdir()
+        self.ends([*recover, "--yes"], 2, "from the nodes alone")
+        eventually(lambda: self.ends([*recover, *new, "--dry-run"], 0, "No record is lost"))
+        self.ends([*recover, *new, "--yes"], 0, "Recovered")
+
+        self.start("c1", "c2")
+        self.weir("quorum add " + self.at("c2"))
+        self.create("later")
+        self.weir("verify orders lines")
+
 
 if __name__ == "__main__":
     unittest.main()
