@@ -231,6 +231,17 @@ Offset RestoredEnd(const Backup& backup, const PartitionId& id) {
   return cut.tail.empty() ? log->end : cut.tail.back().end + cut.open_transaction_count;
 }
 
+bool MayRepeatCopies(const Backup& backup, const metadata::Route& route, const Image& cluster) {
+  const metadata::Route restored = RestoredRoute(backup, route, cluster);
+  for (size_t i = 0; i < restored.start_offsets.size(); ++i) {
+    const bool inherits =
+        i < restored.inherited_producers.size() && restored.inherited_producers[i] != kNoProducer;
+    const PartitionId source{restored.source_id, PartitionIndex(static_cast<int32_t>(i))};
+    if (!inherits && restored.start_offsets[i] < RestoredEnd(backup, source)) return true;
+  }
+  return false;
+}
+
 std::vector<MetadataBatch> MetadataBatches(const Backup& backup, const Image& cluster) {
   const Image& image = backup.image;
   BatchList batches;

@@ -32,6 +32,10 @@ bool IsRestoredFromBucket(const Backup& backup, const TopicId& topic);
 // That of its tail and the abort markers that follow it, if it has one.
 Offset RestoredEnd(const Backup& backup, const PartitionId& id);
 
+// Whether it comes back without the producer ids under which its targets know what they have.
+bool MayRepeatCopies(const Backup& backup, const metadata::Route& route,
+                     const metadata::Image& cluster);
+
 // In the order in which they must be applied: users and ACLs come before the topics that they
 // protect, and in other batches. `cluster` is the new cluster's image.
 std::vector<MetadataBatch> MetadataBatches(const Backup& backup, const metadata::Image& cluster);

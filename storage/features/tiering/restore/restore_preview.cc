@@ -147,6 +147,10 @@ RestoreClusterResponse PreviewRestore(const Backup& backup, const metadata::Imag
   out.set_has_restore_point(backup.has_restore_point);
   AddTransactionWarnings(backup, out);
   AddUnavailableWarnings(backup, out);
+  for (const auto& [name, route] : image.routes) {
+    if (!MayRepeatCopies(backup, route, cluster)) continue;
+    out.add_warnings("Route " + name + " can repeat its last copies before the backup.");
+  }
   AddDefaultWarnings(backup, cluster, out);
   for (const std::string& warning : MirrorWarnings(backup, cluster)) out.add_warnings(warning);
   return out;
