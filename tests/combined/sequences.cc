@@ -94,7 +94,14 @@ bool WarnsOf(const v1::RestoreClusterResponse& preview, const std::string& topic
 }
 
 Restore RestoreOf(const v1::RestoreClusterResponse& preview, Deployment& deployment, WallTime at) {
-  Restore restore{.at = at, .backed_up_at = {preview.backed_up_at_ms()}};
+  const auto lacks_warning = [&](const std::string& start) {
+    return std::ranges::none_of(preview.warnings(),
+                                [&](const std::string& each) { return each.starts_with(start); });
+  };
+  Restore restore{.at = at,
+                  .backed_up_at = {preview.backed_up_at_ms()},
+                  .keeps_routes_exact = lacks_warning("Route "),
+                  .has_current_groups = lacks_warning("Partitions of __consumer_offsets ")};
   deployment.Tell("  the backup is " + std::to_string(at.ms - preview.backed_up_at_ms()) +
                   " ms old");
   for (const std::string& warning : preview.warnings()) deployment.Tell("  " + warning);
@@ -105,7 +112,8 @@ Restore RestoreOf(const v1::RestoreClusterResponse& preview, Deployment& deploym
       restore.tiered[{restored->id, PartitionIndex(each.partition())}] = {
           .end = Offset(each.end_offset()),
           .complete_until = WallTime{each.complete_until_ms()},
-          .reaches_restore_point = preview.has_restore_point() && each.missing_count() == 0,
+          .reaches_restore_point =
+              preview.has_restore_point() && each.missing_count() == 0 && !each.unavailable(),
           .splits_transactions = WarnsOf(preview, topic.topic())};
       deployment.Tell("  " + topic.topic() + "/" + std::to_string(each.partition()) +
                       " is restored: " + each.ShortDebugString());

@@ -138,11 +138,28 @@ bool Fates::IsExpired(const Record& record, WallTime at) const {
   });
 }
 
-bool Fates::IsRewound(const Record& record, Period period) const {
-  return HasRestore(period) ||
-         std::ranges::any_of(history_.elections, [&](const UncleanElection& election) {
-           return election.partition == record.partition && Overlaps(election.period, period);
+bool Fates::HasElection(const Record& record, Period period) const {
+  return std::ranges::any_of(history_.elections, [&](const UncleanElection& election) {
+    return election.partition == record.partition && Overlaps(election.period, period);
+  });
+}
+
+bool Fates::MayBeRoutedAgain(const Record& record) const {
+  return HasElection(record, {record.sent_at, kNever}) ||
+         std::ranges::any_of(history_.restores, [&](const Restore& restore) {
+           return record.sent_at <= restore.at && !restore.keeps_routes_exact;
          });
+}
+
+bool Fates::MayBeDeliveredAgain(const Record& record, const Delivery& accepted, WallTime at) const {
+  const Period period{accepted.requested_at, at};
+  const auto undoes = [&](const Restore& restore) {
+    if (!Overlaps(period, {restore.at, restore.at})) return false;
+    const auto partition = restore.tiered.find(record.partition);
+    return partition == restore.tiered.end() || !partition->second.reaches_restore_point ||
+           !restore.has_current_groups || accepted.confirmed_at >= restore.backed_up_at;
+  };
+  return HasElection(record, period) || std::ranges::any_of(history_.restores, undoes);
 }
 
 bool Fates::HasRestore(Period period) const {

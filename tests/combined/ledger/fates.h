@@ -25,8 +25,10 @@ class Fates {
   bool IsBeyondCopy(const Record& record, WallTime at) const;
   bool IsExpired(const Record& record, WallTime at) const;
 
-  // Whether a command that takes the record's partition back in time overlaps `period`.
-  bool IsRewound(const Record& record, Period period) const;
+  // Whether an election or a restore has announced that the route may copy it again.
+  bool MayBeRoutedAgain(const Record& record) const;
+  // Whether one of them has undone its acceptance by `at`.
+  bool MayBeDeliveredAgain(const Record& record, const Delivery& accepted, WallTime at) const;
   bool HasRestore(Period period) const;
   // Whether a restore has warned that it cuts transactions off at the record's partition.
   bool MayBeSplit(const Record& record) const;
@@ -41,6 +43,7 @@ class Fates {
     WallTime seen_at{INT64_MIN};
   };
 
+  bool HasElection(const Record& record, Period period) const;
   void NoteSighting(RecordId id, WallTime at);
   // An unclean election may have lost its marker, so the partition can decide either way.
   bool MayLackMarker(const Record& record, WallTime at) const;

@@ -116,6 +116,9 @@ struct Restore {
   std::map<PartitionId, Partition> tiered = {};
   // What the operator did later is undone.
   WallTime backed_up_at = kNever;
+  // No warning says that a route can repeat copies, or that groups are as in an earlier backup.
+  bool keeps_routes_exact = false;
+  bool has_current_groups = false;
 };
 
 // A promotion or a failover, as it reported itself. Until `switched_at` all clients use the source.

@@ -168,7 +168,7 @@ class Ledger {
       if (!fates_.MayBeCommitted(record)) Report("uncommitted", id, "is delivered");
       const Delivery*& earlier = accepted[id];
       if (earlier != nullptr && earlier->confirmed_at < delivery.requested_at &&
-          !fates_.IsRewound(record, {earlier->requested_at, delivery.received_at})) {
+          !fates_.MayBeDeliveredAgain(record, *earlier, delivery.received_at)) {
         Report("redelivered", id, "is delivered after its acceptance was confirmed");
       }
       const bool is_accepted = delivery.verdict == Delivery::Verdict::kAccepted;
@@ -220,7 +220,7 @@ class Ledger {
       const Record& record = history_.records[id];
       if (!record.is_routed) Report("misrouted", id, "is routed, but matches no rule");
       if (!fates_.MayBeCommitted(record)) Report("uncommitted", id, "is routed");
-      if (count > 1 && !fates_.IsRewound(record, {record.sent_at, kNever})) {
+      if (count > 1 && !fates_.MayBeRoutedAgain(record)) {
         Report("duplicated", id, "is routed " + std::to_string(count) + " times");
       }
     }
