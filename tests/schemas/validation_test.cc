@@ -60,16 +60,17 @@ TEST_F(ValidationTest, RejectsABatchWithItsBadRecordsNamedInEveryCompression) {
 TEST_F(ValidationTest, ARejectedBatchUsesNoSequencesAndThoseBehindItKeepTheirOrder) {
   const Values large(300, With(1, std::string(4'000, 'x')));
   const std::vector pending = {
-      StartProduce("orders", 0, BatchOf({With(9)}, {.sequence = 0})),
-      StartProduce("orders", 0, BatchOf({With(1)}, {.sequence = 1})),
-      StartProduce("orders", 0, BatchOf(large, {Compression::kZstd, 0})),
-      StartProduce("orders", 0, BatchOf({"plain"}, {Compression::kLz4, 300})),
-      StartProduce("orders", 0, BatchOf({With(1)}, {.sequence = 300})),
+      StartProduce("orders", 0, BatchOf({With(1)}, {.sequence = 0})),
+      StartProduce("orders", 0, BatchOf({With(9)}, {.sequence = 1})),
+      StartProduce("orders", 0, BatchOf({With(1)}, {.sequence = 2})),
+      StartProduce("orders", 0, BatchOf(large, {Compression::kZstd, 1})),
+      StartProduce("orders", 0, BatchOf({"plain"}, {Compression::kLz4, 301})),
+      StartProduce("orders", 0, BatchOf({With(1)}, {.sequence = 301})),
   };
   Values outcomes;
   for (const auto& each : pending) outcomes.push_back(Outcome(each));
   EXPECT_THAT(outcomes,
-              ElementsAre(kInvalid, "OUT_OF_ORDER_SEQUENCE_NUMBER", "0", kInvalid, "300"));
+              ElementsAre("0", kInvalid, "OUT_OF_ORDER_SEQUENCE_NUMBER", "1", kInvalid, "301"));
 }
 
 TEST_F(ValidationTest, ShardsTakeTurnsWithLargeCompressedRecords) {
