@@ -61,7 +61,9 @@ TEST_F(KnownFailure, AnIdlePartitionFollowsTheSourcesLogStart) {
   StartMirror([](v1::MirrorSpec& spec) { spec.set_follow_deletions(true); });
   for (const int64_t start : {4, 10}) {
     east_.Trim(kOrders, start);
-    EXPECT_TRUE(Eventually([&] { return west_.ReadLog(kOrders).start == start; }, seconds(5)));
+    // ReadLog cannot follow a log start that moves while it reads.
+    RunFor(seconds(5));
+    EXPECT_EQ(west_.ReadLog(kOrders).start, start);
   }
 }
 
