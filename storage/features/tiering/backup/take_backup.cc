@@ -88,7 +88,9 @@ class BackupCollector {
     const bool is_short = !backup_.ShortPartitions().empty();
     if (!is_short && backup_.unavailable.empty()) co_return Result<void>();
     if (auto loaded = co_await LoadPrevious(); !loaded) co_return loaded;
-    TakeOverUnavailableGroups(*previous_, backup_);
+    if (!PLANTED_BUG("tier: a backup skips an unavailable coordinator")) {
+      TakeOverUnavailableGroups(*previous_, backup_);
+    }
     if (is_short) backup_.safe = SafePositions(*previous_, backup_);
     co_return Result<void>();
   }
@@ -121,7 +123,7 @@ class BackupCollector {
       const PartitionId id{topic->id, PartitionIndex(i)};
       if (backup_.unavailable.contains(id)) continue;
       const auto read = co_await ReadOffsets(id, point_id);
-      if (read || PLANTED_BUG("tier: a backup skips an unavailable coordinator")) continue;
+      if (read) continue;
       if (!is_partial_ || read.error().kind != Error::Kind::kUnavailable) {
         co_return std::unexpected(read.error().While("backing up the groups' offsets"));
       }
