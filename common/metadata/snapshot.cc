@@ -49,11 +49,14 @@ std::function<std::optional<v1::Record>()> Once(v1::Record record) {
 bool ReadRecord(google::protobuf::io::CodedInputStream& in, v1::Record& record) {
   uint32_t size = 0;
   if (!in.ReadVarint32(&size)) return false;
-  auto limit = in.PushLimit(static_cast<int>(size));
-  if (in.BytesUntilLimit() != static_cast<int>(size)) return false;
-  bool read = record.ParseFromCodedStream(&in) && in.ConsumedEntireMessage();
-  in.PopLimit(limit);
-  return read;
+  const void* rest = nullptr;
+  int rest_size = 0;
+  in.GetDirectBufferPointerInline(&rest, &rest_size);
+  if (std::cmp_greater(size, rest_size)) return false;
+  // With the bound, a length that points beyond the record allocates nothing.
+  google::protobuf::io::ArrayInputStream bytes(rest, static_cast<int>(size));
+  return record.ParseFromBoundedZeroCopyStream(&bytes, static_cast<int>(size)) &&
+         in.Skip(static_cast<int>(size));
 }
 
 // One record after the other out of the bytes of a v1::Snapshot into an image.
