@@ -91,6 +91,12 @@ Answer<std::optional<node::v1::LogCut>> LogCuts::Collect(
 void LogCuts::Advance(const Key& key, Pending& cut, const node::v1::RestorePointRequest& request) {
   const metadata::RemoteLog* stored = services_.env.image().remote_logs.Find(key.partition);
   const metadata::RemoteLog remote = stored != nullptr ? *stored : metadata::RemoteLog();
+  if (cut.start_limit && !*cut.start_limit) {
+    return Finish(key, remote,
+                  Refuse(ErrorCode::kRequestTimedOut,
+                         "records of " + services_.NameOf(key.partition) +
+                             " were deleted after the restore point, while its uploads failed"));
+  }
   if (remote.is_active && remote.end >= cut.end) return Finish(key, remote, LogCut());
   const bool is_copy_disabled = IsCopyDisabled(key.partition);
   if (remote.is_active && remote.end >= cut.stable_end && !is_copy_disabled &&

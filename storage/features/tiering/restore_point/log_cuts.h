@@ -43,7 +43,7 @@ class LogCuts {
 
  private:
   struct Hold {
-    std::shared_ptr<const void> start_limit;
+    std::shared_ptr<const bool> start_limit;
     Instant expires_at;
   };
 
@@ -56,7 +56,7 @@ class LogCuts {
     Offset transactions_end;
     // With the markers that a restore appends from `end` on.
     std::vector<log::AbortedTransaction> open = {};
-    std::shared_ptr<const void> start_limit = {};
+    std::shared_ptr<const bool> start_limit = {};
     std::shared_ptr<const void> upload_limit = {};
     Instant expires_at = {};
     // It expires if the log closes during a read, which destroys the task.

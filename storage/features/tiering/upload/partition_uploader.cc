@@ -173,8 +173,27 @@ std::shared_ptr<const void> PartitionUploader::UploadExactlyTo(Offset end) {
   return HoldLimit(upload_limits_, end);
 }
 
-std::shared_ptr<const void> PartitionUploader::HoldStart() {
-  return HoldLimit(start_limits_, RequestedStart());
+std::shared_ptr<const bool> PartitionUploader::HoldStart() {
+  std::shared_ptr<bool> is_kept = are_start_limits_kept_.lock();
+  if (is_kept == nullptr || !*is_kept)
+    are_start_limits_kept_ = is_kept = std::make_shared<bool>(true);
+  const auto hold = std::make_shared<std::pair<std::shared_ptr<const void>, std::shared_ptr<bool>>>(
+      HoldLimit(start_limits_, RequestedStart()), is_kept);
+  return {hold, is_kept.get()};
+}
+
+// An operator may be deleting records to free a disk that fills because the bucket is down.
+Offset PartitionUploader::AllowedStart() {
+  const Offset requested = RequestedStart();
+  if (start_limits_.empty() || requested <= *start_limits_.begin()) return requested;
+  const bool is_failing = services_.ban || services_.bucket_error() ||
+                          pipeline_.backoff().error() || editor_.draft_backoff().error();
+  if (!is_failing) {
+    WakeAt(services_.Now() + kPollInterval);
+    return *start_limits_.begin();
+  }
+  if (const auto is_kept = are_start_limits_kept_.lock()) *is_kept = false;
+  return requested;
 }
 
 std::shared_ptr<const void> PartitionUploader::HoldLimit(std::multiset<Offset>& limits,
@@ -230,9 +249,7 @@ void PartitionUploader::Advance(const LocalLog& log) {
   if (!remote.is_active) return StartCommit(log, log.start);
   backlog_.DropBelow(remote.end);
   DateInheritedRecords();
-  Offset start = RequestedStart();
-  if (!start_limits_.empty()) start = std::min(start, *start_limits_.begin());
-  start = std::max({start, remote.start, given_up_end_});
+  Offset start = std::max({AllowedStart(), remote.start, given_up_end_});
   const bool has_gap = policy_->is_enabled && !remote.is_empty() && remote.end < log.start;
   if (services_.ban || (!policy_->uploads && !has_gap)) DropUploads();
   if (!MustDeactivate()) {

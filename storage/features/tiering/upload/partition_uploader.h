@@ -47,14 +47,16 @@ class PartitionUploader {
 
   // Until the result is released, all records below `end` are due, and no later one is uploaded.
   std::shared_ptr<const void> UploadExactlyTo(Offset end);
-  // Until the result is released, later calls of AdvanceStart wait.
-  std::shared_ptr<const void> HoldStart();
+  // Until the result is released, later calls of AdvanceStart wait. They do not wait for uploads
+  // that fail, and the result then becomes false.
+  std::shared_ptr<const bool> HoldStart();
 
  private:
   class HeldRewrite;
 
   std::shared_ptr<const void> HoldLimit(std::multiset<Offset>& limits, Offset limit);
   Offset RequestedStart() const;
+  Offset AllowedStart();
   void WakeAt(Instant at);
   void Run();
   void Advance(const LocalLog& log);
@@ -91,6 +93,8 @@ class PartitionUploader {
   std::vector<PendingReplacement> replacements_;
   std::multiset<Offset> upload_limits_;
   std::multiset<Offset> start_limits_;
+  // Shared with those who hold them.
+  std::weak_ptr<bool> are_start_limits_kept_;
   // Nothing: as the root has them.
   std::optional<OffsetRanges> damaged_;
   // The local start at the moment when an operator gave up what is only in the bucket. A later

@@ -112,7 +112,7 @@ std::shared_ptr<const void> Uploader::UploadExactlyTo(const PartitionId& id, Off
   return uploader != nullptr ? uploader->UploadExactlyTo(end) : nullptr;
 }
 
-std::shared_ptr<const void> Uploader::HoldStart(const PartitionId& id) {
+std::shared_ptr<const bool> Uploader::HoldStart(const PartitionId& id) {
   PartitionUploader* uploader = Reconcile(id);
   return uploader != nullptr ? uploader->HoldStart() : nullptr;
 }

@@ -32,7 +32,7 @@ class Uploader final : public RemoteLogWriter {
 
   // As in PartitionUploader. Nothing happens unless this node leads the tiered partition.
   std::shared_ptr<const void> UploadExactlyTo(const PartitionId& id, Offset end);
-  std::shared_ptr<const void> HoldStart(const PartitionId& id);
+  std::shared_ptr<const bool> HoldStart(const PartitionId& id);
   UploadServices& services() { return services_; }
   // These three do nothing unless this node leads the partition.
   // As BeginRewrite, but also while uploads are disabled.
