@@ -115,6 +115,42 @@ TEST_F(AcksOne, AFollowerJoinsOnlyWithAllThatWasAcknowledged) {
   EXPECT_GE(cluster_.node(2).partition.log()->end(), acknowledged);
 }
 
+TEST_F(AcksOne, IsNotAcknowledgedOnceAFollowerHasLeftToLead) {
+  // Only node 2 hears of its election.
+  PartitionState elected = cluster_.state();
+  elected.assignment.leader = NodeId(2);
+  ++elected.assignment.leader_epoch;
+  ++elected.assignment.partition_epoch;
+  cluster_.node(2).host.strand.Post([&] { cluster_.node(2).partition.Apply(elected); });
+  cluster_.world().RunFor(milliseconds(10));
+  const auto answer = cluster_.Append(1, "next", 1);
+  cluster_.world().RunFor(milliseconds(3000));
+  EXPECT_FALSE(answer->has_value());
+}
+
+TEST_F(AcksOne, WaitsForAFollowerThatTheControllerMayHaveAdmitted) {
+  cluster_.process(2).Pause();
+  cluster_.process(3).Pause();
+  TimeOfAppend();
+  cluster_.SetGranting(false);
+  cluster_.process(2).Resume();
+  cluster_.world().RunFor(milliseconds(2000));
+  cluster_.process(2).Pause();
+  const auto answer = cluster_.Append(1, "next", 1);
+  cluster_.world().RunFor(milliseconds(3000));
+  EXPECT_FALSE(answer->has_value());
+}
+
+TEST_F(AcksOne, DoesNotWaitForFollowersThatAreMarked) {
+  cluster_.Change([](PartitionState& state) {
+    for (const int node : {2, 3}) state.assignment.replicas.at(NodeId(node)).is_degraded = true;
+  });
+  cluster_.world().RunFor(milliseconds(10));
+  cluster_.process(2).Pause();
+  cluster_.process(3).Pause();
+  EXPECT_LT(TimeOfAppend(), milliseconds(20));
+}
+
 TEST_F(AcksOne, DoesNotWaitForTheFollowersSyncs) {
   for (const int node : {2, 3}) {
     auto& speed = cluster_.process(node).disk().speed();

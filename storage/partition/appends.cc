@@ -140,9 +140,9 @@ Offset Appends::SafeForAcksOne() {
     feeds_.AskForAcks();
   }
   const replica::Received received = replica_.rules->ReceivedByFollowers();
-  if (received.by_joining < local && replica_.Now() < received.joining_until) {
-    local = received.by_joining;
-    replica_.look_at(received.joining_until);
+  if (received.by_successors < local && replica_.Now() < received.successor_until) {
+    local = received.by_successors;
+    if (received.successor_until != Instant::Never()) replica_.look_at(received.successor_until);
   }
   const Instant behind_at = spread_.Observe(received, patience, feeds_.heard_at());
   // Without a later response from any follower, it may be this leader that is cut off.

@@ -35,11 +35,11 @@ void Feeds::Acked(NodeId node, const FeedEvents* feed, Offset appended, Offset f
   replica_.settle();
 }
 
-void Feeds::Unfollow(NodeId node, const FeedEvents* feed) {
+void Feeds::Unfollow(NodeId node, const FeedEvents* feed, bool has_left) {
   auto known = feeds_.find(node);
   if (known == feeds_.end() || known->second.lock().get() != feed) return;
   feeds_.erase(known);
-  replica_.rules->FollowerGone(node, replica_.Now());
+  replica_.rules->FollowerGone(node, replica_.Now(), has_left);
   replica_.settle();
 }
 

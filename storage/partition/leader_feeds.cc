@@ -259,7 +259,7 @@ void FeedStream::Unfollow(const PartitionId& id) {
   if (found.empty()) return;
   pump_.End(*found.mapped());
   Partition* partition = shared_->find(id);
-  if (partition) partition->feeds().Unfollow(node_, found.mapped().get());
+  if (partition) partition->feeds().Unfollow(node_, found.mapped().get(), /*has_left=*/true);
 }
 
 void FeedStream::Stopped(const Feed& feed) {

@@ -30,6 +30,7 @@ void Followers::Wrote(const ReplicaState& state, Offset before) {
 void Followers::Follows(const ReplicaState& state, const FollowRequest& request) {
   Progress& progress = followers_.at(request.node);
   progress.is_following = true;
+  progress.has_left = false;
   progress.epoch = request.node_epoch;
   progress.start = request.start;
   progress.clean_end = request.clean_end;
@@ -59,11 +60,12 @@ bool Followers::IsCleanTo(NodeId node, Offset clean_end) {
   return progress != nullptr;
 }
 
-bool Followers::Gone(const ReplicaState& state, NodeId node) {
+bool Followers::Gone(const ReplicaState& state, NodeId node, bool has_left) {
   // Who had everything until now has not lagged since the last write, however long ago that was.
   if (Progress* progress = WhoFollows(node)) {
     NoteCaughtUp(state, *progress);
     progress->is_following = false;
+    progress->has_left = has_left;
   }
   return contains(node);
 }
@@ -117,22 +119,39 @@ Offset Followers::HeldBy(const ReplicaState& state, const std::set<NodeId>& isr,
   return least;
 }
 
-// A follower could never reach what is promised unless acks=1 waited for it at the end.
-Received Followers::ReceivedBy(const ReplicaState& state) const {
+std::optional<Instant> Followers::SuccessorUntil(const ReplicaState& state, NodeId node,
+                                                 const Progress& progress) const {
   constexpr Duration kAboutToJoinWithin = std::chrono::seconds(1);
+  // One that has left has newer metadata than this replica, and may be leading already.
+  if (state.assignment.isr.contains(node)) {
+    return progress.has_left ? std::optional(Instant::Never()) : std::nullopt;
+  }
+  // The controller may have admitted and elected it in one step.
+  const std::optional<AskIsr>& asked = state.pending_isr.asked();
+  if (asked && asked->isr.contains(node)) return Instant::Never();
+  // It could never reach what is promised unless acks=1 waited for it at the end.
+  if (!IsJoining(state, node, progress)) return std::nullopt;
+  const std::optional<Instant> complete_at = write_times_.LastEndedAt(progress.appended);
+  if (!complete_at || state.now >= *complete_at + kAboutToJoinWithin) return std::nullopt;
+  return *complete_at + kAboutToJoinWithin;
+}
+
+Received Followers::ReceivedBy(const ReplicaState& state) const {
   Received received;
   bool is_first = true;
   for (const auto& [node, progress] : followers_) {
-    if (state.assignment.isr.contains(node)) {
-      received.by_all = std::min(received.by_all, progress.appended);
-      received.by_any = is_first ? progress.appended : std::max(received.by_any, progress.appended);
-      is_first = false;
-    } else if (progress.appended < received.by_joining && IsJoining(state, node, progress)) {
-      const std::optional<Instant> complete_at = write_times_.LastEndedAt(progress.appended);
-      if (!complete_at || state.now >= *complete_at + kAboutToJoinWithin) continue;
-      received.by_joining = progress.appended;
-      received.joining_until = *complete_at + kAboutToJoinWithin;
+    const std::optional<Instant> until = SuccessorUntil(state, node, progress);
+    if (until && progress.appended < received.by_successors) {
+      received.by_successors = progress.appended;
+      received.successor_until = *until;
     }
+    // A marked replica is in the ISR only because the minimum needs it, and its disk may hang.
+    if (!state.assignment.isr.contains(node) || state.assignment.replicas.at(node).is_degraded) {
+      continue;
+    }
+    received.by_all = std::min(received.by_all, progress.appended);
+    received.by_any = is_first ? progress.appended : std::max(received.by_any, progress.appended);
+    is_first = false;
   }
   return received;
 }

@@ -21,9 +21,10 @@ namespace weir::replica {
 struct Received {
   Offset by_all = Offset::Max();
   Offset by_any = Offset::Max();
-  // By all that are about to join the ISR, and until when the furthest behind still counts so.
-  Offset by_joining = Offset::Max();
-  Instant joining_until = Instant::Never();
+  // By all that may be elected before the leader hears of it, and until when the furthest behind
+  // counts as such.
+  Offset by_successors = Offset::Max();
+  Instant successor_until = Instant::Never();
 };
 
 class Followers {
@@ -39,8 +40,8 @@ class Followers {
   bool Acked(const ReplicaState& state, NodeId node, Offset appended, Offset flushed);
   bool StartsAt(NodeId node, Offset start);
   bool IsCleanTo(NodeId node, Offset clean_end);
-  // False where it is no replica.
-  bool Gone(const ReplicaState& state, NodeId node);
+  // False where it is no replica. `has_left`: it has said so, and its stream did not just break.
+  bool Gone(const ReplicaState& state, NodeId node, bool has_left);
 
   bool contains(NodeId node) const { return followers_.contains(node); }
   // With which it follows, if it does.
@@ -70,6 +71,7 @@ class Followers {
  private:
   struct Progress {
     bool is_following = false;
+    bool has_left = false;
     // With which it follows.
     NodeEpoch epoch = kNoNodeEpoch;
     // Where its log began when it followed, and up to where it is compacted.
@@ -90,6 +92,9 @@ class Followers {
   static bool IsEligible(const ReplicaState& state, NodeId node, const Progress& progress);
   static bool IsJoining(const ReplicaState& state, NodeId node, const Progress& progress);
 
+  // Nothing unless acks=1 must wait for it, however far it is behind the others.
+  std::optional<Instant> SuccessorUntil(const ReplicaState& state, NodeId node,
+                                        const Progress& progress) const;
   Progress* WhoFollows(NodeId node);
   void NoteCaughtUp(const ReplicaState& state, Progress& progress) const;
 

@@ -162,8 +162,8 @@ void Leading::FollowerAcked(ReplicaState& state, NodeId node, Offset appended, O
   if (followers_.Acked(state, node, appended, flushed)) Review(state);
 }
 
-void Leading::FollowerGone(ReplicaState& state, NodeId node) {
-  if (followers_.Gone(state, node)) Review(state);
+void Leading::FollowerGone(ReplicaState& state, NodeId node, bool has_left) {
+  if (followers_.Gone(state, node, has_left)) Review(state);
 }
 
 Instant Leading::NextDeadline(const ReplicaState& state) const {

@@ -131,9 +131,9 @@ void Replica::FollowerIsCleanTo(NodeId node, Offset clean_end) {
   if (leading()) leading()->followers().IsCleanTo(node, clean_end);
 }
 
-void Replica::FollowerGone(NodeId node, Instant now) {
+void Replica::FollowerGone(NodeId node, Instant now, bool has_left) {
   state_.now = now;
-  if (leading()) leading()->FollowerGone(state_, node);
+  if (leading()) leading()->FollowerGone(state_, node, has_left);
 }
 
 void Replica::IsrRefused(PartitionEpoch partition_epoch, ErrorCode code, Instant now) {
