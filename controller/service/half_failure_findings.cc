@@ -28,9 +28,20 @@ std::string DiskMeasurements(const decide::Evidence& evidence) {
     text += Concat(", and ", Milliseconds(*disk.probe), " ms without load");
   }
   if (evidence.peer_latency) {
-    text += Concat(" (other replicas' disks: ", Milliseconds(*evidence.peer_latency), " ms)");
+    text += Concat(" (the median of other replicas' disks: ", Milliseconds(*evidence.peer_latency),
+                   " ms)");
   }
   return text;
+}
+
+bool IsSlowWithoutLoad(const decide::Evidence& evidence) {
+  return evidence.disk.probe && 2 * *evidence.disk.probe >= evidence.disk.delay();
+}
+
+std::string_view AdviceForBusy(const decide::Evidence& evidence) {
+  if (IsSlowWithoutLoad(evidence)) return "If that is not its usual speed, check the disk";
+  return evidence.disk.probe ? "To lower the latency, spread the load or use faster disks"
+                             : "Check the disk, and spread the load";
 }
 
 std::string_view Consequence(const decide::Diagnosis& diagnosis) {
@@ -45,6 +56,9 @@ std::string_view Consequence(const decide::Diagnosis& diagnosis) {
       }
       if (diagnosis.evidence.kind == Kind::kHung) {
         return "Nothing is moved, because no other replica is known to be better off";
+      }
+      if (IsSlowWithoutLoad(diagnosis.evidence)) {
+        return "Nothing is moved, because most other replicas are not known to be much faster";
       }
       return diagnosis.evidence.disk.probe ? "Nothing is moved, because this does not show a fault"
                                            : "Nothing is moved, because it is never idle, so a "
@@ -103,10 +117,7 @@ void FindHalfFailures(const HealthFacts& facts, Findings& findings) {
       finding.set_message(text + ". Check its network and firewall");
     } else if (is_busy) {
       finding.set_reason("disk_busy");
-      finding.set_message(text +
-                          (diagnosis.evidence.disk.probe
-                               ? ". To lower the latency, spread the load or use faster disks"
-                               : ". Check the disk, and spread the load"));
+      finding.set_message(Concat(text, ". ", AdviceForBusy(diagnosis.evidence)));
     } else {
       finding.set_reason("disk_slow");
       finding.set_message(text + ". Check the disk");
