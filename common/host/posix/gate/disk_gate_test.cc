@@ -37,7 +37,7 @@ TEST(DiskGate, EarlierLazyWritesExplainAStallOnlyIfTheKernelWritesBackDuringIt) 
     const DiskGate::Turn burst(gate, {Kind::kLazyWrite, 100 << 20});
   }
   const DiskGate::Turn sync(gate, {Kind::kSync, 4096});
-  std::this_thread::sleep_for(std::chrono::milliseconds(150));
+  while (gate.Activity().stall < std::chrono::milliseconds(150)) std::this_thread::yield();
   EXPECT_EQ(gate.Activity().pending_bytes, 4096U);
   for (const bool now : {true, false}) {
     is_writing_back = now;
