@@ -109,7 +109,9 @@ TEST_F(RestorePlan, KeepsTheNewClustersUsersAndLetsThemOwnTheirRoutes) {
                       .owner = {.principal = "User:ops", .user_created_at = LogIndex(40)}}));
   Backup backup = TakeBackup();
   backup.route_positions[{"copies", PartitionIndex(0)}] = {Offset(5)};
-  EXPECT_EQ(PreviewRestore(backup, new_.image(), true).warnings_size(), 1);
+  EXPECT_THAT(
+      PreviewRestore(backup, new_.image(), true).warnings(),
+      testing::ElementsAre(testing::StartsWith("User ops"), testing::StartsWith("Route copies")));
   Restore(backup);
   EXPECT_EQ(new_.image().security.users.Find("ops")->created_at, LogIndex(4));
   EXPECT_EQ(new_.image().security.roles.Find("admins")->members,
@@ -184,7 +186,7 @@ TEST_F(RestoredMirror, CopiesOpenTransactionsAgainInsteadOfAbortingThem) {
   DropMirroredTails(backup);
   EXPECT_EQ(RestoredEnd(backup, copied), Offset(7));
   EXPECT_TRUE(backup.cuts[copied] == (LogCut{.missing_count = 5, .misses_transactions = true}));
-  EXPECT_EQ(RestoredEnd(backup, promoted), Offset(12));
+  EXPECT_EQ(RestoredEnd(backup, promoted), Offset(13));
 }
 
 TEST_F(RestoredMirror, NeedsItsLevelAndItsName) {

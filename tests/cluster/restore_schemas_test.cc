@@ -66,8 +66,9 @@ class RestoreSchemas : public testing::Test {
  protected:
   void SetUp() override {
     old_ = std::make_unique<RegistrySite>(1, bucket_);
-    old_->Configure(
-        {{"weir.remote.loss.window.ms", "4000"}, {"offsets.topic.replication.factor", "1"}});
+    old_->Configure({{"weir.remote.loss.window.ms", "4000"},
+                     {"weir.remote.backup.retention.ms", "0"},
+                     {"offsets.topic.replication.factor", "1"}});
     ASSERT_TRUE(old_->cluster.CreateTopic("orders", 1, 3, {{"remote.storage.enable", "true"}}));
     ASSERT_EQ(old_->Register("orders-value", "first"), 1);
     old_->Produce("orders", Numbers(0, 10));
@@ -99,7 +100,7 @@ TEST_F(RestoreSchemas, BringsBackTheRegistryAndGivesOutNoLostIdAgain) {
   update.set_subject("orders-value");
   update.mutable_settings()->set_compatibility(admin::v1::SchemaSettings::COMPATIBILITY_FULL);
   old_->Call<admin::v1::UpdateSchemaSettingsResponse>("Schemas/UpdateSchemaSettings", update);
-  old_->PassLossWindow();
+  old_->cluster.world().RunFor(2 * kLossWindow);
   EXPECT_THAT(Pages(), SizeIs(2));
   const std::string contents = old_->Contents();
   old_.reset();
@@ -138,7 +139,7 @@ TEST_F(RestoreSchemas, AreUploadedOnlyAfterAChangeOrALoss) {
   EXPECT_THAT(second, SizeIs(1));
 
   old_->Register("orders-value", "second");
-  old_->PassLossWindow();
+  old_->cluster.world().RunFor(2 * kLossWindow);
   EXPECT_THAT(Pages(), AllOf(SizeIs(1), testing::Ne(second)));
 }
 
@@ -245,9 +246,9 @@ TEST_F(RestoreSchemas, ComeBetweenAclsAndTopicsAlsoAfterAnInterruption) {
   site.Restore();
   EXPECT_EQ(site.Contents(), contents);
   EXPECT_EQ(site.Read("orders"), Numbers(0, 10));
-  // The first sweep deletes the old cluster's pages.
+  // The sweep deletes the old cluster's pages with its last backup.
   const std::vector<std::string> of_old_cluster = Pages();
-  site.PassLossWindow();
+  site.cluster.world().RunFor(2 * kLossWindow);
   EXPECT_THAT(Pages(), AllOf(SizeIs(1), testing::Not(testing::Contains(of_old_cluster.at(0)))));
 }
 

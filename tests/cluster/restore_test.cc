@@ -57,6 +57,8 @@ TEST_F(Restore, CutsOffsetsToWhatWasUploaded) {
   old_->cluster.world().RunFor(seconds(1));
   old_->Produce("orders", Numbers(10, 20));
   old_->Seek("billing", "orders", 18);
+  // A backup waits for the uploads for most of a window.
+  old_->PassLossWindow();
   old_->PassLossWindow();
   LoseOldCluster();
 
