@@ -116,7 +116,8 @@ TEST_F(AcksOne, AFollowerJoinsOnlyWithAllThatWasAcknowledged) {
 }
 
 TEST_F(AcksOne, IsNotAcknowledgedOnceAFollowerHasLeftToLead) {
-  // Only node 2 hears of its election.
+  // Only node 2 hears of its election, and the controller no longer listens to node 1.
+  cluster_.SetGranting(false);
   PartitionState elected = cluster_.state();
   elected.assignment.leader = NodeId(2);
   ++elected.assignment.leader_epoch;

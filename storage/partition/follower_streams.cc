@@ -104,18 +104,24 @@ void FollowerStreams::Unsubscribe(StreamKey key, const PartitionId& partition) {
   CHECK(found != connections_.end());
   Connection& connection = *found->second;
   CHECK_EQ(connection.followers.erase(partition), 1u);
-  if (!connection.followers.empty()) {
-    node::v1::FromFollower message;
-    PutId(partition, message.mutable_unfollow());
-    Send(key, std::move(message));
-    return;
-  }
-  host_.strand.Cancel(connection.timer);
-  if (connection.stream) {
-    connection.stream->Finish({host::StatusCode::kCancelled, "nothing is followed here", ""});
-  }
-  connections_.erase(found);
-  TellCredit();
+  node::v1::FromFollower message;
+  PutId(partition, message.mutable_unfollow());
+  Send(key, std::move(message));
+  if (!connection.followers.empty()) return;
+  const auto close = [this, key] {
+    const auto unused = connections_.find(key);
+    if (unused == connections_.end() || !unused->second->followers.empty()) return;
+    host_.strand.Cancel(unused->second->timer);
+    if (const auto& stream = unused->second->stream) {
+      stream->Finish({host::StatusCode::kCancelled, "nothing is followed here", ""});
+    }
+    connections_.erase(unused);
+    TellCredit();
+  };
+  // A cancellation could overtake the message, and the leader would take it for a broken stream.
+  constexpr Duration kLinger = std::chrono::milliseconds(500);
+  if (!connection.stream) return close();
+  host_.strand.RunAt(host_.clock.Now() + kLinger, lifetime_.Bind(close));
 }
 
 int64_t FollowerStreams::Credit() const {

@@ -115,6 +115,8 @@ TEST_F(FollowingTest, SaysNothingMoreOnceItHasLeft) {
   following.CarryOut(replica::Disconnect{kLeader});
   Acknowledge(4);
   EXPECT_EQ(acknowledged(), std::vector<int64_t>{3});
+  EXPECT_TRUE(heard.back().has_unfollow());
+  world.RunFor(std::chrono::seconds(1));
   EXPECT_EQ(leaders_end, nullptr) << "the last to leave closes the stream";
 }
 
