@@ -36,7 +36,8 @@ DiskReading DiskMonitor::Read(const metadata::Image& image) {
   const auto config =
       delay < kNoticeable ? std::nullopt : std::optional(metadata::SelfHealingConfigOf(image));
   if (!config || delay < config->disk_latency) {
-    episode_.reset();
+    // A slow disk that is only idle for a moment keeps its pause between probes.
+    if (activity.latency) episode_.reset();
     return {activity, std::nullopt};
   }
   if (!episode_) episode_ = Episode{.probe_at = clock_.Now() + kProbeAfter};

@@ -76,6 +76,16 @@ TEST_F(DiskMonitorTest, ForgetsAProbeWhenTheDiskIsFastAgain) {
   EXPECT_EQ(ReadFor(1).probe, std::nullopt);
 }
 
+TEST_F(DiskMonitorTest, ProbesASlowDiskRarelyAlthoughItIsOftenIdle) {
+  for (int i = 0; i < 30; ++i) {
+    activity_.latency = milliseconds(150);
+    ReadFor(3);
+    activity_.latency.reset();
+    ReadFor(1);
+  }
+  EXPECT_LE(probes_, 7);
+}
+
 TEST_F(DiskMonitorTest, ProbesASlowDiskRarelyAndABusyOneOften) {
   ReadFor(120);
   EXPECT_LE(std::exchange(probes_, 0), 6);

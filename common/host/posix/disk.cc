@@ -99,7 +99,10 @@ Result<Duration> TimeSyncedWrite(const std::string& path, Duration fast, DiskGat
   const DiskGate::Turn turn(gate, {DiskOperation::Kind::kProbe, DiskOperation::kProbeBytes});
   if (turn.bytes() == 0) return Fail(Error::Kind::kUnavailable, "the disk is not idle");
   Duration fastest = Duration::max();
-  for (int writes = 0; writes < 2 && fastest >= fast; ++writes) {
+  // Both writes count as one operation, which must not take long enough to look like a hang.
+  constexpr Duration kRepeatedBelow = std::chrono::milliseconds(750);
+  for (int writes = 0; writes == 0 || (writes == 1 && fastest >= fast && fastest < kRepeatedBelow);
+       ++writes) {
     if (auto idle = CheckNoWriteback(gate); !idle) return std::unexpected(idle.error());
     const Instant began = SystemClock().Now();
     if (auto wrote = (*file)->WriteSynced(0, block); !wrote) return std::unexpected(wrote.error());
