@@ -110,7 +110,8 @@ Restore RestoreOf(const v1::RestoreClusterResponse& preview, Deployment& deploym
     if (!deployment.Require(restored != nullptr, topic.topic() + " is not restored")) break;
     for (const auto& each : topic.partitions()) {
       restore.tiered[{restored->id, PartitionIndex(each.partition())}] = {
-          .end = Offset(each.end_offset()),
+          // The log ends with a new marker for each transaction that was open.
+          .end = Offset(each.end_offset() - each.aborted_transaction_count()),
           .complete_until = WallTime{each.complete_until_ms()},
           .reaches_restore_point =
               preview.has_restore_point() && each.missing_count() == 0 && !each.unavailable(),
