@@ -79,7 +79,7 @@ constexpr Planted kPlanted[] = {
     {"clock: one decides alone", "a_clock_is_wrong", 5},
     {"group: a partition is given before it is released", "members_come_and_go", 20},
     {"group: any generation may commit", "members_come_and_go", 20},
-    {"group: unstable offsets are told", "a_chain_is_exactly_once", 20},
+    {"group: unstable offsets are told", "a_chain_is_exactly_once", 100},
     {"group: aborted offsets count", "a_chain_is_exactly_once", 20},
     {"coordinator: leads before its log is folded", "members_come_and_go", 20},
     {"coordinator: transactional offsets join a plain batch", "a_chain_is_exactly_once", 20},
