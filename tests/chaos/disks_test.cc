@@ -144,6 +144,12 @@ TEST(Disks, OfWhichAnOlderCopyCameBackLeadWithConsentAlone) {
     ASSERT_EQ(cluster.Weir({"produce", "orders"}, Lines(200)).code, 0);
     cluster.node->Signal(SIGTERM);
     ASSERT_EQ(cluster.node->Wait(), 0) << cluster.node->Output();
+    // Fencing can interrupt a registration, and the retry does not log the older copy.
+    const auto is_fenced = [&] {
+      return CountOf(cluster.controller->Output(), "node 1 is gone") > static_cast<size_t>(run);
+    };
+    for (int tries = 0; tries < 100 && !is_fenced(); ++tries) usleep(100'000);
+    ASSERT_TRUE(is_fenced()) << cluster.controller->Output();
     if (run == 0) fs::copy(folder, folder + ".copy", fs::copy_options::recursive);
     if (run == 1) fs::remove_all(folder);
     if (run == 1) fs::rename(folder + ".copy", folder);
