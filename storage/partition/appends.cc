@@ -139,8 +139,8 @@ Offset Appends::SafeForAcksOne() {
     next_reminder_at_ = replica_.Now() + replica::kAcksWantedEvery;
     feeds_.AskForAcks();
   }
-  const replica::Received received = replica_.rules->ReceivedByFollowers();
-  if (received.by_successors < local && replica_.Now() < received.successor_until) {
+  const replica::Received received = replica_.rules->ReceivedByFollowers(replica_.Now());
+  if (received.by_successors < local) {
     local = received.by_successors;
     if (received.successor_until != Instant::Never()) replica_.look_at(received.successor_until);
   }

@@ -216,8 +216,9 @@ std::map<NodeId, Offset> Replica::InSyncWith(Offset offset) const {
   return leading()->followers().InSyncWith(state_.assignment.isr, offset);
 }
 
-Received Replica::ReceivedByFollowers() const {
+Received Replica::ReceivedByFollowers(Instant now) {
   CHECK(leads());
+  state_.now = now;
   return leading()->followers().ReceivedBy(state_);
 }
 

@@ -88,7 +88,7 @@ class Replica {
   // As leader: who else is in sync and holds `offset`, and how far its log goes.
   std::map<NodeId, Offset> InSyncWith(Offset offset) const;
   // It must be the leader.
-  Received ReceivedByFollowers() const;
+  Received ReceivedByFollowers(Instant now);
   // As in Followers.
   void Promised(Offset end);
   // As in Following.
