@@ -545,6 +545,14 @@ void StorageNode::Stop(Callback<void()> stopped) {
   session_->Stop(config_.stop_wait, config_.stop_patience);
 }
 
+// The session stays open meanwhile, because a successor does not wait for a fenced node.
+void StorageNode::OnMayStop() {
+  host::Spawn(OnAllShards([](Shard& shard, size_t, Callback<void()> done) {
+                shard.AwaitHandovers(std::move(done));
+              }),
+              lifetime_.Bind([this] { CloseLogs(); }));
+}
+
 void StorageNode::CloseLogs() {
   if (std::exchange(closing_logs_, true)) return;
   NodeEpoch epoch = session_ ? session_->epoch() : kNoNodeEpoch;

@@ -16,7 +16,7 @@ void Appends::Append(Bytes batch, int acks, Duration timeout, Callback<void(Appe
   auto refuse = [&](AppendRefusal refusal) {
     AnswerLater<AppendAnswer>(strand, std::move(done), std::unexpected(std::move(refusal)));
   };
-  if (!replica_.leading) return refuse(replica_.NotLeader());
+  if (!replica_.leading || replica_.is_handing_over) return refuse(replica_.NotLeader());
   if (acks < -1 || acks > 1) {
     return refuse(Refusal{ErrorCode::kInvalidRequiredAcks, Text("acks is -1, 0 or 1, not ", acks)});
   }

@@ -72,6 +72,8 @@ Refusal LocalReplica::NotLeader() const {
     return {ErrorCode::kKafkaStorageError,
             "the disk under this replica failed: " + failure->message};
   }
+  if (is_handing_over)
+    return {ErrorCode::kNotLeaderOrFollower, Text(id, " is changing its leader")};
   const NodeId leader = wanted.assignment.leader;
   if (leader == kNoNode) return {ErrorCode::kNotLeaderOrFollower, Text(id, " has no leader now")};
   if (leader == self) {

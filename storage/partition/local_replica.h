@@ -94,6 +94,8 @@ struct LocalReplica {
   bool is_opening = false;
   bool is_closing = false;
   bool is_cut_under_way = false;
+  // Another leader is elected, and this replica keeps its role only for the Handover.
+  bool is_handing_over = false;
   std::optional<Error> failure = {};
 
   Unwritten unwritten = {};

@@ -23,6 +23,7 @@ Partition::Partition(host::Host host, PartitionId id, NodeId self, std::string f
       feeds_(replica_),
       following_(replica_, streams),
       appends_(replica_, feeds_),
+      handover_(replica_),
       watches_(replica_),
       fetches_(replica_, watches_),
       deletions_(replica_),
@@ -195,6 +196,7 @@ void Partition::Settle() {
   }
   LeadershipMayHaveChanged();
   appends_.AnswerSafe();
+  handover_.Review();
   deletions_.AnswerDone();
   fetches_.Review();
   watches_.Review();
@@ -295,6 +297,7 @@ void Partition::StepDown(const Refusal& refusal) {
   feeds_.Stop();
   following_.Leave();
   RefuseAll(refusal);
+  handover_.Review();
 }
 
 void Partition::Fail(const Error& error) {
@@ -317,6 +320,7 @@ void Partition::Close(Callback<void(Result<void>)> done) {
   replica_.is_closing = true;
   close_done_ = std::move(done);
   hooks_->Closing(id());
+  handover_.Cancel();
   StepDown({ErrorCode::kNotLeaderOrFollower, "this replica is being closed"});
   // What failed is not waited for, but a cut goes on in its files.
   const bool has_failed = replica_.failure && !replica_.is_cut_under_way;

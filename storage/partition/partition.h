@@ -26,6 +26,7 @@
 #include "storage/partition/feeds.h"
 #include "storage/partition/fetches.h"
 #include "storage/partition/following.h"
+#include "storage/partition/handover.h"
 #include "storage/partition/leader_offsets.h"
 #include "storage/partition/local_replica.h"
 #include "storage/partition/outcomes.h"
@@ -51,6 +52,9 @@ class Partition : private log::LogEvents {
   // The image says something else of this partition, or of a node that replicates it. Takes effect
   // at once, or when the log is open and no cut is under way.
   void Apply(PartitionState state);
+
+  // To be asked before Apply, and before a replica that was reassigned is closed.
+  Handover& handover() { return handover_; }
 
   // The disk under it failed, as others have found: it neither leads nor follows from here on.
   void Fail(const Error& error);
@@ -221,6 +225,7 @@ class Partition : private log::LogEvents {
   Feeds feeds_;
   Following following_;
   Appends appends_;
+  Handover handover_;
   Watches watches_;
   Fetches fetches_;
   Deletions deletions_;

@@ -89,6 +89,12 @@ std::optional<NodeEpoch> Followers::EpochOf(NodeId node) const {
   return follower->second.epoch;
 }
 
+bool Followers::Lacks(NodeId node, Offset end) const {
+  auto follower = followers_.find(node);
+  return follower != followers_.end() && !follower->second.has_left &&
+         follower->second.appended < end;
+}
+
 bool Followers::IsCaughtUp(const ReplicaState& state, const Progress& progress) {
   if (Counted(state, progress) >= state.positions.written) return true;
   return progress.caught_up && state.now - *progress.caught_up < state.config.lag_max;

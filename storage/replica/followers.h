@@ -53,6 +53,9 @@ class Followers {
   Received ReceivedBy(const ReplicaState& state) const;
   // The leader has acknowledged the records below `end` with acks=1.
   void Promised(Offset end) { promised_ = std::max(promised_, end); }
+  Offset promised() const { return promised_; }
+  // It is a replica that has not left, and is not known to have the records below `end`.
+  bool Lacks(NodeId node, Offset end) const;
   // This replica, and who of the others keeps up with it. Who is not in the ISR yet must have all
   // up to `committed` as well, and all that was promised, because it may be elected at once.
   std::set<NodeId> InSync(const ReplicaState& state, Offset committed) const;

@@ -10,7 +10,8 @@ namespace weir::replica {
 Following::Following(ReplicaState& state, bool stream_open)
     : stream_open_(stream_open),
       follow_not_before_(state.now),
-      backoff_(state.config.follow_backoff) {
+      backoff_(state.config.follow_backoff),
+      leader_expected_until_(state.now + state.config.follow_expected_within) {
   if (PLANTED_BUG("replica: a new follower cuts to its high watermark")) {
     CutTo(state, state.high_watermark);
   }
@@ -39,6 +40,7 @@ void Following::StreamOpened(ReplicaState& state) {
 
 void Following::StreamEnded() {
   stream_open_ = false;
+  leader_expected_until_ = {};
   if (phase_ != Phase::kCutting) phase_ = Phase::kWaiting;
 }
 
@@ -143,6 +145,8 @@ void Following::LeaderDiverges(ReplicaState& state, Diverging where, const Leade
 }
 
 void Following::LeaderRefuses(ReplicaState& state, ErrorCode code, Offset leader_start) {
+  // A leader that has yet to learn of this epoch will accept a later Follow.
+  if (code != ErrorCode::kUnknownLeaderEpoch) leader_expected_until_ = {};
   const bool is_behind = code == ErrorCode::kOffsetOutOfRange && leader_start > state.positions.end;
   if (is_behind || code == ErrorCode::kOffsetMovedToTieredStorage) {
     phase_ = Phase::kCutting;

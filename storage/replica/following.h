@@ -48,6 +48,8 @@ class Following {
   bool is_reconciled() const { return phase_ == Phase::kReconciled; }
   bool is_cutting() const { return phase_ == Phase::kCutting; }
   Instant NextDeadline(const ReplicaState& state) const;
+  // Until when it expects more records from its leader. That may be in the past.
+  Instant FedUntil() const { return is_reconciled() ? Instant::Never() : leader_expected_until_; }
 
  private:
   enum class Phase {
@@ -74,6 +76,7 @@ class Following {
   Offset acked_appended_;
   Offset acked_flushed_;
   Instant acks_writes_until_;
+  Instant leader_expected_until_;
 };
 
 }  // namespace weir::replica

@@ -166,6 +166,12 @@ void Leading::FollowerGone(ReplicaState& state, NodeId node, bool has_left) {
   if (followers_.Gone(state, node, has_left)) Review(state);
 }
 
+// An earlier leader may have acknowledged all records below the epoch's start.
+Instant Leading::HandsOverUntil(NodeId successor) const {
+  if (!followers_.Lacks(successor, std::max(followers_.promised(), epoch_start_))) return {};
+  return followers_.EpochOf(successor) ? Instant::Never() : followers_expected_until_;
+}
+
 Instant Leading::NextDeadline(const ReplicaState& state) const {
   const Instant lag = followers_.NextLag(state);
   const bool may_ask_later = !state.pending_isr.asked() && ask_not_before_ > state.now;

@@ -231,6 +231,11 @@ void Replica::Promised(Offset end) {
   if (leading()) leading()->followers().Promised(end);
 }
 
+Instant Replica::HandsOverUntil(NodeId successor) const {
+  if (leading()) return leading()->HandsOverUntil(successor);
+  return following() && successor == state_.self ? following()->FedUntil() : Instant();
+}
+
 std::vector<NodeId> Replica::HoldersOf(Offset from, Offset to) const {
   if (!leads()) return {};
   return leading()->followers().HoldersOf(from, to);

@@ -91,6 +91,9 @@ class Replica {
   Received ReceivedByFollowers(Instant now);
   // As in Followers.
   void Promised(Offset end);
+  // `successor` has been elected. Until when this replica should keep its role, so that the
+  // successor gets what was acknowledged with acks=1. That may be in the past.
+  Instant HandsOverUntil(NodeId successor) const;
   // As in Following.
   void AcksWanted(Instant now);
   // As leader: the followers whose logs hold all of [from, to), as it stands here.

@@ -207,6 +207,11 @@ void Shard::SessionRenewed(uint64_t session) {
   health_reporter_->SessionRenewed();
 }
 
+void Shard::AwaitHandovers(Callback<void()> done) {
+  if (!replicas_) return done();
+  replicas_->partitions().AwaitHandovers(std::move(done));
+}
+
 void Shard::CloseLogs(Callback<void(bool clean)> closed) {
   CHECK(!std::exchange(is_closing_, true));
   auto then = lifetime_.Bind([this, closed = std::move(closed)](bool clean) mutable {

@@ -77,6 +77,8 @@ class Shard final {
   // Gives it up, once.
   void FailDirectory(const DirectoryId& id, const Error& error) { directories_.Fail(id, error); }
 
+  // As in broker::Partitions.
+  void AwaitHandovers(Callback<void()> done);
   // `closed` hears whether all logs that lie in folders that work were closed well.
   void CloseLogs(Callback<void(bool clean)> closed);
   // Closes the journals that it owns, after every shard has closed its logs.

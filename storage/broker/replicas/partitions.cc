@@ -27,6 +27,8 @@ constexpr Duration kUpkeepTurn = std::chrono::seconds(1);
 // While replicas are being opened, it is said so often how far that is.
 constexpr Duration kOpeningToldEvery = std::chrono::seconds(5);
 
+constexpr Duration kHandoversPolledEvery = std::chrono::milliseconds(10);
+
 // Twice the reserve, because the files of deleted segments stay for file.delete.delay.ms.
 bool IsShortOfSpace(const Directory& directory) {
   const std::optional<uint64_t> free = directory.free();
@@ -166,9 +168,24 @@ std::set<PartitionId> Partitions::TouchedBy(const metadata::Image& before,
   return touched;
 }
 
+NodeId Partitions::SuccessorIn(const partition::Partition& replica) const {
+  const NodeId leader = replica.state().assignment.leader;
+  const metadata::Partition* record = kept_.image().partitions.Find(replica.id());
+  if (!record || record->leader == leader) return kNoNode;
+  const metadata::Node* node = kept_.image().nodes.Find(leader);
+  if (!node || node->state == metadata::NodeState::kFenced || node->is_isolated) return kNoNode;
+  const ReplicaMove* move = kept_.MoveOf(replica.id());
+  if (move && move->is_paused) return kNoNode;
+  return record->leader;
+}
+
 void Partitions::Reconcile(const PartitionId& id, Offset known_high_watermark) {
   Directory* home = kept_.HomeOf(id);
   const KeptReplica* held = kept_.Find(id);
+  if (held && held->partition->handover().Delays(SuccessorIn(*held->partition),
+                                                 [this, id] { Reconcile(id); })) {
+    return;
+  }
   if (held && held->directory != home) return Drop(id);
   if (!home || kept_.leaving().contains(id) || folders_.MustWait(id, *home)) return;
   // Nothing begins where nothing can be kept.
@@ -366,6 +383,17 @@ Refusal Partitions::WhyNotLed(const PartitionId& id) const {
   return {ErrorCode::kNotLeaderOrFollower,
           "node " + std::to_string(record->leader.value()) + " leads this partition, not node " +
               std::to_string(kept_.self().value()) + ": locate it again"};
+}
+
+void Partitions::AwaitHandovers(Callback<void()> done) {
+  const bool is_waiting = std::ranges::any_of(kept_.here(), [](const auto& each) {
+    return each.second.partition->handover().is_under_way();
+  });
+  if (!is_waiting && touched_.empty()) return done();
+  host_.strand.RunAt(host_.clock.Now() + kHandoversPolledEvery,
+                     lifetime_.Bind([this, done = std::move(done)]() mutable {
+                       AwaitHandovers(std::move(done));
+                     }));
 }
 
 void Partitions::Close(Callback<void(bool clean)> done) {

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+// A planned change of leader loses no acks=1 record, although the successor is far behind.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "tests/checker/history.h"
+#include "tests/cluster/cluster_fixture.h"
+#include "tests/workload/producing.h"
+
+namespace weir::cluster {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+
+// Node 1 leads, and node 2 is its successor.
+class Handover : public ClusterTest, public testing::WithParamInterface<uint64_t> {
+ protected:
+  Handover() : ClusterTest(GetParam(), {.nodes = 4}) {}
+
+  void SetUp() override {
+    ASSERT_TRUE(cluster_.Boot());
+    ASSERT_TRUE(cluster_.CreateTopic("orders", 1, 3, {}));
+    Reassign({1, 2, 3});
+    Wait(seconds(2));
+    if (leader() != 1) ElectPreferred();
+    cluster_.world().network().SetDelay("node-1", "node-2", milliseconds(300), milliseconds(300));
+    producing_ = std::make_unique<workload::Producing>(
+        cluster_, cluster_.routing(), workload::ProducingShape{.topic = "orders", .acks = 1},
+        history_);
+    producing_->Begin();
+    Wait(seconds(2));
+  }
+
+  void Wait(Duration duration) { cluster_.world().RunFor(duration); }
+  int leader() { return RecordOf("orders").leader.value(); }
+  void Reassign(const std::vector<int>& nodes) {
+    admin::v1::ReassignPartitionsRequest request;
+    auto* move = request.add_moves();
+    move->set_name("topics/orders/partitions/0");
+    for (const int node : nodes) move->add_replicas(node);
+    Change("Partitions/ReassignPartitions", request);
+  }
+  void ElectPreferred() {
+    admin::v1::ElectLeadersRequest request;
+    request.add_names("topics/orders/partitions/0");
+    request.set_election(admin::v1::ElectLeadersRequest::ELECTION_PREFERRED);
+    Change("Partitions/ElectLeaders", request);
+  }
+  void ExpectNothingLost() {
+    Wait(seconds(3));
+    EXPECT_EQ(leader(), 2);
+    producing_->End();
+    EXPECT_TRUE(cluster_.world().RunUntil([&] { return producing_->idle(); }, seconds(1)));
+    EXPECT_EQ(producing_->failed(), 0U) << producing_->failure();
+    EXPECT_LT(producing_->longest_pause(), milliseconds(1500));
+    Wait(seconds(1));
+    const Values stored = Consume("orders");
+    EXPECT_EQ(std::set(stored.begin(), stored.end()).size(), history_.sent());
+  }
+
+  checker::History history_;
+  std::unique_ptr<workload::Producing> producing_;
+};
+
+TEST_P(Handover, AtAShutdown) {
+  ASSERT_TRUE(cluster_.Stop({"node-1"}));
+  ExpectNothingLost();
+}
+
+TEST_P(Handover, ToThePreferredLeader) {
+  Reassign({2, 1, 3});
+  ElectPreferred();
+  ExpectNothingLost();
+}
+
+TEST_P(Handover, WhenTheLeadersReplicaIsReassigned) {
+  Reassign({2, 3, 4});
+  ExpectNothingLost();
+}
+
+TEST_P(Handover, JustAfterAReassignmentHasBegunANewEpoch) {
+  Reassign({2, 1, 4});
+  ASSERT_TRUE(
+      cluster_.world().RunUntil([&] { return !RecordOf("orders").is_moving(); }, seconds(5)));
+  Wait(milliseconds(100));
+  ElectPreferred();
+  ExpectNothingLost();
+}
+
+TEST_P(Handover, DoesNotWaitForALeaderThatIsFenced) {
+  cluster_.world().process("node-1").Pause();
+  ASSERT_TRUE(cluster_.world().RunUntil([&] { return leader() == 2; }, seconds(5)));
+  producing_->End();
+  EXPECT_TRUE(cluster_.world().RunUntil([&] { return producing_->idle(); }, seconds(2)));
+}
+
+TEST_P(Handover, EndsIfTheSuccessorHearsNothing) {
+  cluster_.world().network().CutOneWay("node-1", "node-2", sim::CutKind::kStalls);
+  Reassign({2, 1, 3});
+  ElectPreferred();
+  Wait(seconds(7));
+  EXPECT_EQ(leader(), 2);
+  EXPECT_GT(producing_->longest_pause(), seconds(4));
+  producing_->End();
+  EXPECT_TRUE(cluster_.world().RunUntil([&] { return producing_->idle(); }, seconds(1)));
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, Handover, testing::Values(1, 2, 3));
+
+}  // namespace
+}  // namespace weir::cluster
