@@ -33,7 +33,8 @@ void WriteEntry(codec::Writer& out, ProducerId id, const Producers::Producer& pr
   out.Fixed(static_cast<int32_t>(last.last - last.first));
   out.Fixed(producer.timestamp.ms);
   out.Fixed(int32_t{-1});
-  out.Fixed(open ? open->first.value() : int64_t{-1});
+  const Offset first = std::max(open ? open->first : producer.last, Offset(0));
+  out.Fixed(producer.is_in_transaction ? first.value() : int64_t{-1});
 }
 
 std::pair<ProducerId, Producers::Producer> ReadEntry(codec::Reader& in) {
@@ -44,7 +45,8 @@ std::pair<ProducerId, Producers::Producer> ReadEntry(codec::Reader& in) {
   Offset last(in.Fixed<int64_t>());
   auto delta = in.Fixed<int32_t>();
   producer.timestamp = {in.Fixed<int64_t>()};
-  in.Run(4 + 8);
+  in.Run(4);
+  producer.is_in_transaction = in.Fixed<int64_t>() >= 0;
   producer.last = last;
   if (last_sequence >= 0 && delta >= 0 && last >= Offset(delta)) {
     producer.batches.push_back({SequenceBefore(last_sequence, delta), last_sequence,

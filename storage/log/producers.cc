@@ -102,6 +102,10 @@ void Producers::Apply(const records::BatchHeader& header) {
     producer.batches.clear();
   }
   producer.timestamp = header.max_timestamp;
+  // What compaction has emptied may have lost its marker too.
+  if (header.is_transactional()) {
+    producer.is_in_transaction = !header.is_control() && header.count > 0;
+  }
   Touch(header.producer_id, producer, header.last_offset());
   if (header.base_sequence < 0) return;
   size_t batches_max = PLANTED_BUG("log: one batch is remembered") ? 1 : kBatchesMax;
@@ -181,6 +185,7 @@ Producers Producers::Before(Offset start) const {
       if (producer.batches.empty()) continue;
       producer.last = producer.batches.back().last;
       producer.timestamp = producer.batches.back().timestamp;
+      producer.is_in_transaction = false;
     }
     before.by_last_[producer.last] = id;
     before.by_id_[id] = std::move(producer);

@@ -48,6 +48,8 @@ class Producers {
     WallTime timestamp{-1};
     // Invariant: at most kBatchesMax, oldest first, sequences without a gap (except a route's).
     std::vector<Batch> batches;
+    // No marker has followed its last transactional batch. False where that is not known.
+    bool is_in_transaction = false;
     bool operator==(const Producer&) const = default;
   };
 

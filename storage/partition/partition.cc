@@ -30,6 +30,7 @@ Partition::Partition(host::Host host, PartitionId id, NodeId self, std::string f
       offsets_(replica_),
       shared_log_(replica_),
       remote_restart_(replica_, [this] { ApplyWanted(); }),
+      lost_markers_(replica_, [this] { ApplyWanted(); }),
       tell_raised_soon_(host.strand, [this] {
         if (!replica_.is_closing) hooks_->HighWatermarkRaised(replica_.id, high_watermark());
       }) {
@@ -70,16 +71,26 @@ void Partition::ApplyWanted() {
   const bool must_restart = remote_restart_.IsNeeded();
   const Offset kept_end = state().truncate_to.value_or(Offset::Max());
   const bool must_truncate = !must_restart && kept_end < log()->end();
-  has_wanted_ = must_restart || must_truncate;
+  const auto markers = must_restart || must_truncate ? std::nullopt : lost_markers_.Take();
+  has_wanted_ = !markers;
   replica::Assignment assignment = WantedAssignment();
-  if (must_restart || must_truncate) assignment.leader = kNoNode;
+  if (has_wanted_) assignment.leader = kNoNode;
   replica_.rules->Apply(assignment, replica_.Now());
   if (must_restart && remote_restart_.Prepare()) replica_.rules->RestartAtRemoteEnd();
   if (must_truncate) replica_.rules->Truncate(kept_end);
   Settle();
+  if (markers) std::ranges::for_each(*markers, [this](const auto& each) { AppendLost(each); });
   following_.FollowPlace();
   following_.FollowStart();
   deletions_.Advance();
+}
+
+void Partition::AppendLost(const records::Marker& marker) {
+  const auto appended =
+      AppendNow(records::BatchOf(marker, replica_.host.clock.WallNow()), log::Origin::kCoordinator);
+  LOG(WARNING) << id() << " lacks the marker of a transaction of producer " << marker.producer.id
+               << " that the bucket has as " << (marker.commits ? "committed" : "aborted") << "; "
+               << (appended ? "it is appended again" : appended.error().message);
 }
 
 replica::Assignment Partition::WantedAssignment() const {

@@ -29,6 +29,7 @@
 #include "storage/partition/handover.h"
 #include "storage/partition/leader_offsets.h"
 #include "storage/partition/local_replica.h"
+#include "storage/partition/lost_markers.h"
 #include "storage/partition/outcomes.h"
 #include "storage/partition/remote_restart.h"
 #include "storage/partition/shared_log.h"
@@ -190,6 +191,7 @@ class Partition : private log::LogEvents {
   void OnDamaged(const log::Damage& damage) override;
 
   void ApplyWanted();
+  void AppendLost(const records::Marker& marker);
   void Reopen();
   void OpenLog();
   void Opened(Result<std::unique_ptr<log::Log>> opened);
@@ -232,6 +234,7 @@ class Partition : private log::LogEvents {
   LeaderOffsets offsets_;
   SharedLog shared_log_;
   RemoteRestart remote_restart_;
+  LostMarkers lost_markers_;
 
   bool has_wanted_ = false;
   // With which the log was opened.

@@ -14,6 +14,7 @@
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
 #include "common/metadata/remote_log.h"
+#include "common/records/marker.h"
 #include "storage/log/log.h"
 
 namespace weir::partition {
@@ -65,6 +66,11 @@ class RemoteTier {
   // The producer state at `remote.end`, for a replica that restarts its log there.
   virtual void LoadProducers(const PartitionId& partition, const metadata::RemoteLog& remote,
                              Callback<void(Result<log::Producers>)> done) = 0;
+
+  // The markers beyond `remote.end` of the transactions that begin below it, for a leader that
+  // lacks them. The remote log is not empty.
+  virtual void LoadMarkers(const PartitionId& partition, const metadata::RemoteLog& remote,
+                           Callback<void(Result<std::vector<records::Marker>>)> done) = 0;
 
   // For the leader of `epoch`: commits a log start offset of `start` or later. The partition's
   // state may show it before or after `done`. After a refusal it may still take effect.

@@ -137,7 +137,7 @@ void Deployment::Install() {
        std::nullopt);
   Require(site_->Configure("cluster",
                            {{"weir.remote.loss.window.ms", std::to_string(kLossWindow.count())},
-                            {"weir.remote.backup.retention.ms", "500"},
+                            {"weir.remote.backup.retention.ms", "1000"},
                             {"group.share.min.record.lock.duration.ms", "1000"},
                             {"file.delete.delay.ms", "100"}}),
           "the cluster is not configured");

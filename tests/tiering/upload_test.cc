@@ -5,6 +5,7 @@
 #include <iterator>
 #include <set>
 #include <string>
+#include <tuple>
 
 #include "common/records/batch_builder.h"
 #include "common/records/marker.h"
@@ -152,6 +153,36 @@ TEST_F(UploadTest, StopsAtAnOpenTransactionAndIndexesItsAbort) {
     EXPECT_EQ(aborted[0].marker, Offset(38));
   }
 }
+
+// Whether the transaction commits, and whether the elected replica has its record.
+class LostMarkerTest : public UploadTest,
+                       public testing::WithParamInterface<std::tuple<bool, bool>> {};
+
+TEST_P(LostMarkerTest, IsAppendedAgainAfterAnUncleanElection) {
+  const auto [commits, has_record] = GetParam();
+  Configure("cluster", {{kLossWindow, "2000"}});
+  CreateTopic("events", {{"min.insync.replicas", "1"}, {"unclean.leader.election.enable", "true"}});
+  const std::string leader = NameOf(RecordOf("events").leader);
+  const std::string follower = NameOf(RecordOf("events").replicas.back().node);
+  const ProducerId decided(1);
+  if (!has_record) cluster_.Kill(follower);
+  AppendTransactional(decided, 0);
+  if (has_record) cluster_.Kill(follower);
+  AppendTransactional(ProducerId(2), 0);
+  AppendAtLeader("events", records::BatchOf({{decided, ProducerEpoch(0)}, commits}, WallNow()));
+  ASSERT_TRUE(AwaitUploaded("events", 1));
+  cluster_.Kill(leader);
+  cluster_.Restart(follower);
+  RunFor(std::chrono::seconds(10));
+
+  ASSERT_EQ(RemoteLogOf("events").end, Offset(2));
+  const Bytes last = ContentOf("events", ObjectsOf("events").back()).batches;
+  const auto marker = records::MarkerIn(records::ParseHeader(last.view()).value(),
+                                        last.view().substr(records::kHeaderBytes));
+  EXPECT_EQ(marker, (records::Marker{{decided, ProducerEpoch(0)}, commits, LeaderEpoch(0)}));
+}
+
+INSTANTIATE_TEST_SUITE_P(Cases, LostMarkerTest, testing::Combine(testing::Bool(), testing::Bool()));
 
 TEST_F(UploadTest, UploadsSeveralObjectsOfOnePartitionAtOnce) {
   CreateTopic("events", {{"remote.storage.enable", "false"}});

@@ -146,6 +146,10 @@ class TieredPartitionTest : public testing::Test, private RemoteTier {
       done(uploaded_producers_);
     });
   }
+  void LoadMarkers(const PartitionId& /*partition*/, const metadata::RemoteLog& /*remote*/,
+                   Callback<void(Result<std::vector<records::Marker>>)> /*done*/) override {
+    LOG(FATAL) << "no test has transactions";
+  }
   void CommitStart(const PartitionId& /*partition*/, LeaderEpoch /*epoch*/, Offset start,
                    Callback<void(Answer<void>)> done) override {
     auto commit = [this, start, done = std::move(done)]() mutable {

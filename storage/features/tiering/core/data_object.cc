@@ -167,6 +167,23 @@ Result<log::Producers> DecodeProducers(const ManifestEntry& entry, std::string_v
   return std::move(snapshot->producers);
 }
 
+std::vector<records::Marker> MarkersBeyond(const ObjectIndex& index,
+                                           const log::Producers& producers) {
+  std::vector<records::Marker> markers;
+  auto unmarked = producers.by_id();
+  for (const log::AbortedTransaction& aborted : index.aborted) {
+    if (aborted.marker < index.end) continue;
+    const auto known = unmarked.extract(aborted.producer);
+    const ProducerEpoch epoch = known.empty() ? ProducerEpoch(0) : known.mapped().epoch;
+    markers.push_back({{aborted.producer, epoch}, /*commits=*/false, LeaderEpoch(0)});
+  }
+  for (const auto& [id, producer] : unmarked) {
+    if (!producer.is_in_transaction) continue;
+    markers.push_back({{id, producer.epoch}, /*commits=*/true, LeaderEpoch(0)});
+  }
+  return markers;
+}
+
 Result<DataObject> DecodeObject(const ManifestEntry& entry, const Bytes& content) {
   if (content.size() != entry.object_bytes()) {
     return Fail(Error::Kind::kCorrupt, "the object has " + std::to_string(content.size()) +

@@ -14,6 +14,7 @@
 #include "common/base/error.h"
 #include "common/base/ids.h"
 #include "common/base/time.h"
+#include "common/records/marker.h"
 #include "storage/features/tiering/core/manifest.h"
 #include "storage/log/format/epoch_checkpoint.h"
 #include "storage/log/format/transaction_index.h"
@@ -104,6 +105,11 @@ struct DataObject {
 };
 // Verifies all of an object, including each block.
 Result<DataObject> DecodeObject(const ManifestEntry& entry, const Bytes& content);
+
+// The markers that lie beyond the object, of transactions that have begun in it or before it. All
+// uploaded transactions are decided. The aborts come first, in the order of `index.aborted`.
+std::vector<records::Marker> MarkersBeyond(const ObjectIndex& index,
+                                           const log::Producers& producers);
 
 // The entry, without an id, of an object that no manifest describes. If it has no timestamps, its
 // age counts from `now`. kCorrupt unless its sections can be told apart.

@@ -23,6 +23,26 @@ host::Task<Result<T>> LoadSection(host::ObjectStore& store, PartitionKeys keys,
   co_return decoded;
 }
 
+host::Task<Result<ManifestEntry>> FindLastObject(host::ObjectStore& store, PartitionKeys keys,
+                                                 metadata::RemoteLog remote) {
+  const auto root = DecodeRoot(remote.root);
+  if (!root) co_return std::unexpected(root.error());
+  const auto last =
+      co_await FindObject(LoaderFor(store, keys), root->manifest, EndsAbove(remote.end - 1));
+  if (!last) co_return std::unexpected(last.error());
+  if (*last) co_return **last;
+  co_return Fail(Error::Kind::kCorrupt, "the manifest in " + keys.Folder() +
+                                            " has no object that ends at offset " +
+                                            std::to_string(remote.end.value()));
+}
+
+host::Task<Result<log::Producers>> LoadProducersOf(host::ObjectStore& store, PartitionKeys keys,
+                                                   ManifestEntry object) {
+  const host::ByteRange range{object.object_bytes() - object.producers_bytes,
+                              object.producers_bytes};
+  return LoadSection(store, keys, object, range, &DecodeProducers);
+}
+
 }  // namespace
 
 host::Task<Result<ObjectIndex>> LoadIndex(host::ObjectStore& store, PartitionKeys keys,
@@ -34,20 +54,21 @@ host::Task<Result<ObjectIndex>> LoadIndex(host::ObjectStore& store, PartitionKey
 host::Task<Result<log::Producers>> LoadProducers(host::ObjectStore& store, PartitionKeys keys,
                                                  metadata::RemoteLog remote) {
   if (remote.is_empty()) co_return log::Producers();
-  const auto root = DecodeRoot(remote.root);
-  if (!root) co_return std::unexpected(root.error());
-  const auto last =
-      co_await FindObject(LoaderFor(store, keys), root->manifest, EndsAbove(remote.end - 1));
+  const auto last = co_await FindLastObject(store, keys, remote);
   if (!last) co_return std::unexpected(last.error());
-  if (!*last) {
-    co_return Fail(Error::Kind::kCorrupt, "the manifest in " + keys.Folder() +
-                                              " has no object that ends at offset " +
-                                              std::to_string(remote.end.value()));
-  }
-  const ManifestEntry& object = **last;
-  const host::ByteRange range{object.object_bytes() - object.producers_bytes,
-                              object.producers_bytes};
-  co_return co_await LoadSection(store, keys, object, range, &DecodeProducers);
+  co_return co_await LoadProducersOf(store, keys, *last);
+}
+
+host::Task<Result<std::vector<records::Marker>>> LoadMarkersBeyond(host::ObjectStore& store,
+                                                                   PartitionKeys keys,
+                                                                   metadata::RemoteLog remote) {
+  const auto last = co_await FindLastObject(store, keys, remote);
+  if (!last) co_return std::unexpected(last.error());
+  const auto producers = co_await LoadProducersOf(store, keys, *last);
+  if (!producers) co_return std::unexpected(producers.error());
+  const auto index = co_await LoadIndex(store, keys, *last);
+  if (!index) co_return std::unexpected(index.error());
+  co_return MarkersBeyond(*index, *producers);
 }
 
 }  // namespace weir::tier

@@ -3,6 +3,8 @@
 // `store` outlives the tasks, and errors name the key.
 #pragma once
 
+#include <vector>
+
 #include "common/base/error.h"
 #include "common/host/object_store.h"
 #include "common/host/task.h"
@@ -21,5 +23,10 @@ host::Task<Result<ObjectIndex>> LoadIndex(host::ObjectStore& store, PartitionKey
 // without suspending.
 host::Task<Result<log::Producers>> LoadProducers(host::ObjectStore& store, PartitionKeys keys,
                                                  metadata::RemoteLog remote);
+
+// As MarkersBeyond, for the last object of a remote log that is not empty.
+host::Task<Result<std::vector<records::Marker>>> LoadMarkersBeyond(host::ObjectStore& store,
+                                                                   PartitionKeys keys,
+                                                                   metadata::RemoteLog remote);
 
 }  // namespace weir::tier

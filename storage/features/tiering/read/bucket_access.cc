@@ -34,6 +34,15 @@ void BucketAccess::LoadProducers(const PartitionId& partition, const metadata::R
                       });
 }
 
+void BucketAccess::LoadMarkers(const PartitionId& partition, const metadata::RemoteLog& remote,
+                               Callback<void(Result<std::vector<records::Marker>>)> done) {
+  using Loaded = Result<std::vector<records::Marker>>;
+  host::Spawn<Loaded>(LoadMarkersBeyond(scope_.store(), {origin_(), partition}, remote),
+                      [&strand = host_.strand, done = std::move(done)](Loaded loaded) mutable {
+                        partition::AnswerLater<Loaded>(strand, std::move(done), std::move(loaded));
+                      });
+}
+
 // The writer runs on the same strand, so it acts for the epoch in which the partition leads now.
 void BucketAccess::CommitStart(const PartitionId& partition, LeaderEpoch /*epoch*/, Offset start,
                                Callback<void(Answer<void>)> done) {

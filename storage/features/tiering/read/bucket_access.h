@@ -27,6 +27,8 @@ class BucketAccess final : public partition::RemoteTier {
                                                       std::function<void()> downloaded) override;
   void LoadProducers(const PartitionId& partition, const metadata::RemoteLog& remote,
                      Callback<void(Result<log::Producers>)> done) override;
+  void LoadMarkers(const PartitionId& partition, const metadata::RemoteLog& remote,
+                   Callback<void(Result<std::vector<records::Marker>>)> done) override;
   void CommitStart(const PartitionId& partition, LeaderEpoch epoch, Offset start,
                    Callback<void(Answer<void>)> done) override;
 

@@ -4,25 +4,15 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <iterator>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "common/records/batch.h"
 #include "common/records/marker.h"
-#include "common/records/routed_batch.h"
 
 namespace weir::tier {
-namespace {
-
-// The producer state does not tell whether that batch was transactional. A marker for a producer
-// without an open transaction has no effect.
-bool EndsWithoutMarker(ProducerId id, const log::Producers::Producer& producer) {
-  return !records::IsRouteProducer(id) && !producer.batches.empty() &&
-         producer.batches.back().last == producer.last;
-}
-
-}  // namespace
 
 std::optional<BuiltObject> BuildClosingObject(const DataObject& last, const Closing& closing) {
   ObjectBuilder builder(closing.end);
@@ -32,22 +22,13 @@ std::optional<BuiltObject> BuildClosingObject(const DataObject& last, const Clos
     records::Stamp(stamped.data(), builder.end(), std::max(closing.epoch, LeaderEpoch(0)));
     CHECK(builder.Add(Bytes::FromString(std::move(stamped)), &producers));
   };
-  const auto add_marker = [&](ProducerId id, bool commits) {
-    const auto known = producers.by_id().find(id);
-    const ProducerEpoch epoch =
-        known != producers.by_id().end() ? known->second.epoch : ProducerEpoch(0);
-    add(records::BatchOf({{id, epoch}, commits, LeaderEpoch(0)}, closing.now));
-  };
   std::vector<log::AbortedTransaction> listed;
-  for (const log::AbortedTransaction& aborted : last.index.aborted) {
-    if (aborted.marker < closing.end) continue;
+  for (const records::Marker& marker : MarkersBeyond(last.index, last.producers)) {
     // Under another offset than in the earlier objects, readers would see two transactions.
-    if (aborted.marker == builder.end()) listed.push_back(aborted);
-    add_marker(aborted.producer, /*commits=*/false);
-  }
-  for (const auto& [id, producer] : last.producers.by_id()) {
-    const bool is_open = closing.is_short && EndsWithoutMarker(id, producers.by_id().at(id));
-    if (is_open) add_marker(id, /*commits=*/true);
+    std::ranges::copy_if(last.index.aborted, std::back_inserter(listed), [&](const auto& aborted) {
+      return aborted.producer == marker.producer.id && aborted.marker == builder.end();
+    });
+    add(records::BatchOf(marker, closing.now));
   }
   if (closing.resets_producers) add(records::ProducerResetBatch(closing.now));
   const Offset end = builder.end();
