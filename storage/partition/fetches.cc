@@ -87,6 +87,7 @@ void Fetches::ReadNow(WaitId id, size_t max_bytes) {
   wait.passage.begun = replica_.Now();
   if (readable_.IsRemote(wait.offset)) return ReadRemote(id);
   const Offset end = std::max(wait.offset, readable_.end(wait.isolation));
+  wait.read_end = end;
   if (auto recent = replica_.log->ReadRecent(wait.offset, end, max_bytes)) {
     const size_t size = SizeOf(recent->records);
     if (wait.room && size > max_bytes) return ReadFor(id, size);
@@ -102,7 +103,8 @@ void Fetches::ReadNow(WaitId id, size_t max_bytes) {
 }
 
 void Fetches::ReadRemote(WaitId id) {
-  const Wait& wait = waits_.at(id);
+  Wait& wait = waits_.at(id);
+  wait.read_end.reset();
   if (!readable_.Prepare(wait.offset, wait.isolation)) return Await(id);
   auto read = replica_.remote_reader()->Read(wait.offset, readable_.end(wait.isolation),
                                              wait.granted_bytes);
@@ -188,6 +190,7 @@ void Fetches::Finish(WaitId id, Answer<log::Batches> read,
   if (!read) return wait.mapped().done(std::unexpected(std::move(read.error())));
   FetchOutcome outcome = read->records.empty() ? EmptyOutcome(read->end, wait.mapped().isolation)
                                                : OutcomeOf(std::move(*read));
+  if (outcome.records.empty() && wait.mapped().is_reading) outcome.gap_end = wait.mapped().read_end;
   outcome.passage = wait.mapped().passage;
   outcome.passage.stored = outcome.passage.done = replica_.Now();
   if (wait.mapped().isolation == Isolation::kCommitted) {

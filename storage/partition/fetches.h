@@ -45,6 +45,8 @@ class Fetches {
     Watches::Id watch = 0;
     // There is no deadline then.
     bool is_reading = false;
+    // Up to where it has last read the local log.
+    std::optional<Offset> read_end = {};
     Passage passage = {};
     // What the last read was allowed.
     size_t granted_bytes = 0;

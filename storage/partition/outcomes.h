@@ -79,6 +79,8 @@ struct FetchOutcome {
   Passage passage = {};
   // It has no records, because those at `next` are still being downloaded from the bucket.
   bool is_downloading = false;
+  // It has no records, because compaction has left none from `next` up to here.
+  std::optional<Offset> gap_end = {};
 };
 
 struct OffsetsOutcome {
