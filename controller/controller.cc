@@ -11,8 +11,8 @@
 #include "common/access/grpc/envelope.h"
 #include "common/access/grpc/guard.h"
 #include "common/access/security_services.h"
-#include "common/metadata/features.h"
 #include "common/metadata/records.h"
+#include "controller/decide/levels.h"
 #include "proto/node/forwarding.pb.h"
 
 namespace weir::controller {
@@ -53,7 +53,10 @@ Controller::Controller(host::Host host, quorum::QuorumLog& log, ControllerConfig
   health_ = std::make_unique<service::Health>(host_, sessions_.get(), upkeep_.get());
   observers_.list = {sessions_.get(), upkeep_.get(), stepper_.get(), internal_replication_.get(),
                      health_.get()};
-  observers_.image_changed = [this](const metadata::Image& image) { security_->Publish(image); };
+  observers_.image_changed = [this](const metadata::Image& image) {
+    security_->Publish(image);
+    CheckLevels(image);
+  };
   observers_.active_in = [this](Term term) {
     beacon_.SetActiveTerm(term);
     stop_calls_.SetActive(term > Term(0));
@@ -84,7 +87,7 @@ host::Task<Result<host::Endpoint>> Controller::Open() {
   folder_ = *folder;
   raft::VoterId self{config_.id, folder_.directory};
   std::vector<metadata::v1::FeatureRange> features;
-  for (const auto& range : metadata::SupportedFeatures()) {
+  for (const auto& range : config_.features) {
     features.push_back(metadata::ToProto(range));
   }
   birth_ = std::make_unique<quorum::Birth>(
@@ -174,6 +177,12 @@ void Controller::Begin(quorum::Birth::Found found) {
   quorum_->Start(std::move(found.remembered), std::move(found.snapshot));
   host_.network.SetServing(true);
   CompareAddress();
+}
+
+// As a leader it would write metadata without what its level does not know.
+void Controller::CheckLevels(const metadata::Image& image) {
+  const auto fits = decide::CheckLevels(image, config_.features, "this controller");
+  if (!fits) Fail({Error::Kind::kInvalid, fits.error().message});
 }
 
 // Others look for this controller where the quorum's log says, whatever it was started with.

@@ -13,6 +13,7 @@
 #include "common/access/security_config.h"
 #include "common/host/host.h"
 #include "common/identity/data_folder.h"
+#include "common/metadata/features.h"
 #include "common/whereabouts/beacon.h"
 #include "controller/quorum/birth.h"
 #include "controller/quorum/patient_log.h"
@@ -41,6 +42,7 @@ struct ControllerConfig {
   host::Endpoint listen;
   host::Endpoint advertised;
   std::string version;
+  std::vector<metadata::FeatureRange> features = metadata::SupportedFeatures();
   quorum::Compaction compaction;
   // Begin though others know that this data folder is an older copy: an operator has said so.
   bool trusts_older_copy = false;
@@ -132,6 +134,7 @@ class Controller {
   host::Methods Audited(host::Methods methods);
   void Founded(quorum::Birth::Found found);
   void Begin(quorum::Birth::Found found);
+  void CheckLevels(const metadata::Image& image);
   void CompareAddress() const;
   void Promote(const quorum::Voter& learner);
   void Fail(Error error);

@@ -209,6 +209,23 @@ TEST_P(Members, AVoterThatWasAwayForLongFetchesASnapshot) {
   EXPECT_EQ(cluster_.controller("controller-2")->machine().committed().topics.size(), 61u);
 }
 
+TEST(Levels, AControllerThatIsTooOldExits) {
+  bool is_downgraded = false;
+  ClusterShape shape{.controllers = 1};
+  shape.place_controller = [&](const std::string&, host::Host host, auto& config) {
+    if (is_downgraded) --config.features.front().max_level;
+    return host;
+  };
+  Cluster cluster(1, shape);
+  ASSERT_TRUE(cluster.Boot());
+  is_downgraded = true;
+  cluster.Kill("controller-1");
+  cluster.Restart("controller-1");
+  cluster.world().RunFor(std::chrono::seconds(5));
+  ASSERT_EQ(cluster.failures().size(), 1U);
+  EXPECT_TRUE(cluster.failures().front().contains("start a newer version"));
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, Members, testing::Range(1, 9));
 
 }  // namespace
