@@ -21,6 +21,7 @@ inline constexpr Era kLast{INT32_MAX / kEpochs - 1};
 
 // Node epochs and the marks of data folders are indexes too.
 inline Era Of(LogIndex index) { return Era(index.value() / kIndexes); }
+inline Era Of(LeaderEpoch epoch) { return Era(epoch.value() / kEpochs); }
 inline LogIndex FirstIndex(Era era) { return LogIndex(era.value() * kIndexes); }
 inline int32_t FirstEpoch(Era era) { return static_cast<int32_t>(era.value() * kEpochs); }
 

@@ -168,8 +168,8 @@ std::string Explain(const Evidence& evidence, const Plan& plan) {
          "  - Settings revert to that entry, including retention. Topics deleted since return.\n"
          "  - Users, passwords, ACLs and quotas revert too. A user deleted since can log in "
          "again.\n"
-         "  - Tiered topics take their later records back from the bucket. One that had no "
-         "uploads\n"
+         "  - Tiered topics take their later records back from the bucket. One that was not "
+         "tiered\n"
          "    yet starts at what its leader has on disk: see weir topic restore for the rest.\n"
       << "  - The in-sync replicas of " << plan.doubted
       << " partitions are unknown. In each, the replica with the\n"

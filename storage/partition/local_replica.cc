@@ -27,7 +27,8 @@ Offset LocalReplica::log_start() const {
   const metadata::RemoteLog* remote = remote_log();
   if (remote == nullptr) return log->start();
   // Records may have been deleted while the first commit was under way.
-  return leading && remote->is_empty() ? std::max(remote->start, log->start()) : remote->start;
+  const bool may_lag = leading && remote->is_empty() && !wanted.is_remote_log_recovered;
+  return may_lag ? std::max(remote->start, log->start()) : remote->start;
 }
 
 bool LocalReplica::HoldsDamaged() const {

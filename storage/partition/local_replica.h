@@ -48,6 +48,8 @@ struct PartitionState {
   Offset damaged_end = {};
   // The leader has committed that the replicas download the remote log, to turn tiering off.
   bool is_draining = false;
+  // The remote log is from before a quorum recovery, so the bucket may have records that it lacks.
+  bool is_remote_log_recovered = false;
   // Only a mirror appends to it.
   bool is_mirrored = false;
   // As in metadata::MirroredPartition.

@@ -10,6 +10,7 @@
 #include "common/records/batch_builder.h"
 #include "common/records/marker.h"
 #include "proto/admin/tiering.pb.h"
+#include "tests/cluster/quorum_recovery.h"
 #include "tests/tiering/tiering_fixture.h"
 
 namespace weir::tier {
@@ -462,6 +463,22 @@ TEST_F(GapTest, IsClosedWithTheObjectsThatNoManifestLists) {
   for (const ManifestEntry& object : ObjectsOf("events")) {
     ASSERT_TRUE(bucket_->objects().contains(KeyOf(KeysOf("events"), object)));
   }
+  EXPECT_EQ(Consume("events"), values_);
+}
+
+TEST_F(GapTest, IsClosedAfterARecoveryOfMetadataWithoutUploads) {
+  const std::string controller = cluster_.controller_names().front();
+  CreateTopic("events", {{"local.retention.bytes", "1"}}, 1);
+  AwaitActive("events");
+  const quorum::MemoryQuorumDisk older = cluster_.quorum_disk(controller);
+  values_ = Produce("events", 30);
+  ASSERT_TRUE(Await([&] { return LeaderOf("events").log()->start() > Offset(20); }));
+  for (const std::string& node : cluster_.node_names()) cluster_.PowerLoss(node);
+  cluster_.PowerLoss(controller);
+  cluster_.quorum_disk(controller) = older;
+  ASSERT_EQ(cluster::RecoverQuorumOn(cluster_, controller), "");
+  for (const std::string& node : cluster_.node_names()) cluster_.Restart(node);
+  RunFor(std::chrono::seconds(30));
   EXPECT_EQ(Consume("events"), values_);
 }
 

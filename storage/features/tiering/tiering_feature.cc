@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/era/era.h"
 #include "storage/features/tiering/access_rules.h"
 #include "storage/features/tiering/admin/node_service.h"
 #include "storage/features/tiering/admin/tiering_service.h"
@@ -25,6 +26,8 @@ void AddRootTo(partition::PartitionState& state) {
   const auto root = DecodeRoot(state.remote_log->root);
   if (!root) return;
   state.is_draining = root->is_draining;
+  state.is_remote_log_recovered =
+      era::Of(root->floor.epoch) < era::Of(state.assignment.leader_epoch);
   if (root->damaged.empty()) return;
   state.damaged_start = root->damaged.front().start;
   state.damaged_end = root->damaged.back().end;

@@ -250,11 +250,12 @@ void PartitionUploader::Advance(const LocalLog& log) {
   backlog_.DropBelow(remote.end);
   DateInheritedRecords();
   Offset start = std::max({AllowedStart(), remote.start, given_up_end_});
-  const bool has_gap = policy_->is_enabled && !remote.is_empty() && remote.end < log.start;
+  const bool has_gap = policy_->is_enabled && remote.end < log.start && MayLackUploads();
   if (services_.ban || (!policy_->uploads && !has_gap)) DropUploads();
   if (!MustDeactivate()) {
     const std::optional<WallTime> now = services_.env.clock.AgreedNow();
-    const ExpiryPlan expiry = PlanExpiry(policy_->retention, remote, editor_.root(), log, now);
+    ExpiryPlan expiry = PlanExpiry(policy_->retention, remote, editor_.root(), log, now);
+    if (has_gap && remote.is_empty()) expiry.start = remote.start;
     if (expiry.expires_in) WakeAt(services_.Now() + std::min(*expiry.expires_in, kReviewInterval));
     if (!now && policy_->retention.ms && remote.start < log.high_watermark) {
       WakeAt(services_.Now() + kPollInterval);
@@ -266,6 +267,12 @@ void PartitionUploader::Advance(const LocalLog& log) {
   }
   StartCommit(log, start);
   ReleaseMemoryWhenIdle();
+}
+
+// Otherwise the local log begins later because records were deleted during the first commit.
+bool PartitionUploader::MayLackUploads() const {
+  return !editor_.remote().is_empty() ||
+         services_.Leader(id_, epoch_)->state().is_remote_log_recovered;
 }
 
 void PartitionUploader::WriteToBucket(const LocalLog& log, const ExpiryPlan& expiry, bool has_gap) {

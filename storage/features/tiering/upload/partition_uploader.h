@@ -60,6 +60,7 @@ class PartitionUploader {
   void WakeAt(Instant at);
   void Run();
   void Advance(const LocalLog& log);
+  bool MayLackUploads() const;
   void WriteToBucket(const LocalLog& log, const ExpiryPlan& expiry, bool has_gap);
   void DateInheritedRecords();
   void DropUploads();
