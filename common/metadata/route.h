@@ -49,6 +49,8 @@ struct Route {
   // from its start.
   TopicId source_id;
   std::vector<Offset> start_offsets;
+  // The leader epochs in which the source had reached them. Empty: unknown.
+  std::vector<LeaderEpoch> start_epochs = {};
   std::vector<RouteRule> rules;
   // For records whose value is not JSON. Empty: they are only counted.
   std::string invalid_target;

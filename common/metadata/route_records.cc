@@ -50,6 +50,7 @@ v1::Record ToRecord(const Route& route) {
   if (route.pattern_version > 1) out.set_pattern_version(route.pattern_version);
   for (const RouteSkip& skip : route.skips) *out.add_skips() = ToRecord(skip);
   for (ProducerId id : route.inherited_producers) out.add_inherited_producers(id.value());
+  for (LeaderEpoch epoch : route.start_epochs) out.add_start_epochs(epoch.value());
   out.set_inherited_target_partitions(route.inherited_target_partitions);
   return record;
 }
@@ -77,6 +78,7 @@ Route FromRecord(const v1::RouteRecord& record) {
   for (const auto& rule : record.rules()) route.rules.push_back({rule.pattern(), rule.target()});
   for (const auto& skip : record.skips()) route.skips.push_back(FromRecord(skip));
   for (int64_t id : record.inherited_producers()) route.inherited_producers.emplace_back(id);
+  for (int32_t epoch : record.start_epochs()) route.start_epochs.emplace_back(epoch);
   route.inherited_target_partitions = record.inherited_target_partitions();
   return route;
 }

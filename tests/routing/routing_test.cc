@@ -161,6 +161,34 @@ TEST_F(RoutingTest, RoutesNewRecordsWhenTheSourceLosesThoseBeforeItsStart) {
   EXPECT_THAT(RouteAfterLossBeforeItsStart(), testing::Contains("new"));
 }
 
+TEST_F(RoutingTest, RoutesNewRecordsWhenTheSourceLosesOthersBeforeItsFirstCheckpoint) {
+  CreateTopic("early");
+  CreateRoute("early");
+  AwaitCaughtUp("early");
+  Change("Routes/DeleteRoute", Named<admin::v1::DeleteRouteRequest>("routes/early"));
+  Configure("topics/events", {{"min.insync.replicas", "1"}});
+  Configure("topics/copies", {{"min.insync.replicas", "1"}});
+  Configure("topics/events", {{"unclean.leader.election.enable", "true"}});
+  // No checkpoint can be stored while a node is down.
+  Configure("topics/__consumer_offsets", {{"min.insync.replicas", "3"}});
+  const std::string leader = NameOf(RecordOf("events").leader);
+  std::vector<std::string> followers = cluster_.node_names();
+  std::erase(followers, leader);
+  for (const std::string& node : followers) cluster_.Kill(node);
+  cluster_.world().RunFor(seconds(5));
+  Produce({"lost", "lost"});
+  auto request = RouteTo("copies");
+  request.set_from_beginning(false);
+  Change("Routes/CreateRoute", request);
+  cluster_.Kill(leader);
+  for (const std::string& node : followers) cluster_.Restart(node);
+  cluster_.world().RunFor(seconds(10));
+  Produce({"1", "2", "3"});
+  cluster_.Restart(leader);
+  AwaitCaughtUp();
+  EXPECT_THAT(Read(), ElementsAre("1", "2", "3"));
+}
+
 TEST_F(RoutingTest, RoutesAndTestsAllJsonWithEventBridgesPatterns) {
   const Values events = {R"({"a": {"b": 1}, "note": "\ud83d"})", R"({"a.b": 1, "n": 1e999})"};
   EXPECT_EQ(RouteWithPattern(R"({"value": {"a.b": [1]}})", events), events);

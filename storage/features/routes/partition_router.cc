@@ -95,7 +95,9 @@ bool PartitionRouter::TakeOverFrom(const Versioned& loaded, partition::Partition
     const auto restores =
         static_cast<uint32_t>(assignment_.shard.peers->image().bucket.restore_count);
     checkpoint_.set_generation(restores * kGenerationsPerRestore);
-    checkpoint_.set_leader_epoch(assignment_.epoch.value());
+    if (LeaderEpoch(first_.leader_epoch()) == kNoLeaderEpoch) {
+      checkpoint_.set_leader_epoch(assignment_.epoch.value());
+    }
   }
   const auto writer = source.offsets().EndOf(LeaderEpoch(checkpoint_.leader_epoch()));
   if (!writer && source.leads()) return false;

@@ -61,6 +61,15 @@ Call<std::vector<Offset>> FindEnds(const storage::InternalClient& client,
   co_return ends;
 }
 
+std::vector<LeaderEpoch> LeaderEpochsOf(const metadata::Image& image, const TopicId& topic) {
+  std::vector<LeaderEpoch> epochs;
+  if (!metadata::HasRecoveryLevel(image)) return epochs;
+  image.ForEachPartition(topic, [&](const PartitionId&, const metadata::Partition& partition) {
+    epochs.push_back(partition.leader_epoch);
+  });
+  return epochs;
+}
+
 // The log start offset of each partition, so that what was deleted earlier does not count as
 // expired. 0 for one without a leader.
 host::Task<std::vector<Offset>> FindStarts(const storage::InternalClient& client,
@@ -203,6 +212,8 @@ Call<v1::CreateRouteResponse> CreateRoute(RouteDirectory routes, host::Caller ca
   const auto source = routes.client().Select("topics/" + request.source(), {});
   if (source) route.source_id = source->topic;
   if (source && !request.from_beginning()) {
+    // Taken first, they are no later than the epochs of the leaders that respond.
+    route.start_epochs = LeaderEpochsOf(routes.client().image(), source->topic);
     auto ends = co_await FindEnds(routes.client(), *source);
     if (!ends) co_return std::unexpected(ends.error());
     route.start_offsets = *std::move(ends);

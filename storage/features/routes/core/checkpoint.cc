@@ -60,9 +60,11 @@ void AddCounts(const Counts& more, Counts& sum) {
 
 Checkpoint FirstCheckpoint(const metadata::Route& route, const PartitionId& source) {
   Checkpoint first;
+  first.set_leader_epoch(kNoLeaderEpoch.value());
   if (source.topic != route.source_id) return first;
   const auto index = static_cast<size_t>(source.index.value());
   if (index < route.start_offsets.size()) first.set_position(route.start_offsets[index].value());
+  if (index < route.start_epochs.size()) first.set_leader_epoch(route.start_epochs[index].value());
   if (index < route.inherited_producers.size() && route.inherited_producers[index] != kNoProducer) {
     first.set_inherited_producer(route.inherited_producers[index].value());
   }

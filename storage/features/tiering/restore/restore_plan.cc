@@ -135,6 +135,7 @@ metadata::Route RestoredRoute(const Backup& backup, const metadata::Route& old,
   metadata::Route route = old;
   route.owner.user_created_at = OwnerCreatedAt(old.owner, backup.image, cluster);
   route.start_offsets.clear();
+  route.start_epochs.clear();
   route.inherited_producers.clear();
   route.inherited_target_partitions = 0;
   const metadata::Topic* source = backup.image.TopicNamed(old.source);
