@@ -135,6 +135,25 @@ class QueueGuarantees : public QueuesApi {
     return *count;
   }
 
+  // Its topic has two replicas. What `meanwhile` writes to partition 0 is lost.
+  void ElectUncleanly(const std::string& topic, const std::function<void()>& meanwhile) {
+    ConfigureTopic(topic, "unclean.leader.election.enable", "true");
+    const metadata::Partition before =
+        *image().partitions.Find({TopicNamed(topic), PartitionIndex(0)});
+    const std::string leader = LeaderOf(topic, 0);
+    const std::string follower = cluster_.NodeName(before.replicas.back().node.value());
+    node_ = cluster_.NodeName(6 - before.leader.value() - before.replicas.back().node.value());
+    cluster_.Kill(follower);
+    Pass(seconds(5));
+    meanwhile();
+    cluster_.Kill(leader);
+    cluster_.Restart(follower);
+    Pass(seconds(5));
+    cluster_.Restart(leader);
+    ASSERT_TRUE(cluster_.RunUntilHealthy(seconds(60)));
+    Pass(seconds(5));
+  }
+
   void FailOver(int partition) {
     const std::string leader = LeaderOf(topic_, partition);
     cluster_.Kill(leader);
@@ -192,6 +211,22 @@ TEST_F(QueueGuarantees, WritesDeadLettersAfterAFailoverWithoutAFetch) {
   ConfigureTopic("dlq.orders", "errors.deadletterqueue.group.enable", "true");
   EXPECT_EQ(Get().backlog().dead_letter_count(), 1);
   EXPECT_EQ(Get().backlog().depth(), 0);
+}
+
+TEST_F(QueueGuarantees, RedrivesDeadLettersAtOffsetsThatAreUsedAgain) {
+  CreateTopic("dlq.short", 1, 2);
+  ConfigureTopic("dlq.short", "errors.deadletterqueue.group.enable", "true");
+  Configure("errors.deadletterqueue.topic.name", "dlq.short");
+  topic_ = "orders";
+  ReceiveAll();
+  ElectUncleanly("dlq.short", [this] {
+    Produce(0, "a");
+    RejectAll();
+    EXPECT_EQ(Redrive().redriven_count(), 1);
+  });
+  RejectAll();
+  EXPECT_EQ(Redrive().redriven_count(), 1);
+  EXPECT_EQ(Redrive().redriven_count(), 0);
 }
 
 TEST_F(QueueGuarantees, WritesOneCopyAfterTimeOuts) {

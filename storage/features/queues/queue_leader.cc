@@ -269,13 +269,21 @@ host::Task<Answer<node::v1::ReadDeadLettersResponse>> QueueLeader::ReadDeadLette
                                      .max_bytes = kDeadLetterReadBytes,
                                      .max_wait = coordinator::Peers::kPatience,
                                      .rack = {}};
+  node::v1::ReadDeadLettersResponse response;
+  if (request.has_ended_epoch()) {
+    const auto end = co_await host::Await<partition::LeaderOffsets::EpochEndAnswer>([&](auto done) {
+      records_->EndOf({}, command.partition, LeaderEpoch(request.ended_epoch()), std::move(done));
+    });
+    if (!end) co_return std::unexpected(end.error());
+    response.set_next_offset(*end ? (*end)->end.value() : request.offset());
+    co_return response;
+  }
   const storage::LeaderRecords leader(host_.strand, *records_);
   const auto fetched = co_await leader.Fetch(command);
   if (!fetched) co_return std::unexpected(fetched.error());
   if (fetched->next <= command.offset) {
     co_return Refuse(ErrorCode::kRequestTimedOut, "the leader could not read in time; try again");
   }
-  node::v1::ReadDeadLettersResponse response;
   response.set_records(Join(fetched->records).ToString());
   response.set_next_offset(fetched->next.value());
   co_return response;

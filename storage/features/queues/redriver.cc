@@ -12,6 +12,7 @@
 
 #include "common/base/planted_bug.h"
 #include "common/metadata/topic_config.h"
+#include "common/records/batch.h"
 #include "storage/broker/replicas/partition_state.h"
 #include "storage/coordinator/log_ranges.h"
 #include "storage/features/queues/calls.h"
@@ -39,6 +40,13 @@ RedriveRules RulesOf(const metadata::Image& image, const node::v1::NodeRedriveRe
                           storage::BatchBytesMaxOf(metadata::TopicConfigOf(image, *id))};
   }
   return rules;
+}
+
+LeaderEpoch LastEpochIn(const Bytes& batches) {
+  LeaderEpoch epoch = kNoLeaderEpoch;
+  records::BatchRun run(batches, records::BatchRun::Check::kHeaders);
+  while (const auto batch = run.Next().value_or(std::nullopt)) epoch = batch->header.leader_epoch;
+  return epoch;
 }
 
 // The checks of a leader whose partition is in the state `target`. They may decompress the batch.
@@ -152,9 +160,29 @@ class Redriver::Call {
     std::map<int32_t, int64_t> positions;
     for (const coordinator::group::FetchedOffset& each : *fetched) {
       if (each.partition.topic != dead_letters_.name) continue;
-      positions[each.partition.index] = each.committed.offset.value();
+      const auto position = co_await ValidPosition(IdOf(each.partition.index), each.committed);
+      if (!position) co_return std::unexpected(position.error());
+      positions[each.partition.index] = *position;
     }
     co_return positions;
+  }
+
+  // After an unclean election, new dead letters can have offsets below the stored position.
+  host::Task<Answer<int64_t>> ValidPosition(PartitionId id, coordinator::group::Committed stored) {
+    const metadata::Partition* record = client_.image().partitions.Find(id);
+    if (record == nullptr || stored.leader_epoch == kNoLeaderEpoch ||
+        stored.leader_epoch >= record->leader_epoch) {
+      co_return stored.offset.value();
+    }
+    node::v1::ReadDeadLettersRequest request;
+    partition::PutId(id, &request);
+    request.set_offset(stored.offset.value());
+    request.set_ended_epoch(stored.leader_epoch.value());
+    const auto end = co_await client_.Ask(record->leader, node::v1::NodeQueues::kReadDeadLetters,
+                                          request, coordinator::Peers::kPatience);
+    if (!end)
+      co_return PartitionFailure(PlaceOf(dead_letters_.name, id.index.value()), end.error());
+    co_return std::min(stored.offset.value(), end->next_offset());
   }
 
   host::Task<Answer<void>> Commit(coordinator::group::Commit commit) {
@@ -191,6 +219,7 @@ class Redriver::Call {
     coordinator::group::Commit commit;
     commit.offsets.push_back({{dead_letters_.name, range.partition()}, {}});
     commit.offsets.back().second.offset = Offset(range.next_offset());
+    commit.offsets.back().second.leader_epoch = read_epoch_;
     commit.offsets.back().second.topic = dead_letters_.id;
     const Answer<void> stored = co_await Commit(std::move(commit));
     if (stored) co_return outcome;
@@ -212,7 +241,10 @@ class Redriver::Call {
   }
 
   host::Task<Answer<std::vector<RedriveStep>>> ReadSteps(const RedriveRange& range) {
-    if (const Unsettled* earlier = FindUnsettled(range)) co_return std::vector(1, earlier->step);
+    if (const Unsettled* earlier = FindUnsettled(range)) {
+      read_epoch_ = earlier->epoch;
+      co_return std::vector(1, earlier->step);
+    }
     node::v1::ReadDeadLettersRequest request;
     partition::PutId(IdOf(range.partition()), &request);
     request.set_offset(range.next_offset());
@@ -224,6 +256,7 @@ class Redriver::Call {
     }
     response_.set_read_bytes(response_.read_bytes() + std::ssize(read->records()));
     const Bytes batches = Bytes::FromString(std::move(*read->mutable_records()));
+    read_epoch_ = LastEpochIn(batches);
     const Offset end(std::min(read->next_offset(), range.end_offset()));
     auto steps = co_await host::Computed(client_.host().work, [&] {
       return PlanRedrive(rules_, batches, Offset(range.next_offset()), end, records_left_);
@@ -253,7 +286,8 @@ class Redriver::Call {
       const Answer<Bytes> batch = co_await producer_.Identify(client_, step.batch);
       if (!batch) co_return std::unexpected(batch.error());
       step.batch = *batch;
-      (*unsettled_)[request_.group_id()] = {IdOf(range.partition()), range.next_offset(), step};
+      (*unsettled_)[request_.group_id()] = {IdOf(range.partition()), range.next_offset(),
+                                            read_epoch_, step};
     }
     const auto appended = co_await client_.Produce(*step.destination, step.batch);
     if (appended || !storage::IdempotentProducer::IsWorthRepeating(appended.error().code)) {
@@ -295,6 +329,8 @@ class Redriver::Call {
   const std::string position_group_;
   const RedriveRules rules_;
   int64_t records_left_;
+  // Of the last batch that was read.
+  LeaderEpoch read_epoch_ = kNoLeaderEpoch;
   Instant deadline_;
   bool has_advanced_ = false;
   node::v1::NodeRedriveResponse response_;

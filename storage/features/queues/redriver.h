@@ -36,6 +36,7 @@ class Redriver {
   struct Unsettled {
     PartitionId source;
     int64_t from = 0;
+    LeaderEpoch epoch;
     RedriveStep step;
   };
   using UnsettledByQueue = std::map<std::string, Unsettled>;
