@@ -229,6 +229,17 @@ TEST_F(QueueGuarantees, RedrivesDeadLettersAtOffsetsThatAreUsedAgain) {
   EXPECT_EQ(Redrive().redriven_count(), 0);
 }
 
+TEST_F(QueueGuarantees, HasItsDepthAfterAnUncleanElectionWithoutAFetch) {
+  CreateTopic("jobs", 1, 2);
+  ReceiveAll();
+  ElectUncleanly("jobs", [this] {
+    Produce(0, "lost");
+    AcknowledgeAll("accept", ReceiveAll());
+  });
+  Produce(0, "new");
+  EXPECT_EQ(Get().backlog().depth(), 1);
+}
+
 TEST_F(QueueGuarantees, WritesOneCopyAfterTimeOuts) {
   const auto log_end = [&](const std::string& topic) {
     const PartitionId id{TopicNamed(topic), PartitionIndex(0)};

@@ -22,11 +22,10 @@ std::set<TopicId> FetchedTopicsOf(const coordinator::share::GroupState& state) {
   return topics;
 }
 
-// The summary does not tell dead letters from records that are available.
-bool MayHaveUnattendedDeadLetters(const coordinator::share::Checkpoint& checkpoint,
-                                  const metadata::Partition& partition) {
-  return checkpoint.progress->unfinished_count > checkpoint.progress->delayed_count &&
-         checkpoint.writer.leader_epoch < partition.leader_epoch;
+// A new leader may have dead letters to write, or lack records below the stored frontier.
+bool HasNewLeader(const coordinator::share::Checkpoint& checkpoint,
+                  const metadata::Partition& partition) {
+  return !checkpoint.is_reset && checkpoint.writer.leader_epoch < partition.leader_epoch;
 }
 
 void AddWake(const std::string& group, const PartitionId& id,
@@ -47,8 +46,7 @@ void PlanWakesOf(const metadata::Image& image, const StoredQueue& queue, WakePla
     if (partition == nullptr || partition->leader == kNoNode) continue;
     const auto& checkpoint = coordinator::At(queue.state.partitions, each.id).checkpoint;
     const bool is_due = each.progress
-                            ? !config.dead_letter_topic.empty() &&
-                                  MayHaveUnattendedDeadLetters(*checkpoint, *partition)
+                            ? HasNewLeader(*checkpoint, *partition)
                             : may_skip && (each.is_added || fetched.contains(each.id.topic));
     if (is_due) AddWake(queue.group, each.id, plan[partition->leader]);
   }
