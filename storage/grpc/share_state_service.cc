@@ -38,6 +38,7 @@ void LoadShareState(coordinator::Desk* desk, const host::Caller&,
       page->set_records(std::move(records));
     }
     response.set_next_page(state->next_page);
+    response.set_begins_topic(state->begins_topic);
     respond(host::CallStatus::Ok(), std::move(response));
   };
   desk->Ask(request.writer().group_id(), load, std::move(done));
@@ -52,6 +53,9 @@ void WriteShareState(coordinator::Desk* desk, const host::Caller&,
   if (request.has_summary()) write.progress = coordinator::ShareProgressOf(request.summary());
   for (node::v1::SharePage& page : *request.mutable_pages()) {
     write.pages.push_back({page.index(), std::move(*page.mutable_records())});
+  }
+  for (const auto& [index, start] : request.other_starts()) {
+    write.other_starts.emplace(PartitionIndex(index), Offset(start));
   }
   desk->Ask(request.writer().group_id(), std::move(write),
             [respond = std::move(respond)](const Answer<coordinator::Done>& written) mutable {

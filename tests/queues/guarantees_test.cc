@@ -196,8 +196,16 @@ TEST_F(QueueGuarantees, DeliversWhatIsProducedToARecreatedTopicBeforeItsFirstFet
 TEST_F(QueueGuarantees, BeginsAllPartitionsOfATopicWithTheFirst) {
   Configure("share.auto.offset.reset", "latest");
   Produce(1, "old");
-  for (int i = 0; i < 5; ++i) Fetch({IdOf(0)});
-  Pass(seconds(3));
+  const auto waiting =
+      SharesOf(LeaderOf(topic_, 0))
+          .Fetch(
+              {{queue_, "m"}, {IdOf(0)}, {500, 0, 1 << 20}, seconds(20), false, true},
+              [](const auto&) {}, nullptr);
+  const auto has_begun = [this] {
+    const auto queue = Call<v1::GetQueueRequest, v1::Queue>("Queues/GetQueue", Named(""));
+    return queue && !queue->partitions().empty() && queue->partitions(0).start_offset() >= 0;
+  };
+  for (int i = 0; i < 1000 && !has_begun(); ++i) Pass(std::chrono::milliseconds(10));
   Produce(1, "a");
   EXPECT_EQ(Get().backlog().depth(), 1);
   EXPECT_EQ(Outline(ReceiveAll()), Strings{"a#1"});

@@ -5,6 +5,7 @@
 
 #include <concepts>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -40,6 +41,7 @@ struct LoadedState {
   std::optional<Progress> progress;
   std::vector<Page> pages;
   int64_t next_page = 0;
+  bool begins_topic = false;
 };
 struct LoadState {
   using Outcome = LoadedState;
@@ -55,6 +57,7 @@ struct WriteState {
   int64_t sequence = 0;
   std::optional<Progress> progress;
   std::vector<Page> pages;
+  std::map<PartitionIndex, Offset> other_starts = {};
 };
 
 struct PartitionProgress {

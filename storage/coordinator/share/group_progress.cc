@@ -94,12 +94,14 @@ Answer<void> GroupProgress::TakeOver(const PartitionId& partition, const Writer&
 }
 
 Answer<LoadedState> GroupProgress::Run(const LoadState& load) {
+  const metadata::Topic* topic = turn_.image.topics.Find(load.partition.topic);
+  const bool begins_topic = topic != nullptr && !ReadsTopic(stored_, *topic);
   const Answer<void> is_writer = load.first_page > 0 ? CheckWriter(load.partition, load.writer)
                                                      : TakeOver(load.partition, load.writer);
   if (!is_writer) return std::unexpected(is_writer.error());
   // The load itself may have begun the partition.
   const PartitionState& state = At(At(turn_.state().shares, id_).partitions, load.partition);
-  LoadedState loaded{state.checkpoint->progress};
+  LoadedState loaded{.progress = state.checkpoint->progress, .begins_topic = begins_topic};
   const auto& pages = state.pages;
   size_t bytes = 0;
   auto page = pages.LowerBound(load.first_page);
@@ -124,6 +126,11 @@ Answer<Done> GroupProgress::Run(const WriteState& write) {
   }
   for (const auto& [index, records] : write.pages) {
     turn_.Write(PageRecord(id_, write.partition, index, records));
+  }
+  for (const auto& [index, start] : write.other_starts) {
+    const PartitionId other{write.partition.topic, index};
+    const PartitionState& state = At(stored_.partitions, other);
+    if (state.checkpoint && !IsInUse(state) && start >= Offset(0)) Reset(other, start);
   }
   // A mere check writes this too, because a coordinator that was replaced cannot commit it.
   turn_.Write(CheckpointRecord(id_, write.partition, &checkpoint));

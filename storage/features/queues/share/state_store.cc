@@ -5,9 +5,11 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 #include <utility>
 
 #include "common/edge/methods.h"
+#include "storage/coordinator/log_ranges.h"
 #include "storage/partition/proto_ids.h"
 
 namespace weir::share {
@@ -17,6 +19,7 @@ namespace {
 constexpr Duration kOpenPause = std::chrono::milliseconds(5);
 constexpr Duration kBucketPause = std::chrono::milliseconds(100);
 constexpr Duration kMemoryPause = std::chrono::milliseconds(200);
+constexpr Duration kEndsWait = std::chrono::milliseconds(500);
 // A few thousand runs, so that a large state does not stall the event loop.
 constexpr size_t kRestoreBytesPerTurn = 16 << 10;
 // A busy queue writes more often than this, and a failover takes longer.
@@ -111,6 +114,7 @@ void StateStore::Loaded(const Answer<Bytes>& bytes, bool is_first) {
   }
   count_awaiting_memory_.reset();
   if (is_first) lease_end_ = last_sent_at_ + kLease;
+  if (is_first) begins_topic_ = response.begins_topic();
   if (is_first && response.has_summary()) {
     earlier_lease_end_ = tenure_.environment.host.clock.Now() + kLeaseWait;
     const node::v1::ShareSummary& summary = response.summary();
@@ -175,7 +179,8 @@ void StateStore::ChooseStart(partition::Partition& partition) {
   if (!offsets) return retry_open_.Set(tenure_.environment.host.clock.Now() + kOpenPause);
   const metadata::OffsetReset& reset = tenure_.config.offset_reset;
   if (reset.kind == metadata::OffsetReset::Kind::kEarliest) return StartAt(offsets->log_start);
-  if (reset.kind == metadata::OffsetReset::Kind::kLatest) return StartAt(offsets->high_watermark);
+  if (reset.kind == metadata::OffsetReset::Kind::kLatest)
+    return StartAtEnd(offsets->high_watermark);
   const int64_t age_ms = std::chrono::duration_cast<std::chrono::milliseconds>(reset.age).count();
   const WallTime since{std::max<int64_t>(0, tenure_.environment.now().wall.ms - age_ms)};
   auto found =
@@ -184,6 +189,25 @@ void StateStore::ChooseStart(partition::Partition& partition) {
         StartAt(*first ? (*first)->offset : end);
       };
   partition.offsets().ForTime(since, lifetime_.Bind(found));
+}
+
+// Otherwise a record could be skipped although an earlier one of another partition is delivered.
+void StateStore::StartAtEnd(Offset end) {
+  std::set<PartitionId> others;
+  if (begins_topic_) {
+    tenure_.environment.image().ForEachPartition(
+        tenure_.key.partition.topic,
+        [&](const PartitionId& id, const auto&) { others.insert(id); });
+    others.erase(tenure_.key.partition);
+  }
+  if (others.empty()) return StartAt(end);
+  using Ranges = std::map<PartitionId, metrics::LogRange>;
+  host::Spawn<Ranges>(
+      coordinator::FindLogRanges(&tenure_.environment.peers, std::move(others), -1, kEndsWait),
+      lifetime_.Bind([this, end](const Ranges& ranges) {
+        for (const auto& [id, range] : ranges) other_starts_[id.index] = range.high_watermark;
+        StartAt(end);
+      }));
 }
 
 void StateStore::StartAt(Offset start) {
@@ -202,6 +226,9 @@ void StateStore::Write() {
   PutWriter(request.mutable_writer());
   request.set_sequence((++sent_).value());
   last_sent_at_ = tenure_.environment.host.clock.Now();
+  for (const auto& [index, start] : std::exchange(other_starts_, {})) {
+    (*request.mutable_other_starts())[index.value()] = start.value();
+  }
   Version version = state_->durable();
   if (state_->is_dirty()) {
     StateWrite write = state_->TakeWrite();

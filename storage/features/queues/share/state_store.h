@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 
 #include "common/host/deadline_timer.h"
@@ -60,6 +61,7 @@ class StateStore {
   void Restore(node::v1::LoadShareStateResponse response, int next);
   void Open();
   void ChooseStart(partition::Partition& partition);
+  void StartAtEnd(Offset end);
   void StartAt(Offset start);
   // Nothing while the bucket has the answer, and has not sent it.
   std::optional<Offset> TrustedEnd(partition::Partition& partition) const;
@@ -75,6 +77,9 @@ class StateStore {
   std::optional<SharePartition> state_;
   // The leader epoch in which the log is known to have reached the frontier.
   std::optional<LeaderEpoch> frontier_epoch_;
+  // It is the first partition of its topic that the group loads, so it chooses the others' starts.
+  bool begins_topic_ = false;
+  std::map<PartitionIndex, Offset> other_starts_;
   bool is_open_ = false;
   std::optional<Refusal> failure_;
   Sequence requested_;
