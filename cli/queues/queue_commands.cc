@@ -113,6 +113,9 @@ Json SheetOf(const Common& common, const admin::Queue& queue) {
     sheet["awaiting_dead_letter"] = backlog.awaiting_dead_letter();
     sheet["dead_letter_error"] = TextOrNull(backlog.dead_letter_error());
   }
+  if (common.for_programs() || backlog.expired_count() > 0) {
+    sheet["expired"] = backlog.expired_count();
+  }
   if (common.for_programs() || backlog.bad_header_count() > 0) {
     sheet["bad_delay_headers"] = backlog.bad_header_count();
     sheet["bad_header_error"] = TextOrNull(backlog.bad_header_error());

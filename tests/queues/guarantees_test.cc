@@ -248,6 +248,21 @@ TEST_F(QueueGuarantees, HasItsDepthAfterAnUncleanElectionWithoutAFetch) {
   EXPECT_EQ(Get().backlog().depth(), 1);
 }
 
+TEST_F(QueueGuarantees, CountsTheUnfinishedRecordsThatAreDeleted) {
+  Produce(0, "accepted");
+  AcknowledgeAll("accept", ReceiveAll());
+  Produce(0, "released");
+  AcknowledgeAll("release", ReceiveAll());
+  Produce(0, "unread");
+  Ok(Call<v1::TrimRecordsRequest, v1::TrimRecordsResponse>("Records/TrimRecords",
+                                                           "name: 'topics/orders' end: true"));
+  EXPECT_EQ(Get().backlog().expired_count(), 2);
+  EXPECT_TRUE(ReceiveAll().empty());
+  FailOver(0);
+  EXPECT_EQ(Get().backlog().expired_count(), 2);
+  EXPECT_EQ(Get().backlog().depth(), 0);
+}
+
 TEST_F(QueueGuarantees, WritesOneCopyAfterTimeOuts) {
   const auto log_end = [&](const std::string& topic) {
     const PartitionId id{TopicNamed(topic), PartitionIndex(0)};

@@ -123,6 +123,7 @@ Answer<Done> GroupProgress::Run(const WriteState& write) {
     if (is_repeated && !PLANTED_BUG("share state: a late write is applied")) return Done{};
     checkpoint.sequence = write.sequence;
     checkpoint.progress = write.progress;
+    if (!metadata::HasRecoveryLevel(turn_.image)) checkpoint.progress->expired_count = 0;
   }
   for (const auto& [index, records] : write.pages) {
     turn_.Write(PageRecord(id_, write.partition, index, records));
@@ -162,12 +163,15 @@ void GroupProgress::Reset(const PartitionId& partition, std::optional<Offset> st
                           std::optional<WallTime> mirrored_at) {
   // The writer stays, so that its delayed loads and those of its predecessors are still refused.
   Checkpoint checkpoint = CheckpointOf(partition);
-  const int64_t dead_letters = checkpoint.progress.value_or(Progress{}).dead_letter_count;
+  const Progress before = checkpoint.progress.value_or(Progress{});
   checkpoint.is_reset = true;
   checkpoint.mirrored_at = mirrored_at;
   checkpoint.claimed_at = start && !mirrored_at ? ClaimTime(partition) : std::nullopt;
   checkpoint.progress = start.transform([&](Offset offset) {
-    return Progress{.start_offset = offset, .frontier = offset, .dead_letter_count = dead_letters};
+    return Progress{.start_offset = offset,
+                    .frontier = offset,
+                    .dead_letter_count = before.dead_letter_count,
+                    .expired_count = before.expired_count};
   });
   turn_.Write(CheckpointRecord(id_, partition, &checkpoint));
 }

@@ -51,7 +51,8 @@ std::optional<Checkpoint> CheckpointIn(std::string_view value) {
   if (const auto& stored = read->progress) {
     checkpoint.progress = {Offset(stored->start_offset), Offset(stored->frontier),
                            stored->unfinished_count,     stored->delayed_count,
-                           stored->dead_letter_count,    LeaderEpoch(stored->leader_epoch)};
+                           stored->dead_letter_count,    LeaderEpoch(stored->leader_epoch),
+                           read->expired_count};
   }
   return checkpoint;
 }
@@ -160,6 +161,7 @@ Record CheckpointRecord(std::string_view id, const PartitionId& partition,
         CheckpointValue::Progress{progress->start_offset.value(), progress->frontier.value(),
                                   progress->unfinished_count,     progress->delayed_count,
                                   progress->dead_letter_count,    progress->leader_epoch.value()};
+    value.expired_count = progress->expired_count;
   }
   record.value = ValueBytes(0, value);
   return record;

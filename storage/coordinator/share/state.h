@@ -42,6 +42,7 @@ struct Progress {
   int64_t delayed_count = 0;
   int64_t dead_letter_count = 0;
   LeaderEpoch leader_epoch = kNoLeaderEpoch;
+  int64_t expired_count = 0;
   bool operator==(const Progress&) const = default;
 
   // The records that are neither finished nor deleted. It is an upper bound while retention has
@@ -50,6 +51,10 @@ struct Progress {
     const int64_t retained = std::max<int64_t>(frontier.value() - log_start.value(), 0);
     const int64_t unread = high_watermark.value() - std::max(frontier, log_start).value();
     return std::min(unfinished_count, retained) + std::max<int64_t>(unread, 0);
+  }
+  // The deleted records that `expired_count` lacks. It is a lower bound where Lag is an upper one.
+  int64_t Expired(Offset log_start) const {
+    return std::max<int64_t>(unfinished_count + (log_start - frontier), 0);
   }
 };
 

@@ -28,8 +28,8 @@ Answer<void> CheckPartition(const metadata::Image& image, const PartitionId& par
 
 bool IsConsistent(const Progress& progress) {
   return Offset(0) <= progress.start_offset && progress.start_offset <= progress.frontier &&
-         std::min(
-             {progress.unfinished_count, progress.delayed_count, progress.dead_letter_count}) >= 0;
+         std::min({progress.unfinished_count, progress.delayed_count, progress.dead_letter_count,
+                   progress.expired_count}) >= 0;
 }
 
 Refusal AsFenced(Refusal not_found) {

@@ -32,6 +32,9 @@ void PutBacklog(Sheet& sheet, const admin::v1::Backlog& backlog, const Labels& l
               backlog.delayed(), labels);
   sheet.Counter("weir_queue_dead_letters_total", "Records that were written as dead letters.",
                 backlog.dead_letter_count(), labels);
+  sheet.Gauge("weir_queue_expired_records",
+              "Records that retention or a trim has deleted before the queue had finished them.",
+              backlog.expired_count(), labels);
   sheet.Gauge("weir_queue_dead_letters_failing",
               "1 while dead letters cannot be written; weir queue describe says why.",
               !backlog.dead_letter_error().empty(), labels);

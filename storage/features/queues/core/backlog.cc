@@ -88,6 +88,7 @@ admin::v1::Backlog BacklogOf(const StoredQueue& queue, const StoredPartition& pa
     backlog.set_delayed(stored.delayed_count);
   }
   backlog.set_dead_letter_count(stored.dead_letter_count);
+  backlog.set_expired_count(stored.expired_count);
   const auto found = reports.ranges.find(partition.id);
   if (found == reports.ranges.end()) {
     backlog.set_depth(kUnknown);
@@ -95,8 +96,10 @@ admin::v1::Backlog BacklogOf(const StoredQueue& queue, const StoredPartition& pa
     return backlog;
   }
   const LeaderReports::Range& range = found->second;
-  backlog.set_depth(
-      EffectiveProgress(queue, partition, range).Lag(range.log_start, range.high_watermark));
+  const Progress progress = EffectiveProgress(queue, partition, range);
+  backlog.set_depth(progress.Lag(range.log_start, range.high_watermark));
+  // No leader counts while the queue has no consumers.
+  backlog.set_expired_count(stored.expired_count + progress.Expired(range.log_start));
   // Retention may have deleted delayed records, and the figures were not read at one moment.
   backlog.set_delayed(std::min(backlog.delayed(), backlog.depth()));
   backlog.set_oldest_age_ms(AgeMsOf(queue, partition, reports, now));
@@ -111,6 +114,7 @@ void AddBacklog(const admin::v1::Backlog& part, admin::v1::Backlog& total) {
   total.set_oldest_age_ms(knows_age ? std::max(total.oldest_age_ms(), part.oldest_age_ms())
                                     : kUnknown);
   total.set_dead_letter_count(total.dead_letter_count() + part.dead_letter_count());
+  total.set_expired_count(total.expired_count() + part.expired_count());
   total.set_awaiting_dead_letter(total.awaiting_dead_letter() + part.awaiting_dead_letter());
   total.set_bad_header_count(total.bad_header_count() + part.bad_header_count());
   if (total.dead_letter_error().empty()) total.set_dead_letter_error(part.dead_letter_error());

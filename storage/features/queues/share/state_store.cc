@@ -34,6 +34,7 @@ void PutWrite(StateWrite write, node::v1::WriteShareStateRequest* request) {
   summary->set_unfinished_count(write.summary.unfinished_count);
   summary->set_delayed_count(write.summary.delayed_count);
   summary->set_dead_letter_count(write.summary.dead_letter_count);
+  summary->set_expired_count(write.summary.expired_count);
   for (Page& page : write.pages) {
     node::v1::SharePage* added = request->add_pages();
     added->set_index(page.index.value());
@@ -119,7 +120,8 @@ void StateStore::Loaded(const Answer<Bytes>& bytes, bool is_first) {
     earlier_lease_end_ = tenure_.environment.host.clock.Now() + kLeaseWait;
     const node::v1::ShareSummary& summary = response.summary();
     state_.emplace(tenure_.config, Summary{.frontier = Offset(summary.frontier()),
-                                           .dead_letter_count = summary.dead_letter_count()});
+                                           .dead_letter_count = summary.dead_letter_count(),
+                                           .expired_count = summary.expired_count()});
     if (summary.has_leader_epoch()) frontier_epoch_ = LeaderEpoch(summary.leader_epoch());
   }
   if (!state_) return Open();

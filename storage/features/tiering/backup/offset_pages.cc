@@ -134,9 +134,9 @@ void AddShareGroups(const coordinator::share::State& groups, const OffsetsCursor
       const auto& [partition, stored] = *at;
       if (!stored.checkpoint || !stored.checkpoint->progress) continue;
       const coordinator::share::Progress& progress = *stored.checkpoint->progress;
-      const bool has_state =
-          with_states && !stored.checkpoint->is_reset &&
-          (progress.frontier > progress.start_offset || progress.dead_letter_count > 0);
+      const bool has_state = with_states && !stored.checkpoint->is_reset &&
+                             (progress.frontier > progress.start_offset ||
+                              progress.dead_letter_count > 0 || progress.expired_count > 0);
       int64_t next = id == from.group_id() && partition == first ? from.state_page() : 0;
       do {
         if (page.is_full()) {

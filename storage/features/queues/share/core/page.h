@@ -20,6 +20,7 @@ struct Summary {
   int64_t unfinished_count = 0;
   int64_t delayed_count = 0;
   int64_t dead_letter_count = 0;
+  int64_t expired_count = 0;
   bool operator==(const Summary&) const = default;
 };
 

@@ -39,7 +39,8 @@ SharePartition::SharePartition(metadata::ShareGroupConfig config, const Summary&
     : config_(std::move(config)),
       frontier_(stored.frontier),
       dirty_(stored.frontier),
-      dead_letter_count_(stored.dead_letter_count) {
+      dead_letter_count_(stored.dead_letter_count),
+      expired_count_(stored.expired_count) {
   CHECK_GE(frontier_, Offset(0));
 }
 
@@ -87,6 +88,7 @@ void SharePartition::TruncateTowards(Offset log_end) {
 
 void SharePartition::SetLogStart(Offset log_start) {
   log_start_ = std::max(log_start_, log_start);
+  expired_count_ += std::max<int64_t>(log_start_ - frontier_, 0);
   SkipTo(log_start_);
 }
 
@@ -159,7 +161,9 @@ void SharePartition::Sweep() {
   const Run run = next->Within(next->first, is_purged ? purged_to_ : floor);
   swept_to_ = run.end;
   // A member may still accept what it holds, and a dead letter can say that its record is gone.
-  if (is_purged || (run.state != RecordState::kAcquired && !run.awaits_dead_letter())) Finish(run);
+  if (!is_purged && (run.state == RecordState::kAcquired || run.awaits_dead_letter())) return;
+  if (!is_purged) expired_count_ += run.size();
+  Finish(run);
 }
 
 void SharePartition::UnblockFirstOf(KeyHash key) {
@@ -428,6 +432,7 @@ bool SharePartition::needs_write() const {
 StateWrite SharePartition::TakeWrite() {
   StateWrite write = dirty_.TakeWrite(runs_, frontier_);
   write.summary.dead_letter_count = dead_letter_count_;
+  write.summary.expired_count = expired_count_;
   return write;
 }
 

@@ -153,6 +153,7 @@ class SharePartition {
   Version requested_;
   Version durable_;
   int64_t dead_letter_count_ = 0;
+  int64_t expired_count_ = 0;
 
   // Invariant: neither is above the frontier.
   Offset log_start_;

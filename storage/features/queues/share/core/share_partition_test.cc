@@ -299,7 +299,7 @@ TEST_F(SharePartitionTest, FollowsTheLogStartAndLetsMembersFinishWhatTheyHold) {
   EXPECT_EQ(Fetch("b"), "");
   EXPECT_EQ(Ack("a", {{Offset(0), Offset(1), {kAccept, kRelease}}}), "NONE");
   EXPECT_EQ(Fetch("b"), "");
-  EXPECT_EQ(Flush(), (Summary{Offset(4), Offset(6), 2, 2}));
+  EXPECT_EQ(Flush(), (Summary{Offset(4), Offset(6), 2, 2, 0, 3}));
 }
 
 TEST_F(SharePartitionTest, PurgesRecordsInEveryState) {
