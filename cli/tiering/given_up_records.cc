@@ -10,6 +10,7 @@
 
 #include "cli/command/commands.h"
 #include "cli/command/pages.h"
+#include "cli/output/terminal.h"
 #include "proto/admin/tiering.pb.h"
 
 namespace weir::cli {
@@ -111,6 +112,11 @@ host::Task<int> ConfirmGivenUpRecords(Cluster& cluster, Common common, std::stri
                  "downloaded instead\n";
   }
   if (total == 0) co_return kOk;
+  if (!common.yes && !common.dry_run && !IsAttended()) {
+    std::cerr
+        << "weir: warning: there is no terminal to confirm on, so it goes ahead; in a script, "
+           "check with --dry-run first, and then give --yes\n";
+  }
   co_return ConfirmedIfAttended(common, "Destroy " + std::to_string(total) + " records?");
 }
 
