@@ -10,6 +10,7 @@
 #include "common/metadata/internal_topics.h"
 #include "proto/admin/records.pb.h"
 #include "proto/admin/tiering.pb.h"
+#include "tests/cluster/security_admin.h"
 
 namespace weir::combined {
 namespace {
@@ -66,9 +67,11 @@ bool ChangeSettings(Deployment& deployment) {
   if (deployment.workload().has_queue && deployment.chance().Coin()) {
     const std::string is_ordered = deployment.DrawFrom({"true", "false"});
     deployment.Tell("  set weir.share.order.by.key=" + is_ordered);
+    if (is_ordered == "false") deployment.EndKeyOrder();
     deployment.Require(
         deployment.site().Configure("groups/workers", {{"weir.share.order.by.key", is_ordered}}),
         "the queue is not configured");
+    deployment.NoteKeyOrder();
   }
   Settings settings;
   for (int i = 0; i < 3; ++i) settings.merge(DrawChange(deployment));
@@ -98,7 +101,7 @@ bool TrimPartition(Deployment& deployment) {
   const WallTime from = site.now();
   const auto trimmed = site.Call<v1::TrimRecordsResponse>("Records/TrimRecords", request);
   deployment.history().trims.push_back(
-      {deployment.workload().IdOf(kEvents, index), end, {from, site.now()}});
+      {deployment.workload().IdOf(kEvents, index), end, {from, site.now()}, trimmed.has_value()});
   return trimmed.has_value();
 }
 
@@ -111,6 +114,9 @@ bool Recreate(Deployment& deployment) {
   deployment.RunBetween(0, 300);
   const WallTime at = deployment.now();
   deployment.CreateEvents();
+  // As in Kafka, a node that is cut off serves the old topic to clients that ask by name.
+  deployment.Require(cluster::SecurityAdmin(deployment.site().cluster()).AwaitNodes(),
+                     "the nodes lag");
   deployment.Describe(at);
   deployment.StartApplications();
   return true;
@@ -218,13 +224,61 @@ bool BreakBucket(Deployment& deployment) {
   using State = sim::BucketFaults::State;
   const bool is_down = deployment.chance().Coin();
   const std::chrono::milliseconds time(deployment.chance().Between(300, 3000));
+  if (deployment.chance().Happens(0.3)) {
+    deployment.Tell("  slow for " + std::to_string(time.count()) + " ms");
+    deployment.site().SlowBucket(std::chrono::milliseconds(900), time);
+    return true;
+  }
   deployment.Tell(std::string(is_down ? "  down" : "  read-only") + " for " +
                   std::to_string(time.count()) + " ms");
   deployment.site().BreakBucket(is_down ? State::kDown : State::kReadOnly, time);
   return true;
 }
 
+std::string DrawServer(Deployment& deployment) {
+  const std::vector<std::string> servers = deployment.site().servers();
+  return servers[deployment.chance().Below(servers.size())];
+}
+
+// Some of these faults end before the node is fenced, and some after.
+std::chrono::milliseconds DrawFaultTime(Deployment& deployment, const std::string& what) {
+  const std::chrono::milliseconds time(deployment.chance().Between(200, 4500));
+  deployment.Tell("  " + what + " for " + std::to_string(time.count()) + " ms");
+  return time;
+}
+
+bool Stall(Deployment& deployment) {
+  const std::string victim = DrawServer(deployment);
+  deployment.site().Stall(victim, DrawFaultTime(deployment, victim + " stands still"));
+  return true;
+}
+
+bool PartitionNetwork(Deployment& deployment) {
+  const std::string victim = DrawServer(deployment);
+  std::optional<std::string> from = DrawServer(deployment);
+  if (from == victim || deployment.chance().Coin()) from.reset();
+  const auto kind = deployment.chance().Coin() ? sim::CutKind::kBreaks : sim::CutKind::kStalls;
+  const std::string what = victim + " is cut off from " + from.value_or("all servers");
+  deployment.site().Isolate(victim, from, kind, DrawFaultTime(deployment, what));
+  return true;
+}
+
 }  // namespace
+
+bool Redrive(Deployment& deployment) {
+  auto request = Named<v1::RedriveQueueRequest>(kQueue);
+  do {
+    const auto response =
+        deployment.site().Call<v1::RedriveQueueResponse>("Queues/RedriveQueue", request);
+    deployment.history().redrives.push_back(deployment.now());
+    if (!response) {
+      deployment.Tell("  " + response.error().message);
+      return false;
+    }
+    *request.mutable_remaining() = response->remaining();
+  } while (!request.remaining().empty());
+  return true;
+}
 
 bool Perform(Action action, Deployment& deployment) {
   switch (action) {
@@ -258,6 +312,14 @@ bool Perform(Action action, Deployment& deployment) {
       return Kill(deployment);
     case Action::kBreakBucket:
       return BreakBucket(deployment);
+    case Action::kStall:
+      return Stall(deployment);
+    case Action::kPartitionNetwork:
+      return PartitionNetwork(deployment);
+    case Action::kRedrive:
+      return Redrive(deployment);
+    case Action::kRecoverQuorum:
+      return RecoverQuorum(deployment);
   }
   std::unreachable();
 }

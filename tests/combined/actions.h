@@ -10,10 +10,13 @@ namespace weir::combined {
 // False if it had no effect, for example because it was refused. Most return while the cluster is
 // still at work, so that the next one strikes in the middle of that.
 bool Perform(Action action, Deployment& deployment);
+// False unless it has sent all dead letters back.
+bool Redrive(Deployment& deployment);
 
 // These need a rare order of events to do harm, so each arranges one. They are in sequences.cc.
 bool ElectUncleanly(Deployment& deployment);
 bool DestroyAndRestore(Deployment& deployment);
 bool ReplaySlowly(Deployment& deployment);
+bool RecoverQuorum(Deployment& deployment);
 
 }  // namespace weir::combined

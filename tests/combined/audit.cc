@@ -11,6 +11,7 @@
 #include "proto/admin/coordinators.pb.h"
 #include "proto/admin/routes.pb.h"
 #include "tests/cluster/security_admin.h"
+#include "tests/combined/actions.h"
 #include "tests/combined/clients/replay.h"
 
 namespace weir::combined {
@@ -71,6 +72,18 @@ Task<void> AwaitCopier(Workload& workload, Agent& agent) {
   }
 }
 
+Task<void> AwaitForwarder(Workload& workload, Agent& agent) {
+  const Topic clicks = workload.topics.at(kClicks);
+  const PartitionIndex only(0);
+  while (true) {
+    const auto bookmark = co_await FetchBookmark(agent, kForwarderGroup, clicks, only);
+    const Offset from = std::max(bookmark ? bookmark->offset : Offset(0), Offset(0));
+    const auto fetched = co_await FetchCommitted(agent, clicks, only, from);
+    if (bookmark && fetched && from == fetched->high_watermark) co_return;
+    co_await agent.Sleep(kDrainPollPause);
+  }
+}
+
 // `why_not` returns nothing once the wait is over.
 void AwaitDrained(Deployment& deployment, const std::string& what,
                   const std::function<std::string(Site&)>& why_not) {
@@ -86,7 +99,6 @@ void AwaitDrained(Deployment& deployment, const std::string& what,
 std::string QueueBacklog(Site& site) {
   const auto queue = site.Call<v1::Queue>("Queues/GetQueue", Named<v1::GetQueueRequest>(kQueue));
   if (!queue) return queue.error().message;
-  // After an unclean election, the stored progress is beyond the log until the next fetch.
   for (const auto& partition : queue->partitions()) {
     if (partition.start_offset() != partition.high_watermark()) return partition.ShortDebugString();
   }
@@ -166,8 +178,18 @@ void Drain(Deployment& deployment) {
     Agent agent(workload.host, workload.nodes);
     deployment.Require(site.Finish(AwaitCopier(workload, agent)), "the copier does not catch up");
   }
+  if (workload.has_forwarder) {
+    Agent agent(workload.host, workload.nodes);
+    deployment.Require(site.Finish(AwaitForwarder(workload, agent)),
+                       "the forwarder does not catch up");
+  }
   if (!deployment.history().elections.empty()) site.RunFor(kFetchRoundTime);
   if (workload.has_queue) AwaitDrained(deployment, "the queue", QueueBacklog);
+  if (workload.has_queue && !deployment.history().redrives.empty() && !deployment.stall()) {
+    deployment.history().is_redriven_completely =
+        deployment.Require(Redrive(deployment), "the last redrive fails");
+    AwaitDrained(deployment, "the queue", QueueBacklog);
+  }
   if (workload.has_route) AwaitDrained(deployment, "the route", RouteBacklog);
   deployment.CrashApplications();
 }
@@ -212,7 +234,8 @@ void ReadSchemas(Deployment& deployment, bool is_final) {
 void ReadAllTopics(Deployment& deployment) {
   const std::vector<Read>& reads = deployment.history().reads;
   const auto earlier = std::ssize(reads);
-  for (const char* topic : {kEvents, kOrders, kInvoices, kRouteTarget, kDeadLetters}) {
+  for (const char* topic :
+       {kEvents, kOrders, kInvoices, kClicks, kVisits, kRouteTarget, kDeadLetters}) {
     ReadTopic(deployment, topic);
   }
   for (const Read& read : std::vector(reads.begin() + earlier, reads.end())) {

@@ -34,6 +34,8 @@ Coverage::Coverage() {
       if (one < other) counts_[PairOf(one, other)] = 0;
     }
   }
+  counts_.erase(PairOf(NameOf(Action::kRedrive), NameOf(Feature::kCompaction)));
+  counts_.erase(PairOf(NameOf(Action::kRedrive), NameOf(Action::kReplaySlowly)));
 }
 
 void Coverage::Add(const std::set<std::string>& pairs_of_run) {

@@ -6,8 +6,10 @@
 #include <iterator>
 #include <utility>
 
+#include "common/metadata/share_config.h"
 #include "proto/admin/routes.pb.h"
 #include "proto/admin/security.pb.h"
+#include "storage/compaction/core/batch_filter.h"
 #include "storage/kafka/schema/init_producer_id.h"
 #include "tests/cluster/security_admin.h"
 
@@ -41,15 +43,26 @@ Deployment::Deployment(uint64_t seed, Plan plan, std::function<void(const std::s
       tell_(std::move(tell)),
       traces_(traces),
       chance_(seed),
-      bucket_(std::make_shared<sim::SimBucket>(seed)) {
-  bucket_->faults().latency_max = std::chrono::milliseconds(chance_.Between(2, 10));
+      bucket_(std::make_shared<sim::SimBucket>(seed)),
+      bucket_latency_(std::chrono::milliseconds(chance_.Between(2, 10))) {
   bucket_->faults().timeout = std::chrono::seconds(1);
+  history_.leader_changes.emplace();
+  compaction::on_superseded = [&superseded = history_.superseded.emplace()](
+                                  const records::BatchHeader& batch, Offset offset) {
+    superseded.emplace(offset, batch.max_timestamp);
+  };
 }
 
+Deployment::~Deployment() { compaction::on_superseded = nullptr; }
+
 void Deployment::Boot(SiteShape shape, std::optional<WallTime> start) {
+  bucket_->faults().latency_max = bucket_latency_;
   primary_ = std::make_unique<Site>(chance_.Next(), shape, bucket_, start);
   site_ = primary_.get();
   if (!start) booted_at_ = now();
+  site_->WatchLeaders([this, site = site_](const PartitionId& id) {
+    history_.leader_changes->push_back({id, site->now()});
+  });
   if (traces_) {
     site_->cluster().world().ListenToTrace(
         [](Instant when, std::string_view line) { std::cerr << when << "  " << line << '\n'; });
@@ -61,7 +74,8 @@ void Deployment::Boot(SiteShape shape, std::optional<WallTime> start) {
                              .has_queue = plan_.Has(Feature::kQueues),
                              .has_route = plan_.Has(Feature::kRoutes),
                              .has_schemas = plan_.Has(Feature::kSchemas),
-                             .has_mirror = plan_.Has(Feature::kMirroring)});
+                             .has_mirror = plan_.Has(Feature::kMirroring),
+                             .has_forwarder = plan_.Has(Feature::kForwarding)});
   Require(site_->cluster().Boot(), "the cluster does not boot");
   ConfigureCoordinators(*site_);
 }
@@ -148,6 +162,11 @@ void Deployment::Install() {
     CreateTopic(kOrders, 1, kNodes, settings);
     CreateTopic(kInvoices, 1, kNodes, settings);
   }
+  if (plan_.Has(Feature::kForwarding)) {
+    for (const char* topic : {kClicks, kVisits}) {
+      CreateTopic(topic, 1, kNodes, {{"remote.storage.enable", "true"}});
+    }
+  }
   if (plan_.Has(Feature::kQueues)) CreateQueue();
   if (plan_.Has(Feature::kRoutes)) CreateRoute();
   Describe(booted_at_);
@@ -160,6 +179,8 @@ void Deployment::ReplaceCluster() {
   const SiteShape shape = site_->shape();
   const WallTime start{now().ms + chance_.Between(100, 1000)};
   applications_.reset();
+  EndKeyOrder();
+  for (Trim& each : history_.trims) each.period.until = std::min(each.period.until, now());
   // The restore decides them.
   for (Transaction& each : history_.transactions) {
     each.settled_at = std::min(each.settled_at, now());
@@ -250,12 +271,23 @@ bool Deployment::HasQueueBegun() {
 void Deployment::StartApplications() {
   if (stall_) return;
   GrantRights();
+  NoteKeyOrder();
   workload_->are_writers_paused = true;
   applications_.emplace(*workload_, site_->app_routing(), plan_.Has(Feature::kTransactions));
   if (workload_->has_queue) {
     Require(site_->Await([this] { return HasQueueBegun(); }), "the queue does not begin");
   }
   workload_->are_writers_paused = false;
+}
+
+void Deployment::EndKeyOrder() {
+  for (Period& each : history_.key_orders) each.until = std::min(each.until, now());
+}
+
+void Deployment::NoteKeyOrder() {
+  const bool is_noted = !history_.key_orders.empty() && history_.key_orders.back().until == kNever;
+  if (is_noted || !metadata::ShareGroupConfigOf(site_->image(), "workers").orders_by_key) return;
+  history_.key_orders.push_back({now()});
 }
 
 void Deployment::Describe(WallTime at) {

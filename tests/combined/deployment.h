@@ -30,6 +30,7 @@ class Deployment {
  public:
   // `tell` hears the story of the run, line by line. With `traces`, so does each event.
   Deployment(uint64_t seed, Plan plan, std::function<void(const std::string&)> tell, bool traces);
+  ~Deployment();
 
   // Creates the cluster, the topics, the queue and the route, and starts the applications.
   void Install();
@@ -50,6 +51,10 @@ class Deployment {
   void CrashApplications() { applications_.reset(); }
   // Looks up the topics, and notes in the history which retention and compaction apply since `at`.
   void Describe(WallTime at);
+
+  // Notes in the history that the queue is not ordered by key, or else what the metadata says.
+  void EndKeyOrder();
+  void NoteKeyOrder();
 
   const Plan& plan() const { return plan_; }
   sim::Chance& chance() { return chance_; }
@@ -100,6 +105,7 @@ class Deployment {
   const bool traces_;
   sim::Chance chance_;
   const std::shared_ptr<sim::SimBucket> bucket_;
+  const Duration bucket_latency_;
   History history_;
   std::optional<std::string> stall_;
   WallTime booted_at_;

@@ -8,8 +8,8 @@
 namespace weir::combined {
 namespace {
 
-constexpr int kActionsMin = 6;
-constexpr int kActionsMax = 9;
+constexpr int kActionsMin = 7;
+constexpr int kActionsMax = 10;
 // A second cluster doubles the time of a run.
 constexpr double kMirroringProbability = 0.15;
 
@@ -31,6 +31,9 @@ uint64_t WeightOf(Action action, const std::set<Feature>& features) {
       return 3 * with(Feature::kTiering);
     case Action::kPurge:
       return 4 * with(Feature::kQueues);
+    // A redriven record would supersede the later ones of its key.
+    case Action::kRedrive:
+      return 8 * with(Feature::kQueues) * (1 - with(Feature::kCompaction));
     case Action::kReplaySlowly:
       return 3 * with(Feature::kCompaction);
     case Action::kChangeSettings:

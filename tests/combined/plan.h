@@ -20,12 +20,13 @@ enum class Feature : uint8_t {
   kThreads,
   kDirectories,
   kSchemas,
+  kForwarding,
   kMirroring,
 };
 
-inline constexpr auto kFeatureNames =
-    std::to_array<std::string_view>({"transactions", "compaction", "tiering", "queues", "routes",
-                                     "security", "threads", "directories", "schemas", "mirroring"});
+inline constexpr auto kFeatureNames = std::to_array<std::string_view>(
+    {"transactions", "compaction", "tiering", "queues", "routes", "security", "threads",
+     "directories", "schemas", "forwarding", "mirroring"});
 
 enum class Action : uint8_t {
   kAddPartitions,
@@ -44,13 +45,32 @@ enum class Action : uint8_t {
   kReplaySlowly,
   kKill,
   kBreakBucket,
+  kStall,
+  kPartitionNetwork,
+  kRedrive,
+  kRecoverQuorum,
 };
 
-inline constexpr auto kActionNames = std::to_array<std::string_view>(
-    {"add partitions", "change settings", "trim", "recreate", "reassign", "turn security on",
-     "turn security off", "turn tiering on", "turn tiering off", "delete the remote log",
-     "elect uncleanly", "purge", "destroy and restore", "replay slowly", "kill",
-     "break the bucket"});
+inline constexpr auto kActionNames = std::to_array<std::string_view>({"add partitions",
+                                                                      "change settings",
+                                                                      "trim",
+                                                                      "recreate",
+                                                                      "reassign",
+                                                                      "turn security on",
+                                                                      "turn security off",
+                                                                      "turn tiering on",
+                                                                      "turn tiering off",
+                                                                      "delete the remote log",
+                                                                      "elect uncleanly",
+                                                                      "purge",
+                                                                      "destroy and restore",
+                                                                      "replay slowly",
+                                                                      "kill",
+                                                                      "break the bucket",
+                                                                      "stall",
+                                                                      "partition the network",
+                                                                      "redrive",
+                                                                      "recover the quorum"});
 
 inline std::string_view NameOf(Feature feature) {
   return kFeatureNames.at(static_cast<size_t>(feature));

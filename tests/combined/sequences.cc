@@ -8,6 +8,7 @@
 
 #include "proto/admin/restore.pb.h"
 #include "proto/admin/tiering.pb.h"
+#include "tests/cluster/quorum_recovery.h"
 #include "tests/cluster/security_admin.h"
 #include "tests/combined/actions.h"
 #include "tests/combined/audit.h"
@@ -21,6 +22,8 @@ using std::chrono::milliseconds;
 
 // A scripted writer is given up after this, because its partition may be below its minimum ISR.
 constexpr Duration kScriptTime = std::chrono::seconds(2);
+// A backup that a fault has interrupted waits for seconds, however short the loss window is.
+constexpr Duration kCalmTime = std::chrono::seconds(8);
 constexpr Duration kLongTransactionTimeout = std::chrono::seconds(6);
 
 std::string NameOf(NodeId node) { return "node-" + std::to_string(node.value()); }
@@ -93,7 +96,9 @@ bool WarnsOf(const v1::RestoreClusterResponse& preview, const std::string& topic
   });
 }
 
-Restore RestoreOf(const v1::RestoreClusterResponse& preview, Deployment& deployment, WallTime at) {
+// `due_until` is what the loss window promises of each topic that it covers.
+Restore RestoreOf(const v1::RestoreClusterResponse& preview, Deployment& deployment, WallTime at,
+                  WallTime due_until, bool covers_events) {
   const auto lacks_warning = [&](const std::string& start) {
     return std::ranges::none_of(preview.warnings(),
                                 [&](const std::string& each) { return each.starts_with(start); });
@@ -101,7 +106,8 @@ Restore RestoreOf(const v1::RestoreClusterResponse& preview, Deployment& deploym
   Restore restore{.at = at,
                   .backed_up_at = {preview.backed_up_at_ms()},
                   .keeps_routes_exact = lacks_warning("Route "),
-                  .has_current_groups = lacks_warning("Partitions of __consumer_offsets ")};
+                  .has_current_groups = lacks_warning("Partitions of __consumer_offsets "),
+                  .due_until = due_until};
   deployment.Tell("  the backup is " + std::to_string(at.ms - preview.backed_up_at_ms()) +
                   " ms old");
   for (const std::string& warning : preview.warnings()) deployment.Tell("  " + warning);
@@ -115,7 +121,8 @@ Restore RestoreOf(const v1::RestoreClusterResponse& preview, Deployment& deploym
           .complete_until = WallTime{each.complete_until_ms()},
           .reaches_restore_point =
               preview.has_restore_point() && each.missing_count() == 0 && !each.unavailable(),
-          .splits_transactions = WarnsOf(preview, topic.topic())};
+          .splits_transactions = WarnsOf(preview, topic.topic()),
+          .due_until = covers_events || topic.topic() != kEvents ? due_until : WallTime()};
       deployment.Tell("  " + topic.topic() + "/" + std::to_string(each.partition()) +
                       " is restored: " + each.ShortDebugString());
     }
@@ -181,6 +188,21 @@ void ReplayAcrossCompaction(Deployment& deployment, PartitionIndex partition, Of
 
 }  // namespace
 
+// The only controller comes back with an older copy of its log, and the nodes know the rest.
+bool RecoverQuorum(Deployment& deployment) {
+  Site& site = deployment.site();
+  if (site.shape().controllers > 1 || !deployment.Heal()) return false;
+  const std::string name = site.cluster().controller_names().front();
+  const quorum::MemoryQuorumDisk older = site.cluster().quorum_disk(name);
+  deployment.RunBetween(100, 1500);
+  site.cluster().Kill(name);
+  site.cluster().quorum_disk(name) = older;
+  deployment.RunBetween(100, 1500);
+  const std::string failure = cluster::RecoverQuorumOn(site.cluster(), name);
+  return deployment.Require(failure.empty(), "the quorum is not recovered: " + failure) &&
+         deployment.Require(cluster::SecurityAdmin(site.cluster()).AwaitNodes(), "the nodes lag");
+}
+
 bool ElectUncleanly(Deployment& deployment) {
   Site& site = deployment.site();
   sim::Chance& chance = deployment.chance();
@@ -216,7 +238,11 @@ bool DestroyAndRestore(Deployment& deployment) {
     InterleaveTransactions(deployment, deployment.DrawPartition(), true);
     deployment.RunBetween(300, 1200);
   }
+  const bool is_calm = deployment.chance().Happens(0.3) && deployment.Heal();
+  if (is_calm) deployment.site().RunFor(kCalmTime);
+  const auto tiering = deployment.events_config().tiering;
   const WallTime destroyed_at = deployment.now();
+  const WallTime due_until{is_calm ? destroyed_at.ms - kLossWindow.count() : 0};
   deployment.Tell("  the cluster is lost");
   deployment.ReplaceCluster();
   Site& site = deployment.site();
@@ -225,9 +251,16 @@ bool DestroyAndRestore(Deployment& deployment) {
   const auto preview = site.Call<v1::RestoreClusterResponse>("Restores/RestoreCluster", request);
   if (!deployment.Require(preview, "there is no preview")) return false;
   request.set_validate_only(false);
+  const bool rewinds_queue =
+      deployment.chance().Coin() && std::ranges::count(preview->rewinds(), "workers",
+                                                       [](auto& each) { return each.group(); }) > 0;
+  if (rewinds_queue) request.add_rewind_groups("workers");
   const auto restored = site.Call<v1::RestoreClusterResponse>("Restores/RestoreCluster", request);
   if (!deployment.Require(restored, "the restore fails")) return false;
-  deployment.history().restores.push_back(RestoreOf(*preview, deployment, destroyed_at));
+  deployment.history().restores.push_back(
+      RestoreOf(*preview, deployment, destroyed_at, due_until,
+                tiering.is_enabled && !tiering.is_copy_disabled));
+  deployment.history().restores.back().rewinds_queue = rewinds_queue;
   // The backup may be from the moment at which the topic was being recreated.
   if (site.image().TopicNamed(kEvents) == nullptr) deployment.CreateEvents();
   deployment.Require(cluster::SecurityAdmin(site.cluster()).AwaitNodes(), "the nodes lag");

@@ -15,6 +15,7 @@ namespace {
 
 constexpr Duration kRetentionPause = std::chrono::milliseconds(400);
 constexpr Duration kPollPause = std::chrono::milliseconds(20);
+constexpr Duration kLeaderPollPause = std::chrono::milliseconds(50);
 // Longer than a restore takes.
 constexpr Duration kAttemptTime = std::chrono::seconds(10);
 constexpr char kStandbyPrefix[] = "standby-";
@@ -40,6 +41,7 @@ Site::Site(uint64_t seed, SiteShape shape, std::shared_ptr<sim::SimBucket> bucke
            std::optional<WallTime> start, Site* primary)
     : shape_(shape),
       bucket_(*bucket),
+      bucket_latency_(bucket->faults().latency_max),
       cluster_(primary == nullptr ? cluster::Cluster(seed, ClusterShapeOf(std::move(bucket)))
                                   : cluster::Cluster(primary->cluster().world(), kStandbyPrefix,
                                                      seed, ClusterShapeOf(std::move(bucket)))),
@@ -173,6 +175,44 @@ void Site::BreakBucket(sim::BucketFaults::State state, Duration time) {
   After(time, [this] { bucket_.faults().state = sim::BucketFaults::State::kUp; });
 }
 
+void Site::SlowBucket(Duration latency, Duration time) {
+  bucket_.faults().latency_max = latency;
+  After(time, [this] { bucket_.faults().latency_max = bucket_latency_; });
+}
+
+void Site::Stall(const std::string& name, Duration time) {
+  sim::Process& process = cluster_.world().process(name);
+  if (!process.alive() || process.paused()) return;
+  process.Pause();
+  After(time, [&process] {
+    if (process.alive() && process.paused()) process.Resume();
+  });
+}
+
+void Site::Isolate(const std::string& process, const std::optional<std::string>& from,
+                   sim::CutKind kind, Duration time) {
+  for (const std::string& other : servers()) {
+    if (other == process || other != from.value_or(other)) continue;
+    cluster_.world().network().Cut(process, other, kind);
+    cuts_.emplace_back(process, other);
+  }
+  After(time, [this] { HealCuts(); });
+}
+
+void Site::WatchLeaders(std::function<void(const PartitionId&)> changed) {
+  for (const std::string& name : cluster_.node_names()) {
+    const storage::StorageNode* node = cluster_.node(name);
+    if (node == nullptr || !cluster_.world().process(name).serving()) continue;
+    for (const auto& [id, partition] : node->image().partitions) {
+      const auto [known, is_new] = leader_epochs_.emplace(id, partition.leader_epoch);
+      if (!is_new && partition.leader_epoch <= known->second) continue;
+      known->second = partition.leader_epoch;
+      changed(id);
+    }
+  }
+  cluster_.world().After(kLeaderPollPause, [this, changed] { WatchLeaders(changed); });
+}
+
 void Site::CutFrom(Site& other, sim::CutKind kind, Duration time) {
   for (const std::string& own : cluster_.node_names()) {
     for (const std::string& theirs : other.cluster_.node_names()) {
@@ -193,8 +233,11 @@ void Site::EndFaults() {
   ++fault_generation_;
   HealCuts();
   bucket_.faults().state = sim::BucketFaults::State::kUp;
+  bucket_.faults().latency_max = bucket_latency_;
   for (const std::string& name : servers()) {
-    if (!cluster_.world().process(name).alive()) cluster_.Restart(name);
+    sim::Process& process = cluster_.world().process(name);
+    if (process.alive() && process.paused()) process.Resume();
+    if (!process.alive()) cluster_.Restart(name);
   }
 }
 

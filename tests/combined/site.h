@@ -58,6 +58,7 @@ class Site {
   client::Routing& app_routing() { return app_routing_; }
   WallTime now() { return app_host().clock.WallNow(); }
   std::vector<host::Endpoint> mirror_bootstrap() const;
+  std::vector<std::string> servers() const;
   // Waits for an active controller.
   const metadata::Image& image();
 
@@ -88,17 +89,24 @@ class Site {
   // These faults end by themselves, or with EndFaults.
   void Kill(const std::string& process, bool loses_power, Duration time);
   void BreakBucket(sim::BucketFaults::State state, Duration time);
+  void SlowBucket(Duration latency, Duration time);
+  void Stall(const std::string& process, Duration time);
+  // From the other servers, or from one of them. Clients still reach it.
+  void Isolate(const std::string& process, const std::optional<std::string>& from,
+               sim::CutKind kind, Duration time);
   void CutFrom(Site& other, sim::CutKind kind, Duration time);
   void EndFaults();
   // Also waits for reassignments. False if the cluster does not become healthy.
   bool Heal();
+
+  // `changed` hears of each partition whose leader epoch has risen, a moment later.
+  void WatchLeaders(std::function<void(const PartitionId&)> changed);
 
   // Stops all processes, and starts them with the other flags.
   void RestartSecured(bool is_secured);
 
  private:
   cluster::ClusterShape ClusterShapeOf(std::shared_ptr<sim::SimBucket> bucket);
-  std::vector<std::string> servers() const;
   void IssueCertificates();
   void HurryRetention();
   void HealCuts();
@@ -106,11 +114,13 @@ class Site {
 
   SiteShape shape_;
   sim::SimBucket& bucket_;
+  const Duration bucket_latency_;
   cluster::Cluster cluster_;
   sim::Process& app_;
   client::Routing app_routing_;
   client::Admin admin_;
   std::vector<std::pair<std::string, std::string>> cuts_;
+  std::map<PartitionId, LeaderEpoch> leader_epochs_;
   // EndFaults raises it, which cancels the timers of earlier faults.
   int fault_generation_ = 0;
 };

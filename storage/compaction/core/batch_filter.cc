@@ -167,7 +167,10 @@ bool BatchFilter::Stays(const BatchHeader& header, const RecordRun& record) cons
   // The topic was none of keys when it came; nobody could ever tell that it is superseded.
   if (!record.key) return false;
   auto latest = scope_.map->Latest(*record.key);
-  if (latest && *latest > record.offset) return false;
+  if (latest && *latest > record.offset) {
+    if (on_superseded) on_superseded(header, record.offset);
+    return false;
+  }
   if (!record.is_tombstone) return true;
   if (PLANTED_BUG("compaction: a tombstone goes at once")) return false;
   const bool is_over = header.has_delete_horizon() && scope_.now >= header.base_timestamp;

@@ -11,6 +11,7 @@
 // transaction: by then no replica has a record that a reader could need it for.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -48,6 +49,9 @@ struct FilterScope {
   std::map<ProducerId, Offset> last_of_producers;
   AbortedRanges aborted;
 };
+
+// Hears of each record that a later one of its key removes. Only a simulation sets it.
+inline std::function<void(const records::BatchHeader&, Offset)> on_superseded;
 
 class BatchFilter {
  public:

@@ -7,7 +7,9 @@
 #include <chrono>
 #include <utility>
 
+#include "proto/admin/records.pb.h"
 #include "tests/combined/clients/replay.h"
+#include "tests/kafka/queues/topic_messages.h"
 
 namespace weir::combined {
 namespace {
@@ -35,6 +37,10 @@ Applications::Applications(Workload& workload, client::Routing& routing, bool ha
   host::Spawn(ReplayTopics());
   if (workload.has_queue) host::Spawn(Work());
   if (workload.has_schemas) host::Spawn(schemas_.emplace(workload).Run());
+  if (workload.has_forwarder) {
+    host::Spawn(Click(AddWriter("")));
+    host::Spawn(Forward(AddWriter("")));
+  }
   if (!has_transactions) return;
   host::Spawn(Transact(AddWriter("shop-1")));
   host::Spawn(Transact(AddWriter("shop-2")));
@@ -111,6 +117,53 @@ Task<void> Applications::Copy(Writer& writer) {
   }
 }
 
+Task<void> Applications::Click(Writer& writer) {
+  while (true) {
+    co_await Rest(100, 400);
+    if (!workload_.are_writers_paused) co_await writer.Write(kClicks, PartitionIndex(0), {Draft()});
+  }
+}
+
+// It deletes its input as soon as a commit is acknowledged, as Kafka Streams does.
+Task<void> Applications::Forward(Writer& writer) {
+  const Topic clicks = workload_.topics.at(kClicks);
+  const PartitionIndex only(0);
+  const auto consumer =
+      kafka::coordinated::Member::Make(writer.agent(), {.group = kForwarderGroup, .topic = clicks});
+  while (true) {
+    co_await Rest(100, 400);
+    const auto bookmark = co_await FetchBookmark(writer.agent(), kForwarderGroup, clicks, only);
+    if (!bookmark) continue;
+    const Offset start = co_await kafka::queues::FetchLogStart(writer.agent(), kClicks, only);
+    const Offset from = std::max(bookmark->offset, start);
+    const auto fetched = co_await FetchCommitted(writer.agent(), clicks, only, from);
+    if (!fetched || fetched->next <= bookmark->offset) continue;
+    std::vector<Draft> drafts;
+    for (const auto& [offset, click] : SightingsOf(*fetched, from)) {
+      drafts.push_back({.copy_of = click.id});
+    }
+    if (!drafts.empty() && !co_await writer.Write(kVisits, only, std::move(drafts))) continue;
+    const ErrorCode committed =
+        co_await consumer->Commit({.generation = -1}, {only, fetched->next});
+    if (committed == ErrorCode::kNone && agent_.OneIn(2)) co_await TrimClicks(fetched->next);
+  }
+}
+
+Task<void> Applications::TrimClicks(Offset end) {
+  admin::v1::TrimRecordsRequest request;
+  request.set_name(std::string("topics/") + kClicks);
+  request.add_partitions(0);
+  request.set_offset(end.value());
+  std::deque<Trim>& trims = workload_.history.trims;
+  Trim& trim = trims.emplace_back(
+      Trim{workload_.IdOf(kClicks, PartitionIndex(0)), end, {workload_.now(), kNever}});
+  const auto trimmed =
+      co_await Call<admin::v1::TrimRecordsResponse>("Records/TrimRecords", request);
+  if (!trimmed) co_return;
+  trim.period.until = workload_.now();
+  trim.is_confirmed = true;
+}
+
 // A mirror that copied these would rewind the group's member at the standby.
 Task<void> Applications::CommitFirstOffsets() {
   const auto consumer = kafka::coordinated::Member::Make(
@@ -143,7 +196,7 @@ Task<void> Applications::Work() {
     if (workload_.is_queue_paused) continue;
     const WallTime requested_at = workload_.now();
     const auto received =
-        co_await CallQueue<admin::v1::ReceiveRecordsResponse>("ReceiveRecords", request);
+        co_await Call<admin::v1::ReceiveRecordsResponse>("Queues/ReceiveRecords", request);
     VLOG_IF(1, !received) << workload_.now() << ": no records: " << received.error().message;
     if (received && !received->records().empty()) co_await Acknowledge(*received, requested_at);
   }
@@ -162,6 +215,10 @@ Task<void> Applications::Acknowledge(const admin::v1::ReceiveRecordsResponse& re
   request.set_topic(kEvents);
   std::map<std::string, Delivery*> by_receipt;
   for (const admin::v1::ReceivedRecord& record : received.records()) {
+    if (workload_.IsRedriven(SightingOf(record).id, {record.timestamp_ms()})) {
+      request.add_accept(record.receipt());
+      continue;
+    }
     const Verdict verdict = DrawVerdict(record.delivery_count());
     Delivery& delivery = workload_.history.deliveries.emplace_back(
         Delivery{SightingOf(record), requested_at, workload_.now(), verdict});
@@ -174,10 +231,12 @@ Task<void> Applications::Acknowledge(const admin::v1::ReceiveRecordsResponse& re
     if (verdict == Verdict::kRejected) request.add_reject(record.receipt());
   }
   const auto response =
-      co_await CallQueue<admin::v1::AcknowledgeRecordsResponse>("AcknowledgeRecords", request);
+      co_await Call<admin::v1::AcknowledgeRecordsResponse>("Queues/AcknowledgeRecords", request);
   if (!response) co_return;
   for (const auto& result : response->results()) {
-    if (result.reason().empty()) by_receipt.at(result.receipt())->confirmed_at = workload_.now();
+    const auto delivery = by_receipt.find(result.receipt());
+    if (!result.reason().empty() || delivery == by_receipt.end()) continue;
+    delivery->second->confirmed_at = workload_.now();
   }
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The clients that run while the operator acts: producers, an exactly-once copier, a worker of the
-// queue, a consumer that replays the topics, and a client of the schema registry. Destroying this
-// crashes them all.
+// The clients that run while the operator acts: producers, an exactly-once copier, a forwarder
+// without transactions, a worker of the queue, a consumer that replays the topics, and a client of
+// the schema registry. Destroying this crashes them all.
 #pragma once
 
 #include <deque>
@@ -28,6 +28,9 @@ class Applications {
   Task<void> Produce(Writer& writer);
   Task<void> Transact(Writer& writer);
   Task<void> Copy(Writer& writer);
+  Task<void> Click(Writer& writer);
+  Task<void> Forward(Writer& writer);
+  Task<void> TrimClicks(Offset end);
   Task<void> CommitFirstOffsets();
   Task<void> ReplayTopics();
   Task<void> Work();
@@ -39,9 +42,9 @@ class Applications {
   Delivery::Verdict DrawVerdict(int delivery_count);
 
   template <class Response>
-  auto CallQueue(std::string method, const google::protobuf::MessageLite& request) {
+  auto Call(std::string method, const google::protobuf::MessageLite& request) {
     return host::Await<client::Outcome<Response>>([this, method, &request](auto done) {
-      admin_.Call<Response>("Queues/" + method, request, lifetime_.Bind(std::move(done)));
+      admin_.Call<Response>(method, request, lifetime_.Bind(std::move(done)));
     });
   }
 

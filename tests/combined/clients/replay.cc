@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/records/contents.h"
 #include "tests/kafka/queues/topic_messages.h"
 
 namespace weir::combined {
@@ -44,8 +45,23 @@ Task<bool> Replay::Advance() {
           << fetched->values.size() << " records from " << read_.end << " to " << fetched->next
           << ", is stable to " << fetched->last_stable_offset << " of " << fetched->high_watermark;
   read_.records.merge(SightingsOf(*fetched, read_.end));
+  if (topic_.name != kDeadLetters) SetRedrivenApart(*fetched);
   read_.end = fetched->next;
   co_return read_.end >= fetched->last_stable_offset;
+}
+
+void Replay::SetRedrivenApart(const kafka::coordinated::Fetched& fetched) {
+  for (const auto& batch : fetched.batches) {
+    const auto contents = records::Contents::Of(batch.header, batch.bytes).value();
+    records::RecordReader reader = contents.Records();
+    while (const auto record = reader.Next().value()) {
+      const auto seen = read_.records.find(record->offset);
+      if (seen == read_.records.end()) continue;
+      if (!workload_.IsRedriven(seen->second.id, record->timestamp)) continue;
+      read_.redriven[seen->first] = seen->second.id;
+      read_.records.erase(seen);
+    }
+  }
 }
 
 Task<void> Replay::Pass(Offset offset) {

@@ -27,6 +27,7 @@ class Replay {
   Task<void> Complete(Duration pause, bool is_final);
 
  private:
+  void SetRedrivenApart(const kafka::coordinated::Fetched& fetched);
   std::vector<Read>& reads();
 
   Workload& workload_;

@@ -24,11 +24,15 @@ inline constexpr char kEvents[] = "events";
 // Transactions write to this one too, and the copier makes an invoice of each order.
 inline constexpr char kOrders[] = "orders";
 inline constexpr char kInvoices[] = "invoices";
+// A consumer without transactions makes a visit of each click, and trims the clicks.
+inline constexpr char kClicks[] = "clicks";
+inline constexpr char kVisits[] = "visits";
 inline constexpr char kRouteTarget[] = "routed";
 inline constexpr char kDeadLetters[] = "dlq.workers";
 
 inline constexpr char kQueue[] = "queues/workers";
 inline constexpr char kCopierGroup[] = "billing";
+inline constexpr char kForwarderGroup[] = "tracker";
 // It reads the orders on both sides of a mirror.
 inline constexpr char kAuditGroup[] = "audit";
 inline constexpr char kRoutePattern[] = R"({"value": {"routed": [true]}})";
@@ -44,6 +48,7 @@ struct Workload {
   bool has_route = false;
   bool has_schemas = false;
   bool has_mirror = false;
+  bool has_forwarder = false;
   // As the operator has last seen them.
   std::map<std::string, Topic> topics = {};
   // After a cutover, the history goes on with the ids that the topics had at the source.
@@ -57,6 +62,10 @@ struct Workload {
   std::optional<OfferId> record_schema = {};
 
   WallTime now() const { return host.clock.WallNow(); }
+  // A redrive keeps a record's headers, and gives it a new timestamp.
+  bool IsRedriven(RecordId id, WallTime timestamp) const {
+    return id < history.records.size() && history.records[id].sent_at != timestamp;
+  }
   PartitionId IdOf(const std::string& topic, PartitionIndex index) const {
     const auto source = source_ids.find(topic);
     return {source != source_ids.end() ? source->second : TopicId(topics.at(topic).id), index};

@@ -15,6 +15,7 @@ namespace {
 constexpr size_t kPaddingBytes = 40;
 constexpr size_t kNewRecordsPerBatch = 5;
 constexpr int32_t kOneAttemptMs = 2000;
+constexpr int kDelayMsMax = 800;
 
 }  // namespace
 
@@ -38,7 +39,9 @@ RecordId Writer::Note(const std::string& topic, PartitionIndex partition, Draft 
                 .is_routed = matches && workload_.has_route,
                 .is_copied = topic == kOrders,
                 .copy_of = draft.copy_of,
-                .schema = workload_.record_schema};
+                .schema = workload_.record_schema,
+                .is_forwarded = topic == kClicks};
+  if (record.is_queued && agent_.OneIn(10)) record.delay_ms = agent_.Draw(1, kDelayMsMax);
   if (!draft.is_tombstone) {
     record.value = std::string(R"({"routed": )") + (matches ? "true" : "false") + R"(, "text": ")" +
                    std::to_string(id) + std::string(kPaddingBytes, '.') + "\"}";
@@ -52,6 +55,8 @@ Bytes Writer::BatchOf(const std::vector<RecordId>& ids) {
   for (const RecordId id : ids) {
     const Record& record = workload_.history.records[id];
     messages.push_back({record.key, record.value, {{kIdHeader, std::to_string(id)}}});
+    if (record.delay_ms == 0) continue;
+    messages.back().headers.emplace_back("weir-delay-ms", std::to_string(record.delay_ms));
   }
   const auto compression = agent_.OneIn(8) ? codec::Compression::kLz4 : codec::Compression::kNone;
   return kafka::queues::BatchOf(messages, workload_.now(), compression);

@@ -22,6 +22,10 @@ bool Covers(const UncleanElection& election, const Record& record) {
          record.offset.value_or(Offset::Max()) >= election.remote_end;
 }
 
+WallTime PromisedUntil(const Restore::Partition& partition) {
+  return std::max(partition.complete_until, partition.due_until);
+}
+
 // A transaction is restored wholly or not at all, so an offset alone does not cover its records.
 bool Covers(const Restore& restore, const Record& record) {
   if (record.sent_at > restore.at) return false;
@@ -29,7 +33,7 @@ bool Covers(const Restore& restore, const Record& record) {
   if (partition == restore.tiered.end()) return true;
   if (record.transaction && !partition->second.splits_transactions) return false;
   return record.offset.value_or(Offset::Max()) >= partition->second.end &&
-         record.acknowledged_at >= partition->second.complete_until;
+         record.acknowledged_at >= PromisedUntil(partition->second);
 }
 
 // A backup from before an unclean election has other records at the offsets that were used again.
@@ -74,7 +78,7 @@ bool Fates::IsPromised(TransactionId transaction, const Restore& restore) const 
     const Record& record = history_.records[id];
     const auto partition = restore.tiered.find(record.partition);
     return partition != restore.tiered.end() && !MayLackMarker(record, restore.at) &&
-           history_.transactions[transaction].committed_at < partition->second.complete_until;
+           history_.transactions[transaction].committed_at < PromisedUntil(partition->second);
   });
 }
 
@@ -123,11 +127,28 @@ bool Fates::IsLost(const Record& record, WallTime at) const {
     return command.period.from <= at && Covers(command, record);
   };
   return std::ranges::any_of(history_.trims, covers) ||
-         std::ranges::any_of(history_.elections, covers) ||
-         std::ranges::any_of(history_.restores, [&](const Restore& restore) {
-           const auto is_undone = [&](const auto& each) { return Undoes(restore, each, record); };
-           return restore.at <= at &&
-                  (Covers(restore, record) || std::ranges::any_of(history_.elections, is_undone));
+         std::ranges::any_of(history_.elections, covers) || IsLeftOut(record, at);
+}
+
+bool Fates::IsLeftOut(const Record& record, WallTime at) const {
+  return std::ranges::any_of(history_.restores, [&](const Restore& restore) {
+    const auto is_undone = [&](const auto& each) { return Undoes(restore, each, record); };
+    return restore.at <= at &&
+           (Covers(restore, record) || std::ranges::any_of(history_.elections, is_undone));
+  });
+}
+
+// The log start offset is part of what an unclean election, a backup or a mirror can lack.
+bool Fates::IsDeleted(const Record& record, WallTime at) const {
+  return record.offset && std::ranges::any_of(history_.trims, [&](const Trim& trim) {
+           const auto undoes = [&](const Restore& restore) {
+             return restore.at <= at && restore.backed_up_at <= trim.period.until &&
+                    trim.period.from <= restore.at;
+           };
+           return trim.is_confirmed && trim.period.until < at && Covers(trim, record) &&
+                  record.acknowledged_at < trim.period.from && at < history_.cutover.switched_at &&
+                  !HasElection(record, {trim.period.from, at}) &&
+                  std::ranges::none_of(history_.restores, undoes);
          });
 }
 
@@ -144,11 +165,22 @@ bool Fates::HasElection(const Record& record, Period period) const {
   });
 }
 
-bool Fates::MayBeRoutedAgain(const Record& record) const {
-  return HasElection(record, {record.sent_at, kNever}) ||
-         std::ranges::any_of(history_.restores, [&](const Restore& restore) {
+int64_t Fates::RoutedRepeatsMax(const Record& record) const {
+  return std::ranges::count_if(history_.elections,
+                               [&](const UncleanElection& election) {
+                                 return election.partition == record.partition &&
+                                        record.sent_at <= election.period.until;
+                               }) +
+         std::ranges::count_if(history_.restores, [&](const Restore& restore) {
            return record.sent_at <= restore.at && !restore.keeps_routes_exact;
          });
+}
+
+int64_t Fates::FailoversSince(WallTime at, std::optional<PartitionId> partition) const {
+  if (!history_.leader_changes) return INT32_MAX;
+  return std::ranges::count_if(*history_.leader_changes, [&](const LeaderChange& change) {
+    return at <= change.at && partition.value_or(change.partition) == change.partition;
+  });
 }
 
 bool Fates::MayBeDeliveredAgain(const Record& record, const Delivery& accepted, WallTime at) const {
@@ -157,7 +189,8 @@ bool Fates::MayBeDeliveredAgain(const Record& record, const Delivery& accepted, 
     if (!Overlaps(period, {restore.at, restore.at})) return false;
     const auto partition = restore.tiered.find(record.partition);
     return partition == restore.tiered.end() || !partition->second.reaches_restore_point ||
-           !restore.has_current_groups || accepted.confirmed_at >= restore.backed_up_at;
+           !restore.has_current_groups || restore.rewinds_queue ||
+           accepted.confirmed_at >= restore.backed_up_at;
   };
   return HasElection(record, period) || std::ranges::any_of(history_.restores, undoes);
 }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,14 +22,21 @@ class Fates {
   bool MayBeCommitted(const Record& record) const;
   // By a trim, an unclean election, a restore or a cutover that began before `at`.
   bool IsLost(const Record& record, WallTime at) const;
+  // By a restore alone.
+  bool IsLeftOut(const Record& record, WallTime at) const;
+  // A read that begins at `at` must not have it, because a trim has deleted it.
+  bool IsDeleted(const Record& record, WallTime at) const;
   // Whether the source has it after the end of a copy that clients use at `at`.
   bool IsBeyondCopy(const Record& record, WallTime at) const;
   bool IsExpired(const Record& record, WallTime at) const;
 
-  // Whether an election or a restore has announced that the route may copy it again.
-  bool MayBeRoutedAgain(const Record& record) const;
-  // Whether one of them has undone its acceptance by `at`.
+  // The elections and restores that have announced that the route may copy it again.
+  int64_t RoutedRepeatsMax(const Record& record) const;
+  // Of that partition, or of any. Each may repeat a write that had not been noted as done.
+  int64_t FailoversSince(WallTime at, std::optional<PartitionId> partition) const;
+  // Whether an election or a restore has undone its acceptance by `at`.
   bool MayBeDeliveredAgain(const Record& record, const Delivery& accepted, WallTime at) const;
+  bool HasElection(const Record& record, Period period) const;
   bool HasRestore(Period period) const;
   // Whether a restore has warned that it cuts transactions off at the record's partition.
   bool MayBeSplit(const Record& record) const;
@@ -43,7 +51,6 @@ class Fates {
     WallTime seen_at{INT64_MIN};
   };
 
-  bool HasElection(const Record& record, Period period) const;
   void NoteSighting(RecordId id, WallTime at);
   // An unclean election may have lost its marker, so the partition can decide either way.
   bool MayLackMarker(const Record& record, WallTime at) const;

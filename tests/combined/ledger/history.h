@@ -8,7 +8,9 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/base/ids.h"
@@ -41,6 +43,10 @@ struct Record {
   std::optional<RecordId> copy_of = {};
   // Its producer had been told that this schema is registered.
   std::optional<OfferId> schema = {};
+  // A consumer without transactions must copy it at least once.
+  bool is_forwarded = false;
+  // The queue delivers it no sooner after `sent_at`.
+  int64_t delay_ms = 0;
 };
 
 struct Transaction {
@@ -67,6 +73,8 @@ struct Read {
   // The cluster is healthy and nobody writes any more, so nothing may lie beyond `end`.
   bool is_final = false;
   std::map<Offset, Sighting> records = {};
+  // The copies that a redrive has sent. They are not among `records`.
+  std::map<Offset, RecordId> redriven = {};
 };
 
 struct Delivery {
@@ -91,6 +99,8 @@ struct Trim {
   PartitionId partition;
   Offset end;
   Period period;
+  // It has succeeded, so those records must not come back.
+  bool is_confirmed = false;
 };
 
 // The elected replica has all that was acknowledged before the period, and the bucket has all below
@@ -110,6 +120,8 @@ struct Restore {
     bool reaches_restore_point = false;
     // A warning says that its transactions can come back incomplete.
     bool splits_transactions = false;
+    // Nothing had failed, so the loss window promises all before this time.
+    WallTime due_until = {};
   };
   WallTime at;
   // The others come back empty, or not at all.
@@ -119,6 +131,10 @@ struct Restore {
   // No warning says that a route can repeat copies, or that groups are as in an earlier backup.
   bool keeps_routes_exact = false;
   bool has_current_groups = false;
+  // As in Partition.
+  WallTime due_until = {};
+  // The queue goes back to where the partitions that come back short had all of its output.
+  bool rewinds_queue = false;
 };
 
 // A promotion or a failover, as it reported itself. Until `switched_at` all clients use the source.
@@ -158,6 +174,12 @@ struct Compaction {
   Period period;
 };
 
+struct LeaderChange {
+  PartitionId partition;
+  // It happened shortly before.
+  WallTime at;
+};
+
 struct History {
   std::deque<Record> records;
   std::deque<Transaction> transactions;
@@ -171,9 +193,18 @@ struct History {
 
   std::vector<Retention> retentions;
   std::vector<Compaction> compactions;
-  std::vector<Trim> trims;
+  std::deque<Trim> trims;
   std::vector<UncleanElection> elections;
   std::vector<Period> purges;
+  // When the queue was ordered by key.
+  std::vector<Period> key_orders;
+  std::vector<WallTime> redrives;
+  // The last of them followed the last dead letter.
+  bool is_redriven_completely = false;
+  // What a simulation sees inside the cluster. Nothing: unknown.
+  std::optional<std::vector<LeaderChange>> leader_changes;
+  // The offset and the timestamp of each record that a cleaner has removed for a later one.
+  std::optional<std::set<std::pair<Offset, WallTime>>> superseded;
   // In order.
   std::vector<Restore> restores;
   Cutover cutover;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -58,8 +59,13 @@ class Ledger {
       CheckMissing(read);
     }
     CheckDeliveries();
+    CheckOrderByKey();
     CheckQueueIsDrained();
+    CheckDeadLetters();
+    CheckRedrives();
     CheckRoute();
+    CheckForwarder();
+    for (const Restore& restore : history_.restores) CheckLossWindow(restore);
     CheckCopier(kept_);
     const Cutover& cutover = history_.cutover;
     if (!cutover.is_failover) CheckCopier(FinalCounts(history_.reads, cutover.switched_at));
@@ -84,6 +90,9 @@ class Ledger {
         Report("moved", seen.id, "is read at offset " + std::to_string(offset.value()));
       }
       if (!fates_.MayBeCommitted(record)) Report("uncommitted", seen.id, "is read");
+      if (fates_.IsDeleted(record, read.began_at)) {
+        Report("resurrected", seen.id, "is read after a trim has deleted it");
+      }
       if (fates_.IsBeyondCopy(record, read.began_at)) {
         Report("not removed", seen.id, "is read after a cutover that left it behind");
       }
@@ -117,6 +126,7 @@ class Ledger {
     const Record& record = history_.records[id];
     const Compaction* compaction = CompactionOf(record, read.ended_at);
     if (compaction != nullptr && last != nullptr && last->first > *record.offset) return;
+    if (compaction != nullptr && IsReplacedByLeftOut(record, read.ended_at)) return;
     if (compaction == nullptr || !HasOldTombstone(record, *compaction, read.ended_at)) {
       const bool is_restored =
           record.transaction && fates_.HasRestore({record.sent_at, read.ended_at});
@@ -128,6 +138,24 @@ class Ledger {
     Report("stale", last->second.id,
            "is the end of a replay of " + std::to_string(took_ms) + " ms, which missed " +
                fates_.Describe(id));
+  }
+
+  // A log is compacted on disk while it is not uploaded. If its uploads have not caught up since,
+  // the bucket can lack both a record and the one that has replaced it.
+  bool IsReplacedByLeftOut(const Record& record, WallTime at) const {
+    const auto is_behind = [&](const Restore& restore) {
+      const auto partition = restore.tiered.find(record.partition);
+      return restore.at <= at && partition != restore.tiered.end() &&
+             !partition->second.reaches_restore_point &&
+             partition->second.complete_until <= record.sent_at;
+    };
+    const auto replaces = [&](const Record& later) {
+      return later.partition == record.partition && later.key == record.key &&
+             later.offset.value_or(Offset::Max()) > record.offset && fates_.IsLeftOut(later, at);
+    };
+    return history_.superseded && history_.superseded->contains({*record.offset, record.sent_at}) &&
+           std::ranges::any_of(history_.restores, is_behind) &&
+           std::ranges::any_of(history_.records, replaces);
   }
 
   const Compaction* CompactionOf(const Record& record, WallTime at) const {
@@ -152,6 +180,8 @@ class Ledger {
   // The bucket and each disk are compacted at their own pace, so a final read can have a record
   // that was gone where the queue or the route read.
   bool IsSuperseded(const Record& record) const {
+    const auto& removed = history_.superseded;
+    if (removed && !removed->contains({*record.offset, record.sent_at})) return false;
     return CompactionOf(record, kNever) != nullptr &&
            std::ranges::any_of(kept_, [&](const auto& kept) {
              const Record& later = history_.records[kept.first];
@@ -166,6 +196,9 @@ class Ledger {
       const RecordId id = delivery.record.id;
       const Record& record = history_.records[id];
       if (!fates_.MayBeCommitted(record)) Report("uncommitted", id, "is delivered");
+      if (delivery.received_at.ms < record.sent_at.ms + record.delay_ms) {
+        Report("early", id, "is delivered before its delay is over");
+      }
       const Delivery*& earlier = accepted[id];
       if (earlier != nullptr && earlier->confirmed_at < delivery.requested_at &&
           !fates_.MayBeDeliveredAgain(record, *earlier, delivery.received_at)) {
@@ -176,13 +209,105 @@ class Ledger {
     }
   }
 
+  // The order applies to the records that the queue reaches while it is set.
+  void CheckOrderByKey() {
+    for (const Period& order : history_.key_orders) {
+      std::map<std::pair<PartitionId, std::string>, const Delivery*> furthest;
+      for (const Delivery& delivery : history_.deliveries) {
+        const Record& record = history_.records[delivery.record.id];
+        if (!record.offset || record.sent_at <= order.from || delivery.received_at >= order.until) {
+          continue;
+        }
+        const Delivery*& later = furthest[{record.partition, record.key}];
+        if (later == nullptr || history_.records[later->record.id].offset <= record.offset) {
+          later = &delivery;
+        } else if (!fates_.HasElection(record, {record.sent_at, delivery.received_at}) &&
+                   !fates_.HasElection(record, {later->requested_at, delivery.received_at})) {
+          Report("out of order", delivery.record.id,
+                 "is delivered after " + fates_.Describe(later->record.id));
+        }
+      }
+    }
+  }
+
+  void CheckDeadLetters() {
+    std::map<RecordId, WallTime> first_requested;
+    for (const Delivery& each : history_.deliveries) {
+      first_requested.emplace(each.record.id, each.requested_at);
+    }
+    for (const auto& [id, count] : FinalCounts(history_.dead_letter_reads)) {
+      const Record& record = history_.records[id];
+      const auto requested = first_requested.find(id);
+      const WallTime since =
+          requested != first_requested.end() ? requested->second : record.sent_at;
+      const int64_t redrives =
+          std::ranges::count_if(history_.redrives, [&](WallTime at) { return at >= since; });
+      if (count <= 1 + redrives + fates_.FailoversSince(since, record.partition)) continue;
+      Report("duplicated", id, "has " + std::to_string(count) + " dead letters");
+    }
+  }
+
+  void CheckRedrives() {
+    std::map<RecordId, int> copies;
+    std::set<PartitionId> counted;
+    for (const Read& read : history_.reads) {
+      if (!read.is_final || !counted.insert(read.partition).second) continue;
+      for (const auto& [offset, id] : read.redriven) ++copies[id];
+    }
+    std::map<RecordId, int> dead_letters = FinalCounts(history_.dead_letter_reads);
+    for (const auto& [id, count] : dead_letters) {
+      // Whatever removes a copy removes the record, which is older, or is a failure of its own.
+      const Record& record = history_.records[id];
+      const Period since{record.sent_at, kNever};
+      if (history_.is_redriven_completely && kept_.contains(id) && !copies.contains(id) &&
+          !fates_.HasElection(record, since) && !MayBeLeftOut(id, record.partition, true)) {
+        Report("not redriven", id, "has a dead letter that no redrive has sent back");
+      }
+    }
+    for (const auto& [id, count] : copies) {
+      const int64_t failovers = fates_.FailoversSince(history_.records[id].sent_at, std::nullopt);
+      if (count <= dead_letters[id] + failovers) continue;
+      Report("duplicated", id, "is redriven " + std::to_string(count) + " times");
+    }
+  }
+
+  // It trims its input, so the records that it owes are not in a final read.
+  void CheckForwarder() {
+    std::set<RecordId> forwarded;
+    std::optional<PartitionId> output;
+    for (RecordId id = 0; id < history_.records.size(); ++id) {
+      const Record& copy = history_.records[id];
+      if (!copy.copy_of || !history_.records[*copy.copy_of].is_forwarded) continue;
+      output = copy.partition;
+      if (kept_.contains(id)) forwarded.insert(*copy.copy_of);
+    }
+    const auto is_output = [&](const Read& read) {
+      return read.is_final && read.partition == output;
+    };
+    if (!output || std::ranges::none_of(history_.reads, is_output)) return;
+    for (RecordId id = 0; id < history_.records.size(); ++id) {
+      const Record& record = history_.records[id];
+      if (!record.is_forwarded || !record.offset || forwarded.contains(id)) continue;
+      if (fates_.IsLeftOut(record, kNever) || MayBeLeftOut(id, *output, true)) continue;
+      Report("skipped", id, "has no copy, although its consumer commits only what it has copied");
+    }
+  }
+
+  void CheckLossWindow(const Restore& restore) {
+    if (restore.backed_up_at >= restore.due_until) return;
+    violations_.push_back("loss window: the backup is " +
+                          std::to_string(restore.at.ms - restore.backed_up_at.ms) + " ms old");
+  }
+
   // A dead letter can be among what a restore announces to leave out of its topic.
   void CheckQueueIsDrained() {
     std::map<RecordId, int> finished = FinalCounts(history_.dead_letter_reads);
+    const bool may_be_short = !std::ranges::all_of(history_.restores, &Restore::rewinds_queue);
     for (const Delivery& delivery : history_.deliveries) {
       const bool is_rejected = delivery.verdict == Delivery::Verdict::kRejected;
       if (delivery.verdict == Delivery::Verdict::kAccepted ||
-          (is_rejected && MayBeLeftOut(delivery.record.id, history_.dead_letter_reads))) {
+          (is_rejected &&
+           MayBeLeftOut(delivery.record.id, history_.dead_letter_reads, may_be_short))) {
         ++finished[delivery.record.id];
       }
     }
@@ -196,22 +321,18 @@ class Ledger {
     }
   }
 
-  // Whether a restore may have cut off the record's copy in the topic of `reads`.
-  bool MayBeLeftOut(RecordId id, const std::vector<Read>& reads) const {
-    const auto is_promised = [id](const Restore& restore, const Read& read) {
-      const auto partition = restore.tiered.find(read.partition);
-      if (partition == restore.tiered.end()) return false;
-      if (partition->second.reaches_restore_point) return true;
-      return read.ended_at <= restore.at &&
-             std::ranges::any_of(read.records, [&](const Entry& entry) {
-               return entry.second.id == id && entry.first < partition->second.end;
-             });
-    };
+  // Whether a restore has announced that it cuts off the record's copy in `output`. With
+  // `may_be_short`, the copy's writer does not go back when that partition comes back short.
+  bool MayBeLeftOut(RecordId id, const PartitionId& output, bool may_be_short) const {
     return std::ranges::any_of(history_.restores, [&](const Restore& restore) {
+      const auto partition = restore.tiered.find(output);
       return history_.records[id].sent_at <= restore.at &&
-             std::ranges::none_of(reads,
-                                  [&](const Read& read) { return is_promised(restore, read); });
+             (partition == restore.tiered.end() ||
+              (may_be_short && !partition->second.reaches_restore_point));
     });
+  }
+  bool MayBeLeftOut(RecordId id, const std::vector<Read>& reads, bool may_be_short) const {
+    return !reads.empty() && MayBeLeftOut(id, reads.back().partition, may_be_short);
   }
 
   void CheckRoute() {
@@ -220,14 +341,14 @@ class Ledger {
       const Record& record = history_.records[id];
       if (!record.is_routed) Report("misrouted", id, "is routed, but matches no rule");
       if (!fates_.MayBeCommitted(record)) Report("uncommitted", id, "is routed");
-      if (count > 1 && !fates_.MayBeRoutedAgain(record)) {
+      if (count > 1 + fates_.RoutedRepeatsMax(record)) {
         Report("duplicated", id, "is routed " + std::to_string(count) + " times");
       }
     }
     for (const auto& [id, count] : kept_) {
       const Record& record = history_.records[id];
       if (!record.is_routed || copies.contains(id) || !fates_.IsCommitted(record, kNever)) continue;
-      if (MayBeLeftOut(id, history_.route_target_reads) || IsSuperseded(record)) continue;
+      if (MayBeLeftOut(id, history_.route_target_reads, false) || IsSuperseded(record)) continue;
       Report("unrouted", id, "has no copy in the route's target");
     }
   }

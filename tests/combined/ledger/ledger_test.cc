@@ -280,6 +280,9 @@ TEST_F(LedgerTest, CompactionSparesAQueueOnlyTheSupersededRecords) {
   Finds(events_, {superseded, Write(job)});
   EXPECT_EQ(Judge(), (Kinds{"undelivered", "undelivered"}));
   Compact();
+  history_.superseded.emplace();
+  EXPECT_EQ(Judge(), (Kinds{"undelivered", "undelivered"}));
+  history_.superseded->emplace(Offset(0), history_.records[superseded].sent_at);
   EXPECT_EQ(Judge(), Kinds{"undelivered"});
 }
 
@@ -305,16 +308,124 @@ TEST_F(LedgerTest, AMatchingRecordIsRoutedOnce) {
   EXPECT_EQ(Judge(), (Kinds{"misrouted", "unrouted"}));
 }
 
-TEST_F(LedgerTest, ARestoreKeepsTheCopiesBelowItsEnd) {
+TEST_F(LedgerTest, ARestoreLosesOnlyTheCopiesOfATargetThatIsNotTiered) {
   const RecordId id = Write({.partition = events_, .key = "k", .value = "v", .is_routed = true});
-  history_.route_target_reads.emplace_back(CopiesOf({id})).is_final = false;
   RestoreUpTo(1);
   Finds(events_, {id});
+  history_.route_target_reads = {CopiesOf({})};
   EXPECT_EQ(Judge(), Kinds{"unrouted"});
-  history_.restores[0].tiered[target_].end = Offset(0);
+  history_.restores[0].tiered.erase(target_);
   EXPECT_EQ(Judge(), Kinds{});
+}
+
+TEST_F(LedgerTest, ARestoreRepeatsACopyOnce) {
+  const RecordId id = Write({.partition = events_, .key = "k", .value = "v", .is_routed = true});
+  RestoreUpTo(1);
+  Finds(events_, {id});
+  history_.route_target_reads = {CopiesOf({id, id})};
+  EXPECT_EQ(Judge(), Kinds{});
+  history_.route_target_reads = {CopiesOf({id, id, id})};
+  EXPECT_EQ(Judge(), Kinds{"duplicated"});
+}
+
+TEST_F(LedgerTest, ARestoreLosesADeadLetterOnlyIfItsTopicIsShortAndTheQueueStays) {
+  const RecordId id = Write({.partition = events_, .key = "k", .value = "v", .is_queued = true});
+  Deliver(id, Verdict::kRejected);
+  RestoreUpTo(1);
+  Finds(events_, {id});
+  history_.dead_letter_reads = {CopiesOf({})};
+  EXPECT_EQ(Judge(), Kinds{});
+  history_.restores[0].rewinds_queue = true;
+  EXPECT_EQ(Judge(), Kinds{"undelivered"});
+  history_.restores[0].rewinds_queue = false;
   history_.restores[0].tiered[target_].reaches_restore_point = true;
-  EXPECT_EQ(Judge(), Kinds{"unrouted"});
+  EXPECT_EQ(Judge(), Kinds{"undelivered"});
+}
+
+TEST_F(LedgerTest, ARestoreOfACalmClusterKeepsTheLossWindow) {
+  Put();
+  RestoreUpTo(0);
+  Finds(events_, {});
+  Restore& restore = history_.restores[0];
+  restore.backed_up_at = {1};
+  EXPECT_EQ(Judge(), Kinds{});
+  restore.due_until = restore.tiered[events_].due_until = restore.at;
+  EXPECT_EQ(Judge(), (Kinds{"lost", "loss window"}));
+}
+
+TEST_F(LedgerTest, AShortPartitionLacksAReplacedRecordOnlyIfACleanerHadRemovedIt) {
+  Compact();
+  const RecordId replaced = Put();
+  Put();
+  RestoreUpTo(1);
+  Finds(events_, {});
+  history_.superseded.emplace();
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+  history_.superseded->emplace(Offset(0), history_.records[replaced].sent_at);
+  EXPECT_EQ(Judge(), Kinds{});
+  history_.restores[0].tiered[events_].complete_until = history_.records[replaced].acknowledged_at;
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+}
+
+TEST_F(LedgerTest, ATrimmedRecordComesBackOnlyFromAnEarlierBackup) {
+  const RecordId id = Put();
+  const WallTime before = Tick();
+  history_.trims.push_back({events_, Offset(1), {Tick(), Tick()}, true});
+  RestoreUpTo(1);
+  Finds(events_, {id});
+  history_.restores[0].backed_up_at = history_.restores[0].at;
+  EXPECT_EQ(Judge(), Kinds{"resurrected"});
+  history_.restores[0].backed_up_at = before;
+  EXPECT_EQ(Judge(), Kinds{});
+}
+
+TEST_F(LedgerTest, AQueueKeepsDelaysAndTheOrderOfAKey) {
+  history_.key_orders.push_back({Tick()});
+  const RecordId first = Put();
+  const RecordId second = Put();
+  Deliver(first, Verdict::kReleased);
+  Deliver(second, Verdict::kAccepted);
+  EXPECT_EQ(Judge(), Kinds{});
+  Deliver(first, Verdict::kAccepted);
+  EXPECT_EQ(Judge(), Kinds{"out of order"});
+  history_.key_orders.clear();
+  history_.records[second].delay_ms = 1000;
+  EXPECT_EQ(Judge(), Kinds{"early"});
+}
+
+TEST_F(LedgerTest, EachFailoverRepeatsOneDeadLetter) {
+  const RecordId id = Put();
+  history_.leader_changes = {{{events_, Tick()}}};
+  Deliver(id, Verdict::kRejected);
+  history_.dead_letter_reads = {CopiesOf({id, id})};
+  EXPECT_EQ(Judge(), Kinds{"duplicated"});
+  history_.leader_changes->push_back({events_, Tick()});
+  EXPECT_EQ(Judge(), Kinds{});
+}
+
+TEST_F(LedgerTest, ARedriveSendsEachDeadLetterBackOnce) {
+  const RecordId id = Put();
+  history_.leader_changes.emplace();
+  history_.dead_letter_reads = {CopiesOf({id})};
+  history_.is_redriven_completely = true;
+  Read& read = Finds(events_, {id});
+  EXPECT_EQ(Judge(), Kinds{"not redriven"});
+  read.redriven[Offset(1)] = id;
+  EXPECT_EQ(Judge(), Kinds{});
+  read.redriven[Offset(2)] = id;
+  EXPECT_EQ(Judge(), Kinds{"duplicated"});
+}
+
+TEST_F(LedgerTest, AForwarderSkipsNothingThatARestoreKeeps) {
+  const Record click{.partition = events_, .key = "k", .value = "v", .is_forwarded = true};
+  const RecordId id = Write(click);
+  Write({.partition = orders_, .key = "k", .value = "v", .copy_of = id});
+  RestoreUpTo(0);
+  history_.restores[0].tiered[orders_].reaches_restore_point = true;
+  Finds(orders_, {});
+  EXPECT_EQ(Judge(), Kinds{});
+  history_.restores[0].tiered[events_].end = Offset(1);
+  EXPECT_EQ(Judge(), Kinds{"skipped"});
 }
 
 TEST_F(LedgerTest, TheCopierCopiesEachRecordOnce) {
