@@ -22,7 +22,8 @@ constexpr uint64_t kSharersMax = 8;
 
 // No producer waits for a lazy sync, and one without data waits for the file system's journal.
 bool MayBeStuck(const DiskOperation& operation) {
-  return operation.bytes > 0 && (operation.is_write() || operation.kind == Kind::kSync);
+  return operation.bytes > 0 && (operation.is_write() || operation.kind == Kind::kSync ||
+                                 operation.kind == Kind::kBackground);
 }
 
 bool IsTimed(const DiskOperation& operation) {
@@ -82,10 +83,11 @@ DiskActivity DiskMeter::Read(Instant now, bool counts_writeback) {
   if (!samples_.empty()) activity.latency = std::ranges::min(samples_, {}, &Sample::took).took;
   for (const auto& [operation, started, advanced, overtaken_bytes] : running_) {
     if (operation.uses_device()) activity.pending_bytes += operation.bytes;
-    if (!operation.is_write() && !operation.is_sync()) continue;
     const Instant progress = operation.is_sync() ? sync_ended_ : write_ended_;
-    const Duration waited = now - std::max(started, progress);
-    activity.stall = std::max(activity.stall, waited);
+    const bool is_awaited = operation.is_write() || operation.is_sync();
+    const Duration waited = is_awaited ? now - std::max(started, progress) : Duration();
+    // The device is not hung while it works through what was queued earlier.
+    activity.stall = std::max(activity.stall, std::min(waited, now - advanced));
     if (MayBeStuck(operation) && now - advanced > std::max(kOvertakenMax, waited)) {
       activity.stall = std::max(activity.stall, now - advanced);
       activity.pending_bytes += std::min(overtaken_bytes, kSharersMax * operation.bytes);

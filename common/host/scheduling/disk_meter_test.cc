@@ -50,6 +50,26 @@ TEST_F(DiskMeterTest, EmptySyncsLargeSyncsAndReadsSayNothingOfTheLatency) {
   EXPECT_EQ(Read().latency, std::nullopt);
 }
 
+TEST_F(DiskMeterTest, ASyncDoesNotStallWhileTheReadsAheadOfItComplete) {
+  const auto first = meter_.Start({Kind::kBackground, 16 << 20}, now_);
+  const auto second = meter_.Start({Kind::kBackground, 16 << 20}, now_);
+  meter_.Start({Kind::kSync, 4096}, now_);
+  for (const auto read : {first, second}) {
+    now_ = now_ + milliseconds(1600);
+    meter_.End(read, now_);
+  }
+  now_ = now_ + milliseconds(10);
+  EXPECT_EQ(Read().stall, milliseconds(10));
+}
+
+TEST_F(DiskMeterTest, AReadThatHangsStallsAlthoughThePageCacheServesOthers) {
+  meter_.Start({Kind::kBackground, 4096}, now_);
+  Run({Kind::kBackground, 4096}, 500);
+  EXPECT_EQ(Read().stall, Duration());
+  Run({Kind::kBackground, 4096}, 2500);
+  EXPECT_EQ(Read().stall, milliseconds(3000));
+}
+
 TEST_F(DiskMeterTest, AStallEndsOnlyWithProgressOfTheSameKind) {
   meter_.Start({Kind::kLazySync, 4096}, now_);
   Run({Kind::kWrite, 4096}, 1000);
