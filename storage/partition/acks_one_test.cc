@@ -129,6 +129,13 @@ TEST_F(AcksOne, IsNotAcknowledgedOnceAFollowerHasLeftToLead) {
   EXPECT_FALSE(answer->has_value());
 }
 
+TEST_F(AcksOne, DoesNotWaitForAFollowerThatHasShutDown) {
+  cluster_.SetGranting(false);
+  cluster_.node(2).host.strand.Post([&] { cluster_.node(2).partition.Close([](const auto&) {}); });
+  cluster_.world().RunFor(milliseconds(10));
+  EXPECT_LT(TimeOfAppend(), milliseconds(70));
+}
+
 TEST_F(AcksOne, WaitsForAFollowerThatTheControllerMayHaveAdmitted) {
   cluster_.process(2).Pause();
   cluster_.process(3).Pause();

@@ -47,7 +47,7 @@ class FollowerStreams {
   // `follower` hears the stream of `key` until Unsubscribe. The stream is opened for the first
   // partition and closed after the last.
   void Subscribe(StreamKey key, const PartitionId& partition, Follower* follower);
-  void Unsubscribe(StreamKey key, const PartitionId& partition);
+  void Unsubscribe(StreamKey key, const PartitionId& partition, bool is_closing);
 
   // Does nothing while the stream is down.
   void Send(StreamKey key, node::v1::FromFollower message);

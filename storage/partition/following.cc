@@ -52,7 +52,7 @@ void Following::Leave() {
   if (charge > 0) streams_->Hold(*connected_, -charge);
   held_ack_.reset();
   held_follow_.reset();
-  streams_->Unsubscribe(*connected_, replica_.id);
+  streams_->Unsubscribe(*connected_, replica_.id, replica_.is_closing || replica_.failure);
   connected_.reset();
 }
 

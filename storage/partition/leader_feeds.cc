@@ -107,7 +107,7 @@ class FeedStream : public host::StreamEvents, public std::enable_shared_from_thi
   void Follow(const node::v1::Follow& follow);
   void AnswerFollow(const FollowName& name, const replica::FollowRequest& request);
   void Ack(const node::v1::Ack& ack);
-  void Unfollow(const PartitionId& id);
+  void Unfollow(const PartitionId& id, bool has_left);
   void End(host::CallStatus status);
 
   Partition* FindLeading(const PartitionId& id) const;
@@ -185,7 +185,7 @@ void FeedStream::OnMessage(Bytes bytes) {
     case FromFollower::kAck:
       return Ack(message.ack());
     case FromFollower::kUnfollow:
-      if (auto id = IdOf(message.unfollow())) Unfollow(*id);
+      if (auto id = IdOf(message.unfollow())) Unfollow(*id, !message.unfollow().is_closing());
       return;
     case FromFollower::BODY_NOT_SET:
       return pump_.ServeLine();
@@ -253,13 +253,13 @@ void FeedStream::Ack(const node::v1::Ack& ack) {
   pump_.Acknowledged(*feed, Offset(ack.appended()));
 }
 
-void FeedStream::Unfollow(const PartitionId& id) {
+void FeedStream::Unfollow(const PartitionId& id, bool has_left) {
   deferred_.erase(id);
   auto found = feeds_.extract(id);
   if (found.empty()) return;
   pump_.End(*found.mapped());
   Partition* partition = shared_->find(id);
-  if (partition) partition->feeds().Unfollow(node_, found.mapped().get(), /*has_left=*/true);
+  if (partition) partition->feeds().Unfollow(node_, found.mapped().get(), has_left);
 }
 
 void FeedStream::Stopped(const Feed& feed) {
