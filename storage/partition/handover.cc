@@ -10,25 +10,30 @@
 namespace weir::partition {
 namespace {
 
-// The partition takes no writes meanwhile.
-constexpr Duration kHandoverMax = std::chrono::seconds(5);
+// It gives up when the successor gets nothing for this long. The partition takes no writes
+// meanwhile.
+constexpr Duration kHandoverPatience = std::chrono::seconds(5);
 
 }  // namespace
 
-Instant Handover::WaitsUntil() const {
+Instant Handover::WaitsUntil() {
   if (!replica_.stands() || successor_ == kNoNode) return {};
+  const Offset reached = replica_.rules->HandedOverTo(successor_);
+  if (std::exchange(handed_over_, reached) < reached) {
+    gives_up_at_ = replica_.Now() + kHandoverPatience;
+  }
   return std::min(gives_up_at_, replica_.rules->HandsOverUntil(successor_));
 }
 
 bool Handover::Delays(NodeId successor, Callback<void()> done) {
   const Instant now = replica_.Now();
-  if (!replica_.is_handing_over) gives_up_at_ = now + kHandoverMax;
+  if (!replica_.is_handing_over) gives_up_at_ = now + kHandoverPatience;
   successor_ = successor;
   replica_.is_handing_over = now < WaitsUntil();
   done_ = replica_.is_handing_over ? std::move(done) : nullptr;
   LOG_IF(WARNING, now >= gives_up_at_)
       << replica_.id << " changes its leader although node " << successor
-      << " has not caught up in time; records acknowledged with acks=1 may be lost";
+      << " has stopped catching up; records acknowledged with acks=1 may be lost";
   Review();
   return replica_.is_handing_over;
 }

@@ -21,10 +21,11 @@ class Handover {
   bool is_under_way() const { return replica_.is_handing_over; }
 
  private:
-  Instant WaitsUntil() const;
+  Instant WaitsUntil();
 
   LocalReplica& replica_;
   NodeId successor_ = kNoNode;
+  Offset handed_over_;
   Instant gives_up_at_;
   Callback<void()> done_;
   Lifetime lifetime_;

@@ -89,6 +89,11 @@ std::optional<NodeEpoch> Followers::EpochOf(NodeId node) const {
   return follower->second.epoch;
 }
 
+Offset Followers::AppendedBy(NodeId node) const {
+  auto follower = followers_.find(node);
+  return follower != followers_.end() ? follower->second.appended : Offset(0);
+}
+
 bool Followers::Lacks(NodeId node, Offset end) const {
   auto follower = followers_.find(node);
   return follower != followers_.end() && !follower->second.has_left &&

@@ -54,6 +54,7 @@ class Followers {
   // The leader has acknowledged the records below `end` with acks=1.
   void Promised(Offset end) { promised_ = std::max(promised_, end); }
   Offset promised() const { return promised_; }
+  Offset AppendedBy(NodeId node) const;
   // It is a replica that has not left, and is not known to have the records below `end`.
   bool Lacks(NodeId node, Offset end) const;
   // This replica, and who of the others keeps up with it. Who is not in the ISR yet must have all

@@ -236,6 +236,10 @@ Instant Replica::HandsOverUntil(NodeId successor) const {
   return following() && successor == state_.self ? following()->FedUntil() : Instant();
 }
 
+Offset Replica::HandedOverTo(NodeId successor) const {
+  return leading() ? leading()->followers().AppendedBy(successor) : state_.positions.end;
+}
+
 std::vector<NodeId> Replica::HoldersOf(Offset from, Offset to) const {
   if (!leads()) return {};
   return leading()->followers().HoldersOf(from, to);

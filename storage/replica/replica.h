@@ -94,6 +94,8 @@ class Replica {
   // `successor` has been elected. Until when this replica should keep its role, so that the
   // successor gets what was acknowledged with acks=1. That may be in the past.
   Instant HandsOverUntil(NodeId successor) const;
+  // How far the successor has the log, as far as this replica knows.
+  Offset HandedOverTo(NodeId successor) const;
   // As in Following.
   void AcksWanted(Instant now);
   // As leader: the followers whose logs hold all of [from, to), as it stands here.

@@ -94,6 +94,27 @@ TEST_P(Handover, JustAfterAReassignmentHasBegunANewEpoch) {
   ExpectNothingLost();
 }
 
+TEST_P(Handover, GoesOnWhileTheSuccessorCatchesUp) {
+  cluster_.world().process("node-2").disk().speed().bytes_per_second = 10'000'000;
+  Configure("cluster", {{"weir.self.healing.enable", "false"}});
+  client::ProducerConfig config;
+  config.acks = 1;
+  client::Producer burst(cluster_.client_process().host(), cluster_.routing(), config,
+                         [](const auto& settled) { EXPECT_TRUE(settled.answer); });
+  constexpr size_t kBurst = 160;
+  for (size_t i = 0; i < kBurst; ++i) {
+    burst.Send("orders",
+               {.value = Bytes::FromString(std::to_string(i) + std::string(500'000, '.'))});
+    ASSERT_TRUE(cluster_.world().RunUntil([&] { return burst.idle(); }, seconds(5)));
+  }
+  producing_->End();
+  ASSERT_TRUE(cluster_.Stop({"node-1"}));
+  Wait(seconds(10));
+  EXPECT_EQ(leader(), 2);
+  const Values stored = Consume("orders");
+  EXPECT_EQ(std::set(stored.begin(), stored.end()).size(), history_.sent() + kBurst);
+}
+
 TEST_P(Handover, DoesNotWaitForALeaderThatIsFenced) {
   cluster_.world().process("node-1").Pause();
   ASSERT_TRUE(cluster_.world().RunUntil([&] { return leader() == 2; }, seconds(5)));
