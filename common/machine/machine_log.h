@@ -56,7 +56,7 @@ class MachineLog {
   // `epoch`, or if too much waits to be committed already (the caller refuses, it does not queue).
   virtual std::optional<int64_t> Append(int64_t epoch, Bytes entry) = 0;
 
-  // It leads still, and takes nothing, for another is about to.
+  // It takes nothing, because another process leads or is about to.
   virtual bool hands_over() const { return false; }
 };
 

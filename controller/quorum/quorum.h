@@ -76,7 +76,7 @@ class Quorum final : public machine::MachineLog, private PeerEvents, private Inc
   void Start(Remembered remembered, StoredSnapshot snapshot);
 
   std::optional<int64_t> Append(int64_t epoch, Bytes entry) override;
-  bool hands_over() const override { return voter_.raft && voter_.raft->is_transferring(); }
+  bool hands_over() const override { return !is_leader() || voter_.raft->is_transferring(); }
 
   // Who leads, as far as this voter knows; this process itself too.
   std::optional<Leader> leader() const;
