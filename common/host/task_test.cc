@@ -95,6 +95,16 @@ TEST(Task, OfNoneIsDoneAtOnce) {
   EXPECT_EQ(answer, 4);
 }
 
+TEST(Task, OfManyThatDoNotWaitIsDoneAtOnce) {
+  Pending pending;
+  std::vector<Task<int>> tasks;
+  for (const int value : {1, 2}) tasks.push_back(Sum(pending, 0, std::make_shared<int>(value)));
+  std::vector<int> answer;
+  Spawn<std::vector<int>>(All(std::move(tasks)),
+                          [&](std::vector<int> all) { answer = std::move(all); });
+  EXPECT_EQ(answer, (std::vector{1, 2}));
+}
+
 TEST(Task, DoesNothingUntilItIsAwaited) {
   Pending pending;
   {
