@@ -25,7 +25,7 @@ using Method = rpc::Method<RestorePointRequest, RestorePointResponse>;
 constexpr int64_t kPauseLeaseMs = 2000;
 constexpr int kPartitionsPerCall = 1000;
 constexpr Duration kFirstPollDelay = std::chrono::milliseconds(20);
-constexpr Duration kPollDelayMax = std::chrono::milliseconds(500);
+constexpr Duration kPollDelayMax = std::chrono::milliseconds(100);
 constexpr Duration kUploadPatienceMin = std::chrono::seconds(3);
 
 std::set<PartitionId> PartitionsOfInternal(const metadata::Image& image, const std::string& name) {

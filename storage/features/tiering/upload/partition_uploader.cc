@@ -343,7 +343,8 @@ void PartitionUploader::StartDraft(const ExpiryPlan& expiry) {
     return editor_.draft_backoff().Clear();
   }
   if (WaitsFor(editor_.draft_backoff())) return;
-  if (replacements_.empty() && !is_moving_ && !IsDue(next_draft_at_)) return;
+  const bool is_awaited = !replacements_.empty() || is_moving_ || !upload_limits_.empty();
+  if (!is_awaited && !IsDue(next_draft_at_)) return;
   next_draft_at_ = services_.Now() + kDraftInterval;
   std::optional<PendingReplacement> replacement;
   if (!replacements_.empty()) {
