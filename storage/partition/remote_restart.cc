@@ -14,6 +14,8 @@ namespace weir::partition {
 namespace {
 
 constexpr Duration kLoadRetryDelay = std::chrono::seconds(1);
+constexpr Duration kExtendEvery = std::chrono::milliseconds(10);
+constexpr size_t kExtendBytes = 1 << 20;
 // An object that is missing or damaged this often will stay so.
 constexpr int kDamagedLoadsMax = 30;
 
@@ -35,6 +37,8 @@ bool RemoteRestart::IsNeeded() const {
 
 bool RemoteRestart::Prepare() {
   const metadata::RemoteLog& remote = *replica_.remote_log();
+  const bool is_loading = is_waiting_ || producers_;
+  if (!is_loading && replica_.HoldsDamaged() && Extend()) return false;
   if (remote.is_empty()) {
     producers_ = OwnRoutes();
     loaded_end_ = remote.end;
@@ -49,6 +53,40 @@ bool RemoteRestart::Prepare() {
           Loaded(end, std::move(producers));
         }));
   }
+  return false;
+}
+
+std::optional<bool> RemoteRestart::IsFrontOfRemoteLog(RemoteReader& reader) const {
+  const metadata::RemoteLog& remote = *replica_.remote_log();
+  const log::Log& log = *replica_.log;
+  const LeaderEpoch last = log.epochs().latest().value_or(kNoLeaderEpoch);
+  if (log.end() >= remote.end || last > remote.last_epoch) return false;
+  if (last == remote.last_epoch) return true;
+  const auto found = reader.KnownEndOf(last);
+  if (!found || (!*found && !found->error().is_missing_or_corrupt())) return std::nullopt;
+  return *found && **found && (**found)->epoch == last && (**found)->end >= log.end();
+}
+
+bool RemoteRestart::Extend() {
+  RemoteReader* reader = replica_.remote_reader();
+  const std::optional<bool> is_front = reader != nullptr ? IsFrontOfRemoteLog(*reader) : false;
+  if (is_front == false) return false;
+  log::Log& log = *replica_.log;
+  retry_timer_.Set(replica_.Now() + kExtendEvery);
+  if (!is_front || log.written() < log.end() || !reader->Prepare(log.end())) return true;
+  const auto read = reader->Read(log.end(), replica_.remote_log()->end, kExtendBytes);
+  if (!read && !read.error().is_missing_or_corrupt()) {
+    LOG_EVERY_T(WARNING, 10) << replica_.id
+                             << " waits for the bucket before it leads: " << read.error();
+    retry_timer_.Set(replica_.Now() + kLoadRetryDelay);
+    return true;
+  }
+  if (read && !read->batches.records.empty() &&
+      log.AppendAsFollower(Join(read->batches.records), replica_.wanted.assignment.leader_epoch)) {
+    replica_.LocalMoved();
+    return true;
+  }
+  retry_timer_.Set(Instant::Never());
   return false;
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Loads what a replica needs to restart its log at the remote end before it leads: the producer
-// state there. It keeps trying for as long as the bucket fails. One strand.
+// state there. A log that may have the last copy of a damaged object is extended to the remote end
+// instead. It keeps trying for as long as the bucket fails. One strand.
 #pragma once
 
 #include <functional>
@@ -24,6 +25,10 @@ class RemoteRestart {
   log::Producers TakeProducers();
 
  private:
+  // False if the log cannot be extended, and must restart.
+  bool Extend();
+  // Nothing while the bucket has not said so.
+  std::optional<bool> IsFrontOfRemoteLog(RemoteReader& reader) const;
   void Loaded(Offset end, Result<log::Producers> producers);
   log::Producers OwnRoutes() const;
 

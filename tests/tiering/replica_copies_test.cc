@@ -132,6 +132,21 @@ TEST_F(RepairTest, KeepsTheLastCopyUntilItIsUploadedAgain) {
   EXPECT_EQ(Consume("a"), values);
 }
 
+TEST_F(RepairTest, AnUncleanLeaderThatIsBehindTheBucketKeepsTheLastCopy) {
+  CreateTopic("a", {{"min.insync.replicas", "1"}, {"unclean.leader.election.enable", "true"}});
+  Values values = Upload(40);
+  const std::string follower = NameOf(Follower());
+  cluster_.Kill(follower);
+  std::ranges::move(Upload(20), std::back_inserter(values));
+  Offload(30);
+  Lose(1);
+  Scrub();
+  cluster_.Kill(NameOf(Leader()));
+  cluster_.Restart(follower);
+  AwaitRepaired();
+  EXPECT_EQ(Consume("a"), values);
+}
+
 TEST_F(RepairTest, TakesRecordsAndAbortedTransactionsFromAFollower) {
   CreateTopic("a", {{"min.insync.replicas", "1"}}, 1);
   AppendTransactional();
