@@ -148,6 +148,31 @@ TEST(Keeping, EpochsBeginWithTheLog) {
   EXPECT_EQ(t.log->epochs(), before);
 }
 
+TEST(Keeping, AFollowerGoesOnAfterItIsCutToAStartWithinALaterBatch) {
+  LogFixture leader;
+  leader.Open();
+  for (const char* value : {"a", "b", "c"}) ASSERT_TRUE(leader.Append(BatchOf(value, 4)));
+  leader.world.RunAll();
+  for (const bool crashes : {false, true}) {
+    LogFixture follower;
+    follower.Open();
+    ASSERT_TRUE(follower.log->AppendAsFollower(*leader.Read(0, 12), LeaderEpoch(1)));
+    follower.world.RunAll();
+    ASSERT_TRUE(follower.DeleteBefore(6));
+    ASSERT_TRUE(follower.Truncate(6));
+    if (crashes) {
+      follower.Crash();
+      follower.Open();
+    }
+    ASSERT_TRUE(follower.log->AppendAsFollower(*leader.Read(6, 12), LeaderEpoch(1)));
+    follower.world.RunAll();
+    follower.Crash();
+    follower.Open();
+    EXPECT_EQ(follower.log->start(), Offset(6));
+    EXPECT_EQ(follower.Read(6, 12)->view(), leader.Read(6, 12)->view());
+  }
+}
+
 TEST(Keeping, AFollowerBeginsWithinABatchAsItsLeaderDoes) {
   LogFixture leader(Small());
   leader.Open();

@@ -162,9 +162,11 @@ Answer<void> Store::AppendAsFollower(Bytes batches, LeaderEpoch epoch) {
 Offset Store::NextFromLeader(const Bytes& batches) const {
   const Offset end = log_.ends.end;
   auto first = records::ParseHeader(batches.view());
-  const bool is_empty = log_.ends.start == end && log_.segments.empty() && appender_.is_empty();
+  const bool is_empty = log_.ends.start == end && appender_.is_empty();
   if (!first || !is_empty || first->base_offset >= end || first->end_offset() <= end) return end;
-  return first->base_offset;
+  // A truncation to the log start offset leaves the deleted batches before that one in their file.
+  const bool follows = log_.segments.empty() || log_.segments.back()->end() <= first->base_offset;
+  return follows ? first->base_offset : end;
 }
 
 Answer<void> Store::MayAppend(LeaderEpoch epoch) const {
