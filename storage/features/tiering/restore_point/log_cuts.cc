@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 
 #include "common/base/planted_bug.h"
 #include "common/metadata/remote_log_records.h"
@@ -17,6 +18,8 @@ namespace {
 // A cut holds uploads back, so it must not outlast a node that has stopped collecting it.
 constexpr Duration kCutLease = std::chrono::seconds(4);
 constexpr Duration kCutExpiryInterval = std::chrono::seconds(1);
+// Much less than another restore point waits for its uploads.
+constexpr Duration kCutAbandonedAfter = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -71,6 +74,17 @@ void LogCuts::ExpireLater() {
   services_.env.host.strand.RunAt(services_.Now() + kCutExpiryInterval, lifetime_.Bind(expire));
 }
 
+// Otherwise each failed restore point could hold uploads back until the next one has failed too.
+void LogCuts::DropAbandoned(const PartitionId& id) {
+  auto cut = cuts_.lower_bound({0, id});
+  while (cut != cuts_.end() && cut->first.partition == id) {
+    const Instant named_at = cut->second.expires_at - kCutLease;
+    const bool is_abandoned =
+        !cut->second.outcome && named_at + kCutAbandonedAfter < services_.Now();
+    cut = is_abandoned ? cuts_.erase(cut) : std::next(cut);
+  }
+}
+
 Answer<std::optional<node::v1::LogCut>> LogCuts::Collect(
     const Key& key, const node::v1::RestorePointRequest& request) {
   const auto found = cuts_.find(key);
@@ -83,6 +97,7 @@ Answer<std::optional<node::v1::LogCut>> LogCuts::Collect(
   }
   Pending& cut = found->second;
   cut.expires_at = services_.Now() + kCutLease;
+  DropAbandoned(key.partition);
   if (!cut.outcome && !cut.tail_task) Advance(key, cut, request);
   if (!cut.outcome) return std::nullopt;
   return *cut.outcome;

@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -23,7 +24,9 @@ class LogCuts {
   struct Key {
     uint64_t point = 0;
     PartitionId partition;
-    auto operator<=>(const Key&) const = default;
+    auto operator<=>(const Key& other) const {
+      return std::tie(partition, point) <=> std::tie(other.partition, other.point);
+    }
   };
 
   // `uploader` outlives it.
@@ -73,6 +76,7 @@ class LogCuts {
   log::Log* LogOf(const Key& key) const;
   bool IsCopyDisabled(const PartitionId& id) const;
   void Finish(const Key& key, const metadata::RemoteLog& remote, const Answer<LogCut>& outcome);
+  void DropAbandoned(const PartitionId& id);
   void ExpireLater();
 
   Uploader& uploader_;
