@@ -52,7 +52,8 @@ void Following::Leave() {
   if (charge > 0) streams_->Hold(*connected_, -charge);
   held_ack_.reset();
   held_follow_.reset();
-  streams_->Unsubscribe(*connected_, replica_.id, replica_.is_closing || replica_.failure);
+  streams_->Unsubscribe(*connected_, replica_.id,
+                        replica_.is_closing || replica_.is_opening || replica_.failure);
   connected_.reset();
 }
 

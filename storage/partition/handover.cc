@@ -10,30 +10,40 @@
 namespace weir::partition {
 namespace {
 
-// It gives up when the successor gets nothing for this long. The partition takes no writes
+// It gives up when no follower gets anything for this long. The partition takes no writes
 // meanwhile.
 constexpr Duration kHandoverPatience = std::chrono::seconds(5);
 
 }  // namespace
 
 Instant Handover::WaitsUntil() {
-  if (!replica_.stands() || successor_ == kNoNode) return {};
-  const Offset reached = replica_.rules->HandedOverTo(successor_);
-  if (std::exchange(handed_over_, reached) < reached) {
-    gives_up_at_ = replica_.Now() + kHandoverPatience;
+  if (isr_.empty() || !replica_.rules || replica_.failure || replica_.is_closing) return {};
+  // A follower that reopens its log goes on following afterwards.
+  if (replica_.is_opening) return gives_up_at_;
+  if (!replica_.stands()) return {};
+  const Instant now = replica_.Now();
+  const int64_t progress = replica_.rules->HandoverProgress(isr_);
+  if (std::exchange(progress_, progress) < progress) {
+    gives_up_at_ = now + kHandoverPatience;
+    if (replica_.is_handing_over && now >= next_reminder_at_) {
+      // It tells the followers that have everything that the others are still catching up.
+      next_reminder_at_ = now + replica::kAcksWantedEvery;
+      feeds_.AskForAcks();
+    }
   }
-  return std::min(gives_up_at_, replica_.rules->HandsOverUntil(successor_));
+  return std::min(gives_up_at_, replica_.rules->HandsOverUntil(isr_));
 }
 
-bool Handover::Delays(NodeId successor, Callback<void()> done) {
+bool Handover::Delays(std::set<NodeId> isr, Callback<void()> done) {
   const Instant now = replica_.Now();
   if (!replica_.is_handing_over) gives_up_at_ = now + kHandoverPatience;
-  successor_ = successor;
+  isr_ = std::move(isr);
   replica_.is_handing_over = now < WaitsUntil();
   done_ = replica_.is_handing_over ? std::move(done) : nullptr;
+  if (!replica_.is_handing_over) isr_.clear();
   LOG_IF(WARNING, now >= gives_up_at_)
-      << replica_.id << " changes its leader although node " << successor
-      << " has stopped catching up; records acknowledged with acks=1 may be lost";
+      << replica_.id << " changes its leader although a follower has stopped catching up; if that "
+      << "one leads, records acknowledged with acks=1 may be lost";
   Review();
   return replica_.is_handing_over;
 }

@@ -12,7 +12,9 @@ void Followers::Apply(const ReplicaState& state) {
   std::erase_if(followers_,
                 [&](const auto& entry) { return !record.replicas.contains(entry.first); });
   for (const auto& [node, member] : record.replicas) {
-    if (node != state.self) followers_.try_emplace(node);
+    if (node == state.self) continue;
+    followers_.try_emplace(
+        node, Progress{.expected_until = state.now + state.config.follow_expected_within});
   }
   // Members of the ISR are given a whole lag_max to be heard of.
   for (auto& [node, progress] : followers_) {
@@ -66,6 +68,7 @@ bool Followers::Gone(const ReplicaState& state, NodeId node, bool has_left) {
     NoteCaughtUp(state, *progress);
     progress->is_following = false;
     progress->has_left = has_left;
+    progress->expected_until = state.now + state.config.follow_expected_within;
   }
   return contains(node);
 }
@@ -94,10 +97,12 @@ Offset Followers::AppendedBy(NodeId node) const {
   return follower != followers_.end() ? follower->second.appended : Offset(0);
 }
 
-bool Followers::Lacks(NodeId node, Offset end) const {
+Instant Followers::AwaitedUntil(NodeId node, Offset end) const {
   auto follower = followers_.find(node);
-  return follower != followers_.end() && !follower->second.has_left &&
-         follower->second.appended < end;
+  if (follower == followers_.end()) return {};
+  const Progress& progress = follower->second;
+  if (progress.has_left || progress.appended >= end) return {};
+  return progress.is_following ? Instant::Never() : progress.expected_until;
 }
 
 bool Followers::IsCaughtUp(const ReplicaState& state, const Progress& progress) {

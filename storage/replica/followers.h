@@ -55,8 +55,8 @@ class Followers {
   void Promised(Offset end) { promised_ = std::max(promised_, end); }
   Offset promised() const { return promised_; }
   Offset AppendedBy(NodeId node) const;
-  // It is a replica that has not left, and is not known to have the records below `end`.
-  bool Lacks(NodeId node, Offset end) const;
+  // Until when it can be expected to get the records below `end` that it lacks.
+  Instant AwaitedUntil(NodeId node, Offset end) const;
   // This replica, and who of the others keeps up with it. Who is not in the ISR yet must have all
   // up to `committed` as well, and all that was promised, because it may be elected at once.
   std::set<NodeId> InSync(const ReplicaState& state, Offset committed) const;
@@ -76,6 +76,8 @@ class Followers {
   struct Progress {
     bool is_following = false;
     bool has_left = false;
+    // While it does not follow: until when it is likely to.
+    Instant expected_until;
     // With which it follows.
     NodeEpoch epoch = kNoNodeEpoch;
     // Where its log began when it followed, and up to where it is compacted.

@@ -113,6 +113,7 @@ void Following::RaiseHighWatermark(ReplicaState& state) const {
 }
 
 void Following::AcksWanted(const ReplicaState& state) {
+  ++acks_wanted_count_;
   acks_writes_until_ = state.now + 2 * kAcksWantedEvery;
 }
 

@@ -44,6 +44,7 @@ class Following {
   // After a back-off, which doubles.
   void FollowLater(const ReplicaState& state);
 
+  int64_t acks_wanted_count() const { return acks_wanted_count_; }
   bool is_stream_open() const { return stream_open_; }
   bool is_reconciled() const { return phase_ == Phase::kReconciled; }
   bool is_cutting() const { return phase_ == Phase::kCutting; }
@@ -76,6 +77,7 @@ class Following {
   Offset acked_appended_;
   Offset acked_flushed_;
   Instant acks_writes_until_;
+  int64_t acks_wanted_count_ = 0;
   Instant leader_expected_until_;
 };
 

@@ -167,9 +167,11 @@ void Leading::FollowerGone(ReplicaState& state, NodeId node, bool has_left) {
 }
 
 // An earlier leader may have acknowledged all records below the epoch's start.
-Instant Leading::HandsOverUntil(NodeId successor) const {
-  if (!followers_.Lacks(successor, std::max(followers_.promised(), epoch_start_))) return {};
-  return followers_.EpochOf(successor) ? Instant::Never() : followers_expected_until_;
+Instant Leading::HandsOverUntil(const std::set<NodeId>& isr) const {
+  const Offset promised = std::max(followers_.promised(), epoch_start_);
+  Instant until;
+  for (const NodeId node : isr) until = std::max(until, followers_.AwaitedUntil(node, promised));
+  return until;
 }
 
 Instant Leading::NextDeadline(const ReplicaState& state) const {

@@ -18,9 +18,7 @@ class Leading {
  public:
   // It knows no followers before Apply.
   explicit Leading(const ReplicaState& state)
-      : epoch_start_(state.positions.end),
-        ask_not_before_(state.now),
-        followers_expected_until_(state.now + state.config.follow_expected_within) {}
+      : epoch_start_(state.positions.end), ask_not_before_(state.now) {}
 
   // The partition's record has changed, but not the leader epoch.
   void Apply(ReplicaState& state);
@@ -42,7 +40,7 @@ class Leading {
   }
   Instant NextDeadline(const ReplicaState& state) const;
   // As in Replica.
-  Instant HandsOverUntil(NodeId successor) const;
+  Instant HandsOverUntil(const std::set<NodeId>& isr) const;
 
   // What they tell that needs no review goes to them at once.
   Followers& followers() { return followers_; }
@@ -61,7 +59,6 @@ class Leading {
   // committed, and does not join the ISR.
   Offset epoch_start_;
   Instant ask_not_before_;
-  Instant followers_expected_until_;
   Followers followers_;
   // Where followers were asked to restart their logs, until they follow.
   std::map<NodeId, Offset> restarts_;

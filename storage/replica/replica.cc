@@ -231,13 +231,17 @@ void Replica::Promised(Offset end) {
   if (leading()) leading()->followers().Promised(end);
 }
 
-Instant Replica::HandsOverUntil(NodeId successor) const {
-  if (leading()) return leading()->HandsOverUntil(successor);
-  return following() && successor == state_.self ? following()->FedUntil() : Instant();
+Instant Replica::HandsOverUntil(const std::set<NodeId>& isr) const {
+  if (leading()) return leading()->HandsOverUntil(isr);
+  return following() && isr.contains(state_.self) ? following()->FedUntil() : Instant();
 }
 
-Offset Replica::HandedOverTo(NodeId successor) const {
-  return leading() ? leading()->followers().AppendedBy(successor) : state_.positions.end;
+int64_t Replica::HandoverProgress(const std::set<NodeId>& isr) const {
+  if (following()) return state_.positions.end.value() + following()->acks_wanted_count();
+  int64_t sum = 0;
+  for (const NodeId node : isr)
+    sum += leading() ? leading()->followers().AppendedBy(node).value() : 0;
+  return sum;
 }
 
 std::vector<NodeId> Replica::HoldersOf(Offset from, Offset to) const {

@@ -91,11 +91,11 @@ class Replica {
   Received ReceivedByFollowers(Instant now);
   // As in Followers.
   void Promised(Offset end);
-  // `successor` has been elected. Until when this replica should keep its role, so that the
-  // successor gets what was acknowledged with acks=1. That may be in the past.
-  Instant HandsOverUntil(NodeId successor) const;
-  // How far the successor has the log, as far as this replica knows.
-  Offset HandedOverTo(NodeId successor) const;
+  // The leader is about to stop, and `isr` stays in sync. Until when this replica should keep its
+  // role, so that they get what was acknowledged with acks=1. That may be in the past.
+  Instant HandsOverUntil(const std::set<NodeId>& isr) const;
+  // It rises while they are getting it, as far as this replica knows.
+  int64_t HandoverProgress(const std::set<NodeId>& isr) const;
   // As in Following.
   void AcksWanted(Instant now);
   // As leader: the followers whose logs hold all of [from, to), as it stands here.

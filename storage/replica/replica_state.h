@@ -24,7 +24,8 @@ struct ReplicaConfig {
   // Between a refused Follow and the next; doubles up to the last.
   Duration follow_backoff = std::chrono::milliseconds(20);
   Duration follow_backoff_max = std::chrono::milliseconds(250);
-  // For this long after a leader epoch has begun, a handover expects its followers to follow.
+  // For this long after a leader epoch has begun or a stream has ended, a handover expects a
+  // Follow.
   Duration follow_expected_within = std::chrono::seconds(1);
 };
 

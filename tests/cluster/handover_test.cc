@@ -53,13 +53,13 @@ class Handover : public ClusterTest, public testing::WithParamInterface<uint64_t
     request.set_election(admin::v1::ElectLeadersRequest::ELECTION_PREFERRED);
     Change("Partitions/ElectLeaders", request);
   }
-  void ExpectNothingLost() {
+  void ExpectNothingLost(Duration pause_max = milliseconds(1500)) {
     Wait(seconds(3));
     EXPECT_EQ(leader(), 2);
     producing_->End();
     EXPECT_TRUE(cluster_.world().RunUntil([&] { return producing_->idle(); }, seconds(1)));
     EXPECT_EQ(producing_->failed(), 0U) << producing_->failure();
-    EXPECT_LT(producing_->longest_pause(), milliseconds(1500));
+    EXPECT_LT(producing_->longest_pause(), pause_max);
     Wait(seconds(1));
     const Values stored = Consume("orders");
     EXPECT_EQ(std::set(stored.begin(), stored.end()).size(), history_.sent());
@@ -92,6 +92,27 @@ TEST_P(Handover, JustAfterAReassignmentHasBegunANewEpoch) {
   Wait(milliseconds(100));
   ElectPreferred();
   ExpectNothingLost();
+}
+
+TEST_P(Handover, ThroughAnotherNodeThatHasEverything) {
+  cluster_.world().network().SetDelay("node-1", "node-2", milliseconds(900), milliseconds(900));
+  Wait(seconds(2));
+  Reassign({3, 2, 1});
+  ElectPreferred();
+  Reassign({2, 3, 1});
+  ElectPreferred();
+  ExpectNothingLost(seconds(3));
+}
+
+TEST_P(Handover, JustAfterASettingHasReopenedTheLogs) {
+  for (const std::string& node : cluster_.node_names()) {
+    auto& speed = cluster_.world().process(node).disk().speed();
+    speed.sync_min = speed.sync_max = milliseconds(20);
+  }
+  Reassign({2, 1, 3});
+  Configure("topics/orders", {{"weir.durability", "cache"}});
+  ElectPreferred();
+  ExpectNothingLost(seconds(3));
 }
 
 TEST_P(Handover, GoesOnWhileTheSuccessorCatchesUp) {

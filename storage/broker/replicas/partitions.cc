@@ -168,21 +168,29 @@ std::set<PartitionId> Partitions::TouchedBy(const metadata::Image& before,
   return touched;
 }
 
-NodeId Partitions::SuccessorIn(const partition::Partition& replica) const {
-  const NodeId leader = replica.state().assignment.leader;
+std::set<NodeId> Partitions::HandoverTo(const partition::Partition& replica) {
+  const partition::PartitionState& state = replica.state();
+  const NodeId leader = state.assignment.leader;
   const metadata::Partition* record = kept_.image().partitions.Find(replica.id());
-  if (!record || record->leader == leader) return kNoNode;
+  if (!record || record->leader == kNoNode) return {};
+  if (record->leader == leader) {
+    const metadata::TopicConfig& config = kept_.ConfigOf(replica.id().topic);
+    const bool reopens =
+        config.is_compacted != state.log.compacted ||
+        (config.durability == metadata::Durability::kFlush) != state.assignment.flush;
+    if (!replica.leads() || !reopens) return {};
+  }
   const metadata::Node* node = kept_.image().nodes.Find(leader);
-  if (!node || node->state == metadata::NodeState::kFenced || node->is_isolated) return kNoNode;
+  if (!node || node->state == metadata::NodeState::kFenced || node->is_isolated) return {};
   const ReplicaMove* move = kept_.MoveOf(replica.id());
-  if (move && move->is_paused) return kNoNode;
-  return record->leader;
+  if (move && move->is_paused) return {};
+  return {record->isr.begin(), record->isr.end()};
 }
 
 void Partitions::Reconcile(const PartitionId& id, Offset known_high_watermark) {
   Directory* home = kept_.HomeOf(id);
   const KeptReplica* held = kept_.Find(id);
-  if (held && held->partition->handover().Delays(SuccessorIn(*held->partition),
+  if (held && held->partition->handover().Delays(HandoverTo(*held->partition),
                                                  [this, id] { Reconcile(id); })) {
     return;
   }

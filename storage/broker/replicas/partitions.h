@@ -111,7 +111,7 @@ class Partitions {
   Refusal WhyNotHere(const PartitionId& id) const;
   Refusal WhyNotLed(const PartitionId& id) const;
 
-  // Calls `done`, perhaps at once, when no change of leader waits for a successor to catch up.
+  // Calls `done`, perhaps at once, when no change of leader waits for followers to catch up.
   void AwaitHandovers(Callback<void()> done);
   // Closes every log. `done` hears whether all that lie in directories that work were closed well.
   void Close(Callback<void(bool clean)> done);
@@ -125,9 +125,8 @@ class Partitions {
   void ReconcileSome();
   // Of a large change, or of what had to wait.
   void ReconcileMore();
-  // The leader that the image has elected in place of the replica's, if that can still hand over.
-  // Otherwise kNoNode.
-  NodeId SuccessorIn(const partition::Partition& replica) const;
+  // The image's ISR, if the image stops the replica's leader and that can still hand over.
+  std::set<NodeId> HandoverTo(const partition::Partition& replica);
   // What is opened here begins with `known_high_watermark`.
   void Reconcile(const PartitionId& id, Offset known_high_watermark = Offset(0));
   partition::Partition& Open(const PartitionId& id, Directory& home, Offset known_high_watermark);
