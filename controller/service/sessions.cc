@@ -116,6 +116,7 @@ void Sessions::Session::OnMessage(Bytes bytes) {
     return;
   }
   if (!admitted) return Refuse({ErrorCode::kInvalidRequest, "a session begins with Register"});
+  sessions_->NoteAlive(*this);
   if (message.has_heartbeat()) sessions_->Heard(*this, message.heartbeat());
   if (message.has_change_isr()) sessions_->ChangeIsr(self, message.change_isr());
   if (message.has_allocate_producer_ids()) sessions_->AllocateProducerIds(*this);
@@ -318,6 +319,11 @@ void Sessions::EndRemoved(const metadata::Image& image) {
   }
 }
 
+// Heartbeats wait behind a node's other messages, of which it can have one for each partition.
+void Sessions::NoteAlive(const Session& session) {
+  if (term_) liveness_.Heard(session.node, session.number(), host_.clock.Now());
+}
+
 void Sessions::Heard(Session& session, const node::v1::Heartbeat& heartbeat) {
   if (!term_) return;
   LogIndex applied(heartbeat.applied_index());
@@ -335,7 +341,6 @@ void Sessions::Heard(Session& session, const node::v1::Heartbeat& heartbeat) {
                                          "; marks grow one by one from 0"});
   }
   Instant now = host_.clock.Now();
-  liveness_.Heard(session.node, session.number(), now);
   for (const node::v1::CrashedNode& crashed : heartbeat.crashed_nodes()) {
     const metadata::Node* node = machine_->committed().nodes.Find(NodeId(crashed.node_id()));
     // A report about an earlier incarnation says nothing about the current one.

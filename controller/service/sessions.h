@@ -76,6 +76,7 @@ class Sessions : public machine::MachineObserver<metadata::Image> {
   void Admitted(const std::shared_ptr<Session>& session, LogIndex applied,
                 const decide::NodeRegistered& as);
   bool HasSuffix(LogIndex index) const;
+  void NoteAlive(const Session& session);
   void Heard(Session& session, const node::v1::Heartbeat& heartbeat);
   bool WaitsForUnfencing(const Session& session) const;
   bool WaitsForMarking(const Session& session) const;
