@@ -16,6 +16,9 @@ using Kind = Evidence::Kind;
 // A node reports a peer only when that has been unreachable for this long.
 constexpr Duration kUnreachableAfter = std::chrono::seconds(1);
 
+// A disk that hangs again and again completes its backlog in between.
+constexpr Duration kSymptomGapMax = std::chrono::seconds(1);
+
 // Returns for how long `holds` has been true.
 Duration Lasted(std::optional<Instant>& since, bool holds, Instant now) {
   since = holds ? std::optional(since.value_or(now)) : std::nullopt;
@@ -79,7 +82,13 @@ std::optional<Diagnosis> Degradation::Diagnose(const Place& place, const Evidenc
       histories_.try_emplace(place, History{.fault_at = now, .was_marked = is_marked})
           .first->second;
   NoteMark(history, is_marked, now);
-  const Duration lasted = Lasted(history.since, evidence.kind != Kind::kNone, heard);
+  if (evidence.kind != Kind::kNone) {
+    history.symptom = evidence;
+    history.symptom_at = heard;
+  }
+  const bool recurs = !place.is_network() && heard - history.symptom_at < kSymptomGapMax;
+  const Duration lasted =
+      Lasted(history.since, evidence.kind != Kind::kNone || (history.since && recurs), heard);
   const Duration worse_for = Lasted(history.worse_since, evidence.is_worse_than_peers, heard);
   const Duration needed = place.is_network() ? config.after - kUnreachableAfter : config.after;
   // A slow peer that has to take over makes the hang no better.
@@ -94,7 +103,7 @@ std::optional<Diagnosis> Degradation::Diagnose(const Place& place, const Evidenc
   }
   const bool stands_still = evidence.kind == Kind::kHung || evidence.kind == Kind::kIsolated;
   if (lasted < (stands_still ? kStandstillFor : kBusyFor)) return std::nullopt;
-  return Diagnosis{place, evidence, Action::kNoEvidence};
+  return Diagnosis{place, history.symptom, Action::kNoEvidence};
 }
 
 void Degradation::NoteMark(History& history, bool is_marked, Instant now) {

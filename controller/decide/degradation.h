@@ -59,6 +59,9 @@ class Degradation {
     // Since when the symptom has lasted, and since when it has also been worse than the peers'.
     std::optional<Instant> since = {};
     std::optional<Instant> worse_since = {};
+    // The latest symptom, which a moment without any does not end, and when it was seen.
+    Evidence symptom = {};
+    Instant symptom_at = {};
     // The latest evidence of a fault, and when it was seen.
     Evidence fault = {};
     Instant fault_at = {};

@@ -94,6 +94,18 @@ TEST_F(DegradationTest, MarksADiskThatStaysSlowWithoutLoad) {
   EXPECT_EQ(After(seconds(2)), Actions());
 }
 
+TEST_F(DegradationTest, ReportsADiskThatHangsAgainAndAgain) {
+  Actions actions;
+  for (int i = 0; i < 8; ++i) {
+    Report(1, {.stall = milliseconds(900)});
+    After(milliseconds(1750));
+    Report(1, kFast);
+    actions = After(milliseconds(250));
+  }
+  EXPECT_EQ(actions, (Actions{{1, Action::kNoEvidence}}));
+  EXPECT_EQ(After(seconds(1)), Actions());
+}
+
 TEST_F(DegradationTest, MarksNoDiskThatLoadMakesSlow) {
   for (const DiskSymptoms& busy : {
            DiskSymptoms{.latency = seconds(1)},
