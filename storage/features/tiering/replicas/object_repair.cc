@@ -11,8 +11,8 @@
 
 #include "common/base/planted_bug.h"
 #include "storage/features/tiering/objects/manifest_cursor.h"
+#include "storage/features/tiering/objects/manifest_rebuild.h"
 #include "storage/features/tiering/objects/object_sections.h"
-#include "storage/features/tiering/replicas/manifest_rebuild.h"
 #include "storage/features/tiering/replicas/replica_reads.h"
 #include "storage/features/tiering/tasks/object_requests.h"
 #include "storage/features/tiering/tasks/verified_object.h"

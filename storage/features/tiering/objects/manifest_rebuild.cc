@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/features/tiering/replicas/manifest_rebuild.h"
+#include "storage/features/tiering/objects/manifest_rebuild.h"
 
 #include <algorithm>
 #include <iterator>
