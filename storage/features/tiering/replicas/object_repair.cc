@@ -16,6 +16,7 @@
 #include "storage/features/tiering/replicas/replica_reads.h"
 #include "storage/features/tiering/tasks/object_requests.h"
 #include "storage/features/tiering/tasks/verified_object.h"
+#include "storage/features/tiering/upload/gap_object.h"
 
 namespace weir::tier {
 namespace {
@@ -59,7 +60,9 @@ class ObjectRepair {
   host::Task<Result<void>> Replace(ManifestEntry entry, std::optional<Holder> holder);
   host::Task<Result<void>> Commit(Replacement replacement);
   host::Task<Result<void>> Upload(Replacement& replacement, std::optional<Holder> holder);
+  host::Task<Result<void>> Salvage(Replacement& replacement);
   host::Task<Result<void>> Put(NewObject object, Offset end, Replacement& replacement);
+  host::Task<Result<void>> PutBuilt(BuiltObject built, Replacement& replacement);
 
   auto AcquireMemory(int64_t bytes) {
     return services_.scope.Await<UploadBudget::Granted>([this, bytes](auto done) {
@@ -270,8 +273,8 @@ host::Task<Result<void>> ObjectRepair::Upload(Replacement& replacement,
                                               std::optional<Holder> holder) {
   const ManifestEntry entry = replacement.replaced.front();
   const auto memory = co_await AcquireMemory(kObjectBytesMax);
+  if (!holder) co_return co_await Salvage(replacement);
   std::optional<NewObject> object(std::in_place, ObjectBuilder(entry.base));
-  if (!holder) co_return co_await Put(*std::move(object), entry.end, replacement);
   ReplicaReader reader(services_, holder->node, job_.partition, holder->epoch,
                        {holder->start, entry.end});
   while (true) {
@@ -293,6 +296,25 @@ host::Task<Result<void>> ObjectRepair::Upload(Replacement& replacement,
   co_return co_await Put(*std::move(object), entry.end, replacement);
 }
 
+// Objects that no manifest lists may have the records, also from before or after a compaction. They
+// are better than nothing, but only an operator can decide to do without the original.
+host::Task<Result<void>> ObjectRepair::Salvage(Replacement& replacement) {
+  const ManifestEntry lost = replacement.replaced.front();
+  for (Offset next = lost.base; next < lost.end; next = replacement.objects.back().end) {
+    const partition::Partition* leader = services_.Leader(job_.partition);
+    if (leader == nullptr) co_return Fail(Error::Kind::kUnavailable, "this node no longer leads");
+    auto found = co_await CutGapObject(services_.scope.host(), keys_, {next, lost.end},
+                                       leader->log()->producers().Before(lost.end));
+    if (!found) co_return std::unexpected(found.error());
+    BuiltObject& object = found->object.value();
+    const auto put = co_await (
+        object.content.empty() ? Put(NewObject(ObjectBuilder(next)), object.entry.end, replacement)
+                               : PutBuilt(std::move(object), replacement));
+    if (!put) co_return put;
+  }
+  co_return Result<void>();
+}
+
 host::Task<Result<void>> ObjectRepair::Put(NewObject object, Offset end, Replacement& replacement) {
   const partition::Partition* leader = services_.Leader(job_.partition);
   if (leader == nullptr) co_return Fail(Error::Kind::kUnavailable, "this node no longer leads");
@@ -304,6 +326,10 @@ host::Task<Result<void>> ObjectRepair::Put(NewObject object, Offset end, Replace
   BuiltObject built =
       std::move(object.builder)
           .Finish(end, std::move(aborted), leader->log()->producers().Before(end), created_at);
+  co_return co_await PutBuilt(std::move(built), replacement);
+}
+
+host::Task<Result<void>> ObjectRepair::PutBuilt(BuiltObject built, Replacement& replacement) {
   built.entry.id = job_.rewrite->NextId();
   replacement.objects.push_back(built.entry);
   co_return co_await PutObject(services_.scope.store(), KeyOf(keys_, built.entry),
