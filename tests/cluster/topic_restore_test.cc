@@ -134,6 +134,15 @@ TEST_F(TopicRestore, CountsTheOffsetsOfADamagedObject) {
   EXPECT_EQ(Complete(RequestFor("orders")).damaged_count(), 10);
 }
 
+TEST_F(TopicRestore, RebuildsALostManifest) {
+  ProduceObjects(2);
+  old_->DeleteTopic("orders");
+  for (const std::string& key : bucket_->KeysContaining("/manifests/"))
+    bucket_->objects().erase(key);
+  Complete(RequestFor("orders"));
+  EXPECT_EQ(old_->Read("orders"), Numbers(0, 30));
+}
+
 TEST_F(TopicRestore, SaysWhyThereIsNothingToRestore) {
   ASSERT_TRUE(old_->cluster.CreateTopic("plain", 1, 1, {}));
   old_->PassLossWindow();

@@ -15,6 +15,7 @@
 #include "storage/features/tiering/core/data_object.h"
 #include "storage/features/tiering/core/root.h"
 #include "storage/features/tiering/objects/manifest_cursor.h"
+#include "storage/features/tiering/objects/manifest_rebuild.h"
 #include "storage/features/tiering/plan/commit_plan.h"
 #include "storage/features/tiering/plan/object_names.h"
 #include "storage/features/tiering/restore/closing_object.h"
@@ -131,6 +132,7 @@ host::Task<Result<metadata::RemoteLog>> Adoption::Run(std::string folder) {
 host::Task<Result<void>> AdoptEach(host::Host host, std::string folder, Backup& backup,
                                    std::vector<PartitionId> partitions) {
   for (const PartitionId& id : partitions) {
+    if (auto rebuilt = co_await RebuildLostManifest(host, backup, id); !rebuilt) co_return rebuilt;
     const auto adopted = co_await AdoptTail(host, folder, backup, id, id.topic);
     if (!adopted) co_return adopted;
   }
@@ -138,6 +140,35 @@ host::Task<Result<void>> AdoptEach(host::Host host, std::string folder, Backup& 
 }
 
 }  // namespace
+
+host::Task<Result<void>> RebuildLostManifest(host::Host host, Backup& backup, PartitionId id) {
+  const metadata::RemoteLog log = *backup.image.remote_logs.Find(id);
+  const Root root = DecodeRoot(log.root).value_or(Root());
+  if (!root.manifest) co_return Result<void>();
+  const PartitionKeys keys{backup.image.bucket.origin, id};
+  const ManifestLoader load = LoaderFor(*host.objects, keys);
+  const auto loaded = co_await host::Await<LoadedManifest>(
+      [&](auto done) { load(*root.manifest, std::move(done)); });
+  if (loaded) co_return Result<void>();
+  if (!loaded.error().is_missing_or_corrupt()) co_return std::unexpected(loaded.error());
+  ManifestEntry lost;
+  lost.id = *root.manifest;
+  lost.base = log.start;
+  lost.end = log.end;
+  auto found = co_await RebuildEntries(host, keys, log, lost);
+  if (!found) co_return std::unexpected(found.error());
+  if (!*found || (*found)->has_missing) co_return Result<void>();
+  ManifestRequest request{
+      .partition = id,
+      .names = std::make_shared<ObjectNames>(backup.image.partitions.Find(id)->leader_epoch + 1),
+      .end = (*found)->objects.front().base,
+      .edit = {.appended = (*found)->objects, .clean_end = log.clean_end}};
+  auto manifest = co_await StoreManifest(host, keys, std::move(request), TierConfig().page_entries);
+  if (!manifest) co_return std::unexpected(manifest.error());
+  LOG(WARNING) << keys.ManifestKey(lost.id) << " was damaged, and is rebuilt from the data objects";
+  backup.image.remote_logs.Set(id, ChangedLog(log, root, {.manifest = *std::move(manifest)}));
+  co_return Result<void>();
+}
 
 host::Task<Result<void>> AdoptTail(host::Host host, std::string folder, Backup& backup,
                                    PartitionId id, TopicId copy) {

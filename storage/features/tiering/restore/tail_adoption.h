@@ -20,4 +20,8 @@ host::Task<Result<void>> AdoptTails(host::Host host, std::string folder, Backup&
 host::Task<Result<void>> AdoptTail(host::Host host, std::string folder, Backup& backup,
                                    PartitionId id, TopicId copy);
 
+// If the top object of the partition's manifest is missing or corrupt, and the data objects add up
+// to what it listed, `backup` gets a new one.
+host::Task<Result<void>> RebuildLostManifest(host::Host host, Backup& backup, PartitionId id);
+
 }  // namespace weir::tier

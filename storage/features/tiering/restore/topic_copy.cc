@@ -73,6 +73,9 @@ host::Task<Result<void>> TopicCopy::CopyPartitions() {
 }
 
 host::Task<Result<void>> TopicCopy::CopyPartition(PartitionId id) {
+  if (auto rebuilt = co_await RebuildLostManifest(scope_.host(), backup_, id); !rebuilt) {
+    co_return rebuilt;
+  }
   const auto root = DecodeRoot(RestoredLog(backup_, id)->root);
   if (!root) co_return std::unexpected(root.error());
   const auto copied = co_await ListCopied(KeysOfCopy(id));
