@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "cli/command/dry_run.h"
 #include "cli/tiering/backup_options.h"
@@ -62,12 +63,14 @@ void PrintTopicRestore(const Common& common, const TopicReport& report, int64_t 
     summary.update({{"status", StatusOf(common)},
                     {"damaged_offsets", damaged_count},
                     {"partitions", partitions.ToJson()},
-                    {"positions", positions.ToJson()}});
+                    {"positions", positions.ToJson()},
+                    {"warnings", std::vector(report.warnings().begin(), report.warnings().end())}});
     return PrintObject(common, summary);
   }
   PrintObject(common, summary);
   std::cout << '\n';
   Print(common, partitions);
+  for (const std::string& warning : report.warnings()) std::cout << "\n" << warning << '\n';
   if (BytesOf(report) == 0) {
     std::cout
         << "\nThe topic has no records in this backup. To use an earlier one, give --before.\n";

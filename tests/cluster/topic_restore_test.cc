@@ -143,6 +143,17 @@ TEST_F(TopicRestore, RebuildsALostManifest) {
   EXPECT_EQ(old_->Read("orders"), Numbers(0, 30));
 }
 
+TEST_F(TopicRestore, KeepsTheRetentionThatTheTopicHadFromTheCluster) {
+  old_->Configure({{"retention.ms", "-1"}});
+  ProduceObjects(1);
+  old_->DeleteTopic("orders");
+  old_->Configure({{"retention.ms", "1"}});
+  const RestoreTopicResponse restored = Complete(RequestFor("orders"));
+  EXPECT_THAT(restored.warnings(), testing::ElementsAre(testing::HasSubstr("retention.ms=-1")));
+  old_->cluster.world().RunFor(5 * kLossWindow);
+  EXPECT_EQ(old_->Read("orders"), Numbers(0, 20));
+}
+
 TEST_F(TopicRestore, SaysWhyThereIsNothingToRestore) {
   ASSERT_TRUE(old_->cluster.CreateTopic("plain", 1, 1, {}));
   old_->PassLossWindow();

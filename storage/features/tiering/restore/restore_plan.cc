@@ -86,7 +86,7 @@ void AddTopic(const Backup& backup, const TopicId& saved, const metadata::Topic&
         together.push_back(
             metadata::ToRecord(metadata::ConfigKey{ConfigScope::kTopic, resource, key}, &value));
       });
-  for (const auto& [key, value] : KeptDefaults(backup, saved, cluster)) {
+  for (const auto& [key, value] : KeptDefaults(backup, saved, cluster, saved == topic.id)) {
     together.push_back(
         metadata::ToRecord(metadata::ConfigKey{ConfigScope::kTopic, resource, key}, &value));
   }
@@ -196,15 +196,19 @@ Answer<void> FitIntoCluster(Backup& backup, const Image& cluster, const std::str
 }
 
 std::map<std::string, std::string> KeptDefaults(const Backup& backup, const TopicId& topic,
-                                                const Image& cluster) {
+                                                const Image& cluster, bool is_whole_cluster) {
   constexpr std::array kDeletingKeys = {"cleanup.policy", "delete.retention.ms",
                                         "min.compaction.lag.ms", "retention.bytes", "retention.ms"};
   std::map<std::string, std::string> kept;
   if (!IsRestoredFromBucket(backup, topic)) return kept;
   for (const char* key : kDeletingKeys) {
     const metadata::EffectiveConfig was = metadata::EffectiveTopicConfig(backup.image, topic, key);
-    const std::string* here = cluster.configs.Find({ConfigScope::kCluster, "", key});
-    if (was.is_default && here != nullptr && *here != was.value) kept[key] = was.value;
+    const bool comes_back =
+        is_whole_cluster
+            ? !was.is_default
+            : backup.image.configs.Contains({ConfigScope::kTopic, topic.ToString(), key});
+    const std::string here = metadata::EffectiveTopicConfig(cluster, TopicId(), key).value;
+    if (!comes_back && here != was.value) kept[key] = was.value;
   }
   return kept;
 }

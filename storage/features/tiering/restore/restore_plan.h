@@ -21,10 +21,12 @@ using MetadataBatch = std::vector<metadata::v1::Record>;
 Answer<void> FitIntoCluster(Backup& backup, const metadata::Image& cluster,
                             const std::string& audit_topic);
 
-// The built-in defaults that decided which of the topic's records are deleted, where the new
-// cluster has set another default. The topic gets them as its own settings.
+// The defaults that decided which of the topic's records are deleted, where `cluster` will have
+// others. The topic gets them as its own settings. A restore of the whole cluster also brings back
+// the defaults that were set.
 std::map<std::string, std::string> KeptDefaults(const Backup& backup, const TopicId& topic,
-                                                const metadata::Image& cluster);
+                                                const metadata::Image& cluster,
+                                                bool is_whole_cluster);
 
 // The remote log with which the partition comes back. Null: it comes back empty, at offset 0.
 const metadata::RemoteLog* RestoredLog(const Backup& backup, const PartitionId& id);

@@ -112,7 +112,7 @@ void AddDefaultWarnings(const Backup& backup, const metadata::Image& cluster,
                         RestoreClusterResponse& out) {
   std::set<std::pair<std::string, std::string>> kept;
   for (const auto& [id, topic] : backup.image.topics) {
-    for (const auto& setting : KeptDefaults(backup, id, cluster)) kept.insert(setting);
+    for (const auto& setting : KeptDefaults(backup, id, cluster, true)) kept.insert(setting);
   }
   for (const auto& [key, value] : kept) {
     out.add_warnings("This cluster has another default for " + key +
@@ -162,6 +162,10 @@ admin::v1::RestoreTopicResponse PreviewTopicRestore(const Backup& backup, const 
   out.set_backed_up_at_ms(backup.taken_at.ms);
   const auto node_count = static_cast<int32_t>(metadata::PlaceableOrAway(cluster).size());
   DescribeTopic(backup, topic, node_count, *out.mutable_topic());
+  for (const auto& [key, value] : KeptDefaults(backup, topic, cluster, false)) {
+    out.add_warnings(Concat("The cluster's default for ", key, " has changed. The topic gets ", key,
+                            "=", value, " as its own setting, so that it keeps its records."));
+  }
   for (const node::v1::GroupOffsets& group : RestoredOffsets(backup)) {
     for (const node::v1::GroupOffsets::Offset& each : group.offsets()) {
       if (each.topic_id() != topic.ToBytes()) continue;
