@@ -99,6 +99,11 @@ host::Task<Answer<TopicRestorer::Response>> TopicRestorer::Begin(Request request
   Response response = PreviewTopicRestore(source->backup, source->topic, image());
   response.set_backup(TextOf(source->name));
   response.mutable_topic()->set_topic(request.new_topic());
+  for (const auto& [name, route] : image().routes) {
+    if (route.source != request.new_topic()) continue;
+    response.add_warnings(Concat("Route ", name, " copies all restored records again. To prevent ",
+                                 "that, delete it first, and create it again afterwards."));
+  }
   if (request.validate_only()) co_return response;
   const auto marker = co_await ChooseMarker({.copy = TopicId(with_.host.random.NextUuid()),
                                              .source = source->topic,
