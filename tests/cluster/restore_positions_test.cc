@@ -84,6 +84,13 @@ TEST_F(RestoredPositions, CanMoveBackToWhereAShortTopicWasComplete) {
   EXPECT_EQ(PositionIn(moves), 4);
 }
 
+TEST_F(RestoredPositions, MoveBackOnRequestAlthoughNoTieredTopicIsShort) {
+  old_->PassLossWindow();
+  Site site(2, CopyOfBucket(), 1);
+  site.Restore(/*validate_only=*/false, Rewinding("billing"));
+  EXPECT_EQ(PositionIn(site), 0);
+}
+
 TEST_F(RestoredPositions, CountWhatATopicLacksWhoseTieringIsBeingTurnedOff) {
   // The download waits for this replica.
   old_->cluster.Kill(old_->LeaderOf("invoices") == "node-3" ? "node-2" : "node-3");

@@ -100,7 +100,8 @@ Answer<void> Rewind(const RestoreClusterRequest& request, Backup& backup,
   for (const PartitionId& id : backup.ShortPartitions()) {
     short_topics.insert(backup.image.topics.Find(id.topic)->name);
   }
-  if (short_topics.empty()) return {};
+  // A group that is named may have written to a topic that was not tiered.
+  if (short_topics.empty() && request.rewind_groups().empty()) return {};
   for (const auto& [group, distance] : RewindGroups(request, backup)) {
     RestoreClusterResponse::Rewind& added = *out.add_rewinds();
     added.set_group(group);
