@@ -54,8 +54,11 @@ host::Task<Answer<TopicRestorer::Response>> TopicRestorer::Run(Request request) 
 }
 
 Answer<void> TopicRestorer::CheckRequest(const Request& request) const {
-  if (with_.host.objects == nullptr || image().bucket.origin.is_nil() ||
-      image().bucket.is_restoring) {
+  if (with_.host.objects == nullptr) {
+    return Refuse(ErrorCode::kOperationNotAttempted,
+                  "this node was started without --bucket, so there is no backup to restore from");
+  }
+  if (image().bucket.origin.is_nil() || image().bucket.is_restoring) {
     return Refuse(ErrorCode::kOperationNotAttempted,
                   "a topic can be restored only into a running cluster that owns its bucket; a new "
                   "cluster needs weir cluster restore");
