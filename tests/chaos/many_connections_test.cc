@@ -194,7 +194,8 @@ TEST_F(ManyStreams, TakeDescriptorsFromLogsAndClientsWhenTheClusterGrows) {
 TEST_F(ManyStreams, MakeHealthNameTheLimitThatTheyNeed) {
   ASSERT_NO_FATAL_FAILURE(Start(400));
   EXPECT_FALSE(cluster_.node->Output().contains("is too low"));
-  ASSERT_NO_FATAL_FAILURE(GrowTo(3));
+  // With fewer peers, it depends on the placement whether the streams exceed the limit.
+  ASSERT_NO_FATAL_FAILURE(GrowTo(5));
   EXPECT_TRUE(cluster_.node->Says("a limit of 400 open files is too low"));
   EXPECT_TRUE(Eventually([&] {
     return cluster_.Weir({"cluster", "health"}).output.contains("LimitNOFILE to 2048 or more");
