@@ -58,14 +58,13 @@ host::Task<Result<Kept>> FindKept(TaskScope& scope, metadata::BucketClaim claim,
 
 host::Task<Result<void>> AddOlderTails(TaskScope& scope, const Kept& kept, SweepRound& round) {
   const ClusterId origin = round.image.bucket.origin;
-  const auto tails = co_await ListTailsBefore(scope.store(), origin, kept.first);
+  // A backup between the base and the first may still land, if its write was delayed.
+  const BackupName oldest = kept.base.value_or(kept.first);
+  const auto tails = co_await ListTailsBefore(scope.store(), origin, oldest);
   if (!tails) co_return std::unexpected(tails.error());
   for (const std::string& key : *tails) {
     const auto has_key = [&](const SchemaPages& pages) { return pages.HasKey(key); };
-    if (kept.base == BackupOfTail(origin, key) || std::ranges::any_of(kept.schemas, has_key)) {
-      continue;
-    }
-    round.older_tails.push_back(key);
+    if (std::ranges::none_of(kept.schemas, has_key)) round.older_tails.push_back(key);
   }
   co_return Result<void>();
 }
