@@ -16,6 +16,7 @@ const EMPTY: Backlog = {
   dead_letter_error: "",
   bad_header_count: "0",
   bad_header_error: "",
+  expired_count: "0",
 };
 
 export function backlogOf(owner: { backlog?: Backlog }): Backlog {
