@@ -11,8 +11,19 @@
 
 #include "common/records/batch.h"
 #include "common/records/marker.h"
+#include "common/records/routed_batch.h"
 
 namespace weir::tier {
+namespace {
+
+// Objects from before format version 13 do not say whether that batch was transactional. A marker
+// for a producer without an open transaction has no effect.
+bool EndsWithoutMarker(ProducerId id, const log::Producers::Producer& producer) {
+  return !records::IsRouteProducer(id) && !producer.batches.empty() &&
+         producer.batches.back().last == producer.last;
+}
+
+}  // namespace
 
 std::optional<BuiltObject> BuildClosingObject(const DataObject& last, const Closing& closing) {
   ObjectBuilder builder(closing.end);
@@ -29,6 +40,10 @@ std::optional<BuiltObject> BuildClosingObject(const DataObject& last, const Clos
       return aborted.producer == marker.producer.id && aborted.marker == builder.end();
     });
     add(records::BatchOf(marker, closing.now));
+  }
+  for (const auto& [id, producer] : last.producers.by_id()) {
+    if (!closing.is_short || !EndsWithoutMarker(id, producers.by_id().at(id))) continue;
+    add(records::BatchOf({{id, producer.epoch}, /*commits=*/true, LeaderEpoch(0)}, closing.now));
   }
   if (closing.resets_producers) add(records::ProducerResetBatch(closing.now));
   const Offset end = builder.end();

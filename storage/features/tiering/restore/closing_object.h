@@ -13,6 +13,8 @@ struct Closing {
   // The end of the log, and the leader epoch of its last batch.
   Offset end;
   LeaderEpoch epoch;
+  // The log was cut off, so committed transactions may lack their markers too.
+  bool is_short = false;
   // Its producers are still running, and must not find their old sequence numbers.
   bool resets_producers = false;
   WallTime now;

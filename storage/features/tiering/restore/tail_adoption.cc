@@ -107,6 +107,7 @@ host::Task<Result<metadata::RemoteLog>> Adoption::Run(std::string folder) {
   if (!step) co_return std::unexpected(step.error());
   const Closing closing{.end = cut.tail.empty() ? log_.end : cut.tail.back().end,
                         .epoch = cut.tail.empty() ? log_.last_epoch : cut.tail_epoch,
+                        .is_short = cut.tail.empty() && MayLackMarkers(backup_, id_),
                         .resets_producers = keys_.partition != id_,
                         .now = backup_.taken_at};
   auto markers = BuildClosingObject(last_, closing);
