@@ -3,6 +3,7 @@
 
 #include "common/records/marker.h"
 #include "storage/features/tiering/compaction/remote_compactor.h"
+#include "storage/features/tiering/objects/manifest_rebuild.h"
 #include "tests/tiering/upkeep/bucket_fixture.h"
 
 namespace weir::tier {
@@ -143,9 +144,35 @@ TEST_F(RemoteCompactionTest, LeavesUnchangedObjectsAlone) {
   const std::vector<ManifestEntry> before = log_.Entries();
   Start();
   Settle();
-  EXPECT_THAT(log_.Entries(), ElementsAre(before[0], before[2], before[3]));
-  EXPECT_EQ(bucket_.requests(sim::BucketOperation::kPut), 0u);
+  EXPECT_THAT(log_.Entries(), ElementsAre(before[0], testing::Field(&ManifestEntry::bytes, 0),
+                                          before[2], before[3]));
+  EXPECT_EQ(bucket_.requests(sim::BucketOperation::kPut), 1u);
   EXPECT_EQ(log_.remote().clean_end, Offset(4));
+}
+
+TEST_F(RemoteCompactionTest, LeavesObjectsFromWhichTheManifestCanBeRebuilt) {
+  led_->config.segment_bytes = 1500;
+  const std::string value(1000, 'v');
+  for (const char* key : {"a", "b", "c", "b"}) log_.Append({{key, value}});
+  const WallTime expiry = log_.Entries()[1].retention_time();
+  Start();
+  Settle();
+  ASSERT_THAT(Records(), testing::SizeIs(3));
+  EXPECT_EQ(log_.Entries()[1].retention_time(), expiry);
+
+  const ManifestEntry lost{.id = DecodeRoot(log_.remote().root)->manifest.value(),
+                           .base = log_.remote().start,
+                           .end = log_.remote().end};
+  using Rebuilt = Result<std::optional<RebuiltEntries>>;
+  std::vector<ObjectId> found;
+  host::Spawn<Rebuilt>(RebuildEntries(host_, log_.keys(), log_.remote(), lost), [&](Rebuilt built) {
+    for (const ManifestEntry& entry : built->value_or(RebuiltEntries()).objects) {
+      found.push_back(entry.id);
+    }
+  });
+  Settle();
+  const std::vector<ManifestEntry> listed = log_.Entries();
+  EXPECT_TRUE(std::ranges::equal(found, listed, {}, {}, &ManifestEntry::id));
 }
 
 TEST_F(RemoteCompactionTest, WaitsForTheDirtyRatioUntilTheMaximumLag) {

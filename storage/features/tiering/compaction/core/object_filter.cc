@@ -56,14 +56,12 @@ void Remainder::Absorb(Remainder next) {
   std::ranges::move(next.batches, std::back_inserter(batches));
   std::ranges::move(next.aborted, std::back_inserter(aborted));
   is_changed = true;
-  ends_log = next.ends_log;
   bytes += next.bytes;
   producers = std::move(next.producers);
   tombstone_deadline = EarlierDeadline(tombstone_deadline, next.tombstone_deadline);
 }
 
-Result<std::optional<BuiltObject>> Remainder::Build() const {
-  if (bytes == 0 && !ends_log) return std::nullopt;
+Result<BuiltObject> Remainder::Build() const {
   ObjectBuilder builder(sources.front().base);
   for (const Bytes& piece : batches) {
     if (auto added = builder.Add(piece); !added) return std::unexpected(added.error());
@@ -76,7 +74,10 @@ Result<std::optional<BuiltObject>> Remainder::Build() const {
   const auto repeated = std::ranges::unique(distinct, {}, order);
   distinct.erase(repeated.begin(), repeated.end());
   // Records without timestamps expire by this time, so compaction must not renew it.
-  const WallTime created_at = std::ranges::max(sources, {}, &ManifestEntry::created_at).created_at;
+  const auto time_of = [this](const ManifestEntry& source) {
+    return bytes == 0 ? source.retention_time() : source.created_at;
+  };
+  const WallTime created_at = time_of(std::ranges::max(sources, {}, time_of));
   BuiltObject built =
       std::move(builder).Finish(sources.back().end, std::move(distinct), producers, created_at);
   built.entry.tombstone_deadline = tombstone_deadline;
@@ -120,7 +121,6 @@ Result<Remainder> ObjectFilter::Filter(const ManifestEntry& entry, DataObject ob
   remainder.is_changed |= remainder.aborted != object.index.aborted ||
                           remainder.tombstone_deadline != entry.tombstone_deadline;
   remainder.sources = {entry};
-  remainder.ends_log = ends_log;
   remainder.bytes = static_cast<int64_t>(kept.size());
   kept.shrink_to_fit();
   if (!kept.empty()) remainder.batches = {Bytes::FromString(std::move(kept))};

@@ -25,13 +25,12 @@ struct Remainder {
   bool CanAbsorb(const Remainder& next, int64_t object_bytes_max) const;
   void Absorb(Remainder next);
 
-  // Nothing if no batch remains, unless the object must record where the remote log ends.
-  Result<std::optional<BuiltObject>> Build() const;
+  // Also if no batch remains, because a rebuilt manifest would otherwise list the sources again.
+  Result<BuiltObject> Build() const;
 
   std::vector<ManifestEntry> sources;
   // False only for a single object that stays as it is.
   bool is_changed = false;
-  bool ends_log = false;
   Pieces batches;
   int64_t bytes = 0;
   // Those that still have records here.
