@@ -112,6 +112,23 @@ TEST_F(Restore, OfARestoredClusterHasTheRecordsOfBoth) {
   EXPECT_EQ(site.PositionOf("billing"), "classic 20");
 }
 
+TEST_F(Restore, DoesWithoutTheLatestOwnerMarker) {
+  LoseOldCluster();
+  const std::string first_marker = bucket_->KeysContaining("owners/").back();
+  for (int generation = 1; generation <= 3; ++generation) {
+    // Twice no marker is left, and then only an earlier one.
+    bucket_->objects().erase(bucket_->KeysContaining("owners/").back());
+    if (generation == 3) bucket_->objects()[first_marker] = Bytes::FromString("owner");
+    Site site(1 + generation, bucket_);
+    site.PassLossWindow();
+    site.Restore();
+    EXPECT_EQ(site.cluster.metadata().bucket.restore_count, generation);
+    EXPECT_EQ(site.Read("orders"), Numbers(0, 10 * generation));
+    site.Produce("orders", Numbers(10 * generation, 10 * (generation + 1)));
+    site.PassLossWindow();
+  }
+}
+
 TEST_F(Restore, GivesOutNoProducerIdThatThePartitionsKnow) {
   const ProducerId first = metadata::FirstProducerId(old_->cluster.metadata());
   const ProducerId unused = old_->cluster.metadata().producer_ids.next;

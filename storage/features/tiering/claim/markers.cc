@@ -33,6 +33,11 @@ ClaimStatus NotOwned(ClaimState state, std::string message) {
 
 }  // namespace
 
+std::string OwnerName(const OwnerMarker& marker) {
+  if (!marker.cluster.is_nil()) return "cluster " + marker.cluster.ToString();
+  return "the cluster that wrote its folder " + marker.origin.ToString();
+}
+
 std::string OwnerKey(const OwnerMarker& marker) {
   std::string count = std::to_string(marker.restore_count);
   count.insert(0, kRestoreCountDigits - std::min(kRestoreCountDigits, count.size()), '0');
@@ -78,7 +83,7 @@ ClaimStatus JudgeClaim(const Owners& owners, const ClusterId& cluster,
     const auto rival = FindRival(owners, own);
     if (!rival) return {};
     return NotOwned(ClaimState::kForeign,
-                    prefix + " belongs to cluster " + rival->cluster.ToString() +
+                    prefix + " belongs to " + OwnerName(*rival) +
                         "; give this cluster another prefix with --bucket, or take over that "
                         "cluster's data with `weir cluster restore`");
   }

@@ -18,7 +18,8 @@ namespace weir::tier {
 
 inline constexpr std::string_view kOwnersFolder = "owners/";
 
-// `cluster` owns the objects under `origin`, unless a marker has a higher count.
+// `cluster` owns the objects under `origin`, unless a marker has a higher count. It is nil for a
+// folder whose marker is lost.
 struct OwnerMarker {
   int32_t restore_count = 0;
   ClusterId origin;
@@ -33,6 +34,9 @@ struct OwnerCandidate {
   uint64_t nonce = 0;
   auto operator<=>(const OwnerCandidate&) const = default;
 };
+
+// For messages, such as "cluster ID".
+std::string OwnerName(const OwnerMarker& marker);
 
 std::string OwnerKey(const OwnerMarker& marker);
 std::string OwnerKey(const OwnerCandidate& candidate);

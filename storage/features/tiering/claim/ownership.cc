@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <string>
+#include <string_view>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "storage/features/tiering/tasks/object_requests.h"
@@ -15,8 +17,7 @@ host::Task<Result<Owners>> ListUnlessTaken(host::ObjectStore& store, OwnerMarker
   auto owners = co_await ListOwners(store);
   if (!owners) co_return owners;
   if (const auto rival = FindRival(*owners, marker)) {
-    co_return Fail(Error::Kind::kInUse,
-                   store.location() + " belongs to cluster " + rival->cluster.ToString());
+    co_return Fail(Error::Kind::kInUse, store.location() + " belongs to " + OwnerName(*rival));
   }
   co_return owners;
 }
@@ -42,9 +43,7 @@ host::Task<Result<void>> Announce(host::ObjectStore& store, OwnerCandidate candi
   co_return Result<void>();
 }
 
-}  // namespace
-
-host::Task<Result<Owners>> ListOwners(host::ObjectStore& store) {
+host::Task<Result<Owners>> ListMarkers(host::ObjectStore& store) {
   Owners owners;
   ListingPages pages(store, {.prefix = std::string(kOwnersFolder)});
   while (pages.has_more()) {
@@ -52,6 +51,34 @@ host::Task<Result<Owners>> ListOwners(host::ObjectStore& store) {
     if (!page) co_return std::unexpected(page.error());
     for (const host::ListedObject& object : page->objects) owners.Add(object.key);
   }
+  co_return owners;
+}
+
+host::Task<Result<std::vector<OwnerMarker>>> ListOriginFolders(host::ObjectStore& store) {
+  std::vector<OwnerMarker> unmarked;
+  ListingPages pages(store, {.prefix = "", .groups_folders = true});
+  while (pages.has_more()) {
+    const auto page = co_await pages.Next();
+    if (!page) co_return std::unexpected(page.error());
+    for (const std::string_view folder : page->folders) {
+      const auto origin = ClusterId::Parse(folder.substr(0, folder.find('/')));
+      if (origin) unmarked.push_back({.origin = *origin, .cluster = ClusterId()});
+    }
+  }
+  co_return unmarked;
+}
+
+}  // namespace
+
+host::Task<Result<Owners>> ListOwners(host::ObjectStore& store) {
+  auto owners = co_await ListMarkers(store);
+  if (!owners || !owners->markers.empty()) co_return owners;
+  auto unmarked = co_await ListOriginFolders(store);
+  if (!unmarked) co_return std::unexpected(unmarked.error());
+  if (unmarked->empty()) co_return owners;
+  // A cluster may have written both its marker and its folder since the first listing.
+  owners = co_await ListMarkers(store);
+  if (owners && owners->markers.empty()) owners->markers = *std::move(unmarked);
   co_return owners;
 }
 

@@ -10,6 +10,7 @@
 
 namespace weir::tier {
 
+// If no marker is left, each folder of a cluster stands for one.
 host::Task<Result<Owners>> ListOwners(host::ObjectStore& store);
 
 // Writes `marker`, and succeeds if it has no rival afterwards. So at most one of several clusters

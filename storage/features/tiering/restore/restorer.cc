@@ -159,9 +159,11 @@ host::Task<Result<BucketClaim>> Restorer::FindClaim() {
     const auto backups = co_await ListBackups(scope_.store(), marker.origin);
     if (!backups) co_return std::unexpected(backups.error());
     if (backups->empty()) continue;
-    co_return BucketClaim{.origin = marker.origin,
-                          .restore_count = owners->markers.back().restore_count + 1,
-                          .is_restoring = true};
+    // The backups tell the count if the latest marker is lost.
+    const int32_t count =
+        std::max(owners->markers.back().restore_count, backups->back().restore_count);
+    co_return BucketClaim{
+        .origin = marker.origin, .restore_count = count + 1, .is_restoring = true};
   }
   co_return Fail(
       Error::Kind::kNotFound,
