@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // One topic comes back from a backup into the running cluster.
 #include "common/metadata/topic_config.h"
+#include "proto/admin/routes.pb.h"
 #include "tests/cluster/restore_clients.h"
 
 namespace weir::cluster {
@@ -152,6 +153,19 @@ TEST_F(TopicRestore, KeepsTheRetentionThatTheTopicHadFromTheCluster) {
   EXPECT_THAT(restored.warnings(), testing::ElementsAre(testing::HasSubstr("retention.ms=-1")));
   old_->cluster.world().RunFor(5 * kLossWindow);
   EXPECT_EQ(old_->Read("orders"), Numbers(0, 20));
+}
+
+TEST_F(TopicRestore, NamesTheRoutesThatCopyItsRecordsAgain) {
+  ASSERT_TRUE(old_->cluster.CreateTopic("copies", 1, 3, {}));
+  auto route = Named<admin::v1::CreateRouteRequest>("routes/billing");
+  route.set_source("orders");
+  route.add_rules()->set_pattern("{}");
+  route.mutable_rules(0)->set_target("copies");
+  ASSERT_TRUE(old_->changes.Change("Routes/CreateRoute", route));
+  old_->DeleteTopic("orders");
+  EXPECT_THAT(Complete(RequestFor("orders", "earlier")).warnings(), IsEmpty());
+  EXPECT_THAT(Complete(RequestFor("orders")).warnings(),
+              testing::ElementsAre(HasSubstr("Route billing copies all restored records again")));
 }
 
 TEST_F(TopicRestore, SaysWhyThereIsNothingToRestore) {
