@@ -74,6 +74,11 @@ void FeedPump::Acknowledged(Feed& feed, Offset end) {
   ServeLine();
 }
 
+int64_t FeedPump::QueueProgress(const Feed& feed) const {
+  return feed.is_waiting_for_room ? credit_.acknowledged()
+                                  : credit_.AcknowledgedAheadOf(feed.share);
+}
+
 // What was sent of it is the follower's to drop.
 void FeedPump::End(Feed& feed) {
   feed.is_fed = false;

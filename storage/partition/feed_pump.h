@@ -38,6 +38,8 @@ class FeedPump {
   void AskForAck(Feed& feed);
   // The follower has all before `end`.
   void Acknowledged(Feed& feed, Offset end);
+  // As FeedEvents::QueueProgress.
+  int64_t QueueProgress(const Feed& feed) const;
   // Nobody follows it any more.
   void End(Feed& feed);
 

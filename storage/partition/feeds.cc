@@ -49,6 +49,14 @@ void Feeds::Stop() {
   }
 }
 
+int64_t Feeds::QueueProgress() const {
+  int64_t sum = 0;
+  for (const auto& [node, feed] : feeds_) {
+    if (const auto held = feed.lock()) sum += held->QueueProgress();
+  }
+  return sum;
+}
+
 bool Feeds::HasFrom(Offset offset) const {
   return offset < replica_.log->written() || replica_.unwritten.Has(offset);
 }

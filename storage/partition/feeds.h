@@ -3,6 +3,7 @@
 // there is to send.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
@@ -21,6 +22,8 @@ class FeedEvents {
   virtual void OnAckWanted() = 0;
   // This partition leads no longer, or in another epoch. The feed is forgotten by then.
   virtual void OnStopped() = 0;
+  // Grows while the follower acknowledges what is ahead of this partition on its stream.
+  virtual int64_t QueueProgress() const { return 0; }
 };
 
 class Feeds {
@@ -46,6 +49,8 @@ class Feeds {
 
   // When any follower last acknowledged something.
   Instant heard_at() const { return heard_at_; }
+  // The sum over all feeds.
+  int64_t QueueProgress() const;
   void AskForAcks() { TellAll(&FeedEvents::OnAckWanted); }
 
   void Tell() { TellAll(&FeedEvents::OnMoved); }

@@ -51,6 +51,7 @@ struct FollowerStreams::Connection {
   bool has_introduced = false;
   bool is_paused = false;
   int64_t held_bytes = 0;
+  int64_t received_count = 0;
   // As the leader was told on this stream.
   int64_t told_credit = 0;
   Duration backoff = kBackoff;
@@ -209,6 +210,7 @@ void FollowerStreams::Received(StreamKey key, uint64_t generation, Bytes message
   }
   connection->backoff = kBackoff;
   connection->absence.End();
+  ++connection->received_count;
   Follower* follower = Find(key, generation, *id);
   if (follower) follower->OnLeaderMessage(header, std::move(*records));
 }
@@ -246,6 +248,11 @@ void FollowerStreams::Send(StreamKey key, node::v1::FromFollower message) {
     message.set_credit_bytes(Credit());
   }
   connection.stream->Send({Bytes::FromString(message.SerializeAsString())});
+}
+
+int64_t FollowerStreams::ReceivedCount(StreamKey key) const {
+  const auto found = connections_.find(key);
+  return found == connections_.end() ? 0 : found->second->received_count;
 }
 
 void FollowerStreams::Hold(StreamKey key, int64_t bytes) {

@@ -52,6 +52,9 @@ class FollowerStreams {
   // Does nothing while the stream is down.
   void Send(StreamKey key, node::v1::FromFollower message);
 
+  // Grows with each message from the leader's node, for whichever partition.
+  int64_t ReceivedCount(StreamKey key) const;
+
   // What throttled partitions may take in, over all streams.
   ByteRate& throttle() { return throttle_; }
   void SetThrottle(int64_t bytes_per_second) { throttle_.Set(bytes_per_second, host_.clock.Now()); }

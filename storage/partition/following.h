@@ -28,6 +28,9 @@ class Following final : private Follower {
   void CarryOut(const replica::FollowFrom& effect);
   void CarryOut(const replica::Acknowledge& effect);
 
+  // As FollowerStreams::ReceivedCount.
+  int64_t ReceivedCount() const { return connected_ ? streams_->ReceivedCount(*connected_) : 0; }
+
   // Leaves the stream.
   void Leave();
   // Changes streams if the leader's replica is in another directory now, or if the throttle has

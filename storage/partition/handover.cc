@@ -16,13 +16,21 @@ constexpr Duration kHandoverPatience = std::chrono::seconds(5);
 
 }  // namespace
 
+// Partitions share a stream, so one of them may get nothing for long while its follower is busy.
+// Only the leader knows whose turn it is, and a follower waits for its word as long as the stream
+// lives.
+int64_t Handover::Progress() const {
+  if (!replica_.rules->leads()) return following_.ReceivedCount();
+  return replica_.rules->HandoverProgress(isr_) + feeds_.QueueProgress();
+}
+
 Instant Handover::WaitsUntil() {
   if (isr_.empty() || !replica_.rules || replica_.failure || replica_.is_closing) return {};
   // A follower that reopens its log goes on following afterwards.
   if (replica_.is_opening) return gives_up_at_;
   if (!replica_.stands()) return {};
   const Instant now = replica_.Now();
-  const int64_t progress = replica_.rules->HandoverProgress(isr_);
+  const int64_t progress = Progress();
   if (std::exchange(progress_, progress) < progress) {
     gives_up_at_ = now + kHandoverPatience;
     if (replica_.is_handing_over && now >= next_reminder_at_) {
@@ -51,7 +59,9 @@ bool Handover::Delays(std::set<NodeId> isr, Callback<void()> done) {
 void Handover::Review() {
   if (!done_) return;
   const Instant until = WaitsUntil();
-  if (replica_.Now() < until) return replica_.look_at(until);
+  const Instant now = replica_.Now();
+  // The progress of other partitions causes no call.
+  if (now < until) return replica_.look_at(std::min(until, now + replica::kAcksWantedEvery));
   replica_.host.strand.Post(lifetime_.Bind([this] {
     if (done_) std::exchange(done_, nullptr)();
   }));

@@ -8,13 +8,15 @@
 
 #include "common/base/callback.h"
 #include "storage/partition/feeds.h"
+#include "storage/partition/following.h"
 #include "storage/partition/local_replica.h"
 
 namespace weir::partition {
 
 class Handover {
  public:
-  Handover(LocalReplica& replica, Feeds& feeds) : replica_(replica), feeds_(feeds) {}
+  Handover(LocalReplica& replica, Feeds& feeds, const Following& following)
+      : replica_(replica), feeds_(feeds), following_(following) {}
 
   // Whether metadata that stops the leader, and has this ISR, must wait. If so, `done` is called
   // when it need not any longer. Each call replaces the previous one. Empty: there is no handover.
@@ -25,10 +27,12 @@ class Handover {
   bool is_under_way() const { return replica_.is_handing_over; }
 
  private:
+  int64_t Progress() const;
   Instant WaitsUntil();
 
   LocalReplica& replica_;
   Feeds& feeds_;
+  const Following& following_;
   std::set<NodeId> isr_;
   int64_t progress_ = 0;
   Instant gives_up_at_;

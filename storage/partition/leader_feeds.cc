@@ -2,6 +2,7 @@
 #include "storage/partition/leader_feeds.h"
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <utility>
 #include <variant>
@@ -9,6 +10,7 @@
 
 #include "common/base/planted_bug.h"
 #include "common/codec/message.h"
+#include "common/host/deadline_timer.h"
 #include "proto/node/replication.pb.h"
 #include "storage/log/producer_snapshot.h"
 #include "storage/partition/byte_rate.h"
@@ -33,7 +35,7 @@ struct LeaderFeeds::Shared {
   // That are open on the node, as far as is known here: every shard has as many.
   size_t streams = 0;
   ByteRate throttle;
-  std::function<bool(const PartitionId&)> will_lead = [](const PartitionId&) { return false; };
+  MayLead may_lead = [](const PartitionId&, LeaderEpoch) { return false; };
   std::vector<FeedStream*> open_streams = {};
 };
 
@@ -41,6 +43,8 @@ namespace {
 
 using node::v1::FromFollower;
 using node::v1::FromLeader;
+
+constexpr Duration kDeferredReviewedEvery = std::chrono::milliseconds(250);
 
 struct DeferredFollow {
   FollowName name;
@@ -74,6 +78,7 @@ class StreamFeed : public Feed {
   void OnMoved() override;
   void OnAckWanted() override;
   void OnStopped() override;
+  int64_t QueueProgress() const override;
 
  private:
   const std::weak_ptr<FeedStream> stream_;
@@ -99,6 +104,7 @@ class FeedStream : public host::StreamEvents, public std::enable_shared_from_thi
 
   void Moved(Feed& feed) { pump_.Moved(feed); }
   void AskForAck(Feed& feed) { pump_.AskForAck(feed); }
+  int64_t QueueProgress(const Feed& feed) const { return pump_.QueueProgress(feed); }
   void Stopped(const Feed& feed);
   void Resume(const PartitionId& id);
 
@@ -106,6 +112,7 @@ class FeedStream : public host::StreamEvents, public std::enable_shared_from_thi
   bool Introduce(const FromFollower& message);
   void Follow(const node::v1::Follow& follow);
   void AnswerFollow(const FollowName& name, const replica::FollowRequest& request);
+  void ResumeAll();
   void Ack(const node::v1::Ack& ack);
   void Unfollow(const PartitionId& id, bool has_left);
   void End(host::CallStatus status);
@@ -120,6 +127,7 @@ class FeedStream : public host::StreamEvents, public std::enable_shared_from_thi
   NodeId node_ = kNoNode;
   std::map<PartitionId, std::shared_ptr<Feed>> feeds_;
   std::map<PartitionId, DeferredFollow> deferred_;
+  host::DeadlineTimer deferred_timer_{shared_->host.strand, [this] { ResumeAll(); }};
   FeedPump pump_{shared_->host, stream_, shared_->find, &shared_->streams, &shared_->throttle};
 };
 
@@ -133,6 +141,11 @@ void StreamFeed::OnMoved() {
 
 void StreamFeed::OnStopped() {
   if (auto stream = stream_.lock()) stream->Stopped(*this);
+}
+
+int64_t StreamFeed::QueueProgress() const {
+  const auto stream = stream_.lock();
+  return stream ? stream->QueueProgress(*this) : 0;
 }
 
 void FeedStream::End(host::CallStatus status) {
@@ -218,11 +231,18 @@ void FeedStream::Resume(const PartitionId& id) {
   if (!deferred.empty()) AnswerFollow(deferred.mapped().name, deferred.mapped().request);
 }
 
-// If the node never becomes the leader, the follower learns that from its metadata, and unfollows.
+// A follower whose leader changes again waits for the response, also if this node never leads.
+void FeedStream::ResumeAll() {
+  for (const auto& [id, deferred] : std::exchange(deferred_, {})) {
+    AnswerFollow(deferred.name, deferred.request);
+  }
+}
+
 void FeedStream::AnswerFollow(const FollowName& name, const replica::FollowRequest& request) {
   const PartitionId& id = name.partition;
   Partition* partition = FindLeading(id);
-  if (!partition && shared_->will_lead(id)) {
+  if ((!partition || partition->leading() < name.epoch) && shared_->may_lead(id, name.epoch)) {
+    if (deferred_.empty()) deferred_timer_.Set(shared_->host.clock.Now() + kDeferredReviewedEvery);
     deferred_.emplace(id, DeferredFollow{name, request});
     return;
   }
@@ -286,9 +306,7 @@ void LeaderFeeds::SetThrottle(int64_t bytes_per_second) {
   shared_->throttle.Set(bytes_per_second, shared_->host.clock.Now());
 }
 
-void LeaderFeeds::DeferFollowsIf(std::function<bool(const PartitionId&)> will_lead) {
-  shared_->will_lead = std::move(will_lead);
-}
+void LeaderFeeds::DeferFollowsIf(MayLead may_lead) { shared_->may_lead = std::move(may_lead); }
 
 void LeaderFeeds::ResumeFollows(const PartitionId& id) {
   for (FeedStream* stream : shared_->open_streams) stream->Resume(id);

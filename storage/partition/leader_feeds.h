@@ -29,10 +29,12 @@ class LeaderFeeds {
   // What throttled partitions may be sent, over all streams.
   void SetThrottle(int64_t bytes_per_second);
 
-  // A Follow for a partition that does not lead here is refused, and its follower retries. Where
-  // `will_lead` holds, the answer is deferred instead, so that a long opening costs no messages.
+  // A Follow for an epoch in which the partition does not lead here is refused, and its follower
+  // retries. While `may_lead` holds, the response is deferred instead, so that a long opening costs
+  // no messages, and no retry waits for a refusal that is queued behind other partitions' records.
   // The caller must then call ResumeFollows whenever a partition becomes the leader.
-  void DeferFollowsIf(std::function<bool(const PartitionId&)> will_lead);
+  using MayLead = std::function<bool(const PartitionId&, LeaderEpoch)>;
+  void DeferFollowsIf(MayLead may_lead);
   void ResumeFollows(const PartitionId& id);
 
   // For node::v1::Replication::kFollow in host::Methods.

@@ -150,7 +150,7 @@ TEST_F(Feeds, APartitionThatIsNotHereIsRefused) {
 class DeferredFollows : public Feeds {
  protected:
   DeferredFollows() {
-    cluster.node(1).feeds.DeferFollowsIf([](const PartitionId&) { return true; });
+    cluster.node(1).feeds.DeferFollowsIf([](const PartitionId&, LeaderEpoch) { return true; });
     cluster.Lead(2);
     Listen();
   }

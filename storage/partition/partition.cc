@@ -23,7 +23,7 @@ Partition::Partition(host::Host host, PartitionId id, NodeId self, std::string f
       feeds_(replica_),
       following_(replica_, streams),
       appends_(replica_, feeds_),
-      handover_(replica_, feeds_),
+      handover_(replica_, feeds_, following_),
       watches_(replica_),
       fetches_(replica_, watches_),
       deletions_(replica_),

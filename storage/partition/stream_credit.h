@@ -4,7 +4,9 @@
 // that a slow disk holds up leave something to the others, however many they are. Pure.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
+#include <cstdint>
 
 #include "common/base/ids.h"
 #include "common/collections/compact_queue.h"
@@ -33,6 +35,8 @@ class StreamCredit {
     CompactQueue<Piece> sent_;
     // Invariant: the sum over sent_.
     size_t bytes_ = 0;
+    // What the stream had sent with the last piece.
+    int64_t stream_position_ = 0;
   };
 
   // May be less than what is under way.
@@ -46,6 +50,8 @@ class StreamCredit {
     share.sent_.push_back({end, bytes});
     share.bytes_ += bytes;
     unacknowledged_ += bytes;
+    sent_ += static_cast<int64_t>(bytes);
+    share.stream_position_ = sent_;
   }
   // The follower has all before `end`.
   void Acknowledged(Share& share, Offset end) {
@@ -54,6 +60,12 @@ class StreamCredit {
       unacknowledged_ -= share.sent_.front().bytes;
       share.sent_.pop_front();
     }
+  }
+
+  // The bytes that have arrived: of all partitions, or only those that were ahead of one's last.
+  int64_t acknowledged() const { return sent_ - static_cast<int64_t>(unacknowledged_); }
+  int64_t AcknowledgedAheadOf(const Share& share) const {
+    return std::min(acknowledged(), share.stream_position_);
   }
 
   size_t reading() const { return reading_; }
@@ -74,6 +86,7 @@ class StreamCredit {
   size_t reading_ = 0;
   // Invariant: the sum over all shares.
   size_t unacknowledged_ = 0;
+  int64_t sent_ = 0;
 };
 
 }  // namespace weir::partition

@@ -2,6 +2,7 @@
 #include "storage/replica/following.h"
 
 #include <algorithm>
+#include <chrono>
 
 #include "common/base/planted_bug.h"
 
@@ -59,6 +60,7 @@ void Following::FollowIfReady(ReplicaState& state) {
   const Assignment& record = state.assignment;
   const Positions& log = state.positions;
   phase_ = Phase::kAsked;
+  asked_at_ = state.now;
   follow_id_ = ++state.last_follow_id;
   acked_appended_ = log.end;
   acked_flushed_ = log.durable;
@@ -71,6 +73,15 @@ void Following::FollowIfReady(ReplicaState& state) {
                                                  .last_epoch = log.last_epoch,
                                                  .flushed = log.durable,
                                                  .start = log.start}});
+}
+
+// The response to a Follow waits behind the records of other partitions. A leader of an earlier
+// version may never send it.
+Instant Following::FedUntil() const {
+  constexpr Duration kResponseWithin = std::chrono::seconds(30);
+  const bool expects_leader = leader_expected_until_ != Instant();
+  if (phase_ == Phase::kAsked && expects_leader) return asked_at_ + kResponseWithin;
+  return is_reconciled() ? Instant::Never() : leader_expected_until_;
 }
 
 void Following::FollowAnew(ReplicaState& state) {
@@ -113,7 +124,6 @@ void Following::RaiseHighWatermark(ReplicaState& state) const {
 }
 
 void Following::AcksWanted(const ReplicaState& state) {
-  ++acks_wanted_count_;
   acks_writes_until_ = state.now + 2 * kAcksWantedEvery;
 }
 

@@ -44,13 +44,12 @@ class Following {
   // After a back-off, which doubles.
   void FollowLater(const ReplicaState& state);
 
-  int64_t acks_wanted_count() const { return acks_wanted_count_; }
   bool is_stream_open() const { return stream_open_; }
   bool is_reconciled() const { return phase_ == Phase::kReconciled; }
   bool is_cutting() const { return phase_ == Phase::kCutting; }
   Instant NextDeadline(const ReplicaState& state) const;
   // Until when it expects more records from its leader. That may be in the past.
-  Instant FedUntil() const { return is_reconciled() ? Instant::Never() : leader_expected_until_; }
+  Instant FedUntil() const;
 
  private:
   enum class Phase {
@@ -77,8 +76,8 @@ class Following {
   Offset acked_appended_;
   Offset acked_flushed_;
   Instant acks_writes_until_;
-  int64_t acks_wanted_count_ = 0;
   Instant leader_expected_until_;
+  Instant asked_at_;
 };
 
 }  // namespace weir::replica

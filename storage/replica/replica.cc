@@ -237,7 +237,6 @@ Instant Replica::HandsOverUntil(const std::set<NodeId>& isr) const {
 }
 
 int64_t Replica::HandoverProgress(const std::set<NodeId>& isr) const {
-  if (following()) return state_.positions.end.value() + following()->acks_wanted_count();
   int64_t sum = 0;
   for (const NodeId node : isr)
     sum += leading() ? leading()->followers().AppendedBy(node).value() : 0;

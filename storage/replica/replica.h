@@ -94,7 +94,7 @@ class Replica {
   // The leader is about to stop, and `isr` stays in sync. Until when this replica should keep its
   // role, so that they get what was acknowledged with acks=1. That may be in the past.
   Instant HandsOverUntil(const std::set<NodeId>& isr) const;
-  // It rises while they are getting it, as far as this replica knows.
+  // Of a leader. It rises while they are getting it.
   int64_t HandoverProgress(const std::set<NodeId>& isr) const;
   // As in Following.
   void AcksWanted(Instant now);

@@ -54,9 +54,14 @@ ShardReplicas::ShardReplicas(const Parts& parts, ClusterId cluster)
   scrubber_ = std::make_unique<broker::Scrubber>(host_, partitions_.get(), std::move(directories),
                                                  parts.config.scrub);
   feeds_ = std::make_unique<partition::LeaderFeeds>(host_, cluster_id, find, sharing);
-  feeds_->DeferFollowsIf([this](const PartitionId& id) {
+  feeds_->DeferFollowsIf([this](const PartitionId& id, LeaderEpoch epoch) {
     const metadata::Partition* record = catalog_.image().partitions.Find(id);
-    return record != nullptr && record->leader == node_.node_id();
+    if (record == nullptr) return false;
+    if (record->leader == node_.node_id() || record->leader_epoch < epoch) return true;
+    // A handover delays the metadata.
+    const partition::Partition* here = partitions_->Find(id);
+    return here != nullptr && !here->failure() &&
+           here->state().assignment.leader == node_.node_id();
   });
   follow_ = feeds_->Method();
   healer_ = std::make_unique<partition::Healer>(host_, cluster_id, find, endpoint_of);

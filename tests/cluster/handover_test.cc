@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "common/base/concat.h"
 #include "tests/checker/history.h"
 #include "tests/cluster/cluster_fixture.h"
 #include "tests/workload/producing.h"
@@ -40,16 +41,17 @@ class Handover : public ClusterTest, public testing::WithParamInterface<uint64_t
 
   void Wait(Duration duration) { cluster_.world().RunFor(duration); }
   int leader() { return RecordOf("orders").leader.value(); }
-  void Reassign(const std::vector<int>& nodes) {
+  void Reassign(const std::vector<int>& nodes, const std::string& topic = "orders",
+                int partition = 0) {
     admin::v1::ReassignPartitionsRequest request;
     auto* move = request.add_moves();
-    move->set_name("topics/orders/partitions/0");
+    move->set_name(Concat("topics/", topic, "/partitions/", partition));
     for (const int node : nodes) move->add_replicas(node);
     Change("Partitions/ReassignPartitions", request);
   }
-  void ElectPreferred() {
+  void ElectPreferred(const std::string& topic = "orders", int partition = 0) {
     admin::v1::ElectLeadersRequest request;
-    request.add_names("topics/orders/partitions/0");
+    request.add_names(Concat("topics/", topic, "/partitions/", partition));
     request.set_election(admin::v1::ElectLeadersRequest::ELECTION_PREFERRED);
     Change("Partitions/ElectLeaders", request);
   }
@@ -136,6 +138,57 @@ TEST_P(Handover, GoesOnWhileTheSuccessorCatchesUp) {
   EXPECT_EQ(std::set(stored.begin(), stored.end()).size(), history_.sent() + kBurst);
 }
 
+// The successor gets nothing of "orders" for longer than a handover waits for a silent follower.
+class HandoverBehindBulk : public Handover {
+ protected:
+  static constexpr int kPartitions = 28;
+
+  void SetUp() override {
+    Handover::SetUp();
+    cluster_.world().network().SetDelay("node-1", "node-2", milliseconds(1), milliseconds(1));
+    ASSERT_TRUE(cluster_.CreateTopic("bulk", kPartitions, 3, {}));
+    for (int i = 0; i < kPartitions; ++i) Reassign({1, 2, 3}, "bulk", i);
+    Wait(seconds(2));
+    for (int i = 0; i < kPartitions; ++i) {
+      const PartitionId id{FirstPartitionOf("bulk").topic, PartitionIndex(i)};
+      if (cluster_.metadata().partitions.Find(id)->leader != NodeId(1)) ElectPreferred("bulk", i);
+    }
+    Wait(seconds(1));
+    // A stream's window holds one of these batches.
+    cluster_.world().network().SetDelay("node-1", "node-2", milliseconds(300), milliseconds(300));
+    client::ProducerConfig config;
+    config.acks = 1;
+    client::Producer burst(cluster_.client_process().host(), cluster_.routing(), config,
+                           [](const auto& settled) { EXPECT_TRUE(settled.answer); });
+    for (int i = 0; i < kPartitions; ++i) {
+      burst.Send("bulk", {.value = Bytes::FromString(std::string(500'000, '.'))},
+                 PartitionIndex(i));
+    }
+    ASSERT_TRUE(cluster_.world().RunUntil([&] { return burst.idle(); }, seconds(5)));
+    Wait(milliseconds(500));
+  }
+};
+
+TEST_P(HandoverBehindBulk, ToThePreferredLeader) {
+  Reassign({2, 1, 3});
+  ElectPreferred();
+  Wait(seconds(10));
+  ExpectNothingLost(seconds(12));
+}
+
+TEST_P(HandoverBehindBulk, AtAShutdown) {
+  ASSERT_TRUE(cluster_.Stop({"node-1"}));
+  ExpectNothingLost(seconds(12));
+}
+
+TEST_P(HandoverBehindBulk, BeforeTheSuccessorHasHeardOfANewEpoch) {
+  Reassign({2, 1});
+  Wait(milliseconds(500));
+  ElectPreferred();
+  Wait(seconds(10));
+  ExpectNothingLost(seconds(12));
+}
+
 TEST_P(Handover, DoesNotWaitForALeaderThatIsFenced) {
   cluster_.world().process("node-1").Pause();
   ASSERT_TRUE(cluster_.world().RunUntil([&] { return leader() == 2; }, seconds(5)));
@@ -155,6 +208,7 @@ TEST_P(Handover, EndsIfTheSuccessorHearsNothing) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Handover, testing::Values(1, 2, 3));
+INSTANTIATE_TEST_SUITE_P(Seeds, HandoverBehindBulk, testing::Values(1, 2));
 
 }  // namespace
 }  // namespace weir::cluster
