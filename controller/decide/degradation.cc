@@ -16,6 +16,9 @@ using Kind = Evidence::Kind;
 // A node reports a peer only when that has been unreachable for this long.
 constexpr Duration kUnreachableAfter = std::chrono::seconds(1);
 
+// The evidence of a disk's fault takes up to this long to appear.
+constexpr Duration kDiskEvidenceAfter = std::chrono::seconds(2);
+
 // A disk that hangs again and again completes its backlog in between.
 constexpr Duration kSymptomGapMax = std::chrono::seconds(1);
 
@@ -90,10 +93,14 @@ std::optional<Diagnosis> Degradation::Diagnose(const Place& place, const Evidenc
   const Duration lasted =
       Lasted(history.since, evidence.kind != Kind::kNone || (history.since && recurs), heard);
   const Duration worse_for = Lasted(history.worse_since, evidence.is_worse_than_peers, heard);
-  const Duration needed = place.is_network() ? config.after - kUnreachableAfter : config.after;
+  const Duration fault_for = Lasted(history.fault_since, evidence.is_fault(), heard);
+  // Mere load can make a disk worse than its peers, so that time alone does not count.
+  const bool has_lasted = place.is_network() ? worse_for >= config.after - kUnreachableAfter
+                                             : worse_for >= config.after &&
+                                                   fault_for >= config.after - kDiskEvidenceAfter;
   // A slow peer that has to take over makes the hang no better.
   const bool still_hangs = is_marked && evidence.kind == Kind::kHung;
-  if (still_hangs || (evidence.is_fault() && (is_marked || worse_for >= needed))) {
+  if (still_hangs || (evidence.is_fault() && (is_marked || has_lasted))) {
     history.fault = evidence;
     history.fault_at = now;
     return Diagnosis{place, evidence, Action::kMarked};

@@ -56,9 +56,10 @@ class Degradation {
 
  private:
   struct History {
-    // Since when the symptom has lasted, and since when it has also been worse than the peers'.
+    // Since when the symptom has lasted, has also been worse than the peers', and has been a fault.
     std::optional<Instant> since = {};
     std::optional<Instant> worse_since = {};
+    std::optional<Instant> fault_since = {};
     // The latest symptom, which a moment without any does not end, and when it was seen.
     Evidence symptom = {};
     Instant symptom_at = {};

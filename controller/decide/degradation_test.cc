@@ -117,6 +117,24 @@ TEST_F(DegradationTest, MarksNoDiskThatLoadMakesSlow) {
   }
 }
 
+TEST_F(DegradationTest, CountsNoTimeUnderMereLoadAsTheTimeOfAFault) {
+  Set("weir.self.healing.after.ms", "10000");
+  for (const DiskSymptoms& faulty : {kSlow, kHung}) {
+    Report(1, {.latency = seconds(1), .probe = milliseconds(3)});
+    After(seconds(30));
+    Report(1, faulty);
+    EXPECT_EQ(After(seconds(7)), (Actions{{1, Action::kNoEvidence}}));
+    EXPECT_EQ(After(seconds(3)), (Actions{{1, Action::kMarked}}));
+  }
+}
+
+TEST_F(DegradationTest, AppliesTheFactorToPeersThatSyncInUnderAMillisecond) {
+  Set("weir.self.healing.disk.latency.factor", "1000");
+  for (int id = 2; id <= 5; ++id) Report(id, {.latency = Duration()});
+  Report(1, kSlow);
+  EXPECT_EQ(After(seconds(30)), (Actions{{1, Action::kNoEvidence}}));
+}
+
 TEST_F(DegradationTest, MarksNoSlowDiskUnlessMostOfItsPeersAreKnownToBeFast) {
   Report(1, kSlow);
   Report(2, {});

@@ -11,6 +11,8 @@ namespace weir::decide {
 namespace {
 
 constexpr Duration kHungAfter = std::chrono::seconds(2);
+// Nodes report a shorter latency as 0.
+constexpr Duration kLatencyResolution = std::chrono::milliseconds(1);
 
 // A node that is cut off cannot reach the others either, so its own reports prove nothing.
 std::map<NodeId, size_t> IsolatedNodes(const NodeSymptoms& reports) {
@@ -95,7 +97,8 @@ Evidence Examiner::ExamineDisk(const metadata::Image& image, const NodeSymptoms&
   const std::set<Place>& peers = PeersOf(image, place);
   const auto peer = MedianLatency(image, reports, peers, config.disk_latency);
   const auto is_far_slower = [&](Duration latency) {
-    return latency >= config.disk_latency && peer && latency / config.disk_latency_factor >= *peer;
+    return latency >= config.disk_latency && peer &&
+           latency / config.disk_latency_factor >= std::max(*peer, kLatencyResolution);
   };
   // The followers of a leader that hangs have nothing to write.
   Evidence evidence{.kind = Evidence::Kind::kBusy,
