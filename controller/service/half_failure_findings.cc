@@ -40,8 +40,7 @@ bool IsSlowWithoutLoad(const decide::Evidence& evidence) {
 
 std::string_view AdviceForBusy(const decide::Evidence& evidence) {
   if (IsSlowWithoutLoad(evidence)) return "If that is not its usual speed, check the disk";
-  return evidence.disk.probe ? "To lower the latency, spread the load or use faster disks"
-                             : "Check the disk, and spread the load";
+  return "To lower the latency, spread the load or use faster disks";
 }
 
 std::string_view Consequence(const decide::Diagnosis& diagnosis) {
