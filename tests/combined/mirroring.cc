@@ -167,7 +167,6 @@ void TendMirror(Deployment& deployment) {
 // Nothing if the other site has all that the source had at `since`.
 std::string WhyBehind(Deployment& deployment, WallTime since) {
   for (const std::string& topic : MirroredTopics(deployment)) {
-    if (!CopiesCurrentTopic(deployment, topic)) return topic + " is not copied";
     const int64_t waited_ms = deployment.now().ms - since.ms;
     const v1::GetMirrorResponse copy = DescribeCopy(*deployment.other_site(), topic);
     const bool has_all =
@@ -180,11 +179,18 @@ std::string WhyBehind(Deployment& deployment, WallTime since) {
   return "";
 }
 
+// A first copy counts its lag from its creation, so only a later moment shows that it is complete.
 bool AwaitCatchUp(Deployment& deployment, const std::string& who) {
-  const WallTime since = deployment.now();
+  std::optional<WallTime> since;
   return AwaitMirror(deployment, who + " does not catch up", [&] {
     TendMirror(deployment);
-    return WhyBehind(deployment, since);
+    for (const std::string& topic : MirroredTopics(deployment)) {
+      if (CopiesCurrentTopic(deployment, topic)) continue;
+      since.reset();
+      return topic + " is not copied";
+    }
+    if (!since) since = deployment.now();
+    return WhyBehind(deployment, *since);
   });
 }
 
