@@ -181,7 +181,8 @@ class Ledger {
   // that was gone where the queue or the route read.
   bool IsSuperseded(const Record& record) const {
     const auto& removed = history_.superseded;
-    if (removed && !removed->contains({*record.offset, record.sent_at})) return false;
+    // The record that replaced it may have been lost since, in an unclean election.
+    if (removed) return removed->contains({*record.offset, record.sent_at});
     return CompactionOf(record, kNever) != nullptr &&
            std::ranges::any_of(kept_, [&](const auto& kept) {
              const Record& later = history_.records[kept.first];
