@@ -17,7 +17,7 @@ using Kind = Evidence::Kind;
 constexpr Duration kUnreachableAfter = std::chrono::seconds(1);
 
 // The evidence of a disk's fault takes up to this long to appear.
-constexpr Duration kDiskEvidenceAfter = std::chrono::seconds(2);
+constexpr Duration kDiskEvidenceAfter = std::chrono::milliseconds(2500);
 
 // A disk that hangs again and again completes its backlog in between.
 constexpr Duration kSymptomGapMax = std::chrono::seconds(1);
