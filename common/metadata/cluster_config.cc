@@ -150,6 +150,10 @@ bool HasRecoveryLevel(const Image& image) {
   return RequireLevel(image, kRecoveryLevel, "").has_value();
 }
 
+bool HasElectionsLevel(const Image& image) {
+  return RequireLevel(image, kElectionsLevel, "").has_value();
+}
+
 Answer<void> RequireLevel(const Image& image, int32_t needed, std::string_view what) {
   const int32_t* level = image.features.Find(kMetadataFeature);
   if (level != nullptr && *level >= needed) return {};

@@ -79,6 +79,7 @@ bool HasOperations(const Image& image);
 bool HasLosslessLevel(const Image& image);
 bool HasDegradationLevel(const Image& image);
 bool HasRecoveryLevel(const Image& image);
+bool HasElectionsLevel(const Image& image);
 // Refuses with UNSUPPORTED_VERSION below kQueuesLevel. `what` is a plural, such as "routes".
 Answer<void> RequireQueuesLevel(const Image& image, std::string_view what);
 // The same for any level of features.h.

@@ -38,9 +38,12 @@ inline constexpr int32_t kMirroringLevel = 11;
 // From this one on the bucket keeps several backups, and restored routes inherit producer ids. An
 // earlier node would delete all but the newest backup.
 inline constexpr int32_t kRecoveryLevel = 12;
+// From this one on a partition records its last unclean election and its wait for a leader that has
+// shut down, and a route its first leader epochs. An earlier process would reject those records.
+inline constexpr int32_t kElectionsLevel = 13;
 
 inline const std::vector<FeatureRange>& SupportedFeatures() {
-  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kRecoveryLevel}};
+  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kElectionsLevel}};
   return supported;
 }
 
