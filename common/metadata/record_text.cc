@@ -210,6 +210,8 @@ std::string TextOf(const Partition& partition) {
   if (!partition.eligible_leaders.empty()) AddNodes(out, "eligible", partition.eligible_leaders);
   if (!partition.outdated.empty()) AddNodes(out, "outdated", partition.outdated);
   if (partition.last_known_leader != kNoNode) out << " last " << partition.last_known_leader;
+  if (partition.awaits_last_leader) out << " awaited";
+  if (partition.unclean_epoch != kNoLeaderEpoch) out << " unclean " << partition.unclean_epoch;
   if (partition.recovering) out << " recovering";
   if (!partition.adding.empty()) AddNodes(out, "adding", partition.adding);
   if (!partition.removing.empty()) AddNodes(out, "removing", partition.removing);

@@ -247,6 +247,9 @@ v1::Record ToRecord(const PartitionId& id, const Partition& partition) {
   out.set_partition_epoch(partition.partition_epoch.value());
   out.set_last_known_leader(partition.last_known_leader.value());
   out.set_recovering(partition.recovering);
+  out.set_awaits_last_leader(partition.awaits_last_leader);
+  if (partition.unclean_epoch != kNoLeaderEpoch)
+    out.set_unclean_epoch(partition.unclean_epoch.value());
   return record;
 }
 
@@ -272,6 +275,8 @@ Partition FromRecord(const v1::PartitionRecord& record) {
   partition.partition_epoch = PartitionEpoch(record.partition_epoch());
   partition.last_known_leader = NodeId(record.last_known_leader());
   partition.recovering = record.recovering();
+  partition.awaits_last_leader = record.awaits_last_leader();
+  if (record.has_unclean_epoch()) partition.unclean_epoch = LeaderEpoch(record.unclean_epoch());
   return partition;
 }
 

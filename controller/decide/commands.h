@@ -272,6 +272,10 @@ struct BalanceLeaders {
   std::vector<PartitionId> partitions;
 };
 
+// Of the active controller's own accord: a partition that has another eligible leader stops waiting
+// for its last one.
+struct GiveUpLastLeaders {};
+
 // Of the active controller's own accord: the next replicas leave the nodes that are being emptied,
 // and the data folders that are not waited for any more.
 struct DrainStep {
@@ -312,7 +316,7 @@ using Command =
                  AddLearner, PromoteLearner, RemoveVoter, StartRebalance, ExtendRebalance,
                  PaceRebalance, CancelOperation, OperationStep, ChangeSecurity, ChangeRoute,
                  CommitRemoteLogs, ClaimBucket, RegisterBackup, RestoreMetadata, SwitchDirectory,
-                 MarkDegraded, ChangeMirror>;
+                 MarkDegraded, ChangeMirror, GiveUpLastLeaders>;
 
 // From then on it is judged, and nothing is written.
 inline void SetValidateOnly(Command& command) {

@@ -60,6 +60,7 @@ Decision Decide(const metadata::Image& tip, const SwitchDirectory& command, Now 
 // A feature's level is raised, if every node and every controller can go along.
 Decision Decide(const metadata::Image& tip, const UpgradeFeature& command, Now now);
 Decision Decide(const metadata::Image& tip, const BalanceLeaders& command, Now now);
+Decision Decide(const metadata::Image& tip, const GiveUpLastLeaders& command, Now now);
 Decision Decide(const metadata::Image& tip, const DrainStep& command, Now now);
 
 // The members of the quorum: one comes as a learner, is made a voter, or goes.

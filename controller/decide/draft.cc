@@ -69,6 +69,9 @@ ElectionRules RulesFor(const metadata::Image& image, const PartitionId& id,
 
 bool Leave(Draft& draft, const Leaving& leaving) {
   const metadata::Image before = draft.image();
+  const metadata::Node* node = before.nodes.Find(leaving.node);
+  const bool shuts_down = node != nullptr && node->state == metadata::NodeState::kStopping &&
+                          !leaving.directory && metadata::HasElectionsLevel(before);
   for (const auto& [id, known] : before.partitions) {
     const metadata::Replica* replica = known.ReplicaOn(leaving.node);
     if (!replica || (leaving.directory && replica->directory != *leaving.directory)) continue;
@@ -86,7 +89,11 @@ bool Leave(Draft& draft, const Leaving& leaving) {
     ElectionRules rules = draft.RulesFor(id, known, leaving.node);
     if (leaving.only_if_others_remain && !HasSuccessor(known, rules)) continue;
     if (draft.is_full()) return false;
-    draft.Change(id, Elect(WithoutInSync(known, leaving.node, rules.min_insync, keeps_log), rules));
+    metadata::Partition left = WithoutInSync(known, leaving.node, rules.min_insync, keeps_log);
+    if (shuts_down && known.leader == leaving.node && left.isr.empty()) {
+      left.awaits_last_leader = left.eligible_leaders.size() > 1;
+    }
+    draft.Change(id, Elect(std::move(left), rules));
   }
   return true;
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/metadata/apply.h"
+#include "common/metadata/cluster_config.h"
 #include "common/metadata/records.h"
 #include "controller/decide/commands.h"
 #include "controller/decide/elect.h"
@@ -34,6 +35,7 @@ class Draft {
     std::erase_if(partition.outdated, [&](NodeId node) {
       return partition.IsInSync(node) || partition.IsEligible(node) || !partition.ReplicaOn(node);
     });
+    if (!metadata::HasElectionsLevel(image_)) partition.unclean_epoch = kNoLeaderEpoch;
     const metadata::Partition* known = image_.partitions.Find(id);
     if (known && *known == partition) return;
     if (known) partition.partition_epoch = known->partition_epoch + 1;

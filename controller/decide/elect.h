@@ -51,8 +51,9 @@ inline bool HasSuccessor(const metadata::Partition& partition, const ElectionRul
 
 // Keeps a leader that may lead; else the first in-sync replica in order of preference, on a node
 // that is not being emptied if there is one; else a leader that may stay; with an empty ISR the
-// first eligible one; else, if allowed, any that may lead; else nobody. The leader epoch grows only
-// if another leader was chosen. The partition epoch is the caller's.
+// first eligible one, or only the last leader while that is awaited; else, if allowed, any that may
+// lead; else nobody. The leader epoch grows only if another leader was chosen. The partition epoch
+// is the caller's.
 inline metadata::Partition Elect(metadata::Partition partition, const ElectionRules& rules) {
   auto may_lead = [&](NodeId node) {
     const metadata::Replica* replica = partition.ReplicaOn(node);
@@ -81,12 +82,20 @@ inline metadata::Partition Elect(metadata::Partition partition, const ElectionRu
     return partition;
   }
   if (chosen == kNoNode && partition.isr.empty()) {
-    chosen = first([&](NodeId node) { return partition.IsEligible(node); });
+    const NodeId last =
+        partition.leader != kNoNode ? partition.leader : partition.last_known_leader;
+    const bool waits =
+        partition.awaits_last_leader && partition.IsEligible(last) && !rules.may_be_unclean;
+    chosen = first([&](NodeId node) { return partition.IsEligible(node) && node == last; });
+    if (chosen == kNoNode && !waits) {
+      chosen = first([&](NodeId node) { return partition.IsEligible(node); });
+    }
     if (chosen != kNoNode) {
       partition.isr = {chosen};
       std::erase(partition.eligible_leaders, chosen);
     }
   }
+  const bool is_clean = chosen != kNoNode;
   // Nobody is left of whom it is known that all is there, which comes only of acknowledgements from
   // page caches (decision 9): who led last is the best guess, and the only one made without
   // consent.
@@ -119,6 +128,8 @@ inline metadata::Partition Elect(metadata::Partition partition, const ElectionRu
     partition.last_known_leader = partition.leader;
   } else {
     partition.last_known_leader = kNoNode;
+    partition.awaits_last_leader = false;
+    if (!is_clean) partition.unclean_epoch = partition.leader_epoch + 1;
   }
   partition.leader = chosen;
   if (PLANTED_BUG("elect: the leader epoch stays")) return partition;

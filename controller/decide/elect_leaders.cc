@@ -107,6 +107,19 @@ Decision Decide(const metadata::Image& tip, const BalanceLeaders& command, Now) 
   return std::move(draft).Finish(Decided{});
 }
 
+Decision Decide(const metadata::Image& tip, const GiveUpLastLeaders&, Now) {
+  Draft draft(tip);
+  for (const auto& [id, known] : tip.partitions) {
+    if (!known.awaits_last_leader) continue;
+    if (draft.is_full()) return std::move(draft).Finish(DecidedInPart{});
+    Partition elected = known;
+    elected.awaits_last_leader = false;
+    elected = Elect(std::move(elected), draft.RulesFor(id, known));
+    if (elected.leader != kNoNode) draft.Change(id, Rehomed(draft.image(), id, std::move(elected)));
+  }
+  return std::move(draft).Finish(Decided{});
+}
+
 Decision Decide(const metadata::Image& tip, const ElectLongest& command, Now) {
   Draft draft(tip);
   for (const auto& [id, leader] : command.leaders) {

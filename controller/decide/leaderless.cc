@@ -31,6 +31,10 @@ bool WaitsForConsent(const metadata::Partition& partition) {
 std::string WhyLeaderless(const metadata::Image& image, const PartitionId& id,
                           const metadata::Partition& partition) {
   if (partition.leader != kNoNode) return "";
+  if (partition.awaits_last_leader && partition.IsEligible(partition.last_known_leader)) {
+    return "it waits for node " + std::to_string(partition.last_known_leader.value()) +
+           ", which shut down last and may have more records than the other eligible leaders";
+  }
   if (!WaitsForConsent(partition)) {
     std::vector<NodeId> awaited = partition.isr;
     awaited.insert(awaited.end(), partition.eligible_leaders.begin(),

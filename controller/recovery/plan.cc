@@ -73,7 +73,7 @@ Partition Renewed(Partition partition, Era era, bool is_in_doubt) {
   partition.leader = partition.last_known_leader = kNoNode;
   partition.isr.clear();
   partition.eligible_leaders.clear();
-  partition.recovering = false;
+  partition.recovering = partition.awaits_last_leader = false;
   return partition;
 }
 

@@ -18,6 +18,8 @@ constexpr int32_t kMovingMost = 64;
 constexpr Duration kDrainPause = std::chrono::seconds(1);
 // An expired token is refused at once. Until the next sweep its owner is told that it has expired.
 constexpr Duration kTokenSweepPeriod = std::chrono::minutes(10);
+// From the last start or stop of a node, so that it does not pass while the whole cluster is down.
+constexpr Duration kLastLeaderGrace = std::chrono::minutes(2);
 
 bool AnyDrains(const metadata::Image& image) {
   return std::ranges::any_of(image.nodes,
@@ -44,6 +46,17 @@ void TellUnclean(const metadata::Image& image, const PartitionId& id,
              << " and was not in sync; what it lacks of what was acknowledged is lost";
 }
 
+void TellGivenUp(const metadata::Image& image, const PartitionId& id,
+                 const metadata::Partition* before, const metadata::Partition* after) {
+  if (!before || !after || !before->awaits_last_leader) return;
+  if (after->leader == kNoNode || after->leader == before->last_known_leader) return;
+  const metadata::Topic* topic = image.topics.Find(id.topic);
+  LOG(WARNING) << "node " << after->leader << " leads "
+               << (topic ? topic->name : id.topic.ToString()) << '/' << id.index << "; what node "
+               << before->last_known_leader
+               << " acknowledged with acks=1 while it was alone in the ISR is lost";
+}
+
 void TellLeaderless(const metadata::Image& image, const PartitionId& id,
                     const metadata::Partition* before, const metadata::Partition* after) {
   if (!after || !decide::WaitsForConsent(*after)) return;
@@ -62,6 +75,7 @@ void Upkeep::OnActive(int64_t) {
   failed_directories_.Activate(image, host_.clock.Now());
   drain_at_ = AnyDrains(image) ? host_.clock.Now() : Instant::Never();
   last_step_ = {};
+  AwaitLastLeaders(image);
   ScheduleTokenSweep(image);
   SetTimer();
 }
@@ -79,10 +93,12 @@ void Upkeep::OnPublished(const metadata::Image& before, const metadata::Image& a
                                const metadata::Partition* is) {
     imbalance_.Changed(id, is, now);
     TellUnclean(after, id, was, is);
+    TellGivenUp(after, id, was, is);
     TellLeaderless(after, id, was, is);
   };
   decltype(after.partitions)::Diff(before.partitions, after.partitions, partition_changed);
-  auto node_changed = [&](NodeId id, const metadata::Node*, const metadata::Node* is) {
+  auto node_changed = [&](NodeId id, const metadata::Node* was, const metadata::Node* is) {
+    if (was && is && was->state != is->state) AwaitLastLeaders(after);
     failed_directories_.Changed(id, is, now);
     if (is && is->is_draining()) DrainMore();
   };
@@ -92,15 +108,16 @@ void Upkeep::OnPublished(const metadata::Image& before, const metadata::Image& a
 }
 
 void Upkeep::SetTimer() {
-  timer_.Set(active_
-                 ? std::min({imbalance_.NextDeadline(), GraceEnds(), drain_at_, token_sweep_at_})
-                 : Instant::Never());
+  timer_.Set(active_ ? std::min({imbalance_.NextDeadline(), GraceEnds(), drain_at_, token_sweep_at_,
+                                 last_leaders_awaited_until_})
+                     : Instant::Never());
 }
 
 void Upkeep::TimeReached() {
   if (!active_) return;
   Balance();
   GiveUp();
+  if (host_.clock.Now() >= last_leaders_awaited_until_) GiveUpLastLeaders();
   if (host_.clock.Now() >= drain_at_) Drain();
   if (host_.clock.Now() >= token_sweep_at_) SweepTokens();
   SetTimer();
@@ -119,6 +136,19 @@ void Upkeep::Balance() {
                 if (!told.answer)
                   LOG(WARNING) << "leaders are not balanced: " << told.answer.error();
               });
+}
+
+void Upkeep::AwaitLastLeaders(const metadata::Image& image) {
+  const bool waits = std::ranges::any_of(
+      image.partitions, [](const auto& each) { return each.second.awaits_last_leader; });
+  last_leaders_awaited_until_ = waits ? host_.clock.Now() + kLastLeaderGrace : Instant::Never();
+}
+
+void Upkeep::GiveUpLastLeaders() {
+  AwaitLastLeaders(machine_->committed());
+  SubmitWhole(machine_, host_, decide::GiveUpLastLeaders{}, [](const MetadataDriver::Told& told) {
+    if (!told.answer) LOG(WARNING) << "partitions go on waiting: " << told.answer.error();
+  });
 }
 
 Instant Upkeep::GraceEnds() const {

@@ -43,6 +43,8 @@ class Upkeep : public machine::MachineObserver<metadata::Image> {
   void SetTimer();
   void TimeReached();
   void Balance();
+  void AwaitLastLeaders(const metadata::Image& image);
+  void GiveUpLastLeaders();
   // When the next directory that has failed is waited for no more.
   Instant GraceEnds() const;
   void GiveUp();
@@ -63,6 +65,8 @@ class Upkeep : public machine::MachineObserver<metadata::Image> {
   // There is more to empty than when the last step was asked for.
   bool drain_again_ = false;
   decide::DrainStepped last_step_;
+  // Never while no partition waits for its last leader.
+  Instant last_leaders_awaited_until_ = Instant::Never();
   // Never while there are no delegation tokens.
   Instant token_sweep_at_ = Instant::Never();
   host::DeadlineTimer timer_;
