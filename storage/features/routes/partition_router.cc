@@ -19,10 +19,13 @@ constexpr Duration kMetadataPoll = std::chrono::milliseconds(20);
 constexpr Duration kBucketPoll = std::chrono::milliseconds(100);
 constexpr uint32_t kGenerationsPerRestore = 1 << 16;
 
-// The mark ends with the next change of the ISR, so a single replica would keep it for ever.
-bool IsElectedUncleanly(const Assignment& assignment) {
+// Below level 13 there is only a mark. It ends with the next change of the ISR, so a single replica
+// would keep it for ever.
+bool WasElectedUncleanlySince(const Assignment& assignment, LeaderEpoch epoch) {
   const auto* partition = assignment.shard.peers->image().partitions.Find(assignment.source);
-  return partition != nullptr && partition->recovering && partition->replicas.size() > 1;
+  if (partition == nullptr) return false;
+  if (partition->unclean_epoch != kNoLeaderEpoch) return partition->unclean_epoch > epoch;
+  return partition->recovering && partition->replicas.size() > 1 && assignment.epoch > epoch;
 }
 
 }  // namespace
@@ -31,7 +34,6 @@ PartitionRouter::PartitionRouter(Assignment assignment, RouteStatus& status, Che
     : assignment_(std::move(assignment)),
       status_(status),
       first_(std::move(first)),
-      may_lack_routed_records_(IsElectedUncleanly(assignment_)),
       client_(assignment_),
       timer_(assignment_.shard.host.strand, [this] { Review(); }) {
   client_.Swap({}, [this](Versioned stored) {
@@ -104,13 +106,16 @@ bool PartitionRouter::TakeOverFrom(const Versioned& loaded, partition::Partition
   // A later leader has written it, and this node will soon hear that it does not lead.
   if (!writer || !*writer) return true;
   const Offset writer_end = (*writer)->end;
+  const bool may_lack_routed_records =
+      version_ > 0 &&
+      WasElectedUncleanlySince(assignment_, LeaderEpoch(checkpoint_.leader_epoch()));
   checkpoint_.set_leader_epoch(assignment_.epoch.value());
   counts_ = checkpoint_.counts();
   const bool ignores_loss = PLANTED_BUG("route: a loss below its start is ignored") &&
                             checkpoint_.position() == first_.position();
   if (Offset(checkpoint_.position()) > writer_end && !ignores_loss) {
     RestartAfterLoss(writer_end);
-  } else if (may_lack_routed_records_ && version_ > 0) {
+  } else if (may_lack_routed_records) {
     // A target's source end does not show the loss once this leader has tried to send that far.
     RestartAfterLoss(Offset(checkpoint_.position()));
   } else {

@@ -63,7 +63,6 @@ class PartitionRouter {
   const Assignment assignment_;
   RouteStatus& status_;
   const Checkpoint first_;
-  const bool may_lack_routed_records_;
   CheckpointClient client_;
   // Another leader's, until this node's metadata is as new as that leader's was.
   std::optional<Versioned> loaded_;
