@@ -371,11 +371,11 @@ std::string Legible(const std::string& bytes, size_t bytes_max) {
 
 Findings Examine(const HealthFacts& facts) {
   Findings found;
-  for (auto* find :
-       {FindControllers, FindNodes, FindHalfFailures, FindDisks, FindClocks, FindPartitions,
-        FindStuckStableOffsets, FindStuckRoutes, FindStalledQueues, FindFeatures, FindMissingTopics,
-        FindSecurityProblems, FindTieringProblems, FindSchemaRegistryProblems, FindMirrorProblems,
-        FindOutdatedClients, FindDescriptorShortages, FindOutdatedControllers}) {
+  for (auto* find : {FindControllers, FindNodes, FindHalfFailures, FindDisks, FindClocks,
+                     FindPartitions, FindSlowHandovers, FindStuckStableOffsets, FindStuckRoutes,
+                     FindStalledQueues, FindFeatures, FindMissingTopics, FindSecurityProblems,
+                     FindTieringProblems, FindSchemaRegistryProblems, FindMirrorProblems,
+                     FindOutdatedClients, FindDescriptorShortages, FindOutdatedControllers}) {
     find(facts, found);
   }
   Findings findings;

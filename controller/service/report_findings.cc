@@ -199,6 +199,22 @@ void FindStuckStableOffsets(const HealthFacts& facts, Findings& findings) {
   }
 }
 
+void FindSlowHandovers(const HealthFacts& facts, Findings& findings) {
+  for (const HealthReport& report : facts.reports) {
+    for (const auto& slow : report.slow_handovers()) {
+      const auto partition = LedPartition(facts.image, report, slow);
+      if (!partition) continue;
+      std::ostringstream message;
+      message << *partition << " takes no writes until its next leader, node " << report.node_id()
+              << ", has copied the records that were acknowledged with acks=1. If that takes too "
+                 "long, give the partition to a replica that has them with weir partition "
+                 "transfer-leader";
+      Add(findings, Finding::SEVERITY_UNHEALTHY, "handover_slow", ResourceName(*partition),
+          message);
+    }
+  }
+}
+
 void FindStuckRoutes(const HealthFacts& facts, Findings& findings) {
   std::map<std::string, HealthReport::StuckRoute> by_route;
   for (const HealthReport& report : facts.reports) {

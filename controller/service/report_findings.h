@@ -9,6 +9,8 @@ namespace weir::service {
 
 // "hanging_transaction" and "last_stable_offset_stuck".
 void FindStuckStableOffsets(const HealthFacts& facts, Findings& findings);
+// "handover_slow".
+void FindSlowHandovers(const HealthFacts& facts, Findings& findings);
 // "route_stuck".
 void FindStuckRoutes(const HealthFacts& facts, Findings& findings);
 // "dead_letters_held" and "queue_stalled".

@@ -13,6 +13,9 @@ namespace {
 // It gives up when no follower gets anything for this long. The partition takes no writes
 // meanwhile.
 constexpr Duration kHandoverPatience = std::chrono::seconds(5);
+// A second change that follows at once may choose another follower, and skip the leader in between.
+constexpr Duration kOtherFollowersWait = std::chrono::seconds(1);
+constexpr Duration kSlowHandover = std::chrono::seconds(3);
 
 }  // namespace
 
@@ -21,11 +24,11 @@ constexpr Duration kHandoverPatience = std::chrono::seconds(5);
 // lives.
 int64_t Handover::Progress() const {
   if (!replica_.rules->leads()) return following_.ReceivedCount();
-  return replica_.rules->HandoverProgress(isr_) + feeds_.QueueProgress();
+  return replica_.rules->HandoverProgress({target_.leader}) + feeds_.QueueProgress();
 }
 
 Instant Handover::WaitsUntil() {
-  if (isr_.empty() || !replica_.rules || replica_.failure || replica_.is_closing) return {};
+  if (target_.isr.empty() || !replica_.rules || replica_.failure || replica_.is_closing) return {};
   // A follower that reopens its log goes on following afterwards.
   if (replica_.is_opening) return gives_up_at_;
   if (!replica_.stands()) return {};
@@ -39,19 +42,31 @@ Instant Handover::WaitsUntil() {
       feeds_.AskForAcks();
     }
   }
-  return std::min(gives_up_at_, replica_.rules->HandsOverUntil(isr_));
+  Instant until = replica_.rules->HandsOverUntil(target_.isr);
+  if (replica_.rules->leads()) {
+    until = std::max(std::min(until, began_at_ + kOtherFollowersWait),
+                     replica_.rules->HandsOverUntil({target_.leader}));
+  }
+  return std::min(gives_up_at_, until);
 }
 
-bool Handover::Delays(std::set<NodeId> isr, Callback<void()> done) {
+bool Handover::is_slow() const {
+  return is_under_way() && replica_.Now() - began_at_ >= kSlowHandover;
+}
+
+bool Handover::Delays(Target target, Callback<void()> done) {
   const Instant now = replica_.Now();
-  if (!replica_.is_handing_over) gives_up_at_ = now + kHandoverPatience;
-  isr_ = std::move(isr);
+  if (!replica_.is_handing_over) began_at_ = now;
+  if (!replica_.is_handing_over || target.leader != target_.leader) {
+    gives_up_at_ = now + kHandoverPatience;
+  }
+  target_ = std::move(target);
   replica_.is_handing_over = now < WaitsUntil();
   done_ = replica_.is_handing_over ? std::move(done) : nullptr;
-  if (!replica_.is_handing_over) isr_.clear();
+  if (!replica_.is_handing_over) target_ = Target();
   LOG_IF(WARNING, now >= gives_up_at_)
-      << replica_.id << " changes its leader although a follower has stopped catching up; if that "
-      << "one leads, records acknowledged with acks=1 may be lost";
+      << replica_.id << " changes its leader although the next one has stopped catching up, so "
+      << "records acknowledged with acks=1 may be lost";
   Review();
   return replica_.is_handing_over;
 }

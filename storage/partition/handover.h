@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Delays the end of a leader's epoch on all replicas, until those in sync have every record that
+// Delays the end of a leader's epoch on all replicas, until the next leader has every record that
 // was acknowledged with acks=1. To the replication protocol that is only metadata arriving late.
 #pragma once
 
@@ -18,13 +18,21 @@ class Handover {
   Handover(LocalReplica& replica, Feeds& feeds, const Following& following)
       : replica_(replica), feeds_(feeds), following_(following) {}
 
-  // Whether metadata that stops the leader, and has this ISR, must wait. If so, `done` is called
-  // when it need not any longer. Each call replaces the previous one. Empty: there is no handover.
-  bool Delays(std::set<NodeId> isr, Callback<void()> done);
+  struct Target {
+    NodeId leader = kNoNode;
+    // Empty: there is no handover.
+    std::set<NodeId> isr;
+  };
+
+  // Whether metadata that stops the leader must wait. If so, `done` is called when it need not any
+  // longer. Each call replaces the previous one.
+  bool Delays(Target target, Callback<void()> done);
   // Something has happened that may end the wait.
   void Review();
-  void Cancel() { Delays({}, nullptr); }
+  void Cancel() { Delays(Target(), nullptr); }
   bool is_under_way() const { return replica_.is_handing_over; }
+  // It has kept the partition from taking writes for longer than a failover would.
+  bool is_slow() const;
 
  private:
   int64_t Progress() const;
@@ -33,7 +41,8 @@ class Handover {
   LocalReplica& replica_;
   Feeds& feeds_;
   const Following& following_;
-  std::set<NodeId> isr_;
+  Target target_;
+  Instant began_at_;
   int64_t progress_ = 0;
   Instant gives_up_at_;
   Instant next_reminder_at_;

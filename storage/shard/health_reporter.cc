@@ -81,6 +81,12 @@ void HealthReporter::Tick() {
 HealthReport HealthReporter::Collect() {
   HealthReport report;
   AddStableOffsets(sources_.stable_offsets, report);
+  for (const PartitionId& id : sources_.partitions.SlowHandovers()) {
+    const metadata::Partition* record = sources_.catalog.image().partitions.Find(id);
+    if (record == nullptr || record->leader != sources_.node) continue;
+    partition::PutId(id, report.add_slow_handovers());
+    if (std::cmp_equal(report.slow_handovers_size(), kPartitionsMax)) break;
+  }
   sources_.features.Review(report);
   while (report.mirrors_size() > kMirrorReportsMax) report.mutable_mirrors()->RemoveLast();
   auto exists = [this](const std::string& topic) {

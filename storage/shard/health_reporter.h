@@ -13,6 +13,7 @@
 #include "common/host/host.h"
 #include "proto/node/health.pb.h"
 #include "storage/broker/catalog.h"
+#include "storage/broker/replicas/partitions.h"
 #include "storage/coordinator/stable_offset_monitor.h"
 #include "storage/kafka/connection/clients.h"
 #include "storage/kafka/requests/topics/missing_topics.h"
@@ -27,6 +28,7 @@ class HealthReporter {
     NodeId node;
     size_t shard;
     const broker::Catalog& catalog;
+    const broker::Partitions& partitions;
     const coordinator::StableOffsetMonitor& stable_offsets;
     kafka::MissingTopics& missing_topics;
     const FeatureList& features;

@@ -118,8 +118,8 @@ void Shard::MakeFeatureList() {
       *peers, *coordinators_, *partitions(), directories_.all());
   health_reporter_ = std::make_unique<HealthReporter>(
       host_,
-      HealthReporter::Sources{node_.node_id(), node_.shard(), catalog_, *stable_offsets_,
-                              missing_topics_, *features_, clients_},
+      HealthReporter::Sources{node_.node_id(), node_.shard(), catalog_, *partitions(),
+                              *stable_offsets_, missing_topics_, *features_, clients_},
       node_.AsNode());
 }
 

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <set>
@@ -18,6 +19,7 @@ namespace weir::cluster {
 namespace {
 
 using std::chrono::milliseconds;
+using std::chrono::minutes;
 using std::chrono::seconds;
 
 // Node 1 leads, and node 2 is its successor.
@@ -55,9 +57,9 @@ class Handover : public ClusterTest, public testing::WithParamInterface<uint64_t
     request.set_election(admin::v1::ElectLeadersRequest::ELECTION_PREFERRED);
     Change("Partitions/ElectLeaders", request);
   }
-  void ExpectNothingLost(Duration pause_max = milliseconds(1500)) {
+  void ExpectNothingLost(Duration pause_max = milliseconds(1500), int next_leader = 2) {
     Wait(seconds(3));
-    EXPECT_EQ(leader(), 2);
+    EXPECT_EQ(leader(), next_leader);
     producing_->End();
     EXPECT_TRUE(cluster_.world().RunUntil([&] { return producing_->idle(); }, seconds(1)));
     EXPECT_EQ(producing_->failed(), 0U) << producing_->failure();
@@ -176,6 +178,29 @@ TEST_P(HandoverBehindBulk, ToThePreferredLeader) {
   ExpectNothingLost(seconds(12));
 }
 
+TEST_P(HandoverBehindBulk, IsUnhealthyWhileItWaits) {
+  const auto is_reported = [&] {
+    const auto health = Call<admin::v1::GetHealthResponse>(cluster_.admin(), "Cluster/GetHealth",
+                                                           admin::v1::GetHealthRequest());
+    return std::ranges::any_of(health.findings(), [](const admin::v1::Finding& finding) {
+      return finding.reason() == "handover_slow" && finding.message().contains("orders");
+    });
+  };
+  Reassign({2, 1, 3});
+  ElectPreferred();
+  Wait(milliseconds(4300));
+  EXPECT_TRUE(is_reported());
+  Wait(seconds(10));
+  EXPECT_FALSE(is_reported());
+}
+
+TEST_P(HandoverBehindBulk, DoesNotWaitLongForAFollowerThatIsNotToLead) {
+  Reassign({3, 1, 2});
+  ElectPreferred();
+  Wait(seconds(10));
+  ExpectNothingLost(milliseconds(2500), 3);
+}
+
 TEST_P(HandoverBehindBulk, AtAShutdown) {
   ASSERT_TRUE(cluster_.Stop({"node-1"}));
   ExpectNothingLost(seconds(12));
@@ -187,6 +212,38 @@ TEST_P(HandoverBehindBulk, BeforeTheSuccessorHasHeardOfANewEpoch) {
   ElectPreferred();
   Wait(seconds(10));
   ExpectNothingLost(seconds(12));
+}
+
+// Node 1 goes on acknowledging alone, and node 3 stays eligible.
+class LastLeader : public Handover {
+ protected:
+  void SetUp() override {
+    Handover::SetUp();
+    for (const std::string node : {"node-2", "node-3"}) {
+      ASSERT_TRUE(cluster_.Stop({node}));
+      Wait(seconds(1));
+    }
+    producing_->End();
+    ASSERT_TRUE(cluster_.world().RunUntil([&] { return producing_->idle(); }, seconds(1)));
+    ASSERT_TRUE(cluster_.Stop({"node-1"}));
+    Wait(minutes(5));
+    cluster_.Restart("node-2");
+    cluster_.Restart("node-3");
+    Wait(minutes(1));
+  }
+};
+
+TEST_P(LastLeader, IsAwaitedAfterAllNodesHaveShutDown) {
+  cluster_.Restart("node-1");
+  Wait(seconds(5));
+  const Values stored = Consume("orders");
+  EXPECT_EQ(std::set(stored.begin(), stored.end()).size(), history_.sent());
+}
+
+TEST_P(LastLeader, IsGivenUpIfItDoesNotReturn) {
+  EXPECT_EQ(leader(), -1);
+  Wait(seconds(65));
+  EXPECT_EQ(leader(), 3);
 }
 
 TEST_P(Handover, DoesNotWaitForALeaderThatIsFenced) {
@@ -209,6 +266,7 @@ TEST_P(Handover, EndsIfTheSuccessorHearsNothing) {
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Handover, testing::Values(1, 2, 3));
 INSTANTIATE_TEST_SUITE_P(Seeds, HandoverBehindBulk, testing::Values(1, 2));
+INSTANTIATE_TEST_SUITE_P(Seeds, LastLeader, testing::Values(1));
 
 }  // namespace
 }  // namespace weir::cluster

@@ -168,7 +168,7 @@ std::set<PartitionId> Partitions::TouchedBy(const metadata::Image& before,
   return touched;
 }
 
-std::set<NodeId> Partitions::HandoverTo(const partition::Partition& replica) {
+partition::Handover::Target Partitions::HandoverTo(const partition::Partition& replica) {
   const partition::PartitionState& state = replica.state();
   const NodeId leader = state.assignment.leader;
   const metadata::Partition* record = kept_.image().partitions.Find(replica.id());
@@ -184,7 +184,7 @@ std::set<NodeId> Partitions::HandoverTo(const partition::Partition& replica) {
   if (!node || node->state == metadata::NodeState::kFenced || node->is_isolated) return {};
   const ReplicaMove* move = kept_.MoveOf(replica.id());
   if (move && move->is_paused) return {};
-  return {record->isr.begin(), record->isr.end()};
+  return {record->leader, {record->isr.begin(), record->isr.end()}};
 }
 
 void Partitions::Reconcile(const PartitionId& id, Offset known_high_watermark) {
@@ -391,6 +391,14 @@ Refusal Partitions::WhyNotLed(const PartitionId& id) const {
   return {ErrorCode::kNotLeaderOrFollower,
           "node " + std::to_string(record->leader.value()) + " leads this partition, not node " +
               std::to_string(kept_.self().value()) + ": locate it again"};
+}
+
+std::vector<PartitionId> Partitions::SlowHandovers() const {
+  std::vector<PartitionId> slow;
+  for (const auto& [id, held] : kept_.here()) {
+    if (held.partition->handover().is_slow()) slow.push_back(id);
+  }
+  return slow;
 }
 
 void Partitions::AwaitHandovers(Callback<void()> done) {

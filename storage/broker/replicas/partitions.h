@@ -111,6 +111,7 @@ class Partitions {
   Refusal WhyNotHere(const PartitionId& id) const;
   Refusal WhyNotLed(const PartitionId& id) const;
 
+  std::vector<PartitionId> SlowHandovers() const;
   // Calls `done`, perhaps at once, when no change of leader waits for followers to catch up.
   void AwaitHandovers(Callback<void()> done);
   // Closes every log. `done` hears whether all that lie in directories that work were closed well.
@@ -126,7 +127,7 @@ class Partitions {
   // Of a large change, or of what had to wait.
   void ReconcileMore();
   // The image's ISR, if the image stops the replica's leader and that can still hand over.
-  std::set<NodeId> HandoverTo(const partition::Partition& replica);
+  partition::Handover::Target HandoverTo(const partition::Partition& replica);
   // What is opened here begins with `known_high_watermark`.
   void Reconcile(const PartitionId& id, Offset known_high_watermark = Offset(0));
   partition::Partition& Open(const PartitionId& id, Directory& home, Offset known_high_watermark);
