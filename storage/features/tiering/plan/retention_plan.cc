@@ -62,7 +62,10 @@ ExpiryPlan PlanExpiry(const log::RetentionRules& rules, const metadata::RemoteLo
   } else if (root.manifest) {
     const Root::OldestObject& oldest = root.oldest;
     plan.drops_objects = plan.expiry.Covers(oldest.end, oldest.bytes, oldest.retention_time);
-    if (!plan.drops_objects) plan.expires_in = TimeToLive(plan.expiry, oldest.retention_time);
+    // While the bucket is down, an edit of the manifest may not end before all objects expire.
+    const std::optional<WallTime> next =
+        plan.drops_objects ? root.retention_time : oldest.retention_time;
+    if (next) plan.expires_in = TimeToLive(plan.expiry, *next);
     return plan;
   }
   // Local records may have been deleted while the first commit was on its way.

@@ -22,7 +22,7 @@ struct ExpiryPlan {
   bool drops_objects = false;
   // The log start offset. It rises here only if no object is left.
   Offset start;
-  // How long until the oldest object or segment reaches retention.ms.
+  // How long until retention.ms changes this plan.
   std::optional<Duration> expires_in = {};
 };
 
