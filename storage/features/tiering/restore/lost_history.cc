@@ -21,6 +21,12 @@ ManifestCursor CursorOf(host::ObjectStore& store, const metadata::Image& image,
   return {LoaderFor(store, {image.bucket.origin, id}), root.manifest};
 }
 
+// An object that was taken back after a recovery is a copy under a new id.
+bool HasSameRecords(const ManifestEntry& one, const ManifestEntry& other) {
+  return one.base == other.base && one.end == other.end && one.bytes == other.bytes &&
+         one.largest_timestamp == other.largest_timestamp;
+}
+
 // Both manifests are in the order of offsets. One of this cluster's may have been swept in the lost
 // history, and then shares nothing from there on.
 host::Task<Result<int64_t>> CountUnshared(host::ObjectStore& store, const Backup& lost,
@@ -36,7 +42,7 @@ host::Task<Result<int64_t>> CountUnshared(host::ObjectStore& store, const Backup
     if (!other || !*other) break;
     const ManifestEntry& entry = **other;
     while (own && *own && (*own)->base < entry.base) own = co_await ours.NextObject();
-    if (!own || !*own || (*own)->id != entry.id) continue;
+    if (!own || !*own || !HasSameRecords(**own, entry)) continue;
     count -= std::max(entry.end, log.start) - std::max(entry.base, log.start);
   }
   if (!own && !own.error().is_missing_or_corrupt()) co_return std::unexpected(own.error());
