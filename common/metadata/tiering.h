@@ -2,6 +2,7 @@
 // When a cluster can tier topics, and the rules for their settings. Pure.
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 
 #include "common/base/error_code.h"
@@ -17,6 +18,11 @@ inline constexpr std::string_view kBackupRetention = "weir.remote.backup.retenti
 // A node that has a bucket lists this among its features when it registers. No cluster has a level
 // of it, so upgrades and Kafka's clients never see it.
 inline constexpr const char* kBucketFeature = "bucket";
+
+// The old cluster went on after its last backup. A restore skips more leader epochs than it can
+// have used since, because its clients and its objects still carry them. The gap is multiplied by
+// the restore count, as two restores may use the same backup.
+inline constexpr int64_t kRestoreEpochGap = 100'000;
 
 bool HasBucket(const Node& node);
 

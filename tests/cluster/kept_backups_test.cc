@@ -2,6 +2,7 @@
 // The bucket keeps several backups, and a restore can use any of them.
 #include <algorithm>
 
+#include "proto/admin/tiering.pb.h"
 #include "storage/features/tiering/maintenance/backup_retention.h"
 #include "tests/cluster/restore_fixture.h"
 
@@ -124,6 +125,38 @@ TEST_F(KeptBackups, OfTheOldClusterOutliveTheRestoreOfAnEarlierOne) {
   EXPECT_EQ(right.Read("orders"), Numbers(0, 20));
   wrong.cluster.world().RunFor(seconds(20));
   EXPECT_THAT(bucket_->KeysContaining(newest), IsEmpty());
+}
+
+TEST_F(KeptBackups, OfTheOldClusterLendNoRecordsToADiscard) {
+  old_->Configure({{"weir.remote.backup.retention.ms", "3600000"}});
+  old_->PassLossWindow();
+  const WallTime early = old_->Now();
+  old_->Produce("orders", Numbers(100, 110));
+  old_->PassLossWindow();
+  LoseOldCluster();
+  Site site(2, bucket_);
+  site.Restore(/*validate_only=*/false, Before(early));
+  const auto earlier = bucket_->KeysContaining("/data/");
+  site.Configure({{"local.retention.ms", "1"}, {"segment.ms", "1000"}}, "configs/topics/orders");
+  for (int first = 10; first <= 30; first += 10) {
+    site.Produce("orders", Numbers(first, first + 10));
+    site.PassLossWindow();
+  }
+  for (const std::string& key : bucket_->KeysContaining("/data/00000000000000000010-")) {
+    if (std::ranges::count(earlier, key) == 0) bucket_->objects().erase(key);
+  }
+  site.Call<admin::v1::StartScrubResponse>("Tiering/StartScrub", admin::v1::StartScrubRequest());
+  site.cluster.world().RunFor(seconds(20));
+  using Discarded = admin::v1::DiscardLostRecordsResponse;
+  auto discard = Named<admin::v1::DiscardLostRecordsRequest>("topics/orders");
+  discard.set_validate_only(true);
+  *discard.mutable_ranges() = site.Call<Discarded>("Tiering/DiscardLostRecords", discard).ranges();
+  discard.set_validate_only(false);
+  EXPECT_EQ(site.Call<Discarded>("Tiering/DiscardLostRecords", discard).record_count(), 10);
+  site.cluster.world().RunFor(seconds(20));
+  Values left = Numbers(0, 40);
+  left.erase(left.begin() + 10, left.begin() + 20);
+  EXPECT_EQ(site.Read("orders"), left);
 }
 
 TEST_F(KeptBackups, CannotBeMixedInAnInterruptedRestore) {

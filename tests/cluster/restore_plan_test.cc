@@ -73,7 +73,7 @@ TEST_F(RestorePlan, SplitsALargeClusterAndRestoresItsAclsFirst) {
   std::map<NodeId, int> leaders;
   for (const auto& [id, partition] : new_.image().partitions) {
     ASSERT_EQ(partition.replicas.size(), 2);
-    ASSERT_GE(partition.leader_epoch.value(), decide::kRestoreEpochGap);
+    ASSERT_GE(partition.leader_epoch.value(), metadata::kRestoreEpochGap);
     ++leaders[partition.leader];
   }
   EXPECT_NEAR(leaders[NodeId(1)], leaders[NodeId(2)], 2);

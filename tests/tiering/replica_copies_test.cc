@@ -92,6 +92,15 @@ class RepairTest : public ReplicaCopiesTest {
     bucket_->objects().erase(KeyOf(KeysOf("a"), object));
     return object;
   }
+  // As a later compaction would leave it, which older metadata does not know.
+  void PutMergedObject() {
+    const std::vector<ManifestEntry> objects = ObjectsOf("a");
+    ObjectBuilder merged(objects[0].base);
+    for (const size_t i : {0U, 1U, 2U}) ASSERT_TRUE(merged.Add(ContentOf("a", objects[i]).batches));
+    const BuiltObject built = std::move(merged).Finish(objects[2].end, {}, {}, {1});
+    bucket_->objects()[KeysOf("a").DataKey(objects[0].base, {{LeaderEpoch(0), 1000}, 1})] =
+        Join(built.content);
+  }
   void Scrub() {
     Call<admin::v1::StartScrubResponse>(cluster_.admin(), "Tiering/StartScrub",
                                         admin::v1::StartScrubRequest());
@@ -231,14 +240,21 @@ TEST_F(RepairTest, DiscardsNothingThatAnUnlistedObjectHas) {
   const Values values = Upload(40);
   Offload(20);
   Configure("cluster", {{"weir.remote.loss.window.ms", "3600000"}});
-  // As a later compaction would leave it, which older metadata does not know.
-  const std::vector<ManifestEntry> objects = ObjectsOf("a");
-  ObjectBuilder merged(objects[0].base);
-  for (const size_t i : {0U, 1U, 2U}) ASSERT_TRUE(merged.Add(ContentOf("a", objects[i]).batches));
-  const BuiltObject built = std::move(merged).Finish(objects[2].end, {}, {}, {1});
-  bucket_->objects()[KeysOf("a").DataKey(objects[0].base, {{LeaderEpoch(0), 1000}, 1})] =
-      Join(built.content);
+  PutMergedObject();
   Lose(1);
+  Scrub();
+  Discard(false);
+  AwaitRepaired();
+  EXPECT_EQ(Consume("a"), values);
+}
+
+TEST_F(RepairTest, DiscardsNothingBelowAReplicasStartThatTheObjectsHave) {
+  CreateTopic("a");
+  const Values values = Upload(40);
+  Offload(20);
+  Configure("cluster", {{"weir.remote.loss.window.ms", "3600000"}});
+  PutMergedObject();
+  bucket_->objects().erase(KeysOf("a").ManifestKey(RootOf("a").manifest.value()));
   Scrub();
   Discard(false);
   AwaitRepaired();

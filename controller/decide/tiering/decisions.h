@@ -13,10 +13,7 @@ namespace weir::decide {
 inline constexpr size_t kRemoteLogCommitsMax = 1'000;
 inline constexpr size_t kRootBytesMax = 1'024;
 
-// The old cluster went on after its last backup. A restore skips more leader epochs and producer
-// ids than it can have used since, because its clients and its objects still carry them. The gaps
-// are multiplied by the restore count, as two restores may use the same backup.
-inline constexpr int64_t kRestoreEpochGap = 100'000;
+// As metadata::kRestoreEpochGap, for producer ids.
 inline constexpr int64_t kRestoreProducerIdGap = 100'000'000;
 
 // Each commit is accepted or refused on its own.

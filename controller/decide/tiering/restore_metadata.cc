@@ -165,8 +165,8 @@ class Restoration {
     if (auto fits = CheckRoom(draft_.image(), 1); !fits) return fits;
     // Running clients may also remember the epochs of a deleted topic of this name.
     const int32_t gaps = command_.claim.restore_count + (command_.claim.is_restoring ? 0 : 1);
-    const int64_t epoch = record.leader_epoch() + (kRestoreEpochGap * gaps);
-    if (epoch > std::numeric_limits<int32_t>::max() - kRestoreEpochGap) {
+    const int64_t epoch = record.leader_epoch() + (metadata::kRestoreEpochGap * gaps);
+    if (epoch > std::numeric_limits<int32_t>::max() - metadata::kRestoreEpochGap) {
       return RefuseRecord("the leader epochs of a partition are used up");
     }
     auto& places = places_[ReplicationFactorOf(record)];

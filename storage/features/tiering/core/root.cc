@@ -29,6 +29,13 @@ std::string EncodeRoot(const Root& root) {
     damaged.set_end(range.end.value());
   }
   out.set_draining(root.is_draining);
+  for (const AbandonedHistory& history : root.abandoned) {
+    v1::Root::AbandonedHistory& abandoned = *out.add_abandoned();
+    abandoned.set_after_leader_epoch(history.after.epoch.value());
+    abandoned.set_after_sequence(history.after.sequence);
+    abandoned.set_end(history.end.value());
+    abandoned.set_until_leader_epoch(history.until.value());
+  }
   return Seal(EnvelopeKind::kRoot, out.SerializeAsString());
 }
 
@@ -58,6 +65,11 @@ Result<Root> DecodeRoot(std::string_view bytes) {
     if (range.start() >= 0) AddRange(root.damaged, {Offset(range.start()), Offset(range.end())});
   }
   root.is_draining = in.draining();
+  for (const auto& history : in.abandoned()) {
+    root.abandoned.push_back({{LeaderEpoch(history.after_leader_epoch()), history.after_sequence()},
+                              Offset(history.end()),
+                              LeaderEpoch(history.until_leader_epoch())});
+  }
   return root;
 }
 

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/base/error.h"
 #include "common/base/ids.h"
@@ -16,6 +17,21 @@
 #include "storage/features/tiering/core/offset_ranges.h"
 
 namespace weir::tier {
+
+// What a cluster wrote after the backup from which it was restored. Those objects stay for its
+// later backups, but their records are not this log's.
+struct AbandonedHistory {
+  // The backup's manifest, and its remote end.
+  Serial after;
+  Offset end;
+  // The restore's own objects have this epoch.
+  LeaderEpoch until;
+
+  bool operator==(const AbandonedHistory&) const = default;
+  bool Covers(const ObjectId& id, Offset base) const {
+    return id.serial.epoch < until && (id.serial > after || base >= end);
+  }
+};
 
 struct Root {
   struct OldestObject {
@@ -56,6 +72,8 @@ struct Root {
   OffsetRanges damaged = {};
   // Tiering is being turned off: the replicas download what they lack, and delete nothing more.
   bool is_draining = false;
+  // One for each restore of the cluster, the latest last.
+  std::vector<AbandonedHistory> abandoned = {};
 
   bool operator==(const Root&) const = default;
 };

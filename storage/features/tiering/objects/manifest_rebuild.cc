@@ -25,8 +25,7 @@ struct Wanted {
   int64_t count = 0;
 };
 
-Wanted WantedOf(const metadata::RemoteLog& remote, const ManifestEntry& lost) {
-  const Root root = DecodeRoot(remote.root).value_or(Root());
+Wanted WantedOf(const metadata::RemoteLog& remote, const Root& root, const ManifestEntry& lost) {
   if (lost.id != root.manifest) {
     return {lost.base, lost.base, lost.end, lost.bytes, lost.object_count};
   }
@@ -39,8 +38,8 @@ bool OverlapsChain(const Chain& chain, Offset base, Offset end) {
 }
 
 // An object that replaces or repeats another was written after it, so the later one wins.
-host::Task<Result<Chain>> FindChain(host::Host host, PartitionKeys keys, Wanted wanted) {
-  const auto listed = co_await ListDataObjects(host, keys, std::nullopt);
+host::Task<Result<Chain>> FindChain(host::Host host, PartitionKeys keys, Root root, Wanted wanted) {
+  const auto listed = co_await ListDataObjects(host, keys, std::move(root), std::nullopt);
   if (!listed) co_return std::unexpected(listed.error());
   Chain chain;
   for (const UnlistedKey& key : *listed) {
@@ -79,8 +78,9 @@ host::Task<Result<std::optional<RebuiltEntries>>> RebuildEntries(host::Host host
                                                                  PartitionKeys keys,
                                                                  metadata::RemoteLog remote,
                                                                  ManifestEntry lost) {
-  const Wanted wanted = WantedOf(remote, lost);
-  const auto chain = co_await FindChain(host, keys, wanted);
+  const Root root = DecodeRoot(remote.root).value_or(Root());
+  const Wanted wanted = WantedOf(remote, root, lost);
+  const auto chain = co_await FindChain(host, keys, root, wanted);
   if (!chain) co_return std::unexpected(chain.error());
   if (chain->empty()) co_return std::nullopt;
   RebuiltEntries found;

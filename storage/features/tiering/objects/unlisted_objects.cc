@@ -24,6 +24,7 @@ std::optional<UnlistedObject> DecodeUnlisted(const UnlistedKey& key, const Bytes
 }  // namespace
 
 host::Task<Result<std::vector<UnlistedKey>>> ListDataObjects(host::Host host, PartitionKeys keys,
+                                                             Root root,
                                                              std::optional<Offset> base) {
   std::string prefix = keys.DataFolder();
   if (base) {
@@ -38,6 +39,9 @@ host::Task<Result<std::vector<UnlistedKey>>> ListDataObjects(host::Host host, Pa
       const auto parsed = ParseKey(each.key);
       if (parsed && parsed->base) found.push_back({*parsed->base, parsed->id});
     }
+  }
+  for (const AbandonedHistory& history : root.abandoned) {
+    std::erase_if(found, [&](const UnlistedKey& key) { return history.Covers(key.id, key.base); });
   }
   std::ranges::sort(found, std::greater(), &UnlistedKey::id);
   co_return found;

@@ -10,6 +10,7 @@
 #include "common/host/host.h"
 #include "common/host/task.h"
 #include "storage/features/tiering/core/data_object.h"
+#include "storage/features/tiering/core/root.h"
 
 namespace weir::tier {
 
@@ -23,9 +24,10 @@ struct UnlistedObject {
   DataObject content;
 };
 
-// All of the partition's, or those that begin at `base`. The last that was written comes first.
+// All of the partition's, or those that begin at `base`, except those that a restore has abandoned
+// according to `root`. The last that was written comes first.
 host::Task<Result<std::vector<UnlistedKey>>> ListDataObjects(host::Host host, PartitionKeys keys,
-                                                             std::optional<Offset> base);
+                                                             Root root, std::optional<Offset> base);
 
 // It is verified. Nothing if it is gone or corrupt.
 host::Task<Result<std::optional<UnlistedObject>>> ReadUnlisted(host::Host host, PartitionKeys keys,

@@ -12,7 +12,8 @@ Root WithoutObjects(const Root& root) {
   return {.floor = root.floor,
           .activated_at = root.activated_at,
           .complete_until = root.complete_until,
-          .discard_count = root.discard_count};
+          .discard_count = root.discard_count,
+          .abandoned = root.abandoned};
 }
 
 void SetManifest(const WrittenManifest& manifest, metadata::RemoteLog& log, Root& root) {

@@ -60,7 +60,7 @@ class ObjectRepair {
   host::Task<Result<void>> Replace(ManifestEntry entry, std::optional<Holder> holder);
   host::Task<Result<void>> Commit(Replacement replacement);
   host::Task<Result<void>> Upload(Replacement& replacement, std::optional<Holder> holder);
-  host::Task<Result<void>> Salvage(Replacement& replacement);
+  host::Task<Result<void>> Salvage(Replacement& replacement, OffsetRange lost);
   host::Task<Result<void>> Put(NewObject object, Offset end, Replacement& replacement);
   host::Task<Result<void>> PutBuilt(BuiltObject built, Replacement& replacement);
 
@@ -273,8 +273,10 @@ host::Task<Result<void>> ObjectRepair::Upload(Replacement& replacement,
                                               std::optional<Holder> holder) {
   const ManifestEntry entry = replacement.replaced.front();
   const auto memory = co_await AcquireMemory(kObjectBytesMax);
-  if (!holder) co_return co_await Salvage(replacement);
-  std::optional<NewObject> object(std::in_place, ObjectBuilder(entry.base));
+  if (!holder) co_return co_await Salvage(replacement, {entry.base, entry.end});
+  const Offset held = holder->start > remote().start ? holder->start : entry.base;
+  if (auto front = co_await Salvage(replacement, {entry.base, held}); !front) co_return front;
+  std::optional<NewObject> object(std::in_place, ObjectBuilder(held));
   ReplicaReader reader(services_, holder->node, job_.partition, holder->epoch,
                        {holder->start, entry.end});
   while (true) {
@@ -298,12 +300,11 @@ host::Task<Result<void>> ObjectRepair::Upload(Replacement& replacement,
 
 // Objects that no manifest lists may have the records, also from before or after a compaction. They
 // are better than nothing, but only an operator can decide to do without the original.
-host::Task<Result<void>> ObjectRepair::Salvage(Replacement& replacement) {
-  const ManifestEntry lost = replacement.replaced.front();
-  for (Offset next = lost.base; next < lost.end; next = replacement.objects.back().end) {
+host::Task<Result<void>> ObjectRepair::Salvage(Replacement& replacement, OffsetRange lost) {
+  for (Offset next = lost.start; next < lost.end; next = replacement.objects.back().end) {
     const partition::Partition* leader = services_.Leader(job_.partition);
     if (leader == nullptr) co_return Fail(Error::Kind::kUnavailable, "this node no longer leads");
-    auto found = co_await CutGapObject(services_.scope.host(), keys_, {next, lost.end},
+    auto found = co_await CutGapObject(services_.scope.host(), keys_, remote(), {next, lost.end},
                                        leader->log()->producers().Before(lost.end));
     if (!found) co_return std::unexpected(found.error());
     BuiltObject& object = found->object.value();

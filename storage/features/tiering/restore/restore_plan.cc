@@ -195,6 +195,25 @@ Answer<void> FitIntoCluster(Backup& backup, const Image& cluster, const std::str
   return {};
 }
 
+void AbandonLaterHistory(Backup& backup, int32_t restore_count) {
+  // Earlier ones have long been swept.
+  constexpr size_t kHistoriesMax = 8;
+  const Image saved = backup.image;
+  for (const auto& [id, known] : saved.remote_logs) {
+    auto root = DecodeRoot(known.root);
+    if (!root) continue;
+    const int64_t first_epoch = saved.partitions.Find(id)->leader_epoch.value() +
+                                (metadata::kRestoreEpochGap * restore_count);
+    if (root->abandoned.size() == kHistoriesMax) root->abandoned.erase(root->abandoned.begin());
+    root->abandoned.push_back(
+        {root->manifest ? root->manifest->serial : root->floor, known.end,
+         LeaderEpoch(static_cast<int32_t>(std::min<int64_t>(first_epoch - 1, INT32_MAX)))});
+    metadata::RemoteLog log = known;
+    log.root = EncodeRoot(*root);
+    backup.image.remote_logs.Set(id, log);
+  }
+}
+
 std::map<std::string, std::string> KeptDefaults(const Backup& backup, const TopicId& topic,
                                                 const Image& cluster, bool is_whole_cluster) {
   constexpr std::array kDeletingKeys = {"cleanup.policy", "delete.retention.ms",

@@ -21,6 +21,9 @@ using MetadataBatch = std::vector<metadata::v1::Record>;
 Answer<void> FitIntoCluster(Backup& backup, const metadata::Image& cluster,
                             const std::string& audit_topic);
 
+// Notes in each remote log which of the bucket's objects are later than `backup`.
+void AbandonLaterHistory(Backup& backup, int32_t restore_count);
+
 // The defaults that decided which of the topic's records are deleted, where `cluster` will have
 // others. The topic gets them as its own settings. A restore of the whole cluster also brings back
 // the defaults that were set.

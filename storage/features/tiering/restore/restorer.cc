@@ -204,6 +204,7 @@ host::Task<Result<Restorer::NamedBackup>> Restorer::TakeOverBucket(BucketClaim c
   auto backup = co_await LoadChosenBackup(claim, std::move(choice));
   if (!backup) co_return std::unexpected(backup.error());
   if (backup->name.restore_count < claim.restore_count) {
+    AbandonLaterHistory(backup->content, claim.restore_count);
     const auto adopted =
         co_await AdoptTails(scope_.host(), TailFolder(claim.origin, backup->name), backup->content);
     if (!adopted) co_return std::unexpected(adopted.error());

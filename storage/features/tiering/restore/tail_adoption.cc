@@ -38,6 +38,13 @@ bool MayLackMarkers(const Backup& backup, const PartitionId& id) {
 
 // The objects get a leader epoch between the old cluster's and the new one's, so the sweep deletes
 // those of a restore that was interrupted.
+std::shared_ptr<ObjectNames> NamesFor(const Backup& backup, const PartitionId& id) {
+  LeaderEpoch epoch = backup.image.partitions.Find(id)->leader_epoch + 1;
+  const Root root = DecodeRoot(backup.image.remote_logs.Find(id)->root).value_or(Root());
+  if (!root.abandoned.empty()) epoch = std::max(epoch, root.abandoned.back().until);
+  return std::make_shared<ObjectNames>(epoch);
+}
+
 class Adoption {
  public:
   Adoption(host::Host host, const Backup& backup, PartitionId id, TopicId copy)
@@ -46,7 +53,7 @@ class Adoption {
         id_(id),
         keys_{backup.image.bucket.origin, {copy, id.index}},
         log_(*backup.image.remote_logs.Find(id)),
-        names_(std::make_shared<ObjectNames>(backup.image.partitions.Find(id)->leader_epoch + 1)) {}
+        names_(NamesFor(backup, id)) {}
 
   host::Task<Result<metadata::RemoteLog>> Run(std::string folder);
 
@@ -159,11 +166,10 @@ host::Task<Result<void>> RebuildLostManifest(host::Host host, Backup& backup, Pa
   auto found = co_await RebuildEntries(host, keys, log, lost);
   if (!found) co_return std::unexpected(found.error());
   if (!*found || (*found)->has_missing) co_return Result<void>();
-  ManifestRequest request{
-      .partition = id,
-      .names = std::make_shared<ObjectNames>(backup.image.partitions.Find(id)->leader_epoch + 1),
-      .end = (*found)->objects.front().base,
-      .edit = {.appended = (*found)->objects, .clean_end = log.clean_end}};
+  ManifestRequest request{.partition = id,
+                          .names = NamesFor(backup, id),
+                          .end = (*found)->objects.front().base,
+                          .edit = {.appended = (*found)->objects, .clean_end = log.clean_end}};
   auto manifest = co_await StoreManifest(host, keys, std::move(request), TierConfig().page_entries);
   if (!manifest) co_return std::unexpected(manifest.error());
   LOG(WARNING) << keys.ManifestKey(lost.id) << " was damaged, and is rebuilt from the data objects";

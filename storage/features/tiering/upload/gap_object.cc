@@ -17,9 +17,9 @@ namespace {
 using FoundObject = Result<std::optional<UnlistedObject>>;
 
 // The last one that was written of those that begin at `base` and have the offset `wanted`.
-host::Task<FoundObject> ReadCovering(host::Host host, PartitionKeys keys, Offset base,
+host::Task<FoundObject> ReadCovering(host::Host host, PartitionKeys keys, Root root, Offset base,
                                      Offset wanted) {
-  const auto listed = co_await ListDataObjects(host, keys, base);
+  const auto listed = co_await ListDataObjects(host, keys, std::move(root), base);
   if (!listed) co_return std::unexpected(listed.error());
   for (const UnlistedKey& key : *listed) {
     FoundObject object = co_await ReadUnlisted(host, keys, key);
@@ -29,17 +29,18 @@ host::Task<FoundObject> ReadCovering(host::Host host, PartitionKeys keys, Offset
 }
 
 // Shortens `gap` to the next object if none has its first offset.
-host::Task<FoundObject> FindSource(host::Host host, PartitionKeys keys, OffsetRange& gap) {
-  FoundObject object = co_await ReadCovering(host, keys, gap.start, gap.start);
+host::Task<FoundObject> FindSource(host::Host host, PartitionKeys keys, Root root,
+                                   OffsetRange& gap) {
+  FoundObject object = co_await ReadCovering(host, keys, root, gap.start, gap.start);
   if (!object || *object) co_return object;
-  const auto listed = co_await ListDataObjects(host, keys, std::nullopt);
+  const auto listed = co_await ListDataObjects(host, keys, root, std::nullopt);
   if (!listed) co_return std::unexpected(listed.error());
   // Compaction may have merged it into an object that begins earlier.
   Offset earlier(-1);
   for (const UnlistedKey& key : *listed) {
     if (key.base < gap.start) earlier = std::max(earlier, key.base);
   }
-  if (earlier >= Offset(0)) object = co_await ReadCovering(host, keys, earlier, gap.start);
+  if (earlier >= Offset(0)) object = co_await ReadCovering(host, keys, root, earlier, gap.start);
   if (!object || *object) co_return object;
   for (const UnlistedKey& key : *listed) {
     if (key.base > gap.start) gap.end = std::min(gap.end, key.base);
@@ -70,11 +71,12 @@ Result<CutObject> CopyWithin(const UnlistedObject& source, OffsetRange gap,
 
 }  // namespace
 
-host::Task<Result<CutObject>> CutGapObject(host::Host host, PartitionKeys keys, OffsetRange gap,
+host::Task<Result<CutObject>> CutGapObject(host::Host host, PartitionKeys keys,
+                                           metadata::RemoteLog remote, OffsetRange gap,
                                            log::Producers after_gap) {
   FoundObject source;
   if (!PLANTED_BUG("tier: a gap is not looked for in the bucket")) {
-    source = co_await FindSource(host, keys, gap);
+    source = co_await FindSource(host, keys, DecodeRoot(remote.root).value_or(Root()), gap);
   }
   if (!source) co_return std::unexpected(source.error());
   if (*source) {
@@ -85,6 +87,16 @@ host::Task<Result<CutObject>> CutGapObject(host::Host host, PartitionKeys keys, 
   cut.object = BuiltObject{MissingEntry(gap.start, gap.end, host.clock.WallNow()), {}};
   cut.producers = std::make_shared<const log::Producers>(std::move(after_gap));
   co_return cut;
+}
+
+host::Task<Result<Offset>> FindFirstUnlisted(host::Host host, PartitionKeys keys, Root root) {
+  const auto listed = co_await ListDataObjects(host, keys, root, std::nullopt);
+  if (!listed) co_return std::unexpected(listed.error());
+  Offset first = Offset::Max();
+  for (const UnlistedKey& key : *listed) {
+    if (key.id.serial >= root.floor) first = std::min(first, key.base);
+  }
+  co_return first;
 }
 
 }  // namespace weir::tier

@@ -6,13 +6,18 @@
 #include "common/host/host.h"
 #include "common/host/task.h"
 #include "storage/features/tiering/core/offset_ranges.h"
+#include "storage/features/tiering/core/root.h"
 #include "storage/features/tiering/upload/object_cutter.h"
 
 namespace weir::tier {
 
 // It is a copy, because the sweep takes the original for garbage. Up to the next offset that the
 // bucket has, it is a MissingEntry. `after_gap` is the producer state at the gap's end.
-host::Task<Result<CutObject>> CutGapObject(host::Host host, PartitionKeys keys, OffsetRange gap,
+host::Task<Result<CutObject>> CutGapObject(host::Host host, PartitionKeys keys,
+                                           metadata::RemoteLog remote, OffsetRange gap,
                                            log::Producers after_gap);
+
+// The lowest offset of the objects that are later than `root`, or Offset::Max().
+host::Task<Result<Offset>> FindFirstUnlisted(host::Host host, PartitionKeys keys, Root root);
 
 }  // namespace weir::tier

@@ -147,7 +147,7 @@ host::Task<Result<CutObject>> CutNextObject(UploadServices& services, CutRequest
   if (request.log() == nullptr) co_return NotLeading();
   if (request.limit <= request.log()->start()) {
     auto gap = co_await CutGapObject(services.scope.host(), services.KeysOf(request.partition),
-                                     {request.from, request.limit},
+                                     request.remote, {request.from, request.limit},
                                      request.log()->producers().Before(request.limit));
     if (gap) gap->memory = std::move(memory);
     co_return gap;
