@@ -168,9 +168,10 @@ std::string Explain(const Evidence& evidence, const Plan& plan) {
          "  - Settings revert to that entry, including retention. Topics deleted since return.\n"
          "  - Users, passwords, ACLs and quotas revert too. A user deleted since can log in "
          "again.\n"
-         "  - Tiered topics take their later records back from the bucket. One that was not "
-         "tiered\n"
-         "    yet starts at what its leader has on disk: see weir topic restore for the rest.\n"
+         "  - Tiered topics take their later records back from the bucket. One that was not\n"
+         "    tiered yet does so only if you turn tiering on again before the sweep deletes\n"
+         "    them, after weir.remote.backup.retention.ms.\n"
+         "  - In tiered topics, records that a trim or a tombstone has deleted since can return.\n"
       << "  - The in-sync replicas of " << plan.doubted
       << " partitions are unknown. In each, the replica with the\n"
          "    longest log will lead once enough replicas are online, and the others copy it.\n";

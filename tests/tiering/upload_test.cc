@@ -440,6 +440,24 @@ class GapTest : public UploadTest {
     ASSERT_TRUE(AwaitUploaded("events", 28, std::chrono::seconds(90)));
   }
 
+  void Offload() {
+    values_ = Produce("events", 30);
+    const Offset end = LeaderOf("events").log()->end();
+    ASSERT_TRUE(Await([&] { return LeaderOf("events").log()->start() > end - 10; }));
+  }
+  // The metadata goes back to before `lost`.
+  void RecoverAfter(const std::function<void()>& lost) {
+    const std::string controller = cluster_.controller_names().front();
+    const quorum::MemoryQuorumDisk older = cluster_.quorum_disk(controller);
+    lost();
+    for (const std::string& node : cluster_.node_names()) cluster_.PowerLoss(node);
+    cluster_.PowerLoss(controller);
+    cluster_.quorum_disk(controller) = older;
+    ASSERT_EQ(cluster::RecoverQuorumOn(cluster_, controller), "");
+    for (const std::string& node : cluster_.node_names()) cluster_.Restart(node);
+    RunFor(std::chrono::seconds(30));
+  }
+
   void PutUnlisted(int64_t base, int64_t end) {
     ObjectBuilder builder((Offset(base)));
     for (int64_t offset = base; offset < end; ++offset) {
@@ -467,17 +485,32 @@ TEST_F(GapTest, IsClosedWithTheObjectsThatNoManifestLists) {
 }
 
 TEST_F(GapTest, IsClosedAfterARecoveryOfMetadataWithoutUploads) {
-  const std::string controller = cluster_.controller_names().front();
   CreateTopic("events", {{"local.retention.bytes", "1"}}, 1);
   AwaitActive("events");
-  const quorum::MemoryQuorumDisk older = cluster_.quorum_disk(controller);
-  values_ = Produce("events", 30);
-  ASSERT_TRUE(Await([&] { return LeaderOf("events").log()->start() > Offset(20); }));
-  for (const std::string& node : cluster_.node_names()) cluster_.PowerLoss(node);
-  cluster_.PowerLoss(controller);
-  cluster_.quorum_disk(controller) = older;
-  ASSERT_EQ(cluster::RecoverQuorumOn(cluster_, controller), "");
-  for (const std::string& node : cluster_.node_names()) cluster_.Restart(node);
+  RecoverAfter([&] { Offload(); });
+  EXPECT_EQ(Consume("events"), values_);
+}
+
+TEST_F(GapTest, IsClosedAlthoughTheRecoveredObjectsHaveExpired) {
+  CreateTopic("events", {{"local.retention.bytes", "1"}, {"retention.ms", "300000"}}, 1);
+  Offload();
+  RecoverAfter([&] {
+    RunFor(std::chrono::seconds(280));
+    Offload();
+  });
+  EXPECT_THAT(Consume("events"), testing::IsSupersetOf(values_));
+}
+
+TEST_F(GapTest, IsClosedWhenTieringIsTurnedOnAgain) {
+  CreateTopic("events", {{"remote.storage.enable", "false"}}, 1);
+  const auto turn_on = [&] {
+    Configure("topics/events", {{"remote.storage.enable", "true"}, {"local.retention.bytes", "1"}});
+  };
+  RecoverAfter([&] {
+    turn_on();
+    Offload();
+  });
+  turn_on();
   RunFor(std::chrono::seconds(30));
   EXPECT_EQ(Consume("events"), values_);
 }

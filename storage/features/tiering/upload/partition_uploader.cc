@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "common/era/era.h"
 #include "common/records/batch.h"
 #include "storage/partition/words.h"
 
@@ -246,7 +247,7 @@ void PartitionUploader::Run() {
 
 void PartitionUploader::Advance(const LocalLog& log) {
   const metadata::RemoteLog& remote = editor_.remote();
-  if (!remote.is_active) return StartCommit(log, log.start);
+  if (!remote.is_active) return Activate(log);
   backlog_.DropBelow(remote.end);
   DateInheritedRecords();
   Offset start = std::max({AllowedStart(), remote.start, given_up_end_});
@@ -255,7 +256,8 @@ void PartitionUploader::Advance(const LocalLog& log) {
   if (!MustDeactivate()) {
     const std::optional<WallTime> now = services_.env.clock.AgreedNow();
     ExpiryPlan expiry = PlanExpiry(policy_->retention, remote, editor_.root(), log, now);
-    if (has_gap && remote.is_empty()) expiry.start = remote.start;
+    // The gap's records are younger than the objects, and nothing is known of their age yet.
+    if (has_gap) expiry = {.expiry = {.start = remote.start}, .start = remote.start};
     if (expiry.expires_in) WakeAt(services_.Now() + std::min(*expiry.expires_in, kReviewInterval));
     if (!now && policy_->retention.ms && remote.start < log.high_watermark) {
       WakeAt(services_.Now() + kPollInterval);
@@ -267,6 +269,25 @@ void PartitionUploader::Advance(const LocalLog& log) {
   }
   StartCommit(log, start);
   ReleaseMemoryWhenIdle();
+}
+
+// A recovery of older metadata can undo that tiering was turned on, and leave its objects behind.
+void PartitionUploader::Activate(const LocalLog& log) {
+  const bool may_have_objects = policy_->is_enabled && !services_.ban && log.start > Offset(0) &&
+                                era::Of(editor_.root().floor.epoch) < era::Of(epoch_);
+  if (!may_have_objects) return StartCommit(log, log.start);
+  if (bucket_start_) return StartCommit(log, std::min(log.start, *bucket_start_));
+  if (WaitsFor(pipeline_.backoff()) || std::exchange(is_listing_, true)) return;
+  auto listed = [this](const Result<Offset>& start) {
+    is_listing_ = false;
+    pipeline_.backoff().Clear();
+    if (start) bucket_start_ = *start;
+    if (!start) services_.Failed(id_, pipeline_.backoff(), start.error());
+    Wake();
+  };
+  host::Spawn<Result<Offset>>(
+      FindFirstUnlisted(services_.scope.host(), services_.KeysOf(id_), editor_.root()),
+      lifetime_.Bind(listed));
 }
 
 // Otherwise the local log begins later because records were deleted during the first commit.
@@ -386,7 +407,10 @@ void PartitionUploader::StartCommit(const LocalLog& log, Offset start) {
   if (!is_due) return editor_.commit_backoff().Clear();
   if (WaitsFor(editor_.commit_backoff())) return;
   if (start > remote.start) next_expiry_at_ = services_.Now() + kExpiryInterval;
-  editor_.Propose(start, CompleteUntil(std::max(start, editor_.next_end())), WantedMarks());
+  // The floor of an earlier era tells the next leader too that the bucket has more.
+  const bool keeps_floor = !remote.is_active && start < log.start;
+  editor_.Propose(start, keeps_floor ? kNoTime : CompleteUntil(std::max(start, editor_.next_end())),
+                  WantedMarks(), keeps_floor);
 }
 
 // Otherwise the next commit reports it.

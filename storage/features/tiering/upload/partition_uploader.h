@@ -60,6 +60,7 @@ class PartitionUploader {
   void WakeAt(Instant at);
   void Run();
   void Advance(const LocalLog& log);
+  void Activate(const LocalLog& log);
   bool MayLackUploads() const;
   void WriteToBucket(const LocalLog& log, const ExpiryPlan& expiry, bool has_gap);
   void DateInheritedRecords();
@@ -103,6 +104,9 @@ class PartitionUploader {
   Offset given_up_end_;
   // Of the remote log that every replica has downloaded.
   int64_t drained_generation_ = 0;
+  // As FindFirstUnlisted, once that has been needed.
+  std::optional<Offset> bucket_start_;
+  bool is_listing_ = false;
   bool has_dated_inherited_ = false;
   bool is_moving_ = false;
   // Paces the drafts and commits that nobody waits for.

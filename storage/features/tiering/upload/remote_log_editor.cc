@@ -148,7 +148,8 @@ void RemoteLogEditor::Discard(const Refusal& why) {
   pipeline_.Reset(remote_.end);
 }
 
-void RemoteLogEditor::Propose(Offset start, WallTime complete_until, Marks marks) {
+void RemoteLogEditor::Propose(Offset start, WallTime complete_until, Marks marks,
+                              bool keeps_floor) {
   CHECK(!has_proposal());
   const bool has_draft = is_draft_written();
   RemoteLogChange change = has_draft ? draft_->change : RemoteLogChange();
@@ -157,6 +158,7 @@ void RemoteLogEditor::Propose(Offset start, WallTime complete_until, Marks marks
   change.damaged = std::move(marks.damaged);
   change.is_draining = marks.is_draining;
   change.floor = has_draft ? names_->Floor(draft_->holds) : names_->Floor();
+  if (keeps_floor) change.floor = root_.floor;
   change.leaves_garbage = names_->has_garbage();
   proposal_.reset(new Proposal{
       .log = remote_.is_active

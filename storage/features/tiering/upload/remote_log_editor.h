@@ -66,7 +66,7 @@ class RemoteLogEditor {
   bool has_proposal() const { return proposal_ != nullptr; }
   Backoff<Error>& commit_backoff() { return commit_backoff_; }
   // Includes the draft if it is written. Activates a remote log that is not active.
-  void Propose(Offset start, WallTime complete_until, Marks marks);
+  void Propose(Offset start, WallTime complete_until, Marks marks, bool keeps_floor);
   // It also raises the floor of a remote log that is inactive already.
   void ProposeDeactivation();
   // Sends the proposal again if that is due, and returns when to call again.
