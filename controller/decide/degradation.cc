@@ -77,7 +77,7 @@ std::vector<Diagnosis> Degradation::Review(const metadata::Image& image,
   return diagnoses;
 }
 
-std::optional<Diagnosis> Degradation::Diagnose(const Place& place, const Evidence& evidence,
+std::optional<Diagnosis> Degradation::Diagnose(const Place& place, Evidence evidence,
                                                bool is_marked,
                                                const metadata::SelfHealingConfig& config,
                                                Instant heard, Instant now) {
@@ -85,6 +85,16 @@ std::optional<Diagnosis> Degradation::Diagnose(const Place& place, const Evidenc
       histories_.try_emplace(place, History{.fault_at = now, .was_marked = is_marked})
           .first->second;
   NoteMark(history, is_marked, now);
+  // An old probe counts only if the peers were far faster when it was new.
+  if (!evidence.disk.is_probe_old) history.was_probe_slow = evidence.kind == Kind::kSlow;
+  if (evidence.kind == Kind::kSlow && !history.was_probe_slow && !is_marked) {
+    evidence.kind = Kind::kBusy;
+  }
+  // It takes a fast probe to show that load alone is behind the latency of a marked disk.
+  if (is_marked && evidence.kind == Kind::kBusy && evidence.is_worse_than_peers &&
+      evidence.peer_latency && !evidence.disk.probe) {
+    evidence.kind = Kind::kSlow;
+  }
   if (evidence.kind != Kind::kNone) {
     history.symptom = evidence;
     history.symptom_at = heard;

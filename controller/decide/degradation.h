@@ -67,11 +67,12 @@ class Degradation {
     Evidence fault = {};
     Instant fault_at = {};
     bool was_marked = false;
+    bool was_probe_slow = false;
     Duration probation = kProbationMin;
     std::optional<Instant> released_at = {};
   };
 
-  std::optional<Diagnosis> Diagnose(const Place& place, const Evidence& evidence, bool is_marked,
+  std::optional<Diagnosis> Diagnose(const Place& place, Evidence evidence, bool is_marked,
                                     const metadata::SelfHealingConfig& config, Instant heard,
                                     Instant now);
   void NoteMark(History& history, bool is_marked, Instant now);

@@ -135,6 +135,32 @@ TEST_F(DegradationTest, AppliesTheFactorToPeersThatSyncInUnderAMillisecond) {
   EXPECT_EQ(After(seconds(30)), (Actions{{1, Action::kNoEvidence}}));
 }
 
+TEST_F(DegradationTest, KeepsTheMarkOfAHungDiskThatStaysSlowUntilAProbeIsFast) {
+  Report(1, kHung);
+  After(seconds(3));
+  Report(1, {.latency = milliseconds(400)});
+  EXPECT_EQ(After(seconds(30)), (Actions{{1, Action::kMarked}}));
+  Report(1, {.latency = milliseconds(400), .probe = milliseconds(2)});
+  EXPECT_EQ(After(seconds(11)), (Actions{{1, Action::kNoEvidence}}));
+}
+
+TEST_F(DegradationTest, MarksAHungDiskWhateverCountsAsSlow) {
+  Set("weir.self.healing.disk.latency.ms", "30000");
+  Set("weir.self.healing.disk.latency.factor", "100000");
+  Report(1, kHung);
+  EXPECT_EQ(After(seconds(3)), (Actions{{1, Action::kMarked}}));
+}
+
+TEST_F(DegradationTest, DoesNotCompareAnOldProbeWithPeersThatHaveRecovered) {
+  for (int id = 1; id <= 5; ++id) Report(id, kSlow);
+  After(seconds(1));
+  Report(1, {.latency = milliseconds(200), .probe = milliseconds(200), .is_probe_old = true});
+  for (int id = 2; id <= 5; ++id) Report(id, kFast);
+  EXPECT_EQ(After(seconds(15)), (Actions{{1, Action::kNoEvidence}}));
+  Report(1, kSlow);
+  EXPECT_EQ(After(seconds(1)), (Actions{{1, Action::kMarked}}));
+}
+
 TEST_F(DegradationTest, MarksNoSlowDiskUnlessMostOfItsPeersAreKnownToBeFast) {
   Report(1, kSlow);
   Report(2, {});

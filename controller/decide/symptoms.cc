@@ -11,6 +11,9 @@ namespace weir::decide {
 namespace {
 
 constexpr Duration kHungAfter = std::chrono::seconds(2);
+// The settings for slow disks do not apply to one that makes no progress at all.
+constexpr Duration kStallNoticed = std::chrono::milliseconds(100);
+constexpr int64_t kStallFactor = 10;
 // Nodes report a shorter latency as 0.
 constexpr Duration kLatencyResolution = std::chrono::milliseconds(1);
 
@@ -93,16 +96,23 @@ std::map<Place, Evidence> Examiner::Examine(const metadata::Image& image,
 Evidence Examiner::ExamineDisk(const metadata::Image& image, const NodeSymptoms& reports,
                                const metadata::SelfHealingConfig& config, const Place& place) {
   const DiskSymptoms& disk = reports.at(place.node).disks.at(place.directory);
-  if (disk.delay() < config.disk_latency) return {};
+  const bool is_stalled = disk.stall >= kStallNoticed;
+  const bool is_busy = disk.delay() >= config.disk_latency;
+  if (!is_busy && !is_stalled) return {};
   const std::set<Place>& peers = PeersOf(image, place);
-  const auto peer = MedianLatency(image, reports, peers, config.disk_latency);
-  const auto is_far_slower = [&](Duration latency) {
-    return latency >= config.disk_latency && peer &&
-           latency / config.disk_latency_factor >= std::max(*peer, kLatencyResolution);
+  const auto peer =
+      MedianLatency(image, reports, peers, std::min(config.disk_latency, kStallNoticed));
+  const auto exceeds_peers = [&](Duration latency, int64_t factor) {
+    return peer && latency / factor >= std::max(*peer, kLatencyResolution);
   };
+  const auto is_far_slower = [&](Duration latency) {
+    return latency >= config.disk_latency && exceeds_peers(latency, config.disk_latency_factor);
+  };
+  const bool is_worse =
+      is_far_slower(disk.delay()) || (is_stalled && exceeds_peers(disk.stall, kStallFactor));
   // The followers of a leader that hangs have nothing to write.
-  Evidence evidence{.kind = Evidence::Kind::kBusy,
-                    .is_worse_than_peers = peer ? is_far_slower(disk.delay()) : !peers.empty(),
+  Evidence evidence{.kind = is_busy ? Evidence::Kind::kBusy : Evidence::Kind::kNone,
+                    .is_worse_than_peers = peer ? is_worse : !peers.empty(),
                     .disk = disk,
                     .peer_latency = peer};
   // No load is behind a probe, and load only adds to the peers' latency. So equal disks never pass.

@@ -36,6 +36,7 @@ struct DiskSymptoms {
   Duration stall{};
   int64_t pending_bytes = 0;
   int64_t bytes_per_second = 0;
+  bool is_probe_old = false;
 
   Duration delay() const { return std::max(latency.value_or(Duration()), stall); }
 };

@@ -30,6 +30,7 @@ decide::DiskSymptoms SymptomsOf(const node::v1::Disk& disk) {
                                 .bytes_per_second = activity.bytes_per_second()};
   if (activity.has_latency_ms()) symptoms.latency = Reported(activity.latency_ms());
   if (activity.has_probe_ms()) symptoms.probe = Reported(activity.probe_ms());
+  symptoms.is_probe_old = activity.is_probe_old();
   return symptoms;
 }
 

@@ -11,6 +11,7 @@ namespace {
 
 // It is the lowest value of weir.self.healing.disk.latency.ms.
 constexpr Duration kNoticeable = std::chrono::milliseconds(10);
+constexpr Duration kProbeOldAfter = std::chrono::seconds(1);
 
 int64_t Milliseconds(Duration duration) { return duration / std::chrono::milliseconds(1); }
 
@@ -25,6 +26,7 @@ void DiskReading::AddTo(node::v1::Disk& disk) const {
   node::v1::DiskActivity& out = *disk.mutable_activity();
   if (activity.latency) out.set_latency_ms(Milliseconds(*activity.latency));
   if (probe) out.set_probe_ms(Milliseconds(*probe));
+  out.set_is_probe_old(is_probe_old);
   out.set_stall_ms(Milliseconds(activity.stall));
   out.set_pending_bytes(static_cast<int64_t>(activity.pending_bytes));
   out.set_bytes_per_second(static_cast<int64_t>(activity.bytes_per_second));
@@ -48,7 +50,8 @@ DiskReading DiskMonitor::Read(const metadata::Image& image) {
                     Probed(took, slow);
                   }));
   }
-  return {activity, episode_->probe};
+  const bool is_old = episode_->probe && clock_.Now() - episode_->probed_at > kProbeOldAfter;
+  return {activity, episode_->probe, is_old};
 }
 
 void DiskMonitor::Probed(const Result<Duration>& took, Duration slow) {
@@ -57,6 +60,7 @@ void DiskMonitor::Probed(const Result<Duration>& took, Duration slow) {
   // Writeback comes in bursts, and says nothing against the previous result.
   const bool has_met_writeback = !took && took.error().kind == Error::Kind::kInUse;
   if (!has_met_writeback) episode_->probe = took ? std::optional(*took) : std::nullopt;
+  if (took) episode_->probed_at = clock_.Now();
   const bool was_cheap = has_met_writeback || (took && *took < slow);
   episode_->pause = was_cheap ? kProbePauseMin : std::min(2 * episode_->pause, kProbePauseMax);
   episode_->probe_at = clock_.Now() + episode_->pause;

@@ -18,6 +18,7 @@ struct DiskReading {
   host::DiskActivity activity;
   // The latest probe's result, for as long as the syncs stay slow.
   std::optional<Duration> probe;
+  bool is_probe_old = false;
 
   bool operator==(const DiskReading&) const = default;
   void AddTo(node::v1::Disk& disk) const;
@@ -28,7 +29,7 @@ class DiskMonitor {
   static constexpr Duration kProbeAfter = std::chrono::milliseconds(700);
   // Probing a slow disk makes producers wait, so the pause between such probes doubles.
   static constexpr Duration kProbePauseMin = std::chrono::seconds(2);
-  static constexpr Duration kProbePauseMax = std::chrono::minutes(1);
+  static constexpr Duration kProbePauseMax = std::chrono::seconds(16);
 
   // Both outlive it.
   DiskMonitor(const host::Clock& clock, host::DiskSensor& sensor)
@@ -42,6 +43,7 @@ class DiskMonitor {
     Instant probe_at;
     Duration pause = kProbePauseMin;
     std::optional<Duration> probe = {};
+    Instant probed_at = {};
   };
 
   void Probed(const Result<Duration>& took, Duration slow);

@@ -83,12 +83,12 @@ TEST_F(DiskMonitorTest, ProbesASlowDiskRarelyAlthoughItIsOftenIdle) {
     activity_.latency.reset();
     ReadFor(1);
   }
-  EXPECT_LE(probes_, 7);
+  EXPECT_LE(probes_, 10);
 }
 
 TEST_F(DiskMonitorTest, ProbesASlowDiskRarelyAndABusyOneOften) {
   ReadFor(120);
-  EXPECT_LE(std::exchange(probes_, 0), 6);
+  EXPECT_LE(std::exchange(probes_, 0), 10);
   unloaded_ = milliseconds(1);
   ReadFor(120);
   EXPECT_GE(probes_, 25);
