@@ -159,6 +159,20 @@ TEST_F(AcksOne, DoesNotWaitForFollowersThatAreMarked) {
   EXPECT_LT(TimeOfAppend(), milliseconds(20));
 }
 
+TEST_F(AcksOne, WaitsForMarkedFollowersThatWriteIfThereAreNoOthers) {
+  cluster_.Change([](PartitionState& state) {
+    for (const int node : {2, 3}) state.assignment.replicas.at(NodeId(node)).is_degraded = true;
+  });
+  cluster_.world().RunFor(milliseconds(10));
+  TimeOfAppend();
+  cluster_.world().RunFor(milliseconds(100));
+  cluster_.process(2).Pause();
+  cluster_.process(3).Pause();
+  const auto answer = cluster_.Append(1, "next", 1);
+  cluster_.world().RunFor(milliseconds(1000));
+  EXPECT_FALSE(answer->has_value());
+}
+
 TEST_F(AcksOne, DoesNotWaitForTheFollowersSyncs) {
   for (const int node : {2, 3}) {
     auto& speed = cluster_.process(node).disk().speed();

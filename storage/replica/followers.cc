@@ -19,6 +19,7 @@ void Followers::Apply(const ReplicaState& state) {
   // Members of the ISR are given a whole lag_max to be heard of.
   for (auto& [node, progress] : followers_) {
     if (record.isr.contains(node) && !progress.caught_up) progress.caught_up = state.now;
+    if (!record.replicas.at(node).is_degraded) progress.writes_while_marked = false;
   }
 }
 
@@ -44,6 +45,9 @@ void Followers::Follows(const ReplicaState& state, const FollowRequest& request)
 bool Followers::Acked(const ReplicaState& state, NodeId node, Offset appended, Offset flushed) {
   Progress* progress = WhoFollows(node);
   if (!progress) return false;
+  if (appended > progress->appended && state.assignment.replicas.at(node).is_degraded) {
+    progress->writes_while_marked = true;
+  }
   progress->appended = std::max(progress->appended, appended);
   progress->flushed = std::max(progress->flushed, flushed);
   NoteCaughtUp(state, *progress);
@@ -155,16 +159,20 @@ std::optional<Instant> Followers::SuccessorUntil(const ReplicaState& state, Node
 Received Followers::ReceivedBy(const ReplicaState& state) const {
   Received received;
   bool is_first = true;
+  const auto is_marked = [&](NodeId node) {
+    return state.assignment.replicas.at(node).is_degraded;
+  };
+  const bool has_unmarked = std::ranges::any_of(
+      state.assignment.isr, [&](NodeId node) { return node != state.self && !is_marked(node); });
   for (const auto& [node, progress] : followers_) {
     const std::optional<Instant> until = SuccessorUntil(state, node, progress);
     if (until && progress.appended < received.by_successors) {
       received.by_successors = progress.appended;
       received.successor_until = *until;
     }
-    // A marked replica is in the ISR only because the minimum needs it, and its disk may hang.
-    if (!state.assignment.isr.contains(node) || state.assignment.replicas.at(node).is_degraded) {
-      continue;
-    }
+    if (!state.assignment.isr.contains(node)) continue;
+    // A marked replica's disk may hang. But without others, it is the one that would take over.
+    if (is_marked(node) && (has_unmarked || !progress.writes_while_marked)) continue;
     received.by_all = std::min(received.by_all, progress.appended);
     received.by_any = is_first ? progress.appended : std::max(received.by_any, progress.appended);
     is_first = false;

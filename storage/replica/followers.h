@@ -76,6 +76,8 @@ class Followers {
   struct Progress {
     bool is_following = false;
     bool has_left = false;
+    // Its disk is only slow: it has written something since it was marked.
+    bool writes_while_marked = false;
     // While it does not follow: until when it is likely to.
     Instant expected_until;
     // With which it follows.
