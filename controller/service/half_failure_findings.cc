@@ -48,7 +48,7 @@ std::string_view Consequence(const decide::Diagnosis& diagnosis) {
     case Action::kMarked:
       return "Other replicas have taken over where they can";
     case Action::kOnProbation:
-      return "That has ended, and it gets its partitions back unless it happens again";
+      return "That is no longer seen, and it gets its partitions back unless it happens again";
     case Action::kNoEvidence:
       if (diagnosis.evidence.is_fault()) {
         return "Nothing is moved until that has lasted for weir.self.healing.after.ms";
@@ -84,6 +84,19 @@ std::string PathOf(const HealthFacts& facts, const decide::Place& place) {
   return disk == disks->second.end() ? "" : disk->path();
 }
 
+// For example, an isolated leader has dropped its followers if it is marked late.
+std::string StillLed(const metadata::Image& image, const decide::Diagnosis& diagnosis) {
+  if (!diagnosis.has_mark()) return "";
+  const decide::Place& place = diagnosis.place;
+  const auto count = std::ranges::count_if(image.partitions, [&](const auto& each) {
+    const metadata::Partition& partition = each.second;
+    return partition.leader == place.node && place.Holds(*partition.ReplicaOn(place.node));
+  });
+  if (count == 0) return "";
+  return Concat(", but it still leads ", count, count == 1 ? " partition" : " partitions",
+                " in which no other replica is fit and in sync");
+}
+
 }  // namespace
 
 std::string DescribeDiagnosis(const decide::Diagnosis& diagnosis, const std::string& path) {
@@ -107,7 +120,8 @@ void FindHalfFailures(const HealthFacts& facts, Findings& findings) {
   for (const decide::Diagnosis& diagnosis : facts.diagnoses) {
     const decide::Place& place = diagnosis.place;
     const bool is_busy = diagnosis.evidence.kind == Kind::kBusy;
-    const std::string text = DescribeDiagnosis(diagnosis, PathOf(facts, place));
+    const std::string text =
+        DescribeDiagnosis(diagnosis, PathOf(facts, place)) + StillLed(facts.image, diagnosis);
     Finding& finding = findings.emplace_back();
     finding.set_severity(is_busy ? Finding::SEVERITY_WARNING : Finding::SEVERITY_UNHEALTHY);
     finding.set_subject(Concat("nodes/", place.node));

@@ -90,6 +90,17 @@ class HalfFailed : public ClusterTest,
   NodeId sick_;
 };
 
+TEST_P(HalfFailed, HealthCountsWhatALeaderThatIsMarkedLateStillLeads) {
+  Begin();
+  Configure("cluster", {{"weir.self.healing.after.ms", "15000"}});
+  CutOff(sim::CutKind::kStalls);
+  Wait(seconds(20));
+  ASSERT_EQ(RecordOf("orders").leader, sick_);
+  const auto health = Call<admin::v1::GetHealthResponse>(cluster_.admin(), "Cluster/GetHealth",
+                                                         admin::v1::GetHealthRequest());
+  EXPECT_THAT(health.DebugString(), testing::HasSubstr("but it still leads 1 partition in which"));
+}
+
 TEST_P(HalfFailed, ALeaderWhoseDiskHangsHandsOver) {
   Begin();
   DiskOf(NameOf(sick_)).Stall();
