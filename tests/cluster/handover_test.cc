@@ -119,6 +119,18 @@ TEST_P(Handover, JustAfterASettingHasReopenedTheLogs) {
   ExpectNothingLost(seconds(3));
 }
 
+TEST_P(Handover, WhileTheSuccessorIsStillReopeningItsLog) {
+  Configure("cluster", {{"weir.self.healing.enable", "false"}});
+  auto& speed = cluster_.world().process("node-2").disk().speed();
+  speed.sync_min = speed.sync_max = milliseconds(700);
+  Reassign({2, 1, 3});
+  Configure("topics/orders", {{"weir.durability", "cache"}});
+  Wait(milliseconds(2500));
+  ElectPreferred();
+  Wait(seconds(5));
+  ExpectNothingLost(seconds(8));
+}
+
 TEST_P(Handover, GoesOnWhileTheSuccessorCatchesUp) {
   cluster_.world().process("node-2").disk().speed().bytes_per_second = 10'000'000;
   Configure("cluster", {{"weir.self.healing.enable", "false"}});
