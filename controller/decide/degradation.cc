@@ -28,8 +28,13 @@ Duration Lasted(std::optional<Instant>& since, bool holds, Instant now) {
   return now - since.value_or(now);
 }
 
-bool IsAtAStandstill(const Diagnosis& diagnosis) {
-  return diagnosis.action == Action::kMarked && diagnosis.evidence.kind < Kind::kSlow;
+// An isolated node that has left every ISR holds nothing up, and may still be able to follow.
+bool IsAtAStandstill(const metadata::Image& image, const Diagnosis& diagnosis) {
+  if (diagnosis.action != Action::kMarked) return false;
+  if (diagnosis.evidence.kind != Kind::kIsolated) return diagnosis.evidence.kind == Kind::kHung;
+  return std::ranges::any_of(image.partitions, [&](const auto& each) {
+    return each.second.IsInSync(diagnosis.place.node);
+  });
 }
 
 // Whether a replica in `leaving` can leave some ISR only if the one at `place` is in it.
@@ -70,7 +75,7 @@ std::vector<Diagnosis> Degradation::Review(const metadata::Image& image,
     if (diagnosis) diagnoses.push_back(*diagnosis);
   }
   std::ranges::sort(diagnoses, {}, [&image](const Diagnosis& each) {
-    return std::tuple(each.action, !IsAtAStandstill(each), !each.place.IsMarkedIn(image),
+    return std::tuple(each.action, !IsAtAStandstill(image, each), !each.place.IsMarkedIn(image),
                       each.place);
   });
   Limit(image, reports, config, diagnoses);
@@ -154,7 +159,7 @@ void Degradation::Limit(const metadata::Image& image, const NodeSymptoms& report
     int64_t& marks = each.evidence.kind == Kind::kSlow ? slow_marks : other_marks;
     if (!config.is_enabled || !metadata::HasDegradationLevel(image)) {
       each.action = Action::kTurnedOff;
-    } else if (!IsAtAStandstill(each) && IsNeeded(image, each.place, leaving)) {
+    } else if (!IsAtAStandstill(image, each) && IsNeeded(image, each.place, leaving)) {
       each.action = Action::kNeeded;
     } else if (!marked.contains(each.place.node) && std::ssize(marked) >= nodes_max) {
       each.action = Action::kNodeLimit;
@@ -163,7 +168,7 @@ void Degradation::Limit(const metadata::Image& image, const NodeSymptoms& report
     } else {
       marked.insert(each.place.node);
       marks += is_new ? 1 : 0;
-      if (IsAtAStandstill(each)) leaving.push_back(each.place);
+      if (IsAtAStandstill(image, each)) leaving.push_back(each.place);
     }
   }
 }

@@ -178,6 +178,11 @@ TEST_F(DegradationTest, MarksAHungDiskBesideIdlePeersButNotBesideHungOnes) {
   EXPECT_EQ(After(seconds(3)), (Actions{{1, Action::kMarked}}));
 }
 
+TEST_F(DegradationTest, MarksAHungDiskIfMostPeersAreIdleAlthoughOneHangsToo) {
+  for (int id = 1; id <= 5; ++id) Report(id, id == 1 || id == 3 ? kHung : DiskSymptoms());
+  EXPECT_EQ(After(seconds(3)).at(3), Action::kMarked);
+}
+
 TEST_F(DegradationTest, AHungDiskKeepsItsMarkWhenASlowPeerLosesIts) {
   Set("weir.self.healing.max.nodes.percent", "20");
   Report(3, {.latency = seconds(1), .probe = seconds(1)});

@@ -2,6 +2,7 @@
 #include "controller/decide/symptoms.h"
 
 #include <chrono>
+#include <cstdint>
 #include <utility>
 #include <vector>
 
@@ -43,8 +44,11 @@ bool IsHung(const DiskSymptoms& disk, const metadata::SelfHealingConfig& config)
   return disk.stall >= kHungAfter + busy_for;
 }
 
+enum class IdlePeers : uint8_t { kLeftOut, kFast };
+
 std::optional<Duration> MedianLatency(const metadata::Image& image, const NodeSymptoms& reports,
-                                      const std::set<Place>& places, Duration slow) {
+                                      const std::set<Place>& places, Duration slow,
+                                      IdlePeers idle) {
   std::vector<Duration> latencies;
   for (const Place& place : places) {
     const auto report = reports.find(place.node);
@@ -52,7 +56,8 @@ std::optional<Duration> MedianLatency(const metadata::Image& image, const NodeSy
     const auto disk = report->second.disks.find(place.directory);
     if (disk == report->second.disks.end()) continue;
     const bool is_measured = disk->second.latency || disk->second.stall >= slow;
-    if (is_measured || PLANTED_BUG("degradation: an idle disk counts as fast")) {
+    if (is_measured || idle == IdlePeers::kFast ||
+        PLANTED_BUG("degradation: an idle disk counts as fast")) {
       latencies.push_back(disk->second.delay());
     }
   }
@@ -100,17 +105,19 @@ Evidence Examiner::ExamineDisk(const metadata::Image& image, const NodeSymptoms&
   const bool is_busy = disk.delay() >= config.disk_latency;
   if (!is_busy && !is_stalled) return {};
   const std::set<Place>& peers = PeersOf(image, place);
-  const auto peer =
-      MedianLatency(image, reports, peers, std::min(config.disk_latency, kStallNoticed));
-  const auto exceeds_peers = [&](Duration latency, int64_t factor) {
-    return peer && latency / factor >= std::max(*peer, kLatencyResolution);
+  const Duration slow = std::min(config.disk_latency, kStallNoticed);
+  const auto peer = MedianLatency(image, reports, peers, slow, IdlePeers::kLeftOut);
+  const auto exceeds = [](Duration latency, int64_t factor, std::optional<Duration> median) {
+    return median && latency / factor >= std::max(*median, kLatencyResolution);
   };
   const auto is_far_slower = [&](Duration latency) {
-    return latency >= config.disk_latency && exceeds_peers(latency, config.disk_latency_factor);
+    return latency >= config.disk_latency && exceeds(latency, config.disk_latency_factor, peer);
   };
-  const bool is_worse =
-      is_far_slower(disk.delay()) || (is_stalled && exceeds_peers(disk.stall, kStallFactor));
   // The followers of a leader that hangs have nothing to write.
+  const bool is_worse =
+      is_far_slower(disk.delay()) ||
+      (is_stalled && exceeds(disk.stall, kStallFactor,
+                             MedianLatency(image, reports, peers, slow, IdlePeers::kFast)));
   Evidence evidence{.kind = is_busy ? Evidence::Kind::kBusy : Evidence::Kind::kNone,
                     .is_worse_than_peers = peer ? is_worse : !peers.empty(),
                     .disk = disk,

@@ -90,6 +90,19 @@ class HalfFailed : public ClusterTest,
   NodeId sick_;
 };
 
+TEST_P(HalfFailed, AnIsolatedFollowerGivesItsMarkUpToAHungLeader) {
+  Begin();
+  const NodeId leader = sick_;
+  sick_ = RecordOf("orders").replicas.back().node;
+  CutOff(sim::CutKind::kBreaks);
+  ASSERT_TRUE(
+      cluster_.world().RunUntil([&] { return !RecordOf("orders").IsInSync(sick_); }, seconds(5)));
+  Wait(seconds(5));
+  SetSyncTime(NameOf(leader), seconds(100));
+  EXPECT_TRUE(
+      cluster_.world().RunUntil([&] { return RecordOf("orders").leader != leader; }, seconds(5)));
+}
+
 TEST_P(HalfFailed, HealthCountsWhatALeaderThatIsMarkedLateStillLeads) {
   Begin();
   Configure("cluster", {{"weir.self.healing.after.ms", "15000"}});
