@@ -10,6 +10,7 @@
 #include "common/base/planted_bug.h"
 #include "common/era/era.h"
 #include "common/records/batch.h"
+#include "storage/features/tiering/upload/gap_object.h"
 #include "storage/partition/words.h"
 
 namespace weir::tier {
