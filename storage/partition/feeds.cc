@@ -49,10 +49,10 @@ void Feeds::Stop() {
   }
 }
 
-int64_t Feeds::QueueProgress() const {
+int64_t Feeds::QueueProgress(const std::set<NodeId>& nodes) const {
   int64_t sum = 0;
   for (const auto& [node, feed] : feeds_) {
-    if (const auto held = feed.lock()) sum += held->QueueProgress();
+    if (const auto held = feed.lock(); held && nodes.contains(node)) sum += held->QueueProgress();
   }
   return sum;
 }

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 
 #include "common/host/once_per_turn.h"
 #include "storage/partition/local_replica.h"
@@ -49,8 +50,8 @@ class Feeds {
 
   // When any follower last acknowledged something.
   Instant heard_at() const { return heard_at_; }
-  // The sum over all feeds.
-  int64_t QueueProgress() const;
+  // The sum over the feeds of these nodes.
+  int64_t QueueProgress(const std::set<NodeId>& nodes) const;
   void AskForAcks() { TellAll(&FeedEvents::OnAckWanted); }
 
   void Tell() { TellAll(&FeedEvents::OnMoved); }

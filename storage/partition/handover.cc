@@ -13,8 +13,11 @@ namespace {
 // It gives up when no follower gets anything for this long. The partition takes no writes
 // meanwhile.
 constexpr Duration kHandoverPatience = std::chrono::seconds(5);
-// A second change that follows at once may choose another follower, and skip the leader in between.
-constexpr Duration kOtherFollowersWait = std::chrono::seconds(1);
+// A follower that is not to lead goes on to the next leader after this time, so that it follows
+// that one if a second change elects it. The leader waits longer, in case it hears of that change
+// later.
+constexpr Duration kBystanderStays = std::chrono::seconds(1);
+constexpr Duration kBystandersAwaited = 2 * kBystanderStays;
 constexpr Duration kSlowHandover = std::chrono::seconds(3);
 
 }  // namespace
@@ -24,11 +27,11 @@ constexpr Duration kSlowHandover = std::chrono::seconds(3);
 // lives.
 int64_t Handover::Progress() const {
   if (!replica_.rules->leads()) return following_.ReceivedCount();
-  return replica_.rules->HandoverProgress({target_.leader}) + feeds_.QueueProgress();
+  return replica_.rules->HandoverProgress(successors_) + feeds_.QueueProgress(successors_);
 }
 
 Instant Handover::WaitsUntil() {
-  if (target_.isr.empty() || !replica_.rules || replica_.failure || replica_.is_closing) return {};
+  if (isr_.empty() || !replica_.rules || replica_.failure || replica_.is_closing) return {};
   // A follower that reopens its log goes on following afterwards.
   if (replica_.is_opening) return gives_up_at_;
   if (!replica_.stands()) return {};
@@ -42,10 +45,12 @@ Instant Handover::WaitsUntil() {
       feeds_.AskForAcks();
     }
   }
-  Instant until = replica_.rules->HandsOverUntil(target_.isr);
+  Instant until = replica_.rules->HandsOverUntil(isr_);
   if (replica_.rules->leads()) {
-    until = std::max(std::min(until, began_at_ + kOtherFollowersWait),
-                     replica_.rules->HandsOverUntil({target_.leader}));
+    until = std::max(std::min(until, began_at_ + kBystandersAwaited),
+                     replica_.rules->HandsOverUntil(successors_));
+  } else if (!successors_.contains(replica_.self)) {
+    until = std::min(until, began_at_ + kBystanderStays);
   }
   return std::min(gives_up_at_, until);
 }
@@ -57,13 +62,11 @@ bool Handover::is_slow() const {
 bool Handover::Delays(Target target, Callback<void()> done) {
   const Instant now = replica_.Now();
   if (!replica_.is_handing_over) began_at_ = now;
-  if (!replica_.is_handing_over || target.leader != target_.leader) {
-    gives_up_at_ = now + kHandoverPatience;
-  }
-  target_ = std::move(target);
+  if (successors_.insert(target.leader).second) gives_up_at_ = now + kHandoverPatience;
+  isr_ = std::move(target.isr);
   replica_.is_handing_over = now < WaitsUntil();
   done_ = replica_.is_handing_over ? std::move(done) : nullptr;
-  if (!replica_.is_handing_over) target_ = Target();
+  if (!replica_.is_handing_over) successors_.clear();
   LOG_IF(WARNING, now >= gives_up_at_)
       << replica_.id << " changes its leader although the next one has stopped catching up, so "
       << "records acknowledged with acks=1 may be lost";

@@ -25,7 +25,7 @@ class Handover {
   };
 
   // Whether metadata that stops the leader must wait. If so, `done` is called when it need not any
-  // longer. Each call replaces the previous one.
+  // longer. Each call replaces the previous one's `done`.
   bool Delays(Target target, Callback<void()> done);
   // Something has happened that may end the wait.
   void Review();
@@ -41,7 +41,9 @@ class Handover {
   LocalReplica& replica_;
   Feeds& feeds_;
   const Following& following_;
-  Target target_;
+  std::set<NodeId> isr_;
+  // All that were elected since it began, because other replicas may already follow the first.
+  std::set<NodeId> successors_;
   Instant began_at_;
   int64_t progress_ = 0;
   Instant gives_up_at_;

@@ -59,9 +59,9 @@ ShardReplicas::ShardReplicas(const Parts& parts, ClusterId cluster)
     if (record == nullptr) return false;
     if (record->leader == node_.node_id() || record->leader_epoch < epoch) return true;
     // A handover delays the metadata.
-    const partition::Partition* here = partitions_->Find(id);
-    return here != nullptr && !here->failure() &&
-           here->state().assignment.leader == node_.node_id();
+    partition::Partition* here = partitions_->Find(id);
+    if (here == nullptr || here->failure()) return false;
+    return here->state().assignment.leader == node_.node_id() || here->handover().is_under_way();
   });
   follow_ = feeds_->Method();
   healer_ = std::make_unique<partition::Healer>(host_, cluster_id, find, endpoint_of);

@@ -226,6 +226,37 @@ TEST_P(HandoverBehindBulk, BeforeTheSuccessorHasHeardOfANewEpoch) {
   ExpectNothingLost(seconds(12));
 }
 
+// Node 2 is elected while node 1 hands over to node 3, or soon after. The parameter says how soon.
+class SecondHandover : public HandoverBehindBulk {
+ protected:
+  void ElectThreeThenTwo(Duration delay_to_three) {
+    auto& network = cluster_.world().network();
+    network.SetDelay("node-1", "node-2", milliseconds(900), milliseconds(900));
+    network.SetDelay("node-1", "node-3", delay_to_three, delay_to_three);
+    Wait(milliseconds(100));
+    Reassign({3, 1, 2});
+    ElectPreferred();
+    Wait(milliseconds(GetParam()));
+    Reassign({2, 1, 3});
+    ElectPreferred();
+    Wait(seconds(4));
+    for (const std::string node : {"node-2", "node-3"}) {
+      network.SetDelay("node-1", node, milliseconds(1), milliseconds(1));
+    }
+    Wait(seconds(4));
+  }
+};
+
+TEST_P(SecondHandover, ToAFollowerThatWasLeftBehind) {
+  ElectThreeThenTwo(milliseconds(1));
+  ExpectNothingLost(seconds(10));
+}
+
+TEST_P(SecondHandover, BeforeTheFirstSuccessorLeads) {
+  ElectThreeThenTwo(milliseconds(800));
+  ExpectNothingLost(seconds(10));
+}
+
 // Node 1 goes on acknowledging alone, and node 3 stays eligible.
 class LastLeader : public Handover {
  protected:
@@ -278,6 +309,7 @@ TEST_P(Handover, EndsIfTheSuccessorHearsNothing) {
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Handover, testing::Values(1, 2, 3));
 INSTANTIATE_TEST_SUITE_P(Seeds, HandoverBehindBulk, testing::Values(1, 2));
+INSTANTIATE_TEST_SUITE_P(Milliseconds, SecondHandover, testing::Values(500, 1100, 1600, 2400));
 INSTANTIATE_TEST_SUITE_P(Seeds, LastLeader, testing::Values(1));
 
 }  // namespace

@@ -190,9 +190,17 @@ partition::Handover::Target Partitions::HandoverTo(const partition::Partition& r
 void Partitions::Reconcile(const PartitionId& id, Offset known_high_watermark) {
   Directory* home = kept_.HomeOf(id);
   const KeptReplica* held = kept_.Find(id);
+  const metadata::Partition* record = kept_.image().partitions.Find(id);
+  const bool is_elected = record && record->leader == kept_.self();
   if (held && held->partition->handover().Delays(HandoverTo(*held->partition),
                                                  [this, id] { Reconcile(id); })) {
+    if (is_elected && !held->partition->leads()) elections_[id] = *record;
     return;
+  }
+  // Its successor may be following it already, and lack records that only this replica has got.
+  if (const auto missed = elections_.extract(id); missed && held && record && !is_elected) {
+    Apply(*held->partition, *held->directory, missed.mapped());
+    return Reconcile(id, known_high_watermark);
   }
   if (held && held->directory != home) return Drop(id);
   if (!home || kept_.leaving().contains(id) || folders_.MustWait(id, *home)) return;
@@ -200,14 +208,19 @@ void Partitions::Reconcile(const PartitionId& id, Offset known_high_watermark) {
   if (!held && !home->works()) return;
   const ReplicaMove* move = kept_.MoveOf(id);
   if (!held && move && move->target == home) return;
-  partition::Partition& here = held ? *held->partition : Open(id, *home, known_high_watermark);
+  Apply(held ? *held->partition : Open(id, *home, known_high_watermark), *home, *record);
+}
+
+void Partitions::Apply(partition::Partition& here, const Directory& home,
+                       const metadata::Partition& record) {
+  const PartitionId id = here.id();
+  const ReplicaMove* move = kept_.MoveOf(id);
   const metadata::TopicConfig& config = kept_.ConfigOf(id.topic);
-  partition::PartitionState state =
-      StateOf(kept_.image(), *kept_.image().partitions.Find(id), config);
+  partition::PartitionState state = StateOf(kept_.image(), record, config);
   // The cleaner must not go on removing what the topic's new settings keep.
   if (!state.log.compacted) compacted_.Release(id);
   if (state.log.compacted && here.settled_log()) compacted_.Follow(id);
-  state.local_directory = home->id();
+  state.local_directory = home.id();
   if (move && move->is_paused) state.assignment.leader = kNoNode;
   if (const metadata::RemoteLog* remote = kept_.image().remote_logs.Find(id)) {
     const auto& known = here.state().remote_log;

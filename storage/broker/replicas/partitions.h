@@ -3,6 +3,7 @@
 // directory that its record names. One strand.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -130,6 +131,7 @@ class Partitions {
   partition::Handover::Target HandoverTo(const partition::Partition& replica);
   // What is opened here begins with `known_high_watermark`.
   void Reconcile(const PartitionId& id, Offset known_high_watermark = Offset(0));
+  void Apply(partition::Partition& here, const Directory& home, const metadata::Partition& record);
   partition::Partition& Open(const PartitionId& id, Directory& home, Offset known_high_watermark);
   void Drop(const PartitionId& id);
   void OpenAnew(const PartitionId& id);
@@ -156,6 +158,8 @@ class Partitions {
   // Invariant: holds each replica here that is not known to have opened.
   std::set<PartitionId> opening_;
   std::set<PartitionId> throttled_;
+  // The records that have elected this node, while a handover delays them.
+  std::map<PartitionId, metadata::Partition> elections_;
   bool published_ = false;
   // The partition whose log was looked after last.
   std::optional<PartitionId> looked_after_;
