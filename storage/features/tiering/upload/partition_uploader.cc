@@ -281,9 +281,12 @@ void PartitionUploader::Activate(const LocalLog& log) {
   if (WaitsFor(pipeline_.backoff()) || std::exchange(is_listing_, true)) return;
   auto listed = [this](const Result<Offset>& start) {
     is_listing_ = false;
-    pipeline_.backoff().Clear();
-    if (start) bucket_start_ = *start;
-    if (!start) services_.Failed(id_, pipeline_.backoff(), start.error());
+    if (start) {
+      bucket_start_ = *start;
+      pipeline_.backoff().Clear();
+    } else {
+      services_.Failed(id_, pipeline_.backoff(), start.error());
+    }
     Wake();
   };
   host::Spawn<Result<Offset>>(
