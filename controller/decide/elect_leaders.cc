@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Elections that somebody asked for: of preferred replicas, or of whoever is there.
+#include "common/base/concat.h"
 #include "common/era/era.h"
 #include "controller/decide/decisions.h"
 #include "controller/decide/draft.h"
@@ -62,6 +63,12 @@ Election ElectUncleanly(Draft& draft, const PartitionName& name, const Partition
     election.message = "UNCLEAN: node " + std::to_string(elected.leader.value()) +
                        " was not in sync; what it lacks of what was acknowledged is lost" +
                        WhoHadAll(known);
+  } else if (known.awaits_last_leader && elected.leader != known.last_known_leader) {
+    election.is_unclean = true;
+    election.message = Concat("UNCLEAN: node ", elected.leader,
+                              " has every committed record, but those that only the last leader, "
+                              "node ",
+                              known.last_known_leader, ", acknowledged with acks=1 are lost");
   }
   draft.Change(id, Rehomed(draft.image(), id, std::move(elected)));
   return election;

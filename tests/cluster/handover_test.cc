@@ -289,6 +289,18 @@ TEST_P(LastLeader, IsGivenUpIfItDoesNotReturn) {
   EXPECT_EQ(leader(), 3);
 }
 
+TEST_P(LastLeader, IsGivenUpByAnElectionThatNamesTheLoss) {
+  admin::v1::ElectLeadersRequest request;
+  request.add_names("topics/orders/partitions/0");
+  request.set_election(admin::v1::ElectLeadersRequest::ELECTION_UNCLEAN);
+  const auto response =
+      Call<admin::v1::ElectLeadersResponse>(cluster_.admin(), "Partitions/ElectLeaders", request);
+  ASSERT_EQ(response.results_size(), 1);
+  EXPECT_TRUE(response.results(0).unclean());
+  EXPECT_THAT(response.results(0).message(), testing::HasSubstr("node 1, acknowledged"));
+  EXPECT_EQ(leader(), 3);
+}
+
 TEST_P(Handover, DoesNotWaitForALeaderThatIsFenced) {
   cluster_.world().process("node-1").Pause();
   ASSERT_TRUE(cluster_.world().RunUntil([&] { return leader() == 2; }, seconds(5)));
