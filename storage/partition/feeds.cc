@@ -17,6 +17,12 @@ replica::FollowAnswer Feeds::Follow(const replica::FollowRequest& request,
     auto held = earlier.mapped().lock();
     if (held && held != feed) held->OnStopped();
   }
+  // A leader that is replaced already must not truncate a follower that has got more than itself.
+  const replica::Positions own = replica_.positions();
+  if (replica_.is_handing_over &&
+      std::pair(request.last_epoch, request.offset) > std::pair(own.last_epoch, own.end)) {
+    return replica::Refused{ErrorCode::kNotLeaderOrFollower};
+  }
   replica::FollowAnswer answer =
       replica_.rules->FollowerFollows(request, replica_.log->epochs(), replica_.Now());
   if (std::holds_alternative<replica::Accepted>(answer)) feeds_[request.node] = feed;

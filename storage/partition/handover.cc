@@ -27,11 +27,12 @@ constexpr Duration kSlowHandover = std::chrono::seconds(3);
 // lives.
 int64_t Handover::Progress() const {
   if (!replica_.rules->leads()) return following_.ReceivedCount();
-  return replica_.rules->HandoverProgress(successors_) + feeds_.QueueProgress(successors_);
+  return replica_.rules->HandoverProgress(target_.successors) +
+         feeds_.QueueProgress(target_.successors);
 }
 
 Instant Handover::WaitsUntil() {
-  if (isr_.empty() || !replica_.rules || replica_.failure || replica_.is_closing) return {};
+  if (target_.isr.empty() || !replica_.rules || replica_.failure || replica_.is_closing) return {};
   // A follower that reopens its log goes on following afterwards.
   if (replica_.is_opening) return gives_up_at_;
   if (!replica_.stands()) return {};
@@ -45,11 +46,11 @@ Instant Handover::WaitsUntil() {
       feeds_.AskForAcks();
     }
   }
-  Instant until = replica_.rules->HandsOverUntil(isr_);
+  Instant until = replica_.rules->HandsOverUntil(target_.isr);
   if (replica_.rules->leads()) {
     until = std::max(std::min(until, began_at_ + kBystandersAwaited),
-                     replica_.rules->HandsOverUntil(successors_));
-  } else if (!successors_.contains(replica_.self)) {
+                     replica_.rules->HandsOverUntil(target_.successors));
+  } else if (!target_.successors.contains(replica_.self)) {
     until = std::min(until, began_at_ + kBystanderStays);
   }
   return std::min(gives_up_at_, until);
@@ -61,13 +62,16 @@ bool Handover::is_slow() const {
 
 bool Handover::Delays(Target target, Callback<void()> done) {
   const Instant now = replica_.Now();
-  if (!replica_.is_handing_over) began_at_ = now;
-  if (successors_.insert(target.leader).second) gives_up_at_ = now + kHandoverPatience;
-  isr_ = std::move(target.isr);
+  const bool was_under_way = replica_.is_handing_over;
+  if (!was_under_way) began_at_ = now;
+  if (!std::ranges::includes(target_.successors, target.successors)) {
+    gives_up_at_ = now + kHandoverPatience;
+  }
+  target_ = std::move(target);
   replica_.is_handing_over = now < WaitsUntil();
   done_ = replica_.is_handing_over ? std::move(done) : nullptr;
-  if (!replica_.is_handing_over) successors_.clear();
-  LOG_IF(WARNING, now >= gives_up_at_)
+  if (!replica_.is_handing_over) target_ = Target();
+  LOG_IF(WARNING, was_under_way && now >= gives_up_at_)
       << replica_.id << " changes its leader although the next one has stopped catching up, so "
       << "records acknowledged with acks=1 may be lost";
   Review();

@@ -19,13 +19,14 @@ class Handover {
       : replica_(replica), feeds_(feeds), following_(following) {}
 
   struct Target {
-    NodeId leader = kNoNode;
-    // Empty: there is no handover.
+    // The leaders that were elected since. Empty: there is no handover.
+    std::set<NodeId> successors;
+    // It includes the successors.
     std::set<NodeId> isr;
   };
 
   // Whether metadata that stops the leader must wait. If so, `done` is called when it need not any
-  // longer. Each call replaces the previous one's `done`.
+  // longer. Each call replaces the previous one.
   bool Delays(Target target, Callback<void()> done);
   // Something has happened that may end the wait.
   void Review();
@@ -41,9 +42,7 @@ class Handover {
   LocalReplica& replica_;
   Feeds& feeds_;
   const Following& following_;
-  std::set<NodeId> isr_;
-  // All that were elected since it began, because other replicas may already follow the first.
-  std::set<NodeId> successors_;
+  Target target_;
   Instant began_at_;
   int64_t progress_ = 0;
   Instant gives_up_at_;

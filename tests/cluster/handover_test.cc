@@ -6,8 +6,10 @@
 #include <algorithm>
 #include <chrono>
 #include <memory>
+#include <random>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/base/concat.h"
@@ -257,6 +259,24 @@ TEST_P(SecondHandover, BeforeTheFirstSuccessorLeads) {
   ExpectNothingLost(seconds(10));
 }
 
+class RandomHandovers : public HandoverBehindBulk {};
+
+TEST_P(RandomHandovers, LoseNothing) {
+  std::mt19937_64 random(GetParam());
+  std::vector<int> nodes = {1, 2, 3};
+  constexpr int kChanges = 4;
+  for (int i = 1; i <= kChanges; ++i) {
+    std::swap(nodes[0], nodes[1 + (random() % 2)]);
+    if (i == kChanges && random() % 2 == 0) nodes.erase(nodes.begin() + 1);
+    Reassign(nodes);
+    ElectPreferred();
+    Wait(milliseconds(random() % 1500));
+  }
+  cluster_.world().network().SetDelay("node-1", "node-2", milliseconds(1), milliseconds(1));
+  Wait(seconds(8));
+  ExpectNothingLost(seconds(12), nodes.front());
+}
+
 // Node 1 goes on acknowledging alone, and node 3 stays eligible.
 class LastLeader : public Handover {
  protected:
@@ -322,6 +342,7 @@ TEST_P(Handover, EndsIfTheSuccessorHearsNothing) {
 INSTANTIATE_TEST_SUITE_P(Seeds, Handover, testing::Values(1, 2, 3));
 INSTANTIATE_TEST_SUITE_P(Seeds, HandoverBehindBulk, testing::Values(1, 2));
 INSTANTIATE_TEST_SUITE_P(Milliseconds, SecondHandover, testing::Values(500, 1100, 1600, 2400));
+INSTANTIATE_TEST_SUITE_P(Seeds, RandomHandovers, testing::Range<uint64_t>(1, 61));
 INSTANTIATE_TEST_SUITE_P(Seeds, LastLeader, testing::Values(1));
 
 }  // namespace

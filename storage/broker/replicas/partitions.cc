@@ -168,47 +168,67 @@ std::set<PartitionId> Partitions::TouchedBy(const metadata::Image& before,
   return touched;
 }
 
-partition::Handover::Target Partitions::HandoverTo(const partition::Partition& replica) {
+bool Partitions::CanHandOver(NodeId leader) const {
+  const metadata::Node* node = kept_.image().nodes.Find(leader);
+  return node && node->state != metadata::NodeState::kFenced && !node->is_isolated;
+}
+
+partition::Handover::Target Partitions::HandoverTo(const partition::Partition& replica,
+                                                   std::span<const metadata::Partition> delayed) {
   const partition::PartitionState& state = replica.state();
   const NodeId leader = state.assignment.leader;
-  const metadata::Partition* record = kept_.image().partitions.Find(replica.id());
-  if (!record || record->leader == kNoNode) return {};
-  if (record->leader == leader) {
+  if (delayed.empty() || !CanHandOver(leader)) return {};
+  if (delayed.front().leader == leader) {
     const metadata::TopicConfig& config = kept_.ConfigOf(replica.id().topic);
     const bool reopens =
         config.is_compacted != state.log.compacted ||
         (config.durability == metadata::Durability::kFlush) != state.assignment.flush;
     if (!replica.leads() || !reopens) return {};
   }
-  const metadata::Node* node = kept_.image().nodes.Find(leader);
-  if (!node || node->state == metadata::NodeState::kFenced || node->is_isolated) return {};
-  const ReplicaMove* move = kept_.MoveOf(replica.id());
-  if (move && move->is_paused) return {};
-  return {record->leader, {record->isr.begin(), record->isr.end()}};
+  partition::Handover::Target target;
+  for (const metadata::Partition& record : delayed) target.successors.insert(record.leader);
+  target.isr = target.successors;
+  target.isr.insert(delayed.back().isr.begin(), delayed.back().isr.end());
+  return target;
+}
+
+// No leader is skipped, because it may have acknowledged records, or be the only one that got them.
+bool Partitions::AwaitsHandover(const KeptReplica& held) {
+  partition::Partition& here = *held.partition;
+  const PartitionId id = here.id();
+  std::vector<metadata::Partition> delayed;
+  if (const auto earlier = delayed_.extract(id)) delayed = std::move(earlier.mapped());
+  const metadata::Partition* latest = kept_.image().partitions.Find(id);
+  const ReplicaMove* move = kept_.MoveOf(id);
+  if (!latest || latest->leader == kNoNode || (move && move->is_paused)) {
+    here.handover().Cancel();
+    return false;
+  }
+  std::erase_if(delayed, [this](const auto& record) { return !CanHandOver(record.leader); });
+  if (!delayed.empty() && delayed.back().leader == latest->leader) delayed.pop_back();
+  delayed.push_back(*latest);
+  while (!here.handover().Delays(HandoverTo(here, delayed), [this, id] { Reconcile(id); })) {
+    if (delayed.size() == 1 || !delayed.front().ReplicaOn(kept_.self())) return false;
+    Apply(here, *held.directory, delayed.front());
+    delayed.erase(delayed.begin());
+  }
+  delayed_[id] = std::move(delayed);
+  return true;
 }
 
 void Partitions::Reconcile(const PartitionId& id, Offset known_high_watermark) {
   Directory* home = kept_.HomeOf(id);
   const KeptReplica* held = kept_.Find(id);
-  const metadata::Partition* record = kept_.image().partitions.Find(id);
-  const bool is_elected = record && record->leader == kept_.self();
-  if (held && held->partition->handover().Delays(HandoverTo(*held->partition),
-                                                 [this, id] { Reconcile(id); })) {
-    if (is_elected && !held->partition->leads()) elections_[id] = *record;
-    return;
-  }
-  // Its successor may be following it already, and lack records that only this replica has got.
-  if (const auto missed = elections_.extract(id); missed && held && record && !is_elected) {
-    Apply(*held->partition, *held->directory, missed.mapped());
-    return Reconcile(id, known_high_watermark);
-  }
+  if (!held) delayed_.erase(id);
+  if (held && AwaitsHandover(*held)) return;
   if (held && held->directory != home) return Drop(id);
   if (!home || kept_.leaving().contains(id) || folders_.MustWait(id, *home)) return;
   // Nothing begins where nothing can be kept.
   if (!held && !home->works()) return;
   const ReplicaMove* move = kept_.MoveOf(id);
   if (!held && move && move->target == home) return;
-  Apply(held ? *held->partition : Open(id, *home, known_high_watermark), *home, *record);
+  Apply(held ? *held->partition : Open(id, *home, known_high_watermark), *home,
+        *kept_.image().partitions.Find(id));
 }
 
 void Partitions::Apply(partition::Partition& here, const Directory& home,

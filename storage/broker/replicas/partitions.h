@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -127,8 +128,12 @@ class Partitions {
   void ReconcileSome();
   // Of a large change, or of what had to wait.
   void ReconcileMore();
-  // The image's ISR, if the image stops the replica's leader and that can still hand over.
-  partition::Handover::Target HandoverTo(const partition::Partition& replica);
+  bool CanHandOver(NodeId leader) const;
+  // Empty unless the first of `delayed` stops the replica's leader, and that can still hand over.
+  partition::Handover::Target HandoverTo(const partition::Partition& replica,
+                                         std::span<const metadata::Partition> delayed);
+  // Takes the replica through each change of leader in turn. Returns whether the image's must wait.
+  bool AwaitsHandover(const KeptReplica& held);
   // What is opened here begins with `known_high_watermark`.
   void Reconcile(const PartitionId& id, Offset known_high_watermark = Offset(0));
   void Apply(partition::Partition& here, const Directory& home, const metadata::Partition& record);
@@ -158,8 +163,8 @@ class Partitions {
   // Invariant: holds each replica here that is not known to have opened.
   std::set<PartitionId> opening_;
   std::set<PartitionId> throttled_;
-  // The records that have elected this node, while a handover delays them.
-  std::map<PartitionId, metadata::Partition> elections_;
+  // While a handover is under way: the last record of each leader that was elected since, in order.
+  std::map<PartitionId, std::vector<metadata::Partition>> delayed_;
   bool published_ = false;
   // The partition whose log was looked after last.
   std::optional<PartitionId> looked_after_;
