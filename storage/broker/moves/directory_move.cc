@@ -21,6 +21,11 @@ constexpr Duration kCallInterval = std::chrono::milliseconds(200);
 // For the work on the disks. It is half of the time after which a follower leaves the ISR.
 constexpr Duration kPauseMax = std::chrono::seconds(5);
 
+// A paused replica would stop catching up, and then lead without the records that it lacks.
+bool IsHandingOver(partition::Partition* replica) {
+  return replica != nullptr && replica->handover().is_under_way();
+}
+
 }  // namespace
 
 DirectoryMove::DirectoryMove(Environment& environment, PartitionId id, Directory& source,
@@ -166,7 +171,8 @@ void DirectoryMove::CallController(bool validate_only) {
         call_not_before_ = now + kCallInterval;
         if (!status.ok()) {
           LOG_EVERY_T(WARNING, 10) << id_ << " cannot switch directories yet: " << status.message;
-        } else if (phase_ == Phase::kCopying && future_.is_nearly_complete()) {
+        } else if (phase_ == Phase::kCopying && future_.is_nearly_complete() &&
+                   !IsHandingOver(SourceReplica())) {
           paused_at_ = now;
           Enter(Phase::kPaused);
         }

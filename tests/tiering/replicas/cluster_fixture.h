@@ -88,20 +88,20 @@ class ReplicasTest : public ReadingTest {
   }
 
   // Does not wait for the answer. Without a leader, nothing is sent.
-  void Send(size_t bytes) {
+  void Send(size_t bytes, int16_t acks = -1) {
     partition::Partition* leader = Leader();
     if (leader == nullptr) return;
     const std::string value = std::to_string(sent_++) + std::string(bytes, '.');
-    leader->Append(BatchOf({value}), -1, std::chrono::seconds(10),
+    leader->Append(BatchOf({value}), acks, std::chrono::seconds(10),
                    [this, value](const partition::AppendAnswer& answer) {
                      if (!answer) return;
                      EXPECT_TRUE(acknowledged_.emplace(answer->first, value).second)
                          << "offset " << answer->first << " was acknowledged twice";
                    });
   }
-  void Produce(size_t count, size_t bytes) {
+  void Produce(size_t count, size_t bytes, int16_t acks = -1) {
     const size_t expected = acknowledged_.size() + count;
-    for (size_t i = 0; i < count; ++i) Send(bytes);
+    for (size_t i = 0; i < count; ++i) Send(bytes, acks);
     ASSERT_TRUE(RunUntil([&] { return acknowledged_.size() == expected; }));
   }
 

@@ -5,8 +5,10 @@
 #include <set>
 #include <string>
 #include <tuple>
+#include <vector>
 
 #include "controller/decide/decisions.h"
+#include "storage/kafka/schema/alter_partition_reassignments.h"
 #include "storage/kafka/schema/alter_replica_log_dirs.h"
 #include "storage/kafka/schema/describe_log_dirs.h"
 #include "tests/tiering/replicas/cluster_fixture.h"
@@ -97,6 +99,25 @@ TEST_F(DirectoryMoveTest, AnEmptyReplicaMoves) {
   EXPECT_EQ(AwaitRest("node-2"), target);
   AwaitHealth();
   Produce(3, 100);
+}
+
+TEST_F(DirectoryMoveTest, WaitsWhileTheNextLeaderCatchesUp) {
+  Create(3, {});
+  std::vector<int32_t> others;
+  for (const auto& replica : Record().replicas) {
+    if (replica.node != Record().leader) others.push_back(replica.node.value());
+  }
+  const NodeId next(others.front());
+  const int target = 1 - AwaitRest(NameOf(next));
+  cluster_.world().network().SetDelay(NameOf(Record().leader), NameOf(next), milliseconds(300),
+                                      milliseconds(300));
+  Produce(10, 500'000, /*acks=*/1);
+  Ask<AlterPartitionReassignmentsApi>(
+      "node-1", {.topics = {{.name = "events", .partitions = {{.replicas = others}}}}});
+  ASSERT_TRUE(RunUntil([&] { return Record().leader == next; }));
+  ASSERT_EQ(Move(NameOf(next), target), 0);
+  EXPECT_EQ(AwaitRest(NameOf(next)), target);
+  ExpectAcknowledgedRecords();
 }
 
 TEST_F(DirectoryMoveTest, AFollowerStaysInSync) {
