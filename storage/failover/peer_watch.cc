@@ -16,7 +16,8 @@ namespace {
 
 // Not zero, because a killed process may close its listener after its connections.
 constexpr Duration kReconnectBackoffMin = std::chrono::milliseconds(10);
-constexpr Duration kReconnectBackoffMax = std::chrono::seconds(2);
+// A peer that is back counts as unreachable until the next attempt.
+constexpr Duration kReconnectBackoffMax = std::chrono::milliseconds(250);
 
 }  // namespace
 

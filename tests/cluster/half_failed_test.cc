@@ -132,6 +132,17 @@ TEST_P(HalfFailed, ALeaderThatItsFollowersCannotReachHandsOver) {
   ExpectHandOver("node_isolated", [&] { cluster_.world().network().HealAll(); });
 }
 
+TEST_P(HalfFailed, NothingMovesAfterAnOutageThatIsShorterThanTheSetting) {
+  Begin();
+  Configure("cluster", {{"weir.self.healing.after.ms", "4000"}});
+  const LeaderEpoch epoch = RecordOf("orders").leader_epoch;
+  CutOff(sim::CutKind::kBreaks);
+  Wait(milliseconds(2900));
+  cluster_.world().network().HealAll();
+  Wait(seconds(5));
+  EXPECT_EQ(RecordOf("orders").leader_epoch, epoch);
+}
+
 TEST_P(HalfFailed, NothingMovesIfAllDisksAreEquallySlow) {
   Begin();
   const metadata::Image before = cluster_.metadata();
