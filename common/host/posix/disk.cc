@@ -90,10 +90,7 @@ Result<void> CheckNoWriteback(DiskGate& gate) {
 }
 
 // The first write also allocates the block, which can make it slower than the second.
-Result<Duration> TimeSyncedWrite(const std::string& path, Duration fast, DiskGate& gate) {
-  const auto file = OpenedFile::Open(path, OpenMode::kCreateInPlace);
-  if (!file) return std::unexpected(file.error());
-  if (auto removed = RemovePath(path); !removed) return std::unexpected(removed.error());
+Result<Duration> TimeSyncedWrite(OpenedFile& file, Duration fast, DiskGate& gate) {
   const Pieces block = {Bytes::FromString(std::string(DiskOperation::kProbeBytes, '\0'))};
   if (auto idle = CheckNoWriteback(gate); !idle) return std::unexpected(idle.error());
   const DiskGate::Turn turn(gate, {DiskOperation::Kind::kProbe, DiskOperation::kProbeBytes});
@@ -105,10 +102,17 @@ Result<Duration> TimeSyncedWrite(const std::string& path, Duration fast, DiskGat
        ++writes) {
     if (auto idle = CheckNoWriteback(gate); !idle) return std::unexpected(idle.error());
     const Instant began = SystemClock().Now();
-    if (auto wrote = (*file)->WriteSynced(0, block); !wrote) return std::unexpected(wrote.error());
+    if (auto wrote = file.WriteSynced(0, block); !wrote) return std::unexpected(wrote.error());
     fastest = std::min(fastest, SystemClock().Now() - began);
   }
   return fastest;
+}
+
+Result<Duration> ProbeAt(const std::string& path, Duration fast, DiskGate& gate) {
+  const auto file = OpenedFile::Open(path, OpenMode::kCreateInPlace);
+  if (!file) return std::unexpected(file.error());
+  if (auto removed = RemovePath(path); !removed) return std::unexpected(removed.error());
+  return gate.ShareProbe([&] { return TimeSyncedWrite(**file, fast, gate); });
 }
 
 }  // namespace
@@ -216,11 +220,9 @@ void PosixDisk::Measure(Callback<void(Result<Space>)> done) {
 }
 
 void PosixDisk::Probe(Duration fast, Callback<void(Result<Duration>)> done) {
-  threads_->probing.Submit(
-      [path = Whole("latency-probe"), fast, gate = threads_->gate.get()] {
-        return TimeSyncedWrite(path, fast, *gate);
-      },
-      std::move(done));
+  threads_->probing.Submit([path = Whole("latency-probe"), fast,
+                            gate = threads_->gate.get()] { return ProbeAt(path, fast, *gate); },
+                           std::move(done));
 }
 
 }  // namespace weir::host

@@ -22,6 +22,7 @@
 #include "common/host/posix/file.h"
 #include "common/host/posix/folder_lock.h"
 #include "common/host/posix/refused_call_fixture.h"
+#include "common/host/posix/system_clock.h"
 #include "common/host/posix/system_error.h"
 
 namespace weir::host {
@@ -327,6 +328,25 @@ TEST_F(PosixDiskTest, ProbesWithoutLeavingAFile) {
               disk_.List("", std::move(done));
             }).value(),
             std::vector<std::string>{"a"});
+}
+
+TEST_F(PosixDiskTest, SharesAProbeWithTheOtherDirectoriesOfItsDevice) {
+  const auto gate = std::make_shared<DiskGate>();
+  PosixDisk first(loop_, FreshFolder("first"), nullptr, gate);
+  PosixDisk second(loop_, FreshFolder("second"), nullptr, gate);
+  std::vector<Result<Duration>> results;
+  // Both probes wait for this sync.
+  std::optional<DiskGate::Turn> sync;
+  sync.emplace(*gate, DiskOperation{DiskOperation::Kind::kSync, 4096});
+  for (PosixDisk* disk : {&first, &second}) {
+    disk->sensor()->Probe(Duration(), [&](const Result<Duration>& took) {
+      results.push_back(took);
+      if (results.size() == 2) loop_.Stop();
+    });
+  }
+  loop_.RunAt(SystemClock().Now() + std::chrono::milliseconds(100), [&] { sync.reset(); });
+  loop_.Run();
+  for (const Result<Duration>& took : results) EXPECT_TRUE(took) << took.error();
 }
 
 }  // namespace

@@ -9,6 +9,7 @@ namespace weir::host {
 namespace {
 
 constexpr Duration kStallWorthALook = std::chrono::milliseconds(100);
+constexpr Duration kProbeSharedFor = std::chrono::milliseconds(500);
 
 }  // namespace
 
@@ -32,6 +33,16 @@ DiskGate::Turn::~Turn() {
   gate_.scheduler_.End(ticket_, SystemClock().Now());
   lock.unlock();
   if (frees_device) gate_.changed_.notify_all();
+}
+
+Result<Duration> DiskGate::ShareProbe(const std::function<Result<Duration>()>& probe) {
+  const Instant asked_at = SystemClock().Now();
+  const std::lock_guard lock(probe_mutex_);
+  if (asked_at >= last_probe_counts_until_) {
+    last_probe_ = probe();
+    last_probe_counts_until_ = SystemClock().Now() + kProbeSharedFor;
+  }
+  return last_probe_;
 }
 
 bool DiskGate::IsPacing() {

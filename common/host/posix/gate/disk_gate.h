@@ -6,8 +6,10 @@
 #include <condition_variable>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <mutex>
 
+#include "common/base/error.h"
 #include "common/base/time.h"
 #include "common/host/posix/gate/writeback.h"
 #include "common/host/scheduling/disk_scheduler.h"
@@ -47,6 +49,9 @@ class DiskGate {
     }
   }
 
+  // Runs `probe`, unless another directory's has just ended or is under way: then that one counts.
+  Result<Duration> ShareProbe(const std::function<Result<Duration>()>& probe);
+
   // These three do not wait for the disk.
   bool IsPacing();
   bool MayBeWritingBack();
@@ -59,6 +64,10 @@ class DiskGate {
   // Guarded by mutex_.
   DiskScheduler scheduler_;
   Instant writeback_seen_at_;
+  std::mutex probe_mutex_;
+  // Guarded by probe_mutex_.
+  Result<Duration> last_probe_;
+  Instant last_probe_counts_until_;
 };
 
 }  // namespace weir::host
