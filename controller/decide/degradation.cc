@@ -60,12 +60,23 @@ bool IsNeeded(const metadata::Image& image, const Place& place, const std::vecto
 
 }  // namespace
 
+bool Degradation::MarkCount::HasJustCounted(NodeId node, Instant now) const {
+  return std::ranges::any_of(marks, [&](const auto& mark) {
+    return mark.second == node && now - mark.first < kProbationMin / 2;
+  });
+}
+
+void Degradation::MarkCount::Add(NodeId node, Instant now) {
+  if (!HasJustCounted(node, now)) marks.emplace_back(now, node);
+}
+
 std::vector<Diagnosis> Degradation::Review(const metadata::Image& image,
                                            const NodeSymptoms& reports, Instant now) {
   const metadata::SelfHealingConfig config = metadata::SelfHealingConfigOf(image);
   std::erase_if(histories_, [&](const auto& each) { return !reports.contains(each.first.node); });
-  for (std::deque<Instant>* marks : {&slow_marks_, &other_marks_}) {
-    std::erase_if(*marks, [now](Instant at) { return now - at >= std::chrono::hours(1); });
+  for (MarkCount* count : {&slow_marks_, &other_marks_}) {
+    std::erase_if(count->marks,
+                  [now](const auto& mark) { return now - mark.first >= std::chrono::hours(1); });
   }
   std::vector<Diagnosis> diagnoses;
   for (const auto& [place, evidence] : examiner_.Examine(image, reports, config)) {
@@ -78,7 +89,7 @@ std::vector<Diagnosis> Degradation::Review(const metadata::Image& image,
     return std::tuple(each.action, !IsAtAStandstill(image, each), !each.place.IsMarkedIn(image),
                       each.place);
   });
-  Limit(image, reports, config, diagnoses);
+  Limit(image, reports, config, now, diagnoses);
   return diagnoses;
 }
 
@@ -89,7 +100,7 @@ std::optional<Diagnosis> Degradation::Diagnose(const Place& place, Evidence evid
   History& history =
       histories_.try_emplace(place, History{.fault_at = now, .was_marked = is_marked})
           .first->second;
-  NoteMark(history, is_marked, now);
+  NoteMark(place.node, history, is_marked, now);
   // An old probe counts only if the peers were far faster when it was new.
   if (!evidence.disk.is_probe_old) history.was_probe_slow = evidence.kind == Kind::kSlow;
   if (evidence.kind == Kind::kSlow && !history.was_probe_slow && !is_marked) {
@@ -128,7 +139,7 @@ std::optional<Diagnosis> Degradation::Diagnose(const Place& place, Evidence evid
   return Diagnosis{place, history.symptom, Action::kNoEvidence};
 }
 
-void Degradation::NoteMark(History& history, bool is_marked, Instant now) {
+void Degradation::NoteMark(NodeId node, History& history, bool is_marked, Instant now) {
   if (std::exchange(history.was_marked, is_marked) == is_marked) return;
   if (!is_marked) {
     history.released_at = now;
@@ -136,12 +147,12 @@ void Degradation::NoteMark(History& history, bool is_marked, Instant now) {
   }
   const bool is_recent = history.released_at && now - *history.released_at < kRelapseWithin;
   history.probation = is_recent ? std::min(2 * history.probation, kProbationMax) : kProbationMin;
-  (history.fault.kind == Kind::kSlow ? slow_marks_ : other_marks_).push_back(now);
+  (history.fault.kind == Kind::kSlow ? slow_marks_ : other_marks_).Add(node, now);
 }
 
 // The diagnoses come with the worst first, so a lesser fault gives its mark up to a worse one.
 void Degradation::Limit(const metadata::Image& image, const NodeSymptoms& reports,
-                        const metadata::SelfHealingConfig& config,
+                        const metadata::SelfHealingConfig& config, Instant now,
                         std::vector<Diagnosis>& diagnoses) const {
   const int64_t active =
       std::ranges::count_if(image.nodes, [](const auto& each) { return each.second.is_active(); });
@@ -151,23 +162,24 @@ void Degradation::Limit(const metadata::Image& image, const NodeSymptoms& report
     if (report.wants_to_stop) leaving.push_back({node, DirectoryId()});
   }
   std::set<NodeId> marked;
-  int64_t slow_marks = std::ssize(slow_marks_);
-  int64_t other_marks = std::ssize(other_marks_);
+  MarkCount slow_marks = slow_marks_;
+  MarkCount other_marks = other_marks_;
   for (Diagnosis& each : diagnoses) {
     if (!each.has_mark()) continue;
-    const bool is_new = !each.place.IsMarkedIn(image);
-    int64_t& marks = each.evidence.kind == Kind::kSlow ? slow_marks : other_marks;
+    MarkCount& count = each.evidence.kind == Kind::kSlow ? slow_marks : other_marks;
+    const bool is_new =
+        !each.place.IsMarkedIn(image) && !count.HasJustCounted(each.place.node, now);
     if (!config.is_enabled || !metadata::HasDegradationLevel(image)) {
       each.action = Action::kTurnedOff;
     } else if (!IsAtAStandstill(image, each) && IsNeeded(image, each.place, leaving)) {
       each.action = Action::kNeeded;
     } else if (!marked.contains(each.place.node) && std::ssize(marked) >= nodes_max) {
       each.action = Action::kNodeLimit;
-    } else if (is_new && marks >= config.marks_per_hour_max) {
+    } else if (is_new && std::ssize(count.marks) >= config.marks_per_hour_max) {
       each.action = Action::kRateLimit;
     } else {
       marked.insert(each.place.node);
-      marks += is_new ? 1 : 0;
+      if (is_new) count.Add(each.place.node, now);
       if (IsAtAStandstill(image, each)) leaving.push_back(each.place);
     }
   }

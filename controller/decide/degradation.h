@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "common/base/time.h"
@@ -55,6 +56,14 @@ class Degradation {
                                 Instant now);
 
  private:
+  // The directories of one device fail together, so a node's marks within moments count once.
+  struct MarkCount {
+    std::deque<std::pair<Instant, NodeId>> marks;
+
+    bool HasJustCounted(NodeId node, Instant now) const;
+    void Add(NodeId node, Instant now);
+  };
+
   struct History {
     // Since when the symptom has lasted, has also been worse than the peers', and has been a fault.
     std::optional<Instant> since = {};
@@ -75,15 +84,16 @@ class Degradation {
   std::optional<Diagnosis> Diagnose(const Place& place, Evidence evidence, bool is_marked,
                                     const metadata::SelfHealingConfig& config, Instant heard,
                                     Instant now);
-  void NoteMark(History& history, bool is_marked, Instant now);
+  void NoteMark(NodeId node, History& history, bool is_marked, Instant now);
   void Limit(const metadata::Image& image, const NodeSymptoms& reports,
-             const metadata::SelfHealingConfig& config, std::vector<Diagnosis>& diagnoses) const;
+             const metadata::SelfHealingConfig& config, Instant now,
+             std::vector<Diagnosis>& diagnoses) const;
 
   Examiner examiner_;
   std::map<Place, History> histories_;
   // When marks were set during the last hour, for slow disks and for all other causes.
-  std::deque<Instant> slow_marks_;
-  std::deque<Instant> other_marks_;
+  MarkCount slow_marks_;
+  MarkCount other_marks_;
 };
 
 }  // namespace weir::decide

@@ -247,5 +247,29 @@ TEST_F(DegradationTest, TurningItOffClearsTheMarksAndKeepsTheDiagnosis) {
   EXPECT_EQ(After(seconds(1)), (Actions{{1, Action::kTurnedOff}}));
 }
 
+TEST_F(DegradationTest, CountsDirectoriesThatFailTogetherAsOneMark) {
+  Set("weir.self.healing.max.marks.per.hour", "2");
+  metadata::Node node = *image_.nodes.Find(NodeId(1));
+  for (int i = 10; i < 14; ++i) {
+    node.directories.push_back(DiskOf(i));
+    metadata::Partition partition;
+    partition.replicas = {{node.id, DiskOf(i)}, {NodeId(2), DiskOf(2)}};
+    image_.partitions.Set({TopicId(Uuid::FromRandom(3, i)), PartitionIndex(0)}, partition);
+    reports_[node.id].disks[DiskOf(i)] = kHung;
+  }
+  std::ranges::sort(node.directories);
+  image_.nodes.Set(node.id, node);
+  After(seconds(3));
+  EXPECT_EQ(image_.nodes.Find(node.id)->slow_directories.size(), 4U);
+  Report(5, kHung);
+  EXPECT_EQ(After(seconds(3))[5], Action::kMarked);
+}
+
+TEST_F(DegradationTest, MarksAHungDiskBesideOneThatIsOnlyBusy) {
+  Report(1, kHung);
+  Report(2, {.latency = milliseconds(900)});
+  EXPECT_EQ(After(seconds(3)), (Actions{{1, Action::kMarked}}));
+}
+
 }  // namespace
 }  // namespace weir::decide

@@ -15,6 +15,8 @@ constexpr Duration kHungAfter = std::chrono::seconds(2);
 // The settings for slow disks do not apply to one that makes no progress at all.
 constexpr Duration kStallNoticed = std::chrono::milliseconds(100);
 constexpr int64_t kStallFactor = 10;
+// A stall that its pending bytes cannot explain only needs peers that make progress.
+constexpr int64_t kHungFactor = 2;
 // Nodes report a shorter latency as 0.
 constexpr Duration kLatencyResolution = std::chrono::milliseconds(1);
 
@@ -116,7 +118,7 @@ Evidence Examiner::ExamineDisk(const metadata::Image& image, const NodeSymptoms&
   // The followers of a leader that hangs have nothing to write.
   const bool is_worse =
       is_far_slower(disk.delay()) ||
-      (is_stalled && exceeds(disk.stall, kStallFactor,
+      (is_stalled && exceeds(disk.stall, IsHung(disk, config) ? kHungFactor : kStallFactor,
                              MedianLatency(image, reports, peers, slow, IdlePeers::kFast)));
   Evidence evidence{.kind = is_busy ? Evidence::Kind::kBusy : Evidence::Kind::kNone,
                     .is_worse_than_peers = peer ? is_worse : !peers.empty(),
