@@ -149,14 +149,15 @@ TEST_F(AcksOne, WaitsForAFollowerThatTheControllerMayHaveAdmitted) {
   EXPECT_FALSE(answer->has_value());
 }
 
-TEST_F(AcksOne, DoesNotWaitForFollowersThatAreMarked) {
+TEST_F(AcksOne, WaitsUntilMarkedFollowersThatWriteNothingHaveLeftTheIsr) {
   cluster_.Change([](PartitionState& state) {
     for (const int node : {2, 3}) state.assignment.replicas.at(NodeId(node)).is_degraded = true;
   });
   cluster_.world().RunFor(milliseconds(10));
   cluster_.process(2).Pause();
   cluster_.process(3).Pause();
-  EXPECT_LT(TimeOfAppend(), milliseconds(20));
+  EXPECT_LT(TimeOfAppend(), milliseconds(3500));
+  EXPECT_EQ(cluster_.record().isr.size(), 1U);
 }
 
 TEST_F(AcksOne, WaitsForMarkedFollowersThatWriteIfThereAreNoOthers) {

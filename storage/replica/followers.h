@@ -78,6 +78,7 @@ class Followers {
     bool has_left = false;
     // Its disk is only slow: it has written something since it was marked.
     bool writes_while_marked = false;
+    bool is_marked = false;
     // While it does not follow: until when it is likely to.
     Instant expected_until;
     // With which it follows.
@@ -96,6 +97,7 @@ class Followers {
   static Offset Counted(const ReplicaState& state, const Progress& progress) {
     return state.assignment.Counted(progress.appended, progress.flushed);
   }
+  static Duration LagMax(const ReplicaState& state, const Progress& progress);
   static bool IsCaughtUp(const ReplicaState& state, const Progress& progress);
   static bool IsEligible(const ReplicaState& state, NodeId node, const Progress& progress);
   static bool IsJoining(const ReplicaState& state, NodeId node, const Progress& progress);
