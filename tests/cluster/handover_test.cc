@@ -107,6 +107,8 @@ TEST_P(Handover, ThroughAnotherNodeThatHasEverything) {
   ElectPreferred();
   Reassign({2, 3, 1});
   ElectPreferred();
+  // The high watermark waits for node 1, which needs several slow round trips to follow.
+  Wait(seconds(2));
   ExpectNothingLost(seconds(3));
 }
 

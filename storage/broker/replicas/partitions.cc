@@ -204,8 +204,17 @@ bool Partitions::AwaitsHandover(const KeptReplica& held) {
     here.handover().Cancel();
     return false;
   }
-  std::erase_if(delayed, [this](const auto& record) { return !CanHandOver(record.leader); });
+  // A successor that was replaced for its disk may never catch up.
+  std::erase_if(delayed, [this](const metadata::Partition& record) {
+    return !CanHandOver(record.leader) ||
+           kept_.image()
+               .nodes.Find(record.leader)
+               ->IsDegraded(record.ReplicaOn(record.leader)->directory);
+  });
   if (!delayed.empty() && delayed.back().leader == latest->leader) delayed.pop_back();
+  // A leader that is replaced need not resume its epoch after reopening its log.
+  const LeaderEpoch epoch = here.state().assignment.leader_epoch;
+  std::erase_if(delayed, [epoch](const auto& record) { return record.leader_epoch == epoch; });
   delayed.push_back(*latest);
   while (!here.handover().Delays(HandoverTo(here, delayed), [this, id] { Reconcile(id); })) {
     if (delayed.size() == 1 || !delayed.front().ReplicaOn(kept_.self())) return false;
