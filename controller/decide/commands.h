@@ -74,6 +74,8 @@ struct FenceNode {
   NodeId node;
   NodeEpoch epoch;
   LogIndex mark = {};
+  // It led these alone while no controller was active, and may have shut down then. Ascending.
+  std::vector<PartitionId> led_alone = {};
 };
 
 struct StopNode {

@@ -70,8 +70,12 @@ ElectionRules RulesFor(const metadata::Image& image, const PartitionId& id,
 bool Leave(Draft& draft, const Leaving& leaving) {
   const metadata::Image before = draft.image();
   const metadata::Node* node = before.nodes.Find(leaving.node);
-  const bool shuts_down = node != nullptr && node->state == metadata::NodeState::kStopping &&
-                          !leaving.directory && metadata::HasElectionsLevel(before);
+  const bool is_stopping = node != nullptr && node->state == metadata::NodeState::kStopping;
+  const auto is_expected_back = [&](const PartitionId& id) {
+    return !leaving.directory && metadata::HasElectionsLevel(before) &&
+           (is_stopping || leaving.has_shut_down ||
+            std::ranges::binary_search(leaving.led_alone, id));
+  };
   for (const auto& [id, known] : before.partitions) {
     const metadata::Replica* replica = known.ReplicaOn(leaving.node);
     if (!replica || (leaving.directory && replica->directory != *leaving.directory)) continue;
@@ -90,7 +94,7 @@ bool Leave(Draft& draft, const Leaving& leaving) {
     if (leaving.only_if_others_remain && !HasSuccessor(known, rules)) continue;
     if (draft.is_full()) return false;
     metadata::Partition left = WithoutInSync(known, leaving.node, rules.min_insync, keeps_log);
-    if (shuts_down && known.leader == leaving.node && left.isr.empty()) {
+    if (known.leader == leaving.node && left.isr.empty() && is_expected_back(id)) {
       left.awaits_last_leader = left.eligible_leaders.size() > 1;
     }
     draft.Change(id, Elect(std::move(left), rules));

@@ -89,7 +89,9 @@ Decision Decide(const metadata::Image& tip, const FenceNode& command, Now) {
   auto node = Registered(tip, command.node, command.epoch);
   if (!node) return {std::nullopt, std::unexpected(node.error())};
   Draft draft(tip);
-  if (!Leave(draft, {.node = command.node})) return std::move(draft).Finish(DecidedInPart{});
+  if (!Leave(draft, {.node = command.node, .led_alone = command.led_alone})) {
+    return std::move(draft).Finish(DecidedInPart{});
+  }
   node->mark = MarkToRecord(tip, *node, std::max(node->mark, command.mark));
   SetState(draft, *node, NodeState::kFenced);
   return std::move(draft).Finish(Decided{});

@@ -13,6 +13,15 @@ constexpr Duration kAgain = std::chrono::milliseconds(100);
 
 }  // namespace
 
+void Fencing::Activate() {
+  led_alone_.clear();
+  for (const auto& [id, partition] : machine_->committed().partitions) {
+    if (partition.isr.size() == 1 && !partition.eligible_leaders.empty()) {
+      led_alone_[partition.leader].push_back(id);
+    }
+  }
+}
+
 void Fencing::Gone(NodeId node, LogIndex mark) {
   const metadata::Node* known = machine_->committed().nodes.Find(node);
   if (!known) return;
@@ -21,7 +30,10 @@ void Fencing::Gone(NodeId node, LogIndex mark) {
   FenceNext();
 }
 
-void Fencing::CameBack(NodeId node) { gone_.erase(node); }
+void Fencing::CameBack(NodeId node) {
+  gone_.erase(node);
+  led_alone_.erase(node);
+}
 
 void Fencing::Stop() {
   gone_.clear();
@@ -35,7 +47,7 @@ void Fencing::FenceNext() {
   const Departure next = begun_ ? *begun_ : *gone_.begin();
   asked_ = true;
   machine_->Submit(
-      decide::FenceNode{next.first, next.second.epoch, next.second.mark},
+      decide::FenceNode{next.first, next.second.epoch, next.second.mark, led_alone_[next.first]},
       {host_.clock.Now(), host_.clock.WallNow()},
       lifetime_.Bind([this, next, term = machine_->epoch()](const MetadataDriver::Told& told) {
         // What was asked in an earlier term was forgotten with it.

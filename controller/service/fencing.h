@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "common/host/deadline_timer.h"
 #include "common/host/host.h"
@@ -21,6 +22,8 @@ class Fencing {
   // Before the machine runs; it outlives this.
   void Serve(MetadataDriver* machine) { machine_ = machine; }
 
+  // This controller decides from now on.
+  void Activate();
   // It is fenced in its turn, however long that takes, unless it comes back before.
   // `mark`: the last one that it told.
   void Gone(NodeId node, LogIndex mark);
@@ -42,6 +45,8 @@ class Fencing {
   host::Host host_;
   MetadataDriver* machine_ = nullptr;
   std::map<NodeId, Life> gone_;
+  // What each node led alone in the ISR at the activation, until that node opens a session.
+  std::map<NodeId, std::vector<PartitionId>> led_alone_;
   bool asked_ = false;
   // A part of it is decided. That is ended even if the node is back: only who is fenced is given
   // again, as a whole, what it had.

@@ -279,7 +279,8 @@ TEST_P(RandomHandovers, LoseNothing) {
   ExpectNothingLost(seconds(12), nodes.front());
 }
 
-// Node 1 goes on acknowledging alone, and node 3 stays eligible.
+// Node 1 goes on acknowledging alone, and node 3 stays eligible. With an even seed, no controller
+// sees it shut down.
 class LastLeader : public Handover {
  protected:
   void SetUp() override {
@@ -290,7 +291,11 @@ class LastLeader : public Handover {
     }
     producing_->End();
     ASSERT_TRUE(cluster_.world().RunUntil([&] { return producing_->idle(); }, seconds(1)));
+    const std::vector<std::string> controllers =
+        GetParam() % 2 == 0 ? cluster_.controller_names() : std::vector<std::string>();
+    ASSERT_TRUE(cluster_.Stop(controllers));
     ASSERT_TRUE(cluster_.Stop({"node-1"}));
+    for (const std::string& name : controllers) cluster_.Restart(name);
     Wait(minutes(5));
     cluster_.Restart("node-2");
     cluster_.Restart("node-3");
@@ -323,6 +328,33 @@ TEST_P(LastLeader, IsGivenUpByAnElectionThatNamesTheLoss) {
   EXPECT_EQ(leader(), 3);
 }
 
+TEST_P(Handover, IsNotNeededAfterAllNodesHaveShutDownWithoutAController) {
+  for (const std::string& name : cluster_.controller_names()) cluster_.Kill(name);
+  ASSERT_TRUE(cluster_.Stop(cluster_.node_names()));
+  producing_->End();
+  for (const std::string& name : cluster_.controller_names()) cluster_.Restart(name);
+  Wait(seconds(15));
+  for (const std::string node : {"node-2", "node-3", "node-1"}) {
+    cluster_.Restart(node);
+    Wait(seconds(2));
+  }
+  ASSERT_TRUE(cluster_.world().RunUntil([&] { return producing_->idle(); }, seconds(30)));
+  Wait(seconds(5));
+  const Values stored = Consume("orders");
+  EXPECT_EQ(std::set(stored.begin(), stored.end()).size(), history_.sent());
+}
+
+TEST_P(Handover, SkipsASuccessorWhoseDiskHangs) {
+  cluster_.world().network().SetDelay("node-1", "node-2", milliseconds(1), milliseconds(1));
+  Reassign({2, 3, 1});
+  Wait(seconds(2));
+  cluster_.world().process("node-2").disk().Stall();
+  Wait(milliseconds(500));
+  ElectPreferred();
+  Wait(seconds(12));
+  ExpectNothingLost(milliseconds(4500), 3);
+}
+
 TEST_P(Handover, DoesNotWaitForALeaderThatIsFenced) {
   cluster_.world().process("node-1").Pause();
   ASSERT_TRUE(cluster_.world().RunUntil([&] { return leader() == 2; }, seconds(5)));
@@ -345,7 +377,7 @@ INSTANTIATE_TEST_SUITE_P(Seeds, Handover, testing::Values(1, 2, 3));
 INSTANTIATE_TEST_SUITE_P(Seeds, HandoverBehindBulk, testing::Values(1, 2));
 INSTANTIATE_TEST_SUITE_P(Milliseconds, SecondHandover, testing::Values(500, 1100, 1600, 2400));
 INSTANTIATE_TEST_SUITE_P(Seeds, RandomHandovers, testing::Range<uint64_t>(1, 61));
-INSTANTIATE_TEST_SUITE_P(Seeds, LastLeader, testing::Values(1));
+INSTANTIATE_TEST_SUITE_P(Seeds, LastLeader, testing::Values(1, 2));
 
 }  // namespace
 }  // namespace weir::cluster

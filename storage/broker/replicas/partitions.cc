@@ -250,6 +250,9 @@ void Partitions::Apply(partition::Partition& here, const Directory& home,
   if (!state.log.compacted) compacted_.Release(id);
   if (state.log.compacted && here.settled_log()) compacted_.Follow(id);
   state.local_directory = home.id();
+  if (awaits_all_followers_ && state.follower_wait > Duration()) {
+    state.follower_wait = std::chrono::hours(1);
+  }
   if (move && move->is_paused) state.assignment.leader = kNoNode;
   if (const metadata::RemoteLog* remote = kept_.image().remote_logs.Find(id)) {
     const auto& known = here.state().remote_log;
@@ -441,6 +444,12 @@ std::vector<PartitionId> Partitions::SlowHandovers() const {
     if (held.partition->handover().is_slow()) slow.push_back(id);
   }
   return slow;
+}
+
+void Partitions::AwaitAllFollowers() {
+  awaits_all_followers_ = true;
+  for (const auto& [id, held] : kept_.here()) touched_.insert(id);
+  ReconcileSome();
 }
 
 void Partitions::AwaitHandovers(Callback<void()> done) {

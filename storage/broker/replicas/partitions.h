@@ -114,6 +114,8 @@ class Partitions {
   Refusal WhyNotLed(const PartitionId& id) const;
 
   std::vector<PartitionId> SlowHandovers() const;
+  // From now on, acks=1 also waits for an in-sync follower that is far behind the others.
+  void AwaitAllFollowers();
   // Calls `done`, perhaps at once, when no change of leader waits for followers to catch up.
   void AwaitHandovers(Callback<void()> done);
   // Closes every log. `done` hears whether all that lie in directories that work were closed well.
@@ -166,6 +168,7 @@ class Partitions {
   // While a handover is under way: the last record of each leader that was elected since, in order.
   std::map<PartitionId, std::vector<metadata::Partition>> delayed_;
   bool published_ = false;
+  bool awaits_all_followers_ = false;
   // The partition whose log was looked after last.
   std::optional<PartitionId> looked_after_;
   host::Strand::TimerId upkeep_timer_ = 0;
