@@ -79,7 +79,7 @@ void Coordinators::LeadershipChanged(const PartitionId& id) {
 
 void Coordinators::Closing(const PartitionId& id) {
   gate_.Review(id);
-  deliveries_.erase(id);
+  if (auto delivery = deliveries_.extract(id)) delivery.mapped().Stop();
   if (auto groups = groups_.extract(id)) groups.mapped().Stop();
   if (auto transactions = transactions_.extract(id)) transactions.mapped().Stop();
 }
@@ -198,9 +198,24 @@ void Coordinators::Submit(const PartitionId& home, std::string key, txn::Command
                           Told<txn::Outcome> told) {
   auto submit = [home, key = std::move(key), command = std::move(command)](Coordinators& there,
                                                                            auto back) {
-    there.SubmitHere(there.transactions_, home, key, command, std::move(back));
+    Told<txn::Outcome> respond = std::move(back);
+    if (std::holds_alternative<txn::End>(command)) {
+      respond = there.HeldDuringPause(home, key, std::move(respond));
+    }
+    there.SubmitHere(there.transactions_, home, key, command, std::move(respond));
   };
   AtKeeper(home, std::move(told), std::move(submit));
+}
+
+Told<txn::Outcome> Coordinators::HeldDuringPause(const PartitionId& home, std::string id,
+                                                 Told<txn::Outcome> told) {
+  return lifetime_.Bind([this, home, id = std::move(id), told = std::move(told)](
+                            Answer<txn::Outcome> answer, machine::Position position) mutable {
+    MarkerDelivery* delivery = Find(deliveries_, home);
+    if (delivery == nullptr) return told(std::move(answer), position);
+    delivery->AfterPause(id, [told = std::move(told), answer = std::move(answer),
+                              position]() mutable { told(std::move(answer), position); });
+  });
 }
 
 void Coordinators::CommitWithin(broker::TransactionalWrite transaction, std::string group,

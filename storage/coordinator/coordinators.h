@@ -77,6 +77,8 @@ class Coordinators final : public Desk {
   template <class Core>
   void SubmitHere(ByHome<Core>& all, const PartitionId& home, const std::string& key,
                   const typename Core::Command& command, Told<typename Core::Outcome> told);
+  Told<txn::Outcome> HeldDuringPause(const PartitionId& home, std::string id,
+                                     Told<txn::Outcome> told);
   void WriteMarkerHere(partition::Partition& partition, const records::Marker& marker,
                        Callback<void(Answer<void>)> done);
   Answer<group::State> CommittedGroups(const PartitionId& id) const;

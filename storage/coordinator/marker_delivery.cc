@@ -61,11 +61,22 @@ bool MarkerDelivery::Resume(uint64_t id) {
   const bool has_lasted = IsPaused() && Leads() && !pause_->drained;
   CommitPause ended = *std::exchange(pause_, std::nullopt);
   for (const std::string& each : ended.withheld) Begin(each);
+  for (Task0& respond : ended.responses) respond();
   if (ended.drained) {
     ended.drained(Refuse(ErrorCode::kRequestTimedOut,
                          "a partition does not take the marker of a committed transaction"));
   }
   return has_lasted;
+}
+
+void MarkerDelivery::AfterPause(const std::string& id, Task0 respond) {
+  const txn::Transaction* its = IsPaused() ? coordinator_.committed().Find(id) : nullptr;
+  if (its == nullptr || !its->is_ending() || !its->commits()) return respond();
+  pause_->responses.push_back(std::move(respond));
+}
+
+void MarkerDelivery::Stop() {
+  if (pause_) Resume(pause_->id);
 }
 
 // A pause of an earlier epoch must not withhold the markers that a predecessor had begun to send.

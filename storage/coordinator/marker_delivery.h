@@ -37,6 +37,11 @@ class MarkerDelivery {
   void Pause(PauseRequest request, PauseCallback done);
   // Returns whether that pause has lasted until now.
   bool Resume(uint64_t id);
+  // Calls `respond` once no pause withholds the markers of that transactional id. A restore aborts
+  // such a transaction, so its producer must not act on the commit before then.
+  void AfterPause(const std::string& id, Task0 respond);
+  // Ends any pause. It is destroyed next.
+  void Stop();
 
  private:
   struct Delivery {
@@ -58,6 +63,7 @@ class MarkerDelivery {
     std::set<std::string> awaited;
     std::set<std::string> withheld;
     std::set<PartitionId> unmarked;
+    std::vector<Task0> responses;
   };
 
   bool IsPaused() const;

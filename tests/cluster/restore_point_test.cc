@@ -27,6 +27,18 @@ host::Task<void> CopyForEver(Transactor& producer, KafkaTopic input,
   }
 }
 
+// Writes each value to `second` only after its commit to `first` was acknowledged.
+host::Task<void> WriteInTurn(Transactor& producer, KafkaTopic first, client::Producer& plain,
+                             std::string second) {
+  for (int number = 0;; ++number) {
+    const std::string value = producer.id() + " " + std::to_string(number);
+    std::vector<kafka::coordinated::Keyed> batch = {{value, value}};
+    EXPECT_TRUE(co_await producer.Produce(first, kOnly, std::move(batch)));
+    EXPECT_TRUE(co_await producer.Commit());
+    plain.Send(second, {.value = Bytes::FromString(value)});
+  }
+}
+
 class RestorePoint : public Restore {
  protected:
   void SetUp() override {
@@ -49,6 +61,15 @@ class RestorePoint : public Restore {
     EXPECT_TRUE(clients_->Run(a.Commit()));
     old_->PassLossWindow();
     return b;
+  }
+
+  // The leaders then see a restore point at different times.
+  void DelayUnevenly() {
+    for (const std::string& from : old_->cluster.node_names()) {
+      for (const std::string& to : old_->cluster.node_names()) {
+        old_->cluster.world().network().SetDelay(from, to, Duration(), milliseconds(20));
+      }
+    }
   }
 
   // Those at the front of the topic's last object.
@@ -147,12 +168,7 @@ TEST_F(RestorePoint, KeepsAnOpenTransactionAbortedWhenTieringIsTurnedOff) {
 
 TEST_F(RestorePoint, LeavesAnExactlyOnceApplicationExact) {
   old_->Produce("orders", Numbers(10, 2000));
-  // Uneven delays let the leaders see a restore point at different times.
-  for (const std::string& from : old_->cluster.node_names()) {
-    for (const std::string& to : old_->cluster.node_names()) {
-      old_->cluster.world().network().SetDelay(from, to, Duration(), std::chrono::milliseconds(20));
-    }
-  }
+  DelayUnevenly();
   const Values names = {"a", "b", "c", "d", "e", "f"};
   for (const std::string& name : names) {
     host::Spawn(CopyForEver(clients_->Start(name), clients_->TopicNamed("orders"),
@@ -172,6 +188,28 @@ TEST_F(RestorePoint, LeavesAnExactlyOnceApplicationExact) {
           std::ranges::count_if(debits, [&](auto& each) { return each.starts_with(name); });
       EXPECT_EQ(site.PositionOf(name), "classic " + std::to_string(copies));
     }
+  }
+}
+
+TEST_F(RestorePoint, HasNothingThatFollowedACommitWhichItAborts) {
+  DelayUnevenly();
+  old_->Configure({{"retention.ms", "-1"}});
+  client::Producer plain(old_->cluster.client_process().host(), old_->cluster.routing(), {},
+                         [](const auto& /*settled*/) {});
+  for (const std::string name : {"a", "b", "c", "d", "e", "f"}) {
+    host::Spawn(
+        WriteInTurn(clients_->Start(name), clients_->TopicNamed("debits"), plain, "credits"));
+  }
+  old_->PassLossWindow();
+  for (uint64_t seed = 2; seed < 8 && !HasFailure(); ++seed) {
+    old_->cluster.world().RunFor(kLossWindow / 2);
+    Site site(seed, CopyOfBucket(), 1);
+    site.Restore();
+    const Values debits = Clients(site).ReadCommitted("debits");
+    Values credits = site.Read("credits");
+    ASSERT_FALSE(credits.empty());
+    std::erase_if(credits, [&](const auto& each) { return std::ranges::count(debits, each) > 0; });
+    EXPECT_THAT(credits, IsEmpty());
   }
 }
 

@@ -122,7 +122,7 @@ host::Task<Result<void>> RestorePoint::Take() {
   // A marker that cannot be delivered fails this call, before it could delay any other commit.
   Result<void> step =
       Outcome(co_await CallLeaders(node::v1::RestorePoints::kPauseCommits, transaction_logs_));
-  // An application may delete its input as soon as a commit is acknowledged, also a withheld one.
+  // An application may delete its input as soon as a commit is acknowledged.
   if (step && metadata::HasRecoveryLevel(backup_.image)) {
     step = Outcome(co_await CallLeaders(node::v1::RestorePoints::kHoldLogStarts, tiered_));
   }
