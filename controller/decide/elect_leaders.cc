@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Elections that somebody asked for: of preferred replicas, or of whoever is there.
+#include <algorithm>
+
 #include "common/base/concat.h"
 #include "common/era/era.h"
+#include "common/metadata/placement.h"
 #include "controller/decide/decisions.h"
 #include "controller/decide/draft.h"
 #include "controller/decide/move.h"
@@ -44,6 +47,20 @@ std::string WhoHadAll(const Partition& partition) {
   return "; the nodes " + ListOf(nodes) + " have all of it, and will cut it off when they return";
 }
 
+// A tiered partition can go on from the bucket, also if the disks of all its replicas were
+// replaced.
+Partition OnReplacedDisks(const metadata::Image& image, const PartitionId& id,
+                          Partition partition) {
+  for (metadata::Replica& replica : partition.replicas) {
+    const metadata::Node* node = image.nodes.Find(replica.node);
+    if (node == nullptr || std::ranges::count(node->directories, replica.directory) > 0) continue;
+    replica.directory = metadata::DirectoryFor(*node, id).value_or(replica.directory);
+  }
+  partition.isr.clear();
+  partition.eligible_leaders.clear();
+  return partition;
+}
+
 Election ElectUncleanly(Draft& draft, const PartitionName& name, const PartitionId& id,
                         const Partition& known) {
   if (known.leader != kNoNode) {
@@ -53,6 +70,10 @@ Election ElectUncleanly(Draft& draft, const PartitionName& name, const Partition
   ElectionRules rules = draft.RulesFor(id, known);
   rules.may_be_unclean = true;
   Partition elected = Elect(known, rules);
+  const metadata::RemoteLog* remote = draft.image().remote_logs.Find(id);
+  if (elected.leader == kNoNode && remote != nullptr && remote->is_active) {
+    elected = Elect(OnReplacedDisks(draft.image(), id, known), rules);
+  }
   if (elected.leader == kNoNode) {
     return Left(name, known, ErrorCode::kEligibleLeadersNotAvailable,
                 "none of the nodes " + ListOf(known.replicas) +

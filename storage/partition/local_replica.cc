@@ -31,6 +31,17 @@ Offset LocalReplica::log_start() const {
   return may_lag ? std::max(remote->start, log->start()) : remote->start;
 }
 
+const LaterUploads* LocalReplica::later_uploads() const {
+  const bool is_current = found_uploads && searched_in == wanted.assignment.leader_epoch &&
+                          remote_log() != nullptr && remote_log()->end < found_uploads->end;
+  return is_current ? found_uploads.get() : nullptr;
+}
+
+replica::RemoteEnd LocalReplica::remote_end() const {
+  if (const LaterUploads* later = later_uploads()) return {later->end, later->last_epoch};
+  return {remote_log()->end, remote_log()->last_epoch};
+}
+
 bool LocalReplica::HoldsDamaged() const {
   const metadata::RemoteLog* remote = remote_log();
   if (remote == nullptr || !log) return false;

@@ -118,6 +118,14 @@ struct LocalReplica {
   // Opened by the first read of the remote log.
   mutable std::unique_ptr<RemoteReader> opened_reader = {};
 
+  // The epoch for which the bucket was searched after a quorum recovery, and what the log lacked.
+  LeaderEpoch searched_in = kNoLeaderEpoch;
+  std::unique_ptr<const LaterUploads> found_uploads = {};
+
+  // Null unless the bucket is known to have records beyond the remote log.
+  const LaterUploads* later_uploads() const;
+  // Where the bucket's records end. The remote log is active.
+  replica::RemoteEnd remote_end() const;
   // Null unless it is active.
   const metadata::RemoteLog* remote_log() const {
     return wanted.remote_log && wanted.remote_log->is_active ? wanted.remote_log.get() : nullptr;

@@ -23,7 +23,7 @@ LostMarkers::LostMarkers(LocalReplica& replica, std::function<void()> changed)
 
 // A log that was restarted at the remote end knows such a transaction only by its producer.
 bool LostMarkers::IsOpenInBucket(ProducerId id) const {
-  const Offset end = replica_.remote_log()->end;
+  const Offset end = replica_.remote_end().end;
   if (const auto* open = replica_.log->transactions().OpenOf(id)) return open->first < end;
   const auto& producers = replica_.log->producers().by_id();
   const auto producer = producers.find(id);
@@ -35,7 +35,8 @@ bool LostMarkers::MayLackAny() const {
   const metadata::RemoteLog* remote = replica_.remote_log();
   // A mirror copies the markers from its source.
   if (replica_.leading || replica_.wanted.assignment.leader != replica_.self ||
-      replica_.wanted.is_mirrored || remote == nullptr || remote->is_empty() ||
+      replica_.wanted.is_mirrored || remote == nullptr ||
+      (remote->is_empty() && replica_.later_uploads() == nullptr) ||
       replica_.home.tier == nullptr) {
     return false;
   }
@@ -46,6 +47,10 @@ bool LostMarkers::MayLackAny() const {
 std::optional<std::vector<records::Marker>> LostMarkers::Take() {
   if (!MayLackAny()) return std::vector<records::Marker>();
   const metadata::RemoteLog& remote = *replica_.remote_log();
+  if (const LaterUploads* later = replica_.later_uploads()) {
+    loaded_ = later->markers;
+    loaded_end_ = remote.end;
+  }
   if (loaded_ && loaded_end_ == remote.end) {
     std::erase_if(*loaded_, [this](const auto& each) { return !IsOpenInBucket(each.producer.id); });
     return std::exchange(loaded_, std::nullopt);

@@ -95,7 +95,7 @@ void Partition::AppendLost(const records::Marker& marker) {
 
 replica::Assignment Partition::WantedAssignment() const {
   replica::Assignment assignment = state().assignment;
-  if (remote_log()) assignment.remote = {remote_log()->end, remote_log()->last_epoch};
+  if (remote_log()) assignment.remote = replica_.remote_end();
   if (replica_.is_draining()) assignment.remote->download_start = remote_log()->start;
   return assignment;
 }

@@ -5,9 +5,11 @@
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "common/era/era.h"
 #include "storage/replica/remote_end.h"
 
 namespace weir::partition {
@@ -31,12 +33,60 @@ bool RemoteRestart::IsNeeded() const {
   const metadata::RemoteLog* remote = replica_.remote_log();
   if (remote == nullptr || replica_.wanted.assignment.leader != replica_.self) return false;
   if (PLANTED_BUG("tier: a leader behind the bucket does not restart")) return false;
+  return LacksRemoteEnd() || MustSearch();
+}
+
+bool RemoteRestart::LacksRemoteEnd() const {
   const log::Log& log = *replica_.log;
-  return replica::LacksRemoteEnd({remote->end, remote->last_epoch}, log.end(), log.epochs());
+  return replica::LacksRemoteEnd(replica_.remote_end(), log.end(), log.epochs());
+}
+
+// A later leader has followed the first, unless it has lost its log. It need not wait for the
+// bucket.
+bool RemoteRestart::MustSearch() const {
+  const PartitionState& state = replica_.wanted;
+  const LeaderEpoch epoch = state.assignment.leader_epoch;
+  if (!state.is_remote_log_recovered || state.is_mirrored || replica_.leading ||
+      replica_.searched_in == epoch || replica_.home.tier == nullptr) {
+    return false;
+  }
+  const bool is_first_leader = epoch == LeaderEpoch(era::FirstEpoch(era::Of(epoch)) + 1);
+  return is_first_leader || LacksRemoteEnd() || replica_.log->end() == Offset(0);
+}
+
+void RemoteRestart::Searched(LeaderEpoch epoch, Result<LaterUploads> found) {
+  if (!found) return AwaitBucket(found.error());
+  is_waiting_ = false;
+  if (replica_.stands() && replica_.wanted.assignment.leader_epoch == epoch) {
+    // A log with a later epoch is that of an unclean election, which has given those records up.
+    const log::Log& log = *replica_.log;
+    const bool is_behind = log.end() < found->end &&
+                           log.epochs().latest().value_or(kNoLeaderEpoch) <= found->last_epoch;
+    replica_.searched_in = epoch;
+    replica_.found_uploads =
+        is_behind ? std::make_unique<LaterUploads>(*std::move(found)) : nullptr;
+  }
+  changed_();
+}
+
+void RemoteRestart::AwaitBucket(const Error& error) {
+  LOG_EVERY_T(WARNING, 10) << replica_.id << " waits for the bucket before it leads: " << error;
+  retry_timer_.Set(replica_.Now() + kLoadRetryDelay);
 }
 
 bool RemoteRestart::Prepare() {
   const metadata::RemoteLog& remote = *replica_.remote_log();
+  if (MustSearch()) {
+    if (std::exchange(is_waiting_, true)) return false;
+    auto done = [this, epoch = replica_.wanted.assignment.leader_epoch](
+                    Result<LaterUploads> found) { Searched(epoch, std::move(found)); };
+    replica_.home.tier->FindLaterUploads(replica_.id, remote, lifetime_.Bind(done));
+    return false;
+  }
+  if (const LaterUploads* later = replica_.later_uploads()) {
+    producers_ = later->producers;
+    return true;
+  }
   const bool is_loading = is_waiting_ || producers_;
   if (!is_loading && replica_.HoldsDamaged() && Extend()) return false;
   if (remote.is_empty()) {
@@ -76,9 +126,7 @@ bool RemoteRestart::Extend() {
   if (!is_front || log.written() < log.end() || !reader->Prepare(log.end())) return true;
   const auto read = reader->Read(log.end(), replica_.remote_log()->end, kExtendBytes);
   if (!read && !read.error().is_missing_or_corrupt()) {
-    LOG_EVERY_T(WARNING, 10) << replica_.id
-                             << " waits for the bucket before it leads: " << read.error();
-    retry_timer_.Set(replica_.Now() + kLoadRetryDelay);
+    AwaitBucket(read.error());
     return true;
   }
   if (read && !read->batches.records.empty() &&
@@ -94,8 +142,7 @@ void RemoteRestart::Loaded(Offset end, Result<log::Producers> producers) {
   if (!producers) {
     const Error& error = producers.error();
     if (!error.is_missing_or_corrupt() || ++damaged_loads_ < kDamagedLoadsMax) {
-      LOG_EVERY_T(WARNING, 10) << replica_.id << " waits for the bucket before it leads: " << error;
-      return retry_timer_.Set(replica_.Now() + kLoadRetryDelay);
+      return AwaitBucket(error);
     }
     LOG(ERROR) << replica_.id << " leads without the producer state at offset " << end
                << ", and may store a retried batch twice: " << error;

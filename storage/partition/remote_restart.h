@@ -17,7 +17,7 @@ class RemoteRestart {
   // `changed` is called when Prepare is worth calling again, never within a call.
   RemoteRestart(LocalReplica& replica, std::function<void()> changed);
 
-  // The replica is to lead, and its log, which is open, lacks the remote end.
+  // The replica is to lead, and its log, which is open, lacks the remote end or may lack it.
   bool IsNeeded() const;
   // Whether the log can restart now. Otherwise a load is under way or due.
   bool Prepare();
@@ -25,6 +25,11 @@ class RemoteRestart {
   log::Producers TakeProducers();
 
  private:
+  bool LacksRemoteEnd() const;
+  // After a quorum recovery, the bucket can have records beyond the remote log and the local one.
+  bool MustSearch() const;
+  void Searched(LeaderEpoch epoch, Result<LaterUploads> found);
+  void AwaitBucket(const Error& error);
   // False if the log cannot be extended, and must restart.
   bool Extend();
   // Nothing while the bucket has not said so.

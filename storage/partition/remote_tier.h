@@ -26,6 +26,15 @@ struct RemoteBatches {
   std::vector<log::AbortedTransaction> aborted = {};
 };
 
+// The state of a partition at the end of the objects that its recovered metadata does not know.
+struct LaterUploads {
+  Offset end;
+  LeaderEpoch last_epoch = kNoLeaderEpoch;
+  log::Producers producers = {};
+  // As from RemoteTier::LoadMarkers.
+  std::vector<records::Marker> markers = {};
+};
+
 // Reads one partition's remote log. Destroying it drops the callbacks that are pending.
 class RemoteReader {
  public:
@@ -71,6 +80,10 @@ class RemoteTier {
   // lacks them. The remote log is not empty.
   virtual void LoadMarkers(const PartitionId& partition, const metadata::RemoteLog& remote,
                            Callback<void(Result<std::vector<records::Marker>>)> done) = 0;
+
+  // For a remote log from before a quorum recovery. The end is 0 if nothing lies beyond it.
+  virtual void FindLaterUploads(const PartitionId& partition, const metadata::RemoteLog& remote,
+                                Callback<void(Result<LaterUploads>)> done) = 0;
 
   // For the leader of `epoch`: commits a log start offset of `start` or later. The partition's
   // state may show it before or after `done`. After a refusal it may still take effect.

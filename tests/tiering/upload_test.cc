@@ -446,12 +446,13 @@ class GapTest : public UploadTest {
     ASSERT_TRUE(Await([&] { return LeaderOf("events").log()->start() > end - 10; }));
   }
   // The metadata goes back to before `lost`.
-  void RecoverAfter(const std::function<void()>& lost) {
+  void RecoverAfter(const std::function<void()>& lost, NodeId wiped = kNoNode) {
     const std::string controller = cluster_.controller_names().front();
     const quorum::MemoryQuorumDisk older = cluster_.quorum_disk(controller);
     lost();
     for (const std::string& node : cluster_.node_names()) cluster_.PowerLoss(node);
     cluster_.PowerLoss(controller);
+    if (wiped != kNoNode) cluster_.world().process(cluster_.NodeName(wiped.value())).disk().Wipe();
     cluster_.quorum_disk(controller) = older;
     ASSERT_EQ(cluster::RecoverQuorumOn(cluster_, controller), "");
     for (const std::string& node : cluster_.node_names()) cluster_.Restart(node);
@@ -488,6 +489,25 @@ TEST_F(GapTest, IsClosedAfterARecoveryOfMetadataWithoutUploads) {
   CreateTopic("events", {{"local.retention.bytes", "1"}}, 1);
   AwaitActive("events");
   RecoverAfter([&] { Offload(); });
+  EXPECT_EQ(Consume("events"), values_);
+}
+
+TEST_F(GapTest, IsClosedAlthoughTheOnlyReplicaIsLostToo) {
+  CreateTopic("events", {}, 1);
+  values_ = ProduceAndUpload("events", 10);
+  Offset uploaded;
+  const auto upload = [&] {
+    std::ranges::copy(ProduceAndUpload("events", 30), std::back_inserter(values_));
+    RunFor(std::chrono::seconds(2));
+    uploaded = RemoteLogOf("events").end;
+  };
+  RecoverAfter(upload, RecordOf("events").leader);
+  admin::v1::ElectLeadersRequest election;
+  election.add_names("topics/events/partitions/0");
+  election.set_election(admin::v1::ElectLeadersRequest::ELECTION_UNCLEAN);
+  Change("Partitions/ElectLeaders", election);
+  values_.resize(uploaded.value());
+  values_.push_back(Produce("events", 1).front());
   EXPECT_EQ(Consume("events"), values_);
 }
 

@@ -150,6 +150,10 @@ class TieredPartitionTest : public testing::Test, private RemoteTier {
                    Callback<void(Result<std::vector<records::Marker>>)> /*done*/) override {
     LOG(FATAL) << "no test has transactions";
   }
+  void FindLaterUploads(const PartitionId& /*partition*/, const metadata::RemoteLog& /*remote*/,
+                        Callback<void(Result<partition::LaterUploads>)> /*done*/) override {
+    LOG(FATAL) << "no test has a quorum recovery";
+  }
   void CommitStart(const PartitionId& /*partition*/, LeaderEpoch /*epoch*/, Offset start,
                    Callback<void(Answer<void>)> done) override {
     auto commit = [this, start, done = std::move(done)]() mutable {

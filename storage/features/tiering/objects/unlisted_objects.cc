@@ -56,4 +56,18 @@ host::Task<Result<std::optional<UnlistedObject>>> ReadUnlisted(host::Host host, 
   co_return co_await host::Computed(host.work, [&] { return DecodeUnlisted(key, *bytes, now); });
 }
 
+host::Task<Result<std::optional<UnlistedObject>>> ReadLastUnlisted(host::Host host,
+                                                                   PartitionKeys keys, Root root) {
+  auto listed = co_await ListDataObjects(host, keys, root, std::nullopt);
+  if (!listed) co_return std::unexpected(listed.error());
+  std::erase_if(*listed, [&](const UnlistedKey& key) { return key.id.serial < root.floor; });
+  std::ranges::sort(*listed, std::greater(),
+                    [](const UnlistedKey& key) { return std::pair(key.base, key.id); });
+  for (const UnlistedKey& key : *listed) {
+    auto object = co_await ReadUnlisted(host, keys, key);
+    if (!object || *object) co_return object;
+  }
+  co_return std::nullopt;
+}
+
 }  // namespace weir::tier

@@ -33,4 +33,8 @@ host::Task<Result<std::vector<UnlistedKey>>> ListDataObjects(host::Host host, Pa
 host::Task<Result<std::optional<UnlistedObject>>> ReadUnlisted(host::Host host, PartitionKeys keys,
                                                                UnlistedKey key);
 
+// Of the intact objects that are later than `root`, the one with the highest base offset.
+host::Task<Result<std::optional<UnlistedObject>>> ReadLastUnlisted(host::Host host,
+                                                                   PartitionKeys keys, Root root);
+
 }  // namespace weir::tier

@@ -1,13 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/tiering/read/bucket_access.h"
 
+#include <chrono>
 #include <utility>
 
 #include "storage/features/tiering/objects/object_sections.h"
+#include "storage/features/tiering/objects/unlisted_objects.h"
 #include "storage/features/tiering/read/partition_reader.h"
 #include "storage/partition/words.h"
 
 namespace weir::tier {
+namespace {
+
+constexpr int kSearchesMax = 2;
+constexpr Duration kSearchRetryDelay = std::chrono::milliseconds(50);
+
+// A task need not suspend, and `done` must not come within the call.
+template <class Loaded>
+void RunLoad(host::Strand& strand, host::Task<Loaded> load, Callback<void(Loaded)> done) {
+  host::Spawn<Loaded>(std::move(load), [&strand, done = std::move(done)](Loaded loaded) mutable {
+    partition::AnswerLater<Loaded>(strand, std::move(done), std::move(loaded));
+  });
+}
+
+}  // namespace
 
 BucketAccess::BucketAccess(host::Host host, int64_t cache_bytes, std::function<ClusterId()> origin,
                            RemoteLogWriter& writer, Status& status)
@@ -26,21 +42,35 @@ std::unique_ptr<partition::RemoteReader> BucketAccess::OpenReader(
 
 void BucketAccess::LoadProducers(const PartitionId& partition, const metadata::RemoteLog& remote,
                                  Callback<void(Result<log::Producers>)> done) {
-  using Loaded = Result<log::Producers>;
-  // The task does not suspend if the remote log is empty.
-  host::Spawn<Loaded>(tier::LoadProducers(scope_.store(), {origin_(), partition}, remote),
-                      [&strand = host_.strand, done = std::move(done)](Loaded loaded) mutable {
-                        partition::AnswerLater<Loaded>(strand, std::move(done), std::move(loaded));
-                      });
+  RunLoad(host_.strand, tier::LoadProducers(scope_.store(), {origin_(), partition}, remote),
+          std::move(done));
 }
 
 void BucketAccess::LoadMarkers(const PartitionId& partition, const metadata::RemoteLog& remote,
                                Callback<void(Result<std::vector<records::Marker>>)> done) {
-  using Loaded = Result<std::vector<records::Marker>>;
-  host::Spawn<Loaded>(LoadMarkersBeyond(scope_.store(), {origin_(), partition}, remote),
-                      [&strand = host_.strand, done = std::move(done)](Loaded loaded) mutable {
-                        partition::AnswerLater<Loaded>(strand, std::move(done), std::move(loaded));
-                      });
+  RunLoad(host_.strand, LoadMarkersBeyond(scope_.store(), {origin_(), partition}, remote),
+          std::move(done));
+}
+
+void BucketAccess::FindLaterUploads(const PartitionId& partition, const metadata::RemoteLog& remote,
+                                    Callback<void(Result<partition::LaterUploads>)> done) {
+  RunLoad(host_.strand, LoadLaterUploads({origin_(), partition}, remote), std::move(done));
+}
+
+host::Task<Result<partition::LaterUploads>> BucketAccess::LoadLaterUploads(
+    PartitionKeys keys, metadata::RemoteLog remote) {
+  // All partitions ask at once, and each search holds a whole object in memory.
+  while (searches_ == kSearchesMax) co_await scope_.Sleep(kSearchRetryDelay);
+  ++searches_;
+  const Root root = DecodeRoot(remote.root).value_or(Root());
+  const auto last = co_await ReadLastUnlisted(scope_.host(), keys, root);
+  --searches_;
+  if (!last) co_return std::unexpected(last.error());
+  if (!*last || (*last)->entry.end <= remote.end) co_return partition::LaterUploads();
+  const DataObject& object = (*last)->content;
+  co_return partition::LaterUploads{
+      object.index.end, object.index.epochs.latest().value_or(kNoLeaderEpoch), object.producers,
+      MarkersBeyond(object.index, object.producers)};
 }
 
 // The writer runs on the same strand, so it acts for the epoch in which the partition leads now.

@@ -29,15 +29,21 @@ class BucketAccess final : public partition::RemoteTier {
                      Callback<void(Result<log::Producers>)> done) override;
   void LoadMarkers(const PartitionId& partition, const metadata::RemoteLog& remote,
                    Callback<void(Result<std::vector<records::Marker>>)> done) override;
+  void FindLaterUploads(const PartitionId& partition, const metadata::RemoteLog& remote,
+                        Callback<void(Result<partition::LaterUploads>)> done) override;
   void CommitStart(const PartitionId& partition, LeaderEpoch epoch, Offset start,
                    Callback<void(Answer<void>)> done) override;
 
  private:
+  host::Task<Result<partition::LaterUploads>> LoadLaterUploads(PartitionKeys keys,
+                                                               metadata::RemoteLog remote);
+
   const host::Host host_;
   const std::function<ClusterId()> origin_;
   RemoteLogWriter& writer_;
   CachedObjects objects_;
   ReadAheadBudget read_ahead_;
+  int searches_ = 0;
   TaskScope scope_;
 };
 
