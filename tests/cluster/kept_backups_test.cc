@@ -159,6 +159,22 @@ TEST_F(KeptBackups, OfTheOldClusterLendNoRecordsToADiscard) {
   EXPECT_EQ(site.Read("orders"), left);
 }
 
+TEST_F(KeptBackups, LeaveNoObjectsOfALaterQuorumRecovery) {
+  // A recovered quorum has leader epochs far beyond those that a restore skips.
+  const std::string key = bucket_->KeysContaining("/data/").front();
+  const std::string later =
+      key.substr(0, key.rfind('/')) + "/00000000000000000010-10000001-0-" + std::string(16, '1');
+  LoseOldCluster();
+  bucket_->objects()[later] = bucket_->objects().at(key);
+  Site site(2, bucket_);
+  site.Restore();
+  site.Configure({{"weir.remote.backup.retention.ms", "0"}});
+  site.Produce("orders", Numbers(10, 20));
+  site.cluster.world().RunFor(seconds(30));
+  EXPECT_FALSE(bucket_->objects().contains(later));
+  EXPECT_EQ(site.Read("orders"), Numbers(0, 20));
+}
+
 TEST_F(KeptBackups, CannotBeMixedInAnInterruptedRestore) {
   old_->PassLossWindow();
   const auto backups = BackupsOf(*old_);

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "common/metadata/tiering.h"
+
 namespace weir::tier {
 namespace {
 
@@ -68,9 +70,12 @@ metadata::RemoteLog ChangedLog(const metadata::RemoteLog& current, const Root& r
 metadata::RemoteLog ActivatedLog(const metadata::RemoteLog& current, const Root& root,
                                  const RemoteLogChange& change, WallTime now) {
   CHECK(!current.is_active);
-  return ChangedLog({.generation = current.generation, .is_active = true},
-                    {.floor = root.floor, .activated_at = now, .discard_count = root.discard_count},
-                    change);
+  Root first{.floor = root.floor, .activated_at = now, .discard_count = root.discard_count};
+  // The bucket can have objects of a history that a restore has abandoned.
+  if (change.floor > root.floor && change.floor.epoch.value() >= metadata::kRestoreEpochGap) {
+    first.abandoned = {{.after = {}, .end = Offset(0), .until = change.floor.epoch}};
+  }
+  return ChangedLog({.generation = current.generation, .is_active = true}, first, change);
 }
 
 metadata::RemoteLog DeactivatedLog(const metadata::RemoteLog& current, const Root& root,

@@ -21,6 +21,7 @@
 #include "storage/features/tiering/backup/schema_pages.h"
 #include "storage/features/tiering/claim/ownership.h"
 #include "storage/features/tiering/restore/backup_choice.h"
+#include "storage/features/tiering/restore/later_epochs.h"
 #include "storage/features/tiering/restore/lost_history.h"
 #include "storage/features/tiering/restore/restore_plan.h"
 #include "storage/features/tiering/restore/restore_preview.h"
@@ -204,6 +205,8 @@ host::Task<Result<Restorer::NamedBackup>> Restorer::TakeOverBucket(BucketClaim c
   auto backup = co_await LoadChosenBackup(claim, std::move(choice));
   if (!backup) co_return std::unexpected(backup.error());
   if (backup->name.restore_count < claim.restore_count) {
+    const auto skipped = co_await SkipLaterEpochs(scope_.host(), backup->content);
+    if (!skipped) co_return std::unexpected(skipped.error());
     AbandonLaterHistory(backup->content, claim.restore_count);
     const auto adopted =
         co_await AdoptTails(scope_.host(), TailFolder(claim.origin, backup->name), backup->content);

@@ -274,8 +274,9 @@ void PartitionUploader::Advance(const LocalLog& log) {
 
 // A recovery of older metadata can undo that tiering was turned on, and leave its objects behind.
 void PartitionUploader::Activate(const LocalLog& log) {
+  const era::Era era = std::min(era::Of(epoch_), era::Of(services_.env.image().index));
   const bool may_have_objects = policy_->is_enabled && !services_.ban && log.start > Offset(0) &&
-                                era::Of(editor_.root().floor.epoch) < era::Of(epoch_);
+                                era::Of(editor_.root().floor.epoch) < era;
   if (!may_have_objects) return StartCommit(log, log.start);
   if (bucket_start_) return StartCommit(log, std::min(log.start, *bucket_start_));
   if (WaitsFor(pipeline_.backoff()) || std::exchange(is_listing_, true)) return;
