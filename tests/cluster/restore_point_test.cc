@@ -279,7 +279,13 @@ TEST_F(RestorePoint, SaysWhichTopicLacksItsTail) {
   OverlapTransactions();
   const auto bucket = CopyOfBucket();
   for (const std::string& key : bucket->KeysContaining("/tails/")) bucket->Corrupt(key, 20);
-  EXPECT_THAT(Site(2, bucket).Restore().warnings(), ElementsAre(HasSubstr("Topic debits")));
+  Site site(2, bucket);
+  for (const bool validate_only : {true, false}) {
+    const RestoreClusterResponse response = site.Restore(validate_only);
+    EXPECT_THAT(response.warnings(), testing::Contains(HasSubstr("Topic debits")));
+    EXPECT_EQ(response.topics(1).partitions(0).missing_count(), 3);
+    EXPECT_EQ(response.rewinds_size(), 1);
+  }
 }
 
 }  // namespace

@@ -77,8 +77,16 @@ host::Task<Answer<Restorer::Response>> Restorer::Run(Request request) {
     // Also before a real restore: the old cluster is fenced only for a backup that can be used.
     auto backup = co_await LoadChosenBackup(*claim, request.backup());
     if (!backup) co_return NotAttempted(backup.error().message);
-    const Answer<Response> preview = Prepare(request, *backup);
+    const auto dropped = co_await DropDamagedTails(
+        scope_.host(), TailFolder(claim->origin, backup->name), backup->content);
+    if (!dropped) co_return NotAttempted(dropped.error().message);
+    Answer<Response> preview = Prepare(request, *backup);
     if (!preview) co_return preview;
+    if (*dropped) {
+      preview->add_warnings(
+          "An object of this backup is missing or corrupt, so offsets are left out. An earlier "
+          "backup may be complete: choose one of weir bucket backups with --backup.");
+    }
     const auto rehearsed = co_await RestoreSchemas(scope_, *with_.schema_archive, backup->content,
                                                    claim->restore_count, /*is_dry_run=*/true);
     if (!rehearsed) co_return std::unexpected(rehearsed.error());

@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <deque>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -56,6 +57,7 @@ class Adoption {
         names_(NamesFor(backup, id)) {}
 
   host::Task<Result<metadata::RemoteLog>> Run(std::string folder);
+  host::Task<Result<void>> VerifyTail(std::string folder);
 
  private:
   host::Task<Result<Bytes>> ReadLast(std::string key, ManifestEntry entry);
@@ -137,6 +139,23 @@ host::Task<Result<metadata::RemoteLog>> Adoption::Run(std::string folder) {
                         .manifest = *std::move(manifest)});
 }
 
+host::Task<Result<void>> Adoption::VerifyTail(std::string folder) {
+  const LogCut cut = backup_.CutOf(id_);
+  for (const ManifestEntry& entry : cut.tail) {
+    const auto content = co_await ReadLast(TailKey(folder, id_, entry.base), entry);
+    if (!content) co_return std::unexpected(content.error());
+  }
+  co_return Result<void>();
+}
+
+void LeaveTailOut(Backup& backup, const PartitionId& id) {
+  LogCut& cut = backup.cuts.at(id);
+  cut.missing_count = cut.tail.back().end - cut.tail.front().base;
+  cut.misses_transactions = true;
+  cut.tail.clear();
+  backup.fully_uploaded.erase(id);
+}
+
 host::Task<Result<void>> AdoptEach(host::Host host, std::string folder, Backup& backup,
                                    std::vector<PartitionId> partitions) {
   for (const PartitionId& id : partitions) {
@@ -185,13 +204,38 @@ host::Task<Result<void>> AdoptTail(host::Host host, std::string folder, Backup& 
   if (log) backup.image.remote_logs.Set(id, *log);
   const auto cut = backup.cuts.find(id);
   if (cut == backup.cuts.end() || cut->second.tail.empty()) co_return Result<void>();
-  const std::vector<ManifestEntry> tail = std::exchange(cut->second.tail, {});
-  if (log) co_return Result<void>();
+  if (log) {
+    cut->second.tail.clear();
+    co_return Result<void>();
+  }
   LOG(ERROR) << "the restore leaves out a partition's tail: " << log.error();
-  cut->second.missing_count = tail.back().end - tail.front().base;
-  cut->second.misses_transactions = true;
-  backup.fully_uploaded.erase(id);
+  LeaveTailOut(backup, id);
   co_return co_await AdoptTail(host, std::move(folder), backup, id, copy);
+}
+
+host::Task<Result<bool>> DropDamagedTails(host::Host host, std::string folder, Backup& backup) {
+  std::vector<PartitionId> tailed;
+  for (const auto& [id, log] : backup.image.remote_logs) {
+    if (!backup.CutOf(id).tail.empty()) tailed.push_back(id);
+  }
+  bool has_dropped = false;
+  for (size_t first = 0; first < tailed.size(); first += kConcurrentAdoptions) {
+    std::deque<Adoption> adoptions;
+    std::vector<host::Task<Result<void>>> checks;
+    for (size_t i = first; i < std::min(first + kConcurrentAdoptions, tailed.size()); ++i) {
+      adoptions.emplace_back(host, backup, tailed[i], tailed[i].topic);
+      checks.push_back(adoptions.back().VerifyTail(folder));
+    }
+    const std::vector<Result<void>> results = co_await host::All(std::move(checks));
+    for (size_t i = 0; i < results.size(); ++i) {
+      if (results[i]) continue;
+      if (!results[i].error().is_missing_or_corrupt())
+        co_return std::unexpected(results[i].error());
+      LeaveTailOut(backup, tailed[first + i]);
+      has_dropped = true;
+    }
+  }
+  co_return has_dropped;
 }
 
 host::Task<Result<void>> AdoptTails(host::Host host, std::string folder, Backup& backup) {
