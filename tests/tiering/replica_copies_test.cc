@@ -93,13 +93,12 @@ class RepairTest : public ReplicaCopiesTest {
     return object;
   }
   // As a later compaction would leave it, which older metadata does not know.
-  void PutMergedObject() {
+  void PutMergedObject(Serial serial = {LeaderEpoch(0), 1000}) {
     const std::vector<ManifestEntry> objects = ObjectsOf("a");
     ObjectBuilder merged(objects[0].base);
     for (const size_t i : {0U, 1U, 2U}) ASSERT_TRUE(merged.Add(ContentOf("a", objects[i]).batches));
     const BuiltObject built = std::move(merged).Finish(objects[2].end, {}, {}, {1});
-    bucket_->objects()[KeysOf("a").DataKey(objects[0].base, {{LeaderEpoch(0), 1000}, 1})] =
-        Join(built.content);
+    bucket_->objects()[KeysOf("a").DataKey(objects[0].base, {serial, 1})] = Join(built.content);
   }
   void Scrub() {
     Call<admin::v1::StartScrubResponse>(cluster_.admin(), "Tiering/StartScrub",
@@ -253,7 +252,8 @@ TEST_F(RepairTest, DiscardsNothingBelowAReplicasStartThatTheObjectsHave) {
   const Values values = Upload(40);
   Offload(20);
   Configure("cluster", {{"weir.remote.loss.window.ms", "3600000"}});
-  PutMergedObject();
+  // The rebuild cannot tell it from those that the manifest listed.
+  PutMergedObject(RootOf("a").manifest.value().serial);
   bucket_->objects().erase(KeysOf("a").ManifestKey(RootOf("a").manifest.value()));
   Scrub();
   Discard(false);

@@ -23,13 +23,15 @@ struct Wanted {
   Offset end;
   int64_t bytes = 0;
   int64_t count = 0;
+  // It listed nothing that was written later, such as the result of a later compaction.
+  Serial written;
 };
 
 Wanted WantedOf(const metadata::RemoteLog& remote, const Root& root, const ManifestEntry& lost) {
   if (lost.id != root.manifest) {
-    return {lost.base, lost.base, lost.end, lost.bytes, lost.object_count};
+    return {lost.base, lost.base, lost.end, lost.bytes, lost.object_count, lost.id.serial};
   }
-  return {Offset(0), root.oldest.end, remote.end, remote.bytes, root.object_count};
+  return {Offset(0), root.oldest.end, remote.end, remote.bytes, root.object_count, lost.id.serial};
 }
 
 bool OverlapsChain(const Chain& chain, Offset base, Offset end) {
@@ -44,6 +46,7 @@ host::Task<Result<Chain>> FindChain(host::Host host, PartitionKeys keys, Root ro
   Chain chain;
   for (const UnlistedKey& key : *listed) {
     if (key.base < wanted.base || key.base >= wanted.end) continue;
+    if (key.id.serial > wanted.written) continue;
     if (OverlapsChain(chain, key.base, key.base + 1)) continue;
     const auto object = co_await ReadUnlisted(host, keys, key);
     if (!object) co_return std::unexpected(object.error());
