@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <iostream>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -27,6 +28,7 @@ constexpr Duration kSearchTimeout = std::chrono::minutes(10);
 struct TopicRestoreOptions {
   std::string topic;
   std::string new_topic;
+  std::optional<int64_t> retention_ms;
   BackupOptions backup;
 };
 
@@ -98,6 +100,7 @@ host::Task<int> RestoreTopic(Cluster& cluster, Common common, TopicRestoreOption
   TopicRequest request;
   request.set_topic(options.topic);
   request.set_new_topic(options.new_topic);
+  if (options.retention_ms) request.set_retention_ms(*options.retention_ms);
   *request.mutable_backup() = *choice;
   request.set_validate_only(true);
   const auto preview = co_await CallTopicRestore(cluster, request);
@@ -130,6 +133,8 @@ void AddTopicRestoreCommand(CLI::App* topic_noun, Invocation& invocation) {
       "restore", "Bring a deleted or emptied tiered topic back from a backup");
   verb->add_option("NAME", options->topic, "The topic's name in the backup")->required();
   verb->add_option("--as", options->new_topic, "The name that it gets, if not its own");
+  verb->add_option("--retention-ms", options->retention_ms,
+                   "Its retention.ms, if not the backup's; -1 for no limit");
   options->backup.AddTo(verb);
   verb->footer(
       "It copies the topic's records within the bucket, and then creates it with its settings.\n"

@@ -91,7 +91,8 @@ TEST_F(TopicRestore, ForgetsTheProducersThatAreStillRunning) {
   Transactor& producer = clients.Start("shop");
   clients.Write(producer, "orders", "open");
   old_->PassLossWindow();
-  Complete(RequestFor("orders", "copy"));
+  EXPECT_THAT(Complete(RequestFor("orders", "copy")).warnings(),
+              testing::ElementsAre(HasSubstr("come back aborted")));
   // It has the same id, epoch and sequence number as the copy's aborted batch.
   clients.Write(producer, "copy", "new");
   EXPECT_TRUE(clients.Run(producer.Commit()));
@@ -142,6 +143,38 @@ TEST_F(TopicRestore, RebuildsALostManifest) {
     bucket_->objects().erase(key);
   Complete(RequestFor("orders"));
   EXPECT_EQ(old_->Read("orders"), Numbers(0, 30));
+}
+
+TEST_F(TopicRestore, RebuildsALostManifestFromBeforeACompaction) {
+  old_->Configure({{"weir.remote.backup.retention.ms", "3600000"}});
+  ProduceObjects(2);
+  const WallTime compacted_at = old_->Now();
+  const Values manifests = bucket_->KeysContaining("/manifests/");
+  const size_t objects = bucket_->KeysContaining("/data/").size();
+  old_->Configure({{"cleanup.policy", "compact"}, {"min.cleanable.dirty.ratio", "0"}},
+                  "configs/topics/orders");
+  old_->cluster.world().RunFor(seconds(60));
+  ASSERT_GT(bucket_->KeysContaining("/data/").size(), objects);
+  for (const std::string& key : manifests) bucket_->objects().erase(key);
+  ASSERT_TRUE(Complete(RequestFor("orders", "saved", compacted_at)).done());
+  EXPECT_EQ(old_->Read("saved"), Numbers(0, 30));
+}
+
+TEST_F(TopicRestore, BringsBackWhatRetentionTookOnlyWithALongerOne) {
+  old_->Configure({{"retention.ms", "20000"}}, "configs/topics/orders");
+  old_->PassLossWindow();
+  RestoreTopicRequest request = RequestFor("orders", "saved", old_->Now());
+  old_->cluster.world().RunFor(seconds(30));
+  request.set_validate_only(true);
+  EXPECT_THAT(Call(request).value().warnings(),
+              testing::ElementsAre(HasSubstr("deletes all of its records")));
+  request.set_validate_only(false);
+  request.set_retention_ms(-2);
+  EXPECT_THAT(WhyNot(request), HasSubstr("or -1"));
+  request.set_retention_ms(-1);
+  EXPECT_THAT(Complete(request).warnings(), IsEmpty());
+  old_->cluster.world().RunFor(seconds(30));
+  EXPECT_EQ(old_->Read("saved"), Numbers(0, 10));
 }
 
 TEST_F(TopicRestore, KeepsTheRetentionThatTheTopicHadFromTheCluster) {

@@ -12,6 +12,8 @@
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/placement.h"
 #include "common/metadata/tiering.h"
+#include "common/metadata/topic_config.h"
+#include "storage/features/tiering/core/root.h"
 #include "storage/features/tiering/restore/restore_plan.h"
 #include "storage/features/tiering/restore/restored_mirrors.h"
 
@@ -121,7 +123,40 @@ void AddDefaultWarnings(const Backup& backup, const metadata::Image& cluster,
   }
 }
 
+// Empty if nothing has expired.
+std::string DescribeExpiry(const Backup& backup, const TopicId& topic, WallTime now) {
+  const metadata::TopicConfig config = metadata::TopicConfigOf(backup.image, topic);
+  if (!config.is_deleted_by_age || config.retention_ms < 0) return "";
+  const WallTime before{now.ms - config.retention_ms};
+  bool has_expired = false;
+  bool has_current = false;
+  backup.image.ForEachPartition(topic, [&](const PartitionId& id, const auto&) {
+    const metadata::RemoteLog* log = RestoredLog(backup, id);
+    if (log == nullptr || log->is_empty()) return;
+    const Root root = DecodeRoot(log->root).value_or(Root());
+    has_expired = has_expired || root.oldest.retention_time < before;
+    has_current = has_current || root.retention_time.value_or(now) >= before;
+  });
+  if (!has_expired) return "";
+  return Concat("Topic ", backup.image.topics.Find(topic)->name,
+                " has retention.ms=", config.retention_ms, ", which deletes ",
+                has_current ? "the oldest" : "all", " of its records right after the restore.");
+}
+
 }  // namespace
+
+void AddExpiryWarnings(const Backup& backup, WallTime now, RestoreClusterResponse& out) {
+  for (const auto& [name, id] : backup.image.topic_ids) {
+    const std::string expiry = DescribeExpiry(backup, id, now);
+    if (!expiry.empty()) out.add_warnings(expiry);
+  }
+}
+
+void AddExpiryWarning(const Backup& backup, const TopicId& topic, WallTime now,
+                      admin::v1::RestoreTopicResponse& out) {
+  const std::string expiry = DescribeExpiry(backup, topic, now);
+  if (!expiry.empty()) out.add_warnings(expiry + " To keep them, give a longer --retention-ms.");
+}
 
 RestoreClusterResponse PreviewRestore(const Backup& backup, const metadata::Image& cluster,
                                       bool enforces_acls) {
@@ -162,6 +197,12 @@ admin::v1::RestoreTopicResponse PreviewTopicRestore(const Backup& backup, const 
   out.set_backed_up_at_ms(backup.taken_at.ms);
   const auto node_count = static_cast<int32_t>(metadata::PlaceableOrAway(cluster).size());
   DescribeTopic(backup, topic, node_count, *out.mutable_topic());
+  for (const auto& partition : out.topic().partitions()) {
+    if (partition.aborted_transaction_count() == 0) continue;
+    out.add_warnings(Concat("Partition ", partition.partition(), " had open transactions (",
+                            partition.aborted_transaction_count(),
+                            "). They come back aborted, also if they were committed later."));
+  }
   for (const auto& [key, value] : KeptDefaults(backup, topic, cluster, false)) {
     out.add_warnings(Concat("The cluster's default for ", key, " has changed. The topic gets ", key,
                             "=", value, " as its own setting, so that it keeps its records."));

@@ -15,4 +15,9 @@ admin::v1::RestoreClusterResponse PreviewRestore(const Backup& backup,
 admin::v1::RestoreTopicResponse PreviewTopicRestore(const Backup& backup, const TopicId& topic,
                                                     const metadata::Image& cluster);
 
+// These name the topics whose retention.ms would delete restored records at once.
+void AddExpiryWarnings(const Backup& backup, WallTime now, admin::v1::RestoreClusterResponse& out);
+void AddExpiryWarning(const Backup& backup, const TopicId& topic, WallTime now,
+                      admin::v1::RestoreTopicResponse& out);
+
 }  // namespace weir::tier

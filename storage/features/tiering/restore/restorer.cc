@@ -282,6 +282,7 @@ Answer<Restorer::Response> Restorer::Prepare(const Request& request, NamedBackup
   Response response = PreviewRestore(backup.content, image(), with_.enforces_acls);
   const Answer<void> rewound = Rewind(request, backup.content, response);
   if (!rewound) return std::unexpected(rewound.error());
+  AddExpiryWarnings(backup.content, with_.host.clock.WallNow(), response);
   response.set_backup(TextOf(backup.name));
   response.set_location(with_.host.objects->location());
   return response;

@@ -68,6 +68,10 @@ Answer<void> TopicRestorer::CheckRequest(const Request& request) const {
     if (!metadata::IsInternalTopic(name)) continue;
     return Refuse(ErrorCode::kInvalidRequest, name + " is one of the cluster's internal topics");
   }
+  if (request.retention_ms() < -1) {
+    return Refuse(ErrorCode::kInvalidRequest,
+                  "the retention must be a number of milliseconds, or -1 for no limit");
+  }
   return metadata::RequireLevel(image(), metadata::kRecoveryLevel, "restores of one topic");
 }
 
@@ -77,6 +81,7 @@ bool TopicRestorer::Continues(const Request& request) const {
   if (!job_->copy) return request.topic_id() == job_->response.topic_id();
   const Request& begun = job_->request;
   return request.topic() == begun.topic() && request.new_topic() == begun.new_topic() &&
+         request.retention_ms() == begun.retention_ms() &&
          (request.backup().id() == job_->response.backup() ||
           request.backup().SerializeAsString() == begun.backup().SerializeAsString());
 }
@@ -100,6 +105,7 @@ host::Task<Answer<TopicRestorer::Response>> TopicRestorer::Begin(Request request
   auto source = co_await FindSource(request);
   if (!source) co_return std::unexpected(source.error());
   Response response = PreviewTopicRestore(source->backup, source->topic, image());
+  AddExpiryWarning(source->backup, source->topic, with_.host.clock.WallNow(), response);
   response.set_backup(TextOf(source->name));
   response.mutable_topic()->set_topic(request.new_topic());
   for (const auto& [name, route] : image().routes) {
@@ -147,6 +153,10 @@ host::Task<Answer<TopicRestorer::Source>> TopicRestorer::FindSource(Request requ
     if (!IsRestoredFromBucket(*backup, topic)) continue;
     // The copy is an ordinary topic, so no source will end its transactions.
     backup->image.mirrored_topics.Erase(topic);
+    if (request.has_retention_ms()) {
+      backup->image.configs.Set({metadata::ConfigScope::kTopic, topic.ToString(), "retention.ms"},
+                                Concat(request.retention_ms()));
+    }
     co_return Source{name, *std::move(backup), topic};
   }
   co_return Refuse(ErrorCode::kUnknownTopicOrPartition,
