@@ -157,6 +157,11 @@ std::string Explain(const Evidence& evidence, const Plan& plan) {
   out << "\nIt becomes the only voter, at " << plan.recovered.voters.front().endpoint << ", with "
       << (plan.is_from_nodes ? "the nodes'" : "its own") << " metadata\n  " << Contents(plan.known)
       << ".\n\n";
+  const std::string& address = plan.recovered.voters.front().endpoint;
+  if (std::ranges::count(plan.known.voters, address, &metadata::Voter::endpoint) == 0) {
+    out << "That address is new. Once this controller runs, restart each node with it in\n"
+           "--controllers, unless that flag or --controller_seeds leads there already.\n\n";
+  }
   if (all_remember) {
     out << "No record is lost. A metadata change after entry " << plan.known.index
         << " is lost if no node received it.\n";

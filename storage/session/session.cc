@@ -114,8 +114,8 @@ class Session::State : public std::enable_shared_from_this<Session::State> {
   // Did not answer in time, or is of a lost quorum, and is left out for a while.
   Endpoint silent_;
   Instant silent_until_;
-  // Of the configured controllers.
-  std::set<Endpoint> seen_as_voters_;
+  // One of the configured controllers has been a voter since this process started.
+  bool has_named_voter_ = false;
   // Of all controllers.
   host::Absence absence_;
   Term term_;
@@ -234,16 +234,16 @@ void Session::State::Send(const node::v1::FromNode& message) {
   if (stream_) stream_->Send(edge::Encode(message));
 }
 
-// An address that was never a voter's can be another name of one, or a load balancer.
+// If no address was ever a voter's, they can be other names of the voters, or a load balancer.
 bool Session::State::HasOutdatedControllers() {
   bool is_outdated = config_.seeds.empty();
   for (const Endpoint& endpoint : config_.controllers) {
     const bool is_voter =
         std::ranges::count(image_.voters, endpoint, &metadata::Voter::endpoint) > 0;
-    if (is_voter) seen_as_voters_.insert(endpoint);
-    is_outdated = is_outdated && !is_voter && seen_as_voters_.contains(endpoint);
+    has_named_voter_ = has_named_voter_ || is_voter;
+    is_outdated = is_outdated && !is_voter;
   }
-  return is_outdated;
+  return is_outdated && has_named_voter_;
 }
 
 void Session::State::SendHeartbeat() {

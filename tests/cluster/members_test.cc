@@ -124,6 +124,9 @@ TEST_P(Members, HealthNamesTheNodesThatKnowOnlyFormerControllers) {
     EXPECT_EQ(warnings(), 0);
     ASSERT_TRUE(Remove(removed));
     ASSERT_TRUE(Await([&] { return Votes(5); }));
+    if (removed > 1) continue;
+    cluster_.Kill("node-1");
+    cluster_.Restart("node-1");
   }
   EXPECT_EQ(warnings(), 3);
 }
