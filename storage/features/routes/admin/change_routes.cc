@@ -39,7 +39,7 @@ Call<Response> Submit(const RouteDirectory& routes, const Request& request,
   co_return response;
 }
 
-// The last stable offset of each partition, so that a transaction is copied whole or not at all.
+// The last stable offset of each partition, so that an open transaction is copied whole.
 Call<std::vector<Offset>> FindEnds(const storage::InternalClient& client,
                                    storage::Selection source) {
   const Instant deadline = client.host().clock.Now() + kLeaderWait;
