@@ -149,23 +149,29 @@ TEST_F(AcksOne, WaitsForAFollowerThatTheControllerMayHaveAdmitted) {
   EXPECT_FALSE(answer->has_value());
 }
 
-TEST_F(AcksOne, WaitsUntilMarkedFollowersThatWriteNothingHaveLeftTheIsr) {
-  cluster_.Change([](PartitionState& state) {
-    for (const int node : {2, 3}) state.assignment.replicas.at(NodeId(node)).is_degraded = true;
-  });
-  cluster_.world().RunFor(milliseconds(10));
-  cluster_.process(2).Pause();
-  cluster_.process(3).Pause();
-  EXPECT_LT(TimeOfAppend(), milliseconds(3500));
-  EXPECT_EQ(cluster_.record().isr.size(), 1U);
-}
-
-TEST_F(AcksOne, WaitsForMarkedFollowersThatWriteIfThereAreNoOthers) {
+TEST_F(AcksOne, DoesWithoutMarkedFollowersThatHangOnlyWhileTheyRespond) {
   cluster_.Change([](PartitionState& state) {
     for (const int node : {2, 3}) state.assignment.replicas.at(NodeId(node)).is_degraded = true;
   });
   cluster_.world().RunFor(milliseconds(10));
   TimeOfAppend();
+  for (const int node : {2, 3}) cluster_.process(node).disk().Stall();
+  EXPECT_LT(TimeOfAppend(), milliseconds(300));
+  // More than a stream's window.
+  for (int i = 0; i < 40; ++i) ASSERT_TRUE(cluster_.Appended(1, std::string(900'000, 'x'), 1));
+  EXPECT_LT(TimeOfAppend(), milliseconds(70));
+  ASSERT_EQ(cluster_.record().isr.size(), 3U);
+  for (const int node : {2, 3}) cluster_.process(node).Pause();
+  cluster_.world().RunFor(milliseconds(10));
+  const auto answer = cluster_.Append(1, "next", 1);
+  cluster_.world().RunFor(milliseconds(1000));
+  EXPECT_FALSE(answer->has_value());
+}
+
+TEST_F(AcksOne, WaitsForMarkedFollowersIfThereAreNoOthers) {
+  cluster_.Change([](PartitionState& state) {
+    for (const int node : {2, 3}) state.assignment.replicas.at(NodeId(node)).is_degraded = true;
+  });
   cluster_.world().RunFor(milliseconds(100));
   cluster_.process(2).Pause();
   cluster_.process(3).Pause();

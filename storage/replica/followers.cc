@@ -23,8 +23,6 @@ void Followers::Apply(const ReplicaState& state) {
   // Members of the ISR are given a whole lag_max to be heard of.
   for (auto& [node, progress] : followers_) {
     if (record.isr.contains(node) && !progress.caught_up) progress.caught_up = state.now;
-    progress.is_marked = record.replicas.at(node).is_degraded;
-    if (!progress.is_marked) progress.writes_while_marked = false;
   }
 }
 
@@ -50,7 +48,6 @@ void Followers::Follows(const ReplicaState& state, const FollowRequest& request)
 bool Followers::Acked(const ReplicaState& state, NodeId node, Offset appended, Offset flushed) {
   Progress* progress = WhoFollows(node);
   if (!progress) return false;
-  if (appended > progress->appended && progress->is_marked) progress->writes_while_marked = true;
   progress->appended = std::max(progress->appended, appended);
   progress->flushed = std::max(progress->flushed, flushed);
   NoteCaughtUp(state, *progress);
@@ -112,16 +109,9 @@ Instant Followers::AwaitedUntil(NodeId node, Offset end) const {
   return progress.is_following ? Instant::Never() : progress.expected_until;
 }
 
-// A marked follower that writes nothing has a hung disk, and holds up acks=1 while it is in sync.
-Duration Followers::LagMax(const ReplicaState& state, const Progress& progress) {
-  constexpr Duration kHungLagMax = std::chrono::seconds(3);
-  const bool may_hang = progress.is_marked && !progress.writes_while_marked;
-  return may_hang ? std::min(kHungLagMax, state.config.lag_max) : state.config.lag_max;
-}
-
 bool Followers::IsCaughtUp(const ReplicaState& state, const Progress& progress) {
   if (Counted(state, progress) >= state.positions.written) return true;
-  return progress.caught_up && state.now - *progress.caught_up < LagMax(state, progress);
+  return progress.caught_up && state.now - *progress.caught_up < state.config.lag_max;
 }
 
 // Whether the controller would let it in: a fenced node, or an incarnation that is no longer the
@@ -182,8 +172,9 @@ Received Followers::ReceivedBy(const ReplicaState& state) const {
     }
     if (!state.assignment.isr.contains(node)) continue;
     // A marked replica's disk may hang. But without others, it is the one that would take over.
-    if (progress.is_marked && has_unmarked) continue;
+    if (is_marked(node) && has_unmarked) continue;
     received.by_all = std::min(received.by_all, progress.appended);
+    if (is_marked(node)) continue;
     received.by_any = is_first ? progress.appended : std::max(received.by_any, progress.appended);
     is_first = false;
   }
@@ -209,7 +200,7 @@ Instant Followers::NextLag(const ReplicaState& state) const {
     // What has lagged already waits for an answer or a back-off; what has not may come to lag.
     if (Counted(state, progress) >= state.positions.written) continue;
     if (!IsCaughtUp(state, progress)) continue;
-    next = std::min(next, *progress.caught_up + LagMax(state, progress));
+    next = std::min(next, *progress.caught_up + state.config.lag_max);
   }
   return next;
 }

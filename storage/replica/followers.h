@@ -20,6 +20,7 @@ namespace weir::replica {
 // How far the in-sync followers have received the log. Offset::Max() if there are none.
 struct Received {
   Offset by_all = Offset::Max();
+  // Of those that are not marked.
   Offset by_any = Offset::Max();
   // By all that may be elected before the leader hears of it, and until when the furthest behind
   // counts as such.
@@ -76,9 +77,6 @@ class Followers {
   struct Progress {
     bool is_following = false;
     bool has_left = false;
-    // Its disk is only slow: it has written something since it was marked.
-    bool writes_while_marked = false;
-    bool is_marked = false;
     // While it does not follow: until when it is likely to.
     Instant expected_until;
     // With which it follows.
@@ -97,7 +95,6 @@ class Followers {
   static Offset Counted(const ReplicaState& state, const Progress& progress) {
     return state.assignment.Counted(progress.appended, progress.flushed);
   }
-  static Duration LagMax(const ReplicaState& state, const Progress& progress);
   static bool IsCaughtUp(const ReplicaState& state, const Progress& progress);
   static bool IsEligible(const ReplicaState& state, NodeId node, const Progress& progress);
   static bool IsJoining(const ReplicaState& state, NodeId node, const Progress& progress);
