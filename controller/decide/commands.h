@@ -74,8 +74,9 @@ struct FenceNode {
   NodeId node;
   NodeEpoch epoch;
   LogIndex mark = {};
-  // It led these alone while no controller was active, and may have shut down then. Ascending.
-  std::vector<PartitionId> led_alone = {};
+  // It was in these ISRs, which were below their minimum, while no controller was active. It may
+  // have shut down then. Ascending.
+  std::vector<PartitionId> last_in_sync = {};
 };
 
 struct StopNode {

@@ -74,7 +74,7 @@ bool Leave(Draft& draft, const Leaving& leaving) {
   const auto is_expected_back = [&](const PartitionId& id) {
     return !leaving.directory && metadata::HasElectionsLevel(before) &&
            (is_stopping || leaving.has_shut_down ||
-            std::ranges::binary_search(leaving.led_alone, id));
+            std::ranges::binary_search(leaving.last_in_sync, id));
   };
   for (const auto& [id, known] : before.partitions) {
     const metadata::Replica* replica = known.ReplicaOn(leaving.node);

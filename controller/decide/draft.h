@@ -100,7 +100,7 @@ struct Leaving {
   // It has shut down cleanly, whether or not a controller knew.
   bool has_shut_down = false;
   // As in FenceNode.
-  std::vector<PartitionId> led_alone = {};
+  std::vector<PartitionId> last_in_sync = {};
 };
 bool Leave(Draft& draft, const Leaving& leaving);
 

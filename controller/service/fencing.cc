@@ -14,11 +14,10 @@ constexpr Duration kAgain = std::chrono::milliseconds(100);
 }  // namespace
 
 void Fencing::Activate() {
-  led_alone_.clear();
+  last_in_sync_.clear();
   for (const auto& [id, partition] : machine_->committed().partitions) {
-    if (partition.isr.size() == 1 && !partition.eligible_leaders.empty()) {
-      led_alone_[partition.leader].push_back(id);
-    }
+    if (partition.eligible_leaders.empty()) continue;
+    for (const NodeId node : partition.isr) last_in_sync_[node].push_back(id);
   }
 }
 
@@ -32,7 +31,7 @@ void Fencing::Gone(NodeId node, LogIndex mark) {
 
 void Fencing::CameBack(NodeId node) {
   gone_.erase(node);
-  led_alone_.erase(node);
+  last_in_sync_.erase(node);
 }
 
 void Fencing::Stop() {
@@ -47,7 +46,7 @@ void Fencing::FenceNext() {
   const Departure next = begun_ ? *begun_ : *gone_.begin();
   asked_ = true;
   machine_->Submit(
-      decide::FenceNode{next.first, next.second.epoch, next.second.mark, led_alone_[next.first]},
+      decide::FenceNode{next.first, next.second.epoch, next.second.mark, last_in_sync_[next.first]},
       {host_.clock.Now(), host_.clock.WallNow()},
       lifetime_.Bind([this, next, term = machine_->epoch()](const MetadataDriver::Told& told) {
         // What was asked in an earlier term was forgotten with it.

@@ -45,8 +45,8 @@ class Fencing {
   host::Host host_;
   MetadataDriver* machine_ = nullptr;
   std::map<NodeId, Life> gone_;
-  // What each node led alone in the ISR at the activation, until that node opens a session.
-  std::map<NodeId, std::vector<PartitionId>> led_alone_;
+  // As in FenceNode, from the activation until that node opens a session.
+  std::map<NodeId, std::vector<PartitionId>> last_in_sync_;
   bool asked_ = false;
   // A part of it is decided. That is ended even if the node is back: only who is fenced is given
   // again, as a whole, what it had.

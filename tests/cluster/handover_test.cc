@@ -344,6 +344,22 @@ TEST_P(Handover, IsNotNeededAfterAllNodesHaveShutDownWithoutAController) {
   EXPECT_EQ(std::set(stored.begin(), stored.end()).size(), history_.sent());
 }
 
+TEST_P(Handover, AwaitsAnIsrBelowItsMinimumThatShutDownWithoutAController) {
+  Configure("topics/orders", {{"min.insync.replicas", "3"}});
+  ASSERT_TRUE(cluster_.Stop({"node-3"}));
+  Wait(seconds(2));
+  producing_->End();
+  ASSERT_TRUE(cluster_.Stop(cluster_.controller_names()));
+  ASSERT_TRUE(cluster_.Stop({"node-1", "node-2"}));
+  for (const std::string& name : cluster_.controller_names()) cluster_.Restart(name);
+  for (const std::string node : {"node-3", "node-1", "node-2"}) {
+    cluster_.Restart(node);
+    Wait(seconds(15));
+  }
+  const Values stored = Consume("orders");
+  EXPECT_EQ(std::set(stored.begin(), stored.end()).size(), history_.sent());
+}
+
 TEST_P(Handover, SkipsASuccessorWhoseDiskHangs) {
   cluster_.world().network().SetDelay("node-1", "node-2", milliseconds(1), milliseconds(1));
   Reassign({2, 3, 1});
