@@ -47,13 +47,14 @@ std::string WhoHadAll(const Partition& partition) {
   return "; the nodes " + ListOf(nodes) + " have all of it, and will cut it off when they return";
 }
 
-// A tiered partition can go on from the bucket, also if the disks of all its replicas were
-// replaced.
+// If the disks of all replicas were replaced, there is no log left to wait for.
 Partition OnReplacedDisks(const metadata::Image& image, const PartitionId& id,
-                          Partition partition) {
+                          const Partition& known) {
+  Partition partition = known;
   for (metadata::Replica& replica : partition.replicas) {
     const metadata::Node* node = image.nodes.Find(replica.node);
-    if (node == nullptr || std::ranges::count(node->directories, replica.directory) > 0) continue;
+    if (node == nullptr) continue;
+    if (std::ranges::count(node->directories, replica.directory) > 0) return known;
     replica.directory = metadata::DirectoryFor(*node, id).value_or(replica.directory);
   }
   partition.isr.clear();
@@ -69,18 +70,19 @@ Election ElectUncleanly(Draft& draft, const PartitionName& name, const Partition
   }
   ElectionRules rules = draft.RulesFor(id, known);
   rules.may_be_unclean = true;
-  Partition elected = Elect(known, rules);
-  const metadata::RemoteLog* remote = draft.image().remote_logs.Find(id);
-  if (elected.leader == kNoNode && remote != nullptr && remote->is_active) {
-    elected = Elect(OnReplacedDisks(draft.image(), id, known), rules);
-  }
+  const Partition candidates = OnReplacedDisks(draft.image(), id, known);
+  Partition elected = Elect(candidates, rules);
   if (elected.leader == kNoNode) {
     return Left(name, known, ErrorCode::kEligibleLeadersNotAvailable,
                 "none of the nodes " + ListOf(known.replicas) +
                     " is active with the replica's directory: start one of them");
   }
   Election election{name, ErrorCode::kNone, elected.leader, elected.recovering, ""};
-  if (elected.recovering) {
+  if (candidates != known) {
+    election.message =
+        Concat("UNCLEAN: node ", elected.leader,
+               " leads on a new disk; all records that are not in a bucket are lost");
+  } else if (elected.recovering) {
     election.message = "UNCLEAN: node " + std::to_string(elected.leader.value()) +
                        " was not in sync; what it lacks of what was acknowledged is lost" +
                        WhoHadAll(known);
