@@ -175,7 +175,8 @@ std::string Explain(const Evidence& evidence, const Plan& plan) {
          "again.\n"
          "  - Tiered topics take their later records back from the bucket. One that was not\n"
          "    tiered yet does so only if you turn tiering on again before the sweep deletes\n"
-         "    them, after weir.remote.backup.retention.ms.\n"
+         "    them, after weir.remote.backup.retention.ms. If all replicas of such a\n"
+         "    partition were also reassigned or lost, its uploaded records are lost.\n"
          "  - In tiered topics, records that a trim or a tombstone has deleted since can return.\n"
       << "  - The in-sync replicas of " << plan.doubted
       << " partitions are unknown. In each, the replica with the\n"

@@ -41,8 +41,6 @@ bool RemoteRestart::LacksRemoteEnd() const {
   return replica::LacksRemoteEnd(replica_.remote_end(), log.end(), log.epochs());
 }
 
-// A later leader has followed the first, unless it has lost its log. It need not wait for the
-// bucket.
 bool RemoteRestart::MustSearch() const {
   const PartitionState& state = replica_.wanted;
   const LeaderEpoch epoch = state.assignment.leader_epoch;
@@ -50,8 +48,8 @@ bool RemoteRestart::MustSearch() const {
       replica_.searched_in == epoch || replica_.home.tier == nullptr) {
     return false;
   }
-  const bool is_first_leader = epoch == LeaderEpoch(era::FirstEpoch(era::Of(epoch)) + 1);
-  return is_first_leader || LacksRemoteEnd() || replica_.log->end() == Offset(0);
+  // A batch of this era comes from a leader that lacked nothing.
+  return era::Of(replica_.log->epochs().latest().value_or(LeaderEpoch(0))) < era::Of(epoch);
 }
 
 void RemoteRestart::Searched(LeaderEpoch epoch, Result<LaterUploads> found) {

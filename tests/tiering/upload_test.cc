@@ -459,6 +459,13 @@ class GapTest : public UploadTest {
     RunFor(std::chrono::seconds(30));
   }
 
+  void ElectUncleanly() {
+    admin::v1::ElectLeadersRequest election;
+    election.add_names("topics/events/partitions/0");
+    election.set_election(admin::v1::ElectLeadersRequest::ELECTION_UNCLEAN);
+    Change("Partitions/ElectLeaders", election);
+  }
+
   void PutUnlisted(int64_t base, int64_t end) {
     ObjectBuilder builder((Offset(base)));
     for (int64_t offset = base; offset < end; ++offset) {
@@ -502,13 +509,50 @@ TEST_F(GapTest, IsClosedAlthoughTheOnlyReplicaIsLostToo) {
     uploaded = RemoteLogOf("events").end;
   };
   RecoverAfter(upload, RecordOf("events").leader);
-  admin::v1::ElectLeadersRequest election;
-  election.add_names("topics/events/partitions/0");
-  election.set_election(admin::v1::ElectLeadersRequest::ELECTION_UNCLEAN);
-  Change("Partitions/ElectLeaders", election);
+  ElectUncleanly();
   values_.resize(uploaded.value());
   values_.push_back(Produce("events", 1).front());
   EXPECT_EQ(Consume("events"), values_);
+}
+
+TEST_F(GapTest, IsClosedByALaterLeaderIfTheFirstCouldNotReachTheBucket) {
+  CreateTopic("events", {{"min.insync.replicas", "1"}});
+  values_ = ProduceAndUpload("events", 10);
+  const metadata::Partition record = RecordOf("events");
+  const std::string behind = cluster_.NodeName(record.replicas.back().node.value());
+  Offset uploaded;
+  const auto upload = [&] {
+    cluster_.Kill(behind);
+    std::ranges::copy(ProduceAndUpload("events", 30), std::back_inserter(values_));
+    RunFor(std::chrono::seconds(2));
+    uploaded = RemoteLogOf("events").end;
+    bucket_->Intercept([](const auto&) { return std::optional(sim::BucketOutcome::kDenied); });
+    cluster_.Restart(behind);
+  };
+  RecoverAfter(upload, record.leader);
+  ElectUncleanly();
+  cluster_.Kill(behind);
+  bucket_->Intercept({});
+  cluster_.Restart(behind);
+  RunFor(std::chrono::seconds(30));
+  values_.resize(uploaded.value());
+  EXPECT_EQ(Consume("events"), values_);
+}
+
+TEST_F(GapTest, IsReportedIfTheLastObjectIsCorruptAndNoReplicaHasIt) {
+  CreateTopic("events", {}, 1);
+  AwaitActive("events");
+  ManifestEntry last;
+  const auto upload = [&] {
+    ProduceAndUpload("events", 30);
+    RunFor(std::chrono::seconds(2));
+    last = ObjectsOf("events").back();
+    bucket_->Corrupt(KeyOf(KeysOf("events"), last), 100);
+  };
+  RecoverAfter(upload, RecordOf("events").leader);
+  ElectUncleanly();
+  ASSERT_TRUE(Await([&] { return !RootOf("events").damaged.empty(); }));
+  EXPECT_EQ(RootOf("events").damaged.front().start, last.base);
 }
 
 TEST_F(GapTest, IsClosedAlthoughTheRecoveredObjectsHaveExpired) {

@@ -63,11 +63,20 @@ host::Task<Result<std::optional<UnlistedObject>>> ReadLastUnlisted(host::Host ho
   std::erase_if(*listed, [&](const UnlistedKey& key) { return key.id.serial < root.floor; });
   std::ranges::sort(*listed, std::greater(),
                     [](const UnlistedKey& key) { return std::pair(key.base, key.id); });
+  if (listed->empty()) co_return std::nullopt;
+  UnlistedObject last;
   for (const UnlistedKey& key : *listed) {
     auto object = co_await ReadUnlisted(host, keys, key);
-    if (!object || *object) co_return object;
+    if (!object) co_return object;
+    if (!*object) continue;
+    last = **std::move(object);
+    break;
   }
-  co_return std::nullopt;
+  if (last.entry.end <= listed->front().base) {
+    last.entry.end = listed->front().base + 1;
+    last.entry.id = listed->front().id;
+  }
+  co_return last;
 }
 
 }  // namespace weir::tier

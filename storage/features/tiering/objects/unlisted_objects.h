@@ -33,7 +33,8 @@ host::Task<Result<std::vector<UnlistedKey>>> ListDataObjects(host::Host host, Pa
 host::Task<Result<std::optional<UnlistedObject>>> ReadUnlisted(host::Host host, PartitionKeys keys,
                                                                UnlistedKey key);
 
-// Of the intact objects that are later than `root`, the one with the highest base offset.
+// Of the intact objects that are later than `root`, the one with the highest base offset. If a
+// corrupt one follows, the entry has its id and covers its first offset, so that it is missed.
 host::Task<Result<std::optional<UnlistedObject>>> ReadLastUnlisted(host::Host host,
                                                                    PartitionKeys keys, Root root);
 

@@ -68,9 +68,11 @@ host::Task<Result<partition::LaterUploads>> BucketAccess::LoadLaterUploads(
   if (!last) co_return std::unexpected(last.error());
   if (!*last || (*last)->entry.end <= remote.end) co_return partition::LaterUploads();
   const DataObject& object = (*last)->content;
-  co_return partition::LaterUploads{
-      object.index.end, object.index.epochs.latest().value_or(kNoLeaderEpoch), object.producers,
-      MarkersBeyond(object.index, object.producers)};
+  const LeaderEpoch last_epoch = object.index.end == (*last)->entry.end
+                                     ? object.index.epochs.latest().value_or(kNoLeaderEpoch)
+                                     : (*last)->entry.id.serial.epoch;
+  co_return partition::LaterUploads{(*last)->entry.end, last_epoch, object.producers,
+                                    MarkersBeyond(object.index, object.producers)};
 }
 
 // The writer runs on the same strand, so it acts for the epoch in which the partition leads now.

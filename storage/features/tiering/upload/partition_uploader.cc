@@ -406,7 +406,10 @@ void PartitionUploader::StartCommit(const LocalLog& log, Offset start) {
   }
   const bool has_new_marks =
       WantedMarks() != Marks{editor_.root().damaged, editor_.root().is_draining};
-  const bool is_due = remote.is_active ? start > remote.start || has_new_marks ||
+  // A floor of this era spares the next leaders their search of the bucket.
+  const bool ends_recovery = remote.end >= log.start && !services_.ban &&
+                             era::Of(editor_.root().floor.epoch) < era::Of(epoch_);
+  const bool is_due = remote.is_active ? start > remote.start || has_new_marks || ends_recovery ||
                                              editor_.is_draft_written() || MustReportGarbage()
                                        : policy_->is_enabled && !services_.ban;
   if (!is_due) return editor_.commit_backoff().Clear();
