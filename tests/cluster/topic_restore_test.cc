@@ -102,6 +102,19 @@ TEST_F(TopicRestore, ForgetsTheProducersThatAreStillRunning) {
   EXPECT_EQ(clients.ReadCommitted("copy"), expected);
 }
 
+TEST_F(TopicRestore, PreviewsWhatALostTailLeavesOut) {
+  old_->Configure({{"transaction.state.log.num.partitions", "2"}});
+  Clients clients(*old_);
+  clients.Write(clients.Start("shop"), "orders", "open");
+  ProduceObjects(1);
+  old_->DeleteTopic("orders");
+  old_->PassLossWindow();
+  for (const std::string& key : bucket_->KeysContaining("/tails/")) bucket_->objects().erase(key);
+  RestoreTopicRequest request = RequestFor("orders");
+  request.set_validate_only(true);
+  EXPECT_EQ(Call(request).value().topic().partitions(0).missing_count(), 11);
+}
+
 TEST_F(TopicRestore, GoesOnAfterAnInterruptionThatOutlastsTheRetention) {
   ProduceObjects(3);
   old_->DeleteTopic("orders");

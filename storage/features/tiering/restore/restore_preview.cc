@@ -132,7 +132,12 @@ std::string DescribeExpiry(const Backup& backup, const TopicId& topic, WallTime 
   bool has_current = false;
   backup.image.ForEachPartition(topic, [&](const PartitionId& id, const auto&) {
     const metadata::RemoteLog* log = RestoredLog(backup, id);
-    if (log == nullptr || log->is_empty()) return;
+    if (log == nullptr) return;
+    const LogCut cut = backup.CutOf(id);
+    for (const ManifestEntry& entry : cut.tail) {
+      (entry.retention_time() < before ? has_expired : has_current) = true;
+    }
+    if (log->is_empty()) return;
     const Root root = DecodeRoot(log->root).value_or(Root());
     has_expired = has_expired || root.oldest.retention_time < before;
     has_current = has_current || root.retention_time.value_or(now) >= before;

@@ -18,6 +18,7 @@
 #include "storage/features/tiering/restore/backup_choice.h"
 #include "storage/features/tiering/restore/restore_plan.h"
 #include "storage/features/tiering/restore/restore_preview.h"
+#include "storage/features/tiering/restore/tail_adoption.h"
 #include "storage/features/tiering/tasks/object_requests.h"
 
 namespace weir::tier {
@@ -104,6 +105,14 @@ host::Task<Answer<TopicRestorer::Response>> TopicRestorer::Begin(Request request
   }
   auto source = co_await FindSource(request);
   if (!source) co_return std::unexpected(source.error());
+  // The copy finds a damaged tail by itself, and counts it.
+  if (request.validate_only()) {
+    std::erase_if(source->backup.cuts,
+                  [&](const auto& cut) { return cut.first.topic != source->topic; });
+    const auto dropped = co_await DropDamagedTails(
+        scope_.host(), TailFolder(image().bucket.origin, source->name), source->backup);
+    if (!dropped) co_return NotBegun(dropped.error());
+  }
   Response response = PreviewTopicRestore(source->backup, source->topic, image());
   AddExpiryWarning(source->backup, source->topic, with_.host.clock.WallNow(), response);
   response.set_backup(TextOf(source->name));
