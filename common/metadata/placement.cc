@@ -42,6 +42,7 @@ struct Shelf {
 struct Seat {
   NodeId node;
   bool is_away = false;
+  bool is_marked = false;
   size_t rack = 0;
   std::vector<Shelf> shelves;
   size_t next_shelf = 0;
@@ -88,6 +89,9 @@ class Deal {
       for (const DirectoryId& directory : node.directories) {
         if (node.Offers(directory)) seat.shelves.push_back({directory});
       }
+      const auto is_marked = [&](const Shelf& shelf) { return node.IsDegraded(shelf.directory); };
+      seat.is_marked = std::ranges::all_of(seat.shelves, is_marked);
+      if (!seat.is_marked) std::erase_if(seat.shelves, is_marked);
       seat.next_shelf = Mix(seed ^ Mix(static_cast<uint64_t>(id.value()))) % seat.shelves.size();
       seats_.push_back(std::move(seat));
     }
@@ -161,7 +165,7 @@ class Deal {
   // Whoever is there would be preferred for all that is made while the others are away, and lead it
   // for good: so the one comes first that is preferred for least.
   void PreferEvenly(std::vector<size_t>& taken) const {
-    auto is_away = [this](size_t at) { return seats_[at].is_away; };
+    auto is_away = [this](size_t at) { return seats_[at].is_away || seats_[at].is_marked; };
     if (std::ranges::none_of(taken, is_away)) return;
     auto leaders = [this](size_t at) { return seats_[at].leaders; };
     std::ranges::iter_swap(taken.begin(), std::ranges::min_element(taken, {}, leaders));
@@ -175,8 +179,12 @@ class Deal {
     uint64_t chance = Mix(seed_ ^ Mix((static_cast<uint64_t>(partition) << 32) |
                                       static_cast<uint64_t>(seat.node.value())));
     int32_t old = !evens_out ? 0 : leads ? seat.old_leaders : seat.old_replicas;
-    return {rack_uses[seat.rack], seat.is_away, leads ? seat.leaders : 0,
-            seat.replicas,        old,          chance};
+    return {rack_uses[seat.rack],
+            seat.is_away || seat.is_marked,
+            leads ? seat.leaders : 0,
+            seat.replicas,
+            old,
+            chance};
   }
 
   Seat* On(NodeId node) {
