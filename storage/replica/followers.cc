@@ -11,14 +11,10 @@ void Followers::Apply(const ReplicaState& state) {
   const Assignment& record = state.assignment;
   std::erase_if(followers_,
                 [&](const auto& entry) { return !record.replicas.contains(entry.first); });
-  // A leader that has reopened its log resumes its epoch. Its followers reopen theirs too, which
-  // can take much longer than learning of a new epoch.
-  const bool resumes = state.positions.last_epoch == record.leader_epoch;
-  const Duration expected_within =
-      resumes ? state.config.lag_max : state.config.follow_expected_within;
   for (const auto& [node, member] : record.replicas) {
     if (node == state.self) continue;
-    followers_.try_emplace(node, Progress{.expected_until = state.now + expected_within});
+    // It may be reopening its log, which takes much longer than learning of a new epoch.
+    followers_.try_emplace(node, Progress{.expected_until = state.now + state.config.lag_max});
   }
   // Members of the ISR are given a whole lag_max to be heard of.
   for (auto& [node, progress] : followers_) {
