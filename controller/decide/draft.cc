@@ -55,6 +55,23 @@ metadata::Partition WithOutdated(Draft& draft, const PartitionId& id,
   return left;
 }
 
+// Whether it leads, is expected back, and has acks=1 records that no working replica may have.
+bool IsAwaited(const metadata::Image& image, const Leaving& leaving, const PartitionId& id,
+               const metadata::Partition& partition, int32_t min_insync) {
+  if (partition.leader != leaving.node || leaving.directory ||
+      std::ssize(partition.isr) > min_insync || !metadata::HasElectionsLevel(image)) {
+    return false;
+  }
+  if (std::ranges::binary_search(leaving.last_in_sync, id)) return true;
+  if (leaving.has_shut_down && !partition.eligible_leaders.empty()) return true;
+  if (image.nodes.Find(leaving.node)->state != metadata::NodeState::kStopping) return false;
+  // A follower that is only slow has given its mark up for this shutdown.
+  return std::ranges::all_of(partition.isr, [&](NodeId node) {
+    return node == leaving.node ||
+           image.nodes.Find(node)->IsDegraded(partition.ReplicaOn(node)->directory);
+  });
+}
+
 }  // namespace
 
 ElectionRules Draft::RulesFor(const PartitionId& id, const metadata::Partition& partition,
@@ -69,13 +86,6 @@ ElectionRules RulesFor(const metadata::Image& image, const PartitionId& id,
 
 bool Leave(Draft& draft, const Leaving& leaving) {
   const metadata::Image before = draft.image();
-  const metadata::Node* node = before.nodes.Find(leaving.node);
-  const bool is_stopping = node != nullptr && node->state == metadata::NodeState::kStopping;
-  const auto is_expected_back = [&](const PartitionId& id) {
-    return !leaving.directory && metadata::HasElectionsLevel(before) &&
-           (is_stopping || leaving.has_shut_down ||
-            std::ranges::binary_search(leaving.last_in_sync, id));
-  };
   for (const auto& [id, known] : before.partitions) {
     const metadata::Replica* replica = known.ReplicaOn(leaving.node);
     if (!replica || (leaving.directory && replica->directory != *leaving.directory)) continue;
@@ -91,10 +101,13 @@ bool Leave(Draft& draft, const Leaving& leaving) {
     bool keeps_log = !leaving.loses_cache || draft.ConfigOf(id).durability == Durability::kFlush;
     if (!in_sync && keeps_log) continue;
     ElectionRules rules = draft.RulesFor(id, known, leaving.node);
-    if (leaving.only_if_others_remain && !HasSuccessor(known, rules)) continue;
+    const bool is_awaited = keeps_log && IsAwaited(before, leaving, id, known, rules.min_insync);
+    if (leaving.only_if_others_remain && (is_awaited || !HasSuccessor(known, rules))) continue;
     if (draft.is_full()) return false;
     metadata::Partition left = WithoutInSync(known, leaving.node, rules.min_insync, keeps_log);
-    if (known.leader == leaving.node && left.isr.empty() && is_expected_back(id)) {
+    if (is_awaited) {
+      for (const NodeId other : known.isr)
+        left = WithoutInSync(left, other, rules.min_insync, true);
       left.awaits_last_leader = left.eligible_leaders.size() > 1;
     }
     draft.Change(id, Elect(std::move(left), rules));

@@ -60,6 +60,12 @@ void DegradationWatch::Heard(NodeId node, const node::v1::Heartbeat& heartbeat,
   }
 }
 
+void DegradationWatch::WantsToStop(NodeId node) {
+  if (std::exchange(reports_[node].wants_to_stop, true)) return;
+  deciding_.clear();
+  Review();
+}
+
 void DegradationWatch::Review() {
   Begin();
   const metadata::Image image = machine_->committed();

@@ -28,7 +28,8 @@ class DegradationWatch {
 
   void Heard(NodeId node, const node::v1::Heartbeat& heartbeat,
              const std::vector<node::v1::Disk>& disks);
-  void WantsToStop(NodeId node) { reports_[node].wants_to_stop = true; }
+  // Clears at once the marks of the slow replicas that must take its place.
+  void WantsToStop(NodeId node);
   void Gone(NodeId node) { reports_.erase(node); }
 
   // As of the latest review.

@@ -3,6 +3,8 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
+
 #include <utility>
 
 namespace weir::service {
@@ -41,12 +43,23 @@ void Fencing::Stop() {
   again_.Set(Instant::Never());
 }
 
+std::vector<PartitionId> Fencing::AbandonedBy(NodeId node) const {
+  if (!last_in_sync_.contains(node)) return {};
+  std::vector<PartitionId> abandoned = last_in_sync_.at(node);
+  const auto is_missing = [this](NodeId each) { return last_in_sync_.contains(each); };
+  std::erase_if(abandoned, [&](const PartitionId& id) {
+    const metadata::Partition* partition = machine_->tip().partitions.Find(id);
+    return partition == nullptr || !std::ranges::all_of(partition->isr, is_missing);
+  });
+  return abandoned;
+}
+
 void Fencing::FenceNext() {
   if (asked_ || (!begun_ && gone_.empty())) return;
   const Departure next = begun_ ? *begun_ : *gone_.begin();
   asked_ = true;
   machine_->Submit(
-      decide::FenceNode{next.first, next.second.epoch, next.second.mark, last_in_sync_[next.first]},
+      decide::FenceNode{next.first, next.second.epoch, next.second.mark, AbandonedBy(next.first)},
       {host_.clock.Now(), host_.clock.WallNow()},
       lifetime_.Bind([this, next, term = machine_->epoch()](const MetadataDriver::Told& told) {
         // What was asked in an earlier term was forgotten with it.

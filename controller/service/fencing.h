@@ -39,6 +39,8 @@ class Fencing {
   };
   using Departure = std::pair<const NodeId, Life>;
 
+  // Of its last_in_sync_, those of which no in-sync replica has opened a session.
+  std::vector<PartitionId> AbandonedBy(NodeId node) const;
   void FenceNext();
   void Answered(const Departure& departure, const MetadataDriver::Told& told);
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <random>
 #include <set>
@@ -133,6 +134,23 @@ TEST_P(Handover, WhileTheSuccessorIsStillReopeningItsLog) {
   ElectPreferred();
   Wait(seconds(5));
   ExpectNothingLost(seconds(8));
+}
+
+TEST_P(Handover, ThroughAnotherNodeWhileTheSuccessorReopensItsLog) {
+  cluster_.world().network().SetDelay("node-1", "node-2", milliseconds(1), milliseconds(1));
+  Configure("cluster", {{"weir.self.healing.enable", "false"}});
+  auto& speed = cluster_.world().process("node-2").disk().speed();
+  speed.sync_min = speed.sync_max = milliseconds(250);
+  Reassign({3, 2, 1});
+  Wait(seconds(1));
+  Configure("topics/orders", {{"weir.durability", "cache"}});
+  Wait(milliseconds(100 * (GetParam() - 1)));
+  ElectPreferred();
+  Wait(milliseconds(250));
+  Reassign({2, 3, 1});
+  ElectPreferred();
+  Wait(seconds(8));
+  ExpectNothingLost(seconds(7));
 }
 
 TEST_P(Handover, GoesOnWhileTheSuccessorCatchesUp) {
@@ -352,10 +370,13 @@ TEST_P(Handover, AwaitsAnIsrBelowItsMinimumThatShutDownWithoutAController) {
   ASSERT_TRUE(cluster_.Stop(cluster_.controller_names()));
   ASSERT_TRUE(cluster_.Stop({"node-1", "node-2"}));
   for (const std::string& name : cluster_.controller_names()) cluster_.Restart(name);
-  for (const std::string node : {"node-3", "node-1", "node-2"}) {
+  for (const std::string node : {"node-3", "node-1"}) {
     cluster_.Restart(node);
     Wait(seconds(15));
   }
+  EXPECT_EQ(leader(), 1);
+  cluster_.Restart("node-2");
+  Wait(seconds(15));
   const Values stored = Consume("orders");
   EXPECT_EQ(std::set(stored.begin(), stored.end()).size(), history_.sent());
 }
@@ -369,6 +390,48 @@ TEST_P(Handover, SkipsASuccessorWhoseDiskHangs) {
   ElectPreferred();
   Wait(seconds(12));
   ExpectNothingLost(milliseconds(4500), 3);
+}
+
+// Node 2 is the only follower, and is marked.
+class MarkedSuccessor : public Handover {
+ protected:
+  void Mark(const std::function<void(sim::SimDisk&)>& degrade) {
+    cluster_.world().network().SetDelay("node-1", "node-2", milliseconds(1), milliseconds(1));
+    Configure("topics/orders", {{"min.insync.replicas", "2"}});
+    Reassign({1, 2});
+    Wait(seconds(3));
+    degrade(cluster_.world().process("node-2").disk());
+    ASSERT_TRUE(cluster_.world().RunUntil(
+        [&] { return !cluster_.metadata().nodes.Find(NodeId(2))->slow_directories.empty(); },
+        seconds(9)));
+  }
+};
+
+TEST_P(MarkedSuccessor, DoesNotTakeOverAtAShutdownIfItHangs) {
+  Mark([](sim::SimDisk& disk) { disk.Stall(); });
+  ASSERT_TRUE(cluster_.Stop({"node-1"}));
+  Wait(seconds(2));
+  EXPECT_EQ(leader(), -1);
+  cluster_.Restart("node-1");
+  cluster_.world().process("node-2").disk().Unstall();
+  ExpectNothingLost(seconds(7), 1);
+}
+
+TEST_P(MarkedSuccessor, TakesOverAtAShutdownIfItIsOnlySlow) {
+  Mark([](sim::SimDisk& disk) {
+    disk.speed().sync_min = disk.speed().sync_max = milliseconds(150);
+  });
+  ASSERT_TRUE(cluster_.Stop({"node-1"}));
+  EXPECT_EQ(leader(), 2);
+}
+
+TEST_P(MarkedSuccessor, GetsNoNewReplicaThatAnotherNodeCanTake) {
+  Mark([](sim::SimDisk& disk) { disk.Stall(); });
+  ASSERT_TRUE(cluster_.CreateTopic("new", 8, 2, {}));
+  cluster_.metadata().ForEachPartition(
+      FirstPartitionOf("new").topic, [](const PartitionId&, const metadata::Partition& partition) {
+        EXPECT_EQ(partition.ReplicaOn(NodeId(2)), nullptr);
+      });
 }
 
 TEST_P(Handover, DoesNotWaitForALeaderThatIsFenced) {
@@ -393,6 +456,7 @@ INSTANTIATE_TEST_SUITE_P(Seeds, Handover, testing::Values(1, 2, 3));
 INSTANTIATE_TEST_SUITE_P(Seeds, HandoverBehindBulk, testing::Values(1, 2));
 INSTANTIATE_TEST_SUITE_P(Milliseconds, SecondHandover, testing::Values(500, 1100, 1600, 2400));
 INSTANTIATE_TEST_SUITE_P(Seeds, RandomHandovers, testing::Range<uint64_t>(1, 61));
+INSTANTIATE_TEST_SUITE_P(Seeds, MarkedSuccessor, testing::Values(1, 2));
 INSTANTIATE_TEST_SUITE_P(Seeds, LastLeader, testing::Values(1, 2));
 
 }  // namespace
