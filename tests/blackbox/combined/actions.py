@@ -134,7 +134,7 @@ def destroy_and_restore(run: Deployment) -> None:
             each["end_offset"],
             _milliseconds(each["complete_until"]),
             preview["has_restore_point"] and each["missing_offsets"] == 0,
-            f"Topic {topic['topic']} " in str(preview["warnings"]),
+            f"Topic {topic['topic']} is not in the bucket" in str(preview["warnings"]),
         )
         for topic in preview["topics"]
         for each in topic["partitions"]
