@@ -55,8 +55,11 @@ class Cluster(Stage):
         command = ("weir-storage", *flags, *listeners, *self._store.flags())
         self.nodes[node] = self.start(*command, log=f"n{node}.log")
 
+    def bootstrap_servers(self) -> str:
+        return self._addresses(2)
+
     def kcat(self, *words: str) -> tuple[str, ...]:
-        return ("kcat", "-b", self._addresses(2), *words)
+        return ("kcat", "-b", self.bootstrap_servers(), *words)
 
     def produce(self, topic: str, records: list[str]) -> None:
         self.run(*self.kcat("-P", "-K:", "-t", topic), given="\n".join(records))

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/tiering/backup/restore_point.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <chrono>
 #include <map>
@@ -127,11 +129,16 @@ host::Task<Result<void>> RestorePoint::Take() {
     step = Outcome(co_await CallLeaders(node::v1::RestorePoints::kHoldLogStarts, tiered_));
   }
   if (!step) co_return step;
+  const Instant paused_at = scope_.host().clock.Now();
   step = co_await NoteStateWhilePaused();
   const auto resumed =
       co_await CallLeaders(node::v1::RestorePoints::kResumeCommits, transaction_logs_);
   if (step) step = Outcome(resumed);
   if (!step) co_return step;
+  const auto pause =
+      std::chrono::ceil<std::chrono::milliseconds>(scope_.host().clock.Now() - paused_at);
+  LOG_IF(INFO, !transaction_logs_.empty())
+      << "a backup paused transaction commits for " << pause.count() << " ms";
   // A deposed leader may have responded, while its successor went on.
   step =
       co_await scope_.Await<Result<void>>([&](auto done) { sources_.catch_up(std::move(done)); });
