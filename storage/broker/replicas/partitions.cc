@@ -192,7 +192,7 @@ partition::Handover::Target Partitions::HandoverTo(const partition::Partition& r
   return target;
 }
 
-// No leader is skipped, because it may have acknowledged records, or be the only one that got them.
+// No working leader is skipped: it may have acknowledged records, or be the only one that got them.
 bool Partitions::AwaitsHandover(const KeptReplica& held) {
   partition::Partition& here = *held.partition;
   const PartitionId id = here.id();
