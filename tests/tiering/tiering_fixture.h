@@ -30,6 +30,18 @@ class TieringTest : public cluster::ClusterTest {
   // `shape.bucket` is set.
   explicit TieringTest(cluster::ClusterShape shape = DefaultShape(), uint64_t seed = 7);
 
+  void AwaitActive(const std::string& topic) {
+    ASSERT_TRUE(Await([&] { return RemoteLogOf(topic).is_active; }));
+    ASSERT_TRUE(changes_.AwaitNodes());
+  }
+  // A backup's restore point makes all records due at once.
+  void PreventBackups() {
+    bucket_->Intercept([](const sim::BucketRequest& request) {
+      return request.key.contains("/backups/") ? std::optional(sim::BucketOutcome::kDenied)
+                                               : std::nullopt;
+    });
+  }
+
   void SetUp() override;
 
   // With small segments, and tiered unless `configs` says otherwise.
