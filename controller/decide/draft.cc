@@ -64,12 +64,18 @@ bool IsAwaited(const metadata::Image& image, const Leaving& leaving, const Parti
   }
   if (std::ranges::binary_search(leaving.last_in_sync, id)) return true;
   if (leaving.has_shut_down && !partition.eligible_leaders.empty()) return true;
-  if (image.nodes.Find(leaving.node)->state != metadata::NodeState::kStopping) return false;
-  // A follower that is only slow has given its mark up for this shutdown.
-  return std::ranges::all_of(partition.isr, [&](NodeId node) {
-    return node == leaving.node ||
-           image.nodes.Find(node)->IsDegraded(partition.ReplicaOn(node)->directory);
-  });
+  const auto cannot_take_over = [&](NodeId id) {
+    const metadata::Node* node = image.nodes.Find(id);
+    return id == leaving.node || node == nullptr ||
+           node->IsDegraded(partition.ReplicaOn(id)->directory);
+  };
+  // A marked replica that is only slow stays in so small an ISR, and gives its mark up for a
+  // shutdown.
+  if (image.nodes.Find(leaving.node)->state == metadata::NodeState::kStopping) {
+    return std::ranges::all_of(partition.isr, cannot_take_over);
+  }
+  return partition.isr.size() == 1 &&
+         std::ranges::all_of(partition.eligible_leaders, cannot_take_over);
 }
 
 }  // namespace

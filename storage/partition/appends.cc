@@ -2,7 +2,6 @@
 #include "storage/partition/appends.h"
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 
 #include "common/base/planted_bug.h"
@@ -10,12 +9,6 @@
 #include "storage/partition/words.h"
 
 namespace weir::partition {
-namespace {
-
-constexpr int kMarkedPatienceFactor = 5;
-constexpr Duration kResponseIsFreshFor = std::chrono::milliseconds(2);
-
-}  // namespace
 
 void Appends::Append(Bytes batch, int acks, Duration timeout, Callback<void(AppendAnswer)> done,
                      log::Origin origin, std::shared_ptr<const void> hold) {
@@ -151,14 +144,7 @@ Offset Appends::SafeForAcksOne() {
     local = received.by_successors;
     if (received.successor_until != Instant::Never()) replica_.look_at(received.successor_until);
   }
-  // A marked follower's disk may hang, so without others it is compared with the leader. It then
-  // has to respond after each append.
-  const bool has_only_marked = received.by_any == Offset::Max() && received.by_all < local;
-  const Instant behind_at =
-      has_only_marked ? std::max(spread_.Observe({received.by_all, local},
-                                                 kMarkedPatienceFactor * patience, replica_.Now()),
-                                 replica_.Now() - kResponseIsFreshFor)
-                      : spread_.Observe(received, patience, feeds_.heard_at());
+  const Instant behind_at = spread_.Observe(received, patience, feeds_.heard_at());
   // Without a later response from any follower, it may be this leader that is cut off.
   if (feeds_.heard_at() >= behind_at) return std::min(local, received.by_any);
   if (replica_.Now() >= std::max(behind_at, next_question_at_)) {

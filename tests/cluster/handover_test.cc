@@ -417,6 +417,26 @@ TEST_P(MarkedSuccessor, DoesNotTakeOverAtAShutdownIfItHangs) {
   ExpectNothingLost(seconds(7), 1);
 }
 
+TEST_P(MarkedSuccessor, DoesNotTakeOverAfterACrashIfItHangs) {
+  Mark([](sim::SimDisk& disk) { disk.Stall(); });
+  Wait(seconds(2));
+  cluster_.Kill("node-1");
+  Wait(seconds(2));
+  EXPECT_EQ(leader(), -1);
+  cluster_.Restart("node-1");
+  cluster_.world().process("node-2").disk().Unstall();
+  ExpectNothingLost(seconds(5), 1);
+}
+
+TEST_P(MarkedSuccessor, DoesNotDelayAReopenedLogIfItHangs) {
+  Mark([](sim::SimDisk& disk) { disk.Stall(); });
+  Wait(seconds(1));
+  Configure("topics/orders", {{"weir.durability", "cache"}});
+  Wait(seconds(12));
+  cluster_.world().process("node-2").disk().Unstall();
+  ExpectNothingLost(seconds(4), 1);
+}
+
 TEST_P(MarkedSuccessor, TakesOverAtAShutdownIfItIsOnlySlow) {
   Mark([](sim::SimDisk& disk) {
     disk.speed().sync_min = disk.speed().sync_max = milliseconds(150);
