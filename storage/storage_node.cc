@@ -543,11 +543,12 @@ void StorageNode::Stop(Callback<void()> stopped) {
   TellAll([](Shard& shard) { shard.SetServing(false); });
   if (!session_ || session_->epoch() == kNoNodeEpoch) return CloseLogs();
   session_->Stop(config_.stop_wait, config_.stop_patience);
-  // Without a controller there is no handover, and any in-sync follower may lead next.
-  host_.strand.RunAt(host_.clock.Now() + config_.stop_patience / 4, lifetime_.Bind([this] {
-    if (closing_logs_) return;
-    TellAll([](Shard& shard) { shard.replicas().partitions().AwaitAllFollowers(); });
-  }));
+}
+
+// Without a controller there is no handover, and any in-sync follower may lead next.
+void StorageNode::OnStopUnanswered() {
+  if (closing_logs_) return;
+  TellAll([](Shard& shard) { shard.replicas().partitions().AwaitAllFollowers(); });
 }
 
 // The session stays open meanwhile, because a successor does not wait for a fenced node.

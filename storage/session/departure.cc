@@ -22,11 +22,17 @@ Departure::Departure(host::Host host, Config config)
       config_(std::move(config)),
       waits_until_(clock_.Now() + config_.wait),
       ask_timer_(host.strand, [this] { Ask(); }),
+      silence_timer_(host.strand, [this] { config_.unanswered(); }),
       patience_timer_(host.strand, [this] {
         LOG_IF(WARNING, !is_relieved_)
             << "the controller has not relieved this node in time: it stops all the same";
         Go();
       }) {
+  AwaitResponse();
+}
+
+void Departure::AwaitResponse() {
+  silence_timer_.Set(clock_.Now() + config_.patience / 4);
   patience_timer_.Set(clock_.Now() + config_.patience);
 }
 
@@ -48,11 +54,12 @@ void Departure::Held(const std::string& why) {
                  << (waits_until_ - now) / std::chrono::seconds(1) << " s: " << why;
   }
   ask_timer_.Set(now + kAskedEvery);
-  patience_timer_.Set(now + config_.patience);
+  AwaitResponse();
 }
 
 void Departure::Relieved() {
   if (std::exchange(is_relieved_, true)) return;
+  silence_timer_.Set(Instant::Never());
   LOG(INFO) << "leaderships have moved";
   if (clock_.Now() >= waits_until_) return Go();
   patience_timer_.Set(std::min(clock_.Now() + kLingers, waits_until_));

@@ -18,6 +18,8 @@ class Departure {
     Duration wait;
     Duration patience;
     std::function<void(bool can_wait)> ask;
+    // A quarter of the patience has passed without a response.
+    std::function<void()> unanswered;
     std::function<void()> go;
   };
 
@@ -29,6 +31,7 @@ class Departure {
   void Relieved();
 
  private:
+  void AwaitResponse();
   void Go();
 
   const host::Clock& clock_;
@@ -38,6 +41,7 @@ class Departure {
   std::string told_;
   Instant told_at_;
   host::DeadlineTimer ask_timer_;
+  host::DeadlineTimer silence_timer_;
   host::DeadlineTimer patience_timer_;
   bool is_relieved_ = false;
 };

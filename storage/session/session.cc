@@ -594,6 +594,7 @@ void Session::Stop(Duration wait, Duration patience) {
   Departure::Config config{.wait = wait,
                            .patience = patience,
                            .ask = [this](bool can_wait) { state_->SendStop(can_wait); },
+                           .unanswered = [this] { state_->events_->OnStopUnanswered(); },
                            .go = [this] { state_->events_->OnMayStop(); }};
   state_->departure_.emplace(state_->host_, std::move(config)).Ask();
 }

@@ -60,6 +60,8 @@ class SessionEvents {
   virtual void AddTo(node::v1::Heartbeat&) {}
   // What is known of the time that the cluster's clocks show.
   virtual void OnClusterTime(const host::ClusterTime&) {}
+  // No controller responds to the wish to stop, so the node may have to go without a handover.
+  virtual void OnStopUnanswered() {}
   // A stop in order is complete, or was waited for in vain.
   virtual void OnMayStop() = 0;
   // This node cannot be part of the cluster: another one has its id, or the cluster is another.
