@@ -41,11 +41,11 @@ void Feeds::Acked(NodeId node, const FeedEvents* feed, Offset appended, Offset f
   replica_.settle();
 }
 
-void Feeds::Unfollow(NodeId node, const FeedEvents* feed, bool has_left) {
+void Feeds::Unfollow(NodeId node, const FeedEvents* feed, replica::UnfollowReason reason) {
   auto known = feeds_.find(node);
   if (known == feeds_.end() || known->second.lock().get() != feed) return;
   feeds_.erase(known);
-  replica_.rules->FollowerGone(node, replica_.Now(), has_left);
+  replica_.rules->FollowerGone(node, replica_.Now(), reason);
   replica_.settle();
 }
 

@@ -38,8 +38,7 @@ class Feeds {
                                const std::shared_ptr<FeedEvents>& feed);
   void Acked(NodeId node, const FeedEvents* feed, Offset appended, Offset flushed, Offset start,
              Offset clean_end);
-  // `has_left`: the follower has asked for it, and may be taking another role.
-  void Unfollow(NodeId node, const FeedEvents* feed, bool has_left = false);
+  void Unfollow(NodeId node, const FeedEvents* feed, replica::UnfollowReason reason = {});
 
   // A follower that has all before `offset` lacks something.
   bool HasFrom(Offset offset) const;

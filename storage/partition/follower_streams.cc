@@ -100,14 +100,16 @@ void FollowerStreams::Subscribe(StreamKey key, const PartitionId& partition, Fol
   }
 }
 
-void FollowerStreams::Unsubscribe(StreamKey key, const PartitionId& partition, bool is_closing) {
+void FollowerStreams::Unsubscribe(StreamKey key, const PartitionId& partition,
+                                  replica::UnfollowReason reason) {
   auto found = connections_.find(key);
   CHECK(found != connections_.end());
   Connection& connection = *found->second;
   CHECK_EQ(connection.followers.erase(partition), 1u);
   node::v1::FromFollower message;
   PutId(partition, message.mutable_unfollow());
-  message.mutable_unfollow()->set_is_closing(is_closing);
+  message.mutable_unfollow()->set_is_closing(!reason.has_left);
+  message.mutable_unfollow()->set_will_return(reason.will_return);
   Send(key, std::move(message));
   if (!connection.followers.empty()) return;
   const auto close = [this, key] {

@@ -16,6 +16,7 @@
 #include "common/host/host.h"
 #include "storage/partition/byte_rate.h"
 #include "storage/partition/follower.h"
+#include "storage/replica/follow_request.h"
 
 namespace weir::partition {
 
@@ -47,7 +48,7 @@ class FollowerStreams {
   // `follower` hears the stream of `key` until Unsubscribe. The stream is opened for the first
   // partition and closed after the last.
   void Subscribe(StreamKey key, const PartitionId& partition, Follower* follower);
-  void Unsubscribe(StreamKey key, const PartitionId& partition, bool is_closing);
+  void Unsubscribe(StreamKey key, const PartitionId& partition, replica::UnfollowReason reason);
 
   // Does nothing while the stream is down.
   void Send(StreamKey key, node::v1::FromFollower message);

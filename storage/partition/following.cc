@@ -52,8 +52,11 @@ void Following::Leave() {
   if (charge > 0) streams_->Hold(*connected_, -charge);
   held_ack_.reset();
   held_follow_.reset();
+  const bool stays = !replica_.is_closing && !replica_.failure;
+  const bool is_paused = replica_.wanted.assignment.leader == kNoNode;
   streams_->Unsubscribe(*connected_, replica_.id,
-                        replica_.is_closing || replica_.is_opening || replica_.failure);
+                        {.has_left = stays && !replica_.is_opening,
+                         .will_return = stays && (replica_.is_opening || is_paused)});
   connected_.reset();
 }
 

@@ -32,10 +32,10 @@ int64_t Handover::Progress() const {
 }
 
 Instant Handover::WaitsUntil() {
-  if (target_.isr.empty() || !replica_.rules || replica_.failure || replica_.is_closing) return {};
+  if (target_.isr.empty() || replica_.failure || replica_.is_closing) return {};
   // A follower that reopens its log goes on following afterwards.
   if (replica_.is_opening) return gives_up_at_;
-  if (!replica_.stands()) return {};
+  if (!replica_.rules || !replica_.stands()) return {};
   const Instant now = replica_.Now();
   const int64_t progress = Progress();
   if (std::exchange(progress_, progress) < progress) {

@@ -114,7 +114,7 @@ class FeedStream : public host::StreamEvents, public std::enable_shared_from_thi
   void AnswerFollow(const FollowName& name, const replica::FollowRequest& request);
   void ResumeAll();
   void Ack(const node::v1::Ack& ack);
-  void Unfollow(const PartitionId& id, bool has_left);
+  void Unfollow(const PartitionId& id, replica::UnfollowReason reason);
   void End(host::CallStatus status);
 
   Partition* FindLeading(const PartitionId& id) const;
@@ -198,7 +198,10 @@ void FeedStream::OnMessage(Bytes bytes) {
     case FromFollower::kAck:
       return Ack(message.ack());
     case FromFollower::kUnfollow:
-      if (auto id = IdOf(message.unfollow())) Unfollow(*id, !message.unfollow().is_closing());
+      if (auto id = IdOf(message.unfollow())) {
+        Unfollow(*id, {.has_left = !message.unfollow().is_closing(),
+                       .will_return = message.unfollow().will_return()});
+      }
       return;
     case FromFollower::BODY_NOT_SET:
       return pump_.ServeLine();
@@ -273,13 +276,13 @@ void FeedStream::Ack(const node::v1::Ack& ack) {
   pump_.Acknowledged(*feed, Offset(ack.appended()));
 }
 
-void FeedStream::Unfollow(const PartitionId& id, bool has_left) {
+void FeedStream::Unfollow(const PartitionId& id, replica::UnfollowReason reason) {
   deferred_.erase(id);
   auto found = feeds_.extract(id);
   if (found.empty()) return;
   pump_.End(*found.mapped());
   Partition* partition = shared_->find(id);
-  if (partition) partition->feeds().Unfollow(node_, found.mapped().get(), has_left);
+  if (partition) partition->feeds().Unfollow(node_, found.mapped().get(), reason);
 }
 
 void FeedStream::Stopped(const Feed& feed) {

@@ -22,6 +22,14 @@ struct FollowRequest {
   Offset clean_end{0};
 };
 
+// What a follower says when it stops following. Neither holds for a stream that breaks.
+struct UnfollowReason {
+  // It may have newer metadata, and be taking another role.
+  bool has_left = false;
+  // It follows again once its log is reopened or moved.
+  bool will_return = false;
+};
+
 struct Accepted {
   bool operator==(const Accepted&) const = default;
 };

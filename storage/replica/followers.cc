@@ -65,13 +65,15 @@ bool Followers::IsCleanTo(NodeId node, Offset clean_end) {
   return progress != nullptr;
 }
 
-bool Followers::Gone(const ReplicaState& state, NodeId node, bool has_left) {
+bool Followers::Gone(const ReplicaState& state, NodeId node, UnfollowReason reason) {
   // Who had everything until now has not lagged since the last write, however long ago that was.
   if (Progress* progress = WhoFollows(node)) {
     NoteCaughtUp(state, *progress);
     progress->is_following = false;
-    progress->has_left = has_left;
-    progress->expected_until = state.now + state.config.follow_expected_within;
+    progress->has_left = reason.has_left;
+    progress->expected_until =
+        reason.has_left ? Instant() : state.now + state.config.follow_expected_within;
+    if (reason.will_return) progress->expected_until = state.now + state.config.lag_max;
   }
   return contains(node);
 }
@@ -104,7 +106,7 @@ Instant Followers::AwaitedUntil(NodeId node, Offset end) const {
   auto follower = followers_.find(node);
   if (follower == followers_.end()) return {};
   const Progress& progress = follower->second;
-  if (progress.has_left || progress.appended >= end) return {};
+  if (progress.appended >= end) return {};
   return progress.is_following ? Instant::Never() : progress.expected_until;
 }
 

@@ -40,8 +40,8 @@ class Followers {
   bool Acked(const ReplicaState& state, NodeId node, Offset appended, Offset flushed);
   bool StartsAt(NodeId node, Offset start);
   bool IsCleanTo(NodeId node, Offset clean_end);
-  // False where it is no replica. `has_left`: it has said so, and its stream did not just break.
-  bool Gone(const ReplicaState& state, NodeId node, bool has_left);
+  // False where it is no replica.
+  bool Gone(const ReplicaState& state, NodeId node, UnfollowReason reason);
 
   bool contains(NodeId node) const { return followers_.contains(node); }
   // With which it follows, if it does.

@@ -42,7 +42,7 @@ TEST_F(FollowersOf1, HoldARangeOnlyWhileTheyFollow) {
   EXPECT_THAT(followers.HoldersOf(Offset(4), Offset(8)), ElementsAre(kTwo, kThree));
   EXPECT_THAT(followers.HoldersOf(Offset(3), Offset(8)), ElementsAre(kTwo));
   EXPECT_THAT(followers.HoldersOf(Offset(4), Offset(9)), ElementsAre(kTwo));
-  EXPECT_TRUE(followers.Gone(state, kTwo, /*has_left=*/false));
+  EXPECT_TRUE(followers.Gone(state, kTwo, {}));
   EXPECT_THAT(followers.HoldersOf(Offset(4), Offset(8)), ElementsAre(kThree));
 }
 
@@ -59,7 +59,7 @@ TEST_F(FollowersOf1, WhoDoesNotFollowIsNotHeard) {
   EXPECT_FALSE(followers.StartsAt(kTwo, Offset(7)));
   EXPECT_FALSE(followers.IsCleanTo(kTwo, Offset(7)));
   EXPECT_EQ(followers.HeldBy(state, state.assignment.isr, Offset(10)), Offset(0));
-  EXPECT_FALSE(followers.Gone(state, NodeId(4), /*has_left=*/false));
+  EXPECT_FALSE(followers.Gone(state, NodeId(4), {}));
 }
 
 TEST_F(FollowersOf1, WhoIsNewMustHaveAllThatIsCommitted) {

@@ -162,8 +162,8 @@ void Leading::FollowerAcked(ReplicaState& state, NodeId node, Offset appended, O
   if (followers_.Acked(state, node, appended, flushed)) Review(state);
 }
 
-void Leading::FollowerGone(ReplicaState& state, NodeId node, bool has_left) {
-  if (followers_.Gone(state, node, has_left)) Review(state);
+void Leading::FollowerGone(ReplicaState& state, NodeId node, UnfollowReason reason) {
+  if (followers_.Gone(state, node, reason)) Review(state);
 }
 
 // An earlier leader may have acknowledged all records below the epoch's start.

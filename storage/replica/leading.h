@@ -32,7 +32,7 @@ class Leading {
   FollowAnswer FollowerFollows(ReplicaState& state, const FollowRequest& request,
                                const LeaderEpochs& epochs);
   void FollowerAcked(ReplicaState& state, NodeId node, Offset appended, Offset flushed);
-  void FollowerGone(ReplicaState& state, NodeId node, bool has_left);
+  void FollowerGone(ReplicaState& state, NodeId node, UnfollowReason reason);
 
   // The high watermark has reached all that an earlier leader may have shown.
   bool KnowsHighWatermark(const ReplicaState& state) const {

@@ -131,9 +131,9 @@ void Replica::FollowerIsCleanTo(NodeId node, Offset clean_end) {
   if (leading()) leading()->followers().IsCleanTo(node, clean_end);
 }
 
-void Replica::FollowerGone(NodeId node, Instant now, bool has_left) {
+void Replica::FollowerGone(NodeId node, Instant now, UnfollowReason reason) {
   state_.now = now;
-  if (leading()) leading()->FollowerGone(state_, node, has_left);
+  if (leading()) leading()->FollowerGone(state_, node, reason);
 }
 
 void Replica::IsrRefused(PartitionEpoch partition_epoch, ErrorCode code, Instant now) {

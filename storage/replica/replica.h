@@ -50,7 +50,7 @@ class Replica {
   void FollowerAcked(NodeId node, Offset appended, Offset flushed, Instant now);
   void FollowerStartsAt(NodeId node, Offset start);
   void FollowerIsCleanTo(NodeId node, Offset clean_end);
-  void FollowerGone(NodeId node, Instant now, bool has_left = false);
+  void FollowerGone(NodeId node, Instant now, UnfollowReason reason = {});
   void IsrRefused(PartitionEpoch partition_epoch, ErrorCode code, Instant now);
   // There is a new session with the controller: an ask that waits for its answer is lost or
   // decided, and is sent again. (Never twice on one session: a refusal then would not be the last

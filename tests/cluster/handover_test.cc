@@ -14,8 +14,10 @@
 #include <vector>
 
 #include "common/base/concat.h"
+#include "storage/kafka/schema/alter_replica_log_dirs.h"
 #include "tests/checker/history.h"
 #include "tests/cluster/cluster_fixture.h"
+#include "tests/kafka/line.h"
 #include "tests/workload/producing.h"
 
 namespace weir::cluster {
@@ -28,7 +30,7 @@ using std::chrono::seconds;
 // Node 1 leads, and node 2 is its successor.
 class Handover : public ClusterTest, public testing::WithParamInterface<uint64_t> {
  protected:
-  Handover() : ClusterTest(GetParam(), {.nodes = 4}) {}
+  explicit Handover(int disks = 1) : ClusterTest(GetParam(), {.nodes = 4, .disks = disks}) {}
 
   void SetUp() override {
     ASSERT_TRUE(cluster_.Boot());
@@ -177,6 +179,8 @@ TEST_P(Handover, GoesOnWhileTheSuccessorCatchesUp) {
 // The successor gets nothing of "orders" for longer than a handover waits for a silent follower.
 class HandoverBehindBulk : public Handover {
  protected:
+  using Handover::Handover;
+
   static constexpr int kPartitions = 28;
 
   void SetUp() override {
@@ -246,6 +250,46 @@ TEST_P(HandoverBehindBulk, BeforeTheSuccessorHasHeardOfANewEpoch) {
   ElectPreferred();
   Wait(seconds(10));
   ExpectNothingLost(seconds(12));
+}
+
+// The seed also says how long after the start of the move node 2 is elected.
+class HandoverDuringDirectoryMove : public HandoverBehindBulk {
+ protected:
+  HandoverDuringDirectoryMove() : HandoverBehindBulk(/*disks=*/2) {}
+
+  void MoveAndElect(int node) {
+    Configure("cluster", {{"weir.self.healing.enable", "false"}});
+    Reassign({2, 1, 3});
+    const auto directory = [&] { return RecordOf("orders").ReplicaOn(NodeId(node))->directory; };
+    const DirectoryId source = directory();
+    std::string target;
+    for (const size_t index : {0, 1}) {
+      sim::SimDisk& disk = cluster_.world().process(NameOf(NodeId(node))).disk(index);
+      disk.speed().sync_min = disk.speed().sync_max = milliseconds(60);
+      const auto is_replica = [&](const std::string& file) {
+        return file.contains(FirstPartitionOf("orders").topic.ToString());
+      };
+      if (std::ranges::none_of(disk.Files(), is_replica)) target = Concat("/disk-", index);
+    }
+    kafka::Line line(cluster_.client_process().host(), cluster_.kafka_bootstrap()[node - 1],
+                     seconds(5));
+    line.Ask<kafka::AlterReplicaLogDirsApi>({.dirs = {{target, {{"orders", {0}}}}}}, 2,
+                                            [](const auto* /*response*/) {});
+    Wait(milliseconds(GetParam()));
+    ElectPreferred();
+    Wait(seconds(15));
+    EXPECT_NE(directory(), source);
+  }
+};
+
+TEST_P(HandoverDuringDirectoryMove, OfTheSuccessor) {
+  MoveAndElect(2);
+  ExpectNothingLost(seconds(8));
+}
+
+TEST_P(HandoverDuringDirectoryMove, OfTheLeader) {
+  MoveAndElect(1);
+  ExpectNothingLost(seconds(8));
 }
 
 // Node 2 is elected while node 1 hands over to node 3, or soon after. The parameter says how soon.
@@ -473,6 +517,8 @@ TEST_P(Handover, EndsIfTheSuccessorHearsNothing) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Handover, testing::Values(1, 2, 3));
+INSTANTIATE_TEST_SUITE_P(Milliseconds, HandoverDuringDirectoryMove,
+                         testing::Range<uint64_t>(100, 1000, 150));
 INSTANTIATE_TEST_SUITE_P(Seeds, HandoverBehindBulk, testing::Values(1, 2));
 INSTANTIATE_TEST_SUITE_P(Milliseconds, SecondHandover, testing::Values(500, 1100, 1600, 2400));
 INSTANTIATE_TEST_SUITE_P(Seeds, RandomHandovers, testing::Range<uint64_t>(1, 61));

@@ -21,7 +21,7 @@ constexpr Duration kCallInterval = std::chrono::milliseconds(200);
 // For the work on the disks. It is half of the time after which a follower leaves the ISR.
 constexpr Duration kPauseMax = std::chrono::seconds(5);
 
-// A paused replica would stop catching up, and then lead without the records that it lacks.
+// A pause takes effect only afterwards, so the log can still grow.
 bool IsHandingOver(partition::Partition* replica) {
   return replica != nullptr && replica->handover().is_under_way();
 }
@@ -130,6 +130,7 @@ void DirectoryMove::CopyTail() {
   }
   if (!future_.is_idle()) return;
   if (!future_.IsComplete()) return future_.Advance();
+  if (IsHandingOver(SourceReplica())) return;
   future_.Seal();
   Enter(Phase::kSealing);
 }

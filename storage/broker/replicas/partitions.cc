@@ -35,6 +35,10 @@ bool IsShortOfSpace(const Directory& directory) {
   return directory.is_full() || (free && *free / 2 < directory.min_free());
 }
 
+bool HasLeader(const partition::Partition& replica) {
+  return replica.state().assignment.leader != kNoNode;
+}
+
 }  // namespace
 
 Partitions::Partitions(host::Host host, const host::AgreedClock& clock, NodeId self,
@@ -168,6 +172,11 @@ std::set<PartitionId> Partitions::TouchedBy(const metadata::Image& before,
   return touched;
 }
 
+bool Partitions::IsPaused(const PartitionId& id) const {
+  const ReplicaMove* move = kept_.MoveOf(id);
+  return move && move->is_paused;
+}
+
 bool Partitions::CanHandOver(NodeId leader) const {
   const metadata::Node* node = kept_.image().nodes.Find(leader);
   return node && node->state != metadata::NodeState::kFenced && !node->is_isolated;
@@ -179,6 +188,9 @@ partition::Handover::Target Partitions::HandoverTo(const partition::Partition& r
   const NodeId leader = state.assignment.leader;
   if (delayed.empty() || !CanHandOver(leader)) return {};
   if (delayed.front().leader == leader) {
+    // Any of them may be elected during the pause.
+    const std::set<NodeId> isr(delayed.back().isr.begin(), delayed.back().isr.end());
+    if (replica.leads() && IsPaused(replica.id())) return {isr, isr};
     const metadata::TopicConfig& config = kept_.ConfigOf(replica.id().topic);
     const bool reopens =
         config.is_compacted != state.log.compacted ||
@@ -192,18 +204,11 @@ partition::Handover::Target Partitions::HandoverTo(const partition::Partition& r
   return target;
 }
 
-// No working leader is skipped: it may have acknowledged records, or be the only one that got them.
-bool Partitions::AwaitsHandover(const KeptReplica& held) {
-  partition::Partition& here = *held.partition;
-  const PartitionId id = here.id();
+std::vector<metadata::Partition> Partitions::TakeDelayed(const PartitionId& id) {
   std::vector<metadata::Partition> delayed;
   if (const auto earlier = delayed_.extract(id)) delayed = std::move(earlier.mapped());
   const metadata::Partition* latest = kept_.image().partitions.Find(id);
-  const ReplicaMove* move = kept_.MoveOf(id);
-  if (!latest || latest->leader == kNoNode || (move && move->is_paused)) {
-    here.handover().Cancel();
-    return false;
-  }
+  if (!latest || latest->leader == kNoNode) return {};
   // A successor that was replaced for its disk may never catch up.
   std::erase_if(delayed, [this](const metadata::Partition& record) {
     return !CanHandOver(record.leader) ||
@@ -212,12 +217,35 @@ bool Partitions::AwaitsHandover(const KeptReplica& held) {
                ->IsDegraded(record.ReplicaOn(record.leader)->directory);
   });
   if (!delayed.empty() && delayed.back().leader == latest->leader) delayed.pop_back();
-  // A leader that is replaced need not resume its epoch after reopening its log.
-  const LeaderEpoch epoch = here.state().assignment.leader_epoch;
-  std::erase_if(delayed, [epoch](const auto& record) { return record.leader_epoch == epoch; });
+  // A leader that is replaced need not resume its epoch after reopening or moving its log.
+  if (!delayed.empty() && delayed.front().leader == kept_.self()) {
+    const partition::Partition* here = Find(id);
+    if (!here || !HasLeader(*here) || here->state().assignment.leader == kept_.self()) {
+      delayed.erase(delayed.begin());
+    }
+  }
   delayed.push_back(*latest);
+  return delayed;
+}
+
+// No working leader is skipped: it may have acknowledged records, or be the only one that got them.
+bool Partitions::AwaitsHandover(const KeptReplica& held) {
+  partition::Partition& here = *held.partition;
+  const PartitionId id = here.id();
+  std::vector<metadata::Partition> delayed = TakeDelayed(id);
+  if (delayed.empty()) {
+    here.handover().Cancel();
+    return false;
+  }
   while (!here.handover().Delays(HandoverTo(here, delayed), [this, id] { Reconcile(id); })) {
-    if (delayed.size() == 1 || !delayed.front().ReplicaOn(kept_.self())) return false;
+    if (!delayed.front().ReplicaOn(kept_.self())) return false;
+    if (IsPaused(id)) {
+      // It goes on from this record after the pause, in whichever directory it is then.
+      if (HasLeader(here)) Apply(here, *held.directory, delayed.front());
+      delayed_[id] = std::move(delayed);
+      return held.directory == kept_.HomeOf(id);
+    }
+    if (delayed.size() == 1) return false;
     Apply(here, *held.directory, delayed.front());
     delayed.erase(delayed.begin());
   }
@@ -228,7 +256,10 @@ bool Partitions::AwaitsHandover(const KeptReplica& held) {
 void Partitions::Reconcile(const PartitionId& id, Offset known_high_watermark) {
   Directory* home = kept_.HomeOf(id);
   const KeptReplica* held = kept_.Find(id);
-  if (!held) delayed_.erase(id);
+  if (!held && delayed_.contains(id)) {
+    auto delayed = TakeDelayed(id);
+    if (home && home->works()) delayed_[id] = std::move(delayed);
+  }
   if (held && AwaitsHandover(*held)) return;
   if (held && held->directory != home) return Drop(id);
   if (!home || kept_.leaving().contains(id) || folders_.MustWait(id, *home)) return;
@@ -236,14 +267,14 @@ void Partitions::Reconcile(const PartitionId& id, Offset known_high_watermark) {
   if (!held && !home->works()) return;
   const ReplicaMove* move = kept_.MoveOf(id);
   if (!held && move && move->target == home) return;
-  Apply(held ? *held->partition : Open(id, *home, known_high_watermark), *home,
-        *kept_.image().partitions.Find(id));
+  partition::Partition& here = held ? *held->partition : Open(id, *home, known_high_watermark);
+  if (!held && !IsPaused(id) && delayed_.contains(id) && AwaitsHandover(*kept_.Find(id))) return;
+  Apply(here, *home, *kept_.image().partitions.Find(id));
 }
 
 void Partitions::Apply(partition::Partition& here, const Directory& home,
                        const metadata::Partition& record) {
   const PartitionId id = here.id();
-  const ReplicaMove* move = kept_.MoveOf(id);
   const metadata::TopicConfig& config = kept_.ConfigOf(id.topic);
   partition::PartitionState state = StateOf(kept_.image(), record, config);
   // The cleaner must not go on removing what the topic's new settings keep.
@@ -253,7 +284,7 @@ void Partitions::Apply(partition::Partition& here, const Directory& home,
   if (awaits_all_followers_ && state.follower_wait > Duration()) {
     state.follower_wait = std::chrono::hours(1);
   }
-  if (move && move->is_paused) state.assignment.leader = kNoNode;
+  if (IsPaused(id)) state.assignment.leader = kNoNode;
   if (const metadata::RemoteLog* remote = kept_.image().remote_logs.Find(id)) {
     const auto& known = here.state().remote_log;
     state.remote_log =
@@ -300,6 +331,7 @@ void Partitions::Drop(const PartitionId& id) {
   kept_.Find(id)->directory->cleaner().Forget(id);
   const ReplicaMove* move = kept_.MoveOf(id);
   const bool has_moved = move && move->is_paused && move->target == kept_.HomeOf(id);
+  if (!has_moved) delayed_.erase(id);
   const Offset shown = has_moved ? Find(id)->high_watermark() : Offset(0);
   kept_.Leave(id).Close(lifetime_.Bind([this, id, shown](Result<void> closed) {
     if (!closed) LOG(WARNING) << "closing " << id << " to remove it: " << closed.error();
@@ -311,6 +343,7 @@ void Partitions::Drop(const PartitionId& id) {
 }
 
 void Partitions::OpenAnew(const PartitionId& id) {
+  delayed_.erase(id);
   const Offset high_watermark = kept_.Find(id)->partition->high_watermark();
   compacted_.Release(id);
   kept_.Leave(id).Close(lifetime_.Bind([this, id, high_watermark](const Result<void>&) {

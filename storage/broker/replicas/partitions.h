@@ -130,10 +130,13 @@ class Partitions {
   void ReconcileSome();
   // Of a large change, or of what had to wait.
   void ReconcileMore();
+  bool IsPaused(const PartitionId& id) const;
   bool CanHandOver(NodeId leader) const;
   // Empty unless the first of `delayed` stops the replica's leader, and that can still hand over.
   partition::Handover::Target HandoverTo(const partition::Partition& replica,
                                          std::span<const metadata::Partition> delayed);
+  // Its entry of `delayed_`, which ends with the image's record. Empty if that has no leader.
+  std::vector<metadata::Partition> TakeDelayed(const PartitionId& id);
   // Takes the replica through each change of leader in turn. Returns whether the image's must wait.
   bool AwaitsHandover(const KeptReplica& held);
   // What is opened here begins with `known_high_watermark`.
@@ -165,7 +168,8 @@ class Partitions {
   // Invariant: holds each replica here that is not known to have opened.
   std::set<PartitionId> opening_;
   std::set<PartitionId> throttled_;
-  // While a handover is under way: the last record of each leader that was elected since, in order.
+  // During a handover or a switch of directories: the last record of each leader that the replica
+  // has yet to go through, in order.
   std::map<PartitionId, std::vector<metadata::Partition>> delayed_;
   bool published_ = false;
   bool awaits_all_followers_ = false;
