@@ -303,7 +303,8 @@ void AddElect(CLI::App* noun, Invocation& invocation) {
       if (options->unclean) {
         int code = Confirmed(invocation.common, "an unclean leader loses what it lacks",
                              "Elect an out-of-sync replica, and permanently lose the acknowledged "
-                             "records that it lacks?");
+                             "records that it lacks? If no node has a replica's disk mounted, that "
+                             "is every record outside the bucket.");
         if (code != kOk) return code;
       }
       return RunOnCluster(invocation.common, [&](Cluster& cluster) {
