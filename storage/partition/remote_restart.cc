@@ -58,8 +58,9 @@ void RemoteRestart::Searched(LeaderEpoch epoch, Result<LaterUploads> found) {
   if (replica_.stands() && replica_.wanted.assignment.leader_epoch == epoch) {
     // A log with a later epoch is that of an unclean election, which has given those records up.
     const log::Log& log = *replica_.log;
-    const bool is_behind = log.end() < found->end &&
-                           log.epochs().latest().value_or(kNoLeaderEpoch) <= found->last_epoch;
+    const std::optional<LeaderEpoch> latest = log.epochs().latest();
+    const bool has_diverged = latest && *latest < found->intact_epoch;
+    const bool is_behind = has_diverged || (log.end() < found->end && latest <= found->last_epoch);
     replica_.searched_in = epoch;
     replica_.found_uploads =
         is_behind ? std::make_unique<LaterUploads>(*std::move(found)) : nullptr;

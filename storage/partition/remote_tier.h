@@ -33,6 +33,8 @@ struct LaterUploads {
   log::Producers producers = {};
   // As from RemoteTier::LoadMarkers.
   std::vector<records::Marker> markers = {};
+  // Of the last batch that could be read. After a lost object, `last_epoch` is only an upper bound.
+  LeaderEpoch intact_epoch = kNoLeaderEpoch;
 };
 
 // Reads one partition's remote log. Destroying it drops the callbacks that are pending.

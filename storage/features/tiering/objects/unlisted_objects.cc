@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "storage/features/tiering/objects/manifest_cursor.h"
 #include "storage/features/tiering/tasks/object_requests.h"
 
 namespace weir::tier {
@@ -21,6 +22,46 @@ std::optional<UnlistedObject> DecodeUnlisted(const UnlistedKey& key, const Bytes
   return UnlistedObject{*entry, *std::move(content)};
 }
 
+host::Task<Result<std::vector<UnlistedKey>>> ListUnder(host::Host host, std::string prefix,
+                                                       Root root) {
+  std::vector<UnlistedKey> found;
+  for (ListingPages pages(*host.objects, {.prefix = prefix}); pages.has_more();) {
+    const auto page = co_await pages.Next();
+    if (!page) co_return std::unexpected(page.error());
+    for (const host::ListedObject& each : page->objects) {
+      const auto parsed = ParseKey(each.key);
+      if (parsed) found.push_back({parsed->base.value_or(Offset(-1)), parsed->id});
+    }
+  }
+  for (const AbandonedHistory& history : root.abandoned) {
+    std::erase_if(found, [&](const UnlistedKey& key) { return history.Covers(key.id, key.base); });
+  }
+  std::ranges::sort(found, std::greater(), &UnlistedKey::id);
+  co_return found;
+}
+
+// Only a manifest knows the end of an object that cannot be read.
+host::Task<Result<UnlistedEnd>> ExtendByManifest(host::Host host, PartitionKeys keys, Root root,
+                                                 UnlistedEnd found) {
+  const auto listed = co_await ListUnder(host, keys.ManifestFolder(), root);
+  if (!listed) co_return std::unexpected(listed.error());
+  const ManifestLoader load = LoaderFor(*host.objects, keys);
+  for (const UnlistedKey& key : *listed) {
+    if (key.id.serial < root.floor) break;
+    const auto manifest =
+        co_await host::Await<LoadedManifest>([&](auto done) { load(key.id, std::move(done)); });
+    if (!manifest && !manifest.error().is_missing_or_corrupt())
+      co_return std::unexpected(manifest.error());
+    if (!manifest || (*manifest)->entries.empty()) continue;
+    if ((*manifest)->entries.back().end > found.end) {
+      found.end = (*manifest)->entries.back().end;
+      found.epoch = key.id.serial.epoch;
+    }
+    break;
+  }
+  co_return found;
+}
+
 }  // namespace
 
 host::Task<Result<std::vector<UnlistedKey>>> ListDataObjects(host::Host host, PartitionKeys keys,
@@ -31,20 +72,7 @@ host::Task<Result<std::vector<UnlistedKey>>> ListDataObjects(host::Host host, Pa
     const std::string key = keys.DataKey(*base, {});
     prefix = key.substr(0, key.find('-', prefix.size()));
   }
-  std::vector<UnlistedKey> found;
-  for (ListingPages pages(*host.objects, {.prefix = prefix}); pages.has_more();) {
-    const auto page = co_await pages.Next();
-    if (!page) co_return std::unexpected(page.error());
-    for (const host::ListedObject& each : page->objects) {
-      const auto parsed = ParseKey(each.key);
-      if (parsed && parsed->base) found.push_back({*parsed->base, parsed->id});
-    }
-  }
-  for (const AbandonedHistory& history : root.abandoned) {
-    std::erase_if(found, [&](const UnlistedKey& key) { return history.Covers(key.id, key.base); });
-  }
-  std::ranges::sort(found, std::greater(), &UnlistedKey::id);
-  co_return found;
+  co_return co_await ListUnder(host, std::move(prefix), std::move(root));
 }
 
 host::Task<Result<std::optional<UnlistedObject>>> ReadUnlisted(host::Host host, PartitionKeys keys,
@@ -56,27 +84,27 @@ host::Task<Result<std::optional<UnlistedObject>>> ReadUnlisted(host::Host host, 
   co_return co_await host::Computed(host.work, [&] { return DecodeUnlisted(key, *bytes, now); });
 }
 
-host::Task<Result<std::optional<UnlistedObject>>> ReadLastUnlisted(host::Host host,
-                                                                   PartitionKeys keys, Root root) {
+host::Task<Result<UnlistedEnd>> FindUnlistedEnd(host::Host host, PartitionKeys keys, Root root) {
   auto listed = co_await ListDataObjects(host, keys, root, std::nullopt);
   if (!listed) co_return std::unexpected(listed.error());
   std::erase_if(*listed, [&](const UnlistedKey& key) { return key.id.serial < root.floor; });
   std::ranges::sort(*listed, std::greater(),
                     [](const UnlistedKey& key) { return std::pair(key.base, key.id); });
-  if (listed->empty()) co_return std::nullopt;
-  UnlistedObject last;
+  UnlistedEnd found;
   for (const UnlistedKey& key : *listed) {
     auto object = co_await ReadUnlisted(host, keys, key);
-    if (!object) co_return object;
+    if (!object) co_return std::unexpected(object.error());
     if (!*object) continue;
-    last = **std::move(object);
+    found.end = (*object)->entry.end;
+    found.epoch = (*object)->content.index.epochs.latest().value_or(kNoLeaderEpoch);
+    found.intact = *std::move(object);
     break;
   }
-  if (last.entry.end <= listed->front().base) {
-    last.entry.end = listed->front().base + 1;
-    last.entry.id = listed->front().id;
+  if (!listed->empty() && found.end <= listed->front().base) {
+    found.end = listed->front().base + 1;
+    found.epoch = listed->front().id.serial.epoch;
   }
-  co_return last;
+  co_return co_await ExtendByManifest(host, keys, std::move(root), std::move(found));
 }
 
 }  // namespace weir::tier

@@ -33,9 +33,16 @@ host::Task<Result<std::vector<UnlistedKey>>> ListDataObjects(host::Host host, Pa
 host::Task<Result<std::optional<UnlistedObject>>> ReadUnlisted(host::Host host, PartitionKeys keys,
                                                                UnlistedKey key);
 
-// Of the intact objects that are later than `root`, the one with the highest base offset. If a
-// corrupt one follows, the entry has its id and covers its first offset, so that it is missed.
-host::Task<Result<std::optional<UnlistedObject>>> ReadLastUnlisted(host::Host host,
-                                                                   PartitionKeys keys, Root root);
+// How far the objects go that are later than a root.
+struct UnlistedEnd {
+  // The intact one with the highest base offset.
+  std::optional<UnlistedObject> intact;
+  // It is beyond that object if later ones are corrupt or missing.
+  Offset end;
+  // No batch below `end` has a later epoch.
+  LeaderEpoch epoch = kNoLeaderEpoch;
+};
+
+host::Task<Result<UnlistedEnd>> FindUnlistedEnd(host::Host host, PartitionKeys keys, Root root);
 
 }  // namespace weir::tier

@@ -63,16 +63,15 @@ host::Task<Result<partition::LaterUploads>> BucketAccess::LoadLaterUploads(
   while (searches_ == kSearchesMax) co_await scope_.Sleep(kSearchRetryDelay);
   ++searches_;
   const Root root = DecodeRoot(remote.root).value_or(Root());
-  const auto last = co_await ReadLastUnlisted(scope_.host(), keys, root);
+  const auto last = co_await FindUnlistedEnd(scope_.host(), keys, root);
   --searches_;
   if (!last) co_return std::unexpected(last.error());
-  if (!*last || (*last)->entry.end <= remote.end) co_return partition::LaterUploads();
-  const DataObject& object = (*last)->content;
-  const LeaderEpoch last_epoch = object.index.end == (*last)->entry.end
-                                     ? object.index.epochs.latest().value_or(kNoLeaderEpoch)
-                                     : (*last)->entry.id.serial.epoch;
-  co_return partition::LaterUploads{(*last)->entry.end, last_epoch, object.producers,
-                                    MarkersBeyond(object.index, object.producers)};
+  if (last->end <= remote.end) co_return partition::LaterUploads();
+  if (!last->intact) co_return partition::LaterUploads{last->end, last->epoch};
+  const DataObject& object = last->intact->content;
+  co_return partition::LaterUploads{last->end, last->epoch, object.producers,
+                                    MarkersBeyond(object.index, object.producers),
+                                    object.index.epochs.latest().value_or(kNoLeaderEpoch)};
 }
 
 // The writer runs on the same strand, so it acts for the epoch in which the partition leads now.
