@@ -5,8 +5,6 @@
 
 #include <algorithm>
 
-#include "common/metadata/tiering.h"
-
 namespace weir::tier {
 namespace {
 
@@ -70,19 +68,19 @@ metadata::RemoteLog ChangedLog(const metadata::RemoteLog& current, const Root& r
 metadata::RemoteLog ActivatedLog(const metadata::RemoteLog& current, const Root& root,
                                  const RemoteLogChange& change, WallTime now) {
   CHECK(!current.is_active);
-  Root first{.floor = root.floor, .activated_at = now, .discard_count = root.discard_count};
-  // The bucket can have objects of a history that a restore has abandoned.
-  if (change.floor > root.floor && change.floor.epoch.value() >= metadata::kRestoreEpochGap) {
-    first.abandoned = {{.after = {}, .end = Offset(0), .until = change.floor.epoch}};
-  }
+  const Root first{.floor = root.floor,
+                   .activated_at = now,
+                   .discard_count = root.discard_count,
+                   .abandoned = root.abandoned};
   return ChangedLog({.generation = current.generation, .is_active = true}, first, change);
 }
 
 metadata::RemoteLog DeactivatedLog(const metadata::RemoteLog& current, const Root& root,
                                    Serial floor) {
   return {.generation = current.generation + 1,
-          .root = EncodeRoot(
-              {.floor = std::max(root.floor, floor), .discard_count = root.discard_count + 1})};
+          .root = EncodeRoot({.floor = std::max(root.floor, floor),
+                              .discard_count = root.discard_count + 1,
+                              .abandoned = root.abandoned})};
 }
 
 }  // namespace weir::tier

@@ -25,6 +25,9 @@ host::Task<Result<void>> RaiseEpochs(host::Host host, metadata::Image& image,
     metadata::Partition partition = *image.partitions.Find(keys.partition);
     partition.leader_epoch = std::max(partition.leader_epoch, objects->front().id.serial.epoch);
     image.partitions.Set(keys.partition, std::move(partition));
+    if (!image.remote_logs.Contains(keys.partition)) {
+      image.remote_logs.Set(keys.partition, metadata::RemoteLog{.generation = 1, .root = ""});
+    }
   }
   co_return Result<void>();
 }

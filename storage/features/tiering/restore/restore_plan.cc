@@ -93,8 +93,11 @@ void AddTopic(const Backup& backup, const TopicId& saved, const metadata::Topic&
   backup.image.ForEachPartition(saved, [&](const PartitionId& was, const auto& partition) {
     const PartitionId id{topic.id, was.index};
     together.push_back(metadata::ToRecord(id, partition));
-    if (const auto* log = RestoredLog(backup, was))
+    // An inactive log says which of the partition's objects are abandoned.
+    const metadata::RemoteLog* log = backup.image.remote_logs.Find(was);
+    if (RestoredLog(backup, was) != nullptr || (log != nullptr && !log->is_active && was == id)) {
       together.push_back(metadata::ToRecord(id, *log));
+    }
     if (const auto mirrored = RestoredMirroring(backup, id)) {
       together.push_back(metadata::ToRecord(id, *mirrored));
     }
