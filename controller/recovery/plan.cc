@@ -6,6 +6,9 @@
 #include <utility>
 
 #include "common/era/era.h"
+#include "common/metadata/cluster_config.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/tiering.h"
 #include "controller/decide/leaderless.h"
 
 namespace weir::recovery {
@@ -77,6 +80,23 @@ Partition Renewed(Partition partition, Era era, bool is_in_doubt) {
   return partition;
 }
 
+bool CanSearchBucket(const Image& image) {
+  return !image.bucket.origin.is_nil() && metadata::HasRecoveryLevel(image) &&
+         std::ranges::any_of(image.nodes,
+                             [](const auto& each) { return metadata::HasBucket(each.second); });
+}
+
+// Its topic may have been tiered since. With an active remote log, the leader takes back what the
+// bucket has, and then goes on as when tiering is turned off.
+void ActivateRemoteLog(Image& image, const PartitionId& id) {
+  const metadata::RemoteLog* found = image.remote_logs.Find(id);
+  metadata::RemoteLog log = found != nullptr ? *found : metadata::RemoteLog();
+  if (log.is_active || metadata::IsInternalTopic(image.topics.Find(id.topic)->name)) return;
+  ++log.generation;
+  log.is_active = true;
+  image.remote_logs.Set(id, std::move(log));
+}
+
 std::optional<metadata::Voter> VoterIn(const Image& image, ControllerId id) {
   const auto voter = std::ranges::find(image.voters, id, &metadata::Voter::id);
   return voter == image.voters.end() ? std::nullopt : std::optional(*voter);
@@ -136,6 +156,7 @@ Result<Plan> PlanRecovery(const Evidence& evidence, DirectoryId directory) {
   for (const auto& [id, partition] : plan.known.partitions) {
     const bool is_in_doubt = IsInDoubt(evidence, plan.known, partition);
     if (is_in_doubt) ++plan.doubted;
+    if (is_in_doubt && CanSearchBucket(plan.known)) ActivateRemoteLog(image, id);
     image.partitions.Set(id, Renewed(partition, era, is_in_doubt));
   }
   return plan;
@@ -170,14 +191,20 @@ std::string Explain(const Evidence& evidence, const Plan& plan) {
   out << "MAY BE LOST: all metadata changes after entry " << plan.known.index << ".\n"
       << "  - Later topics, partitions and reassignments are unknown. Their records are not\n"
          "    served: each node moves them to set-aside/ in its data directory, and logs that.\n"
+         "    Records that later topics and partitions have only in a bucket are lost.\n"
          "  - Settings revert to that entry, including retention. Topics deleted since return.\n"
          "  - Users, passwords, ACLs and quotas revert too. A user deleted since can log in "
          "again.\n"
-         "  - Tiered topics take their later records back from the bucket. One that was not\n"
-         "    tiered yet does so only if you turn tiering on again before the sweep deletes\n"
-         "    them, after weir.remote.backup.retention.ms. If all replicas of such a\n"
-         "    partition were also reassigned or lost, its uploaded records are lost.\n"
-         "  - In tiered topics, records that a trim or a tombstone has deleted since can return.\n"
+      << (CanSearchBucket(plan.known)
+              ? "  - Partitions take their later uploads back, so each needs the bucket before it "
+                "leads.\n"
+                "    A topic that was not tiered yet downloads them, unless you tier it again.\n"
+              : "  - A topic that was tiered since takes its uploads back only if you tier it "
+                "again\n"
+                "    within weir.remote.backup.retention.ms, and if one of its replicas has "
+                "stayed.\n"
+                "    Otherwise they are lost.\n")
+      << "  - In tiered topics, records that a trim or a tombstone has deleted since can return.\n"
       << "  - The in-sync replicas of " << plan.doubted
       << " partitions are unknown. In each, the replica with the\n"
          "    longest log will lead once enough replicas are online, and the others copy it.\n";

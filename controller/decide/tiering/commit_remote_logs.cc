@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "common/era/era.h"
 #include "common/metadata/remote_log_records.h"
 #include "common/metadata/tiering.h"
 #include "controller/decide/draft.h"
@@ -47,8 +48,10 @@ Answer<void> CheckSuccessor(const RemoteLog* current, const CommitRemoteLogs::Co
 }
 
 // The leader may not have seen the latest change of remote.storage.enable yet.
-Answer<void> CheckAgainstSettings(bool is_tiered, const RemoteLog* current, const RemoteLog& log) {
-  if (is_tiered) {
+Answer<void> CheckAgainstSettings(const Image& image, const RemoteLog* current,
+                                  const CommitRemoteLogs::Commit& commit) {
+  const RemoteLog& log = commit.log;
+  if (metadata::IsTiered(image, commit.partition.topic)) {
     if (log.is_active) return {};
     return Refuse(ErrorCode::kPolicyViolation, "the topic is tiered, so its remote log is active");
   }
@@ -56,6 +59,9 @@ Answer<void> CheckAgainstSettings(bool is_tiered, const RemoteLog* current, cons
   // Tiering may have been turned off only because the bucket was empty, so no upload may follow.
   const bool was_active = current != nullptr && current->is_active;
   if (was_active && log.end <= std::max(current->end, log.start)) return {};
+  // Records from before a quorum recovery may be nowhere else.
+  const LeaderEpoch last_epoch = std::max(log.last_epoch, LeaderEpoch(0));
+  if (was_active && era::Of(last_epoch) < era::Of(commit.leader_epoch)) return {};
   return Refuse(ErrorCode::kPolicyViolation, "the topic is not tiered");
 }
 
@@ -65,8 +71,7 @@ Answer<void> AddCommit(Draft& draft, NodeId node, const CommitRemoteLogs::Commit
   if (current != nullptr && *current == commit.log) return {};
   if (auto valid = CheckCommitter(image, node, commit); !valid) return valid;
   if (auto valid = CheckSuccessor(current, commit); !valid) return valid;
-  const bool is_tiered = metadata::IsTiered(image, commit.partition.topic);
-  if (auto valid = CheckAgainstSettings(is_tiered, current, commit.log); !valid) return valid;
+  if (auto valid = CheckAgainstSettings(image, current, commit); !valid) return valid;
   draft.Add(metadata::ToRecord(commit.partition, commit.log));
   return {};
 }

@@ -252,13 +252,21 @@ void PartitionUploader::Advance(const LocalLog& log) {
   backlog_.DropBelow(remote.end);
   DateInheritedRecords();
   Offset start = std::max({AllowedStart(), remote.start, given_up_end_});
-  const bool has_gap = policy_->is_enabled && remote.end < log.start && MayLackUploads();
-  if (services_.ban || (!policy_->uploads && !has_gap)) DropUploads();
+  // The local log also begins later if records were deleted during the first commit.
+  has_gap_ =
+      remote.end < log.start && (IsRecovered() || (policy_->is_enabled && !remote.is_empty()));
+  // A recovery has activated it, and could not know where it starts.
+  if (has_gap_ && remote.is_empty() && editor_.root().activated_at == kNoTime) {
+    if (!bucket_start_) return FindBucketStart();
+    start = std::max(start, std::min(log.start, *bucket_start_));
+    if (start > remote.start) return StartCommit(log, start);
+  }
+  if (services_.ban || (!policy_->uploads && !has_gap_)) DropUploads();
   if (!MustDeactivate()) {
     const std::optional<WallTime> now = services_.env.clock.AgreedNow();
     ExpiryPlan expiry = PlanExpiry(policy_->retention, remote, editor_.root(), log, now);
     // The gap's records are younger than the objects, and nothing is known of their age yet.
-    if (has_gap) expiry = {.expiry = {.start = remote.start}, .start = remote.start};
+    if (has_gap_) expiry = {.expiry = {.start = remote.start}, .start = remote.start};
     if (expiry.expires_in) WakeAt(services_.Now() + std::min(*expiry.expires_in, kReviewInterval));
     if (!now && policy_->retention.ms && remote.start < log.high_watermark) {
       WakeAt(services_.Now() + kPollInterval);
@@ -266,7 +274,7 @@ void PartitionUploader::Advance(const LocalLog& log) {
     if (expiry.start > remote.start && IsDue(next_expiry_at_)) {
       start = std::max(start, expiry.start);
     }
-    if (!services_.ban) WriteToBucket(log, expiry, has_gap);
+    if (!services_.ban) WriteToBucket(log, expiry);
   }
   StartCommit(log, start);
   ReleaseMemoryWhenIdle();
@@ -274,12 +282,16 @@ void PartitionUploader::Advance(const LocalLog& log) {
 
 // A recovery of older metadata can undo that tiering was turned on, and leave its objects behind.
 void PartitionUploader::Activate(const LocalLog& log) {
-  const era::Era era = std::min(era::Of(epoch_), era::Of(services_.env.image().index));
-  const bool may_have_objects = policy_->is_enabled && !services_.ban && log.start > Offset(0) &&
-                                era::Of(editor_.root().floor.epoch) < era;
+  has_gap_ = false;
+  const bool may_have_objects =
+      policy_->is_enabled && !services_.ban && log.start > Offset(0) && IsRecovered();
   if (!may_have_objects) return StartCommit(log, log.start);
-  if (bucket_start_) return StartCommit(log, std::min(log.start, *bucket_start_));
-  if (WaitsFor(pipeline_.backoff()) || std::exchange(is_listing_, true)) return;
+  if (!bucket_start_) return FindBucketStart();
+  StartCommit(log, std::min(log.start, *bucket_start_));
+}
+
+void PartitionUploader::FindBucketStart() {
+  if (services_.ban || WaitsFor(pipeline_.backoff()) || std::exchange(is_listing_, true)) return;
   auto listed = [this](const Result<Offset>& start) {
     is_listing_ = false;
     if (start) {
@@ -295,14 +307,14 @@ void PartitionUploader::Activate(const LocalLog& log) {
       lifetime_.Bind(listed));
 }
 
-// Otherwise the local log begins later because records were deleted during the first commit.
-bool PartitionUploader::MayLackUploads() const {
-  return !editor_.remote().is_empty() ||
-         services_.Leader(id_, epoch_)->state().is_remote_log_recovered;
+// The bucket may have objects that the metadata does not know.
+bool PartitionUploader::IsRecovered() const {
+  const era::Era era = std::min(era::Of(epoch_), era::Of(services_.env.image().index));
+  return era::Of(editor_.root().floor.epoch) < era;
 }
 
-void PartitionUploader::WriteToBucket(const LocalLog& log, const ExpiryPlan& expiry, bool has_gap) {
-  if (has_gap && pipeline_.next() < log.start) {
+void PartitionUploader::WriteToBucket(const LocalLog& log, const ExpiryPlan& expiry) {
+  if (has_gap_ && pipeline_.next() < log.start) {
     UploadGap(log.start);
   } else if (std::max(log.start, expiry.start) <= pipeline_.next()) {
     // Records that are about to expire are not worth an upload.
@@ -384,14 +396,14 @@ void PartitionUploader::StartDraft(const ExpiryPlan& expiry) {
 
 bool PartitionUploader::MustDeactivate() const {
   const metadata::RemoteLog& remote = editor_.remote();
-  if (policy_->is_enabled || !remote.is_active) return false;
+  if (policy_->is_enabled || !remote.is_active || has_gap_) return false;
   return editor_.root().is_draining ? drained_generation_ == remote.generation : remote.is_empty();
 }
 
 Marks PartitionUploader::WantedMarks() const {
   const metadata::RemoteLog& remote = editor_.remote();
   return {Overlapping(damaged_.value_or(editor_.root().damaged), {remote.start, remote.end}),
-          !policy_->is_enabled};
+          !policy_->is_enabled && !has_gap_};
 }
 
 void PartitionUploader::StartCommit(const LocalLog& log, Offset start) {
@@ -416,14 +428,14 @@ void PartitionUploader::StartCommit(const LocalLog& log, Offset start) {
   if (WaitsFor(editor_.commit_backoff())) return;
   if (start > remote.start) next_expiry_at_ = services_.Now() + kExpiryInterval;
   // The floor of an earlier era tells the next leader too that the bucket has more.
-  const bool keeps_floor = !remote.is_active && start < log.start;
+  const bool keeps_floor = IsRecovered() && std::max(start, editor_.next_end()) < log.start;
   editor_.Propose(start, keeps_floor ? kNoTime : CompleteUntil(std::max(start, editor_.next_end())),
                   WantedMarks(), keeps_floor);
 }
 
 // Otherwise the next commit reports it.
 bool PartitionUploader::MustReportGarbage() const {
-  return names_->CanReportGarbage() && !services_.ban && pipeline_.is_idle() &&
+  return names_->CanReportGarbage() && !services_.ban && !has_gap_ && pipeline_.is_idle() &&
          !pipeline_.backoff().error() && !editor_.has_draft() && !editor_.draft_backoff().error();
 }
 

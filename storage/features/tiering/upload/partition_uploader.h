@@ -61,8 +61,9 @@ class PartitionUploader {
   void Run();
   void Advance(const LocalLog& log);
   void Activate(const LocalLog& log);
-  bool MayLackUploads() const;
-  void WriteToBucket(const LocalLog& log, const ExpiryPlan& expiry, bool has_gap);
+  void FindBucketStart();
+  bool IsRecovered() const;
+  void WriteToBucket(const LocalLog& log, const ExpiryPlan& expiry);
   void DateInheritedRecords();
   void DropUploads();
   void UploadGap(Offset end);
@@ -107,6 +108,8 @@ class PartitionUploader {
   // As FindFirstUnlisted, once that has been needed.
   std::optional<Offset> bucket_start_;
   bool is_listing_ = false;
+  // Records between the remote log and the local one have yet to be taken from the bucket.
+  bool has_gap_ = false;
   bool has_dated_inherited_ = false;
   bool is_moving_ = false;
   // Paces the drafts and commits that nobody waits for.

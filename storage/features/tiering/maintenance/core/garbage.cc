@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "common/base/planted_bug.h"
+#include "common/era/era.h"
 #include "storage/features/tiering/core/root.h"
 
 namespace weir::tier {
@@ -28,15 +29,17 @@ Result<SweepTarget> SweepTarget::Of(const metadata::Image& image, const Partitio
   const metadata::RemoteLog remote = found == nullptr ? metadata::RemoteLog() : *found;
   const auto root = DecodeRoot(remote.root);
   if (!root) return std::unexpected(root.error());
-  return SweepTarget{
-      .keys = {image.bucket.origin, id},
-      .generation = remote.generation,
-      .leader_epoch = partition != nullptr ? partition->leader_epoch : LeaderEpoch(0),
-      .manifest = root->manifest,
-      .floor = root->floor,
-      .discard_count = root->discard_count,
-      .oldest_end = root->oldest.end,
-      .end = remote.end};
+  LeaderEpoch epoch = partition != nullptr ? partition->leader_epoch : LeaderEpoch(0);
+  // After a recovery, the leader may still need the objects of earlier epochs.
+  if (remote.is_active && era::Of(root->floor.epoch) < era::Of(epoch)) epoch = root->floor.epoch;
+  return SweepTarget{.keys = {image.bucket.origin, id},
+                     .generation = remote.generation,
+                     .leader_epoch = epoch,
+                     .manifest = root->manifest,
+                     .floor = root->floor,
+                     .discard_count = root->discard_count,
+                     .oldest_end = root->oldest.end,
+                     .end = remote.end};
 }
 
 // The controller accepts no commit from an earlier leader epoch.
