@@ -75,9 +75,21 @@ void DegradationWatch::Review() {
   }
 }
 
+std::vector<DirectoryId> DegradationWatch::HungDirectories() const {
+  std::vector<DirectoryId> hung;
+  for (const decide::Diagnosis& each : diagnoses_) {
+    if (each.action == decide::Diagnosis::Action::kMarked &&
+        each.evidence.kind == decide::Evidence::Kind::kHung) {
+      hung.push_back(each.place.directory);
+    }
+  }
+  return hung;
+}
+
 // A mark that stays is decided again: a new topic or a returning follower may allow more by then.
 void DegradationWatch::Mark(const metadata::Node& node) {
   decide::MarkDegraded marks{node.id, node.epoch, {}};
+  marks.hung_directories = HungDirectories();
   std::string why;
   for (const decide::Diagnosis& each : diagnoses_) {
     if (each.place.node != node.id || !each.has_mark()) continue;

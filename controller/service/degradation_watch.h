@@ -34,6 +34,7 @@ class DegradationWatch {
 
   // As of the latest review.
   const std::vector<decide::Diagnosis>& diagnoses() const { return diagnoses_; }
+  std::vector<DirectoryId> HungDirectories() const;
 
  private:
   void Review();

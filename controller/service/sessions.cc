@@ -431,6 +431,7 @@ void Sessions::ChangeIsr(const std::shared_ptr<Session>& session,
   for (const auto& member : change.isr()) {
     command.isr.push_back({NodeId(member.node_id()), NodeEpoch(member.node_epoch())});
   }
+  command.hung_directories = degradation_.HungDirectories();
   node::v1::FromController message;
   auto* refused = message.mutable_isr_refused();
   refused->set_topic_id(change.topic_id());

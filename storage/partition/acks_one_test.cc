@@ -149,32 +149,6 @@ TEST_F(AcksOne, WaitsForAFollowerThatTheControllerMayHaveAdmitted) {
   EXPECT_FALSE(answer->has_value());
 }
 
-TEST_F(AcksOne, GoesOnSoonWithoutMarkedFollowersThatHang) {
-  cluster_.Change([](PartitionState& state) {
-    for (const int node : {2, 3}) state.assignment.replicas.at(NodeId(node)).is_degraded = true;
-  });
-  cluster_.world().RunFor(milliseconds(10));
-  TimeOfAppend();
-  for (const int node : {2, 3}) cluster_.process(node).disk().Stall();
-  EXPECT_LT(TimeOfAppend(), milliseconds(2200));
-  EXPECT_EQ(cluster_.record().isr.size(), 1U);
-}
-
-TEST_F(AcksOne, KeepsMarkedFollowersThatAreOnlySlow) {
-  cluster_.Change([](PartitionState& state) {
-    for (const int node : {2, 3}) state.assignment.replicas.at(NodeId(node)).is_degraded = true;
-  });
-  for (const int node : {2, 3}) {
-    auto& speed = cluster_.process(node).disk().speed();
-    speed.sync_min = speed.sync_max = milliseconds(1500);
-  }
-  for (int i = 0; i < 100; ++i) {
-    TimeOfAppend();
-    cluster_.world().RunFor(milliseconds(100));
-    ASSERT_EQ(cluster_.record().isr.size(), 3U);
-  }
-}
-
 TEST_F(AcksOne, WaitsForMarkedFollowersIfThereAreNoOthers) {
   cluster_.Change([](PartitionState& state) {
     for (const int node : {2, 3}) state.assignment.replicas.at(NodeId(node)).is_degraded = true;

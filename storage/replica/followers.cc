@@ -19,7 +19,6 @@ void Followers::Apply(const ReplicaState& state) {
   // Members of the ISR are given a whole lag_max to be heard of.
   for (auto& [node, progress] : followers_) {
     if (record.isr.contains(node) && !progress.caught_up) progress.caught_up = state.now;
-    progress.is_marked = record.replicas.at(node).is_degraded;
   }
 }
 
@@ -45,10 +44,8 @@ void Followers::Follows(const ReplicaState& state, const FollowRequest& request)
 bool Followers::Acked(const ReplicaState& state, NodeId node, Offset appended, Offset flushed) {
   Progress* progress = WhoFollows(node);
   if (!progress) return false;
-  const Offset before = Counted(state, *progress);
   progress->appended = std::max(progress->appended, appended);
   progress->flushed = std::max(progress->flushed, flushed);
-  if (Counted(state, *progress) > before) progress->advanced_at = state.now;
   NoteCaughtUp(state, *progress);
   return true;
 }
@@ -110,19 +107,9 @@ Instant Followers::AwaitedUntil(NodeId node, Offset end) const {
   return progress.is_following ? Instant::Never() : progress.expected_until;
 }
 
-// A mark does not say whether a disk is slow or hangs. One that hangs completes no write, so the
-// ISR gains nothing by keeping it, even at its minimum.
-Instant Followers::LagsFrom(const ReplicaState& state, const Progress& progress) {
-  if (!progress.caught_up) return {};
-  const Instant lags_from = *progress.caught_up + state.config.lag_max;
-  const Instant active_at = std::max(*progress.caught_up, progress.advanced_at);
-  return progress.is_marked ? std::min(lags_from, active_at + state.config.marked_stall_max)
-                            : lags_from;
-}
-
 bool Followers::IsCaughtUp(const ReplicaState& state, const Progress& progress) {
   if (Counted(state, progress) >= state.positions.written) return true;
-  return state.now < LagsFrom(state, progress);
+  return progress.caught_up && state.now - *progress.caught_up < state.config.lag_max;
 }
 
 // Whether the controller would let it in: a fenced node, or an incarnation that is no longer the
@@ -210,7 +197,7 @@ Instant Followers::NextLag(const ReplicaState& state) const {
     // What has lagged already waits for an answer or a back-off; what has not may come to lag.
     if (Counted(state, progress) >= state.positions.written) continue;
     if (!IsCaughtUp(state, progress)) continue;
-    next = std::min(next, LagsFrom(state, progress));
+    next = std::min(next, *progress.caught_up + state.config.lag_max);
   }
   return next;
 }

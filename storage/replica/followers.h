@@ -89,15 +89,11 @@ class Followers {
     Offset flushed;
     // The latest time at which it is known to have had all that the leader had.
     std::optional<Instant> caught_up;
-    // When it last reported more records.
-    Instant advanced_at = {};
-    bool is_marked = false;
   };
 
   static Offset Counted(const ReplicaState& state, const Progress& progress) {
     return state.assignment.Counted(progress.appended, progress.flushed);
   }
-  static Instant LagsFrom(const ReplicaState& state, const Progress& progress);
   static bool IsCaughtUp(const ReplicaState& state, const Progress& progress);
   static bool IsEligible(const ReplicaState& state, NodeId node, const Progress& progress);
   static bool IsJoining(const ReplicaState& state, NodeId node, const Progress& progress);

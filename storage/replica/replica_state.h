@@ -19,8 +19,6 @@ namespace weir::replica {
 struct ReplicaConfig {
   // An in-sync replica that has lacked something for this long leaves the ISR.
   Duration lag_max = std::chrono::seconds(10);
-  // A marked one leaves it sooner if it has stored nothing of that for this long.
-  Duration marked_stall_max = std::chrono::seconds(2);
   // Between a refused ask for an ISR and the next.
   Duration ask_backoff = std::chrono::milliseconds(200);
   // Between a refused Follow and the next; doubles up to the last.

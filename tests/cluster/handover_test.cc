@@ -481,6 +481,29 @@ TEST_P(MarkedSuccessor, DoesNotDelayAReopenedLogIfItHangs) {
   ExpectNothingLost(seconds(4), 1);
 }
 
+TEST_P(MarkedSuccessor, StaysOutOfTheIsrOfAnIdlePartitionWhileItHangs) {
+  ASSERT_TRUE(cluster_.CreateTopic("idle", 1, 2, {{"min.insync.replicas", "2"}}));
+  Reassign({1, 2}, "idle");
+  Mark([](sim::SimDisk& disk) { disk.Stall(); });
+  Wait(seconds(1));
+  const metadata::Partition before = RecordOf("idle");
+  EXPECT_EQ(before.isr.size(), 1U);
+  Wait(seconds(3));
+  EXPECT_EQ(RecordOf("idle").partition_epoch, before.partition_epoch);
+  cluster_.world().process("node-2").disk().Unstall();
+  Wait(seconds(2));
+  EXPECT_EQ(RecordOf("idle").isr.size(), 2U);
+}
+
+TEST_P(MarkedSuccessor, StaysInTheIsrIfItIsOnlySlow) {
+  Mark([](sim::SimDisk& disk) {
+    disk.speed().sync_min = disk.speed().sync_max = milliseconds(700);
+  });
+  Configure("topics/orders", {{"weir.durability", "cache"}});
+  EXPECT_FALSE(
+      cluster_.world().RunUntil([&] { return RecordOf("orders").isr.size() < 2; }, seconds(8)));
+}
+
 TEST_P(MarkedSuccessor, TakesOverAtAShutdownIfItIsOnlySlow) {
   Mark([](sim::SimDisk& disk) {
     disk.speed().sync_min = disk.speed().sync_max = milliseconds(150);
