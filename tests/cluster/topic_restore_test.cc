@@ -2,6 +2,7 @@
 // One topic comes back from a backup into the running cluster.
 #include "common/metadata/topic_config.h"
 #include "proto/admin/routes.pb.h"
+#include "storage/features/tiering/core/manifest.h"
 #include "tests/cluster/restore_clients.h"
 
 namespace weir::cluster {
@@ -156,6 +157,29 @@ TEST_F(TopicRestore, RebuildsALostManifest) {
     bucket_->objects().erase(key);
   Complete(RequestFor("orders"));
   EXPECT_EQ(old_->Read("orders"), Numbers(0, 30));
+}
+
+TEST_F(TopicRestore, RebuildsALostManifestAroundALostObject) {
+  ProduceObjects(2);
+  old_->DeleteTopic("orders");
+  bucket_->objects().erase(bucket_->KeysContaining("/data/").at(1));
+  for (const std::string& key : bucket_->KeysContaining("/manifests/"))
+    bucket_->objects().erase(key);
+  EXPECT_EQ(Complete(RequestFor("orders")).damaged_count(), 10);
+}
+
+TEST_F(TopicRestore, RebuildsALostPage) {
+  constexpr int kObjects = 140;
+  ProduceObjects(kObjects);
+  old_->DeleteTopic("orders");
+  // A page is the only kind that does not list the first object.
+  const auto is_page = [](const auto& object) {
+    const auto manifest = tier::DecodeManifest(object.second.view());
+    return manifest && manifest->entries.front().base > Offset(0);
+  };
+  ASSERT_GT(std::erase_if(bucket_->objects(), is_page), 0U);
+  ASSERT_TRUE(Complete(RequestFor("orders")).done());
+  EXPECT_EQ(old_->Read("orders"), Numbers(0, 10 * (kObjects + 1)));
 }
 
 TEST_F(TopicRestore, RebuildsALostManifestFromBeforeACompaction) {

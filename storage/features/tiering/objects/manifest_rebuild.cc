@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "storage/features/tiering/core/root.h"
+#include "storage/features/tiering/objects/manifest_cursor.h"
 #include "storage/features/tiering/objects/unlisted_objects.h"
 
 namespace weir::tier {
@@ -97,6 +98,38 @@ host::Task<Result<std::optional<RebuiltEntries>>> RebuildEntries(host::Host host
   // Without a gap, some object is not the one that was listed.
   if (!filled.has_missing) co_return std::nullopt;
   co_return filled;
+}
+
+host::Task<Result<std::vector<ManifestEntry>>> RebuildIfLost(host::Host host, PartitionKeys keys,
+                                                             metadata::RemoteLog remote) {
+  const ManifestLoader load = LoaderFor(*host.objects, keys);
+  const ObjectId top = DecodeRoot(remote.root).value().manifest.value();
+  std::vector<ManifestEntry> unread = {
+      {.id = top, .level = 1, .base = remote.start, .end = remote.end}};
+  std::vector<ManifestEntry> objects;
+  bool is_lost = false;
+  while (!unread.empty()) {
+    const ManifestEntry entry = unread.back();
+    unread.pop_back();
+    if (!entry.is_page()) {
+      objects.push_back(entry);
+      continue;
+    }
+    const auto page =
+        co_await host::Await<LoadedManifest>([&](auto done) { load(entry.id, std::move(done)); });
+    if (page) {
+      unread.insert(unread.end(), (*page)->entries.rbegin(), (*page)->entries.rend());
+      continue;
+    }
+    if (!page.error().is_missing_or_corrupt()) co_return std::unexpected(page.error());
+    is_lost = true;
+    const auto found = co_await RebuildEntries(host, keys, remote, entry);
+    if (!found) co_return std::unexpected(found.error());
+    const RebuiltEntries rebuilt = found->value_or(WithMissing({}, entry, host.clock.WallNow()));
+    objects.insert(objects.end(), rebuilt.objects.begin(), rebuilt.objects.end());
+  }
+  if (!is_lost) objects.clear();
+  co_return objects;
 }
 
 }  // namespace weir::tier

@@ -26,4 +26,9 @@ host::Task<Result<std::optional<RebuiltEntries>>> RebuildEntries(host::Host host
                                                                  metadata::RemoteLog remote,
                                                                  ManifestEntry lost);
 
+// All data objects of the log, or none if its manifest is intact. What cannot be rebuilt is a
+// MissingEntry. The log has a manifest.
+host::Task<Result<std::vector<ManifestEntry>>> RebuildIfLost(host::Host host, PartitionKeys keys,
+                                                             metadata::RemoteLog remote);
+
 }  // namespace weir::tier

@@ -173,26 +173,26 @@ host::Task<Result<void>> RebuildLostManifest(host::Host host, Backup& backup, Pa
   const Root root = DecodeRoot(log.root).value_or(Root());
   if (!root.manifest) co_return Result<void>();
   const PartitionKeys keys{backup.image.bucket.origin, id};
-  const ManifestLoader load = LoaderFor(*host.objects, keys);
-  const auto loaded = co_await host::Await<LoadedManifest>(
-      [&](auto done) { load(*root.manifest, std::move(done)); });
-  if (loaded) co_return Result<void>();
-  if (!loaded.error().is_missing_or_corrupt()) co_return std::unexpected(loaded.error());
-  ManifestEntry lost;
-  lost.id = *root.manifest;
-  lost.base = log.start;
-  lost.end = log.end;
-  auto found = co_await RebuildEntries(host, keys, log, lost);
-  if (!found) co_return std::unexpected(found.error());
-  if (!*found || (*found)->has_missing) co_return Result<void>();
+  auto objects = co_await RebuildIfLost(host, keys, log);
+  if (!objects) co_return std::unexpected(objects.error());
+  if (objects->empty()) co_return Result<void>();
+  const std::shared_ptr<ObjectNames> names = NamesFor(backup, id);
+  OffsetRanges damaged = root.damaged;
+  for (ManifestEntry& each : *objects) {
+    if (each.id != ObjectId()) continue;
+    each.id = names->Next(host.random.Next());
+    AddRange(damaged, {each.base, each.end});
+  }
   ManifestRequest request{.partition = id,
-                          .names = NamesFor(backup, id),
-                          .end = (*found)->objects.front().base,
-                          .edit = {.appended = (*found)->objects, .clean_end = log.clean_end}};
+                          .names = names,
+                          .end = objects->front().base,
+                          .edit = {.appended = *objects, .clean_end = log.clean_end}};
   auto manifest = co_await StoreManifest(host, keys, std::move(request), TierConfig().page_entries);
   if (!manifest) co_return std::unexpected(manifest.error());
-  LOG(WARNING) << keys.ManifestKey(lost.id) << " was damaged, and is rebuilt from the data objects";
-  backup.image.remote_logs.Set(id, ChangedLog(log, root, {.manifest = *std::move(manifest)}));
+  LOG(WARNING) << "the manifest of " << id << " was damaged, and is rebuilt from the data objects";
+  RemoteLogChange change{.manifest = *std::move(manifest)};
+  change.damaged = std::move(damaged);
+  backup.image.remote_logs.Set(id, ChangedLog(log, root, change));
   co_return Result<void>();
 }
 

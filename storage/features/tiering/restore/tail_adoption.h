@@ -23,8 +23,8 @@ host::Task<Result<void>> AdoptTails(host::Host host, std::string folder, Backup&
 host::Task<Result<void>> AdoptTail(host::Host host, std::string folder, Backup& backup,
                                    PartitionId id, TopicId copy);
 
-// If the top object of the partition's manifest is missing or corrupt, and the data objects add up
-// to what it listed, `backup` gets a new one.
+// If a part of the partition's manifest is missing or corrupt, `backup` gets a new one. Offsets
+// for which no object is found are marked as damaged.
 host::Task<Result<void>> RebuildLostManifest(host::Host host, Backup& backup, PartitionId id);
 
 }  // namespace weir::tier
