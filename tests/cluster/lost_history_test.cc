@@ -16,6 +16,10 @@ class LostHistory : public Restore {
     ASSERT_TRUE(future->cluster.CreateTopic("later", 1, 3, {{"remote.storage.enable", "true"}}));
     future->Produce("later", Numbers(0, 7));
     future->Produce("orders", Numbers(10, 13));
+    ASSERT_TRUE(future->cluster.CreateTopic("removed", 1, 3, {{"remote.storage.enable", "true"}}));
+    future->Produce("removed", Numbers(0, 5));
+    future->PassLossWindow();
+    future->DeleteTopic("removed");
     future->PassLossWindow();
     const auto objects = std::exchange(bucket_, std::make_shared<sim::SimBucket>(1))->objects();
     later_ = future->cluster.metadata().TopicNamed("later")->id.ToString();
@@ -47,9 +51,10 @@ TEST_F(LostHistory, CanBeRestoredHoweverLongTheClusterGoesOn) {
 
 TEST_F(LostHistory, IsSweptOnceAnOperatorHasDiscardedIt) {
   const DiscardBackupsResponse preview = Discard(/*validate_only=*/true);
-  ASSERT_EQ(preview.topics_size(), 2);
+  ASSERT_EQ(preview.topics_size(), 3);
   EXPECT_EQ(preview.topics(0).record_count(), 7);
   EXPECT_EQ(preview.topics(1).record_count(), 3);
+  EXPECT_EQ(preview.topics(2).record_count(), 5);
   old_->PassLossWindow();
   EXPECT_THAT(bucket_->KeysContaining(later_), testing::Not(testing::IsEmpty()));
 
