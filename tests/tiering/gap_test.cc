@@ -278,6 +278,17 @@ TEST_F(UntieredGapTest, IsClosedAlthoughTheOnlyReplicaIsLostToo) {
   ExpectOnDisk();
 }
 
+TEST_F(UntieredGapTest, IsReportedIfTheFirstObjectIsMissing) {
+  CreateUntiered(1);
+  ManifestEntry first;
+  RecoverAfter([&] {
+    TierAndOffload();
+    first = ObjectsOf("events").front();
+    bucket_->objects().erase(KeyOf(KeysOf("events"), first));
+  });
+  EXPECT_THAT(RootOf("events").damaged, testing::ElementsAre(OffsetRange{first.base, first.end}));
+}
+
 TEST_F(UntieredGapTest, IsNotSeenWhereRetentionHasDeletedRecords) {
   CreateUntiered(2);
   Configure("topics/events", {{"retention.bytes", "1000"}});

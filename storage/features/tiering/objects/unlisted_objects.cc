@@ -40,9 +40,10 @@ host::Task<Result<std::vector<UnlistedKey>>> ListUnder(host::Host host, std::str
   co_return found;
 }
 
-// Only a manifest knows the end of an object that cannot be read.
-host::Task<Result<UnlistedEnd>> ExtendByManifest(host::Host host, PartitionKeys keys, Root root,
-                                                 UnlistedEnd found) {
+// Only a manifest knows the offsets of an object that is lost. The result has the manifest's id.
+host::Task<Result<std::optional<ManifestEntry>>> SummarizeLatestManifest(host::Host host,
+                                                                         PartitionKeys keys,
+                                                                         Root root) {
   const auto listed = co_await ListUnder(host, keys.ManifestFolder(), root);
   if (!listed) co_return std::unexpected(listed.error());
   const ManifestLoader load = LoaderFor(*host.objects, keys);
@@ -50,16 +51,10 @@ host::Task<Result<UnlistedEnd>> ExtendByManifest(host::Host host, PartitionKeys 
     if (key.id.serial < root.floor) break;
     const auto manifest =
         co_await host::Await<LoadedManifest>([&](auto done) { load(key.id, std::move(done)); });
-    if (!manifest && !manifest.error().is_missing_or_corrupt())
-      co_return std::unexpected(manifest.error());
-    if (!manifest || (*manifest)->entries.empty()) continue;
-    if ((*manifest)->entries.back().end > found.end) {
-      found.end = (*manifest)->entries.back().end;
-      found.epoch = key.id.serial.epoch;
-    }
-    break;
+    if (manifest) co_return Summarize(key.id, (*manifest)->entries);
+    if (!manifest.error().is_missing_or_corrupt()) co_return std::unexpected(manifest.error());
   }
-  co_return found;
+  co_return std::nullopt;
 }
 
 }  // namespace
@@ -104,7 +99,25 @@ host::Task<Result<UnlistedEnd>> FindUnlistedEnd(host::Host host, PartitionKeys k
     found.end = listed->front().base + 1;
     found.epoch = listed->front().id.serial.epoch;
   }
-  co_return co_await ExtendByManifest(host, keys, std::move(root), std::move(found));
+  const auto manifest = co_await SummarizeLatestManifest(host, keys, std::move(root));
+  if (!manifest) co_return std::unexpected(manifest.error());
+  if (*manifest && (*manifest)->end > found.end) {
+    found.end = (*manifest)->end;
+    found.epoch = (*manifest)->id.serial.epoch;
+  }
+  co_return found;
+}
+
+host::Task<Result<Offset>> FindUnlistedStart(host::Host host, PartitionKeys keys, Root root) {
+  const auto listed = co_await ListDataObjects(host, keys, root, std::nullopt);
+  if (!listed) co_return std::unexpected(listed.error());
+  const auto manifest = co_await SummarizeLatestManifest(host, keys, root);
+  if (!manifest) co_return std::unexpected(manifest.error());
+  Offset start = *manifest ? (*manifest)->base : Offset::Max();
+  for (const UnlistedKey& key : *listed) {
+    if (key.id.serial >= root.floor) start = std::min(start, key.base);
+  }
+  co_return start;
 }
 
 }  // namespace weir::tier

@@ -45,4 +45,7 @@ struct UnlistedEnd {
 
 host::Task<Result<UnlistedEnd>> FindUnlistedEnd(host::Host host, PartitionKeys keys, Root root);
 
+// The lowest offset of the objects that are later than `root`, lost ones too, or Offset::Max().
+host::Task<Result<Offset>> FindUnlistedStart(host::Host host, PartitionKeys keys, Root root);
+
 }  // namespace weir::tier

@@ -89,14 +89,4 @@ host::Task<Result<CutObject>> CutGapObject(host::Host host, PartitionKeys keys,
   co_return cut;
 }
 
-host::Task<Result<Offset>> FindFirstUnlisted(host::Host host, PartitionKeys keys, Root root) {
-  const auto listed = co_await ListDataObjects(host, keys, root, std::nullopt);
-  if (!listed) co_return std::unexpected(listed.error());
-  Offset first = Offset::Max();
-  for (const UnlistedKey& key : *listed) {
-    if (key.id.serial >= root.floor) first = std::min(first, key.base);
-  }
-  co_return first;
-}
-
 }  // namespace weir::tier

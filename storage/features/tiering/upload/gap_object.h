@@ -17,7 +17,4 @@ host::Task<Result<CutObject>> CutGapObject(host::Host host, PartitionKeys keys,
                                            metadata::RemoteLog remote, OffsetRange gap,
                                            log::Producers after_gap);
 
-// The lowest offset of the objects that are later than `root`, or Offset::Max().
-host::Task<Result<Offset>> FindFirstUnlisted(host::Host host, PartitionKeys keys, Root root);
-
 }  // namespace weir::tier

@@ -10,7 +10,7 @@
 #include "common/base/planted_bug.h"
 #include "common/era/era.h"
 #include "common/records/batch.h"
-#include "storage/features/tiering/upload/gap_object.h"
+#include "storage/features/tiering/objects/unlisted_objects.h"
 #include "storage/partition/words.h"
 
 namespace weir::tier {
@@ -257,8 +257,8 @@ void PartitionUploader::Advance(const LocalLog& log) {
       remote.end < log.start && (IsRecovered() || (policy_->is_enabled && !remote.is_empty()));
   // A recovery has activated it, and could not know where it starts.
   if (has_gap_ && remote.is_empty() && editor_.root().activated_at == kNoTime) {
-    if (!bucket_start_) return FindBucketStart();
-    start = std::max(start, std::min(log.start, *bucket_start_));
+    if (!bucket_start_ && start < log.start) return FindBucketStart();
+    start = std::max(start, std::min(log.start, bucket_start_.value_or(start)));
     if (start > remote.start) return StartCommit(log, start);
   }
   if (services_.ban || (!policy_->uploads && !has_gap_)) DropUploads();
@@ -303,7 +303,7 @@ void PartitionUploader::FindBucketStart() {
     Wake();
   };
   host::Spawn<Result<Offset>>(
-      FindFirstUnlisted(services_.scope.host(), services_.KeysOf(id_), editor_.root()),
+      FindUnlistedStart(services_.scope.host(), services_.KeysOf(id_), editor_.root()),
       lifetime_.Bind(listed));
 }
 

@@ -105,7 +105,7 @@ class PartitionUploader {
   Offset given_up_end_;
   // Of the remote log that every replica has downloaded.
   int64_t drained_generation_ = 0;
-  // As FindFirstUnlisted, once that has been needed.
+  // As FindUnlistedStart, once that has been needed.
   std::optional<Offset> bucket_start_;
   bool is_listing_ = false;
   // Records between the remote log and the local one have yet to be taken from the bucket.
