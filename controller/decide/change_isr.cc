@@ -96,13 +96,6 @@ Decision Decide(const metadata::Image& tip, const ChangeIsr& command, Now) {
   changed.isr.clear();
   for (const auto& member : command.isr) changed.isr.push_back(member.node);
   std::ranges::sort(changed.isr);
-  const auto hangs_outside = [&](NodeId node) {
-    return !known->IsInSync(node) &&
-           std::ranges::count(command.hung_directories, known->ReplicaOn(node)->directory) > 0;
-  };
-  if (std::erase_if(changed.isr, hangs_outside) > 0 && changed.isr == known->isr) {
-    return RefuseDecision(ErrorCode::kIneligibleReplica, "the replica's disk hangs");
-  }
   // All that leave at once leave the same ISR: below the minimum each of them is eligible.
   changed.eligible_leaders.clear();
   if (static_cast<int32_t>(changed.isr.size()) < min_insync) {

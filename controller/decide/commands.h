@@ -97,8 +97,6 @@ struct MarkDegraded {
   NodeEpoch epoch;
   std::vector<DirectoryId> slow_directories;
   bool is_isolated = false;
-  // The marked directories that complete nothing at all. It is not stored.
-  std::vector<DirectoryId> hung_directories = {};
 };
 
 struct ElectLongest {
@@ -143,8 +141,6 @@ struct ChangeIsr {
     NodeEpoch epoch;
   };
   std::vector<Member> isr;
-  // Their replicas do not join. The leader cannot tell them from slow ones.
-  std::vector<DirectoryId> hung_directories = {};
 };
 
 struct UpdateConfigs {

@@ -137,11 +137,9 @@ Decision Decide(const metadata::Image& tip, const MarkDegraded& command, Now) {
     if (!replica || !known.IsInSync(node->id) || !node->IsDegraded(replica->directory)) continue;
     if (draft.is_full()) return std::move(draft).Finish(DecidedInPart{});
     const ElectionRules rules = draft.RulesFor(id, known);
-    // Slow writes are better than rejected ones, so only a hang takes the ISR below its minimum.
-    const bool hangs = std::ranges::count(command.hung_directories, replica->directory) > 0;
+    // Slow writes are better than rejected ones, so the ISR never falls below its minimum.
     const metadata::Partition left = WithoutInSync(known, node->id, rules.min_insync, true);
-    const bool can_leave =
-        (hangs || std::ssize(left.isr) >= rules.min_insync) && HasSuccessor(left, rules);
+    const bool can_leave = std::ssize(left.isr) >= rules.min_insync && HasSuccessor(left, rules);
     draft.Change(id, Elect(can_leave ? left : known, rules));
   }
   return std::move(draft).Finish(Decided{});

@@ -175,6 +175,28 @@ TEST_F(RemoteCompactionTest, LeavesObjectsFromWhichTheManifestCanBeRebuilt) {
   EXPECT_TRUE(std::ranges::equal(found, listed, {}, {}, &ManifestEntry::id));
 }
 
+TEST_F(RemoteCompactionTest, DoesNotHideTheObjectsOfAManifestFromBeforeItsCommit) {
+  led_->config.segment_bytes = 1500;
+  const std::string value(1000, 'v');
+  for (const char* key : {"a", "b", "a", "b"}) log_.Append({{key, value}});
+  const std::vector<ManifestEntry> listed = log_.Entries();
+  metadata::RemoteLog remote = log_.remote();
+  Start();
+  Settle();
+  ASSERT_THAT(Records(), testing::SizeIs(2));
+
+  Root root = DecodeRoot(remote.root).value();
+  root.manifest = log_.NextId();
+  remote.root = EncodeRoot(root);
+  using Rebuilt = Result<std::vector<ManifestEntry>>;
+  Rebuilt found;
+  host::Spawn<Rebuilt>(RebuildIfLost(host_, log_.keys(), remote),
+                       [&](Rebuilt built) { found = std::move(built); });
+  Settle();
+  EXPECT_TRUE(
+      std::ranges::equal(found.value(), listed, {}, &ManifestEntry::id, &ManifestEntry::id));
+}
+
 TEST_F(RemoteCompactionTest, WaitsForTheDirtyRatioUntilTheMaximumLag) {
   const int64_t now = host_.clock.WallNow().ms;
   log_.Append({{"big", std::string(5000, 'v'), now}, {"a", "1", now}});

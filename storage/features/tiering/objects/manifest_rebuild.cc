@@ -13,6 +13,9 @@
 namespace weir::tier {
 namespace {
 
+// Each attempt reads more objects, and none succeeds if one that was listed is lost.
+constexpr int kRebuildAttemptsMax = 64;
+
 // By base offset, without overlap.
 using Chain = std::map<Offset, ManifestEntry>;
 
@@ -40,23 +43,52 @@ bool OverlapsChain(const Chain& chain, Offset base, Offset end) {
   return after != chain.begin() && std::prev(after)->second.end > base;
 }
 
+// The objects that the lost one may have listed, the last that was written first.
+struct Candidates {
+  std::vector<UnlistedKey> keys;
+  // Those that have been read. Nothing for one that is corrupt.
+  std::map<ObjectId, std::optional<ManifestEntry>> entries = {};
+};
+
 // An object that replaces or repeats another was written after it, so the later one wins.
-host::Task<Result<Chain>> FindChain(host::Host host, PartitionKeys keys, Root root, Wanted wanted) {
-  const auto listed = co_await ListDataObjects(host, keys, std::move(root), std::nullopt);
-  if (!listed) co_return std::unexpected(listed.error());
+host::Task<Result<Chain>> FindChain(host::Host host, PartitionKeys keys, Candidates& candidates,
+                                    Wanted wanted) {
   Chain chain;
-  for (const UnlistedKey& key : *listed) {
-    if (key.base < wanted.base || key.base >= wanted.end) continue;
-    if (key.id.serial > wanted.written) continue;
+  for (const UnlistedKey& key : candidates.keys) {
     if (OverlapsChain(chain, key.base, key.base + 1)) continue;
-    const auto object = co_await ReadUnlisted(host, keys, key);
-    if (!object) co_return std::unexpected(object.error());
-    if (!*object) continue;
-    const ManifestEntry& entry = (*object)->entry;
-    if (entry.end < wanted.first_end || entry.end > wanted.end) continue;
-    if (!OverlapsChain(chain, entry.base, entry.end)) chain.emplace(entry.base, entry);
+    if (!candidates.entries.contains(key.id)) {
+      const auto object = co_await ReadUnlisted(host, keys, key);
+      if (!object) co_return std::unexpected(object.error());
+      candidates.entries[key.id] = *object ? std::optional((*object)->entry) : std::nullopt;
+    }
+    const std::optional<ManifestEntry>& entry = candidates.entries.at(key.id);
+    if (!entry || entry->end < wanted.first_end || entry->end > wanted.end) continue;
+    if (!OverlapsChain(chain, entry->base, entry->end)) chain.emplace(entry->base, *entry);
   }
   co_return chain;
+}
+
+// A compaction or an upload may not have been committed yet, or ever. False if the chain hides no
+// earlier object.
+bool DropLatestReplacement(const Chain& chain, Candidates& candidates) {
+  ObjectId latest;
+  for (const UnlistedKey& key : candidates.keys) {
+    if (!OverlapsChain(chain, key.base, key.base + 1)) continue;
+    const ObjectId& chosen = std::prev(chain.upper_bound(key.base))->second.id;
+    if (key.id < chosen) latest = std::max(latest, chosen);
+  }
+  return std::erase_if(candidates.keys, [&](const UnlistedKey& key) { return key.id == latest; }) >
+         0;
+}
+
+std::optional<RebuiltEntries> IfExact(const Chain& chain, const Wanted& wanted) {
+  if (chain.empty()) return std::nullopt;
+  RebuiltEntries found;
+  for (const auto& [base, entry] : chain) found.objects.push_back(entry);
+  const ManifestEntry totals = Summarize({}, found.objects);
+  const bool is_exact = totals.bytes == wanted.bytes && totals.object_count == wanted.count &&
+                        totals.end == wanted.end;
+  return is_exact ? std::optional(std::move(found)) : std::nullopt;
 }
 
 RebuiltEntries WithMissing(const Chain& chain, const ManifestEntry& lost, WallTime now) {
@@ -84,19 +116,23 @@ host::Task<Result<std::optional<RebuiltEntries>>> RebuildEntries(host::Host host
                                                                  ManifestEntry lost) {
   const Root root = DecodeRoot(remote.root).value_or(Root());
   const Wanted wanted = WantedOf(remote, root, lost);
-  const auto chain = co_await FindChain(host, keys, root, wanted);
-  if (!chain) co_return std::unexpected(chain.error());
-  if (chain->empty()) co_return std::nullopt;
-  RebuiltEntries found;
-  for (const auto& [base, entry] : *chain) found.objects.push_back(entry);
-  const ManifestEntry totals = Summarize({}, found.objects);
-  if (totals.bytes == wanted.bytes && totals.object_count == wanted.count &&
-      totals.end == wanted.end) {
-    co_return found;
+  auto listed = co_await ListDataObjects(host, keys, root, std::nullopt);
+  if (!listed) co_return std::unexpected(listed.error());
+  std::erase_if(*listed, [&](const UnlistedKey& key) {
+    return key.base < wanted.base || key.base >= wanted.end || key.id.serial > wanted.written;
+  });
+  Candidates candidates{*std::move(listed)};
+  Chain newest;
+  for (int attempt = 0; attempt < kRebuildAttemptsMax; ++attempt) {
+    const auto chain = co_await FindChain(host, keys, candidates, wanted);
+    if (!chain) co_return std::unexpected(chain.error());
+    if (auto exact = IfExact(*chain, wanted)) co_return exact;
+    if (attempt == 0) newest = *chain;
+    if (!DropLatestReplacement(*chain, candidates)) break;
   }
-  RebuiltEntries filled = WithMissing(*chain, lost, host.clock.WallNow());
+  RebuiltEntries filled = WithMissing(newest, lost, host.clock.WallNow());
   // Without a gap, some object is not the one that was listed.
-  if (!filled.has_missing) co_return std::nullopt;
+  if (newest.empty() || !filled.has_missing) co_return std::nullopt;
   co_return filled;
 }
 
