@@ -44,8 +44,9 @@ std::string PreviewDiscard(const Common& common, const LostHistory& lost) {
     listing.Add({topic.topic(), topic.record_count()});
     sum += topic.record_count();
   }
-  const std::string loss = "up to " + std::to_string(sum) + " records that only the backup of " +
-                           FormatMoment({lost.backed_up_at_ms()}) + " references";
+  const std::string loss = "up to " + std::to_string(sum) +
+                           " records that only the backups until " +
+                           FormatMoment({lost.backed_up_at_ms()}) + " reference";
   if (common.for_programs()) return loss;
   std::cout << "Discarding deletes " << loss << ".\n";
   if (sum > 0) Print(common, listing);

@@ -53,8 +53,10 @@ bool DeletesAfter(const admin::v1::GetConfigsResponse& configs, const UpdateConf
 int64_t OnlyInBucket(const admin::v1::TopicTiering& tiering) {
   int64_t count = 0;
   for (const auto& partition : tiering.partitions()) {
-    int64_t end = partition.remote_end_offset();
-    if (partition.local_start_offset() >= 0) end = std::min(end, partition.local_start_offset());
+    if (partition.remote_start_offset() < 0) continue;
+    // After a quorum recovery, the disk can begin beyond the remote log's end.
+    const int64_t end = partition.local_start_offset() >= 0 ? partition.local_start_offset()
+                                                            : partition.remote_end_offset();
     count += std::max<int64_t>(0, end - partition.remote_start_offset());
   }
   return count;
