@@ -74,6 +74,24 @@ Answer<void> CheckMembers(const metadata::Image& tip, const metadata::Partition&
   return {};
 }
 
+// A replica that hangs holds every write up, so the ISR gains nothing by it even at its minimum.
+// But the leader then acknowledges acks=1 alone, so it must be one that an election would wait for.
+std::vector<NodeId> GrantedIsr(const metadata::Partition& known, const ChangeIsr& command,
+                               const metadata::ElectionConfig& config) {
+  const auto hangs = [&](NodeId node) {
+    return config.durability == metadata::Durability::kFlush && !config.unclean_leader_election &&
+           std::ranges::count(command.hung_directories, known.ReplicaOn(node)->directory) > 0;
+  };
+  std::set<NodeId> isr;
+  for (const auto& member : command.isr) {
+    if (known.IsInSync(member.node) || !hangs(member.node)) isr.insert(member.node);
+  }
+  for (const NodeId node : command.stalled) {
+    if (known.IsInSync(node) && !hangs(node)) isr.insert(node);
+  }
+  return {isr.begin(), isr.end()};
+}
+
 }  // namespace
 
 Decision Decide(const metadata::Image& tip, const ChangeIsr& command, Now) {
@@ -93,9 +111,12 @@ Decision Decide(const metadata::Image& tip, const ChangeIsr& command, Now) {
   const int32_t min_insync =
       metadata::EffectiveMinInsync(draft.ConfigOf(command.partition), *known);
   metadata::Partition changed = *known;
-  changed.isr.clear();
-  for (const auto& member : command.isr) changed.isr.push_back(member.node);
-  std::ranges::sort(changed.isr);
+  changed.isr = GrantedIsr(*known, command, draft.ConfigOf(command.partition));
+  if (changed.isr == known->isr &&
+      (!command.stalled.empty() || command.isr.size() > changed.isr.size())) {
+    return RefuseDecision(ErrorCode::kIneligibleReplica,
+                          "a slow replica stays, and a hung one does not join");
+  }
   // All that leave at once leave the same ISR: below the minimum each of them is eligible.
   changed.eligible_leaders.clear();
   if (static_cast<int32_t>(changed.isr.size()) < min_insync) {

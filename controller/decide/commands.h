@@ -141,6 +141,10 @@ struct ChangeIsr {
     NodeEpoch epoch;
   };
   std::vector<Member> isr;
+  // Marked members that `isr` leaves out early.
+  std::vector<NodeId> stalled = {};
+  // The leader cannot tell these from slow ones, because the metadata does not.
+  std::vector<DirectoryId> hung_directories = {};
 };
 
 struct UpdateConfigs {

@@ -89,7 +89,6 @@ std::vector<DirectoryId> DegradationWatch::HungDirectories() const {
 // A mark that stays is decided again: a new topic or a returning follower may allow more by then.
 void DegradationWatch::Mark(const metadata::Node& node) {
   decide::MarkDegraded marks{node.id, node.epoch, {}};
-  marks.hung_directories = HungDirectories();
   std::string why;
   for (const decide::Diagnosis& each : diagnoses_) {
     if (each.place.node != node.id || !each.has_mark()) continue;

@@ -293,7 +293,8 @@ void FindPartitions(const HealthFacts& facts, Findings& findings) {
   if (!leaderless.empty()) {
     Add(findings, kUnhealthy, "leaderless_partitions", "",
         leaderless.ToString() + " no leader and cannot be read or written. Bring back the " +
-            "nodes and disks of the last in-sync replicas, which weir partition list shows");
+            "nodes and disks of the last in-sync replicas. weir partition list says what each "
+            "waits for, and how to end a wait for its last leader");
   }
   if (!awaiting.empty()) {
     Add(findings, kUnhealthy, "partitions_awaiting_consent", "",

@@ -431,6 +431,7 @@ void Sessions::ChangeIsr(const std::shared_ptr<Session>& session,
   for (const auto& member : change.isr()) {
     command.isr.push_back({NodeId(member.node_id()), NodeEpoch(member.node_epoch())});
   }
+  for (const int32_t node : change.stalled_nodes()) command.stalled.emplace_back(node);
   command.hung_directories = degradation_.HungDirectories();
   node::v1::FromController message;
   auto* refused = message.mutable_isr_refused();

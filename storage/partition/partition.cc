@@ -229,6 +229,7 @@ void Partition::CarryOut(const replica::AskIsr& effect) {
     member->set_node_id(node.value());
     member->set_node_epoch(epoch.value());
   }
+  for (const NodeId node : effect.stalled) ask.add_stalled_nodes(node.value());
   if (std::exchange(isr_ask_, std::move(ask))) return;
   replica_.host.strand.Post(lifetime_.Bind([this] {
     auto last = std::exchange(isr_ask_, std::nullopt);

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <variant>
 
 #include "common/base/ids.h"
@@ -19,6 +20,8 @@ struct AskIsr {
   LeaderEpoch leader_epoch;
   PartitionEpoch partition_epoch;
   std::map<NodeId, NodeEpoch> isr;
+  // Marked members that `isr` leaves out early. The controller keeps them unless their disks hang.
+  std::set<NodeId> stalled = {};
   bool operator==(const AskIsr&) const = default;
 };
 // Be connected to this node, and say StreamOpened when that is so; Disconnect ends it.

@@ -191,6 +191,22 @@ std::set<NodeId> Followers::InSync(const ReplicaState& state, Offset committed) 
   return in_sync;
 }
 
+Instant Followers::StallsAt(const ReplicaState& state, NodeId node, const Progress& progress) {
+  constexpr Duration kMarkedLagMax = std::chrono::seconds(1);
+  const bool may_stall = state.assignment.isr.contains(node) &&
+                         state.assignment.replicas.at(node).is_degraded &&
+                         Counted(state, progress) < state.positions.written;
+  return may_stall ? progress.caught_up.value_or(state.now) + kMarkedLagMax : Instant::Never();
+}
+
+std::set<NodeId> Followers::Stalled(const ReplicaState& state) const {
+  std::set<NodeId> stalled;
+  for (const auto& [node, progress] : followers_) {
+    if (state.now >= StallsAt(state, node, progress)) stalled.insert(node);
+  }
+  return stalled;
+}
+
 Instant Followers::NextLag(const ReplicaState& state) const {
   Instant next = Instant::Never();
   for (const auto& [node, progress] : followers_) {
@@ -198,6 +214,8 @@ Instant Followers::NextLag(const ReplicaState& state) const {
     if (Counted(state, progress) >= state.positions.written) continue;
     if (!IsCaughtUp(state, progress)) continue;
     next = std::min(next, *progress.caught_up + state.config.lag_max);
+    const Instant stalls_at = StallsAt(state, node, progress);
+    if (stalls_at > state.now) next = std::min(next, stalls_at);
   }
   return next;
 }

@@ -60,6 +60,8 @@ class Followers {
   // This replica, and who of the others keeps up with it. Who is not in the ISR yet must have all
   // up to `committed` as well, and all that was promised, because it may be elected at once.
   std::set<NodeId> InSync(const ReplicaState& state, Offset committed) const;
+  // The marked members of the ISR that have lagged for a second.
+  std::set<NodeId> Stalled(const ReplicaState& state) const;
   // When the next of them will have lagged for too long, unless it catches up.
   Instant NextLag(const ReplicaState& state) const;
 
@@ -94,6 +96,7 @@ class Followers {
   static Offset Counted(const ReplicaState& state, const Progress& progress) {
     return state.assignment.Counted(progress.appended, progress.flushed);
   }
+  static Instant StallsAt(const ReplicaState& state, NodeId node, const Progress& progress);
   static bool IsCaughtUp(const ReplicaState& state, const Progress& progress);
   static bool IsEligible(const ReplicaState& state, NodeId node, const Progress& progress);
   static bool IsJoining(const ReplicaState& state, NodeId node, const Progress& progress);

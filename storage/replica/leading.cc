@@ -91,8 +91,12 @@ void Leading::ReviewIsr(ReplicaState& state) const {
   if (state.pending_isr.asked() || state.now < ask_not_before_) return;
   if (!state.assignment.replicas.at(state.self).active) return;
   const std::set<NodeId> desired = DesiredIsr(state);
-  if (desired == state.assignment.isr) return;
-  const AskIsr ask = AskFor(state, desired);
+  const std::set<NodeId> stalled = followers_.Stalled(state);
+  if (desired == state.assignment.isr && stalled.empty()) return;
+  AskIsr ask = AskFor(state, desired);
+  for (const NodeId node : stalled) {
+    if (ask.isr.erase(node) > 0) ask.stalled.insert(node);
+  }
   state.pending_isr.Ask(ask);
   state.effects.push_back(ask);
 }

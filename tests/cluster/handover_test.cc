@@ -481,18 +481,26 @@ TEST_P(MarkedSuccessor, DoesNotDelayAReopenedLogIfItHangs) {
   ExpectNothingLost(seconds(4), 1);
 }
 
-TEST_P(MarkedSuccessor, StaysOutOfTheIsrOfAnIdlePartitionWhileItHangs) {
+TEST_P(MarkedSuccessor, LeavesOnlyTheIsrsThatItHoldsUpIfItHangs) {
   ASSERT_TRUE(cluster_.CreateTopic("idle", 1, 2, {{"min.insync.replicas", "2"}}));
   Reassign({1, 2}, "idle");
   Mark([](sim::SimDisk& disk) { disk.Stall(); });
   Wait(seconds(1));
-  const metadata::Partition before = RecordOf("idle");
+  const metadata::Partition before = RecordOf("orders");
   EXPECT_EQ(before.isr.size(), 1U);
   Wait(seconds(3));
-  EXPECT_EQ(RecordOf("idle").partition_epoch, before.partition_epoch);
+  EXPECT_EQ(RecordOf("orders").partition_epoch, before.partition_epoch);
+  EXPECT_EQ(RecordOf("idle").isr.size(), 2U);
   cluster_.world().process("node-2").disk().Unstall();
   Wait(seconds(2));
-  EXPECT_EQ(RecordOf("idle").isr.size(), 2U);
+  EXPECT_EQ(RecordOf("orders").isr.size(), 2U);
+}
+
+TEST_P(MarkedSuccessor, StaysInTheIsrOfATopicThatWouldElectItAtOnce) {
+  Configure("topics/orders", {{"unclean.leader.election.enable", "true"}});
+  Mark([](sim::SimDisk& disk) { disk.Stall(); });
+  Wait(seconds(3));
+  EXPECT_EQ(RecordOf("orders").isr.size(), 2U);
 }
 
 TEST_P(MarkedSuccessor, StaysInTheIsrIfItIsOnlySlow) {
