@@ -64,18 +64,17 @@ bool IsAwaited(const metadata::Image& image, const Leaving& leaving, const Parti
   }
   if (std::ranges::binary_search(leaving.last_in_sync, id)) return true;
   if (leaving.has_shut_down && !partition.eligible_leaders.empty()) return true;
-  const auto cannot_take_over = [&](NodeId id) {
+  const auto is_marked = [&](NodeId id) {
     const metadata::Node* node = image.nodes.Find(id);
-    return id == leaving.node || node == nullptr ||
-           node->IsDegraded(partition.ReplicaOn(id)->directory);
+    return node != nullptr && node->IsDegraded(partition.ReplicaOn(id)->directory);
   };
   // A marked replica that is only slow stays in so small an ISR, and gives its mark up for a
   // shutdown.
-  if (image.nodes.Find(leaving.node)->state == metadata::NodeState::kStopping) {
-    return std::ranges::all_of(partition.isr, cannot_take_over);
-  }
-  return partition.isr.size() == 1 &&
-         std::ranges::all_of(partition.eligible_leaders, cannot_take_over);
+  const bool has_successor = std::ranges::any_of(
+      partition.isr, [&](NodeId id) { return id != leaving.node && !is_marked(id); });
+  if (image.nodes.Find(leaving.node)->state == metadata::NodeState::kStopping)
+    return !has_successor;
+  return partition.isr.size() == 1 && std::ranges::any_of(partition.eligible_leaders, is_marked);
 }
 
 }  // namespace

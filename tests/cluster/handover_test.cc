@@ -425,6 +425,20 @@ TEST_P(Handover, AwaitsAnIsrBelowItsMinimumThatShutDownWithoutAController) {
   EXPECT_EQ(std::set(stored.begin(), stored.end()).size(), history_.sent());
 }
 
+TEST_P(Handover, AwaitsACrashedLeaderBesideAHungAndAStoppedReplica) {
+  cluster_.world().network().SetDelay("node-1", "node-2", milliseconds(1), milliseconds(1));
+  Configure("topics/orders", {{"min.insync.replicas", "3"}});
+  ASSERT_TRUE(cluster_.Stop({"node-3"}));
+  cluster_.world().process("node-2").disk().Stall();
+  Wait(seconds(7));
+  cluster_.Kill("node-1");
+  Wait(seconds(2));
+  EXPECT_EQ(leader(), -1);
+  cluster_.world().process("node-2").disk().Unstall();
+  for (const std::string node : {"node-1", "node-3"}) cluster_.Restart(node);
+  ExpectNothingLost(seconds(5), 1);
+}
+
 TEST_P(Handover, SkipsASuccessorWhoseDiskHangs) {
   cluster_.world().network().SetDelay("node-1", "node-2", milliseconds(1), milliseconds(1));
   Reassign({2, 3, 1});
