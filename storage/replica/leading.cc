@@ -127,7 +127,9 @@ AskIsr Leading::AskFor(const ReplicaState& state, const std::set<NodeId>& isr) c
 }
 
 void Leading::IsrRefused(ReplicaState& state) {
-  ask_not_before_ = state.now + state.config.ask_backoff;
+  // A slow disk stalls many partitions for long, and each of their requests is refused.
+  const int factor = followers_.Stalled(state).empty() ? 1 : 5;
+  ask_not_before_ = state.now + factor * state.config.ask_backoff;
   RaiseHighWatermark(state);
 }
 
