@@ -234,6 +234,30 @@ TEST_F(Promotion, ByFailoverCountsAbortsThatCloseASegment) {
   EXPECT_EQ(AwaitWritable(west_).open_transactions(), 3);
 }
 
+TEST_F(Promotion, ByFailoverKnowsWhereTheCopyEndsAlthoughItTakesLong) {
+  east_.CreateTopic("wide", 2);
+  east_.Begin("open", "wide", {"a", "b"});
+  StartMirror();
+  AwaitCopy("wide");
+  west_.Configure("cluster", {{"weir.remote.loss.window.ms", "2000"}});
+  west_.Configure("topics/wide", {{"remote.storage.enable", "true"}, {"local.retention.ms", "1"}});
+  // The other partition cannot be sealed while its only replica is down.
+  const NodeId down = west_.PartitionOf("wide").replicas.back().node;
+  v1::ReassignPartitionsRequest request;
+  auto* move = request.add_moves();
+  move->set_name("topics/wide/partitions/1");
+  move->add_replicas(down.value());
+  west_.Call<v1::ReassignPartitionsResponse>("Partitions/ReassignPartitions", request);
+  RunFor(seconds(2));
+  west_.cluster().Kill(west_.cluster().NodeName(down.value()));
+  RunFor(seconds(2));
+  FailOver(west_, {"wide"});
+  RunFor(seconds(60));
+  west_.Heal();
+  EXPECT_EQ(AwaitWritable(west_, "wide").open_transactions(), 1);
+  EXPECT_EQ(Describe(west_, "wide").partitions(0).copied_end_offset(), 2);
+}
+
 TEST_F(Promotion, ByFailoverSaysWhatStaysBehind) {
   east_.Write(kOrders, Numbered("a", 5));
   StartMirror();

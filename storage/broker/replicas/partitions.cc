@@ -295,6 +295,11 @@ void Partitions::Apply(partition::Partition& here, const Directory& home,
   if (const auto* mirrored = kept_.image().mirrored_partitions.Find(id)) {
     state.truncate_to = mirrored->truncate_to;
   }
+  // Each leader finds in its own log where the copy ends, and what earlier ones have aborted.
+  const auto* copy = kept_.image().mirrored_topics.Find(id.topic);
+  if (copy && copy->phase == metadata::MirrorPhase::kSealing) {
+    state.local_retention = state.log.retention = {};
+  }
   const bool is_rebalancing = metadata::IsRebalancing(kept_.image(), id);
   state.throttled_as_leader =
       is_rebalancing || config.throttled_leaders.Has(id.index, kept_.self());
