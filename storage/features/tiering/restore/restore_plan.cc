@@ -219,8 +219,9 @@ void AbandonLaterHistory(Backup& backup, int32_t restore_count) {
 
 std::map<std::string, std::string> KeptDefaults(const Backup& backup, const TopicId& topic,
                                                 const Image& cluster, bool is_whole_cluster) {
-  constexpr std::array kDeletingKeys = {"cleanup.policy", "delete.retention.ms",
-                                        "min.compaction.lag.ms", "retention.bytes", "retention.ms"};
+  constexpr std::array kDeletingKeys = {"cleanup.policy",        "delete.retention.ms",
+                                        "min.compaction.lag.ms", "remote.storage.enable",
+                                        "retention.bytes",       "retention.ms"};
   std::map<std::string, std::string> kept;
   if (!IsRestoredFromBucket(backup, topic)) return kept;
   for (const char* key : kDeletingKeys) {
