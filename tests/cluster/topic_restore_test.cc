@@ -2,6 +2,7 @@
 // One topic comes back from a backup into the running cluster.
 #include "common/metadata/topic_config.h"
 #include "proto/admin/routes.pb.h"
+#include "proto/admin/tiering.pb.h"
 #include "storage/features/tiering/core/manifest.h"
 #include "tests/cluster/restore_clients.h"
 
@@ -195,6 +196,37 @@ TEST_F(TopicRestore, RebuildsALostManifestFromBeforeACompaction) {
   for (const std::string& key : manifests) bucket_->objects().erase(key);
   ASSERT_TRUE(Complete(RequestFor("orders", "saved", compacted_at)).done());
   EXPECT_EQ(old_->Read("saved"), Numbers(0, 30));
+}
+
+TEST_F(TopicRestore, CopiesWhatADiscardCanUseForALostObject) {
+  old_->Configure({{"weir.remote.backup.retention.ms", "3600000"}});
+  ProduceObjects(2);
+  old_->DeleteTopic("orders");
+  // As an upload that was repeated leaves it.
+  auto object = bucket_->objects().extract(bucket_->KeysContaining("/data/").at(1));
+  object.key().back() = object.key().back() == '0' ? '1' : '0';
+  bucket_->objects().insert(std::move(object));
+  EXPECT_EQ(Complete(RequestFor("orders")).damaged_count(), 10);
+  old_->Call<admin::v1::StartScrubResponse>("Tiering/StartScrub", admin::v1::StartScrubRequest());
+  old_->cluster.world().RunFor(seconds(20));
+  using Discarded = admin::v1::DiscardLostRecordsResponse;
+  auto discard = Named<admin::v1::DiscardLostRecordsRequest>("topics/orders");
+  discard.set_validate_only(true);
+  *discard.mutable_ranges() = old_->Call<Discarded>("Tiering/DiscardLostRecords", discard).ranges();
+  discard.set_validate_only(false);
+  old_->Call<Discarded>("Tiering/DiscardLostRecords", discard);
+  EXPECT_EQ(old_->Read("orders"), Numbers(0, 30));
+}
+
+TEST_F(TopicRestore, KeepsTheTieringThatTheTopicHadFromTheCluster) {
+  old_->Configure({{"remote.storage.enable", "true"}});
+  ASSERT_TRUE(old_->cluster.CreateTopic("plain", 1, 3, {}));
+  old_->Produce("plain", Numbers(0, 5));
+  old_->PassLossWindow();
+  old_->DeleteTopic("plain");
+  old_->Configure({{"remote.storage.enable", "false"}});
+  const TopicId id = TopicId::FromBytes(Complete(RequestFor("plain")).topic_id()).value();
+  EXPECT_TRUE(metadata::TopicConfigOf(old_->cluster.metadata(), id).tiering.is_enabled);
 }
 
 TEST_F(TopicRestore, BringsBackWhatRetentionTookOnlyWithALongerOne) {

@@ -12,6 +12,7 @@
 #include "storage/features/tiering/core/data_object.h"
 #include "storage/features/tiering/core/root.h"
 #include "storage/features/tiering/objects/manifest_cursor.h"
+#include "storage/features/tiering/objects/unlisted_objects.h"
 #include "storage/features/tiering/restore/restore_plan.h"
 #include "storage/features/tiering/restore/tail_adoption.h"
 #include "storage/features/tiering/tasks/object_requests.h"
@@ -73,6 +74,7 @@ host::Task<Result<void>> TopicCopy::CopyPartitions() {
 }
 
 host::Task<Result<void>> TopicCopy::CopyPartition(PartitionId id) {
+  const Root saved = DecodeRoot(RestoredLog(backup_, id)->root).value_or(Root());
   if (auto rebuilt = co_await RebuildLostManifest(scope_.host(), backup_, id); !rebuilt) {
     co_return rebuilt;
   }
@@ -89,7 +91,7 @@ host::Task<Result<void>> TopicCopy::CopyPartition(PartitionId id) {
     if (!*next) break;
     const ManifestEntry entry = **next;
     if (!copied->contains(KeyOf(KeysOfCopy(id), entry))) {
-      step = co_await (entry.is_page() ? CopyManifest(id, entry.id) : CopyData(id, entry));
+      step = co_await (entry.is_page() ? CopyManifest(id, entry.id) : CopyData(id, entry, saved));
     }
     if (!entry.is_page()) copied_bytes_ += entry.bytes;
     if (step && marker_.Age(scope_.host().clock.WallNow()) > kMarkerRenewal) {
@@ -115,7 +117,7 @@ host::Task<Result<std::set<std::string>>> TopicCopy::ListCopied(PartitionKeys to
 }
 
 // One damaged object must not cost the rest of the topic.
-host::Task<Result<void>> TopicCopy::CopyData(PartitionId id, ManifestEntry entry) {
+host::Task<Result<void>> TopicCopy::CopyData(PartitionId id, ManifestEntry entry, Root saved) {
   const std::string key = KeyOf({origin_, id}, entry);
   Result<Bytes> content = co_await GetObject(scope_.store(), key);
   if (content) {
@@ -130,6 +132,38 @@ host::Task<Result<void>> TopicCopy::CopyData(PartitionId id, ManifestEntry entry
   if (!content.error().is_missing_or_corrupt()) co_return std::unexpected(content.error());
   LOG(ERROR) << "the restore of a topic leaves out " << key << ": " << content.error();
   damaged_count_ += entry.end - entry.base;
+  co_return co_await CopySubstitutes(id, {entry.base, entry.end}, std::move(saved));
+}
+
+// A discard takes what it can from objects that no manifest lists. Those of a later compaction
+// would lack keys whose newer values are not in the backup.
+host::Task<Result<void>> TopicCopy::CopySubstitutes(PartitionId id, OffsetRange lost, Root saved) {
+  const PartitionKeys from{origin_, id};
+  auto listed = co_await ListDataObjects(scope_.host(), from, saved, std::nullopt);
+  if (!listed) co_return std::unexpected(listed.error());
+  std::erase_if(*listed, [&](const UnlistedKey& key) {
+    return key.id > saved.manifest || key.base >= lost.end;
+  });
+  Offset first;
+  for (const UnlistedKey& key : *listed) {
+    if (key.base <= lost.start) first = std::max(first, key.base);
+  }
+  for (const UnlistedKey& key : *listed) {
+    if (key.base < first) continue;
+    const auto content = co_await GetObject(scope_.store(), from.DataKey(key.base, key.id));
+    if (!content && content.error().is_missing_or_corrupt()) continue;
+    if (!content) co_return std::unexpected(content.error());
+    // A resumed copy takes an object that it finds for an intact one.
+    const auto entry = EntryOfObject(*content, scope_.host().clock.WallNow());
+    if (!entry || !co_await host::Computed(scope_.host().work, [&] {
+          return DecodeObject(*entry, *content).has_value();
+        }))
+      continue;
+    Pieces pieces{*content};
+    const auto put = co_await PutObject(scope_.store(), KeysOfCopy(id).DataKey(key.base, key.id),
+                                        std::move(pieces));
+    if (!put) co_return put;
+  }
   co_return Result<void>();
 }
 

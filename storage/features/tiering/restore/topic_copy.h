@@ -11,6 +11,7 @@
 #include "common/host/task.h"
 #include "storage/features/tiering/backup/backup.h"
 #include "storage/features/tiering/backup/topic_restore_marker.h"
+#include "storage/features/tiering/core/root.h"
 #include "storage/features/tiering/tasks/task_scope.h"
 
 namespace weir::tier {
@@ -36,7 +37,8 @@ class TopicCopy {
   host::Task<Result<void>> CopyPartitions();
   host::Task<Result<void>> CopyPartition(PartitionId id);
   host::Task<Result<std::set<std::string>>> ListCopied(PartitionKeys to);
-  host::Task<Result<void>> CopyData(PartitionId id, ManifestEntry entry);
+  host::Task<Result<void>> CopyData(PartitionId id, ManifestEntry entry, Root saved);
+  host::Task<Result<void>> CopySubstitutes(PartitionId id, OffsetRange lost, Root saved);
   host::Task<Result<void>> CopyManifest(PartitionId id, ObjectId manifest);
   host::Task<Result<void>> RenewMarker();
   host::Task<Result<void>> CheckUndisturbed();
