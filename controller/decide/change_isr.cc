@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "common/base/planted_bug.h"
+#include "common/metadata/cluster_config.h"
 #include "common/metadata/topic_config.h"
 #include "controller/decide/decisions.h"
 #include "controller/decide/draft.h"
@@ -129,6 +130,10 @@ Decision Decide(const metadata::Image& tip, const ChangeIsr& command, Now) {
     std::ranges::sort(changed.eligible_leaders);
   }
   changed.recovering = false;
+  // It is stored, because the hung replica's mark may be gone by the time of an election.
+  changed.awaits_last_leader = changed.isr.size() == 1 && !changed.eligible_leaders.empty() &&
+                               metadata::HasElectionsLevel(tip) &&
+                               (known->awaits_last_leader || !command.stalled.empty());
   // A leader that is stopping waited for somebody to hand over to.
   ElectionRules without = draft.RulesFor(command.partition, changed, command.node);
   if (!asker->is_active() && HasSuccessor(changed, without)) {

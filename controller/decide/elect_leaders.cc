@@ -140,7 +140,7 @@ Decision Decide(const metadata::Image& tip, const BalanceLeaders& command, Now) 
 Decision Decide(const metadata::Image& tip, const GiveUpLastLeaders&, Now) {
   Draft draft(tip);
   for (const auto& [id, known] : tip.partitions) {
-    if (!known.awaits_last_leader) continue;
+    if (!known.awaits_last_leader || known.leader != kNoNode) continue;
     if (draft.is_full()) return std::move(draft).Finish(DecidedInPart{});
     Partition elected = known;
     elected.awaits_last_leader = false;

@@ -48,7 +48,7 @@ void TellUnclean(const metadata::Image& image, const PartitionId& id,
 
 void TellGivenUp(const metadata::Image& image, const PartitionId& id,
                  const metadata::Partition* before, const metadata::Partition* after) {
-  if (!before || !after || !before->awaits_last_leader) return;
+  if (!before || !after || !before->awaits_last_leader || before->leader != kNoNode) return;
   if (after->leader == kNoNode || after->leader == before->last_known_leader) return;
   const metadata::Topic* topic = image.topics.Find(id.topic);
   LOG(WARNING) << "node " << after->leader << " leads "

@@ -486,6 +486,19 @@ TEST_P(MarkedSuccessor, DoesNotTakeOverAfterACrashIfItHangs) {
   ExpectNothingLost(seconds(5), 1);
 }
 
+TEST_P(MarkedSuccessor, DoesNotTakeOverAfterACrashOnceItsMarkIsGone) {
+  Mark([](sim::SimDisk& disk) { disk.Stall(); });
+  Wait(seconds(2));
+  Configure("cluster", {{"weir.self.healing.enable", "false"}});
+  Wait(seconds(1));
+  cluster_.Kill("node-1");
+  Wait(seconds(2));
+  EXPECT_EQ(leader(), -1);
+  cluster_.Restart("node-1");
+  cluster_.world().process("node-2").disk().Unstall();
+  ExpectNothingLost(seconds(5), 1);
+}
+
 TEST_P(MarkedSuccessor, DoesNotDelayAReopenedLogIfItHangs) {
   Mark([](sim::SimDisk& disk) { disk.Stall(); });
   Wait(seconds(1));
@@ -508,6 +521,7 @@ TEST_P(MarkedSuccessor, LeavesOnlyTheIsrsThatItHoldsUpIfItHangs) {
   cluster_.world().process("node-2").disk().Unstall();
   Wait(seconds(2));
   EXPECT_EQ(RecordOf("orders").isr.size(), 2U);
+  EXPECT_FALSE(RecordOf("orders").awaits_last_leader);
 }
 
 TEST_P(MarkedSuccessor, StaysInTheIsrOfATopicThatWouldElectItAtOnce) {
