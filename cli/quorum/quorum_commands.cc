@@ -29,7 +29,7 @@ host::Task<int> QuorumStatus(Cluster& cluster, Common common) {
   Listing voters({"controller", "role", "endpoint", "match_index", "lag", "silent_ms"});
   for (const auto& voter : answer->voters()) {
     bool leads = voter.controller_id() == answer->leader();
-    int64_t match = leads ? answer->last_index() : voter.match_index();
+    int64_t match = leads && voter.match_index() == 0 ? answer->last_index() : voter.match_index();
     voters.Add({voter.controller_id(), RoleOf(*answer, voter), voter.endpoint(), match,
                 answer->last_index() - match, voter.silent_ms()});
   }

@@ -82,13 +82,15 @@ void FindAwayController(const HealthFacts& facts, const quorum::Quorum::VoterDes
 void FindControllers(const HealthFacts& facts, Findings& findings) {
   for (const auto& known : facts.quorum.voters) {
     const ControllerId controller = known.voter.id.controller;
-    if (facts.quorum.leader && facts.quorum.leader->id == controller) continue;
+    // The active one goes on leading with a hung disk, because the others make a majority.
+    const bool is_active = facts.quorum.leader && facts.quorum.leader->id == controller;
+    if (is_active && known.match >= facts.settled) continue;
     const std::string subject = "controllers/" + std::to_string(controller.value());
     const std::string name =
         "controller " + std::to_string(controller.value()) + " at " + known.voter.endpoint;
     // Of whom the active one has not heard in its term, nothing is known.
     const bool is_behind = known.match == LogIndex(0) || known.match < facts.settled;
-    if (IsAway(facts, known)) {
+    if (!is_active && IsAway(facts, known)) {
       FindAwayController(facts, known, name, findings);
     } else if (is_behind && known.voter.is_learner) {
       Add(findings, kWarning, "controller_joining", subject,

@@ -171,6 +171,11 @@ TEST_F(HealthOf, AControllerIsBehindByTimeAndNotByEntries) {
   EXPECT_TRUE(Told().starts_with("? controller_joining controllers/2: ")) << Told();
 }
 
+TEST_F(HealthOf, TheActiveControllerIsBehindIfItsDiskHangs) {
+  facts_.quorum.voters[0].match = LogIndex(39);
+  EXPECT_TRUE(Told().starts_with("! controller_behind controllers/1: ")) << Told();
+}
+
 TEST_F(HealthOf, ANodeThatIsAwayIsOneWithoutASession) {
   facts_.disks.erase(NodeId(2));
   EXPECT_EQ(Told(),
