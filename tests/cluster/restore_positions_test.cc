@@ -131,6 +131,11 @@ TEST_F(RestoredPositions, OfAnUnavailableCoordinatorDoNotStopTheBackups) {
   old_->PassLossWindow();
   old_->cluster.Kill("node-3");
   old_->cluster.world().RunFor(seconds(10));
+  // The offsets then have to come from the one before it.
+  const auto listed = old_->Call<admin::v1::GetBackupsResponse>("Restores/GetBackups",
+                                                                admin::v1::GetBackupsRequest());
+  bucket_->Corrupt(bucket_->KeysContaining("/backups/" + listed.backups().rbegin()->id()).at(0),
+                   20);
   old_->Produce("orders", Numbers(100, 110));
   old_->cluster.world().RunFor(seconds(30));
 

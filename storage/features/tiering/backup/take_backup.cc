@@ -142,17 +142,25 @@ class BackupCollector {
     co_return loaded;
   }
 
-  // One that is gone or corrupt counts as empty.
+  // The newest that is intact, or else an empty one.
   host::Task<Result<void>> LoadPrevious() {
-    if (previous_) co_return Result<void>();
-    Result<Backup> loaded;
-    if (backup_.follows) {
-      loaded = co_await LoadBackup(scope_.host(), backup_.image.bucket.origin, *backup_.follows);
+    const ClusterId origin = backup_.image.bucket.origin;
+    for (std::optional<BackupName> name = backup_.follows; name && !previous_;) {
+      auto loaded = co_await LoadBackup(scope_.host(), origin, *name);
+      if (loaded) {
+        previous_ = *std::move(loaded);
+        break;
+      }
+      if (!loaded.error().is_missing_or_corrupt()) co_return std::unexpected(loaded.error());
+      auto earlier = co_await ListBackups(scope_.store(), origin);
+      if (!earlier) co_return std::unexpected(earlier.error());
+      // Those from before a restore can have positions that the restore has undone.
+      std::erase_if(*earlier, [&](const BackupName& each) {
+        return each >= *name || each.restore_count != name->restore_count;
+      });
+      name = earlier->empty() ? std::nullopt : std::optional(earlier->back());
     }
-    if (!loaded && !loaded.error().is_missing_or_corrupt()) {
-      co_return std::unexpected(loaded.error());
-    }
-    previous_ = std::move(loaded).value_or(Backup());
+    if (!previous_) previous_.emplace();
     co_return Result<void>();
   }
 

@@ -96,7 +96,7 @@ void AddUnavailableWarnings(const Backup& backup, RestoreClusterResponse& out) {
   const std::map<std::string, std::string> consequences = {
       {metadata::kOffsetsTopic,
        "The groups and routes that they coordinate come back as in an earlier backup, and repeat "
-       "what they have processed since."},
+       "what they have processed since. A group that no intact backup had has no offsets."},
       {metadata::kTransactionsTopic, "Transactions that they coordinate can come back incomplete."},
       {metadata::kSchemasTopic,
        "The schemas come back as in an earlier backup, so recent records may lack theirs."}};
