@@ -108,6 +108,11 @@ Answer<void> Rewind(const RestoreClusterRequest& request, Backup& backup,
     added.set_offset_count(distance);
     added.set_requested(IsRequested(request, group));
   }
+  if (request.rewind_all_groups() && out.rewinds().empty()) {
+    out.add_warnings(
+        "No group can be moved back, so none writes the missing records again. Their input may "
+        "have been trimmed.");
+  }
   RewindRoutes(short_topics, backup, out);
   return {};
 }
