@@ -211,6 +211,7 @@ host::Task<int> RestoreCluster(Cluster& cluster, Common common, RestoreOptions o
   } else if (!common.for_programs()) {
     PrintRestore(common, *preview);
   }
+  WarnIfTakenAround(*choice, {preview->backed_up_at_ms()});
   if (common.dry_run) co_return kOk;
   const int answer =
       Confirmed(common, "a restore takes the bucket away from the old cluster for good",

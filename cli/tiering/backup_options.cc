@@ -32,4 +32,12 @@ Result<admin::v1::BackupChoice> BackupOptions::ToChoice(WallTime now) const {
   return choice;
 }
 
+void WarnIfTakenAround(const admin::v1::BackupChoice& choice, WallTime backed_up_at) {
+  constexpr int64_t kBackupLastsMs = 60'000;
+  if (choice.before_ms() == 0 || choice.before_ms() - backed_up_at.ms >= kBackupLastsMs) return;
+  Complain(
+      "warning: this backup began less than a minute before that time, and may include later "
+      "changes; check its offsets, or give an earlier time");
+}
+
 }  // namespace weir::cli

@@ -19,4 +19,7 @@ struct BackupOptions {
   Result<admin::v1::BackupChoice> ToChoice(WallTime now) const;
 };
 
+// A backup is named after the time at which it began, and its restore point comes later.
+void WarnIfTakenAround(const admin::v1::BackupChoice& choice, WallTime backed_up_at);
+
 }  // namespace weir::cli

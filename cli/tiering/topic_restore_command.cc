@@ -106,6 +106,7 @@ host::Task<int> RestoreTopic(Cluster& cluster, Common common, TopicRestoreOption
   const auto preview = co_await CallTopicRestore(cluster, request);
   if (!preview) co_return Complain(preview.error());
   if (common.dry_run || !common.for_programs()) PrintTopicRestore(common, *preview, 0);
+  WarnIfTakenAround(*choice, {preview->backed_up_at_ms()});
   if (common.dry_run) co_return kOk;
   const std::string& name = preview->topic().topic();
   const int answer = ConfirmedIfAttended(common, "Create the topic " + name + " like this?");
