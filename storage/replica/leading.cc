@@ -38,7 +38,10 @@ std::optional<Diverging> WhereDiverging(const ReplicaState& state, const LeaderE
     if (request.offset > log.end) return Diverging{kNoLeaderEpoch, log.end};
   } else if (auto ours = epochs.EndOf(request.last_epoch, log.end)) {
     if (PLANTED_BUG("replica: any follower is taken for the same")) return std::nullopt;
-    if (ours->epoch != request.last_epoch || ours->end < request.offset) {
+    // An empty log has nothing to truncate, so it would be told the same again for ever.
+    const bool is_empty = request.start == request.offset && request.offset == ours->end &&
+                          request.last_epoch <= state.assignment.leader_epoch;
+    if ((ours->epoch != request.last_epoch && !is_empty) || ours->end < request.offset) {
       return Diverging{ours->epoch, ours->end};
     }
   } else if (request.offset > log.start || request.last_epoch > state.assignment.leader_epoch) {

@@ -106,6 +106,14 @@ TEST_F(Leader, CountsOnlyWhatIsFlushedInAFlushPartition) {
   EXPECT_EQ(high(), Offset(7)) << "then node 2's";
 }
 
+TEST_F(Leader, AcceptsAnEmptyLogThatRemembersALaterEpochOfDeletedRecords) {
+  replica.LocalMoved(Synced(17, 0, 17), At({}));
+  FollowRequest request = From(kTwo, 5, 17, 3);
+  EXPECT_NE(replica.FollowerFollows(request, Epochs({{0, 17}}), At({})), FollowAnswer(Accepted{}));
+  request.start = Offset(17);
+  EXPECT_EQ(replica.FollowerFollows(request, Epochs({{0, 17}}), At({})), FollowAnswer(Accepted{}));
+}
+
 TEST_F(Leader, CountsWhatIsWrittenInACachePartition) {
   Assignment record = Record(1, 6, 8, {1, 2, 3});
   record.flush = false;
