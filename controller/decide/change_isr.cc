@@ -131,7 +131,7 @@ Decision Decide(const metadata::Image& tip, const ChangeIsr& command, Now) {
   }
   changed.recovering = false;
   // It is stored, because the hung replica's mark may be gone by the time of an election.
-  changed.awaits_last_leader = changed.isr.size() == 1 && !changed.eligible_leaders.empty() &&
+  changed.awaits_last_leader = !changed.eligible_leaders.empty() &&
                                metadata::HasElectionsLevel(tip) &&
                                (known->awaits_last_leader || !command.stalled.empty());
   // A leader that is stopping waited for somebody to hand over to.
