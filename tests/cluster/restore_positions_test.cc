@@ -84,6 +84,37 @@ TEST_F(RestoredPositions, CanMoveBackToWhereAShortTopicWasComplete) {
   EXPECT_EQ(PositionIn(moves), 4);
 }
 
+TEST_F(RestoredPositions, MoveBackAsFarAsAGroupHasGoneBackMeanwhile) {
+  old_->Configure({{"remote.log.copy.disable", "true"}}, "configs/topics/invoices");
+  for (const int end : {20, 2, 40}) {
+    Process(0, end);
+    old_->PassLossWindow();
+  }
+  Site site(2, CopyOfBucket(), 1);
+  site.Restore(/*validate_only=*/false, Rewinding("billing"));
+  EXPECT_EQ(PositionIn(site), 2);
+}
+
+TEST_F(RestoredPositions, OfARouteDoNotCarryOverToARecreatedSource) {
+  auto route = Named<admin::v1::CreateRouteRequest>("routes/copies");
+  route.set_source("orders");
+  route.set_from_beginning(true);
+  route.add_rules()->set_pattern("{}");
+  route.mutable_rules(0)->set_target("invoices");
+  ASSERT_TRUE(old_->changes.Change("Routes/CreateRoute", route));
+  old_->cluster.world().RunFor(seconds(15));
+  old_->Configure({{"remote.log.copy.disable", "true"}}, "configs/topics/invoices");
+  old_->Produce("invoices", {"short"});
+  old_->DeleteTopic("orders");
+  ASSERT_TRUE(old_->cluster.CreateTopic("orders", 1, 3, {{"remote.storage.enable", "true"}}));
+  old_->Produce("orders", Numbers(200, 350));
+  old_->PassLossWindow();
+  Site site(2, CopyOfBucket(), 1);
+  site.Restore();
+  site.cluster.world().RunFor(seconds(10));
+  EXPECT_THAT(site.Read("invoices"), testing::IsSupersetOf(Numbers(200, 350)));
+}
+
 TEST_F(RestoredPositions, MoveBackOnRequestAlthoughNoTieredTopicIsShort) {
   old_->PassLossWindow();
   Site site(2, CopyOfBucket(), 1);

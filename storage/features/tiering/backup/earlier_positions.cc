@@ -2,7 +2,9 @@
 #include "storage/features/tiering/backup/earlier_positions.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "common/metadata/internal_topics.h"
@@ -19,9 +21,36 @@ std::optional<Offset> EndIn(const Backup& backup, const PartitionId& id) {
   return cut.tail.empty() ? log->end : cut.tail.back().end;
 }
 
+std::pair<LogIndex, TopicId> IdentityOf(const metadata::Image& image, const std::string& name) {
+  const metadata::Route* route = image.routes.Find(name);
+  const TopicId* source = route != nullptr ? image.topic_ids.Find(route->source) : nullptr;
+  if (source == nullptr) return {};
+  return {route->created_in, *source};
+}
+
+// A group that has moved back writes that output again.
+void LowerToCurrent(const Backup& backup, Positions& safe) {
+  using Key = std::pair<std::string, std::optional<PartitionId>>;
+  std::map<Key, const node::v1::GroupOffsets::Offset*> current;
+  for (const node::v1::GroupOffsets& group : backup.groups) {
+    for (const auto& each : group.offsets())
+      current[{group.group_id(), partition::IdOf(each)}] = &each;
+  }
+  for (node::v1::GroupOffsets& group : safe.groups) {
+    for (auto& each : *group.mutable_offsets()) {
+      const auto found = current.find({group.group_id(), partition::IdOf(each)});
+      if (found != current.end() && found->second->offset() < each.offset()) each = *found->second;
+    }
+  }
+}
+
 }  // namespace
 
-RoutePositions WithoutProducers(RoutePositions positions) {
+RoutePositions CarriedOver(RoutePositions positions, const Backup& previous, const Backup& backup) {
+  std::erase_if(positions, [&](const auto& each) {
+    const std::string& route = each.first.first;
+    return IdentityOf(previous.image, route) != IdentityOf(backup.image, route);
+  });
   for (auto& [source, position] : positions) position.producer = kNoProducer;
   return positions;
 }
@@ -52,8 +81,11 @@ Positions SafePositions(const Backup& previous, const Backup& backup) {
     const std::optional<Offset> before = EndIn(previous, id);
     if (!before || before > EndIn(backup, id)) return {};
   }
-  if (!previous.ShortPartitions().empty()) return previous.safe;
-  Positions safe{previous.groups, WithoutProducers(previous.route_positions)};
+  Positions safe = previous.ShortPartitions().empty()
+                       ? Positions{previous.groups, previous.route_positions}
+                       : previous.safe;
+  safe.routes = CarriedOver(std::move(safe.routes), previous, backup);
+  LowerToCurrent(backup, safe);
   for (node::v1::GroupOffsets& group : safe.groups) group.clear_states();
   return safe;
 }

@@ -7,8 +7,9 @@
 
 namespace weir::tier {
 
-// The targets' partitions may have changed since an earlier backup.
-RoutePositions WithoutProducers(RoutePositions positions);
+// Those `positions` of `previous` whose route and source are still the same. They have no
+// producers, because the targets' partitions may have changed.
+RoutePositions CarriedOver(RoutePositions positions, const Backup& previous, const Backup& backup);
 
 // For the groups whose coordinator was unavailable.
 void TakeOverUnavailableGroups(const Backup& previous, Backup& backup);

@@ -138,7 +138,8 @@ class BackupCollector {
     if (part) co_return Result<void>();
     if (!is_partial_) co_return std::unexpected(part.error());
     const Result<void> loaded = co_await LoadPrevious();
-    if (loaded) backup_.route_positions = WithoutProducers(previous_->route_positions);
+    if (loaded)
+      backup_.route_positions = CarriedOver(previous_->route_positions, *previous_, backup_);
     co_return loaded;
   }
 
