@@ -94,6 +94,10 @@ void Upkeep::OnPublished(const metadata::Image& before, const metadata::Image& a
     imbalance_.Changed(id, is, now);
     TellUnclean(after, id, was, is);
     TellGivenUp(after, id, was, is);
+    // A leader can lose its disk without a change of its node's state.
+    if (was && is && is->awaits_last_leader && is->leader == kNoNode && was->leader != kNoNode) {
+      last_leaders_awaited_until_ = now + kLastLeaderGrace;
+    }
     TellLeaderless(after, id, was, is);
   };
   decltype(after.partitions)::Diff(before.partitions, after.partitions, partition_changed);

@@ -453,12 +453,20 @@ TEST_P(Handover, SkipsASuccessorWhoseDiskHangs) {
 // Node 2 is the only follower, and is marked.
 class MarkedSuccessor : public Handover {
  protected:
+  using Handover::Handover;
+
+  sim::SimDisk& DiskOfOrders(const std::string& node) {
+    auto& process = cluster_.world().process(node);
+    const std::string topic = FirstPartitionOf("orders").topic.ToString();
+    const auto is_replica = [&](const std::string& file) { return file.contains(topic); };
+    return process.disk(std::ranges::any_of(process.disk(0).Files(), is_replica) ? 0 : 1);
+  }
   void Mark(const std::function<void(sim::SimDisk&)>& degrade) {
     cluster_.world().network().SetDelay("node-1", "node-2", milliseconds(1), milliseconds(1));
     Configure("topics/orders", {{"min.insync.replicas", "2"}});
     Reassign({1, 2});
     Wait(seconds(3));
-    degrade(cluster_.world().process("node-2").disk());
+    degrade(DiskOfOrders("node-2"));
     ASSERT_TRUE(cluster_.world().RunUntil(
         [&] { return !cluster_.metadata().nodes.Find(NodeId(2))->slow_directories.empty(); },
         seconds(9)));
@@ -557,6 +565,23 @@ TEST_P(MarkedSuccessor, GetsNoNewReplicaThatAnotherNodeCanTake) {
       });
 }
 
+class MarkedSuccessorOnTwoDisks : public MarkedSuccessor {
+ protected:
+  MarkedSuccessorOnTwoDisks() : MarkedSuccessor(/*disks=*/2) {}
+};
+
+TEST_P(MarkedSuccessorOnTwoDisks, TakesOverInTheEndIfTheLeadersDiskFails) {
+  Mark([](sim::SimDisk& disk) { disk.Stall(); });
+  Wait(seconds(2));
+  DiskOfOrders("node-1").FailNext(sim::DiskOperation::kSync);
+  Wait(seconds(2));
+  producing_->End();
+  DiskOfOrders("node-2").Unstall();
+  EXPECT_EQ(leader(), -1);
+  Wait(seconds(125));
+  EXPECT_EQ(leader(), 2);
+}
+
 TEST_P(Handover, DoesNotWaitForALeaderThatIsFenced) {
   cluster_.world().process("node-1").Pause();
   ASSERT_TRUE(cluster_.world().RunUntil([&] { return leader() == 2; }, seconds(5)));
@@ -582,6 +607,7 @@ INSTANTIATE_TEST_SUITE_P(Seeds, HandoverBehindBulk, testing::Values(1, 2));
 INSTANTIATE_TEST_SUITE_P(Milliseconds, SecondHandover, testing::Values(500, 1100, 1600, 2400));
 INSTANTIATE_TEST_SUITE_P(Seeds, RandomHandovers, testing::Range<uint64_t>(1, 61));
 INSTANTIATE_TEST_SUITE_P(Seeds, MarkedSuccessor, testing::Values(1, 2));
+INSTANTIATE_TEST_SUITE_P(Seeds, MarkedSuccessorOnTwoDisks, testing::Values(1));
 INSTANTIATE_TEST_SUITE_P(Seeds, LastLeader, testing::Values(1, 2));
 
 }  // namespace
