@@ -81,7 +81,8 @@ inline metadata::Partition Elect(metadata::Partition partition, const ElectionRu
       rules.may_stay(*partition.ReplicaOn(partition.leader))) {
     return partition;
   }
-  if (chosen == kNoNode && partition.isr.empty()) {
+  const bool has_isr = !partition.isr.empty();
+  if (chosen == kNoNode && !has_isr) {
     const NodeId last =
         partition.leader != kNoNode ? partition.leader : partition.last_known_leader;
     const bool waits =
@@ -127,8 +128,11 @@ inline metadata::Partition Elect(metadata::Partition partition, const ElectionRu
   if (chosen == kNoNode) {
     partition.last_known_leader = partition.leader;
   } else {
+    // The eligible replicas go on lacking what this leader has, unless it was one of them.
+    partition.awaits_last_leader = partition.awaits_last_leader &&
+                                   !partition.eligible_leaders.empty() &&
+                                   (has_isr || chosen == partition.last_known_leader);
     partition.last_known_leader = kNoNode;
-    partition.awaits_last_leader = false;
     if (!is_clean) partition.unclean_epoch = partition.leader_epoch + 1;
   }
   partition.leader = chosen;

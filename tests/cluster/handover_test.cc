@@ -497,6 +497,11 @@ TEST_P(MarkedSuccessor, DoesNotTakeOverAfterACrashIfItHangs) {
 TEST_P(MarkedSuccessor, DoesNotTakeOverAfterACrashOnceItsMarkIsGone) {
   Mark([](sim::SimDisk& disk) { disk.Stall(); });
   Wait(seconds(2));
+  if (GetParam() % 2 == 0) {
+    cluster_.Kill("node-1");
+    cluster_.Restart("node-1");
+    Wait(seconds(2));
+  }
   Configure("cluster", {{"weir.self.healing.enable", "false"}});
   Wait(seconds(1));
   cluster_.Kill("node-1");
