@@ -28,7 +28,7 @@ std::pair<LogIndex, TopicId> IdentityOf(const metadata::Image& image, const std:
   return {route->created_in, *source};
 }
 
-// A group that has moved back writes that output again.
+// A group that has moved back, or was deleted, writes that output again.
 void LowerToCurrent(const Backup& backup, Positions& safe) {
   using Key = std::pair<std::string, std::optional<PartitionId>>;
   std::map<Key, const node::v1::GroupOffsets::Offset*> current;
@@ -39,7 +39,11 @@ void LowerToCurrent(const Backup& backup, Positions& safe) {
   for (node::v1::GroupOffsets& group : safe.groups) {
     for (auto& each : *group.mutable_offsets()) {
       const auto found = current.find({group.group_id(), partition::IdOf(each)});
-      if (found != current.end() && found->second->offset() < each.offset()) each = *found->second;
+      if (found == current.end()) {
+        each.set_offset(0);
+      } else if (found->second->offset() < each.offset()) {
+        each = *found->second;
+      }
     }
   }
 }

@@ -110,7 +110,7 @@ Answer<void> Rewind(const RestoreClusterRequest& request, Backup& backup,
   }
   if (request.rewind_all_groups() && out.rewinds().empty()) {
     out.add_warnings(
-        "No group can be moved back, so none writes the missing records again. Their input may "
+        "No group can be moved back, so no group writes the missing records again. Their input may "
         "have been trimmed.");
   }
   RewindRoutes(short_topics, backup, out);
