@@ -252,8 +252,9 @@ TEST_F(RepairTest, DiscardsNothingBelowAReplicasStartThatTheObjectsHave) {
   const Values values = Upload(40);
   Offload(20);
   Configure("cluster", {{"weir.remote.loss.window.ms", "3600000"}});
-  // The rebuild cannot tell it from those that the manifest listed.
+  // It stands in for a lost one, so no rebuild has the totals of the manifest.
   PutMergedObject(RootOf("a").manifest.value().serial);
+  Lose(1);
   bucket_->objects().erase(KeysOf("a").ManifestKey(RootOf("a").manifest.value()));
   Scrub();
   Discard(false);
