@@ -130,10 +130,12 @@ Decision Decide(const metadata::Image& tip, const ChangeIsr& command, Now) {
     std::ranges::sort(changed.eligible_leaders);
   }
   changed.recovering = false;
+  const bool drops_hung =
+      std::ranges::any_of(command.stalled, [&](NodeId node) { return !changed.IsInSync(node); });
   // It is stored, because the hung replica's mark may be gone by the time of an election.
   changed.awaits_last_leader = !changed.eligible_leaders.empty() &&
                                metadata::HasElectionsLevel(tip) &&
-                               (known->awaits_last_leader || !command.stalled.empty());
+                               (known->awaits_last_leader || drops_hung);
   // A leader that is stopping waited for somebody to hand over to.
   ElectionRules without = draft.RulesFor(command.partition, changed, command.node);
   if (!asker->is_active() && HasSuccessor(changed, without)) {
