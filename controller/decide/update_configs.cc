@@ -44,6 +44,24 @@ bool ForgetEligible(Draft& draft, const metadata::Image& wanted,
   return true;
 }
 
+// With "cache", a crash would cost such a leader its eligibility, and the partition the records
+// that only it has.
+Answer<void> CheckAwaitedLeaders(const metadata::Image& tip, const metadata::Image& wanted) {
+  for (const auto& [id, known] : tip.partitions) {
+    if (!known.awaits_last_leader || known.eligible_leaders.empty() ||
+        metadata::ElectionConfigOf(tip, id.topic).durability != Durability::kFlush ||
+        metadata::ElectionConfigOf(wanted, id.topic).durability == Durability::kFlush) {
+      continue;
+    }
+    return Refuse(ErrorCode::kInvalidConfig,
+                  "only the last leader of " + tip.topics.Find(id.topic)->name + "/" +
+                      std::to_string(id.index.value()) +
+                      " may have its latest records, and weir.durability=cache could lose them: "
+                      "set it when min.insync.replicas replicas are in sync again");
+  }
+  return {};
+}
+
 // A partition that was kept from a leader, or from the end of its move, by an old value has its way
 // now. False if some are left for the next part.
 bool Revise(Draft& draft, const std::optional<TopicId>& only) {
@@ -155,6 +173,9 @@ Decision Decide(const metadata::Image& tip, const UpdateConfigs& command, Now) {
   }
   Draft draft(tip);
   if (ChangesElections(*change)) {
+    if (auto safe = CheckAwaitedLeaders(tip, wanted); !safe) {
+      return {std::nullopt, std::unexpected(safe.error())};
+    }
     bool is_ready = ForgetEligible(draft, wanted, topic) && HasRoomFor(draft, records);
     if (!is_ready) return std::move(draft).Finish(DecidedInPart{});
   }

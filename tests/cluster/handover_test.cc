@@ -512,13 +512,20 @@ TEST_P(MarkedSuccessor, DoesNotTakeOverAfterACrashOnceItsMarkIsGone) {
   ExpectNothingLost(seconds(5), 1);
 }
 
-TEST_P(MarkedSuccessor, DoesNotDelayAReopenedLogIfItHangs) {
+TEST_P(MarkedSuccessor, KeepsItsTopicFromSwitchingToThePageCacheIfItHangs) {
   Mark([](sim::SimDisk& disk) { disk.Stall(); });
-  Wait(seconds(1));
-  Configure("topics/orders", {{"weir.durability", "cache"}});
-  Wait(seconds(12));
+  Wait(seconds(2));
+  admin::v1::UpdateConfigsRequest request;
+  request.set_name(GetParam() % 2 == 0 ? "configs/topics/orders" : "configs/cluster");
+  request.add_set()->set_key("weir.durability");
+  request.mutable_set(0)->set_value("cache");
+  EXPECT_FALSE(changes_.Change("Configs/UpdateConfigs", request));
+  cluster_.Kill("node-1");
+  cluster_.Restart("node-1");
+  Wait(seconds(2));
   cluster_.world().process("node-2").disk().Unstall();
-  ExpectNothingLost(seconds(4), 1);
+  ExpectNothingLost(seconds(5), 1);
+  Change("Configs/UpdateConfigs", request);
 }
 
 TEST_P(MarkedSuccessor, LeavesOnlyTheIsrsThatItHoldsUpIfItHangs) {
