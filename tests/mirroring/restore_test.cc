@@ -153,5 +153,14 @@ TEST_F(RestoredMirror, FailsOverWithoutItsSourceAndForgetsTheCopiedProducers) {
   EXPECT_THAT(ValuesOf(restored.Read(kOrders)), ElementsAre("east", "south"));
 }
 
+// A redrive or a consumer finds out by the epoch that an unclean election has reused its offset.
+TEST_F(RestoredMirror, KeepsTheLeaderEpochThatALocalGroupHasCommitted) {
+  east_.Write(kOrders, Numbered("a", 5));
+  MirrorAndBackUp();
+  lost_.Commit("local", kOrders, {.offset = 3, .leader_epoch = 7});
+  RunFor(seconds(4));
+  EXPECT_EQ(LoseAndRestore().Committed("local", kOrders).leader_epoch, 7);
+}
+
 }  // namespace
 }  // namespace weir::mirroring

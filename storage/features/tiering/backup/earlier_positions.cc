@@ -72,7 +72,9 @@ void TakeOverUnavailableGroups(const Backup& previous, Backup& backup) {
       // Below the log start, a consumer might jump to the end.
       const auto* log =
           backup.image.remote_logs.Find(partition::IdOf(each).value_or(PartitionId()));
-      if (log != nullptr) each.set_offset(std::max(each.offset(), log->start.value()));
+      if (log == nullptr || each.offset() >= log->start.value()) continue;
+      each.set_offset(log->start.value());
+      each.clear_leader_epoch();
     }
     backup.groups.push_back(std::move(group));
   }

@@ -58,6 +58,9 @@ Answer<coordinator::group::Commit> CommitOf(const metadata::Image& image,
     commit.offsets.emplace_back(
         coordinator::TopicPartition{image.topics.Find(id.topic)->name, id.index.value()},
         coordinator::group::Committed{.offset = Offset(each.offset()), .metadata = text});
+    if (each.has_leader_epoch()) {
+      commit.offsets.back().second.leader_epoch = LeaderEpoch(each.leader_epoch());
+    }
     // Whatever the mirror reads from now on is later.
     if (each.is_mirrored() && image.IsMirrored(id.topic)) {
       commit.offsets.back().second.mirrored_at = WallTime();

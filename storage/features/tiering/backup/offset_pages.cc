@@ -33,12 +33,13 @@ class OffsetPage {
   bool is_full() const { return bytes_ >= bytes_max_; }
 
   void Add(const Owner& owner, const PartitionId& id, Offset offset, const std::string& metadata,
-           bool is_mirrored) {
+           bool is_mirrored, LeaderEpoch epoch = kNoLeaderEpoch) {
     GroupOffsets::Offset& added = *EntryFor(owner).add_offsets();
     partition::PutId(id, &added);
     added.set_offset(offset.value());
     added.set_metadata(metadata);
     added.set_is_mirrored(is_mirrored);
+    if (epoch != kNoLeaderEpoch) added.set_leader_epoch(epoch.value());
     bytes_ += kOffsetBytes + metadata.size();
   }
 
@@ -117,7 +118,7 @@ void AddConsumerGroups(const coordinator::group::OffsetsByGroup& groups,
       if (topic == nullptr) continue;
       const bool never_expires = committed.expires_at == WallTime{INT64_MAX};
       page.Add({id, false, never_expires}, {*topic, PartitionIndex(name.index)}, committed.offset,
-               committed.metadata, committed.mirrored_at.has_value());
+               committed.metadata, committed.mirrored_at.has_value(), committed.leader_epoch);
     }
   }
 }

@@ -55,7 +55,9 @@ std::map<std::string, int64_t> RewindGroups(const RestoreClusterRequest& request
       const auto found = safe.find({group.group_id(), id});
       GroupOffsets::Offset earlier = found != safe.end() ? *found->second : GroupOffsets::Offset();
       partition::PutId(id, &earlier);
-      earlier.set_offset(WithinRestored(backup, id, Offset(earlier.offset())).value());
+      const int64_t restored = WithinRestored(backup, id, Offset(earlier.offset())).value();
+      if (restored > earlier.offset()) earlier.clear_leader_epoch();
+      earlier.set_offset(restored);
       const Offset reached(std::max(each.offset(), frontiers[{group.group_id(), id}]));
       const int64_t distance = WithinRestored(backup, id, reached) - Offset(earlier.offset());
       if (distance <= 0) continue;
