@@ -14,14 +14,6 @@
 namespace weir::mirror {
 namespace {
 
-using metadata::MirrorPhase;
-
-// A leader that ran further ahead would push its followers out of the ISR.
-constexpr size_t kUncommittedBytesMax = 16 << 20;
-constexpr Duration kCopyRetryMin = std::chrono::milliseconds(50);
-constexpr Duration kCopyRetryMax = std::chrono::seconds(2);
-// Each try may fetch megabytes that cannot be used.
-constexpr Duration kStoppedRetryMax = std::chrono::seconds(15);
 constexpr Duration kControllerWait = std::chrono::seconds(1);
 constexpr Duration kDeletionTimeout = std::chrono::seconds(10);
 
@@ -54,13 +46,13 @@ CopiedPartition::CopiedPartition(const Link& link, FindingQueue& findings, const
       findings_(findings),
       id_(id),
       name_{core_.image().topics.Find(id.topic)->name, id.index.value()},
-      untroubled_at_(core_.host.clock.Now()) {}
+      control_(core_.host.clock.Now()) {}
 
 partition::Partition* CopiedPartition::Led() const {
   partition::Partition* held = core_.partitions->Find(id_);
   const metadata::Partition* record = core_.image().partitions.Find(id_);
-  const bool leads = held != nullptr && record != nullptr && held->leading() == leader_epoch_ &&
-                     record->leader_epoch == leader_epoch_ && held->settled_log() != nullptr;
+  const bool leads = held != nullptr && record != nullptr && held->leading() == leader_epoch() &&
+                     record->leader_epoch == leader_epoch() && held->settled_log() != nullptr;
   return leads && held->state().is_mirrored ? held : nullptr;
 }
 
@@ -69,37 +61,26 @@ void CopiedPartition::Review(bool is_changed) {
   const metadata::Mirror* mirror = link_.mirror();
   const metadata::MirroredTopic* topic = image.mirrored_topics.Find(id_.topic);
   const metadata::Partition* record = image.partitions.Find(id_);
-  is_copying_ = false;
-  if (mirror == nullptr || topic == nullptr || record == nullptr) return;
-  if (std::exchange(leader_epoch_, record->leader_epoch) != leader_epoch_) {
-    sealed_end_.reset();
-    aborted_count_.reset();
-    has_diverged_ = false;
-    uncommitted_ = {};
-    uncommitted_bytes_ = 0;
-  }
-  topic_ = *topic;
+  if (mirror == nullptr || topic == nullptr || record == nullptr) return control_.Unassign();
   const metadata::MirroredPartition* stored = image.mirrored_partitions.Find(id_);
   rules_.stored = stored != nullptr ? *stored : metadata::MirroredPartition();
-  rules_.mirrored_since = topic_.mirrored_since;
+  rules_.mirrored_since = topic->mirrored_since;
   rules_.skips_expired = link_.spec.skip_expired();
-  is_copying_ = topic_.is_copied() && !mirror->is_paused && !rules_.stored.truncate_to &&
-                !rules_.stored.is_diverged && !has_diverged_;
-  copy_.recovery_point().RaiseTo(topic_.caught_up_at);
+  control_.Assign({record->leader_epoch, *topic, rules_.stored, mirror->is_paused});
+  copy_.recovery_point().RaiseTo(topic->caught_up_at);
   if (is_changed) {
     const metadata::TopicConfig config = metadata::TopicConfigOf(image, id_.topic);
     rules_.delete_retention_ms.reset();
     if (config.is_compacted) rules_.delete_retention_ms = config.delete_retention_ms;
-    retry_at_ = {};
+    control_.RetryAt({});
   }
-  if (!is_copying_) trouble_.Clear();
-  if (!CurrentProblem()) untroubled_at_ = core_.host.clock.Now();
-  if (has_diverged_ && topic_.is_copied() && !rules_.stored.is_diverged) ReportDivergence();
+  if (!CurrentProblem()) control_.NoteUntroubled(core_.host.clock.Now());
+  if (control_.must_report_divergence()) ReportDivergence();
 
   partition::Partition* led = Led();
   if (led == nullptr) return;
   if (rules_.stored.truncate_to) return ReviewTruncation(*led);
-  if (topic_.phase == MirrorPhase::kSealing) Seal(*led);
+  if (control_.must_seal()) Seal(*led);
   HighWatermarkRaised(led->high_watermark());
   FollowLogStart(*led);
 }
@@ -108,47 +89,38 @@ void CopiedPartition::ReviewTruncation(const partition::Partition& led) {
   if (led.state().truncate_to != rules_.stored.truncate_to || !led.IsFollowedByAll()) return;
   Finding finding;
   finding.set_truncated(true);
-  findings_.Add(id_, leader_epoch_, std::move(finding));
+  findings_.Add(id_, leader_epoch(), std::move(finding));
 }
 
-// Each leader seals again, since it cannot know how far an earlier one came. No client writes until
-// the topic is promoted, so a second reset forgets nothing that matters.
+// No client writes until the topic is promoted, so a second reset forgets nothing that matters.
 void CopiedPartition::Seal(partition::Partition& led) {
-  if (sealed_end_) return;
   const log::Log& log = *led.log();
   if (log.end() > Offset(0)) {
-    const Bytes batches = SealingBatches(OpenTransactionsOf(log), log.end(), leader_epoch_,
+    const Bytes batches = SealingBatches(OpenTransactionsOf(log), log.end(), leader_epoch(),
                                          core_.host.clock.WallNow());
     if (const auto appended = led.AppendMirrored(batches); !appended) {
       return Fail({Causes::CAUSE_LOCAL, appended.error().message});
     }
   }
-  sealed_end_ = log.end();
+  control_.Sealed(log.end());
 }
 
 // The markers may be an earlier leader's, and in a closed segment.
-void CopiedPartition::CountAborts() {
-  const partition::Partition* led = Led();
-  if (led == nullptr || aborted_count_ || is_counting_) return;
-  log::Log& log = *led->settled_log();
+void CopiedPartition::CountAborts(const partition::Partition& led) {
+  log::Log& log = *led.settled_log();
   const Offset from = std::max(CopiedEndOf(log, rules_.stored.first_local_epoch), log.start());
-  if (from >= log.end()) {
-    aborted_count_ = 0;
-    return;
-  }
-  is_counting_ = true;
-  log.FindAborted(from, log.end(),
-                  lifetime_.Bind([this, epoch = leader_epoch_](
-                                     const Result<std::vector<log::AbortedTransaction>>& found) {
-                    is_counting_ = false;
-                    if (!found || epoch != leader_epoch_) return;
-                    aborted_count_ = static_cast<int32_t>(found->size());
-                  }));
+  if (from >= log.end()) return control_.EndCount(leader_epoch(), 0);
+  auto count = [this,
+                epoch = leader_epoch()](const Result<std::vector<log::AbortedTransaction>>& found) {
+    control_.EndCount(epoch,
+                      found ? std::optional(static_cast<int32_t>(found->size())) : std::nullopt);
+  };
+  log.FindAborted(from, log.end(), lifetime_.Bind(count));
 }
 
 void CopiedPartition::FollowLogStart(partition::Partition& led) {
   if (led.log_start() >= first_start_) first_start_ = Offset(0);
-  if (is_deleting_ || !is_copying_) return;
+  if (is_deleting_ || !is_copying()) return;
   Offset start = link_.spec.follow_deletions() ? copy_.source_start() : first_start_;
   // An earlier leader may have copied the first batch, and not moved the start.
   const auto& runs = led.log()->epochs().runs();
@@ -164,12 +136,11 @@ void CopiedPartition::FollowLogStart(partition::Partition& led) {
 
 bool CopiedPartition::HighWatermarkRaised(Offset high_watermark) {
   const bool has_waited = awaits_followers();
-  while (!uncommitted_.empty() && uncommitted_.front().first <= high_watermark) {
-    uncommitted_bytes_ -= uncommitted_.front().second;
-    uncommitted_.pop_front();
+  control_.Committed(high_watermark);
+  if (is_copying()) AdvanceRecoveryPoint(high_watermark);
+  if (const partition::Partition* led = is_copying() ? nullptr : Led()) {
+    if (control_.BeginCount(high_watermark)) CountAborts(*led);
   }
-  if (is_copying_) AdvanceRecoveryPoint(high_watermark);
-  if (sealed_end_ && high_watermark >= *sealed_end_) CountAborts();
   // A promotion may follow before the next tick.
   if (partition::Partition* led = first_start_ > Offset(0) ? Led() : nullptr) FollowLogStart(*led);
   return has_waited && !awaits_followers();
@@ -184,25 +155,19 @@ void CopiedPartition::AdvanceRecoveryPoint(Offset high_watermark) {
   report_empty_at_ = now + kControllerWait;
   Finding finding;
   finding.mutable_skip();
-  findings_.Add(id_, leader_epoch_, std::move(finding));
-}
-
-bool CopiedPartition::awaits_followers() const { return uncommitted_bytes_ > kUncommittedBytesMax; }
-
-Instant CopiedPartition::ready_at() const {
-  return is_copying_ && !awaits_followers() ? retry_at_ : Instant::Never();
+  findings_.Add(id_, leader_epoch(), std::move(finding));
 }
 
 std::optional<CopiedPartition::Position> CopiedPartition::position() const {
   const partition::Partition* led = Led();
   if (led == nullptr) return std::nullopt;
   const Offset end = led->log()->end();
-  return Position{leader_epoch_, end, LastEpochOf(*led), copy_.FetchOffset(end)};
+  return Position{leader_epoch(), end, LastEpochOf(*led), copy_.FetchOffset(end)};
 }
 
 bool CopiedPartition::IsAt(const Position& from) const {
   const std::optional<Position> now = position();
-  return is_copying_ && now && now->leader_epoch == from.leader_epoch &&
+  return is_copying() && now && now->leader_epoch == from.leader_epoch &&
          now->log_end == from.log_end;
 }
 
@@ -215,7 +180,7 @@ void CopiedPartition::Take(const Position& from, const Inspection& inspection,
     return copy_.SetSourceStart(source.start);
   }
   partition::Partition& led = *Led();
-  LocalLog log{from.log_end, leader_epoch_, from.last_epoch};
+  LocalLog log{from.log_end, leader_epoch(), from.last_epoch};
   if (source.start > log.end) log.open_transactions = OpenTransactionsOf(*led.log());
   const Step step = copy_.Decide(inspection, source, log, rules_, sent_at);
   Finding finding;
@@ -246,11 +211,9 @@ void CopiedPartition::AppendRuns(partition::Partition& led, const Append& append
     Answer<void> appended = core_.partitions->AdmitAppend(id_, run.size());
     if (appended) appended = led.AppendMirrored(run, memory);
     if (!appended) return Fail({Causes::CAUSE_LOCAL, appended.error().message});
-    uncommitted_.push_back({led.log()->end(), run.size()});
-    uncommitted_bytes_ += run.size();
-    served_at_ = core_.host.clock.Now();
+    control_.Appended(led.log()->end(), run.size(), core_.host.clock.Now());
   }
-  trouble_.Clear();
+  control_.Succeed();
   HighWatermarkRaised(led.high_watermark());
 }
 
@@ -272,57 +235,37 @@ void CopiedPartition::Diverged(const Position& from, const std::string& message)
   if (!IsAt(from)) return;
   LOG(ERROR) << "mirror " << link_.name << " stops copying " << name_.topic << '-'
              << name_.partition << ": " << message;
-  is_copying_ = false;
-  has_diverged_ = true;
+  control_.Diverge();
   ReportDivergence();
 }
 
 void CopiedPartition::ReportDivergence() {
   Finding finding;
   finding.set_diverged(true);
-  findings_.Add(id_, leader_epoch_, std::move(finding));
+  findings_.Add(id_, leader_epoch(), std::move(finding));
 }
 
 void CopiedPartition::AwaitController(Finding finding, const std::string& purpose) {
-  findings_.Add(id_, leader_epoch_, std::move(finding));
+  findings_.Add(id_, leader_epoch(), std::move(finding));
   const std::string& error = findings_.error();
   Fail({Causes::CAUSE_LOCAL,
         "it waits for the controller to " + purpose + (error.empty() ? "" : ": " + error)});
-  retry_at_ = core_.host.clock.Now() + kControllerWait;
+  control_.RetryAt(core_.host.clock.Now() + kControllerWait);
 }
 
 void CopiedPartition::Fail(Problem problem) {
-  const Duration delay_max = problem.needs_action() ? kStoppedRetryMax : kCopyRetryMax;
-  trouble_.Fail(std::move(problem), core_.host.clock.Now(), kCopyRetryMin, delay_max);
-  retry_at_ = trouble_.retry_at();
+  control_.Fail(std::move(problem), core_.host.clock.Now());
 }
 
 std::optional<Problem> CopiedPartition::CurrentProblem() const {
-  if (topic_.is_copied() && (has_diverged_ || rules_.stored.is_diverged)) {
-    return Problem{Causes::CAUSE_DIVERGED,
-                   "the source has lost records that the copy has, as after an unclean election"};
-  }
-  if (topic_.phase == MirrorPhase::kHeld) {
-    return Problem{Causes::CAUSE_DIVERGED, "a failback has made it read-only, and was not finished",
-                   "run weir mirror failback " + link_.name +
-                       " again, or make it writable with weir mirror failover " + link_.name};
-  }
-  if (rules_.stored.truncate_to) {
-    return Problem{Causes::CAUSE_LOCAL, "it waits until every replica has truncated its log",
-                   "start the nodes that have its replicas, or reassign it"};
-  }
-  if (trouble_.error()) return trouble_.error();
   const partition::Partition* led = Led();
-  const bool is_waiting = topic_.phase == MirrorPhase::kSealing || !uncommitted_.empty();
-  if (led == nullptr || !is_waiting || !led->state().assignment.IsUnderMinIsr())
-    return std::nullopt;
-  return Problem{Causes::CAUSE_LOCAL, "fewer replicas are in sync than min.insync.replicas"};
+  return control_.CurrentProblem(led != nullptr && led->state().assignment.IsUnderMinIsr());
 }
 
 std::optional<admin::v1::MirrorProblem> CopiedPartition::DescribeProblem() const {
   const std::optional<Problem> problem = CurrentProblem();
   if (!problem) return std::nullopt;
-  const Instant since = trouble_.error() ? trouble_.since() : untroubled_at_;
+  const Instant since = control_.troubled_since();
   auto described = MessageOf(*problem, link_.name, name_.topic, core_.host.clock.Now() - since);
   described.set_partition(name_.partition);
   return described;
@@ -348,13 +291,14 @@ node::v1::CopyStatus CopiedPartition::Status() const {
   if (led == nullptr) return status;
   const log::Log& log = *led->log();
   out.set_open_transactions(static_cast<int32_t>(log.transactions().facts().open.size()));
-  if (!aborted_count_) return status;
+  const std::optional<int32_t> aborted_count = control_.aborted_count();
+  if (!aborted_count) return status;
 
   const Offset copied_end = CopiedEndOf(log, rules_.stored.first_local_epoch);
   status.set_is_sealed(true);
   out.set_copied_end_offset(copied_end.value());
   out.set_lag(copy_.Lag(copied_end).value_or(-1));
-  out.set_open_transactions(*aborted_count_);
+  out.set_open_transactions(*aborted_count);
   return status;
 }
 
