@@ -46,11 +46,12 @@ Bytes BatchOf(const Marker& marker, WallTime now) {
 }
 
 Bytes ProducerResetBatch(WallTime now) {
-  BatchBuilder batch;
-  batch.SetAttributes(kControlBit);
-  batch.SetProducer(kResetProducer, ProducerEpoch(0), kNoSequence);
-  batch.Add(now, Versioned(kAbort), Versioned(int32_t{0}));
-  return batch.Build();
+  return AssembleBatch({.attributes = kControlBit,
+                        .base_timestamp = now,
+                        .max_timestamp = now,
+                        .producer_id = kResetProducer,
+                        .producer_epoch = ProducerEpoch(0)},
+                       "");
 }
 
 bool IsProducerReset(const BatchHeader& header) {

@@ -5,9 +5,11 @@
 
 #include <algorithm>
 #include <map>
+#include <string>
 #include <utility>
 
 #include "common/records/batch.h"
+#include "common/records/marker.h"
 
 namespace weir::partition {
 namespace {
@@ -67,20 +69,35 @@ log::Batches Filtered(const Pieces& batches, IsKept is_kept) {
   return kept;
 }
 
+// A producer reset of an earlier format has a record, which some clients hand to the application.
+bool HasRecords(const BatchHeader& header) {
+  return header.count > 0 && !records::IsProducerReset(header);
+}
+
+Bytes EmptiedReset(const BatchHeader& header) {
+  std::string batch = records::ProducerResetBatch(header.max_timestamp).ToString();
+  records::Stamp(batch.data(), header.base_offset, header.leader_epoch);
+  return Bytes::FromString(std::move(batch));
+}
+
 }  // namespace
 
 ClientBatches WithoutEmptyBatches(log::Batches read) {
   ClientBatches client;
   bool has_empty = false;
   ForEachHeader(read.records, [&](const BatchHeader& header) {
-    has_empty |= header.count == 0;
-    client.has_records |= header.count > 0;
+    has_empty |= !HasRecords(header);
+    client.has_records |= HasRecords(header);
     client.has_transactions |= header.count > 0 && header.is_transactional();
   });
   const auto is_kept = [&](const BatchHeader& header) {
-    return client.has_records ? header.count > 0 : header.end_offset() == read.end;
+    return client.has_records ? HasRecords(header) : header.end_offset() == read.end;
   };
   client.batches = has_empty ? Filtered(read.records, is_kept) : std::move(read);
+  if (client.has_records) return client;
+  ForEachHeader(Pieces(client.batches.records), [&](const BatchHeader& header) {
+    if (header.count > 0) client.batches.records = {EmptiedReset(header)};
+  });
   return client;
 }
 

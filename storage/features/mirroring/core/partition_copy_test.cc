@@ -171,7 +171,7 @@ TEST(RecoveryPoint, AdvancesUnderSteadyWritesAndNotWithoutCommits) {
 
 TEST(SealingBatches, AbortEachTransactionAndThenResetTheProducers) {
   const std::vector<records::ProducerLife> open = {{ProducerId(7), ProducerEpoch(2)}};
-  EXPECT_EQ(Outline({SealingBatches(open, Offset(8), LeaderEpoch(1000), {})}), "8@1000a 9@1000r ");
+  EXPECT_EQ(Outline({SealingBatches(open, Offset(8), LeaderEpoch(1000), {})}), "8@1000a 9@1000er ");
 }
 
 TEST(Filters, AStarStandsForAnyText) {

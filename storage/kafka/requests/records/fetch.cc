@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "common/base/planted_bug.h"
+#include "common/records/batch.h"
 #include "common/security/identity.h"
 #include "storage/broker/wide_fetch.h"
 #include "storage/kafka/requests/broker.h"
@@ -32,6 +33,8 @@ using Wanted = FetchSessions::Wanted;
 
 // The replica_id of whoever is none.
 constexpr int32_t kClient = -1;
+// kafka-python up to 2.0.2 sends this version, and crashes on a batch without records.
+constexpr int kNeedsRecords = 4;
 // From this version on an answer has an error of its own.
 constexpr int kHasError = 7;
 // From this version on it can say who leads, and where that is.
@@ -263,7 +266,26 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
     return call_->throttle()->AdmitFetch(bytes);
   }
 
+  // Withholds the empty batches at the ends of logs. Returns true if there was nothing else, and
+  // the fetch now waits behind them.
+  bool PassEmptyBatches(broker::FetchAnswers& answers) {
+    std::optional<broker::WideFetch> later;
+    bool has_news = false;
+    for (size_t i = 0; i < answers.size(); ++i) {
+      if (answers[i] && SizeOf(answers[i]->records) == records::kHeaderBytes) {
+        if (!later) later = *fetch_;
+        later->parts[i].offset = answers[i]->next;
+        answers[i]->records.clear();
+      }
+      has_news |= !answers[i] || SizeOf(answers[i]->records) > 0;
+    }
+    if (!later || has_news) return false;
+    Start(*std::move(later));
+    return true;
+  }
+
   void Answer(broker::FetchAnswers answers) {
+    if (call_->version() <= kNeedsRecords && PassEmptyBatches(answers)) return;
     while_watching_acls_.reset();
     // The session learns nothing of what is withheld, so all of it is news the next time.
     if (!FitsQuota(answers)) return call_->Answer({.session_id = session_id_});
