@@ -17,7 +17,7 @@ namespace {
 using kafka::client::Boundary;
 using kafka::client::TopicPartition;
 
-// A source responds without records while it reads from its bucket, or applies a quota.
+// A source responds without records while it reads from its bucket.
 constexpr Duration kRecordsPatience = std::chrono::seconds(20);
 constexpr Duration kEmptyFetchDelay = std::chrono::milliseconds(100);
 constexpr std::chrono::milliseconds kSourceFetchWait{500};
@@ -116,6 +116,12 @@ host::Task<Answer<std::optional<LogSlice>>> SourceLogReader::Fetch(
   if (!response) co_return std::unexpected(response.error());
   const kafka::FetchResponse& message = response->message;
   if (message.error_code != 0) co_return SourceResponds(message.error_code);
+  if (message.responses.empty() && message.throttle_time_ms > 0) {
+    // The time limit of the whole call ends this.
+    const Duration throttle = std::chrono::milliseconds(message.throttle_time_ms);
+    co_await host::Sleep(source_.host, std::clamp(throttle, kEmptyFetchDelay, kRecordsPatience));
+    co_return co_await Fetch(offset, max_bytes, wait);
+  }
   if (message.responses.empty()) co_return std::nullopt;
   const auto* result = OnlyPartitionOf(message.responses);
   if (result == nullptr) co_return InvalidResponse();

@@ -105,6 +105,8 @@ host::Task<void> BrokerFetcher::Run() {
     if (bytes < kFetchBytesMax / 8) {
       not_before_ = std::max(not_before_, now + kPacePerPartition * std::ssize(plan.items));
     }
+    // This is how Kafka applies a quota.
+    if (throttle > milliseconds(0) && response->message.responses.empty()) continue;
     co_await Deliver(plan, *response, sent_at);
   }
 }
