@@ -164,15 +164,17 @@ kafka::FetchRequest BrokerFetcher::RequestOf(const Plan& plan) const {
   return request;
 }
 
-// A fetch by name does not notice a topic that was recreated while there was no connection.
-host::Task<Answer<void>> BrokerFetcher::ConfirmTopicIds(const Plan& plan) {
+// A fetch by name does not notice a recreated topic, so the ids are read after its response.
+host::Task<Answer<void>> BrokerFetcher::ConfirmTopicIds(const Plan& plan,
+                                                        const Response& response) {
+  const auto results = ResultsOf(response.message);
   std::map<std::string, Uuid> ids;
-  for (const Assigned& assigned : assigned_) {
-    const auto partition = assigned.partition.lock();
-    if (partition && !assigned.topic_id.is_nil()) ids[partition->name().topic] = assigned.topic_id;
-  }
   for (const Item& item : plan.items) {
-    if (!item.assigned.topic_id.is_nil()) ids[item.name.topic] = item.assigned.topic_id;
+    const auto found = results.find(ResultKey(item.name.topic, {}, item.name.partition));
+    if (item.assigned.topic_id.is_nil() || found == results.end()) continue;
+    const bool is_idle =
+        IsServed(*found->second) && found->second->high_watermark == item.from.log_end.value();
+    if (!is_idle) ids[item.name.topic] = item.assigned.topic_id;
   }
   if (ids.empty()) co_return Answer<void>();
   std::vector<std::string> names;
@@ -192,10 +194,6 @@ host::Task<Answer<BrokerFetcher::Response>> BrokerFetcher::Fetch(const Plan& pla
   if (!connection_ || !connection_->is_usable()) {
     auto connected = co_await Within(lifetime_, parts_.link.client.Connect(broker_));
     if (!connected) co_return std::unexpected(connected.error());
-    if ((*connected)->VersionOf(kafka::FetchRequest::kMessage) < kVersionWithIds) {
-      const Answer<void> confirmed = co_await ConfirmTopicIds(plan);
-      if (!confirmed) co_return std::unexpected(confirmed.error());
-    }
     connection_ = *std::move(connected);
   }
   kafka::FetchRequest request = RequestOf(plan);
@@ -217,9 +215,14 @@ host::Task<Answer<BrokerFetcher::Response>> BrokerFetcher::Fetch(const Plan& pla
       }};
   auto response =
       co_await Within(lifetime_, connection_->Call<kafka::FetchApi>(request, std::move(options)));
-  if (!response || response->message.error_code == 0) co_return response;
-  const auto code = static_cast<ErrorCode>(response->message.error_code);
-  co_return Refuse(code, broker_ + " refuses to fetch: " + std::string(NameOf(code)));
+  if (!response) co_return response;
+  if (const ErrorCode code{response->message.error_code}; code != ErrorCode::kNone) {
+    co_return Refuse(code, broker_ + " refuses to fetch: " + std::string(NameOf(code)));
+  }
+  if (response->frame.version >= kVersionWithIds) co_return response;
+  const Answer<void> confirmed = co_await ConfirmTopicIds(plan, *response);
+  if (!confirmed) co_return std::unexpected(confirmed.error());
+  co_return response;
 }
 
 host::Task<void> BrokerFetcher::Deliver(const Plan& plan, const Response& response,

@@ -69,7 +69,7 @@ class BrokerFetcher {
   host::Task<void> Run();
   Plan MakePlan() const;
   kafka::FetchRequest RequestOf(const Plan& plan) const;
-  host::Task<Answer<void>> ConfirmTopicIds(const Plan& plan);
+  host::Task<Answer<void>> ConfirmTopicIds(const Plan& plan, const Response& response);
   host::Task<Answer<Response>> Fetch(const Plan& plan);
   host::Task<void> Deliver(const Plan& plan, const Response& response, WallTime sent_at);
   host::Task<void> ResolveOutOfRange(std::vector<const Item*> items);
