@@ -19,6 +19,7 @@ using std::chrono::milliseconds;
 using PartitionSizes = std::map<TopicPartition, int64_t>;
 
 constexpr Duration kSamplingTime = std::chrono::seconds(8);
+constexpr Duration kFirstBatchesTime = std::chrono::seconds(40);
 constexpr size_t kSampledTopicsMax = 2000;
 constexpr size_t kSampleBytes = 64 << 10;
 constexpr milliseconds kSampleWait{500};
@@ -75,6 +76,7 @@ class TopicSurveyor {
       }
       const Range range{name, bounds->start, bounds->high_watermark};
       topic.offset_count = Sum(topic.offset_count, range.size());
+      if (range.size() > 0) nonempty_.push_back(range);
       Range& longest = longest_.try_emplace(name.topic, range).first->second;
       if (range.size() > longest.size()) longest = range;
     }
@@ -132,6 +134,23 @@ class TopicSurveyor {
     }
   }
 
+  // Any partition may begin with an old format, which its first batch shows.
+  host::Task<void> ReadFirstBatches() {
+    const Instant deadline = source_.host.clock.Now() + kFirstBatchesTime;
+    for (const Range& range : nonempty_) {
+      auto& sample = survey_.topics.at(range.partition.topic).sample;
+      if (!sample || !*sample || range.partition == longest_.at(range.partition.topic).partition)
+        continue;
+      if (source_.host.clock.Now() >= deadline) {
+        sample.reset();
+        continue;
+      }
+      const SourceLogReader reader(source_, range.partition);
+      const auto slice = co_await reader.Fetch(range.start, 1, kSampleWait);
+      if (!slice) sample = std::unexpected(slice.error());
+    }
+  }
+
   host::Task<void> MeasureRate() {
     const Range* range = LargestReadable();
     if (range == nullptr) co_return;
@@ -180,6 +199,7 @@ class TopicSurveyor {
   SourceSurvey& survey_;
   // Each topic's partition with the most offsets.
   std::map<std::string, Range> longest_;
+  std::vector<Range> nonempty_;
 };
 
 }  // namespace
@@ -192,6 +212,7 @@ host::Task<void> SurveyTopics(SourceCluster source, SourceSurvey* survey) {
   co_await surveyor.ReadAllSizes();
   co_await surveyor.ReadSamples();
   co_await surveyor.MeasureRate();
+  co_await surveyor.ReadFirstBatches();
 }
 
 }  // namespace weir::mirror
