@@ -121,6 +121,7 @@ Json SourceSheet(const admin::Mirror& mirror) {
           {"user", TextOrNull(source.user())},
           {"token_url", TextOrNull(source.token_url())},
           {"token_scope", TextOrNull(source.token_scope())},
+          {"sasl_extensions", TextOrNull(source.sasl_extensions())},
           {"schema_registry", TextOrNull(source.schema_registry_url())},
           {"schema_registry_user", TextOrNull(source.schema_registry_user())}};
 }

@@ -33,6 +33,8 @@ const std::map<std::string, void (*)(MirrorSpec&)>& Resets() {
       {"source-mechanism", [](MirrorSpec& spec) { spec.mutable_source()->clear_mechanism(); }},
       {"source-token-url", [](MirrorSpec& spec) { spec.mutable_source()->clear_token_url(); }},
       {"source-token-scope", [](MirrorSpec& spec) { spec.mutable_source()->clear_token_scope(); }},
+      {"source-sasl-extensions",
+       [](MirrorSpec& spec) { spec.mutable_source()->clear_sasl_extensions(); }},
       {"source-registry",
        [](MirrorSpec& spec) { spec.mutable_source()->clear_schema_registry_url(); }},
       {"source-registry-user",
@@ -76,6 +78,8 @@ void AddSourceOptions(CLI::App* verb, SpecArguments& arguments) {
       "A file with the password, client secret or token; at a terminal, the default is a prompt");
   add("--source-token-url", source.token_url, "The token endpoint of an OAuth server");
   add("--source-token-scope", source.token_scope, "The scope to request there");
+  add("--source-sasl-extensions", source.sasl_extensions,
+      "Of an OAuth login, as in logicalCluster=lkc-1,identityPoolId=pool-2");
   add("--source-registry", source.registry_url, "Copy the schemas of the registry at this URL");
   add("--source-registry-user", source.registry_user, "The user or API key at the registry");
   add("--source-registry-password-file", arguments.registry_password_file,

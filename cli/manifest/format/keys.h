@@ -61,6 +61,7 @@ inline constexpr Key kKeys[] = {
     {Kind::kMirror, "source-password", Key::Form::kSecret, "password"},
     {Kind::kMirror, "source-token-url", Key::Form::kUrl, "token_url"},
     {Kind::kMirror, "source-token-scope", Key::Form::kText, "token_scope"},
+    {Kind::kMirror, "source-sasl-extensions", Key::Form::kText, "sasl_extensions"},
     {Kind::kMirror, "source-registry", Key::Form::kUrl, "schema_registry_url"},
     {Kind::kMirror, "source-registry-user", Key::Form::kText, "schema_registry_user"},
     {Kind::kMirror, "source-registry-password", Key::Form::kSecret, "schema_registry_password"},

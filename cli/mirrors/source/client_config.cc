@@ -67,6 +67,18 @@ Result<Properties> JaasOptionsOf(const Properties& properties) {
   return std::move(entry->options);
 }
 
+// librdkafka has one list, and Java's login modules have an option for each.
+std::optional<std::string> ExtensionsIn(const Properties& properties) {
+  std::optional<std::string> list = ValueOf(properties, {"sasl.oauthbearer.extensions"});
+  for (const auto& [key, value] : properties) {
+    for (const std::string_view prefix : {"extension_", "oauth.sasl.extension."}) {
+      if (!key.starts_with(prefix)) continue;
+      list = (list ? *list + "," : "") + key.substr(prefix.size()) + "=" + value;
+    }
+  }
+  return list;
+}
+
 Result<void> ReadSaslKeys(const Properties& properties, SourceSettings& settings) {
   auto all = JaasOptionsOf(properties);
   if (!all) return std::unexpected(all.error());
@@ -87,6 +99,7 @@ Result<void> ReadSaslKeys(const Properties& properties, SourceSettings& settings
   settings.token_url =
       ValueOf(*all, {"sasl.oauthbearer.token.endpoint.url", "oauth.token.endpoint.uri"});
   settings.token_scope = ValueOf(*all, {"sasl.oauthbearer.scope", "scope", "oauth.scope"});
+  settings.sasl_extensions = ExtensionsIn(*all);
   settings.http_ca = PemOf(*all, {"https.ca.pem", "https.ca.location"});
   return {};
 }

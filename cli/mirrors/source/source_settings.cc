@@ -111,6 +111,7 @@ Result<void> ApplyLogin(const SourceSettings& settings, MirrorSource& source,
   if (source.mechanism() != MirrorSource::MECHANISM_OAUTHBEARER) {
     source.clear_token_url();
     source.clear_token_scope();
+    source.clear_sasl_extensions();
   }
   if (source.mechanism() == MirrorSource::MECHANISM_UNSPECIFIED) {
     source.clear_user();
@@ -122,6 +123,7 @@ Result<void> ApplyLogin(const SourceSettings& settings, MirrorSource& source,
   AssignIfGiven(settings.password, secrets.mutable_password());
   AssignIfGiven(settings.token_url, source.mutable_token_url());
   AssignIfGiven(settings.token_scope, source.mutable_token_scope());
+  AssignIfGiven(settings.sasl_extensions, source.mutable_sasl_extensions());
   const bool has_own_token =
       source.mechanism() == MirrorSource::MECHANISM_OAUTHBEARER && source.token_url().empty();
   if (has_own_token || !source.user().empty()) return {};
@@ -161,7 +163,8 @@ void SourceSettings::FillFrom(const SourceSettings& other) {
   // A key belongs to its certificate.
   if (!certificate) fill(&S::certificate, &S::key);
   fill(&S::bootstrap_servers, &S::tls, &S::ca, &S::mechanism, &S::user, &S::password, &S::token_url,
-       &S::token_scope, &S::registry_url, &S::registry_user, &S::registry_password, &S::http_ca);
+       &S::token_scope, &S::sasl_extensions, &S::registry_url, &S::registry_user,
+       &S::registry_password, &S::http_ca);
 }
 
 Result<void> ApplySettings(const SourceSettings& settings, MirrorSource& source,

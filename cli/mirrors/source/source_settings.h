@@ -31,6 +31,7 @@ struct SourceSettings {
   std::optional<std::string> password;
   std::optional<std::string> token_url;
   std::optional<std::string> token_scope;
+  std::optional<std::string> sasl_extensions;
   std::optional<std::string> registry_url;
   std::optional<std::string> registry_user;
   std::optional<std::string> registry_password;

@@ -134,6 +134,7 @@ function LoginFields(props: DraftProps): JSX.Element {
             hint="Without one, the secret is the token."
           />
           <DraftField {...props} name="tokenScope" label="Scope" placeholder="None" />
+          <DraftField {...props} name="saslExtensions" label="SASL extensions" placeholder="None" />
         </>
       )}
     </div>

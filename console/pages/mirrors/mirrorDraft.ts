@@ -33,6 +33,7 @@ export const EMPTY_DRAFT = {
   password: "",
   tokenUrl: "",
   tokenScope: "",
+  saslExtensions: "",
   registryUrl: "",
   registryUser: "",
   registryPassword: "",
@@ -82,7 +83,11 @@ function visibleOf(draft: MirrorDraft): MirrorDraft {
   return {
     ...draft,
     ...(!hasLogin && { user: "", password: "" }),
-    ...(draft.mechanism !== "MECHANISM_OAUTHBEARER" && { tokenUrl: "", tokenScope: "" }),
+    ...(draft.mechanism !== "MECHANISM_OAUTHBEARER" && {
+      tokenUrl: "",
+      tokenScope: "",
+      saslExtensions: "",
+    }),
     ...(!draft.registryUrl && { registryUser: "", registryPassword: "" }),
   };
 }
@@ -100,6 +105,7 @@ export function requestOf(typed: MirrorDraft): MirrorRequest {
         user: draft.user,
         token_url: draft.tokenUrl,
         token_scope: draft.tokenScope,
+        sasl_extensions: draft.saslExtensions,
         schema_registry_url: draft.registryUrl,
         schema_registry_user: draft.registryUser,
         http_ca_pem: draft.httpCa.text,
@@ -140,6 +146,7 @@ function sourceOptions(draft: MirrorDraft): Word[] {
     hasLogin && "--source-password-file=FILE",
     option("source-token-url", draft.tokenUrl),
     option("source-token-scope", draft.tokenScope),
+    option("source-sasl-extensions", draft.saslExtensions),
     option("source-registry", draft.registryUrl),
     option("source-registry-user", draft.registryUser),
     draft.registryUser !== "" && "--source-registry-password-file=REGISTRY_FILE",

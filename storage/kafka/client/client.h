@@ -39,6 +39,8 @@ struct Login {
   std::string token_url = {};
   std::string token_scope = {};
   host::TlsClientConfig token_tls = {};
+  // "name=value", with commas between them.
+  std::string extensions = {};
 };
 
 struct Config {

@@ -178,7 +178,9 @@ host::Task<std::string> SaslLogin::Salted(ScramMechanism mechanism,
 host::Task<Answer<void>> SaslLogin::LogInWithToken(std::shared_ptr<BrokerConnection> connection) {
   const auto token = co_await Token();
   if (!token) co_return std::unexpected(token.error());
-  const auto reply = co_await Step(connection, "n,,\1auth=Bearer " + *token + "\1\1");
+  std::string extensions = login_.extensions.empty() ? "" : "," + login_.extensions;
+  std::ranges::replace(extensions, ',', '\1');
+  const auto reply = co_await Step(connection, "n,,\1auth=Bearer " + *token + extensions + "\1\1");
   if (reply && reply->empty()) co_return Answer<void>();
   if (reply || reply.error().code == ErrorCode::kSaslAuthenticationFailed) token_.clear();
   if (!reply) co_return std::unexpected(reply.error());

@@ -39,7 +39,8 @@ kafka::client::Config ClientConfigOf(const MirrorSource& source,
                     .password = secrets.password(),
                     .token_url = source.token_url(),
                     .token_scope = source.token_scope(),
-                    .token_tls = {source.http_ca_pem()}};
+                    .token_tls = {source.http_ca_pem()},
+                    .extensions = source.sasl_extensions()};
   }
   return config;
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cctype>
 #include <initializer_list>
+#include <ranges>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -103,6 +104,16 @@ bool HasMechanism(const MirrorSource& source) {
   return source.mechanism() != MirrorSource::MECHANISM_UNSPECIFIED;
 }
 
+// As RFC 7628 has them, where "auth" is the token itself.
+bool AreExtensions(std::string_view list) {
+  return std::ranges::all_of(std::views::split(list, ','), [](const auto& part) {
+    const std::string_view item(part.begin(), part.end());
+    const std::string_view name = item.substr(0, item.find('='));
+    return !name.empty() && name != "auth" && item.size() > name.size() + 1 &&
+           std::ranges::all_of(name, [](unsigned char c) { return std::isalpha(c) != 0; });
+  });
+}
+
 Answer<void> CheckLogin(const MirrorSource& source, const MirrorSecrets& secrets) {
   const bool is_oauth = source.mechanism() == MirrorSource::MECHANISM_OAUTHBEARER;
   const bool is_token = is_oauth && source.token_url().empty();
@@ -112,6 +123,11 @@ Answer<void> CheckLogin(const MirrorSource& source, const MirrorSecrets& secrets
       {Require(HasMechanism(source) || (!has_user && !has_password),
                "a user or password needs a mechanism, such as PLAIN or SCRAM-SHA-512"),
        Require(is_oauth || source.token_url().empty(), "token_url needs the mechanism OAUTHBEARER"),
+       Require(is_oauth || source.sasl_extensions().empty(),
+               "sasl_extensions needs the mechanism OAUTHBEARER"),
+       Require(AreExtensions(source.sasl_extensions()),
+               "sasl_extensions must look like logicalCluster=lkc-1,identityPoolId=pool-2"),
+       CheckText("sasl_extensions", source.sasl_extensions(), kNameBytesMax),
        Require(source.token_scope().empty() || !source.token_url().empty(),
                "token_scope needs token_url"),
        Require(!is_token || (has_password && !has_user),

@@ -99,6 +99,8 @@ TEST(Definition, RefusesCredentialsThatAreMissingUnusedOrMisplaced) {
       {kScram, R"(password: 'hunter2\n')", "one line"},
       {kScram + "token_url: 'https://t'", password, "needs the mechanism OAUTHBEARER"},
       {oauth + "user: 'u'", password, "only a token"},
+      {oauth + "sasl_extensions: 'a=1,b'", password, "must look like logicalCluster"},
+      {oauth + "sasl_extensions: 'auth=x'", password, "must look like logicalCluster"},
       {oauth + "token_scope: 's'", password, "needs token_url"},
       {oauth + "token_url: 'https://u:hunter2@t'", password, "must not contain credentials"},
       {oauth + "token_url: 'https://t?client_Secret=hunter2'", "", "must not contain credentials"},
