@@ -137,6 +137,7 @@ Json OptionSheet(const Common& common, const admin::MirrorSpec& spec) {
       {"copies_acls", !spec.exclude_acls()},
       {"follows_deletions", spec.follow_deletions()},
       {"skips_expired", spec.skip_expired()},
+      {"skips_expired_topics", ListOf(spec.skip_expired_topics())},
       {"throttle", throttle == 0 ? Json() : SizeFor(common, throttle)},
       {"replication_factor",
        spec.replication_factor() == 0 ? Json() : Json(spec.replication_factor())},

@@ -25,6 +25,7 @@ const std::map<std::string, void (*)(MirrorSpec&)>& Resets() {
       {"group", [](MirrorSpec& spec) { spec.clear_groups(); }},
       {"exclude-group", [](MirrorSpec& spec) { spec.clear_excluded_groups(); }},
       {"exclude-setting", [](MirrorSpec& spec) { spec.clear_excluded_settings(); }},
+      {"skip-expired-topic", [](MirrorSpec& spec) { spec.clear_skip_expired_topics(); }},
       {"throttle", [](MirrorSpec& spec) { spec.clear_bytes_per_second(); }},
       {"replication-factor", [](MirrorSpec& spec) { spec.clear_replication_factor(); }},
       {"sync-interval", [](MirrorSpec& spec) { spec.clear_sync_interval_ms(); }},
@@ -154,6 +155,7 @@ void ApplyChoices(const SpecArguments& arguments, MirrorSpec& spec) {
   replace(arguments.groups, spec.mutable_groups());
   replace(arguments.excluded_groups, spec.mutable_excluded_groups());
   replace(arguments.excluded_settings, spec.mutable_excluded_settings());
+  replace(arguments.skip_expired_topics, spec.mutable_skip_expired_topics());
   spec.set_exclude_acls(!arguments.copies_acls.value_or(!spec.exclude_acls()));
   spec.set_follow_deletions(arguments.follows_deletions.value_or(spec.follow_deletions()));
   spec.set_skip_expired(arguments.skips_expired.value_or(spec.skip_expired()));
@@ -188,6 +190,7 @@ void AddSpecOptions(CLI::App* verb, SpecArguments& arguments) {
             "Delete records here when the source deletes them");
   AddSwitch(verb, "skip-expired", arguments.skips_expired,
             "Go on if the source has deleted records before they were copied");
+  add("--skip-expired-topic", arguments.skip_expired_topics, "The same, only in these topics");
   verb->add_option("--throttle", arguments.throttle,
                    "The most bytes a second that each node copies, as in 50MB; 0 is no limit")
       ->check(NotEmpty());

@@ -26,6 +26,7 @@ struct SpecArguments {
   std::vector<std::string> groups;
   std::vector<std::string> excluded_groups;
   std::vector<std::string> excluded_settings;
+  std::vector<std::string> skip_expired_topics;
   std::optional<bool> copies_acls;
   std::optional<bool> follows_deletions;
   std::optional<bool> skips_expired;

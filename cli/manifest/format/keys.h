@@ -74,6 +74,7 @@ inline constexpr Key kKeys[] = {
     {Kind::kMirror, "no-acls", Key::Form::kFlag, "exclude_acls"},
     {Kind::kMirror, "follow-deletions", Key::Form::kFlag, "follow_deletions"},
     {Kind::kMirror, "skip-expired", Key::Form::kFlag, "skip_expired"},
+    {Kind::kMirror, "skip-expired-topics", Key::Form::kTexts, "skip_expired_topics"},
     {Kind::kMirror, "throttle", Key::Form::kRate, "bytes_per_second"},
     {Kind::kMirror, "replication-factor", Key::Form::kCount, "replication_factor"},
     {Kind::kMirror, "sync-interval", Key::Form::kInterval, "sync_interval_ms"},

@@ -275,13 +275,16 @@ Answer<void> HoldTopic(const MirrorDraft& draft, Draft& step, const SourceTopic&
   const TopicId id = before.TopicNamed(source.name())->id;
   if (IsHeldAlready(before, id, source)) return {};
   const WallTime now = draft.now();
-  SetMirrored(step, id,
-              {.mirror = draft.mirror().name,
-               .source_id = metadata::UuidOf(source.source_topic_id()),
-               .phase = MirrorPhase::kHeld,
-               .mirrored_since = now,
-               .phase_since = now,
-               .caught_up_at = before.IsMirrored(id) ? draft.OwnTopic(id)->caught_up_at : now});
+  // Equal times mark a first copy, which skips expired records without consent.
+  const WallTime just_before{now.ms - 1};
+  SetMirrored(
+      step, id,
+      {.mirror = draft.mirror().name,
+       .source_id = metadata::UuidOf(source.source_topic_id()),
+       .phase = MirrorPhase::kHeld,
+       .mirrored_since = now,
+       .phase_since = now,
+       .caught_up_at = before.IsMirrored(id) ? draft.OwnTopic(id)->caught_up_at : just_before});
   before.ForEachPartition(id, [&](const PartitionId& partition, const metadata::Partition& own) {
     const LeaderEpoch highest = std::max(own.leader_epoch, SourceEpochOf(source, partition));
     RaiseLeaderEpoch(step, partition, EpochAbove(before, highest));

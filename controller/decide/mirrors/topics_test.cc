@@ -181,8 +181,8 @@ TEST_F(Mirrors, HoldOrdinaryPromotedAndTheirOwnTopics) {
                               Source("promoted", {5000}, {}, 2)};
   ASSERT_EQ(Hold(topics), "OK");
   EXPECT_FALSE(mirror().is_finished);
-  metadata::MirroredTopic expected{"old", Uuid::FromRandom(9, 2), MirrorPhase::kHeld, now_, now_,
-                                   now_};
+  metadata::MirroredTopic expected{"old", Uuid::FromRandom(9, 2), MirrorPhase::kHeld, now_,
+                                   now_,  {now_.ms - 1}};
   EXPECT_TRUE(Mirrored("local") == expected);
   EXPECT_TRUE(Mirrored("promoted") == expected);
   expected.caught_up_at = {1000};

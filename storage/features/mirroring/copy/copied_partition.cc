@@ -10,6 +10,7 @@
 
 #include "common/metadata/topic_config.h"
 #include "storage/features/mirroring/core/control_batches.h"
+#include "storage/features/mirroring/core/filters.h"
 
 namespace weir::mirror {
 namespace {
@@ -65,13 +66,15 @@ void CopiedPartition::Review(bool is_changed) {
   const metadata::MirroredPartition* stored = image.mirrored_partitions.Find(id_);
   rules_.stored = stored != nullptr ? *stored : metadata::MirroredPartition();
   rules_.mirrored_since = topic->mirrored_since;
-  rules_.skips_expired = link_.spec.skip_expired();
+  rules_.never_caught_up = topic->caught_up_at == topic->mirrored_since;
   control_.Assign({record->leader_epoch, *topic, rules_.stored, mirror->is_paused});
   copy_.recovery_point().RaiseTo(topic->caught_up_at);
   if (is_changed) {
     const metadata::TopicConfig config = metadata::TopicConfigOf(image, id_.topic);
-    rules_.delete_retention_ms.reset();
-    if (config.is_compacted) rules_.delete_retention_ms = config.delete_retention_ms;
+    rules_.delete_retention_ms = config.delete_retention_ms;
+    rules_.is_compacted = config.is_compacted;
+    rules_.skips_expired =
+        link_.spec.skip_expired() || MatchesAny(link_.spec.skip_expired_topics(), name_.topic);
     control_.RetryAt({});
   }
   if (!CurrentProblem()) control_.NoteUntroubled(core_.host.clock.Now());
@@ -181,7 +184,8 @@ void CopiedPartition::Take(const Position& from, const Inspection& inspection,
   }
   partition::Partition& led = *Led();
   LocalLog log{from.log_end, leader_epoch(), from.last_epoch};
-  if (source.start > log.end) log.open_transactions = OpenTransactionsOf(*led.log());
+  if (source.start > log.end || inspection.has_gaps)
+    log.open_transactions = OpenTransactionsOf(*led.log());
   const Step step = copy_.Decide(inspection, source, log, rules_, sent_at);
   Finding finding;
   if (const auto* append = std::get_if<Append>(&step)) {

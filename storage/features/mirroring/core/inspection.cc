@@ -124,7 +124,8 @@ Inspection Inspect(const Fetched& fetched) {
   size_t bytes = 0;
   bool has_falling_epoch = false;
   for (const BatchHeader& header : headers) {
-    inspection.has_gaps |= header.end_offset() - inspection.end != header.count;
+    inspection.has_gaps |=
+        header.end_offset() - std::max(inspection.end, fetched.source.start) > header.count;
     has_falling_epoch |= header.leader_epoch < inspection.last_epoch;
     inspection.last_epoch = std::max(inspection.last_epoch, header.leader_epoch);
     inspection.end = header.end_offset();

@@ -35,7 +35,7 @@ struct Inspection {
   Offset first;
   Offset end;
   LeaderEpoch last_epoch = kNoLeaderEpoch;
-  // Offsets are missing before or within one of them.
+  // Offsets are missing before or within one of them, above the source's log start offset.
   bool has_gaps = false;
   // No checksum covers a batch's offset. This is one batch after a gap, and none behind it shows
   // that its offset is right.

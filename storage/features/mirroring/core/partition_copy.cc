@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/mirroring/core/partition_copy.h"
 
-#include <span>
+#include <glog/logging.h>
+
 #include <string>
 #include <utility>
 
@@ -17,13 +18,13 @@ Problem Expired(Offset start, Offset end) {
                                      std::to_string(end.value() - 1) + " before they were copied"};
 }
 
-// Their markers may have been among the lost offsets. All leaders write the same bytes here, which
-// replication relies on, because the epoch is not their own.
-Bytes AbortsInGap(const LocalLog& log, Offset gap_end, LeaderEpoch epoch, WallTime gap_at) {
-  const auto room = static_cast<size_t>(gap_end - log.end);
-  const auto aborted =
-      std::span(log.open_transactions).first(std::min(room, log.open_transactions.size()));
-  return AbortMarkers(aborted, log.end, epoch, gap_at);
+// The producer's next marker would decide it, and could commit aborted records.
+Problem UnknownOutcome(const LocalLog& log) {
+  return {Causes::CAUSE_EXPIRED,
+          "the source may have removed the marker of a transaction that is open at offset " +
+              std::to_string(log.end.value()),
+          "delete the topic here so that it is copied afresh; if it is compacted, first raise its "
+          "delete.retention.ms at the source"};
 }
 
 }  // namespace
@@ -44,9 +45,26 @@ bool PartitionCopy::IsFirstCopy(const LocalLog& log, const CopyRules& rules) con
          recovery_point_.time() <= rules.mirrored_since;
 }
 
-bool PartitionCopy::MayHaveMissedTombstones(const CopyRules& rules, WallTime now) const {
-  return rules.delete_retention_ms &&
-         now.ms - recovery_point_.time().ms > *rules.delete_retention_ms;
+// Retention overtakes a first copy at the front of the log, where a later start would have missed
+// the same records. In a compacted topic the gap could hold tombstones for what is copied.
+bool PartitionCopy::MaySkipExpired(const CopyRules& rules) const {
+  const bool found_empty_source =
+      saw_empty_source_ || (rules.stored.gap_at != WallTime{} && rules.stored.gap_end == Offset(0));
+  return rules.skips_expired ||
+         (rules.never_caught_up && !rules.is_compacted && !found_empty_source &&
+          recovery_point_.time() <= rules.mirrored_since);
+}
+
+// For a fetch in which compaction has left gaps.
+std::optional<Problem> PartitionCopy::CheckCompaction(const LocalLog& log, const CopyRules& rules,
+                                                      WallTime now) const {
+  if (now.ms - recovery_point_.time().ms <= least_retention_ms_) return std::nullopt;
+  if (!log.open_transactions.empty()) return UnknownOutcome(log);
+  if (rules.skips_expired) return std::nullopt;
+  return Problem{Causes::CAUSE_EXPIRED,
+                 "the copy has been behind for longer than delete.retention.ms, so the source's "
+                 "compaction may have removed tombstones after offset " +
+                     std::to_string(log.end.value())};
 }
 
 Step PartitionCopy::Decide(const Inspection& inspection, const SourceLog& source,
@@ -55,6 +73,10 @@ Step PartitionCopy::Decide(const Inspection& inspection, const SourceLog& source
   if (!has_batches && inspection.problem) return *inspection.problem;
   source_start_ = source.start;
   recovery_point_.ObserveSource(source.high_watermark, sent_at);
+  if (std::exchange(least_retention_since_, recovery_point_.time()) != recovery_point_.time()) {
+    least_retention_ms_ = INT64_MAX;
+  }
+  least_retention_ms_ = std::min(least_retention_ms_, rules.delete_retention_ms);
 
   saw_empty_source_ =
       log.end == Offset(0) && (saw_empty_source_ || source.high_watermark == log.end);
@@ -68,15 +90,15 @@ Step PartitionCopy::Decide(const Inspection& inspection, const SourceLog& source
   const bool is_first_copy = IsFirstCopy(log, rules);
   const bool has_expired = !is_first_copy && source.start > log.end && first > log.end;
   const bool is_recorded = rules.stored.gap_start <= log.end && first <= rules.stored.gap_end;
+  CHECK_GE(first, log.end);
+  // The gap must have room for an abort marker of each.
+  if (has_expired && std::ssize(log.open_transactions) > first - log.end)
+    return UnknownOutcome(log);
   if (has_expired && !is_recorded && !PLANTED_BUG("mirror: expired offsets are passed over")) {
-    return rules.skips_expired ? Step(Skip{log.end, first}) : Step(Expired(log.end, first));
+    return MaySkipExpired(rules) ? Step(Skip{log.end, first}) : Step(Expired(log.end, first));
   }
-  if (inspection.has_gaps && !is_first_copy && !rules.skips_expired &&
-      MayHaveMissedTombstones(rules, sent_at)) {
-    return Problem{Causes::CAUSE_EXPIRED,
-                   "the copy has been behind for longer than delete.retention.ms, so the source's "
-                   "compaction may have removed tombstones and markers after offset " +
-                       std::to_string(log.end.value())};
+  if (inspection.has_gaps && !is_first_copy) {
+    if (auto problem = CheckCompaction(log, rules, sent_at)) return *std::move(problem);
   }
   if (inspection.last_epoch > log.leader_epoch - metadata::kMirrorEpochMargin) {
     return RaiseEpoch{std::max(inspection.last_epoch, source.leader_epoch)};
@@ -85,7 +107,12 @@ Step PartitionCopy::Decide(const Inspection& inspection, const SourceLog& source
   Append append;
   const LeaderEpoch last_epoch = std::max(log.last_epoch, LeaderEpoch(0));
   const bool aborts = has_expired && !log.open_transactions.empty();
-  if (aborts) append.runs.push_back(AbortsInGap(log, first, last_epoch, rules.stored.gap_at));
+  // Their markers may have been among the lost offsets. All leaders write the same bytes here,
+  // which replication relies on, because the epoch is not their own.
+  if (aborts) {
+    append.runs.push_back(
+        AbortMarkers(log.open_transactions, log.end, last_epoch, rules.stored.gap_at));
+  }
   if (has_batches) {
     append.runs.push_back(inspection.batches);
   } else if (!aborts || log.end + std::ssize(log.open_transactions) < first) {

@@ -32,8 +32,11 @@ struct LocalLog {
 
 struct CopyRules {
   bool skips_expired = false;
-  // Only of a compacted topic.
-  std::optional<int64_t> delete_retention_ms = {};
+  // Of the copy. The source may compact although this is false.
+  bool is_compacted = false;
+  int64_t delete_retention_ms = INT64_MAX;
+  // The mirror has created the topic, and the metadata does not know that it was ever complete.
+  bool never_caught_up = false;
   metadata::MirroredPartition stored = {};
   WallTime mirrored_since = {};
 };
@@ -77,13 +80,18 @@ class PartitionCopy {
 
  private:
   bool IsFirstCopy(const LocalLog& log, const CopyRules& rules) const;
-  bool MayHaveMissedTombstones(const CopyRules& rules, WallTime now) const;
+  bool MaySkipExpired(const CopyRules& rules) const;
+  std::optional<Problem> CheckCompaction(const LocalLog& log, const CopyRules& rules,
+                                         WallTime now) const;
 
   Offset source_start_;
   // The log is empty, and so was the source's. Whatever that deletes from then on is a loss.
   bool saw_empty_source_ = false;
   // Where the batch began that was not appended last time, because nothing confirmed its offset.
   std::optional<Offset> unconfirmed_;
+  // The least delete.retention.ms since that recovery point. Raising it brings nothing back.
+  int64_t least_retention_ms_ = INT64_MAX;
+  WallTime least_retention_since_;
   RecoveryPoint recovery_point_;
 };
 

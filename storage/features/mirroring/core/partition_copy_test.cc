@@ -153,6 +153,36 @@ TEST_F(PartitionCopyTest, StopsAtAGapIfTombstonesMayHaveExpiredMeanwhile) {
   EXPECT_EQ(Appended(Decide(Batch(20) + Batch(22))), "20@3 22@3 ");
 }
 
+TEST_F(PartitionCopyTest, OnlyAFirstCopySkipsWhatExpiresWithoutConsent) {
+  struct Row {
+    CopyRules rules;
+    int64_t caught_up_ms = 0;
+    bool skips = false;
+  };
+  source.start = Offset(50);
+  for (const Row& row : std::vector<Row>{{{.never_caught_up = true}, 0, true},
+                                         {{.never_caught_up = true}, 1},
+                                         {{.never_caught_up = false}},
+                                         {{.is_compacted = true, .never_caught_up = true}},
+                                         {{.never_caught_up = true, .stored = {.gap_at = {1}}}}}) {
+    copy = {};
+    copy.recovery_point().RaiseTo({row.caught_up_ms});
+    rules = row.rules;
+    EXPECT_EQ(std::holds_alternative<Skip>(Decide(Batch(50) + Batch(52))), row.skips);
+  }
+}
+
+TEST_F(PartitionCopyTest, NeverLetsALaterMarkerDecideAnOpenTransaction) {
+  rules = {.skips_expired = true, .delete_retention_ms = 10'000};
+  EXPECT_EQ(Appended(Decide(Batch(20) + Batch(22))), "20@3 22@3 ");
+  log.open_transactions = {{ProducerId(7), ProducerEpoch(0)}, {ProducerId(8), ProducerEpoch(0)}};
+  EXPECT_EQ(CauseOf(Decide(Batch(20) + Batch(22))), Causes::CAUSE_EXPIRED);
+  rules.delete_retention_ms = 1'000'000;
+  EXPECT_EQ(CauseOf(Decide(Batch(20) + Batch(22))), Causes::CAUSE_EXPIRED);
+  source.start = Offset(11);
+  EXPECT_EQ(CauseOf(Decide(Batch(11) + Batch(13))), Causes::CAUSE_EXPIRED);
+}
+
 TEST(RecoveryPoint, AdvancesUnderSteadyWritesAndNotWithoutCommits) {
   RecoveryPoint point;
   point.ObserveSource(Offset(10), {1000});

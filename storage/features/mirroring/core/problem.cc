@@ -30,8 +30,8 @@ std::string UsualNextStep(Cause cause, const std::string& mirror, const std::str
              "failover " +
              mirror + " --topic " + topic + ", or remove them with weir mirror failback " + mirror;
     case Causes::CAUSE_EXPIRED:
-      return "go on without them with weir mirror update " + mirror +
-             " --skip-expired, or delete the topic here so that it is copied afresh";
+      return "go on without them with weir mirror update " + mirror + " --skip-expired-topic " +
+             topic + ", or delete the topic here so that it is copied afresh";
     case Causes::CAUSE_INVALID_BATCH:
       return "repair the source's replica, or delete the source's records up to that batch";
     case Causes::CAUSE_LOCAL:

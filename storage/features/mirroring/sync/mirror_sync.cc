@@ -92,9 +92,17 @@ host::Task<MirrorSync::Pause> MirrorSync::ReportCaughtUp() {
       TopicsInPhases(scope_.image(), scope_.link().name,
                      {metadata::MirrorPhase::kCopying, metadata::MirrorPhase::kPromoting});
   const WallTime now = scope_.WallNow();
-  std::erase_if(topics,
-                [&](const auto& each) { return !IsCaughtUpDue(scope_.image(), each, now); });
-  if (topics.empty()) co_return kCaughtUpCheckInterval;
+  const auto is_first = [](const LocalTopic& each) {
+    return each.state.caught_up_at == each.state.mirrored_since;
+  };
+  const bool is_check_due = scope_.Now() >= caught_up_check_at_;
+  if (is_check_due) caught_up_check_at_ = scope_.Now() + kCaughtUpCheckInterval;
+  // Until its end is stored, a new leader takes a copy for a first one, so that cannot wait.
+  std::erase_if(topics, [&](const auto& each) {
+    return !is_first(each) && !(is_check_due && IsCaughtUpDue(scope_.image(), each, now));
+  });
+  const Duration pause = std::min(SyncIntervalOf(scope_.link().spec), kDefaultSyncInterval);
+  if (topics.empty()) co_return pause;
   const Copies copies = co_await ReadTopicCopies(&scope_, topics);
   node::v1::ChangeMirrorRequest request;
   for (const LocalTopic& topic : topics) {
@@ -106,7 +114,7 @@ host::Task<MirrorSync::Pause> MirrorSync::ReportCaughtUp() {
   }
   // After a failure the topics are still due at the next check.
   if (request.has_caught_up()) (void)co_await SubmitChange(&scope_, std::move(request));
-  co_return kCaughtUpCheckInterval;
+  co_return pause;
 }
 
 }  // namespace weir::mirror

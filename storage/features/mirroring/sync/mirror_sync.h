@@ -37,6 +37,7 @@ class MirrorSync {
   SyncParts parts_;
   SourceWatch watch_;
   std::list<Repeater> loops_;
+  Instant caught_up_check_at_;
   Repeater caught_up_loop_;
 };
 

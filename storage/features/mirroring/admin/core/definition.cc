@@ -75,6 +75,7 @@ Answer<void> CheckOptions(const MirrorSpec& spec) {
                      CheckFilters("groups", spec.groups(), true),
                      CheckFilters("excluded_groups", spec.excluded_groups(), true),
                      CheckFilters("excluded_settings", spec.excluded_settings(), false),
+                     CheckFilters("skip_expired_topics", spec.skip_expired_topics(), false),
                      Require(spec.bytes_per_second() == 0 || spec.bytes_per_second() >= 1024,
                              "bytes_per_second must be 1024 or more, or 0 for no limit"),
                      Require(spec.replication_factor() >= 0 && spec.replication_factor() <= 32,

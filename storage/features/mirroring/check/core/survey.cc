@@ -66,6 +66,7 @@ class Assessment {
     AssessSizes();
     AssessSpace();
     AssessTime();
+    AssessTombstones();
     AssessGroups();
     AssessAcls();
     AssessUsers();
@@ -267,6 +268,25 @@ class Assessment {
     if (throttle > 0 && (rate == 0 || throttle < rate)) rate = throttle;
     if (rate == 0) return;
     report_.set_expected_seconds(Bounded(std::ceil(static_cast<double>(report_.bytes()) / rate)));
+  }
+
+  // The estimate is rough, and does not count the writes that arrive meanwhile.
+  void AssessTombstones() {
+    const int64_t needed_seconds = std::max<int64_t>(2 * report_.expected_seconds(), 600);
+    for (const auto& [name, topic] : survey_.topics) {
+      const auto kept_ms = metadata::ParseNumber(SettingOf(topic, "delete.retention.ms"));
+      if (!SettingOf(topic, "cleanup.policy").contains("compact") || !kept_ms ||
+          *kept_ms / 1000 >= needed_seconds || spec_.skip_expired() ||
+          MatchesAny(spec_.skip_expired_topics(), name)) {
+        continue;
+      }
+      findings_.Add(
+          {*kept_ms / 1000 < report_.expected_seconds() ? kBlocking : kAdvice, "settings",
+           "the copy stops when it is behind by more than delete.retention.ms, which is short in",
+           "raise it at the source to " + std::to_string(needed_seconds) +
+               " seconds or more, or accept that deleted keys may stay with --skip-expired-topic"},
+          name);
+    }
   }
 
   void AssessGroups() {
