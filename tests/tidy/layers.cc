@@ -98,6 +98,7 @@ const std::vector<std::string>& PureFolders() {
       "common/http/url.h",
       "common/machine",
       "common/metadata",
+      "common/mirroring",
       "common/pattern",
       "common/records",
       "common/schema",

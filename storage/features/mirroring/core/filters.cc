@@ -21,21 +21,6 @@ bool Selects(const Filters& included, const Filters& excluded, std::string_view 
 
 }  // namespace
 
-bool Matches(std::string_view filter, std::string_view name) {
-  size_t star = filter.find('*');
-  if (star == std::string_view::npos) return filter == name;
-  if (!name.starts_with(filter.substr(0, star))) return false;
-  name.remove_prefix(star);
-  filter.remove_prefix(star + 1);
-  while ((star = filter.find('*')) != std::string_view::npos) {
-    const size_t found = name.find(filter.substr(0, star));
-    if (found == std::string_view::npos) return false;
-    name.remove_prefix(found + star);
-    filter.remove_prefix(star + 1);
-  }
-  return name.ends_with(filter);
-}
-
 bool MatchesAny(const Filters& filters, std::string_view name) {
   return std::ranges::any_of(filters, [&](const auto& filter) { return Matches(filter, name); });
 }

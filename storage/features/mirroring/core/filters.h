@@ -5,14 +5,13 @@
 #include <string>
 #include <string_view>
 
+#include "common/mirroring/settings.h"
 #include "proto/admin/mirrors.pb.h"
 
 namespace weir::mirror {
 
 using Filters = google::protobuf::RepeatedPtrField<std::string>;
 
-// '*' stands for any text.
-bool Matches(std::string_view filter, std::string_view name);
 bool MatchesAny(const Filters& filters, std::string_view name);
 
 // Topics that brokers, registries and MirrorMaker keep for one cluster are never copied.

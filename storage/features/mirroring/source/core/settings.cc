@@ -2,7 +2,6 @@
 #include "storage/features/mirroring/source/core/settings.h"
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
 #include <string_view>
 
@@ -13,25 +12,7 @@
 namespace weir::mirror {
 namespace {
 
-// Replication, placement, tiering and validation depend on the cluster that stores the topic.
-constexpr std::array<std::string_view, 10> kClusterSpecificSettings = {
-    "min.insync.replicas",
-    "unclean.leader.election.enable",
-    "*.replication.throttled.*",
-    "confluent.placement.*",
-    "confluent.tier.*",
-    "remote.*",
-    "local.retention.*",
-    "weir.*",
-    "confluent.*.schema.validation",
-    "confluent.*.subject.name.strategy"};
-
 constexpr char kTimestampDifference[] = "message.timestamp.difference.max.ms";
-
-bool IsClusterSpecific(std::string_view name) {
-  return std::ranges::any_of(kClusterSpecificSettings,
-                             [&](std::string_view filter) { return Matches(filter, name); });
-}
 
 // Kafka 3.6 split one limit in two. Until 4.0, the old one holds wherever a new one is unlimited.
 SourceSettings WithCurrentNames(const admin::v1::MirrorSpec& spec, SourceSettings settings) {
