@@ -55,8 +55,8 @@ TEST_F(Following, CopiesEffectiveSettingsButNotExcludedOnes) {
   EXPECT_NE(west_.SettingOf(kOrders, "max.message.bytes"), "5000");
 
   west_.Configure("topics/orders", {{"max.message.bytes", "7000"}});
-  east_.Configure("topics/orders", {{"cleanup.policy", "compact"}});
-  EXPECT_TRUE(Eventually([&] { return west_.SettingOf(kOrders, "cleanup.policy") == "compact"; }));
+  east_.Configure("topics/orders", {{"retention.ms", "-1"}});
+  EXPECT_TRUE(Eventually([&] { return west_.SettingOf(kOrders, "retention.ms") == "-1"; }));
   EXPECT_EQ(west_.SettingOf(kOrders, "max.message.bytes"), "7000");
   east_.Write(kOrders, {"a"});
   ExpectExactCopy();

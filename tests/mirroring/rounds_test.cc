@@ -135,7 +135,7 @@ TEST_F(Rounds, LeaveTheLastCopyOfEverythingToThePromotion) {
   AwaitCopy(source, destination);
   RunFor(seconds(1));
 
-  source.Configure("topics/orders", {{"retention.ms", "123456789"}});
+  source.Configure("topics/orders", {{"retention.ms", "987654321"}});
   ASSERT_TRUE(cluster::SecurityAdmin(source.cluster())
                   .AddAcls({cluster::Allow("User:ann", security::Operation::kRead,
                                            security::Resource::Topic(kOrders))}));
@@ -146,7 +146,7 @@ TEST_F(Rounds, LeaveTheLastCopyOfEverythingToThePromotion) {
   source.Write(kOrders, {"late"}, 1);
   Promote(destination);
   AwaitWritable(destination);
-  EXPECT_EQ(destination.SettingOf(kOrders, "retention.ms"), "123456789");
+  EXPECT_EQ(destination.SettingOf(kOrders, "retention.ms"), "987654321");
   EXPECT_EQ(destination.image().security.acls.size(), 1U);
   EXPECT_EQ(destination.Committed("billing", kOrders).offset, 7) << "it is not clamped";
   EXPECT_THAT(ValuesOf(destination.Read(kOrders, 1)), ElementsAre("late"));

@@ -25,11 +25,30 @@ SourceSettings WithCurrentNames(const admin::v1::MirrorSpec& spec, SourceSetting
   return settings;
 }
 
+int64_t LimitIn(std::string_view value) {
+  const int64_t limit = metadata::ParseNumber(metadata::Trimmed(value)).value_or(-1);
+  return limit < 0 ? INT64_MAX : limit;
+}
+
+// `policy` is the copy's cleanup.policy.
+bool DeletesMore(std::string_view name, std::string_view before, std::string_view after,
+                 std::string_view policy) {
+  const auto gains = [&](std::string_view word) {
+    return after.contains(word) && !before.contains(word);
+  };
+  if (name == "cleanup.policy") return gains("compact") || gains("delete");
+  const bool is_limit = name == "retention.ms" || name == "retention.bytes"
+                            ? policy.contains("delete")
+                            : name == "min.compaction.lag.ms" && policy.contains("compact");
+  return is_limit && LimitIn(after) < LimitIn(before);
+}
+
 }  // namespace
 
 SettingsPlan PlanSettings(const admin::v1::MirrorSpec& spec, const metadata::Image& image,
                           const TopicId& topic, const SourceSettings& source) {
   SettingsPlan plan;
+  const std::string policy = metadata::EffectiveTopicConfig(image, topic, "cleanup.policy").value;
   for (const auto& [name, setting] : WithCurrentNames(spec, source)) {
     if (MatchesAny(spec.excluded_settings(), name)) continue;
     if (IsClusterSpecific(name)) {
@@ -44,6 +63,8 @@ SettingsPlan PlanSettings(const admin::v1::MirrorSpec& spec, const metadata::Ima
     if (metadata::Trimmed(here) == metadata::Trimmed(setting.value)) continue;
     if (const auto valid = metadata::ValidateTopicConfig(name, setting.value); !valid) {
       plan.refused[name] = valid.error().message;
+    } else if (!topic.is_nil() && DeletesMore(name, here, setting.value, policy)) {
+      plan.held[name] = metadata::Trimmed(setting.value);
     } else {
       plan.changes[name] = metadata::Trimmed(setting.value);
     }

@@ -26,6 +26,8 @@ struct SettingsPlan {
   // With the reason: a value that Weir does not accept, or an unknown name that is set on the
   // topic.
   std::map<std::string, std::string> refused;
+  // Changes that would delete records of the copy. The operator consents by setting them here.
+  std::map<std::string, std::string> held;
   // Set on the source's topic, and never copied, because each cluster decides them for itself.
   std::vector<std::string> cluster_specific;
 };

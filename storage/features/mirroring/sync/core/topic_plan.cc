@@ -64,6 +64,19 @@ Problem RefusedSettingsProblem(const std::string& mirror,
           "change the setting at the source, or exclude it with weir mirror update " + mirror};
 }
 
+Problem HeldSettingsProblem(const std::string& mirror, const std::string& topic,
+                            const std::map<std::string, std::string>& held) {
+  std::string values;
+  std::string exclusions;
+  for (const auto& [name, value] : held) {
+    values += " " + name + "=" + value;
+    exclusions += " --exclude-setting " + name;
+  }
+  return {Causes::CAUSE_NOT_COPIED, "the source has" + values + ", which would delete records here",
+          "correct it at the source, accept it with weir topic configure " + topic + values +
+              ", or keep this cluster's own with weir mirror update " + mirror + exclusions};
+}
+
 }  // namespace
 
 TopicSelection SelectTopics(const metadata::Image& image, const std::string& mirror,
@@ -101,6 +114,7 @@ TopicPlan PlanTopic(const metadata::Image& image, const std::string& mirror,
   if (settings) {
     wanted = PlanSettings(spec, image, *target, *settings);
     if (!wanted.refused.empty()) plan.problem = RefusedSettingsProblem(mirror, wanted.refused);
+    if (!wanted.held.empty()) plan.problem = HeldSettingsProblem(mirror, source.name, wanted.held);
   } else {
     plan.problem = UnreadSettingsProblem(settings.error());
     if (target->is_nil()) return plan;
