@@ -9,6 +9,7 @@
 
 #include "common/metadata/mirror_records.h"
 #include "common/metadata/security_records.h"
+#include "common/mirroring/acls.h"
 #include "common/security/admin/names.h"
 #include "common/security/sasl/scram_keys.h"
 #include "controller/decide/mirrors/acl_fingerprint.h"
@@ -29,6 +30,8 @@ struct AclChange {
   uint64_t fingerprint = 0;
   Acl acl;
   bool is_added = false;
+  // It replaces a pattern for one promoted topic, and belongs to this cluster from then on.
+  bool is_handed_over = false;
 
   // Adding a DENY and removing an ALLOW both take rights away.
   bool restricts() const { return is_added == (acl.permission == security::Permission::kDeny); }
@@ -81,6 +84,28 @@ std::vector<AclChange> AclChangesFor(const security::State& state, const AclsByF
   return changes;
 }
 
+// The source removes nothing from a promoted topic. A pattern is first replaced by its name.
+std::vector<AclChange> SparingPromoted(const MirrorDraft& draft,
+                                       const std::vector<AclChange>& changes) {
+  std::set<std::string> promoted;
+  for (const auto& [id, topic] : draft.image().mirrored_topics) {
+    if (draft.OwnTopic(id) == nullptr || topic.phase < metadata::MirrorPhase::kSealing) continue;
+    promoted.insert(draft.image().topics.Find(id)->name);
+  }
+  std::vector<AclChange> spared;
+  std::set<Acl> named;
+  for (const AclChange& change : changes) {
+    const std::vector<Acl> kept =
+        change.is_added ? std::vector<Acl>() : mirror::AclsByName(change.acl, promoted);
+    for (const Acl& acl : kept) {
+      if (draft.image().security.acls.Contains(acl) || !named.insert(acl).second) continue;
+      spared.push_back({.acl = acl, .is_added = true, .is_handed_over = true});
+    }
+    if (std::ranges::count(kept, change.acl) == 0) spared.push_back(change);
+  }
+  return spared;
+}
+
 // Returns whether the entry has taken them all.
 bool AddAclChanges(Draft& step, metadata::Mirror mirror, std::set<uint64_t> copied,
                    const std::vector<AclChange>& changes) {
@@ -93,6 +118,7 @@ bool AddAclChanges(Draft& step, metadata::Mirror mirror, std::set<uint64_t> copi
     if (count == kDeletedAclsMax || !step.HasRoomFor(reserved_bytes + record.ByteSizeLong())) break;
     step.Add(record);
     ++count;
+    if (change.is_handed_over) continue;
     if (change.is_added) {
       copied.insert(change.fingerprint);
     } else {
@@ -151,6 +177,7 @@ Answer<void> SyncAcls(MirrorDraft& draft, const MirrorRequest::Acls& source) {
                   [](const AclChange& change) { return change.is_added || !change.restricts(); });
     copied.insert(gone.begin(), gone.end());
   }
+  changes = SparingPromoted(draft, changes);
   // One that somebody has deleted here is forgotten at once, and the others when they are removed.
   for (const AclChange& change : changes) {
     if (!change.is_added) copied.insert(change.fingerprint);

@@ -38,9 +38,18 @@ host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> t
   if (!all) co_return all;
   // The audit topic does not count as a filter: without any, a wildcard stays one.
   *link.spec.mutable_excluded_topics() = std::move(link.stated_excluded_topics);
+  const metadata::Image& image = link.core->image();
+  std::set<std::string> copied;
+  std::set<std::string> promoted;
+  for (const auto& [id, topic] : image.mirrored_topics) {
+    if (topic.mirror != link.name) continue;
+    const std::string& name = image.topics.Find(id)->name;
+    topics.insert(name);
+    (topic.phase < metadata::MirrorPhase::kSealing ? copied : promoted).insert(name);
+  }
   auto filter = [all = *std::move(all), spec = std::move(link.spec), topics = std::move(topics),
-                 here = link.core->image().security] {
-    return FilterAcls(all, spec, topics, here);
+                 copied, promoted, here = image.security] {
+    return WithoutPromoted(FilterAcls(all, spec, topics, here), copied, promoted, here);
   };
   co_return co_await host::Computed(link.core->host.work, std::move(filter));
 }

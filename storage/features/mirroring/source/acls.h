@@ -10,8 +10,8 @@
 
 namespace weir::mirror {
 
-// `topics` are those that the mirror has, or would have. CLUSTER_AUTHORIZATION_FAILED: the login
-// lacks DESCRIBE on the cluster. It always waits.
-host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> topics);
+// `topics` are those that the mirror would have, besides its own. CLUSTER_AUTHORIZATION_FAILED: the
+// login lacks DESCRIBE on the cluster. It always waits.
+host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> topics = {});
 
 }  // namespace weir::mirror

@@ -2,7 +2,6 @@
 #include "storage/features/mirroring/sync/acl_sync.h"
 
 #include <algorithm>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -30,15 +29,6 @@ Problem OmittedAclsProblem(const std::string& mirror, const std::vector<std::str
           "change the ACL at the source, or " + HowToStopAcls(mirror)};
 }
 
-// In any phase: the clients of a promoted topic keep their rights.
-std::set<std::string> NamesOfTopicsOf(const metadata::Image& image, const std::string& mirror) {
-  std::set<std::string> names;
-  for (const auto& [id, topic] : image.mirrored_topics) {
-    if (topic.mirror == mirror) names.insert(image.topics.Find(id)->name);
-  }
-  return names;
-}
-
 node::v1::ChangeMirrorRequest AclChangeOf(const std::vector<security::Acl>& acls) {
   node::v1::ChangeMirrorRequest request;
   auto& sync = *request.mutable_sync_acls();
@@ -50,8 +40,7 @@ node::v1::ChangeMirrorRequest AclChangeOf(const std::vector<security::Acl>& acls
 
 host::Task<RoundResult> AclSync::Follow() {
   const std::string& mirror = scope_.link().name;
-  Answer<SourceAcls> source =
-      co_await scope_.Wait(ReadSourceAcls(scope_.link(), NamesOfTopicsOf(scope_.image(), mirror)));
+  Answer<SourceAcls> source = co_await scope_.Wait(ReadSourceAcls(scope_.link()));
   if (!source) co_return RoundResult::Failed(UnreadAclsProblem(mirror, source.error()));
   // Those that were copied stay, since the source has not said that they are gone.
   if (!source->has_authorizer) co_return RoundResult();

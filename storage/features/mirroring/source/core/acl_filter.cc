@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "common/mirroring/acls.h"
 #include "storage/features/mirroring/core/filters.h"
 
 namespace weir::mirror {
@@ -142,6 +143,21 @@ SourceAcls FilterAcls(SourceAcls source, const admin::v1::MirrorSpec& spec,
                              "here with weir acl if it may apply to the rest too");
   }
   source.copied.assign(copied.begin(), copied.end());
+  return source;
+}
+
+SourceAcls WithoutPromoted(SourceAcls source, const std::set<std::string>& copied,
+                           const std::set<std::string>& promoted, const security::State& here) {
+  std::set<Acl> kept;
+  for (const Acl& acl : source.copied) {
+    if (here.acls.Contains(acl) || AclsByName(acl, promoted).empty()) {
+      kept.insert(acl);
+      continue;
+    }
+    source.withheld.push_back(acl);
+    for (const Acl& named : AclsByName(acl, copied)) kept.insert(named);
+  }
+  source.copied.assign(kept.begin(), kept.end());
   return source;
 }
 

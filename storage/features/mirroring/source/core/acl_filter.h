@@ -22,4 +22,9 @@ inline constexpr size_t kNamingAclsMax = 50'000;
 SourceAcls FilterAcls(SourceAcls source, const admin::v1::MirrorSpec& spec,
                       const std::set<std::string>& topics, const security::State& here);
 
+// An ACL that `here` lacks, and that applies to a promoted topic, names the `copied` topics
+// instead.
+SourceAcls WithoutPromoted(SourceAcls source, const std::set<std::string>& copied,
+                           const std::set<std::string>& promoted, const security::State& here);
+
 }  // namespace weir::mirror

@@ -48,6 +48,8 @@ struct SourceAcls {
   int32_t other_count = 0;
   // Why some that would be copied are not: the first kRefusedAclsMax.
   std::vector<std::string> refused = {};
+  // They would change the rights on a promoted topic.
+  std::vector<security::Acl> withheld = {};
 };
 
 // "the source responds to `what` with ERROR_NAME", and the source's own words.
