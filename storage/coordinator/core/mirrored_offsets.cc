@@ -22,12 +22,25 @@ bool IsCopiedBy(const metadata::Image& image, const std::string& mirror,
          image.partitions.Contains(partition);
 }
 
+bool Concerns(const metadata::Image& image, const MirroredOffsets& copy,
+              const PartitionId& partition) {
+  if (!copy.only_lowers) return IsCopiedBy(image, copy.mirror, partition);
+  const metadata::MirroredTopic* topic = image.mirrored_topics.Find(partition.topic);
+  return topic != nullptr && topic->mirror == copy.mirror &&
+         topic->phase == metadata::MirrorPhase::kHeld;
+}
+
+bool IsErasable(const metadata::Image& image, const PartitionId& partition,
+                const OffsetOrigin& stored) {
+  return stored.mirrored_at >= image.mirrored_topics.Find(partition.topic)->mirrored_since;
+}
+
 Answer<void> CheckCopySize(const std::string& group, const MirroredOffsets& copy) {
   size_t bytes = 0;
   for (const MirroredOffsets::Entry& entry : copy.entries) {
-    if (entry.offset < Offset(0) || entry.metadata.size() > kStringBytesMax) {
+    if (entry.offset < MirroredOffsets::kErased || entry.metadata.size() > kStringBytesMax) {
       return Refuse(ErrorCode::kInvalidRequest,
-                    "an offset is 0 or more, and its metadata has at most 32767 bytes");
+                    "an offset is -1 or more, and its metadata has at most 32767 bytes");
     }
     bytes += group.size() + entry.metadata.size() + kCopiedRecordBytesMax;
   }
@@ -37,7 +50,8 @@ Answer<void> CheckCopySize(const std::string& group, const MirroredOffsets& copy
 
 ErrorCode CheckCopy(const Surroundings& around, const MirroredOffsets& copy,
                     const PartitionId& partition, const OffsetOrigin& stored) {
-  if (!IsCopiedBy(around.image, copy.mirror, partition)) return ErrorCode::kUnknownTopicId;
+  if (!Concerns(around.image, copy, partition)) return ErrorCode::kUnknownTopicId;
+  if (copy.only_lowers) return ErrorCode::kNone;
   const WallTime since = around.image.mirrored_topics.Find(partition.topic)->mirrored_since;
   if (stored.claimed_at && *stored.claimed_at >= since && !OverwritesActiveGroups()) {
     return ErrorCode::kNonEmptyGroup;

@@ -13,8 +13,11 @@
 namespace weir::coordinator {
 
 struct MirroredOffsets {
+  static constexpr Offset kErased{-1};
+
   struct Entry {
     PartitionId partition;
+    // kErased: the source has none.
     Offset offset;
     std::string metadata = {};
   };
@@ -25,6 +28,8 @@ struct MirroredOffsets {
   // replace them, and no deposed coordinator can confirm them.
   bool is_last = false;
   std::vector<Entry> entries = {};
+  // For topics that a failback holds. Only higher offsets change, and they keep their origin.
+  bool only_lowers = false;
 };
 
 // Who wrote the offset that a group has in a partition.
@@ -41,6 +46,13 @@ inline bool OverwritesActiveGroups() {
 
 bool IsCopiedBy(const metadata::Image& image, const std::string& mirror,
                 const PartitionId& partition);
+
+// Whether the partition is in the phase that `copy` is for.
+bool Concerns(const metadata::Image& image, const MirroredOffsets& copy,
+              const PartitionId& partition);
+// Whether the partition's present mirror has written the offset, and so may erase it.
+bool IsErasable(const metadata::Image& image, const PartitionId& partition,
+                const OffsetOrigin& stored);
 
 // That the offsets are valid, and that one decision can write them.
 Answer<void> CheckCopySize(const std::string& group, const MirroredOffsets& copy);

@@ -53,6 +53,19 @@ Verdicts GroupOffsets::Copy(const MirroredOffsets& copy) {
     const bool is_unchanged = origin.mirrored_at && stored->offset == entry.offset &&
                               stored->metadata == entry.metadata;
     if (verdict != ErrorCode::kNone || (is_unchanged && !copy.is_last)) return verdict;
+    if (entry.offset == MirroredOffsets::kErased) {
+      if (IsErasable(turn_.image, entry.partition, origin))
+        turn_.Write(OffsetRecord(group_, partition, nullptr));
+      return verdict;
+    }
+    if (copy.only_lowers) {
+      if (stored == nullptr || stored->offset <= entry.offset) return verdict;
+      Committed lowered = *stored;
+      lowered.offset = entry.offset;
+      lowered.leader_epoch = kNoLeaderEpoch;
+      turn_.Write(OffsetRecord(group_, partition, &lowered));
+      return verdict;
+    }
     // A Java consumer reads nothing while its offset's epoch is above the partition's, so the
     // offset gets none.
     const Committed offset{.offset = entry.offset,

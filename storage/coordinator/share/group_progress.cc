@@ -215,6 +215,16 @@ Answer<group::Verdicts> GroupProgress::Run(const CopyOffsets& command) {
     const bool is_unchanged =
         stored.mirrored_at && stored.progress && stored.progress->start_offset == entry.offset;
     if (verdicts.back() != ErrorCode::kNone || (is_unchanged && !copy.is_last)) continue;
+    if (entry.offset == MirroredOffsets::kErased) {
+      if (IsErasable(turn_.image, entry.partition, origin)) Reset(entry.partition, std::nullopt);
+      continue;
+    }
+    if (copy.only_lowers) {
+      // With this time the source's offset may replace it, and no mirror erases it.
+      if (stored.progress && stored.progress->start_offset > entry.offset)
+        Reset(entry.partition, entry.offset, WallTime());
+      continue;
+    }
     Reset(entry.partition, entry.offset, copy.read_at);
     begun.insert(entry.partition.topic);
   }

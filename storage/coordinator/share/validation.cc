@@ -99,7 +99,7 @@ Answer<void> Validate(const metadata::Image& image, const std::string& id,
                       const CopyOffsets& command) {
   if (auto valid = CheckGroupId(id); !valid) return valid;
   const auto is_copied = [&](const MirroredOffsets::Entry& entry) {
-    return IsCopiedBy(image, command.copy.mirror, entry.partition);
+    return Concerns(image, command.copy, entry.partition);
   };
   // The group is not created for nothing.
   if (std::ranges::none_of(command.copy.entries, is_copied)) {

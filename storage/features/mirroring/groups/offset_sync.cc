@@ -2,12 +2,15 @@
 #include "storage/features/mirroring/groups/offset_sync.h"
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <utility>
 
 #include "common/base/excerpt.h"
 #include "common/metadata/internal_topics.h"
+#include "storage/features/mirroring/core/filters.h"
 #include "storage/features/mirroring/groups/core/offset_requests.h"
+#include "storage/features/mirroring/groups/local_groups.h"
 #include "storage/features/mirroring/link/cluster_calls.h"
 #include "storage/features/mirroring/source/groups.h"
 #include "storage/features/mirroring/source/topics.h"
@@ -21,6 +24,8 @@ using OffsetRequests = std::map<NodeId, std::vector<node::v1::CopyOffsetsRequest
 // A pass writes what it has read once it has this many offsets.
 constexpr size_t kBufferedOffsetsMax = 20'000;
 constexpr size_t kGroupNameBytesMax = 200;
+// Finding the offsets that the source has deleted takes a call to each coordinator partition.
+constexpr Duration kSweepInterval = std::chrono::seconds(10);
 
 std::string AboutGroup(const std::string& group, const std::string& what) {
   return "the offsets of group " + Excerpt(group, kGroupNameBytesMax) + " are not copied: " + what;
@@ -55,9 +60,10 @@ class OffsetSync::Pass {
     }
   }
 
-  host::Task<CopiedGroups> Run() {
+  host::Task<CopiedGroups> Run(bool sweeps) {
     if (topics_.empty()) co_return result_;
-    const std::vector<SourceGroup> groups = co_await List();
+    std::vector<SourceGroup> groups = co_await List();
+    if (sweeps && result_.is_complete) co_await AddUnlisted(&groups);
     for (auto first = groups.begin(); first != groups.end();) {
       const auto last = first + std::min<ptrdiff_t>(groups.end() - first, kOffsetsPageGroups);
       co_await Read(std::vector<SourceGroup>(first, last));
@@ -96,6 +102,7 @@ class OffsetSync::Pass {
       Fail(SourceProblem(before.error()));
       co_return std::vector<SourceGroup>();
     }
+    if (!(*before)->brokers.empty()) any_broker_ = (*before)->brokers.begin()->second;
     GroupListing listing =
         co_await scope_.Wait(ListSourceGroups(scope_.client(), *before, scope_.link().spec));
     if (listing.error) Fail(SourceProblem(*listing.error));
@@ -110,12 +117,41 @@ class OffsetSync::Pass {
     co_return std::move(listing.groups);
   }
 
+  // A listing also leaves out the groups that the mirror may not describe, so each is asked for.
+  host::Task<void> AddUnlisted(std::vector<SourceGroup>* groups) {
+    std::set<TopicId> topics;
+    for (const auto& [name, id] : topics_) topics.insert(id);
+    auto local = co_await scope_.Wait(ReadLocalGroups(scope_.core(), std::move(topics)));
+    if (!local) co_return Fail({Causes::CAUSE_LOCAL, local.error().message});
+    std::set<std::string> listed;
+    for (const SourceGroup& group : *groups) listed.insert(group.id);
+    for (auto& [id, group] : *local) {
+      std::erase_if(group.offsets, [](const auto& each) { return !each.second.is_mirrored; });
+      if (group.offsets.empty() || !CopiesGroup(scope_.link().spec, id)) continue;
+      if (!listed.contains(id)) groups->push_back({id, group.is_share_group, any_broker_});
+      copied_.emplace(id, std::move(group));
+    }
+  }
+
+  void AddErasures(const SourceOffsets& source, GroupCopy& group) {
+    auto copied = copied_.extract(group.id);
+    if (!copied) return;
+    for (const SourceOffset& each : source) {
+      if (!topics_.contains(each.topic)) continue;
+      copied.mapped().offsets.erase({topics_.at(each.topic), PartitionIndex(each.partition)});
+    }
+    for (const auto& [id, offset] : copied.mapped().offsets) {
+      group.entries.push_back({id, coordinator::MirroredOffsets::kErased});
+    }
+  }
+
   host::Task<void> Read(std::vector<SourceGroup> groups) {
     if (buffered_.empty()) read_at_ = scope_.WallNow();
     auto read = co_await scope_.Wait(ReadSourceOffsets(scope_.client(), groups, is_last_));
     for (const SourceGroup& group : groups) {
       Answer<SourceOffsets>& offsets = read.at(group.id);
       GroupCopy copy{group.id, group.is_share_group};
+      if (offsets) AddErasures(*offsets, copy);
       const std::optional<Refusal> error =
           offsets ? SelectOffsets(scope_.image(), topics_, *std::move(offsets), copy)
                   : std::optional(offsets.error());
@@ -243,6 +279,9 @@ class OffsetSync::Pass {
   const std::set<TopicId>& held_;
   const bool is_last_;
   std::map<std::string, TopicId> topics_;
+  host::Endpoint any_broker_;
+  // What a mirror has written here, if this pass sweeps.
+  LocalGroups copied_;
   std::vector<GroupCopy> buffered_;
   size_t buffered_count_ = 0;
   // When it began to read what is buffered.
@@ -252,13 +291,15 @@ class OffsetSync::Pass {
 
 host::Task<CopiedGroups> OffsetSync::Follow() {
   Pass pass(*this, TopicsOf(scope_.image(), scope_.link().name), /*is_last=*/false);
-  co_return co_await pass.Run();
+  const bool sweeps = scope_.Now() >= sweep_at_;
+  if (sweeps) sweep_at_ = scope_.Now() + kSweepInterval;
+  co_return co_await pass.Run(sweeps);
 }
 
 host::Task<CopiedGroups> OffsetSync::CopyLast(std::vector<TopicId> topics) {
   held_.insert(topics.begin(), topics.end());
   Pass pass(*this, topics, /*is_last=*/true);
-  co_return co_await pass.Run();
+  co_return co_await pass.Run(/*sweeps=*/true);
 }
 
 }  // namespace weir::mirror

@@ -39,6 +39,7 @@ class OffsetSync {
 
   const Scope& scope_;
   std::set<TopicId> held_;
+  Instant sweep_at_;
 };
 
 }  // namespace weir::mirror

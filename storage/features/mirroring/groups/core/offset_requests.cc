@@ -91,6 +91,7 @@ void PackOffsets(const GroupCopy& group, const CopyOffsetsRequest& empty,
 coordinator::MirroredOffsets UnpackOffsets(const CopyOffsetsRequest& request,
                                            const CopyOffsetsRequest::Group& group) {
   coordinator::MirroredOffsets copy{request.mirror(), {request.read_at_ms()}, request.is_last()};
+  copy.only_lowers = request.only_lowers();
   for (const auto& each : group.offsets()) {
     copy.entries.push_back(
         {partition::IdOf(each).value_or(PartitionId()), Offset(each.offset()), each.metadata()});

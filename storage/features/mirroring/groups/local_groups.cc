@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/mirroring/groups/local_groups.h"
+
+#include <chrono>
+#include <vector>
+
+#include "common/metadata/internal_topics.h"
+#include "proto/node/group_offsets.pb.h"
+#include "storage/features/mirroring/core/problem.h"
+#include "storage/partition/proto_ids.h"
+
+namespace weir::mirror {
+namespace {
+
+constexpr Duration kCoordinatorPatience = std::chrono::seconds(10);
+
+void AddExported(const node::v1::GroupOffsets& exported, const std::set<TopicId>& topics,
+                 LocalGroups& groups) {
+  for (const auto& each : exported.offsets()) {
+    const PartitionId id = partition::IdOf(each).value_or(PartitionId());
+    if (!topics.contains(id.topic)) continue;
+    LocalGroup& group = groups[exported.group_id()];
+    group.is_share_group = exported.is_share_group();
+    group.offsets[id] = {Offset(each.offset()), each.is_mirrored()};
+  }
+}
+
+}  // namespace
+
+host::Task<Answer<LocalGroups>> ReadLocalGroups(const storage::ShardCore* core,
+                                                std::set<TopicId> topics) {
+  LocalGroups groups;
+  const metadata::Topic* log = core->image().TopicNamed(metadata::kOffsetsTopic);
+  if (log == nullptr || topics.empty()) co_return groups;
+  for (PartitionId id{log->id, {}}; core->image().partitions.Contains(id); ++id.index) {
+    node::v1::ExportOffsetsRequest request;
+    partition::PutId(id, &request);
+    while (true) {
+      const auto page = co_await core->client.AskWithRetries(
+          id, node::v1::GroupBackup::kExportOffsets, request, kCoordinatorPatience);
+      if (!page) {
+        co_return Refuse(ErrorCode::kOperationNotAttempted,
+                         "this cluster's groups cannot be read: " + page.error().message);
+      }
+      for (const auto& exported : page->groups()) AddExported(exported, topics, groups);
+      if (!page->has_next()) break;
+      *request.mutable_from() = page->next();
+    }
+  }
+  co_return groups;
+}
+
+host::Task<Answer<void>> LowerOffsets(const storage::ShardCore* core, std::string mirror,
+                                      GroupCopy group) {
+  node::v1::CopyOffsetsRequest empty;
+  empty.set_mirror(mirror);
+  empty.set_only_lowers(true);
+  std::vector<node::v1::CopyOffsetsRequest> requests;
+  PackOffsets(group, empty, requests);
+  const PartitionId home =
+      metadata::HomeOf(core->image(), metadata::kOffsetsTopic, group.id).value_or(PartitionId());
+  const std::string subject =
+      "group " + AsciiExcerpt(group.id) + " has read records that would be removed, and ";
+  for (const auto& request : requests) {
+    const auto response = co_await core->client.AskWithRetries(
+        home, node::v1::MirrorOffsets::kCopyOffsets, request, kCoordinatorPatience);
+    if (!response) co_return std::unexpected(response.error());
+    for (const auto& result : response->groups()) {
+      if (result.is_active())
+        co_return Refuse(ErrorCode::kPolicyViolation,
+                         subject + "has members here; stop them first");
+      if (result.error().empty()) continue;
+      co_return Refuse(ErrorCode::kOperationNotAttempted,
+                       subject + "cannot be moved back: " + result.error());
+    }
+  }
+  co_return Answer<void>();
+}
+
+}  // namespace weir::mirror

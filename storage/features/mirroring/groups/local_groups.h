@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads and lowers the offsets of this cluster's groups, at their coordinators. On the shard's
+// strand.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "storage/features/mirroring/groups/core/local_offset.h"
+#include "storage/features/mirroring/groups/core/offset_requests.h"
+#include "storage/shard/shard_core.h"
+
+namespace weir::mirror {
+
+// With their offsets in `topics`. It fails unless all coordinators respond.
+host::Task<Answer<LocalGroups>> ReadLocalGroups(const storage::ShardCore* core,
+                                                std::set<TopicId> topics);
+
+// In topics that a failback of `mirror` holds. POLICY_VIOLATION: the group has members.
+host::Task<Answer<void>> LowerOffsets(const storage::ShardCore* core, std::string mirror,
+                                      GroupCopy group);
+
+}  // namespace weir::mirror
