@@ -122,31 +122,7 @@ host::Task<Answer<host::Endpoint>> FindSourceCoordinator(Client client, std::str
   co_return (name.contains(':') ? "[" + name + "]" : name) + ":" + std::to_string(found.port);
 }
 
-}  // namespace
-
-host::Task<GroupListing> ListSourceGroups(Client client, kafka::client::MetadataPtr source,
-                                          admin::v1::MirrorSpec spec) {
-  std::vector<host::Task<Answer<std::vector<SourceGroup>>>> calls;
-  for (const auto& [id, broker] : source->brokers) calls.push_back(ListGroupsAt(client, broker));
-  GroupListing listing{.error = FindLeaderlessCoordinator(*source)};
-  if (calls.empty()) listing.error = {ErrorCode::kBrokerNotAvailable, "the source lists no broker"};
-  std::set<std::string> seen;
-  auto responses = co_await host::All(std::move(calls));
-  for (auto& listed : responses) {
-    if (!listed) {
-      listing.error = listed.error();
-      continue;
-    }
-    for (SourceGroup& group : *listed) {
-      if (CopiesGroup(spec, group.id) && seen.insert(group.id).second) {
-        listing.groups.push_back(std::move(group));
-      }
-    }
-  }
-  co_return listing;
-}
-
-host::Task<OffsetsByGroup> ReadSourceOffsets(Client client, std::vector<SourceGroup> groups,
+host::Task<OffsetsByGroup> ReadStoredOffsets(Client client, std::vector<SourceGroup> groups,
                                              bool require_stable) {
   std::map<std::pair<host::Endpoint, bool>, std::vector<std::string>> batches;
   for (const SourceGroup& group : groups) {
@@ -174,6 +150,71 @@ host::Task<OffsetsByGroup> ReadSourceOffsets(Client client, std::vector<SourceGr
     if (!result && result.error().code == ErrorCode::kGroupIdNotFound) result = SourceOffsets();
   }
   co_return results;
+}
+
+template <class Visit>
+void ForEachDrained(OffsetsByGroup& groups, Visit visit) {
+  for (auto& [id, offsets] : groups) {
+    if (!offsets) continue;
+    for (SourceOffset& each : *offsets) {
+      if (each.lag == 0 && each.error == ErrorCode::kNone) visit(each);
+    }
+  }
+}
+
+}  // namespace
+
+host::Task<GroupListing> ListSourceGroups(Client client, kafka::client::MetadataPtr source,
+                                          admin::v1::MirrorSpec spec) {
+  std::vector<host::Task<Answer<std::vector<SourceGroup>>>> calls;
+  for (const auto& [id, broker] : source->brokers) calls.push_back(ListGroupsAt(client, broker));
+  GroupListing listing{.error = FindLeaderlessCoordinator(*source)};
+  if (calls.empty()) listing.error = {ErrorCode::kBrokerNotAvailable, "the source lists no broker"};
+  std::set<std::string> seen;
+  auto responses = co_await host::All(std::move(calls));
+  for (auto& listed : responses) {
+    if (!listed) {
+      listing.error = listed.error();
+      continue;
+    }
+    for (SourceGroup& group : *listed) {
+      if (CopiesGroup(spec, group.id) && seen.insert(group.id).second) {
+        listing.groups.push_back(std::move(group));
+      }
+    }
+  }
+  co_return listing;
+}
+
+// Kafka's stored start offset trails the finished records. A lag of 0 shows that all are finished
+// that the partition had before the lag was read.
+host::Task<OffsetsByGroup> ReadSourceOffsets(Client client, std::vector<SourceGroup> groups,
+                                             bool require_stable) {
+  OffsetsByGroup results = co_await ReadStoredOffsets(client, groups, require_stable);
+  std::set<kafka::client::TopicPartition> drained;
+  std::set<std::string> topics;
+  ForEachDrained(results, [&](const SourceOffset& each) {
+    drained.insert({each.topic, each.partition});
+    topics.insert(each.topic);
+  });
+  if (drained.empty()) co_return results;
+  std::erase_if(groups, [](const SourceGroup& group) { return !group.is_share_group; });
+  const auto source = co_await client.Metadata(std::vector(topics.begin(), topics.end()));
+  if (!source) {
+    for (const SourceGroup& group : groups) results.at(group.id) = std::unexpected(source.error());
+    co_return results;
+  }
+  const auto ends = co_await client.ListOffsets(
+      *source, std::vector(drained.begin(), drained.end()), kafka::client::Boundary::kLastStable);
+  OffsetsByGroup later = co_await ReadStoredOffsets(client, groups, require_stable);
+  ForEachDrained(later, [&](SourceOffset& each) {
+    const auto end = ends.find({each.topic, each.partition});
+    if (end == ends.end()) return;
+    if (!end->second) each.error = end->second.error().code;
+    each.offset = std::max(each.offset, end->second.value_or(Offset(0)));
+  });
+  later.merge(results);
+  co_return later;
 }
 
 }  // namespace weir::mirror

@@ -64,7 +64,7 @@ Answer<SourceOffsets> StartOffsetsOf(const kafka::DescribeShareGroupOffsetsRespo
     if (topic.topic_name.size() > metadata::kTopicNameMax) continue;
     for (const auto& each : topic.partitions) {
       AddSourceOffset({std::string(topic.topic_name), each.partition_index,
-                       Offset(each.start_offset), "", ErrorCode{each.error_code}},
+                       Offset(each.start_offset), "", ErrorCode{each.error_code}, each.lag},
                       offsets);
     }
   }

@@ -33,6 +33,8 @@ struct SourceOffset {
   std::string metadata = {};
   // UNSTABLE_OFFSET_COMMIT: an open transaction may change it.
   ErrorCode error = ErrorCode::kNone;
+  // The unfinished records of a share group; -1 if the source does not tell.
+  int64_t lag = -1;
   bool operator==(const SourceOffset&) const = default;
 };
 using SourceOffsets = std::vector<SourceOffset>;
