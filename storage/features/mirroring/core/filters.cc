@@ -3,17 +3,27 @@
 
 #include <algorithm>
 #include <array>
+#include <span>
 
 namespace weir::mirror {
 namespace {
 
-constexpr std::array<std::string_view, 11> kInternalTopics = {
-    "__consumer_offsets",    "__transaction_state",
-    "__share_group_state",   "__cluster_metadata",
-    "__remote_log_metadata", "__weir_*",
-    "__amazon_msk_*",        "_schemas",
-    "_confluent*",           "_redpanda.*",
-    "mm2-*.internal"};
+constexpr std::array kBrokerTopics = {"__consumer_offsets",    "__transaction_state",
+                                      "__share_group_state",   "__cluster_metadata",
+                                      "__remote_log_metadata", "__weir_*"};
+constexpr std::array kPlatformTopics = {"__amazon_msk_*", "_schemas", "_confluent*", "_redpanda.*",
+                                        "mm2-*.internal"};
+// These have a platform's prefix, and hold the state of applications.
+constexpr std::array kApplicationTopics = {"_confluent-ksql-*", "__amazon_msk_connect_*"};
+
+bool IsAmong(std::span<const char* const> filters, std::string_view name) {
+  return std::ranges::any_of(filters, [&](const char* filter) { return Matches(filter, name); });
+}
+
+bool IsPassedOver(const admin::v1::MirrorSpec& spec, std::string_view topic) {
+  return IsAmong(kPlatformTopics, topic) && !IsAmong(kApplicationTopics, topic) &&
+         std::ranges::count(spec.topics(), topic) == 0;
+}
 
 bool Selects(const Filters& included, const Filters& excluded, std::string_view name) {
   return (included.empty() || MatchesAny(included, name)) && !MatchesAny(excluded, name);
@@ -26,9 +36,12 @@ bool MatchesAny(const Filters& filters, std::string_view name) {
 }
 
 bool CopiesTopic(const admin::v1::MirrorSpec& spec, std::string_view topic) {
-  const auto matches = [&](std::string_view filter) { return Matches(filter, topic); };
-  return std::ranges::none_of(kInternalTopics, matches) &&
+  return !IsAmong(kBrokerTopics, topic) && !IsPassedOver(spec, topic) &&
          Selects(spec.topics(), spec.excluded_topics(), topic);
+}
+
+bool LeavesOutAsInternal(const admin::v1::MirrorSpec& spec, std::string_view topic) {
+  return IsPassedOver(spec, topic) && Selects(spec.topics(), spec.excluded_topics(), topic);
 }
 
 bool CopiesGroup(const admin::v1::MirrorSpec& spec, std::string_view group) {

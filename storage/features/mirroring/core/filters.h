@@ -14,8 +14,11 @@ using Filters = google::protobuf::RepeatedPtrField<std::string>;
 
 bool MatchesAny(const Filters& filters, std::string_view name);
 
-// Topics that brokers, registries and MirrorMaker keep for one cluster are never copied.
+// The brokers' own topics are never copied. Those that registries, MirrorMaker and vendors keep for
+// one cluster are copied only if a filter names them in full.
 bool CopiesTopic(const admin::v1::MirrorSpec& spec, std::string_view topic);
+// The filters match one of the latter, and do not name it.
+bool LeavesOutAsInternal(const admin::v1::MirrorSpec& spec, std::string_view topic);
 bool CopiesGroup(const admin::v1::MirrorSpec& spec, std::string_view group);
 
 }  // namespace weir::mirror

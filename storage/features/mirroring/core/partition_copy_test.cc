@@ -215,6 +215,11 @@ TEST(Filters, AStarStandsForAnyText) {
   EXPECT_TRUE(CopiesTopic(spec, "orders"));
   EXPECT_FALSE(CopiesTopic(spec, "tmp-1"));
   EXPECT_FALSE(CopiesTopic(spec, "__consumer_offsets"));
+  EXPECT_TRUE(CopiesTopic(spec, "_confluent-ksql-default__command_topic"));
+  EXPECT_TRUE(CopiesTopic(spec, "__amazon_msk_connect_offsets_a"));
+  EXPECT_TRUE(LeavesOutAsInternal(spec, "_schemas"));
+  spec.add_topics("_schemas");
+  EXPECT_TRUE(CopiesTopic(spec, "_schemas"));
 }
 
 }  // namespace
