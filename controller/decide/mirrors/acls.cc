@@ -132,14 +132,6 @@ bool AddAclChanges(Draft& step, metadata::Mirror mirror, std::set<uint64_t> copi
   return count == changes.size();
 }
 
-// A promotion copies the ACLs a last time, also one that has finished the mirror.
-bool HasPromotingTopic(const MirrorDraft& draft) {
-  return std::ranges::any_of(draft.image().mirrored_topics, [&](const auto& entry) {
-    return entry.second.mirror == draft.mirror().name &&
-           entry.second.phase == metadata::MirrorPhase::kPromoting;
-  });
-}
-
 }  // namespace
 
 uint64_t AclFingerprintOf(const Acl& acl) {
@@ -157,7 +149,7 @@ uint64_t AclFingerprintOf(const Acl& acl) {
 
 Answer<void> SyncAcls(MirrorDraft& draft, const MirrorRequest::Acls& source) {
   const metadata::Mirror mirror = draft.mirror();
-  if (mirror.is_paused || (mirror.is_finished && !HasPromotingTopic(draft))) return {};
+  if (mirror.is_paused || draft.has_ended()) return {};
   const AclsByFingerprint wanted = CopyableAcls(draft, source);
   std::set<uint64_t> copied;
   std::set<uint64_t> gone;

@@ -22,6 +22,14 @@ const metadata::MirroredTopic* MirrorDraft::OwnTopic(const TopicId& id) const {
   return topic != nullptr && topic->mirror == name_ ? topic : nullptr;
 }
 
+bool MirrorDraft::has_ended() const {
+  return mirror().is_finished &&
+         std::ranges::none_of(image_.mirrored_topics, [&](const auto& entry) {
+           return entry.second.mirror == name_ &&
+                  entry.second.phase == metadata::MirrorPhase::kPromoting;
+         });
+}
+
 void MirrorDraft::SetMirror(const metadata::Mirror& mirror) {
   CHECK(empty());
   const metadata::Mirror* stored = image_.mirrors.Find(name_);

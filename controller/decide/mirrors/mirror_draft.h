@@ -23,6 +23,8 @@ class MirrorDraft {
   const metadata::Mirror& mirror() const { return *image_.mirrors.Find(name_); }
   WallTime now() const { return now_; }
   bool empty() const { return entry_.records_size() == 0; }
+  // A finished mirror still takes topics and ACLs while its last promotion waits.
+  bool has_ended() const;
   // Null unless the topic belongs to this mirror.
   const metadata::MirroredTopic* OwnTopic(const TopicId& id) const;
 

@@ -144,7 +144,7 @@ class TopicSync {
   Answer<std::optional<TopicId>> CreateOrExtend(Draft& step, const SourceTopic& source) {
     const metadata::Topic* local = draft_.image().TopicNamed(source.name());
     const MirroredTopic* own = local != nullptr ? draft_.OwnTopic(local->id) : nullptr;
-    if (own != nullptr ? !own->is_copied() : draft_.mirror().is_finished) return std::nullopt;
+    if (own != nullptr ? !own->is_copied() : draft_.has_ended()) return std::nullopt;
     if (auto valid = CheckSourceTopic(source); !valid) return std::unexpected(valid.error());
     if (local != nullptr && own == nullptr) return RefuseExisting(local->id);
     const TopicId id = local != nullptr ? local->id : NextTopicId();
@@ -185,12 +185,14 @@ class TopicSync {
     const Answer<void> created =
         AddDecision(step, Decide(step.image(), command, {.wall = now}), source);
     if (!created) return created;
-    SetMirrored(step, id,
-                {.mirror = draft_.mirror().name,
-                 .source_id = metadata::UuidOf(source.source_topic_id()),
-                 .mirrored_since = now,
-                 .phase_since = now,
-                 .caught_up_at = now});
+    SetMirrored(
+        step, id,
+        {.mirror = draft_.mirror().name,
+         .source_id = metadata::UuidOf(source.source_topic_id()),
+         .phase = draft_.mirror().is_finished ? MirrorPhase::kPromoting : MirrorPhase::kCopying,
+         .mirrored_since = now,
+         .phase_since = now,
+         .caught_up_at = now});
     return {};
   }
 

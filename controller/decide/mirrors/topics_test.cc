@@ -153,10 +153,13 @@ TEST_F(Mirrors, CreateNoTopicWhilePausedOrFinishedAndLeavePromotedOnesAlone) {
   ASSERT_EQ(SetPhase(Phase::PHASE_PROMOTING, {}), "OK");
   ASSERT_EQ(Sync(grown), "OK");
   EXPECT_THAT(omissions_, IsEmpty());
-  EXPECT_EQ(image().TopicNamed("new"), nullptr);
+  EXPECT_EQ(Mirrored("new").phase, MirrorPhase::kPromoting);
   EXPECT_EQ(image().PartitionCount(Id("done")), 1);
   // Its promotion would lose the records of a partition that it lacks.
   EXPECT_EQ(image().PartitionCount(Id("a")), 2);
+  ASSERT_EQ(SetPhase(Phase::PHASE_SEALING, {"a", "new"}), "OK");
+  ASSERT_EQ(Sync({Source("too-late", {0})}), "OK");
+  EXPECT_EQ(image().TopicNamed("too-late"), nullptr);
 }
 
 TEST_F(Mirrors, SpreadManyPartitionsOverSeveralEntries) {

@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/planted_bug.h"
+#include "storage/features/mirroring/source/topics.h"
 #include "storage/features/mirroring/sync/calls.h"
 #include "storage/features/mirroring/sync/core/promotion.h"
 
@@ -44,7 +46,8 @@ class PromotionAttempt {
   // Returns whether it came as far as the last copy.
   host::Task<bool> Run() {
     const Instant began = scope_.Now();
-    co_await CheckCaughtUp();
+    co_await TakeUpNewTopics();
+    if (!ready_.empty()) co_await CheckCaughtUp();
     const bool is_caught_up = !ready_.empty();
     const Instant quiet_at = scope_.Now() + kQuietTime;
     if (is_caught_up) Announce("settings, ACLs, schemas and group offsets are copied a last time");
@@ -87,6 +90,33 @@ class PromotionAttempt {
     if (!source) Fail(SourceProblem(source.error()));
     source_ = source.value_or(nullptr);
     co_return source.has_value();
+  }
+
+  // A promotion of the whole mirror ends it, so no topic goes ahead while another would stay
+  // behind.
+  host::Task<void> TakeUpNewTopics() {
+    const metadata::Mirror* mirror = scope_.link().mirror();
+    if (mirror == nullptr || !mirror->is_finished ||
+        PLANTED_BUG("mirror: promotion leaves a new topic behind"))
+      co_return;
+    const auto source = co_await scope_.Wait(scope_.client().Metadata(std::nullopt));
+    if (!source) co_return Fail(SourceProblem(source.error()));
+    const auto is_copied = [&](const std::string& name) {
+      return FindMirroredTopic(scope_.image(), scope_.link().name, name) != nullptr;
+    };
+    const std::vector<std::string> names = MatchingTopics(scope_.link().spec, **source);
+    if (std::ranges::all_of(names, is_copied)) co_return;
+    const RoundResult round = co_await parts_.topics.Follow();
+    for (const auto& [name, problem] : round.problems) {
+      if (!is_copied(name)) result_.problems.emplace(name, problem);
+    }
+    std::string why = "the source has new topics, which are promoted too";
+    if (!result_.problems.empty()) {
+      const auto& [name, problem] = *result_.problems.begin();
+      why = name.empty() ? problem.message
+                         : "topic " + name + " would stay behind: " + problem.message;
+    }
+    HoldBack([&](const LocalTopic&) { return std::optional(why); });
   }
 
   host::Task<void> CheckCaughtUp() {

@@ -15,6 +15,14 @@ LocalTopics TopicsInPhases(const metadata::Image& image, const std::string& mirr
   return topics;
 }
 
+const metadata::MirroredTopic* FindMirroredTopic(const metadata::Image& image,
+                                                 const std::string& mirror,
+                                                 const std::string& topic) {
+  const TopicId* id = image.topic_ids.Find(topic);
+  const metadata::MirroredTopic* state = id != nullptr ? image.mirrored_topics.Find(*id) : nullptr;
+  return state != nullptr && state->mirror == mirror ? state : nullptr;
+}
+
 std::vector<TopicId> TopicIdsOf(const LocalTopics& topics) {
   std::vector<TopicId> ids;
   for (const LocalTopic& topic : topics) ids.push_back(topic.id);

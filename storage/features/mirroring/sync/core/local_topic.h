@@ -27,6 +27,11 @@ using Copies = std::map<PartitionId, node::v1::CopyStatus>;
 LocalTopics TopicsInPhases(const metadata::Image& image, const std::string& mirror,
                            std::initializer_list<metadata::MirrorPhase> phases);
 
+// Null unless the topic belongs to this mirror, in any phase.
+const metadata::MirroredTopic* FindMirroredTopic(const metadata::Image& image,
+                                                 const std::string& mirror,
+                                                 const std::string& topic);
+
 std::vector<TopicId> TopicIdsOf(const LocalTopics& topics);
 std::vector<std::string> TopicNamesOf(const LocalTopics& topics);
 
