@@ -48,7 +48,12 @@ bool ForgetEligible(Draft& draft, const metadata::Image& wanted,
 // that only it has.
 Answer<void> CheckAwaitedLeaders(const metadata::Image& tip, const metadata::Image& wanted) {
   for (const auto& [id, known] : tip.partitions) {
-    if (!known.awaits_last_leader || known.eligible_leaders.empty() ||
+    const auto would_wait = [&](NodeId eligible) {
+      const metadata::Node* node = tip.nodes.Find(eligible);
+      return known.awaits_last_leader ||
+             (node != nullptr && node->IsDegraded(known.ReplicaOn(eligible)->directory));
+    };
+    if (std::ranges::none_of(known.eligible_leaders, would_wait) ||
         metadata::ElectionConfigOf(tip, id.topic).durability != Durability::kFlush ||
         metadata::ElectionConfigOf(wanted, id.topic).durability == Durability::kFlush) {
       continue;
