@@ -5,6 +5,7 @@
 #include <chrono>
 #include <iostream>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -74,12 +75,13 @@ bool IsPromoting(const admin::MirrorTopic& topic) {
   return topic.state() == admin::MirrorTopic::STATE_PROMOTING;
 }
 
-MirrorTopics OnlyThoseOf(const MirrorTopics& all, const MirrorTopics& wanted) {
+// With `takes_new`, also those that a promotion has created since.
+MirrorTopics OnlyThoseOf(const MirrorTopics& all, const MirrorTopics& wanted, bool takes_new) {
   std::set<std::string> names;
   for (const admin::MirrorTopic& topic : wanted) names.insert(topic.topic());
   MirrorTopics found;
   for (const admin::MirrorTopic& topic : all) {
-    if (names.contains(topic.topic())) *found.Add() = topic;
+    if (names.contains(topic.topic()) || (takes_new && IsPromoting(topic))) *found.Add() = topic;
   }
   return found;
 }
@@ -104,7 +106,9 @@ host::Task<client::Outcome<admin::GetMirrorResponse>> FollowCutover(Cluster& clu
   while (true) {
     auto seen = co_await Ask<admin::GetMirrorResponse>(cluster, "Mirrors/GetMirror", request);
     if (!seen) co_return seen;
-    *seen->mutable_topics() = OnlyThoseOf(seen->topics(), cutover.topics);
+    *seen->mutable_topics() =
+        OnlyThoseOf(seen->topics(), cutover.topics, cutover.options.topics.empty());
+    if (seen->topics_size() > cutover.topics.size()) cutover.topics = seen->topics();
     const Instant now = cluster.host.clock.Now();
     const bool is_settled = seen->metadata_index() >= cutover.metadata_index &&
                             std::ranges::none_of(seen->topics(), IsPromoting);
@@ -123,6 +127,40 @@ std::string HowItGoesOn(const Cutover& cutover) {
          "\nCancel it: " + options.Command("promote") + " --cancel";
 }
 
+// Nothing if it has failed, which it has said.
+host::Task<std::optional<admin::MirrorAccount>> ShowAccount(Cluster& cluster,
+                                                            CutoverOptions options) {
+  std::cout.flush();
+  const auto read = co_await AskWithSource<admin::AccountForMirrorResponse>(
+      cluster, "Mirrors/AccountForMirror", options.ForTopics<admin::AccountForMirrorRequest>());
+  if (!read) {
+    ComplainOfMirror(read.error());
+    co_return std::nullopt;
+  }
+  WarnOfAccount(read->account());
+  co_return read->account();
+}
+
+host::Task<int> CheckPromotion(Cluster& cluster, CutoverOptions options) {
+  const auto account = co_await ShowAccount(cluster, options);
+  if (account && account->missing_count() == 0) co_return kOk;
+  co_return Complain(std::string("the topics are writable, but ") +
+                     (account ? "something of the source is missing"
+                              : "they could not be compared with the source afterwards") +
+                     "; check again with " + options.Command("verify"));
+}
+
+void ShowLastAccount(const admin::MirrorAccount& account) {
+  WarnOfAccount(account);
+  if (account.age_ms() < 0) {
+    std::cerr << "weir: it is not known when the source's topics, groups, ACLs and schemas were "
+                 "last read, so any may stay behind\n";
+    return;
+  }
+  std::cerr << "weir: the source's topics, groups, ACLs and schemas are as of "
+            << account.age_ms() / 1000 + 1 << " s ago\n";
+}
+
 host::Task<int> AwaitWritable(Cluster& cluster, Common common, Cutover cutover) {
   if (cutover.topics.empty()) std::cerr << "weir: none of these topics was read-only\n";
   const auto seen = co_await FollowCutover(cluster, cutover);
@@ -131,12 +169,14 @@ host::Task<int> AwaitWritable(Cluster& cluster, Common common, Cutover cutover) 
     co_return Complain(HowItGoesOn(cutover));
   }
   const MirrorTopics& topics = seen->topics();
-  const int64_t left = cutover.topics.size() - std::ranges::count_if(topics, IsWritable);
+  const int64_t left =
+      std::max(cutover.topics.size(), topics.size()) - std::ranges::count_if(topics, IsWritable);
   if (left == 0) {
     // A node that has not heard of the promotion would still reject a producer.
     co_await AwaitNodes(cluster, seen->metadata_index());
     Print(common, PromotionListing(topics));
-    co_return kOk;
+    if (cutover.is_failover) co_return kOk;
+    co_return co_await CheckPromotion(cluster, cutover.options);
   }
   Print(common, ProgressListing(topics));
   std::cout.flush();
@@ -177,7 +217,8 @@ host::Task<int> Promote(Cluster& cluster, Common common, CutoverOptions options)
   if (options.cancel) co_return PrintCancelled(common, begun->topics());
   if (common.dry_run) {
     Print(common, ProgressListing(begun->topics()));
-    co_return kOk;
+    const auto account = co_await ShowAccount(cluster, options);
+    co_return account ? kOk : kFailed;
   }
   co_return co_await AwaitWritable(cluster, common,
                                    {options, begun->topics(), begun->metadata_index(), *wait});
@@ -222,6 +263,7 @@ host::Task<int> FailOver(Cluster& cluster, Common common, CutoverOptions options
     const auto preview = co_await AskToChange<admin::FailOverMirrorResponse>(
         cluster, "Mirrors/FailOverMirror", request);
     if (!preview) co_return ComplainOfMirror(preview.error());
+    if (preview->has_account()) ShowLastAccount(preview->account());
     if (common.dry_run) {
       Print(common, ProgressListing(preview->topics()));
       co_return kOk;
@@ -233,6 +275,7 @@ host::Task<int> FailOver(Cluster& cluster, Common common, CutoverOptions options
   const auto begun = co_await AskToChange<admin::FailOverMirrorResponse>(
       cluster, "Mirrors/FailOverMirror", std::move(request));
   if (!begun) co_return ComplainOfMirror(begun.error());
+  if (common.yes && begun->has_account()) ShowLastAccount(begun->account());
   co_return co_await AwaitWritable(
       cluster, common,
       {options, begun->topics(), begun->metadata_index(), *wait, /*is_failover=*/true});
@@ -293,6 +336,7 @@ void AddPage(const admin::VerifyMirrorResponse& page, admin::VerifyMirrorRespons
   sum.set_bytes(sum.bytes() + page.bytes());
   sum.set_uncompared_offsets(sum.uncompared_offsets() + page.uncompared_offsets());
   sum.mutable_differences()->MergeFrom(page.differences());
+  sum.mutable_account()->MergeFrom(page.account());
 }
 
 host::Task<int> VerifyMirror(Cluster& cluster, Common common, CutoverOptions options) {
@@ -312,17 +356,19 @@ host::Task<int> VerifyMirror(Cluster& cluster, Common common, CutoverOptions opt
              CountOf(sum.partition_count(), "partition") + ", " + FormatBytes(sum.bytes()));
   }
   PrintVerification(common, sum);
-  co_return sum.differences().empty() ? kOk : kFailed;
+  co_return IsVerified(sum) ? kOk : kFailed;
 }
 
 constexpr char kVerifyFooter[] =
-    "It reads every batch on both sides, and exits with 1 if one differs.\n"
+    "It reads every batch on both sides, and exits with 1 if one differs, or if a topic, record,\n"
+    "group offset, ACL or schema of the source is missing.\n"
     "Examples:\n"
     "  weir mirror verify main\n"
     "  weir mirror verify main --topic orders";
 constexpr char kPromoteFooter[] =
     "Stop the producers first. A topic becomes writable when it has all of the source's records,\n"
     "group offsets and schemas, and no transaction is open. That goes on if this command ends.\n"
+    "It then names what is left out, and exits with 1 if something of the source is missing.\n"
     "Examples:\n"
     "  weir mirror promote main\n"
     "  weir mirror promote main --topic 'orders*' --wait 30s\n"

@@ -160,6 +160,36 @@ Json SyncSheet(const admin::Mirror& mirror) {
           {"schemas_age_seconds", age(sync.schemas_age_ms())}};
 }
 
+Json JsonOfAccount(const admin::MirrorAccount& account) {
+  Listing items({"kind", "name", "is_missing", "reason"});
+  for (const auto& each : account.items())
+    items.Add({each.kind(), TextOrNull(each.name()), each.is_missing(), each.reason()});
+  return {{"missing_count", account.missing_count()},
+          {"left_out_count", account.left_out_count()},
+          {"items", items.ToJson()}};
+}
+
+std::string TextOfAccount(const admin::MirrorAccount& account, const std::string& prefix) {
+  std::string text;
+  for (const auto& each : account.items()) {
+    text += prefix + (each.is_missing() ? "missing: " : "left out: ") + each.kind() +
+            (each.name().empty() ? "s" : " " + each.name()) + ": " + each.reason() + '\n';
+  }
+  const int64_t more = account.missing_count() + account.left_out_count() - account.items_size();
+  return more > 0
+             ? text + prefix + "and " + std::to_string(more) + " more; narrow it with --topic\n"
+             : text;
+}
+
+void PrintWithAccount(const Common& common, Json sheet,
+                      const std::vector<std::pair<const char*, Listing>>& listings,
+                      const admin::MirrorAccount& account) {
+  if (common.for_programs()) sheet["account"] = JsonOfAccount(account);
+  PrintReport(common, sheet, listings);
+  if (!common.for_programs() && !account.items().empty())
+    std::cout << '\n' << TextOfAccount(account, "");
+}
+
 }  // namespace
 
 std::string CountOf(int64_t count, const std::string& noun) {
@@ -230,12 +260,17 @@ void PrintVerification(const Common& common, const admin::VerifyMirrorResponse& 
   for (const auto& each : response.differences()) {
     differences.Add({each.topic(), each.partition(), each.offset(), each.message()});
   }
-  const Json sheet = {{"status", response.differences().empty() ? "OK" : "FAILED"},
+  const Json sheet = {{"status", IsVerified(response) ? "OK" : "FAILED"},
                       {"partitions", response.partition_count()},
                       {"equal_batches", response.batch_count()},
                       {"equal_bytes", SizeFor(common, response.bytes())},
                       {"uncompared_offsets", response.uncompared_offsets()}};
-  PrintReport(common, sheet, {{"differences", differences}});
+  PrintWithAccount(common, sheet, {{"differences", differences}}, response.account());
+}
+
+void WarnOfAccount(const admin::MirrorAccount& account) {
+  std::cout.flush();
+  std::cerr << TextOfAccount(account, "weir: ");
 }
 
 Listing ProgressListing(const MirrorTopics& topics) {

@@ -18,7 +18,13 @@ std::string CountOf(int64_t count, const std::string& noun);
 void PrintMirrors(const Common& common, const admin::v1::ListMirrorsResponse& response);
 void PrintMirror(const Common& common, const admin::v1::GetMirrorResponse& response);
 void PrintMirrorCheck(const Common& common, const admin::v1::CheckMirrorResponse& response);
+inline bool IsVerified(const admin::v1::VerifyMirrorResponse& response) {
+  return response.differences().empty() && response.account().missing_count() == 0;
+}
 void PrintVerification(const Common& common, const admin::v1::VerifyMirrorResponse& response);
+
+// On standard error, beside a listing of topics.
+void WarnOfAccount(const admin::v1::MirrorAccount& account);
 
 // How far each topic has come.
 Listing ProgressListing(const MirrorTopics& topics);

@@ -8,6 +8,7 @@
 #include "common/api/selection.h"
 #include "common/edge/serve.h"
 #include "proto/node/mirror_comparison.pb.h"
+#include "storage/features/mirroring/account/account_for_mirror.h"
 #include "storage/features/mirroring/admin/methods.h"
 #include "storage/features/mirroring/check/check_mirror.h"
 #include "storage/features/mirroring/compare/leader_service.h"
@@ -29,6 +30,7 @@ constexpr std::pair<std::string_view, access::MethodRule> kAdminRules[] = {
     {v1::Mirrors::kDeleteMirror, access::kAlterCluster},
     {v1::Mirrors::kCheckMirror, access::kAlterCluster},
     {v1::Mirrors::kVerifyMirror, access::kAlterCluster},
+    {v1::Mirrors::kAccountForMirror, access::kAlterCluster},
     {v1::Mirrors::kFailBackMirror, access::kAlterCluster},
     {node::v1::MirrorComparison::kReadLogBounds, access::kNodes},
     {node::v1::MirrorComparison::kReadLogSlice, access::kNodes},
@@ -49,7 +51,8 @@ host::Methods AdminFeature::ClientMethods() {
                              edge::Serve(v1::Mirrors::kFailOverMirror, mirrors, FailOverMirror),
                              edge::Serve(v1::Mirrors::kDeleteMirror, mirrors, DeleteMirror),
                              edge::Serve(v1::Mirrors::kCheckMirror, mirrors, CheckMirror),
-                             edge::Serve(v1::Mirrors::kVerifyMirror, mirrors, VerifyMirror),
+                             edge::Serve(v1::Mirrors::kVerifyMirror, mirrors, VerifyAndAccount),
+                             edge::Serve(v1::Mirrors::kAccountForMirror, mirrors, AccountForMirror),
                              edge::Serve(v1::Mirrors::kFailBackMirror, mirrors, FailBackMirror)});
 }
 

@@ -66,6 +66,11 @@ AdminCall<Response> SetPhase(MirrorDirectory mirrors, Request request, PhaseComm
   for (const v1::MirrorTopic& topic : described.topics()) {
     if (topics->contains(topic.topic())) *response.add_topics() = topic;
   }
+  if constexpr (requires { response.account(); }) {
+    response.mutable_account()->set_age_ms(-1);
+    if (observed.sync && observed.sync->has_last_account())
+      *response.mutable_account() = observed.sync->last_account();
+  }
   const auto index = co_await mirrors.Submit(
       request, PhaseChangeOf(*mirror, *topics, command, request.topics().empty()));
   if (!index) co_return std::unexpected(index.error());

@@ -106,6 +106,9 @@ class SourceCheck {
     for (const std::string& name : MatchingTopics(link_.spec, *source.metadata)) {
       survey_.topics.try_emplace(name);
     }
+    for (const auto& [name, topic] : source.metadata->topics) {
+      if (LeavesOutAsInternal(link_.spec, name)) survey_.internal_topics.push_back(name);
+    }
     // A broker or a registry that does not respond holds up only one of these.
     std::vector<host::Task<bool>> parts;
     parts.push_back(Beside(SurveyTopics(source, &survey_)));

@@ -67,7 +67,7 @@ host::Caller CallerFor(const Link& link) {
               .process = security::ProcessIdentity{.id = link.core->node->node_id().value()}})};
 }
 
-class OwnRegistry final : public LocalRegistry {
+class OwnRegistry : public LocalRegistry {
  public:
   explicit OwnRegistry(const Link& link) : core_(*link.core), caller_(CallerFor(link)) {}
 
@@ -137,6 +137,24 @@ class OwnRegistry final : public LocalRegistry {
   const host::Caller caller_;
 };
 
+class ReadOnlyRegistry final : public OwnRegistry {
+ public:
+  using OwnRegistry::OwnRegistry;
+
+  host::Task<Answer<void>> Register(v1::RegisterSchemaRequest request) override {
+    request.set_validate_only(true);
+    const auto versions = co_await VersionsOf(request.subject());
+    if (!versions) co_return std::unexpected(versions.error());
+    if (std::ranges::count(*versions, request.version(), &v1::SchemaVersion::version) == 0) {
+      co_return Refuse(ErrorCode::kInvalidRequest, "it is not copied yet");
+    }
+    co_return co_await OwnRegistry::Register(std::move(request));
+  }
+  host::Task<Answer<void>> SoftDelete(schema::SubjectVersion /*key*/) override {
+    co_return Answer<void>();
+  }
+};
+
 }  // namespace
 
 std::shared_ptr<SchemaSyncState> NewSchemaSyncState() {
@@ -155,6 +173,23 @@ host::Task<Answer<int32_t>> SyncSchemas(Link link, std::shared_ptr<SchemaSyncSta
   HttpRegistry source(link);
   SchemaCopier copier(link.core->host, source, local, state->progress);
   co_return co_await copier.Run();
+}
+
+host::Task<Answer<int32_t>> CompareSchemas(Link link, Duration time_max) {
+  const host::Host& host = link.core->host;
+  const Instant deadline = host.clock.Now() + time_max;
+  ReadOnlyRegistry local(link);
+  if (auto usable = co_await local.CheckUsable(); !usable)
+    co_return std::unexpected(usable.error());
+  HttpRegistry source(link);
+  SchemaCopier::Progress progress;
+  while (true) {
+    SchemaCopier copier(host, source, local, progress);
+    Answer<int32_t> round = co_await copier.Run();
+    const bool goes_on = !round && round.error().code == ErrorCode::kRequestTimedOut &&
+                         progress.ledger.due_count() > 0;
+    if (!goes_on || host.clock.Now() >= deadline) co_return round;
+  }
 }
 
 }  // namespace weir::mirror

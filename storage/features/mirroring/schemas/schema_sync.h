@@ -21,4 +21,7 @@ std::shared_ptr<SchemaSyncState> NewSchemaSyncState();
 // Rounds that share a state must not overlap.
 host::Task<Answer<int32_t>> SyncSchemas(Link link, std::shared_ptr<SchemaSyncState> state);
 
+// The same over all subjects, but it writes nothing: a version that is not here is a conflict.
+host::Task<Answer<int32_t>> CompareSchemas(Link link, Duration time_max);
+
 }  // namespace weir::mirror

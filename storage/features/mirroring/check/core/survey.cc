@@ -11,6 +11,7 @@
 #include "common/metadata/topic_name.h"
 #include "common/records/limits.h"
 #include "storage/features/mirroring/check/core/findings.h"
+#include "storage/features/mirroring/core/account.h"
 #include "storage/features/mirroring/core/filters.h"
 #include "storage/features/mirroring/core/problem.h"
 
@@ -78,6 +79,9 @@ class Assessment {
 
  private:
   void AssessFilters() {
+    for (const std::string& name : survey_.internal_topics) {
+      findings_.Add({kAdvice, "topics", "these topics are left out", kInternalTopicReason}, name);
+    }
     const std::string step =
         "check the names, and that the source's user has DESCRIBE on the topics";
     if (spec_.topics().empty() && survey_.topics.empty()) {

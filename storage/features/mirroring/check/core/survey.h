@@ -43,6 +43,8 @@ struct SourceSurvey {
   int32_t broker_count = 0;
   // Those that would be copied.
   std::map<std::string, TopicSurvey> topics = {};
+  // As LeavesOutAsInternal.
+  std::vector<std::string> internal_topics = {};
   // The source has the topic of Confluent's schema registry.
   bool has_schemas_topic = false;
   int64_t sample_bytes_per_second = 0;

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/mirroring/sync/core/sync_status.h"
 
+#include <algorithm>
 #include <chrono>
 #include <string_view>
 
 #include "common/api/responses.h"
 #include "common/base/excerpt.h"
+#include "storage/features/mirroring/core/account.h"
 #include "storage/features/mirroring/sync/core/local_topic.h"
 
 namespace weir::mirror {
@@ -46,6 +48,10 @@ void SyncStatus::Record(SyncPart part, const RoundResult& result, Instant began,
     problems.emplace(topic, Lasting{problem, has_lasted ? old->second.since : now});
   }
   stored.problems = std::move(problems);
+  if (result.is_complete) stored.omissions.clear();
+  for (const auto& [topic, problem] : result.problems) {
+    if (!topic.empty() || problem.needs_action()) stored.omissions.insert_or_assign(topic, problem);
+  }
   if (!result.is_complete) return;
   stored.synced_at = began;
   stored.count = result.count;
@@ -77,9 +83,36 @@ void SyncStatus::ForEachProblem(Visit visit) const {
   }
 }
 
+admin::v1::MirrorAccount SyncStatus::LastAccount(const metadata::Image& image,
+                                                 const std::string& mirror, Instant now) const {
+  constexpr std::pair<SyncPart, const char*> kKinds[] = {{SyncPart::kTopics, "topic"},
+                                                         {SyncPart::kGroups, "group"},
+                                                         {SyncPart::kAcls, "acl"},
+                                                         {SyncPart::kSchemas, "schema"}};
+  Account account;
+  int64_t age_ms = -1;
+  for (const auto& [name, kind] : kKinds) {
+    if (!parts_.contains(name)) continue;
+    const Part& part = PartOf(name);
+    age_ms = std::max(age_ms, AgeMsOf(part.synced_at, now));
+    if (!part.synced_at)
+      account.LeftOut(kind, "", "no complete round is known, so any may stay behind");
+    for (const auto& [topic, problem] : part.omissions) {
+      const bool is_copied = FindMirroredTopic(image, mirror, topic) != nullptr;
+      account.LeftOut(is_copied ? "setting" : kind, topic, problem.message);
+    }
+  }
+  for (const std::string& group : active_groups_)
+    account.LeftOut("group", group, "it is in use here, and keeps its own offsets");
+  admin::v1::MirrorAccount message = account.ToMessage();
+  message.set_age_ms(PartOf(SyncPart::kTopics).synced_at ? age_ms : -1);
+  return message;
+}
+
 node::v1::ReadSyncResponse SyncStatus::Describe(const metadata::Image& image,
                                                 const std::string& mirror, Instant now) const {
   node::v1::ReadSyncResponse response;
+  *response.mutable_last_account() = LastAccount(image, mirror, now);
   admin::v1::MirrorSync& sync = *response.mutable_sync();
   sync.set_topics_age_ms(AgeMsOf(PartOf(SyncPart::kTopics).synced_at, now));
   sync.set_groups_age_ms(AgeMsOf(PartOf(SyncPart::kGroups).synced_at, now));

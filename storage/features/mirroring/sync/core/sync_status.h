@@ -62,10 +62,14 @@ class SyncStatus {
     std::map<std::string, Lasting> problems;
     // When its last complete round began.
     std::optional<Instant> synced_at;
+    // What that round and later ones could not copy. An outage of the source does not replace it.
+    std::map<std::string, Problem> omissions;
     int32_t count = 0;
   };
 
   const Part& PartOf(SyncPart part) const;
+  admin::v1::MirrorAccount LastAccount(const metadata::Image& image, const std::string& mirror,
+                                       Instant now) const;
   // Calls `visit(topic, problem)`, once for what several parts have met.
   template <class Visit>
   void ForEachProblem(Visit visit) const;

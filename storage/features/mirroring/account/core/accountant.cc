@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/mirroring/account/core/accountant.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "common/base/planted_bug.h"
+
+namespace weir::mirror {
+namespace {
+
+std::string PlaceOf(const metadata::Image& image, const PartitionId& id) {
+  return image.topics.Find(id.topic)->name + "/" + std::to_string(id.index.value());
+}
+
+std::string OffsetsFrom(Offset start, Offset end) {
+  return "the offsets from " + std::to_string(start.value()) + " to " +
+         std::to_string(end.value() - 1);
+}
+
+struct Shortfall {
+  bool is_missing = false;
+  std::string reason;
+};
+
+std::optional<Shortfall> CompareOffset(const LocalOffset* here, const SourceOffset& there,
+                                       Offset source_end, bool will_follow) {
+  if (there.error != ErrorCode::kNone) {
+    return Shortfall{true,
+                     "the source does not tell its offset: " + std::string(NameOf(there.error))};
+  }
+  const bool is_claimed = here != nullptr && !here->is_mirrored;
+  if (is_claimed && here->offset >= there.offset) return std::nullopt;
+  if (here != nullptr && here->offset == there.offset) {
+    const int64_t finished = there.lag > 0 ? source_end - there.offset - there.lag : 0;
+    if (finished <= 0) return std::nullopt;
+    return Shortfall{false, "up to " + std::to_string(finished) +
+                                " finished records are delivered again, because the source does "
+                                "not tell which they are; drain the queue there first"};
+  }
+  const std::string both =
+      "it is at " + std::to_string(there.offset.value()) + " at the source, and " +
+      (here != nullptr ? "at " + std::to_string(here->offset.value()) : "has no offset") + " here";
+  if (is_claimed) {
+    return Shortfall{
+        false,
+        both + ", which a client has committed; if the source is right, use weir group seek"};
+  }
+  if (will_follow) return Shortfall{false, both + " until the next round"};
+  return Shortfall{true, both +
+                             "; stop its consumers at the source, and see weir mirror describe or "
+                             "use weir group seek"};
+}
+
+}  // namespace
+
+void Accountant::AddUncopiedTopic(const std::string& name,
+                                  const Answer<SourceSettings>& settings) const {
+  std::string why = "it is not created yet; see weir mirror describe " + mirror.name;
+  if (image.TopicNamed(name) != nullptr) {
+    why = "another topic of this name exists here; exclude it, delete it, or fail back";
+  } else if (!settings) {
+    why = "its settings cannot be read: " + settings.error().message;
+  } else if (mirror.is_finished) {
+    why = "the mirror is finished, and takes up no topic; copy it with a new one";
+  }
+  account.Missing("topic", name, why);
+}
+
+void Accountant::AddSettings(const TopicId& topic, const Answer<SourceSettings>& settings) const {
+  const std::string& name = image.topics.Find(topic)->name;
+  if (!settings) return account.Missing("setting", name, settings.error().message);
+  const SettingsPlan plan = PlanSettings(spec, image, topic, *settings);
+  for (const auto& [key, why] : plan.refused) account.LeftOut("setting", name + " " + key, why);
+  for (const auto& [key, value] : plan.held) {
+    account.LeftOut("setting", name + " " + key,
+                    "the source has " + value + ", which would delete records here");
+  }
+  for (const auto& [key, value] : plan.changes) {
+    account.LeftOut("setting", name + " " + key,
+                    "the source has " + value + ", and one side has changed since the last round");
+  }
+}
+
+void Accountant::AddPartition(const PartitionId& id, const LogBounds& here,
+                              const LogBounds& there) const {
+  const metadata::MirroredPartition* found = image.mirrored_partitions.Find(id);
+  const metadata::MirroredPartition stored =
+      found != nullptr ? *found : metadata::MirroredPartition();
+  const bool is_promoted = !image.IsMirrored(id.topic);
+  // Only a failback lifts the source above this cluster's epochs. It then copies this topic.
+  if (is_promoted && found != nullptr && there.leader_epoch >= stored.first_local_epoch) return;
+  const std::string place = PlaceOf(image, id);
+  const Offset end = is_promoted ? stored.copied_end : here.high_watermark;
+  if (stored.is_diverged && !is_promoted) {
+    account.Missing("partition", place, "the source's log no longer continues the copy");
+  } else if (end < there.high_watermark && !PLANTED_BUG("mirror: a partial copy is verified")) {
+    account.Missing("partition", place, "the copy lacks " + OffsetsFrom(end, there.high_watermark));
+  }
+  if (stored.skipped_offsets > 0) {
+    account.LeftOut("partition", place,
+                    "the source deleted " + std::to_string(stored.skipped_offsets) +
+                        " offsets before they were copied");
+  }
+  if (const Offset start = std::min(here.start, end); start > there.start) {
+    account.LeftOut("partition", place,
+                    "this cluster has deleted " + OffsetsFrom(there.start, start));
+  }
+}
+
+// One item stands for the group: the first that is missing, or else the first that is left out.
+void Accountant::AddGroup(const std::string& group, const LocalGroup& here,
+                          const std::map<PartitionId, SourceOffset>& there,
+                          const std::map<PartitionId, Offset>& source_ends, bool is_syncing) const {
+  std::optional<Shortfall> worst;
+  int count = 0;
+  for (const auto& [id, source] : there) {
+    const auto local = here.offsets.find(id);
+    const auto shortfall =
+        CompareOffset(local != here.offsets.end() ? &local->second : nullptr, source,
+                      source_ends.at(id), is_syncing && image.IsMirrored(id.topic));
+    if (!shortfall) continue;
+    ++count;
+    if (worst && (worst->is_missing || !shortfall->is_missing)) continue;
+    worst = {shortfall->is_missing, "in " + PlaceOf(image, id) + " " + shortfall->reason};
+  }
+  if (!worst) return;
+  if (count > 1) worst->reason += " (" + std::to_string(count) + " partitions differ)";
+  account.Add(worst->is_missing, "group", group, worst->reason);
+}
+
+void Accountant::AddAcls(const Answer<SourceAcls>& acls) const {
+  if (!acls) return account.Missing("acl", "", acls.error().message);
+  for (const security::Acl& acl : acls->copied) {
+    if (image.security.acls.Contains(acl)) continue;
+    account.Missing("acl", TextOf(acl),
+                    "it is not copied; see weir mirror describe " + mirror.name);
+  }
+  for (const security::Acl& acl : acls->withheld) {
+    account.LeftOut("acl", TextOf(acl), "the source does not control a promoted topic");
+  }
+  for (const std::string& reason : acls->refused) account.LeftOut("acl", "", reason);
+  if (acls->other_count == 0) return;
+  account.LeftOut("acl", "",
+                  "those on the cluster and on other resources are never copied; the source has " +
+                      std::to_string(acls->other_count));
+}
+
+}  // namespace weir::mirror
