@@ -289,7 +289,7 @@ host::Task<int> FailBack(Cluster& cluster, Common common, CutoverOptions options
   if (!preview) co_return ComplainOfMirror(preview.error());
   if (preview->topics().empty()) {
     std::cerr << "weir: there is nothing to fail back: the topics that both clusters have "
-                 "follow the source already\n";
+                 "follow the source already, or are left out\n";
     PrintFailback(common, options.name, StatusOf(common), *preview);
     co_return kOk;
   }

@@ -312,8 +312,9 @@ void PrintFailback(const Common& common, const std::string& mirror, const std::s
   const Json sheet = {{"mirror", mirror},
                       {"status", status},
                       {"topics", ListOf(response.topics())},
-                      {"removed_offsets", response.removed_offsets()}};
-  PrintReport(common, sheet, {{"removals", removals}});
+                      {"removed_offsets", response.removed_offsets()},
+                      {"rewound_groups", ListOf(response.rewound_groups())}};
+  PrintWithAccount(common, sheet, {{"removals", removals}}, response.account());
 }
 
 }  // namespace weir::cli

@@ -212,7 +212,8 @@ TEST_F(Failback, EndsATransactionThatWasOpenAtTheOldSourceAsTheCopyDid) {
   FailOverAndTurnAround({});
   ASSERT_TRUE(east_.Run(open.Commit()));
   EXPECT_TRUE(Eventually([&] { return east_.Read(kOrders).size() == 1; }));
-  ASSERT_TRUE(FailBack(east_, 1));
+  ASSERT_FALSE(FailBack(east_, 1));
+  ASSERT_TRUE(FailBack(east_, 2));
   ExpectExactCopy(west_, east_);
   EXPECT_THAT(ValuesOf(east_.Read(kOrders)), ElementsAre("west"));
 }

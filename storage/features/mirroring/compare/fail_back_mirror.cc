@@ -15,6 +15,9 @@
 #include "common/metadata/internal_topics.h"
 #include "storage/features/mirroring/compare/failback_plan.h"
 #include "storage/features/mirroring/compare/methods.h"
+#include "storage/features/mirroring/core/account.h"
+#include "storage/features/mirroring/core/problem.h"
+#include "storage/features/mirroring/groups/local_groups.h"
 #include "storage/features/mirroring/link/cluster_calls.h"
 #include "storage/features/mirroring/link/link.h"
 #include "storage/features/mirroring/source/topics.h"
@@ -89,6 +92,30 @@ AdminCall<LogIndex> NoteRequest(const MirrorDirectory& mirrors, const metadata::
   return mirrors.Submit(request, std::move(change));
 }
 
+// They would skip the source's records at the offsets that are removed here.
+AdminCall<std::vector<GroupCopy>> GroupsToRewind(const storage::ShardCore* core,
+                                                 FailbackPlan plan) {
+  std::set<TopicId> topics;
+  std::map<PartitionId, Offset> limits;
+  for (const PlannedPartition& each : plan) {
+    if (!each.removal.truncate_to) continue;
+    topics.insert(each.id.topic);
+    limits.emplace(each.id, each.removal.resume_at);
+  }
+  const auto local = co_await ReadLocalGroups(core, std::move(topics));
+  if (!local) co_return std::unexpected(local.error());
+  std::vector<GroupCopy> groups;
+  for (const auto& [name, group] : *local) {
+    GroupCopy lowered{name, group.is_share_group};
+    for (const auto& [id, stored] : group.offsets) {
+      if (limits.contains(id) && stored.offset > limits.at(id))
+        lowered.entries.push_back({id, limits.at(id)});
+    }
+    if (!lowered.entries.empty()) groups.push_back(std::move(lowered));
+  }
+  co_return groups;
+}
+
 class Failback {
  public:
   Failback(const MirrorDirectory& mirrors, metadata::Mirror mirror, FailBackMirrorRequest request)
@@ -102,6 +129,8 @@ class Failback {
     const auto source = co_await mirrors_.LogIn(client);
     if (!source) co_return std::unexpected(source.error());
     Answer<void> ready = co_await Select(link.spec, **source);
+    if (ready) ready = co_await DropCopiesAtSource(client);
+    NoteOtherTopics(link.spec, **source);
     // The controller has reasons of its own to refuse a topic.
     if (ready) ready = co_await Hold(**source, /*validate_only=*/true);
     if (!ready) co_return std::unexpected(ready.error());
@@ -109,7 +138,9 @@ class Failback {
         co_await PlanFailback(&core_, {core_.host, client, *source}, topics_);
     if (!plan) co_return std::unexpected(plan.error());
     DropUnchangedOptionalTopics(*plan);
-    const FailBackMirrorResponse preview = Describe(*plan);
+    const auto groups = co_await GroupsToRewind(&core_, *plan);
+    if (!groups) co_return std::unexpected(groups.error());
+    const FailBackMirrorResponse preview = Describe(*plan, *groups);
     if (request_.validate_only() || topics_.empty()) co_return preview;
     ready = CheckLimit(preview);
     if (ready) ready = co_await Hold(**source, /*validate_only=*/false);
@@ -141,6 +172,50 @@ class Failback {
     co_return Answer<void>();
   }
 
+  // A live topic that followed its own copy would lose its newest records, and be read-only in both
+  // clusters. The copy may also come by way of a third cluster, so that takes its name in full.
+  AdminCall<void> DropCopiesAtSource(kafka::client::Client client) {
+    std::vector<std::string> live;
+    for (const FailbackTopic& topic : topics_) {
+      if (!topic.is_copy || !core_.image().IsMirrored(topic.id)) live.push_back(topic.name);
+    }
+    const auto all = co_await ReadSettings(client, std::move(live));
+    if (!all) co_return std::unexpected(AsSourceError(all.error()));
+    for (const auto& [name, settings] : *all) {
+      if (!settings)
+        co_return std::unexpected(
+            AsSourceError({settings.error().code, name + ": " + settings.error().message}));
+      const auto origin = settings->find(std::string(kSourceClusterKey));
+      if (origin == settings->end()) continue;
+      const bool is_ours = origin->second.value == core_.image().cluster_id.ToString();
+      const bool is_named = std::ranges::count(request_.topics(), name) > 0;
+      if (is_named && !is_ours) continue;
+      const std::string why = std::string("the source has only a read-only copy of it, from ") +
+                              (is_ours ? "this cluster; promote it there first"
+                                       : "a third cluster; to follow that, name it with --topic");
+      if (is_named)
+        co_return Refuse(ErrorCode::kPolicyViolation,
+                         "topic " + name + " cannot fail back: " + why);
+      account_.LeftOut("topic", name, why);
+      std::erase_if(topics_, [&](const FailbackTopic& topic) { return topic.name == name; });
+    }
+    co_return Answer<void>();
+  }
+
+  void NoteOtherTopics(const admin::v1::MirrorSpec& spec, const ClusterMetadata& source) {
+    for (const auto& [name, id] : core_.image().topic_ids) {
+      if (!CopiesTopic(spec, name) ||
+          (!request_.topics().empty() && !MatchesAny(request_.topics(), name)))
+        continue;
+      if (!source.topics.contains(name)) {
+        account_.LeftOut("topic", name, "the source does not have it, so it stays as it is");
+      } else if (core_.image().IsMirrored(id) &&
+                 core_.image().mirrored_topics.Find(id)->mirror != mirror_.name) {
+        account_.LeftOut("topic", name, "another mirror copies it");
+      }
+    }
+  }
+
   void DropUnchangedOptionalTopics(FailbackPlan& plan) {
     std::set<TopicId> kept;
     for (const PlannedPartition& partition : plan) {
@@ -154,8 +229,14 @@ class Failback {
                   [&](const PlannedPartition& each) { return !kept.contains(each.id.topic); });
   }
 
-  FailBackMirrorResponse Describe(const FailbackPlan& plan) const {
+  FailBackMirrorResponse Describe(const FailbackPlan& plan,
+                                  const std::vector<GroupCopy>& groups) const {
     FailBackMirrorResponse response;
+    *response.mutable_account() = account_.ToMessage();
+    for (const GroupCopy& group : groups) {
+      if (response.rewound_groups_size() < kRemovalsMax)
+        response.add_rewound_groups(AsciiExcerpt(group.id));
+    }
     response.set_metadata_index(core_.image().index.value());
     for (const FailbackTopic& topic : topics_) response.add_topics(topic.name);
     for (const auto& [id, name, leader_epoch, removal] : plan) {
@@ -229,9 +310,16 @@ class Failback {
     }
     const auto plan = co_await PlanFailback(&core_, {core_.host, client, *source}, topics_);
     if (!plan) co_return std::unexpected(plan.error());
-    FailBackMirrorResponse response = Describe(*plan);
+    const auto groups = co_await GroupsToRewind(&core_, *plan);
+    if (!groups) co_return std::unexpected(groups.error());
+    FailBackMirrorResponse response = Describe(*plan, *groups);
     if (const auto allowed = CheckLimit(response); !allowed) {
       co_return std::unexpected(allowed.error());
+    }
+    // A failure after this makes them repeat records, and never skip any.
+    for (const GroupCopy& group : *groups) {
+      const Answer<void> lowered = co_await LowerOffsets(&core_, mirror_.name, group);
+      if (!lowered) co_return std::unexpected(lowered.error());
     }
     const auto index = co_await mirrors_.Change(TruncationOf(*plan));
     if (!index) co_return std::unexpected(index.error());
@@ -261,6 +349,7 @@ class Failback {
   const FailBackMirrorRequest request_;
   std::vector<FailbackTopic> topics_;
   std::map<std::string, Uuid> source_ids_;
+  Account account_;
 };
 
 }  // namespace

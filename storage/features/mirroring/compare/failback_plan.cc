@@ -92,7 +92,12 @@ class FailbackPlanner {
     const Answer<Offset> shared_end =
         co_await FindSharedEnd(logs, {here, *there, copies_.contains(partition.id.topic)});
     if (!shared_end) co_return std::unexpected(shared_end.error());
-    const Answer<Removal> removal = RemovalOf(partition, there->start, *shared_end);
+    Answer<Offset> uncommitted = *shared_end;
+    if (*shared_end < here.end && *shared_end > std::max(here.start, there->start - 1)) {
+      uncommitted = co_await remote.FirstUncommittedAt(*shared_end);
+    }
+    if (!uncommitted) co_return std::unexpected(uncommitted.error());
+    const Answer<Removal> removal = RemovalOf(partition, there->start, *shared_end, *uncommitted);
     if (!removal) in_bucket_.try_emplace(partition.name.topic, removal.error());
     partition.leader_epoch = here.leader_epoch;
     partition.removal = removal.value_or(Removal());
@@ -100,7 +105,7 @@ class FailbackPlanner {
   }
 
   Answer<Removal> RemovalOf(const PlannedPartition& partition, Offset source_start,
-                            Offset shared_end) const {
+                            Offset shared_end, Offset first_uncommitted) const {
     const metadata::TopicConfig config = metadata::TopicConfigOf(core_.image(), partition.id.topic);
     const metadata::RemoteLog* remote = core_.image().remote_logs.Find(partition.id);
     const Answer<Removal> removal =
@@ -109,7 +114,8 @@ class FailbackPlanner {
                      .shared_end = shared_end,
                      .is_compacted = config.is_compacted,
                      .remote_log = remote != nullptr && remote->is_active ? remote : nullptr,
-                     .is_uploading = !config.tiering.is_copy_disabled});
+                     .is_uploading = !config.tiering.is_copy_disabled,
+                     .first_uncommitted = first_uncommitted});
     if (removal) return removal;
     return Refuse(removal.error().code,
                   partition.name.topic + "-" + std::to_string(partition.name.partition) +

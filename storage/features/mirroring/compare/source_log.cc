@@ -8,7 +8,6 @@
 #include "common/host/sleep.h"
 #include "common/records/limits.h"
 #include "storage/features/mirroring/admin/mirror_directory.h"
-#include "storage/kafka/schema/fetch.h"
 #include "storage/kafka/schema/offset_for_leader_epoch.h"
 
 namespace weir::mirror {
@@ -22,6 +21,8 @@ constexpr Duration kRecordsPatience = std::chrono::seconds(20);
 constexpr Duration kEmptyFetchDelay = std::chrono::milliseconds(100);
 constexpr std::chrono::milliseconds kSourceFetchWait{500};
 constexpr size_t kEnvelopeBytes = 1 << 20;
+// Enough for the abort markers of a failover.
+constexpr size_t kMarkersBytes = 1 << 20;
 // Later versions name a topic by its id, which a source need not have.
 constexpr int kFetchVersionMax = 12;
 constexpr int32_t kConsumerReplicaId = -1;
@@ -97,13 +98,14 @@ host::Task<Answer<LogSlice>> SourceLogReader::Read(Offset offset, size_t max_byt
   co_return std::unexpected(AsSourceError(partition_, silence));
 }
 
-host::Task<Answer<std::optional<LogSlice>>> SourceLogReader::Fetch(
-    Offset offset, size_t max_bytes, std::chrono::milliseconds wait) const {
+host::Task<Answer<kafka::client::Received<kafka::FetchResponse>>> SourceLogReader::Ask(
+    Offset offset, size_t max_bytes, std::chrono::milliseconds wait, bool reads_committed) const {
   const auto connection = co_await ConnectToLeader();
   if (!connection) co_return std::unexpected(connection.error());
   const auto bytes = static_cast<int32_t>(max_bytes);
   kafka::FetchRequest request{
       .max_wait_ms = static_cast<int32_t>(wait.count()), .min_bytes = 1, .max_bytes = bytes};
+  request.isolation_level = reads_committed ? 1 : 0;
   request.topics.push_back({.topic = partition_.topic});
   request.topics.back().partitions.push_back({.partition = partition_.partition,
                                               .current_leader_epoch = leader_epoch(),
@@ -112,7 +114,7 @@ host::Task<Answer<std::optional<LogSlice>>> SourceLogReader::Fetch(
   const kafka::client::CallOptions options{
       .version_max = kFetchVersionMax,
       .response_bytes_max = records::kBatchBytesMax + kEnvelopeBytes};
-  const auto response = co_await (*connection)->Call<kafka::FetchApi>(request, options);
+  auto response = co_await (*connection)->Call<kafka::FetchApi>(request, options);
   if (!response) co_return std::unexpected(response.error());
   const kafka::FetchResponse& message = response->message;
   if (message.error_code != 0) co_return SourceResponds(message.error_code);
@@ -120,11 +122,40 @@ host::Task<Answer<std::optional<LogSlice>>> SourceLogReader::Fetch(
     // The time limit of the whole call ends this.
     const Duration throttle = std::chrono::milliseconds(message.throttle_time_ms);
     co_await host::Sleep(source_.host, std::clamp(throttle, kEmptyFetchDelay, kRecordsPatience));
-    co_return co_await Fetch(offset, max_bytes, wait);
+    co_return co_await Ask(offset, max_bytes, wait, reads_committed);
   }
-  if (message.responses.empty()) co_return std::nullopt;
-  const auto* result = OnlyPartitionOf(message.responses);
-  if (result == nullptr) co_return InvalidResponse();
+  if (!message.responses.empty() && OnlyPartitionOf(message.responses) == nullptr)
+    co_return InvalidResponse();
+  co_return response;
+}
+
+host::Task<Answer<Offset>> SourceLogReader::FirstUncommittedAt(Offset end) const {
+  const Instant deadline = source_.host.clock.Now() + kRecordsPatience;
+  while (source_.host.clock.Now() < deadline) {
+    const auto response = co_await Ask(end, kMarkersBytes, {}, /*reads_committed=*/true);
+    if (!response) co_return std::unexpected(AsSourceError(partition_, response.error()));
+    const auto* result = OnlyPartitionOf(response->message.responses);
+    if (result == nullptr || result->error_code != 0) break;
+    Offset first = std::min(end, Offset(result->last_stable_offset));
+    if (result->aborted_transactions) {
+      for (const auto& each : *result->aborted_transactions)
+        first = std::min(first, Offset(each.first_offset));
+    }
+    const bool has_records = result->records && SizeOf(*result->records) > 0;
+    if (has_records || result->last_stable_offset <= end.value()) co_return first;
+    co_await host::Sleep(source_.host, kEmptyFetchDelay);
+  }
+  co_return std::unexpected(AsSourceError(
+      partition_, {ErrorCode::kRequestTimedOut,
+                   "it does not tell its transactions at offset " + std::to_string(end.value())}));
+}
+
+host::Task<Answer<std::optional<LogSlice>>> SourceLogReader::Fetch(
+    Offset offset, size_t max_bytes, std::chrono::milliseconds wait) const {
+  const auto response = co_await Ask(offset, max_bytes, wait, /*reads_committed=*/false);
+  if (!response) co_return std::unexpected(response.error());
+  const auto* result = OnlyPartitionOf(response->message.responses);
+  if (result == nullptr) co_return std::nullopt;
   if (result->error_code == std::to_underlying(ErrorCode::kOffsetOutOfRange)) {
     co_return co_await SkipDeleted(offset);
   }

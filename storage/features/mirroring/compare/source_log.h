@@ -9,6 +9,7 @@
 
 #include "storage/features/mirroring/compare/log_comparison.h"
 #include "storage/kafka/client/client.h"
+#include "storage/kafka/schema/fetch.h"
 
 namespace weir::mirror {
 
@@ -40,7 +41,14 @@ class SourceLogReader final : public LogReader {
   host::Task<Answer<std::optional<LogSlice>>> Fetch(Offset offset, size_t max_bytes,
                                                     std::chrono::milliseconds wait) const;
 
+  // The first offset of a transaction that begins below `end`, and that the source aborts right
+  // after it or has not ended. Otherwise `end`. It fails with AsSourceError.
+  host::Task<Answer<Offset>> FirstUncommittedAt(Offset end) const;
+
  private:
+  // The response has one partition, or none.
+  host::Task<Answer<kafka::client::Received<kafka::FetchResponse>>> Ask(
+      Offset offset, size_t max_bytes, std::chrono::milliseconds wait, bool reads_committed) const;
   host::Task<Answer<kafka::client::ConnectionPtr>> ConnectToLeader() const;
   host::Task<Answer<std::optional<EpochEnd>>> AskForEnd(LeaderEpoch epoch) const;
   host::Task<Answer<std::optional<LogSlice>>> SkipDeleted(Offset offset) const;

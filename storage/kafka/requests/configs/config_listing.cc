@@ -10,6 +10,7 @@
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/group_config.h"
 #include "common/metadata/topic_config_table.h"
+#include "common/mirroring/settings.h"
 #include "storage/kafka/requests/cluster_view.h"
 #include "storage/kafka/requests/configs/config_resource.h"
 
@@ -114,6 +115,13 @@ std::vector<ConfigListing::Config> ConfigListing::OfTopic(const metadata::Topic&
   for (const ConfigDefinition& definition : metadata::TopicConfigDefinitions()) {
     if (!definition.is_of_cluster) configs.push_back(Describe(definition, definition.key, own));
   }
+  if (!image_.IsMirrored(topic.id)) return configs;
+  Config& source = configs.emplace_back();
+  source.name = mirror::kSourceClusterKey;
+  source.value =
+      image_.mirrors.Find(image_.mirrored_topics.Find(topic.id)->mirror)->source_cluster_id;
+  source.read_only = true;
+  source.config_source = static_cast<int8_t>(Source::kDefault);
   return configs;
 }
 

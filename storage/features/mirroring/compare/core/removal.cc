@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/mirroring/compare/core/removal.h"
+#include "common/base/planted_bug.h"
 
 #include <algorithm>
 #include <string>
@@ -9,6 +10,7 @@ namespace weir::mirror {
 Answer<Removal> PlanRemoval(const RemovalInput& input) {
   const LogBounds& local = input.local;
   Removal removal{.start = std::clamp(input.shared_end, local.start, local.end), .end = local.end};
+  removal.resume_at = std::max(input.shared_end, input.source_start);
   if (input.shared_end >= local.end) return removal;
   removal.truncate_to = input.shared_end;
   // Compaction may have dropped shared records in favour of those that go now, so the replicas drop
@@ -20,6 +22,9 @@ Answer<Removal> PlanRemoval(const RemovalInput& input) {
     if (lacks_front) removal.start = local.start;
     // From 0, the copy begins wherever the source does, and does not stop for expired offsets.
     if (lacks_front || input.remote_log == nullptr) removal.truncate_to = Offset(0);
+  }
+  if (!PLANTED_BUG("mirror: a failback's preview omits a transaction")) {
+    removal.start = std::clamp(input.first_uncommitted, local.start, removal.start);
   }
   if (input.remote_log == nullptr || *removal.truncate_to >= input.remote_log->end) return removal;
   return Refuse(ErrorCode::kPolicyViolation,

@@ -29,15 +29,19 @@ struct RemovalInput {
   // Null unless it is active.
   const metadata::RemoteLog* remote_log = nullptr;
   bool is_uploading = false;
+  // Of a transaction across shared_end that the source has not committed. This log may have.
+  Offset first_uncommitted = Offset::Max();
 };
 
 struct Removal {
   // Nothing: the leader's log stays as it is.
   std::optional<Offset> truncate_to;
-  // These offsets do not come back.
+  // These offsets do not come back as they were.
   Offset start;
   Offset end;
   bool is_copied_again = false;
+  // Where a group that has read removed records continues.
+  Offset resume_at = {};
 
   int64_t offset_count() const { return end - start; }
 };
