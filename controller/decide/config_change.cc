@@ -10,6 +10,7 @@
 #include "common/metadata/group_config.h"
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_config_table.h"
+#include "common/mirroring/settings.h"
 #include "controller/decide/limits.h"
 
 namespace weir::decide {
@@ -125,7 +126,7 @@ void ResetOthers(const metadata::Image& tip, ConfigChange* change) {
     const bool is_named =
         std::ranges::count(change->reset, key) > 0 ||
         std::ranges::count(change->set, key, &std::pair<std::string, std::string>::first) > 0;
-    if (!is_named) change->reset.push_back(key);
+    if (!is_named && key != mirror::kFormerMirrorKey) change->reset.push_back(key);
   });
 }
 

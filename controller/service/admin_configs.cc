@@ -13,6 +13,7 @@
 #include "common/metadata/share_config.h"
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_config_table.h"
+#include "common/mirroring/settings.h"
 #include "controller/service/admin_methods.h"
 #include "controller/service/admin_words.h"
 #include "controller/service/names.h"
@@ -137,6 +138,50 @@ Answer<admin::v1::GetConfigsResponse> GetConfigs(const Image& image,
   return response;
 }
 
+Answer<admin::v1::ListConfigsResponse> ListConfigs(const AdminCalls* calls, const Image& image,
+                                                   const admin::v1::ListConfigsRequest& request,
+                                                   const host::Caller& caller) {
+  constexpr size_t kPageBytesMax = 1 << 20;
+  const bool is_of_topics = request.parent() == "configs/topics";
+  if (!is_of_topics && request.parent() != "configs/groups") {
+    return Refuse(ErrorCode::kInvalidRequest, "parent must be configs/topics or configs/groups");
+  }
+  const auto page = PageOf(request.page_size(), request.page_token());
+  if (!page) return std::unexpected(page.error());
+  const auto scope = is_of_topics ? metadata::ConfigScope::kTopic : metadata::ConfigScope::kGroup;
+  access::ListingFilter filter(
+      calls->security().access, caller, admin::v1::Configs::kListConfigs,
+      security::Operation::kDescribeConfigs,
+      is_of_topics ? security::ResourceType::kTopic : security::ResourceType::kGroup);
+  admin::v1::ListConfigsResponse response;
+  response.set_metadata_index(image.index.value());
+  std::string last = page->after;
+  size_t bytes = 0;
+  auto at = image.configs.LowerBound({scope, last + '\0', ""});
+  for (; at != image.configs.end() && at->first.scope == scope; ++at) {
+    const auto& [setting, value] = *at;
+    if (setting.key == metadata::kDeadLetterOwnerKey || setting.key == mirror::kFormerMirrorKey)
+      continue;
+    const std::string& name =
+        is_of_topics ? image.topics.Find(TopicId::Parse(setting.resource).value())->name
+                     : setting.resource;
+    if (!filter.Shows(name)) continue;
+    if (setting.resource != last) {
+      if (std::cmp_equal(response.resources_size(), page->size) || bytes > kPageBytesMax) {
+        response.set_next_page_token(TokenAfter(last));
+        break;
+      }
+      last = setting.resource;
+      response.add_resources()->set_name(request.parent() + "/" + name);
+    }
+    admin::v1::Config& config = *response.mutable_resources()->rbegin()->add_configs();
+    config.set_key(setting.key);
+    config.set_value(value);
+    bytes += name.size() + config.ByteSizeLong();
+  }
+  return response;
+}
+
 // A queue must not write where the user who has set it up may not.
 Answer<void> SetDeadLetterOwner(access::AccessControl& access, const host::Caller& caller,
                                 decide::UpdateConfigs& command) {
@@ -195,6 +240,9 @@ Answer<decide::Command> UpdateConfigs(const AdminCalls* calls, const host::Calle
 host::Methods ConfigMethods(const AdminCalls* calls) {
   host::Methods methods;
   methods[admin::v1::Configs::kGetConfigs] = calls->Read(GetConfigs);
+  methods[admin::v1::Configs::kListConfigs] =
+      calls->ReadForCaller<admin::v1::ListConfigsRequest, admin::v1::ListConfigsResponse>(
+          std::bind_front(ListConfigs, calls));
   methods[admin::v1::Configs::kUpdateConfigs] =
       host::UnaryMethod([calls](const host::Caller& caller, Bytes bytes, host::Reply reply) {
         const auto command = [calls, caller](const admin::v1::UpdateConfigsRequest& request) {

@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Topics, and their partitions.
+#include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
 #include "common/access/security_services.h"
+#include "common/metadata/config_definition.h"
+#include "common/metadata/share_config.h"
+#include "common/mirroring/settings.h"
 #include "controller/decide/leaderless.h"
 #include "controller/service/admin_methods.h"
 #include "controller/service/admin_words.h"
@@ -29,8 +34,40 @@ host::UnaryMethod FilteredListing(const AdminCalls* calls, rpc::MethodName metho
   });
 }
 
-admin::v1::Topic Describe(const Image& image, const metadata::Topic& topic) {
-  admin::v1::Topic out;
+// By name, with only the fields that say who uses each.
+using UsedTopics = std::map<std::string_view, admin::v1::Topic>;
+
+UsedTopics UsedTopicsOf(const Image& image) {
+  UsedTopics used;
+  for (const auto& [name, route] : image.routes) {
+    std::set<std::string_view> topics = {route.source, route.invalid_target};
+    for (const metadata::RouteRule& rule : route.rules) topics.insert(rule.target);
+    for (const std::string_view topic : topics)
+      used[topic].set_route_count(used[topic].route_count() + 1);
+  }
+  for (const auto& [setting, value] : image.configs) {
+    if (setting.key.ends_with(metadata::kDeadLetterTopicKey))
+      used[metadata::Trimmed(value)].set_gets_dead_letters(true);
+  }
+  return used;
+}
+
+std::string OriginMirrorOf(const Image& image, const TopicId& topic) {
+  if (const metadata::MirroredTopic* copy = image.mirrored_topics.Find(topic)) return copy->mirror;
+  const std::string* former = image.configs.Find(
+      {metadata::ConfigScope::kTopic, topic.ToString(), std::string(mirror::kFormerMirrorKey)});
+  return former != nullptr ? *former : "";
+}
+
+admin::v1::Topic Describe(const Image& image, const metadata::Topic& topic,
+                          const UsedTopics& used = {}) {
+  admin::v1::Topic out = used.contains(topic.name) ? used.at(topic.name) : admin::v1::Topic();
+  out.set_origin_mirror(OriginMirrorOf(image, topic.id));
+  std::set<size_t> counts;
+  image.ForEachPartition(topic.id, [&](const PartitionId&, const metadata::Partition& each) {
+    counts.insert(each.replicas.size() - each.removing.size());
+  });
+  out.set_has_uneven_replicas(counts.size() > 1);
   out.set_name("topics/" + topic.name);
   out.set_topic_id(topic.id.ToBytes());
   out.set_partition_count(image.PartitionCount(topic.id));
@@ -80,6 +117,7 @@ Answer<admin::v1::ListTopicsResponse> ListTopics(const Image& image,
   auto page = PageOf(request.page_size(), request.page_token());
   if (!page) return std::unexpected(page.error());
   admin::v1::ListTopicsResponse response;
+  const UsedTopics used = UsedTopicsOf(image);
   auto at = image.topic_ids.LowerBound(page->after);
   if (at != image.topic_ids.end() && at->first == page->after) ++at;
   std::string last;
@@ -90,7 +128,7 @@ Answer<admin::v1::ListTopicsResponse> ListTopics(const Image& image,
       break;
     }
     last = at->first;
-    *response.add_topics() = Describe(image, *image.topics.Find(at->second));
+    *response.add_topics() = Describe(image, *image.topics.Find(at->second), used);
   }
   response.set_metadata_index(image.index.value());
   return response;

@@ -16,7 +16,7 @@ NUMBER = re.compile(r"int\d\d|fixed\d\d|double|float")
 UNIT = re.compile(
     r"\b(byte|millisecond|second|percent|id|index|offset|epoch|term|level|item|entrie|record"
     r"|node|topic|partition|replica|leadership|move|member|directories|operation|round|rule"
-    r"|request|object|block|version|subject|schema)"
+    r"|request|object|block|version|subject|schema|route)"
     r"(e?s)?\b",
     re.IGNORECASE,
 )

@@ -9,6 +9,7 @@
 #include "common/metadata/features.h"
 #include "common/metadata/mirror_records.h"
 #include "common/metadata/topic_name.h"
+#include "common/mirroring/settings.h"
 #include "controller/decide/mirrors/changes.h"
 
 namespace weir::decide {
@@ -89,6 +90,18 @@ Answer<void> RemoveMirror(MirrorDraft& draft) {
                       " is not promoted yet; first run weir mirror promote " + name +
                       " or weir mirror failover " + name +
                       ", or pause the mirror and delete its topics");
+  }
+  // No manifest has these topics, so weir apply must still be able to tell them.
+  const Image tip = draft.image();
+  for (const auto& [id, topic] : tip.mirrored_topics) {
+    const metadata::ConfigKey key{metadata::ConfigScope::kTopic, id.ToString(),
+                                  std::string(mirror::kFormerMirrorKey)};
+    if (topic.mirror != name || tip.configs.Contains(key)) continue;
+    const Answer<void> marked = draft.AddStep([&](Draft& step) {
+      step.Add(metadata::ToRecord(key, &name));
+      return Answer<void>();
+    });
+    if (!marked) return marked;
   }
   return draft.AddStep([&](Draft& step) {
     step.Add(metadata::ToRemoveMirrorRecord(name));

@@ -21,6 +21,7 @@
 #include "common/metadata/tiering.h"
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_name.h"
+#include "common/mirroring/settings.h"
 #include "controller/decide/configs.h"
 #include "controller/decide/draft.h"
 #include "controller/decide/mirrors/decisions.h"
@@ -40,6 +41,7 @@ std::unexpected<Refusal> RefuseRecord(const std::string& why) {
 
 Answer<void> ValidateRestored(const metadata::ConfigKey& key, const std::string& value) {
   if (key.scope == ConfigScope::kGroup && key.key == metadata::kDeadLetterOwnerKey) return {};
+  if (key.scope == ConfigScope::kTopic && key.key == mirror::kFormerMirrorKey) return {};
   // The cluster's bounds may have changed since a group's value was set.
   if (key.scope == ConfigScope::kGroup) return metadata::ValidateGroupConfigKey(key.key);
   if (key.scope == ConfigScope::kClientMetrics) {

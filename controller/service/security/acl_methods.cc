@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <variant>
@@ -7,6 +8,7 @@
 #include "common/security/admin/messages.h"
 #include "common/security/admin/names.h"
 #include "common/security/authorizer.h"
+#include "controller/decide/mirrors/acl_fingerprint.h"
 #include "controller/service/security/methods.h"
 #include "controller/service/security/requests.h"
 #include "proto/admin/security.pb.h"
@@ -57,6 +59,14 @@ v1::DeleteAclsResponse RemovedAcls(const decide::Outcome& outcome) {
   return response;
 }
 
+bool IsMirrored(const metadata::Image& image, const security::Acl& acl) {
+  if (image.mirrors.empty()) return false;
+  const uint64_t fingerprint = decide::AclFingerprintOf(acl);
+  return std::ranges::any_of(image.mirrors, [&](const auto& entry) {
+    return std::ranges::binary_search(entry.second.copied_acls, fingerprint);
+  });
+}
+
 Answer<v1::ListAclsResponse> ListAcls(const AccessControl& access, const metadata::Image& image,
                                       const v1::ListAclsRequest& request) {
   if (!access.is_enabled()) return RefuseWithoutAuthorization();
@@ -68,7 +78,9 @@ Answer<v1::ListAclsResponse> ListAcls(const AccessControl& access, const metadat
         if (!filter->Matches(acl)) return 0;
         v1::Acl& out = *response.add_acls();
         out = security::ToMessage(acl);
-        return out.ByteSizeLong();
+        if (!IsMirrored(image, acl)) return out.ByteSizeLong();
+        *response.add_mirrored_acls() = out;
+        return 2 * out.ByteSizeLong();
       });
 }
 
@@ -129,6 +141,11 @@ Answer<v1::ExplainAccessResponse> ExplainAccess(const AccessControl& access,
   if (decision.acl != nullptr) *response.mutable_rule() = security::ToMessage(*decision.acl);
   response.set_enforced(access.is_enforcing());
   response.set_principal(subject->identity.principal);
+  for (const std::string& group : subject->identity.groups) response.add_groups(group);
+  response.set_host(subject->host);
+  const bool is_process = decision.basis == security::Decision::Basis::kProcess;
+  response.set_super_user(is_process ? subject->identity.principal
+                                     : std::string(decision.super_user));
   return response;
 }
 

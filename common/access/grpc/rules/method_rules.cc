@@ -62,6 +62,7 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {admin::v1::Partitions::kReassignPartitions, kAlterCluster},
     {admin::v1::Partitions::kCancelReassignments, kAlterCluster},
     {admin::v1::Configs::kGetConfigs, Clients(rules::GetConfigs)},
+    {admin::v1::Configs::kListConfigs, kCheckedPerItem},
     {admin::v1::Configs::kUpdateConfigs, Clients(rules::UpdateConfigs)},
 
     // Groups and transactions. A node authorizes its client, then calls the coordinator as itself.
