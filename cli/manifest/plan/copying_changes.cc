@@ -79,6 +79,11 @@ void CreateRoute(Planner& planner, const Object& route) {
   request.set_source(route.Text("source"));
   request.set_invalid_target(route.Text("invalid-target"));
   request.set_from_beginning(route.Text("from-beginning") == "true");
+  // A node of an earlier version ignores this, so PlanOwner sets it again.
+  if (const std::string owner = route.Text("owner");
+      !owner.empty() && owner != planner.state.caller.principal) {
+    request.set_owner_user(owner.substr(security::kUserPrefix.size()));
+  }
   Values fields = route.fields;
   fields.erase("owner");
   Differences differences = DiffValues({}, fields);

@@ -203,10 +203,12 @@ Call<v1::CreateRouteResponse> CreateRoute(RouteDirectory routes, host::Caller ca
                                           v1::CreateRouteRequest request) {
   const auto name = RouteIn(request.name());
   if (!name) co_return std::unexpected(name.error());
-  const auto owner = OwnerOf(caller);
-  if (!owner) co_return std::unexpected(owner.error());
   const auto caught_up = co_await routes.CatchUp();
   if (!caught_up) co_return std::unexpected(caught_up.error());
+  const auto owner = request.owner_user().empty()
+                         ? OwnerOf(caller)
+                         : UserAsOwner(routes, caller, request.owner_user());
+  if (!owner) co_return std::unexpected(owner.error());
   metadata::Route route = RouteOf(*name, *owner, request);
   // The controller explains a source that does not exist.
   const auto source = routes.client().Select("topics/" + request.source(), {});
