@@ -60,6 +60,7 @@ void AddCommands(CLI::App& app, Invocation& invocation) {
   AddPlacementCommands(app, invocation);
   AddQuorumCommands(app, invocation);
   AddTopicCommands(app, invocation);
+  AddSetReplicasCommand(*app.get_subcommand("topic"), invocation);
   AddRecordsCommands(app, invocation);
   AddGroupCommands(app, invocation);
   AddQueueCommands(app, invocation);

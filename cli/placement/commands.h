@@ -10,8 +10,9 @@ void AddNodeCommands(CLI::App& app, Invocation& invocation);
 void AddPartitionCommands(CLI::App& app, Invocation& invocation);
 void AddOperationCommands(CLI::App& app, Invocation& invocation);
 void AddRebalanceCommand(CLI::App& noun, Invocation& invocation);
+void AddSetReplicasCommand(CLI::App& noun, Invocation& invocation);
 
-// All of them; `app` has the noun "cluster" already.
+// All but the last; `app` has the noun "cluster" already.
 inline void AddPlacementCommands(CLI::App& app, Invocation& invocation) {
   AddNodeCommands(app, invocation);
   AddPartitionCommands(app, invocation);

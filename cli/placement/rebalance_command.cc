@@ -20,6 +20,8 @@ struct Options {
   int tolerance_percent = 10;
   bool leaders_only = false;
   int wait_seconds = 0;
+  std::string topic;
+  int replication_factor = 0;
 };
 
 Listing NodesOf(const Common& common, const v1::RebalancePlan& plan) {
@@ -49,8 +51,9 @@ std::string Roughly(int64_t ms) {
                         : std::to_string(seconds / 3600) + " h";
 }
 
-std::string SummaryOf(const v1::RebalancePlan& plan) {
-  if (plan.move_count() == 0) return "Nothing is worth moving.";
+std::string SummaryOf(const v1::RebalancePlan& plan, bool is_rebalance) {
+  if (plan.move_count() == 0)
+    return is_rebalance ? "Nothing is worth moving." : "It has that many replicas already.";
   std::string words = "Partitions to copy: " + std::to_string(plan.copy_count());
   if (plan.copy_count() > 0) {
     words += " (" + FormatBytes(plan.copy_bytes()) + ", about " + Roughly(plan.duration_ms()) +
@@ -58,17 +61,17 @@ std::string SummaryOf(const v1::RebalancePlan& plan) {
   }
   if (plan.rack_repair_count() > 0)
     words += ", " + std::to_string(plan.rack_repair_count()) + " of them to spread over racks";
-  return words + ". Leader-only changes: " + std::to_string(plan.move_count() - plan.copy_count()) +
-         ".";
+  return words + (is_rebalance ? ". Leader-only changes: " : ". Partitions that lose replicas: ") +
+         std::to_string(plan.move_count() - plan.copy_count()) + ".";
 }
 
-void ShowPlan(const Common& common, const v1::RebalancePlan& plan) {
+void ShowPlan(const Common& common, const v1::RebalancePlan& plan, bool is_rebalance) {
   if (common.format == Format::kWide && plan.move_count() > 0) {
     Print(common, ListingOf(common, plan.moves()));
     std::cout << '\n';
   }
   Print(common, NodesOf(common, plan));
-  std::cout << '\n' << SummaryOf(plan) << std::endl;
+  std::cout << '\n' << SummaryOf(plan, is_rebalance) << std::endl;
   for (const std::string& warning : plan.warnings())
     std::cerr << "Warning: " << warning << std::endl;
 }
@@ -86,14 +89,15 @@ Json ResultOf(const Common& common, const v1::RebalanceResponse& response) {
           {"moves", ListingOf(common, plan.moves()).ToJson()}};
 }
 
+template <class Request>
 host::Task<client::Outcome<v1::RebalanceResponse>> AskPatiently(Cluster& cluster,
-                                                                v1::RebalanceRequest request) {
+                                                                std::string method,
+                                                                Request request) {
   client::Admin patient(cluster.host, cluster.routing,
                         {.overall = cluster.patience.overall, .attempt = kPlanPatience});
   request.set_request_id(cluster.host.random.NextUuid().ToBytes());
-  co_return co_await host::Await<client::Outcome<v1::RebalanceResponse>>([&](auto done) {
-    patient.Call<v1::RebalanceResponse>("Operations/Rebalance", request, std::move(done));
-  });
+  co_return co_await host::Await<client::Outcome<v1::RebalanceResponse>>(
+      [&](auto done) { patient.Call<v1::RebalanceResponse>(method, request, std::move(done)); });
 }
 
 host::Task<int> Accompany(Cluster& cluster, std::string name, int wait_seconds) {
@@ -112,41 +116,37 @@ host::Task<int> Accompany(Cluster& cluster, std::string name, int wait_seconds) 
   co_return ExitCodeOf(*operation);
 }
 
-host::Task<int> Rebalance(Cluster& cluster, Common common, Options options) {
+template <class Request>
+host::Task<int> PlanAndBegin(Cluster& cluster, Common common, Options options, std::string method,
+                             Request request) {
   const auto rate = ParseThrottle(options.throttle);
   if (!rate) co_return Complain(rate.error().message, kUsage);
-  v1::RebalanceRequest request;
   request.mutable_pace()->set_bytes_per_second(*rate);
   request.mutable_pace()->set_moves_per_node(options.moves_per_node);
-  request.set_tolerance_percent(options.tolerance_percent);
-  request.set_leaders_only(options.leaders_only);
   request.set_validate_only(true);
-  auto planned = co_await AskPatiently(cluster, request);
+  auto planned = co_await AskPatiently(cluster, method, request);
   if (!planned) co_return Complain(planned.error());
   const v1::RebalancePlan& plan = planned->plan();
-  if (!common.for_programs()) ShowPlan(common, plan);
+  if (!common.for_programs()) ShowPlan(common, plan, options.topic.empty());
   if (common.dry_run || plan.move_count() == 0) {
     if (common.for_programs()) PrintObject(common, ResultOf(common, *planned));
     co_return kOk;
   }
-  const std::string question = "Rebalance, and copy " + FormatBytes(plan.copy_bytes()) + "?";
+  const std::string question =
+      (options.topic.empty() ? "Rebalance" : "Change the replicas of " + options.topic) +
+      ", and copy " + FormatBytes(plan.copy_bytes()) + "?";
   if (const int code = ConfirmedIfAttended(common, question); code != kOk) co_return code;
   request.set_validate_only(false);
   // Partitions have grown since, and the plan may be a little different.
   request.set_max_copy_bytes(plan.copy_bytes() + plan.copy_bytes() / 4 + (int64_t{1} << 30));
-  auto begun = co_await AskPatiently(cluster, request);
+  auto begun = co_await AskPatiently(cluster, method, request);
   if (!begun) co_return Complain(begun.error());
   if (!begun->has_plan()) *begun->mutable_plan() = plan;
   if (common.for_programs()) PrintObject(common, ResultOf(common, *begun));
   co_return co_await Accompany(cluster, begun->operation(), options.wait_seconds);
 }
 
-}  // namespace
-
-void AddRebalanceCommand(CLI::App& noun, Invocation& invocation) {
-  auto options = std::make_shared<Options>();
-  CLI::App* command = noun.add_subcommand(
-      "rebalance", "Even out replicas, leaders, bytes and traffic; spread over racks");
+void AddPlanOptions(CLI::App* command, Invocation& invocation, Options* options) {
   command
       ->add_option("--throttle", options->throttle,
                    "Bytes per second that each node may send and receive for it")
@@ -157,18 +157,27 @@ void AddRebalanceCommand(CLI::App& noun, Invocation& invocation) {
       ->check(CLI::Range(1, 100))
       ->capture_default_str();
   command
-      ->add_option("--tolerance", options->tolerance_percent,
-                   "How far a node may deviate from its even share, in percent")
-      ->check(CLI::Range(1, 100))
-      ->capture_default_str();
-  command->add_flag("--leaders-only", options->leaders_only, "Only change leaders; copy no data");
-  command
       ->add_option("--wait", options->wait_seconds,
                    "Wait until it has finished, for up to this many seconds")
       ->check(CLI::NonNegativeNumber);
   AddDryRun(command, invocation, "Only show the plan; --format wide lists each reassignment");
   AddYes(command, invocation);
   AddFormat(command, invocation);
+}
+
+}  // namespace
+
+void AddRebalanceCommand(CLI::App& noun, Invocation& invocation) {
+  auto options = std::make_shared<Options>();
+  CLI::App* command = noun.add_subcommand(
+      "rebalance", "Even out replicas, leaders, bytes and traffic; spread over racks");
+  command
+      ->add_option("--tolerance", options->tolerance_percent,
+                   "How far a node may deviate from its even share, in percent")
+      ->check(CLI::Range(1, 100))
+      ->capture_default_str();
+  command->add_flag("--leaders-only", options->leaders_only, "Only change leaders; copy no data");
+  AddPlanOptions(command, invocation, options.get());
   command->footer(
       "Shows the plan first, and asks for confirmation at a terminal. The cluster then runs it\n"
       "in the background; follow it with weir operation list.\n"
@@ -176,7 +185,36 @@ void AddRebalanceCommand(CLI::App& noun, Invocation& invocation) {
       "  weir cluster rebalance --dry-run\n"
       "  weir cluster rebalance --throttle 100MB --yes --wait 3600");
   OnCluster(command, invocation, [options](Cluster& cluster, Common common) {
-    return Rebalance(cluster, common, *options);
+    v1::RebalanceRequest request;
+    request.set_tolerance_percent(options->tolerance_percent);
+    request.set_leaders_only(options->leaders_only);
+    return PlanAndBegin(cluster, common, *options, "Operations/Rebalance", request);
+  });
+}
+
+void AddSetReplicasCommand(CLI::App& noun, Invocation& invocation) {
+  auto options = std::make_shared<Options>();
+  CLI::App* command = noun.add_subcommand("set-replicas", "Change a topic's replication factor");
+  command->add_option("TOPIC", options->topic, "The topic")->required()->check(NotEmpty());
+  command
+      ->add_option("COUNT", options->replication_factor,
+                   "The replicas that each partition is to have")
+      ->required()
+      ->check(CLI::Range(1, 32));
+  AddPlanOptions(command, invocation, options.get());
+  command->footer(
+      "The cluster chooses the nodes, by rack and load, and copies in the background as a "
+      "rebalance\n"
+      "does; follow it with weir operation list.\n"
+      "Examples:\n"
+      "  weir topic set-replicas orders 3 --dry-run\n"
+      "  weir topic set-replicas orders 3 --throttle 100MB --yes --wait 3600");
+  OnCluster(command, invocation, [options](Cluster& cluster, Common common) {
+    v1::ChangeReplicationRequest request;
+    auto& topic = *request.add_topics();
+    topic.set_name("topics/" + options->topic);
+    topic.set_replication_factor(options->replication_factor);
+    return PlanAndBegin(cluster, common, *options, "Operations/ChangeReplication", request);
   });
 }
 

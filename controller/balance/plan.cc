@@ -7,6 +7,7 @@
 
 #include "controller/balance/passes.h"
 #include "controller/balance/racks.h"
+#include "controller/balance/replication_factor.h"
 
 namespace weir::balance {
 namespace {
@@ -50,9 +51,12 @@ void AddChanges(const Layout& before, const Layout& after, Plan& plan) {
     const Partition& was = before.partitions[i];
     const Partition& is = after.partitions[i];
     if (was.seats == is.seats) continue;
-    Change change{i, is.seats, is.seats, racks.Crowding(is) < racks.Crowding(was)};
+    Change change{i, is.seats, is.seats,
+                  was.seats.size() == is.seats.size() && racks.Crowding(is) < racks.Crowding(was)};
     std::erase_if(change.joining, [&](Seat seat) { return was.IsOn(seat); });
-    if (change.joining.empty() && was.seats.front() == is.seats.front()) continue;
+    if (change.joining.empty() && was.seats.size() == is.seats.size() &&
+        was.seats.front() == is.seats.front())
+      continue;
     plan.copy_bytes += was.copy_bytes() * std::ssize(change.joining);
     plan.changes.push_back(std::move(change));
   }
@@ -65,12 +69,16 @@ Plan PlanFor(const Layout& layout, const Goal& goal) {
   plan.before = plan.after = LoadsOf(layout);
   if (layout.partitions.empty()) return plan;
   Layout even = layout;
-  if (!goal.is_leaders_only) {
+  if (goal.replication_factors.empty()) {
+    if (!goal.is_leaders_only) {
+      Repeat(plan, goal.looks_max,
+             [&](int64_t looks) { return EvenReplicas(even, layout, goal.tolerance, looks); });
+    }
     Repeat(plan, goal.looks_max,
-           [&](int64_t looks) { return EvenReplicas(even, layout, goal.tolerance, looks); });
+           [&](int64_t looks) { return EvenLeaders(even, goal.tolerance, looks); });
+  } else {
+    SetReplicationFactors(even, goal.replication_factors);
   }
-  Repeat(plan, goal.looks_max,
-         [&](int64_t looks) { return EvenLeaders(even, goal.tolerance, looks); });
   plan.after = LoadsOf(even);
   AddChanges(layout, even, plan);
   return plan;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <vector>
 
 #include "controller/balance/layout.h"
@@ -16,6 +17,9 @@ struct Goal {
   bool is_leaders_only = false;
   // For replicas, and as many for leaders: somebody waits for the plan.
   int64_t looks_max = 30'000'000;
+  // If there are any, only these topics change: each partition gets this many replicas, as far as
+  // nodes have the space.
+  std::map<TopicId, size_t> replication_factors = {};
 };
 
 struct Change {

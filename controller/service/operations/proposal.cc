@@ -2,10 +2,13 @@
 #include "controller/service/operations/proposal.h"
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "common/metadata/config_definition.h"
+#include "common/metadata/topic_config.h"
 #include "controller/service/operations/words.h"
 
 namespace weir::service {
@@ -105,6 +108,44 @@ void WarnOfPartitions(const Layout& layout, const Plan& plan, RebalancePlan& out
                    "fewer at a time");
 }
 
+// A change of the replication factor covers all partitions of its topics, or none.
+Answer<void> CheckFactors(const metadata::Image& image, const Layout& layout, const Plan& plan,
+                          const balance::Goal& goal) {
+  std::map<size_t, size_t> planned;
+  for (const balance::Change& change : plan.changes)
+    planned[change.partition] = change.seats.size();
+  for (size_t i = 0; i < layout.partitions.size(); ++i) {
+    const balance::Partition& partition = layout.partitions[i];
+    const auto factor = goal.replication_factors.find(partition.id.topic);
+    if (factor == goal.replication_factors.end() || partition.seats.size() == factor->second)
+      continue;
+    const std::string name = image.topics.Find(partition.id.topic)->name + "/" +
+                             std::to_string(partition.id.index.value());
+    if (partition.is_pinned) {
+      return Refuse(
+          ErrorCode::kOperationNotAttempted,
+          name +
+              " is being reassigned, or has a replica out of sync; try again when that has passed");
+    }
+    if (planned[i] == factor->second) continue;
+    return Refuse(ErrorCode::kInvalidReplicationFactor,
+                  "fewer than " + std::to_string(factor->second) +
+                      " nodes are in service and have the space for " + name +
+                      "; add nodes or disks");
+  }
+  return {};
+}
+
+void WarnOfMinimums(const metadata::Image& image, const balance::Goal& goal, RebalancePlan& out) {
+  for (const auto& [topic, factor] : goal.replication_factors) {
+    const std::string minimum =
+        metadata::EffectiveTopicConfig(image, topic, "min.insync.replicas").value;
+    if (std::cmp_greater(factor, metadata::ParseNumber(minimum).value_or(1))) continue;
+    out.add_warnings(image.topics.Find(topic)->name + " has min.insync.replicas=" + minimum +
+                     ", so its writes will stop whenever one replica is offline");
+  }
+}
+
 }  // namespace
 
 Answer<Proposal> Propose(const Survey& survey, const balance::Goal& goal,
@@ -112,10 +153,13 @@ Answer<Proposal> Propose(const Survey& survey, const balance::Goal& goal,
   const auto layout = LayoutOf(survey);
   if (!layout) return std::unexpected(layout.error());
   const Plan plan = balance::PlanFor(*layout, goal);
+  if (auto whole = CheckFactors(survey.image, *layout, plan, goal); !whole)
+    return std::unexpected(whole.error());
   Proposal proposal{.plan = Summary(survey.image, *layout, plan)};
   *proposal.plan.mutable_pace() = DescribePace(pace);
   proposal.plan.set_duration_ms(MillisecondsFor(*layout, plan, pace));
   WarnOfNodes(survey, proposal.plan);
+  WarnOfMinimums(survey.image, goal, proposal.plan);
   WarnOfPartitions(*layout, plan, proposal.plan);
   for (const balance::Change& change : plan.changes) {
     const auto& [id, move] = proposal.moves.emplace_back(layout->partitions[change.partition].id,

@@ -20,6 +20,7 @@
 namespace weir::service {
 namespace {
 
+using admin::v1::ChangeReplicationRequest;
 using admin::v1::RebalanceRequest;
 using admin::v1::RebalanceResponse;
 using Told = MetadataDriver::Told;
@@ -29,8 +30,9 @@ constexpr Duration kLoadPatience = std::chrono::seconds(2);
 constexpr Duration kBusyPause = std::chrono::milliseconds(100);
 // Each holds all partitions in memory twice.
 constexpr int kPlannedAtOnceMax = 2;
+constexpr int32_t kReplicationFactorMax = 32;
 
-Answer<balance::Goal> GoalIn(const RebalanceRequest& request) {
+Answer<balance::Goal> GoalIn(const metadata::Image& /*image*/, const RebalanceRequest& request) {
   const int32_t percent = request.tolerance_percent();
   if (percent < 0 || percent > 100) {
     return Refuse(
@@ -44,17 +46,47 @@ Answer<balance::Goal> GoalIn(const RebalanceRequest& request) {
   return goal;
 }
 
+Answer<balance::Goal> GoalIn(const metadata::Image& image,
+                             const ChangeReplicationRequest& request) {
+  balance::Goal goal;
+  for (const auto& each : request.topics()) {
+    const auto name = TopicIn(each.name());
+    if (!name) return std::unexpected(name.error());
+    const metadata::Topic* topic = image.TopicNamed(*name);
+    if (topic == nullptr)
+      return Refuse(ErrorCode::kUnknownTopicOrPartition, "there is no topic '" + *name + "'");
+    if (each.replication_factor() < 1 || each.replication_factor() > kReplicationFactorMax) {
+      return Refuse(ErrorCode::kInvalidReplicationFactor, "replication_factor must be 1 to 32");
+    }
+    goal.replication_factors[topic->id] = static_cast<size_t>(each.replication_factor());
+  }
+  if (!request.topics().empty() && std::ssize(goal.replication_factors) == request.topics_size())
+    return goal;
+  return Refuse(ErrorCode::kInvalidRequest, "name at least one topic, and each only once");
+}
+
+std::string DescriptionOf(const RebalanceRequest& request) {
+  return request.leaders_only() ? "rebalance the leaders" : "rebalance the cluster";
+}
+
+std::string DescriptionOf(const ChangeReplicationRequest& request) {
+  const std::string start = "change the replication factor of ";
+  if (request.topics_size() != 1) return start + std::to_string(request.topics_size()) + " topics";
+  return start + TopicIn(request.topics(0).name()).value_or("") + " to " +
+         std::to_string(request.topics(0).replication_factor());
+}
+
 // All but the plan.
-Answer<decide::StartRebalance> StartIn(const RebalanceRequest& request) {
+template <class Request>
+Answer<decide::StartRebalance> StartIn(const Request& request) {
   const auto request_id = RequestIdIn(request.request_id());
   if (!request_id) return std::unexpected(request_id.error());
   const auto pace = PaceIn(request.pace());
   if (!pace) return std::unexpected(pace.error());
-  decide::StartRebalance start{
-      .description = request.leaders_only() ? "rebalance the leaders" : "rebalance the cluster",
-      .pace = *pace,
-      .request_id = *request_id,
-      .validate_only = request.validate_only()};
+  decide::StartRebalance start{.description = DescriptionOf(request),
+                               .pace = *pace,
+                               .request_id = *request_id,
+                               .validate_only = request.validate_only()};
   if (start.request_id) start.request_id->fingerprint = FingerprintOf(request);
   return start;
 }
@@ -71,7 +103,8 @@ class Rebalances {
   Rebalances(const AdminCalls* calls, host::Host host, DiskOf disk_of)
       : calls_(calls), host_(host), disk_of_(std::move(disk_of)) {}
 
-  host::Task<Answer<RebalanceResponse>> Serve(RebalanceRequest request) {
+  template <class Request>
+  host::Task<Answer<RebalanceResponse>> Serve(Request request) {
     auto start = StartIn(request);
     if (!start) co_return std::unexpected(start.error());
     if (!start->validate_only && start->request_id &&
@@ -93,8 +126,9 @@ class Rebalances {
   }
 
  private:
-  host::Task<Answer<Proposal>> Plan(const RebalanceRequest& request, metadata::Pace pace) {
-    const auto goal = GoalIn(request);
+  template <class Request>
+  host::Task<Answer<Proposal>> Plan(const Request& request, metadata::Pace pace) {
+    const auto goal = GoalIn(calls_->image(), request);
     if (!goal) co_return std::unexpected(goal.error());
     if (auto may = decide::CheckRebalance(calls_->image()); !may)
       co_return std::unexpected(may.error());
@@ -208,7 +242,7 @@ class Rebalances {
 
 host::Methods RebalanceMethods(const AdminCalls* calls, host::Host host, DiskOf disk_of) {
   auto serve = [calls, rebalances = std::make_shared<Rebalances>(calls, host, std::move(disk_of))](
-                   RebalanceRequest request, edge::Respond<RebalanceResponse> respond) {
+                   auto request, edge::Respond<RebalanceResponse> respond) {
     host::Spawn<Answer<RebalanceResponse>>(
         rebalances->Serve(std::move(request)),
         [calls, respond = std::move(respond)](Answer<RebalanceResponse> answer) mutable {
@@ -217,7 +251,9 @@ host::Methods RebalanceMethods(const AdminCalls* calls, host::Host host, DiskOf 
         });
   };
   return {
-      {admin::v1::Operations::kRebalance, calls->Ask<RebalanceRequest, RebalanceResponse>(serve)}};
+      {admin::v1::Operations::kRebalance, calls->Ask<RebalanceRequest, RebalanceResponse>(serve)},
+      {admin::v1::Operations::kChangeReplication,
+       calls->Ask<ChangeReplicationRequest, RebalanceResponse>(serve)}};
 }
 
 }  // namespace weir::service

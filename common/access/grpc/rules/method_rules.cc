@@ -101,6 +101,7 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {admin::v1::Operations::kCancelOperation, kAlterCluster},
     {admin::v1::Operations::kUpdateOperation, kAlterCluster},
     {admin::v1::Operations::kRebalance, kAlterCluster},
+    {admin::v1::Operations::kChangeReplication, kAlterCluster},
 
     // Users, ACLs, roles and quotas.
     {admin::v1::Users::kCreateUser, kAlterCluster},
