@@ -28,6 +28,7 @@ constexpr size_t kLossesInQuestionMax = 10;
 struct ApplyArguments {
   std::vector<std::string> paths;
   std::vector<std::string> prune;
+  std::vector<std::string> keep;
   bool check = false;
   bool update_secrets = false;
 };
@@ -58,8 +59,9 @@ Query QueryFor(const Objects& wanted, const PlanOptions& options) {
   }
   for (const Selector& scope : options.prune) {
     query.kinds.insert(scope.id.kind);
-    // A topic is deleted whatever its settings, but not while a route uses it.
-    if (scope.id.kind == Kind::kTopic) query.kinds.insert(Kind::kRoute);
+    // A topic is deleted whatever its settings, but not while a route uses it. Nor is a user.
+    if (scope.id.kind == Kind::kTopic || scope.id.kind == Kind::kUser)
+      query.kinds.insert(Kind::kRoute);
     if (scope.id.kind != Kind::kTopic) query.selected.push_back(scope);
   }
   if (query.kinds.contains(Kind::kRoute)) query.kinds.insert(Kind::kTopic);
@@ -250,6 +252,12 @@ Result<void> AddPruneScopes(const std::string& word, PlanOptions& options) {
     const auto scope = ParseSelector(each);
     if (!scope && Nearest(each, {"config"})) return Invalid("--prune: did you mean config?");
     if (!scope) return std::unexpected(scope.error().While("--prune"));
+    if (scope->id.name.empty() && each.contains(':')) {
+      return Invalid(
+          "--prune " + each +
+          " has an empty prefix, as an unset variable leaves it; to select all, write --prune " +
+          WordFor(scope->id.kind));
+    }
     options.prune.push_back(*scope);
   }
   return {};
@@ -263,6 +271,11 @@ int RunApply(const Common& common, const ApplyArguments& arguments) {
   for (const std::string& word : arguments.prune) {
     const auto added = AddPruneScopes(word, options);
     if (!added) return Complain(added.error().message, kUsage);
+  }
+  for (const std::string& word : arguments.keep) {
+    const auto kept = ParseSelector(word);
+    if (!kept) return Complain("--keep: " + kept.error().message, kUsage);
+    options.keep.push_back(*kept);
   }
   const Manifest files = ReadManifest(arguments.paths, !options.prune.empty());
   if (!files.mistakes.empty()) return StopAt(files.mistakes, kUsage);
@@ -287,6 +300,11 @@ void AddApplyCommand(CLI::App& app, Invocation& invocation) {
       ->add_option("--prune", arguments->prune,
                    "Delete what the files lack of this KIND, KIND:NAME or 'KIND:PREFIX*'; config "
                    "resets unlisted settings; may be repeated")
+      ->allow_extra_args(false)
+      ->check(NotEmpty());
+  command
+      ->add_option("--keep", arguments->keep,
+                   "Prune nothing of this KIND:NAME or 'KIND:PREFIX*'; may be repeated")
       ->allow_extra_args(false)
       ->check(NotEmpty());
   AddDryRun(command, invocation, "Show the difference, and have the cluster validate it");

@@ -166,6 +166,9 @@ class ClusterReader {
     const auto all = co_await AskAllPages<admin::ListAclsResponse>(cluster_, "Acls/ListAcls",
                                                                    admin::ListAclsRequest());
     if (!Has(Kind::kAcl, all)) co_return;
+    for (const admin::Acl& message : all->mirrored_acls()) {
+      if (const auto acl = security::FromMessage(message)) state_.mirrored_acls.insert(*acl);
+    }
     for (const admin::Acl& message : all->acls()) {
       const auto acl = security::FromMessage(message);
       if (acl && CanExpress(*acl)) {
@@ -204,7 +207,12 @@ class ClusterReader {
       Object& object = Add(Kind::kTopic, name);
       object.fields["partitions"].shown = topic.partition_count();
       object.fields["replicas"].shown = topic.replication_factor();
-      state_.topics[name] = {.topic_id = topic.topic_id(), .is_protected = true};
+      state_.topics[name] = {.topic_id = topic.topic_id(),
+                             .is_protected = true,
+                             .origin_mirror = topic.origin_mirror(),
+                             .route_count = topic.route_count(),
+                             .gets_dead_letters = topic.gets_dead_letters(),
+                             .has_uneven_replicas = topic.has_uneven_replicas()};
     }
     co_await ReadTopicStatistics();
     co_await ProtectAuditTopic();

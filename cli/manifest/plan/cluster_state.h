@@ -25,6 +25,11 @@ struct TopicState {
   bool is_tiered = false;
   // The cluster's values of kRetentionKeys. Empty if the topic's settings were not read.
   SettingTexts inherited;
+  // As in admin::Topic.
+  std::string origin_mirror = {};
+  int32_t route_count = 0;
+  bool gets_dead_letters = false;
+  bool has_uneven_replicas = false;
 };
 
 // Why the caller may or may not alter the cluster.
@@ -45,6 +50,8 @@ struct ClusterState {
   // The offsets that each route has yet to read, where that is known.
   std::map<std::string, int64_t> route_lags;
   Caller caller;
+  std::string cluster_id;
+  std::set<security::Acl> mirrored_acls;
 
   // Kinds of which the caller may not see every object.
   std::set<Kind> partial_kinds;

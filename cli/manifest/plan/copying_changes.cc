@@ -16,16 +16,6 @@
 namespace weir::cli::manifest {
 namespace {
 
-// Each with the line that names it.
-std::map<std::string, int> TopicsOf(const Object& route) {
-  std::map<std::string, int> topics;
-  for (const char* key : {"source", "invalid-target"}) {
-    if (route.fields.contains(key)) topics.try_emplace(route.Text(key), route.PlaceOf(key).line);
-  }
-  for (const Value& rule : route.rules) topics.try_emplace(TextOf(rule.shown["target"]), rule.line);
-  return topics;
-}
-
 // Their order has no effect.
 std::set<std::string> RuleSetOf(const Object& route) {
   std::set<std::string> rules;
@@ -165,6 +155,15 @@ std::vector<Loss> LossesOf(const Object& mirror, const Object& live) {
 }
 
 }  // namespace
+
+std::map<std::string, int> TopicsOf(const Object& route) {
+  std::map<std::string, int> topics;
+  for (const char* key : {"source", "invalid-target"}) {
+    if (route.fields.contains(key)) topics.try_emplace(route.Text(key), route.PlaceOf(key).line);
+  }
+  for (const Value& rule : route.rules) topics.try_emplace(TextOf(rule.shown["target"]), rule.line);
+  return topics;
+}
 
 void PlanRoute(Planner& planner, const Object& object, const Object* live) {
   if (live == nullptr) {

@@ -52,10 +52,7 @@ void CheckPruneScope(Planner& planner, const Selector& scope) {
   if (!scope.is_prefix || std::ranges::any_of(planner.wanted, is_defined)) return;
   const Changes& changes = planner.plan.changes;
   const auto first = std::ranges::find_if(changes, [&](const Change& each) {
-    const auto names_it = [&](const Selector& other) {
-      return !other.is_prefix && other.Matches(each.id);
-    };
-    return scope.Matches(each.id) && std::ranges::none_of(planner.options.prune, names_it);
+    return scope.Matches(each.id) && !planner.PrunesByName(each.id);
   });
   if (first == changes.end()) return;
   const std::string advice =
@@ -66,6 +63,18 @@ void CheckPruneScope(Planner& planner, const Selector& scope) {
                          " would remove all that it selects, because the files define none of it; "
                          "if that is meant, " +
                          advice);
+}
+
+void WarnOfSpared(Planner& planner, const Id& id) {
+  if (id.kind == Kind::kTopic) {
+    const TopicState& topic = planner.state.topics.at(id.name);
+    if (topic.is_mirrored || topic.is_protected) return;
+  }
+  planner.plan.warnings.push_back({{},
+                                   "--prune spares " + id.ToString() + ", because " +
+                                       WhySpared(planner, id) +
+                                       "; add it to the files, or name it with --keep or --prune " +
+                                       Selector{id, /*is_prefix=*/false}.ToString()});
 }
 
 Changes ByStage(Changes changes) {
@@ -95,11 +104,15 @@ void Planner::Reject(Place place, std::string message) {
 Differences Planner::DiffEntries(const Object& object, const Object* live) {
   const Id& id = object.id;
   const bool has_settings = HasSettings(id.kind);
-  const bool prunes = AnyMatches(options.prune, id) || (has_settings && options.prunes_settings);
+  const bool prunes =
+      Prunes(id) || (has_settings && options.prunes_settings && !AnyMatches(options.keep, id));
   Differences differences;
   std::vector<std::string> unlisted;
   for (Difference& each : DiffValues(live != nullptr ? live->entries : Values(), object.entries)) {
     if (each.after.is_null() && has_settings && IsSetByWeir(id.kind, each.key)) continue;
+    const bool is_mirrored = each.after.is_null() && id.kind == Kind::kAcl && live != nullptr &&
+                             state.mirrored_acls.contains(live->acls.at(each.key));
+    if (is_mirrored && !PrunesByName(id)) continue;
     if (each.after.is_null() && !prunes) {
       unlisted.push_back(Legible(each.key));
     } else {
@@ -134,10 +147,18 @@ std::optional<std::string> Planner::SecretOf(const Object& object, const std::st
   return std::nullopt;
 }
 
+bool Planner::Prunes(const Id& id) const {
+  return AnyMatches(options.prune, id) && !AnyMatches(options.keep, id);
+}
+
+bool Planner::PrunesByName(const Id& id) const {
+  return std::ranges::any_of(
+      options.prune, [&](const Selector& each) { return !each.is_prefix && each.Matches(id); });
+}
+
 bool Planner::Deletes(const Id& id) const {
-  if (wanted.contains(id) || state.Find(id) == nullptr || !AnyMatches(options.prune, id)) {
-    return false;
-  }
+  if (wanted.contains(id) || state.Find(id) == nullptr || !Prunes(id)) return false;
+  if (!PrunesByName(id) && !WhySpared(*this, id).empty()) return false;
   if (id.kind != Kind::kTopic) return true;
   const TopicState& topic = state.topics.at(id.name);
   return !topic.is_mirrored && !topic.is_protected;
@@ -160,7 +181,11 @@ Plan PlanChanges(const Objects& wanted, const ClusterState& state, const PlanOpt
   Planner planner{wanted, state, options};
   for (const auto& [id, object] : wanted) StepsOf(id.kind).plan(planner, object, state.Find(id));
   for (const auto& [id, live] : state.objects) {
-    if (planner.Deletes(id)) Prune(planner, live);
+    if (planner.Deletes(id)) {
+      Prune(planner, live);
+    } else if (!wanted.contains(id) && planner.Prunes(id)) {
+      WarnOfSpared(planner, id);
+    }
   }
   for (const Selector& scope : options.prune) CheckPruneScope(planner, scope);
   FindLostRecords(planner);

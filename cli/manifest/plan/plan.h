@@ -24,6 +24,8 @@ enum class Mode : uint8_t {
 struct PlanOptions {
   Mode mode = Mode::kApply;
   std::vector<Selector> prune;
+  // Nothing is pruned of these, whatever selects them.
+  std::vector<Selector> keep;
   // Resets the settings that the manifest's objects do not list, and deletes no object.
   bool prunes_settings = false;
   bool updates_secrets = false;

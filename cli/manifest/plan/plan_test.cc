@@ -153,6 +153,27 @@ TEST_F(Planning, PrunesOnlyWithinAScopeThatTheFilesKnow) {
               "would delete topic b, which route r uses");
 }
 
+TEST_F(Planning, PrunesWhatOthersCreatedOrUseOnlyByItsName) {
+  for (const auto& [name, use] :
+       std::vector<std::pair<std::string, TopicState>>{{"b", {.origin_mirror = "dr"}},
+                                                       {"b", {.route_count = 1}},
+                                                       {"b", {.gets_dead_letters = true}},
+                                                       {"_schemas", {}},
+                                                       {"connect-offsets", {}},
+                                                       {"app-counts-changelog", {}}}) {
+    Has("{kind: topic, name: a}, {kind: topic, name: " + name + "}");
+    state_.topics[name] = use;
+    EXPECT_SAYS(Apply("{kind: topic, name: a}", {"topic"}), "--prune spares topic " + name);
+    EXPECT_EQ(Methods(), "");
+    EXPECT_SAYS(Apply("{kind: topic, name: a}", {"topic:" + name}), "- topic " + name);
+  }
+  Has("{kind: topic, name: a}, {kind: topic, name: b1},"
+      "{kind: acl, name: u, allow: {operations: read, resources: 'topic:a'}}");
+  options_.keep = {*ParseSelector("topic:b*")};
+  state_.mirrored_acls = {state_.objects.at({Kind::kAcl, "User:u"}).acls.begin()->second};
+  EXPECT_EQ(Apply("{kind: topic, name: a}", {"topic", "acl"}), "");
+}
+
 TEST_F(Planning, DoesNotLockTheCallerOut) {
   const std::string right =
       "{kind: acl, name: 'Role:ops', allow: {operations: alter, resources: cluster}},";

@@ -2,6 +2,7 @@
 // What the steps of PlanChanges share. Pure. A Planner borrows its inputs.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 
@@ -24,6 +25,8 @@ struct Planner {
   // Nothing if it cannot be had. That is then reported, as the mode demands.
   std::optional<std::string> SecretOf(const Object& object, const std::string& key);
   bool Deletes(const Id& id) const;
+  bool Prunes(const Id& id) const;
+  bool PrunesByName(const Id& id) const;
 };
 
 Differences DiffValues(const Values& before, const Values& after);
@@ -44,6 +47,12 @@ void PruneUser(Planner& planner, const Object& live);
 void PruneRole(Planner& planner, const Object& live);
 void PruneMirror(Planner& planner, const Object& live);
 void PruneRoute(Planner& planner, const Object& live);
+
+// Each with the line that names it.
+std::map<std::string, int> TopicsOf(const Object& route);
+// What else has created or uses a live object, which is then pruned only by its full name. Empty:
+// nothing.
+std::string WhySpared(const Planner& planner, const Id& id);
 
 // These judge the changes together.
 void FindLostRecords(Planner& planner);

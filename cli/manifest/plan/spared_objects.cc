@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// Pruning by kind or prefix spares what no manifest would list.
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <array>
+
+#include "cli/manifest/plan/planner.h"
+#include "common/security/identity.h"
+
+namespace weir::cli::manifest {
+namespace {
+
+// The usual names in schema registries, Kafka Connect, Debezium, MirrorMaker and Kafka Streams.
+constexpr std::array kSystemTopics = {"_*",
+                                      "*connect*[-_.]offset*",
+                                      "*connect*[-_.]config*",
+                                      "*connect*[-_.]status*",
+                                      "*schema*history*",
+                                      "*.internal",
+                                      "*heartbeats",
+                                      "*-changelog",
+                                      "*-repartition",
+                                      "*-subscription-re*-topic"};
+
+template <class Holds>
+int CountRoutes(const Planner& planner, Holds holds) {
+  const Objects& objects = planner.state.objects;
+  int count = 0;
+  for (auto at = objects.lower_bound({Kind::kRoute, ""});
+       at != objects.end() && at->first.kind == Kind::kRoute; ++at) {
+    count += holds(at->second) ? 1 : 0;
+  }
+  return count;
+}
+
+std::string WhyTopicIsSpared(const Planner& planner, const std::string& name) {
+  const TopicState& topic = planner.state.topics.at(name);
+  if (!topic.origin_mirror.empty()) return "mirror " + topic.origin_mirror + " has brought it here";
+  if (topic.gets_dead_letters) return "it gets a queue's dead letters";
+  const auto goes_too = [&](const Object& route) {
+    return planner.Deletes(route.id) && TopicsOf(route).contains(name);
+  };
+  if (topic.route_count > 0 && topic.route_count > CountRoutes(planner, goes_too))
+    return "a route uses it";
+  const auto matches = [&](const char* pattern) { return fnmatch(pattern, name.c_str(), 0) == 0; };
+  return std::ranges::any_of(kSystemTopics, matches) ? "it is named like another system's own topic"
+                                                     : "";
+}
+
+}  // namespace
+
+std::string WhySpared(const Planner& planner, const Id& id) {
+  if (id.kind == Kind::kTopic) return WhyTopicIsSpared(planner, id.name);
+  if (id.kind != Kind::kUser) return "";
+  const auto stays_owned = [&](const Object& route) {
+    const auto wanted = planner.wanted.find(route.id);
+    const bool is_given = wanted != planner.wanted.end() && wanted->second.fields.contains("owner");
+    return !planner.Deletes(route.id) && (is_given ? wanted->second : route).Text("owner") ==
+                                             std::string(security::kUserPrefix) + id.name;
+  };
+  return CountRoutes(planner, stays_owned) > 0 ? "a route runs with its rights" : "";
+}
+
+}  // namespace weir::cli::manifest
