@@ -135,6 +135,7 @@ void PrintForPrograms(const Common& common, const Plan& plan, const Diagnostics&
     return list;
   };
   Json result;
+  result["cluster_id"] = plan.cluster_id;
   result["changes"] = JsonOfChanges(plan.changes);
   result["warnings"] = list_of(plan.warnings);
   result["errors"] = list_of(errors);
@@ -174,6 +175,8 @@ host::Task<int> ValidateAndExecute(Cluster& cluster, Common common, Plan plan) {
     co_return StopAt(refusals, kFailed);
   }
   co_await CountLostRecords(cluster, plan.changes);
+  PrintForPeople(common,
+                 "Cluster " + plan.cluster_id + " at " + Joined(cluster.bootstrap, ",") + "\n");
   PrintForPeople(common, TextOfChanges(plan.changes, Terminal::Output()));
   const int consent = Confirm(common, plan.changes);
   if (common.dry_run || consent != kOk) {

@@ -68,6 +68,7 @@ class ClusterReader {
         {Kind::kTopic, &ClusterReader::ReadTopics},  {Kind::kRoute, &ClusterReader::ReadRoutes},
         {Kind::kMirror, &ClusterReader::ReadMirrors}};
     co_await ReadCaller();
+    if (!failure_) co_await ReadClusterId();
     for (const auto& [kind, step] : steps) {
       if (!failure_ && query_.kinds.contains(kind)) co_await (this->*step)();
     }
@@ -100,6 +101,22 @@ class ClusterReader {
     request.set_resource_type(type);
     request.set_resource_name(std::string(security::kWildcard));
     return Ask<admin::ExplainAccessResponse>(cluster_, "Acls/ExplainAccess", request);
+  }
+
+  // A node tells it to everybody, and a controller only to those who may describe the cluster.
+  host::Task<void> ReadClusterId() {
+    std::string bytes;
+    const auto described = co_await Ask<admin::GetClusterResponse>(cluster_, "Cluster/GetCluster",
+                                                                   admin::GetClusterRequest());
+    if (described) {
+      bytes = described->cluster_id();
+    } else {
+      const auto located = co_await host::Await<client::Outcome<log::v1::LocateResponse>>(
+          [&](auto done) { cluster_.routing.Locate({}, 0, cluster_.patience, std::move(done)); });
+      if (!located) failure_ = located.error();
+      if (located) bytes = located->cluster_id();
+    }
+    state_.cluster_id = Uuid::FromBytes(bytes).value_or(Uuid()).ToString();
   }
 
   host::Task<void> ReadCaller() {

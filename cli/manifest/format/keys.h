@@ -40,6 +40,7 @@ struct Key {
 
 // In the order of an export.
 inline constexpr Key kKeys[] = {
+    {Kind::kCluster, "id", Key::Form::kText},
     {Kind::kCluster, "config", Key::Form::kSettings},
     {Kind::kUser, "password", Key::Form::kSecret},
     {Kind::kRole, "members", Key::Form::kMembers},

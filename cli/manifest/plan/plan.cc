@@ -179,6 +179,16 @@ Differences DiffValues(const Values& before, const Values& after) {
 
 Plan PlanChanges(const Objects& wanted, const ClusterState& state, const PlanOptions& options) {
   Planner planner{wanted, state, options};
+  planner.plan.cluster_id = state.cluster_id;
+  if (const auto cluster = wanted.find({Kind::kCluster, ""}); cluster != wanted.end()) {
+    const std::string meant = cluster->second.Text("id");
+    if (!meant.empty() && meant != state.cluster_id) {
+      planner.Reject(cluster->second.PlaceOf("id"), "the files are for cluster " + Legible(meant) +
+                                                        ", and this is " + state.cluster_id +
+                                                        "; check --bootstrap or the profile");
+      return std::move(planner.plan);
+    }
+  }
   for (const auto& [id, object] : wanted) StepsOf(id.kind).plan(planner, object, state.Find(id));
   for (const auto& [id, live] : state.objects) {
     if (planner.Deletes(id)) {

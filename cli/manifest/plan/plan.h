@@ -42,6 +42,7 @@ struct Plan {
   // A default for all topics changes, so the plan knows its losses only if the state has the
   // settings of all topics.
   bool affects_all_topics = false;
+  std::string cluster_id;
 };
 
 Plan PlanChanges(const Objects& wanted, const ClusterState& state, const PlanOptions& options);

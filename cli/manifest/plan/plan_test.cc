@@ -174,6 +174,12 @@ TEST_F(Planning, PrunesWhatOthersCreatedOrUseOnlyByItsName) {
   EXPECT_EQ(Apply("{kind: topic, name: a}", {"topic", "acl"}), "");
 }
 
+TEST_F(Planning, RefusesFilesThatAreForAnotherCluster) {
+  state_.cluster_id = "staging";
+  EXPECT_SAYS(Apply("{kind: cluster, id: live}"), "are for cluster live, and this is staging");
+  EXPECT_EQ(Apply("{kind: cluster, id: staging}"), "");
+}
+
 TEST_F(Planning, DoesNotLockTheCallerOut) {
   const std::string right =
       "{kind: acl, name: 'Role:ops', allow: {operations: alter, resources: cluster}},";
