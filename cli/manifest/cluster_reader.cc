@@ -46,14 +46,13 @@ bool IsDenied(const client::Failure& failure) {
   return failure.code == host::StatusCode::kPermissionDenied;
 }
 
-// The API has the basis of a decision only in its sentence.
-std::string SuperUserIn(const admin::ExplainAccessResponse& explained) {
-  constexpr std::string_view kBefore = "allowed because ";
-  constexpr std::string_view kAfter = " is a super user";
-  const std::string& reason = explained.reason();
-  if (reason.contains("ACLs do not apply")) return explained.principal();
-  if (!reason.starts_with(kBefore) || !reason.ends_with(kAfter)) return "";
-  return reason.substr(kBefore.size(), reason.size() - kBefore.size() - kAfter.size());
+// An earlier controller tells only the deciding rule.
+void GuessCaller(const admin::ExplainAccessResponse& explained, Caller& caller) {
+  const admin::Acl& rule = explained.rule();
+  if (explained.allowed() && !explained.has_rule()) caller.super_user = caller.principal;
+  if (rule.principal().starts_with(security::kGroupPrefix)) caller.groups = {rule.principal()};
+  if (rule.host() != security::kWildcard)
+    caller.host = rule.host().substr(0, rule.host().find('/'));
 }
 
 class ClusterReader {
@@ -132,7 +131,10 @@ class ClusterReader {
     }
     caller.principal = explained->principal();
     caller.is_administrator = explained->enforced() && explained->allowed();
-    caller.super_user = SuperUserIn(*explained);
+    caller.super_user = explained->super_user();
+    caller.groups = {explained->groups().begin(), explained->groups().end()};
+    caller.host = explained->host();
+    if (caller.host.empty()) GuessCaller(*explained, caller);
     if (const auto rule = security::FromMessage(explained->rule())) caller.deciding_rule = *rule;
     if (!explained->enforced() || !caller.super_user.empty()) co_return;
     if (!co_await SeesAll(admin::Acl::RESOURCE_TYPE_TOPIC)) {

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Users, roles, ACLs and quotas.
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include "cli/manifest/plan/planner.h"
 #include "cli/security/quota_words.h"
 #include "common/metadata/config_definition.h"
 #include "common/security/admin/messages.h"
-#include "common/security/authorizer.h"
+#include "common/security/identity.h"
 
 namespace weir::cli::manifest {
 namespace {
@@ -45,75 +44,6 @@ Request ForPassword(const Object& user, const std::optional<std::string>& passwo
   request.set_name("users/" + user.id.name);
   request.set_password(password.value_or(""));
   return request;
-}
-
-// The roles, and the ACLs on the cluster, once the plan is applied.
-security::State AccessAfter(const Planner& planner) {
-  std::map<Id, Object> objects;
-  for (const auto& [id, live] : planner.state.objects) {
-    const bool concerns_access = id.kind == Kind::kAcl || id.kind == Kind::kRole;
-    if (concerns_access && !AnyMatches(planner.options.prune, id)) objects[id] = live;
-  }
-  for (const auto& [id, object] : planner.wanted) {
-    if (id.kind != Kind::kAcl && id.kind != Kind::kRole) continue;
-    objects[id].entries.insert(object.entries.begin(), object.entries.end());
-    objects[id].acls.insert(object.acls.begin(), object.acls.end());
-  }
-  security::State access;
-  for (const auto& [id, object] : objects) {
-    const bool goes_with_role =
-        id.name.starts_with(security::kRolePrefix) &&
-        planner.Deletes({Kind::kRole, id.name.substr(security::kRolePrefix.size())});
-    for (const auto& [key, acl] : object.acls) {
-      if (acl.resource_type == security::ResourceType::kCluster && !goes_with_role) {
-        access.acls.Set(acl, {});
-      }
-    }
-    if (id.kind != Kind::kRole) continue;
-    security::Role role;
-    for (const auto& [member, value] : object.entries) role.members.push_back(member);
-    access.roles.Set(id.name, std::move(role));
-  }
-  return access;
-}
-
-// The cluster does not tell a caller's groups. These are the ones by which it may have its right,
-// where an empty name stands for none.
-std::vector<std::string> PossibleGroups(const ClusterState& state) {
-  const Caller& caller = state.caller;
-  const std::string holder =
-      caller.deciding_rule ? caller.deciding_rule->principal : caller.super_user;
-  if (holder.starts_with(security::kGroupPrefix)) return {holder};
-  if (!holder.starts_with(security::kRolePrefix)) return {""};
-  const Object* role = state.Find({Kind::kRole, holder.substr(security::kRolePrefix.size())});
-  if (role == nullptr || role->entries.contains(caller.principal)) return {""};
-  std::vector<std::string> groups;
-  for (const auto& [member, value] : role->entries) {
-    if (member.starts_with(security::kGroupPrefix)) groups.push_back(member);
-  }
-  return groups;
-}
-
-bool StaysAdministrator(const Planner& planner) {
-  const Caller& caller = planner.state.caller;
-  const security::State access = AccessAfter(planner);
-  // By --allow_everyone_if_no_acl_found, the right ends with the first ACL on the cluster, whatever
-  // the later changes would grant.
-  if (caller.super_user.empty() && !caller.deciding_rule) return access.acls.empty();
-  security::AuthorizationSettings settings;
-  if (!caller.super_user.empty()) settings.super_users.push_back(caller.super_user);
-  security::Authorizer authorizer(settings);
-  authorizer.Update(access);
-  // Nor does it tell the caller's address, for which the deciding rule's stands in.
-  std::string address = caller.deciding_rule ? caller.deciding_rule->host : "";
-  address = address == security::kWildcard ? "" : address.substr(0, address.find('/'));
-  return std::ranges::all_of(PossibleGroups(planner.state), [&](const std::string& group) {
-    security::Identity identity{.principal = caller.principal};
-    if (!group.empty()) identity.groups.push_back(group);
-    return authorizer
-        .Decide({identity, address, security::Operation::kAlter, security::Resource::Cluster()})
-        .is_allowed();
-  });
 }
 
 }  // namespace
@@ -236,20 +166,6 @@ void PlanQuota(Planner& planner, const Object& object, const Object* live) {
   planner.Add(deletes ? Action::kDelete : action, object,
               deletes ? Stage::kPrunedTopicsAndQuotas : Stage::kPrincipals, std::move(differences),
               Call::Of("Quotas/UpdateQuota", std::move(request)));
-}
-
-void CheckOwnAccess(Planner& planner) {
-  const Changes& changes = planner.plan.changes;
-  const auto concerns_access = [](const Change& each) {
-    return each.id.kind == Kind::kAcl || each.id.kind == Kind::kRole;
-  };
-  if (!planner.state.caller.is_administrator || std::ranges::none_of(changes, concerns_access) ||
-      StaysAdministrator(planner)) {
-    return;
-  }
-  planner.Reject({}, "this would lock you out: " + Legible(planner.state.caller.principal) +
-                         " could no longer alter the cluster; grant that right with weir acl allow "
-                         "and keep it in the files, or apply them as another administrator");
 }
 
 }  // namespace weir::cli::manifest

@@ -16,12 +16,16 @@ namespace weir::cli::manifest {
 
 enum class Action : uint8_t { kCreate, kUpdate, kDelete };
 
-// In the order of execution. A change needs only those of earlier stages. Nothing is deleted before
-// all else has succeeded, and no right is granted before the denials that limit it.
+// In the order of execution. A change needs only those of earlier stages. access_order.cc gives the
+// stages of rights, and nothing else is deleted before all else has succeeded.
 enum class Stage : uint8_t {
   kTopicsBeforeCluster,
   kCluster,
   kDenials,
+  kEarlyRevocations,
+  kDenyingJoins,
+  kMixedJoins,
+  kGrantingJoins,
   kGrants,
   kPrincipals,
   kTopics,
@@ -33,8 +37,11 @@ enum class Stage : uint8_t {
   kPrunedMirrors,
   kPrunedTopicsAndQuotas,
   kPrunedGrants,
-  kPrunedDenials,
   kPrunedPrincipals,
+  kMixedLeaves,
+  kDenyingLeaves,
+  kPrunedDenials,
+  kLateGrants,
 };
 
 enum class Status : uint8_t {

@@ -41,6 +41,8 @@ struct Caller {
   // The user, group or role by which the caller is a super user.
   std::string super_user;
   std::optional<security::Acl> deciding_rule;
+  std::vector<std::string> groups = {};
+  std::string host = {};
 };
 
 struct ClusterState {

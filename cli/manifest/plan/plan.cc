@@ -201,8 +201,9 @@ Plan PlanChanges(const Objects& wanted, const ClusterState& state, const PlanOpt
   FindLostRecords(planner);
   CheckTopicNames(planner);
   CheckTopicsInUse(planner);
-  CheckOwnAccess(planner);
+  OrderAccessChanges(planner);
   planner.plan.changes = ByStage(std::move(planner.plan.changes));
+  CheckOwnAccess(planner);
   return std::move(planner.plan);
 }
 

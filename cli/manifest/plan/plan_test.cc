@@ -3,7 +3,11 @@
 
 #include <gtest/gtest.h>
 
+#include <random>
+
 #include "cli/manifest/format/parser.h"
+#include "cli/manifest/plan/planner.h"
+#include "common/security/authorizer.h"
 #include "proto/admin/mirrors.pb.h"
 
 namespace weir::cli::manifest {
@@ -196,11 +200,62 @@ TEST_F(Planning, DoesNotLockTheCallerOut) {
   EXPECT_SAYS(
       Apply(other + "{kind: acl, name: ci, allow: {operations: all, resources: cluster}}", {"acl"}),
       "- acl Role:ops");
+  state_.caller.host = "10.1.2.3";
+  state_.caller.groups = {"Group:staff"};
+  for (const std::string rule : {"'*', deny: {hosts: 10.0.0.0/8,", "'Group:staff', deny: {"}) {
+    EXPECT_SAYS(Apply("{kind: acl, name: " + rule + " operations: all, resources: cluster}}"),
+                "would lock you out");
+  }
   state_.caller.deciding_rule.reset();
   EXPECT_SAYS(Apply("{kind: acl, name: ci, allow: {operations: all, resources: cluster}}"),
               "would lock you out");
   state_.caller = {"User:ci", true, "User:ci"};
   EXPECT_SAYS(Apply(denial), "+ deny: all on cluster");
+}
+
+std::string RandomRights(std::mt19937& random) {
+  std::string list;
+  for (const std::string role : {"x", "y", "z"}) {
+    list += "{kind: role, name: " + role + (random() % 2 == 0 ? ", members: u}," : "},");
+  }
+  for (const std::string principal : {"u", "*", "Role:x", "Role:y", "Role:z"}) {
+    list += "{kind: acl, name: '" + principal + "'";
+    for (const std::string permission : {"allow", "deny"}) {
+      if (random() % 2 == 0) continue;
+      list +=
+          ", " + permission + ": {operations: read, resources: 'topic:" + "ab"[random() % 2] + "'}";
+    }
+    list += "},";
+  }
+  return list;
+}
+
+bool MayRead(const security::State& access) {
+  security::Authorizer authorizer({});
+  authorizer.Update(access);
+  const security::Identity user{.principal = "User:u"};
+  return authorizer.Decide({user, "", security::Operation::kRead, security::Resource::Topic("a")})
+      .is_allowed();
+}
+
+TEST_F(Planning, NeverAllowsMoreThanBeforeOrAfter) {
+  int checked = 0;
+  for (unsigned seed = 0; seed < 1500; ++seed) {
+    std::mt19937 random(seed);
+    Has(RandomRights(random));
+    const std::string files = RandomRights(random);
+    const Objects wanted = ObjectsIn(files);
+    security::State access = AccessOf(state_);
+    if (MayRead(access) || MayRead(AccessOf({.objects = wanted}))) continue;
+    Apply(files, {"acl", "role"});
+    if (!plan_.mistakes.empty()) continue;
+    ++checked;
+    for (const Change& change : plan_.changes) {
+      ApplyToAccess(wanted, state_, change, access);
+      ASSERT_FALSE(MayRead(access)) << "seed " << seed << ", after " << HeadingOf(change);
+    }
+  }
+  EXPECT_GT(checked, 700);
 }
 
 TEST_F(Planning, ReadsASecretOnlyWhereItMustBeSent) {

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "cli/manifest/plan/plan.h"
+#include "common/security/state.h"
 
 namespace weir::cli::manifest {
 
@@ -58,6 +59,14 @@ std::string WhySpared(const Planner& planner, const Id& id);
 void FindLostRecords(Planner& planner);
 void CheckTopicNames(Planner& planner);
 void CheckTopicsInUse(Planner& planner);
+// Gives the changes of users, roles and ACLs their stages.
+void OrderAccessChanges(Planner& planner);
+// The changes are in their order.
 void CheckOwnAccess(Planner& planner);
+
+// The ACLs and roles of a cluster, and what a change of the plan makes of them.
+security::State AccessOf(const ClusterState& state);
+void ApplyToAccess(const Objects& wanted, const ClusterState& state, const Change& change,
+                   security::State& access);
 
 }  // namespace weir::cli::manifest

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+// Orders the changes of rights, so that no moment allows what neither the state before the plan nor
+// the one after it does. Denials come first and go last. A right is usually granted before the one
+// that it replaces is revoked, so that clients keep working. The exceptions are here: who joins a
+// role must not get its old rights, and who leaves one must not get its new ones.
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "cli/manifest/plan/planner.h"
+#include "common/security/identity.h"
+
+namespace weir::cli::manifest {
+namespace {
+
+using security::Acl;
+using security::Permission;
+
+std::string PrincipalOf(const Id& id) {
+  if (id.kind == Kind::kAcl) return id.name;
+  return std::string(id.kind == Kind::kRole ? security::kRolePrefix : security::kUserPrefix) +
+         id.name;
+}
+
+bool Covers(const Acl& a, const Acl& b) {
+  if (a.pattern_type == security::PatternType::kPrefixed)
+    return b.resource_name.starts_with(a.resource_name);
+  return a.resource_name == security::kWildcard || a.resource_name == b.resource_name;
+}
+
+// The members of a group are not known.
+bool MayShareMember(const Change& a, const Change& b) {
+  return std::ranges::any_of(a.differences, [&](const Difference& one) {
+    return std::ranges::any_of(b.differences, [&](const Difference& other) {
+      return one.key == other.key || one.key.starts_with(security::kGroupPrefix) ||
+             other.key.starts_with(security::kGroupPrefix);
+    });
+  });
+}
+
+class AccessOrder {
+ public:
+  explicit AccessOrder(Planner& planner) : planner_(planner), changes_(planner.plan.changes) {}
+
+  void Run() {
+    for (const Change& change : changes_) Note(change);
+    for (Change& change : changes_) {
+      const std::string principal = PrincipalOf(change.id);
+      if (change.stage == Stage::kPrunedGrants && joined_.contains(principal))
+        change.stage = Stage::kEarlyRevocations;
+      if (change.stage == Stage::kGrants && left_.contains(principal))
+        change.stage = Stage::kLateGrants;
+      const bool deletes_user = change.id.kind == Kind::kUser && change.action == Action::kDelete;
+      if (deletes_user && (grants_widely_ || granted_.contains(principal)))
+        change.stage = Stage::kEarlyRevocations;
+    }
+    OrderMemberships(Stage::kPrincipals, Stage::kDenyingJoins, Stage::kMixedJoins,
+                     Stage::kGrantingJoins);
+    OrderMemberships(Stage::kPrunedPrincipals, Stage::kDenyingLeaves, Stage::kMixedLeaves,
+                     Stage::kPrunedPrincipals);
+  }
+
+ private:
+  void Note(const Change& change) {
+    const std::string principal = PrincipalOf(change.id);
+    if (change.stage == Stage::kGrants) {
+      granted_.insert(principal);
+      grants_widely_ |=
+          principal == security::kEveryUser || principal.starts_with(security::kRolePrefix);
+    } else if (change.id.kind == Kind::kRole && change.stage == Stage::kPrincipals) {
+      joined_.insert(principal);
+      for (const Difference& member : change.differences) granted_.insert(member.key);
+    } else if (change.id.kind == Kind::kRole) {
+      left_.insert(principal);
+    } else if (change.id.kind == Kind::kUser && change.action == Action::kCreate) {
+      joined_.insert({principal, std::string(security::kEveryUser)});
+    }
+  }
+
+  // By principal, once the changes before `stage` are made.
+  std::map<std::string, std::vector<Acl>> AclsAt(Stage stage) const {
+    security::State access = AccessOf(planner_.state);
+    for (const Change& change : changes_) {
+      if (change.id.kind == Kind::kAcl && change.stage < stage)
+        ApplyToAccess(planner_.wanted, planner_.state, change, access);
+    }
+    std::map<std::string, std::vector<Acl>> acls;
+    for (const auto& each : access.acls) acls[each.first.principal].push_back(each.first);
+    return acls;
+  }
+
+  // A membership denies, grants or does both, as its role does at that moment.
+  void OrderMemberships(Stage from, Stage denying, Stage mixed, Stage granting) {
+    auto acls = AclsAt(mixed);
+    std::vector<const Change*> earlier;
+    for (Change& change : changes_) {
+      if (change.id.kind != Kind::kRole || change.stage != from) continue;
+      const std::vector<Acl>& own = acls[PrincipalOf(change.id)];
+      const auto denials = std::ranges::count(own, Permission::kDeny, &Acl::permission);
+      change.stage = denials == 0 ? granting : denying;
+      if (denials == 0 || denials == std::ssize(own)) continue;
+      change.stage = mixed;
+      for (const Change* other : earlier) {
+        if (!Contradict(own, acls[PrincipalOf(other->id)]) || !MayShareMember(change, *other))
+          continue;
+        planner_.Reject(change.place, change.id.ToString() + " and " + other->id.ToString() +
+                                          " deny what the other allows, so a member could gain a "
+                                          "right between their changes: apply one of them first");
+      }
+      earlier.push_back(&change);
+    }
+  }
+
+  static bool Contradict(const std::vector<Acl>& some, const std::vector<Acl>& others) {
+    return std::ranges::any_of(some, [&](const Acl& a) {
+      return std::ranges::any_of(others, [&](const Acl& b) {
+        return a.permission != b.permission && a.resource_type == b.resource_type &&
+               (Covers(a, b) || Covers(b, a));
+      });
+    });
+  }
+
+  Planner& planner_;
+  Changes& changes_;
+  // Principals that stand for more users after the plan, and for fewer.
+  std::set<std::string> joined_;
+  std::set<std::string> left_;
+  std::set<std::string> granted_;
+  bool grants_widely_ = false;
+};
+
+}  // namespace
+
+void OrderAccessChanges(Planner& planner) { AccessOrder(planner).Run(); }
+
+}  // namespace weir::cli::manifest
