@@ -4,6 +4,8 @@
 #include <cmath>
 #include <cstdlib>
 #include <map>
+#include <optional>
+#include <set>
 #include <utility>
 
 #include "common/flags/values.h"
@@ -66,12 +68,20 @@ Result<Json> JsonOfNode(const YamlNode& node) {
 
 Result<Json> NormalPattern(std::string_view json) {
   bool is_too_deep = false;
-  const auto within_depth = [&](int depth, Json::parse_event_t, const Json&) {
+  std::map<int, std::set<std::string>> names;
+  std::optional<std::string> repeated;
+  const auto inspect = [&](int depth, Json::parse_event_t event, const Json& value) {
+    if (event == Json::parse_event_t::object_start) names[depth + 1].clear();
+    if (event == Json::parse_event_t::key && !names[depth].insert(TextOf(value)).second)
+      repeated = TextOf(value);
     is_too_deep |= depth > kPatternDepthMax;
     return !is_too_deep;
   };
-  const Json parsed = Json::parse(std::string(json), within_depth, /*allow_exceptions=*/false);
+  const Json parsed = Json::parse(std::string(json), inspect, /*allow_exceptions=*/false);
   if (is_too_deep) return Invalid("the pattern is nested too deeply");
+  if (repeated)
+    return Invalid("the pattern has the name " + flags::Printable(*repeated) +
+                   " twice: put its values into one list");
   if (parsed.is_object()) return Sorted(parsed);
   return Invalid(R"(a pattern is a map, or a JSON object such as {"value": {"type": ["order"]}})");
 }

@@ -70,7 +70,7 @@ size_t WeightOf(const YamlNode& node, size_t depth) {
 
 class TreeBuilder final : public YAML::EventHandler {
  public:
-  explicit TreeBuilder(std::string file) : file_(std::move(file)) {}
+  TreeBuilder(std::string file, std::string_view text) : file_(std::move(file)), text_(text) {}
 
   void OnDocumentStart(const YAML::Mark& mark) override {
     // yaml-cpp reports a stray comma as documents without end.
@@ -98,6 +98,15 @@ class TreeBuilder final : public YAML::EventHandler {
     last_line_ = mark.line + 1;
     if (tag == "?" && (value.starts_with("\u201C") || value.starts_with("\u2018"))) {
       Reject(last_line_, "this line has curly quotes: use straight ones");
+    }
+    // YAML joins the lines of a value with a space.
+    const std::string_view rest =
+        text_.substr(std::min(static_cast<size_t>(mark.pos), text_.size()));
+    const bool is_item = !open_.empty() && open_.back().node.shape == Shape::kList;
+    if (is_item && tag == "?" && value.contains(' ') &&
+        !rest.substr(0, rest.find('\n')).contains(value)) {
+      Reject(last_line_ + 1,
+             "this line continues the item above: add a dash or a comma, or put both in quotes");
     }
     Add({.shape = Shape::kScalar, .line = last_line_, .text = value, .is_plain = tag == "?"},
         anchor);
@@ -193,6 +202,7 @@ class TreeBuilder final : public YAML::EventHandler {
   }
 
   const std::string file_;
+  const std::string_view text_;
   std::vector<YamlNode> documents_;
   std::vector<Collection> open_;
   std::map<YAML::anchor_t, YamlNode> anchors_;
@@ -227,7 +237,7 @@ std::expected<std::vector<YamlNode>, Diagnostic> ParseYaml(const std::string& fi
   const auto text = CleanText(file, bytes);
   if (!text) return std::unexpected(text.error());
   std::istringstream input(*text);
-  TreeBuilder builder(file);
+  TreeBuilder builder(file, *text);
   try {
     YAML::Parser parser(input);
     while (!builder.mistake() && parser.HandleNextDocument(builder)) continue;

@@ -46,6 +46,16 @@ Request ForPassword(const Object& user, const std::optional<std::string>& passwo
   return request;
 }
 
+void WarnOfUnknownRole(Planner& planner, const Object& acl) {
+  if (acl.acls.empty() || !acl.id.name.starts_with(security::kRolePrefix)) return;
+  const Id role{Kind::kRole, acl.id.name.substr(security::kRolePrefix.size())};
+  if (planner.wanted.contains(role) || planner.state.objects.contains(role)) return;
+  planner.plan.warnings.push_back(
+      {acl.place,
+       role.ToString() +
+           " is neither in the files nor in the cluster, so these ACLs apply to nobody"});
+}
+
 }  // namespace
 
 void PlanUser(Planner& planner, const Object& object, const Object* live) {
@@ -128,6 +138,7 @@ void PruneRole(Planner& planner, const Object& live) {
 }
 
 void PlanAcl(Planner& planner, const Object& object, const Object* live) {
+  WarnOfUnknownRole(planner, object);
   std::map<Stage, std::vector<Differences>> stages;
   for (Difference& rule : planner.DiffEntries(object, live)) {
     std::vector<Differences>& batches = stages[StageOfRule(rule)];

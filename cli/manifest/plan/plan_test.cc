@@ -279,6 +279,21 @@ TEST_F(Planning, ReadsASecretOnlyWhereItMustBeSent) {
   EXPECT_SAYS(Apply("{kind: user, name: new}"), "+ user new");
 }
 
+TEST_F(Planning, ReportsOrdinarySlips) {
+  EXPECT_SAYS(Apply("{kind: acl, name: 'Role:typo', deny: {operations: all, resources: cluster}}"),
+              "apply to nobody");
+  const std::string route = "kind: route\nname: r\nsource: a\nrules: {target: b, pattern: ";
+  for (const auto& [text, words] : std::vector<std::pair<std::string, std::string>>{
+           {"kind: role\nname: r\nmembers:\n- alice\n  bob", "f:5: this line continues"},
+           {"# \u00E9\u00E9\nkind: role\nname: r\nmembers:\n- Group:Data Science", "none"},
+           {route + R"('{"value": {"a": [1], "a": [2]}}'})", "the name 'a' twice"},
+           {route + R"('{"value": {"a": [1]}, "headers": {"a": [2]}}'})", "none"}}) {
+    Manifest manifest;
+    ParseInto(manifest, "f", text, {});
+    EXPECT_SAYS(manifest.mistakes.empty() ? "none" : manifest.mistakes[0].ToString(), words);
+  }
+}
+
 TEST(PlaceOfRefusal, IsTheLineOfTheKeyThatTheClusterNamesFirst) {
   const Change change{.place = {"f", 1},
                       .differences = {{.key = "rule 1", .line = 2},
