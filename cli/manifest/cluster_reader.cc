@@ -16,6 +16,7 @@
 #include "cli/security/quota_words.h"
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/pattern_version.h"
 #include "common/security/admin/messages.h"
 #include "common/security/identity.h"
 #include "proto/admin/coordinators.pb.h"
@@ -39,7 +40,8 @@ Request Masked(std::initializer_list<const char*> paths) {
 
 // The cluster can have no such objects.
 bool IsUnsupported(const client::Failure& failure) {
-  return failure.reason == "SECURITY_DISABLED" || failure.reason == "UNSUPPORTED_VERSION";
+  return failure.reason == "SECURITY_DISABLED" || failure.reason == "UNSUPPORTED_VERSION" ||
+         failure.code == host::StatusCode::kUnimplemented;
 }
 
 bool IsDenied(const client::Failure& failure) {
@@ -124,9 +126,7 @@ class ClusterReader {
     const auto explained =
         co_await Explain(admin::Acl::OPERATION_ALTER, admin::Acl::RESOURCE_TYPE_CLUSTER);
     if (!explained) {
-      // A cluster from before ACLs does not have the method.
-      const bool is_old = explained.error().code == host::StatusCode::kUnimplemented;
-      if (!is_old && !IsUnsupported(explained.error())) failure_ = explained.error();
+      if (!IsUnsupported(explained.error())) failure_ = explained.error();
       co_return;
     }
     caller.principal = explained->principal();
@@ -277,6 +277,9 @@ class ClusterReader {
       Object& object = Add(Kind::kRoute, ShortName(route.name()));
       object.fields["source"].shown = route.source();
       object.fields["owner"].shown = route.owner();
+      if (route.pattern_version() < std::to_underlying(pattern::Version::kSchemas)) {
+        object.fields["pattern-version"].shown = std::max(1, route.pattern_version());
+      }
       if (!route.invalid_target().empty()) {
         object.fields["invalid-target"].shown = route.invalid_target();
       }
@@ -302,7 +305,25 @@ class ClusterReader {
     return query_.named.contains(id) || AnyMatches(query_.selected, id);
   }
 
-  // A group's settings can exist without the group, and are then found only by its name.
+  // A group's settings can exist without the group. Those that exist are listed too, because an
+  // earlier controller has no other list, and so that a denial of their settings is reported.
+  host::Task<std::vector<std::string>> ListConfiguredGroups(Kind kind) {
+    std::vector<std::string> names;
+    admin::ListConfigsRequest request;
+    request.set_parent("configs/groups");
+    const auto configured =
+        co_await AskAllPages<admin::ListConfigsResponse>(cluster_, "Configs/ListConfigs", request);
+    if (Has(kind, configured)) {
+      for (const auto& each : configured->resources())
+        names.push_back(ShortName(ShortName(each.name())));
+    }
+    const auto all = co_await AskAllPages<admin::ListGroupsResponse>(cluster_, "Groups/ListGroups",
+                                                                     admin::ListGroupsRequest());
+    if (!Has(kind, all)) co_return names;
+    for (const admin::Group& group : all->groups()) names.push_back(ShortName(group.name()));
+    co_return names;
+  }
+
   host::Task<std::set<std::string>> GroupsToRead() {
     const auto is_of_group = [](const Id& id) {
       return id.kind == Kind::kQueue || id.kind == Kind::kGroup;
@@ -318,11 +339,8 @@ class ClusterReader {
       if (!selector.is_prefix) names.insert(selector.id.name);
     }
     if (!listed_kind) co_return names;
-    const auto all = co_await AskAllPages<admin::ListGroupsResponse>(cluster_, "Groups/ListGroups",
-                                                                     admin::ListGroupsRequest());
-    if (!Has(*listed_kind, all)) co_return names;
-    for (const admin::Group& group : all->groups()) {
-      const std::string name = ShortName(group.name());
+    const std::vector<std::string> all = co_await ListConfiguredGroups(*listed_kind);
+    for (const std::string& name : all) {
       if (Wants({Kind::kQueue, name}) || Wants({Kind::kGroup, name})) names.insert(name);
     }
     co_return names;

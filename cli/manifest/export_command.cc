@@ -53,13 +53,6 @@ host::Task<int> Export(Cluster& cluster, std::vector<Selector> requested) {
   }
   const std::vector<std::string> gaps = GapsIn(*state, query.selected);
   for (const std::string& gap : gaps) std::cerr << "weir: warning: " << gap << '\n';
-  const auto lists_groups = [](const Selector& each) {
-    return each.is_prefix && (each.id.kind == Kind::kQueue || each.id.kind == Kind::kGroup);
-  };
-  if (std::ranges::any_of(query.selected, lists_groups)) {
-    std::cerr << "weir: note: a queue or group that has had no consumer is exported only by name, "
-                 "as in queue:NAME\n";
-  }
   std::cout << Rendered(objects, gaps);
   co_return kOk;
 }

@@ -84,6 +84,7 @@ inline constexpr Key kKeys[] = {
     {Kind::kRoute, "invalid-target", Key::Form::kText},
     {Kind::kRoute, "from-beginning", Key::Form::kFlag},
     {Kind::kRoute, "owner", Key::Form::kOwner},
+    {Kind::kRoute, "pattern-version", Key::Form::kCount},
 };
 
 }  // namespace weir::cli::manifest

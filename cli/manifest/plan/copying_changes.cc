@@ -76,6 +76,13 @@ void CreateRoute(Planner& planner, const Object& route) {
   }
   Values fields = route.fields;
   fields.erase("owner");
+  if (fields.erase("pattern-version") > 0) {
+    planner.plan.warnings.push_back(
+        {route.PlaceOf("pattern-version"),
+         route.id.ToString() + " was written for pattern version " + route.Text("pattern-version") +
+             ", and a new route gets the cluster's newest, which may match other records: try its "
+             "rules with weir route test, and remove this key"});
+  }
   Differences differences = DiffValues({}, fields);
   for (const Value& rule : route.rules) {
     admin::RouteRule& added = *request.add_rules();
