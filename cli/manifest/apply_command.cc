@@ -188,6 +188,9 @@ host::Task<int> ValidateAndExecute(Cluster& cluster, Common common, Plan plan) {
   PrintForPrograms(common, plan, failures);
   if (!failures.empty()) co_return ReportFailure(common, plan.changes, failures);
   PrintForPeople(common, "Applied " + Counted(plan.changes.size(), "change") + ".\n");
+  if (std::ranges::count(plan.changes, Stage::kReplicas, &Change::stage) > 0) {
+    PrintForPeople(common, "The replicas change in the background; see weir operation list.\n");
+  }
   co_return kOk;
 }
 

@@ -30,8 +30,11 @@ std::vector<Batch> BatchesOf(std::span<Change> changes) {
   for (size_t i = 0; i < changes.size(); ++i) {
     const Change& change = changes[i];
     rule_count += change.differences.size();
-    if (i > 0 && change.id.kind == Kind::kAcl && changes[i - 1].id.kind == Kind::kAcl &&
-        changes[i - 1].stage == change.stage && rule_count <= kAclBatchMax) {
+    const bool is_alike =
+        i > 0 && changes[i - 1].id.kind == change.id.kind && changes[i - 1].stage == change.stage;
+    // Only one operation copies replicas at a time.
+    if (is_alike && (change.stage == Stage::kReplicas ||
+                     (change.id.kind == Kind::kAcl && rule_count <= kAclBatchMax))) {
       batches.back() = Batch(batches.back().data(), batches.back().size() + 1);
     } else {
       batches.push_back(changes.subspan(i, 1));

@@ -36,6 +36,7 @@ enum class Stage : uint8_t {
   kPrunedRoutes,
   kPrunedMirrors,
   kPrunedTopicsAndQuotas,
+  kReplicas,
   kPrunedGrants,
   kPrunedPrincipals,
   kMixedLeaves,

@@ -136,7 +136,7 @@ TEST_F(Planning, RefusesWhatCannotBeChanged) {
   const std::string two = "{target: b, pattern: {key: [y]}}";
   Has("{kind: topic, name: a, partitions: 3, replicas: 3}," + route + one + "," + two + "]}");
   EXPECT_SAYS(Apply("{kind: topic, name: a,\npartitions: 2}"), "f:2: topic a has 3 partitions");
-  EXPECT_SAYS(Apply("{kind: topic, name: a,\nreplicas: 2}"), "f:2: topic a has a replication");
+  EXPECT_SAYS(Apply("{kind: topic, name: a,\nreplicas: 2}"), "destroys 1 of the 3 replicas");
   EXPECT_SAYS(Apply("{kind: topic, name: x.y},\n{kind: topic, name: x_y}"), "f:2: topic x_y coll");
   EXPECT_EQ(Apply(route + two + "," + one + "]}"), "");
   EXPECT_SAYS(Apply(route + one + "]}"), "f:1: route r exists with other topics or rules");

@@ -10,6 +10,7 @@
 #include "cli/manifest/plan/retention.h"
 #include "common/metadata/cluster_config_table.h"
 #include "proto/admin/admin.pb.h"
+#include "proto/admin/operations.pb.h"
 
 namespace weir::cli::manifest {
 namespace {
@@ -52,6 +53,28 @@ void PlanPartitions(Planner& planner, const Object& object, const Object& live) 
   planner.Add(Action::kUpdate, object, Stage::kPartitions,
               {Difference{"partitions", present, count, place.line}},
               Call::Of("Topics/AddPartitions", std::move(request)));
+}
+
+void PlanReplicas(Planner& planner, const Object& object, const Object& live) {
+  const int32_t count = CountOf(object, "replicas");
+  const int32_t present = CountOf(live, "replicas");
+  const Place place = object.PlaceOf("replicas");
+  if (count == present && planner.state.topics.at(live.id.name).has_uneven_replicas) {
+    planner.plan.warnings.push_back({place, "some partitions of " + object.id.ToString() +
+                                                " have another number of replicas; see weir "
+                                                "operation list, or run weir topic set-replicas"});
+  }
+  if (count == 0 || count == present) return;
+  admin::ChangeReplicationRequest request;
+  auto& topic = *request.add_topics();
+  topic.set_name("topics/" + object.id.name);
+  topic.set_replication_factor(count);
+  Change& change = planner.Add(Action::kUpdate, object, Stage::kReplicas,
+                               {Difference{"replicas", present, count, place.line}},
+                               Call::Of("Operations/ChangeReplication", std::move(request)));
+  if (count > present) return;
+  change.losses.push_back({std::to_string(present - count) + " of the " + std::to_string(present) +
+                           " replicas of each partition of " + object.id.name});
 }
 
 bool IsRetentionKey(const std::string& key) { return std::ranges::count(kRetentionKeys, key) > 0; }
@@ -134,11 +157,7 @@ void PlanSettings(Planner& planner, const Object& object, const Object* live) {
 
 void PlanTopic(Planner& planner, const Object& object, const Object* live) {
   if (live == nullptr) return CreateTopic(planner, object);
-  if (object.fields.contains("replicas") && object.Field("replicas") != live->Field("replicas")) {
-    planner.Reject(object.PlaceOf("replicas"),
-                   object.id.ToString() + " has a replication factor of " + live->Text("replicas") +
-                       ": write that, or change it first with weir partition reassign");
-  }
+  PlanReplicas(planner, object, *live);
   PlanSettings(planner, object, live);
   PlanPartitions(planner, object, *live);
 }
