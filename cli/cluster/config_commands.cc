@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "cli/cluster/commands.h"
+#include "cli/cluster/mirrored_settings.h"
 #include "cli/command/dry_run.h"
 #include "cli/tiering/given_up_records.h"
 #include "cli/words/quantity.h"
@@ -75,6 +76,7 @@ host::Task<int> Update(Cluster& cluster, Common common, ConfigOptions options,
   auto answer =
       co_await AskToChange<admin::UpdateConfigsResponse>(cluster, "Configs/UpdateConfigs", request);
   if (!answer) co_return co_await ComplainOf(cluster, options, answer.error());
+  if (!options.topic.empty()) co_await WarnOfMirroredSettings(cluster, options.topic, request);
   std::string status = StatusOf(common);
   Listing listing({"key", "status", "value"});
   for (const auto& config : request.set()) listing.Add({config.key(), status, config.value()});
