@@ -17,7 +17,13 @@ std::string_view BuildKind() {
 
 }  // namespace
 
-std::string_view BuildVersion() { return "0.2.0"; }
+[[gnu::weak]] const char* BuildRevision() { return ""; }
+
+std::string_view BuildVersion() {
+  static const std::string version =
+      std::string("0.2.0") + (*BuildRevision() != '\0' ? "+" : "") + BuildRevision();
+  return version;
+}
 
 std::string DescribeBuild() {
   return "weir " + std::string(BuildVersion()) + " (" + std::string(BuildKind()) + ")";

@@ -7,7 +7,10 @@
 
 namespace weir {
 
-// "major.minor.patch".
+// The commit that the program was built from. Empty if that is not known.
+const char* BuildRevision();
+
+// "major.minor.patch", and "+revision" if there is one.
 std::string_view BuildVersion();
 
 // "weir 0.1.0 (optimized)", or the build's checks instead: "debug", "sanitized".
