@@ -7,6 +7,7 @@ import { count, idOf, plural } from "../../text/format";
 import { ActionDialog } from "../../ui/actions";
 import { Notice } from "../../ui/states";
 import type { Column } from "../../ui/Table";
+import { AccountReport } from "./AccountReport";
 import { PreviewTable, TopicsField, topicCommand, wordsOf } from "./mirrorParts";
 import type { MirrorDialogProps } from "./mirrorParts";
 
@@ -37,6 +38,10 @@ function Plan({ plan }: { plan: FailBackMirrorResponse }): JSX.Element {
         rows={plan.removals}
         rowKey={({ topic, partition }) => `${topic}/${partition}`}
       />
+      {plan.rewound_groups.length > 0 && (
+        <p>These groups move back to the shared records: {plan.rewound_groups.join(", ")}.</p>
+      )}
+      <AccountReport account={plan.account} />
     </>
   );
 }

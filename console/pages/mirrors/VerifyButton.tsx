@@ -12,6 +12,7 @@ import { Button } from "../../ui/controls";
 import { Stat, Stats } from "../../ui/layout";
 import { Loading, Notice, WhyDenied } from "../../ui/states";
 import type { Column } from "../../ui/Table";
+import { AccountReport } from "./AccountReport";
 import { PreviewTable, TopicsField, sentence, topicCommand, wordsOf } from "./mirrorParts";
 import type { MirrorDialogProps } from "./mirrorParts";
 
@@ -47,6 +48,7 @@ function added(total: VerifyMirrorResponse, page: VerifyMirrorResponse): VerifyM
     uncompared_offsets: sum(total.uncompared_offsets, page.uncompared_offsets),
     differences: [...total.differences, ...page.differences],
     next_page_token: page.next_page_token,
+    account: total.account ?? page.account,
   };
 }
 
@@ -62,6 +64,9 @@ function Verdict({ total, isRunning, error }: Verification): JSX.Element {
   if (total.differences.length > 0) {
     const partitions = plural(total.differences.length, "partition");
     return <Notice tone="bad">The copy differs from the source in {partitions}.</Notice>;
+  }
+  if (total.account?.missing_count) {
+    return <Notice tone="bad">The copy is not complete.</Notice>;
   }
   if (total.batch_count === "0") {
     return <Notice tone="neutral">The two sides have no records in common to compare.</Notice>;
@@ -83,6 +88,7 @@ function Progress({ verification }: { verification: Verification }): JSX.Element
         />
       </Stats>
       <Verdict {...verification} />
+      <AccountReport account={total.account} />
       <PreviewTable
         label="Differences"
         columns={COLUMNS}

@@ -8,6 +8,7 @@ import { count, duration, idOf, plural } from "../../text/format";
 import { ActionDialog } from "../../ui/actions";
 import { Notice } from "../../ui/states";
 import type { Column } from "../../ui/Table";
+import { AccountReport } from "./AccountReport";
 import { PreviewTable, TopicsField, lagOf, topicCommand, wordsOf } from "./mirrorParts";
 import type { MirrorDialogProps } from "./mirrorParts";
 
@@ -41,6 +42,7 @@ export function PromoteDialog({ mirror, topic = "", onClose }: MirrorDialogProps
       preview={async (signal) => {
         const dryRun = { ...request, validate_only: true };
         const { topics } = await call("Mirrors/PromoteMirror", dryRun, signal);
+        const { account } = await call("Mirrors/AccountForMirror", request, signal);
         return (
           <>
             <p>
@@ -50,6 +52,7 @@ export function PromoteDialog({ mirror, topic = "", onClose }: MirrorDialogProps
               {request.topics.length === 0 && FINISHES}
             </p>
             <TopicTable topics={topics} />
+            <AccountReport account={account} />
           </>
         );
       }}
@@ -116,7 +119,7 @@ export function FailOverDialog({ mirror, topic = "", onClose }: MirrorDialogProp
       command={topicCommand("failover", mirror, request.topics)}
       preview={async (signal) => {
         const dryRun = { ...request, validate_only: true };
-        const { topics } = await call("Mirrors/FailOverMirror", dryRun, signal);
+        const { topics, account } = await call("Mirrors/FailOverMirror", dryRun, signal);
         return (
           <>
             <Notice tone="warning">
@@ -124,6 +127,7 @@ export function FailOverDialog({ mirror, topic = "", onClose }: MirrorDialogProp
               {request.topics.length === 0 && FINISHES}
             </Notice>
             <TopicTable topics={topics} />
+            <AccountReport account={account} />
           </>
         );
       }}
