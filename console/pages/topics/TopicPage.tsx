@@ -12,6 +12,7 @@ import { TopicConsumers } from "../groups/TopicConsumers";
 import { RecordBrowser } from "../records/RecordBrowser";
 import { TrimButton } from "../records/TrimButton";
 import { TopicSchemas } from "../schemas/TopicSchemas";
+import { ReplicationDialog } from "./ReplicationDialog";
 import { atMost, countRecords } from "./recordCounts";
 import { AddPartitionsDialog, DeleteTopicDialog } from "./topicActions";
 import { TopicBadges, TopicList } from "./TopicList";
@@ -88,6 +89,9 @@ function TopicActions({ topic }: TopicProps): JSX.Element {
     <>
       <ActionButton label="Add partitions">
         {(close) => <AddPartitionsDialog topic={topic} onClose={close} />}
+      </ActionButton>
+      <ActionButton label="Change replicas">
+        {(close) => <ReplicationDialog topic={topic} onClose={close} />}
       </ActionButton>
       <TrimButton topic={idOf(topic.name)} />
       <ActionButton label="Delete" kind="danger">
