@@ -124,6 +124,10 @@ void PrintRestore(const Common& common, const RestoreReport& report) {
     std::cout << "\nA group that is not moved back does not write that output again. One that is\n"
                  "repeats its other output. Choose with --rewind GROUP, or --rewind-all.\n";
   }
+  std::cout
+      << "\nWhere a group had committed nothing by this backup, auto.offset.reset=latest skips "
+         "the\n"
+         "restored records. Set its offsets with weir group seek before its consumers start.\n";
   PrintRestoreSection(common, "TOPICS THAT COME BACK EMPTY, BECAUSE THEY WERE NOT TIERED", empty);
   PrintRestoreSection(common, "LOWERED REPLICATION FACTORS, BECAUSE THERE ARE TOO FEW NODES",
                       lowered);
