@@ -125,5 +125,19 @@ TEST(ClientBatches, LoseAbortedRecordsWhereverThePiecesAreCut) {
   }
 }
 
+TEST(ClientBatches, HaveNoRecordOfAProducerResetOfAnyFormat) {
+  const Bytes reset = records::ProducerResetBatch({});
+  records::BatchHeader header = *records::ParseBatch(reset.view());
+  header.count = 1;
+  const Bytes old =
+      records::AssembleBatch(header, BatchAt({}, 'a').view().substr(records::kHeaderBytes));
+  const Bytes record = BatchAt(Offset(1), 'r');
+  for (const Bytes& each : {reset, old}) {
+    const Bytes alone = Join(WithoutEmptyBatches({{each}, Offset(1)}).batches.records);
+    EXPECT_EQ(records::ParseBatch(alone.view()).value().count, 0);
+    EXPECT_EQ(Join(WithoutEmptyBatches({{each, record}, Offset(2)}).batches.records), record);
+  }
+}
+
 }  // namespace
 }  // namespace weir::partition

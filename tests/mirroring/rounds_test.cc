@@ -182,5 +182,17 @@ TEST_F(Rounds, StoreHowFarACompactedTopicHasCome) {
   EXPECT_GT(topic->caught_up_at.ms, topic->mirrored_since.ms + 50'000);
 }
 
+TEST_F(Rounds, StartADrainedQueueAtTheEndAlthoughItsStartOffsetTrails) {
+  east_.Write(kOrders, Numbered("a", 10));
+  SetShareStart(east_, 10);
+  east_.proxy().Rewrite<kafka::DescribeShareGroupOffsetsApi>([](const auto&, auto& response) {
+    response.groups.at(0).topics.at(0).partitions.at(0).start_offset = 2;
+  });
+  StartMirror();
+  Promote(west_);
+  AwaitWritable(west_);
+  EXPECT_EQ(ShareStart(west_), 10);
+}
+
 }  // namespace
 }  // namespace weir::mirroring

@@ -407,5 +407,24 @@ TEST_F(SourceFault, WithoutEpochsStaysStoppedOnceItWasShorter) {
   EXPECT_THAT(ValuesOf(west_.Read(kOrders)), ElementsAre("a0", "a1", "a2", "lost0", "lost1"));
 }
 
+TEST_F(SourceFault, AQuotaIsNoOutage) {
+  StartMirror();
+  east_.proxy().Rewrite<kafka::FetchApi>(
+      [](const auto&, auto& response) { response = {.throttle_time_ms = 300}; });
+  RunFor(seconds(5));
+  EXPECT_FALSE(Status().has_problem());
+}
+
+TEST_F(SourceFault, ATopicThatIsRecreatedBetweenTwoFetchesByNameIsNotMixedIn) {
+  LimitFetchVersion(12);
+  StartMirror();
+  east_.proxy().Rewrite<kafka::MetadataApi>([](const auto&, auto& response) {
+    for (auto& topic : response.topics) topic.topic_id = Uuid::FromRandom(1, 2);
+  });
+  east_.Write(kOrders, {"new"});
+  AwaitProblem(v1::MirrorProblem::CAUSE_TOPIC_GONE, "created again");
+  EXPECT_EQ(west_.ReadLog(kOrders).high_watermark, east_.ReadLog(kOrders).high_watermark - 1);
+}
+
 }  // namespace
 }  // namespace weir::mirroring

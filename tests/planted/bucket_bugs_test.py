@@ -94,6 +94,9 @@ OF_MIRRORS = {
     "mirror: open transactions are not aborted": "NoTransactionHangsAfterAFailover",
     "mirror: producers are not reset": "CollidingProducerIds*",
     "mirror: promotion does not wait for the lag": "WaitsForRecordsThatAreNotCopiedYet",
+    "mirror: promotion leaves a new topic behind": "PromotesATopicThatIsYounger*",
+    "mirror: a partial copy is verified": "VerifiesOnlyACompleteCopy",
+    "mirror: a failback's preview omits a transaction": "ListsACommittedTransaction*",
 }
 FOUND_BY = [
     *(("tests/mirroring/mirroring_test", *found) for found in OF_MIRRORS.items()),

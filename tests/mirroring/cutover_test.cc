@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+// A promotion, failover, failback or verification reports only what it has checked.
+#include <string>
+
+#include "proto/admin/coordinators.pb.h"
+#include "storage/kafka/schema/list_groups.h"
+#include "tests/cluster/security_admin.h"
+#include "tests/mirroring/mirror_fixture.h"
+
+namespace weir::mirroring {
+namespace {
+
+using std::chrono::seconds;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::UnorderedElementsAre;
+
+class Cutover : public MirrorTest {
+ protected:
+  Cutover() { east_.Write(kOrders, Numbered("a", 10)); }
+
+  static Values ItemsOf(const v1::MirrorAccount& account) {
+    Values items;
+    for (const auto& each : account.items()) {
+      items.push_back((each.is_missing() ? "missing " : "left out ") + each.kind() + " " +
+                      each.name());
+    }
+    return items;
+  }
+  Values Unverified() {
+    const auto request = Named<v1::VerifyMirrorRequest>(kMirror);
+    return ItemsOf(west_.Call<v1::VerifyMirrorResponse>("Mirrors/VerifyMirror", request).account());
+  }
+  void Pause() {
+    west_.Call<v1::PauseMirrorResponse>("Mirrors/PauseMirror",
+                                        Named<v1::PauseMirrorRequest>(kMirror));
+    RunFor(seconds(1));
+  }
+  bool Reaches(const std::string& group, int64_t offset) {
+    return Eventually([&] { return west_.Committed(group, kOrders).offset == offset; });
+  }
+  void TurnAround() {
+    FailOver(west_, {kOrders});
+    AwaitWritable(west_);
+    west_.Write(kOrders, Numbered("w", 9));
+    CreateMirror(east_, SpecOf(west_));
+  }
+};
+
+TEST_F(Cutover, VerifiesOnlyACompleteCopy) {
+  StartMirror();
+  EXPECT_THAT(Unverified(), IsEmpty());
+  Pause();
+  east_.Write(kOrders, {"late"});
+  east_.Commit("billing", kOrders, {3});
+  for (const char* topic : {"new", "_schemas"}) east_.CreateTopic(topic);
+  EXPECT_THAT(Unverified(), ElementsAre("missing topic new", "missing partition orders/0",
+                                        "missing group billing", "left out topic _schemas"));
+}
+
+TEST_F(Cutover, PromotesATopicThatIsYoungerThanTheLastRound) {
+  StartMirror([](v1::MirrorSpec& spec) { spec.set_sync_interval_ms(3'600'000); });
+  RunFor(seconds(1));
+  east_.CreateTopic("refunds");
+  east_.Write("refunds", {"r"});
+  Promote(west_);
+  AwaitWritable(west_);
+  ASSERT_TRUE(west_.Has("refunds"));
+  AwaitWritable(west_, "refunds");
+  EXPECT_THAT(Unverified(), IsEmpty());
+}
+
+TEST_F(Cutover, PromotesNothingWhileATopicWouldStayBehind) {
+  for (Region* region : {&east_, &west_}) region->CreateTopic("taken");
+  StartMirror();
+  Promote(west_);
+  RunFor(seconds(5));
+  EXPECT_THAT(Describe(west_).topics(0).waiting_for(), HasSubstr("topic taken would stay behind"));
+  UpdateMirror([](v1::MirrorSpec& spec) { spec.add_excluded_topics("taken"); });
+  AwaitWritable(west_);
+}
+
+TEST_F(Cutover, NamesAGroupThatWentBackToTheSource) {
+  StartMirror();
+  west_.Commit("billing", kOrders, {2});
+  east_.Commit("billing", kOrders, {8});
+  Promote(west_);
+  AwaitWritable(west_);
+  EXPECT_THAT(Unverified(), ElementsAre("left out group billing"));
+}
+
+TEST_F(Cutover, FailsOverWithWhatItLastSaw) {
+  for (Region* region : {&east_, &west_}) region->CreateTopic("taken");
+  StartMirror();
+  RunFor(seconds(1));
+  east_.proxy().Cut();
+  RunFor(seconds(30));
+  const v1::MirrorAccount account = FailOver(west_).account();
+  EXPECT_THAT(ItemsOf(account), ElementsAre("left out topic taken"));
+  EXPECT_NEAR(static_cast<double>(account.age_ms()), 30'000, 1000);
+}
+
+TEST_F(Cutover, ErasesOnlyTheOffsetsOfAGroupThatTheSourceHasDeleted) {
+  for (const char* group : {"deleted", "unlisted"}) east_.Commit(group, kOrders, {3});
+  StartMirror();
+  west_.Commit("local", kOrders, {4});
+  ASSERT_TRUE(Reaches("deleted", 3) && Reaches("unlisted", 3));
+  east_.proxy().Rewrite<kafka::ListGroupsApi>(
+      [](const auto&, auto& response) { response.groups.clear(); });
+  east_.Call<v1::DeleteGroupResponse>("Groups/DeleteGroup",
+                                      Named<v1::DeleteGroupRequest>("groups/deleted"));
+  EXPECT_TRUE(Reaches("deleted", -1));
+  EXPECT_TRUE(Reaches("unlisted", 3) && Reaches("local", 4));
+}
+
+TEST_F(Cutover, KeepsItsRecordsFromASettingUntilTheOperatorConsents) {
+  StartMirror();
+  for (const auto& [key, value] : Settings{{"retention.ms", "3600000"},
+                                           {"retention.bytes", "9999999"},
+                                           {"cleanup.policy", "compact,delete"}}) {
+    east_.Configure("topics/orders", {{key, value}});
+    const std::string change = key + "=" + value;
+    EXPECT_TRUE(Eventually([&] { return west_.Health().contains(change); })) << change;
+    EXPECT_NE(west_.SettingOf(kOrders, key), value);
+    west_.Configure("topics/orders", {{key, value}});
+    EXPECT_TRUE(Eventually([&] { return !west_.Health().contains("would delete"); }));
+  }
+}
+
+TEST_F(Cutover, EndsTheSourcesControlOverATopicsAcls) {
+  security::Settings enforced;
+  enforced.authorization.mode = security::AuthorizationMode::kEnforce;
+  enforced.authorization.super_users = {"User:ANONYMOUS"};
+  Region& source = AddRegion("north", enforced);
+  Region& destination = AddRegion("south", enforced);
+  const auto reads = [](const char* user, const char* topic) {
+    return cluster::Allow(user, security::Operation::kRead, security::Resource::Topic(topic));
+  };
+  for (const char* topic : {kOrders, "later"}) source.CreateTopic(topic);
+  cluster::SecurityAdmin at_source(source.cluster());
+  ASSERT_TRUE(at_source.AddAcls({reads("User:a", kOrders), reads("User:b", "*")}));
+  CreateMirror(destination, SpecOf(source));
+  AwaitCopy(source, destination);
+  Promote(destination, {kOrders});
+  AwaitWritable(destination);
+  ASSERT_TRUE(at_source.RemoveAcls({reads("User:a", kOrders), reads("User:b", "*")}));
+  ASSERT_TRUE(at_source.AddAcls({reads("User:c", kOrders), reads("User:d", "*")}));
+  RunFor(seconds(2));
+  Values rights;
+  for (const auto& each : destination.image().security.acls)
+    rights.push_back(each.first.principal + " " + each.first.resource_name);
+  EXPECT_THAT(rights, UnorderedElementsAre("User:a orders", "User:b orders", "User:d later"));
+}
+
+TEST_F(Cutover, FailsBackNoTopicToItsOwnCopy) {
+  east_.CreateTopic("payments");
+  StartMirror();
+  AwaitCopy("payments");
+  Pause();
+  east_.Write("payments", {"live"});
+  TurnAround();
+  const auto done = FailBack(east_, 100);
+  ASSERT_TRUE(done) << done.error().message;
+  EXPECT_THAT(done->topics(), ElementsAre(kOrders));
+  EXPECT_THAT(ItemsOf(done->account()), ElementsAre("left out topic payments"));
+  EXPECT_EQ(east_.Produce("payments", BatchOf({"next"}, east_.now())), 1);
+}
+
+TEST_F(Cutover, ListsACommittedTransactionThatAFailbackAborts) {
+  auto open = east_.Begin("shop", kOrders, {"paid"});
+  StartMirror();
+  Pause();
+  ASSERT_TRUE(east_.Run(open.Commit()));
+  TurnAround();
+  const auto preview = FailBack(east_, 0, /*validate_only=*/true);
+  ASSERT_TRUE(preview && preview->removals_size() == 1);
+  EXPECT_EQ(preview->removals(0).start_offset(), 10);
+}
+
+TEST_F(Cutover, MovesAGroupBackFromBeyondTheShortenedLog) {
+  StartMirror();
+  Pause();
+  east_.Write(kOrders, Numbered("lost", 5));
+  east_.Commit("ahead", kOrders, {15});
+  east_.Commit("behind", kOrders, {4});
+  TurnAround();
+  const auto done = FailBack(east_, 100);
+  ASSERT_TRUE(done) << done.error().message;
+  EXPECT_THAT(done->rewound_groups(), ElementsAre("ahead"));
+  RunFor(seconds(25));
+  EXPECT_EQ(east_.Committed("ahead", kOrders).offset, 10);
+  EXPECT_EQ(east_.Committed("behind", kOrders).offset, 4);
+}
+
+TEST_F(Cutover, RemembersWhichMirrorBroughtATopic) {
+  StartMirror();
+  FailOver(west_);
+  AwaitWritable(west_);
+  west_.Call<v1::DeleteMirrorResponse>("Mirrors/DeleteMirror",
+                                       Named<v1::DeleteMirrorRequest>(kMirror));
+  const auto request = Named<v1::GetTopicRequest>("topics/orders");
+  EXPECT_EQ(west_.Call<v1::GetTopicResponse>("Topics/GetTopic", request).topic().origin_mirror(),
+            "dr");
+}
+
+}  // namespace
+}  // namespace weir::mirroring
