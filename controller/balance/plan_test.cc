@@ -239,5 +239,18 @@ TEST(Plan, EvensOutAThousandNodesAndAMillionPartitions) {
   EXPECT_LT(plan.looks, 5 * 3'000'000) << "a few for each replica, whatever the nodes";
 }
 
+TEST(ReplicationFactor, KeepsRacksAndLeadersAndNeedsSpace) {
+  const auto seats_for = [](std::vector<Seat> seats, size_t factor) {
+    const Layout layout{{{NodeId(1), 0}, {NodeId(2), 0}, {NodeId(3), 1}, {NodeId(4), 2, 5}},
+                        {{.seats = seats, .size_bytes = 10}}};
+    const Plan plan = PlanFor(layout, {.replication_factors = {{TopicId(), factor}}});
+    return plan.changes.empty() ? seats : plan.changes[0].seats;
+  };
+  EXPECT_EQ(seats_for({0}, 2), (std::vector<Seat>{0, 2}));
+  EXPECT_EQ(seats_for({0, 2, 1}, 2), (std::vector<Seat>{0, 2}));
+  EXPECT_EQ(seats_for({1, 0, 2}, 1), (std::vector<Seat>{1}));
+  EXPECT_EQ(seats_for({0}, 4), (std::vector<Seat>{0}));
+}
+
 }  // namespace
 }  // namespace weir::balance

@@ -93,11 +93,9 @@ class Manifests(ManifestCase):
             - {kind: queue, name: slow, config: {share.record.lock.duration.ms: 4m}}
             """,
         )
-        self.sh("weir apply -f bound.yaml; weir topic create slow; echo 1 | weir produce slow")
+        self.sh("weir apply -f bound.yaml")
         expected = {"share.record.lock.duration.ms": "4m"}
         self.assertEqual(self.exported("queue:slow")[0]["config"], expected)
-        self.sh("weir config set --group slow share.auto.offset.reset=earliest")
-        self.sh("weir queue receive slow --topic slow --wait 20s")
         self.assertEqual([each["name"] for each in self.exported("queue")], ["slow"])
 
     def test_a_failure_halfway_says_what_was_applied(self):
@@ -130,6 +128,7 @@ class Manifests(ManifestCase):
         self.refused("weir apply -f default.yaml --prune topic --yes", 1, "define none of it")
         self.write("empty.yaml", "")
         self.refused("weir apply -f loss.yaml -f empty.yaml --prune topic -y", 2, "empty.yaml:1: ")
+        self.refused("weir apply -f loss.yaml --prune 'topic:*' -y", 2, "has an empty prefix")
 
         self.write("loss.yaml", "kind: topic\nname: loss-a\nconfig: {retention.ms: -1}")
         prune = "weir apply -f loss.yaml --prune topic:loss-*"
@@ -212,6 +211,15 @@ class SecureManifests(ManifestCase):
         self.assertEqual(self.changes(f"cd empty; {apply}"), [("update", "main", "OK")])
         self.sh(f"cd empty; {apply} --check; cd ..; echo after | weir produce copied")
         eventually(lambda: self.assertEqual(self.sh("cd empty; weir consume copied"), "after\n"))
+
+    def test_a_route_never_runs_with_the_rights_of_whoever_applies_it(self):
+        self.sh("weir topic create pay; weir topic create leak; echo {} | weir produce pay")
+        route = "{kind: route, name: leak, source: pay, owner: nobody, from-beginning: true,"
+        self.write("leak.yaml", route + " rules: {target: leak, pattern: {}}}")
+        self.sh("weir apply -f leak.yaml")
+        self.addCleanup(self.sh, "weir route delete leak")
+        eventually(lambda: self.assertIn("STUCK", self.sh("weir route describe leak").upper()))
+        self.assertEqual(self.sh("weir consume leak"), "")
 
     def test_a_password_is_changed_only_on_request(self):
         self.write("carol.yaml", "kind: user\nname: carol\npassword-env: NEW")

@@ -93,6 +93,18 @@ class Topics(ConsoleCase):
         browser.click("Next")
         browser.see_column("Partitions", "Partition", ["50"])
 
+    def test_the_replication_factor_is_changed(self) -> None:
+        browser = self.browser
+        self.create_topic("thin", assignments=[{"replicas": [2]}], partition_count=0)
+        self.open("topics/thin?tab=partitions")
+        browser.click("Change replicas")
+        browser.fill("Replication factor", "4")
+        browser.see("add nodes or disks")
+        browser.fill("Replication factor", "3")
+        browser.see("1 partition will change")
+        browser.submit("Change replicas")
+        browser.see_column("Partitions", "ISR", ["1 2 3"])
+
     def test_records_are_counted_from_the_log_start_offset(self) -> None:
         browser = self.browser
         self.create_topic("counted", 3)

@@ -141,6 +141,26 @@ class Operations : public testing::TestWithParam<uint64_t> {
   std::vector<std::unique_ptr<workload::Producing>> producers_;
 };
 
+TEST_P(Operations, AReplicationFactorChangesInOneOperation) {
+  CreateLopsided("resized");
+  const auto change = [&](int factor) {
+    return Try(
+        "Operations/ChangeReplication",
+        "topics { name: 'topics/resized' replication_factor: " + std::to_string(factor) + " }");
+  };
+  EXPECT_TRUE(change(5).contains("fewer than 5 nodes"));
+  const std::vector<int> before = Replicas();
+  for (const auto& [factor, added] : {std::pair(4, 8), std::pair(2, -8)}) {
+    ASSERT_EQ(change(factor), "");
+    ASSERT_TRUE(
+        world().RunUntil([&] { return image().rebalance == metadata::kNoOperation; }, minutes(2)));
+    const std::vector<int> after = Replicas();
+    EXPECT_EQ(after[0], before[0]);
+    EXPECT_EQ(after[1] + after[2] + after[3], before[1] + before[2] + before[3] + added);
+    EXPECT_GE(after[3], 2);
+  }
+}
+
 TEST_P(Operations, ARebalanceDoesWhatItsPlanSaysAtItsPace) {
   const v1::RebalancePlan plan = Rebalance(std::string(kSlowly) + " validate_only: true").plan();
   EXPECT_EQ(plan.copy_count(), 6);
