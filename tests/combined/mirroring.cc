@@ -6,18 +6,22 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <sstream>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "proto/admin/mirrors.pb.h"
 #include "tests/combined/audit.h"
+#include "tests/combined/cutover_reports.h"
 
 namespace weir::combined {
 namespace {
 
 namespace v1 = admin::v1;
 
-constexpr char kMirror[] = "mirrors/standby";
+// It is created at the source just before a promotion.
+constexpr char kLateTopic[] = "late";
 constexpr Duration kMirrorPollPause = std::chrono::milliseconds(200);
 constexpr int64_t kCopySegmentBytes = 1500;
 
@@ -59,6 +63,7 @@ void CreateMirror(Deployment& deployment) {
     spec.mutable_source()->add_bootstrap_servers(address);
   }
   for (const std::string& topic : MirroredTopics(deployment)) spec.add_topics(topic);
+  spec.add_topics(kLateTopic);
   for (const char* key : {"retention.ms", "internal.segment.bytes"}) {
     spec.add_excluded_settings(key);
   }
@@ -120,6 +125,7 @@ bool IsExplained(Deployment& deployment, v1::MirrorProblem::Cause cause) {
 
 void DeleteCopy(Deployment& deployment, const std::string& topic) {
   deployment.Tell("  the copy of " + topic + " is deleted");
+  deployment.history().cutover.failed_back.erase(topic);
   deployment.Require(deployment.other_site()->Call<v1::DeleteTopicResponse>(
                          "Topics/DeleteTopic", Named<v1::DeleteTopicRequest>("topics/" + topic)),
                      "the copy is not deleted");
@@ -134,9 +140,25 @@ std::string FailBackTopic(Deployment& deployment, const std::string& topic) {
       deployment.other_site()->Call<v1::FailBackMirrorResponse>("Mirrors/FailBackMirror", request);
   const std::string refusal = RefusalIn(response);
   deployment.Tell("  fail back: " + (response ? response->ShortDebugString() : refusal));
+  if (response) NoteFailback(deployment, *response);
   if (!refusal.contains("are in the bucket")) return refusal;
   DeleteCopy(deployment, topic);
   return "";
+}
+
+// The operator has meant every change of the source's cleanup policy.
+void ConsentToSettings(Deployment& deployment, const v1::Mirror& mirror) {
+  for (const v1::MirrorProblem& problem : mirror.problems()) {
+    const std::string& step = problem.next_step();
+    const std::string command = "weir topic configure " + problem.topic() + " ";
+    if (!step.contains(command)) continue;
+    const size_t start = step.find(command) + command.size();
+    std::istringstream words(step.substr(start, step.find(", or keep") - start));
+    for (std::string key, value; std::getline(words >> std::ws, key, '=') >> value;) {
+      deployment.Tell("  the copy gets " + key + "=" + value);
+      std::ignore = deployment.other_site()->Configure("topics/" + problem.topic(), {{key, value}});
+    }
+  }
 }
 
 // Does what the first stopped partition of the events asks for.
@@ -144,6 +166,7 @@ void TendMirror(Deployment& deployment) {
   if (deployment.history().cutover.switched_at == kNever) ConfigureCopy(deployment);
   deployment.Describe(deployment.now());
   const v1::GetMirrorResponse copy = DescribeCopy(*deployment.other_site(), kEvents);
+  ConsentToSettings(deployment, copy.mirror());
   for (const v1::MirrorPartition& partition : copy.partitions()) {
     const v1::MirrorProblem& problem = partition.problem();
     // The mirror gets its rights a moment after security is turned on.
@@ -235,6 +258,21 @@ RecoveryPoints Promote(Deployment& deployment) {
   deployment.Tell("promote");
   deployment.CrashApplications();
   bool strikes = deployment.chance().Coin();
+  // A copy that the operator has to delete would not come back to a mirror that is finished.
+  const History& history = deployment.history();
+  const bool is_whole = deployment.chance().Coin() && history.elections.empty() &&
+                        !IsExplained(deployment, v1::MirrorProblem::CAUSE_EXPIRED);
+  std::vector<std::string> topics = MirroredTopics(deployment);
+  if (is_whole) {
+    v1::CreateTopicRequest late;
+    late.set_topic(kLateTopic);
+    late.set_replication_factor(1);
+    if (deployment.site().Call<v1::CreateTopicResponse>("Topics/CreateTopic", late))
+      topics.emplace_back(kLateTopic);
+    deployment.Require(standby.Call<v1::PromoteMirrorResponse>(
+                           "Mirrors/PromoteMirror", Named<v1::PromoteMirrorRequest>(kMirror)),
+                       "the promotion is refused");
+  }
   AwaitMirror(deployment, "the promotion does not end", [&] {
     // A copy that the operator has deleted comes back as an ordinary mirrored topic.
     for (const std::string& topic : MirroredTopics(deployment)) {
@@ -250,6 +288,7 @@ RecoveryPoints Promote(Deployment& deployment) {
     AbortHangingTransactions(deployment);
     return WhyReadOnly(deployment);
   });
+  if (!deployment.stall()) NotePromotion(deployment, topics);
   RecoveryPoints points;
   for (const std::string& topic : MirroredTopics(deployment)) points[topic] = deployment.now();
   return points;
@@ -257,6 +296,8 @@ RecoveryPoints Promote(Deployment& deployment) {
 
 // The applications go on at the source, as if only the standby had lost sight of it.
 RecoveryPoints FailOver(Deployment& deployment) {
+  const WallTime verified_at =
+      deployment.chance().Happens(0.4) ? VerifyCopy(deployment) : WallTime();
   Site& standby = *deployment.other_site();
   deployment.Tell("fail over");
   const WallTime requested_at = deployment.now();
@@ -267,6 +308,7 @@ RecoveryPoints FailOver(Deployment& deployment) {
   for (const v1::MirrorTopic& topic : response->topics()) {
     deployment.Tell("  " + topic.ShortDebugString());
     points[topic.topic()] = {topic.never_caught_up() ? 0 : requested_at.ms - topic.lag_ms()};
+    points[topic.topic()] = std::max(points[topic.topic()], verified_at);
   }
   if (deployment.chance().Coin()) KillOneOrAll(deployment, standby);
   AwaitMirror(deployment, "the failover does not end", [&] { return WhyReadOnly(deployment); });
@@ -302,6 +344,7 @@ void FailBack(Deployment& deployment) {
   if (!deployment.Require(deployment.other_site()->Heal(), "the old source does not heal")) return;
   deployment.SwitchSites();
   ReadAllTopics(deployment);
+  ReadAroundFailback(deployment, /*is_before=*/false);
 }
 
 }  // namespace
@@ -340,6 +383,7 @@ std::optional<ProducerId> CutOver(Deployment& deployment) {
 }
 
 void AuditCopy(Deployment& deployment, ProducerId producer) {
+  if (deployment.plan().fails_back) ReadAroundFailback(deployment, /*is_before=*/true);
   deployment.Tell("the applications move to the standby");
   // No read of the source ends in the millisecond of the switch.
   deployment.RunBetween(1, 1);

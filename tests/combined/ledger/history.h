@@ -149,6 +149,18 @@ struct Cutover {
   std::map<PartitionId, Partition> partitions;
   bool is_failover = false;
   WallTime switched_at = kNever;
+  // By topic, its partitions at the source and in the copy, after a promotion has reported success.
+  std::map<std::string, std::pair<int32_t, int32_t>> partition_counts;
+
+  // The committed values of a partition of the old source, which no retention or compaction
+  // changes.
+  struct FailedBack {
+    std::map<Offset, std::string> before;
+    // The first offset that the failback has listed.
+    Offset listed_from = Offset::Max();
+    std::optional<std::map<Offset, std::string>> after;
+  };
+  std::map<std::string, FailedBack> failed_back;
 };
 
 // A group's committed offset at the destination of a mirror.

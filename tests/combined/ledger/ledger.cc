@@ -68,6 +68,7 @@ class Ledger {
     for (const Restore& restore : history_.restores) CheckLossWindow(restore);
     CheckCopier(kept_);
     const Cutover& cutover = history_.cutover;
+    CheckReports(cutover);
     if (!cutover.is_failover) CheckCopier(FinalCounts(history_.reads, cutover.switched_at));
     for (const GroupPosition& position : history_.group_positions) CheckGroup(position);
     return std::move(violations_);
@@ -79,6 +80,20 @@ class Ledger {
   void Report(std::string_view kind, RecordId id, const std::string& what) {
     if (!reported_.emplace(kind, id).second) return;
     violations_.push_back(std::string(kind) + ": " + fates_.Describe(id) + " " + what);
+  }
+
+  void CheckReports(const Cutover& cutover) {
+    for (const auto& [topic, counts] : cutover.partition_counts) {
+      if (counts.first != counts.second)
+        violations_.push_back("left behind: partitions of " + topic + ", by a promotion");
+    }
+    for (const auto& [topic, log] : cutover.failed_back) {
+      if (!log.after || std::includes(log.after->begin(), log.after->end(), log.before.begin(),
+                                      log.before.lower_bound(log.listed_from)))
+        continue;
+      violations_.push_back("lost: committed records of " + topic +
+                            " that the failback did not list");
+    }
   }
 
   void CheckSeen(const Read& read) {

@@ -477,6 +477,18 @@ TEST_F(LedgerTest, AFailoverLosesACommittedTransactionOnlyIfItReportsAnAbort) {
   EXPECT_EQ(Judge(), Kinds{"lost"});
 }
 
+TEST_F(LedgerTest, ACutoverIsHeldToItsReport) {
+  Cutover::FailedBack& log = history_.cutover.failed_back["orders"];
+  log.before = {{Offset(3), "paid"}};
+  log.after.emplace();
+  log.listed_from = Offset(4);
+  EXPECT_EQ(Judge(), Kinds{"lost"});
+  log.listed_from = Offset(3);
+  EXPECT_EQ(Judge(), Kinds{});
+  history_.cutover.partition_counts["late"] = {1, 0};
+  EXPECT_EQ(Judge(), Kinds{"left behind"});
+}
+
 TEST_F(LedgerTest, AFailbackRemovesWhatWasLeftBehind) {
   const RecordId left_behind = Put();
   CutOverAt(0, {});
