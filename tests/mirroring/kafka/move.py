@@ -3,8 +3,8 @@
 """Moves running applications from Apache Kafka to Weir with `weir mirror`, and kills a broker on
 each side meanwhile. Applications.java has the applications and their checks.
 
-On demand only. Needs `bazel build //tests/stage`, Java 17, kcat, Maven with its registry, and about
-three minutes.
+On demand only. Needs `bazel build //tests/stage`, Java 17, kcat, Maven, Go and pip with their
+registries, and about three minutes.
 """
 
 import argparse
@@ -22,13 +22,14 @@ ROOT = HERE.parents[2]
 sys.path[1:1] = [str(ROOT / "tests/compat/clients"), str(ROOT / "bench/records"), str(ROOT)]
 
 import clusters
+import old_readers
 import programs
 import source
 
 from tests.stage.stage import built
 
 STARTED = time.monotonic()
-TOPICS = ["counter-counts-changelog", "orders", "totals"]
+TOPICS = ["counter-counts-changelog", "orders", "plain", "totals"]
 
 
 def report(step, outcome=""):
@@ -65,6 +66,7 @@ def mirror(weir, *words):
 def check_logins(weir, kafka):
     """Every mechanism works, and every mistake is explained."""
     oauth = ["--source-token-url", source.start_token_endpoint()]
+    oauth += ["--source-sasl-extensions", "logicalCluster=lkc-1,identityPoolId=pool-2"]
     for options in (kafka.mirror_options("PLAIN"), kafka.mirror_options("OAUTHBEARER") + oauth):
         assert mirror(weir, "check", *options)["brokers"] == source.BROKERS
     mistakes = {
@@ -133,6 +135,24 @@ def promote(weir):
     report("promote")
 
 
+def write_plain(cluster, value):
+    command = ["kcat", "-P", "-b", cluster.kafka_bootstrap, "-t", "plain"]
+    subprocess.run(command, input=value, text=True, check=True)
+
+
+def promote_beside_old_readers(weir):
+    """They wait at the end of the log while it is sealed, and others read across that later."""
+    address = weir.kafka_bootstrap.split(",")[0]
+    with contextlib.ExitStack() as stack:
+        waiting = old_readers.start(stack, address, "plain")
+        old_readers.expect(waiting, "before")
+        promote(weir)
+        write_plain(weir, "after")
+        old_readers.expect(waiting, "after")
+        old_readers.expect(old_readers.start(stack, address, "plain"), "before", "after")
+    report("old readers", ", ".join(waiting))
+
+
 def run_on_weir(applications, weir):
     applications.do("use", weir.kafka_bootstrap)
     applications.do("compare-offsets")
@@ -155,6 +175,8 @@ def move(options, stack):
     jars = clusters.jars(options.kafka)
     if options.secure:
         kafka = source.SecuredSource(folder, jars, built())
+    elif options.kafka.startswith("2."):
+        kafka = source.ZooKeeperSource(folder, jars)
     else:
         kafka = source.Source(folder, jars)
     stack.callback(kafka.stop)
@@ -164,6 +186,8 @@ def move(options, stack):
         stack.callback(keep_logs, folder, weir, options.logs)
     for topic in ("orders", "totals"):
         kafka.create(topic, partitions=3, replicas=3, flushes=False)
+    kafka.create("plain", partitions=1, replicas=3, flushes=False)
+    write_plain(kafka, "before")
     applications = stack.enter_context(Applications(folder))
     applications.do("use", kafka.bootstrap)
     if options.secure:
@@ -172,14 +196,14 @@ def move(options, stack):
     assert mirror(weir, "check", *kafka.mirror_options())["status"] == "OK"
     weir.ask("mirror", "create", "main", *kafka.mirror_options())
     run_on_kafka(applications, kafka, weir)
-    promote(weir)
+    promote_beside_old_readers(weir)
     kafka.kill_all()
     run_on_weir(applications, weir)
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--kafka", default="", help="a release from 3.3 on, if not the usual one")
+    parser.add_argument("--kafka", default="", help="another release: 2.8, or from 3.3 on")
     parser.add_argument("--secure", action="store_true", help="mirror over SASL_SSL, from 3.5 on")
     parser.add_argument("--logs", type=Path, help="keep the logs in this directory")
     with contextlib.ExitStack() as stack:

@@ -5,10 +5,12 @@ import base64
 import http.server
 import json
 import secrets
+import subprocess
 import threading
 import time
 
 import clusters
+import kafka_admin
 import secured_clusters
 
 BROKERS = 3
@@ -48,6 +50,53 @@ class Source(clusters.Kafka):
 
     def mirror_options(self):
         return ["--source", self.bootstrap]
+
+
+class ZooKeeperSource(Source):
+    """For releases before 3.3, whose own quorum was not ready for use."""
+
+    def __init__(self, folder, jars):
+        (self.port,) = clusters.free_ports(1)
+        self.jars = jars
+        settings = folder / "zookeeper.properties"
+        settings.write_text(
+            f"dataDir={folder}/zookeeper\nclientPortAddress=127.0.0.1\n"
+            f"clientPort={self.port}\nadmin.enableServer=false\n"
+        )
+        command = self.command("org.apache.zookeeper.server.ZooKeeperServerMain", settings)
+        with (folder / "zookeeper.log").open("w") as log:
+            self.zookeeper = subprocess.Popen(command, stdout=log, stderr=log)
+        super().__init__(folder, jars)
+
+    def settings_of(self, broker):
+        return [
+            "process.roles=",
+            f"broker.id={broker}",
+            f"listeners=PLAINTEXT://{self.bootstrap.split(',')[broker]}",
+            f"zookeeper.connect=127.0.0.1:{self.port}",
+            "zookeeper.connection.timeout.ms=60000",
+            "zookeeper.session.timeout.ms=6000",
+        ]
+
+    def create(self, topic, partitions, replicas, flushes):
+        """Only the broker that is the controller creates topics."""
+        for broker in self.bootstrap.split(","):
+            kafka_admin.create_topic(broker, topic, partitions, replicas, {})
+        clusters.wait_for(
+            topic, 60, lambda: len(clusters.leaders_of(topic, self.bootstrap)) == partitions
+        )
+
+    def java(self, main, *words, check=True):
+        return "" if main.endswith("StorageTool") else super().java(main, *words, check=check)
+
+    def kill_all(self):
+        super().kill_all()
+        self.zookeeper.kill()
+        self.zookeeper.wait()
+
+    def stop(self):
+        self.kill_all()
+        super().stop()
 
 
 class SecuredSource(Source):
