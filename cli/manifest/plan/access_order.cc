@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "cli/manifest/plan/planner.h"
+#include "common/mirroring/acls.h"
 #include "common/security/identity.h"
 
 namespace weir::cli::manifest {
@@ -52,6 +53,13 @@ class AccessOrder {
         change.stage = Stage::kEarlyRevocations;
       if (change.stage == Stage::kGrants && left_.contains(principal))
         change.stage = Stage::kLateGrants;
+      const bool widens = change.stage == Stage::kGrants || change.stage == Stage::kLateGrants ||
+                          change.stage == Stage::kPrunedDenials;
+      if (widens && ReachesEndingRoute(change)) change.stage = Stage::kRightsAfterRoutes;
+      // The old password must not get the new rights.
+      if (change.id.kind == Kind::kUser && change.action == Action::kUpdate &&
+          principal != planner_.state.caller.principal)
+        change.stage = Stage::kEarlyRevocations;
       const bool deletes_user = change.id.kind == Kind::kUser && change.action == Action::kDelete;
       if (deletes_user && (grants_widely_ || granted_.contains(principal)))
         change.stage = Stage::kEarlyRevocations;
@@ -69,6 +77,9 @@ class AccessOrder {
       granted_.insert(principal);
       grants_widely_ |=
           principal == security::kEveryUser || principal.starts_with(security::kRolePrefix);
+    } else if (change.id.kind == Kind::kRoute && planner_.state.objects.contains(change.id)) {
+      for (const auto& [topic, line] : TopicsOf(*planner_.state.Find(change.id)))
+        routed_.insert(topic);
     } else if (change.id.kind == Kind::kRole && change.stage == Stage::kPrincipals) {
       joined_.insert(principal);
       for (const Difference& member : change.differences) granted_.insert(member.key);
@@ -77,6 +88,14 @@ class AccessOrder {
     } else if (change.id.kind == Kind::kUser && change.action == Action::kCreate) {
       joined_.insert({principal, std::string(security::kEveryUser)});
     }
+  }
+
+  bool ReachesEndingRoute(const Change& change) const {
+    const Object& owner =
+        (change.action == Action::kDelete ? planner_.state.objects : planner_.wanted).at(change.id);
+    return std::ranges::any_of(change.differences, [&](const Difference& rule) {
+      return !mirror::AclsByName(owner.acls.at(rule.key), routed_).empty();
+    });
   }
 
   // By principal, once the changes before `stage` are made.
@@ -128,6 +147,8 @@ class AccessOrder {
   std::set<std::string> joined_;
   std::set<std::string> left_;
   std::set<std::string> granted_;
+  // The topics of routes that are deleted or get another owner.
+  std::set<std::string> routed_;
   bool grants_widely_ = false;
 };
 

@@ -30,19 +30,21 @@ enum class Stage : uint8_t {
   kPrincipals,
   kTopics,
   kPartitions,
-  kGroupsAndMirrors,
-  kRoutes,
-  kRouteOwners,
-  kPrunedRoutes,
-  kPrunedMirrors,
-  kPrunedTopicsAndQuotas,
-  kReplicas,
   kPrunedGrants,
   kPrunedPrincipals,
   kMixedLeaves,
   kDenyingLeaves,
   kPrunedDenials,
   kLateGrants,
+  // These move records, so they begin when the rights are final.
+  kGroupsAndMirrors,
+  kRoutes,
+  kRouteOwners,
+  kPrunedRoutes,
+  kRightsAfterRoutes,
+  kPrunedMirrors,
+  kPrunedTopicsAndQuotas,
+  kReplicas,
 };
 
 enum class Status : uint8_t {

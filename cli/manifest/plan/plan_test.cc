@@ -258,6 +258,15 @@ TEST_F(Planning, NeverAllowsMoreThanBeforeOrAfter) {
   EXPECT_GT(checked, 700);
 }
 
+TEST_F(Planning, RunsNoRouteUnderTheRightsOfTheOtherState) {
+  const std::string topics = "{kind: topic, name: a}, {kind: topic, name: b},";
+  const std::string route = "{kind: route, source: a, rules: {target: b, pattern: {}}, name: ";
+  const std::string acl = "{kind: acl, allow: {operations: read, resources: 'topic:b'}, name: ";
+  Has(topics + route + "old}," + acl + "eve}");
+  Apply(topics + route + "new}," + acl + "ann}", {"acl", "route"});
+  EXPECT_EQ(Methods(), "DeleteAcls CreateRoute DeleteRoute CreateAcls ");
+}
+
 TEST_F(Planning, ReadsASecretOnlyWhereItMustBeSent) {
   const std::string mirror =
       "{kind: mirror, name: m, source-mechanism: plain, source-user: u, source: ";
