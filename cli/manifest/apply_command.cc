@@ -62,6 +62,7 @@ Query QueryFor(const Objects& wanted, const PlanOptions& options) {
     // A topic is deleted whatever its settings, but not while a route uses it. Nor is a user.
     if (scope.id.kind == Kind::kTopic || scope.id.kind == Kind::kUser)
       query.kinds.insert(Kind::kRoute);
+    if (scope.id.kind == Kind::kAcl) query.kinds.insert(Kind::kTopic);
     if (scope.id.kind != Kind::kTopic) query.selected.push_back(scope);
   }
   if (query.kinds.contains(Kind::kRoute)) query.kinds.insert(Kind::kTopic);
@@ -258,11 +259,11 @@ Result<void> AddPruneScopes(const std::string& word, PlanOptions& options) {
     const auto scope = ParseSelector(each);
     if (!scope && Nearest(each, {"config"})) return Invalid("--prune: did you mean config?");
     if (!scope) return std::unexpected(scope.error().While("--prune"));
-    if (scope->id.name.empty() && each.contains(':')) {
+    if (each.ends_with(":*")) {
       return Invalid(
           "--prune " + each +
           " has an empty prefix, as an unset variable leaves it; to select all, write --prune " +
-          WordFor(scope->id.kind));
+          WordFor(scope->id.kind) + ", and narrow that with --keep");
     }
     options.prune.push_back(*scope);
   }
@@ -281,6 +282,14 @@ int RunApply(const Common& common, const ApplyArguments& arguments) {
   for (const std::string& word : arguments.keep) {
     const auto kept = ParseSelector(word);
     if (!kept) return Complain("--keep: " + kept.error().message, kUsage);
+    const std::string& name = kept->id.name;
+    const bool may_have_any =
+        kept->id.kind == Kind::kQuota ||
+        (kept->id.kind == Kind::kAcl && (name.contains('=') || word.ends_with("\\*")));
+    if (!may_have_any && name.find_first_of("*,") != std::string::npos) {
+      return Complain("--keep takes one name, or a prefix with * at its end; repeat it for more",
+                      kUsage);
+    }
     options.keep.push_back(*kept);
   }
   const Manifest files = ReadManifest(arguments.paths, !options.prune.empty());

@@ -22,6 +22,9 @@ Objects Exported(const ClusterState& state, const std::vector<Selector>& selecto
     if (HasSettings(id.kind)) {
       std::erase_if(object.entries, [](const auto& entry) { return IsThrottle(entry.first); });
     }
+    std::erase_if(object.acls,
+                  [&](const auto& each) { return state.mirrored_acls.contains(each.second); });
+    if (id.kind == Kind::kAcl && object.acls.empty()) continue;
     objects.emplace(id, std::move(object));
   }
   return objects;

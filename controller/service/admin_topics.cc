@@ -8,6 +8,7 @@
 #include "common/access/security_services.h"
 #include "common/metadata/config_definition.h"
 #include "common/metadata/share_config.h"
+#include "common/metadata/topic_config.h"
 #include "common/mirroring/settings.h"
 #include "controller/decide/leaderless.h"
 #include "controller/service/admin_methods.h"
@@ -62,6 +63,9 @@ std::string OriginMirrorOf(const Image& image, const TopicId& topic) {
 admin::v1::Topic Describe(const Image& image, const metadata::Topic& topic,
                           const UsedTopics& used = {}) {
   admin::v1::Topic out = used.contains(topic.name) ? used.at(topic.name) : admin::v1::Topic();
+  const auto accepts =
+      metadata::EffectiveTopicConfig(image, topic.id, "errors.deadletterqueue.group.enable");
+  if (metadata::ParseBool(accepts.value) == true) out.set_gets_dead_letters(true);
   out.set_origin_mirror(OriginMirrorOf(image, topic.id));
   std::set<size_t> counts;
   image.ForEachPartition(topic.id, [&](const PartitionId&, const metadata::Partition& each) {

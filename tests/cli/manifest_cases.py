@@ -129,6 +129,8 @@ class Manifests(ManifestCase):
         self.write("empty.yaml", "")
         self.refused("weir apply -f loss.yaml -f empty.yaml --prune topic -y", 2, "empty.yaml:1: ")
         self.refused("weir apply -f loss.yaml --prune 'topic:*' -y", 2, "has an empty prefix")
+        self.refused("weir apply -f loss.yaml --prune 'acl:Role:*'", 2, "has an empty prefix")
+        self.refused("weir apply -f loss.yaml --prune topic --keep 'topic:*-b'", 2, "at its end")
 
         self.write("loss.yaml", "kind: topic\nname: loss-a\nconfig: {retention.ms: -1}")
         prune = "weir apply -f loss.yaml --prune topic:loss-*"

@@ -189,6 +189,11 @@ Plan PlanChanges(const Objects& wanted, const ClusterState& state, const PlanOpt
       return std::move(planner.plan);
     }
   }
+  for (const auto& [name, topic] : state.topics) {
+    if (topic.origin_mirror.empty() || topic.is_mirrored || wanted.contains({Kind::kTopic, name}))
+      continue;
+    planner.unlisted_promoted.insert(name);
+  }
   for (const auto& [id, object] : wanted) StepsOf(id.kind).plan(planner, object, state.Find(id));
   for (const auto& [id, live] : state.objects) {
     if (planner.Deletes(id)) {

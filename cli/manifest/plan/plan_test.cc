@@ -176,6 +176,9 @@ TEST_F(Planning, PrunesWhatOthersCreatedOrUseOnlyByItsName) {
   options_.keep = {*ParseSelector("topic:b*")};
   state_.mirrored_acls = {state_.objects.at({Kind::kAcl, "User:u"}).acls.begin()->second};
   EXPECT_EQ(Apply("{kind: topic, name: a}", {"topic", "acl"}), "");
+  state_.mirrored_acls.clear();
+  state_.topics["a"].origin_mirror = "deleted";
+  EXPECT_SAYS(Apply("{kind: acl, name: v}", {"acl"}), "spares acl User:u, because it has rights");
 }
 
 TEST_F(Planning, RefusesFilesThatAreForAnotherCluster) {

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "cli/manifest/plan/plan.h"
@@ -16,6 +17,8 @@ struct Planner {
   const ClusterState& state;
   const PlanOptions& options;
   Plan plan = {};
+  // Promoted topics that the files do not have yet. Nor will they have the ACLs of their clients.
+  std::set<std::string> unlisted_promoted = {};
 
   // The reference is valid until the next call.
   Change& Add(Action action, const Object& object, Stage stage, Differences differences, Call call);

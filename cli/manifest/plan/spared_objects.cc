@@ -6,6 +6,7 @@
 #include <array>
 
 #include "cli/manifest/plan/planner.h"
+#include "common/mirroring/acls.h"
 #include "common/security/identity.h"
 
 namespace weir::cli::manifest {
@@ -48,10 +49,28 @@ std::string WhyTopicIsSpared(const Planner& planner, const std::string& name) {
                                                      : "";
 }
 
+std::string WhyAclsAreSpared(const Planner& planner, const Object& live) {
+  for (const auto& [key, acl] : live.acls) {
+    const auto named = mirror::AclsByName(acl, planner.unlisted_promoted);
+    if (!named.empty())
+      return "it has rights on " + named.front().resource_name +
+             ", which a mirror has brought and the files lack";
+  }
+  return "";
+}
+
 }  // namespace
 
 std::string WhySpared(const Planner& planner, const Id& id) {
   if (id.kind == Kind::kTopic) return WhyTopicIsSpared(planner, id.name);
+  if (id.kind == Kind::kAcl) return WhyAclsAreSpared(planner, *planner.state.Find(id));
+  if (id.kind == Kind::kRole) {
+    const Id acls{Kind::kAcl, std::string(security::kRolePrefix) + id.name};
+    const bool stay = planner.state.objects.contains(acls) &&
+                      (AnyMatches(planner.options.keep, acls) ||
+                       !WhyAclsAreSpared(planner, *planner.state.Find(acls)).empty());
+    return stay ? "its ACLs are kept" : "";
+  }
   if (id.kind != Kind::kUser) return "";
   const auto stays_owned = [&](const Object& route) {
     const auto wanted = planner.wanted.find(route.id);
