@@ -231,7 +231,8 @@ class ClusterReader {
                              .origin_mirror = topic.origin_mirror(),
                              .route_count = topic.route_count(),
                              .gets_dead_letters = topic.gets_dead_letters(),
-                             .has_uneven_replicas = topic.has_uneven_replicas()};
+                             .least_replica_count = topic.least_replica_count(),
+                             .most_replica_count = topic.most_replica_count()};
     }
     co_await ReadTopicStatistics();
     co_await ProtectAuditTopic();
@@ -252,7 +253,9 @@ class ClusterReader {
         topic->second.is_protected = false;
         topic->second.is_mirrored = !row.mirror().empty();
         topic->second.is_tiered = row.tiered();
-        Add(Kind::kTopic, row.topic()).fields["replicas"].shown = row.replication_factor();
+        const int32_t most = topic->second.most_replica_count;
+        Add(Kind::kTopic, row.topic()).fields["replicas"].shown =
+            most > 0 ? most : row.replication_factor();
       }
       request.set_skip(request.skip() + page->topics_size());
       if (page->topics().empty() || request.skip() >= page->total_size()) co_return;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iostream>
 #include <memory>
 #include <span>
 #include <utility>
@@ -14,6 +15,7 @@
 #include "cli/manifest/side_by_side.h"
 #include "cli/security/security_change.h"
 #include "common/host/sleep.h"
+#include "proto/admin/operations.pb.h"
 
 namespace weir::cli::manifest {
 namespace {
@@ -48,6 +50,14 @@ host::Task<void> AwaitAllNodes(Cluster& cluster) {
   const auto newest = co_await Ask<admin::ListFeaturesResponse>(cluster, "Features/ListFeatures",
                                                                 admin::ListFeaturesRequest());
   if (newest) co_await AwaitNodes(cluster, newest->metadata_index());
+}
+
+// An Empty keeps the fields of the real response as unknown ones.
+void ShowReplicationWarnings(const Empty& response) {
+  admin::RebalanceResponse planned;
+  if (!planned.ParseFromString(response.SerializeAsString())) return;
+  for (const std::string& warning : planned.plan().warnings())
+    std::cerr << "weir: warning: " << warning << '\n';
 }
 
 class Execution {
@@ -139,6 +149,8 @@ class Execution {
   host::Task<bool> RunBatch(Batch batch) {
     const auto sent = co_await Send(batch);
     if (sent) {
+      if (only_validates_ && batch.front().stage == Stage::kReplicas)
+        ShowReplicationWarnings(*sent);
       for (Change& change : batch) {
         if (!only_validates_) change.status = Status::kOk;
         if (only_validates_ && change.can_be_validated) change.status = Status::kPossible;

@@ -25,6 +25,12 @@ Objects Exported(const ClusterState& state, const std::vector<Selector>& selecto
     std::erase_if(object.acls,
                   [&](const auto& each) { return state.mirrored_acls.contains(each.second); });
     if (id.kind == Kind::kAcl && object.acls.empty()) continue;
+    if (id.kind == Kind::kTopic && state.topics.at(id.name).least_replica_count !=
+                                       state.topics.at(id.name).most_replica_count) {
+      std::cerr << "weir: warning: the partitions of " << id.name
+                << " differ in their replicas, so that key is left out\n";
+      object.fields.erase("replicas");
+    }
     objects.emplace(id, std::move(object));
   }
   return objects;

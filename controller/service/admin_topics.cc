@@ -67,11 +67,14 @@ admin::v1::Topic Describe(const Image& image, const metadata::Topic& topic,
       metadata::EffectiveTopicConfig(image, topic.id, "errors.deadletterqueue.group.enable");
   if (metadata::ParseBool(accepts.value) == true) out.set_gets_dead_letters(true);
   out.set_origin_mirror(OriginMirrorOf(image, topic.id));
-  std::set<size_t> counts;
-  image.ForEachPartition(topic.id, [&](const PartitionId&, const metadata::Partition& each) {
-    counts.insert(each.replicas.size() - each.removing.size());
+  image.ForEachPartition(topic.id, [&](const PartitionId& id, const metadata::Partition& each) {
+    const metadata::Move* move = image.moves.Find(id);
+    const auto count = static_cast<int32_t>(
+        move != nullptr ? move->target.size() : each.replicas.size() - each.removing.size());
+    out.set_least_replica_count(id.index.value() == 0 ? count
+                                                      : std::min(count, out.least_replica_count()));
+    out.set_most_replica_count(std::max(count, out.most_replica_count()));
   });
-  out.set_has_uneven_replicas(counts.size() > 1);
   out.set_name("topics/" + topic.name);
   out.set_topic_id(topic.id.ToBytes());
   out.set_partition_count(image.PartitionCount(topic.id));

@@ -29,7 +29,9 @@ struct TopicState {
   std::string origin_mirror = {};
   int32_t route_count = 0;
   bool gets_dead_letters = false;
-  bool has_uneven_replicas = false;
+  // Both are 0 from an earlier controller.
+  int32_t least_replica_count = 0;
+  int32_t most_replica_count = 0;
 };
 
 // Why the caller may or may not alter the cluster.

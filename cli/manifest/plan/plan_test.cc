@@ -137,6 +137,9 @@ TEST_F(Planning, RefusesWhatCannotBeChanged) {
   Has("{kind: topic, name: a, partitions: 3, replicas: 3}," + route + one + "," + two + "]}");
   EXPECT_SAYS(Apply("{kind: topic, name: a,\npartitions: 2}"), "f:2: topic a has 3 partitions");
   EXPECT_SAYS(Apply("{kind: topic, name: a,\nreplicas: 2}"), "destroys 1 of the 3 replicas");
+  state_.topics["a"].least_replica_count = 1;
+  state_.topics["a"].most_replica_count = 3;
+  EXPECT_SAYS(Apply("{kind: topic, name: a, replicas: 3}"), "replicas: 1 to 3 -> 3");
   EXPECT_SAYS(Apply("{kind: topic, name: x.y},\n{kind: topic, name: x_y}"), "f:2: topic x_y coll");
   EXPECT_EQ(Apply(route + two + "," + one + "]}"), "");
   EXPECT_SAYS(Apply(route + one + "]}"), "f:1: route r exists with other topics or rules");

@@ -59,20 +59,20 @@ void PlanReplicas(Planner& planner, const Object& object, const Object& live) {
   const int32_t count = CountOf(object, "replicas");
   const int32_t present = CountOf(live, "replicas");
   const Place place = object.PlaceOf("replicas");
-  if (count == present && planner.state.topics.at(live.id.name).has_uneven_replicas) {
-    planner.plan.warnings.push_back({place, "some partitions of " + object.id.ToString() +
-                                                " have another number of replicas; see weir "
-                                                "operation list, or run weir topic set-replicas"});
-  }
-  if (count == 0 || count == present) return;
+  const TopicState& state = planner.state.topics.at(live.id.name);
+  const bool is_even = state.least_replica_count == state.most_replica_count;
+  if (count == 0 || (count == present && is_even)) return;
+  const Json before =
+      is_even ? Json(present)
+              : Json(std::to_string(state.least_replica_count) + " to " + std::to_string(present));
   admin::ChangeReplicationRequest request;
   auto& topic = *request.add_topics();
   topic.set_name("topics/" + object.id.name);
   topic.set_replication_factor(count);
   Change& change = planner.Add(Action::kUpdate, object, Stage::kReplicas,
-                               {Difference{"replicas", present, count, place.line}},
+                               {Difference{"replicas", before, count, place.line}},
                                Call::Of("Operations/ChangeReplication", std::move(request)));
-  if (count > present) return;
+  if (count >= present) return;
   change.losses.push_back({std::to_string(present - count) + " of the " + std::to_string(present) +
                            " replicas of each partition of " + object.id.name});
 }
