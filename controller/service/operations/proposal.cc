@@ -9,6 +9,7 @@
 
 #include "common/metadata/config_definition.h"
 #include "common/metadata/topic_config.h"
+#include "controller/decide/operations/ledger.h"
 #include "controller/service/operations/words.h"
 
 namespace weir::service {
@@ -119,8 +120,7 @@ Answer<void> CheckFactors(const metadata::Image& image, const Layout& layout, co
     const auto factor = goal.replication_factors.find(partition.id.topic);
     if (factor == goal.replication_factors.end() || partition.seats.size() == factor->second)
       continue;
-    const std::string name = image.topics.Find(partition.id.topic)->name + "/" +
-                             std::to_string(partition.id.index.value());
+    const std::string name = decide::NameIn(image, partition.id);
     if (partition.is_pinned) {
       return Refuse(
           ErrorCode::kOperationNotAttempted,

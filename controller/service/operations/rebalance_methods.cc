@@ -9,6 +9,7 @@
 
 #include "common/host/sleep.h"
 #include "common/metadata/placement.h"
+#include "controller/decide/limits.h"
 #include "controller/decide/operations/decisions.h"
 #include "controller/service/fingerprint.h"
 #include "controller/service/names.h"
@@ -30,7 +31,6 @@ constexpr Duration kLoadPatience = std::chrono::seconds(2);
 constexpr Duration kBusyPause = std::chrono::milliseconds(100);
 // Each holds all partitions in memory twice.
 constexpr int kPlannedAtOnceMax = 2;
-constexpr int32_t kReplicationFactorMax = 32;
 
 Answer<balance::Goal> GoalIn(const metadata::Image& /*image*/, const RebalanceRequest& request) {
   const int32_t percent = request.tolerance_percent();
@@ -55,7 +55,8 @@ Answer<balance::Goal> GoalIn(const metadata::Image& image,
     const metadata::Topic* topic = image.TopicNamed(*name);
     if (topic == nullptr)
       return Refuse(ErrorCode::kUnknownTopicOrPartition, "there is no topic '" + *name + "'");
-    if (each.replication_factor() < 1 || each.replication_factor() > kReplicationFactorMax) {
+    if (each.replication_factor() < 1 ||
+        std::cmp_greater(each.replication_factor(), decide::kReplicasMax)) {
       return Refuse(ErrorCode::kInvalidReplicationFactor, "replication_factor must be 1 to 32");
     }
     goal.replication_factors[topic->id] = static_cast<size_t>(each.replication_factor());
