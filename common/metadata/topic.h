@@ -51,8 +51,8 @@ struct Partition {
   NodeId last_known_leader = kNoNode;
   // The leader was elected uncleanly, and has not yet said that it took over.
   bool recovering = false;
-  // Nobody leads, because the last leader has shut down alone in the ISR. It may have acknowledged
-  // records with acks=1 that the other eligible leaders lack.
+  // The last leader may have acknowledged records with acks=1 that the other eligible leaders lack,
+  // so an election waits for it.
   bool awaits_last_leader = false;
   // The leader epoch that began with the latest unclean election, if there was one.
   LeaderEpoch unclean_epoch = kNoLeaderEpoch;

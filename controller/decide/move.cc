@@ -105,6 +105,13 @@ Answer<Partition> Moved(const Image& image, const PartitionId& id, Partition par
                       ", are in sync now: wait until one of " + ListOf(origin) +
                       " is in sync again, or move it to them too");
   }
+  const NodeId last = before.last_known_leader;
+  if (before.IsEligible(last) && !partition.IsEligible(last)) {
+    return Refuse(ErrorCode::kIneligibleReplica,
+                  "node " + std::to_string(last.value()) +
+                      " led last, and may have the only copy of records with acks=1: start it, or "
+                      "wait until the partition has a leader");
+  }
   return Settled(image, id, std::move(partition));
 }
 
