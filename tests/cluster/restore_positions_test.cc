@@ -227,5 +227,23 @@ TEST_F(RestoredPositions, OfAQueueHaveWhatItFinishedAfterAnUnfinishedRecord) {
   EXPECT_EQ(again.records(0).delivery_count(), 2);
 }
 
+TEST_F(RestoredPositions, OfAQueueBeginAtTheStartOfATopicThatIsCreatedAgain) {
+  auto receive = Named<admin::v1::ReceiveRecordsRequest>("queues/workers");
+  receive.set_topic("invoices");
+  receive.set_max_records(100);
+  receive.set_wait_ms(2000);
+  using Received = admin::v1::ReceiveRecordsResponse;
+  old_->Call<Received>("Queues/ReceiveRecords", receive);
+  old_->Call<admin::v1::DeleteTopicResponse>(
+      "Topics/DeleteTopic", Named<admin::v1::DeleteTopicRequest>("topics/invoices"));
+  old_->PassLossWindow();
+
+  Site site(2, CopyOfBucket());
+  site.Restore();
+  ASSERT_TRUE(site.cluster.CreateTopic("invoices", 1, 1, {}));
+  site.Produce("invoices", Numbers(0, 5));
+  EXPECT_EQ(site.Call<Received>("Queues/ReceiveRecords", receive).records_size(), 5);
+}
+
 }  // namespace
 }  // namespace weir::cluster

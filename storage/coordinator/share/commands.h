@@ -88,6 +88,8 @@ struct AlterOffsets {
     std::vector<Page> pages;
   };
   std::vector<State> states = {};
+  // In a restore: the group reads these from their start, also if they are created later.
+  std::vector<std::string> read_topics = {};
 };
 
 // The group forgets its progress in these topics. NON_EMPTY_GROUP: it has members. The verdict is

@@ -180,7 +180,7 @@ Answer<group::Verdicts> GroupProgress::Run(const AlterOffsets& alter) {
   if (!stored_.members.empty()) return group::RefuseInUse();
   group::Verdicts verdicts;
   if (alter.validate_only) return verdicts;
-  std::set<std::string> begun;
+  std::set<std::string> begun(alter.read_topics.begin(), alter.read_topics.end());
   for (const auto& [name, start] : alter.offsets) {
     const auto partition = name.IdIn(turn_.image);
     // As in Kafka, a negative offset leaves the start to share.auto.offset.reset.

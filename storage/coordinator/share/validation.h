@@ -34,7 +34,7 @@ inline bool CreatesGroup(const LoadState& load) {
   return load.creates_group && load.first_page == 0;
 }
 inline bool CreatesGroup(const AlterOffsets& alter) {
-  return !alter.offsets.empty() && !alter.validate_only;
+  return (!alter.offsets.empty() || !alter.read_topics.empty()) && !alter.validate_only;
 }
 inline bool CreatesGroup(const CopyOffsets&) { return true; }
 inline bool CreatesGroup(const Command auto&) { return false; }

@@ -92,6 +92,7 @@ void ImportOffsets(coordinator::Coordinators* coordinators, const host::Caller& 
     return coordinators->Ask(group.group_id(), *std::move(commit), std::move(done));
   }
   coordinator::share::AlterOffsets alter;
+  alter.read_topics.assign(group.read_topics().begin(), group.read_topics().end());
   for (const auto& [name, committed] : commit->offsets) {
     alter.offsets.emplace_back(name, committed.offset);
     if (committed.mirrored_at) alter.mirrored.insert(name);

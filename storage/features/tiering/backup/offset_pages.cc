@@ -43,6 +43,11 @@ class OffsetPage {
     bytes_ += kOffsetBytes + metadata.size();
   }
 
+  void AddTopic(const Owner& owner, const std::string& name) {
+    EntryFor(owner).add_read_topics(name);
+    bytes_ += name.size();
+  }
+
   // With the pages from `first` on that fit into an entry. Returns the index of the next one, or 0.
   int64_t AddState(const Owner& owner, const PartitionId& id,
                    const coordinator::share::Progress& progress,
@@ -80,8 +85,9 @@ class OffsetPage {
     auto& entries = *page_.mutable_groups();
     if (!entries.empty()) {
       GroupOffsets& last = *entries.rbegin();
-      const bool has_room = last.offsets_size() + last.states_size() < kOffsetsPerEntry &&
-                            entry_pages_ < kStatePagesPerEntry;
+      const bool has_room =
+          last.offsets_size() + last.states_size() + last.read_topics_size() < kOffsetsPerEntry &&
+          entry_pages_ < kStatePagesPerEntry;
       if (has_room && last.group_id() == owner.group &&
           last.is_share_group() == owner.is_share_group &&
           last.never_expires() == owner.never_expires) {
@@ -130,6 +136,10 @@ void AddShareGroups(const coordinator::share::State& groups, const OffsetsCursor
   for (auto group = groups.LowerBound(from.group_id()); group != groups.end(); ++group) {
     const auto& [id, state] = *group;
     if (!state.exists()) continue;
+    if (id != from.group_id() || from.topic().empty()) {
+      if (page.is_full()) return page.EndBefore(id, true, "", 0);
+      for (const auto& [name, is_read] : state.topics) page.AddTopic({id, true}, name);
+    }
     auto at = id == from.group_id() ? state.partitions.LowerBound(first) : state.partitions.begin();
     for (; at != state.partitions.end(); ++at) {
       const auto& [partition, stored] = *at;

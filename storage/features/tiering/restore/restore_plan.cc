@@ -313,7 +313,8 @@ std::vector<node::v1::GroupOffsets> RestoredOffsets(const Backup& backup) {
       }
       *group.add_offsets() = std::move(each);
     }
-    if (!group.offsets().empty()) groups.push_back(std::move(group));
+    if (!group.offsets().empty() || !group.read_topics().empty())
+      groups.push_back(std::move(group));
   }
   return groups;
 }
