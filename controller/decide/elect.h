@@ -121,7 +121,8 @@ inline metadata::Partition Elect(metadata::Partition partition, const ElectionRu
       partition.recovering = true;
     }
   }
-  if (static_cast<int32_t>(partition.isr.size()) >= rules.min_insync) {
+  if (static_cast<int32_t>(partition.isr.size()) >= rules.min_insync &&
+      !PLANTED_BUG("elect: once eligible, always eligible")) {
     partition.eligible_leaders.clear();
   }
   if (chosen == partition.leader) return partition;
