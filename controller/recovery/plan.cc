@@ -48,6 +48,24 @@ bool Remembers(const Evidence& evidence, NodeId node) {
   return witness != evidence.witnesses.end() && witness->second.applied > LogIndex(0);
 }
 
+bool AllRemember(const Evidence& evidence, const Image& known) {
+  return !known.nodes.empty() && std::ranges::all_of(known.nodes, [&](const auto& each) {
+    return Remembers(evidence, each.first);
+  });
+}
+
+// Each may have been deleted, replaced or promoted since, and would then write what nobody wants.
+void PauseRoutesAndMirrors(const Image& known, Image& image) {
+  for (auto [name, route] : known.routes) {
+    route.is_paused = true;
+    image.routes.Set(name, std::move(route));
+  }
+  for (auto [name, mirror] : known.mirrors) {
+    mirror.is_paused = mirror.is_paused || !mirror.is_finished;
+    image.mirrors.Set(name, std::move(mirror));
+  }
+}
+
 Era NextEra(const Evidence& evidence, const Image& known) {
   int64_t epoch = std::max(evidence.survivor.term, known.term).value();
   for (const auto& [id, partition] : known.partitions) {
@@ -159,6 +177,7 @@ Result<Plan> PlanRecovery(const Evidence& evidence, DirectoryId directory) {
     if (is_in_doubt && CanSearchBucket(plan.known)) ActivateRemoteLog(image, id);
     image.partitions.Set(id, Renewed(partition, era, is_in_doubt));
   }
+  if (!AllRemember(evidence, plan.known)) PauseRoutesAndMirrors(plan.known, image);
   return plan;
 }
 
@@ -170,10 +189,8 @@ std::string Explain(const Evidence& evidence, const Plan& plan) {
   } else {
     out << " is new, and holds no metadata.\n";
   }
-  bool all_remember = !plan.known.nodes.empty();
   for (const auto& [id, node] : plan.known.nodes) {
     out << "Node " << id << ' ' << Standing(evidence, id) << ".\n";
-    all_remember = all_remember && Remembers(evidence, id);
   }
   out << "\nIt becomes the only voter, at " << plan.recovered.voters.front().endpoint << ", with "
       << (plan.is_from_nodes ? "the nodes'" : "its own") << " metadata\n  " << Contents(plan.known)
@@ -183,7 +200,7 @@ std::string Explain(const Evidence& evidence, const Plan& plan) {
     out << "That address is new. Once this controller runs, restart each node with it in\n"
            "--controllers, unless that flag or --controller_seeds leads there already.\n\n";
   }
-  if (all_remember) {
+  if (AllRemember(evidence, plan.known)) {
     out << "No record is lost. A metadata change after entry " << plan.known.index
         << " is lost if no node received it.\n";
     return out.str();
@@ -193,6 +210,11 @@ std::string Explain(const Evidence& evidence, const Plan& plan) {
          "    served: each node moves them to set-aside/ in its data directory, and logs that.\n"
          "    That can split a transaction. Records that later topics and partitions have only\n"
          "    in a bucket are lost, unless weir topic restore finds them in a backup.\n"
+         "  - A partition that was reassigned since can start again at a lower offset. Before\n"
+         "    producers start, move each group that is beyond its end back with weir group seek,\n"
+         "    or the group can skip the new records.\n"
+         "  - Routes and mirrors revert, and come back PAUSED: resume those that you still want.\n"
+         "    A topic that was promoted since is read-only until you run weir mirror failover.\n"
          "  - Settings revert to that entry, including retention. Topics deleted since return.\n"
          "  - Users, passwords, ACLs and quotas revert too. A user deleted since can log in "
          "again.\n"

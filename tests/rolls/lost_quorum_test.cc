@@ -195,5 +195,21 @@ TEST_P(LostQuorum, ComesBackTwiceFromOneCopy) {
 
 INSTANTIATE_TEST_SUITE_P(Seeds, LostQuorum, testing::Range<uint64_t>(1, 4));
 
+TEST_P(LostQuorum, PausesRoutesAndMirrorsOnlyIfLaterChangesMayBeLost) {
+  recovery::Evidence evidence;
+  metadata::Image& image = evidence.survivor.image = cluster_.metadata();
+  evidence.survivor.id = image.voters.front().id;
+  image.routes.Set("r", {.name = "r"});
+  image.mirrors.Set("m", {.name = "m"});
+  for (const bool is_in_doubt : {true, false}) {
+    const auto plan = recovery::PlanRecovery(evidence, DirectoryId());
+    ASSERT_TRUE(plan) << plan.error().message;
+    EXPECT_EQ(plan->recovered.routes.Find("r")->is_paused, is_in_doubt);
+    EXPECT_EQ(plan->recovered.mirrors.Find("m")->is_paused, is_in_doubt);
+    for (const auto& [id, node] : image.nodes) evidence.witnesses[id].applied = image.index;
+  }
+  ExpectNothingLost();
+}
+
 }  // namespace
 }  // namespace weir::rolls
