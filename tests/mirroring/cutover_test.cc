@@ -5,6 +5,7 @@
 #include "proto/admin/coordinators.pb.h"
 #include "storage/kafka/schema/list_groups.h"
 #include "tests/cluster/security_admin.h"
+#include "tests/kafka/queues/topic_messages.h"
 #include "tests/mirroring/mirror_fixture.h"
 
 namespace weir::mirroring {
@@ -39,6 +40,20 @@ class Cutover : public MirrorTest {
   }
   bool Reaches(const std::string& group, int64_t offset) {
     return Eventually([&] { return west_.Committed(group, kOrders).offset == offset; });
+  }
+  // Deletes a key, and waits until compaction has removed the tombstone too.
+  void ExpireTombstone(Region& region) {
+    region.Configure("topics/orders", {{"delete.retention.ms", "5000"},
+                                       {"internal.segment.bytes", "500"},
+                                       {"min.cleanable.dirty.ratio", "0.01"}});
+    const kafka::queues::Message tombstone{.key = "a1"};
+    const auto offset = region.Produce(
+        kOrders, kafka::queues::BatchOf({tombstone}, region.now(), codec::Compression::kNone));
+    ASSERT_TRUE(offset && Eventually([&] {
+                  region.Write(kOrders, {"filler"});
+                  RunFor(seconds(1));
+                  return !region.Read(kOrders).contains(*offset);
+                }));
   }
   void TurnAround() {
     FailOver(west_, {kOrders});
@@ -202,6 +217,32 @@ TEST_F(Cutover, RemembersWhichMirrorBroughtATopic) {
   const auto request = Named<v1::GetTopicRequest>("topics/orders");
   EXPECT_EQ(west_.Call<v1::GetTopicResponse>("Topics/GetTopic", request).topic().origin_mirror(),
             "dr");
+}
+
+TEST_F(Cutover, StopsAFailbackThatHasMissedATombstone) {
+  east_.Configure("topics/orders", {{"cleanup.policy", "compact"}});
+  StartMirror();
+  TurnAround();
+  ExpireTombstone(west_);
+  ASSERT_TRUE(FailBack(east_, 100));
+  EXPECT_TRUE(Eventually([&] { return east_.Health().contains("removed tombstones"); }));
+}
+
+TEST_F(Cutover, JudgesAGapByTheSourcesOwnDeleteRetention) {
+  east_.Configure("topics/orders", {{"cleanup.policy", "compact"}});
+  StartMirror([](v1::MirrorSpec& spec) { spec.add_excluded_settings("delete.retention.ms"); });
+  east_.proxy().Cut();
+  ExpireTombstone(east_);
+  east_.proxy().Reset();
+  AwaitProblem(v1::MirrorProblem::CAUSE_EXPIRED, "removed tombstones");
+}
+
+TEST_F(Cutover, TakesNoProducerResetForCompaction) {
+  east_.Configure("topics/orders", {{"delete.retention.ms", "1"}});
+  StartMirror();
+  TurnAround();
+  ASSERT_TRUE(FailBack(east_, 100));
+  AwaitCopy(west_, east_);
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -12,7 +13,9 @@
 #include "common/base/planted_bug.h"
 #include "common/host/sleep.h"
 #include "common/host/work.h"
+#include "common/metadata/config_definition.h"
 #include "common/records/limits.h"
+#include "storage/features/mirroring/source/topics.h"
 
 namespace weir::mirror {
 namespace {
@@ -229,11 +232,6 @@ host::Task<void> BrokerFetcher::Deliver(const Plan& plan, const Response& respon
                                         WallTime sent_at) {
   const auto results = ResultsOf(response.message);
   const bool has_ids = response.frame.version >= kVersionWithIds;
-  const auto take = [&](const Item& item, const Inspection& inspection, const SourceLog& source) {
-    if (const auto partition = item.assigned.partition.lock()) {
-      partition->Take(item.from, inspection, source, sent_at, response.frame.reservation);
-    }
-  };
   std::vector<std::pair<const Item*, SourceLog>> with_records;
   std::vector<Fetched> uninspected;
   std::vector<const Item*> out_of_range;
@@ -255,7 +253,10 @@ host::Task<void> BrokerFetcher::Deliver(const Plan& plan, const Response& respon
                       .log_end = item.from.log_end,
                       .last_epoch = item.from.last_epoch};
       if (fetched.records.empty()) {
-        take(item, Inspect(fetched), fetched.source);
+        if (const auto partition = item.assigned.partition.lock()) {
+          partition->Take(item.from, Inspect(fetched), fetched.source, sent_at,
+                          response.frame.reservation);
+        }
         continue;
       }
       bytes += static_cast<int64_t>(fetched.records.size());
@@ -270,11 +271,41 @@ host::Task<void> BrokerFetcher::Deliver(const Plan& plan, const Response& respon
   if (!uninspected.empty()) {
     const auto inspections =
         co_await Within(lifetime_, InspectAll(host_.work, std::move(uninspected)));
-    for (size_t i = 0; i < inspections.size(); ++i) {
-      take(*with_records[i].first, inspections[i], with_records[i].second);
-    }
+    co_await TakeAll(with_records, inspections, response, sent_at);
   }
   if (!out_of_range.empty()) co_await ResolveOutOfRange(std::move(out_of_range));
+}
+
+// The copy's own delete.retention.ms may be older than the source's, or be excluded.
+host::Task<void> BrokerFetcher::TakeAll(
+    const std::vector<std::pair<const Item*, SourceLog>>& fetched,
+    const std::vector<Inspection>& inspections, const Response& response, WallTime sent_at) {
+  std::set<std::string> with_gaps;
+  for (size_t i = 0; i < fetched.size(); ++i) {
+    if (inspections[i].has_gaps) with_gaps.insert(fetched[i].first->name.topic);
+  }
+  Answer<std::map<std::string, Answer<SourceSettings>>> settings;
+  if (!with_gaps.empty()) {
+    std::vector<std::string> names(with_gaps.begin(), with_gaps.end());
+    settings = co_await Within(lifetime_, ReadSettings(parts_.link.client, std::move(names)));
+  }
+  for (size_t i = 0; i < fetched.size(); ++i) {
+    auto [item, source] = fetched[i];
+    const auto partition = item->assigned.partition.lock();
+    if (!partition) continue;
+    if (inspections[i].has_gaps) {
+      const Answer<SourceSettings> own =
+          settings ? settings->at(item->name.topic) : std::unexpected(settings.error());
+      if (!own) {
+        partition->Fail(SourceProblem(own.error()));
+        continue;
+      }
+      if (const auto found = own->find("delete.retention.ms"); found != own->end()) {
+        source.delete_retention_ms = metadata::ParseNumber(found->second.value).value_or(INT64_MAX);
+      }
+    }
+    partition->Take(item->from, inspections[i], source, sent_at, response.frame.reservation);
+  }
 }
 
 // The error does not say on which side of the log the offset lies.

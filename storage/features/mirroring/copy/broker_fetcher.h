@@ -72,6 +72,9 @@ class BrokerFetcher {
   host::Task<Answer<void>> ConfirmTopicIds(const Plan& plan, const Response& response);
   host::Task<Answer<Response>> Fetch(const Plan& plan);
   host::Task<void> Deliver(const Plan& plan, const Response& response, WallTime sent_at);
+  host::Task<void> TakeAll(const std::vector<std::pair<const Item*, SourceLog>>& fetched,
+                           const std::vector<Inspection>& inspections, const Response& response,
+                           WallTime sent_at);
   host::Task<void> ResolveOutOfRange(std::vector<const Item*> items);
   void Refused(const Item& item, const kafka::FetchResponse::Partition& result);
   void FailAll(const Plan& plan, const Refusal& refusal);

@@ -184,8 +184,10 @@ void CopiedPartition::Take(const Position& from, const Inspection& inspection,
   }
   partition::Partition& led = *Led();
   LocalLog log{from.log_end, leader_epoch(), from.last_epoch};
-  if (source.start > log.end || inspection.has_gaps)
+  if (source.start > log.end || inspection.has_gaps) {
     log.open_transactions = OpenTransactionsOf(*led.log());
+    log.largest_timestamp = led.log()->SuffixFrom(log.end - int64_t{1}).first.largest;
+  }
   const Step step = copy_.Decide(inspection, source, log, rules_, sent_at);
   Finding finding;
   if (const auto* append = std::get_if<Append>(&step)) {

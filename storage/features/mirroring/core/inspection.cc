@@ -9,6 +9,7 @@
 
 #include "common/records/batch.h"
 #include "common/records/limits.h"
+#include "common/records/marker.h"
 #include "common/records/record_scanner.h"
 
 namespace weir::mirror {
@@ -124,8 +125,9 @@ Inspection Inspect(const Fetched& fetched) {
   size_t bytes = 0;
   bool has_falling_epoch = false;
   for (const BatchHeader& header : headers) {
+    const int32_t count = records::IsProducerReset(header) ? 1 : header.count;
     inspection.has_gaps |=
-        header.end_offset() - std::max(inspection.end, fetched.source.start) > header.count;
+        header.end_offset() - std::max(inspection.end, fetched.source.start) > count;
     has_falling_epoch |= header.leader_epoch < inspection.last_epoch;
     inspection.last_epoch = std::max(inspection.last_epoch, header.leader_epoch);
     inspection.end = header.end_offset();

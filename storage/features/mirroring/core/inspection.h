@@ -17,6 +17,8 @@ struct SourceLog {
   Offset high_watermark;
   // kNoLeaderEpoch if the source has none.
   LeaderEpoch leader_epoch = kNoLeaderEpoch;
+  // It is read only after a fetch with gaps.
+  int64_t delete_retention_ms = INT64_MAX;
 };
 
 struct Fetched {

@@ -58,7 +58,12 @@ bool PartitionCopy::MaySkipExpired(const CopyRules& rules) const {
 // For a fetch in which compaction has left gaps.
 std::optional<Problem> PartitionCopy::CheckCompaction(const LocalLog& log, const CopyRules& rules,
                                                       WallTime now) const {
-  if (now.ms - recovery_point_.time().ms <= least_retention_ms_) return std::nullopt;
+  WallTime behind_since = recovery_point_.time();
+  // A log that a failback has taken over may have been behind ever since its last record.
+  if (behind_since < rules.mirrored_since && !began_empty_) {
+    behind_since = std::min(behind_since, std::max(log.largest_timestamp, WallTime()));
+  }
+  if (now.ms - behind_since.ms <= least_retention_ms_) return std::nullopt;
   if (!log.open_transactions.empty()) return UnknownOutcome(log);
   if (rules.skips_expired) return std::nullopt;
   return Problem{Causes::CAUSE_EXPIRED,
@@ -76,8 +81,10 @@ Step PartitionCopy::Decide(const Inspection& inspection, const SourceLog& source
   if (std::exchange(least_retention_since_, recovery_point_.time()) != recovery_point_.time()) {
     least_retention_ms_ = INT64_MAX;
   }
-  least_retention_ms_ = std::min(least_retention_ms_, rules.delete_retention_ms);
+  least_retention_ms_ =
+      std::min({least_retention_ms_, rules.delete_retention_ms, source.delete_retention_ms});
 
+  began_empty_ = began_empty_ || log.end == Offset(0);
   saw_empty_source_ =
       log.end == Offset(0) && (saw_empty_source_ || source.high_watermark == log.end);
 

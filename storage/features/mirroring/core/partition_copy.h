@@ -28,6 +28,8 @@ struct LocalLog {
   LeaderEpoch last_epoch = kNoLeaderEpoch;
   // Ascending.
   std::vector<records::ProducerLife> open_transactions = {};
+  // Of its last segment.
+  WallTime largest_timestamp{INT64_MAX};
 };
 
 struct CopyRules {
@@ -87,6 +89,7 @@ class PartitionCopy {
   Offset source_start_;
   // The log is empty, and so was the source's. Whatever that deletes from then on is a loss.
   bool saw_empty_source_ = false;
+  bool began_empty_ = false;
   // Where the batch began that was not appended last time, because nothing confirmed its offset.
   std::optional<Offset> unconfirmed_;
   // The least delete.retention.ms since that recovery point. Raising it brings nothing back.
