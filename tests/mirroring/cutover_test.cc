@@ -245,5 +245,12 @@ TEST_F(Cutover, TakesNoProducerResetForCompaction) {
   AwaitCopy(west_, east_);
 }
 
+TEST_F(Cutover, KeepsEverythingWhileAnotherCleanupPolicyWaits) {
+  StartMirror();
+  east_.Configure("topics/orders", {{"cleanup.policy", "compact"}});
+  EXPECT_TRUE(Eventually([&] { return west_.Health().contains("cleanup.policy=compact"); }));
+  EXPECT_EQ(west_.SettingOf(kOrders, "cleanup.policy"), "");
+}
+
 }  // namespace
 }  // namespace weir::mirroring

@@ -77,6 +77,7 @@ void Accountant::AddSettings(const TopicId& topic, const Answer<SourceSettings>&
                     "the source has " + value + ", which would delete records here");
   }
   for (const auto& [key, value] : plan.changes) {
+    if (plan.held.contains(key)) continue;
     account.LeftOut("setting", name + " " + key,
                     "the source has " + value + ", and one side has changed since the last round");
   }

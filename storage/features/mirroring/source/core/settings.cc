@@ -65,6 +65,9 @@ SettingsPlan PlanSettings(const admin::v1::MirrorSpec& spec, const metadata::Ima
       plan.refused[name] = valid.error().message;
     } else if (!topic.is_nil() && DeletesMore(name, here, setting.value, policy)) {
       plan.held[name] = metadata::Trimmed(setting.value);
+      // Meanwhile the copy must not go on removing what the source now keeps.
+      if (name == "cleanup.policy" && DeletesMore(name, setting.value, here, policy))
+        plan.changes[name] = "";
     } else {
       plan.changes[name] = metadata::Trimmed(setting.value);
     }

@@ -26,12 +26,12 @@ TEST_F(SettingsTest, CopiesEffectiveValuesThatDiffer) {
   const SourceSettings source = {{"retention.ms", {"604800000"}},
                                  {"segment.ms", {"1000"}},
                                  {"cleanup.policy", {"compact", true}}};
-  EXPECT_EQ(Plan(source).changes, (Values{{"segment.ms", "1000"}}));
+  EXPECT_EQ(Plan(source).changes, (Values{{"cleanup.policy", ""}, {"segment.ms", "1000"}}));
   EXPECT_EQ(Plan(source).held, (Values{{"cleanup.policy", "compact"}}));
 
   image_.configs.Set({metadata::ConfigScope::kTopic, topic_.ToString(), "segment.ms"}, "1000");
   image_.configs.Set({metadata::ConfigScope::kCluster, "", "retention.ms"}, "5");
-  EXPECT_EQ(Plan(source).changes, (Values{{"retention.ms", "604800000"}}));
+  EXPECT_EQ(Plan(source).changes, (Values{{"cleanup.policy", ""}, {"retention.ms", "604800000"}}));
   topic_ = TopicId();
   EXPECT_EQ(Plan(source).changes.size(), 3U) << "a new topic has the cluster's values";
 }

@@ -35,7 +35,7 @@ TEST_F(TopicPlanTest, ChangesATopicOnlyIfSomethingDiffers) {
   EXPECT_FALSE(Plan(There("a", 1), SourceSettings()).change);
   EXPECT_TRUE(Plan(There("a", 3), denied_).change);
   EXPECT_TRUE(Plan(There("a", 2), SourceSettings{{"segment.ms", {"1000"}}}).change);
-  EXPECT_FALSE(Plan(There("a", 2), compacted_).change);
+  EXPECT_EQ(Plan(There("a", 2), compacted_).change.value().settings(0).value(), "");
   const TopicPlan unknown = Plan(There("a", 2), SourceSettings{{"odd", {"1", true}}});
   EXPECT_FALSE(unknown.change);
   EXPECT_EQ(unknown.problem.value().message,
