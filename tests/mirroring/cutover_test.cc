@@ -252,5 +252,18 @@ TEST_F(Cutover, KeepsEverythingWhileAnotherCleanupPolicyWaits) {
   EXPECT_EQ(west_.SettingOf(kOrders, "cleanup.policy"), "");
 }
 
+TEST_F(Cutover, ErasesADeletedGroupAlsoAfterADrill) {
+  east_.Commit("billing", kOrders, {3});
+  StartMirror();
+  ASSERT_TRUE(Reaches("billing", 3));
+  FailOver(west_, {kOrders});
+  AwaitWritable(west_);
+  ASSERT_TRUE(FailBack(west_, 100));
+  RunFor(seconds(5));
+  east_.Call<v1::DeleteGroupResponse>("Groups/DeleteGroup",
+                                      Named<v1::DeleteGroupRequest>("groups/billing"));
+  EXPECT_TRUE(Reaches("billing", -1));
+}
+
 }  // namespace
 }  // namespace weir::mirroring

@@ -50,9 +50,10 @@ Verdicts GroupOffsets::Copy(const MirroredOffsets& copy) {
     if (stored != nullptr && !origin.mirrored_at) origin.claimed_at = stored->at;
     if (pending.contains(partition)) origin.claimed_at = WallTime{INT64_MAX};
     const ErrorCode verdict = CheckCopy(turn_, copy, entry.partition, origin);
-    const bool is_unchanged = origin.mirrored_at && stored->offset == entry.offset &&
-                              stored->metadata == entry.metadata;
-    if (verdict != ErrorCode::kNone || (is_unchanged && !copy.is_last)) return verdict;
+    if (verdict != ErrorCode::kNone) return verdict;
+    const bool is_unchanged = IsErasable(turn_.image, entry.partition, origin) &&
+                              stored->offset == entry.offset && stored->metadata == entry.metadata;
+    if (is_unchanged && !copy.is_last) return verdict;
     if (entry.offset == MirroredOffsets::kErased) {
       if (IsErasable(turn_.image, entry.partition, origin))
         turn_.Write(OffsetRecord(group_, partition, nullptr));

@@ -212,9 +212,10 @@ Answer<group::Verdicts> GroupProgress::Run(const CopyOffsets& command) {
     const Checkpoint stored = CheckpointOf(entry.partition);
     const OffsetOrigin origin{stored.mirrored_at, stored.claimed_at};
     verdicts.push_back(CheckCopy(turn_, copy, entry.partition, origin));
-    const bool is_unchanged =
-        stored.mirrored_at && stored.progress && stored.progress->start_offset == entry.offset;
-    if (verdicts.back() != ErrorCode::kNone || (is_unchanged && !copy.is_last)) continue;
+    if (verdicts.back() != ErrorCode::kNone) continue;
+    const bool is_unchanged = IsErasable(turn_.image, entry.partition, origin) && stored.progress &&
+                              stored.progress->start_offset == entry.offset;
+    if (is_unchanged && !copy.is_last) continue;
     if (entry.offset == MirroredOffsets::kErased) {
       if (IsErasable(turn_.image, entry.partition, origin)) Reset(entry.partition, std::nullopt);
       continue;
