@@ -218,7 +218,7 @@ host::Task<int> Promote(Cluster& cluster, Common common, CutoverOptions options)
   if (common.dry_run) {
     Print(common, ProgressListing(begun->topics()));
     const auto account = co_await ShowAccount(cluster, options);
-    co_return account ? kOk : kFailed;
+    co_return account && account->missing_count() == 0 ? kOk : kFailed;
   }
   co_return co_await AwaitWritable(cluster, common,
                                    {options, begun->topics(), begun->metadata_index(), *wait});

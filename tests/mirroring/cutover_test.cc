@@ -106,13 +106,14 @@ TEST_F(Cutover, NamesAGroupThatWentBackToTheSource) {
 }
 
 TEST_F(Cutover, FailsOverWithWhatItLastSaw) {
+  east_.CreateTopic("_schemas");
   for (Region* region : {&east_, &west_}) region->CreateTopic("taken");
   StartMirror();
   RunFor(seconds(1));
   east_.proxy().Cut();
   RunFor(seconds(30));
   const v1::MirrorAccount account = FailOver(west_).account();
-  EXPECT_THAT(ItemsOf(account), ElementsAre("left out topic taken"));
+  EXPECT_THAT(ItemsOf(account), ElementsAre("left out topic _schemas", "left out topic taken"));
   EXPECT_NEAR(static_cast<double>(account.age_ms()), 30'000, 1000);
 }
 
@@ -166,6 +167,9 @@ TEST_F(Cutover, EndsTheSourcesControlOverATopicsAcls) {
   for (const auto& each : destination.image().security.acls)
     rights.push_back(each.first.principal + " " + each.first.resource_name);
   EXPECT_THAT(rights, UnorderedElementsAre("User:a orders", "User:b orders", "User:d later"));
+  const auto verified = destination.Call<v1::VerifyMirrorResponse>(
+      "Mirrors/VerifyMirror", Named<v1::VerifyMirrorRequest>(kMirror));
+  EXPECT_THAT(ItemsOf(verified.account()), testing::Contains(HasSubstr("User:a")));
 }
 
 TEST_F(Cutover, FailsBackNoTopicToItsOwnCopy) {
@@ -235,6 +239,7 @@ TEST_F(Cutover, JudgesAGapByTheSourcesOwnDeleteRetention) {
   ExpireTombstone(east_);
   east_.proxy().Reset();
   AwaitProblem(v1::MirrorProblem::CAUSE_EXPIRED, "removed tombstones");
+  EXPECT_THAT(ItemsOf(FailOver(west_).account()), ElementsAre("left out partition orders/0"));
 }
 
 TEST_F(Cutover, TakesNoProducerResetForCompaction) {
@@ -263,6 +268,13 @@ TEST_F(Cutover, ErasesADeletedGroupAlsoAfterADrill) {
   east_.Call<v1::DeleteGroupResponse>("Groups/DeleteGroup",
                                       Named<v1::DeleteGroupRequest>("groups/billing"));
   EXPECT_TRUE(Reaches("billing", -1));
+}
+
+TEST_F(Cutover, NamesAGroupThatIsAheadOfTheSource) {
+  StartMirror();
+  west_.Commit("billing", kOrders, {8});
+  east_.Commit("billing", kOrders, {2});
+  EXPECT_THAT(Unverified(), ElementsAre("left out group billing"));
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "storage/features/mirroring/admin/methods.h"
+#include "storage/features/mirroring/core/account.h"
 
 namespace weir::mirror {
 namespace {
@@ -54,6 +55,27 @@ node::v1::ChangeMirrorRequest PhaseChangeOf(const metadata::Mirror& mirror,
   return change;
 }
 
+v1::MirrorAccount FailoverAccount(const TopicsByName& topics, const MirrorObservation& observed) {
+  Account stuck;
+  for (const auto& [name, id] : topics) {
+    auto copy = observed.copies.lower_bound({id, PartitionIndex(0)});
+    for (; copy != observed.copies.end() && copy->first.topic == id; ++copy) {
+      const v1::MirrorPartition& partition = copy->second.partition();
+      if (!partition.problem().needs_action()) continue;
+      stuck.LeftOut("partition", name + "/" + std::to_string(partition.partition()),
+                    partition.problem().message());
+    }
+  }
+  v1::MirrorAccount account = stuck.ToMessage();
+  account.set_age_ms(-1);
+  if (!observed.sync || !observed.sync->has_last_account()) return account;
+  const v1::MirrorAccount& last = observed.sync->last_account();
+  account.mutable_items()->MergeFrom(last.items());
+  account.set_left_out_count(account.left_out_count() + last.left_out_count());
+  account.set_age_ms(last.age_ms());
+  return account;
+}
+
 template <class Response, class Request>
 AdminCall<Response> SetPhase(MirrorDirectory mirrors, Request request, PhaseCommand command) {
   const auto mirror = co_await mirrors.FindLatest(request.name());
@@ -67,9 +89,7 @@ AdminCall<Response> SetPhase(MirrorDirectory mirrors, Request request, PhaseComm
     if (topics->contains(topic.topic())) *response.add_topics() = topic;
   }
   if constexpr (requires { response.account(); }) {
-    response.mutable_account()->set_age_ms(-1);
-    if (observed.sync && observed.sync->has_last_account())
-      *response.mutable_account() = observed.sync->last_account();
+    *response.mutable_account() = FailoverAccount(*topics, observed);
   }
   const auto index = co_await mirrors.Submit(
       request, PhaseChangeOf(*mirror, *topics, command, request.topics().empty()));

@@ -204,9 +204,10 @@ class Failback {
 
   void NoteOtherTopics(const admin::v1::MirrorSpec& spec, const ClusterMetadata& source) {
     for (const auto& [name, id] : core_.image().topic_ids) {
-      if (!CopiesTopic(spec, name) ||
-          (!request_.topics().empty() && !MatchesAny(request_.topics(), name)))
-        continue;
+      if (!request_.topics().empty() && !MatchesAny(request_.topics(), name)) continue;
+      if (LeavesOutAsInternal(spec, name) && !core_.image().IsMirrored(id))
+        account_.LeftOut("topic", name, kInternalTopicReason);
+      if (!CopiesTopic(spec, name)) continue;
       if (!source.topics.contains(name)) {
         account_.LeftOut("topic", name, "the source does not have it, so it stays as it is");
       } else if (core_.image().IsMirrored(id) &&

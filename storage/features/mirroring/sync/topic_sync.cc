@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "storage/features/mirroring/core/filters.h"
 #include "storage/features/mirroring/source/topics.h"
 #include "storage/features/mirroring/sync/calls.h"
 
@@ -36,6 +37,11 @@ host::Task<RoundResult> TopicSync::Follow() {
     result.problems.insert(problems_.extract(name));
   problems_ = result.problems;
   result.problems.merge(selection.taken);
+  for (const auto& [name, topic] : (*source)->topics) {
+    if (LeavesOutAsInternal(scope_.link().spec, name) &&
+        FindMirroredTopic(scope_.image(), scope_.link().name, name) == nullptr)
+      result.internal_topics.push_back(name);
+  }
   co_return result;
 }
 

@@ -3,8 +3,10 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 
 #include "common/base/planted_bug.h"
+#include "common/mirroring/acls.h"
 
 namespace weir::mirror {
 namespace {
@@ -30,7 +32,9 @@ std::optional<Shortfall> CompareOffset(const LocalOffset* here, const SourceOffs
                      "the source does not tell its offset: " + std::string(NameOf(there.error))};
   }
   const bool is_claimed = here != nullptr && !here->is_mirrored;
-  if (is_claimed && here->offset >= there.offset) return std::nullopt;
+  // Beyond the end of the source, the group has gone on with this cluster's own records.
+  if (is_claimed && (here->offset == there.offset || here->offset > source_end))
+    return std::nullopt;
   if (here != nullptr && here->offset == there.offset) {
     const int64_t finished = there.lag > 0 ? source_end - there.offset - there.lag : 0;
     if (finished <= 0) return std::nullopt;
@@ -136,6 +140,17 @@ void Accountant::AddAcls(const Answer<SourceAcls>& acls) const {
     if (image.security.acls.Contains(acl)) continue;
     account.Missing("acl", TextOf(acl),
                     "it is not copied; see weir mirror describe " + mirror.name);
+  }
+  std::set<std::string> topics;
+  for (const auto& [id, topic] : image.mirrored_topics) {
+    if (topic.mirror == mirror.name) topics.insert(image.topics.Find(id)->name);
+  }
+  for (const auto& [acl, stored] : image.security.acls) {
+    if (!acls->has_authorizer || std::ranges::binary_search(acls->copied, acl) ||
+        AclsByName(acl, topics).empty())
+      continue;
+    account.LeftOut("acl", TextOf(acl),
+                    "only this cluster has it; remove it if the source has revoked it");
   }
   for (const security::Acl& acl : acls->withheld) {
     account.LeftOut("acl", TextOf(acl), "the source does not control a promoted topic");

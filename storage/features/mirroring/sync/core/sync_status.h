@@ -27,6 +27,8 @@ struct RoundResult {
   bool is_complete = true;
   // The groups, ACLs or schema versions that are copied.
   int32_t count = 0;
+  // The filters match them, and they are left out as internal.
+  std::vector<std::string> internal_topics = {};
 
   static RoundResult Failed(Problem problem) { return {{{"", std::move(problem)}}, false}; }
 };
@@ -64,6 +66,7 @@ class SyncStatus {
     std::optional<Instant> synced_at;
     // What that round and later ones could not copy. An outage of the source does not replace it.
     std::map<std::string, Problem> omissions;
+    std::vector<std::string> internal_topics;
     int32_t count = 0;
   };
 
