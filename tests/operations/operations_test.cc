@@ -150,7 +150,7 @@ TEST_P(Operations, AReplicationFactorChangesInOneOperation) {
   };
   EXPECT_TRUE(change(5).contains("fewer than 5 nodes"));
   const std::vector<int> before = Replicas();
-  for (const auto& [factor, added] : {std::pair(4, 8), std::pair(2, -8)}) {
+  for (const auto& [factor, added] : {std::pair(4, 8), std::pair(2, -8), std::pair(3, 0)}) {
     ASSERT_EQ(change(factor), "");
     ASSERT_TRUE(
         world().RunUntil([&] { return image().rebalance == metadata::kNoOperation; }, minutes(2)));
@@ -326,6 +326,7 @@ TEST_P(Operations, EveryMethodRefusesTheRequestIdOfADifferentRequest) {
       {"Nodes/RemoveNode", "name: 'nodes/4'"},
       {"Nodes/UndrainNode", "name: 'nodes/3'"},
       {"Operations/CancelOperation", "name: 'operations/1'"},
+      {"Operations/ChangeReplication", "topics { name: 'topics/t' replication_factor: 4 }"},
       {"Operations/Rebalance", ""},
       {"Operations/UpdateOperation",
        "operation { name: 'operations/1' pace { moves_per_node: 1 } }"},
