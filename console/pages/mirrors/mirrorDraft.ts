@@ -52,7 +52,7 @@ export const EMPTY_DRAFT = {
 export type MirrorDraft = typeof EMPTY_DRAFT;
 
 export interface MirrorRequest {
-  spec: Omit<MirrorSpec, "excluded_settings" | "sync_interval_ms">;
+  spec: Omit<MirrorSpec, "excluded_settings" | "skip_expired_topics" | "sync_interval_ms">;
   secrets: MirrorSecrets;
 }
 
