@@ -89,9 +89,9 @@ Election ElectUncleanly(Draft& draft, const PartitionName& name, const Partition
   } else if (known.awaits_last_leader && elected.leader != known.last_known_leader) {
     election.is_unclean = true;
     election.message = Concat("UNCLEAN: node ", elected.leader,
-                              " has every committed record, but those that only the last leader, "
-                              "node ",
-                              known.last_known_leader, ", acknowledged with acks=1 are lost");
+                              " has every committed record, but those that were acknowledged with "
+                              "acks=1 since it fell behind are lost; node ",
+                              known.last_known_leader, " led last");
   }
   draft.Change(id, Rehomed(draft.image(), id, std::move(elected)));
   return election;
@@ -144,7 +144,12 @@ Decision Decide(const metadata::Image& tip, const GiveUpLastLeaders&, Now) {
     if (draft.is_full()) return std::move(draft).Finish(DecidedInPart{});
     Partition elected = known;
     elected.awaits_last_leader = false;
-    elected = Elect(std::move(elected), draft.RulesFor(id, known));
+    // A marked replica would cost those records, and might not even take new ones.
+    ElectionRules rules = draft.RulesFor(id, known);
+    rules.may_lead = [&tip, is_online = rules.may_lead](const metadata::Replica& replica) {
+      return is_online(replica) && !tip.nodes.Find(replica.node)->IsDegraded(replica.directory);
+    };
+    elected = Elect(std::move(elected), rules);
     if (elected.leader != kNoNode) draft.Change(id, Rehomed(draft.image(), id, std::move(elected)));
   }
   return std::move(draft).Finish(Decided{});

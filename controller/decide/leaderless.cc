@@ -34,7 +34,7 @@ std::string WhyLeaderless(const metadata::Image& image, const PartitionId& id,
   if (partition.awaits_last_leader && partition.IsEligible(partition.last_known_leader)) {
     return "it waits for node " + std::to_string(partition.last_known_leader.value()) +
            ", which led last and may have more records than the other eligible leaders, for two "
-           "minutes or until weir partition elect --unclean";
+           "minutes and while those are marked, or until weir partition elect --unclean";
   }
   if (!WaitsForConsent(partition)) {
     std::vector<NodeId> awaited = partition.isr;

@@ -52,9 +52,9 @@ void TellGivenUp(const metadata::Image& image, const PartitionId& id,
   if (after->leader == kNoNode || after->leader == before->last_known_leader) return;
   const metadata::Topic* topic = image.topics.Find(id.topic);
   LOG(WARNING) << "node " << after->leader << " leads "
-               << (topic ? topic->name : id.topic.ToString()) << '/' << id.index << "; if node "
-               << before->last_known_leader
-               << " acknowledged records with acks=1 while it was alone in the ISR, they are lost";
+               << (topic ? topic->name : id.topic.ToString()) << '/' << id.index
+               << " in place of node " << before->last_known_leader
+               << "; records that were acknowledged with acks=1 since it fell behind are lost";
 }
 
 void TellLeaderless(const metadata::Image& image, const PartitionId& id,

@@ -386,7 +386,8 @@ TEST_P(LastLeader, IsGivenUpByAnElectionThatNamesTheLoss) {
       Call<admin::v1::ElectLeadersResponse>(cluster_.admin(), "Partitions/ElectLeaders", request);
   ASSERT_EQ(response.results_size(), 1);
   EXPECT_TRUE(response.results(0).unclean());
-  EXPECT_THAT(response.results(0).message(), testing::HasSubstr("node 1, acknowledged"));
+  EXPECT_THAT(response.results(0).message(),
+              testing::HasSubstr("acks=1 since it fell behind are lost"));
   EXPECT_EQ(leader(), 3);
 }
 
@@ -481,6 +482,14 @@ TEST_P(MarkedSuccessor, DoesNotTakeOverAtAShutdownIfItHangs) {
   cluster_.Restart("node-1");
   cluster_.world().process("node-2").disk().Unstall();
   ExpectNothingLost(seconds(7), 1);
+}
+
+TEST_P(MarkedSuccessor, DoesNotEndTheWaitWhileItHangs) {
+  Mark([](sim::SimDisk& disk) { disk.Stall(); });
+  producing_->End();
+  ASSERT_TRUE(cluster_.Stop({"node-1"}));
+  EXPECT_FALSE(cluster_.world().RunUntil([&] { return leader() == 2; }, seconds(130)));
+  DiskOfOrders("node-2").Unstall();
 }
 
 TEST_P(MarkedSuccessor, DoesNotTakeOverAfterACrashIfItHangs) {
