@@ -30,9 +30,18 @@ ElectionRules RulesUnder(const metadata::ElectionConfig& config, const metadata:
     const metadata::Node* node = image.nodes.Find(replica.node);
     if (node != nullptr && node->IsDegraded(replica.directory)) degraded.push_back(replica.node);
   }
-  rules.is_draining = [&image, degraded = std::move(degraded)](NodeId id) {
+  // A draining node is a better leader than a marked one.
+  const auto is_marked = [&](NodeId id) { return std::ranges::count(degraded, id) > 0; };
+  const auto is_fit = [&](NodeId id) {
+    const metadata::Replica* replica = partition.ReplicaOn(id);
+    return replica != nullptr && rules.may_lead(*replica) && !is_marked(id) &&
+           !image.nodes.Find(id)->is_draining();
+  };
+  const bool avoids_drains = degraded.empty() || std::ranges::any_of(partition.isr, is_fit);
+  rules.is_draining = [&image, avoids_drains, degraded = std::move(degraded)](NodeId id) {
     const metadata::Node* node = image.nodes.Find(id);
-    return (node != nullptr && node->is_draining()) || std::ranges::count(degraded, id) > 0;
+    return (avoids_drains && node != nullptr && node->is_draining()) ||
+           std::ranges::count(degraded, id) > 0;
   };
   rules.min_insync = metadata::EffectiveMinInsync(config, partition);
   rules.may_be_unclean = config.unclean_leader_election;

@@ -440,6 +440,19 @@ TEST_P(Handover, AwaitsACrashedLeaderBesideAHungAndAStoppedReplica) {
   ExpectNothingLost(seconds(5), 1);
 }
 
+TEST_P(Handover, GoesFromAHungLeaderToADrainingNode) {
+  cluster_.world().network().SetDelay("node-1", "node-2", milliseconds(1), milliseconds(1));
+  Reassign({1, 2});
+  Wait(seconds(3));
+  cluster_.world().process("node-1").disk().Stall();
+  admin::v1::DrainNodeRequest request;
+  request.set_name("nodes/2");
+  Call<admin::v1::DrainNodeResponse>(cluster_.admin(), "Nodes/DrainNode", request);
+  cluster_.Kill("node-3");
+  EXPECT_TRUE(cluster_.world().RunUntil([&] { return leader() == 2; }, seconds(6)));
+  cluster_.world().process("node-1").disk().Unstall();
+}
+
 TEST_P(Handover, SkipsASuccessorWhoseDiskHangs) {
   cluster_.world().network().SetDelay("node-1", "node-2", milliseconds(1), milliseconds(1));
   Reassign({2, 3, 1});
