@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "common/era/era.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/placement.h"
 #include "controller/decide/decisions.h"
@@ -91,8 +92,11 @@ Decision GrowTopic(const metadata::Image& tip, const AddPartitions& command) {
 
   Draft draft(tip);
   for (int32_t i = held; i < command.partition_count; ++i) {
-    draft.Change({id, PartitionIndex(i)},
-                 NewPartition(tip, (*places)[static_cast<size_t>(i - held)]));
+    metadata::Partition partition = NewPartition(tip, (*places)[static_cast<size_t>(i - held)]);
+    // The metadata that a recovery has lost may have had this partition, and used its epochs.
+    if (const era::Era era = era::Of(tip.index); era > era::Era(0))
+      partition.leader_epoch = LeaderEpoch(era::FirstEpoch(era) + 1);
+    draft.Change({id, PartitionIndex(i)}, std::move(partition));
   }
   if (draft.exceeds_bytes()) {
     return RefuseDecision(ErrorCode::kInvalidPartitions,

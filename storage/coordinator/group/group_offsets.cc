@@ -176,8 +176,9 @@ std::set<TopicPartition> GroupOffsets::Pending() {
 }
 
 bool GroupOffsets::IsOfLivingTopic(const TopicPartition& partition, const Committed& offset) const {
-  const TopicId* id = turn_.image.topic_ids.Find(partition.topic);
-  return id != nullptr && (offset.topic.is_nil() || offset.topic == *id);
+  // A quorum recovery can take back a partition of a topic that stays.
+  const auto id = partition.IdIn(turn_.image);
+  return id && (offset.topic.is_nil() || offset.topic == id->topic);
 }
 
 }  // namespace weir::coordinator::group
