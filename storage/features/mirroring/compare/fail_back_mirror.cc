@@ -116,6 +116,21 @@ AdminCall<std::vector<GroupCopy>> GroupsToRewind(const storage::ShardCore* core,
   co_return groups;
 }
 
+// A member's position is stored nowhere yet, and it could commit it beyond the shortened log.
+AdminCall<void> CheckNoReaders(const storage::ShardCore* core, FailbackPlan plan) {
+  std::set<PartitionId> shortened;
+  for (const PlannedPartition& each : plan) {
+    if (each.removal.offset_count() > 0) shortened.insert(each.id);
+  }
+  const auto groups = co_await GroupsReading(core, std::move(shortened));
+  if (!groups) co_return std::unexpected(groups.error());
+  if (groups->empty()) co_return Answer<void>();
+  co_return Refuse(
+      ErrorCode::kPolicyViolation,
+      "group " + AsciiExcerpt(groups->front()) +
+          " reads records that would be removed, and has members here; stop them first");
+}
+
 class Failback {
  public:
   Failback(const MirrorDirectory& mirrors, metadata::Mirror mirror, FailBackMirrorRequest request)
@@ -143,6 +158,7 @@ class Failback {
     const FailBackMirrorResponse preview = Describe(*plan, *groups);
     if (request_.validate_only() || topics_.empty()) co_return preview;
     ready = CheckLimit(preview);
+    if (ready) ready = co_await CheckNoReaders(&core_, *plan);
     if (ready) ready = co_await Hold(**source, /*validate_only=*/false);
     if (!ready) co_return std::unexpected(ready.error());
     co_return co_await TruncateWithRetries(client);
@@ -317,6 +333,8 @@ class Failback {
     if (const auto allowed = CheckLimit(response); !allowed) {
       co_return std::unexpected(allowed.error());
     }
+    const Answer<void> unread = co_await CheckNoReaders(&core_, *plan);
+    if (!unread) co_return std::unexpected(unread.error());
     // A failure after this makes them repeat records, and never skip any.
     for (const GroupCopy& group : *groups) {
       const Answer<void> lowered = co_await LowerOffsets(&core_, mirror_.name, group);

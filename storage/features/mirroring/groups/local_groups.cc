@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/mirroring/groups/local_groups.h"
 
+#include <algorithm>
 #include <chrono>
 #include <vector>
 
 #include "common/metadata/internal_topics.h"
+#include "proto/admin/coordinators.pb.h"
 #include "proto/node/group_offsets.pb.h"
 #include "storage/features/mirroring/core/problem.h"
 #include "storage/partition/proto_ids.h"
@@ -23,6 +25,15 @@ void AddExported(const node::v1::GroupOffsets& exported, const std::set<TopicId>
     group.is_share_group = exported.is_share_group();
     group.offsets[id] = {Offset(each.offset()), each.is_mirrored()};
   }
+}
+
+bool HasReaderIn(const admin::v1::Group& group, const metadata::Image& image,
+                 const std::set<PartitionId>& partitions) {
+  return std::ranges::any_of(group.positions(), [&](const auto& each) {
+    const TopicId* topic = image.topic_ids.Find(each.topic());
+    return !each.member_id().empty() && topic != nullptr &&
+           partitions.contains({*topic, PartitionIndex(each.partition())});
+  });
 }
 
 }  // namespace
@@ -48,6 +59,35 @@ host::Task<Answer<LocalGroups>> ReadLocalGroups(const storage::ShardCore* core,
     }
   }
   co_return groups;
+}
+
+host::Task<Answer<std::vector<std::string>>> GroupsReading(const storage::ShardCore* core,
+                                                           std::set<PartitionId> partitions) {
+  std::vector<std::string> reading;
+  const metadata::Topic* log = core->image().TopicNamed(metadata::kOffsetsTopic);
+  if (log == nullptr || partitions.empty()) co_return reading;
+  for (PartitionId id{log->id, {}}; core->image().partitions.Contains(id); ++id.index) {
+    admin::v1::ListGroupsRequest list;
+    list.set_partition(id.index.value());
+    while (true) {
+      const auto page = co_await core->client.AskWithRetries(id, admin::v1::Groups::kListGroups,
+                                                             list, kCoordinatorPatience);
+      if (!page) co_return std::unexpected(page.error());
+      if (page->groups().empty()) break;
+      for (const admin::v1::Group& listed : page->groups()) {
+        list.set_page_token(listed.name());
+        if (listed.member_count() == 0 || listed.protocol() == "share") continue;
+        admin::v1::GetGroupRequest get;
+        get.set_name(listed.name());
+        const auto group = co_await core->client.AskWithRetries(id, admin::v1::Groups::kGetGroup,
+                                                                get, kCoordinatorPatience);
+        if (!group) co_return std::unexpected(group.error());
+        if (HasReaderIn(*group, core->image(), partitions))
+          reading.push_back(listed.name().substr(listed.name().find('/') + 1));
+      }
+    }
+  }
+  co_return reading;
 }
 
 host::Task<Answer<void>> LowerOffsets(const storage::ShardCore* core, std::string mirror,

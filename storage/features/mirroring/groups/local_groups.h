@@ -5,6 +5,7 @@
 
 #include <set>
 #include <string>
+#include <vector>
 
 #include "storage/features/mirroring/groups/core/local_offset.h"
 #include "storage/features/mirroring/groups/core/offset_requests.h"
@@ -15,6 +16,10 @@ namespace weir::mirror {
 // With their offsets in `topics`. It fails unless all coordinators respond.
 host::Task<Answer<LocalGroups>> ReadLocalGroups(const storage::ShardCore* core,
                                                 std::set<TopicId> topics);
+
+// The groups with a member that is assigned one of them, and so has a position of its own.
+host::Task<Answer<std::vector<std::string>>> GroupsReading(const storage::ShardCore* core,
+                                                           std::set<PartitionId> partitions);
 
 // In topics that a failback of `mirror` holds. POLICY_VIOLATION: the group has members.
 host::Task<Answer<void>> LowerOffsets(const storage::ShardCore* core, std::string mirror,
