@@ -277,5 +277,25 @@ TEST_F(Cutover, NamesAGroupThatIsAheadOfTheSource) {
   EXPECT_THAT(Unverified(), ElementsAre("left out group billing"));
 }
 
+TEST_F(Cutover, VerifiesNoCopyThatItsSourceHasLeftBehindAgain) {
+  StartMirror();
+  TurnAround();
+  ASSERT_TRUE(FailBack(east_, 100));
+  AwaitCopy(west_, east_);
+  EXPECT_THAT(Unverified(), ElementsAre("left out topic orders"));
+  Promote(east_);
+  AwaitWritable(east_);
+  east_.Write(kOrders, {"later"});
+  EXPECT_THAT(Unverified(), ElementsAre("missing partition orders/0"));
+}
+
+TEST_F(Cutover, NamesAnOffsetThatTheSourceLacksOrNeverReached) {
+  StartMirror();
+  west_.Commit("beyond", kOrders, {30});
+  east_.Commit("beyond", kOrders, {2});
+  west_.Commit("local", kOrders, {3});
+  EXPECT_THAT(Unverified(), ElementsAre("left out group beyond", "left out group local"));
+}
+
 }  // namespace
 }  // namespace weir::mirroring

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/host/sleep.h"
+#include "common/mirroring/settings.h"
 #include "storage/features/mirroring/account/core/accountant.h"
 #include "storage/features/mirroring/compare/local_log.h"
 #include "storage/features/mirroring/compare/methods.h"
@@ -106,6 +107,12 @@ class AccountReader {
     }
   }
 
+  bool IsCopyOfOurs(const Answer<SourceSettings>& settings) const {
+    const std::string key(kSourceClusterKey);
+    return settings && settings->contains(key) &&
+           settings->at(key).value == image_.cluster_id.ToString();
+  }
+
   AdminCall<void> ReadTopics() {
     const std::vector<std::string> names = ListTopics();
     for (auto first = names.begin(); first != names.end();) {
@@ -113,7 +120,11 @@ class AccountReader {
       const auto page = co_await ReadSettings(link_.client, std::vector<std::string>(first, last));
       if (!page) co_return std::unexpected(AsSourceError(page.error()));
       for (const auto& [name, settings] : *page) {
-        if (copies_.contains(name)) {
+        if (copies_.contains(name) && !image_.IsMirrored(copies_.at(name)) &&
+            IsCopyOfOurs(settings)) {
+          account_.LeftOut("topic", name, "the source now copies it from this cluster");
+          copies_.erase(name);
+        } else if (copies_.contains(name)) {
           accountant_.AddSettings(copies_.at(name), settings);
         } else {
           accountant_.AddUncopiedTopic(name, settings);
@@ -205,6 +216,11 @@ class AccountReader {
                              is_syncing && !is_left_alone);
       }
       first = last;
+    }
+    for (const SourceGroup& group : groups) here->erase(group.id);
+    for (const auto& [group, local] : *here) {
+      if (!listing.error && CopiesGroup(link_.spec, group))
+        accountant_.AddGroup(group, local, {}, source_ends_, false);
     }
     co_return Answer<void>();
   }

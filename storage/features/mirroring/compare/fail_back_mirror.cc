@@ -219,6 +219,15 @@ class Failback {
   }
 
   void NoteOtherTopics(const admin::v1::MirrorSpec& spec, const ClusterMetadata& source) {
+    if (mirror_.is_paused)
+      account_.LeftOut(
+          "topic", "",
+          "the mirror is paused, so nothing is copied until weir mirror resume " + mirror_.name);
+    for (const std::string& name : MatchingTopics(spec, source)) {
+      if (!request_.topics().empty() || core_.image().topic_ids.Contains(name)) continue;
+      account_.LeftOut("topic", name,
+                       "it does not exist here yet; check with weir mirror verify " + mirror_.name);
+    }
     for (const auto& [name, id] : core_.image().topic_ids) {
       if (!request_.topics().empty() && !MatchesAny(request_.topics(), name)) continue;
       if (LeavesOutAsInternal(spec, name) && !core_.image().IsMirrored(id))

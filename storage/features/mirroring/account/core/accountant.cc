@@ -7,6 +7,7 @@
 
 #include "common/base/planted_bug.h"
 #include "common/mirroring/acls.h"
+#include "storage/features/mirroring/core/filters.h"
 
 namespace weir::mirror {
 namespace {
@@ -32,9 +33,7 @@ std::optional<Shortfall> CompareOffset(const LocalOffset* here, const SourceOffs
                      "the source does not tell its offset: " + std::string(NameOf(there.error))};
   }
   const bool is_claimed = here != nullptr && !here->is_mirrored;
-  // Beyond the end of the source, the group has gone on with this cluster's own records.
-  if (is_claimed && (here->offset == there.offset || here->offset > source_end))
-    return std::nullopt;
+  if (is_claimed && here->offset == there.offset) return std::nullopt;
   if (here != nullptr && here->offset == there.offset) {
     const int64_t finished = there.lag > 0 ? source_end - there.offset - there.lag : 0;
     if (finished <= 0) return std::nullopt;
@@ -93,8 +92,6 @@ void Accountant::AddPartition(const PartitionId& id, const LogBounds& here,
   const metadata::MirroredPartition stored =
       found != nullptr ? *found : metadata::MirroredPartition();
   const bool is_promoted = !image.IsMirrored(id.topic);
-  // Only a failback lifts the source above this cluster's epochs. It then copies this topic.
-  if (is_promoted && found != nullptr && there.leader_epoch >= stored.first_local_epoch) return;
   const std::string place = PlaceOf(image, id);
   const Offset end = is_promoted ? stored.copied_end : here.high_watermark;
   if (stored.is_diverged && !is_promoted) {
@@ -129,6 +126,13 @@ void Accountant::AddGroup(const std::string& group, const LocalGroup& here,
     if (worst && (worst->is_missing || !shortfall->is_missing)) continue;
     worst = {shortfall->is_missing, "in " + PlaceOf(image, id) + " " + shortfall->reason};
   }
+  const auto only_here = std::ranges::find_if(here.offsets, [&](const auto& each) {
+    return !there.contains(each.first) && source_ends.contains(each.first);
+  });
+  if (!worst && only_here != here.offsets.end()) {
+    worst = {false, "in " + PlaceOf(image, only_here->first) +
+                        " only this cluster has an offset; remove it if the source has deleted it"};
+  }
   if (!worst) return;
   if (count > 1) worst->reason += " (" + std::to_string(count) + " partitions differ)";
   account.Add(worst->is_missing, "group", group, worst->reason);
@@ -146,8 +150,14 @@ void Accountant::AddAcls(const Answer<SourceAcls>& acls) const {
     if (topic.mirror == mirror.name) topics.insert(image.topics.Find(id)->name);
   }
   for (const auto& [acl, stored] : image.security.acls) {
-    if (!acls->has_authorizer || std::ranges::binary_search(acls->copied, acl) ||
-        AclsByName(acl, topics).empty())
+    using enum security::ResourceType;
+    const bool is_pattern = acl.pattern_type == security::PatternType::kPrefixed ||
+                            acl.resource_name == security::kWildcard;
+    const bool is_selected =
+        acl.resource_type == kGroup
+            ? is_pattern || CopiesGroup(spec, acl.resource_name)
+            : acl.resource_type == kTransactionalId || !AclsByName(acl, topics).empty();
+    if (!acls->has_authorizer || !is_selected || std::ranges::binary_search(acls->copied, acl))
       continue;
     account.LeftOut("acl", TextOf(acl),
                     "only this cluster has it; remove it if the source has revoked it");
