@@ -255,6 +255,8 @@ TEST_F(Cutover, KeepsEverythingWhileAnotherCleanupPolicyWaits) {
   east_.Configure("topics/orders", {{"cleanup.policy", "compact"}});
   EXPECT_TRUE(Eventually([&] { return west_.Health().contains("cleanup.policy=compact"); }));
   EXPECT_EQ(west_.SettingOf(kOrders, "cleanup.policy"), "");
+  east_.Configure("topics/orders", {{"retention.ms", "60000"}});
+  EXPECT_TRUE(Eventually([&] { return west_.Health().contains("retention.ms=60000"); }));
 }
 
 TEST_F(Cutover, ErasesADeletedGroupAlsoAfterADrill) {

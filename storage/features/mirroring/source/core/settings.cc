@@ -37,9 +37,13 @@ bool DeletesMore(std::string_view name, std::string_view before, std::string_vie
     return after.contains(word) && !before.contains(word);
   };
   if (name == "cleanup.policy") return gains("compact") || gains("delete");
+  // An empty policy may stand in for one that waits for consent.
+  const auto applies = [&](std::string_view word) {
+    return policy.empty() || policy.contains(word);
+  };
   const bool is_limit = name == "retention.ms" || name == "retention.bytes"
-                            ? policy.contains("delete")
-                            : name == "min.compaction.lag.ms" && policy.contains("compact");
+                            ? applies("delete")
+                            : name == "min.compaction.lag.ms" && applies("compact");
   return is_limit && LimitIn(after) < LimitIn(before);
 }
 
