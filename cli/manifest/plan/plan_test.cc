@@ -322,5 +322,16 @@ TEST(PlaceOfRefusal, IsTheLineOfTheKeyThatTheClusterNamesFirst) {
   EXPECT_EQ(PlaceOfRefusal(change, "", "denied").line, 1);
 }
 
+TEST_F(Planning, SparesTheRightsOfARouteAndTheDenialsThatLimitThem) {
+  Has(R"({kind: route, name: r, source: a, owner: u, rules: {target: b, pattern: {}}},
+         {kind: role, name: team, members: [u, bob]},
+         {kind: acl, name: 'Role:team', allow: {operations: all, resources: 'topic:*'}},
+         {kind: acl, name: bob, deny: {operations: read, resources: 'topic:x'}})");
+  const std::string said = Apply("{kind: acl, name: v}", {"acl"});
+  EXPECT_SAYS(said, "spares acl Role:team, because a route runs");
+  EXPECT_SAYS(said, "spares acl User:bob, because its DENY");
+  EXPECT_EQ(Methods(), "");
+}
+
 }  // namespace
 }  // namespace weir::cli::manifest

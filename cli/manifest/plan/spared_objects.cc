@@ -49,12 +49,45 @@ std::string WhyTopicIsSpared(const Planner& planner, const std::string& name) {
                                                      : "";
 }
 
-std::string WhyAclsAreSpared(const Planner& planner, const Object& live) {
+bool RunsARoute(const Planner& planner, const std::string& principal) {
+  const Object* role =
+      principal.starts_with(security::kRolePrefix)
+          ? planner.state.Find(
+                {Kind::kRole, principal.substr(std::string_view(security::kRolePrefix).size())})
+          : nullptr;
+  const auto stays_owned = [&](const Object& route) {
+    const auto wanted = planner.wanted.find(route.id);
+    const bool is_given = wanted != planner.wanted.end() && wanted->second.fields.contains("owner");
+    const std::string owner = (is_given ? wanted->second : route).Text("owner");
+    return !planner.Deletes(route.id) &&
+           (owner == principal || (role != nullptr && role->entries.contains(owner)));
+  };
+  return CountRoutes(planner, stays_owned) > 0;
+}
+
+std::string WhyAclsAreNeeded(const Planner& planner, const Object& live) {
+  if (RunsARoute(planner, live.id.name)) return "a route runs with its rights";
   for (const auto& [key, acl] : live.acls) {
     const auto named = mirror::AclsByName(acl, planner.unlisted_promoted);
     if (!named.empty())
       return "it has rights on " + named.front().resource_name +
              ", which a mirror has brought and the files lack";
+  }
+  return "";
+}
+
+std::string WhyAclsAreSpared(const Planner& planner, const Object& live) {
+  const auto denies = [](const auto& each) {
+    return each.second.permission == security::Permission::kDeny;
+  };
+  std::string why = WhyAclsAreNeeded(planner, live);
+  if (!why.empty() || std::ranges::none_of(live.acls, denies)) return why;
+  // Through a wildcard, a role or a group, one principal's DENY can limit another's ALLOW.
+  for (const auto& [id, other] : planner.state.objects) {
+    if (id.kind != Kind::kAcl || planner.wanted.contains(id) || !planner.Prunes(id) ||
+        planner.PrunesByName(id) || WhyAclsAreNeeded(planner, other).empty())
+      continue;
+    return "its DENY may limit the spared ACLs of " + id.name;
   }
   return "";
 }
@@ -71,14 +104,9 @@ std::string WhySpared(const Planner& planner, const Id& id) {
                        !WhyAclsAreSpared(planner, *planner.state.Find(acls)).empty());
     return stay ? "its ACLs are kept" : "";
   }
-  if (id.kind != Kind::kUser) return "";
-  const auto stays_owned = [&](const Object& route) {
-    const auto wanted = planner.wanted.find(route.id);
-    const bool is_given = wanted != planner.wanted.end() && wanted->second.fields.contains("owner");
-    return !planner.Deletes(route.id) && (is_given ? wanted->second : route).Text("owner") ==
-                                             std::string(security::kUserPrefix) + id.name;
-  };
-  return CountRoutes(planner, stays_owned) > 0 ? "a route runs with its rights" : "";
+  const bool is_owner =
+      id.kind == Kind::kUser && RunsARoute(planner, std::string(security::kUserPrefix) + id.name);
+  return is_owner ? "a route runs with its rights" : "";
 }
 
 }  // namespace weir::cli::manifest
