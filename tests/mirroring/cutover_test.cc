@@ -5,6 +5,7 @@
 #include "proto/admin/coordinators.pb.h"
 #include "storage/kafka/schema/list_groups.h"
 #include "tests/cluster/security_admin.h"
+#include "tests/kafka/coordinated/member.h"
 #include "tests/kafka/queues/topic_messages.h"
 #include "tests/mirroring/mirror_fixture.h"
 
@@ -297,6 +298,22 @@ TEST_F(Cutover, NamesAnOffsetThatTheSourceLacksOrNeverReached) {
   east_.Commit("beyond", kOrders, {2});
   west_.Commit("local", kOrders, {3});
   EXPECT_THAT(Unverified(), ElementsAre("left out group beyond", "left out group local"));
+}
+
+TEST_F(Cutover, ShortensNoLogThatAMemberReads) {
+  StartMirror();
+  Pause();
+  east_.Write(kOrders, {"lost"});
+  TurnAround();
+  const auto member = kafka::coordinated::Member::Make(
+      east_.agent(),
+      {.group = "busy", .topic = east_.topic(kOrders), .session_timeout = seconds(30)});
+  ASSERT_TRUE(Eventually([&] { return east_.Run(member->Beat()) && !member->owned().empty(); }));
+  const auto refused = FailBack(east_, 100);
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("group busy"));
+  east_.Run(member->Leave());
+  EXPECT_TRUE(FailBack(east_, 100));
 }
 
 }  // namespace
