@@ -119,7 +119,20 @@ class AccessOrder {
       const std::vector<Acl>& own = acls[PrincipalOf(change.id)];
       const auto denials = std::ranges::count(own, Permission::kDeny, &Acl::permission);
       change.stage = denials == 0 ? granting : denying;
-      if (denials == 0 || denials == std::ssize(own)) continue;
+      const Permission widening =
+          from == Stage::kPrincipals ? Permission::kAllow : Permission::kDeny;
+      const bool widens_route = std::ranges::any_of(own, [&](const Acl& acl) {
+        return acl.permission == widening && !mirror::AclsByName(acl, routed_).empty();
+      });
+      if (denials == 0 || denials == std::ssize(own)) {
+        if (widens_route) change.stage = Stage::kRightsAfterRoutes;
+        continue;
+      }
+      if (widens_route)
+        planner_.Reject(change.place,
+                        change.id.ToString() +
+                            " both allows and denies, so its members could give a right to a route "
+                            "that is about to change: apply the route's change first");
       change.stage = mixed;
       for (const Change* other : earlier) {
         if (!Contradict(own, acls[PrincipalOf(other->id)]) || !MayShareMember(change, *other))

@@ -333,5 +333,14 @@ TEST_F(Planning, SparesTheRightsOfARouteAndTheDenialsThatLimitThem) {
   EXPECT_EQ(Methods(), "");
 }
 
+TEST_F(Planning, JoinsARoleOnlyWhenTheRouteThatItWouldEmpowerIsGone) {
+  Has(R"({kind: route, name: r, source: a, owner: u, rules: {target: b, pattern: {}}},
+         {kind: role, name: team},
+         {kind: acl, name: 'Role:team', allow: {operations: read, resources: 'topic:a'}})");
+  Apply("{kind: role, name: team, members: [u]}", {"route:r"});
+  ASSERT_EQ(plan_.changes.size(), 2U);
+  EXPECT_EQ(plan_.changes.front().id.kind, Kind::kRoute);
+}
+
 }  // namespace
 }  // namespace weir::cli::manifest
