@@ -133,5 +133,13 @@ TEST_F(OffsetsTest, ExpireAWeekAfterTheLastMemberByAClockThatIsAgreedOn) {
   EXPECT_TRUE(state_ == State());
 }
 
+TEST_F(OffsetsTest, DoNotCountForAPartitionThatIsAddedAgainAfterARecovery) {
+  Ask(CommitOf({}, 3, 3));
+  image_.partitions.Erase(Orders(3));
+  FailOver();
+  Pass(seconds(1));
+  EXPECT_TRUE(state_ == State());
+}
+
 }  // namespace
 }  // namespace weir::coordinator::group

@@ -114,6 +114,11 @@ Groups::~Groups() = default;
 void Groups::Load(const State& state, const Surroundings& around, const std::string& id) {
   awake_.insert_or_assign(id, std::make_unique<Group>(Restored(state, around, id)));
   sweeps_.Set(id, around.now + around.config.offsets_checked_every);
+  // A partition that a quorum recovery took back may be added again, with other records.
+  for (const auto& [partition, offset] : At(state.offsets, id)) {
+    if (around.image.topics.Contains(offset.topic) && !partition.IdIn(around.image))
+      sweeps_.Set(id, around.now);
+  }
   ExpediteSweep(state, around, id);
   Rest(id);
 }
