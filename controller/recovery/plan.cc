@@ -220,8 +220,6 @@ std::string Explain(const Evidence& evidence, const Plan& plan) {
          "  - Settings revert to that entry, including retention. Topics deleted since return.\n"
          "    If tiering was turned off since, local retention DELETES the only copy of those\n"
          "    records: set local.retention.ms and .bytes to -2 before you start the nodes.\n"
-         "  - If this copy was recovered before and no node answers, start one first. Otherwise\n"
-         "    the nodes DELETE the replicas that were created since, and do not set them aside.\n"
          "  - Users, passwords, ACLs and quotas revert too. A user deleted since can log in "
          "again.\n"
       << (CanSearchBucket(plan.known)

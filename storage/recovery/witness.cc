@@ -68,6 +68,11 @@ host::Methods Witness::Methods() const {
 bool Witness::Admits(const metadata::Image& snapshot) {
   const era::Era era = era::Of(snapshot.index);
   if (era == era::Era(0)) return true;
+  // Another recovery of the same copy has had the same era, so the quorum must know the mark too.
+  const metadata::Node* self = snapshot.nodes.Find(session_.config().node);
+  if (session_.image().index == LogIndex(0) && !std::exchange(has_seen_snapshot_, true) &&
+      self != nullptr)
+    era_ = std::min(era_, era::Of(self->mark));
   if (era > era_ && session_.image().index == LogIndex(0)) {
     BeginSetAside(snapshot);
     return false;

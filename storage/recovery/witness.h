@@ -49,6 +49,7 @@ class Witness {
   const host::Clock& clock_;
   const session::Session& session_;
   const Config config_;
+  bool has_seen_snapshot_ = false;
   // All that lies in the folders was known to the quorum of this era.
   era::Era era_;
   bool is_setting_aside_ = false;

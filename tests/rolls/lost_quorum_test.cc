@@ -193,8 +193,6 @@ TEST_P(LostQuorum, ComesBackTwiceFromOneCopy) {
   ExpectNothingLost();
 }
 
-INSTANTIATE_TEST_SUITE_P(Seeds, LostQuorum, testing::Range<uint64_t>(1, 4));
-
 TEST_P(LostQuorum, PausesRoutesAndMirrorsOnlyIfLaterChangesMayBeLost) {
   recovery::Evidence evidence;
   metadata::Image& image = evidence.survivor.image = cluster_.metadata();
@@ -210,6 +208,23 @@ TEST_P(LostQuorum, PausesRoutesAndMirrorsOnlyIfLaterChangesMayBeLost) {
   }
   ExpectNothingLost();
 }
+
+TEST_P(LostQuorum, SetsAsideWhatCameAfterAnEarlierRecoveryOfTheSameCopy) {
+  Lose(cluster_.controller_names());
+  const quorum::MemoryQuorumDisk copy = cluster_.quorum_disk(kSurvivor);
+  Recover("No record is lost");
+  Write("later");
+  later_ = cluster_.metadata().TopicNamed("later")->id;
+  EndWriting();
+  Lose({kSurvivor});
+  Lose(cluster_.node_names());
+  cluster_.quorum_disk(kSurvivor) = copy;
+  Recover("MAY BE LOST");
+  Start(cluster_.node_names());
+  for (const auto& node : cluster_.node_names()) ExpectLaterSetAside(node);
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, LostQuorum, testing::Range<uint64_t>(1, 4));
 
 }  // namespace
 }  // namespace weir::rolls
