@@ -60,6 +60,9 @@ class AccountReader {
     if (!link_.spec.source().schema_registry_url().empty()) {
       const Answer<int32_t> compared = co_await CompareSchemas(link_, kAccountTimeMax);
       if (!compared) account_.Missing("schema", "", compared.error().message);
+      account_.LeftOut(
+          "schema", "",
+          "compatibility settings are never copied, nor the deletion of a copied version");
     }
     co_return account_.ToMessage();
   }

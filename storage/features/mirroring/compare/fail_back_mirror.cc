@@ -20,6 +20,7 @@
 #include "storage/features/mirroring/groups/local_groups.h"
 #include "storage/features/mirroring/link/cluster_calls.h"
 #include "storage/features/mirroring/link/link.h"
+#include "storage/features/mirroring/schemas/schema_sync.h"
 #include "storage/features/mirroring/source/topics.h"
 
 namespace weir::mirror {
@@ -149,6 +150,11 @@ class Failback {
     // The controller has reasons of its own to refuse a topic.
     if (ready) ready = co_await Hold(**source, /*validate_only=*/true);
     if (!ready) co_return std::unexpected(ready.error());
+    if (!link.spec.source().schema_registry_url().empty()) {
+      link.name = mirror_.name;
+      const Answer<int32_t> compared = co_await CompareSchemas(link, kFailbackTimeMax / 2);
+      if (!compared) account_.LeftOut("schema", "", compared.error().message);
+    }
     Answer<FailbackPlan> plan =
         co_await PlanFailback(&core_, {core_.host, client, *source}, topics_);
     if (!plan) co_return std::unexpected(plan.error());

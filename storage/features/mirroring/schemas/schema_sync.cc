@@ -47,17 +47,19 @@ Answer<void> CheckCopying(const Link& link) {
 
 class HttpRegistry final : public SourceRegistry {
  public:
-  explicit HttpRegistry(const Link& link) : link_(link) {}
+  HttpRegistry(const Link& link, bool is_copying) : link_(link), is_copying_(is_copying) {}
 
   host::Task<Answer<std::string>> Get(std::string route) override {
     auto body = co_await GetFromRegistry(link_.core->host, link_.spec.source(), link_.secrets,
                                          std::move(route));
+    if (!is_copying_) co_return body;
     if (auto copying = CheckCopying(link_); !copying) co_return std::unexpected(copying.error());
     co_return body;
   }
 
  private:
   const Link& link_;
+  const bool is_copying_;
 };
 
 // A cluster administrator has created the mirror, so it acts with the node's own rights.
@@ -170,7 +172,7 @@ host::Task<Answer<int32_t>> SyncSchemas(Link link, std::shared_ptr<SchemaSyncSta
   if (!std::ranges::includes(state->promoting, promoting)) state->progress.ledger.MarkAllDue();
   state->promoting = std::move(promoting);
 
-  HttpRegistry source(link);
+  HttpRegistry source(link, /*is_copying=*/true);
   SchemaCopier copier(link.core->host, source, local, state->progress);
   co_return co_await copier.Run();
 }
@@ -181,7 +183,7 @@ host::Task<Answer<int32_t>> CompareSchemas(Link link, Duration time_max) {
   ReadOnlyRegistry local(link);
   if (auto usable = co_await local.CheckUsable(); !usable)
     co_return std::unexpected(usable.error());
-  HttpRegistry source(link);
+  HttpRegistry source(link, /*is_copying=*/false);
   SchemaCopier::Progress progress;
   while (true) {
     SchemaCopier copier(host, source, local, progress);
