@@ -316,5 +316,13 @@ TEST_F(Cutover, ShortensNoLogThatAMemberReads) {
   EXPECT_TRUE(FailBack(east_, 100));
 }
 
+TEST_F(Cutover, LetsNoTransactionCommitWhatAFailbackHasRemoved) {
+  StartMirror();
+  TurnAround();
+  auto open = east_.Begin("shop", kOrders, {"lost"});
+  ASSERT_TRUE(FailBack(east_, 100));
+  EXPECT_FALSE(east_.Run(open.Commit()));
+}
+
 }  // namespace
 }  // namespace weir::mirroring

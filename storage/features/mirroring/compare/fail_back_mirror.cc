@@ -15,6 +15,7 @@
 #include "common/metadata/internal_topics.h"
 #include "storage/features/mirroring/compare/failback_plan.h"
 #include "storage/features/mirroring/compare/methods.h"
+#include "storage/features/mirroring/compare/open_transactions.h"
 #include "storage/features/mirroring/core/account.h"
 #include "storage/features/mirroring/core/problem.h"
 #include "storage/features/mirroring/groups/local_groups.h"
@@ -340,6 +341,10 @@ class Failback {
     if (!HasSameTopics(**source)) {
       co_return Refuse(ErrorCode::kPolicyViolation, "a topic was deleted during the failback");
     }
+    std::set<std::string> held;
+    for (const FailbackTopic& topic : topics_) held.insert(topic.name);
+    const Answer<void> ended = co_await EndOpenTransactions(&core_, std::move(held));
+    if (!ended) co_return std::unexpected(ended.error());
     const auto plan = co_await PlanFailback(&core_, {core_.host, client, *source}, topics_);
     if (!plan) co_return std::unexpected(plan.error());
     const auto groups = co_await GroupsToRewind(&core_, *plan);
