@@ -324,5 +324,12 @@ TEST_F(Cutover, LetsNoTransactionCommitWhatAFailbackHasRemoved) {
   EXPECT_FALSE(east_.Run(open.Commit()));
 }
 
+TEST_F(Cutover, NamesACompactedTopicThatMaySkipTombstones) {
+  east_.Configure("topics/orders", {{"cleanup.policy", "compact"}});
+  StartMirror([](v1::MirrorSpec& spec) { spec.set_skip_expired(true); });
+  EXPECT_THAT(Unverified(), ElementsAre("left out topic orders"));
+  EXPECT_THAT(ItemsOf(FailOver(west_).account()), testing::Contains("left out topic orders"));
+}
+
 }  // namespace
 }  // namespace weir::mirroring

@@ -2,6 +2,7 @@
 #include <string>
 #include <utility>
 
+#include "common/metadata/topic_config.h"
 #include "storage/features/mirroring/admin/methods.h"
 #include "storage/features/mirroring/core/account.h"
 
@@ -55,18 +56,23 @@ node::v1::ChangeMirrorRequest PhaseChangeOf(const metadata::Mirror& mirror,
   return change;
 }
 
-v1::MirrorAccount FailoverAccount(const TopicsByName& topics, const MirrorObservation& observed) {
-  Account stuck;
+v1::MirrorAccount FailoverAccount(const metadata::Image& image, const metadata::Mirror& mirror,
+                                  const TopicsByName& topics, const MirrorObservation& observed) {
+  Account of_copies;
+  const auto definition = StoredDefinition(mirror);
   for (const auto& [name, id] : topics) {
+    if (definition && SkipsExpired(definition->spec, name) &&
+        metadata::TopicConfigOf(image, id).is_compacted)
+      of_copies.LeftOut("topic", name, kSkippedTombstonesReason);
     auto copy = observed.copies.lower_bound({id, PartitionIndex(0)});
     for (; copy != observed.copies.end() && copy->first.topic == id; ++copy) {
       const v1::MirrorPartition& partition = copy->second.partition();
       if (!partition.problem().needs_action()) continue;
-      stuck.LeftOut("partition", name + "/" + std::to_string(partition.partition()),
-                    partition.problem().message());
+      of_copies.LeftOut("partition", name + "/" + std::to_string(partition.partition()),
+                        partition.problem().message());
     }
   }
-  v1::MirrorAccount account = stuck.ToMessage();
+  v1::MirrorAccount account = of_copies.ToMessage();
   account.set_age_ms(-1);
   if (!observed.sync || !observed.sync->has_last_account()) return account;
   const v1::MirrorAccount& last = observed.sync->last_account();
@@ -89,7 +95,7 @@ AdminCall<Response> SetPhase(MirrorDirectory mirrors, Request request, PhaseComm
     if (topics->contains(topic.topic())) *response.add_topics() = topic;
   }
   if constexpr (requires { response.account(); }) {
-    *response.mutable_account() = FailoverAccount(*topics, observed);
+    *response.mutable_account() = FailoverAccount(mirrors.image(), *mirror, *topics, observed);
   }
   const auto index = co_await mirrors.Submit(
       request, PhaseChangeOf(*mirror, *topics, command, request.topics().empty()));

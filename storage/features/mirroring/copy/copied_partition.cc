@@ -73,8 +73,7 @@ void CopiedPartition::Review(bool is_changed) {
     const metadata::TopicConfig config = metadata::TopicConfigOf(image, id_.topic);
     rules_.delete_retention_ms = config.delete_retention_ms;
     rules_.is_compacted = config.is_compacted;
-    rules_.skips_expired =
-        link_.spec.skip_expired() || MatchesAny(link_.spec.skip_expired_topics(), name_.topic);
+    rules_.skips_expired = SkipsExpired(link_.spec, name_.topic);
     control_.RetryAt({});
   }
   if (!CurrentProblem()) control_.NoteUntroubled(core_.host.clock.Now());

@@ -44,6 +44,10 @@ bool LeavesOutAsInternal(const admin::v1::MirrorSpec& spec, std::string_view top
   return IsPassedOver(spec, topic) && Selects(spec.topics(), spec.excluded_topics(), topic);
 }
 
+bool SkipsExpired(const admin::v1::MirrorSpec& spec, std::string_view topic) {
+  return spec.skip_expired() || MatchesAny(spec.skip_expired_topics(), topic);
+}
+
 bool CopiesGroup(const admin::v1::MirrorSpec& spec, std::string_view group) {
   return Selects(spec.groups(), spec.excluded_groups(), group);
 }

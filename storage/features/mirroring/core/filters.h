@@ -21,4 +21,6 @@ bool CopiesTopic(const admin::v1::MirrorSpec& spec, std::string_view topic);
 bool LeavesOutAsInternal(const admin::v1::MirrorSpec& spec, std::string_view topic);
 bool CopiesGroup(const admin::v1::MirrorSpec& spec, std::string_view group);
 
+bool SkipsExpired(const admin::v1::MirrorSpec& spec, std::string_view topic);
+
 }  // namespace weir::mirror

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "common/base/planted_bug.h"
+#include "common/metadata/topic_config.h"
 #include "common/mirroring/acls.h"
 #include "storage/features/mirroring/core/filters.h"
 
@@ -72,6 +73,8 @@ void Accountant::AddUncopiedTopic(const std::string& name,
 
 void Accountant::AddSettings(const TopicId& topic, const Answer<SourceSettings>& settings) const {
   const std::string& name = image.topics.Find(topic)->name;
+  if (SkipsExpired(spec, name) && metadata::TopicConfigOf(image, topic).is_compacted)
+    account.LeftOut("topic", name, kSkippedTombstonesReason);
   if (!settings) return account.Missing("setting", name, settings.error().message);
   const SettingsPlan plan = PlanSettings(spec, image, topic, *settings);
   for (const auto& [key, why] : plan.refused) account.LeftOut("setting", name + " " + key, why);
