@@ -83,7 +83,8 @@ bool IsAwaited(const metadata::Image& image, const Leaving& leaving, const Parti
       partition.isr, [&](NodeId id) { return id != leaving.node && !is_marked(id); });
   if (image.nodes.Find(leaving.node)->state == metadata::NodeState::kStopping)
     return !has_successor;
-  return partition.isr.size() == 1 && std::ranges::any_of(partition.eligible_leaders, is_marked);
+  return partition.isr.size() == 1 && (image.nodes.Find(leaving.node)->is_isolated ||
+                                       std::ranges::any_of(partition.eligible_leaders, is_marked));
 }
 
 }  // namespace
