@@ -35,6 +35,8 @@ class Handover : public ClusterTest, public testing::WithParamInterface<uint64_t
   void SetUp() override {
     ASSERT_TRUE(cluster_.Boot());
     ASSERT_TRUE(cluster_.CreateTopic("orders", 1, 3, {}));
+    // Otherwise the successor would never lack an acknowledged record.
+    Configure("cluster", {{"weir.acks.follower.wait.ms", "50"}});
     Reassign({1, 2, 3});
     Wait(seconds(2));
     if (leader() != 1) ElectPreferred();
@@ -451,6 +453,19 @@ TEST_P(Handover, GoesFromAHungLeaderToADrainingNode) {
   cluster_.Kill("node-3");
   EXPECT_TRUE(cluster_.world().RunUntil([&] { return leader() == 2; }, seconds(6)));
   cluster_.world().process("node-1").disk().Unstall();
+}
+
+TEST_P(Handover, IsNotNeededAtTheDefaultWaitIfALinkFailsBeforeTheLeader) {
+  admin::v1::UpdateConfigsRequest request;
+  request.set_name("configs/cluster");
+  request.add_reset("weir.acks.follower.wait.ms");
+  Change("Configs/UpdateConfigs", request);
+  Wait(seconds(1));
+  cluster_.world().network().CutOneWay("node-1", "node-2", sim::CutKind::kStalls);
+  Wait(seconds(2));
+  cluster_.Kill("node-1");
+  Wait(seconds(3));
+  ExpectNothingLost(seconds(8));
 }
 
 TEST_P(Handover, SkipsASuccessorWhoseDiskHangs) {
