@@ -331,5 +331,17 @@ TEST_F(Cutover, NamesACompactedTopicThatMaySkipTombstones) {
   EXPECT_THAT(ItemsOf(FailOver(west_).account()), testing::Contains("left out topic orders"));
 }
 
+TEST_F(Cutover, ErasesNoOffsetOfAGroupThatHasMovedHere) {
+  east_.Commit("moved", kOrders, {3});
+  west_.CreateTopic("own");
+  StartMirror();
+  ASSERT_TRUE(Reaches("moved", 3));
+  west_.Commit("moved", "own", {0});
+  east_.Call<v1::DeleteGroupResponse>("Groups/DeleteGroup",
+                                      Named<v1::DeleteGroupRequest>("groups/moved"));
+  RunFor(seconds(25));
+  EXPECT_EQ(west_.Committed("moved", kOrders).offset, 3);
+}
+
 }  // namespace
 }  // namespace weir::mirroring

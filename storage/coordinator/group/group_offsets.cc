@@ -39,6 +39,13 @@ Verdicts GroupOffsets::Write(const Commit& commit) {
 Verdicts GroupOffsets::Copy(const MirroredOffsets& copy) {
   const std::set<TopicPartition> pending = Pending();
   const Offsets before = committed();
+  // The source expires a group that has moved here, which still needs its quiet partitions'
+  // offsets.
+  const State& state = turn_.state();
+  const bool was_used =
+      state.classic.Contains(group_) || state.consumers.Contains(group_) ||
+      state.streams.Contains(group_) || !pending.empty() ||
+      std::ranges::any_of(before, [](const auto& each) { return !each.second.mirrored_at; });
   auto write = [&](const MirroredOffsets::Entry& entry) {
     const metadata::Topic* topic = turn_.image.topics.Find(entry.partition.topic);
     if (topic == nullptr) return ErrorCode::kUnknownTopicId;
@@ -55,7 +62,7 @@ Verdicts GroupOffsets::Copy(const MirroredOffsets& copy) {
                               stored->offset == entry.offset && stored->metadata == entry.metadata;
     if (is_unchanged && !copy.is_last) return verdict;
     if (entry.offset == MirroredOffsets::kErased) {
-      if (IsErasable(turn_.image, entry.partition, origin))
+      if (!was_used && IsErasable(turn_.image, entry.partition, origin))
         turn_.Write(OffsetRecord(group_, partition, nullptr));
       return verdict;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/coordinator/share/group_progress.h"
 
+#include <algorithm>
 #include <map>
 #include <set>
 
@@ -208,6 +209,9 @@ Answer<group::Verdicts> GroupProgress::Run(const CopyOffsets& command) {
   const MirroredOffsets& copy = command.copy;
   group::Verdicts verdicts;
   std::set<TopicId> begun;
+  const bool was_used = std::ranges::any_of(stored_.partitions, [](const auto& each) {
+    return each.second.checkpoint && each.second.checkpoint->claimed_at;
+  });
   for (const MirroredOffsets::Entry& entry : copy.entries) {
     const Checkpoint stored = CheckpointOf(entry.partition);
     const OffsetOrigin origin{stored.mirrored_at, stored.claimed_at};
@@ -217,7 +221,8 @@ Answer<group::Verdicts> GroupProgress::Run(const CopyOffsets& command) {
                               stored.progress->start_offset == entry.offset;
     if (is_unchanged && !copy.is_last) continue;
     if (entry.offset == MirroredOffsets::kErased) {
-      if (IsErasable(turn_.image, entry.partition, origin)) Reset(entry.partition, std::nullopt);
+      if (!was_used && IsErasable(turn_.image, entry.partition, origin))
+        Reset(entry.partition, std::nullopt);
       continue;
     }
     if (copy.only_lowers) {

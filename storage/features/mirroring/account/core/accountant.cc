@@ -133,8 +133,7 @@ void Accountant::AddGroup(const std::string& group, const LocalGroup& here,
     return !there.contains(each.first) && source_ends.contains(each.first);
   });
   if (!worst && only_here != here.offsets.end()) {
-    worst = {false, "in " + PlaceOf(image, only_here->first) +
-                        " only this cluster has an offset; remove it if the source has deleted it"};
+    worst = {false, "in " + PlaceOf(image, only_here->first) + " only this cluster has an offset"};
   }
   if (!worst) return;
   if (count > 1) worst->reason += " (" + std::to_string(count) + " partitions differ)";
