@@ -291,6 +291,21 @@ TEST_F(SourceFault, CompactionDuringALongAbsenceStopsTheCopy) {
   ExpectOnlyTheFirstRecords();
 }
 
+TEST_F(SourceFault, AnotherLastBatchInTheSameEpochStopsTheCopy) {
+  LimitFetchVersion(12);
+  StartMirror();
+  east_.proxy().Cut();
+  RunFor(seconds(40));
+  east_.proxy().Reset();
+  LimitFetchVersion(12);
+  RewriteBatches([this](std::string& batches) {
+    const auto header = records::ParseHeader(batches).value();
+    batches = BatchOf({"other"}, east_.now()).ToString();
+    records::Stamp(batches.data(), header.base_offset, header.leader_epoch);
+  });
+  EXPECT_TRUE(Eventually([&] { return Status().problem().cause() == Causes::CAUSE_DIVERGED; }));
+}
+
 TEST_F(SourceFault, AnotherClusterAtTheAddressIsNotCopied) {
   Region& stranger = AddRegion("north");
   stranger.CreateTopic(kOrders);

@@ -14,6 +14,7 @@
 #include "common/host/sleep.h"
 #include "common/host/work.h"
 #include "common/metadata/config_definition.h"
+#include "common/records/batch.h"
 #include "common/records/limits.h"
 #include "storage/features/mirroring/source/topics.h"
 
@@ -30,6 +31,7 @@ constexpr milliseconds kFetchWait{500};
 // A request that waits at the source keeps out a partition that becomes ready meanwhile.
 constexpr milliseconds kBusyWait{10};
 constexpr milliseconds kIdleDelay{2};
+constexpr milliseconds kTailReadTime{100};
 // The source may have to read from its bucket.
 constexpr Duration kFetchTimeout = std::chrono::seconds(30);
 constexpr milliseconds kSourceThrottleMax{60'000};
@@ -38,6 +40,7 @@ constexpr Duration kPacePerPartition = std::chrono::microseconds(20);
 // From the first on, the source compares epochs. From the second on, it names topics by id.
 constexpr int kVersionWithEpochs = 12;
 constexpr int kVersionWithIds = 13;
+constexpr int kVersionWithoutZooKeeper = 18;
 
 using ResultKey = std::tuple<std::string_view, Uuid, int32_t>;
 
@@ -49,6 +52,11 @@ std::map<ResultKey, const PartitionResult*> ResultsOf(const kafka::FetchResponse
     }
   }
   return results;
+}
+
+ResultKey KeyOf(const kafka::client::TopicPartition& name, const Uuid& topic_id, int version) {
+  return version >= kVersionWithIds ? ResultKey("", topic_id, name.partition)
+                                    : ResultKey(name.topic, {}, name.partition);
 }
 
 bool IsServed(const PartitionResult& result) {
@@ -97,7 +105,13 @@ host::Task<void> BrokerFetcher::Run() {
       continue;
     }
     const WallTime sent_at = host_.clock.WallNow();
-    const Answer<Response> response = co_await Fetch(plan);
+    const Answer<void> connected = co_await Connect();
+    if (!connected) {
+      FailAll(plan, connected.error());
+      continue;
+    }
+    const Plan tails = UncheckedTails(plan);
+    const Answer<Response> response = co_await Fetch(tails.items.empty() ? plan : tails);
     if (!response) {
       FailAll(plan, response.error());
       continue;
@@ -110,8 +124,65 @@ host::Task<void> BrokerFetcher::Run() {
     }
     // This is how Kafka applies a quota.
     if (throttle > milliseconds(0) && response->message.responses.empty()) continue;
-    co_await Deliver(plan, *response, sent_at);
+    if (tails.items.empty()) {
+      co_await Deliver(plan, *response, sent_at);
+    } else {
+      CheckTails(tails, *response);
+    }
   }
+}
+
+host::Task<Answer<void>> BrokerFetcher::Connect() {
+  if (connection_ && connection_->is_usable()) co_return Answer<void>();
+  auto connected = co_await Within(lifetime_, parts_.link.client.Connect(broker_));
+  if (!connected) co_return std::unexpected(connected.error());
+  connection_ = *std::move(connected);
+  checked_.clear();
+  co_return Answer<void>();
+}
+
+// With ZooKeeper, a broker can lose its last records in a crash and go on in the same leader epoch.
+BrokerFetcher::Plan BrokerFetcher::UncheckedTails(const Plan& plan) {
+  Plan tails{.next_at = host_.clock.Now()};
+  if (connection_->VersionOf(kafka::FetchRequest::kMessage) >= kVersionWithoutZooKeeper)
+    return tails;
+  for (const Item& item : plan.items) {
+    if (item.from.log_end == Offset(0)) checked_.insert(item.name);
+    if (checked_.contains(item.name)) continue;
+    tails.items.push_back(item);
+    tails.items.back().from.fetch_offset = item.from.log_end - int64_t{1};
+  }
+  return tails;
+}
+
+void BrokerFetcher::CheckTails(const Plan& tails, const Response& response) {
+  const auto results = ResultsOf(response.message);
+  bool may_be_full = false;
+  for (const Item& item : tails.items) {
+    const auto found =
+        results.find(KeyOf(item.name, item.assigned.topic_id, response.frame.version));
+    const PartitionResult result = found == results.end() ? PartitionResult() : *found->second;
+    if (!IsServed(result) &&
+        result.error_code != std::to_underlying(ErrorCode::kOffsetOutOfRange)) {
+      Refused(item, result);
+      continue;
+    }
+    const Bytes there = result.records ? Join(*result.records) : Bytes();
+    if (there.size() < records::kHeaderBytes) {
+      if (!may_be_full) checked_.insert(item.name);
+      continue;
+    }
+    may_be_full = true;
+    const auto partition = item.assigned.partition.lock();
+    if (!partition) continue;
+    auto agrees = [this, name = item.name, connection = connection_] {
+      if (connection == connection_) checked_.insert(name);
+    };
+    partition->CompareLastBatch(item.from,
+                                std::string(there.view().substr(0, records::kHeaderBytes)),
+                                lifetime_.Bind(agrees));
+  }
+  not_before_ = std::max(not_before_, host_.clock.Now() + kTailReadTime);
 }
 
 // The source fills a response in the request's order, and sends a batch above the limit only for
@@ -194,11 +265,6 @@ host::Task<Answer<void>> BrokerFetcher::ConfirmTopicIds(const Plan& plan,
 }
 
 host::Task<Answer<BrokerFetcher::Response>> BrokerFetcher::Fetch(const Plan& plan) {
-  if (!connection_ || !connection_->is_usable()) {
-    auto connected = co_await Within(lifetime_, parts_.link.client.Connect(broker_));
-    if (!connected) co_return std::unexpected(connected.error());
-    connection_ = *std::move(connected);
-  }
   kafka::FetchRequest request = RequestOf(plan);
   if (connection_->VersionOf(kafka::FetchRequest::kMessage) < kVersionWithEpochs) {
     for (auto& topic : request.topics) {
@@ -231,15 +297,13 @@ host::Task<Answer<BrokerFetcher::Response>> BrokerFetcher::Fetch(const Plan& pla
 host::Task<void> BrokerFetcher::Deliver(const Plan& plan, const Response& response,
                                         WallTime sent_at) {
   const auto results = ResultsOf(response.message);
-  const bool has_ids = response.frame.version >= kVersionWithIds;
   std::vector<std::pair<const Item*, SourceLog>> with_records;
   std::vector<Fetched> uninspected;
   std::vector<const Item*> out_of_range;
   int64_t bytes = 0;
   for (const Item& item : plan.items) {
     const auto found =
-        results.find(has_ids ? ResultKey("", item.assigned.topic_id, item.name.partition)
-                             : ResultKey(item.name.topic, {}, item.name.partition));
+        results.find(KeyOf(item.name, item.assigned.topic_id, response.frame.version));
     const PartitionResult* result = found == results.end() ? nullptr : found->second;
     if (result != nullptr &&
         result->error_code == std::to_underlying(ErrorCode::kOffsetOutOfRange)) {

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "storage/features/mirroring/copy/copied_partition.h"
@@ -68,6 +69,9 @@ class BrokerFetcher {
 
   host::Task<void> Run();
   Plan MakePlan() const;
+  host::Task<Answer<void>> Connect();
+  Plan UncheckedTails(const Plan& plan);
+  void CheckTails(const Plan& tails, const Response& response);
   kafka::FetchRequest RequestOf(const Plan& plan) const;
   host::Task<Answer<void>> ConfirmTopicIds(const Plan& plan, const Response& response);
   host::Task<Answer<Response>> Fetch(const Plan& plan);
@@ -84,6 +88,8 @@ class BrokerFetcher {
   const host::Endpoint broker_;
   std::vector<Assigned> assigned_;
   kafka::client::ConnectionPtr connection_;
+  // Their last batch was compared with the source's on this connection.
+  std::set<kafka::client::TopicPartition> checked_;
   // For the source's quota, and to pace requests with many partitions.
   Instant not_before_;
   Alarm alarm_;

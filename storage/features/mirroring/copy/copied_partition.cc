@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/metadata/topic_config.h"
+#include "common/records/batch.h"
 #include "storage/features/mirroring/core/control_batches.h"
 #include "storage/features/mirroring/core/filters.h"
 
@@ -165,6 +166,24 @@ std::optional<CopiedPartition::Position> CopiedPartition::position() const {
   if (led == nullptr) return std::nullopt;
   const Offset end = led->log()->end();
   return Position{leader_epoch(), end, LastEpochOf(*led), copy_.FetchOffset(end)};
+}
+
+void CopiedPartition::CompareLastBatch(const Position& from, std::string source_header,
+                                       Callback<void()> agrees) {
+  if (!IsAt(from)) return;
+  log::Log& log = *Led()->settled_log();
+  if (log.start() == log.end()) return agrees();
+  if (log.written() < log.end())
+    return Fail({Causes::CAUSE_LOCAL, "its last batch is not written yet"});
+  auto compare = [this, from, there = std::move(source_header),
+                  agrees = std::move(agrees)](const Result<Bytes>& here) mutable {
+    if (!here) return Fail({Causes::CAUSE_LOCAL, here.error().message});
+    if (!IsAnotherBatch(here->view(), there)) return agrees();
+    Diverged(from, "the source has another batch than the copy before offset " +
+                       std::to_string(from.log_end.value()));
+  };
+  log.ReadWithin(log.end() - int64_t{1}, log.end(), records::kHeaderBytes,
+                 lifetime_.Bind(std::move(compare)));
 }
 
 bool CopiedPartition::IsAt(const Position& from) const {

@@ -50,6 +50,8 @@ class CopiedPartition {
   Instant served_at() const { return control_.served_at(); }
   // Nothing if the log cannot be appended to now.
   std::optional<Position> position() const;
+  // Calls `agrees` unless the partition has diverged, or its log cannot be read now.
+  void CompareLastBatch(const Position& from, std::string source_header, Callback<void()> agrees);
 
   void Take(const Position& from, const Inspection& inspection, const SourceLog& source,
             WallTime sent_at, const std::shared_ptr<const void>& memory);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <string_view>
 
 #include "common/base/bytes.h"
 #include "common/base/ids.h"
@@ -47,5 +48,9 @@ struct Inspection {
 };
 
 Inspection Inspect(const Fetched& fetched);
+
+// Each begins with the header of the batch at the copy's last offset. It compares only what
+// compaction leaves alone, and is false where it cannot tell.
+bool IsAnotherBatch(std::string_view copied, std::string_view at_source);
 
 }  // namespace weir::mirror
