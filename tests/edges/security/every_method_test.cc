@@ -30,7 +30,7 @@ const Names kOpenToAll = {"Health/Check", "Health/Watch"};
 const Names kBuiltInForUsers = kOpenToAll + Names{"ServerReflection/ServerReflectionInfo"};
 // ListTopics, like the other listings, Locate and AppendStream, checks each item instead.
 const Names kAtControllerForUsers =
-    kBuiltInForUsers + Names{"Features/ListFeatures", "Topics/ListTopics"};
+    kBuiltInForUsers + Names{"Configs/ListConfigs", "Features/ListFeatures", "Topics/ListTopics"};
 // These check the source topic or the owner of the route that they find.
 const Names kOfRoutes = {"Routes/GetRoute",     "Routes/ListRoutes",  "Routes/PauseRoute",
                          "Routes/ResumeRoute",  "Routes/DeleteRoute", "Routes/SkipRouteRecords",
