@@ -25,7 +25,10 @@ replica::FollowAnswer Feeds::Follow(const replica::FollowRequest& request,
   }
   replica::FollowAnswer answer =
       replica_.rules->FollowerFollows(request, replica_.log->epochs(), replica_.Now());
-  if (std::holds_alternative<replica::Accepted>(answer)) feeds_[request.node] = feed;
+  if (std::holds_alternative<replica::Accepted>(answer)) {
+    feeds_[request.node] = feed;
+    heard_at_ = replica_.Now();
+  }
   replica_.settle();
   return answer;
 }

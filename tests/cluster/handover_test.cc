@@ -468,6 +468,17 @@ TEST_P(Handover, IsNotNeededAtTheDefaultWaitIfALinkFailsBeforeTheLeader) {
   ExpectNothingLost(seconds(8));
 }
 
+TEST_P(Handover, LeavesTheNewLeaderWaitingForAFollowerThatHasNotReachedIt) {
+  Configure("cluster", {{"weir.acks.follower.wait.ms", "5000"}});
+  cluster_.world().network().Cut("node-3", "node-2", sim::CutKind::kStalls);
+  Reassign({3, 2, 1});
+  ElectPreferred();
+  Wait(seconds(3));
+  cluster_.Kill("node-3");
+  Wait(seconds(3));
+  ExpectNothingLost(seconds(9));
+}
+
 TEST_P(Handover, SkipsASuccessorWhoseDiskHangs) {
   cluster_.world().network().SetDelay("node-1", "node-2", milliseconds(1), milliseconds(1));
   Reassign({2, 3, 1});
