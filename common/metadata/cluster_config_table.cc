@@ -204,7 +204,7 @@ std::vector<Definition> OfRoutes() {
 
 std::vector<Definition> OfSelfHealing() {
   return {
-      Number("weir.acks.follower.wait.ms", "10000", 0, 60'000,
+      Number("weir.acks.follower.wait.ms", "60000", 0, 60'000,
              "With acks=1, a leader responds when its in-sync followers have received the records. "
              "After this many milliseconds, one of them is enough. 0: it waits for none, as in "
              "Kafka, and every change of leader can lose acknowledged records. Up to 60000."),
