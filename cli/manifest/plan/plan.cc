@@ -104,8 +104,13 @@ void Planner::Reject(Place place, std::string message) {
 Differences Planner::DiffEntries(const Object& object, const Object* live) {
   const Id& id = object.id;
   const bool has_settings = HasSettings(id.kind);
+  // A mirror stores its source's defaults as the topic's own settings, which no file lists.
+  const auto topic = id.kind == Kind::kTopic ? state.topics.find(id.name) : state.topics.end();
+  const bool is_copy = topic != state.topics.end() &&
+                       (topic->second.is_mirrored || !topic->second.origin_mirror.empty());
   const bool prunes =
-      Prunes(id) || (has_settings && options.prunes_settings && !AnyMatches(options.keep, id));
+      (!is_copy || PrunesByName(id)) &&
+      (Prunes(id) || (has_settings && options.prunes_settings && !AnyMatches(options.keep, id)));
   Differences differences;
   std::vector<std::string> unlisted;
   for (Difference& each : DiffValues(live != nullptr ? live->entries : Values(), object.entries)) {
@@ -120,7 +125,8 @@ Differences Planner::DiffEntries(const Object& object, const Object* live) {
     }
   }
   if (unlisted.empty()) return differences;
-  const std::string remedy = has_settings ? "config resets" : WordFor(id.kind) + " removes";
+  std::string remedy = has_settings ? "config resets" : WordFor(id.kind) + " removes";
+  if (is_copy) remedy = "topic:" + id.name + " resets";
   plan.warnings.push_back({object.place, id.ToString() + " keeps what the file does not list: " +
                                              Joined(unlisted, ", ") + "; --prune " + remedy +
                                              " that"});

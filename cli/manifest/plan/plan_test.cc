@@ -342,5 +342,13 @@ TEST_F(Planning, JoinsARoleOnlyWhenTheRouteThatItWouldEmpowerIsGone) {
   EXPECT_EQ(plan_.changes.front().id.kind, Kind::kRoute);
 }
 
+TEST_F(Planning, ResetsTheSettingsOfACopyOnlyByName) {
+  Has("{kind: topic, name: a, config: {retention.ms: 30d}}");
+  state_.topics.at("a").origin_mirror = "m";
+  EXPECT_SAYS(Apply("{kind: topic, name: a}", {"topic"}), "--prune topic:a resets");
+  EXPECT_EQ(Methods(), "");
+  EXPECT_SAYS(Apply("{kind: topic, name: a}", {"topic:a"}), "- retention.ms");
+}
+
 }  // namespace
 }  // namespace weir::cli::manifest
