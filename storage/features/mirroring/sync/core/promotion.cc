@@ -65,6 +65,10 @@ std::optional<std::string> WhyNotCaughtUp(const LocalTopic& topic,
   for (size_t i = 0; i < high_watermarks.size(); ++i) {
     const node::v1::CopyStatus* copy = FindCopy(copies, topic.id, static_cast<int32_t>(i));
     if (auto why = WhyPartitionIsBehind(i, high_watermarks[i], last_stable[i], copy)) return why;
+    // Only a fetch shows that a log of the same length has not diverged.
+    if (copy->caught_up_at_ms() < topic.state.phase_since.ms &&
+        !PLANTED_BUG("mirror: promotion does not wait for the lag"))
+      return PartitionCalled(i) + " has not been fetched since the promotion began";
   }
   return std::nullopt;
 }

@@ -112,5 +112,13 @@ TEST_F(PromotionTest, ReportsCompactedTopicsAsCaughtUpMoreOften) {
   EXPECT_FALSE(CaughtUpTimeOf(topic_, copies_));
 }
 
+TEST_F(PromotionTest, WaitsForAFetchSinceItBegan) {
+  topic_.state.phase_since = {100};
+  Report(topic_, 0, 5).set_caught_up_at_ms(100);
+  Report(topic_, 1, 5).set_caught_up_at_ms(99);
+  EXPECT_EQ(Wait(Ends(5, 5), Ends(5, 5)),
+            "partition 1 has not been fetched since the promotion began");
+}
+
 }  // namespace
 }  // namespace weir::mirror
