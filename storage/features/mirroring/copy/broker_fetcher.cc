@@ -127,6 +127,7 @@ host::Task<void> BrokerFetcher::Run() {
     if (tails.items.empty()) {
       co_await Deliver(plan, *response, sent_at);
     } else {
+      parts_.throttle.Take(static_cast<int64_t>(bytes), host_.clock.Now());
       CheckTails(tails, *response);
     }
   }
@@ -233,7 +234,8 @@ kafka::FetchRequest BrokerFetcher::RequestOf(const Plan& plan) const {
          .current_leader_epoch = assigned.leader_epoch.value(),
          .fetch_offset = from.fetch_offset.value(),
          .last_fetched_epoch = compares ? from.last_epoch.value() : -1,
-         .partition_max_bytes = max_bytes});
+         .partition_max_bytes =
+             from.fetch_offset < from.log_end ? static_cast<int32_t>(kFetchBytesMin) : max_bytes});
   }
   return request;
 }
