@@ -243,8 +243,17 @@ TEST_F(Cutover, JudgesAGapByTheSourcesOwnDeleteRetention) {
   EXPECT_THAT(ItemsOf(FailOver(west_).account()), ElementsAre("left out partition orders/0"));
 }
 
-TEST_F(Cutover, TakesNoProducerResetForCompaction) {
+TEST_F(Cutover, TakesNoResetAfterAbortMarkersForCompaction) {
   east_.Configure("topics/orders", {{"delete.retention.ms", "1"}});
+  east_.Begin("shop", kOrders, {"open"});
+  StartMirror();
+  TurnAround();
+  ASSERT_TRUE(FailBack(east_, 100));
+  AwaitCopy(west_, east_);
+}
+
+TEST_F(Cutover, TakesNoProducerResetForCompaction) {
+  east_.Configure("topics/orders", {{"delete.retention.ms", "1"}, {"cleanup.policy", "compact"}});
   StartMirror();
   TurnAround();
   ASSERT_TRUE(FailBack(east_, 100));

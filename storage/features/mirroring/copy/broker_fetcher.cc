@@ -366,6 +366,8 @@ host::Task<void> BrokerFetcher::TakeAll(
         partition->Fail(SourceProblem(own.error()));
         continue;
       }
+      if (const auto found = own->find("cleanup.policy"); found != own->end())
+        source.is_compacted = found->second.value.contains("compact");
       if (const auto found = own->find("delete.retention.ms"); found != own->end()) {
         source.delete_retention_ms = metadata::ParseNumber(found->second.value).value_or(INT64_MAX);
       }

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/metadata/mirror.h"
 #include "common/records/batch.h"
 #include "common/records/limits.h"
 #include "common/records/marker.h"
@@ -138,9 +139,14 @@ Inspection Inspect(const Fetched& fetched) {
   size_t bytes = 0;
   bool has_falling_epoch = false;
   for (const BatchHeader& header : headers) {
-    const int32_t count = records::IsProducerReset(header) ? 1 : header.count;
-    inspection.has_gaps |=
-        header.end_offset() - std::max(inspection.end, fetched.source.start) > count;
+    const int64_t gap =
+        header.end_offset() - std::max(inspection.end, fetched.source.start) - header.count;
+    // Weir leaves the producer reset of a promotion out of a fetch, unless it ends the log.
+    const bool is_reset =
+        gap == 1 && (records::IsProducerReset(header) ||
+                     header.leader_epoch - inspection.last_epoch >= metadata::kMirrorEpochMargin);
+    inspection.has_gaps |= gap > 0 && !is_reset;
+    inspection.has_wide_gaps |= gap > 1;
     has_falling_epoch |= header.leader_epoch < inspection.last_epoch;
     inspection.last_epoch = std::max(inspection.last_epoch, header.leader_epoch);
     inspection.end = header.end_offset();

@@ -18,7 +18,8 @@ struct SourceLog {
   Offset high_watermark;
   // kNoLeaderEpoch if the source has none.
   LeaderEpoch leader_epoch = kNoLeaderEpoch;
-  // It is read only after a fetch with gaps.
+  // These are read only after a fetch with gaps.
+  bool is_compacted = true;
   int64_t delete_retention_ms = INT64_MAX;
 };
 
@@ -40,6 +41,8 @@ struct Inspection {
   LeaderEpoch last_epoch = kNoLeaderEpoch;
   // Offsets are missing before or within one of them, above the source's log start offset.
   bool has_gaps = false;
+  // More than one in a row, which no producer reset explains.
+  bool has_wide_gaps = false;
   // No checksum covers a batch's offset. This is one batch after a gap, and none behind it shows
   // that its offset is right.
   bool is_unconfirmed = false;

@@ -104,7 +104,9 @@ Step PartitionCopy::Decide(const Inspection& inspection, const SourceLog& source
   if (has_expired && !is_recorded && !PLANTED_BUG("mirror: expired offsets are passed over")) {
     return MaySkipExpired(rules) ? Step(Skip{log.end, first}) : Step(Expired(log.end, first));
   }
-  if (inspection.has_gaps && !is_first_copy) {
+  const bool may_be_compacted =
+      source.is_compacted || rules.is_compacted || inspection.has_wide_gaps;
+  if (inspection.has_gaps && may_be_compacted && !is_first_copy) {
     if (auto problem = CheckCompaction(log, rules, sent_at)) return *std::move(problem);
   }
   if (inspection.last_epoch > log.leader_epoch - metadata::kMirrorEpochMargin) {
