@@ -116,7 +116,7 @@ class Listener(ConsoleCase):
         self.assertGreater(len(methods), 60)
         # A method with any other verb has to be a change, whatever fields its request has.
         reads = re.compile(
-            r"/(Get|List|Describe|Inspect|Explain|Search|Download|Test|LookUp|Verify)"
+            r"/(Get|List|Describe|Inspect|Explain|Search|Download|Test|LookUp|Verify|AccountFor)"
         )
         for method in methods:
             self.assertEqual(method["changes"], not reads.search(method["name"]), method)
