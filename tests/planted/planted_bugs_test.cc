@@ -55,7 +55,7 @@ constexpr Planted kPlanted[] = {
     {"decide: two replicas on one node", "leaders_are_killed", 5},
     {"elect: anybody", "nodes_come_and_go", 300},
     {"elect: the leader epoch stays", "leaders_are_killed", 5},
-    {"elect: once eligible, always eligible", "two_sides_of_a_cut", 200},
+    {"elect: once eligible, always eligible", "a_stale_replica_returns_first", 5},
     {"machine: answers before the commit", "controllers_come_and_go", 50},
     {"sessions: the suffix lacks its first entry", "controllers_come_and_go", 20},
     {"socket reader: new bytes overtake buffered ones", "thousands_in_flight", 50},
