@@ -161,6 +161,18 @@ TEST_F(AcksOne, WaitsForMarkedFollowersIfThereAreNoOthers) {
   EXPECT_FALSE(answer->has_value());
 }
 
+TEST_F(AcksOne, WaitsForAMarkedFollowerBesideAnUnmarkedOne) {
+  cluster_.Change([](PartitionState& state) {
+    state.follower_wait = std::chrono::minutes(1);
+    state.assignment.replicas.at(NodeId(2)).is_degraded = true;
+  });
+  cluster_.world().RunFor(milliseconds(100));
+  cluster_.process(2).Pause();
+  const auto answer = cluster_.Append(1, "next", 1);
+  cluster_.world().RunFor(milliseconds(500));
+  EXPECT_FALSE(answer->has_value());
+}
+
 TEST_F(AcksOne, DoesNotWaitForTheFollowersSyncs) {
   for (const int node : {2, 3}) {
     auto& speed = cluster_.process(node).disk().speed();

@@ -157,11 +157,6 @@ std::optional<Instant> Followers::SuccessorUntil(const ReplicaState& state, Node
 Received Followers::ReceivedBy(const ReplicaState& state) const {
   Received received;
   bool is_first = true;
-  const auto is_marked = [&](NodeId node) {
-    return state.assignment.replicas.at(node).is_degraded;
-  };
-  const bool has_unmarked = std::ranges::any_of(
-      state.assignment.isr, [&](NodeId node) { return node != state.self && !is_marked(node); });
   for (const auto& [node, progress] : followers_) {
     const std::optional<Instant> until = SuccessorUntil(state, node, progress);
     if (until && progress.appended < received.by_successors) {
@@ -169,8 +164,6 @@ Received Followers::ReceivedBy(const ReplicaState& state) const {
       received.successor_until = *until;
     }
     if (!state.assignment.isr.contains(node)) continue;
-    // A marked replica's disk may hang. But without others, it is the one that would take over.
-    if (is_marked(node) && has_unmarked) continue;
     received.by_all = std::min(received.by_all, progress.appended);
     received.by_any = is_first ? progress.appended : std::max(received.by_any, progress.appended);
     is_first = false;
