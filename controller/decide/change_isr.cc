@@ -130,16 +130,6 @@ Decision Decide(const metadata::Image& tip, const ChangeIsr& command, Now) {
     std::ranges::sort(changed.eligible_leaders);
   }
   changed.recovering = false;
-  const bool drops_hung =
-      std::ranges::any_of(command.stalled, [&](NodeId node) { return !changed.IsInSync(node); });
-  // It will acknowledge acks=1 alone, whether or not self-healing marks anybody.
-  const bool goes_on_alone =
-      changed.isr.size() == 1 && known->isr.size() > 1 &&
-      draft.ConfigOf(command.partition).durability == metadata::Durability::kFlush;
-  // It is stored, because the hung replica's mark may be gone by the time of an election.
-  changed.awaits_last_leader = !changed.eligible_leaders.empty() &&
-                               metadata::HasElectionsLevel(tip) &&
-                               (known->awaits_last_leader || drops_hung || goes_on_alone);
   // A leader that is stopping waited for somebody to hand over to.
   ElectionRules without = draft.RulesFor(command.partition, changed, command.node);
   if (!asker->is_active() && HasSuccessor(changed, without)) {

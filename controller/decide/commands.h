@@ -74,9 +74,6 @@ struct FenceNode {
   NodeId node;
   NodeEpoch epoch;
   LogIndex mark = {};
-  // It was in these ISRs, which were below their minimum, while no controller was active. It may
-  // have shut down then. Ascending.
-  std::vector<PartitionId> last_in_sync = {};
 };
 
 struct StopNode {

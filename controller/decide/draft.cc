@@ -45,6 +45,8 @@ ElectionRules RulesUnder(const metadata::ElectionConfig& config, const metadata:
   };
   rules.min_insync = metadata::EffectiveMinInsync(config, partition);
   rules.may_be_unclean = config.unclean_leader_election;
+  rules.awaits_last_leader =
+      metadata::HasElectionsLevel(image) && metadata::FollowerWaitOf(image) > Duration();
   return rules;
 }
 
@@ -64,27 +66,18 @@ metadata::Partition WithOutdated(Draft& draft, const PartitionId& id,
   return left;
 }
 
-// Whether it leads, is expected back, and has acks=1 records that no working replica may have.
-bool IsAwaited(const metadata::Image& image, const Leaving& leaving, const PartitionId& id,
-               const metadata::Partition& partition, int32_t min_insync) {
-  if (partition.leader != leaving.node || leaving.directory ||
-      std::ssize(partition.isr) > min_insync || !metadata::HasElectionsLevel(image)) {
-    return false;
-  }
-  if (std::ranges::binary_search(leaving.last_in_sync, id)) return true;
-  if (leaving.has_shut_down && !partition.eligible_leaders.empty()) return true;
-  const auto is_marked = [&](NodeId id) {
-    const metadata::Node* node = image.nodes.Find(id);
-    return node != nullptr && node->IsDegraded(partition.ReplicaOn(id)->directory);
-  };
-  // A marked replica that is only slow stays in so small an ISR, and gives its mark up for a
-  // shutdown.
-  const bool has_successor = std::ranges::any_of(
-      partition.isr, [&](NodeId id) { return id != leaving.node && !is_marked(id); });
-  if (image.nodes.Find(leaving.node)->state == metadata::NodeState::kStopping)
-    return !has_successor;
-  return partition.isr.size() == 1 && (image.nodes.Find(leaving.node)->is_isolated ||
-                                       std::ranges::any_of(partition.eligible_leaders, is_marked));
+// A marked replica that is only slow gives its mark up for a shutdown, so those that keep theirs
+// are hung or isolated, and could not take over.
+bool StopsBesideMarked(const metadata::Image& image, const Leaving& leaving,
+                       const metadata::Partition& partition, const ElectionRules& rules) {
+  return rules.awaits_last_leader && partition.leader == leaving.node && !leaving.directory &&
+         std::ssize(partition.isr) <= rules.min_insync &&
+         image.nodes.Find(leaving.node)->state == metadata::NodeState::kStopping &&
+         std::ranges::all_of(partition.isr, [&](NodeId id) {
+           const metadata::Node* node = image.nodes.Find(id);
+           return id == leaving.node ||
+                  (node != nullptr && node->IsDegraded(partition.ReplicaOn(id)->directory));
+         });
 }
 
 }  // namespace
@@ -116,14 +109,13 @@ bool Leave(Draft& draft, const Leaving& leaving) {
     bool keeps_log = !leaving.loses_cache || draft.ConfigOf(id).durability == Durability::kFlush;
     if (!in_sync && keeps_log) continue;
     ElectionRules rules = draft.RulesFor(id, known, leaving.node);
-    const bool is_awaited = keeps_log && IsAwaited(before, leaving, id, known, rules.min_insync);
+    const bool is_awaited = keeps_log && StopsBesideMarked(before, leaving, known, rules);
     if (leaving.only_if_others_remain && (is_awaited || !HasSuccessor(known, rules))) continue;
     if (draft.is_full()) return false;
     metadata::Partition left = WithoutInSync(known, leaving.node, rules.min_insync, keeps_log);
     if (is_awaited) {
       for (const NodeId other : known.isr)
         left = WithoutInSync(left, other, rules.min_insync, true);
-      left.awaits_last_leader = left.eligible_leaders.size() > 1;
     }
     draft.Change(id, Elect(std::move(left), rules));
   }

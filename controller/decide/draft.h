@@ -97,10 +97,6 @@ struct Leaving {
   std::optional<DirectoryId> directory = {};
   // Directories that are older copies: no log in them counts, whatever was flushed.
   std::vector<DirectoryId> outdated = {};
-  // It has shut down cleanly, whether or not a controller knew.
-  bool has_shut_down = false;
-  // As in FenceNode.
-  std::vector<PartitionId> last_in_sync = {};
 };
 bool Leave(Draft& draft, const Leaving& leaving);
 

@@ -22,6 +22,8 @@ struct ElectionRules {
   // min(min.insync.replicas, number of replicas).
   int32_t min_insync = 1;
   bool may_be_unclean = false;
+  // A leader acknowledges acks=1 without the replicas that have left the ISR, so they wait for it.
+  bool awaits_last_leader = false;
 };
 
 // `partition` with `leaving` out of its ISR: those that leave an ISR that is then below its minimum
@@ -81,14 +83,15 @@ inline metadata::Partition Elect(metadata::Partition partition, const ElectionRu
       rules.may_stay(*partition.ReplicaOn(partition.leader))) {
     return partition;
   }
-  const bool has_isr = !partition.isr.empty();
-  if (chosen == kNoNode && !has_isr) {
+  partition.awaits_last_leader = false;
+  if (chosen == kNoNode && partition.isr.empty()) {
     const NodeId last =
         partition.leader != kNoNode ? partition.leader : partition.last_known_leader;
-    const bool waits =
-        partition.awaits_last_leader && partition.IsEligible(last) && !rules.may_be_unclean;
     chosen = first([&](NodeId node) { return partition.IsEligible(node) && node == last; });
-    if (chosen == kNoNode && !waits) {
+    partition.awaits_last_leader = chosen == kNoNode && rules.awaits_last_leader &&
+                                   !rules.may_be_unclean && partition.IsEligible(last) &&
+                                   partition.eligible_leaders.size() > 1;
+    if (chosen == kNoNode && !partition.awaits_last_leader) {
       chosen = first([&](NodeId node) { return partition.IsEligible(node); });
     }
     if (chosen != kNoNode) {
@@ -129,10 +132,6 @@ inline metadata::Partition Elect(metadata::Partition partition, const ElectionRu
   if (chosen == kNoNode) {
     partition.last_known_leader = partition.leader;
   } else {
-    // The eligible replicas go on lacking what this leader has, unless it was one of them.
-    partition.awaits_last_leader = partition.awaits_last_leader &&
-                                   !partition.eligible_leaders.empty() &&
-                                   (has_isr || chosen == partition.last_known_leader);
     partition.last_known_leader = kNoNode;
     if (!is_clean) partition.unclean_epoch = partition.leader_epoch + 1;
   }

@@ -142,14 +142,13 @@ Decision Decide(const metadata::Image& tip, const GiveUpLastLeaders&, Now) {
   for (const auto& [id, known] : tip.partitions) {
     if (!known.awaits_last_leader || known.leader != kNoNode) continue;
     if (draft.is_full()) return std::move(draft).Finish(DecidedInPart{});
-    Partition elected = known;
-    elected.awaits_last_leader = false;
-    // A marked replica would cost those records, and might not even take new ones.
     ElectionRules rules = draft.RulesFor(id, known);
+    rules.awaits_last_leader = false;
+    // A marked replica would cost those records, and might not even take new ones.
     rules.may_lead = [&tip, is_online = rules.may_lead](const metadata::Replica& replica) {
       return is_online(replica) && !tip.nodes.Find(replica.node)->IsDegraded(replica.directory);
     };
-    elected = Elect(std::move(elected), rules);
+    Partition elected = Elect(known, rules);
     if (elected.leader != kNoNode) draft.Change(id, Rehomed(draft.image(), id, std::move(elected)));
   }
   return std::move(draft).Finish(Decided{});

@@ -97,8 +97,7 @@ Decision Decide(const metadata::Image& tip, const RegisterNode& command, Now) {
   std::vector<DirectoryId> outdated = OutdatedDirectories(tip, command);
   if (!Leave(draft, {.node = command.node,
                      .loses_cache = !clean && !PLANTED_BUG("decide: every stop was clean"),
-                     .outdated = outdated,
-                     .has_shut_down = clean})) {
+                     .outdated = outdated})) {
     return std::move(draft).Finish(DecidedInPart{});
   }
   metadata::Node node;

@@ -48,12 +48,7 @@ bool ForgetEligible(Draft& draft, const metadata::Image& wanted,
 // that only it has.
 Answer<void> CheckAwaitedLeaders(const metadata::Image& tip, const metadata::Image& wanted) {
   for (const auto& [id, known] : tip.partitions) {
-    const auto would_wait = [&](NodeId eligible) {
-      const metadata::Node* node = tip.nodes.Find(eligible);
-      return known.awaits_last_leader ||
-             (node != nullptr && node->IsDegraded(known.ReplicaOn(eligible)->directory));
-    };
-    if (std::ranges::none_of(known.eligible_leaders, would_wait) ||
+    if (known.eligible_leaders.empty() || !RulesFor(tip, id, known).awaits_last_leader ||
         metadata::ElectionConfigOf(tip, id.topic).durability != Durability::kFlush ||
         metadata::ElectionConfigOf(wanted, id.topic).durability == Durability::kFlush) {
       continue;
@@ -87,7 +82,7 @@ bool Revise(Draft& draft, const std::optional<TopicId>& only) {
 bool ChangesElections(const ConfigChange& change) {
   auto matters = [](const std::string& key) {
     return key == "min.insync.replicas" || key == "unclean.leader.election.enable" ||
-           key == "weir.durability";
+           key == "weir.durability" || key == "weir.acks.follower.wait.ms";
   };
   for (const auto& [key, value] : change.set) {
     if (matters(key)) return true;

@@ -3,8 +3,6 @@
 
 #include <glog/logging.h>
 
-#include <algorithm>
-
 #include <utility>
 
 namespace weir::service {
@@ -15,14 +13,6 @@ constexpr Duration kAgain = std::chrono::milliseconds(100);
 
 }  // namespace
 
-void Fencing::Activate() {
-  last_in_sync_.clear();
-  for (const auto& [id, partition] : machine_->committed().partitions) {
-    if (partition.eligible_leaders.empty()) continue;
-    for (const NodeId node : partition.isr) last_in_sync_[node].push_back(id);
-  }
-}
-
 void Fencing::Gone(NodeId node, LogIndex mark) {
   const metadata::Node* known = machine_->committed().nodes.Find(node);
   if (!known) return;
@@ -31,10 +21,7 @@ void Fencing::Gone(NodeId node, LogIndex mark) {
   FenceNext();
 }
 
-void Fencing::CameBack(NodeId node) {
-  gone_.erase(node);
-  last_in_sync_.erase(node);
-}
+void Fencing::CameBack(NodeId node) { gone_.erase(node); }
 
 void Fencing::Stop() {
   gone_.clear();
@@ -43,23 +30,12 @@ void Fencing::Stop() {
   again_.Set(Instant::Never());
 }
 
-std::vector<PartitionId> Fencing::AbandonedBy(NodeId node) const {
-  if (!last_in_sync_.contains(node)) return {};
-  std::vector<PartitionId> abandoned = last_in_sync_.at(node);
-  const auto is_missing = [this](NodeId each) { return last_in_sync_.contains(each); };
-  std::erase_if(abandoned, [&](const PartitionId& id) {
-    const metadata::Partition* partition = machine_->tip().partitions.Find(id);
-    return partition == nullptr || !std::ranges::all_of(partition->isr, is_missing);
-  });
-  return abandoned;
-}
-
 void Fencing::FenceNext() {
   if (asked_ || (!begun_ && gone_.empty())) return;
   const Departure next = begun_ ? *begun_ : *gone_.begin();
   asked_ = true;
   machine_->Submit(
-      decide::FenceNode{next.first, next.second.epoch, next.second.mark, AbandonedBy(next.first)},
+      decide::FenceNode{next.first, next.second.epoch, next.second.mark},
       {host_.clock.Now(), host_.clock.WallNow()},
       lifetime_.Bind([this, next, term = machine_->epoch()](const MetadataDriver::Told& told) {
         // What was asked in an earlier term was forgotten with it.

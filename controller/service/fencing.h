@@ -7,7 +7,6 @@
 #include <map>
 #include <optional>
 #include <utility>
-#include <vector>
 
 #include "common/host/deadline_timer.h"
 #include "common/host/host.h"
@@ -22,8 +21,6 @@ class Fencing {
   // Before the machine runs; it outlives this.
   void Serve(MetadataDriver* machine) { machine_ = machine; }
 
-  // This controller decides from now on.
-  void Activate();
   // It is fenced in its turn, however long that takes, unless it comes back before.
   // `mark`: the last one that it told.
   void Gone(NodeId node, LogIndex mark);
@@ -39,16 +36,12 @@ class Fencing {
   };
   using Departure = std::pair<const NodeId, Life>;
 
-  // Of its last_in_sync_, those of which no in-sync replica has opened a session.
-  std::vector<PartitionId> AbandonedBy(NodeId node) const;
   void FenceNext();
   void Answered(const Departure& departure, const MetadataDriver::Told& told);
 
   host::Host host_;
   MetadataDriver* machine_ = nullptr;
   std::map<NodeId, Life> gone_;
-  // As in FenceNode, from the activation until that node opens a session.
-  std::map<NodeId, std::vector<PartitionId>> last_in_sync_;
   bool asked_ = false;
   // A part of it is decided. That is ended even if the node is back: only who is fenced is given
   // again, as a whole, what it had.

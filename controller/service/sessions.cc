@@ -165,7 +165,6 @@ void Sessions::Dismiss(uint64_t stranger) {
 void Sessions::OnActive(int64_t epoch) {
   term_ = Term(epoch);
   LOG(INFO) << "active controller, term " << epoch;
-  fencing_.Activate();
   liveness_.Activate(machine_->committed(), host_.clock.Now());
   half_unfenced_ = decide::HalfUnfenced(machine_->committed());
   clocks_.Begin();

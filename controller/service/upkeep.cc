@@ -95,7 +95,8 @@ void Upkeep::OnPublished(const metadata::Image& before, const metadata::Image& a
     TellUnclean(after, id, was, is);
     TellGivenUp(after, id, was, is);
     // A leader can lose its disk without a change of its node's state.
-    if (was && is && is->awaits_last_leader && is->leader == kNoNode && was->leader != kNoNode) {
+    if (was && is && is->awaits_last_leader &&
+        (!was->awaits_last_leader || was->leader != is->leader)) {
       last_leaders_awaited_until_ = now + kLastLeaderGrace;
     }
     TellLeaderless(after, id, was, is);

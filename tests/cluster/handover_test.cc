@@ -85,6 +85,23 @@ TEST_P(Handover, AtAShutdown) {
   ExpectNothingLost();
 }
 
+TEST_P(Handover, WaitsForALeaderThatOutlivedItsFollowers) {
+  for (const char* follower : {"node-2", "node-3"}) {
+    if (GetParam() % 2 == 0) {
+      ASSERT_TRUE(cluster_.Stop({follower}));
+    } else {
+      cluster_.Kill(follower);
+    }
+  }
+  Wait(seconds(5));
+  cluster_.Kill("node-1");
+  for (const char* follower : {"node-2", "node-3"}) cluster_.Restart(follower);
+  Wait(seconds(5));
+  EXPECT_EQ(leader(), -1);
+  cluster_.Restart("node-1");
+  ExpectNothingLost(seconds(8), 1);
+}
+
 TEST_P(Handover, ToThePreferredLeader) {
   Reassign({2, 1, 3});
   ElectPreferred();
@@ -421,7 +438,7 @@ TEST_P(Handover, AwaitsAnIsrBelowItsMinimumThatShutDownWithoutAController) {
     cluster_.Restart(node);
     Wait(seconds(15));
   }
-  EXPECT_EQ(leader(), 1);
+  EXPECT_EQ(leader(), -1);
   cluster_.Restart("node-2");
   Wait(seconds(15));
   const Values stored = Consume("orders");
