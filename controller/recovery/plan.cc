@@ -218,8 +218,6 @@ std::string Explain(const Evidence& evidence, const Plan& plan) {
          "again.\n"
          "    A topic that was promoted since is read-only until you run weir mirror failover.\n"
          "  - Settings revert to that entry, including retention. Topics deleted since return.\n"
-         "    If tiering was turned off since, local retention DELETES the only copy of those\n"
-         "    records: set local.retention.ms and .bytes to -2 before you start the nodes.\n"
          "  - Users, passwords, ACLs and quotas revert too. A user deleted since can log in "
          "again.\n"
       << (CanSearchBucket(plan.known)

@@ -50,7 +50,9 @@ bool LocalReplica::HoldsDamaged() const {
 }
 
 Offset LocalReplica::KeptFrom() const {
-  if (is_draining()) return remote_log()->start;
+  // The objects that recovered metadata lists may have been deleted since.
+  const bool is_unverified = remote_log() != nullptr && wanted.is_remote_log_recovered;
+  if (is_draining() || is_unverified) return remote_log()->start;
   if (!HoldsDamaged() || PLANTED_BUG("tier: the last good copy is deleted")) return Offset::Max();
   return std::max(remote_log()->start, wanted.damaged_start);
 }

@@ -113,6 +113,20 @@ TEST_F(GapTest, IsClosedAfterARecoveryOfMetadataWithoutUploads) {
   EXPECT_EQ(Consume("events"), values_);
 }
 
+TEST_F(GapTest, DoesNotOpenIfTieringWasTurnedOffSince) {
+  CreateTopic("events", {{"local.retention.bytes", "1"}}, 1);
+  Offload();
+  RecoverAfter([&] {
+    Configure("topics/events", {{"remote.storage.enable", "false"}});
+    ASSERT_TRUE(Await([&] { return !RemoteLogOf("events").is_active; }));
+    std::erase_if(bucket_->objects(),
+                  [](const auto& each) { return each.first.contains("/topics/"); });
+  });
+  EXPECT_TRUE(RootOf("events").damaged.empty());
+  EXPECT_GT(LeaderOf("events").log()->start(), Offset(0));
+  EXPECT_EQ(Consume("events"), values_);
+}
+
 TEST_F(GapTest, IsClosedAlthoughTheOnlyReplicaIsLostToo) {
   CreateTopic("events", {}, 1);
   values_ = ProduceAndUpload("events", 10);

@@ -87,6 +87,9 @@ Repairer::Damaged* Repairer::Track(const PartitionId& id) {
   Damaged& damaged = partitions_.emplace(id, Damaged{.epoch = *leader->leading()}).first->second;
   const auto marks = services_.marks.find(id);
   if (marks != services_.marks.end()) damaged.marked = marks->second.damaged;
+  // The uploader is about to mark these offsets, which a narrower report must not undo.
+  if (leader->state().is_remote_log_recovered)
+    AddRange(damaged.marked, {leader->log()->start(), services_.RemoteLogOf(id).end});
   return &damaged;
 }
 

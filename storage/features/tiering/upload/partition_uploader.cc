@@ -400,9 +400,12 @@ bool PartitionUploader::MustDeactivate() const {
   return editor_.root().is_draining ? drained_generation_ == remote.generation : remote.is_empty();
 }
 
-Marks PartitionUploader::WantedMarks() const {
+Marks PartitionUploader::WantedMarks(const LocalLog& log) const {
   const metadata::RemoteLog& remote = editor_.remote();
-  return {Overlapping(damaged_.value_or(editor_.root().damaged), {remote.start, remote.end}),
+  OffsetRanges damaged = damaged_.value_or(editor_.root().damaged);
+  // The mark keeps the local copies until a repair has verified their objects.
+  if (IsRecovered() && log.start < remote.end) AddRange(damaged, {log.start, remote.end});
+  return {Overlapping(std::move(damaged), {remote.start, remote.end}),
           !policy_->is_enabled && !has_gap_};
 }
 
@@ -417,7 +420,7 @@ void PartitionUploader::StartCommit(const LocalLog& log, Offset start) {
     return;
   }
   const bool has_new_marks =
-      WantedMarks() != Marks{editor_.root().damaged, editor_.root().is_draining};
+      WantedMarks(log) != Marks{editor_.root().damaged, editor_.root().is_draining};
   // A floor of this era spares the next leaders their search of the bucket.
   const bool ends_recovery = remote.end >= log.start && !services_.ban &&
                              era::Of(editor_.root().floor.epoch) < era::Of(epoch_);
@@ -430,7 +433,7 @@ void PartitionUploader::StartCommit(const LocalLog& log, Offset start) {
   // The floor of an earlier era tells the next leader too that the bucket has more.
   const bool keeps_floor = IsRecovered() && std::max(start, editor_.next_end()) < log.start;
   editor_.Propose(start, keeps_floor ? kNoTime : CompleteUntil(std::max(start, editor_.next_end())),
-                  WantedMarks(), keeps_floor);
+                  WantedMarks(log), keeps_floor);
 }
 
 // Otherwise the next commit reports it.

@@ -71,7 +71,7 @@ class PartitionUploader {
   void StartDraft(const ExpiryPlan& expiry);
   void StartCommit(const LocalLog& log, Offset start);
   bool MustDeactivate() const;
-  Marks WantedMarks() const;
+  Marks WantedMarks(const LocalLog& log) const;
   bool MustReportGarbage() const;
   WallTime CompleteUntil(Offset end) const;
   // If the time has not come, these two make it run again then.
