@@ -49,6 +49,8 @@ void Partition::Apply(PartitionState state) {
   CHECK(!replica_.is_closing);
   if (replica_.failure) return;
   const bool has_new_root = state.remote_log != replica_.wanted.remote_log;
+  if (state.assignment.leader_epoch != replica_.wanted.assignment.leader_epoch)
+    retention_limit_ = Offset(0);
   replica_.wanted = std::move(state);
   has_wanted_ = true;
   if (has_new_root && replica_.opened_reader) {
@@ -142,11 +144,22 @@ void Partition::Opened(Result<std::unique_ptr<log::Log>> opened) {
   if (is_open() && !log()->damages().empty()) OnDamaged(log()->damages().front());
 }
 
+Offset Partition::retention_limit() const {
+  return state().is_mirrored ? retention_limit_ : Offset::Max();
+}
+
+void Partition::LimitRetention(Offset limit) {
+  if (std::exchange(retention_limit_, limit) == limit) return;
+  has_wanted_ = true;
+  ApplyWanted();
+}
+
 log::LogOptions Partition::WantedOptions() const {
   log::LogOptions options = state().log;
   options.flush = state().assignment.flush;
   options.is_background = !state().assignment.isr.contains(replica_.self);
   options.topic = id().topic;
+  options.retention.end = retention_limit();
   if (remote_log()) {
     // A follower only removes the files below the start that its leader has chosen. Its records may
     // differ from the bucket's, and nobody could tell once they are deleted.

@@ -86,6 +86,10 @@ class Partition : private log::LogEvents {
   Answer<void> AppendMirrored(Bytes batches, std::shared_ptr<const void> hold = {}) {
     return appends_.AppendMirrored(std::move(batches), std::move(hold));
   }
+  // Retention applies below this offset. A mirrored partition keeps everything until its leader is
+  // given a limit, because its settings may be older than the source's.
+  Offset retention_limit() const;
+  void LimitRetention(Offset limit);
   // Of the leader: every replica has followed it in this epoch, so none has a record that it lacks.
   bool IsFollowedByAll() const { return leads() && replica_.rules->IsFollowedByAll(); }
 
@@ -239,6 +243,7 @@ class Partition : private log::LogEvents {
   bool has_wanted_ = false;
   // With which the log was opened.
   log::LogOptions options_;
+  Offset retention_limit_;
   Callback<void(Result<void>)> close_done_;
   // On its way to the node: the last ask is the one that counts.
   std::optional<node::v1::ChangeIsr> isr_ask_;

@@ -86,6 +86,7 @@ void CopiedPartition::Review(bool is_changed) {
   if (control_.must_seal()) Seal(*led);
   HighWatermarkRaised(led->high_watermark());
   FollowLogStart(*led);
+  led->LimitRetention(FollowsRetention(link_.spec) ? copy_.source_start() : Offset::Max());
 }
 
 void CopiedPartition::ReviewTruncation(const partition::Partition& led) {

@@ -44,6 +44,12 @@ bool LeavesOutAsInternal(const admin::v1::MirrorSpec& spec, std::string_view top
   return IsPassedOver(spec, topic) && Selects(spec.topics(), spec.excluded_topics(), topic);
 }
 
+bool FollowsRetention(const admin::v1::MirrorSpec& spec) {
+  const Filters& excluded = spec.excluded_settings();
+  return !MatchesAny(excluded, "retention.ms") && !MatchesAny(excluded, "retention.bytes") &&
+         !MatchesAny(excluded, "cleanup.policy");
+}
+
 bool SkipsExpired(const admin::v1::MirrorSpec& spec, std::string_view topic) {
   return spec.skip_expired() || MatchesAny(spec.skip_expired_topics(), topic);
 }

@@ -21,6 +21,8 @@ bool CopiesTopic(const admin::v1::MirrorSpec& spec, std::string_view topic);
 bool LeavesOutAsInternal(const admin::v1::MirrorSpec& spec, std::string_view topic);
 bool CopiesGroup(const admin::v1::MirrorSpec& spec, std::string_view group);
 
+// The copy has no retention settings of its own.
+bool FollowsRetention(const admin::v1::MirrorSpec& spec);
 bool SkipsExpired(const admin::v1::MirrorSpec& spec, std::string_view topic);
 
 }  // namespace weir::mirror

@@ -40,8 +40,11 @@ struct Expiry {
   std::optional<WallTime> before = {};
   // Those that fit into this many bytes, together with all that were removed before them.
   int64_t excess_bytes = 0;
+  // Age and size count only for those that end at or below this offset.
+  Offset limit = Offset::Max();
 
   bool Covers(Offset end, int64_t bytes, WallTime retention_time) const {
+    if (end > limit) return end <= start;
     return end <= start || (before && retention_time < *before) ||
            (excess_bytes > 0 && bytes <= excess_bytes);
   }

@@ -50,7 +50,7 @@ void ExpireSegments(const LocalLog& log, ExpiryPlan& plan) {
 
 ExpiryPlan PlanExpiry(const log::RetentionRules& rules, const metadata::RemoteLog& remote,
                       const Root& root, const LocalLog& log, std::optional<WallTime> now) {
-  ExpiryPlan plan{.expiry = {.start = remote.start}, .start = remote.start};
+  ExpiryPlan plan{.expiry = {.start = remote.start, .limit = rules.end}, .start = remote.start};
   if (rules.ms && now) plan.expiry.before = WallTime{std::max<int64_t>(now->ms, 0) - *rules.ms};
   if (rules.bytes) plan.expiry.excess_bytes = ExcessBytes(*rules.bytes, remote, log);
   // That needs no manifest, so it also works while the bucket is down.

@@ -264,7 +264,12 @@ void PartitionUploader::Advance(const LocalLog& log) {
   if (services_.ban || (!policy_->uploads && !has_gap_)) DropUploads();
   if (!MustDeactivate()) {
     const std::optional<WallTime> now = services_.env.clock.AgreedNow();
-    ExpiryPlan expiry = PlanExpiry(policy_->retention, remote, editor_.root(), log, now);
+    log::RetentionRules retention = policy_->retention;
+    retention.end = services_.env.find(id_)->retention_limit();
+    ExpiryPlan expiry = PlanExpiry(retention, remote, editor_.root(), log, now);
+    // What is old enough may still wait for the limit, whose rise nothing announces.
+    if (retention.end != Offset::Max())
+      expiry.expires_in = std::max(expiry.expires_in.value_or(kReviewInterval), kPollInterval);
     // The gap's records are younger than the objects, and nothing is known of their age yet.
     if (has_gap_) expiry = {.expiry = {.start = remote.start}, .start = remote.start};
     if (expiry.expires_in) WakeAt(services_.Now() + std::min(*expiry.expires_in, kReviewInterval));
