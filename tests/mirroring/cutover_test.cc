@@ -269,6 +269,21 @@ TEST_F(Cutover, KeepsEverythingWhileAnotherCleanupPolicyWaits) {
   EXPECT_TRUE(Eventually([&] { return west_.Health().contains("retention.ms=60000"); }));
 }
 
+TEST_F(Cutover, CompactsNothingThatWasWrittenAfterTheSourceStoppedCompacting) {
+  east_.Configure("topics/orders", {{"cleanup.policy", "compact"},
+                                    {"internal.segment.bytes", "500"},
+                                    {"min.cleanable.dirty.ratio", "0.01"}});
+  StartMirror([](v1::MirrorSpec& spec) { spec.set_sync_interval_ms(300'000); });
+  RunFor(seconds(6));
+  east_.Configure("topics/orders", {{"cleanup.policy", "delete"}});
+  RunFor(seconds(1));
+  for (int i = 0; i < 30; ++i) east_.Write(kOrders, {"same"});
+  RunFor(seconds(40));
+  Promote(west_);
+  AwaitWritable(west_);
+  EXPECT_EQ(west_.Read(kOrders).size(), 40U);
+}
+
 TEST_F(Cutover, ErasesADeletedGroupAlsoAfterADrill) {
   east_.Commit("billing", kOrders, {3});
   StartMirror();

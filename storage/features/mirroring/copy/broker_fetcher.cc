@@ -342,28 +342,37 @@ host::Task<void> BrokerFetcher::Deliver(const Plan& plan, const Response& respon
   if (!out_of_range.empty()) co_await ResolveOutOfRange(std::move(out_of_range));
 }
 
-// The copy's own delete.retention.ms may be older than the source's, or be excluded.
+// The copy's own compaction settings may be older than the source's, or be excluded.
 host::Task<void> BrokerFetcher::TakeAll(
     const std::vector<std::pair<const Item*, SourceLog>>& fetched,
     const std::vector<Inspection>& inspections, const Response& response, WallTime sent_at) {
-  std::set<std::string> with_gaps;
+  std::set<std::string> compacted;
   for (size_t i = 0; i < fetched.size(); ++i) {
-    if (inspections[i].has_gaps) with_gaps.insert(fetched[i].first->name.topic);
+    const auto partition = fetched[i].first->assigned.partition.lock();
+    if (inspections[i].has_gaps || (partition && partition->is_compacted()))
+      compacted.insert(fetched[i].first->name.topic);
   }
   Answer<std::map<std::string, Answer<SourceSettings>>> settings;
-  if (!with_gaps.empty()) {
-    std::vector<std::string> names(with_gaps.begin(), with_gaps.end());
+  if (!compacted.empty()) {
+    std::vector<std::string> names(compacted.begin(), compacted.end());
     settings = co_await Within(lifetime_, ReadSettings(parts_.link.client, std::move(names)));
   }
   for (size_t i = 0; i < fetched.size(); ++i) {
     auto [item, source] = fetched[i];
     const auto partition = item->assigned.partition.lock();
     if (!partition) continue;
-    if (inspections[i].has_gaps) {
+    if (compacted.contains(item->name.topic)) {
       const Answer<SourceSettings> own =
           settings ? settings->at(item->name.topic) : std::unexpected(settings.error());
       if (!own) {
         partition->Fail(SourceProblem(own.error()));
+        continue;
+      }
+      const metadata::Image& image = parts_.link.core->image();
+      const TopicId* copy = image.topic_ids.Find(item->name.topic);
+      if (copy != nullptr && CompactsMore(parts_.link.spec, image, *copy, *own)) {
+        partition->Fail({Causes::CAUSE_LOCAL,
+                         "it waits for the source's new compaction settings to be copied"});
         continue;
       }
       if (const auto found = own->find("cleanup.policy"); found != own->end())

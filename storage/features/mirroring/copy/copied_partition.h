@@ -33,6 +33,7 @@ class CopiedPartition {
   const PartitionId& id() const { return id_; }
   const kafka::client::TopicPartition& name() const { return name_; }
   const Uuid& source_id() const { return topic().source_id; }
+  bool is_compacted() const { return rules_.is_compacted; }
   bool is_promoting() const { return topic().phase == metadata::MirrorPhase::kPromoting; }
   // As far as the metadata is concerned.
   bool is_copying() const { return control_.is_copying(); }

@@ -18,7 +18,7 @@ struct SourceLog {
   Offset high_watermark;
   // kNoLeaderEpoch if the source has none.
   LeaderEpoch leader_epoch = kNoLeaderEpoch;
-  // These are read only after a fetch with gaps.
+  // These are read only for a compacted copy, or after a fetch with gaps.
   bool is_compacted = true;
   int64_t delete_retention_ms = INT64_MAX;
 };

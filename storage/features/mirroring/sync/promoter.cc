@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -124,16 +125,22 @@ class PromotionAttempt {
     ends_ = co_await ReadSourceEnds(&scope_, source_, ready_, Boundary::kHighWatermark);
     const auto stable = co_await ReadSourceEnds(&scope_, source_, ready_, Boundary::kLastStable);
     const Copies copies = co_await ReadTopicCopies(&scope_, ready_);
-    std::vector<std::string> grown;
+    std::set<TopicId> waiting;
+    for (const auto& [id, copy] : copies) {
+      if (copy.partition().problem().cause() == Causes::CAUSE_LOCAL) waiting.insert(id.topic);
+    }
+    std::vector<std::string> outdated;
     HoldBack([&](const LocalTopic& topic) -> std::optional<std::string> {
       const Answer<SourceEnds>& ends = ends_.at(topic.id);
       if (!ends) return ends.error().message;
-      if (std::ssize(*ends) > topic.partition_count) grown.push_back(topic.name);
+      if (std::ssize(*ends) > topic.partition_count || waiting.contains(topic.id))
+        outdated.push_back(topic.name);
       return WhyNotCaughtUp(topic, *ends, *stable.at(topic.id), copies);
     });
-    // A finished mirror has no other round that would add the partitions.
-    if (grown.empty()) co_return;
-    RoundResult added = co_await parts_.topics.Copy(source_, std::move(grown));
+    // A finished mirror has no other round that would add the partitions, or copy the settings that
+    // a partition waits for.
+    if (outdated.empty()) co_return;
+    RoundResult added = co_await parts_.topics.Copy(source_, std::move(outdated));
     result_.problems.merge(added.problems);
   }
 

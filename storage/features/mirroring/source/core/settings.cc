@@ -79,4 +79,14 @@ SettingsPlan PlanSettings(const admin::v1::MirrorSpec& spec, const metadata::Ima
   return plan;
 }
 
+bool CompactsMore(const admin::v1::MirrorSpec& spec, const metadata::Image& image,
+                  const TopicId& topic, const SourceSettings& source) {
+  if (!metadata::TopicConfigOf(image, topic).is_compacted) return false;
+  const auto changes = PlanSettings(spec, image, topic, source).changes;
+  const auto policy = changes.find("cleanup.policy");
+  // A lower lag waits for consent, so this one is higher.
+  return changes.contains("min.compaction.lag.ms") ||
+         (policy != changes.end() && !policy->second.contains("compact"));
+}
+
 }  // namespace weir::mirror

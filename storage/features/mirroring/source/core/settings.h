@@ -37,4 +37,8 @@ struct SettingsPlan {
 SettingsPlan PlanSettings(const admin::v1::MirrorSpec& spec, const metadata::Image& image,
                           const TopicId& topic, const SourceSettings& source);
 
+// The copy would compact records that the source now keeps, until its settings have followed.
+bool CompactsMore(const admin::v1::MirrorSpec& spec, const metadata::Image& image,
+                  const TopicId& topic, const SourceSettings& source);
+
 }  // namespace weir::mirror
