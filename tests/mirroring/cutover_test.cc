@@ -284,6 +284,37 @@ TEST_F(Cutover, CompactsNothingThatWasWrittenAfterTheSourceStoppedCompacting) {
   EXPECT_EQ(west_.Read(kOrders).size(), 40U);
 }
 
+class CopyRetention : public Cutover, public testing::WithParamInterface<const char*> {
+ protected:
+  CopyRetention() {
+    east_.Configure("topics/orders", {{"retention.ms", "30000"}});
+    StartMirror();
+    west_.Configure("topics/orders", {{"remote.storage.enable", GetParam()}});
+  }
+};
+INSTANTIATE_TEST_SUITE_P(Tiered, CopyRetention, testing::Values("false", "true"));
+
+TEST_P(CopyRetention, KeepsWhatTheSourceKeepsUnseen) {
+  Pause();
+  east_.Configure("topics/orders", {{"retention.ms", "-1"}});
+  RunFor(seconds(90));
+  west_.MoveLeader(kOrders);
+  EXPECT_EQ(west_.Read(kOrders).size(), 10U);
+}
+
+TEST_P(CopyRetention, RemovesWhatTheSourceHasRemoved) {
+  RunFor(seconds(90));
+  EXPECT_THAT(west_.Read(kOrders), IsEmpty());
+  ExpectEqualReplicas(west_);
+}
+
+TEST_P(CopyRetention, NeedsNoSourceIfItIsTheCopysOwn) {
+  UpdateMirror([](v1::MirrorSpec& spec) { spec.add_excluded_settings("retention.ms"); });
+  Pause();
+  RunFor(seconds(90));
+  EXPECT_THAT(west_.Read(kOrders), IsEmpty());
+}
+
 TEST_F(Cutover, ErasesADeletedGroupAlsoAfterADrill) {
   east_.Commit("billing", kOrders, {3});
   StartMirror();
