@@ -152,6 +152,8 @@ host::Task<int> CheckPromotion(Cluster& cluster, CutoverOptions options) {
 
 void ShowLastAccount(const admin::MirrorAccount& account) {
   WarnOfAccount(account);
+  std::cerr << "weir: this cluster's retention applies in full from the failover on, and can "
+               "delete copied records at once if the source has raised its own unseen\n";
   if (account.age_ms() < 0) {
     std::cerr << "weir: it is not known when the source's topics, groups, ACLs and schemas were "
                  "last read, so any may stay behind\n";
