@@ -28,11 +28,10 @@ class Planning : public testing::Test {
     for (auto& [id, object] : state_.objects) {
       object.place = {};
       if (id.kind != Kind::kTopic) continue;
-      state_.topics[id.name].inherited = {{"cleanup.policy", "delete"},
-                                          {"remote.log.delete.on.disable", "false"},
-                                          {"remote.storage.enable", "false"},
-                                          {"retention.bytes", "-1"},
-                                          {"retention.ms", "604800000"}};
+      state_.topics[id.name].inherited = {
+          {"cleanup.policy", "delete"},       {"remote.log.delete.on.disable", "false"},
+          {"remote.storage.enable", "false"}, {"min.compaction.lag.ms", "0"},
+          {"retention.bytes", "-1"},          {"retention.ms", "604800000"}};
     }
   }
 
@@ -105,6 +104,9 @@ TEST_F(Planning, NamesTheRecordsThatASettingDestroys) {
            {"retention.ms: -1", "retention.ms: 900d", "older than 900d"},
            {"", "retention.bytes: 1GiB", "beyond 1GiB in a partition"},
            {"", "cleanup.policy: compact", "whose key has a later record"},
+           {"cleanup.policy: compact, min.compaction.lag.ms: 1d", "min.compaction.lag.ms: 0",
+            "whose key has a later record"},
+           {"min.compaction.lag.ms: 1d", "min.compaction.lag.ms: 0", ""},
            {"cleanup.policy: compact", "retention.ms: 1d", ""},
            {"cleanup.policy: compact", "cleanup.policy: delete", "older than 7d"},
            {"remote.storage.enable: true", "remote.storage.enable: false", ""},

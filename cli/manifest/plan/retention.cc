@@ -22,6 +22,11 @@ int64_t LimitOf(const SettingTexts& settings, const std::string& key) {
   return limit >= 0 && HasPolicy(settings, "delete") ? limit : std::numeric_limits<int64_t>::max();
 }
 
+int64_t CompactionLagOf(const SettingTexts& settings) {
+  if (!HasPolicy(settings, "compact")) return std::numeric_limits<int64_t>::max();
+  return metadata::ParseNumber(settings.at("min.compaction.lag.ms")).value_or(0);
+}
+
 bool GivesUpBucket(const SettingTexts& settings) {
   return !IsTrue(settings, "remote.storage.enable") &&
          IsTrue(settings, "remote.log.delete.on.disable");
@@ -41,7 +46,7 @@ std::set<std::string> RecordsLost(const SettingTexts& before, const SettingTexts
     const Json size = BytesValue(bytes).shown;
     lost.insert("beyond " + TextOf(size) + (size.is_number() ? " bytes" : "") + " in a partition");
   }
-  if (HasPolicy(after, "compact") && !HasPolicy(before, "compact")) {
+  if (CompactionLagOf(after) < CompactionLagOf(before)) {
     lost.insert("whose key has a later record");
   }
   const bool has_bucket = is_tiered || IsTrue(before, "remote.storage.enable");

@@ -11,9 +11,9 @@
 
 namespace weir::cli::manifest {
 
-inline constexpr std::array<std::string_view, 5> kRetentionKeys = {
-    "cleanup.policy", "remote.log.delete.on.disable", "remote.storage.enable", "retention.bytes",
-    "retention.ms"};
+inline constexpr std::array<std::string_view, 6> kRetentionKeys = {
+    "cleanup.policy",        "min.compaction.lag.ms", "remote.log.delete.on.disable",
+    "remote.storage.enable", "retention.bytes",       "retention.ms"};
 
 // Both have the values in effect of all kRetentionKeys. Each result completes "records ...", as in
 // "older than 1d".
