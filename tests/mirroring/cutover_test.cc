@@ -284,6 +284,34 @@ TEST_F(Cutover, CompactsNothingThatWasWrittenAfterTheSourceStoppedCompacting) {
   EXPECT_EQ(west_.Read(kOrders).size(), 40U);
 }
 
+// The east has compacted by mistake, and only the west still has all 40 records.
+class CompactionMistake : public Cutover {
+ protected:
+  CompactionMistake() {
+    east_.Configure("topics/orders", {{"cleanup.policy", "compact"},
+                                      {"internal.segment.bytes", "500"},
+                                      {"min.compaction.lag.ms", "86400000"}});
+    for (int i = 0; i < 30; ++i) east_.Write(kOrders, {"same"});
+    StartMirror();
+    east_.Configure("topics/orders", {{"min.compaction.lag.ms", "0"}});
+    EXPECT_TRUE(Eventually([&] { return east_.Read(kOrders).size() < 30; }));
+    east_.Configure("topics/orders", {{"min.compaction.lag.ms", "86400000"}});
+    TurnAround();
+  }
+};
+
+TEST_F(CompactionMistake, IsUndoneByAFailback) {
+  ASSERT_TRUE(FailBack(east_, 100));
+  AwaitCopy(west_, east_);
+  EXPECT_EQ(east_.Read(kOrders), west_.Read(kOrders));
+}
+
+TEST_F(CompactionMistake, CountsInTheFailbackThatWouldCopyIt) {
+  const auto preview = FailBack(west_, 0, /*validate_only=*/true);
+  ASSERT_TRUE(preview);
+  EXPECT_EQ(preview->removals(0).start_offset(), 10);
+}
+
 class CopyRetention : public Cutover, public testing::WithParamInterface<const char*> {
  protected:
   CopyRetention() {

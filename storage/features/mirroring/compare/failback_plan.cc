@@ -2,6 +2,7 @@
 #include "storage/features/mirroring/compare/failback_plan.h"
 
 #include <algorithm>
+#include <climits>
 #include <map>
 #include <optional>
 #include <set>
@@ -9,9 +10,11 @@
 #include <utility>
 
 #include "common/host/sleep.h"
+#include "common/metadata/config_definition.h"
 #include "common/metadata/topic_config.h"
 #include "storage/features/mirroring/compare/local_log.h"
 #include "storage/features/mirroring/compare/shared_end.h"
+#include "storage/features/mirroring/source/topics.h"
 
 namespace weir::mirror {
 namespace {
@@ -19,6 +22,8 @@ namespace {
 // Each search waits for some round trips, and holds a batch of each side.
 constexpr int kParallelSearches = 4;
 constexpr size_t kSearchedSliceBytes = 16 << 10;
+constexpr size_t kScannedSliceBytes = 256 << 10;
+constexpr int kFrontSlices = 2;
 constexpr size_t kNamedTopicsMax = 10;
 
 // The first topic's refusal, with the names of the others.
@@ -59,6 +64,8 @@ class FailbackPlanner {
     if (!local) co_return std::unexpected(local.error());
     local_bounds_ = *std::move(local);
     source_bounds_ = co_await ReadSourceBounds(source_, std::move(names));
+    const Answer<void> read = co_await ReadSourceLags();
+    if (!read) co_return std::unexpected(read.error());
     std::vector<host::Task<bool>> searches;
     for (int i = 0; i < kParallelSearches; ++i) searches.push_back(PlanRemaining());
     co_await host::All(std::move(searches));
@@ -68,6 +75,23 @@ class FailbackPlanner {
   }
 
  private:
+  host::Task<Answer<void>> ReadSourceLags() {
+    std::vector<std::string> names;
+    for (const PlannedPartition& each : partitions_) {
+      if (each.name.partition == 0) names.push_back(each.name.topic);
+    }
+    auto all = co_await ReadSettings(source_.client, std::move(names));
+    if (!all) co_return std::unexpected(AsSourceError(all.error()));
+    for (auto& [name, settings] : *all) {
+      if (!settings) co_return std::unexpected(AsSourceError({name, 0}, settings.error()));
+      source_lags_[name] =
+          (*settings)["cleanup.policy"].value.contains("compact")
+              ? metadata::ParseNumber((*settings)["min.compaction.lag.ms"].value).value_or(0)
+              : INT64_MAX;
+    }
+    co_return Answer<void>();
+  }
+
   host::Task<bool> PlanRemaining() {
     co_await host::Yield(core_.host.strand);
     while (!error_ && next_ < partitions_.size()) {
@@ -89,8 +113,9 @@ class FailbackPlanner {
     LocalLogReader local(core_, partition.id);
     SourceLogReader remote(source_, partition.name);
     LogComparison logs(local, remote, core_.host.work, rules, kSearchedSliceBytes);
-    const Answer<Offset> shared_end =
+    Answer<Offset> shared_end =
         co_await FindSharedEnd(logs, {here, *there, copies_.contains(partition.id.topic)});
+    if (shared_end) shared_end = co_await FindUncompactedEnd(partition, logs, *shared_end);
     if (!shared_end) co_return std::unexpected(shared_end.error());
     Answer<Offset> uncommitted = *shared_end;
     if (*shared_end < here.end && *shared_end > std::max(here.start, there->start - 1)) {
@@ -102,6 +127,27 @@ class FailbackPlanner {
     partition.leader_epoch = here.leader_epoch;
     partition.removal = removal.value_or(Removal());
     co_return Answer<void>();
+  }
+
+  // The logs also part where one side has compacted what the other's settings keep. A compaction
+  // that was turned off since is looked for only at the front, because such a log can be huge.
+  host::Task<Answer<Offset>> FindUncompactedEnd(const PlannedPartition& partition,
+                                                LogComparison& logs, Offset shared_end) {
+    const metadata::TopicConfig config = metadata::TopicConfigOf(core_.image(), partition.id.topic);
+    const LogBounds here = local_bounds_.at(partition.id);
+    const int64_t source_lag = source_lags_.at(partition.name.topic);
+    // What only this side has is at risk only if its whole log is dropped.
+    const int64_t local_lag =
+        config.is_compacted && shared_end < here.end ? config.compaction_lag_ms_min : 0;
+    if (source_lag == 0 && local_lag == 0) co_return shared_end;
+    ComparisonRules rules = LocalRulesOf(core_.image(), partition.id);
+    rules.is_local_compacted = rules.is_source_compacted = true;
+    rules.local_kept_from = KeptFrom(source_lag, core_.host.clock.WallNow());
+    rules.source_kept_from = KeptFrom(local_lag, core_.host.clock.WallNow());
+    LogComparison scan(logs.local(), logs.source(), core_.host.work, rules, kScannedSliceBytes);
+    const Offset from = std::max(here.start, source_bounds_.at(partition.name)->start);
+    co_return co_await FindFirstDifference(scan, from, shared_end,
+                                           config.is_compacted ? INT_MAX : kFrontSlices);
   }
 
   Answer<Removal> RemovalOf(const PlannedPartition& partition, Offset source_start,
@@ -128,6 +174,8 @@ class FailbackPlanner {
   std::vector<PlannedPartition> partitions_;
   std::map<PartitionId, LogBounds> local_bounds_;
   std::map<kafka::client::TopicPartition, Answer<LogBounds>> source_bounds_;
+  // The min.compaction.lag.ms of each topic, or INT64_MAX if it is not compacted.
+  std::map<std::string, int64_t> source_lags_;
   size_t next_ = 0;
   std::optional<Refusal> error_;
   // By topic. The search goes on, so that the operator learns of all of them at once.

@@ -71,4 +71,19 @@ host::Task<Answer<Offset>> FindSharedEnd(LogComparison& logs, SharedEndQuery que
   co_return Offset(0);
 }
 
+host::Task<Answer<Offset>> FindFirstDifference(LogComparison& logs, Offset from, Offset end,
+                                               int slices_max) {
+  ComparisonTally tally;
+  for (int slices = 0; from < end && slices < slices_max; ++slices) {
+    const Answer<Offset> next = co_await logs.CompareNext(from, end, tally);
+    if (!next) co_return next;
+    if (tally.difference) {
+      if (tally.difference->offset == Offset(0)) co_return Offset(0);
+      co_return co_await logs.RoundDown(tally.difference->offset);
+    }
+    from = *next;
+  }
+  co_return end;
+}
+
 }  // namespace weir::mirror

@@ -19,4 +19,8 @@ struct SharedEndQuery {
 // A batch boundary at or below both high watermarks. It is 0 if the logs share no record.
 host::Task<Answer<Offset>> FindSharedEnd(LogComparison& logs, SharedEndQuery query);
 
+// The batch boundary at or below the first difference from `from` up to `end`, or else `end`.
+host::Task<Answer<Offset>> FindFirstDifference(LogComparison& logs, Offset from, Offset end,
+                                               int slices_max);
+
 }  // namespace weir::mirror

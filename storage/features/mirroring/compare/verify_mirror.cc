@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/metadata/topic_config.h"
 #include "common/text/hex.h"
 #include "proto/node/mirror_comparison.pb.h"
 #include "storage/features/mirroring/compare/local_log.h"
@@ -194,6 +195,9 @@ class VerifyPage {
   ComparisonRules RulesOf(const PartitionId& id) const {
     ComparisonRules rules = LocalRulesOf(image_, id);
     rules.is_source_compacted = rules.is_local_compacted || !copies_policy_;
+    rules.local_kept_from =
+        KeptFrom(metadata::TopicConfigOf(image_, id.topic).compaction_lag_ms_min,
+                 core_.host.clock.WallNow());
     return rules;
   }
 

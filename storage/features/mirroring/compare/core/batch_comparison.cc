@@ -76,10 +76,12 @@ class SliceComparison {
   ComparisonTally Run(BatchCursor local, BatchCursor source) {
     while (!tally_.difference && (local.get() != nullptr || source.get() != nullptr)) {
       if (IsBefore(local.get(), source.get())) {
-        OnlyHere(local.get()->header.base_offset, local.get()->header.count);
+        OnlyHere(local.get()->header.base_offset, local.get()->header.count,
+                 local.get()->header.max_timestamp);
         local.Advance();
       } else if (IsBefore(source.get(), local.get())) {
-        OnlyAtSource(source.get()->header.base_offset, source.get()->header.count);
+        OnlyAtSource(source.get()->header.base_offset, source.get()->header.count,
+                     source.get()->header.max_timestamp);
         source.Advance();
       } else {
         CompareBatches(*local.get(), *source.get());
@@ -103,15 +105,15 @@ class SliceComparison {
     return rules_.gap_start <= offset && offset < rules_.gap_end;
   }
 
-  void OnlyHere(Offset offset, int32_t count) {
-    if (!rules_.is_source_compacted && !IsSkipped(offset)) {
+  void OnlyHere(Offset offset, int32_t count, WallTime time) {
+    if ((!rules_.is_source_compacted || time > rules_.source_kept_from) && !IsSkipped(offset)) {
       return Differ(offset, "the source lacks a record that this cluster has");
     }
     tally_.uncompared_offsets += count;
   }
 
-  void OnlyAtSource(Offset offset, int32_t count) {
-    if (!rules_.is_local_compacted && !IsSkipped(offset)) {
+  void OnlyAtSource(Offset offset, int32_t count, WallTime time) {
+    if ((!rules_.is_local_compacted || time > rules_.local_kept_from) && !IsSkipped(offset)) {
       return Differ(offset, "this cluster lacks a record that the source has");
     }
     tally_.uncompared_offsets += count;
@@ -151,9 +153,9 @@ class SliceComparison {
       const bool is_here = here && here->offset == offset;
       const bool is_there = there && there->offset == offset;
       if (!is_there) {
-        OnlyHere(offset, 1);
+        OnlyHere(offset, 1, here->timestamp);
       } else if (!is_here) {
-        OnlyAtSource(offset, 1);
+        OnlyAtSource(offset, 1, there->timestamp);
       } else if (*here != *there) {
         Differ(offset, "the two sides have other records");
       } else {

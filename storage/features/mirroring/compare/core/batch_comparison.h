@@ -10,6 +10,7 @@
 #include "common/base/bytes.h"
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
+#include "common/base/time.h"
 
 namespace weir::mirror {
 
@@ -34,7 +35,15 @@ struct ComparisonRules {
   Offset gap_end = {};
   // No checksum covers a batch's leader epoch, so it is otherwise ignored.
   bool compares_epochs = false;
+  // A compacted side must still have the records from this time on.
+  WallTime local_kept_from{INT64_MAX};
+  WallTime source_kept_from{INT64_MAX};
 };
+
+// From when on min.compaction.lag.ms protects records.
+inline WallTime KeptFrom(int64_t lag_ms, WallTime now) {
+  return {lag_ms > 0 ? now.ms - lag_ms : INT64_MAX};
+}
 
 struct LogDifference {
   Offset offset;
