@@ -166,6 +166,19 @@ TEST_F(Restore, HasATopicWhoseTieringWasBeingTurnedOff) {
   EXPECT_EQ(site.Read("orders"), Numbers(0, 10));
 }
 
+TEST_F(Restore, FindsTheProducerStateWithoutAManifest) {
+  for (int i = 0; i < 3; ++i) old_->PassLossWindow();
+  LoseOldCluster();
+  for (const std::string& key : bucket_->KeysContaining("/manifests/"))
+    bucket_->objects().erase(key);
+  Site site(2, bucket_);
+  site.Restore();
+  // A leader that lacks the state waits for 30 seconds.
+  const Instant restored_at = site.cluster.world().now();
+  site.Produce("orders", Numbers(10, 20));
+  EXPECT_LT(site.cluster.world().now() - restored_at, seconds(10));
+}
+
 TEST_F(Restore, FencesAnOldClusterThatStillRuns) {
   Site site(2, bucket_);
   site.Restore();

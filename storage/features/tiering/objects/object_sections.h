@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads and verifies the sections that follow a data object's batches, without a cache. One strand.
-// `store` outlives the tasks, and errors name the key.
+// The store outlives the tasks, and errors name the key.
 #pragma once
 
 #include <vector>
 
 #include "common/base/error.h"
+#include "common/host/host.h"
 #include "common/host/object_store.h"
 #include "common/host/task.h"
 #include "common/metadata/remote_log.h"
@@ -21,11 +22,11 @@ host::Task<Result<ObjectIndex>> LoadIndex(host::ObjectStore& store, PartitionKey
 
 // The producer state at `remote.end`. An empty remote log has none, and the task then finishes
 // without suspending.
-host::Task<Result<log::Producers>> LoadProducers(host::ObjectStore& store, PartitionKeys keys,
+host::Task<Result<log::Producers>> LoadProducers(host::Host host, PartitionKeys keys,
                                                  metadata::RemoteLog remote);
 
 // As MarkersBeyond, for the last object of a remote log that is not empty.
-host::Task<Result<std::vector<records::Marker>>> LoadMarkersBeyond(host::ObjectStore& store,
+host::Task<Result<std::vector<records::Marker>>> LoadMarkersBeyond(host::Host host,
                                                                    PartitionKeys keys,
                                                                    metadata::RemoteLog remote);
 

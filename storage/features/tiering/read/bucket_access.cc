@@ -42,13 +42,13 @@ std::unique_ptr<partition::RemoteReader> BucketAccess::OpenReader(
 
 void BucketAccess::LoadProducers(const PartitionId& partition, const metadata::RemoteLog& remote,
                                  Callback<void(Result<log::Producers>)> done) {
-  RunLoad(host_.strand, tier::LoadProducers(scope_.store(), {origin_(), partition}, remote),
+  RunLoad(host_.strand, tier::LoadProducers(scope_.host(), {origin_(), partition}, remote),
           std::move(done));
 }
 
 void BucketAccess::LoadMarkers(const PartitionId& partition, const metadata::RemoteLog& remote,
                                Callback<void(Result<std::vector<records::Marker>>)> done) {
-  RunLoad(host_.strand, LoadMarkersBeyond(scope_.store(), {origin_(), partition}, remote),
+  RunLoad(host_.strand, LoadMarkersBeyond(scope_.host(), {origin_(), partition}, remote),
           std::move(done));
 }
 

@@ -95,7 +95,7 @@ host::Task<Result<ReadBatches>> ReadObject(TaskScope& scope, const CutRequest& r
 host::Task<Result<log::Producers>> ProducersAtStart(UploadServices& services,
                                                     const CutRequest& request) {
   if (!request.remote.is_empty()) {
-    auto loaded = co_await LoadProducers(services.scope.store(), services.KeysOf(request.partition),
+    auto loaded = co_await LoadProducers(services.scope.host(), services.KeysOf(request.partition),
                                          request.remote);
     if (loaded) co_return loaded;
     if (!loaded.error().is_missing_or_corrupt()) {
