@@ -151,6 +151,18 @@ TEST_F(TopicRestore, CountsTheOffsetsOfADamagedObject) {
   EXPECT_EQ(Complete(RequestFor("orders")).damaged_count(), 10);
 }
 
+TEST_F(TopicRestore, WarnsThatTieringWasBeingTurnedOff) {
+  old_->cluster.Kill("node-3");
+  old_->cluster.world().RunFor(std::chrono::seconds(10));
+  old_->Configure({{"remote.storage.enable", "false"}}, "configs/topics/orders");
+  old_->PassLossWindow();
+  RestoreTopicRequest request = RequestFor("orders", "again");
+  request.set_validate_only(true);
+  const auto preview = Call(request);
+  ASSERT_TRUE(preview);
+  EXPECT_THAT(preview->warnings(), testing::Contains(testing::HasSubstr("come back empty")));
+}
+
 TEST_F(TopicRestore, RebuildsALostManifest) {
   ProduceObjects(2);
   old_->DeleteTopic("orders");

@@ -241,7 +241,11 @@ const metadata::RemoteLog* RestoredLog(const Backup& backup, const PartitionId& 
   if (log == nullptr || !log->is_active) return nullptr;
   if (metadata::IsTiered(backup.image, id.topic)) return log;
   // Its tiering was being turned off, and the new replicas go on to download it.
-  return DecodeRoot(log->root).value_or(Root()).is_draining ? log : nullptr;
+  if (DecodeRoot(log->root).value_or(Root()).is_draining) return log;
+  // It has had no leader since, which would have begun that.
+  const bool is_given_up =
+      metadata::TopicConfigOf(backup.image, id.topic).tiering.deletes_on_disable;
+  return log->is_empty() || is_given_up ? nullptr : log;
 }
 
 bool IsRestoredFromBucket(const Backup& backup, const TopicId& topic) {

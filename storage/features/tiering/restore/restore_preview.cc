@@ -28,8 +28,9 @@ void DescribePartition(const Backup& backup, const PartitionId& id,
   const LogCut cut = backup.CutOf(id);
   out.set_aborted_transaction_count(cut.open_transaction_count);
   out.set_missing_count(cut.missing_count);
-  out.set_unavailable(cut.is_unavailable);
   const metadata::RemoteLog* log = RestoredLog(backup, id);
+  const bool has_left_bucket = log == nullptr && !metadata::IsTiered(backup.image, id.topic);
+  out.set_unavailable(cut.is_unavailable || has_left_bucket);
   if (log == nullptr) return;
   out.set_start_offset(log->start.value());
   out.set_end_offset(RestoredEnd(backup, id).value());
@@ -202,6 +203,11 @@ admin::v1::RestoreTopicResponse PreviewTopicRestore(const Backup& backup, const 
   out.set_backed_up_at_ms(backup.taken_at.ms);
   const auto node_count = static_cast<int32_t>(metadata::PlaceableOrAway(cluster).size());
   DescribeTopic(backup, topic, node_count, *out.mutable_topic());
+  if (!metadata::IsTiered(backup.image, topic)) {
+    out.add_warnings(
+        "Tiering was being turned off, and partitions that had finished come back empty. An "
+        "earlier backup can have their records: choose one with --before.");
+  }
   for (const auto& partition : out.topic().partitions()) {
     if (partition.aborted_transaction_count() == 0) continue;
     out.add_warnings(Concat("Partition ", partition.partition(), " had open transactions (",
