@@ -22,8 +22,8 @@
 namespace weir::storage {
 namespace {
 
-// Holds the node epoch that a clean stop leaves behind. It goes when the process starts, so that a
-// crash later on is never taken for a clean stop.
+// Holds the node epoch that a clean stop leaves behind. No log is opened before the node has
+// registered with another epoch, so a later crash is never taken for a clean stop.
 constexpr char kCleanStopFile[] = "clean-stop";
 
 metadata::v1::Listener ListenerOf(const std::string& name, const host::Endpoint& endpoint) {
@@ -35,13 +35,11 @@ metadata::v1::Listener ListenerOf(const std::string& name, const host::Endpoint&
   return listener;
 }
 
-// What a clean stop left behind, which it is not any more from here on; 0 if there was none.
-host::Task<Result<NodeEpoch>> TakeCleanStop(host::Disk& disk) {
+// What a clean stop left behind; 0 if there was none.
+host::Task<Result<NodeEpoch>> ReadCleanStop(host::Disk& disk) {
   auto word = co_await identity::ReadFile(disk, kCleanStopFile);
   if (!word && word.error().kind == Error::Kind::kNotFound) co_return NodeEpoch(0);
   if (!word) co_return std::unexpected(word.error());
-  auto removed = co_await identity::RemoveFile(disk, kCleanStopFile);
-  if (!removed) co_return std::unexpected(removed.error());
   co_return NodeEpoch(std::strtoll(word->c_str(), nullptr, 10));
 }
 
@@ -49,7 +47,7 @@ host::Task<Result<NodeEpoch>> TakeWords(identity::FolderMarks& marks,
                                         identity::FolderMarks::Folder folder) {
   auto read = co_await marks.Read(folder);
   if (!read) co_return std::unexpected(read.error());
-  co_return co_await TakeCleanStop(*folder.disk);
+  co_return co_await ReadCleanStop(*folder.disk);
 }
 
 std::vector<Shard*> Each(const std::vector<std::unique_ptr<Shard>>& shards) {

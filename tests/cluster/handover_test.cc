@@ -102,6 +102,22 @@ TEST_P(Handover, WaitsForALeaderThatOutlivedItsFollowers) {
   ExpectNothingLost(seconds(8), 1);
 }
 
+TEST_P(Handover, RemembersACleanShutdownThroughAStartWithoutAController) {
+  Configure("topics/orders", {{"weir.durability", "cache"}});
+  for (const char* node : {"node-2", "node-3", "node-1"}) {
+    Wait(seconds(2));
+    ASSERT_TRUE(cluster_.Stop({node}));
+  }
+  ASSERT_TRUE(cluster_.Stop(cluster_.controller_names()));
+  cluster_.Restart("node-1");
+  Wait(seconds(1));
+  cluster_.Kill("node-1");
+  for (const std::string& name : cluster_.controller_names()) cluster_.Restart(name);
+  for (const char* node : {"node-1", "node-2", "node-3"}) cluster_.Restart(node);
+  Wait(seconds(5));
+  ExpectNothingLost(minutes(1), 1);
+}
+
 TEST_P(Handover, ToThePreferredLeader) {
   Reassign({2, 1, 3});
   ElectPreferred();
