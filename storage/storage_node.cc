@@ -499,6 +499,12 @@ void StorageNode::OnClusterTime(const host::ClusterTime& time) {
   TellAll([time](Shard& shard) { shard.LearnTime(time); });
 }
 
+void StorageNode::OnCutOff(bool is_cut_off) {
+  TellAll([is_cut_off](Shard& shard) {
+    if (shard.partitions()) shard.replicas().partitions().SetCutOff(is_cut_off);
+  });
+}
+
 void StorageNode::OnRefused(const Refusal& refusal) {
   Fail(Error{Error::Kind::kInvalid, "the controller refuses this node: " + refusal.message});
 }

@@ -146,6 +146,7 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   void OnIsrRefused(PartitionId partition, PartitionEpoch epoch, const Refusal& refusal) override;
   void OnClusterTime(const host::ClusterTime& time) override;
   bool Admits(const metadata::Image& snapshot) override { return witness_->Admits(snapshot); }
+  void OnCutOff(bool is_cut_off) override;
   void OnStopUnanswered() override;
   void OnMayStop() override;
   void OnRefused(const Refusal& refusal) override;

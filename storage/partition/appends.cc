@@ -134,6 +134,7 @@ Offset Appends::SafeForAcksOne() {
       PLANTED_BUG("partition: acks=1 waits for no follower")) {
     return local;
   }
+  if (replica_.wanted.may_be_replaced) return replica_.rules->high_watermark();
   if (replica_.Now() >= next_reminder_at_) {
     // Otherwise a follower acknowledges only what it has synced.
     next_reminder_at_ = replica_.Now() + replica::kAcksWantedEvery;

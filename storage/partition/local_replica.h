@@ -27,6 +27,8 @@ struct PartitionState {
   log::LogOptions log;
   // How long a response for acks=1 waits for the slower of the in-sync followers. 0: for none.
   Duration follower_wait{};
+  // A replica outside the ISR may be elected without the leader hearing of it.
+  bool may_be_replaced = false;
   // While it is not in sync, a follower gets what this node's rate for throttled replicas allows,
   // and this node as a follower takes as much.
   bool throttled_as_leader = false;

@@ -100,6 +100,7 @@ class Session::State : public std::enable_shared_from_this<Session::State> {
   void Disconnect();
   void ArmSilence(Duration allowed);
   void ArmHeartbeat();
+  void ReportCutOffAfter(Duration delay, bool is_cut_off);
   bool HasOutdatedControllers();
 
   std::optional<whereabouts::Finder> finder_;
@@ -126,6 +127,8 @@ class Session::State : public std::enable_shared_from_this<Session::State> {
   host::Strand::TimerId silence_timer_ = 0;
   host::Strand::TimerId heartbeat_timer_ = 0;
   host::Strand::TimerId connect_timer_ = 0;
+  host::Strand::TimerId cut_off_timer_ = 0;
+  bool is_cut_off_ = false;
   Lifetime lifetime_;
 };
 
@@ -287,6 +290,15 @@ void Session::State::ArmHeartbeat() {
                                         lifetime_.Bind([this] { SendHeartbeat(); }));
 }
 
+void Session::State::ReportCutOffAfter(Duration delay, bool is_cut_off) {
+  host_.strand.Cancel(std::exchange(cut_off_timer_, 0));
+  if (is_cut_off == is_cut_off_) return;
+  cut_off_timer_ = host_.strand.RunAt(host_.clock.Now() + delay, lifetime_.Bind([this, is_cut_off] {
+    is_cut_off_ = is_cut_off;
+    if (!closed_) events_->OnCutOff(is_cut_off);
+  }));
+}
+
 void Session::State::ArmSilence(Duration allowed) {
   host_.strand.Cancel(silence_timer_);
   silence_timer_ = host_.strand.RunAt(host_.clock.Now() + allowed, lifetime_.Bind([this] {
@@ -380,6 +392,8 @@ void Session::State::Registered(const node::v1::Registered& registered) {
   for (const std::string& bytes : registered.outdated_directories()) {
     if (auto directory = DirectoryId::FromBytes(bytes)) events_->OnOutdated(*directory);
   }
+  // The metadata that it has missed comes next.
+  ReportCutOffAfter(lease_ / kSilencesPerLease, false);
   events_->OnRegistered(epoch_);
   events_->OnClusterTime(clocks_.Begin(registered.compares_clocks()));
   SendHeartbeat();
@@ -492,6 +506,7 @@ void Session::State::Disconnect() {
 void Session::State::Reconnect(const Endpoint& hint) {
   if (closed_) return;
   bool hint_is_news = !hint.empty() && hint != endpoint_;
+  if (registered_) ReportCutOffAfter(lease_, true);
   Disconnect();
   endpoint_ = hint_is_news ? hint : Endpoint();
   Duration wait = hint_is_news ? kBackOffFirst : back_off_;

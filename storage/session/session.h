@@ -60,6 +60,8 @@ class SessionEvents {
   virtual void AddTo(node::v1::Heartbeat&) {}
   // What is known of the time that the cluster's clocks show.
   virtual void OnClusterTime(const host::ClusterTime&) {}
+  // The node has been without a session for a whole lease, or has caught up since.
+  virtual void OnCutOff(bool /*is_cut_off*/) {}
   // No controller responds to the wish to stop, so the node may have to go without a handover.
   virtual void OnStopUnanswered() {}
   // A stop in order is complete, or was waited for in vain.

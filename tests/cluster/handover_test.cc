@@ -118,6 +118,17 @@ TEST_P(Handover, RemembersACleanShutdownThroughAStartWithoutAController) {
   ExpectNothingLost(minutes(1), 1);
 }
 
+TEST_P(Handover, IsExpectedByASoleLeaderThatHasNoController) {
+  for (const char* follower : {"node-2", "node-3"}) ASSERT_TRUE(cluster_.Stop({follower}));
+  for (const std::string& name : cluster_.controller_names()) cluster_.Kill(name);
+  Wait(seconds(10));
+  for (const std::string& name : cluster_.controller_names()) cluster_.Restart(name);
+  for (const char* follower : {"node-2", "node-3"}) cluster_.Restart(follower);
+  Wait(seconds(5));
+  ExpectNothingLost(seconds(12), 1);
+  EXPECT_GT(producing_->longest_pause(), seconds(5));
+}
+
 TEST_P(Handover, ToThePreferredLeader) {
   Reassign({2, 1, 3});
   ElectPreferred();

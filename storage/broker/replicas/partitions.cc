@@ -284,6 +284,7 @@ void Partitions::Apply(partition::Partition& here, const Directory& home,
   if (awaits_all_followers_ && state.follower_wait > Duration()) {
     state.follower_wait = std::chrono::hours(1);
   }
+  state.may_be_replaced = is_cut_off_ && !record.eligible_leaders.empty();
   if (IsPaused(id)) state.assignment.leader = kNoNode;
   if (const metadata::RemoteLog* remote = kept_.image().remote_logs.Find(id)) {
     const auto& known = here.state().remote_log;
@@ -487,6 +488,14 @@ std::vector<PartitionId> Partitions::SlowHandovers() const {
 void Partitions::AwaitAllFollowers() {
   awaits_all_followers_ = true;
   for (const auto& [id, held] : kept_.here()) touched_.insert(id);
+  ReconcileSome();
+}
+
+void Partitions::SetCutOff(bool is_cut_off) {
+  is_cut_off_ = is_cut_off;
+  for (const auto& [id, held] : kept_.here()) {
+    if (held.partition->state().assignment.IsUnderMinIsr()) touched_.insert(id);
+  }
   ReconcileSome();
 }
 
