@@ -53,6 +53,14 @@ host::Task<Result<Kept>> FindKept(TaskScope& scope, metadata::BucketClaim claim,
   const auto before = co_await LoadIfIntact(scope, claim.origin, *base);
   if (!before) co_return std::unexpected(before.error());
   if (!*before) co_return Kept();
+  // An expired backup that the listing has missed would stay, without its objects.
+  for (std::optional<BackupName> name = (*before)->follows; name;) {
+    const auto expired = co_await LoadBackup(scope.host(), claim.origin, *name);
+    if (!expired && expired.error().is_missing_or_corrupt()) break;
+    if (!expired) co_return std::unexpected(expired.error());
+    if (!std::ranges::binary_search(backups, *name)) co_return Kept();
+    name = expired->follows < name ? expired->follows : std::nullopt;
+  }
   co_return Kept{first, base, (*before)->image, {(*before)->schemas, (*oldest)->schemas}};
 }
 
