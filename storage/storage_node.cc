@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <set>
+#include <sstream>
 #include <utility>
 
 #include "common/access/grpc/change_audit.h"
@@ -25,6 +26,13 @@ namespace {
 // Holds the node epoch that a clean stop leaves behind. No log is opened before the node has
 // registered with another epoch, so a later crash is never taken for a clean stop.
 constexpr char kCleanStopFile[] = "clean-stop";
+constexpr size_t kUnusedIncarnationsMax = 64;
+
+// The lines of that file.
+struct CleanStop {
+  NodeEpoch epoch;
+  std::vector<Incarnation> unused_incarnations = {};
+};
 
 metadata::v1::Listener ListenerOf(const std::string& name, const host::Endpoint& endpoint) {
   metadata::v1::Listener listener;
@@ -36,14 +44,19 @@ metadata::v1::Listener ListenerOf(const std::string& name, const host::Endpoint&
 }
 
 // What a clean stop left behind; 0 if there was none.
-host::Task<Result<NodeEpoch>> ReadCleanStop(host::Disk& disk) {
+host::Task<Result<CleanStop>> ReadCleanStop(host::Disk& disk) {
   auto word = co_await identity::ReadFile(disk, kCleanStopFile);
-  if (!word && word.error().kind == Error::Kind::kNotFound) co_return NodeEpoch(0);
+  if (!word && word.error().kind == Error::Kind::kNotFound) co_return CleanStop();
   if (!word) co_return std::unexpected(word.error());
-  co_return NodeEpoch(std::strtoll(word->c_str(), nullptr, 10));
+  CleanStop stop{NodeEpoch(std::strtoll(word->c_str(), nullptr, 10))};
+  std::istringstream lines(*word);
+  for (std::string line; std::getline(lines, line);) {
+    if (const auto unused = Incarnation::Parse(line)) stop.unused_incarnations.push_back(*unused);
+  }
+  co_return stop;
 }
 
-host::Task<Result<NodeEpoch>> TakeWords(identity::FolderMarks& marks,
+host::Task<Result<CleanStop>> TakeWords(identity::FolderMarks& marks,
                                         identity::FolderMarks::Folder folder) {
   auto read = co_await marks.Read(folder);
   if (!read) co_return std::unexpected(read.error());
@@ -205,7 +218,7 @@ host::Task<bool> StorageNode::OnShard(size_t shard, ShardStep step) {
 // What the folders say of their last use. The stop was a clean one if all say so that may hold
 // something.
 host::Task<Result<void>> StorageNode::ReadWords() {
-  std::vector<host::Task<Result<NodeEpoch>>> words;
+  std::vector<host::Task<Result<CleanStop>>> words;
   std::vector<DirectoryId> asked;
   std::optional<NodeEpoch> agreed;
   for (const identity::OpenFolder& folder : disks_.folders().open) {
@@ -219,7 +232,10 @@ host::Task<Result<void>> StorageNode::ReadWords() {
   }
   auto taken = co_await host::All(std::move(words));
   for (size_t i = 0; i < asked.size(); ++i) {
-    NodeEpoch said = taken[i].value_or(NodeEpoch(0));
+    const auto [said, unused] = taken[i].value_or(CleanStop());
+    // A directory gets its first mark before the node serves from it.
+    if (taken[i] && said == NodeEpoch(0) && marks_.ShownBy(asked[i]) == LogIndex(0)) continue;
+    unused_incarnations_ = unused;
     agreed = agreed.value_or(said) == said ? said : NodeEpoch(0);
     if (taken[i]) continue;
     DirectoryFailed(asked[i], taken[i].error());
@@ -235,6 +251,7 @@ void StorageNode::MakeSession() {
   config.cluster = disks_.folders().cluster;
   config.incarnation = Incarnation(host_.random.NextUuid());
   config.previous_epoch = previous_epoch_;
+  config.unused_incarnations = unused_incarnations_;
   config.controllers = config_.controllers;
   config.seeds = config_.controller_seeds;
   config.rack = config_.rack;
@@ -580,7 +597,14 @@ host::Task<void> StorageNode::CloseShards(NodeEpoch epoch) {
   co_await OnAllShards(
       [](Shard& shard, size_t, Callback<void()> done) { shard.CloseDirectories(std::move(done)); });
   const bool all_clean = std::ranges::find(clean, false) == clean.end();
-  if (all_clean && epoch != kNoNodeEpoch) co_await WriteCleanStop(epoch);
+  if (!all_clean || !session_) co_return;
+  if (epoch != kNoNodeEpoch) {
+    unused_incarnations_.clear();
+  } else if (unused_incarnations_.size() < kUnusedIncarnationsMax) {
+    // The controller may have registered it, with an epoch that this node has not heard.
+    unused_incarnations_.push_back(session_->config().incarnation);
+  }
+  co_await WriteCleanStop(epoch != kNoNodeEpoch ? epoch : previous_epoch_);
 }
 
 host::Task<bool> StorageNode::CloseLogsOf(Shard& shard) {
@@ -591,11 +615,12 @@ host::Task<bool> StorageNode::CloseLogsOf(Shard& shard) {
 }
 
 host::Task<void> StorageNode::WriteCleanStop(NodeEpoch epoch) {
+  std::string text = std::to_string(epoch.value()) + "\n";
+  for (const Incarnation& unused : unused_incarnations_) text += unused.ToString() + "\n";
   std::vector<host::Task<Result<void>>> writes;
   for (const identity::OpenFolder& folder : disks_.folders().open) {
     if (!disks_.Works(folder)) continue;
-    writes.push_back(
-        identity::ReplaceFile(*folder.disk, kCleanStopFile, std::to_string(epoch.value()) + "\n"));
+    writes.push_back(identity::ReplaceFile(*folder.disk, kCleanStopFile, text));
   }
   for (const Result<void>& written : co_await host::All(std::move(writes))) {
     if (!written) LOG(ERROR) << "cannot write down the clean stop: " << written.error();

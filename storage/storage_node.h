@@ -182,6 +182,7 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   NodeDisks disks_;
   std::map<DirectoryId, std::unique_ptr<failover::DiskMonitor>> disk_monitors_;
   NodeEpoch previous_epoch_;
+  std::vector<Incarnation> unused_incarnations_;
   identity::FolderMarks marks_;
 
   broker::ProducerIds producer_ids_;

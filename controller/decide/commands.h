@@ -58,6 +58,8 @@ struct RegisterNode {
   // it is known; 0, or none at all: nothing is known of it.
   std::vector<LogIndex> marks = {};
   ReportedMark last_reported = {};
+  // As in node::v1::Register.
+  std::vector<Incarnation> unused_incarnations = {};
 };
 
 // `applied` is what the node says it has applied: its own registration at least. `mark`: what all

@@ -93,7 +93,8 @@ Decision Decide(const metadata::Image& tip, const RegisterNode& command, Now) {
   Draft draft(tip);
   // Whatever it was before this start, it must be let in again. Without the word of a clean stop,
   // what was not flushed may be gone.
-  bool clean = known && known->epoch == command.previous_epoch;
+  bool clean = known && (known->epoch == command.previous_epoch ||
+                         std::ranges::count(command.unused_incarnations, known->incarnation) > 0);
   std::vector<DirectoryId> outdated = OutdatedDirectories(tip, command);
   if (!Leave(draft, {.node = command.node,
                      .loses_cache = !clean && !PLANTED_BUG("decide: every stop was clean"),

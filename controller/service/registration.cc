@@ -70,6 +70,10 @@ std::expected<decide::RegisterNode, host::CallStatus> RegistrationOf(
   command.node = NodeId(hello.node_id());
   command.incarnation = *incarnation;
   command.previous_epoch = NodeEpoch(hello.previous_epoch());
+  for (const std::string& bytes : hello.unused_incarnations()) {
+    if (const auto unused = Incarnation::FromBytes(bytes))
+      command.unused_incarnations.push_back(*unused);
+  }
   for (const auto& listener : hello.listeners()) {
     command.listeners.push_back(metadata::FromProto(listener));
   }

@@ -215,6 +215,8 @@ void Session::State::Register() {
   hello->set_node_id(config_.node.value());
   hello->set_incarnation(config_.incarnation.ToBytes());
   hello->set_previous_epoch(config_.previous_epoch.value());
+  for (const Incarnation& each : config_.unused_incarnations)
+    hello->add_unused_incarnations(each.ToBytes());
   for (const auto& listener : listeners_) *hello->add_listeners() = listener;
   hello->set_rack(config_.rack);
   for (const DirectoryId& directory : config_.directories) {

@@ -35,6 +35,8 @@ struct SessionConfig {
   // Of each of them, in their order, what it can show (identity::FolderMarks).
   std::vector<LogIndex> marks;
   std::string version;
+  // As in node::v1::Register.
+  std::vector<Incarnation> unused_incarnations = {};
 };
 
 class SessionEvents {

@@ -129,6 +129,24 @@ TEST_P(Handover, IsExpectedByASoleLeaderThatHasNoController) {
   EXPECT_GT(producing_->longest_pause(), seconds(5));
 }
 
+TEST_P(Handover, RemembersACleanShutdownThroughAnUnansweredRegistration) {
+  Configure("topics/orders", {{"weir.durability", "cache"}});
+  for (const char* node : {"node-2", "node-3", "node-1"}) {
+    Wait(seconds(2));
+    ASSERT_TRUE(cluster_.Stop({node}));
+  }
+  for (const std::string& name : cluster_.controller_names())
+    cluster_.world().network().SetDelay(name, "node-1", milliseconds(100), milliseconds(100));
+  const auto epoch = [&] { return cluster_.metadata().nodes.Find(NodeId(1))->epoch; };
+  const NodeEpoch before = epoch();
+  cluster_.Restart("node-1");
+  ASSERT_TRUE(cluster_.world().RunUntil([&] { return epoch() != before; }, seconds(10)));
+  ASSERT_TRUE(cluster_.Stop({"node-1"}));
+  for (const char* node : {"node-1", "node-2", "node-3"}) cluster_.Restart(node);
+  Wait(seconds(10));
+  ExpectNothingLost(minutes(1), 1);
+}
+
 TEST_P(Handover, ToThePreferredLeader) {
   Reassign({2, 1, 3});
   ElectPreferred();
