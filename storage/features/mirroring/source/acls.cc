@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/host/work.h"
+#include "storage/features/mirroring/core/filters.h"
 #include "storage/features/mirroring/source/core/acl_filter.h"
 #include "storage/kafka/schema/describe_acls.h"
 
@@ -42,8 +43,9 @@ host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> t
   std::set<std::string> copied;
   std::set<std::string> promoted;
   for (const auto& [id, topic] : image.mirrored_topics) {
-    if (topic.mirror != link.name) continue;
     const std::string& name = image.topics.Find(id)->name;
+    if (topic.mirror != link.name && (topic.is_read_only() || !CopiesTopic(link.spec, name)))
+      continue;
     topics.insert(name);
     (topic.phase < metadata::MirrorPhase::kSealing ? copied : promoted).insert(name);
   }
