@@ -243,6 +243,23 @@ TEST_F(Cutover, JudgesAGapByTheSourcesOwnDeleteRetention) {
   EXPECT_THAT(ItemsOf(FailOver(west_).account()), ElementsAre("left out partition orders/0"));
 }
 
+TEST_F(Cutover, StaysStoppedUnderANewLeaderAfterDeleteRetentionIsRaised) {
+  east_.Configure("topics/orders",
+                  {{"cleanup.policy", "compact"}, {"delete.retention.ms", "5000"}});
+  StartMirror();
+  east_.proxy().Cut();
+  ExpireTombstone(east_);
+  east_.Configure("topics/orders", {{"delete.retention.ms", "86400000"}});
+  east_.proxy().Reset();
+  RunFor(seconds(10));
+  west_.MoveLeader(kOrders);
+  RunFor(seconds(10));
+  AwaitProblem(v1::MirrorProblem::CAUSE_EXPIRED, "removed tombstones");
+  UpdateMirror([](v1::MirrorSpec& spec) { spec.set_skip_expired(true); });
+  EXPECT_TRUE(
+      Eventually([&] { return west_.SettingOf(kOrders, "delete.retention.ms") == "86400000"; }));
+}
+
 TEST_F(Cutover, TakesNoResetAfterAbortMarkersForCompaction) {
   east_.Configure("topics/orders", {{"delete.retention.ms", "1"}});
   east_.Begin("shop", kOrders, {"open"});

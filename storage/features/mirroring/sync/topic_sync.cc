@@ -6,12 +6,18 @@
 #include <set>
 #include <utility>
 
+#include "common/metadata/config_definition.h"
+#include "common/metadata/topic_config.h"
 #include "storage/features/mirroring/core/filters.h"
+#include "storage/features/mirroring/link/cluster_calls.h"
 #include "storage/features/mirroring/source/topics.h"
 #include "storage/features/mirroring/sync/calls.h"
 
 namespace weir::mirror {
 namespace {
+
+// The recovery point of a complete copy is as old as its last two fetches.
+constexpr int64_t kIdleLagMs = 1500;
 
 SourceTopic SourceTopicNamed(const kafka::client::ClusterMetadata& source,
                              const std::string& name) {
@@ -91,8 +97,33 @@ host::Task<bool> TopicSync::CopyPage(std::vector<SourceTopic> topics, RoundResul
     if (plan.problem) AddTopicProblem(topic.name, *std::move(plan.problem), *result);
     if (plan.change) changes.push_back(*std::move(plan.change));
   }
+  co_await DeferTombstoneRetention(&changes);
   if (changes.empty()) co_return true;
   co_return co_await Store(std::move(changes), result);
+}
+
+// A copy that is further behind than its delete.retention.ms may have missed tombstones and
+// markers. The old value is all that tells a later leader so, and stays until the copy has caught
+// up.
+host::Task<void> TopicSync::DeferTombstoneRetention(std::vector<Change>* changes) {
+  for (Change& change : *changes) {
+    auto& settings = *change.mutable_settings();
+    const auto setting = std::find_if(settings.begin(), settings.end(), [](const auto& each) {
+      return each.key() == "delete.retention.ms";
+    });
+    const metadata::Topic* topic = scope_.image().TopicNamed(change.name());
+    if (topic == nullptr || setting == settings.end()) continue;
+    const int64_t old_ms = metadata::TopicConfigOf(scope_.image(), topic->id).delete_retention_ms;
+    if (metadata::ParseNumber(setting->value()) < old_ms) continue;
+    const int32_t partition_count = scope_.image().PartitionCount(topic->id);
+    std::vector<TopicId> ids = {topic->id};
+    const auto copies =
+        co_await scope_.Wait(ReadCopies(scope_.core(), scope_.link().name, std::move(ids)));
+    const auto is_current = [&](const auto& copy) {
+      return copy.second.partition().lag_ms() <= std::max(old_ms, kIdleLagMs);
+    };
+    if (std::ranges::count_if(copies, is_current) < partition_count) settings.erase(setting);
+  }
 }
 
 host::Task<bool> TopicSync::Store(std::vector<Change> changes, RoundResult* result) {

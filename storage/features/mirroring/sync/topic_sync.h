@@ -29,6 +29,7 @@ class TopicSync {
   host::Task<RoundResult> CopyAll(std::vector<SourceTopic> topics);
   // These add to `result`, and return whether the round can go on.
   host::Task<bool> CopyPage(std::vector<SourceTopic> topics, RoundResult* result);
+  host::Task<void> DeferTombstoneRetention(std::vector<Change>* changes);
   host::Task<bool> Store(std::vector<Change> changes, RoundResult* result);
 
   const Scope& scope_;
