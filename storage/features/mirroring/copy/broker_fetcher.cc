@@ -148,6 +148,12 @@ BrokerFetcher::Plan BrokerFetcher::UncheckedTails(const Plan& plan) {
   if (connection_->VersionOf(kafka::FetchRequest::kMessage) >= kVersionWithoutZooKeeper)
     return tails;
   for (const Item& item : plan.items) {
+    // Without an id, nothing else would show that the topic was recreated during a pause.
+    const auto last = fetched_at_.find(item.name);
+    if (last != fetched_at_.end() && tails.next_at - last->second > kFetchWait) {
+      checked_.erase(item.name);
+      fetched_at_.erase(last);
+    }
     if (item.from.log_end == Offset(0)) checked_.insert(item.name);
     if (checked_.contains(item.name)) continue;
     tails.items.push_back(item);
@@ -313,6 +319,7 @@ host::Task<void> BrokerFetcher::Deliver(const Plan& plan, const Response& respon
     } else if (result == nullptr || !IsServed(*result)) {
       Refused(item, result != nullptr ? *result : PartitionResult());
     } else {
+      if (item.assigned.topic_id.is_nil()) fetched_at_[item.name] = host_.clock.Now();
       Fetched fetched{.records = result->records ? Join(*result->records) : Bytes(),
                       .source = {Offset(result->log_start_offset), Offset(result->high_watermark),
                                  item.assigned.leader_epoch},

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <set>
 #include <vector>
@@ -90,6 +91,8 @@ class BrokerFetcher {
   kafka::client::ConnectionPtr connection_;
   // Their last batch was compared with the source's on this connection.
   std::set<kafka::client::TopicPartition> checked_;
+  // When each partition without a topic id was last fetched.
+  std::map<kafka::client::TopicPartition, Instant> fetched_at_;
   // For the source's quota, and to pace requests with many partitions.
   Instant not_before_;
   Alarm alarm_;
