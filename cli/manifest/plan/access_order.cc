@@ -56,10 +56,8 @@ class AccessOrder {
       const bool widens = change.stage == Stage::kGrants || change.stage == Stage::kLateGrants ||
                           change.stage == Stage::kPrunedDenials;
       if (widens && ReachesEndingRoute(change)) change.stage = Stage::kRightsAfterRoutes;
-      // The old password must not get the new rights.
-      if (change.id.kind == Kind::kUser && change.action == Action::kUpdate &&
-          principal != planner_.state.caller.principal)
-        change.stage = Stage::kEarlyRevocations;
+      // The old password must not get the new rights, nor the new one the old.
+      if (ReplacesPassword(change)) change.stage = Stage::kPasswords;
       const bool deletes_user = change.id.kind == Kind::kUser && change.action == Action::kDelete;
       if (deletes_user && (grants_widely_ || granted_.contains(principal)))
         change.stage = Stage::kEarlyRevocations;
@@ -71,6 +69,11 @@ class AccessOrder {
   }
 
  private:
+  bool ReplacesPassword(const Change& change) const {
+    return change.id.kind == Kind::kUser && change.action == Action::kUpdate &&
+           PrincipalOf(change.id) != planner_.state.caller.principal;
+  }
+
   void Note(const Change& change) {
     const std::string principal = PrincipalOf(change.id);
     if (change.stage == Stage::kGrants) {
@@ -85,8 +88,13 @@ class AccessOrder {
       for (const Difference& member : change.differences) granted_.insert(member.key);
     } else if (change.id.kind == Kind::kRole) {
       left_.insert(principal);
-    } else if (change.id.kind == Kind::kUser && change.action == Action::kCreate) {
+    } else if ((change.id.kind == Kind::kUser && change.action == Action::kCreate) ||
+               ReplacesPassword(change)) {
       joined_.insert({principal, std::string(security::kEveryUser)});
+      for (const auto& [name, role] : before_.roles) {
+        if (std::ranges::count(role.members, principal) > 0)
+          joined_.insert(std::string(security::kRolePrefix) + name);
+      }
     }
   }
 
@@ -100,7 +108,7 @@ class AccessOrder {
 
   // By principal, once the changes before `stage` are made.
   std::map<std::string, std::vector<Acl>> AclsAt(Stage stage) const {
-    security::State access = AccessOf(planner_.state);
+    security::State access = before_;
     for (const Change& change : changes_) {
       if (change.id.kind == Kind::kAcl && change.stage < stage)
         ApplyToAccess(planner_.wanted, planner_.state, change, access);
@@ -156,6 +164,7 @@ class AccessOrder {
 
   Planner& planner_;
   Changes& changes_;
+  const security::State before_ = AccessOf(planner_.state);
   // Principals that stand for more users after the plan, and for fewer.
   std::set<std::string> joined_;
   std::set<std::string> left_;

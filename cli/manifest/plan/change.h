@@ -23,6 +23,7 @@ enum class Stage : uint8_t {
   kCluster,
   kDenials,
   kEarlyRevocations,
+  kPasswords,
   kDenyingJoins,
   kMixedJoins,
   kGrantingJoins,

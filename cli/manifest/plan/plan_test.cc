@@ -344,6 +344,14 @@ TEST_F(Planning, JoinsARoleOnlyWhenTheRouteThatItWouldEmpowerIsGone) {
   EXPECT_EQ(plan_.changes.front().id.kind, Kind::kRoute);
 }
 
+TEST_F(Planning, CreatesAUserOnlyWhenItsRoleHasLostItsOldRights) {
+  Has(R"({kind: role, name: team, members: [u]},
+         {kind: acl, name: 'Role:team', allow: {operations: read, resources: 'topic:a'}})");
+  Apply("{kind: user, name: u, password-env: SET}", {"acl:Role:team"});
+  ASSERT_EQ(plan_.changes.size(), 2U);
+  EXPECT_EQ(plan_.changes.front().id.kind, Kind::kAcl);
+}
+
 TEST_F(Planning, ResetsTheSettingsOfACopyOnlyByName) {
   Has("{kind: topic, name: a, config: {retention.ms: 30d}}");
   state_.topics.at("a").origin_mirror = "m";
