@@ -16,6 +16,8 @@ namespace {
 
 constexpr ProducerEpoch kLastEpoch{INT16_MAX - 1};
 
+}  // namespace
+
 Bytes WithProducer(const Bytes& batch, ProducerId id, ProducerEpoch epoch) {
   constexpr size_t kProducerIdAt = 43;
   constexpr size_t kProducerEpochAt = 51;
@@ -28,8 +30,6 @@ Bytes WithProducer(const Bytes& batch, ProducerId id, ProducerEpoch epoch) {
   codec::StoreBigEndian<uint32_t>(codec::Crc32c(covered), &bytes.at(records::kChecksumAt));
   return Bytes::FromString(std::move(bytes));
 }
-
-}  // namespace
 
 bool IdempotentProducer::IsWorthRepeating(ErrorCode code) {
   switch (code) {

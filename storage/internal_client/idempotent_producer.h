@@ -15,6 +15,9 @@
 
 namespace weir::storage {
 
+// `batch` as the first one of this producer epoch.
+Bytes WithProducer(const Bytes& batch, ProducerId id, ProducerEpoch epoch);
+
 class IdempotentProducer {
  public:
   // `batch` has no producer yet. The task may outlive this object.

@@ -192,7 +192,7 @@ TEST_F(QueueOperations, EndsARedriveWhoseRecordsFailAgainAtOnce) {
   EXPECT_EQ(Redrive("validate_only: true").redriven_count(), 3);
 }
 
-TEST_F(QueueOperations, LosesNoDeadLetterWhenANodeFailsDuringARedrive) {
+TEST_F(QueueOperations, SendsEachDeadLetterOnceWhenANodeFailsDuringARedrive) {
   for (const std::string& victim : cluster_.node_names()) {
     Strings expected;
     for (int i = 10; i < 50; ++i) {
@@ -213,6 +213,7 @@ TEST_F(QueueOperations, LosesNoDeadLetterWhenANodeFailsDuringARedrive) {
     EXPECT_TRUE(Redrive().remaining().empty());
     const Deliveries again = ReceiveAll();
     EXPECT_THAT(Outline(again), testing::IsSupersetOf(expected)) << victim;
+    EXPECT_EQ(again.size(), expected.size()) << victim;
     AcknowledgeAll("accept", again);
   }
 }

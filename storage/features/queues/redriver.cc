@@ -17,6 +17,7 @@
 #include "storage/coordinator/log_ranges.h"
 #include "storage/features/queues/calls.h"
 #include "storage/features/queues/core/redrive_plan.h"
+#include "storage/features/queues/core/redrive_window.h"
 #include "storage/internal_client/batch/fitted_batch.h"
 #include "storage/internal_client/idempotent_producer.h"
 #include "storage/log/admission.h"
@@ -74,7 +75,6 @@ class Redriver::Call {
       : client_(redriver.client_),
         peers_(redriver.peers_),
         desk_(redriver.desk_),
-        unsettled_(redriver.unsettled_),
         request_(request),
         is_dry_run_(request.redrive().validate_only()),
         dead_letters_(dead_letters),
@@ -163,6 +163,14 @@ class Redriver::Call {
       const auto position = co_await ValidPosition(IdOf(each.partition.index), each.committed);
       if (!position) co_return std::unexpected(position.error());
       positions[each.partition.index] = *position;
+      const auto window =
+          DecodeWindow(each.committed.metadata, dead_letters_.id, Offset(*position));
+      if (!window) continue;
+      const auto end =
+          co_await ValidPosition(IdOf(each.partition.index),
+                                 {.offset = window->end, .leader_epoch = window->leader_epoch});
+      if (!end) co_return std::unexpected(end.error());
+      if (Offset(*end) == window->end) windows_[each.partition.index] = *window;
     }
     co_return positions;
   }
@@ -204,6 +212,10 @@ class Redriver::Call {
   host::Task<Answer<void>> RedriveSome(RedriveRange& range) {
     const auto steps = co_await ReadSteps(range);
     if (!steps) co_return std::unexpected(steps.error());
+    if (!is_dry_run_ && WindowOf(range) == nullptr) {
+      const Answer<void> opened = co_await OpenWindow(range, *steps);
+      if (!opened) co_return opened;
+    }
     const int64_t from = range.next_offset();
     Answer<void> outcome;
     for (const RedriveStep& step : *steps) {
@@ -216,35 +228,56 @@ class Redriver::Call {
       Advance(step, range);
     }
     if (is_dry_run_ || range.next_offset() == from) co_return outcome;
-    coordinator::group::Commit commit;
-    commit.offsets.push_back({{dead_letters_.name, range.partition()}, {}});
-    commit.offsets.back().second.offset = Offset(range.next_offset());
-    commit.offsets.back().second.leader_epoch = read_epoch_;
-    commit.offsets.back().second.topic = dead_letters_.id;
-    const Answer<void> stored = co_await Commit(std::move(commit));
+    const Answer<void> stored = co_await StorePosition(range);
     if (stored) co_return outcome;
     // Reported as progress, it would make the caller repeat the call without end.
     has_advanced_ = false;
     co_return stored;
   }
 
-  // Null unless an earlier call has left one at the range's next offset.
-  const Unsettled* FindUnsettled(const RedriveRange& range) const {
-    const auto found = unsettled_->find(request_.group_id());
-    if (is_dry_run_ || found == unsettled_->end()) return nullptr;
-    const Unsettled& earlier = found->second;
-    const bool is_next =
-        earlier.source == IdOf(range.partition()) && earlier.from == range.next_offset();
-    const bool has_target =
-        client_.image().partitions.Contains(earlier.step.destination.value_or(PartitionId()));
-    return is_next && has_target ? &earlier : nullptr;
+  // Null if none has the range's next offset.
+  const RedriveWindow* WindowOf(const RedriveRange& range) const {
+    const auto found = windows_.find(range.partition());
+    return found != windows_.end() && Offset(range.next_offset()) < found->second.end
+               ? &found->second
+               : nullptr;
+  }
+
+  host::Task<Answer<void>> StorePosition(const RedriveRange& range) {
+    coordinator::group::Committed position;
+    position.offset = Offset(range.next_offset());
+    position.leader_epoch = read_epoch_;
+    position.topic = dead_letters_.id;
+    if (const RedriveWindow* window = WindowOf(range))
+      position.metadata = EncodeWindow(*window, position.topic, position.offset);
+    coordinator::group::Commit commit;
+    commit.offsets.push_back({{dead_letters_.name, range.partition()}, std::move(position)});
+    return Commit(std::move(commit));
+  }
+
+  // `steps` are about to be sent.
+  host::Task<Answer<void>> OpenWindow(const RedriveRange& range,
+                                      const std::vector<RedriveStep>& steps) {
+    const Answer<ProducerId> producer = co_await client_.NextProducerId();
+    if (!producer) co_return std::unexpected(producer.error());
+    const metadata::Partition* record = client_.image().partitions.Find(IdOf(range.partition()));
+    int64_t count = 0;
+    for (const RedriveStep& step : steps) count += step.redriven_count;
+    // A later redrive with another limit must end its batch where this one does.
+    const Offset end = count == records_left_ ? steps.back().next : SendableEnd(range);
+    windows_[range.partition()] = {*producer, Offset(range.next_offset()), end,
+                                   record != nullptr ? record->leader_epoch : read_epoch_};
+    co_return co_await StorePosition(range);
+  }
+
+  Offset SendableEnd(const RedriveRange& range) const {
+    const RedriveWindow* window = WindowOf(range);
+    return std::min(
+        Offset(range.end_offset()),
+        window != nullptr ? window->end : Offset(range.next_offset()) + RedriveWindow::kOffsetsMax);
   }
 
   host::Task<Answer<std::vector<RedriveStep>>> ReadSteps(const RedriveRange& range) {
-    if (const Unsettled* earlier = FindUnsettled(range)) {
-      read_epoch_ = earlier->epoch;
-      co_return std::vector(1, earlier->step);
-    }
     node::v1::ReadDeadLettersRequest request;
     partition::PutId(IdOf(range.partition()), &request);
     request.set_offset(range.next_offset());
@@ -257,7 +290,7 @@ class Redriver::Call {
     response_.set_read_bytes(response_.read_bytes() + std::ssize(read->records()));
     const Bytes batches = Bytes::FromString(std::move(*read->mutable_records()));
     read_epoch_ = LastEpochIn(batches);
-    const Offset end(std::min(read->next_offset(), range.end_offset()));
+    const Offset end = std::min(Offset(read->next_offset()), SendableEnd(range));
     auto steps = co_await host::Computed(client_.host().work, [&] {
       return PlanRedrive(rules_, batches, Offset(range.next_offset()), end, records_left_);
     });
@@ -282,17 +315,13 @@ class Redriver::Call {
 
   host::Task<Answer<void>> Send(RedriveStep step, const RedriveRange& range) {
     if (is_dry_run_) co_return co_await CheckSend(step);
-    if (FindUnsettled(range) == nullptr) {
-      const Answer<Bytes> batch = co_await producer_.Identify(client_, step.batch);
-      if (!batch) co_return std::unexpected(batch.error());
-      step.batch = *batch;
-      (*unsettled_)[request_.group_id()] = {IdOf(range.partition()), range.next_offset(),
-                                            read_epoch_, step};
-    }
+    const RedriveWindow& window = windows_.at(range.partition());
+    step.batch = storage::WithProducer(step.batch, window.producer, window.EpochUpTo(step.next));
     const auto appended = co_await client_.Produce(*step.destination, step.batch);
-    if (appended || !storage::IdempotentProducer::IsWorthRepeating(appended.error().code)) {
-      unsettled_->erase(request_.group_id());
-    }
+    // The target has a batch that ends at or beyond this one, and they are sent in order.
+    if (!appended && (appended.error().code == ErrorCode::kInvalidProducerEpoch ||
+                      appended.error().code == ErrorCode::kOutOfOrderSequenceNumber))
+      co_return Answer<void>();
     if (!appended) co_return std::unexpected(appended.error());
     response_.set_written_bytes(response_.written_bytes() + std::ssize(step.batch.view()));
     co_return Answer<void>();
@@ -321,14 +350,14 @@ class Redriver::Call {
   const storage::InternalClient& client_;
   coordinator::Peers* const peers_;
   coordinator::Desk* const desk_;
-  const std::shared_ptr<UnsettledByQueue> unsettled_;
-  const storage::IdempotentProducer producer_;
   const node::v1::NodeRedriveRequest& request_;
   const bool is_dry_run_;
   const metadata::Topic dead_letters_;
   const std::string position_group_;
   const RedriveRules rules_;
   int64_t records_left_;
+  // By partition.
+  std::map<int32_t, RedriveWindow> windows_;
   // Of the last batch that was read.
   LeaderEpoch read_epoch_ = kNoLeaderEpoch;
   Instant deadline_;

@@ -4,15 +4,12 @@
 // group's coordinator, so that two redrives of one queue do not overlap. One strand.
 #pragma once
 
-#include <cstdint>
-#include <map>
 #include <memory>
 #include <set>
 #include <string>
 
 #include "proto/node/node_queues.pb.h"
 #include "storage/coordinator/desk.h"
-#include "storage/features/queues/core/redrive_plan.h"
 #include "storage/internal_client/internal_client.h"
 
 namespace weir::queues {
@@ -32,21 +29,12 @@ class Redriver {
 
  private:
   class Call;
-  // A step whose batch may have been appended, and the dead letter at which it begins.
-  struct Unsettled {
-    PartitionId source;
-    int64_t from = 0;
-    LeaderEpoch epoch;
-    RedriveStep step;
-  };
-  using UnsettledByQueue = std::map<std::string, Unsettled>;
 
   const storage::InternalClient client_;
   coordinator::Peers* const peers_;
   coordinator::Desk* const desk_;
   // The queues that are being redriven. A call may be destroyed after this object.
   const std::shared_ptr<std::set<std::string>> running_ = std::make_shared<std::set<std::string>>();
-  const std::shared_ptr<UnsettledByQueue> unsettled_ = std::make_shared<UnsettledByQueue>();
 };
 
 }  // namespace weir::queues
