@@ -48,6 +48,13 @@ TEST_F(RestoredPositions, AreNotAheadOfTheirOutput) {
   }
 }
 
+TEST_F(RestoredPositions, AreSaidToStayAheadOfAnOutputThatWasNotTiered) {
+  old_->Configure({{"remote.storage.enable", "false"}}, "configs/topics/invoices");
+  old_->cluster.world().RunFor(seconds(20));
+  const auto preview = Site(2, CopyOfBucket(), 1).Restore(/*validate_only=*/true);
+  EXPECT_THAT(preview.warnings(), testing::Contains(testing::HasSubstr("weir group seek")));
+}
+
 TEST_F(RestoredPositions, AreNotBelowTheLogStart) {
   // The input has records to upload at each restore point, and that takes a while.
   bucket_->faults().latency_min = bucket_->faults().latency_max = std::chrono::milliseconds(200);

@@ -269,6 +269,8 @@ bool MayRepeatCopies(const Backup& backup, const metadata::Route& route, const I
     const bool inherits =
         i < restored.inherited_producers.size() && restored.inherited_producers[i] != kNoProducer;
     const PartitionId source{restored.source_id, PartitionIndex(static_cast<int32_t>(i))};
+    // Whoever writes the missing records again has them copied again.
+    if (backup.CutOf(source).is_short() || backup.image.IsMirrored(source.topic)) return true;
     if (!inherits && restored.start_offsets[i] < RestoredEnd(backup, source)) return true;
   }
   return false;

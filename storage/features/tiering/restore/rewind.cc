@@ -10,6 +10,8 @@
 
 #include "common/base/concat.h"
 #include "common/base/excerpt.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/tiering.h"
 #include "storage/features/tiering/restore/restore_plan.h"
 #include "storage/partition/proto_ids.h"
 
@@ -88,6 +90,25 @@ void RewindRoutes(const std::set<std::string>& short_topics, Backup& backup,
   }
 }
 
+void AddUntieredOutputWarnings(const Backup& backup, RestoreClusterResponse& out) {
+  std::set<std::string> emptied;
+  for (const auto& [name, id] : backup.image.topic_ids) {
+    if (!metadata::IsInternalTopic(name) && !metadata::IsTiered(backup.image, id))
+      emptied.insert(name);
+  }
+  for (const auto& [name, route] : backup.image.routes) {
+    if (emptied.contains(route.source) || !WritesTo(route, emptied)) continue;
+    out.add_warnings(
+        "Route " + name +
+        " has a target that was not tiered, which does not get its earlier copies again.");
+  }
+  if (emptied.empty() || backup.groups.empty()) return;
+  out.add_warnings(
+      "Groups and queues keep their positions although their output or dead letters may have been "
+      "in a topic that was not tiered. To process that input again, move them to its start with "
+      "weir group seek before they run.");
+}
+
 }  // namespace
 
 Answer<void> Rewind(const RestoreClusterRequest& request, Backup& backup,
@@ -101,6 +122,10 @@ Answer<void> Rewind(const RestoreClusterRequest& request, Backup& backup,
   std::set<std::string> short_topics;
   for (const PartitionId& id : backup.ShortPartitions()) {
     short_topics.insert(backup.image.topics.Find(id.topic)->name);
+  }
+  AddUntieredOutputWarnings(backup, out);
+  if (request.rewind_all_groups() && short_topics.empty() && request.rewind_groups().empty()) {
+    out.add_warnings("No tiered partition is short, so --rewind-all moves no group.");
   }
   // A group that is named may have written to a topic that was not tiered.
   if (short_topics.empty() && request.rewind_groups().empty()) return {};
