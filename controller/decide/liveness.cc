@@ -18,6 +18,9 @@ void Liveness::Activate(const metadata::Image& image, Instant now) {
   for (const auto& [id, node] : image.nodes) {
     if (node.state != metadata::NodeState::kFenced) Put(id, Hold::kAwaited, 0, now);
   }
+  // Until a node has come, it may be this controller that cannot be reached.
+  if (!IsMost(std::ssize(nodes_))) return;
+  for (const auto& each : nodes_) Put(each.first, Hold::kCutOff, 0, now);
 }
 
 void Liveness::Opened(NodeId node, uint64_t session, Instant now) {

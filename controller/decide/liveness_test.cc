@@ -93,18 +93,18 @@ std::string Play(const std::vector<Event>& events) {
 
 TEST(Liveness, TellsEachNodeThatIsGoneOnceAndInTime) {
   const std::vector<Case> cases = {
-      {"unfenced nodes have one reconnect window, fenced ones are not waited for",
-       {{5000, kActivate}, {9000, kEnd}},
-       "6000:1,2,3"},
+      {"unfenced nodes have the long grace while none comes, fenced ones are not waited for",
+       {{5000, kActivate}, {15000, kEnd}},
+       "14000:1,2,3"},
       {"who comes back within the window is kept",
-       {{0, kActivate}, {400, kOpened, 2, 1}, {1200, kEnd}},
-       "1000:1,3"},
+       {{0, kActivate}, {400, kOpened, 2, 1}, {1500, kEnd}},
+       "1400:1,3"},
       {"a session that breaks before it was admitted takes nothing from the window",
-       {{0, kActivate}, {400, kBroken, 2, 1}, {1200, kEnd}},
-       "1000:1,2,3"},
+       {{0, kActivate}, {400, kBroken, 2, 1}, {9200, kEnd}},
+       "9000:1,2,3"},
       {"a new active controller forgets everything",
-       {{0, kFound}, {10, kOpened, 9, 7}, {2900, kActivate}, {9000, kEnd}},
-       "3900:1,2,3"},
+       {{0, kFound}, {10, kOpened, 9, 7}, {2900, kActivate}, {12000, kEnd}},
+       "11900:1,2,3"},
       {"a broken session has a grace",
        {{0, kFound}, {10, kOpened, 1, 1}, {50, kBroken, 1, 1}, {3000, kEnd}},
        "200:1"},
@@ -169,8 +169,8 @@ TEST(Liveness, ExpiresACrashedNodeAtOnceUnlessItHasASession) {
        {{0, kFound}, {10, kOpened, 1, 1}, {50, kBroken, 1, 1}, {60, kReported, 1}, {3000, kEnd}},
        "60:1"},
       {"a report ends the reconnect window of that node alone",
-       {{0, kActivate}, {80, kReported, 2}, {2000, kEnd}},
-       "80:2 1000:1,3"},
+       {{0, kActivate}, {80, kReported, 2}, {9200, kEnd}},
+       "80:2 9000:1,3"},
       {"a report may arrive before the last heartbeat and the break",
        {{0, kFound},
         {10, kOpened, 1, 1},
@@ -194,11 +194,11 @@ TEST(Liveness, ExpiresACrashedNodeAtOnceUnlessItHasASession) {
         {3000, kEnd}},
        "220:1"},
       {"a report of a fenced or unknown node is ignored",
-       {{0, kActivate}, {10, kReported, 4}, {10, kReported, 9}, {2000, kEnd}},
-       "1000:1,2,3"},
+       {{0, kActivate}, {10, kReported, 4}, {10, kReported, 9}, {9200, kEnd}},
+       "9000:1,2,3"},
       {"a report that waited during a sleep may be stale",
        {{0, kActivate}, {100, kSleep}, {5000, kReported, 2}, {8000, kEnd}},
-       "6000:1,2,3"},
+       "6000:2"},
   };
   for (const Case& one : cases) EXPECT_EQ(Play(one.events), one.expired) << one.claim;
 }
@@ -265,7 +265,7 @@ TEST(Liveness, DoesNotCountSilenceWhileTheProcessSlept) {
        "5990:1"},
       {"a window begins anew",
        {{0, kActivate}, {100, kSleep}, {5000, kEnd}, {5900, kOpened, 2, 1}, {8000, kEnd}},
-       "6000:1,3"},
+       "6900:1,3"},
       {"a grace becomes a window: the node has to find this process again",
        {{0, kFound},
         {10, kOpened, 1, 1},
@@ -307,8 +307,8 @@ TEST(Liveness, DoesNotCountSilenceWhileTheProcessSlept) {
        {{0, kFound}, {10, kSleep}, {90000, kOpened, 1, 1}, {90010, kBroken, 1, 1}, {92000, kEnd}},
        "90160:1"},
       {"a new term forgets the sleep of the one before",
-       {{0, kActivate}, {10, kSleep}, {90000, kActivate}, {92000, kEnd}},
-       "91000:1,2,3"},
+       {{0, kActivate}, {10, kSleep}, {90000, kActivate}, {99200, kEnd}},
+       "99000:1,2,3"},
   };
   for (const Case& one : cases) EXPECT_EQ(Play(one.events), one.expired) << one.claim;
 }
