@@ -19,6 +19,8 @@ constexpr Duration kUnreachableAfter = std::chrono::seconds(1);
 // The evidence of a disk's fault takes up to this long to appear.
 constexpr Duration kDiskEvidenceAfter = std::chrono::milliseconds(2500);
 
+constexpr Duration kOldHangAfter = std::chrono::seconds(3);
+
 // A disk that hangs again and again completes its backlog in between.
 constexpr Duration kSymptomGapMax = std::chrono::seconds(1);
 
@@ -135,7 +137,9 @@ std::optional<Diagnosis> Degradation::Diagnose(const Place& place, Evidence evid
     return Diagnosis{place, history.fault, Action::kOnProbation};
   }
   const bool stands_still = evidence.kind == Kind::kHung || evidence.kind == Kind::kIsolated;
-  if (lasted < (stands_still ? kStandstillFor : kBusyFor)) return std::nullopt;
+  // A hang may have begun under an earlier controller.
+  const bool is_old_hang = evidence.kind == Kind::kHung && evidence.disk.stall > kOldHangAfter;
+  if (!is_old_hang && lasted < (stands_still ? kStandstillFor : kBusyFor)) return std::nullopt;
   return Diagnosis{place, history.symptom, Action::kNoEvidence};
 }
 

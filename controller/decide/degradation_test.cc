@@ -271,5 +271,10 @@ TEST_F(DegradationTest, MarksAHungDiskBesideOneThatIsOnlyBusy) {
   EXPECT_EQ(After(seconds(3)), (Actions{{1, Action::kMarked}}));
 }
 
+TEST_F(DegradationTest, ReportsAtOnceAHangThatAnEarlierControllerHasSeen) {
+  Report(1, {.stall = seconds(6)});
+  EXPECT_TRUE(After(milliseconds(250)).contains(1));
+}
+
 }  // namespace
 }  // namespace weir::decide

@@ -49,6 +49,7 @@ void DegradationWatch::Stop() {
 void DegradationWatch::Heard(NodeId node, const node::v1::Heartbeat& heartbeat,
                              const std::vector<node::v1::Disk>& disks) {
   decide::Symptoms& report = reports_[node];
+  const bool is_first = report.disks.empty();
   report = {.heard = host_.clock.Now(), .wants_to_stop = report.wants_to_stop};
   for (const int32_t peer : heartbeat.unreachable_nodes()) {
     if (reports_.contains(NodeId(peer))) report.unreachable.emplace(peer);
@@ -58,6 +59,9 @@ void DegradationWatch::Heard(NodeId node, const node::v1::Heartbeat& heartbeat,
     if (!directory || !disk.failure().empty()) continue;
     report.disks[*directory] = SymptomsOf(disk);
   }
+  // Health counts this node as present from now on.
+  const auto stalls = [](const auto& disk) { return disk.second.stall > kDegradationReviewEvery; };
+  if (is_first && std::ranges::any_of(report.disks, stalls)) Review();
 }
 
 void DegradationWatch::WantsToStop(NodeId node) {
