@@ -18,6 +18,12 @@ namespace weir::storage {
 // `batch` as the first one of this producer epoch.
 Bytes WithProducer(const Bytes& batch, ProducerId id, ProducerEpoch epoch);
 
+// As the error of InternalClient::Produce for such a batch: another one of the same or a later
+// epoch is committed.
+inline bool IsSuperseded(ErrorCode code) {
+  return code == ErrorCode::kInvalidProducerEpoch || code == ErrorCode::kOutOfOrderSequenceNumber;
+}
+
 class IdempotentProducer {
  public:
   // `batch` has no producer yet. The task may outlive this object.

@@ -10,6 +10,7 @@
 #include "common/records/batch.h"
 #include "proto/node/leader_records.pb.h"
 #include "proto/node/statistics.pb.h"
+#include "storage/internal_client/idempotent_producer.h"
 #include "storage/internal_client/timestamp_lookup.h"
 #include "storage/partition/proto_ids.h"
 
@@ -46,12 +47,28 @@ host::Task<Answer<node::v1::LeaderOffsetsResponse>> ServeOffsets(
   co_return response;
 }
 
+host::Task<Answer<void>> AwaitLogCommitted(LeaderRecords leader, PartitionId id) {
+  const auto offsets = co_await leader.Offsets(id);
+  if (!offsets) co_return std::unexpected(offsets.error());
+  if (offsets->high_watermark == offsets->log_end) co_return Answer<void>();
+  const broker::FetchCommand last{
+      .partition = id, .offset = offsets->log_end - 1, .max_bytes = 1, .max_wait = kLeaderTimeout};
+  const auto fetched = co_await leader.FetchUncounted(last);
+  if (fetched && fetched->next >= offsets->log_end) co_return Answer<void>();
+  co_return Refuse(ErrorCode::kRequestTimedOut, "an earlier batch is not replicated yet");
+}
+
 host::Task<Answer<admin::v1::ProduceRecordResponse>> ServeAppend(
     LeaderRecords leader, node::v1::LeaderAppendRequest request) {
   broker::AppendCommand command{.partition = PartitionIdOf(request.topic_id(), request.partition()),
                                 .timeout = kLeaderTimeout,
                                 .batch = Bytes::FromString(std::move(*request.mutable_batch()))};
+  const PartitionId id = command.partition;
   const auto appended = co_await leader.Append(std::move(command));
+  if (!appended && IsSuperseded(appended.error().code)) {
+    const Answer<void> committed = co_await AwaitLogCommitted(leader, id);
+    if (!committed) co_return std::unexpected(committed.error());
+  }
   if (!appended) co_return Refuse(appended.error().code, appended.error().message);
   admin::v1::ProduceRecordResponse response;
   response.set_partition(request.partition());

@@ -319,9 +319,7 @@ class Redriver::Call {
     step.batch = storage::WithProducer(step.batch, window.producer, window.EpochUpTo(step.next));
     const auto appended = co_await client_.Produce(*step.destination, step.batch);
     // The target has a batch that ends at or beyond this one, and they are sent in order.
-    if (!appended && (appended.error().code == ErrorCode::kInvalidProducerEpoch ||
-                      appended.error().code == ErrorCode::kOutOfOrderSequenceNumber))
-      co_return Answer<void>();
+    if (!appended && storage::IsSuperseded(appended.error().code)) co_return Answer<void>();
     if (!appended) co_return std::unexpected(appended.error());
     response_.set_written_bytes(response_.written_bytes() + std::ssize(step.batch.view()));
     co_return Answer<void>();
