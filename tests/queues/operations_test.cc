@@ -243,6 +243,18 @@ TEST_F(QueueOperations, StopsARedriveAtARecordThatItsTopicRefuses) {
   EXPECT_EQ(Outline(ReceiveAll()), (Strings{"a#1", large + "#1", "c#1"}));
 }
 
+TEST_F(QueueOperations, RedrivesTheRecordsOfABatchUpToTheRefusedOne) {
+  for (const char* value : {"a", "b", "c"}) Produce(0, value, "key: 'k'");
+  Produce(0, "keyless");
+  RejectAll();
+  Ok(Call<v1::UpdateConfigsRequest, v1::UpdateConfigsResponse>(
+      "Configs/UpdateConfigs",
+      "name: 'configs/topics/orders' set { key: 'cleanup.policy' value: 'compact' }"));
+  Pass(seconds(1));
+  EXPECT_EQ(Redrive().redriven_count(), 3);
+  EXPECT_EQ(ReasonOf(Finish(StartRedrive(""))), "INVALID_RECORD");
+}
+
 TEST_F(QueueOperations, RefusesInADryRunToRedriveARecordWithoutAKeyToACompactedTopic) {
   Produce(0, "a");
   RejectAll();

@@ -103,6 +103,7 @@ class Redriver::Call {
   admin::v1::RedriveQueueResponse& result() { return *response_.mutable_redrive(); }
   bool HasTime() const { return client_.host().clock.Now() < deadline_; }
   bool MayReadMore() const {
+    if (records_per_read_ != kUnlimited && !has_advanced_) return true;
     return records_left_ > 0 && response_.read_bytes() <= request_.max_bytes() && HasTime();
   }
   PartitionId IdOf(int32_t index) const { return {dead_letters_.id, PartitionIndex(index)}; }
@@ -222,7 +223,12 @@ class Redriver::Call {
       if (step.destination) {
         if (has_advanced_ && !HasTime()) break;
         const Answer<void> sent = co_await Send(step, range);
-        if (!sent) outcome = Stuck(range, sent.error());
+        if (!sent && !IsTransient(sent.error().code) && step.redriven_count > 1) {
+          // Halving finds the dead letter that is to blame.
+          records_per_read_ = step.redriven_count / 2;
+        } else if (!sent) {
+          outcome = Stuck(range, sent.error());
+        }
         if (!sent) break;
       }
       Advance(step, range);
@@ -292,7 +298,8 @@ class Redriver::Call {
     read_epoch_ = LastEpochIn(batches);
     const Offset end = std::min(Offset(read->next_offset()), SendableEnd(range));
     auto steps = co_await host::Computed(client_.host().work, [&] {
-      return PlanRedrive(rules_, batches, Offset(range.next_offset()), end, records_left_);
+      return PlanRedrive(rules_, batches, Offset(range.next_offset()), end,
+                         std::min(records_left_, records_per_read_));
     });
     if (!steps) co_return Stuck(range, steps.error());
     co_return steps;
@@ -354,6 +361,7 @@ class Redriver::Call {
   const std::string position_group_;
   const RedriveRules rules_;
   int64_t records_left_;
+  int64_t records_per_read_ = kUnlimited;
   // By partition.
   std::map<int32_t, RedriveWindow> windows_;
   // Of the last batch that was read.
