@@ -124,6 +124,17 @@ void AddDefaultWarnings(const Backup& backup, const metadata::Image& cluster,
   }
 }
 
+template <class Response>
+void AddEarlierBackupWarning(const Backup& backup, const TopicId& topic, Response& out) {
+  const auto is_unavailable = [&](const auto& each) { return each.second.is_unavailable; };
+  if (std::none_of(backup.cuts.lower_bound({topic, PartitionIndex(0)}),
+                   backup.cuts.upper_bound({topic, PartitionIndex::Max()}), is_unavailable))
+    return;
+  out.add_warnings("A partition of " + backup.image.topics.Find(topic)->name +
+                   " was unavailable for this backup, and ends before its first open transaction. "
+                   "An earlier backup can have more of it: compare with --before.");
+}
+
 // Empty if nothing has expired.
 std::string DescribeExpiry(const Backup& backup, const TopicId& topic, WallTime now) {
   const metadata::TopicConfig config = metadata::TopicConfigOf(backup.image, topic);
@@ -176,6 +187,7 @@ RestoreClusterResponse PreviewRestore(const Backup& backup, const metadata::Imag
     RestoreClusterResponse::Topic& topic = *out.add_topics();
     topic.set_topic(name);
     DescribeTopic(backup, id, node_count, topic);
+    AddEarlierBackupWarning(backup, id, out);
   }
   std::set<std::string> groups;
   for (const auto& group : RestoredOffsets(backup)) groups.insert(group.group_id());
@@ -203,6 +215,7 @@ admin::v1::RestoreTopicResponse PreviewTopicRestore(const Backup& backup, const 
   out.set_backed_up_at_ms(backup.taken_at.ms);
   const auto node_count = static_cast<int32_t>(metadata::PlaceableOrAway(cluster).size());
   DescribeTopic(backup, topic, node_count, *out.mutable_topic());
+  AddEarlierBackupWarning(backup, topic, out);
   if (!metadata::IsTiered(backup.image, topic)) {
     out.add_warnings(
         "Tiering was being turned off, and partitions that had finished come back empty. An "
