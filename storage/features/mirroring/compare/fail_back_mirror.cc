@@ -122,7 +122,10 @@ AdminCall<std::vector<GroupCopy>> GroupsToRewind(const storage::ShardCore* core,
 AdminCall<void> CheckNoReaders(const storage::ShardCore* core, FailbackPlan plan) {
   std::set<PartitionId> shortened;
   for (const PlannedPartition& each : plan) {
-    if (each.removal.offset_count() > 0) shortened.insert(each.id);
+    const Removal& removal = each.removal;
+    // An empty log loses no record, but its end can fall too.
+    if (removal.offset_count() > 0 || (removal.truncate_to && removal.resume_at < removal.end))
+      shortened.insert(each.id);
   }
   const auto groups = co_await GroupsReading(core, std::move(shortened));
   if (!groups) co_return std::unexpected(groups.error());
