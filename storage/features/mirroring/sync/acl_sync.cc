@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/metadata/security_records.h"
+#include "storage/features/mirroring/account/core/accountant.h"
 #include "storage/features/mirroring/source/acls.h"
 #include "storage/features/mirroring/sync/calls.h"
 
@@ -57,6 +58,14 @@ host::Task<RoundResult> AclSync::Follow() {
   }
   if (!source->refused.empty()) {
     result.problems.emplace("", OmittedAclsProblem(mirror, source->refused));
+  }
+  if (const metadata::Mirror* stored = scope_.link().mirror()) {
+    source->refused.clear();
+    Account account;
+    Accountant{scope_.image(), *stored, scope_.link().spec, account}.AddAcls(source);
+    const admin::v1::MirrorAccount differences = account.ToMessage();
+    for (const auto& item : differences.items())
+      result.left_out.emplace(item.name(), item.reason());
   }
   co_return result;
 }

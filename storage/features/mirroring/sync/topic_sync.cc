@@ -8,6 +8,7 @@
 
 #include "common/metadata/config_definition.h"
 #include "common/metadata/topic_config.h"
+#include "storage/features/mirroring/core/account.h"
 #include "storage/features/mirroring/core/filters.h"
 #include "storage/features/mirroring/link/cluster_calls.h"
 #include "storage/features/mirroring/source/topics.h"
@@ -46,7 +47,7 @@ host::Task<RoundResult> TopicSync::Follow() {
   for (const auto& [name, topic] : (*source)->topics) {
     if (LeavesOutAsInternal(scope_.link().spec, name) &&
         FindMirroredTopic(scope_.image(), scope_.link().name, name) == nullptr)
-      result.internal_topics.push_back(name);
+      result.left_out.emplace(name, kInternalTopicReason);
   }
   co_return result;
 }

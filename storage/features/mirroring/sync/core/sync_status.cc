@@ -55,7 +55,7 @@ void SyncStatus::Record(SyncPart part, const RoundResult& result, Instant began,
   if (!result.is_complete) return;
   stored.synced_at = began;
   stored.count = result.count;
-  stored.internal_topics = result.internal_topics;
+  stored.left_out = result.left_out;
 }
 
 bool SyncStatus::HasProblems(SyncPart part) const { return !PartOf(part).problems.empty(); }
@@ -98,8 +98,7 @@ admin::v1::MirrorAccount SyncStatus::LastAccount(const metadata::Image& image,
     age_ms = std::max(age_ms, AgeMsOf(part.synced_at, now));
     if (!part.synced_at)
       account.LeftOut(kind, "", "no complete round is known, so any may stay behind");
-    for (const std::string& topic : part.internal_topics)
-      account.LeftOut(kind, topic, kInternalTopicReason);
+    for (const auto& [item, reason] : part.left_out) account.LeftOut(kind, item, reason);
     for (const auto& [topic, problem] : part.omissions) {
       const bool is_copied = FindMirroredTopic(image, mirror, topic) != nullptr;
       account.LeftOut(is_copied ? "setting" : kind, topic, problem.message);

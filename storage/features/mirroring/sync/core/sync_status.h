@@ -27,8 +27,8 @@ struct RoundResult {
   bool is_complete = true;
   // The groups, ACLs or schema versions that are copied.
   int32_t count = 0;
-  // The filters match them, and they are left out as internal.
-  std::vector<std::string> internal_topics = {};
+  // What a rule leaves out, by name, with the reason.
+  std::map<std::string, std::string> left_out = {};
 
   static RoundResult Failed(Problem problem) { return {{{"", std::move(problem)}}, false}; }
 };
@@ -66,7 +66,7 @@ class SyncStatus {
     std::optional<Instant> synced_at;
     // What that round and later ones could not copy. An outage of the source does not replace it.
     std::map<std::string, Problem> omissions;
-    std::vector<std::string> internal_topics;
+    std::map<std::string, std::string> left_out;
     int32_t count = 0;
   };
 
