@@ -352,6 +352,15 @@ TEST_F(Planning, CreatesAUserOnlyWhenItsRoleHasLostItsOldRights) {
   EXPECT_EQ(plan_.changes.front().id.kind, Kind::kAcl);
 }
 
+TEST_F(Planning, SparesTheRolesAndDenialsThatMirroredAclsRelyOn) {
+  Has(R"({kind: role, name: team, members: [u]},
+         {kind: acl, name: 'Role:team', allow: {operations: read, resources: 'topic:a'}},
+         {kind: acl, name: u, deny: {operations: read, resources: 'topic:a'}})");
+  state_.mirrored_acls = {state_.objects.at({Kind::kAcl, "Role:team"}).acls.begin()->second};
+  EXPECT_SAYS(Apply("{kind: acl, name: v}", {"acl", "role"}), "spares role team");
+  EXPECT_EQ(Methods(), "");
+}
+
 TEST_F(Planning, ResetsTheSettingsOfACopyOnlyByName) {
   Has("{kind: topic, name: a, config: {retention.ms: 30d}}");
   state_.topics.at("a").origin_mirror = "m";

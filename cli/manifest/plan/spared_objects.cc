@@ -76,6 +76,12 @@ std::string WhyAclsAreNeeded(const Planner& planner, const Object& live) {
   return "";
 }
 
+bool HasMirroredAcl(const Planner& planner, const Object& live) {
+  return std::ranges::any_of(live.acls, [&](const auto& each) {
+    return planner.state.mirrored_acls.contains(each.second);
+  });
+}
+
 std::string WhyAclsAreSpared(const Planner& planner, const Object& live) {
   const auto denies = [](const auto& each) {
     return each.second.permission == security::Permission::kDeny;
@@ -85,7 +91,8 @@ std::string WhyAclsAreSpared(const Planner& planner, const Object& live) {
   // Through a wildcard, a role or a group, one principal's DENY can limit another's ALLOW.
   for (const auto& [id, other] : planner.state.objects) {
     if (id.kind != Kind::kAcl || planner.wanted.contains(id) || !planner.Prunes(id) ||
-        planner.PrunesByName(id) || WhyAclsAreNeeded(planner, other).empty())
+        planner.PrunesByName(id) ||
+        (WhyAclsAreNeeded(planner, other).empty() && !HasMirroredAcl(planner, other)))
       continue;
     return "its DENY may limit the spared ACLs of " + id.name;
   }
@@ -101,6 +108,7 @@ std::string WhySpared(const Planner& planner, const Id& id) {
     const Id acls{Kind::kAcl, std::string(security::kRolePrefix) + id.name};
     const bool stay = planner.state.objects.contains(acls) &&
                       (AnyMatches(planner.options.keep, acls) ||
+                       HasMirroredAcl(planner, *planner.state.Find(acls)) ||
                        !WhyAclsAreSpared(planner, *planner.state.Find(acls)).empty());
     return stay ? "its ACLs are kept" : "";
   }
