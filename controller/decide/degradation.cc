@@ -19,8 +19,6 @@ constexpr Duration kUnreachableAfter = std::chrono::seconds(1);
 // The evidence of a disk's fault takes up to this long to appear.
 constexpr Duration kDiskEvidenceAfter = std::chrono::milliseconds(2500);
 
-constexpr Duration kOldHangAfter = std::chrono::seconds(3);
-
 // A disk that hangs again and again completes its backlog in between.
 constexpr Duration kSymptomGapMax = std::chrono::seconds(1);
 
@@ -103,6 +101,7 @@ std::optional<Diagnosis> Degradation::Diagnose(const Place& place, Evidence evid
       histories_.try_emplace(place, History{.fault_at = now, .was_marked = is_marked})
           .first->second;
   NoteMark(place.node, history, is_marked, now);
+  const Evidence reported = evidence;
   // An old probe counts only if the peers were far faster when it was new.
   if (!evidence.disk.is_probe_old) history.was_probe_slow = evidence.kind == Kind::kSlow;
   if (evidence.kind == Kind::kSlow && !history.was_probe_slow && !is_marked) {
@@ -137,9 +136,9 @@ std::optional<Diagnosis> Degradation::Diagnose(const Place& place, Evidence evid
     return Diagnosis{place, history.fault, Action::kOnProbation};
   }
   const bool stands_still = evidence.kind == Kind::kHung || evidence.kind == Kind::kIsolated;
-  // A hang may have begun under an earlier controller.
-  const bool is_old_hang = evidence.kind == Kind::kHung && evidence.disk.stall > kOldHangAfter;
-  if (!is_old_hang && lasted < (stands_still ? kStandstillFor : kBusyFor)) return std::nullopt;
+  if ((stands_still || reported.is_fault()) && heard - lasted < is_new_until_)
+    return Diagnosis{place, reported, Action::kNoEvidence};
+  if (lasted < (stands_still ? kStandstillFor : kBusyFor)) return std::nullopt;
   return Diagnosis{place, history.symptom, Action::kNoEvidence};
 }
 

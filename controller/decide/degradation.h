@@ -50,6 +50,10 @@ class Degradation {
   // Nor is a hang or an isolation that leads to no mark.
   static constexpr Duration kStandstillFor = std::chrono::seconds(5);
 
+  // A symptom that a new controller hears of at once may have lasted for long, so it is diagnosed
+  // without the usual wait. A mark still takes its time.
+  void TakeOver(Instant now) { is_new_until_ = now + kStandstillFor; }
+
   // Returns what is wrong with the nodes that report, the worst first. A place without a diagnosis
   // that has_mark() should have no mark.
   std::vector<Diagnosis> Review(const metadata::Image& image, const NodeSymptoms& reports,
@@ -90,6 +94,7 @@ class Degradation {
              std::vector<Diagnosis>& diagnoses) const;
 
   Examiner examiner_;
+  Instant is_new_until_;
   std::map<Place, History> histories_;
   // When marks were set during the last hour, for slow disks and for all other causes.
   MarkCount slow_marks_;

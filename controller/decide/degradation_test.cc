@@ -271,9 +271,12 @@ TEST_F(DegradationTest, MarksAHungDiskBesideOneThatIsOnlyBusy) {
   EXPECT_EQ(After(seconds(3)), (Actions{{1, Action::kMarked}}));
 }
 
-TEST_F(DegradationTest, ReportsAtOnceAHangThatAnEarlierControllerHasSeen) {
-  Report(1, {.stall = seconds(6)});
-  EXPECT_TRUE(After(milliseconds(250)).contains(1));
+TEST_F(DegradationTest, ReportsAtOnceWhatAnEarlierControllerMayHaveSeen) {
+  degradation_.TakeOver(now_);
+  Report(1, kHung);
+  Report(5, kSlow);
+  EXPECT_EQ(After(milliseconds(250)),
+            (Actions{{1, Action::kNoEvidence}, {5, Action::kNoEvidence}}));
 }
 
 }  // namespace

@@ -33,7 +33,8 @@ std::map<NodeId, size_t> IsolatedNodes(const NodeSymptoms& reports) {
   for (const auto& [node, report] : reports) {
     if (is_accused_by_most(node)) continue;
     for (const NodeId accused : report.unreachable) {
-      if (is_accused_by_most(accused)) isolated[accused] = accusers[accused];
+      if (reports.contains(accused) && is_accused_by_most(accused))
+        isolated[accused] = accusers[accused];
     }
   }
   return isolated;

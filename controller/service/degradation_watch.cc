@@ -36,7 +36,10 @@ decide::DiskSymptoms SymptomsOf(const node::v1::Disk& disk) {
 
 }  // namespace
 
-void DegradationWatch::Begin() { timer_.Set(host_.clock.Now() + kDegradationReviewEvery); }
+void DegradationWatch::Begin() {
+  degradation_.TakeOver(host_.clock.Now());
+  timer_.Set(host_.clock.Now() + kDegradationReviewEvery);
+}
 
 void DegradationWatch::Stop() {
   timer_.Set(Instant::Never());
@@ -52,7 +55,7 @@ void DegradationWatch::Heard(NodeId node, const node::v1::Heartbeat& heartbeat,
   const bool is_first = report.disks.empty();
   report = {.heard = host_.clock.Now(), .wants_to_stop = report.wants_to_stop};
   for (const int32_t peer : heartbeat.unreachable_nodes()) {
-    if (reports_.contains(NodeId(peer))) report.unreachable.emplace(peer);
+    if (machine_->committed().nodes.Contains(NodeId(peer))) report.unreachable.emplace(peer);
   }
   for (const node::v1::Disk& disk : disks) {
     const auto directory = DirectoryId::FromBytes(disk.directory_id());
@@ -60,8 +63,7 @@ void DegradationWatch::Heard(NodeId node, const node::v1::Heartbeat& heartbeat,
     report.disks[*directory] = SymptomsOf(disk);
   }
   // Health counts this node as present from now on.
-  const auto stalls = [](const auto& disk) { return disk.second.stall > kDegradationReviewEvery; };
-  if (is_first && std::ranges::any_of(report.disks, stalls)) Review();
+  if (is_first && !report.disks.empty()) Review();
 }
 
 void DegradationWatch::WantsToStop(NodeId node) {
@@ -71,7 +73,7 @@ void DegradationWatch::WantsToStop(NodeId node) {
 }
 
 void DegradationWatch::Review() {
-  Begin();
+  timer_.Set(host_.clock.Now() + kDegradationReviewEvery);
   const metadata::Image image = machine_->committed();
   diagnoses_ = degradation_.Review(image, reports_, host_.clock.Now());
   for (const auto& [id, node] : image.nodes) {
