@@ -36,10 +36,7 @@ decide::DiskSymptoms SymptomsOf(const node::v1::Disk& disk) {
 
 }  // namespace
 
-void DegradationWatch::Begin() {
-  degradation_.TakeOver(host_.clock.Now());
-  timer_.Set(host_.clock.Now() + kDegradationReviewEvery);
-}
+void DegradationWatch::Begin() { timer_.Set(host_.clock.Now() + kDegradationReviewEvery); }
 
 void DegradationWatch::Stop() {
   timer_.Set(Instant::Never());
@@ -62,8 +59,10 @@ void DegradationWatch::Heard(NodeId node, const node::v1::Heartbeat& heartbeat,
     if (!directory || !disk.failure().empty()) continue;
     report.disks[*directory] = SymptomsOf(disk);
   }
-  // Health counts this node as present from now on.
-  if (is_first && !report.disks.empty()) Review();
+  if (!is_first || report.disks.empty()) return;
+  // Health counts this node as present from now on, and nobody has watched it without a session.
+  degradation_.TakeOver(host_.clock.Now());
+  Review();
 }
 
 void DegradationWatch::WantsToStop(NodeId node) {
@@ -73,7 +72,7 @@ void DegradationWatch::WantsToStop(NodeId node) {
 }
 
 void DegradationWatch::Review() {
-  timer_.Set(host_.clock.Now() + kDegradationReviewEvery);
+  Begin();
   const metadata::Image image = machine_->committed();
   diagnoses_ = degradation_.Review(image, reports_, host_.clock.Now());
   for (const auto& [id, node] : image.nodes) {
