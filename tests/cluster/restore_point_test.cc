@@ -271,7 +271,8 @@ TEST_F(RestorePoint, HasTheOtherTransactionsWhileAMarkerCannotBeDelivered) {
   old_->cluster.world().RunFor(seconds(20));
 
   Site site(2, CopyOfBucket());
-  EXPECT_THAT(site.Restore().warnings(), ElementsAre(HasSubstr("Topic lonely")));
+  EXPECT_THAT(site.Restore().warnings(),
+              ElementsAre(HasSubstr("An earlier backup"), HasSubstr("Topic lonely")));
   EXPECT_THAT(Clients(site).ReadCommitted("debits"), ElementsAre("later"));
 }
 

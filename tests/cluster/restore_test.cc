@@ -32,7 +32,7 @@ TEST_F(Restore, BringsBackRecordsSettingsAndAccounts) {
   EXPECT_EQ(preview.topics(0).partitions(0).end_offset(), 10);
   EXPECT_EQ(preview.topics(0).partitions(0).complete_until_ms(), preview.backed_up_at_ms());
   EXPECT_FALSE(preview.topics(1).tiered());
-  EXPECT_THAT(preview.warnings(), testing::IsEmpty());
+  EXPECT_THAT(preview.warnings(), testing::ElementsAre(testing::HasSubstr("not tiered")));
 
   EXPECT_EQ(site.Restore().DebugString(), preview.DebugString());
   const metadata::Image after = site.cluster.metadata();
