@@ -73,7 +73,11 @@ void Degradation::MarkCount::Add(NodeId node, Instant now) {
 std::vector<Diagnosis> Degradation::Review(const metadata::Image& image,
                                            const NodeSymptoms& reports, Instant now) {
   const metadata::SelfHealingConfig config = metadata::SelfHealingConfigOf(image);
-  std::erase_if(histories_, [&](const auto& each) { return !reports.contains(each.first.node); });
+  // A session that keeps breaking must not keep a fault from lasting.
+  std::erase_if(histories_, [&](const auto& each) {
+    const metadata::Node* node = image.nodes.Find(each.first.node);
+    return !reports.contains(each.first.node) && (node == nullptr || !node->is_active());
+  });
   for (MarkCount* count : {&slow_marks_, &other_marks_}) {
     std::erase_if(count->marks,
                   [now](const auto& mark) { return now - mark.first >= std::chrono::hours(1); });

@@ -279,5 +279,16 @@ TEST_F(DegradationTest, ReportsAtOnceWhatAnEarlierControllerMayHaveSeen) {
             (Actions{{1, Action::kNoEvidence}, {5, Action::kNoEvidence}}));
 }
 
+TEST_F(DegradationTest, MarksAHungDiskWhoseNodeKeepsLosingItsSession) {
+  for (int i = 0; i < 2; ++i) {
+    Report(1, kHung);
+    After(seconds(1));
+    reports_.erase(NodeId(1));
+    After(milliseconds(250));
+  }
+  Report(1, kHung);
+  EXPECT_EQ(After(seconds(1)), (Actions{{1, Action::kMarked}}));
+}
+
 }  // namespace
 }  // namespace weir::decide
