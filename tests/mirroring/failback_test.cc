@@ -171,6 +171,8 @@ TEST_F(Failback, CanBeGivenUpByAFailoverWhileAReplicaIsDown) {
 }
 
 TEST_F(Failback, ComparesRecordsWhereBothSidesHaveTheSameEpoch) {
+  // Otherwise the comparison of the front would find the difference too.
+  east_.Configure("topics/orders", {{"cleanup.policy", "compact"}});
   west_.CreateTopic(kOrders);
   const Bytes shared = BatchOf({"s0", "s1"}, east_.now());
   ASSERT_TRUE(east_.Produce(kOrders, shared));
