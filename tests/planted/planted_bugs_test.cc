@@ -39,7 +39,7 @@ constexpr Planted kPlanted[] = {
      "shards_change_at_restarts", 50},
     {"shards: the journal's tails are not handed over", "shards_change_at_restarts", 20},
     {"shards: one removes the replicas of another", "shards_change_at_restarts", 20},
-    {"replica: visible below the minimum", "nodes_come_and_go", 200},
+    {"replica: visible below the minimum", "an_eligible_replica_leads", 5},
     {"replica: the leader counts what it has not synced", "one_replica_alone", 50},
     {"replica: followers are not waited for", "nodes_come_and_go", 50},
     {"replica: the page cache counts as the disk", "power_fails_everywhere", 50},
