@@ -76,6 +76,8 @@ struct FenceNode {
   NodeId node;
   NodeEpoch epoch;
   LogIndex mark = {};
+  // As they were when its session ended. It has not learned of any later change.
+  PersistentMap<PartitionId, metadata::Partition> partitions_seen = {};
 };
 
 struct StopNode {

@@ -80,6 +80,12 @@ bool StopsBesideMarked(const metadata::Image& image, const Leaving& leaving,
          });
 }
 
+// Of nodes that are fenced in turn for one outage, the last has no more records than the others.
+bool MayHaveLedAlone(const metadata::Partition* seen, const metadata::Partition& partition) {
+  return seen == nullptr || !std::ranges::all_of(partition.eligible_leaders,
+                                                 [seen](NodeId id) { return seen->IsInSync(id); });
+}
+
 }  // namespace
 
 ElectionRules Draft::RulesFor(const PartitionId& id, const metadata::Partition& partition,
@@ -116,6 +122,9 @@ bool Leave(Draft& draft, const Leaving& leaving) {
     if (is_awaited) {
       for (const NodeId other : known.isr)
         left = WithoutInSync(left, other, rules.min_insync, true);
+    }
+    if (!is_awaited && !MayHaveLedAlone(leaving.partitions_seen.Find(id), known)) {
+      rules.awaits_last_leader = false;
     }
     draft.Change(id, Elect(std::move(left), rules));
   }

@@ -97,6 +97,8 @@ struct Leaving {
   std::optional<DirectoryId> directory = {};
   // Directories that are older copies: no log in them counts, whatever was flushed.
   std::vector<DirectoryId> outdated = {};
+  // As in FenceNode. Of a partition that is left out, the node may know the present state.
+  PersistentMap<PartitionId, metadata::Partition> partitions_seen = {};
 };
 bool Leave(Draft& draft, const Leaving& leaving);
 

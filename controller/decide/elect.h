@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <utility>
 #include <vector>
 
 #include "common/base/planted_bug.h"
@@ -28,10 +29,11 @@ struct ElectionRules {
 
 // `partition` with `leaving` out of its ISR: those that leave an ISR that is then below its minimum
 // become eligible leaders, unless `keeps_log` is false (an unclean stop: its tail may be gone).
-// Epochs are not touched.
+// Epochs are not touched. Elect must follow, and decides whether an emptied ISR really waits.
 inline metadata::Partition WithoutInSync(metadata::Partition partition, NodeId leaving,
                                          int32_t min_insync, bool keeps_log) {
   bool was_in_sync = std::erase(partition.isr, leaving) > 0;
+  if (was_in_sync && partition.isr.empty()) partition.awaits_last_leader = true;
   if (!keeps_log) std::erase(partition.eligible_leaders, leaving);
   bool is_below = static_cast<int32_t>(partition.isr.size()) < min_insync;
   if (!is_below && !PLANTED_BUG("elect: once eligible, always eligible")) {
@@ -83,12 +85,14 @@ inline metadata::Partition Elect(metadata::Partition partition, const ElectionRu
       rules.may_stay(*partition.ReplicaOn(partition.leader))) {
     return partition;
   }
-  partition.awaits_last_leader = false;
+  // A wait begins only when the last member leaves the ISR.
+  const bool may_wait =
+      std::exchange(partition.awaits_last_leader, false) || partition.leader != kNoNode;
   if (chosen == kNoNode && partition.isr.empty()) {
     const NodeId last =
         partition.leader != kNoNode ? partition.leader : partition.last_known_leader;
     chosen = first([&](NodeId node) { return partition.IsEligible(node) && node == last; });
-    partition.awaits_last_leader = chosen == kNoNode && rules.awaits_last_leader &&
+    partition.awaits_last_leader = chosen == kNoNode && may_wait && rules.awaits_last_leader &&
                                    !rules.may_be_unclean && partition.IsEligible(last) &&
                                    partition.eligible_leaders.size() > 1;
     if (chosen == kNoNode && !partition.awaits_last_leader) {

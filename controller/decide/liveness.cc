@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <optional>
 
 namespace weir::decide {
 
@@ -112,6 +113,7 @@ bool Liveness::IsAlive(NodeId node, Instant now) const {
 std::vector<NodeId> Liveness::Expire(Instant now) {
   Wake(now);
   std::vector<NodeId> over;
+  std::optional<Instant> outage_began;
   if (AreMostMissing(now)) suspects_self_until_ = now + config_.reconnect_window;
   while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
     const NodeId node = deadlines_.begin()->second;
@@ -122,10 +124,18 @@ std::vector<NodeId> Liveness::Expire(Instant now) {
       SetDeadline(node, excused_until);
       continue;
     }
+    if (now - known.since >= config_.isolation_grace) outage_began = known.since;
     over.push_back(node);
     nodes_.erase(node);
     deadlines_.erase(deadlines_.begin());
   }
+  // Nodes that went missing together expire together, so none is taken for the others' survivor.
+  std::erase_if(nodes_, [&](const auto& each) {
+    if (!outage_began || each.second.since > *outage_began + config_.lease / 2) return false;
+    over.push_back(each.first);
+    deadlines_.erase({each.second.deadline, each.first});
+    return true;
+  });
   CHECK_EQ(nodes_.size(), deadlines_.size());
   std::ranges::sort(over);
   return over;

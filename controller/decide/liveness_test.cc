@@ -241,6 +241,7 @@ TEST(Liveness, FencesNoNodeEarlyThatMayHaveLostOnlyItsPathToTheController) {
                       {10'000, kEnd}}),
             "9060:1,2");
   EXPECT_EQ(of_three({{10'000, kEnd}}), "9010:1,2");
+  EXPECT_EQ(of_three({{300, kHeard, 2, 2}, {10'000, kEnd}}), "9010:1,2");
   EXPECT_EQ(of_three({{2900, kLost, 1}, {2900, kLost, 2}, {4000, kEnd}}), "3010:1,2");
 }
 

@@ -89,7 +89,7 @@ Decision Decide(const metadata::Image& tip, const FenceNode& command, Now) {
   auto node = Registered(tip, command.node, command.epoch);
   if (!node) return {std::nullopt, std::unexpected(node.error())};
   Draft draft(tip);
-  if (!Leave(draft, {.node = command.node})) {
+  if (!Leave(draft, {.node = command.node, .partitions_seen = command.partitions_seen})) {
     return std::move(draft).Finish(DecidedInPart{});
   }
   node->mark = MarkToRecord(tip, *node, std::max(node->mark, command.mark));

@@ -17,7 +17,7 @@ void Fencing::Gone(NodeId node, LogIndex mark) {
   const metadata::Node* known = machine_->committed().nodes.Find(node);
   if (!known) return;
   LOG(WARNING) << "node " << node << " is gone: fencing it";
-  gone_[node] = {known->epoch, mark};
+  gone_[node] = {known->epoch, mark, machine_->committed().partitions};
   FenceNext();
 }
 
@@ -35,7 +35,8 @@ void Fencing::FenceNext() {
   const Departure next = begun_ ? *begun_ : *gone_.begin();
   asked_ = true;
   machine_->Submit(
-      decide::FenceNode{next.first, next.second.epoch, next.second.mark},
+      decide::FenceNode{next.first, next.second.epoch, next.second.mark,
+                        next.second.partitions_seen},
       {host_.clock.Now(), host_.clock.WallNow()},
       lifetime_.Bind([this, next, term = machine_->epoch()](const MetadataDriver::Told& told) {
         // What was asked in an earlier term was forgotten with it.

@@ -33,6 +33,7 @@ class Fencing {
   struct Life {
     NodeEpoch epoch;
     LogIndex mark;
+    PersistentMap<PartitionId, metadata::Partition> partitions_seen;
   };
   using Departure = std::pair<const NodeId, Life>;
 

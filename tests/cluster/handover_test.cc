@@ -102,6 +102,19 @@ TEST_P(Handover, WaitsForALeaderThatOutlivedItsFollowers) {
   ExpectNothingLost(seconds(8), 1);
 }
 
+TEST_P(Handover, WaitsForNoNodeThatWasOnlyFencedLast) {
+  for (const char* node : {"node-1", "node-2", "node-4", "node-3"}) {
+    cluster_.world().process(node).Pause();
+    Wait(milliseconds(100));
+  }
+  Wait(seconds(12));
+  EXPECT_EQ(leader(), -1);
+  EXPECT_FALSE(RecordOf("orders").awaits_last_leader);
+  for (const char* node : {"node-1", "node-2"}) cluster_.world().process(node).Resume();
+  Wait(seconds(3));
+  EXPECT_EQ(RecordOf("orders").isr.size(), 2U);
+}
+
 TEST_P(Handover, RemembersACleanShutdownThroughAStartWithoutAController) {
   Configure("topics/orders", {{"weir.durability", "cache"}});
   for (const char* node : {"node-2", "node-3", "node-1"}) {
