@@ -56,9 +56,7 @@ void Liveness::Broken(NodeId node, uint64_t session, Instant now) {
   const Instant lease_end = known->second.deadline;
   Put(node, Hold::kBroken, session, now);
   if (has_crashed) return SetDeadline(node, now);
-  const bool has_witness =
-      std::ranges::any_of(nodes_, [](const auto& each) { return each.second.hold == Hold::kOpen; });
-  const bool is_reached = has_witness && now >= known->second.lost_until;
+  const bool is_reached = HasWitness() && now >= known->second.lost_until;
   if (is_reached && now >= earliest_) SetDeadline(node, lease_end);
   SuspectSelfIfMostBroke(now);
 }
@@ -83,12 +81,24 @@ bool Liveness::AreMostMissing(Instant now) const {
   }));
 }
 
+bool Liveness::HasWitness() const {
+  return std::ranges::any_of(nodes_,
+                             [](const auto& each) { return each.second.hold == Hold::kOpen; });
+}
+
+Instant Liveness::ExcusedUntil(const Known& known) const {
+  const bool is_watched = known.hold == Hold::kAwaited && HasWitness();
+  if (known.hold != Hold::kOpen && !is_watched) return known.since;
+  return std::max(known.since + config_.lease,
+                  std::min(suspects_self_until_, known.since + config_.isolation_grace));
+}
+
 void Liveness::ReportedLost(NodeId node, Instant now) {
   Wake(now);
   const auto found = nodes_.find(node);
   if (found == nodes_.end()) return;
   Known& known = found->second;
-  known.lost_until = now + config_.reconnect_window;
+  known.lost_until = std::max(known.lost_until, now + config_.reconnect_window);
   if (known.hold != Hold::kBroken) return;
   SetDeadline(node, std::min(known.deadline, std::max(now, known.since + config_.grace)));
 }
@@ -100,6 +110,7 @@ void Liveness::ReportedCrashed(NodeId node, Instant now) {
   if (known->second.hold == Hold::kOpen) {
     known->second.report_expiry = now + config_.grace;
   } else {
+    known->second.lost_until = Instant::Never();
     SetDeadline(node, std::min(now, known->second.deadline));
   }
 }
@@ -118,10 +129,10 @@ std::vector<NodeId> Liveness::Expire(Instant now) {
   while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
     const NodeId node = deadlines_.begin()->second;
     const Known& known = nodes_.at(node);
-    const Instant excused_until =
-        std::min(suspects_self_until_, known.since + config_.isolation_grace);
-    if (known.hold == Hold::kOpen && now >= known.lost_until && now < excused_until) {
-      SetDeadline(node, excused_until);
+    if (const Instant excused_until = ExcusedUntil(known);
+        now >= known.lost_until && now < excused_until) {
+      // A peer may yet report the node as lost.
+      SetDeadline(node, std::min(excused_until, now + config_.grace));
       continue;
     }
     if (now - known.since >= config_.isolation_grace) outage_began = known.since;

@@ -96,6 +96,9 @@ class Liveness {
   void Wake(Instant now);
   void SuspectSelfIfMostBroke(Instant now);
   bool AreMostMissing(Instant now) const;
+  bool HasWitness() const;
+  // How long a node may be missing while no other node has lost it.
+  Instant ExcusedUntil(const Known& known) const;
   bool IsMost(ptrdiff_t count) const { return count >= 2 && 2 * count > std::ssize(nodes_); }
   Duration TimeOf(Hold hold) const;
   void Put(NodeId node, Hold hold, uint64_t session, Instant now);

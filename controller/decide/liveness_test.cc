@@ -97,8 +97,21 @@ TEST(Liveness, TellsEachNodeThatIsGoneOnceAndInTime) {
        {{5000, kActivate}, {15000, kEnd}},
        "14000:1,2,3"},
       {"who comes back within the window is kept",
-       {{0, kActivate}, {400, kOpened, 2, 1}, {1500, kEnd}},
+       {{0, kActivate}, {400, kOpened, 2, 1}, {900, kLost, 1}, {900, kLost, 3}, {1500, kEnd}},
        "1400:1,3"},
+      {"a node that its peers still reach has a lease",
+       {{0, kActivate},
+        {10, kOpened, 1, 1},
+        {10, kOpened, 2, 2},
+        {1400, kHeard, 1, 1},
+        {1400, kHeard, 2, 2},
+        {2800, kHeard, 1, 1},
+        {2800, kHeard, 2, 2},
+        {4000, kEnd}},
+       "3000:3"},
+      {"one session does not end the grace of most nodes",
+       {{0, kActivate}, {400, kOpened, 2, 1}, {8000, kEnd}},
+       ""},
       {"a session that breaks before it was admitted takes nothing from the window",
        {{0, kActivate}, {400, kBroken, 2, 1}, {9200, kEnd}},
        "9000:1,2,3"},
@@ -215,7 +228,7 @@ TEST(Liveness, SuspectsItselfWhenAllSessionsBreakTogether) {
   };
   EXPECT_EQ(after_the_break({{2000, kOpened, 1, 3}, {2500, kOpened, 2, 4}, {4000, kEnd}}), "");
   EXPECT_EQ(after_the_break({{10'000, kEnd}}), "9100:1,2");
-  EXPECT_EQ(after_the_break({{400, kOpened, 1, 3}, {3000, kEnd}}), "1400:2");
+  EXPECT_EQ(after_the_break({{400, kOpened, 1, 3}, {900, kLost, 2}, {3000, kEnd}}), "1400:2");
   EXPECT_EQ(after_the_break({{400, kOpened, 1, 3}, {410, kReported, 2}, {3000, kEnd}}), "410:2");
 }
 
@@ -265,7 +278,13 @@ TEST(Liveness, DoesNotCountSilenceWhileTheProcessSlept) {
        {{0, kFound}, {10, kOpened, 1, 1}, {50, kSleep}, {2990, kEnd}, {9000, kEnd}},
        "5990:1"},
       {"a window begins anew",
-       {{0, kActivate}, {100, kSleep}, {5000, kEnd}, {5900, kOpened, 2, 1}, {8000, kEnd}},
+       {{0, kActivate},
+        {100, kSleep},
+        {5000, kEnd},
+        {5900, kOpened, 2, 1},
+        {6000, kLost, 1},
+        {6000, kLost, 3},
+        {8000, kEnd}},
        "6900:1,3"},
       {"a grace becomes a window: the node has to find this process again",
        {{0, kFound},
