@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <utility>
 
 #include "common/metadata/cluster_config.h"
 
@@ -12,6 +13,7 @@ namespace {
 // It is the lowest value of weir.self.healing.disk.latency.ms.
 constexpr Duration kNoticeable = std::chrono::milliseconds(10);
 constexpr Duration kProbeOldAfter = std::chrono::seconds(1);
+constexpr Duration kHangMin = std::chrono::seconds(2);
 
 int64_t Milliseconds(Duration duration) { return duration / std::chrono::milliseconds(1); }
 
@@ -43,6 +45,15 @@ DiskReading DiskMonitor::Read(const metadata::Image& image) {
     return {activity, std::nullopt};
   }
   if (!episode_) episode_ = Episode{.probe_at = clock_.Now() + kProbeAfter};
+  // The controller counts only a probe that it could compare with the peers when it was taken, and
+  // those are idle during a hang.
+  const bool has_resumed =
+      !is_probing_ && delay < kHangMin && std::exchange(episode_->has_hung, false);
+  episode_->has_hung = episode_->has_hung || activity.stall >= kHangMin;
+  if (std::exchange(controller_term_, image.opened_term) != image.opened_term || has_resumed) {
+    episode_->probe_at = std::min(episode_->probe_at, clock_.Now() + kProbeAfter);
+    episode_->pause = kProbePauseMin;
+  }
   if (!is_probing_ && clock_.Now() >= episode_->probe_at) {
     is_probing_ = true;
     sensor_.Probe(config->disk_latency,

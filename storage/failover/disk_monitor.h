@@ -44,6 +44,7 @@ class DiskMonitor {
     Duration pause = kProbePauseMin;
     std::optional<Duration> probe = {};
     Instant probed_at = {};
+    bool has_hung = false;
   };
 
   void Probed(const Result<Duration>& took, Duration slow);
@@ -52,6 +53,7 @@ class DiskMonitor {
   host::DiskSensor& sensor_;
   std::optional<Episode> episode_;
   bool is_probing_ = false;
+  Term controller_term_;
   Lifetime lifetime_;
 };
 

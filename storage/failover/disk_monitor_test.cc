@@ -94,5 +94,22 @@ TEST_F(DiskMonitorTest, ProbesASlowDiskRarelyAndABusyOneOften) {
   EXPECT_GE(probes_, 25);
 }
 
+TEST_F(DiskMonitorTest, ProbesSoonForANewController) {
+  ReadFor(16);
+  probes_ = 0;
+  image_.opened_term = Term(2);
+  ReadFor(1);
+  EXPECT_EQ(probes_, 1);
+}
+
+TEST_F(DiskMonitorTest, ProbesSoonAfterAHang) {
+  activity_.stall = milliseconds(5000);
+  ReadFor(16);
+  probes_ = 0;
+  activity_.stall = {};
+  ReadFor(1);
+  EXPECT_EQ(probes_, 1);
+}
+
 }  // namespace
 }  // namespace weir::failover
