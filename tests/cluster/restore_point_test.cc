@@ -115,6 +115,20 @@ TEST_F(RestorePoint, HasAllOfATransactionThatOverlapsAnOpenOne) {
   EXPECT_THAT(clients.ReadCommitted("credits"), ElementsAre("third"));
 }
 
+TEST_F(RestorePoint, KeepsTheTailOfAPartitionThatHasBecomeUnavailable) {
+  ASSERT_TRUE(old_->cluster.CreateTopic("single", 1, 1, {{"remote.storage.enable", "true"}}));
+  old_->Produce("single", {"before"});
+  clients_->Write(clients_->Start("a"), "single", "open");
+  old_->Produce("single", {"behind"});
+  old_->PassLossWindow();
+  old_->cluster.Kill(old_->LeaderOf("single"));
+  old_->cluster.world().RunFor(seconds(60));
+
+  Site site(2, CopyOfBucket());
+  EXPECT_TRUE(site.Restore().topics(3).partitions(0).unavailable());
+  EXPECT_THAT(Clients(site).ReadCommitted("single"), ElementsAre("before", "behind"));
+}
+
 TEST_F(RestorePoint, EndsAnOpenTransactionWithAMarker) {
   OverlapTransactions();
   const auto bucket = CopyOfBucket();
@@ -272,7 +286,7 @@ TEST_F(RestorePoint, HasTheOtherTransactionsWhileAMarkerCannotBeDelivered) {
 
   Site site(2, CopyOfBucket());
   EXPECT_THAT(site.Restore().warnings(),
-              ElementsAre(HasSubstr("An earlier backup"), HasSubstr("Topic lonely")));
+              ElementsAre(HasSubstr("an earlier backup"), HasSubstr("Topic lonely")));
   EXPECT_THAT(Clients(site).ReadCommitted("debits"), ElementsAre("later"));
 }
 

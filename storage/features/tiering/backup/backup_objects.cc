@@ -69,4 +69,11 @@ host::Task<Result<BackupName>> StoreBackup(host::Host host, ClusterId origin, Ba
   co_return name;
 }
 
+host::Task<Result<void>> CopyObject(host::ObjectStore& store, std::string from, std::string to) {
+  const auto bytes = co_await GetObject(store, std::move(from));
+  if (!bytes) co_return std::unexpected(bytes.error());
+  Pieces content{*bytes};
+  co_return co_await PutObject(store, std::move(to), std::move(content));
+}
+
 }  // namespace weir::tier

@@ -26,4 +26,7 @@ host::Task<Result<Backup>> LoadBackup(host::Host host, ClusterId origin, BackupN
 host::Task<Result<BackupName>> StoreBackup(host::Host host, ClusterId origin, BackupName name,
                                            Backup backup);
 
+// Holds the whole object in memory.
+host::Task<Result<void>> CopyObject(host::ObjectStore& store, std::string from, std::string to);
+
 }  // namespace weir::tier

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "storage/features/tiering/backup/backup_objects.h"
 #include "storage/features/tiering/core/envelope.h"
 #include "storage/features/tiering/tasks/object_requests.h"
 
@@ -101,10 +102,7 @@ host::Task<Result<SchemaPages>> CopySchemaPages(TaskScope& scope, SchemaPages pa
   SchemaPages copy = pages;
   copy.prefix = std::move(folder) + "schemas-";
   for (int32_t index = 0; index < pages.count; ++index) {
-    const auto page = co_await GetObject(scope.store(), pages.KeyOf(index));
-    if (!page) co_return std::unexpected(page.error());
-    Pieces content{*page};
-    const auto put = co_await PutObject(scope.store(), copy.KeyOf(index), std::move(content));
+    const auto put = co_await CopyObject(scope.store(), pages.KeyOf(index), copy.KeyOf(index));
     if (!put) co_return std::unexpected(put.error());
   }
   co_return copy;

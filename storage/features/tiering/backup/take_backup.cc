@@ -20,6 +20,7 @@
 #include "storage/coordinator/log_ranges.h"
 #include "storage/features/tiering/backup/backup_objects.h"
 #include "storage/features/tiering/backup/earlier_positions.h"
+#include "storage/features/tiering/backup/earlier_tails.h"
 #include "storage/features/tiering/backup/group_backup_service.h"
 #include "storage/features/tiering/backup/leader_calls.h"
 #include "storage/features/tiering/backup/restore_point.h"
@@ -84,12 +85,17 @@ class BackupCollector {
     co_return Result<void>();
   }
 
-  host::Task<Result<void>> CollectEarlierPositions() {
+  host::Task<Result<void>> CollectFromPrevious(std::string folder) {
     const bool is_short = !backup_.ShortPartitions().empty();
     if (!is_short && backup_.unavailable.empty()) co_return Result<void>();
     if (auto loaded = co_await LoadPrevious(); !loaded) co_return loaded;
     if (!PLANTED_BUG("tier: a backup skips an unavailable coordinator")) {
       TakeOverUnavailableGroups(*previous_, backup_);
+    }
+    if (is_partial_) {
+      const auto carried =
+          co_await CarryOverTails(scope_, *previous_, previous_name_, backup_, std::move(folder));
+      if (!carried) co_return carried;
     }
     if (is_short) backup_.safe = SafePositions(*previous_, backup_);
     co_return Result<void>();
@@ -150,6 +156,7 @@ class BackupCollector {
       auto loaded = co_await LoadBackup(scope_.host(), origin, *name);
       if (loaded) {
         previous_ = *std::move(loaded);
+        previous_name_ = *name;
         break;
       }
       if (!loaded.error().is_missing_or_corrupt()) co_return std::unexpected(loaded.error());
@@ -199,6 +206,7 @@ class BackupCollector {
   Backup& backup_;
   const bool is_partial_;
   std::optional<Backup> previous_;
+  BackupName previous_name_;
   size_t offset_bytes_ = 0;
 };
 
@@ -264,7 +272,7 @@ host::Task<Result<WrittenBackup>> WriteBackup(TaskScope& scope, BackupSources so
                                                 : collector.CollectAsUploaded());
   // A backup that is not registered is of a level without schemas.
   if (step && name.is_registered()) step = co_await collector.CollectSchemas(folder);
-  if (step) step = co_await collector.CollectEarlierPositions();
+  if (step) step = co_await collector.CollectFromPrevious(folder);
   if (!step) co_return std::unexpected(step.error());
   LOG_IF(WARNING, is_partial) << "the backup " << TextOf(name)
                               << " does without the partitions that are unavailable";

@@ -131,8 +131,8 @@ void AddEarlierBackupWarning(const Backup& backup, const TopicId& topic, Respons
                    backup.cuts.upper_bound({topic, PartitionIndex::Max()}), is_unavailable))
     return;
   out.add_warnings("A partition of " + backup.image.topics.Find(topic)->name +
-                   " was unavailable for this backup, and ends before its first open transaction. "
-                   "An earlier backup can have more of it: compare with --before.");
+                   " was unavailable for this backup, so it is older than the others. "
+                   "To restore them as of one moment, choose an earlier backup with --before.");
 }
 
 // Empty if nothing has expired.

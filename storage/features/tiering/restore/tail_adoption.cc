@@ -150,7 +150,7 @@ host::Task<Result<void>> Adoption::VerifyTail(std::string folder) {
 
 void LeaveTailOut(Backup& backup, const PartitionId& id) {
   LogCut& cut = backup.cuts.at(id);
-  cut.missing_count = cut.tail.back().end - cut.tail.front().base;
+  cut.missing_count += cut.tail.back().end - cut.tail.front().base;
   cut.misses_transactions = true;
   cut.tail.clear();
   backup.fully_uploaded.erase(id);
