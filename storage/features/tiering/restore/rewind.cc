@@ -104,9 +104,9 @@ void AddUntieredOutputWarnings(const Backup& backup, RestoreClusterResponse& out
   }
   if (emptied.empty() || backup.groups.empty()) return;
   out.add_warnings(
-      "Groups and queues keep their positions although their output or dead letters may have been "
-      "in a topic that was not tiered. To process that input again, move them to its start with "
-      "weir group seek before they run.");
+      "Groups and queues may have had their output or dead letters in a topic that was not tiered. "
+      "To process all of that input again, move them to its start with weir group seek before they "
+      "run.");
 }
 
 }  // namespace
