@@ -213,6 +213,12 @@ host::Task<int> RedriveQueue(Cluster& cluster, Common common, QueueOptions optio
   Listing listing({"queue", "dead_letter_topic", "status", "redriven", "skipped"});
   listing.Add({options.queue, topic, StatusOf(common), redriven, skipped});
   Print(common, listing);
+  if (skipped > 0) {
+    std::cerr << "weir: warning: a dead letter is skipped if it has no copy of its record, or if "
+                 "the queue does not read its topic. It stays in "
+              << topic << ", but later redrives pass over it, unless you move the group __redrive."
+              << options.queue << " back with weir group seek\n";
+  }
   co_return kOk;
 }
 

@@ -276,5 +276,14 @@ TEST_F(QueueOperations, SkipsDeadLettersWithoutACopy) {
   EXPECT_TRUE(ReceiveAll().empty());
 }
 
+TEST_F(QueueOperations, RefusesARedriveWhileItsTopicIsDeleted) {
+  Produce(0, "a");
+  RejectAll();
+  Ok(Call<v1::DeleteTopicRequest, v1::DeleteTopicResponse>("Topics/DeleteTopic",
+                                                           "name: 'topics/orders'"));
+  Pass(seconds(1));
+  EXPECT_EQ(ReasonOf(Finish(StartRedrive(""))), "INVALID_REQUEST");
+}
+
 }  // namespace
 }  // namespace weir::kafka

@@ -302,6 +302,11 @@ class Redriver::Call {
                          std::min(records_left_, records_per_read_));
     });
     if (!steps) co_return Stuck(range, steps.error());
+    if (rules_.topics.empty() && steps->front().skipped_count > 0) {
+      co_return Refuse(ErrorCode::kInvalidRequest,
+                       "the queue has no topic to send its dead letters to: restore or create "
+                       "their topic, let the queue read it, and redrive again");
+    }
     co_return steps;
   }
 
