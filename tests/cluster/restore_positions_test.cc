@@ -234,6 +234,28 @@ TEST_F(RestoredPositions, OfAQueueHaveWhatItFinishedAfterAnUnfinishedRecord) {
   EXPECT_EQ(again.records(0).delivery_count(), 2);
 }
 
+TEST_F(RestoredPositions, OfAQueueComeWithItsDeadLetters) {
+  old_->Configure({{"errors.deadletterqueue.auto.create.topics.enable", "true"}});
+  old_->Configure({{"share.auto.offset.reset", "earliest"},
+                   {"errors.deadletterqueue.topic.name", "dlq.workers"}},
+                  "configs/groups/workers");
+  auto receive = Named<admin::v1::ReceiveRecordsRequest>("queues/workers");
+  receive.set_topic("orders");
+  receive.set_max_records(1);
+  receive.set_wait_ms(2000);
+  const auto got = old_->Call<admin::v1::ReceiveRecordsResponse>("Queues/ReceiveRecords", receive);
+  ASSERT_EQ(got.records_size(), 1);
+  auto acknowledge = Named<admin::v1::AcknowledgeRecordsRequest>("queues/workers");
+  acknowledge.set_topic("orders");
+  acknowledge.add_reject(got.records(0).receipt());
+  old_->Call<admin::v1::AcknowledgeRecordsResponse>("Queues/AcknowledgeRecords", acknowledge);
+  old_->cluster.world().RunFor(seconds(15));
+
+  Site site(2, CopyOfBucket());
+  site.Restore();
+  EXPECT_EQ(site.Read("dlq.workers"), Numbers(0, 1));
+}
+
 TEST_F(RestoredPositions, OfAQueueBeginAtTheStartOfATopicThatIsCreatedAgain) {
   auto receive = Named<admin::v1::ReceiveRecordsRequest>("queues/workers");
   receive.set_topic("invoices");

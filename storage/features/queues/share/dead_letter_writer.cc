@@ -10,6 +10,7 @@
 #include "common/base/planted_bug.h"
 #include "common/edge/methods.h"
 #include "common/edge/refusal_status.h"
+#include "common/metadata/tiering.h"
 #include "common/metadata/topic_config.h"
 #include "common/records/limits.h"
 #include "common/security/identity.h"
@@ -174,6 +175,10 @@ void DeadLetterWriter::CreateTopic(const std::string& name) {
   set(metadata::kAcceptsDeadLetters, "true");
   set("cleanup.policy", "delete");
   set("max.message.bytes", std::to_string(bytes_max));
+  // A restore would otherwise bring the rejections back without their dead letters.
+  if (metadata::IsTiered(tenure_.environment.image(), tenure_.key.partition.topic)) {
+    set("remote.storage.enable", "true");
+  }
   auto created = [this, name](const host::CallStatus& status, const Pieces&) {
     if (!status.ok() && edge::ToRefusal(status).code != ErrorCode::kTopicAlreadyExists) {
       return Fail("cannot create topic " + name + ": " + status.message);
