@@ -117,7 +117,8 @@ TEST_F(KafkaClients, DoCompress) {
 TEST_F(KafkaClients, WriteWithAnyAcks) {
   ASSERT_EQ(admin_.CreateTopic("acks", 1, kReplicas), "");
   const std::vector<KafkaRecord> records(100, KafkaRecord{.value = "one"});
-  for (const char* acks : {"0", "1", "all"}) {
+  // A leader that is still opening the partition refuses records, and acks=0 does not retry.
+  for (const char* acks : {"1", "all", "0"}) {
     EXPECT_EQ(Write("acks", records, {{"acks", acks}}), "") << acks;
   }
   EXPECT_EQ(Write("acks", records, {{"enable.idempotence", "true"}}), "");
