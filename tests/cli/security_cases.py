@@ -139,7 +139,8 @@ class CredentialsAlone(Case):
         self.refused("weir acl list", 1, "--authorization=")
 
     def test_a_secure_dev_cluster_stays_secure_when_it_moves_and_restarts(self) -> None:
-        self.sh(f"{START} --nodes 1; weir topic create kept; weir dev restart busiest-node")
+        # The pipe ends only if the node does not inherit descriptor 9.
+        self.sh(f"{START} --nodes 1; weir topic create kept; weir dev restart busiest-node 9>&1")
         former = self.column("weir dev status", "endpoint")
         # An earlier release gave a secure cluster no audit topic.
         older = "jq 'del(.processes[].command[] | select(test(\"^--audit_topic\")))'"

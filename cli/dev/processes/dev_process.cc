@@ -74,6 +74,8 @@ Result<void> StartProcess(DevProcess& process) {
   posix_spawn_file_actions_addopen(&files, 1, process.log.c_str(), O_WRONLY | O_CREAT | O_APPEND,
                                    0644);
   posix_spawn_file_actions_adddup2(&files, 1, 2);
+  // The process outlives this command, and must not keep its caller's pipes or locks open.
+  posix_spawn_file_actions_addclosefrom_np(&files, 3);
   posix_spawnattr_t attributes;
   posix_spawnattr_init(&attributes);
   sigset_t none;
