@@ -117,6 +117,13 @@ int Main(int argc, char** argv) {
 
 }  // namespace weir::cli
 
+#if __has_feature(thread_sanitizer)
+// A symbolizer takes longer to start than most commands run, and tests run thousands of them. To
+// read a report, repeat its command with TSAN_OPTIONS=symbolize=1.
+extern "C" const char* __tsan_default_options();
+extern "C" const char* __tsan_default_options() { return "symbolize=0"; }
+#endif
+
 int main(int argc, char** argv) {
   // Or how much of stdin is there already cannot be told.
   std::ios::sync_with_stdio(false);
