@@ -13,18 +13,29 @@ constexpr Duration kAgain = std::chrono::milliseconds(100);
 
 }  // namespace
 
+void Fencing::Disconnected(NodeId node) {
+  const metadata::Node* known = machine_->committed().nodes.Find(node);
+  if (known == nullptr || known->state == metadata::NodeState::kFenced) return;
+  disconnected_.try_emplace(node, machine_->committed().partitions);
+}
+
 void Fencing::Gone(NodeId node, LogIndex mark) {
   const metadata::Node* known = machine_->committed().nodes.Find(node);
   if (!known) return;
   LOG(WARNING) << "node " << node << " is gone: fencing it";
-  gone_[node] = {known->epoch, mark, machine_->committed().partitions};
+  const auto seen = disconnected_.extract(node);
+  gone_[node] = {known->epoch, mark, seen ? seen.mapped() : machine_->committed().partitions};
   FenceNext();
 }
 
-void Fencing::CameBack(NodeId node) { gone_.erase(node); }
+void Fencing::CameBack(NodeId node) {
+  gone_.erase(node);
+  disconnected_.erase(node);
+}
 
 void Fencing::Stop() {
   gone_.clear();
+  disconnected_.clear();
   begun_.reset();
   asked_ = false;
   again_.Set(Instant::Never());

@@ -21,6 +21,8 @@ class Fencing {
   // Before the machine runs; it outlives this.
   void Serve(MetadataDriver* machine) { machine_ = machine; }
 
+  // The node learns of no change from now until it comes back.
+  void Disconnected(NodeId node);
   // It is fenced in its turn, however long that takes, unless it comes back before.
   // `mark`: the last one that it told.
   void Gone(NodeId node, LogIndex mark);
@@ -43,6 +45,8 @@ class Fencing {
   host::Host host_;
   MetadataDriver* machine_ = nullptr;
   std::map<NodeId, Life> gone_;
+  // The partitions as they were when each unfenced node lost its session.
+  std::map<NodeId, PersistentMap<PartitionId, metadata::Partition>> disconnected_;
   bool asked_ = false;
   // A part of it is decided. That is ended even if the node is back: only who is fenced is given
   // again, as a whole, what it had.

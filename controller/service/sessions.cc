@@ -166,6 +166,7 @@ void Sessions::OnActive(int64_t epoch) {
   term_ = Term(epoch);
   LOG(INFO) << "active controller, term " << epoch;
   liveness_.Activate(machine_->committed(), host_.clock.Now());
+  for (const auto& [id, node] : machine_->committed().nodes) fencing_.Disconnected(id);
   half_unfenced_ = decide::HalfUnfenced(machine_->committed());
   clocks_.Begin();
   degradation_.Begin();
@@ -552,6 +553,7 @@ void Sessions::Ended(Session& session) {
   if (held == sessions_.end() || held->second.get() != &session) return;
   // Not before its grace is over: the node may only have lost its connection.
   liveness_.Broken(session.node, session.number(), host_.clock.Now());
+  fencing_.Disconnected(session.node);
   clocks_.Gone(session.node);
   degradation_.Gone(session.node);
   auto keep_alive = held->second;

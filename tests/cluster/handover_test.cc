@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <iterator>
 #include <memory>
 #include <random>
 #include <set>
@@ -112,6 +113,18 @@ TEST_P(Handover, WaitsForNoNodeThatWasOnlyFencedLast) {
   EXPECT_FALSE(RecordOf("orders").awaits_last_leader);
   for (const char* node : {"node-1", "node-2"}) cluster_.world().process(node).Resume();
   Wait(seconds(3));
+  EXPECT_EQ(RecordOf("orders").isr.size(), 2U);
+}
+
+TEST_P(Handover, WaitsForNoNodeThatWasElectedWhileItWasDown) {
+  std::vector<std::string> returning = {"node-1", "node-2", "node-4"};
+  if (GetParam() % 2 == 0)
+    std::ranges::copy(cluster_.controller_names(), std::back_inserter(returning));
+  cluster_.Kill("node-3");
+  for (const std::string& name : returning) cluster_.Kill(name);
+  Wait(seconds(1));
+  for (const std::string& name : returning) cluster_.Restart(name);
+  Wait(seconds(8));
   EXPECT_EQ(RecordOf("orders").isr.size(), 2U);
 }
 
