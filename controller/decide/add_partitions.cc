@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+
 #include "common/era/era.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/placement.h"
@@ -96,6 +98,11 @@ Decision GrowTopic(const metadata::Image& tip, const AddPartitions& command) {
     // The metadata that a recovery has lost may have had this partition, and used its epochs.
     if (const era::Era era = era::Of(tip.index); era > era::Era(0))
       partition.leader_epoch = LeaderEpoch(era::FirstEpoch(era) + 1);
+    // So may the history that a restore has abandoned.
+    if (tip.bucket.restore_count > 0) {
+      partition.leader_epoch = std::max(partition.leader_epoch,
+                                        tip.partitions.Find({id, PartitionIndex(0)})->leader_epoch);
+    }
     draft.Change({id, PartitionIndex(i)}, std::move(partition));
   }
   if (draft.exceeds_bytes()) {

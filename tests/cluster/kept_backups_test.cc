@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "proto/admin/tiering.pb.h"
+#include "storage/features/tiering/core/root.h"
 #include "storage/features/tiering/maintenance/backup_retention.h"
 #include "tests/cluster/restore_fixture.h"
 
@@ -173,6 +174,27 @@ TEST_F(KeptBackups, LeaveNoObjectsOfALaterQuorumRecovery) {
   site.cluster.world().RunFor(seconds(30));
   EXPECT_FALSE(bucket_->objects().contains(later));
   EXPECT_EQ(site.Read("orders"), Numbers(0, 20));
+}
+
+TEST_F(KeptBackups, AbandonTheObjectsOfAPartitionThatIsAddedAgain) {
+  const PartitionId added{old_->cluster.metadata().TopicNamed("orders")->id, PartitionIndex(1)};
+  const tier::PartitionKeys keys{old_->cluster.metadata().bucket.origin, added};
+  const tier::ObjectId later{.serial = {LeaderEpoch(500'000), 0}};
+  LoseOldCluster();
+  bucket_->objects()[keys.DataKey(Offset(0), later)] = Bytes::FromString("old");
+  Site site(2, bucket_);
+  site.Restore();
+  auto add = Named<admin::v1::AddPartitionsRequest>("topics/orders");
+  add.set_partition_count(2);
+  ASSERT_TRUE(site.changes.Change("Topics/AddPartitions", add));
+  site.PassLossWindow();
+
+  const metadata::Image image = site.cluster.metadata();
+  ASSERT_TRUE(image.remote_logs.Contains(added));
+  const auto histories = tier::DecodeRoot(image.remote_logs.Find(added)->root).value().abandoned;
+  ASSERT_EQ(histories.size(), 1U);
+  EXPECT_TRUE(histories[0].Covers(later, Offset(0)));
+  EXPECT_GT(image.partitions.Find(added)->leader_epoch, histories[0].until);
 }
 
 TEST_F(KeptBackups, CannotBeMixedInAnInterruptedRestore) {

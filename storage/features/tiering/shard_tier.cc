@@ -24,7 +24,7 @@ ShardTier::ShardTier(Parts parts)
   if (parts_.host.objects != nullptr) {
     access_ = std::make_unique<BucketAccess>(
         parts_.host, parts_.config.cache_bytes / static_cast<int64_t>(parts_.shard_count),
-        [this] { return parts_.image().bucket.origin; }, *uploader_, parts_.status);
+        parts_.image, *uploader_, parts_.status);
     ClaimMonitor::CommitClaim commit;
     if (parts_.shard == 0) commit = std::bind_front(&RequestClaim, parts_.call_controller);
     claim_ = std::make_unique<ClaimMonitor>(parts_.host, &parts_.status, std::move(commit),

@@ -59,6 +59,19 @@ host::Task<Result<std::optional<ManifestEntry>>> SummarizeLatestManifest(host::H
 
 }  // namespace
 
+metadata::RemoteLog WithAbandonedHistory(metadata::RemoteLog log, const metadata::Image& image,
+                                         const PartitionId& id) {
+  if (!log.root.empty() || image.bucket.restore_count == 0) return log;
+  const metadata::RemoteLog* first = image.remote_logs.Find({id.topic, PartitionIndex(0)});
+  const metadata::Partition* partition = image.partitions.Find(id);
+  if (first == nullptr || partition == nullptr) return log;
+  const auto histories = DecodeRoot(first->root).value_or(Root()).abandoned;
+  if (histories.empty() || partition->leader_epoch <= histories.back().until) return log;
+  // The end of -1 also covers manifests, which have no base offset.
+  log.root = EncodeRoot({.abandoned = {{Serial(), Offset(-1), histories.back().until}}});
+  return log;
+}
+
 host::Task<Result<std::vector<UnlistedKey>>> ListDataObjects(host::Host host, PartitionKeys keys,
                                                              Root root,
                                                              std::optional<Offset> base) {

@@ -9,6 +9,7 @@
 #include "common/base/error.h"
 #include "common/host/host.h"
 #include "common/host/task.h"
+#include "common/metadata/image.h"
 #include "storage/features/tiering/core/data_object.h"
 #include "storage/features/tiering/core/root.h"
 
@@ -23,6 +24,11 @@ struct UnlistedObject {
   ManifestEntry entry;
   DataObject content;
 };
+
+// A partition that was added after a restore may have existed in the abandoned history too. Until
+// its `log` has a root, partition 0 tells which leader epochs that history had.
+metadata::RemoteLog WithAbandonedHistory(metadata::RemoteLog log, const metadata::Image& image,
+                                         const PartitionId& id);
 
 // All of the partition's, or those that begin at `base`, except those that a restore has abandoned
 // according to `root`. The last that was written comes first.

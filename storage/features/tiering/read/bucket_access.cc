@@ -25,10 +25,11 @@ void RunLoad(host::Strand& strand, host::Task<Loaded> load, Callback<void(Loaded
 
 }  // namespace
 
-BucketAccess::BucketAccess(host::Host host, int64_t cache_bytes, std::function<ClusterId()> origin,
-                           RemoteLogWriter& writer, Status& status)
+BucketAccess::BucketAccess(host::Host host, int64_t cache_bytes,
+                           std::function<const metadata::Image&()> image, RemoteLogWriter& writer,
+                           Status& status)
     : host_(host),
-      origin_(std::move(origin)),
+      image_(std::move(image)),
       writer_(writer),
       objects_(host, cache_bytes, status),
       read_ahead_{.bytes = objects_.cache().read_ahead_bytes()},
@@ -36,25 +37,29 @@ BucketAccess::BucketAccess(host::Host host, int64_t cache_bytes, std::function<C
 
 std::unique_ptr<partition::RemoteReader> BucketAccess::OpenReader(
     const PartitionId& partition, std::function<void()> downloaded) {
-  return std::make_unique<PartitionReader>(
-      host_, objects_, read_ahead_, PartitionKeys{origin_(), partition}, std::move(downloaded));
+  return std::make_unique<PartitionReader>(host_, objects_, read_ahead_,
+                                           PartitionKeys{image_().bucket.origin, partition},
+                                           std::move(downloaded));
 }
 
 void BucketAccess::LoadProducers(const PartitionId& partition, const metadata::RemoteLog& remote,
                                  Callback<void(Result<log::Producers>)> done) {
-  RunLoad(host_.strand, tier::LoadProducers(scope_.host(), {origin_(), partition}, remote),
+  RunLoad(host_.strand,
+          tier::LoadProducers(scope_.host(), {image_().bucket.origin, partition}, remote),
           std::move(done));
 }
 
 void BucketAccess::LoadMarkers(const PartitionId& partition, const metadata::RemoteLog& remote,
                                Callback<void(Result<std::vector<records::Marker>>)> done) {
-  RunLoad(host_.strand, LoadMarkersBeyond(scope_.host(), {origin_(), partition}, remote),
+  RunLoad(host_.strand,
+          LoadMarkersBeyond(scope_.host(), {image_().bucket.origin, partition}, remote),
           std::move(done));
 }
 
 void BucketAccess::FindLaterUploads(const PartitionId& partition, const metadata::RemoteLog& remote,
                                     Callback<void(Result<partition::LaterUploads>)> done) {
-  RunLoad(host_.strand, LoadLaterUploads({origin_(), partition}, remote), std::move(done));
+  RunLoad(host_.strand, LoadLaterUploads({image_().bucket.origin, partition}, remote),
+          std::move(done));
 }
 
 host::Task<Result<partition::LaterUploads>> BucketAccess::LoadLaterUploads(
@@ -62,7 +67,8 @@ host::Task<Result<partition::LaterUploads>> BucketAccess::LoadLaterUploads(
   // All partitions ask at once, and each search holds a whole object in memory.
   while (searches_ == kSearchesMax) co_await scope_.Sleep(kSearchRetryDelay);
   ++searches_;
-  const Root root = DecodeRoot(remote.root).value_or(Root());
+  const Root root =
+      DecodeRoot(WithAbandonedHistory(remote, image_(), keys.partition).root).value_or(Root());
   const auto last = co_await FindUnlistedEnd(scope_.host(), keys, root);
   --searches_;
   if (!last) co_return std::unexpected(last.error());

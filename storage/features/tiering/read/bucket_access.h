@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "common/host/host.h"
+#include "common/metadata/image.h"
 #include "storage/features/tiering/read/cached_objects.h"
 #include "storage/features/tiering/read/read_ahead.h"
 #include "storage/features/tiering/remote_log_writer.h"
@@ -18,9 +19,9 @@ namespace weir::tier {
 
 class BucketAccess final : public partition::RemoteTier {
  public:
-  // `host` has an object store. `origin` returns the current metadata::BucketClaim::origin.
+  // `host` has an object store. `image` returns the current metadata.
   // `writer` and `status` outlive this.
-  BucketAccess(host::Host host, int64_t cache_bytes, std::function<ClusterId()> origin,
+  BucketAccess(host::Host host, int64_t cache_bytes, std::function<const metadata::Image&()> image,
                RemoteLogWriter& writer, Status& status);
 
   std::unique_ptr<partition::RemoteReader> OpenReader(const PartitionId& partition,
@@ -39,7 +40,7 @@ class BucketAccess final : public partition::RemoteTier {
                                                                metadata::RemoteLog remote);
 
   const host::Host host_;
-  const std::function<ClusterId()> origin_;
+  const std::function<const metadata::Image&()> image_;
   RemoteLogWriter& writer_;
   CachedObjects objects_;
   ReadAheadBudget read_ahead_;

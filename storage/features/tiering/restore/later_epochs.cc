@@ -3,31 +3,54 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "storage/features/tiering/core/keys.h"
-#include "storage/features/tiering/objects/unlisted_objects.h"
+#include "storage/features/tiering/tasks/object_requests.h"
 
 namespace weir::tier {
 namespace {
 
 constexpr size_t kConcurrentListings = 16;
 
+// An inactive remote log can say which of the partition's objects are abandoned.
+void EnsureRemoteLog(metadata::Image& image, const PartitionId& id) {
+  if (!image.partitions.Contains(id) || image.remote_logs.Contains(id)) return;
+  image.remote_logs.Set(id, metadata::RemoteLog{.generation = 1, .root = ""});
+}
+
+void SetCommonEpoch(metadata::Image& image, const TopicId& topic, LeaderEpoch epoch) {
+  const metadata::Image saved = image;
+  saved.ForEachPartition(topic, [&](const PartitionId&, const metadata::Partition& partition) {
+    epoch = std::max(epoch, partition.leader_epoch);
+  });
+  saved.ForEachPartition(topic, [&](const PartitionId& id, metadata::Partition partition) {
+    partition.leader_epoch = epoch;
+    image.partitions.Set(id, std::move(partition));
+  });
+}
+
 host::Task<Result<void>> RaiseEpochs(host::Host host, metadata::Image& image,
-                                     std::vector<PartitionId>& unlisted) {
+                                     std::vector<TopicId>& unlisted) {
   while (!unlisted.empty()) {
-    const PartitionKeys keys{image.bucket.origin, unlisted.back()};
+    const TopicId topic = unlisted.back();
     unlisted.pop_back();
-    const auto objects = co_await ListDataObjects(host, keys, Root(), std::nullopt);
-    if (!objects) co_return std::unexpected(objects.error());
-    if (objects->empty()) continue;
-    metadata::Partition partition = *image.partitions.Find(keys.partition);
-    partition.leader_epoch = std::max(partition.leader_epoch, objects->front().id.serial.epoch);
-    image.partitions.Set(keys.partition, std::move(partition));
-    if (!image.remote_logs.Contains(keys.partition)) {
-      image.remote_logs.Set(keys.partition, metadata::RemoteLog{.generation = 1, .root = ""});
+    LeaderEpoch latest = kNoLeaderEpoch;
+    const std::string folder = TopicFolder(image.bucket.origin, topic);
+    for (ListingPages pages(*host.objects, {.prefix = folder}); pages.has_more();) {
+      const auto page = co_await pages.Next();
+      if (!page) co_return std::unexpected(page.error());
+      for (const host::ListedObject& object : page->objects) {
+        const auto key = ParseKey(object.key);
+        if (!key || !key->base) continue;
+        latest = std::max(latest, key->id.serial.epoch);
+        EnsureRemoteLog(image, key->keys.partition);
+      }
     }
+    if (latest != kNoLeaderEpoch) EnsureRemoteLog(image, {topic, PartitionIndex(0)});
+    SetCommonEpoch(image, topic, latest);
   }
   co_return Result<void>();
 }
@@ -35,9 +58,9 @@ host::Task<Result<void>> RaiseEpochs(host::Host host, metadata::Image& image,
 }  // namespace
 
 host::Task<Result<void>> SkipLaterEpochs(host::Host host, Backup& backup) {
-  // A topic may have been tiered only after the backup.
-  std::vector<PartitionId> unlisted;
-  for (const auto& [id, partition] : backup.image.partitions) unlisted.push_back(id);
+  // A topic may have been tiered, or got more partitions, only after the backup.
+  std::vector<TopicId> unlisted;
+  for (const auto& [id, topic] : backup.image.topics) unlisted.push_back(id);
   std::vector<host::Task<Result<void>>> workers;
   while (workers.size() < kConcurrentListings) {
     workers.push_back(RaiseEpochs(host, backup.image, unlisted));

@@ -9,7 +9,7 @@
 
 namespace weir::tier {
 
-// Raises each partition's leader epoch to the highest among its objects. A quorum recovery or
+// Raises a topic's leader epochs to the highest of them and of its objects. A quorum recovery or
 // another restore after `backup` skips more epochs than this restore would. It outlives the task.
 host::Task<Result<void>> SkipLaterEpochs(host::Host host, Backup& backup);
 

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <utility>
 
+#include "storage/features/tiering/objects/unlisted_objects.h"
 #include "storage/features/tiering/upload/manifest_writer.h"
 #include "storage/partition/words.h"
 
@@ -34,9 +35,10 @@ RemoteLogEditor::RemoteLogEditor(UploadServices& services, PartitionId id, Leade
       changed_(std::move(changed)) {}
 
 bool RemoteLogEditor::Sync() {
-  static const metadata::RemoteLog kNone;
   const metadata::RemoteLog* found = services_.env.image().remote_logs.Find(id_);
-  const metadata::RemoteLog& current = found != nullptr ? *found : kNone;
+  if (found != nullptr && !found->root.empty() && *found == remote_) return true;
+  const metadata::RemoteLog current = WithAbandonedHistory(
+      found != nullptr ? *found : metadata::RemoteLog(), services_.env.image(), id_);
   if (current == remote_) return true;
   const auto root = DecodeRoot(current.root);
   if (!root) {
