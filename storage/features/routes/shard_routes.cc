@@ -247,6 +247,8 @@ void ShardRoutes::ForgetDeletedRoutes(const PartitionId& id) {
   const partition::Partition* here = shard_.records->partitions().Find(id);
   log::Log* log = here == nullptr ? nullptr : here->settled_log();
   if (log == nullptr || !log->producers().has_routes()) return;
+  // A restore brings the routes back after their targets.
+  if (image().bucket.is_restoring) return;
   std::set<LogIndex> live;
   for (const auto& [created_in, entry] : routes_) live.insert(records::RouteTag(created_in));
   for (const auto& [name, route] : image().routes) {
