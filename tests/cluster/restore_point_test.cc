@@ -129,6 +129,24 @@ TEST_F(RestorePoint, KeepsTheTailOfAPartitionThatHasBecomeUnavailable) {
   EXPECT_THAT(Clients(site).ReadCommitted("single"), ElementsAre("before", "behind"));
 }
 
+TEST_F(RestorePoint, KeepsWhatATrimHasLeftOfTheTailOfAnUnavailablePartition) {
+  ASSERT_TRUE(old_->cluster.CreateTopic("single", 1, 1, {{"remote.storage.enable", "true"}}));
+  Transactor& open = clients_->Start("a");
+  clients_->Write(open, "single", "open");
+  old_->Produce("single", {"trimmed", "kept"});
+  clients_->Write(open, "single", "still open");
+  old_->PassLossWindow();
+  old_->Trim("single", 2);
+  old_->cluster.Kill(old_->LeaderOf("single"));
+  old_->cluster.world().RunFor(seconds(60));
+
+  Site site(2, CopyOfBucket());
+  const auto restored = site.Restore().topics(3).partitions(0);
+  EXPECT_EQ(restored.start_offset(), 2);
+  EXPECT_EQ(restored.end_offset(), 5);
+  EXPECT_THAT(site.Read("single"), testing::Contains("kept"));
+}
+
 TEST_F(RestorePoint, EndsAnOpenTransactionWithAMarker) {
   OverlapTransactions();
   const auto bucket = CopyOfBucket();

@@ -6,8 +6,12 @@
 #include <optional>
 #include <utility>
 
+#include "common/records/batch.h"
 #include "storage/features/tiering/backup/backup_objects.h"
+#include "storage/features/tiering/core/data_object.h"
 #include "storage/features/tiering/core/root.h"
+#include "storage/features/tiering/plan/commit_plan.h"
+#include "storage/features/tiering/tasks/object_requests.h"
 
 namespace weir::tier {
 namespace {
@@ -20,22 +24,47 @@ std::optional<metadata::RemoteLog> LogBeforeTail(const Backup& previous, const B
   if (cut.tail.empty() || log == nullptr || !log->is_active || log->end >= cut.tail.back().end) {
     return std::nullopt;
   }
-  metadata::RemoteLog earlier = *previous.image.remote_logs.Find(id);
-  const auto discards = [](const metadata::RemoteLog& each) {
-    return DecodeRoot(each.root).value_or(Root()).discard_count;
-  };
+  const metadata::RemoteLog& earlier = *previous.image.remote_logs.Find(id);
   const LeaderEpoch epoch = previous.image.partitions.Find(id)->leader_epoch;
-  if (backup.image.partitions.Find(id)->unclean_epoch > epoch ||
-      discards(*log) != discards(earlier)) {
+  if (backup.image.partitions.Find(id)->unclean_epoch > epoch || log->end < earlier.end) {
     return std::nullopt;
   }
-  if (log->end == earlier.end) return *log;
+  if (log->end == earlier.end || log->is_empty()) return *log;
   // The uploads end inside the tail, which may list their transactions as aborted. So the two
   // cannot be joined, and the partition stays as it was, without what has been deleted since.
-  if (!may_go_back || (log->start != earlier.start && log->start >= earlier.end))
+  const auto root = DecodeRoot(earlier.root);
+  if (!may_go_back || !root ||
+      root->activated_at != DecodeRoot(log->root).value_or(Root()).activated_at)
     return std::nullopt;
-  earlier.start = log->start;
-  return earlier;
+  return ChangedLog(earlier, *root, {.start = log->start});
+}
+
+Result<BuiltObject> Trimmed(const ManifestEntry& entry, const Bytes& content, Offset start) {
+  auto object = DecodeObject(entry, content);
+  if (!object) return std::unexpected(object.error());
+  ObjectBuilder builder(start);
+  records::BatchRun run(object->batches, records::BatchRun::Check::kHeaders);
+  while (const auto batch = run.Next().value_or(std::nullopt)) {
+    if (batch->header.end_offset() <= start) continue;
+    if (auto added = builder.Add(batch->bytes); !added) return std::unexpected(added.error());
+  }
+  std::erase_if(object->index.aborted, [start](const auto& each) { return each.marker < start; });
+  return std::move(builder).Finish(entry.end, std::move(object->index.aborted), object->producers,
+                                   entry.created_at);
+}
+
+// Copies the records from `start` on, and makes `entry` describe the copy.
+host::Task<Result<void>> CopyTailObject(TaskScope& scope, std::string from, std::string to,
+                                        ManifestEntry& entry, Offset start) {
+  if (start == entry.base)
+    co_return co_await CopyObject(scope.store(), std::move(from), std::move(to));
+  const auto content = co_await GetObject(scope.store(), std::move(from));
+  if (!content) co_return std::unexpected(content.error());
+  auto trimmed = co_await host::Computed(
+      scope.host().work, [entry, bytes = *content, start] { return Trimmed(entry, bytes, start); });
+  if (!trimmed) co_return std::unexpected(trimmed.error());
+  entry = trimmed->entry;
+  co_return co_await PutObject(scope.store(), std::move(to), std::move(trimmed->content));
 }
 
 void TakeOverTail(LogCut cut, const PartitionId& id, metadata::RemoteLog log, Backup& backup) {
@@ -58,11 +87,13 @@ host::Task<Result<void>> CarryOverTails(TaskScope& scope, const Backup& previous
     auto log = LogBeforeTail(previous, backup, id, /*may_go_back=*/previous_name == backup.follows);
     if (!log) continue;
     LogCut cut = previous.CutOf(id);
+    std::erase_if(cut.tail,
+                  [end = log->end](const ManifestEntry& each) { return each.end <= end; });
     Result<void> step;
     for (size_t i = 0; step && i < cut.tail.size(); ++i) {
-      const Offset base = cut.tail[i].base;
-      step =
-          co_await CopyObject(scope.store(), TailKey(source, id, base), TailKey(folder, id, base));
+      const Offset start = std::max(cut.tail[i].base, log->end);
+      step = co_await CopyTailObject(scope, TailKey(source, id, cut.tail[i].base),
+                                     TailKey(folder, id, start), cut.tail[i], start);
     }
     if (!step && !step.error().is_missing_or_corrupt()) co_return step;
     if (step) TakeOverTail(std::move(cut), id, *std::move(log), backup);
