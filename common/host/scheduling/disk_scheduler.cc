@@ -83,7 +83,7 @@ std::optional<uint64_t> DiskScheduler::BytesAllowed(Ticket ticket, Instant now) 
   }
   if (is_held && operation.uses_device()) return std::nullopt;
   if (operation.kind != Kind::kBackground || !IsPacing(now)) return operation.bytes;
-  if (ticket != line_.begin()) return std::nullopt;
+  if (ticket != line_.begin() || now < background_paused_until_) return std::nullopt;
   return SliceAllowed(operation.bytes, now);
 }
 
@@ -100,6 +100,8 @@ std::optional<uint64_t> DiskScheduler::SliceAllowed(uint64_t bytes, Instant now)
 void DiskScheduler::NoteSync(uint64_t in_flight, Duration took, Instant now) {
   const bool is_due = now >= own_latency_until_ && in_flight <= kSliceBytes;
   if (!is_due && took > own_latency_) return;
+  const bool has_shared_device = in_flight > 0 || background_started_ + took > now;
+  if (is_due && has_shared_device) background_paused_until_ = now + kMeasuringPause;
   own_latency_ = took;
   own_latency_until_ = now + kOwnLatencyLasts;
 }

@@ -25,6 +25,8 @@ class DiskScheduler {
   static constexpr Duration kForegroundLasts = std::chrono::seconds(2);
   // The device's own latency is measured anew after this time, behind a single slice.
   static constexpr Duration kOwnLatencyLasts = std::chrono::seconds(10);
+  // The background then pauses, because that slice has made the latency look higher than it is.
+  static constexpr Duration kMeasuringPause = std::chrono::milliseconds(50);
   // How long one operation that hangs can hold up the background work behind it.
   static constexpr Duration kBackgroundWaitMax = std::chrono::seconds(1);
   // How long a probe holds other operations back while it waits, and again while it runs.
@@ -87,6 +89,7 @@ class DiskScheduler {
   Instant window_grows_at_;
   Instant foreground_until_;
   Instant background_started_;
+  Instant background_paused_until_;
   std::optional<Ticket> probe_;
   Instant probe_holds_until_;
 };

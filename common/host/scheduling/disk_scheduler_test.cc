@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <chrono>
 
 namespace weir::host {
@@ -89,6 +90,7 @@ TEST_F(DiskSchedulerTest, TheBackgroundsQueueIsNotTakenForTheDevicesLatency) {
   uint64_t slice = 0;
   for (const Instant end = now_ + seconds(300); now_ < end;) {
     const auto read = Add(Kind::kBackground, kLarge);
+    now_ = now_ + DiskScheduler::kMeasuringPause;
     slice = Try(read).value_or(0);
     const auto sync = Start(Kind::kSync);
     now_ = now_ + microseconds(slice / 500);
@@ -96,6 +98,28 @@ TEST_F(DiskSchedulerTest, TheBackgroundsQueueIsNotTakenForTheDevicesLatency) {
     End(sync);
   }
   EXPECT_LT(slice, 1'500'000U);
+}
+
+TEST_F(DiskSchedulerTest, ALongReplayDoesNotWidenTheWindow) {
+  const uint64_t first = SliceAt(80);
+  uint64_t largest = 0;
+  for (const Instant end = now_ + seconds(60); now_ < end;) {
+    auto read = Add(Kind::kBackground, kLarge);
+    std::optional<uint64_t> slice;
+    while (!(slice = Try(read))) {
+      const auto alone = Start(Kind::kSync);
+      now_ = now_ + microseconds(300);
+      End(alone);
+    }
+    largest = std::max(largest, *slice);
+    // The write and the flush of a sync each wait behind a slice.
+    const auto sync = Start(Kind::kSync);
+    now_ = now_ + microseconds(*slice / 80);
+    End(read);
+    now_ = now_ + microseconds(300 + (*slice / 80));
+    End(sync);
+  }
+  EXPECT_EQ(largest, first);
 }
 
 TEST_F(DiskSchedulerTest, BackgroundOperationsTakeTurnsAndSyncsPassThem) {
