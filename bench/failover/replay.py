@@ -95,9 +95,10 @@ def latencies_ms(producer: Any, seconds: float) -> list[float]:
 
     began = time.monotonic()
     for number in range(int(seconds * RECORDS_PER_S)):
-        time.sleep(max(0, began + number / RECORDS_PER_S - time.monotonic()))
+        # The client takes the time in `poll`, so a sleep would round it up to the next record.
+        while (left := began + number / RECORDS_PER_S - time.monotonic()) > 0:
+            producer.poll(max(left, 0.001))
         producer.produce("live", b"x" * 100, callback=on_delivery)
-        producer.poll(0)
     producer.flush()
     return found
 
