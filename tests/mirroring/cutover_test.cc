@@ -301,6 +301,17 @@ TEST_F(Cutover, CompactsNothingThatWasWrittenAfterTheSourceStoppedCompacting) {
   EXPECT_EQ(west_.Read(kOrders).size(), 40U);
 }
 
+TEST_F(Cutover, CountsTheRecordsThatWaitForNewCompactionSettingsAsLag) {
+  east_.Configure("topics/orders", {{"cleanup.policy", "compact"}});
+  StartMirror([](v1::MirrorSpec& spec) { spec.set_sync_interval_ms(300'000); });
+  RunFor(seconds(6));
+  east_.Configure("topics/orders", {{"cleanup.policy", "delete"}});
+  RunFor(seconds(1));
+  east_.Write(kOrders, Numbered("late", 3));
+  RunFor(seconds(20));
+  EXPECT_EQ(FailOver(west_).topics(0).lag(), 3);
+}
+
 // The east has compacted by mistake, and only the west still has all 40 records.
 class CompactionMistake : public Cutover {
  protected:

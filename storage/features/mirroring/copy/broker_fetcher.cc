@@ -372,14 +372,15 @@ host::Task<void> BrokerFetcher::TakeAll(
       const Answer<SourceSettings> own =
           settings ? settings->at(item->name.topic) : std::unexpected(settings.error());
       if (!own) {
-        partition->Fail(SourceProblem(own.error()));
+        partition->Postpone(source, sent_at, SourceProblem(own.error()));
         continue;
       }
       const metadata::Image& image = parts_.link.core->image();
       const TopicId* copy = image.topic_ids.Find(item->name.topic);
       if (copy != nullptr && CompactsMore(parts_.link.spec, image, *copy, *own)) {
-        partition->Fail({Causes::CAUSE_LOCAL,
-                         "it waits for the source's new compaction settings to be copied"});
+        partition->Postpone(source, sent_at,
+                            {Causes::CAUSE_LOCAL,
+                             "it waits for the source's new compaction settings to be copied"});
         continue;
       }
       if (const auto found = own->find("cleanup.policy"); found != own->end())

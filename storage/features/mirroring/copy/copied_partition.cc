@@ -230,6 +230,11 @@ void CopiedPartition::Take(const Position& from, const Inspection& inspection,
   }
 }
 
+void CopiedPartition::Postpone(const SourceLog& source, WallTime sent_at, Problem problem) {
+  if (is_copying()) copy_.recovery_point().ObserveSource(source.high_watermark, sent_at);
+  Fail(std::move(problem));
+}
+
 void CopiedPartition::AppendRuns(partition::Partition& led, const Append& append,
                                  const std::shared_ptr<const void>& memory) {
   for (const Bytes& run : append.runs) {

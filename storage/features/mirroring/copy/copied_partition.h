@@ -56,6 +56,8 @@ class CopiedPartition {
 
   void Take(const Position& from, const Inspection& inspection, const SourceLog& source,
             WallTime sent_at, const std::shared_ptr<const void>& memory);
+  // Drops a fetch. Its records still count as lag, and so in the loss that a failover names.
+  void Postpone(const SourceLog& source, WallTime sent_at, Problem problem);
   // The source has refused the fetch offset, and has these offsets.
   void OutOfRange(const Position& from, Offset source_start, Offset source_end);
   void Diverged(const Position& from, const std::string& message);

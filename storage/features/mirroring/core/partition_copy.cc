@@ -75,7 +75,11 @@ std::optional<Problem> PartitionCopy::CheckCompaction(const LocalLog& log, const
 Step PartitionCopy::Decide(const Inspection& inspection, const SourceLog& source,
                            const LocalLog& log, const CopyRules& rules, WallTime sent_at) {
   const bool has_batches = !inspection.batches.empty();
-  if (!has_batches && inspection.problem) return *inspection.problem;
+  if (!has_batches && inspection.problem) {
+    if (source.high_watermark > log.end)
+      recovery_point_.ObserveSource(source.high_watermark, sent_at);
+    return *inspection.problem;
+  }
   source_start_ = source.start;
   recovery_point_.ObserveSource(source.high_watermark, sent_at);
   if (std::exchange(least_retention_since_, recovery_point_.time()) != recovery_point_.time()) {
