@@ -52,6 +52,8 @@ struct PartitionState {
   bool is_draining = false;
   // The remote log is from before a quorum recovery, so the bucket may have records that it lacks.
   bool is_remote_log_recovered = false;
+  // What the log had when tiering was turned on is in the bucket.
+  bool has_upload_caught_up = false;
   // Only a mirror appends to it.
   bool is_mirrored = false;
   // As in metadata::MirroredPartition.
@@ -131,6 +133,11 @@ struct LocalReplica {
   // Null unless it is active.
   const metadata::RemoteLog* remote_log() const {
     return wanted.remote_log && wanted.remote_log->is_active ? wanted.remote_log.get() : nullptr;
+  }
+  // Compaction waits for uploads, but may have gone further before they began or resumed.
+  bool may_be_compacted_beyond_bucket() const {
+    return remote_log() == nullptr || wanted.is_copy_disabled || !wanted.has_upload_caught_up ||
+           clean_end > remote_log()->end;
   }
   // The log start offset that clients see. `log->start()` is where the local part begins.
   Offset log_start() const;

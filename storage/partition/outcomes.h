@@ -96,6 +96,7 @@ struct OffsetsOutcome {
   // Records below it are only in the bucket. Invariant: log_start <= local_start.
   Offset local_start = {};
   bool has_transactions = false;
+  bool may_be_compacted_beyond_bucket = false;
 };
 
 // One of the idempotent producers that a log remembers.

@@ -254,9 +254,11 @@ void Partition::CarryOut(const replica::TruncateTo& effect) {
   LOG(INFO) << id() << " cuts its log from " << log()->end() << " to " << effect.end
             << (state().truncate_to ? ", for its mirror" : ", where it parts from the leader's");
   // Committed records are lost, and compaction may have removed earlier ones in their favour. The
-  // leader still has those. While the log is uploaded, only what is in the bucket is compacted.
-  const bool is_uploaded = remote_log() != nullptr && !state().is_copy_disabled;
-  const bool copies_all = options_.compacted && !is_uploaded && effect.end < high_watermark();
+  // leader still has those. After an unclean election, the bucket may have another replica's
+  // records, so only the last good copy of a damaged object is a reason to keep the rest.
+  const bool keeps_rest = state().truncate_to ? !replica_.may_be_compacted_beyond_bucket()
+                                              : state().damaged_start < state().damaged_end;
+  const bool copies_all = options_.compacted && !keeps_rest && effect.end < high_watermark();
   LOG_IF(WARNING, copies_all) << id() << " is compacted, so it copies its whole log again";
   replica_.is_cut_under_way = true;
   replica_.log->Truncate(copies_all ? log()->start() : effect.end,

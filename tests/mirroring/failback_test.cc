@@ -209,6 +209,22 @@ TEST_F(Failback, CopiesACompactedTopicAgain) {
   EXPECT_EQ(east_.Read(kOrders).size(), 12u);
 }
 
+TEST_F(Failback, CopiesATopicAgainThatWasCompactedBeforeItWasTiered) {
+  east_.Configure("topics/orders", {{"cleanup.policy", "compact"},
+                                    {"internal.segment.bytes", "500"},
+                                    {"min.cleanable.dirty.ratio", "0.01"}});
+  east_.Write(kOrders, Numbered("key", 10));
+  FailOverAndTurnAround(Numbered("key", 20));
+  ASSERT_TRUE(Eventually([&] { return !east_.Read(kOrders).contains(0); }));
+  east_.Configure("topics/orders", {{"remote.storage.enable", "true"}});
+  ASSERT_TRUE(Eventually([&] { return !east_.image().remote_logs.empty(); }));
+
+  const auto response = FailBack(east_, 100);
+  ASSERT_TRUE(response) << response.error().message;
+  AwaitCopy(west_, east_);
+  EXPECT_EQ(east_.Read(kOrders).size(), 11U);
+}
+
 TEST_F(Failback, EndsATransactionThatWasOpenAtTheOldSourceAsTheCopyDid) {
   auto open = east_.Begin("open", kOrders, {"undecided"});
   FailOverAndTurnAround({});

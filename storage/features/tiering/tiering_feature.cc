@@ -26,6 +26,7 @@ void AddRootTo(partition::PartitionState& state) {
   const auto root = DecodeRoot(state.remote_log->root);
   if (!root) return;
   state.is_draining = root->is_draining;
+  state.has_upload_caught_up = root->complete_until != kNoTime;
   state.is_remote_log_recovered =
       era::Of(root->floor.epoch) < era::Of(state.assignment.leader_epoch);
   if (root->damaged.empty()) return;

@@ -36,6 +36,7 @@ host::Task<Answer<node::v1::ReadLogBoundsResponse>> ServeLogBounds(
     bounds.set_high_watermark(offsets->high_watermark.value());
     bounds.set_log_end(offsets->log_end.value());
     bounds.set_leader_epoch(offsets->leader_epoch.value());
+    bounds.set_may_be_compacted_beyond_bucket(offsets->may_be_compacted_beyond_bucket);
   }
   co_return response;
 }

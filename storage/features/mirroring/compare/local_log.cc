@@ -45,7 +45,7 @@ Answer<LogBounds> BoundsIn(const Answer<ReadLogBoundsResponse>& response, int po
     return unavailable("its leader epoch is changing");
   }
   return LogBounds{Offset(said.log_start()), Offset(said.high_watermark()), Offset(said.log_end()),
-                   record->leader_epoch};
+                   record->leader_epoch, said.may_be_compacted_beyond_bucket()};
 }
 
 host::Task<std::map<PartitionId, Answer<LogBounds>>> AskForBounds(

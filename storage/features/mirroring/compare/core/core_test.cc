@@ -166,5 +166,13 @@ TEST(Removal, NeverReachesIntoTheBucket) {
   EXPECT_TRUE(PlanRemoval(input).error().message.contains("delete it here"));
 }
 
+TEST(Removal, DoesNotTrustTheUploadedPartOfALogThatWasCompactedFurther) {
+  const metadata::RemoteLog remote{.is_active = true, .start = Offset(10), .end = Offset(30)};
+  RemovalInput input = SharedUpTo(60);
+  input.is_compacted = input.is_uploading = input.local.may_be_compacted_beyond_bucket = true;
+  input.remote_log = &remote;
+  EXPECT_FALSE(PlanRemoval(input));
+}
+
 }  // namespace
 }  // namespace weir::mirror

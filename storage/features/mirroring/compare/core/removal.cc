@@ -14,14 +14,16 @@ Answer<Removal> PlanRemoval(const RemovalInput& input) {
   if (input.shared_end >= local.end) return removal;
   removal.truncate_to = input.shared_end;
   // Compaction may have dropped shared records in favour of those that go now, so the replicas drop
-  // their whole logs. While a log is uploaded, only what is in the bucket is compacted.
-  const bool is_uploaded = input.remote_log != nullptr && input.is_uploading;
-  if (input.is_compacted && !is_uploaded && removal.start > local.start) {
+  // their whole logs. Uploads that are still catching up may have put such a log into the bucket.
+  const bool is_paused = input.remote_log != nullptr && !input.is_uploading;
+  const bool may_lack_shared =
+      input.remote_log == nullptr || is_paused || local.may_be_compacted_beyond_bucket;
+  if (input.is_compacted && may_lack_shared && removal.start > local.start) {
     removal.is_copied_again = true;
     const bool lacks_front = input.source_start > local.start;
     if (lacks_front) removal.start = local.start;
     // From 0, the copy begins wherever the source does, and does not stop for expired offsets.
-    if (lacks_front || input.remote_log == nullptr) removal.truncate_to = Offset(0);
+    if (lacks_front || !is_paused) removal.truncate_to = Offset(0);
   }
   if (!PLANTED_BUG("mirror: a failback's preview omits a transaction")) {
     removal.start = std::clamp(input.first_uncommitted, local.start, removal.start);

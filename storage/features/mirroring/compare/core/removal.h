@@ -19,6 +19,7 @@ struct LogBounds {
   Offset end;
   // kNoLeaderEpoch if the source has none.
   LeaderEpoch leader_epoch = kNoLeaderEpoch;
+  bool may_be_compacted_beyond_bucket = false;
 };
 
 struct RemovalInput {
