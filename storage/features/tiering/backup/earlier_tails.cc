@@ -6,7 +6,6 @@
 #include <optional>
 #include <utility>
 
-#include "common/records/batch.h"
 #include "storage/features/tiering/backup/backup_objects.h"
 #include "storage/features/tiering/core/data_object.h"
 #include "storage/features/tiering/core/root.h"
@@ -42,15 +41,7 @@ std::optional<metadata::RemoteLog> LogBeforeTail(const Backup& previous, const B
 Result<BuiltObject> Trimmed(const ManifestEntry& entry, const Bytes& content, Offset start) {
   auto object = DecodeObject(entry, content);
   if (!object) return std::unexpected(object.error());
-  ObjectBuilder builder(start);
-  records::BatchRun run(object->batches, records::BatchRun::Check::kHeaders);
-  while (const auto batch = run.Next().value_or(std::nullopt)) {
-    if (batch->header.end_offset() <= start) continue;
-    if (auto added = builder.Add(batch->bytes); !added) return std::unexpected(added.error());
-  }
-  std::erase_if(object->index.aborted, [start](const auto& each) { return each.marker < start; });
-  return std::move(builder).Finish(entry.end, std::move(object->index.aborted), object->producers,
-                                   entry.created_at);
+  return SliceObject(*object, start, entry.end, object->producers, entry.created_at);
 }
 
 // Copies the records from `start` on, and makes `entry` describe the copy.

@@ -167,6 +167,21 @@ Result<log::Producers> DecodeProducers(const ManifestEntry& entry, std::string_v
   return std::move(snapshot->producers);
 }
 
+Result<BuiltObject> SliceObject(const DataObject& object, Offset start, Offset end,
+                                const log::Producers& producers, WallTime created_at) {
+  ObjectBuilder builder(start);
+  records::BatchRun batches(object.batches, records::BatchRun::Check::kHeaders);
+  while (const auto batch = batches.Next().value_or(std::nullopt)) {
+    if (batch->header.end_offset() <= start || batch->header.end_offset() > end) continue;
+    if (auto added = builder.Add(batch->bytes); !added) return std::unexpected(added.error());
+  }
+  std::vector<log::AbortedTransaction> aborted = object.index.aborted;
+  std::erase_if(aborted, [&](const log::AbortedTransaction& each) {
+    return each.marker < start || each.first >= end;
+  });
+  return std::move(builder).Finish(end, std::move(aborted), producers, created_at);
+}
+
 std::vector<records::Marker> MarkersBeyond(const ObjectIndex& index,
                                            const log::Producers& producers) {
   std::vector<records::Marker> markers;

@@ -106,6 +106,10 @@ struct DataObject {
 // Verifies all of an object, including each block.
 Result<DataObject> DecodeObject(const ManifestEntry& entry, const Bytes& content);
 
+// A new object with the batches that end in (start, end]. `producers` is the state at `end`.
+Result<BuiltObject> SliceObject(const DataObject& object, Offset start, Offset end,
+                                const log::Producers& producers, WallTime created_at);
+
 // The markers that lie beyond the object, of transactions that have begun in it or before it. All
 // uploaded transactions are decided. The aborts come first, in the order of `index.aborted`.
 std::vector<records::Marker> MarkersBeyond(const ObjectIndex& index,

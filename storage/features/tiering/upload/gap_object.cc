@@ -5,10 +5,8 @@
 #include <memory>
 #include <optional>
 #include <utility>
-#include <vector>
 
 #include "common/base/planted_bug.h"
-#include "common/records/batch.h"
 #include "storage/features/tiering/objects/unlisted_objects.h"
 
 namespace weir::tier {
@@ -51,21 +49,12 @@ host::Task<FoundObject> FindSource(host::Host host, PartitionKeys keys, Root roo
 Result<CutObject> CopyWithin(const UnlistedObject& source, OffsetRange gap,
                              const log::Producers& after_gap) {
   const Offset end = std::min(source.entry.end, gap.end);
-  ObjectBuilder builder(gap.start);
-  records::BatchRun batches(source.content.batches, records::BatchRun::Check::kHeaders);
-  while (const auto batch = batches.Next().value_or(std::nullopt)) {
-    if (batch->header.end_offset() <= gap.start || batch->header.end_offset() > end) continue;
-    if (auto added = builder.Add(batch->bytes); !added) return std::unexpected(added.error());
-  }
-  std::vector<log::AbortedTransaction> aborted = source.content.index.aborted;
-  std::erase_if(aborted, [&](const log::AbortedTransaction& each) {
-    return each.marker < gap.start || each.first >= end;
-  });
   CutObject cut;
   cut.producers = std::make_shared<const log::Producers>(
       end == source.entry.end ? source.content.producers : after_gap);
-  cut.object =
-      std::move(builder).Finish(end, std::move(aborted), *cut.producers, source.entry.created_at);
+  auto slice = SliceObject(source.content, gap.start, end, *cut.producers, source.entry.created_at);
+  if (!slice) return std::unexpected(slice.error());
+  cut.object = *std::move(slice);
   return cut;
 }
 
