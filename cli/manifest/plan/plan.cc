@@ -108,6 +108,9 @@ Differences Planner::DiffEntries(const Object& object, const Object* live) {
   const auto topic = id.kind == Kind::kTopic ? state.topics.find(id.name) : state.topics.end();
   const bool is_copy = topic != state.topics.end() &&
                        (topic->second.is_mirrored || !topic->second.origin_mirror.empty());
+  const bool only_names_cluster =
+      id.kind == Kind::kCluster && object.entries.empty() && !object.Text("id").empty();
+  if (only_names_cluster && !Prunes(id)) return {};
   const bool prunes =
       (!is_copy || PrunesByName(id)) &&
       (Prunes(id) || (has_settings && options.prunes_settings && !AnyMatches(options.keep, id)));

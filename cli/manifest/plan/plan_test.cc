@@ -192,6 +192,13 @@ TEST_F(Planning, RefusesFilesThatAreForAnotherCluster) {
   EXPECT_EQ(Apply("{kind: cluster, id: staging}"), "");
 }
 
+TEST_F(Planning, TakesTheClustersIdForNoListOfSettings) {
+  Has("{kind: cluster, config: {retention.ms: -1}}");
+  state_.cluster_id = "live";
+  options_.prunes_settings = true;
+  EXPECT_EQ(Apply("{kind: cluster, id: live}"), "");
+}
+
 TEST_F(Planning, DoesNotLockTheCallerOut) {
   const std::string right =
       "{kind: acl, name: 'Role:ops', allow: {operations: alter, resources: cluster}},";
