@@ -171,6 +171,14 @@ TEST_F(Cutover, EndsTheSourcesControlOverATopicsAcls) {
   const auto verified = destination.Call<v1::VerifyMirrorResponse>(
       "Mirrors/VerifyMirror", Named<v1::VerifyMirrorRequest>(kMirror));
   EXPECT_THAT(ItemsOf(verified.account()), testing::Contains(HasSubstr("User:a")));
+
+  Promote(destination);
+  AwaitWritable(destination, "later");
+  destination.Call<v1::DeleteMirrorResponse>("Mirrors/DeleteMirror",
+                                             Named<v1::DeleteMirrorRequest>(kMirror));
+  CreateMirror(destination, SpecOf(source));
+  RunFor(seconds(2));
+  EXPECT_EQ(destination.image().security.acls.size(), 3U);
 }
 
 TEST_F(Cutover, FailsBackNoTopicToItsOwnCopy) {

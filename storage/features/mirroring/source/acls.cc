@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/host/work.h"
+#include "common/mirroring/settings.h"
 #include "storage/features/mirroring/core/filters.h"
 #include "storage/features/mirroring/source/core/acl_filter.h"
 #include "storage/kafka/schema/describe_acls.h"
@@ -48,6 +49,12 @@ host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> t
       continue;
     topics.insert(name);
     (topic.phase < metadata::MirrorPhase::kSealing ? copied : promoted).insert(name);
+  }
+  for (const auto& [name, id] : image.topic_ids) {
+    const bool was_mirrored = image.configs.Contains(
+        {metadata::ConfigScope::kTopic, id.ToString(), std::string(kFormerMirrorKey)});
+    if (was_mirrored && !image.IsMirrored(id) && CopiesTopic(link.spec, name))
+      promoted.insert(name);
   }
   auto filter = [all = *std::move(all), spec = std::move(link.spec), topics = std::move(topics),
                  copied, promoted, here = image.security] {
