@@ -181,6 +181,12 @@ TEST_F(Cutover, EndsTheSourcesControlOverATopicsAcls) {
   EXPECT_EQ(destination.image().security.acls.size(), 3U);
 }
 
+TEST_F(Cutover, NamesASettingThatEachClusterChooses) {
+  east_.Configure("topics/orders", {{"min.insync.replicas", "3"}});
+  StartMirror();
+  EXPECT_THAT(Unverified(), ElementsAre("left out setting orders min.insync.replicas"));
+}
+
 TEST_F(Cutover, FailsBackNoTopicToItsOwnCopy) {
   east_.CreateTopic("payments");
   StartMirror();

@@ -7,6 +7,7 @@
 
 #include "common/base/planted_bug.h"
 #include "common/metadata/topic_config.h"
+#include "common/metadata/topic_config_table.h"
 #include "common/mirroring/acls.h"
 #include "storage/features/mirroring/core/filters.h"
 
@@ -78,6 +79,14 @@ void Accountant::AddSettings(const TopicId& topic, const Answer<SourceSettings>&
   if (!settings) return account.Missing("setting", name, settings.error().message);
   const SettingsPlan plan = PlanSettings(spec, image, topic, *settings);
   for (const auto& [key, why] : plan.refused) account.LeftOut("setting", name + " " + key, why);
+  for (const std::string& key : plan.cluster_specific) {
+    const std::string& there = settings->at(key).value;
+    if (metadata::FindTopicConfig(key) == nullptr ||
+        metadata::EffectiveTopicConfig(image, topic, key).value == there)
+      continue;
+    account.LeftOut("setting", name + " " + key,
+                    "the source has " + there + ", and each cluster sets this for itself");
+  }
   for (const auto& [key, value] : plan.held) {
     account.LeftOut("setting", name + " " + key,
                     "the source has " + value + ", which would delete records here");
