@@ -227,8 +227,8 @@ Answer<group::Verdicts> GroupProgress::Run(const CopyOffsets& command) {
     }
     if (copy.only_lowers) {
       // With this time the source's offset may replace it, and no mirror erases it.
-      if (stored.progress && stored.progress->start_offset > entry.offset)
-        Reset(entry.partition, entry.offset, WallTime());
+      if (stored.progress && stored.progress->frontier > entry.offset)
+        Reset(entry.partition, std::min(stored.progress->start_offset, entry.offset), WallTime());
       continue;
     }
     Reset(entry.partition, entry.offset, copy.read_at);

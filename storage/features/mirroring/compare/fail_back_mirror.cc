@@ -110,7 +110,9 @@ AdminCall<std::vector<GroupCopy>> GroupsToRewind(const storage::ShardCore* core,
   for (const auto& [name, group] : *local) {
     GroupCopy lowered{name, group.is_share_group};
     for (const auto& [id, stored] : group.offsets) {
-      if (limits.contains(id) && stored.offset > limits.at(id))
+      // A queue finishes records beyond its start offset too.
+      const bool may_be_further = group.is_share_group && !stored.is_mirrored;
+      if (limits.contains(id) && (may_be_further || stored.offset > limits.at(id)))
         lowered.entries.push_back({id, limits.at(id)});
     }
     if (!lowered.entries.empty()) groups.push_back(std::move(lowered));
