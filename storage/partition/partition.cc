@@ -49,8 +49,10 @@ void Partition::Apply(PartitionState state) {
   CHECK(!replica_.is_closing);
   if (replica_.failure) return;
   const bool has_new_root = state.remote_log != replica_.wanted.remote_log;
-  if (state.assignment.leader_epoch != replica_.wanted.assignment.leader_epoch)
+  if (state.assignment.leader_epoch != replica_.wanted.assignment.leader_epoch) {
     retention_limit_ = Offset(0);
+    checkpointed_routes_.clear();
+  }
   replica_.wanted = std::move(state);
   has_wanted_ = true;
   if (has_new_root && replica_.opened_reader) {

@@ -11,6 +11,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "common/base/bytes.h"
@@ -90,6 +91,9 @@ class Partition : private log::LogEvents {
   // given a limit, because its settings may be older than the source's.
   Offset retention_limit() const;
   void LimitRetention(Offset limit);
+  // The routes that have stored a checkpoint in this leader epoch, by the entry that created them.
+  void NoteCheckpoint(LogIndex route) { checkpointed_routes_.insert(route); }
+  bool HasCheckpoint(LogIndex route) const { return checkpointed_routes_.contains(route); }
   // Of the leader: every replica has followed it in this epoch, so none has a record that it lacks.
   bool IsFollowedByAll() const { return leads() && replica_.rules->IsFollowedByAll(); }
 
@@ -244,6 +248,7 @@ class Partition : private log::LogEvents {
   // With which the log was opened.
   log::LogOptions options_;
   Offset retention_limit_;
+  std::set<LogIndex> checkpointed_routes_;
   Callback<void(Result<void>)> close_done_;
   // On its way to the node: the last ask is the one that counts.
   std::optional<node::v1::ChangeIsr> isr_ask_;

@@ -12,6 +12,14 @@ namespace {
 using std::chrono::seconds;
 using testing::ElementsAre;
 
+Values NamedRoutes(const v1::FailBackMirrorResponse& response) {
+  Values routes;
+  for (const auto& item : response.account().items()) {
+    if (item.kind() == "route") routes.push_back(item.name());
+  }
+  return routes;
+}
+
 class FailbackReaders : public MirrorTest {
  protected:
   FailbackReaders() { east_.Write(kOrders, {"shared"}); }
@@ -68,6 +76,13 @@ TEST_F(FailbackReaders, AQueueForgetsThatItHasAcceptedRemovedRecords) {
   east_.Write(kOrders, Numbered("e", 3));
   FollowAgain();
   EXPECT_EQ(WorkUntil("e2"), Numbered("e", 3));
+}
+
+TEST_F(FailbackReaders, ARouteGetsWhatReplacesRemovedRecords) {
+  Drill();
+  east_.Write(kOrders, Numbered("e", 3));
+  EXPECT_EQ(NamedRoutes(FollowAgain()), Values());
+  EXPECT_THAT(ValuesOf(west_.Read("routed")), ElementsAre("shared", "drill", "e0", "e1", "e2"));
 }
 
 }  // namespace

@@ -74,6 +74,10 @@ void PartitionRouter::Review() {
   if (status_.may_accept_all_json && AcceptAllJson(checkpoint_, unread)) {
     durability_ = Durability::kUnsent;
   }
+  if (durability_ == Durability::kStored &&
+      source->state().assignment.leader_epoch == assignment_.epoch) {
+    source->NoteCheckpoint(assignment_.route_created_in);
+  }
   StartOrStop(*pipeline_);
   Save(*pipeline_);
 }

@@ -91,6 +91,10 @@ void CopiedPartition::Review(bool is_changed) {
 
 void CopiedPartition::ReviewTruncation(const partition::Partition& led) {
   if (led.state().truncate_to != rules_.stored.truncate_to || !led.IsFollowedByAll()) return;
+  // Once the log has grown again, in the source's epochs, a route could not see the truncation.
+  for (const auto& [name, route] : core_.image().routes) {
+    if (route.source == name_.topic && !led.HasCheckpoint(route.created_in)) return;
+  }
   Finding finding;
   finding.set_truncated(true);
   findings_.Add(id_, leader_epoch(), std::move(finding));

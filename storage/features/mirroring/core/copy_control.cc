@@ -92,8 +92,10 @@ std::optional<Problem> CopyControl::CurrentProblem(bool is_under_min_isr) const 
                        " again, or make it writable with weir mirror failover " + topic.mirror};
   }
   if (assignment_.stored.truncate_to) {
-    return Problem{Causes::CAUSE_LOCAL, "it waits until every replica has truncated its log",
-                   "start the nodes that have its replicas, or reassign it"};
+    return Problem{
+        Causes::CAUSE_LOCAL,
+        "it waits until every replica has truncated its log, and its routes have followed",
+        "start the nodes that have its replicas, or reassign it"};
   }
   if (trouble_.error()) return trouble_.error();
   const bool is_waiting = topic.phase == MirrorPhase::kSealing || !term_.uncommitted.empty();
