@@ -85,5 +85,21 @@ TEST_F(FailbackReaders, ARouteGetsWhatReplacesRemovedRecords) {
   EXPECT_THAT(ValuesOf(west_.Read("routed")), ElementsAre("shared", "drill", "e0", "e1", "e2"));
 }
 
+TEST_F(FailbackReaders, GetATransactionThatOnlyTheDrillHasAborted) {
+  auto open = east_.Begin("shop", kOrders, {"paid"});
+  Drill();
+  ASSERT_TRUE(east_.Run(open.Commit()));
+  west_.Commit("report", kOrders, {5});
+  FollowAgain();
+  EXPECT_EQ(west_.Committed("report", kOrders).offset, 1);
+  EXPECT_THAT(ValuesOf(west_.Read("routed")), ElementsAre("shared", "drill", "paid"));
+}
+
+TEST_F(FailbackReaders, ARouteThatRepeatsACompactedTopicIsNamed) {
+  east_.Configure("topics/orders", {{"cleanup.policy", "compact"}});
+  Drill();
+  EXPECT_THAT(NamedRoutes(FollowAgain()), ElementsAre("all"));
+}
+
 }  // namespace
 }  // namespace weir::mirroring

@@ -138,6 +138,21 @@ AdminCall<void> CheckNoReaders(const storage::ShardCore* core, FailbackPlan plan
           " reads records that would be removed, and has members here; stop them first");
 }
 
+Account WithRewoundRoutes(Account account, const metadata::Image& image, const FailbackPlan& plan) {
+  std::set<std::string> topics;
+  for (const PlannedPartition& each : plan) {
+    if (each.removal.repeats_shared) topics.insert(each.name.topic);
+  }
+  for (const auto& [name, route] : image.routes) {
+    if (!topics.contains(route.source)) continue;
+    account.LeftOut("route", name,
+                    "it loses its position, and repeats the records of " + route.source +
+                        " that are copied again; if its targets must not get them twice, delete "
+                        "it before the failback");
+  }
+  return account;
+}
+
 class Failback {
  public:
   Failback(const MirrorDirectory& mirrors, metadata::Mirror mirror, FailBackMirrorRequest request)
@@ -270,7 +285,7 @@ class Failback {
   FailBackMirrorResponse Describe(const FailbackPlan& plan,
                                   const std::vector<GroupCopy>& groups) const {
     FailBackMirrorResponse response;
-    *response.mutable_account() = account_.ToMessage();
+    *response.mutable_account() = WithRewoundRoutes(account_, core_.image(), plan).ToMessage();
     for (const GroupCopy& group : groups) {
       if (response.rewound_groups_size() < kRemovalsMax)
         response.add_rewound_groups(AsciiExcerpt(group.id));

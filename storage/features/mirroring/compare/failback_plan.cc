@@ -117,12 +117,16 @@ class FailbackPlanner {
         co_await FindSharedEnd(logs, {here, *there, copies_.contains(partition.id.topic)});
     if (shared_end) shared_end = co_await FindUncompactedEnd(partition, logs, *shared_end);
     if (!shared_end) co_return std::unexpected(shared_end.error());
-    Answer<Offset> uncommitted = *shared_end;
+    RemovalInput input{.local = here, .source_start = there->start, .shared_end = *shared_end};
     if (*shared_end < here.end && *shared_end > std::max(here.start, there->start - 1)) {
-      uncommitted = co_await remote.FirstUncommittedAt(*shared_end);
+      const auto at_source = co_await remote.UncommittedAcross(*shared_end);
+      if (!at_source) co_return std::unexpected(at_source.error());
+      const auto aborted = co_await local.AbortedAcross(*shared_end);
+      if (!aborted) co_return std::unexpected(aborted.error());
+      input.at_source = *at_source;
+      input.aborted_here = *aborted;
     }
-    if (!uncommitted) co_return std::unexpected(uncommitted.error());
-    const Answer<Removal> removal = RemovalOf(partition, there->start, *shared_end, *uncommitted);
+    const Answer<Removal> removal = RemovalOf(partition, std::move(input));
     if (!removal) in_bucket_.try_emplace(partition.name.topic, removal.error());
     partition.leader_epoch = here.leader_epoch;
     partition.removal = removal.value_or(Removal());
@@ -150,18 +154,13 @@ class FailbackPlanner {
                                            config.is_compacted ? INT_MAX : kFrontSlices);
   }
 
-  Answer<Removal> RemovalOf(const PlannedPartition& partition, Offset source_start,
-                            Offset shared_end, Offset first_uncommitted) const {
+  Answer<Removal> RemovalOf(const PlannedPartition& partition, RemovalInput input) const {
     const metadata::TopicConfig config = metadata::TopicConfigOf(core_.image(), partition.id.topic);
     const metadata::RemoteLog* remote = core_.image().remote_logs.Find(partition.id);
-    const Answer<Removal> removal =
-        PlanRemoval({.local = local_bounds_.at(partition.id),
-                     .source_start = source_start,
-                     .shared_end = shared_end,
-                     .is_compacted = config.is_compacted,
-                     .remote_log = remote != nullptr && remote->is_active ? remote : nullptr,
-                     .is_uploading = !config.tiering.is_copy_disabled,
-                     .first_uncommitted = first_uncommitted});
+    input.is_compacted = config.is_compacted;
+    input.remote_log = remote != nullptr && remote->is_active ? remote : nullptr;
+    input.is_uploading = !config.tiering.is_copy_disabled;
+    const Answer<Removal> removal = PlanRemoval(input);
     if (removal) return removal;
     return Refuse(removal.error().code,
                   partition.name.topic + "-" + std::to_string(partition.name.partition) +

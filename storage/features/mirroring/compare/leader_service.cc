@@ -22,6 +22,11 @@ PartitionId IdOf(const node::v1::ComparedPartition& partition) {
   return storage::PartitionIdOf(partition.topic_id(), partition.partition());
 }
 
+std::unexpected<Refusal> NotReadableYet(Offset offset) {
+  return Refuse(ErrorCode::kOffsetNotAvailable,
+                "offset " + std::to_string(offset.value()) + " cannot be read yet");
+}
+
 host::Task<Answer<node::v1::ReadLogBoundsResponse>> ServeLogBounds(
     storage::LeaderRecords leader, node::v1::ReadLogBoundsRequest request) {
   node::v1::ReadLogBoundsResponse response;
@@ -41,6 +46,26 @@ host::Task<Answer<node::v1::ReadLogBoundsResponse>> ServeLogBounds(
   co_return response;
 }
 
+host::Task<Answer<node::v1::ReadLogSliceResponse>> ServeAborted(storage::LeaderRecords leader,
+                                                                PartitionId id, Offset end) {
+  const auto offsets = co_await leader.Offsets(id);
+  if (!offsets) co_return std::unexpected(offsets.error());
+  node::v1::ReadLogSliceResponse response;
+  const broker::FetchCommand command{.partition = id,
+                                     .offset = std::min(end, offsets->stable_end - int64_t{1}),
+                                     .max_bytes = 1,
+                                     .max_wait = kSliceWait,
+                                     .isolation = partition::Isolation::kCommitted};
+  if (command.offset < offsets->log_start) co_return response;
+  const auto fetched = co_await leader.FetchUncounted(command);
+  if (!fetched) co_return std::unexpected(fetched.error());
+  if (fetched->next <= command.offset) co_return NotReadableYet(command.offset);
+  for (const auto& each : fetched->aborted) {
+    if (each.first < end && each.marker >= end) response.add_aborted_from(each.first.value());
+  }
+  co_return response;
+}
+
 host::Task<Answer<node::v1::ReadLogSliceResponse>> ServeLogSlice(
     storage::LeaderRecords leader, node::v1::ReadLogSliceRequest request) {
   const broker::FetchCommand command{
@@ -48,6 +73,8 @@ host::Task<Answer<node::v1::ReadLogSliceResponse>> ServeLogSlice(
       .offset = Offset(request.offset()),
       .max_bytes = static_cast<size_t>(std::clamp(request.max_bytes(), 1, kSliceBytesMax)),
       .max_wait = kSliceWait};
+  if (request.wants_aborted())
+    co_return co_await ServeAborted(leader, command.partition, command.offset);
   const auto fetched = co_await leader.FetchUncounted(command);
   node::v1::ReadLogSliceResponse response;
   if (!fetched) {
@@ -58,10 +85,7 @@ host::Task<Answer<node::v1::ReadLogSliceResponse>> ServeLogSlice(
     response.set_next_offset(offsets->log_start.value());
     co_return response;
   }
-  if (fetched->next <= command.offset) {
-    co_return Refuse(ErrorCode::kOffsetNotAvailable,
-                     "offset " + std::to_string(request.offset()) + " cannot be read yet");
-  }
+  if (fetched->next <= command.offset) co_return NotReadableYet(command.offset);
   for (const Bytes& piece : fetched->records) response.mutable_batches()->append(piece.view());
   response.set_next_offset(fetched->next.value());
   co_return response;

@@ -113,6 +113,17 @@ host::Task<Answer<LogSlice>> LocalLogReader::Read(Offset offset, size_t max_byte
                      Offset(response->next_offset()), response->is_deleted()};
 }
 
+host::Task<Answer<std::set<Offset>>> LocalLogReader::AbortedAcross(Offset end) {
+  node::v1::ReadLogSliceRequest request;
+  *request.mutable_partition() = ComparedOf(id_);
+  request.set_offset(end.value());
+  request.set_wants_aborted(true);
+  const auto response = co_await core_.client.AskWithRetries(id_, MirrorComparison::kReadLogSlice,
+                                                             request, kLeaderPatience);
+  if (!response) co_return std::unexpected(response.error());
+  co_return std::set<Offset>(response->aborted_from().begin(), response->aborted_from().end());
+}
+
 host::Task<Answer<std::optional<EpochEnd>>> LocalLogReader::EndOf(LeaderEpoch epoch) {
   node::v1::FindEpochEndRequest request;
   *request.mutable_partition() = ComparedOf(id_);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <vector>
 
 #include "storage/features/mirroring/compare/log_comparison.h"
@@ -25,6 +26,8 @@ class LocalLogReader final : public LogReader {
 
   host::Task<Answer<LogSlice>> Read(Offset offset, size_t max_bytes) override;
   host::Task<Answer<std::optional<EpochEnd>>> EndOf(LeaderEpoch epoch) override;
+  // The first offsets of the transactions that begin below `end`, and are aborted at or after it.
+  host::Task<Answer<std::set<Offset>>> AbortedAcross(Offset end);
 
  private:
   const storage::ShardCore& core_;

@@ -129,20 +129,20 @@ host::Task<Answer<kafka::client::Received<kafka::FetchResponse>>> SourceLogReade
   co_return response;
 }
 
-host::Task<Answer<Offset>> SourceLogReader::FirstUncommittedAt(Offset end) const {
+host::Task<Answer<Uncommitted>> SourceLogReader::UncommittedAcross(Offset end) const {
   const Instant deadline = source_.host.clock.Now() + kRecordsPatience;
   while (source_.host.clock.Now() < deadline) {
     const auto response = co_await Ask(end, kMarkersBytes, {}, /*reads_committed=*/true);
     if (!response) co_return std::unexpected(AsSourceError(partition_, response.error()));
     const auto* result = OnlyPartitionOf(response->message.responses);
     if (result == nullptr || result->error_code != 0) break;
-    Offset first = std::min(end, Offset(result->last_stable_offset));
+    Uncommitted found{.first_open = Offset(result->last_stable_offset)};
     if (result->aborted_transactions) {
       for (const auto& each : *result->aborted_transactions)
-        first = std::min(first, Offset(each.first_offset));
+        found.aborted.emplace(each.first_offset);
     }
     const bool has_records = result->records && SizeOf(*result->records) > 0;
-    if (has_records || result->last_stable_offset <= end.value()) co_return first;
+    if (has_records || result->last_stable_offset <= end.value()) co_return found;
     co_await host::Sleep(source_.host, kEmptyFetchDelay);
   }
   co_return std::unexpected(AsSourceError(

@@ -41,9 +41,8 @@ class SourceLogReader final : public LogReader {
   host::Task<Answer<std::optional<LogSlice>>> Fetch(Offset offset, size_t max_bytes,
                                                     std::chrono::milliseconds wait) const;
 
-  // The first offset of a transaction that begins below `end`, and that the source aborts right
-  // after it or has not ended. Otherwise `end`. It fails with AsSourceError.
-  host::Task<Answer<Offset>> FirstUncommittedAt(Offset end) const;
+  // The transactions that begin below `end` and do not commit. It fails with AsSourceError.
+  host::Task<Answer<Uncommitted>> UncommittedAcross(Offset end) const;
 
  private:
   // The response has one partition, or none.

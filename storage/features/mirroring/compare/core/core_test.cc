@@ -174,5 +174,15 @@ TEST(Removal, DoesNotTrustTheUploadedPartOfALogThatWasCompactedFurther) {
   EXPECT_FALSE(PlanRemoval(input));
 }
 
+TEST(Removal, GoesBackToATransactionThatOnlyThisLogHasAborted) {
+  RemovalInput input = SharedUpTo(60);
+  input.aborted_here = {Offset(40), Offset(50)};
+  input.at_source.aborted = {Offset(40)};
+  EXPECT_EQ(PlanRemoval(input)->truncate_to, Offset(50));
+  EXPECT_EQ(PlanRemoval(input)->resume_at, Offset(50));
+  input.at_source.aborted.emplace(50);
+  EXPECT_EQ(PlanRemoval(input)->truncate_to, Offset(60));
+}
+
 }  // namespace
 }  // namespace weir::mirror

@@ -6,13 +6,25 @@
 #include <string>
 
 namespace weir::mirror {
+namespace {
+
+// Readers have passed over what was aborted here, and must go back if the source may commit it.
+Offset KeptEnd(const RemovalInput& input) {
+  const auto first = std::ranges::find_if(
+      input.aborted_here, [&](Offset each) { return !input.at_source.aborted.contains(each); });
+  if (first == input.aborted_here.end()) return input.shared_end;
+  return std::min(input.shared_end, std::max({*first, input.local.start, input.source_start}));
+}
+
+}  // namespace
 
 Answer<Removal> PlanRemoval(const RemovalInput& input) {
   const LogBounds& local = input.local;
-  Removal removal{.start = std::clamp(input.shared_end, local.start, local.end), .end = local.end};
-  removal.resume_at = std::max(input.shared_end, input.source_start);
-  if (input.shared_end >= local.end) return removal;
-  removal.truncate_to = input.shared_end;
+  const Offset kept_end = KeptEnd(input);
+  Removal removal{.start = std::clamp(kept_end, local.start, local.end), .end = local.end};
+  removal.resume_at = std::max(kept_end, input.source_start);
+  if (kept_end >= local.end) return removal;
+  removal.truncate_to = kept_end;
   // Compaction may have dropped shared records in favour of those that go now, so the replicas drop
   // their whole logs. Uploads that are still catching up may have put such a log into the bucket.
   const bool is_paused = input.remote_log != nullptr && !input.is_uploading;
@@ -25,8 +37,11 @@ Answer<Removal> PlanRemoval(const RemovalInput& input) {
     // From 0, the copy begins wherever the source does, and does not stop for expired offsets.
     if (lacks_front || !is_paused) removal.truncate_to = Offset(0);
   }
+  removal.repeats_shared = removal.is_copied_again || kept_end < input.shared_end;
   if (!PLANTED_BUG("mirror: a failback's preview omits a transaction")) {
-    removal.start = std::clamp(input.first_uncommitted, local.start, removal.start);
+    const auto& [aborted, first_open] = input.at_source;
+    const Offset first = aborted.empty() ? first_open : std::min(first_open, *aborted.begin());
+    removal.start = std::clamp(first, local.start, removal.start);
   }
   if (input.remote_log == nullptr || *removal.truncate_to >= input.remote_log->end) return removal;
   return Refuse(ErrorCode::kPolicyViolation,

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
@@ -22,6 +23,12 @@ struct LogBounds {
   bool may_be_compacted_beyond_bucket = false;
 };
 
+// Transactions, by their first offsets.
+struct Uncommitted {
+  std::set<Offset> aborted = {};
+  Offset first_open = Offset::Max();
+};
+
 struct RemovalInput {
   LogBounds local;
   Offset source_start;
@@ -30,8 +37,9 @@ struct RemovalInput {
   // Null unless it is active.
   const metadata::RemoteLog* remote_log = nullptr;
   bool is_uploading = false;
-  // Of a transaction across shared_end that the source has not committed. This log may have.
-  Offset first_uncommitted = Offset::Max();
+  // Those across shared_end, which the two logs can end differently.
+  Uncommitted at_source = {};
+  std::set<Offset> aborted_here = {};
 };
 
 struct Removal {
@@ -41,6 +49,8 @@ struct Removal {
   Offset start;
   Offset end;
   bool is_copied_again = false;
+  // Shared records are dropped too, so a route reads them again.
+  bool repeats_shared = false;
   // Where a group that has read removed records continues.
   Offset resume_at = {};
 
