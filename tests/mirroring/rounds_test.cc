@@ -139,6 +139,7 @@ TEST_F(Rounds, LeaveTheLastCopyOfEverythingToThePromotion) {
   ASSERT_TRUE(cluster::SecurityAdmin(source.cluster())
                   .AddAcls({cluster::Allow("User:ann", security::Operation::kRead,
                                            security::Resource::Topic(kOrders))}));
+  source.Write(kOrders, Numbered("a", 7));
   source.Commit("billing", kOrders, {7});
   auto growth = Named<v1::AddPartitionsRequest>("topics/orders");
   growth.set_partition_count(2);
@@ -148,7 +149,7 @@ TEST_F(Rounds, LeaveTheLastCopyOfEverythingToThePromotion) {
   AwaitWritable(destination);
   EXPECT_EQ(destination.SettingOf(kOrders, "retention.ms"), "987654321");
   EXPECT_EQ(destination.image().security.acls.size(), 1U);
-  EXPECT_EQ(destination.Committed("billing", kOrders).offset, 7) << "it is not clamped";
+  EXPECT_EQ(destination.Committed("billing", kOrders).offset, 7);
   EXPECT_THAT(ValuesOf(destination.Read(kOrders, 1)), ElementsAre("late"));
 }
 
@@ -192,6 +193,15 @@ TEST_F(Rounds, StartADrainedQueueAtTheEndAlthoughItsStartOffsetTrails) {
   Promote(west_);
   AwaitWritable(west_);
   EXPECT_EQ(ShareStart(west_), 10);
+}
+
+TEST_F(Rounds, PlaceNoGroupBeyondTheEndInTheLastCopy) {
+  east_.Write(kOrders, Numbered("a", 10));
+  east_.Commit("ahead", kOrders, {300});
+  StartMirror();
+  Promote(west_);
+  AwaitWritable(west_);
+  EXPECT_EQ(west_.Committed("ahead", kOrders).offset, 10);
 }
 
 }  // namespace

@@ -53,8 +53,9 @@ host::Task<Answer<void>> EnsureOffsetsTopic(const storage::ShardCore* core) {
 
 class OffsetSync::Pass {
  public:
-  Pass(const OffsetSync& sync, const std::vector<TopicId>& topics, bool is_last)
-      : scope_(sync.scope_), held_(sync.held_), is_last_(is_last) {
+  Pass(const OffsetSync& sync, const std::vector<TopicId>& topics, bool is_last,
+       std::map<PartitionId, Offset> ends = {})
+      : scope_(sync.scope_), held_(sync.held_), is_last_(is_last), ends_(std::move(ends)) {
     for (const TopicId& id : topics) {
       if (IsCopied(id)) topics_.emplace(scope_.image().topics.Find(id)->name, id);
     }
@@ -169,14 +170,13 @@ class OffsetSync::Pass {
     if (topics.empty()) co_return;
     const Answer<void> ensured = co_await scope_.Wait(EnsureOffsetsTopic(scope_.core()));
     if (!ensured) co_return Fail({Causes::CAUSE_LOCAL, ensured.error().message});
-    std::map<PartitionId, Offset> high_watermarks;
-    if (!is_last_) high_watermarks = co_await ReadHighWatermarks(topics);
+    if (!is_last_) ends_ = co_await ReadHighWatermarks(topics);
     for (GroupCopy& group : groups) {
       std::erase_if(group.entries, [&](const auto& entry) {
         const TopicId& topic = entry.partition.topic;
         return !topics.contains(topic) || !IsCopied(topic) || (!is_last_ && held_.contains(topic));
       });
-      if (!is_last_ && !ClampOffsets(high_watermarks, group)) {
+      if (!ClampOffsets(ends_, group)) {
         Fail({Causes::CAUSE_LOCAL, AboutGroup(group.id, "a partition's leader does not respond")});
       }
     }
@@ -278,6 +278,8 @@ class OffsetSync::Pass {
   const Scope& scope_;
   const std::set<TopicId>& held_;
   const bool is_last_;
+  // No offset gets beyond these, because a failover may end the copy there.
+  std::map<PartitionId, Offset> ends_;
   std::map<std::string, TopicId> topics_;
   host::Endpoint any_broker_;
   // What a mirror has written here, if this pass sweeps.
@@ -296,9 +298,10 @@ host::Task<CopiedGroups> OffsetSync::Follow() {
   co_return co_await pass.Run(sweeps);
 }
 
-host::Task<CopiedGroups> OffsetSync::CopyLast(std::vector<TopicId> topics) {
+host::Task<CopiedGroups> OffsetSync::CopyLast(std::vector<TopicId> topics,
+                                              std::map<PartitionId, Offset> ends) {
   held_.insert(topics.begin(), topics.end());
-  Pass pass(*this, topics, /*is_last=*/true);
+  Pass pass(*this, topics, /*is_last=*/true, std::move(ends));
   co_return co_await pass.Run(/*sweeps=*/true);
 }
 

@@ -3,6 +3,7 @@
 // and the coordinators write what has changed, so the node that runs it keeps no state. One strand.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -29,9 +30,10 @@ class OffsetSync {
 
   // For all copied topics. No offset gets ahead of its partition's high watermark.
   host::Task<CopiedGroups> Follow();
-  // For topics that have caught up, with their offsets as they are. Follow leaves these topics out
-  // until Release, because it would clamp them again.
-  host::Task<CopiedGroups> CopyLast(std::vector<TopicId> topics);
+  // For topics that have caught up to `ends`. Follow leaves them out until Release, because a new
+  // leader's high watermark can be lower.
+  host::Task<CopiedGroups> CopyLast(std::vector<TopicId> topics,
+                                    std::map<PartitionId, Offset> ends);
   void Release() { held_.clear(); }
 
  private:

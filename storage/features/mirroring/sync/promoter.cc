@@ -180,7 +180,16 @@ class PromotionAttempt {
   }
 
   host::Task<void> CopyOffsets() {
-    const CopiedGroups groups = co_await parts_.offsets.CopyLast(TopicIdsOf(ready_));
+    std::map<PartitionId, Offset> ends;
+    for (const LocalTopic& topic : ready_) {
+      PartitionId id{topic.id, {}};
+      for (const Answer<Offset>& end : *ends_.at(topic.id)) {
+        ends.emplace(id, end.value());
+        ++id.index;
+      }
+    }
+    const CopiedGroups groups =
+        co_await parts_.offsets.CopyLast(TopicIdsOf(ready_), std::move(ends));
     if (groups.problem) Fail(*groups.problem);
   }
 

@@ -51,6 +51,8 @@ std::optional<Shortfall> CompareOffset(const LocalOffset* here, const SourceOffs
         false,
         both + ", which a client has committed; if the source is right, use weir group seek"};
   }
+  if (here != nullptr && here->offset == source_end && there.offset > source_end)
+    return Shortfall{false, both + ", where the log ends"};
   if (will_follow) return Shortfall{false, both + " until the next round"};
   return Shortfall{true, both +
                              "; stop its consumers at the source, and see weir mirror describe or "
