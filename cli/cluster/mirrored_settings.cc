@@ -28,14 +28,16 @@ host::Task<void> WarnOfMirroredSettings(Cluster& cluster, std::string topic,
   std::vector<std::string> keys(change.reset().begin(), change.reset().end());
   for (const api::Config& config : change.set()) keys.push_back(config.key());
   for (const std::string& key : keys) {
-    const auto excludes = [&](const std::string& filter) { return mirror::Matches(filter, key); };
+    const auto excludes = [&](const std::string& filter) {
+      return mirror::MatchesSetting(filter, topic, key);
+    };
     if (mirror::IsClusterSpecific(key) ||
         std::ranges::any_of(found->mirror().spec().excluded_settings(), excludes))
       continue;
     std::cerr << "weir: warning: mirror " << name << " sets " << key
               << " to the source's value, unless that would delete records; to keep another one, "
                  "add it to weir mirror update "
-              << name << " --exclude-setting\n";
+              << name << " --exclude-setting " << topic << ":" << key << "\n";
   }
 }
 

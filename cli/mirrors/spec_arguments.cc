@@ -184,7 +184,7 @@ void AddSpecOptions(CLI::App* verb, SpecArguments& arguments) {
   add("--group", arguments.groups, "Copy the offsets of these groups; the default is all");
   add("--exclude-group", arguments.excluded_groups, "Leave out these groups");
   add("--exclude-setting", arguments.excluded_settings,
-      "Do not copy this topic setting, so that it can be set here");
+      "Do not copy this topic setting, as KEY or TOPIC:KEY, so that it can be set here");
   AddSwitch(verb, "acls", arguments.copies_acls, "Do not copy ACLs", /*is_default=*/true);
   AddSwitch(verb, "follow-deletions", arguments.follows_deletions,
             "Delete records here when the source deletes them");

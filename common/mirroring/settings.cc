@@ -36,6 +36,12 @@ bool Matches(std::string_view filter, std::string_view name) {
   return name.ends_with(filter);
 }
 
+bool MatchesSetting(std::string_view filter, std::string_view topic, std::string_view key) {
+  const size_t colon = filter.find(':');
+  if (colon == std::string_view::npos) return Matches(filter, key);
+  return Matches(filter.substr(0, colon), topic) && Matches(filter.substr(colon + 1), key);
+}
+
 bool IsClusterSpecific(std::string_view setting) {
   return std::ranges::any_of(kClusterSpecificSettings,
                              [&](std::string_view filter) { return Matches(filter, setting); });

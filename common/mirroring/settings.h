@@ -14,6 +14,9 @@ inline constexpr std::string_view kFormerMirrorKey = "weir.mirror.former";
 // '*' stands for any text.
 bool Matches(std::string_view filter, std::string_view name);
 
+// `filter` is KEY for all topics, or TOPIC:KEY.
+bool MatchesSetting(std::string_view filter, std::string_view topic, std::string_view key);
+
 // Replication, placement, tiering and validation depend on the cluster that stores the topic.
 bool IsClusterSpecific(std::string_view setting);
 

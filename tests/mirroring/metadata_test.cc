@@ -50,7 +50,7 @@ TEST_F(Following, LeavesATopicAloneThatExistsHere) {
 TEST_F(Following, CopiesEffectiveSettingsButNotExcludedOnes) {
   east_.Configure("cluster", {{"retention.ms", "123456789"}});
   east_.Configure("topics/orders", {{"max.message.bytes", "5000"}});
-  StartMirror([](v1::MirrorSpec& spec) { spec.add_excluded_settings("max.message.bytes"); });
+  StartMirror([](v1::MirrorSpec& spec) { spec.add_excluded_settings("orders:max.message.bytes"); });
   EXPECT_EQ(west_.SettingOf(kOrders, "retention.ms"), "123456789");
   EXPECT_NE(west_.SettingOf(kOrders, "max.message.bytes"), "5000");
 

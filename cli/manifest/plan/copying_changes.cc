@@ -154,7 +154,8 @@ std::vector<Loss> LossesOf(const Object& mirror, const Object& live) {
   const Json excluded = mirror.Field("exclude-settings");
   for (const Json& filter : live.Field("exclude-settings")) {
     const std::string key = TextOf(filter);
-    const bool matters = key.contains('*') || std::ranges::count(kRetentionKeys, key) > 0;
+    const bool matters =
+        key.contains('*') || std::ranges::count(kRetentionKeys, key.substr(key.find(':') + 1)) > 0;
     if (!matters || std::find(excluded.begin(), excluded.end(), filter) != excluded.end()) continue;
     losses.push_back({records + " that the source's " + key + " does not keep"});
   }

@@ -69,10 +69,10 @@ bool IsGone(const Refusal& refusal) {
 // Compares partitions in their order, until its time is up.
 class VerifyPage {
  public:
-  VerifyPage(const storage::ShardCore& core, const admin::v1::MirrorSpec& spec,
+  VerifyPage(const storage::ShardCore& core, admin::v1::MirrorSpec spec,
              std::vector<VerifiedPartition> partitions, VerifyPosition from)
       : core_(core),
-        copies_policy_(!MatchesAny(spec.excluded_settings(), "cleanup.policy")),
+        spec_(std::move(spec)),
         partitions_(std::move(partitions)),
         position_(std::move(from)) {}
 
@@ -194,7 +194,8 @@ class VerifyPage {
 
   ComparisonRules RulesOf(const PartitionId& id) const {
     ComparisonRules rules = LocalRulesOf(image_, id);
-    rules.is_source_compacted = rules.is_local_compacted || !copies_policy_;
+    rules.is_source_compacted =
+        rules.is_local_compacted || !CopiesSetting(spec_, position_.topic(), "cleanup.policy");
     rules.local_kept_from =
         KeptFrom(metadata::TopicConfigOf(image_, id.topic).compaction_lag_ms_min,
                  core_.host.clock.WallNow());
@@ -225,7 +226,7 @@ class VerifyPage {
   }
 
   const storage::ShardCore& core_;
-  const bool copies_policy_;
+  const admin::v1::MirrorSpec spec_;
   const std::vector<VerifiedPartition> partitions_;
   VerifyPosition position_;
   // It is taken after the bounds, so that it knows of a promotion whose markers they include.

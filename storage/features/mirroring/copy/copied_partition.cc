@@ -86,7 +86,8 @@ void CopiedPartition::Review(bool is_changed) {
   if (control_.must_seal()) Seal(*led);
   HighWatermarkRaised(led->high_watermark());
   FollowLogStart(*led);
-  led->LimitRetention(FollowsRetention(link_.spec) ? copy_.source_start() : Offset::Max());
+  led->LimitRetention(FollowsRetention(link_.spec, name_.topic) ? copy_.source_start()
+                                                                : Offset::Max());
 }
 
 void CopiedPartition::ReviewTruncation(const partition::Partition& led) {

@@ -44,10 +44,17 @@ bool LeavesOutAsInternal(const admin::v1::MirrorSpec& spec, std::string_view top
   return IsPassedOver(spec, topic) && Selects(spec.topics(), spec.excluded_topics(), topic);
 }
 
-bool FollowsRetention(const admin::v1::MirrorSpec& spec) {
-  const Filters& excluded = spec.excluded_settings();
-  return !MatchesAny(excluded, "retention.ms") && !MatchesAny(excluded, "retention.bytes") &&
-         !MatchesAny(excluded, "cleanup.policy");
+bool CopiesSetting(const admin::v1::MirrorSpec& spec, std::string_view topic,
+                   std::string_view key) {
+  return std::ranges::none_of(spec.excluded_settings(), [&](const auto& filter) {
+    return MatchesSetting(filter, topic, key);
+  });
+}
+
+bool FollowsRetention(const admin::v1::MirrorSpec& spec, std::string_view topic) {
+  return CopiesSetting(spec, topic, "retention.ms") &&
+         CopiesSetting(spec, topic, "retention.bytes") &&
+         CopiesSetting(spec, topic, "cleanup.policy");
 }
 
 bool SkipsExpired(const admin::v1::MirrorSpec& spec, std::string_view topic) {

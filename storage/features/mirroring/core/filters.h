@@ -20,9 +20,10 @@ bool CopiesTopic(const admin::v1::MirrorSpec& spec, std::string_view topic);
 // The filters match one of the latter, and do not name it.
 bool LeavesOutAsInternal(const admin::v1::MirrorSpec& spec, std::string_view topic);
 bool CopiesGroup(const admin::v1::MirrorSpec& spec, std::string_view group);
+bool CopiesSetting(const admin::v1::MirrorSpec& spec, std::string_view topic, std::string_view key);
 
 // The copy has no retention settings of its own.
-bool FollowsRetention(const admin::v1::MirrorSpec& spec);
+bool FollowsRetention(const admin::v1::MirrorSpec& spec, std::string_view topic);
 bool SkipsExpired(const admin::v1::MirrorSpec& spec, std::string_view topic);
 
 }  // namespace weir::mirror

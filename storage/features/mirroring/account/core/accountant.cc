@@ -79,7 +79,12 @@ void Accountant::AddSettings(const TopicId& topic, const Answer<SourceSettings>&
   if (SkipsExpired(spec, name) && metadata::TopicConfigOf(image, topic).is_compacted)
     account.LeftOut("topic", name, kSkippedTombstonesReason);
   if (!settings) return account.Missing("setting", name, settings.error().message);
-  const SettingsPlan plan = PlanSettings(spec, image, topic, *settings);
+  const SettingsPlan plan = PlanSettings(spec, image, topic, name, *settings);
+  for (const std::string& key : plan.stricter_here) {
+    account.LeftOut("setting", name + " " + key,
+                    "it is excluded, and deletes records here that the source keeps with " +
+                        settings->at(key).value);
+  }
   for (const auto& [key, why] : plan.refused) account.LeftOut("setting", name + " " + key, why);
   for (const std::string& key : plan.cluster_specific) {
     const std::string& there = settings->at(key).value;

@@ -68,13 +68,25 @@ Answer<void> CheckFilters(const std::string& field, const Filters& filters, bool
   return {};
 }
 
+Answer<void> CheckSettingFilters(const Filters& filters) {
+  Filters topics;
+  Filters keys;
+  for (const std::string& filter : filters) {
+    const size_t colon = filter.find(':');
+    if (colon != std::string::npos) topics.Add(filter.substr(0, colon));
+    keys.Add(filter.substr(colon + 1));
+  }
+  return FirstError({CheckFilters("excluded_settings", topics, false),
+                     CheckFilters("excluded_settings", keys, false)});
+}
+
 Answer<void> CheckOptions(const MirrorSpec& spec) {
   const int32_t interval = spec.sync_interval_ms();
   return FirstError({CheckFilters("topics", spec.topics(), false),
                      CheckFilters("excluded_topics", spec.excluded_topics(), false),
                      CheckFilters("groups", spec.groups(), true),
                      CheckFilters("excluded_groups", spec.excluded_groups(), true),
-                     CheckFilters("excluded_settings", spec.excluded_settings(), false),
+                     CheckSettingFilters(spec.excluded_settings()),
                      CheckFilters("skip_expired_topics", spec.skip_expired_topics(), false),
                      Require(spec.bytes_per_second() == 0 || spec.bytes_per_second() >= 1024,
                              "bytes_per_second must be 1024 or more, or 0 for no limit"),

@@ -145,7 +145,11 @@ class Assessment {
           "the settings of these topics cannot be read (" + std::string(NameOf(error.code)) + ")",
           IsDenied(error) ? "grant the source's user DESCRIBE_CONFIGS on them" : "");
     }
-    const SettingsPlan plan = PlanSettings(spec_, image_, TopicId(), *topic.settings);
+    const SettingsPlan plan = PlanSettings(spec_, image_, TopicId(), name, *topic.settings);
+    for (const std::string& setting : plan.stricter_here) {
+      add(kAdvice, setting + " is excluded, and this cluster's default deletes more of",
+          "exclude it only where you mean to, as TOPIC:KEY");
+    }
     for (const auto& [setting, reason] : plan.refused) {
       add(kAdvice, setting + " is not copied (" + reason + ") for",
           "accept that with --exclude-setting " + setting);

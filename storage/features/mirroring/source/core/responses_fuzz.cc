@@ -19,7 +19,7 @@ void CheckSettings(const Bytes& bytes) {
   if (!response) return;
   const auto settings = mirror::SettingsIn(*response, {"t"}).at("t");
   if (!settings) return;
-  for (const auto& [name, value] : mirror::PlanSettings({}, {}, {}, *settings).changes) {
+  for (const auto& [name, value] : mirror::PlanSettings({}, {}, {}, "", *settings).changes) {
     CHECK(metadata::ValidateTopicConfig(name, value));
   }
 }

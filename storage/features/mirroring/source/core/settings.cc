@@ -15,9 +15,10 @@ namespace {
 constexpr char kTimestampDifference[] = "message.timestamp.difference.max.ms";
 
 // Kafka 3.6 split one limit in two. Until 4.0, the old one holds wherever a new one is unlimited.
-SourceSettings WithCurrentNames(const admin::v1::MirrorSpec& spec, SourceSettings settings) {
+SourceSettings WithCurrentNames(const admin::v1::MirrorSpec& spec, std::string_view topic,
+                                SourceSettings settings) {
   const auto difference = settings.extract(kTimestampDifference);
-  if (!difference || MatchesAny(spec.excluded_settings(), kTimestampDifference)) return settings;
+  if (!difference || !CopiesSetting(spec, topic, kTimestampDifference)) return settings;
   for (const char* name : {"message.timestamp.before.max.ms", "message.timestamp.after.max.ms"}) {
     SourceSetting& limit = settings.try_emplace(name, difference.mapped()).first->second;
     if (metadata::ParseNumber(limit.value) == INT64_MAX) limit = difference.mapped();
@@ -47,14 +48,30 @@ bool DeletesMore(std::string_view name, std::string_view before, std::string_vie
   return is_limit && LimitIn(after) < LimitIn(before);
 }
 
+std::vector<std::string> StricterHere(const metadata::Image& image, const TopicId& topic,
+                                      const SourceSettings& source) {
+  const auto here = [&](const char* key) {
+    return metadata::EffectiveTopicConfig(image, topic, key).value;
+  };
+  std::vector<std::string> keys;
+  for (const char* key :
+       {"cleanup.policy", "retention.ms", "retention.bytes", "min.compaction.lag.ms"}) {
+    if (source.contains(key) &&
+        DeletesMore(key, source.at(key).value, here(key), here("cleanup.policy")))
+      keys.emplace_back(key);
+  }
+  return keys;
+}
+
 }  // namespace
 
 SettingsPlan PlanSettings(const admin::v1::MirrorSpec& spec, const metadata::Image& image,
-                          const TopicId& topic, const SourceSettings& source) {
+                          const TopicId& topic, std::string_view topic_name,
+                          const SourceSettings& source) {
   SettingsPlan plan;
   const std::string policy = metadata::EffectiveTopicConfig(image, topic, "cleanup.policy").value;
-  for (const auto& [name, setting] : WithCurrentNames(spec, source)) {
-    if (MatchesAny(spec.excluded_settings(), name)) continue;
+  for (const auto& [name, setting] : WithCurrentNames(spec, topic_name, source)) {
+    if (!CopiesSetting(spec, topic_name, name)) continue;
     if (IsClusterSpecific(name)) {
       if (setting.is_set_on_topic) plan.cluster_specific.push_back(name);
       continue;
@@ -76,13 +93,17 @@ SettingsPlan PlanSettings(const admin::v1::MirrorSpec& spec, const metadata::Ima
       plan.changes[name] = metadata::Trimmed(setting.value);
     }
   }
+  plan.stricter_here = StricterHere(image, topic, source);
+  std::erase_if(plan.stricter_here,
+                [&](const std::string& key) { return CopiesSetting(spec, topic_name, key); });
   return plan;
 }
 
 bool CompactsMore(const admin::v1::MirrorSpec& spec, const metadata::Image& image,
                   const TopicId& topic, const SourceSettings& source) {
   if (!metadata::TopicConfigOf(image, topic).is_compacted) return false;
-  const auto changes = PlanSettings(spec, image, topic, source).changes;
+  const auto changes =
+      PlanSettings(spec, image, topic, image.topics.Find(topic)->name, source).changes;
   const auto policy = changes.find("cleanup.policy");
   // A lower lag waits for consent, so this one is higher.
   return changes.contains("min.compaction.lag.ms") ||

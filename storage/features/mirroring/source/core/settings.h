@@ -4,6 +4,7 @@
 
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "common/metadata/image.h"
@@ -30,12 +31,14 @@ struct SettingsPlan {
   std::map<std::string, std::string> held;
   // Set on the source's topic, and never copied, because each cluster decides them for itself.
   std::vector<std::string> cluster_specific;
+  // Excluded, although the value here deletes records that the source keeps.
+  std::vector<std::string> stricter_here;
 };
 
-// `topic` is nil for one that does not exist here yet. Excluded settings are in no part of the
-// plan.
+// `topic` is nil for one that does not exist here yet.
 SettingsPlan PlanSettings(const admin::v1::MirrorSpec& spec, const metadata::Image& image,
-                          const TopicId& topic, const SourceSettings& source);
+                          const TopicId& topic, std::string_view topic_name,
+                          const SourceSettings& source);
 
 // The copy would compact records that the source now keeps, until its settings have followed.
 bool CompactsMore(const admin::v1::MirrorSpec& spec, const metadata::Image& image,

@@ -14,7 +14,7 @@ class SettingsTest : public testing::Test {
   using Values = std::map<std::string, std::string>;
 
   SettingsPlan Plan(const SourceSettings& source) const {
-    return PlanSettings(spec_, image_, topic_, source);
+    return PlanSettings(spec_, image_, topic_, "orders", source);
   }
 
   admin::v1::MirrorSpec spec_;
@@ -78,6 +78,14 @@ TEST_F(SettingsTest, TranslatesTheOldTimestampLimit) {
   source[before] = {"9223372036854775807"};
   source[after] = {"5", true};
   EXPECT_EQ(Plan(source).changes, (Values{{before, "70"}, {after, "5"}}));
+}
+
+TEST_F(SettingsTest, ExcludesASettingOfOneTopicAndNamesOneThatDeletesMore) {
+  spec_.add_excluded_settings("ord*:retention.ms");
+  spec_.add_excluded_settings("logs:segment.ms");
+  const SettingsPlan plan = Plan({{"retention.ms", {"-1"}}, {"segment.ms", {"1000"}}});
+  EXPECT_EQ(plan.changes, (Values{{"segment.ms", "1000"}}));
+  EXPECT_EQ(plan.stricter_here, std::vector<std::string>{"retention.ms"});
 }
 
 }  // namespace

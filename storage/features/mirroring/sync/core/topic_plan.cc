@@ -64,14 +64,16 @@ Problem RefusedSettingsProblem(const std::string& mirror,
           "change the setting at the source, or exclude it with weir mirror update " + mirror};
 }
 
-Problem HeldSettingsProblem(const std::string& mirror, const std::string& topic,
+Problem HeldSettingsProblem(const std::string& mirror, const admin::v1::MirrorSpec& spec,
+                            const std::string& topic,
                             const std::map<std::string, std::string>& held) {
   std::string values;
   std::string exclusions;
   for (const auto& [name, value] : held) {
     values += " " + name + "=" + value;
-    exclusions += " --exclude-setting " + name;
+    exclusions += " --exclude-setting " + topic + ":" + name;
   }
+  if (!spec.excluded_settings().empty()) exclusions += " and its other exclusions";
   return {Causes::CAUSE_NOT_COPIED, "the source has" + values + ", which would delete records here",
           "correct it at the source, accept it with weir topic configure " + topic + values +
               ", or keep this cluster's own with weir mirror update " + mirror + exclusions};
@@ -112,9 +114,10 @@ TopicPlan PlanTopic(const metadata::Image& image, const std::string& mirror,
   if (!target) return plan;
   SettingsPlan wanted;
   if (settings) {
-    wanted = PlanSettings(spec, image, *target, *settings);
+    wanted = PlanSettings(spec, image, *target, source.name, *settings);
     if (!wanted.refused.empty()) plan.problem = RefusedSettingsProblem(mirror, wanted.refused);
-    if (!wanted.held.empty()) plan.problem = HeldSettingsProblem(mirror, source.name, wanted.held);
+    if (!wanted.held.empty())
+      plan.problem = HeldSettingsProblem(mirror, spec, source.name, wanted.held);
   } else {
     plan.problem = UnreadSettingsProblem(settings.error());
     if (target->is_nil()) return plan;
