@@ -204,5 +204,17 @@ TEST_F(Rounds, PlaceNoGroupBeyondTheEndInTheLastCopy) {
   EXPECT_EQ(west_.Committed("ahead", kOrders).offset, 10);
 }
 
+TEST_F(Rounds, LeaveAQueuesSettingsForTheCutoverToName) {
+  SetShareStart(east_, 0);
+  east_.Configure("groups/jobs", {{"share.isolation.level", "read_committed"}});
+  StartMirror();
+  RunFor(seconds(3));
+  const auto verified = west_.Call<v1::VerifyMirrorResponse>(
+      "Mirrors/VerifyMirror", Named<v1::VerifyMirrorRequest>(kMirror));
+  ASSERT_EQ(verified.account().items_size(), 1);
+  EXPECT_EQ(verified.account().items(0).name(), "jobs share.isolation.level");
+  EXPECT_EQ(FailOver(west_).account().left_out_count(), 1);
+}
+
 }  // namespace
 }  // namespace weir::mirroring

@@ -194,6 +194,16 @@ class AccountReader {
     return found;
   }
 
+  host::Task<void> ReadQueueSettings(const std::vector<SourceGroup>& groups) {
+    std::vector<std::string> queues;
+    for (const SourceGroup& group : groups) {
+      if (group.is_share_group) queues.push_back(group.id);
+    }
+    const auto all = co_await ReadSettings(link_.client, queues, ConfigResource::kGroup);
+    for (const std::string& queue : queues)
+      accountant_.AddQueueSettings(queue, all ? all->at(queue) : std::unexpected(all.error()));
+  }
+
   AdminCall<void> ReadGroups() {
     if (copies_.empty()) co_return Answer<void>();
     const GroupListing listing = co_await ListSourceGroups(link_.client, source_, link_.spec);
@@ -220,6 +230,7 @@ class AccountReader {
       }
       first = last;
     }
+    co_await ReadQueueSettings(groups);
     for (const SourceGroup& group : groups) here->erase(group.id);
     for (const auto& [group, local] : *here) {
       if (!listing.error && CopiesGroup(link_.spec, group))

@@ -64,6 +64,7 @@ class OffsetSync::Pass {
   host::Task<CopiedGroups> Run(bool sweeps) {
     if (topics_.empty()) co_return result_;
     std::vector<SourceGroup> groups = co_await List();
+    result_.has_queues = std::ranges::any_of(groups, &SourceGroup::is_share_group);
     if (sweeps && result_.is_complete) co_await AddUnlisted(&groups);
     for (auto first = groups.begin(); first != groups.end();) {
       const auto last = first + std::min<ptrdiff_t>(groups.end() - first, kOffsetsPageGroups);

@@ -18,6 +18,7 @@ struct CopiedGroups {
   std::set<std::string> following;
   // Left alone in some or all partitions, because they are in use in this cluster.
   std::set<std::string> active;
+  bool has_queues = false;
   // The first reason why an offset is not copied.
   std::optional<Problem> problem;
   // Nothing was missed that another pass could bring.

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <utility>
 
 #include "common/metadata/topic_name.h"
 #include "storage/features/mirroring/core/filters.h"
@@ -13,13 +14,12 @@
 namespace weir::mirror {
 namespace {
 
-constexpr int8_t kTopicResource = 2;
-
-kafka::DescribeConfigsRequest SettingsRequestFor(const std::vector<std::string>& topics) {
+kafka::DescribeConfigsRequest SettingsRequestFor(const std::vector<std::string>& names,
+                                                 ConfigResource type) {
   kafka::DescribeConfigsRequest request;
-  for (const std::string& topic : topics) {
-    request.resources.push_back({.resource_type = kTopicResource,
-                                 .resource_name = topic,
+  for (const std::string& name : names) {
+    request.resources.push_back({.resource_type = std::to_underlying(type),
+                                 .resource_name = name,
                                  .configuration_keys = std::nullopt});
   }
   return request;
@@ -55,15 +55,15 @@ Answer<const kafka::client::TopicMetadata*> FindSourceTopic(
 }
 
 host::Task<Answer<std::map<std::string, Answer<SourceSettings>>>> ReadSettings(
-    kafka::client::Client client, std::vector<std::string> topics) {
+    kafka::client::Client client, std::vector<std::string> names, ConfigResource type) {
   const auto connection = co_await client.Any();
   if (!connection) co_return std::unexpected(connection.error());
   std::map<std::string, Answer<SourceSettings>> settings;
-  for (auto first = topics.begin(); first != topics.end();) {
-    const auto last = first + std::min<ptrdiff_t>(topics.end() - first, kSettingsPageTopics);
+  for (auto first = names.begin(); first != names.end();) {
+    const auto last = first + std::min<ptrdiff_t>(names.end() - first, kSettingsPageTopics);
     const std::vector<std::string> page(first, last);
     const auto response =
-        co_await (*connection)->Call<kafka::DescribeConfigsApi>(SettingsRequestFor(page));
+        co_await (*connection)->Call<kafka::DescribeConfigsApi>(SettingsRequestFor(page, type));
     if (!response) co_return std::unexpected(response.error());
     settings.merge(SettingsIn(response->message, page));
     first = last;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <string>
 #include <vector>
@@ -26,8 +27,11 @@ std::vector<std::string> MatchingTopics(const admin::v1::MirrorSpec& spec,
 Answer<const kafka::client::TopicMetadata*> FindSourceTopic(
     const kafka::client::ClusterMetadata& source, const std::string& name, const Uuid& source_id);
 
-// The result has each of `topics`, unless the source does not respond. It always waits.
+enum class ConfigResource : int8_t { kTopic = 2, kGroup = 32 };
+
+// The result has each of `names`, unless the source does not respond. It always waits.
 host::Task<Answer<std::map<std::string, Answer<SourceSettings>>>> ReadSettings(
-    kafka::client::Client client, std::vector<std::string> topics);
+    kafka::client::Client client, std::vector<std::string> names,
+    ConfigResource type = ConfigResource::kTopic);
 
 }  // namespace weir::mirror

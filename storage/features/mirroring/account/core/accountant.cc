@@ -6,6 +6,7 @@
 #include <set>
 
 #include "common/base/planted_bug.h"
+#include "common/metadata/group_config_table.h"
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_config_table.h"
 #include "common/mirroring/acls.h"
@@ -102,6 +103,24 @@ void Accountant::AddSettings(const TopicId& topic, const Answer<SourceSettings>&
     if (plan.held.contains(key)) continue;
     account.LeftOut("setting", name + " " + key,
                     "the source has " + value + ", and one side has changed since the last round");
+  }
+}
+
+void Accountant::AddQueueSettings(const std::string& group,
+                                  const Answer<SourceSettings>& settings) const {
+  if (!settings) {
+    return account.LeftOut(
+        "group", group,
+        "its settings are not copied, and cannot be compared: " + settings.error().message);
+  }
+  for (const auto& [key, there] : *settings) {
+    const auto* definition = metadata::FindGroupConfig(key);
+    if (definition == nullptr || key.starts_with("consumer.") || key.starts_with("streams.") ||
+        metadata::EffectiveGroupConfig(image, group, *definition).value == there.value)
+      continue;
+    account.LeftOut(
+        "setting", group + " " + key,
+        "the source's queue has " + there.value + "; set it with weir config set --group");
   }
 }
 

@@ -31,6 +31,7 @@ struct Accountant {
   void AddGroup(const std::string& group, const LocalGroup& here,
                 const std::map<PartitionId, SourceOffset>& there,
                 const std::map<PartitionId, Offset>& source_ends, bool is_syncing) const;
+  void AddQueueSettings(const std::string& group, const Answer<SourceSettings>& settings) const;
   void AddAcls(const Answer<SourceAcls>& acls) const;
 };
 
