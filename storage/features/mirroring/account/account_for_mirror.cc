@@ -16,6 +16,7 @@
 #include "storage/features/mirroring/compare/local_log.h"
 #include "storage/features/mirroring/compare/methods.h"
 #include "storage/features/mirroring/compare/source_log.h"
+#include "storage/features/mirroring/core/problem.h"
 #include "storage/features/mirroring/groups/local_groups.h"
 #include "storage/features/mirroring/schemas/schema_sync.h"
 #include "storage/features/mirroring/source/acls.h"
@@ -213,7 +214,9 @@ class AccountReader {
     auto here = co_await ReadLocalGroups(link_.core, std::move(topics));
     if (!here) co_return std::unexpected(here.error());
     const MirrorObservation observed = co_await mirrors_.Observe(mirror_);
-    const admin::v1::MirrorSync sync = observed.sync.value_or(node::v1::ReadSyncResponse()).sync();
+    const node::v1::ReadSyncResponse status = observed.sync.value_or(node::v1::ReadSyncResponse());
+    const admin::v1::MirrorSync& sync = status.sync();
+    const MirrorAccount& last_round = status.last_account();
     const bool is_syncing = observed.sync && !mirror_.is_paused && sync.groups_age_ms() >= 0 &&
                             sync.groups_age_ms() < link_.spec.sync_interval_ms() + kRoundMsMax;
     const std::vector<SourceGroup>& groups = listing.groups;
@@ -224,7 +227,9 @@ class AccountReader {
       for (const auto& [group, offsets] : page) {
         if (!offsets) account_.Missing("group", group, offsets.error().message);
         if (!offsets) continue;
-        const bool is_left_alone = std::ranges::count(sync.active_groups(), group) > 0;
+        const bool is_left_alone = std::ranges::any_of(last_round.items(), [&](const auto& each) {
+          return each.kind() == "group" && each.name() == AsciiExcerpt(group);
+        });
         accountant_.AddGroup(group, (*here)[group], InCopies(*offsets), source_ends_,
                              is_syncing && !is_left_alone);
       }

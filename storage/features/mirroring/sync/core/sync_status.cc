@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 #include <string_view>
 
 #include "common/api/responses.h"
@@ -62,10 +63,7 @@ bool SyncStatus::HasProblems(SyncPart part) const { return !PartOf(part).problem
 
 void SyncStatus::SetActiveGroups(const std::set<std::string>& groups) {
   active_groups_.clear();
-  for (const std::string& group : groups) {
-    if (active_groups_.size() == kActiveGroupsMax) return;
-    active_groups_.push_back(StatusText(group));
-  }
+  for (const std::string& group : groups) active_groups_.push_back(StatusText(group));
 }
 
 const SyncStatus::Part& SyncStatus::PartOf(SyncPart part) const {
@@ -123,7 +121,8 @@ node::v1::ReadSyncResponse SyncStatus::Describe(const metadata::Image& image,
   sync.set_group_count(PartOf(SyncPart::kGroups).count);
   sync.set_acl_count(PartOf(SyncPart::kAcls).count);
   sync.set_schema_count(PartOf(SyncPart::kSchemas).count);
-  for (const std::string& group : active_groups_) sync.add_active_groups(group);
+  for (const std::string& group : active_groups_ | std::views::take(kActiveGroupsMax))
+    sync.add_active_groups(group);
 
   std::map<Cause, int> counts;
   ForEachProblem([&](const std::string& topic, const Lasting& lasting) {
