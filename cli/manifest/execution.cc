@@ -32,8 +32,8 @@ std::vector<Batch> BatchesOf(std::span<Change> changes) {
   for (size_t i = 0; i < changes.size(); ++i) {
     const Change& change = changes[i];
     rule_count += change.differences.size();
-    const bool is_alike =
-        i > 0 && changes[i - 1].id.kind == change.id.kind && changes[i - 1].stage == change.stage;
+    const bool is_alike = i > 0 && changes[i - 1].call.method == change.call.method &&
+                          changes[i - 1].stage == change.stage;
     // Only one operation copies replicas at a time.
     if (is_alike && (change.stage == Stage::kReplicas ||
                      (change.id.kind == Kind::kAcl && rule_count <= kAclBatchMax))) {
