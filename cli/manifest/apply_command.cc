@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <iostream>
 #include <memory>
+#include <set>
 #include <utility>
 
 #include "cli/command/dry_run.h"
@@ -59,10 +60,9 @@ Query QueryFor(const Objects& wanted, const PlanOptions& options) {
   }
   for (const Selector& scope : options.prune) {
     query.kinds.insert(scope.id.kind);
-    // A topic is deleted whatever its settings, but not while a route uses it. Nor is a user.
-    if (scope.id.kind == Kind::kTopic || scope.id.kind == Kind::kUser)
+    // Routes and topics decide which of these are spared.
+    if (std::set{Kind::kTopic, Kind::kUser, Kind::kRole, Kind::kAcl}.contains(scope.id.kind))
       query.kinds.insert(Kind::kRoute);
-    if (scope.id.kind == Kind::kAcl) query.kinds.insert(Kind::kTopic);
     if (scope.id.kind != Kind::kTopic) query.selected.push_back(scope);
   }
   if (query.kinds.contains(Kind::kRoute)) query.kinds.insert(Kind::kTopic);

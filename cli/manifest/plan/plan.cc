@@ -199,6 +199,7 @@ Plan PlanChanges(const Objects& wanted, const ClusterState& state, const PlanOpt
     }
   }
   for (const auto& [name, topic] : state.topics) {
+    if (topic.gets_dead_letters) planner.dead_letter_topics.insert(name);
     if (topic.origin_mirror.empty() || topic.is_mirrored || wanted.contains({Kind::kTopic, name}))
       continue;
     planner.unlisted_promoted.insert(name);

@@ -376,5 +376,18 @@ TEST_F(Planning, ResetsTheSettingsOfACopyOnlyByName) {
   EXPECT_SAYS(Apply("{kind: topic, name: a}", {"topic:a"}), "- retention.ms");
 }
 
+TEST_F(Planning, SparesTheRightsOfNewRoutesAndOfDeadLetters) {
+  Has("{kind: user, name: bob}, {kind: user, name: ci}, {kind: topic, name: a}, {kind: topic, "
+      "name: dead},"
+      "{kind: acl, name: jobs, allow: {operations: write, resources: 'topic:dead'}}");
+  state_.topics["dead"].gets_dead_letters = true;
+  const std::string text = Apply(
+      "{kind: user, name: ci},"
+      "{kind: route, name: r, source: a, owner: bob, rules: [{target: dead, pattern: {}}]}",
+      {"user", "acl"});
+  EXPECT_SAYS(text, "spares user bob");
+  EXPECT_SAYS(text, "a route or a queue may need");
+}
+
 }  // namespace
 }  // namespace weir::cli::manifest

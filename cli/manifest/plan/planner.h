@@ -19,6 +19,7 @@ struct Planner {
   Plan plan = {};
   // Promoted topics that the files do not have yet. Nor will they have the ACLs of their clients.
   std::set<std::string> unlisted_promoted = {};
+  std::set<std::string> dead_letter_topics = {};
 
   // The reference is valid until the next call.
   Change& Add(Action action, const Object& object, Stage stage, Differences differences, Call call);

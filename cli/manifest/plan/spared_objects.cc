@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "cli/manifest/plan/planner.h"
 #include "common/mirroring/acls.h"
@@ -25,8 +26,7 @@ constexpr std::array kSystemTopics = {"_*",
                                       "*-subscription-re*-topic"};
 
 template <class Holds>
-int CountRoutes(const Planner& planner, Holds holds) {
-  const Objects& objects = planner.state.objects;
+int CountRoutes(const Objects& objects, Holds holds) {
   int count = 0;
   for (auto at = objects.lower_bound({Kind::kRoute, ""});
        at != objects.end() && at->first.kind == Kind::kRoute; ++at) {
@@ -42,7 +42,7 @@ std::string WhyTopicIsSpared(const Planner& planner, const std::string& name) {
   const auto goes_too = [&](const Object& route) {
     return planner.Deletes(route.id) && TopicsOf(route).contains(name);
   };
-  if (topic.route_count > 0 && topic.route_count > CountRoutes(planner, goes_too))
+  if (topic.route_count > 0 && topic.route_count > CountRoutes(planner.state.objects, goes_too))
     return "a route uses it";
   const auto matches = [&](const char* pattern) { return fnmatch(pattern, name.c_str(), 0) == 0; };
   return std::ranges::any_of(kSystemTopics, matches) ? "it is named like another system's own topic"
@@ -62,12 +62,30 @@ bool RunsARoute(const Planner& planner, const std::string& principal) {
     return !planner.Deletes(route.id) &&
            (owner == principal || (role != nullptr && role->entries.contains(owner)));
   };
-  return CountRoutes(planner, stays_owned) > 0;
+  return CountRoutes(planner.state.objects, stays_owned) +
+             CountRoutes(planner.wanted, stays_owned) >
+         0;
+}
+
+// The cluster does not tell a queue's owner, nor the groups of a route's.
+bool MayServeUnknownOwner(const Planner& planner, const security::Acl& acl) {
+  using enum security::Operation;
+  if (acl.permission == security::Permission::kDeny) return false;
+  const bool writes = acl.operation == kWrite || acl.operation == kAll;
+  if (writes && !mirror::AclsByName(acl, planner.dead_letter_topics).empty()) return true;
+  if (acl.principal != security::kEveryUser && !acl.principal.starts_with(security::kGroupPrefix))
+    return false;
+  return CountRoutes(planner.state.objects, [&](const Object& route) {
+           std::set<std::string> topics;
+           for (const auto& [topic, line] : TopicsOf(route)) topics.insert(topic);
+           return !planner.Deletes(route.id) && !mirror::AclsByName(acl, topics).empty();
+         }) > 0;
 }
 
 std::string WhyAclsAreNeeded(const Planner& planner, const Object& live) {
   if (RunsARoute(planner, live.id.name)) return "a route runs with its rights";
   for (const auto& [key, acl] : live.acls) {
+    if (MayServeUnknownOwner(planner, acl)) return "a route or a queue may need " + key;
     const auto named = mirror::AclsByName(acl, planner.unlisted_promoted);
     if (!named.empty())
       return "it has rights on " + named.front().resource_name +
