@@ -62,6 +62,7 @@ class AccessOrder {
       if (deletes_user && (grants_widely_ || granted_.contains(principal)))
         change.stage = Stage::kEarlyRevocations;
     }
+    LeaveBeforeNewPasswords();
     OrderMemberships(Stage::kPrincipals, Stage::kDenyingJoins, Stage::kMixedJoins,
                      Stage::kGrantingJoins);
     OrderMemberships(Stage::kPrunedPrincipals, Stage::kDenyingLeaves, Stage::kMixedLeaves,
@@ -116,6 +117,18 @@ class AccessOrder {
     std::map<std::string, std::vector<Acl>> acls;
     for (const auto& each : access.acls) acls[each.first.principal].push_back(each.first);
     return acls;
+  }
+
+  void LeaveBeforeNewPasswords() {
+    auto acls = AclsAt(Stage::kEarlyRevocations);
+    const auto is_new = [&](const Difference& member) { return joined_.contains(member.key); };
+    for (Change& change : changes_) {
+      if (change.id.kind == Kind::kRole && change.stage == Stage::kPrunedPrincipals &&
+          std::ranges::any_of(change.differences, is_new) &&
+          std::ranges::count(acls[PrincipalOf(change.id)], Permission::kDeny, &Acl::permission) ==
+              0)
+        change.stage = Stage::kEarlyRevocations;
+    }
   }
 
   // A membership denies, grants or does both, as its role does at that moment.

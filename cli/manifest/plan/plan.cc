@@ -219,6 +219,7 @@ Plan PlanChanges(const Objects& wanted, const ClusterState& state, const PlanOpt
   OrderAccessChanges(planner);
   planner.plan.changes = ByStage(std::move(planner.plan.changes));
   CheckOwnAccess(planner);
+  if (planner.plan.mistakes.empty()) CheckInterimAccess(planner);
   return std::move(planner.plan);
 }
 

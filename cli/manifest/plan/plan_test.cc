@@ -389,5 +389,28 @@ TEST_F(Planning, SparesTheRightsOfNewRoutesAndOfDeadLetters) {
   EXPECT_SAYS(text, "a route or a queue may need");
 }
 
+TEST_F(Planning, GivesANewPasswordNoRoleThatItsUserLeaves) {
+  const std::string rights =
+      "{kind: acl, name: 'Role:hr', allow: {operations: all, resources: 'topic:pay'}},";
+  Has(rights + "{kind: user, name: bob}, {kind: role, name: hr, members: [bob, eve]}");
+  options_.updates_secrets = true;
+  Apply(rights + "{kind: user, name: bob, password-env: SET}, {kind: role, name: hr, members: eve}",
+        {"role"});
+  EXPECT_TRUE(plan_.mistakes.empty());
+  EXPECT_EQ(Methods(), "UpdateRole SetPassword ");
+}
+
+TEST_F(Planning, RefusesAPlanThatHasNoSafeOrder) {
+  const std::string denial =
+      "{kind: acl, name: 'Role:hr', deny: {operations: write, resources: 'topic:a'}";
+  Has(denial +
+      "}, {kind: role, name: hr, members: [bob, eve]},"
+      "{kind: route, name: r, source: a, rules: [{target: b, pattern: {}}]}");
+  EXPECT_SAYS(Apply(denial + ", allow: {operations: all, resources: 'topic:pay'}},"
+                             "{kind: role, name: hr, members: eve}",
+                    {"role", "route:r"}),
+              "User:bob would have more rights on pay");
+}
+
 }  // namespace
 }  // namespace weir::cli::manifest

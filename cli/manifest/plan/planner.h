@@ -67,6 +67,7 @@ void CheckTopicsInUse(Planner& planner);
 void OrderAccessChanges(Planner& planner);
 // The changes are in their order.
 void CheckOwnAccess(Planner& planner);
+void CheckInterimAccess(Planner& planner);
 
 // The ACLs and roles of a cluster, and what a change of the plan makes of them.
 security::State AccessOf(const ClusterState& state);
