@@ -135,7 +135,11 @@ host::Task<int> PlanAndBegin(Cluster& cluster, Common common, Options options, s
   const std::string question =
       (options.topic.empty() ? "Rebalance" : "Change the replicas of " + options.topic) +
       ", and copy " + FormatBytes(plan.copy_bytes()) + "?";
-  if (const int code = ConfirmedIfAttended(common, question); code != kOk) co_return code;
+  const bool removes = !options.topic.empty() && plan.move_count() > plan.copy_count();
+  const int consent =
+      removes ? Confirmed(common, "replicas of " + options.topic + " would be deleted", question)
+              : ConfirmedIfAttended(common, question);
+  if (consent != kOk) co_return consent;
   request.set_validate_only(false);
   // Partitions have grown since, and the plan may be a little different.
   request.set_max_copy_bytes(plan.copy_bytes() + plan.copy_bytes() / 4 + (int64_t{1} << 30));
