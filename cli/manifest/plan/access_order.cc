@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "cli/manifest/plan/planner.h"
+#include "common/metadata/share_config.h"
 #include "common/mirroring/acls.h"
 #include "common/security/identity.h"
 
@@ -55,7 +56,7 @@ class AccessOrder {
         change.stage = Stage::kLateGrants;
       const bool widens = change.stage == Stage::kGrants || change.stage == Stage::kLateGrants ||
                           change.stage == Stage::kPrunedDenials;
-      if (widens && ReachesEndingRoute(change)) change.stage = Stage::kRightsAfterRoutes;
+      if (widens && ReachesEndingRoute(change)) Postpone(change, revoked_);
       // The old password must not get the new rights, nor the new one the old.
       if (ReplacesPassword(change)) change.stage = Stage::kPasswords;
       const bool deletes_user = change.id.kind == Kind::kUser && change.action == Action::kDelete;
@@ -81,7 +82,11 @@ class AccessOrder {
       granted_.insert(principal);
       grants_widely_ |=
           principal == security::kEveryUser || principal.starts_with(security::kRolePrefix);
-    } else if (change.id.kind == Kind::kRoute && planner_.state.objects.contains(change.id)) {
+    } else if (change.stage == Stage::kPrunedGrants) {
+      revoked_.insert(principal);
+    } else if (change.id.kind == Kind::kRoute && change.stage != Stage::kUnreplacedRoutes &&
+               planner_.state.objects.contains(change.id)) {
+      CheckUndisturbed(*planner_.state.Find(change.id));
       for (const auto& [topic, line] : TopicsOf(*planner_.state.Find(change.id)))
         routed_.insert(topic);
     } else if (change.id.kind == Kind::kRole && change.stage == Stage::kPrincipals) {
@@ -97,6 +102,39 @@ class AccessOrder {
           joined_.insert(std::string(security::kRolePrefix) + name);
       }
     }
+  }
+
+  bool WakesOrFeeds(const Change& change, const Object& route) const {
+    const std::string source = route.Text("source");
+    if (change.action == Action::kDelete || change.id == route.id) return false;
+    if (change.id.kind == Kind::kTopic)
+      return change.action == Action::kCreate && TopicsOf(route).contains(change.id.name);
+    if (change.id.kind == Kind::kMirror) return !planner_.state.topics.contains(source);
+    if (change.id.kind == Kind::kRoute) {
+      const Object& other = planner_.wanted.at(change.id);
+      return other.Text("source") != source && TopicsOf(other).contains(source);
+    }
+    return std::ranges::any_of(change.differences, [&](const Difference& each) {
+      return each.key.ends_with(metadata::kDeadLetterTopicKey) && each.after == source;
+    });
+  }
+
+  void CheckUndisturbed(const Object& route) {
+    for (const Change& change : changes_) {
+      if (!WakesOrFeeds(change, route)) continue;
+      planner_.Reject(change.place,
+                      change.id.ToString() + " could let " + route.id.ToString() +
+                          " copy more before it changes: apply that route's change first");
+    }
+  }
+
+  // `dependents` have another change that must not come before this one.
+  void Postpone(Change& change, const std::set<std::string>& dependents) {
+    change.stage = Stage::kRightsAfterRoutes;
+    if (!dependents.contains(PrincipalOf(change.id))) return;
+    planner_.Reject(change.place, change.id.ToString() +
+                                      " cannot change in the same run as a route on its topics: "
+                                      "apply the route's change first");
   }
 
   bool ReachesEndingRoute(const Change& change) const {
@@ -146,7 +184,7 @@ class AccessOrder {
         return acl.permission == widening && !mirror::AclsByName(acl, routed_).empty();
       });
       if (denials == 0 || denials == std::ssize(own)) {
-        if (widens_route) change.stage = Stage::kRightsAfterRoutes;
+        if (widens_route) Postpone(change, denials == 0 ? std::set<std::string>() : granted_);
         continue;
       }
       if (widens_route)
@@ -182,7 +220,8 @@ class AccessOrder {
   std::set<std::string> joined_;
   std::set<std::string> left_;
   std::set<std::string> granted_;
-  // The topics of routes that are deleted or get another owner.
+  std::set<std::string> revoked_;
+  // The topics of routes that are replaced or get another owner.
   std::set<std::string> routed_;
   bool grants_widely_ = false;
 };

@@ -19,6 +19,8 @@ enum class Action : uint8_t { kCreate, kUpdate, kDelete };
 // In the order of execution. A change needs only those of earlier stages. access_order.cc gives the
 // stages of rights, and nothing else is deleted before all else has succeeded.
 enum class Stage : uint8_t {
+  // Any later change could wake or feed a route. Only one that is replaced waits for its successor.
+  kUnreplacedRoutes,
   kTopicsBeforeCluster,
   kCluster,
   kDenials,

@@ -191,7 +191,12 @@ void PruneRoute(Planner& planner, const Object& live) {
   const std::string behind = lag == planner.state.route_lags.end()
                                  ? "an unknown lag"
                                  : "a lag of " + std::to_string(lag->second);
-  Change& change = planner.Add(Action::kDelete, live, Stage::kPrunedRoutes, {},
+  const bool is_replaced = std::ranges::any_of(planner.wanted, [&](const auto& each) {
+    return each.first.kind == Kind::kRoute && !planner.state.objects.contains(each.first) &&
+           each.second.Text("source") == live.Text("source");
+  });
+  Change& change = planner.Add(Action::kDelete, live,
+                               is_replaced ? Stage::kPrunedRoutes : Stage::kUnreplacedRoutes, {},
                                Call::Of("Routes/DeleteRoute", std::move(request)));
   change.losses.push_back({"the position of " + live.id.ToString() + ", with " + behind});
 }

@@ -401,15 +401,27 @@ TEST_F(Planning, GivesANewPasswordNoRoleThatItsUserLeaves) {
 }
 
 TEST_F(Planning, RefusesAPlanThatHasNoSafeOrder) {
-  const std::string denial =
-      "{kind: acl, name: 'Role:hr', deny: {operations: write, resources: 'topic:a'}";
-  Has(denial +
-      "}, {kind: role, name: hr, members: [bob, eve]},"
-      "{kind: route, name: r, source: a, rules: [{target: b, pattern: {}}]}");
-  EXPECT_SAYS(Apply(denial + ", allow: {operations: all, resources: 'topic:pay'}},"
-                             "{kind: role, name: hr, members: eve}",
-                    {"role", "route:r"}),
-              "User:bob would have more rights on pay");
+  const std::string rights =
+      "{kind: acl, name: 'Role:hr', deny: {operations: write, resources: 'topic:a'},"
+      " allow: {operations: all, resources: 'topic:pay'}},";
+  Has(rights + "{kind: user, name: bob}, {kind: role, name: hr, members: [bob, eve]}");
+  options_.updates_secrets = true;
+  EXPECT_SAYS(
+      Apply(rights +
+                "{kind: user, name: bob, password-env: SET}, {kind: role, name: hr, members: eve}",
+            {"role"}),
+      "User:bob would have more rights on pay");
+}
+
+TEST_F(Planning, FeedsNoRouteThatIsAboutToGo) {
+  const std::string topics =
+      "{kind: topic, name: a}, {kind: topic, name: b}, {kind: topic, name: c},";
+  const std::string out = "{kind: route, source: b, rules: {target: c, pattern: {}}, name: ";
+  const std::string in = "{kind: route, source: a, rules: {target: b, pattern: {}}, name: in},";
+  Has(topics + out + "old}");
+  Apply(topics + in, {"route"});
+  EXPECT_EQ(Methods(), "DeleteRoute CreateRoute ");
+  EXPECT_SAYS(Apply(topics + in + out + "new}", {"route"}), "could let route old copy more");
 }
 
 }  // namespace
