@@ -9,12 +9,14 @@
 #include "cli/manifest/cluster_reader.h"
 #include "cli/manifest/commands.h"
 #include "cli/manifest/execution.h"
+#include "cli/manifest/format/parser.h"
 #include "cli/manifest/manifest_files.h"
 #include "cli/manifest/plan/plan.h"
 #include "cli/manifest/side_by_side.h"
 #include "cli/records/commands.h"
 #include "cli/words/joined.h"
 #include "common/flags/values.h"
+#include "common/metadata/internal_topics.h"
 #include "common/text/nearest.h"
 
 namespace weir::cli {
@@ -270,6 +272,24 @@ Result<void> AddPruneScopes(const std::string& word, PlanOptions& options) {
   return {};
 }
 
+// One that can match nothing would protect nothing.
+Result<Selector> ParseKept(const std::string& word) {
+  auto kept = ParseSelector(word);
+  if (!kept) return Invalid("--keep: " + kept.error().message);
+  auto& [kind, name] = kept->id;
+  const bool may_have_any =
+      kind == Kind::kQuota || (kind == Kind::kAcl && (name.contains('=') || word.ends_with("\\*")));
+  if ((!may_have_any && name.find_first_of("*,") != std::string::npos) ||
+      name.find_first_of("\r\n") != std::string::npos)
+    return Invalid("--keep takes one name, or a prefix with * at its end; repeat it for more");
+  if (name.empty() || metadata::IsInternalTopic(name) || (kept->is_prefix && kind == Kind::kQuota))
+    return kept;
+  const auto normal = NormalName(kind, name);
+  if (!normal) return Invalid("--keep: " + normal.error().message);
+  name = *normal;
+  return kept;
+}
+
 int RunApply(const Common& common, const ApplyArguments& arguments) {
   PlanOptions options{.mode = common.dry_run ? Mode::kDryRun : Mode::kApply,
                       .updates_secrets = arguments.update_secrets,
@@ -280,16 +300,8 @@ int RunApply(const Common& common, const ApplyArguments& arguments) {
     if (!added) return Complain(added.error().message, kUsage);
   }
   for (const std::string& word : arguments.keep) {
-    const auto kept = ParseSelector(word);
-    if (!kept) return Complain("--keep: " + kept.error().message, kUsage);
-    const std::string& name = kept->id.name;
-    const bool may_have_any =
-        kept->id.kind == Kind::kQuota ||
-        (kept->id.kind == Kind::kAcl && (name.contains('=') || word.ends_with("\\*")));
-    if (!may_have_any && name.find_first_of("*,") != std::string::npos) {
-      return Complain("--keep takes one name, or a prefix with * at its end; repeat it for more",
-                      kUsage);
-    }
+    const auto kept = ParseKept(word);
+    if (!kept) return Complain(kept.error().message, kUsage);
     options.keep.push_back(*kept);
   }
   const Manifest files = ReadManifest(arguments.paths, !options.prune.empty());

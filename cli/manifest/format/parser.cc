@@ -39,23 +39,6 @@ Result<std::string> IfValid(const std::string& name, const Answer<void>& valid) 
   return name;
 }
 
-Result<std::string> NormalName(Kind kind, const std::string& name) {
-  if (kind == Kind::kAcl) return ParsePrincipal(name);
-  if (kind == Kind::kUser) return WithoutPrefix(name, security::kUserPrefix);
-  if (kind == Kind::kRole) {
-    const std::string role = WithoutPrefix(name, security::kRolePrefix);
-    return IfValid(role, security::ValidateRoleName(role));
-  }
-  if (kind == Kind::kQuota) {
-    const auto entity = ParseQuotaEntity(name);
-    if (!entity) return std::unexpected(entity.error());
-    return WordOf(*entity);
-  }
-  if (kind != Kind::kTopic) return name;
-  if (metadata::IsInternalTopic(name)) return Invalid(name + " is an internal topic: leave it out");
-  return IfValid(name, metadata::ValidateTopicName(name));
-}
-
 std::vector<std::string> KeysOf(Kind kind) {
   std::vector<std::string> keys = {"kind"};
   if (kind != Kind::kCluster) keys.emplace_back("name");
@@ -345,6 +328,23 @@ class ObjectParser {
 };
 
 }  // namespace
+
+Result<std::string> NormalName(Kind kind, const std::string& name) {
+  if (kind == Kind::kAcl) return ParsePrincipal(name);
+  if (kind == Kind::kUser) return WithoutPrefix(name, security::kUserPrefix);
+  if (kind == Kind::kRole) {
+    const std::string role = WithoutPrefix(name, security::kRolePrefix);
+    return IfValid(role, security::ValidateRoleName(role));
+  }
+  if (kind == Kind::kQuota) {
+    const auto entity = ParseQuotaEntity(name);
+    if (!entity) return std::unexpected(entity.error());
+    return WordOf(*entity);
+  }
+  if (kind != Kind::kTopic) return name;
+  if (metadata::IsInternalTopic(name)) return Invalid(name + " is an internal topic: leave it out");
+  return IfValid(name, metadata::ValidateTopicName(name));
+}
 
 void ParseInto(Manifest& manifest, const std::string& file, std::string_view bytes,
                const FileReader& read_file) {

@@ -22,4 +22,7 @@ using FileReader = std::function<Result<std::string>(const std::string& path)>;
 void ParseInto(Manifest& manifest, const std::string& file, std::string_view bytes,
                const FileReader& read_file);
 
+// The name under which the cluster lists the object.
+Result<std::string> NormalName(Kind kind, const std::string& name);
+
 }  // namespace weir::cli::manifest
