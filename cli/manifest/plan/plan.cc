@@ -77,6 +77,15 @@ void WarnOfSpared(Planner& planner, const Id& id) {
                                        Selector{id, /*is_prefix=*/false}.ToString()});
 }
 
+void WarnOfRouteOwner(Planner& planner, const Object& object, const std::string& removed) {
+  const Id& id = object.id;
+  if (id.kind != Kind::kRole && id.kind != Kind::kAcl) return;
+  if (!RunsARoute(planner, id.kind == Kind::kRole ? removed : id.name)) return;
+  planner.plan.warnings.push_back(
+      {object.place, id.ToString() + " loses " + Legible(removed) +
+                         ", which may stop a route that runs with its rights"});
+}
+
 Changes ByStage(Changes changes) {
   std::map<Stage, Changes> stages;
   for (Change& change : changes) stages[change.stage].push_back(std::move(change));
@@ -123,9 +132,10 @@ Differences Planner::DiffEntries(const Object& object, const Object* live) {
     if (is_mirrored && !PrunesByName(id)) continue;
     if (each.after.is_null() && !prunes) {
       unlisted.push_back(Legible(each.key));
-    } else {
-      differences.push_back(std::move(each));
+      continue;
     }
+    if (each.after.is_null()) WarnOfRouteOwner(*this, object, each.key);
+    differences.push_back(std::move(each));
   }
   if (unlisted.empty()) return differences;
   std::string remedy = has_settings ? "config resets" : WordFor(id.kind) + " removes";

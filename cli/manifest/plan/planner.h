@@ -58,6 +58,8 @@ std::map<std::string, int> TopicsOf(const Object& route);
 // What else has created or uses a live object, which is then pruned only by its full name. Empty:
 // nothing.
 std::string WhySpared(const Planner& planner, const Id& id);
+// A route that exists after the plan is owned by this user, or by a member of this role.
+bool RunsARoute(const Planner& planner, const std::string& principal);
 
 // These judge the changes together.
 void FindLostRecords(Planner& planner);

@@ -49,24 +49,6 @@ std::string WhyTopicIsSpared(const Planner& planner, const std::string& name) {
                                                      : "";
 }
 
-bool RunsARoute(const Planner& planner, const std::string& principal) {
-  const Object* role =
-      principal.starts_with(security::kRolePrefix)
-          ? planner.state.Find(
-                {Kind::kRole, principal.substr(std::string_view(security::kRolePrefix).size())})
-          : nullptr;
-  const auto stays_owned = [&](const Object& route) {
-    const auto wanted = planner.wanted.find(route.id);
-    const bool is_given = wanted != planner.wanted.end() && wanted->second.fields.contains("owner");
-    const std::string owner = (is_given ? wanted->second : route).Text("owner");
-    return !planner.Deletes(route.id) &&
-           (owner == principal || (role != nullptr && role->entries.contains(owner)));
-  };
-  return CountRoutes(planner.state.objects, stays_owned) +
-             CountRoutes(planner.wanted, stays_owned) >
-         0;
-}
-
 // The cluster does not tell a queue's owner, nor the groups of a route's.
 bool MayServeUnknownOwner(const Planner& planner, const security::Acl& acl) {
   using enum security::Operation;
@@ -118,6 +100,24 @@ std::string WhyAclsAreSpared(const Planner& planner, const Object& live) {
 }
 
 }  // namespace
+
+bool RunsARoute(const Planner& planner, const std::string& principal) {
+  const Object* role =
+      principal.starts_with(security::kRolePrefix)
+          ? planner.state.Find(
+                {Kind::kRole, principal.substr(std::string_view(security::kRolePrefix).size())})
+          : nullptr;
+  const auto stays_owned = [&](const Object& route) {
+    const auto wanted = planner.wanted.find(route.id);
+    const bool is_given = wanted != planner.wanted.end() && wanted->second.fields.contains("owner");
+    const std::string owner = (is_given ? wanted->second : route).Text("owner");
+    return !planner.Deletes(route.id) &&
+           (owner == principal || (role != nullptr && role->entries.contains(owner)));
+  };
+  return CountRoutes(planner.state.objects, stays_owned) +
+             CountRoutes(planner.wanted, stays_owned) >
+         0;
+}
 
 std::string WhySpared(const Planner& planner, const Id& id) {
   if (id.kind == Kind::kTopic) return WhyTopicIsSpared(planner, id.name);
