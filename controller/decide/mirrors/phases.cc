@@ -188,7 +188,7 @@ Answer<void> SetPhase(MirrorDraft& draft, const MirrorRequest::Phase& change) {
     const MirroredTopic* topic = draft.OwnTopic(id);
     return topic == nullptr || !MayEnter(topic->phase, phase, is_failover);
   });
-  const bool reopens = phase == MirrorPhase::kCopying && (change.finishes() || !topics->empty());
+  const bool reopens = phase == MirrorPhase::kCopying && !topics->empty();
   if (finishes || reopens) mirror.is_finished = finishes;
   draft.SetMirror(mirror);
   for (const TopicId& id : *topics) {

@@ -59,6 +59,12 @@ TEST_F(MirrorPhases, FinishingTakesEveryTopicOfTheMirrorAndCanBeUndone) {
   EXPECT_THAT(SetPhase(Phase::PHASE_PROMOTED, {"a"}), StartsWith("INVALID_REQUEST"));
 }
 
+TEST_F(MirrorPhases, ALateCancellationDoesNotReopenAFinishedMirror) {
+  ASSERT_EQ(FailOver({}), "OK");
+  ASSERT_EQ(SetPhase(Phase::PHASE_COPYING, {}), "OK");
+  EXPECT_TRUE(mirror().is_finished);
+}
+
 TEST_F(MirrorPhases, OnlyAFailoverWorksOnAPausedMirror) {
   ASSERT_EQ(SetPaused(true), "OK");
   EXPECT_THAT(SetPhase(Phase::PHASE_PROMOTING, {"a"}), HasSubstr("weir mirror resume old"));
