@@ -216,5 +216,14 @@ TEST_F(Rounds, LeaveAQueuesSettingsForTheCutoverToName) {
   EXPECT_EQ(FailOver(west_).account().left_out_count(), 1);
 }
 
+TEST_F(Rounds, TakeNoConsumerGroupForTheQueueOfItsName) {
+  StartMirror();
+  west_.Commit("jobs", kOrders, {0});
+  SetShareStart(east_, 0);
+  const auto verified = west_.Call<v1::VerifyMirrorResponse>(
+      "Mirrors/VerifyMirror", Named<v1::VerifyMirrorRequest>(kMirror));
+  EXPECT_EQ(verified.account().missing_count(), 1);
+}
+
 }  // namespace
 }  // namespace weir::mirroring

@@ -195,6 +195,13 @@ class AccountReader {
     return found;
   }
 
+  void CompareType(const SourceGroup& group, const LocalGroups& here) {
+    if (!here.contains(group.id) || here.at(group.id).is_share_group == group.is_share_group)
+      return;
+    account_.Missing("group", group.id,
+                     "it is a queue on one side and a consumer group on the other; delete it here");
+  }
+
   host::Task<void> ReadQueueSettings(const std::vector<SourceGroup>& groups) {
     std::vector<std::string> queues;
     for (const SourceGroup& group : groups) {
@@ -219,6 +226,7 @@ class AccountReader {
     const MirrorAccount& last_round = status.last_account();
     const bool is_syncing = observed.sync && !mirror_.is_paused && sync.groups_age_ms() >= 0 &&
                             sync.groups_age_ms() < link_.spec.sync_interval_ms() + kRoundMsMax;
+    for (const SourceGroup& group : listing.groups) CompareType(group, *here);
     const std::vector<SourceGroup>& groups = listing.groups;
     for (auto first = groups.begin(); first != groups.end();) {
       const auto last = first + std::min<ptrdiff_t>(groups.end() - first, kOffsetsPageGroups);
