@@ -187,6 +187,19 @@ TEST_F(Cutover, NamesASettingThatEachClusterChooses) {
   EXPECT_THAT(Unverified(), ElementsAre("left out setting orders min.insync.replicas"));
 }
 
+TEST_F(Cutover, NamesInAFailoverWhatAVerificationNames) {
+  east_.Configure("topics/orders", {{"min.insync.replicas", "3"}});
+  StartMirror([](v1::MirrorSpec& spec) {
+    spec.add_topics(kOrders);
+    spec.add_topics("hidden");
+  });
+  west_.Commit("drill", kOrders, {10});
+  RunFor(seconds(15));
+  const Values verified = Unverified();
+  EXPECT_EQ(verified.size(), 3U);
+  EXPECT_THAT(ItemsOf(FailOver(west_).account()), testing::UnorderedElementsAreArray(verified));
+}
+
 TEST_F(Cutover, FailsBackNoTopicToItsOwnCopy) {
   east_.CreateTopic("payments");
   StartMirror();

@@ -95,20 +95,11 @@ class AccountReader {
         names.push_back(name);
       }
     }
-    ListUnseenTopics(own);
-    return names;
-  }
-
-  // A source hides the topics that the mirror may not describe.
-  void ListUnseenTopics(const TopicsByName& own) {
-    std::set<std::string> names(link_.spec.topics().begin(), link_.spec.topics().end());
-    for (const auto& [name, id] : own) names.insert(name);
-    for (const std::string& name : names) {
-      if (name.contains('*') || source_->topics.contains(name)) continue;
-      if (!filters_.empty() && !MatchesAny(filters_, name)) continue;
-      account_.LeftOut("topic", name,
-                       "the source does not have it, or does not let the mirror describe it");
+    for (const std::string& name : UnseenTopics(link_, *source_)) {
+      if (filters_.empty() || MatchesAny(filters_, name))
+        account_.LeftOut("topic", name, kUnseenTopicReason);
     }
+    return names;
   }
 
   bool IsCopyOfOurs(const Answer<SourceSettings>& settings) const {

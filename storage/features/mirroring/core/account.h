@@ -12,6 +12,8 @@ namespace weir::mirror {
 inline constexpr char kInternalTopicReason[] =
     "a registry, MirrorMaker or a vendor keeps it for one cluster; name it in full with --topic to "
     "copy it";
+inline constexpr char kUnseenTopicReason[] =
+    "the source does not have it, or does not let the mirror describe it";
 inline constexpr char kSkippedTombstonesReason[] =
     "it is compacted and may skip what has expired, so it may have keys that the source has "
     "deleted";

@@ -64,7 +64,8 @@ class OffsetSync::Pass {
   host::Task<CopiedGroups> Run(bool sweeps) {
     if (topics_.empty()) co_return result_;
     std::vector<SourceGroup> groups = co_await List();
-    result_.has_queues = std::ranges::any_of(groups, &SourceGroup::is_share_group);
+    if (std::ranges::any_of(groups, &SourceGroup::is_share_group))
+      result_.left_out.emplace("", "the settings of queues are not copied");
     if (sweeps && result_.is_complete) co_await AddUnlisted(&groups);
     for (auto first = groups.begin(); first != groups.end();) {
       const auto last = first + std::min<ptrdiff_t>(groups.end() - first, kOffsetsPageGroups);
@@ -74,6 +75,10 @@ class OffsetSync::Pass {
     }
     co_return std::move(result_);
   }
+
+  size_t topic_count() const { return topics_.size(); }
+  // After a sweep: the groups that have committed here where they have no offset at the source.
+  const std::set<std::string>& only_here() const { return only_here_; }
 
  private:
   bool IsCopied(const TopicId& id) const {
@@ -88,6 +93,7 @@ class OffsetSync::Pass {
   void FailGroup(const std::string& group, const Refusal& error) {
     Problem problem = SourceProblem({error.code, AboutGroup(group, error.message)});
     if (error.code != ErrorCode::kGroupAuthorizationFailed) return Fail(std::move(problem));
+    result_.left_out.emplace(group, error.message);
     problem.next_step =
         "grant DESCRIBE on the group at the source, or exclude it with weir mirror "
         "update " +
@@ -128,22 +134,31 @@ class OffsetSync::Pass {
     std::set<std::string> listed;
     for (const SourceGroup& group : *groups) listed.insert(group.id);
     for (auto& [id, group] : *local) {
-      std::erase_if(group.offsets, [](const auto& each) { return !each.second.is_mirrored; });
-      if (group.offsets.empty() || !CopiesGroup(scope_.link().spec, id)) continue;
-      if (!listed.contains(id)) groups->push_back({id, group.is_share_group, any_broker_});
-      copied_.emplace(id, std::move(group));
+      if (!CopiesGroup(scope_.link().spec, id)) continue;
+      if (!listed.contains(id)) {
+        if (std::erase_if(group.offsets,
+                          [](const auto& each) { return !each.second.is_mirrored; }) > 0)
+          only_here_.insert(id);
+        if (group.offsets.empty()) continue;
+        groups->push_back({id, group.is_share_group, any_broker_});
+      }
+      local_.emplace(id, std::move(group));
     }
   }
 
   void AddErasures(const SourceOffsets& source, GroupCopy& group) {
-    auto copied = copied_.extract(group.id);
+    auto copied = local_.extract(group.id);
     if (!copied) return;
     for (const SourceOffset& each : source) {
       if (!topics_.contains(each.topic)) continue;
       copied.mapped().offsets.erase({topics_.at(each.topic), PartitionIndex(each.partition)});
     }
     for (const auto& [id, offset] : copied.mapped().offsets) {
-      group.entries.push_back({id, coordinator::MirroredOffsets::kErased});
+      if (offset.is_mirrored) {
+        group.entries.push_back({id, coordinator::MirroredOffsets::kErased});
+      } else {
+        only_here_.insert(group.id);
+      }
     }
   }
 
@@ -283,8 +298,9 @@ class OffsetSync::Pass {
   std::map<PartitionId, Offset> ends_;
   std::map<std::string, TopicId> topics_;
   host::Endpoint any_broker_;
-  // What a mirror has written here, if this pass sweeps.
-  LocalGroups copied_;
+  // The offsets here, if this pass sweeps.
+  LocalGroups local_;
+  std::set<std::string> only_here_;
   std::vector<GroupCopy> buffered_;
   size_t buffered_count_ = 0;
   // When it began to read what is buffered.
@@ -294,9 +310,14 @@ class OffsetSync::Pass {
 
 host::Task<CopiedGroups> OffsetSync::Follow() {
   Pass pass(*this, TopicsOf(scope_.image(), scope_.link().name), /*is_last=*/false);
-  const bool sweeps = scope_.Now() >= sweep_at_;
+  const bool sweeps = scope_.Now() >= sweep_at_ || pass.topic_count() != swept_topic_count_;
   if (sweeps) sweep_at_ = scope_.Now() + kSweepInterval;
-  co_return co_await pass.Run(sweeps);
+  CopiedGroups groups = co_await pass.Run(sweeps);
+  if (sweeps && groups.is_complete) only_here_ = pass.only_here();
+  swept_topic_count_ = pass.topic_count();
+  for (const std::string& group : only_here_)
+    groups.left_out.emplace(group, "in some partitions only this cluster has an offset");
+  co_return groups;
 }
 
 host::Task<CopiedGroups> OffsetSync::CopyLast(std::vector<TopicId> topics,

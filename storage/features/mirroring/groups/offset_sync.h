@@ -18,7 +18,8 @@ struct CopiedGroups {
   std::set<std::string> following;
   // Left alone in some or all partitions, because they are in use in this cluster.
   std::set<std::string> active;
-  bool has_queues = false;
+  // With the reason. An empty name stands for several.
+  std::map<std::string, std::string> left_out;
   // The first reason why an offset is not copied.
   std::optional<Problem> problem;
   // Nothing was missed that another pass could bring.
@@ -43,6 +44,9 @@ class OffsetSync {
   const Scope& scope_;
   std::set<TopicId> held_;
   Instant sweep_at_;
+  // As of the last sweep.
+  size_t swept_topic_count_ = 0;
+  std::set<std::string> only_here_;
 };
 
 }  // namespace weir::mirror

@@ -37,6 +37,18 @@ std::vector<std::string> MatchingTopics(const admin::v1::MirrorSpec& spec,
   return names;
 }
 
+std::set<std::string> UnseenTopics(const Link& link, const kafka::client::ClusterMetadata& source) {
+  const metadata::Image& image = link.core->image();
+  std::set<std::string> names(link.spec.topics().begin(), link.spec.topics().end());
+  for (const auto& [id, topic] : image.mirrored_topics) {
+    if (topic.mirror == link.name) names.insert(image.topics.Find(id)->name);
+  }
+  std::erase_if(names, [&](const std::string& name) {
+    return name.contains('*') || source.topics.contains(name);
+  });
+  return names;
+}
+
 Answer<const kafka::client::TopicMetadata*> FindSourceTopic(
     const kafka::client::ClusterMetadata& source, const std::string& name, const Uuid& source_id) {
   const auto found = source.topics.find(name);

@@ -5,10 +5,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "proto/admin/mirrors.pb.h"
+#include "storage/features/mirroring/link/link.h"
 #include "storage/features/mirroring/source/core/settings.h"
 #include "storage/kafka/client/client.h"
 
@@ -21,6 +23,9 @@ inline constexpr size_t kSettingsPageTopics = 100;
 // Kafka would not accept are left out.
 std::vector<std::string> MatchingTopics(const admin::v1::MirrorSpec& spec,
                                         const kafka::client::ClusterMetadata& source);
+
+// Those that the mirror has or names in full, and that the source lacks or hides from it.
+std::set<std::string> UnseenTopics(const Link& link, const kafka::client::ClusterMetadata& source);
 
 // The source's topic that a copy with this `source_id` follows. INCONSISTENT_TOPIC_ID: it was
 // created again.

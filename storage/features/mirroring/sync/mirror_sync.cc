@@ -83,7 +83,7 @@ host::Task<RoundResult> MirrorSync::FollowGroups() {
   if (groups.is_complete) status_.SetActiveGroups(groups.active);
   RoundResult result{.is_complete = groups.is_complete,
                      .count = static_cast<int32_t>(groups.following.size())};
-  if (groups.has_queues) result.left_out.emplace("", "the settings of queues are not copied");
+  result.left_out = std::move(groups.left_out);
   if (groups.problem) result.problems.emplace("", *std::move(groups.problem));
   co_return result;
 }

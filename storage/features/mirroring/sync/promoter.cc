@@ -107,7 +107,11 @@ class PromotionAttempt {
     };
     const std::vector<std::string> names = MatchingTopics(scope_.link().spec, **source);
     if (std::ranges::all_of(names, is_copied)) co_return;
+    const Instant began = scope_.Now();
     const RoundResult round = co_await parts_.topics.Follow();
+    // A failover may follow, and must name these topics. Their problems are the promotion's.
+    status_.Record(SyncPart::kTopics, round, began, scope_.Now());
+    status_.Suspend(SyncPart::kTopics);
     for (const auto& [name, problem] : round.problems) {
       if (!is_copied(name)) result_.problems.emplace(name, problem);
     }

@@ -8,6 +8,7 @@
 
 #include "common/metadata/config_definition.h"
 #include "common/metadata/topic_config.h"
+#include "storage/features/mirroring/account/core/accountant.h"
 #include "storage/features/mirroring/core/account.h"
 #include "storage/features/mirroring/core/filters.h"
 #include "storage/features/mirroring/link/cluster_calls.h"
@@ -48,6 +49,14 @@ host::Task<RoundResult> TopicSync::Follow() {
     if (LeavesOutAsInternal(scope_.link().spec, name) &&
         FindMirroredTopic(scope_.image(), scope_.link().name, name) == nullptr)
       result.left_out.emplace(name, kInternalTopicReason);
+  }
+  for (const std::string& name : UnseenTopics(scope_.link(), **source))
+    result.left_out.emplace(name, kUnseenTopicReason);
+  std::erase_if(uncopied_settings_, [&](const auto& each) { return !IsCopy(each.first); });
+  for (const auto& [name, account] : uncopied_settings_) {
+    for (const auto& item : account.items()) {
+      if (item.kind() == "setting") result.settings.emplace(item.name(), item.reason());
+    }
   }
   co_return result;
 }
@@ -99,8 +108,26 @@ host::Task<bool> TopicSync::CopyPage(std::vector<SourceTopic> topics, RoundResul
     if (plan.change) changes.push_back(*std::move(plan.change));
   }
   co_await DeferTombstoneRetention(&changes);
-  if (changes.empty()) co_return true;
-  co_return co_await Store(std::move(changes), result);
+  bool is_stored = true;
+  if (!changes.empty()) is_stored = co_await Store(std::move(changes), result);
+  for (const auto& [name, each] : *settings) AccountForSettings(name, each);
+  co_return is_stored;
+}
+
+bool TopicSync::IsCopy(const std::string& name) const {
+  const metadata::MirroredTopic* topic =
+      FindMirroredTopic(scope_.image(), scope_.link().name, name);
+  return topic != nullptr && topic->is_copied();
+}
+
+void TopicSync::AccountForSettings(const std::string& name,
+                                   const Answer<SourceSettings>& settings) {
+  const metadata::Mirror* mirror = scope_.link().mirror();
+  if (mirror == nullptr || !settings || !IsCopy(name)) return;
+  Account account;
+  Accountant{scope_.image(), *mirror, scope_.link().spec, account}.AddSettings(
+      scope_.image().TopicNamed(name)->id, settings);
+  uncopied_settings_[name] = account.ToMessage();
 }
 
 // A copy that is further behind than its delete.retention.ms may have missed tombstones and

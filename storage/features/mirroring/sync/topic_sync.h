@@ -31,8 +31,12 @@ class TopicSync {
   host::Task<bool> CopyPage(std::vector<SourceTopic> topics, RoundResult* result);
   host::Task<void> DeferTombstoneRetention(std::vector<Change>* changes);
   host::Task<bool> Store(std::vector<Change> changes, RoundResult* result);
+  bool IsCopy(const std::string& name) const;
+  void AccountForSettings(const std::string& name, const Answer<SourceSettings>& settings);
 
   const Scope& scope_;
+  // By topic, as of its last turn.
+  std::map<std::string, admin::v1::MirrorAccount> uncopied_settings_;
   std::string cursor_;
   // Of the last round, for the topics whose turn it is not in the next.
   std::map<std::string, Problem> problems_;

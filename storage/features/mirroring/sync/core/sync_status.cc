@@ -57,6 +57,7 @@ void SyncStatus::Record(SyncPart part, const RoundResult& result, Instant began,
   stored.synced_at = began;
   stored.count = result.count;
   stored.left_out = result.left_out;
+  stored.settings = result.settings;
 }
 
 bool SyncStatus::HasProblems(SyncPart part) const { return !PartOf(part).problems.empty(); }
@@ -97,6 +98,7 @@ admin::v1::MirrorAccount SyncStatus::LastAccount(const metadata::Image& image,
     if (!part.synced_at)
       account.LeftOut(kind, "", "no complete round is known, so any may stay behind");
     for (const auto& [item, reason] : part.left_out) account.LeftOut(kind, item, reason);
+    for (const auto& [item, reason] : part.settings) account.LeftOut("setting", item, reason);
     for (const auto& [topic, problem] : part.omissions) {
       const bool is_copied = FindMirroredTopic(image, mirror, topic) != nullptr;
       account.LeftOut(is_copied ? "setting" : kind, topic, problem.message);

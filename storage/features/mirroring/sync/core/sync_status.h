@@ -29,6 +29,7 @@ struct RoundResult {
   int32_t count = 0;
   // What a rule leaves out, by name, with the reason.
   std::map<std::string, std::string> left_out = {};
+  std::map<std::string, std::string> settings = {};
 
   static RoundResult Failed(Problem problem) { return {{{"", std::move(problem)}}, false}; }
 };
@@ -67,6 +68,7 @@ class SyncStatus {
     // What that round and later ones could not copy. An outage of the source does not replace it.
     std::map<std::string, Problem> omissions;
     std::map<std::string, std::string> left_out;
+    std::map<std::string, std::string> settings;
     int32_t count = 0;
   };
 
