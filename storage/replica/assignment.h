@@ -38,6 +38,8 @@ struct Assignment {
   bool flush = true;
   // Of a partition with an active remote log.
   std::optional<RemoteEnd> remote = {};
+  // Replicas outside the ISR get records at a limited rate.
+  bool is_throttled = false;
   bool operator==(const Assignment&) const = default;
 
   // Of the two ends of a log, the one that counts.

@@ -6,6 +6,11 @@
 #include "common/base/planted_bug.h"
 
 namespace weir::replica {
+namespace {
+
+constexpr Duration kAboutToJoinWithin = std::chrono::seconds(1);
+
+}  // namespace
 
 void Followers::Apply(const ReplicaState& state) {
   const Assignment& record = state.assignment;
@@ -130,7 +135,10 @@ bool Followers::IsJoining(const ReplicaState& state, NodeId node, const Progress
 Offset Followers::HeldBy(const ReplicaState& state, const std::set<NodeId>& isr, Offset own) const {
   Offset least = own;
   for (const auto& [node, progress] : followers_) {
-    if (isr.contains(node) || IsJoining(state, node, progress)) {
+    // Producers must not wait for long at the rate of a throttle.
+    const bool is_awaited = !state.assignment.is_throttled ||
+                            state.now < progress.caught_up.value_or(Instant()) + kAboutToJoinWithin;
+    if (isr.contains(node) || (is_awaited && IsJoining(state, node, progress))) {
       least = std::min(least, Counted(state, progress));
     }
   }
@@ -139,7 +147,6 @@ Offset Followers::HeldBy(const ReplicaState& state, const std::set<NodeId>& isr,
 
 std::optional<Instant> Followers::SuccessorUntil(const ReplicaState& state, NodeId node,
                                                  const Progress& progress) const {
-  constexpr Duration kAboutToJoinWithin = std::chrono::seconds(1);
   // One that has left has newer metadata than this replica, and may be leading already.
   if (state.assignment.isr.contains(node)) {
     return progress.has_left ? std::optional(Instant::Never()) : std::nullopt;
@@ -207,6 +214,9 @@ Instant Followers::NextLag(const ReplicaState& state) const {
     if (Counted(state, progress) >= state.positions.written) continue;
     if (!IsCaughtUp(state, progress)) continue;
     next = std::min(next, *progress.caught_up + state.config.lag_max);
+    const Instant awaited_until = *progress.caught_up + kAboutToJoinWithin;
+    if (state.assignment.is_throttled && awaited_until > state.now)
+      next = std::min(next, awaited_until);
     const Instant stalls_at = StallsAt(state, node, progress);
     if (stalls_at > state.now) next = std::min(next, stalls_at);
   }

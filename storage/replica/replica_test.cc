@@ -256,6 +256,22 @@ TEST_F(Leader, AFollowerJoinsWhenItReachesTheHighWatermark) {
   EXPECT_EQ(Asked(replica.TakeEffects()), (std::set{kSelf, kTwo, kThree}));
 }
 
+TEST_F(Leader, AThrottledFollowerHoldsTheHighWatermarkForASecondAtMost) {
+  Assignment record = Record(1, 5, 8, {1, 2});
+  record.is_throttled = true;
+  replica.FollowerGone(kThree, At({}));
+  replica.Apply(record, At({}));
+  Has(10);
+  Acks(kTwo, 10);
+  Follows(kThree, 4);
+  Has(20);
+  Acks(kTwo, 20);
+  EXPECT_EQ(high(), Offset(10));
+  ASSERT_EQ(replica.NextDeadline(), At(seconds(1)));
+  replica.Tick(At(seconds(1)));
+  EXPECT_EQ(high(), Offset(20));
+}
+
 TEST_F(Leader, WhoLagsDoesNotJoinThoughItHasAllThatIsVisible) {
   Has(10, seconds(1));
   replica.Tick(At(seconds(11)));

@@ -306,6 +306,7 @@ void Partitions::Apply(partition::Partition& here, const Directory& home,
       is_rebalancing || config.throttled_leaders.Has(id.index, kept_.self());
   state.throttled_as_follower =
       is_rebalancing || config.throttled_followers.Has(id.index, kept_.self());
+  state.assignment.is_throttled = state.throttled_as_leader;
   if (state.throttled_as_leader || state.throttled_as_follower) {
     throttled_.insert(id);
   } else {
