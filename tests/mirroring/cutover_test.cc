@@ -200,6 +200,19 @@ TEST_F(Cutover, NamesInAFailoverWhatAVerificationNames) {
   EXPECT_THAT(ItemsOf(FailOver(west_).account()), testing::UnorderedElementsAreArray(verified));
 }
 
+TEST_F(Cutover, TakesNoLongerTombstoneRetentionBeforeAFailbackHasCaughtUp) {
+  east_.Configure("topics/orders",
+                  {{"cleanup.policy", "compact"}, {"delete.retention.ms", "5000"}});
+  StartMirror();
+  TurnAround();
+  ExpireTombstone(west_);
+  west_.Configure("topics/orders", {{"delete.retention.ms", "86400000"}});
+  ASSERT_TRUE(FailBack(east_, 100));
+  RunFor(seconds(10));
+  EXPECT_EQ(east_.SettingOf(kOrders, "delete.retention.ms"), "5000");
+  EXPECT_EQ(Describe(east_).mirror().state(), v1::Mirror::STATE_STUCK);
+}
+
 TEST_F(Cutover, FailsBackNoTopicToItsOwnCopy) {
   east_.CreateTopic("payments");
   StartMirror();

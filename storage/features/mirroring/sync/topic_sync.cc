@@ -144,11 +144,15 @@ host::Task<void> TopicSync::DeferTombstoneRetention(std::vector<Change>* changes
     const int64_t old_ms = metadata::TopicConfigOf(scope_.image(), topic->id).delete_retention_ms;
     if (metadata::ParseNumber(setting->value()) < old_ms) continue;
     const int32_t partition_count = scope_.image().PartitionCount(topic->id);
+    const metadata::MirroredTopic* state = scope_.image().mirrored_topics.Find(topic->id);
+    const WallTime since = state != nullptr ? state->mirrored_since : WallTime();
     std::vector<TopicId> ids = {topic->id};
     const auto copies =
         co_await scope_.Wait(ReadCopies(scope_.core(), scope_.link().name, std::move(ids)));
     const auto is_current = [&](const auto& copy) {
-      return copy.second.partition().lag_ms() <= std::max(old_ms, kIdleLagMs);
+      // After a failback the lag counts from there, although the log may be much older.
+      return copy.second.caught_up_at_ms() >= since.ms &&
+             copy.second.partition().lag_ms() <= std::max(old_ms, kIdleLagMs);
     };
     if (std::ranges::count_if(copies, is_current) < partition_count) settings.erase(setting);
   }
