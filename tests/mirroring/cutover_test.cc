@@ -213,6 +213,16 @@ TEST_F(Cutover, TakesNoLongerTombstoneRetentionBeforeAFailbackHasCaughtUp) {
   EXPECT_EQ(Describe(east_).mirror().state(), v1::Mirror::STATE_STUCK);
 }
 
+TEST_F(Cutover, NamesALogThatAFailbackCannotCompare) {
+  StartMirror();
+  Pause();
+  east_.Write(kOrders, {"lost"});
+  TurnAround();
+  west_.Trim(kOrders, 11);
+  EXPECT_THAT(ItemsOf(FailBack(east_, 100).value().account()),
+              ElementsAre("left out partition orders/0"));
+}
+
 TEST_F(Cutover, FailsBackNoTopicToItsOwnCopy) {
   east_.CreateTopic("payments");
   StartMirror();

@@ -138,10 +138,14 @@ AdminCall<void> CheckNoReaders(const storage::ShardCore* core, FailbackPlan plan
           " reads records that would be removed, and has members here; stop them first");
 }
 
-Account WithRewoundRoutes(Account account, const metadata::Image& image, const FailbackPlan& plan) {
+Account WithCaveats(Account account, const metadata::Image& image, const FailbackPlan& plan) {
   std::set<std::string> topics;
   for (const PlannedPartition& each : plan) {
     if (each.removal.repeats_shared) topics.insert(each.name.topic);
+    if (!each.removal.is_uncompared || each.removal.is_copied_again) continue;
+    account.LeftOut("partition", each.name.topic + "/" + std::to_string(each.name.partition),
+                    "the source has deleted the offsets that stay here, so it may never have had "
+                    "some of their records");
   }
   for (const auto& [name, route] : image.routes) {
     if (!topics.contains(route.source)) continue;
@@ -285,7 +289,7 @@ class Failback {
   FailBackMirrorResponse Describe(const FailbackPlan& plan,
                                   const std::vector<GroupCopy>& groups) const {
     FailBackMirrorResponse response;
-    *response.mutable_account() = WithRewoundRoutes(account_, core_.image(), plan).ToMessage();
+    *response.mutable_account() = WithCaveats(account_, core_.image(), plan).ToMessage();
     for (const GroupCopy& group : groups) {
       if (response.rewound_groups_size() < kRemovalsMax)
         response.add_rewound_groups(AsciiExcerpt(group.id));

@@ -51,6 +51,8 @@ struct Removal {
   bool is_copied_again = false;
   // Shared records are dropped too, so a route reads them again.
   bool repeats_shared = false;
+  // The source has deleted every offset that stays, so only epochs say that it had those records.
+  bool is_uncompared = false;
   // Where a group that has read removed records continues.
   Offset resume_at = {};
 
