@@ -96,8 +96,9 @@ class AccountReader {
       }
     }
     for (const std::string& name : UnseenTopics(link_, *source_)) {
-      if (filters_.empty() || MatchesAny(filters_, name))
-        account_.LeftOut("topic", name, kUnseenTopicReason);
+      if (!filters_.empty() && !MatchesAny(filters_, name)) continue;
+      const bool blocks = own.contains(name) && image_.IsMirrored(own.at(name));
+      account_.Add(blocks, "topic", name, kUnseenTopicReason);
     }
     return names;
   }
