@@ -90,10 +90,11 @@ std::string WhyAclsAreSpared(const Planner& planner, const Object& live) {
   if (!why.empty() || std::ranges::none_of(live.acls, denies)) return why;
   // Through a wildcard, a role or a group, one principal's DENY can limit another's ALLOW.
   for (const auto& [id, other] : planner.state.objects) {
-    if (id.kind != Kind::kAcl || planner.wanted.contains(id) || !planner.Prunes(id) ||
-        planner.PrunesByName(id) ||
-        (WhyAclsAreNeeded(planner, other).empty() && !HasMirroredAcl(planner, other)))
-      continue;
+    if (id.kind != Kind::kAcl || !AnyMatches(planner.options.prune, id)) continue;
+    const bool is_needed =
+        HasMirroredAcl(planner, other) ||
+        (!planner.wanted.contains(id) && !WhyAclsAreNeeded(planner, other).empty());
+    if (planner.Prunes(id) && (planner.PrunesByName(id) || !is_needed)) continue;
     return "its DENY may limit the spared ACLs of " + id.name;
   }
   return "";
