@@ -223,6 +223,22 @@ TEST_F(Cutover, NamesALogThatAFailbackCannotCompare) {
               ElementsAre("left out partition orders/0"));
 }
 
+TEST_F(Cutover, MovesAGroupBackWhenAFailoverInterruptsAFailback) {
+  east_.Configure("topics/orders", {{"cleanup.policy", "compact"}});
+  StartMirror();
+  Pause();
+  east_.Write(kOrders, {"lost"});
+  east_.Commit("billing", kOrders, {10});
+  TurnAround();
+  east_.Call<v1::PauseMirrorResponse>("Mirrors/PauseMirror",
+                                      Named<v1::PauseMirrorRequest>(kMirror));
+  ASSERT_TRUE(FailBack(east_, 100));
+  RunFor(seconds(3));
+  FailOver(east_);
+  AwaitWritable(east_);
+  EXPECT_EQ(east_.Committed("billing", kOrders).offset, 0);
+}
+
 TEST_F(Cutover, FailsBackNoTopicToItsOwnCopy) {
   east_.CreateTopic("payments");
   StartMirror();

@@ -27,7 +27,8 @@ bool Concerns(const metadata::Image& image, const MirroredOffsets& copy,
   if (!copy.only_lowers) return IsCopiedBy(image, copy.mirror, partition);
   const metadata::MirroredTopic* topic = image.mirrored_topics.Find(partition.topic);
   return topic != nullptr && topic->mirror == copy.mirror &&
-         topic->phase == metadata::MirrorPhase::kHeld;
+         (topic->phase == metadata::MirrorPhase::kHeld ||
+          topic->phase == metadata::MirrorPhase::kSealing);
 }
 
 bool IsErasable(const metadata::Image& image, const PartitionId& partition,

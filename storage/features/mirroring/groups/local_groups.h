@@ -21,7 +21,7 @@ host::Task<Answer<LocalGroups>> ReadLocalGroups(const storage::ShardCore* core,
 host::Task<Answer<std::vector<std::string>>> GroupsReading(const storage::ShardCore* core,
                                                            std::set<PartitionId> partitions);
 
-// In topics that a failback of `mirror` holds. POLICY_VIOLATION: the group has members.
+// In topics of `mirror` that are held or sealing. POLICY_VIOLATION: the group has members.
 host::Task<Answer<void>> LowerOffsets(const storage::ShardCore* core, std::string mirror,
                                       GroupCopy group);
 

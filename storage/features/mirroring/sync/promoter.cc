@@ -12,8 +12,10 @@
 #include <vector>
 
 #include "common/base/planted_bug.h"
+#include "storage/features/mirroring/groups/local_groups.h"
 #include "storage/features/mirroring/source/topics.h"
 #include "storage/features/mirroring/sync/calls.h"
+#include "storage/features/mirroring/sync/core/caught_up.h"
 #include "storage/features/mirroring/sync/core/promotion.h"
 
 namespace weir::mirror {
@@ -233,6 +235,43 @@ class PromotionAttempt {
   RoundResult result_;
 };
 
+// A failback leaves groups at offsets that it has yet to copy again. If a failover comes first,
+// new records get those offsets.
+host::Task<Answer<void>> LowerGroupsTo(const Scope* scope, std::map<PartitionId, Offset> ends) {
+  std::set<TopicId> topics;
+  for (const auto& [id, end] : ends) topics.insert(id.topic);
+  const auto groups = co_await scope->Wait(ReadLocalGroups(scope->core(), std::move(topics)));
+  if (!groups) co_return std::unexpected(groups.error());
+  for (const auto& [name, group] : *groups) {
+    GroupCopy lowered{name, group.is_share_group};
+    for (const auto& [id, stored] : group.offsets) {
+      if (ends.contains(id) && stored.offset > ends.at(id))
+        lowered.entries.push_back({id, ends.at(id)});
+    }
+    if (lowered.entries.empty()) continue;
+    const Answer<void> done =
+        co_await scope->Wait(LowerOffsets(scope->core(), scope->link().name, std::move(lowered)));
+    if (!done) co_return done;
+  }
+  co_return Answer<void>();
+}
+
+bool InterruptsFailback(const LocalTopic& topic, const Copies& copies) {
+  return topic.state.is_failover &&
+         CaughtUpTimeOf(topic, copies).value_or(topic.state.caught_up_at) <
+             topic.state.mirrored_since;
+}
+
+std::map<PartitionId, Offset> InterruptedEnds(const LocalTopics& topics, const Copies& copies) {
+  std::map<PartitionId, Offset> ends;
+  for (const LocalTopic& topic : topics) {
+    if (WhyNotSealed(topic, copies) || !InterruptsFailback(topic, copies)) continue;
+    for (PartitionId id{topic.id, {}}; id.index.value() < topic.partition_count; ++id.index)
+      ends.emplace(id, Offset(copies.at(id).log_end()));
+  }
+  return ends;
+}
+
 }  // namespace
 
 host::Task<std::optional<Duration>> AdvancePromoting(const Scope* scope, SyncParts* parts,
@@ -265,10 +304,14 @@ host::Task<std::optional<Duration>> AdvanceSealing(const Scope* scope, SyncStatu
     co_return std::nullopt;
   }
   const Copies copies = co_await ReadTopicCopies(scope, topics);
+  Answer<void> lowered;
+  if (auto ends = InterruptedEnds(topics, copies); !ends.empty())
+    lowered = co_await LowerGroupsTo(scope, std::move(ends));
   node::v1::ChangeMirrorRequest request;
   Waits waits;
   for (const LocalTopic& topic : topics) {
-    const std::optional<std::string> why = WhyNotSealed(topic, copies);
+    std::optional<std::string> why = WhyNotSealed(topic, copies);
+    if (!why && !lowered && InterruptsFailback(topic, copies)) why = lowered.error().message;
     waits[topic.id] = why.value_or("the controller has yet to make the topic writable");
     if (!why) AddSealedTopic(topic, copies, *request.mutable_finish_promotion());
   }
