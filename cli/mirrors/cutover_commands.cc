@@ -268,6 +268,8 @@ host::Task<int> FailOver(Cluster& cluster, Common common, CutoverOptions options
     if (preview->has_account()) ShowLastAccount(preview->account());
     if (common.dry_run) {
       Print(common, ProgressListing(preview->topics()));
+      std::cout.flush();
+      if (!preview->topics().empty()) std::cerr << "weir: " << LossOf(preview->topics()) << '\n';
       co_return kOk;
     }
     const int consent = ConfirmFailover(common, preview->topics());

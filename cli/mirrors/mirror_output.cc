@@ -279,8 +279,9 @@ Listing ProgressListing(const MirrorTopics& topics) {
   std::vector<std::string> wide = {"stuck_partitions", "skipped_offsets", "waiting_for"};
   for (const admin::MirrorTopic& each : topics) {
     listing.Add({each.topic(), StateNameOf(each), each.partition_count(), KnownLagOf(each),
-                 SecondsOf(each.lag_ms()), each.stuck_partition_count(), each.skipped_offsets(),
-                 each.open_transactions(), TextOrNull(each.waiting_for())});
+                 each.never_caught_up() ? Json() : Json(SecondsOf(each.lag_ms())),
+                 each.stuck_partition_count(), each.skipped_offsets(), each.open_transactions(),
+                 TextOrNull(each.waiting_for())});
     if (each.stuck_partition_count() > 0) std::erase(wide, "stuck_partitions");
     if (each.skipped_offsets() > 0) std::erase(wide, "skipped_offsets");
     if (!each.waiting_for().empty()) std::erase(wide, "waiting_for");
