@@ -10,6 +10,7 @@
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_config_table.h"
 #include "common/mirroring/acls.h"
+#include "common/security/identity.h"
 #include "storage/features/mirroring/core/filters.h"
 
 namespace weir::mirror {
@@ -178,6 +179,11 @@ void Accountant::AddGroup(const std::string& group, const LocalGroup& here,
 void Accountant::AddAcls(const Answer<SourceAcls>& acls) const {
   if (!acls) return account.Missing("acl", "", acls.error().message);
   for (const security::Acl& acl : acls->copied) {
+    if (acl.principal.starts_with(security::kRolePrefix) &&
+        !image.security.roles.Contains(acl.principal.substr(security::kRolePrefix.size()))) {
+      account.Add(acl.permission == security::Permission::kDeny, "acl", TextOf(acl),
+                  "roles are not copied, so it applies to nobody; use weir role create");
+    }
     if (image.security.acls.Contains(acl)) continue;
     account.Missing("acl", TextOf(acl),
                     "it is not copied; see weir mirror describe " + mirror.name);
