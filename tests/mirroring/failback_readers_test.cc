@@ -4,6 +4,7 @@
 
 #include "proto/admin/queues.pb.h"
 #include "proto/admin/routes.pb.h"
+#include "storage/kafka/schema/alter_share_group_offsets.h"
 #include "tests/mirroring/mirror_fixture.h"
 
 namespace weir::mirroring {
@@ -99,6 +100,24 @@ TEST_F(FailbackReaders, ARouteThatRepeatsACompactedTopicIsNamed) {
   east_.Configure("topics/orders", {{"cleanup.policy", "compact"}});
   Drill();
   EXPECT_THAT(NamedRoutes(FollowAgain()), ElementsAre("all"));
+}
+
+TEST_F(FailbackReaders, AQueueWithoutWorkersFollowsTheSourceAgain) {
+  west_.Configure("groups/workers", {{"share.auto.offset.reset", "earliest"}});
+  east_.Write(kOrders, {"first"});
+  StartMirror();
+  WorkUntil("first");
+  FailOver(west_);
+  AwaitWritable(west_);
+  east_.Write(kOrders, Numbered("e", 3));
+  FollowAgain();
+  const kafka::AlterShareGroupOffsetsRequest request{"workers", {{kOrders, {{0, 4}}}}};
+  ASSERT_TRUE(east_
+                  .Run(east_.agent().Insist<kafka::AlterShareGroupOffsetsApi>(
+                      {kafka::coordinated::Addressee::kGroup, "workers"}, request, 0))
+                  .ok());
+  RunFor(seconds(5));
+  EXPECT_THAT(WorkUntil("e2"), ElementsAre("e2"));
 }
 
 }  // namespace

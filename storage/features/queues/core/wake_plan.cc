@@ -22,6 +22,18 @@ std::set<TopicId> FetchedTopicsOf(const coordinator::share::GroupState& state) {
   return topics;
 }
 
+// The mirrored topics that clients of this cluster have read.
+std::set<TopicId> ClaimedTopicsOf(const metadata::Image& image,
+                                  const coordinator::share::GroupState& state) {
+  std::set<TopicId> topics;
+  for (const auto& [id, stored] : state.partitions) {
+    const metadata::MirroredTopic* copy = image.mirrored_topics.Find(id.topic);
+    if (copy == nullptr || !stored.checkpoint) continue;
+    if (stored.checkpoint->claimed_at >= copy->mirrored_since) topics.insert(id.topic);
+  }
+  return topics;
+}
+
 // A new leader may have dead letters to write, or lack records below the stored frontier.
 bool HasNewLeader(const coordinator::share::Checkpoint& checkpoint,
                   const metadata::Partition& partition) {
@@ -41,7 +53,10 @@ void PlanWakesOf(const metadata::Image& image, const StoredQueue& queue, WakePla
   const metadata::ShareGroupConfig config = metadata::ShareGroupConfigOf(image, queue.group);
   const bool may_skip = config.offset_reset.kind != metadata::OffsetReset::Kind::kEarliest;
   const std::set<TopicId> fetched = FetchedTopicsOf(queue.state);
+  const std::set<TopicId> claimed = ClaimedTopicsOf(image, queue.state);
   for (const StoredPartition& each : queue.partitions) {
+    // A load counts as a client's use, after which the queue no longer follows the source.
+    if (image.IsMirrored(each.id.topic) && !claimed.contains(each.id.topic)) continue;
     const metadata::Partition* partition = image.partitions.Find(each.id);
     if (partition == nullptr || partition->leader == kNoNode) continue;
     const auto& checkpoint = coordinator::At(queue.state.partitions, each.id).checkpoint;
