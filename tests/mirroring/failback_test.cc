@@ -225,6 +225,19 @@ TEST_F(Failback, CopiesATopicAgainThatWasCompactedBeforeItWasTiered) {
   EXPECT_EQ(east_.Read(kOrders).size(), 11U);
 }
 
+TEST_F(Failback, EmptiesNoTopicWhileAReplicaIsOffline) {
+  east_.Configure("topics/orders", {{"cleanup.policy", "compact"}});
+  east_.Write(kOrders, {"shared"});
+  FailOverAndTurnAround({"lost"});
+  east_.cluster().Kill(east_.FollowerOf(kOrders));
+  RunFor(seconds(15));
+  const auto refused = FailBack(east_, 100);
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("is offline"));
+  east_.Heal();
+  EXPECT_TRUE(FailBack(east_, 100));
+}
+
 TEST_F(Failback, EndsATransactionThatWasOpenAtTheOldSourceAsTheCopyDid) {
   auto open = east_.Begin("open", kOrders, {"undecided"});
   FailOverAndTurnAround({});

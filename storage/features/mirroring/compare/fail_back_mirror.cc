@@ -138,12 +138,38 @@ AdminCall<void> CheckNoReaders(const storage::ShardCore* core, FailbackPlan plan
           " reads records that would be removed, and has members here; stop them first");
 }
 
+// Nothing is copied until every replica has truncated its log.
+std::optional<std::string> WhyCopyWaits(const metadata::Image& image, const PartitionId& id) {
+  const metadata::Partition* partition = image.partitions.Find(id);
+  if (partition == nullptr) return std::nullopt;
+  for (const metadata::Replica& replica : partition->replicas) {
+    const metadata::Node* node = image.nodes.Find(replica.node);
+    if (node != nullptr && node->is_active() && node->Offers(replica.directory)) continue;
+    return "nothing is copied while its replica on node " + std::to_string(replica.node.value()) +
+           " is offline; start or decommission that node";
+  }
+  return std::nullopt;
+}
+
+Answer<void> CheckCanCopyAgain(const metadata::Image& image, const FailbackPlan& plan) {
+  for (const PlannedPartition& each : plan) {
+    const auto why = each.removal.is_copied_again ? WhyCopyWaits(image, each.id) : std::nullopt;
+    if (why)
+      return Refuse(
+          ErrorCode::kPolicyViolation,
+          "topic " + each.name.topic + " is compacted and must be emptied first, but " + *why);
+  }
+  return {};
+}
+
 Account WithCaveats(Account account, const metadata::Image& image, const FailbackPlan& plan) {
   std::set<std::string> topics;
   for (const PlannedPartition& each : plan) {
     if (each.removal.repeats_shared) topics.insert(each.name.topic);
+    const std::string place = each.name.topic + "/" + std::to_string(each.name.partition);
+    if (const auto why = WhyCopyWaits(image, each.id)) account.LeftOut("partition", place, *why);
     if (!each.removal.is_uncompared || each.removal.is_copied_again) continue;
-    account.LeftOut("partition", each.name.topic + "/" + std::to_string(each.name.partition),
+    account.LeftOut("partition", place,
                     "the source has deleted the offsets that stay here, so it may never have had "
                     "some of their records");
   }
@@ -184,6 +210,8 @@ class Failback {
         co_await PlanFailback(&core_, {core_.host, client, *source}, topics_);
     if (!plan) co_return std::unexpected(plan.error());
     DropUnchangedOptionalTopics(*plan);
+    ready = CheckCanCopyAgain(core_.image(), *plan);
+    if (!ready) co_return std::unexpected(ready.error());
     const auto groups = co_await GroupsToRewind(&core_, *plan);
     if (!groups) co_return std::unexpected(groups.error());
     const FailBackMirrorResponse preview = Describe(*plan, *groups);
