@@ -226,6 +226,7 @@ Plan PlanChanges(const Objects& wanted, const ClusterState& state, const PlanOpt
   FindLostRecords(planner);
   CheckTopicNames(planner);
   CheckTopicsInUse(planner);
+  WarnOfMirrorConflicts(planner);
   OrderAccessChanges(planner);
   planner.plan.changes = ByStage(std::move(planner.plan.changes));
   CheckOwnAccess(planner);

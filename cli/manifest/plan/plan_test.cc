@@ -424,5 +424,14 @@ TEST_F(Planning, FeedsNoRouteThatIsAboutToGo) {
   EXPECT_SAYS(Apply(topics + in + out + "new}", {"route"}), "could let route old copy more");
 }
 
+TEST_F(Planning, WarnsWhereAMirrorClaimsATopicToo) {
+  EXPECT_SAYS(Apply("{kind: topic, name: a}, {kind: mirror, name: m, source: 'east:9092'}"),
+              "mirror m will not copy");
+  Has("{kind: topic, name: a}");
+  state_.topics["a"].is_mirrored = true;
+  EXPECT_SAYS(Apply("{kind: topic, name: a, config: {segment.ms: 1h}}"),
+              "sets segment.ms to the source's value");
+}
+
 }  // namespace
 }  // namespace weir::cli::manifest

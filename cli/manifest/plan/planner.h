@@ -65,6 +65,7 @@ bool RunsARoute(const Planner& planner, const std::string& principal);
 void FindLostRecords(Planner& planner);
 void CheckTopicNames(Planner& planner);
 void CheckTopicsInUse(Planner& planner);
+void WarnOfMirrorConflicts(Planner& planner);
 // Gives the changes of users, roles and ACLs their stages.
 void OrderAccessChanges(Planner& planner);
 // The changes are in their order.
