@@ -145,7 +145,9 @@ void Fetches::HasRead(WaitId id, Result<Bytes> read) {
   if (read->empty()) return Finish(id, log::Batches{{}, from});
   // One batch may need more room than there was.
   const size_t first = SizeOfFirst(read->view());
-  if (first > read->size()) return ReadFor(id, first);
+  // A header is read in any case, and that is all of an empty batch.
+  const bool lacks_room = waits_.at(id).room && first > waits_.at(id).granted_bytes;
+  if (first > read->size() || lacks_room) return ReadFor(id, first);
   const Offset end = EndOfBatches(read->view()).value_or(from);
   Prepare(id, log::Batches{{std::move(*read)}, std::max(end, from)});
 }

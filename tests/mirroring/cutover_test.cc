@@ -239,6 +239,22 @@ TEST_F(Cutover, MovesAGroupBackWhenAFailoverInterruptsAFailback) {
   EXPECT_EQ(east_.Committed("billing", kOrders).offset, 0);
 }
 
+TEST_F(Cutover, ServesItsEmptyBatchFromDiskToAFetchOfOneByte) {
+  StartMirror();
+  FailOver(west_);
+  AwaitWritable(west_);
+  for (const std::string& node : west_.cluster().node_names()) west_.cluster().Kill(node);
+  west_.Heal();
+  kafka::FetchRequest request;
+  request.topics.push_back({.topic = kOrders});
+  request.topics[0].partitions.push_back({.fetch_offset = 10, .partition_max_bytes = 1});
+  const auto reply = west_.Run(west_.agent().Insist<kafka::FetchApi>(
+      {kafka::coordinated::Addressee::kLeader, kOrders, PartitionIndex(0)}, request, 12,
+      [](const auto& response) { return response.responses.at(0).partitions.at(0).error_code; }));
+  EXPECT_EQ(SizeOf(reply.response.responses.at(0).partitions.at(0).records.value_or(Pieces())),
+            records::kHeaderBytes);
+}
+
 TEST_F(Cutover, FailsBackNoTopicToItsOwnCopy) {
   east_.CreateTopic("payments");
   StartMirror();
