@@ -87,12 +87,15 @@ TEST_F(FailbackReaders, ARouteGetsWhatReplacesRemovedRecords) {
 }
 
 TEST_F(FailbackReaders, GetATransactionThatOnlyTheDrillHasAborted) {
+  auto other = east_.Begin("other", kOrders, {"void"});
   auto open = east_.Begin("shop", kOrders, {"paid"});
+  auto last = east_.Begin("last", kOrders, {"void"});
   Drill();
+  ASSERT_TRUE(east_.Run(other.Abort()) && east_.Run(last.Abort()));
   ASSERT_TRUE(east_.Run(open.Commit()));
   west_.Commit("report", kOrders, {5});
   FollowAgain();
-  EXPECT_EQ(west_.Committed("report", kOrders).offset, 1);
+  EXPECT_EQ(west_.Committed("report", kOrders).offset, 2);
   EXPECT_THAT(ValuesOf(west_.Read("routed")), ElementsAre("shared", "drill", "paid"));
 }
 

@@ -51,9 +51,10 @@ host::Task<Answer<node::v1::ReadLogSliceResponse>> ServeAborted(storage::LeaderR
   const auto offsets = co_await leader.Offsets(id);
   if (!offsets) co_return std::unexpected(offsets.error());
   node::v1::ReadLogSliceResponse response;
+  // A fetch lists only the transactions of producers that have a batch in it.
   const broker::FetchCommand command{.partition = id,
                                      .offset = std::min(end, offsets->stable_end - int64_t{1}),
-                                     .max_bytes = 1,
+                                     .max_bytes = kSliceBytesMax,
                                      .max_wait = kSliceWait,
                                      .isolation = partition::Isolation::kCommitted};
   if (command.offset < offsets->log_start) co_return response;
