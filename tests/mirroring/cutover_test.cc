@@ -255,6 +255,16 @@ TEST_F(Cutover, ServesItsEmptyBatchFromDiskToAFetchOfOneByte) {
             records::kHeaderBytes);
 }
 
+TEST_F(Cutover, NamesTheFrontThatOnlyTheSourceHas) {
+  StartMirror();
+  east_.Trim(kOrders, 5);
+  TurnAround();
+  EXPECT_THAT(ItemsOf(FailBack(east_, 0).value().account()),
+              ElementsAre("left out partition orders/0"));
+  AwaitCopy(west_, east_);
+  EXPECT_THAT(ItemsOf(FailOver(east_).account()), testing::Contains("left out partition orders/0"));
+}
+
 TEST_F(Cutover, FailsBackNoTopicToItsOwnCopy) {
   east_.CreateTopic("payments");
   StartMirror();

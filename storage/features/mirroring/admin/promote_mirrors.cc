@@ -67,9 +67,11 @@ v1::MirrorAccount FailoverAccount(const metadata::Image& image, const metadata::
     auto copy = observed.copies.lower_bound({id, PartitionIndex(0)});
     for (; copy != observed.copies.end() && copy->first.topic == id; ++copy) {
       const v1::MirrorPartition& partition = copy->second.partition();
-      if (!partition.problem().needs_action()) continue;
-      of_copies.LeftOut("partition", name + "/" + std::to_string(partition.partition()),
-                        partition.problem().message());
+      const std::string place = name + "/" + std::to_string(partition.partition());
+      if (copy->second.deleted_offsets() > 0)
+        of_copies.LeftOut("partition", place, DeletedFrontReason(copy->second.deleted_offsets()));
+      if (partition.problem().needs_action())
+        of_copies.LeftOut("partition", place, partition.problem().message());
     }
   }
   v1::MirrorAccount account = of_copies.ToMessage();

@@ -168,6 +168,8 @@ Account WithCaveats(Account account, const metadata::Image& image, const Failbac
     if (each.removal.repeats_shared) topics.insert(each.name.topic);
     const std::string place = each.name.topic + "/" + std::to_string(each.name.partition);
     if (const auto why = WhyCopyWaits(image, each.id)) account.LeftOut("partition", place, *why);
+    if (each.removal.deleted_front > 0 && each.removal.truncate_to != Offset(0))
+      account.LeftOut("partition", place, DeletedFrontReason(each.removal.deleted_front));
     if (!each.removal.is_uncompared || each.removal.is_copied_again) continue;
     account.LeftOut("partition", place,
                     "the source has deleted the offsets that stay here, so it may never have had "

@@ -324,6 +324,8 @@ node::v1::CopyStatus CopiedPartition::Status() const {
   status.set_log_end(led != nullptr ? led->log()->end().value() : -1);
   if (auto problem = DescribeProblem()) *out.mutable_problem() = *std::move(problem);
   if (led == nullptr) return status;
+  if (point.source_end())
+    status.set_deleted_offsets(std::max<int64_t>(led->log_start() - copy_.source_start(), 0));
   const log::Log& log = *led->log();
   out.set_open_transactions(static_cast<int32_t>(log.transactions().facts().open.size()));
   const std::optional<int32_t> aborted_count = control_.aborted_count();

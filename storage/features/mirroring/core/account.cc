@@ -5,6 +5,11 @@
 
 namespace weir::mirror {
 
+std::string DeletedFrontReason(int64_t offset_count) {
+  return "this cluster has deleted the first " + std::to_string(offset_count) +
+         " offsets that the source has; only a fresh copy of the topic brings them back";
+}
+
 void Account::Add(bool is_missing, const std::string& kind, std::string_view name,
                   std::string_view reason) {
   constexpr int kItemsMax = 1000;

@@ -2,6 +2,7 @@
 // Collects what a mirror has not copied, for every command that reports it. Pure.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -17,6 +18,8 @@ inline constexpr char kUnseenTopicReason[] =
 inline constexpr char kSkippedTombstonesReason[] =
     "it is compacted and may skip what has expired, so it may have keys that the source has "
     "deleted";
+
+std::string DeletedFrontReason(int64_t offset_count);
 
 class Account {
  public:

@@ -24,6 +24,8 @@ Answer<Removal> PlanRemoval(const RemovalInput& input) {
   Removal removal{.start = std::clamp(kept_end, local.start, local.end), .end = local.end};
   removal.resume_at = std::max(kept_end, input.source_start);
   removal.is_uncompared = local.start < kept_end && kept_end <= input.source_start;
+  if (kept_end >= local.start)
+    removal.deleted_front = std::max<int64_t>(local.start - input.source_start, 0);
   if (kept_end >= local.end) return removal;
   removal.truncate_to = kept_end;
   // Compaction may have dropped shared records in favour of those that go now, so the replicas drop

@@ -53,6 +53,8 @@ struct Removal {
   bool repeats_shared = false;
   // The source has deleted every offset that stays, so only epochs say that it had those records.
   bool is_uncompared = false;
+  // How many offsets the source has below the start of a log that stays.
+  int64_t deleted_front = 0;
   // Where a group that has read removed records continues.
   Offset resume_at = {};
 
