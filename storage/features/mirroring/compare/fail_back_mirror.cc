@@ -310,6 +310,11 @@ class Failback {
     }
     for (const FailbackTopic& topic : topics_) {
       if (!topic.is_optional) kept.insert(topic.id);
+      if (kept.contains(topic.id)) continue;
+      account_.LeftOut(
+          "topic", topic.name,
+          "its copy has a problem that a failback does not solve; see weir mirror describe " +
+              mirror_.name);
     }
     std::erase_if(topics_, [&](const FailbackTopic& topic) { return !kept.contains(topic.id); });
     std::erase_if(plan,
