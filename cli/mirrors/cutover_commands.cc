@@ -160,7 +160,8 @@ void ShowLastAccount(const admin::MirrorAccount& account) {
     return;
   }
   std::cerr << "weir: the source's topics, groups, ACLs and schemas are as of "
-            << account.age_ms() / 1000 + 1 << " s ago\n";
+            << account.age_ms() / 1000 + 1
+            << " s ago; newer topics and partitions stay behind with their records\n";
 }
 
 host::Task<int> AwaitWritable(Cluster& cluster, Common common, Cutover cutover) {

@@ -265,6 +265,14 @@ TEST_F(Cutover, NamesTheFrontThatOnlyTheSourceHas) {
   EXPECT_THAT(ItemsOf(FailOver(east_).account()), testing::Contains("left out partition orders/0"));
 }
 
+TEST_F(Cutover, NamesInAFailoverATopicThatWasCutOverEarlier) {
+  StartMirror();
+  TurnAround();
+  east_.Write(kOrders, {"late"});
+  RunFor(seconds(3));
+  EXPECT_THAT(ItemsOf(FailOver(west_).account()), testing::Contains("left out topic orders"));
+}
+
 TEST_F(Cutover, FailsBackNoTopicToItsOwnCopy) {
   east_.CreateTopic("payments");
   StartMirror();

@@ -192,6 +192,12 @@ class OffsetSync::Pass {
         const TopicId& topic = entry.partition.topic;
         return !topics.contains(topic) || !IsCopied(topic) || (!is_last_ && held_.contains(topic));
       });
+      const auto is_ahead = [&](const auto& each) {
+        return ends_.contains(each.partition) && each.offset > ends_.at(each.partition);
+      };
+      if (std::ranges::any_of(group.entries, is_ahead))
+        result_.left_out.emplace(group.id,
+                                 "it was ahead of the copy, and reads some records again");
       if (!ClampOffsets(ends_, group)) {
         Fail({Causes::CAUSE_LOCAL, AboutGroup(group.id, "a partition's leader does not respond")});
       }

@@ -46,9 +46,12 @@ host::Task<RoundResult> TopicSync::Follow() {
   problems_ = result.problems;
   result.problems.merge(selection.taken);
   for (const auto& [name, topic] : (*source)->topics) {
-    if (LeavesOutAsInternal(scope_.link().spec, name) &&
-        FindMirroredTopic(scope_.image(), scope_.link().name, name) == nullptr)
+    const auto* own = FindMirroredTopic(scope_.image(), scope_.link().name, name);
+    if (own == nullptr && LeavesOutAsInternal(scope_.link().spec, name))
       result.left_out.emplace(name, kInternalTopicReason);
+    if (own != nullptr && !own->is_read_only())
+      result.left_out.emplace(
+          name, "it is writable here already, so what the source has received since is not copied");
   }
   for (const std::string& name : UnseenTopics(scope_.link(), **source))
     result.left_out.emplace(name, kUnseenTopicReason);

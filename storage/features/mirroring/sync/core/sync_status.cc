@@ -104,6 +104,8 @@ admin::v1::MirrorAccount SyncStatus::LastAccount(const metadata::Image& image,
       account.LeftOut(is_copied ? "setting" : kind, topic, problem.message);
     }
   }
+  for (const auto& [topic, problem] : PartOf(SyncPart::kWatch).omissions)
+    account.LeftOut("topic", topic, problem.message);
   for (const std::string& group : active_groups_)
     account.LeftOut("group", group, "it is in use here, and keeps its own offsets");
   admin::v1::MirrorAccount message = account.ToMessage();
