@@ -228,7 +228,7 @@ class AccountReader {
         if (!offsets) account_.Missing("group", group, offsets.error().message);
         if (!offsets) continue;
         const bool is_left_alone = std::ranges::any_of(last_round.items(), [&](const auto& each) {
-          return each.kind() == "group" && each.name() == AsciiExcerpt(group);
+          return each.reason() == kActiveGroupReason && each.name() == AsciiExcerpt(group);
         });
         accountant_.AddGroup(group, (*here)[group], InCopies(*offsets), source_ends_,
                              is_syncing && !is_left_alone);

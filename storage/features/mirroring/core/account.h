@@ -15,6 +15,7 @@ inline constexpr char kInternalTopicReason[] =
     "copy it";
 inline constexpr char kUnseenTopicReason[] =
     "the source does not have it, or does not let the mirror describe it";
+inline constexpr char kActiveGroupReason[] = "it is in use here, and keeps its own offsets";
 inline constexpr char kSkippedTombstonesReason[] =
     "it is compacted and may skip what has expired, so it may have keys that the source has "
     "deleted";

@@ -107,7 +107,7 @@ admin::v1::MirrorAccount SyncStatus::LastAccount(const metadata::Image& image,
   for (const auto& [topic, problem] : PartOf(SyncPart::kWatch).omissions)
     account.LeftOut("topic", topic, problem.message);
   for (const std::string& group : active_groups_)
-    account.LeftOut("group", group, "it is in use here, and keeps its own offsets");
+    account.LeftOut("group", group, kActiveGroupReason);
   admin::v1::MirrorAccount message = account.ToMessage();
   message.set_age_ms(PartOf(SyncPart::kTopics).synced_at ? age_ms : -1);
   return message;
