@@ -227,9 +227,12 @@ class AccountReader {
       for (const auto& [group, offsets] : page) {
         if (!offsets) account_.Missing("group", group, offsets.error().message);
         if (!offsets) continue;
-        const bool is_left_alone = std::ranges::any_of(last_round.items(), [&](const auto& each) {
-          return each.reason() == kActiveGroupReason && each.name() == AsciiExcerpt(group);
-        });
+        // Both lists are capped, and other items can fill the longer one.
+        const bool is_left_alone =
+            std::ranges::count(sync.active_groups(), group) > 0 ||
+            std::ranges::any_of(last_round.items(), [&](const auto& each) {
+              return each.reason() == kActiveGroupReason && each.name() == AsciiExcerpt(group);
+            });
         accountant_.AddGroup(group, (*here)[group], InCopies(*offsets), source_ends_,
                              is_syncing && !is_left_alone);
       }
