@@ -61,6 +61,7 @@ host::Task<Answer<node::v1::ReadLogSliceResponse>> ServeAborted(storage::LeaderR
   const auto fetched = co_await leader.FetchUncounted(command);
   if (!fetched) co_return std::unexpected(fetched.error());
   if (fetched->next <= command.offset) co_return NotReadableYet(command.offset);
+  if (fetched->next < offsets->stable_end) response.set_next_offset(fetched->next.value());
   for (const auto& each : fetched->aborted) {
     if (each.first < end && each.marker >= end) response.add_aborted_from(each.first.value());
   }

@@ -118,10 +118,17 @@ host::Task<Answer<std::set<Offset>>> LocalLogReader::AbortedAcross(Offset end) {
   *request.mutable_partition() = ComparedOf(id_);
   request.set_offset(end.value());
   request.set_wants_aborted(true);
-  const auto response = co_await core_.client.AskWithRetries(id_, MirrorComparison::kReadLogSlice,
-                                                             request, kLeaderPatience);
-  if (!response) co_return std::unexpected(response.error());
-  co_return std::set<Offset>(response->aborted_from().begin(), response->aborted_from().end());
+  std::set<Offset> aborted;
+  while (true) {
+    const auto response = co_await core_.client.AskWithRetries(id_, MirrorComparison::kReadLogSlice,
+                                                               request, kLeaderPatience);
+    if (!response) co_return std::unexpected(response.error());
+    for (const int64_t first : response->aborted_from()) {
+      if (Offset(first) < end) aborted.emplace(first);
+    }
+    if (response->next_offset() <= request.offset()) co_return aborted;
+    request.set_offset(response->next_offset());
+  }
 }
 
 host::Task<Answer<std::optional<EpochEnd>>> LocalLogReader::EndOf(LeaderEpoch epoch) {
