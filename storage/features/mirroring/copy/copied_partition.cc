@@ -236,7 +236,10 @@ void CopiedPartition::Take(const Position& from, const Inspection& inspection,
 }
 
 void CopiedPartition::Postpone(const SourceLog& source, WallTime sent_at, Problem problem) {
-  if (is_copying()) copy_.recovery_point().ObserveSource(source.high_watermark, sent_at);
+  if (is_copying()) {
+    copy_.SetSourceStart(source.start);
+    copy_.recovery_point().ObserveSource(source.high_watermark, sent_at);
+  }
   Fail(std::move(problem));
 }
 
