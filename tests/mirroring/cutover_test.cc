@@ -75,6 +75,13 @@ TEST_F(Cutover, VerifiesOnlyACompleteCopy) {
                                         "missing group billing", "left out topic _schemas"));
 }
 
+TEST_F(Cutover, NamesAFilterThatMatchesNoTopic) {
+  StartMirror([](v1::MirrorSpec& spec) {
+    for (const char* filter : {"ord*", "paymnets*"}) spec.add_topics(filter);
+  });
+  EXPECT_THAT(Unverified(), ElementsAre("left out topic paymnets*"));
+}
+
 TEST_F(Cutover, PromotesATopicThatIsYoungerThanTheLastRound) {
   StartMirror([](v1::MirrorSpec& spec) { spec.set_sync_interval_ms(3'600'000); });
   RunFor(seconds(1));

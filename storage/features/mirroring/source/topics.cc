@@ -44,7 +44,9 @@ std::set<std::string> UnseenTopics(const Link& link, const kafka::client::Cluste
     if (topic.mirror == link.name) names.insert(image.topics.Find(id)->name);
   }
   std::erase_if(names, [&](const std::string& name) {
-    return name.contains('*') || source.topics.contains(name);
+    if (!name.contains('*')) return source.topics.contains(name);
+    return std::ranges::any_of(source.topics,
+                               [&](const auto& each) { return Matches(name, each.first); });
   });
   return names;
 }

@@ -24,7 +24,7 @@ inline constexpr size_t kSettingsPageTopics = 100;
 std::vector<std::string> MatchingTopics(const admin::v1::MirrorSpec& spec,
                                         const kafka::client::ClusterMetadata& source);
 
-// Those that the mirror has or names in full, and that the source lacks or hides from it.
+// The mirror's topics and filters for which the source shows no topic.
 std::set<std::string> UnseenTopics(const Link& link, const kafka::client::ClusterMetadata& source);
 
 // The source's topic that a copy with this `source_id` follows. INCONSISTENT_TOPIC_ID: it was
