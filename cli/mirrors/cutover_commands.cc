@@ -286,6 +286,14 @@ host::Task<int> FailOver(Cluster& cluster, Common common, CutoverOptions options
       {options, begun->topics(), begun->metadata_index(), *wait, /*is_failover=*/true});
 }
 
+// A failback only begins the copy, so what is missing afterwards does not fail it.
+host::Task<int> AccountForFailback(Cluster& cluster, CutoverOptions options) {
+  const auto account = co_await ShowAccount(cluster, options);
+  if (account && account->missing_count() == 0) co_return kOk;
+  co_return Complain(
+      "the copy is not known to be complete yet; check it with " + options.Command("verify"), kOk);
+}
+
 host::Task<int> FailBack(Cluster& cluster, Common common, CutoverOptions options) {
   auto request = options.ForTopics<admin::FailBackMirrorRequest>();
   request.set_validate_only(true);
@@ -296,7 +304,7 @@ host::Task<int> FailBack(Cluster& cluster, Common common, CutoverOptions options
     std::cerr << "weir: there is nothing to fail back: the topics that both clusters have "
                  "follow the source already, or are left out\n";
     PrintFailback(common, options.name, StatusOf(common), *preview);
-    co_return kOk;
+    co_return co_await AccountForFailback(cluster, options);
   }
   if (common.dry_run || (!common.yes && !common.for_programs())) {
     PrintFailback(common, options.name, "POSSIBLE", *preview);
@@ -315,7 +323,7 @@ host::Task<int> FailBack(Cluster& cluster, Common common, CutoverOptions options
       cluster, "Mirrors/FailBackMirror", std::move(request));
   if (!done) co_return ComplainOfMirror(done.error());
   PrintFailback(common, options.name, "OK", *done);
-  co_return kOk;
+  co_return co_await AccountForFailback(cluster, options);
 }
 
 // For the progress bar only, so it is 0 if the mirror cannot be read.
