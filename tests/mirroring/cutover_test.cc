@@ -122,7 +122,30 @@ TEST_F(Cutover, FailsOverWithWhatItLastSaw) {
   RunFor(seconds(30));
   const v1::MirrorAccount account = FailOver(west_).account();
   EXPECT_THAT(ItemsOf(account), ElementsAre("left out topic _schemas", "left out topic taken"));
-  EXPECT_NEAR(static_cast<double>(account.age_ms()), 30'000, 1000);
+  EXPECT_NEAR(static_cast<double>(account.age_ms()), 31'000, 1000);
+}
+
+TEST_F(Cutover, DoubtsWhatItSawWithOtherFilters) {
+  east_.CreateTopic("payments");
+  StartMirror([](v1::MirrorSpec& spec) { spec.add_topics(kOrders); });
+  Pause();
+  UpdateMirror([](v1::MirrorSpec& spec) { spec.add_topics("payments"); });
+  EXPECT_THAT(ItemsOf(FailOver(west_).account()), testing::Contains("left out topic "));
+}
+
+TEST_F(Cutover, CopiesOffsetsRightAfterAFailbackAndNamesThoseThatStay) {
+  for (const char* group : {"billing", "deleted"}) east_.Commit(group, kOrders, {3});
+  StartMirror([](v1::MirrorSpec& spec) { spec.set_sync_interval_ms(3'600'000); });
+  RunFor(seconds(6));
+  FailOver(west_);
+  AwaitWritable(west_);
+  west_.Commit("billing", kOrders, {9});
+  east_.Call<v1::DeleteGroupResponse>("Groups/DeleteGroup",
+                                      Named<v1::DeleteGroupRequest>("groups/deleted"));
+  ASSERT_TRUE(FailBack(west_, 100));
+  RunFor(seconds(20));
+  EXPECT_THAT(ItemsOf(FailOver(west_).account()), ElementsAre("left out group deleted"));
+  EXPECT_EQ(west_.Committed("billing", kOrders).offset, 3);
 }
 
 TEST_F(Cutover, ErasesOnlyTheOffsetsOfAGroupThatTheSourceHasDeleted) {

@@ -73,12 +73,12 @@ class OffsetSync::Pass {
       first = last;
       if (first == groups.end() || buffered_count_ >= kBufferedOffsetsMax) co_await Flush();
     }
+    if (!is_last_ && !doubtful_.empty()) co_await FindAhead();
     co_return std::move(result_);
   }
 
-  size_t topic_count() const { return topics_.size(); }
-  // After a sweep: the groups that have committed here where they have no offset at the source.
-  const std::set<std::string>& only_here() const { return only_here_; }
+  // After a sweep: the groups that have a higher offset than at the source, or have one only here.
+  const std::set<std::string>& ahead() const { return ahead_; }
 
  private:
   bool IsCopied(const TopicId& id) const {
@@ -125,20 +125,25 @@ class OffsetSync::Pass {
     co_return std::move(listing.groups);
   }
 
-  // A listing also leaves out the groups that the mirror may not describe, so each is asked for.
-  host::Task<void> AddUnlisted(std::vector<SourceGroup>* groups) {
+  host::Task<LocalGroups> ReadHere() {
     std::set<TopicId> topics;
     for (const auto& [name, id] : topics_) topics.insert(id);
     auto local = co_await scope_.Wait(ReadLocalGroups(scope_.core(), std::move(topics)));
-    if (!local) co_return Fail({Causes::CAUSE_LOCAL, local.error().message});
+    if (!local) Fail({Causes::CAUSE_LOCAL, local.error().message});
+    co_return std::move(local).value_or(LocalGroups());
+  }
+
+  // A listing also leaves out the groups that the mirror may not describe, so each is asked for.
+  host::Task<void> AddUnlisted(std::vector<SourceGroup>* groups) {
+    LocalGroups local = co_await ReadHere();
     std::set<std::string> listed;
     for (const SourceGroup& group : *groups) listed.insert(group.id);
-    for (auto& [id, group] : *local) {
+    for (auto& [id, group] : local) {
       if (!CopiesGroup(scope_.link().spec, id)) continue;
       if (!listed.contains(id)) {
         if (std::erase_if(group.offsets,
                           [](const auto& each) { return !each.second.is_mirrored; }) > 0)
-          only_here_.insert(id);
+          ahead_.insert(id);
         if (group.offsets.empty()) continue;
         groups->push_back({id, group.is_share_group, any_broker_});
       }
@@ -147,17 +152,27 @@ class OffsetSync::Pass {
   }
 
   void AddErasures(const SourceOffsets& source, GroupCopy& group) {
+    constexpr Offset kErased = coordinator::MirroredOffsets::kErased;
     auto copied = local_.extract(group.id);
     if (!copied) return;
     for (const SourceOffset& each : source) {
       if (!topics_.contains(each.topic)) continue;
-      copied.mapped().offsets.erase({topics_.at(each.topic), PartitionIndex(each.partition)});
+      const auto here =
+          copied.mapped().offsets.extract({topics_.at(each.topic), PartitionIndex(each.partition)});
+      if (here && here.mapped().offset > each.offset) doubtful_[group.id][here.key()] = each.offset;
     }
     for (const auto& [id, offset] : copied.mapped().offsets) {
-      if (offset.is_mirrored) {
-        group.entries.push_back({id, coordinator::MirroredOffsets::kErased});
-      } else {
-        only_here_.insert(group.id);
+      if (offset.is_mirrored) group.entries.push_back({id, kErased});
+      doubtful_[group.id][id] = kErased;
+    }
+  }
+
+  // A coordinator has several reasons to keep an offset, so what it has stored is read back.
+  host::Task<void> FindAhead() {
+    LocalGroups local = co_await ReadHere();
+    for (const auto& [group, at_source] : doubtful_) {
+      for (const auto& [id, here] : local[group].offsets) {
+        if (at_source.contains(id) && here.offset > at_source.at(id)) ahead_.insert(group);
       }
     }
   }
@@ -306,7 +321,9 @@ class OffsetSync::Pass {
   host::Endpoint any_broker_;
   // The offsets here, if this pass sweeps.
   LocalGroups local_;
-  std::set<std::string> only_here_;
+  // By group, the source's offsets where those here were higher before this pass.
+  std::map<std::string, std::map<PartitionId, Offset>> doubtful_;
+  std::set<std::string> ahead_;
   std::vector<GroupCopy> buffered_;
   size_t buffered_count_ = 0;
   // When it began to read what is buffered.
@@ -316,13 +333,21 @@ class OffsetSync::Pass {
 
 host::Task<CopiedGroups> OffsetSync::Follow() {
   Pass pass(*this, TopicsOf(scope_.image(), scope_.link().name), /*is_last=*/false);
-  const bool sweeps = scope_.Now() >= sweep_at_ || pass.topic_count() != swept_topic_count_;
-  if (sweeps) sweep_at_ = scope_.Now() + kSweepInterval;
+  const Instant began = scope_.Now();
+  const bool sweeps = began >= sweep_at_;
+  if (sweeps) sweep_at_ = began + kSweepInterval;
   CopiedGroups groups = co_await pass.Run(sweeps);
-  if (sweeps && groups.is_complete) only_here_ = pass.only_here();
-  swept_topic_count_ = pass.topic_count();
-  for (const std::string& group : only_here_)
-    groups.left_out.emplace(group, "in some partitions only this cluster has an offset");
+  if (sweeps && groups.is_complete) {
+    ahead_ = pass.ahead();
+    swept_at_ = began;
+  }
+  groups.swept_at = swept_at_;
+  for (const std::string& group : ahead_) {
+    if (groups.active.contains(group)) continue;
+    groups.left_out.insert_or_assign(group,
+                                     "in some partitions only this cluster has an offset, or a "
+                                     "higher one; if the source is right, use weir group seek");
+  }
   co_return groups;
 }
 

@@ -24,6 +24,8 @@ struct CopiedGroups {
   std::optional<Problem> problem;
   // Nothing was missed that another pass could bring.
   bool is_complete = true;
+  // When the offsets here were last compared with the source's.
+  std::optional<Instant> swept_at;
 };
 
 class OffsetSync {
@@ -37,6 +39,7 @@ class OffsetSync {
   host::Task<CopiedGroups> CopyLast(std::vector<TopicId> topics,
                                     std::map<PartitionId, Offset> ends);
   void Release() { held_.clear(); }
+  void SweepInNextPass() { sweep_at_ = {}; }
 
  private:
   class Pass;
@@ -44,9 +47,9 @@ class OffsetSync {
   const Scope& scope_;
   std::set<TopicId> held_;
   Instant sweep_at_;
+  std::optional<Instant> swept_at_;
   // As of the last sweep.
-  size_t swept_topic_count_ = 0;
-  std::set<std::string> only_here_;
+  std::set<std::string> ahead_;
 };
 
 }  // namespace weir::mirror

@@ -62,6 +62,7 @@ MirrorSync::MirrorSync(const storage::ShardCore& core, const metadata::Mirror& m
 }
 
 void MirrorSync::Wake() {
+  parts_.offsets.SweepInNextPass();
   for (Repeater& loop : loops_) loop.Wake();
 }
 
@@ -84,6 +85,7 @@ host::Task<RoundResult> MirrorSync::FollowGroups() {
   RoundResult result{.is_complete = groups.is_complete,
                      .count = static_cast<int32_t>(groups.following.size())};
   result.left_out = std::move(groups.left_out);
+  status_.SetGroupsSweptAt(groups.swept_at);
   if (groups.problem) result.problems.emplace("", *std::move(groups.problem));
   co_return result;
 }

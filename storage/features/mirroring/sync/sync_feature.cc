@@ -45,9 +45,25 @@ void SyncFeature::ImageApplied(const metadata::Image& before, const metadata::Im
       before.mirrored_topics, after.mirrored_topics,
       [&](const TopicId&, const metadata::MirroredTopic* was, const metadata::MirroredTopic* is) {
         if (was != nullptr && is != nullptr && was->phase == is->phase) return;
-        const auto found = running_.find((is != nullptr ? is : was)->mirror);
-        if (found != running_.end()) found->second->sync->Wake();
+        Wake((is != nullptr ? is : was)->mirror,
+             is != nullptr && is->is_copied() && (was == nullptr || !was->is_copied()));
       });
+  decltype(after.mirrored_partitions)::Diff(
+      before.mirrored_partitions, after.mirrored_partitions,
+      [&](const PartitionId& id, const metadata::MirroredPartition* was,
+          const metadata::MirroredPartition* is) {
+        const metadata::MirroredTopic* topic = after.mirrored_topics.Find(id.topic);
+        if (topic != nullptr && was != nullptr && was->truncate_to &&
+            (is == nullptr || !is->truncate_to))
+          Wake(topic->mirror, /*copies_more=*/true);
+      });
+}
+
+void SyncFeature::Wake(const std::string& mirror, bool copies_more) {
+  const auto found = running_.find(mirror);
+  if (found == running_.end()) return;
+  if (copies_more) found->second->status.Outdate(core_.host.clock.Now());
+  found->second->sync->Wake();
 }
 
 void SyncFeature::Assign(const metadata::Image& image) {
@@ -64,6 +80,8 @@ void SyncFeature::Assign(const metadata::Image& image) {
     std::unique_ptr<Running>& running = running_[name];
     if (!running) running = std::make_unique<Running>();
     if (!running->sync || !RunsAlike(running->mirror, mirror)) {
+      if (!HasSameDefinition(running->mirror, mirror))
+        running->status.Outdate(core_.host.clock.Now());
       running->sync.emplace(core_, mirror, running->status);
     } else if (running->mirror.is_finished != mirror.is_finished) {
       running->sync->Wake();

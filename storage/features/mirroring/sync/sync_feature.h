@@ -27,6 +27,7 @@ class SyncFeature : public storage::FeatureOf<SyncFeature> {
   struct Running;
 
   void Assign(const metadata::Image& image);
+  void Wake(const std::string& mirror, bool copies_more);
   Answer<node::v1::ReadSyncResponse> Describe(const std::string& mirror) const;
   host::Task<Answer<node::v1::ReadSyncResponse>> ServeReadSync(node::v1::ReadSyncRequest request);
 

@@ -157,9 +157,9 @@ void Accountant::AddGroup(const std::string& group, const LocalGroup& here,
   int count = 0;
   for (const auto& [id, source] : there) {
     const auto local = here.offsets.find(id);
-    const auto shortfall =
-        CompareOffset(local != here.offsets.end() ? &local->second : nullptr, source,
-                      source_ends.at(id), is_syncing && image.IsMirrored(id.topic));
+    const auto shortfall = CompareOffset(
+        local != here.offsets.end() ? &local->second : nullptr, source, source_ends.at(id),
+        is_syncing && image.mirrored_topics.Find(id.topic)->is_copied());
     if (!shortfall) continue;
     ++count;
     if (worst && (worst->is_missing || !shortfall->is_missing)) continue;

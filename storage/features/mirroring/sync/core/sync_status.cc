@@ -37,6 +37,14 @@ const char* FirstWaitIn(MirrorPhase phase) {
                                           : "the partitions' leaders have not responded yet";
 }
 
+bool TakesOffsets(const metadata::Image& image, const LocalTopic& topic) {
+  for (PartitionId id{topic.id, {}}; id.index.value() < topic.partition_count; ++id.index) {
+    const metadata::MirroredPartition* stored = image.mirrored_partitions.Find(id);
+    if (stored != nullptr && (stored->is_diverged || stored->truncate_to)) return false;
+  }
+  return topic.state.is_copied();
+}
+
 }  // namespace
 
 void SyncStatus::Record(SyncPart part, const RoundResult& result, Instant began, Instant now) {
@@ -94,9 +102,12 @@ admin::v1::MirrorAccount SyncStatus::LastAccount(const metadata::Image& image,
   for (const auto& [name, kind] : kKinds) {
     if (!parts_.contains(name)) continue;
     const Part& part = PartOf(name);
-    age_ms = std::max(age_ms, AgeMsOf(part.synced_at, now));
-    if (!part.synced_at)
-      account.LeftOut(kind, "", "no complete round is known, so any may stay behind");
+    const auto seen_at = name == SyncPart::kGroups ? groups_swept_at_ : part.synced_at;
+    age_ms = std::max(age_ms, AgeMsOf(seen_at, now));
+    if (seen_at < outdated_at_)
+      account.LeftOut(kind, "",
+                      "no complete round is known since the mirror or its topics changed, so any "
+                      "may differ or stay behind");
     for (const auto& [item, reason] : part.left_out) account.LeftOut(kind, item, reason);
     for (const auto& [item, reason] : part.settings) account.LeftOut("setting", item, reason);
     for (const auto& [topic, problem] : part.omissions) {
@@ -106,6 +117,14 @@ admin::v1::MirrorAccount SyncStatus::LastAccount(const metadata::Image& image,
   }
   for (const auto& [topic, problem] : PartOf(SyncPart::kWatch).omissions)
     account.LeftOut("topic", topic, problem.message);
+  for (const LocalTopic& topic : TopicsInPhases(
+           image, mirror, {MirrorPhase::kCopying, MirrorPhase::kPromoting, MirrorPhase::kHeld})) {
+    if (TakesOffsets(image, topic)) continue;
+    account.LeftOut(
+        "group", "",
+        "offsets in " + topic.name +
+            " may differ, because none are copied while it has diverged or is failing back");
+  }
   for (const std::string& group : active_groups_)
     account.LeftOut("group", group, kActiveGroupReason);
   admin::v1::MirrorAccount message = account.ToMessage();

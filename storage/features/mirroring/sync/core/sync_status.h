@@ -2,6 +2,7 @@
 // What a mirror's rounds have achieved and what stops them, for GetMirror and for health. Pure.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -46,6 +47,11 @@ class SyncStatus {
   // The part is turned off.
   void Forget(SyncPart part) { parts_.erase(part); }
   bool HasProblems(SyncPart part) const;
+  // Rounds that began before `now` have followed other filters or fewer partitions.
+  void Outdate(Instant now) { outdated_at_ = now; }
+  void SetGroupsSweptAt(std::optional<Instant> time) {
+    groups_swept_at_ = std::max(groups_swept_at_, time);
+  }
 
   void SetActiveGroups(const std::set<std::string>& groups);
   // Of the topics in `phase`, which is kPromoting or kSealing.
@@ -80,6 +86,8 @@ class SyncStatus {
   void ForEachProblem(Visit visit) const;
 
   std::map<SyncPart, Part> parts_;
+  Instant outdated_at_;
+  std::optional<Instant> groups_swept_at_;
   std::vector<std::string> active_groups_;
   std::map<metadata::MirrorPhase, Waits> waits_;
 };
