@@ -113,6 +113,14 @@ TEST_F(Cutover, NamesAGroupThatWentBackToTheSource) {
   EXPECT_THAT(Unverified(), ElementsAre("left out group billing"));
 }
 
+TEST_F(Cutover, NamesAGroupInEachTopicWhereItDiffers) {
+  east_.CreateTopic("payments");
+  east_.Commit("billing", kOrders, {8});
+  StartMirror();
+  for (const char* topic : {"orders", "payments"}) west_.Commit("billing", topic, {0});
+  EXPECT_THAT(Unverified(), ElementsAre("left out group billing", "left out group billing"));
+}
+
 TEST_F(Cutover, FailsOverWithWhatItLastSaw) {
   east_.CreateTopic("_schemas");
   for (Region* region : {&east_, &west_}) region->CreateTopic("taken");

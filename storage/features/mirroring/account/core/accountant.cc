@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <optional>
 #include <set>
+#include <utility>
+#include <vector>
 
 #include "common/base/planted_bug.h"
 #include "common/metadata/group_config_table.h"
@@ -28,6 +30,7 @@ std::string OffsetsFrom(Offset start, Offset end) {
 struct Shortfall {
   bool is_missing = false;
   std::string reason;
+  bool skips = false;
 };
 
 std::optional<Shortfall> CompareOffset(const LocalOffset* here, const SourceOffset& there,
@@ -133,9 +136,11 @@ void Accountant::AddPartition(const PartitionId& id, const LogBounds& here,
   const bool is_promoted = !image.IsMirrored(id.topic);
   const std::string place = PlaceOf(image, id);
   const Offset end = is_promoted ? stored.copied_end : here.high_watermark;
-  if (stored.is_diverged && !is_promoted) {
-    account.Missing("partition", place, "the source's log no longer continues the copy");
-  } else if (end < there.high_watermark && !PLANTED_BUG("mirror: a partial copy is verified")) {
+  if (stored.is_diverged) {
+    account.Add(!is_promoted, "partition", place, "the source's log no longer continues the copy");
+  }
+  if ((is_promoted || !stored.is_diverged) && end < there.high_watermark &&
+      !PLANTED_BUG("mirror: a partial copy is verified")) {
     account.Missing("partition", place, "the copy lacks " + OffsetsFrom(end, there.high_watermark));
   }
   if (stored.skipped_offsets > 0) {
@@ -149,31 +154,31 @@ void Accountant::AddPartition(const PartitionId& id, const LogBounds& here,
   }
 }
 
-// One item stands for the group: the first that is missing, or else the first that is left out.
+// One item stands for the group in each topic. A skip goes before a repetition.
 void Accountant::AddGroup(const std::string& group, const LocalGroup& here,
                           const std::map<PartitionId, SourceOffset>& there,
                           const std::map<PartitionId, Offset>& source_ends, bool is_syncing) const {
-  std::optional<Shortfall> worst;
-  int count = 0;
+  std::map<TopicId, std::vector<Shortfall>> by_topic;
+  const auto add = [&](const PartitionId& id, const Shortfall& each, bool skips) {
+    by_topic[id.topic].push_back(
+        {each.is_missing, "in " + PlaceOf(image, id) + " " + each.reason, skips});
+  };
   for (const auto& [id, source] : there) {
-    const auto local = here.offsets.find(id);
-    const auto shortfall = CompareOffset(
-        local != here.offsets.end() ? &local->second : nullptr, source, source_ends.at(id),
-        is_syncing && image.mirrored_topics.Find(id.topic)->is_copied());
-    if (!shortfall) continue;
-    ++count;
-    if (worst && (worst->is_missing || !shortfall->is_missing)) continue;
-    worst = {shortfall->is_missing, "in " + PlaceOf(image, id) + " " + shortfall->reason};
+    const LocalOffset* local = here.offsets.contains(id) ? &here.offsets.at(id) : nullptr;
+    const bool will_follow = is_syncing && image.mirrored_topics.Find(id.topic)->is_copied();
+    if (const auto shortfall = CompareOffset(local, source, source_ends.at(id), will_follow))
+      add(id, *shortfall, local != nullptr && local->offset > source.offset);
   }
-  const auto only_here = std::ranges::find_if(here.offsets, [&](const auto& each) {
-    return !there.contains(each.first) && source_ends.contains(each.first);
-  });
-  if (!worst && only_here != here.offsets.end()) {
-    worst = {false, "in " + PlaceOf(image, only_here->first) + " only this cluster has an offset"};
+  for (const auto& [id, local] : here.offsets) {
+    if (!there.contains(id) && source_ends.contains(id))
+      add(id, {false, "only this cluster has an offset"}, /*skips=*/true);
   }
-  if (!worst) return;
-  if (count > 1) worst->reason += " (" + std::to_string(count) + " partitions differ)";
-  account.Add(worst->is_missing, "group", group, worst->reason);
+  for (const auto& [topic, all] : by_topic) {
+    Shortfall worst = std::ranges::max(
+        all, {}, [](const Shortfall& each) { return std::pair(each.is_missing, each.skips); });
+    if (all.size() > 1) worst.reason += " (" + std::to_string(all.size()) + " partitions differ)";
+    account.Add(worst.is_missing, "group", group, worst.reason);
+  }
 }
 
 void Accountant::AddAcls(const Answer<SourceAcls>& acls) const {
