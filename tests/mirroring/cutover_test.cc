@@ -130,7 +130,24 @@ TEST_F(Cutover, FailsOverWithWhatItLastSaw) {
   RunFor(seconds(30));
   const v1::MirrorAccount account = FailOver(west_).account();
   EXPECT_THAT(ItemsOf(account), ElementsAre("left out topic _schemas", "left out topic taken"));
-  EXPECT_NEAR(static_cast<double>(account.age_ms()), 31'000, 1000);
+  EXPECT_NEAR(static_cast<double>(account.age_ms()), 30'000, 1000);
+}
+
+TEST_F(Cutover, NamesInAFailoverWhatHasChangedHereSinceTheSourceWasLost) {
+  east_.CreateTopic("ledger");
+  east_.Commit("billing", kOrders, {3});
+  StartMirror();
+  ASSERT_TRUE(Reaches("billing", 3));
+  RunFor(seconds(2));
+  east_.proxy().Cut();
+  west_.Commit("billing", kOrders, {9});
+  west_.Configure("topics/orders", {{"retention.ms", "3600000"}});
+  west_.Call<v1::DeleteTopicResponse>("Topics/DeleteTopic",
+                                      Named<v1::DeleteTopicRequest>("topics/ledger"));
+  RunFor(seconds(1));
+  EXPECT_THAT(ItemsOf(FailOver(west_).account()),
+              UnorderedElementsAre("left out topic ledger", "left out group billing",
+                                   "left out setting orders retention.ms"));
 }
 
 TEST_F(Cutover, DoubtsWhatItSawWithOtherFilters) {

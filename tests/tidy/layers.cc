@@ -118,6 +118,7 @@ const std::vector<std::string>& PureFolders() {
       "storage/log/retention.h",
       "storage/log/transactions.h",
       "storage/partition/proto_ids.h",
+      "storage/features/mirroring/account/core",
       "storage/features/mirroring/admin/core",
       "storage/features/mirroring/check/core",
       "storage/features/mirroring/compare/core",

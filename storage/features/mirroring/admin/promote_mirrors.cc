@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <chrono>
+#include <set>
 #include <string>
 #include <utility>
 
 #include "common/metadata/topic_config.h"
 #include "storage/features/mirroring/admin/methods.h"
 #include "storage/features/mirroring/core/account.h"
+#include "storage/features/mirroring/link/cluster_calls.h"
 
 namespace weir::mirror {
 namespace {
 
 using metadata::MirrorPhase;
 using TopicRecord = metadata::v1::MirroringRecord::Topic;
+
+constexpr Duration kComparisonTimeout = std::chrono::seconds(3);
 
 enum class PhaseCommand { kPromote, kCancel, kFailOver };
 
@@ -56,6 +61,37 @@ node::v1::ChangeMirrorRequest PhaseChangeOf(const metadata::Mirror& mirror,
   return change;
 }
 
+host::Task<Answer<node::v1::ReadSyncResponse>> CompareWithSnapshot(const storage::ShardCore* core,
+                                                                   metadata::Mirror mirror) {
+  const NodeId sync_node = SyncNodeOf(core->image(), mirror);
+  if (sync_node == kNoNode) co_return Refuse(ErrorCode::kNotCoordinator, "no node runs the rounds");
+  node::v1::ReadSyncRequest request;
+  request.set_mirror(mirror.name);
+  request.set_compares(true);
+  co_return co_await core->peers->Ask(sync_node, node::v1::MirrorStatus::kReadSync, request,
+                                      kComparisonTimeout);
+}
+
+// A failover goes ahead without what is missing.
+void AddComparison(const Answer<node::v1::ReadSyncResponse>& compared, v1::MirrorAccount& account) {
+  if (!compared) return account.set_age_ms(-1);
+  std::set<std::string> topics;
+  for (const auto& item : account.items()) {
+    if (item.kind() == "topic") topics.insert(item.name());
+  }
+  const v1::MirrorAccount& more = compared->comparison();
+  auto count = more.missing_count() + more.left_out_count();
+  for (v1::MirrorAccount::Item item : more.items()) {
+    item.set_is_missing(false);
+    if (item.kind() == "topic" && topics.contains(item.name())) {
+      --count;
+    } else {
+      *account.add_items() = std::move(item);
+    }
+  }
+  account.set_left_out_count(account.left_out_count() + count);
+}
+
 v1::MirrorAccount FailoverAccount(const metadata::Image& image, const metadata::Mirror& mirror,
                                   const TopicsByName& topics, const MirrorObservation& observed) {
   Account of_copies;
@@ -98,6 +134,10 @@ AdminCall<Response> SetPhase(MirrorDirectory mirrors, Request request, PhaseComm
   }
   if constexpr (requires { response.account(); }) {
     *response.mutable_account() = FailoverAccount(mirrors.image(), *mirror, *topics, observed);
+    if (observed.sync) {
+      const auto compared = co_await CompareWithSnapshot(&mirrors.core(), *mirror);
+      AddComparison(compared, *response.mutable_account());
+    }
   }
   const auto index = co_await mirrors.Submit(
       request, PhaseChangeOf(*mirror, *topics, command, request.topics().empty()));

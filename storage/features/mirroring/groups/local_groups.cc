@@ -2,7 +2,6 @@
 #include "storage/features/mirroring/groups/local_groups.h"
 
 #include <algorithm>
-#include <chrono>
 #include <vector>
 
 #include "common/metadata/internal_topics.h"
@@ -13,8 +12,6 @@
 
 namespace weir::mirror {
 namespace {
-
-constexpr Duration kCoordinatorPatience = std::chrono::seconds(10);
 
 void AddExported(const node::v1::GroupOffsets& exported, const std::set<TopicId>& topics,
                  LocalGroups& groups) {
@@ -39,7 +36,7 @@ bool HasReaderIn(const admin::v1::Group& group, const metadata::Image& image,
 }  // namespace
 
 host::Task<Answer<LocalGroups>> ReadLocalGroups(const storage::ShardCore* core,
-                                                std::set<TopicId> topics) {
+                                                std::set<TopicId> topics, Duration patience) {
   LocalGroups groups;
   const metadata::Topic* log = core->image().TopicNamed(metadata::kOffsetsTopic);
   if (log == nullptr || topics.empty()) co_return groups;
@@ -48,7 +45,7 @@ host::Task<Answer<LocalGroups>> ReadLocalGroups(const storage::ShardCore* core,
     partition::PutId(id, &request);
     while (true) {
       const auto page = co_await core->client.AskWithRetries(
-          id, node::v1::GroupBackup::kExportOffsets, request, kCoordinatorPatience);
+          id, node::v1::GroupBackup::kExportOffsets, request, patience);
       if (!page) {
         co_return Refuse(ErrorCode::kOperationNotAttempted,
                          "this cluster's groups cannot be read: " + page.error().message);
@@ -71,7 +68,7 @@ host::Task<Answer<std::vector<std::string>>> GroupsReading(const storage::ShardC
     list.set_partition(id.index.value());
     while (true) {
       const auto page = co_await core->client.AskWithRetries(id, admin::v1::Groups::kListGroups,
-                                                             list, kCoordinatorPatience);
+                                                             list, kGroupPatience);
       if (!page) co_return std::unexpected(page.error());
       if (page->groups().empty()) break;
       for (const admin::v1::Group& listed : page->groups()) {
@@ -80,7 +77,7 @@ host::Task<Answer<std::vector<std::string>>> GroupsReading(const storage::ShardC
         admin::v1::GetGroupRequest get;
         get.set_name(listed.name());
         const auto group = co_await core->client.AskWithRetries(id, admin::v1::Groups::kGetGroup,
-                                                                get, kCoordinatorPatience);
+                                                                get, kGroupPatience);
         if (!group) co_return std::unexpected(group.error());
         if (HasReaderIn(*group, core->image(), partitions))
           reading.push_back(listed.name().substr(listed.name().find('/') + 1));
@@ -103,7 +100,7 @@ host::Task<Answer<void>> LowerOffsets(const storage::ShardCore* core, std::strin
       "group " + AsciiExcerpt(group.id) + " has read records that would be removed, and ";
   for (const auto& request : requests) {
     const auto response = co_await core->client.AskWithRetries(
-        home, node::v1::MirrorOffsets::kCopyOffsets, request, kCoordinatorPatience);
+        home, node::v1::MirrorOffsets::kCopyOffsets, request, kGroupPatience);
     if (!response) co_return std::unexpected(response.error());
     for (const auto& result : response->groups()) {
       if (result.is_active())

@@ -3,6 +3,7 @@
 // strand.
 #pragma once
 
+#include <chrono>
 #include <set>
 #include <string>
 #include <vector>
@@ -13,9 +14,12 @@
 
 namespace weir::mirror {
 
+inline constexpr Duration kGroupPatience = std::chrono::seconds(10);
+
 // With their offsets in `topics`. It fails unless all coordinators respond.
 host::Task<Answer<LocalGroups>> ReadLocalGroups(const storage::ShardCore* core,
-                                                std::set<TopicId> topics);
+                                                std::set<TopicId> topics,
+                                                Duration patience = kGroupPatience);
 
 // The groups with a member that is assigned one of them, and so has a position of its own.
 host::Task<Answer<std::vector<std::string>>> GroupsReading(const storage::ShardCore* core,

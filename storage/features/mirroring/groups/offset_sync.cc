@@ -55,7 +55,11 @@ class OffsetSync::Pass {
  public:
   Pass(const OffsetSync& sync, const std::vector<TopicId>& topics, bool is_last,
        std::map<PartitionId, Offset> ends = {})
-      : scope_(sync.scope_), held_(sync.held_), is_last_(is_last), ends_(std::move(ends)) {
+      : scope_(sync.scope_),
+        snapshot_(sync.snapshot_),
+        held_(sync.held_),
+        is_last_(is_last),
+        ends_(std::move(ends)) {
     for (const TopicId& id : topics) {
       if (IsCopied(id)) topics_.emplace(scope_.image().topics.Find(id)->name, id);
     }
@@ -65,7 +69,9 @@ class OffsetSync::Pass {
     if (topics_.empty()) co_return result_;
     std::vector<SourceGroup> groups = co_await List();
     if (std::ranges::any_of(groups, &SourceGroup::is_share_group))
-      result_.left_out.emplace("", "the settings of queues are not copied");
+      result_.left_out.emplace("",
+                               "the settings of queues are not copied, nor which records they have "
+                               "finished beyond their start offsets");
     if (sweeps && result_.is_complete) co_await AddUnlisted(&groups);
     for (auto first = groups.begin(); first != groups.end();) {
       const auto last = first + std::min<ptrdiff_t>(groups.end() - first, kOffsetsPageGroups);
@@ -73,12 +79,9 @@ class OffsetSync::Pass {
       first = last;
       if (first == groups.end() || buffered_count_ >= kBufferedOffsetsMax) co_await Flush();
     }
-    if (!is_last_ && !doubtful_.empty()) co_await FindAhead();
+    if (!is_last_ && result_.is_complete) snapshot_.KeepGroups(remembered_);
     co_return std::move(result_);
   }
-
-  // After a sweep: the groups that have a higher offset than at the source, or have one only here.
-  const std::set<std::string>& ahead() const { return ahead_; }
 
  private:
   bool IsCopied(const TopicId& id) const {
@@ -125,25 +128,18 @@ class OffsetSync::Pass {
     co_return std::move(listing.groups);
   }
 
-  host::Task<LocalGroups> ReadHere() {
+  // A listing also leaves out the groups that the mirror may not describe, so each is asked for.
+  host::Task<void> AddUnlisted(std::vector<SourceGroup>* groups) {
     std::set<TopicId> topics;
     for (const auto& [name, id] : topics_) topics.insert(id);
     auto local = co_await scope_.Wait(ReadLocalGroups(scope_.core(), std::move(topics)));
-    if (!local) Fail({Causes::CAUSE_LOCAL, local.error().message});
-    co_return std::move(local).value_or(LocalGroups());
-  }
-
-  // A listing also leaves out the groups that the mirror may not describe, so each is asked for.
-  host::Task<void> AddUnlisted(std::vector<SourceGroup>* groups) {
-    LocalGroups local = co_await ReadHere();
+    if (!local) co_return Fail({Causes::CAUSE_LOCAL, local.error().message});
     std::set<std::string> listed;
     for (const SourceGroup& group : *groups) listed.insert(group.id);
-    for (auto& [id, group] : local) {
+    for (auto& [id, group] : *local) {
       if (!CopiesGroup(scope_.link().spec, id)) continue;
       if (!listed.contains(id)) {
-        if (std::erase_if(group.offsets,
-                          [](const auto& each) { return !each.second.is_mirrored; }) > 0)
-          ahead_.insert(id);
+        std::erase_if(group.offsets, [](const auto& each) { return !each.second.is_mirrored; });
         if (group.offsets.empty()) continue;
         groups->push_back({id, group.is_share_group, any_broker_});
       }
@@ -152,29 +148,25 @@ class OffsetSync::Pass {
   }
 
   void AddErasures(const SourceOffsets& source, GroupCopy& group) {
-    constexpr Offset kErased = coordinator::MirroredOffsets::kErased;
     auto copied = local_.extract(group.id);
     if (!copied) return;
     for (const SourceOffset& each : source) {
       if (!topics_.contains(each.topic)) continue;
-      const auto here =
-          copied.mapped().offsets.extract({topics_.at(each.topic), PartitionIndex(each.partition)});
-      if (here && here.mapped().offset > each.offset) doubtful_[group.id][here.key()] = each.offset;
+      copied.mapped().offsets.erase({topics_.at(each.topic), PartitionIndex(each.partition)});
     }
     for (const auto& [id, offset] : copied.mapped().offsets) {
-      if (offset.is_mirrored) group.entries.push_back({id, kErased});
-      doubtful_[group.id][id] = kErased;
+      if (offset.is_mirrored) group.entries.push_back({id, coordinator::MirroredOffsets::kErased});
     }
   }
 
-  // A coordinator has several reasons to keep an offset, so what it has stored is read back.
-  host::Task<void> FindAhead() {
-    LocalGroups local = co_await ReadHere();
-    for (const auto& [group, at_source] : doubtful_) {
-      for (const auto& [id, here] : local[group].offsets) {
-        if (at_source.contains(id) && here.offset > at_source.at(id)) ahead_.insert(group);
-      }
+  void Remember(const std::string& group, const SourceOffsets& source) {
+    SourceSnapshot::Offsets offsets;
+    for (const SourceOffset& each : source) {
+      if (!topics_.contains(each.topic) || each.error != ErrorCode::kNone) continue;
+      offsets.push_back({{topics_.at(each.topic), PartitionIndex(each.partition)}, each.offset});
     }
+    snapshot_.SetOffsets(group, std::move(offsets));
+    remembered_.insert(group);
   }
 
   host::Task<void> Read(std::vector<SourceGroup> groups) {
@@ -184,6 +176,7 @@ class OffsetSync::Pass {
       Answer<SourceOffsets>& offsets = read.at(group.id);
       GroupCopy copy{group.id, group.is_share_group};
       if (offsets) AddErasures(*offsets, copy);
+      if (offsets && !is_last_) Remember(group.id, *offsets);
       const std::optional<Refusal> error =
           offsets ? SelectOffsets(scope_.image(), topics_, *std::move(offsets), copy)
                   : std::optional(offsets.error());
@@ -207,12 +200,6 @@ class OffsetSync::Pass {
         const TopicId& topic = entry.partition.topic;
         return !topics.contains(topic) || !IsCopied(topic) || (!is_last_ && held_.contains(topic));
       });
-      const auto is_ahead = [&](const auto& each) {
-        return ends_.contains(each.partition) && each.offset > ends_.at(each.partition);
-      };
-      if (std::ranges::any_of(group.entries, is_ahead))
-        result_.left_out.emplace(group.id,
-                                 "it was ahead of the copy, and reads some records again");
       if (!ClampOffsets(ends_, group)) {
         Fail({Causes::CAUSE_LOCAL, AboutGroup(group.id, "a partition's leader does not respond")});
       }
@@ -313,6 +300,7 @@ class OffsetSync::Pass {
   }
 
   const Scope& scope_;
+  SourceSnapshot& snapshot_;
   const std::set<TopicId>& held_;
   const bool is_last_;
   // No offset gets beyond these, because a failover may end the copy there.
@@ -321,9 +309,7 @@ class OffsetSync::Pass {
   host::Endpoint any_broker_;
   // The offsets here, if this pass sweeps.
   LocalGroups local_;
-  // By group, the source's offsets where those here were higher before this pass.
-  std::map<std::string, std::map<PartitionId, Offset>> doubtful_;
-  std::set<std::string> ahead_;
+  std::set<std::string> remembered_;
   std::vector<GroupCopy> buffered_;
   size_t buffered_count_ = 0;
   // When it began to read what is buffered.
@@ -333,22 +319,9 @@ class OffsetSync::Pass {
 
 host::Task<CopiedGroups> OffsetSync::Follow() {
   Pass pass(*this, TopicsOf(scope_.image(), scope_.link().name), /*is_last=*/false);
-  const Instant began = scope_.Now();
-  const bool sweeps = began >= sweep_at_;
-  if (sweeps) sweep_at_ = began + kSweepInterval;
-  CopiedGroups groups = co_await pass.Run(sweeps);
-  if (sweeps && groups.is_complete) {
-    ahead_ = pass.ahead();
-    swept_at_ = began;
-  }
-  groups.swept_at = swept_at_;
-  for (const std::string& group : ahead_) {
-    if (groups.active.contains(group)) continue;
-    groups.left_out.insert_or_assign(group,
-                                     "in some partitions only this cluster has an offset, or a "
-                                     "higher one; if the source is right, use weir group seek");
-  }
-  co_return groups;
+  const bool sweeps = scope_.Now() >= sweep_at_;
+  if (sweeps) sweep_at_ = scope_.Now() + kSweepInterval;
+  co_return co_await pass.Run(sweeps);
 }
 
 host::Task<CopiedGroups> OffsetSync::CopyLast(std::vector<TopicId> topics,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Copies the offsets of a source's groups to their coordinators here. Each pass sends all of them,
-// and the coordinators write what has changed, so the node that runs it keeps no state. One strand.
+// and the coordinators write what has changed, so the node that runs it stores nothing. One strand.
 #pragma once
 
 #include <map>
@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/features/mirroring/account/core/source_snapshot.h"
 #include "storage/features/mirroring/core/problem.h"
 #include "storage/features/mirroring/link/scope.h"
 
@@ -24,13 +25,11 @@ struct CopiedGroups {
   std::optional<Problem> problem;
   // Nothing was missed that another pass could bring.
   bool is_complete = true;
-  // When the offsets here were last compared with the source's.
-  std::optional<Instant> swept_at;
 };
 
 class OffsetSync {
  public:
-  explicit OffsetSync(const Scope& scope) : scope_(scope) {}
+  OffsetSync(const Scope& scope, SourceSnapshot& snapshot) : scope_(scope), snapshot_(snapshot) {}
 
   // For all copied topics. No offset gets ahead of its partition's high watermark.
   host::Task<CopiedGroups> Follow();
@@ -45,11 +44,9 @@ class OffsetSync {
   class Pass;
 
   const Scope& scope_;
+  SourceSnapshot& snapshot_;
   std::set<TopicId> held_;
   Instant sweep_at_;
-  std::optional<Instant> swept_at_;
-  // As of the last sweep.
-  std::set<std::string> ahead_;
 };
 
 }  // namespace weir::mirror

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "common/metadata/security_records.h"
-#include "storage/features/mirroring/account/core/accountant.h"
 #include "storage/features/mirroring/source/acls.h"
 #include "storage/features/mirroring/sync/calls.h"
 
@@ -43,6 +42,7 @@ host::Task<RoundResult> AclSync::Follow() {
   const std::string& mirror = scope_.link().name;
   Answer<SourceAcls> source = co_await scope_.Wait(ReadSourceAcls(scope_.link()));
   if (!source) co_return RoundResult::Failed(UnreadAclsProblem(mirror, source.error()));
+  snapshot_.SetAcls(*source);
   // Those that were copied stay, since the source has not said that they are gone.
   if (!source->has_authorizer) co_return RoundResult();
   if (!IsStored(source->copied)) {
@@ -58,14 +58,6 @@ host::Task<RoundResult> AclSync::Follow() {
   }
   if (!source->refused.empty()) {
     result.problems.emplace("", OmittedAclsProblem(mirror, source->refused));
-  }
-  if (const metadata::Mirror* stored = scope_.link().mirror()) {
-    source->refused.clear();
-    Account account;
-    Accountant{scope_.image(), *stored, scope_.link().spec, account}.AddAcls(source);
-    const admin::v1::MirrorAccount differences = account.ToMessage();
-    for (const auto& item : differences.items())
-      result.left_out.emplace(item.name(), item.reason());
   }
   co_return result;
 }

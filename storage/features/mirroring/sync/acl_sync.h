@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/security/acl.h"
+#include "storage/features/mirroring/account/core/source_snapshot.h"
 #include "storage/features/mirroring/link/scope.h"
 #include "storage/features/mirroring/sync/core/sync_status.h"
 
@@ -14,7 +15,7 @@ namespace weir::mirror {
 
 class AclSync {
  public:
-  explicit AclSync(const Scope& scope) : scope_(scope) {}
+  AclSync(const Scope& scope, SourceSnapshot& snapshot) : scope_(scope), snapshot_(snapshot) {}
 
   // Rounds may overlap.
   host::Task<RoundResult> Follow();
@@ -23,6 +24,7 @@ class AclSync {
   bool IsStored(const std::vector<security::Acl>& acls) const;
 
   const Scope& scope_;
+  SourceSnapshot& snapshot_;
   // What the controller was last sent.
   std::optional<std::vector<security::Acl>> sent_;
 };

@@ -40,7 +40,7 @@ MirrorSync::MirrorSync(const storage::ShardCore& core, const metadata::Mirror& m
                        SyncStatus& status)
     : status_(status),
       scope_(OpenLink(core, mirror)),
-      parts_(scope_),
+      parts_(scope_, status.snapshot()),
       watch_(scope_),
       caught_up_loop_(scope_, [this] { return ReportCaughtUp(); }) {
   const admin::v1::MirrorSpec& spec = scope_.link().spec;
@@ -85,7 +85,6 @@ host::Task<RoundResult> MirrorSync::FollowGroups() {
   RoundResult result{.is_complete = groups.is_complete,
                      .count = static_cast<int32_t>(groups.following.size())};
   result.left_out = std::move(groups.left_out);
-  status_.SetGroupsSweptAt(groups.swept_at);
   if (groups.problem) result.problems.emplace("", *std::move(groups.problem));
   co_return result;
 }

@@ -21,6 +21,7 @@ class MirrorSync {
 
   // A topic has entered another phase, or the mirror is finished or reopened.
   void Wake();
+  const admin::v1::MirrorSpec& spec() const { return scope_.link().spec; }
 
  private:
   using Pause = std::optional<Duration>;

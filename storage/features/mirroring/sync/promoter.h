@@ -17,8 +17,8 @@ namespace weir::mirror {
 
 // All that a mirror copies besides records.
 struct SyncParts {
-  explicit SyncParts(const Scope& scope)
-      : topics(scope), offsets(scope), acls(scope), schemas(scope) {}
+  SyncParts(const Scope& scope, SourceSnapshot& snapshot)
+      : topics(scope, snapshot), offsets(scope, snapshot), acls(scope, snapshot), schemas(scope) {}
 
   TopicSync topics;
   OffsetSync offsets;

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/mirroring/sync/sync_feature.h"
 
+#include <chrono>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <utility>
 
 #include "common/access/grpc/rules/rule_kinds.h"
 #include "common/edge/serve.h"
 #include "proto/node/mirror_offsets.pb.h"
+#include "storage/features/mirroring/groups/local_groups.h"
 #include "storage/features/mirroring/groups/offset_service.h"
 #include "storage/features/mirroring/link/cluster_calls.h"
 #include "storage/features/mirroring/sync/mirror_sync.h"
@@ -19,6 +22,9 @@ constexpr std::pair<std::string_view, access::MethodRule> kSyncRules[] = {
     {node::v1::MirrorStatus::kReadSync, access::kNodes},
     {node::v1::MirrorOffsets::kCopyOffsets, access::kNodes},
 };
+
+// A failover does not wait long for a group coordinator.
+constexpr Duration kFailoverPatience = std::chrono::seconds(2);
 
 bool RunsAlike(const metadata::Mirror& a, const metadata::Mirror& b) {
   return HasSameDefinition(a, b) && a.is_paused == b.is_paused;
@@ -100,19 +106,34 @@ host::Methods SyncFeature::InternalMethods() {
 
 access::RuleTable SyncFeature::AccessRules() const { return kSyncRules; }
 
-Answer<node::v1::ReadSyncResponse> SyncFeature::Describe(const std::string& mirror) const {
+Answer<node::v1::ReadSyncResponse> SyncFeature::Describe(
+    const std::string& mirror, const std::optional<Answer<LocalGroups>>& groups) const {
   const auto found = running_.find(mirror);
   if (found == running_.end()) {
     return Refuse(ErrorCode::kNotCoordinator, "this node does not run the mirror's rounds");
   }
-  return found->second->status.Describe(core_.image(), mirror, core_.host.clock.Now());
+  Running& running = *found->second;
+  auto response = running.status.Describe(core_.image(), mirror, core_.host.clock.Now());
+  if (!groups || !running.sync || response.last_account().age_ms() < 0) return response;
+  Account account;
+  running.status.snapshot().Compare({core_.image(), running.mirror, running.sync->spec(), account},
+                                    *groups);
+  *response.mutable_comparison() = account.ToMessage();
+  return response;
 }
 
 host::Task<Answer<node::v1::ReadSyncResponse>> SyncFeature::ServeReadSync(
     node::v1::ReadSyncRequest request) {
-  const auto read = [name = request.mirror()](const SyncFeature& shard) {
-    return shard.Describe(name);
-  };
+  std::optional<Answer<LocalGroups>> groups;
+  if (request.compares()) {
+    std::set<TopicId> topics;
+    for (const auto& [id, topic] : core_.image().mirrored_topics) {
+      if (topic.mirror == request.mirror()) topics.insert(id);
+    }
+    groups = co_await ReadLocalGroups(&core_, std::move(topics), kFailoverPatience);
+  }
+  const auto read = [name = request.mirror(), groups = std::move(groups)](
+                        const SyncFeature& shard) { return shard.Describe(name, groups); };
   co_return co_await storage::ReadShard(&core_.host.strand, &core_.shards.front()->host.strand,
                                         shards_.front(), read);
 }

@@ -5,9 +5,11 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "proto/node/mirroring.pb.h"
+#include "storage/features/mirroring/groups/core/local_offset.h"
 #include "storage/shard/feature.h"
 
 namespace weir::mirror {
@@ -28,7 +30,9 @@ class SyncFeature : public storage::FeatureOf<SyncFeature> {
 
   void Assign(const metadata::Image& image);
   void Wake(const std::string& mirror, bool copies_more);
-  Answer<node::v1::ReadSyncResponse> Describe(const std::string& mirror) const;
+  // With `groups`, it also compares this cluster with what the rounds last read.
+  Answer<node::v1::ReadSyncResponse> Describe(
+      const std::string& mirror, const std::optional<Answer<LocalGroups>>& groups) const;
   host::Task<Answer<node::v1::ReadSyncResponse>> ServeReadSync(node::v1::ReadSyncRequest request);
 
   // By the mirror's name.

@@ -8,7 +8,6 @@
 
 #include "common/metadata/config_definition.h"
 #include "common/metadata/topic_config.h"
-#include "storage/features/mirroring/account/core/accountant.h"
 #include "storage/features/mirroring/core/account.h"
 #include "storage/features/mirroring/core/filters.h"
 #include "storage/features/mirroring/link/cluster_calls.h"
@@ -37,8 +36,12 @@ void AddTopicProblem(const std::string& topic, Problem problem, RoundResult& res
 host::Task<RoundResult> TopicSync::Follow() {
   const auto source = co_await scope_.Wait(scope_.client().Metadata(std::nullopt));
   if (!source) co_return RoundResult::Failed(SourceProblem(source.error()));
+  std::vector<SourceTopic> candidates = Candidates(**source);
+  std::set<std::string> names;
+  for (const SourceTopic& topic : candidates) names.insert(topic.name);
+  snapshot_.SetTopics(names);
   TopicSelection selection =
-      SelectTopics(scope_.image(), scope_.link().name, Candidates(**source), cursor_);
+      SelectTopics(scope_.image(), scope_.link().name, std::move(candidates), cursor_);
   RoundResult result = co_await CopyAll(std::move(selection.examined));
   if (!result.problems.contains("")) cursor_ = std::move(selection.cursor);
   for (const std::string& name : selection.deferred)
@@ -55,12 +58,6 @@ host::Task<RoundResult> TopicSync::Follow() {
   }
   for (const std::string& name : UnseenTopics(scope_.link(), **source))
     result.left_out.emplace(name, kUnseenTopicReason);
-  std::erase_if(uncopied_settings_, [&](const auto& each) { return !IsCopy(each.first); });
-  for (const auto& [name, account] : uncopied_settings_) {
-    for (const auto& item : account.items()) {
-      if (item.kind() == "setting") result.settings.emplace(item.name(), item.reason());
-    }
-  }
   co_return result;
 }
 
@@ -103,6 +100,9 @@ host::Task<bool> TopicSync::CopyPage(std::vector<SourceTopic> topics, RoundResul
     AddTopicProblem("", SourceProblem(settings.error()), *result);
     co_return false;
   }
+  for (const auto& [name, each] : *settings) {
+    if (each) snapshot_.SetSettings(name, *each);
+  }
   std::vector<Change> changes;
   for (const SourceTopic& topic : topics) {
     TopicPlan plan = PlanTopic(scope_.image(), scope_.link().name, scope_.link().spec, topic,
@@ -111,26 +111,8 @@ host::Task<bool> TopicSync::CopyPage(std::vector<SourceTopic> topics, RoundResul
     if (plan.change) changes.push_back(*std::move(plan.change));
   }
   co_await DeferTombstoneRetention(&changes);
-  bool is_stored = true;
-  if (!changes.empty()) is_stored = co_await Store(std::move(changes), result);
-  for (const auto& [name, each] : *settings) AccountForSettings(name, each);
-  co_return is_stored;
-}
-
-bool TopicSync::IsCopy(const std::string& name) const {
-  const metadata::MirroredTopic* topic =
-      FindMirroredTopic(scope_.image(), scope_.link().name, name);
-  return topic != nullptr && topic->is_copied();
-}
-
-void TopicSync::AccountForSettings(const std::string& name,
-                                   const Answer<SourceSettings>& settings) {
-  const metadata::Mirror* mirror = scope_.link().mirror();
-  if (mirror == nullptr || !settings || !IsCopy(name)) return;
-  Account account;
-  Accountant{scope_.image(), *mirror, scope_.link().spec, account}.AddSettings(
-      scope_.image().TopicNamed(name)->id, settings);
-  uncopied_settings_[name] = account.ToMessage();
+  if (changes.empty()) co_return true;
+  co_return co_await Store(std::move(changes), result);
 }
 
 // A copy that is further behind than its delete.retention.ms may have missed tombstones and

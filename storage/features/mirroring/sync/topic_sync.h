@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/features/mirroring/account/core/source_snapshot.h"
 #include "storage/features/mirroring/link/scope.h"
 #include "storage/features/mirroring/sync/core/sync_status.h"
 #include "storage/features/mirroring/sync/core/topic_plan.h"
@@ -15,7 +16,7 @@ namespace weir::mirror {
 
 class TopicSync {
  public:
-  explicit TopicSync(const Scope& scope) : scope_(scope) {}
+  TopicSync(const Scope& scope, SourceSnapshot& snapshot) : scope_(scope), snapshot_(snapshot) {}
 
   // One round over all that the source has.
   host::Task<RoundResult> Follow();
@@ -31,12 +32,9 @@ class TopicSync {
   host::Task<bool> CopyPage(std::vector<SourceTopic> topics, RoundResult* result);
   host::Task<void> DeferTombstoneRetention(std::vector<Change>* changes);
   host::Task<bool> Store(std::vector<Change> changes, RoundResult* result);
-  bool IsCopy(const std::string& name) const;
-  void AccountForSettings(const std::string& name, const Answer<SourceSettings>& settings);
 
   const Scope& scope_;
-  // By topic, as of its last turn.
-  std::map<std::string, admin::v1::MirrorAccount> uncopied_settings_;
+  SourceSnapshot& snapshot_;
   std::string cursor_;
   // Of the last round, for the topics whose turn it is not in the next.
   std::map<std::string, Problem> problems_;

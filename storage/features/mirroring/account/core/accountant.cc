@@ -60,7 +60,7 @@ std::optional<Shortfall> CompareOffset(const LocalOffset* here, const SourceOffs
     return Shortfall{false, both + ", where the log ends"};
   if (will_follow) return Shortfall{false, both + " until the next round"};
   return Shortfall{true, both +
-                             "; stop its consumers at the source, and see weir mirror describe or "
+                             "; stop any consumers at the source, and see weir mirror describe or "
                              "use weir group seek"};
 }
 

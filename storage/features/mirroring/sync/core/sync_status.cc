@@ -65,7 +65,6 @@ void SyncStatus::Record(SyncPart part, const RoundResult& result, Instant began,
   stored.synced_at = began;
   stored.count = result.count;
   stored.left_out = result.left_out;
-  stored.settings = result.settings;
 }
 
 bool SyncStatus::HasProblems(SyncPart part) const { return !PartOf(part).problems.empty(); }
@@ -102,14 +101,12 @@ admin::v1::MirrorAccount SyncStatus::LastAccount(const metadata::Image& image,
   for (const auto& [name, kind] : kKinds) {
     if (!parts_.contains(name)) continue;
     const Part& part = PartOf(name);
-    const auto seen_at = name == SyncPart::kGroups ? groups_swept_at_ : part.synced_at;
-    age_ms = std::max(age_ms, AgeMsOf(seen_at, now));
-    if (seen_at < outdated_at_)
+    age_ms = std::max(age_ms, AgeMsOf(part.synced_at, now));
+    if (part.synced_at < outdated_at_)
       account.LeftOut(kind, "",
                       "no complete round is known since the mirror or its topics changed, so any "
-                      "may differ or stay behind");
+                      "may stay behind");
     for (const auto& [item, reason] : part.left_out) account.LeftOut(kind, item, reason);
-    for (const auto& [item, reason] : part.settings) account.LeftOut("setting", item, reason);
     for (const auto& [topic, problem] : part.omissions) {
       const bool is_copied = FindMirroredTopic(image, mirror, topic) != nullptr;
       account.LeftOut(is_copied ? "setting" : kind, topic, problem.message);

@@ -2,7 +2,6 @@
 // What a mirror's rounds have achieved and what stops them, for GetMirror and for health. Pure.
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -14,6 +13,7 @@
 #include "common/metadata/image.h"
 #include "proto/node/health.pb.h"
 #include "proto/node/mirroring.pb.h"
+#include "storage/features/mirroring/account/core/source_snapshot.h"
 #include "storage/features/mirroring/core/problem.h"
 
 namespace weir::mirror {
@@ -30,7 +30,6 @@ struct RoundResult {
   int32_t count = 0;
   // What a rule leaves out, by name, with the reason.
   std::map<std::string, std::string> left_out = {};
-  std::map<std::string, std::string> settings = {};
 
   static RoundResult Failed(Problem problem) { return {{{"", std::move(problem)}}, false}; }
 };
@@ -49,9 +48,7 @@ class SyncStatus {
   bool HasProblems(SyncPart part) const;
   // Rounds that began before `now` have followed other filters or fewer partitions.
   void Outdate(Instant now) { outdated_at_ = now; }
-  void SetGroupsSweptAt(std::optional<Instant> time) {
-    groups_swept_at_ = std::max(groups_swept_at_, time);
-  }
+  SourceSnapshot& snapshot() { return snapshot_; }
 
   void SetActiveGroups(const std::set<std::string>& groups);
   // Of the topics in `phase`, which is kPromoting or kSealing.
@@ -74,7 +71,6 @@ class SyncStatus {
     // What that round and later ones could not copy. An outage of the source does not replace it.
     std::map<std::string, Problem> omissions;
     std::map<std::string, std::string> left_out;
-    std::map<std::string, std::string> settings;
     int32_t count = 0;
   };
 
@@ -87,7 +83,7 @@ class SyncStatus {
 
   std::map<SyncPart, Part> parts_;
   Instant outdated_at_;
-  std::optional<Instant> groups_swept_at_;
+  SourceSnapshot snapshot_;
   std::vector<std::string> active_groups_;
   std::map<metadata::MirrorPhase, Waits> waits_;
 };
