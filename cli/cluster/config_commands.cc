@@ -7,7 +7,7 @@
 #include "cli/cluster/mirrored_settings.h"
 #include "cli/command/dry_run.h"
 #include "cli/tiering/given_up_records.h"
-#include "cli/words/quantity.h"
+#include "cli/words/setting_units.h"
 #include "common/text/nearest.h"
 
 namespace weir::cli {
@@ -88,7 +88,7 @@ host::Task<int> Update(Cluster& cluster, Common common, ConfigOptions options,
 host::Task<int> Set(Cluster& cluster, Common common, ConfigOptions options) {
   admin::UpdateConfigsRequest request;
   for (const std::string& word : options.words) {
-    auto setting = ParseSetting(word);
+    auto setting = ParseConfig(word);
     if (!setting) co_return Complain(setting.error().message, kUsage);
     auto* config = request.add_set();
     config->set_key(setting->first);
@@ -239,7 +239,7 @@ void AddConfigureCommand(CLI::App* topic_noun, Invocation& invocation) {
   verb->add_option("--reset", options->resets, "Reset this setting to its default; may be repeated")
       ->allow_extra_args(false);
   verb->footer(
-      "Examples:\n  weir topic configure orders retention.ms=86400000\n"
+      "Examples:\n  weir topic configure orders retention.ms=7d\n"
       "  weir topic configure orders --reset retention.ms");
   AddDryRun(verb, invocation);
   AddYes(verb, invocation);
@@ -282,7 +282,7 @@ void AddConfigCommands(CLI::App& app, Invocation& invocation) {
            "names\n"
            "work too, as in log.retention.hours=24.\n"
            "Examples:\n"
-           "  weir config set --topic orders retention.ms=86400000\n"
+           "  weir config set --topic orders retention.ms=7d\n"
            "  weir config set min.insync.replicas=2\n"
            "  weir config set auto.create.topics.enable=true",
            true},

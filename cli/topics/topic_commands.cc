@@ -13,7 +13,7 @@
 #include "cli/topics/commands.h"
 #include "cli/words/joined.h"
 #include "cli/words/moment.h"
-#include "cli/words/quantity.h"
+#include "cli/words/setting_units.h"
 #include "proto/admin/statistics.pb.h"
 
 namespace weir::cli {
@@ -79,7 +79,7 @@ host::Task<int> Create(Cluster& cluster, Common common, CreateOptions options) {
   request.set_replication_factor(options.replicas);
   request.set_validate_only(common.dry_run);
   for (const std::string& text : options.configs) {
-    auto setting = ParseSetting(text);
+    auto setting = ParseConfig(text);
     if (!setting) co_return Complain(setting.error().message, kUsage);
     auto* config = request.add_configs();
     config->set_key(setting->first);
@@ -265,7 +265,7 @@ void AddCreate(CLI::App* noun, Invocation& invocation) {
       "Examples:\n"
       "  weir topic create orders\n"
       "  weir topic create orders --partitions 6 --replicas 3 -c min.insync.replicas=2\n"
-      "  weir topic create logs -c weir.durability=cache -c retention.ms=86400000");
+      "  weir topic create logs -c weir.durability=cache -c retention.ms=7d");
   AddFormat(create, invocation);
   AddDryRun(create, invocation);
   OnCluster(create, invocation, [options](Cluster& cluster, Common common) {

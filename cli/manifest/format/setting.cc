@@ -3,17 +3,12 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
-#include <charconv>
-#include <cmath>
 #include <limits>
-#include <optional>
 #include <span>
 #include <vector>
 
 #include "cli/words/joined.h"
-#include "cli/words/quantity.h"
-#include "common/flags/values.h"
+#include "cli/words/setting_units.h"
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/group_config.h"
 #include "common/metadata/topic_config.h"
@@ -48,45 +43,6 @@ Value WithUnit(int64_t number, std::span<const Unit> units) {
     break;
   }
   return value;
-}
-
-// 0 unless the setting is a duration.
-int64_t MillisecondsPerUnitOf(std::string_view key) {
-  if (key.ends_with(".hours")) return 3'600'000;
-  if (key.ends_with(".minutes")) return 60'000;
-  return key.ends_with(".ms") ? 1 : 0;
-}
-
-bool CountsBytes(std::string_view key) {
-  return key.contains(".bytes") || key.ends_with(".throttled.rate");
-}
-
-// Unlike the durations of options, it may be years long.
-std::optional<int64_t> ParseTime(std::string_view text, int64_t ms_per_unit) {
-  double number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const std::string_view word(end, text.data() + text.size());
-  const auto* unit = std::ranges::find(kTimeUnits, word, &Unit::word);
-  if (error != std::errc() || unit == kTimeUnits.end()) return std::nullopt;
-  const double amount = number * static_cast<double>(unit->size) / static_cast<double>(ms_per_unit);
-  const bool fits = amount >= 0 && amount < static_cast<double>(kExactMax);
-  if (!fits || std::abs(amount - std::round(amount)) > 1e-4) return std::nullopt;
-  return std::llround(amount);
-}
-
-Result<std::string> WithoutUnit(const std::string& key, std::string text) {
-  const bool has_unit = !text.empty() && std::isalpha(static_cast<unsigned char>(text.back())) != 0;
-  const int64_t ms_per_unit = MillisecondsPerUnitOf(key);
-  if (!has_unit || (ms_per_unit == 0 && !CountsBytes(key))) return text;
-  std::erase(text, ' ');
-  if (ms_per_unit == 0) {
-    const auto bytes = ParseBytes(text);
-    if (!bytes) return std::unexpected(bytes.error().While(key));
-    return std::to_string(*bytes);
-  }
-  if (const auto amount = ParseTime(text, ms_per_unit)) return std::to_string(*amount);
-  return Invalid(key + " cannot be " + flags::Printable(text) + ": write a whole number of " +
-                 key.substr(key.rfind('.') + 1) + ", or a duration such as 30s, 5m, 12h or 7d");
 }
 
 Result<Definition> GroupDefinitionOf(Kind kind, const std::string& key) {
