@@ -11,6 +11,7 @@
 #include "cli/certs/commands.h"
 #include "cli/check/commands.h"
 #include "cli/cluster/commands.h"
+#include "cli/command/help_formatter.h"
 #include "cli/command/usage.h"
 #include "cli/debug/commands.h"
 #include "cli/dev/commands.h"
@@ -34,6 +35,7 @@ namespace weir::cli {
 namespace {
 
 void AddCommonOptions(CLI::App& app, Invocation& invocation) {
+  app.formatter(std::make_shared<HelpFormatter>());
   app.require_subcommand(1);
   app.fallthrough();
   app.add_option("-b,--bootstrap", invocation.common.bootstrap,
