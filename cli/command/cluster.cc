@@ -2,6 +2,7 @@
 #include "cli/command/cluster.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <iostream>
 
 #include "cli/command/access_errors.h"
@@ -9,8 +10,10 @@
 #include "cli/output/yaml.h"
 #include "common/base/uuid.h"
 #include "common/host/posix/process.h"
+#include "common/host/sleep.h"
 #include "common/text/nearest.h"
 #include "proto/admin/security.pb.h"
+#include "storage/kafka/connection/probe.h"
 
 namespace weir::cli {
 namespace {
@@ -31,6 +34,21 @@ host::Task<std::string> OwnPrincipal(Cluster& cluster) {
 
 std::string MessageOf(const client::Failure& failure) {
   return failure.message + (failure.reason.empty() ? "" : " (" + failure.reason + ")");
+}
+
+// To gRPC, a Kafka listener looks like a node that is restarting, so a call would be retried until
+// it times out.
+host::Task<void> ExitIfKafkaPort(const Cluster* cluster) {
+  co_await host::Sleep(cluster->host, std::chrono::seconds(1));
+  for (const std::string& endpoint : cluster->bootstrap) {
+    if (cluster->routing.has_connected()) co_return;
+    if (!co_await kafka::IsKafkaListener(cluster->host, endpoint, std::chrono::seconds(2)))
+      co_return;
+  }
+  std::_Exit(
+      Complain(cluster->bootstrap.front() +
+               " is a port for Kafka's clients; weir needs a node's gRPC port, which is 9292 by "
+               "default. For a development cluster, see ENDPOINT in weir dev status"));
 }
 
 }  // namespace
@@ -95,6 +113,7 @@ int RunOnCluster(const Common& common, const Destination& destination,
   if (!login) return Complain(login.error().message, kUsage);
   return RunOnHost(*login, [&](host::Host at) {
     auto* cluster = new Cluster(at, destination.endpoints, common, *login);
+    host::Spawn(ExitIfKafkaPort(cluster));
     if (!common.watch) return command(*cluster);
     return Watch(at, common, [&command, cluster] { return command(*cluster); });
   });

@@ -49,6 +49,8 @@ class Routing {
   // Nothing before a Locate has named the node.
   std::optional<host::Endpoint> EndpointOf(NodeId node) const;
 
+  bool has_connected() const { return has_connected_; }
+
  private:
   struct Errand {
     std::string method;

@@ -63,9 +63,10 @@ class Visit final : public host::SocketEvents {
     }
     const auto code = static_cast<ErrorCode>(codec::LoadBigEndian<int16_t>(answer_.data() + 8));
     if (code == ErrorCode::kNone) return {};
-    if (code == ErrorCode::kRebootstrapRequired) return Wrong("another node answers");
-    if (code == ErrorCode::kUnsupportedVersion) return Wrong("a Kafka broker answers");
-    return Wrong("somebody answers " + std::string(NameOf(code)));
+    std::string what = "somebody answers " + std::string(NameOf(code));
+    if (code == ErrorCode::kRebootstrapRequired) what = "another node answers";
+    if (code == ErrorCode::kUnsupportedVersion) what = "a Kafka broker answers";
+    return Fail(Error::Kind::kNotFound, what + " at " + at_);
   }
 
   const host::Endpoint at_;
@@ -88,7 +89,8 @@ Pieces Question(const Sought& who) {
   return std::move(*frame);
 }
 
-// kIo: the peer hung up. kReadOnly: it is a TLS listener, and did not let us in.
+// kIo: the peer hung up. kReadOnly: it is a TLS listener, and did not let us in. kNotFound: it is
+// another broker.
 host::Task<Result<void>> Exchange(host::Host host, host::Endpoint at, bool uses_tls, Pieces request,
                                   Duration patience) {
   host::Strand::TimerId timer = 0;
@@ -116,6 +118,12 @@ host::Task<Result<void>> Probe(host::Host host, host::Endpoint at, Sought who, D
   if (found || found.error().kind == Error::Kind::kReadOnly) co_return Result<void>();
   if (found.error().kind != Error::Kind::kInvalid) co_return found;
   co_return std::unexpected(found.error().While(at));
+}
+
+host::Task<bool> IsKafkaListener(host::Host host, host::Endpoint at, Duration patience) {
+  const Result<void> found =
+      co_await Exchange(host, std::move(at), host.tls != nullptr, Question({}), patience);
+  co_return found || found.error().kind == Error::Kind::kNotFound;
 }
 
 }  // namespace weir::kafka

@@ -23,4 +23,6 @@ struct Sought {
 // the host lacks the certificates for counts as found, though nobody has said which node it is.
 host::Task<Result<void>> Probe(host::Host host, host::Endpoint at, Sought who, Duration patience);
 
+host::Task<bool> IsKafkaListener(host::Host host, host::Endpoint at, Duration patience);
+
 }  // namespace weir::kafka
