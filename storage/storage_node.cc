@@ -563,7 +563,9 @@ void StorageNode::Stop(Callback<void()> stopped) {
   stopped_ = std::move(stopped);
   TellAll([](Shard& shard) { shard.SetServing(false); });
   if (!session_ || session_->epoch() == kNoNodeEpoch) return CloseLogs();
-  session_->Stop(config_.stop_wait, config_.stop_patience);
+  // A cluster's only node has nobody to hand its partitions to.
+  const bool is_alone = image().nodes.size() == 1;
+  session_->Stop(config_.stop_wait, is_alone ? std::chrono::seconds(2) : config_.stop_patience);
 }
 
 // Without a controller there is no handover, and any in-sync follower may lead next.
