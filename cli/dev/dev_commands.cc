@@ -157,9 +157,7 @@ int Restart(const Common& common, const DevOptions& options) {
     DevProcess* process = state->Find(name);
     if (!process) return NoSuchProcess(*state, name);
     EndProcesses({*process}, kStopSeconds);
-    auto started = RenewConsolePorts({}, *state);
-    if (started) started = RenewSchemaRegistryPorts({}, *state);
-    if (started) started = RenewHttpPorts(*state);
+    auto started = RenewWebPorts({}, *state);
     if (started) started = StartProcess(*process);
     if (!started) return Complain(started.error().message);
     auto saved = SaveDevState(options.absolute_folder(), *state);
@@ -211,17 +209,17 @@ void AddStart(CLI::App* noun, Invocation& invocation, std::shared_ptr<DevOptions
   start
       ->add_option("--kafka-port", options->kafka_port,
                    "The Kafka port of the first node; the other nodes use the following ports. "
-                   "Default: free ports")
+                   "Default: 9092 if it is free")
       ->check(CLI::Range(1024, 65500));
   start
       ->add_option("--console-port", options->console_port,
                    "The web console's port on the first node; the other nodes use the following "
-                   "ports. Default: free ports")
+                   "ports. Default: 9295 if it is free")
       ->check(CLI::Range(1024, 65500));
   start
       ->add_option("--schema-registry-port", options->schema_registry_port,
-                   "The schema registry's port on the first node, 8081 by convention; the other "
-                   "nodes use the following ports. Default: free ports")
+                   "The schema registry's port on the first node; the other "
+                   "nodes use the following ports. Default: 8081 if it is free")
       ->check(CLI::Range(1024, 65500));
   start->add_flag(
       "--force", options->force,

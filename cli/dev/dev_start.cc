@@ -30,7 +30,7 @@ constexpr int kStopSeconds = 15;
 constexpr int kUsualCount = 3;
 constexpr char kAutoCreateTopics[] = "auto.create.topics.enable";
 
-Result<DevState> PlanNew(const DevOptions& options) {
+Result<DevState> PlanNew(const DevOptions& options, PortsAsked ports) {
   DevPlan plan{.controllers = options.controllers.value_or(kUsualCount),
                .nodes = options.nodes.value_or(kUsualCount),
                .folder = options.absolute_folder(),
@@ -42,8 +42,13 @@ Result<DevState> PlanNew(const DevOptions& options) {
   if (!storage) return std::unexpected(storage.error());
   plan.controller_binary = *controller;
   plan.storage_binary = *storage;
-  auto state = PlanAtFreePorts(plan, options.ports());
-  if (state && options.secure) MakeSecure(*state);
+  // A release before the schema registry lacks some of the listeners.
+  if (ClaimConventionalPorts() && TakesFlag(*storage, "schema_registry_listen"))
+    ports = WithConventionalPorts(ports, plan.nodes);
+  auto state = PlanAtFreePorts(plan, ports);
+  if (!state) return state;
+  if (auto added = RenewWebPorts(ports, *state); !added) return std::unexpected(added.error());
+  if (options.secure) MakeSecure(*state);
   return state;
 }
 
@@ -243,9 +248,7 @@ void PrintSummary(const DevOptions& options, const DevState& state) {
 
 int BringUp(const Common& common, const DevOptions& options, DevState& state) {
   const std::string folder = options.absolute_folder();
-  auto ports = RenewConsolePorts(options.ports(), state);
-  if (ports) ports = RenewSchemaRegistryPorts(options.ports(), state);
-  if (ports) ports = RenewHttpPorts(state);
+  const auto ports = RenewWebPorts(options.ports(), state);
   if (!ports) return Complain(ports.error().message);
   if (state.is_secure) {
     AddAuditTopicFlag(state);
@@ -352,7 +355,7 @@ int StartDev(const Common& common, const DevOptions& options) {
     return Complain(folder + " holds a cluster's data, but no dev.json that says how to start " +
                     "it; --force deletes that data");
   }
-  auto fresh = PlanNew(options);
+  auto fresh = PlanNew(options, options.ports());
   if (!fresh) return Complain(fresh.error().message);
   if (auto set = ApplyBucket(options, *fresh); !set) return Complain(set.error().message, kUsage);
   return BringUp(common, options, *fresh);

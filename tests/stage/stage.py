@@ -75,6 +75,7 @@ class Stage(contextlib.ExitStack):
             "HOME": str(self.folder),
             "STAGE": str(self.folder),
             "LANG": "C.UTF-8",
+            "WEIR_DEV_PORTS": "free",
         } | {
             name: value
             for name, value in os.environ.items()

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/dev/processes/dev_ports.h"
 
+#include <sys/socket.h>
+#include <sys/un.h>
+
 #include <algorithm>
 #include <cstdlib>
 #include <iostream>
 #include <map>
+#include <ranges>
 #include <set>
 
 #include "cli/dev/processes/dev_process.h"
@@ -68,7 +72,8 @@ NodeListener SchemaRegistryListener() {
 }
 
 std::set<int> RequestedPorts(const PortsAsked& asked, size_t nodes) {
-  std::set<int> ports;
+  std::set<int> ports = asked.reserved;
+  if (asked.client) ports.insert(*asked.client);
   for (const std::optional<int>& first : {asked.kafka, asked.console, asked.schema_registry}) {
     for (size_t i = 0; first && i < nodes; ++i) ports.insert(*first + static_cast<int>(i));
   }
@@ -128,12 +133,10 @@ Result<void> FindKafkaPorts(const PortsAsked& asked, DevState& state) {
 Result<void> RenewWhereServed(const NodeListener& listener, const std::string& flag,
                               const PortsAsked& asked, DevState& state) {
   const std::vector<DevProcess*> nodes = NodesOf(state);
-  std::map<std::string, bool> serves;
   for (size_t i = 0; i < nodes.size(); ++i) {
     if (IsRunning(*nodes[i])) continue;
     const std::string program = nodes[i]->command.front();
-    if (!serves.contains(program)) serves[program] = TakesFlag(program, flag);
-    if (serves[program]) {
+    if (TakesFlag(program, flag)) {
       if (auto assigned = AssignPort(listener, asked, i, state); !assigned) return assigned;
     } else if (asked.*listener.first_port) {
       return Fail(Error::Kind::kInvalid, program + " is from a release without " +
@@ -179,9 +182,32 @@ Result<void> LeaveTakenPorts(const PortsAsked& asked, DevState& state) {
 
 }  // namespace
 
+// An abstract socket is a lock that has the scope of the ports, and ends with the process.
+bool ClaimConventionalPorts() {
+  const char* choice = std::getenv("WEIR_DEV_PORTS");
+  if (choice != nullptr && std::string_view(choice) == "free") return false;
+  const sockaddr_un name{AF_UNIX, "\0weir-dev-ports"};
+  const int lock = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  return bind(lock, reinterpret_cast<const sockaddr*>(&name), sizeof name) == 0;
+}
+
+PortsAsked WithConventionalPorts(PortsAsked asked, int nodes) {
+  for (const auto& [first, usual] : {std::pair(&asked.kafka, 9092),
+                                     {&asked.console, 9295},
+                                     {&asked.schema_registry, 8081},
+                                     {&asked.client, 9292}}) {
+    const std::set<int> used = RequestedPorts(asked, static_cast<size_t>(nodes));
+    const auto is_free = [&](int port) { return !used.contains(port) && !IsTaken(AtPort(port)); };
+    if (!*first && std::ranges::all_of(std::views::iota(usual, usual + nodes), is_free))
+      *first = usual;
+  }
+  return asked;
+}
+
 Result<DevState> PlanAtFreePorts(const DevPlan& plan, const PortsAsked& asked) {
   auto ports = FreePorts(PortsNeeded(plan), RequestedPorts(asked, static_cast<size_t>(plan.nodes)));
   if (!ports) return std::unexpected(ports.error());
+  if (asked.client) ports->at(static_cast<size_t>(plan.controllers)) = *asked.client;
   DevState state = PlanProcesses(plan, *ports);
   if (auto found = FindKafkaPorts(asked, state); !found) return std::unexpected(found.error());
   return state;
@@ -203,21 +229,26 @@ Result<void> RenewSchemaRegistryPorts(const PortsAsked& asked, DevState& state) 
   return RenewWhereServed(SchemaRegistryListener(), "schema_registry_listen", asked, state);
 }
 
-Result<void> RenewHttpPorts(DevState& state) {
-  std::map<std::string, bool> serves;
+Result<void> RenewHttpPorts(DevState& state, std::set<int> reserved) {
   for (DevProcess& process : state.processes) {
     if (IsRunning(process)) continue;
     const std::string& program = process.command.front();
-    if (!serves.contains(program)) serves[program] = TakesFlag(program, "http_listen");
-    if (!serves[program]) {
+    if (!TakesFlag(program, "http_listen")) {
       process.SetHttp("");
     } else if (process.http().empty()) {
-      auto free = FreePorts(1, PortsOf(state));
+      reserved.merge(PortsOf(state));
+      auto free = FreePorts(1, reserved);
       if (!free) return std::unexpected(free.error());
       process.SetHttp(AtPort(free->front()));
     }
   }
   return {};
+}
+
+Result<void> RenewWebPorts(const PortsAsked& asked, DevState& state) {
+  auto renewed = RenewConsolePorts(asked, state);
+  if (renewed) renewed = RenewSchemaRegistryPorts(asked, state);
+  return renewed ? RenewHttpPorts(state, asked.reserved) : renewed;
 }
 
 std::vector<std::string> TakenFrom(const DevState& state) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -23,7 +24,17 @@ struct PortsAsked {
   std::optional<int> console = std::nullopt;
   // The same for the schema registry.
   std::optional<int> schema_registry = std::nullopt;
+  // Other ports that must stay free.
+  std::set<int> reserved = {};
+  // The first node's gRPC port, in a new cluster.
+  std::optional<int> client = std::nullopt;
 };
+
+// Whether a new cluster of this process may take the conventional ports. Of several commands that
+// run at once only one may, and none with WEIR_DEV_PORTS=free.
+bool ClaimConventionalPorts();
+// Asks for 9092, 9295, 8081 and 9292 where nothing else is asked, if they are free for all nodes.
+PortsAsked WithConventionalPorts(PortsAsked asked, int nodes);
 
 // The processes of a new cluster, at free ports.
 Result<DevState> PlanAtFreePorts(const DevPlan& plan, const PortsAsked& asked);
@@ -39,7 +50,10 @@ Result<void> RenewConsolePorts(const PortsAsked& asked, DevState& state);
 Result<void> RenewSchemaRegistryPorts(const PortsAsked& asked, DevState& state);
 
 // Gives those that do not run an HTTP port if their program has one, and takes it away if not.
-Result<void> RenewHttpPorts(DevState& state);
+Result<void> RenewHttpPorts(DevState& state, std::set<int> reserved = {});
+
+// The last three together.
+Result<void> RenewWebPorts(const PortsAsked& asked, DevState& state);
 
 // What somebody listens at who is none of the cluster's processes: another one has found these
 // ports free meanwhile, or the cluster that this one was copied from runs.
