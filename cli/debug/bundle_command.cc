@@ -52,7 +52,7 @@ host::Task<int> Write(Common common, std::string path, Bundle bundle, Survey sur
 
 // Those that have ended cannot be asked, and are the ones that matter.
 void AddDevCluster(Bundle& bundle, Destination& meant) {
-  const DevState state = LoadDevState(kDevFolder).value_or(DevState());
+  const DevState state = LoadDevState(NearestDevFolder()).value_or(DevState());
   for (const DevProcess& process : state.processes) {
     if (auto added = bundle.AddLogFile(process.log_path()); !added) Complain(added.error().message);
     if (process.is_controller()) meant.endpoints.push_back(process.endpoint);

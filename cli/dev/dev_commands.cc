@@ -26,6 +26,7 @@ Result<DevState> Load(const DevOptions& options) {
 
 int Stop(const DevOptions& options) {
   auto state = Load(options);
+  if (EndDeletedCluster(options) && !state) return kOk;
   if (!state) return Complain(state.error().message);
   EndAll(*state);
   std::cerr << "Stopped. The data stays in " << options.absolute_folder() << ": "
@@ -172,6 +173,11 @@ CLI::App* AddDev(CLI::App* noun, const char* name, const char* help, const char*
   CLI::App* added = noun->add_subcommand(name, help);
   added->add_option("--dir", options.folder, "The directory for the cluster's data and logs")
       ->capture_default_str();
+  // A start in a subdirectory creates a cluster of its own.
+  if (added->get_name() != "start")
+    added->preparse_callback([&options](size_t) {
+      if (OrphansOf(options.absolute_folder()).empty()) options.folder = NearestDevFolder();
+    });
   added->footer(footer);
   return added;
 }

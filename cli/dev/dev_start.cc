@@ -250,6 +250,7 @@ int BringUp(const Common& common, const DevOptions& options, DevState& state) {
   const std::string folder = options.absolute_folder();
   const auto ports = RenewWebPorts(options.ports(), state);
   if (!ports) return Complain(ports.error().message);
+  if (auto created = CreateDevFolder(folder); !created) return Complain(created.error().message);
   if (state.is_secure) {
     AddAuditTopicFlag(state);
     if (auto files = WriteSecurityFiles(state, folder); !files)
@@ -335,6 +336,12 @@ void EndAll(const DevState& state) {
   }
 }
 
+bool EndDeletedCluster(const DevOptions& options) {
+  const size_t count = KillOrphansOf(options.absolute_folder());
+  if (count > 0) std::cerr << "Stopped " << count << " processes whose directory was deleted.\n";
+  return count > 0;
+}
+
 int StartDev(const Common& common, const DevOptions& options) {
   if (common.credentials != Credentials()) {
     return Complain("a dev cluster creates its own certificates and users: give --secure", kUsage);
@@ -343,6 +350,7 @@ int StartDev(const Common& common, const DevOptions& options) {
   DevState empty;
   if (auto set = ApplyBucket(options, empty); !set) return Complain(set.error().message, kUsage);
   const std::string folder = options.absolute_folder();
+  EndDeletedCluster(options);
   auto state = LoadDevState(folder);
   const bool is_new = !state && state.error().kind == Error::Kind::kNotFound;
   if (options.force) {
@@ -355,6 +363,8 @@ int StartDev(const Common& common, const DevOptions& options) {
     return Complain(folder + " holds a cluster's data, but no dev.json that says how to start " +
                     "it; --force deletes that data");
   }
+  if (options.folder == kDevFolder && NearestDevFolder() != kDevFolder)
+    std::cerr << "Starting another cluster than the one in " << NearestDevFolder() << ".\n";
   auto fresh = PlanNew(options, options.ports());
   if (!fresh) return Complain(fresh.error().message);
   if (auto set = ApplyBucket(options, *fresh); !set) return Complain(set.error().message, kUsage);

@@ -46,5 +46,7 @@ int StartDev(const Common& common, const DevOptions& options);
 std::vector<DevProcess> Running(const DevState& state, bool of_controllers);
 // Nodes first: they hand their partitions over, for which they need the controllers.
 void EndAll(const DevState& state);
+// Returns whether a cluster was still running in a deleted directory of that name.
+bool EndDeletedCluster(const DevOptions& options);
 
 }  // namespace weir::cli

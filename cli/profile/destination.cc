@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <iostream>
 #include <optional>
 
 #include "cli/dev/processes/dev_process.h"
@@ -55,7 +56,15 @@ Result<Destination> Choose(const std::string& bootstrap_flag, const std::string&
   if (!bootstrap_flag.empty()) return At(bootstrap_flag, "--bootstrap");
   if (!profile_flag.empty()) return OfProfile(profile_flag, "--profile");
   if (auto named = OfEnvironment()) return *named;
-  const auto state = LoadDevState(kDevFolder);
+  const std::string folder = NearestDevFolder();
+  if (folder != kDevFolder) {
+    // Scripts that rely on the default profile must not change their cluster.
+    auto profile = OfProfile("", "weir profile use");
+    if (profile)
+      std::cerr << "weir: using the profile " << profile->profile << ", not " << folder << '\n';
+    if (const auto all = LoadProfiles(); !all || !all->current.empty()) return profile;
+  }
+  const auto state = LoadDevState(folder);
   if (state) return DestinationOf(*state);
   if (state.error().kind != Error::Kind::kNotFound) return std::unexpected(state.error());
   return OfProfile("", "weir profile use");

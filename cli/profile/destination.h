@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which cluster a command is meant for: the first of --bootstrap, --profile, $WEIR_BOOTSTRAP,
-// $WEIR_PROFILE, the cluster of `weir dev` in this folder, and the profile in use. One that is
-// wrong or stopped is never passed over: the next may be in production.
+// $WEIR_PROFILE, the cluster of `weir dev` in this folder, the profile in use, and the cluster of
+// `weir dev` in a parent folder. One that is wrong or stopped is never passed over: the next may be
+// in production.
 #pragma once
 
 #include <string>
 #include <vector>
 
+#include "cli/dev/processes/dev_folder.h"
 #include "cli/dev/processes/dev_state.h"
 #include "cli/profile/credentials.h"
 #include "common/base/error.h"
 
 namespace weir::cli {
 
-inline constexpr char kDevFolder[] = ".weir";
 inline constexpr char kDevIsStopped[] =
     "the cluster in .weir does not run: start it with weir dev start, or name another one with "
     "--bootstrap or --profile";

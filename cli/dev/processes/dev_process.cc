@@ -16,6 +16,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <deque>
+#include <filesystem>
 #include <fstream>
 #include <optional>
 #include <sstream>
@@ -128,6 +129,35 @@ std::vector<std::string> EndProcesses(const std::vector<DevProcess>& processes, 
     if (SignalProcess(process, SIGKILL)) killed.push_back(process.name);
   }
   return killed;
+}
+
+std::vector<int> OrphansOf(const std::string& folder) {
+  namespace fs = std::filesystem;
+  std::vector<int> pids;
+  std::error_code ignored;
+  const std::string deleted = fs::weakly_canonical(folder, ignored).string() + " (deleted)";
+  for (const auto& entry : fs::directory_iterator("/proc", ignored)) {
+    const int pid = std::atoi(entry.path().filename().c_str());
+    if (pid <= 0 || fs::read_symlink(entry.path() / "cwd", ignored) != deleted) continue;
+    std::ifstream command(entry.path() / "cmdline");
+    for (std::string word; std::getline(command, word, '\0');) {
+      if (word.starts_with("--data=node-") || word.starts_with("--data=controller-"))
+        pids.push_back(pid);
+    }
+  }
+  return pids;
+}
+
+size_t KillOrphansOf(const std::string& folder) {
+  std::vector<DevProcess> orphans;
+  for (const int pid : OrphansOf(folder)) {
+    orphans.push_back({.pid = pid,
+                       .start_ticks = StartTicksOf(StatOf(pid)),
+                       .folder = "/proc/" + std::to_string(pid) + "/cwd"});
+    SignalProcess(orphans.back(), SIGKILL);
+  }
+  EndProcesses(orphans, /*seconds=*/10);
+  return orphans.size();
 }
 
 Result<std::vector<int>> FreePorts(int count, const std::set<int>& reserved) {

@@ -28,6 +28,11 @@ bool SignalProcess(const DevProcess& process, int signal);
 // that had to be killed.
 std::vector<std::string> EndProcesses(const std::vector<DevProcess>& processes, int seconds);
 
+// The controllers and nodes that still run in `folder`, although it was deleted.
+std::vector<int> OrphansOf(const std::string& folder);
+// Kills them, and returns how many there were.
+size_t KillOrphansOf(const std::string& folder);
+
 // Ports of 127.0.0.1 that nobody listens at now, and that the kernel gives to no outgoing
 // connection: a node that is down must find its port free again. None of `reserved`.
 Result<std::vector<int>> FreePorts(int count, const std::set<int>& reserved = {});
