@@ -236,6 +236,7 @@ void AddStart(CLI::App* noun, Invocation& invocation, std::shared_ptr<DevOptions
   start->add_flag("--auto-create-topics", options->auto_create_topics,
                   "Create a topic when a Kafka client first uses it: sets "
                   "auto.create.topics.enable=true, which stays set");
+  AddFormat(start, invocation);
   AddBucketOptions(start, options->bucket);
   start->add_option("--bin", options->binaries,
                     "The directory that contains weir-controller and weir-storage");

@@ -138,12 +138,13 @@ Result<void> StartAll(DevState& state, const std::string& folder, Who who) {
 }
 
 // Until all nodes are active, or `seconds` have passed.
-host::Task<int> WaitForNodes(Cluster& cluster, int nodes, int seconds) {
+host::Task<int> WaitForNodes(Cluster& cluster, int nodes, int seconds, std::string* cluster_id) {
   Instant deadline = cluster.host.clock.Now() + std::chrono::seconds(seconds);
   std::string last = "no response";
   while (true) {
     auto health = co_await AskHealth(cluster);
     if (health) {
+      if (cluster_id != nullptr) *cluster_id = IdText(health->cluster().cluster_id());
       auto is_of_nodes = [](const admin::Finding& finding) {
         return finding.reason() == kNodesDown || finding.reason() == kNoNodes;
       };
@@ -207,14 +208,13 @@ int Found(const Common& common, DevState& state, const std::string& folder) {
   if (!started) return Complain(started.error().message);
   if (have_moved) {
     std::cerr << "Other programs use the cluster's ports; moving it to new ones...\n";
-  } else {
-    std::cerr << "Started " << state.processes.size() << " processes; waiting for the cluster...\n";
   }
   const auto controllers = state.Endpoints(/*of_controllers=*/true);
   Destination direct = DestinationOf(state);
   direct.endpoints = controllers;
-  const int code = RunOnControllers(
-      direct.credentials, [&](host::Host at) { return InitCluster(at, controllers, common); });
+  const int code = RunOnControllers(direct.credentials, [&](host::Host at) {
+    return InitCluster(at, controllers, common, 0, {}, /*is_quiet=*/true);
+  });
   if (code != kOk || !have_moved) return code;
   const int told = RunOnCluster(common, direct,
                                 [&](Cluster& cluster) { return TellMoves(cluster, controllers); });
@@ -224,16 +224,26 @@ int Found(const Common& common, DevState& state, const std::string& folder) {
   return started ? kOk : Complain(started.error().message);
 }
 
-void PrintSummary(const DevOptions& options, const DevState& state) {
+void PrintSummary(const Common& common, const DevOptions& options, const DevState& state,
+                  const std::string& cluster_id) {
   const std::vector<std::string> nodes = state.Endpoints(/*of_controllers=*/false);
   const std::string bootstrap = Joined(nodes);
   const std::string kafka = Joined(state.KafkaEndpoints());
   const std::string console = state.ConsoleUrl();
-  if (!console.empty()) std::cout << "Console:    " << console << "\n";
-  std::cout << "Bootstrap:  " << bootstrap << "\nFolder:     " << options.absolute_folder() << "\n";
-  if (!kafka.empty()) std::cout << "Kafka:      bootstrap.servers=" << kafka << "\n";
   const std::string registry = state.SchemaRegistryUrl();
+  if (common.for_programs()) {
+    return PrintObject(common, {{"kafka", kafka},
+                                {"schema_registry", registry},
+                                {"console", console},
+                                {"bootstrap", bootstrap},
+                                {"folder", options.absolute_folder()},
+                                {"cluster_id", cluster_id}});
+  }
+  if (!kafka.empty()) std::cout << "Kafka:      bootstrap.servers=" << kafka << "\n";
   if (!registry.empty()) std::cout << "Schemas:    schema.registry.url=" << registry << "\n";
+  if (!console.empty()) std::cout << "Console:    " << console << "\n";
+  std::cout << "Bootstrap:  " << bootstrap << "\nFolder:     " << options.absolute_folder()
+            << "\nCluster id: " << cluster_id << "\n";
   if (state.is_secure) std::cout << SecuritySummary(options.folder);
   std::cout << std::flush;
   if (!state.is_secure) {
@@ -258,10 +268,11 @@ int BringUp(const Common& common, const DevOptions& options, DevState& state) {
   }
   const Destination as_admin = DestinationOf(state);
   const auto nodes = static_cast<int>(as_admin.endpoints.size());
+  std::string cluster_id;
   int code = Found(common, state, folder);
   if (code == kOk) {
     code = RunOnCluster(common, as_admin, [&](Cluster& cluster) {
-      return WaitForNodes(cluster, nodes, common.timeout_seconds);
+      return WaitForNodes(cluster, nodes, common.timeout_seconds, &cluster_id);
     });
   }
   if (code == kOk && state.is_secure) {
@@ -276,7 +287,7 @@ int BringUp(const Common& common, const DevOptions& options, DevState& state) {
     ShowDead(state);
     return code;
   }
-  PrintSummary(options, state);
+  PrintSummary(common, options, state, cluster_id);
   return kOk;
 }
 
@@ -291,14 +302,15 @@ int StartAgain(const Common& common, const DevOptions& options, DevState& state)
   }
   if (auto set = ApplyBucket(options, state); !set) return Complain(set.error().message, kUsage);
   const size_t running = Running(state, true).size() + Running(state, false).size();
-  if (running == state.processes.size()) {
-    const std::string setting = "weir config set " + std::string(kAutoCreateTopics) + "=true";
-    return Complain("a cluster is already running in " + folder + ": " +
-                    (options.auto_create_topics ? "change it with " + setting
-                                                : "see " + options.place().Dev("status")));
-  }
-  std::cerr << "Starting the existing cluster in " << folder << ".\n";
+  const bool is_running = running == state.processes.size();
+  const DevState before = state;
+  std::cerr << (is_running ? "The cluster is already running in "
+                           : "Starting the existing cluster in ")
+            << folder << ".\n";
   auto ready = RenewPrograms(options, state);
+  if (ready && is_running && state != before) {
+    return Complain("it runs other programs; first stop it with " + options.place().Dev("stop"));
+  }
   if (ready) ready = RenewPorts(options.ports(), state);
   if (!ready) return Complain(ready.error().message);
   return BringUp(common, options, state);
