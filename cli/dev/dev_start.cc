@@ -11,13 +11,11 @@
 #include <map>
 #include <set>
 
-#include "cli/cluster/founding_call.h"
-#include "cli/cluster/health.h"
+#include "cli/dev/dev_bootstrap.h"
 #include "cli/dev/dev_security.h"
 #include "cli/dev/processes/dev_ports.h"
 #include "cli/dev/processes/dev_programs.h"
 #include "cli/words/joined.h"
-#include "common/host/sleep.h"
 
 namespace weir::cli {
 namespace {
@@ -27,30 +25,7 @@ namespace fs = std::filesystem;
 
 // A controlled stop moves the leaders first.
 constexpr int kStopSeconds = 15;
-constexpr int kUsualCount = 3;
 constexpr char kAutoCreateTopics[] = "auto.create.topics.enable";
-
-Result<DevState> PlanNew(const DevOptions& options, PortsAsked ports) {
-  DevPlan plan{.controllers = options.controllers.value_or(kUsualCount),
-               .nodes = options.nodes.value_or(kUsualCount),
-               .folder = options.absolute_folder(),
-               .controller_binary = {},
-               .storage_binary = {}};
-  auto controller = FindService("controller", options.binaries);
-  if (!controller) return std::unexpected(controller.error());
-  auto storage = FindService("storage", options.binaries);
-  if (!storage) return std::unexpected(storage.error());
-  plan.controller_binary = *controller;
-  plan.storage_binary = *storage;
-  // A release before the schema registry lacks some of the listeners.
-  if (ClaimConventionalPorts() && TakesFlag(*storage, "schema_registry_listen"))
-    ports = WithConventionalPorts(ports, plan.nodes);
-  auto state = PlanAtFreePorts(plan, ports);
-  if (!state) return state;
-  if (auto added = RenewWebPorts(ports, *state); !added) return std::unexpected(added.error());
-  if (options.secure) MakeSecure(*state);
-  return state;
-}
 
 // All nodes must have the same bucket, so it cannot change while one of them runs.
 Result<void> ApplyBucket(const DevOptions& options, DevState& state) {
@@ -137,33 +112,6 @@ Result<void> StartAll(DevState& state, const std::string& folder, Who who) {
   return {};
 }
 
-// Until all nodes are active, or `seconds` have passed.
-host::Task<int> WaitForNodes(Cluster& cluster, int nodes, int seconds, std::string* cluster_id) {
-  Instant deadline = cluster.host.clock.Now() + std::chrono::seconds(seconds);
-  std::string last = "no response";
-  while (true) {
-    auto health = co_await AskHealth(cluster);
-    if (health) {
-      if (cluster_id != nullptr) *cluster_id = IdText(health->cluster().cluster_id());
-      auto is_of_nodes = [](const admin::Finding& finding) {
-        return finding.reason() == kNodesDown || finding.reason() == kNoNodes;
-      };
-      auto missing = std::ranges::find_if(health->findings(), is_of_nodes);
-      const bool is_missing = missing != health->findings().end();
-      if (health->cluster().active_node_count() >= nodes && !is_missing) co_return kOk;
-      last = is_missing ? missing->message()
-                        : std::to_string(health->cluster().active_node_count()) + " of " +
-                              std::to_string(nodes) + " nodes are active";
-    } else {
-      last = health.error().message;
-    }
-    Instant next = cluster.host.clock.Now() + std::chrono::milliseconds(100);
-    if (next >= deadline) break;
-    co_await host::SleepUntil(cluster.host.strand, next);
-  }
-  co_return Complain("the cluster is not healthy after " + std::to_string(seconds) + " s: " + last);
-}
-
 host::Task<int> EnableAutoCreation(Cluster& cluster) {
   admin::UpdateConfigsRequest request;
   request.set_name("configs/cluster");
@@ -173,23 +121,6 @@ host::Task<int> EnableAutoCreation(Cluster& cluster) {
   auto updated =
       co_await AskToChange<admin::UpdateConfigsResponse>(cluster, "Configs/UpdateConfigs", request);
   if (!updated) co_return Complain(updated.error());
-  co_return kOk;
-}
-
-// The quorum writes down where its members are now; nodes and clients learn it from there.
-host::Task<int> TellMoves(Cluster& cluster, std::vector<std::string> controllers) {
-  for (const std::string& endpoint : controllers) {
-    auto described = co_await DescribeController(
-        cluster.host, endpoint, cluster.host.clock.Now() + cluster.patience.overall);
-    if (!described) co_return Complain(described.error());
-    admin::AddControllerRequest request;
-    request.set_controller_id(described->controller_id());
-    request.set_directory_id(described->directory_id());
-    request.set_endpoint(endpoint);
-    auto told = co_await AskToChange<admin::AddControllerResponse>(cluster, "Cluster/AddController",
-                                                                   request);
-    if (!told) co_return Complain(told.error());
-  }
   co_return kOk;
 }
 
@@ -209,16 +140,7 @@ int Found(const Common& common, DevState& state, const std::string& folder) {
   if (have_moved) {
     std::cerr << "Other programs use the cluster's ports; moving it to new ones...\n";
   }
-  const auto controllers = state.Endpoints(/*of_controllers=*/true);
-  Destination direct = DestinationOf(state);
-  direct.endpoints = controllers;
-  const int code = RunOnControllers(direct.credentials, [&](host::Host at) {
-    return InitCluster(at, controllers, common, 0, {}, /*is_quiet=*/true);
-  });
-  if (code != kOk || !have_moved) return code;
-  const int told = RunOnCluster(common, direct,
-                                [&](Cluster& cluster) { return TellMoves(cluster, controllers); });
-  if (told != kOk) return told;
+  if (const int code = BootstrapQuorum(common, state); code != kOk || !have_moved) return code;
   state.ForgetMoves();
   started = StartAll(state, folder, Who::kAll);
   return started ? kOk : Complain(started.error().message);
