@@ -15,6 +15,7 @@
 #include "cli/command/usage.h"
 #include "cli/debug/commands.h"
 #include "cli/dev/commands.h"
+#include "cli/dev/run/commands.h"
 #include "cli/generate/commands.h"
 #include "cli/manifest/commands.h"
 #include "cli/mirrors/commands.h"
@@ -89,6 +90,7 @@ void AddCommands(CLI::App& app, Invocation& invocation) {
   AddProfileCommands(app, invocation);
   AddGenerateCommands(app, invocation);
   AddDevCommands(app, invocation);
+  AddRunCommand(app.get_subcommand("dev"), invocation);
   AddCheckCommand(app, invocation);
   AddDebugCommands(app, invocation);
   AddLevelCommand(app.get_subcommand("log"), invocation);

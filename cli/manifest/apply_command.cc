@@ -313,6 +313,17 @@ int RunApply(const Common& common, const ApplyArguments& arguments) {
 }  // namespace
 }  // namespace manifest
 
+int ApplyManifests(const Common& common, const Destination& destination,
+                   const std::vector<std::string>& paths) {
+  const auto files = manifest::ReadManifest(paths, false);
+  if (!files.mistakes.empty()) return manifest::StopAt(files.mistakes, kUsage);
+  const manifest::PlanOptions options{.mode = manifest::Mode::kApply,
+                                      .read_secret = manifest::SecretCache()};
+  return RunOnCluster(common, destination, [&](Cluster& cluster) {
+    return manifest::Apply(cluster, common, files.objects, options);
+  });
+}
+
 void AddApplyCommand(CLI::App& app, Invocation& invocation) {
   auto arguments = std::make_shared<manifest::ApplyArguments>();
   CLI::App* command =

@@ -9,4 +9,8 @@ namespace weir::cli {
 void AddExportCommand(CLI::App& app, Invocation& invocation);
 void AddApplyCommand(CLI::App& app, Invocation& invocation);
 
+// As `weir apply -f`, without pruning. Returns an exit code.
+int ApplyManifests(const Common& common, const Destination& destination,
+                   const std::vector<std::string>& paths);
+
 }  // namespace weir::cli
