@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/lines/record_source.h"
+#include "cli/lines/record_json.h"
 
 #include <array>
 #include <cerrno>
@@ -92,6 +93,7 @@ Result<std::optional<InputRecord>> RecordSource::NextLine() {
   if (!taken) return std::unexpected(taken.error());
   if (!*taken) return std::nullopt;
   first_line_ = lines_;
+  if (shape_.is_json) return FromJson();
   if (shape_.key_separator.empty()) return Made(std::nullopt, std::exchange(text_, {}));
   size_t at = text_.find(shape_.key_separator);
   if (at == std::string::npos && IsBlank() && !shape_.single_record) return std::nullopt;
@@ -101,6 +103,16 @@ Result<std::optional<InputRecord>> RecordSource::NextLine() {
                                            "' in it");
   }
   return Made(text_.substr(0, at), text_.substr(at + shape_.key_separator.size()));
+}
+
+Result<std::optional<InputRecord>> RecordSource::FromJson() const {
+  if (IsBlank()) return std::nullopt;
+  auto record = ParseRecordJson(text_);
+  if (!record)
+    return std::unexpected(
+        record.error().While("line " + std::to_string(lines_) + " is not written"));
+  record->line = lines_;
+  return *std::move(record);
 }
 
 Result<std::optional<InputRecord>> RecordSource::NextStanza() {

@@ -6,7 +6,9 @@
 #include <istream>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "client/core/record.h"
 #include "common/base/error.h"
 
 namespace weir::cli {
@@ -16,6 +18,10 @@ struct InputRecord {
   std::optional<std::string> value;
   // Where it begins.
   int64_t line = 0;
+  // Only a line of JSON has these.
+  std::vector<client::Header> headers = {};
+  std::optional<WallTime> timestamp = std::nullopt;
+  std::optional<PartitionIndex> partition = std::nullopt;
   bool operator==(const InputRecord&) const = default;
 };
 
@@ -31,6 +37,8 @@ struct InputShape {
   bool binary = false;
   // The whole input is one line, byte for byte.
   bool single_record = false;
+  // Each line is as record_json.h reads it.
+  bool is_json = false;
 };
 
 class RecordSource {
@@ -49,6 +57,7 @@ class RecordSource {
  private:
   Result<std::optional<InputRecord>> NextLine();
   Result<std::optional<InputRecord>> NextStanza();
+  Result<std::optional<InputRecord>> FromJson() const;
   // Into text_. False: there is none.
   Result<bool> TakeLine();
   bool ReadLine();
