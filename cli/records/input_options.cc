@@ -5,6 +5,7 @@
 #include <cstring>
 #include <filesystem>
 #include <iostream>
+#include <map>
 
 namespace weir::cli {
 
@@ -22,6 +23,26 @@ void AddInputOptions(CLI::App* command, InputShape& shape) {
       "--binary", shape.binary,
       "Split lines only at LF, and keep all other bytes. By default CRLF also ends a line, as does "
       "CR if the first line ends with it, and a byte-order mark is dropped");
+}
+
+CLI::Option* AddTypeOption(CLI::App* command, const std::string& part, const PrimitiveType*& type) {
+  std::map<std::string, const PrimitiveType*> types;
+  for (const PrimitiveType& each : PrimitiveTypes()) types.emplace(each.name, &each);
+  const auto take = [types, &type](const std::string& name) { type = types.at(name); };
+  return command
+      ->add_option_function<std::string>(
+          "--" + part + "-type", take,
+          "The " + part + " is stored as Kafka's serializer for this type writes it")
+      ->check(CLI::IsMember(types));
+}
+
+void AddRecordFormat(CLI::App* command, bool& is_json) {
+  const auto take = [&is_json](const std::string& name) { is_json = name == "json"; };
+  command
+      ->add_option_function<std::string>(
+          "--format", take, "json: each line is a whole record, with key, headers and timestamp")
+      ->check(CLI::IsMember({"text", "json"}))
+      ->default_str("text");
 }
 
 Result<std::istream*> OpenInput(const std::string& file, std::ifstream& opened) {

@@ -8,6 +8,7 @@
 #include <istream>
 #include <string>
 
+#include "cli/lines/primitive_type.h"
 #include "cli/lines/record_source.h"
 #include "common/base/error.h"
 
@@ -15,6 +16,11 @@ namespace weir::cli {
 
 // --key-separator, --stanzas, --empty-is-null, --binary.
 void AddInputOptions(CLI::App* command, InputShape& shape);
+
+// --key-type or --value-type.
+CLI::Option* AddTypeOption(CLI::App* command, const std::string& part, const PrimitiveType*& type);
+// --format text|json.
+void AddRecordFormat(CLI::App* command, bool& is_json);
 
 // `file` through `opened`, or standard input where it is empty or "-".
 Result<std::istream*> OpenInput(const std::string& file, std::ifstream& opened);

@@ -31,6 +31,10 @@ struct ProduceOptions {
   std::optional<std::string> key_schema;
   std::optional<std::string> value_schema;
   std::string message;
+  std::optional<std::string> key;
+  const PrimitiveType* key_type = nullptr;
+  const PrimitiveType* value_type = nullptr;
+  bool keeps_partitions = false;
 };
 
 // Fetches the schema that the options name for `part`, if they do. Returns an exit code.
@@ -54,9 +58,12 @@ host::Task<int> ChooseSchema(Cluster& cluster, const ProduceOptions& options, sc
 
 // What holds for every record, as typed. Refused with words for whoever typed it.
 Result<Producing::Config> ConfigOf(const ProduceOptions& options, WallTime now) {
-  Producing::Config config{.topic = options.topic,
-                           .acks = options.acks == "all" ? -1 : std::stoi(options.acks),
-                           .progress = options.progress || !options.report.empty()};
+  Producing::Config config{
+      .topic = options.topic,
+      .acks = options.acks == "all" ? -1 : std::stoi(options.acks),
+      .progress = options.progress || !options.report.empty(),
+      .encoder = {.key_type = options.key_type, .value_type = options.value_type},
+      .key = options.key};
   if (options.partition >= 0) config.partition = PartitionIndex(options.partition);
   for (codec::Compression each : codec::kCompressions) {
     if (codec::NameOf(each) == options.compression) config.compression = each;
@@ -90,6 +97,7 @@ host::Task<int> Produce(Cluster& cluster, ProduceOptions options, std::istream& 
   if (config->partition && config->partition->value() >= topic->partitions_size()) {
     co_return Complain(client::NoPartition(client::RouteOf(*topic), *config->partition).message);
   }
+  if (options.keeps_partitions) config->kept_partitions = topic->partitions_size();
   int code = co_await ChooseSchema(cluster, options, schema::Part::kKey, config->encoder.key);
   if (code == kOk) {
     code = co_await ChooseSchema(cluster, options, schema::Part::kValue, config->encoder.value);
@@ -109,7 +117,7 @@ host::Task<int> Produce(Cluster& cluster, ProduceOptions options, std::istream& 
         co_await AccessAdviceOnTopic(cluster, options.topic, run.last_failure(), "write");
     co_return Complain(run.Trouble() + advice);
   }
-  if (!config->progress) std::cerr << run.Summary() << std::endl;
+  if (!config->progress) std::cerr << run.Summary() << '\n' << run.Positions();
   co_return kOk;
 }
 
@@ -117,6 +125,17 @@ int RunProduce(const Common& common, const ProduceOptions& options) {
   if (!options.message.empty() && !options.key_schema && !options.value_schema) {
     return Complain("--message needs --value-schema or --key-schema", kUsage);
   }
+  const InputShape& shape = options.shape;
+  const bool splits = !shape.key_separator.empty() || !shape.stanza_field.empty();
+  if (shape.is_json && (splits || shape.empty_is_null))
+    return Complain("--format json excludes --key-separator, --stanzas and --empty-is-null",
+                    kUsage);
+  if (options.keeps_partitions && !shape.is_json)
+    return Complain("--keep-partitions needs --format json", kUsage);
+  if ((options.key_schema || options.key_type != nullptr) && !splits && !options.key &&
+      !shape.is_json)
+    return Complain("a key's schema or type requires --key-separator, --key or --format json",
+                    kUsage);
   static std::ifstream file;
   auto in = OpenInput(options.file, file);
   if (!in) return Complain(in.error().message, kUsage);
@@ -134,6 +153,15 @@ void AddRecordOptions(CLI::App* produce, ProduceOptions& options) {
       ->add_option("-p,--partition", options.partition,
                    "Write to this partition; default: by key, or spread if there is no key")
       ->check(CLI::NonNegativeNumber);
+  produce
+      ->add_flag("--keep-partitions", options.keeps_partitions,
+                 "With --format json, write each record to the partition that it names")
+      ->excludes("--partition");
+  produce
+      ->add_option_function<std::string>(
+          "-k,--key", [&options](const std::string& key) { options.key = key; },
+          "The key of every record")
+      ->excludes("--key-separator", "--stanzas");
   produce
       ->add_option("-H,--header", options.headers,
                    "A header of every record, name=value; may be repeated")
@@ -163,7 +191,8 @@ void AddSchemaOption(CLI::App* produce, const std::string& part, std::optional<s
 void AddSchemaOptions(CLI::App* produce, ProduceOptions& options) {
   AddSchemaOption(produce, "value", options.value_schema);
   AddSchemaOption(produce, "key", options.key_schema);
-  produce->get_option("--key-schema")->needs("--key-separator");
+  AddTypeOption(produce, "key", options.key_type)->excludes("--key-schema");
+  AddTypeOption(produce, "value", options.value_type)->excludes("--value-schema");
   produce->add_option("--message", options.message,
                       "The Protobuf message of the value, or of the key if only that has a schema; "
                       "default: the first");
@@ -181,6 +210,7 @@ void AddProduceCommand(CLI::App& app, Invocation& invocation) {
       ->add_flag("--single-record", options->shape.single_record,
                  "The whole input is one record, byte for byte, including its line breaks")
       ->excludes("--stanzas");
+  AddRecordFormat(produce, options->shape.is_json);
   AddRecordOptions(produce, *options);
   AddSchemaOptions(produce, *options);
   produce
@@ -196,8 +226,13 @@ void AddProduceCommand(CLI::App& app, Invocation& invocation) {
       "Each line is one record. With --key-separator, blank lines are skipped.\n"
       "An invalid or rejected line is reported, and the other lines are still written. After an\n"
       "error that affects all records, the command stops and prints the line to resume from.\n"
+      "A line of --format json has value or value_base64, and may have key or key_base64, "
+      "headers,\n"
+      "timestamp_ms and partition.\n"
       "Examples:\n"
       "  echo hello | weir produce orders\n"
+      "  echo 42 | weir produce counts --key apples --value-type int64\n"
+      "  weir consume orders --read-committed --format json | weir produce copy --format json\n"
       "  weir produce orders orders.txt --key-separator : --acks all --progress\n"
       "  echo 17: | weir produce orders --key-separator : --empty-is-null     # deletes key 17\n"
       "  weir produce orders orders.jsonl --value-schema     # the latest of orders-value\n"

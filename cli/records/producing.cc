@@ -62,9 +62,22 @@ void Producing::Fetch() {
   }));
 }
 
+Result<void> Producing::Prepare(InputRecord& record) const {
+  if (config_.key) record.key = config_.key;
+  if (config_.kept_partitions == 0) {
+    record.partition = config_.partition;
+  } else if (record.partition >= PartitionIndex(config_.kept_partitions)) {
+    return Fail(Error::Kind::kInvalid,
+                "line " + std::to_string(record.line) +
+                    " is not written: the topic has only the partitions 0 to " +
+                    std::to_string(config_.kept_partitions - 1));
+  }
+  return config_.encoder.Encode(record);
+}
+
 void Producing::Taken(InputThread::Handful handful) {
   for (InputRecord& record : handful.records) {
-    if (auto encoded = config_.encoder.Encode(record); !encoded) {
+    if (auto encoded = Prepare(record); !encoded) {
       handful.misread.emplace_back(record.line, std::move(encoded.error().message));
       continue;
     }
@@ -95,9 +108,11 @@ int64_t Producing::Allowed() const {
 }
 
 client::Record Producing::Made(Waiting next) const {
-  client::Record record{.timestamp = config_.timestamp.value_or(host_.clock.WallNow()),
-                        .headers = config_.headers,
+  const WallTime own_time = next.record.timestamp.value_or(host_.clock.WallNow());
+  client::Record record{.timestamp = config_.timestamp.value_or(own_time),
+                        .headers = std::move(next.record.headers),
                         .tag = next.tag};
+  record.headers.insert(record.headers.end(), config_.headers.begin(), config_.headers.end());
   if (next.record.key) record.key = Bytes::FromString(std::move(*next.record.key));
   if (next.record.value) record.value = Bytes::FromString(std::move(*next.record.value));
   return record;
@@ -108,11 +123,12 @@ void Producing::Pump() {
   pumping_ = true;
   int64_t allowed = Allowed();
   while (!waiting_.empty() && producer_.has_room() && sent_bytes_ < allowed) {
+    const std::optional<PartitionIndex> partition = waiting_.front().record.partition;
     client::Record record = Made(std::move(waiting_.front()));
     waiting_.pop_front();
     ++sent_records_;
     sent_bytes_ += PayloadOf(record);
-    producer_.Send(config_.topic, std::move(record), config_.partition);
+    producer_.Send(config_.topic, std::move(record), partition);
   }
   pumping_ = false;
   if (waiting_.empty()) {
@@ -133,6 +149,11 @@ void Producing::Settled(const client::effect::Settled& settled) {
       delivery_.Written(record.tag);
       ++acked_records_;
       acked_bytes_ += PayloadOf(record);
+    }
+    if (const Offset base = *settled.answer; base >= Offset(0) && config_.acks != 0) {
+      auto& [first, last] = written_.try_emplace(settled.partition, base, base).first->second;
+      first = std::min(first, base);
+      last = std::max(last, base + (std::ssize(settled.batch->records) - 1));
     }
     pauses_.Acknowledged(settled.partition, settled.batch->opened, host_.clock.Now(),
                          host_.clock.WallNow());
@@ -182,6 +203,17 @@ std::string Producing::Summary() const {
   return line;
 }
 
+std::string Producing::Positions() const {
+  std::string lines;
+  for (const auto& [partition, offsets] : written_) {
+    const auto& [first, last] = offsets;
+    lines += "partition " + std::to_string(partition.value()) +
+             (first == last ? ", offset " : ", offsets " + std::to_string(first.value()) + " to ") +
+             std::to_string(last.value()) + "\n";
+  }
+  return lines;
+}
+
 void Producing::ShowProgress() {
   if (!done_) return;
   std::cerr << Summary() << std::endl;
@@ -199,6 +231,9 @@ Json Producing::Report() const {
   for (const PauseMeter::Pause& pause : pauses_.pauses()) {
     pauses.push_back({{"at_ms", pause.at.ms}, {"for_ms", Ms(pause.length)}});
   }
+  Listing partitions({"partition", "first_offset", "last_offset"});
+  for (const auto& [partition, offsets] : written_)
+    partitions.Add({partition.value(), offsets.first.value(), offsets.second.value()});
   auto longest = pauses_.longest();
   return {{"records", acked_records_},
           {"bytes", acked_bytes_},
@@ -207,7 +242,8 @@ Json Producing::Report() const {
           {"pauses", pauses},
           {"retries", producer_.retries()},
           {"failed", delivery_.failed()},
-          {"failures", delivery_.Failures()}};
+          {"failures", delivery_.Failures()},
+          {"partitions", partitions.ToJson()}};
 }
 
 }  // namespace weir::cli

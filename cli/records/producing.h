@@ -4,6 +4,7 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -33,6 +34,10 @@ class Producing {
     // Lines about how it goes, on stderr.
     bool progress = false;
     RecordEncoder encoder = {};
+    // Of every record.
+    std::optional<std::string> key = std::nullopt;
+    // Not 0: records keep the partitions that they name, of which the topic has so many.
+    int32_t kept_partitions = 0;
   };
 
   Producing(host::Host host, client::Routing& routing, Config config, InputThread& input);
@@ -45,9 +50,11 @@ class Producing {
   std::string Trouble() const;
   // Of the last batch that was not written.
   const client::Failure& last_failure() const { return last_failure_; }
-  // {records, bytes, seconds, longest_pause_ms, pauses, retries, failed, failures}.
+  // {records, bytes, seconds, longest_pause_ms, pauses, retries, failed, failures, partitions}.
   Json Report() const;
   std::string Summary() const;
+  // As in "partition 0, offsets 5 to 9", with a line for each partition.
+  std::string Positions() const;
 
  private:
   struct Waiting {
@@ -56,6 +63,7 @@ class Producing {
   };
 
   void Fetch();
+  Result<void> Prepare(InputRecord& record) const;
   void Taken(InputThread::Handful handful);
   client::Record Made(Waiting next) const;
   void Stop();
@@ -90,6 +98,8 @@ class Producing {
   int64_t settled_records_ = 0;
   int64_t acked_records_ = 0;
   int64_t acked_bytes_ = 0;
+  // The first and the last offset that a leader has told.
+  std::map<PartitionIndex, std::pair<Offset, Offset>> written_;
   Lifetime lifetime_;
 };
 

@@ -7,8 +7,15 @@
 namespace weir::cli {
 namespace {
 
-Result<void> EncodeField(const std::optional<FieldEncoding>& encoding, std::string_view noun,
-                         int64_t line, std::optional<std::string>& text) {
+Result<void> EncodeField(const std::optional<FieldEncoding>& encoding, const PrimitiveType* type,
+                         std::string_view noun, int64_t line, std::optional<std::string>& text) {
+  if (type != nullptr && text) {
+    text = type->encode(*text);
+    if (text) return {};
+    return Fail(Error::Kind::kInvalid, "line " + std::to_string(line) + " is not written: its " +
+                                           std::string(noun) + " is not a valid " +
+                                           std::string(type->name));
+  }
   if (!encoding || !text) return {};
   const schema::Schema& by = *encoding->by.schema;
   const auto encoded = by.Encode(*text, encoding->message);
@@ -49,8 +56,9 @@ Result<SubjectVersion> ParseSubjectVersion(std::string_view text,
 }
 
 Result<void> RecordEncoder::Encode(InputRecord& record) const {
-  if (auto encoded = EncodeField(key, "key", record.line, record.key); !encoded) return encoded;
-  return EncodeField(value, "value", record.line, record.value);
+  if (auto encoded = EncodeField(key, key_type, "key", record.line, record.key); !encoded)
+    return encoded;
+  return EncodeField(value, value_type, "value", record.line, record.value);
 }
 
 }  // namespace weir::cli

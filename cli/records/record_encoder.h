@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "cli/lines/primitive_type.h"
 #include "cli/lines/record_source.h"
 #include "cli/records/schema_fetcher.h"
 
@@ -36,6 +37,8 @@ struct RecordEncoder {
   // Without one, that part is written as it is.
   std::optional<FieldEncoding> key = std::nullopt;
   std::optional<FieldEncoding> value = std::nullopt;
+  const PrimitiveType* key_type = nullptr;
+  const PrimitiveType* value_type = nullptr;
 };
 
 }  // namespace weir::cli
