@@ -13,6 +13,7 @@
 #include "cli/cluster/commands.h"
 #include "cli/command/help_formatter.h"
 #include "cli/command/usage.h"
+#include "cli/consume/commands.h"
 #include "cli/debug/commands.h"
 #include "cli/dev/commands.h"
 #include "cli/dev/run/commands.h"

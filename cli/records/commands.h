@@ -10,7 +10,6 @@
 namespace weir::cli {
 
 void AddProduceCommand(CLI::App& app, Invocation& invocation);
-void AddConsumeCommand(CLI::App& app, Invocation& invocation);
 void AddVerifyCommand(CLI::App& app, Invocation& invocation);
 void AddRecordsCommands(CLI::App& app, Invocation& invocation);
 void AddTrimCommand(CLI::App* topic_noun, Invocation& invocation);

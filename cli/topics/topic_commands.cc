@@ -7,6 +7,7 @@
 #include "cli/cluster/commands.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
+#include "cli/consume/commands.h"
 #include "cli/records/commands.h"
 #include "cli/tiering/commands.h"
 #include "cli/tiering/tiering_output.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/records/record_decoder.h"
+#include "cli/consume/record_decoder.h"
 
 #include <utility>
 

@@ -4,10 +4,10 @@
 #include <iostream>
 #include <optional>
 
+#include "cli/consume/commands.h"
+#include "cli/consume/record_decoder.h"
 #include "cli/lines/record_format.h"
-#include "cli/records/commands.h"
 #include "cli/records/leader_call.h"
-#include "cli/records/record_decoder.h"
 #include "cli/words/moment.h"
 #include "cli/words/start_word.h"
 #include "client/driver/consumer.h"
