@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <unistd.h>
+
 #include <algorithm>
 #include <deque>
 #include <iostream>
 #include <optional>
 
 #include "cli/consume/commands.h"
-#include "cli/consume/record_decoder.h"
+#include "cli/consume/group_offsets.h"
+#include "cli/consume/record_printer.h"
 #include "cli/lines/record_format.h"
+#include "cli/records/input_options.h"
 #include "cli/records/leader_call.h"
 #include "cli/words/moment.h"
 #include "cli/words/start_word.h"
@@ -15,7 +19,7 @@
 namespace weir::cli {
 namespace {
 
-constexpr size_t kPrintBufferBytes = 4 << 20;
+constexpr char kValuePerLine[] = "%v\\n";
 
 struct ConsumeOptions {
   std::string topic;
@@ -25,38 +29,14 @@ struct ConsumeOptions {
   int partition = -1;
   bool follow = false;
   bool read_committed = false;
-  int64_t count = -1;
+  std::optional<int64_t> until_offset;
+  std::string until_time;
+  std::string group;
   std::string rack;
-  std::string print = "%v\\n";
+  std::string print = kValuePerLine;
   bool print_null = false;
-  bool raw = false;
-};
-
-// What was said of it, and nothing more once `count` is printed.
-struct Printing {
-  RecordFormat format;
-  std::string topic;
-  int64_t left;
-  std::string buffer;
-  // Only for what is printed, and not with --raw.
-  std::optional<RecordDecoder> keys = std::nullopt;
-  std::optional<RecordDecoder> values = std::nullopt;
-
-  void Add(PartitionIndex partition, const client::ReadRecord& record) {
-    if (left > 0) --left;
-    format.Print(buffer, topic, partition, record,
-                 {.key = keys ? keys->Decode(record) : std::nullopt,
-                  .value = values ? values->Decode(record) : std::nullopt});
-    // A few records can decode to much.
-    if (buffer.size() > kPrintBufferBytes) Flush();
-  }
-
-  void Flush() {
-    std::cout << buffer << std::flush;
-    buffer.clear();
-  }
-
-  bool wants_more() const { return left != 0 && std::cout.good(); }
+  std::string match;
+  PrintOptions output;
 };
 
 struct Fetched {
@@ -64,20 +44,11 @@ struct Fetched {
   std::vector<client::ReadRecord> records;
 };
 
-host::Task<void> PrintFetched(Fetched fetched, client::Consumer& consumer, Printing& printing) {
-  for (const client::ReadRecord& record : fetched.records) {
-    if (printing.left == 0) break;
-    for (std::optional<RecordDecoder>* decoder : {&printing.keys, &printing.values}) {
-      const auto id = *decoder ? (*decoder)->Lacking(record) : std::nullopt;
-      if (!id) continue;
-      printing.Flush();
-      consumer.Pause();
-      co_await (*decoder)->Fetch(*id);
-      consumer.Resume();
-    }
-    printing.Add(fetched.partition, record);
-  }
-  printing.Flush();
+host::Task<client::Outcome<void>> PrintAndCommit(Cluster& cluster, const ConsumeOptions& options,
+                                                 Fetched fetched, RecordPrinter& printer) {
+  const auto next = co_await printer.Print(fetched.partition, std::move(fetched.records));
+  if (!next || options.group.empty()) co_return client::Outcome<void>();
+  co_return co_await CommitOffset(cluster, options.group, options.topic, fetched.partition, *next);
 }
 
 client::ConsumerConfig ConfigOf(const ConsumeOptions& options, const StartWord& start) {
@@ -133,7 +104,9 @@ host::Task<client::Outcome<Offsets>> OffsetsOf(Cluster& cluster, ConsumeOptions 
 }
 
 // Reads and prints until the end of the topic, or of what was asked for.
-host::Task<Answer<void>> Read(Cluster& cluster, client::ConsumerConfig config, Printing& printing) {
+host::Task<client::Outcome<void>> Read(Cluster& cluster, client::ConsumerConfig config,
+                                       ConsumeOptions options) {
+  RecordPrinter printer(cluster, options.topic, options.output);
   // Records and the end can arrive while it waits for a schema.
   std::deque<Fetched> waiting;
   std::optional<Answer<void>> end;
@@ -152,53 +125,67 @@ host::Task<Answer<void>> Read(Cluster& cluster, client::ConsumerConfig config, P
   };
   client::Consumer consumer(cluster.host, cluster.routing, std::move(config), std::move(events));
   consumer.Start();
-  while (printing.wants_more()) {
+  while (printer.wants_more()) {
     if (!waiting.empty()) {
-      co_await PrintFetched(std::move(waiting.front()), consumer, printing);
+      consumer.Pause();
+      const auto done =
+          co_await PrintAndCommit(cluster, options, std::move(waiting.front()), printer);
+      if (!done) co_return done;
       waiting.pop_front();
+      if (waiting.empty()) consumer.Resume();
     } else if (end) {
-      co_return *end;
+      if (!*end) co_return std::unexpected(client::FailureOf(end->error()));
+      break;
     } else {
       co_await host::AwaitDone([&](auto done) { wake = std::move(done); });
     }
   }
-  co_return Answer<void>();
+  co_return client::Outcome<void>();
 }
 
-host::Task<int> Consume(Cluster& cluster, Common common, ConsumeOptions options, StartWord start,
-                        RecordFormat format) {
-  if (options.count == 0) co_return kOk;
+Result<std::optional<WallTime>> MomentIfGiven(const std::string& text, WallTime now) {
+  if (text.empty()) return std::nullopt;
+  return ParseMoment(text, now);
+}
+
+host::Task<int> Consume(Cluster& cluster, Common common, ConsumeOptions options, StartWord start) {
+  if (options.output.count == 0) co_return kOk;
   client::ConsumerConfig config = ConfigOf(options, start);
   if (common.is_timeout_given) config.give_up_after = cluster.patience.overall;
-  std::optional<WallTime> at;
-  if (!options.from_time.empty()) {
-    auto parsed = ParseMoment(options.from_time, cluster.host.clock.WallNow());
-    if (!parsed) co_return Complain(parsed.error().message, kUsage);
-    at = *parsed;
-  }
-  if (at || start.last > 0) {
-    auto offsets = co_await OffsetsOf(cluster, options, at, start.last);
-    if (!offsets)
-      co_return co_await ComplainOfTopic(cluster, options.topic, offsets.error(), "read");
-    config.start = client::ConsumerConfig::Start::kOffset;
-    config.offsets = std::move(*offsets);
-  }
-  Printing printing{std::move(format), options.topic, options.count, {}};
-  if (!options.raw && printing.format.Prints('k')) {
-    printing.keys.emplace(cluster, options.topic, schema::Part::kKey);
-  }
-  if (!options.raw && printing.format.Prints('v')) {
-    printing.values.emplace(cluster, options.topic, schema::Part::kValue);
-  }
-  Answer<void> end = co_await Read(cluster, std::move(config), printing);
-  if (end) co_return kOk;
-  co_return co_await ComplainOfTopic(cluster, options.topic, client::FailureOf(end.error()),
-                                     "read");
+  const auto from = MomentIfGiven(options.from_time, cluster.host.clock.WallNow());
+  const auto until = MomentIfGiven(options.until_time, cluster.host.clock.WallNow());
+  if (!from || !until) co_return Complain((from ? until : from).error().message, kUsage);
+  client::Outcome<Offsets> starts;
+  client::Outcome<Offsets> ends;
+  if (*from || start.last > 0) starts = co_await OffsetsOf(cluster, options, *from, start.last);
+  if (!options.group.empty())
+    starts = co_await ResumeGroup(cluster, options.group, options.topic, options.partition);
+  if (*until || options.until_offset) ends = co_await OffsetsOf(cluster, options, *until, 0);
+  if (!starts || !ends)
+    co_return co_await ComplainOfTopic(cluster, options.topic, (starts ? ends : starts).error(),
+                                       "read");
+  if (!starts->empty()) config.start = client::ConsumerConfig::Start::kOffset;
+  config.offsets = *starts;
+  for (const auto& [partition, end] : *ends)
+    config.ends[partition] = std::min(end, Offset(options.until_offset.value_or(INT64_MAX)));
+  const auto read = co_await Read(cluster, std::move(config), options);
+  if (read) co_return kOk;
+  co_return co_await ComplainOfTopic(cluster, options.topic, read.error(), "read");
 }
 
-int RunConsume(const Common& common, const ConsumeOptions& options) {
+int RunConsume(const Common& common, ConsumeOptions options) {
   auto format = RecordFormat::Parse(options.print, options.print_null ? "NULL" : "");
   if (!format) return Complain(format.error().message, kUsage);
+  PrintOptions& output = options.output;
+  output.format = *format;
+  output.is_line_per_value = options.print == kValuePerLine && isatty(STDOUT_FILENO) == 0;
+  if (output.is_json && options.print != kValuePerLine)
+    return Complain("give --print or --format json, not both", kUsage);
+  if (!options.match.empty()) {
+    const auto compiled = pattern::RuleSet::Compile(std::span(&options.match, 1));
+    if (!compiled) return Complain("--match: " + compiled.error().message, kUsage);
+    output.pattern = *compiled;
+  }
   StartWord start;
   if (!options.offset.empty()) {
     auto parsed = ParseStart(options.offset);
@@ -208,8 +195,50 @@ int RunConsume(const Common& common, const ConsumeOptions& options) {
     // Only who follows may want nothing of what is there already.
     start.from = client::ConsumerConfig::Start::kLatest;
   }
-  return RunOnCluster(
-      common, [&](Cluster& cluster) { return Consume(cluster, common, options, start, *format); });
+  return RunOnCluster(common,
+                      [&](Cluster& cluster) { return Consume(cluster, common, options, start); });
+}
+
+void AddSelectionOptions(CLI::App* consume, ConsumeOptions& options) {
+  consume
+      ->add_option("--until-offset", options.until_offset,
+                   "Stop before this offset in each partition")
+      ->check(CLI::NonNegativeNumber)
+      ->excludes("--follow");
+  consume
+      ->add_option("--until-time", options.until_time,
+                   "Stop before each partition's first record of this time or later")
+      ->check(NotEmpty())
+      ->excludes("--follow");
+  consume
+      ->add_option("--filter", options.output.filter,
+                   "Only records that have this text in their key, their value or a header's value")
+      ->check(NotEmpty());
+  consume
+      ->add_option("--match", options.match,
+                   R"(Only records that match this event pattern, as in {"value":{"id":[7]}})")
+      ->check(NotEmpty());
+  consume
+      ->add_option("-g,--group", options.group,
+                   "Continue from this group's offsets, or from the beginning, and commit what is "
+                   "read. The group must have no members")
+      ->check(NotEmpty())
+      ->excludes("--offset", "--from-time");
+}
+
+void AddOutputOptions(CLI::App* consume, ConsumeOptions& options) {
+  consume
+      ->add_option("-f,--print", options.print,
+                   "How a record is printed: %t topic, %p partition, %o offset, %k key, %v value, "
+                   "%h headers, %T timestamp, %s size, \\n; %K and %S are the sizes of key and "
+                   "value, -1 if null")
+      ->capture_default_str();
+  consume->add_flag("-Z,--print-null", options.print_null, "Print NULL for a null key or value");
+  consume->add_flag("--raw", options.output.is_raw,
+                    "Print the bytes of keys and values, even if they name a schema");
+  AddRecordFormat(consume, options.output.is_json);
+  AddTypeOption(consume, "key", options.output.key_type);
+  AddTypeOption(consume, "value", options.output.value_type);
 }
 
 }  // namespace
@@ -246,19 +275,12 @@ void AddConsumeCommand(CLI::App& app, Invocation& invocation) {
           "The same as --read-committed, in the form of Kafka's tools")
       ->check(CLI::IsMember({"read_committed", "read_uncommitted"}))
       ->excludes(committed);
-  consume->add_option("-n,--count", options->count, "Stop after this many records")
+  consume->add_option("-n,--count", options->output.count, "Stop after this many records")
       ->check(CLI::NonNegativeNumber);
   consume->add_option("--rack", options->rack,
                       "This client's rack: read from an in-sync replica in it");
-  consume
-      ->add_option("-f,--print", options->print,
-                   "How a record is printed: %t topic, %p partition, %o offset, %k key, %v value, "
-                   "%h headers, %T timestamp, %s size, \\n; %K and %S are the sizes of key and "
-                   "value, -1 if null")
-      ->capture_default_str();
-  consume->add_flag("-Z,--print-null", options->print_null, "Print NULL for a null key or value");
-  consume->add_flag("--raw", options->raw,
-                    "Print the bytes of keys and values, even if they name a schema");
+  AddSelectionOptions(consume, *options);
+  AddOutputOptions(consume, *options);
   consume->footer(
       "By default it reads the existing records and exits. With --follow it starts at the end\n"
       "of the topic, and waits for new records.\n"
@@ -266,7 +288,8 @@ void AddConsumeCommand(CLI::App& app, Invocation& invocation) {
       "Examples:\n"
       "  weir consume orders\n"
       "  weir consume orders --partition 2 --offset 100 -n 10 -f '%p/%o %k %v\\n'\n"
-      "  weir consume orders --from-time -1h\n"
+      "  weir consume orders --from-time -1h --until-time -30m --filter ada\n"
+      "  weir consume orders --group audit --format json\n"
       "  weir consume orders --offset -10\n"
       "  weir consume orders --read-committed\n"
       "  weir consume orders --follow");

@@ -186,7 +186,11 @@ bool ConsumerCore::JudgeBounds(PartitionIndex index, Partition& partition,
     bool latest = config_.start == ConsumerConfig::Start::kLatest;
     partition.next = latest ? bounds.high_watermark : bounds.log_start;
   }
-  if (config_.until_end && partition.end < Offset(0)) partition.end = bounds.high_watermark;
+  if (config_.until_end && partition.end < Offset(0)) {
+    const auto own = config_.ends.find(index);
+    partition.end =
+        std::min(bounds.high_watermark, own != config_.ends.end() ? own->second : Offset::Max());
+  }
   bool beyond = partition.next > std::max(bounds.log_end, bounds.high_watermark);
   if (partition.next < bounds.log_start || beyond) {
     std::string held =

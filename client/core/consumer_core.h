@@ -35,6 +35,8 @@ struct ConsumerConfig {
   std::string rack;
   // Finish at the high watermark that each partition had when it was first asked.
   bool until_end = false;
+  // With until_end: these partitions finish before these offsets at the latest.
+  std::map<PartitionIndex, Offset> ends = {};
   // Leave out aborted transactions, and wait at open ones. The last stable offset then takes the
   // place of the high watermark, for until_end and for kLatest.
   bool read_committed = false;

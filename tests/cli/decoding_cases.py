@@ -86,5 +86,5 @@ class Decoding(Case):
             consume = f"weir consume {topic} {as_ann}"
             eventually(lambda: self.assertEqual(self.sh(consume), expected))
 
-        await_reading("copied", self.sh("weir consume copied --raw"))
+        await_reading("copied", self.sh("weir consume copied --raw 2>&1"))
         await_reading("shown", OSLO + "\n")
