@@ -6,6 +6,7 @@
 #include "cli/cluster/commands.h"
 #include "cli/cluster/mirrored_settings.h"
 #include "cli/command/dry_run.h"
+#include "cli/command/topic_selection.h"
 #include "cli/tiering/given_up_records.h"
 #include "cli/words/setting_units.h"
 #include "common/text/nearest.h"
@@ -234,7 +235,7 @@ void AddConfigureCommand(CLI::App* topic_noun, Invocation& invocation) {
   auto options = std::make_shared<ConfigOptions>();
   CLI::App* verb =
       topic_noun->add_subcommand("configure", "Change a topic's settings, or show them");
-  verb->add_option("NAME", options->topic, "The topic")->required();
+  verb->add_option("NAME", options->topic, kTopicListHelp)->required();
   AddWords(verb, "KEY=VALUE", *options, "The settings to change");
   verb->add_option("--reset", options->resets, "Reset this setting to its default; may be repeated")
       ->allow_extra_args(false);
@@ -245,7 +246,12 @@ void AddConfigureCommand(CLI::App* topic_noun, Invocation& invocation) {
   AddYes(verb, invocation);
   AddFormat(verb, invocation);
   OnCluster(verb, invocation, [options](Cluster& cluster, Common common) {
-    return Configure(cluster, std::move(common), *options);
+    return ForEachTopic(cluster, std::move(common), {options->topic},
+                        [options](Cluster& at, Common each, std::string topic) {
+                          return Configure(
+                              at, each,
+                              {.topic = topic, .words = options->words, .resets = options->resets});
+                        });
   });
 }
 

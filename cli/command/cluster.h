@@ -40,6 +40,8 @@ struct Common {
   int interval_seconds = 2;
   bool dry_run = false;
   bool yes = false;
+  // If set, values for programs are added to this list instead of being printed.
+  Json* collected = nullptr;
 
   // Then standard output gets one value, and nothing else.
   bool for_programs() const { return format == Format::kJson || format == Format::kYaml; }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <iostream>
 
+#include "cli/command/topic_selection.h"
 #include "cli/placement/commands.h"
 #include "cli/placement/operations.h"
 #include "cli/words/quantity.h"
@@ -169,6 +170,19 @@ void AddPlanOptions(CLI::App* command, Invocation& invocation, Options* options)
   AddFormat(command, invocation);
 }
 
+host::Task<int> SetReplicas(Cluster& cluster, Common common, Options options) {
+  const auto names = co_await SelectTopics(cluster, common, std::vector(1, options.topic));
+  if (!names) co_return Complain(names.error());
+  v1::ChangeReplicationRequest request;
+  for (const std::string& name : *names) {
+    auto& topic = *request.add_topics();
+    topic.set_name("topics/" + name);
+    topic.set_replication_factor(options.replication_factor);
+  }
+  co_return co_await PlanAndBegin(cluster, common, options, "Operations/ChangeReplication",
+                                  request);
+}
+
 }  // namespace
 
 void AddRebalanceCommand(CLI::App& noun, Invocation& invocation) {
@@ -199,7 +213,7 @@ void AddRebalanceCommand(CLI::App& noun, Invocation& invocation) {
 void AddSetReplicasCommand(CLI::App& noun, Invocation& invocation) {
   auto options = std::make_shared<Options>();
   CLI::App* command = noun.add_subcommand("set-replicas", "Change a topic's replication factor");
-  command->add_option("TOPIC", options->topic, "The topic")->required()->check(NotEmpty());
+  command->add_option("TOPIC", options->topic, kTopicListHelp)->required()->check(NotEmpty());
   command
       ->add_option("COUNT", options->replication_factor,
                    "The replicas that each partition is to have")
@@ -214,11 +228,7 @@ void AddSetReplicasCommand(CLI::App& noun, Invocation& invocation) {
       "  weir topic set-replicas orders 3 --dry-run\n"
       "  weir topic set-replicas orders 3 --throttle 100MB --yes --wait 3600");
   OnCluster(command, invocation, [options](Cluster& cluster, Common common) {
-    v1::ChangeReplicationRequest request;
-    auto& topic = *request.add_topics();
-    topic.set_name("topics/" + options->topic);
-    topic.set_replication_factor(options->replication_factor);
-    return PlanAndBegin(cluster, common, *options, "Operations/ChangeReplication", request);
+    return SetReplicas(cluster, common, *options);
   });
 }
 

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "cli/command/dry_run.h"
+#include "cli/command/topic_selection.h"
 #include "cli/records/commands.h"
 #include "cli/records/leader_call.h"
 #include "cli/words/moment.h"
@@ -217,13 +218,17 @@ int RunDelete(const Common& common, const DeleteOptions& options) {
             "' is no offset; write a number, or end, or a time such as 2026-05-01T13:45:00Z",
         kUsage);
   }
-  return RunOnCluster(common,
-                      [&](Cluster& cluster) { return Delete(cluster, common, options, *before); });
+  const auto trim = [&](Cluster& cluster, Common each, std::string topic) {
+    return Delete(cluster, each, {topic, options.partitions, options.before}, *before);
+  };
+  return RunOnCluster(common, [&](Cluster& cluster) {
+    return ForEachTopic(cluster, common, {options.topic}, trim);
+  });
 }
 
 void AddDeleting(CLI::App* verb, Invocation& invocation, const std::string& examples) {
   auto options = std::make_shared<DeleteOptions>();
-  verb->add_option("TOPIC", options->topic, "The topic")->required();
+  verb->add_option("TOPIC", options->topic, kTopicListHelp)->required();
   verb->add_option("-p,--partition", options->partitions, "Only these partitions, as in 0 or 0,3")
       ->delimiter(',')
       ->allow_extra_args(false)
@@ -260,7 +265,8 @@ void AddOffsetsCommand(CLI::App* topic_noun, Invocation& invocation) {
   auto options = std::make_shared<OffsetsOptions>();
   CLI::App* offsets =
       topic_noun->add_subcommand("offsets", "Show each partition's start and end offsets");
-  offsets->add_option("NAME", options->topic, "The topic")->required();
+  auto topics = std::make_shared<std::vector<std::string>>();
+  offsets->add_option("NAME", *topics, kTopicsHelp)->required();
   offsets->add_option("--at", options->time,
                       "Also the first record of this time or later: 2026-05-01T13:45:00Z, -90m, or "
                       "milliseconds since 1970");
@@ -275,8 +281,11 @@ void AddOffsetsCommand(CLI::App* topic_noun, Invocation& invocation) {
       "  weir topic offsets orders --at -1h");
   AddFormat(offsets, invocation);
   AddWatch(offsets, invocation);
-  OnCluster(offsets, invocation, [options](Cluster& cluster, Common common) {
-    return Offsets(cluster, common, *options);
+  OnCluster(offsets, invocation, [options, topics](Cluster& cluster, Common common) {
+    return ForEachTopic(cluster, common, *topics,
+                        [options](Cluster& at, Common each, std::string topic) {
+                          return Offsets(at, each, {topic, options->time});
+                        });
   });
 }
 

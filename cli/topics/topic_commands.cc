@@ -7,6 +7,7 @@
 #include "cli/cluster/commands.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
+#include "cli/command/topic_selection.h"
 #include "cli/consume/commands.h"
 #include "cli/records/commands.h"
 #include "cli/tiering/commands.h"
@@ -23,7 +24,7 @@ namespace {
 namespace admin = weir::admin::v1;
 
 struct CreateOptions {
-  std::string topic;
+  std::vector<std::string> topics;
   int partitions = 1;
   int replicas = 0;
   std::vector<std::string> configs;
@@ -69,13 +70,14 @@ host::Task<void> AwaitTopic(Cluster& cluster, std::string topic, int64_t metadat
   co_await TellWhoIsAway(cluster, topic);
 }
 
-host::Task<int> Create(Cluster& cluster, Common common, CreateOptions options) {
+host::Task<int> Create(Cluster& cluster, Common common, CreateOptions options, std::string topic,
+                       Listing& listing) {
   // The API would take it for a field that is left out.
   if (options.partitions == 0) {
     co_return Complain("a topic cannot have 0 partitions: give 1 or more (INVALID_PARTITIONS)");
   }
   admin::CreateTopicRequest request;
-  request.set_topic(options.topic);
+  request.set_topic(topic);
   request.set_partition_count(options.partitions);
   request.set_replication_factor(options.replicas);
   request.set_validate_only(common.dry_run);
@@ -88,23 +90,37 @@ host::Task<int> Create(Cluster& cluster, Common common, CreateOptions options) {
   }
   auto answer = co_await host::Await<client::Outcome<admin::CreateTopicResponse>>(
       [&](auto done) { cluster.admin.CreateTopic(request, std::move(done)); });
-  Listing listing({"topic", "status", "partitions", "replicas", "topic_id"});
   if (!answer && options.if_not_exists && answer.error().reason == "TOPIC_ALREADY_EXISTS") {
-    listing.Add({options.topic, "EXISTS", Json(), Json(), Json()});
-    Print(common, listing);
+    listing.Add({topic, "EXISTS", Json(), Json(), Json()});
     co_return kOk;
   }
   if (!answer) co_return Complain(answer.error());
-  if (common.dry_run) WarnOfOfflineNodes(options.topic, *answer);
-  if (!common.dry_run) co_await AwaitTopic(cluster, options.topic, answer->metadata_index());
-  listing.Add({options.topic, StatusOf(common), answer->topic().partition_count(),
+  if (common.dry_run) WarnOfOfflineNodes(topic, *answer);
+  if (!common.dry_run) co_await AwaitTopic(cluster, topic, answer->metadata_index());
+  listing.Add({topic, StatusOf(common), answer->topic().partition_count(),
                answer->topic().replication_factor(),
                common.dry_run ? Json() : Json(IdText(answer->topic().topic_id()))});
-  Print(common, listing);
   co_return kOk;
 }
 
-host::Task<int> List(Cluster& cluster, Common common) {
+host::Task<int> CreateAll(Cluster& cluster, Common common, CreateOptions options) {
+  const auto is_number = [](const std::string& word) {
+    return word.find_first_not_of("0123456789") == std::string::npos;
+  };
+  if (std::any_of(options.topics.begin() + 1, options.topics.end(), is_number))
+    co_return Complain("a number after the name needs --partitions or --replicas before it",
+                       kUsage);
+  Listing listing({"topic", "status", "partitions", "replicas", "topic_id"});
+  int code = kOk;
+  for (const std::string& topic : options.topics) {
+    const int returned = co_await Create(cluster, common, options, topic, listing);
+    code = std::max(code, returned);
+  }
+  if (listing.size() > 0) Print(common, listing);
+  co_return code;
+}
+
+host::Task<int> List(Cluster& cluster, Common common, std::vector<std::string> patterns) {
   Listing listing({"topic", "partitions", "replicas", "topic_id", "created"});
   listing.OnlyIfWide({"created"});
   admin::ListTopicsRequest request;
@@ -112,9 +128,10 @@ host::Task<int> List(Cluster& cluster, Common common) {
       co_await AskAllPages<admin::ListTopicsResponse>(cluster, "Topics/ListTopics", request);
   if (!answer) co_return Complain(answer.error());
   for (const auto& topic : answer->topics()) {
-    listing.Add({topic.name().substr(std::string("topics/").size()), topic.partition_count(),
-                 topic.replication_factor(), IdText(topic.topic_id()),
-                 FormatMoment({topic.created_at_ms()})});
+    const std::string name = topic.name().substr(std::string("topics/").size());
+    if (!patterns.empty() && !MatchesTopic(patterns, name)) continue;
+    listing.Add({name, topic.partition_count(), topic.replication_factor(),
+                 IdText(topic.topic_id()), FormatMoment({topic.created_at_ms()})});
   }
   Print(common, listing);
   co_return kOk;
@@ -231,7 +248,10 @@ host::Task<int> ConfirmDeletion(Cluster& cluster, Common common, std::vector<std
   co_return Confirmed(common, "this deletes " + loss, "Delete " + loss + "?");
 }
 
-host::Task<int> Delete(Cluster& cluster, Common common, std::vector<std::string> topics) {
+host::Task<int> Delete(Cluster& cluster, Common common, std::vector<std::string> words) {
+  const auto selected = co_await SelectTopics(cluster, common, words);
+  if (!selected) co_return Complain(selected.error());
+  const std::vector<std::string>& topics = *selected;
   if (int code = co_await ConfirmDeletion(cluster, common, topics); code != kOk) co_return code;
   if (int code = co_await CheckDryRun(cluster, common); code != kOk) co_return code;
   Listing listing({"topic", "status"});
@@ -251,8 +271,8 @@ host::Task<int> Delete(Cluster& cluster, Common common, std::vector<std::string>
 
 void AddCreate(CLI::App* noun, Invocation& invocation) {
   auto options = std::make_shared<CreateOptions>();
-  CLI::App* create = noun->add_subcommand("create", "Create a topic");
-  create->add_option("NAME", options->topic, "The topic's name")->required();
+  CLI::App* create = noun->add_subcommand("create", "Create topics");
+  create->add_option("NAME", options->topics, "The names of the topics")->required();
   create->add_option("-p,--partitions", options->partitions, "How many partitions it has")
       ->capture_default_str();
   create
@@ -270,7 +290,7 @@ void AddCreate(CLI::App* noun, Invocation& invocation) {
   AddFormat(create, invocation);
   AddDryRun(create, invocation);
   OnCluster(create, invocation, [options](Cluster& cluster, Common common) {
-    return Create(cluster, std::move(common), *options);
+    return CreateAll(cluster, std::move(common), *options);
   });
 }
 
@@ -278,7 +298,7 @@ void AddAddPartitions(CLI::App* noun, Invocation& invocation) {
   auto topic = std::make_shared<std::string>();
   auto count = std::make_shared<int>(0);
   CLI::App* add = noun->add_subcommand("add-partitions", "Give a topic more partitions");
-  add->add_option("NAME", *topic, "The topic")->required();
+  add->add_option("NAME", *topic, kTopicListHelp)->required();
   add->add_option("COUNT", *count, "The new total number of partitions")
       ->required()
       ->check(CLI::PositiveNumber);
@@ -289,14 +309,17 @@ void AddAddPartitions(CLI::App* noun, Invocation& invocation) {
   AddFormat(add, invocation);
   AddDryRun(add, invocation);
   OnCluster(add, invocation, [topic, count](Cluster& cluster, Common common) {
-    return AddPartitions(cluster, common, *topic, *count);
+    return ForEachTopic(cluster, common, {*topic},
+                        [count](Cluster& at, Common each, std::string name) {
+                          return AddPartitions(at, each, name, *count);
+                        });
   });
 }
 
 void AddDelete(CLI::App* noun, Invocation& invocation) {
   auto topics = std::make_shared<std::vector<std::string>>();
   CLI::App* remove = noun->add_subcommand("delete", "Delete topics and all their records");
-  remove->add_option("NAME", *topics, "Topics")->required();
+  remove->add_option("NAME", *topics, kTopicsHelp)->required();
   AddYes(remove, invocation);
   AddDryRun(remove, invocation);
   remove->footer("Examples:\n  weir topic delete orders\n  weir topic delete orders logs --yes");
@@ -319,18 +342,21 @@ void AddTopicCommands(CLI::App& app, Invocation& invocation) {
   list->footer("Examples:\n  weir topic list\n  weir topic list --format json");
   AddFormat(list, invocation);
   AddWatch(list, invocation);
-  OnCluster(list, invocation, List);
+  auto topics = std::make_shared<std::vector<std::string>>();
+  list->add_option("NAME", *topics, kTopicsHelp);
+  OnCluster(list, invocation, [topics](Cluster& cluster, Common common) {
+    return List(cluster, std::move(common), *topics);
+  });
 
-  auto topic = std::make_shared<std::string>();
   CLI::App* describe =
       noun->add_subcommand("describe", "Show a topic's partitions, settings and tiered storage");
-  describe->add_option("NAME", *topic, "The topic")->required();
+  describe->add_option("NAME", *topics, kTopicsHelp)->required();
   describe->footer(
       "Examples:\n  weir topic describe orders\n  weir topic describe orders --format json");
   AddFormat(describe, invocation);
   AddWatch(describe, invocation);
-  OnCluster(describe, invocation, [topic](Cluster& cluster, Common common) {
-    return Describe(cluster, std::move(common), *topic);
+  OnCluster(describe, invocation, [topics](Cluster& cluster, Common common) {
+    return ForEachTopic(cluster, std::move(common), *topics, Describe);
   });
 
   AddAddPartitions(noun, invocation);

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/command/topic_selection.h"
+
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <iostream>
+#include <ranges>
+#include <set>
+#include <utility>
+
+#include "cli/command/pages.h"
+
+namespace weir::cli {
+namespace {
+
+std::vector<std::string> TopicWordsIn(const std::vector<std::string>& lists) {
+  std::vector<std::string> words;
+  for (const std::string& list : lists) {
+    if (list.empty()) words.emplace_back();
+    for (const auto word : std::views::split(list, ','))
+      words.emplace_back(word.begin(), word.end());
+  }
+  return words;
+}
+
+bool IsTopicPattern(const std::string& word) {
+  return word.find_first_of("*?") != std::string::npos;
+}
+
+void AddRowsOf(const std::string& topic, const Json& printed, Json& all) {
+  if (printed.is_array()) {
+    for (const Json& each : printed) AddRowsOf(topic, each, all);
+    return;
+  }
+  all.push_back(Json::object({{"topic", topic}}));
+  all.back().update(printed);
+}
+
+}  // namespace
+
+bool MatchesTopic(const std::vector<std::string>& words, const std::string& topic) {
+  return std::ranges::any_of(TopicWordsIn(words), [&](const std::string& word) {
+    return word.starts_with('_') == topic.starts_with('_') &&
+           fnmatch(word.c_str(), topic.c_str(), 0) == 0;
+  });
+}
+
+host::Task<client::Outcome<std::vector<std::string>>> SelectTopics(Cluster& cluster, Common common,
+                                                                   std::vector<std::string> words) {
+  words = TopicWordsIn(words);
+  if (common.yes && std::ranges::count(words, "*") > 0)
+    co_return std::unexpected(client::Failure{
+        .message =
+            "with --yes, * may come from an unset variable; to mean all topics, write '?*'"});
+  client::Outcome<weir::admin::v1::ListTopicsResponse> listed;
+  if (std::ranges::any_of(words, IsTopicPattern))
+    listed = co_await AskAllPages<weir::admin::v1::ListTopicsResponse>(
+        cluster, "Topics/ListTopics", weir::admin::v1::ListTopicsRequest());
+  if (!listed) co_return std::unexpected(listed.error());
+  std::vector<std::string> topics;
+  for (const std::string& word : words) {
+    const size_t before = topics.size();
+    if (!IsTopicPattern(word)) topics.push_back(word);
+    for (const auto& each : listed->topics()) {
+      std::string name = each.name().substr(each.name().find('/') + 1);
+      if (MatchesTopic({word}, name)) topics.push_back(std::move(name));
+    }
+    if (topics.size() == before)
+      co_return std::unexpected(
+          client::Failure{.message = "no topic matches " + word + "; see weir topic list"});
+  }
+  std::set<std::string> seen;
+  std::erase_if(topics, [&](const std::string& name) { return !seen.insert(name).second; });
+  co_return topics;
+}
+
+host::Task<int> ForEachTopic(Cluster& cluster, Common common, std::vector<std::string> words,
+                             TopicCommand command) {
+  const auto topics = co_await SelectTopics(cluster, common, words);
+  if (!topics) co_return Complain(topics.error());
+  if (words.size() == 1 && *topics == words)
+    co_return co_await command(cluster, common, words.front());
+  int code = kOk;
+  Json all = Json::array();
+  for (const std::string& topic : *topics) {
+    if (!common.for_programs()) {
+      if (&topic != topics->data()) std::cout << '\n';
+      PrintHeading(topic);
+    }
+    Json printed = Json::array();
+    Common collecting = common;
+    collecting.collected = &printed;
+    const int returned = co_await command(cluster, collecting, topic);
+    code = std::max(code, returned);
+    AddRowsOf(topic, printed, all);
+  }
+  if (common.for_programs()) PrintObject(common, all);
+  co_return code;
+}
+
+}  // namespace weir::cli

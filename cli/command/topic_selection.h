@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+// Commands for several topics. A word is a name, a pattern with * or ?, or a list of those with
+// commas. A pattern matches a name that begins with _ only if it begins so too.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "cli/command/cluster.h"
+
+namespace weir::cli {
+
+inline constexpr char kTopicsHelp[] = "Topics, or patterns such as 'orders-*'";
+inline constexpr char kTopicListHelp[] =
+    "A topic, a pattern such as 'orders-*', or several with commas";
+
+bool MatchesTopic(const std::vector<std::string>& words, const std::string& topic);
+
+// Each name once. A pattern that matches nothing is an error. So is a bare * with --yes, because an
+// unset variable leaves that of "$PREFIX*".
+host::Task<client::Outcome<std::vector<std::string>>> SelectTopics(Cluster& cluster, Common common,
+                                                                   std::vector<std::string> words);
+
+// Unless the words are one name, people get a heading for each topic, and programs one list whose
+// items name their topics. A failure does not stop the other topics.
+using TopicCommand = std::function<host::Task<int>(Cluster&, Common, std::string)>;
+host::Task<int> ForEachTopic(Cluster& cluster, Common common, std::vector<std::string> words,
+                             TopicCommand command);
+
+}  // namespace weir::cli
