@@ -10,9 +10,11 @@
 #include "cli/command/topic_selection.h"
 #include "cli/consume/commands.h"
 #include "cli/records/commands.h"
+#include "cli/records/leader_call.h"
 #include "cli/tiering/commands.h"
 #include "cli/tiering/tiering_output.h"
 #include "cli/topics/commands.h"
+#include "cli/topics/topic_dependents.h"
 #include "cli/words/joined.h"
 #include "cli/words/moment.h"
 #include "cli/words/setting_units.h"
@@ -252,6 +254,9 @@ host::Task<int> Delete(Cluster& cluster, Common common, std::vector<std::string>
   const auto selected = co_await SelectTopics(cluster, common, words);
   if (!selected) co_return Complain(selected.error());
   const std::vector<std::string>& topics = *selected;
+  const auto reached = co_await LocateTopic(cluster, topics.front());
+  if (!reached && reached.error().is_transient()) co_return Complain(reached.error());
+  co_await WarnOfDependents(cluster, std::set(topics.begin(), topics.end()));
   if (int code = co_await ConfirmDeletion(cluster, common, topics); code != kOk) co_return code;
   if (int code = co_await CheckDryRun(cluster, common); code != kOk) co_return code;
   Listing listing({"topic", "status"});
