@@ -140,6 +140,9 @@ host::Task<int> Seek(Cluster& cluster, Common common, GroupOptions options) {
       code != kOk)
     co_return code;
   const auto moved = co_await Ask<admin::SeekGroupResponse>(cluster, "Groups/SeekGroup", request);
+  if (!moved && moved.error().reason == "OFFSET_OUT_OF_RANGE" && request.offset() >= 1'000'000'000)
+    co_return Complain(moved.error().message + "; for milliseconds since 1970, write --to-time " +
+                       options.to);
   if (!moved) co_return ComplainOf(options, moved.error());
   Listing listing({"topic", "partition", "status", "before", "after"});
   for (const auto& each : moved->moves()) {
@@ -239,7 +242,8 @@ void AddGroupCommands(CLI::App& app, Invocation& invocation) {
                        "  weir group seek billing --to 4711 --topic orders --partition 3",
                        Seek);
   CLI::Option* to = seek->add_option("--to", options->to,
-                                     "start, end, an offset, or a time: 2026-05-01T13:45:00Z, -2h");
+                                     "start, end, an offset, or a time: 2026-05-01T13:45:00Z, -2h; "
+                                     "for milliseconds since 1970, use --to-time");
   seek->add_option("--to-time", options->to_time,
                    "A time, where a number is milliseconds since 1970 and not an offset")
       ->excludes(to);
