@@ -229,12 +229,12 @@ void AddGroupCommands(CLI::App& app, Invocation& invocation) {
     });
     return verb;
   };
-  CLI::App* describe = add(
-      "describe", "Show a group's state, members, offsets and lag",
-      "LAG is in offsets, of the partitions that are assigned or have a committed offset.\n"
-      "It counts from LOG_START where that is higher, and is unknown where nothing is committed.\n"
-      "Examples:\n  weir group describe billing\n  weir group describe billing --watch",
-      Describe);
+  CLI::App* describe =
+      add("describe", "Show a group's state, members, offsets and lag",
+          "LAG is in offsets, over all partitions of the topics that the group reads.\n"
+          "It counts from LOG_START where that is higher, or where nothing is committed.\n"
+          "Examples:\n  weir group describe billing\n  weir group describe billing --watch",
+          Describe);
   AddWatch(describe, invocation);
   CLI::App* seek = add("seek", "Reset the offsets of a group that has no members",
                        "Examples:\n  weir group seek billing --to start\n"

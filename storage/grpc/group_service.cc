@@ -61,8 +61,8 @@ struct GroupPositions {
     const auto shared = progress.find(partition);
     if (shared != progress.end()) return shared->second.Lag(range.log_start, range.high_watermark);
     const Offset offset(committed.at(partition));
-    // Without a commit its consumer may be anywhere, and by default it waits at the end.
-    if (offset < Offset(0) && range.log_start < range.high_watermark) return kUnknown;
+    // A queue chooses its start offset when it first reads the partition.
+    if (is_share_group && range.log_start < range.high_watermark) return kUnknown;
     return metrics::LagOf(offset, range);
   }
 };
@@ -118,6 +118,16 @@ host::Task<Answer<v1::ListGroupsResponse>> List(Coordination with, v1::ListGroup
   co_return response;
 }
 
+// Otherwise the lag would fall when a consumer stops.
+void AddOtherPartitions(const metadata::Image& image, OffsetsOf& committed) {
+  std::set<std::string> topics;
+  for (const auto& [partition, offset] : committed) topics.insert(partition.topic);
+  for (const std::string& topic : topics) {
+    for (TopicPartition each{topic, 0}; each.IdIn(image); ++each.index)
+      committed.try_emplace(each, kUnknown);
+  }
+}
+
 host::Task<Answer<v1::Group>> Get(Coordination with, v1::GetGroupRequest request) {
   const std::string id = kGroups.IdIn(request.name());
   const auto described = co_await Ask(with, id, group::Describe{});
@@ -136,6 +146,7 @@ host::Task<Answer<v1::Group>> Get(Coordination with, v1::GetGroupRequest request
       readers[each] = AsText(member.id);
     }
   }
+  if (!positions->is_share_group) AddOtherPartitions(with.desk->image(), committed);
   const Ranges ranges = co_await FindRanges(with, committed, kEnd);
   for (const auto& [partition, offset] : committed) {
     const auto range = ranges.find(partition);
@@ -193,10 +204,9 @@ Answer<OffsetsOf> Chosen(const metadata::Image& image, const v1::SeekGroupReques
 }
 
 host::Task<Answer<OffsetsOf>> Destinations(Coordination with, v1::SeekGroupRequest request,
-                                           OffsetsOf chosen) {
-  const OffsetsOf starts = co_await FindOffsets(with, chosen, log::kEarliest.ms);
+                                           OffsetsOf starts) {
   OffsetsOf found =
-      co_await FindOffsets(with, chosen, request.has_offset() ? kEnd : request.timestamp_ms());
+      co_await FindOffsets(with, starts, request.has_offset() ? kEnd : request.timestamp_ms());
   for (auto& [partition, offset] : found) {
     const std::string name = partition.topic + "/" + std::to_string(partition.index);
     const int64_t start = starts.at(partition);
@@ -249,7 +259,8 @@ host::Task<Answer<v1::SeekGroupResponse>> Seek(Coordination with, v1::SeekGroupR
   if (!positions) co_return std::unexpected(positions.error());
   const auto before = Chosen(with.desk->image(), request, positions->committed);
   if (!before) co_return std::unexpected(before.error());
-  const auto after = co_await Destinations(with, request, *before);
+  const OffsetsOf starts = co_await FindOffsets(with, *before, log::kEarliest.ms);
+  const auto after = co_await Destinations(with, request, starts);
   if (!after) co_return std::unexpected(after.error());
   v1::SeekGroupResponse response;
   for (const auto& [partition, offset] : *after) {
@@ -258,6 +269,7 @@ host::Task<Answer<v1::SeekGroupResponse>> Seek(Coordination with, v1::SeekGroupR
     move->set_partition(partition.index);
     move->set_before(before->at(partition));
     move->set_after(offset);
+    move->set_log_start(starts.at(partition));
   }
   const auto moved =
       co_await StorePositions(with, id, positions->is_share_group, *after, request.validate_only());

@@ -60,7 +60,16 @@ void AddCommitted(const group::Offsets& offsets, const metadata::Image& image,
   }
 }
 
-// By group, of the partitions that are still there, and are assigned or have an offset.
+void AddOtherPartitions(const metadata::Image& image, Positions& positions) {
+  std::set<TopicId> topics;
+  for (const auto& [id, committed] : positions) topics.insert(id.topic);
+  for (const TopicId& topic : topics) {
+    for (PartitionId id{topic, {}}; image.partitions.Contains(id); ++id.index)
+      positions.emplace(id, kNotCommitted);
+  }
+}
+
+// By group, all partitions of the topics in which it has an assignment or an offset.
 std::map<std::string, Positions> PositionsIn(const group::State& state,
                                              const metadata::Image& image) {
   std::map<std::string, Positions> all;
@@ -68,6 +77,7 @@ std::map<std::string, Positions> PositionsIn(const group::State& state,
   for (const auto& [id, each] : state.consumers) AddAssigned(each, image, all[id]);
   for (const auto& [id, each] : state.streams) AddAssigned(each, image, all[id]);
   for (const auto& [id, each] : state.offsets) AddCommitted(each, image, all[id]);
+  for (auto& [id, positions] : all) AddOtherPartitions(image, positions);
   return all;
 }
 

@@ -95,9 +95,8 @@ class Totals : public ReadingTest {
                   .error_code,
               0);
   }
-  // Of group g, which the metrics and the admin API must agree on. Without a commit the API says
-  // that it is unknown, and the metrics give the upper bound, so that an alert can fire.
-  int64_t Lag(bool has_committed = true) {
+  // Of group g, which the metrics and the admin API must agree on.
+  int64_t Lag() {
     admin::v1::GetGroupRequest request;
     request.set_name("groups/g");
     std::optional<client::Outcome<admin::v1::Group>> group;
@@ -106,9 +105,8 @@ class Totals : public ReadingTest {
     CHECK(cluster_.world().RunUntil([&] { return group.has_value(); }, seconds(100)));
     int64_t lag = 0;
     for (const auto& position : group->value().positions()) {
-      const int64_t stored = position.high_watermark() - position.log_start();
-      EXPECT_EQ(position.lag() >= 0, has_committed || stored == 0);
-      lag += has_committed ? position.lag() : stored;
+      EXPECT_GE(position.lag(), 0);
+      lag += position.lag();
     }
     Series all = Nodes();
     EXPECT_EQ(all[R"(weir_group_lag_records{group="g",topic="orders"})"], lag);
@@ -326,7 +324,7 @@ TEST_F(Totals, ShowTheLagOfAClassicGroupThatNeverCommitted) {
                               .member_id = member,
                               .assignments = {{member, assignment}}};
   ASSERT_EQ(Ask<SyncGroupApi>(node, sync, 3).response.error_code, 0);
-  EXPECT_EQ(Lag(/*has_committed=*/false), 2);
+  EXPECT_EQ(Lag(), 3);
   EXPECT_FALSE(
       Nodes().contains(R"(kafka_consumergroup_current_offset{consumergroup="g",topic="orders"})"));
 }
@@ -341,7 +339,7 @@ TEST_F(Totals, ShowTheLagOfAConsumerGroupThatNeverCommitted) {
   join.subscribed_topic_names = {{"orders"}};
   join.topic_partitions.emplace();
   ASSERT_EQ(Ask<ConsumerGroupHeartbeatApi>(node, join).response.error_code, 0);
-  EXPECT_EQ(Lag(/*has_committed=*/false), 4);
+  EXPECT_EQ(Lag(), 4);
 }
 
 TEST_F(Totals, ShowNoLagRatherThanAPartOfIt) {

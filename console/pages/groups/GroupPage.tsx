@@ -77,7 +77,7 @@ function GroupStats({ group, lag }: { group: Group; lag: GetGroupLagResponse }):
         label="Lag"
         value={lag.lag === "-1" ? "Unknown" : count(lag.lag)}
         detail={
-          lag.partitions.some((each) => each.lag === "-1" && each.committed === "-1")
+          lag.partitions.some((each) => each.lag !== "0" && each.committed === "-1")
             ? "Some partitions have no committed offset"
             : `Unread records in ${plural(lag.topics.length, "topic")}`
         }

@@ -141,7 +141,12 @@ function ResetOffsetsDialog(props: DialogProps): JSX.Element {
     if (isNew && moves.some((move) => move.before !== "-1")) {
       throw new Error("A group with this ID exists already. Reset its offsets on its own page.");
     }
-    return <ResetPreview moves={moves} />;
+    // A group that does not exist yet has no lag to skip.
+    return (
+      <ResetPreview
+        moves={isNew ? moves.map((move) => ({ ...move, log_start: move.after })) : moves}
+      />
+    );
   };
   const submit = async (): Promise<string> => {
     const { moves } = await seek(request).catch(explain);

@@ -12,8 +12,9 @@ const ROWS_MAX = 200;
 
 // How many offsets the group skips; negative if it reads some again. Not each has a record: it may
 // be deleted or compacted, or be a transaction marker.
-function distanceOf({ before, after }: Move): bigint {
-  return before === "-1" ? 0n : BigInt(after) - BigInt(before);
+// As the lag does, it counts from the log start offset where nothing is committed.
+function distanceOf({ before, after, log_start = "0" }: Move): bigint {
+  return BigInt(after) - BigInt(BigInt(before) < BigInt(log_start) ? log_start : before);
 }
 
 function effectOf(move: Move): string {

@@ -33,7 +33,7 @@ function moveOf(position: Position, shift: bigint): Move {
   let after = String(wanted);
   if (wanted > BigInt(high_watermark)) after = high_watermark;
   if (wanted < BigInt(log_start)) after = log_start;
-  return { topic, partition, before: committed, after };
+  return { topic, partition, before: committed, after, log_start };
 }
 
 function problemOf(chosen: Position[], topics: string[]): string | undefined {
