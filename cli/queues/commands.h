@@ -7,6 +7,7 @@
 namespace weir::cli {
 
 void AddQueueCommands(CLI::App& app, Invocation& invocation);
+void AddLifecycleCommands(CLI::App* noun, Invocation& invocation);
 void AddReceiveCommand(CLI::App* queue_noun, Invocation& invocation);
 
 }  // namespace weir::cli

@@ -20,6 +20,18 @@ Request RequestForQueue(const std::string& queue) {
   return request;
 }
 
+inline host::Task<client::Outcome<std::string>> OffsetResetOf(Cluster& cluster, std::string queue) {
+  weir::admin::v1::GetConfigsRequest request;
+  request.set_name("configs/groups/" + queue);
+  const auto settings =
+      co_await Ask<weir::admin::v1::GetConfigsResponse>(cluster, "Configs/GetConfigs", request);
+  if (!settings) co_return std::unexpected(settings.error());
+  for (const auto& each : settings->configs()) {
+    if (each.key() == "share.auto.offset.reset") co_return each.value();
+  }
+  co_return "latest";
+}
+
 // Unlike Ask, it waits as long for a node as that node may need. A second node would otherwise
 // repeat a receive, a purge or a redrive that is still running. It also waits out a quota, and the
 // last call of a redrive that was interrupted.

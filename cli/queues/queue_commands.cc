@@ -240,7 +240,7 @@ CLI::App* AddQueueVerb(CLI::App* noun, Invocation& invocation,
 
 void AddQueueCommands(CLI::App& app, Invocation& invocation) {
   CLI::App* noun = app.add_subcommand(
-      "queue", "Inspect queues (share groups), receive from them, and redrive dead letters");
+      "queue", "Manage queues (share groups), receive from them, and redrive dead letters");
   noun->require_subcommand(1);
   CLI::App* list = noun->add_subcommand("list", "List the queues with their depth");
   list->footer("Examples:\n  weir queue list\n  weir queue list --format json");
@@ -258,6 +258,7 @@ void AddQueueCommands(CLI::App& app, Invocation& invocation) {
       "Examples:\n  weir queue describe workers\n  weir queue describe workers --watch");
   AddWatch(describe, invocation);
 
+  AddLifecycleCommands(noun, invocation);
   AddReceiveCommand(noun, invocation);
 
   CLI::App* redrive =

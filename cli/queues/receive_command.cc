@@ -88,6 +88,8 @@ class QueueReceiver {
   host::Task<int> Run(std::chrono::milliseconds wait) {
     if (options_.topic.empty()) {
       if (const int code = co_await FindTopic(); code != kOk) co_return code;
+    } else {
+      starts_at_end_ = co_await StartsAtEnd();
     }
     co_return co_await (options_.follow ? Follow() : ReceiveOnce(wait));
   }
@@ -105,6 +107,16 @@ class QueueReceiver {
     }
     options_.topic = queue->topics(0).topic();
     co_return kOk;
+  }
+
+  host::Task<bool> StartsAtEnd() {
+    const auto queue = co_await Ask<admin::Queue>(
+        cluster_, "Queues/GetQueue", RequestForQueue<admin::GetQueueRequest>(options_.queue));
+    const bool is_new = queue ? std::ranges::count(queue->topics(), options_.topic,
+                                                   &admin::Queue::Topic::topic) == 0
+                              : queue.error().reason == "GROUP_ID_NOT_FOUND";
+    if (!is_new) co_return false;
+    co_return co_await OffsetResetOf(cluster_, options_.queue) == "latest";
   }
 
   // Holds all records until the end, so that a released one is not printed twice.
@@ -143,6 +155,11 @@ class QueueReceiver {
         cluster_, "ReceiveRecords", request, wait);
     if (!response) {
       co_return co_await ComplainOfTopic(cluster_, options_.topic, response.error(), "read");
+    }
+    if (std::exchange(starts_at_end_, false)) {
+      Complain("the queue began at the end of " + options_.topic +
+               "; for earlier records: weir group seek " + options_.queue + " --topic " +
+               options_.topic + " --to start");
     }
     records.insert(records.end(), response->records().begin(), response->records().end());
     for (const admin::PartitionError& each : response->unavailable()) {
@@ -196,6 +213,7 @@ class QueueReceiver {
   const RecordFormat format_;
   // The partitions that were reported as unavailable.
   std::set<int32_t> reported_;
+  bool starts_at_end_ = false;
 };
 
 int RunReceive(const Common& common, const ReceiveOptions& options) {

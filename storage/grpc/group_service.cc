@@ -250,10 +250,13 @@ host::Task<Answer<v1::SeekGroupResponse>> Seek(Coordination with, v1::SeekGroupR
   // Kafka's OffsetCommit accepts an empty id, but no consumer could join that group.
   if (id.empty()) co_return Refuse(ErrorCode::kInvalidGroupId, "a group.id has 1 to 32767 bytes");
   const auto described = co_await Ask(with, id, group::Describe{});
-  // A group that does not exist is created as a classic one.
   if (!described && described.error().code != ErrorCode::kGroupIdNotFound) {
     co_return std::unexpected(described.error());
   }
+  if (described && request.is_share_group() && described->type != group::GroupType::kShare)
+    co_return Refuse(ErrorCode::kInvalidRequest,
+                     "a consumer group has this id; choose another one for the queue");
+  // This also refuses a new group while the cluster is being restored.
   const auto positions =
       co_await FetchPositions(with, id, described ? described->type : group::GroupType::kClassic);
   if (!positions) co_return std::unexpected(positions.error());
@@ -271,8 +274,10 @@ host::Task<Answer<v1::SeekGroupResponse>> Seek(Coordination with, v1::SeekGroupR
     move->set_after(offset);
     move->set_log_start(starts.at(partition));
   }
+  if (!described && request.is_share_group() && request.validate_only()) co_return response;
   const auto moved =
-      co_await StorePositions(with, id, positions->is_share_group, *after, request.validate_only());
+      co_await StorePositions(with, id, positions->is_share_group || request.is_share_group(),
+                              *after, request.validate_only());
   if (moved) co_return response;
   if (moved.error().code != ErrorCode::kUnknownMemberId) co_return std::unexpected(moved.error());
   co_return Refuse(ErrorCode::kNonEmptyGroup, "the group has members: stop them first");
