@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/base/excerpt.h"
+#include "common/gateway/readable_bytes.h"
 #include "common/http/url.h"
 #include "common/text/nearest.h"
 
@@ -69,7 +70,10 @@ std::unexpected<Refusal> UnknownField(const Descriptor& type, const std::string&
 }
 
 std::string ExpectedValue(const FieldDescriptor& field) {
-  if (field.type() == FieldDescriptor::TYPE_BYTES) return "a string in base64";
+  if (field.type() == FieldDescriptor::TYPE_BYTES) {
+    const bool is_readable = HasReadableBytes(*field.containing_type());
+    return "a string in base64" + (is_readable ? "; for text, use " + field.name() + "_text" : "");
+  }
   if (field.type() == FieldDescriptor::TYPE_STRING) return "a string";
   if (field.type() == FieldDescriptor::TYPE_BOOL) return "true or false";
   if (IsObject(field)) return "an object";
@@ -218,6 +222,12 @@ Answer<MessagePointer> RequestFromJson(const Descriptor& type, std::string_view 
   if (json[first] != '{') return Invalid("the body must be a JSON object, such as {}");
   if (SyntaxCheck check; !Json::sax_parse(json, &check)) {
     return Invalid("the body " + check.problem());
+  }
+  Answer<std::string> encoded;
+  if (HasReadableBytes(type)) {
+    encoded = EncodeReadableBytes(json);
+    if (!encoded) return std::unexpected(encoded.error());
+    json = *encoded;
   }
   if (MessagePointer message = ParseJson(type, json)) return message;
   return std::unexpected(ExplainFailure(type, json));
