@@ -12,6 +12,7 @@
 #include "common/base/excerpt.h"
 #include "common/edge/refusal_status.h"
 #include "common/gateway/json_response.h"
+#include "common/gateway/openapi.h"
 #include "common/text/nearest.h"
 
 namespace weir::gateway {
@@ -86,6 +87,7 @@ void Gateway::Serve(http::Request request, http::Respond respond) {
   if (path.empty() || path == "/") {
     return respond(is_get ? ListMethods() : MethodNotAllowed("GET, HEAD", "use GET"));
   }
+  if (path == "/openapi.json" && is_get) return ServeOpenApi(std::move(respond));
   const auto found = routes_.find(path);
   if (found == routes_.end()) return respond(UnknownMethod(path));
   const Route& route = found->second;
@@ -137,6 +139,12 @@ void Gateway::Finish(std::unique_ptr<Call> call, Pieces response) {
   Translate(input_bytes, std::move(decode), [call = std::move(call)](http::Response decoded) {
     call->Respond(std::move(decoded));
   });
+}
+
+void Gateway::ServeOpenApi(http::Respond respond) {
+  std::vector<const google::protobuf::MethodDescriptor*> methods;
+  for (const auto& [path, route] : routes_) methods.push_back(route.descriptor);
+  Translate(SIZE_MAX, [methods] { return JsonResponse(OpenApiOf(methods)); }, std::move(respond));
 }
 
 http::Response Gateway::ListMethods() const {

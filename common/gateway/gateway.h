@@ -42,6 +42,7 @@ class Gateway {
   };
   class Call;
 
+  void ServeOpenApi(http::Respond respond);
   http::Response ListMethods() const;
   http::Response UnknownMethod(std::string_view path) const;
   void Invoke(std::unique_ptr<Call> call, Answer<EncodedRequest> encoded);
