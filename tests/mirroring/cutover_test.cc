@@ -150,6 +150,19 @@ TEST_F(Cutover, NamesInAFailoverWhatHasChangedHereSinceTheSourceWasLost) {
                                    "left out setting orders retention.ms"));
 }
 
+TEST_F(Cutover, RemembersThroughAnOutageThatATopicWasRecreated) {
+  StartMirror();
+  east_.Call<v1::DeleteTopicResponse>("Topics/DeleteTopic",
+                                      Named<v1::DeleteTopicRequest>("topics/orders"));
+  RunFor(seconds(1));
+  east_.CreateTopic(kOrders);
+  RunFor(seconds(10));
+  east_.proxy().Cut();
+  RunFor(seconds(60));
+  EXPECT_THAT(ItemsOf(FailOver(west_).account()),
+              UnorderedElementsAre("left out topic orders", "left out partition orders/0"));
+}
+
 TEST_F(Cutover, DoubtsWhatItSawWithOtherFilters) {
   east_.CreateTopic("payments");
   StartMirror([](v1::MirrorSpec& spec) { spec.add_topics(kOrders); });

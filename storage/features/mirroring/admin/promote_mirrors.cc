@@ -100,6 +100,7 @@ v1::MirrorAccount FailoverAccount(const metadata::Image& image, const metadata::
     if (definition && SkipsExpired(definition->spec, name) &&
         metadata::TopicConfigOf(image, id).is_compacted)
       of_copies.LeftOut("topic", name, kSkippedTombstonesReason);
+    int32_t unknown_count = image.PartitionCount(id);
     auto copy = observed.copies.lower_bound({id, PartitionIndex(0)});
     for (; copy != observed.copies.end() && copy->first.topic == id; ++copy) {
       const v1::MirrorPartition& partition = copy->second.partition();
@@ -108,7 +109,13 @@ v1::MirrorAccount FailoverAccount(const metadata::Image& image, const metadata::
         of_copies.LeftOut("partition", place, DeletedFrontReason(copy->second.deleted_offsets()));
       if (partition.problem().needs_action())
         of_copies.LeftOut("partition", place, partition.problem().message());
+      if (partition.source_high_watermark() >= 0) --unknown_count;
     }
+    if (unknown_count == 0) continue;
+    of_copies.LeftOut(
+        "partition", name + "/*",
+        "the leaders of " + std::to_string(unknown_count) +
+            " have not heard from the source, so it is not known what they lack at either end");
   }
   v1::MirrorAccount account = of_copies.ToMessage();
   account.set_age_ms(-1);

@@ -51,6 +51,12 @@ void CopyControl::Committed(Offset high_watermark) {
 
 void CopyControl::Fail(Problem problem, Instant now) {
   const Duration delay_max = problem.needs_action() ? kStoppedRetryMax : kCopyRetryMax;
+  // An outage cures none of these, and the failover that may follow it must name them.
+  if (const auto& old = trouble_.error();
+      old && problem.cause == Causes::CAUSE_SOURCE_UNAVAILABLE &&
+      (old->cause == Causes::CAUSE_TOPIC_GONE || old->cause == Causes::CAUSE_EXPIRED ||
+       old->cause == Causes::CAUSE_INVALID_BATCH))
+    problem = *old;
   trouble_.Fail(std::move(problem), now, kCopyRetryMin, delay_max);
   retry_at_ = trouble_.retry_at();
 }

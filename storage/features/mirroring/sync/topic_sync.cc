@@ -31,6 +31,19 @@ void AddTopicProblem(const std::string& topic, Problem problem, RoundResult& res
   result.problems.emplace(topic, std::move(problem));
 }
 
+std::optional<std::string> WhyCopyDiffers(const metadata::Image& image,
+                                          const kafka::client::ClusterMetadata& source,
+                                          const std::string& name,
+                                          const metadata::MirroredTopic& copy) {
+  if (!copy.is_read_only())
+    return "it is writable here already, so what the source has received since is not copied";
+  const auto there = FindSourceTopic(source, name, copy.source_id);
+  if (!there) return there.error().message;
+  const ptrdiff_t count = std::ssize((*there)->partitions);
+  if (count <= image.PartitionCount(image.TopicNamed(name)->id)) return std::nullopt;
+  return "not all of its " + std::to_string(count) + " partitions exist here";
+}
+
 }  // namespace
 
 host::Task<RoundResult> TopicSync::Follow() {
@@ -52,9 +65,9 @@ host::Task<RoundResult> TopicSync::Follow() {
     const auto* own = FindMirroredTopic(scope_.image(), scope_.link().name, name);
     if (own == nullptr && LeavesOutAsInternal(scope_.link().spec, name))
       result.left_out.emplace(name, kInternalTopicReason);
-    if (own != nullptr && !own->is_read_only())
-      result.left_out.emplace(
-          name, "it is writable here already, so what the source has received since is not copied");
+    if (own == nullptr) continue;
+    if (auto why = WhyCopyDiffers(scope_.image(), **source, name, *own))
+      result.left_out.emplace(name, *std::move(why));
   }
   for (const std::string& name : UnseenTopics(scope_.link(), **source))
     result.left_out.emplace(name, kUnseenTopicReason);
