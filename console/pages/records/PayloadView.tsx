@@ -11,8 +11,10 @@ import { jsonTokens } from "./jsonTokens";
 import type { Token } from "./jsonTokens";
 import { hexDump, hexPairs } from "./payload";
 import type { Payload } from "./payload";
+import { PRIMITIVES, decodePrimitive, guessPrimitive, primitivesOf } from "./primitives";
+import type { Primitive } from "./primitives";
 
-type Format = "Decoded" | "JSON" | "Text" | "Hex";
+type Format = "Decoded" | "JSON" | "Text" | "Hex" | (typeof PRIMITIVES)[Primitive];
 
 const INLINE_HEX_BYTES = 48;
 
@@ -27,8 +29,14 @@ export function InlinePayload({ payload }: { payload?: Payload }): JSX.Element {
       </bdi>
     );
   }
+  const type = payload.isTruncated ? undefined : guessPrimitive(payload.bytes);
   return (
     <span className="payload-inline mono">
+      {type && (
+        <>
+          <Badge>{PRIMITIVES[type]}?</Badge> {decodePrimitive(payload.bytes, type)}{" "}
+        </>
+      )}
       <Badge>hex</Badge> {hexPairs(payload.bytes.subarray(0, INLINE_HEX_BYTES)).join(" ")}
       {payload.size > Math.min(payload.bytes.length, INLINE_HEX_BYTES) && "…"}
     </span>
@@ -79,6 +87,7 @@ function formatsOf(payload: Payload, json?: Payload): [Format, Format[]] {
   const tokens = jsonTokens(payload.text ?? "", payload.isTruncated);
   const raw: Format[] = tokens ? ["JSON", "Text", "Hex"] : ["Text", "Hex"];
   if (json) return ["Decoded", ["Decoded", ...raw]];
+  raw.push(...primitivesOf(payload.bytes).map((type) => PRIMITIVES[type]));
   if (payload.text === undefined) return ["Hex", raw];
   return [tokens && tokens.length > 1 ? "JSON" : "Text", raw];
 }
@@ -96,7 +105,9 @@ export function PayloadView(props: PayloadViewProps): JSX.Element {
     href: isDecoded ? `${props.downloadUrl}&decoded=true` : props.downloadUrl,
     download: isDecoded ? `${props.fileName}.json` : props.fileName,
   };
-  const plain = (): string => text ?? new TextDecoder().decode(payload.bytes);
+  const type = primitivesOf(payload.bytes).find((each) => PRIMITIVES[each] === format);
+  const plain = (): string =>
+    type ? decodePrimitive(payload.bytes, type) : (text ?? new TextDecoder().decode(payload.bytes));
   const copy = (): void => {
     if (copyText(format === "Hex" ? hexPairs(payload.bytes).join("") : plain())) setCopied(format);
   };
@@ -139,7 +150,7 @@ export function PayloadView(props: PayloadViewProps): JSX.Element {
       {props.children}
       <pre className={format === "Hex" ? "hex" : undefined} tabIndex={0}>
         {(isDecoded || format === "JSON") && (tokens ? <Highlighted tokens={tokens} /> : plain())}
-        {format === "Text" && plain()}
+        {(format === "Text" || type) && plain()}
         {format === "Hex" && hexDump(payload.bytes)}
         {payload.size === 0 && <i className="muted">empty</i>}
       </pre>

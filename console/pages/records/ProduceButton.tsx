@@ -11,10 +11,11 @@ import { DEFAULT_ENCODING, EncodingFields, choiceOf } from "./EncodingFields";
 import { jsonTokens } from "./jsonTokens";
 import { parseHex, utf8 } from "./payload";
 import { PARTITION_ERROR, parsePartition } from "./positions";
+import { PRIMITIVES, encodePrimitive } from "./primitives";
 import { useProduce } from "./useProduce";
 
-const KEY_FORMATS = { text: "Text", hex: "Hex", schema: "Schema" };
-const VALUE_FORMATS = { text: "Text", json: "JSON", hex: "Hex", schema: "Schema" };
+const KEY_FORMATS = { text: "Text", hex: "Hex", schema: "Schema", ...PRIMITIVES };
+const VALUE_FORMATS = { text: "Text", json: "JSON", hex: "Hex", schema: "Schema", ...PRIMITIVES };
 type Format = keyof typeof VALUE_FORMATS;
 
 const FORMAT_ERRORS: Record<Format, string> = {
@@ -22,8 +23,14 @@ const FORMAT_ERRORS: Record<Format, string> = {
   json: "This is not valid JSON.",
   hex: "Enter pairs of hex digits, as in ca fe 01.",
   schema: "Enter JSON, which the schema encodes. A string needs its quotes.",
+  int16: "Enter a whole number of 16 bits.",
+  int32: "Enter a whole number of 32 bits.",
+  int64: "Enter a whole number of 64 bits.",
+  float: "Enter a number, as in 1.5.",
+  double: "Enter a number, as in 1.5.",
+  uuid: "Enter 32 hex digits with four dashes.",
 };
-const PLACEHOLDERS: Record<Format, string> = {
+const PLACEHOLDERS: Partial<Record<Format, string>> = {
   text: "Hello, Weir",
   json: '{"id": 1}',
   hex: "ca fe 01",
@@ -33,7 +40,9 @@ const PLACEHOLDERS: Record<Format, string> = {
 // JSON is written exactly as it was typed.
 function encode(text: string, format: Format): Uint8Array | undefined {
   if (format === "hex") return parseHex(text);
-  return format === "text" || jsonTokens(text) ? utf8(text) : undefined;
+  if (format === "text") return utf8(text);
+  if (format !== "json" && format !== "schema") return encodePrimitive(text, format);
+  return jsonTokens(text) ? utf8(text) : undefined;
 }
 
 function headerError({ name, value }: DraftHeader): string | false {
