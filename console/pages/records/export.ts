@@ -9,9 +9,10 @@ const PARTS: Part[] = ["key", "value"];
 // They follow for the keys, and for the values, if one of those names a schema.
 const SCHEMA_COLUMNS = ["schema_id", "schema_type", "error", "bytes"];
 
-// A spreadsheet would run a cell that begins like a formula, even in quotes.
+// A spreadsheet would run a cell that begins like a formula, even in quotes. Where it separates
+// at semicolons it sees no quotes, and a cell also begins after each semicolon and line break.
 function cell(text: string): string {
-  const inert = /^\s*[=+\-@]|^[\t\r]/.test(text) ? `'${text}` : text;
+  const inert = text.replace(/^(?=[\t\r])|^(?=\s*[=+\-@])|([;\t\r\n])(?=[ "]*[=+\-@])/g, "$1'");
   return `"${inert.replace(/"/g, '""')}"`;
 }
 
