@@ -7,13 +7,17 @@ import { idOf, plural } from "../../text/format";
 import { Button } from "../../ui/controls";
 import { csvOf } from "./export";
 import { searchPage } from "./listing";
+import { isComplete } from "./payload";
+import { jsonLinesOf } from "./recordJson";
 import type { SearchRequest } from "./search";
 
 const RECORDS_MAX = 10_000;
 const CALLS_MAX = 50;
 const PAGE_SIZE = 1000;
 // Excel's limit for a cell is 32,767 characters.
-const FIELD_BYTES = 32_000;
+const FIELD_BYTES = { csv: 32_000, jsonl: 1_048_576 };
+
+type Extension = keyof typeof FIELD_BYTES;
 
 interface Found {
   records: ApiRecord[];
@@ -21,9 +25,9 @@ interface Found {
   isPastRange?: boolean;
 }
 
-async function findAll(request: SearchRequest): Promise<Found> {
+async function findAll(request: SearchRequest, max_field_bytes: number): Promise<Found> {
   const found: Found = { records: [], isAll: true };
-  const paging = { page_size: PAGE_SIZE, max_field_bytes: FIELD_BYTES, page_token: "" };
+  const paging = { page_size: PAGE_SIZE, max_field_bytes, page_token: "" };
   for (let calls = 0; calls < CALLS_MAX && found.records.length < RECORDS_MAX; calls++) {
     const page = await searchPage({ ...request, ...paging });
     found.records.push(...page.records);
@@ -37,7 +41,7 @@ async function findAll(request: SearchRequest): Promise<Found> {
 
 function save(fileName: string, text: string): void {
   const link = document.createElement("a");
-  link.href = URL.createObjectURL(new Blob([text], { type: "text/csv" }));
+  link.href = URL.createObjectURL(new Blob([text], { type: "application/octet-stream" }));
   link.download = fileName;
   link.click();
   URL.revokeObjectURL(link.href);
@@ -46,15 +50,22 @@ function save(fileName: string, text: string): void {
 export function ExportButton({ request }: { request: SearchRequest }): JSX.Element {
   const [isBusy, setBusy] = useState(false);
   const [outcome, setOutcome] = useState("");
-  const run = async (): Promise<void> => {
+  const run = async (extension: Extension): Promise<void> => {
     if (isBusy) return;
     setBusy(true);
     try {
-      const { records, isAll, isPastRange } = await findAll(request);
-      save(`${idOf(request.name ?? "")}.csv`, csvOf(records));
+      const { records, isAll, isPastRange } = await findAll(request, FIELD_BYTES[extension]);
+      const topic = idOf(request.name ?? "");
+      save(
+        `${topic}.${extension}`,
+        extension === "csv" ? csvOf(records) : jsonLinesOf(topic, records),
+      );
+      const cut = records.filter((record) => !isComplete(record)).length;
       const end = isPastRange ? ", without looking further for late ones" : "";
       const rest = isAll ? end : ", which are not all. Use weir consume for more";
-      setOutcome(`Exported ${plural(records.length, "record")}${rest}.`);
+      setOutcome(
+        `Exported ${plural(records.length, "record")}${rest}.${cut ? ` Truncated: ${cut}.` : ""}`,
+      );
     } catch (thrown) {
       setOutcome(`Not exported: ${ApiError.from(thrown).message}`);
     }
@@ -65,8 +76,11 @@ export function ExportButton({ request }: { request: SearchRequest }): JSX.Eleme
       <span className="muted" role="status">
         {outcome}
       </span>
-      <Button aria-busy={isBusy} onClick={run}>
+      <Button aria-busy={isBusy} onClick={() => run("csv")}>
         Export CSV
+      </Button>
+      <Button aria-busy={isBusy} onClick={() => run("jsonl")}>
+        Export JSON
       </Button>
     </span>
   );
