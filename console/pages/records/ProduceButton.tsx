@@ -1,124 +1,99 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from "react";
 import type { ReactNode } from "react";
+import type { Record as ApiRecord } from "weir-api";
 
 import { call } from "../../api/client";
+import { useQuery } from "../../api/query";
 import { ActionButton, ActionDialog } from "../../ui/actions";
-import { Button, Checkbox, Field, SelectField, TextField } from "../../ui/controls";
-import { produceCommand, produceRequest } from "./draft";
-import type { Draft, DraftHeader } from "./draft";
+import { Checkbox, Field, SelectField, TextField } from "../../ui/controls";
+import { Notice } from "../../ui/states";
+import { draftHeadersOf, produceCommand, produceRequest } from "./draft";
+import type { Draft } from "./draft";
 import { DEFAULT_ENCODING, EncodingFields, choiceOf } from "./EncodingFields";
-import { jsonTokens } from "./jsonTokens";
-import { parseHex, utf8 } from "./payload";
+import { FORMATS, FORMAT_ERRORS, PLACEHOLDERS, encode, typedFieldOf } from "./fieldFormats";
+import type { Format } from "./fieldFormats";
+import { HeaderFields, headerError } from "./HeaderFields";
+import { partOf, utf8 } from "./payload";
+import type { Part } from "./payload";
 import { PARTITION_ERROR, parsePartition } from "./positions";
-import { PRIMITIVES, encodePrimitive } from "./primitives";
 import { useProduce } from "./useProduce";
 
-const KEY_FORMATS = { text: "Text", hex: "Hex", schema: "Schema", ...PRIMITIVES };
-const VALUE_FORMATS = { text: "Text", json: "JSON", hex: "Hex", schema: "Schema", ...PRIMITIVES };
-type Format = keyof typeof VALUE_FORMATS;
-
-const FORMAT_ERRORS: Record<Format, string> = {
-  text: "",
-  json: "This is not valid JSON.",
-  hex: "Enter pairs of hex digits, as in ca fe 01.",
-  schema: "Enter JSON, which the schema encodes. A string needs its quotes.",
-  int16: "Enter a whole number of 16 bits.",
-  int32: "Enter a whole number of 32 bits.",
-  int64: "Enter a whole number of 64 bits.",
-  float: "Enter a number, as in 1.5.",
-  double: "Enter a number, as in 1.5.",
-  uuid: "Enter 32 hex digits with four dashes.",
-};
-const PLACEHOLDERS: Partial<Record<Format, string>> = {
-  text: "Hello, Weir",
-  json: '{"id": 1}',
-  hex: "ca fe 01",
-  schema: '{"id": 1}',
-};
-
-// JSON is written exactly as it was typed.
-function encode(text: string, format: Format): Uint8Array | undefined {
-  if (format === "hex") return parseHex(text);
-  if (format === "text") return utf8(text);
-  if (format !== "json" && format !== "schema") return encodePrimitive(text, format);
-  return jsonTokens(text) ? utf8(text) : undefined;
+interface FieldState {
+  text: string;
+  setText: (text: string) => void;
+  format: Format;
+  setFormat: (format: Format) => void;
+  // The topic's subject for this part, if it has one.
+  subject?: string;
+  isLoading: boolean;
+  // The bytes of the record that is produced again, while they are not edited.
+  kept?: Uint8Array;
 }
 
-function headerError({ name, value }: DraftHeader): string | false {
-  if (name === "") return value !== "" && "Enter a name.";
-  return name.includes("=") && "The name cannot contain an equals sign.";
+function useField(topic: string, part: Part, record?: ApiRecord): FieldState {
+  const [original] = useState(() => (record ? partOf(record, part) : {}));
+  const [first] = useState(() => typedFieldOf(original, part === "value"));
+  const [text, setText] = useState(first.text);
+  const [chosen, setFormat] = useState(first.format);
+  const prefix = `${topic}-${part}`;
+  const { data, error } = useQuery("Schemas/ListSubjects", { prefix, page_size: 1 }, 0);
+  const subject = data?.subjects[0]?.latest?.subject === prefix ? prefix : undefined;
+  const format = chosen ?? (subject ? "schema" : "text");
+  const kept = text === first.text && chosen === first.format ? original.raw?.bytes : undefined;
+  return { text, setText, format, setFormat, subject, isLoading: !data && !error, kept };
 }
 
-interface HeaderFieldsProps {
-  headers: DraftHeader[];
-  onChange: (headers: DraftHeader[]) => void;
-}
-
-function HeaderFields({ headers, onChange }: HeaderFieldsProps): JSX.Element {
-  const edit = (index: number, change: Partial<DraftHeader>): void =>
-    onChange(headers.map((header, at) => (at === index ? { ...header, ...change } : header)));
+function SubjectNotice({ subject, format, kept }: FieldState): JSX.Element | null {
+  if (!subject || (kept && format === "schema")) return null;
+  if (format === "schema") return <p className="muted">This topic has the subject {subject}.</p>;
   return (
-    <>
-      {headers.map((header, index) => (
-        <div key={index} className="draft-header">
-          <TextField
-            label={`Header ${index + 1} name`}
-            autoFocus
-            error={headerError(header)}
-            value={header.name}
-            onChange={(name) => edit(index, { name })}
-          />
-          <TextField
-            label={`Header ${index + 1} value`}
-            value={header.value}
-            onChange={(value) => edit(index, { value })}
-          />
-          <Button
-            kind="quiet"
-            icon="close"
-            aria-label={`Remove header ${index + 1}`}
-            onClick={() => onChange(headers.filter((_, at) => at !== index))}
-          />
-        </div>
-      ))}
-      <div>
-        <Button icon="plus" onClick={() => onChange([...headers, { name: "", value: "" }])}>
-          Add header
-        </Button>
-      </div>
-    </>
+    <Notice tone="warning">
+      This topic has the subject {subject}, so its consumers may need the format Schema.
+    </Notice>
   );
 }
 
-function ProduceDialog({ topic, onClose }: { topic: string; onClose: () => void }): JSX.Element {
+interface ProduceDialogProps {
+  topic: string;
+  // A record to start from, none of whose fields is cut.
+  record?: ApiRecord;
+  onClose: () => void;
+}
+
+export function ProduceDialog({ topic: origin, record, onClose }: ProduceDialogProps): JSX.Element {
+  const [typedTopic, setTopic] = useState(origin);
+  const topic = typedTopic.trim();
   const produce = useProduce(topic);
-  const [typedKey, setKey] = useState("");
-  const [keyFormat, setKeyFormat] = useState<keyof typeof KEY_FORMATS>("text");
-  const [typedValue, setValue] = useState("");
-  const [valueFormat, setValueFormat] = useState<Format>("text");
-  const [isTombstone, setTombstone] = useState(false);
-  const [typedPartition, setPartition] = useState("");
-  const [headers, setHeaders] = useState<DraftHeader[]>([]);
+  const keyField = useField(topic, "key", record);
+  const valueField = useField(topic, "value", record);
+  const { text: typedKey, format: keyFormat } = keyField;
+  const { text: typedValue, format: valueFormat } = valueField;
+  const [isTombstone, setTombstone] = useState(record !== undefined && record.value === undefined);
+  const [chosenPartition, setPartition] = useState<string>();
+  const hasSameKey = record?.key === undefined ? typedKey === "" : keyField.kept;
+  const typedPartition =
+    chosenPartition ?? (record && topic === origin && hasSameKey ? String(record.partition) : "");
+  const [headers, setHeaders] = useState(() => draftHeadersOf(record?.headers ?? []));
   const [keyEncoding, setKeyEncoding] = useState(DEFAULT_ENCODING);
   const [valueEncoding, setValueEncoding] = useState(DEFAULT_ENCODING);
 
-  const encodesKey = keyFormat === "schema" && typedKey !== "";
-  const encodesValue = valueFormat === "schema" && !isTombstone;
+  const encodesKey = keyFormat === "schema" && typedKey !== "" && !keyField.kept;
+  const encodesValue = valueFormat === "schema" && !isTombstone && !valueField.kept;
   // `weir produce` has one --message, which is the value's if that has a schema.
   const keyMessage = encodesValue ? "" : keyEncoding.message;
   const keySchema = choiceOf({ ...keyEncoding, message: keyMessage }, `${topic}-key`);
   const valueSchema = choiceOf(valueEncoding, `${topic}-value`);
   const isSchemaWrong = (encodesKey && !keySchema) || (encodesValue && !valueSchema);
   const key = encode(typedKey, typedKey === "" ? "text" : keyFormat);
-  const value = isTombstone ? undefined : encode(typedValue, valueFormat);
+  const value = isTombstone ? undefined : (valueField.kept ?? encode(typedValue, valueFormat));
   const partition = parsePartition(typedPartition);
   const isValueWrong = !isTombstone && !value;
   const isPartitionWrong = typedPartition.trim() !== "" && partition === undefined;
   const draft: Draft = {
-    key: key?.length ? key : undefined,
+    key: keyField.kept ?? (key?.length ? key : undefined),
     value: isValueWrong ? utf8("VALUE") : value,
-    headers: headers.filter(({ name }) => name !== ""),
+    headers: headers.filter(({ name, original }) => name !== "" || original),
     partition,
     keySchema: encodesKey ? keySchema : undefined,
     valueSchema: encodesValue ? valueSchema : undefined,
@@ -132,34 +107,44 @@ function ProduceDialog({ topic, onClose }: { topic: string; onClose: () => void 
 
   return (
     <ActionDialog
-      title="Produce a record"
+      title={record ? "Produce this record again" : "Produce a record"}
       submitLabel="Produce"
       isWide
-      isReady={Boolean(key) && !isWrong}
+      isReady={
+        Boolean(key) && !isWrong && topic !== "" && !keyField.isLoading && !valueField.isLoading
+      }
       command={produceCommand(topic, draft)}
       preview={encodesKey || encodesValue ? checkEncoding : undefined}
       submit={() => produce(produceRequest(topic, draft))}
       onClose={onClose}
     >
+      {record && (
+        <TextField
+          label="Topic"
+          hint="What you do not edit is copied byte for byte, with the current time."
+          value={typedTopic}
+          onChange={setTopic}
+        />
+      )}
       <div className="draft-key">
         <TextField
           label="Key"
           placeholder="No key"
           error={!key && FORMAT_ERRORS[keyFormat]}
           value={typedKey}
-          onChange={setKey}
+          onChange={keyField.setText}
         />
         <SelectField
           label="Key format"
-          options={KEY_FORMATS}
+          options={FORMATS}
           value={keyFormat}
-          onChange={setKeyFormat}
+          onChange={keyField.setFormat}
         />
         <SelectField
           label="Value format"
-          options={VALUE_FORMATS}
+          options={FORMATS}
           value={valueFormat}
-          onChange={setValueFormat}
+          onChange={valueField.setFormat}
         />
         <TextField
           label="Partition"
@@ -170,7 +155,9 @@ function ProduceDialog({ topic, onClose }: { topic: string; onClose: () => void 
           onChange={setPartition}
         />
       </div>
-      {keyFormat === "schema" && (
+      <SubjectNotice {...keyField} />
+      <SubjectNotice {...valueField} />
+      {keyFormat === "schema" && !keyField.kept && (
         <EncodingFields
           title="Key"
           defaultSubject={`${topic}-key`}
@@ -199,7 +186,7 @@ function ProduceDialog({ topic, onClose }: { topic: string; onClose: () => void 
             spellCheck={false}
             placeholder={PLACEHOLDERS[valueFormat]}
             value={typedValue}
-            onChange={(event) => setValue(event.target.value)}
+            onChange={(event) => valueField.setText(event.target.value)}
           />
         </Field>
       )}

@@ -20,7 +20,7 @@ import { isComplete, partOf, payloadOf } from "./payload";
 import { InlinePayload, PayloadView } from "./PayloadView";
 import { recordId } from "./positions";
 import type { RecordPosition } from "./positions";
-import { ProduceAgainDialog } from "./ProduceAgainDialog";
+import { ProduceDialog } from "./ProduceButton";
 
 // As much as a browser lays out without a noticeable delay.
 const SHOWN_BYTES = 64_000;
@@ -162,7 +162,7 @@ export function RecordDialog(props: RecordDialogProps): JSX.Element {
   const query = useLoad(key, (signal) => loadRecord(topic, position, signal), 0);
   const title = `Partition ${position.partition}, offset ${count(position.offset)}`;
   if (again) {
-    return <ProduceAgainDialog topic={topic} record={again} onClose={() => setAgain(undefined)} />;
+    return <ProduceDialog topic={topic} record={again} onClose={() => setAgain(undefined)} />;
   }
   return (
     <Dialog title={title} isWide onClose={onClose}>

@@ -1,17 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 // A record that is about to be produced, as the API takes it and as `weir produce` does.
-import type { SchemaChoice } from "weir-api";
+import type { RecordHeader, SchemaChoice } from "weir-api";
 
 import type { RequestOf } from "../../api/client";
 import { operands, quote, weir } from "../../text/shell";
-import { base64, hexPairs, latin1, textOf, utf8 } from "./payload";
+import { base64, hexPairs, latin1, payloadOf, textOf, utf8 } from "./payload";
+import { contentsJson } from "./recordJson";
 
 export interface DraftHeader {
   name: string;
   value: string;
+  // In base64, until it is edited. It may be binary or null.
+  original?: { key: string; value?: string };
 }
 
-// A key or value that is undefined is null. The key is never empty.
+export function draftHeadersOf(headers: RecordHeader[]): DraftHeader[] {
+  const shown = (encoded?: string): string => {
+    const payload = payloadOf(encoded);
+    return payload ? (payload.text ?? `0x${hexPairs(payload.bytes).join("")}`) : "";
+  };
+  return headers.map(({ key, value }) => ({
+    name: shown(key),
+    value: shown(value),
+    original: { key, value },
+  }));
+}
+
+// A key or value that is undefined is null.
 export interface Draft {
   key?: Uint8Array;
   value?: Uint8Array;
@@ -28,10 +43,13 @@ export function produceRequest(topic: string, draft: Draft): RequestOf<"Records/
     partition: draft.partition,
     key: draft.key && base64(draft.key),
     value: draft.value && base64(draft.value),
-    headers: draft.headers.map(({ name, value }) => ({
-      key: base64(utf8(name)),
-      value: base64(utf8(value)),
-    })),
+    headers: draft.headers.map(
+      ({ name, value, original }) =>
+        original ?? {
+          key: base64(utf8(name)),
+          value: base64(utf8(value)),
+        },
+    ),
     key_schema: draft.keySchema,
     value_schema: draft.valueSchema,
   };
@@ -60,18 +78,20 @@ function schemaWord({ subject, version }: SchemaChoice): string {
 export function produceCommand(topic: string, draft: Draft): string {
   const { key, value, headers, partition, keySchema, valueSchema } = draft;
   const message = (valueSchema ?? keySchema)?.message;
+  // Options cannot express an empty key, nor every header of an existing record.
+  const isJson = key?.length === 0 || headers.some(({ original }) => original);
   const separator = key ? separatorAfter(key) : "";
   const input = new Uint8Array([...(key ?? []), ...utf8(separator), ...(value ?? [])]);
   const produce = weir(
-    ["produce", "--single-record"],
-    key && `--key-separator=${separator}`,
+    ["produce", isJson ? "--format=json" : "--single-record"],
+    !isJson && key && `--key-separator=${separator}`,
     keySchema && `--key-schema=${schemaWord(keySchema)}`,
     valueSchema && `--value-schema=${schemaWord(valueSchema)}`,
     Boolean(message) && `--message=${message}`,
-    !value && "--empty-is-null",
+    !isJson && !value && "--empty-is-null",
     partition !== undefined && `--partition=${partition}`,
-    headers.map((header) => `--header=${header.name}=${header.value}`),
+    !isJson && headers.map((header) => `--header=${header.name}=${header.value}`),
     operands(topic),
   );
-  return `${printCommand(input)} | ${produce}`;
+  return `${printCommand(isJson ? utf8(contentsJson(produceRequest(topic, draft))) : input)} | ${produce}`;
 }
