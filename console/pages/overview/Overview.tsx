@@ -12,6 +12,7 @@ import { Icon } from "../../ui/Icon";
 import { Page, Stat, Stats } from "../../ui/layout";
 import { href } from "../../ui/location";
 import { Notice, WhyDenied } from "../../ui/states";
+import { Addresses } from "./Addresses";
 import { Findings, HealthBadge } from "./Findings";
 import { HistoryCharts } from "./HistoryCharts";
 import { BusiestTopics, NodeSummary, SUMMARY_ROWS } from "./summaries";
@@ -130,6 +131,7 @@ function ClusterOverview({ onDenied }: { onDenied: (error: ApiError) => void }):
         <NodeStat cluster={health?.cluster} />
         <ContentStats topics={topics.data} cluster={health?.cluster} />
       </Stats>
+      {health && <Addresses />}
       <HistoryCharts />
       <div className="summaries">
         <NodeSummary activeController={health?.cluster?.active_controller} />
