@@ -6,6 +6,7 @@
 #include "proto/admin/routes.pb.h"
 #include "proto/admin/tiering.pb.h"
 #include "tests/mirroring/mirror_fixture.h"
+#include "tests/sim/sim_bucket.h"
 
 namespace weir::mirroring {
 namespace {
@@ -216,6 +217,7 @@ TEST_F(Failback, CopiesATopicAgainThatWasCompactedBeforeItWasTiered) {
   east_.Write(kOrders, Numbered("key", 10));
   FailOverAndTurnAround(Numbered("key", 20));
   ASSERT_TRUE(Eventually([&] { return !east_.Read(kOrders).contains(0); }));
+  buckets_.at("east")->faults().state = sim::BucketFaults::State::kDown;
   east_.Configure("topics/orders", {{"remote.storage.enable", "true"}});
   ASSERT_TRUE(Eventually([&] { return !east_.image().remote_logs.empty(); }));
 

@@ -49,6 +49,7 @@ Region& MirrorTest::AddRegion(const std::string& name, security::Settings securi
                               std::shared_ptr<sim::SimBucket> bucket) {
   const uint64_t seed = world_.chance().Next();
   if (!bucket) bucket = std::make_shared<sim::SimBucket>(seed);
+  buckets_[name] = bucket;
   return regions_.emplace_back(
       world_, name, seed,
       cluster::ClusterShape{

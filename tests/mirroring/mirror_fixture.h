@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 
@@ -79,6 +80,7 @@ class MirrorTest : public testing::Test {
 
   sim::World world_;
   std::deque<Region> regions_;
+  std::map<std::string, std::shared_ptr<sim::SimBucket>> buckets_;
   Region& east_;
   Region& west_;
 };
