@@ -80,7 +80,7 @@ constexpr auto kKafkaNames = std::to_array<KafkaName>({
     {"", "--unavailable-partitions", "weir cluster health"},
     {"produce", "--property", "--key-separator, for keys"},
     {"consume", "--property", "--print"},
-    {"consume", "--group", "a Kafka client such as kcat: this command joins no group"},
+    {"consume", "--value-deserializer", "--value-type, and --key-type for keys"},
     {"group", "--group", "the group's name as an argument, without an option"},
     {"topic", "--topic", kTopic},
     {"produce", "--topic", kTopic},
