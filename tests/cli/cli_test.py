@@ -18,10 +18,12 @@ import yaml
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from tests.cli.case import Case
 from tests.cli.decoding_cases import Decoding  # noqa: F401
+from tests.cli.dev_cases import DevClusters  # noqa: F401
 from tests.cli.dry_run_cases import DryRuns  # noqa: F401
 from tests.cli.manifest_cases import Manifests, SecureManifests  # noqa: F401
 from tests.cli.person import CTRL_C, Person
 from tests.cli.queue_cases import Queues  # noqa: F401
+from tests.cli.record_cases import Records  # noqa: F401
 from tests.cli.route_cases import Routes  # noqa: F401
 from tests.cli.schema_cases import Schemas  # noqa: F401
 from tests.cli.schema_import_cases import SchemaImports  # noqa: F401
@@ -75,7 +77,8 @@ class Alone(Case):
         setting = "weir config get auto.create.topics.enable"
         self.assertNotIn("Deleting", self.sh(f"{start} 2>&1"))
         self.assertEqual(self.column(setting, "value"), ["false"])
-        self.refused("weir dev start --auto-create-topics", 1, "weir config set auto.create")
+        self.sh("weir dev start --auto-create-topics")
+        self.assertEqual(self.column(setting, "value"), ["true"])
         self.assertIn("Deleting the cluster in", self.sh(f"{start} --auto-create-topics 2>&1"))
         self.assertEqual(self.column(setting, "value"), ["true"])
 

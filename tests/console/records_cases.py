@@ -322,9 +322,28 @@ class Records(ConsoleCase):
         self.browser.row("Records", {"Offset": "2", "Value": "the tail goes on"})
         self.assertIn("live=1", self.browser.fragment())
 
+    def test_a_record_is_edited_and_produced_to_another_topic(self) -> None:
+        browser = self.browser
+        source, target = self.topic("unedited"), self.topic("edited")
+        self.produce(source, (1234567).to_bytes(8), key="", headers=[{"key": encoded("null")}])
+        self.open(f"topics/{source}")
+        browser.see("1234567")
+        browser.click("0")
+        browser.click("Produce again")
+        browser.fill("Topic", target)
+        browser.select("Value format", "Long")
+        browser.fill("Value", "-2")
+        browser.submit("Produce")
+        line = f"weir consume {target} --value-type int64 -Z -f '%K %v %h'"
+        self.assertEqual(self.cluster.sh(line), "0 -2 null=NULL")
+        browser.see("ff ff ff ff ff ff ff fe")
+        browser.click("Export JSON")
+        exported = self.downloaded(f"{target}.jsonl").decode()
+        self.assertEqual(exported, self.cluster.sh(f"weir consume {target} --format json"))
+
     def test_an_export_has_whole_values_and_no_formula(self) -> None:
         topic = self.topic("exported")
-        values = ["=1+1", 'say "hé",\nagain', "x" * 1000, "y" * 40_000]
+        values = ["=1;=1", 'say "hé",\nagain', "x" * 1000, "y" * 40_000]
         for value in values:
             self.produce(topic, value)
         self.open(f"topics/{topic}?start=oldest")
@@ -332,7 +351,7 @@ class Records(ConsoleCase):
         self.browser.see("Exported 4 records.")
         text = self.downloaded("exported.csv").decode("utf-8-sig")
         rows = list(csv.DictReader(io.StringIO(text, newline="")))
-        self.assertEqual([row["value"] for row in rows[:3]], ["'=1+1", *values[1:3]])
+        self.assertEqual([row["value"] for row in rows[:3]], ["'=1;'=1", *values[1:3]])
         self.assertEqual([row["complete"] for row in rows], ["true", "true", "true", "false"])
 
     def test_a_50_mb_record_is_truncated_searched_and_downloaded(self) -> None:

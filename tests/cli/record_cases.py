@@ -1,0 +1,162 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What people who write applications do with records, topics, groups and queues."""
+
+import base64
+import json
+import re
+import struct
+
+from tests.cli.case import Case
+from tests.stage.stage import Stage
+
+
+class Records(Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.stage = cls.enterClassContext(Stage())
+        cls.api = cls.stage.weir("dev", "start", "--controllers=1", "--nodes=1")["console"] + "api"
+
+    def write(self, topic, records, *options):
+        lines = "\r\n".join(map(json.dumps, records))
+        self.stage.run("weir", "produce", topic, "--format=json", *options, given=lines)
+
+    def read(self, words):
+        lines = self.sh(f"weir consume {words} --format json").splitlines()
+        return sorted(map(json.loads, lines), key=lambda each: (each["partition"], each["offset"]))
+
+    def test_json_copies_whole_records(self):
+        self.sh("weir topic create original copy -p 2")
+        binary = base64.b64encode(bytes(range(256))).decode()
+        headers = [{"key": "a", "value": None}, {"key": "a", "value_base64": binary}]
+        records = [
+            {"partition": 0, "timestamp_ms": 9, "key": "", "value": None, "headers": headers},
+            {"partition": 1, "timestamp_ms": 7, "key": None, "value_base64": binary},
+            {"partition": 1, "timestamp_ms": -1, "key": "", "value": "é\r\n"},
+        ]
+        self.write("original", records, "--keep-partitions")
+        self.sh(
+            "weir consume original --format json | weir produce copy --format json --keep-partitions"
+        )
+        for given, copied in zip(records, self.read("copy"), strict=True):
+            self.assertEqual(copied, copied | given)
+        self.assertIn("use --format json", self.sh("weir consume copy --raw 2>&1 >/dev/null"))
+        self.refused("echo '{}' | weir produce copy --format json", 1, "line 1 is not written")
+
+    def test_numbers_are_written_as_kafkas_serializers_do(self):
+        self.sh("weir topic create numbers")
+        cases = {
+            "int16": ("h", -2),
+            "int32": ("i", 7),
+            "int64": ("q", 2**63 - 1),
+            "float": ("f", 0.1),
+            "double": ("d", -1.5),
+        }
+        for offset, (name, (code, number)) in enumerate(cases.items()):
+            said = self.sh(f"echo {number} | weir produce numbers -k a --value-type {name} 2>&1")
+            self.assertIn(f"partition 0, offset {offset}\n", said)
+            (record,) = self.read(f"numbers -o -1 --value-type {name}")
+            self.assertEqual(
+                base64.b64decode(record["value_base64"]), struct.pack(">" + code, number)
+            )
+            self.assertEqual((record["key"], record["decoded_value"]), ("a", number))
+        self.refused("echo 40000 | weir produce numbers --value-type int16", 1, "not a valid int16")
+        uuid = "123E4567-E89B-12D3-A456-426614174000"
+        self.sh(f"echo {uuid} | weir produce numbers --value-type uuid")
+        self.assertEqual(self.sh("weir consume numbers -o -1 -f %v"), uuid.lower())
+
+    def test_consume_ends_filters_and_resumes(self):
+        self.sh("weir topic create ranged -c retention.ms=forever")
+        self.write(
+            "ranged", [{"value": json.dumps({"n": n}), "timestamp_ms": n * 1000} for n in range(6)]
+        )
+        for options, offsets in (
+            ("-o 1 --until-offset 3", "12"),
+            ("--until-offset 0", ""),
+            ("--until-offset 99", "012345"),
+            ("--from-time @2 --until-time @4", "23"),
+            ("--filter ': 4' -n 1", "4"),
+            ("""--match '{"value":{"n":[1,5]}}'""", "15"),
+            ("--group g -n 2", "01"),
+            ("--group g --until-offset 3", "2"),
+            ("--group g >/dev/full || weir consume ranged --group g", "345"),
+            ("--group g", ""),
+        ):
+            self.assertEqual(self.sh(f"weir consume ranged {options} -f %o"), offsets, options)
+        self.refused("weir group seek g --to 1777643100000", 1, "--to-time 1777643100000")
+
+    def test_lag_includes_partitions_without_a_commit(self):
+        self.sh(
+            "weir topic create lagging -p 2; for p in 0 1; do seq 5 | weir produce lagging -p $p; done"
+        )
+        self.sh("weir consume lagging --group slow -n 1")
+        self.assertEqual(self.value("weir group describe slow")["lag"], 9)
+        metrics = self.sh(f"curl -s {self.stage.metrics_addresses('node')[0]}/metrics")
+        self.assertRegex(metrics, r'weir_group_lag_records\{group="slow".*\} 9\n')
+
+    def test_topic_commands_take_patterns(self):
+        self.sh("weir topic create eu-a eu-b _eu-c; weir topic configure 'eu-*' retention.ms=30d")
+        self.assertEqual(
+            self.column("weir config get -t eu-b retention.ms", "value"), ["2592000000"]
+        )
+        for line in (
+            "list '*eu-*'",
+            "describe eu-a 'eu-?'",
+            "offsets eu-a eu-b",
+            "trim 'eu-*' --before end -y",
+            "add-partitions eu-a,eu-b 2",
+            "delete 'eu-*' -y",
+        ):
+            self.assertEqual(self.column(f"weir topic {line}", "topic"), ["eu-a", "eu-b"], line)
+        self.refused("weir topic delete 'eu-*' -y", 1, "no topic matches")
+        self.refused("weir topic delete '*' -y", 1, "unset variable")
+        self.refused("weir topic create six 6", 2, "--partitions")
+
+    def test_a_created_queue_gets_what_comes_before_its_first_receive(self):
+        self.sh("weir topic create jobs done; echo old | weir produce jobs")
+        self.sh("weir queue create new -t jobs; weir queue create all -t jobs --from-beginning")
+        self.sh("echo next | weir produce jobs; weir route create r --source jobs --rule 'done={}'")
+        self.refused("weir queue create new -t jobs", 1, "exists already")
+        self.refused("weir consume jobs --group new", 1, "is a queue")
+        self.assertEqual(self.sh("weir queue receive new --wait 20s"), "next\n")
+        self.assertEqual(self.sh("weir queue receive all --wait 20s"), "old\n")
+        self.assertIn("began at the end", self.sh("weir queue receive late --topic jobs 2>&1"))
+        for use in ("queue all reads jobs", "route r reads jobs", "route r writes to done"):
+            self.refused("weir topic delete jobs done", 2, use)
+        self.refused("weir queue delete all", 2, "1 unfinished")
+        self.sh("weir queue delete all -y")
+        self.assertEqual(self.column("weir queue list", "queue"), ["late", "new"])
+        self.assertEqual(
+            self.column("weir config get --group all share.auto.offset.reset", "value"), ["latest"]
+        )
+
+    def test_http_takes_text_and_exact_json(self):
+        self.sh("weir topic create web")
+
+        def post(fields):
+            url = f"{self.api}/weir.admin.v1.Records/ProduceRecord"
+            return self.stage.run(
+                "curl", "-s", url, "--json", '{"name":"topics/web",' + fields + "}"
+            )
+
+        value = '{"value_text": [1.10, 99999999999999999999]}'
+        post(
+            f'"value_json" : {value} ,"key_text":"test","headers":[{{"key_text":"a","value_json":1}}]'
+        )
+        self.assertIn("only once", post('"value":"","value_text":"a"'))
+        self.assertIn("use value_text", post('"value":"a b!"'))
+        self.assertEqual(self.sh("weir consume web -f '%k %h %v'"), f"test a=1 {value}")
+
+    def test_openapi_describes_every_method(self):
+        text = self.sh(f"curl -sf {self.api}/openapi.json")
+        document = json.loads(text)
+        methods = json.loads(self.sh(f"curl -sf {self.api}"))["methods"]
+        self.assertEqual(set(document["paths"]), {"/" + each["name"] for each in methods})
+        self.assertEqual(
+            set(re.findall('#/components/schemas/([^"]+)', text)),
+            set(document["components"]["schemas"]),
+        )
+
+    def test_help_has_no_parser_notation(self):
+        text = self.sh("weir --help; weir dev start --help; weir consume --help")
+        self.assertNotRegex(text, r"INT\b|TEXT[:=]|REQUIRED|Excludes:")
+        self.assertIn("1024 to 65500", text)
