@@ -83,7 +83,7 @@ void RecordPrinter::Add(PartitionIndex partition, const client::ReadRecord& reco
   if (buffer_.size() > kPrintBufferBytes) Flush();
 }
 
-std::optional<std::string> RecordPrinter::DecodePrimitive(const PrimitiveType& type,
+std::optional<std::string> RecordPrinter::DecodePrimitive(const PrimitiveCodec& type,
                                                           const std::optional<Bytes>& bytes) {
   if (!bytes) return std::nullopt;
   auto text = type.decode(bytes->view());

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "cli/consume/record_decoder.h"
-#include "cli/lines/primitive_type.h"
+#include "cli/lines/primitive_codec.h"
 #include "cli/lines/record_format.h"
 #include "common/pattern/rule_set.h"
 
@@ -20,8 +20,8 @@ struct PrintOptions {
   bool is_raw = false;
   // The output has each value on a line, as `weir produce` would read it.
   bool is_line_per_value = false;
-  const PrimitiveType* key_type = nullptr;
-  const PrimitiveType* value_type = nullptr;
+  const PrimitiveCodec* key_type = nullptr;
+  const PrimitiveCodec* value_type = nullptr;
   // A record must contain the text, and match the pattern.
   std::string filter;
   std::optional<pattern::RuleSet> pattern;
@@ -41,7 +41,7 @@ class RecordPrinter {
 
  private:
   void Add(PartitionIndex partition, const client::ReadRecord& record);
-  std::optional<std::string> DecodePrimitive(const PrimitiveType& type,
+  std::optional<std::string> DecodePrimitive(const PrimitiveCodec& type,
                                              const std::optional<Bytes>& bytes);
   bool Selects(const client::ReadRecord& record, const DecodedTexts& json);
   void Flush();

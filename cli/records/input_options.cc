@@ -25,9 +25,10 @@ void AddInputOptions(CLI::App* command, InputShape& shape) {
       "CR if the first line ends with it, and a byte-order mark is dropped");
 }
 
-CLI::Option* AddTypeOption(CLI::App* command, const std::string& part, const PrimitiveType*& type) {
-  std::map<std::string, const PrimitiveType*> types;
-  for (const PrimitiveType& each : PrimitiveTypes()) types.emplace(each.name, &each);
+CLI::Option* AddTypeOption(CLI::App* command, const std::string& part,
+                           const PrimitiveCodec*& type) {
+  std::map<std::string, const PrimitiveCodec*> types;
+  for (const PrimitiveCodec& each : PrimitiveCodecs()) types.emplace(each.name, &each);
   const auto take = [types, &type](const std::string& name) { type = types.at(name); };
   return command
       ->add_option_function<std::string>(

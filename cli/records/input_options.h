@@ -8,7 +8,7 @@
 #include <istream>
 #include <string>
 
-#include "cli/lines/primitive_type.h"
+#include "cli/lines/primitive_codec.h"
 #include "cli/lines/record_source.h"
 #include "common/base/error.h"
 
@@ -18,7 +18,7 @@ namespace weir::cli {
 void AddInputOptions(CLI::App* command, InputShape& shape);
 
 // --key-type or --value-type.
-CLI::Option* AddTypeOption(CLI::App* command, const std::string& part, const PrimitiveType*& type);
+CLI::Option* AddTypeOption(CLI::App* command, const std::string& part, const PrimitiveCodec*& type);
 // --format text|json.
 void AddRecordFormat(CLI::App* command, bool& is_json);
 

@@ -32,8 +32,8 @@ struct ProduceOptions {
   std::optional<std::string> value_schema;
   std::string message;
   std::optional<std::string> key;
-  const PrimitiveType* key_type = nullptr;
-  const PrimitiveType* value_type = nullptr;
+  const PrimitiveCodec* key_type = nullptr;
+  const PrimitiveCodec* value_type = nullptr;
   bool keeps_partitions = false;
 };
 

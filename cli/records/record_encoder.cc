@@ -7,7 +7,7 @@
 namespace weir::cli {
 namespace {
 
-Result<void> EncodeField(const std::optional<FieldEncoding>& encoding, const PrimitiveType* type,
+Result<void> EncodeField(const std::optional<FieldEncoding>& encoding, const PrimitiveCodec* type,
                          std::string_view noun, int64_t line, std::optional<std::string>& text) {
   if (type != nullptr && text) {
     text = type->encode(*text);

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "cli/lines/primitive_type.h"
+#include "cli/lines/primitive_codec.h"
 #include "cli/lines/record_source.h"
 #include "cli/records/schema_fetcher.h"
 
@@ -37,8 +37,8 @@ struct RecordEncoder {
   // Without one, that part is written as it is.
   std::optional<FieldEncoding> key = std::nullopt;
   std::optional<FieldEncoding> value = std::nullopt;
-  const PrimitiveType* key_type = nullptr;
-  const PrimitiveType* value_type = nullptr;
+  const PrimitiveCodec* key_type = nullptr;
+  const PrimitiveCodec* value_type = nullptr;
 };
 
 }  // namespace weir::cli

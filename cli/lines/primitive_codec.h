@@ -9,14 +9,14 @@
 
 namespace weir::cli {
 
-struct PrimitiveType {
+struct PrimitiveCodec {
   std::string_view name;
   // Both return nothing for what is not of the type.
   std::optional<std::string> (*encode)(std::string_view text);
   std::optional<std::string> (*decode)(std::string_view bytes);
 };
 
-std::span<const PrimitiveType> PrimitiveTypes();
+std::span<const PrimitiveCodec> PrimitiveCodecs();
 
 // What `decode` has returned, as JSON: UUIDs, NaN and the infinities become strings.
 std::string PrimitiveJson(const std::string& text);

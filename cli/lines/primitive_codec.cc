@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/lines/primitive_type.h"
+#include "cli/lines/primitive_codec.h"
 
 #include <array>
 #include <bit>
@@ -54,7 +54,7 @@ std::optional<std::string> DecodeUuid(std::string_view bytes) {
   return bytes.size() == kUuidBytes ? UuidText(bytes) : EncodeUuid(bytes);
 }
 
-constexpr auto kPrimitiveTypes = std::to_array<PrimitiveType>({
+constexpr auto kPrimitiveCodecs = std::to_array<PrimitiveCodec>({
     {"int16", EncodeNumber<int16_t>, DecodeNumber<int16_t>},
     {"int32", EncodeNumber<int32_t>, DecodeNumber<int32_t>},
     {"int64", EncodeNumber<int64_t>, DecodeNumber<int64_t>},
@@ -65,7 +65,7 @@ constexpr auto kPrimitiveTypes = std::to_array<PrimitiveType>({
 
 }  // namespace
 
-std::span<const PrimitiveType> PrimitiveTypes() { return kPrimitiveTypes; }
+std::span<const PrimitiveCodec> PrimitiveCodecs() { return kPrimitiveCodecs; }
 
 std::string PrimitiveJson(const std::string& text) {
   return text.size() == kUuidCharacters || text.contains('n') ? '"' + text + '"' : text;
