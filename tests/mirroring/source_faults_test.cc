@@ -193,6 +193,8 @@ TEST_F(SourceFault, ATruncatedLogIsNoticedAfterItHasGrownAgain) {
   LoseRecords();
   east_.Write(kOrders, Numbered("b", 4));
   east_.proxy().Reset();
+  // Without a last batch to compare, only the epochs tell.
+  RewriteBatches([](std::string& batches) { batches.clear(); });
   AwaitProblem(Causes::CAUSE_DIVERGED, "has lost records");
   FailOver(west_);
   AwaitWritable(west_);
@@ -292,12 +294,10 @@ TEST_F(SourceFault, CompactionDuringALongAbsenceStopsTheCopy) {
 }
 
 TEST_F(SourceFault, AnotherLastBatchInTheSameEpochStopsTheCopy) {
-  LimitFetchVersion(12);
   StartMirror();
   east_.proxy().Cut();
   RunFor(seconds(40));
   east_.proxy().Reset();
-  LimitFetchVersion(12);
   RewriteBatches([this](std::string& batches) {
     const auto header = records::ParseHeader(batches).value();
     batches = BatchOf({"other"}, east_.now()).ToString();

@@ -40,7 +40,6 @@ constexpr Duration kPacePerPartition = std::chrono::microseconds(20);
 // From the first on, the source compares epochs. From the second on, it names topics by id.
 constexpr int kVersionWithEpochs = 12;
 constexpr int kVersionWithIds = 13;
-constexpr int kVersionWithoutZooKeeper = 18;
 
 using ResultKey = std::tuple<std::string_view, Uuid, int32_t>;
 
@@ -143,10 +142,9 @@ host::Task<Answer<void>> BrokerFetcher::Connect() {
 }
 
 // With ZooKeeper, a broker can lose its last records in a crash and go on in the same leader epoch.
+// So can any cluster that returns from a snapshot of its disks.
 BrokerFetcher::Plan BrokerFetcher::UncheckedTails(const Plan& plan) {
   Plan tails{.next_at = host_.clock.Now()};
-  if (connection_->VersionOf(kafka::FetchRequest::kMessage) >= kVersionWithoutZooKeeper)
-    return tails;
   for (const Item& item : plan.items) {
     // Without an id, nothing else would show that the topic was recreated during a pause.
     const auto last = fetched_at_.find(item.name);

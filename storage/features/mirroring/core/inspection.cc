@@ -118,12 +118,13 @@ bool IsAnotherBatch(std::string_view copied, std::string_view at_source) {
   const auto here = records::ParseHeader(copied);
   const auto there = records::ParseHeader(at_source);
   if (!here || !there || here->count == 0 || there->count == 0 ||
-      here->end_offset() != there->end_offset())
+      there->base_offset >= here->end_offset() || here->base_offset >= there->end_offset())
     return false;
   const auto is_whole = [](const BatchHeader& header) {
     return header.end_offset() - header.base_offset == header.count;
   };
-  return here->base_offset != there->base_offset || here->producer_id != there->producer_id ||
+  return here->base_offset != there->base_offset || here->end_offset() != there->end_offset() ||
+         here->producer_id != there->producer_id ||
          (is_whole(*here) && is_whole(*there) && here->max_timestamp != there->max_timestamp);
 }
 
