@@ -163,6 +163,16 @@ TEST_F(Cutover, RemembersThroughAnOutageThatATopicWasRecreated) {
               UnorderedElementsAre("left out topic orders", "left out partition orders/0"));
 }
 
+TEST_F(Cutover, KeepsASettingThatWasEqualToThisClustersDefault) {
+  east_.Configure("topics/orders", {{"retention.ms", "604800000"}});
+  StartMirror();
+  Promote(west_);
+  AwaitWritable(west_);
+  west_.Configure("cluster", {{"retention.ms", "3600000"}});
+  RunFor(seconds(1));
+  EXPECT_EQ(west_.SettingOf(kOrders, "retention.ms"), "604800000");
+}
+
 TEST_F(Cutover, DoubtsWhatItSawWithOtherFilters) {
   east_.CreateTopic("payments");
   StartMirror([](v1::MirrorSpec& spec) { spec.add_topics(kOrders); });

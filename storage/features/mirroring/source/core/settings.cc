@@ -48,6 +48,13 @@ bool DeletesMore(std::string_view name, std::string_view before, std::string_vie
   return is_limit && LimitIn(after) < LimitIn(before);
 }
 
+bool NeedsPin(const metadata::Image& image, const TopicId& topic, const std::string& name,
+              const SourceSetting& source) {
+  if (image.configs.Contains({metadata::ConfigScope::kTopic, topic.ToString(), name})) return false;
+  return source.is_set_on_topic ||
+         DeletesMore(name, source.value, metadata::FindTopicConfig(name)->default_value, "");
+}
+
 std::vector<std::string> StricterHere(const metadata::Image& image, const TopicId& topic,
                                       const SourceSettings& source) {
   const auto here = [&](const char* key) {
@@ -81,7 +88,10 @@ SettingsPlan PlanSettings(const admin::v1::MirrorSpec& spec, const metadata::Ima
       continue;
     }
     const std::string here = metadata::EffectiveTopicConfig(image, topic, name).value;
-    if (metadata::Trimmed(here) == metadata::Trimmed(setting.value)) continue;
+    if (metadata::Trimmed(here) == metadata::Trimmed(setting.value)) {
+      if (NeedsPin(image, topic, name, setting)) plan.pins[name] = here;
+      continue;
+    }
     if (const auto valid = metadata::ValidateTopicConfig(name, setting.value); !valid) {
       plan.refused[name] = valid.error().message;
     } else if (!topic.is_nil() && DeletesMore(name, here, setting.value, policy)) {

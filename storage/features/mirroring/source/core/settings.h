@@ -24,6 +24,9 @@ using SourceSettings = std::map<std::string, SourceSetting>;
 struct SettingsPlan {
   // To set here, because the topic's effective value differs.
   std::map<std::string, std::string> changes;
+  // To set here although they are in effect, so that a change of this cluster's defaults spares
+  // them.
+  std::map<std::string, std::string> pins;
   // With the reason: a value that Weir does not accept, or an unknown name that is set on the
   // topic.
   std::map<std::string, std::string> refused;

@@ -122,6 +122,7 @@ TopicPlan PlanTopic(const metadata::Image& image, const std::string& mirror,
     plan.problem = UnreadSettingsProblem(settings.error());
     if (target->is_nil()) return plan;
   }
+  wanted.changes.merge(wanted.pins);
   if (wanted.changes.empty() && !NeedsChange(image, *target, source)) return plan;
   plan.change = node::v1::ChangeMirrorRequest::Topic();
   plan.change->set_name(source.name);
