@@ -35,6 +35,11 @@ check_image_tag() { # TAG
   [[ $1 =~ ^[[:alnum:]_][[:alnum:]_.-]{0,127}$ ]] || die "\"$1\" is not a tag: a tag has letters, digits and _.-"
 }
 
+# The OCI format has no HEALTHCHECK.
+image_format() { # NAME
+  if [ "$1" = weir-standalone ]; then echo docker; else echo oci; fi
+}
+
 # Programs that are built already may be packed on a machine that has only gcc.
 compile() { # ARGUMENT...
   local compiler

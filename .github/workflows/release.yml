@@ -57,7 +57,7 @@ jobs:
         run: |
           apt-get update
           apt-get upgrade --yes
-          apt-get install --yes --no-install-recommends ca-certificates debhelper git
+          apt-get install --yes --no-install-recommends busybox ca-certificates debhelper git netcat-openbsd
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Builds the images localhost/weir-controller, localhost/weir-storage and localhost/weir.
+# Builds the images weir-controller, weir-storage, weir-standalone and weir, as localhost/NAME.
 #
 #   deploy/docker/build.sh                    with buildah: no daemon needed
 #   deploy/docker/build.sh --docker           with a Docker (or Podman) daemon
@@ -43,16 +43,24 @@ record_packages() { # ROOT PACKAGE...
   done
 }
 
+# A PROGRAM is the name of one of Weir's, or the path of one of Debian's.
 stage_root() { # IMAGE PROGRAM...
-  local to=$work/context/$1.root program listing libraries packages
+  local to=$work/context/$1.root program listing libraries packages debian=()
   mkdir -p "$to"/{etc,usr/bin,var/lib}
   mkdir -m 1777 "$to/tmp"
-  # Names of functions stay, for the stack that a crash prints.
-  for program in "${@:2}"; do strip --strip-debug -o "$to/usr/bin/$program" "$work/bin/$program"; done
+  for program in "${@:2}"; do
+    if [[ $program == /* ]]; then
+      cp "$program" "$to/usr/bin"
+      debian+=("$program")
+    else
+      # Names of functions stay, for the stack that a crash prints.
+      strip --strip-debug -o "$to/usr/bin/$program" "$work/bin/$program"
+    fi
+  done
   listing=$(libraries_of "$to"/usr/bin/*)
   mapfile -t libraries <<<"$listing"
   cp --dereference --parents "${libraries[@]}" "$to"
-  listing=$(packages_of "${libraries[@]}")
+  listing=$(packages_of "${libraries[@]}" "${debian[@]}")
   mapfile -t packages <<<"$listing"
   stage_authorities "$to"
   copy_licences "$to/usr/share" "$compiled_in" "${packages[@]}" ca-certificates
@@ -71,12 +79,41 @@ stage_authorities() { # ROOT
   ln -s /etc/ssl/certs/ca-certificates.crt "$1/usr/lib/ssl/cert.pem"
 }
 
+stage_standalone() {
+  local to=$work/context/standalone.root owned=$work/context/standalone.owned name
+  # Debian's BusyBox has an nc without -z, which many health checks use.
+  stage_root standalone weir weir-controller weir-storage /bin/{bash,busybox,nc.openbsd}
+  sed -i s/10001/1000/g "$to"/etc/{passwd,group}
+  ln -s usr/bin "$to/bin"
+  ln -s bash "$to/usr/bin/sh"
+  ln -s nc.openbsd "$to/usr/bin/nc"
+  for name in $(busybox --list); do [ -e "$to/usr/bin/$name" ] || ln -s busybox "$to/usr/bin/$name"; done
+  install "$root"/deploy/docker/standalone/* "$to/usr/bin"
+
+  # Compose files and Testcontainers expect these paths of Apache's and Confluent's images.
+  mkdir -p "$to"/{etc/kafka/docker,opt/kafka/bin,usr/sbin} \
+    "$owned"/{confluent/docker,lib/{weir,kafka/data},tmp/{kafka,kraft-combined}-logs}
+  chmod 1777 "$owned/tmp"
+  for name in cub zookeeper-server-start kafka-{acls,broker-api-versions,cluster,configs,topics} \
+    kafka-{console-{consumer,producer},consumer-groups,metadata-quorum,server-start,storage}; do
+    ln -s kafka-tool "$to/usr/bin/$name"
+    ln -s /usr/bin/kafka-tool "$to/opt/kafka/bin/$name.sh"
+  done
+  for name in "$to/etc/kafka/docker/run" "$owned"/confluent/docker/{run,launch}; do
+    ln -s /usr/bin/weir-standalone "$name"
+  done
+  for name in bash-config configure ensure; do
+    echo '#!/bin/bash' | install /dev/stdin "$owned/confluent/docker/$name"
+  done
+}
+
 stage_context() {
   stage_programs "$bin" "$work/bin" "${!built_as[@]}"
   compiled_in=$(compiled_in_packages)
   stage_root controller weir weir-controller weir-inspect
   stage_root storage weir weir-storage weir-locate
   stage_root weir weir
+  stage_standalone
   mkdir -p "$work/context/volume/weir"
   cp "$root"/deploy/docker/*.Dockerfile "$work/context"
   version_of "$work/bin" >"$work/context/version"
@@ -92,23 +129,23 @@ with_docker() { # NAME BUILD-ARGUMENT...
 
 with_buildah() { # NAME BUILD-ARGUMENT...
   local image=localhost/$1:$tag
-  buildah bud -q --isolation chroot -t "$image" "${@:2}" >/dev/null
+  buildah bud -q --isolation chroot --format "$(image_format "$1")" -t "$image" "${@:2}" >/dev/null
   [ -z "$save" ] || buildah push -q "$image" "docker-archive:$save/$1.tar:$image"
   [ -z "$push" ] || buildah push -q "$image" "docker://$push/$1:$tag"
 }
 
-need strip:binutils
+need strip:binutils busybox:busybox nc.openbsd:netcat-openbsd
 [ -n "$stage" ] || need "$way:${way/docker/docker.io}"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 stage_context
 if [ -n "$stage" ]; then
   mkdir -p "$stage"
-  rm -rf "$stage"/{controller,storage,weir}.root
+  rm -rf "$stage"/{controller,storage,standalone,weir}.root "$stage/standalone.owned"
   cp -a "$work"/context/* "$stage"
   exit
 fi
-for name in weir-controller weir-storage weir; do
+for name in weir-controller weir-storage weir-standalone weir; do
   [ -z "$save" ] || { mkdir -p "$save" && rm -f "$save/$name.tar"; }
   "with_$way" "$name" --label "org.opencontainers.image.version=$(<"$work/context/version")" \
     -f "$work/context/${name#weir-}.Dockerfile" "$work/context"

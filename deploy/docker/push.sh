@@ -30,13 +30,15 @@ done
 # A list from an earlier run would keep its images.
 list=localhost/weir-list-$$
 trap 'buildah manifest rm "$list" &>/dev/null || true' EXIT
-for name in weir-controller weir-storage weir; do
+for name in weir-controller weir-storage weir-standalone weir; do
   for architecture in "${!folders[@]}"; do
     folder=${folders[$architecture]}
     buildah bud -q --isolation chroot --platform "linux/$architecture" --manifest "$list" \
+      --format "$(image_format "$name")" \
       --label "org.opencontainers.image.version=$(<"$folder/version")" \
       -f "$folder/${name#weir-}.Dockerfile" "$folder" >/dev/null
   done
-  buildah manifest push -q --all --rm "$list" "docker://$prefix/$name:$tag" >/dev/null
+  buildah manifest push -q --all --format "$(image_format "$name")" --rm "$list" \
+    "docker://$prefix/$name:$tag" >/dev/null
   echo "$prefix/$name:$tag"
 done
