@@ -96,8 +96,10 @@ Result<DevState> PlanRun(const RunOptions& options) {
                   "--listen needs a port; for free ones, leave it out and set WEIR_DEV_PORTS=free");
     ports.reserved.insert(PortNumberOf(each));
   }
-  if (old && !old->processes.empty())
-    ports.reserved.insert(PortNumberOf(old->processes.front().endpoint));
+  if (old && !old->processes.empty()) {
+    for (const std::string& each : old->processes.front().Listens())
+      ports.reserved.insert(PortNumberOf(each));
+  }
   auto state = PlanNew(options.dev, ports);
   if (!state) return state;
   if (!options.listen.empty())
