@@ -70,6 +70,7 @@ class DevClusters(Case):
         self.refused("weir dev run -c num.partitons=3", 1, "num.partitions")
         self.refused("weir dev run -f missing.yaml", 2, "missing.yaml")
         self.refused("weir dev run --listen nonsense", 1, "nonsense")
+        self.refused("weir dev run --advertise localhost:9092", 2, "--listen")
 
     def test_run_reads_kafkas_variables(self):
         port = self.stage.free_ports()

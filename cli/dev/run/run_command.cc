@@ -79,7 +79,8 @@ void AddAddressOptions(CLI::App* run, RunOptions& options) {
                   "Kafka's listeners: HOST:PORT, :PORT for all interfaces, or several as "
                   "NAME=HOST:PORT,... Default: port 9092 if it is free");
   run->add_option("--advertise", options.advertise,
-                  "The addresses that Kafka's clients are told, in the same form");
+                  "The addresses that Kafka's clients are told, in the same form")
+      ->needs("--listen");
   run->add_option("--host", options.host, "Where the other listeners accept connections")
       ->check(CLI::IsMember({"127.0.0.1", "0.0.0.0"}))
       ->capture_default_str();
