@@ -114,6 +114,9 @@ void Routing::Learn(const weir::log::v1::LocateResponse& response) {
   for (const auto& node : response.nodes()) {
     if (!node.endpoint().empty()) nodes_[NodeId(node.node_id())] = node.endpoint();
   }
+  // A cluster's only node has just responded, and may be in a container with a loopback of its own.
+  if (response.nodes_size() == 1 && response.nodes(0).endpoint().starts_with("127.0.0.1:"))
+    nodes_[NodeId(response.nodes(0).node_id())] = favourite_;
 }
 
 std::optional<host::Endpoint> Routing::EndpointOf(NodeId node) const {
