@@ -333,9 +333,10 @@ class Records(ConsoleCase):
         browser.fill("Topic", target)
         browser.select("Value format", "Long")
         browser.fill("Value", "-2")
+        browser.fill("Header 1 name", "renamed")
         browser.submit("Produce")
         line = f"weir consume {target} --value-type int64 -Z -f '%K %v %h'"
-        self.assertEqual(self.cluster.sh(line), "0 -2 null=NULL")
+        self.assertEqual(self.cluster.sh(line), "0 -2 renamed=NULL")
         browser.see("ff ff ff ff ff ff ff fe")
         browser.click("Export JSON")
         exported = self.downloaded(f"{target}.jsonl").decode()

@@ -19,6 +19,9 @@ import type { Part } from "./payload";
 import { PARTITION_ERROR, parsePartition } from "./positions";
 import { useProduce } from "./useProduce";
 
+// After the magic byte and the schema's id.
+const MESSAGE_INDEX_AT = 5;
+
 interface FieldState {
   text: string;
   setText: (text: string) => void;
@@ -29,6 +32,10 @@ interface FieldState {
   isLoading: boolean;
   // The bytes of the record that is produced again, while they are not edited.
   kept?: Uint8Array;
+  // The original's schema, once its JSON is edited.
+  replacedId?: number;
+  // The original may be another Protobuf message than the schema's first.
+  needsMessage: boolean;
 }
 
 function useField(topic: string, part: Part, record?: ApiRecord): FieldState {
@@ -41,10 +48,37 @@ function useField(topic: string, part: Part, record?: ApiRecord): FieldState {
   const subject = data?.subjects[0]?.latest?.subject === prefix ? prefix : undefined;
   const format = chosen ?? (subject ? "schema" : "text");
   const kept = text === first.text && chosen === first.format ? original.raw?.bytes : undefined;
-  return { text, setText, format, setFormat, subject, isLoading: !data && !error, kept };
+  const replaced = !kept && text !== "" && format === "schema" ? original.decoded : undefined;
+  const isFirstMessage = original.raw?.bytes[0] === 0 && original.raw.bytes[MESSAGE_INDEX_AT] === 0;
+  const needsMessage = replaced?.type === "PROTOBUF" && !isFirstMessage;
+  return {
+    text,
+    setText,
+    format,
+    setFormat,
+    subject,
+    isLoading: !data && !error,
+    kept,
+    replacedId: replaced?.schema_id,
+    needsMessage,
+  };
 }
 
-function SubjectNotice({ subject, format, kept }: FieldState): JSX.Element | null {
+function SubjectNotice({
+  subject,
+  format,
+  kept,
+  replacedId,
+  needsMessage,
+}: FieldState): JSX.Element | null {
+  if (replacedId !== undefined) {
+    return (
+      <Notice tone="warning">
+        The original has schema {replacedId}, and your edit is encoded with the subject and version
+        below.{needsMessage && " Name its Protobuf message, which may not be the first."}
+      </Notice>
+    );
+  }
   if (!subject || (kept && format === "schema")) return null;
   if (format === "schema") return <p className="muted">This topic has the subject {subject}.</p>;
   return (
@@ -84,7 +118,11 @@ export function ProduceDialog({ topic: origin, record, onClose }: ProduceDialogP
   const keyMessage = encodesValue ? "" : keyEncoding.message;
   const keySchema = choiceOf({ ...keyEncoding, message: keyMessage }, `${topic}-key`);
   const valueSchema = choiceOf(valueEncoding, `${topic}-value`);
-  const isSchemaWrong = (encodesKey && !keySchema) || (encodesValue && !valueSchema);
+  const isSchemaWrong =
+    (encodesKey && (!keySchema || (keyField.needsMessage && !keySchema.message))) ||
+    (encodesValue && (!valueSchema || (valueField.needsMessage && !valueSchema.message)));
+  // The node puts the schema's id before what it encodes, and such a header would contradict that.
+  const outdated = [encodesKey && "__key_schema_id", encodesValue && "__value_schema_id"];
   const key = encode(typedKey, typedKey === "" ? "text" : keyFormat);
   const value = isTombstone ? undefined : (valueField.kept ?? encode(typedValue, valueFormat));
   const partition = parsePartition(typedPartition);
@@ -93,7 +131,9 @@ export function ProduceDialog({ topic: origin, record, onClose }: ProduceDialogP
   const draft: Draft = {
     key: keyField.kept ?? (key?.length ? key : undefined),
     value: isValueWrong ? utf8("VALUE") : value,
-    headers: headers.filter(({ name, original }) => name !== "" || original),
+    headers: headers.filter(({ name, original }) =>
+      original ? !outdated.includes(name) : name !== "",
+    ),
     partition,
     keySchema: encodesKey ? keySchema : undefined,
     valueSchema: encodesValue ? valueSchema : undefined,

@@ -4,26 +4,33 @@ import type { RecordHeader, SchemaChoice } from "weir-api";
 
 import type { RequestOf } from "../../api/client";
 import { operands, quote, weir } from "../../text/shell";
-import { base64, hexPairs, latin1, payloadOf, textOf, utf8 } from "./payload";
+import { typedFieldOf } from "./fieldFormats";
+import { base64, hexPairs, latin1, parseHex, payloadOf, textOf, utf8 } from "./payload";
 import { contentsJson } from "./recordJson";
 
 export interface DraftHeader {
   name: string;
   value: string;
-  // In base64, until it is edited. It may be binary or null.
-  original?: { key: string; value?: string };
+  // Of a record that is produced again. `key` is the name's bytes in base64.
+  original?: { name: string; key: string; isHex: boolean; isNull: boolean };
 }
 
 export function draftHeadersOf(headers: RecordHeader[]): DraftHeader[] {
-  const shown = (encoded?: string): string => {
-    const payload = payloadOf(encoded);
-    return payload ? (payload.text ?? `0x${hexPairs(payload.bytes).join("")}`) : "";
-  };
-  return headers.map(({ key, value }) => ({
-    name: shown(key),
-    value: shown(value),
-    original: { key, value },
-  }));
+  return headers.map(({ key, value }) => {
+    const name = typedFieldOf({ raw: payloadOf(key) }, false).text;
+    const { text, format } = typedFieldOf({ raw: payloadOf(value) }, false);
+    return {
+      name,
+      value: text,
+      original: { name, key, isHex: format === "hex", isNull: value === undefined },
+    };
+  });
+}
+
+function encodeHeader({ name, value, original }: DraftHeader): { key: string; value?: string } {
+  const key = name === original?.name ? original.key : base64(utf8(name));
+  if (original?.isNull && value === "") return { key };
+  return { key, value: base64((original?.isHex && parseHex(value)) || utf8(value)) };
 }
 
 // A key or value that is undefined is null.
@@ -43,13 +50,7 @@ export function produceRequest(topic: string, draft: Draft): RequestOf<"Records/
     partition: draft.partition,
     key: draft.key && base64(draft.key),
     value: draft.value && base64(draft.value),
-    headers: draft.headers.map(
-      ({ name, value, original }) =>
-        original ?? {
-          key: base64(utf8(name)),
-          value: base64(utf8(value)),
-        },
-    ),
+    headers: draft.headers.map(encodeHeader),
     key_schema: draft.keySchema,
     value_schema: draft.valueSchema,
   };
