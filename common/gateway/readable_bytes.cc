@@ -16,7 +16,7 @@ using Token = pattern::JsonReader::Token;
 Answer<std::string> Base64Member(pattern::JsonReader& reader, std::string_view json,
                                  std::string_view name, size_t name_end) {
   const Token first = reader.Next();
-  if (first == Token::kNull) return "null";
+  if (first == Token::kNull && name.ends_with("_text")) return "null";
   std::string buffer;
   std::string_view bytes;
   if (name.ends_with("_json") && reader.SkipValue(first)) {

@@ -145,6 +145,8 @@ class Records(Case):
         self.assertIn("only once", post('"value":"","value_text":"a"'))
         self.assertIn("use value_text", post('"value":"a b!"'))
         self.assertEqual(self.sh("weir consume web -f '%k %h %v'"), f"test a=1 {value}")
+        post('"value_json":null')
+        self.assertEqual(self.sh("weir consume web -o 1"), "null\n")
 
     def test_openapi_describes_every_method(self):
         text = self.sh(f"curl -sf {self.api}/openapi.json")
